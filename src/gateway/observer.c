@@ -131,7 +131,7 @@ void *observer_keep_telling(void *ctx)
     o->started_ms = clock_wall_ms();
     o->connection = api_connection_new();
     while (connection_is_quiet(g->stop, clock_ms() + rest_ms)) {
-        if (o->is_heard && clock_ms() < heartbeat_at && !observations_have_news(g->observations))
+        if (o->is_heard && clock_ms() < heartbeat_at && !observations_have_changed(g->observations))
             continue;
         heartbeat_at = clock_ms() + HEARTBEAT_MS;
         rest_ms = tell(o);
@@ -187,7 +187,7 @@ void observer_finish(struct observer *o)
     o->is_stopping = true;
     for (int n = 0; o->connection && n < LAST_POSTS; n++) {
         tell(o);
-        if (!o->is_heard || !observations_have_news(o->gateway->observations))
+        if (!o->is_heard || !observations_have_changed(o->gateway->observations))
             break;
     }
     api_connection_free(&o->connection);

@@ -21,8 +21,8 @@ enum { RULES_AS_A_TAG = 512 };
 static void put_edge(struct layout *l, const struct open_element *o, bool opening)
 {
     if (o->breaks != HTML_IN_LINE)
-        html_owe_breaks(&l->page, o->breaks);
-    html_owe_gap(&l->page, o->gap);
+        html_request_breaks(&l->page, o->breaks);
+    html_request_gap(&l->page, o->gap);
     if (o->element->act)
         o->element->act(l, opening);
 }
@@ -223,14 +223,14 @@ static void close_tag(struct layout *l, const struct element *e, uint64_t tag)
     if (strcmp(e->name, "br") == 0)
         html_break_line(&l->page);
     else if (e->breaks != HTML_IN_LINE)
-        html_owe_breaks(&l->page, e->breaks);
+        html_request_breaks(&l->page, e->breaks);
 }
 
 /* A change of size separates digits, because "$19" and a smaller "99" are not one number. */
 static void put_character(struct layout *l, const struct open_element *o, uint32_t code)
 {
     if (o->size != l->size)
-        html_owe_gap(&l->page, HTML_GAP_IN_DOUBT);
+        html_request_gap(&l->page, HTML_GAP_IN_DOUBT);
     l->size = o->size;
     if (o->traits & HTML_SYMBOLS)
         html_put_symbol(&l->page, code);

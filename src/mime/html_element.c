@@ -33,7 +33,7 @@ static void on_list(struct layout *l, bool opening)
 
     count_level(&l->page.lists, opening);
     if (l->page.lists == (opening ? 1 : 0))
-        html_owe_breaks(&l->page, HTML_PARAGRAPH);
+        html_request_breaks(&l->page, HTML_PARAGRAPH);
     l->page.label[0] = '\0';
     if (!opening || l->page.lists > HTML_LEVELS)
         return;
@@ -59,7 +59,7 @@ static void on_item(struct layout *l, bool opening)
     if (!opening)
         return;
     list->next = html_number(&l->reader, HTML_VALUE, list->next);
-    html_owe_label(&l->page, numbering(l, list->numbering), list->next);
+    html_request_label(&l->page, numbering(l, list->numbering), list->next);
     list->next += list->step;
     if (list->items)
         ++*list->items;

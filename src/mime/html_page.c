@@ -40,7 +40,7 @@ static void begin_line(struct html_page *p)
 {
     const size_t quotes = least(p->quotes, HTML_LEVELS), level = least(p->lists, HTML_LEVELS);
     const size_t breaks =
-        p->out.len ? least(p->breaks, p->preformatted ? HTML_OWED_MAX : HTML_PARAGRAPH) : 0;
+        p->out.len ? least(p->breaks, p->preformatted ? HTML_PENDING_MAX : HTML_PARAGRAPH) : 0;
 
     for (size_t i = 0; i < breaks; i++) {
         repeat(p, ">", i ? least(quotes, p->quotes_before) : 0);
@@ -80,7 +80,7 @@ static void put_visible(struct html_page *p, uint32_t code)
         p->is_doubtful |= !p->space && p->gap == HTML_GAP_IN_DOUBT;
         buf_u8(&p->out, ' ');
     }
-    repeat(p, " ", least(p->blanks, HTML_OWED_MAX));
+    repeat(p, " ", least(p->blanks, HTML_PENDING_MAX));
     for (; p->marks_begun < p->mark_count; p->marks_begun++) {
         buf_text(&p->out, marks[p->marks[p->marks_begun].kind].before);
         p->marks[p->marks_begun].text = p->out.len;
@@ -96,7 +96,7 @@ static void put_visible(struct html_page *p, uint32_t code)
     p->row_has_text = p->link_has_text = true;
 }
 
-void html_owe_gap(struct html_page *p, enum html_gap gap)
+void html_request_gap(struct html_page *p, enum html_gap gap)
 {
     if (p->gap < gap)
         p->gap = gap;
@@ -104,11 +104,11 @@ void html_owe_gap(struct html_page *p, enum html_gap gap)
 
 void html_break_line(struct html_page *p)
 {
-    p->breaks += p->breaks < HTML_OWED_MAX;
+    p->breaks += p->breaks < HTML_PENDING_MAX;
     p->column = p->blanks = 0;
 }
 
-void html_owe_breaks(struct html_page *p, unsigned count)
+void html_request_breaks(struct html_page *p, unsigned count)
 {
     if (p->blanks) /* "<div>&nbsp;</div>" is an empty line */
         html_break_line(p);
@@ -181,7 +181,7 @@ static size_t write_letters(long n, char *to)
     return len + 1;
 }
 
-void html_owe_label(struct html_page *p, char kind, long n)
+void html_request_label(struct html_page *p, char kind, long n)
 {
     enum { ROMAN_MAX = 3999 };
     char *label = p->label;
@@ -255,7 +255,7 @@ void html_set_link(struct html_page *p, struct slice href)
 bool html_open_mark(struct html_page *p, enum html_mark kind)
 {
     if (p->mark_count == HTML_MARKS) {
-        html_owe_gap(p, HTML_GAP_IN_WORD);
+        html_request_gap(p, HTML_GAP_IN_WORD);
         return false;
     }
     p->marks[p->mark_count++].kind = kind;
@@ -289,7 +289,7 @@ static bool simplify(struct html_page *p, enum html_mark kind, size_t begin)
         take_back(p, begin, strlen("("));
     else
         return false;
-    html_owe_gap(p, is_number ? HTML_GAP_IN_NUMBER : HTML_GAP_IN_WORD);
+    html_request_gap(p, is_number ? HTML_GAP_IN_NUMBER : HTML_GAP_IN_WORD);
     return true;
 }
 
@@ -330,6 +330,6 @@ void html_close_mark(struct html_page *p)
         turn_around(p, p->marks[i].text);
     } else if (kind < HTML_POWER || !simplify(p, kind, p->marks[i].text)) {
         buf_text(&p->out, marks[kind].after);
-        html_owe_gap(p, kind <= HTML_INSERTED ? HTML_GAP_IN_WORD : HTML_NO_GAP);
+        html_request_gap(p, kind <= HTML_INSERTED ? HTML_GAP_IN_WORD : HTML_NO_GAP);
     }
 }

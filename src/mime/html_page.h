@@ -8,9 +8,9 @@
 #include "mime/html_token.h"
 
 enum {
-    HTML_LEVELS = 16,    /* deepest nesting of lists and quotations that is shown */
-    HTML_OWED_MAX = 200, /* blanks, or ends of lines */
-    HTML_MARKS = 8,      /* deepest nesting of marks */
+    HTML_LEVELS = 16,       /* deepest nesting of lists and quotations that is shown */
+    HTML_PENDING_MAX = 200, /* blanks, or ends of lines */
+    HTML_MARKS = 8,         /* deepest nesting of marks */
     HTML_LABEL_MAX = 24,
 };
 
@@ -65,10 +65,10 @@ void html_put_character(struct html_page *p, uint32_t code);
 /* Writes a text on one line, with blanks for its control characters. */
 void html_put_words(struct html_page *p, struct slice text);
 void html_break_line(struct html_page *p);
-void html_owe_breaks(struct html_page *p, unsigned count);
-void html_owe_gap(struct html_page *p, enum html_gap gap);
+void html_request_breaks(struct html_page *p, unsigned count);
+void html_request_gap(struct html_page *p, enum html_gap gap);
 /* Notes the bullet or number of the list item n. kind is as html_style.numbering. */
-void html_owe_label(struct html_page *p, char kind, long n);
+void html_request_label(struct html_page *p, char kind, long n);
 /* Returns false if too many marks are open. The caller must then not close this one. */
 bool html_open_mark(struct html_page *p, enum html_mark kind);
 void html_close_mark(struct html_page *p);

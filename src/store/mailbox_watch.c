@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Carries the news that a mailbox has changed from a transaction to the watchers (mailbox_watch.h).
- * A mailbox is known by the hash of its name, which fits into a notification to other nodes. Two
- * names with the same hash only cost their watchers a read. */
+/* Carries the notification that a mailbox has changed from a transaction to the watchers
+ * (mailbox_watch.h). A mailbox is known by the hash of its name, which fits into a notification to
+ * other nodes. Two names with the same hash only cost their watchers a read. */
 #include "store/mailbox_watch.h"
 
 #include "base/hash.h"

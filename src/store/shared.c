@@ -119,11 +119,11 @@ void store_ask_poll(struct store *store)
 /* Remembers when polls have shown our own row, for unseen_until(). */
 static void note_own_row(struct sharing *s, const struct store_node *row)
 {
-    const struct heartbeat *last = &s->sightings[0].heartbeat;
+    const struct heartbeat *last = &s->observations[0].heartbeat;
 
     if (last->session != row->session || last->number != row->heartbeat)
-        s->sightings[1] = s->sightings[0];
-    s->sightings[0] = (struct sighting){{row->session, row->heartbeat}, s->poll_asked_ms};
+        s->observations[1] = s->observations[0];
+    s->observations[0] = (struct observation){{row->session, row->heartbeat}, s->poll_asked_ms};
 }
 
 static void polled(void *ctx, const struct store_poll *poll)
@@ -204,8 +204,8 @@ static int64_t unseen_until(const struct sharing *s, const struct store_txn *txn
 {
     int64_t until_ms = txn->handed_ms;
 
-    for (size_t i = 0; i < sizeof(s->sightings) / sizeof(s->sightings[0]); i++) {
-        const struct sighting *seen = &s->sightings[i];
+    for (size_t i = 0; i < sizeof(s->observations) / sizeof(s->observations[0]); i++) {
+        const struct observation *seen = &s->observations[i];
 
         if (seen->heartbeat.session == txn->heartbeat.session &&
             seen->heartbeat.number == txn->heartbeat.number && seen->asked_ms > until_ms)

@@ -32,7 +32,7 @@ enum {
     STORE_LEASE_MS = 1200,
     /* A node is dead if its heartbeat stands still for so long, although polls are answered. */
     STORE_DEAD_MS = 1600,
-    STORE_SLOW_COMMIT_MS = 5000, /* commits that take up to this are slow, but no trouble */
+    STORE_SLOW_COMMIT_MS = 5000, /* commits that take up to this are slow, but no fault */
 };
 
 bool store_is_shared(const struct store *store); /* any store */

@@ -9,7 +9,7 @@
 
 /* What a poll has shown of this node's own row, and when it was asked for. The lease is counted
  * from that (shared.c). */
-struct sighting {
+struct observation {
     struct heartbeat heartbeat;
     int64_t asked_ms;
 };
@@ -19,9 +19,9 @@ struct sharing {
     int64_t (*now)(void *ctx);
     void *now_ctx;
     int64_t lease;
-    /* The latest sighting, and the last one that differed from it. Both are needed because a poll
-     * can show a commit before its completion has run. */
-    struct sighting sightings[2];
+    /* The latest observation, and the last one that differed from it. Both are needed because a
+     * poll can show a commit before its completion has run. */
+    struct observation observations[2];
     int64_t poll_asked_ms;
     bool polling;
     bool heartbeat_pending; /* an empty transaction is pending */
@@ -58,7 +58,7 @@ struct store {
     bool closing;
     void (*fault)(void *ctx, int error, const char *text);
     void *fault_ctx;
-    struct writer_fault trouble; /* as last returned */
+    struct writer_fault write_fault; /* as last returned */
     struct sharing sharing;
     struct watches watches;
     struct list streams;

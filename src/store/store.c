@@ -59,7 +59,7 @@ int store_open(const struct store_params *params, struct store **out, char *text
     store->fault = params->fault;
     store->fault_ctx = params->fault_ctx;
     store->sharing.lease = INT64_MIN;
-    store->sharing.sightings[0].asked_ms = store->sharing.sightings[1].asked_ms =
+    store->sharing.observations[0].asked_ms = store->sharing.observations[1].asked_ms =
         WRITER_NO_HEARTBEAT;
     *out = store;
     return X4_OK;
@@ -381,18 +381,18 @@ int store_scan_entries(struct store *store, store_entry_fn *each, void *ctx)
     return store_scan(store, &(struct scan){SCAN_ENTRIES, ctx, {.entry = each}});
 }
 
-const char *store_trouble(struct store *store, int *error)
+const char *store_write_fault(struct store *store, int *error)
 {
     struct store_txn *txn;
 
-    writer_trouble(&store->main.writer, &store->trouble);
-    *error = store->trouble.error;
+    writer_trouble(&store->main.writer, &store->write_fault);
+    *error = store->write_fault.error;
     if (!*error)
         return NULL;
     txn = store_begin(store);
     if (txn)
         store_commit(&txn, ignore_result, NULL);
-    return store->trouble.text;
+    return store->write_fault.text;
 }
 
 int64_t store_free_space(struct store *store)

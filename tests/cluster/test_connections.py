@@ -127,9 +127,9 @@ def test_session_pooling_works_and_transaction_pooling_is_named(cold, form):
 def alarms(node):
     """In the status, the attention list and the metrics."""
     metrics = Api(node).exchange('GET', '/metrics', None, {}, {}).body
-    matters = Api(node).get('/v1/attention')
+    problems = Api(node).get('/v1/attention')
     return ['has lost commits' in str(node.ask('status')['problems']),
-            any(matter['rule'] == 'lost-commits' and matter['level'] != 'solved' for matter in matters),
+            any(problem['rule'] == 'lost-commits' and problem['level'] != 'solved' for problem in problems),
             not re.search('x400d_lost_commit_alarms 0', str(metrics))]
 
 

@@ -14,8 +14,8 @@ from harness.p1client import P1Client, P1Error
 def test_a_stop_is_known_everywhere_and_told_once(cold, tmp_path):
     def told():
         lines = (tmp_path / 'told').read_text().split('\n')[:-1]
-        return [(matter['state'], note['node']) for note in map(json.loads, lines)
-                for matter in note['matters'] if matter['rule'] == 'cannot-open']
+        return [(problem['state'], note['node']) for note in map(json.loads, lines)
+                for problem in note['matters'] if problem['rule'] == 'cannot-open']
 
     def wait_until_all_say(code, text):
         for node in cold.up:

@@ -172,17 +172,17 @@ static void keep_body(void *out, int error, json_t *body, const char *text)
 }
 
 /* As for an operator, only what the API lists can be found. */
-static void collect_remains(struct sim_world *w, struct sim_node *n)
+static void collect_orphans(struct sim_world *w, struct sim_node *n)
 {
-    json_t *all = NULL, *remains;
+    json_t *all = NULL, *orphans;
     size_t i;
 
-    control_remains(n->control, NULL,
+    control_orphans(n->control, NULL,
                     sim_reply_new(&(struct admin_reply){.done = keep_body, .ctx = &all}));
     sim_node_await_fetches(n);
-    json_array_foreach(all, i, remains)
+    json_array_foreach(all, i, orphans)
     {
-        const int64_t id = strtoll(json_string_value(json_object_get(remains, "id")), NULL, 10);
+        const int64_t id = strtoll(json_string_value(json_object_get(orphans, "id")), NULL, 10);
         struct store_delivery row;
         struct arena arena;
         int error;
@@ -208,7 +208,7 @@ void sim_lodgers_collect(struct sim_world *w, struct sim_node *n)
         if (o)
             sim_ledger_collect_from(w, n, SIM_LODGER_USER, o->dn);
     }
-    collect_remains(w, n);
+    collect_orphans(w, n);
 }
 
 /* A letter that is submitted while a change is on its way may be that of either. */

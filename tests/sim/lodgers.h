@@ -41,6 +41,6 @@ int sim_lodger_now(const struct sim_node *node);
 void sim_lodger_leaves(struct sim_world *world, const struct sim_entry *entry);
 /* Tells the ledger what lies in the lodgers' mailboxes, and what removed ones have left. */
 void sim_lodgers_collect(struct sim_world *world, struct sim_node *node);
-/* May this entry, which is a letter or a report on it, lie in that mailbox or in those remains? */
+/* May this entry, which is a letter or a report on it, lie in that mailbox or in those orphans? */
 void sim_lodgers_judge(const struct sim_node *node, const char *mailbox,
                        const struct sim_letter *letter, const json_t *entry);

@@ -8,7 +8,7 @@ import { eventListeners, liveState, recoveries, silentSince, stale, type LiveSta
 import { mergePatch } from './merge';
 import { adoptSession, signedIn } from './session';
 
-type News =
+type Notice =
   | { kind: 'snapshot' | 'change'; data: LiveState }
   | { kind: 'event'; data: Api.LoggedEvent }
   | { kind: 'silent'; since: number }
@@ -48,23 +48,23 @@ function welcome(): void {
   else tellTabs({ kind: 'snapshot', data: liveState.value });
 }
 
-function receive(news: News): void {
-  switch (news.kind) {
+function receive(notice: Notice): void {
+  switch (notice.kind) {
     case 'snapshot':
       // An x400-admin that started without x400d knows less than this page does.
-      update(news.data.status ? news.data : { ...liveState.value, link: news.data.link });
+      update(notice.data.status ? notice.data : { ...liveState.value, link: notice.data.link });
       break;
     case 'change':
-      if (liveState.value.link) update(mergePatch(liveState.value, news.data) as LiveState);
+      if (liveState.value.link) update(mergePatch(liveState.value, notice.data) as LiveState);
       break;
     case 'event':
-      eventListeners.forEach((listener) => listener(news.data));
+      eventListeners.forEach((listener) => listener(notice.data));
       break;
     case 'silent':
-      silentSince.value = news.since;
+      silentSince.value = notice.since;
       break;
     case 'clock':
-      clockOffset.value = news.offset;
+      clockOffset.value = notice.offset;
       break;
     case 'new-tab':
       if (leading) welcome();
@@ -77,13 +77,13 @@ function receive(news: News): void {
   }
 }
 
-export function tellTabs(news: News): void {
-  tabs.postMessage(news);
+export function tellTabs(notice: Notice): void {
+  tabs.postMessage(notice);
 }
 
-function publish(news: News): void {
-  tellTabs(news);
-  receive(news);
+function publish(notice: Notice): void {
+  tellTabs(notice);
+  receive(notice);
 }
 
 function compareClocks(mtaMs: number | undefined): void {
@@ -109,10 +109,10 @@ function listen(): Promise<void> {
       source.addEventListener(kind, (message: MessageEvent<string>) => {
         clearTimeout(watchdog);
         watchdog = setTimeout(end, SILENCE_MS);
-        const news = { kind, data: JSON.parse(message.data) as unknown } as News;
+        const notice = { kind, data: JSON.parse(message.data) as unknown } as Notice;
         // The time in a snapshot may be that of the last answer before an outage.
-        if (news.kind === 'change') compareClocks(news.data.status?.['now-ms']);
-        publish(news);
+        if (notice.kind === 'change') compareClocks(notice.data.status?.['now-ms']);
+        publish(notice);
       });
     }
   });
@@ -132,7 +132,7 @@ async function lead(): Promise<void> {
 }
 
 export function startStream(): void {
-  tabs.onmessage = (message: MessageEvent<News>) => receive(message.data);
+  tabs.onmessage = (message: MessageEvent<Notice>) => receive(message.data);
   effect(() => {
     if (!signedIn.value) return;
     const abort = new AbortController();

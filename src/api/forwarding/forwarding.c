@@ -169,7 +169,7 @@ static const char *ask(struct client_request *q, int64_t epoch)
 static const char *ask_all(struct client_request *q)
 {
     const struct cluster_snapshot *view = cluster_snapshot(q->fw->control);
-    const char *trouble = ask(q, own_epoch(q->fw));
+    const char *fault = ask(q, own_epoch(q->fw));
 
     if (!view->queue_count && q->round.rule->audience != TO_AVAILABLE_NODES)
         return NO_STORE;
@@ -180,9 +180,9 @@ static const char *ask_all(struct client_request *q)
 
         q->round.incomplete |= why != NULL;
         if (why && q->round.rule->audience != TO_AVAILABLE_NODES)
-            trouble = why;
+            fault = why;
     }
-    return trouble;
+    return fault;
 }
 
 static int64_t home_of(const struct mta_queue *queue)

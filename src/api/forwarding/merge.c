@@ -241,20 +241,20 @@ json_t *merge_connectors(json_t *answers, const json_t *request)
 
 /* This must sort like worst_first() in management/attention/attention.c, by which each node has
  * sorted its own list. The entry "more" stands for those that a list had no room for. */
-static int rank_of(const json_t *matter)
+static int rank_of(const json_t *problem)
 {
-    const json_t *event = json_object_get(matter, "event");
+    const json_t *event = json_object_get(problem, "event");
     int level = ATTENTION_SOLVED;
 
-    if (x4_json_text_is(matter, "id", "more"))
+    if (x4_json_text_is(problem, "id", "more"))
         return INT_MAX;
-    while (level >= 0 && !x4_json_text_is(matter, "level", attention_levels[level]))
+    while (level >= 0 && !x4_json_text_is(problem, "level", attention_levels[level]))
         level--;
     return 8 * level +
            (!event                                        ? 0
             : x4_json_text_is(event, "severity", "error") ? 2
                                                           : 4) +
-           !json_object_get(matter, "urgent");
+           !json_object_get(problem, "urgent");
 }
 
 static int worst_first(const void *x, const void *y)
@@ -267,24 +267,24 @@ static int worst_first(const void *x, const void *y)
     return order ? order : strcmp(x4_json_text_or(a, "id", ""), x4_json_text_or(b, "id", ""));
 }
 
-static json_t *merge_matter(json_t *answers, const json_t *request)
+static json_t *merge_problem(json_t *answers, const json_t *request)
 {
-    json_t *matter = merge_first(answers, request), *other;
+    json_t *problem = merge_first(answers, request), *other;
     json_int_t count = 0;
     const char *node;
 
-    if (!x4_json_text_is(matter, "id", "more"))
-        return matter;
+    if (!x4_json_text_is(problem, "id", "more"))
+        return problem;
     json_object_foreach(answers, node, other) count += x4_json_int(other, "count");
-    json_object_set_new(matter, "count", json_integer(count));
-    json_object_set_new(matter, "text", json_sprintf("and %lld more", count));
-    if (json_object_get(matter, "summary"))
-        json_object_set(matter, "summary", json_object_get(matter, "text"));
-    return matter;
+    json_object_set_new(problem, "count", json_integer(count));
+    json_object_set_new(problem, "text", json_sprintf("and %lld more", count));
+    if (json_object_get(problem, "summary"))
+        json_object_set(problem, "summary", json_object_get(problem, "text"));
+    return problem;
 }
 
 json_t *merge_attention(json_t *answers, const json_t *request)
 {
     (void)request;
-    return sorted(merge_by(answers, "id", merge_matter), worst_first);
+    return sorted(merge_by(answers, "id", merge_problem), worst_first);
 }

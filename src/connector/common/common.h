@@ -139,7 +139,7 @@ json_t *connectors_listeners(const struct connectors *all);
 /* The member "addresses" of a Cluster of the API. */
 json_t *connectors_addresses(const struct connectors *all);
 /* Adds {kind, object, text} for each address on which a stack should listen, but does not. */
-void connectors_add_problems(const struct connectors *all, json_t *problems);
+void connectors_add_faults(const struct connectors *all, json_t *problems);
 /* Sets local and freebind for the nth address of a stack. Returns false if it has fewer. */
 bool connector_listen_address(const struct conf_object *stack, unsigned n,
                               struct io_listen_params *out);

@@ -402,7 +402,7 @@ static void add_problem(json_t *problems, const struct connector_stack *s,
                                                  address, l ? l->why : x4_strerror(X4_ENOMEM))));
 }
 
-void connectors_add_problems(const struct connectors *all, json_t *problems)
+void connectors_add_faults(const struct connectors *all, json_t *problems)
 {
     if (all->draining || mta_is_inquiry(all->mta))
         return;

@@ -222,7 +222,7 @@ static void refused(struct x400_assoc *a, const struct stack_refusal *r)
     } else if (a->initiator) {
         const struct x400_failure failure = x400_failure_of_refusal(r, a->tcp_link.tls);
 
-        if (x400_failure_is_news(a->connector, failure.cause))
+        if (x400_failure_is_new(a->connector, failure.cause))
             LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_LOCAL_OPEN_REFUSED,
                       EV_STR("connector", a->connector->base.dn),
                       EV_STR("layer", x400_layer_name(r->layer)), EV_STR("peer", a->peer_text),

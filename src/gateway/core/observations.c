@@ -314,7 +314,7 @@ void observations_adopt_flows(struct observations *o, const json_t *answer)
     pthread_mutex_unlock(&o->lock);
 }
 
-bool observations_have_news(struct observations *o)
+bool observations_have_changed(struct observations *o)
 {
     bool any;
 

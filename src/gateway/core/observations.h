@@ -57,7 +57,7 @@ bool observations_need_test(struct observations *o, enum gateway_way way);
 /* Takes from x400d's answer the failures from before our start, and a person's dismissal. */
 void observations_adopt_flows(struct observations *o, const json_t *answer);
 /* Whether something should be told before the next heartbeat. */
-bool observations_have_news(struct observations *o);
+bool observations_have_changed(struct observations *o);
 /* Adds the members "counts", "flows" and "other-side" of the API's type ObservedGateway. */
 void observations_describe(struct observations *o, json_t *gateway);
 /* Takes the oldest events and replies out, as {serial, events, replies, lost}. */

@@ -164,7 +164,7 @@ static void renew(const struct gateway *g, bool reload)
     if (!error)
         error = read_anew(g, &why);
     if (error && error != X4_ECONFIG && error != X4_ENOTFOUND)
-        json_array_clear(f->version); /* The trouble may pass, so the next poll tries again. */
+        json_array_clear(f->version); /* The fault may pass, so the next poll tries again. */
     if (error && reload && !f->settings)
         recall(g);
     if (error && (reload || strcmp(why.text, f->logged.text) != 0))

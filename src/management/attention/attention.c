@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Keeps the list of what needs an operator, and answers the API about it. Each entry is a problem:
  * it begins when a rule of rules.c first holds, and is forgotten a minute after the rule has ceased
- * to. The file also lets an operator take a matter or comment on it.
+ * to. The file also lets an operator take a problem or comment on it.
  *
  * The owner and the comment are saved in a note (a small value in the store), so they outlast a
- * restart. In a cluster one node at a time reports a matter, and reads its note when it takes the
- * matter over. */
+ * restart. In a cluster one node at a time reports a problem, and reads its note when it takes the
+ * problem over. */
 #include "management/attention/attention.h"
 
 #include "api/spec/rights.h"
@@ -30,10 +30,10 @@
 enum {
     EVALUATION_MS = 30 * 1000, /* how often the rules are tested while nobody asks */
     SOLVED_SHOWN_MS = 60 * 1000,
-    /* A stored matter is forgotten if no rule finds it this long after a start. */
+    /* A stored problem is forgotten if no rule finds it this long after a start. */
     RETURN_MS = 5 * 60 * 1000,
     LISTED_MAX = 100,
-    MATTERS_MAX = 8192,
+    PROBLEMS_MAX = 8192,
     COMMENT_MAX = 500,
     ID_MAX = CONF_DN_MAX + 256,
     /* In a shared store notes expire, because the node that should delete one may have died. */
@@ -41,16 +41,16 @@ enum {
 };
 #define TOPIC "attention"
 
-struct matter {
+struct problem {
     const char *id; /* first, for sorted_table.h */
-    /* The latest finding. If it has no text, the matter is known only from its note. */
+    /* The latest finding. If it has no text, the problem is known only from its note. */
     struct finding finding;
     bool found; /* by the last evaluation */
     int64_t since_ms, solved_ms;
     int64_t forget_at; /* when it is forgotten unless it is found again; monotonic */
     json_t *note;      /* {id, owner, comment}, or NULL */
-    /* In a cluster, the note of a new matter has to be read first. Until then this is the number of
-     * the evaluation that found the matter; otherwise it is 0. */
+    /* In a cluster, the note of a new problem has to be read first. Until then this is the number
+     * of the evaluation that found the problem; otherwise it is 0. */
     unsigned unread_since;
     bool is_unlogged; /* It is still to be logged as new, unless it turns out to have a note. */
 };
@@ -61,24 +61,25 @@ struct attention {
     unsigned evaluations;
     struct list fetches; /* of notes */
     size_t count;
-    struct matter *by_id[MATTERS_MAX];
-    const struct matter *by_rank[MATTERS_MAX];
+    struct problem *by_id[PROBLEMS_MAX];
+    const struct problem *by_rank[PROBLEMS_MAX];
 };
 
 const char *const attention_levels[] = {
     [ATTENTION_STOPPED] = "stopped", [ATTENTION_LATE] = "late", [ATTENTION_REFUSED] = "refused",
     [ATTENTION_LOOK] = "look",       [ATTENTION_SOON] = "soon", [ATTENTION_SOLVED] = "solved"};
 
-static struct matter *find_or_add(struct attention *a, const char *id)
+static struct problem *find_or_add(struct attention *a, const char *id)
 {
-    struct matter *m = sorted_table_find(a->by_id, a->count, id);
+    struct problem *m = sorted_table_find(a->by_id, a->count, id);
 
-    return m || a->count == MATTERS_MAX ? m : sorted_table_add(a->by_id, &a->count, id, sizeof(*m));
+    return m || a->count == PROBLEMS_MAX ? m
+                                         : sorted_table_add(a->by_id, &a->count, id, sizeof(*m));
 }
 
 /* ---- evaluating the rules -------------------------------------------------------------------- */
 
-static void adopt_note(struct matter *m, const json_t *stored)
+static void adopt_note(struct problem *m, const json_t *stored)
 {
     m->note = json_incref(json_object_get(stored, "note"));
     m->since_ms = x4_json_int(stored, "since-ms");
@@ -93,7 +94,7 @@ static void load_notes(struct attention *a)
     mta_notes_read(control_store(a->task.c), TOPIC, by_id);
     json_object_foreach(by_id, id, stored)
     {
-        struct matter *m = json_object_get(stored, "note") ? find_or_add(a, id) : NULL;
+        struct problem *m = json_object_get(stored, "note") ? find_or_add(a, id) : NULL;
 
         if (m) {
             adopt_note(m, stored);
@@ -103,7 +104,7 @@ static void load_notes(struct attention *a)
     json_decref(by_id);
 }
 
-static void log_if_new(const struct attention *a, struct matter *m)
+static void log_if_new(const struct attention *a, struct problem *m)
 {
     if (m->is_unlogged)
         CONTROL_EVENT(a->task.c, EVENT_ATTENTION,
@@ -119,7 +120,7 @@ static void found(void *ctx, const struct finding *f)
     struct mta *mta = a->task.c->p.mta;
     const bool own = a->task.c->cluster_view && !f->duty;
     char id[ID_MAX];
-    struct matter *m;
+    struct problem *m;
 
     snprintf(id, sizeof(id), "%s%s%s:%s%s", f->rule, own ? "@" : "", own ? a->task.c->p.node : "",
              f->part ? f->part : "", f->object ? f->object : "");
@@ -150,9 +151,9 @@ static const char *copy(struct arena *arena, const char *text)
     return text ? arena_str(arena, slice_str(text)) : NULL;
 }
 
-/* Deals with a matter that the last evaluation has not found. It is shown as solved for a while, so
- * its texts are copied into the new arena. Returns false if it is to be forgotten now. */
-static bool keep_as_solved(struct attention *a, struct matter *m, struct arena *arena)
+/* Deals with a problem that the last evaluation has not found. It is shown as solved for a while,
+ * so its texts are copied into the new arena. Returns false if it is to be forgotten now. */
+static bool keep_as_solved(struct attention *a, struct problem *m, struct arena *arena)
 {
     const struct finding last = m->finding;
     const int64_t now = control_now(a->task.c);
@@ -180,9 +181,9 @@ static bool keep_as_solved(struct attention *a, struct matter *m, struct arena *
     return now < m->forget_at;
 }
 
-/* That a matter is solved is logged only when it is forgotten, so that a matter that comes and goes
- * does not fill the log. */
-static void forget(struct attention *a, struct matter *m)
+/* That a problem is solved is logged only when it is forgotten, so that a problem that comes and
+ * goes does not fill the log. */
+static void forget(struct attention *a, struct problem *m)
 {
     struct mta *mta = a->task.c->p.mta;
     struct store_txn *txn = m->note ? store_begin(mta_store(mta)) : NULL;
@@ -209,7 +210,7 @@ static void evaluate(struct attention *a)
         a->by_id[i]->found = false;
     attention_find(a->task.c, arena, found, a);
     for (size_t i = 0; i < a->count; i++) {
-        struct matter *m = a->by_id[i];
+        struct problem *m = a->by_id[i];
 
         if (m->found || keep_as_solved(a, m, arena))
             a->by_id[kept++] = m;
@@ -227,8 +228,8 @@ static void evaluate(struct attention *a)
 
 static int worst_first(const void *x, const void *y)
 {
-    const struct matter *a = *(const struct matter *const *)x;
-    const struct matter *b = *(const struct matter *const *)y;
+    const struct problem *a = *(const struct problem *const *)x;
+    const struct problem *b = *(const struct problem *const *)y;
 
     if (a->finding.level != b->finding.level)
         return a->finding.level < b->finding.level ? -1 : 1;
@@ -261,7 +262,7 @@ static json_t *event_json_of(const struct finding *f)
                      event_severity_name(f->event->severity), "related", related);
 }
 
-static json_t *matter_json(const struct matter *m)
+static json_t *problem_json(const struct problem *m)
 {
     const struct finding *f = &m->finding;
     json_t *event = f->event ? event_json_of(f) : NULL;
@@ -281,8 +282,8 @@ static json_t *matter_json(const struct matter *m)
         f->urgent ? json_true() : NULL);
 }
 
-/* One entry stands for all matters that are not listed. first is the worst of them. */
-static json_t *rest_json(const struct matter *first, size_t count)
+/* One entry stands for all problems that are not listed. first is the worst of them. */
+static json_t *rest_json(const struct problem *first, size_t count)
 {
     return json_pack("{s:s, s:s, s:s, s:s, s:o, s:o, s:I, s:I, s:b, s:[]}", "id", "more", "rule",
                      "more", "level", attention_levels[first->finding.level], "headline", "More",
@@ -300,9 +301,9 @@ static void reply_list(struct attention *a, struct admin_reply *reply)
         if (a->by_id[i]->finding.text)
             a->by_rank[count++] = a->by_id[i];
     }
-    qsort(a->by_rank, count, sizeof(struct matter *), worst_first);
+    qsort(a->by_rank, count, sizeof(struct problem *), worst_first);
     for (size_t i = 0; i < count && i < LISTED_MAX; i++)
-        json_array_append_new(list, matter_json(a->by_rank[i]));
+        json_array_append_new(list, problem_json(a->by_rank[i]));
     if (count > LISTED_MAX)
         json_array_append_new(list, rest_json(a->by_rank[LISTED_MAX], count - LISTED_MAX));
     admin_reply_json(reply, list);
@@ -330,7 +331,7 @@ static void notes_fetched(void *ctx, int result)
     struct note_fetch *f = ctx;
 
     for (size_t i = 0; f->a && i < f->a->count; i++) {
-        struct matter *m = f->a->by_id[i];
+        struct problem *m = f->a->by_id[i];
         const json_t *stored = json_object_get(f->by_id, m->id);
 
         if (!m->unread_since || m->unread_since > f->evaluation)
@@ -403,10 +404,10 @@ void attention_evaluate(struct control *c)
     fetch_notes(c->attention, NULL);
 }
 
-void attention_each_open(const struct control *c, matter_fn *each, void *ctx)
+void attention_each_open(const struct control *c, problem_fn *each, void *ctx)
 {
     for (size_t i = 0; c->attention && i < c->attention->count; i++) {
-        const struct matter *m = c->attention->by_id[i];
+        const struct problem *m = c->attention->by_id[i];
 
         if (m->found)
             each(ctx, m->id, &m->finding, m->since_ms);
@@ -416,8 +417,8 @@ void attention_each_open(const struct control *c, matter_fn *each, void *ctx)
 /* ---- owners and comments --------------------------------------------------------------------- */
 
 /* The note stays in memory even if the commit fails, because operators must be able to take a
- * matter such as a full disk, which makes commits fail. */
-static void commit_note(struct attention *a, const struct matter *m, struct admin_reply *reply)
+ * problem such as a full disk, which makes commits fail. */
+static void commit_note(struct attention *a, const struct problem *m, struct admin_reply *reply)
 {
     const int64_t until_ms =
         a->task.c->cluster_view ? mta_wall(a->task.c->p.mta) + NOTE_MS : INT64_MAX;
@@ -432,7 +433,7 @@ static void commit_note(struct attention *a, const struct matter *m, struct admi
 }
 
 /* Only what has happened can be dismissed. What is so now would be found again at once. */
-static void dismiss(struct control *c, const struct matter *m, const char *comment,
+static void dismiss(struct control *c, const struct problem *m, const char *comment,
                     struct admin_reply *reply)
 {
     const bool is_overdue = m->found && strcmp(m->finding.rule, "report-overdue") == 0;
@@ -460,7 +461,7 @@ void control_attend(void *ctx, const struct admin_query *query, struct admin_rep
     const char *id, *owner, *comment = NULL;
     const char *user = admin_reply_user(reply);
     int take = -1, dismisses = 0;
-    struct matter *m;
+    struct problem *m;
     json_t *before;
 
     if (json_unpack(query->body, "{s:s, s?b, s?b, s?s !}", "id", &id, "take", &take, "dismiss",

@@ -4,8 +4,8 @@
  *
  * A rule tests the present state and yields a finding (rules.c, event_rules.c, node_rules.c).
  * attention.c runs all rules for each request and at least every 30 seconds, and follows each
- * finding over time as a matter: since when it holds, who has taken it, and when it was solved.
- * verdict.c sums the matters up in one sentence, metrics.c gives them to Prometheus, and notify.h
+ * finding over time as a problem: since when it holds, who has taken it, and when it was solved.
+ * verdict.c sums the problems up in one sentence, metrics.c gives them to Prometheus, and notify.h
  * tells somebody of them.
  *
  * Rules run on the event loop and read only counters, never the store or single items. So the list
@@ -47,9 +47,9 @@ struct finding {
     /* Another finding says more, so this one opens no problem. But it keeps one open, which would
      * otherwise be called solved just when things have got worse. */
     bool is_explained;
-    /* Marks the newest of its causes. When this grows, the matter rings and is notified anew. */
+    /* Marks the newest of its causes. When this grows, the problem rings and is notified anew. */
     int64_t newest;
-    const struct mta_flow *flow; /* that is forgiven if a person dismisses the matter, or NULL */
+    const struct mta_flow *flow; /* that is forgiven if a person dismisses the problem, or NULL */
     struct finding_offer {
         const char *action; /* NULL: none */
         const char *with;
@@ -70,10 +70,10 @@ json_t *finding_summary(const struct finding *finding);
 
 /* Tests all rules now. */
 void attention_evaluate(struct control *c);
-/* Visits the matters that the last test of the rules has found. */
-typedef void matter_fn(void *ctx, const char *id, const struct finding *finding, int64_t since_ms);
-void attention_each_open(const struct control *c, matter_fn *each, void *ctx);
-/* Tests all rules, and returns the digest of this node's matters (verdict.h). */
+/* Visits the problems that the last test of the rules has found. */
+typedef void problem_fn(void *ctx, const char *id, const struct finding *finding, int64_t since_ms);
+void attention_each_open(const struct control *c, problem_fn *each, void *ctx);
+/* Tests all rules, and returns the digest of this node's problems (verdict.h). */
 json_t *attention_digest(struct control *c);
 
 /* See the member of struct control. */

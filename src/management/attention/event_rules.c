@@ -235,7 +235,7 @@ bool lost_by_restore(const struct subject *s, struct finding *f)
 }
 
 /* This rests on the event and not on the mailbox, from which a terminal takes a message at once.
- * Each message has a matter of its own, so it rings and is notified whoever has taken the others.
+ * Each message has a problem of its own, so it rings and is notified whoever has taken the others.
  */
 bool distress_arrived(const struct subject *s, struct finding *f)
 {
@@ -267,7 +267,7 @@ static bool is_over(const struct subject *s, const struct control_alert *a)
     switch (a->entry->number) {
     case EVENT_DISK_FULL:
     case EVENT_STORE_FULL:
-    case EVENT_STACK_LISTEN_FAILED: return !s->has_problems && !s->c->cluster_view;
+    case EVENT_STACK_LISTEN_FAILED: return !s->has_faults && !s->c->cluster_view;
     case EVENT_GATEWAY_STATE_FAILED:
     case EVENT_AFTN_CHANNEL_DOWN:
     case EVENT_AFTN_MTA_AWAY: return a->connector && !gateways_stop_mail(s->c, a->connector);

@@ -24,7 +24,7 @@ static bool is_disabled(const struct subject *s, const json_t *gateway)
     return connector && !conf_bool(connector, "enabled");
 }
 
-static bool is_in_trouble(const struct subject *s, const json_t *gateway, const char *state)
+static bool is_faulty(const struct subject *s, const json_t *gateway, const char *state)
 {
     return x4_json_text_is(gateway, "state", state) && !is_disabled(s, gateway);
 }
@@ -44,8 +44,7 @@ bool gateway_explains_queue(const struct subject *s)
 {
     const json_t *gateway = gateway_of_queue(s);
 
-    return gateway &&
-           (is_in_trouble(s, gateway, "stopped") || is_in_trouble(s, gateway, "blocked"));
+    return gateway && (is_faulty(s, gateway, "stopped") || is_faulty(s, gateway, "blocked"));
 }
 
 static void describe(const struct subject *s, struct finding *f, const char *headline,
@@ -80,7 +79,7 @@ bool gateway_is_stopped(const struct subject *s, struct finding *f)
     const bool was_well = !x4_json_int(json_object_get(flows, "in"), "failures") &&
                           !x4_json_int(json_object_get(flows, "out"), "failures");
 
-    if (!is_in_trouble(s, s->gateway, "stopped") ||
+    if (!is_faulty(s, s->gateway, "stopped") ||
         (was_well && for_ms >= 0 && for_ms < RESTART_MS && !x4_json_int(s->gateway, "queued")))
         return false;
     if (x4_json_flag(s->gateway, "other-answers"))
@@ -92,7 +91,7 @@ bool gateway_is_stopped(const struct subject *s, struct finding *f)
 
 bool gateway_is_blocked(const struct subject *s, struct finding *f)
 {
-    if (!is_in_trouble(s, s->gateway, "blocked"))
+    if (!is_faulty(s, s->gateway, "blocked"))
         return false;
     describe(s, f, "passes no mail", "runs, but");
     return true;
@@ -100,7 +99,7 @@ bool gateway_is_blocked(const struct subject *s, struct finding *f)
 
 bool gateway_is_silent(const struct subject *s, struct finding *f)
 {
-    if (!x4_json_flag(s->gateway, "silent") || !is_in_trouble(s, s->gateway, "running"))
+    if (!x4_json_flag(s->gateway, "silent") || !is_faulty(s, s->gateway, "running"))
         return false;
     describe(s, f, "does not report", "");
     f->text = f->summary;
@@ -126,7 +125,7 @@ bool gateway_is_on_loopback(const struct subject *s, struct finding *f)
 {
     const char *warning = x4_json_text(s->gateway, "warning");
 
-    if (!warning || !is_in_trouble(s, s->gateway, "running"))
+    if (!warning || !is_faulty(s, s->gateway, "running"))
         return false;
     f->object = TEXT("%s", x4_json_text_or(s->gateway, "gateway", ""));
     f->headline =

@@ -15,13 +15,13 @@ static void reply_status(struct control *c, struct admin_reply *reply)
     admin_reply_json(reply, status);
 }
 
-/* Whoever has just deleted the last damaged message expects the problem to be gone. So while damage
+/* Whoever has just deleted the last damaged message expects the fault to be gone. So while damage
  * is known, the status first checks whether it is still there. */
 static void reply_after_review(void *ctx, int result)
 {
     struct task *t = ctx;
 
-    (void)result; /* Without an answer the problem stays as it is. */
+    (void)result; /* Without an answer the fault stays as it is. */
     reply_status(t->c, t->reply);
     task_free(t);
 }
@@ -31,7 +31,7 @@ static void reply_after_review(void *ctx, int result)
 void control_status(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     struct control *c = ctx;
-    const bool waits = mta_damage_remains(c->p.mta) && !c->cluster_view;
+    const bool waits = mta_has_damage(c->p.mta) && !c->cluster_view;
     struct task *t = waits ? task_new(c, NULL, sizeof(*t), NULL) : NULL;
 
     (void)query;

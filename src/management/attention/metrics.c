@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The metrics from which Prometheus can tell whether mail flows: the verdict, the matters, the
+/* The metrics from which Prometheus can tell whether mail flows: the verdict, the problems, the
  * state of each connector and the ends of certificates. dist/x400d.rules.yml has alert rules for
  * them. management/monitor/status.c gives the plain counters. */
 #include "base/units.h"
@@ -20,7 +20,7 @@ static void count_by_rule(void *by_rule, const char *id, const struct finding *f
     control_count(by_rule, finding->rule, 1);
 }
 
-static void matter_metrics(struct control *c, struct admin_metrics *out)
+static void problem_metrics(struct control *c, struct admin_metrics *out)
 {
     json_t *digest = attention_digest(c), *by_rule = json_object(), *verdict, *count;
     const json_t *by_level = json_object_get(json_object_get(digest, "figures"), "matters");
@@ -201,7 +201,7 @@ void attention_metrics(void *ctx, struct admin_metrics *out)
     struct control *c = ctx;
 
     control_metrics(c, out);
-    matter_metrics(c, out);
+    problem_metrics(c, out);
     connector_metrics(c, out);
     flow_metrics(c, out);
     certificate_metrics(c, out);

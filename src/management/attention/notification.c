@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Makes the JSON of a notification. Programs read its list of matters. People read "text", which is
- * the member that the webhooks of Slack, Mattermost, Rocket.Chat and Google Chat show. */
+/* Makes the JSON of a notification. Programs read its list of problems. People read "text", which
+ * is the member that the webhooks of Slack, Mattermost, Rocket.Chat and Google Chat show. */
 #include "management/attention/outbox.h"
 
 #include "base/duration.h"
@@ -26,17 +26,17 @@ static json_t *one_line(const char *text)
     return control_string_of(&line, "");
 }
 
-json_t *notification_matter(const char *id, const struct finding *f, int64_t since_ms)
+json_t *notification_problem(const char *id, const struct finding *f, int64_t since_ms)
 {
     json_t *summary = finding_summary(f);
-    json_t *matter = json_pack(
+    json_t *problem = json_pack(
         "{s:s, s:s, s:s, s:s, s:s*, s:o, s:o, s:I}", "id", id, "rule", f->rule, "level",
         attention_levels[f->level], "severity", verdict_levels[verdict_level_of(f)], "object",
         f->object, "headline", one_line(f->event ? json_string_value(summary) : f->headline),
         "summary", one_line(json_string_value(summary)), "since-ms", (json_int_t)since_ms);
 
     json_decref(summary);
-    return matter;
+    return problem;
 }
 
 /* A summary can quote what a stranger has sent, such as the name of an MTA. A chat must not make a
@@ -56,45 +56,45 @@ static void put_without_markup(struct buf *out, const char *text)
     }
 }
 
-static bool has_ended(const json_t *matter)
+static bool has_ended(const json_t *problem)
 {
-    return x4_json_text_is(matter, "state", "ended");
+    return x4_json_text_is(problem, "state", "ended");
 }
 
-static void put_line(struct buf *out, const char *mta_name, const json_t *matter, bool in_full)
+static void put_line(struct buf *out, const char *mta_name, const json_t *problem, bool in_full)
 {
-    const char *severity = x4_json_text_or(matter, "severity", "");
+    const char *severity = x4_json_text_or(problem, "severity", "");
     char lasted[DURATION_TEXT];
 
     put_without_markup(out, mta_name);
-    if (has_ended(matter))
-        buf_printf(out,
-                   ", %s after %s: ", x4_json_text(matter, "dismissed-by") ? "dismissed" : "solved",
-                   duration_text(x4_json_int(matter, "ended-ms") - x4_json_int(matter, "since-ms"),
-                                 lasted));
+    if (has_ended(problem))
+        buf_printf(
+            out, ", %s after %s: ", x4_json_text(problem, "dismissed-by") ? "dismissed" : "solved",
+            duration_text(x4_json_int(problem, "ended-ms") - x4_json_int(problem, "since-ms"),
+                          lasted));
     else
         buf_printf(out, ", %s: ", strcmp(severity, "ok") == 0 ? "logged" : severity);
     put_without_markup(
-        out, x4_json_text_or(matter, in_full && !has_ended(matter) ? "summary" : "headline", ""));
+        out, x4_json_text_or(problem, in_full && !has_ended(problem) ? "summary" : "headline", ""));
 }
 
-json_t *notification_new(struct control *c, const json_t *matters)
+json_t *notification_new(struct control *c, const json_t *problems)
 {
     const char *name = conf_str(mta_server(c->p.mta), "mta-name");
-    const size_t count = json_array_size(matters);
-    const json_t *first = json_array_get(matters, 0);
+    const size_t count = json_array_size(problems);
+    const json_t *first = json_array_get(problems, 0);
     json_t *listed = json_array();
     struct buf subject, text;
 
     buf_init(&subject, NOTIFICATION_MAX);
     buf_init(&text, NOTIFICATION_MAX);
-    for (size_t i = 0; i < count && i < NOTIFICATION_MATTERS; i++) {
-        json_array_append(listed, json_array_get(matters, i));
+    for (size_t i = 0; i < count && i < NOTIFICATION_PROBLEMS; i++) {
+        json_array_append(listed, json_array_get(problems, i));
         buf_text(&text, i ? "\n" : "");
-        put_line(&text, name, json_array_get(matters, i), true);
+        put_line(&text, name, json_array_get(problems, i), true);
     }
-    if (count > NOTIFICATION_MATTERS)
-        buf_printf(&text, "\nand %zu more", count - NOTIFICATION_MATTERS);
+    if (count > NOTIFICATION_PROBLEMS)
+        buf_printf(&text, "\nand %zu more", count - NOTIFICATION_PROBLEMS);
     if (first) {
         put_line(&subject, name, first, false);
     } else {

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Decides which matters somebody is told of, and when.
+/* Decides which problems somebody is told of, and when.
  *
- * Each review compares the open matters with those that have been told. A difference that has
+ * Each review compares the open problems with those that have been told. A difference that has
  * lasted for the delay is due, and all that is due goes into one notification. A few notifications
  * may follow each other at once, and then one a minute. Nothing is lost by waiting, because the
  * difference is still there at the next review. Distress waits neither for the delay nor its turn.
  *
  * What has been told is kept in notes (small values in the store), so that a restart repeats
- * nothing. In a cluster each node tells of the matters that it reports. It reads the notes again
- * before it does, because another node may have told of the matter before its queue moved here. If
+ * nothing. In a cluster each node tells of the problems that it reports. It reads the notes again
+ * before it does, because another node may have told of the problem before its queue moved here. If
  * the store does not answer, it tells all the same: twice is better than never. */
 #include "management/attention/outbox.h"
 
@@ -28,16 +28,16 @@ enum {
     REVIEW_MS = 2 * SECOND_MS, /* how often the rules are tested while nobody asks */
     BURST = 5,
     PACE_MS = MINUTE_MS,
-    /* After a restart or a move, a connector has to fail anew before its matter is back. */
+    /* After a restart or a move, a connector has to fail anew before its problem is back. */
     RETURN_MS = 3 * MINUTE_MS,
-    READ_AGAIN_MS = MINUTE_MS, /* for matters that have ended while they moved here */
+    READ_AGAIN_MS = MINUTE_MS, /* for problems that have ended while they moved here */
     READ_WAIT_MS = 5 * SECOND_MS,
     WATCHED_MAX = 8192,
 };
 #define TOPIC   "notified"
 #define NOTE_MS (INT64_C(365) * DAY_MS)
 
-/* A matter that is open, or has been told as open. */
+/* A problem that is open, or has been told as open. */
 struct watched {
     const char *id;     /* first, for sorted_table.h */
     json_t *found;      /* the latest finding with its duty and node; NULL: none in this run */
@@ -157,7 +157,7 @@ static void note_open(void *ctx, const char *id, const struct finding *f, int64_
     struct notify *n = ctx;
     struct watched *w = verdict_level_of(f) >= n->params.least ? watch(n, id) : NULL;
     json_t *found =
-        w ? json_pack("{s:o, s:s*, s:s, s:I}", "matter", notification_matter(id, f, since_ms),
+        w ? json_pack("{s:o, s:s*, s:s, s:I}", "matter", notification_problem(id, f, since_ms),
                       "duty", f->duty ? f->duty->dn : NULL, "node", n->task.c->p.node, "newest",
                       (json_int_t)f->newest)
           : NULL;
@@ -183,7 +183,7 @@ static const char *object_of(const struct watched *w)
 
 /* One outage can pass from rule to rule, as when a blocked gateway is then found stopped. So a new
  * entry goes on with the delay of one about the same object that has just ended untold. */
-static void follow_matters(struct notify *n)
+static void follow_problems(struct notify *n)
 {
     json_t *untold = json_object();
     size_t kept = 0;
@@ -218,15 +218,15 @@ static void follow_matters(struct notify *n)
 
 static int severity_of(const json_t *record)
 {
-    const json_t *matter = json_object_get(record, "matter");
+    const json_t *problem = json_object_get(record, "matter");
     int level = VERDICT_CRITICAL;
 
-    while (level > VERDICT_OK && !x4_json_text_is(matter, "severity", verdict_levels[level]))
+    while (level > VERDICT_OK && !x4_json_text_is(problem, "severity", verdict_levels[level]))
         level--;
     return level;
 }
 
-/* Each new alarm of a control position replaces the matter of the one before, so in a series of
+/* Each new alarm of a control position replaces the problem of the one before, so in a series of
  * them none would last for the delay. */
 static bool is_immediate(const struct watched *w)
 {
@@ -253,7 +253,7 @@ static bool may_be_open_distress(const struct notify *n, const struct watched *w
     return gateways_awaits_cases(n->task.c, x4_json_text(told, "object"));
 }
 
-/* A matter that has been told is told again if it gets worse, as when a certificate ends. */
+/* A problem that has been told is told again if it gets worse, as when a certificate ends. */
 static bool is_due(const struct notify *n, const struct watched *w)
 {
     const int64_t lasted = control_now(n->task.c) - w->changed_at;
@@ -277,24 +277,24 @@ static bool is_distress_due(const struct notify *n)
     return false;
 }
 
-/* Returns the matter as the notification has it, and counts it as told. */
+/* Returns the problem as the notification has it, and counts it as told. */
 static json_t *tell(struct watched *w)
 {
-    json_t *matter = json_copy(json_object_get(w->is_open ? w->found : w->told, "matter"));
+    json_t *problem = json_copy(json_object_get(w->is_open ? w->found : w->told, "matter"));
 
-    json_object_set_new(matter, "state", json_string(w->is_open ? "open" : "ended"));
+    json_object_set_new(problem, "state", json_string(w->is_open ? "open" : "ended"));
     if (!w->is_open)
-        json_object_set_new(matter, "ended-ms", json_integer(w->closed_ms));
+        json_object_set_new(problem, "ended-ms", json_integer(w->closed_ms));
     replace(&w->told, w->is_open ? json_incref(w->found) : NULL);
     w->is_settled = true;
-    return matter;
+    return problem;
 }
 
-/* Returns the matters that are due, the worst first and those that have ended last. */
+/* Returns the problems that are due, the worst first and those that have ended last. */
 static json_t *take_due(struct notify *n)
 {
     struct store_txn *txn = NULL;
-    json_t *matters = json_array();
+    json_t *problems = json_array();
 
     for (int level = VERDICT_CRITICAL; level >= VERDICT_OK - 1; level--) {
         for (size_t i = 0; i < n->count; i++) {
@@ -302,26 +302,26 @@ static json_t *take_due(struct notify *n)
 
             if (!is_due(n, w) || (w->is_open ? severity_of(w->found) : VERDICT_OK - 1) != level)
                 continue;
-            json_array_append_new(matters, tell(w));
+            json_array_append_new(problems, tell(w));
             txn = txn ? txn : store_begin(control_store(n->task.c));
             write_note(n, txn, w);
         }
     }
     if (txn)
         store_commit(&txn, NULL, NULL);
-    return matters;
+    return problems;
 }
 
 void notify_review(struct notify *n)
 {
-    json_t *matters, *notification;
+    json_t *problems, *notification;
     bool is_out_of_turn;
     int64_t now;
 
     if (!n)
         return;
     now = control_now(n->task.c);
-    follow_matters(n);
+    follow_problems(n);
     for (size_t i = 0; i < n->count; i++) {
         if (!n->by_id[i]->is_open && may_be_open_distress(n, n->by_id[i]))
             n->by_id[i]->closed_ms = mta_wall(n->task.c->p.mta);
@@ -330,8 +330,8 @@ void notify_review(struct notify *n)
     is_out_of_turn = n->paced_until - now > (BURST - 1) * PACE_MS;
     if (is_out_of_turn && !is_distress_due(n))
         return;
-    matters = take_due(n);
-    notification = json_array_size(matters) ? notification_new(n->task.c, matters) : NULL;
+    problems = take_due(n);
+    notification = json_array_size(problems) ? notification_new(n->task.c, problems) : NULL;
     for (size_t i = 0; notification && i < NOTIFY_CHANNELS; i++) {
         if (n->outboxes[i])
             outbox_add(n->outboxes[i], notification);
@@ -339,7 +339,7 @@ void notify_review(struct notify *n)
     if (notification && !is_out_of_turn)
         n->paced_until = (n->paced_until > now ? n->paced_until : now) + PACE_MS;
     json_decref(notification);
-    json_decref(matters);
+    json_decref(problems);
 }
 
 void notify_dismissed(struct notify *n, const char *id, const char *user)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Notifications tell somebody who is not watching that matters have arisen or ended.
+/* Notifications tell somebody who is not watching that problems have arisen or ended.
  *
  * notify.c decides what is told, and remembers it in the store. notification.c puts it into words,
  * and outbox.c hands it to each channel, which is the operator's command or a webhook. The channels
@@ -20,8 +20,8 @@ struct notify_channel {
 };
 
 struct notify_params {
-    enum verdict_level least; /* Matters that make less of the verdict are not told. */
-    int64_t delay_ms;         /* for how long a matter must be there, or gone, before it is told */
+    enum verdict_level least; /* Problems that make less of the verdict are not told. */
+    int64_t delay_ms;         /* for how long a problem must be there, or gone, before it is told */
     struct notify_channel channels[NOTIFY_CHANNELS];
 };
 

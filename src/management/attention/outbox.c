@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The notifications that wait for one channel. They go one at a time and in order, so that nobody
- * hears of the end of a matter before its beginning. One that fails is tried again, ever more
+ * hears of the end of a problem before its beginning. One that fails is tried again, ever more
  * seldom, if the channel allows that. The queue is in memory and short: when it is full, the oldest
  * is dropped. */
 #include "management/attention/outbox.h"

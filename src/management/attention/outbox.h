@@ -5,13 +5,13 @@
 
 #include "management/attention/notify.h"
 
-enum { NOTIFICATION_MATTERS = 20 }; /* Further ones are only counted. */
+enum { NOTIFICATION_PROBLEMS = 20 }; /* Further ones are only counted. */
 
-/* Returns a matter as a notification has it, without its "state". */
-json_t *notification_matter(const char *id, const struct finding *finding, int64_t since_ms);
-/* Returns the notification about such matters, each with a "state", or a test if there are none.
+/* Returns a problem as a notification has it, without its "state". */
+json_t *notification_problem(const char *id, const struct finding *finding, int64_t since_ms);
+/* Returns the notification about such problems, each with a "state", or a test if there are none.
  * docs/reference/attention.md has its form. */
-json_t *notification_new(struct control *c, const json_t *matters);
+json_t *notification_new(struct control *c, const json_t *problems);
 
 struct outbox;
 /* It is a task, which task_free() ends. NULL: out of memory. */

@@ -36,12 +36,12 @@ const char *connector_filter(const struct subject *s, const char *connector, con
 
 static bool store_refuses(const struct subject *s, struct finding *f)
 {
-    const char *text = x4_json_text_or(s->problem, "text", "");
+    const char *text = x4_json_text_or(s->fault, "text", "");
 
-    if (strcmp(x4_json_text_or(s->problem, "kind", ""), "store") != 0)
+    if (strcmp(x4_json_text_or(s->fault, "kind", ""), "store") != 0)
         return false;
     f->headline = "The store takes no mail";
-    f->text = TEXT("Store %s: %s", x4_json_text_or(s->problem, "object", ""), text);
+    f->text = TEXT("Store %s: %s", x4_json_text_or(s->fault, "object", ""), text);
     offer(f, "events", "severity:error since:-1h");
     offer(f, "command", "journalctl -u x400d -n 50; df -h");
     return true;
@@ -49,13 +49,13 @@ static bool store_refuses(const struct subject *s, struct finding *f)
 
 static bool does_not_listen(const struct subject *s, struct finding *f)
 {
-    if (strcmp(x4_json_text_or(s->problem, "kind", ""), "listener") != 0)
+    if (strcmp(x4_json_text_or(s->fault, "kind", ""), "listener") != 0)
         return false;
-    f->object = TEXT("%s", x4_json_text_or(s->problem, "object", ""));
-    f->headline = control_is_problem_of_users(s->c, s->problem) ? "Users cannot call us"
-                                                                : "Peers cannot call us";
-    f->text = TEXT("Stack %s %s", conf_dn_leaf(x4_json_text_or(s->problem, "object", "")),
-                   x4_json_text_or(s->problem, "text", ""));
+    f->object = TEXT("%s", x4_json_text_or(s->fault, "object", ""));
+    f->headline =
+        control_is_fault_of_users(s->c, s->fault) ? "Users cannot call us" : "Peers cannot call us";
+    f->text = TEXT("Stack %s %s", conf_dn_leaf(x4_json_text_or(s->fault, "object", "")),
+                   x4_json_text_or(s->fault, "text", ""));
     offer(f, "edit", "local-addresses");
     offer(f, "command", "ip -brief address; ss -ltnp");
     return true;
@@ -250,7 +250,7 @@ static bool standby_missing(const struct subject *s, struct finding *f)
 enum scope {
     ONCE,
     QUARANTINE,
-    EACH_PROBLEM,
+    EACH_FAULT,
     EACH_CONNECTOR,
     EACH_QUEUE,
     EACH_FLOW,
@@ -271,8 +271,8 @@ static const struct rule {
     bool alarm;
     rule_fn *holds;
 } rules[] = {
-    {"store", EACH_PROBLEM, ATTENTION_STOPPED, true, store_refuses},
-    {"listener", EACH_PROBLEM, ATTENTION_STOPPED, true, does_not_listen},
+    {"store", EACH_FAULT, ATTENTION_STOPPED, true, store_refuses},
+    {"listener", EACH_FAULT, ATTENTION_STOPPED, true, does_not_listen},
     {"lost-commits", EACH_INCIDENT, ATTENTION_STOPPED, true, commits_lost},
     {"restored", EACH_INCIDENT, ATTENTION_STOPPED, true, lost_by_restore},
     {"distress", EACH_INCIDENT, ATTENTION_STOPPED, true, distress_arrived},
@@ -336,7 +336,7 @@ static void test_rules(const struct subject *s, enum scope scope)
                              .alarm = r->alarm,
                              .count = 1,
                              .duty = s->duty,
-                             .urgent = scope == EACH_PROBLEM};
+                             .urgent = scope == EACH_FAULT};
         if (scope == EACH_CONNECTOR || scope == EACH_QUEUE) {
             f.object = s->queue->dn;
             f.count = s->queue->count - s->queue->held_count;
@@ -366,18 +366,18 @@ static void test_flow(void *ctx, const char *dn, enum mta_way way, struct mta_fl
 void attention_find(struct control *c, struct arena *arena, finding_fn *found, void *ctx)
 {
     struct subject s = {.c = c, .arena = arena, .found = found, .ctx = ctx};
-    json_t *problems = control_problems(c);
+    json_t *faults = control_faults(c);
     json_t *gateways = gateways_list(c), *agents = programs_agents(c);
     json_t *consoles = programs_consoles(c);
     json_t *files = trust_files(c->p.connectors);
     json_t *nodes = c->cluster_view && mta_does_upkeep(c->p.mta) ? control_all_nodes(c) : NULL;
 
     s.gateways = gateways;
-    s.has_problems = json_array_size(problems) > 0;
+    s.has_faults = json_array_size(faults) > 0;
     queue_statistics_refresh(c->statistics);
-    for (size_t i = 0; (s.problem = json_array_get(problems, i)) != NULL; i++)
-        test_rules(&s, EACH_PROBLEM);
-    json_decref(problems);
+    for (size_t i = 0; (s.fault = json_array_get(faults, i)) != NULL; i++)
+        test_rules(&s, EACH_FAULT);
+    json_decref(faults);
     for (size_t i = 0; (s.file = json_array_get(files, i)) != NULL; i++)
         test_rules(&s, EACH_FILE);
     json_decref(files);

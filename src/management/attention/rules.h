@@ -23,8 +23,8 @@ struct subject {
     struct arena *arena;
     finding_fn *found;
     void *ctx;
-    bool has_problems;             /* every scope: with the store or a listener of this node */
-    const json_t *problem;         /* EACH_PROBLEM */
+    bool has_faults;               /* every scope: with the store or a listener of this node */
+    const json_t *fault;           /* EACH_FAULT */
     const struct mta_queue *queue; /* EACH_QUEUE: of a connector, not empty */
     const struct mta_queue *duty;
     const char *name;
@@ -81,7 +81,7 @@ const json_t *gateway_of_queue(const struct subject *s);
 /* Whether the queue is that of a gateway about which a rule says why it takes no mail. */
 bool gateway_explains_queue(const struct subject *s);
 
-/* Whether the rule cannot-open has a matter for this connector. */
+/* Whether the rule cannot-open has a problem for this connector. */
 bool connector_is_stopped(const struct subject *s, const char *dn);
 
 /* Fills in the finding, and returns whether the rule holds. */

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Sums up the matters of each node in a digest, and words the verdict from all digests.
+/* Sums up the problems of each node in a digest, and words the verdict from all digests.
  *
- * A digest is {figures, worst}. The figures of nodes are added up; they count the matters by level,
- * the connectors that pass no mail, and the mail behind those that cannot be opened. "worst" is the
- * one matter that would give the verdict its words. */
+ * A digest is {figures, worst}. The figures of nodes are added up; they count the problems by
+ * level, the connectors that pass no mail, and the mail behind those that cannot be opened. "worst"
+ * is the one problem that would give the verdict its words. */
 #include "management/attention/verdict.h"
 
 #include "base/duration.h"
@@ -78,14 +78,14 @@ static int rank_of(const struct finding *f)
                        2 * (f->event || f->is_explained) + !f->urgent;
 }
 
-static void keep_if_worse(json_t *digest, json_t *matter)
+static void keep_if_worse(json_t *digest, json_t *problem)
 {
     const json_t *worst = json_object_get(digest, "worst");
-    const int64_t order = x4_json_int(matter, "rank") - x4_json_int(worst, "rank");
+    const int64_t order = x4_json_int(problem, "rank") - x4_json_int(worst, "rank");
 
-    if (matter && (!worst || order < 0 ||
-                   (!order && x4_json_int(matter, "since-ms") < x4_json_int(worst, "since-ms"))))
-        json_object_set(digest, "worst", matter);
+    if (problem && (!worst || order < 0 ||
+                    (!order && x4_json_int(problem, "since-ms") < x4_json_int(worst, "since-ms"))))
+        json_object_set(digest, "worst", problem);
 }
 
 static json_t *mail_in(const struct mta_queue *queue)
@@ -95,7 +95,7 @@ static json_t *mail_in(const struct mta_queue *queue)
                                  : NULL;
 }
 
-static void add_matter(void *ctx, const char *id, const struct finding *f, int64_t since_ms)
+static void add_problem(void *ctx, const char *id, const struct finding *f, int64_t since_ms)
 {
     const struct control *c = ((struct digesting *)ctx)->c;
     json_t *digest = ((struct digesting *)ctx)->digest;
@@ -104,7 +104,7 @@ static void add_matter(void *ctx, const char *id, const struct finding *f, int64
     json_t *figures = json_pack("{s:{s:i}, s:i, s:o*}", "matters", attention_levels[f->level], 1,
                                 "stopped-connectors", is_stopped, "stopped-mail",
                                 is_stopped ? mail_in(queue) : NULL);
-    json_t *matter =
+    json_t *problem =
         json_pack("{s:i, s:I, s:i, s:s, s:b, s:s, s:s, s:b, s:o*}", "rank", rank_of(f), "since-ms",
                   (json_int_t)since_ms, "verdict", (int)verdict_level_of(f), "rule", f->rule,
                   "is-soon", f->level == ATTENTION_SOON, "headline", f->headline, "node", c->p.node,
@@ -112,9 +112,9 @@ static void add_matter(void *ctx, const char *id, const struct finding *f, int64
 
     (void)id;
     control_add_figures(json_object_get(digest, "figures"), figures);
-    keep_if_worse(digest, matter);
+    keep_if_worse(digest, problem);
     json_decref(figures);
-    json_decref(matter);
+    json_decref(problem);
 }
 
 static void keep_worst_of_object(void *by_object, const char *id, const struct finding *f,
@@ -159,7 +159,7 @@ json_t *attention_digest(struct control *c)
     attention_evaluate(c);
     attention_each_open(c, keep_worst_state, d.by_connector);
     d.digest = digest_new(&d);
-    attention_each_open(c, add_matter, &d);
+    attention_each_open(c, add_problem, &d);
     json_decref(d.by_connector);
     return d.digest;
 }
@@ -260,7 +260,7 @@ static void say_what_is_wrong(struct buf *headline, struct buf *detail, const st
                f->passing == f->connectors) {
         buf_text(detail, "No connector has failed.");
     } else if (x4_json_flag(worst, "is-soon") || !mail) {
-        /* Such a matter may last for weeks, and must not hide whether mail flows. */
+        /* Such a problem may last for weeks, and must not hide whether mail flows. */
         say_flow(detail, f);
         buf_u8(detail, '.');
     } else {
@@ -276,7 +276,7 @@ static void say_what_is_wrong(struct buf *headline, struct buf *detail, const st
 json_t *verdict_from(const struct control *c, json_t *digest)
 {
     struct facts f = {.figures = json_object_get(digest, "figures"), .now_ms = mta_wall(c->p.mta)};
-    json_t *matters = json_object(), *verdict;
+    json_t *problems = json_object(), *verdict;
     struct buf headline, detail;
     int64_t level;
 
@@ -290,12 +290,12 @@ json_t *verdict_from(const struct control *c, json_t *digest)
     (level == VERDICT_OK ? say_nothing_is_wrong : say_what_is_wrong)(&headline, &detail, &f);
     for (int i = 0; i < ATTENTION_SOLVED; i++)
         json_object_set_new(
-            matters, attention_levels[i],
+            problems, attention_levels[i],
             json_integer(x4_json_int(json_object_get(f.figures, "matters"), attention_levels[i])));
     verdict =
         json_pack("{s:s, s:o, s:o, s:o, s:{s:I, s:I}}", "level", verdict_levels[level], "text",
                   control_string_of(&headline, ""), "detail", control_string_of(&detail, ""),
-                  "matters", matters, "connectors", "all", f.connectors, "passing", f.passing);
+                  "matters", problems, "connectors", "all", f.connectors, "passing", f.passing);
     json_decref(digest);
     return verdict;
 }

@@ -12,7 +12,7 @@
 enum verdict_level { VERDICT_OK, VERDICT_WARNING, VERDICT_CRITICAL };
 extern const char *const verdict_levels[VERDICT_CRITICAL + 1]; /* their names in the API */
 
-/* What a single matter makes of the verdict. */
+/* What a single problem makes of the verdict. */
 enum verdict_level verdict_level_of(const struct finding *finding);
 
 /* Returns a Verdict of the API. Takes the reference of this node's digest. */

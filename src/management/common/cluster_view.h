@@ -14,7 +14,7 @@ struct cluster_node {
     int flags;
     int speaks;      /* the highest schema of the database that its program knows */
     int64_t version; /* of the configuration that is in force there */
-    /* What control_own_node() gives on that node, and the "digest" of its matters, as JSON. It is
+    /* What control_own_node() gives on that node, and the "digest" of its problems, as JSON. It is
      * empty while the node starts. */
     struct slice figures;
 };

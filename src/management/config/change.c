@@ -33,14 +33,14 @@ struct change {
     struct task task;
     struct prepared *prepared;
     bool dry_run;
-    bool if_harmless, is_withheld;
+    bool if_no_impact, is_withheld;
     bool committing;
     bool abandoned; /* The MTA began to stop while the store was being read. */
     /* Once the change is in force here, other nodes are awaited until this monotonic time. */
     int64_t wait_until;
     json_t *changes;  /* removed objects come first */
     json_t *warnings; /* texts */
-    json_t *harms;
+    json_t *impact;
     struct later_edits later_edits;
     json_t *stranded;            /* names of removed connectors that have a queue */
     size_t checked;              /* how many of the changes have been checked for removals */
@@ -51,8 +51,8 @@ struct change {
     json_t *sheet;        /* the report of an import */
     size_t shown;         /* how many of the changes the answer has */
     int64_t reverts;
-    const struct conf_object *heir; /* see struct admin_change */
-    const char *comment;            /* lives as long as the reply */
+    const struct conf_object *target; /* see struct admin_change */
+    const char *comment;              /* lives as long as the reply */
 
     /* While the answer is printed: */
     size_t list, at; /* the next element */
@@ -129,7 +129,7 @@ static void answer(struct change *ch)
 {
     ch->rest =
         task_keep(ch, json_pack("{s:I, s:O*, s:O*, s:o*}", "revision", revision_in_force(ch),
-                                "harms", json_array_size(ch->harms) ? ch->harms : NULL, "queued",
+                                "harms", json_array_size(ch->impact) ? ch->impact : NULL, "queued",
                                 ch->queued, "withheld", ch->is_withheld ? json_true() : NULL));
     if (ch->sheet)
         json_object_set(ch->rest, "sheet", ch->sheet);
@@ -167,24 +167,24 @@ static bool contains(const json_t *array, const json_t *value)
     return false;
 }
 
-/* Puts the change in force. Problems that were not there before become warnings. */
+/* Puts the change in force. Faults that were not there before become warnings. */
 static void put_in_force(struct change *ch)
 {
-    json_t *before = control_problems(ch->task.c);
+    json_t *before = control_faults(ch->task.c);
     json_t *after;
     size_t i;
-    json_t *problem;
+    json_t *fault;
 
     mta_adopt(ch->task.c->p.mta, &ch->prepared->settings);
     trust_take_files(ch->task.c->p.connectors, ch->prepared->large_files);
     control_follow_directory(ch->task.c);
-    after = control_problems(ch->task.c);
-    json_array_foreach(after, i, problem)
+    after = control_faults(ch->task.c);
+    json_array_foreach(after, i, fault)
     {
-        if (!contains(before, problem))
-            json_array_append_new(ch->warnings,
-                                  json_sprintf("%s: %s", x4_json_text(problem, "object"),
-                                               x4_json_text(problem, "text")));
+        if (!contains(before, fault))
+            json_array_append_new(
+                ch->warnings,
+                json_sprintf("%s: %s", x4_json_text(fault, "object"), x4_json_text(fault, "text")));
     }
     json_decref(before);
     json_decref(after);
@@ -206,8 +206,8 @@ static void log_applied(const struct change *ch)
         CONTROL_EVENT(ch->task.c, EVENT_CONFIG_REVERTED,
                       EV_STR("user", admin_reply_user(ch->task.reply)),
                       EV_INT("reverted", ch->reverts), EV_INT("revision", revision_in_force(ch)));
-    if (ch->heir)
-        remains_log_inherited(ch->task.c, ch->changes, ch->heir->dn, ch->task.reply);
+    if (ch->target)
+        orphans_log_given(ch->task.c, ch->changes, ch->target->dn, ch->task.reply);
     buf_free(&objects);
     control_audit_accounts(ch->task.c, ch->changes, admin_reply_user(ch->task.reply));
 }
@@ -357,7 +357,7 @@ static bool check_next_removal(struct change *ch)
         return true;
     if (class_->id == CONF_CONNECTOR)
         warn_of_connector(ch, dn);
-    else if (class_->id == CONF_MAILBOX && !ch->heir)
+    else if (class_->id == CONF_MAILBOX && !ch->target)
         entry_counts_add(&ch->removed, slice_str(dn));
     return true;
 }
@@ -410,24 +410,24 @@ static int read_later_edits(struct store *reader, void *ctx)
     return later_edits_read(&ch->later_edits, reader);
 }
 
-static void warn_of_harms(void *ctx)
+static void warn_of_impact(void *ctx)
 {
     struct change *ch = ctx;
-    json_t *harm;
+    json_t *warning;
     size_t i;
 
     if (!ch->abandoned && !later_edits_are_read(&ch->later_edits)) {
-        task_read(ch, read_later_edits, warn_of_harms);
+        task_read(ch, read_later_edits, warn_of_impact);
         return;
     }
-    ch->harms = task_keep(ch, harms_json(ch->prepared->harms));
-    if (ch->abandoned || !ch->harms) {
+    ch->impact = task_keep(ch, impact_json(ch->prepared->impact));
+    if (ch->abandoned || !ch->impact) {
         refuse_change(ch, ch->abandoned ? X4_EBUSY : X4_ENOMEM);
         return;
     }
-    json_array_foreach(ch->harms, i, harm)
-        json_array_append(ch->warnings, json_object_get(harm, "text"));
-    if (ch->if_harmless && !ch->dry_run && json_array_size(ch->harms) > 0)
+    json_array_foreach(ch->impact, i, warning)
+        json_array_append(ch->warnings, json_object_get(warning, "text"));
+    if (ch->if_no_impact && !ch->dry_run && json_array_size(ch->impact) > 0)
         ch->dry_run = ch->is_withheld = true;
     warn_of_files(ch);
     continue_change(ch);
@@ -464,8 +464,8 @@ void control_change(void *ctx, const struct admin_change *request, struct admin_
         error = control_prepare(c, &prepared, text, sizeof(text));
     }
     if (!error)
-        error = novelty_check_nodes(c, ((struct prepared *)prepared.prepared)->novelty, text,
-                                    sizeof(text));
+        error = new_attribute_check_nodes(c, ((struct prepared *)prepared.prepared)->new_attribute,
+                                          text, sizeof(text));
     if (error)
         admin_reply_error(reply, error, "%s", *text ? text : x4_strerror(error));
     ch = error ? NULL : task_new_with_timer(c, reply, sizeof(*ch), clear_change, continue_change);
@@ -477,21 +477,21 @@ void control_change(void *ctx, const struct admin_change *request, struct admin_
     *ch = (struct change){.task = ch->task,
                           .prepared = prepared.prepared,
                           .dry_run = prepared.dry_run,
-                          .if_harmless = prepared.if_harmless,
+                          .if_no_impact = prepared.if_no_impact,
                           .is_withheld = prepared.is_withheld,
                           .changes = json_incref(request->diff),
                           .not_reverted = json_incref(request->not_reverted),
                           .shown = request->shown,
                           .reverts = request->reverts,
-                          .heir = request->heir,
+                          .target = request->target,
                           .comment = request->comment ? request->comment : "",
                           .warnings = json_array()};
     ch->sheet = request->sheet ? task_keep(ch, json_incref(request->sheet)) : NULL;
     ch->stranded = task_keep(ch, json_array());
     c->changing = ch;
-    later_edits_init(&ch->later_edits, c, &prepared, ch->prepared->harms);
+    later_edits_init(&ch->later_edits, c, &prepared, ch->prepared->impact);
     if (ch->warnings && ch->stranded)
-        warn_of_harms(ch);
+        warn_of_impact(ch);
     else
         refuse_change(ch, X4_ENOMEM);
 }

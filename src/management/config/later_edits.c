@@ -10,10 +10,10 @@
 enum { PARTS_MAX = 64 };
 
 void later_edits_init(struct later_edits *edits, const struct control *c,
-                      const struct admin_change *change, struct harms *harms)
+                      const struct admin_change *change, struct impact *impact)
 {
     *edits = (struct later_edits){
-        .harms = harms, .difference = change->diff, .removes_unnamed = change->removes_unnamed};
+        .impact = impact, .difference = change->diff, .removes_unnamed = change->removes_unnamed};
     revision_reader_init(&edits->reader, c, true);
     edits->next = change->is_file ? edits->reader.head.revision : 0;
 }
@@ -33,12 +33,12 @@ static int read_revision(struct later_edits *edits)
         json_is_false(json_object_get(record, "by-file")) && d.end - d.next <= PARTS_MAX;
 
     if (is_edit && edits->difference) {
-        harms_begin_history(edits->harms, edits->difference, edits->removes_unnamed);
+        impact_begin_history(edits->impact, edits->difference, edits->removes_unnamed);
         edits->difference = NULL;
     }
     while (!error && is_edit && d.next < d.end) {
         error = revision_read_part(&edits->reader, &d);
-        harms_check_revision(edits->harms, record, d.changes);
+        impact_check_revision(edits->impact, record, d.changes);
     }
     edits->next = error ? 0 : d.revision - 1;
     json_decref(d.changes);

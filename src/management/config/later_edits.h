@@ -8,15 +8,15 @@
 
 struct later_edits {
     struct revision_reader reader;
-    struct harms *harms;
+    struct impact *impact;
     const json_t *difference; /* that the file makes; NULL once the impact has been given it */
     bool removes_unnamed;
     int64_t next; /* the revision to read; 1 and below: all have been read */
 };
 
-/* Call this on the event loop. The harms and the difference of the change are borrowed. */
+/* Call this on the event loop. The impact and the difference of the change are borrowed. */
 void later_edits_init(struct later_edits *edits, const struct control *c,
-                      const struct admin_change *change, struct harms *harms);
+                      const struct admin_change *change, struct impact *impact);
 void later_edits_free(struct later_edits *edits);
 /* Reads the next portion, on a reading thread. A history that is damaged ends the search and is no
  * error, because it must not keep anybody from changing the configuration. */

@@ -17,7 +17,7 @@ enum { OLD_SCHEMA = 1 }; /* of PostgreSQL; a node that knows no later one is of 
 enum { CONNECTOR_ROWS = 2 };
 
 /* The newest come first, because most nodes lack them. */
-static const struct novelty novelties[] = {
+static const struct new_attribute new_attributes[] = {
     {"0.4", "aftn-gateway", "connector"},
     {"0.4", "gateway", "connector"},
     {"0.4", "aftn-gateway", "drop-labels-up-to"},
@@ -51,7 +51,7 @@ static const struct novelty novelties[] = {
     {"0.3", "stack", "serves"},
 };
 
-static bool has(const struct conf_object *object, const struct novelty *n)
+static bool has(const struct conf_object *object, const struct new_attribute *n)
 {
     return object && strcmp(object->class_->name, n->class_name) == 0 &&
            (!n->attribute || json_object_get(object->json, n->attribute));
@@ -60,53 +60,54 @@ static bool has(const struct conf_object *object, const struct novelty *n)
 static void look_at(void *ctx, enum directory_change change, const struct conf_object *before,
                     const struct conf_object *after)
 {
-    const struct novelty **found = ctx;
+    const struct new_attribute **found = ctx;
 
     (void)change;
-    for (size_t i = CONNECTOR_ROWS; i < sizeof(novelties) / sizeof(*novelties); i++) {
-        if ((!*found || *found > &novelties[i]) && has(after, &novelties[i]) &&
-            !has(before, &novelties[i]))
-            *found = &novelties[i];
+    for (size_t i = CONNECTOR_ROWS; i < sizeof(new_attributes) / sizeof(*new_attributes); i++) {
+        if ((!*found || *found > &new_attributes[i]) && has(after, &new_attributes[i]) &&
+            !has(before, &new_attributes[i]))
+            *found = &new_attributes[i];
     }
 }
 
-const struct novelty *novelty_find(const struct directory *before, const struct directory *after)
+const struct new_attribute *new_attribute_find(const struct directory *before,
+                                               const struct directory *after)
 {
-    const struct novelty *found = NULL;
+    const struct new_attribute *found = NULL;
 
     for (const struct conf_object *o = NULL; (o = conf_next_served(after, o));) {
         if (conf_must_store_connector(after, o) &&
             !conf_must_store_connector(before, directory_find(before, o->dn)))
-            found = novelties;
+            found = new_attributes;
     }
     directory_diff(before, after, look_at, &found);
     return found;
 }
 
 /* A node publishes its version a moment after its start. Until then only its schema tells. */
-static bool lacks(const struct cluster_node *node, const struct novelty *novelty)
+static bool lacks(const struct cluster_node *node, const struct new_attribute *new_attribute)
 {
     json_t *figures = x4_json_parse(node->figures);
     const char *version = x4_json_text(figures, "version");
-    const bool is_older = version && strverscmp(version, novelty->release) < 0;
+    const bool is_older = version && strverscmp(version, new_attribute->release) < 0;
 
     json_decref(figures);
     return is_older || node->speaks == OLD_SCHEMA;
 }
 
-int novelty_check_nodes(const struct control *c, const struct novelty *novelty, char *text,
-                        size_t size)
+int new_attribute_check_nodes(const struct control *c, const struct new_attribute *new_attribute,
+                              char *text, size_t size)
 {
     const struct cluster_snapshot *view = cluster_snapshot(c);
 
-    for (size_t i = 0; novelty && i < view->node_count; i++) {
-        if (view->nodes[i].dead || !lacks(&view->nodes[i], novelty))
+    for (size_t i = 0; new_attribute && i < view->node_count; i++) {
+        if (view->nodes[i].dead || !lacks(&view->nodes[i], new_attribute))
             continue;
         snprintf(text, size,
                  "node %s runs an older release, which does not know the %s %s; upgrade all nodes "
                  "first. Nothing was changed",
-                 view->nodes[i].name, novelty->attribute ? "attribute" : "class",
-                 novelty->attribute ? novelty->attribute : novelty->class_name);
+                 view->nodes[i].name, new_attribute->attribute ? "attribute" : "class",
+                 new_attribute->attribute ? new_attribute->attribute : new_attribute->class_name);
         return X4_ESTATE;
     }
     return X4_OK;

@@ -7,14 +7,15 @@
 #include "conf/directory/directory.h"
 #include "management/common/common.h"
 
-struct novelty {
+struct new_attribute {
     const char *release; /* the first that has it */
     const char *class_name;
     const char *attribute; /* NULL: the whole class is new */
 };
 
 /* Returns the newest that the change brings in, or NULL. It takes too long for the event loop. */
-const struct novelty *novelty_find(const struct directory *before, const struct directory *after);
+const struct new_attribute *new_attribute_find(const struct directory *before,
+                                               const struct directory *after);
 /* Returns X4_ESTATE, and says why, if something is new and an old node runs. */
-int novelty_check_nodes(const struct control *c, const struct novelty *novelty, char *text,
-                        size_t size);
+int new_attribute_check_nodes(const struct control *c, const struct new_attribute *new_attribute,
+                              char *text, size_t size);

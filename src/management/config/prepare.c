@@ -28,7 +28,7 @@ void control_prepared_free(void *ctx)
     mta_settings_free(&p->settings);
     store_abandon(&p->txn);
     json_decref(p->files);
-    harms_free(&p->harms);
+    impact_free(&p->impact);
     trust_read_ahead_free(&p->large_files);
     free(p);
 }
@@ -58,9 +58,9 @@ static void put_change(void *ctx, enum directory_change change, const struct con
     if (change == DIRECTORY_REMOVED && before->class_->id == CONF_ACCOUNT)
         control_forget_account(p->txn, before->dn);
     if (change == DIRECTORY_REMOVED && before->class_->id == CONF_MAILBOX && !p->renamed)
-        remains_set_aside(p->txn, p->request, before->dn);
+        orphans_set_aside(p->txn, p->request, before->dn);
     if (change == DIRECTORY_ADDED && after->class_->id == CONF_MAILBOX)
-        remains_settle_for_new_mailbox(p->txn, p->request, after->dn);
+        orphans_settle_for_new_mailbox(p->txn, p->request, after->dn);
     if (change == DIRECTORY_ADDED && p->renamed)
         control_put_rename(p->txn, p->request, p->renamed, after->dn);
     if (change == DIRECTORY_REMOVED && has_records(before))
@@ -92,9 +92,9 @@ int control_prepare(void *ctx, struct admin_change *change, char *text, size_t s
     int error = p ? mta_prepare(c->p.mta, change->after, &p->settings, text, size) : X4_ENOMEM;
 
     if (!error) {
-        p->harms = harms_find(mta_settings_in_force(c->p.mta), p->settings, change->heir,
-                              change->time_ms, mta_io(c->p.mta));
-        error = p->harms ? X4_OK : X4_ENOMEM;
+        p->impact = impact_find(mta_settings_in_force(c->p.mta), p->settings, change->target,
+                                change->time_ms, mta_io(c->p.mta));
+        error = p->impact ? X4_OK : X4_ENOMEM;
     }
     if (!error && !change->dry_run) {
         p->txn = store_begin(control_store(c));
@@ -118,11 +118,11 @@ int control_prepare(void *ctx, struct admin_change *change, char *text, size_t s
         control_prepared_free(p);
     if (error)
         return error;
-    p->needs_preview = (change->dry_run || change->if_harmless) &&
+    p->needs_preview = (change->dry_run || change->if_no_impact) &&
                        !x4_json_text(json_array_get(change->diff, 0), "renamed-to") &&
                        reroute_preview_is_needed(change->diff);
     if (store_is_shared(control_store(c)))
-        p->novelty = novelty_find(change->before, change->after);
+        p->new_attribute = new_attribute_find(change->before, change->after);
     p->files = trust_try_files(mta_io(c->p.mta), change->before, change->after,
                                mta_settings_server(p->settings), &p->large_files);
     change->prepared = p;

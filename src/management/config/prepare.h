@@ -16,9 +16,9 @@ struct prepared {
     const struct conf_object *renamed; /* as it was before; a change renames at most one object */
     int64_t revision_part; /* the new value of control.revision_part, after the commit */
     bool needs_preview;    /* It may end as a dry run, and may alter routes. */
-    struct harms *harms;
-    const struct novelty *novelty; /* or NULL */
-    json_t *files;                 /* the certificate files that the change names newly */
+    struct impact *impact;
+    const struct new_attribute *new_attribute; /* or NULL */
+    json_t *files; /* the certificate files that the change names newly */
     struct trust_read_ahead *large_files;
 };
 

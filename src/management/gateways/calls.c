@@ -44,8 +44,8 @@ static json_t *words_for_other(const struct conf_object *connector, const json_t
 }
 
 /* Makes an observation from the API's type Ping. */
-static json_t *sighting_of_test(const struct control *c, const struct known_gateway *k,
-                                const json_t *ping)
+static json_t *observation_of_test(const struct control *c, const struct known_gateway *k,
+                                   const json_t *ping)
 {
     const json_t *refused = json_object_get(ping, "refused");
     const bool is_there = !x4_json_text_is(refused, "side", "network") &&
@@ -111,7 +111,7 @@ static void tested(void *ctx, json_t *ping)
             set_text(&k->unreached,
                      why_unreached(t->all->task.c, k, json_object_get(ping, "refused")));
         else
-            gateway_sight(t->all, k, sighting_of_test(t->all->task.c, k, ping));
+            gateway_set_observation(t->all, k, observation_of_test(t->all->task.c, k, ping));
         gateway_keep_told(t->all, k);
     }
     json_decref(ping);
@@ -154,9 +154,9 @@ static void test_if_due(struct gateways *all, struct known_gateway *k)
         return;
     k->test_at = control_now(c) + TEST_AGAIN_MS;
     if (!gateway_connector(c, k))
-        gateway_sight(all, k,
-                      json_pack("{s:s, s:s}", "state", "stopped", "why",
-                                "it has not been heard from, and it names no connector"));
+        gateway_set_observation(all, k,
+                                json_pack("{s:s, s:s}", "state", "stopped", "why",
+                                          "it has not been heard from, and it names no connector"));
     call(all, k);
 }
 

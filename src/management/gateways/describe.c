@@ -145,8 +145,8 @@ static bool holds_old_mail(const struct control *c, const struct conf_object *co
 
 static json_t *row_of(struct control *c, const struct known_gateway *k)
 {
-    static const char *const of_sighting[] = {"state", "why",           "since-ms",   "source",
-                                              "node",  "other-answers", "awaits-mail"};
+    static const char *const of_observation[] = {"state", "why",           "since-ms",   "source",
+                                                 "node",  "other-answers", "awaits-mail"};
     static const char *const of_told[] = {"program",    "version", "started-ms", "certificate",
                                           "other-side", "counts",  "channel",    "flows"};
     static const char *const lasting[] = {"version", "certificate", "channel"};
@@ -165,8 +165,8 @@ static json_t *row_of(struct control *c, const struct known_gateway *k)
 
     if (object && k->is_aftn)
         json_object_set_new(row, "aftn-address", json_string(conf_str(object, "aftn-address")));
-    for (size_t i = 0; i < sizeof(of_sighting) / sizeof(*of_sighting); i++)
-        json_object_set(row, of_sighting[i], json_object_get(k->best, of_sighting[i]));
+    for (size_t i = 0; i < sizeof(of_observation) / sizeof(*of_observation); i++)
+        json_object_set(row, of_observation[i], json_object_get(k->best, of_observation[i]));
     for (size_t i = 0; i < sizeof(of_told) / sizeof(*of_told); i++)
         json_object_set(row, of_told[i], json_object_get(told, of_told[i]));
     for (size_t i = 0; i < sizeof(lasting) / sizeof(*lasting); i++)

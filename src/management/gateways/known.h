@@ -35,8 +35,8 @@ struct known_gateway {
     char dn[CONF_DN_MAX + 1];
     const struct side_program *program;
     bool is_elsewhere; /* It is served by another MTA of the site. */
-    json_t *own;       /* this node's sighting, or NULL */
-    json_t *best;      /* the best sighting of all nodes, or NULL */
+    json_t *own;       /* this node's observation, or NULL */
+    json_t *best;      /* the best observation of all nodes, or NULL */
     int64_t heard_at;  /* monotonic: its last observation came to this node */
     int64_t test_at;   /* monotonic: when it is called unless it speaks before */
     bool is_being_tested;
@@ -56,7 +56,7 @@ enum heard_kind {
     HEARD_GATEWAYS,   /* by DN: {node, told, unreached}, from when it last spoke */
     HEARD_DISMISSALS, /* by DN, or FIRST_CONSOLE: when the alarm about it was last ended */
     HEARD_CONSOLES,   /* by node and certificate; the observation is the gist */
-    HEARD_FAULTS,     /* by DN: the sighting of a gateway that is stopped or blocked */
+    HEARD_FAULTS,     /* by DN: the observation of a gateway that is stopped or blocked */
     HEARD_KINDS,
     HEARD_SHARED = HEARD_CONSOLES /* Nodes keep reading each other's notes of the kinds before. */
 };
@@ -74,10 +74,10 @@ struct gateways {
     struct list waiters; /* of relay.c, the oldest first */
 };
 
-static inline bool is_speaking(const json_t *sighting)
+static inline bool is_speaking(const json_t *observation)
 {
-    return x4_json_text_is(sighting, "source", "told") &&
-           !x4_json_text_is(sighting, "state", "stopped");
+    return x4_json_text_is(observation, "source", "told") &&
+           !x4_json_text_is(observation, "state", "stopped");
 }
 
 /* Takes the reference to the text, which may be NULL. */
@@ -92,8 +92,8 @@ static inline void set_text(json_t **place, json_t *text)
 /* Makes the list follow the configuration. Returns NULL before the MTA has started. */
 struct gateways *gateways_in_force(struct control *c);
 struct known_gateway *gateway_find(const struct gateways *all, const char *dn);
-/* Takes the sighting over. */
-void gateway_sight(struct gateways *all, struct known_gateway *k, json_t *sighting);
+/* Takes the observation over. */
+void gateway_set_observation(struct gateways *all, struct known_gateway *k, json_t *observation);
 void gateway_call_if_due(struct gateways *all, struct known_gateway *k);
 /* These return the connector that leads to it, or NULL. */
 const struct conf_object *gateway_connector_object(const struct control *c,

@@ -208,14 +208,14 @@ const char *records_deferral_key(const struct known_gateway *k, const char *mts_
 
 bool records_keep_deferral(json_t *table, size_t most, const char *key, json_t *words)
 {
-    const bool is_news = !json_equal(json_object_get(table, key), words);
+    const bool is_new = !json_equal(json_object_get(table, key), words);
 
     json_incref(words);
     json_object_del(table, key); /* It moves to the end. */
     json_object_set_new(table, key, words);
     if (json_object_size(table) > most)
         json_object_del(table, json_object_iter_key(json_object_iter(table)));
-    return is_news;
+    return is_new;
 }
 
 /* Returns whether the deferral is to be tracked. A message may be put off hundreds of times with

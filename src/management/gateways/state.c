@@ -53,13 +53,13 @@ const struct mta_queue *gateway_queue(const struct control *c, const struct know
 }
 
 /* Without this, all would look well after a restart until the silent gateway has been called. */
-static void remember_fault(struct gateways *all, const char *dn, json_t *sighting)
+static void remember_fault(struct gateways *all, const char *dn, json_t *observation)
 {
     const json_t *last = json_object_get(all->heard[HEARD_FAULTS], dn);
-    const char *why = x4_json_text(sighting, "why");
+    const char *why = x4_json_text(observation, "why");
 
     if (why ? !x4_json_text_is(last, "why", why) : last != NULL)
-        heard_set(all, HEARD_FAULTS, dn, why ? sighting : NULL);
+        heard_set(all, HEARD_FAULTS, dn, why ? observation : NULL);
 }
 
 /* ---- the gateways of the configuration ------------------------------------------------------- */
@@ -130,62 +130,63 @@ struct gateways *gateways_in_force(struct control *c)
     return all;
 }
 
-/* ---- sightings ------------------------------------------------------------------------------- */
+/* ---- observations -------------------------------------------------------------------------------
+ */
 
-static void consider(struct known_gateway *k, json_t *sighting)
+static void consider(struct known_gateway *k, json_t *observation)
 {
     const bool is_better =
-        !k->best || (is_speaking(sighting) != is_speaking(k->best)
-                         ? is_speaking(sighting)
-                         : x4_json_int(sighting, "as-of-ms") > x4_json_int(k->best, "as-of-ms"));
+        !k->best || (is_speaking(observation) != is_speaking(k->best)
+                         ? is_speaking(observation)
+                         : x4_json_int(observation, "as-of-ms") > x4_json_int(k->best, "as-of-ms"));
 
-    if (json_is_object(sighting) && is_better) {
+    if (json_is_object(observation) && is_better) {
         json_decref(k->best);
-        k->best = json_incref(sighting);
+        k->best = json_incref(observation);
     }
 }
 
 /* The gateway keeps the time since when it has been in that state. */
-void gateway_sight(struct gateways *all, struct known_gateway *k, json_t *sighting)
+void gateway_set_observation(struct gateways *all, struct known_gateway *k, json_t *observation)
 {
     const struct control *c = all->task.c;
-    const char *state = x4_json_text_or(sighting, "state", "");
+    const char *state = x4_json_text_or(observation, "state", "");
     const bool stays = x4_json_text_is(k->best, "state", state);
 
-    if (!sighting)
+    if (!observation)
         return;
-    if (!json_object_get(sighting, "since-ms"))
+    if (!json_object_get(observation, "since-ms"))
         json_object_set_new(
-            sighting, "since-ms",
+            observation, "since-ms",
             json_integer(stays ? x4_json_int(k->best, "since-ms") : mta_wall(c->p.mta)));
-    json_object_set_new(sighting, "as-of-ms",
-                        json_integer(is_speaking(sighting) && is_speaking(k->own)
+    json_object_set_new(observation, "as-of-ms",
+                        json_integer(is_speaking(observation) && is_speaking(k->own)
                                          ? x4_json_int(k->own, "as-of-ms")
                                          : mta_wall(c->p.mta)));
     if (c->cluster_view)
-        json_object_set_new(sighting, "node", json_string(c->p.node));
+        json_object_set_new(observation, "node", json_string(c->p.node));
     json_decref(k->own);
     json_decref(k->best);
-    k->own = sighting;
-    k->best = json_incref(sighting);
+    k->own = observation;
+    k->best = json_incref(observation);
     if (!c->cluster_view)
-        remember_fault(all, k->dn, sighting);
+        remember_fault(all, k->dn, observation);
 }
 
 json_t *gateways_published(const struct control *c)
 {
     const struct gateways *all = c->gateways;
-    json_t *sightings = all && all->count ? json_object() : NULL, *unreached;
+    json_t *observations = all && all->count ? json_object() : NULL, *unreached;
 
-    if (!sightings)
+    if (!observations)
         return NULL;
     unreached = json_object();
     for (size_t i = 0; i < all->count; i++) {
-        json_object_set(sightings, all->known[i]->dn, all->known[i]->own);
+        json_object_set(observations, all->known[i]->dn, all->known[i]->own);
         json_object_set(unreached, all->known[i]->dn, all->known[i]->unreached);
     }
-    return json_pack("{s:o, s:o, s:o}", "sightings", sightings, "unreached", unreached, "deferrals",
-                     json_copy(all->latest));
+    return json_pack("{s:o, s:o, s:o}", "sightings", observations, "unreached", unreached,
+                     "deferrals", json_copy(all->latest));
 }
 
 static void learn_from(struct gateways *all, const struct cluster_node *node)
@@ -217,7 +218,7 @@ static void learn_from(struct gateways *all, const struct cluster_node *node)
     json_decref(row);
 }
 
-/* A sighting goes away with the node that has published it, so all nodes keep the last trouble
+/* An observation goes away with the node that has published it, so all nodes keep the last fault
  * until they know better. What a running gateway says is not kept: it would count as a sign of
  * life for ever. */
 static void remember_in_cluster(struct gateways *all, struct known_gateway *k)
@@ -256,11 +257,11 @@ static void tick(void *ctx)
         struct known_gateway *k = all->known[i];
 
         if (is_speaking(k->own) && control_now(c) >= k->heard_at + SILENCE_MS)
-            gateway_sight(all, k,
-                          json_pack("{s:s, s:s*, s:O}", "state",
-                                    x4_json_text(k->own, "why") ? "blocked" : "unknown", "why",
-                                    x4_json_text(k->own, "why"), "told",
-                                    json_object_get(k->own, "told")));
+            gateway_set_observation(all, k,
+                                    json_pack("{s:s, s:s*, s:O}", "state",
+                                              x4_json_text(k->own, "why") ? "blocked" : "unknown",
+                                              "why", x4_json_text(k->own, "why"), "told",
+                                              json_object_get(k->own, "told")));
         json_decref(k->best);
         k->best = json_incref(k->own);
     }
@@ -347,7 +348,7 @@ static void carry_over(json_t *told, const json_t *last)
                         x4_json_text(other_side, "problem") ? other_side : NULL));
 }
 
-static json_t *sighting_of_told(json_t *told, int64_t now_ms)
+static json_t *observation_of_told(json_t *told, int64_t now_ms)
 {
     const json_t *other_side = json_object_get(told, "other-side");
     const char *problem = x4_json_text(other_side, "problem");
@@ -380,7 +381,7 @@ static void hear(struct gateways *all, struct known_gateway *k, json_t *told, co
 
     json_object_set(told, "channel", k->channel);
     carry_over(told, json_object_get(json_object_get(all->heard[HEARD_GATEWAYS], k->dn), "told"));
-    gateway_sight(all, k, sighting_of_told(told, mta_wall(all->task.c->p.mta)));
+    gateway_set_observation(all, k, observation_of_told(told, mta_wall(all->task.c->p.mta)));
     gateway_keep_told(all, k);
     k->heard_at = control_now(all->task.c);
     k->test_at = k->heard_at + SILENCE_MS;

@@ -8,7 +8,7 @@
 
 /* The tables at one time, before and after the change. */
 struct takeover {
-    struct harms *h;
+    struct impact *h;
     const struct conf_object *edition;
     const struct amhs_tables *before, *after;
 };
@@ -19,17 +19,17 @@ static void tell_conflict(void *ctx, enum amhs_table table, const char *row, con
 
     arena_reset(&t->h->arena);
     /* The conflicts of the old tables come first, without an edition, and are only noted. */
-    if (harm_is_first(t->h, HARM_AFTN_UNREACHABLE, slice_str(row)) && t->edition)
-        harm_report(t->h, HARM_AFTN_UNREACHABLE, t->edition,
-                    "the %s %s and %s contradict each other, so neither is used",
-                    amhs_table_name(table), row, other);
+    if (impact_is_first(t->h, IMPACT_AFTN_UNREACHABLE, slice_str(row)) && t->edition)
+        impact_report(t->h, IMPACT_AFTN_UNREACHABLE, t->edition,
+                      "the %s %s and %s contradict each other, so neither is used",
+                      amhs_table_name(table), row, other);
 }
 
 /* Tries one address of each row of the old domains or locations. */
 static void check_rows(const struct takeover *t, const struct conf_object *old,
                        enum amhs_table table)
 {
-    struct harms *h = t->h;
+    struct impact *h = t->h;
 
     for (size_t i = 0; i < conf_count(old, amhs_table_name(table)); i++) {
         const char *row = conf_item(old, amhs_table_name(table), i);
@@ -42,46 +42,46 @@ static void check_rows(const struct takeover *t, const struct conf_object *old,
             letters[n] = (char)(pattern[n] == '*' ? letters[n] : pattern[n]);
         arena_reset(&h->arena);
         if (amhs_to_or(t->before, slice_str(letters), &h->arena, &was) ||
-            !harm_route(h, h->before, &was.name.address))
+            !impact_route(h, h->before, &was.name.address))
             continue;
         if (amhs_to_or(t->after, slice_str(letters), &h->arena, &is) == X4_OK &&
-            harm_route(h, h->after, &is.name.address))
+            impact_route(h, h->after, &is.name.address))
             continue;
         if (!was.rows[AMHS_DOMAINS] ||
-            !harm_is_first(h, HARM_AFTN_UNREACHABLE, slice_str(was.rows[AMHS_DOMAINS])))
+            !impact_is_first(h, IMPACT_AFTN_UNREACHABLE, slice_str(was.rows[AMHS_DOMAINS])))
             continue;
         if (is.rule == AMHS_UNMAPPED)
-            harm_report(h, HARM_AFTN_UNREACHABLE, t->edition,
-                        "addresses such as %s can no longer be mapped: %s", letters, is.why);
+            impact_report(h, IMPACT_AFTN_UNREACHABLE, t->edition,
+                          "addresses such as %s can no longer be mapped: %s", letters, is.why);
         else
-            harm_report(
-                h, HARM_AFTN_UNREACHABLE, t->edition,
+            impact_report(
+                h, IMPACT_AFTN_UNREACHABLE, t->edition,
                 "addresses such as %s become %s, which has no route; see x400ctl aftn route",
-                letters, harm_show_address(h, &is.name.address));
+                letters, impact_show_address(h, &is.name.address));
     }
 }
 
 static void check_kept_address(const struct takeover *t, const struct conf_object *holder,
                                const char *attribute, const char *text)
 {
-    struct harms *h = t->h;
-    struct harm_address kept, moved;
+    struct impact *h = t->h;
+    struct impact_address kept, moved;
     struct amhs_mapped was, is;
     const char *now = "no address";
 
     arena_reset(&h->arena);
-    if (!strchr(text, '=') || !harm_read_address(h, text, &kept) ||
+    if (!strchr(text, '=') || !impact_read_address(h, text, &kept) ||
         amhs_to_letters(t->before, &kept.address, &was) || was.is_asymmetric)
         return;
     if (amhs_to_or(t->after, slice_str(was.letters), &h->arena, &is) == X4_OK)
-        now = harm_show_address(h, &is.name.address);
-    if (harm_read_address(h, now, &moved) &&
+        now = impact_show_address(h, &is.name.address);
+    if (impact_read_address(h, now, &moved) &&
         (strcmp(moved.key, kept.key) == 0 ||
          directory_find_address(h->after->directory, moved.key)))
         return;
-    harm_report(h, HARM_AFTN_MOVED, holder,
-                "%s keeps the old address of %s, which will stand for %s", attribute, was.letters,
-                now);
+    impact_report(h, IMPACT_AFTN_MOVED, holder,
+                  "%s keeps the old address of %s, which will stand for %s", attribute, was.letters,
+                  now);
 }
 
 /* Recipients keep O/R addresses, even where eight letters were typed. */
@@ -104,8 +104,8 @@ static void check_recipients(const struct takeover *t)
     }
 }
 
-void harm_check_aftn_tables(struct harms *h, const struct conf_object *before,
-                            const struct conf_object *after)
+void impact_check_aftn_tables(struct impact *h, const struct conf_object *before,
+                              const struct conf_object *after)
 {
     struct takeover t = {h};
     struct conf_aftn_edition old, next;
@@ -130,18 +130,18 @@ void harm_check_aftn_tables(struct harms *h, const struct conf_object *before,
     check_recipients(&t);
 }
 
-static bool is_reached(struct harms *h, const struct mta_settings *settings,
+static bool is_reached(struct impact *h, const struct mta_settings *settings,
                        const struct conf_object *gateway)
 {
-    struct harm_address at;
+    struct impact_address at;
 
-    return harm_read_address(h, conf_str(gateway, "control-position"), &at) &&
+    return impact_read_address(h, conf_str(gateway, "control-position"), &at) &&
            (directory_find_address(settings->directory, at.key) ||
             (!directory_find_unit(h->before->directory, at.key) &&
-             harm_route(h, settings, &at.address)));
+             impact_route(h, settings, &at.address)));
 }
 
-void harm_check_control_positions(struct harms *h)
+void impact_check_control_positions(struct impact *h)
 {
     const struct directory *d = h->after->directory;
     const struct conf_object *site = directory_above(d, h->after->server, CONF_SITE), *g = NULL;
@@ -151,13 +151,13 @@ void harm_check_control_positions(struct harms *h)
 
         arena_reset(&h->arena);
         if (!is_reached(h, h->after, g) && (!old || is_reached(h, h->before, old)))
-            harm_report(h, HARM_LEADS_NOWHERE, g,
-                        "its control-position has no mailbox, so its cases are mailed to nobody");
+            impact_report(h, IMPACT_LEADS_NOWHERE, g,
+                          "its control-position has no mailbox, so its cases are mailed to nobody");
     }
 }
 
-void harm_check_aftn_duties(struct harms *h, const struct conf_object *before,
-                            const struct conf_object *after)
+void impact_check_aftn_duties(struct impact *h, const struct conf_object *before,
+                              const struct conf_object *after)
 {
     const struct directory *d = h->after->directory;
 
@@ -165,11 +165,12 @@ void harm_check_aftn_duties(struct harms *h, const struct conf_object *before,
         !directory_next_within(d, directory_above(d, after, CONF_SITE), CONF_AFTN_GATEWAY, NULL))
         return;
     if (conf_bool(before, "archive") && !conf_bool(after, "archive"))
-        harm_report(h, HARM_AFTN_DUTY, after,
-                    "the archive is switched off, but a centre must keep its users' messages");
+        impact_report(h, IMPACT_AFTN_DUTY, after,
+                      "the archive is switched off, but a centre must keep its users' messages");
     for (const struct conf_aftn_minimum *m = conf_aftn_minimums; m->attribute; m++) {
         if (conf_int(before, m->attribute) >= m->value && conf_int(after, m->attribute) < m->value)
-            harm_report(h, HARM_AFTN_DUTY, after, "%s falls below the %s that air navigation needs",
-                        m->attribute, m->words);
+            impact_report(h, IMPACT_AFTN_DUTY, after,
+                          "%s falls below the %s that air navigation needs", m->attribute,
+                          m->words);
     }
 }

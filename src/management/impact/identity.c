@@ -16,7 +16,7 @@
 /* ---- partners -------------------------------------------------------------------------------- */
 
 /* NULL: the stack has no certificate. "": it cannot be read. */
-static const char *certificate_names(struct harms *h, const struct conf_object *stack)
+static const char *certificate_names(struct impact *h, const struct conf_object *stack)
 {
     const char *file = conf_str(stack, "certificate");
 
@@ -26,7 +26,7 @@ static const char *certificate_names(struct harms *h, const struct conf_object *
 }
 
 /* Prints all that the partner of a connector is told, or with NULL any partner. */
-static void print_sheet(struct harms *h, const struct mta_settings *s,
+static void print_sheet(struct impact *h, const struct mta_settings *s,
                         const struct conf_object *connector, struct buf *out)
 {
     struct conf_own_facts facts = {connector ? directory_follow(s->directory, connector, "stack")
@@ -41,7 +41,7 @@ static void print_sheet(struct harms *h, const struct mta_settings *s,
     buf_slice(out, slice_str(conf_own_password(s->directory, &facts)));
 }
 
-static bool sheet_differs(struct harms *h, const struct conf_object *before,
+static bool sheet_differs(struct impact *h, const struct conf_object *before,
                           const struct conf_object *after)
 {
     size_t len;
@@ -64,7 +64,7 @@ static bool leads_to_gateway(const struct directory *d, const struct conf_object
 }
 
 /* Returns in words which partners, or which gateways, a change of the object concerns, or NULL. */
-static const char *concerned_by(struct harms *h, const struct conf_object *before, bool gateways)
+static const char *concerned_by(struct impact *h, const struct conf_object *before, bool gateways)
 {
     const struct directory *d = h->before->directory;
     size_t known = 0, concerned = 0;
@@ -86,7 +86,7 @@ static const char *concerned_by(struct harms *h, const struct conf_object *befor
 }
 
 /* The sheet's site-space is no attribute: it follows from the addresses of most mailboxes. */
-void harm_check_site_space(struct harms *h)
+void impact_check_site_space(struct impact *h)
 {
     const struct mta_settings *s = h->after;
     struct conf_naming then, now;
@@ -99,15 +99,15 @@ void harm_check_site_space(struct harms *h)
     if (is_used && conf_naming_init(&then, h->before->directory, h->before->server->dn, NULL) &&
         conf_naming_init(&now, s->directory, s->server->dn, NULL) &&
         strcasecmp(then.space, now.space) != 0)
-        harm_report(
-            h, HARM_IDENTITY_CHANGED, now.site,
+        impact_report(
+            h, IMPACT_IDENTITY_CHANGED, now.site,
             "most addresses now end in %s, but the sheet has told partners in our domain %s",
             now.space, then.space);
 }
 
 /* ---- user agents ----------------------------------------------------------------------------- */
 
-static bool has_users(const struct harms *h, const struct conf_object *o)
+static bool has_users(const struct impact *h, const struct conf_object *o)
 {
     const struct conf_object *stack = NULL;
 
@@ -146,7 +146,7 @@ static bool only_widens(const struct conf_object *before, const struct conf_obje
 /* ---- the check ------------------------------------------------------------------------------- */
 
 /* Returns the names of the attributes with this flag that differ, or NULL. */
-static const char *changed(struct harms *h, const struct conf_object *before,
+static const char *changed(struct impact *h, const struct conf_object *before,
                            const struct conf_object *after, enum conf_flag flag, const char *except)
 {
     const char *names = NULL;
@@ -168,8 +168,8 @@ static const char *changed(struct harms *h, const struct conf_object *before,
     return names;
 }
 
-void harm_check_identity(struct harms *h, const struct conf_object *before,
-                         const struct conf_object *after)
+void impact_check_identity(struct impact *h, const struct conf_object *before,
+                           const struct conf_object *after)
 {
     static const char not_in_node_files[] =
         "public-hosts|local-addresses|local-address|behind-nat|gdi|conformance|two-way-alternate";
@@ -177,41 +177,43 @@ void harm_check_identity(struct harms *h, const struct conf_object *before,
 
     if (before && !after && before->class_->id == CONF_STACK &&
         (conf_serves_users(before) || directory_next(h->before->directory, CONF_CONNECTOR, NULL)))
-        harm_report(h, HARM_IDENTITY_CHANGED, before, "whoever calls it will be shut out");
+        impact_report(h, IMPACT_IDENTITY_CHANGED, before, "whoever calls it will be shut out");
     if (!before || !after)
         return;
     if (after->class_->id == CONF_STACK && !conf_serves_users(before) &&
         conf_count(after, "local-addresses") && !only_widens(before, after, "local-addresses"))
-        harm_report(h, HARM_IDENTITY_CHANGED, after,
-                    "whoever calls it at an address that local-addresses now leaves out is cut "
-                    "off; gateways call 127.0.0.1 unless their node files have another mta");
+        impact_report(h, IMPACT_IDENTITY_CHANGED, after,
+                      "whoever calls it at an address that local-addresses now leaves out is cut "
+                      "off; gateways call 127.0.0.1 unless their node files have another mta");
     if (after->class_->id == CONF_MAILBOX && conf_served_by(before) &&
         (!only_widens(before, after, "addresses") ||
          strcasecmp(conf_recipient_address(before), conf_recipient_address(after)) != 0))
-        harm_report(h, HARM_IDENTITY_CHANGED, after,
-                    "the partners of its drop folders know it by its address; tell them first");
+        impact_report(h, IMPACT_IDENTITY_CHANGED, after,
+                      "the partners of its drop folders know it by its address; tell them first");
     if (has_users(h, before) && (names = changed(h, before, after, CONF_USERS, "")))
-        harm_report(h, HARM_IDENTITY_CHANGED, after,
-                    "user agents rely on its %s, and may be shut out until their settings follow",
-                    names);
+        impact_report(h, IMPACT_IDENTITY_CHANGED, after,
+                      "user agents rely on its %s, and may be shut out until their settings follow",
+                      names);
     names = conf_serves_users(before) ? NULL : changed(h, before, after, CONF_PARTNERS, "");
     if (names && !conf_class_concerns_transfer(after->class_->id))
-        harm_report(h, HARM_IDENTITY_CHANGED, after,
-                    "others address mail by its %s, so their replies may no longer arrive", names);
+        impact_report(h, IMPACT_IDENTITY_CHANGED, after,
+                      "others address mail by its %s, so their replies may no longer arrive",
+                      names);
     else if (names && (who = concerned_by(h, before, false)))
-        harm_report(h, HARM_IDENTITY_CHANGED, after,
-                    "partners rely on its %s, so mail may stop until they are told; send the new "
-                    "sheet (x400ctl partner) to %s",
-                    names, who);
+        impact_report(h, IMPACT_IDENTITY_CHANGED, after,
+                      "partners rely on its %s, so mail may stop until they are told; send the new "
+                      "sheet (x400ctl partner) to %s",
+                      names, who);
     names = names ? changed(h, before, after, CONF_PARTNERS, not_in_node_files) : NULL;
     if (names && (who = concerned_by(h, before, true)))
-        harm_report(h, HARM_IDENTITY_CHANGED, after,
-                    "gateways rely on its %s; edit the node file of %s, and restart", names, who);
+        impact_report(h, IMPACT_IDENTITY_CHANGED, after,
+                      "gateways rely on its %s; edit the node file of %s, and restart", names, who);
 }
 
 /* Without hosts, users are told the name of this machine. IPv6 addresses, which have many
  * spellings, and a list of names that is cut short are not judged. */
-static void check_certificate(struct harms *h, const struct conf_object *stack, const json_t *hosts)
+static void check_certificate(struct impact *h, const struct conf_object *stack,
+                              const json_t *hosts)
 {
     const char *names = certificate_names(h, stack);
     const char *all = names && *names ? arena_printf(&h->arena, ", %s,", names) : NULL;
@@ -222,15 +224,16 @@ static void check_certificate(struct harms *h, const struct conf_object *stack, 
         const char *one = arena_printf(&h->arena, ", %s,", host ? host : machine.nodename);
 
         if (one && !strpbrk(one, ":/") && !strcasestr(all, one) && !strstr(all, "..."))
-            harm_report(h, HARM_IDENTITY_CHANGED, stack,
-                        "users are told to call %s but its certificate is for %s; get another, or "
-                        "set public-hosts",
-                        one + 2, names);
+            impact_report(
+                h, IMPACT_IDENTITY_CHANGED, stack,
+                "users are told to call %s but its certificate is for %s; get another, or "
+                "set public-hosts",
+                one + 2, names);
     }
 }
 
 /* A stack for users may have its hosts from another stack, so it is examined even if unchanged. */
-void harm_check_users_hosts(struct harms *h)
+void impact_check_users_hosts(struct impact *h)
 {
     const struct conf_object *o = NULL;
 
@@ -243,7 +246,8 @@ void harm_check_users_hosts(struct harms *h)
 
         if (is_examined && old && !is_same && !keeps_all(then, now) &&
             !changed(h, old, o, CONF_USERS, ""))
-            harm_report(h, HARM_IDENTITY_CHANGED, o, "the host that users are told changes too");
+            impact_report(h, IMPACT_IDENTITY_CHANGED, o,
+                          "the host that users are told changes too");
         if (is_examined && conf_enum(o, "tls") != CONF_TLS_OFF &&
             (!is_same || changed(h, old, o, CONF_CALLERS, "")))
             check_certificate(h, o, now);

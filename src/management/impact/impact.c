@@ -15,59 +15,60 @@ enum { SCRATCH_MAX = 4 * LIMIT_ENVELOPE_ARENA };
 #define RECIPIENTS (OF(MAILBOX) | OF(LIST) | OF(CONTACT))
 
 static const struct {
-    const char *name;     /* in the API */
-    const char *rest;     /* follows "12 more" */
-    unsigned classes;     /* of the objects for which the check is called */
-    harm_check_fn *check; /* NULL: another one finds it */
-} kinds[HARM_KINDS] = {
-    [HARM_ADDRESSES_CLAIMED] = {"addresses-claimed", "address spaces are taken from connectors",
-                                RECIPIENTS | OF(CONNECTOR) | OF(SERVER), harm_check_claims},
-    [HARM_ROUTE_LOST] = {"route-lost", "address spaces lose their last route", OF(CONNECTOR),
-                         harm_check_routes},
-    [HARM_SECURITY_LOWERED] = {"security-lowered", "protections are lowered", ~0u,
-                               harm_check_security},
-    [HARM_WRONG_DIRECTION] = {"wrong-direction", "restrictions are for the other direction",
-                              OF(CONNECTOR), harm_check_direction},
-    [HARM_IDENTITY_CHANGED] = {"identity-changed", "objects change what others rely on", ~0u,
-                               harm_check_identity},
-    [HARM_IMPLAUSIBLE] = {"implausible-value", "numbers are far from the usual", ~0u,
-                          harm_check_numbers},
-    [HARM_CALLS_ITSELF] = {"calls-itself", "connectors name this MTA", OF(CONNECTOR),
-                           harm_check_partner},
-    [HARM_ARCHIVE_CUT] = {"archive-cut", "archives are cut back", OF(SERVER), harm_check_archive},
-    [HARM_MAILBOX_CUT] = {"mailbox-cut", "mailboxes are cut back", OF(MAILBOX),
-                          harm_check_retention},
-    [HARM_UNDONE] = {"later-change-undone", "later changes are undone by the file"},
-    [HARM_AFTN_UNREACHABLE] = {"aftn-unreachable", "groups of AFTN addresses cannot be reached",
-                               OF(AFTN_TABLES), harm_check_aftn_tables},
-    [HARM_AFTN_MOVED] = {"aftn-moved", "addresses are no longer those of their eight letters"},
-    [HARM_AFTN_DUTY] = {"aftn-duty", "times are too short for air navigation", OF(SERVER),
-                        harm_check_aftn_duties},
-    [HARM_FOLDERS_SHARED] = {"folders-shared", "drop folders share their mail with user agents",
-                             OF(MAILBOX), harm_check_folders},
-    [HARM_MEMBERS_LOST] = {"members-lost", "lists lose all or most of their members", OF(LIST),
-                           harm_check_members},
-    [HARM_FOREIGN_DOMAIN] = {"foreign-domain", "domains of new addresses are not ours"},
-    [HARM_LOOK_ALIKE] = {"look-alike",
-                         "names and addresses have look-alike or invisible characters", ~0u,
-                         harm_check_spelling},
-    [HARM_LEADS_NOWHERE] = {"leads-nowhere", "members, deputies or other recipients get no mail",
-                            RECIPIENTS | OF(SERVER), harm_check_parties},
-    [HARM_DEPUTY_CIRCLE] = {"deputy-circle", "circles of deputies arise", OF(MAILBOX),
-                            harm_check_deputies},
-    [HARM_RECEIPTS_DOUBLED] = {"receipts-doubled", "mailboxes may send receipts twice", OF(MAILBOX),
-                               harm_check_receipts},
+    const char *name;       /* in the API */
+    const char *rest;       /* follows "12 more" */
+    unsigned classes;       /* of the objects for which the check is called */
+    impact_check_fn *check; /* NULL: another one finds it */
+} kinds[IMPACT_KINDS] = {
+    [IMPACT_ADDRESSES_CLAIMED] = {"addresses-claimed", "address spaces are taken from connectors",
+                                  RECIPIENTS | OF(CONNECTOR) | OF(SERVER), impact_check_claims},
+    [IMPACT_ROUTE_LOST] = {"route-lost", "address spaces lose their last route", OF(CONNECTOR),
+                           impact_check_routes},
+    [IMPACT_SECURITY_LOWERED] = {"security-lowered", "protections are lowered", ~0u,
+                                 impact_check_security},
+    [IMPACT_WRONG_DIRECTION] = {"wrong-direction", "restrictions are for the other direction",
+                                OF(CONNECTOR), impact_check_direction},
+    [IMPACT_IDENTITY_CHANGED] = {"identity-changed", "objects change what others rely on", ~0u,
+                                 impact_check_identity},
+    [IMPACT_IMPLAUSIBLE] = {"implausible-value", "numbers are far from the usual", ~0u,
+                            impact_check_numbers},
+    [IMPACT_CALLS_ITSELF] = {"calls-itself", "connectors name this MTA", OF(CONNECTOR),
+                             impact_check_partner},
+    [IMPACT_ARCHIVE_CUT] = {"archive-cut", "archives are cut back", OF(SERVER),
+                            impact_check_archive},
+    [IMPACT_MAILBOX_CUT] = {"mailbox-cut", "mailboxes are cut back", OF(MAILBOX),
+                            impact_check_retention},
+    [IMPACT_UNDONE] = {"later-change-undone", "later changes are undone by the file"},
+    [IMPACT_AFTN_UNREACHABLE] = {"aftn-unreachable", "groups of AFTN addresses cannot be reached",
+                                 OF(AFTN_TABLES), impact_check_aftn_tables},
+    [IMPACT_AFTN_MOVED] = {"aftn-moved", "addresses are no longer those of their eight letters"},
+    [IMPACT_AFTN_DUTY] = {"aftn-duty", "times are too short for air navigation", OF(SERVER),
+                          impact_check_aftn_duties},
+    [IMPACT_FOLDERS_SHARED] = {"folders-shared", "drop folders share their mail with user agents",
+                               OF(MAILBOX), impact_check_folders},
+    [IMPACT_MEMBERS_LOST] = {"members-lost", "lists lose all or most of their members", OF(LIST),
+                             impact_check_members},
+    [IMPACT_FOREIGN_DOMAIN] = {"foreign-domain", "domains of new addresses are not ours"},
+    [IMPACT_LOOK_ALIKE] = {"look-alike",
+                           "names and addresses have look-alike or invisible characters", ~0u,
+                           impact_check_spelling},
+    [IMPACT_LEADS_NOWHERE] = {"leads-nowhere", "members, deputies or other recipients get no mail",
+                              RECIPIENTS | OF(SERVER), impact_check_parties},
+    [IMPACT_DEPUTY_CIRCLE] = {"deputy-circle", "circles of deputies arise", OF(MAILBOX),
+                              impact_check_deputies},
+    [IMPACT_RECEIPTS_DOUBLED] = {"receipts-doubled", "mailboxes may send receipts twice",
+                                 OF(MAILBOX), impact_check_receipts},
 };
 
 /* ---- for the checks -------------------------------------------------------------------------- */
 
-void harm_report(struct harms *h, enum harm_kind kind, const struct conf_object *object,
-                 const char *format, ...)
+void impact_report(struct impact *h, enum impact_kind kind, const struct conf_object *object,
+                   const char *format, ...)
 {
     va_list args;
     json_t *what;
 
-    if (json_array_size(h->told[kind]) > HARMS_TOLD) {
+    if (json_array_size(h->told[kind]) > WARNINGS_TOLD) {
         h->untold[kind]++;
         return;
     }
@@ -86,7 +87,7 @@ void harm_report(struct harms *h, enum harm_kind kind, const struct conf_object 
     json_decref(what);
 }
 
-bool harm_is_first(struct harms *h, enum harm_kind kind, struct slice text)
+bool impact_is_first(struct impact *h, enum impact_kind kind, struct slice text)
 {
     const char *key = arena_printf(&h->arena, "%d %.*s", (int)kind, SLICE_ARG(text));
 
@@ -104,13 +105,13 @@ static const char *nth_text(const json_t *value, size_t n)
                                 : json_string_value(item);
 }
 
-void harm_each_new_value(struct harms *h, const struct conf_object *before,
-                         const struct conf_object *after, const char *attribute,
-                         harm_value_fn *each)
+void impact_each_new_value(struct impact *h, const struct conf_object *before,
+                           const struct conf_object *after, const char *attribute,
+                           impact_value_fn *each)
 {
     const json_t *now = after ? json_object_get(after->json, attribute) : NULL;
     const json_t *then = before ? json_object_get(before->json, attribute) : NULL;
-    struct harm_value value = {after, attribute, NULL};
+    struct impact_value value = {after, attribute, NULL};
     json_t *old;
 
     if (!now || json_equal(now, then))
@@ -126,7 +127,7 @@ void harm_each_new_value(struct harms *h, const struct conf_object *before,
     json_decref(old);
 }
 
-bool harm_read_address(struct harms *h, const char *text, struct harm_address *out)
+bool impact_read_address(struct impact *h, const char *text, struct impact_address *out)
 {
     buf_reset(&h->key);
     if (!text || or_address_parse(slice_str(text), &h->arena, &out->address, NULL) ||
@@ -136,15 +137,15 @@ bool harm_read_address(struct harms *h, const char *text, struct harm_address *o
     return out->key != NULL;
 }
 
-const char *harm_show_address(struct harms *h, const struct or_address *address)
+const char *impact_show_address(struct impact *h, const struct or_address *address)
 {
     const char *text = or_address_text(address, OR_TEXT_A, &h->arena);
 
     return text ? text : "?";
 }
 
-const struct route_candidate *harm_route(struct harms *h, const struct mta_settings *settings,
-                                         const struct or_address *address)
+const struct route_candidate *impact_route(struct impact *h, const struct mta_settings *settings,
+                                           const struct or_address *address)
 {
     struct route_matches matches;
 
@@ -155,7 +156,7 @@ const struct route_candidate *harm_route(struct harms *h, const struct mta_setti
     return matches.count ? &matches.items[0].rows[0] : NULL;
 }
 
-bool harm_space_is_shared(const struct mta_settings *settings)
+bool impact_space_is_shared(const struct mta_settings *settings)
 {
     return conf_bool(settings->server, "share-address-space");
 }
@@ -168,19 +169,19 @@ static void check_object(void *ctx, enum directory_change change, const struct c
                          const struct conf_object *after)
 {
     const enum conf_class_id id = (change == DIRECTORY_REMOVED ? before : after)->class_->id;
-    struct harms *h = ctx;
+    struct impact *h = ctx;
     const struct directory *next = h->after->directory;
 
     if (change == DIRECTORY_REMOVED &&
         directory_renamed_in(next, before->dn, directory_revision(next)))
         h->renamed = before;
     if (h->renamed && change == DIRECTORY_ADDED)
-        harm_check_spelling(h, h->renamed, after);
+        impact_check_spelling(h, h->renamed, after);
     if (h->renamed && change == DIRECTORY_ADDED && id == CONF_MAILBOX)
-        harm_check_identity(h, h->renamed, after);
+        impact_check_identity(h, h->renamed, after);
     if (h->renamed)
         return;
-    for (int kind = 0; kind < HARM_KINDS; kind++) {
+    for (int kind = 0; kind < IMPACT_KINDS; kind++) {
         if (!(kinds[kind].classes & 1u << id))
             continue;
         arena_reset(&h->arena);
@@ -188,41 +189,41 @@ static void check_object(void *ctx, enum directory_change change, const struct c
     }
 }
 
-struct harms *harms_find(const struct mta_settings *before, const struct mta_settings *after,
-                         const struct conf_object *heir, int64_t now_ms, struct io *io)
+struct impact *impact_find(const struct mta_settings *before, const struct mta_settings *after,
+                           const struct conf_object *target, int64_t now_ms, struct io *io)
 {
-    struct harms *h = calloc(1, sizeof(*h));
+    struct impact *h = calloc(1, sizeof(*h));
 
     if (!h)
         return NULL;
-    *h = (struct harms){.before = before,
-                        .after = after,
-                        .heir = heir,
-                        .now_ms = now_ms,
-                        .io = io,
-                        .examined = json_object(),
-                        .lost_addresses = json_object()};
+    *h = (struct impact){.before = before,
+                         .after = after,
+                         .target = target,
+                         .now_ms = now_ms,
+                         .io = io,
+                         .examined = json_object(),
+                         .lost_addresses = json_object()};
     arena_init(&h->arena, SCRATCH_MAX);
     buf_init(&h->key, SCRATCH_MAX);
     directory_diff(before->directory, after->directory, check_object, h);
-    harm_check_lost_addresses(h);
-    harm_check_control_positions(h);
-    harm_check_site_space(h);
-    harm_check_users_hosts(h);
+    impact_check_lost_addresses(h);
+    impact_check_control_positions(h);
+    impact_check_site_space(h);
+    impact_check_users_hosts(h);
     h->before = h->after = NULL;
     if (h->is_short_of_memory)
-        harms_free(&h);
+        impact_free(&h);
     return h;
 }
 
-void harms_free(struct harms **harms)
+void impact_free(struct impact **impact)
 {
-    struct harms *h = *harms;
+    struct impact *h = *impact;
 
-    *harms = NULL;
+    *impact = NULL;
     if (!h)
         return;
-    for (int kind = 0; kind < HARM_KINDS; kind++)
+    for (int kind = 0; kind < IMPACT_KINDS; kind++)
         json_decref(h->told[kind]);
     json_decref(h->examined);
     json_decref(h->lost_addresses);
@@ -232,12 +233,13 @@ void harms_free(struct harms **harms)
     free(h);
 }
 
-/* One warning more than HARMS_TOLD is kept of each kind. If others follow, it stands for them all.
+/* One warning more than WARNINGS_TOLD is kept of each kind. If others follow, it stands for them
+ * all.
  */
-static json_t *folded(const struct harms *h, int kind, json_t *harm)
+static json_t *folded(const struct impact *h, int kind, json_t *warning)
 {
     const size_t count = h->untold[kind] + 1;
-    const char *dn = x4_json_text(harm, "object");
+    const char *dn = x4_json_text(warning, "object");
 
     return json_pack(
         "{s:s, s:s, s:I, s:o}", "kind", kinds[kind].name, "object", dn, "count", (json_int_t)count,
@@ -245,19 +247,19 @@ static json_t *folded(const struct harms *h, int kind, json_t *harm)
         json_sprintf("%zu more %s, beginning with %s", count, kinds[kind].rest, conf_dn_leaf(dn)));
 }
 
-json_t *harms_json(const struct harms *h)
+json_t *impact_json(const struct impact *h)
 {
-    json_t *all = json_array(), *harm;
+    json_t *all = json_array(), *warning;
     bool good = all && !h->is_short_of_memory;
     size_t i;
 
-    for (int kind = 0; kind < HARM_KINDS; kind++) {
-        json_array_foreach(h->told[kind], i, harm)
+    for (int kind = 0; kind < IMPACT_KINDS; kind++) {
+        json_array_foreach(h->told[kind], i, warning)
         {
-            const bool folds = i == HARMS_TOLD && h->untold[kind] > 0;
+            const bool folds = i == WARNINGS_TOLD && h->untold[kind] > 0;
 
-            good = good &&
-                   !json_array_append_new(all, folds ? folded(h, kind, harm) : json_incref(harm));
+            good = good && !json_array_append_new(all, folds ? folded(h, kind, warning)
+                                                             : json_incref(warning));
         }
     }
     if (good)

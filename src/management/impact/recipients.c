@@ -16,7 +16,7 @@ enum {
 
 /* Counts the former members that a list does not have any more, by the text of the item or by the
  * address that it means. So neither a new name nor a new address of a member is a loss. */
-static size_t count_lost(struct harms *h, const struct conf_object *before,
+static size_t count_lost(struct impact *h, const struct conf_object *before,
                          const struct conf_object *after, bool by_address)
 {
     json_t *kept = json_object();
@@ -49,7 +49,7 @@ static bool is_most(size_t lost, size_t had)
     return 2 * lost > had && (lost > FEW_MEMBERS || (lost == had && had > 1));
 }
 
-static bool reaches_nobody(struct harms *h, const struct mta_settings *settings,
+static bool reaches_nobody(struct impact *h, const struct mta_settings *settings,
                            const struct conf_object *list)
 {
     const int result = mta_list_reaches_nobody(settings->directory, list);
@@ -59,8 +59,8 @@ static bool reaches_nobody(struct harms *h, const struct mta_settings *settings,
 }
 
 /* Addresses are slow to compare, so that is done only if the texts suggest a loss. */
-void harm_check_members(struct harms *h, const struct conf_object *before,
-                        const struct conf_object *after)
+void impact_check_members(struct impact *h, const struct conf_object *before,
+                          const struct conf_object *after)
 {
     const size_t had = before && after ? conf_count(before, "members") : 0;
     size_t lost;
@@ -68,26 +68,26 @@ void harm_check_members(struct harms *h, const struct conf_object *before,
     if (had == 0)
         return;
     if (conf_count(after, "members") == 0) {
-        harm_report(h, HARM_MEMBERS_LOST, after,
-                    "it had %zu member%s and will have none, so its mail reaches nobody", had,
-                    had == 1 ? "" : "s");
+        impact_report(h, IMPACT_MEMBERS_LOST, after,
+                      "it had %zu member%s and will have none, so its mail reaches nobody", had,
+                      had == 1 ? "" : "s");
         return;
     }
     /* Lists may contain each other, because each is expanded only once. But a person must be in one
      * of them, or the mail ends without a report. */
     if (reaches_nobody(h, h->after, after) && !reaches_nobody(h, h->before, before)) {
-        harm_report(h, HARM_MEMBERS_LOST, after,
-                    "it will have only lists that are empty or contain each other, so its mail "
-                    "reaches nobody");
+        impact_report(h, IMPACT_MEMBERS_LOST, after,
+                      "it will have only lists that are empty or contain each other, so its mail "
+                      "reaches nobody");
         return;
     }
     lost =
         is_most(count_lost(h, before, after, false), had) ? count_lost(h, before, after, true) : 0;
     if (is_most(lost, had))
-        harm_report(h, HARM_MEMBERS_LOST, after,
-                    "it loses %zu of its %zu members. To add somebody and keep the others, use "
-                    "x400ctl member add",
-                    lost, had);
+        impact_report(h, IMPACT_MEMBERS_LOST, after,
+                      "it loses %zu of its %zu members. To add somebody and keep the others, use "
+                      "x400ctl member add",
+                      lost, had);
 }
 
 /* ---- recipients whom no mail reaches --------------------------------------------------------- */
@@ -100,17 +100,17 @@ static bool refuses_mail(const struct conf_object *o)
 }
 
 /* Says why mail for an address that nobody here has will be returned, or returns NULL. */
-static const char *why_unroutable(struct harms *h, const struct harm_address *a)
+static const char *why_unroutable(struct impact *h, const struct impact_address *a)
 {
     const struct or_standard_attributes *s = &a->address.standard;
     const bool is_person = !a->address.ddas.count && !slice_present(s->network_address) &&
                            !slice_present(s->terminal_identifier) &&
                            !slice_present(s->numeric_user_identifier);
 
-    if (is_person && !harm_space_is_shared(h->after) &&
+    if (is_person && !impact_space_is_shared(h->after) &&
         directory_find_unit(h->after->directory, a->key))
         return "no mailbox here has this address";
-    return harm_route(h, h->after, &a->address) ? NULL : "no connector has a route to it";
+    return impact_route(h, h->after, &a->address) ? NULL : "no connector has a route to it";
 }
 
 static const char *role_of(const char *attribute)
@@ -120,21 +120,21 @@ static const char *role_of(const char *attribute)
                                                           : attribute;
 }
 
-static void check_party(struct harms *h, const struct harm_value *value)
+static void check_party(struct impact *h, const struct impact_value *value)
 {
     const struct directory *directory = h->after->directory;
     const bool is_target = strcmp(value->attribute, "target") == 0;
     const struct conf_object *local =
         is_target ? NULL : conf_party_object(directory, value->object, value->text);
     const char *why = NULL, *shown = value->text;
-    struct harm_address a;
+    struct impact_address a;
 
-    if (!local &&
-        harm_read_address(h, is_target ? conf_recipient_address(value->object) : value->text, &a)) {
+    if (!local && impact_read_address(
+                      h, is_target ? conf_recipient_address(value->object) : value->text, &a)) {
         local = directory_find_address(directory, a.key);
         why = local ? NULL : why_unroutable(h, &a);
         if (why && !strchr(shown, '@'))
-            shown = harm_show_address(h, &a.address);
+            shown = impact_show_address(h, &a.address);
     }
     if (local && refuses_mail(local))
         why = "that mailbox is disabled";
@@ -142,15 +142,15 @@ static void check_party(struct harms *h, const struct harm_value *value)
              reaches_nobody(h, h->after, local))
         why = "that list reaches nobody";
     if (why)
-        harm_report(h, HARM_LEADS_NOWHERE, value->object, "its %s %s will get no mail: %s",
-                    role_of(value->attribute), shown, why);
+        impact_report(h, IMPACT_LEADS_NOWHERE, value->object, "its %s %s will get no mail: %s",
+                      role_of(value->attribute), shown, why);
 }
 
-static void note_if_lost(struct harms *h, const struct harm_value *value)
+static void note_if_lost(struct impact *h, const struct impact_value *value)
 {
-    struct harm_address a;
+    struct impact_address a;
 
-    if (harm_read_address(h, value->text, &a) &&
+    if (impact_read_address(h, value->text, &a) &&
         !directory_find_address(h->after->directory, a.key) && why_unroutable(h, &a))
         h->is_short_of_memory |= json_object_set_new_nocheck(h->lost_addresses, a.key,
                                                              json_string(value->object->dn)) != 0;
@@ -160,39 +160,39 @@ static const char *const party_attributes[] = {
     "members", "deputy", "owner", "target", "default-recipients", "postmaster", "or-address"};
 enum { PARTY_ATTRIBUTES = sizeof(party_attributes) / sizeof(party_attributes[0]) };
 
-void harm_check_parties(struct harms *h, const struct conf_object *before,
-                        const struct conf_object *after)
+void impact_check_parties(struct impact *h, const struct conf_object *before,
+                          const struct conf_object *after)
 {
     for (size_t i = 0; i < PARTY_ATTRIBUTES; i++)
-        harm_each_new_value(h, before, after, party_attributes[i], check_party);
-    harm_each_new_value(h, after, before, "addresses", note_if_lost);
+        impact_each_new_value(h, before, after, party_attributes[i], check_party);
+    impact_each_new_value(h, after, before, "addresses", note_if_lost);
 }
 
-static void check_if_lost(struct harms *h, const struct harm_value *value)
+static void check_if_lost(struct impact *h, const struct impact_value *value)
 {
     const char *holder = NULL;
-    struct harm_address a;
+    struct impact_address a;
 
-    if (!conf_party_is_name(value->text) && harm_read_address(h, value->text, &a))
+    if (!conf_party_is_name(value->text) && impact_read_address(h, value->text, &a))
         holder = x4_json_text(h->lost_addresses, a.key);
     if (holder)
-        harm_report(h, HARM_LEADS_NOWHERE, value->object,
-                    "its %s %s will get no mail, because %s loses this address",
-                    role_of(value->attribute), harm_show_address(h, &a.address),
-                    conf_dn_leaf(holder));
+        impact_report(h, IMPACT_LEADS_NOWHERE, value->object,
+                      "its %s %s will get no mail, because %s loses this address",
+                      role_of(value->attribute), impact_show_address(h, &a.address),
+                      conf_dn_leaf(holder));
 }
 
 /* A recipient who is named cannot be removed at all, but nothing protects one who is given by an
  * address. This goes through the whole directory, though only if the change takes addresses away.
  */
-void harm_check_lost_addresses(struct harms *h)
+void impact_check_lost_addresses(struct impact *h)
 {
     const struct conf_object *o = NULL;
 
     while (json_object_size(h->lost_addresses) > 0 &&
            (o = directory_next(h->after->directory, CONF_CLASS_COUNT, o))) {
         for (size_t i = 0; i < PARTY_ATTRIBUTES; i++)
-            harm_each_new_value(h, NULL, o, party_attributes[i], check_if_lost);
+            impact_each_new_value(h, NULL, o, party_attributes[i], check_if_lost);
     }
 }
 
@@ -229,7 +229,7 @@ static const struct conf_object *stand_in(const struct directory *directory,
 
 /* Two people may well be each other's deputies. That is a circle only while both are away. Returns
  * the member of the circle whose DN sorts first, or NULL if there is no circle. */
-static const struct conf_object *find_circle(struct harms *h, const struct directory *directory,
+static const struct conf_object *find_circle(struct impact *h, const struct directory *directory,
                                              const struct conf_object *start)
 {
     struct period when = {h->now_ms, INT64_MAX};
@@ -244,15 +244,15 @@ static const struct conf_object *find_circle(struct harms *h, const struct direc
     return NULL;
 }
 
-void harm_check_deputies(struct harms *h, const struct conf_object *before,
-                         const struct conf_object *after)
+void impact_check_deputies(struct impact *h, const struct conf_object *before,
+                           const struct conf_object *after)
 {
     const struct conf_object *first = after ? find_circle(h, h->after->directory, after) : NULL;
 
     if (first && !(before && find_circle(h, h->before->directory, before)) &&
-        harm_is_first(h, HARM_DEPUTY_CIRCLE, slice_str(first->dn)))
-        harm_report(
-            h, HARM_DEPUTY_CIRCLE, after,
+        impact_is_first(h, IMPACT_DEPUTY_CIRCLE, slice_str(first->dn)))
+        impact_report(
+            h, IMPACT_DEPUTY_CIRCLE, after,
             "its deputy %s passes its mail back to it while they are away at the same time, "
             "so that mail will be returned",
             conf_str(after, "deputy"));

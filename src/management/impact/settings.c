@@ -121,13 +121,13 @@ static bool exposes_passwords(const struct conf_object *o)
            !conf_stack_is_on_loopback(o);
 }
 
-void harm_check_security(struct harms *h, const struct conf_object *before,
-                         const struct conf_object *after)
+void impact_check_security(struct impact *h, const struct conf_object *before,
+                           const struct conf_object *after)
 {
     if (exposes_passwords(after) && !exposes_passwords(before)) {
-        harm_report(h, HARM_SECURITY_LOWERED, after,
-                    "TLS is not required, so the passwords and the mail of users can cross the "
-                    "network in the clear");
+        impact_report(h, IMPACT_SECURITY_LOWERED, after,
+                      "TLS is not required, so the passwords and the mail of users can cross the "
+                      "network in the clear");
         return;
     }
     for (size_t i = 0; before && after && i < sizeof(protections) / sizeof(protections[0]); i++) {
@@ -136,14 +136,14 @@ void harm_check_security(struct harms *h, const struct conf_object *before,
         if ((protections[i].class_ == CONF_CLASS_COUNT ||
              after->class_ == conf_class(protections[i].class_)) &&
             conf_attribute_find(after->class_, s.name) && protections[i].is_lowered(&s))
-            harm_report(h, HARM_SECURITY_LOWERED, after, "%s", protections[i].consequence);
+            impact_report(h, IMPACT_SECURITY_LOWERED, after, "%s", protections[i].consequence);
     }
 }
 
 /* ---- numbers --------------------------------------------------------------------------------- */
 
-void harm_check_numbers(struct harms *h, const struct conf_object *before,
-                        const struct conf_object *after)
+void impact_check_numbers(struct impact *h, const struct conf_object *before,
+                          const struct conf_object *after)
 {
     for (size_t i = 0; after && i < after->class_->count; i++) {
         const struct conf_attribute *a = &after->class_->attributes[i];
@@ -154,9 +154,9 @@ void harm_check_numbers(struct harms *h, const struct conf_object *before,
             continue;
         buf_reset(&h->key);
         conf_print_int(a, json_integer_value(value), &h->key);
-        harm_report(h, HARM_IMPLAUSIBLE, after,
-                    "%s becomes %.*s, which is far from the usual; check the number and its unit",
-                    a->name, SLICE_ARG(buf_view(&h->key)));
+        impact_report(h, IMPACT_IMPLAUSIBLE, after,
+                      "%s becomes %.*s, which is far from the usual; check the number and its unit",
+                      a->name, SLICE_ARG(buf_view(&h->key)));
     }
 }
 
@@ -170,26 +170,27 @@ static bool names_own_mta(const struct mta_settings *s, const struct conf_object
                            slice_str(conf_str(s->server, "mta-name")));
 }
 
-void harm_check_partner(struct harms *h, const struct conf_object *before,
-                        const struct conf_object *after)
+void impact_check_partner(struct impact *h, const struct conf_object *before,
+                          const struct conf_object *after)
 {
     if (names_own_mta(h->after, after) && !names_own_mta(h->before, before))
-        harm_report(h, HARM_CALLS_ITSELF, after,
-                    "%s is the name of this MTA, so it may call itself. A partner's sheet is what "
-                    "x400ctl partner prints there, not here",
-                    conf_str(after, "remote-mta-name"));
+        impact_report(
+            h, IMPACT_CALLS_ITSELF, after,
+            "%s is the name of this MTA, so it may call itself. A partner's sheet is what "
+            "x400ctl partner prints there, not here",
+            conf_str(after, "remote-mta-name"));
 }
 
-void harm_check_archive(struct harms *h, const struct conf_object *before,
-                        const struct conf_object *after)
+void impact_check_archive(struct impact *h, const struct conf_object *before,
+                          const struct conf_object *after)
 {
     if (before && after == h->after->server && h->before->archive &&
         h->after->archive_ms < h->before->archive_ms)
-        harm_report(h, HARM_ARCHIVE_CUT, after,
-                    "archive-retention falls from %lld to %lld days, so older messages will be "
-                    "deleted from the archive for good; a revert does not bring them back",
-                    (long long)conf_int(before, "archive-retention"),
-                    (long long)conf_int(after, "archive-retention"));
+        impact_report(h, IMPACT_ARCHIVE_CUT, after,
+                      "archive-retention falls from %lld to %lld days, so older messages will be "
+                      "deleted from the archive for good; a revert does not bring them back",
+                      (long long)conf_int(before, "archive-retention"),
+                      (long long)conf_int(after, "archive-retention"));
 }
 
 /* ---- a mailbox ------------------------------------------------------------------------------- */
@@ -200,14 +201,15 @@ static bool doubles_receipts(const struct conf_object *mailbox)
            strcmp(conf_enum_name(mailbox, "receipts"), "manual") != 0;
 }
 
-void harm_check_receipts(struct harms *h, const struct conf_object *before,
-                         const struct conf_object *after)
+void impact_check_receipts(struct impact *h, const struct conf_object *before,
+                           const struct conf_object *after)
 {
     if (doubles_receipts(after) && !doubles_receipts(before))
-        harm_report(h, HARM_RECEIPTS_DOUBLED, after,
-                    "most user agents send receipts themselves, so with receipts: %s a sender may "
-                    "get two; set it to manual",
-                    conf_enum_name(after, "receipts"));
+        impact_report(
+            h, IMPACT_RECEIPTS_DOUBLED, after,
+            "most user agents send receipts themselves, so with receipts: %s a sender may "
+            "get two; set it to manual",
+            conf_enum_name(after, "receipts"));
 }
 
 static bool shares_folders(const struct conf_object *mailbox)
@@ -216,25 +218,26 @@ static bool shares_folders(const struct conf_object *mailbox)
            conf_enum(mailbox, "access") > CONF_ACCESS_SUBMIT;
 }
 
-void harm_check_folders(struct harms *h, const struct conf_object *before,
-                        const struct conf_object *after)
-{
-    if (shares_folders(after) && !shares_folders(before))
-        harm_report(h, HARM_FOLDERS_SHARED, after,
-                    "what a user agent takes from it never reaches its drop folders; give the "
-                    "user agent a mailbox of its own, or only the access submit");
-}
-
-void harm_check_retention(struct harms *h, const struct conf_object *before,
+void impact_check_folders(struct impact *h, const struct conf_object *before,
                           const struct conf_object *after)
 {
+    if (shares_folders(after) && !shares_folders(before))
+        impact_report(h, IMPACT_FOLDERS_SHARED, after,
+                      "what a user agent takes from it never reaches its drop folders; give the "
+                      "user agent a mailbox of its own, or only the access submit");
+}
+
+void impact_check_retention(struct impact *h, const struct conf_object *before,
+                            const struct conf_object *after)
+{
     /* Entries that are given away keep their age. */
-    const struct conf_object *keeper = after ? after : h->heir;
+    const struct conf_object *keeper = after ? after : h->target;
     const int64_t days = before && keeper ? conf_int(keeper, "retention") : 0;
 
     if (days && (!conf_int(before, "retention") || days < conf_int(before, "retention")))
-        harm_report(h, HARM_MAILBOX_CUT, keeper,
-                    "entries older than %lld days will be deleted for good, read or not; a revert "
-                    "does not bring them back",
-                    (long long)days);
+        impact_report(
+            h, IMPACT_MAILBOX_CUT, keeper,
+            "entries older than %lld days will be deleted for good, read or not; a revert "
+            "does not bring them back",
+            (long long)days);
 }

@@ -36,7 +36,7 @@ static unsigned domain_distance(const struct or_address *address, const struct m
 }
 
 /* Finds the domain of a site or server that is nearest to an address, and returns the distance. */
-static unsigned nearest_own_domain(const struct harms *h, const struct or_address *address,
+static unsigned nearest_own_domain(const struct impact *h, const struct or_address *address,
                                    struct mts_gdi *nearest)
 {
     static const enum conf_class_id classes[] = {CONF_SITE, CONF_SERVER};
@@ -67,7 +67,7 @@ static bool has_wildcard(struct slice text)
 }
 
 /* The lowest level of the hierarchy to which an address space gives a fixed value. */
-static enum directory_level level_of_space(struct harms *h, struct slice space)
+static enum directory_level level_of_space(struct impact *h, struct slice space)
 {
     enum directory_level level = DIRECTORY_LEVEL_NONE;
     struct or_attributes parts;
@@ -87,7 +87,7 @@ static enum directory_level level_of_space(struct harms *h, struct slice space)
 
 /* Makes an address that lies in a space, with a digit for each wildcard. A letter would not do in a
  * numeric attribute. */
-static bool sample_of_space(struct harms *h, const char *space, struct harm_address *out)
+static bool sample_of_space(struct impact *h, const char *space, struct impact_address *out)
 {
     char *text = arena_str(&h->arena, slice_str(strchr(space, '=') ? space : "C=*"));
 
@@ -95,11 +95,11 @@ static bool sample_of_space(struct harms *h, const char *space, struct harm_addr
         if (*p == '*' || *p == '%')
             *p = '0';
     }
-    return harm_read_address(h, text, out);
+    return impact_read_address(h, text, out);
 }
 
 /* The address without what names the person. */
-static const char *shown_unit(struct harms *h, const struct or_address *address, enum or_attr last)
+static const char *shown_unit(struct impact *h, const struct or_address *address, enum or_attr last)
 {
     struct or_attributes parts;
     const char *text = NULL;
@@ -116,18 +116,19 @@ static const char *shown_unit(struct harms *h, const struct or_address *address,
 
 /* ---- a new local address --------------------------------------------------------------------- */
 
-static void report_claim(struct harms *h, const struct conf_object *o,
+static void report_claim(struct impact *h, const struct conf_object *o,
                          const struct or_address *address, const struct route_candidate *route)
 {
-    harm_report(h, HARM_ADDRESSES_CLAIMED, o,
-                "its address takes all of %s from the connector '%s', so mail for everybody else "
-                "there will be returned as unknown. For a person at a partner, make a contact with "
-                "this address as its target; if both have recipients there, set "
-                "share-address-space on the server",
-                shown_unit(h, address, OR_OU), conf_dn_leaf(h->after->next_hops[route->target].dn));
+    impact_report(
+        h, IMPACT_ADDRESSES_CLAIMED, o,
+        "its address takes all of %s from the connector '%s', so mail for everybody else "
+        "there will be returned as unknown. For a person at a partner, make a contact with "
+        "this address as its target; if both have recipients there, set "
+        "share-address-space on the server",
+        shown_unit(h, address, OR_OU), conf_dn_leaf(h->after->next_hops[route->target].dn));
 }
 
-static void report_domain(struct harms *h, const struct conf_object *o,
+static void report_domain(struct impact *h, const struct conf_object *o,
                           const struct or_address *address, const struct mts_gdi *own, bool is_near)
 {
     const struct or_address ours = {.standard = {.country_name = own->country,
@@ -135,38 +136,38 @@ static void report_domain(struct harms *h, const struct conf_object *o,
                                                  .private_domain_name = own->prmd}};
     const char *theirs = shown_unit(h, address, OR_PRMD);
 
-    if (!harm_is_first(h, HARM_FOREIGN_DOMAIN, slice_str(theirs)))
+    if (!impact_is_first(h, IMPACT_FOREIGN_DOMAIN, slice_str(theirs)))
         return;
     if (is_near)
-        harm_report(h, HARM_FOREIGN_DOMAIN, o,
-                    "its address is in %s, which is not our domain; did you mean %s?", theirs,
-                    harm_show_address(h, &ours));
+        impact_report(h, IMPACT_FOREIGN_DOMAIN, o,
+                      "its address is in %s, which is not our domain; did you mean %s?", theirs,
+                      impact_show_address(h, &ours));
     else
-        harm_report(h, HARM_FOREIGN_DOMAIN, o,
-                    "its address is in %s, but our domain is %s, so other MTAs will not send its "
-                    "mail here. For a person elsewhere, make a contact",
-                    theirs, harm_show_address(h, &ours));
+        impact_report(h, IMPACT_FOREIGN_DOMAIN, o,
+                      "its address is in %s, but our domain is %s, so other MTAs will not send its "
+                      "mail here. For a person elsewhere, make a contact",
+                      theirs, impact_show_address(h, &ours));
 }
 
 /* A connector often has a space that includes our own addresses, such as the whole country or our
  * domain, and is meant only for those that are not here. It loses nothing to a new mailbox. So a
  * claim counts only if the space is the partner's own, or if we had no address in that domain. */
-static void check_address(struct harms *h, const struct harm_value *value)
+static void check_address(struct impact *h, const struct impact_value *value)
 {
     const struct directory *before = h->before->directory;
     const struct route_candidate *route = NULL;
     enum directory_level level = DIRECTORY_LEVEL_NONE;
-    struct harm_address a;
+    struct impact_address a;
     struct mts_gdi own;
     unsigned distance;
 
-    if (!harm_read_address(h, value->text, &a) || directory_find_unit(before, a.key) ||
+    if (!impact_read_address(h, value->text, &a) || directory_find_unit(before, a.key) ||
         a.address.ddas.count || !a.address.standard.country_name.which ||
-        !harm_is_first(h, HARM_ADDRESSES_CLAIMED, directory_unit_of(a.key)))
+        !impact_is_first(h, IMPACT_ADDRESSES_CLAIMED, directory_unit_of(a.key)))
         return;
     distance = nearest_own_domain(h, &a.address, &own);
-    if (!harm_space_is_shared(h->after))
-        route = harm_route(h, h->after, &a.address);
+    if (!impact_space_is_shared(h->after))
+        route = impact_route(h, h->after, &a.address);
     if (route)
         level = level_of_space(h, route->space);
     if (distance == 0) {
@@ -178,7 +179,7 @@ static void check_address(struct harms *h, const struct harm_value *value)
         return;
     } else if (route && distance == WORDS_FAR) {
         report_claim(h, value->object, &a.address, route);
-    } else if (distance != WORDS_FAR || !harm_route(h, h->after, &a.address)) {
+    } else if (distance != WORDS_FAR || !impact_route(h, h->after, &a.address)) {
         report_domain(h, value->object, &a.address, &own, distance != WORDS_FAR);
     }
 }
@@ -186,10 +187,10 @@ static void check_address(struct harms *h, const struct harm_value *value)
 /* ---- a space in which there are local addresses already -------------------------------------- */
 
 /* Returns an object that had an address in a partner's space before the change, and still has. */
-static const struct conf_object *squatter_in(struct harms *h, const char *space, bool may_be_own)
+static const struct conf_object *squatter_in(struct impact *h, const char *space, bool may_be_own)
 {
     const enum directory_level level = level_of_space(h, slice_str(space));
-    struct harm_address a;
+    struct impact_address a;
     struct mts_gdi own;
 
     if (level < DIRECTORY_LEVEL_PRMD || !sample_of_space(h, space, &a) || a.address.ddas.count ||
@@ -202,46 +203,47 @@ static const struct conf_object *squatter_in(struct harms *h, const char *space,
                : NULL;
 }
 
-static void check_space(struct harms *h, const struct harm_value *value)
+static void check_space(struct impact *h, const struct impact_value *value)
 {
-    const struct conf_object *local = squatter_in(h, value->text, harm_space_is_shared(h->before));
+    const struct conf_object *local =
+        squatter_in(h, value->text, impact_space_is_shared(h->before));
 
     if (local)
-        harm_report(
-            h, HARM_ADDRESSES_CLAIMED, value->object,
+        impact_report(
+            h, IMPACT_ADDRESSES_CLAIMED, value->object,
             "the %s %s has an address in its space %s, and share-address-space is false, so "
             "mail for everybody else in that organization will be returned as unknown",
             local->class_->name, conf_dn_leaf(local->dn), value->text);
 }
 
-void harm_check_claims(struct harms *h, const struct conf_object *before,
-                       const struct conf_object *after)
+void impact_check_claims(struct impact *h, const struct conf_object *before,
+                         const struct conf_object *after)
 {
     const struct mta_settings *s = h->after;
 
-    harm_each_new_value(h, before, after, "addresses", check_address);
-    if (harm_space_is_shared(s))
+    impact_each_new_value(h, before, after, "addresses", check_address);
+    if (impact_space_is_shared(s))
         return;
-    if (!harm_space_is_shared(h->before)) {
-        harm_each_new_value(h, before, after, "address-spaces", check_space);
+    if (!impact_space_is_shared(h->before)) {
+        impact_each_new_value(h, before, after, "address-spaces", check_space);
         return;
     }
     for (size_t i = 0; after == s->server && i < s->next_hop_count; i++)
-        harm_each_new_value(h, NULL, directory_find(s->directory, s->next_hops[i].dn),
-                            "address-spaces", check_space);
+        impact_each_new_value(h, NULL, directory_find(s->directory, s->next_hops[i].dn),
+                              "address-spaces", check_space);
 }
 
 /* ---- a restriction for the wrong direction --------------------------------------------------- */
 
 /* Mail never leaves by the connector that it came from, so the senders behind it are not meant. A
  * wide space, such as that of a hub, also has our own senders and those of other partners. */
-static void check_sender(struct harms *h, const struct harm_value *value)
+static void check_sender(struct impact *h, const struct impact_value *value)
 {
     const struct directory *directory = h->after->directory;
     const char *space = conf_party_address(directory, value->object, value->text);
     const enum directory_level level = level_of_space(h, slice_str(space));
     struct route_candidates routes;
-    struct harm_address a;
+    struct impact_address a;
     struct mts_gdi own;
     bool is_behind = false;
 
@@ -257,37 +259,39 @@ static void check_sender(struct harms *h, const struct harm_value *value)
     for (size_t i = 0; i < routes.count && routes.items[i].group == 0; i++)
         is_behind |= h->after->next_hops[routes.items[i].target].dn == value->object->dn;
     if (is_behind)
-        harm_report(h, HARM_WRONG_DIRECTION, value->object,
-                    "%s is for outgoing mail, but %s lies behind this connector, so %s. To limit "
-                    "incoming mail, set originators",
-                    value->attribute, value->text,
-                    strcmp(value->attribute, "accept-from") == 0 ? "it lets nobody here send there"
-                                                                 : "its mail will still come in");
+        impact_report(h, IMPACT_WRONG_DIRECTION, value->object,
+                      "%s is for outgoing mail, but %s lies behind this connector, so %s. To limit "
+                      "incoming mail, set originators",
+                      value->attribute, value->text,
+                      strcmp(value->attribute, "accept-from") == 0
+                          ? "it lets nobody here send there"
+                          : "its mail will still come in");
 }
 
-void harm_check_direction(struct harms *h, const struct conf_object *before,
-                          const struct conf_object *after)
+void impact_check_direction(struct impact *h, const struct conf_object *before,
+                            const struct conf_object *after)
 {
-    harm_each_new_value(h, before, after, "accept-from", check_sender);
-    harm_each_new_value(h, before, after, "reject-from", check_sender);
+    impact_each_new_value(h, before, after, "accept-from", check_sender);
+    impact_each_new_value(h, before, after, "reject-from", check_sender);
 }
 
 /* ---- a space that is taken away -------------------------------------------------------------- */
 
-static void check_former_space(struct harms *h, const struct harm_value *value)
+static void check_former_space(struct impact *h, const struct impact_value *value)
 {
-    struct harm_address a;
+    struct impact_address a;
 
-    if (sample_of_space(h, value->text, &a) && harm_route(h, h->before, &a.address) &&
-        !harm_route(h, h->after, &a.address) && harm_is_first(h, HARM_ROUTE_LOST, slice_str(a.key)))
-        harm_report(h, HARM_ROUTE_LOST, value->object,
-                    "it was the last route to %s, so mail for these addresses will be returned",
-                    value->text);
+    if (sample_of_space(h, value->text, &a) && impact_route(h, h->before, &a.address) &&
+        !impact_route(h, h->after, &a.address) &&
+        impact_is_first(h, IMPACT_ROUTE_LOST, slice_str(a.key)))
+        impact_report(h, IMPACT_ROUTE_LOST, value->object,
+                      "it was the last route to %s, so mail for these addresses will be returned",
+                      value->text);
 }
 
-void harm_check_routes(struct harms *h, const struct conf_object *before,
-                       const struct conf_object *after)
+void impact_check_routes(struct impact *h, const struct conf_object *before,
+                         const struct conf_object *after)
 {
     /* Seen from the other side, the spaces that are lost are new. */
-    harm_each_new_value(h, after, before, "address-spaces", check_former_space);
+    impact_each_new_value(h, after, before, "address-spaces", check_former_space);
 }

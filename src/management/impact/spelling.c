@@ -6,7 +6,7 @@
 #include "text/look_alike.h"
 
 /* Returns the plain spelling of a text, or NULL if it is plain. */
-static const char *plain_spelling(struct harms *h, const char *text, struct look_alike *first)
+static const char *plain_spelling(struct impact *h, const char *text, struct look_alike *first)
 {
     buf_reset(&h->key);
     return look_alike_find(slice_str(text), first, &h->key)
@@ -16,32 +16,33 @@ static const char *plain_spelling(struct harms *h, const char *text, struct look
 
 /* Is it all the same how the address is typed? That is so if comparison takes both spellings for
  * one, or if the recipient has both. */
-static bool is_reached_plainly(struct harms *h, const char *text, const char *plain)
+static bool is_reached_plainly(struct impact *h, const char *text, const char *plain)
 {
     const struct directory *directory = h->after->directory;
-    struct harm_address a, b;
+    struct impact_address a, b;
 
-    return harm_read_address(h, text, &a) && harm_read_address(h, plain, &b) &&
+    return impact_read_address(h, text, &a) && impact_read_address(h, plain, &b) &&
            (strcmp(a.key, b.key) == 0 ||
             (directory_find_address(directory, a.key) &&
              directory_find_address(directory, a.key) == directory_find_address(directory, b.key)));
 }
 
-static void check_value(struct harms *h, const struct harm_value *value)
+static void check_value(struct impact *h, const struct impact_value *value)
 {
     struct look_alike first;
     const char *plain = plain_spelling(h, value->text, &first);
 
     if (plain && !conf_party_object(h->after->directory, value->object, value->text) &&
         !is_reached_plainly(h, value->text, plain))
-        harm_report(h, HARM_LOOK_ALIKE, value->object,
-                    "%s: '%s' has %s (U+%04X), so it does not match what people type; did you mean "
-                    "'%s'?",
-                    value->attribute, value->text, first.what, (unsigned)first.code, plain);
+        impact_report(
+            h, IMPACT_LOOK_ALIKE, value->object,
+            "%s: '%s' has %s (U+%04X), so it does not match what people type; did you mean "
+            "'%s'?",
+            value->attribute, value->text, first.what, (unsigned)first.code, plain);
 }
 
-void harm_check_spelling(struct harms *h, const struct conf_object *before,
-                         const struct conf_object *after)
+void impact_check_spelling(struct impact *h, const struct conf_object *before,
+                           const struct conf_object *after)
 {
     static const char *const attributes[] = {
         "addresses", "address-spaces", "members",     "deputy",     "owner",
@@ -52,10 +53,11 @@ void harm_check_spelling(struct harms *h, const struct conf_object *before,
     const char *plain = is_new_name ? plain_spelling(h, conf_dn_leaf(after->dn), &first) : NULL;
 
     if (plain)
-        harm_report(h, HARM_LOOK_ALIKE, after,
-                    "its name has %s (U+%04X), so it does not match what people type; did you mean "
-                    "'%s'?",
-                    first.what, (unsigned)first.code, plain);
+        impact_report(
+            h, IMPACT_LOOK_ALIKE, after,
+            "its name has %s (U+%04X), so it does not match what people type; did you mean "
+            "'%s'?",
+            first.what, (unsigned)first.code, plain);
     for (size_t i = 0; i < sizeof(attributes) / sizeof(attributes[0]); i++)
-        harm_each_new_value(h, before, after, attributes[i], check_value);
+        impact_each_new_value(h, before, after, attributes[i], check_value);
 }

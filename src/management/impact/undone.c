@@ -4,7 +4,7 @@
  *
  * The file's changes are compared with the history, going backward. A change of the file undoes an
  * earlier one if it brings back the value from before that. A value that the object never had is
- * taken to be meant. harms.open_changes has the file's changes that are not settled yet, as
+ * taken to be meant. impact.open_changes has the file's changes that are not settled yet, as
  * {DN in lower case: {attribute: {from, to}}}, or with "added" or "removed" as the value. */
 #include "base/limits.h"
 #include "conf/schema/dn.h"
@@ -13,7 +13,7 @@
 #include <assert.h>
 #include <time.h>
 
-void harms_begin_history(struct harms *h, const json_t *difference, bool removes_unnamed)
+void impact_begin_history(struct impact *h, const json_t *difference, bool removes_unnamed)
 {
     char key[CONF_DN_MAX + 1];
     json_t *change;
@@ -55,7 +55,7 @@ static json_t *set_of(const json_t *list, struct buf *text)
 
 /* Does the file take out an item that the earlier change put into a list, or the other way round?
  */
-static bool undoes_an_item(struct harms *h, const json_t *ours, const json_t *earlier)
+static bool undoes_an_item(struct impact *h, const json_t *ours, const json_t *earlier)
 {
     json_t *sets[] = {set_of(json_object_get(earlier, "from"), &h->key),
                       set_of(json_object_get(earlier, "to"), &h->key),
@@ -89,7 +89,8 @@ static bool is_list_change(const json_t *change)
 
 /* Compares the file's change of an attribute with an earlier one. If that is not undone itself, a
  * change before it may be, unless a file has set the value in between. */
-static bool undoes_attribute(struct harms *h, json_t *open, const char *name, const json_t *earlier)
+static bool undoes_attribute(struct impact *h, json_t *open, const char *name,
+                             const json_t *earlier)
 {
     const json_t *ours = json_object_get(open, name);
     json_t *then = json_object_get(earlier, "from"), *filed = json_object_get(ours, "to");
@@ -113,7 +114,7 @@ static bool undoes_attribute(struct harms *h, json_t *open, const char *name, co
 
 /* ---- one object ------------------------------------------------------------------------------ */
 
-static void report(struct harms *h, const json_t *record, const json_t *change, const char *what)
+static void report(struct impact *h, const json_t *record, const json_t *change, const char *what)
 {
     const struct conf_object object = {.dn = x4_json_text_or(change, "object", ""),
                                        .class_ =
@@ -125,13 +126,13 @@ static void report(struct harms *h, const json_t *record, const json_t *change, 
     if (gmtime_r(&seconds, &tm))
         strftime(when, sizeof(when), "%Y-%m-%d %H:%M UTC", &tm);
     if (object.class_)
-        harm_report(h, HARM_UNDONE, &object,
-                    "the file %s in revision %lld on %s. To keep that, put it into the file; "
-                    "x400ctl export writes the present configuration",
-                    what ? what : "undoes what was set", x4_json_int(record, "revision"), when);
+        impact_report(h, IMPACT_UNDONE, &object,
+                      "the file %s in revision %lld on %s. To keep that, put it into the file; "
+                      "x400ctl export writes the present configuration",
+                      what ? what : "undoes what was set", x4_json_int(record, "revision"), when);
 }
 
-static void check_attributes(struct harms *h, const json_t *record, const json_t *change,
+static void check_attributes(struct impact *h, const json_t *record, const json_t *change,
                              json_t *open)
 {
     const char *name, *names = NULL;
@@ -148,7 +149,7 @@ static void check_attributes(struct harms *h, const json_t *record, const json_t
                             x4_json_text_or(record, "user", "somebody")));
 }
 
-void harms_check_revision(struct harms *h, const json_t *record, const json_t *changes)
+void impact_check_revision(struct impact *h, const json_t *record, const json_t *changes)
 {
     const char *user = x4_json_text_or(record, "user", "somebody");
     char key[CONF_DN_MAX + 1];

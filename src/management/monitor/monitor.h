@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The state of the running MTA: its status, problems and metrics, its connectors and nodes with the
+/* The state of the running MTA: its status, faults and metrics, its connectors and nodes with the
  * commands that control them, such as pause and drain, the test of a peer by a bind, and the series
  * of its traffic over time.
  *
@@ -10,16 +10,17 @@
 
 #include "management/common/common.h"
 
-/* Describes the state of the MTA in one line: "in order", or the number of its problems and the
+/* Describes the state of the MTA in one line: "in order", or the number of its faults and the
  * first of them. */
 void control_describe(const struct control *control, char *text, size_t size);
 
 /* The Status of the API, but for its verdict (management/attention/health.c). */
 json_t *control_status_json(struct control *c);
-/* All present problems of the MTA: [{kind, object, text}]. */
-json_t *control_problems(const struct control *c);
+/* All present faults of the node, its store and its listeners: [{kind, object, text}]. The status
+ * has them as "problems", but they are not the problems that attention/ follows. */
+json_t *control_faults(const struct control *c);
 /* Appends to such a list. Takes the reference of text. */
-void control_add_problem(json_t *problems, const char *kind, const char *object, json_t *text);
+void control_add_fault(json_t *faults, const char *kind, const char *object, json_t *text);
 /* Returns the figures of this node that can be added to those of other nodes, as the API's type
  * Counts. */
 json_t *control_counts(const struct control *c);
@@ -38,12 +39,12 @@ void control_add_other_nodes(const struct control *c, json_t *status);
  * been forwarded there, so any other name is an error. Returns false after an error reply. */
 bool control_is_meant_node(const struct control *c, const struct admin_query *query,
                            struct admin_reply *reply);
-void control_add_node_problems(const struct control *c, json_t *problems);
+void control_add_node_faults(const struct control *c, json_t *faults);
 void control_node_metrics(const struct control *c, struct admin_metrics *out);
 
 /* For struct admin_backend, which says what they do. ctx is the struct control. */
 void control_metrics(void *ctx, struct admin_metrics *out);
 void control_ping(void *ctx, struct directory *draft, const json_t *params,
                   struct admin_reply *reply);
-/* Is this problem of a listener that of a stack for users? */
-bool control_is_problem_of_users(const struct control *c, const json_t *problem);
+/* Is this fault of a listener that of a stack for users? */
+bool control_is_fault_of_users(const struct control *c, const json_t *fault);

@@ -27,20 +27,18 @@ const char *control_why_not_ready(const struct mta *mta)
     return texts[mta_node_state(mta)];
 }
 
-void control_add_node_problems(const struct control *c, json_t *problems)
+void control_add_node_faults(const struct control *c, json_t *faults)
 {
     if (control_why_not_ready(c->p.mta))
-        control_add_problem(problems, "node", c->p.node,
-                            json_string(control_why_not_ready(c->p.mta)));
+        control_add_fault(faults, "node", c->p.node, json_string(control_why_not_ready(c->p.mta)));
     if (control_why_outdated(c))
-        control_add_problem(
-            problems, "node", c->p.node,
-            json_sprintf("keeps an old configuration: %s", control_why_outdated(c)));
+        control_add_fault(faults, "node", c->p.node,
+                          json_sprintf("keeps an old configuration: %s", control_why_outdated(c)));
 }
 
 /* Returns why this node counts as broken, or NULL. Only faults count that a restart or a move to
  * another node might cure. A full store is not among them, because only sending mail empties it. */
-static const char *why_broken(const struct control *c, const json_t *problems)
+static const char *why_broken(const struct control *c, const json_t *faults)
 {
     json_t *listeners = connectors_listeners(c->p.connectors);
     const bool listens = json_array_size(listeners) > 0;
@@ -50,16 +48,16 @@ static const char *why_broken(const struct control *c, const json_t *problems)
     for (size_t i = 0; i < json_array_size(listeners); i++)
         hears_mtas |= !x4_json_text_is(json_array_get(listeners, i), "serves", "users");
     json_decref(listeners);
-    if (store_trouble(control_store(c), &error) && error != X4_EFULL)
+    if (store_write_fault(control_store(c), &error) && error != X4_EFULL)
         return "cannot write to the store";
-    for (size_t i = 0; !hears_mtas && i < json_array_size(problems); i++) {
-        const json_t *problem = json_array_get(problems, i);
+    for (size_t i = 0; !hears_mtas && i < json_array_size(faults); i++) {
+        const json_t *fault = json_array_get(faults, i);
 
-        if (!x4_json_text_is(problem, "kind", "listener"))
+        if (!x4_json_text_is(fault, "kind", "listener"))
             continue;
         if (!listens)
             return "listens on no address";
-        if (!control_is_problem_of_users(c, problem))
+        if (!control_is_fault_of_users(c, fault))
             return "listens on no address for MTAs";
     }
     return NULL;
@@ -81,14 +79,14 @@ static const char *own_state(const struct control *c, bool has_fault)
 json_t *control_own_node(const struct control *c)
 {
     const struct mta *mta = c->p.mta;
-    json_t *problems = control_problems(c);
+    json_t *faults = control_faults(c);
     const char *why =
-        control_why_not_ready(mta) ? control_why_not_ready(mta) : why_broken(c, problems);
+        control_why_not_ready(mta) ? control_why_not_ready(mta) : why_broken(c, faults);
 
     return json_pack("{s:s, s:s, s:s*, s:s, s:I, s:I, s:o, s:o}", "node", c->p.node, "state",
                      own_state(c, why != NULL), "why", why, "version", c->p.version, "started-ms",
                      (json_int_t)c->p.started_ms, "revision",
-                     (json_int_t)directory_revision(mta_directory(mta)), "problems", problems,
+                     (json_int_t)directory_revision(mta_directory(mta)), "problems", faults,
                      "counts", control_counts(c));
 }
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Gives the figures of the running MTA for /v1/status, /v1/cluster and /metrics, and collects its
- * present problems, such as a full disk or a database that does not answer. */
+ * present faults, such as a full disk or a database that does not answer. */
 #include "base/units.h"
 #include "conf/directory/edit/partner_sheet.h"
 #include "management/common/context.h"
@@ -20,23 +20,23 @@
 #include <stdio.h>
 #include <time.h>
 
-void control_add_problem(json_t *problems, const char *kind, const char *object, json_t *text)
+void control_add_fault(json_t *faults, const char *kind, const char *object, json_t *text)
 {
     json_array_append_new(
-        problems, json_pack("{s:s, s:s, s:o}", "kind", kind, "object", object, "text", text));
+        faults, json_pack("{s:s, s:s, s:o}", "kind", kind, "object", object, "text", text));
 }
 
-bool control_is_problem_of_users(const struct control *c, const json_t *problem)
+bool control_is_fault_of_users(const struct control *c, const json_t *fault)
 {
     const struct conf_object *stack =
-        directory_find(mta_directory(c->p.mta), x4_json_text_or(problem, "object", ""));
+        directory_find(mta_directory(c->p.mta), x4_json_text_or(fault, "object", ""));
 
     return stack && conf_serves_users(stack);
 }
 
-static void add_store_problem(const struct control *c, json_t *list, json_t *text)
+static void add_store_fault(const struct control *c, json_t *list, json_t *text)
 {
-    control_add_problem(list, "store", c->p.store_path, text);
+    control_add_fault(list, "store", c->p.store_path, text);
 }
 
 static void add_conditions(const struct control *c, json_t *list, enum database_condition from,
@@ -65,74 +65,73 @@ static void add_conditions(const struct control *c, json_t *list, enum database_
         const size_t len = (size_t)snprintf(text, sizeof(text), "%s: ", words[i]);
 
         if (store_has_condition(control_store(c), i, text + len, sizeof(text) - len))
-            add_store_problem(c, list, control_text(slice_str(text)));
+            add_store_fault(c, list, control_text(slice_str(text)));
     }
 }
 
-static void add_store_problems(const struct control *c, json_t *list)
+static void add_store_faults(const struct control *c, json_t *list)
 {
     struct store *store = control_store(c);
     const int64_t left = store_free_space(store) / MIB;
     const int64_t wanted = conf_int(mta_server(c->p.mta), "minimum-free-disk");
     int error;
-    const char *trouble = store_trouble(store, &error);
+    const char *fault = store_write_fault(store, &error);
     const struct log_audit *audit = store_log_audit(store);
     char largest[CONTROL_TEXT];
 
     disk_usage_name_largest(c->disk_usage, largest, sizeof(largest));
     add_conditions(c, list, 0, DATABASE_FIRST_WARNING);
-    if (trouble && !store_reports_as_condition(store, error))
-        add_store_problem(c, list,
-                          json_sprintf("cannot be written, %s: %s", x4_strerror(error), trouble));
+    if (fault && !store_reports_as_condition(store, error))
+        add_store_fault(c, list,
+                        json_sprintf("cannot be written, %s: %s", x4_strerror(error), fault));
     if (left < wanted)
-        add_store_problem(
+        add_store_fault(
             c, list,
             json_sprintf("only %lld MiB free, %lld MiB required: refusing new messages%s",
                          (long long)left, (long long)wanted, largest));
     if (mta_is_inquiry(c->p.mta))
-        add_store_problem(
+        add_store_fault(
             c, list,
             json_string("is open for an inquiry: nothing is received, sent, delivered or expired"));
     if (audit && audit->has_copy && log_audit_has_copy(audit->files, audit->database))
-        add_store_problem(
-            c, list,
-            json_sprintf("has lost commits with its write-ahead log: see event 20104, "
-                         "then %s",
-                         log_audit_advice(audit->files, audit->database)));
-    if (mta_damage_remains(c->p.mta))
-        control_add_problem(
+        add_store_fault(c, list,
+                        json_sprintf("has lost commits with its write-ahead log: see event 20104, "
+                                     "then %s",
+                                     log_audit_advice(audit->files, audit->database)));
+    if (mta_has_damage(c->p.mta))
+        control_add_fault(
             list, "content", c->p.store_path,
             json_string(
                 "has messages that are damaged or missing: see event 20101, and x400d --check"));
 }
 
-/* No repair ends this problem. It ends when an operator acknowledges its events. */
+/* No repair ends this fault. It ends when an operator acknowledges its events. */
 static void add_lost_commits(const struct control *c, json_t *list)
 {
     const int64_t count = control_count_losses(c);
 
     if (count)
-        control_add_problem(
+        control_add_fault(
             list, "database", c->p.store_path,
             json_sprintf("has lost commits, and accepted mail may be gone: events %d say when"
                          " (%lld not acknowledged)",
                          EVENT_DATABASE_FORGETFUL, (long long)count));
 }
 
-json_t *control_problems(const struct control *c)
+json_t *control_faults(const struct control *c)
 {
     json_t *list = json_array();
 
-    control_add_node_problems(c, list);
-    add_store_problems(c, list);
+    control_add_node_faults(c, list);
+    add_store_faults(c, list);
     add_lost_commits(c, list);
-    connectors_add_problems(c->p.connectors, list);
+    connectors_add_faults(c->p.connectors, list);
     return list;
 }
 
 void control_describe(const struct control *c, char *text, size_t size)
 {
-    json_t *list = control_problems(c);
+    json_t *list = control_faults(c);
     const json_t *first = json_array_get(list, 0);
 
     snprintf(text, size, "in order");
@@ -222,7 +221,7 @@ json_t *control_status_json(struct control *c)
         json_pack("{s:s, s:s, s:s, s:s, s:o, s:o, s:o}", "mta-name",
                   conf_str(mta_server(mta), "mta-name"), "version", c->p.version, "node", c->p.node,
                   "store", c->p.store_path, "calls", connectors_calls(c->p.connectors), "listeners",
-                  connectors_listeners(c->p.connectors), "problems", control_problems(c));
+                  connectors_listeners(c->p.connectors), "problems", control_faults(c));
     add_conditions(c, warnings, DATABASE_FIRST_WARNING, DATABASE_LOSS_AT_START);
     put_unless_empty(body, "warnings", warnings);
     if (stack)
@@ -302,9 +301,9 @@ static void kind_metrics(const struct control *c, struct admin_metrics *out)
     json_decref(metrics);
 }
 
-static void problem_metrics(const struct control *c, struct admin_metrics *out)
+static void fault_metrics(const struct control *c, struct admin_metrics *out)
 {
-    json_t *list = control_problems(c);
+    json_t *list = control_faults(c);
 
     admin_metric(out, ADMIN_GAUGE, "x400d_problems", "Problems, as in the status");
     admin_metric_value(out, NULL, NULL, (double)json_array_size(list));
@@ -345,7 +344,7 @@ void control_metrics(void *ctx, struct admin_metrics *out)
     }
     call_metrics(c, out);
     kind_metrics(c, out);
-    problem_metrics(c, out);
+    fault_metrics(c, out);
     control_node_metrics(c, out);
     gateways_metrics(c, out);
     admin_metric(out, ADMIN_GAUGE, "x400d_queue_length", "Items in a queue");

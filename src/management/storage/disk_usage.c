@@ -61,7 +61,7 @@ static bool count_object(void *ctx, const struct store_object_summary *kept)
     if (kept->queued)
         n->octets[QUEUE] += octets;
     if (slice_has_prefix(kept->last_mailbox, "/") ||
-        slice_has_prefix(kept->last_mailbox, REMAINS_PREFIX))
+        slice_has_prefix(kept->last_mailbox, ORPHANS_PREFIX))
         n->octets[MAILBOXES] += octets;
     if (slice_eq(kept->first_mailbox, SLICE_LIT(MTA_ARCHIVE)))
         n->octets[ARCHIVE] += octets;

@@ -130,7 +130,7 @@ static void remove_portion(void *ctx)
     struct pruning *p = ctx;
     struct store_txn *txn;
 
-    if (*p->stored_name == '/' && !remains_are_under(p->task.c, p->stored_name, p->directory)) {
+    if (*p->stored_name == '/' && !orphans_are_under(p->task.c, p->stored_name, p->directory)) {
         task_finish(p, X4_ESTALE);
         return;
     }

@@ -23,7 +23,7 @@
 #include <stdlib.h>
 
 enum {
-    STORED_NAME_MAX = CONF_DN_MAX + sizeof(REMAINS_PREFIX "before 9223372036854775807)"),
+    STORED_NAME_MAX = CONF_DN_MAX + sizeof(ORPHANS_PREFIX "before 9223372036854775807)"),
     NAMES_AT_ONCE = ENTRY_COUNTS_MAX
 };
 _Static_assert((int)STORED_NAME_MAX <= (int)LIMIT_ORADDR_TEXT,
@@ -34,19 +34,19 @@ _Static_assert((int)STORED_NAME_MAX <= (int)LIMIT_ORADDR_TEXT,
 static struct slice stored_name_of(const char *when, int64_t revision, const char *dn,
                                    char out[STORED_NAME_MAX])
 {
-    snprintf(out, STORED_NAME_MAX, REMAINS_PREFIX "%s %lld)%s", when, (long long)revision, dn);
+    snprintf(out, STORED_NAME_MAX, ORPHANS_PREFIX "%s %lld)%s", when, (long long)revision, dn);
     return slice_str(out);
 }
 
 /* Entries that are set aside keep their sequence numbers and statuses. After a revert a terminal
  * would otherwise take all that it has processed for new. */
-void remains_set_aside(struct store_txn *txn, const struct admin_change *change, const char *dn)
+void orphans_set_aside(struct store_txn *txn, const struct admin_change *change, const char *dn)
 {
     const int64_t revision = directory_revision(change->after);
     char stored_name[STORED_NAME_MAX];
 
-    if (change->heir) {
-        store_move_deliveries(txn, slice_str(dn), slice_str(change->heir->dn));
+    if (change->target) {
+        store_move_deliveries(txn, slice_str(dn), slice_str(change->target->dn));
         return;
     }
     store_rename_mailbox(txn, slice_str(dn), stored_name_of("in", revision, dn, stored_name),
@@ -56,7 +56,7 @@ void remains_set_aside(struct store_txn *txn, const struct admin_change *change,
 /* A revert brings a mailbox's own entries back. Any other new mailbox must start empty, although
  * there may be entries under its name: an older release left them there, or they were being
  * delivered while the earlier mailbox was removed. */
-void remains_settle_for_new_mailbox(struct store_txn *txn, const struct admin_change *change,
+void orphans_settle_for_new_mailbox(struct store_txn *txn, const struct admin_change *change,
                                     const char *dn)
 {
     char stored_name[STORED_NAME_MAX];
@@ -78,7 +78,7 @@ static const char *former_dn(const struct directory *directory, const char *name
 {
     const struct conf_object *o;
 
-    if (strncmp(name, REMAINS_PREFIX, strlen(REMAINS_PREFIX)) == 0)
+    if (strncmp(name, ORPHANS_PREFIX, strlen(ORPHANS_PREFIX)) == 0)
         return strchr(name, '/');
     if (*name != '/')
         return NULL;
@@ -86,16 +86,16 @@ static const char *former_dn(const struct directory *directory, const char *name
     return o && o->class_->id == CONF_MAILBOX && strcmp(o->dn, name) == 0 ? NULL : name;
 }
 
-bool remains_are_under(const struct control *c, const char *name, int64_t directory)
+bool orphans_are_under(const struct control *c, const char *name, int64_t directory)
 {
     return directory <= c->version && former_dn(mta_directory(control_mta(c)), name);
 }
 
 /* A request about the mail of one removed mailbox. The API identifies that mailbox by the id of any
  * one of its entries. */
-struct remains_request {
+struct orphans_request {
     struct task task;
-    void (*run)(struct remains_request *f); /* ends the task */
+    void (*run)(struct orphans_request *f); /* ends the task */
     int64_t entry;
     struct entry_range range;
     char to[CONF_DN_MAX + 1];
@@ -106,7 +106,7 @@ struct remains_request {
 
 static int read_stored_name(struct store *reader, void *ctx)
 {
-    struct remains_request *f = ctx;
+    struct orphans_request *f = ctx;
     struct store_delivery row;
     const int error = store_get_delivery(reader, f->entry, &f->task.arena, &row);
 
@@ -118,9 +118,9 @@ static int read_stored_name(struct store *reader, void *ctx)
 
 static void run_if_found(void *ctx)
 {
-    struct remains_request *f = ctx;
+    struct orphans_request *f = ctx;
 
-    if (remains_are_under(f->task.c, f->stored_name, f->directory))
+    if (orphans_are_under(f->task.c, f->stored_name, f->directory))
         f->run(f);
     else
         task_refuse(f, X4_ENOTFOUND, "no removed mailbox has left an entry %lld",
@@ -129,11 +129,11 @@ static void run_if_found(void *ctx)
 
 /* Returns the request, whose read has begun; NULL after an error reply. The read uses only entry,
  * so the caller may still fill in range and to. */
-static struct remains_request *find(struct control *c, const struct admin_query *query,
+static struct orphans_request *find(struct control *c, const struct admin_query *query,
                                     struct admin_reply *reply,
-                                    void (*run)(struct remains_request *f))
+                                    void (*run)(struct orphans_request *f))
 {
-    struct remains_request *f = task_new(c, reply, sizeof(*f), NULL);
+    struct orphans_request *f = task_new(c, reply, sizeof(*f), NULL);
 
     if (!f)
         return NULL;
@@ -150,7 +150,7 @@ struct listing {
     struct directory *directory;
     char after[STORED_NAME_MAX];
 
-    /* The present portion: how many names were seen, and those of them that hold remains. */
+    /* The present portion: how many names were seen, and those of them that hold orphans. */
     size_t seen;
     char names[NAMES_AT_ONCE][STORED_NAME_MAX];
     struct entry_counts entry_counts;
@@ -188,9 +188,9 @@ static int read_some(struct store *reader, void *ctx)
     return error ? error : entry_counts_read(&l->entry_counts, reader);
 }
 
-static json_t *remains_json(const struct listing *l, size_t i)
+static json_t *orphans_json(const struct listing *l, size_t i)
 {
-    static const char in[] = REMAINS_PREFIX "in ";
+    static const char in[] = ORPHANS_PREFIX "in ";
     const char *name = l->names[i];
     const bool has_revision = strncmp(name, in, strlen(in)) == 0;
     const struct store_tally *tally = &l->entry_counts.tally[i];
@@ -209,14 +209,14 @@ static bool print_some(void *ctx, struct buf *out)
         return true;
     for (size_t i = 0; i < l->entry_counts.count; i++) {
         if (l->entry_counts.tally[i].entries)
-            control_print(remains_json(l, i), &l->task.any, out);
+            control_print(orphans_json(l, i), &l->task.any, out);
     }
     if (l->seen < NAMES_AT_ONCE)
         buf_u8(out, ']');
     return l->seen == NAMES_AT_ONCE;
 }
 
-void control_remains(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+void control_orphans(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     struct listing *l = task_new(ctx, reply, sizeof(*l), NULL);
 
@@ -229,28 +229,28 @@ void control_remains(void *ctx, const struct admin_query *query, struct admin_re
 
 /* ---- their entries --------------------------------------------------------------------------- */
 
-static void list_entries(struct remains_request *f)
+static void list_entries(struct orphans_request *f)
 {
     control_list_entries(f->task.c, f->stored_name, &f->range, f->task.reply);
     task_free(f);
 }
 
-void control_remains_entries(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+void control_orphans_entries(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    struct remains_request *f = find(ctx, query, reply, list_entries);
+    struct orphans_request *f = find(ctx, query, reply, list_entries);
 
     if (f)
         f->range = (struct entry_range){.after = admin_query_int(query, "after", 0),
                                         .limit = admin_query_int(query, "limit", 0)};
 }
 
-static void send_content(struct remains_request *f)
+static void send_content(struct orphans_request *f)
 {
     control_download_entry(f->task.c, f->stored_name, f->entry, f->task.reply);
     task_free(f);
 }
 
-void control_remains_content(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+void control_orphans_content(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     find(ctx, query, reply, send_content);
 }
@@ -266,18 +266,18 @@ static void log_given(struct control *c, const char *from, const char *to,
 }
 
 /* Removed objects come first in a difference. */
-void remains_log_inherited(struct control *c, const json_t *diff, const char *heir,
-                           const struct admin_reply *reply)
+void orphans_log_given(struct control *c, const json_t *diff, const char *target,
+                       const struct admin_reply *reply)
 {
     for (size_t i = 0; x4_json_text_is(json_array_get(diff, i), "change", "removed"); i++) {
         if (x4_json_text_is(json_array_get(diff, i), "class", "mailbox"))
-            log_given(c, x4_json_text(json_array_get(diff, i), "object"), heir, reply);
+            log_given(c, x4_json_text(json_array_get(diff, i), "object"), target, reply);
     }
 }
 
 static void given(void *ctx)
 {
-    struct remains_request *f = ctx;
+    struct orphans_request *f = ctx;
 
     log_given(f->task.c, f->stored_name, f->to, f->task.reply);
     task_answer(f, json_pack("{s:s}", "mailbox", f->to));
@@ -302,7 +302,7 @@ static const struct conf_object *find_receiver(const struct control *c, const ch
 }
 
 /* The receiver may have been removed while the entry was read. */
-static void give(struct remains_request *f)
+static void give(struct orphans_request *f)
 {
     const struct conf_object *receiver = find_receiver(f->task.c, f->to, f->task.reply);
     struct store_txn *txn;
@@ -316,16 +316,16 @@ static void give(struct remains_request *f)
     }
 }
 
-void control_remains_give(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+void control_orphans_give(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     const struct conf_object *receiver = find_receiver(ctx, admin_query_text(query, "to"), reply);
-    struct remains_request *f = receiver ? find(ctx, query, reply, give) : NULL;
+    struct orphans_request *f = receiver ? find(ctx, query, reply, give) : NULL;
 
     if (f)
         snprintf(f->to, sizeof(f->to), "%s", receiver->dn);
 }
 
-static void prune(struct remains_request *f)
+static void prune(struct orphans_request *f)
 {
     control_prune(f->task.c,
                   &(struct prune_request){.stored_name = f->stored_name, .before_ms = INT64_MAX},
@@ -335,7 +335,7 @@ static void prune(struct remains_request *f)
 
 /* If entries are left, the answer's cursor is the id of one of them. The client repeats the request
  * with that id to delete the rest. */
-void control_remains_delete(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+void control_orphans_delete(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     find(ctx, query, reply, prune);
 }

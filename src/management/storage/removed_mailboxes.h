@@ -1,26 +1,26 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Remains are the entries of a mailbox that has been removed. A new mailbox of the same name must
+/* Orphans are the entries of a mailbox that has been removed. A new mailbox of the same name must
  * not show them. So the transaction that removes a mailbox moves its entries to a system mailbox
  * named "(removed in REVISION)DN". Only a revert of that revision, or an operator, takes them from
- * there. The functions add these moves to a change of the configuration, and tell remains from the
+ * there. The functions add these moves to a change of the configuration, and tell orphans from the
  * mail of an existing mailbox. */
 #pragma once
 
 #include "management/common/common.h"
 
-#define REMAINS_PREFIX "(removed "
+#define ORPHANS_PREFIX "(removed "
 
 /* These add to the transaction of a change what has to happen to the entries of a mailbox that it
  * removes or adds. */
-void remains_set_aside(struct store_txn *txn, const struct admin_change *change, const char *dn);
-void remains_settle_for_new_mailbox(struct store_txn *txn, const struct admin_change *change,
+void orphans_set_aside(struct store_txn *txn, const struct admin_change *change, const char *dn);
+void orphans_settle_for_new_mailbox(struct store_txn *txn, const struct admin_change *change,
                                     const char *dn);
 
 /* After the commit of a change with a target mailbox: logs whose entries that mailbox has got. */
-void remains_log_inherited(struct control *c, const json_t *diff, const char *heir,
-                           const struct admin_reply *reply);
+void orphans_log_given(struct control *c, const json_t *diff, const char *target,
+                       const struct admin_reply *reply);
 
-/* Whether the entries under this name are remains, and not the mail of a mailbox. directory is the
+/* Whether the entries under this name are orphans, and not the mail of a mailbox. directory is the
  * version that the store had after they were read. It is needed because another node may have made
  * a mailbox that this one does not know yet. */
-bool remains_are_under(const struct control *c, const char *name, int64_t directory);
+bool orphans_are_under(const struct control *c, const char *name, int64_t directory);

@@ -92,8 +92,8 @@ struct mta_item *mta_out_take(struct mta *mta, struct mta_item *item)
 
 bool mta_out_is_blocked(const struct mta *mta, const struct mta_queue *queue, enum mta_rank worst)
 {
-    const bool has_trouble = queue->clearance.cannot_clear || queue->prefetch.has_failed;
-    const struct mta_item *item = has_trouble ? mta_out_next(mta, queue, worst) : NULL;
+    const bool has_fault = queue->clearance.cannot_clear || queue->prefetch.has_failed;
+    const struct mta_item *item = has_fault ? mta_out_next(mta, queue, worst) : NULL;
 
     return item && ((queue->clearance.cannot_clear && item->unoffered) ||
                     (queue->prefetch.has_failed && !mta_item_is_cached(item)));

@@ -155,7 +155,7 @@ int mta_damage_of_decoding(int error)
 
 /* ---- how long it lasts ----------------------------------------------------------------------- */
 
-bool mta_damage_remains(const struct mta *mta)
+bool mta_has_damage(const struct mta *mta)
 {
     for (size_t i = 0; i < STORE_TRUNCATED_NAMED; i++) {
         if (mta->spool->damage.object_ids[i])
@@ -207,7 +207,7 @@ static void reviewed(void *ctx, int result)
 
 bool mta_damage_review(struct mta *mta, struct mta_done done)
 {
-    const bool is_due = mta_damage_remains(mta) && (done.fn || !mta->spool->damage.reviews);
+    const bool is_due = mta_has_damage(mta) && (done.fn || !mta->spool->damage.reviews);
     struct review *r = is_due ? malloc(sizeof(*r)) : NULL;
 
     if (!r)

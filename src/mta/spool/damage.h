@@ -31,7 +31,7 @@ int mta_damage_of_decoding(int error);
 /* Are the stored recipients of an item damaged? */
 bool mta_damage_in_recipients(struct slice octets);
 /* Did the store still have any of the damaged objects at the last review? */
-bool mta_damage_remains(const struct mta *mta);
+bool mta_has_damage(const struct mta *mta);
 /* Begins a review: a fetch that finds out which of the damaged objects have been deleted since.
  * Without a callback, one that is under way is enough. False: none has begun, and done will not be
  * called. */

@@ -155,7 +155,7 @@ static void kept(void *ctx, int result)
 }
 
 /* Deletes the objects that an earlier start may have stored although they included no server. */
-static void delete_remains(struct store *store, struct store_txn *txn)
+static void delete_stale_objects(struct store *store, struct store_txn *txn)
 {
     struct directory *old = NULL;
     struct conf_errors errors;
@@ -179,7 +179,7 @@ int start_config_save(struct daemon *d, const struct directory *directory)
 
     if (txn) {
         store_expect(txn, 0);
-        delete_remains(d->store, txn);
+        delete_stale_objects(d->store, txn);
         error = control_put_entries(txn, directory);
     }
     if (!error) {

@@ -174,15 +174,15 @@ static int open_for_reading(struct engine_pg *e, char *text)
     struct pg_connection *conn = &e->reader.conn;
     int64_t version = 0;
     int rc = pg_connect(conn);
-    int trouble;
+    int fault;
 
     if (!rc && e->params.must_be_unused)
         rc = check_unused(conn, 0);
     rc = with_text(rc ? rc : pg_check_schema(conn, &pg_schema, &version), conn, text);
     if (!e->params.must_allow_start || (rc && rc != X4_ENOTFOUND))
         return rc;
-    trouble = with_text(check_start_is_possible(e, conn, version), conn, text);
-    return trouble ? trouble : rc;
+    fault = with_text(check_start_is_possible(e, conn, version), conn, text);
+    return fault ? fault : rc;
 }
 
 /* Adds this node to the cluster. If that fails with a timeout or on a lock, the real cause may be

@@ -23,7 +23,7 @@ def bob(office, tmp_path):
     person.leave()
 
 
-def matters(mta, rule):
+def problems(mta, rule):
     return [m for m in Api(mta).get('/v1/attention') if m['rule'] == rule and m['level'] != 'solved']
 
 
@@ -98,23 +98,23 @@ def test_distress_is_an_alarm_though_a_terminal_takes_and_acknowledges_it(office
         assert (amhs.content(receipt).tag, receipt.priority) == (0xa1, 2)
         assert receipt.responsible == [sent.originator]
         assert amhs.this_ipm(receipt) == amhs.this_ipm(sent)
-        wait_for(lambda count=count: len(matters(mta, 'distress')) == count, 'the alarm')
-        [matter] = (m for m in matters(mta, 'distress') if 'owner' not in m)
-        assert matter['alarm']
-        Api(mta).post('/v1/attention', {'id': matter['id'], 'take': True})
+        wait_for(lambda count=count: len(problems(mta, 'distress')) == count, 'the alarm')
+        [problem] = (m for m in problems(mta, 'distress') if 'owner' not in m)
+        assert problem['alarm']
+        Api(mta).post('/v1/attention', {'id': problem['id'], 'take': True})
     assert bob.end().count('DISTRESS: SS 181030') == len(mta.events(DISTRESS_ARRIVED)) == 2
     mta.restart()
-    wait_for(lambda: matters(mta, 'distress'), 'the alarm outlasts a restart')
+    wait_for(lambda: problems(mta, 'distress'), 'the alarm outlasts a restart')
     assert 'No mail flows' not in mta.run('health')[1]
     assert not mta.entries('bob') and not office.peer.received
 
     for left in 1, 0:
-        [last] = (offer['with'] for offer in matters(mta, 'distress')[-1]['offers']
+        [last] = (offer['with'] for offer in problems(mta, 'distress')[-1]['offers']
                   if offer['action'] == 'acknowledge')
         Api(mta).post('/v1/events/ack', {'events': [int(last)], 'quiet-s': 3600})
-        assert len(matters(mta, 'distress')) == left
+        assert len(problems(mta, 'distress')) == left
     distress(office)
-    wait_for(lambda: matters(mta, 'distress'), 'distress cannot be made quiet')
+    wait_for(lambda: problems(mta, 'distress'), 'distress cannot be made quiet')
     office.arrive('bob')
     asking, plain = bob.json('fetch', '--all', '--into', 'saved')
     for name in 'number', 'folder':
@@ -130,8 +130,8 @@ def test_the_alarm_is_as_durable_as_its_message(office):
         mta.ctl('send', '--from', 'ann', '--to', 'bob', '--ats', 'SS', '--text', 'MAYDAY')
         mta.kill()
         mta.start()
-        wait_for(lambda count=count: len(matters(mta, 'distress')) == count, 'the alarm')
-    assert [m['count'] for m in matters(mta, 'distress')] == [1, 1]
+        wait_for(lambda count=count: len(problems(mta, 'distress')) == count, 'the alarm')
+    assert [m['count'] for m in problems(mta, 'distress')] == [1, 1]
 
 
 def test_distress_with_a_malformed_header_is_an_alarm(office):
@@ -145,7 +145,7 @@ def test_distress_with_a_malformed_header_is_an_alarm(office):
     without_time = [tlv(0xa2, tlv(0x31, tlv(0xa0, orname(office.user('bob'))), precedence)),
                     tlv(0xaf, bytes.fromhex('300d 06045601050c 06052b1b080000'))]
     office.arrive('bob', content=ipm(amhs.text_part('A'), heading=without_time))
-    wait_for(lambda: len(matters(mta, 'distress')) > len(grave), 'the alarms')
+    wait_for(lambda: len(problems(mta, 'distress')) > len(grave), 'the alarms')
     events = Api(mta).get('/v1/events/search', filter=f'number:{DISTRESS_ARRIVED}')['items']
     assert len(events) == len(grave) + 1
 
@@ -158,10 +158,10 @@ def test_distress_that_waits_is_an_alarm(office):
     mta.ctl(*send, '--priority', 'urgent')
     mta.ctl(*send, '--ats', 'SS', '--extended')
     for then in mta.restart, lambda: mta.ctl('connector', 'enable', connector):
-        wait_for(lambda: [(m['count'], m['alarm']) for m in matters(mta, 'distress-waits')] == [(1, True)],
+        wait_for(lambda: [(m['count'], m['alarm']) for m in problems(mta, 'distress-waits')] == [(1, True)],
                  'the alarm')
         then()
-    wait_for(lambda: not matters(mta, 'distress-waits'), 'the alarm ends')
+    wait_for(lambda: not problems(mta, 'distress-waits'), 'the alarm ends')
 
 
 def test_further_distress_that_waits_rings_though_the_first_is_taken(office):
@@ -170,11 +170,11 @@ def test_further_distress_that_waits_rings_though_the_first_is_taken(office):
     for count in 1, 2:
         mta.ctl('send', '--from', 'ann', '--to', office.peer.place.user('tess'), '--ats', 'SS', '--text',
                 'MAYDAY')
-        [matter] = wait_for(lambda n=count: [m for m in matters(mta, 'distress-waits') if m['count'] == n],
+        [problem] = wait_for(lambda n=count: [m for m in problems(mta, 'distress-waits') if m['count'] == n],
                             'the alarm')
-        assert 'owner' not in matter
+        assert 'owner' not in problem
         assert 'solved' not in [m['level'] for m in Api(mta).get('/v1/attention')]
-        Api(mta).post('/v1/attention', {'id': matter['id'], 'take': True})
+        Api(mta).post('/v1/attention', {'id': problem['id'], 'take': True})
 
 
 def test_a_subject_does_not_hide_distress_and_a_receipt_is_called_one(office, bob):

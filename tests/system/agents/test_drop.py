@@ -34,7 +34,7 @@ def drop(mta):
     return Drop(mta, 'ann', {'bob': mta.place.user('bob')})
 
 
-def matters(mta):
+def problems(mta):
     return {m['rule']: m['text'] for m in Api(mta).get('/v1/attention')
             if m['rule'].startswith('folders') and m['level'] != 'solved'}
 
@@ -104,7 +104,7 @@ def test_what_cannot_be_sent_comes_back(mta):
         drop.put('gone', name, octets)
     assert drop.once().states('gone') == ['refused'] * 4 + ['not-delivered']
     assert {p.name: p.read_bytes() for p in drop.folders.glob('gone/failed/*')} == files
-    assert matters(mta)['folders'].endswith('gone/failed'), 'the name of a file is its subject'
+    assert problems(mta)['folders'].endswith('gone/failed'), 'the name of a file is its subject'
     drop.put('gone', 'order.edi', b'second')
     first, second = drop.once().statuses('gone', 'order.edi')
     assert (first['reason-code'], first['diagnostic-code']) == (1, 0)
@@ -122,10 +122,10 @@ def test_a_failed_member_is_named_and_the_file_does_not_come_back(mta, report):
     [warning] = drop.folders.glob('all/warnings/*')
     [member] = json.loads(warning.read_text())['not-delivered-to']
     assert 'S=nobody' in member and not drop.names('all/failed') and len(mta.messages('bob')) == 1
-    assert 'all/warnings' in matters(mta)['folders']
+    assert 'all/warnings' in problems(mta)['folders']
     warning.unlink()
     drop.once()
-    assert not matters(mta)
+    assert not problems(mta)
 
 
 def test_a_deputy_is_named_and_a_rename_stops_nothing(mta, drop):
@@ -168,7 +168,7 @@ def test_non_receipt(mta):
     drop.once()
     mta.ctl('mailbox', 'delete', 'bob', mta.messages('bob')[0]['id'])
     wait_for(lambda: drop.once().states('bob') == ['not-read'], 'the notification')
-    assert len(drop.names('bob/warnings')) == 1 and 'bob/warnings' in matters(mta)['folders']
+    assert len(drop.names('bob/warnings')) == 1 and 'bob/warnings' in problems(mta)['folders']
 
 
 def test_only_whole_plain_files_are_taken(mta, drop):
@@ -185,7 +185,7 @@ def test_only_whole_plain_files_are_taken(mta, drop):
         assert [s['file'] for s in drop.once().statuses('bob')] == ['whole']
         slow.write(b', second half')
     assert drop.once().statuses('bob', 'slow')[0]['size'] == 23
-    assert drop.names(out) == left and 'is not sent, bob/out/...: it ' in matters(mta)['folders']
+    assert drop.names(out) == left and 'is not sent, bob/out/...: it ' in problems(mta)['folders']
 
 
 def test_a_file_rests_before_it_is_taken_however_old_it_looks(mta, drop):
@@ -193,7 +193,7 @@ def test_a_file_rests_before_it_is_taken_however_old_it_looks(mta, drop):
     os.utime(drop.put('bob', 'appended'), (1, 1))
     arrive(mta, ipm(ia5(b'x')), 'stranger')
     with drop:
-        wait_for(lambda: 'folders' in matters(mta), 'a whole round')
+        wait_for(lambda: 'folders' in problems(mta), 'a whole round')
     assert drop.names('bob/out') == ['appended']
     drop.configure(settle=1)
     assert drop.once().states('bob') == ['delivered']
@@ -211,11 +211,11 @@ def test_all_that_arrives_becomes_files(mta, drop):
            for octets, about in drop.once().take('bob')]
     assert got == [(ORDER, 1, 3, False), (b'', 2, 3, False), (b'inner', 3, 3, False), (b'', 1, 1, True),
                    (b'\xa0\x05junk', 1, 1, True), (many, 1, 1, True), (ipm(ia5(b'no IPM')), 1, 1, True)]
-    assert 'unknown/in' in matters(mta)['folders']
+    assert 'unknown/in' in problems(mta)['folders']
     stranger, report = drop.take('unknown')
     assert stranger[0] == b'who?' and not report[1]['results'][0]['delivered']
     drop.once()
-    assert not matters(mta) and not mta.entries('ann')
+    assert not problems(mta) and not mta.entries('ann')
 
 
 def test_a_borrowed_name_chooses_no_folder(office):
@@ -251,10 +251,10 @@ def test_a_folder_that_is_a_link_holds_up_only_its_own_mail(mta, drop, tmp_path)
     folder.symlink_to(elsewhere)
     for sender in 'bob', 'stranger':
         arrive(mta, ipm(ia5(b'x')), sender)
-    assert drop.run('--once')[0] == 1 and 'bob/in' in matters(mta)['folders-stopped']
+    assert drop.run('--once')[0] == 1 and 'bob/in' in problems(mta)['folders-stopped']
     assert not os.listdir(elsewhere) and len(drop.take('unknown')) == 1
     folder.unlink()
-    assert len(drop.once().take('bob')) == 1 and not matters(mta)
+    assert len(drop.once().take('bob')) == 1 and not problems(mta)
 
 
 def test_it_outlasts_x400d_is_alone_and_is_missed(mta, drop):
@@ -267,24 +267,24 @@ def test_it_outlasts_x400d_is_alone_and_is_missed(mta, drop):
         wait_for(lambda: drop.states('bob') == ['delivered'], 'it is sent')
         assert 'another x400drop uses' in drop.run('--once')[1]
         assert 'with other folders' in other.run('--once')[1]
-    assert 'does not run' in matters(mta.restart())['folders-stopped']
+    assert 'does not run' in problems(mta.restart())['folders-stopped']
     other.once()
-    assert not matters(mta)
+    assert not problems(mta)
 
 
 def test_silence_raises_an_alarm_also_after_a_rename(mta, drop):
     Api(mta).post('/v1/observations', {'drop-mailbox': 'ann', 'folders': 'one', 'valid-s': 1})
     mta.ctl('rename', 'ann', 'edi')
-    wait_for(lambda: 'edi: x400drop does not run' in str(matters(mta)), 'the alarm')
-    assert 'folders-stopped' in matters(mta.restart())
+    wait_for(lambda: 'edi: x400drop does not run' in str(problems(mta)), 'the alarm')
+    assert 'folders-stopped' in problems(mta.restart())
     mta.ctl('set', 'edi', 'drop-folders=false')
-    assert not matters(mta)
+    assert not problems(mta)
 
 
 def test_a_restart_of_x400drop_ends_no_alarm(mta, drop):
     for said, holds in ({'stuck': 'no room'}, True), ({'starting': True}, True), ({}, False):
         Api(mta).post('/v1/observations', {'drop-mailbox': 'ann', 'folders': 'one', 'valid-s': 60, **said})
-        assert ('folders-stopped' in matters(mta)) == holds
+        assert ('folders-stopped' in problems(mta)) == holds
 
 
 def test_folders_that_were_replaced_do_not_count_against_the_limit(mta, drop):

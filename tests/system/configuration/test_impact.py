@@ -59,18 +59,18 @@ def at(*addresses):
     return {'addresses': list(addresses)}
 
 
-def harms_of(mta, objects):
+def impact_of(mta, objects):
     """Of a dry run that patches objects. None removes one."""
     present = site_file()['objects']
     whole = {dn: patch and {**present.get(dn, {}), **patch} for dn, patch in objects.items()}
     answer = Api(mta).exchange('POST', '/v1/apply', {'objects': whole}, {}, {'dry_run': 1})
     assert answer.status == 200 and answer.body['changes'], answer.body
-    harms = answer.body.get('harms', [])
-    assert [harm['text'] for harm in harms] == answer.body['warnings'][:len(harms)]
-    return harms
+    warnings = answer.body.get('harms', [])
+    assert [warning['text'] for warning in warnings] == answer.body['warnings'][:len(warnings)]
+    return warnings
 
 
-HARMFUL = [
+BREAKING = [
     ('folders-shared', {ANN: {'access': 'p3', 'drop-folders': True}}, 'never reaches'),
     ('receipts-doubled', {ANN: {'access': 'p7', 'receipts': 'on-reading'}}, 'may get two'),
     ('security-lowered', {FOR_USERS: {'serves': 'users', 'tls': 'off'}}, 'passwords and the mail of users'),
@@ -164,23 +164,23 @@ ORDINARY = [
 ]
 
 
-def test_each_harm_is_told_once(unchanged):
-    for kind, objects, words in HARMFUL:
-        harms = harms_of(unchanged, objects)
-        assert [harm['kind'] for harm in harms] == kind.split(), objects
-        assert re.search(words, harms[0]['text']), harms
+def test_each_warning_is_told_once(unchanged):
+    for kind, objects, words in BREAKING:
+        warnings = impact_of(unchanged, objects)
+        assert [warning['kind'] for warning in warnings] == kind.split(), objects
+        assert re.search(words, warnings[0]['text']), warnings
 
 
 def test_ordinary_changes_are_silent(unchanged):
     for objects in ORDINARY:
-        assert harms_of(unchanged, objects) == [], objects
+        assert impact_of(unchanged, objects) == [], objects
 
 
 def test_many_of_a_kind_are_folded(unchanged):
     objects = {HERE.mailbox(f'n{n:03}'): at(f'S=O\u2019{n}; {OURS}') for n in range(200)}
-    harms = Api(unchanged).post('/v1/apply', {'objects': objects}, dry_run=1)['harms']
-    assert [harm['count'] for harm in harms] == [1, 1, 1, 197]
-    assert harms[3]['object'] == HERE.mailbox('n003') and harms[3]['text'].startswith('197 more')
+    warnings = Api(unchanged).post('/v1/apply', {'objects': objects}, dry_run=1)['harms']
+    assert [warning['count'] for warning in warnings] == [1, 1, 1, 197]
+    assert warnings[3]['object'] == HERE.mailbox('n003') and warnings[3]['text'].startswith('197 more')
 
 
 def test_the_examples_are_silent(world):
@@ -219,7 +219,7 @@ def test_a_claim_is_applied_for_a_script_named_as_the_reason_and_not_repeated(mt
 
 def test_what_user_agents_and_correspondents_rely_on(mta, tmp_path):
     def told(*command):
-        return ' '.join(harm['text'] for harm in mta.ctl(*command, '--dry-run').get('harms', []))
+        return ' '.join(warning['text'] for warning in mta.ctl(*command, '--dry-run').get('harms', []))
 
     gateway = f'{HERE.base}/cn=Configuration/cn=Gateways/cn=Internet'
     Api(mta).call('PUT', f'/v1/objects{gateway}', {'domain': 'x.example', 'or-address': f'O=G; {HERE.space}'})
@@ -252,11 +252,11 @@ def test_what_user_agents_and_correspondents_rely_on(mta, tmp_path):
     assert not told(*listen, 'public-hosts=b.example')
 
 
-def test_a_rename_repeats_no_harm(mta):
+def test_a_rename_repeats_no_warning(mta):
     assert mta.ctl('member', 'add', 'few', 'gone')['harms'][0]['kind'] == 'leads-nowhere'
     assert 'harms' not in mta.ctl('rename', 'gone', 'left')
     assert 'harms' not in mta.ctl('rename', 'few', 'some')
-    assert [harm['kind'] for harm in mta.ctl('rename', 'some', 's\u043eme')['harms']] == ['look-alike']
+    assert [warning['kind'] for warning in mta.ctl('rename', 'some', 's\u043eme')['harms']] == ['look-alike']
 
 
 def test_many_members_are_added_by_their_display_names(mta):
@@ -269,8 +269,8 @@ def test_many_members_are_added_by_their_display_names(mta):
 
 def test_a_file_that_undoes_later_changes(mta):
     def undone(objects, **more):
-        harms = Api(mta).post('/v1/apply', {'objects': objects}, dry_run=1, **more).get('harms', [])
-        return {harm['object']: harm['text'] for harm in harms if harm['kind'] == 'later-change-undone'}
+        warnings = Api(mta).post('/v1/apply', {'objects': objects}, dry_run=1, **more).get('harms', [])
+        return {warning['object']: warning['text'] for warning in warnings if warning['kind'] == 'later-change-undone'}
 
     file = mta.ctl('export')['objects']
     mta.ctl('set', ANN, 'quota=5')

@@ -88,8 +88,8 @@ class Link:
         return event
 
     def attention(self):
-        return [(matter['level'], matter['headline']) for matter in Api(self.mta).get('/v1/attention')
-                if matter['rule'] == 'mta-certificate']
+        return [(problem['level'], problem['headline']) for problem in Api(self.mta).get('/v1/attention')
+                if problem['rule'] == 'mta-certificate']
 
 
 def check_start(mta):

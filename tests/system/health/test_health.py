@@ -66,15 +66,15 @@ def test_a_night_with_the_peer_down(world, tmp_path):
 
         london.restart()
         wait_for(lambda: london.answers()['verdict']['level'] == 'critical', 'mail is stopped again')
-        [matter] = [m for m in Api(london).get('/v1/attention') if m['rule'] == 'cannot-open']
-        assert {'test', 'open'} <= {offer['action'] for offer in matter['offers']}
+        [problem] = [m for m in Api(london).get('/v1/attention') if m['rule'] == 'cannot-open']
+        assert {'test', 'open'} <= {offer['action'] for offer in problem['offers']}
         paris.start()
         assert 'sending' not in Api(london).post('/v1/ping', {'connector': dn, 'draft': {}})
         assert Api(london).post('/v1/ping', {'connector': dn})['sending'] == 1
         paris.wait_messages('bob', 1)
         assert london.run('health')[0] == 0
         ended = hook.wait(3)[2]
-        assert (ended['state'], ended['matters'][0]['id']) == ('ended', matter['id'])
+        assert (ended['state'], ended['matters'][0]['id']) == ('ended', problem['id'])
         london.wait_event(NOTIFIED, 4)
     assert list(map(json.loads, (tmp_path / 'input').read_text().splitlines())) == [stopped, ended]
     assert hook.SECRET not in london.log.read_text() + london.events_file.read_text()
@@ -168,7 +168,7 @@ def test_wrong_settings_are_refused_without_showing_the_secret(world, tmp_path):
     assert 'set notify-command or notify-webhook' in mta.run('notify', 'test')[2]
 
 
-def test_an_unknown_member_of_a_list_is_one_matter(world):
+def test_an_unknown_member_of_a_list_is_one_problem(world):
     place = Place('london')
     objects = site(place)['objects']
     objects[f'{place.base}/cn=Distribution Lists/cn=all'] = {
@@ -180,13 +180,13 @@ def test_an_unknown_member_of_a_list_is_one_matter(world):
         api.post('/v1/events/ack', {'events': [event['seq'] for event in before]})
     mta.send(place.user('ann'), [place.user('all')])
     wait_for(lambda: api.get('/v1/status')['unacknowledged']['warnings'] == 4, 'four warnings')
-    [matter] = api.get('/v1/attention')
-    assert matter['summary'].startswith('member nobody of “all” was not reached: unrecogni')
-    events, last = (offer['with'] for offer in matter['offers'])
+    [problem] = api.get('/v1/attention')
+    assert problem['summary'].startswith('member nobody of “all” was not reached: unrecogni')
+    events, last = (offer['with'] for offer in problem['offers'])
     found = api.get('/v1/events/search', filter=events)['items']
     assert {event['number'] for event in found} == {62, 142, 290, 20303}
     assert mta.run('health')[0] == 0
-    api.post('/v1/events/ack', {'events': [int(last), *matter['event']['related']]})
+    api.post('/v1/events/ack', {'events': [int(last), *problem['event']['related']]})
     wait_for(lambda: not api.get('/v1/attention'), 'one acknowledgement has ended it')
 
 

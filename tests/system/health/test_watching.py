@@ -42,7 +42,7 @@ def line(world):
     return Line(world)
 
 
-def matter(api, rule, level):
+def problem(api, rule, level):
     return wait_for(lambda: [m for m in api.get('/v1/attention') if (m['rule'], m['level']) == (rule, level)],
                     f'{rule} is {level}')[0]
 
@@ -51,13 +51,13 @@ def test_a_stopped_connector_is_taken_and_solved(line):
     api = line.api
     line.london.ctl('set', line.dn, 'local-mta-password=wrong')
     line.send()
-    stopped = matter(api, 'cannot-open', 'stopped')
+    stopped = problem(api, 'cannot-open', 'stopped')
     assert (stopped['text'], stopped['count']) == ('paris refuses our name or password', 1)
     assert stopped['offers'][1] == {'action': 'edit', 'with': 'local-mta-password'}
     assert api.get('/v1/queue', filter=stopped['offers'][2]['with'])['total'] == 1
     assert api.get('/v1/connectors')[0]['failing-since-ms'] == stopped['since-ms']
     assert api.get('/v1/status')['priorities']['normal']['count'] == 1
-    refused = matter(Api(line.paris), 'refused', 'refused')
+    refused = problem(Api(line.paris), 'refused', 'refused')
     assert {'action': 'edit', 'with': 'remote-mta-password'} in refused['offers']
     assert Api(line.paris).get('/v1/events/search', filter=refused['offers'][0]['with'])['items']
     assert 'check here' in line.london.run('ping', line.dn)[1]
@@ -66,11 +66,11 @@ def test_a_stopped_connector_is_taken_and_solved(line):
     api.post('/v1/attention', {'id': stopped['id'], 'comment': 'called Paris'})
     line.london.kill()
     line.london.start()
-    assert matter(api, 'cannot-open', 'stopped') == {**stopped, 'owner': 'ann', 'comment': 'called Paris'}
+    assert problem(api, 'cannot-open', 'stopped') == {**stopped, 'owner': 'ann', 'comment': 'called Paris'}
     assert 'owner' not in api.post('/v1/attention', {'id': stopped['id'], 'take': False})
 
     line.london.ctl('set', line.dn, 'local-mta-password=secret')
-    matter(api, 'cannot-open', 'solved')
+    problem(api, 'cannot-open', 'solved')
     assert 'failure' not in api.get(line.path)
 
 
@@ -79,17 +79,17 @@ def test_a_full_disk_and_a_missing_address(world):
     stack = {'local-addresses': [place.address, '192.0.2.1'], 'freebind': False}
     mta = world.mta(place, site(place, stack=stack))
     api = Api(mta.start())
-    assert matter(api, 'listener', 'stopped')['object'] == place.stack
+    assert problem(api, 'listener', 'stopped')['object'] == place.stack
     mta.ctl('set', place.stack, 'freebind=true')
-    matter(api, 'listener', 'solved')
+    problem(api, 'listener', 'solved')
     addresses = api.get('/v1/cluster')['addresses']
     assert {a['address'].split(':')[0]: (a['listening'], a['here']) for a in addresses} \
         == {place.address: (True, True), '192.0.2.1': (True, False)}
     free = api.get('/v1/status')['disk']['free-mib']
     mta.ctl('set', place.server, f'minimum-free-disk={free * 2 // 3}')
-    matter(api, 'disk', 'soon')
+    problem(api, 'disk', 'soon')
     mta.ctl('set', place.server, f'minimum-free-disk={free * 3 // 2}')
-    matter(api, 'store', 'stopped')
+    problem(api, 'store', 'stopped')
 
 
 def test_dead_letters_need_a_look(line):
@@ -97,7 +97,7 @@ def test_dead_letters_need_a_look(line):
     line.paris.ctl('set', paris.server, f'dead-letter-mailbox={paris.mailbox("ann")}')
     line.paris.ctl('set', paris.connector(line.london.place), 'address-spaces=C=JP')
     line.london.send(line.london.place.user('ann'), [paris.user('nobody')])
-    dead = matter(Api(line.paris), 'dead-letters', 'look')
+    dead = problem(Api(line.paris), 'dead-letters', 'look')
     assert (dead['object'], dead['count']) == (paris.mailbox('ann'), len(line.paris.entries('ann')))
 
 
@@ -165,7 +165,7 @@ def test_a_caller_that_goes_on_in_monologue_is_not_refused(line):
     paris = line.paris
     to_london = paris.place.connector(line.london.place)
     Api(paris).post('/v1/ping', {'connector': to_london, 'draft': {'two-way-alternate': True}})
-    assert matter(line.api, 'refused', 'refused')['event']['number'] == 55
+    assert problem(line.api, 'refused', 'refused')['event']['number'] == 55
 
     paris.ctl('set', to_london, 'two-way-alternate=true')
     paris.send(paris.place.user('bob'), [line.london.place.user('ann')])
@@ -178,7 +178,7 @@ def test_a_caller_that_goes_on_in_monologue_is_not_refused(line):
 def test_only_the_missing_address_of_a_known_name_is_offered(line):
     def offered(action, value):
         offer = {'action': action, 'with': value}
-        wait_for(lambda: offer in matter(line.api, 'refused', 'refused')['offers'], f'{action} is offered')
+        wait_for(lambda: offer in problem(line.api, 'refused', 'refused')['offers'], f'{action} is offered')
 
     call = {'connector': line.paris.place.connector(line.london.place)}
     prefix = f'{line.paris.place.address}/32'

@@ -87,7 +87,7 @@ def test_a_suggested_command_has_a_strangers_address_as_one_word(x):
         assert shlex.split(told.splitlines()[-1], comments=True)[-2:] == ['map', address], told
 
 
-def test_a_stopped_gateway_is_one_matter_that_outlasts_a_restart(x):
+def test_a_stopped_gateway_is_one_problem_that_outlasts_a_restart(x):
     x.send(['eve'])
     x.mta.wait_idle()
     x.gateway.stop()
@@ -187,23 +187,23 @@ def test_the_words_of_the_mail_server_are_in_queue_tracking_and_connector(x):
     wait_for(lambda: len(rows()) == 1 and 'says 450' in rows()[0], 'Now has one row, with the words')
 
 
-def matters(x):
+def problems(x):
     return {m['rule']: m for m in x.api.get('/v1/attention') if m['level'] == 'stopped'}
 
 
-def test_a_gateway_that_is_blocked_or_stopped_is_one_matter(x):
+def test_a_gateway_that_is_blocked_or_stopped_is_one_problem(x):
     gateway = until(x, 'running')
     assert (gateway['domain'], gateway['program'], gateway['source']) == (DOMAIN, 'x400gw', 'told')
     x.server.close()
     x.send(['eve'])
     assert 'the mail server is not available' in until(x, 'blocked')['summary']
     assert until(x, 'blocked')['command'] == 'systemctl start postfix'
-    assert list(matters(x)) == ['gateway-blocked']
+    assert list(problems(x)) == ['gateway-blocked']
     wait_for(lambda: 'mail server is not available' in x.mta.queue()[0]['reason'], 'the queue says it too')
     x.gateway.stop()
     assert until(x, 'stopped')['why'] == 'it was stopped'
-    assert list(matters(x)) == ['gateway-stopped']
-    assert '1 message waits' in matters(x)['gateway-stopped']['text']
+    assert list(problems(x)) == ['gateway-stopped']
+    assert '1 message waits' in problems(x)['gateway-stopped']['text']
     assert f'x400d_gateway_up{{gateway="{gateway_dn(x.here)}"}} 0' in x.api.get('/metrics').decode()
     assert x.api.get('/v1/status')['verdict']['connectors']['passing'] == 0
     listed = x.mta.run('--brief', 'gateway', 'list')[1]
@@ -212,7 +212,7 @@ def test_a_gateway_that_is_blocked_or_stopped_is_one_matter(x):
         x.gateway.configure({'smtp': str(server)})
         x.gateway.start()
         until(x, 'running')
-        assert 'gateway-stopped' not in matters(x)
+        assert 'gateway-stopped' not in problems(x)
 
 
 def test_a_connector_that_calls_another_port(x):
@@ -220,7 +220,7 @@ def test_a_connector_that_calls_another_port(x):
     x.mta.ctl('set', 'to gate', f'remote-port={wrong}')
     assert until(x, 'blocked')['why'] == (
         f'it listens on port {x.gate.port}, and its connector calls port {wrong} (gate cannot be reached)')
-    assert list(matters(x)) == ['gateway-blocked']
+    assert list(problems(x)) == ['gateway-blocked']
     x.mta.ctl('set', 'to gate', f'remote-port={x.gate.port}')
     until(x, 'running')
 

@@ -20,7 +20,7 @@ static const char *problem(const struct site *s, const char *member, char text[2
 {
     json_t *all = json_array();
 
-    connectors_add_problems(s->connectors, all);
+    connectors_add_faults(s->connectors, all);
     assert_in_range(json_array_size(all), 0, 1);
     snprintf(text, 256, "%s",
              json_array_size(all)

@@ -107,7 +107,7 @@ static void assert_told(const char *expected)
 }
 
 /* The message stays, but no rule holds while it waits for the peer to call. */
-static void set_matter(bool is_open)
+static void set_problem(bool is_open)
 {
     site_change(&p->a, is_open ? "{\"enabled\": false}"
                                : "{\"enabled\": true, \"schedule\": \"remote-initiated\", "
@@ -155,19 +155,19 @@ static void what_does_not_last_is_not_told(void **state)
     (void)state;
     run(VERDICT_WARNING, 30 * SECOND);
     pass(25 * SECOND);
-    set_matter(false);
+    set_problem(false);
     pass(5 * SECOND);
-    set_matter(true);
+    set_problem(true);
     pass(25 * SECOND);
     assert_told("");
     pass(10 * SECOND);
     assert_told("open warning; ");
-    set_matter(false);
+    set_problem(false);
     pass(25 * SECOND);
-    set_matter(true);
+    set_problem(true);
     pass(10 * MINUTE);
     assert_told("");
-    set_matter(false);
+    set_problem(false);
     pass(35 * SECOND);
     assert_told("ended ok; ");
 }
@@ -193,7 +193,7 @@ static void a_restart_repeats_nothing_and_forgets_no_end(void **state)
     pass(10 * MINUTE);
     assert_told("");
     control_free(&control);
-    set_matter(false);
+    set_problem(false);
     run(VERDICT_WARNING, 0);
     pass(2 * MINUTE);
     assert_told("");
@@ -202,12 +202,12 @@ static void a_restart_repeats_nothing_and_forgets_no_end(void **state)
     run(VERDICT_WARNING, 0);
     pass(10 * MINUTE);
     assert_told("");
-    set_matter(true);
+    set_problem(true);
     pass(5 * SECOND);
     assert_told("open warning; ");
 }
 
-static void a_matter_that_comes_and_goes_makes_no_storm(void **state)
+static void a_problem_that_comes_and_goes_makes_no_storm(void **state)
 {
     const struct buf *told = &channels[0].told;
 
@@ -215,7 +215,7 @@ static void a_matter_that_comes_and_goes_makes_no_storm(void **state)
     run(VERDICT_WARNING, 0);
     for (int i = 1; i <= 150; i++) {
         pass(4 * SECOND);
-        set_matter(i % 2);
+        set_problem(i % 2);
     }
     pass(2 * MINUTE);
     assert_in_range(channels[0].attempts, 10, 5 + 12);
@@ -232,7 +232,7 @@ static void distress_does_not_wait_for_its_turn(void **state)
     run(VERDICT_WARNING, 0);
     for (int i = 0; i < 6; i++) {
         pass(4 * SECOND);
-        set_matter(i % 2);
+        set_problem(i % 2);
     }
     assert_int_equal(channels[0].attempts, 5);
     buf_reset(&channels[0].told);
@@ -247,7 +247,7 @@ static void only_the_webhook_is_tried_again_and_in_order(void **state)
     channels[0].is_down = channels[1].is_down = true;
     run(VERDICT_WARNING, 0);
     pass(MINUTE);
-    set_matter(false);
+    set_problem(false);
     pass(MINUTE);
     assert_int_equal(channels[0].attempts, 2);
     assert_int_equal(channels[1].attempts, 5);
@@ -267,7 +267,7 @@ static void a_webhook_that_stays_down_is_given_up_and_its_queue_is_bounded(void 
     assert_int_equal(channels[1].attempts, 11);
     assert_int_equal(site_events(&p->a, EVENT_NOTIFY_FAILED), 2);
     for (int i = 0; i < 41; i++) {
-        set_matter(i % 2);
+        set_problem(i % 2);
         pass(MINUTE);
     }
     channels[1].is_down = false;
@@ -284,7 +284,7 @@ int main(void)
         T(what_does_not_last_is_not_told),
         T(an_outage_that_changes_its_rule_keeps_its_delay),
         T(a_restart_repeats_nothing_and_forgets_no_end),
-        T(a_matter_that_comes_and_goes_makes_no_storm),
+        T(a_problem_that_comes_and_goes_makes_no_storm),
         T(distress_does_not_wait_for_its_turn),
         T(only_the_webhook_is_tried_again_and_in_order),
         T(a_webhook_that_stays_down_is_given_up_and_its_queue_is_bounded),

@@ -379,17 +379,17 @@ static void trouble_is_known_until_it_is_over(void **state)
     (void)state;
     world_new(&w, 1);
     assert_int_equal(start(&w), X4_OK);
-    assert_null(store_trouble(w.f.store, &error));
+    assert_null(store_write_fault(w.f.store, &error));
     assert_int_equal(error, X4_OK);
     sim_disk_fail(w.disk, SIM_DISK_SYNC, 1, 1000);
     assert_int_equal(put_message(&w.f, 1, 2, "x"), X4_EIO);
-    assert_non_null(strstr(store_trouble(w.f.store, &error), "disk I/O error"));
+    assert_non_null(strstr(store_write_fault(w.f.store, &error), "disk I/O error"));
     assert_int_equal(error, X4_EIO);
     store_flush(w.f.store);
-    assert_non_null(store_trouble(w.f.store, &error));
+    assert_non_null(store_write_fault(w.f.store, &error));
     sim_disk_fail(w.disk, 0, 0, 0);
     store_flush(w.f.store); /* with what was tried because it was asked for */
-    assert_null(store_trouble(w.f.store, &error));
+    assert_null(store_write_fault(w.f.store, &error));
     world_free(&w);
 }
 

@@ -10,10 +10,10 @@ import { State } from '../ui';
 
 /** Events have their own count. */
 export const unsolved = computed(() =>
-  live.attention.value.filter((matter) => matter.level !== 'solved' && matter.rule !== 'events'),
+  live.attention.value.filter((problem) => problem.level !== 'solved' && problem.rule !== 'events'),
 );
 
-const anyStopped = (matters: Api.Attention[]) => matters.some(({ level }) => level === 'stopped');
+const anyStopped = (problems: Api.Attention[]) => problems.some(({ level }) => level === 'stopped');
 
 function Alarm({ n, bad }: { n: number; bad: boolean }) {
   return n ? <State tone={bad ? 'bad' : 'warn'}>{count(n)}</State> : null;
@@ -24,20 +24,20 @@ function Count({ path }: { path: string }) {
     case 'now':
       return <Alarm n={unsolved.value.length} bad={anyStopped(unsolved.value)} />;
     case 'connectors': {
-      const matters = unsolved.value.filter(
+      const problems = unsolved.value.filter(
         ({ object }) => object && live.connectorsByDn.value[object],
       );
       return (
-        <Alarm n={new Set(matters.map(({ object }) => object)).size} bad={anyStopped(matters)} />
+        <Alarm n={new Set(problems.map(({ object }) => object)).size} bad={anyStopped(problems)} />
       );
     }
     case 'gateways': {
-      const matters = unsolved.value.filter(({ rule }) => rule.startsWith('gateway-'));
-      return <Alarm n={matters.length} bad={anyStopped(matters)} />;
+      const problems = unsolved.value.filter(({ rule }) => rule.startsWith('gateway-'));
+      return <Alarm n={problems.length} bad={anyStopped(problems)} />;
     }
     case 'aftn': {
-      const matters = unsolved.value.filter(({ rule }) => rule.startsWith('aftn-'));
-      return <Alarm n={matters.reduce((sum, m) => sum + m.count, 0)} bad={anyStopped(matters)} />;
+      const problems = unsolved.value.filter(({ rule }) => rule.startsWith('aftn-'));
+      return <Alarm n={problems.reduce((sum, m) => sum + m.count, 0)} bad={anyStopped(problems)} />;
     }
     case 'queue': {
       const queued = live.status.value?.queued;

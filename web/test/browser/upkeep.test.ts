@@ -146,6 +146,6 @@ test('job: renew a certificate that Now warns of', async (world) => {
   await ada.click(ada.page.locator('.page-up'));
   await ada.sees(ada.row(/in order.*LONDON.*TCP/));
   await ada.check('certificates');
-  const matters = await london.api<Api.Attention[]>('GET /v1/attention');
-  assert.equal(matters.find(({ rule }) => rule === 'mta-certificate')?.level, 'solved');
+  const problems = await london.api<Api.Attention[]>('GET /v1/attention');
+  assert.equal(problems.find(({ rule }) => rule === 'mta-certificate')?.level, 'solved');
 });

@@ -106,7 +106,7 @@ struct admin_change {
     struct directory *before, *after;
     json_t *diff; /* directory_diff_json() */
     bool dry_run;
-    bool if_harmless;           /* The backend is to withhold the change if it has an impact. */
+    bool if_no_impact;          /* The backend is to withhold the change if it has an impact. */
     bool is_withheld;           /* It was meant in earnest, and has been made a dry run. */
     bool is_file;               /* A site file has made it, and not an edit of what was there. */
     bool removes_unnamed;       /* Objects that the file does not name are removed. */
@@ -117,7 +117,7 @@ struct admin_change {
     json_t *sheet;        /* of an import: its report, for the answer */
     size_t shown;         /* The answer has at most so many of the changes; 0: all. */
     /* The mailbox that gets the entries of those that are removed. NULL: these are orphaned. */
-    const struct conf_object *heir;
+    const struct conf_object *target;
     void *prepared; /* by the backend, or NULL */
     void (*drop)(void *prepared);
 };

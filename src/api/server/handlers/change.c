@@ -228,7 +228,7 @@ static struct proposal *propose(struct request *request, change_fn *fn)
         .is_json = request_is_json(request),
         .change = {.before = request_directory(request),
                    .dry_run = request_flag(request, "dry-run"),
-                   .if_harmless = request_flag(request, "if-harmless"),
+                   .if_no_impact = request_flag(request, "if-harmless"),
                    .user = request->reply.user,
                    .comment = comment && *comment ? comment : NULL,
                    .time_ms = admin_wall_ms(admin)},
@@ -468,7 +468,7 @@ int admin_add_object(const struct directory *from, const char *dn, const json_t 
 }
 
 /* Checks the body of a leave, and finds the target mailbox. False after an error reply. */
-static bool read_leaving(struct request *request, json_t *json, const struct conf_object **heir)
+static bool read_leaving(struct request *request, json_t *json, const struct conf_object **target)
 {
     const char *to = NULL, *forward = NULL;
 
@@ -477,10 +477,10 @@ static bool read_leaving(struct request *request, json_t *json, const struct con
                           "the body may only have the texts give-mail-to and forward-to");
         return false;
     }
-    *heir = to ? directory_find(request_directory(request), to) : NULL;
+    *target = to ? directory_find(request_directory(request), to) : NULL;
     if (!to)
         return true;
-    if (!*heir || (*heir)->class_->id != CONF_MAILBOX || conf_dn_equal(to, request->match.dn)) {
+    if (!*target || (*target)->class_->id != CONF_MAILBOX || conf_dn_equal(to, request->match.dn)) {
         admin_reply_error(&request->reply, X4_EINVAL, "give-mail-to: must be another mailbox");
         return false;
     }
@@ -490,13 +490,13 @@ static bool read_leaving(struct request *request, json_t *json, const struct con
 void admin_leave(struct request *request)
 {
     json_t *json = request->query.body;
-    const struct conf_object *heir = NULL;
+    const struct conf_object *target = NULL;
     struct proposal *p =
-        read_leaving(request, json, &heir) ? propose(request, directory_leave) : NULL;
+        read_leaving(request, json, &target) ? propose(request, directory_leave) : NULL;
 
     if (p) {
         p->json = json_incref(json);
-        p->change.heir = heir;
+        p->change.target = target;
         background_run(request->reply.admin->background, work_out_change, hand_over, p);
     }
 }

@@ -26,18 +26,18 @@ CALL(POST, "/v1/mailboxes{dn}/{id}/unread", MAILBOX, NONE, JSON, mark_unread, HE
      "Mark an entry as unread", OF_CLASS("mailbox"))
 CALL(POST, "/v1/mailboxes{dn}/{id}/receipt", MAILBOX, NONE, JSON, entry_receipt, HERE(STORE),
      "Send the receipt notification that the message requests; 409 if it does not, or has it")
-CALL(GET, "/v1/remains", VIEW, NONE, JSON, remains, HERE(STORE),
+CALL(GET, "/v1/remains", VIEW, NONE, JSON, orphans, HERE(STORE),
      "Removed mailboxes that have left entries")
-CALL(GET, "/v1/remains/{id}", CONTENTS, NONE, JSON, remains_entries, HERE(STORE),
+CALL(GET, "/v1/remains/{id}", CONTENTS, NONE, JSON, orphans_entries, HERE(STORE),
      "All that the removed mailbox with this entry has left",
      PARAMS({"after", "integer", "only entries with a higher number"},
             {"limit", "integer", "maximum number to return; default all", 1, 1000000}))
-CALL(GET, "/v1/remains/{id}/content", CONTENTS, NONE, OCTETS, remains_content, HERE(STORE),
+CALL(GET, "/v1/remains/{id}/content", CONTENTS, NONE, OCTETS, orphans_content, HERE(STORE),
      "The content of that one entry, octet for octet; takes Range")
-CALL(POST, "/v1/remains/{id}/give", EVERYTHING, NONE, JSON, remains_give, HERE(STORE),
+CALL(POST, "/v1/remains/{id}/give", EVERYTHING, NONE, JSON, orphans_give, HERE(STORE),
      "Move all that it has left to a mailbox",
      PARAMS({"to", "string", "the DN of that mailbox; required"}))
-CALL(DELETE, "/v1/remains/{id}", EVERYTHING, NONE, JSON, remains_delete, HERE(STORE),
+CALL(DELETE, "/v1/remains/{id}", EVERYTHING, NONE, JSON, orphans_delete, HERE(STORE),
      "Delete what it has left, some thousands at a time: repeat it with next as the id",
      CONFIRM(DELETING))
 CALL(GET, "/v1/archive", CONTENTS, NONE, JSON, archive_search, HERE(STORE),

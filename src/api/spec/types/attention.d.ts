@@ -32,7 +32,7 @@ declare namespace Api {
   }
 
   interface Attention {
-    /** The same as long as the matter lasts. */
+    /** The same as long as the problem lasts. */
     id: string;
     rule: string;
     level: AttentionLevel;
@@ -47,7 +47,7 @@ declare namespace Api {
     'solved-ms'?: Instant;
     /** The number of items or events that are concerned. */
     count: Integer;
-    /** The console may sound an alarm until somebody takes the matter. */
+    /** The console may sound an alarm until somebody takes the problem. */
     alarm: boolean;
     /** Urgent mail is affected. */
     urgent?: boolean;

@@ -168,13 +168,13 @@ declare namespace Api {
 
   /** Does mail flow, and is an operator needed? In a cluster it is about all nodes. */
   interface Verdict {
-    /** critical: a matter has the level stopped. warning: another is open, and not about events. */
+    /** critical: a problem has the level stopped. warning: another is open, and not about events. */
     level: 'ok' | 'warning' | 'critical';
     /** One sentence without its full stop, such as "Mail to Oslo is stopped". */
     text: string;
     /** One or two more, such as "40 messages wait, the oldest for 9 min." */
     detail: string;
-    /** The open matters by level. */
+    /** The open problems by level. */
     matters: { stopped: Integer; late: Integer; refused: Integer; look: Integer; soon: Integer };
     /** A connector passes mail unless it fails, or is disabled, paused or out of schedule. */
     connectors: { all: Integer; passing: Integer };
@@ -204,7 +204,7 @@ declare namespace Api {
       'rejected-changes'?: Integer;
     };
     problems: Problem[];
-    /** Troubles of the database that do not stop the mail. */
+    /** Faults of the database that do not stop the mail. */
     warnings?: Problem[];
     /** Absent: stacks and connectors name no such file. */
     certificates?: CertificateFile[];

@@ -145,7 +145,7 @@ static int read_on(struct backlog *b)
         return X4_EAGAIN;
     if (b->must_restart && begin_anew(b))
         return X4_ENOMEM;
-    b->must_restart = b->has_news = false;
+    b->must_restart = b->may_have_more = false;
     b->is_reading = true;
     b->fetch = (struct store_fetch){STORE_FETCH_MAIL, read_portion, portion_fetched, b};
     user_retain(b->a);
@@ -160,7 +160,7 @@ void backlog_restart(struct backlog *b)
 
 void backlog_note_arrival(struct backlog *b)
 {
-    b->has_news = true;
+    b->may_have_more = true;
 }
 
 static size_t count_waiting(const struct backlog *b)
@@ -191,7 +191,7 @@ int backlog_fill(struct backlog *b)
     if (count_waiting(b) >= BACKLOG_AHEAD)
         return X4_OK;
     /* While mail keeps arriving, reading and delivering take turns. */
-    if (!b->found.is_at_end || (b->has_news && (!b->is_fresh || backlog_is_empty(b))))
+    if (!b->found.is_at_end || (b->may_have_more && (!b->is_fresh || backlog_is_empty(b))))
         return read_on(b);
     return X4_OK;
 }

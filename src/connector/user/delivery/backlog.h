@@ -32,8 +32,8 @@ struct backlog {
     struct buf aside; /* int64_t each: the entries that come after all others */
     struct store_fetch fetch;
     bool is_reading, must_restart;
-    bool has_news; /* The mailbox may have an entry that we have not seen. */
-    bool is_fresh; /* No entry has been taken since the last fetch. */
+    bool may_have_more; /* The mailbox may have an entry that we have not seen. */
+    bool is_fresh;      /* No entry has been taken since the last fetch. */
 };
 
 /* Forgets all, because the controls have changed, or entries have come back. */

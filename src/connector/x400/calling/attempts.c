@@ -153,7 +153,7 @@ static void keep_failure(struct x400_connector *c, const struct x400_failure *fa
                     x4_json_text(c->failure, "summary"));
 }
 
-bool x400_failure_is_news(const struct x400_connector *c, enum x400_cause cause)
+bool x400_failure_is_new(const struct x400_connector *c, enum x400_cause cause)
 {
     return !c->profile.reroutes_deferred || cause != X400_CAUSE_BUSY || !c->failure ||
            x400_now(c->x) >= c->busy_told_until;
@@ -190,7 +190,7 @@ void x400_connector_failed(struct x400_connector *c, const struct x400_assoc *a,
     c->host_tried = 0;
     delay = x400_retry_delay(c, failure.permanent) + (gives_way(c, failure.cause) ? SECOND_MS : 0);
     c->retry_at = x400_now(c->x) + delay;
-    if (x400_failure_is_news(c, failure.cause)) {
+    if (x400_failure_is_new(c, failure.cause)) {
         c->busy_told_until = failure.cause == X400_CAUSE_BUSY ? x400_now(c->x) + BUSY_TOLD_MS : 0;
         LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_OPEN_FAILED, EV_STR("connector", c->base.dn),
                   EV_STR("peer", peer), EV_STR("local", local), EV_INT("attempt", attempt),

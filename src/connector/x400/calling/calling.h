@@ -30,7 +30,7 @@ const struct io_addr *x400_address_at(const struct x400_profile *p, unsigned n);
 bool x400_set_wake_up(struct x400_connector *c);
 /* Whether a failed call is worth its events. With reroute-deferred a busy peer, like a gateway
  * whose line is down, is called until it answers, and is logged only every ten minutes. */
-bool x400_failure_is_news(const struct x400_connector *c, enum x400_cause cause);
+bool x400_failure_is_new(const struct x400_connector *c, enum x400_cause cause);
 /* An attempt to open has failed. a is NULL if no connection was tried. */
 void x400_connector_failed(struct x400_connector *c, const struct x400_assoc *a,
                            struct x400_failure failure);

@@ -98,7 +98,7 @@ struct x400_connector {
     char last_error[CONNECTOR_TEXT];
     json_t *failure;         /* of the last attempt; NULL: one has succeeded since */
     int64_t failing_since;   /* wall */
-    int64_t busy_told_until; /* see x400_failure_is_news() */
+    int64_t busy_told_until; /* see x400_failure_is_new() */
     struct x400_collection collect;
     struct x400_source_check source;
     struct x400_overtaking overtaking;

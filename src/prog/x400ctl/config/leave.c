@@ -30,20 +30,20 @@ static int ask_for_fate(const struct ctl *ctl, const json_t *person)
                     x4_json_text_or(person, "name", ""));
 }
 
-/* The entries are now the remains that this revision has made. Until they are deleted, a revert
+/* The entries are now the orphans that this revision has made. Until they are deleted, a revert
  * would bring them back. */
 static int delete_mail(struct ctl *ctl, const char *dn, long long revision)
 {
     struct request r = request_begin(ctl, "GET", "/v1/remains");
     long long deleted = 0;
-    json_t *remains;
+    json_t *orphans;
     size_t i;
 
     request_send(&r);
-    json_array_foreach(r.json, i, remains)
+    json_array_foreach(r.json, i, orphans)
     {
-        if (x4_json_int(remains, "revision") == revision && x4_json_text_is(remains, "mailbox", dn))
-            r.status = delete_remains(ctl, x4_json_text_or(remains, "id", ""), &deleted);
+        if (x4_json_int(orphans, "revision") == revision && x4_json_text_is(orphans, "mailbox", dn))
+            r.status = delete_orphans(ctl, x4_json_text_or(orphans, "id", ""), &deleted);
     }
     if (r.status != EXIT_DONE)
         complain(0, "the mailbox is removed, but entries are left: see x400ctl remains list");
@@ -74,14 +74,14 @@ static void show_forwarding(struct ctl *ctl, const char *typed, const char *leav
                dn ? conf_dn_leaf(dn) : typed, leaver);
 }
 
-static void show_outcome(struct ctl *ctl, const json_t *person, const char *heir)
+static void show_outcome(struct ctl *ctl, const json_t *person, const char *target)
 {
     const long long entries = x4_json_int(person, "entries");
     const char *forward_to = args_option(&ctl->args, "forward-to");
 
-    if (heir && entries)
+    if (target && entries)
         print_fact("Old mail", "%lld %s now in the mailbox %s", entries,
-                   entries == 1 ? "entry is" : "entries are", conf_dn_leaf(heir));
+                   entries == 1 ? "entry is" : "entries are", conf_dn_leaf(target));
     if (forward_to)
         show_forwarding(ctl, forward_to, x4_json_text_or(person, "name", ""));
 }
@@ -91,8 +91,8 @@ static int send_leave(struct ctl *ctl, const json_t *person)
     const struct args *args = &ctl->args;
     const char *dn = x4_json_text_or(person, "dn", "");
     struct request r = request_begin(ctl, "POST", "/v1/people");
-    const char *heir = resolve(ctl, "mailbox", args_option(args, "give-mail-to"), &r.status);
-    json_t *body = json_pack("{s:s*, s:s*}", "give-mail-to", heir, "forward-to",
+    const char *target = resolve(ctl, "mailbox", args_option(args, "give-mail-to"), &r.status);
+    json_t *body = json_pack("{s:s*, s:s*}", "give-mail-to", target, "forward-to",
                              args_option(args, "forward-to"));
 
     if (!body && r.status == EXIT_DONE)
@@ -107,10 +107,10 @@ static int send_leave(struct ctl *ctl, const json_t *person)
     if (args_option(args, "dry-run"))
         return request_end(&r);
     if (!ctl->json)
-        show_outcome(ctl, person, heir);
+        show_outcome(ctl, person, target);
     if (args_option(args, "delete-mail"))
         r.status = delete_mail(ctl, dn, x4_json_int(r.json, "revision"));
-    else if (!ctl->json && !heir)
+    else if (!ctl->json && !target)
         suggest_revert(r.json);
     return request_end(&r);
 }

@@ -11,7 +11,7 @@
 command_fn cmd_archive_list, cmd_archive_export, cmd_archive_delete, cmd_archive_prune;
 command_fn cmd_mailbox_list, cmd_mailbox_export, cmd_mailbox_delete;
 command_fn cmd_mailbox_read;
-command_fn cmd_remains_list, cmd_remains_export, cmd_remains_give, cmd_remains_delete;
+command_fn cmd_orphans_list, cmd_orphans_export, cmd_orphans_give, cmd_orphans_delete;
 command_fn cmd_mailbox_confirm, cmd_mailbox_reply;
 command_fn cmd_send, cmd_probe;
 
@@ -31,7 +31,7 @@ struct request same_entry_request(const struct request *entry, const char *metho
                                   const char *behind);
 /* Deletes this orphan and all others of its mailbox, and adds their number to *deleted. Returns the
  * exit status. */
-int delete_remains(struct ctl *ctl, const char *number, long long *deleted);
+int delete_orphans(struct ctl *ctl, const char *number, long long *deleted);
 /* Prints an array of EntrySummary (api/spec/types/mail.d.ts) as a table. */
 void show_mailbox_entries(const json_t *json);
 

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The commands for remains, which are the entries that a removed mailbox has left in the store.
+/* The commands for orphans, which are the entries that a removed mailbox has left in the store.
  * An operator can list and export them, give them to another mailbox, or delete them. */
 #include "prog/x400ctl/mail/mail.h"
 
-static void show_remains(const json_t *json)
+static void show_orphans(const json_t *json)
 {
     static const struct column columns[] = {
         {"id", ">NUMBER", table_add_member},       {"revision", ">REVISION", table_add_member},
@@ -13,17 +13,17 @@ static void show_remains(const json_t *json)
     show_list(json, columns, "no removed mailbox has left entries");
 }
 
-int cmd_remains_list(struct ctl *ctl)
+int cmd_orphans_list(struct ctl *ctl)
 {
     struct request r;
 
     if (ctl->args.word_count == 0)
-        return get_and_show(ctl, "/v1/remains", show_remains);
+        return get_and_show(ctl, "/v1/remains", show_orphans);
     r = numbered_request(ctl, "GET", "remains", "");
     return request_show(&r, show_mailbox_entries);
 }
 
-int cmd_remains_export(struct ctl *ctl)
+int cmd_orphans_export(struct ctl *ctl)
 {
     struct request r = numbered_request(ctl, "GET", "remains", "/content");
 
@@ -39,7 +39,7 @@ static void show_given(const json_t *json)
     buf_free(&space);
 }
 
-int cmd_remains_give(struct ctl *ctl)
+int cmd_orphans_give(struct ctl *ctl)
 {
     struct request r = numbered_request(ctl, "POST", "remains", "/give");
 
@@ -48,7 +48,7 @@ int cmd_remains_give(struct ctl *ctl)
     return request_show(&r, show_given);
 }
 
-/* The MTA deletes only some of the entries for each request. A request names the remains by the
+/* The MTA deletes only some of the entries for each request. A request names the orphans by the
  * number of one entry, which it may itself delete, so each answer gives the number for the next
  * request. */
 static int delete_all(struct request *r, long long *deleted)
@@ -63,14 +63,14 @@ static int delete_all(struct request *r, long long *deleted)
     return request_end(r);
 }
 
-int delete_remains(struct ctl *ctl, const char *number, long long *deleted)
+int delete_orphans(struct ctl *ctl, const char *number, long long *deleted)
 {
     struct request r = request_begin(ctl, "DELETE", "/v1/remains/%s", number);
 
     return delete_all(&r, deleted);
 }
 
-int cmd_remains_delete(struct ctl *ctl)
+int cmd_orphans_delete(struct ctl *ctl)
 {
     struct request r = numbered_request(ctl, "DELETE", "remains", "");
     long long deleted = 0;

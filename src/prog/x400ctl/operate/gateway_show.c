@@ -34,7 +34,7 @@ static void advise(const json_t *gateway)
 
 /* ---- all gateways ---------------------------------------------------------------------------- */
 
-static const json_t *first_in_trouble(const json_t *all)
+static const json_t *first_faulty(const json_t *all)
 {
     for (size_t i = 0; i < json_array_size(all); i++) {
         if (!x4_json_text_is(json_array_get(all, i), "state", "running"))
@@ -45,8 +45,8 @@ static const json_t *first_in_trouble(const json_t *all)
 
 static void judge_all(const json_t *all, struct verdict *v)
 {
-    if (first_in_trouble(all) || json_array_size(all) == 1)
-        judge_one(first_in_trouble(all) ? first_in_trouble(all) : json_array_get(all, 0), v);
+    if (first_faulty(all) || json_array_size(all) == 1)
+        judge_one(first_faulty(all) ? first_faulty(all) : json_array_get(all, 0), v);
     else if (json_array_size(all))
         verdict_set(v, "ok", "All %zu gateways run", json_array_size(all));
     else
@@ -69,7 +69,7 @@ static void list_all(const json_t *all)
 
 static void tell_all(const json_t *all)
 {
-    const json_t *worst = first_in_trouble(all);
+    const json_t *worst = first_faulty(all);
 
     if (!json_array_size(all)) {
         suggest_command("set one up for Internet mail", "add", "gateway", "DOMAIN", NULL);

@@ -24,7 +24,7 @@ static void print_figures(const json_t *status)
     static const char *const gauges[] = {"queued", "held", "quarantine", "associations"};
     const json_t *verdict = json_object_get(status, "verdict");
     const json_t *connectors = json_object_get(verdict, "connectors");
-    json_t *matters = json_object_get(verdict, "matters"), *count;
+    json_t *problems = json_object_get(verdict, "matters"), *count;
     const char *level;
 
     printf(" |");
@@ -32,14 +32,14 @@ static void print_figures(const json_t *status)
         printf(" %s=%lld;;;0", gauges[i], x4_json_int(status, gauges[i]));
     printf(" connectors_passing=%lld;;;0;%lld", x4_json_int(connectors, "passing"),
            x4_json_int(connectors, "all"));
-    json_object_foreach(matters, level, count)
+    json_object_foreach(problems, level, count)
         printf(" matters_%s=%lld;;;0", level, json_integer_value(count));
     if (free_mib(status) != -1)
         printf(" disk_free=%lldMB;;;0", (long long)free_mib(status));
     printf("\n");
 }
 
-static void print_report(int state, const json_t *status, const json_t *matters)
+static void print_report(int state, const json_t *status, const json_t *problems)
 {
     const json_t *verdict = json_object_get(status, "verdict");
 
@@ -48,8 +48,8 @@ static void print_report(int state, const json_t *status, const json_t *matters)
     printf(". ");
     print_text(x4_json_text_or(verdict, "detail", ""));
     print_figures(status);
-    for (size_t i = 0; i < json_array_size(matters); i++) {
-        const json_t *m = json_array_get(matters, i);
+    for (size_t i = 0; i < json_array_size(problems); i++) {
+        const json_t *m = json_array_get(problems, i);
 
         if (x4_json_text_is(m, "level", "solved"))
             continue;
@@ -87,17 +87,17 @@ static int say_unknown(const struct ctl *ctl, int failure)
 int cmd_health(struct ctl *ctl)
 {
     int failure = EXIT_DONE;
-    json_t *status = get_answer(ctl, "/v1/status", &failure), *matters;
+    json_t *status = get_answer(ctl, "/v1/status", &failure), *problems;
     json_t *verdict = json_object_get(status, "verdict");
     const int state = words_index("ok|warning|critical", x4_json_text_or(verdict, "level", ""));
 
     if (state < PLUGIN_OK || state > PLUGIN_CRITICAL)
         return say_unknown(ctl, failure);
-    matters = get_answer(ctl, "/v1/attention", &failure); /* The verdict holds without them. */
+    problems = get_answer(ctl, "/v1/attention", &failure); /* The verdict holds without them. */
     if (ctl->json)
-        print_json(keep(ctl, json_pack("{s:O, s:O*}", "verdict", verdict, "matters", matters)));
+        print_json(keep(ctl, json_pack("{s:O, s:O*}", "verdict", verdict, "matters", problems)));
     else
-        print_report(state, status, matters);
+        print_report(state, status, problems);
     return state;
 }
 

@@ -46,17 +46,17 @@ static void show_nodes(const json_t *json)
         {"queues", "+HOME OF", add_queues},
         {NULL},
     };
-    json_t *node, *problem;
+    json_t *node, *fault;
     size_t i, k;
 
     show_list(json, columns, "no nodes");
     json_array_foreach(json, i, node)
     {
-        json_array_foreach(json_object_get(node, "problems"), k, problem)
+        json_array_foreach(json_object_get(node, "problems"), k, fault)
         {
             print_labelled("PROBLEM: ", node, "node");
-            print_labelled(": ", problem, "kind");
-            print_labelled(": ", problem, "text");
+            print_labelled(": ", fault, "kind");
+            print_labelled(": ", fault, "text");
             printf("\n");
         }
     }

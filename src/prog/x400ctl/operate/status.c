@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* "x400ctl status": whether mail flows, what needs an operator, and the commands with which to
- * begin. The verdict and the matters are the daemon's, and the same as on the page Now. */
+ * begin. The verdict and the problems are the daemon's, and the same as on the page Now. */
 #include "prog/x400ctl/operate/operate.h"
 
 #include "base/duration.h"
@@ -10,38 +10,38 @@
 
 #include <string.h>
 
-enum { MATTERS_SHOWN = 6, COMMANDS_SUGGESTED = 2 };
+enum { PROBLEMS_SHOWN = 6, COMMANDS_SUGGESTED = 2 };
 
 /* The member "matters" of a status is not the daemon's: cmd_status() adds the list of what needs
  * attention. */
 
 /* ---- the listing ----------------------------------------------------------------------------- */
 
-static void show_each(const json_t *problems, const char *label)
+static void show_each(const json_t *faults, const char *label)
 {
     size_t i;
-    json_t *problem;
+    json_t *fault;
 
-    json_array_foreach(problems, i, problem)
-        print_line(stdout, "%s: %s %s: %s", label, x4_json_text(problem, "kind"),
-                   x4_json_text(problem, "object"), x4_json_text(problem, "text"));
+    json_array_foreach(faults, i, fault)
+        print_line(stdout, "%s: %s %s: %s", label, x4_json_text(fault, "kind"),
+                   x4_json_text(fault, "object"), x4_json_text(fault, "text"));
 }
 
-static void show_problems(const json_t *json)
+static void show_faults(const json_t *json)
 {
     show_each(json_object_get(json, "problems"), "PROBLEM");
 }
 
 static void warn_of_file(const json_t *file, const char *kind, const char *dn, const char *effect)
 {
-    const char *problem = x4_json_text(file, "problem");
+    const char *fault = x4_json_text(file, "problem");
 
     print_line(stdout, "WARNING: %s %s: %s%s %s %s%s", kind, dn, effect,
                x4_json_text(file, "attribute"), x4_json_text(file, "file"),
-               problem ? "cannot be used: " : "has ended", problem ? problem : "");
+               fault ? "cannot be used: " : "has ended", fault ? fault : "");
 }
 
-/* These are no problems: a cluster would restart or move an MTA for them, which does not help. */
+/* These are no faults: a cluster would restart or move an MTA for them, which does not help. */
 static void show_certificates(const json_t *status)
 {
     json_t *file, *dn;
@@ -65,9 +65,9 @@ static void show_certificates(const json_t *status)
     }
 }
 
-static void list_troubles(const json_t *status)
+static void list_faults_and_warnings(const json_t *status)
 {
-    show_problems(status);
+    show_faults(status);
     show_each(json_object_get(status, "warnings"), "WARNING");
     show_certificates(status);
 }
@@ -88,7 +88,7 @@ static void list(const json_t *status)
 
 /* ---- what to do ------------------------------------------------------------------------------ */
 
-/* The commands for the offers of a matter. None of them changes more than its words say, and those
+/* The commands for the offers of a problem. None of them changes more than its words say, and those
  * that act on many items are dry runs. */
 static const struct offer_command {
     const char *action, *why, *word[4];
@@ -130,15 +130,15 @@ static void suggest_events(const char *filter, const char *dn)
 }
 
 /* Returns false if there is no command for the offer. */
-static bool suggest_offer(const json_t *matter, const json_t *offer)
+static bool suggest_offer(const json_t *problem, const json_t *offer)
 {
-    const char *dn = x4_json_text(matter, "object"), *with = x4_json_text(offer, "with");
+    const char *dn = x4_json_text(problem, "object"), *with = x4_json_text(offer, "with");
 
     if (x4_json_text_is(offer, "action", "command")) {
         print_advice(with);
         return true;
     }
-    if (with && x4_json_text_is(offer, "action", "events") && json_object_get(matter, "event")) {
+    if (with && x4_json_text_is(offer, "action", "events") && json_object_get(problem, "event")) {
         suggest_events(with, dn);
         return true;
     }
@@ -161,22 +161,23 @@ static bool suggest_offer(const json_t *matter, const json_t *offer)
     return false;
 }
 
-static bool is_open(const json_t *matter)
+static bool is_open(const json_t *problem)
 {
-    return !json_object_get(matter, "solved-ms") && !x4_json_text_is(matter, "rule", "more");
+    return !json_object_get(problem, "solved-ms") && !x4_json_text_is(problem, "rule", "more");
 }
 
-/* Suggests the first offer of each of the worst matters. */
-static void advise(const json_t *matters)
+/* Suggests the first offer of each of the worst problems. */
+static void advise(const json_t *problems)
 {
     size_t suggested = 0, i, k;
-    json_t *matter, *offer;
+    json_t *problem, *offer;
 
-    json_array_foreach(matters, i, matter)
+    json_array_foreach(problems, i, problem)
     {
-        json_array_foreach(json_object_get(matter, "offers"), k, offer)
+        json_array_foreach(json_object_get(problem, "offers"), k, offer)
         {
-            if (suggested < COMMANDS_SUGGESTED && is_open(matter) && suggest_offer(matter, offer)) {
+            if (suggested < COMMANDS_SUGGESTED && is_open(problem) &&
+                suggest_offer(problem, offer)) {
                 suggested++;
                 break;
             }
@@ -189,11 +190,11 @@ static void advise(const json_t *matters)
 static void judge(const json_t *status, struct verdict *v)
 {
     const json_t *verdict = json_object_get(status, "verdict");
-    const bool has_problems = json_array_size(json_object_get(status, "problems")) > 0;
+    const bool has_faults = json_array_size(json_object_get(status, "problems")) > 0;
 
     if (!verdict) /* The MTA is of release 0.2.0. */
-        verdict_set(v, has_problems ? "bad" : "idle", "The MTA %s",
-                    has_problems ? "has problems" : "runs");
+        verdict_set(v, has_faults ? "bad" : "idle", "The MTA %s",
+                    has_faults ? "has problems" : "runs");
     else
         verdict_set(v,
                     x4_json_text_is(verdict, "level", "ok")        ? "ok"
@@ -202,8 +203,8 @@ static void judge(const json_t *status, struct verdict *v)
                     "%s", x4_json_text_or(verdict, "text", ""));
 }
 
-/* A matter that comes from events is about the past, so it says when that was. */
-static void tell_matter(const json_t *m)
+/* A problem that comes from events is about the past, so it says when that was. */
+static void tell_problem(const json_t *m)
 {
     const char *owner = x4_json_text_or(m, "owner", "");
     const struct phrase since = short_time_text(x4_json_int(m, "since-ms"));
@@ -218,7 +219,7 @@ static void tell_matter(const json_t *m)
                *owner ? "; taken by " : "", owner);
 }
 
-static void tell_matters(const json_t *status)
+static void tell_problems(const json_t *status)
 {
     long long shown = 0, more = 0;
     json_t *m;
@@ -228,16 +229,16 @@ static void tell_matters(const json_t *status)
     {
         if (x4_json_text_is(m, "rule", "more"))
             more += x4_json_int(m, "count");
-        else if (is_open(m) && shown++ >= MATTERS_SHOWN)
+        else if (is_open(m) && shown++ >= PROBLEMS_SHOWN)
             more++;
         else if (is_open(m))
-            tell_matter(m);
+            tell_problem(m);
     }
     if (more)
         print_fact("", "and %lld more, which x400ctl top shows", more);
     json_array_foreach(json_object_get(status, "warnings"), i, m)
         print_member_fact("warning", m, "text");
-    /* Only a problem of these kinds always has a matter of its own. */
+    /* Only a fault of these kinds always has a problem of its own. */
     json_array_foreach(json_object_get(status, "problems"), i, m)
     {
         if (!shown || words_index("store|listener|node", x4_json_text_or(m, "kind", "")) < 0)
@@ -318,7 +319,7 @@ static void tell(const json_t *status)
 
     if (*detail)
         print_wrapped(detail, 0);
-    tell_matters(status);
+    tell_problems(status);
     begin_paragraph();
     print_fact("MTA", "%s on node %s, version %s, up %s", x4_json_text_or(status, "mta-name", "?"),
                x4_json_text_or(status, "node", "?"), x4_json_text_or(status, "version", "?"),
@@ -330,12 +331,12 @@ static void tell(const json_t *status)
 
 int cmd_status(struct ctl *ctl)
 {
-    static const struct answer_form form = {judge, tell, list, list_troubles, VALUE_COLUMN};
+    static const struct answer_form form = {judge, tell, list, list_faults_and_warnings,
+                                            VALUE_COLUMN};
     struct request r = request_begin(ctl, "GET", "/v1/status");
 
     if (args_option(&ctl->args, "check")) {
-        if (request_print(&r, show_problems) &&
-            json_array_size(json_object_get(r.json, "problems")))
+        if (request_print(&r, show_faults) && json_array_size(json_object_get(r.json, "problems")))
             r.status = EXIT_PROBLEMS;
     } else if (request_send(&r)) {
         if (!ctl->json && output_is_for_people())

@@ -183,7 +183,7 @@ static void tell_channel(const json_t *gateway)
 
 static void show_channels(const json_t *all, bool needs_names)
 {
-    bool has_cases = false, has_trouble = false;
+    bool has_cases = false, has_fault = false;
     const json_t *g;
 
     if (!json_array_size(all))
@@ -196,12 +196,12 @@ static void show_channels(const json_t *all, bool needs_names)
         const json_t *channel = json_object_get(g, "channel");
 
         has_cases |= is_heard(g) && x4_json_int(channel, "cases") > 0;
-        has_trouble |= (!is_heard(g) && !x4_json_text_is(g, "state", "running")) || is_cut_off(g);
+        has_fault |= (!is_heard(g) && !x4_json_text_is(g, "state", "running")) || is_cut_off(g);
         if (is_heard(g) && x4_json_text_is(channel, "state", "closed"))
             position_suggest("let traffic pass again", "open", NULL, NULL,
                              needs_names ? x4_json_text(g, "name") : NULL);
     }
-    if (has_trouble)
+    if (has_fault)
         suggest_command("see why", "gateway", "list", NULL);
     if (has_cases)
         suggest_command("see the cases", "aftn", "cases", NULL);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The pool of x400gw's converter processes, which limits how many run at once. Starting one costs
- * more than converting a short message, so one that has had no trouble is kept for a moment for the
- * next message. It is ended after any trouble, when it has been idle too long, or when its settings
+ * more than converting a short message, so one that has had no fault is kept for a moment for the
+ * next message. It is ended after any fault, when it has been idle too long, or when its settings
  * are out of date. */
 #pragma once
 

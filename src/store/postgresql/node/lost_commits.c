@@ -176,10 +176,10 @@ static int leave_note(struct pg_connection *conn, int64_t epoch, const char *tex
     static const struct pg_statement put = {"ib", "INSERT INTO notes VALUES (" TOPIC
                                                   ", $1::TEXT::BYTEA, " UNTOLD ", $2)"
                                                   " ON CONFLICT DO NOTHING"};
-    static const struct pg_statement is_news = {
+    static const struct pg_statement is_new = {
         "i",
         "SELECT NOT EXISTS (SELECT FROM notes WHERE topic = " TOPIC " AND name = $1::TEXT::BYTEA)"};
-    const int rc = pg_skip_numbers_if(conn, &is_news, PG_VALUES({epoch}));
+    const int rc = pg_skip_numbers_if(conn, &is_new, PG_VALUES({epoch}));
 
     return rc ? rc : pg_run(conn, &put, PG_VALUES({epoch}, {.b = slice_str(text)}), NULL);
 }

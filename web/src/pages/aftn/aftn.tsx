@@ -29,7 +29,7 @@ function labelOf(g: Api.Gateway): string {
   return `${g.name} (${state && state !== 'up' ? state : 'fault'})`;
 }
 
-function troubleFirst(all: Api.Gateway[]): Api.Gateway[] {
+function faultyFirst(all: Api.Gateway[]): Api.Gateway[] {
   const weight = (g: Api.Gateway) =>
     (g.channel?.alarm?.distress ? 4 : 0) + (isWell(g) ? 0 : 2) + (g.channel?.alarm ? 1 : 0);
   return [...all].sort((a, b) => weight(b) - weight(a));
@@ -98,7 +98,7 @@ export default function Aftn({ path: [name, tab = 'cases', id] }: PageProps) {
           shown ? (
             <>
               <div class="aftn-channels" role="group" aria-label="Channels" tabIndex={0}>
-                {troubleFirst(all).map((g) => (
+                {faultyFirst(all).map((g) => (
                   <Channel key={g.gateway} gateway={g} />
                 ))}
               </div>

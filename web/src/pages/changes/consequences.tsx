@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a dry run says beside the difference: errors, harms, warnings, and queued mail that is concerned.
+// What a dry run says beside the difference: errors, impact, warnings, and queued mail that is concerned.
 import { shortAddress } from '../../address';
 import type { ApiError } from '../../api';
 import { count, nameOf, plural } from '../../format';
@@ -60,7 +60,7 @@ export function losesPassword({ changes }: Api.ChangeResult): boolean {
   );
 }
 
-export function Harms({ plan }: { plan: Api.ChangeResult }) {
+export function Impact({ plan }: { plan: Api.ChangeResult }) {
   if (!plan.harms) return null;
   return (
     <Notice tone="bad">

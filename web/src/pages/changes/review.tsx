@@ -17,7 +17,7 @@ import {
   toast,
 } from '../../ui';
 import {
-  Harms,
+  Impact,
   losesPassword,
   movable,
   notReverted,
@@ -149,7 +149,7 @@ export function Review(props: ReviewProps) {
       {props.children}
       {dry.loading && <Skeleton />}
       <Refusal error={dry.error} source={props.source} />
-      {plan && <Harms plan={plan} />}
+      {plan && <Impact plan={plan} />}
       {plan?.sheet && <SheetReport sheet={plan.sheet} />}
       {plan && <Warnings plan={plan} />}
       {empty && <Empty title={nothing} />}

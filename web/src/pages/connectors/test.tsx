@@ -91,8 +91,8 @@ function useTests(dns: readonly Api.Dn[], draft: Draft, round: number) {
     const { signal } = abort;
     const left = dns.values();
     const tag = crypto.getRandomValues(new Uint32Array(2)).join('-');
-    function note(dn: Api.Dn, news: Outcome) {
-      if (!signal.aborted) setOutcomes((old) => ({ ...old, [dn]: { ...old[dn], ...news } }));
+    function note(dn: Api.Dn, update: Outcome) {
+      if (!signal.aborted) setOutcomes((old) => ({ ...old, [dn]: { ...old[dn], ...update } }));
     }
     async function work() {
       for (const connector of left) {

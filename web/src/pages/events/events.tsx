@@ -118,7 +118,7 @@ function useStill(fresh: Rows, view?: string): Rows {
   return held.current.shown;
 }
 
-function Totals({ rows, news, more }: { rows: Rows; news: number; more: () => void }) {
+function Totals({ rows, unseen, more }: { rows: Rows; unseen: number; more: () => void }) {
   const of = (severity: Api.Severity) =>
     sum(rows.items.filter((row) => row.last.severity === severity));
   return (
@@ -133,7 +133,7 @@ function Totals({ rows, news, more }: { rows: Rows; news: number; more: () => vo
         </Button>
       )}
       <div class="actions">
-        {news > 0 && <span class="badge">{count(news)} new</span>}
+        {unseen > 0 && <span class="badge">{count(unseen)} new</span>}
         <Button small kind="quiet" onClick={() => (paused.value = !paused.value)}>
           {paused.value ? 'Follow again' : 'Pause'}
         </Button>
@@ -158,7 +158,7 @@ function List(props: { list: ReturnType<typeof useEvents>; fresh: Rows; seq?: st
   );
   return (
     <>
-      <Totals rows={rows} news={sum(props.fresh.items) - sum(rows.items)} more={loadMore} />
+      <Totals rows={rows} unseen={sum(props.fresh.items) - sum(rows.items)} more={loadMore} />
       <Grid
         main
         label="Events"

@@ -15,7 +15,7 @@ const GATHER_MS = 500;
 const AFRESH_MS = 300_000;
 
 /** Calls `react` soon after new events, once for many. */
-function useNews(react: () => void): void {
+function useNewEvents(react: () => void): void {
   const timer = useRef(0);
   useEffect(() => () => clearTimeout(timer.current), []);
   useLiveEvents(() => {
@@ -65,7 +65,7 @@ export function useEvents(filter: string, grouped: boolean, page = PAGE) {
   }
 
   const list = useLoad(question, load, { on: [version, more], every: AFRESH_MS });
-  useNews(list.reload);
+  useNewEvents(list.reload);
   function loadMore() {
     if (list.data?.next) setMore({ question, wanted: list.data.items.length + page });
   }

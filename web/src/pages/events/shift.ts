@@ -33,22 +33,23 @@ const ACTS = `user:* -${COMMENTS} -number:20035,20061,20070,20071,20072,20210,20
 
 export const minuteText = (ms: number) => iso(ms).slice(0, 16);
 
-/** Each matter with how long it lasted. The events are given newest first. */
+/** Each problem with how long it lasted. The events are given newest first. */
 function stops(events: readonly Api.Event[], fromMs: number, toMs: number): Line[] {
   const lines: Line[] = [];
-  // A matter may end under another headline than it began with. Events of release 0.2.0 have only
-  // the headline, which several matters can share.
+  // A problem may end under another headline than it began with. Events of release 0.2.0 have only
+  // the headline, which several problems can share.
   const open = new Map<unknown, Line[]>();
   for (const event of [...events].reverse()) {
-    const { matter, level, detail, seconds } = event.fields;
-    const key = event.fields['matter-id'] ?? matter;
+    const { level, detail, seconds } = event.fields;
+    const headline = event.fields.matter;
+    const key = event.fields['matter-id'] ?? headline;
     const ms = event['time-ms'];
     if (event.name === 'ATTENTION') {
       const line: Line = {
         ms,
         tone: level === 'stopped' ? 'bad' : 'warn',
         label: String(level),
-        text: `${matter}: ${detail}`,
+        text: `${headline}: ${detail}`,
         note: 'not solved',
       };
       open.set(key, [...(open.get(key) ?? []), line]);
@@ -59,7 +60,7 @@ function stops(events: readonly Api.Event[], fromMs: number, toMs: number): Line
       const line = begun ?? {
         ms: ms - lasted,
         label: 'earlier',
-        text: String(matter),
+        text: String(headline),
         note: '',
       };
       line.note = `solved in ${duration(lasted)}`;
@@ -70,8 +71,8 @@ function stops(events: readonly Api.Event[], fromMs: number, toMs: number): Line
       lines.push({ ms, label: 'x400d', text: sentence(event), note: '' });
     }
   }
-  for (const matter of live.attention.peek()) {
-    const { id, level, summary, text, 'since-ms': ms, 'solved-ms': solvedMs } = matter;
+  for (const problem of live.attention.peek()) {
+    const { id, level, summary, text, 'since-ms': ms, 'solved-ms': solvedMs } = problem;
     // The log says so only a minute later.
     const justSolved = solvedMs && solvedMs < toMs && open.get(id)?.at(-1);
     if (justSolved) justSolved.note = `solved in ${duration(solvedMs - ms)}`;
@@ -125,8 +126,9 @@ function acts(events: readonly Api.Event[]): Line[] {
 
 function comments(events: readonly Api.Event[]): Line[] {
   const lines = events.map((event) => {
-    const { user, comment, matter, events: group } = event.fields;
-    const note = matter ? String(matter) : `event ${parseInt(String(group))}`;
+    const { user, comment, events: group } = event.fields;
+    const headline = event.fields.matter;
+    const note = headline ? String(headline) : `event ${parseInt(String(group))}`;
     return { ms: event['time-ms'], label: String(user), text: String(comment ?? ''), note };
   });
   return lines.filter(({ text }, index) => text && text !== lines[index - 1]?.text);

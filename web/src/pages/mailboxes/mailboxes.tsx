@@ -27,7 +27,7 @@ import { Entry } from './entry';
 import './mailboxes.css';
 import { findMailboxes, loadMailbox, mailboxHref } from './names';
 import { usePaging } from './paging';
-import { Remains } from './orphans';
+import { Orphans } from './orphans';
 
 const COLUMNS: Column<Api.Mailbox>[] = [
   {
@@ -121,7 +121,7 @@ function AllMailboxes() {
         )}
       </Loaded>
       {pager}
-      <Remains />
+      <Orphans />
     </>
   );
 }

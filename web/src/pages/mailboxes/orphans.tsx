@@ -15,7 +15,7 @@ const ALL_RIGHTS = ['configure', 'contents'] as const;
 const entries = (n: number) => plural(n, 'entry', 'entries');
 
 /** x400d deletes some entries at a time. */
-export async function deleteRemains(first?: Api.Id): Promise<void> {
+export async function deleteOrphans(first?: Api.Id): Promise<void> {
   let deleted = 0;
   for (let id = first; id;) {
     const { removed, next } = await call('DELETE /v1/remains/{id}', { path: { id } });
@@ -26,23 +26,23 @@ export async function deleteRemains(first?: Api.Id): Promise<void> {
 }
 
 interface Asking {
-  remains: Api.Remains;
+  orphans: Api.Remains;
   onClose: () => void;
 }
 
-function GiveDialog({ remains, onClose }: Asking) {
-  const [heir, setHeir] = useState('');
+function GiveDialog({ orphans, onClose }: Asking) {
+  const [target, setTarget] = useState('');
   async function run() {
-    const { mailbox } = await loadMailbox(heir.trim());
-    await call('POST /v1/remains/{id}/give', { path: { id: remains.id }, query: { to: mailbox } });
-    toast(`${entries(remains.entries)} given to ${nameOf(mailbox)}.`);
+    const { mailbox } = await loadMailbox(target.trim());
+    await call('POST /v1/remains/{id}/give', { path: { id: orphans.id }, query: { to: mailbox } });
+    toast(`${entries(orphans.entries)} given to ${nameOf(mailbox)}.`);
     onClose();
   }
   return (
     <Dialog
-      title={`Hand over the mail of “${nameOf(remains.mailbox)}”`}
+      title={`Hand over the mail of “${nameOf(orphans.mailbox)}”`}
       onClose={onClose}
-      submit={{ label: 'Give', run, disabled: !heir.trim() && 'Name a mailbox' }}
+      submit={{ label: 'Give', run, disabled: !target.trim() && 'Name a mailbox' }}
     >
       <Field label="Give it to">
         {(control) => (
@@ -50,9 +50,9 @@ function GiveDialog({ remains, onClose }: Asking) {
             label="Give it to"
             kinds={['mailbox']}
             control={control}
-            dn={remains.mailbox}
-            text={heir}
-            onChange={setHeir}
+            dn={orphans.mailbox}
+            text={target}
+            onChange={setTarget}
           />
         )}
       </Field>
@@ -60,28 +60,28 @@ function GiveDialog({ remains, onClose }: Asking) {
   );
 }
 
-function DeleteDialog({ remains, onClose }: Asking) {
-  const run = () => deleteRemains(remains.id).then(onClose);
+function DeleteDialog({ orphans, onClose }: Asking) {
+  const run = () => deleteOrphans(orphans.id).then(onClose);
   return (
     <Dialog
-      title={`Delete the mail of “${nameOf(remains.mailbox)}”`}
+      title={`Delete the mail of “${nameOf(orphans.mailbox)}”`}
       onClose={onClose}
-      submit={{ label: `Delete ${entries(remains.entries)}`, kind: 'danger', run }}
+      submit={{ label: `Delete ${entries(orphans.entries)}`, kind: 'danger', run }}
     >
       <p>This cannot be undone.</p>
     </Dialog>
   );
 }
 
-export function Remains() {
+export function Orphans() {
   const on = [mailboxChanges.value, live.revision.value];
   const all = useApi('GET /v1/remains', {}, { on }).data ?? [];
-  const [asked, ask] = useState<{ Ask: typeof GiveDialog; remains: Api.Remains }>();
+  const [asked, ask] = useState<{ Ask: typeof GiveDialog; orphans: Api.Remains }>();
   const action = (title: string, Ask: typeof GiveDialog): Column<Api.Remains> => ({
     title,
     width: 96,
-    cell: (remains) => (
-      <Button small need={ALL_RIGHTS} onClick={() => ask({ Ask, remains })}>
+    cell: (orphans) => (
+      <Button small need={ALL_RIGHTS} onClick={() => ask({ Ask, orphans })}>
         {title}…
       </Button>
     ),
@@ -94,7 +94,7 @@ export function Remains() {
       optional: true,
       cell: ({ revision }) => revision && `change #${revision}`,
     },
-    { title: 'Entries', width: 84, numeric: true, cell: (remains) => count(remains.entries) },
+    { title: 'Entries', width: 84, numeric: true, cell: (orphans) => count(orphans.entries) },
     action('Give', GiveDialog),
     action('Delete', DeleteDialog),
   ];
@@ -106,7 +106,7 @@ export function Remains() {
   return (
     <Section title="Mail of removed mailboxes">
       <Grid label="Mail of removed mailboxes" columns={columns} rows={all} id={({ id }) => id} />
-      {asked && <asked.Ask remains={asked.remains} onClose={close} />}
+      {asked && <asked.Ask orphans={asked.orphans} onClose={close} />}
     </Section>
   );
 }

@@ -12,7 +12,7 @@ import { passesMail } from '../connectors/health';
 import { Jobs } from '../queue/jobs';
 import { banner } from './banner';
 import { Cards } from './cards';
-import { isError, Matters } from './problems';
+import { isError, Problems } from './problems';
 import './now.css';
 import { SoundButton } from './sound';
 
@@ -68,33 +68,33 @@ function FirstSteps({ status }: { status: Api.Status }) {
 export default function Now() {
   const [dialog, show] = useState<ComponentChildren>(null);
   const status = live.status.value;
-  const matters = live.attention.value;
-  const isWarning = (matter: Api.Attention) => matter.rule === 'events' && !isError(matter);
-  const present = matters.filter((matter) => !isWarning(matter));
+  const problems = live.attention.value;
+  const isWarning = (problem: Api.Attention) => problem.rule === 'events' && !isError(problem);
+  const present = problems.filter((problem) => !isWarning(problem));
   return (
     <>
       <Verdict />
       <Jobs />
       {status && (
         <div class="stack">
-          <Matters
+          <Problems
             title="Needs you"
-            matters={present.filter(({ level }) => level !== 'solved')}
+            problems={present.filter(({ level }) => level !== 'solved')}
             foldAt={8}
             show={show}
           />
-          <Matters
+          <Problems
             title="Just solved"
-            matters={present.filter(({ level }) => level === 'solved')}
+            problems={present.filter(({ level }) => level === 'solved')}
             foldAt={3}
             show={show}
           />
           {!live.connectors.value.length && <FirstSteps status={status} />}
           <Cards status={status} />
           {live.connectors.value.length > 0 && <Connectors />}
-          <Matters
+          <Problems
             title="Not acknowledged"
-            matters={matters.filter(isWarning)}
+            problems={problems.filter(isWarning)}
             foldAt={5}
             show={show}
           />

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What can be done about a matter, as buttons and links.
+// What can be done about a problem, as buttons and links.
 import type { ComponentChildren } from 'preact';
 import { call } from '../../api';
 import { nameOf, withQuery } from '../../format';
@@ -20,16 +20,16 @@ const subjectOf = (attribute: string) =>
   attribute.replace(/^.*-/, '');
 
 export function Offer({
-  matter,
+  problem,
   offer,
   show,
 }: {
-  matter: Api.Attention;
+  problem: Api.Attention;
   offer: Api.Offer;
   show: ShowDialog;
 }) {
   const { action, with: text = '' } = offer;
-  const dn = matter.object ?? '';
+  const dn = problem.object ?? '';
   const close = () => show(null);
   const link = (label: string, href: string) => (
     <a class="button small" href={href}>
@@ -81,14 +81,14 @@ export function Offer({
     case 'acknowledge':
       return (
         <Acknowledge
-          events={[Number(text), ...(matter.event?.related ?? [])]}
-          count={matter.event?.related ? undefined : matter.count}
-          text={matter.summary ?? matter.text}
+          events={[Number(text), ...(problem.event?.related ?? [])]}
+          count={problem.event?.related ? undefined : problem.count}
+          text={problem.summary ?? problem.text}
         />
       );
     case 'dismiss':
       return button('Dismiss', () =>
-        call('POST /v1/attention', { body: { id: matter.id, dismiss: true } }),
+        call('POST /v1/attention', { body: { id: problem.id, dismiss: true } }),
       );
     case 'command':
       return (

@@ -27,19 +27,19 @@ const LEVEL_TONES: Record<Api.AttentionLevel, Tone> = {
 };
 
 interface RowProps {
-  matter: Api.Attention;
+  problem: Api.Attention;
   show: ShowDialog;
 }
 
-function CommentDialog({ matter, show }: RowProps) {
-  const [comment, setComment] = useState(matter.comment ?? '');
+function CommentDialog({ problem, show }: RowProps) {
+  const [comment, setComment] = useState(problem.comment ?? '');
   async function run() {
-    await call('POST /v1/attention', { body: { id: matter.id, comment } });
+    await call('POST /v1/attention', { body: { id: problem.id, comment } });
     show(null);
   }
   return (
     <Dialog
-      title={matter.headline}
+      title={problem.headline}
       onClose={() => show(null)}
       submit={{ label: 'Save comment', run }}
     >
@@ -54,10 +54,10 @@ function CommentDialog({ matter, show }: RowProps) {
   );
 }
 
-function Owner({ matter, show }: RowProps) {
-  const take = (take: boolean) => call('POST /v1/attention', { body: { id: matter.id, take } });
-  const mine = matter.owner === session.value?.account?.name;
-  if (!matter.owner)
+function Owner({ problem, show }: RowProps) {
+  const take = (take: boolean) => call('POST /v1/attention', { body: { id: problem.id, take } });
+  const mine = problem.owner === session.value?.account?.name;
+  if (!problem.owner)
     return (
       <Button
         small
@@ -70,28 +70,28 @@ function Owner({ matter, show }: RowProps) {
       </Button>
     );
   const items = [
-    { label: 'Comment…', run: () => show(<CommentDialog matter={matter} show={show} />) },
+    { label: 'Comment…', run: () => show(<CommentDialog problem={problem} show={show} />) },
     { label: mine ? 'Give it back' : 'Take it over', run: () => take(!mine) },
   ];
   return <Menu small kind="quiet" need="operate" label="Taken" items={items} />;
 }
 
-export const isError = (matter: Api.Attention): boolean => matter.event?.severity === 'error';
+export const isError = (problem: Api.Attention): boolean => problem.event?.severity === 'error';
 
 /** A name such as "x400-admin" keeps its small letter. */
 const asSentence = (text: string) =>
   text.replace(/^[a-z](?=[a-z-]*[ :])/, (first) => first.toUpperCase());
 
 function What({
-  matter: { object, text, summary, event, count: times },
+  problem: { object, text, summary, event, count: times },
 }: {
-  matter: Api.Attention;
+  problem: Api.Attention;
 }) {
   if (event)
     return (
       <div title={visible(withAddresses(text))}>
         <Text>{asSentence(withAddresses(summary ?? text))}</Text>{' '}
-        <span class="dim matter-event">
+        <span class="dim problem-event">
           ({times > 1 && `${count(times)} times, `}event {event.number}
           {event.related && ` and ${event.related.length} more`})
         </span>
@@ -112,25 +112,25 @@ function What({
   );
 }
 
-function Row({ matter, show, gone }: RowProps & { gone?: boolean }) {
-  const { owner, comment, event } = matter;
-  const level = gone ? 'solved' : matter.level;
-  const offers = [...matter.offers].sort(
+function Row({ problem, show, gone }: RowProps & { gone?: boolean }) {
+  const { owner, comment, event } = problem;
+  const level = gone ? 'solved' : problem.level;
+  const offers = [...problem.offers].sort(
     (a, b) => Number(b.action === 'open') - Number(a.action === 'open'),
   );
   return (
     <tr class={level === 'solved' ? 'solved' : undefined}>
       <td>
         {event && level === 'look' ? (
-          <State tone={isError(matter) ? 'bad' : 'warn'}>{event.severity}</State>
+          <State tone={isError(problem) ? 'bad' : 'warn'}>{event.severity}</State>
         ) : (
           <State tone={LEVEL_TONES[level]}>
-            {(level === 'stopped' && /^distress|alarm$/.exec(matter.rule)?.[0]) || level}
+            {(level === 'stopped' && /^distress|alarm$/.exec(problem.rule)?.[0]) || level}
           </State>
         )}
       </td>
       <td>
-        <What matter={matter} />
+        <What problem={problem} />
         {(owner || comment) && (
           <div class="dim">
             <Text>{[owner && `Taken by ${owner}`, comment].filter(Boolean).join(': ')}</Text>
@@ -138,20 +138,20 @@ function Row({ matter, show, gone }: RowProps & { gone?: boolean }) {
         )}
       </td>
       <td>
-        <Time ms={matter['since-ms']} precision="minute" />{' '}
+        <Time ms={problem['since-ms']} precision="minute" />{' '}
         {level !== 'solved' && (
-          <span class="dim matter-age">
-            (<Age ms={matter['since-ms']} />)
+          <span class="dim problem-age">
+            (<Age ms={problem['since-ms']} />)
           </span>
         )}
       </td>
       <td>
-        {level !== 'solved' && matter.rule !== 'more' && (
+        {level !== 'solved' && problem.rule !== 'more' && (
           <div class="actions">
             {offers.map((offer) => (
-              <Offer key={offer.action} {...{ matter, offer, show }} />
+              <Offer key={offer.action} {...{ problem, offer, show }} />
             ))}
-            {!event && <Owner matter={matter} show={show} />}
+            {!event && <Owner problem={problem} show={show} />}
           </div>
         )}
       </td>
@@ -160,27 +160,27 @@ function Row({ matter, show, gone }: RowProps & { gone?: boolean }) {
 }
 
 /** Under a moving pointer rows keep their places. New ones are never held back, but go last. */
-function useSteadyOrder(matters: readonly Api.Attention[], steady: boolean) {
+function useSteadyOrder(problems: readonly Api.Attention[], steady: boolean) {
   const shown = useRef<Line<Api.Attention>[]>([]);
-  const fresh = matters.map((row) => ({ id: row.id, row }));
+  const fresh = problems.map((row) => ({ id: row.id, row }));
   const { lines } = keepOrder(steady ? shown.current : [], fresh);
   shown.current = [...lines, ...fresh.filter((line) => !lines.includes(line))];
   return shown.current;
 }
 
-export function Matters(props: {
+export function Problems(props: {
   title: string;
-  matters: readonly Api.Attention[];
+  problems: readonly Api.Attention[];
   foldAt: number;
   show: ShowDialog;
 }) {
   const movedMs = useRef(0);
   const lines = useSteadyOrder(
-    props.matters,
+    props.problems,
     paused.value || now.value - movedMs.current < RESTING_MS,
   );
   const [unfolded, setUnfolded] = useState(false);
-  if (!props.matters.length) return null;
+  if (!props.problems.length) return null;
   const kept = lines.filter(({ row }, i) => i < props.foldAt || isError(row));
   const fold = kept.length < lines.length && (
     <Button small kind="quiet" onClick={() => setUnfolded(!unfolded)}>
@@ -191,7 +191,7 @@ export function Matters(props: {
     <Section title={props.title} actions={fold}>
       <table
         onPointerMove={() => (movedMs.current = now.peek())}
-        class="matters"
+        class="problems"
         aria-label={props.title}
       >
         <thead>
@@ -206,7 +206,7 @@ export function Matters(props: {
         </thead>
         <tbody>
           {(unfolded ? lines : kept).map(({ id, row, gone }) => (
-            <Row key={id} matter={row} gone={gone} show={props.show} />
+            <Row key={id} problem={row} gone={gone} show={props.show} />
           ))}
         </tbody>
       </table>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Two tones, repeated on every page while mail is stopped or urgent mail is late, until somebody
-// takes the matter.
+// takes the problem.
 import { computed, effect, signal } from '@preact/signals';
 import { endedUnnoticed } from '../../activity';
 import { live, stale } from '../../live';

@@ -11,7 +11,7 @@ import { attempt, Field, SelectField } from '../../ui';
 import { ifMatch, Review } from '../changes/review';
 import { RecipientInput } from '../directory/widgets/recipient';
 import { loadMailbox } from '../mailboxes/names';
-import { deleteRemains } from '../mailboxes/orphans';
+import { deleteOrphans } from '../mailboxes/orphans';
 import './people.css';
 
 const TYPING_MS = 400;
@@ -35,20 +35,20 @@ function useSettled(text: string): string {
   return settled;
 }
 
-/** The entries are the remains that this revision has made. */
+/** The entries are the orphans that this revision has made. */
 async function deleteMail(dn: Api.Dn, revision: number): Promise<void> {
   const all = await call('GET /v1/remains');
-  await deleteRemains(all.find((one) => one.revision === revision && one.mailbox === dn)?.id);
+  await deleteOrphans(all.find((one) => one.revision === revision && one.mailbox === dn)?.id);
 }
 
 interface Choices {
   fate: Fate;
-  heir: string;
+  target: string;
   forward: string;
 }
 
-function commandOf(dn: Api.Dn, { fate, heir, forward }: Choices): string {
-  const mail = fate === 'give' ? ['--give-mail-to', heir] : [`--${fate}-mail`];
+function commandOf(dn: Api.Dn, { fate, target, forward }: Choices): string {
+  const mail = fate === 'give' ? ['--give-mail-to', target] : [`--${fate}-mail`];
   return shellCommand([
     'x400ctl',
     'leave',
@@ -58,9 +58,9 @@ function commandOf(dn: Api.Dn, { fate, heir, forward }: Choices): string {
   ]);
 }
 
-async function leave(dn: Api.Dn, { fate, heir, forward }: Choices, query: Query, seen?: number) {
+async function leave(dn: Api.Dn, { fate, target, forward }: Choices, query: Query, seen?: number) {
   const body: Api.Leaving = {
-    ...(fate === 'give' && heir && { 'give-mail-to': (await loadMailbox(heir)).mailbox }),
+    ...(fate === 'give' && target && { 'give-mail-to': (await loadMailbox(target)).mailbox }),
     ...(forward && { 'forward-to': forward }),
   };
   const result = await call('POST /v1/people{dn}/leave', {
@@ -82,7 +82,7 @@ interface FormProps {
 }
 
 function MailForm({ person: { dn, entries = 0 }, choices, onChange }: FormProps) {
-  const input = (name: 'heir' | 'forward') => ({
+  const input = (name: 'target' | 'forward') => ({
     dn,
     text: choices[name],
     onChange: (text: string) => onChange({ ...choices, [name]: text }),
@@ -104,7 +104,7 @@ function MailForm({ person: { dn, entries = 0 }, choices, onChange }: FormProps)
               label="Give it to"
               kinds={['mailbox']}
               control={control}
-              {...input('heir')}
+              {...input('target')}
             />
           )}
         </Field>
@@ -127,10 +127,10 @@ export function LeaveDialog({
   onClose: () => void;
 }) {
   const person = useApi('GET /v1/people{dn}', { path: { dn } }).data;
-  const [typed, setTyped] = useState<Choices>({ fate: 'keep', heir: '', forward: '' });
-  const [heir, forward] = [useSettled(typed.heir.trim()), useSettled(typed.forward.trim())];
-  const choices = { fate: typed.fate, heir, forward };
-  const isTyping = heir !== typed.heir.trim() || forward !== typed.forward.trim();
+  const [typed, setTyped] = useState<Choices>({ fate: 'keep', target: '', forward: '' });
+  const [target, forward] = [useSettled(typed.target.trim()), useSettled(typed.forward.trim())];
+  const choices = { fate: typed.fate, target, forward };
+  const isTyping = target !== typed.target.trim() || forward !== typed.forward.trim();
   const isMailbox = /\/cn=Recipients\//i.test(dn);
   return (
     <Review
@@ -141,7 +141,7 @@ export function LeaveDialog({
       command={commandOf(dn, choices)}
       blocked={
         (isTyping && 'One moment') ||
-        (typed.fate === 'give' && !heir && 'Name the mailbox that gets the mail')
+        (typed.fate === 'give' && !target && 'Name the mailbox that gets the mail')
       }
       change={(query, seen) => leave(dn, choices, query, seen)}
       {...handlers}
