@@ -4,7 +4,7 @@
  * daemon/certificate_file.h the files for TLS of those that have no event loop.
  *
  * The daemon keeps its main(), and calls these functions from its main thread in the order in which
- * they are declared here. The order problems: sandboxes are forked before the process knows a
+ * they are declared here. The order is fixed: sandboxes are forked before the process knows a
  * secret, signals are blocked before it has threads, and the filter of system calls comes after the
  * calls that it forbids. A daemon stays in the foreground. SIGTERM and SIGINT stop it, and SIGHUP
  * makes it reopen its log. prog/x400-admin/main.c shows the whole sequence. */

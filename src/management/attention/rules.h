@@ -23,7 +23,7 @@ struct subject {
     struct arena *arena;
     finding_fn *found;
     void *ctx;
-    bool has_faults;               /* every scope: with the store or a listener of this node */
+    bool has_faults;               /* every scope: of the store or a listener of this node */
     const json_t *fault;           /* EACH_FAULT */
     const struct mta_queue *queue; /* EACH_QUEUE: of a connector, not empty */
     const struct mta_queue *duty;

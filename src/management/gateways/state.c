@@ -130,8 +130,7 @@ struct gateways *gateways_in_force(struct control *c)
     return all;
 }
 
-/* ---- observations -------------------------------------------------------------------------------
- */
+/* ---- observations ---------------------------------------------------------------------------- */
 
 static void consider(struct known_gateway *k, json_t *observation)
 {

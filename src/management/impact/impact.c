@@ -234,8 +234,7 @@ void impact_free(struct impact **impact)
 }
 
 /* One warning more than WARNINGS_TOLD is kept of each kind. If others follow, it stands for them
- * all.
- */
+ * all. */
 static json_t *folded(const struct impact *h, int kind, json_t *warning)
 {
     const size_t count = h->untold[kind] + 1;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds what a valid change of the configuration will break: mail that will be returned, protection
- * that will be lost, somebody's work that will be undone. That is its impact, which
- * never refuses a change. Each finding becomes a warning, and clients ask before they apply.
+ * that will be lost, somebody's work that will be undone. That is its impact. No change is refused
+ * for it: each finding becomes a warning in the answer, and clients ask before they apply.
  *
  * A warning that is often wrong is soon not read. So every check compares the configuration before
  * and after the change, and is silent about what was so before and about what operators ordinarily

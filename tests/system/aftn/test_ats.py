@@ -171,7 +171,7 @@ def test_further_distress_that_waits_rings_though_the_first_is_taken(office):
         mta.ctl('send', '--from', 'ann', '--to', office.peer.place.user('tess'), '--ats', 'SS', '--text',
                 'MAYDAY')
         [problem] = wait_for(lambda n=count: [m for m in problems(mta, 'distress-waits') if m['count'] == n],
-                            'the alarm')
+                             'the alarm')
         assert 'owner' not in problem
         assert 'solved' not in [m['level'] for m in Api(mta).get('/v1/attention')]
         Api(mta).post('/v1/attention', {'id': problem['id'], 'take': True})

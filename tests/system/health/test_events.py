@@ -208,7 +208,7 @@ def test_a_report_is_overdue_until_it_comes(world):
     wait_for(lambda: late in tracked(api, 'overdue:yes'), 'the limit')
     assert tracked(api, 'overdue:yes') == [late] and tracked(Api(paris), 'overdue:yes') == []
     [problem] = wait_for(lambda: [m for m in api.get('/v1/attention') if m['rule'] == 'report-overdue'],
-                        'attention')
+                         'attention')
     assert problem['count'] == 1
     paris.ctl('queue', 'return', *[item['item'] for item in paris.queue()])
     wait_for(lambda: not tracked(api, 'overdue:yes'), 'the report')

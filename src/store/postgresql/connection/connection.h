@@ -5,8 +5,7 @@
  * A connection is used by one thread at a time, and its functions wait for the server up to a
  * timeout. It is always in pipeline mode: all statements up to pg_commit() are one transaction and
  * one round trip. Values are binary and of two types only, BIGINT and BYTEA, so that neither the
- * encoding nor the locale of the database has any effect. This folder knows nothing of our tables.
- */
+ * encoding nor the locale of the database affects us. This folder knows nothing of our tables. */
 #pragma once
 
 #include "store/engine.h"
