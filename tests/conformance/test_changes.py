@@ -271,7 +271,7 @@ def test_all_goes_on_when_every_object_gets_another_name(bed, old, new):
     objects[bed.connector(3)]['schedule'] = 'always'
 
     code, text = replace_site(bed, json.loads(json.dumps(objects).replace(old, new)))
-    assert code == 0 and 'remains' in text, text
+    assert code == 0 and 'orphans' in text, text
     bed.iut.ctl('queue', 'release', held)
     one.transfer(letter)  # its acknowledgement may have been lost
     one.report(sent, UNKNOWN)
@@ -281,7 +281,7 @@ def test_all_goes_on_when_every_object_gets_another_name(bed, old, new):
     assert sorted(got.responsible for got in arrived) == [[three.user('held')], [three.user('waiting')]]
     ann, bob = (bed.here.mailbox(name).replace(old, new) for name in ('ann', 'bob'))
     assert [len(bed.iut.ctl('mailbox', 'list', dn)) for dn in (ann, bob)] == [1, 0]
-    [left] = bed.iut.ctl('remains', 'list')
+    [left] = bed.iut.ctl('orphans', 'list')
     assert (left['mailbox'], left['entries']) == (bed.here.mailbox('bob'), 1)
 
 

@@ -20,6 +20,9 @@ PROGRAMS = {path.name: path for path in (X400D, X400CTL, X400DUMP, X400LOAD, X40
 CARL = Place('paris', port=1, country='FR').user('carl')
 # The first shows a screen, two write octets, and the last needs a damaged store.
 UNTOURED = ('top', 'mailbox export', 'remains export', 'archive delete')
+# The help does not list the former names. The tours use them, as scripts for a release do.
+FORMER_NAMES = {f'orphans {verb}': f'remains {verb}' for verb in ('list', 'export', 'give', 'delete')}
+UNTOURED += tuple(FORMER_NAMES)
 
 
 def run(*command):
@@ -42,7 +45,8 @@ def command_names(program):
 
 
 def usage():
-    commands = {name: options(X400CTL, *name.split()) for name in command_names(X400CTL)}
+    names = [*command_names(X400CTL), *FORMER_NAMES.values()]
+    commands = {name: options(X400CTL, *name.split()) for name in names}
     commands |= {f'x400ua {name}': options(X400UA, name) for name in command_names(X400UA)}
     return {'options': {name: options(program) for name, program in PROGRAMS.items()}, 'commands': commands}
 

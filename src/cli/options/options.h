@@ -17,11 +17,17 @@ struct option_spec {
 
 struct command;
 
+/* The name that a release gave to a command. It is still accepted, but no help shows it. */
+struct synonym {
+    char *former, *present;
+};
+
 struct program {
     const struct command *commands;           /* the last has no name */
     const struct option_spec *global_options; /* likewise */
     const char *const *headings;              /* of the help, by group; NULL after the last */
     const char *examples;                     /* lines for the help */
+    const struct synonym *synonyms;           /* NULL, or the last is empty */
 };
 
 enum { ARGS_MAX = 4096 };

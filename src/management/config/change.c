@@ -309,7 +309,7 @@ static void warn_of_entries(void *ctx)
         if (entries)
             json_array_append_new(
                 ch->warnings,
-                json_sprintf("%.*s: %lld %s will be left behind: see x400ctl remains list, "
+                json_sprintf("%.*s: %lld %s will be left behind: see x400ctl orphans list, "
                              "or Mailboxes in the console",
                              SLICE_ARG(ch->removed.mailbox[i]), entries,
                              entries == 1 ? "entry" : "entries"));

@@ -197,7 +197,7 @@ void control_advise_on_entry(const struct store_delivery *entry, FILE *to)
     if (slice_has_prefix(entry->mailbox, MTA_ARCHIVE))
         fprintf(to, "to remove it: x400ctl archive delete %lld\n", id);
     else if (slice_has_prefix(entry->mailbox, ORPHANS_PREFIX))
-        fprintf(to, "to remove all that its mailbox has left: x400ctl remains delete %lld\n", id);
+        fprintf(to, "to remove all that its mailbox has left: x400ctl orphans delete %lld\n", id);
     if (!slice_has_prefix(entry->mailbox, "/"))
         return;
     fputs("to remove it: x400ctl mailbox delete '", to);

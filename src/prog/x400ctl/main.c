@@ -40,7 +40,9 @@ static const char examples[] = "  $ x400ctl status\n"
                                "  $ x400ctl track --from ann --since -1h\n"
                                "  $ x400ctl ping to-paris\n";
 
-static const struct program x400ctl = {commands, global_options, headings, examples};
+static const struct synonym synonyms[] = {{"remains", "orphans"}, {NULL, NULL}};
+
+static const struct program x400ctl = {commands, global_options, headings, examples, synonyms};
 
 int main(int argc, char **argv)
 {

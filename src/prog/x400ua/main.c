@@ -80,7 +80,7 @@ static const struct command commands[] = {
 static const struct program x400ua = {commands, global_options, headings,
     "  $ x400ua setup --server mta.example.org:3001 --user 'S=ann; P=ACME; A= ; C=GB'\n"
     "  $ x400ua send --to bob --subject Lunch --text Noon?\n"
-    "  $ x400ua fetch --new\n"};
+    "  $ x400ua fetch --new\n", NULL};
 /* clang-format on */
 
 void print_json_line(const json_t *object)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A change that will break something says so, an ordinary one is silent, and lists are edited value by value."""
+"""A change that has an impact says so, an ordinary one is silent, and lists are edited value by value."""
 import concurrent.futures
 import json
 import os
@@ -199,6 +199,12 @@ def test_the_examples_are_silent(world):
         assert 'harms' not in answer, path
 
 
+@pytest.mark.parametrize('condition', ['if_no_impact', 'if_harmless'])
+def test_a_change_with_an_impact_is_withheld_on_request(unchanged, condition):
+    answer = Api(unchanged).post('/v1/apply', {'objects': {NEW: at(f'S=Ola; {THEIRS}')}}, **{condition: 1})
+    assert answer['withheld'] and unchanged.run('show', NEW)[0] == 1
+
+
 def test_a_claim_is_applied_for_a_script_named_as_the_reason_and_not_repeated(mta):
     def apply(objects):
         return mta.ctl('apply', '-', text_input=json.dumps({'objects': objects}).encode())
@@ -270,7 +276,7 @@ def test_many_members_are_added_by_their_display_names(mta):
 def test_a_file_that_undoes_later_changes(mta):
     def undone(objects, **more):
         warnings = Api(mta).post('/v1/apply', {'objects': objects}, dry_run=1, **more).get('harms', [])
-        return {warning['object']: warning['text'] for warning in warnings if warning['kind'] == 'later-change-undone'}
+        return {w['object']: w['text'] for w in warnings if w['kind'] == 'later-change-undone'}
 
     file = mta.ctl('export')['objects']
     mta.ctl('set', ANN, 'quota=5')

@@ -43,24 +43,27 @@ def tour(mta):
     [left] = Api(mta).get('/v1/remains')
     assert (left['mailbox'], left['revision'], left['entries']) == (mta.place.mailbox('bob'), first, 2)
     assert mta.run('mailbox', 'read', 'bob', left['id'])[0] == 1
-    assert mta.run('remains', 'delete', mta.entries('bob')[0]['id'])[0] == 1  # it is in use
-    assert b'one' in mta.run('remains', 'export', mta.ctl('remains', 'list', left['id'])[0]['id'],
+    assert mta.run('orphans', 'delete', mta.entries('bob')[0]['id'])[0] == 1  # it is in use
+    assert b'one' in mta.run('orphans', 'export', mta.ctl('orphans', 'list', left['id'])[0]['id'],
                              binary=True)[1]
 
     remove_bob(mta)
     mta.ctl('revision', 'revert', first)
     assert subjects(mta, 'bob') == ['one', 'two']
-    [left] = mta.ctl('remains', 'list')
-    assert left['id'] in mta.run('remains', 'list')[1]
+    [left] = mta.ctl('orphans', 'list')
+    assert left['id'] in mta.run('orphans', 'list')[1]
+    assert mta.ctl('remains', 'list') == [left] and 'remains' not in mta.run('help', 'all')[1]
+    assert mta.run('help', 'remains') == mta.run('help', 'orphans')
+    assert 'remains' in mta.run('show', 'remains')[2], 'an argument is no command'
     mta.ctl('set', 'bob', 'retention=7')
-    status, _, said = mta.run('remains', 'give', left['id'], 'bob')
+    status, _, said = mta.run('orphans', 'give', left['id'], 'bob')
     assert status != 0 and 'has a retention' in said
-    mta.ctl('remains', 'give', left['id'], 'ann')
+    mta.ctl('orphans', 'give', left['id'], 'ann')
     assert subjects(mta, 'ann') == ['for Zoe'] and mta.wait_event(GIVEN)
 
     remove_bob(mta)
-    assert mta.ctl('remains', 'delete', mta.ctl('remains', 'list')[0]['id']) == {'removed': 2}
-    assert mta.ctl('remains', 'list') == [] and mta.wait_event(DELETED)
+    assert mta.ctl('orphans', 'delete', mta.ctl('orphans', 'list')[0]['id']) == {'removed': 2}
+    assert mta.ctl('orphans', 'list') == [] and mta.wait_event(DELETED)
     code, text = mta.tool('--check')
     assert code == 0 and 'probes: 1,' in text, text
 
@@ -92,11 +95,11 @@ def test_what_an_older_version_left(world):
         db.execute('UPDATE deliveries SET mailbox = ?', [mta.place.mailbox('bob')])
         db.executemany('INSERT INTO deliveries SELECT ?, object_id, mailbox, delivered_ms, seen, envelope'
                        ' FROM deliveries ORDER BY id DESC LIMIT 1', [(n + 1,) for n in range(9000)])
-    [left] = mta.start().ctl('remains', 'list')
+    [left] = mta.start().ctl('orphans', 'list')
     assert left['entries'] == 9001 and 'revision' not in left
     make_bob(mta, 'bob')
-    assert mta.entries('bob') == [] and mta.ctl('remains', 'list') == [left]
-    assert mta.ctl('remains', 'delete', 1) == {'removed': 9001}
+    assert mta.entries('bob') == [] and mta.ctl('orphans', 'list') == [left]
+    assert mta.ctl('orphans', 'delete', 1) == {'removed': 9001}
 
 
 def test_archive_tells_namesakes_apart(world):

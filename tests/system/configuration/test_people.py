@@ -131,7 +131,7 @@ def test_a_leaver_is_taken_out_of_everything(mta):
     assert not {'owner', 'report-failures-to', 'deputy'} & {*shown('sales'), *shown('ann'), *shown('cay')}
     assert shown('cay')['accept-from'] == [HERE.user('bob')]  # an empty one would admit everybody
     assert 'bob@example.com' not in mta.run('export')[1]
-    assert mta.ctl('remains', 'list')[0]['entries'] == 1
+    assert mta.ctl('orphans', 'list')[0]['entries'] == 1
     mta.ctl('revision', 'revert', revision)
     assert len(mta.messages('bob')) == 1
 
@@ -144,7 +144,7 @@ def test_a_leaver_is_taken_out_of_everything(mta):
     assert 'would be deleted' in mta.run('leave', 'ann', '--delete-mail', '--dry-run')[1]
     _, out, err = mta.run('leave', 'ann', '--delete-mail')
     assert '1 entry was deleted' in out and 'left behind' not in out + err
-    assert mta.ctl('remains', 'list') == []
+    assert mta.ctl('orphans', 'list') == []
 
 
 def test_a_sheet_removes_a_person_as_leave_does(mta, tmp_path):

@@ -67,7 +67,7 @@ def test_a_mailbox_keeps_its_mail_and_its_references(london):
     entries = london.entries('bob')
     done = Api(london).post('/v1/rename', {'object': here.mailbox('bob'), 'name': 'Robert'})
     assert done['warnings'] == [] and done['changes'][0]['renamed-to'] == here.mailbox('Robert')
-    assert london.entries('Robert') == entries and london.ctl('remains', 'list') == []
+    assert london.entries('Robert') == entries and london.ctl('orphans', 'list') == []
     assert london.ctl('show', 'all')['members'] == ['ann', 'Robert']
     assert london.ctl('show', 'ann')['deputy'] == here.mailbox('Robert')
     assert archived(london, 'Robert') == 2 * [here.mailbox('Robert')]

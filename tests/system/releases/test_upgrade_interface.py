@@ -35,7 +35,7 @@ def fields_named(names):
     return {field.split()[0] for field in fields(names)}
 
 
-def novelties(release, mta):
+def new_attributes(release, mta):
     """The classes and attributes that the release lacks."""
     old = interface.classes(recording.read(release / 'openapi.json'))
     new = interface.classes(interface.description(mta))
@@ -68,8 +68,8 @@ def test_routes_fields_attributes_filters_events_and_metrics(world, release):
         listed = {(name, attribute) for since, name, attribute
                   in re.findall(r'\{"([\d.]+)", "([\w-]+)"(?:, "([\w-]+)")?\}', source)
                   if since > release.name}
-        assert novelties(release, mta) == {(name, attribute) for name, attribute in listed
-                                           if not attribute or (name, '') not in listed}
+        assert new_attributes(release, mta) == {(name, attribute) for name, attribute in listed
+                                                if not attribute or (name, '') not in listed}
 
 
 @each_release

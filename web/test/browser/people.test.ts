@@ -98,7 +98,7 @@ test('job: delete a leaver, and hand his mail over', async (world) => {
   await ada.click('Remove this mailbox');
   await ada.confirmPassword();
   await ada.sees('1 entry deleted for good.');
-  assert.deepEqual(await london.ctl('remains', 'list'), []);
+  assert.deepEqual(await london.ctl('orphans', 'list'), []);
 });
 
 test('mail that is kept aside is found on Mailboxes, and handed over later', async (world) => {
@@ -111,7 +111,7 @@ test('mail that is kept aside is found on Mailboxes, and handed over later', asy
   await ada.seesNo(ada.role('dialog'));
   await ada.press('g m');
   await ada.sees('Mail of removed mailboxes');
-  await ada.check('remains');
+  await ada.check('orphans');
   await ada.click('Give…');
   await ada.type('cay', ada.field('Give it to'));
   await ada.click('Give');

@@ -212,7 +212,8 @@ static struct proposal *propose(struct request *request, change_fn *fn)
     int64_t reviewed = 0;
     struct proposal *p;
 
-    if (!comment_is_valid(request, comment) || !request_check_flag(request, "if-harmless") ||
+    if (!comment_is_valid(request, comment) || !request_check_flag(request, "if-no-impact") ||
+        !request_check_flag(request, "if-harmless") ||
         !request_int(request, "if-revision", &reviewed, 1, INT64_MAX) ||
         admin_change_must_wait(request) || !request_conditions_hold(request))
         return NULL;
@@ -228,7 +229,8 @@ static struct proposal *propose(struct request *request, change_fn *fn)
         .is_json = request_is_json(request),
         .change = {.before = request_directory(request),
                    .dry_run = request_flag(request, "dry-run"),
-                   .if_no_impact = request_flag(request, "if-harmless"),
+                   .if_no_impact = request_flag(request, "if-no-impact") ||
+                                   request_flag(request, "if-harmless"),
                    .user = request->reply.user,
                    .comment = comment && *comment ? comment : NULL,
                    .time_ms = admin_wall_ms(admin)},

@@ -6,7 +6,8 @@
 #define REVISION_COMMENT {"comment", "string", "why; kept with the revision"}
 /* The parameters of every route that changes the configuration. */
 #define CHANGE_PARAMS DRY_RUN, REVISION_COMMENT, \
-    {"if-harmless", "boolean", "if the change breaks something, withhold it: answer as for a dry run"}, \
+    {"if-no-impact", "boolean", "withhold a change that breaks something: answer as a dry run"}, \
+    {"if-harmless", "boolean", "the former name of if-no-impact"}, \
     {"if-revision", "integer", "withhold the change unless this revision is in force", 1}
 
 ROUTE(GET, "/v1/schema", VIEW, NONE, JSON, admin_get_schema, HERE(ALWAYS),

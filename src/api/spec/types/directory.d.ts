@@ -208,7 +208,7 @@ declare namespace Api {
     warnings: string[];
     /** Absent if there are none. */
     harms?: Harm[];
-    /** Nothing was changed, because of if-harmless or if-revision. The rest is as in a dry run. */
+    /** Nothing was changed, because of if-no-impact or if-revision. The rest is as in a dry run. */
     withheld?: boolean;
     /** The revision in force; after a dry run, the one to name in If-Match of an apply or revert. */
     revision: Integer;

@@ -104,7 +104,7 @@ static bool send_and_ask(struct request *r)
     const size_t len = r->target.len;
     json_t *withheld = NULL;
 
-    request_add(r, "if-harmless", "1");
+    request_add(r, "if-harmless", "1"); /* Release 0.3.0 does not know if-no-impact. */
     while (send_once(r) && x4_json_flag(r->json, "withheld")) {
         if (withheld)
             printf("Somebody has changed the configuration meanwhile. Your change would now be:\n");

@@ -46,7 +46,7 @@ static int delete_mail(struct ctl *ctl, const char *dn, long long revision)
             r.status = delete_orphans(ctl, x4_json_text_or(orphans, "id", ""), &deleted);
     }
     if (r.status != EXIT_DONE)
-        complain(0, "the mailbox is removed, but entries are left: see x400ctl remains list");
+        complain(0, "the mailbox is removed, but entries are left: see x400ctl orphans list");
     else if (!ctl->json)
         print_fact("Old mail", "%lld %s deleted for good", deleted,
                    deleted == 1 ? "entry was" : "entries were");

@@ -19,8 +19,8 @@ command_fn cmd_send, cmd_probe;
 struct request mailbox_request(struct ctl *ctl, const char *method, const char *mailbox,
                                const char *entry);
 /* Begins a request to /v1/COLLECTION/NUMBER, where the number is the command's first argument and
- * behind is the rest of the path. collection is "archive" or "remains" (what removed mailboxes have
- * left), and is also the name of the command that lists the numbers. */
+ * behind is the rest of the path. collection is "archive" or "orphans" (what removed
+ * mailboxes have left), and is also the name of the command that lists the numbers. */
 struct request numbered_request(struct ctl *ctl, const char *method, const char *collection,
                                 const char *behind);
 /* Lets write() fill the file of --output, or standard output. write() must end the request. */

@@ -97,7 +97,8 @@ struct request numbered_request(struct ctl *ctl, const char *method, const char 
                                 const char *behind)
 {
     const char *number = ctl->args.word[0];
-    struct request r = request_begin(ctl, method, "/v1/%s/%s%s", collection, number, behind);
+    const char *route = strcmp(collection, "archive") == 0 ? "/v1/archive" : "/v1/remains";
+    struct request r = request_begin(ctl, method, "%s/%s%s", route, number, behind);
 
     if (!value_is_id(number))
         r.status = complain(EXIT_USAGE, "'%s' is not a number of %s list", number, collection);

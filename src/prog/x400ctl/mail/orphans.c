@@ -19,13 +19,13 @@ int cmd_orphans_list(struct ctl *ctl)
 
     if (ctl->args.word_count == 0)
         return get_and_show(ctl, "/v1/remains", show_orphans);
-    r = numbered_request(ctl, "GET", "remains", "");
+    r = numbered_request(ctl, "GET", "orphans", "");
     return request_show(&r, show_mailbox_entries);
 }
 
 int cmd_orphans_export(struct ctl *ctl)
 {
-    struct request r = numbered_request(ctl, "GET", "remains", "/content");
+    struct request r = numbered_request(ctl, "GET", "orphans", "/content");
 
     return with_output(&r, request_download);
 }
@@ -41,7 +41,7 @@ static void show_given(const json_t *json)
 
 int cmd_orphans_give(struct ctl *ctl)
 {
-    struct request r = numbered_request(ctl, "POST", "remains", "/give");
+    struct request r = numbered_request(ctl, "POST", "orphans", "/give");
 
     r.too_long = "the name is too long";
     request_add(&r, "to", resolve(ctl, "mailbox", ctl->args.word[1], &r.status));
@@ -72,7 +72,7 @@ int delete_orphans(struct ctl *ctl, const char *number, long long *deleted)
 
 int cmd_orphans_delete(struct ctl *ctl)
 {
-    struct request r = numbered_request(ctl, "DELETE", "remains", "");
+    struct request r = numbered_request(ctl, "DELETE", "orphans", "");
     long long deleted = 0;
     const int status = delete_all(&r, &deleted);
 

@@ -41,7 +41,8 @@ static void warn_of_file(const json_t *file, const char *kind, const char *dn, c
                fault ? "cannot be used: " : "has ended", fault ? fault : "");
 }
 
-/* These are no faults: a cluster would restart or move an MTA for them, which does not help. */
+/* These do not count as faults: a cluster would restart or move an MTA for them, which does not
+ * help. */
 static void show_certificates(const json_t *status)
 {
     json_t *file, *dn;
