@@ -172,7 +172,7 @@ declare namespace Api {
     kind: string;
     /** The object that causes it; of several, the first. */
     object: Dn;
-    /** 1, except that beyond the first three of a kind one harm stands for all the others. */
+    /** 1, except that beyond the first three of a kind one warning stands for all the others. */
     count: Integer;
     text: string;
   }
@@ -204,11 +204,11 @@ declare namespace Api {
     /** Of an import. */
     sheet?: SheetReport;
     changes: ObjectChange[];
-    /** The texts of the harms, and then remarks. */
+    /** The texts of the warnings of impact, and then remarks. */
     warnings: string[];
     /** Absent if there are none. */
     harms?: Harm[];
-    /** Nothing was changed, because of if-harmless or if-revision. The rest is as in a dry run. */
+    /** Nothing was changed, because of if-no-impact or if-revision. The rest is as in a dry run. */
     withheld?: boolean;
     /** The revision in force; after a dry run, the one to name in If-Match of an apply or revert. */
     revision: Integer;

@@ -11,7 +11,7 @@
 command_fn cmd_archive_list, cmd_archive_export, cmd_archive_delete, cmd_archive_prune;
 command_fn cmd_mailbox_list, cmd_mailbox_export, cmd_mailbox_delete;
 command_fn cmd_mailbox_read;
-command_fn cmd_remains_list, cmd_remains_export, cmd_remains_give, cmd_remains_delete;
+command_fn cmd_orphans_list, cmd_orphans_export, cmd_orphans_give, cmd_orphans_delete;
 command_fn cmd_mailbox_confirm, cmd_mailbox_reply;
 command_fn cmd_send, cmd_probe;
 
@@ -19,8 +19,8 @@ command_fn cmd_send, cmd_probe;
 struct request mailbox_request(struct ctl *ctl, const char *method, const char *mailbox,
                                const char *entry);
 /* Begins a request to /v1/COLLECTION/NUMBER, where the number is the command's first argument and
- * behind is the rest of the path. collection is "archive" or "remains" (what removed mailboxes have
- * left), and is also the name of the command that lists the numbers. */
+ * behind is the rest of the path. collection is "archive" or "orphans" (what removed
+ * mailboxes have left), and is also the name of the command that lists the numbers. */
 struct request numbered_request(struct ctl *ctl, const char *method, const char *collection,
                                 const char *behind);
 /* Lets write() fill the file of --output, or standard output. write() must end the request. */
@@ -29,9 +29,9 @@ int with_output(struct request *r, int (*write)(struct request *r, FILE *to));
  * If the earlier request has failed, so has this one. */
 struct request same_entry_request(const struct request *entry, const char *method,
                                   const char *behind);
-/* Deletes all remains that have this entry, and adds their number to *deleted. Returns the exit
- * status. */
-int delete_remains(struct ctl *ctl, const char *number, long long *deleted);
+/* Deletes this orphan and all others of its mailbox, and adds their number to *deleted. Returns the
+ * exit status. */
+int delete_orphans(struct ctl *ctl, const char *number, long long *deleted);
 /* Prints an array of EntrySummary (api/spec/types/mail.d.ts) as a table. */
 void show_mailbox_entries(const json_t *json);
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a dry run says beside the difference: errors, harms, warnings, and queued mail that is concerned.
+// What a dry run says beside the difference: errors, impact, warnings, and queued mail that is concerned.
 import { shortAddress } from '../../address';
 import type { ApiError } from '../../api';
 import { count, nameOf, plural } from '../../format';
@@ -60,12 +60,12 @@ export function losesPassword({ changes }: Api.ChangeResult): boolean {
   );
 }
 
-export function Harms({ plan }: { plan: Api.ChangeResult }) {
+export function Impact({ plan }: { plan: Api.ChangeResult }) {
   if (!plan.harms) return null;
   return (
     <Notice tone="bad">
       <p>
-        <b>This change will do harm.</b>
+        <b>This change will break something.</b>
       </p>
       {plan.harms.map(({ text }) => (
         <p key={text}>
@@ -104,7 +104,7 @@ export function SheetReport({ sheet }: { sheet: Api.SheetReport }) {
   );
 }
 
-/** The remarks, which follow the texts of the harms. */
+/** The remarks, which follow the warnings of impact. */
 export function Warnings({ plan }: { plan: Api.ChangeResult }) {
   const all = [...notReverted(plan), ...plan.warnings.slice(plan.harms?.length).map(nameOf)];
   if (losesPassword(plan))

@@ -17,7 +17,7 @@ import {
   toast,
 } from '../../ui';
 import {
-  Harms,
+  Impact,
   losesPassword,
   movable,
   notReverted,
@@ -100,7 +100,7 @@ function useReview({ change, question = '', onRefused, onApplied, onClose }: Rev
     if (!dry.loading) setOpen(true);
   }, [dry.error, dry.loading]);
   async function apply(comment: string, ids: Api.Id[]) {
-    // No harm is done that the person has not seen.
+    // A change must have no impact that the person has not seen.
     const condition = plan?.harms ? { 'if-revision': plan.revision } : { 'if-harmless': true };
     const result = await change({ comment, ...condition }, plan?.revision).catch(
       (error: unknown) => {
@@ -149,7 +149,7 @@ export function Review(props: ReviewProps) {
       {props.children}
       {dry.loading && <Skeleton />}
       <Refusal error={dry.error} source={props.source} />
-      {plan && <Harms plan={plan} />}
+      {plan && <Impact plan={plan} />}
       {plan?.sheet && <SheetReport sheet={plan.sheet} />}
       {plan && <Warnings plan={plan} />}
       {empty && <Empty title={nothing} />}

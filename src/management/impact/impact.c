@@ -1,0 +1,268 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The table of the kinds of impact. This file runs its checks over the objects that a change
+ * touches, gathers what they find, and folds many warnings of a kind into one line. It also has the
+ * helpers that several checks use. */
+#include "base/limits.h"
+#include "conf/directory/former_names.h"
+#include "conf/schema/dn.h"
+#include "management/impact/checks.h"
+
+#include <stdlib.h>
+
+enum { SCRATCH_MAX = 4 * LIMIT_ENVELOPE_ARENA };
+
+#define OF(id)     (1u << CONF_##id)
+#define RECIPIENTS (OF(MAILBOX) | OF(LIST) | OF(CONTACT))
+
+static const struct {
+    const char *name;       /* in the API */
+    const char *rest;       /* follows "12 more" */
+    unsigned classes;       /* of the objects for which the check is called */
+    impact_check_fn *check; /* NULL: another one finds it */
+} kinds[IMPACT_KINDS] = {
+    [IMPACT_ADDRESSES_CLAIMED] = {"addresses-claimed", "address spaces are taken from connectors",
+                                  RECIPIENTS | OF(CONNECTOR) | OF(SERVER), impact_check_claims},
+    [IMPACT_ROUTE_LOST] = {"route-lost", "address spaces lose their last route", OF(CONNECTOR),
+                           impact_check_routes},
+    [IMPACT_SECURITY_LOWERED] = {"security-lowered", "protections are lowered", ~0u,
+                                 impact_check_security},
+    [IMPACT_WRONG_DIRECTION] = {"wrong-direction", "restrictions are for the other direction",
+                                OF(CONNECTOR), impact_check_direction},
+    [IMPACT_IDENTITY_CHANGED] = {"identity-changed", "objects change what others rely on", ~0u,
+                                 impact_check_identity},
+    [IMPACT_IMPLAUSIBLE] = {"implausible-value", "numbers are far from the usual", ~0u,
+                            impact_check_numbers},
+    [IMPACT_CALLS_ITSELF] = {"calls-itself", "connectors name this MTA", OF(CONNECTOR),
+                             impact_check_partner},
+    [IMPACT_ARCHIVE_CUT] = {"archive-cut", "archives are cut back", OF(SERVER),
+                            impact_check_archive},
+    [IMPACT_MAILBOX_CUT] = {"mailbox-cut", "mailboxes are cut back", OF(MAILBOX),
+                            impact_check_retention},
+    [IMPACT_UNDONE] = {"later-change-undone", "later changes are undone by the file"},
+    [IMPACT_AFTN_UNREACHABLE] = {"aftn-unreachable", "groups of AFTN addresses cannot be reached",
+                                 OF(AFTN_TABLES), impact_check_aftn_tables},
+    [IMPACT_AFTN_MOVED] = {"aftn-moved", "addresses are no longer those of their eight letters"},
+    [IMPACT_AFTN_DUTY] = {"aftn-duty", "times are too short for air navigation", OF(SERVER),
+                          impact_check_aftn_duties},
+    [IMPACT_FOLDERS_SHARED] = {"folders-shared", "drop folders share their mail with user agents",
+                               OF(MAILBOX), impact_check_folders},
+    [IMPACT_MEMBERS_LOST] = {"members-lost", "lists lose all or most of their members", OF(LIST),
+                             impact_check_members},
+    [IMPACT_FOREIGN_DOMAIN] = {"foreign-domain", "domains of new addresses are not ours"},
+    [IMPACT_LOOK_ALIKE] = {"look-alike",
+                           "names and addresses have look-alike or invisible characters", ~0u,
+                           impact_check_spelling},
+    [IMPACT_LEADS_NOWHERE] = {"leads-nowhere", "members, deputies or other recipients get no mail",
+                              RECIPIENTS | OF(SERVER), impact_check_parties},
+    [IMPACT_DEPUTY_CIRCLE] = {"deputy-circle", "circles of deputies arise", OF(MAILBOX),
+                              impact_check_deputies},
+    [IMPACT_RECEIPTS_DOUBLED] = {"receipts-doubled", "mailboxes may send receipts twice",
+                                 OF(MAILBOX), impact_check_receipts},
+};
+
+/* ---- for the checks -------------------------------------------------------------------------- */
+
+void impact_report(struct impact *h, enum impact_kind kind, const struct conf_object *object,
+                   const char *format, ...)
+{
+    va_list args;
+    json_t *what;
+
+    if (json_array_size(h->told[kind]) > WARNINGS_TOLD) {
+        h->untold[kind]++;
+        return;
+    }
+    va_start(args, format);
+    what = json_vsprintf(format, args);
+    va_end(args);
+    if (!h->told[kind])
+        h->told[kind] = json_array();
+    if (!what || json_array_append_new(
+                     h->told[kind],
+                     json_pack("{s:s, s:s, s:i, s:o}", "kind", kinds[kind].name, "object",
+                               object->dn, "count", 1, "text",
+                               json_sprintf("%s %s: %s", object->class_->name,
+                                            conf_dn_leaf(object->dn), json_string_value(what)))))
+        h->is_short_of_memory = true;
+    json_decref(what);
+}
+
+bool impact_is_first(struct impact *h, enum impact_kind kind, struct slice text)
+{
+    const char *key = arena_printf(&h->arena, "%d %.*s", (int)kind, SLICE_ARG(text));
+
+    if (key && json_object_get(h->examined, key))
+        return false;
+    h->is_short_of_memory |= !key || json_object_set_new_nocheck(h->examined, key, json_true());
+    return true;
+}
+
+static const char *nth_text(const json_t *value, size_t n)
+{
+    const json_t *item = json_is_array(value) ? json_array_get(value, n) : n == 0 ? value : NULL;
+
+    return json_is_object(item) ? x4_json_text_or(item, "to", x4_json_text(item, "space"))
+                                : json_string_value(item);
+}
+
+void impact_each_new_value(struct impact *h, const struct conf_object *before,
+                           const struct conf_object *after, const char *attribute,
+                           impact_value_fn *each)
+{
+    const json_t *now = after ? json_object_get(after->json, attribute) : NULL;
+    const json_t *then = before ? json_object_get(before->json, attribute) : NULL;
+    struct impact_value value = {after, attribute, NULL};
+    json_t *old;
+
+    if (!now || json_equal(now, then))
+        return;
+    old = then ? json_object() : NULL;
+    for (size_t n = 0; nth_text(then, n); n++)
+        h->is_short_of_memory |= json_object_set_new(old, nth_text(then, n), json_true()) != 0;
+    for (size_t n = 0; (value.text = nth_text(now, n)); n++) {
+        arena_reset(&h->arena);
+        if (!json_object_get(old, value.text))
+            each(h, &value);
+    }
+    json_decref(old);
+}
+
+bool impact_read_address(struct impact *h, const char *text, struct impact_address *out)
+{
+    buf_reset(&h->key);
+    if (!text || or_address_parse(slice_str(text), &h->arena, &out->address, NULL) ||
+        or_address_key(&out->address, &h->key))
+        return false;
+    out->key = arena_str(&h->arena, buf_view(&h->key));
+    return out->key != NULL;
+}
+
+const char *impact_show_address(struct impact *h, const struct or_address *address)
+{
+    const char *text = or_address_text(address, OR_TEXT_A, &h->arena);
+
+    return text ? text : "?";
+}
+
+const struct route_candidate *impact_route(struct impact *h, const struct mta_settings *settings,
+                                           const struct or_address *address)
+{
+    struct route_matches matches;
+
+    if (route_match(settings->routes, address, &h->arena, &matches) != X4_OK) {
+        h->is_short_of_memory = true;
+        return NULL;
+    }
+    return matches.count ? &matches.items[0].rows[0] : NULL;
+}
+
+bool impact_space_is_shared(const struct mta_settings *settings)
+{
+    return conf_bool(settings->server, "share-address-space");
+}
+
+/* ---- the search ------------------------------------------------------------------------------ */
+
+/* A rename looks like a removal, which comes first, an addition, and changes of all that refers to
+ * the object. But mail goes where it went before, so only a new name or address counts. */
+static void check_object(void *ctx, enum directory_change change, const struct conf_object *before,
+                         const struct conf_object *after)
+{
+    const enum conf_class_id id = (change == DIRECTORY_REMOVED ? before : after)->class_->id;
+    struct impact *h = ctx;
+    const struct directory *next = h->after->directory;
+
+    if (change == DIRECTORY_REMOVED &&
+        directory_renamed_in(next, before->dn, directory_revision(next)))
+        h->renamed = before;
+    if (h->renamed && change == DIRECTORY_ADDED)
+        impact_check_spelling(h, h->renamed, after);
+    if (h->renamed && change == DIRECTORY_ADDED && id == CONF_MAILBOX)
+        impact_check_identity(h, h->renamed, after);
+    if (h->renamed)
+        return;
+    for (int kind = 0; kind < IMPACT_KINDS; kind++) {
+        if (!(kinds[kind].classes & 1u << id))
+            continue;
+        arena_reset(&h->arena);
+        kinds[kind].check(h, before, after);
+    }
+}
+
+struct impact *impact_find(const struct mta_settings *before, const struct mta_settings *after,
+                           const struct conf_object *target, int64_t now_ms, struct io *io)
+{
+    struct impact *h = calloc(1, sizeof(*h));
+
+    if (!h)
+        return NULL;
+    *h = (struct impact){.before = before,
+                         .after = after,
+                         .target = target,
+                         .now_ms = now_ms,
+                         .io = io,
+                         .examined = json_object(),
+                         .lost_addresses = json_object()};
+    arena_init(&h->arena, SCRATCH_MAX);
+    buf_init(&h->key, SCRATCH_MAX);
+    directory_diff(before->directory, after->directory, check_object, h);
+    impact_check_lost_addresses(h);
+    impact_check_control_positions(h);
+    impact_check_site_space(h);
+    impact_check_users_hosts(h);
+    h->before = h->after = NULL;
+    if (h->is_short_of_memory)
+        impact_free(&h);
+    return h;
+}
+
+void impact_free(struct impact **impact)
+{
+    struct impact *h = *impact;
+
+    *impact = NULL;
+    if (!h)
+        return;
+    for (int kind = 0; kind < IMPACT_KINDS; kind++)
+        json_decref(h->told[kind]);
+    json_decref(h->examined);
+    json_decref(h->lost_addresses);
+    json_decref(h->open_changes);
+    buf_free(&h->key);
+    arena_free(&h->arena);
+    free(h);
+}
+
+/* One warning more than WARNINGS_TOLD is kept of each kind. If others follow, it stands for them
+ * all. */
+static json_t *folded(const struct impact *h, int kind, json_t *warning)
+{
+    const size_t count = h->untold[kind] + 1;
+    const char *dn = x4_json_text(warning, "object");
+
+    return json_pack(
+        "{s:s, s:s, s:I, s:o}", "kind", kinds[kind].name, "object", dn, "count", (json_int_t)count,
+        "text",
+        json_sprintf("%zu more %s, beginning with %s", count, kinds[kind].rest, conf_dn_leaf(dn)));
+}
+
+json_t *impact_json(const struct impact *h)
+{
+    json_t *all = json_array(), *warning;
+    bool good = all && !h->is_short_of_memory;
+    size_t i;
+
+    for (int kind = 0; kind < IMPACT_KINDS; kind++) {
+        json_array_foreach(h->told[kind], i, warning)
+        {
+            const bool folds = i == WARNINGS_TOLD && h->untold[kind] > 0;
+
+            good = good && !json_array_append_new(all, folds ? folded(h, kind, warning)
+                                                             : json_incref(warning));
+        }
+    }
+    if (good)
+        return all;
+    json_decref(all);
+    return NULL;
+}

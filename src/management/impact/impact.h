@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Finds what a valid change of the configuration will break: mail that will be returned, protection
+ * that will be lost, somebody's work that will be undone. That is its impact. No change is refused
+ * for it: each finding becomes a warning in the answer, and clients ask before they apply.
+ *
+ * A warning that is often wrong is soon not read. So every check compares the configuration before
+ * and after the change, and is silent about what was so before and about what operators ordinarily
+ * mean to do. The work is proportional to the change, and no check runs on the event loop.
+ *
+ * Read the table in impact.c first. docs/reference/impact.md describes the kinds to operators. */
+#pragma once
+
+#include "management/common/common.h"
+
+struct mta_settings;
+struct impact; /* what has been found in one change; for one thread at a time */
+
+/* Runs the checks that need only the two configurations and their files. Both must last until this
+ * returns. NULL: out of memory. target gets the entries of the mailboxes that are removed, or is
+ * NULL. */
+struct impact *impact_find(const struct mta_settings *before, const struct mta_settings *after,
+                           const struct conf_object *target, int64_t now_ms, struct io *io);
+void impact_free(struct impact **impact);
+/* Returns a list of the API's type `Harm`, which is short however large the change is. NULL: out of
+ * memory. */
+json_t *impact_json(const struct impact *impact);
+
+/* One check needs the history: does a site file undo what was set later by other means? The caller
+ * begins it with the difference that the file makes, which must last as long as the impact, and
+ * then passes the changes of each revision that no file has made, from the newest to the oldest. */
+void impact_begin_history(struct impact *impact, const json_t *difference, bool removes_unnamed);
+void impact_check_revision(struct impact *impact, const json_t *record, const json_t *changes);
