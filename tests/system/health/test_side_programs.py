@@ -14,7 +14,7 @@ from harness import aftn
 from harness.amhs import Land, outward
 from harness.api import Api
 from harness.circuit import Circuit
-from harness.console import ACCOUNTS, HASH, trust
+from harness.console import ACCOUNTS, HASH, Console, trust
 from harness.crossing import Crossing, letter
 from harness.drop import Drop
 from harness.gateway import Gateway, gateway_objects
@@ -477,3 +477,13 @@ def test_a_console_is_missed_once_there_are_accounts(world):
         assert 'dismissed after' in hook.wait(4)[3]['text'] and hook.taken[3]['matters'][0]['dismissed-by']
         mta.restart()
         assert not after_a_minute()
+
+
+def test_a_console_without_tls_reports_too(world):
+    here, calendar = Place('london'), Calendar(world.directory / 'calendar')
+    console = Console(trust(world.mta(here, site(here), prefix=calendar.prefix)).start(), tls=False)
+    console.account('ann')
+    wait_for(lambda: calendar.advance(61) or open_rules(console.mta), 'it is missed')
+    with contextlib.ExitStack() as stack:
+        stack.callback(console.start().stop)
+        wait_for(lambda: not open_rules(console.mta), 'it is heard')
