@@ -17,7 +17,7 @@ enum {
 };
 enum { CHECKSUM_OCTETS = 8 }; /* in the database */
 
-/* Both engines keep the sums in notes of these topics, under the id of the object or partial. */
+/* PostgreSQL keeps the sums in notes of these topics, under the id of the object or partial. */
 #define SQL_OBJECT_SUMS  "sums"
 #define SQL_PARTIAL_SUMS "partial-sums"
 

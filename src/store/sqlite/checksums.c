@@ -2,7 +2,7 @@
 /* Stores and verifies the checksums (store/checksum.h) in the SQLite store. Neither SQLite nor most
  * file systems notice when data has changed on the disk, and a hole in a file reads as zeros. So
  * each envelope and each chunk has a checksum, which every read verifies. An object's sums are one
- * row of the table `notes`; objects of release 0.2 and earlier have none. When the store is opened,
+ * row of the table `sums`; objects of release 0.2 and earlier have none. When the store is opened,
  * this file also finds and marks the contents that were cut off a truncated file. */
 #include "store/sqlite/sqlite.h"
 
@@ -14,28 +14,26 @@ static void begin_sums(struct buf *sums, uint64_t of_envelope)
     checksum_append(sums, of_envelope);
 }
 
-/* Stores the list and frees it. If the note exists, SQL_PUT_SUMS replaces only the chunks' sums,
+/* Stores the list and frees it. If the row exists, SQL_PUT_SUMS replaces only the chunks' sums,
  * and SQL_PUT_ENVELOPE_SUM only the envelope's. */
-static int store_sums(struct conn *c, enum sql_id how, const char *topic, int64_t object_id,
-                      struct buf *sums)
+static int store_sums(struct conn *c, enum sql_id how, int64_t id, struct buf *sums)
 {
-    const int rc = sums->error ? conn_refuse(c, X4_ENOMEM, "out of memory: object", object_id)
-                               : query_run(QUERY(c, how, AS_TEXT(slice_str(topic)),
-                                                 AS_INT(object_id), AS_BLOB(buf_view(sums))));
+    const int rc = sums->error ? conn_refuse(c, X4_ENOMEM, "out of memory: object", id)
+                               : query_run(QUERY(c, how, AS_INT(id), AS_BLOB(buf_view(sums))));
 
     buf_free(sums);
     return rc;
 }
 
-int sums_put(struct engine_sqlite *e, const char *topic, int64_t object_id, struct slice in_row)
+int sums_put(struct engine_sqlite *e, int64_t id, struct slice in_row)
 {
     struct buf sums;
 
     begin_sums(&sums, CHECKSUM_UNKNOWN);
-    contents_sums(&e->contents, object_id, &sums);
+    contents_sums(&e->contents, id < 0 ? -id : id, &sums);
     if (in_row.len)
         checksum_append(&sums, checksum_of(e->contents.checksummer, in_row));
-    return store_sums(&e->writer, SQL_PUT_SUMS, topic, object_id, &sums);
+    return store_sums(&e->writer, SQL_PUT_SUMS, id, &sums);
 }
 
 int sums_put_object(struct engine_sqlite *e, const struct store_object *object)
@@ -45,20 +43,18 @@ int sums_put_object(struct engine_sqlite *e, const struct store_object *object)
     begin_sums(&sums, checksum_of_envelope(e->contents.checksummer, object));
     if (object->content.len)
         checksum_append(&sums, checksum_of(e->contents.checksummer, object->content));
-    return store_sums(&e->writer, SQL_PUT_ENVELOPE_SUM, SQL_OBJECT_SUMS, object->id, &sums);
+    return store_sums(&e->writer, SQL_PUT_ENVELOPE_SUM, object->id, &sums);
 }
 
-int sums_delete(struct engine_sqlite *e, const char *topic, int64_t object_id)
+int sums_delete(struct engine_sqlite *e, int64_t id)
 {
-    return query_run(
-        QUERY(&e->writer, SQL_DELETE_SUMS, AS_TEXT(slice_str(topic)), AS_INT(object_id)));
+    return query_run(QUERY(&e->writer, SQL_DELETE_SUMS, AS_INT(id)));
 }
 
 /* ---- opening --------------------------------------------------------------------------------- */
 
 struct placed_content {
-    const char *topic;
-    int64_t object_id;
+    int64_t id; /* of its sums */
     uint64_t len;
     struct slice blocks;
 };
@@ -67,8 +63,7 @@ struct placed_content {
  * so that reading them fails even after the file has grown again. */
 static int mark_cut(struct conn *c, const struct placed_content *content, int64_t size)
 {
-    struct query q =
-        QUERY(c, SQL_GET_SUMS, AS_TEXT(slice_str(content->topic)), AS_INT(content->object_id));
+    struct query q = QUERY(c, SQL_GET_SUMS, AS_INT(content->id));
     const struct slice known = query_row(&q) ? query_get(&q, 0) : SLICE_NONE;
     struct place place;
     struct buf sums;
@@ -87,7 +82,7 @@ static int mark_cut(struct conn *c, const struct placed_content *content, int64_
     buf_slice(&sums, slice_from(known, i * CHECKSUM_OCTETS)); /* the sum of a partial's tail */
     rc = query_end(&q);
     if (!rc)
-        return store_sums(c, SQL_PUT_SUMS, content->topic, content->object_id, &sums);
+        return store_sums(c, SQL_PUT_SUMS, content->id, &sums);
     buf_free(&sums);
     return rc;
 }
@@ -99,13 +94,13 @@ static int find_cut_objects(struct engine_sqlite *e, int64_t size)
     int failed = X4_OK;
 
     while (!failed && query_row(&q)) {
-        const struct placed_content content = {SQL_OBJECT_SUMS, query_get_int(&q, 0),
-                                               (uint64_t)query_get_int(&q, 1), query_get(&q, 2)};
+        const struct placed_content content = {query_get_int(&q, 0), (uint64_t)query_get_int(&q, 1),
+                                               query_get(&q, 2)};
 
         if (contents_is_whole(content.blocks, content.len, size))
             continue;
         if (cut->count < STORE_TRUNCATED_NAMED)
-            cut->object_ids[cut->count] = content.object_id;
+            cut->object_ids[cut->count] = content.id;
         cut->count++;
         failed = mark_cut(&e->writer, &content, size);
     }
@@ -114,8 +109,7 @@ static int find_cut_objects(struct engine_sqlite *e, int64_t size)
 
 static int restore_sums(struct engine_sqlite *e, int64_t object_id)
 {
-    struct query q =
-        QUERY(&e->writer, SQL_GET_SUMS, AS_TEXT(slice_str(SQL_PARTIAL_SUMS)), AS_INT(object_id));
+    struct query q = QUERY(&e->writer, SQL_GET_SUMS, AS_INT(-object_id));
 
     if (query_row(&q))
         contents_restore_sums(&e->contents, object_id, query_get(&q, 0));
@@ -129,13 +123,13 @@ static int open_partials(struct engine_sqlite *e, int64_t size)
 
     while (!failed && query_row(&q)) {
         const struct slice blocks = query_get(&q, 3);
-        const struct placed_content content = {SQL_PARTIAL_SUMS, query_get_int(&q, 2),
+        const struct placed_content content = {-query_get_int(&q, 2),
                                                blocks.len / CONTENTS_NUMBER * LIMIT_CHUNK, blocks};
 
         if (!contents_is_whole(blocks, content.len, size))
             failed = mark_cut(&e->writer, &content, size);
         if (!failed)
-            failed = restore_sums(e, content.object_id);
+            failed = restore_sums(e, -content.id);
     }
     return query_end_with(&q, failed);
 }
@@ -158,8 +152,7 @@ int sums_open(struct engine_sqlite *e)
 
 int sums_of_partial(struct engine_sqlite *e, int64_t object_id, uint32_t seq, uint64_t *sum)
 {
-    struct query q =
-        QUERY(&e->reader, SQL_GET_SUMS, AS_TEXT(slice_str(SQL_PARTIAL_SUMS)), AS_INT(object_id));
+    struct query q = QUERY(&e->reader, SQL_GET_SUMS, AS_INT(-object_id));
 
     *sum = query_row(&q) ? checksum_at(query_get(&q, 0), seq) : CHECKSUM_UNKNOWN;
     return query_end(&q);

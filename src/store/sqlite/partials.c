@@ -35,8 +35,8 @@ int partial_put(struct engine_sqlite *e, const struct store_partial *p)
                              AS_BLOB(buf_view(&blocks)), AS_BLOB(p->tail)));
     buf_free(&blocks);
     if (!rc)
-        rc = p->chunks || p->tail.len ? sums_put(e, SQL_PARTIAL_SUMS, p->object_id, p->tail)
-                                      : sums_delete(e, SQL_PARTIAL_SUMS, p->object_id);
+        rc = p->chunks || p->tail.len ? sums_put(e, -p->object_id, p->tail)
+                                      : sums_delete(e, -p->object_id);
     return rc ? rc : replace_frame(&e->writer, p->object_id, p->frame_at, p->frame);
 }
 
@@ -46,7 +46,7 @@ int partial_delete(struct engine_sqlite *e, int64_t id)
 
     contents_keep_none(&e->contents, id);
     if (!rc)
-        rc = sums_delete(e, SQL_PARTIAL_SUMS, id);
+        rc = sums_delete(e, -id);
     return rc ? rc : replace_frame(&e->writer, id, 0, SLICE_NONE);
 }
 

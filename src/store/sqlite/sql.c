@@ -35,6 +35,7 @@
 #define FRAMES                                                                                     \
     ("CREATE TABLE frames (object_id BIGINT NOT NULL, start BIGINT NOT NULL,"                      \
      " octets BYTEA NOT NULL, PRIMARY KEY (object_id, start))")
+#define SUMS           ("CREATE TABLE IF NOT EXISTS sums (id" KEY ", list BYTEA NOT NULL)")
 #define COUNTER_COLUMN " BIGINT NOT NULL DEFAULT 0"
 #define MESSAGE_STORE                                                                              \
     ("CREATE TABLE ms_counters (mailbox TEXT NOT NULL PRIMARY KEY, last_number" COUNTER_COLUMN     \
@@ -56,6 +57,7 @@
  * partials, frames: see struct store_partial. A frame is in pieces, so that each is written once.
  * items: repeats what a queue scan needs of the object, so that 100,000 are read from compact pages
  *     without touching envelopes. rank is the order of service: 0 urgent, 1 normal, 2 non-urgent.
+ * sums: the checksums of an object under its id, and those of a partial under the negative one.
  * ms_counters, ms_entries: see store/numbered.h.
  * track, events: numbered in the order in which they were put. */
 const char *const sql_schema[] = {
@@ -71,7 +73,6 @@ const char *const sql_schema[] = {
     " kind INTEGER NOT NULL, priority INTEGER NOT NULL, rank INTEGER NOT NULL,"
     " arrival_ms BIGINT NOT NULL, content_len BIGINT NOT NULL, mts_id TEXT NOT NULL,"
     " source TEXT NOT NULL)",
-    "CREATE INDEX items_by_rank ON items (rank, arrival_ms, id)",
     "CREATE INDEX items_by_object ON items (object_id)",
     "CREATE TABLE deliveries (id" KEY ", object_id BIGINT NOT NULL, mailbox TEXT NOT NULL,"
     " delivered_ms BIGINT NOT NULL, seen INTEGER NOT NULL, envelope BYTEA NOT NULL)",
@@ -94,6 +95,7 @@ const char *const sql_schema[] = {
     PARTIALS,
     FRAMES,
     MESSAGE_STORE,
+    SUMS,
     /* epoch: see store_new_id(); fence: counts recoveries after I/O errors */
     "INSERT INTO meta (name, value) VALUES ('epoch', 0), ('fence', 0)",
     NULL,
@@ -116,8 +118,26 @@ static const char *const from_3[] = {NOTES, NOTES_BY_TIME, NULL};
 static const char *const from_4[] = {PARTIALS, FRAMES, NULL};
 static const char *const from_5[] = {MESSAGE_STORE, NULL};
 
+/* Step 6 spares each flush three pages: checksums were notes, which have two indexes. */
+#define NOTED_SUMS(table, id, topic)                                                               \
+    id ", json FROM " table " CROSS JOIN notes ON topic = '" topic "' AND name = CAST(" id         \
+       " AS TEXT)"
+#define SUMS_IN_NOTES                                                                              \
+    "SELECT " NOTED_SUMS("objects", "id", SQL_OBJECT_SUMS) " UNION ALL SELECT -" NOTED_SUMS(       \
+        "partials", "object_id", SQL_PARTIAL_SUMS)
+static const char *const from_6[] = {
+    "DROP INDEX IF EXISTS items_by_rank",
+    SUMS,
+    ("INSERT INTO sums " SUMS_IN_NOTES),
+    ("DELETE FROM notes WHERE topic IN ('" SQL_OBJECT_SUMS "', '" SQL_PARTIAL_SUMS "')"),
+    NULL,
+};
+const char sql_view_of_sums[] =
+    "PRAGMA query_only = OFF; CREATE TEMP VIEW sums (id, list) AS " SUMS_IN_NOTES
+    "; PRAGMA query_only = ON";
+
 const char *const *const sql_steps[SQL_SCHEMA_VERSION] = {
-    [2] = from_2, [3] = from_3, [4] = from_4, [5] = from_5};
+    [2] = from_2, [3] = from_3, [4] = from_4, [5] = from_5, [6] = from_6};
 
 /* ---- statements, and their fragments ----------------------------------------------------------
  */
@@ -157,11 +177,8 @@ const char *const *const sql_steps[SQL_SCHEMA_VERSION] = {
 #define OR_CHANGE_COUNTER " ON CONFLICT (mailbox) DO UPDATE SET version = version + 1, "
 
 /* A list of sums begins with the 8 octets of the envelope's, see store/checksum.h. */
-#define SUMS_NAMED " WHERE topic = '" SQL_OBJECT_SUMS "' AND name = "
 #define PUT_SUMS                                                                                   \
-    "INSERT INTO notes (topic, name, until_ms, json)"                                              \
-    " VALUES ($1, CAST($2 AS TEXT), 9223372036854775807, $3)"                                      \
-    " ON CONFLICT (topic, name) DO UPDATE SET json = "
+    "INSERT INTO sums (id, list) VALUES ($1, $2) ON CONFLICT (id) DO UPDATE SET list = "
 
 const char *const sql_text[SQL_COUNT] = {
 #define STATEMENT(id, text) [id] = (text),
@@ -206,10 +223,8 @@ const struct sql_check sql_checks[SQL_CHECKS] = {
     {"content that nothing owns",
      "SELECT object_id FROM places WHERE object_id NOT IN (SELECT id FROM objects) LIMIT 1"},
     {"checksums that nothing owns",
-     "SELECT name FROM notes WHERE topic = '" SQL_OBJECT_SUMS "'"
-     " AND CAST(name AS INTEGER) NOT IN (SELECT id FROM objects)"
-     " UNION ALL SELECT name FROM notes WHERE topic = '" SQL_PARTIAL_SUMS "'"
-     " AND CAST(name AS INTEGER) NOT IN (SELECT object_id FROM partials) LIMIT 1"},
+     "SELECT ABS(id) FROM sums WHERE id NOT IN (SELECT id FROM objects)"
+     " AND -id NOT IN (SELECT object_id FROM partials) LIMIT 1"},
     {"sequence number without its delivery",
      "SELECT delivery_id FROM ms_entries AS e WHERE NOT EXISTS"
      " (SELECT 1 FROM deliveries WHERE id = e.delivery_id AND mailbox = e.mailbox) LIMIT 1",

@@ -5,9 +5,10 @@
 #pragma once
 
 enum {
-    SQL_SCHEMA_VERSION = 6,
+    SQL_SCHEMA_VERSION = 7,
     SQL_OLDEST_VERSION = 2,
     SQL_PARTIALS_VERSION = 5,
+    SQL_SUMS_VERSION = 7,
     SQL_READABLE_VERSION = 5, /* from this one on, tools can check a store without upgrading it */
 };
 
@@ -23,6 +24,8 @@ enum sql_id {
     SQL_COUNT
 };
 extern const char *const sql_text[SQL_COUNT];
+/* Lets a reader find the checksums of a store before SQL_SUMS_VERSION. */
+extern const char sql_view_of_sums[];
 /* Several statements, for items and deliveries. */
 extern const char sql_rebuild_indexes[];
 

@@ -13,7 +13,7 @@
 
 #define DATABASE "store.db"
 
-/* Pages of 4 KiB, because a small message changes about a dozen pages a little, and each is written
+/* Pages of 4 KiB, because a small message changes about eight pages a little, and each is written
  * to the log as a whole. No mmap: an I/O error would be a signal instead of an error value. Small
  * page caches, because contents would fill any size: the writer's needs the inner pages of the
  * tables, the reader's what it is reading. Deleted data is overwritten because of passwords. The
@@ -256,6 +256,8 @@ static int open_reader(struct engine_sqlite *e, char *text)
 
     if (!rc)
         rc = schema_version(&e->reader, &version);
+    if (!rc && version < SQL_SUMS_VERSION)
+        rc = conn_exec(&e->reader, sql_view_of_sums);
     if (rc)
         snprintf(text, ENGINE_TEXT, "%s", e->reader.text);
     else if (version < SQL_READABLE_VERSION || version > SQL_SCHEMA_VERSION)

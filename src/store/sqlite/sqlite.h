@@ -162,12 +162,12 @@ int content_settle_delete(struct engine_sqlite *e, int64_t object_id);
 /* At opening: notes which blocks are in use. */
 int content_claim_all(struct engine_sqlite *e);
 
-/* ---- checksums.c; topic: SQL_OBJECT_SUMS or SQL_PARTIAL_SUMS */
+/* ---- checksums.c; id is that of an object, or the negative one of a partial */
 /* Stores the sums of the chunks of a reception, then that of the octets in its row, if any. */
-int sums_put(struct engine_sqlite *e, const char *topic, int64_t object_id, struct slice in_row);
+int sums_put(struct engine_sqlite *e, int64_t id, struct slice in_row);
 /* Stores the sum of its envelope, and that of its content if it has one. */
 int sums_put_object(struct engine_sqlite *e, const struct store_object *object);
-int sums_delete(struct engine_sqlite *e, const char *topic, int64_t object_id);
+int sums_delete(struct engine_sqlite *e, int64_t id);
 /* At opening, before the file of contents can grow: notes what it lacks, and gives the chunks of
  * partials their sums. */
 int sums_open(struct engine_sqlite *e);

@@ -47,7 +47,7 @@ static int adopt(struct engine_sqlite *e, int64_t object_id, uint64_t *len)
     if (contents_reception(&e->contents, object_id)->kept)
         return refuse_second(e, object_id);
     buf_init(&blocks, CONTENTS_BLOCKS_OCTETS);
-    rc = sums_put(e, SQL_OBJECT_SUMS, object_id, SLICE_NONE);
+    rc = sums_put(e, object_id, SLICE_NONE);
     if (!rc)
         rc = contents_adopt(&e->contents, object_id, &blocks, len);
     e->adopted |= !rc;
@@ -111,7 +111,7 @@ int content_settle_delete(struct engine_sqlite *e, int64_t object_id)
         return rc;
     rc = query_run(QUERY(c, SQL_DELETE_OBJECT, AS_INT(object_id)));
     if (!rc)
-        rc = sums_delete(e, SQL_OBJECT_SUMS, object_id);
+        rc = sums_delete(e, object_id);
     return rc || !placed ? rc : free_places(e, object_id);
 }
 

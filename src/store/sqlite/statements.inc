@@ -66,15 +66,12 @@ STATEMENT(SQL_SCAN_OBJECTS,
     " FROM objects AS o WHERE id > $1 ORDER BY id")
 
 /* ---- checksums ---- */
-STATEMENT(SQL_PUT_SUMS, PUT_SUMS "CAST(SUBSTR(json, 1, 8) || SUBSTR(excluded.json, 9) AS BLOB)")
-STATEMENT(SQL_PUT_ENVELOPE_SUM,
-    PUT_SUMS "CAST(SUBSTR(excluded.json, 1, 8) || SUBSTR(json, 9) AS BLOB)")
-STATEMENT(SQL_GET_SUMS,
-    "SELECT SUBSTR(json, 9) FROM notes WHERE topic = $1 AND name = CAST($2 AS TEXT)")
-STATEMENT(SQL_SHARE_SUMS, "UPDATE notes SET json = CAST(SUBSTR(json, 1, 8) || COALESCE("
-    "(SELECT SUBSTR(json, 9) FROM notes" SUMS_NAMED
-    "CAST($1 AS TEXT)), '') AS BLOB)" SUMS_NAMED "CAST($2 AS TEXT)")
-STATEMENT(SQL_DELETE_SUMS, "DELETE FROM notes WHERE topic = $1 AND name = CAST($2 AS TEXT)")
+STATEMENT(SQL_PUT_SUMS, PUT_SUMS "CAST(SUBSTR(list, 1, 8) || SUBSTR($2, 9) AS BLOB)")
+STATEMENT(SQL_PUT_ENVELOPE_SUM, PUT_SUMS "CAST(SUBSTR($2, 1, 8) || SUBSTR(list, 9) AS BLOB)")
+STATEMENT(SQL_GET_SUMS, "SELECT SUBSTR(list, 9) FROM sums WHERE id = $1")
+STATEMENT(SQL_SHARE_SUMS, "UPDATE sums SET list = CAST(SUBSTR(list, 1, 8) || COALESCE("
+    "(SELECT SUBSTR(list, 9) FROM sums WHERE id = $1), '') AS BLOB) WHERE id = $2")
+STATEMENT(SQL_DELETE_SUMS, "DELETE FROM sums WHERE id = $1")
 
 /* ---- partials ---- */
 STATEMENT(SQL_PUT_PARTIAL,
@@ -184,10 +181,10 @@ STATEMENT(SQL_EXPIRE_DIGESTS, "DELETE FROM digests WHERE digest IN"
 
 /* ---- reading ---- */
 STATEMENT(SQL_GET_OBJECT,
-    "SELECT (SELECT SUBSTR(json, 1, 8) FROM notes" SUMS_NAMED "CAST($1 AS TEXT)),"
+    "SELECT (SELECT SUBSTR(list, 1, 8) FROM sums WHERE id = $1),"
     " envelope, {object} FROM objects WHERE id = $1")
 STATEMENT(SQL_GET_CONTENT, "SELECT o.content_len, o.content, p.length, SUBSTR(p.blocks, $1, $2),"
-    " (SELECT SUBSTR(json, 2 * $1 + 7, 2 * $2) FROM notes" SUMS_NAMED "CAST($3 AS TEXT))"
+    " (SELECT SUBSTR(list, 2 * $1 + 7, 2 * $2) FROM sums WHERE id = $3)"
     " FROM objects AS o LEFT JOIN places AS p ON p.object_id = o.id WHERE o.id = $3")
 STATEMENT(SQL_GET_ITEM, "SELECT id, " ITEM_OBJECT ", {item} FROM items AS r WHERE id = $1")
 STATEMENT(SQL_SCAN_ITEMS,
@@ -218,8 +215,7 @@ STATEMENT(SQL_SCAN_GRAVE_BEFORE,
 STATEMENT(SQL_SCAN_ENTRIES, "SELECT dn, {entry} FROM entries ORDER BY dn")
 STATEMENT(SQL_SCAN_NOTES, NOTES_IN_RANGE " ORDER BY name")
 STATEMENT(SQL_SCAN_NOTES_BACKWARD, NOTES_IN_RANGE " ORDER BY name DESC")
-STATEMENT(SQL_SCAN_ALL_NOTES, "SELECT topic, name, {note} FROM notes"
-    " WHERE topic NOT IN ('" SQL_OBJECT_SUMS "', '" SQL_PARTIAL_SUMS "')")
+STATEMENT(SQL_SCAN_ALL_NOTES, "SELECT topic, name, {note} FROM notes")
 STATEMENT(SQL_SCAN_DIGESTS, "SELECT digest, until_ms FROM digests")
 
 /* ---- SQLite's own ---- */

@@ -122,7 +122,7 @@ def test_damaged_envelopes_are_held_and_the_rest_goes(world):
         sql(london, f"UPDATE objects SET envelope = x'{for_ann}' WHERE id = {changed}")
         sql(london, f"UPDATE objects SET envelope = x'ff' WHERE id = {garbled}")
         sql(london, f'DELETE FROM objects WHERE id = {missing}')
-        sql(london, f"DELETE FROM notes WHERE topic = 'sums' AND name IN ('{garbled}', '{missing}')")
+        sql(london, f"DELETE FROM sums WHERE id IN ({garbled}, {missing})")
     code, text = london.tool('--check')
     assert code == DAMAGED and f'envelope damaged or missing: {objects[0][1]}, in the queue' in text
     assert 'item without its object' in text and 'with a damaged envelope: 2' in text
@@ -168,7 +168,7 @@ def test_half_a_backup_sends_no_zeros(saved, has_sums):
         tar.extractall(again.store)
     os.truncate(again.store / 'contents', (again.store / 'contents').stat().st_size - 600_000)
     if not has_sums:  # as older versions wrote it
-        sql(again, "DELETE FROM notes WHERE topic = 'sums'")
+        sql(again, "DELETE FROM sums")
     again.start()
     assert again.wait_event(CONTENTS_CUT)[0]['fields']['count'] == 2
     assert again.run('status', '--check')[0] == PROBLEMS

@@ -415,6 +415,26 @@ static void store_without_partials_becomes_like_a_new_one(void **state)
     free(fresh);
 }
 
+static void checksums_in_notes_count_before_and_after_the_upgrade(void **state)
+{
+    struct fixture *f = *state;
+    struct store_object object;
+
+    put_large(f, 1, 2, (uint64_t)3 * LIMIT_CHUNK);
+    put_large(f, 3, 4, (uint64_t)3 * LIMIT_CHUNK);
+    store_close(&f->store);
+    tamper(f, "INSERT INTO notes SELECT 'sums', id, 1 << 62, list FROM sums; DROP TABLE sums;"
+              "UPDATE objects SET envelope = x'00' WHERE id = 3;"
+              "UPDATE meta SET value = 6 WHERE name = 'schema'");
+    for (int i = 0; i < 2; i++) {
+        store_close(&f->store);
+        f->params.read_only = i == 0;
+        assert_int_equal(open_again(f, &f->store), X4_OK);
+        assert_int_equal(store_get_object(f->store, 1, &f->arena, &object), X4_OK);
+        assert_int_equal(store_get_object(f->store, 3, &f->arena, &object), X4_EDAMAGED);
+    }
+}
+
 static void schema_of_no_release_is_refused(void **state)
 {
     struct fixture *f = *state;
@@ -618,7 +638,7 @@ static void sums_of_today_stay_readable(void **state)
     struct fixture *f = *state;
 
     assert_int_equal(put_message(f, 1, 2, "pay 100"), X4_OK);
-    tamper(f, "UPDATE notes SET json = x'00000000000000009a4887cf12bdb852' WHERE topic = 'sums'");
+    tamper(f, "UPDATE sums SET list = x'00000000000000009a4887cf12bdb852'");
     assert_int_equal(read_octet(f, 1, 0), X4_OK);
 }
 
@@ -631,7 +651,7 @@ static void hole_in_a_content_without_sums_is_remembered(void **state)
 
     put_large(f, 1, 2, sizeof(whole));
     store_close(&f->store);
-    tamper(f, "DELETE FROM notes");
+    tamper(f, "DELETE FROM sums");
     assert_int_equal(truncate(fixture_path(f, "contents"), LIMIT_CHUNK + 50), 0);
     assert_int_equal(open_again(f, &f->store), X4_OK);
     assert_int_equal(store_truncated(f->store)->count, 1);
@@ -770,6 +790,7 @@ int main(void)
         CASE(read_only_opening_of_nothing_fails),
         CASE(released_store_becomes_like_a_new_one),
         CASE(store_without_partials_becomes_like_a_new_one),
+        CASE(checksums_in_notes_count_before_and_after_the_upgrade),
         CASE(schema_of_no_release_is_refused),
         CASE(newer_schema_is_refused),
         CASE(database_without_tables_is_brought_up_to_date),

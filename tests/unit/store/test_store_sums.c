@@ -120,7 +120,7 @@ static void what_an_older_version_does_is_no_damage(void **state)
 
     put(f, 1, STORE_MESSAGE, "to bob", "pay 100");
     put_large(f, 2, 2, LEN);
-    tamper(f, "DELETE FROM notes");
+    tamper(f, server_address() ? "DELETE FROM notes" : "DELETE FROM sums");
     share(f, 2, 3, LEN);
     put(f, 4, STORE_QUARANTINE, "anything", "pay 100");
     put(f, 5, STORE_REPORT, "two results", "pay 100");

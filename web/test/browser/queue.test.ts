@@ -14,7 +14,7 @@ const states = async (mta: Mta) => (await list(mta)).items.map(({ id, state }) =
 /** Changes all that is queued behind the MTA's back. Checksums would show that as damage. */
 async function tamper(mta: Mta, objects: string, items = objects) {
   const sql = `UPDATE objects SET ${objects}; UPDATE items SET ${items};
-    DELETE FROM notes WHERE topic = 'sums';`;
+    DELETE FROM sums;`;
   const program = 'import sqlite3, sys; sqlite3.connect(sys.argv[1]).executescript(sys.argv[2])';
   await mta.stop();
   execFileSync('/usr/bin/python3', ['-c', program, `${mta.directory}/store/store.db`, sql]);
