@@ -359,7 +359,7 @@ static void test_what_consoles_observe_does_not_end_by_time(void **state)
     observe("two", INT64_MAX, "[]");
     assert_attention("soon certificate 1, solved clock 1, solved standby 1");
     pair_advance(p, MINUTE);
-    assert_attention("soon certificate 1");
+    assert_attention("soon certificate 1, soon console-silent 1");
 }
 
 static void test_a_new_store_needs_a_backup_after_a_week(void **state)
