@@ -66,7 +66,7 @@ uint8_t *buf_grow(struct buf *b, size_t len)
 {
     uint8_t *p;
 
-    if (!buf_reserve(b, len))
+    if ((b->error || len >= b->cap - b->len || b->cap > b->max) && !buf_reserve(b, len))
         return NULL;
     p = b->p + b->len;
     b->len += len;

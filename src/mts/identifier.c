@@ -17,7 +17,7 @@ static void print_value(struct slice value, struct buf *out)
             buf_printf(out, "{%03u}", c);
             continue;
         }
-        if (strchr("/;=$]{", c))
+        if (c == '/' || c == ';' || c == '=' || c == '$' || c == ']' || c == '{')
             buf_u8(out, '$');
         buf_u8(out, c);
     }

@@ -191,6 +191,8 @@ bool or_domain_name_equal(const struct or_domain_name *a, const struct or_domain
     uint8_t folded_x[DOMAIN_FOLD_MAX];
     uint8_t folded_y[DOMAIN_FOLD_MAX];
 
+    if (slice_eq(x, y))
+        return true;
     if (x.len > DOMAIN_FOLD_MAX || y.len > DOMAIN_FOLD_MAX)
         return slice_eq_nocase(x, y);
     return slice_eq(fold_domain(x, folded_x), fold_domain(y, folded_y));
@@ -233,9 +235,9 @@ static int put_key(const struct or_group *g, struct arena *arena, struct buf *ou
         buf_text(out, ":");
         put_quoted(out, f.type, "=;");
     }
-    buf_text(out, "=");
+    buf_u8(out, '=');
     put_quoted(out, f.text, ";");
-    buf_text(out, ";");
+    buf_u8(out, ';');
     return out->error;
 }
 

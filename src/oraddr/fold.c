@@ -81,6 +81,10 @@ int or_attribute_fold(enum or_attr attr, struct slice text, struct arena *arena,
     to = arena_alloc(arena, text.len); /* no lower case is longer than its capital */
     if (!to)
         return X4_ENOMEM;
+    /* Most names are one word of ASCII, which needs no decoding. */
+    for (; len < text.len && text.p[len] > ' ' && text.p[len] < 0x80; last = len++)
+        to[len] = ascii_lower(text.p[len]);
+    text = slice_from(text, len);
     while (utf8_take(&text, &code)) {
         if (or_is_space(code)) {
             space = len > 0 && !no_spaces;

@@ -33,7 +33,12 @@ static int compare_items(const void *left, const void *right)
 
 void or_attributes_sort(struct or_attributes *list)
 {
-    if (list->count > 1)
+    size_t sorted = 1;
+
+    while (sorted < list->count &&
+           compare_items(&list->items[sorted - 1], &list->items[sorted]) <= 0)
+        sorted++;
+    if (sorted < list->count)
         qsort(list->items, list->count, sizeof(list->items[0]), compare_items);
 }
 

@@ -5,6 +5,7 @@
 #include "connector/x400/x400.h"
 
 #include "base/units.h"
+#include "mta/config/settings.h"
 
 /* ---- it is idle ------------------------------------------------------------------------------ */
 
@@ -84,13 +85,12 @@ static void sends_below_rate(struct x400_assoc *a)
 
 static int64_t reader_timeout_ms(const struct x400_assoc *a)
 {
-    return conf_int(mta_server(a->x->mta), "answer-timeout") * SECOND_MS;
+    return mta_settings_in_force(a->x->mta)->answer_ms;
 }
 
 static int64_t reader_until(const struct x400_assoc *a)
 {
-    if (a->tcp_link.unread_since ==
-        INT64_MAX) /* the usual case, which saves looking up the timeout */
+    if (a->tcp_link.unread_since == INT64_MAX)
         return INT64_MAX;
     return a->tcp_link.unread_since + reader_timeout_ms(a);
 }

@@ -64,6 +64,9 @@ static void make_limits(struct mta_settings *s)
     const struct conf_object *o = s->server;
 
     s->size_limit = (uint64_t)conf_int(o, "message-size-limit") * KIB;
+    s->answer_ms = conf_int(o, "answer-timeout") * SECOND_MS;
+    s->minimum_rate = conf_int(o, "minimum-rate");
+    s->receive_memory = conf_int(o, "receive-memory") * MIB;
     s->queue_alarm = (size_t)conf_int(o, "queue-alarm");
     s->dead_letters = conf_str(o, "dead-letter-mailbox");
     s->min_free = conf_int(o, "minimum-free-disk") * KIB * KIB;

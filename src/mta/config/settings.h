@@ -25,6 +25,7 @@ struct mta_settings {
     int64_t min_free;         /* octets of disk that must stay free */
     uint64_t return_max;      /* contents larger than this are not returned */
     int64_t duplicate_ms;     /* how long digests are kept */
+    int64_t answer_ms, minimum_rate, receive_memory; /* what connectors ask at each transfer */
     int64_t track_ms, events_ms;
     bool keep_message_events;
     bool track_subjects;

@@ -171,12 +171,14 @@ static const struct conf_object *find_owner(struct arrival *a, const struct or_n
     struct mta_party party = mta_work_party(a->work, name);
     const struct conf_object *owner;
     struct mta_verdict contact;
-    bool is_local = true;
+    bool is_local;
 
     if (mta_party_forwards(&party, &contact) && /* a contact's mail comes from its target */
         !is_ok(a, mta_party_read(s->directory, party.object, contact.deputy, &a->arena, &party)))
         return s->server;
-    if (!party.object)
+    /* Most names are in no unit of ours, which the key shows without being made again. */
+    is_local = party.object || directory_find_unit(s->directory, party.key);
+    if (is_local && !party.object)
         is_ok(a, mta_is_unassigned(a->work->mta, &party.name.address, &is_local));
     if (conf_count(a->connector, "originators"))
         return is_listed(a, name) ? NULL : is_local ? s->server : a->connector;

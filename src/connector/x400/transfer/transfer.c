@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "base/units.h"
+#include "mta/config/settings.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -291,7 +292,7 @@ static void allow_kib(struct x400_assoc *a)
 
 static void check_transfer_rate(struct x400_assoc *a)
 {
-    const int64_t rate = conf_int(mta_server(a->x->mta), "minimum-rate");
+    const int64_t rate = mta_settings_in_force(a->x->mta)->minimum_rate;
 
     a->rate_goal = a->heard_octets + (uint64_t)(rate * (X400_RATE_WINDOW_MS / SECOND_MS));
     a->rate_deadline = rate ? x400_now(a->x) + X400_RATE_WINDOW_MS : INT64_MAX;
@@ -352,7 +353,7 @@ bool x400_receive_is_too_much(const struct x400_assoc *a)
     const struct x400 *x = a->x;
 
     return a->memory > x->memory / x->association_count &&
-           x->memory > (uint64_t)conf_int(mta_server(x->mta), "receive-memory") * KIB * KIB;
+           x->memory > (uint64_t)mta_settings_in_force(x->mta)->receive_memory;
 }
 
 void x400_receive_shed(struct x400_assoc *a)
