@@ -334,7 +334,7 @@ void carrier_release_inbox(struct carrier *c)
     if (c->inbox.used > INBOX_KEEP)
         arena_free(&c->inbox);
     else
-        arena_clear(&c->inbox);
+        (c->is_past_secrets ? arena_reset : arena_clear)(&c->inbox);
 }
 
 /* ---- output ---------------------------------------------------------------------------------- */
@@ -348,7 +348,7 @@ void carrier_sent(struct carrier *c, size_t n)
         if (c->output.cap > OUTPUT_KEEP)
             buf_free(&c->output);
         else
-            buf_clear(&c->output); /* it may have held a bind */
+            (c->is_past_secrets ? buf_reset : buf_clear)(&c->output); /* it may have held a bind */
         c->written = 0;
     } else if (c->written > c->output.len / 2) {
         buf_consume(&c->output, c->written);

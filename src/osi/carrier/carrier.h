@@ -49,6 +49,7 @@ struct carrier {
     int disconnect_reason;       /* of the T-DISCONNECT indication; -1: none came */
     const char *disconnect_text; /* static */
     int failure;                 /* enum x4_error; the owner has to end the association */
+    bool is_past_secrets;        /* The owner says that buffers need no wiping any more. */
     bool is_called;              /* The transport has accepted a CR. */
     bool close;                  /* TCP may be closed. */
 };

@@ -94,6 +94,9 @@ static void release_inbox(struct stack *st)
 {
     if (list_empty(&st->events))
         carrier_release_inbox(&st->carrier);
+    /* Between MTAs only the bind has passwords, and by now both buffers have been wiped of it. */
+    if (!st->carrier.inbox.used && !st->carrier.output.len && stack_is_open(st))
+        st->carrier.is_past_secrets = true;
 }
 
 /* Time goes on, and with it a responder's wait for the CN begins. */
