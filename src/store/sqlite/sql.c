@@ -81,7 +81,6 @@ const char *const sql_schema[] = {
     DELIVERIES_UNREAD,
     "CREATE TABLE digests (digest BYTEA NOT NULL PRIMARY KEY, until_ms BIGINT NOT NULL)"
     " WITHOUT ROWID",
-    "CREATE INDEX digests_by_time ON digests (until_ms)",
     "CREATE TABLE track (id" KEY ", time_ms BIGINT NOT NULL, mts_id TEXT NOT NULL,"
     " action TEXT NOT NULL, detail TEXT NOT NULL)",
     TRACK_BY_LOCAL_ID,
@@ -118,7 +117,7 @@ static const char *const from_3[] = {NOTES, NOTES_BY_TIME, NULL};
 static const char *const from_4[] = {PARTIALS, FRAMES, NULL};
 static const char *const from_5[] = {MESSAGE_STORE, NULL};
 
-/* Step 6 spares each flush three pages: checksums were notes, which have two indexes. */
+/* Step 6 spares each flush four pages. Checksums were notes, which have two indexes. */
 #define NOTED_SUMS(table, id, topic)                                                               \
     id ", json FROM " table " CROSS JOIN notes ON topic = '" topic "' AND name = CAST(" id         \
        " AS TEXT)"
@@ -127,6 +126,7 @@ static const char *const from_5[] = {MESSAGE_STORE, NULL};
         "partials", "object_id", SQL_PARTIAL_SUMS)
 static const char *const from_6[] = {
     "DROP INDEX IF EXISTS items_by_rank",
+    "DROP INDEX IF EXISTS digests_by_time",
     SUMS,
     ("INSERT INTO sums " SUMS_IN_NOTES),
     ("DELETE FROM notes WHERE topic IN ('" SQL_OBJECT_SUMS "', '" SQL_PARTIAL_SUMS "')"),

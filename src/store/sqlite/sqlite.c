@@ -13,7 +13,7 @@
 
 #define DATABASE "store.db"
 
-/* Pages of 4 KiB, because a small message changes about eight pages a little, and each is written
+/* Pages of 4 KiB, because a small message changes about seven pages a little, and each is written
  * to the log as a whole. No mmap: an I/O error would be a signal instead of an error value. Small
  * page caches, because contents would fill any size: the writer's needs the inner pages of the
  * tables, the reader's what it is reading. Deleted data is overwritten because of passwords. The
@@ -288,6 +288,7 @@ static void engine_close(struct engine **engine)
     lock_release(&e->lock);
     quota_forget(&e->quotas);
     checksummer_free(&e->checksummer);
+    buf_free(&e->swept);
     free(e->chunk);
     free(e->path);
     free(e->log_path);
@@ -331,6 +332,7 @@ static int engine_open(const struct store_params *params, struct engine **out, c
     e->base.ops = &engine_sqlite;
     e->files = params->files ? params->files : &files_system;
     e->checkpoint_pages = params->checkpoint_pages;
+    buf_init(&e->swept, SIZE_MAX);
     e->file = -1;
     e->lock = (struct lock){.files = e->files, .file = -1};
     if (!params->directory || asprintf(&e->path, "%s/" DATABASE, params->directory) < 0)

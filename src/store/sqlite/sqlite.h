@@ -49,6 +49,7 @@ struct engine_sqlite {
     bool adopted;  /* the transaction has assigned blocks to objects or partials */
     bool expiring; /* the last part of the expiry was full: there may be more */
     struct op_expire expire;
+    struct buf swept; /* the last digest that this expiry has looked at */
     struct quotas quotas;
     bool indexes_wrong;    /* an operation has failed over them: the next begin rebuilds them */
     bool may_have_orphans; /* since then: objects to which only a damaged row referred */

@@ -138,6 +138,27 @@ static int expire_table(struct engine_sqlite *e, enum sql_id id, int64_t before)
     return rc;
 }
 
+/* Digests are random, so those that expire lie on most pages, and a pass over all costs little more
+ * than an index by time would. That index would add a page to each flush. */
+static int expire_digests(struct engine_sqlite *e)
+{
+    struct buf from = e->swept;
+    struct query q =
+        QUERY(&e->writer, SQL_PORTION_OF_DIGESTS, AS_BLOB(buf_view(&from)), AS_INT(EXPIRE_PORTION));
+    const int64_t count = query_row(&q) ? query_get_int(&q, 1) : 0;
+    int rc;
+
+    buf_init(&e->swept, SIZE_MAX);
+    buf_slice(&e->swept, count ? query_get(&q, 0) : buf_view(&from));
+    rc = query_end_with(&q, e->swept.error);
+    if (!rc)
+        rc = query_run(QUERY(&e->writer, SQL_EXPIRE_DIGESTS, AS_BLOB(buf_view(&from)),
+                             AS_BLOB(buf_view(&e->swept)), AS_INT(e->expire.now_ms)));
+    e->expiring |= !rc && count == EXPIRE_PORTION;
+    buf_free(&from);
+    return rc;
+}
+
 int sqlite_expire_portion(struct engine_sqlite *e)
 {
     int rc;
@@ -147,7 +168,7 @@ int sqlite_expire_portion(struct engine_sqlite *e)
     if (!rc)
         rc = expire_table(e, SQL_EXPIRE_EVENTS, e->expire.events_before_ms);
     if (!rc)
-        rc = expire_table(e, SQL_EXPIRE_DIGESTS, e->expire.now_ms);
+        rc = expire_digests(e);
     if (!rc)
         rc = expire_table(e, SQL_EXPIRE_NOTES, e->expire.now_ms);
     return rc;
@@ -201,7 +222,10 @@ static int apply(struct engine_sqlite *e, const struct op *op)
                                AS_COLUMNS(&record_note, note)));
     case OP_DELETE_NOTE:
         return query_run(QUERY(c, SQL_DELETE_NOTE, AS_TEXT(note->topic), AS_TEXT(note->key)));
-    case OP_EXPIRE: e->expire = op->u.expire; return sqlite_expire_portion(e);
+    case OP_EXPIRE:
+        e->expire = op->u.expire;
+        buf_reset(&e->swept);
+        return sqlite_expire_portion(e);
     case OP_BACKUP: return begin_backup(e, op->u.snapshot);
     case OP_RAISE_IDS: return query_run(QUERY(c, SQL_RAISE_EPOCH, AS_INT(op->u.number)));
     default: return numbered_apply(c, op);
@@ -232,10 +256,20 @@ int sqlite_test(struct engine *engine, const struct op *op)
     }
 }
 
+/* A short content in the object's own row leaves nothing to adopt or to look up. */
+static bool is_whole(struct engine_sqlite *e, const struct store_object *object)
+{
+    return object->content.len && object->content.len == object->content_len &&
+           !contents_reception(&e->contents, object->id);
+}
+
 int sqlite_settle(struct engine *engine, const struct op *op)
 {
     switch (op->kind) {
-    case OP_PUT_OBJECT: return content_settle(sqlite_of(engine), op->u.object.id);
+    case OP_PUT_OBJECT:
+        return is_whole(sqlite_of(engine), &op->u.object)
+                   ? X4_OK
+                   : content_settle(sqlite_of(engine), op->u.object.id);
     case OP_PUT_CHUNK:
         return op_is_last_chunk(op) ? content_settle(sqlite_of(engine), op->u.chunk.object_id)
                                     : X4_OK;

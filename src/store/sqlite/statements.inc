@@ -176,8 +176,10 @@ STATEMENT(SQL_EXPIRE_TRACK,
 STATEMENT(SQL_EXPIRE_EVENTS,
     "DELETE FROM events WHERE time_ms < $1 AND seq < (SELECT MAX(seq) FROM events)"
     " AND seq IN (SELECT seq FROM events ORDER BY seq LIMIT $2)")
-STATEMENT(SQL_EXPIRE_DIGESTS, "DELETE FROM digests WHERE digest IN"
-    " (SELECT digest FROM digests WHERE until_ms < $1 ORDER BY until_ms LIMIT $2)")
+STATEMENT(SQL_PORTION_OF_DIGESTS, "SELECT MAX(digest), COUNT(*) FROM"
+    " (SELECT digest FROM digests WHERE digest > $1 ORDER BY digest LIMIT $2)")
+STATEMENT(SQL_EXPIRE_DIGESTS,
+    "DELETE FROM digests WHERE digest > $1 AND digest <= $2 AND until_ms < $3")
 
 /* ---- reading ---- */
 STATEMENT(SQL_GET_OBJECT,
