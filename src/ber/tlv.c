@@ -97,7 +97,7 @@ static int indefinite_length(struct slice in, size_t *len)
     return X4_OK;
 }
 
-int ber_next(struct slice *in, struct ber_tlv *out)
+static int next_of_any_form(struct slice *in, struct ber_tlv *out)
 {
     struct ber_header h;
     size_t len;
@@ -122,6 +122,22 @@ int ber_next(struct slice *in, struct ber_tlv *out)
     out->value = slice_sub(*in, h.header_len, len);
     out->raw = slice_sub(*in, 0, h.header_len + len + end_of_contents);
     *in = slice_from(*in, out->raw.len);
+    return X4_OK;
+}
+
+/* Nearly all values of an envelope have a tag and a length of one octet each. */
+int ber_next(struct slice *in, struct ber_tlv *out)
+{
+    const struct slice all = *in;
+    const size_t len = all.len < 2 ? SIZE_MAX : all.p[1];
+
+    if (len >= 0x80 || len > all.len - 2 || (all.p[0] & 0x1f) == 0x1f)
+        return next_of_any_form(in, out);
+    *out = (struct ber_tlv){.tag = (uint32_t)(all.p[0] & 0xc0) << 24 | (all.p[0] & 0x1f),
+                            .constructed = all.p[0] & 0x20,
+                            .value = slice_make(all.p + 2, len),
+                            .raw = slice_make(all.p, 2 + len)};
+    *in = slice_make(all.p + 2 + len, all.len - 2 - len);
     return X4_OK;
 }
 

@@ -10,7 +10,13 @@
 
 static void print_value(struct slice value, struct buf *out)
 {
-    for (size_t i = 0; i < value.len; i++) {
+    size_t i = 0;
+
+    while (i < value.len &&
+           (ascii_is_alpha(value.p[i]) || ascii_is_digit(value.p[i]) || value.p[i] == '.'))
+        i++;
+    buf_append(out, value.p, i);
+    for (; i < value.len; i++) {
         uint8_t c = value.p[i];
 
         if (c < 0x20 || c > 0x7e) {

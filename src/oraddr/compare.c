@@ -211,7 +211,7 @@ struct or_domain_name or_domain_name_make(struct slice value)
 static void put_quoted(struct buf *out, struct slice text, const char *doubled)
 {
     for (size_t i = 0; i < text.len; i++) {
-        if (strchr(doubled, text.p[i]))
+        if (text.p[i] < 'a' && strchr(doubled, text.p[i]))
             buf_u8(out, text.p[i]);
         buf_u8(out, text.p[i]);
     }

@@ -57,10 +57,25 @@ bool utf8_valid(struct slice text)
     return !text.len || !u8_check(text.p, text.len);
 }
 
+/* Tests eight octets at once. The high bit of an octet ends up set if it is below a blank, above a
+ * tilde, a quote or a backslash. */
+static bool are_plain(const uint8_t *eight)
+{
+    const uint64_t each = UINT64_C(0x0101010101010101);
+    uint64_t w;
+
+    memcpy(&w, eight, sizeof(w));
+    return !((w | (w + each) | (w - ' ' * each) | ((w ^ '"' * each) - each) |
+              ((w ^ '\\' * each) - each)) &
+             0x80 * each);
+}
+
 void utf8_put_plain(struct buf *out, struct slice *s)
 {
     size_t n = 0;
 
+    while (s->len - n >= sizeof(uint64_t) && are_plain(s->p + n))
+        n += sizeof(uint64_t);
     while (n < s->len && s->p[n] >= 0x20 && s->p[n] < 0x7F && s->p[n] != '"' && s->p[n] != '\\')
         n++;
     buf_append(out, s->p, n);

@@ -14,8 +14,15 @@ static int rank(char c)
     return c == '\0' ? 0 : c == '/' ? 1 : ascii_lower((uint8_t)c) + 2;
 }
 
+/* Most names have a long beginning in common, which is passed in words. */
 int conf_dn_compare(const char *a, const char *b)
 {
+    enum { WORD = 8 };
+
+    for (size_t n = strnlen(b, strlen(a)); n >= WORD && memcmp(a, b, WORD) == 0; n -= WORD) {
+        a += WORD;
+        b += WORD;
+    }
     while (*a && (*a == *b || rank(*a) == rank(*b))) {
         a++;
         b++;
@@ -117,7 +124,9 @@ static bool put_step(const struct conf_spot *spot, struct slice step, struct buf
                 (int)slice_sub(step, 0, 100).len, (const char *)step.p, RDN_VALUE_MAX);
             return false;
         }
-        buf_printf(out, "/%s=", names[i]);
+        buf_u8(out, '/');
+        buf_text(out, names[i]);
+        buf_u8(out, '=');
         buf_slice(out, value);
         return true;
     }

@@ -71,12 +71,13 @@ static void delay_over(void *ctx)
 /* Without memory no checkpoint is confirmed, and the transfer fails at its end or times out. */
 void mta_in_make_resumable(struct mta_in *in, const struct mta_in_resumable *how)
 {
-    struct mta_resumable *r = calloc(1, sizeof(*r));
+    struct mta_resumable *r = malloc(sizeof(*r));
 
     if (!r) {
         mta_resumable_fail(in, X4_ENOMEM);
         return;
     }
+    memset(r, 0, offsetof(struct mta_resumable, names));
     in->resumable = r;
     r->secured = how->secured;
     r->on_resumed = how->resumed;

@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { CAPACITY_MIN = 256 };
+enum { CAPACITY_MIN = 16 }; /* It is made anew each second, and most seconds have few. */
 
 struct mta_loop_cache_entry {
     bool used, passed;
