@@ -2,18 +2,17 @@
 #include "store/sqlite/log_vfs.h"
 
 #include "base/error.h"
+#include "base/slice.h"
 
 #include <errno.h>
 #include <sqlite3.h>
-#include <stdbool.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
 
 /* SQLite never writes more than the largest page at once. */
-enum { HELD_MAX = 64 * 1024, HEADER = 32, NAME_ROOM = 40 };
+enum { HELD_MAX = 64 * 1024, HEADER = 32, FRAME_HEADER = 24, NAME_ROOM = 40 };
 
 /* The methods of the database's file, except for one. */
 struct index_methods {
@@ -28,13 +27,15 @@ struct log_vfs {
     char name[NAME_ROOM];
     bool padded; /* a log is padded to whole sectors */
     bool skips_commit_syncs;
+    bool (*fits)(void *ctx, int64_t pages);
+    void *fits_ctx;
 };
 
 struct log_file {
     sqlite3_file file; /* first */
     uint8_t *held;     /* octets written but not yet passed on; NULL: none so far */
     int len;
-    bool skips_commit_syncs;
+    const struct log_vfs *vfs;
     sqlite3_int64 at;      /* their offset */
     sqlite3_int64 written; /* end of the data that log_truncate() has to overwrite */
     int64_t base[];        /* the other VFS's file */
@@ -76,8 +77,15 @@ static bool can_hold(struct log_file *f, int len)
 static int log_write(sqlite3_file *file, const void *from, int len, sqlite3_int64 at)
 {
     struct log_file *f = log_of(file);
+    /* Only the last frame of a commit has the number of pages. Without it the others are void. */
+    const uint64_t pages =
+        len == FRAME_HEADER ? slice_big_endian(slice_make((const char *)from + 4, 4)) : 0;
     int rc = SQLITE_OK;
 
+    if (pages && f->vfs->fits && !f->vfs->fits(f->vfs->fits_ctx, (int64_t)pages)) {
+        f->len = 0;
+        return SQLITE_FULL;
+    }
     if (at != f->at + f->len || len > HELD_MAX - f->len)
         rc = hand_down(file);
     if (rc)
@@ -137,7 +145,7 @@ static int log_sync(sqlite3_file *file, int flags)
 {
     int rc = hand_down(file);
 
-    if (log_of(file)->skips_commit_syncs && flags == SQLITE_SYNC_NORMAL)
+    if (log_of(file)->vfs->skips_commit_syncs && flags == SQLITE_SYNC_NORMAL)
         return rc;
     return rc ? rc : BASE(file, xSync)(base_of(file), flags);
 }
@@ -212,7 +220,7 @@ static int open_log(struct log_vfs *v, const char *name, sqlite3_file *file, int
     struct log_file *f = log_of(file);
     int rc;
 
-    *f = (struct log_file){.skips_commit_syncs = v->skips_commit_syncs};
+    *f = (struct log_file){.vfs = v};
     rc = v->base->xOpen(v->base, name, base_of(file), flags, out);
     f->file.pMethods = base_of(file)->pMethods ? &log_methods : NULL;
     if (rc == SQLITE_OK)
@@ -294,6 +302,13 @@ int log_vfs_new(const char *base, struct log_vfs **out)
 void log_vfs_skip_commit_syncs(struct log_vfs *v)
 {
     v->skips_commit_syncs = true;
+}
+
+bool log_vfs_limit_commits(struct log_vfs *v, bool (*fits)(void *ctx, int64_t pages), void *ctx)
+{
+    v->fits = fits;
+    v->fits_ctx = ctx;
+    return !v->padded;
 }
 
 const char *log_vfs_name(const struct log_vfs *v)

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* SQLite writes each frame of its write-ahead log in two calls, a header of 24 octets and a page,
- * and a transaction with one message has about ten frames. This VFS wraps another one and combines
- * successive writes to the log: they are passed on when the log is synced or accessed in any other
- * way. All other files are passed through.
+ * and a transaction with one message has about seven frames. This VFS wraps another one and
+ * combines successive writes to the log: they are passed on when the log is synced or accessed in
+ * any other way. All other files are passed through.
  *
  * This is safe because other connections read frames only after the commit has published them,
  * which with synchronous=FULL is after the sync.
@@ -10,6 +10,9 @@
  * It also does two things that SQLite does not: it overwrites a log that is emptied, and it turns a
  * full disk into an error instead of a signal when the index of the log grows. */
 #pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
 
 struct log_vfs;
 
@@ -22,6 +25,9 @@ int log_vfs_new(const char *base, struct log_vfs **out);
  * apart, and is then as safe as with synchronous=NORMAL. */
 void log_vfs_skip_commit_syncs(struct log_vfs *vfs);
 #define LOG_VFS_UNFLUSHED_COMMITS "PRAGMA synchronous = FULL; PRAGMA checkpoint_fullfsync = ON;"
+/* Until it is called with NULL, a commit fails as on a full disk unless fits() accepts the pages
+ * that the database would then have. False: this VFS does not see the log. */
+bool log_vfs_limit_commits(struct log_vfs *vfs, bool (*fits)(void *ctx, int64_t pages), void *ctx);
 const char *log_vfs_name(const struct log_vfs *vfs);
 /* Only when no connection uses it any more. */
 void log_vfs_free(struct log_vfs **vfs);

@@ -65,6 +65,7 @@ int space_open(struct engine_sqlite *e)
         rc = query_number(query_begin(&e->writer, SQL_PAGE_COUNT, NULL), &pages);
     if (rc)
         return rc;
+    e->pages = pages;
     e->allocated = files->size(files->ctx, e->file);
     /* blocks allocated before a crash are still there, so try even on a full disk */
     for (int64_t ahead = 2 * AHEAD; ahead >= 0 && !take(e, pages * e->page_size + ahead);)
@@ -75,25 +76,43 @@ int space_open(struct engine_sqlite *e)
     return X4_OK;
 }
 
-int space_reserve(struct engine_sqlite *e)
-{
-    int64_t pages = 0;
-    int64_t unused = 0;
-    int rc = query_number(query_begin(&e->writer, SQL_PAGE_COUNT, NULL), &pages);
+struct reservation {
+    struct engine_sqlite *e;
+    int64_t pages, unused;
+    bool is_refused;
+};
 
-    if (!rc)
-        rc = query_number(query_begin(&e->writer, SQL_FREE_PAGES, NULL), &unused);
-    if (rc)
-        return rc;
+static bool reserve(void *ctx, int64_t pages)
+{
+    struct reservation *r = ctx;
+    struct engine_sqlite *e = r->e;
+
     take_ahead(e, pages * e->page_size);
-    if (pages * e->page_size > e->allocated ||
-        (e->taking && (pages - unused) * e->page_size + AHEAD > e->allocated)) {
+    r->pages = pages;
+    r->is_refused = pages * e->page_size > e->allocated ||
+                    (e->taking && (pages - r->unused) * e->page_size + AHEAD > e->allocated);
+    return !r->is_refused;
+}
+
+/* The log tells the number of pages for nothing, whereas SQLite compiles the question each time. */
+int space_commit(struct engine_sqlite *e)
+{
+    struct reservation r = {e, e->pages};
+    const bool log_tells = log_vfs_limit_commits(e->log, reserve, &r);
+    int rc = query_number(query_begin(&e->writer, SQL_FREE_PAGES, NULL), &r.unused);
+
+    if (!rc && !log_tells)
+        rc = query_number(query_begin(&e->writer, SQL_PAGE_COUNT, NULL), &r.pages);
+    if (!rc && (log_tells || reserve(&r, r.pages)))
+        rc = query_run(query_begin(&e->writer, SQL_COMMIT, NULL));
+    log_vfs_limit_commits(e->log, NULL, NULL);
+    if (r.is_refused) {
         snprintf(e->writer.text, sizeof(e->writer.text), "%s: %s", e->path, strerror(ENOSPC));
         return X4_EFULL;
     }
-    e->pages = pages;
-    e->unused = unused * e->page_size;
-    return X4_OK;
+    e->pages = r.pages;
+    e->unused = r.unused * e->page_size;
+    return rc;
 }
 
 /* ---- the log --------------------------------------------------------------------------------- */

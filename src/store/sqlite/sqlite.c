@@ -432,9 +432,7 @@ static int engine_commit(struct engine *engine)
     int rc = sync ? contents_sync(&e->contents) : X4_OK;
 
     if (!rc)
-        rc = space_reserve(e);
-    if (!rc)
-        rc = query_run(query_begin(&e->writer, SQL_COMMIT, NULL));
+        rc = space_commit(e);
     e->full = rc == X4_EFULL;
     if (!rc) {
         if (e->backup)

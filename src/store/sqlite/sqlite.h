@@ -127,9 +127,9 @@ int log_wipe(struct engine_sqlite *e);
 int space_open(struct engine_sqlite *e);
 /* Frees the blocks that are allocated behind the end of the log. */
 void space_release_spare(struct engine_sqlite *e);
-/* Before a commit: X4_EFULL if the database has no space for what is in the log, or if a message
+/* Commits. X4_EFULL if the database has no space for what is in the log, or if a message
  * would take the last space, which is reserved for outgoing mail. */
-int space_reserve(struct engine_sqlite *e);
+int space_commit(struct engine_sqlite *e);
 bool space_is_tight(const struct engine_sqlite *e);
 bool space_is_gone(const struct engine_sqlite *e);
 /* Keeps the log short if there is little space. */

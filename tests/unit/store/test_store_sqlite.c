@@ -528,7 +528,7 @@ static void damage_is_found(void **state)
         {PUT_PLACE "(6, 2, x'00000000'); INSERT INTO objects (id, kind, priority, arrival_ms,"
                    " content_len, mts_id, source, envelope) VALUES (6, 3, 0, 0, 2, '', '', x'')",
          "content that shares its place with another: 6"},
-        {"UPDATE notes SET name = '77' WHERE name = '1'", "checksums that nothing owns: 77"},
+        {"UPDATE sums SET id = 77 WHERE id = 1", "checksums that nothing owns: 77"},
     };
     struct fixture *f = *state;
     struct store_object object = make_object(f, 5, NULL);

@@ -198,6 +198,27 @@ static void event_numbers_go_on_after_expiry_and_failure(void **state)
     assert_string_equal(seen.text, "3:3 ");
 }
 
+static void each_expiry_reaches_all_digests(void **state)
+{
+    enum { COUNT = 4500 };
+    struct fixture *f = *state;
+
+    COMMIT_OK(f, {
+        for (int i = 0; i < COUNT; i++)
+            store_put_digest(txn, slice_make(&i, sizeof(i)), i % 100 < 2 ? 1000 + i % 100 : 9000);
+    });
+    for (int round = 0; round < 2; round++) {
+        COMMIT_OK(f, store_expire(txn, 0, 0, 1001 + round));
+        for (int i = round, tries = 0; i < COUNT; i += 100) {
+            for (; store_has_digest(f->store, slice_make(&i, sizeof(i))); tries++) {
+                assert_true(tries < 2000);
+                COMMIT_OK(f, store_put_digest(txn, SLICE_LIT("d"), 9000));
+            }
+            assert_true(store_has_digest(f->store, slice_make(&(int){i + 1}, sizeof(i))));
+        }
+    }
+}
+
 static void many_old_rows_are_dropped_in_portions(void **state)
 {
     struct fixture *f = *state;
@@ -292,6 +313,7 @@ int main(void)
         CASE(events_are_numbered_and_found_by_number),
         CASE(events_are_found_by_severity),
         CASE(event_numbers_go_on_after_expiry_and_failure),
+        CASE(each_expiry_reaches_all_digests),
         CASE(many_old_rows_are_dropped_in_portions),
         CASE(directory_is_in_order_of_names),
         CASE(notes_are_kept_by_topic_and_key_until_their_time),

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Character sets of contents, to and from UTF-8. */
 #include "text/decoder.h"
+#include "text/utf8.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -61,6 +62,25 @@ static const struct reading {
     {"T.61 accent alone", CHARSET_T61, {(const uint8_t *)"\xc2", 1}, "\xef\xbf\xbd", 1},
     {"T.61 accent on nothing it fits", CHARSET_T61, {(const uint8_t *)"\xcaq", 2}, "q\xcc\x8a", 0},
 };
+
+static void plain_text_ends_at_any_other_octet_in_any_place(void **state)
+{
+    struct buf out;
+
+    (void)state;
+    buf_init(&out, 100);
+    for (unsigned n = 0; n < 256 * 17; n++) {
+        const uint8_t c = (uint8_t)(n / 17);
+        uint8_t text[] = "~ !#[]aZ~ !#[]aZ~";
+        struct slice rest = slice_make(text, 17);
+
+        text[n % 17] = c;
+        buf_reset(&out);
+        utf8_put_plain(&out, &rest);
+        assert_int_equal(out.len, c < ' ' || c > '~' || c == '"' || c == '\\' ? n % 17 : 17);
+    }
+    buf_free(&out);
+}
 
 static void reads_every_set(void **state)
 {
@@ -231,10 +251,16 @@ static void safe_text_has_no_controls(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(reads_every_set),    cmocka_unit_test(round_trips),
-        cmocka_unit_test(writes_t61),         cmocka_unit_test(chooses_the_simplest_set),
-        cmocka_unit_test(designations_agree), cmocka_unit_test(utf8_is_strict),
-        cmocka_unit_test(wide_strings),       cmocka_unit_test(safe_text_has_no_controls),
+        cmocka_unit_test(plain_text_ends_at_any_other_octet_in_any_place),
+        cmocka_unit_test(round_trips),
+        cmocka_unit_test(reads_every_set),
+        cmocka_unit_test(round_trips),
+        cmocka_unit_test(writes_t61),
+        cmocka_unit_test(chooses_the_simplest_set),
+        cmocka_unit_test(designations_agree),
+        cmocka_unit_test(utf8_is_strict),
+        cmocka_unit_test(wide_strings),
+        cmocka_unit_test(safe_text_has_no_controls),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
