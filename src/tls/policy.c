@@ -11,7 +11,7 @@ enum { GROUPS_MAX = 8, CIPHERS_TEXT = 4096 };
 
 /* The groups for key exchange that we allow, with their numbers in TLS (RFC 8446 4.2.7). The
  * finite-field groups are left out, because the largest would cost us a hundred times what a curve
- * does. */
+ * does. The cheap curves come first, since P-384 makes a handshake four times as dear. */
 static const struct {
     unsigned number;
     int nid;
@@ -20,24 +20,22 @@ static const struct {
 
 static struct {
     int level;
-    int groups[GROUPS_MAX]; /* the machine's groups that we allow too, in its order */
+    int groups[GROUPS_MAX]; /* the machine's groups that we allow too, in our order */
     int group_count;
 } machine;
 
 static int on_hello(SSL *server, int *alert, void *unused)
 {
     struct slice extension = SLICE_NONE;
-    struct cursor c;
 
     (void)unused;
     SSL_client_hello_get0_ext(server, TLSEXT_TYPE_supported_groups, &extension.p, &extension.len);
-    c = cursor_make(extension);
-    cursor_be16(&c); /* the length of the list */
-    while (cursor_left(&c) > 1) {
-        const unsigned number = cursor_be16(&c);
+    for (size_t i = 0; i < sizeof(curves) / sizeof(*curves); i++) {
+        struct cursor c = cursor_make(extension);
 
-        for (size_t i = 0; i < sizeof(curves) / sizeof(*curves); i++) {
-            if (curves[i].number == number && machine.group_count < GROUPS_MAX)
+        cursor_be16(&c); /* the length of the list */
+        while (cursor_left(&c) > 1) {
+            if (cursor_be16(&c) == curves[i].number && machine.group_count < GROUPS_MAX)
                 machine.groups[machine.group_count++] = curves[i].nid;
         }
     }

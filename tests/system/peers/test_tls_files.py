@@ -3,6 +3,7 @@
 import base64
 import codecs
 import pathlib
+import re
 import signal
 import ssl
 import subprocess
@@ -435,6 +436,22 @@ def test_the_ciphers_and_groups_of_the_machine_are_only_narrowed(unstarted):
         True, False, False]
     assert [agrees(unstarted, '-tls1_2', '-cipher', f'ECDHE-ECDSA-{cipher}')
             for cipher in ('AES256-GCM-SHA384', 'AES128-GCM-SHA256', 'AES256-SHA384')] == [True, False, False]
+
+
+@pytest.mark.parametrize('groups, share', [('P-384:P-256:X25519', '001d0020'), ('P-384:P-256', '00170041'),
+                                           ('P-384', '00180061')])
+def test_a_call_proposes_the_cheapest_group_that_the_machine_allows(unstarted, groups, share):
+    """share: the group and length with which a key share begins. The peer insists on P-384."""
+    def note_hello(connection, direction, version, content, kind, octets):
+        if direction == 'read' and (content, kind) == (22, 1):
+            hellos.append(octets.hex())
+
+    hellos = []
+    unstarted.as_server.set_ecdh_curve('secp384r1')
+    unstarted.as_server._msg_callback = note_hello
+    start_with(unstarted, f'Groups = {groups}')
+    unstarted.passes()
+    assert re.search(f'0033.{{8}}{share}', hellos[0])
 
 
 def test_the_security_level_of_the_machine(unstarted):
