@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The user agent's side of one association with an MTA (P3) or a message store (P7). It connects,
- * binds, invokes one operation at a time, and takes deliveries and alerts. Contents pass in pieces
- * in both directions, so they may have any size. It reaches the outside only through io/io.h.
+ * binds, invokes one operation or several fetches at a time, and takes deliveries and alerts.
+ * Contents pass in pieces, so they may have any size. It reaches the outside only through io/io.h.
  *
  * A request has no effects before it returns, and may be made inside or outside the callbacks. One
  * that returns X4_OK is followed by exactly one answered(), unless ended() comes first. The others
@@ -83,6 +83,8 @@ int agent_open(struct io *io, const struct agent_params *params, const struct ag
 /* Unbinds after the open operation, or gives up an association that is not bound yet. */
 void agent_release(struct agent *a);
 void agent_abort(struct agent *a, const char *why);
+/* The time since the event loop last ran is not held against the server's open answers. */
+void agent_resume(struct agent *a);
 void agent_free(struct agent **a);
 /* The messages that wait for delivery according to the answer to a bind of P3; -1: not stated. */
 int64_t agent_messages_waiting(const struct agent *a);
@@ -114,8 +116,11 @@ struct agent_selection {
 int agent_summarize(struct agent *a, const struct agent_selection *selection);
 int agent_list(struct agent *a, const struct agent_selection *selection,
                const enum ms_attribute_id *attributes, size_t count);
-/* Asks for an entry's envelope and content, and for the numbers of its children. */
-int agent_fetch(struct agent *a, int64_t number);
+/* Asks for an entry's envelope and content, and for the numbers of its children. With a tag that is
+ * not NULL, up to ROSE_INVOCATIONS fetches may be open, and are answered in any order. */
+int agent_fetch(struct agent *a, int64_t number, void *tag);
+/* Within content() and answered(): the tag of the operation, or NULL if it has none. */
+void *agent_tag(const struct agent *a);
 int agent_delete(struct agent *a, int64_t number);
 /* Registers an auto-alert for all new entries under this identifier, or takes it back. */
 int agent_register_alert(struct agent *a, int64_t identifier, bool is_wanted);

@@ -37,7 +37,8 @@ bool agent_attribute(const struct ms_entry_information *entry, enum ms_attribute
 static void tell(struct agent *a, struct agent_answer *answer)
 {
     answer->operation = a->operation;
-    a->operation = NULL;
+    if (--a->invocations == 0)
+        a->operation = NULL;
     a->user->answered(a->ctx, answer);
 }
 
@@ -104,8 +105,14 @@ static void take_failure(struct agent *a, const struct rose_event *event)
     tell(a, &answer);
 }
 
+void *agent_tag(const struct agent *a)
+{
+    return a->tag;
+}
+
 void agent_take_outcome(struct agent *a, const struct rose_event *event)
 {
+    a->tag = event->invocation->ctx;
     switch (event->type) {
     case ROSE_EV_RESULT:
         buf_reset(&a->result);

@@ -213,6 +213,14 @@ void agent_abort(struct agent *a, const char *why)
     link_wake(&a->link);
 }
 
+void agent_resume(struct agent *a)
+{
+    link_hold(&a->link, true);
+    if (a->link.io->ops->update_now)
+        a->link.io->ops->update_now(a->link.io);
+    link_hold(&a->link, false);
+}
+
 void agent_free(struct agent **a)
 {
     if (!*a)

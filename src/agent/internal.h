@@ -17,6 +17,8 @@ struct agent {
     int64_t messages_waiting;
 
     const struct rose_operation *operation; /* ours that is open, or NULL */
+    unsigned invocations;                   /* of that operation that are open */
+    void *tag;                              /* of the one whose outcome is being read */
     struct buf prefix;                      /* of a submission, as far as it has not left */
     struct ipm_source rest;
     uint64_t rest_sent;

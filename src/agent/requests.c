@@ -16,18 +16,19 @@ static int begun(struct agent *a, const struct rose_operation *operation, int er
 {
     if (!error)
         a->operation = operation;
+    a->invocations += !error;
     link_wake(&a->link);
     return error;
 }
 
 /* error is that of writing the argument, which is freed here. */
 static int invoke_written(struct agent *a, const struct rose_operation *operation,
-                          struct buf *argument, int error)
+                          struct buf *argument, void *tag, int error)
 {
-    if (!error && !is_ready(a))
+    if (!error && !is_ready(a) && !(tag && a->operation == operation))
         error = X4_ESTATE;
     if (!error)
-        error = begun(a, operation, rose_invoke(a->link.rose, operation, buf_view(argument), NULL));
+        error = begun(a, operation, rose_invoke(a->link.rose, operation, buf_view(argument), tag));
     buf_wipe(argument);
     return error;
 }
@@ -37,7 +38,7 @@ int agent_invoke(struct agent *a, const struct rose_operation *operation, const 
     struct buf encoded;
 
     buf_init(&encoded, LIMIT_ENVELOPE);
-    return invoke_written(a, operation, &encoded,
+    return invoke_written(a, operation, &encoded, NULL,
                           ber_encode(operation->argument, argument, &encoded, NULL));
 }
 
@@ -88,7 +89,8 @@ int agent_probe(struct agent *a, const struct mts_envelope *envelope)
     struct buf encoded;
 
     buf_init(&encoded, LIMIT_ENVELOPE);
-    return invoke_written(a, &p3_probe_submission, &encoded, p3_probe_argument(envelope, &encoded));
+    return invoke_written(a, &p3_probe_submission, &encoded, NULL,
+                          p3_probe_argument(envelope, &encoded));
 }
 
 struct mts_credentials agent_credentials(struct slice password)
@@ -175,7 +177,7 @@ int agent_list(struct agent *a, const struct agent_selection *selection,
     return agent_invoke(a, &ms_list, &argument);
 }
 
-int agent_fetch(struct agent *a, int64_t number)
+int agent_fetch(struct agent *a, int64_t number, void *tag)
 {
     static const enum ms_attribute_id whole[] = {MS_ATTR_MESSAGE_DELIVERY_ENVELOPE,
                                                  MS_ATTR_REPORT_DELIVERY_ENVELOPE,
@@ -184,8 +186,11 @@ int agent_fetch(struct agent *a, int64_t number)
     struct ms_attribute_selection room[COUNT];
     const struct ms_fetch_argument argument = {.item = {.which = MS_BY_NUMBER, .number = number},
                                                .requested = requested(whole, COUNT, room)};
+    struct buf encoded;
 
-    return agent_invoke(a, &ms_fetch, &argument);
+    buf_init(&encoded, LIMIT_ENVELOPE);
+    return invoke_written(a, &ms_fetch, &encoded, tag,
+                          ber_encode(ms_fetch.argument, &argument, &encoded, NULL));
 }
 
 int agent_delete(struct agent *a, int64_t number)

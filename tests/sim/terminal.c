@@ -75,8 +75,8 @@ static void retrieve(struct sim_terminal *t)
     case SIM_REGISTERING: error = agent_register_alert(t->agent, 1, true); break;
     case SIM_WAITING: error = agent_summarize(t->agent, &all); break;
     case SIM_LISTING: error = agent_list(t->agent, &some, &wanted, 1); break;
-    case SIM_FETCHING: error = agent_fetch(t->agent, t->listed[0]); break;
-    case SIM_FETCHING_CHILD: error = agent_fetch(t->agent, t->child); break;
+    case SIM_FETCHING: error = agent_fetch(t->agent, t->listed[0], NULL); break;
+    case SIM_FETCHING_CHILD: error = agent_fetch(t->agent, t->child, NULL); break;
     case SIM_DELETING: error = agent_delete(t->agent, t->listed[0]); break;
     }
     if (error && error != X4_ESTATE) /* That is the answer of an association that is ending. */

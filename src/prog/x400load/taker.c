@@ -68,7 +68,7 @@ static void take_next(struct taker *t)
     else if (t->listed[t->at] == t->fetched)
         expect(t, agent_delete(t->agent, t->listed[t->at++]));
     else
-        expect(t, agent_fetch(t->agent, t->listed[t->at]));
+        expect(t, agent_fetch(t->agent, t->listed[t->at], NULL));
 }
 
 /* Returns whether there may be more to take. */

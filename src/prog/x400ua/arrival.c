@@ -92,6 +92,18 @@ void arrival_set_envelope(struct arrival *a, const struct agent_object *object)
         fail(a);
 }
 
+void arrival_take_fetched(void *arrival, const struct agent_answer *outcome)
+{
+    const struct ms_fetch_result *result = outcome->result;
+    struct arrival *a = arrival;
+
+    if (!outcome->object)
+        return;
+    arrival_set_envelope(a, outcome->object);
+    if (outcome->object->report && !outcome->object->content_len)
+        agent_attribute(result->entry, MS_ATTR_CHILD_SEQUENCE_NUMBERS, &a->arena, &a->returned);
+}
+
 void arrival_clear(struct arrival *a)
 {
     DIR *hidden = a->hidden ? opendir(a->hidden) : NULL;

@@ -21,7 +21,9 @@ struct arrival {
     char *hidden;  /* the folder that is being filled, or NULL */
     FILE *content; /* NULL: nothing has come yet */
     struct slice envelope;
-    json_t *entry; /* its description; NULL: the envelope has not come */
+    json_t *entry;    /* its description; NULL: the envelope has not come */
+    int64_t returned; /* the child entry that has a report's returned content; 0: none */
+    bool is_awaited;  /* It is the tag of an open fetch. */
     bool has_failed;
 };
 
@@ -29,6 +31,8 @@ struct arrival {
 bool arrival_prepare(struct arrival *a);
 bool arrival_put(struct arrival *a, struct slice content);
 void arrival_set_envelope(struct arrival *a, const struct agent_object *object);
+/* The same from the answer to a fetch, if that has an object. */
+void arrival_take_fetched(void *arrival, const struct agent_answer *outcome);
 /* Shows it, or keeps it and says so. True: whatever was to be kept is on disk. */
 bool arrival_finish(struct arrival *a);
 /* Removes what has not been kept, and frees all memory. The next one may follow. */

@@ -14,6 +14,7 @@
 enum {
     PAGE = 250, /* entries of one list operation */
     DELETED_AT_ONCE = 32,
+    AHEAD = ROSE_INVOCATIONS, /* fetches that are under way */
     GLANCED_MAX = 256 * 1024, /* Of a longer content, --ats-fields asks only for the heading. */
     /* Other user agents keep their registrations, which have 1 by default. Some decoders take no
        more than 128. */
@@ -50,7 +51,12 @@ static void take_page(void *ctx, const struct agent_answer *outcome)
     page->has_more = page->next > from && (result->next.present || result->entries.count >= PAGE);
 }
 
-typedef int visit_fn(struct ctl *ctl, const json_t *entry, void *ctx);
+static json_int_t number_at(const json_t *entries, size_t i)
+{
+    return x4_json_int(json_array_get(entries, i), "number");
+}
+
+typedef int visit_fn(struct ctl *ctl, const json_t *entries, size_t i, void *ctx);
 typedef int page_end_fn(struct ctl *ctl, void *ctx);
 
 /* Visits the entries that the options select, with so many of listed_attributes. */
@@ -79,7 +85,7 @@ static int visit_selected(struct ctl *ctl, size_t attributes, visit_fn *visit,
         }
         for (size_t i = 0; status == EXIT_DONE && left > 0 && i < json_array_size(page.entries);
              i++, left--)
-            status = visit(ctl, json_array_get(page.entries, i), ctx);
+            status = visit(ctl, page.entries, i, ctx);
         if (status == EXIT_DONE && page_end)
             status = page_end(ctl, ctx);
     }
@@ -91,6 +97,7 @@ static int visit_selected(struct ctl *ctl, size_t attributes, visit_fn *visit,
 static int visit_named(struct ctl *ctl, visit_fn *visit, void *ctx)
 {
     const struct args *args = &ctl->args;
+    json_t *entries;
     int status;
 
     for (size_t i = 0; i < args->word_count; i++) {
@@ -99,12 +106,16 @@ static int visit_named(struct ctl *ctl, visit_fn *visit, void *ctx)
                             args->word[i]);
     }
     status = session_open(&ctl->session, AGENT_P7);
+    entries = json_array();
     for (size_t i = 0; status == EXIT_DONE && i < args->word_count; i++) {
         json_t *entry = json_pack("{s:I}", "number", strtoll(args->word[i], NULL, 10));
 
-        status = entry ? visit(ctl, entry, ctx) : complain(EXIT_TEMPORARY, "out of memory");
-        json_decref(entry);
+        if (json_array_append_new(entries, entry) != 0)
+            status = complain(EXIT_TEMPORARY, "out of memory");
     }
+    for (size_t i = 0; status == EXIT_DONE && i < args->word_count; i++)
+        status = visit(ctl, entries, i, ctx);
+    json_decref(entries);
     return status;
 }
 
@@ -181,8 +192,9 @@ static int add_ats(struct session *s, json_t *entry)
     return status == EXIT_REFUSED ? EXIT_DONE : status;
 }
 
-static int list_entry(struct ctl *ctl, const json_t *listed, void *table)
+static int list_entry(struct ctl *ctl, const json_t *entries, size_t i, void *table)
 {
+    const json_t *listed = json_array_get(entries, i);
     const bool is_message = !entry_is_report(listed) && !json_object_get(listed, "notification");
     json_t *entry = json_deep_copy(listed);
     const int status = is_message && args_option(&ctl->args, "ats-fields")
@@ -207,10 +219,10 @@ int cmd_list(struct ctl *ctl)
 
 /* ---- delete and fetch ------------------------------------------------------------------------ */
 
-static int delete_entry(struct ctl *ctl, const json_t *entry, void *ctx)
+static int delete_entry(struct ctl *ctl, const json_t *entries, size_t i, void *ctx)
 {
     struct session *s = &ctl->session;
-    const json_int_t number = x4_json_int(entry, "number");
+    const json_int_t number = number_at(entries, i);
     const int status = session_await(s, agent_delete(s->agent, number), NULL, NULL);
 
     (void)ctx;
@@ -226,45 +238,70 @@ int cmd_delete(struct ctl *ctl)
 }
 
 struct fetching {
-    struct arrival arrival;
-    int64_t returned; /* the child entry that has a report's returned content; 0: none */
+    struct arrival arrivals[AHEAD]; /* Entry i of a page is at index i % AHEAD. */
+    bool has_overlapped;            /* on this association */
     int64_t count;
     bool has_skipped;               /* an entry that the store would not give */
     int64_t saved[DELETED_AT_ONCE]; /* the entries that are on disk, and still to be deleted */
     size_t saved_count;
 };
 
-static void take_fetched(void *ctx, const struct agent_answer *outcome)
+/* Asks for entry i and those behind it, so that their round trips overlap. */
+static void ask_ahead(struct session *s, const json_t *entries, size_t i, struct fetching *f)
 {
-    const struct ms_fetch_result *result = outcome->result;
-    struct fetching *f = ctx;
+    const size_t count = s->is_serial ? 0 : json_array_size(entries);
 
-    if (!outcome->object)
-        return;
-    arrival_set_envelope(&f->arrival, outcome->object);
-    if (outcome->object->report && !outcome->object->content_len)
-        agent_attribute(result->entry, MS_ATTR_CHILD_SEQUENCE_NUMBERS, &f->arrival.arena,
-                        &f->returned);
+    for (size_t n = i ? i + AHEAD - 1 : 0; count > 1 && n < count && n < i + AHEAD; n++) {
+        struct arrival *a = &f->arrivals[n % AHEAD];
+
+        a->is_awaited = agent_fetch(s->agent, number_at(entries, n), a) == X4_OK;
+        f->has_overlapped = true;
+    }
 }
 
-static int download(struct ctl *ctl, json_int_t number, struct fetching *f)
+/* Every other operation is made alone, so it waits for the open fetches. */
+static void await_all(struct session *s, struct fetching *f)
 {
-    struct session *s = &ctl->session;
+    for (size_t i = 0; i < AHEAD; i++)
+        session_await_arrival(s, &f->arrivals[i]);
+}
+
+/* A store that takes one operation at a time may abort at the second, or ignore it, so it gets one
+ * more association. A later end is rather a failure of the store, after which the numbers that we
+ * were about to delete might be those of other entries. False: the new bind has failed. */
+static bool go_on_alone(struct session *s, struct fetching *f)
+{
+    await_all(s, f);
+    if (!s->has_ended || s->is_interrupted || !f->has_overlapped ||
+        (f->saved_count && f->count > AHEAD))
+        return true;
+    complain(0, "%s; trying again with one operation at a time", s->end_text);
+    f->has_overlapped = false;
+    s->is_serial = true;
+    return session_rebind(s);
+}
+
+/* What has not come ahead is asked for alone, and only that failure counts. */
+static int download(struct session *s, json_int_t number, struct arrival *a, struct fetching *f)
+{
     int status;
 
-    arrival_clear(&f->arrival);
-    f->returned = 0;
-    s->arrival = &f->arrival;
-    status = session_await(s, agent_fetch(s->agent, number), take_fetched, f);
-    if (status == EXIT_DONE && f->returned)
-        status = session_await(s, agent_fetch(s->agent, f->returned), NULL, NULL);
+    session_await_arrival(s, a);
+    status = (a->entry && !a->returned) || go_on_alone(s, f) ? EXIT_DONE : EXIT_TEMPORARY;
+    s->arrival = a;
+    if (status == EXIT_DONE && !a->entry) {
+        arrival_clear(a);
+        status = session_await(s, agent_fetch(s->agent, number, NULL), arrival_take_fetched, a);
+    }
+    if (status == EXIT_DONE && a->returned)
+        status = session_await(s, agent_fetch(s->agent, a->returned, NULL), NULL, NULL);
     s->arrival = NULL;
     if (status != EXIT_DONE)
         return complain(status, "entry %lld cannot be fetched: %s", number, s->failure);
-    if (!f->arrival.entry)
+    if (!a->entry)
         return complain(EXIT_REFUSED, "entry %lld has not come as a whole message or report",
                         number);
-    json_object_set_new(f->arrival.entry, "number", json_integer(number));
+    json_object_set_new(a->entry, "number", json_integer(number));
     return EXIT_DONE;
 }
 
@@ -278,6 +315,7 @@ static int delete_saved(struct ctl *ctl, void *ctx)
     const struct ms_delete_argument all = {
         .items = {.which = MS_BY_NUMBER, .numbers = {f->saved, count}}};
 
+    await_all(s, f);
     f->saved_count = 0;
     if (count > 0 && s->has_ended)
         return complain(EXIT_TEMPORARY, "saved entries cannot be deleted: %s", s->end_text);
@@ -294,24 +332,28 @@ static int delete_saved(struct ctl *ctl, void *ctx)
     return EXIT_DONE;
 }
 
-static int fetch_entry(struct ctl *ctl, const json_t *entry, void *ctx)
+static int fetch_entry(struct ctl *ctl, const json_t *entries, size_t i, void *ctx)
 {
-    const json_int_t number = x4_json_int(entry, "number");
+    const json_int_t number = number_at(entries, i);
     struct fetching *f = ctx;
-    int status = download(ctl, number, f);
+    struct arrival *a = &f->arrivals[i % AHEAD];
+    int status;
 
+    ask_ahead(&ctl->session, entries, i, f);
+    status = download(&ctl->session, number, a, f);
+    if (status == EXIT_DONE && f->count++ && !ctl->json && !a->folder)
+        putchar('\n');
+    if (status == EXIT_DONE && !arrival_finish(a))
+        status = EXIT_TEMPORARY;
+    arrival_clear(a);
     f->has_skipped |= status == EXIT_REFUSED;
     if (status != EXIT_DONE) /* One bad entry must not hold up those behind it. */
         return status == EXIT_REFUSED ? EXIT_DONE : status;
-    if (f->count++ && !ctl->json && !f->arrival.folder)
-        putchar('\n');
-    if (!arrival_finish(&f->arrival))
-        return EXIT_TEMPORARY;
     if (ferror(stdout)) /* Nobody would see the next ones, which would count as fetched. */
         return complain(EXIT_REFUSED, "writing to standard output failed");
     if (!args_option(&ctl->args, "delete"))
         return EXIT_DONE;
-    assert(f->arrival.folder && f->saved_count < DELETED_AT_ONCE);
+    assert(a->folder && f->saved_count < DELETED_AT_ONCE);
     f->saved[f->saved_count++] = number;
     return f->saved_count == DELETED_AT_ONCE ? delete_saved(ctl, f) : EXIT_DONE;
 }
@@ -319,24 +361,30 @@ static int fetch_entry(struct ctl *ctl, const json_t *entry, void *ctx)
 int cmd_fetch(struct ctl *ctl)
 {
     const struct args *args = &ctl->args;
-    struct fetching f = {.arrival = {.folder = args_option(args, "into"),
-                                     .json = ctl->json,
-                                     .shows_envelope = args_option(args, "envelope")}};
+    struct arrival blank = {.folder = args_option(args, "into"),
+                            .json = ctl->json,
+                            .shows_envelope = args_option(args, "envelope")};
+    struct fetching f = {.count = 0};
     int status;
 
     if ((args->word_count > 0) + !!args_option(args, "new") + !!args_option(args, "all") != 1)
         return complain(EXIT_USAGE, "give either numbers of entries, or --new, or --all");
-    if (args_option(args, "delete") && !f.arrival.folder)
+    if (args_option(args, "delete") && !blank.folder)
         return complain(EXIT_USAGE, "--delete needs --into, because attachments are not shown");
-    if (!arrival_prepare(&f.arrival))
+    if (!arrival_prepare(&blank))
         return EXIT_USAGE;
+    for (size_t i = 0; i < AHEAD; i++)
+        f.arrivals[i] = blank;
+    /* What a store has sent is no longer new, so a crash would hide all that was under way. */
+    ctl->session.is_serial = args_option(args, "new");
     status = args->word_count ? visit_named(ctl, fetch_entry, &f)
                               : visit_selected(ctl, 1, fetch_entry, delete_saved, &f);
     if (status == EXIT_DONE)
         status = delete_saved(ctl, &f);
-    else if (!ctl->session.has_ended)
+    else if (ctl->session.agent && !ctl->session.has_ended)
         delete_saved(ctl, &f);
-    arrival_clear(&f.arrival);
+    for (size_t i = 0; i < AHEAD; i++)
+        arrival_clear(&f.arrivals[i]);
     if (status == EXIT_DONE && f.has_skipped)
         return EXIT_REFUSED;
     if (status == EXIT_DONE && !f.count && !ctl->json)
@@ -344,11 +392,11 @@ int cmd_fetch(struct ctl *ctl)
     return status;
 }
 
-static int acknowledge_entry(struct ctl *ctl, const json_t *entry, void *ctx)
+static int acknowledge_entry(struct ctl *ctl, const json_t *entries, size_t i, void *ctx)
 {
     struct fetching *f = ctx;
-    struct arrival *a = &f->arrival;
-    const int status = download(ctl, x4_json_int(entry, "number"), f);
+    struct arrival *a = f->arrivals;
+    const int status = download(&ctl->session, number_at(entries, i), a, f);
 
     if (status != EXIT_DONE)
         return status;
@@ -365,7 +413,7 @@ int cmd_acknowledge(struct ctl *ctl)
     if (!value_is_id(ctl->args.word[0]))
         return acknowledge_saved(ctl, ctl->args.word[0]);
     status = visit_named(ctl, acknowledge_entry, &f);
-    arrival_clear(&f.arrival);
+    arrival_clear(f.arrivals);
     return status;
 }
 

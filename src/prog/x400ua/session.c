@@ -31,7 +31,15 @@ static void on_bound(void *ctx)
 static void on_answered(void *ctx, const struct agent_answer *answer)
 {
     struct session *s = ctx;
+    struct arrival *tag = agent_tag(s->agent);
 
+    if (tag) {
+        s->is_serial |= answer->failure && (!answer->error_code || answer->is_temporary);
+        tag->is_awaited = false;
+        arrival_take_fetched(tag, answer);
+        io_uv_stop(s->io);
+        return;
+    }
     s->error_code = answer->error_code;
     if (answer->failure) {
         set_outcome(s, answer->is_temporary ? EXIT_TEMPORARY : EXIT_REFUSED, answer->failure);
@@ -45,8 +53,9 @@ static void on_answered(void *ctx, const struct agent_answer *answer)
 static void on_content(void *ctx, struct slice octets)
 {
     struct session *s = ctx;
+    struct arrival *to = agent_tag(s->agent) ? agent_tag(s->agent) : s->arrival;
 
-    if (s->arrival && !arrival_put(s->arrival, octets))
+    if (to && !arrival_put(to, octets))
         agent_abort(s->agent, "a content could not be written");
 }
 
@@ -136,6 +145,17 @@ int session_await(struct session *s, int requested, session_take_fn *take, void 
     if (!s->is_answered)
         set_outcome(s, s->end_status, s->end_text);
     return s->status;
+}
+
+void session_await_arrival(struct session *s, struct arrival *tag)
+{
+    if (!s->has_ended)
+        agent_resume(s->agent);
+    s->is_late = false;
+    s->io->ops->timer_set(s->timer, 0);
+    while ((tag->is_awaited || !s->is_late) && !s->has_ended)
+        io_uv_run(s->io);
+    tag->is_awaited = false;
 }
 
 int session_complain(const struct session *s, int status, const char *subject, const char *done)
@@ -249,6 +269,7 @@ static int bind_at(struct session *s, const struct io_addr *address, enum agent_
         on_bound,     on_answered,     on_content, s->delivered ? on_delivered : NULL,
         on_discarded, on_notification, on_ended};
     status = session_await(s, agent_open(s->io, &params, &s->user, s, &s->agent), NULL, NULL);
+    s->has_ended |= !s->agent;
     return s->agent ? status : EXIT_NO_DAEMON;
 }
 
@@ -268,9 +289,9 @@ int session_open(struct session *s, enum agent_protocol protocol)
     if (io_uv_signal(s->io, SIGINT, on_signal, s) || io_uv_signal(s->io, SIGTERM, on_signal, s))
         return complain(EXIT_TEMPORARY, "out of memory");
     status = EXIT_NO_DAEMON;
-    for (unsigned i = 0; i < s->address_count && status == EXIT_NO_DAEMON && !s->is_interrupted;
-         i++)
-        status = bind_at(s, &s->addresses[i], protocol);
+    s->addresses_tried = 0;
+    while (s->addresses_tried < s->address_count && status == EXIT_NO_DAEMON && !s->is_interrupted)
+        status = bind_at(s, &s->addresses[s->addresses_tried++], protocol);
     if (status != EXIT_DONE)
         complain(0, "cannot bind to %s over %s: %s", s->profile->server,
                  protocol == AGENT_P3 ? "P3" : "P7", s->failure);
@@ -279,6 +300,11 @@ int session_open(struct session *s, enum agent_protocol protocol)
             0,
             "if the mailbox admits only P3, or only sending, use --protocol p3 with setup or send");
     return status;
+}
+
+bool session_rebind(struct session *s)
+{
+    return bind_at(s, &s->addresses[s->addresses_tried - 1], AGENT_P7) == EXIT_DONE;
 }
 
 void session_close(struct session *s)

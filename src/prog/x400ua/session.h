@@ -21,6 +21,7 @@ struct session {
     bool has_tls;
     bool is_interrupted; /* by SIGINT or SIGTERM */
     bool has_ended;
+    bool is_serial; /* Operations must not overlap, as when the server has turned one down. */
     char end_text[LIMIT_EVENT_TEXT];
     int64_t error_code; /* of the last operation */
     char failure[LIMIT_EVENT_TEXT];
@@ -29,7 +30,7 @@ struct session {
     struct io *io;
     struct io_timer *timer;
     struct io_addr addresses[SESSION_ADDRESSES];
-    unsigned address_count;
+    unsigned address_count, addresses_tried;
     struct tls_bundle *trusted;
     struct tls_expected expected;
     struct agent_user user;
@@ -41,6 +42,10 @@ struct session {
 
 /* Binds, unless that has been done. Returns the exit status, after a message if it has failed. */
 int session_open(struct session *s, enum agent_protocol protocol);
+/* Binds to the same message store again after the end. False: see s->failure. */
+bool session_rebind(struct session *s);
+/* Lets all requests leave, and waits until the fetch with this tag, if there is one, is over. */
+void session_await_arrival(struct session *s, struct arrival *tag);
 /* Waits for the outcome of a request to the agent, whose return value is passed in. take, which may
  * be NULL, gets the answer if it is a success. Returns an exit status, and leaves it to the caller
  * to print s->failure. */

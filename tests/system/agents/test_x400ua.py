@@ -142,6 +142,106 @@ def test_entries_are_deleted_together_or_else_one_by_one(scripted):
     alice.end()
 
 
+def give(server, number, invoked=None):
+    """Answers a fetch, which must be for that entry. Its content is its number."""
+    envelope = tlv(0x30, *(member.encoded() for member in value('p3-deliver').members[:-1]))
+    attributes = tlv(0x31, tlv(0x30, p7.ENVELOPE, tlv(0x30, envelope)),
+                     tlv(0x30, p7.CONTENT, tlv(0x30, tlv(4, b'%d' % number))))
+    result = tlv(0x31, tlv(0xa0, tlv(0x30, integer(number), attributes)))
+    assert server.answer(p7.FETCH, result, invoked).find(2).number() == number
+
+
+def see_taken(server, alice, numbers):
+    assert [n.number() for n in server.answer(p7.DELETE, rose.NULL).members[0].members[0].members] == numbers
+    server.release()
+    told = [json.loads(line) for line in alice.end().splitlines()]
+    assert [one['number'] for one in told] == numbers
+    assert [int((alice.home / one['folder'] / 'content.ber').read_text()) for one in told] == numbers
+    assert len(list(alice.home.glob('in/message-*'))) == len(numbers)
+
+
+TAKE = '--into', 'in', '--delete', '--json'
+
+
+def test_eight_fetches_are_under_way_and_may_be_answered_in_any_order(scripted):
+    server, alice = scripted
+    alice.start('fetch', *range(1, 17), *TAKE)
+    server.accept()
+    for first in 1, 9:
+        for number, invoked in reversed([(first + n, server.expect(p7.FETCH)) for n in range(8)]):
+            give(server, number, invoked)
+    see_taken(server, alice, [*range(1, 17)])
+
+
+@pytest.mark.parametrize('habit', ['rejects', 'is busy', 'hangs up', 'ignores'])
+def test_a_store_that_takes_one_operation_at_a_time(scripted, habit):
+    server, alice = scripted
+    alice.start('fetch', *range(1, 11), *TAKE, '--timeout', 4 if habit == 'ignores' else HANGS)
+    server.accept()
+    first = server.expect(p7.FETCH)
+    for _ in range(7):
+        if habit == 'is busy':
+            server.refuse(p7.FETCH, 27, tlv(0x31, tlv(0xa0, integer(0))))
+        else:
+            (server.reject if habit == 'rejects' else server.expect)(p7.FETCH)
+    give(server, 1, first)
+    if habit in ('hangs up', 'ignores'):
+        server.expect(p7.FETCH)
+        if habit == 'ignores':
+            assert server.receive()[0] == rose.AB
+        server.accept()
+    for number in range(2, 11):
+        give(server, number)
+    see_taken(server, alice, [*range(1, 11)])
+
+
+@pytest.mark.parametrize('answered', [0, 1, 9, 17])
+@pytest.mark.parametrize('is_killed', [True, False])
+def test_fetching_is_repeated_after_a_kill_or_a_broken_line(scripted, answered, is_killed):
+    server, alice = scripted
+    numbers = [*range(1, 21)]
+    process = alice.start('fetch', *numbers, *TAKE)
+    server.accept()
+    for number in numbers[:answered]:
+        give(server, number)
+        assert json.loads(process.stdout.readline())['number'] == number
+    server.expect(p7.FETCH)
+    give(server, answered + 2)
+    if is_killed:
+        process.kill()
+    elif answered <= 8:  # So early, the store gets a second chance, but no third.
+        server.accept()
+        server.expect(p7.FETCH)
+    server.hang_up()
+    alice.end(-9 if is_killed else TEMPORARY)
+    assert is_killed or len(os.listdir(alice.home / 'in')) == answered
+    alice.start('fetch', *numbers, *TAKE)
+    server.accept()
+    for number in numbers:
+        give(server, number)
+    see_taken(server, alice, numbers)
+
+
+def test_long_entries_and_reports_among_others(office, people):
+    ann = people[0]
+    office.start()
+    sender, texts = office.p3('bob'), [f'{n} ' * (20 if n % 9 else 70000) for n in range(36)]
+    heading = tlv(0x31, tlv(0x6b, tlv(0x13, b'1')))
+    contents = [tlv(0xa0, heading, tlv(0x30, tlv(0xa0, tlv(0x31), ia5(text)))) for text in texts]
+    for n, content in enumerate(contents):
+        sender.submit([office.user('ann')], content=content)
+        if n == 3:
+            ann('send', '--to', 'No Body', '--subject', 'Lost', '--return-content')
+    wait_for(lambda: len(office.mta.entries('ann')) == 37, 'all have come')
+    ann('fetch', '--new', prefix=['sh', '-c', 'exec "$@" >/dev/full', 'sh'], status=REFUSED)
+    assert len(ann.json('list', '--new')) >= 36, 'new entries are not asked for ahead'
+    told = ann.json('fetch', '--all', '--into', 'in', '--delete')
+    assert [one['subject'] for one in told if one['kind'] == 'report'] == ['Lost']
+    assert contents == [(ann.home / one['folder'] / 'content.ber').read_bytes()
+                        for one in told if one['kind'] == 'message']
+    assert not office.mta.entries('ann')
+
+
 def test_mail_over_p3(office, people):
     ann, bob = people
     office.start()
@@ -225,6 +325,7 @@ def test_mistakes_are_named(scripted):
             ('list --server 127.0.0.1:99999', PROFILE, 'HOST:PORT'), ('list --user ann', PROFILE, 'whole'),
             ('list --s-selector 0x1', PROFILE, 'hex'), (f'receive {alice.profile}', USAGE, 'cannot write'),
             ('list --protocol p3', USAGE, 'needs P7'), ('receive in --protocol p7', USAGE, 'needs P3'),
+            ('fetch 1 x', USAGE, 'not the number'), ('fetch --all --trust-anchors gone', PROFILE, 'gone'),
             ('list --timeout 1', UNREACHABLE, server.address)]:
         assert hint in alice(*words.split(), status=status)
     alice.profile.write_text('password: secret\n')

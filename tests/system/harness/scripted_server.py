@@ -5,7 +5,7 @@ import socket
 from .ber import decode, integer, tlv
 from .mta import WAIT, spared
 from .p1client import AC, BER_SYNTAX, DN, FN, GT, PI_USER_DATA, Transport, item, items, pdv
-from .rose import DUPLEX, ERROR, INVOKE, PI_REQUIREMENTS, RESULT, invocation, read_pdu
+from .rose import DUPLEX, ERROR, INVOKE, PI_REQUIREMENTS, REJECT, RESULT, invocation, read_pdu
 
 
 class ScriptedServer(Transport):
@@ -46,8 +46,8 @@ class ScriptedServer(Transport):
         assert (invoked.kind, invoked.code) == (INVOKE, operation)
         return invoked
 
-    def answer(self, operation, result):
-        invoked = self.expect(operation)
+    def answer(self, operation, result, invoked=None):
+        invoked = invoked or self.expect(operation)
         pdu = tlv(RESULT, integer(invoked.id), tlv(0x30, integer(operation), result))
         self.send(GT + GT + pdv(invoked.context, pdu))
         return invoked.value
@@ -55,6 +55,11 @@ class ScriptedServer(Transport):
     def refuse(self, operation, error, parameter):
         invoked = self.expect(operation)
         self.send(GT + GT + pdv(invoked.context, tlv(ERROR, integer(invoked.id), integer(error), parameter)))
+
+    def reject(self, operation):
+        """For lack of resources."""
+        invoked = self.expect(operation)
+        self.send(GT + GT + pdv(invoked.context, tlv(REJECT, integer(invoked.id), integer(3, 0x81))))
 
     def invoke(self, syntax, operation, argument):
         context = self.contexts[bytes([0x56, 0, 2, syntax])]
