@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What user agents cost x400d: many that poll, "list new" in a large mailbox, submission beside P1, and a
-large message. Each part has a daemon of its own."""
+"""What user agents cost x400d: many that poll, "list new" in a large mailbox, submission beside P1, a
+large message, and fetching from afar. Each part has a daemon of its own."""
 import argparse
+import concurrent.futures
 import filecmp
 import json
 import os
@@ -15,7 +16,7 @@ from typing import Any, NamedTuple
 import measure
 import x400
 
-POLL_SECONDS, NEW_ENTRIES, SESSIONS = 2, 10, 10
+POLL_SECONDS, NEW_ENTRIES, SESSIONS, ROUND_TRIP_MS = 2, 10, 10, 50
 PASSWORD, HASH = 'secret', '$y$j75$abcdefgh$uMUXG79B2cFpoAYyDccUnsaH/aGTyBYMlnQidzyag01'
 
 
@@ -172,13 +173,51 @@ def large_message(arguments: argparse.Namespace, directory: pathlib.Path) -> Ite
         raise RuntimeError('the file has changed on its way')
 
 
+def fetch_from_afar(build: pathlib.Path, release: pathlib.Path, directory: pathlib.Path, count: int) -> float:
+    """The seconds that x400ua of release needs to save and delete so many entries of its x400d."""
+    from harness.netns import Network
+    with Network(server='10.77.0.1', user='10.77.0.2') as network, network.inside('server'):
+        network.move_away(['user'], ROUND_TRIP_MS)
+        office, address = Office(build, directory, 1), network.hosts['server']
+        office.site['objects'][f'{office.here.server}/cn=Users'] |= {'local-addresses': [address],
+                                                                     'tls': 'off'}
+        office.mta.write_site(office.site)
+        office.daemon = release / 'src/prog/x400d/x400d'
+        with office, network.inside('user'):
+            with network.inside('server'):
+                office.fill('u1', count)
+            start = time.monotonic()
+            told = subprocess.check_output(
+                [release / 'src/prog/x400ua/x400ua', 'fetch', '--all', '--into', 'in', '--delete', '--json',
+                 '--profile', './none', '--tls', 'off', '--server', f'{address}:{office.port}',
+                 '--user', office.here.user('u1')], cwd=directory, env={'X400UA_PASSWORD': PASSWORD})
+            seconds = time.monotonic() - start
+            if ([json.loads(line)['number'] for line in told.splitlines()] != [*range(1, count + 1)]
+                    or len(os.listdir(directory / 'in')) != count or office.mta.entries('u1')):
+                raise RuntimeError('not every entry was taken once and in order')
+    return seconds
+
+
+def fetching(arguments: argparse.Namespace, directory: pathlib.Path) -> Iterator[Figure]:
+    """The builds run side by side, because they mostly wait."""
+    count = 250 if arguments.quick else 1000
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        ours, *others = [pool.submit(fetch_from_afar, arguments.build, release, directory / str(n), count)
+                         for n, release in enumerate([arguments.build, arguments.against]) if release]
+    yield Figure(f'x400ua fetches {count:,} entries over {ROUND_TRIP_MS} ms: s', ours.result())
+    for other in others:
+        yield Figure('its rate, as a ratio to that of the other build', other.result() / ours.result())
+
+
 def bench(arguments: argparse.Namespace, scratch: str,
           say: Callable[[str], None]) -> tuple[dict[str, Any], str]:
     figures: list[Figure] = []
     if arguments.quick:
         arguments.rounds = 1
-    for part in polling, listing, submitting, large_message:
-        if arguments.only in part.__name__:
+    for part in polling, listing, submitting, large_message, fetching:
+        if part is fetching and os.geteuid():
+            say('fetching is left out, because it needs root')
+        elif arguments.only in part.__name__:
             say(part.__name__)
             figures += part(arguments, pathlib.Path(scratch, part.__name__))
     return summary(figures)

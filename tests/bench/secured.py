@@ -11,13 +11,16 @@ import x400
 from measure import KIB, MIB
 
 COUNTS = {KIB: 3000, MIB: 80}
-SESSIONS, OPENS = 10, 40
+SESSIONS, OPENS = 10, 100
+OPENING = 'opening an association'
 
 
-def run(build, directory, with_tls):
-    """{case: (seconds, CPU of both MTAs) for each message or association}"""
+def run(build, directory, with_tls, release=None):
+    """{case: (seconds, CPU of both MTAs) for each message or association}. With the x400d of another
+    release, only associations are opened."""
     first = x400.Relay(build, directory / 'first')
     from harness import mta, pki, site
+    first.daemon = (release or build) / 'src/prog/x400d/x400d'
     ca = pki.Certificate(directory, 'root', pki.AUTHORITY)
     here, there = first.mta.place, site.Place('second')
     between = {'tls': 'required' if with_tls else 'off'}
@@ -36,12 +39,13 @@ def run(build, directory, with_tls):
     out = {}
     with first, contextlib.ExitStack() as stack:
         stack.callback(second.kill)
-        second.start()
+        second.spawn(first.daemon)
+        mta.wait_for(second.answers, 'x400d answers')
         before = cpu()
         for _ in range(OPENS):
             first.mta.ctl('ping', here.connector(there))
-        out['opening an association'] = (None, (cpu() - before) / OPENS)
-        for size, count in COUNTS.items():
+        out[OPENING] = (None, (cpu() - before) / OPENS)
+        for size, count in () if release else COUNTS.items():
             before = cpu()
             seconds = first.measure(size, SESSIONS, count)['seconds']
             out[f'a message of {measure.size_name(size)}'] = (seconds / count, (cpu() - before) / count)
@@ -59,12 +63,25 @@ def row(case, rounds):
     return [case, *times, ratio(1), ratio(0) if rounds[0]['tls'][case][0] else '']
 
 
+def surcharge(one):
+    return one['tls'][OPENING][1] - one['plain'][OPENING][1]
+
+
 def bench(arguments, scratch, say):
-    rounds = []
+    def both(n, release=None):
+        return {kind: run(arguments.build, pathlib.Path(scratch, kind), kind == 'tls', release)
+                for kind in sorted(('plain', 'tls'), reverse=n % 2)}
+
+    rounds, others = [], []
     for n in range(1 if arguments.quick else arguments.rounds):
         say(f'round {n + 1}, load {os.getloadavg()[0]:.1f}')
-        rounds.append({kind: run(arguments.build, pathlib.Path(scratch, kind), kind == 'tls')
-                       for kind in sorted(('plain', 'tls'), reverse=n % 2)})
+        rounds.append(both(n))
+        if arguments.against:
+            others.append(both(n, arguments.against))
     table = measure.table(['', 'CPU in the clear', 'with TLS', 'ratio of CPU', 'ratio of time'],
                           [row(case, rounds) for case in rounds[0]['tls']])
-    return {'machine': measure.machine(), 'rounds': rounds}, '\n'.join(table)
+    if others:
+        ours, theirs = (statistics.median(map(surcharge, each)) * 1e3 for each in (rounds, others))
+        table += ['', f'TLS adds {ours:.2f} ms to an opening, and {theirs:.2f} ms in the other build: '
+                  f'ratio {ours / theirs:.2f}']
+    return {'machine': measure.machine(), 'rounds': rounds, 'against': others}, '\n'.join(table)

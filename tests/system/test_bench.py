@@ -96,8 +96,8 @@ def test_tls_beside_the_clear(monkeypatch, tmp_path):
     monkeypatch.setattr(secured, 'COUNTS', {MIB: 2})
     monkeypatch.setattr(secured, 'SESSIONS', 1)
     monkeypatch.setattr(secured, 'OPENS', 1)
-    _, text = secured.bench(argparse.Namespace(build=BUILD, quick=True), tmp_path, heard([]))
-    assert text.count('\n| ') == 1 + 2
+    _, text = secured.bench(argparse.Namespace(build=BUILD, quick=True, against=BUILD), tmp_path, heard([]))
+    assert text.count('\n| ') == 1 + 2 and 'in the other build: ratio' in text
 
 
 def test_a_message_that_goes_astray_fails_the_run(tmp_path):
