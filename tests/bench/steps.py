@@ -12,18 +12,19 @@ import time
 import measure
 import sizes
 
+BOUND_MS = 30
 ZERO = bytes(16)
 SUBMISSION = 'application/vnd.x400d.submission'
 
 
-def start(build, scratch):
+def start(build, scratch, measured):
     """A relay whose loop is watched, and the file in which its longest step stands."""
     steps = pathlib.Path(scratch, 'steps')
     steps.write_bytes(ZERO)
     os.environ.update(LD_PRELOAD=str(build / 'tests/bench/libsteps.so'), LOOP_STEPS=str(steps))
     try:
         relay = sizes.fresh(build, scratch, 'steps-relay')
-        relay.mta.spawn()
+        relay.mta.spawn(measured / 'src/prog/x400d/x400d')
     finally:
         del os.environ['LD_PRELOAD']
     while not relay.mta.answers():
@@ -46,11 +47,11 @@ def submit(mta, recipients):
         raise RuntimeError(f'submission: {answer.status}')
 
 
-def bench(build, scratch, quick, say):
-    relay, file = start(build, scratch)
+def configuration_orders(relay, quick):
+    """Large changes, and messages to the lists that they make. Each order builds on the last."""
     from harness.amc import write_edition  # The relay has put the harness on the path.
     mta, here = relay.mta, relay.mta.place
-    mailboxes, recipients = (1000, 1000) if quick else (100000, 32767)
+    mailboxes = 1000 if quick else 100000
     document = mta.directory / 'more.yaml'
     boxes = sizes.objects(here, 'mailboxes', mailboxes)
     document.write_text(json.dumps({'objects': boxes}))
@@ -60,7 +61,7 @@ def bench(build, scratch, quick, say):
         for name, whom in (('near', list(boxes)[:members]),
                            ('far', [relay.sink.user(f'user{n}') for n in range(members)]))}}))
     amc = mta.directory / 'amc'
-    orders = [
+    return [
         (f'{mailboxes:,} mailboxes are applied', lambda: mta.run('apply', document)),
         (f'two lists of {members:,} members are applied', lambda: mta.ctl('apply', lists)),
         ('a message to the list of mailboxes', lambda: submit(mta, [here.user('near')])),
@@ -74,6 +75,13 @@ def bench(build, scratch, quick, say):
         ('an AFTN user is added', lambda: mta.ctl('aftn', 'user', 'AAAAOPSX', here.user('user0'))),
         ('lists, mailboxes and tables are removed',
          lambda: mta.run('apply', '--replace', '--force', mta.seed)),
+    ]
+
+
+def recipient_orders(relay, quick):
+    mta, here = relay.mta, relay.mta.place
+    recipients = 1000 if quick else 32767
+    return [
         (f'a message to {recipients:,} recipients behind a connector',
          lambda: submit(mta, [relay.sink.user(f'user{n}') for n in range(recipients)])),
         ('its connector cannot be opened',
@@ -82,17 +90,43 @@ def bench(build, scratch, quick, say):
         (f'a message to {recipients:,} recipients that do not exist',
          lambda: submit(mta, [here.user(f'nobody{n}') for n in range(recipients)])),
     ]
-    rows = []
+
+
+PARTS = {'configuration and lists': configuration_orders, 'recipients': recipient_orders}
+
+
+def longest_steps(arguments, scratch, measured, parts, say):
+    relay, file = start(arguments.build, scratch, measured)
+    mta, rows = relay.mta, []
     try:
-        for what, order in orders:
+        for what, order in (each for part in parts for each in part(relay, arguments.quick)):
             with open(file, 'r+b') as steps:  # x400d has it mapped: it must not become shorter
                 steps.write(ZERO)
             order()
             time.sleep(1)
             mta.ctl('status')  # the last step has ended then
             cpu, wall = struct.unpack('QQ', file.read_bytes())
+            if not cpu:
+                raise RuntimeError('no step was measured: is tests/bench/libsteps.so built?')
             rows.append({'what': what, 'cpu-ms': cpu / 1e6, 'ms': wall / 1e6})
             say(f'  {rows[-1]}')
     finally:
         mta.kill()
-    return {'bench': 'steps', 'machine': measure.machine(), 'rows': rows}
+    return rows
+
+
+def bench(arguments, scratch, say):
+    parts = [part for name, part in PARTS.items() if arguments.only in name]
+    if not parts:
+        raise SystemExit(f'--only: the parts are {", ".join(map(repr, PARTS))}')
+    result = {'bench': 'steps', 'machine': measure.machine()}
+    rows = result['rows'] = longest_steps(arguments, scratch, arguments.build, parts, say)
+    result['missed'] = [f'{row["what"]}: {row["cpu-ms"]:.1f} ms, over {BOUND_MS}'
+                        for row in rows if row['cpu-ms'] > BOUND_MS]
+    lines = [sizes.text(result)]
+    if arguments.against:
+        result['against'] = longest_steps(arguments, scratch, arguments.against, parts, say)
+        ours, theirs = (max(row['cpu-ms'] for row in result[key]) for key in ('rows', 'against'))
+        lines += ['', f'{arguments.against}:', '', *sizes.steps_table(result['against']), '',
+                  f'The longest step: {ours:.1f} ms to {theirs:.1f} ms, {ours / theirs:.2f}.']
+    return result, '\n'.join(lines)
