@@ -21,6 +21,7 @@ void admin_request_free(struct request *request)
     buf_free(&request->answer);
     buf_free(&request->body);
     buf_free(&request->upload.line);
+    json_decref(request->upload.envelope);
     free(request);
 }
 

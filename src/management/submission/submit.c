@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Messages and probes submitted through the API. */
 
+#include "api/server/server.h"
 #include "base/error.h"
 #include "base/limits.h"
 #include "management/common/cluster_view.h"
@@ -13,7 +14,7 @@
 
 #include <stdio.h>
 
-enum { CONGESTION_POLL_MS = 10, RECIPIENTS_AT_ONCE = 512 };
+enum { CONGESTION_POLL_MS = 10, RECIPIENTS_AT_ONCE = 512, DECODED_AT_ONCE = 2048 };
 
 /* A submission in progress. An envelope with many recipients is read in portions. If the client
  * sends faster than this, or than the disk can write, it has to wait. */
@@ -28,6 +29,7 @@ struct submission {
     struct buf early;  /* content that came before the envelope was complete */
     bool waits;        /* the client has to wait */
     bool ends;         /* the client has sent everything */
+    int decoding;      /* the result of decode() */
     int error;         /* reported at the end */
     char why[CONTROL_TEXT];
     /* With an Idempotency-Key it is safe to repeat (mta/accept/idempotency.h). */
@@ -41,7 +43,6 @@ static void drop_envelope(struct submission *s)
     s->envelope = NULL;
     arena_free(&s->task.arena);
     arena_free(&s->scratch);
-    buf_free(&s->stored);
     buf_free(&s->early);
 }
 
@@ -51,6 +52,7 @@ static void clear(void *ctx)
 
     list_remove(&s->link);
     drop_envelope(s);
+    buf_free(&s->stored);
     mta_in_drop(&s->in);
 }
 
@@ -72,6 +74,19 @@ static int encode_envelope(struct submission *s)
     return error;
 }
 
+static void decode(void *ctx)
+{
+    struct submission *s = ctx;
+
+    s->decoding = mta_in_envelope(s->in, &s->stored);
+}
+
+static void decoded(void *ctx)
+{
+    if (task_release(ctx) && !((struct submission *)ctx)->error)
+        task_wake_in(ctx, 0);
+}
+
 /* Does the next step: reads a portion of the recipients, encodes the envelope, or gives it to the
  * MTA. */
 static int read_on(struct submission *s)
@@ -80,7 +95,7 @@ static int read_on(struct submission *s)
         return ua_envelope_read_recipients(&s->reader, RECIPIENTS_AT_ONCE);
     if (!s->stored.len)
         return encode_envelope(s);
-    s->in = mta_submit(s->task.c->p.mta, buf_view(&s->stored));
+    s->in = mta_submit(s->task.c->p.mta);
     if (!s->in)
         return X4_ENOMEM;
     mta_in_user(s->in, admin_reply_user(s->task.reply));
@@ -89,6 +104,10 @@ static int read_on(struct submission *s)
     if (s->early.len)
         mta_in_content(s->in, buf_view(&s->early));
     drop_envelope(s);
+    if (s->reader.s.recipient_count <= DECODED_AT_ONCE || !s->task.c->admin)
+        return mta_in_envelope(s->in, &s->stored);
+    task_hold(s); /* While it is held, it takes content but does not end. */
+    admin_work(s->task.c->admin, decode, decoded, s);
     return X4_OK;
 }
 
@@ -149,13 +168,13 @@ static void end(struct submission *s)
 static void go_on(void *ctx)
 {
     struct submission *s = ctx;
-    int error = s->envelope ? read_on(s) : X4_OK;
+    int error = s->envelope ? read_on(s) : s->task.holds ? X4_OK : s->decoding;
 
     if (error)
         fail_submission(s, error);
     if (s->envelope) {
         task_wake_in(s, 0);
-    } else if (s->ends) {
+    } else if (s->ends && !s->task.holds) {
         end(s);
     } else if (s->waits && s->in && mta_in_congested(s->in)) {
         task_wake_in(s, CONGESTION_POLL_MS);
@@ -248,7 +267,7 @@ void control_submit_end(void *submission)
 
     s->ends = true;
     if (!s->envelope)
-        end(s);
+        go_on(s);
 }
 
 void control_probe(void *ctx, const json_t *envelope, struct admin_reply *reply)

@@ -2,9 +2,11 @@
 /* Keeps minimum-free-disk free on the disk of the store. When space is short, this first discards
  * interrupted receptions that wait to be resumed. If that is not enough, new mail is refused. A
  * long reception is stopped early if the disk cannot hold it; otherwise it would fill the disk at
- * each attempt, and all other mail would be refused meanwhile. */
+ * each attempt, and all other mail would be refused meanwhile. It also says when a reception has to
+ * wait for the disk. */
 #include "base/units.h"
 #include "mta/accept/reception.h"
+#include "store/bulk.h"
 
 /* The check is repeated after this many octets of content, because other receptions use the disk
  * too, and because an APDU with an indefinite length does not announce its size. */
@@ -55,4 +57,20 @@ void mta_check_room(struct mta *mta)
     LOG_EVENT(mta->log, mta_wall(mta), no_room ? EVENT_DISK_FULL : EVENT_STORE_RECOVERED,
               EV_STR("store", mta->store_name), EV_INT("free", free_octets / MIB),
               EV_INT("limit", mta->settings->min_free / MIB));
+}
+
+size_t mta_in_memory(const struct mta_in *in)
+{
+    return in->split.head.cap + in->split.stored.cap + in->chunk.cap +
+           (size_t)in->outstanding * LIMIT_CHUNK + mta_resumable_memory(in);
+}
+
+/* Long contents hold up no short ones, and leave room for one that has nothing under way. */
+bool mta_in_congested(const struct mta_in *in)
+{
+    const struct store *store = in->mta->store;
+
+    return mta_resumable_is_overrun(in) || store_pending(store) > MTA_CONGESTED ||
+           (in->chunks &&
+            store_bulk_pending(store) > (in->outstanding ? MTA_CONGESTED : 2 * MTA_CONGESTED));
 }

@@ -33,6 +33,7 @@ static void in_free(struct mta_in *in)
     buf_free(&in->envelope);
     mta_digest_free(&in->digest);
     mta_work_free(&in->work);
+    mta_work_free(&in->decoded);
     mta_decision_free(&in->decision);
     free(in->source);
     free(in->user);
@@ -159,23 +160,17 @@ struct mta_in *mta_in_new(struct mta *mta, const struct mta_in_source *source)
     return in;
 }
 
-struct mta_in *mta_submit(struct mta *mta, struct slice stored)
+struct mta_in *mta_submit(struct mta *mta)
 {
     struct mta_in *in = in_new(mta, "");
 
     if (!in)
         return NULL;
     in->submission = true;
-    buf_init(&in->envelope, LIMIT_ENVELOPE);
-    buf_slice(&in->envelope, stored);
     in->work = mta_work_new(mta, in->object_id);
-    if (in->work && !in->envelope.error) {
-        in->work->stored = buf_view(&in->envelope);
-        if (mta_work_decode(in->work, NULL) == X4_OK)
-            return in;
-    }
-    in_free(in);
-    return NULL;
+    if (!in->work)
+        mta_in_drop(&in);
+    return in;
 }
 
 struct mta_in *mta_submit_for_agent(struct mta *mta, const struct mta_user_agent *agent)
@@ -195,7 +190,11 @@ int mta_in_envelope(struct mta_in *in, struct buf *stored)
 {
     in->envelope = *stored;
     buf_init(stored, stored->max);
-    return read_envelope(in) ? X4_ENOMEM : in->decoding.code;
+    if (read_envelope(in))
+        return X4_ENOMEM;
+    if (!in->decoding.code) /* This prints all names, and keeps them for tracking. */
+        (void)mta_work_recipients(in->work);
+    return in->decoding.code;
 }
 
 const char *mta_in_mts_id(const struct mta_in *in)
@@ -234,22 +233,6 @@ void mta_in_content(struct mta_in *in, struct slice octets)
     if (in->agent.token)
         mta_digest_put(in->digest, octets);
     take_content(in, octets);
-}
-
-size_t mta_in_memory(const struct mta_in *in)
-{
-    return in->split.head.cap + in->split.stored.cap + in->chunk.cap +
-           (size_t)in->outstanding * LIMIT_CHUNK + mta_resumable_memory(in);
-}
-
-/* Long contents hold up no short ones, and leave room for one that has nothing under way. */
-bool mta_in_congested(const struct mta_in *in)
-{
-    const struct store *store = in->mta->store;
-
-    return mta_resumable_is_overrun(in) || store_pending(store) > MTA_CONGESTED ||
-           (in->chunks &&
-            store_bulk_pending(store) > (in->outstanding ? MTA_CONGESTED : 2 * MTA_CONGESTED));
 }
 
 void mta_in_drop(struct mta_in **handle)
@@ -496,7 +479,7 @@ static void decide_on(void *ctx)
     struct mta_in *in = ctx;
     struct mta *mta = in->mta;
 
-    while (!mta_decide(in->work)) {
+    while (in->pauses-- > 0 || !mta_decide(in->work)) {
         if (!in->timer)
             in->timer = mta->io->ops->timer_new(mta->io, decide_on, in);
         if (!in->timer || mta->is_stopping)
@@ -523,12 +506,19 @@ static void own_short_envelope(struct mta_work *w)
 /* Makes the work of a reception. An envelope that cannot be decoded is no error here. */
 static int read_envelope(struct mta_in *in)
 {
-    in->work = mta_work_new(in->mta, in->object_id);
+    if (!in->work)
+        in->work = mta_work_new(in->mta, in->object_id);
     if (!in->work)
         return X4_ENOMEM;
     if (in->framing)
         return X4_OK;
     in->work->stored = in->submission ? buf_view(&in->envelope) : in->framed.stored;
+    if (in->decoded) {
+        in->work->apdu = in->decoded->apdu;
+        in->work->kind = in->decoded->kind;
+        in->work->memo.names = in->decoded->memo.names;
+        return mta_work_set_mts_id(in->work);
+    }
     own_short_envelope(in->work);
     in->decoding.code = mta_work_decode(in->work, &in->decoding);
     return in->decoding.code == X4_ENOMEM ? X4_ENOMEM : X4_OK;
@@ -546,6 +536,11 @@ static void finish(struct mta_in *in)
 {
     int error = in->error;
 
+    if (in->envelope.len > MTA_LONG_ENVELOPE && !in->decoded) {
+        in->decoded = in->work;
+        in->work = NULL;
+    }
+    in->pauses = in->decoded ? 2 : 0; /* Tracking fills this turn, in which the timer fires too. */
     if (!error && !in->work)
         error = read_envelope(in);
     if (!error && must_wait(in)) {

@@ -17,9 +17,9 @@ struct mta_in_source {
 
 /* Begins to receive one APDU. NULL: out of memory, or the disk has no room (mta_has_room()). */
 struct mta_in *mta_in_new(struct mta *mta, const struct mta_in_source *source);
-/* Submits a message or probe, in the stored form that mts_submit() makes. The content follows with
- * mta_in_content(), then mta_in_end(): see mta/accept/inbound.h. NULL: out of memory. */
-struct mta_in *mta_submit(struct mta *mta, struct slice stored);
+/* Begins to submit a message or probe. mta_in_envelope() and mta_in_content() follow, and the
+ * first may run on another thread beside the second; then mta_in_end(). NULL: out of memory. */
+struct mta_in *mta_submit(struct mta *mta);
 
 /* A user agent that is bound over P3 or P7. */
 struct mta_user_agent {

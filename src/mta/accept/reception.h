@@ -27,7 +27,9 @@ struct mta_in {
     struct mta_user_agent agent; /* that submits it; else zeros */
     struct mta_keyed *keyed;     /* see idempotency.c; or NULL */
     uint32_t association;
-    struct mta_work *work; /* submission: already decoded */
+    struct mta_work *work;    /* submission: already decoded */
+    struct mta_work *decoded; /* lends a long submitted envelope to each round; or NULL */
+    int pauses;               /* calls of decide_on() that only let the event loop turn */
     struct p1_in split;
     struct p1_in_result framed; /* the splitter's result for a received APDU */
     int framing;                /* the splitter's error */

@@ -25,7 +25,7 @@ enum {
     MTA_BATCH_OCTETS = 64 * 1024,   /* octets of their envelopes: some have 32767 recipients */
     MTA_BATCH_AGES = 1024,          /* items whose age was checked */
     MTA_RECIPIENTS_AT_ONCE = 1024,  /* recipients of a new object that were decided upon */
-    MTA_REPORTED_AT_ONCE = 2048,    /* recipients in a report that is made here */
+    MTA_REPORTED_AT_ONCE = 1024,    /* recipients in a report that is made here */
     MTA_BATCH_PENDING = 256 * 1024, /* octets waiting for the disk; more delay the next batch */
     MTA_CONGESTED_MS = 20,          /* length of such a delay */
     MTA_BATCH_WAITS = 50,           /* delays after which the batch runs anyway */

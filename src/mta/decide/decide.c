@@ -543,6 +543,7 @@ static void decide_report(struct mta_work *w)
 bool mta_decide(struct mta_work *w)
 {
     const bool first = w->decide.decided == 0;
+    const bool is_reporting = w->report.reported && w->report.reported < w->report.count;
 
     if (w->kind == STORE_REPORT) {
         decide_report(w);
@@ -551,7 +552,7 @@ bool mta_decide(struct mta_work *w)
     if (first && is_settled(w))
         return true;
     if (w->decide.decided == recipient_count(w))
-        return mta_report_some(w);
+        return mta_report_some(w) && !is_reporting; /* After many, the commit has its own turn. */
     decide_some(w);
     if (w->decide.decided < recipient_count(w))
         return false;

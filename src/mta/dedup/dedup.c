@@ -327,13 +327,17 @@ static bool is_unseen(struct mta_work *w, const struct mts_reported_recipient *r
                               .extensions = &r->extensions,
                               .result = &w->apdu.report.content,
                               .result_type = r->last_trace.report_type.which};
+    /* A message that is only now being submitted has had no results, unless by way of lists or
+     * deputies. */
+    const bool is_first = is_submitted_here(w->root) && !w->root->object_exists &&
+                          w->root->kind != STORE_REPORT && !w->root->decide.derived_octets;
     struct arena scratch;
     bool unseen;
 
-    if (mta_claim_is_stored(w, claim) || /* see was_reported_as() */
-        (claim.result_type != MTS_REPORT_DELIVERY &&
-         (was_reported_as(w, claim, MTS_REPORT_DELIVERY) ||
-          was_reported_as(w, claim, claim.result_type))))
+    if (!is_first && (mta_claim_is_stored(w, claim) || /* see was_reported_as() */
+                      (claim.result_type != MTS_REPORT_DELIVERY &&
+                       (was_reported_as(w, claim, MTS_REPORT_DELIVERY) ||
+                        was_reported_as(w, claim, claim.result_type)))))
         return false;
     claim = for_reader(w, claim, &scratch);
     unseen =

@@ -351,7 +351,7 @@ static bool describe(struct sending *s, const struct notification *o, const char
     return s->subject && s->note && s->details;
 }
 
-static int submit(const struct notification *o, struct slice envelope, struct slice content)
+static int submit(const struct notification *o, struct buf *envelope, struct slice content)
 {
     struct sending *s = malloc(sizeof(*s));
     struct mta_in *in;
@@ -360,8 +360,8 @@ static int submit(const struct notification *o, struct slice envelope, struct sl
         return X4_ENOMEM;
     *s = (struct sending){.mta = o->mta, .entry = o->facts->entry.id, .done = o->done};
     list_push_back(&o->mta->receipts->sendings, &s->link);
-    in = mta_submit(o->mta, envelope);
-    if (!in || !describe(s, o, mta_in_mts_id(in))) {
+    in = mta_submit(o->mta);
+    if (!in || mta_in_envelope(in, envelope) || !describe(s, o, mta_in_mts_id(in))) {
         mta_in_drop(&in);
         sending_free(s);
         return X4_ENOMEM;
@@ -395,7 +395,7 @@ static int notify(struct notification *o)
     if (!error)
         error = write_content(o, &content);
     if (!error)
-        error = submit(o, buf_view(&envelope), buf_view(&content));
+        error = submit(o, &envelope, buf_view(&content));
     buf_free(&envelope);
     buf_free(&content);
     return error;

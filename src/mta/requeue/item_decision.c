@@ -162,8 +162,14 @@ static void plan_next(struct mta *mta)
         list_empty(&mta->works->redeciding) ? mta->batch->timer : first(mta)->timer, 0);
 }
 
-static bool take_step(struct mta_work *w)
+static bool take_step(struct mta_item_decision *c)
 {
+    struct mta_work *w = c->work;
+
+    if (w->requeue.resume_at) {
+        c->has_changes = c->decide(w, &c->command);
+        return !c->has_changes || w->error;
+    }
     return w->requeue.step ? w->requeue.step(w) : mta_report_some(w);
 }
 
@@ -178,7 +184,7 @@ static void next_portion(void *ctx)
     struct mta_item_decision *c = ctx;
     struct mta *mta = c->work->mta;
     const struct mta_done done = c->done;
-    const bool is_complete = take_step(c->work);
+    const bool is_complete = take_step(c);
 
     if (is_complete) {
         list_remove(&c->link);
@@ -194,7 +200,8 @@ static int complete_round(struct mta_item_decision *c)
 {
     struct mta_work *w = c->work;
     struct mta *mta = w->mta;
-    const bool is_long = w->requeue.step || mta_work_has_tasks(w);
+    const bool is_long = w->requeue.step || w->requeue.resume_at || mta_work_has_tasks(w) ||
+                         w->report.count > MTA_REPORTED_AT_ONCE;
 
     if (!c->has_changes || w->error || (!is_long && w->report.count == 0))
         return end_round(c);
@@ -205,7 +212,7 @@ static int complete_round(struct mta_item_decision *c)
         plan_next(mta);
         return X4_OK;
     }
-    while (!take_step(w))
+    while (!take_step(c))
         ;
     return end_round(c);
 }

@@ -17,9 +17,10 @@ struct mta_command {
 };
 
 /* Makes one round (one attempt) of a decision upon an item. It may leave the rest to
- * work->requeue.step, which is then called until it returns true. False means that the item is to
- * stay as it is. That answer must not rest on the guess that a digest is absent from the store,
- * because only a commit checks such a guess. */
+ * work->requeue.step, which is then called until it returns true. Or it sets
+ * work->requeue.resume_at to the next recipient, and is itself called again until it clears that.
+ * False means that the item is to stay as it is. That answer must not rest on the guess that a
+ * digest is absent from the store, because only a commit checks such a guess. */
 typedef bool mta_decide_fn(struct mta_work *work, const struct mta_command *command);
 /* Runs the first round on a work that has changed nothing yet. The command and its texts are copied
  * for further rounds. False: the item stays, and the work is as it was. Otherwise the caller

@@ -48,18 +48,24 @@ static void note_attempt(struct mta_work *w)
         *w->next_history.domain = hop.domain;
 }
 
-/* Routes each recipient by its own address (R2.12e). False: none can be moved. */
+/* Routes each recipient by its own address (R2.12e). False: none can be moved, or not all have been
+ * tried yet. An item that was taken before is done in one portion, because its sender needs the
+ * answer at once. */
 static bool reroute(struct mta_work *w)
 {
-    bool moved = false;
+    const size_t from = w->requeue.resume_at, count = mta_work_item_count(w);
+    const bool may_pause = from || w->replaced->place != MTA_PLACE_TAKEN;
+    const size_t end = may_pause ? from + MTA_RECIPIENTS_AT_ONCE : count;
 
-    for (size_t i = 0; i < mta_work_item_count(w); i++) {
+    for (size_t i = from; i < end && i < count; i++) {
         if (take_working_route(w, w->recipients.index[i]))
-            moved = true;
+            w->requeue.has_moved = true;
         else
             mta_enqueue_staying(w, w->recipients.index[i]);
     }
-    if (!moved)
+    w->routing.choices = (struct mta_choices){.arena = NULL};
+    w->requeue.resume_at = end < count ? end : 0;
+    if (end < count || !w->requeue.has_moved)
         return false;
     note_attempt(w);
     mta_enqueue_groups(w);
@@ -74,22 +80,28 @@ static bool may_reroute(const struct mta *mta, const struct mta_item *item, bool
            item->no_route != mta->route_changes;
 }
 
-/* If nothing can be moved in the first round, the caller of mta_item_reroute() returns the item. In
- * a later round it is returned here. Refusals leave some reroutes for the way back, in case the
- * other route cannot take the item. */
+/* If nothing can be moved and that is known at once, the caller of mta_item_reroute() returns the
+ * item. In a later round or portion it is returned here. Refusals leave some reroutes for the way
+ * back, in case the other route cannot take the item. */
 static bool decide_rerouting(struct mta_work *w, const struct mta_command *r)
 {
     const int most = r->why.max_attempts < 0 ? MTA_REROUTES / 2 : MTA_REROUTES;
     const bool is_reserve = most < MTA_REROUTES && w->recipients.history.reroutes >= most;
+    const bool is_resumed = w->requeue.resume_at > 0;
 
-    if (!mta_dedup_has_arrived(w) && w->recipients.history.reroutes < most && reroute(w)) {
+    if (!is_resumed)
+        w->requeue.route_changes = w->mta->route_changes;
+    if ((is_resumed || !mta_dedup_has_arrived(w)) && w->recipients.history.reroutes < most &&
+        reroute(w)) {
         MTA_WORK_EVENT(w, EVENT_REROUTED, EV_STR("mts-id", w->mts_id),
                        EV_STR("connector", w->replaced->queue->dn), EV_STR("detail", r->why.text));
         return true;
     }
+    if (w->requeue.resume_at)
+        return true;
     if (!w->error && !is_reserve && !mta_lookups_are_incomplete(mta_work_lookups(w)))
-        w->replaced->no_route = w->mta->route_changes;
-    if (!r->or_return || w->decision->rounds == 1)
+        w->replaced->no_route = w->requeue.route_changes;
+    if (!r->or_return || (w->decision->rounds == 1 && !is_resumed))
         return false;
     w->routing.group_count = w->routing.group_capacity = 0; /* no recipient stays */
     return mta_return_recipients(w, r);

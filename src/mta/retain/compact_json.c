@@ -5,29 +5,25 @@
 
 #include "base/decimal.h"
 #include "base/json.h"
+#include "text/utf8.h"
 
-/* Strings that need escapes are rare, so we leave them to jansson and need not know its rules. */
-static bool needs_escape(struct slice text)
-{
-    for (size_t i = 0; i < text.len; i++) {
-        if (text.p[i] < ' ' || text.p[i] == '"' || text.p[i] == '\\')
-            return true;
-    }
-    return false;
-}
-
+/* Strings that may need escapes are rare, so we leave them to jansson and need not know its rules.
+ */
 static void print_string(struct slice text, struct buf *out)
 {
-    if (needs_escape(text)) {
+    const size_t start = out->len;
+    struct slice rest = text;
+
+    buf_u8(out, '"');
+    utf8_put_plain(out, &rest);
+    buf_u8(out, '"');
+    if (rest.len) {
         json_t *string = json_stringn((const char *)text.p, text.len);
 
+        out->len = start;
         x4_json_print(string, out);
         json_decref(string);
-        return;
     }
-    buf_u8(out, '"');
-    buf_slice(out, text);
-    buf_u8(out, '"');
 }
 
 static void print_object(json_t *object, struct buf *out)

@@ -4,6 +4,7 @@
  * used last. */
 #include "mta/spool/envelope_cache.h"
 
+#include "base/error.h"
 #include "base/limits.h"
 #include "store/content_buffer.h"
 #include "store/record.h"
@@ -13,6 +14,7 @@
 
 enum {
     KEPT_OCTETS = LIMIT_ENVELOPE_ARENA, /* limit of the cache, not counting its newest entry */
+    COUNTED_MAX = 4 * 1024 * 1024, /* of a decoded form, or one would fill the row cache alone */
 };
 
 struct mta_envelope *mta_envelope_new(const struct store_object *object)
@@ -24,8 +26,16 @@ struct mta_envelope *mta_envelope_new(const struct store_object *object)
     e->users = 1;
     list_init(&e->link);
     e->object = record_clone(&record_object, object);
-    if (!e->object)
+    if (!e->object) {
         mta_envelope_release(&e);
+    } else if (object->kind == STORE_MESSAGE && object->envelope.len > MTA_LONG_ENVELOPE) {
+        arena_init(&e->arena, LIMIT_ENVELOPE_ARENA);
+        e->stored = e->object->envelope;
+        e->is_decoded = mts_apdu_decode(e->stored, &e->arena, &e->apdu, NULL) == X4_OK &&
+                        mts_apdu_kind(&e->apdu) == MTS_MESSAGE;
+        if (!e->is_decoded) /* Whoever loads it tries again, and learns what is wrong. */
+            arena_free(&e->arena);
+    }
     return e;
 }
 
@@ -53,11 +63,11 @@ void mta_envelope_release(struct mta_envelope **envelope)
 size_t mta_envelope_count_once(struct mta_envelope *e)
 {
     const bool was_counted = e->is_counted;
+    const size_t decoded = e->arena.used < COUNTED_MAX ? e->arena.used : COUNTED_MAX;
 
     e->is_counted = true;
-    return was_counted
-               ? 0
-               : sizeof(*e) + e->object->envelope.len + e->object->content.len + e->arena.used;
+    return was_counted ? 0
+                       : sizeof(*e) + e->object->envelope.len + e->object->content.len + decoded;
 }
 
 bool mta_envelope_has_content(const struct mta_envelope *e)

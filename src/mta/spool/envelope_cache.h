@@ -11,6 +11,8 @@
 
 struct content_buffer;
 
+enum { MTA_LONG_ENVELOPE = 512 * 1024 }; /* beyond these octets, a reading thread decodes it */
+
 struct mta_envelope {
     unsigned users;                 /* rows, works, and the cache while it is in it */
     struct store_object *object;    /* a short content may be present */
@@ -19,8 +21,8 @@ struct mta_envelope {
     /* These are set once it has been in the cache. */
     struct list link;
     int64_t used_ms;
-    /* These are set once it has been in the cache, or has taken over the envelope that was decoded
-     * on reception. */
+    /* These are set once it has been in the cache, if it is long, or if it has taken over the
+     * envelope that was decoded on reception. */
     bool is_decoded;
     struct arena arena;
     struct mts_apdu apdu;
@@ -34,8 +36,8 @@ struct mta_envelope_cache {
     size_t octets;
 };
 
-/* Copies the object, with the caller as its only user. It may run on any thread. Returns NULL if
- * memory is short. */
+/* Copies the object and decodes a long envelope. The caller is its only user. It may run on any
+ * thread. Returns NULL if memory is short. */
 struct mta_envelope *mta_envelope_new(const struct store_object *object);
 /* These add and remove a user; the envelope is freed with its last one. envelope may be NULL, and
  * so may *envelope. */

@@ -17,7 +17,7 @@ enum {
     ROUNDS_MAX = 128,
     FRUITLESS_MAX = 3,
     HELD_OCTETS_MAX = 128 * 1024 * 1024,
-    EVENTS_AT_ONCE = 2 * MTA_RECIPIENTS_AT_ONCE,
+    EVENTS_AT_ONCE = MTA_RECIPIENTS_AT_ONCE / 2,
 };
 
 /* ---- events ---------------------------------------------------------------------------------- */

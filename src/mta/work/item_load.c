@@ -36,9 +36,8 @@ static void take_decoded(struct mta_envelope *e, struct mta_work *w)
     arena_init(&w->memory, MTA_ARENA); /* what it had is the envelope's now */
 }
 
-/* Gives a new work its object, from the cache if it is there. Returns true if the envelope is
- * decoded already. */
-static bool borrow_envelope(struct mta_envelope_cache *all, struct mta_envelope *e,
+/* Gives a new work its object, from the cache if it is there. */
+static void borrow_envelope(struct mta_envelope_cache *all, struct mta_envelope *e,
                             struct mta_work *w)
 {
     struct mta_envelope *cached = mta_envelope_cache_find(all, w->object_id);
@@ -53,14 +52,12 @@ static bool borrow_envelope(struct mta_envelope_cache *all, struct mta_envelope 
     w->content_len = e->object->content_len;
     w->stored = e->object->envelope;
     w->mta->works->loaded_octets += w->stored.len;
-    const bool is_decoded = e->is_decoded;
-    if (is_decoded)
+    if (e->is_decoded)
         lend_decoded(e, w);
     w->shared = mta_envelope_use(e);
-    return is_decoded;
 }
 
-/* Caches the envelope that the work has just decoded, if other items are likely to need it. That is
+/* Caches the work's decoded envelope, if other items are likely to need it. That is
  * so if it has many recipients, and this item has at most half of them. */
 static void share_envelope(struct mta_envelope_cache *all, struct mta_work *w)
 {
@@ -70,7 +67,8 @@ static void share_envelope(struct mta_envelope_cache *all, struct mta_work *w)
 
     if (count < MANY_RECIPIENTS || w->recipients.count > count / 2)
         return;
-    take_decoded(e, w);
+    if (!e->is_decoded)
+        take_decoded(e, w);
     mta_envelope_cache_put(all, e, mta_now(w->mta));
 }
 
@@ -101,24 +99,22 @@ static bool has_its_recipients(const struct mta_work *w)
 
 static int read_item(struct mta_work *w)
 {
-    struct mta *mta = w->mta;
-    bool is_decoded;
+    struct mta_envelope_cache *cache = &w->mta->spool->envelopes;
     int error = mta_item_is_cached(w->replaced) ? mta_rows_error(w->replaced->rows) : X4_EBUSY;
 
     if (error)
         return error;
     w->rows = mta_rows_use(w->replaced->rows);
-    is_decoded = borrow_envelope(&mta->spool->envelopes, w->rows->envelope, w);
+    borrow_envelope(cache, w->rows->envelope, w);
     w->source = arena_str(w->arena, w->shared->object->source);
     error = w->source ? mta_item_read(w->replaced, w->arena, &w->recipients) : X4_ENOMEM;
     w->next_history = w->recipients.history;
     if (error || w->kind == STORE_QUARANTINE)
         return error;
-    if (is_decoded)
-        return mta_work_set_mts_id(w);
-    error = mta_damage_of_decoding(mta_work_decode(w, NULL));
+    error = w->shared->is_decoded ? mta_work_set_mts_id(w)
+                                  : mta_damage_of_decoding(mta_work_decode(w, NULL));
     if (!error)
-        share_envelope(&mta->spool->envelopes, w);
+        share_envelope(cache, w);
     return error;
 }
 

@@ -77,4 +77,7 @@ struct mta_work;
 struct mta_work_requeue {
     struct mta_item_decision *decision;  /* or NULL */
     bool (*step)(struct mta_work *work); /* see mta_decide_fn; or NULL */
+    size_t resume_at;                    /* see mta_decide_fn */
+    uint32_t route_changes;              /* of the MTA, when a rerouting began */
+    bool has_moved;                      /* that has found a route for some recipient */
 };

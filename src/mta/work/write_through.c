@@ -99,7 +99,8 @@ static struct mta_envelope *envelope_for(struct caching *k, int64_t object_id)
     const struct mta_work *w = k->work;
 
     if (k->object && k->object->id == object_id) {
-        if (k->envelope || (k->envelope = mta_envelope_new(k->object)) == NULL)
+        if (k->envelope || k->object->envelope.len > MTA_LONG_ENVELOPE ||
+            (k->envelope = mta_envelope_new(k->object)) == NULL)
             return k->envelope;
         attach_content(k, k->envelope);
         if (w->mta->spool->rows.octets < DECODED_OCTETS)

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Pages and filters of the queue, and orders about many items."""
+import json
 import subprocess
 
 import pytest
@@ -209,6 +210,24 @@ def test_a_submission_with_a_key_is_sent_once(scene, path, more):
     assert ask('a', priority='urgent').status == 409
     assert not more or ask('a', content='MQA=').status == 409
     assert scene.count('') == 2
+
+
+def test_a_long_envelope_is_read_beside_its_content(scene):
+    """Other threads parse and decode it, while the upload waits or goes on."""
+    line = json.dumps({'originator': scene.here.user('ann'), 'content-type': 'p2',
+                       'recipients': [{'address': scene.paris.user(f'u{n}')} for n in range(2100)]})
+    line = line.encode().ljust(300_000)
+
+    def ask(body, **headers):
+        return scene.api.ask('POST', '/v1/messages', body,
+                             {'Content-Type': 'application/vnd.x400d.submission', **headers})
+
+    wrong = ask(line + b'}\ntext')
+    assert wrong.status == 400 and 'end of file expected' in str(wrong.body)
+    assert ask(line + b'\n' + bytes(500_000)).status == 200
+    first, again = (ask(line + b'\n\ntext', **{'Idempotency-Key': 'k'}).body for _ in range(2))
+    assert first == again
+    assert sorted(item['content-length'] for item in scene.items()) == [5, 500_000]
 
 
 def test_a_dry_run_that_cannot_be_made_changes_nothing(scene):

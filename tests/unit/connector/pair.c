@@ -325,8 +325,10 @@ void site_send_to(struct site *s, const char *address, const struct parcel *parc
     if (!error)
         error = mts_submit(&m, &stored);
     assert(!error);
-    in = mta_submit(s->mta, buf_view(&stored));
+    in = mta_submit(s->mta);
     assert(in);
+    error = mta_in_envelope(in, &stored);
+    assert(!error);
     if (!parcel->probe)
         mta_in_content(in, parcel->content.p ? parcel->content : pattern(&arena, parcel->octets));
     mta_in_end(&in, accepted, s);

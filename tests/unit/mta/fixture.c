@@ -433,8 +433,10 @@ const char *bench_submit(struct bench *b, const struct letter *l, struct slice c
     assert(!error);
     error = mts_submit(&s, &stored);
     assert(!error);
-    in = mta_submit(b->mta, buf_view(&stored));
+    in = mta_submit(b->mta);
     assert(in);
+    error = mta_in_envelope(in, &stored);
+    assert(!error);
     if (l->composed)
         mta_in_composed(in);
     if (l->kind == MTS_MESSAGE)

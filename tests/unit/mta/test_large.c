@@ -811,6 +811,71 @@ static void a_decision_is_finished_before_the_end(void **state)
     assert_true(bench_queued(b, TO_PARIS) > 0);
 }
 
+/* Queues a message for Berlin. Its only other way, over Paris, is closed if it comes from there. */
+static struct mta_item *queue_for_berlin(struct bench *b, size_t count, bool is_from_paris)
+{
+    struct mts_apdu *apdu = message(b, count);
+    const struct ber_list *all = &apdu->message.envelope.recipients;
+    struct or_name eva;
+
+    assert_int_equal(or_name_parse(slice_str(EVA), &b->arena, &eva, NULL), X4_OK);
+    for (size_t i = 0; i < count; i++)
+        BER_ITEM(*all, struct mts_recipient, i)->name = eva;
+    assert_int_equal(
+        bench_receive(b, is_from_paris ? TO_PARIS : "", bench_encoded(b, &ber_type_mts_apdu, apdu)),
+        X4_OK);
+    return mta_queue_first(mta_find_queue(b->mta, TO_BERLIN), MTA_RANK_NON_URGENT);
+}
+
+static void many_recipients_are_rerouted_in_portions(void **state)
+{
+    enum { COUNT = 2 * MTA_RECIPIENTS_AT_ONCE + 1 };
+    struct bench *b = *state;
+    struct mta_item *item = queue_for_berlin(b, COUNT, false);
+    struct mta_recipients moved;
+
+    mta_queue_open_failed(b->mta, item->queue, 144, "no answer");
+    assert_false(list_empty(&b->mta->works->redeciding));
+    bench_settle(b);
+    assert_int_equal(bench_queued(b, TO_BERLIN), 0);
+    assert_int_equal(bench_queued(b, TO_PARIS), 1);
+    item = mta_queue_first(mta_find_queue(b->mta, TO_PARIS), MTA_RANK_NON_URGENT);
+    assert_int_equal(mta_item_read(item, &b->arena, &moved), X4_OK);
+    assert_int_equal(moved.count, COUNT);
+    assert_int_equal(moved.history.reroutes, 1);
+    for (size_t i = 0; i < COUNT; i++)
+        assert_int_equal(moved.index[i], i);
+}
+
+static void a_long_envelope_without_another_way_keeps_its_place(void **state)
+{
+    struct bench *b = *state;
+    struct mta_item *item = queue_for_berlin(b, MTA_LONG_ENVELOPE / 40, true);
+    struct mta_queue *berlin = item->queue;
+
+    assert_false(mta_item_is_cached(item));
+    queue_for_berlin(b, 1, true);
+    mta_queue_open_failed(b->mta, berlin, 144, "no answer");
+    bench_settle(b);
+    assert_int_equal(bench_queued(b, TO_BERLIN), 2);
+    assert_ptr_equal(mta_queue_first(berlin, MTA_RANK_NON_URGENT), item);
+    assert_true(item->rows->envelope->is_decoded);
+    assert_false(mta_row_cache_is_full(b->mta));
+    assert_int_equal(item->no_route, b->mta->route_changes);
+}
+
+static void the_last_portion_returns_what_has_had_its_attempts(void **state)
+{
+    struct bench *b = *state;
+    struct mta_item *item = queue_for_berlin(b, MTA_REPORTED_AT_ONCE + 1, true);
+
+    mta_queue_open_failed(b->mta, item->queue, 0, "no answer");
+    bench_settle(b);
+    assert_int_equal(bench_queued(b, TO_BERLIN), 0);
+    assert_int_equal(bench_queued(b, TO_PARIS), 2);
+    assert_int_equal(mta_counters(b->mta)->non_delivered, MTA_REPORTED_AT_ONCE + 1);
+}
+
 /* ---- what does not come to be ---------------------------------------------------------------- */
 
 static void note_result(void *ctx, int result)
@@ -880,6 +945,9 @@ int main(void)
         T(what_has_many_recipients_is_a_portion),
         T(what_has_many_recipients_is_decided_in_portions),
         T(a_decision_is_finished_before_the_end),
+        T(many_recipients_are_rerouted_in_portions),
+        T(a_long_envelope_without_another_way_keeps_its_place),
+        T(the_last_portion_returns_what_has_had_its_attempts),
         T(a_duplicate_leaves_nothing_behind),
     };
 

@@ -51,9 +51,11 @@ struct admin_reply {
 };
 
 struct upload {
-    struct buf line;  /* the envelope until its newline */
-    void *submission; /* the backend's; NULL: none yet */
-    bool waiting;     /* the backend takes no more for now */
+    struct buf line;    /* the envelope until its newline */
+    json_t *envelope;   /* the parsed line, until the backend has it */
+    json_error_t error; /* why there is none */
+    void *submission;   /* the backend's; NULL: none yet */
+    bool waiting;       /* the backend takes no more for now */
 };
 
 struct request {

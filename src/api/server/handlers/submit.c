@@ -29,17 +29,41 @@ static void begin_submission(struct request *request, const json_t *envelope)
             backend(request)->submit_begin(backend_ctx(request), envelope, &request->reply);
 }
 
-static void begin_with_line(struct request *request)
+static void parse_line(void *request)
 {
-    json_error_t error;
-    json_t *envelope = api_body_parse(buf_view(&request->upload.line), &error);
+    struct upload *u = &((struct request *)request)->upload;
 
-    if (envelope)
-        begin_submission(request, envelope);
+    u->envelope = api_body_parse(buf_view(&u->line), &u->error);
+    buf_free(&u->line);
+}
+
+static void resume_upload(void *request)
+{
+    ((struct request *)request)->upload.waiting = true;
+    admin_reply_resume(request);
+}
+
+/* False: the line is long, and the request is suspended until another thread has parsed it. */
+static bool begin_with_line(struct request *request)
+{
+    enum { LONG_LINE = 256 * 1024 };
+    struct upload *u = &request->upload;
+
+    if (u->line.len > LONG_LINE &&
+        background_try(request->reply.admin->background, parse_line, resume_upload, request)) {
+        request_suspend(request);
+        return false;
+    }
+    if (!u->envelope && !*u->error.text)
+        parse_line(request);
+    if (u->envelope)
+        begin_submission(request, u->envelope);
     else
         admin_reply_error(&request->reply, X4_ESYNTAX,
-                          "the first line must be the envelope as JSON: %s", error.text);
-    json_decref(envelope);
+                          "the first line must be the envelope as JSON: %s", u->error.text);
+    json_decref(u->envelope);
+    u->envelope = NULL;
+    return true;
 }
 
 void admin_upload_abandon(struct request *request)
@@ -81,7 +105,8 @@ void admin_upload_data(struct request *request, const char *data, size_t *size)
                               ADMIN_ENVELOPE_MAX);
         if (!end || request->reply.finished)
             return;
-        begin_with_line(request);
+        if (!begin_with_line(request))
+            *size = octets.len - take; /* We are called again, from the line feed on. */
         octets = slice_from(octets, take + 1);
     }
     if (request->upload.submission && octets.len > 0)
