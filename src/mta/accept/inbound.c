@@ -540,7 +540,8 @@ static void finish(struct mta_in *in)
         in->decoded = in->work;
         in->work = NULL;
     }
-    in->pauses = in->decoded ? 2 : 0; /* Tracking fills this turn, in which the timer fires too. */
+    /* Tracking many names fills this turn of the loop, in which the timer fires once too. */
+    in->pauses = in->envelope.len > MTA_BATCH_OCTETS / 2 ? 2 : 0;
     if (!error && !in->work)
         error = read_envelope(in);
     if (!error && must_wait(in)) {

@@ -558,5 +558,5 @@ bool mta_decide(struct mta_work *w)
         return false;
     mta_enqueue_groups(w);
     mta_names_note_exit(w);
-    return w->report.count <= MTA_RECIPIENTS_AT_ONCE && mta_report_some(w);
+    return w->report.count <= MTA_REPORTED_AT_ONCE / 2 && mta_report_some(w);
 }

@@ -200,8 +200,7 @@ static int complete_round(struct mta_item_decision *c)
 {
     struct mta_work *w = c->work;
     struct mta *mta = w->mta;
-    const bool is_long = w->requeue.step || w->requeue.resume_at || mta_work_has_tasks(w) ||
-                         w->report.count > MTA_REPORTED_AT_ONCE;
+    const bool is_long = w->requeue.step || w->requeue.resume_at || mta_work_has_tasks(w);
 
     if (!c->has_changes || w->error || (!is_long && w->report.count == 0))
         return end_round(c);

@@ -193,7 +193,7 @@ def test_a_message_with_many_records_is_one_row(mta):
         assert {r['outcome'] for r in message['recipients']} == {'not-delivered'}
     assert tracked(api, '-to:u1049x') == []
     assert [r['action'] for r in mta.ctl('track', sent)] == ['submitted'] * 11 + ['not-delivered'] * 1050 + \
-        ['report-generated']
+        ['report-generated'] * 2
 
 
 def test_a_report_is_overdue_until_it_comes(world):
