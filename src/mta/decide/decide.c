@@ -543,6 +543,7 @@ static void decide_report(struct mta_work *w)
 bool mta_decide(struct mta_work *w)
 {
     const bool first = w->decide.decided == 0;
+    const bool is_reporting = w->report.reported && w->report.reported < w->report.count;
 
     if (w->kind == STORE_REPORT) {
         decide_report(w);
@@ -551,11 +552,11 @@ bool mta_decide(struct mta_work *w)
     if (first && is_settled(w))
         return true;
     if (w->decide.decided == recipient_count(w))
-        return mta_report_some(w);
+        return mta_report_some(w) && !is_reporting; /* After many, the commit has its own turn. */
     decide_some(w);
     if (w->decide.decided < recipient_count(w))
         return false;
     mta_enqueue_groups(w);
     mta_names_note_exit(w);
-    return w->report.count <= MTA_RECIPIENTS_AT_ONCE && mta_report_some(w);
+    return w->report.count <= MTA_REPORTED_AT_ONCE / 2 && mta_report_some(w);
 }
