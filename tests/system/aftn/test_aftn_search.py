@@ -76,6 +76,17 @@ def test_short_and_odd_texts_and_times_out_of_order_are_found(circuit):
     assert serials(x, 'until:-40d') == [99, 400]
 
 
+def test_a_long_text_is_found_without_being_indexed(circuit):
+    x = circuit()
+    indexed_journal(x, 260, {20: 'FILLING ' * 600 + 'RARE', 100: 'RARE', 200: 'BIG'})
+    for words in 'text:rare', 'text:nowhere,r*are', 'text:rare direction:from-aftn':
+        assert serials(x, words) == [20, 100], words
+    assert journal.rows(x.gateway, "search('text: (rar are)')") == 1
+    assert journal.rows(x.gateway, "search('BIG')") == 1
+    x.calendar.advance(10 * DAY)
+    wait_for(lambda: not journal.rows(x.gateway, "search('BIG')"), 'the sweep')
+
+
 def test_what_has_expired_leaves_the_file_and_the_index_unless_a_case_keeps_it(circuit):
     x = circuit()
     x.centre.send(Message('KEPT', originator='QQAAFTAA'))

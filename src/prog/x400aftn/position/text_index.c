@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Writes and asks the text index, and deletes the entries that have expired. The index has no copy
  * of the texts, so a block is removed by giving it the same texts again. Whoever changes what
- * entry_text() or put_folded() make of an entry must therefore have the index made anew. */
+ * entry_text() or put_field() make of an entry must therefore have the index made anew. */
 #include "prog/x400aftn/position/text_index.h"
 
 #include "base/ascii.h"
@@ -23,7 +23,12 @@ enum {
     TRIGRAM = 3,
     LONG_RUN = 24, /* In a longer pattern, trigrams that overlap cost more than they rule out. */
     MATCH_MAX = 64 * KIB,
+    FIELD_MAX = 4 * KIB,
 };
+
+/* Traffic waits while a block is indexed. So this trigram replaces the texts that would make a
+ * field of an entry longer than FIELD_MAX, and fits every term. No folded text has capitals. */
+#define LONG_FIELD "BIG"
 
 static const struct filter_field fields[] = {JOURNAL_FIELDS(JOURNAL_FIELD_ROW)};
 
@@ -77,7 +82,7 @@ static void put_term(const struct filter_term *t, struct buf *out)
         buf_printf(out, "\"%s\": (", fields[t->field].name);
     for (const struct filter_value *v = t->values; v && is_usable; v = v->next) {
         is_usable = put_pattern(v->caseless, t->field == BY_PRIORITY, out);
-        buf_text(out, v->next ? " OR " : ")");
+        buf_text(out, v->next ? " OR " : " OR " LONG_FIELD ")");
     }
     if (!is_usable)
         out->len = before;
@@ -136,12 +141,26 @@ static void put_folded(struct slice text, struct buf *out)
     buf_u8(out, ' ');
 }
 
+static void put_field(const struct entry *e, enum entry_field field, struct buf *out)
+{
+    const size_t before = out->len;
+    struct slice text;
+
+    for (size_t n = 0; entry_text(e, field, n, &text); n++) {
+        if (out->len - before + text.len > FIELD_MAX) {
+            buf_text(out, LONG_FIELD " ");
+            return;
+        }
+        put_folded(text, out);
+    }
+}
+
 /* Adds the block as the journal has it now, or removes it with the command "delete". */
 static int write_block(const struct gateway *g, const char *command, int64_t block,
                        struct arena *arena)
 {
     struct sql_value values[2 + ENTRY_FIELDS] = {SQL_VAR(command), SQL_VAR(block)};
-    struct slice columns[ENTRY_FIELDS], text;
+    struct slice columns[ENTRY_FIELDS];
     struct entry entries[BLOCK];
     size_t count = 0;
     struct buf all;
@@ -160,10 +179,8 @@ static int write_block(const struct gateway *g, const char *command, int64_t blo
     for (enum entry_field field = BY_DIRECTION; field < ENTRY_FIELDS; field++) {
         buf_init(&all, POSITION_ARENA);
         buf_u8(&all, ' ');
-        for (const struct entry *e = entries; e < entries + count; e++) {
-            for (size_t n = 0; entry_text(e, field, n, &text); n++)
-                put_folded(text, &all);
-        }
+        for (const struct entry *e = entries; e < entries + count; e++)
+            put_field(e, field, &all);
         if (!slice_present(columns[field] = arena_keep(arena, &all)))
             return X4_ENOMEM;
         values[2 + field - BY_DIRECTION] = (struct sql_value)SQL_VAR(columns[field]);
