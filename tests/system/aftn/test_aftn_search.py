@@ -104,6 +104,19 @@ def test_what_has_expired_leaves_the_file_and_the_index_unless_a_case_keeps_it(c
     wait_for(lambda: not any(journal.rows(x.gateway, rows) for rows in old), 'the last sweep')
 
 
+def test_the_sweep_does_not_wait_for_the_index(circuit):
+    x = circuit()
+    x.nothing_more()
+    x.gateway.stop()
+    list(journal.fill(x.gateway, 600, x.calendar.now() - 2 * DAY))
+    with journal.state(x.gateway) as db:
+        db.executescript('CREATE TABLE swept (next_serial); CREATE TRIGGER sweep AFTER DELETE ON journal'
+                         ' BEGIN INSERT INTO swept SELECT * FROM search_progress; END')
+    x.gateway.start()
+    wait_for(lambda: journal.indexed(x.gateway) == 2 * BLOCK, 'the index')
+    assert journal.rows(x.gateway, f'swept WHERE next_serial <= {BLOCK}')
+
+
 def test_an_idle_gateway_does_not_write(circuit):
     x = circuit()
     x.nothing_more()

@@ -255,10 +255,15 @@ void position_keep_indexing(const struct gateway *g)
 
     for (int64_t rest_ms = 0; connection_is_quiet(g->stop, clock_ms() + rest_ms);) {
         const int64_t began = clock_ms(), last = journal_head(journal).last;
+        bool has_worked = false;
 
         arena_init(&arena, (size_t)BLOCK * POSITION_ARENA);
-        if (read_progress(g->state, &unindexed) ||
-            (index_blocks(g, unindexed, &arena) && sweep_blocks(g, unindexed, &arena)))
+        /* The sweep comes first, because indexing moves the progress that both depend on. */
+        if (read_progress(g->state, &unindexed) == X4_OK) {
+            has_worked = sweep_blocks(g, unindexed, &arena) == X4_OK;
+            has_worked |= index_blocks(g, unindexed, &arena) == X4_OK;
+        }
+        if (!has_worked)
             rest_ms = SECOND_MS;
         else /* Even a short rest lets those have the lock who wait for it. */
             rest_ms = 2 + (last == seen ? 0 : REST_FACTOR * (clock_ms() - began));
