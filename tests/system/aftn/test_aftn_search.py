@@ -174,9 +174,8 @@ def test_a_month_of_traffic(circuit, tmp_path):
         while not is_done(count := measure()):
             wait_for(lambda was=count: measure() != was, 'progress', every=0.5)
 
-    began = time.monotonic()
-    until(lambda: journal.indexed(x.gateway), lambda serial: serial > MONTH - BLOCK)
-    print(f'indexing: {time.monotonic() - began:.1f} s')
+    beside_traffic('indexing', lambda: until(lambda: journal.indexed(x.gateway),
+                                             lambda serial: serial > MONTH - BLOCK))
     for words in old.origin, old.number, old.mts_id, old.to[0]:
         assert beside_traffic(words, lambda w=words: x.mta.ctl('aftn', 'find', w))['items']
     for words in 'NOSUCHXX', 'priority:ss', 'text:nowhere since:-7d':
