@@ -122,7 +122,7 @@ const char *aftn_close_day(struct aftn_procedure *p, int64_t now_ms)
     p->doubts.unchecked_day = 0;
     if (p->out.day < now_ms / DAY_MS)
         p->out = (struct aftn_series){1, now_ms / DAY_MS, p->out.last, p->out.last_ms};
-    return "The circuit failed after our last message of a day, where no later number shows a gap. "
+    return "The line failed after our last message of a day, where no later number shows a gap. "
            "Ask the centre which was the last that it received that day.";
 }
 

@@ -448,7 +448,7 @@ static int find_topic(struct request *r, struct topic *t)
 
     *t = (struct topic){.entry.form = AFTN_NOISE};
     if (id && serial)
-        return REFUSE("a command is about a case or about an entry, not both");
+        return REFUSE("an order is about a case or about an entry, not both");
     if (id || serial)
         error = id ? topic_of_case(r, number_of(id), t) : topic_of_entry(r, number_of(serial), t);
     return error;

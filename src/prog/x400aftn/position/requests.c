@@ -269,7 +269,7 @@ static unsigned poll_once(const struct gateway *g, struct api_connection *connec
     json_t *got = api_json(&request, &result);
 
     if (result.status == HTTP_FORBIDDEN)
-        GATEWAY_EVENT(g, EVENT_AFTN_POSITION_FAILED, EV_STR("what", "take commands"),
+        GATEWAY_EVENT(g, EVENT_AFTN_POSITION_FAILED, EV_STR("what", "take orders"),
                       EV_STR("detail", result.why));
     *answer =
         json_object_get(got, "request") ? answer_to(g, s, json_object_get(got, "request")) : NULL;
