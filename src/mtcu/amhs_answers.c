@@ -77,7 +77,6 @@ static void note_receipt_of_unknown(struct conversion *c, const struct ipm_ipn *
 
     c->out->priority = "SS";
     mtcu_add_case(c, MTCU_SIBLING_SILENT, NULL,
-
                   "%s has acknowledged the distress message %s from %s, who has not been told. The "
                   "gateway %s may know it, but does not answer. Take the filing time from the copy "
                   "of its case in the mailbox of the control position, and answer.",
@@ -97,7 +96,6 @@ static void acknowledge(struct conversion *c, const struct ipm_ipn *ipn, const s
     if (!letters || !time) {
         mtcu_refuse_all(c, REFUSE_ORIGINATOR);
         mtcu_add_case(c, MTCU_NOTIFICATION, NULL,
-
                       "%s has acknowledged the distress message %s, but has no AFTN "
                       "address. The originator has not been told.",
                       mtcu_name_text(c, receiver_of(c, ipn)), c->out->subject_origin);
@@ -134,12 +132,10 @@ void mtcu_convert_notification(struct conversion *c, const struct ipm_ipn *ipn)
         mtcu_refuse_all(c, REFUSE_MISROUTED);
         mtcu_add_case(
             c, MTCU_MISROUTED, NULL,
-
             "%s has sent a receipt for %s, which this gateway does not know. It was refused.", from,
             c->out->ipm_id);
     } else if (ats_priority_find(s->priority) != ATS_SS || s->is_service) {
         mtcu_add_case(c, MTCU_NOTIFICATION, NULL,
-
                       "%s has sent a receipt for %s. The AFTN acknowledges only distress messages.",
                       from, c->out->subject_origin);
     } else {
@@ -179,7 +175,6 @@ static void note_failure_of_unknown(struct conversion *c, const struct mts_repor
     const char *addressee = mtcu_letters_of(c, &r->actual), *to = mtcu_letters_of(c, originator);
 
     mtcu_add_case(c, MTCU_SIBLING_SILENT, addressee,
-
                   "The message %s from %s was not delivered to %s (%s). The gateway %s "
                   "may know it, but does not answer. Its originator has not been told.",
                   c->out->subject_mts_id, to ? to : mtcu_name_text(c, originator),
@@ -226,7 +221,6 @@ static void tell_unknown(struct conversion *c, const struct subject *s, struct s
     if (ats_priority_find(s->priority) == ATS_SS)
         mtcu_add_case(
             c, MTCU_IRREGULAR_DISTRESS, NULL,
-
             "The distress message %s was not delivered to %.*s, which the AMHS does not know. "
             "Its originator has been told.",
             c->out->subject_origin, SLICE_ARG(addresses));

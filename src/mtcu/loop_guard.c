@@ -53,7 +53,6 @@ bool mtcu_is_looping(struct conversion *c, struct slice text)
     c->out->action = "stopped in a loop";
     c->out->is_refused = true;
     mtcu_add_case(c, MTCU_LOOP, NULL,
-
                   "The message %s has come back for the third time, and was stopped. "
                   "The AFTN and the AMHS each route an addressee to the other.",
                   c->out->origin);
