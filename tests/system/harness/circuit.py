@@ -34,6 +34,7 @@ def channel_keys(centre):
 class Circuit(contextlib.ExitStack):
     """x400d has the mailboxes "control" and IUTAMHAA. here is its place; the others get addresses of their
     own, unless one is given for all."""
+    tcp_centre = aftn.TcpCentre
 
     def __init__(self, directory, here, **where):
         super().__init__()
@@ -71,7 +72,7 @@ class Circuit(contextlib.ExitStack):
     def attach(self, gate, kind, node, **options):
         """A centre, and its gateway, which does not run yet. kind is "plain", "ack" or "files"."""
         centre = (aftn.FileCentre(self.directory / f'{gate.name}-files', **options) if kind == 'files' else
-                  aftn.TcpCentre(kind == 'ack', **options))
+                  self.tcp_centre(kind == 'ack', **options))
         self.callback(centre.close)
         node = {'lmtp': None, 'gateway': self.dn(gate), 'check-interval': 0, 'compact-part-marks': False,
                 **channel_keys(centre), **node}
