@@ -40,7 +40,8 @@ static const char examples[] = "  $ x400ctl status\n"
                                "  $ x400ctl track --from ann --since -1h\n"
                                "  $ x400ctl ping to-paris\n";
 
-static const struct synonym synonyms[] = {{"remains", "orphans"}, {NULL, NULL}};
+static char remains[] = "remains", orphans[] = "orphans"; /* not const, like the words of argv */
+static const struct synonym synonyms[] = {{remains, orphans}, {NULL, NULL}};
 
 static const struct program x400ctl = {commands, global_options, headings, examples, synonyms};
 
