@@ -120,7 +120,8 @@ static int space_checkpoints(sqlite3 *db)
 
 static int open_database(struct state *s, const char *path, bool is_alone, int *version)
 {
-    int result = sqlite3_open_v2(path, &s->db, SQLITE_OPEN_READWRITE, log_vfs_name(s->vfs));
+    int result = sqlite3_open_v2(path, &s->db, SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX,
+                                 log_vfs_name(s->vfs));
 
     if (!result)
         result = read_version(s->db, is_alone, version);
@@ -143,7 +144,7 @@ static void open_reader(struct state *s, const char *path)
 {
     s->reader = state_new(s->gateway);
     if (s->reader &&
-        (sqlite3_open_v2(path, &s->reader->db, SQLITE_OPEN_READONLY, NULL) ||
+        (sqlite3_open_v2(path, &s->reader->db, SQLITE_OPEN_READONLY | SQLITE_OPEN_NOMUTEX, NULL) ||
          sqlite3_exec(s->reader->db, "PRAGMA cache_size = 500; PRAGMA temp_store = MEMORY", NULL,
                       NULL, NULL) ||
          sqlite3_busy_timeout(s->reader->db, STATE_BUSY_MS)))
@@ -164,6 +165,8 @@ int state_open(struct gateway *g, struct why *why)
 
     if (!s)
         return why_no_memory(why);
+    /* SQLite's memory statistics would take a lock at each allocation. */
+    (void)sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0);
     if (mkdir(directory, 0700) && errno != EEXIST)
         return why_errno(why, directory);
     snprintf(path, sizeof(path), "%s/state.db", directory);
@@ -316,7 +319,8 @@ struct query state_query(struct state *s, struct sql sql)
     s->texts[i] = sql.text;
     if (!s->statements[i])
         result = sqlite3_prepare_v2(s->db, sql.text, -1, &s->statements[i], NULL);
-    for (int n = 0; !result && n < sqlite3_bind_parameter_count(s->statements[i]); n++) {
+    for (int n = 0, count = sqlite3_bind_parameter_count(s->statements[i]); !result && n < count;
+         n++) {
         assert(sql.parameters[n].type != SQL_END);
         result = bind_value(s->statements[i], n + 1, sql.parameters[n]);
     }

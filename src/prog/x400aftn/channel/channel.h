@@ -64,11 +64,12 @@ int channel_take_turn(struct channel *c, struct why *why);
 void channel_end_turn(struct channel *c);
 /* Within a turn: numbers the next message of the APDU with this digest, and journals it. The
  * APDU's row in "plans" counts it as done when the centre has taken or rejected it, and gets the
- * addressees of a rejected one, with a blank after each. */
-int channel_prepare(struct channel *c, struct journal_entry entry, struct slice apdu);
-/* Outside of any transaction: flushes that, and returns X4_OK when the centre has taken the
+ * addressees of a rejected one, with a blank after each. The entry's new texts lie in the arena. */
+int channel_prepare(struct channel *c, struct journal_entry *entry, struct slice apdu,
+                    struct arena *arena);
+/* Outside of any transaction: flushes that entry, and returns X4_OK when the centre has taken the
  * message. */
-int channel_transmit(struct channel *c, struct why *why);
+int channel_transmit(struct channel *c, struct journal_entry entry, struct why *why);
 
 /* ---- for operators; the numbers are in journal_head() ---------------------------------------- */
 

@@ -45,19 +45,17 @@ int channel_number(struct channel *c, struct journal_entry *entry, struct arena 
     return journal_end(c->journal, error);
 }
 
-int channel_prepare(struct channel *c, struct journal_entry entry, struct slice apdu)
+int channel_prepare(struct channel *c, struct journal_entry *entry, struct slice apdu,
+                    struct arena *arena)
 {
     struct journal_head *head = journal_begin(c->journal);
-    struct arena arena;
     int error;
 
     assert(apdu.len == sizeof(head->unconfirmed_apdu));
-    arena_init(&arena, JOURNAL_MEMORY);
-    entry.state = JOURNAL_OPEN;
-    error = channel_number(c, &entry, &arena);
-    head->unconfirmed = entry.serial;
+    entry->state = JOURNAL_OPEN;
+    error = channel_number(c, entry, arena);
+    head->unconfirmed = entry->serial;
     memcpy(head->unconfirmed_apdu, apdu.p, apdu.len);
-    arena_free(&arena);
     return journal_end(c->journal, error);
 }
 
@@ -140,23 +138,15 @@ int channel_conclude(struct channel *c, struct journal_entry *entry)
     return journal_end(c->journal, X4_OK);
 }
 
-int channel_transmit(struct channel *c, struct why *why)
+int channel_transmit(struct channel *c, struct journal_entry entry, struct why *why)
 {
-    struct journal_entry entry;
-    struct arena arena;
-    int error;
+    int error =
+        journal_flush(c->journal) ? why_no_state(why) : channel_write_and_wait(c, &entry, why);
 
-    arena_init(&arena, JOURNAL_MEMORY);
-    if (journal_get(c->journal, journal_head(c->journal).unconfirmed, &arena, &entry) ||
-        journal_flush(c->journal))
-        error = why_no_state(why);
-    else
-        error = channel_write_and_wait(c, &entry, why);
     channel_note_attempt(c, error);
     entry.state = JOURNAL_DONE;
     if (!error && channel_conclude(c, &entry))
         error = why_no_state(why);
-    arena_free(&arena);
     return error;
 }
 
@@ -219,10 +209,12 @@ static int send_queued(struct channel *c, struct why *why)
     entry.action = queued.action;
     if (!error) {
         journal_begin(c->journal)->unconfirmed_destination = destination;
-        error = journal_end(c->journal, channel_prepare(c, entry, digest_view(&no_apdu)));
+        error = journal_end(c->journal, channel_prepare(c, &entry, digest_view(&no_apdu), &arena));
     }
+    if (!error)
+        error = channel_transmit(c, entry, why);
     arena_free(&arena);
-    return error ? error : channel_transmit(c, why);
+    return error;
 }
 
 void channel_keep_sending(struct channel *c)

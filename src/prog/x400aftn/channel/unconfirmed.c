@@ -153,7 +153,7 @@ static int send_test(struct channel *c, const struct journal_entry *about, struc
 
 /* ---- repeating ------------------------------------------------------------------------------- */
 
-static int renumber(struct channel *c, struct journal_entry *entry)
+static int renumber(struct channel *c, struct journal_entry *entry, struct arena *arena)
 {
     const struct journal_head head = *journal_begin(c->journal);
 
@@ -161,7 +161,8 @@ static int renumber(struct channel *c, struct journal_entry *entry)
     journal_put(c->journal, entry);
     entry->is_conversion = false;
     return journal_end(
-        c->journal, channel_prepare(c, *entry, slice_make(head.unconfirmed_apdu, DIGEST_OCTETS)));
+        c->journal,
+        channel_prepare(c, entry, slice_make(head.unconfirmed_apdu, DIGEST_OCTETS), arena));
 }
 
 static int repeat(struct channel *c, struct journal_entry *entry, struct arena *arena,
@@ -170,11 +171,11 @@ static int repeat(struct channel *c, struct journal_entry *entry, struct arena *
     const bool keeps_number = c->has_ack || c->medium->stage;
     int error;
 
-    if (!keeps_number && renumber(c, entry))
+    if (!keeps_number && renumber(c, entry, arena))
         return why_no_state(why);
     if (c->attempts.is_test_due && (error = send_test(c, entry, arena, why)) != X4_OK)
         return error;
-    error = channel_transmit(c, why);
+    error = channel_transmit(c, *entry, why);
     if (is_miss(error) && c->attempts.is_test_taken)
         set_aside(c, entry, arena, why); /* The circuit is down either way. */
     return error;

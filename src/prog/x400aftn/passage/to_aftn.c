@@ -43,6 +43,8 @@ struct passage {
     struct digest digest;
     struct conversion conversion;
     struct journal_entry entry; /* what all its entries have in common */
+    struct journal_entry part;  /* the one that was numbered last */
+    struct arena part_arena;
     struct plan plan;
     bool has_turn, is_sent;
     struct slice rejected; /* the addressees of those that the channel has set aside */
@@ -145,7 +147,9 @@ static int prepare_next(struct passage *p)
     assert(p->has_turn && p->plan.done < p->plan.messages);
     p->entry.octets = p->plan.parts[p->plan.done];
     p->entry.is_conversion &= p->plan.done == 0;
-    return channel_prepare(p->station->channel, p->entry, digest_view(&p->digest));
+    p->part = p->entry;
+    arena_reset(&p->part_arena);
+    return channel_prepare(p->station->channel, &p->part, digest_view(&p->digest), &p->part_arena);
 }
 
 static int store_plan(struct passage *p)
@@ -179,7 +183,6 @@ static int find_plan(const struct passage *p, struct plan *out)
 
 static int begin_plan(struct passage *p, struct journal_head *head)
 {
-    struct journal_entry first;
     int error = convert(p, head->last + 1);
 
     if (!error && conversion_must_borrow(&p->conversion))
@@ -197,9 +200,7 @@ static int begin_plan(struct passage *p, struct journal_head *head)
     if (!p->plan.messages)
         return journal_apdu(p, head, X4_OK);
     error = prepare_next(p);
-    if (!error)
-        error = journal_get(p->station->journal, head->unconfirmed, &p->arena, &first);
-    return error ? error : conversion_keep(&p->conversion, &first);
+    return error ? error : conversion_keep(&p->conversion, &p->part);
 }
 
 /* ---- carrying it out ------------------------------------------------------------------------- */
@@ -321,7 +322,7 @@ static int carry_out(struct passage *p)
         return enqueue_reports(p);
     gives_way = p->plan.messages > 1 &&
                 (aftn_read(p->entry.octets, &p->arena, &part) < 0 || !aftn_is_distress(&part));
-    while ((error = channel_transmit(p->station->channel, &p->why)) == X4_OK &&
+    while ((error = channel_transmit(p->station->channel, p->part, &p->why)) == X4_OK &&
            ++p->plan.done < p->plan.messages) {
         if (gives_way && (error = give_way(p)) != X4_OK)
             return error;
@@ -435,6 +436,7 @@ static int on_apdu(const struct gateway *g, void *session, struct p1_in *apdu,
     int error = conversion_begin(&p.conversion, g, p.entry.time_ms);
 
     arena_init(&p.arena, LIMIT_ENVELOPE_ARENA);
+    arena_init(&p.part_arena, JOURNAL_MEMORY);
     if (digest_make(p1_in_head(apdu), content, &p.digest, &p.why)) {
         error = P1_IN_DOUBT;
         tell(&p, error);
@@ -449,6 +451,7 @@ static int on_apdu(const struct gateway *g, void *session, struct p1_in *apdu,
     if (error && find_plan(&p, &p.plan) != X4_ENOTFOUND)
         error = P1_IN_DOUBT;
     conversion_end(&p.conversion);
+    arena_free(&p.part_arena);
     arena_free(&p.arena);
     return error;
 }
