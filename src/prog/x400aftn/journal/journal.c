@@ -101,25 +101,19 @@ int journal_peek(struct journal *j, enum destination to, struct arena *arena,
     return get_queued(j, to, journal_head(j).queues[to].first, arena, out);
 }
 
-int journal_read_due(struct journal *j, enum destination to, struct arena *arena,
-                     struct queue_entry out[JOURNAL_DUE_MAX])
+int journal_read_due(struct journal *j, int skipped, struct arena *arena, int64_t wait_ms,
+                     struct queue_entry *out)
 {
-    int64_t next, end;
-    int count = 0;
+    int64_t position;
+    bool is_due;
 
     pthread_mutex_lock(&j->lock);
-    next = j->committed.queues[to].first;
-    end = j->flushed[to];
+    position = j->committed.queues[JOURNAL_MTA].first + skipped;
+    if (position >= j->flushed[JOURNAL_MTA])
+        clock_wait(&j->is_mta_due, &j->lock, clock_ms() + wait_ms);
+    is_due = position < j->flushed[JOURNAL_MTA];
     pthread_mutex_unlock(&j->lock);
-    while (next < end && count < JOURNAL_DUE_MAX) {
-        const int error = get_queued(j, to, next++, arena, &out[count]);
-
-        if (error)
-            return count ? count : error;
-        if (out[count++].octets.len > PIECE)
-            break;
-    }
-    return count;
+    return is_due ? get_queued(j, JOURNAL_MTA, position, arena, out) : X4_ENOTFOUND;
 }
 
 int64_t journal_aftn_backlog(const struct journal_head *head)

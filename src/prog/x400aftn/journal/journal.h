@@ -72,7 +72,6 @@ struct journal_head {
 
 enum {
     JOURNAL_MEMORY = 16 * MIB, /* for an arena in which one message is read and converted */
-    JOURNAL_DUE_MAX = 8,
 };
 
 struct journal;
@@ -98,10 +97,10 @@ int journal_find(struct journal *j, enum journal_direction direction, unsigned n
 /* Returns X4_ENOTFOUND if there is none. */
 int journal_peek(struct journal *j, enum destination to, struct arena *arena,
                  struct queue_entry *out);
-/* Reads the oldest queue entries that have been flushed; a long one is the last. Returns their
- * number, or an error. Only the thread that sends them may call it. */
-int journal_read_due(struct journal *j, enum destination to, struct arena *arena,
-                     struct queue_entry out[JOURNAL_DUE_MAX]);
+/* Reads the entry of the MTA's queue that has so many before it. Returns X4_ENOTFOUND unless it is
+ * flushed within wait_ms. Only the thread that sends them may call it. */
+int journal_read_due(struct journal *j, int skipped, struct arena *arena, int64_t wait_ms,
+                     struct queue_entry *out);
 /* Counts what is in both queues of the centre. */
 int64_t journal_aftn_backlog(const struct journal_head *head);
 /* Says which of the two is served next. */

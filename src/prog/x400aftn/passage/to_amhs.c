@@ -5,7 +5,7 @@
 #include "gateway/core/connection.h"
 #include "gateway/settings/api.h"
 
-enum { TRANSFERS_GATHER_MS = 20 };
+enum { TRANSFERS_GATHERED = 8, TRANSFERS_GATHER_MS = 20, NEXT_APDU_MS = 3 };
 
 bool passage_own_address(const struct gateway *g, char out[AFTN_ADDRESS + 1])
 {
@@ -157,12 +157,12 @@ int passage_resume_answer(const struct gateway *g)
 /* ---- to the MTA ------------------------------------------------------------------------------ */
 
 /* This needs no flush, because the MTA knows an APDU that comes again. */
-static int note_transfers(struct journal *journal, const struct queue_entry *apdus, int count)
+static int note_transfers(struct journal *journal, const int64_t *serials, int count)
 {
     journal_begin(journal);
     for (int i = 0; i < count; i++) {
         journal_dequeue(journal, JOURNAL_MTA);
-        journal_note_taken(journal, apdus[i].serial);
+        journal_note_taken(journal, serials[i]);
     }
     return journal_end(journal, X4_OK);
 }
@@ -172,18 +172,20 @@ static int note_transfers(struct journal *journal, const struct queue_entry *apd
 static int transfer(const struct gateway *g, struct arena *arena, struct why *why)
 {
     struct journal *journal = station_of(g)->journal;
-    struct queue_entry apdus[JOURNAL_DUE_MAX];
-    const int due = journal_read_due(journal, JOURNAL_MTA, arena, apdus);
     const int64_t until = clock_ms() + TRANSFERS_GATHER_MS;
+    int64_t serials[TRANSFERS_GATHERED];
+    struct queue_entry apdu;
     int taken = 0, error;
 
-    if (due <= 0)
+    if (journal_read_due(journal, 0, arena, 0, &apdu))
         return why_no_state(why);
-    do
-        error = p1_pool_send(g->pool, apdus[taken].octets, (struct run){NULL}, gateway_deadline(g),
-                             why);
-    while (!error && ++taken < due && clock_ms() < until);
-    if (taken && note_transfers(journal, apdus, taken))
+    do {
+        serials[taken] = apdu.serial;
+        error = p1_pool_send(g->pool, apdu.octets, (struct run){NULL}, gateway_deadline(g), why);
+        arena_reset(arena);
+    } while (!error && ++taken < TRANSFERS_GATHERED && clock_ms() < until &&
+             journal_read_due(journal, taken, arena, NEXT_APDU_MS, &apdu) == X4_OK);
+    if (taken && note_transfers(journal, serials, taken))
         return why_no_state(why);
     return error ? X4_ENET : X4_OK;
 }
