@@ -3,9 +3,9 @@
  * and a medium, which is a TCP connection (tcp.c) or two folders (files.c). It knows nothing of
  * X.400: messages that arrive go to a struct channel_user.
  *
- * One thread reads (receive.c), and one sends what is queued for the centre. That one and the
- * threads of the MTA's associations take turns at sending (send.c, unconfirmed.c). Any thread may
- * call these functions. */
+ * One thread reads (receive.c), one acknowledges, and one sends what is queued for the centre. That
+ * one and the threads of the MTA's associations take turns at sending (send.c, unconfirmed.c). Any
+ * thread may call these functions. */
 #pragma once
 
 #include "aftn/text.h"

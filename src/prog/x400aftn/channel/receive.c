@@ -7,6 +7,7 @@
 #include "prog/x400aftn/channel/internal.h"
 
 #include "gateway/state/pack.h"
+#include "prog/x400aftn/channel/acknowledger.h"
 
 #include <sys/eventfd.h>
 
@@ -27,6 +28,7 @@ struct receiver {
     int64_t dropped_at_frame; /* what framer.dropped was then */
     struct buf waiting;       /* frames that are not in the journal yet */
     struct buf acks;
+    struct acknowledger acknowledger;
     /* Of a file: how many frames it has had, its first octets, and whether it is read to its end.
      */
     int64_t frames;
@@ -98,8 +100,8 @@ static bool begin(struct receiver *v)
     return !v->has_failed;
 }
 
-/* Returns whether it is committed. It is also durable unless has_failed is set. */
-static bool end(struct receiver *v, int error)
+/* Returns whether it is committed. Without acks it is also durable, unless has_failed is set. */
+static bool end(struct receiver *v, int error, struct slice acks)
 {
     struct journal *journal = v->channel->journal;
     const struct journal_head before = journal_head(journal), *now = v->r.head;
@@ -107,7 +109,9 @@ static bool end(struct receiver *v, int error)
         now->last != before.last || memcmp(now->queues, before.queues, sizeof(before.queues)) != 0;
 
     error = journal_end(journal, error);
-    v->has_failed = error || (has_grown && journal_flush(journal));
+    v->has_failed = error || (has_grown && !acks.len && journal_flush(journal));
+    if (!error && acks.len)
+        acknowledger_send(&v->acknowledger, acks);
     return !error;
 }
 
@@ -136,12 +140,14 @@ static void take_waiting(struct receiver *v)
     struct channel *c = v->channel;
     struct cursor in = cursor_make(buf_view(&v->waiting));
     struct journal_head head;
-    struct why why;
     int error = X4_OK;
 
     c->wants_room = v->waiting.len > 0;
     head = journal_head(c->journal);
-    if (!v->waiting.len || !has_room(v, &head, AHEAD / 2) || !begin(v))
+    if (!v->waiting.len || !has_room(v, &head, AHEAD / 2))
+        return;
+    acknowledger_wait(&v->acknowledger);
+    if (!begin(v))
         return;
     buf_reset(&v->acks);
     while (!error && cursor_left(&in) && has_room(v, v->r.head, AHEAD)) {
@@ -151,10 +157,8 @@ static void take_waiting(struct receiver *v)
         v->r.head->procedure.doubts.is_interrupted |= unpack_number(&in, 0, 1) != 0;
         error = take_frame(v, place, unpack_octets(&in));
     }
-    if (end(v, error))
+    if (end(v, error, buf_view(&v->acks)))
         buf_consume(&v->waiting, in.pos);
-    if (!v->has_failed && v->acks.len)
-        channel_write(c, 0, buf_view(&v->acks), &why);
     c->wants_room = v->waiting.len > 0;
 }
 
@@ -175,7 +179,7 @@ static void tick(struct receiver *v)
         return;
     if (is_held) /* The centre's checks wait with the rest. */
         v->r.head->procedure.heard_ms = clock_wall_ms();
-    end(v, channel_tick(&v->r, v->is_open));
+    end(v, channel_tick(&v->r, v->is_open), SLICE_NONE);
 }
 
 /* ---- the circuit ----------------------------------------------------------------------------- */
@@ -193,6 +197,7 @@ static void close_link(struct receiver *v, const char *problem)
 {
     struct channel *c = v->channel;
 
+    acknowledger_wait(&v->acknowledger);
     if (problem)
         channel_set_state(c, problem);
     for (int len; c->medium->drain && (len = c->medium->drain(c, v->piece)) > 0;)
@@ -292,6 +297,7 @@ void channel_keep_receiving(struct channel *c)
     buf_init(&v.waiting, WAITING_MAX);
     buf_init(&v.acks, WAITING_MAX);
     buf_init(&v.start, PIECE);
+    acknowledger_start(&v.acknowledger, c);
     while (connection_is_quiet(c->gateway->stop, 0)) {
         attend(&v);
         if (clock_ms() >= v.tick_at)
@@ -303,6 +309,7 @@ void channel_keep_receiving(struct channel *c)
         close_link(&v, "the gateway stops");
     v.is_stopping = true;
     take_waiting(&v);
+    acknowledger_stop(&v.acknowledger);
     journal_wake(c->journal);
     buf_free(&v.start);
     buf_free(&v.acks);
