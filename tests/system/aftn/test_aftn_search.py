@@ -76,6 +76,17 @@ def test_short_and_odd_texts_and_times_out_of_order_are_found(circuit):
     assert serials(x, 'until:-40d') == [99, 400]
 
 
+def test_a_long_text_is_found_without_being_indexed(circuit):
+    x = circuit()
+    indexed_journal(x, 260, {20: 'FILLING ' * 600 + 'RARE', 100: 'RARE', 200: 'BIG'})
+    for words in 'text:rare', 'text:nowhere,r*are', 'text:rare direction:from-aftn':
+        assert serials(x, words) == [20, 100], words
+    assert journal.rows(x.gateway, "search('text: (rar are)')") == 1
+    assert journal.rows(x.gateway, "search('BIG')") == 1
+    x.calendar.advance(10 * DAY)
+    wait_for(lambda: not journal.rows(x.gateway, "search('BIG')"), 'the sweep')
+
+
 def test_what_has_expired_leaves_the_file_and_the_index_unless_a_case_keeps_it(circuit):
     x = circuit()
     x.centre.send(Message('KEPT', originator='QQAAFTAA'))
@@ -91,6 +102,19 @@ def test_what_has_expired_leaves_the_file_and_the_index_unless_a_case_keeps_it(c
     x.calendar.advance(31 * DAY)
     old = ['journal WHERE serial <= 600', "search('met OR kep')", 'cases WHERE id = 1', 'memos', 'parts']
     wait_for(lambda: not any(journal.rows(x.gateway, rows) for rows in old), 'the last sweep')
+
+
+def test_the_sweep_does_not_wait_for_the_index(circuit):
+    x = circuit()
+    x.nothing_more()
+    x.gateway.stop()
+    list(journal.fill(x.gateway, 600, x.calendar.now() - 2 * DAY))
+    with journal.state(x.gateway) as db:
+        db.executescript('CREATE TABLE swept (next_serial); CREATE TRIGGER sweep AFTER DELETE ON journal'
+                         ' BEGIN INSERT INTO swept SELECT * FROM search_progress; END')
+    x.gateway.start()
+    wait_for(lambda: journal.indexed(x.gateway) == 2 * BLOCK, 'the index')
+    assert journal.rows(x.gateway, f'swept WHERE next_serial <= {BLOCK}')
 
 
 def test_an_idle_gateway_does_not_write(circuit):
@@ -150,9 +174,8 @@ def test_a_month_of_traffic(circuit, tmp_path):
         while not is_done(count := measure()):
             wait_for(lambda was=count: measure() != was, 'progress', every=0.5)
 
-    began = time.monotonic()
-    until(lambda: journal.indexed(x.gateway), lambda serial: serial > MONTH - BLOCK)
-    print(f'indexing: {time.monotonic() - began:.1f} s')
+    beside_traffic('indexing', lambda: until(lambda: journal.indexed(x.gateway),
+                                             lambda serial: serial > MONTH - BLOCK))
     for words in old.origin, old.number, old.mts_id, old.to[0]:
         assert beside_traffic(words, lambda w=words: x.mta.ctl('aftn', 'find', w))['items']
     for words in 'NOSUCHXX', 'priority:ss', 'text:nowhere since:-7d':
