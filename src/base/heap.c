@@ -14,6 +14,7 @@ void heap_keep(void)
 {
     mallopt(M_TRIM_THRESHOLD, KEEP_FREE);
     mallopt(M_MMAP_THRESHOLD, OWN_MAPPING);
+    mallopt(M_MXFAST, 0); /* Otherwise one free() may have to join millions of small blocks. */
 }
 
 void heap_trim(void)

@@ -97,9 +97,11 @@ static bool is_spelled(struct slice label, const char *name)
 
 int or_attr_by_label(struct slice label)
 {
+    const int first = label.len ? ascii_lower(label.p[0]) - 'a' + 'A' : 0; /* as a capital */
+
     for (int i = 0; i < OR_ATTR_COUNT; i++) {
-        if (slice_eq_nocase(label, slice_str(infos[i].label)) ||
-            slice_eq_nocase(label, slice_str(infos[i].key)))
+        if ((first == *infos[i].label && slice_eq_nocase(label, slice_str(infos[i].label))) ||
+            (first == *infos[i].key && slice_eq_nocase(label, slice_str(infos[i].key))))
             return i;
     }
     for (size_t i = 0; i < sizeof(aliases) / sizeof(aliases[0]); i++) {

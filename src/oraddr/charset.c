@@ -16,6 +16,8 @@ bool or_text_valid(struct slice text)
 {
     uint32_t code;
 
+    if (slice_is_visible(text))
+        return true;
     while (utf8_take(&text, &code)) {
         if (is_control(code))
             return false;
@@ -53,7 +55,7 @@ bool or_text_is_digits(struct slice text)
 
 bool or_text_is_blank(struct slice text)
 {
-    return scan_has_only(text, " ");
+    return !text.len || (text.p[0] == ' ' && scan_has_only(text, " "));
 }
 
 bool or_is_space(uint32_t code)

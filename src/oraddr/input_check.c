@@ -3,6 +3,7 @@
  * suggests a correction. The parser accepts nearly anything as a value, so a wrong separator would
  * otherwise give a valid address with one long attribute, which belongs to nobody. */
 #include "oraddr/charset.h"
+#include "oraddr/group.h"
 #include "oraddr/labels.h"
 #include "oraddr/scan.h"
 
@@ -70,7 +71,7 @@ static int check_values(struct slice text, enum or_parse_mode mode, struct arena
         if (error || or_dda_prefix(label.plain)) /* a DDA may hold an address of another kind */
             continue;
         raw = slice_sub(s.in, at, s.pos - at);
-        at = find_pair(raw);
+        at = memchr(raw.p, '=', raw.len) ? find_pair(raw) : SIZE_MAX;
         if (at != SIZE_MAX)
             tell_pair(&s, raw, at, why);
         else if (is_quoted(value.plain) && or_attr_by_label(label.plain) != OR_PSAP)
@@ -127,11 +128,10 @@ static int judge_address(struct slice text, struct arena *arena, struct or_addre
 
     if (!error)
         error = check_values(text, OR_PARSE_ADDRESS, arena, why);
-    if (!error && or_address_form(out, why) == OR_FORM_INVALID)
-        error = X4_ESYNTAX;
     if (!error)
         error = or_address_attributes(out, arena, &attributes);
-    if (!error && or_attributes_bounds(&attributes, OR_BOUNDS_OF_TYPED, why))
+    if (!error && (or_attributes_form(&attributes, why) == OR_FORM_INVALID ||
+                   or_attributes_bounds(&attributes, OR_BOUNDS_OF_TYPED, why)))
         error = X4_ESYNTAX;
     return error;
 }

@@ -4,6 +4,7 @@ import argparse
 import concurrent.futures
 import pathlib
 import resource
+import statistics
 import time
 from collections.abc import Callable
 
@@ -66,13 +67,19 @@ def longest_transfer(relay: x400.Relay, *command: object) -> float:
     return longest / 1000
 
 
-def run(relay: x400.Relay, text: str) -> dict:
+def prepare(relay: x400.Relay, text: str) -> pathlib.Path:
     mta = relay.mta
-    file, exported = mta.directory / 'people.csv', mta.directory / 'exported.csv'
+    file = mta.directory / 'people.csv'
     file.write_text(text)
     mta.ctl('apply', '-', text_input=(
         f'objects: {{{mta.place.base}/cn=Configuration/cn=Gateways/cn=Internet: '
         f'{{domain: x400.example.com, or-address: "{mta.place.space}; O=MailGate"}}}}').encode())
+    return file
+
+
+def run(relay: x400.Relay, text: str) -> dict:
+    mta, file = relay.mta, prepare(relay, text)
+    exported = mta.directory / 'exported.csv'
     steps = {}
     steps['dry run'], _ = cost(relay, 'import', '--dry-run', file)
     steps['import'], _ = cost(relay, 'import', file)
@@ -93,9 +100,31 @@ def run(relay: x400.Relay, text: str) -> dict:
     return {'steps': steps, 'memory-kib': memory, 'longest-ms': longest_transfer(relay, 'import', file)}
 
 
+def compare(arguments: argparse.Namespace, scratch: pathlib.Path | str, count: int,
+            say: Callable[[str], None]) -> tuple[dict, str]:
+    """Only the import of Exchange's export, by two builds in turns."""
+    text = exchange_export(count)
+    rounds: dict[str, list[tuple[float, float]]] = {'this build': [], 'the other': []}
+    for _ in range(1 if arguments.quick else arguments.rounds):
+        for name, build in zip(rounds, (arguments.build, arguments.against)):
+            relay = sizes.fresh(arguments.build, scratch, 'sheets')
+            relay.daemon = build / 'src/prog/x400d/x400d'
+            with relay:
+                spent, _ = cost(relay, 'import', prepare(relay, text))
+                rounds[name].append((spent['x400d'], measure.memory_kib(relay.pid, 'VmHWM') / KIB))
+            say(f'  {name}: {rounds[name][-1]}')
+    rows = {name: [statistics.median(column) for column in zip(*got)] for name, got in rounds.items()}
+    rows['ratio'] = [ours / theirs for ours, theirs in zip(*rows.values())]
+    lines = measure.table([f'{count:,} rows', 'x400d CPU s', 'most MiB'],
+                          [[name, *(f'{figure:.2f}' for figure in row)] for name, row in rows.items()])
+    return {'machine': measure.machine(), 'rows': count, 'rounds': rounds}, '\n'.join(lines)
+
+
 def bench(arguments: argparse.Namespace, scratch: pathlib.Path | str,
           say: Callable[[str], None]) -> tuple[dict, str]:
     count = ROWS // 10 if arguments.quick else ROWS
+    if arguments.against:
+        return compare(arguments, scratch, count, say)
     result, lines = {'machine': measure.machine(), 'rows': count}, []
     for name, sheet in (('plain', plain_sheet), ('Exchange', exchange_export)):
         say(f'{name}, {count:,} rows')

@@ -166,10 +166,10 @@ static void change(struct desk *d, const char *text)
     conf_errors_free(&errors);
     if (after) {
         const struct admin_change change = {
-            .before = before, .after = after, .diff = directory_diff_json(before, after)};
+            .before = before, .after = after, .diff = conf_diff_new(before, after)};
 
         control_backend.change(d->control, &change, ask(d));
-        json_decref(change.diff);
+        conf_diff_unref(change.diff);
         directory_unref(&after);
     }
 }

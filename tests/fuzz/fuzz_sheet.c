@@ -4,6 +4,7 @@
 /* needs: dep_lib_conf */
 /* words: src/conf/sheet/columns.c src/conf/sheet/rows.c src/conf/sheet/addresses.c */
 /* slow: 8 */
+#include "../unit/conf/diff_json.h"
 #include "base/error.h"
 #include "conf/directory/edit/edit.h"
 #include "conf/sheet/sheet.h"

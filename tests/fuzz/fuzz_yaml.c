@@ -3,6 +3,7 @@
  * directory as YAML and applying that must change nothing. */
 /* needs: dep_lib_conf */
 /* words: src/conf/schema/schema.c src/conf/schema/values.c src/conf/document/document.c */
+#include "../unit/conf/diff_json.h"
 #include "base/error.h"
 #include "conf/directory/edit/edit.h"
 #include "conf/node/node.h"

@@ -70,7 +70,7 @@ BY_TEST = {
     },
     'conf-directory': {
         'a difference shows the old password': [
-            ('src/conf/directory/diff.c', 'visible(a, from, false)', 'visible(a, from, true)')],
+            ('src/conf/directory/diff.c', '!value || (a->flags & CONF_SECRET)', '!value')],
     },
     'admin-etags': {
         'any ETag matches an object that is gone': [

@@ -99,11 +99,11 @@ static void put_in_force(struct sim_node *n, struct directory *after,
 {
     struct directory *before = mta_directory(n->mta);
     const struct admin_change change = {
-        .before = before, .after = after, .diff = directory_diff_json(before, after)};
+        .before = before, .after = after, .diff = conf_diff_new(before, after)};
 
     control_backend.change(n->control, &change,
                            sim_reply_new(&(struct admin_reply){.done = done, .ctx = ctx}));
-    json_decref(change.diff);
+    conf_diff_unref(change.diff);
 }
 
 void sim_operate_set(struct sim_node *n, const char *dn, const char *attribute, json_t *value)
@@ -278,7 +278,7 @@ bool sim_operate_restore(struct sim_node *n)
     }
     conf_errors_free(&errors);
     if (after)
-        directory_diff(mta_directory(n->mta), after, note_difference, &differs);
+        directory_diff(mta_directory(n->mta), after, 0, note_difference, &differs);
     if (differs)
         put_in_force(n, after, changed, n);
     if (after)

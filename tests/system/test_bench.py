@@ -88,8 +88,10 @@ def test_sheets(monkeypatch, tmp_path):
     for name, value in (('ROWS', 4), ('LISTS', 2)):
         monkeypatch.setattr(sheets, name, value)
     monkeypatch.setattr(sheets, 'longest_transfer', lambda *_: 0)
-    _, text = sheets.bench(argparse.Namespace(build=BUILD, quick=False), tmp_path, heard([]))
+    _, text = sheets.bench(argparse.Namespace(build=BUILD, quick=False, against=None), tmp_path, heard([]))
     assert text.count('| revert') == 2
+    both = argparse.Namespace(build=BUILD, quick=False, against=BUILD, rounds=1)
+    assert '| ratio' in sheets.bench(both, tmp_path, heard([]))[1]
 
 
 def test_tls_beside_the_clear(monkeypatch, tmp_path):

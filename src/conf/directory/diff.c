@@ -2,8 +2,12 @@
 /* Compares snapshots, and shows them as JSON. */
 #include "conf/directory/conf_internal.h"
 
-#include "base/json.h"
 #include "conf/directory/former_names.h"
+#include "conf/document/compact_json.h"
+
+#include <stdlib.h>
+
+const char *const directory_change_names[] = {"added", "changed", "removed"};
 
 typedef void diff_fn(void *ctx, enum directory_change change, const struct conf_object *before,
                      const struct conf_object *after);
@@ -35,12 +39,12 @@ static void tell_others(void *ctx, void *before, void *after)
         c->each(c->ctx, old ? DIRECTORY_CHANGED : DIRECTORY_ADDED, old, now);
 }
 
-void directory_diff(const struct directory *before, const struct directory *after, diff_fn *each,
-                    void *ctx)
+void directory_diff(const struct directory *before, const struct directory *after, unsigned classes,
+                    diff_fn *each, void *ctx)
 {
     struct comparison c = {.each = each, .ctx = ctx};
 
-    sorted_compare(&before->objects, &after->objects, note_removed, &c);
+    sorted_compare(&before->objects, &after->objects, classes, note_removed, &c);
     while (c.removed) {
         struct entry *entry = c.removed;
 
@@ -48,79 +52,119 @@ void directory_diff(const struct directory *before, const struct directory *afte
         entry->next = NULL;
         each(ctx, DIRECTORY_REMOVED, &entry->object, NULL);
     }
-    sorted_compare(&before->objects, &after->objects, tell_others, &c);
+    sorted_compare(&before->objects, &after->objects, classes, tell_others, &c);
 }
 
 /* The value, or "***" for a secret; a new reference. */
 static json_t *visible(const struct conf_attribute *attribute, const json_t *value, bool secrets)
 {
-    if (!value)
-        return json_null();
     if ((attribute->flags & CONF_SECRET) && !secrets)
         return json_string("***");
     return json_incref((json_t *)(uintptr_t)value);
 }
 
-static json_t *changed_attributes(const struct conf_object *before, const struct conf_object *after)
+static void append_item(void *items, enum directory_change change, const struct conf_object *before,
+                        const struct conf_object *after)
 {
-    const struct conf_class *class_ = (before ? before : after)->class_;
-    json_t *result = json_object();
+    const struct conf_object *o = after ? after : before;
+    const struct conf_diff_item item = {change, o->class_, o->dn, before, after};
 
-    for (size_t i = 0; i < class_->count; i++) {
-        const struct conf_attribute *a = &class_->attributes[i];
-        const json_t *from = before ? json_object_get(before->json, a->name) : NULL;
-        const json_t *to = after ? json_object_get(after->json, a->name) : NULL;
-        const json_t *instead = NULL;
+    buf_append(items, &item, sizeof(item));
+}
 
-        if ((!from && !to) || (from && to && json_equal(from, to)))
-            continue;
-        if (before && after && !(from && to))
-            instead = conf_value(from ? after : before, a->name);
-        json_object_set_new(result, a->name,
-                            json_pack("{s:o, s:o, s:O*, s:s}", "from", visible(a, from, false),
-                                      "to", visible(a, to, false), "default", instead, "reload",
-                                      conf_reload_name(a->reload)));
+struct conf_diff *conf_diff_new(const struct directory *before, const struct directory *after)
+{
+    struct conf_diff *diff;
+    struct buf items;
+    const char *to;
+
+    buf_init(&items, SIZE_MAX / 2);
+    directory_diff(before, after, 0, append_item, &items);
+    diff = items.error ? NULL : malloc(sizeof(*diff));
+    if (!diff) {
+        buf_free(&items);
+        return NULL;
     }
-    return result;
+    *diff = (struct conf_diff){1, directory_ref((void *)(uintptr_t)before),
+                               directory_ref((void *)(uintptr_t)after),
+                               .count = items.len / sizeof(*diff->items), .items = (void *)items.p};
+    for (size_t i = 0; i < diff->count; i++)
+        diff->counts[diff->items[i].change]++;
+    to = diff->count ? directory_renamed_in(after, diff->items->dn, after->revision) : NULL;
+    diff->renamed = to ? directory_find(after, to) : NULL;
+    return diff;
 }
 
-static void append_change(void *ctx, enum directory_change change, const struct conf_object *before,
-                          const struct conf_object *after)
+void conf_diff_unref(void *diff)
 {
-    static const char *const names[] = {"added", "changed", "removed"};
-    const struct conf_object *object = after ? after : before;
+    struct conf_diff *d = diff;
 
-    json_array_append_new(ctx, json_pack("{s:s, s:s, s:s, s:o}", "change", names[change], "object",
-                                         object->dn, "class", object->class_->name, "attributes",
-                                         changed_attributes(before, after)));
-}
-
-/* A revision that renames an object removes no other, so that one comes first. */
-static void mark_rename(json_t *list, const struct directory *after)
-{
-    json_t *first = json_array_get(list, 0), *item;
-    const char *to =
-        directory_renamed_in(after, x4_json_text_or(first, "object", ""), after->revision);
-    size_t i;
-
-    if (!to)
+    if (!d || --d->refs > 0)
         return;
-    json_object_set_new(first, "renamed-to", json_string(to));
-    json_array_foreach(list, i, item)
-    {
-        if (x4_json_text_is(item, "object", to))
-            json_object_set(item, "renamed-from", json_object_get(first, "object"));
-    }
+    directory_unref(&d->before);
+    directory_unref(&d->after);
+    free(d->items);
+    free(d);
 }
 
-json_t *directory_diff_json(const struct directory *before, const struct directory *after)
+static const json_t *own_value(const struct conf_object *object, const char *attribute)
 {
-    json_t *list = json_array();
+    return object ? json_object_get(object->json, attribute) : NULL;
+}
 
-    if (list)
-        directory_diff(before, after, append_change, list);
-    mark_rename(list, after);
-    return list;
+bool conf_diff_alters(const struct conf_diff_item *item, const char *attribute)
+{
+    const json_t *from = own_value(item->before, attribute),
+                 *to = own_value(item->after, attribute);
+
+    return from != to && !json_equal(from, to);
+}
+
+static void print_value(const char *prefix, const struct conf_attribute *a, const json_t *value,
+                        struct buf *out)
+{
+    buf_text(out, prefix);
+    if (!value || (a->flags & CONF_SECRET))
+        buf_text(out, value ? "\"***\"" : "null");
+    else
+        compact_json_print(value, out);
+}
+
+static void print_attribute(const struct conf_diff_item *item, const struct conf_attribute *a,
+                            struct buf *out)
+{
+    const json_t *from = own_value(item->before, a->name), *to = own_value(item->after, a->name);
+    const struct conf_object *without = from ? item->after : item->before;
+
+    print_value(":{\"from\":", a, from, out);
+    print_value(",\"to\":", a, to, out);
+    if (without && !(from && to) && conf_value(without, a->name))
+        print_value(",\"default\":", a, conf_value(without, a->name), out);
+    compact_json_string(",\"reload\":", slice_str(conf_reload_name(a->reload)), out);
+    buf_u8(out, '}');
+}
+
+void conf_diff_print(const struct conf_diff *diff, size_t index, struct buf *out)
+{
+    const struct conf_diff_item *item = &diff->items[index];
+    const struct conf_attribute *a = item->class_->attributes;
+
+    compact_json_string("{\"change\":", slice_str(directory_change_names[item->change]), out);
+    compact_json_string(",\"object\":", slice_str(item->dn), out);
+    compact_json_string(",\"class\":", slice_str(item->class_->name), out);
+    buf_text(out, ",\"attributes\":{");
+    for (size_t i = 0, printed = 0; i < item->class_->count; i++, a++) {
+        if (!conf_diff_alters(item, a->name))
+            continue;
+        compact_json_string(printed++ ? "," : "", slice_str(a->name), out);
+        print_attribute(item, a, out);
+    }
+    buf_u8(out, '}');
+    if (diff->renamed && index == 0)
+        compact_json_string(",\"renamed-to\":", slice_str(diff->renamed->dn), out);
+    if (diff->renamed && item->after == diff->renamed)
+        compact_json_string(",\"renamed-from\":", slice_str(diff->items->dn), out);
+    buf_u8(out, '}');
 }
 
 json_t *conf_object_json(const struct conf_object *object, bool secrets, bool effective)

@@ -1,46 +1,41 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Summarises a change of the directory (the configuration) in one line, for the event log and the
  * list of revisions. */
-#include "base/json.h"
 #include "conf/directory/directory.h"
 
 enum { OBJECTS_SHOWN = 8, ATTRIBUTES_SHOWN = 6 };
 
-static void put_attributes(const json_t *attributes, struct buf *out)
+static void put_attributes(const struct conf_diff_item *item, struct buf *out)
 {
-    const char *name;
-    json_t *value;
     size_t n = 0;
 
-    json_object_foreach((json_t *)(uintptr_t)attributes, name, value)
-    {
-        if (n < ATTRIBUTES_SHOWN)
-            buf_printf(out, "%s%s", n ? ", " : " (", name);
-        n++;
+    for (size_t i = 0; i < item->class_->count; i++) {
+        const char *name = item->class_->attributes[i].name;
+
+        if (conf_diff_alters(item, name) && ++n <= ATTRIBUTES_SHOWN)
+            buf_printf(out, "%s%s", n > 1 ? ", " : " (", name);
     }
     if (n > ATTRIBUTES_SHOWN)
         buf_printf(out, " and %zu more", n - ATTRIBUTES_SHOWN);
     buf_text(out, n ? ")" : "");
 }
 
-void directory_diff_text(const json_t *diff, struct buf *out)
+void conf_diff_text(const struct conf_diff *diff, size_t first, size_t end, struct buf *out)
 {
-    size_t count = json_array_size(diff);
+    for (size_t i = first; i < end && i - first < OBJECTS_SHOWN; i++) {
+        const struct conf_diff_item *item = &diff->items[i];
+        const struct conf_object *to = i == 0 ? diff->renamed : NULL;
 
-    for (size_t i = 0; i < count && i < OBJECTS_SHOWN; i++) {
-        const json_t *item = json_array_get(diff, i);
-        const char *change = x4_json_text(item, "change");
-        const char *to = x4_json_text(item, "renamed-to");
-
-        if (x4_json_text(item, "renamed-from"))
+        if (diff->renamed && item->after == diff->renamed)
             continue;
-        buf_printf(out, "%s%s %s %s", i ? "; " : "", to ? "renamed" : change,
-                   x4_json_text(item, "class"), conf_dn_leaf(x4_json_text(item, "object")));
+        buf_printf(out, "%s%s %s %s", i > first ? "; " : "",
+                   to ? "renamed" : directory_change_names[item->change], item->class_->name,
+                   conf_dn_leaf(item->dn));
         if (to)
-            buf_printf(out, " to %s", conf_dn_leaf(to));
-        if (strcmp(change, "changed") == 0)
-            put_attributes(json_object_get(item, "attributes"), out);
+            buf_printf(out, " to %s", conf_dn_leaf(to->dn));
+        if (item->change == DIRECTORY_CHANGED)
+            put_attributes(item, out);
     }
-    if (count > OBJECTS_SHOWN)
-        buf_printf(out, "; and %zu more", count - OBJECTS_SHOWN);
+    if (end - first > OBJECTS_SHOWN)
+        buf_printf(out, "; and %zu more", end - first - OBJECTS_SHOWN);
 }

@@ -50,6 +50,7 @@ const struct conf_object *directory_next(const struct directory *directory, enum
 const struct conf_object *directory_next_of(const struct directory *directory, unsigned classes,
                                             const struct conf_object *after);
 enum { CONF_RECIPIENT_CLASSES = 1u << CONF_MAILBOX | 1u << CONF_LIST | 1u << CONF_CONTACT };
+#define CONF_MARK_ACCESS (4u << CONF_CLASS_COUNT) /* like a class: mailboxes that admit users */
 /* The same within a site or another object, for a class that has one container there. */
 const struct conf_object *directory_next_within(const struct directory *directory,
                                                 const struct conf_object *parent,
@@ -69,20 +70,43 @@ const struct conf_object *directory_above(const struct directory *directory,
 enum directory_change { DIRECTORY_ADDED, DIRECTORY_CHANGED, DIRECTORY_REMOVED };
 /* A change of an mta-defaults object shows as its own change only, not in the connectors that
  * inherit from it. Calls each for every difference, removed ones first (deepest first), then added
- * and changed in the order of their DNs. before or after is NULL for added and removed. */
-void directory_diff(const struct directory *before, const struct directory *after,
+ * and changed in the order of their DNs. before or after is NULL for added and removed. classes has
+ * bits 1 << id; 0: all. */
+void directory_diff(const struct directory *before, const struct directory *after, unsigned classes,
                     void (*each)(void *ctx, enum directory_change change,
                                  const struct conf_object *before_object,
                                  const struct conf_object *after_object),
                     void *ctx);
-/* The same as JSON for people and programs: [{change, object, class, attributes: {name: {from,
- * to, default, reload}}}]; secrets as "***". Of a renamed object, the removal has the new DN as
- * "renamed-to", and the addition the old one as "renamed-from". NULL: out of memory. */
-json_t *directory_diff_json(const struct directory *before, const struct directory *after);
 
-/* The first of these changes in one line: "changed connector to Paris (enabled); added mailbox
- * ann". */
-void directory_diff_text(const json_t *diff, struct buf *out);
+/* The same as a list. It points into both snapshots and keeps them, because a tree of JSON would be
+ * twice as large as the objects themselves. It is immutable and counted. */
+struct conf_diff {
+    _Atomic unsigned refs;
+    struct directory *before, *after;
+    /* A revision that renames an object removes no other, so the former one is the first item. */
+    const struct conf_object *renamed;           /* as it is now; NULL: none */
+    size_t count, counts[DIRECTORY_REMOVED + 1]; /* of all items, and by their change */
+    struct conf_diff_item {
+        enum directory_change change;
+        const struct conf_class *class_;
+        const char *dn;
+        const struct conf_object *before, *after;
+    } * items;
+};
+extern const char *const directory_change_names[];
+
+/* NULL: out of memory. */
+struct conf_diff *conf_diff_new(const struct directory *before, const struct directory *after);
+/* Takes a struct conf_diff, or NULL. */
+void conf_diff_unref(void *diff);
+bool conf_diff_alters(const struct conf_diff_item *item, const char *attribute);
+/* Appends an item as JSON for people and programs: {change, object, class, attributes: {name:
+ * {from, to, default, reload}}}; secrets as "***". Of a renamed object, the removal has the new DN
+ * as "renamed-to", and the addition the old one as "renamed-from". */
+void conf_diff_print(const struct conf_diff *diff, size_t index, struct buf *out);
+/* Sums up the items from first to before end in one line: "changed connector to Paris
+ * (enabled); added mailbox ann". */
+void conf_diff_text(const struct conf_diff *diff, size_t first, size_t end, struct buf *out);
 
 /* {class: ..., attributes}; secrets as "***" unless asked for. effective adds what is inherited and
  * defaulted, as a member "defaults". NULL: out of memory. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Works with the differences that the history of the configuration stores for each revision, in the
- * form of directory_diff_json(): reverts one, or adds several up to compare two revisions.
+ * form of conf_diff_print(): reverts one, or adds several up to compare two revisions.
  * Differences contain no secrets. */
 #pragma once
 

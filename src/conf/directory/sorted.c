@@ -253,22 +253,23 @@ void sorted_step(const struct sorted *set, struct sorted_at *at)
 static bool at_same_page(const struct sorted *a, struct sorted_at x, const struct sorted *b,
                          struct sorted_at y)
 {
-    return x.index == 0 && y.index == 0 && x.page < a->page_count && y.page < b->page_count &&
+    return x.index == y.index && x.page < a->page_count && y.page < b->page_count &&
            a->page[x.page] == b->page[y.page];
 }
 
-void sorted_compare(const struct sorted *before, const struct sorted *after,
+void sorted_compare(const struct sorted *before, const struct sorted *after, unsigned marks,
                     void (*each)(void *ctx, void *before_item, void *after_item), void *ctx)
 {
     struct sorted_at x = {.page = 0}, y = {.page = 0};
 
     while (x.page < before->page_count || y.page < after->page_count) {
-        void *old = sorted_get(before, x), *new = sorted_get(after, y);
+        void *old = marks ? sorted_skip(before, &x, marks) : sorted_get(before, x);
+        void *new = marks ? sorted_skip(after, &y, marks) : sorted_get(after, y);
         int order;
 
         if (at_same_page(before, x, after, y)) {
-            x.page++;
-            y.page++;
+            x = (struct sorted_at){.page = x.page + 1};
+            y = (struct sorted_at){.page = y.page + 1};
             continue;
         }
         order = !old ? 1 : !new ? -1 : old == new ? 0 : before->kind->compare(old, new);
@@ -276,7 +277,7 @@ void sorted_compare(const struct sorted *before, const struct sorted *after,
             each(ctx, order <= 0 ? old : NULL, order >= 0 ? new : NULL);
         if (order <= 0)
             sorted_step(before, &x);
-        if (order >= 0)
+        if (order >= 0 && new)
             sorted_step(after, &y);
     }
 }

@@ -63,6 +63,7 @@ void sorted_step(const struct sorted *set, struct sorted_at *at);
 /* Goes to the next item that has one of the marks, unless the present one has, and returns it. */
 void *sorted_skip(const struct sorted *set, struct sorted_at *at, unsigned marks);
 /* Calls each(), in order, for every item that is in only one of the sets, with NULL for the other,
- * and for every pair of equal items that are not the same object. */
-void sorted_compare(const struct sorted *before, const struct sorted *after,
+ * and for every pair of equal items that are not the same object. Unless marks is 0, only items
+ * that have one of them count. */
+void sorted_compare(const struct sorted *before, const struct sorted *after, unsigned marks,
                     void (*each)(void *ctx, void *before_item, void *after_item), void *ctx);

@@ -14,8 +14,15 @@ static int rank(char c)
     return c == '\0' ? 0 : c == '/' ? 1 : ascii_lower((uint8_t)c) + 2;
 }
 
+/* Most names have a long beginning in common, which is passed in words. */
 int conf_dn_compare(const char *a, const char *b)
 {
+    enum { WORD = 8 };
+
+    for (size_t n = strnlen(b, strlen(a)); n >= WORD && memcmp(a, b, WORD) == 0; n -= WORD) {
+        a += WORD;
+        b += WORD;
+    }
     while (*a && (*a == *b || rank(*a) == rank(*b))) {
         a++;
         b++;
@@ -106,10 +113,10 @@ static bool put_step(const struct conf_spot *spot, struct slice step, struct buf
     size_t name_len = equals ? (size_t)(equals - step.p) : 0;
     struct slice name = slice_trim(slice_sub(step, 0, name_len), " ");
     struct slice value = equals ? slice_trim(slice_from(step, name_len + 1), " ") : SLICE_NONE;
-    static const char *const names[] = {"o", "ou", "cn"};
+    static const char *const names[] = {"/o=", "/ou=", "/cn="};
 
     for (size_t i = 0; equals && i < sizeof(names) / sizeof(names[0]); i++) {
-        if (!slice_eq_nocase(name, slice_str(names[i])))
+        if (!slice_eq_nocase(name, slice_trim(slice_str(names[i]), "/=")))
             continue;
         if (value.len == 0 || value.len > RDN_VALUE_MAX || has_control(value)) {
             conf_error_add(
@@ -117,7 +124,7 @@ static bool put_step(const struct conf_spot *spot, struct slice step, struct buf
                 (int)slice_sub(step, 0, 100).len, (const char *)step.p, RDN_VALUE_MAX);
             return false;
         }
-        buf_printf(out, "/%s=", names[i]);
+        buf_text(out, names[i]);
         buf_slice(out, value);
         return true;
     }

@@ -120,11 +120,8 @@ struct conf_class {
     size_t count;
 };
 
-/* Can connectors and routes depend on objects of this class? */
-static inline bool conf_class_concerns_transfer(enum conf_class_id id)
-{
-    return id >= CONF_SITE && id <= CONF_CONNECTOR;
-}
+/* The classes on which connectors and routes can depend, as bits 1 << id. */
+enum { CONF_TRANSFER_CLASSES = (2 << CONF_CONNECTOR) - (1 << CONF_SITE) };
 
 /* For CONF_CONNECTOR this is the class of X.400 connectors, whose name stands for all kinds. */
 const struct conf_class *conf_class(enum conf_class_id id);

@@ -3,6 +3,7 @@
  * one cell. */
 #include "conf/sheet/cells.h"
 
+#include "base/ascii.h"
 #include "base/words.h"
 #include "text/text_file.h"
 
@@ -207,8 +208,9 @@ static size_t value_len(struct slice text, const char *separators, bool has_type
 {
     size_t len = 0;
 
-    while (len < text.len && !strchr(separators, text.p[len]) &&
-           !(has_types && precedes_type(text, len)))
+    while (len < text.len &&
+           (ascii_is_alpha(text.p[len]) ||
+            !(strchr(separators, text.p[len]) || (has_types && precedes_type(text, len)))))
         len += is_escape(text, len) ? 2 : 1;
     return len;
 }

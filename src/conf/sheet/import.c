@@ -216,26 +216,24 @@ static json_t *assumption_of(struct slice text)
     return sentence;
 }
 
-void sheet_summary(const json_t *diff, struct buf *out)
+void sheet_summary(const struct conf_diff *diff, struct buf *out)
 {
-    enum { CHANGES = 3, KINDS = 4 };
-    static const char *const changes[CHANGES] = {"added", "changed", "removed"};
+    enum { KINDS = 4 };
     static const struct {
-        const char *class_name, *one, *many;
-    } kinds[KINDS] = {{"mailbox", "mailbox", "mailboxes"},
-                      {"list", "list", "lists"},
-                      {"contact", "contact", "contacts"},
-                      {"alias", "Internet address", "Internet addresses"}};
+        enum conf_class_id id;
+        const char *one, *many;
+    } kinds[KINDS] = {{CONF_MAILBOX, "mailbox", "mailboxes"},
+                      {CONF_LIST, "list", "lists"},
+                      {CONF_CONTACT, "contact", "contacts"},
+                      {CONF_ALIAS, "Internet address", "Internet addresses"}};
     const size_t start = out->len;
 
-    for (size_t c = 0; c < CHANGES; c++) {
+    for (enum directory_change c = DIRECTORY_ADDED; c <= DIRECTORY_REMOVED; c++) {
         size_t counts[KINDS] = {0}, named = 0, told = 0;
 
-        for (size_t i = 0; i < json_array_size(diff); i++) {
-            const json_t *item = json_array_get(diff, i);
-
-            for (size_t k = 0; k < KINDS && x4_json_text_is(item, "change", changes[c]); k++) {
-                if (x4_json_text_is(item, "class", kinds[k].class_name))
+        for (size_t i = 0; i < diff->count; i++) {
+            for (size_t k = 0; k < KINDS && diff->items[i].change == c; k++) {
+                if (diff->items[i].class_->id == kinds[k].id)
                     named += counts[k]++ == 0;
             }
         }
@@ -247,7 +245,7 @@ void sheet_summary(const json_t *diff, struct buf *out)
             buf_printf(out, "%s%zu %s", out->len > start ? joint : "", counts[k],
                        counts[k] == 1 ? kinds[k].one : kinds[k].many);
             if (++told == named)
-                buf_printf(out, " %s", changes[c]);
+                buf_printf(out, " %s", directory_change_names[c]);
         }
     }
     if (out->len == start)

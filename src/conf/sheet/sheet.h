@@ -26,9 +26,8 @@ struct sheet_import {
 /* X4_OK; X4_ECONFIG: the errors name rows and columns; X4_ENOMEM. The caller frees the results. */
 int sheet_import(const struct directory *from, struct sheet_import *import,
                  struct conf_errors *errors);
-/* Appends what a result of directory_diff_json() comes to: "200 mailboxes and 1 list added, 2 lists
- * changed". */
-void sheet_summary(const json_t *diff, struct buf *out);
+/* Appends what a difference comes to: "200 mailboxes and 1 list added, 2 lists changed". */
+void sheet_summary(const struct conf_diff *diff, struct buf *out);
 /* Has a file the titles of a sheet? It may have been taken for something else. */
 bool sheet_is_recognised(struct slice saved);
 

@@ -194,8 +194,6 @@ static void follow_change(void *ctx, enum directory_change change, const struct 
     struct connector *c;
 
     (void)change;
-    if (!conf_class_concerns_transfer(o->class_->id))
-        return;
     if (o->class_->id == CONF_SERVER && before && after)
         f->credentials_changed |=
             conf_differs(before, after, "mta-name") || conf_differs(before, after, "mta-password");
@@ -221,7 +219,7 @@ void connectors_configure(struct connectors *all)
     all->starting = !before;
     all->followed = directory_ref(mta_directory(all->mta));
     if (before)
-        directory_diff(before, all->followed, follow_change, &f);
+        directory_diff(before, all->followed, CONF_TRANSFER_CLASSES, follow_change, &f);
     if (f.some || f.every)
         calls_configure(all, all->starting);
     if (f.every) {

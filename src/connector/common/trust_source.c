@@ -289,7 +289,7 @@ json_t *trust_try_files(struct io *io, const struct directory *before, const str
     struct file_check v = {.io = io, .directory = d, .server = server, .files = json_array()};
 
     if (before) {
-        directory_diff(before, d, try_object, &v);
+        directory_diff(before, d, CONF_TRANSFER_CLASSES, try_object, &v);
     } else {
         try_class(&v, CONF_STACK);
         try_class(&v, CONF_CONNECTOR);

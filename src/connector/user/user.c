@@ -58,6 +58,8 @@ static const char *why_dismissed(const struct user_assoc *a, const struct conf_o
 static void follow_mailbox(struct open_mailbox *m, const struct conf_object *before,
                            const struct conf_object *after)
 {
+    if (before == after)
+        return;
     m->base.object = after;
     if (!after || strcmp(after->dn, m->dn) != 0)
         open_mailbox_retire(m);
@@ -67,12 +69,6 @@ static void follow_mailbox(struct open_mailbox *m, const struct conf_object *bef
         if (why)
             user_connection_dismiss(c, why);
     }
-}
-
-static bool allows_access(const struct conf_object *mailbox)
-{
-    return mailbox && json_object_get(mailbox->json, "access") &&
-           conf_enum(mailbox, "access") != CONF_ACCESS_NONE;
 }
 
 struct following {
@@ -85,21 +81,17 @@ static void follow_change(void *ctx, enum directory_change change, const struct 
 {
     struct following *f = ctx;
     struct users *users = f->users;
-    struct open_mailbox *m;
 
-    if ((change == DIRECTORY_REMOVED ? before : after)->class_->id != CONF_MAILBOX)
-        return;
-    if (allows_access(before)) {
+    (void)change;
+    if (before) {
         users->admitted_mailboxes--;
         users->admitted_associations -= conf_int(before, "max-associations");
     }
-    if (allows_access(after)) {
+    if (after) {
         users->admitted_mailboxes++;
         users->admitted_associations += conf_int(after, "max-associations");
         f->admits_anew = true;
     }
-    if (before && (m = open_mailbox_find(users, before->dn)) != NULL)
-        follow_mailbox(m, before, after);
 }
 
 static void follow_stack(struct user_connection *c, const void *removed)
@@ -129,7 +121,11 @@ static void configured(void *state, bool changed)
     struct directory *now = mta_directory(users->all->mta);
     struct following f = {.users = users};
 
-    directory_diff(users->followed, now, follow_change, &f);
+    directory_diff(users->followed, now, CONF_MARK_ACCESS, follow_change, &f);
+    for (size_t i = 0; i < USER_MAILBOX_BUCKETS; i++) {
+        LIST_FOR_SAFE(struct open_mailbox, m, &users->mailboxes[i], in_bucket)
+            follow_mailbox(m, m->base.object, directory_find(now, m->dn));
+    }
     directory_unref(&users->followed);
     users->followed = directory_ref(now);
     calls_expect_users(users->all, users->admitted_associations);

@@ -144,24 +144,20 @@ void control_forget_account(struct store_txn *txn, const char *dn)
         store_delete_note(txn, slice_str(k->name), slice_str(dn));
 }
 
-void control_audit_accounts(const struct control *c, const json_t *diff, const char *user)
+void control_audit_accounts(const struct control *c, const struct conf_diff *diff, const char *user)
 {
     size_t told = 0;
 
-    for (size_t i = 0; i < json_array_size(diff) && told < ACCOUNTS_LOGGED_MAX; i++) {
-        json_t *change = json_array_get(diff, i), *one;
+    for (size_t i = 0; i < diff->count && told < ACCOUNTS_LOGGED_MAX; i++) {
         struct buf text;
 
-        if (!slice_eq(slice_str(x4_json_text(change, "class")), SLICE_LIT("account")))
+        if (diff->items[i].class_->id != CONF_ACCOUNT)
             continue;
-        one = json_pack("[O]", change);
         buf_init(&text, LIMIT_EVENT_TEXT);
-        directory_diff_text(one, &text);
+        conf_diff_text(diff, i, i + 1, &text);
         CONTROL_EVENT(c, EVENT_ACCOUNT_CHANGED, EV_STR("user", user),
-                      EV_STR("account", x4_json_text(change, "object")),
-                      EV_STR("detail", buf_cstr(&text)));
+                      EV_STR("account", diff->items[i].dn), EV_STR("detail", buf_cstr(&text)));
         buf_free(&text);
-        json_decref(one);
         told++;
     }
 }

@@ -27,7 +27,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { NODES_WAIT_MS = 5000, NODES_POLL_MS = 50 };
+enum { NODES_WAIT_MS = 5000, NODES_POLL_MS = 50, ANSWER_PORTION = 64 * 1024 };
 
 struct change {
     struct task task;
@@ -38,8 +38,8 @@ struct change {
     bool abandoned; /* The MTA began to stop while the store was being read. */
     /* Once the change is in force here, other nodes are awaited until this monotonic time. */
     int64_t wait_until;
-    json_t *changes;  /* removed objects come first */
-    json_t *warnings; /* texts */
+    struct conf_diff *changes; /* removed objects come first */
+    json_t *warnings;          /* texts */
     json_t *impact;
     struct later_edits later_edits;
     json_t *stranded;            /* names of removed connectors that have a queue */
@@ -49,14 +49,15 @@ struct change {
     json_t *queued;       /* the result of the preview */
     json_t *not_reverted; /* what a revert could not take back */
     json_t *sheet;        /* the report of an import */
-    size_t shown;         /* how many of the changes the answer has */
     int64_t reverts;
     const struct conf_object *target; /* see struct admin_change */
     const char *comment;              /* lives as long as the reply */
 
     /* While the answer is printed: */
-    size_t list, at; /* the next element */
-    json_t *rest;    /* the members after the lists */
+    struct buf beginning; /* taken from what was prepared */
+    struct slice unsent;  /* of that */
+    size_t list, at;      /* the next element */
+    json_t *rest;         /* the members after the lists */
 };
 
 static void drop_json(void *json)
@@ -72,6 +73,8 @@ static void give_way(struct change *ch)
     task_free(ch->preview);
     if (ch->prepared)
         control_free_aside(ch->task.c, control_prepared_free, ch->prepared);
+    control_free_aside(ch->task.c, conf_diff_unref, ch->changes);
+    ch->changes = NULL;
     ch->preview = NULL;
     ch->prepared = NULL;
 }
@@ -82,7 +85,7 @@ static void clear_change(void *ctx)
 
     give_way(ch);
     later_edits_free(&ch->later_edits);
-    control_free_aside(ch->task.c, drop_json, ch->changes);
+    buf_free(&ch->beginning);
     control_free_aside(ch->task.c, drop_json, ch->warnings);
     control_free_aside(ch->task.c, drop_json, ch->not_reverted);
 }
@@ -97,20 +100,22 @@ static void refuse_change(struct change *ch, int error)
 /* Each list of the answer can be as long as the directory. */
 static bool print_some(void *ctx, struct buf *out)
 {
-    static const char *const names[] = {"changes", "warnings", "not-reverted"};
+    static const char *const names[] = {"warnings", "not-reverted"};
     struct change *ch = ctx;
-    const json_t *const lists[] = {ch->changes, ch->warnings, ch->not_reverted, NULL};
+    const json_t *const lists[] = {ch->warnings, ch->not_reverted, NULL};
     const json_t *list = lists[ch->list];
-    const size_t count = ch->list == 0 && ch->shown && ch->shown < json_array_size(list)
-                             ? ch->shown
-                             : json_array_size(list);
     bool any = ch->at > 0;
 
+    if (ch->unsent.len) {
+        buf_slice(out, slice_sub(ch->unsent, 0, ANSWER_PORTION));
+        ch->unsent = slice_from(ch->unsent, ANSWER_PORTION);
+        return true;
+    }
     if (!any)
-        buf_printf(out, "%s\"%s\":[", ch->list ? "]," : "{", names[ch->list]);
-    for (size_t n = 0; n < CONTROL_PRINTED_AT_ONCE && ch->at < count; n++, ch->at++)
+        buf_printf(out, "],\"%s\":[", names[ch->list]);
+    for (size_t n = 0; n < CONTROL_PRINTED_AT_ONCE && ch->at < json_array_size(list); n++, ch->at++)
         control_print(json_incref(json_array_get(list, ch->at)), &any, out);
-    if (ch->at < count)
+    if (ch->at < json_array_size(list))
         return true;
     ch->at = 0;
     if (lists[++ch->list])
@@ -133,6 +138,9 @@ static void answer(struct change *ch)
                                 ch->queued, "withheld", ch->is_withheld ? json_true() : NULL));
     if (ch->sheet)
         json_object_set(ch->rest, "sheet", ch->sheet);
+    ch->beginning = ch->prepared->answer;
+    ch->unsent = buf_view(&ch->beginning);
+    buf_init(&ch->prepared->answer, 0);
     give_way(ch);
     task_wake_in(ch, -1);
     task_print(ch, "", NULL, print_some);
@@ -192,11 +200,11 @@ static void put_in_force(struct change *ch)
 
 static void log_applied(const struct change *ch)
 {
-    const unsigned *count = ch->prepared->count;
+    const size_t *count = ch->changes->counts;
     struct buf objects;
 
     buf_init(&objects, LIMIT_EVENT_TEXT);
-    directory_diff_text(ch->changes, &objects);
+    conf_diff_text(ch->changes, 0, ch->changes->count, &objects);
     CONTROL_EVENT(
         ch->task.c, EVENT_CONFIG_APPLIED, EV_STR("user", admin_reply_user(ch->task.reply)),
         EV_INT("added", count[DIRECTORY_ADDED]), EV_INT("changed", count[DIRECTORY_CHANGED]),
@@ -345,20 +353,15 @@ static void warn_of_files(struct change *ch)
 /* Checks the next removed object. Returns false if there are no more. */
 static bool check_next_removal(struct change *ch)
 {
-    const json_t *item = json_array_get(ch->changes, ch->checked);
-    const struct conf_class *class_;
-    const char *dn = x4_json_text(item, "object");
+    const struct conf_diff_item *item;
 
-    if (!x4_json_text_is(item, "change", "removed"))
+    if (ch->changes->renamed || ch->checked == ch->changes->counts[DIRECTORY_REMOVED])
         return false;
-    class_ = conf_class_find(x4_json_text(item, "class"));
-    ch->checked++;
-    if (x4_json_text(item, "renamed-to"))
-        return true;
-    if (class_->id == CONF_CONNECTOR)
-        warn_of_connector(ch, dn);
-    else if (class_->id == CONF_MAILBOX && !ch->target)
-        entry_counts_add(&ch->removed, slice_str(dn));
+    item = &ch->changes->items[ch->checked++];
+    if (item->class_->id == CONF_CONNECTOR)
+        warn_of_connector(ch, item->dn);
+    else if (item->class_->id == CONF_MAILBOX && !ch->target)
+        entry_counts_add(&ch->removed, slice_str(item->dn));
     return true;
 }
 
@@ -479,13 +482,13 @@ void control_change(void *ctx, const struct admin_change *request, struct admin_
                           .dry_run = prepared.dry_run,
                           .if_no_impact = prepared.if_no_impact,
                           .is_withheld = prepared.is_withheld,
-                          .changes = json_incref(request->diff),
+                          .changes = request->diff,
                           .not_reverted = json_incref(request->not_reverted),
-                          .shown = request->shown,
                           .reverts = request->reverts,
                           .target = request->target,
                           .comment = request->comment ? request->comment : "",
                           .warnings = json_array()};
+    ch->changes->refs++;
     ch->sheet = request->sheet ? task_keep(ch, json_incref(request->sheet)) : NULL;
     ch->stranded = task_keep(ch, json_array());
     c->changing = ch;

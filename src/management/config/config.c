@@ -7,6 +7,7 @@
 #include "api/server/server.h"
 #include "base/error.h"
 #include "conf/directory/index/served.h"
+#include "conf/document/compact_json.h"
 #include "management/common/context.h"
 #include "management/config/reload.h"
 #include "management/mailbox/dead_letters.h"
@@ -34,35 +35,34 @@ int control_configure(struct control *c, struct directory *directory, char *text
     return error;
 }
 
-/* The JSON of an object as the store keeps it, and as directory_load() takes it. */
-static char *entry_text(const struct directory *d, const struct conf_object *o)
-{
-    json_t *json = json_object();
-    char *text = NULL;
-
-    if (json_object_update(json, (json_t *)(uintptr_t)o->json) == 0 &&
-        (!json_object_get(json, "connector") || conf_must_store_connector(d, o) ||
-         json_object_del(json, "connector") == 0) &&
-        (o->revision == 1 || json_object_set_new(json, "revision", json_integer(o->revision)) == 0))
-        text = json_dumps(json, JSON_COMPACT);
-    json_decref(json);
-    return text;
-}
-
+/* The store keeps the JSON that directory_load() takes. */
 int control_put_entry(struct store_txn *txn, const struct directory *d, const struct conf_object *o)
 {
-    char *text = entry_text(d, o);
-    const struct store_entry entry = {
-        .dn = slice_str(o->dn),
-        .class_name = slice_str(o->class_->name),
-        .json = slice_str(text),
-    };
+    struct store_entry entry = {.dn = slice_str(o->dn), .class_name = slice_str(o->class_->name)};
+    const char *name;
+    struct buf text;
+    json_t *value;
+    int error;
 
-    if (!text)
-        return X4_ENOMEM;
-    store_put_entry(txn, &entry);
-    conf_json_text_free(text);
-    return X4_OK;
+    buf_init(&text, SIZE_MAX / 2);
+    buf_u8(&text, '{');
+    json_object_foreach((json_t *)(uintptr_t)o->json, name, value)
+    {
+        if (strcmp(name, "connector") == 0 && !conf_must_store_connector(d, o))
+            continue;
+        compact_json_string(text.len > 1 ? "," : "", slice_str(name), &text);
+        buf_u8(&text, ':');
+        compact_json_print(value, &text);
+    }
+    if (o->revision != 1)
+        buf_printf(&text, "%s\"revision\":%lld", text.len > 1 ? "," : "", (long long)o->revision);
+    buf_u8(&text, '}');
+    entry.json = buf_view(&text);
+    error = text.error;
+    if (!error)
+        store_put_entry(txn, &entry);
+    buf_free(&text);
+    return error;
 }
 
 int control_put_entries(struct store_txn *txn, const struct directory *d)

@@ -50,7 +50,8 @@ const char *control_name_in_use(const struct control *c, const struct admin_chan
 void control_forget_account(struct store_txn *txn, const char *dn);
 /* Logs an event for each account that a change adds, alters or removes, but at most 100 events. The
  * revision in the history lists all of them. */
-void control_audit_accounts(const struct control *c, const json_t *diff, const char *user);
+void control_audit_accounts(const struct control *c, const struct conf_diff *diff,
+                            const char *user);
 
 /* For struct admin_backend, which says what they do. ctx is the struct control. */
 int control_prepare(void *ctx, struct admin_change *change, char *text, size_t size);

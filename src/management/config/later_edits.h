@@ -9,7 +9,7 @@
 struct later_edits {
     struct revision_reader reader;
     struct impact *impact;
-    const json_t *difference; /* that the file makes; NULL once the impact has been given it */
+    const struct conf_diff *difference; /* that the file makes; NULL once the impact has it */
     bool removes_unnamed;
     int64_t next; /* the revision to read; 1 and below: all have been read */
 };

@@ -57,30 +57,26 @@ static bool has(const struct conf_object *object, const struct new_attribute *n)
            (!n->attribute || json_object_get(object->json, n->attribute));
 }
 
-static void look_at(void *ctx, enum directory_change change, const struct conf_object *before,
-                    const struct conf_object *after)
+static void look_at(const struct conf_diff_item *item, const struct new_attribute **found)
 {
-    const struct new_attribute **found = ctx;
-
-    (void)change;
     for (size_t i = CONNECTOR_ROWS; i < sizeof(new_attributes) / sizeof(*new_attributes); i++) {
-        if ((!*found || *found > &new_attributes[i]) && has(after, &new_attributes[i]) &&
-            !has(before, &new_attributes[i]))
+        if ((!*found || *found > &new_attributes[i]) && has(item->after, &new_attributes[i]) &&
+            !has(item->before, &new_attributes[i]))
             *found = &new_attributes[i];
     }
 }
 
-const struct new_attribute *new_attribute_find(const struct directory *before,
-                                               const struct directory *after)
+const struct new_attribute *new_attribute_find(const struct conf_diff *diff)
 {
     const struct new_attribute *found = NULL;
 
-    for (const struct conf_object *o = NULL; (o = conf_next_served(after, o));) {
-        if (conf_must_store_connector(after, o) &&
-            !conf_must_store_connector(before, directory_find(before, o->dn)))
+    for (const struct conf_object *o = NULL; (o = conf_next_served(diff->after, o));) {
+        if (conf_must_store_connector(diff->after, o) &&
+            !conf_must_store_connector(diff->before, directory_find(diff->before, o->dn)))
             found = new_attributes;
     }
-    directory_diff(before, after, look_at, &found);
+    for (size_t i = 0; i < diff->count; i++)
+        look_at(&diff->items[i], &found);
     return found;
 }
 

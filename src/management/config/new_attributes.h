@@ -14,8 +14,7 @@ struct new_attribute {
 };
 
 /* Returns the newest that the change brings in, or NULL. It takes too long for the event loop. */
-const struct new_attribute *new_attribute_find(const struct directory *before,
-                                               const struct directory *after);
+const struct new_attribute *new_attribute_find(const struct conf_diff *diff);
 /* Returns X4_ESTATE, and says why, if something is new and an old node runs. */
 int new_attribute_check_nodes(const struct control *c, const struct new_attribute *new_attribute,
                               char *text, size_t size);

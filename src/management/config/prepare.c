@@ -5,7 +5,6 @@
 #include "management/config/prepare.h"
 
 #include "base/error.h"
-#include "conf/directory/former_names.h"
 #include "conf/directory/index/served.h"
 #include "management/common/context.h"
 #include "management/config/revision.h"
@@ -30,6 +29,7 @@ void control_prepared_free(void *ctx)
     json_decref(p->files);
     impact_free(&p->impact);
     trust_read_ahead_free(&p->large_files);
+    buf_free(&p->answer);
     free(p);
 }
 
@@ -38,34 +38,32 @@ static bool has_records(const struct conf_object *o)
     return o->class_->id == CONF_MAILBOX || o->class_->id == CONF_CONNECTOR;
 }
 
-static void put_change(void *ctx, enum directory_change change, const struct conf_object *before,
-                       const struct conf_object *after)
+static void put_change(struct prepared *p, const struct conf_diff_item *item)
 {
-    struct prepared *p = ctx;
-    const struct directory *next = p->request->after;
+    const struct conf_diff *diff = p->request->diff;
+    const struct conf_object *before = item->before, *after = item->after;
+    const struct conf_object *renamed = diff->renamed ? diff->items->before : NULL;
+    const enum directory_change change = item->change;
 
-    p->count[change]++;
-    if (!after && directory_renamed_in(next, before->dn, directory_revision(next)))
-        p->renamed = before;
     if (!before || !after)
-        control_put_name(p->txn, p->request, (before ? before : after)->dn);
-    if (before && before != p->renamed)
+        control_put_name(p->txn, p->request, item->dn);
+    if (before && before != renamed)
         mta_former_holder_note(p->txn, p->request->before, before, after, p->request->time_ms);
-    if (before && before != p->renamed && before->class_->id == CONF_MAILBOX)
+    if (before && before != renamed && before->class_->id == CONF_MAILBOX)
         user_settings_follow(p->txn, p->request->before, before, after);
     if (change == DIRECTORY_REMOVED && before->class_->id == CONF_CONNECTOR)
         mta_former_peer_note(p->mta, p->txn, before, p->request->time_ms);
     if (change == DIRECTORY_REMOVED && before->class_->id == CONF_ACCOUNT)
         control_forget_account(p->txn, before->dn);
-    if (change == DIRECTORY_REMOVED && before->class_->id == CONF_MAILBOX && !p->renamed)
+    if (change == DIRECTORY_REMOVED && before->class_->id == CONF_MAILBOX && !renamed)
         orphans_set_aside(p->txn, p->request, before->dn);
     if (change == DIRECTORY_ADDED && after->class_->id == CONF_MAILBOX)
         orphans_settle_for_new_mailbox(p->txn, p->request, after->dn);
-    if (change == DIRECTORY_ADDED && p->renamed)
-        control_put_rename(p->txn, p->request, p->renamed, after->dn);
+    if (change == DIRECTORY_ADDED && renamed)
+        control_put_rename(p->txn, p->request, renamed, after->dn);
     if (change == DIRECTORY_REMOVED && has_records(before))
         name_history_record(p->txn, p->request, before->dn, true);
-    if (change == DIRECTORY_ADDED && has_records(after) && !p->renamed)
+    if (change == DIRECTORY_ADDED && has_records(after) && !renamed)
         name_history_record(p->txn, p->request, after->dn, false);
     if (change == DIRECTORY_REMOVED)
         store_delete_entry(p->txn, slice_str(before->dn));
@@ -85,6 +83,18 @@ static void put_unchanged_gateways(struct prepared *p, const struct admin_change
     }
 }
 
+/* Even one object, such as an edition of AFTN tables, can be too long for the event loop. */
+static int begin_answer(const struct admin_change *change, struct buf *out)
+{
+    buf_init(out, SIZE_MAX / 2);
+    buf_text(out, "{\"changes\":[");
+    for (size_t i = 0; i < change->diff->count && (!change->shown || i < change->shown); i++) {
+        buf_text(out, i ? "," : "");
+        conf_diff_print(change->diff, i, out);
+    }
+    return out->error;
+}
+
 int control_prepare(void *ctx, struct admin_change *change, char *text, size_t size)
 {
     const struct control *c = ctx;
@@ -92,8 +102,8 @@ int control_prepare(void *ctx, struct admin_change *change, char *text, size_t s
     int error = p ? mta_prepare(c->p.mta, change->after, &p->settings, text, size) : X4_ENOMEM;
 
     if (!error) {
-        p->impact = impact_find(mta_settings_in_force(c->p.mta), p->settings, change->target,
-                                change->time_ms, mta_io(c->p.mta));
+        p->impact =
+            impact_find(mta_settings_in_force(c->p.mta), p->settings, change, mta_io(c->p.mta));
         error = p->impact ? X4_OK : X4_ENOMEM;
     }
     if (!error && !change->dry_run) {
@@ -104,25 +114,27 @@ int control_prepare(void *ctx, struct admin_change *change, char *text, size_t s
             mta_identifiers_note(p->txn, c->p.mta, p->settings, change->time_ms);
             p->mta = c->p.mta;
             p->request = change;
-            directory_diff(change->before, change->after, put_change, p);
+            p->revision_part = c->revision_part;
+            /* This comes first, because it needs its text twice for a moment. */
+            p->error = revision_put(p->txn, change, &p->revision_part);
+            for (size_t i = 0; i < change->diff->count; i++)
+                put_change(p, &change->diff->items[i]);
             put_unchanged_gateways(p, change);
         }
         error = p->txn ? p->error : X4_ENOMEM;
-        p->revision_part = c->revision_part;
-        if (!error)
-            error = revision_put(p->txn, change, p->count, &p->revision_part);
         if (!error)
             store_sort_notes(p->txn);
     }
+    if (!error)
+        error = begin_answer(change, &p->answer);
     if (error && p)
         control_prepared_free(p);
     if (error)
         return error;
-    p->needs_preview = (change->dry_run || change->if_no_impact) &&
-                       !x4_json_text(json_array_get(change->diff, 0), "renamed-to") &&
+    p->needs_preview = (change->dry_run || change->if_no_impact) && !change->diff->renamed &&
                        reroute_preview_is_needed(change->diff);
     if (store_is_shared(control_store(c)))
-        p->new_attribute = new_attribute_find(change->before, change->after);
+        p->new_attribute = new_attribute_find(change->diff);
     p->files = trust_try_files(mta_io(c->p.mta), change->before, change->after,
                                mta_settings_server(p->settings), &p->large_files);
     change->prepared = p;

@@ -12,8 +12,7 @@ struct prepared {
     struct mta_settings *settings;
     struct store_txn *txn; /* NULL: a dry run */
     int error;             /* of the transaction */
-    unsigned count[DIRECTORY_REMOVED + 1];
-    const struct conf_object *renamed; /* as it was before; a change renames at most one object */
+    struct buf answer;     /* its beginning, with the changes */
     int64_t revision_part; /* the new value of control.revision_part, after the commit */
     bool needs_preview;    /* It may end as a dry run, and may alter routes. */
     struct impact *impact;

@@ -60,33 +60,32 @@ static void forget(const struct writer *w, const char *topic, int64_t number)
 
 /* Splits the changes of a revision into parts, and prints each part as a JSON array on a line of
  * its own. Returns how many part numbers they use up. */
-static int64_t print_parts(const json_t *diff, struct buf *out)
+static int64_t print_parts(const struct conf_diff *diff, struct buf *out)
 {
     int64_t numbers = 0;
     size_t start = 0;
+    struct buf text;
 
-    for (size_t i = 0; i < json_array_size(diff) && !out->error; i++) {
-        char *text = json_dumps(json_array_get(diff, i), JSON_COMPACT);
-
-        if (!text) {
-            out->error = X4_ENOMEM;
-            break;
-        }
-        if (out->len > start && out->len - start + strlen(text) + strlen(",]") >= PART_SIZE) {
+    buf_init(&text, out->max);
+    for (size_t i = 0; i < diff->count && !out->error; i++) {
+        buf_reset(&text);
+        conf_diff_print(diff, i, &text);
+        out->error = text.error;
+        if (out->len > start && out->len - start + text.len + strlen(",]") >= PART_SIZE) {
             numbers += numbers_used(out->len - start + 1);
             buf_text(out, "]\n");
             start = out->len;
         }
         buf_u8(out, out->len > start ? ',' : '[');
-        buf_text(out, text);
-        conf_json_text_free(text);
+        buf_slice(out, buf_view(&text));
     }
+    buf_free(&text);
     numbers += numbers_used(out->len - start + 1);
     buf_text(out, out->len ? "]\n" : "[]\n");
     return numbers;
 }
 
-static int put_parts(const struct writer *w, const json_t *diff, int64_t *part)
+static int put_parts(const struct writer *w, const struct conf_diff *diff, int64_t *part)
 {
     const char *line = NULL;
     char key[KEY_SIZE];
@@ -110,14 +109,14 @@ static int put_parts(const struct writer *w, const json_t *diff, int64_t *part)
     return error;
 }
 
-static json_t *record_of(const struct admin_change *change, const unsigned *count, json_int_t first,
-                         json_int_t end)
+static json_t *record_of(const struct admin_change *change, json_int_t first, json_int_t end)
 {
+    const size_t *count = change->diff->counts;
     struct buf summary;
     json_t *record;
 
     buf_init(&summary, PART_SIZE);
-    directory_diff_text(change->diff, &summary);
+    conf_diff_text(change->diff, 0, change->diff->count, &summary);
     record = json_pack("{s:I, s:I, s:o, s:s?, s:o, s:i, s:i, s:i, s:s, s:b, s:I, s:I}", "revision",
                        (json_int_t)directory_revision(change->after), "time-ms",
                        (json_int_t)change->time_ms, "user", control_text(slice_str(change->user)),
@@ -130,8 +129,7 @@ static json_t *record_of(const struct admin_change *change, const unsigned *coun
     return record;
 }
 
-int revision_put(struct store_txn *txn, const struct admin_change *change, const unsigned *count,
-                 int64_t *part)
+int revision_put(struct store_txn *txn, const struct admin_change *change, int64_t *part)
 {
     const struct writer w = {txn, change->time_ms + KEPT_MS};
     const json_int_t revision = directory_revision(change->after), first = *part;
@@ -141,7 +139,7 @@ int revision_put(struct store_txn *txn, const struct admin_change *change, const
     if (error)
         return error;
     mta_note_put(txn, slice_str(RECORDS), key_of(revision, key), w.until_ms,
-                 record_of(change, count, first, *part));
+                 record_of(change, first, *part));
     forget(&w, RECORDS, revision - REVISIONS_KEPT);
     mta_note_put(txn, slice_str(HEAD), key_of(0, key), INT64_MAX,
                  json_pack("{s:I, s:I}", "revision", revision, "part", (json_int_t)*part));

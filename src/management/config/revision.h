@@ -16,11 +16,9 @@ struct revision_head {
 };
 int revision_read_head(struct store *store, struct revision_head *head);
 
-/* Adds the revision to the transaction of its change, and advances *part. count says how many
- * objects were added, changed and removed, indexed by enum directory_change. Runs on any thread.
+/* Adds the revision to the transaction of its change, and advances *part. Runs on any thread.
  * X4_OK, X4_ENOMEM. */
-int revision_put(struct store_txn *txn, const struct admin_change *change, const unsigned *count,
-                 int64_t *part);
+int revision_put(struct store_txn *txn, const struct admin_change *change, int64_t *part);
 
 /* Notes of one topic that were read together. */
 struct revision_window {

@@ -35,6 +35,7 @@ enum { WARNINGS_TOLD = 3 }; /* of one kind; the others are only counted */
 struct impact {
     const struct mta_settings *before, *after; /* The event loop uses `before` meanwhile. */
     const struct conf_object *renamed;         /* under its old name, if the change is a rename */
+    struct slice last_unit;                    /* of the address that was examined last */
     const struct conf_object *target;          /* see impact_find() */
     int64_t now_ms;
     struct io *io;      /* only for reading files */
@@ -61,6 +62,7 @@ bool impact_is_first(struct impact *h, enum impact_kind kind, struct slice text)
 struct impact_value {
     const struct conf_object *object;
     const char *attribute, *text;
+    size_t index;
 };
 typedef void impact_value_fn(struct impact *h, const struct impact_value *value);
 void impact_each_new_value(struct impact *h, const struct conf_object *before,

@@ -195,7 +195,7 @@ void impact_check_identity(struct impact *h, const struct conf_object *before,
                       "user agents rely on its %s, and may be shut out until their settings follow",
                       names);
     names = conf_serves_users(before) ? NULL : changed(h, before, after, CONF_PARTNERS, "");
-    if (names && !conf_class_concerns_transfer(after->class_->id))
+    if (names && !(CONF_TRANSFER_CLASSES & 1u << after->class_->id))
         impact_report(h, IMPACT_IDENTITY_CHANGED, after,
                       "others address mail by its %s, so their replies may no longer arrive",
                       names);

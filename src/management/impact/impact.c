@@ -3,7 +3,6 @@
  * touches, gathers what they find, and folds many warnings of a kind into one line. It also has the
  * helpers that several checks use. */
 #include "base/limits.h"
-#include "conf/directory/former_names.h"
 #include "conf/schema/dn.h"
 #include "management/impact/checks.h"
 
@@ -119,7 +118,7 @@ void impact_each_new_value(struct impact *h, const struct conf_object *before,
     old = then ? json_object() : NULL;
     for (size_t n = 0; nth_text(then, n); n++)
         h->is_short_of_memory |= json_object_set_new(old, nth_text(then, n), json_true()) != 0;
-    for (size_t n = 0; (value.text = nth_text(now, n)); n++) {
+    for (; (value.text = nth_text(now, value.index)); value.index++) {
         arena_reset(&h->arena);
         if (!json_object_get(old, value.text))
             each(h, &value);
@@ -165,19 +164,14 @@ bool impact_space_is_shared(const struct mta_settings *settings)
 
 /* A rename looks like a removal, which comes first, an addition, and changes of all that refers to
  * the object. But mail goes where it went before, so only a new name or address counts. */
-static void check_object(void *ctx, enum directory_change change, const struct conf_object *before,
-                         const struct conf_object *after)
+static void check_object(struct impact *h, const struct conf_diff_item *item)
 {
-    const enum conf_class_id id = (change == DIRECTORY_REMOVED ? before : after)->class_->id;
-    struct impact *h = ctx;
-    const struct directory *next = h->after->directory;
+    const struct conf_object *before = item->before, *after = item->after;
+    const enum conf_class_id id = item->class_->id;
 
-    if (change == DIRECTORY_REMOVED &&
-        directory_renamed_in(next, before->dn, directory_revision(next)))
-        h->renamed = before;
-    if (h->renamed && change == DIRECTORY_ADDED)
+    if (h->renamed && !before)
         impact_check_spelling(h, h->renamed, after);
-    if (h->renamed && change == DIRECTORY_ADDED && id == CONF_MAILBOX)
+    if (h->renamed && !before && id == CONF_MAILBOX)
         impact_check_identity(h, h->renamed, after);
     if (h->renamed)
         return;
@@ -190,7 +184,7 @@ static void check_object(void *ctx, enum directory_change change, const struct c
 }
 
 struct impact *impact_find(const struct mta_settings *before, const struct mta_settings *after,
-                           const struct conf_object *target, int64_t now_ms, struct io *io)
+                           const struct admin_change *change, struct io *io)
 {
     struct impact *h = calloc(1, sizeof(*h));
 
@@ -198,14 +192,16 @@ struct impact *impact_find(const struct mta_settings *before, const struct mta_s
         return NULL;
     *h = (struct impact){.before = before,
                          .after = after,
-                         .target = target,
-                         .now_ms = now_ms,
+                         .target = change->target,
+                         .renamed = change->diff->renamed ? change->diff->items->before : NULL,
+                         .now_ms = change->time_ms,
                          .io = io,
                          .examined = json_object(),
                          .lost_addresses = json_object()};
     arena_init(&h->arena, SCRATCH_MAX);
     buf_init(&h->key, SCRATCH_MAX);
-    directory_diff(before->directory, after->directory, check_object, h);
+    for (size_t i = 0; i < change->diff->count; i++)
+        check_object(h, &change->diff->items[i]);
     impact_check_lost_addresses(h);
     impact_check_control_positions(h);
     impact_check_site_space(h);

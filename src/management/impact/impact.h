@@ -16,17 +16,17 @@ struct mta_settings;
 struct impact; /* what has been found in one change; for one thread at a time */
 
 /* Runs the checks that need only the two configurations and their files. Both must last until this
- * returns. NULL: out of memory. target gets the entries of the mailboxes that are removed, or is
- * NULL. */
+ * returns. NULL: out of memory. */
 struct impact *impact_find(const struct mta_settings *before, const struct mta_settings *after,
-                           const struct conf_object *target, int64_t now_ms, struct io *io);
+                           const struct admin_change *change, struct io *io);
 void impact_free(struct impact **impact);
 /* Returns a list of the API's type `Harm`, which is short however large the change is. NULL: out of
  * memory. */
 json_t *impact_json(const struct impact *impact);
 
 /* One check needs the history: does a site file undo what was set later by other means? The caller
- * begins it with the difference that the file makes, which must last as long as the impact, and
- * then passes the changes of each revision that no file has made, from the newest to the oldest. */
-void impact_begin_history(struct impact *impact, const json_t *difference, bool removes_unnamed);
+ * begins it with the difference that the file makes, and then passes the changes of each revision
+ * that no file has made, from the newest to the oldest. */
+void impact_begin_history(struct impact *impact, const struct conf_diff *diff,
+                          bool removes_unnamed);
 void impact_check_revision(struct impact *impact, const json_t *record, const json_t *changes);

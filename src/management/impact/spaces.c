@@ -160,10 +160,13 @@ static void check_address(struct impact *h, const struct impact_value *value)
     struct impact_address a;
     struct mts_gdi own;
     unsigned distance;
+    const struct slice unit = directory_unit_of(value->object, value->index);
 
-    if (!impact_read_address(h, value->text, &a) || directory_find_unit(before, a.key) ||
-        a.address.ddas.count || !a.address.standard.country_name.which ||
-        !impact_is_first(h, IMPACT_ADDRESSES_CLAIMED, directory_unit_of(a.key)))
+    if (slice_eq(unit, h->last_unit) || !impact_read_address(h, value->text, &a) ||
+        a.address.ddas.count || !a.address.standard.country_name.which)
+        return;
+    h->last_unit = unit;
+    if (directory_find_unit(before, a.key) || !impact_is_first(h, IMPACT_ADDRESSES_CLAIMED, unit))
         return;
     distance = nearest_own_domain(h, &a.address, &own);
     if (!impact_space_is_shared(h->after))
@@ -221,7 +224,8 @@ void impact_check_claims(struct impact *h, const struct conf_object *before,
 {
     const struct mta_settings *s = h->after;
 
-    impact_each_new_value(h, before, after, "addresses", check_address);
+    if (conf_is_recipient(after))
+        impact_each_new_value(h, before, after, "addresses", check_address);
     if (impact_space_is_shared(s))
         return;
     if (!impact_space_is_shared(h->before)) {

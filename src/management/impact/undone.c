@@ -13,25 +13,37 @@
 #include <assert.h>
 #include <time.h>
 
-void impact_begin_history(struct impact *h, const json_t *difference, bool removes_unnamed)
+/* Gives them the form that they have in the history. */
+static json_t *changed_attributes(const struct conf_diff *diff, size_t index)
+{
+    json_t *change, *attributes;
+    struct buf text;
+
+    buf_init(&text, SIZE_MAX / 2);
+    conf_diff_print(diff, index, &text);
+    change = x4_json_parse(buf_view(&text));
+    attributes = json_incref(json_object_get(change, "attributes"));
+    json_decref(change);
+    buf_free(&text);
+    return attributes;
+}
+
+void impact_begin_history(struct impact *h, const struct conf_diff *diff, bool removes_unnamed)
 {
     char key[CONF_DN_MAX + 1];
-    json_t *change;
-    size_t i;
 
     assert(!h->open_changes);
     h->open_changes = json_object();
-    json_array_foreach(difference, i, change)
-    {
-        const bool is_changed = x4_json_text_is(change, "change", "changed");
+    for (size_t i = 0; i < diff->count; i++) {
+        const enum directory_change change = diff->items[i].change;
+        json_t *open;
 
-        if (!removes_unnamed && x4_json_text_is(change, "change", "removed"))
+        if (!removes_unnamed && change == DIRECTORY_REMOVED)
             continue; /* the file says null, so it knows of the object */
-        conf_dn_key(slice_str(x4_json_text(change, "object")), key);
-        h->is_short_of_memory |=
-            json_object_set_new(h->open_changes, key,
-                                is_changed ? json_copy(json_object_get(change, "attributes"))
-                                           : json_incref(json_object_get(change, "change"))) != 0;
+        conf_dn_key(slice_str(diff->items[i].dn), key);
+        open = change == DIRECTORY_CHANGED ? changed_attributes(diff, i)
+                                           : json_string(directory_change_names[change]);
+        h->is_short_of_memory |= json_object_set_new(h->open_changes, key, open) != 0;
     }
 }
 

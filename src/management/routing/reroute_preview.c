@@ -40,17 +40,15 @@ struct reroute_preview {
     bool failed; /* out of memory */
 };
 
-bool reroute_preview_is_needed(const json_t *diff)
+bool reroute_preview_is_needed(const struct conf_diff *diff)
 {
     static const char *const deciding[] = {
         "address-spaces", "addresses", "share-address-space", "stack",
         "enabled",        "schedule",  "message-size-limit",  "conformance"};
 
-    for (size_t i = 0; i < json_array_size(diff); i++) {
-        const json_t *attributes = json_object_get(json_array_get(diff, i), "attributes");
-
+    for (size_t i = 0; i < diff->count; i++) {
         for (size_t n = 0; n < sizeof(deciding) / sizeof(*deciding); n++)
-            if (json_object_get(attributes, deciding[n]))
+            if (conf_diff_alters(&diff->items[i], deciding[n]))
                 return true;
     }
     return false;

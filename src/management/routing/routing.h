@@ -19,7 +19,7 @@ bool control_read_name(void *task, const char *prefix, struct conf_typed typed,
                        struct or_name *out);
 
 /* Whether this change of the configuration touches an attribute that can alter a route. */
-bool reroute_preview_is_needed(const json_t *diff);
+bool reroute_preview_is_needed(const struct conf_diff *diff);
 /* Begins a preview of these prepared settings, which it borrows. It is a task, which task_free()
  * ends. NULL: out of memory. */
 struct reroute_preview *reroute_preview_new(struct task *owner, struct mta_settings *settings);

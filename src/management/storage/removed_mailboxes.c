@@ -266,12 +266,12 @@ static void log_given(struct control *c, const char *from, const char *to,
 }
 
 /* Removed objects come first in a difference. */
-void orphans_log_given(struct control *c, const json_t *diff, const char *target,
+void orphans_log_given(struct control *c, const struct conf_diff *diff, const char *target,
                        const struct admin_reply *reply)
 {
-    for (size_t i = 0; x4_json_text_is(json_array_get(diff, i), "change", "removed"); i++) {
-        if (x4_json_text_is(json_array_get(diff, i), "class", "mailbox"))
-            log_given(c, x4_json_text(json_array_get(diff, i), "object"), target, reply);
+    for (size_t i = 0; i < diff->count && !diff->items[i].after; i++) {
+        if (diff->items[i].class_->id == CONF_MAILBOX)
+            log_given(c, diff->items[i].dn, target, reply);
     }
 }
 

@@ -17,7 +17,7 @@ void orphans_settle_for_new_mailbox(struct store_txn *txn, const struct admin_ch
                                     const char *dn);
 
 /* After the commit of a change with a target mailbox: logs whose entries that mailbox has got. */
-void orphans_log_given(struct control *c, const json_t *diff, const char *target,
+void orphans_log_given(struct control *c, const struct conf_diff *diff, const char *target,
                        const struct admin_reply *reply);
 
 /* Whether the entries under this name are orphans, and not the mail of a mailbox. directory is the

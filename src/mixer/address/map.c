@@ -17,7 +17,7 @@ static int compare_rows(const void *a, const void *b)
     const struct slice y = ((const struct address_row *)b)->key;
 
     for (size_t i = 0; i < x.len && i < y.len; i++)
-        if (ascii_lower(x.p[i]) != ascii_lower(y.p[i]))
+        if (x.p[i] != y.p[i] && ascii_lower(x.p[i]) != ascii_lower(y.p[i]))
             return ascii_lower(x.p[i]) - ascii_lower(y.p[i]);
     return (x.len > y.len) - (x.len < y.len);
 }
@@ -215,10 +215,16 @@ static int read_mapping(struct address_map *map, const struct address_line *line
 static int read_alias(struct address_map *map, const struct address_line *line,
                       struct address_row *row, struct buf *why)
 {
-    struct slice *key = line->table == ADDRESS_ALIAS_TO_INTERNET ? &row->key : NULL;
+    const bool to_internet = line->table == ADDRESS_ALIAS_TO_INTERNET;
     int error = read_mailbox(line->internet, &map->arena, row, why);
+    struct slice key = row->key;
 
-    return error ? error : read_address(map, line->x400, &row->x400, key, why);
+    if (!error)
+        error = read_address(map, line->x400, &row->x400, to_internet ? &key : NULL, why);
+    if (!error && line->is_two_way)
+        error = add_row(map, ADDRESS_ALIAS_TO_X400, row);
+    row->key = key;
+    return error;
 }
 
 static int add_space(struct address_map *map, struct route_table *table, struct slice space,

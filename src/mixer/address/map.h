@@ -38,6 +38,7 @@ struct address_line {
     const char *name;     /* for people; may be NULL */
     const char *internet; /* a domain; in an alias, an address */
     const char *x400;     /* a prefix, where O=@ omits a level; in an alias, an address */
+    bool is_two_way;      /* A line of ADDRESS_ALIAS_TO_INTERNET also maps to X.400. */
 };
 
 int address_map_new(const struct address_options *options, struct address_map **out,

@@ -11,9 +11,9 @@
 
 #include "base/json.h"
 #include "conf/directory/former_names.h"
+#include "conf/document/compact_json.h"
 #include "mta/accept/reception.h"
 #include "mta/core/notes.h"
-#include "mta/retain/compact_json.h"
 #include "store/fetch.h"
 #include "store/shared.h"
 #include "text/transfer.h"

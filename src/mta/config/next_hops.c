@@ -132,8 +132,6 @@ static void update(void *ctx, enum directory_change change, const struct conf_ob
     struct update *u = ctx;
     const enum conf_class_id id = (before ? before : after)->class_->id;
 
-    if (!conf_class_concerns_transfer(id))
-        return;
     if (change != DIRECTORY_CHANGED)
         u->other_rows = true;
     else if (id == CONF_CONNECTOR)
@@ -154,7 +152,7 @@ static int make_or_update(const struct mta *mta, struct mta_settings *s, char *t
         return X4_ENOMEM;
     if (s->next_hop_count)
         memcpy(s->next_hops, in_force->next_hops, s->next_hop_count * sizeof(*s->next_hops));
-    directory_diff(in_force->directory, s->directory, update, &u);
+    directory_diff(in_force->directory, s->directory, CONF_TRANSFER_CLASSES, update, &u);
     if (u.other_rows)
         return make_all(mta, s, text, size);
     s->routes = route_table_ref(in_force->routes);

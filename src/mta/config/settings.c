@@ -100,7 +100,7 @@ static int count_sender_lists(const struct mta_settings *in_force, const struct 
     int count = in_force ? in_force->sender_lists : 0;
 
     if (in_force)
-        directory_diff(in_force->directory, d, count_change, &count);
+        directory_diff(in_force->directory, d, 0, count_change, &count);
     for (enum conf_class_id id = 0; !in_force && id < CONF_NODE; id++) {
         for (const struct conf_object *o = NULL; (o = directory_next(d, id, o));)
             count += lists_senders(o);

@@ -5,7 +5,7 @@
  * back here. */
 #include "mta/retain/track.h"
 
-#include "mta/retain/compact_json.h"
+#include "conf/document/compact_json.h"
 #include "mts/label.h"
 #include "text/transfer.h"
 

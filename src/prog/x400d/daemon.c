@@ -9,6 +9,7 @@
 #include "confine/confine.h"
 #include "confine/privileges.h"
 #include "daemon/daemon.h"
+#include "management/config/config.h"
 #include "mta/core/node.h"
 #include "prog/x400d/preflight.h"
 #include "prog/x400d/start_config.h"
@@ -175,6 +176,13 @@ static void tell_state(struct daemon *d)
 
 /* ---- memory ---------------------------------------------------------------------------------- */
 
+/* This takes long after a large change of the configuration, so the event loop does not do it. */
+static void trim(void *ctx)
+{
+    (void)ctx;
+    heap_trim();
+}
+
 /* The allocator keeps what a burst of large messages needed. What lies free between things that
  * stay can be as much again, so it goes back to the system now and then. */
 static void now_and_then(void *ctx)
@@ -182,7 +190,7 @@ static void now_and_then(void *ctx)
     struct daemon *d = ctx;
 
     tell_state(d);
-    heap_trim();
+    control_free_aside(d->control, trim, NULL);
     d->io->ops->timer_set(d->memory_timer, MEMORY_MS);
 }
 

@@ -169,17 +169,17 @@ static void test_old_seed(const struct daemon *d, const struct directory *presen
 {
     struct directory *after;
     struct conf_errors errors;
-    json_t *diff = NULL;
+    struct conf_diff *diff = NULL;
 
     if (start_config_apply_seed(d, present, &after, &errors) == X4_OK) {
-        diff = directory_diff_json(present, after);
+        diff = conf_diff_new(present, after);
         warn_if_readable(d->seed, after);
     }
     conf_errors_print(&errors);
     printf("%s: %s; it is not read again, because the store has its configuration%s\n", d->seed,
            errors.count ? "wrong" : "in order",
-           json_array_size(diff) ? ", which differs: see x400ctl apply --dry-run" : "");
-    json_decref(diff);
+           diff && diff->count ? ", which differs: see x400ctl apply --dry-run" : "");
+    conf_diff_unref(diff);
     conf_errors_free(&errors);
     directory_unref(&after);
 }

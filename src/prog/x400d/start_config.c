@@ -95,14 +95,15 @@ static void describe_seed(const struct daemon *d, const struct directory *presen
     struct conf_errors errors;
     char text[CONF_ERROR_TEXT];
     int error = start_config_apply_seed(d, present, &after, &errors);
-    json_t *diff = error ? NULL : directory_diff_json(present, after);
+    struct conf_diff *diff = error ? NULL : conf_diff_new(present, after);
 
     if (errors.count > 0) {
         conf_error_print(&errors, 0, text);
         buf_text(out, text);
     }
-    directory_diff_text(diff, out);
-    json_decref(diff);
+    if (diff)
+        conf_diff_text(diff, 0, diff->count, out);
+    conf_diff_unref(diff);
     conf_errors_free(&errors);
     directory_unref(&after);
 }

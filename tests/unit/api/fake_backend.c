@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "fake_backend.h"
 
+#include "../conf/diff_json.h"
 #include "api/spec/columns.h"
 #include "base/error.h"
 #include "conf/directory/edit/edit.h"
@@ -139,8 +140,8 @@ static void fake_change(void *ctx, const struct admin_change *change, struct adm
     if (!change->dry_run)
         fake->next = directory_ref(change->after);
     answer(fake, reply,
-           json_pack("{s:O, s:[s]}", "changes", change->diff, "warnings",
-                     "2 queued messages will be rerouted"));
+           json_pack("{s:o, s:[s]}", "changes", directory_diff_json(change->before, change->after),
+                     "warnings", "2 queued messages will be rerouted"));
 }
 
 /* The object with exactly the columns that the API promises: what is missing gets "". */

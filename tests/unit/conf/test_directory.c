@@ -3,6 +3,7 @@
 
 #include "base/error.h"
 #include "conf/directory/edit/edit.h"
+#include "diff_json.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -530,10 +531,14 @@ static void differences_come_in_a_safe_order(void **state)
     char text[512] = "";
 
     (void)state;
-    directory_diff(old, now, note, text);
+    directory_diff(old, now, 0, note, text);
     assert_string_equal(text, "-TCP (EX1) -EX1 -to Paris +EX2 +TCP *ann ");
     text[0] = '\0';
-    directory_diff(now, now, note, text);
+    directory_diff(old, now, 1u << CONF_STACK | 1u << CONF_MAILBOX, note, text);
+    assert_string_equal(text, "-TCP (EX1) +TCP *ann ");
+    text[0] = '\0';
+    directory_diff(old, now, 1u << CONF_ALIAS, note, text);
+    directory_diff(now, now, 0, note, text);
     assert_string_equal(text, "");
     directory_unref(&old);
     directory_unref(&now);
@@ -592,6 +597,31 @@ static void secrets_are_shown_to_nobody_by_accident(void **state)
     json_decref(shown);
     directory_unref(&after);
     directory_unref(&d);
+}
+
+/* Revisions are stored in this form, and older releases read them. */
+static void a_change_is_printed_as_it_is_stored(void **state)
+{
+    struct directory *old = sample();
+    struct directory *now = must_apply(directory_ref(old), "objects:\n  " SERVER
+                                                           ": {mta-name: 'E\"1', archive: true}\n");
+    struct conf_diff *diff = conf_diff_new(old, now);
+    struct buf text;
+
+    (void)state;
+    directory_unref(&old); /* The difference keeps both. */
+    directory_unref(&now);
+    buf_init(&text, SIZE_MAX / 2);
+    assert_int_equal(diff->count, 1);
+    conf_diff_print(diff, 0, &text);
+    assert_string_equal(
+        buf_cstr(&text),
+        "{\"change\":\"changed\",\"object\":\"" SERVER "\",\"class\":\"server\",\"attributes\":{"
+        "\"mta-name\":{\"from\":\"EX1\",\"to\":\"E\\\"1\",\"reload\":\"next\"},"
+        "\"mta-password\":{\"from\":\"***\",\"to\":null,\"reload\":\"next\"},"
+        "\"archive\":{\"from\":null,\"to\":true,\"default\":false,\"reload\":\"live\"}}}");
+    buf_free(&text);
+    conf_diff_unref(diff);
 }
 
 static void one_object_can_be_changed(void **state)
@@ -741,6 +771,7 @@ int main(void)
         cmocka_unit_test(differences_come_in_a_safe_order),
         cmocka_unit_test(applying_twice_changes_nothing),
         cmocka_unit_test(secrets_are_shown_to_nobody_by_accident),
+        cmocka_unit_test(a_change_is_printed_as_it_is_stored),
         cmocka_unit_test(one_object_can_be_changed),
         cmocka_unit_test(effective_values_are_told_apart),
         cmocka_unit_test(replacing_removes_the_rest),

@@ -5,6 +5,7 @@
 #include "conf/directory/edit/edit.h"
 #include "conf/sheet/cells.h"
 #include "conf/sheet/sheet.h"
+#include "diff_json.h"
 #include "text/text_file.h"
 
 #include <setjmp.h>

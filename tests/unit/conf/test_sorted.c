@@ -142,7 +142,7 @@ static void changes_do_what_they_would_do_to_an_array(void **state)
         assert_int_equal(change(&set, changes, count, &after), X4_OK);
         check(&after, next);
         check(&set, present);
-        sorted_compare(&set, &after, told, &expected);
+        sorted_compare(&set, &after, 0, told, &expected);
         while (expected.next < KEYS) {
             assert_ptr_equal(present[expected.next], next[expected.next]);
             expected.next++;
@@ -182,7 +182,7 @@ static void a_change_of_one_in_many_touches_few(void **state)
     compared = taken = 0;
     assert_int_equal(change(&large, &(struct sorted_change){.item = &things[LARGE]}, 1, &after),
                      X4_OK);
-    sorted_compare(&large, &after, nothing, &differences);
+    sorted_compare(&large, &after, 0, nothing, &differences);
     assert_int_equal(differences, 1);
     assert_in_range(compared, 1, 3 * SORTED_PAGE);
     assert_in_range(taken, 1, SORTED_PAGE + 1);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Tracking records are stored, so their text must be that of the library, octet for octet. */
-#include "mta/retain/compact_json.h"
+#include "conf/document/compact_json.h"
 
 #include "base/error.h"
 #include "base/json.h"

@@ -11,19 +11,14 @@
 
 enum { DELETE_FREELY = 100 }; /* items */
 
-static bool has_text(const json_t *object, const char *name, const char *text)
-{
-    return slice_eq_nocase(slice_str(json_string_value(json_object_get(object, name))),
-                           slice_str(text));
-}
-
 /* The body can be trusted, because a job does not begin unless its selection really has the action
  * and the count that the body states. */
 static bool deletes_many(const struct request *request)
 {
     json_t *body = api_body_parse(buf_view(&request->body), NULL);
     const json_int_t count = json_integer_value(json_object_get(body, "count"));
-    const bool deletes = has_text(body, "action", "delete");
+    const bool deletes =
+        slice_eq_nocase(slice_str(x4_json_text(body, "action")), SLICE_LIT("delete"));
 
     json_decref(body);
     return deletes && (count < 1 || count > DELETE_FREELY);
@@ -57,13 +52,14 @@ bool admin_confirm_change(struct request *request, const struct admin_change *ch
 {
     if (!request->reply.unconfirmed || change->dry_run)
         return true;
-    for (size_t i = 0; i < json_array_size(change->diff); i++) {
-        const json_t *item = json_array_get(change->diff, i);
-        const json_t *hash = json_object_get(json_object_get(item, "attributes"), "password-hash");
+    for (size_t i = 0; i < change->diff->count; i++) {
+        const struct conf_diff_item *item = &change->diff->items[i];
 
-        if (has_text(item, "class", conf_class(CONF_ACCOUNT)->name))
+        if (item->class_->id == CONF_ACCOUNT)
             return ask_again(request, "give your password again to change accounts");
-        if (x4_json_text(hash, "to") && !x4_json_text(item, "renamed-from"))
+        if (item->class_->id == CONF_MAILBOX && item->after &&
+            item->after != change->diff->renamed && conf_diff_alters(item, "password-hash") &&
+            conf_str(item->after, "password-hash"))
             return ask_again(request, "give your password again to set that of a mailbox");
     }
     return true;

@@ -104,7 +104,7 @@ typedef void admin_difference_fn(void *ctx, int error, const char *why);
 
 struct admin_change {
     struct directory *before, *after;
-    json_t *diff; /* directory_diff_json() */
+    struct conf_diff *diff;
     bool dry_run;
     bool if_no_impact;          /* The backend is to withhold the change if it has an impact. */
     bool is_withheld;           /* It was meant in earnest, and has been made a dry run. */

@@ -2,6 +2,7 @@
 /* Answers. */
 #include "api/server/core/core.h"
 #include "base/error.h"
+#include "conf/document/compact_json.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -126,7 +127,8 @@ static void reply_json(struct admin_reply *reply, unsigned status, json_t *body)
     struct request *request = (struct request *)(void *)reply;
 
     buf_reset(&request->answer);
-    x4_json_print_new(body, &request->answer);
+    compact_json_print(body, &request->answer);
+    json_decref(body);
     request_answer(request, status, "application/json");
 }
 

@@ -4,6 +4,7 @@
 #include "api/server/handlers/handlers.h"
 #include "api/spec/body.h"
 #include "base/error.h"
+#include "base/heap.h"
 #include "conf/directory/edit/edit.h"
 #include "conf/directory/former_names.h"
 #include "conf/directory/history.h"
@@ -15,7 +16,8 @@
 #include <stdlib.h>
 
 enum {
-    COMMENT_MAX = 500,        /* characters */
+    COMMENT_MAX = 500, /* characters */
+    LARGE_BODY = 1024 * 1024,
     REVISIONS_SEARCHED = 200, /* for what stands in the way of a revert */
 };
 
@@ -86,7 +88,7 @@ static bool add_summary(const struct admin_change *change)
     sheet_summary(change->diff, &text);
     is_added = json_object_update_new(change->sheet,
                                       json_pack("{s:s, s:I}", "summary", buf_cstr(&text), "changes",
-                                                (json_int_t)json_array_size(change->diff))) == 0;
+                                                (json_int_t)change->diff->count)) == 0;
     buf_free(&text);
     return is_added;
 }
@@ -130,10 +132,12 @@ static void work_out_change(void *ctx)
     p->result = make_directory(p);
     if (p->result != X4_OK)
         return;
-    p->change.diff = directory_diff_json(p->change.before, p->change.after);
+    if (p->request->body.len > LARGE_BODY)
+        heap_trim(); /* The transaction cannot use the small gaps that reading has left. */
+    p->change.diff = conf_diff_new(p->change.before, p->change.after);
     if (!p->change.diff || (p->change.sheet && !add_summary(&p->change)))
         p->result = X4_ENOMEM;
-    else if (json_array_size(p->change.diff) > 0 && params->backend->prepare)
+    else if (p->change.diff->count > 0 && params->backend->prepare)
         p->result =
             params->backend->prepare(params->backend_ctx, &p->change, p->why, sizeof(p->why));
 }
@@ -145,7 +149,7 @@ static void proposal_free(void *ctx)
     if (p->change.prepared)
         p->change.drop(p->change.prepared);
     conf_errors_free(&p->errors);
-    json_decref(p->change.diff);
+    conf_diff_unref(p->change.diff);
     json_decref(p->change.not_reverted);
     json_decref(p->change.sheet);
     json_decref(p->reverted.changes);
@@ -171,7 +175,7 @@ static void hand_over(void *ctx)
         admin_reply_error(&request->reply, p->result, "%s", p->why);
     } else if (p->result != X4_OK) {
         reply_rejected(request, p->result, &p->errors);
-    } else if (json_array_size(p->change.diff) == 0) {
+    } else if (p->change.diff->count == 0) {
         admin_reply_json(&request->reply,
                          json_pack("{s:[], s:[], s:I, s:O*, s:O*}", "changes", "warnings",
                                    "revision", (json_int_t)directory_revision(p->change.before),

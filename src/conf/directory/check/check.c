@@ -319,7 +319,7 @@ void conf_check_changes(const struct directory *before, const struct directory *
     struct conf_check c = {before, after, errors};
     unsigned classes;
 
-    sorted_compare(&before->objects, &after->objects, check_change, &c);
+    sorted_compare(&before->objects, &after->objects, 0, check_change, &c);
     if (c.changed & 1u << CONF_ACCOUNT)
         conf_check_administrators(&c);
     classes = dependent_classes(&c);

@@ -12,6 +12,7 @@ struct run {
                 /* The snapshot whose gateways map Internet addresses; see directory_apply(). */
     const struct directory *mapping;
     bool *has_addresses_to_map;
+    json_t *draft; /* gets the normal forms, so that no object is in memory twice; or NULL */
 };
 
 static const struct conf_class *class_of_shape(const char *dn)
@@ -107,6 +108,8 @@ static json_t *normal_object(struct run *run, const struct conf_spot *spot,
 
     if (mapped != object)
         *run->has_addresses_to_map = true;
+    else if (run->draft && json && !spot->errors->count)
+        json_object_iter_set(run->draft, json_object_iter_at(run->draft, spot->dn), json);
     json_decref(mapped);
     return json;
 }
@@ -253,7 +256,9 @@ int directory_apply(const struct directory *from, const struct conf_document *do
 {
     bool again = false;
     struct run run = {{from, .errors = errors, .replaces = mode == DIRECTORY_REPLACE},
-                      .has_addresses_to_map = &again};
+                      .has_addresses_to_map = &again,
+                      .draft = mode == DIRECTORY_DRAFT ? json_object_get(document->root, "objects")
+                                                       : NULL};
     struct directory *without;
     int result = apply(run, document, out);
 
@@ -280,7 +285,7 @@ int conf_draft_apply(const struct directory *from, json_t *draft, struct directo
 
     *out = NULL;
     if (document.root && !errors->count)
-        error = directory_apply(from, &document, DIRECTORY_MERGE, out, errors);
+        error = directory_apply(from, &document, DIRECTORY_DRAFT, out, errors);
     conf_document_free(&document);
     return error;
 }

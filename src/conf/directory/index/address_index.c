@@ -113,9 +113,12 @@ const struct conf_object *directory_find_address(const struct directory *directo
     return find_holder(directory, &(struct wanted){key, unit_len(key)}, compare_address);
 }
 
-struct slice directory_unit_of(const char *key)
+struct slice directory_unit_of(const struct conf_object *recipient, size_t n)
 {
-    return slice_make(key, unit_len(key));
+    const char *key = conf_entry_of(recipient)->addresses->keys[n].text;
+    const char *end = strchr(key, UNIT_END);
+
+    return slice_make(key, end ? (size_t)(end - key) : 0);
 }
 
 const struct conf_object *directory_find_unit(const struct directory *directory, const char *key)

@@ -104,5 +104,7 @@ struct entry *conf_entry_new(const struct conf_object *like, json_t *json)
     index_target(entry);
     entry->marks = 1u << class_->id | (entry->parties ? CONF_MARK_PARTIES : 0) |
                    (conf_served_by(&entry->object) ? CONF_MARK_SERVED : 0);
+    if (class_->id == CONF_MAILBOX && conf_enum(&entry->object, "access") != CONF_ACCESS_NONE)
+        entry->marks |= CONF_MARK_ACCESS;
     return entry;
 }

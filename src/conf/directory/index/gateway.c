@@ -91,7 +91,8 @@ static void add_line(struct map_builder *m, const struct conf_object *o)
                                 conf_str(o, kind->x400)};
     int error = X4_OK;
 
-    if (strcmp(direction, "to-internet") != 0)
+    line.is_two_way = o->class_->id == CONF_ALIAS && strcmp(direction, "both") == 0;
+    if (!line.is_two_way && strcmp(direction, "to-internet") != 0)
         error = address_map_add(m->map, &line, &m->why);
     line.table = kind->to_internet;
     if (!error && strcmp(direction, "to-x400") != 0)

@@ -126,7 +126,7 @@ static int index_keys(struct conf_index *index, const struct directory *before,
 
     u.old.kind = of_addresses ? &addresses : &references;
     buf_init(&u.changes, SIZE_MAX / 2);
-    sorted_compare(&before->objects, &after->objects, note_both_keys, &u);
+    sorted_compare(&before->objects, &after->objects, 0, note_both_keys, &u);
     if (u.changes.len && !u.changes.error) {
         qsort_r(u.changes.p, u.changes.len / size, size, compare_changes, &u.old);
         u.changes.len = size * combine(&u.old, (void *)u.changes.p, u.changes.len / size, errors);
@@ -176,7 +176,7 @@ int conf_build_index(enum conf_index_id id, const struct directory *before, stru
     assert(after->refs == 1 && !after->indexes[id]);
     if (!directory_next_of(after, kinds[id].classes, NULL))
         return X4_OK;
-    sorted_compare(&before->objects, &after->objects, note_class, &changed);
+    sorted_compare(&before->objects, &after->objects, 0, note_class, &changed);
     if (index && !(changed & kinds[id].classes)) {
         index->refs++;
         after->indexes[id] = index;

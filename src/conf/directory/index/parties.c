@@ -55,19 +55,18 @@ static bool is_same_site(const char *a, const char *b)
 const struct conf_object *conf_find_in_site(const struct directory *directory, const char *near,
                                             const char *name, const struct conf_object *except)
 {
-    for (int id = CONF_MAILBOX; id <= CONF_CONTACT; id++) {
-        const struct conf_class *class_ = conf_class((enum conf_class_id)id);
-        const char *container = class_->shape + site_len(class_->shape);
-        const struct conf_object *found;
-        char dn[2 * CONF_DN_MAX];
+    const struct conf_object *found = NULL;
+    char dn[3 * CONF_DN_MAX];
+    char *below =
+        mempcpy(dn, near, slice_sub(slice_make(near, site_len(near)), 0, CONF_DN_MAX).len);
 
-        snprintf(dn, sizeof(dn), "%.*s%.*s%s", (int)site_len(near), near,
-                 (int)strlen(container) - 1, container, name);
-        found = directory_find(directory, dn);
-        if (found && found != except)
-            return found;
+    for (enum conf_class_id id = CONF_MAILBOX; id <= CONF_CONTACT && !found; id++) {
+        char *star = stpcpy(below, conf_class(id)->shape + strlen("/o=*/ou=*")) - 1;
+
+        if (memccpy(star, name, '\0', CONF_DN_MAX) && !(except && except->class_->id == id))
+            found = directory_find(directory, dn);
     }
-    return NULL;
+    return found;
 }
 
 const struct conf_object *conf_party_object(const struct directory *directory,

@@ -13,8 +13,8 @@
 /* The object that has an O/R address, by the text of or_address_key(); NULL: none. */
 const struct conf_object *directory_find_address(const struct directory *directory,
                                                  const char *key);
-/* The part of such a key that has the domain, organization and units, together called the unit. */
-struct slice directory_unit_of(const char *key);
+/* The unit (domain, organization and units) in the key of a recipient's nth address. */
+struct slice directory_unit_of(const struct conf_object *recipient, size_t n);
 /* An object that has an address with the same unit; NULL: none. */
 const struct conf_object *directory_find_unit(const struct directory *directory, const char *key);
 /* An object with an address that agrees with this one down to a level, and is free below it. */
@@ -45,7 +45,8 @@ bool conf_contact_is_internet(const struct conf_object *contact);
 bool conf_type_names_parties(enum conf_type type);
 /* The n-th recipient or sender in a value of such a type; NULL: no more. */
 const char *conf_party_item(const json_t *value, size_t n);
-/* The mailbox, list or contact of this name in the site of the DN near. */
+/* The mailbox, list or contact of this name in the site of the DN near; except has that name too.
+ */
 const struct conf_object *conf_find_in_site(const struct directory *directory, const char *near,
                                             const char *name, const struct conf_object *except);
 /* The mailbox, list or contact that an item of holder names. NULL: the item is an address. */

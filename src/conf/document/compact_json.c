@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A fast printer of JSON for tracking records. It handles the common values itself, and leaves all
- * others to jansson. */
-#include "mta/retain/compact_json.h"
+/* A fast printer of JSON. It handles the common values itself, and leaves all others to jansson. */
+#include "conf/document/compact_json.h"
 
 #include "base/decimal.h"
 #include "base/json.h"
@@ -16,13 +15,12 @@ static bool needs_escape(struct slice text)
     return false;
 }
 
-static void print_string(struct slice text, struct buf *out)
+void compact_json_string(const char *prefix, struct slice text, struct buf *out)
 {
+    if (*prefix)
+        buf_text(out, prefix);
     if (needs_escape(text)) {
-        json_t *string = json_stringn((const char *)text.p, text.len);
-
-        x4_json_print(string, out);
-        json_decref(string);
+        x4_json_print_new(json_stringn((const char *)text.p, text.len), out);
         return;
     }
     buf_u8(out, '"');
@@ -36,9 +34,7 @@ static void print_object(json_t *object, struct buf *out)
 
     buf_u8(out, '{');
     for (void *it = first; it; it = json_object_iter_next(object, it)) {
-        if (it != first)
-            buf_u8(out, ',');
-        print_string(slice_str(json_object_iter_key(it)), out);
+        compact_json_string(it == first ? "" : ",", slice_str(json_object_iter_key(it)), out);
         buf_u8(out, ':');
         compact_json_print(json_object_iter_value(it), out);
     }
@@ -56,14 +52,15 @@ static void print_array(const json_t *array, struct buf *out)
     buf_u8(out, ']');
 }
 
-void compact_json_print(json_t *value, struct buf *out)
+void compact_json_print(const json_t *value, struct buf *out)
 {
     if (json_is_string(value))
-        print_string(slice_make(json_string_value(value), json_string_length(value)), out);
+        compact_json_string("", slice_make(json_string_value(value), json_string_length(value)),
+                            out);
     else if (json_is_integer(value))
         decimal_print(out, json_integer_value(value), 1);
     else if (json_is_object(value))
-        print_object(value, out);
+        print_object((json_t *)(uintptr_t)value, out);
     else if (json_is_array(value))
         print_array(value, out);
     else
