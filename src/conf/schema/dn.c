@@ -113,10 +113,10 @@ static bool put_step(const struct conf_spot *spot, struct slice step, struct buf
     size_t name_len = equals ? (size_t)(equals - step.p) : 0;
     struct slice name = slice_trim(slice_sub(step, 0, name_len), " ");
     struct slice value = equals ? slice_trim(slice_from(step, name_len + 1), " ") : SLICE_NONE;
-    static const char *const names[] = {"o", "ou", "cn"};
+    static const char *const names[] = {"/o=", "/ou=", "/cn="};
 
     for (size_t i = 0; equals && i < sizeof(names) / sizeof(names[0]); i++) {
-        if (!slice_eq_nocase(name, slice_str(names[i])))
+        if (!slice_eq_nocase(name, slice_trim(slice_str(names[i]), "/=")))
             continue;
         if (value.len == 0 || value.len > RDN_VALUE_MAX || has_control(value)) {
             conf_error_add(
@@ -124,9 +124,7 @@ static bool put_step(const struct conf_spot *spot, struct slice step, struct buf
                 (int)slice_sub(step, 0, 100).len, (const char *)step.p, RDN_VALUE_MAX);
             return false;
         }
-        buf_u8(out, '/');
         buf_text(out, names[i]);
-        buf_u8(out, '=');
         buf_slice(out, value);
         return true;
     }
