@@ -262,8 +262,20 @@ static void checkpoint_saved(void *ctx, int result)
     mta_in_step_done(in, result);
 }
 
-/* Saving begins at the latest when the peer has used half of its window of checkpoints, so that it
- * can go on sending while we flush. */
+/* Saving begins when the peer has used half of its window of checkpoints, so that it can go on
+ * sending while we flush, unless the rest of the APDU is known to fit into the other half. */
+static bool window_runs_out(const struct mta_in *in)
+{
+    const struct mta_resumable *r = in->resumable;
+    const struct mta_mark *end = r->state.marks + r->state.mark_count;
+
+    if (r->unsaved < (r->window + 1) / 2)
+        return false;
+    return r->unsaved >= r->window || r->state.mark_count < 2 || in->split.level[0].indefinite ||
+           p1_in_announced(&in->split) / (r->window - r->unsaved) >=
+               end[-1].offset - end[-2].offset;
+}
+
 void mta_resumable_save_if_due(struct mta_in *in)
 {
     struct mta_resumable *r = in->resumable;
@@ -273,7 +285,7 @@ void mta_resumable_save_if_due(struct mta_in *in)
         return;
     if (!r->timer)
         r->timer = io->ops->timer_new(io, delay_over, in);
-    if (r->timer && !r->eager && r->unsaved < (r->window + 1) / 2) {
+    if (r->timer && !r->eager && !window_runs_out(in)) {
         io->ops->timer_set(r->timer, SAVE_DELAY_MS);
         return;
     }

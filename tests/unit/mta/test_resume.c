@@ -249,6 +249,19 @@ static void a_peer_that_overruns_the_window_waits_for_the_disk(void **state)
     mta_in_drop(&t.in);
 }
 
+static void what_fits_into_the_window_is_saved_only_after_a_pause(void **state)
+{
+    struct transfer t = transfer_of(*state, (size_t)(WINDOW - 1) * STEP);
+
+    start(&t, "a");
+    send_until(&t, WINDOW - 1);
+    bench_settle(t.b);
+    assert_int_equal(t.confirmed, 0);
+    bench_advance(t.b, PATIENCE_MS);
+    assert_int_equal(t.confirmed, WINDOW - 1);
+    mta_in_drop(&t.in);
+}
+
 static void half_a_window_is_confirmed_when_it_is_durable(void **state)
 {
     struct transfer t = long_transfer(*state);
@@ -674,6 +687,7 @@ int main(void)
     static const struct CMUnitTest tests[] = {
         CASE(short_message_writes_nothing_before_its_end),
         CASE(connection_has_one_note_if_it_had_checkpoints),
+        CASE(what_fits_into_the_window_is_saved_only_after_a_pause),
         CASE(half_a_window_is_confirmed_when_it_is_durable),
         CASE(a_peer_that_overruns_the_window_waits_for_the_disk),
         CASE(restart_after_every_checkpoint),
