@@ -178,17 +178,29 @@ int mta_configure(struct mta *mta, struct directory *directory, char *text, size
 
 /* ---- loading --------------------------------------------------------------------------------- */
 
-static bool load_item(void *mta, const struct store_queued *row)
-{
-    char *dn = slice_strdup(row->item.queue);
-    struct mta_queue *queue = dn ? mta_queue_of(mta, dn) : NULL;
+struct loading {
+    struct mta *mta;
+    struct mta_queue *queue; /* of the last row, and mostly of the next */
+    bool lacks_memory;
+};
 
-    free(dn);
-    return queue && mta_item_load(mta, queue, row);
+static bool load_item(void *ctx, const struct store_queued *row)
+{
+    struct loading *l = ctx;
+
+    if (!l->queue || !slice_eq(row->item.queue, slice_str(l->queue->dn))) {
+        char *dn = slice_strdup(row->item.queue);
+
+        l->queue = dn ? mta_queue_of(l->mta, dn) : NULL;
+        free(dn);
+    }
+    l->lacks_memory = !l->queue || !mta_item_load(l->mta, l->queue, row);
+    return !l->lacks_memory;
 }
 
 static int load_all(struct mta *mta)
 {
+    struct loading loading = {.mta = mta};
     int error;
 
     for (struct mta_queue *q = NULL; (q = mta_next_queue(mta, q)) != NULL;)
@@ -197,7 +209,9 @@ static int load_all(struct mta *mta)
     if (!error)
         error = mta_failed_opens_load(mta);
     if (!error)
-        error = store_scan_items(mta->store, load_item, mta);
+        error = store_scan_items(mta->store, load_item, &loading);
+    if (loading.lacks_memory)
+        return X4_ENOMEM;
     return error && error != X4_ENOTFOUND ? error : mta_partials_load(mta);
 }
 

@@ -25,6 +25,14 @@ static bool keep_object(struct scan *s, scan_take_fn *take, void *row)
     return false;
 }
 
+/* A start reads all items, and each column that it can do without saves time. */
+static const struct record_field object_numbers[] = {{RECORD_FIELD(store_object, kind)},
+                                                     {RECORD_FIELD(store_object, priority)},
+                                                     {RECORD_FIELD(store_object, arrival_ms)},
+                                                     {RECORD_FIELD(store_object, content_len)},
+                                                     {.size = 0}};
+static const struct record_shape brief_object = {sizeof(struct store_object), object_numbers};
+
 static bool give(struct scan *s, scan_take_fn *take, void *row)
 {
     struct store_queued queued;
@@ -60,7 +68,7 @@ static bool give(struct scan *s, scan_take_fn *take, void *row)
     case SCAN_IDS:
         take(row, &record_item, &queued.item);
         queued.object = (struct store_object){.id = queued.item.object_id};
-        take(row, &record_object, &queued.object);
+        take(row, s->kind == SCAN_ITEMS ? &brief_object : &record_object, &queued.object);
         return s->each.queued(s->ctx, &queued);
     case SCAN_DIGESTS:
     case SCAN_LENGTHS:

@@ -153,14 +153,15 @@ static int scan_items(struct engine *engine, store_queued_fn *each, void *ctx)
     struct memory_key prefix;
     bool go_on = true;
 
-    memory_key_table(&prefix, 'Q');
+    memory_key_table(&prefix, 'I');
     lock(e);
     while (go_on && memory_next(e, &prefix, &at)) {
-        const struct store_item *item = memory_get(e, 'I', *(const int64_t *)at.value);
+        const struct store_item *item = at.value;
         const struct store_object *object = memory_get(e, 'O', item->object_id);
         struct store_queued queued = {.item = *item, .object = *object};
 
         queued.object.envelope = queued.object.content = SLICE_NONE;
+        queued.object.mts_id = queued.object.source = SLICE_NONE;
         go_on = each(ctx, &queued);
     }
     return unlock(e, X4_OK);

@@ -14,7 +14,7 @@ static void ask_for(const struct list *link)
         __builtin_prefetch((const char *)link + at);
 }
 
-/* The hash table may double between two steps. The items of a bucket then spread over the buckets
+/* The hash table may grow between two steps. The items of a bucket then spread over the buckets
  * whose numbers have the same low bits. We visit those together, so that no item is missed or seen
  * twice. */
 bool mta_item_scan_step(const struct mta *mta, struct mta_item_scan *walk)

@@ -25,21 +25,11 @@ void mta_queue_init(struct mta_queue *q)
         list_init(&q->ready[rank]);
         buf_init(&q->marks[rank], MTA_MARKS_OCTETS);
     }
+    buf_init(&q->marks[MTA_RANKS], MTA_MARKS_OCTETS);
     buf_init(&q->unsorted, MTA_UNSORTED_OCTETS);
     list_init(&q->waiting);
     list_init(&q->held);
     list_init(&q->taken);
-}
-
-/* The list is sorted; search from the end, because a new time is nearly always the latest. */
-static void put_waiting(struct mta_queue *q, struct mta_item *item)
-{
-    struct list *before = q->waiting.prev;
-
-    while (before != &q->waiting &&
-           LIST_ITEM(before, struct mta_item, in_place)->next_ms > item->next_ms)
-        before = before->prev;
-    list_push_front(before, &item->in_place);
 }
 
 /* NULL: this place has no counter. */
@@ -56,14 +46,14 @@ static void place(struct mta_queue *q, struct mta_item *item, enum mta_place whe
     if (count_of(q, where))
         ++*count_of(q, where);
     q->clearance.has_cleared |= where == MTA_PLACE_READY && !item->unoffered;
+    item->place = (uint8_t)where;
     switch (where) {
-    case MTA_PLACE_READY: mta_ready_add(item); break;
-    case MTA_PLACE_WAITING: put_waiting(q, item); break;
+    case MTA_PLACE_READY:
+    case MTA_PLACE_WAITING: mta_ready_add(item); break;
     case MTA_PLACE_HELD: list_push_back(&q->held, &item->in_place); break;
     case MTA_PLACE_TAKEN: list_push_back(&q->taken, &item->in_place); break;
     case MTA_PLACE_NONE: break;
     }
-    item->place = (uint8_t)where;
     mta_oldest_add(item);
 }
 
@@ -87,7 +77,7 @@ static void unplace(struct mta_item *item)
     if (count_of(item->queue, item->place))
         --*count_of(item->queue, item->place);
     mta_oldest_remove(item);
-    if (item->place == MTA_PLACE_READY)
+    if (item->place == MTA_PLACE_READY || item->place == MTA_PLACE_WAITING)
         mta_ready_remove(item);
     else
         list_remove(&item->in_place);
@@ -175,11 +165,12 @@ int64_t mta_queue_next(const struct mta_queue *q)
     return LIST_ITEM(q->waiting.next, struct mta_item, in_place)->next_ms;
 }
 
+/* Neighbouring ids get neighbouring buckets, or loading a long queue would wait for memory. */
 static struct list *bucket_of(const struct mta_table *t, int64_t id)
 {
-    uint64_t hash = (uint64_t)id * UINT64_C(0x9e3779b97f4a7c15);
+    const uint64_t block = ((uint64_t)id >> 10) * UINT64_C(0x9e3779b97f4a7c15);
 
-    return &t->bucket[hash >> 32 & (t->size - 1)];
+    return &t->bucket[((block >> 32) + (uint64_t)id) & (t->size - 1)];
 }
 
 static struct list *new_buckets(size_t size)
@@ -203,10 +194,10 @@ void mta_table_free(struct mta_table *t)
     *t = (struct mta_table){.size = 0};
 }
 
-/* Doubles the table. Out of memory: it stays as it is, and is slower. */
+/* Enlarges the table. Out of memory: it stays as it is, and is slower. */
 static void grow(struct mta_table *t)
 {
-    struct mta_table bigger = {.size = t->size * 2, .count = t->count};
+    struct mta_table bigger = {.size = t->size * 4, .count = t->count};
 
     assert((t->size & (t->size - 1)) == 0);
     bigger.bucket = new_buckets(bigger.size);

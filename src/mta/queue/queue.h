@@ -47,7 +47,7 @@ struct mta_item {
     int64_t id;
     int64_t object_id;
     int64_t arrival_ms;
-    int64_t turn_ms; /* sorts the ready list: the arrival, or later after a refusal */
+    int64_t turn_ms; /* sorts its list: next_ms; if ready the arrival, or later after a refusal */
     int64_t next_ms;
     int64_t expires_ms;
     uint64_t content_len;
@@ -80,6 +80,9 @@ struct mta_item {
     uint32_t claimed_copy;    /* tag of the converted copy whose transfer has its claims; 0: none */
     uint32_t no_route;        /* mta.route_changes when no other route was found; 0: not tried */
 };
+
+/* An item with this turn_ms gets the place of its arrival, even if it has failed before. */
+enum { MTA_TURN_OF_ARRIVAL = -1 };
 
 /* A copy that the peer may have keeps its octets. After so many refusals it follows a change of the
  * configuration all the same, because that may be the cure. */
@@ -220,9 +223,10 @@ struct mta_queue {
     void *ctx;
     uint64_t limit_at_start; /* the size limit of the connector then; 0: none */
     struct list ready[MTA_RANKS];
-    struct buf marks[MTA_RANKS]; /* index of each ready list, see ready.c */
-    struct buf unsorted;         /* the items that are not in order of arrival, see oldest.c */
-    struct list waiting;         /* by next_ms, earliest first */
+    struct buf
+        marks[MTA_RANKS + 1]; /* index of each ready list and the waiting list, see ready.c */
+    struct buf unsorted;      /* the items that are not in order of arrival, see oldest.c */
+    struct list waiting;      /* by next_ms, earliest first */
     struct list held;
     struct list taken;
     size_t count; /* all items */

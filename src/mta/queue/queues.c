@@ -43,8 +43,8 @@ int mta_queues_init(struct mta *mta)
 void mta_queues_free(struct mta *mta)
 {
     LIST_FOR_SAFE(struct mta_queue, q, &mta->queues->all, link) {
-        for (int rank = 0; rank < MTA_RANKS; rank++)
-            buf_free(&q->marks[rank]);
+        for (int i = 0; i <= MTA_RANKS; i++)
+            buf_free(&q->marks[i]);
         buf_free(&q->unsorted);
         mta_failed_opens_free(&q->failed_opens);
         free(q->dn);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Keeps the items that are ready to be sent in order of arrival, including those that come back
- * from a hold, a failed attempt or another queue. To find an item's place quickly in a list of a
- * million, about one item in 64 (a "mark") is also kept in a sorted array. A mark that is missing
- * for lack of memory only makes the search longer. */
+ * from a hold, a failed attempt or another queue, and waiting items in order of next_ms. To find an
+ * item's place quickly in a list of a million, about one item in 64 (a "mark") is also kept in a
+ * sorted array. A mark that is missing for lack of memory only makes the search longer. */
 #include "mta/queue/ready.h"
 
 enum { MARK_BITS = 6, MARK_SIZE = sizeof(struct mta_item *) };
@@ -63,18 +63,26 @@ static void add_mark(struct buf *marks, struct mta_item *item)
     memcpy(marks->p + at, &item, MARK_SIZE);
 }
 
+static struct buf *marks_of(const struct mta_item *item)
+{
+    return &item->queue->marks[item->place == MTA_PLACE_WAITING ? MTA_RANKS : item->rank];
+}
+
 void mta_ready_add(struct mta_item *item)
 {
-    struct list *head = &item->queue->ready[item->rank], *before = head->prev;
-    struct buf *marks = &item->queue->marks[item->rank];
+    const bool waits = item->place == MTA_PLACE_WAITING;
+    const bool may_go_last = !waits && item->turn_ms != MTA_TURN_OF_ARRIVAL;
+    struct list *head = waits ? &item->queue->waiting : &item->queue->ready[item->rank];
+    struct list *before = head->prev;
+    struct buf *marks = marks_of(item);
 
-    item->turn_ms = item->arrival_ms;
+    item->turn_ms = waits ? item->next_ms : item->arrival_ms;
     if (before != head && precedes(item, item_at(before))) {
         const struct mta_item *mark = mark_at(marks, find_mark(marks, item));
 
         /* An item that has failed before goes last, so that it does not hold up the others again.
          */
-        if (item->refusals || item->early_retries || mta_item_is_suspect(item))
+        if (may_go_last && (item->refusals || item->early_retries || mta_item_is_suspect(item)))
             item->turn_ms = item_at(before)->turn_ms + 1;
         else if (mark)
             before = mark->in_place.prev;
@@ -88,7 +96,7 @@ void mta_ready_add(struct mta_item *item)
 
 void mta_ready_remove(struct mta_item *item)
 {
-    struct buf *marks = &item->queue->marks[item->rank];
+    struct buf *marks = marks_of(item);
     const size_t at = is_mark(item) ? find_mark(marks, item) : marks->len;
 
     list_remove(&item->in_place);

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps the ready items of a queue in the order in which they are sent. Only queue.c uses this. */
+/* Keeps the ready and the waiting items of a queue in order. Only queue.c uses this. */
 #pragma once
 
 #include "mta/queue/queue.h"
 
 enum { MTA_MARKS_OCTETS = 16 * 1024 * 1024 };
 
-/* The item's rank must not change between these two. */
+/* The item's rank and place must not change between these two. */
 void mta_ready_add(struct mta_item *item);
 void mta_ready_remove(struct mta_item *item);

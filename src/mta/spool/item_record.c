@@ -17,6 +17,7 @@
 #include <limits.h>
 
 enum { INDEX_OCTETS = 4, SEAL_OCTETS = 4 };
+enum { CONTEXT_CLASS = 0x80, CHECKSUM = 3, FORM = 6, TERMS = 21, SEAL = 29 }; /* of tags */
 /* Separates indices and history; no index is that large. */
 #define END_OF_INDICES UINT32_C(0xffffffff)
 
@@ -44,20 +45,21 @@ static const struct ber_field history_fields[] = {
               BER_TAG_NONE, BER_OPTIONAL, 0),
     BER_FIELD("attempted-mta", struct mta_history, mta, &ber_type_ia5_string, BER_TAG_NONE,
               BER_OPTIONAL, 0),
-    BER_FIELD("checksum", struct mta_history, checksum, &ber_type_octet_string, BER_CONTEXT(3),
-              BER_OPTIONAL, 0),
+    BER_FIELD("checksum", struct mta_history, checksum, &ber_type_octet_string,
+              BER_CONTEXT(CHECKSUM), BER_OPTIONAL, 0),
     BER_FIELD("life", struct mta_history, resend_count, &ber_type_integer, BER_CONTEXT(4),
               BER_DEFAULT, 0),
     BER_FIELD("apdu", struct mta_history, apdu, &ber_type_octet_string, BER_CONTEXT(5),
               BER_OPTIONAL, 0),
-    BER_FIELD("form", struct mta_history, form, &ber_type_integer, BER_CONTEXT(6), BER_DEFAULT, 0),
+    BER_FIELD("form", struct mta_history, form, &ber_type_integer, BER_CONTEXT(FORM), BER_DEFAULT,
+              0),
     BER_FIELD("rank", struct mta_history, rank, &ber_type_integer, BER_CONTEXT(7), BER_OPTIONAL, 0),
     BER_FIELD("courtesy-copy", struct mta_history, is_courtesy_copy, &ber_type_boolean,
               BER_CONTEXT(8), BER_DEFAULT, 0),
     BER_FIELD("composed", struct mta_history, composed, &ber_type_boolean, BER_CONTEXT(20),
               BER_DEFAULT, 0),
-    BER_FIELD("terms", struct mta_history, rules, &ber_type_integer, BER_CONTEXT(21), BER_DEFAULT,
-              0),
+    BER_FIELD("terms", struct mta_history, rules, &ber_type_integer, BER_CONTEXT(TERMS),
+              BER_DEFAULT, 0),
     BER_FIELD("traits", struct mta_history, traits, &ber_type_integer, BER_CONTEXT(22), BER_DEFAULT,
               0),
     BER_FIELD("first-arrival", struct mta_history, first_arrival_ms, &ber_type_integer,
@@ -73,7 +75,7 @@ static const struct ber_field history_fields[] = {
     BER_FIELD("borrowed", struct mta_history, borrowed, &ber_type_integer, BER_CONTEXT(40),
               BER_DEFAULT, 0),
     /* The seal must come last, because it is the checksum of all that precedes it. */
-    BER_FIELD("seal", struct mta_history, seal, &ber_type_octet_string, BER_CONTEXT(29),
+    BER_FIELD("seal", struct mta_history, seal, &ber_type_octet_string, BER_CONTEXT(SEAL),
               BER_OPTIONAL, 0),
     BER_END,
 };
@@ -194,16 +196,39 @@ static int64_t counted_from(const struct mta_history *history, const struct mta_
     return history->recounted_ms > came_ms ? history->recounted_ms : came_ms;
 }
 
+/* Most histories have nothing for an item in memory but the form, and decoding them by the table
+ * would slow a start down. Their tags and lengths have one octet. False: this one has more, or is
+ * not intact. start: where the separator is. */
+static bool read_plain_history(struct slice octets, size_t start, struct mta_history *out)
+{
+    for (size_t at = start + INDEX_OCTETS + 2; at + 2 < octets.len; at += 2U + octets.p[at + 1]) {
+        const struct slice value = slice_sub(octets, at + 2, octets.p[at + 1]);
+
+        switch (octets.p[at] ^ CONTEXT_CLASS) {
+        case CHECKSUM:
+        case TERMS: break;
+        case FORM: out->form = (int64_t)slice_big_endian(value); break;
+        case SEAL:
+            out->seal = value;
+            return octets.len - start < INT8_MAX && fits_seal(octets, value);
+        default: return false;
+        }
+    }
+    return false;
+}
+
 int64_t mta_recipients_restore(struct slice octets, struct mta_item *item)
 {
+    const size_t start = mta_recipients_count(octets) * INDEX_OCTETS;
     int64_t from_ms = INT64_MAX;
-    struct mta_recipients r;
+    struct mta_recipients r = {.count = 0};
     struct arena arena;
 
-    if (octets.len == mta_recipients_count(octets) * INDEX_OCTETS)
+    if (octets.len == start)
         return item->arrival_ms;
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    if (mta_recipients_read(octets, &arena, &r) == X4_OK) {
+    if (read_plain_history(octets, start, &r.history) ||
+        mta_recipients_read(octets, &arena, &r) == X4_OK) {
         item->unoffered = r.history.form == MTA_FORM_UNOFFERED;
         item->is_distress = r.history.is_distress;
         item->form = (uint8_t)r.history.form;

@@ -259,10 +259,11 @@ int64_t query_get_int(const struct query *q, int column)
 
 struct slice query_get(const struct query *q, int column)
 {
-    const void *p = sqlite3_column_blob(q->stmt, column);
-    const int len = sqlite3_column_bytes(q->stmt, column);
+    sqlite3_value *value = sqlite3_column_value(q->stmt, column);
+    const void *p = sqlite3_value_blob(value);
+    const int len = sqlite3_value_bytes(value);
 
-    if (!p && sqlite3_column_type(q->stmt, column) != SQLITE_NULL)
+    if (!p && sqlite3_value_type(value) != SQLITE_NULL)
         p = ""; /* SQLite returns NULL for empty values */
     return slice_make(p, p ? (size_t)len : 0);
 }

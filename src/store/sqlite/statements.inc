@@ -191,7 +191,7 @@ STATEMENT(SQL_GET_CONTENT, "SELECT o.content_len, o.content, p.length, SUBSTR(p.
     " FROM objects AS o LEFT JOIN places AS p ON p.object_id = o.id WHERE o.id = $3")
 STATEMENT(SQL_GET_ITEM, "SELECT id, " ITEM_OBJECT ", {item} FROM items AS r WHERE id = $1")
 STATEMENT(SQL_SCAN_ITEMS,
-    "SELECT id, object_id, {item}, {object} FROM items ORDER BY rank, arrival_ms, id")
+    "SELECT id, object_id, {item}, kind, priority, arrival_ms, content_len FROM items ORDER BY id")
 STATEMENT(SQL_HAS_DIGEST, "SELECT 1 FROM digests WHERE digest = $1")
 STATEMENT(SQL_SCAN_DELIVERIES, DELIVERIES_OF_MAILBOX " AND id > $2 ORDER BY id")
 STATEMENT(SQL_SCAN_DELIVERIES_BEFORE, DELIVERIES_OF_MAILBOX " AND id < $2 ORDER BY id DESC")

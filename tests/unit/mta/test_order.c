@@ -158,13 +158,64 @@ static void a_rank_follows_a_reroute_before_its_commit(void **state)
     assert_int_equal(first_of(b, TO_PARIS)->rank, MTA_RANK_URGENT);
 }
 
+/* A clock that is set back makes ids and arrivals disagree. Some items have been refused. */
+static void a_start_orders_ready_items_by_arrival(void **state)
+{
+    struct bench *b = *state;
+    int64_t ids[MANY] = {0}, by_arrival[MANY];
+
+    fill(b, ids, MANY);
+    for (int i = 0; i < MANY; i++) {
+        struct mta_item *item = mta_find_item(b->mta, ids[i]);
+        struct store_txn *txn = store_begin(b->store);
+        struct store_object object;
+
+        assert_int_equal(store_get_object(b->store, item->object_id, &b->arena, &object), X4_OK);
+        object.arrival_ms = bench_now(b) - MANY + i * STRIDE % MANY;
+        by_arrival[i * STRIDE % MANY] = ids[i];
+        store_put_object(txn, &object);
+        store_commit(&txn, NULL, NULL);
+        item->refusals = i % 2;
+        assert_int_equal(mta_set_rank(b->mta, cached(b->mta, ids[i]), MTA_RANK_URGENT, nobody), 0);
+        bench_settle(b);
+    }
+    bench_restart(b);
+    assert_int_equal(mta_find_item(b->mta, ids[1])->refusals, 1);
+    assert_order(b, by_arrival, MANY);
+}
+
+static void a_start_orders_waiting_items_by_their_time(void **state)
+{
+    struct bench *b = *state;
+    int64_t due_ms = (bench_now(b) / 1000 + 60) * 1000;
+
+    for (int64_t i = 0; i < MANY; i++) {
+        const struct letter letter = {.recipients = {EVA},
+                                      .deferred_ms = due_ms + i * STRIDE % MANY * 1000};
+
+        bench_submit(b, &letter, SLICE_LIT("content"));
+    }
+    bench_restart(b);
+    assert_int_equal(b->mta->deferred->waiting_count, MANY);
+    assert_int_equal(b->mta->deferred->held_count, 0);
+    LIST_FOR(struct mta_item, item, &b->mta->deferred->waiting, in_place) {
+        assert_int_equal(item->next_ms, due_ms);
+        due_ms += 1000;
+    }
+}
+
 int main(void)
 {
 #define T(fn) cmocka_unit_test_setup_teardown(fn, bench_setup, bench_teardown)
     const struct CMUnitTest tests[] = {
-        T(released_items_have_their_old_places),       T(a_new_rank_is_in_order_of_arrival),
-        T(a_refused_item_goes_behind_those_that_wait), T(orders_before_a_commit_all_last),
-        T(a_rank_follows_a_reroute_before_its_commit), T(the_oldest_item_is_known_wherever_it_is),
+        T(released_items_have_their_old_places),
+        T(a_new_rank_is_in_order_of_arrival),
+        T(a_refused_item_goes_behind_those_that_wait),
+        T(orders_before_a_commit_all_last),
+        T(a_rank_follows_a_reroute_before_its_commit),
+        T(the_oldest_item_is_known_wherever_it_is),
+        T(a_start_orders_ready_items_by_arrival),
+        T(a_start_orders_waiting_items_by_their_time),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -59,6 +59,16 @@ static bool compare_queued(void *ctx, const struct store_queued *got)
     return compare_item(ctx, &got->item);
 }
 
+static bool compare_brief(void *ctx, const struct store_queued *got)
+{
+    const struct store_object *object = ((struct expected *)ctx)->object;
+    struct store_queued whole = *got;
+
+    whole.object.mts_id = object->mts_id;
+    whole.object.source = object->source;
+    return compare_queued(ctx, &whole);
+}
+
 static bool compare_row(void *ctx, const struct store_row *row)
 {
     assert_int_equal(row->error, X4_OK);
@@ -94,7 +104,7 @@ static void assert_queued(struct fixture *f, const struct store_item *item,
     assert_int_equal(store_get_item(f->store, item->id, &f->arena, &got.item), X4_OK);
     assert_int_equal(store_get_object(f->store, object->id, &f->arena, &got.object), X4_OK);
     compare_queued(&e, &got);
-    ASSERT_ONE(e, store_scan_items(f->store, compare_queued, &e));
+    ASSERT_ONE(e, store_scan_items(f->store, compare_brief, &e));
     ASSERT_ONE(e, store_get_rows(f->store, &rows, compare_row, &e));
     assert_sound(f);
 }

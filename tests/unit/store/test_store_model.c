@@ -232,8 +232,6 @@ static bool add_item(void *ctx, const struct store_queued *q)
     add(d, q->item.queue);
     add(d, q->item.recipients);
     add(d, q->item.reason);
-    add(d, q->object.mts_id);
-    add(d, q->object.source);
     buf_text(&d->text, "\n");
     return true;
 }

@@ -17,9 +17,6 @@ enum {
 /* ---- scans ----------------------------------------------------------------------------------- */
 
 #define QUEUED PG_ITEM ", {object*}"
-#define PAGE_OF(queue)                                                                             \
-    " FROM items WHERE queue = " queue " AND (rank, arrival_ms, id + 0) > ($2, $3, $4)"            \
-    " ORDER BY rank, arrival_ms, id + 0 LIMIT $1"
 #define IN_MAILBOX(beyond, order)                                                                  \
     ", id FROM deliveries WHERE mailbox = $3 AND id + 0 " beyond " $2 ORDER BY id + 0 " order      \
     " LIMIT $1"
@@ -47,13 +44,8 @@ static const struct pg_scan statements[] = {
         MAILBOX_OF("DESC") " id FROM objects o WHERE id > $2 ORDER BY id LIMIT $1"}, 1, PAGE},
     [SCAN_PARTIALS] = {{"ii", "SELECT chunks, state, object_id FROM partials"
         " WHERE object_id > $2 ORDER BY object_id LIMIT $1"}, 1, PAGE_OF_PARTIALS},
-    /* The index is ordered by queue first. So the statement hops from queue to queue, and merges
-     * the next page of each. */
-    [SCAN_ITEMS] = {{"iiii",
-        "WITH RECURSIVE q (dn) AS ((SELECT queue FROM items ORDER BY queue LIMIT 1)"
-        " UNION ALL SELECT (SELECT queue FROM items WHERE queue > dn ORDER BY queue LIMIT 1)"
-        " FROM q WHERE dn IS NOT NULL) SELECT " QUEUED ", rank, arrival_ms, id FROM q,"
-        " LATERAL (SELECT *" PAGE_OF("dn") ") i ORDER BY rank, arrival_ms, id LIMIT $1"}, 3, PAGE},
+    [SCAN_ITEMS] = {{"ii", "SELECT " PG_ITEM ", kind, priority, arrival_ms, content_len, id"
+        " FROM items WHERE id > $2 ORDER BY id LIMIT $1"}, 1, PAGE},
     [SCAN_DELIVERIES_AFTER] =
         {{"iib", "SELECT " PG_DELIVERY IN_MAILBOX(">", "ASC")}, 1, PAGE_OF_LARGE, true},
     [SCAN_DELIVERIES_BEFORE] =
@@ -77,7 +69,8 @@ static const struct pg_scan statements[] = {
         "SELECT " PG_NOTE ", topic, name FROM notes WHERE (topic, name) > ($2, $3)"
         " AND topic NOT IN (" PG_SUMS_TOPIC ", " PG_CHUNK_TOPIC ", " PG_TAIL_TOPIC ")"
         " ORDER BY topic, name LIMIT $1"}, 2, PAGE_OF_LARGE},
-    [SCAN_QUEUE] = {{"iiiib", "SELECT " QUEUED PAGE_OF("$5")}},
+    [SCAN_QUEUE] = {{"iiiib", "SELECT " QUEUED " FROM items WHERE queue = $5"
+        " AND (rank, arrival_ms, id + 0) > ($2, $3, $4) ORDER BY rank, arrival_ms, id + 0 LIMIT $1"}},
     [SCAN_IDS] = {{"I", "SELECT " QUEUED " FROM items WHERE id = ANY ($1)"}},
     [SCAN_LENGTHS] = {{"", "SELECT queue, COUNT(*) FROM items GROUP BY queue"}},
     [SCAN_REQUESTS] = {{"i", "SELECT id, node, what, answer" PG_OUR_REQUESTS " ORDER BY id"}},
@@ -126,7 +119,6 @@ static struct pg_cursor select_rows(struct engine *engine, const struct scan *s)
     switch (s->kind) {
     case SCAN_EVENTS: return select_events(engine, s->events);
     case SCAN_NOTES: return select_notes(engine, s->notes);
-    case SCAN_ITEMS: return pg_cursor(engine, sql, PG_VALUES({-1}));
     case SCAN_MAILBOXES: return pg_cursor(engine, sql, PG_VALUES({.b = s->name}, {s->limit}));
     case SCAN_IDS: return pg_cursor_for_keys(engine, sql, NULL, s->count);
     case SCAN_QUEUE:
