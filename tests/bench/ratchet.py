@@ -1,0 +1,212 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Counts the instructions of x400d and its libraries for four jobs, and compares them with ratchet.json.
+
+The counts do not depend on the machine. x400d's clocks stand still (stopped_clock.c). It gets its input in
+fixed portions, each when it has finished with the one before, so reads and commits always fall into the same
+groups. And valgrind shows the libraries the same processor on every x86-64 with AVX2."""
+import argparse
+import contextlib
+import json
+import os
+import pathlib
+import platform
+import re
+import select
+import shutil
+import signal
+import socket
+import subprocess
+import sys
+import time
+from collections.abc import Callable, Iterator
+from typing import Any
+
+import measure
+import sheets
+import start
+import x400
+from measure import KIB, MIB
+
+RECORD = pathlib.Path(__file__).with_suffix('.json')
+GROWTH = 0.03
+RELAYED = {KIB: 150, MIB: 6}  # messages of each size
+QUEUED, MAILBOXES = 30000, 500
+PORTION = 32 * KIB
+LIBRARIES = ('sqlite3', 'libcrypto', 'jansson', 'libuv')
+# Callgrind would count "rep movsb" once for each octet, and copies would then outweigh all else.
+TUNABLES = ':'.join(f'glibc.cpu.x86_rep_{name}_threshold={measure.GIB}' for name in ('movsb', 'stosb'))
+
+
+def wait_asleep(*pids: int) -> None:
+    """Returns when all threads sleep, and none has run between two looks."""
+    def look() -> list[str]:
+        try:
+            return [word for pid in pids for task in pathlib.Path(f'/proc/{pid}/task').iterdir()
+                    for word in re.findall(r'\n(?:State|voluntary_ctxt_switches):\s(\w+)',
+                                           (task / 'status').read_text())]
+        except (FileNotFoundError, ProcessLookupError):
+            return ['R']  # a thread has just ended
+
+    began = time.monotonic()
+    while set((seen := look())[::2]) - {'S', 'Z'} or seen != look():
+        if (waited := time.monotonic() - began) > x400.TIMEOUT:
+            raise RuntimeError('x400d does not come to rest')
+        time.sleep(min(0.001 + waited / 2, 0.2))
+
+
+class Counted:
+    """An x400d under callgrind. Each count leaves its profile in the build directory."""
+
+    def __init__(self, relay: x400.Relay, build: pathlib.Path, stack: contextlib.ExitStack) -> None:
+        from harness.mta import wait_for
+        self.relay, self.build, self.stack, self.dumps = relay, build, stack, 0
+        self.listener = stack.enter_context(socket.create_server((relay.sink.address, relay.sink.port)))
+        self.ends: dict[socket.socket, socket.socket] = {}  # where the input of each socket goes
+        mta, clock = relay.mta, relay.mta.directory / 'stopped_clock.so'
+        subprocess.run(['cc', '-O2', '-shared', '-fPIC', '-o', clock, RECORD.with_name('stopped_clock.c')],
+                       check=True)
+        mta.config.write_text(json.dumps({**json.loads(mta.config.read_text()), 'seccomp': 'off'}))
+        mta.prefix = ['env', '-i', f'LD_PRELOAD={clock}', f'GLIBC_TUNABLES={TUNABLES}', f'TMPDIR={mta.directory}',
+                      shutil.which('valgrind'), '--tool=callgrind', '--instr-atstart=no', '--vgdb=no',
+                      f'--callgrind-out-file={mta.directory}/callgrind']
+        mta.spawn(build / start.DAEMON)
+        mta.prefix = []
+        stack.callback(mta.kill)
+        wait_for(lambda: mta.check_running() or mta.socket.exists(), 'x400d starts', x400.TIMEOUT)
+
+    def count(self, name: str = '') -> int:
+        """The instructions since the last count."""
+        from harness.mta import wait_for
+        wait_asleep(self.relay.pid)
+        self.dumps += 1
+        profile = self.relay.mta.directory / f'callgrind.{self.dumps}'
+        os.kill(self.relay.pid, signal.SIGURG)
+        total = wait_for(lambda: profile.exists() and re.search(r'\ntotals: (\d+)\n', profile.read_text()),
+                         'callgrind writes its counts')
+        if name:
+            shutil.copy(profile, self.build / f'callgrind.{name}')
+        return int(total[1])
+
+    def join(self, listener: socket.socket, caller: Any, called: Any) -> None:
+        near = listener.accept()[0]
+        far = socket.create_connection((called.address, called.port), source_address=(caller.address, 0))
+        for one, other in ((near, far), (far, near)):
+            one.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            self.ends[self.stack.enter_context(one)] = other
+
+    def pass_portion(self, end: socket.socket) -> None:
+        if octets := end.recv(PORTION):
+            self.ends[end].sendall(octets)
+        else:
+            self.ends.pop(end).shutdown(socket.SHUT_WR)
+
+    def pass_messages(self, size: int, messages: int, sink: int) -> None:
+        """Stands in both connections. The older one, to the sink, goes first, so each message has left
+        before the next comes."""
+        relay, here = self.relay, self.relay.mta.place
+        with socket.create_server((here.address, 0)) as entrance:
+            source = subprocess.Popen(
+                relay.command('--to', '%s:%d' % entrance.getsockname(), '--recipient', relay.sink.user('bob'),
+                              '-m', messages, '-s', size, '-c', 1, '--wait', 120), stdout=subprocess.PIPE)
+            self.stack.callback(source.kill)
+            entrance.settimeout(x400.TIMEOUT)
+            self.join(entrance, relay.source, here)
+        while True:
+            sources = [source.pid] if source.poll() is None else []
+            wait_asleep(relay.pid, sink, *sources)
+            ready = select.select([self.listener, *self.ends], [], [], 0.1)[0]
+            if self.listener in ready:
+                self.join(self.listener, here, relay.side)
+            elif ready:
+                self.pass_portion(ready[0])
+            elif not sources:
+                break
+        if source.returncode:
+            raise RuntimeError(f'x400load: {source.communicate()[0]!r}')
+
+
+def count_relaying(daemon: Counted) -> Iterator[tuple[str, int]]:
+    relay = daemon.relay
+    wait_asleep(relay.pid)
+    with relay.background('listening', *relay.taking(relay.side), '-m', 0) as sink:
+        for size, messages in RELAYED.items():
+            name = 'relay-' + measure.size_name(size).replace(' ', '')
+            daemon.pass_messages(size, 1, sink.pid)  # the first prepares statements
+            daemon.count()
+            daemon.pass_messages(size, messages, sink.pid)
+            yield name, daemon.count(name) // messages
+    if relay.mta.ctl('connector', 'show', relay.mta.place.connector(relay.sink))['queued']:
+        raise RuntimeError('x400d has not sent all messages')
+
+
+def count_import(daemon: Counted) -> int:
+    mta = daemon.relay.mta
+    gateway = {f'{mta.place.base}/cn=Configuration/cn=Gateways/cn=Internet':
+               {'domain': 'x400.example.com', 'or-address': f'{mta.place.space}; O=MailGate'}}
+    mta.ctl('apply', '-', text_input=json.dumps({'objects': gateway}).encode())
+    daemon.count()
+    mta.ctl('import', '-', text_input=sheets.exchange_export(MAILBOXES).encode())
+    return daemon.count('import')
+
+
+def count_all(build: pathlib.Path, scratch: str) -> Iterator[tuple[str, int]]:
+    with contextlib.ExitStack() as stack:
+        daemon = Counted(x400.Relay(build, pathlib.Path(scratch, 'relay'), 1), build, stack)
+        yield from count_relaying(daemon)
+        yield 'import', count_import(daemon)
+    relay = x400.Relay(build, pathlib.Path(scratch, 'start'), 1)
+    start.fill(relay, QUEUED)
+    with contextlib.ExitStack() as stack:
+        daemon = Counted(relay, build, stack)
+        if not select.select([daemon.listener], [], [], x400.TIMEOUT)[0]:
+            raise RuntimeError('x400d does not call the sink')
+        yield 'start', daemon.count('start')
+
+
+# ---- the verdict --------------------------------------------------------------------------------
+
+
+def toolchain(build: pathlib.Path) -> dict[str, str]:
+    """All that the counts depend on, besides our source."""
+    def said(*command: str) -> str:
+        return subprocess.check_output(command, text=True).strip()
+
+    compiler = json.loads((build / 'compile_commands.json').read_text())[0]['command'].split()
+    version = said(*compiler[:1 + compiler[0].endswith('ccache')], '-dumpfullversion', '-dumpversion')
+    has_avx2 = 'avx2' in pathlib.Path('/proc/cpuinfo').read_text()
+    return {'processor': platform.machine() + ' with AVX2' * has_avx2,
+            'compiler': ' '.join([version, *(word for word in compiler if word.startswith('-O'))]),
+            'valgrind': said('valgrind', '--version'), 'libc': ' '.join(platform.libc_ver()),
+            **{name: said('pkg-config', '--modversion', name) for name in LIBRARIES}}
+
+
+def judge(found: dict[str, Any], record: dict[str, Any]) -> tuple[list[str], list[str]]:
+    """The bounds that were missed, and the lines to print."""
+    counts, recorded = found['instructions'], record['instructions']
+    changes = {name: counts[name] / recorded[name] - 1 for name in {**counts, **recorded}}
+    lines = measure.table(['instructions', 'recorded', 'counted', ''],
+                          [[name, f'{recorded[name]:,}', f'{counts[name]:,}', f'{change:+.2%}']
+                           for name, change in changes.items()])
+    others = [f'  {name}: {version} here, {record["toolchain"].get(name)} in the record'
+              for name, version in found['toolchain'].items() if version != record['toolchain'].get(name)]
+    if others:
+        lines += ['The toolchain is not that of the record, which may change the counts by itself:', *others,
+                  'To judge a change with this toolchain, first record the commit before it.']
+    if others or any(abs(change) > GROWTH for change in changes.values()):
+        lines += ['To record anew: tests/bench/run ratchet BUILD --record',
+                  'To see a profile: callgrind_annotate BUILD/callgrind.NAME']
+    return [f'{name} has grown by over {GROWTH:.0%}' for name in changes if changes[name] > GROWTH], lines
+
+
+def bench(arguments: argparse.Namespace, scratch: str,
+          say: Callable[[str], None]) -> tuple[dict[str, Any], str]:
+    if not shutil.which('valgrind'):
+        sys.exit('needs valgrind: tools/deps bench')
+    found: dict[str, Any] = {'toolchain': toolchain(arguments.build), 'instructions': {}}
+    for name, count in count_all(arguments.build, scratch):
+        say(f'  {name}: {count:,}')
+        found['instructions'][name] = count
+    if arguments.record:
+        RECORD.write_text(json.dumps(found, indent=1) + '\n')
+    missed, lines = judge(found, json.loads(RECORD.read_text()))
+    return {**found, 'missed': missed}, '\n'.join(lines)
