@@ -271,7 +271,8 @@ static bool window_runs_out(const struct mta_in *in)
 
     if (r->unsaved < (r->window + 1) / 2)
         return false;
-    return r->unsaved >= r->window || r->state.mark_count < 2 || in->split.level[0].indefinite ||
+    return r->unsaved >= r->window || r->state.mark_count < 2 || r->is_unsavable ||
+           in->split.level[0].indefinite ||
            p1_in_announced(&in->split) / (r->window - r->unsaved) >=
                end[-1].offset - end[-2].offset;
 }
