@@ -66,9 +66,9 @@ class Counted:
         subprocess.run(['cc', '-O2', '-shared', '-fPIC', '-o', clock, RECORD.with_name('stopped_clock.c')],
                        check=True)
         mta.config.write_text(json.dumps({**json.loads(mta.config.read_text()), 'seccomp': 'off'}))
-        mta.prefix = ['env', '-i', f'LD_PRELOAD={clock}', f'GLIBC_TUNABLES={TUNABLES}', f'TMPDIR={mta.directory}',
-                      shutil.which('valgrind'), '--tool=callgrind', '--instr-atstart=no', '--vgdb=no',
-                      f'--callgrind-out-file={mta.directory}/callgrind']
+        mta.prefix = ['env', '-i', f'LD_PRELOAD={clock}', f'GLIBC_TUNABLES={TUNABLES}',
+                      f'TMPDIR={mta.directory}', shutil.which('valgrind'), '--tool=callgrind', '--vgdb=no',
+                      '--instr-atstart=no', f'--callgrind-out-file={mta.directory}/callgrind']
         mta.spawn(build / start.DAEMON)
         mta.prefix = []
         stack.callback(mta.kill)

@@ -28,7 +28,8 @@ def fill(relay: x400.Relay, count: int) -> None:
         relay.mta.stop()
     with contextlib.closing(sqlite3.connect(relay.mta.store / 'store.db')) as db, db:
         steps = {'id': ' + 2 * n', 'arrival_ms': ' + n / 10', 'expires_ms': ' + n / 10'}
-        columns = ', '.join(name + steps.get(name, '') for _, name, *_ in db.execute('PRAGMA table_info(items)'))
+        columns = ', '.join(name + steps.get(name, '')
+                            for _, name, *_ in db.execute('PRAGMA table_info(items)'))
         db.execute('CREATE TEMP TABLE model AS SELECT * FROM items ORDER BY id DESC LIMIT 1')
         db.execute('WITH RECURSIVE copies (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM copies WHERE n < ?)'
                    f' INSERT INTO items SELECT {columns} FROM copies, model', (count - REAL,))
