@@ -225,7 +225,7 @@ void store_set_upkeep(struct store *store, bool ours);
 
 /* ---- reading, as in store.h ------------------------------------------------------------------ */
 
-/* A place in the order of store_scan_items(); zeros: before the first. */
+/* A place in the order of a queue's pages; zeros: before the first. */
 struct store_place {
     int rank; /* 0 urgent, 1 normal, 2 non-urgent */
     int64_t arrival_ms;

@@ -282,7 +282,7 @@ int store_get_item(struct store *store, int64_t id, struct arena *arena, struct 
 /* Calls read(), which may do what the callback of a scan may. Its lookups share one lock of the
  * database, which costs more than a lookup does. */
 void store_read_together(struct store *store, void (*read)(void *ctx), void *ctx);
-/* Urgent first, then normal, then non-urgent; within each by arrival. */
+/* By id. The objects also lack mts_id and source. */
 int store_scan_items(struct store *store, store_queued_fn *each, void *ctx);
 /* Oldest first, for ids greater than after. */
 int store_scan_deliveries_after(struct store *store, struct slice mailbox, int64_t after,
