@@ -78,7 +78,7 @@ def test_who_there_is(mta):
                      'Member of   sales and all (through sales)', 'Deputy of   cay and ann (away now)',
                      'owner of the list sales'):
         assert sentence in said, said
-    assert ('now until 2999-01-06\n  Deputy      bob gets a copy, and the mailbox keeps the mail'
+    assert ('now until 2999-01-06 UTC\n  Deputy      bob gets a copy, and the mailbox keeps the mail'
             in mta.run('people', 'Ann Smith')[1])
     assert 'did you mean carol?' in mta.run('people', 'karol')[2]
     mta.ctl('add', 'mailbox', 'duty', 'deputy=bob', 'deliver-to-both=true')

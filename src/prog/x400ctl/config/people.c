@@ -49,14 +49,19 @@ static void put_membership(const json_t *item, struct buf *out)
         buf_printf(out, " (through %s)", leaf_of(item, "through"));
 }
 
+static void put_limit(const char *word, const char *time, struct buf *out)
+{
+    if (time)
+        buf_printf(out, " %s %s%s", word, time, value_time("DATE", time).lacks_zone ? " UTC" : "");
+}
+
 static void put_period(const json_t *person, struct buf *out)
 {
     const json_t *deputy = json_object_get(person, "deputy");
 
     if (x4_json_text_is(person, "away", "later"))
-        buf_printf(out, " from %s", x4_json_text_or(deputy, "away-from", ""));
-    if (x4_json_text(deputy, "away-until"))
-        buf_printf(out, " until %s", x4_json_text(deputy, "away-until"));
+        put_limit("from", x4_json_text(deputy, "away-from"), out);
+    put_limit("until", x4_json_text(deputy, "away-until"), out);
 }
 
 /* ---- the table ------------------------------------------------------------------------------- */
