@@ -171,6 +171,8 @@ int sqlite_expire_portion(struct engine_sqlite *e)
         rc = expire_digests(e);
     if (!rc)
         rc = expire_table(e, SQL_EXPIRE_NOTES, e->expire.now_ms);
+    if (!e->expiring)
+        buf_free(&e->swept);
     return rc;
 }
 
