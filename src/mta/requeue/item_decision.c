@@ -138,6 +138,7 @@ static int end_round(struct mta_item_decision *c)
     if (!c->has_changes) {
         mta_decision_confirm(&c->decision);
         mta_item_abandon(&w);
+        mta_item_end_lingering(item);
         put_back(mta, item);
         return X4_EEXIST;
     }

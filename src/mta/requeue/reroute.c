@@ -48,14 +48,25 @@ static void note_attempt(struct mta_work *w)
         *w->next_history.domain = hop.domain;
 }
 
-/* Routes each recipient by its own address (R2.12e). False: none can be moved, or not all have been
- * tried yet. An item that was taken before is done in one portion, because its sender needs the
+/* Between two portions the item is out of its queue. Later mail could overtake it, and after a
+ * failed transfer it would not get its place back. If it was taken before, its sender needs the
  * answer at once. */
+static bool may_pause(const struct mta_work *w)
+{
+    const struct mta_item *item = w->replaced;
+    const struct conf_object *connector = directory_find(mta_directory(w->mta), item->queue->dn);
+
+    return item->place != MTA_PLACE_TAKEN && !item->refusals && !item->early_retries &&
+           !mta_item_is_suspect(item) &&
+           !(connector && json_is_true(json_object_get(connector->json, "keep-order")));
+}
+
+/* Routes each recipient by its own address (R2.12e). False: none can be moved, or not all have been
+ * tried yet. */
 static bool reroute(struct mta_work *w)
 {
     const size_t from = w->requeue.resume_at, count = mta_work_item_count(w);
-    const bool may_pause = from || w->replaced->place != MTA_PLACE_TAKEN;
-    const size_t end = may_pause ? from + MTA_RECIPIENTS_AT_ONCE : count;
+    const size_t end = from || may_pause(w) ? from + MTA_RECIPIENTS_AT_ONCE : count;
 
     for (size_t i = from; i < end && i < count; i++) {
         if (take_working_route(w, w->recipients.index[i]))

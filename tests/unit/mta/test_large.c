@@ -859,9 +859,16 @@ static void a_long_envelope_without_another_way_keeps_its_place(void **state)
     bench_settle(b);
     assert_int_equal(bench_queued(b, TO_BERLIN), 2);
     assert_ptr_equal(mta_queue_first(berlin, MTA_RANK_NON_URGENT), item);
-    assert_true(item->rows->envelope->is_decoded);
-    assert_false(mta_row_cache_is_full(b->mta));
+    mta_row_cache_trim(b->mta, INT64_MIN); /* This leaves what lingers. */
+    assert_false(mta_item_is_cached(item));
     assert_int_equal(item->no_route, b->mta->route_changes);
+    item->refusals = 1;
+    item->no_route = 0;
+    b->mta->route_changes++;
+    mta_queue_open_failed(b->mta, berlin, 144, "no answer");
+    bench_settle(b);
+    assert_int_equal(item->no_route, b->mta->route_changes);
+    assert_ptr_equal(mta_queue_first(berlin, MTA_RANK_NON_URGENT), item);
 }
 
 static void the_last_portion_returns_what_has_had_its_attempts(void **state)
