@@ -125,11 +125,13 @@ static const char *const from_5[] = {MESSAGE_STORE, NULL};
     "SELECT " NOTED_SUMS("objects", "id", SQL_OBJECT_SUMS) " UNION ALL SELECT -" NOTED_SUMS(       \
         "partials", "object_id", SQL_PARTIAL_SUMS)
 static const char *const from_6[] = {
+    "PRAGMA secure_delete = FAST", /* Else each freed page, which has no secret, fills the log. */
     "DROP INDEX IF EXISTS items_by_rank",
     "DROP INDEX IF EXISTS digests_by_time",
     SUMS,
     ("INSERT INTO sums " SUMS_IN_NOTES),
     ("DELETE FROM notes WHERE topic IN ('" SQL_OBJECT_SUMS "', '" SQL_PARTIAL_SUMS "')"),
+    "PRAGMA secure_delete = ON",
     NULL,
 };
 const char sql_view_of_sums[] =

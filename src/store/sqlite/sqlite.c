@@ -195,6 +195,12 @@ static int upgrade_and_start(struct engine_sqlite *e, int64_t now_ms)
 
     if (!rc && version != SQL_SCHEMA_VERSION)
         rc = upgrade(&e->writer, version);
+    if (rc && version) {
+        const size_t len = strlen(e->writer.text);
+
+        snprintf(e->writer.text + len, ENGINE_TEXT - len,
+                 "; the store is not upgraded, and the former release still opens it");
+    }
     return rc ? rc : start_epoch(e, now_ms);
 }
 

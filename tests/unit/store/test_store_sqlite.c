@@ -418,12 +418,15 @@ static void store_without_partials_becomes_like_a_new_one(void **state)
 static void checksums_in_notes_count_before_and_after_the_upgrade(void **state)
 {
     struct fixture *f = *state;
+    struct store_partial partial = {.object_id = 9, .tail = SLICE_LIT("tail")};
     struct store_object object;
 
+    COMMIT_OK(f, store_put_partial(txn, &partial));
     put_large(f, 1, 2, (uint64_t)3 * LIMIT_CHUNK);
     put_large(f, 3, 4, (uint64_t)3 * LIMIT_CHUNK);
     store_close(&f->store);
-    tamper(f, "INSERT INTO notes SELECT 'sums', id, 1 << 62, list FROM sums; DROP TABLE sums;"
+    tamper(f, "INSERT INTO notes SELECT IIF(id < 0, 'partial-sums', 'sums'), ABS(id), 1 << 62, list"
+              " FROM sums; DROP TABLE sums; UPDATE partials SET tail = CAST('fail' AS BLOB);"
               "UPDATE objects SET envelope = x'00' WHERE id = 3;"
               "UPDATE meta SET value = 6 WHERE name = 'schema'");
     for (int i = 0; i < 2; i++) {
@@ -432,6 +435,7 @@ static void checksums_in_notes_count_before_and_after_the_upgrade(void **state)
         assert_int_equal(open_again(f, &f->store), X4_OK);
         assert_int_equal(store_get_object(f->store, 1, &f->arena, &object), X4_OK);
         assert_int_equal(store_get_object(f->store, 3, &f->arena, &object), X4_EDAMAGED);
+        assert_int_equal(store_get_partial(f->store, 9, &f->arena, &partial), X4_EDAMAGED);
     }
 }
 
