@@ -267,15 +267,17 @@ static void await_all(struct session *s, struct fetching *f)
 }
 
 /* A store that takes one operation at a time may abort at the second, or ignore it, so it gets one
- * more association. A later end is rather a failure of the store, after which the numbers that we
- * were about to delete might be those of other entries. False: the new bind has failed. */
+ * more association. That shows before the first entry is saved. Nothing of the old association is
+ * kept, because after a failure of the store its numbers might be those of other entries. False:
+ * the new bind has failed. */
 static bool go_on_alone(struct session *s, struct fetching *f)
 {
     await_all(s, f);
-    if (!s->has_ended || s->is_interrupted || !f->has_overlapped ||
-        (f->saved_count && f->count > AHEAD))
+    if (!s->has_ended || s->is_interrupted || !f->has_overlapped || f->count)
         return true;
     complain(0, "%s; trying again with one operation at a time", s->end_text);
+    for (size_t i = 0; i < AHEAD; i++)
+        arrival_clear(&f->arrivals[i]);
     f->has_overlapped = false;
     s->is_serial = true;
     return session_rebind(s);
@@ -287,7 +289,8 @@ static int download(struct session *s, json_int_t number, struct arrival *a, str
     int status;
 
     session_await_arrival(s, a);
-    status = (a->entry && !a->returned) || go_on_alone(s, f) ? EXIT_DONE : EXIT_TEMPORARY;
+    status =
+        (f->count && a->entry && !a->returned) || go_on_alone(s, f) ? EXIT_DONE : EXIT_TEMPORARY;
     s->arrival = a;
     if (status == EXIT_DONE && !a->entry) {
         arrival_clear(a);
@@ -375,8 +378,9 @@ int cmd_fetch(struct ctl *ctl)
         return EXIT_USAGE;
     for (size_t i = 0; i < AHEAD; i++)
         f.arrivals[i] = blank;
-    /* What a store has sent is no longer new, so a crash would hide all that was under way. */
-    ctl->session.is_serial = args_option(args, "new");
+    /* What a store has sent is no longer new, so a crash would hide all that was under way. Only
+     * who deletes what he has saved does not rely on that mark. */
+    ctl->session.is_serial = args_option(args, "new") || !args_option(args, "delete");
     status = args->word_count ? visit_named(ctl, fetch_entry, &f)
                               : visit_selected(ctl, 1, fetch_entry, delete_saved, &f);
     if (status == EXIT_DONE)

@@ -186,16 +186,16 @@ def test_a_store_that_takes_one_operation_at_a_time(scripted, habit):
             (server.reject if habit == 'rejects' else server.expect)(p7.FETCH)
     give(server, 1, first)
     if habit in ('hangs up', 'ignores'):
-        server.expect(p7.FETCH)
         if habit == 'ignores':
             assert server.receive()[0] == rose.AB
         server.accept()
+        give(server, 1)  # Only what this association has given may be deleted on it.
     for number in range(2, 11):
         give(server, number)
     see_taken(server, alice, [*range(1, 11)])
 
 
-@pytest.mark.parametrize('answered', [0, 1, 9, 17])
+@pytest.mark.parametrize('answered', [0, 8, 9, 17])
 @pytest.mark.parametrize('is_killed', [True, False])
 def test_fetching_is_repeated_after_a_kill_or_a_broken_line(scripted, answered, is_killed):
     server, alice = scripted
@@ -204,12 +204,13 @@ def test_fetching_is_repeated_after_a_kill_or_a_broken_line(scripted, answered, 
     server.accept()
     for number in numbers[:answered]:
         give(server, number)
+    for number in numbers[:answered]:
         assert json.loads(process.stdout.readline())['number'] == number
     server.expect(p7.FETCH)
     give(server, answered + 2)
     if is_killed:
         process.kill()
-    elif answered <= 8:  # So early, the store gets a second chance, but no third.
+    elif not answered:  # So early, the store gets a second chance, but no third.
         server.accept()
         server.expect(p7.FETCH)
     server.hang_up()
