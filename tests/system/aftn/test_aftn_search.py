@@ -167,7 +167,7 @@ def test_a_month_of_traffic(circuit, tmp_path):
                 x.centre.send(Message('MEANWHILE'))
                 x.tester.wait()
                 waits.append(time.monotonic() - sent)
-        print(f'{what}: {time.monotonic() - began:.1f} s; the slowest message {max(waits):.3f} s')
+        print(f'{what}: {time.monotonic() - began:.2f} s; the slowest message {max(waits):.3f} s')
         return result.result()
 
     def until(measure, is_done):
@@ -175,7 +175,9 @@ def test_a_month_of_traffic(circuit, tmp_path):
             wait_for(lambda was=count: measure() != was, 'progress', every=0.5)
 
     beside_traffic('indexing', lambda: until(lambda: journal.indexed(x.gateway),
-                                             lambda serial: serial > MONTH - BLOCK))
+                                             lambda serial: serial > min(MONTH - BLOCK, 10000)))
+    # Beside traffic, the rest of a whole month would take hours.
+    until(lambda: journal.indexed(x.gateway), lambda serial: serial > MONTH - BLOCK)
     for words in old.origin, old.number, old.mts_id, old.to[0]:
         assert beside_traffic(words, lambda w=words: x.mta.ctl('aftn', 'find', w))['items']
     for words in 'NOSUCHXX', 'priority:ss', 'text:nowhere since:-7d':
