@@ -56,7 +56,7 @@
  *     have the same.
  * partials, frames: see struct store_partial. A frame is in pieces, so that each is written once.
  * items: repeats what a queue scan needs of the object, so that 100,000 are read from compact pages
- *     without touching envelopes. rank is the order of service: 0 urgent, 1 normal, 2 non-urgent.
+ *     without touching envelopes. Nothing reads rank, but dropping it would rewrite every row.
  * sums: the checksums of an object under its id, and those of a partial under the negative one.
  * ms_counters, ms_entries: see store/numbered.h.
  * track, events: numbered in the order in which they were put. */
