@@ -16,9 +16,8 @@ enum { HEAD = 256 }; /* enough for designations, empty lines, UNA and the beginn
  * '.' any octet. The pattern for X12 asks for a first element below 10, because an ordinary text
  * may well begin with "ISA 95". */
 static const char *const BEGINNINGS[] = {
-    "UNA_____.UNB_",  "UNA_____.UIB_", "UNA_____.\r\nU", "UNA_____.\nU",
-    "UNA_____. UNB_", "UNB_UNOa_",     "UNB_aaaa_9",     "UIB_aaaa_9",
-    "UNH+9",          "ISA_09_",       "STX=ANA",
+    "UNA_____.Uaa_", "UNA_____.\r\nU", "UNA_____.\nU", "UNA_____. UNB_", "UNB_UNOa_",
+    "UNB_aaaa_9",    "UIB_aaaa_9",     "UNH+9",        "ISA_09_",        "STX=ANA",
 };
 
 static bool fits(uint8_t octet, char wanted)
@@ -32,13 +31,27 @@ static bool fits(uint8_t octet, char wanted)
     }
 }
 
-static bool matches(struct slice text, const char *pattern)
+static size_t matching_length(struct slice text, const char *pattern)
 {
     size_t len = 0;
 
     while (pattern[len] && len < text.len && fits(text.p[len], pattern[len]))
         len++;
-    return !pattern[len];
+    return len;
+}
+
+static bool matches(struct slice text, const char *pattern)
+{
+    return !pattern[matching_length(text, pattern)];
+}
+
+bool ipm_may_begin_interchange(struct slice text)
+{
+    for (size_t i = 0; i < sizeof(BEGINNINGS) / sizeof(*BEGINNINGS); i++) {
+        if (matching_length(text, BEGINNINGS[i]) == text.len)
+            return true;
+    }
+    return false;
 }
 
 bool ipm_begins_interchange(struct slice text)

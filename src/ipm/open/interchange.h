@@ -10,6 +10,8 @@
 
 /* Tells whether an interchange begins at the very first octet of the text. */
 bool ipm_begins_interchange(struct slice text);
+/* Tells whether a text that is too short for that could still become one. */
+bool ipm_may_begin_interchange(struct slice text);
 
 /* What the beginning of a text shows. */
 struct ipm_interchange_head {
