@@ -709,6 +709,8 @@ EVENT(DROP_WRITERS_UNSEEN, 20807, WARNING, RESOURCE,
       "Use a local file system and the capability CAP_LEASE; or move only whole files into out, and lower settle-unseen.")
 EVENT(DROP_REPEATED, 20808, INFO, X400,
       "{mts-id}: has come again, and is not put into {partner}/in a second time", "")
+EVENT(DROP_NOT_NOTIFIED, 20810, WARNING, X400, "{mts-id}: has arrived from {partner}, but {detail}",
+      "Tell the partner, who may wait for it, and delete the file in the folder warnings.")
 
 /* ---- air navigation ---------------------------------------------------------------------------- */
 

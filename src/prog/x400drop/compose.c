@@ -2,7 +2,6 @@
 /* Fills in the composer's form for a file. */
 #include "prog/x400drop/compose.h"
 
-#include "base/limits.h"
 #include "ipm/open/interchange.h"
 #include "ipm/write/verbatim_text.h"
 #include "ua/form.h"
@@ -65,33 +64,22 @@ static json_t *form_of(const json_t *submission)
 }
 
 int compose_submission(struct drop *d, const json_t *submission, const struct ipm_source *file,
-                       struct ipm_source *body)
+                       struct letter *letter)
 {
     struct ua_form form = {form_of(submission), .originator = x4_json_text(submission, "from"),
                            .identifier = x4_json_text(submission, "id"), .arena = &d->scratch};
-    struct ipm_source text, content;
-    struct ipm_pieces pieces;
-    struct buf line;
+    struct ipm_source text, content = {.len = 0};
     int error = put_body(&form, submission, file, &text);
     json_t *envelope = ua_form_envelope(&form, 0);
 
-    buf_init(&line, LIMIT_ENVELOPE);
     if (!error)
         error = form.json && ua_form_prepare(&form)
                     ? ua_form_content(&form, 0, envelope, &d->scratch, &content)
                     : X4_ENOMEM;
     if (!error && form.parts->kind == IPM_PART_OTHER)
         error = check_reading(&content, file->len, &d->scratch);
-    if (!error)
-        error = ua_envelope_line(envelope, (int64_t)content.len, &line);
-    if (!error) {
-        ipm_pieces_init(&pieces, &content, &d->scratch);
-        ipm_pieces_put(&pieces, buf_view(&line));
-        ipm_pieces_run(&pieces, 0, content.len);
-        error = ipm_pieces_source(&pieces, body);
-    }
-    buf_free(&line);
-    json_decref(envelope);
+    letter->envelope = envelope;
+    letter->content = content;
     json_decref(form.json);
     if (error == X4_EUNSUPP)
         return drop_fail(

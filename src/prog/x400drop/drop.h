@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* x400drop joins one mailbox of x400d to folders, for programs that know only files.
+/* x400drop joins one mailbox (backend.h) to folders, for programs that know only files.
  *
  * One thread works in rounds. incoming.c empties the mailbox: unpack.c turns a message into files,
  * and a report or receipt goes to the record of the file that it is about (submission.h). Then, for
  * each partner, pick.c finds the complete files in "out", compose.c wraps each in a message, and
- * outgoing.c submits it.
+ * outgoing.c submits it. Large files are transferred beside the rounds (lane.h).
  *
  * All state is in files below ".work", beside the partners' folders. Each step ends with a rename
  * and a flush, and may be repeated. So there is no recovery of its own: after a crash or an error,
@@ -21,10 +21,13 @@
 #include "log/event.h"
 #include "oraddr/oraddr.h"
 
+#include <stdatomic.h>
+
 enum {
     DROP_WHY_SIZE = 700,
     DROP_TURN_MS = 2000,  /* for which one partner, or the mailbox, may keep the others waiting */
     DROP_RETRY_MS = 5000, /* the pause after a failure */
+    DROP_LARGE = 4 * MIB,
     DROP_ARENA_MAX = 256 * MIB,
 };
 
@@ -46,6 +49,8 @@ struct partner {
     int64_t aged_ms; /* when its folders were last searched for old files */
     struct fault uncollected;
     struct fault stuck;             /* Nothing can be sent. */
+    struct fault in_doubt;          /* A submission waits for a report to settle it. */
+    bool has_doubt;                 /* This turn has met one. */
     struct fault left_in_out;       /* One file cannot be taken. */
     struct fault left_for_a_person; /* There are failed files, or some of unknown senders. */
 };
@@ -63,10 +68,17 @@ struct drop {
     int64_t queued_ms;      /* What was submitted earlier may be in the queue of that backup. */
     const char *folders_id; /* by which x400d tells these folders from others */
 
-    struct api_connection *connection;
+    const struct backend *backend;
+    struct api_connection *connection; /* of local.c */
+    struct line *line;                 /* of remote.c */
+    struct lane *sending, *fetching;
+    const atomic_bool *cancelled; /* NULL unless this is the copy that a lane has */
+    bool is_turned_away;          /* The last attempt to get an association has failed. */
+    struct fault large_unsent, large_unread;
+
     json_t *mailbox;       /* its DN ("mailbox") and "address", as x400d has last given them */
-    bool is_admitted;      /* x400d answers, and lets us use the mailbox. */
-    struct fault unheard;  /* x400d does not admit us. */
+    bool is_admitted;      /* The server answers, and lets us use the mailbox. */
+    struct fault unheard;  /* The server does not admit us. */
     struct fault unread;   /* Mail stays in the mailbox. */
     struct fault untidy;   /* Old records cannot be removed. */
     bool must_observe;     /* A fault has changed since x400d was last told. */
@@ -78,8 +90,11 @@ struct drop {
         int64_t retry_ms; /* when those that were passed over are due again; 0: there are none */
         bool has_failed, is_at_end;
     } reading;
-    bool has_more;      /* The round has moved something, so the next follows at once. */
-    bool has_unsettled; /* The round has seen a file that must rest longer. */
+    int64_t broken_entry; /* at which the server was last lost */
+    int64_t poll_ms;      /* An empty mailbox is left alone until then. */
+    int64_t submitted_ms; /* when a file was last sent */
+    bool has_more;        /* The round has moved something, so the next follows at once. */
+    bool has_unsettled;   /* The round has seen a file that must rest longer. */
     bool has_warned_of_unseen_writers;
     char why[DROP_WHY_SIZE];
 };
@@ -110,5 +125,8 @@ const char *fault_to_look_at(const struct drop *d);
 
 /* ---- the turns of a round -------------------------------------------------------------------- */
 
+/* These two take over what a lane has finished. */
+void incoming_collect(struct drop *d);
+void outgoing_collect(struct drop *d);
 void incoming_turn(struct drop *d);
 void outgoing_turn(struct drop *d, struct partner *partner);

@@ -51,12 +51,18 @@ const char *fault_that_stops(const struct drop *d)
         if (*d->partners[i].stuck.text)
             return d->partners[i].stuck.told;
     }
+    if (*d->large_unsent.text)
+        return d->large_unsent.told;
+    if (*d->large_unread.text)
+        return d->large_unread.told;
     return *d->unread.text ? d->unread.told : NULL;
 }
 
 const char *fault_to_look_at(const struct drop *d)
 {
     for (size_t i = 0; i < d->partner_count; i++) {
+        if (*d->partners[i].in_doubt.text)
+            return d->partners[i].in_doubt.told;
         if (*d->partners[i].left_in_out.text)
             return d->partners[i].left_in_out.told;
         if (*d->partners[i].left_for_a_person.text)

@@ -188,7 +188,7 @@ int file_append(struct drop *d, int fd, struct slice octets)
 
 int file_save(struct drop *d, struct path path, const struct ipm_source *octets)
 {
-    const struct path draft = {WORK "/draft"};
+    const struct path draft = path_of(WORK "/draft%s", d->cancelled ? "-of-lane" : "");
     int error = file_remove(d, draft);
     const int fd = error ? error : file_open(d, draft, O_WRONLY | O_CREAT | O_EXCL);
 

@@ -5,15 +5,14 @@
  * delivered. Instead all files of an entry are written to a folder that one rename puts into
  * ARRIVED. From then on the entry is never unpacked again, and a file that is no longer in that
  * folder has been delivered. The folder is removed only after the entry. */
-#include "prog/x400drop/calls.h"
+#include "prog/x400drop/lane.h"
+#include "prog/x400drop/notification.h"
 #include "prog/x400drop/repetition.h"
 #include "prog/x400drop/submission.h"
 #include "prog/x400drop/unpack.h"
 
 #include <fcntl.h>
 #include <unistd.h>
-
-enum { PAGE = 200 };
 
 /* The time is part of the key because a new store uses the same numbers again. */
 static struct path key_at(int64_t ms, long long number)
@@ -83,44 +82,49 @@ static int take_content(struct drop *d, struct arrival *a)
     return error || is_ours ? error : unpack_unless_repeated(d, a);
 }
 
-/* The content goes into a file without a name, which takes no room once it is closed. */
-static int download(struct drop *d, const json_t *entry)
+static struct path folder_of(const json_t *listed)
 {
-    const struct path path = {WORK "/content"};
-    int fd = file_open(d, path, O_RDWR | O_CREAT | O_TRUNC), error;
-    struct arrival arrival = {entry, key_of(entry), descriptor_source(&fd, 0)};
-
-    if (fd < 0)
-        return fd;
-    error = file_remove(d, path);
-    if (!error &&
-        (!x4_json_text_is(entry, "kind", "report") || x4_json_int(entry, "content-length")))
-        error = call_download(d, x4_json_int(entry, "entry"), fd, &arrival.content.len);
-    if (!error)
-        error = take_content(d, &arrival);
-    close(fd);
-    return error;
+    return path_of(ARRIVED "/%s", key_of(listed).text);
 }
 
-/* X4_EAGAIN: it is a report that may be about a submission whose MTS identifier is not known yet.
- */
-static int fetch(struct drop *d, long long id)
+/* The content goes into a file without a name, which takes no room once it is closed. */
+static void begin_fetch(struct drop *d, json_t *listed, struct fetch *f)
 {
-    bool is_ours = false;
-    json_t *entry;
-    int error = call_mailbox(d, "GET", path_of("/%lld", id), &entry);
+    const struct path path = {WORK "/content"};
+    struct stat about;
+    int error = file_stat(d, folder_of(listed), &about);
 
-    if (!error && !x4_json_text(entry, "kind"))
-        error = drop_fail(d, X4_EDAMAGED, "x400d cannot read it");
-    if (!error && x4_json_text_is(entry, "kind", "report")) {
-        error = submission_take_report(d, entry, &is_ours);
-        if (!error && !is_ours && folder_check_empty(d, path_of(DUE)))
+    *f = (struct fetch){json_incref(listed), .fd = -1};
+    if (error == X4_ENOTFOUND) {
+        f->fd = file_open(d, path, O_RDWR | O_CREAT | O_TRUNC);
+        error = f->fd < 0 ? f->fd : file_remove(d, path);
+    }
+    fetch_note(d, f, error);
+}
+
+static void end_fetch(struct fetch *f)
+{
+    if (f->fd >= 0)
+        close(f->fd);
+    json_decref(f->entry);
+    json_decref(f->listed);
+}
+
+/* X4_EAGAIN: it is a report that may be about a submission whose answer is still to come. */
+static int take_fetched(struct drop *d, struct fetch *f)
+{
+    struct arrival arrival = {f->entry, key_of(f->listed), descriptor_source(&f->fd, f->length)};
+    bool is_ours = false;
+    int error = X4_OK;
+
+    arena_reset(&d->scratch);
+    if (x4_json_text_is(f->entry, "kind", "report")) {
+        error = submission_take_report(d, f->entry, &is_ours);
+        if (!error && !is_ours && (d->backend->knows_repetitions || d->sending->is_busy) &&
+            folder_check_empty(d, path_of(DUE)))
             error = X4_EAGAIN;
     }
-    if (!error && !is_ours)
-        error = download(d, entry);
-    json_decref(entry);
-    return error;
+    return error || is_ours ? error : take_content(d, &arrival);
 }
 
 /* ---- from ARRIVED to "in" -------------------------------------------------------------------- */
@@ -170,35 +174,18 @@ static int publish(struct drop *d, const char *key)
         error = publish_file(d, key, manifest, json_string_value(json_array_get(files, i)));
     if (!error)
         error = repetition_remember(d, x4_json_text_or(manifest, "fingerprint", ""));
+    if (!error)
+        error = notification_send(d, key, manifest);
     json_decref(manifest);
     return error;
 }
 
 /* ---- the mailbox ----------------------------------------------------------------------------- */
 
-/* Marking a message as read sends its receipt if the mailbox is set to, and keeps its deletion from
- * causing a non-receipt. */
-static int take_entry(struct drop *d, const json_t *listed)
+static int failure_of(struct drop *d, const struct fetch *f)
 {
-    const long long id = x4_json_int(listed, "entry");
-    const struct path key = key_of(listed), folder = path_of(ARRIVED "/%s", key.text);
-    struct stat about;
-    int error = file_stat(d, folder, &about);
-
-    arena_reset(&d->scratch);
-    if (error == X4_ENOTFOUND)
-        error = fetch(d, id);
-    if (!error)
-        error = publish(d, key.text);
-    if (!error && x4_json_text_is(listed, "kind", "message"))
-        error = call_mailbox(d, "POST", path_of("/%lld/read", id), NULL);
-    if (!error)
-        error = call_mailbox(d, "DELETE", path_of("/%lld", id), NULL);
-    if (error)
-        return drop_fail(d, error, "entry %lld stays in the mailbox: %s", id, d->why);
-    d->has_more = true;
-    flow_succeeded(&d->out, clock_wall_ms());
-    return folder_remove(d, folder);
+    return drop_fail(d, f->error, "entry %lld stays in the mailbox: %s",
+                     (long long)x4_json_int(f->listed, "entry"), f->why);
 }
 
 /* Finishes an arrival whose entry is gone, because we died after deleting it or somebody else has.
@@ -223,34 +210,127 @@ static void pass_over(struct drop *d, int error)
     }
 }
 
+static void carry(struct lane *lane)
+{
+    lane->drop.backend->fetch(&lane->drop, &lane->fetch, 1);
+}
+
+/* The entry gets its folder in ARRIVED even if it has no files, and a new pass does the rest. */
+void incoming_collect(struct drop *d)
+{
+    struct lane *lane = d->fetching;
+    struct fetch *f = &lane->fetch;
+
+    if (!lane_collect(d, lane))
+        return;
+    if (!lane->is_cancelled && !lane->is_shut_out) {
+        if (!f->error)
+            fetch_note(d, f, take_fetched(d, f));
+        if (!f->error)
+            fetch_note(d, f, folder_make(d, folder_of(f->listed), 0700));
+        fault_set(d, &d->large_unread, failure_of(d, f) && f->error != X4_EAGAIN);
+    }
+    lane->retry_ms = f->error ? clock_ms() + DROP_RETRY_MS : 0;
+    memset(&d->reading, 0, sizeof(d->reading));
+    end_fetch(f);
+}
+
+/* After a failure the lane goes on with later entries, and begins anew after its pause. */
+static void leave_to_lane(struct drop *d, struct fetch *f)
+{
+    struct lane *lane = d->fetching;
+    const struct path key = key_of(f->listed);
+
+    if (lane_is_free(lane) || (!lane->is_busy && strcmp(key.text, lane->subject.text) > 0)) {
+        lane->fetch = (struct fetch){json_deep_copy(f->listed), .fd = f->fd};
+        f->fd = -1;
+        lane_start(d, lane, key.text, carry);
+    }
+    f->error = X4_EAGAIN;
+}
+
+/* Returns how many entries of the page, from the first on, are to be taken together. Those of a
+ * batch at which the server was lost go one by one, in case one of them is the cause. */
+static size_t begin_batch(struct drop *d, const json_t *page, size_t first, struct fetch *all)
+{
+    int64_t room = DROP_LARGE;
+    size_t count = 0;
+
+    for (; room > 0 && count < d->backend->batch && first + count < json_array_size(page);
+         count++) {
+        json_t *listed = json_array_get(page, first + count);
+        const int64_t size = x4_json_int(listed, "content-length");
+
+        begin_fetch(d, listed, &all[count]);
+        if (all[count].fd >= 0 && !all[count].error && lane_is_for(d, d->fetching, size))
+            leave_to_lane(d, &all[count]);
+        d->fetching->is_shut_out &= size < DROP_LARGE;
+        room = size < 0 || x4_json_int(listed, "entry") <= d->broken_entry ? 0 : room - size;
+    }
+    return count;
+}
+
+/* If the server has gone, the batch is the first when it is back, which keeps the order. An entry
+ * at which that happens again is passed over. */
+static void take_batch(struct drop *d, struct fetch *all, size_t count)
+{
+    const int64_t last = x4_json_int(all[count - 1].listed, "entry");
+
+    d->backend->fetch(d, all, count);
+    for (struct fetch *f = all; f < all + count; f++) {
+        if (!f->error && f->entry)
+            fetch_note(d, f, take_fetched(d, f));
+        if (!f->error)
+            fetch_note(d, f, publish(d, key_of(f->listed).text));
+    }
+    d->backend->remove(d, all, count);
+    for (struct fetch *f = all; f < all + count; f++) {
+        const int error = f->error ? failure_of(d, f) : folder_remove(d, folder_of(f->listed));
+
+        if (error)
+            pass_over(d, error);
+        else
+            flow_succeeded(&d->out, clock_wall_ms());
+        d->has_more |= !f->error;
+        end_fetch(f);
+    }
+    if (d->is_admitted || last <= d->broken_entry)
+        d->reading.after = last;
+    else
+        d->broken_entry = last;
+}
+
 void incoming_turn(struct drop *d)
 {
     const int64_t until_ms = clock_ms() + DROP_TURN_MS;
+    bool has_more;
     size_t done = 0;
     json_t *page;
     int error;
 
+    if (d->reading.is_at_end && clock_ms() < d->poll_ms)
+        return;
     if (d->reading.is_at_end && clock_ms() >= d->reading.retry_ms)
         memset(&d->reading, 0, sizeof(d->reading));
-    error = call_mailbox(d, "GET",
-                         path_of("?after=%lld&limit=%d", (long long)d->reading.after, PAGE), &page);
+    error = d->backend->list(d, d->reading.after, &page, &has_more);
     if (!error && !d->reading.after && !json_array_size(page))
         error = folder_each(d, path_of(ARRIVED), finish_orphan, NULL);
     if (error)
         fault_set(d, &d->unread, true);
     while (done < json_array_size(page) && d->is_admitted && (!done || clock_ms() < until_ms)) {
-        const json_t *listed = json_array_get(page, done++);
-        const int result = take_entry(d, listed);
+        struct fetch batch[BACKEND_BATCH];
+        const size_t count = begin_batch(d, page, done, batch);
 
-        if (result)
-            pass_over(d, result);
-        /* If x400d has gone, this entry is the first when it is back, which keeps the order. */
-        if (d->is_admitted)
-            d->reading.after = x4_json_int(listed, "entry");
+        take_batch(d, batch, count);
+        done += count;
     }
-    d->reading.is_at_end = page && d->is_admitted && done == json_array_size(page) && done < PAGE;
+    d->reading.is_at_end = page && d->is_admitted && done == json_array_size(page) && !has_more;
     d->has_more |= page && d->is_admitted && !d->reading.is_at_end;
+    if (d->has_more && d->reading.retry_ms < d->poll_ms)
+        d->poll_ms = d->reading.retry_ms;
     if (!error && d->reading.is_at_end && !d->reading.has_failed)
         fault_set(d, &d->unread, false);
+    if (d->reading.is_at_end && !d->reading.retry_ms)
+        fault_set(d, &d->large_unread, false);
     json_decref(page);
 }

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* x400drop, the drop folders of x400d (drop.h has the design). This file reads the command line,
  * runs the test (-t), and goes through the rounds. */
+#include "api/client/client.h"
 #include "daemon/daemon.h"
 #include "prog/x400drop/backup.h"
-#include "prog/x400drop/calls.h"
+#include "prog/x400drop/lane.h"
 #include "prog/x400drop/submission.h"
 
 #include <errno.h>
@@ -12,7 +13,7 @@
 #include <unistd.h>
 
 enum { SERVICE_VALID_S = 110 }; /* The default of silence-alarm is for runs from a timer. */
-enum { OPEN_FILES = 64, OBSERVE_EVERY_MS = 30 * 1000, EXPIRE_EVERY_MS = 3600 * 1000 };
+enum { OPEN_FILES = 256, OBSERVE_EVERY_MS = 30 * 1000, EXPIRE_EVERY_MS = 3600 * 1000 };
 
 static const char usage[] =
     "usage: x400drop [-c FILE] [-t | --once]\n"
@@ -45,7 +46,7 @@ static void observe_if_due(struct drop *d, struct schedule *s)
 
     if (d->is_admitted && !d->must_observe && clock_ms() < s->observe_ms)
         return;
-    fault_set(d, &d->unheard, call_observe(d, s->valid_s));
+    fault_set(d, &d->unheard, d->backend->observe(d, s->valid_s));
     d->must_observe = false;
     s->observe_ms = clock_ms() + OBSERVE_EVERY_MS;
     fault = worst_fault(d) ? worst_fault(d) : fault_to_look_at(d);
@@ -68,8 +69,10 @@ static void do_round(struct drop *d, struct schedule *s)
     d->has_unsettled = false;
     s->is_resting = !backup_allows_round(d);
     observe_if_due(d, s);
+    outgoing_collect(d);
     if (s->is_resting)
         return;
+    incoming_collect(d);
     if (d->is_admitted)
         incoming_turn(d);
     for (size_t i = 0; d->is_admitted && !s->is_stopping && i < d->partner_count; i++) {
@@ -100,20 +103,23 @@ static int run(struct drop *d, bool once)
         bool is_overdue;
 
         do_round(d, &s);
-        backup_end_round(d);
+        if (!d->sending->is_busy) /* A backup must not see half of a submission. */
+            backup_end_round(d);
         is_overdue = clock_ms() > last_ms;
         if (!d->knows_its_faults && d->is_admitted && !s.is_stopping && !s.is_resting &&
             (is_overdue || !(d->has_unsettled || d->has_more))) {
             d->knows_its_faults = d->must_observe = true;
             observe_if_due(d, &s);
         }
-        if (once && !d->has_more && (!d->has_unsettled || is_overdue))
+        if (once && !d->has_more && !d->sending->is_busy &&
+            (!d->fetching->is_busy || s.is_resting) && (!d->has_unsettled || is_overdue))
             return worst_fault(d) ? drop_fail(d, X4_EBUSY, "%s", worst_fault(d)) : X4_OK;
+        d->has_more |= d->sending->is_done || (d->fetching->is_done && !s.is_resting);
         await_signal(d, &s, d->has_more || s.is_stopping ? 0 : 1);
     }
     daemon_notify_stopping();
     if (d->is_admitted)
-        call_observe(d, 0);
+        d->backend->observe(d, 0);
     return X4_OK;
 }
 
@@ -149,9 +155,10 @@ static int serve(struct drop *d, bool once)
               EV_STR("mailbox", conf_str(&d->settings, "mailbox")),
               EV_STR("path", conf_str(&d->settings, "folders")));
     daemon_notify_ready();
-    d->connection = api_connection_new();
     error = run(d, once);
-    api_connection_free(&d->connection);
+    d->sending->is_cancelled = d->fetching->is_cancelled = true;
+    outgoing_collect(d);
+    incoming_collect(d);
     LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_STOPPED, EV_STR("version", X400D_VERSION));
     log_free(&d->log);
     return error;
@@ -162,7 +169,7 @@ static int test(struct drop *d)
     int error = folders_find(d);
 
     if (!error)
-        error = call_observe(d, 0);
+        error = d->backend->observe(d, 0);
     for (size_t i = 0; !error && i < d->partner_count; i++)
         error = partner_check_address(d, &d->partners[i]);
     if (error)
@@ -182,7 +189,9 @@ int main(int argc, char **argv)
                                      .usage = usage,
                                      .options = {{"once", .flag = &once}},
                                      .config = DEFAULT_CONFIG};
-    struct drop d = {.root = -1};
+    static struct lane sending, fetching;
+    struct drop d = {
+        .root = -1, .backend = &local_backend, .sending = &sending, .fetching = &fetching};
     int error;
 
     daemon_begin(&command, argc, argv);
@@ -197,6 +206,7 @@ int main(int argc, char **argv)
         error = drop_fail(&d, X4_EIO, "libcurl cannot start");
     if (!error) {
         error = command.test ? test(&d) : serve(&d, once);
+        d.backend->hang_up(&d);
         api_client_stop();
     }
     if (error && *d.why)

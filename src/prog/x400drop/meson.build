@@ -1,5 +1,6 @@
 x400drop = executable('x400drop',
-  ['calls.c', 'compose.c', 'files.c', 'incoming.c', 'main.c', 'outgoing.c', 'pick.c', 'settings.c',
+  ['backend.c', 'lane.c', 'local.c', 'notification.c',
+   'compose.c', 'files.c', 'incoming.c', 'main.c', 'outgoing.c', 'pick.c', 'settings.c',
    'backup.c', 'repetition.c', 'submission.c', 'fault.c', 'unpack.c'],
   c_args: [seldom_run, '-DX400D_VERSION="@0@"'.format(meson.project_version()),
     '-DDEFAULT_CONFIG="@0@"'.format(get_option('prefix') / get_option('sysconfdir') / 'x400d/drop.yaml')],

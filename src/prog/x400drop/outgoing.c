@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Sends each file exactly once. Its record is written first, then the file is moved out of "out",
  * and then it is submitted with the record's id as the idempotency key, as often as it takes to get
- * an answer. A partner's next file is not touched before that, which keeps them in order. */
-#include "prog/x400drop/calls.h"
+ * an answer. A partner's next file is not touched before that, which keeps them in order.
+ *
+ * P7 has no such key. There a submission whose answer was lost waits for a report instead. */
 #include "prog/x400drop/compose.h"
+#include "prog/x400drop/lane.h"
 #include "prog/x400drop/pick.h"
 
 #include <assert.h>
@@ -12,7 +14,6 @@
 #include <unistd.h>
 
 enum {
-    BLOCK = 64 * KIB,
     AGE_EVERY_MS = 20 * SECOND_MS,
     /* x400d knows a key for 24 hours. The last one is left for slow requests and wrong clocks. */
     KEY_LASTS_MS = 23 * 3600 * 1000,
@@ -48,36 +49,34 @@ static int check_size(struct drop *d, int64_t size)
     return size ? X4_OK : drop_fail(d, X4_EINVAL, "it is empty");
 }
 
-/* x400d discards a request that is cut short, so the file is checked before the last block goes. */
-static int upload(struct drop *d, json_t *submission, const struct ipm_source *body)
+static int64_t doubt_of(const json_t *submission)
 {
-    struct api_call *call = call_submission(d, x4_json_text(submission, "id"), body->len);
-    uint8_t block[BLOCK];
-    json_t *answer = NULL;
-    int error = X4_OK;
+    return x4_json_int(json_object_get(submission, "own"), "doubt-ms");
+}
 
-    for (uint64_t at = 0; call && at < body->len; at += BLOCK) {
-        const size_t len = body->len - at < BLOCK ? (size_t)(body->len - at) : BLOCK;
+/* This is on disk before the request ends, because we may not live to see its answer. */
+static int begin_doubt(struct drop *d, json_t *submission)
+{
+    if (json_object_update_new(json_object_get(submission, "own"),
+                               json_pack("{s:I, s:b}", "doubt-ms", (json_int_t)clock_wall_ms(),
+                                         "keyless", !d->backend->knows_repetitions)))
+        return drop_fail(d, X4_ENOMEM, "out of memory");
+    return submission_save(d, submission);
+}
 
-        if (ipm_source_read(body, at, block, len))
-            error = drop_fail(d, X4_EIO, "it cannot be read");
-        else if (at + len == body->len)
-            error = check_unchanged(d, submission);
-        if (error || !api_call_write(call, slice_make(block, len)))
-            break;
-    }
-    if (!error)
-        error = call_finish(d, &call, &answer);
-    json_object_set(submission, "mts-id", json_object_get(answer, "mts-id"));
-    json_decref(answer);
-    api_call_close(&call);
-    return error;
+static int before_end(struct drop *d, void *submission)
+{
+    const int error = check_unchanged(d, submission);
+
+    return error || doubt_of(submission) ? error : begin_doubt(d, submission);
 }
 
 static int submit(struct drop *d, json_t *submission)
 {
     const int64_t size = x4_json_int(submission, "size");
-    struct ipm_source file, body;
+    struct letter letter = {x4_json_text(submission, "id"), .before_end = before_end,
+                            .ctx = submission};
+    struct ipm_source file;
     int error = check_size(d, size), fd;
 
     if (!error)
@@ -89,27 +88,19 @@ static int submit(struct drop *d, json_t *submission)
     file = descriptor_source(&fd, (uint64_t)size);
     error = check_closed(d, fd);
     if (!error)
-        error = compose_submission(d, submission, &file, &body);
+        error = compose_submission(d, submission, &file, &letter);
     if (!error)
-        error = upload(d, submission, &body);
+        error = letter_submit(d, &letter);
+    json_object_set_new(submission, "mts-id", letter.mts_id);
+    json_decref(letter.envelope);
     close(fd);
     return error;
 }
 
-/* This is on disk before the request begins, because we may not live to see its answer. */
-static int begin_doubt(struct drop *d, json_t *submission)
-{
-    if (json_object_set_new(json_object_get(submission, "own"), "doubt-ms",
-                            json_integer(clock_wall_ms())))
-        return drop_fail(d, X4_ENOMEM, "out of memory");
-    return submission_save(d, submission);
-}
-
 /* Returns an error if the submission still waits. was_in_doubt: an earlier attempt may have
  * succeeded. */
-static int attempt(struct drop *d, json_t *submission, bool was_in_doubt)
+static int conclude(struct drop *d, json_t *submission, int result, bool was_in_doubt)
 {
-    const int result = submit(d, submission);
     int error;
 
     assert(submission_state(submission) == SUBMISSION_WAITING);
@@ -122,6 +113,8 @@ static int attempt(struct drop *d, json_t *submission, bool was_in_doubt)
         submission_advance(submission, SUBMISSION_WAITING, d->why);
     if (result == X4_OK)
         flow_succeeded(&d->in, clock_wall_ms());
+    if (result == X4_OK || result == X4_ELOST)
+        d->submitted_ms = d->poll_ms = clock_ms();
     if (result != X4_ELOST && !was_in_doubt)
         json_object_del(json_object_get(submission, "own"), "doubt-ms");
     error = submission_settle(d, submission);
@@ -134,11 +127,55 @@ static int attempt(struct drop *d, json_t *submission, bool was_in_doubt)
         x4_json_text_or(submission, "file", ""), x4_json_text_or(submission, "reason", ""));
 }
 
+static void carry(struct lane *lane)
+{
+    lane->result = submit(&lane->drop, lane->submission);
+}
+
+static int attempt(struct drop *d, json_t *submission, bool was_in_doubt)
+{
+    const int64_t size = x4_json_int(submission, "size");
+    struct lane *lane = d->sending;
+
+    if (!lane_is_for(d, lane, size)) {
+        lane->is_shut_out &= size < DROP_LARGE;
+        return conclude(d, submission, submit(d, submission), was_in_doubt);
+    }
+    if (lane_is_free(lane)) {
+        lane->submission = json_deep_copy(submission);
+        lane->was_in_doubt = was_in_doubt;
+        lane_start(d, lane, x4_json_text(submission, "id"), carry);
+    }
+    return X4_OK;
+}
+
+void outgoing_collect(struct drop *d)
+{
+    struct lane *lane = d->sending;
+    json_t *saved;
+    int error = X4_OK;
+
+    if (*d->large_unsent.text && !folder_check_empty(d, path_of(DUE)))
+        fault_set(d, &d->large_unsent, false);
+    if (!lane_collect(d, lane))
+        return;
+    /* Its report may have been quicker than the answer. */
+    file_load_json(d, submission_path(lane->submission, DUE), &saved);
+    if (saved && submission_state(saved) == SUBMISSION_WAITING && !lane->is_shut_out)
+        error = conclude(d, lane->submission, lane->result, lane->was_in_doubt);
+    fault_set(d, &d->large_unsent, error && !lane->is_cancelled);
+    lane->retry_ms = error ? clock_ms() + DROP_RETRY_MS : 0;
+    json_decref(saved);
+    json_decref(lane->submission);
+}
+
 static int take(struct drop *d, const struct partner *partner, const char *name,
                 const struct stat *about)
 {
     json_t *submission = submission_new(d, partner, name, about);
-    int error = begin_doubt(d, submission);
+    /* Where a doubt does no harm, beginning it here saves writing the record twice. */
+    int error =
+        d->backend->knows_repetitions ? begin_doubt(d, submission) : submission_save(d, submission);
 
     if (!error)
         error = file_move(d, path_of("%s/out/%s", partner->name, name),
@@ -149,7 +186,7 @@ static int take(struct drop *d, const struct partner *partner, const char *name,
     return error;
 }
 
-/* x400d has forgotten the key, so a repetition might be a second message. Only a report can still
+/* A repetition might be a second message. Only a report can still
  * tell, and if the mailbox has none, a person must decide. */
 static int give_up(struct drop *d, json_t *submission, const char *reason)
 {
@@ -159,9 +196,24 @@ static int give_up(struct drop *d, json_t *submission, const char *reason)
     return submission_settle(d, submission);
 }
 
+/* The partner's later files need not wait, since this one cannot be sent after them. */
+static int await_report(struct drop *d, json_t *submission)
+{
+    static const char reason[] = "its submission was interrupted, and may have succeeded; ask the "
+                                 "partner before you send it again";
+
+    if (d->reading.is_at_end && clock_wall_ms() - doubt_of(submission) > HOUR_MS)
+        return give_up(d, submission, reason);
+    partner_named(d, x4_json_text(submission, "partner"))->has_doubt = true;
+    if (x4_json_text_is(submission, "reason", reason))
+        return X4_OK;
+    submission_advance(submission, SUBMISSION_WAITING, reason);
+    return submission_settle(d, submission);
+}
+
 static int resume(struct drop *d, json_t *submission)
 {
-    const int64_t doubt_ms = x4_json_int(json_object_get(submission, "own"), "doubt-ms");
+    const int64_t doubt_ms = doubt_of(submission);
     struct stat about;
     int error;
 
@@ -170,6 +222,10 @@ static int resume(struct drop *d, json_t *submission)
     error = file_stat(d, submission_path(submission, TAKEN), &about);
     if (error == X4_ENOTFOUND) /* The file has never left "out". */
         return file_remove(d, submission_path(submission, DUE));
+    if (!error && doubt_ms &&
+        (!d->backend->knows_repetitions ||
+         x4_json_flag(json_object_get(submission, "own"), "keyless")))
+        return await_report(d, submission);
     if (!error && doubt_ms && clock_wall_ms() - doubt_ms > KEY_LASTS_MS)
         return give_up(d, submission,
                        "its submission was interrupted about a day ago or earlier, and may have "
@@ -180,7 +236,6 @@ static int resume(struct drop *d, json_t *submission)
     if (!error && !doubt_ms) {
         /* The mailbox may have got another address, and x400d would refuse the old one for ever. */
         json_object_set(submission, "from", json_object_get(d->mailbox, "address"));
-        error = begin_doubt(d, submission);
     }
     return error ? error : attempt(d, submission, doubt_ms != 0);
 }
@@ -194,7 +249,7 @@ static int resume_if_for(struct drop *d, int folder, const char *id, void *partn
     (void)folder;
     if (error == X4_ENOTFOUND || partner_named(d, x4_json_text(submission, "partner")) != partner)
         error = X4_OK;
-    else if (!error)
+    else if (!error && !(d->sending->is_busy && strcmp(d->sending->subject.text, id) == 0))
         error = resume(d, submission);
     json_decref(submission);
     return error;
@@ -240,8 +295,13 @@ void outgoing_turn(struct drop *d, struct partner *partner)
         return;
     if (*partner->stuck.text || *partner->left_for_a_person.text) /* A folder may be missing. */
         error = folders_make_for(d, partner->name, sends);
+    partner->has_doubt = false;
     if (!error)
         error = folder_each(d, path_of(DUE), resume_if_for, partner);
+    if (!error) {
+        drop_fail(d, X4_ELOST, "a file for %s may or may not have been sent", partner->name);
+        fault_set(d, &partner->in_doubt, partner->has_doubt);
+    }
     if (!error)
         error = partner_check_address(d, partner);
     if (!error && sends)

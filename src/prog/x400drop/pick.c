@@ -6,6 +6,7 @@
 
 #include "base/words.h"
 #include "file/durable.h"
+#include "prog/x400drop/lane.h"
 
 #include <assert.h>
 #include <errno.h>
@@ -17,7 +18,6 @@
 
 enum {
     WATCHED_MAX = 100000, /* Further files wait until some of these have gone. */
-    LARGE_FILE = 4 * MIB,
     OPEN_TOO_LONG_MS = 15 * 60 * 1000,
 };
 
@@ -29,9 +29,8 @@ struct candidate {
 struct survey {
     int64_t now_ms; /* one time for all, so that files that came together are ready together */
     struct partner *partner;
-    json_t *watched; /* becomes partner.watched: {state, since-ms, gave-way} by name */
+    json_t *watched; /* becomes partner.watched: {state, since-ms} by name */
     struct buf candidates;
-    bool gives_way;        /* The turn ends here. */
     struct path complaint; /* about the first file that cannot be taken */
 };
 
@@ -136,17 +135,13 @@ static bool is_complete(struct drop *d, struct survey *s, const char *name, int 
     return has_rested(d, s, seen, "settle-unseen");
 }
 
-/* Nothing else moves while a file is submitted, so before a large one all others get a turn. */
-static bool gives_way(struct drop *d, struct survey *s, const char *name, int fd)
+/* A large file stays in "out" until the one before it has gone. */
+static bool awaits_lane(struct drop *d, int fd)
 {
-    json_t *seen = json_object_get(s->watched, name);
     struct stat about;
 
-    s->gives_way = fstat(fd, &about) == 0 && about.st_size >= LARGE_FILE &&
-                   !x4_json_flag(seen, "gave-way") &&
-                   json_object_set_new(seen, "gave-way", json_true()) == 0;
-    d->has_more |= s->gives_way;
-    return s->gives_way;
+    return !lane_is_free(d->sending) && !fstat(fd, &about) &&
+           lane_is_for(d, d->sending, about.st_size);
 }
 
 static int offer(struct drop *d, struct survey *s, const char *name, pick_fn *take)
@@ -161,7 +156,7 @@ static int offer(struct drop *d, struct survey *s, const char *name, pick_fn *ta
                      fd == X4_EDENIED ? "x400drop may not read it" : strrchr(d->why, ':') + 2);
         return X4_OK;
     }
-    is_ready = is_complete(d, s, name, fd) && !gives_way(d, s, name, fd);
+    is_ready = is_complete(d, s, name, fd) && !awaits_lane(d, fd);
     /* Its writer may not have flushed it, and a repetition after a power failure needs all of it.
      */
     if (is_ready && (!durable_flush(fd) || fstat(fd, &about))) {
@@ -204,7 +199,7 @@ int pick_files(struct drop *d, struct partner *partner, pick_fn *take)
     if (count)
         qsort(candidates, count, sizeof(*candidates), oldest_first);
     until_ms = clock_ms() + DROP_TURN_MS;
-    while (!error && !s.gives_way && done < count && clock_ms() < until_ms)
+    while (!error && done < count && clock_ms() < until_ms)
         error = offer(d, &s, candidates[done++].name, take);
     buf_free(&s.candidates);
     if (error)

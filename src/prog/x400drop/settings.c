@@ -27,6 +27,7 @@ static const struct conf_attribute top_keys[] = {
     KEY("settle", INT, 0, 3600, "2", "s"),
     KEY("settle-unseen", INT, 0, 86400, "60", "s"),
     KEY("size-limit", INT, 1, 2000, "1024", "MiB"),
+    KEY("overtake", BOOL, 0, 0, "true", ""),
     KEY("keep", INT, 1, 3650, "30", "days"),
     KEY("silence-alarm", INT, 2, 10080, "3", "min"),
     KEY("collect-alarm", INT, 0, 525600, "1440", "min"),

@@ -5,7 +5,8 @@
  *     version    of the file when it was taken (file_version())
  *     report, receipt, priority
  *                the partner's settings at that time, so that a repetition is the same request
- *     doubt-ms   since when x400d may have the message without our knowing; absent: it has not
+ *     doubt-ms   since when the server may have it without our knowing; absent: it has not
+ *     keyless    that server would not recognise a repetition
  *
  * The id is also the idempotency key, the content identifier and the IPM identifier. */
 #pragma once

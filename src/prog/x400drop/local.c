@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Makes the requests to x400d, and sorts their failures. */
-#include "prog/x400drop/calls.h"
+/* The back end for a mailbox of x400d, which it reaches through the API. */
+#include "prog/x400drop/backend.h"
 
+#include "api/client/client.h"
+#include "base/limits.h"
 #include "conf/directory/index/typed_address.h"
 #include "ua/json_text.h"
 #include "ua/submission.h"
@@ -29,7 +31,8 @@ static int error_of(const struct api_result *result)
     }
 }
 
-int call_finish(struct drop *d, struct api_call **call, json_t **answer)
+/* Waits for the answer, and closes the call. answer may be NULL. */
+static int call_finish(struct drop *d, struct api_call **call, json_t **answer)
 {
     struct api_result result;
     json_t *body = api_call_finish(call, &result);
@@ -92,7 +95,7 @@ static int map_letters(struct drop *d, struct partner *partner)
 
 /* The address outlasts a change of the mailbox's name, so it is kept under the name that the
  * settings have. If that cannot be written now, it is tried again with the next observation. */
-int call_observe(struct drop *d, int64_t valid_s)
+static int observe(struct drop *d, int64_t valid_s)
 {
     const struct path path = {WORK "/mailbox"};
     const char *name = conf_str(&d->settings, "mailbox"), *address;
@@ -118,45 +121,124 @@ int call_observe(struct drop *d, int64_t valid_s)
 
 static struct api_call *open_at_mailbox(struct drop *d, const char *method, struct path rest)
 {
+    if (!d->connection)
+        d->connection = api_connection_new();
     return open_call(d, (struct api_request){method, "/v1/mailboxes",
                                              x4_json_text(d->mailbox, "mailbox"), rest.text,
                                              .connection = d->connection});
 }
 
-int call_mailbox(struct drop *d, const char *method, struct path rest, json_t **answer)
+static int call_mailbox(struct drop *d, const char *method, struct path rest, json_t **answer)
 {
     struct api_call *call = open_at_mailbox(d, method, rest);
 
     return call_finish(d, &call, answer);
 }
 
-int call_download(struct drop *d, int64_t entry, int fd, uint64_t *length)
+static int list(struct drop *d, int64_t after, json_t **page, bool *has_more)
 {
-    struct api_call *call = open_at_mailbox(d, "GET", path_of("/%lld/content", (long long)entry));
+    const int error = call_mailbox(
+        d, "GET", path_of("?after=%lld&limit=%d", (long long)after, BACKEND_PAGE), page);
+
+    *has_more = json_array_size(*page) == BACKEND_PAGE;
+    return error;
+}
+
+static struct path path_at(const struct fetch *f, const char *rest)
+{
+    return path_of("/%lld%s", (long long)x4_json_int(f->listed, "entry"), rest);
+}
+
+static int download(struct drop *d, struct fetch *f)
+{
+    struct api_call *call = open_at_mailbox(d, "GET", path_at(f, "/content"));
     uint8_t block[BLOCK];
     ssize_t got = 0;
     int error = X4_OK;
 
-    *length = 0;
     if (api_call_status(call) / 100 != 2)
         return call_finish(d, &call, NULL);
-    while (!error && (got = api_call_read(call, block, sizeof(block))) > 0) {
-        error = file_append(d, fd, slice_make(block, (size_t)got));
-        *length += (uint64_t)got;
-    }
+    while (!error && (got = api_call_read(call, block, sizeof(block))) > 0)
+        error = fetch_append(d, f, slice_make(block, (size_t)got));
     if (got < 0)
         error = drop_fail(d, X4_ELOST, "x400d has broken its content off");
     api_call_close(&call);
     return error;
 }
 
+static void fetch(struct drop *d, struct fetch *all, size_t count)
+{
+    for (struct fetch *f = all; f < all + count; f++) {
+        if (f->fd < 0 || f->error)
+            continue;
+        fetch_note(d, f, call_mailbox(d, "GET", path_at(f, ""), &f->entry));
+        if (!x4_json_text(f->entry, "kind"))
+            fetch_note(d, f, drop_fail(d, X4_EDAMAGED, "x400d cannot read it"));
+        else if (!x4_json_text_is(f->entry, "kind", "report") ||
+                 x4_json_int(f->entry, "content-length"))
+            fetch_note(d, f, download(d, f));
+    }
+}
+
+/* Marking a message as read sends its receipt if the mailbox is set to, and keeps its deletion from
+ * causing a non-receipt. */
+static void remove_entries(struct drop *d, struct fetch *all, size_t count)
+{
+    for (struct fetch *f = all; f < all + count; f++) {
+        if (!f->error && x4_json_text_is(f->listed, "kind", "message"))
+            fetch_note(d, f, call_mailbox(d, "POST", path_at(f, "/read"), NULL));
+        if (!f->error)
+            fetch_note(d, f, call_mailbox(d, "DELETE", path_at(f, ""), NULL));
+    }
+}
+
 /* A submission has a connection of its own. When a used one breaks, libcurl tries another, and a
  * failure to connect would then not prove that nothing was sent. */
-struct api_call *call_submission(struct drop *d, const char *key, uint64_t length)
+static int upload(struct drop *d, struct letter *letter, struct slice line,
+                  const struct ipm_source *content)
 {
-    return open_call(d, (struct api_request){.method = "POST",
-                                             .target = "/v1/messages",
-                                             .headers = {{"Content-Type", UA_SUBMISSION_TYPE},
-                                                         {"Idempotency-Key", key}},
-                                             .length = (int64_t)length});
+    struct api_call *call =
+        open_call(d, (struct api_request){.method = "POST",
+                                          .target = "/v1/messages",
+                                          .headers = {{"Content-Type", UA_SUBMISSION_TYPE},
+                                                      {"Idempotency-Key", letter->key}},
+                                          .length = (int64_t)(line.len + content->len)});
+    bool is_wanted = call && api_call_write(call, line);
+    uint8_t block[BLOCK];
+    json_t *answer = NULL;
+    int error = X4_OK;
+
+    for (uint64_t at = 0; is_wanted && at < content->len; at += BLOCK) {
+        const size_t len = content->len - at < BLOCK ? (size_t)(content->len - at) : BLOCK;
+
+        error = ipm_source_read(content, at, block, len);
+        is_wanted = !error && api_call_write(call, slice_make(block, len));
+    }
+    if (!error)
+        error = call_finish(d, &call, &answer);
+    letter->mts_id = json_incref(json_object_get(answer, "mts-id"));
+    json_decref(answer);
+    api_call_close(&call);
+    return error;
 }
+
+static int submit(struct drop *d, struct letter *letter, const struct ipm_source *content)
+{
+    struct buf line;
+    int error;
+
+    buf_init(&line, LIMIT_ENVELOPE);
+    error = ua_envelope_line(letter->envelope, (int64_t)content->len, &line)
+                ? drop_fail(d, X4_ENOMEM, "out of memory")
+                : upload(d, letter, buf_view(&line), content);
+    buf_free(&line);
+    return error;
+}
+
+static void hang_up(struct drop *d)
+{
+    api_connection_free(&d->connection);
+}
+
+const struct backend local_backend = {
+    .knows_repetitions = true, .batch = 1, observe, list, fetch, remove_entries, submit, hang_up};

@@ -1,0 +1,102 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Keeps and submits notifications. Their record has "state": none at first, "in-doubt" from the
+ * moment at which the server may have it, and at last "done". */
+#include "prog/x400drop/notification.h"
+
+#include "prog/x400drop/backend.h"
+#include "ua/json_text.h"
+
+#include <fcntl.h>
+#include <unistd.h>
+
+/* No plain name has a '+', so these cannot be those of an arrival's files. */
+#define RECORD  "+notification"
+#define CONTENT "+content"
+
+struct notification {
+    struct path path;
+    json_t *record;
+};
+
+int notification_keep(struct drop *d, json_t *envelope, struct slice content)
+{
+    const struct ipm_source source = ipm_source_of(&content);
+    json_t *record;
+    int error = file_save(d, path_of(UNPACKING "/" CONTENT), &source);
+
+    json_object_set(envelope, "originator", json_object_get(d->mailbox, "address"));
+    record = json_pack("{s:s, s:I, s:o}", "id", new_id().text, "size", (json_int_t)content.len,
+                       "envelope", envelope);
+    if (!error)
+        error = file_save_json(d, path_of(UNPACKING "/" RECORD), record);
+    json_decref(record);
+    return error;
+}
+
+static int set_state(struct drop *d, struct notification *n, const char *state)
+{
+    return json_object_set_new(n->record, "state", json_string(state))
+               ? drop_fail(d, X4_ENOMEM, "out of memory")
+               : file_save_json(d, n->path, n->record);
+}
+
+static int begin_doubt(struct drop *d, void *notification)
+{
+    return d->backend->knows_repetitions ? X4_OK : set_state(d, notification, "in-doubt");
+}
+
+static int give_up(struct drop *d, struct notification *n, const json_t *manifest)
+{
+    const char *partner = x4_json_text_or(manifest, "partner", "");
+    const struct path folder = path_of("%s/" WARNINGS, partner);
+    const char *id = x4_json_text_or(n->record, "id", "");
+    json_t *warning = json_pack("{s:s*, s:o}", "mts-id", x4_json_text(manifest, "mts-id"), "reason",
+                                ua_text(slice_str(d->why)));
+    int error;
+
+    LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_NOT_NOTIFIED, EV_STR("partner", partner),
+              EV_STR("mts-id", x4_json_text(manifest, "mts-id")), EV_STR("detail", d->why));
+    error = folder_make(d, folder, 0770);
+    if (!error)
+        error = file_save_json(d, path_of("%s/notification.%s.json", folder.text, id), warning);
+    json_decref(warning);
+    return error;
+}
+
+static int submit(struct drop *d, const char *key, struct notification *n)
+{
+    int fd = file_open(d, path_of(ARRIVED "/%s/" CONTENT, key), O_RDONLY), error;
+    struct letter letter = {x4_json_text(n->record, "id"), json_object_get(n->record, "envelope"),
+                            descriptor_source(&fd, (uint64_t)x4_json_int(n->record, "size")),
+                            begin_doubt, n};
+
+    if (fd < 0)
+        return fd;
+    error = letter_submit(d, &letter);
+    json_decref(letter.mts_id);
+    close(fd);
+    if (error == X4_EINVAL || error == X4_EEXIST)
+        return drop_fail(d, X4_EINVAL, "its notification was refused: %s", d->why);
+    if (error && error != X4_ELOST)
+        set_state(d, n, "");
+    return error;
+}
+
+int notification_send(struct drop *d, const char *key, const json_t *manifest)
+{
+    struct notification n = {path_of(ARRIVED "/%s/" RECORD, key)};
+    int error = file_load_json(d, n.path, &n.record);
+
+    if (error)
+        return error == X4_ENOTFOUND ? X4_OK : error;
+    if (x4_json_text_is(n.record, "state", "in-doubt"))
+        error = drop_fail(d, X4_EINVAL, "its notification may or may not have been submitted");
+    else if (!x4_json_text_is(n.record, "state", "done"))
+        error = submit(d, key, &n);
+    if (error == X4_EINVAL)
+        error = give_up(d, &n, manifest);
+    if (!error)
+        error = set_state(d, &n, "done");
+    json_decref(n.record);
+    return error;
+}
