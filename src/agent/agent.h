@@ -25,7 +25,8 @@ struct agent_params {
     enum agent_protocol protocol;
     struct io_connect_params connect;
     struct stack_selectors called;
-    const struct tls_expected *tls; /* what the server's certificate must be; NULL: no TLS */
+    const struct tls_expected *tls;    /* what the server's certificate must be; NULL: no TLS */
+    const struct tls_bundle *identity; /* our own certificate; may be NULL */
     const struct or_name *user;
     struct slice password;
     uint32_t timeout_ms; /* for a server that we wait for, and that makes no progress; 0: none */

@@ -51,7 +51,7 @@ static void on_connected(void *ctx)
     buf_init(&bind, LIMIT_CN_USER_DATA);
     error = put_bind(p, &bind);
     if (!error && p->tls)
-        error = link_secure(&a->link, NULL, TLS_CLIENT, false);
+        error = link_secure(&a->link, p->identity, TLS_CLIENT, false);
     if (!error)
         error = link_open_rose(&a->link, &params, buf_view(&bind));
     buf_wipe(&bind);

@@ -58,6 +58,8 @@ void daemon_begin(struct daemon_command *command, int argc, char **argv)
         default: take_own_option(&command->options[c - FIRST_OWN]);
         }
     }
+    if (optind < argc && command->word)
+        *command->word = argv[optind++];
     if (optind < argc)
         daemon_refuse_usage(command);
 }

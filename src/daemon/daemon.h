@@ -32,6 +32,7 @@ struct daemon_command {
     struct daemon_option options[DAEMON_OPTIONS]; /* besides -c, -t, -h and -V, which all have */
     const char *config;                           /* the argument of -c; preset it to a default */
     bool test;                                    /* -t was given */
+    const char **word; /* gets the one argument that is no option; NULL: there must be none */
 };
 
 /* The first call of main(). Guards the standard streams and reads the command line. It ends the

@@ -2,8 +2,11 @@
 /* What happens to a content on its way, whichever back end carries it. */
 #include "prog/x400drop/backend.h"
 
+/* A transfer on a slow line is no silence. */
 static int check_going_on(struct drop *d)
 {
+    if (!d->cancelled && clock_ms() >= d->health.renew_ms)
+        health_write(d);
     return d->cancelled && *d->cancelled ? drop_fail(d, X4_EBUSY, "x400drop was stopped") : X4_OK;
 }
 

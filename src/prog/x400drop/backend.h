@@ -21,6 +21,9 @@ struct fetch {
     json_t *entry;  /* its envelope, once all has come */
     int fd;         /* the file for its content; negative: it is not to be fetched */
     uint64_t length;
+    struct buf envelope; /* P7: as it was delivered */
+    int64_t returned;    /* P7: the child entry that has a report's returned content; 0: none */
+    bool is_awaited;
     int error; /* No further step is taken after one. */
     char why[DROP_WHY_SIZE];
 };

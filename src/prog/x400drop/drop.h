@@ -13,6 +13,7 @@
  * A function that returns an error has put its words into drop.why. */
 #pragma once
 
+#include "agent/client/account.h"
 #include "base/flow.h"
 #include "base/json.h"
 #include "base/units.h"
@@ -55,7 +56,19 @@ struct partner {
     struct fault left_for_a_person; /* There are failed files, or some of unknown senders. */
 };
 
+/* What remote.c knows of the provider from one association to the next. */
+struct provider {
+    struct conf_object settings; /* Its json is NULL if the mailbox is one of x400d. */
+    struct account account;
+    bool is_serial, can_overlap; /* what has been found out about fetches */
+    int64_t retry_ms, pause_ms;  /* after it was lost */
+    char why[DROP_WHY_SIZE];
+    json_t *denied; /* the last refusal of the password */
+};
+
 struct drop {
+    bool once;
+    struct provider provider;
     struct conf_object settings;
     struct partner *partners; /* The last one stands for unknown senders. */
     size_t partner_count;
@@ -81,6 +94,7 @@ struct drop {
     struct fault unheard;  /* The server does not admit us. */
     struct fault unread;   /* Mail stays in the mailbox. */
     struct fault untidy;   /* Old records cannot be removed. */
+    struct fault overdue;  /* A report is. x400d is not told, because it watches that itself. */
     bool must_observe;     /* A fault has changed since x400d was last told. */
     bool knows_its_faults; /* All has been tried since the start. */
     struct flow in, out;   /* into X.400, and out of it */
@@ -90,6 +104,10 @@ struct drop {
         int64_t retry_ms; /* when those that were passed over are due again; 0: there are none */
         bool has_failed, is_at_end;
     } reading;
+    struct {
+        int64_t valid_s, renew_ms;
+        uint64_t hash; /* of the last verdict */
+    } health;
     int64_t broken_entry; /* at which the server was last lost */
     int64_t poll_ms;      /* An empty mailbox is left alone until then. */
     int64_t submitted_ms; /* when a file was last sent */
@@ -122,6 +140,19 @@ void fault_set(struct drop *d, struct fault *fault, bool holds);
 /* The first fault that stops files or mail, and the first other one; NULL: there is none. */
 const char *fault_that_stops(const struct drop *d);
 const char *fault_to_look_at(const struct drop *d);
+
+/* ---- health.c and setup.c -------------------------------------------------------------------- */
+
+/* Writes the verdict if it has changed or is getting old. */
+void health_write(struct drop *d);
+/* Prints it, and returns a monitor's exit status. */
+int health_show(struct drop *d, bool has_settings);
+
+struct setup {
+    const char *server, *mailbox, *partner, *folders, *tls, *trust_anchors;
+};
+/* Writes the settings and the password, and does what settings_read() does. */
+int setup_write(struct drop *d, const struct setup *s, const char *file);
 
 /* ---- the turns of a round -------------------------------------------------------------------- */
 

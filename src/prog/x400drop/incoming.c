@@ -44,6 +44,8 @@ static int unpack_and_commit(struct drop *d, const struct arrival *a)
         return error;
     error = unpack(d, a);
     if (!error)
+        error = notification_keep_receipt(d, a);
+    if (!error)
         return file_move(d, folder, path_of(ARRIVED "/%s", a->key.text));
     folder_remove(d, folder); /* Half a message must not keep the disk full. */
     return error;
@@ -106,6 +108,7 @@ static void end_fetch(struct fetch *f)
 {
     if (f->fd >= 0)
         close(f->fd);
+    buf_free(&f->envelope);
     json_decref(f->entry);
     json_decref(f->listed);
 }
@@ -113,7 +116,8 @@ static void end_fetch(struct fetch *f)
 /* X4_EAGAIN: it is a report that may be about a submission whose answer is still to come. */
 static int take_fetched(struct drop *d, struct fetch *f)
 {
-    struct arrival arrival = {f->entry, key_of(f->listed), descriptor_source(&f->fd, f->length)};
+    struct arrival arrival = {f->entry, key_of(f->listed), descriptor_source(&f->fd, f->length),
+                              .envelope = buf_view(&f->envelope)};
     bool is_ours = false;
     int error = X4_OK;
 

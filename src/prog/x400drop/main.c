@@ -12,16 +12,26 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#define DEFAULT_CONFIG SYSCONFDIR "/x400d/drop.yaml"
+#define REMOTE_CONFIG  SYSCONFDIR "/x400drop/drop.yaml"
+
 enum { SERVICE_VALID_S = 110 }; /* The default of silence-alarm is for runs from a timer. */
 enum { OPEN_FILES = 256, OBSERVE_EVERY_MS = 30 * 1000, EXPIRE_EVERY_MS = 3600 * 1000 };
 
 static const char usage[] =
     "usage: x400drop [-c FILE] [-t | --once]\n"
+    "       x400drop status [-c FILE]\n"
+    "       x400drop setup [-c FILE] --server HOST:PORT --mailbox ADDRESS\n"
+    "                --partner NAME:ADDRESS [--folders FOLDER]\n"
+    "                [--tls required|off] [--trust-anchors FILE]\n"
     "       x400drop --help | --version\n"
     "\n"
-    "Sends the files in folders through x400d, and writes the mail that arrives to folders.\n"
+    "Sends the files in folders through x400d or a provider's mailbox (P7), and writes the\n"
+    "mail that arrives to folders. setup writes the settings for a provider, and tries them.\n"
+    "status exits with 0 (OK), 1 (warning), 2 (critical) or 3 (unknown).\n"
     "\n"
-    "  -c, --config FILE  see x400drop.conf(5); default " DEFAULT_CONFIG "\n"
+    "  -c, --config FILE  see x400drop.conf(5); default " DEFAULT_CONFIG ",\n"
+    "                     and without that " REMOTE_CONFIG "\n"
     "  -t, --test         check the configuration, the folders and the mailbox, and exit\n"
     "      --once         send and fetch what there is, and exit\n"
     "  -h, --help         this text\n"
@@ -31,7 +41,7 @@ static const char usage[] =
     "Exit status: 0 success, 1 failure, 2 wrong usage, 78 wrong configuration.\n";
 
 struct schedule {
-    int64_t observe_ms, expire_ms, valid_s;
+    int64_t observe_ms, expire_ms, overdue_ms;
     bool is_stopping, is_resting;
 };
 
@@ -46,7 +56,7 @@ static void observe_if_due(struct drop *d, struct schedule *s)
 
     if (d->is_admitted && !d->must_observe && clock_ms() < s->observe_ms)
         return;
-    fault_set(d, &d->unheard, d->backend->observe(d, s->valid_s));
+    fault_set(d, &d->unheard, d->backend->observe(d, d->health.valid_s));
     d->must_observe = false;
     s->observe_ms = clock_ms() + OBSERVE_EVERY_MS;
     fault = worst_fault(d) ? worst_fault(d) : fault_to_look_at(d);
@@ -80,6 +90,10 @@ static void do_round(struct drop *d, struct schedule *s)
         observe_if_due(d, s);
         await_signal(d, s, 0);
     }
+    if (d->reading.is_at_end && clock_ms() >= s->overdue_ms) {
+        fault_set(d, &d->overdue, submissions_check_reports(d));
+        s->overdue_ms = clock_ms() + OBSERVE_EVERY_MS;
+    }
     if (d->is_admitted && d->reading.is_at_end && backup_give_back_lost(d))
         fault_set(d, &d->untidy, true);
     else if (d->is_admitted && d->reading.is_at_end && clock_ms() >= s->expire_ms) {
@@ -90,19 +104,27 @@ static void do_round(struct drop *d, struct schedule *s)
 
 /* With --once we wait for the files that were there at the start, but not for one that keeps
  * changing. x400d is then not told of a stop, and expects the next run within silence-alarm. */
-static int run(struct drop *d, bool once)
+static int run(struct drop *d)
 {
+    const bool once = d->once;
     const int64_t patience_s =
         conf_int(&d->settings, "settle") + conf_int(&d->settings, "settle-unseen") + 1;
     const int64_t last_ms = clock_ms() + patience_s * SECOND_MS;
     const bool is_patient = once || json_object_get(d->settings.json, "silence-alarm");
-    struct schedule s = {.valid_s = is_patient ? conf_int(&d->settings, "silence-alarm") * 60
-                                               : SERVICE_VALID_S};
+    struct schedule s = {.observe_ms = 0};
 
+    d->health.valid_s = is_patient ? conf_int(&d->settings, "silence-alarm") * 60 : SERVICE_VALID_S;
+    d->health.renew_ms = clock_ms() + OBSERVE_EVERY_MS;
     while (!s.is_stopping) {
         bool is_overdue;
 
         do_round(d, &s);
+        if (!d->is_admitted && !*d->unheard.text)
+            observe_if_due(d, &s);
+        if (!s.is_resting)
+            health_write(d);
+        if (!d->has_more && d->line)
+            d->backend->hang_up(d);
         if (!d->sending->is_busy) /* A backup must not see half of a submission. */
             backup_end_round(d);
         is_overdue = clock_ms() > last_ms;
@@ -138,7 +160,7 @@ static int check_folders(struct drop *d, bool only_test)
     return X4_OK;
 }
 
-static int serve(struct drop *d, bool once)
+static int serve(struct drop *d)
 {
     int error;
 
@@ -155,7 +177,7 @@ static int serve(struct drop *d, bool once)
               EV_STR("mailbox", conf_str(&d->settings, "mailbox")),
               EV_STR("path", conf_str(&d->settings, "folders")));
     daemon_notify_ready();
-    error = run(d, once);
+    error = run(d);
     d->sending->is_cancelled = d->fetching->is_cancelled = true;
     outgoing_collect(d);
     incoming_collect(d);
@@ -182,38 +204,64 @@ static int test(struct drop *d)
     return X4_OK;
 }
 
+static int test_or_serve(struct drop *d, bool only_test)
+{
+    const bool is_local = !d->provider.settings.json;
+    int error = check_folders(d, only_test);
+
+    if (error)
+        return error;
+    if (is_local && api_client_start())
+        return drop_fail(d, X4_EIO, "libcurl cannot start");
+    d->backend = is_local ? &local_backend : &remote_backend;
+    error = only_test ? test(d) : serve(d);
+    d->backend->hang_up(d);
+    if (is_local)
+        api_client_stop();
+    return error;
+}
+
 int main(int argc, char **argv)
 {
-    bool once = false;
-    struct daemon_command command = {.program = "x400drop",
-                                     .usage = usage,
-                                     .options = {{"once", .flag = &once}},
-                                     .config = DEFAULT_CONFIG};
     static struct lane sending, fetching;
-    struct drop d = {
-        .root = -1, .backend = &local_backend, .sending = &sending, .fetching = &fetching};
-    int error;
+    struct drop d = {.root = -1, .sending = &sending, .fetching = &fetching};
+    struct setup s = {NULL};
+    const char *word = "";
+    struct daemon_command command = {"x400drop",
+                                     usage,
+                                     {{"once", .flag = &d.once},
+                                      {"server", &s.server},
+                                      {"mailbox", &s.mailbox},
+                                      {"partner", &s.partner},
+                                      {"folders", &s.folders},
+                                      {"tls", &s.tls},
+                                      {"trust-anchors", &s.trust_anchors}},
+                                     .word = &word};
+    bool is_setup, is_status;
+    int error, status;
 
     daemon_begin(&command, argc, argv);
-    if (command.test && once)
+    is_setup = strcmp(word, "setup") == 0;
+    is_status = strcmp(word, "status") == 0;
+    if (command.test + d.once + !!*word > 1 || (*word && !is_setup && !is_status) ||
+        (is_setup ? !s.server || !s.mailbox || !s.partner || !strchr(s.partner, ':')
+                  : s.server || s.mailbox || s.partner || s.folders || s.tls || s.trust_anchors))
         daemon_refuse_usage(&command);
+    if (!command.config)
+        command.config = is_setup || (access(DEFAULT_CONFIG, F_OK) && !access(REMOTE_CONFIG, F_OK))
+                             ? REMOTE_CONFIG
+                             : DEFAULT_CONFIG;
     arena_init(&d.lasting, DROP_ARENA_MAX);
     arena_init(&d.scratch, DROP_ARENA_MAX);
-    error = settings_read(&d, command.config);
-    if (!error)
-        error = check_folders(&d, command.test);
-    if (!error && api_client_start())
-        error = drop_fail(&d, X4_EIO, "libcurl cannot start");
-    if (!error) {
-        error = command.test ? test(&d) : serve(&d, once);
-        d.backend->hang_up(&d);
-        api_client_stop();
-    }
+    error = is_setup ? setup_write(&d, &s, command.config) : settings_read(&d, command.config);
+    if (!error && !is_status)
+        error = test_or_serve(&d, command.test || is_setup);
     if (error && *d.why)
         fprintf(stderr, "x400drop: %s\n", d.why);
+    status = is_status ? health_show(&d, !error) : daemon_exit_status(error);
     json_decref(d.mailbox);
     settings_free(&d);
     arena_free(&d.scratch);
     arena_free(&d.lasting);
-    return daemon_exit_status(error);
+    return status;
 }

@@ -3,6 +3,7 @@
  * moment at which the server may have it, and at last "done". */
 #include "prog/x400drop/notification.h"
 
+#include "agent/client/writing.h"
 #include "prog/x400drop/backend.h"
 #include "ua/json_text.h"
 
@@ -30,6 +31,47 @@ int notification_keep(struct drop *d, json_t *envelope, struct slice content)
     if (!error)
         error = file_save_json(d, path_of(UNPACKING "/" RECORD), record);
     json_decref(record);
+    return error;
+}
+
+/* A receipt has the priority and content type of its subject, and allows no reports. */
+static json_t *receipt_envelope(const json_t *entry, bool is_of_1984)
+{
+    const char *priority =
+        x4_json_text_is(entry, "priority", "unknown") ? NULL : x4_json_text(entry, "priority");
+
+    return json_pack("{s:[{s:s*, s:s}], s:s, s:s*, s:b}", "recipients", "address",
+                     x4_json_text(entry, "originator"), "report", "none", "content-type",
+                     is_of_1984 ? "p2" : "p22", "priority", priority, "conversion-prohibited",
+                     true);
+}
+
+int notification_keep_receipt(struct drop *d, const struct arrival *a)
+{
+    struct p3_message_delivery delivery;
+    struct buf receipt;
+    int error;
+
+    if (!a->envelope.len || !a->opened.heading || !conf_bool(&d->provider.settings, "receipts"))
+        return X4_OK;
+    buf_init(&receipt, LIMIT_ENVELOPE);
+    error = ber_decode(&ber_type_message_delivery_argument, a->envelope, &d->scratch, &delivery,
+                       NULL, NULL);
+    if (!error)
+        error = write_receipt(&delivery.fields, &a->opened, true, &d->scratch, &receipt);
+    if (error && error != X4_ENOTFOUND) /* That must not hold the message back. */
+        LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_NOT_NOTIFIED,
+                  EV_STR("partner", partner_at(d, x4_json_text(a->entry, "originator"))->name),
+                  EV_STR("mts-id", x4_json_text(a->entry, "mts-id")),
+                  EV_STR("detail", "its receipt cannot be written"));
+    error =
+        error
+            ? X4_OK
+            : notification_keep(d,
+                                receipt_envelope(a->entry, delivery.fields.content_type.built_in ==
+                                                               MTS_CONTENT_P2),
+                                buf_view(&receipt));
+    buf_free(&receipt);
     return error;
 }
 

@@ -21,7 +21,8 @@ static const char *const reports[] = {"delivery", "non-delivery", NULL};
 static const char *const priorities[] = {"normal", "urgent", "non-urgent", NULL};
 
 static const struct conf_attribute top_keys[] = {
-    NEEDED("mailbox", TEXT, 1000, "the name of a mailbox that has drop-folders"),
+    NEEDED("mailbox", TEXT, 1000,
+           "the name of a mailbox that has drop-folders, or the address of one at a provider"),
     PATH("folders", "\"/var/spool/x400drop\""),
     KEY("control", PATH, 1, 107, "\"/run/x400d/control\"", ""),
     KEY("settle", INT, 0, 3600, "2", "s"),
@@ -33,8 +34,29 @@ static const struct conf_attribute top_keys[] = {
     KEY("collect-alarm", INT, 0, 525600, "1440", "min"),
     KEY("seccomp", BOOL, 0, 0, "true", ""),
     KEY("log", SINKS, 0, 6, "[{\"to\":\"stderr\",\"level\":\"info\"}]", ""),
+    KEY("report-alarm", INT, 0, 525600, "240", "min"),
+    NESTED("provider"),
     NESTED("partners"),
 };
+static const char *const tls_modes[] = {"required", "off", NULL};
+static const struct conf_attribute provider_keys[] = {
+    NEEDED("server", TEXT, 300, "HOST:PORT of the message store"),
+    NEEDED("password-file", PATH, 4000, "the file that has the password"),
+    KEY("poll", INT, 1, 86400, "300", "s"),
+    KEY("timeout", INT, 1, 3600, "60", "s"),
+    KEY("receipts", BOOL, 0, 0, "true", ""),
+    KEY("t-selector", TEXT, 1, 100, NULL, ""),
+    KEY("s-selector", TEXT, 1, 100, NULL, ""),
+    KEY("p-selector", TEXT, 1, 100, NULL, ""),
+    ONE_OF("tls", tls_modes, "required"),
+    /* All from here on need TLS. */
+    PATH("trust-anchors", NULL),
+    PATH("pinned-certificates", NULL),
+    KEY("certificate-name", TEXT, 1, 255, NULL, ""),
+    PATH("certificate", NULL),
+    PATH("private-key", NULL),
+};
+static const struct conf_class provider_class = CLASS("provider", provider_keys);
 static const struct conf_attribute partner_keys[] = {
     NEEDED("addresses", ORADDRS, 32, "its O/R addresses; files are sent to the first"),
     ONE_OF("send-as", forms, "text"),
@@ -144,7 +166,8 @@ static void read_partner(struct drop *d, struct conf_spot spot, const char *name
     struct partner *partner = &d->partners[d->partner_count++];
 
     partner->name = arena_str(&d->lasting, slice_str(name));
-    stand_in_for_letters(partner, value);
+    if (!d->provider.settings.json)
+        stand_in_for_letters(partner, value);
     partner->settings = conf_read_mapping(spot, &partner_class, value);
     if (!partner->name || strlen(name) > PARTNER_NAME_MAX ||
         strcmp(plain_name(name).text, name) != 0)
@@ -157,6 +180,25 @@ static void read_partner(struct drop *d, struct conf_spot spot, const char *name
         read_addresses(d, conf_at_key(spot, "addresses"), partner);
 }
 
+static void read_provider(struct drop *d, struct conf_spot spot, json_t *value)
+{
+    struct provider *p = &d->provider;
+
+    p->settings = conf_read_mapping(spot, &provider_class, value);
+    if (spot.errors->count)
+        return;
+    p->account =
+        (struct account){p->settings.json, conf_str(&d->settings, "mailbox"),
+                         .timeout_ms = (uint32_t)conf_int(&p->settings, "timeout") * SECOND_MS};
+    if (!account_derive(&p->account, &d->lasting))
+        conf_error_add(&spot, "%s", p->account.why);
+    for (size_t i = provider_class.count - 1; provider_keys[i].values != tls_modes; i--) {
+        if (x4_json_text_is(p->settings.json, "tls", "off") &&
+            json_object_get(value, provider_keys[i].name))
+            conf_error_add(&spot, "%s has no effect while tls is off", provider_keys[i].name);
+    }
+}
+
 static int read_document(struct drop *d, const struct conf_document *document,
                          struct conf_errors *errors)
 {
@@ -167,6 +209,8 @@ static int read_document(struct drop *d, const struct conf_document *document,
     const char *name;
 
     d->settings = conf_read_mapping(top, &top_class, document->root);
+    if (json_object_get(document->root, "provider"))
+        read_provider(d, conf_at_key(top, "provider"), json_object_get(document->root, "provider"));
     if (count < 1 || count > PARTNERS_MAX) {
         conf_error_add(&spot, "must be a mapping of 1 to %d names, each with its addresses",
                        PARTNERS_MAX);
@@ -210,5 +254,7 @@ void settings_free(struct drop *d)
         json_decref(d->partners[i].typed);
         json_decref(d->partners[i].watched);
     }
+    json_decref(d->provider.denied);
+    conf_node_free(&d->provider.settings);
     conf_node_free(&d->settings);
 }

@@ -371,6 +371,41 @@ static int forget(struct drop *d, const json_t *submission)
     return error;
 }
 
+/* A person ends the waiting by deleting the status file. */
+static bool awaits_report(struct drop *d, const json_t *submission)
+{
+    struct stat about;
+
+    return conf_int(&d->settings, "report-alarm") &&
+           submission_state(submission) == SUBMISSION_SENT &&
+           x4_json_text_is(json_object_get(submission, "own"), "report", "delivery") &&
+           file_stat(d, status_path(submission, "status"), &about) == X4_OK;
+}
+
+static int object_if_overdue(struct drop *d, int folder, const char *id, void *before)
+{
+    json_t *submission;
+    int error = X4_OK;
+
+    (void)folder;
+    find(d, id, &submission);
+    if (awaits_report(d, submission) &&
+        strcmp(member(json_object_get(submission, "times"), "sent"), before) < 0)
+        error = drop_fail(d, X4_ETIMEOUT,
+                          "the report on %s is overdue; ask %s, and delete its status file", id,
+                          member(submission, "partner"));
+    json_decref(submission);
+    return error;
+}
+
+int submissions_check_reports(struct drop *d)
+{
+    struct utc_text before =
+        utc_text(clock_wall_ms() - conf_int(&d->settings, "report-alarm") * MINUTE_MS);
+
+    return folder_each(d, path_of(TAKEN), object_if_overdue, before.text);
+}
+
 static int expire(struct drop *d, int folder, const char *id, void *before_s)
 {
     struct stat about;
@@ -381,7 +416,8 @@ static int expire(struct drop *d, int folder, const char *id, void *before_s)
         file_stat(d, path_of(DUE "/%s", id), &about) != X4_ENOTFOUND)
         return X4_OK;
     error = find(d, id, &submission);
-    if (submission)
+    /* With a provider nobody else remembers that a report is missing. */
+    if (submission && !(d->provider.settings.json && awaits_report(d, submission)))
         error = was_sent_too_early(d, submission) ? submission_settle(d, submission)
                                                   : forget(d, submission);
     json_decref(submission);

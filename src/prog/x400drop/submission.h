@@ -47,6 +47,8 @@ int submission_take_report(struct drop *d, const json_t *entry, bool *is_ours);
 int submission_take_notification(struct drop *d, const json_t *entry, const struct ipm_ipn *ipn,
                                  bool *is_ours);
 
+/* X4_ETIMEOUT: a delivery report is overdue. */
+int submissions_check_reports(struct drop *d);
 /* Forgets the submissions of which nothing has been heard for the time "keep", and arrivals of that
  * age. */
 int submissions_expire(struct drop *d);

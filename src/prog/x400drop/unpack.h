@@ -15,6 +15,7 @@ struct arrival {
     struct ipm_source content;
     struct ipm_opened opened; /* all zero unless the content is interpersonal and can be read */
     struct path fingerprint;  /* see repetition.h; empty for a report */
+    struct slice envelope;    /* of its delivery; empty unless it has come over P7 */
 };
 
 /* Fills the folder UNPACKING with a file for each body part, its JSON file, and the MANIFEST. */

@@ -7,10 +7,36 @@
 
 #include <unistd.h>
 
+int bind_session(struct ctl *ctl, enum agent_protocol protocol)
+{
+    struct session *s = &ctl->session;
+    int status = s->agent ? EXIT_DONE : profile_read_password(&ctl->profile);
+
+    if (s->agent || status != EXIT_DONE)
+        return status;
+    status = session_open(s, protocol);
+    if (status != EXIT_DONE)
+        complain(0, "cannot bind to %s over %s: %s", s->account->server,
+                 protocol == AGENT_P3 ? "P3" : "P7", s->failure);
+    if (s->is_denied && protocol == AGENT_P7)
+        complain(
+            0,
+            "if the mailbox admits only P3, or only sending, use --protocol p3 with setup or send");
+    return status;
+}
+
+int session_complain(const struct session *s, int status, const char *subject, const char *done)
+{
+    if (agent_is_in_doubt(s->agent))
+        return complain(EXIT_IN_DOUBT, "%s may or may not have been %s: %s", subject, done,
+                        s->failure);
+    return complain(status, "%s was not %s: %s", subject, done, s->failure);
+}
+
 int cmd_setup(struct ctl *ctl)
 {
     struct profile *p = &ctl->profile;
-    int status = session_open(&ctl->session, p->protocol);
+    int status = bind_session(ctl, p->protocol);
 
     if (status == EXIT_DONE && args_option(&ctl->args, "save-password"))
         status = profile_save_password(p, p->password);
@@ -18,7 +44,7 @@ int cmd_setup(struct ctl *ctl)
         status = profile_save(p);
     if (status == EXIT_DONE)
         answer(ctl, json_pack("{s:o}", "profile", ua_text(slice_str(p->path))),
-               "%s accepts you. The profile is in %s", p->server, p->path);
+               "%s accepts you. The profile is in %s", p->account.server, p->path);
     return status;
 }
 
@@ -26,7 +52,7 @@ int cmd_status(struct ctl *ctl)
 {
     const struct profile *p = &ctl->profile;
     const bool is_store = p->protocol == AGENT_P7;
-    int status = session_open(&ctl->session, p->protocol);
+    int status = bind_session(ctl, p->protocol);
     int64_t all = 0, waiting = 0;
     char mail[ANSWER_SIZE] = "";
     json_t *out;
@@ -43,11 +69,11 @@ int cmd_status(struct ctl *ctl)
     else if ((waiting = agent_messages_waiting(ctl->session.agent)) >= 0)
         snprintf(mail, sizeof(mail), " It has %lld message%s to deliver.", (long long)waiting,
                  plural_s(waiting));
-    out = json_pack("{s:s, s:o, s:s, s:b, s:o*, s:o*}", "server", p->server, "user",
-                    ua_address(&p->user), "protocol", is_store ? "p7" : "p3", "tls",
+    out = json_pack("{s:s, s:o, s:s, s:b, s:o*, s:o*}", "server", p->account.server, "user",
+                    ua_address(&p->account.user), "protocol", is_store ? "p7" : "p3", "tls",
                     ctl->session.has_tls, "entries", is_store ? json_integer(all) : NULL, "waiting",
                     waiting >= 0 ? json_integer(waiting) : NULL);
-    answer(ctl, out, "%s accepts you over %s, %s TLS.%s", p->server, is_store ? "P7" : "P3",
+    answer(ctl, out, "%s accepts you over %s, %s TLS.%s", p->account.server, is_store ? "P7" : "P3",
            ctl->session.has_tls ? "with" : "without", mail);
     return EXIT_DONE;
 }
@@ -86,7 +112,7 @@ static int change_password(struct ctl *ctl, const char *password)
 int cmd_password(struct ctl *ctl)
 {
     char password[ANSWER_SIZE];
-    int status = session_open(&ctl->session, ctl->profile.protocol);
+    int status = bind_session(ctl, ctl->profile.protocol);
 
     if (status == EXIT_DONE)
         status = ask_new_password(password);

@@ -3,31 +3,11 @@
  * acknowledgement, which a gateway passes on to the AFTN. */
 #include "prog/x400ua/x400ua.h"
 
-#include "clock/clock.h"
-#include "ipm/write/notification.h"
+#include "agent/client/describe.h"
+#include "agent/client/writing.h"
 #include "mts/submit.h"
-#include "prog/x400ua/describe.h"
 
 #include <errno.h>
-
-/* The heading has the request under the name that the originator wrote, which a redirection or a
- * list may have replaced since. */
-static const struct ipm_recipient_specifier *find_request(const struct ipm_heading *heading,
-                                                          const struct ipm_delivery_fields *f,
-                                                          struct arena *arena)
-{
-    const struct ipm_recipient_specifier *named =
-        ipm_find_recipient(heading, &f->this_recipient.address);
-    struct ber_list lists;
-
-    if (!named && f->originally_intended)
-        named = ipm_find_recipient(heading, &f->originally_intended->address);
-    if (!named && !mts_extension_get(&f->extensions, MTS_EXT_DL_EXPANSION_HISTORY, arena, &lists) &&
-        lists.count)
-        named =
-            ipm_find_recipient(heading, &BER_ITEM(lists, struct mts_dl_expansion, 0)->name.address);
-    return ipm_requests_of(named) & IPM_REQUEST_RN ? named : NULL;
-}
 
 /* A notification has the priority and content type of its subject, and allows neither reports nor
  * conversion. */
@@ -66,11 +46,6 @@ int acknowledge(struct ctl *ctl, const char *name, struct slice envelope, FILE *
     struct p3_message_delivery delivery;
     struct ipm_source source;
     struct ipm_opened ipm;
-    struct ipm_notice notice = {.kind = IPM_NOTIFY_RECEIPT,
-                                .message = &ipm,
-                                .recipient = &delivery.fields.this_recipient,
-                                .time_ms = clock_wall_ms(),
-                                .automatic = args_option(&ctl->args, "acknowledge") != NULL};
     struct buf receipt;
     int status;
 
@@ -78,15 +53,15 @@ int acknowledge(struct ctl *ctl, const char *name, struct slice envelope, FILE *
         !content || !file_source(content, &source) || ipm_open(&source, arena, &ipm) ||
         !ipm.heading)
         return complain(EXIT_REFUSED, "%s is no interpersonal message", name);
-    notice.specifier = find_request(ipm.heading, &delivery.fields, arena);
-    notice.converted = delivery.fields.converted_eits;
-    notice.is_labelled = mts_marking_of(&delivery.fields.extensions).rank > 0;
-    if (!notice.specifier)
-        return complain(EXIT_REFUSED, "%s asks you for no receipt", name);
     buf_init(&receipt, LIMIT_ENVELOPE);
-    status = ipm_notify(&notice, &receipt)
-                 ? complain(EXIT_REFUSED, "the receipt for %s cannot be written", name)
-                 : submit_receipt(ctl, &delivery, buf_view(&receipt));
+    status = write_receipt(&delivery.fields, &ipm, args_option(&ctl->args, "acknowledge"), arena,
+                           &receipt);
+    if (status == X4_ENOTFOUND)
+        status = complain(EXIT_REFUSED, "%s asks you for no receipt", name);
+    else if (status)
+        status = complain(EXIT_REFUSED, "the receipt for %s cannot be written", name);
+    else
+        status = submit_receipt(ctl, &delivery, buf_view(&receipt));
     buf_free(&receipt);
     return status;
 }

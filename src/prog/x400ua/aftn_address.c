@@ -8,7 +8,7 @@
 
 bool profile_means_aftn(const struct profile *p, const char *text)
 {
-    const struct slice admd = p->user.address.standard.administration_domain_name.value;
+    const struct slice admd = p->account.user.address.standard.administration_domain_name.value;
 
     return conf_is_aftn_address(text) &&
            (x4_json_text(p->settings, "aftn-tables") || slice_eq_nocase(admd, SLICE_LIT("ICAO")));
@@ -32,7 +32,7 @@ static json_t *rows_of_own_location(const struct or_address *user)
 
 static bool load_tables(struct profile *p, const char *path, struct buf *why)
 {
-    json_t *edition = path ? json_object() : rows_of_own_location(&p->user.address), *row;
+    json_t *edition = path ? json_object() : rows_of_own_location(&p->account.user.address), *row;
     bool good;
     size_t i;
 

@@ -2,13 +2,13 @@
 /* Spools, shows and keeps what arrives. x400ua(1) describes the files. */
 #include "prog/x400ua/x400ua.h"
 
+#include "agent/client/describe.h"
 #include "clock/clock.h"
 #include "file/durable.h"
 #include "ipm/show/extract.h"
 #include "ipm/show/internet_mail.h"
 #include "ipm/show/show.h"
 #include "mts/identifier_text.h"
-#include "prog/x400ua/describe.h"
 #include "ua/ats.h"
 #include "ua/envelope_json.h"
 #include "ua/json_text.h"
@@ -79,8 +79,11 @@ bool arrival_prepare(struct arrival *a)
     return is_usable;
 }
 
-bool arrival_put(struct arrival *a, struct slice content)
+bool arrival_put(void *unused, void *arrival, struct slice content)
 {
+    struct arrival *a = arrival;
+
+    (void)unused;
     return begin(a) && (fwrite(content.p, 1, content.len, a->content) == content.len || fail(a));
 }
 
@@ -102,6 +105,13 @@ void arrival_take_fetched(void *arrival, const struct agent_answer *outcome)
     arrival_set_envelope(a, outcome->object);
     if (outcome->object->report && !outcome->object->content_len)
         agent_attribute(result->entry, MS_ATTR_CHILD_SEQUENCE_NUMBERS, &a->arena, &a->returned);
+}
+
+void arrival_take_awaited(void *unused, void *arrival, const struct agent_answer *outcome)
+{
+    (void)unused;
+    ((struct arrival *)arrival)->is_awaited = false;
+    arrival_take_fetched(arrival, outcome);
 }
 
 void arrival_clear(struct arrival *a)

@@ -29,10 +29,11 @@ struct arrival {
 
 /* Prepares one whose folder and flags are set, and checks that the folder can be written. */
 bool arrival_prepare(struct arrival *a);
-bool arrival_put(struct arrival *a, struct slice content);
+bool arrival_put(void *unused, void *arrival, struct slice content);
 void arrival_set_envelope(struct arrival *a, const struct agent_object *object);
 /* The same from the answer to a fetch, if that has an object. */
 void arrival_take_fetched(void *arrival, const struct agent_answer *outcome);
+void arrival_take_awaited(void *unused, void *arrival, const struct agent_answer *outcome);
 /* Shows it, or keeps it and says so. True: whatever was to be kept is on disk. */
 bool arrival_finish(struct arrival *a);
 /* Removes what has not been kept, and frees all memory. The next one may follow. */

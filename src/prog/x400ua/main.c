@@ -143,7 +143,8 @@ int main(int argc, char **argv)
     else
         output_expect_people();
     arena_init(&ctl.arena, LIMIT_ENVELOPE_ARENA);
-    ctl.session.profile = &ctl.profile;
+    ctl.session = (struct session){&ctl.profile.account, .content = arrival_put,
+                                   .fetched = arrival_take_awaited, .takes_signals = true};
     status = profile_load(&ctl.profile, &ctl.args, &ctl.arena);
     if (status == EXIT_DONE)
         status = ctl.args.command->run(&ctl);

@@ -13,7 +13,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-enum { ISO_TSAP_PORT = 102, TIMEOUT_MAX_S = 86400 };
+enum { TIMEOUT_MAX_S = 86400 };
 
 static const struct option_spec settings[] = {PROFILE_SETTINGS, {NULL}};
 
@@ -141,73 +141,30 @@ static int check_trust_options(const struct profile *p, const struct args *args)
 
 /* ---- what follows from them ------------------------------------------------------------------ */
 
-/* 0: it is not a number up to max. */
-static long long number_up_to(const char *text, long long max)
-{
-    const long long number = value_is_id(text) ? strtoll(text, NULL, 10) : 0;
-
-    return number <= max ? number : 0;
-}
-
-/* An IPv6 address has colons of its own, so it needs brackets if a port follows. */
-static bool read_server(struct profile *p)
-{
-    const char *colon = strrchr(p->server, ':');
-    const bool has_port = colon && (colon == strchr(p->server, ':') || colon[-1] == ']');
-    const struct slice host =
-        has_port ? slice_make(p->server, (size_t)(colon - p->server)) : slice_str(p->server);
-
-    p->host = arena_str(p->arena, slice_trim(host, "[]"));
-    p->port = has_port ? (uint16_t)number_up_to(colon + 1, UINT16_MAX) : ISO_TSAP_PORT;
-    return (p->host && *p->host && p->port) ||
-           complain(false, "server: '%s' is not HOST or HOST:PORT", p->server);
-}
-
-static bool read_selector(struct profile *p, const char *name, int max, struct slice *out)
-{
-    const char *text = x4_json_text(p->settings, name);
-    uint8_t octets[CONF_SELECTOR_MAX];
-    const int len = text ? conf_selector_parse(text, octets) : 0;
-
-    if (len < 0 || len > max)
-        return complain(
-            false,
-            "%s: '%s' is not up to %d characters of ASCII, or 0x and as many pairs of hex digits",
-            name, text, max);
-    if (len > 0)
-        *out = arena_dup(p->arena, slice_make(octets, (size_t)len));
-    return true;
-}
-
 static int derive(struct profile *p)
 {
     int64_t seconds;
 
-    p->server = x4_json_text(p->settings, "server");
-    p->address = x4_json_text(p->settings, "user");
+    p->account.server = x4_json_text(p->settings, "server");
+    p->account.address = x4_json_text(p->settings, "user");
     p->protocol = x4_json_text_is(p->settings, "protocol", "p3") ? AGENT_P3 : AGENT_P7;
     if (quantity_read(x4_json_text_or(p->settings, "timeout", "120"), "s", &seconds) &&
         seconds <= TIMEOUT_MAX_S)
-        p->timeout_ms = 1000 * (uint32_t)seconds;
-    if (!p->server || !p->address)
+        p->account.timeout_ms = 1000 * (uint32_t)seconds;
+    if (!p->account.server || !p->account.address)
         return complain(EXIT_CONFIG,
                         "no %s is given, here or in %s; begin with x400ua setup --server HOST:PORT "
                         "--user ADDRESS",
-                        p->server ? "user" : "server", p->path);
-    if (conf_is_aftn_address(p->address) && !(p->address = profile_map_aftn(p, p->address)))
+                        p->account.server ? "user" : "server", p->path);
+    if (conf_is_aftn_address(p->account.address) &&
+        !(p->account.address = profile_map_aftn(p, p->account.address)))
         return EXIT_CONFIG;
-    if (or_name_check(slice_str(p->address), p->arena, &p->user, NULL))
-        return complain(
-            EXIT_CONFIG,
-            "user: '%s' is not a whole O/R address, such as 'G=Ann; S=Smith; P=ACME; A= ; C=GB'",
-            p->address);
-    if (!p->timeout_ms)
+    if (!p->account.timeout_ms)
         return complain(EXIT_CONFIG, "timeout: must be 1 to %d seconds", TIMEOUT_MAX_S);
-    if (!read_server(p) || !read_selector(p, "t-selector", LIMIT_TSEL, &p->called.tsel) ||
-        !read_selector(p, "s-selector", LIMIT_SSEL, &p->called.ssel) ||
-        !read_selector(p, "p-selector", LIMIT_PSEL, &p->called.psel))
-        return EXIT_CONFIG;
-    return EXIT_DONE;
+    p->account.settings = p->settings;
+    p->account.password = p->password;
+    return account_derive(&p->account, p->arena) ? EXIT_DONE
+                                                 : complain(EXIT_CONFIG, "%s", p->account.why);
 }
 
 int profile_load(struct profile *p, const struct args *args, struct arena *arena)

@@ -3,7 +3,7 @@
  * of options, and an option on the command line takes the place of its key. */
 #pragma once
 
-#include "agent/agent.h"
+#include "agent/client/account.h"
 #include "cli/options/options.h"
 
 /* clang-format off */
@@ -30,14 +30,9 @@ struct profile {
     struct arena *arena;
 
     /* These follow from the settings. */
-    const char *server, *host;
-    uint16_t port;
-    const char *address;
-    struct or_name user;
+    struct account account;
     struct amhs_tables *aftn; /* read when the first AFTN address needs them */
     enum agent_protocol protocol;
-    struct stack_selectors called;
-    uint32_t timeout_ms;
 
     /* X400UA_PASSWORD, unless an option overrules it. It is for this run, so it is no setting. */
     const char *password_variable;

@@ -29,6 +29,12 @@ static bool keep(void *ctx, const struct agent_object *object)
     return true;
 }
 
+static void discard(void *reception)
+{
+    complain(0, "a delivery could not be read, and was rejected");
+    arrival_clear(&((struct reception *)reception)->arrival);
+}
+
 /* Deliveries go on while the receipt is submitted, and one that fails does not stop them. */
 static void acknowledge_next(struct ctl *ctl, struct reception *r)
 {
@@ -82,8 +88,9 @@ int cmd_receive(struct ctl *ctl)
     r.unacknowledged = args_option(&ctl->args, "acknowledge") ? json_array() : NULL;
     s->arrival = &r.arrival;
     s->delivered = keep;
+    s->discarded = discard;
     s->ctx = &r;
-    status = session_open(s, AGENT_P3);
+    status = bind_session(ctl, AGENT_P3);
     if (status == EXIT_DONE)
         status = take_deliveries(ctl, &r);
     session_close(s); /* A delivery that has begun is finished in here. */

@@ -2,17 +2,16 @@
 /* The commands for a message store (P7): list, fetch, delete, acknowledge and wait. */
 #include "prog/x400ua/x400ua.h"
 
+#include "agent/client/describe.h"
 #include "clock/clock.h"
 #include "ipm/open/ats.h"
 #include "mts/identifier_text.h"
-#include "prog/x400ua/describe.h"
 #include "ua/ats.h"
 
 #include <assert.h>
 #include <stdlib.h>
 
 enum {
-    PAGE = 250, /* entries of one list operation */
     DELETED_AT_ONCE = 32,
     AHEAD = ROSE_INVOCATIONS, /* fetches that are under way */
     GLANCED_MAX = 256 * 1024, /* Of a longer content, --ats-fields asks only for the heading. */
@@ -24,32 +23,6 @@ enum {
 };
 
 /* ---- going through entries ------------------------------------------------------------------- */
-
-struct page {
-    json_t *entries;
-    int64_t next; /* the lowest number that has not been seen */
-    bool has_more;
-};
-
-/* Each page must get further than the last, whatever a store answers. */
-static void take_page(void *ctx, const struct agent_answer *outcome)
-{
-    const struct ms_list_result *result = outcome->result;
-    struct page *page = ctx;
-    const int64_t from = page->next;
-
-    for (size_t i = 0; i < result->entries.count; i++) {
-        const struct ms_entry_information *entry =
-            BER_ITEM(result->entries, struct ms_entry_information, i);
-
-        if (entry->number < from || entry->number > MS_UB_MESSAGES)
-            continue;
-        json_array_append_new(page->entries, describe_listed(entry));
-        if (entry->number >= page->next)
-            page->next = entry->number + 1;
-    }
-    page->has_more = page->next > from && (result->next.present || result->entries.count >= PAGE);
-}
 
 static json_int_t number_at(const json_t *entries, size_t i)
 {
@@ -66,16 +39,16 @@ static int visit_selected(struct ctl *ctl, size_t attributes, visit_fn *visit,
     struct session *s = &ctl->session;
     struct page page = {json_array(), args_int(&ctl->args, "after", 0) + 1, true};
     int64_t left = args_int(&ctl->args, "limit", INT64_MAX);
-    int status = session_open(s, AGENT_P7);
+    int status = bind_session(ctl, AGENT_P7);
 
     while (status == EXIT_DONE && page.has_more && left > 0 && page.next <= MS_UB_MESSAGES) {
-        const struct agent_selection selection = {args_option(&ctl->args, "new") ? AGENT_UNFETCHED
-                                                                                 : AGENT_ANY,
-                                                  page.next, left < PAGE ? left : PAGE};
+        const struct agent_selection selection = {
+            args_option(&ctl->args, "new") ? AGENT_UNFETCHED : AGENT_ANY, page.next,
+            left < PAGE_ENTRIES ? left : PAGE_ENTRIES};
 
         json_array_clear(page.entries);
         status = session_await(s, agent_list(s->agent, &selection, listed_attributes, attributes),
-                               take_page, &page);
+                               describe_page, &page);
         if (s->error_code == MS_ATTRIBUTE_ERROR && attributes > GENERAL_ATTRIBUTES) {
             attributes =
                 attributes == LISTED_ATTRIBUTES ? UNLABELLED_ATTRIBUTES : GENERAL_ATTRIBUTES;
@@ -105,7 +78,7 @@ static int visit_named(struct ctl *ctl, visit_fn *visit, void *ctx)
             return complain(EXIT_USAGE, "'%s' is not the number of an entry, as list shows it",
                             args->word[i]);
     }
-    status = session_open(&ctl->session, AGENT_P7);
+    status = bind_session(ctl, AGENT_P7);
     entries = json_array();
     for (size_t i = 0; status == EXIT_DONE && i < args->word_count; i++) {
         json_t *entry = json_pack("{s:I}", "number", strtoll(args->word[i], NULL, 10));
@@ -263,7 +236,7 @@ static void ask_ahead(struct session *s, const json_t *entries, size_t i, struct
 static void await_all(struct session *s, struct fetching *f)
 {
     for (size_t i = 0; i < AHEAD; i++)
-        session_await_arrival(s, &f->arrivals[i]);
+        session_await_arrival(s, &f->arrivals[i].is_awaited);
 }
 
 /* A store that takes one operation at a time may abort at the second, or ignore it, so it gets one
@@ -288,7 +261,7 @@ static int download(struct session *s, json_int_t number, struct arrival *a, str
 {
     int status;
 
-    session_await_arrival(s, a);
+    session_await_arrival(s, &a->is_awaited);
     status =
         (f->count && a->entry && !a->returned) || go_on_alone(s, f) ? EXIT_DONE : EXIT_TEMPORARY;
     s->arrival = a;
@@ -468,7 +441,7 @@ static int await_entries(struct ctl *ctl, int64_t *count)
 
 int cmd_wait(struct ctl *ctl)
 {
-    int status = session_open(&ctl->session, AGENT_P7);
+    int status = bind_session(ctl, AGENT_P7);
     int64_t count = 0;
     json_t *out;
 

@@ -3,11 +3,11 @@
  * composed, so that a mistake in an option costs neither a password nor a bind. */
 #include "prog/x400ua/x400ua.h"
 
+#include "agent/client/describe.h"
+#include "agent/client/writing.h"
 #include "clock/clock.h"
 #include "oraddr/charset.h"
-#include "prog/x400ua/describe.h"
 #include "ua/envelope_json.h"
-#include "ua/envelope_reader.h"
 
 /* ---- addresses ------------------------------------------------------------------------------- */
 
@@ -26,7 +26,7 @@ static const char *address_of_colleague(struct ctl *ctl, const char *name)
 {
     const char *blank = strchr(name, ' ');
     struct or_personal_name person = {.surname = slice_str(blank ? blank + 1 : name)};
-    struct or_address address = {.standard = ctl->profile.user.address.standard};
+    struct or_address address = {.standard = ctl->profile.account.user.address.standard};
 
     if (blank)
         person.given_name = slice_make(name, (size_t)(blank - name));
@@ -63,70 +63,34 @@ static int complete_addresses(struct ctl *ctl)
                 strchr(typed, '@') ? "DDA:RFC-822=carol(a)example.org" : "G=Ann; S=Smith");
     }
     if (!args_option(args, "from") && args->option_count < ARGS_MAX)
-        args->option[args->option_count++] = (struct given_option){&from, ctl->profile.address};
+        args->option[args->option_count++] =
+            (struct given_option){&from, ctl->profile.account.address};
     return EXIT_DONE;
 }
 
 /* ---- submissions ----------------------------------------------------------------------------- */
 
-/* Makes a transfer envelope as an MTA would. p3/ then leaves out what only an MTA may write, so the
- * identifier and the trace that are made up here go nowhere. */
 static int make_envelope(struct ctl *ctl, const json_t *json, enum mts_kind kind,
                          struct mts_apdu *out)
 {
-    const struct mts_identity nobody = {mts_gdi_make("XX", " ", NULL), SLICE_LIT("none")};
-    struct arena scratch;
-    struct ua_envelope_reader reader = {
-        .json = json,
-        .arena = &ctl->arena,
-        .scratch = &scratch,
-        .s = {.kind = kind,
-              .own = &nobody,
-              .identifier = {.gdi = nobody.gdi, .local = nobody.mta_name},
-              .now_ms = clock_wall_ms()}};
-    struct buf stored;
-    int error;
+    struct ua_envelope_reader reader = {json, &ctl->arena, .s.kind = kind};
+    const int error = write_envelope(&reader, out);
 
-    arena_init(&scratch, LIMIT_ENVELOPE_ARENA);
-    buf_init(&stored, LIMIT_ENVELOPE);
-    error = ua_envelope_begin(&reader);
-    if (!error)
-        error = ua_envelope_read_recipients(&reader, SIZE_MAX);
-    if (!error)
-        error = mts_submit(&reader.s, &stored);
-    if (!error)
-        error = mts_apdu_decode(arena_dup(&ctl->arena, buf_view(&stored)), &ctl->arena, out, NULL);
-    buf_free(&stored);
-    arena_free(&scratch);
     if (error == X4_EINVAL && !*reader.why)
         return complain(EXIT_USAGE, "--deferred must be before --latest, and both within 40 years");
     return error ? complain(EXIT_USAGE, "%s", *reader.why ? reader.why : x4_strerror(error))
                  : EXIT_DONE;
 }
 
-static void take_submitted(void *ctx, const struct agent_answer *outcome)
-{
-    const struct p3_submission_result *result = outcome->result;
-
-    *(json_t **)ctx = json_pack("{s:o, s:o}", "mts-id", ua_mts_id(&result->identifier),
-                                "submitted-ms", ua_time(result->time, clock_wall_ms()));
-}
-
 int submit_message(struct ctl *ctl, const struct mts_envelope *envelope,
                    const struct ipm_source *content, json_t **submitted)
 {
     struct session *s = &ctl->session;
-    struct buf prefix;
-    int error, status = session_open(s, ctl->profile.protocol);
+    int status = bind_session(ctl, ctl->profile.protocol);
 
     if (status != EXIT_DONE)
         return status;
-    buf_init(&prefix, LIMIT_ENVELOPE);
-    error = p3_submission_prefix(envelope, content->len, &prefix);
-    if (!error)
-        error = agent_submit(s->agent, buf_view(&prefix), content);
-    buf_free(&prefix);
-    status = session_await(s, error, take_submitted, submitted);
+    status = session_submit(s, envelope, content, submitted);
     return status == EXIT_DONE ? status : session_complain(s, status, "the message", "submitted");
 }
 
@@ -171,10 +135,10 @@ int cmd_probe(struct ctl *ctl)
 
     json_decref(envelope);
     if (status == EXIT_DONE)
-        status = session_open(s, ctl->profile.protocol);
+        status = bind_session(ctl, ctl->profile.protocol);
     if (status != EXIT_DONE)
         return status;
-    status = session_await(s, agent_probe(s->agent, &apdu.probe), take_submitted, &sent);
+    status = session_await(s, agent_probe(s->agent, &apdu.probe), describe_submitted, &sent);
     if (status != EXIT_DONE)
         return session_complain(s, status, "the probe", "submitted");
     answer(ctl, sent, "Submitted as %s; the answer comes as a report",
@@ -192,8 +156,8 @@ int cmd_cancel(struct ctl *ctl)
         return complain(EXIT_USAGE, "'%s' is not an MTS identifier, as send prints it",
                         ctl->args.word[0]);
     if (!identifier.gdi.country.which)
-        identifier.gdi = domain_of(&ctl->profile.user);
-    status = session_open(s, ctl->profile.protocol);
+        identifier.gdi = domain_of(&ctl->profile.account.user);
+    status = bind_session(ctl, ctl->profile.protocol);
     if (status != EXIT_DONE)
         return status;
     status = session_await(s, agent_invoke(s->agent, &p3_cancel_deferred_delivery, &identifier),

@@ -5,9 +5,13 @@
  * have printed the error. Begin with the table in main.c. */
 #pragma once
 
+#include "agent/client/session.h"
 #include "cli/mail/mail.h"
 #include "prog/x400ua/arrival.h"
-#include "prog/x400ua/session.h"
+#include "prog/x400ua/profile.h"
+
+/* The exit statuses beyond those that x400ctl has too. */
+enum { EXIT_NOTHING = 7, EXIT_IN_DOUBT = 8 };
 
 struct ctl {
     struct args args;
@@ -28,6 +32,12 @@ void answer(const struct ctl *ctl, json_t *object, const char *format, ...)
 void print_json_line(const json_t *object);
 /* The option --wait in milliseconds. */
 int64_t wait_option_ms(const struct ctl *ctl, int64_t otherwise);
+/* Binds, unless that has been done. */
+int bind_session(struct ctl *ctl, enum agent_protocol protocol);
+/* Prints the failure of an operation that must not be repeated blindly: that subject, "the
+ * message", was not done, "submitted", or that it may have been. Returns status or EXIT_IN_DOUBT.
+ */
+int session_complain(const struct session *s, int status, const char *subject, const char *done);
 /* Binds if need be, and submits. *submitted gets "mts-id" and "submitted-ms". */
 int submit_message(struct ctl *ctl, const struct mts_envelope *envelope,
                    const struct ipm_source *content, json_t **submitted);

@@ -16,3 +16,14 @@ json_t *describe_object(const struct agent_object *object);
 enum { LISTED_ATTRIBUTES = 12, UNLABELLED_ATTRIBUTES = 10, GENERAL_ATTRIBUTES = 8 };
 extern const enum ms_attribute_id listed_attributes[LISTED_ATTRIBUTES];
 json_t *describe_listed(const struct ms_entry_information *entry);
+
+enum { PAGE_ENTRIES = 250 }; /* of one list operation */
+struct page {
+    json_t *entries;
+    int64_t next; /* the lowest number that has not been seen */
+    bool has_more;
+};
+
+/* For session_await(), with a struct page and with the address of a json_t pointer. */
+void describe_page(void *ctx, const struct agent_answer *outcome);
+void describe_submitted(void *ctx, const struct agent_answer *outcome);

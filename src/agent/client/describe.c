@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Turns delivery envelopes and the attributes of entries into JSON. */
-#include "prog/x400ua/describe.h"
+#include "agent/client/describe.h"
 
 #include "clock/clock.h"
 #include "ipm/open/open.h"
@@ -160,4 +160,33 @@ json_t *describe_listed(const struct ms_entry_information *entry)
         json_object_set_new(out, "subject", ua_text(ipm_text(text, CHARSET_T61, &arena)));
     arena_free(&arena);
     return out;
+}
+
+/* Each page must get further than the last, whatever a store answers. */
+void describe_page(void *ctx, const struct agent_answer *outcome)
+{
+    const struct ms_list_result *result = outcome->result;
+    struct page *page = ctx;
+    const int64_t from = page->next;
+
+    for (size_t i = 0; i < result->entries.count; i++) {
+        const struct ms_entry_information *entry =
+            BER_ITEM(result->entries, struct ms_entry_information, i);
+
+        if (entry->number < from || entry->number > MS_UB_MESSAGES)
+            continue;
+        json_array_append_new(page->entries, describe_listed(entry));
+        if (entry->number >= page->next)
+            page->next = entry->number + 1;
+    }
+    page->has_more =
+        page->next > from && (result->next.present || result->entries.count >= PAGE_ENTRIES);
+}
+
+void describe_submitted(void *ctx, const struct agent_answer *outcome)
+{
+    const struct p3_submission_result *result = outcome->result;
+
+    *(json_t **)ctx = json_pack("{s:o, s:o}", "mts-id", ua_mts_id(&result->identifier),
+                                "submitted-ms", ua_time(result->time, clock_wall_ms()));
 }

@@ -1,0 +1,70 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Writes envelopes and receipts. */
+#include "agent/client/writing.h"
+
+#include "clock/clock.h"
+
+/* Makes a transfer envelope as an MTA would. p3/ then leaves out what only an MTA may write, so the
+ * identifier and the trace that are made up here go nowhere. */
+int write_envelope(struct ua_envelope_reader *reader, struct mts_apdu *out)
+{
+    const struct mts_identity nobody = {mts_gdi_make("XX", " ", NULL), SLICE_LIT("none")};
+    struct arena scratch;
+    struct buf stored;
+    int error;
+
+    reader->scratch = &scratch;
+    reader->s.own = &nobody;
+    reader->s.identifier = (struct mts_identifier){.gdi = nobody.gdi, .local = nobody.mta_name};
+    reader->s.now_ms = clock_wall_ms();
+    arena_init(&scratch, LIMIT_ENVELOPE_ARENA);
+    buf_init(&stored, LIMIT_ENVELOPE);
+    error = ua_envelope_begin(reader);
+    if (!error)
+        error = ua_envelope_read_recipients(reader, SIZE_MAX);
+    if (!error)
+        error = mts_submit(&reader->s, &stored);
+    if (!error)
+        error =
+            mts_apdu_decode(arena_dup(reader->arena, buf_view(&stored)), reader->arena, out, NULL);
+    buf_free(&stored);
+    arena_free(&scratch);
+    reader->scratch = NULL;
+    reader->s.own = NULL;
+    return error;
+}
+
+/* The heading has the request under the name that the originator wrote, which a redirection or a
+ * list may have replaced since. */
+static const struct ipm_recipient_specifier *find_request(const struct ipm_heading *heading,
+                                                          const struct ipm_delivery_fields *f,
+                                                          struct arena *arena)
+{
+    const struct ipm_recipient_specifier *named =
+        ipm_find_recipient(heading, &f->this_recipient.address);
+    struct ber_list lists;
+
+    if (!named && f->originally_intended)
+        named = ipm_find_recipient(heading, &f->originally_intended->address);
+    if (!named && !mts_extension_get(&f->extensions, MTS_EXT_DL_EXPANSION_HISTORY, arena, &lists) &&
+        lists.count)
+        named =
+            ipm_find_recipient(heading, &BER_ITEM(lists, struct mts_dl_expansion, 0)->name.address);
+    return ipm_requests_of(named) & IPM_REQUEST_RN ? named : NULL;
+}
+
+int write_receipt(const struct ipm_delivery_fields *delivery, const struct ipm_opened *message,
+                  bool is_automatic, struct arena *arena, struct buf *out)
+{
+    const struct ipm_notice notice = {.kind = IPM_NOTIFY_RECEIPT,
+                                      .message = message,
+                                      .specifier = find_request(message->heading, delivery, arena),
+                                      .recipient = &delivery->this_recipient,
+                                      .converted = delivery->converted_eits,
+                                      .time_ms = clock_wall_ms(),
+                                      .automatic = is_automatic,
+                                      .is_labelled =
+                                          mts_marking_of(&delivery->extensions).rank > 0};
+
+    return notice.specifier ? ipm_notify(&notice, out) : X4_ENOTFOUND;
+}
