@@ -7,7 +7,8 @@ paths = configuration_data({
   'sbindir': prefix / get_option('sbindir'),
   'sysconfdir': prefix / get_option('sysconfdir'),
 })
-units = ['x400d.service', 'x400-admin.service', 'x400drop.service', 'x400-backup.service']
+units = ['x400d.service', 'x400-admin.service', 'x400drop.service', 'x400drop-remote.service',
+  'x400-backup.service']
 demos = ['run', 'web', 'access']
 demo_files = ['common.sh', 'london.yaml', 'paris.yaml', 'berne.yaml']
 

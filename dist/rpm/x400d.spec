@@ -8,7 +8,7 @@
 %{!?_unitdir:%global _unitdir %{_prefix}/lib/systemd/system}
 %{!?_sysusersdir:%global _sysusersdir %{_prefix}/lib/sysusers.d}
 %{!?_tmpfilesdir:%global _tmpfilesdir %{_prefix}/lib/tmpfiles.d}
-%global units x400d.service x400-admin.service x400drop.service x400-backup.timer
+%global units x400d.service x400-admin.service x400drop.service x400drop-remote.service x400-backup.timer
 
 Name:           x400d
 Version:        0.4.0
@@ -66,6 +66,17 @@ With the web console x400-admin, the command x400ctl, the decoder x400dump,
 the user agent x400ua, the load generator x400load, manual pages, systemd
 units and a resource agent for Pacemaker.
 
+%package -n x400drop
+Summary:        Folders for EDI over a provider's X.400 mailbox
+Conflicts:      %{name}
+Requires(post): systemd
+Recommends:     ca-certificates
+
+%description -n x400drop
+x400drop sends the files in folders through a rented X.400 mailbox (P7), and
+writes the mail that arrives to folders. It needs no MTA. The package x400d
+has the same program.
+
 %package -n x400gw
 Summary:        Gateway between X.400 and Internet mail
 Requires:       %{name}%{?_isa} >= %{version}-%{release}
@@ -118,6 +129,8 @@ meson compile -C build %{?_smp_mflags}
 meson install -C build --no-rebuild --destdir %{buildroot}
 install -m 644 README.md %{buildroot}%{_datadir}/doc/x400d
 cp -r ARCHITECTURE.md HACKING.md docs %{buildroot}%{_datadir}/doc/x400d
+grep '^u x400drop' dist/x400d.sysusers >%{buildroot}%{_sysusersdir}/x400drop.conf
+grep '^d .*x400drop' dist/x400d.tmpfiles >%{buildroot}%{_tmpfilesdir}/x400drop.conf
 
 %check
 examples/demo/run build
@@ -133,6 +146,17 @@ systemd-tmpfiles --create %{_tmpfilesdir}/x400d.conf || :
 
 %postun
 %systemd_postun_with_restart %{units}
+
+%post -n x400drop
+systemd-sysusers %{_sysusersdir}/x400drop.conf || :
+systemd-tmpfiles --create %{_tmpfilesdir}/x400drop.conf || :
+%systemd_post x400drop-remote.service
+
+%preun -n x400drop
+%systemd_preun x400drop-remote.service
+
+%postun -n x400drop
+%systemd_postun_with_restart x400drop-remote.service
 
 %post -n x400gw
 %systemd_post x400gw.service
@@ -171,6 +195,7 @@ fi
 %{_unitdir}/x400-backup.timer
 %{_unitdir}/x400d.service
 %{_unitdir}/x400drop.service
+%{_unitdir}/x400drop-remote.service
 %{_sysusersdir}/x400d.conf
 %{_tmpfilesdir}/x400d.conf
 %{_prefix}/lib/ocf/
@@ -198,6 +223,15 @@ fi
 %{_datadir}/x400d/demo/mail
 %{_mandir}/man[58]/x400gw*
 %endif
+
+%files -n x400drop
+%license LICENSE
+%doc docs/guide/folders.md docs/guide/provider.md
+%{_sbindir}/x400drop
+%{_unitdir}/x400drop-remote.service
+%{_sysusersdir}/x400drop.conf
+%{_tmpfilesdir}/x400drop.conf
+%{_mandir}/man[58]/x400drop*
 
 %files -n x400aftn
 %{_sbindir}/x400aftn

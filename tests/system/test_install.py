@@ -43,6 +43,7 @@ BELOW_PREFIX = {
     'lib/systemd/system/x400aftn.service': DATA,
     'lib/systemd/system/x400aftn@.service': DATA,
     'lib/systemd/system/x400drop.service': DATA,
+    'lib/systemd/system/x400drop-remote.service': DATA,
     'lib/systemd/system/x400gw.service': DATA,
     'lib/sysusers.d/x400d.conf': DATA,
     'lib/tmpfiles.d/x400d.conf': DATA,

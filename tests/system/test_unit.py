@@ -26,11 +26,12 @@ def run(*command):
     return subprocess.run(command, capture_output=True, text=True, timeout=HANGS, check=False)
 
 
-@pytest.fixture(params=['x400d', 'x400-admin', 'x400drop', 'x400gw', 'x400aftn'])
+@pytest.fixture(params=['x400d', 'x400-admin', 'x400drop', 'x400drop-remote', 'x400gw', 'x400aftn'])
 def unit(tmp_path, request):
     """A unit file with a daemon that exists."""
     text = (ROOT / f'dist/{request.param}.service.in').read_text()
-    text = text.replace('@sbindir@', str(BUILD / 'src/prog' / request.param)).replace('@sysconfdir@', '/etc')
+    program = request.param.removesuffix('-remote')
+    text = text.replace('@sbindir@', str(BUILD / 'src/prog' / program)).replace('@sysconfdir@', '/etc')
     path = tmp_path / f'{request.param}.service'
     path.write_text(text.replace('@suffix@', ''))
     return path
@@ -77,7 +78,7 @@ def test_unit_lets_the_daemon_do_its_work(unit):
     other_machines = {'fcntl64', 'fstatat64'}
     not_needed = {'x400d': set(), 'x400gw': {'capset'}, 'x400drop': {'capset', 'chown', 'fchown', 'fchownat'},
                   'x400aftn': {'capset', 'chown', 'fchown', 'fchownat'},
-                  'x400-admin': {'capset', 'chown', 'fchown', 'fchownat'}}[unit.stem]
+                  'x400-admin': {'capset', 'chown', 'fchown', 'fchownat'}}[unit.stem.removesuffix('-remote')]
     assert not (own | AT_START) - allowed - other_machines - not_needed
     assert 'ptrace' in fatal
     assert not (fatal & allowed) - MAY_STAY

@@ -8,8 +8,9 @@ import re
 import pytest
 
 from harness.disk import MIB, Disk
-from harness.drop import FAULTY, ORDER, Drop
+from harness.drop import FAULTY, ORDER, Drop, RemoteDrop
 from harness.mta import wait_for
+from harness.wire import Wire
 
 
 def strike(drop, fault, step):
@@ -50,6 +51,44 @@ def test_every_step(world, fault, recipient, end):
         if None in calls:
             break
     assert calls >= {'renameat', 'write', 'send', 'recv'}
+
+
+@pytest.mark.needs('minutes')
+@pytest.mark.unrecorded('lines are cut')
+@pytest.mark.parametrize('fault', ['KILL_AT', 'FAIL_AT', 'cut'])
+@pytest.mark.parametrize('recipient, end', [('ann', 'read'), ('nobody', 'not-delivered')])
+def test_every_step_over_p7(office, fault, recipient, end):
+    """As above. A file or receipt that is cut off in its last block cannot be repeated, which is said."""
+    def take(folder):
+        for path in drop.folders.glob(f'p/{folder}/*'):
+            yield path.read_bytes()
+            path.unlink()
+
+    def is_settled():
+        return (drop.let_an_hour_pass().run('--once', LD_PRELOAD=FAULTY)[0] == 0
+                and drop.states('p', name) not in (['waiting'], ['sent']))
+
+    with Wire(office.start().address, office.port) as wire:
+        partners = {'p': {'addresses': [office.user(recipient)], 'receipt': True}}
+        drop, doubts = RemoteDrop(office.mta, 'ann', partners, wire.at).once(), 0
+        for step in itertools.count(1):
+            name, octets = f'file{step}', b'order %d' % step
+            drop.put('p', name, octets)
+            wire.cut_at(step if fault == 'cut' else None)
+            is_struck = drop.run('--once', LD_PRELOAD=FAULTY) and wire.has_cut if fault == 'cut' \
+                else strike(drop, fault, step)
+            wire.cut_at(None)
+            got = [data for data, _ in drop.take('p')] + [*take('failed')]
+            wait_for(is_settled, f'step {step}')
+            assert got + [data for data, _ in drop.take('p')] + [*take('failed')] == [octets], step
+            [state], warnings = drop.states('p', name), [*take('warnings')]
+            assert state in (end, 'uncertain') or (state == 'delivered' and warnings), step
+            doubts += state != end
+            for folder in 'p/in', 'p/out', 'unknown/in', '.work/taken', '.work/due', '.work/arrived':
+                assert not drop.names(folder), (step, folder)
+            if not is_struck:
+                break
+    assert step > 10 and doubts <= (2 if fault == 'cut' else 0) and not office.mta.entries('ann')
 
 
 @pytest.mark.parametrize('report, hours, end', [('non-delivery', 22, 'sent'), ('delivery', 25, 'delivered'),

@@ -80,3 +80,24 @@ class Drop(Daemon):
 
     def states(self, partner, name='*'):
         return [status['state'] for status in self.statuses(partner, name)]
+
+
+class RemoteDrop(Drop):
+    """The MTA is a provider, reached only over P7 at server."""
+
+    def __init__(self, mta, mailbox, partners, server, **provider):
+        super().__init__(mta, mailbox, partners)
+        mta.ctl('set', mta.place.mailbox(mailbox), 'drop-folders=', 'receipts=')
+        self.password = self.directory / 'password'
+        self.password.write_text('secret\n')
+        self.configure(mailbox=mta.place.user(mailbox), control=str(self.directory / 'none'),
+                       provider={'server': server, 'password-file': str(self.password), **provider})
+
+    def let_an_hour_pass(self):
+        """For submissions that are in doubt."""
+        for path in self.folders.glob('.work/due/*'):
+            record = json.loads(path.read_text())
+            if 'doubt-ms' in record['own']:
+                record['own']['doubt-ms'] -= 3601_000
+                path.write_text(json.dumps(record))
+        return self

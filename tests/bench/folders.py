@@ -1,0 +1,79 @@
+# SPDX-License-Identifier: Apache-2.0
+"""x400drop: many orders over a distant mailbox, and small files beside a large one with both back ends."""
+import argparse
+import os
+import pathlib
+import time
+from collections.abc import Callable, Iterator
+from typing import Any
+
+from access import ROUND_TRIP_MS, Figure, Office, summary
+
+LARGE, PATIENCE = 100_000_000, 600
+
+
+def pair(office: Office, server: str | None) -> list[Any]:
+    from harness.drop import Drop, RemoteDrop
+    ends = [(own, {'p': {'addresses': [office.here.user(other)], 'send-as': 'file'}})
+            for own, other in (('u1', 'u2'), ('u2', 'u1'))]
+    return [RemoteDrop(office.mta, *end, server) if server else Drop(office.mta, *end) for end in ends]
+
+
+def orders(arguments: argparse.Namespace, office: Office, server: str) -> Iterator[Figure]:
+    from harness.drop import X400DROP
+    count = 200 if arguments.quick else 1000
+    sender, recipient = pair(office, server)
+    for n in range(count):
+        sender.put('p', str(n))
+    for drop, what in (sender, 'sent, with their reports'), (recipient, 'received'):
+        start = time.monotonic()
+        drop.spawn(X400DROP, ['--once'])
+        drop.process.wait(PATIENCE)
+        yield Figure(f'{count:,} orders over {ROUND_TRIP_MS} ms {what}: round trips each',
+                     (time.monotonic() - start) * 1000 / ROUND_TRIP_MS / count, most=2)
+    if sender.states('p') != ['delivered'] * count or len(recipient.take('p')) != count:
+        raise RuntimeError('not all orders have arrived')
+
+
+def race(drop: Any, what: str, event: int) -> Iterator[Figure]:
+    """The large file is first in line. The event tells that a file is through."""
+    from harness.mta import wait_for
+
+    def seconds_until(name: str) -> float:
+        wait_for(lambda: any(e['fields']['file'].endswith(name) for e in drop.events(event)), name, PATIENCE)
+        return time.monotonic() - start
+
+    with drop:
+        start = time.monotonic()
+        small, large = seconds_until('behind'), seconds_until('large')
+        yield Figure(f'{what}: s', large)
+        yield Figure(f'{what}: share of that for a small file behind it', small / large, most=0.5)
+        yield Figure(f'{what}: MiB', drop.memory_kib() / 1024, most=25)
+
+
+def large_file(office: Office, server: str | None) -> Iterator[Figure]:
+    (sender, recipient), octets = pair(office, server), os.urandom(LARGE)
+    way = 'over P7' if server else 'through x400d'
+    with open(sender.put('p', 'large', octets), 'rb') as file:
+        os.fsync(file.fileno())
+    sender.put('p', 'next-behind')
+    yield from race(sender, f'100 MB sent {way}', 20802)
+    office.mta.ctl('mailbox', 'delete', 'u2', office.mta.entries('u2')[0]['id'])
+    sender.put('p', 'behind')
+    sender.once()
+    yield from race(recipient, f'100 MB received {way}', 20804)
+    if recipient.take('p')[0][0] != octets:
+        raise RuntimeError('the large file has changed')
+
+
+def bench(arguments: argparse.Namespace, scratch: str,
+          say: Callable[[str], None]) -> tuple[dict[str, Any], str]:
+    figures: list[Figure] = []
+    for part in (name for name in ('orders', 'large-remote', 'large-local') if arguments.only in name):
+        say(part)
+        with Office(arguments.build, pathlib.Path(scratch, part), 2) as office:
+            from harness.wire import Wire  # Office has told the harness which build it is.
+            with Wire(office.here.address, office.port, ROUND_TRIP_MS / 1000) as wire:
+                figures += (orders(arguments, office, wire.at) if part == 'orders' else
+                            large_file(office, wire.at if part == 'large-remote' else None))
+    return summary(figures)

@@ -1,0 +1,228 @@
+# SPDX-License-Identifier: Apache-2.0
+"""x400drop over a provider's mailbox, for which x400d or a scripted store stands in."""
+import concurrent.futures
+import json
+import os
+import signal
+import socket
+import subprocess
+
+import pytest
+
+from harness import p7client as p7, pki, rose, sanitizers, vectors
+from harness.ber import integer, tlv
+from harness.drop import ORDER, X400DROP, Drop, RemoteDrop
+from harness.mta import HANGS, wait_for
+from harness.scripted_server import ScriptedServer
+from harness.wire import Wire
+
+pytestmark = pytest.mark.unrecorded('lines are cut, or have TLS')
+
+
+@pytest.fixture
+def wire(office):
+    with Wire(office.start().address, office.port) as made:
+        yield made
+
+
+def folders(office, wire, user='ann', to='bob', provider=None, **partner):
+    return RemoteDrop(office.mta, user, {'p': {'addresses': [office.user(to)], **partner}}, wire.at,
+                      **provider or {})
+
+
+def says(drop, status, words):
+    got = drop.run('status')
+    return got[0] == status and words in got[1]
+
+
+def edit(path, change):
+    value = json.loads(path.read_text())
+    change(value)
+    path.write_text(json.dumps(value))
+
+
+def test_from_nothing_to_the_first_order(office, wire, tmp_path):
+    def run(*words):
+        return subprocess.run([sanitizers.program(X400DROP), *words, '-c', 'etc/drop.yaml'], cwd=tmp_path,
+                              input=b'secret\n', timeout=HANGS, check=False).returncode
+
+    setup = ('setup', '--server', wire.at, '--folders', tmp_path / 'f',
+             '--partner', 'p: ' + office.user('bob'))
+    assert (run('status'), run(*setup), run(*setup, '--mailbox', 'ann')) == (3, 2, 78)
+    assert [run(*setup, '--mailbox', office.user('ann')) for _ in range(2)] == [0, 78]
+    assert (tmp_path / 'etc/drop.yaml.password').stat().st_mode & 0o777 == 0o600
+    with open(tmp_path / 'etc/drop.yaml', 'a') as file:
+        file.writelines(f'{k}: {json.dumps(v)}\n' for k, v in {'settle': 0, **sanitizers.settings()}.items())
+    assert (run('status'), run('--once')) == (2, 0)
+    (tmp_path / 'f/p/out/order').write_bytes(ORDER)
+    assert (run('--once'), run('status'), len(office.mta.messages('bob'))) == (0, 0, 1)
+
+
+@pytest.mark.parametrize('receipts, end', [(True, 'read'), (False, 'delivered')])
+def test_orders_reports_and_receipts(office, wire, receipts, end):
+    ann = folders(office, wire, receipt=True)
+    bob = folders(office, wire, 'bob', 'ann', {'receipts': receipts, 'poll': 1})
+    files = [b'%d' % n for n in range(10)]
+    for octets in files:
+        ann.put('p', octets.decode(), octets)
+    with bob:
+        wait_for(lambda: says(bob, 0, 'OK'), 'the first round')
+        ann.once()
+        office.wait_entries('bob', 0)
+    assert [octets for octets, _ in bob.take('p')] == files
+    assert ann.once().states('p') == [end] * 10 and not office.mta.entries('ann')
+
+
+def test_status(office, wire):
+    drop = folders(office, wire, to='nobody')
+    with drop:
+        wait_for(lambda: says(drop, 0, 'X400DROP OK'), 'all is well')
+        drop.put('p', 'order')
+        wait_for(lambda: says(drop, 1, 'p/failed'), 'the report')
+        drop.process.send_signal(signal.SIGSTOP)
+        edit(drop.folders / '.health', lambda h: h.update({'time-ms': h['time-ms'] - 112_000}))
+        assert says(drop, 2, 'silent since')
+        drop.kill()
+    assert says(drop, 2, 'does not run') and drop.states('p') == ['not-delivered']
+    wire.refused = range(1000)
+    drop.put('p', 'next')
+    assert drop.run('--once')[0] == 1 and says(drop, 2, wire.at) and drop.names('p/out') == ['next']
+
+
+def test_an_overdue_report_is_a_warning_until_a_person_ends_it(office, wire):
+    drop = RemoteDrop(office.mta, 'ann', {'p': office.peer.place.user('tess')}, wire.at)
+    drop.put('p', 'order')
+    assert says(drop.once(), 0, 'OK')
+    [record] = drop.folders.glob('.work/followed/*')
+    edit(record, lambda r: r['times'].update(sent='2001-01-01T00:00:00Z'))
+    os.utime(record, (1, 1))
+    assert says(drop.once().once(), 1, f'{record.name} is overdue')
+    next(drop.folders.glob('p/status/*')).unlink()
+    assert says(drop.once(), 0, 'OK')
+
+
+def test_a_refused_password_is_not_tried_again_soon(office, wire):
+    drop = folders(office, wire)
+    drop.password.write_text('wrong')
+    assert [drop.run('--once')[0] for _ in range(3)] == [1] * 3 and wire.calls == 1
+    assert says(drop, 2, 'password is wrong')
+    edit(drop.folders / '.work/denied', lambda d: d.update({'time-ms': d['time-ms'] - 901_000}))
+    assert [drop.run('--once')[0] for _ in range(2)] == [1] * 2 and wire.calls == 2
+    drop.password.write_text('secret')
+    assert says(drop.once(), 0, 'OK')
+
+
+def test_a_submission_in_doubt_is_told_and_not_repeated(office, wire):
+    drop = folders(office, wire)
+    drop.put('p', 'a', b'the first order')
+    drop.put('p', 'b')
+    wire.cuts = lambda data: b'the first order' in data
+    assert drop.run('--once')[0] == 1
+    wire.cut_at(None)
+    assert drop.once().states('p') == ['waiting', 'delivered'] and says(drop, 1, 'may or may not')
+    assert drop.let_an_hour_pass().once().states('p', 'a') == ['uncertain']
+    assert drop.names('p/failed') == ['a'] and len(office.mta.messages('bob')) == 1
+
+
+def test_tls(office):
+    def caller():
+        with pki.context(own, authority, server=True).wrap_socket(listener.accept()[0], True) as call:
+            return str(call.getpeercert()['subject'])
+
+    def attempt(**more):
+        drop.configure(provider={**drop.settings['provider'], **more})
+        return drop.run('-t')
+
+    authority = pki.Certificate(office.world.directory, 'root', pki.AUTHORITY)
+    own, ours = authority.issue('london'), authority.issue('customer')
+    office.start({office.stack: {'tls': 'required', **own.attributes()}})
+    drop = RemoteDrop(office.mta, 'ann', {'p': office.user('bob')}, f'{office.address}:{office.port}')
+    assert 'is for london' in attempt(**{'trust-anchors': str(authority.path)})[1]
+    assert attempt(**{'certificate-name': 'london'})[0] == 0
+    drop.put('p', 'order')
+    assert drop.once().states('p') == ['delivered']
+    with socket.create_server(('127.0.0.1', 0)) as listener, concurrent.futures.ThreadPoolExecutor() as pool:
+        listener.settimeout(HANGS)
+        shown = pool.submit(caller)
+        attempt(server=f'localhost:{listener.getsockname()[1]}', **ours.attributes())
+        assert 'customer' in shown.result()
+    assert attempt(tls='off')[0] == 78
+
+
+@pytest.mark.needs('minutes')
+def test_a_large_file_holds_nothing_up_and_outlasts_a_kill(office, wire):
+    ann = folders(office, wire, **{'send-as': 'file'})
+    bob, large = folders(office, wire, 'bob', 'ann', {'poll': 1}), os.urandom(24 << 20)
+    wire.bulk_may_pass.clear()
+    ann.put('p', 'large', large)
+    with ann:
+        wait_for(lambda: wire.has_met_bulk, 'it is under way')
+        ann.put('p', 'small')
+        wait_for(lambda: ann.states('p') == ['delivered'], 'the small one')
+        ann.kill()
+    wire.bulk_may_pass.set()
+    assert ann.once().states('p') == ['delivered'] * 2
+    wire.bulk_may_pass.clear()
+    ann.put('p', 'later')
+    ann.once()
+    with bob:
+        office.wait_entries('bob', 1)
+        assert [octets for octets, _ in bob.take('p')] == [ORDER] * 2
+        wire.bulk_may_pass.set()
+        office.wait_entries('bob', 0)
+        assert sanitizers.active or bob.memory_kib() < 25 << 10
+    assert [octets for octets, _ in bob.take('p')] == [large]
+
+
+@pytest.mark.needs('minutes')
+def test_a_large_file_needs_no_second_association(office, wire):
+    ann, bob = folders(office, wire, **{'send-as': 'file'}), folders(office, wire, 'bob', 'ann')
+    ann.put('p', 'large', bytes(4 << 20))
+    for drop in ann, bob:
+        wire.refused = [wire.calls + 2]
+        drop.once()
+    assert ann.states('p') == ['delivered'] and len(bob.take('p')) == 1
+
+
+def test_status_beside_x400d(office, wire):
+    drop = Drop(office.mta, 'ann', {'p': office.user('bob')})
+    assert says(drop.once(), 0, 'OK')
+    office.mta.stop()
+    assert drop.run('--once')[0] == 1 and says(drop, 2, 'x400d does not answer')
+
+
+@pytest.mark.parametrize('habit', ['rejects', 'hangs up'])
+def test_a_store_without_lengths_that_takes_one_operation_at_a_time(office, habit, request):
+    def show(*numbers):
+        store.refuse(p7.LIST, 21, tlv(0x31))
+        entries = [tlv(0x30, integer(n)) for n in numbers]
+        store.answer(p7.LIST, tlv(0x31, tlv(0xa1, tlv(0x30, *entries))) if numbers else tlv(0x31))
+
+    def give(number, invoked=None):
+        delivery = rose.read_pdu(vectors.read('p3')['p3-deliver'].tsdu).value
+        envelope = tlv(0x30, *(member.encoded() for member in delivery.members[:-1]))
+        attributes = tlv(0x31, tlv(0x30, p7.ENVELOPE, tlv(0x30, envelope)),
+                         tlv(0x30, p7.CONTENT, tlv(0x30, tlv(4, b'%d' % number))))
+        store.answer(p7.FETCH, tlv(0x31, tlv(0xa0, tlv(0x30, integer(number), attributes))), invoked)
+
+    store = ScriptedServer()
+    request.addfinalizer(store.close)
+    drop = RemoteDrop(office.start().mta, 'ann', {'p': office.user('bob')}, store.address)
+    request.addfinalizer(drop.kill)
+    drop.spawn(X400DROP, ['--once'])
+    store.accept()
+    show(1, 2)
+    first = store.expect(p7.FETCH)
+    if habit == 'rejects':
+        store.reject(p7.FETCH)
+        give(1, first)
+    else:
+        store.accept()
+        show(1, 2)
+        give(1)
+        store.answer(p7.DELETE, rose.NULL)
+    give(2)
+    store.answer(p7.DELETE, rose.NULL)
+    show()
+    store.release()
+    assert drop.wait_end() == 0 and [octets for octets, _ in drop.take('unknown')] == [b'1', b'2']
