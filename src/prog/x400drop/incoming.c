@@ -279,6 +279,7 @@ static size_t begin_batch(struct drop *d, const json_t *page, size_t first, stru
 static void take_batch(struct drop *d, struct fetch *all, size_t count)
 {
     const int64_t last = x4_json_int(all[count - 1].listed, "entry");
+    bool comes_again;
 
     d->backend->fetch(d, all, count);
     for (struct fetch *f = all; f < all + count; f++) {
@@ -288,20 +289,23 @@ static void take_batch(struct drop *d, struct fetch *all, size_t count)
             fetch_note(d, f, publish(d, key_of(f->listed).text));
     }
     d->backend->remove(d, all, count);
+    comes_again = !d->is_admitted && last > d->broken_entry;
     for (struct fetch *f = all; f < all + count; f++) {
         const int error = f->error ? failure_of(d, f) : folder_remove(d, folder_of(f->listed));
 
-        if (error)
+        if (error && comes_again)
+            fault_set(d, &d->unread, true);
+        else if (error)
             pass_over(d, error);
         else
             flow_succeeded(&d->out, clock_wall_ms());
         d->has_more |= !f->error;
         end_fetch(f);
     }
-    if (d->is_admitted || last <= d->broken_entry)
-        d->reading.after = last;
-    else
+    if (comes_again)
         d->broken_entry = last;
+    else
+        d->reading.after = last;
 }
 
 void incoming_turn(struct drop *d)

@@ -121,8 +121,7 @@ static int run(struct drop *d)
         do_round(d, &s);
         if (!d->is_admitted && !*d->unheard.text)
             observe_if_due(d, &s);
-        if (!s.is_resting)
-            health_write(d);
+        health_write(d);
         if (!d->has_more && d->line)
             d->backend->hang_up(d);
         if (!d->sending->is_busy) /* A backup must not see half of a submission. */

@@ -69,7 +69,7 @@ int setup_write(struct drop *d, const struct setup *s, const char *file)
     if (error)
         unlink(file);
     else
-        printf("the settings are in %s; after a change, try them with -t\n", file);
+        printf("written: %s and %s.password; try changes with -t\n", file, file);
     fflush(stdout);
     return error;
 }
