@@ -124,6 +124,20 @@ def test_a_submission_in_doubt_is_told_and_not_repeated(office, wire):
     assert drop.names('p/failed') == ['a'] and len(office.mta.messages('bob')) == 1
 
 
+def test_a_receipt_whose_answer_is_lost_is_told_and_not_repeated(office, wire):
+    def follows_the_receipt(data):
+        pieces.append(data)
+        return sum(status['id'].encode() in piece for piece in pieces[:-1]) == 2
+
+    ann, bob, pieces = folders(office, wire, receipt=True), folders(office, wire, 'bob', 'ann'), []
+    ann.put('p', 'order')
+    [status] = ann.once().statuses('p')
+    wire.cuts = follows_the_receipt
+    assert bob.run('--once')[0] == 1
+    wire.cut_at(None)
+    assert says(bob.once(), 1, 'p/warnings') and len(bob.take('p')) == len(office.mta.entries('ann')) == 1
+
+
 def test_tls(office):
     def caller():
         with pki.context(own, authority, server=True).wrap_socket(listener.accept()[0], True) as call:
