@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Wherever an address is asked for, the name of a recipient or an Internet address will do."""
+import json
+
 import pytest
 from harness.api import Api
 from harness.mta import CtlError
@@ -58,6 +60,11 @@ def test_what_a_text_means(mta):
     mta.wait_messages('bea', 1)
     assert mta.ctl('route', 'bob@example.com', '--from', 'Ann Smith')['mailbox'] == dn('bob')
     assert Api(mta).get('/v1/route', address='bea', originator='carol@example.org')['mailbox'] == dn('bea')
+
+    branch = f'{HERE.base} Branch'
+    mta.ctl('apply', '-', text_input=json.dumps({'objects': {
+        branch: {}, f'{branch}/cn=Recipients/cn=Bea': {'addresses': [HERE.user('beatrix')]}}}).encode())
+    assert "'bea' is the name of 2 recipients" in refusal(mta, 'route', 'bea')[1]
 
 
 def test_the_configuration_takes_internet_addresses(mta):

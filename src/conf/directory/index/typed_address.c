@@ -181,8 +181,15 @@ static struct name_search search(const struct directory *directory, const char *
                                  void (*note)(struct name_search *, const struct conf_object *))
 {
     struct name_search s = {.name = name};
-    const struct conf_object *o = NULL;
+    const struct conf_object *o = NULL, *named;
 
+    /* Nothing fits better than a whole name, and that takes only one lookup in each site. */
+    while (note == note_fit && (o = directory_next(directory, CONF_SITE, o))) {
+        if ((named = conf_find_in_site(directory, o->dn, name, NULL)))
+            note(&s, named);
+    }
+    if (s.count)
+        return s;
     while ((o = directory_next_of(directory, CONF_RECIPIENT_CLASSES, o)))
         note(&s, o);
     return s;
