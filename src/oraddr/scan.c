@@ -239,7 +239,10 @@ static int scan(struct scanner *s, bool in_label, struct scanned *out)
     while (s->pos < s->in.len) {
         uint8_t c = peek(s, 0);
 
-        if (is_quoting(s) || is_doubled(s, in_label, start)) {
+        if (ascii_is_alpha(c) || ascii_is_digit(c) || c == ' ') { /* They are never special. */
+            put(s, c);
+            s->pos++;
+        } else if (is_quoting(s) || is_doubled(s, in_label, start)) {
             put(s, peek(s, 1));
             s->pos += 2;
         } else if (is_end(s, in_label)) {

@@ -148,12 +148,13 @@ void conf_diff_print(const struct conf_diff *diff, size_t index, struct buf *out
 {
     const struct conf_diff_item *item = &diff->items[index];
     const struct conf_attribute *a = item->class_->attributes;
+    const size_t most = item->before ? SIZE_MAX : json_object_size(item->after->json);
 
     compact_json_string("{\"change\":", slice_str(directory_change_names[item->change]), out);
     compact_json_string(",\"object\":", slice_str(item->dn), out);
     compact_json_string(",\"class\":", slice_str(item->class_->name), out);
     buf_text(out, ",\"attributes\":{");
-    for (size_t i = 0, printed = 0; i < item->class_->count; i++, a++) {
+    for (size_t i = 0, printed = 0; i < item->class_->count && printed < most; i++, a++) {
         if (!conf_diff_alters(item, a->name))
             continue;
         compact_json_string(printed++ ? "," : "", slice_str(a->name), out);

@@ -228,15 +228,12 @@ const struct conf_object *directory_above(const struct directory *directory,
                                           const struct conf_object *object, enum conf_class_id id)
 {
     char dn[CONF_DN_MAX + 1];
-    size_t len = strlen(object->dn);
+    const char *end = object->dn;
 
-    assert(len <= CONF_DN_MAX);
-    memcpy(dn, object->dn, len + 1);
-    while ((len = conf_dn_parent_len(dn)) > 0) {
-        dn[len] = '\0';
-        object = directory_find(directory, dn);
-        if (object && object->class_->id == id)
-            return object;
-    }
-    return NULL;
+    for (const char *shape = conf_class(id)->shape; *shape; conf_dn_step(&shape))
+        conf_dn_step(&end);
+    assert(end - object->dn <= CONF_DN_MAX);
+    *(char *)mempcpy(dn, object->dn, (size_t)(end - object->dn)) = '\0';
+    object = *end ? directory_find(directory, dn) : NULL;
+    return object && object->class_->id == id ? object : NULL;
 }

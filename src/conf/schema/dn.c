@@ -79,15 +79,10 @@ bool conf_dn_step_fits(struct slice step, struct slice shape)
 
 struct slice conf_dn_step(const char **p)
 {
-    size_t len;
-    struct slice step;
+    const char *start = *p + (**p == '/');
 
-    if (**p == '/')
-        (*p)++;
-    len = strcspn(*p, "/");
-    step = slice_make(*p, len);
-    *p += len;
-    return step;
+    *p = strchrnul(start, '/');
+    return slice_make(start, (size_t)(*p - start));
 }
 
 bool conf_dn_has_shape(const char *dn, const char *shape)
@@ -116,7 +111,7 @@ static bool put_step(const struct conf_spot *spot, struct slice step, struct buf
     static const char *const names[] = {"/o=", "/ou=", "/cn="};
 
     for (size_t i = 0; equals && i < sizeof(names) / sizeof(names[0]); i++) {
-        if (!slice_eq_nocase(name, slice_trim(slice_str(names[i]), "/=")))
+        if (!slice_eq_nocase(name, slice_make(names[i] + 1, strlen(names[i]) - strlen("/="))))
             continue;
         if (value.len == 0 || value.len > RDN_VALUE_MAX || has_control(value)) {
             conf_error_add(

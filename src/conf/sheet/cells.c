@@ -149,8 +149,10 @@ bool sheet_read_cell(struct sheet_reader *r)
     r->has_more = end < r->rest.len && r->rest.p[end] == r->separator;
     r->rest = slice_from(r->rest, end + 1);
     tidy_in_place(&r->room, 0);
-    remove_guards(&r->room);
-    tidy_in_place(&r->room, 0); /* blanks that a guard has hidden */
+    if (slice_find(buf_view(&r->room), SLICE_LIT("'"))) {
+        remove_guards(&r->room);
+        tidy_in_place(&r->room, 0); /* blanks that a guard has hidden */
+    }
     r->text = buf_view(&r->room);
     if (memchr(r->text.p, 0, r->text.len))
         r->fault = "a NUL character is not allowed";

@@ -80,8 +80,11 @@ static int delete_delivery(struct conn *c, int64_t id)
 static int move_deliveries(struct engine_sqlite *e, const struct op_move *move)
 {
     struct conn *c = &e->writer;
-    const int rc = query_run(QUERY(c, SQL_MOVE_DELIVERIES, AS_TEXT(move->to), AS_TEXT(move->from)));
+    int rc = query_find(QUERY(c, SQL_ANY_DELIVERY, AS_TEXT(move->from)));
 
+    if (rc) /* Each new mailbox comes here, and an update of nothing costs many lookups' time. */
+        return rc == X4_ENOTFOUND ? X4_OK : rc;
+    rc = query_run(QUERY(c, SQL_MOVE_DELIVERIES, AS_TEXT(move->to), AS_TEXT(move->from)));
     quota_forget(&e->quotas);
     return rc || conn_changes(c) == 0 ? rc : numbered_follow_move(c, move);
 }

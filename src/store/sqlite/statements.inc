@@ -100,6 +100,7 @@ STATEMENT(SQL_PUT_DELIVERY, "INSERT INTO deliveries (id, object_id, {delivery})"
     " ON CONFLICT (id) DO UPDATE SET object_id = $2, {delivery:# = $#}")
 STATEMENT(SQL_DELETE_DELIVERY, "DELETE FROM deliveries WHERE id = $1")
 STATEMENT(SQL_SET_READ, "UPDATE deliveries SET seen = $1 WHERE id = $2")
+STATEMENT(SQL_ANY_DELIVERY, "SELECT 1 FROM deliveries WHERE mailbox = $1")
 STATEMENT(SQL_MOVE_DELIVERIES, "UPDATE deliveries SET mailbox = $1 WHERE mailbox = $2")
 /* The recursion jumps from name to name in the index, where DISTINCT would read every row. */
 STATEMENT(SQL_SCAN_MAILBOXES, "WITH RECURSIVE names (name, n) AS (SELECT $1, 0 UNION ALL"
