@@ -15,6 +15,7 @@
 #include "mta/retain/pin.h"
 #include "mta/routing/loop_cache.h"
 #include "mta/send/send.h"
+#include "store/read_ahead.h"
 
 #include <stdlib.h>
 
@@ -209,7 +210,7 @@ static int load_all(struct mta *mta)
     if (!error)
         error = mta_failed_opens_load(mta);
     if (!error)
-        error = store_scan_items(mta->store, load_item, &loading);
+        error = store_scan_items_ahead(mta->store, load_item, &loading);
     if (loading.lacks_memory)
         return X4_ENOMEM;
     return error && error != X4_ENOTFOUND ? error : mta_partials_load(mta);

@@ -1,7 +1,7 @@
 lib_store = static_library('store',
   'batch.c', 'checksum.c', 'commit_delay.c', 'content_buffer.c', 'fetcher.c', 'inspect.c',
    'mailbox_watch.c', 'numbered.c',
-   'record.c', 'scan.c', 'shared.c', 'sql_template.c',
+   'read_ahead.c', 'record.c', 'scan.c', 'shared.c', 'sql_template.c',
    'store.c', 'stream.c', 'txn.c', 'writer.c',
    'backup/backup.c', 'backup/restore.c', 'backup/sha256sums.c',
    'copy/copy.c', 'copy/table.c',

@@ -125,40 +125,6 @@ const struct record_shape record_one_number = {sizeof(int64_t), FIELDS({.size = 
 const struct record_shape record_one_slice = {sizeof(struct slice), FIELDS({.size = sizeof(struct slice), true})};
 /* clang-format on */
 
-/* ---- fields ---------------------------------------------------------------------------------- */
-
-struct slice record_slice(const struct record_field *field, const void *record)
-{
-    return *(const struct slice *)(const void *)((const char *)record + field->offset);
-}
-
-void record_set_slice(const struct record_field *field, void *record, struct slice value)
-{
-    memcpy((char *)record + field->offset, &value, sizeof(value));
-}
-
-int64_t record_number(const struct record_field *field, const void *record)
-{
-    const void *at = (const char *)record + field->offset;
-
-    switch (field->size) {
-    case sizeof(bool): return *(const bool *)at;
-    case sizeof(int): return *(const int *)at;
-    default: return *(const int64_t *)at;
-    }
-}
-
-void record_set_number(const struct record_field *field, void *record, int64_t value)
-{
-    void *at = (char *)record + field->offset;
-
-    switch (field->size) {
-    case sizeof(bool): *(bool *)at = value != 0; break;
-    case sizeof(int): *(int *)at = (int)value; break;
-    default: *(int64_t *)at = value;
-    }
-}
-
 /* ---- deep copies ----------------------------------------------------------------------------- */
 
 int record_copy(const struct record_shape *shape, struct arena *arena, const void *from, void *to)

@@ -62,10 +62,38 @@ extern const struct record_shape record_request;
 extern const struct record_shape record_summary; /* struct store_object_summary */
 extern const struct record_shape record_one_number, record_one_slice; /* a column by itself */
 
-struct slice record_slice(const struct record_field *field, const void *record);
-void record_set_slice(const struct record_field *field, void *record, struct slice value);
-int64_t record_number(const struct record_field *field, const void *record);
-void record_set_number(const struct record_field *field, void *record, int64_t value);
+static inline struct slice record_slice(const struct record_field *field, const void *record)
+{
+    return *(const struct slice *)(const void *)((const char *)record + field->offset);
+}
+
+static inline void record_set_slice(const struct record_field *field, void *record,
+                                    struct slice value)
+{
+    memcpy((char *)record + field->offset, &value, sizeof(value));
+}
+
+static inline int64_t record_number(const struct record_field *field, const void *record)
+{
+    const void *at = (const char *)record + field->offset;
+
+    switch (field->size) {
+    case sizeof(bool): return *(const bool *)at;
+    case sizeof(int): return *(const int *)at;
+    default: return *(const int64_t *)at;
+    }
+}
+
+static inline void record_set_number(const struct record_field *field, void *record, int64_t value)
+{
+    void *at = (char *)record + field->offset;
+
+    switch (field->size) {
+    case sizeof(bool): *(bool *)at = value != 0; break;
+    case sizeof(int): *(int *)at = (int)value; break;
+    default: *(int64_t *)at = value;
+    }
+}
 
 /* Copies the record at from to to (both of the shape's size), its octets into the arena.
  * X4_ENOMEM. */

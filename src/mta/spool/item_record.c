@@ -84,7 +84,9 @@ static BER_STRUCT_TYPE(history_type, "Past", BER_SEQUENCE, BER_T_SEQUENCE, struc
 
 static uint32_t index_at(struct slice octets, size_t i)
 {
-    return (uint32_t)slice_big_endian(slice_sub(octets, i * INDEX_OCTETS, INDEX_OCTETS));
+    const uint8_t *p = octets.p + i * INDEX_OCTETS;
+
+    return (uint32_t)p[0] << 24 | (uint32_t)p[1] << 16 | (uint32_t)p[2] << 8 | p[3];
 }
 
 size_t mta_recipients_at(struct slice octets, size_t n)

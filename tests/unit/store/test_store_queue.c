@@ -2,6 +2,7 @@
 /* The contract of store.h on items and deliveries, over every engine. */
 #include "fixture.h"
 #include "store/deliver.h"
+#include "store/read_ahead.h"
 
 /* ---- items ----------------------------------------------------------------------------------- */
 
@@ -99,6 +100,46 @@ static void large_content_goes_with_its_object(void **state)
 static bool see_item(void *ctx, const struct store_queued *queued)
 {
     return see(ctx, "%lld ", (long long)queued->item.id);
+}
+
+enum { LONG_ITEMS = 40, RECIPIENTS_OCTETS = 60001 }; /* They fill more than two portions. */
+
+static bool see_long_item(void *ctx, const struct store_queued *queued)
+{
+    static uint8_t expected[RECIPIENTS_OCTETS];
+    struct seen *seen = ctx;
+
+    fill_pattern(expected, sizeof(expected), seen->count);
+    assert_int_equal(queued->item.id, 2 + seen->count);
+    assert_int_equal(queued->object.content_len, 1);
+    assert_slice(queued->item.queue, "/cn=out");
+    assert_true(slice_eq(queued->item.recipients, slice_make(expected, sizeof(expected))));
+    return ++seen->count != seen->stop_after;
+}
+
+static void reading_ahead_gives_each_item_once_and_in_order(void **state)
+{
+    static uint8_t recipients[RECIPIENTS_OCTETS];
+    struct fixture *f = *state;
+    const struct store_object object = make_object(f, 1, "x");
+    struct seen all = {.stop_after = 0}, two = {.stop_after = 2};
+    struct store_txn *txn = store_begin(f->store);
+
+    assert_int_equal(store_scan_items_ahead(f->store, see_long_item, &all), X4_OK);
+    assert_int_equal(all.count, 0);
+    store_put_object(txn, &object);
+    for (unsigned n = 0; n < LONG_ITEMS; n++) {
+        struct store_item item = make_item(2 + n, 1);
+
+        fill_pattern(recipients, sizeof(recipients), n);
+        item.recipients = slice_make(recipients, sizeof(recipients));
+        store_put_item(txn, &item);
+    }
+    assert_int_equal(commit_wait(f, &txn), X4_OK);
+    assert_int_equal(store_scan_items_ahead(f->store, see_long_item, &all), X4_OK);
+    assert_int_equal(all.count, LONG_ITEMS);
+    assert_int_equal(store_scan_items_ahead(f->store, see_long_item, &two), X4_OK);
+    assert_int_equal(two.count, 2);
 }
 
 static void scan_goes_by_id(void **state)
@@ -264,6 +305,7 @@ int main(void)
         CASE(deleting_twice_is_no_error),
         CASE(large_content_goes_with_its_object),
         CASE(scan_goes_by_id),
+        CASE(reading_ahead_gives_each_item_once_and_in_order),
         CASE(changed_object_keeps_its_content_and_its_items_follow),
         CASE(scans_and_reads_nest),
         CASE(mailboxes_are_apart),
