@@ -711,6 +711,11 @@ EVENT(DROP_REPEATED, 20808, INFO, X400,
       "{mts-id}: has come again, and is not put into {partner}/in a second time", "")
 EVENT(DROP_NOT_NOTIFIED, 20810, WARNING, X400, "{mts-id}: has arrived from {partner}, but {detail}",
       "Tell the partner, who may wait for it, and delete the file in the folder warnings.")
+EVENT(DROP_HELD, 20830, WARNING, X400, "{partner}/out/{file} is not sent: {detail}",
+      "Let its program complete or replace the file, or delete it. The settings check and edi-ids say what may leave.")
+EVENT(DROP_MISCOUNTED, 20831, WARNING, X400,
+      "{partner}/out/{file} was taken although its trailer has a wrong count or reference",
+      "The partner may reject it. Mend the program that wrote it; with check: counts such files stay.")
 
 /* ---- air navigation ---------------------------------------------------------------------------- */
 

@@ -26,7 +26,7 @@ static const struct edi_segment {
     uint8_t number;                 /* the place of a trailer's count, or of a count of octets */
     uint8_t field[EDI_FIELD_COUNT]; /* in the order of enum edi_field */
 } segments[] = {
-    {EDI_EDIFACT, "UNB", HEADER, .field = {11, 12, 21, 22, 31, 32, 41, 42, 51, 71, 111}},
+    {EDI_EDIFACT, "UNB", HEADER, .field = {11, 12, 21, 22, 31, 32, 51, 111}},
     {EDI_EDIFACT, "UNG", GROUP},
     {EDI_EDIFACT, "UNH", MESSAGE, .field = {[EDI_TYPE] = 21}},
     {EDI_EDIFACT, "UNT", MESSAGE_END},
@@ -34,16 +34,16 @@ static const struct edi_segment {
     {EDI_EDIFACT, "UNP", MESSAGE}, /* It ends a package, which UNZ counts like a message. */
     {EDI_EDIFACT, "USD", OCTETS_BEHIND, 11},
     {EDI_EDIFACT, "UNZ", TRAILER, 11, {[EDI_REFERENCE] = 21}},
-    {EDI_EDIFACT, "UIB", HEADER, .field = {11, 12, 61, 62, 71, 72, 81, 82, 21, 0, 101}},
+    {EDI_EDIFACT, "UIB", HEADER, .field = {11, 12, 61, 62, 71, 72, 21, 101}},
     {EDI_EDIFACT, "UIH", MESSAGE, .field = {[EDI_TYPE] = 11}},
     {EDI_EDIFACT, "UIZ", TRAILER},
-    {EDI_X12, "ISA", HEADER, .field = {0, 121, 61, 51, 81, 71, 91, 101, 131, 0, 151}},
+    {EDI_X12, "ISA", HEADER, .field = {0, 121, 61, 51, 81, 71, 131, 151}},
     {EDI_X12, "GS", GROUP},
     {EDI_X12, "ST", MESSAGE, .field = {[EDI_TYPE] = 11}},
     {EDI_X12, "BIN", OCTETS_INSIDE, 11},
     {EDI_X12, "BDS", OCTETS_INSIDE, 21},
     {EDI_X12, "IEA", TRAILER, 11, {[EDI_REFERENCE] = 21}},
-    {EDI_TRADACOMS, "STX", HEADER, .field = {11, 12, 21, 0, 31, 0, 41, 42, 51, 71}},
+    {EDI_TRADACOMS, "STX", HEADER, .field = {11, 12, 21, 0, 31, 0, 51}},
     {EDI_TRADACOMS, "MHD", MESSAGE, .field = {[EDI_TYPE] = 21}},
     {EDI_TRADACOMS, "END", TRAILER, 11},
 };
@@ -65,9 +65,17 @@ static bool is_in(const struct edi_scan *s, enum role role)
     return s->open.segment && s->open.segment->role == role;
 }
 
-static bool recent_is(const struct edi_scan *s, const char tag[TAG_LEN])
+static bool recent_is(const struct edi_scan *s, unsigned back, const char tag[TAG_LEN])
 {
-    return (s->recent & 0xffffff) == slice_big_endian(slice_make(tag, TAG_LEN));
+    return (s->recent >> 8 * back & 0xffffff) == slice_big_endian(slice_make(tag, TAG_LEN));
+}
+
+/* Trailers often leave out the zeros that fill the header's reference. */
+static bool repeats_reference(const struct edi_scan *s)
+{
+    const char *wanted = s->open.header.field[EDI_REFERENCE];
+
+    return strcmp(wanted + strspn(wanted, "0"), s->value + strspn(s->value, "0")) == 0;
 }
 
 static void take_tag(struct edi_scan *s, const char *tag)
@@ -93,7 +101,7 @@ static void take_value(struct edi_scan *s, uint64_t place)
         o->binary = number;
     for (size_t i = 0; i < EDI_FIELD_COUNT; i++) {
         if (place == o->segment->field[i] && is_in(s, TRAILER))
-            o->is_miscounted |= strcmp(o->header.field[i], s->value) != 0;
+            o->is_miscounted |= !repeats_reference(s);
         else if (place == o->segment->field[i] && !*o->header.field[i])
             memcpy(o->header.field[i], s->value, s->len);
     }
@@ -144,9 +152,24 @@ static void end_element(struct edi_scan *s)
         s->state = BINARY;
 }
 
+/* Some writers of EDIFACT end segments with line ends and do not declare it, and some put lines
+ * that are no messages between header and trailer. Either shows by a tag at the start of a line. */
+static void supply_terminator(struct edi_scan *s)
+{
+    const char tag[] = {'U', 'N', (char)s->recent};
+
+    if (is_in(s, HEADER) && (recent_is(s, 0, "UNH") || recent_is(s, 0, "UNG")))
+        s->open.terminator = '\n';
+    else if (s->open.segment || !recent_is(s, 0, "UNZ"))
+        return;
+    s->len -= TAG_LEN;
+    end_segment(s);
+    memcpy(s->value, tag, TAG_LEN);
+    s->len = TAG_LEN;
+}
+
 static void in_segment(struct edi_scan *s, uint8_t c)
 {
-    static const char *const headers[] = {"", "UNB", "ISA", "STX"};
     struct edi_open_interchange *o = &s->open;
     const int tag_mark = o->header.standard == EDI_TRADACOMS ? '=' : o->element_mark;
     const int mark = o->is_released ? NONE - 1 : c;
@@ -154,19 +177,25 @@ static void in_segment(struct edi_scan *s, uint8_t c)
     if (c == '\n' && o->terminator != c)
         return;
     o->is_released = mark == o->release;
-    if (mark == tag_mark && (o->element || s->len > TAG_LEN))
-        o->may_hide_header |= recent_is(s, headers[o->header.standard]);
-    if (o->terminator == NONE && o->element == ISA_ELEMENTS)
+    if (mark == tag_mark && s->len >= TAG_LEN && (o->element || s->len > TAG_LEN) && !o->messages &&
+        recent_is(s, 1, "\nUN"))
+        supply_terminator(s);
+    if ((uint8_t)(s->recent >> 8) == tag_mark && o->has_header && !is_in(s, HEADER))
+        o->may_hide_header |= recent_is(s, 2, "UNB") || recent_is(s, 2, "STX") ||
+                              (recent_is(s, 2, "ISA") && (uint8_t)s->recent == '0');
+    if (o->terminator == NONE && o->element == ISA_ELEMENTS) {
+        o->component_mark = ascii_is_alpha(c) || ascii_is_digit(c) || c == ' ' ? NONE : c;
         s->state = ISA_END;
-    else if (mark == o->terminator)
+    } else if (mark == o->terminator) {
         end_segment(s);
-    else if (mark == (o->element ? o->element_mark : tag_mark))
+    } else if (mark == (o->element ? o->element_mark : tag_mark)) {
         end_element(s);
-    else if (mark == o->component_mark)
+    } else if (mark == o->component_mark) {
         end_component(s);
-    else if (!o->is_released && s->len < EDI_VALUE_SIZE - 1 &&
-             (s->len || (o->element ? c != ' ' : ascii_is_alpha(c))))
+    } else if (!o->is_released && s->len < EDI_VALUE_SIZE - 1 &&
+               (s->len || (o->element ? c != ' ' : ascii_is_alpha(c)))) {
         s->value[s->len++] = (char)c;
+    }
 }
 
 /* X12's terminator is what follows the last element of ISA. Elements are counted in place of
@@ -219,7 +248,6 @@ static bool is_padding(const struct edi_scan *s, uint8_t c)
 static void outside(struct edi_scan *s, uint8_t c)
 {
     const bool is_una = slice_has_prefix(slice_make(s->value, s->len), "UNA");
-    struct slice head;
 
     if ((!s->len && is_padding(s, c)) || (c == '\n' && (is_una || s->has_ended_one)) ||
         (is_una && s->len == UNA_LEN && !ascii_is_alpha(c)))
@@ -227,10 +255,9 @@ static void outside(struct edi_scan *s, uint8_t c)
     if (is_una && s->len == UNA_LEN - 1 && c == 'U') /* As with ISA, it was a line end. */
         s->value[s->len++] = '\n';
     s->value[s->len++] = (char)c;
-    head = slice_make(s->value, s->len);
-    if (ipm_begins_interchange(head)) {
+    if (ipm_begins_interchange(slice_make(s->value, s->len))) {
         begin_interchange(s);
-    } else if (!ipm_may_begin_interchange(head)) {
+    } else if (!ipm_may_begin_interchange(slice_make(s->value, s->len))) {
         s->state = s->has_ended_one ? REMARK : NO_EDI;
         s->len = 0;
     }
@@ -283,8 +310,9 @@ enum edi_verdict edi_scan_verdict(const struct edi_scan *scan)
     struct edi_scan s = *scan;
 
     /* The last line of a file often has no end. Its reference then shows that it is all there. */
+    s.value[s.len] = '\0';
     if (is_in(&s, TRAILER) && s.open.terminator == '\n' && s.open.element == 2 &&
-        slice_eq(slice_make(s.value, s.len), slice_str(s.open.header.field[EDI_REFERENCE])))
+        (s.open.component || (s.len && repeats_reference(&s))))
         end_segment(&s);
     if (s.state == NO_EDI || !s.offset)
         return EDI_OTHER;

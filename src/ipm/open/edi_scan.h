@@ -15,12 +15,9 @@ enum edi_field {
     EDI_SENDER_QUALIFIER,
     EDI_RECIPIENT,
     EDI_RECIPIENT_QUALIFIER,
-    EDI_DATE,
-    EDI_TIME,
-    EDI_REFERENCE,   /* the control reference */
-    EDI_APPLICATION, /* the application reference */
-    EDI_TEST,        /* See edi_is_test(). */
-    EDI_TYPE,        /* of the first message: ORDERS, 850 or ORDHDR */
+    EDI_REFERENCE, /* the control reference */
+    EDI_TEST,      /* See edi_is_test(). */
+    EDI_TYPE,      /* of the first message: ORDERS, 850 or ORDHDR */
     EDI_FIELD_COUNT,
 };
 
@@ -48,7 +45,7 @@ struct edi_scan {
 
     int state;
     uint8_t utf16, previous; /* the first octet of the byte order mark, and of a code unit */
-    uint32_t recent;         /* the last four characters */
+    uint64_t recent;         /* the last eight characters */
     bool has_ended_one, is_miscounted;
     char value[EDI_VALUE_SIZE]; /* the beginning, tag or component that is being read */
     size_t len;

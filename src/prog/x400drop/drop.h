@@ -42,7 +42,7 @@ struct partner {
     const char *name; /* also that of its folder */
     struct conf_object settings;
     struct or_address *addresses;
-    size_t address_count; /* 0 for the folder of unknown senders, which has only "in" */
+    size_t address_count; /* 0 for the folder of unknown senders */
     json_t *typed;        /* the addresses as the file has them, which may be eight letters */
     const char *unmapped; /* the first of them, if it is letters that stand for nothing now */
     json_t *watched;      /* pick.c: the files in "out", and since when they have not changed */
@@ -72,6 +72,7 @@ struct drop {
     struct conf_object settings;
     struct partner *partners; /* The last one stands for unknown senders. */
     size_t partner_count;
+    json_t *edi_ids; /* the index of a partner under each of its edi-ids; NULL: nobody has any. */
     struct arena lasting;
     struct arena scratch; /* is emptied before each file and each entry */
     struct log *log;

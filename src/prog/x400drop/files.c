@@ -3,6 +3,7 @@
 #include "prog/x400drop/files.h"
 
 #include "base/ascii.h"
+#include "base/words.h"
 #include "file/durable.h"
 #include "text/utf8.h"
 
@@ -43,6 +44,12 @@ struct path plain_name(const char *name)
             rest = slice_from(rest, rest.len - ENDING_MAX);
     }
     return plain;
+}
+
+bool name_ends_in(const char *name, const char *ending)
+{
+    return ending && strlen(name) >= strlen(ending) &&
+           strcasecmp(name + strlen(name) - strlen(ending), ending) == 0;
 }
 
 struct path new_id(void)
@@ -168,6 +175,26 @@ int file_move(struct drop *d, struct path from, struct path to)
     return rename_and_flush(d, from, to, true);
 }
 
+int file_check_absent(struct drop *d, struct path path)
+{
+    struct stat about;
+    const int error = file_stat(d, path, &about);
+
+    if (!error)
+        return drop_fail(d, X4_EEXIST, "cannot make %s: another file has that name", path.text);
+    return error == X4_ENOTFOUND ? X4_OK : error;
+}
+
+int file_move_new(struct drop *d, struct path from, struct path to)
+{
+    int error = file_check_absent(d, from);
+
+    if (error != X4_EEXIST)
+        return error;
+    error = file_check_absent(d, to);
+    return error ? error : file_move(d, from, to);
+}
+
 struct path file_version(const struct stat *about)
 {
     return path_of("%lld %lld.%09ld", (long long)about->st_size, (long long)about->st_mtim.tv_sec,
@@ -257,6 +284,7 @@ int folder_make(struct drop *d, struct path path, mode_t mode)
 
 int folder_each(struct drop *d, struct path path, folder_visit_fn *visit, void *ctx)
 {
+    const bool with_hidden = name_ends_in(path.text, "/out");
     const int fd = file_open(d, path, O_RDONLY | O_DIRECTORY);
     DIR *folder = fd < 0 ? NULL : fdopendir(fd);
     int error = X4_OK;
@@ -272,7 +300,7 @@ int folder_each(struct drop *d, struct path path, folder_visit_fn *visit, void *
             break;
         if (!entry)
             error = fail_at(d, "list", path.text);
-        else if (*entry->d_name != '.')
+        else if (with_hidden ? words_index(".|..", entry->d_name) < 0 : *entry->d_name != '.')
             error = visit(d, fd, entry->d_name, ctx);
     }
     closedir(folder);
@@ -310,7 +338,7 @@ int folder_check_empty(struct drop *d, struct path path)
 int folders_make_for(struct drop *d, const char *partner, bool sends)
 {
     static const char *const names[] = {"in", "out", "status", "failed"};
-    const size_t count = sends ? sizeof(names) / sizeof(*names) : 1;
+    const size_t count = sends ? sizeof(names) / sizeof(*names) : d->edi_ids ? 2 : 1;
     int error = folder_make(d, path_of("%s", partner), 0750);
 
     for (size_t i = 0; !error && i < count; i++)

@@ -29,6 +29,8 @@ struct path path_of(const char *format, ...) __attribute__((format(printf, 1, 2)
 /* Makes a name from outside harmless to file systems, shells and careless scripts. The result has
  * 1 to 128 letters, digits, '.', '-' and '_', and begins with neither '.' nor '-'. */
 struct path plain_name(const char *name);
+/* Ignores case. No name ends in NULL. */
+bool name_ends_in(const char *name, const char *ending);
 /* Returns 16 letters and digits that nobody can guess, and that sort by the time. */
 struct path new_id(void);
 
@@ -36,12 +38,13 @@ struct path new_id(void);
 int folders_find(struct drop *d);
 /* Opens drop.root, keeps other processes out, and makes the folders that are missing. */
 int folders_open(struct drop *d);
-/* Makes those of one partner: "in", and the others too if files are sent to it. */
+/* Makes those of one partner: "in", and the others too if files are sent to it. The stand-in for
+ * unknown senders has "out" if partners have edi-ids. */
 int folders_make_for(struct drop *d, const char *partner, bool sends);
 int folder_make(struct drop *d, struct path path, mode_t mode);
 /* Removes a folder with the files in it. It need not exist. */
 int folder_remove(struct drop *d, struct path path);
-/* Calls visit() for each name that does not begin with a dot, until it returns an error. */
+/* Calls visit() for each name until it returns an error. Hidden ones count only in "out". */
 typedef int folder_visit_fn(struct drop *d, int folder, const char *name, void *ctx);
 int folder_each(struct drop *d, struct path path, folder_visit_fn *visit, void *ctx);
 /* Returns X4_EEXIST, with a sentence that names the file, if the folder has any. */
@@ -58,5 +61,9 @@ int file_save(struct drop *d, struct path path, const struct ipm_source *octets)
 int file_save_json(struct drop *d, struct path path, const json_t *value);
 int file_load_json(struct drop *d, struct path path, json_t **out);
 int file_move(struct drop *d, struct path from, struct path to);
+/* X4_EEXIST: something has that name. It stands in for RENAME_NOREPLACE, which NFS lacks. */
+int file_check_absent(struct drop *d, struct path path);
+/* Replaces nothing. It is no error if the file has gone already. */
+int file_move_new(struct drop *d, struct path from, struct path to);
 /* The file need not exist. It may be back after a power failure. */
 int file_remove(struct drop *d, struct path path);

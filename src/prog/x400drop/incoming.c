@@ -5,6 +5,7 @@
  * delivered. Instead all files of an entry are written to a folder that one rename puts into
  * ARRIVED. From then on the entry is never unpacked again, and a file that is no longer in that
  * folder has been delivered. The folder is removed only after the entry. */
+#include "prog/x400drop/in_names.h"
 #include "prog/x400drop/lane.h"
 #include "prog/x400drop/notification.h"
 #include "prog/x400drop/repetition.h"
@@ -133,36 +134,25 @@ static int take_fetched(struct drop *d, struct fetch *f)
 
 /* ---- from ARRIVED to "in" -------------------------------------------------------------------- */
 
-/* The description goes first, so that it is there for whoever sees the file. What was delivered
+/* What was delivered
  * before the folders were restored, or was queued at their backup, may have been in "in" already,
  * so a person must decide. */
 static int publish_file(struct drop *d, const char *key, const json_t *manifest, const char *name)
 {
-    static const char *const endings[] = {".json", ""};
     const char *partner = x4_json_text_or(manifest, "partner", "");
     const int64_t submitted_ms = x4_json_int(manifest, "submitted-ms");
     const bool is_old = strcmp(key, key_at(d->restored_ms, 0).text) < 0 ||
                         (submitted_ms > 0 && submitted_ms < d->queued_ms);
     const struct path to = path_of("%s/%s", partner, is_old ? "restored-in" : "in");
+    bool has_appeared = false;
+    int error = is_old ? folder_make(d, to, 0770) : X4_OK;
 
-    for (size_t i = 0; i < sizeof(endings) / sizeof(*endings); i++) {
-        const struct path from = path_of(ARRIVED "/%s/%s%s", key, name, endings[i]);
-        struct stat about;
-        int error = file_stat(d, from, &about);
-
-        if (error == X4_ENOTFOUND)
-            continue;
-        if (!error && is_old)
-            error = folder_make(d, to, 0770);
-        if (!error)
-            error = file_move(d, from, path_of("%s/%s%s", to.text, name, endings[i]));
-        if (error)
-            return error;
-        if (!*endings[i])
-            LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_ARRIVED, EV_STR("partner", partner),
-                      EV_STR("file", name), EV_STR("mts-id", x4_json_text(manifest, "mts-id")));
-    }
-    return X4_OK;
+    if (!error)
+        error = in_name_publish(d, path_of(ARRIVED "/%s", key), to, name, &has_appeared);
+    if (has_appeared)
+        LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_ARRIVED, EV_STR("partner", partner),
+                  EV_STR("file", name), EV_STR("mts-id", x4_json_text(manifest, "mts-id")));
+    return error;
 }
 
 static int publish(struct drop *d, const char *key)

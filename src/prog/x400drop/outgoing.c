@@ -304,7 +304,7 @@ void outgoing_turn(struct drop *d, struct partner *partner)
     }
     if (!error)
         error = partner_check_address(d, partner);
-    if (!error && sends)
+    if (!error && (sends || d->edi_ids))
         error = pick_files(d, partner, take);
     fault_set(d, &partner->stuck, error);
     if (error)

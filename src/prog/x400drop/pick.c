@@ -1,25 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Decides when a file in "out" is complete. Its name must not be a temporary one, it must have
- * rested for a while, and nobody may have it open for writing. The rest is measured by watching the
- * file, because its own times may have been copied, or come from another machine's clock. */
+ * rested for a while, nobody may have it open for writing, and an interchange must have its end.
+ * The rest is measured by watching the file, because its own times may have been copied, or come
+ * from another machine's clock. */
 #include "prog/x400drop/pick.h"
 
 #include "base/words.h"
 #include "file/durable.h"
 #include "prog/x400drop/lane.h"
 
-#include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <linux/magic.h>
 #include <stdlib.h>
 #include <sys/vfs.h>
 #include <unistd.h>
 
-enum {
-    WATCHED_MAX = 100000, /* Further files wait until some of these have gone. */
-    OPEN_TOO_LONG_MS = 15 * 60 * 1000,
-};
+enum { WATCHED_MAX = 100000 }; /* Further files wait until some of these have gone. */
 
 struct candidate {
     const char *name; /* a key of partner.watched */
@@ -29,8 +27,10 @@ struct candidate {
 struct survey {
     int64_t now_ms; /* one time for all, so that files that came together are ready together */
     struct partner *partner;
-    json_t *watched; /* becomes partner.watched: {state, since-ms} by name */
+    pick_fn *take;
+    json_t *watched; /* becomes partner.watched; see remember() */
     struct buf candidates;
+    bool is_scanning;      /* A large file has been read in part. */
     struct path complaint; /* about the first file that cannot be taken */
 };
 
@@ -55,9 +55,54 @@ enum writers writers_of(int fd)
     return NO_WRITER;
 }
 
-static bool is_temporary(const char *name)
+static bool fits_any(const struct drop *d, const char *setting, const char *name)
 {
-    return words_index(".tmp|.part|.filepart", strrchr(name, '.')) >= 0;
+    for (size_t i = 0; i < conf_count(&d->settings, setting); i++) {
+        if (fnmatch(conf_item(&d->settings, setting, i), name, FNM_CASEFOLD) == 0)
+            return true;
+    }
+    return false;
+}
+
+static const char *objection_to_name(const struct drop *d, const char *name)
+{
+    if (*name == '.' || name_ends_in(name, "~") ||
+        words_index(".tmp|.temp|.part|.partial|.filepart|.crdownload|.uploading",
+                    strrchr(name, '.')) >= 0)
+        return "its name is a hidden or temporary one";
+    if (name_ends_in(name, conf_str(&d->settings, "out-marker")))
+        return "it is a marker without its file";
+    if (!fits_any(d, "take", name) || fits_any(d, "ignore", name))
+        return "the setting take or ignore excludes its name";
+    return NULL;
+}
+
+/* Just before a file is taken, its marker is moved to this name, which fits no other file. So a
+ * crash leaves neither the file without a marker, nor a marker for the next file of that name. */
+static struct path claim_of(const struct stat *about)
+{
+    return path_of(WORK "/marker %llu %s", (unsigned long long)about->st_ino,
+                   file_version(about).text);
+}
+
+static bool lacks_marker(struct drop *d, int folder, const char *name, const struct stat *about)
+{
+    const char *ending = conf_str(&d->settings, "out-marker");
+    struct stat marker;
+
+    return ending && file_stat(d, claim_of(about), &marker) &&
+           (fstatat(folder, path_of("%s%s", name, ending).text, &marker, AT_SYMLINK_NOFOLLOW) ||
+            !S_ISREG(marker.st_mode));
+}
+
+static bool marks_a_file(const struct drop *d, int folder, const char *name)
+{
+    const char *ending = conf_str(&d->settings, "out-marker");
+    struct stat about;
+
+    return name_ends_in(name, ending) &&
+           !fstatat(folder, path_of("%.*s", (int)(strlen(name) - strlen(ending)), name).text,
+                    &about, AT_SYMLINK_NOFOLLOW);
 }
 
 /* This changes whenever the file is written, replaced, linked or given other permissions. */
@@ -67,42 +112,71 @@ static struct path state_of(const struct stat *about)
                    (long long)about->st_ctim.tv_sec, about->st_ctim.tv_nsec);
 }
 
-static bool has_rested(struct drop *d, const struct survey *s, const json_t *seen,
-                       const char *setting)
-{
-    const int64_t due_ms =
-        x4_json_int(seen, "since-ms") + conf_int(&d->settings, setting) * SECOND_MS;
-
-    if (s->now_ms >= due_ms)
-        return true;
-    d->has_unsettled = true;
-    return false;
-}
-
 static void complain(struct survey *s, const char *name, const char *what)
 {
     if (!*s->complaint.text)
         s->complaint = path_of("a file is not sent, %s/out/%s: %s", s->partner->name, name, what);
 }
 
+static void complain_if_old(struct drop *d, struct survey *s, const char *name, const char *what)
+{
+    const int64_t came_ms = x4_json_int(json_object_get(s->watched, name), "came-ms");
+
+    if (s->now_ms - came_ms >= conf_int(&d->settings, "out-alarm") * SECOND_MS)
+        complain(s, name, what);
+}
+
+static bool has_rested(struct drop *d, struct survey *s, const char *name, const char *setting)
+{
+    const json_t *seen = json_object_get(s->watched, name);
+
+    if (s->now_ms >= x4_json_int(seen, "since-ms") + conf_int(&d->settings, setting) * SECOND_MS)
+        return true;
+    if (x4_json_flag(seen, "has-changed"))
+        complain_if_old(d, s, name, "it is still being written");
+    d->has_unsettled = true;
+    return false;
+}
+
+/* All that is known of a file is forgotten when it changes, except its age. That begins at the last
+ * change of its inode, so that it outlasts our restarts. */
+static json_t *remember(struct survey *s, const char *name, const struct stat *about)
+{
+    json_t *seen = json_object_get(s->partner->watched, name);
+    const int64_t age_ms = clock_wall_ms() - about->st_ctime * SECOND_MS;
+    const json_int_t came_ms = json_object_size(seen) ? x4_json_int(seen, "came-ms")
+                                                      : s->now_ms - (age_ms > 0 ? age_ms : 0);
+
+    if (x4_json_text_is(seen, "state", state_of(about).text))
+        json_incref(seen);
+    else
+        seen =
+            json_pack("{s:I, s:s, s:I, s:b}", "came-ms", came_ms, "state", state_of(about).text,
+                      "since-ms", (json_int_t)s->now_ms, "has-changed", json_object_size(seen) > 0);
+    return json_object_set_new_nocheck(s->watched, name, seen) ? NULL : seen;
+}
+
 /* Links are not sent, because they can lead to files that only x400drop may read. */
 static int watch(struct drop *d, int folder, const char *name, void *survey)
 {
     struct survey *s = survey;
-    json_t *seen = json_object_get(s->partner->watched, name);
+    const char *objection = objection_to_name(d, name);
+    const json_t *seen;
     struct stat about;
 
-    if (is_temporary(name) || json_object_size(s->watched) == WATCHED_MAX ||
-        fstatat(folder, name, &about, AT_SYMLINK_NOFOLLOW))
+    /* Files that are never sent must leave room for the others. */
+    if (json_object_size(s->watched) >= (objection ? WATCHED_MAX / 2 : WATCHED_MAX) ||
+        marks_a_file(d, folder, name) || fstatat(folder, name, &about, AT_SYMLINK_NOFOLLOW))
         return X4_OK;
-    if (x4_json_text_is(seen, "state", state_of(&about).text))
-        json_incref(seen);
-    else
-        seen = json_pack("{s:s, s:I}", "state", state_of(&about).text, "since-ms",
-                         (json_int_t)s->now_ms);
-    if (json_object_set_new_nocheck(s->watched, name, seen))
+    seen = remember(s, name, &about);
+    if (!seen)
         return drop_fail(d, X4_ENOMEM, "out of memory");
-    if (!has_rested(d, s, seen, "settle"))
+    objection = x4_json_text_or(seen, "objection", objection);
+    if (!objection && S_ISREG(about.st_mode) && lacks_marker(d, folder, name, &about))
+        objection = "its marker is missing";
+    if (objection)
+        complain_if_old(d, s, name, objection);
+    if (objection || !has_rested(d, s, name, "settle"))
         return X4_OK;
     if (!S_ISREG(about.st_mode)) {
         complain(s, name,
@@ -120,11 +194,10 @@ static int watch(struct drop *d, int folder, const char *name, void *survey)
 
 static bool is_complete(struct drop *d, struct survey *s, const char *name, int fd)
 {
-    const json_t *seen = json_object_get(s->watched, name);
     const enum writers writers = writers_of(fd);
 
-    if (writers == SOME_WRITER && s->now_ms - x4_json_int(seen, "since-ms") > OPEN_TOO_LONG_MS)
-        complain(s, name, "a program keeps it open for writing");
+    if (writers == SOME_WRITER)
+        complain_if_old(d, s, name, "a program keeps it open for writing");
     if (writers != WRITERS_UNSEEN)
         return writers == NO_WRITER;
     if (!d->has_warned_of_unseen_writers)
@@ -132,21 +205,85 @@ static bool is_complete(struct drop *d, struct survey *s, const char *name, int 
                   EV_STR("partner", s->partner->name), EV_STR("file", name),
                   EV_INT("seconds", conf_int(&d->settings, "settle-unseen")));
     d->has_warned_of_unseen_writers = true;
-    return has_rested(d, s, seen, "settle-unseen");
+    return has_rested(d, s, name, "settle-unseen");
 }
 
 /* A large file stays in "out" until the one before it has gone. */
-static bool awaits_lane(struct drop *d, int fd)
+static bool awaits_lane(struct drop *d, const struct survey *s, int fd)
 {
     struct stat about;
 
-    return !lane_is_free(d->sending) && !fstat(fd, &about) &&
+    return (s->is_scanning || !lane_is_free(d->sending)) && !fstat(fd, &about) &&
            lane_is_for(d, d->sending, about.st_size);
 }
 
-static int offer(struct drop *d, struct survey *s, const char *name, pick_fn *take)
+/* A large file is read over several turns. Between them its scan, which owns no memory, is kept as
+ * a string of octets. An objection is kept too, so that a held file is read only once. */
+static bool passes_scan(struct drop *d, struct survey *s, const char *name, int fd,
+                        struct edi_scan *scan)
+{
+    json_t *seen = json_object_get(s->watched, name);
+    const char *begun = json_string_value(json_object_get(seen, "scan"));
+    const struct ipm_source file = descriptor_source(&fd, (uint64_t)lseek(fd, 0, SEEK_END));
+    struct path objection;
+    int error;
+
+    if (begun)
+        memcpy(scan, begun, sizeof(*scan));
+    error =
+        edi_scan_source(scan, &file, conf_bool(&d->settings, "overtake") ? DROP_LARGE : file.len);
+    s->is_scanning |= error == X4_EAGAIN;
+    d->has_more |= s->is_scanning;
+    if (error == X4_EAGAIN)
+        json_object_set_new(seen, "scan", json_stringn_nocheck((const char *)scan, sizeof(*scan)));
+    else if (error)
+        complain(s, name, "it cannot be read");
+    objection = envelope_objection(d, s->partner, scan);
+    if (error || !*objection.text)
+        return !error;
+    LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_HELD, EV_STR("partner", s->partner->name),
+              EV_STR("file", name), EV_STR("detail", objection.text));
+    json_object_set_new(seen, "objection", json_string(objection.text));
+    complain_if_old(d, s, name, objection.text);
+    return false;
+}
+
+/* A file in the common "out" only moves to that of its partner, and waits for its turn there. */
+static int hand_over(struct drop *d, struct survey *s, const char *name, const struct stat *about,
+                     const struct edi_scan *scan)
+{
+    const struct path path = path_of("%s/out/%s", s->partner->name, name);
+    const struct partner *recipient = envelope_recipient(d, &scan->first);
+    const char *marker = conf_str(&d->settings, "out-marker");
+    struct stat left;
+    int error = marker ? file_move(d, path_of("%s%s", path.text, marker), claim_of(about)) : X4_OK;
+
+    if (error && error != X4_ENOTFOUND)
+        return error;
+    if (recipient && recipient != s->partner) {
+        error = file_move_new(d, path, path_of("%s/out/%s", recipient->name, name));
+        d->has_more |= !error;
+        if (error == X4_EEXIST)
+            complain_if_old(d, s, name, "its partner has another file of that name to send");
+        else
+            json_object_clear(json_object_get(s->watched, name));
+        return error == X4_EEXIST ? X4_OK : error;
+    }
+    error = s->take(d, s->partner, name, about);
+    if (!fstatat(d->root, path.text, &left, AT_SYMLINK_NOFOLLOW) && left.st_ino == about->st_ino)
+        return error;
+    unlinkat(d->root, claim_of(about).text, 0);
+    if (edi_scan_verdict(scan) == EDI_MISCOUNTED && conf_enum(&s->partner->settings, "check"))
+        LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_MISCOUNTED,
+                  EV_STR("partner", s->partner->name), EV_STR("file", name));
+    json_object_clear(json_object_get(s->watched, name));
+    return error;
+}
+
+static int offer(struct drop *d, struct survey *s, const char *name)
 {
     const int fd = file_open(d, path_of("%s/out/%s", s->partner->name, name), O_RDONLY);
+    struct edi_scan scan = {.offset = 0};
     struct stat about;
     bool is_ready;
 
@@ -156,7 +293,8 @@ static int offer(struct drop *d, struct survey *s, const char *name, pick_fn *ta
                      fd == X4_EDENIED ? "x400drop may not read it" : strrchr(d->why, ':') + 2);
         return X4_OK;
     }
-    is_ready = is_complete(d, s, name, fd) && !awaits_lane(d, fd);
+    is_ready =
+        is_complete(d, s, name, fd) && !awaits_lane(d, s, fd) && passes_scan(d, s, name, fd, &scan);
     /* Its writer may not have flushed it, and a repetition after a power failure needs all of it.
      */
     if (is_ready && (!durable_flush(fd) || fstat(fd, &about))) {
@@ -167,7 +305,7 @@ static int offer(struct drop *d, struct survey *s, const char *name, pick_fn *ta
     if (!is_ready ||
         !x4_json_text_is(json_object_get(s->watched, name), "state", state_of(&about).text))
         return X4_OK;
-    return take(d, s->partner, name, &about);
+    return hand_over(d, s, name, &about, &scan);
 }
 
 static int oldest_first(const void *x, const void *y)
@@ -183,13 +321,13 @@ static int oldest_first(const void *x, const void *y)
 
 int pick_files(struct drop *d, struct partner *partner, pick_fn *take)
 {
-    struct survey s = {.now_ms = clock_ms(), .partner = partner, .watched = json_object()};
+    struct survey s = {
+        .now_ms = clock_ms(), .partner = partner, .take = take, .watched = json_object()};
     struct candidate *candidates;
     size_t count, done = 0;
     int64_t until_ms;
     int error;
 
-    assert(partner->address_count > 0);
     buf_init(&s.candidates, WATCHED_MAX * sizeof(*candidates));
     error = folder_each(d, path_of("%s/out", partner->name), watch, &s);
     json_decref(partner->watched);
@@ -200,7 +338,7 @@ int pick_files(struct drop *d, struct partner *partner, pick_fn *take)
         qsort(candidates, count, sizeof(*candidates), oldest_first);
     until_ms = clock_ms() + DROP_TURN_MS;
     while (!error && done < count && clock_ms() < until_ms)
-        error = offer(d, &s, candidates[done++].name, take);
+        error = offer(d, &s, candidates[done++].name);
     buf_free(&s.candidates);
     if (error)
         return error;

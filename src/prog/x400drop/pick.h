@@ -2,6 +2,7 @@
 /* Finds the files in a partner's folder "out" that are complete. */
 #pragma once
 
+#include "ipm/open/edi_scan.h"
 #include "prog/x400drop/files.h"
 
 enum writers { NO_WRITER, SOME_WRITER, WRITERS_UNSEEN };
@@ -12,3 +13,9 @@ typedef int pick_fn(struct drop *d, const struct partner *partner, const char *n
                     const struct stat *about);
 /* Calls take() for each, the oldest first, until it fails or the partner's turn is over. */
 int pick_files(struct drop *d, struct partner *partner, pick_fn *take);
+
+/* envelope.c: returns why the scanned file must stay in this partner's "out", or an empty text. */
+struct path envelope_objection(struct drop *d, const struct partner *partner,
+                               const struct edi_scan *scan);
+/* The partner whose edi-ids have the header's recipient; NULL: there is none. */
+const struct partner *envelope_recipient(const struct drop *d, const struct edi_header *header);

@@ -3,7 +3,7 @@
 #include "conf/directory/index/typed_address.h"
 #include "conf/node/keys.h"
 #include "conf/schema/values.h"
-#include "prog/x400drop/files.h"
+#include "prog/x400drop/in_names.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -18,6 +18,7 @@ enum { PARTNERS_MAX = 10000, PARTNER_NAME_MAX = 64 };
 
 static const char *const forms[] = {"text", "ia5", "file", "binary", NULL};
 static const char *const reports[] = {"delivery", "non-delivery", NULL};
+static const char *const checks[] = {"none", "end", "edi", "counts", NULL};
 static const char *const priorities[] = {"normal", "urgent", "non-urgent", NULL};
 
 static const struct conf_attribute top_keys[] = {
@@ -32,6 +33,13 @@ static const struct conf_attribute top_keys[] = {
     KEY("keep", INT, 1, 3650, "30", "days"),
     KEY("silence-alarm", INT, 2, 10080, "3", "min"),
     KEY("collect-alarm", INT, 0, 525600, "1440", "min"),
+    KEY("out-alarm", INT, 1, 31536000, "600", "s"),
+    KEY("take", TEXTS, 1, 100, "[\"*\"]", ""),
+    KEY("ignore", TEXTS, 0, 100, NULL, ""),
+    KEY("out-marker", IA5, 2, 16, NULL, ""),
+    KEY("in-marker", IA5, 2, 16, NULL, ""),
+    KEY("in-name", IA5, 1, 128, "\"" USUAL_PATTERN "\"", ""),
+    KEY("descriptions-apart", BOOL, 0, 0, "false", ""),
     KEY("seccomp", BOOL, 0, 0, "true", ""),
     KEY("log", SINKS, 0, 6, "[{\"to\":\"stderr\",\"level\":\"info\"}]", ""),
     KEY("report-alarm", INT, 0, 525600, "240", "min"),
@@ -63,6 +71,9 @@ static const struct conf_attribute partner_keys[] = {
     ONE_OF("report", reports, "delivery"),
     KEY("receipt", BOOL, 0, 0, "false", ""),
     ONE_OF("priority", priorities, "normal"),
+    ONE_OF("check", checks, "end"),
+    KEY("edi-ids", TEXTS, 0, 10000, NULL, ""),
+    KEY("in-name", IA5, 1, 128, NULL, ""),
     KEY("subject", TEXT, 1, 128, NULL, ""),
 };
 static const struct conf_class top_class = CLASS("x400drop", top_keys);
@@ -161,6 +172,38 @@ static void stand_in_for_letters(struct partner *partner, json_t *settings)
     json_decref(items);
 }
 
+static void read_edi_ids(struct drop *d, struct conf_spot spot, const struct partner *partner)
+{
+    for (size_t i = 0; !spot.errors->count && i < conf_count(&partner->settings, "edi-ids"); i++) {
+        const char *id = conf_item(&partner->settings, "edi-ids", i);
+
+        d->edi_ids = d->edi_ids ? d->edi_ids : json_object();
+        if (json_object_get(d->edi_ids, id))
+            conf_error_add(&spot, "the partner %s has %s too",
+                           d->partners[x4_json_int(d->edi_ids, id)].name, id);
+        else if (json_object_set_new(d->edi_ids, id, json_integer(partner - d->partners)))
+            conf_error_add(&spot, "out of memory");
+    }
+}
+
+static const char *marker_check(const char *ending)
+{
+    const bool is_good = *ending == '.' && strcmp(plain_name(ending + 1).text, ending + 1) == 0 &&
+                         !name_ends_in(ending, ".json") && !name_ends_in(ending, ".data");
+
+    return is_good ? NULL : "must be an ending such as .ok, other than .json and .data";
+}
+
+static void check_text(struct conf_spot spot, const struct conf_object *settings, const char *key,
+                       const char *(*check)(const char *))
+{
+    const char *text = spot.errors->count ? NULL : conf_str(settings, key);
+
+    spot = conf_at_key(spot, key);
+    if (text && check(text))
+        conf_error_add(&spot, "%s", check(text));
+}
+
 static void read_partner(struct drop *d, struct conf_spot spot, const char *name, json_t *value)
 {
     struct partner *partner = &d->partners[d->partner_count++];
@@ -178,6 +221,8 @@ static void read_partner(struct drop *d, struct conf_spot spot, const char *name
         conf_error_add(&spot, "this folder is for mail from senders who are no partners");
     if (spot.errors->count == 0)
         read_addresses(d, conf_at_key(spot, "addresses"), partner);
+    read_edi_ids(d, conf_at_key(spot, "edi-ids"), partner);
+    check_text(spot, &partner->settings, "in-name", in_name_check);
 }
 
 static void read_provider(struct drop *d, struct conf_spot spot, json_t *value)
@@ -211,6 +256,9 @@ static int read_document(struct drop *d, const struct conf_document *document,
     d->settings = conf_read_mapping(top, &top_class, document->root);
     if (json_object_get(document->root, "provider"))
         read_provider(d, conf_at_key(top, "provider"), json_object_get(document->root, "provider"));
+    check_text(top, &d->settings, "in-name", in_name_check);
+    check_text(top, &d->settings, "in-marker", marker_check);
+    check_text(top, &d->settings, "out-marker", marker_check);
     if (count < 1 || count > PARTNERS_MAX) {
         conf_error_add(&spot, "must be a mapping of 1 to %d names, each with its addresses",
                        PARTNERS_MAX);
@@ -256,5 +304,6 @@ void settings_free(struct drop *d)
     }
     json_decref(d->provider.denied);
     conf_node_free(&d->provider.settings);
+    json_decref(d->edi_ids);
     conf_node_free(&d->settings);
 }

@@ -5,6 +5,7 @@
 
 #include "ipm/open/interchange.h"
 #include "ipm/show/extract.h"
+#include "prog/x400drop/in_names.h"
 #include "ua/envelope_json.h"
 #include "ua/json_text.h"
 
@@ -14,6 +15,7 @@ struct piece {
     struct ipm_source octets;
     const char *name, *type, *charset, *problem;
     struct slice given_name;
+    bool is_no_part;
 };
 
 struct pieces {
@@ -76,39 +78,29 @@ static int find_pieces(struct drop *d, const struct arrival *a, struct pieces *a
         whole.problem = "its body parts are too many, or cannot be read";
     else
         whole = (struct piece){.name = "empty", .type = "none", .problem = "it has no body"};
+    whole.is_no_part = true;
     all->items[0] = whole;
     all->count = 1;
     return X4_OK;
 }
 
-/* Only descriptions end in ".json", so that a program can tell them from the data. */
-static struct path name_of(const struct arrival *a, const struct pieces *all, size_t i)
-{
-    const struct path plain = plain_name(all->items[i].name);
-    const char *ending = strrchr(plain.text, '.');
-
-    return path_of("%s-%03zu-%s%s", a->key.text, i + 1, plain.text,
-                   ending && strcasecmp(ending, ".json") == 0 ? ".data" : "");
-}
-
 static json_t *describe(const struct arrival *a, const char *partner, const struct pieces *all,
-                        size_t i)
+                        size_t i, const char *name)
 {
     static const char *const copied[] = {
         "mts-id",         "content-type", "content-identifier", "priority",
         "subject-mts-id", "results",      "security-label",     "originator-borrowed"};
     const struct piece *piece = &all->items[i];
     const struct ipm_heading *heading = a->opened.heading;
-    json_t *about =
-        json_pack("{s:s, s:o*, s:I, s:i, s:i, s:s, s:s*, s:s*, s:s, s:s*, s:s*, s:o*, s:o*, s:o*}",
-                  "file", name_of(a, all, i).text, "name", ua_text(piece->given_name), "size",
-                  (json_int_t)piece->octets.len, "part", (int)i + 1, "parts", (int)all->count,
-                  "type", piece->type, "charset", piece->charset, "problem", piece->problem,
-                  "partner", partner, "from", x4_json_text(a->entry, "originator"), "to",
-                  x4_json_text(json_object_get(a->entry, "this-recipient"), "address"), "subject",
-                  ua_text(slice_str(a->opened.subject)), "delivered",
-                  time_json(x4_json_int(a->entry, "delivered-ms")), "ipm-id",
-                  heading ? ua_text(heading->this_ipm.user_relative_identifier) : NULL);
+    json_t *about = json_pack(
+        "{s:s, s:o*, s:I, s:i, s:i, s:s, s:s*, s:s*, s:s, s:s*, s:s*, s:o*, s:o*, s:o*}", "file",
+        name, "name", ua_text(piece->given_name), "size", (json_int_t)piece->octets.len, "part",
+        (int)i + 1, "parts", (int)all->count, "type", piece->type, "charset", piece->charset,
+        "problem", piece->problem, "partner", partner, "from", x4_json_text(a->entry, "originator"),
+        "to", x4_json_text(json_object_get(a->entry, "this-recipient"), "address"), "subject",
+        ua_text(slice_str(a->opened.subject)), "delivered",
+        time_json(x4_json_int(a->entry, "delivered-ms")), "ipm-id",
+        heading ? ua_text(heading->this_ipm.user_relative_identifier) : NULL);
 
     for (size_t k = 0; k < sizeof(copied) / sizeof(*copied); k++)
         json_object_set(about, copied[k], json_object_get(a->entry, copied[k]));
@@ -133,9 +125,15 @@ int unpack(struct drop *d, const struct arrival *arrival)
     error = error ? drop_fail(d, error, "the security labels cannot be read")
                   : find_pieces(d, arrival, &all);
     for (size_t i = 0; !error && i < all.count; i++) {
-        const struct path name = name_of(arrival, &all, i);
-        json_t *about = describe(arrival, partner, &all, i);
+        const struct piece *piece = &all.items[i];
+        const struct named_part part = {i + 1, piece->name, &piece->octets, piece->is_no_part};
+        struct path name;
+        json_t *about;
 
+        error = in_name_choose(d, partner_named(d, partner), arrival, part, &name);
+        if (error)
+            break;
+        about = describe(arrival, partner, &all, i, name.text);
         if (marking.rank &&
             json_object_set_new(about, "content-security-label", ua_marking(marking)))
             error = drop_fail(d, X4_ENOMEM, "out of memory");

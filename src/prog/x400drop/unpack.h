@@ -5,13 +5,13 @@
 #include "ipm/open/open.h"
 #include "prog/x400drop/files.h"
 
-/* The file that lists the others: {partner, fingerprint, mts-id, files}. No other name begins with
- * a letter. */
+/* The file that lists the others: {partner, fingerprint, mts-id, files}. All other names have
+ * digits. */
 #define MANIFEST "manifest"
 
 struct arrival {
     const json_t *entry; /* as the API shows it */
-    struct path key;     /* begins the name of each file, and is never used for another entry */
+    struct path key;     /* begins with the time of delivery, and is never used for another entry */
     struct ipm_source content;
     struct ipm_opened opened; /* all zero unless the content is interpersonal and can be read */
     struct path fingerprint;  /* see repetition.h; empty for a report */

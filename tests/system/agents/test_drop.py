@@ -62,7 +62,7 @@ def test_every_form_keeps_its_octets_and_is_followed_to_its_receipt(world):
     cases = {'text': [(ORDER, 'general-text', 'iso-8859-1'),
                       (ORDER.replace(b'UNOC', b'UNOD'), 'general-text', 'iso-8859-2'),
                       (ORDER.decode('latin-1').replace('UNOC', 'UNOW').encode(), 'general-text', 'utf-8'),
-                      (b'UNB\x1dUNOB\x1f1\x1c\n\0\x1a', 'ia5-text', None),
+                      (b'UNB\x1dUNOB\x1f1\x1cUNZ\x1d0\x1c\n\0\x1a', 'ia5-text', None),
                       ('a;€\n'.encode() * 9000, 'general-text', 'utf-8'),
                       (b'a;\x80\xe4\n', 'general-text', None)],
              'ia5': [(ORDER, 'ia5-text', None)],

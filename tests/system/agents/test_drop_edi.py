@@ -1,0 +1,156 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What may leave "out", for whom, and under which names files appear in "in"."""
+import itertools
+import json
+import pathlib
+import re
+
+import pytest
+
+from harness.drop import FAULTY, Drop
+from harness.mta import wait_for
+
+HELD, MISCOUNTED = 20830, 20831
+
+
+def order(to='WERK:14', reference='7', count=1, lines=1):
+    return (f"UNB+UNOA:3+ACME+{to}+301224:0900+{reference}'UNH+1+ORDERS:D'" + "QTY+21:12'" * lines
+            + f"UNT+{lines + 2}+1'UNZ+{count}+{reference}'").encode()
+
+
+@pytest.fixture
+def mta(world):
+    return world.single()
+
+
+def held(drop):
+    return {event['fields']['file']: event['fields']['detail'] for event in drop.events(HELD)}
+
+
+def test_half_an_interchange_stays_until_its_end_comes(mta):
+    def octets_read():
+        return int(pathlib.Path(f'/proc/{drop.process.pid}/io').read_text().split()[1])
+
+    drop = Drop(mta, 'ann', {'p': mta.place.user('bob')}, out_alarm=1)
+    cut = {'early': b'UN', 'large': order(lines=450_000)[:-1], 'second': order() + order()[:50]}
+    for name, octets in {**cut, 'miscounted': order(count=2), 'plain': b'a;b\n'}.items():
+        drop.put('p', name, octets)
+    with drop:
+        wait_for(lambda: len(held(drop)) == 3 and 'without its end' in mta.run('health')[1], 'the warning')
+        before = octets_read()
+        with open(drop.folders / 'p/out/second', 'ab') as file:
+            file.write(order()[50:])
+        wait_for(lambda: drop.states('p') == ['delivered'] * 3, 'the completed file')
+        assert octets_read() - before < 100_000 and drop.names('p/out') == ['early', 'large']
+    assert [event['fields']['file'] for event in drop.events(MISCOUNTED)] == ['miscounted']
+    (drop.folders / 'p/out/early').unlink()
+    drop.put('p', 'large', cut['large'] + b"'")
+    assert not drop.once().names('p/out') and len(mta.messages('bob')) == 4
+    wait_for(lambda: mta.run('health')[0] == 0, 'all is well')
+
+
+def test_whatever_lies_in_out_becomes_a_warning(mta):
+    reasons = {'.a.edi': 'hidden', 'a.edi.1f.partial': 'temporary', 'a.edi~': 'temporary',
+               'a.csv': 'excludes', 'TEST1.edi': 'excludes', 'b.edi': 'marker is missing',
+               'c.edi.ok': 'marker without', '.folder': 'hidden'}
+    drop = Drop(mta, 'ann', {f'p{n}': mta.place.user(f'u{n}') for n in range(len(reasons))},
+                take=['*.edi*'], ignore=['test*'], out_marker='.ok').once()
+    (drop.folders / 'p7/out/.folder').mkdir()
+    for n, name in enumerate(list(reasons)[:-1]):
+        drop.put(f'p{n}', name)
+    assert 'not sent' not in drop.run('--once')[1]
+    drop.configure(out_alarm=1)
+    with drop:
+        wait_for(lambda: len(drop.events(20805)) == len(reasons), 'the warnings')
+    warnings = sorted(event['fields']['detail'] for event in drop.events(20805))
+    for (name, reason), said in zip(reasons.items(), warnings):
+        assert f'/out/{name}: ' in said and reason in said
+    drop.put('p5', 'b.edi.ok', b'')
+    assert drop.once().states('p5') and not drop.names('p5/out')
+    assert not list(drop.folders.glob('.work/marker*'))
+
+
+def test_the_header_chooses_the_partner(mta):
+    drop = Drop(mta, 'ann', {
+        'a': {'addresses': [mta.place.user('bob')], 'edi-ids': ['WERK:14'], 'check': 'counts'},
+        'b': {'addresses': [mta.place.user('cy')], 'edi-ids': ['WERK', 4012345000009]},
+        'c': {'addresses': [mta.place.user('di')], 'check': 'none'}})
+    cases = [('unknown', order(), 'a'), ('unknown', order('WERK:ZZZ') * 2, 'b'),
+             ('unknown', order('4012345000009'), 'b'), ('c', order('NEW')[:-5], 'c'), ('b', b'text', 'b'),
+             ('unknown', order('NEW'), 'recipient NEW'), ('unknown', b'text', 'no EDI'),
+             ('unknown', order() + order('WERK'), 'different'), ('unknown', order()[:-1], 'its end'),
+             ('c', order(), 'is for a'), ('a', order('NEW'), 'recipient NEW'),
+             ('a', b'text', 'no EDI'), ('a', order(count=2), 'wrong count')]
+    for n, (folder, octets, _) in enumerate(cases):
+        drop.put(folder, str(n), octets)
+    drop.put('unknown', '12', order())
+    drop.once()
+    for n, (folder, octets, end) in enumerate(cases):
+        if len(end) == 1:
+            assert [status['partner'] for status in drop.statuses('*', str(n))] == [end]
+        else:
+            assert end in held(drop)[str(n)] and (drop.folders / folder / f'out/{n}').read_bytes() == octets
+    assert '12' in drop.names('unknown/out')
+
+
+def test_names_follow_the_pattern_and_replace_nothing(mta):
+    partner = {'addresses': [mta.place.user('ann')], 'send-as': 'file'}
+    drop = Drop(mta, 'ann', {'p': partner}, in_name='{reference}_{type}_{sender}_{recipient}_{counter}.edi',
+                in_marker='.ok', descriptions_apart=True)
+    drop.put('p', '1', order(reference='../../x y'))
+    drop.put('p', 'letter.ok', b'Dear Ann')
+    wait_for(lambda: len(drop.once().names('p/in')) == 4, 'both files')
+    letter, name = drop.names('p/in')[0], '_._.._x_y_ORDERS_ACME_WERK_00000001.edi'
+    assert re.fullmatch(r'\d{8}T\d{6}Z-\d{19}-001-letter.ok.data', letter)
+    assert drop.names('p/in') == [letter, f'{letter}.ok', name, f'{name}.ok']
+    assert json.loads((drop.folders / f'p/descriptions/{name}.json').read_text())['file'] == name
+
+    other = drop.folders / 'p/in/7_ORDERS_ACME_WERK_00000002.edi'
+    other.write_bytes(b'older')
+    drop.put('p', '2', order())
+    wait_for(lambda: 'another file has that name' in drop.run('--once')[1], 'the alarm')
+    assert other.read_bytes() == b'older' and len(drop.names('p/descriptions')) == 2
+    other.unlink()
+    drop.configure(partners={'p': {**partner, 'in-name': 'p{counter}.{date}.{time}.{name}'}})
+    drop.put('p', 'x.csv', b'a;b')
+    wait_for(lambda: re.fullmatch(r'p00000003\.\d{8}\.\d{6}\.x\.csv', drop.once().names('p/in')[-2]), 'it')
+    assert other.read_bytes() == order()
+
+    good = drop.settings
+    for key, value, words in [
+            ('in_name', '{type}.edi', 'needs {id}'), ('in_name', 'a/{id}', 'only letters'),
+            ('in_name', '.{id}', 'only letters'), ('in_name', '{id', 'one of'),
+            ('in_name', '{id}{typ}', 'one of'), ('in_name', '{id}{name}{name}', 'too long'),
+            ('in_marker', '.json', 'such as .ok'), ('out_marker', './x', 'such as .ok'),
+            ('partners', {'p': {**partner, 'edi-ids': ['A', 'A']}}, 'has A too')]:
+        drop.settings = dict(good)
+        drop.configure(**{key: value})
+        status, said = drop.run('-t')
+        assert status == 78 and words in said
+
+
+@pytest.mark.needs('minutes')
+def test_markers_counter_and_common_folder_survive_a_kill_at_every_step(mta):
+    def take():
+        for marker in drop.folders.glob('p/in/*.ok'):
+            assert marker.stem not in got
+            got[marker.stem] = marker.with_suffix('').read_bytes()
+            for ending in '', '.json', '.ok':
+                marker.with_suffix(ending).unlink()
+
+    partner = {'addresses': [mta.place.user('ann')], 'edi-ids': ['WERK'], 'report': 'non-delivery'}
+    drop = Drop(mta, 'ann', {'p': partner}, in_name='{counter}', in_marker='.ok', out_marker='.ok').once()
+    got, sent = {}, []
+    for step in itertools.count(1):
+        sent.append(order(reference=step))
+        drop.put('unknown', 'order', sent[-1])
+        drop.put('unknown', 'order.ok', b'')
+        status, _ = drop.run('--once', LD_PRELOAD=FAULTY, KILL_AT=str(step))
+        take()
+        assert drop.run('--once', LD_PRELOAD=FAULTY)[0] == 0
+        take()
+        assert list(got.values()) == sent
+        assert not drop.names('p/in') + drop.names('p/out') + drop.names('unknown/out')
+        if status == 0:
+            break
+    assert step > 20
