@@ -173,8 +173,9 @@ def large_message(arguments: argparse.Namespace, directory: pathlib.Path) -> Ite
         raise RuntimeError('the file has changed on its way')
 
 
-def fetch_from_afar(build: pathlib.Path, release: pathlib.Path, directory: pathlib.Path, count: int) -> float:
-    """The seconds that x400ua of release needs to save and delete so many entries of its x400d."""
+def fetch_from_afar(build: pathlib.Path, release: pathlib.Path, directory: pathlib.Path, count: int,
+                    how: str) -> float:
+    """The seconds that x400ua of release needs to save so many entries of its x400d."""
     from harness.netns import Network
     with Network(server='10.77.0.1', user='10.77.0.2') as network, network.inside('server'):
         network.move_away(['user'], ROUND_TRIP_MS)
@@ -188,12 +189,13 @@ def fetch_from_afar(build: pathlib.Path, release: pathlib.Path, directory: pathl
                 office.fill('u1', count)
             start = time.monotonic()
             told = subprocess.check_output(
-                [release / 'src/prog/x400ua/x400ua', 'fetch', '--all', '--into', 'in', '--delete', '--json',
+                [release / 'src/prog/x400ua/x400ua', 'fetch', *how.split(), '--into', 'in', '--json',
                  '--profile', './none', '--tls', 'off', '--server', f'{address}:{office.port}',
                  '--user', office.here.user('u1')], cwd=directory, env={'X400UA_PASSWORD': PASSWORD})
             seconds = time.monotonic() - start
             if ([json.loads(line)['number'] for line in told.splitlines()] != [*range(1, count + 1)]
-                    or len(os.listdir(directory / 'in')) != count or office.mta.entries('u1')):
+                    or len(os.listdir(directory / 'in')) != count
+                    or bool(office.mta.entries('u1')) == ('--delete' in how)):
                 raise RuntimeError('not every entry was taken once and in order')
     return seconds
 
@@ -201,12 +203,15 @@ def fetch_from_afar(build: pathlib.Path, release: pathlib.Path, directory: pathl
 def fetching(arguments: argparse.Namespace, directory: pathlib.Path) -> Iterator[Figure]:
     """The builds run side by side, because they mostly wait."""
     count = 250 if arguments.quick else 1000
-    with concurrent.futures.ThreadPoolExecutor() as pool:
-        ours, *others = [pool.submit(fetch_from_afar, arguments.build, release, directory / str(n), count)
-                         for n, release in enumerate([arguments.build, arguments.against]) if release]
-    yield Figure(f'x400ua fetches {count:,} entries over {ROUND_TRIP_MS} ms: s', ours.result())
-    for other in others:
-        yield Figure('its rate, as a ratio to that of the other build', other.result() / ours.result())
+    for how in '--all --delete', '--new':
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            ours, *others = [
+                pool.submit(fetch_from_afar, arguments.build, release, directory / f'{n}{how[:5]}', count,
+                            how)
+                for n, release in enumerate([arguments.build, arguments.against]) if release]
+        yield Figure(f'x400ua fetch {how} of {count:,} entries over {ROUND_TRIP_MS} ms: s', ours.result())
+        for other in others:
+            yield Figure(f'its rate with {how}, to that of the other build', other.result() / ours.result())
 
 
 def bench(arguments: argparse.Namespace, scratch: str,

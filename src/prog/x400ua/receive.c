@@ -66,6 +66,10 @@ static int take_deliveries(struct ctl *ctl, struct reception *r)
     if (r->wanted > 0)
         return complain(EXIT_NOTHING, "only %lld of %lld have come", (long long)r->count,
                         (long long)r->wanted);
+    if (r->count == 0 && agent_messages_waiting(s->agent) > 0)
+        return complain(s->is_interrupted ? EXIT_DONE : EXIT_TEMPORARY,
+                        "mail waits at the MTA, but has not come: another association is taking "
+                        "it, or it is held back");
     if (r->count == 0 && !ctl->json)
         printf("Nothing has come.\n");
     return EXIT_DONE;

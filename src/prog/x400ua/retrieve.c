@@ -6,6 +6,7 @@
 #include "clock/clock.h"
 #include "ipm/open/ats.h"
 #include "mts/identifier_text.h"
+#include "prog/x400ua/unsaved.h"
 #include "ua/ats.h"
 
 #include <assert.h>
@@ -13,6 +14,8 @@
 
 enum {
     DELETED_AT_ONCE = 32,
+    UP_TO_STATUS = 2, /* of listed_attributes */
+    MARKED_AT_ONCE = 32,
     AHEAD = ROSE_INVOCATIONS, /* fetches that are under way */
     GLANCED_MAX = 256 * 1024, /* Of a longer content, --ats-fields asks only for the heading. */
     /* Other user agents keep their registrations, which have 1 by default. Some decoders take no
@@ -29,26 +32,47 @@ static json_int_t number_at(const json_t *entries, size_t i)
     return x4_json_int(json_array_get(entries, i), "number");
 }
 
+/* While there are marks the store lists all entries, and the new ones are picked here. The marks of
+ * those that are seen are taken out of unsaved. */
+static void pick_new(json_t *entries, json_t *unsaved)
+{
+    for (size_t i = json_array_size(entries); unsaved && i-- > 0;) {
+        char number[ANSWER_SIZE];
+
+        snprintf(number, sizeof(number), "%lld", number_at(entries, i));
+        if (json_object_del(unsaved, number) == 0)
+            json_object_set_new(json_array_get(entries, i), "status", json_string("listed"));
+        else if (x4_json_text_is(json_array_get(entries, i), "status", "fetched"))
+            json_array_remove(entries, i);
+    }
+}
+
 typedef int visit_fn(struct ctl *ctl, const json_t *entries, size_t i, void *ctx);
 typedef int page_end_fn(struct ctl *ctl, void *ctx);
+
+static visit_fn count_new;
 
 /* Visits the entries that the options select, with so many of listed_attributes. */
 static int visit_selected(struct ctl *ctl, size_t attributes, visit_fn *visit,
                           page_end_fn *page_end, void *ctx)
 {
     struct session *s = &ctl->session;
-    struct page page = {json_array(), args_int(&ctl->args, "after", 0) + 1, true};
+    const bool only_new = visit == count_new || args_option(&ctl->args, "new");
+    const int64_t after = args_int(&ctl->args, "after", 0);
+    struct page page = {json_array(), after + 1, true};
+    json_t *unsaved = only_new ? unsaved_read(&ctl->profile) : NULL;
     int64_t left = args_int(&ctl->args, "limit", INT64_MAX);
     int status = bind_session(ctl, AGENT_P7);
 
     while (status == EXIT_DONE && page.has_more && left > 0 && page.next <= MS_UB_MESSAGES) {
         const struct agent_selection selection = {
-            args_option(&ctl->args, "new") ? AGENT_UNFETCHED : AGENT_ANY, page.next,
-            left < PAGE_ENTRIES ? left : PAGE_ENTRIES};
+            only_new && !unsaved ? AGENT_UNFETCHED : AGENT_ANY, page.next,
+            left < PAGE_ENTRIES && !unsaved ? left : PAGE_ENTRIES};
 
         json_array_clear(page.entries);
         status = session_await(s, agent_list(s->agent, &selection, listed_attributes, attributes),
                                describe_page, &page);
+        pick_new(page.entries, unsaved);
         if (s->error_code == MS_ATTRIBUTE_ERROR && attributes > GENERAL_ATTRIBUTES) {
             attributes =
                 attributes == LISTED_ATTRIBUTES ? UNLABELLED_ATTRIBUTES : GENERAL_ATTRIBUTES;
@@ -62,6 +86,11 @@ static int visit_selected(struct ctl *ctl, size_t attributes, visit_fn *visit,
         if (status == EXIT_DONE && page_end)
             status = page_end(ctl, ctx);
     }
+    if (status == EXIT_DONE && !after && !page.has_more) { /* The entries of the rest are gone. */
+        for (void *it = json_object_iter(unsaved); it; it = json_object_iter_next(unsaved, it))
+            unsaved_unmark(&ctl->profile, strtoll(json_object_iter_key(it), NULL, 10));
+    }
+    json_decref(unsaved);
     json_decref(page.entries);
     return status;
 }
@@ -315,6 +344,10 @@ static int fetch_entry(struct ctl *ctl, const json_t *entries, size_t i, void *c
     struct arrival *a = &f->arrivals[i % AHEAD];
     int status;
 
+    /* Only who deletes all that he has saved does not rely on what is new. */
+    if (i % MARKED_AT_ONCE == 0 &&
+        (args_option(&ctl->args, "new") || !args_option(&ctl->args, "delete")))
+        ctl->session.is_serial |= !unsaved_mark(&ctl->profile, entries, i, MARKED_AT_ONCE + AHEAD);
     ask_ahead(&ctl->session, entries, i, f);
     status = download(&ctl->session, number, a, f);
     if (status == EXIT_DONE && f->count++ && !ctl->json && !a->folder)
@@ -327,6 +360,7 @@ static int fetch_entry(struct ctl *ctl, const json_t *entries, size_t i, void *c
         return status == EXIT_REFUSED ? EXIT_DONE : status;
     if (ferror(stdout)) /* Nobody would see the next ones, which would count as fetched. */
         return complain(EXIT_REFUSED, "writing to standard output failed");
+    unsaved_unmark(&ctl->profile, number);
     if (!args_option(&ctl->args, "delete"))
         return EXIT_DONE;
     assert(a->folder && f->saved_count < DELETED_AT_ONCE);
@@ -351,11 +385,8 @@ int cmd_fetch(struct ctl *ctl)
         return EXIT_USAGE;
     for (size_t i = 0; i < AHEAD; i++)
         f.arrivals[i] = blank;
-    /* What a store has sent is no longer new, so a crash would hide all that was under way. Only
-     * who deletes what he has saved does not rely on that mark. */
-    ctl->session.is_serial = args_option(args, "new") || !args_option(args, "delete");
     status = args->word_count ? visit_named(ctl, fetch_entry, &f)
-                              : visit_selected(ctl, 1, fetch_entry, delete_saved, &f);
+                              : visit_selected(ctl, UP_TO_STATUS, fetch_entry, delete_saved, &f);
     if (status == EXIT_DONE)
         status = delete_saved(ctl, &f);
     else if (ctl->session.agent && !ctl->session.has_ended)
@@ -401,12 +432,26 @@ static void take_count(void *count, const struct agent_answer *outcome)
     *(int64_t *)count = ((const struct ms_summarize_result *)outcome->result)->count;
 }
 
+static int count_new(struct ctl *ctl, const json_t *entries, size_t i, void *count)
+{
+    (void)ctl, (void)entries, (void)i;
+    ++*(int64_t *)count;
+    return EXIT_DONE;
+}
+
 int count_entries(struct ctl *ctl, enum agent_status status, int64_t *count)
 {
     struct session *s = &ctl->session;
     const struct agent_selection selection = {.status = status};
-    const int outcome = session_await(s, agent_summarize(s->agent, &selection), take_count, count);
+    json_t *unsaved = status == AGENT_UNFETCHED ? unsaved_read(&ctl->profile) : NULL;
+    int outcome;
 
+    if (unsaved) {
+        json_decref(unsaved);
+        *count = 0;
+        return visit_selected(ctl, UP_TO_STATUS, count_new, NULL, count);
+    }
+    outcome = session_await(s, agent_summarize(s->agent, &selection), take_count, count);
     return outcome == EXIT_DONE
                ? outcome
                : complain(outcome, "the entries cannot be counted: %s", s->failure);

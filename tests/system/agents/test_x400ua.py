@@ -13,7 +13,7 @@ from harness import p3client as p3, p7client as p7, rose, sanitizers, vectors
 from harness.ber import ia5, integer, tlv
 from harness.drop import ORDER, Drop
 from harness.mta import BUILD, HANGS, X400LOAD, wait_for
-from harness.office import PASSWORD
+from harness.office import PASSWORD, text_of
 from harness.pki import AUTHORITY, Certificate
 from harness.scripted_server import ScriptedServer
 
@@ -235,12 +235,40 @@ def test_long_entries_and_reports_among_others(office, people):
             ann('send', '--to', 'No Body', '--subject', 'Lost', '--return-content')
     wait_for(lambda: len(office.mta.entries('ann')) == 37, 'all have come')
     ann('fetch', '--new', prefix=['sh', '-c', 'exec "$@" >/dev/full', 'sh'], status=REFUSED)
-    assert len(ann.json('list', '--new')) >= 36, 'new entries are not asked for ahead'
+    assert len(ann.json('list', '--new')) == 37, 'what nobody has seen is still new'
     told = ann.json('fetch', '--all', '--into', 'in', '--delete')
     assert [one['subject'] for one in told if one['kind'] == 'report'] == ['Lost']
     assert contents == [(ann.home / one['folder'] / 'content.ber').read_bytes()
                         for one in told if one['kind'] == 'message']
     assert not office.mta.entries('ann')
+
+
+@pytest.mark.parametrize('which', ['--new', '--all'])
+def test_entries_that_were_under_way_at_a_kill_are_still_new(office, people, which):
+    ann = people[0]
+    office.start()
+    for size in 9, 9, 200000, 9, 9, 9:
+        office.arrive('ann', content=text_of(size))
+    ann('fetch', 5)
+    process = ann.start('fetch', which, '--json')
+    assert [json.loads(process.stdout.readline())['number'] for _ in 'ab'] == [1, 2]
+    process.stdout.read(1)  # The third does not fit into the pipe.
+    store = office.p7('ann')
+    wait_for(lambda: store.summarize(where=p7.equal(p7.STATUS, integer(p7.PROCESSED))).count == 6, 'all sent')
+    process.kill()
+    process.wait()
+    store.delete(4)
+    assert ann.json('wait', '--wait', 0) == [{'waiting': 2}]
+    assert [one['number'] for one in ann.json('fetch', '--new')] == [3, 6]
+    assert ann.json('list', '--new') == [] and os.listdir(ann.profile.parent) == ['default.yaml']
+
+
+def test_receive_tells_of_mail_that_it_does_not_get(office, people):
+    office.start().arrive('ann')
+    silent = office.p3('ann')
+    silent.offered()
+    assert 'mail waits' in people[0]('receive', 'in', '--wait', 0, status=TEMPORARY)
+    assert people[1]('receive', 'in', '--wait', 0) == 'Nothing has come.\n'
 
 
 def test_mail_over_p3(office, people):
