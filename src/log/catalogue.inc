@@ -717,6 +717,14 @@ EVENT(DROP_MISCOUNTED, 20831, WARNING, X400,
       "{partner}/out/{file} was taken although its trailer has a wrong count or reference",
       "The partner may reject it. Mend the program that wrote it; with check: counts such files stay.")
 
+/* ---- user agents, continued -------------------------------------------------------------------- */
+
+EVENT(USER_DELIVERY_IN_DOUBT, 20850, WARNING, X400,
+      "{mts-id}: association {association} has ended before the user agent of {mailbox} answered its delivery, so it is offered again and may arrive twice",
+      "Event 20701 says why it has ended. x400ua recognizes the repetition; with another agent, look for a second copy.")
+EVENT(USER_ATTRIBUTE_LEFT_OUT, 20851, INFO, X400,
+      "association {association}: the user of {mailbox} asks for the attribute {type}, which is left out of the answers; further ones are not named", "")
+
 /* ---- air navigation ---------------------------------------------------------------------------- */
 
 EVENT(DISTRESS_ARRIVED, 20900, WARNING, X400,

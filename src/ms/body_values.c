@@ -10,6 +10,7 @@ enum {
     DESCRIPTION_MAX = PARAMETERS_MAX + 1024,
 };
 
+#define NATIONAL_PART BER_CONTEXT(7)
 #define EXTENDED_PART BER_CONTEXT(15)
 
 /* Moves *child on, as ipm_element_next() does. Its X4_ENOTFOUND must not be taken for that of a
@@ -111,10 +112,11 @@ static void collect_returned_ipm(struct ms_collection *c)
 
 struct outlined_part {
     bool is_extended;
-    struct slice type, parameters_type; /* OIDs; the second may be absent */
-    struct slice parameters;            /* TLV, or absent */
-    uint64_t size;                      /* of the encoding of its data */
-    int64_t position;                   /* among the parts of its type, from 1 */
+    struct slice type, parameters_type;        /* OIDs; the second may be absent */
+    struct slice parameters;                   /* TLV, or absent */
+    uint64_t size;                             /* of the encoding of its data */
+    int64_t position;                          /* among the parts of its type, from 1 */
+    struct ipm_element data_at, parameters_at; /* in an extended part, the EXTERNAL's encoding */
 };
 
 static struct ber_tlv load(struct ms_entry *entry, const struct ipm_element *element, size_t max)
@@ -137,15 +139,19 @@ static void outline_extended(struct ms_entry *entry, struct ipm_element part,
     if (find_child(entry, part, BER_CONTEXT(0), &external) &&
         find_child(entry, external, BER_T_OID, &member)) {
         out->parameters_type = load(entry, &member, LIMIT_OID).value;
-        if (find_child(entry, external, BER_CONTEXT(0), &member))
-            out->parameters = load(entry, &member, PARAMETERS_MAX).value;
+        while (next_child(entry, &external, &member))
+            out->parameters_at = member;
+        if (out->parameters_at.tag == BER_CONTEXT(0))
+            out->parameters = load(entry, &out->parameters_at, PARAMETERS_MAX).value;
     }
     if (find_child(entry, part, BER_T_EXTERNAL, &external) &&
         find_child(entry, external, BER_T_OID, &member)) {
         out->type = load(entry, &member, LIMIT_OID).value;
         out->is_extended = out->type.len > 0;
-        while (next_child(entry, &external, &member))
+        while (next_child(entry, &external, &member)) {
             out->size = member.value_end - member.value;
+            out->data_at = member;
+        }
     }
 }
 
@@ -168,14 +174,21 @@ static void outline_basic(struct ms_entry *entry, struct ipm_element part,
                  {14, IPM_EXT_BILATERALLY_DEFINED, false}};
     struct ipm_element member = {.end = 0};
 
+    if (part.tag == NATIONAL_PART && next_child(entry, &part, &member))
+        out->data_at = member;
     for (size_t i = 0; i < sizeof(twins) / sizeof(twins[0]); i++) {
         if (part.tag != BER_CONTEXT(twins[i].tag))
             continue;
         out->type = ipm_extended_oid(twins[i].type, false);
+        out->data_at.tag =
+            twins[i].type == IPM_EXT_BILATERALLY_DEFINED ? BER_T_OCTET_STRING : BER_T_SEQUENCE;
         if (twins[i].has_parameters && next_child(entry, &part, &member)) {
             out->parameters_type = ipm_extended_oid(twins[i].type, true);
             out->parameters = load(entry, &member, PARAMETERS_MAX).raw;
             out->size = part.value_end - member.end;
+            out->parameters_at = member;
+            if (next_child(entry, &part, &member))
+                out->data_at = member;
         }
     }
 }
@@ -188,6 +201,7 @@ static const struct outlined_part *make_outline(struct ms_entry *entry)
     ms_entry_check(entry, all ? X4_OK : X4_ENOMEM);
     for (size_t i = 0; all && i < o->part_count; i++) {
         all[i].size = o->parts[i].end - o->parts[i].at;
+        all[i].data_at = o->parts[i];
         if (o->parts[i].tag == EXTENDED_PART)
             outline_extended(entry, o->parts[i], &all[i]);
         else
@@ -199,6 +213,37 @@ static const struct outlined_part *make_outline(struct ms_entry *entry)
             all[i].position += slice_eq(all[k].type, all[i].type);
     }
     return all;
+}
+
+static const struct outlined_part *outline_of(struct ms_entry *entry)
+{
+    struct ms_opened *o = entry->opened;
+
+    if (!o->outline && o->part_count <= OUTLINED_PARTS)
+        o->outline = make_outline(entry);
+    return o->outline;
+}
+
+/* Each part is found under the types that the synopsis gives it, so a basic one is too. */
+struct ms_values ms_part_values(struct ms_entry *entry, struct slice part_type)
+{
+    static const struct ms_attribute_type any = {.values.element = &ber_type_any};
+    struct ms_collection c = {.entry = entry, .type = &any};
+    const struct outlined_part *parts;
+
+    if (!ms_entry_values(entry, MS_ATTR_BODY).count)
+        return c.values;
+    parts = outline_of(entry);
+    if (!parts && !entry->error)
+        entry->error = X4_ELIMIT;
+    for (size_t i = 0; parts && i < entry->opened->part_count; i++) {
+        const bool is_data = slice_eq(parts[i].type, part_type);
+        const struct ipm_element *found = is_data ? &parts[i].data_at : &parts[i].parameters_at;
+
+        if (found->end && (is_data || slice_eq(parts[i].parameters_type, part_type)))
+            (parts[i].is_extended ? ms_add_element : ms_add_wrapped)(&c, found);
+    }
+    return c.values;
 }
 
 /* Appends the members as one constructed value, and frees them. */
@@ -265,7 +310,7 @@ static bool is_first_extended(const struct outlined_part *parts, size_t index)
 static void collect_outline(struct ms_collection *c)
 {
     const size_t count = c->entry->opened->part_count;
-    const struct outlined_part *parts = count <= OUTLINED_PARTS ? make_outline(c->entry) : NULL;
+    const struct outlined_part *parts = outline_of(c->entry);
     struct buf synopsis;
 
     if (!parts)

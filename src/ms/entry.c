@@ -106,7 +106,7 @@ struct slice ms_entry_summarize(struct ms_entry *entry)
 bool ms_wants(const struct ms_wanted *wanted, enum ms_attribute_id id)
 {
     for (size_t i = 0; i < wanted->count; i++) {
-        if (wanted->items[i].id == id)
+        if (wanted->items[i].id == id && !wanted->items[i].part_type.len)
             return true;
     }
     return false;
@@ -115,21 +115,23 @@ bool ms_wants(const struct ms_wanted *wanted, enum ms_attribute_id id)
 struct ms_values ms_entry_wanted_values(struct ms_entry *entry,
                                         const struct ms_wanted_attribute *wanted)
 {
-    const struct ms_values all = ms_entry_values(entry, wanted->id);
+    const struct ms_values all = wanted->part_type.len ? ms_part_values(entry, wanted->part_type)
+                                                       : ms_entry_values(entry, wanted->id);
     const size_t left = all.count > wanted->skipped ? all.count - wanted->skipped : 0;
 
     return (struct ms_values){.items = left ? all.items + wanted->skipped : NULL,
                               .count = left < wanted->most ? left : wanted->most};
 }
 
-static void put_attribute(enum ms_attribute_id id, struct ms_values values, struct ipm_pieces *out)
+static void put_attribute(const struct ms_wanted_attribute *wanted, struct ms_values values,
+                          struct ipm_pieces *out)
 {
-    const uint8_t *oid = ms_attribute_types[id].oid;
-    const uint8_t type[] = {BER_T_OID, 4, oid[0], oid[1], oid[2], oid[3]};
     const size_t attribute = ipm_pieces_open(out);
+    const size_t type = ipm_pieces_open(out);
     size_t list;
 
-    ipm_pieces_put(out, slice_make(type, sizeof(type)));
+    ipm_pieces_put(out, wanted->part_type.len ? wanted->part_type : ms_attribute_oid(wanted->id));
+    ipm_pieces_close(out, type, BER_T_OID, false);
     list = ipm_pieces_open(out);
     for (size_t i = 0; i < values.count; i++) {
         ipm_pieces_put(out, values.items[i].octets);
@@ -155,7 +157,7 @@ void ms_entry_put_pieces(struct ms_entry *entry, const struct ms_wanted *wanted,
         const struct ms_values values = ms_entry_wanted_values(entry, &wanted->items[i]);
 
         if (values.count)
-            put_attribute(wanted->items[i].id, values, out);
+            put_attribute(&wanted->items[i], values, out);
         has_attributes |= values.count > 0;
     }
     if (has_attributes)

@@ -60,6 +60,9 @@ struct ms_wanted {
     struct ms_wanted_attribute {
         enum ms_attribute_id id;
         size_t skipped, most; /* of its values */
+        /* If present, the OID of an attribute that is named after a type of body part or of its
+         * parameters (X.420 19.6.3.3). No table can list those, so id is then that of the body. */
+        struct slice part_type;
     } * items;
     size_t count;
 };

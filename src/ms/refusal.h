@@ -18,6 +18,7 @@ struct ms_check {
     int64_t now_ms;
     struct ms_refusal refusal;
     bool reads_bodies; /* An attribute was named for which a whole content may have to be read. */
+    struct slice left_out; /* the OID of a requested attribute that no answer will have */
 };
 
 /* For MS_MISTYPED, a range-error, and the errors whose parameter is NULL. */

@@ -46,25 +46,43 @@ static struct ms_wanted room_for(struct ms_check *check, size_t count)
     return wanted;
 }
 
+/* Anybody may define a type of body part, so this rules out only the general attributes (2.6.4.3)
+ * and those of summaries, headings and notifications (2.6.n.6, 7 and 9). */
+static bool may_be_of_body(struct slice oid)
+{
+    if (oid.len != 4 || oid.p[0] != 0x56)
+        return oid.len > 0;
+    return oid.p[1] != 4 && oid.p[2] != 6 && oid.p[2] != 7 && oid.p[2] != 9;
+}
+
 static void want(struct ms_check *check, const struct ms_attribute_selection *selection,
                  bool allows_bulky, struct ms_wanted *wanted)
 {
     const struct ms_attribute_type *type = ms_attribute_find(selection->type);
+    const struct slice part_type = type ? SLICE_NONE : selection->type;
     const int64_t from = selection->from.present ? selection->from.value : 1;
     const int64_t most = selection->count.present ? selection->count.value : MS_UB_ATTRIBUTE_VALUES;
 
-    if (!type || ms_wants(wanted, type->id))
+    if (!type && !(allows_bulky && may_be_of_body(part_type))) {
+        check->left_out = selection->type;
         return;
+    }
+    if (!type)
+        type = &ms_attribute_types[MS_ATTR_BODY];
+    for (size_t i = 0; i < wanted->count; i++) {
+        if (wanted->items[i].id == type->id && slice_eq(wanted->items[i].part_type, part_type))
+            return;
+    }
     check->reads_bodies |= ms_attribute_is_of_body(type);
     if (ms_attribute_is_bulky(type) && !allows_bulky)
         ms_refuse_attribute(check, MS_INAPPROPRIATE_FOR_OPERATION, selection->type);
     else if (from < 1 || from > MS_UB_ATTRIBUTE_VALUES || most < 0 || most > MS_UB_ATTRIBUTE_VALUES)
         ms_refuse(check, MS_INVALID_PARAMETERS_ERROR);
-    else if (type->form < MS_FORM_DERIVED_LIST) /* From and count are only for several values. */
-        wanted->items[wanted->count++] = (struct ms_wanted_attribute){type->id, 0, 1};
+    else if (type->form < MS_FORM_DERIVED_LIST && !part_type.len) /* It has only one value. */
+        wanted->items[wanted->count++] = (struct ms_wanted_attribute){type->id, .most = 1};
     else
         wanted->items[wanted->count++] =
-            (struct ms_wanted_attribute){type->id, (size_t)from - 1, (size_t)most};
+            (struct ms_wanted_attribute){type->id, (size_t)from - 1, (size_t)most, part_type};
 }
 
 struct ms_wanted ms_wanted_of(struct ms_check *check, const struct ber_list *selections,
@@ -102,8 +120,8 @@ static struct ms_wanted defaults(struct ms_check *check, struct slice registered
         return ms_wanted_of_types(check, is_fetch ? &own.fetch_defaults : &own.list_defaults,
                                   is_fetch);
     for (wanted = room_for(check, count); wanted.items && wanted.count < count; wanted.count++)
-        wanted.items[wanted.count] =
-            (struct ms_wanted_attribute){main_attributes[wanted.count], 0, MS_UB_ATTRIBUTE_VALUES};
+        wanted.items[wanted.count] = (struct ms_wanted_attribute){main_attributes[wanted.count],
+                                                                  .most = MS_UB_ATTRIBUTE_VALUES};
     return wanted;
 }
 
@@ -129,15 +147,21 @@ static struct ms_wanted summarized(struct ms_check *check, const struct ber_list
     return wanted;
 }
 
-/* The main ones come first, because session version 1 has room only for the beginning of the list.
- */
+/* The main ones come first, because the answer has room only for the beginning of the list. Those
+ * that lead to the whole heading and to all body parts follow. */
 static void list_attribute_types(struct slice *oids)
 {
+    static const enum ms_attribute_id leading[] = {
+        MS_ATTR_HEADING, MS_ATTR_BODY, MS_ATTR_IA5_TEXT_BODY_PARTS,
+        MS_ATTR_BILATERALLY_DEFINED_BODY_PARTS, MS_ATTR_EXTENDED_BODY_PART_TYPES};
+    const size_t mains = sizeof(main_attributes) / sizeof(main_attributes[0]);
     bool is_main[MS_ATTRIBUTES] = {false};
 
-    for (size_t i = 0; i < sizeof(main_attributes) / sizeof(main_attributes[0]); i++) {
-        is_main[main_attributes[i]] = true;
-        *oids++ = ms_attribute_oid(main_attributes[i]);
+    for (size_t i = 0; i < mains + sizeof(leading) / sizeof(leading[0]); i++) {
+        const enum ms_attribute_id id = i < mains ? main_attributes[i] : leading[i - mains];
+
+        is_main[id] = true;
+        *oids++ = ms_attribute_oid(id);
     }
     for (enum ms_attribute_id id = 0; id < MS_ATTRIBUTES; id++) {
         if (!is_main[id])

@@ -26,7 +26,8 @@ struct ms_wanted ms_wanted_of(struct ms_check *check, const struct ber_list *sel
 struct ms_wanted ms_wanted_of_types(struct ms_check *check, const struct ber_list *types,
                                     bool allows_bulky);
 
-/* Refuses a fetch of this entry if the user has said in his bind that he cannot take it. */
+/* Refuses a fetch of this entry if the user has said in his bind that he cannot take it, or
+ * if he asks for a part of it that we cannot cut out. */
 void ms_check_restrictions(struct ms_check *check, const struct ms_restrictions *restrictions,
                            const struct ms_request *request, struct ms_entry *entry);
 

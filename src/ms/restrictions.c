@@ -1,6 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Holds an entry against the fetch-restrictions of a bind. */
+/* Holds an entry against the fetch-restrictions of a bind, and against our own. */
 #include "ms/request.h"
+
+#include "mts/common.h"
+
+#define MESSAGE_BODY_PARTS SLICE_LIT("\x56\x01\x08\x08")
 
 /* Lists the OIDs of an attribute that are not allowed. */
 static struct ber_list offending(struct ms_check *check, struct ms_values values,
@@ -35,6 +39,33 @@ static int64_t longest_attribute(struct ms_entry *entry, const struct ms_wanted 
     return (int64_t)longest;
 }
 
+static bool is_edi(struct ms_entry *entry)
+{
+    const struct ms_values type = ms_entry_values(entry, MS_ATTR_CONTENT_TYPE);
+    struct ber_tlv oid;
+
+    return type.count && !ber_single(type.items[0].octets, &oid) &&
+           slice_eq(oid.value, ms_content_type_oid(MTS_CONTENT_EDI));
+}
+
+/* A user who got nothing for a part would delete the entry. One who gets the whole misses nothing.
+ */
+static void check_parts(struct ms_check *check, const struct ms_wanted *wanted,
+                        struct ms_entry *entry)
+{
+    const bool gets_forwarded =
+        ms_wants(wanted, MS_ATTR_BODY) || ms_wants(wanted, MS_ATTR_MESSAGE_DATA);
+
+    for (size_t i = 0; i < wanted->count && !ms_wants(wanted, MS_ATTR_CONTENT); i++) {
+        const struct slice type = wanted->items[i].part_type;
+
+        if (slice_eq(type, MESSAGE_BODY_PARTS)
+                ? !gets_forwarded && ms_entry_values(entry, MS_ATTR_MESSAGE_DATA).count
+                : type.len && is_edi(entry))
+            ms_refuse_attribute(check, MS_UNAVAILABLE_TYPE, type);
+    }
+}
+
 void ms_check_restrictions(struct ms_check *check, const struct ms_restrictions *restrictions,
                            const struct ms_request *request, struct ms_entry *entry)
 {
@@ -45,6 +76,7 @@ void ms_check_restrictions(struct ms_check *check, const struct ms_restrictions 
 
     if (entry->type == MS_DELIVERED_REPORT)
         return;
+    check_parts(check, &request->wanted, entry);
     if (restrictions->content_types.count &&
         !ber_bit(&request->override, MS_OVERRIDE_CONTENT_TYPES))
         types = offending(check, ms_entry_values(entry, MS_ATTR_CONTENT_TYPE),

@@ -108,6 +108,17 @@ void ms_add_element(struct ms_collection *c, const struct ipm_element *element)
     add(c, (struct ms_value){ms_entry_keep(c->entry, &header), element->value, len});
 }
 
+void ms_add_wrapped(struct ms_collection *c, const struct ipm_element *element)
+{
+    const size_t len = (size_t)(element->value_end - element->value);
+    struct buf headers;
+
+    buf_init(&headers, SHORT_TLV);
+    ber_put_header(&headers, BER_CONTEXT(0), true, ber_header_size(element->tag, len) + len);
+    ber_put_header(&headers, element->tag, element->constructed, len);
+    add(c, (struct ms_value){ms_entry_keep(c->entry, &headers), element->value, len});
+}
+
 void ms_add_each(struct ms_collection *c, struct slice list)
 {
     struct ber_tlv all, item;

@@ -24,6 +24,7 @@ struct ms_opened {
     struct ipm_elements *elements;
     struct ipm_element body, *parts; /* body.end 0: there is none */
     size_t part_count;
+    const struct outlined_part *outline; /* of each part; NULL: not made yet */
 
     /* A filter may ask for the same attribute many times. */
     const struct ms_values *known[MS_ATTRIBUTES];
@@ -50,6 +51,8 @@ void ms_add_primitive(struct ms_collection *c, struct slice contents);
 void ms_add_number(struct ms_collection *c, int64_t number);
 void ms_add_boolean(struct ms_collection *c, bool value);
 void ms_add_element(struct ms_collection *c, const struct ipm_element *element);
+/* The same with an explicit [0] around it, and with the element's own tag. */
+void ms_add_wrapped(struct ms_collection *c, const struct ipm_element *element);
 /* Adds each item of a list. */
 void ms_add_each(struct ms_collection *c, struct slice list);
 /* Adds the OID of each type. eits may be NULL. */
@@ -67,3 +70,4 @@ bool ms_open_heading(struct ms_entry *entry);
 void ms_collect_from_envelope(struct ms_collection *c);
 void ms_collect_from_heading(struct ms_collection *c);
 void ms_collect_from_body(struct ms_collection *c);
+struct ms_values ms_part_values(struct ms_entry *entry, struct slice part_type);

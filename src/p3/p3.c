@@ -214,6 +214,7 @@ const struct rose_context p3_mts_access = {
     .oid = {contexts[P3_MTS_ACCESS_88].octets, OID_OCTETS},
     .later_oid = {contexts[P3_MTS_ACCESS_94].octets, OID_OCTETS},
     .bind_syntax = {syntaxes[P3_SYNTAX_MTS].octets, OID_OCTETS},
+    .awaited_syntax = {syntaxes[P3_SYNTAX_MDSE_94].octets, OID_OCTETS},
     .bind_argument = &ber_type_mts_bind_argument,
     .bind_result = &ber_type_mts_bind_result,
     .bind_error = &ber_type_mts_bind_error,

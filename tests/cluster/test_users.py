@@ -150,6 +150,14 @@ def test_all_nodes_serve_one_mailbox(users, form):
         first.close()
         assert second.take().identifier == sent
 
+    def a_silent_terminal_gives_way():
+        user = users.fresh()
+        silent, sent = users.at(one).p3(user), users.arrive(two, user)
+        silent.offered()
+        one.ctl('set', lab.place.server, 'answer-timeout=8')  # ROSE keeps the timeout of the bind.
+        assert users.at(two).p3(user).take().identifier == sent
+        one.ctl('set', lab.place.server, 'answer-timeout=120')
+
     def passwords_and_cancelling():
         user = users.fresh()
         terminals = [users.at(node).p3(user) for node in lab.nodes]
@@ -166,7 +174,8 @@ def test_all_nodes_serve_one_mailbox(users, form):
             with pytest.raises(Aborted):
                 terminal.receive()
 
-    for step in numbers_and_alerts, one_terminal_gets_the_mail, passwords_and_cancelling:
+    for step in (numbers_and_alerts, one_terminal_gets_the_mail, a_silent_terminal_gives_way,
+                 passwords_and_cancelling):
         lab.undisturbed(step)
 
 

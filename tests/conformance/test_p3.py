@@ -113,7 +113,7 @@ def test_any_content_passes_and_blocks_no_mailbox(office):
     for kind, content in contents:
         ann.submit([office.user('bob')], content=content, content_type=kind)
     store = office.p7('bob', p7.ASK_CONFIGURATION)
-    entries = [store.fetch(entry.number, *store.available()) for entry in store.list(p7.SUBJECT)]
+    entries = [store.fetch(entry.number, *p7.ATTRIBUTES) for entry in store.list(p7.SUBJECT)]
     assert entries[-1][p7.CONTENT_TYPE].encoded() == private
     terminal = office.p3('bob')
     for entry, (_, content) in zip(entries, contents, strict=True):
@@ -291,7 +291,7 @@ def test_users_see_other_recipients_only_if_disclosed(office):
     for number, indicators, shown in (1, b'', None), (2, p3.DISCLOSE, others):
         office.p3('ann').submit(to, indicators)
         store = office.p7('bob', p7.ASK_CONFIGURATION)
-        entry = store.fetch(number, *store.available())
+        entry = store.fetch(number, *p7.ATTRIBUTES)
         assert p3.Message(entry[p7.ENVELOPE]).others == shown
         assert (p7.OTHER_RECIPIENTS in entry.values) == bool(shown)
         assert store.summarize(where=p7.equal(p7.OTHER_RECIPIENTS, orname(others[1]))).count == bool(shown)

@@ -126,7 +126,7 @@ def test_attributes_are_those_of_the_message(office):
     extensions = tlv(0xa2, extension(4, integer(1, 0x0a)), extension(20, label))
     sent = ann.submit([bob.address], printable('ORDER-1', 0x4a), tlv(0x65, bits('001', 0x80)), extensions,
                       bits('01', 0x48), content=content)
-    entry = bob.fetch(1, *bob.available())
+    entry = bob.fetch(1, *p7.ATTRIBUTES)
     expected = {
         p7.SEQUENCE_NUMBER: integer(1), p7.ENTRY_TYPE: integer(p7.DELIVERED_MESSAGE),
         p7.CONTENT: tlv(0x04, content), p7.CONTENT_LENGTH: integer(len(content)),
@@ -173,8 +173,37 @@ def test_attributes_of_body_parts_and_notifications(office):
              {'6.0': integer(2, 0x0a), '9.4': integer(0, 0x0a), '9.5': integer(1, 0x0a),
               '9.6': printable('Away'), '9.7': tlv(0x30, forwarded), '9.8': None})), 1):
         office.arrive('bob', content=content)
-        got = encoded(bob.fetch(number, *bob.available()))
+        got = encoded(bob.fetch(number, *p7.ATTRIBUTES))
         assert {arcs: got.get(oid(f'2.6.1.{arcs}')) for arcs in expected} == expected
+
+
+@element('Attributes')
+@pytest.mark.unrecorded('tshark knows few attributes of body parts')
+def test_a_part_is_fetched_by_its_type_or_refused(office):
+    bob = office.start().p7('bob')
+    text, sets, private, forwarded = map(oid, ('2.6.1.4.11', '2.6.1.11.11', '1.2.3.4.5.6.7', '2.6.1.8.8'))
+    long, short = (tlv(0xa0, tlv(0x1b, octets)) for octets in (b'order' * 70000, b'invoice'))
+    latin, raw = tlv(0xa0, tlv(0x31, integer(100))), tlv(0x81, b'data')
+    office.arrive('bob', content=ipm(
+        *(tlv(0xaf, tlv(0xa0, sets, latin), tlv(0x28, text, one)) for one in (long, short)),
+        tlv(0xaf, tlv(0x28, private, raw)), tlv(0xa0, tlv(0x31), ia5('one')), tlv(0x8e, b'file'),
+        tlv(0xa9, tlv(0x31), tlv(0x30, decode(about(b'Inner'))[0].value))))
+    parts = {text: long + short, sets: latin * 2, private: raw, oid('2.6.1.4.0'): tlv(0xa0, ia5('one')),
+             oid('2.6.1.11.0'): tlv(0xa0, tlv(0x31)), oid('2.6.1.4.9'): tlv(0xa0, tlv(4, b'file'))}
+    assert encoded(bob.fetch(1, *parts, oid('2.6.1.4.12'))) == parts
+    assert encoded(bob.fetch(1, text + tagged(0, integer(2)))) == {text: short}
+    modest = office.p7('bob', tagged(4, tlv(0x31, tagged(2, integer(1000)))))
+    assert failure(modest.fetch, 1, text).code == p7.FETCH_RESTRICTION_ERROR
+
+    office.arrive('bob', content_type=35)
+    for number, kind in (1, forwarded), (2, oid('2.6.7.8.2')):
+        assert problems(failure(bob.fetch, number, kind)) == (p7.ATTRIBUTE_ERROR, [(1, kind)])
+        assert list(bob.fetch(number, kind, p7.CONTENT).values) == [p7.CONTENT]
+        assert bob.fetch(3 - number, kind).values == {}
+    office.arrive('bob', content=ipm(*[tlv(0xaf, tlv(0x28, private, raw))] * 1025))
+    assert failure(bob.fetch, 3, private).code == p7.SERVICE_ERROR
+    bob.list(text)
+    assert '2.6.1.4.11' in str(office.mta.wait_event(20851))
 
 
 @element('Attributes', 'Stored message deletion', 'Child entries')
@@ -184,7 +213,7 @@ def test_a_returned_content_is_the_child_of_its_report(office):
     sent = ann.submit([nobody], p3.RETURN_CONTENT, tlv(0xa2, extension(23, ia5('Order 17'))), content=content)
     office.wait_entries('ann', 1)
     assert (ann.numbers(), ann.numbers(children=True)) == ([1], [1, 2])
-    report, child = (ann.fetch(number, *ann.available()) for number in (1, 2))
+    report, child = (ann.fetch(number, *p7.ATTRIBUTES) for number in (1, 2))
     assert encoded(report).items() >= {
         p7.ENTRY_TYPE: integer(p7.DELIVERED_REPORT), p7.CHILDREN: integer(2), p7.CONTENT_RETURNED: p7.TRUE,
         p7.SUBJECT_IDENTIFIER: sent.identifier, general(3): ia5('Order 17')}.items()
@@ -205,7 +234,7 @@ def test_a_user_sees_only_the_report_lines_that_were_asked_for(office):
     ann, tess = office.p7('ann', p7.ASK_CONFIGURATION), office.peer.user('tess')
     ann.submit([tess, To(office.peer.user('Unasked'), indicators=p3.NO_REPORT)], report=p3.ANY_REPORT)
     office.peer.report(*office.transferred())
-    assert len(ann.fetch(1, *ann.available()).values[p7.REPORT_LINES]) == 1
+    assert len(ann.fetch(1, *p7.ATTRIBUTES).values[p7.REPORT_LINES]) == 1
     assert b'Unasked' not in b''.join(ann.heard)
     assert office.p3('ann').take().outcomes == {tess: DELIVERED}
 

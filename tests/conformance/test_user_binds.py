@@ -99,18 +99,33 @@ def test_clients_that_name_1994_are_served(office):
     assert bob.submit([bob.address]).identifier == bob.take().identifier
 
 
+@element('Syntaxes of 1994')
+@pytest.mark.unrecorded('tshark does not know the syntaxes of 1994')
+def test_an_agent_that_would_wait_in_vain_is_refused(office):
+    office.start({office.mailbox('bob'): {'access': 'submit'}})
+
+    def bind(user, *more):
+        return office.p3(user, context=p3.MTS_ACCESS_94, syntaxes=(11, p3.SUBMISSION, 16, *more))
+
+    assert refusal(bind, 'ann', 14).error == p3.AUTHENTICATION_ERROR
+    assert 'set the agent to P3 of 1988' in str(office.mta.wait_event(REFUSED))
+    both = bind('ann', 14, p3.DELIVERY)
+    for sender in bind('ann'), bind('bob', 14):
+        assert sender.submit([both.address]).identifier == both.take().identifier
+
+
 @element('Sessions of version 1 and 2')
-def test_duplex_is_chosen_and_version_1_gets_a_short_answer(office):
+def test_duplex_is_chosen_and_the_answer_is_short(office):
     office.start({office.here.server: {'access-password': 62 * 'x'}})
     for offered, chosen in (1, 1), (3, 2):
         ann = office.p7('ann', p7.ASK_CONFIGURATION, versions=offered, units=b'\0\x03')
         terms = dict(items(ann.accept[PI_CONNECT_ITEM]))
         assert (ann.accept[PI_REQUIREMENTS], terms[PI_VERSION]) == (DUPLEX, bytes([chosen]))
-        assert PI_TSDU_SIZE not in terms and (chosen == 2 or len(ann.accept[PI_USER_DATA]) <= 512)
+        assert PI_TSDU_SIZE not in terms and len(ann.accept[PI_USER_DATA]) <= 512
         actions, attributes, contents = ({one.encoded() for one in p7.list_in(ann.bound, n)}
                                          for n in (3, 4, 6))
         assert actions == {p7.AUTO_ALERT} and oid('2.6.1.10.1') in contents
-        assert attributes >= {p7.CONTENT, p7.ENVELOPE, p7.STATUS, p7.SUBJECT}
+        assert attributes >= {p7.CONTENT, p7.ENVELOPE, p7.STATUS, p7.SUBJECT, oid('2.6.1.8.12')}
         assert [member.tag for member in ann.bound.members if member.tag > 0xa6] == [], 'members of 1994'
 
 

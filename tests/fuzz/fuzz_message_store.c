@@ -5,6 +5,7 @@
 /* needs: dep_lib_ms dep_mutate */
 /* slow: 16 */
 #include "base/limits.h"
+#include "ipm/open/open.h"
 #include "ipm/types/types.h"
 #include "ms/ms.h"
 #include "mts/envelope.h"
@@ -71,12 +72,16 @@ static struct slice information(struct scene *s, struct ms_entry *entry,
 
 static void show_everything(struct scene *s)
 {
-    struct ms_wanted_attribute all[MS_ATTRIBUTES];
-    const struct ms_wanted wanted = {all, MS_ATTRIBUTES};
+    struct ms_wanted_attribute all[MS_ATTRIBUTES + 4];
+    const struct ms_wanted wanted = {all, MS_ATTRIBUTES + 4};
     struct ms_entry plain = entry_of(s), summarized = entry_of(s);
 
     for (enum ms_attribute_id id = 0; id < MS_ATTRIBUTES; id++)
-        all[id] = (struct ms_wanted_attribute){id, 0, MS_UB_ATTRIBUTE_VALUES};
+        all[id] = (struct ms_wanted_attribute){id, .most = MS_UB_ATTRIBUTE_VALUES};
+    for (unsigned i = 0; i < 4; i++)
+        all[MS_ATTRIBUTES + i] = (struct ms_wanted_attribute){
+            MS_ATTR_BODY, 0, MS_UB_ATTRIBUTE_VALUES,
+            ipm_extended_oid(i < 2 ? IPM_EXT_IA5_TEXT : IPM_EXT_FILE_TRANSFER, i % 2)};
     summarized.summary = ms_entry_summarize(&plain);
     if (!slice_eq(information(s, &plain, &wanted), information(s, &summarized, &wanted)) &&
         !s->arena.full)

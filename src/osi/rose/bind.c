@@ -63,6 +63,9 @@ static void note_agreement(struct rose *r)
 
 /* ---- sending --------------------------------------------------------------------------------- */
 
+/* Session version 2 allows more, but ISODE takes that for a protocol error (ssap/tsdu2spkt.c). */
+enum { ACCEPT_DATA_MAX = 512 };
+
 /* What we say in an AARQ or AARE. */
 struct statement {
     enum acse_bind_tag tag;
@@ -127,6 +130,8 @@ static int send_statement(struct rose *r, const struct statement *s)
                     : acse_put_aare(r->answered_name, s->result, s->diagnostic, &value, &apdu);
     if (!error)
         error = put_ppdu(r, s->tag, buf_view(&apdu), &ppdu);
+    if (!error && s->tag == BIND_RESULT && ppdu.len > ACCEPT_DATA_MAX)
+        error = X4_ELIMIT;
     if (!error)
         error = request_session(r, s->tag == BIND_ERROR ? S_REFUSED_BY_USER : S_ACCEPTED,
                                 buf_view(&ppdu));
@@ -281,6 +286,8 @@ static void take_aarq(struct rose *r, const struct s_prim *cn, const struct acse
     r->agreement.context = context;
     if (acse_user_information(&aarq->user_information, &bind) != X4_OK)
         bind.tlv = SLICE_NONE;
+    r->agreement.offers_awaited_syntax =
+        context->awaited_syntax.len && settle(r, ro_data(cn), context->awaited_syntax, 0);
     has_context = settle(r, ro_data(cn), context->bind_syntax, bind.context) ||
                   (context->later_bind_syntax.len &&
                    settle(r, ro_data(cn), context->later_bind_syntax, bind.context));

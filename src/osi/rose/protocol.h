@@ -50,6 +50,9 @@ struct rose_context {
     /* The later version's syntax for binds, if it has one of its own. It is accepted for the bind
      * of such a caller. */
     struct slice later_bind_syntax;
+    /* A syntax of the later version in which a caller would wait for our invocations, or absent. It
+     * is refused like all of that version, but the agreement tells that it was offered. */
+    struct slice awaited_syntax;
     const struct ber_type *bind_argument, *bind_result, *bind_error;
     const struct rose_syntax *syntaxes[ROSE_CONTEXT_SYNTAXES]; /* unused places are NULL */
 };

@@ -127,6 +127,7 @@ struct rose_agreement {
     struct stack_selectors calling, called; /* as the initiator has named them */
     unsigned session_version;
     unsigned tpdu_size;
+    bool offers_awaited_syntax; /* see struct rose_context */
 };
 
 struct rose;
@@ -138,7 +139,7 @@ void rose_free(struct rose **r);
 
 /* The initiator's first request, once TCP is there. */
 int rose_bind(struct rose *r, struct slice argument);
-/* X4_ELIMIT: the result is too long, as session version 1 has only 512 octets for all layers.
+/* X4_ELIMIT: the result is too long, for all layers together have only 512 octets.
  * Nothing has happened then, so try a shorter one. */
 int rose_accept(struct rose *r, struct slice result);
 int rose_refuse(struct rose *r, struct slice bind_error, bool transient);

@@ -39,7 +39,7 @@ def test_a_list_reaches_terminals_stores_and_neighbours(office):
     sent = office.p3('ann').submit([office.user('team')], p3.DISCLOSE)
     bob, cy = office.p3('bob'), office.p7('cy', p7.ASK_CONFIGURATION)
     assert [got.identifier for got in office.transferred()] == [sent.identifier]
-    for client, got in (bob, bob.take()), (cy, p3.Message(cy.fetch(1, *cy.available())[p7.ENVELOPE])):
+    for client, got in (bob, bob.take()), (cy, p3.Message(cy.fetch(1, *p7.ATTRIBUTES)[p7.ENVELOPE])):
         assert (got.identifier, got.recipient) == (sent.identifier, client.address)
         [expansion] = got.extensions[DL_HISTORY].members
         assert address(expansion.child(0x60)) == office.user('team')
@@ -63,7 +63,7 @@ def test_a_deputy_sees_for_whom_it_was_meant(office):
     office.p3('ann').submit([office.user('bob')])
     office.wait_entries('cy', 1)
     store = office.p7('cy', p7.ASK_CONFIGURATION)
-    assert address(store.fetch(1, *store.available())[p7.INTENDED]) == office.user('bob')
+    assert address(store.fetch(1, *p7.ATTRIBUTES)[p7.INTENDED]) == office.user('bob')
     copy, own = office.p3('cy').take(), office.p3('bob').take()
     assert (copy.recipient, copy.intended) == (office.user('cy'), office.user('bob'))
     assert REDIRECTION_HISTORY in copy.extensions
@@ -113,7 +113,7 @@ def test_a_blind_copy_stays_unseen(office):
     office.start().mta.send(office.user('ann'), [office.user('bob')], 'Hello', 'x',
                             '--bcc', office.peer.user('Hidden'))
     store = office.p7('bob', p7.ASK_CONFIGURATION)
-    assert store.fetch(1, *store.available())[p7.SUBJECT].value == b'Hello'
+    assert store.fetch(1, *p7.ATTRIBUTES)[p7.SUBJECT].value == b'Hello'
     terminal = office.p3('bob')
     terminal.take()
     assert b'Hidden' not in b''.join(store.heard + terminal.heard)

@@ -36,6 +36,9 @@ ENVELOPE, IDENTIFIER, DELIVERY_TIME, SUBMISSION_TIME, ORIGINATOR = map(general, 
 OTHER_RECIPIENTS, PARENT, REPORT_LINES, PRIORITY, REPORT_ENVELOPE = map(general, (28, 29, 30, 31, 34))
 SEQUENCE_NUMBER, SUBJECT_IDENTIFIER, THIS_RECIPIENT = map(general, (39, 40, 41))
 IPM_ENTRY_TYPE, THIS_IPM, SUBJECT = oid('2.6.1.6.0'), heading(1), heading(4)
+# The result of a bind has room for only a part of these.
+ATTRIBUTES = [*map(general, range(42)), *(oid(f'2.6.1.{family}.{n}') for family, count in
+                                          ((6, 3), (7, 38), (8, 27), (9, 15)) for n in range(count))]
 
 
 def tagged(number, *value):

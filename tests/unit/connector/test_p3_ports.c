@@ -343,11 +343,39 @@ static void what_a_silent_user_agent_was_offered_goes_to_the_next(void **state)
     arrive(100, MTS_NORMAL);
     other = terminal_bind(pair);
     for (int seconds = 0; !ann->has_ended; seconds += 10) {
-        assert_true(seconds < 3600 && !offered(other));
+        assert_true(seconds <= 30 && !offered(other));
         pair_advance(pair, (int64_t)10 * SECOND);
     }
     assert_int_equal(take(other), 100);
+    assert_int_equal(site_events(&pair->a, EVENT_USER_DELIVERY_IN_DOUBT), 1);
     terminal_unbind(&other);
+}
+
+static void a_slow_user_agent_stays_if_it_has_spoken_since_the_last_bind(void **state)
+{
+    struct terminal *other = terminal_bind(pair);
+
+    (void)state;
+    assert_int_equal(call(other, &p3_delivery_control, ber_text(&arena, "31{81{0600}}")), 0);
+    arrive(100, MTS_NORMAL);
+    arrive(200, MTS_NORMAL);
+    assert_int_equal(take(ann), 100);
+    pair_advance(pair, (int64_t)4 * MINUTE);
+    assert_int_equal(take(ann), 200);
+    assert_int_equal(site_events(&pair->a, EVENT_USER_DELIVERY_IN_DOUBT), 0);
+    terminal_unbind(&other);
+}
+
+static void members_of_1994_are_not_answered_with_success(void **state)
+{
+    static const char *const registrations[] = {"31{31{31{}}}", "31{a5{}}", "31{a2{31{30{}}}}"};
+
+    (void)state;
+    for (size_t i = 0; i < 3; i++)
+        assert_int_equal(call(ann, &p3_register, ber_text(&arena, registrations[i])),
+                         P3_REGISTER_REJECTED);
+    assert_int_equal(call(ann, &p3_delivery_control, ber_text(&arena, "31{30{}}")),
+                     ROSE_MISTYPED_ARGUMENT);
 }
 
 static void nothing_follows_a_delivery_until_it_is_deleted(void **state)
@@ -466,6 +494,8 @@ int main(void)
         TEST(an_unbind_waits_until_the_last_delivery_is_deleted),
         TEST(a_failing_disk_does_not_hold_up_an_unbind),
         TEST(what_a_silent_user_agent_was_offered_goes_to_the_next),
+        TEST(a_slow_user_agent_stays_if_it_has_spoken_since_the_last_bind),
+        TEST(members_of_1994_are_not_answered_with_success),
         TEST(nothing_follows_a_delivery_until_it_is_deleted),
         TEST(what_one_association_holds_back_goes_to_another),
         TEST(a_control_that_crosses_a_delivery_does_not_stop_the_mail),

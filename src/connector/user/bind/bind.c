@@ -113,18 +113,23 @@ static bool is_crowded(const struct user_mailbox *mailbox)
 static void admit(struct user_connection *c, struct binding *b)
 {
     struct user_assoc *a = &c->base;
+    const bool may_receive = conf_enum(a->mailbox->object, "access") != CONF_ACCESS_SUBMIT;
+    const bool can_receive = a->protocol == USER_P3 && rose_has_syntax(a->link.rose, &p3_mdse);
 
     guesses_forgive(c->users->guesses, b->guess.guesser);
     calls_bound(a->all, &c->ticket);
     if (b->has_security_context) {
         binding_refuse(c, USER_SECURITY_CONTEXT, NULL);
+    } else if (may_receive && !can_receive && rose_agreement(a->link.rose)->offers_awaited_syntax) {
+        binding_refuse(c, USER_UNSUPPORTED,
+                       "it would get no mail, because it offers delivery only as of 1994; set the "
+                       "agent to P3 of 1988, or the mailbox to access=submit");
     } else if (is_crowded(a->mailbox)) {
         binding_refuse(c, USER_TOO_MANY_ASSOCIATIONS, NULL);
     } else if (user_port_states_new(c->users, USER_OF_ASSOCIATION, c->port_states)) {
         binding_refuse(c, USER_UNAVAILABLE, NULL);
     } else {
-        a->takes_deliveries = a->protocol == USER_P3 && rose_has_syntax(a->link.rose, &p3_mdse) &&
-                              conf_enum(a->mailbox->object, "access") != CONF_ACCESS_SUBMIT;
+        a->takes_deliveries = may_receive && can_receive;
         list_push_back(&a->mailbox->associations, &a->in_mailbox);
         b->step = BINDING_OPENING_PORTS;
     }

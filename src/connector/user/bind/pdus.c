@@ -84,7 +84,7 @@ static int send_encoded(struct user_connection *c, const struct ber_type *type, 
     return error;
 }
 
-/* Session version 1 has no room for all attribute types. Those at the end are the least needed. */
+/* The answer has no room for all attribute types. Those at the end are the least needed. */
 static int send_ms_result(struct user_connection *c, struct ms_bind_result *result)
 {
     int error;

@@ -63,6 +63,18 @@ static int keep(const struct ber_type *type, const void *value, struct buf *kept
     return X4_OK;
 }
 
+/* The decoder skips the members of 1994, but a result would say that they are in force. */
+static bool has_member(struct slice set, uint32_t tag)
+{
+    struct ber_tlv whole, member;
+
+    return !ber_single(set, &whole) && !ber_find(whole.value, tag, &member);
+}
+
+#define EIT_CONSTRAINTS        BER_T_SEQUENCE
+#define DELIVERABLE_CLASS      BER_T_SET
+#define RETRIEVE_REGISTRATIONS BER_CONTEXT(5)
+
 /* ---- delivery-control ------------------------------------------------------------------------ */
 
 static void log_controls(const struct user_assoc *a, const struct p3_controls *controls)
@@ -89,6 +101,8 @@ bool delivery_controls_set(struct user_assoc *a, const struct rose_event *event,
 
     arena_init(&arena, DELIVERY_CONTROLS_ARENA);
     error = read_argument(event, &arena, &given);
+    if (!error && has_member(given.raw, EIT_CONSTRAINTS))
+        error = X4_ESYNTAX;
     if (!error)
         error = delivery_terms_read(user_setting(a->mailbox, USER_SETTING_DELIVERY),
                                     buf_view(controls), &arena, &terms);
@@ -194,6 +208,13 @@ static bool is_for_user_to_set(const struct p3_register *given)
            !(given->default_controls && given->default_controls->security_context.items);
 }
 
+static bool is_of_1994(const struct p3_register *given)
+{
+    return has_member(given->raw, DELIVERABLE_CLASS) ||
+           has_member(given->raw, RETRIEVE_REGISTRATIONS) ||
+           (given->default_controls && has_member(given->default_controls->raw, EIT_CONSTRAINTS));
+}
+
 static void on_register(struct user_assoc *a, void *state, const struct rose_event *event)
 {
     struct p3_register given;
@@ -203,7 +224,7 @@ static void on_register(struct user_assoc *a, void *state, const struct rose_eve
     (void)state;
     arena_init(&arena, DELIVERY_CONTROLS_ARENA);
     error = read_argument(event, &arena, &given);
-    if (!error && is_for_user_to_set(&given))
+    if (!error && is_for_user_to_set(&given) && !is_of_1994(&given))
         error = store_registration(a, event->invocation, &given, &arena);
     else if (!error)
         rose_error(user_rose(a), event->invocation, P3_REGISTER_REJECTED, P3_NULL);

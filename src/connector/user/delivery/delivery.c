@@ -3,6 +3,7 @@
  * has happened, and look() takes the next step. */
 #include "connector/user/delivery/delivery.h"
 
+#include "base/units.h"
 #include "connector/user/delivery/backlog.h"
 #include "connector/user/delivery/offer.h"
 #include "connector/user/delivery/turn.h"
@@ -34,6 +35,10 @@ struct port {
     bool awaits_control;           /* The user agent has answered delivery-control-violated. */
     int64_t paused_until, idle_at; /* monotonic, like all times here */
     int64_t review_at;             /* No entry that is left aside is due before this. */
+    uint64_t heard;                /* octets from the user agent */
+    int64_t quiet_since;           /* Nothing has been heard or sent since then. */
+    bool has_successor;            /* Another agent has bound since this one was last heard. */
+    bool awaits_own_news;          /* The announcement of our bind also comes back to us. */
 };
 
 static struct port *port_of(const struct user_assoc *a)
@@ -126,6 +131,40 @@ static void try_again_later(struct user_assoc *a, struct port *p, const char *er
     start_over(p);
 }
 
+/* ---- a silent user agent --------------------------------------------------------------------- */
+
+/* If the news is lost, ROSE's timeout still ends a silence. */
+static void announce_bind(struct user_assoc *a, struct port *p)
+{
+    struct store_txn *txn = store_begin(mta_store(a->mta));
+
+    if (!txn)
+        return;
+    p->awaits_own_news = true;
+    store_announce(txn, slice_str(a->mailbox->dn), STORE_MAILBOX_BOUND);
+    store_commit(&txn, NULL, NULL);
+}
+
+/* An agent that has said nothing since another one bound has probably been restarted, so it gets
+ * less time for its answer. That time grows with each attempt, or two agents that are merely slow
+ * would take an entry from each other again and again. */
+static int64_t gives_way_at(struct user_assoc *a, struct port *p, int64_t now)
+{
+    const int64_t patience = conf_int(mta_server(a->mta), "answer-timeout") * SECOND_MS / 4;
+
+    if (p->heard != a->link.received) {
+        p->heard = a->link.received;
+        p->quiet_since = now;
+        p->has_successor = false;
+    }
+    if (a->link.unread_since != INT64_MAX && a->link.unread_since > p->quiet_since)
+        p->quiet_since = a->link.unread_since;
+    if (!p->has_successor || !p->offer || p->offer->step != OFFER_INVOKED || p->offer->is_wanted)
+        return INT64_MAX;
+    return p->quiet_since +
+           patience * (1 + delivery_failures_get(failures_of(a), p->offer->entry.id).attempts);
+}
+
 /* ---- events ---------------------------------------------------------------------------------- */
 
 static void on_error(struct user_assoc *a, struct port *p, const struct rose_event *event)
@@ -194,6 +233,8 @@ static void send_more(struct user_assoc *a, struct port *p)
     /* The rest of this turn of the loop may outlast the lease. */
     if (mta_node_ops(a->mta)->settles_in_store)
         link_no_collecting(&a->link);
+    if (p->offer->is_wanted)
+        p->quiet_since = mta_now(a->mta);
     error = offer_send(p->offer);
     if (error == X4_ETIMEOUT || error == X4_ENOMEM) {
         pause_for(a, PAUSE_MS);
@@ -232,11 +273,15 @@ static void mailbox_changed(void *association, unsigned changes)
 {
     struct port *p = port_of(association);
 
+    if (changes & STORE_MAILBOX_BOUND && p->awaits_own_news)
+        p->awaits_own_news = false;
+    else if (changes & STORE_MAILBOX_BOUND)
+        p->has_successor = true;
     if (changes & STORE_MAILBOX_MOVED)
         start_over(p);
     else if (changes & STORE_MAILBOX_DELIVERED)
         backlog_note_arrival(&p->backlog);
-    else
+    else if (!p->has_successor)
         return;
     user_wake(association);
 }
@@ -342,6 +387,7 @@ static int load_next(struct user_assoc *a, struct port *p)
 
 static int make_offer(struct user_assoc *a, struct port *p)
 {
+    p->quiet_since = mta_now(a->mta);
     switch (p->offer->error) {
     case X4_OK: return p->taken ? X4_OK : offer_invoke(p->offer);
     case X4_ENOTFOUND: /* Somebody else empties the mailbox, so more of the backlog may be gone. */
@@ -400,7 +446,12 @@ static int64_t look(struct user_assoc *a, void *state)
         answer_controls(a, p);
     if (a->takes_deliveries && now >= p->paused_until)
         recover_from(a, p, deliver(a, p));
-    next = earlier_ahead(INT64_MAX, p->paused_until, now);
+    next = gives_way_at(a, p, now);
+    if (next <= now) {
+        user_abort(a, "it does not answer a delivery, and a newer association takes over");
+        return INT64_MAX;
+    }
+    next = earlier_ahead(next, p->paused_until, now);
     next = earlier_ahead(next, p->review_at, now);
     return earlier_ahead(next, p->idle_at, now);
 }
@@ -448,8 +499,10 @@ static int open_port(struct user_assoc *a, void *state, struct user_bind *bind)
     p->bind = bind;
     p->registration = user_setting_version(a->mailbox, USER_SETTING_DELIVERY);
     p->watch = (struct store_watch){.changed = mailbox_changed, .ctx = a};
-    if (a->takes_deliveries)
+    if (a->takes_deliveries) {
         store_watch_mailbox(mta_store(a->mta), &p->watch, slice_str(a->mailbox->dn));
+        announce_bind(a, p);
+    }
     p->backlog = (struct backlog){.a = a, .controls = &p->controls, .fetched = backlog_fetched};
     backlog_restart(&p->backlog);
     return backlog_survey(&p->backlog);
@@ -471,6 +524,10 @@ static void close_port(struct user_assoc *a, void *state)
     struct port *p = state;
 
     store_unwatch_mailbox(&p->watch);
+    if (p->offer && p->offer->step == OFFER_INVOKED && p->offer->sent == p->offer->length)
+        LOG_EVENT(mta_log(a->mta), mta_wall(a->mta), EVENT_USER_DELIVERY_IN_DOUBT,
+                  EV_STR("mts-id", p->offer->mts_id), EV_INT("association", a->number),
+                  EV_STR("mailbox", a->mailbox->dn));
     if (p->offer && p->offer->step == OFFER_INVOKED && !a->is_leaving)
         fail_offer(a, 1, "the association has broken again and again while it was being delivered");
     offer_drop(&p->offer);

@@ -32,10 +32,23 @@ static void log_failure(struct retrieval_task *t, int error)
     t->session->has_logged_failure = true;
 }
 
+static void log_left_out(struct retrieval_task *t)
+{
+    char type[LIMIT_EVENT_TEXT];
+
+    if (ber_oid_print(t->check.left_out, type, sizeof(type)) > 0)
+        LOG_EVENT(mta_log(t->a->mta), mta_wall(t->a->mta), EVENT_USER_ATTRIBUTE_LEFT_OUT,
+                  EV_INT("association", t->a->number), EV_SLICE("mailbox", t->dn),
+                  EV_STR("type", type));
+    t->session->has_logged_left_out = true;
+}
+
 bool retrieval_has_failed(struct retrieval_task *t, int error)
 {
     const struct ms_refusal *refusal = &t->check.refusal;
 
+    if (t->check.left_out.len && t->invocation && !t->session->has_logged_left_out)
+        log_left_out(t);
     if (error && error != X4_ELIMIT && !refusal->code)
         log_failure(t, error);
     ms_refuse_failure(&t->check, error);

@@ -57,7 +57,7 @@ struct retrieval_session {
     struct buf restrictions;                   /* the TLV from the bind, or empty */
     struct retrieval_answer answers[RETRIEVAL_REMEMBERED];
     unsigned next_answer;
-    bool has_logged_failure;
+    bool has_logged_failure, has_logged_left_out;
 
     bool has_alerts;
     int64_t alerted;           /* the last entry that needs no alert any more */
