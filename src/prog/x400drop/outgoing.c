@@ -316,6 +316,5 @@ void outgoing_turn(struct drop *d, struct partner *partner)
             error = X4_EEXIST;
     }
     fault_set(d, &partner->left_for_a_person, error);
-    if (sends)
-        look_for_old_files(d, partner);
+    look_for_old_files(d, partner);
 }

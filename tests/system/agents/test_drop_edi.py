@@ -70,6 +70,13 @@ def test_whatever_lies_in_out_becomes_a_warning(mta):
     assert not list(drop.folders.glob('.work/marker*'))
 
 
+@pytest.mark.parametrize('settle, reason', [(0, 'keeps it open'), (3600, 'still being written')])
+def test_a_writer_that_never_ends_becomes_a_warning(mta, settle, reason):
+    drop = Drop(mta, 'ann', {'p': mta.place.user('bob')}, out_alarm=1, settle=settle)
+    with open(drop.put('p', 'journal'), 'ab', buffering=0) as file, drop:
+        wait_for(lambda: file.write(b'x') and reason in str(drop.events(20805)), 'the warning')
+
+
 def test_the_header_chooses_the_partner(mta):
     drop = Drop(mta, 'ann', {
         'a': {'addresses': [mta.place.user('bob')], 'edi-ids': ['WERK:14'], 'check': 'counts'},
