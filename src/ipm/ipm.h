@@ -109,6 +109,7 @@ enum ipm_part_kind {
     IPM_PART_NOTIFICATION, /* forwarded IPN: data is the TLV of the content */
     IPM_PART_OTHER,        /* fax, voice, encrypted, unknown extended ... To write one, data is the
                             * TLV of the BodyPart, or with an oid the octets of an extended one */
+    IPM_PART_INTERCHANGE,  /* that of an EDI message; one that is no text is read as a FILE */
 };
 
 /* A body part to write. */

@@ -55,7 +55,7 @@ bool ms_open_heading(struct ms_entry *entry)
     if (!o->tried_heading && entry->type != MS_DELIVERED_REPORT && may_be_interpersonal(entry))
         ms_entry_check(entry, read_heading(entry));
     o->tried_heading = true;
-    return o->ipm.heading || o->ipm.ipn;
+    return !o->ipm.edi && (o->ipm.heading || o->ipm.ipn);
 }
 
 /* ---- messages -------------------------------------------------------------------------------- */

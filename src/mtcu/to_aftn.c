@@ -327,7 +327,9 @@ static void convert_content(struct conversion *c, struct slice content)
 {
     struct ats ats = {.priority = ATS_NONE};
     struct ipm_opened ipm;
-    const int error = slice_present(content) ? ipm_open_slice(content, c->arena, &ipm) : X4_ELIMIT;
+    const struct ipm_source source = ipm_source_of(&content);
+    const int error =
+        slice_present(content) ? ipm_open_interpersonal(&source, c->arena, &ipm) : X4_ELIMIT;
 
     if (error == X4_ENOMEM)
         mtcu_ok(c, error);

@@ -5,6 +5,8 @@
 
 #include "mts/common.h"
 
+/* Is it that of X.435, by number or by object identifier? */
+bool mts_content_type_is_edi(const struct mts_content_type *type);
 /* Appends "EDI message (X.435)", "content of type 1.2.3" and the like. For an interpersonal
  * message, or if no type is stated, it appends nothing and returns false. */
 bool mts_content_type_describe(const struct mts_content_type *type, struct buf *out);

@@ -365,6 +365,14 @@ int ua_form_content(const struct ua_form *f, size_t copy, json_t *envelope, stru
     int error;
 
     assert(m.originator && copy < ua_form_copies(f));
+    if (m.part_count && m.parts->kind == IPM_PART_INTERCHANGE) {
+        const char *body_type;
+
+        error = edim_write(&m, arena, content, &body_type);
+        types = json_pack("{s:s, s:[s]}", "content-type", "edi", "encoded-information-types",
+                          body_type);
+        return json_object_update_missing_new(envelope, types) ? X4_ENOMEM : error;
+    }
     m.bcc = copy < open_copies(f) ? (struct ipm_people){NULL, 0}
                                   : (struct ipm_people){&m.bcc.items[copy - open_copies(f)], 1};
     error = ipm_write(&m, arena, &written);

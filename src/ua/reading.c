@@ -7,7 +7,7 @@
 #include "base/ascii.h"
 #include "base/error.h"
 #include "base/limits.h"
-#include "ipm/open/open.h"
+#include "ipm/open/edim.h"
 #include "ipm/show/extract.h"
 #include "ipm/show/internet_mail.h"
 #include "ipm/show/show.h"
@@ -49,6 +49,8 @@ static int open_readable(struct slice *content, struct arena *arena, struct ipm_
     buf_free(&made);
     if (!slice_present(salvaged) || ipm_open_slice(salvaged, arena, out))
         return error;
+    if (out->edi && !out->part_count) /* Its body may only be too long for this reader. */
+        out->edi->refusal = NULL;
     *content = salvaged;
     return X4_OK;
 }
@@ -255,6 +257,15 @@ static bool is_plain_text(struct slice s)
     return s.len > 0;
 }
 
+json_t *ua_edi_json(const struct edim_opened *edi)
+{
+    json_t *out = edi ? json_pack("{s:s*}", "problem", edi->refusal) : NULL;
+
+    for (size_t i = 0; edi && i < edi->fact_count; i++)
+        json_object_set_new(out, edi->facts[i].key, ua_text(slice_str(edi->facts[i].text)));
+    return out;
+}
+
 static json_t *content_json(struct reader *r, struct slice content, const char *path)
 {
     struct slice readable = content;
@@ -282,6 +293,7 @@ static json_t *content_json(struct reader *r, struct slice content, const char *
     json_object_set_new(out, "senders-marking",
                         ua_text(slice_sub(ipm_mail_marking(&c), 0, MTS_MARKING_MAX)));
     json_object_set_new(out, "ats", ua_ats_json(&ats));
+    json_object_set_new(out, "edi", ua_edi_json(c.edi));
     if (c.heading)
         put_heading(r, &c, out);
     return out;
@@ -324,7 +336,7 @@ bool ua_is_interpersonal(struct slice content)
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
     error = open_readable(&content, &arena, &c);
     arena_free(&arena);
-    return !error;
+    return !error && !c.edi;
 }
 
 int ua_find_part(struct slice content, const char *path, struct arena *arena, struct ua_part *out)

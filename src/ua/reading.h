@@ -23,6 +23,8 @@ json_t *ua_reading(struct slice content, int64_t now_ms);
  * none. */
 json_t *ua_subject(struct slice content);
 bool ua_is_interpersonal(struct slice content);
+/* Returns the facts of an opened content of X.435, or NULL if edi is NULL. */
+json_t *ua_edi_json(const struct edim_opened *edi);
 
 struct ua_part {
     const struct ipm_opened_part *part;

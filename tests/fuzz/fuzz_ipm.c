@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* needs: dep_lib_ipm dep_mutate */
 /* slow: 2 */
-/* Contents (P2, P22): read, shown, dumped and taken apart. No file name of a part may be a path, an
- * opened text must be UTF-8, and an opened file must survive being written again. */
+/* Contents (P2, P22, X.435): read, shown, dumped and taken apart. No file name of a part may be a
+ * path, an opened text must be UTF-8, and an opened file must survive being written again. */
 #include "ipm/convert/convert.h"
 #include "ipm/ipm.h"
 #include "ipm/open/excerpt.h"
@@ -50,7 +50,7 @@ static void check_part(const struct ipm_opened_part *part, struct arena *arena)
     struct ipm_source tiff;
     bool same;
 
-    if (copy.kind == IPM_PART_TEXT && data.len &&
+    if ((copy.kind == IPM_PART_TEXT || copy.kind == IPM_PART_INTERCHANGE) && data.len &&
         (!utf8_valid(data) || memchr(data.p, 0, data.len)))
         abort();
     if (ipm_fax_to_tiff(part, arena, &tiff) == X4_OK)
@@ -128,6 +128,7 @@ static void cut_excerpt(struct slice content, struct arena *arena)
 
     if (error && error != X4_ELIMIT)
         abort();
+    (void)ipm_excerpt_reference(excerpt);
     (void)ipm_open_beginning(excerpt, arena, &read);
 }
 

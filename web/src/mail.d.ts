@@ -83,6 +83,8 @@ declare namespace Console {
       /** It would reach nobody whom it is for. */
       unanswerable: boolean;
     };
+    /** Only of an EDI message or notification (X.435). x400drop(8) lists the members. */
+    edi?: Record<string, string>;
     /** Only of an ATS message, whose header is left out of its text. */
     ats?: {
       priority: AtsPriority;

@@ -3,11 +3,14 @@
  * later.
  *
  * This runs for every message that is relayed. So it only steps over the members of the heading,
- * copies a few of them as they are, and allocates nothing. */
+ * copies a few of them as they are, and allocates nothing. Only X.435 is decoded. */
 #include "ipm/open/excerpt.h"
 
+#include "base/limits.h"
 #include "ipm/open/ats.h"
-#include "ipm/open/open.h"
+#include "ipm/open/edi_scan.h"
+#include "ipm/open/edim.h"
+#include "ipm/open/interchange.h"
 #include "ipm/open/skim.h"
 
 enum {
@@ -63,8 +66,97 @@ void ipm_excerpt_labels(struct slice excerpt, struct mts_marking *marking)
     }
 }
 
+/* ---- EDI ------------------------------------------------------------------------------------- */
+
+/* The excerpt's heading has the control reference as a member with a tag of our own. */
+enum { REFERENCE_OCTET = 0xc0, SHORT_MAX = 127 };
+
+static size_t append_short(uint8_t *to, size_t len, uint8_t identifier, struct slice value)
+{
+    value = slice_sub(value, 0, identifier == REFERENCE_OCTET ? EDI_VALUE_SIZE : SHORT_MAX);
+    to[len++] = identifier;
+    to[len++] = (uint8_t)value.len;
+    return append(to, len, value);
+}
+
+static size_t append_scanned(uint8_t *to, size_t len, struct slice string)
+{
+    const struct ipm_source source = ipm_source_of(&string);
+    struct ipm_interchange_head head;
+    struct edi_scan scan = {.offset = 0};
+    const char *reference = scan.first.field[EDI_REFERENCE];
+
+    if (ipm_interchange_head(&source, &head) || !head.is_one)
+        return len;
+    edi_scan_feed(&scan, slice_from(string, head.lead));
+    return *reference ? append_short(to, len, REFERENCE_OCTET, slice_str(reference)) : len;
+}
+
+/* Finds the first interchange in any kind of body part, by stepping from one string to the next.
+ * Nearly all other strings are ruled out by their length or their first octet. */
+static size_t append_reference(uint8_t *to, size_t len, struct slice body)
+{
+    enum { STEPS = 200, HEADER_MIN = 24, HEADER_MAX = 320, END_OF_CONTENTS = 2 };
+    struct ber_header h;
+    size_t end = len;
+
+    for (int n = 0; n < STEPS && end == len && body.len > HEADER_MIN; n++) {
+        if (!body.p[0])
+            h = (struct ber_header){.header_len = END_OF_CONTENTS};
+        else if (ber_header(body, &h))
+            break;
+        body = slice_from(body, h.header_len);
+        if (!h.constructed && h.len >= HEADER_MIN && body.len &&
+            strchr("UIS\x1b\xef\r\n ", *body.p))
+            end = append_scanned(to, len,
+                                 slice_sub(body, 0, h.len < HEADER_MAX ? h.len : HEADER_MAX));
+        body = slice_from(body, h.constructed ? 0 : (size_t)h.len);
+    }
+    return end;
+}
+
+struct slice ipm_excerpt_reference(struct slice excerpt)
+{
+    struct ber_tlv tlv;
+
+    return ber_single(excerpt, &tlv) || ber_find(tlv.value, BER_T_SET, &tlv) ||
+                   ber_find(tlv.value, BER_PRIVATE(0), &tlv)
+               ? SLICE_NONE
+               : tlv.value;
+}
+
+/* The excerpt of a content of X.435 is interpersonal like all others. */
+static size_t excerpt_of_edi(struct slice content, uint8_t *to)
+{
+    struct ipm_opened m;
+    struct arena arena;
+    size_t len = 0;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    if (ipm_open_beginning(content, &arena, &m) == X4_OK && m.edi) {
+        const struct ipm_identifier *id = m.ipn ? &m.ipn->subject_ipm : &m.heading->this_ipm;
+        const char *stated = edim_fact(m.edi, "reference");
+
+        len = append(to, 0, SLICE_LIT("\xa0\x80\x31\x80\x6b\x80"));
+        len = append_short(to, len, BER_T_PRINTABLE, id->user_relative_identifier);
+        if (m.subject)
+            len = append_short(to, append(to, len, SLICE_LIT("\0\0\xa8\x80")), BER_T_TELETEX,
+                               slice_str(m.subject));
+        len = append(to, len, SLICE_LIT("\0\0"));
+        len = stated ? append_short(to, len, REFERENCE_OCTET, slice_str(stated))
+                     : append_reference(to, len, content);
+        len = append(to, len, SLICE_LIT("\0\0\0\0"));
+    }
+    arena_free(&arena);
+    return len;
+}
+
+/* ---- the excerpt ----------------------------------------------------------------------------- */
+
 size_t ipm_excerpt(struct slice beginning, uint8_t to[IPM_EXCERPT_MAX])
 {
+    const struct slice content = beginning;
+    struct slice reference = SLICE_NONE; /* It is there if the content is an excerpt already. */
     struct slice identifier = SLICE_NONE, subject = SLICE_NONE, extensions = SLICE_NONE;
     const struct ats ats = ats_glance(beginning);
     const bool is_message = skim_enter(&beginning, BER_CONTEXT(0));
@@ -72,7 +164,7 @@ size_t ipm_excerpt(struct slice beginning, uint8_t to[IPM_EXCERPT_MAX])
     size_t len;
 
     if (!skim_enter(&beginning, is_message ? BER_T_SET : BER_CONTEXT(1)))
-        return 0;
+        return excerpt_of_edi(content, to);
     for (int n = 0; n < SKIM_MEMBERS && skim_next(&beginning, &member); n++) {
         if (member.tag == BER_APPLICATION(TAG_IDENTIFIER))
             identifier = member.raw;
@@ -80,14 +172,20 @@ size_t ipm_excerpt(struct slice beginning, uint8_t to[IPM_EXCERPT_MAX])
             subject = member.raw;
         else if (is_message && member.tag == BER_CONTEXT(TAG_EXTENSIONS))
             extensions = member.value;
+        else if (member.tag == BER_PRIVATE(0))
+            reference = member.value;
     }
     if (!is_kept(identifier) && !is_kept(subject) && !extensions.len)
-        return 0;
+        return is_message ? 0 : excerpt_of_edi(content, to);
     /* We write indefinite lengths, so that none has to be computed. A heading must have a this-IPM,
      * so an empty one is written if there is none. */
     len = append(to, 0, SLICE_LIT("\xa0\x80\x31\x80"));
     len = append(to, len, is_kept(identifier) ? identifier : SLICE_LIT("\x6b\x02\x13\x00"));
     len = append(to, len, subject);
+    if (reference.len)
+        len = append_short(to, len, REFERENCE_OCTET, reference);
+    else if (is_message)
+        len = append_reference(to, len, slice_from(content, (size_t)(beginning.p - content.p)));
     if (extensions.len) {
         len = append(to, len, SLICE_LIT("\xaf\x80"));
         len = append(to, len, skim_extension(extensions, ipm_oid_extended_subject, &value));
@@ -110,7 +208,6 @@ size_t ipm_excerpt_of_identifier(struct slice local, uint8_t to[IPM_EXCERPT_MAX]
 
     if (local.len > LOCAL_MAX)
         return 0;
-    len = append(to, 0, SLICE_LIT("\xa0\x80\x31\x80\x6b\x80\x13"));
-    to[len++] = (uint8_t)local.len;
-    return append(to, append(to, len, local), SLICE_LIT("\0\0\0\0\0\0"));
+    len = append(to, 0, SLICE_LIT("\xa0\x80\x31\x80\x6b\x80"));
+    return append(to, append_short(to, len, BER_T_PRINTABLE, local), SLICE_LIT("\0\0\0\0\0\0"));
 }

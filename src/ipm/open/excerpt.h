@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* An excerpt is a tiny content with only the identifier, subject and security labels of a message.
  * The MTA stores it with a tracking record, so that the message can be searched for after it has
- * left. Of an ATS message it also has the priority and the filing time, for ats_glance(). */
+ * left. Of an ATS message it also has the priority and the filing time, for ats_glance(). Of an EDI
+ * interchange it has the control reference. */
 #pragma once
 
 #include "mts/label.h"
@@ -13,6 +14,7 @@ enum { IPM_EXCERPT_MAX = 5904 };
  * subject-ipm is written as this-IPM. Returns the length, or 0 if nothing was found. */
 size_t ipm_excerpt(struct slice beginning, uint8_t to[IPM_EXCERPT_MAX]);
 void ipm_excerpt_labels(struct slice excerpt, struct mts_marking *marking); /* adds them */
+struct slice ipm_excerpt_reference(struct slice excerpt);                   /* empty: it has none */
 /* Writes such a content for a message that is known only by the local part of this-IPM, which is a
  * PrintableString. Returns 0 if that is longer than X.420 allows. */
 size_t ipm_excerpt_of_identifier(struct slice local, uint8_t to[IPM_EXCERPT_MAX]);

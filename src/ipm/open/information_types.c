@@ -79,7 +79,7 @@ static int add_part(const struct collector *c, const struct ipm_opened_part *par
 static int collect(const struct collector *c, const struct ipm_source *content, unsigned depth)
 {
     struct ipm_opened opened;
-    int error = ipm_open(content, c->arena, &opened);
+    int error = ipm_open_interpersonal(content, c->arena, &opened);
 
     for (size_t i = 0; i < opened.part_count && !error; i++)
         error = add_part(c, &opened.parts[i], depth);

@@ -10,6 +10,10 @@
 /* Opens a notification, or a message under any other tag. out must be zeroed. */
 int ipm_open_object(struct ipm_elements *e, const struct ipm_element *object,
                     struct ipm_opened *out);
+/* The same for X.435. The heading of a message is opened before its body. */
+int edim_open_heading(struct slice tlv, struct arena *arena, struct ipm_opened *out);
+int edim_open_body(struct ipm_elements *e, const struct ipm_element *body, struct ipm_opened *out);
+int edim_open_notification(struct slice tlv, struct arena *arena, struct ipm_opened *out);
 /* Opens one body part. If it is malformed, that is recorded as its problem and is not an error. */
 int ipm_open_part(struct ipm_elements *e, const struct ipm_element *part,
                   struct ipm_opened_part *out);

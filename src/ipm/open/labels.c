@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds the security labels in a content: in headings, in the envelopes of forwarded messages, and
  * among the signed attributes of CMS (RFC 2634). */
+#include "ipm/open/edim.h"
 #include "ipm/open/internal.h"
 
 #include "base/limits.h"
@@ -122,6 +123,8 @@ static int add_content(const struct ipm_source *content, struct mts_marking *m, 
         error = add_content(&opened.returned, m, depth + 1);
     for (size_t i = 0; !error && i < opened.extensions.other_count; i++)
         ipm_add_heading_labels(&opened.extensions.others[i], m, NULL);
+    for (size_t i = 0; !error && opened.edi && i < opened.edi->forwarding_count; i++)
+        error = ipm_add_forwarding_labels(opened.edi->forwardings[i], m);
     for (size_t i = 0; !error && i < opened.part_count; i++) {
         const struct ipm_opened_part *part = &opened.parts[i];
 

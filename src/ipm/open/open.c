@@ -76,6 +76,10 @@ static int open_message(struct ipm_elements *e, const struct ipm_element *ipm,
         error = X4_ESYNTAX;
     if (!error)
         error = ipm_element_load(e, &first, LIMIT_ENVELOPE, e->arena, &tlv);
+    if (!error && first.tag == BER_T_SEQUENCE) { /* The heading of X.420 is a SET. */
+        error = edim_open_heading(tlv, e->arena, out);
+        return error ? error : edim_open_body(e, &body, out);
+    }
     if (!error)
         error = open_body(e, &body, out); /* first, so that the heading can label the parts */
     return error ? error : open_heading(tlv, e->arena, out);
@@ -109,9 +113,14 @@ static int open_notification(struct ipm_elements *e, const struct ipm_element *o
     struct ipm_ipn *ipn = arena_alloc(e->arena, sizeof(*ipn));
     struct ipm_source source;
     struct ipm_pieces rest;
+    struct ipm_element first, second;
     struct slice tlv;
     int error;
 
+    if (ipm_locate_pair(e, object, &first, &second) == X4_EMISSING) { /* An IPN has two or more. */
+        error = ipm_element_load(e, object, LIMIT_ENVELOPE, e->arena, &tlv);
+        return error ? error : edim_open_notification(tlv, e->arena, out);
+    }
     ipm_pieces_init(&rest, e->source, e->arena);
     error = ipn ? split_returned(e, object, 0, &rest, &out->returned) : X4_ENOMEM;
     if (!error)
@@ -149,6 +158,17 @@ int ipm_open(const struct ipm_source *content, struct arena *arena, struct ipm_o
     return error;
 }
 
+int ipm_open_interpersonal(const struct ipm_source *content, struct arena *arena,
+                           struct ipm_opened *out)
+{
+    const int error = ipm_open(content, arena, out);
+
+    if (!out->edi)
+        return error;
+    *out = (struct ipm_opened){.heading = NULL};
+    return X4_ESYNTAX;
+}
+
 int ipm_open_slice(struct slice content, struct arena *arena, struct ipm_opened *out)
 {
     struct ipm_source source;
@@ -174,6 +194,8 @@ int ipm_open_beginning(struct slice beginning, struct arena *arena, struct ipm_o
     if (ber_next(&object.tlv.value, &heading))
         return X4_EAGAIN;
     heading.raw = arena_dup(arena, heading.raw); /* the result points into it */
+    if (slice_present(heading.raw) && heading.tag == BER_T_SEQUENCE)
+        return edim_open_heading(heading.raw, arena, out);
     return slice_present(heading.raw) ? open_heading(heading.raw, arena, out) : X4_ENOMEM;
 }
 

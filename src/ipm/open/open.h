@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads an interpersonal content of any size without copying it. This is the one reader of
+/* Reads an interpersonal or EDI content of any size without copying it. This is the one reader of
  * contents, so every program understands a message alike. It also lists the encoded information
  * types of a content, and salvages what is complete in one that is cut off.
  *
@@ -27,11 +27,11 @@ struct ipm_opened_part {
     struct slice delivered;  /* MESSAGE, NOTIFICATION: UTCTime; absent: not stated */
     struct slice label;      /* TLV of the security label that the heading gives it, or absent */
     struct ipm_source tlv;   /* the whole BodyPart */
-    /* What this holds depends on the kind. For TEXT it is UTF-8 without NULs, with the line ends as
-     * they came and a form feed between pages. For FILE (which includes an unknown extended type
-     * that holds octets) and BILATERAL it is the octets. For MESSAGE and NOTIFICATION it is a
-     * content for ipm_open(), and the caller limits the depth. For a fax or another extended part
-     * it is the TLV of the data, and for anything else the same as tlv. */
+    /* What this holds depends on the kind. For TEXT and INTERCHANGE it is UTF-8 without NULs, with
+     * the line ends as they came and a form feed between pages. For FILE (which includes an unknown
+     * extended type that holds octets) and BILATERAL it is the octets. For MESSAGE and NOTIFICATION
+     * it is a content for ipm_open(), and the caller limits the depth. For a fax or another
+     * extended part it is the TLV of the data, and for anything else the same as tlv. */
     struct ipm_source data;
     /* The octets of a text as they were sent. Also those of a file with a problem, of a forwarded
      * content of another type, and of a basic NATIONAL. read is NULL where there are none. */
@@ -49,10 +49,15 @@ struct ipm_opened {
 
     const struct ipm_ipn *ipn;  /* a notification without its returned-ipm; else NULL */
     struct ipm_source returned; /* the returned-ipm as a content; len 0: none */
+
+    struct edim_opened *edi; /* NULL unless all this stands for a content of X.435; see edim.h */
 };
 
 /* Errors: X4_ELIMIT, X4_ENOMEM, those of read(); any other: the content is malformed. */
 int ipm_open(const struct ipm_source *content, struct arena *arena, struct ipm_opened *out);
+/* For whoever converts or passes on a content as one of X.420. To this, X.435 is malformed. */
+int ipm_open_interpersonal(const struct ipm_source *content, struct arena *arena,
+                           struct ipm_opened *out);
 /* Like ipm_open(), for a content in memory, which has to live as long as the result. */
 int ipm_open_slice(struct slice content, struct arena *arena, struct ipm_opened *out);
 /* Opens a message without its body, or a notification, from the beginning of a content. X4_EAGAIN:

@@ -27,16 +27,18 @@ int ipm_salvage(struct slice beginning, struct buf *out)
     struct ber_walk top = ber_walk(beginning), members;
     struct slice heading, body;
     struct ber_node ipm;
+    bool is_edi;
 
     if (!ber_walk_next(&top, &ipm) || ipm.tlv.tag != BER_CONTEXT(0) ||
         !ber_walk_into(&ipm, &members))
         return X4_ESYNTAX;
+    is_edi = slice_has_prefix(ipm.tlv.value, "\x30");
     heading = take_complete(&members);
     body = take_complete(&members);
     ber_put_header(out, BER_CONTEXT(0), true,
                    ber_header_size(BER_T_SET, heading.len) + heading.len +
                        ber_header_size(BER_T_SEQUENCE, body.len) + body.len);
-    ber_put_tlv(out, BER_T_SET, true, heading);
+    ber_put_tlv(out, is_edi ? BER_T_SEQUENCE : BER_T_SET, true, heading);
     ber_put_tlv(out, BER_T_SEQUENCE, true, body);
     return out->error;
 }

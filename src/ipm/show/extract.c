@@ -54,7 +54,8 @@ bool ipm_is_text_file(const struct ipm_opened_part *part, const char *stem)
 
 bool ipm_has_text(const struct ipm_opened_part *part)
 {
-    return part->about.kind == IPM_PART_TEXT || ipm_is_text_file(part, "text");
+    return part->about.kind == IPM_PART_TEXT || part->about.kind == IPM_PART_INTERCHANGE ||
+           ipm_is_text_file(part, "text");
 }
 
 struct slice ipm_file_charset(const struct ipm_opened_part *part)
@@ -166,6 +167,7 @@ static const char *suffix_of(const struct ipm_opened_part *part)
         return part->type == IPM_EXT_GENERAL_TEXT ? "txt" : "bin";
     switch (part->about.kind) {
     case IPM_PART_TEXT: return "txt";
+    case IPM_PART_INTERCHANGE: return "edi";
     case IPM_PART_MESSAGE:
     case IPM_PART_NOTIFICATION: return "p22";
     case IPM_PART_FILE:

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Printing a content for people. */
 #include "ipm/open/ats.h"
+#include "ipm/open/edim.h"
 #include "ipm/open/part.h"
 #include "ipm/show/doubtful_strings.h"
 #include "ipm/show/extract.h"
@@ -323,6 +324,13 @@ static void show_heading_doubts(struct show *s, const struct ipm_heading *h)
     buf_free(&doubts);
 }
 
+static void show_edi(struct show *s, const struct edim_opened *edi)
+{
+    for (size_t i = 0; i < edi->fact_count; i++)
+        show_text(s, edi->facts[i].label, slice_str(edi->facts[i].text));
+    show_text(s, "Warning:", slice_str(s->what & IPM_SHOW_TEXT ? edi->refusal : NULL));
+}
+
 static void show_heading(struct show *s, const struct ipm_opened *content)
 {
     const struct ipm_heading *h = content->heading;
@@ -349,6 +357,8 @@ static void show_heading(struct show *s, const struct ipm_opened *content)
     show_text(s, "Subject:", slice_str(content->subject));
     if (s->ats.priority)
         show_ats(s);
+    if (content->edi)
+        show_edi(s, content->edi);
     show_time(s, "Expires:", h->expiry_time);
     show_time(s, "Reply by:", h->reply_time);
     show_choices(s, h);
@@ -503,7 +513,9 @@ static void show_notification(struct show *s, const struct ipm_opened *content)
     show_id(s, "About:", &ipn->subject_ipm);
     show_descriptor(s, "From:", ipn->originator);
     show_descriptor(s, "Meant for:", ipn->intended_recipient);
-    if (ipn->choice.which == IPM_NOTIFY_NON_RECEIPT) {
+    if (content->edi) {
+        show_edi(s, content->edi);
+    } else if (ipn->choice.which == IPM_NOTIFY_NON_RECEIPT) {
         show_non_receipt(s, content);
     } else if (ipn->choice.which == IPM_NOTIFY_RECEIPT) {
         show_text(s, "Kind:", SLICE_LIT("receipt notification"));

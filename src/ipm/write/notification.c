@@ -6,6 +6,7 @@
 
 #include "base/ascii.h"
 #include "base/error.h"
+#include "ipm/open/edim.h"
 #include "ipm/write/compose.h"
 #include "mts/time.h"
 
@@ -67,6 +68,52 @@ static bool has_expired(const struct ipm_heading *heading, int64_t now_ms)
            mts_utctime_parse(heading->expiry_time, now_ms, &expiry) == X4_OK && expiry <= now_ms;
 }
 
+bool ipm_notice_settle(struct ipm_notice *n)
+{
+    if (n->specifier && n->message->edi && n->message->edi->refusal)
+        n->kind = IPM_NOTIFY_NON_RECEIPT;
+    return ipm_requests_of(n->specifier) &
+           (n->kind == IPM_NOTIFY_RECEIPT ? IPM_REQUEST_RN : IPM_REQUEST_NRN);
+}
+
+const struct or_name *ipm_notice_receiver(const struct ipm_notice *n,
+                                          const struct or_name *originator)
+{
+    const struct edim_opened *edi = n->message->edi;
+
+    return edi && edi->heading.receiver ? &edi->heading.receiver->name : originator;
+}
+
+/* Whoever has forwarded the responsibility for a message names the original in the receiver field,
+ * because the one who waits for the notification knows no other. */
+static int write_edin(const struct ipm_notice *n, const struct edim_opened *edi, struct buf *out)
+{
+    enum { CANNOT_DELIVER = 1, DISCARDED = 3, SECURITY_ERROR = 6 }; /* NNUAMSBasicCodeField */
+    const struct edin_receiver *receiver = edi->heading.receiver;
+    const char *refusal = edi->refusal;
+    struct or_name *named = n->specifier->recipient.formal_name;
+    struct edin edin = {.which = n->kind == IPM_NOTIFY_RECEIPT && !refusal ? EDIN_POSITIVE
+                                                                           : EDIN_NEGATIVE};
+    struct edin_fields *f = &edin.fields;
+    char time[MTS_UTCTIME_LEN + 1];
+
+    mts_utctime_print(n->time_ms, time);
+    f->common = (struct edin_common){.originator = *n->recipient, .time = slice_str(time)};
+    f->common.subject =
+        receiver && receiver->original ? *receiver->original : edi->heading.this_edim;
+    if (receiver && receiver->first_recipient)
+        named = receiver->first_recipient;
+    if (!or_address_equal(&named->address, &n->recipient->address))
+        f->common.first_recipient = named;
+    f->reason = (struct edin_reason){.which = 1, .codes.basic = DISCARDED};
+    if (refusal)
+        f->reason.codes.basic =
+            edi->diagnostic == EDIN_UNABLE_TO_SIGN ? SECURITY_ERROR : CANNOT_DELIVER;
+    f->reason.codes.diagnostic = (struct ber_optint){edi->diagnostic != 0, edi->diagnostic};
+    f->supplementary = slice_str(refusal);
+    return ber_encode(&edim_type_notification, &edin, out, NULL);
+}
+
 int ipm_notify(const struct ipm_notice *n, struct buf *out)
 {
     const struct ipm_heading *heading = n->message->heading;
@@ -84,6 +131,8 @@ int ipm_notify(const struct ipm_notice *n, struct buf *out)
     struct composer c;
     int error;
 
+    if (n->message->edi)
+        return write_edin(n, n->message->edi, out);
     composer_init(&c);
     mts_utctime_print(n->time_ms, time);
     if (!or_address_equal(&intended.formal_name->address, &name.address))

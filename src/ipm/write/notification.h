@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds out which receipt and non-receipt notifications a message requests of a recipient, and
- * writes them (X.420 7.1.2, 8). */
+ * writes them (X.420 7.1.2, 8). For an EDI message they are the PN and the NN of X.435. */
 #pragma once
 
 #include "ipm/open/open.h"
@@ -22,6 +22,12 @@ struct ipm_notice {
     bool is_labelled;      /* by its envelope; the subject of a labelled message is not quoted */
     struct slice returned; /* non-receipt: the whole content, or absent */
 };
+/* Turns a receipt for a refused EDI message into a non-receipt. Returns whether the notification
+ * is then requested. */
+bool ipm_notice_settle(struct ipm_notice *notice);
+/* Returns who gets the notification, given the originator in the message's envelope. */
+const struct or_name *ipm_notice_receiver(const struct ipm_notice *notice,
+                                          const struct or_name *originator);
 /* Appends the content of the notification. Names and identifier are copied from the message octet
  * for octet, so that its originator recognizes them whatever they hold. Errors: those of
  * ber_encode(). */

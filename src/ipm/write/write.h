@@ -21,6 +21,11 @@ struct ipm_written {
 
 /* Errors: those of ipm_compose() and of the sources; X4_ELIMIT. */
 int ipm_write(const struct ipm_message *message, struct arena *arena, struct ipm_written *out);
+/* Writes an EDI message (X.435) from the identifier, the originator and the first recipient, with
+ * the source of the first part as its interchange. Any request asks for all notifications.
+ * *body_type is in dots, and is also the encoded information type. */
+int edim_write(const struct ipm_message *message, struct arena *arena, struct ipm_source *out,
+               const char **body_type);
 
 /* Masks of character sets, as 1 << enum charset. A text in ASCII becomes ia5-text, one in T.61
  * teletex, and any other general-text. */

@@ -75,6 +75,7 @@ struct heading heading_read(struct search *s, struct slice beginning, struct are
 {
     uint8_t excerpt[IPM_EXCERPT_MAX];
     const size_t len = ipm_excerpt(beginning, excerpt);
+    const struct slice reference = ipm_excerpt_reference(slice_make(excerpt, len));
     struct heading h = {.subject = NULL};
     struct ipm_opened ipm;
     struct arena decoded;
@@ -84,6 +85,8 @@ struct heading heading_read(struct search *s, struct slice beginning, struct are
     error = len ? ipm_open_beginning(slice_make(excerpt, len), &decoded, &ipm) : X4_ESYNTAX;
     if (!error)
         h = heading_of(s, &ipm, arena);
+    if (reference.len)
+        h.reference = search_keep_string(s, control_text(reference), arena);
     search_check(s, error == X4_ENOMEM ? error : X4_OK);
     arena_free(&decoded);
     return h;

@@ -13,6 +13,7 @@ struct heading {
     const char *subject;
     const char *local, *user; /* the parts of this-IPM; user in slash form */
     const char *message_id;   /* what a gateway makes of them, with < > */
+    const char *reference;    /* of an EDI interchange; heading_of() does not find it */
 };
 
 /* The entries for these two fields in a search's table of filter fields. */

@@ -34,6 +34,7 @@ enum {
     TO,
     SUBJECT,
     MESSAGE_ID,
+    REFERENCE,
     OUTCOME
 };
 static const struct filter_field fields[] = {
@@ -52,6 +53,7 @@ static const struct filter_field fields[] = {
     [TO] = {"to", FILTER_TEXT, NULL, "O/R address of any recipient"},
     [SUBJECT] = HEADING_SUBJECT_FIELD(FILTER_CONTENTS),
     [MESSAGE_ID] = HEADING_ID_FIELD(FILTER_CONTENTS),
+    [REFERENCE] = {"reference", FILTER_TEXT, NULL, "EDI control reference", FILTER_CONTENTS},
     [OUTCOME] = {"outcome", FILTER_WORD,
                  "on-its-way|held|sent|delivered|expanded|not-delivered|refused|returned|deleted|"
                  "cancelled|dead-"
@@ -126,7 +128,7 @@ static bool test(struct search *s, void *ctx, size_t field, const struct filter_
      * loaded for that. */
     if ((field == OVERDUE || field == OUTCOME) && term->field != field)
         return false;
-    if ((field == SUBJECT || field == MESSAGE_ID) && !row->has_heading && row->arrival) {
+    if (field >= SUBJECT && field <= REFERENCE && !row->has_heading && row->arrival) {
         row->heading = heading_tracked(s, row->arrival, &tracking_of(s)->texts);
         row->has_heading = true;
     }
@@ -134,6 +136,7 @@ static bool test(struct search *s, void *ctx, size_t field, const struct filter_
     case ID: return filter_text(term, row->mts_id);
     case SUBJECT: return heading_subject_fits(term, &row->heading);
     case MESSAGE_ID: return heading_id_fits(s, term, &row->heading);
+    case REFERENCE: return search_text_fits(term, row->heading.reference);
     default: break;
     }
     if (row->arrival)
@@ -366,6 +369,7 @@ static bool show(struct search *s, void *ctx)
         json_object_del(m->json, "content-id");
     if (row->heading.subject)
         json_object_set_new(m->json, "subject", json_string(row->heading.subject));
+    json_object_set_new(m->json, "reference", json_string(row->heading.reference));
     if (row->heading.local)
         json_object_set_new(m->json, "ipm", json_string(row->heading.local));
     return search_print(s, json_incref(m->json));

@@ -236,7 +236,7 @@ int mixer_ipn_to_internet(const struct mixer *m, const struct mixer_object *obje
     const char **addresses = arena_array(m->arena, e->recipients.count, sizeof(*addresses));
     struct ipm_opened content;
     struct mdn mdn = {.returned = &content.returned, .envelope = e};
-    int error = addresses ? ipm_open(object->content, m->arena, &content) : X4_ENOMEM;
+    int error = addresses ? ipm_open_interpersonal(object->content, m->arena, &content) : X4_ENOMEM;
 
     if (error == X4_ENOMEM || error == X4_EIO)
         return error;

@@ -75,7 +75,7 @@ bool draft_open(struct draft *d, const struct ipm_source *content, struct draft_
     int error;
 
     *out = (struct draft_message){0};
-    error = content->len ? ipm_open(content, d->m->arena, &out->ipm) : X4_ETRUNC;
+    error = content->len ? ipm_open_interpersonal(content, d->m->arena, &out->ipm) : X4_ETRUNC;
     if (error == X4_ELIMIT)
         draft_ok(d, error);
     if (!draft_decoded(d, error))

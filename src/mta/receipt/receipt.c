@@ -128,6 +128,9 @@ static int has_reached(const struct notification *o, bool *reached)
     *reached = !error && mailbox && conf_dn_equal(mailbox->dn, f->entry.mailbox);
     *reached |= f->former_holder && conf_dn_equal(f->former_holder, f->entry.mailbox) &&
                 directory_find(mta_directory(o->mta), f->former_holder);
+    /* x400drop answers an EDI message itself, when it knows what has become of the interchange. */
+    if (f->mail->ipm.edi && (mailbox = directory_find(mta_directory(o->mta), f->entry.mailbox)))
+        *reached = *reached && !conf_bool(mailbox, "drop-folders");
     return error;
 }
 
@@ -151,14 +154,9 @@ static int find_request(struct notification *o)
     return X4_OK;
 }
 
-static bool is_requested(const struct notification *o, unsigned request)
-{
-    return ipm_requests_of(o->notice.specifier) & request;
-}
-
 int mta_receipt_state(struct mta *mta, const struct mta_receipt_facts *facts, json_t **out)
 {
-    struct notification o = {.mta = mta, .facts = facts};
+    struct notification o = {.mta = mta, .facts = facts, .notice.kind = IPM_NOTIFY_RECEIPT};
     int error;
 
     if (slice_present(facts->note)) {
@@ -166,7 +164,7 @@ int mta_receipt_state(struct mta *mta, const struct mta_receipt_facts *facts, js
         return *out ? X4_OK : X4_ENOMEM;
     }
     error = find_request(&o);
-    *out = is_requested(&o, IPM_REQUEST_RN) ? json_pack("{s:s}", "state", "requested") : NULL;
+    *out = ipm_notice_settle(&o.notice) ? json_pack("{s:s}", "state", "requested") : NULL;
     return error;
 }
 
@@ -203,10 +201,12 @@ static int write_envelope(const struct notification *o, struct buf *out)
         .own = mta_identity(o->mta),
         .now_ms = mta_wall(o->mta),
         .originator = o->notice.recipient,
-        .recipients = &(struct mts_submit_recipient){&env->originator, .report = MTS_NO_REPORT},
+        .recipients =
+            &(struct mts_submit_recipient){ipm_notice_receiver(&o->notice, &env->originator),
+                                           .report = MTS_NO_REPORT},
         .recipient_count = 1,
         .label = o->facts->content.len ? label : SLICE_NONE,
-        .content_type = {.which = MTS_CONTENT_BUILT_IN, .built_in = env->content_type.built_in},
+        .content_type = env->content_type,
         .priority = env->priority == MTS_URGENT || env->priority == MTS_NON_URGENT
                         ? (enum mts_priority)env->priority
                         : MTS_NORMAL,
@@ -383,7 +383,7 @@ static int notify(struct notification *o)
         error = find_request(o);
     if (error)
         return error;
-    if (!is_requested(o, o->notice.kind == IPM_NOTIFY_RECEIPT ? IPM_REQUEST_RN : IPM_REQUEST_NRN))
+    if (!ipm_notice_settle(&o->notice))
         return X4_ESTATE;
     if (or_address_absent(&o->facts->mail->apdu.message.envelope.originator.address))
         return X4_EMISSING;

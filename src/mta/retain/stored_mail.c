@@ -4,6 +4,7 @@
 #include "mta/retain/stored_mail.h"
 
 #include "mta/spool/damage.h"
+#include "mts/content_type.h"
 #include "store/record.h"
 
 #include <stdio.h>
@@ -18,9 +19,12 @@ static int read_beginning(struct mta_mail *m, struct store *store, size_t len, s
     return octets ? store_read_content(store, m->object.id, 0, octets, len, &out->len) : X4_ENOMEM;
 }
 
-static bool is_interpersonal(const struct mta_mail *m)
+static bool has_heading(const struct mta_mail *m)
 {
-    return m->object.kind == STORE_MESSAGE && mts_is_interpersonal(&m->apdu.message.envelope);
+    const struct mts_envelope *env = &m->apdu.message.envelope;
+
+    return m->object.kind == STORE_MESSAGE &&
+           (mts_is_interpersonal(env) || mts_content_type_is_edi(&env->content_type));
 }
 
 /* Reads ever longer beginnings of the content until the heading is complete. head has the first
@@ -44,6 +48,8 @@ static int read_heading(struct mta_mail *m, struct store *store, struct slice he
         m->head_len = beginning.len;
         error = ipm_open_beginning(beginning, &m->arena, &m->ipm);
     }
+    if (!m->ipm.edi != mts_is_interpersonal(&m->apdu.message.envelope))
+        m->ipm = (struct ipm_opened){.heading = NULL}; /* It is not what its envelope says. */
     /* A malformed heading, or one that fills the arena, will never be readable. */
     return error == X4_ENOMEM && arena_error(&m->arena) != X4_ELIMIT ? error : X4_OK;
 }
@@ -60,7 +66,7 @@ int mta_mail_read(struct mta_mail *m, struct store *store, int64_t object_id, si
     if (!error)
         error =
             mta_damage_of_decoding(mts_apdu_decode(m->object.envelope, &m->arena, &m->apdu, NULL));
-    if (!error && is_interpersonal(m))
+    if (!error && has_heading(m))
         error = read_heading(m, store, SLICE_NONE);
     *octets += m->object.envelope.len + m->head_len;
     if (error)
@@ -78,8 +84,8 @@ int mta_mail_take(struct mta_mail *m, struct store *store, const struct store_ro
     if (!error)
         error =
             mta_damage_of_decoding(mts_apdu_decode(m->object.envelope, &m->arena, &m->apdu, NULL));
-    m->damaged = row->head_is_damaged && is_interpersonal(m);
-    if (!error && !m->damaged && is_interpersonal(m))
+    m->damaged = row->head_is_damaged && has_heading(m);
+    if (!error && !m->damaged && has_heading(m))
         error = read_heading(m, store, arena_dup(&m->arena, row->head));
     if (error)
         mta_mail_clear(m);

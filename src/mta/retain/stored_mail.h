@@ -15,7 +15,7 @@ struct mta_mail {
     struct arena arena;
     struct store_object object; /* id 0: none */
     struct mts_apdu apdu;
-    struct ipm_opened ipm; /* without a body; all NULL unless it is a readable IPM or IPN */
+    struct ipm_opened ipm; /* without a body; all NULL unless it is readable X.420 or X.435 */
     const uint8_t *head;   /* the beginning of the content that was read for the heading */
     size_t head_len;
     bool damaged; /* that read has failed with X4_EDAMAGED */

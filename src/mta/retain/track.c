@@ -6,6 +6,7 @@
 #include "mta/retain/track.h"
 
 #include "conf/document/compact_json.h"
+#include "mts/content_type.h"
 #include "mts/label.h"
 #include "text/transfer.h"
 
@@ -246,8 +247,9 @@ void mta_track_arrival(struct mta_work *w, struct mta_submitter by, struct slice
     const struct slice excerpt = slice_make(octets, ipm_excerpt(beginning, octets));
     const bool submitted = *w->source == '\0';
     const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
-    const bool has_subject = w->mta->settings->track_subjects && w->kind == STORE_MESSAGE && env &&
-                             mts_is_interpersonal(env);
+    const bool has_subject =
+        w->mta->settings->track_subjects && w->kind == STORE_MESSAGE && env &&
+        (mts_is_interpersonal(env) || mts_content_type_is_edi(&env->content_type));
     json_t *detail =
         json_pack("{s:s*, s:s*, s:s, s:I, s:s*}", "from", submitted ? NULL : w->source, "user",
                   by.user, "kind", mta_kind_name(w->kind), "content-length",

@@ -26,7 +26,7 @@ static bool is_interpersonal(int64_t content_type, struct slice content)
     if (content_type == MTS_CONTENT_P2 || content_type == MTS_CONTENT_P22)
         return true;
     arena_init(&arena, ASSOC_ARENA_MAX);
-    fine = ipm_open_slice(content, &arena, &parsed) == X4_OK;
+    fine = ipm_open_slice(content, &arena, &parsed) == X4_OK && !parsed.edi;
     arena_free(&arena);
     return fine;
 }

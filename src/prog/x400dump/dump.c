@@ -30,14 +30,14 @@ static int dump_apdu(struct slice file, struct arena *arena, struct out *out)
 
 static int dump_content(struct slice file, struct arena *arena, struct out *out)
 {
-    static const struct mts_content_type p22 = {.which = MTS_CONTENT_BUILT_IN,
-                                                .built_in = MTS_CONTENT_P22};
+    struct mts_content_type type = {.which = MTS_CONTENT_BUILT_IN};
     struct ipm_opened content;
     int error = ipm_open_slice(file, arena, &content);
 
     if (error)
         return error;
-    content_record(out, &nowhere, &p22, file);
+    type.built_in = content.edi ? MTS_CONTENT_EDI : MTS_CONTENT_P22;
+    content_record(out, &nowhere, &type, file);
     return X4_OK;
 }
 

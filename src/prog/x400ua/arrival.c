@@ -12,6 +12,7 @@
 #include "ua/ats.h"
 #include "ua/envelope_json.h"
 #include "ua/json_text.h"
+#include "ua/reading.h"
 
 #include <assert.h>
 #include <ctype.h>
@@ -328,6 +329,7 @@ bool arrival_finish(struct arrival *a)
     json_object_set_new(a->entry, "content-security-label",
                         ua_marking(ipm_content_marking(&content)));
     json_object_set_new(a->entry, "subject", ua_text(slice_str(opened.subject)));
+    json_object_set_new(a->entry, "edi", ua_edi_json(opened.edi));
     if (ats_read(&opened, &parts, &ats) == X4_OK)
         json_object_set_new(a->entry, "ats", ua_ats_json(&ats));
     if (content.len && (a->json || a->folder))

@@ -310,6 +310,20 @@ static void what_makes_no_tiff(void **state)
         assert_int_equal(ipm_fax_to_tiff(part_of(cases[i]), &arena, &tiff), X4_EUNSUPP);
 }
 
+static void an_edi_message_is_not_interpersonal(void **state)
+{
+    struct slice edim =
+        S(TLV("\xa0", TLV("\x30", TLV("\xa1", "\x81\x01i")) TLV("\x30", "\x80\x01x")));
+    const struct ipm_source source = ipm_source_of(&edim);
+    struct ipm_opened m = opened(edim);
+
+    (void)state;
+    assert_non_null(m.edi);
+    assert_same(all_of(&m.parts[0].data), S("x"));
+    assert_int_equal(ipm_open_interpersonal(&source, &arena, &m), X4_ESYNTAX);
+    assert_null(m.heading);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -321,6 +335,7 @@ int main(void)
         TEST(a_returned_message_is_not_loaded),
         TEST(a_nul_does_not_end_the_subject),
         TEST(our_own_failure_is_no_problem_of_a_part),
+        TEST(an_edi_message_is_not_interpersonal),
         TEST(faxes),
         TEST(what_makes_no_tiff),
     };

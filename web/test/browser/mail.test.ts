@@ -261,6 +261,23 @@ test('what cannot be read is named, and comes as it was sent', async (world) => 
   assert.equal((await download(otto, 'Download original')).octets.toString('latin1'), text);
 });
 
+test('an EDI message is read, but cannot be answered like mail', async (world) => {
+  const { london, admin } = await world.pair();
+  const order = "UNB+UNOC:3+ACME+BISTRO+261227:0900+PO4711'NAD+BY+++Müller'";
+  const to = tlv(0xa3, tlv(0x30, tlv(0xa1, tlv(0x30, tlv(0x83, 'Bistro'))) + tlv(0x87, 'PO4711')));
+  const about = tlv(0xad, tlv(0x14, 'ORDERS')) + tlv(0xb0, tlv(0x80, 'ACME'));
+  const heading = tlv(0x30, tlv(0xa1, tlv(0x81, '1')) + to + about);
+  await submit(london, 'edi', tlv(0xa0, heading + tlv(0x30, tlv(0x80, order))));
+  const [entry] = await entries(london, 'bob');
+  const otto = await world.signIn(admin, 'otto', `/mailboxes/bob/${entry?.id}`);
+  await otto.sees(otto.role('definition').filter({ hasText: 'EDIFACT ORDERS PO4711' }));
+  await otto.sees('Control reference');
+  await otto.sees(order);
+  if (process.env.SHOTS) await otto.check('edi-message');
+  assert.ok(await otto.role('button', 'Reply').isDisabled());
+  assert.equal((await download(otto, 'Download text')).octets.toString('latin1'), order);
+});
+
 test('a reply goes to the author, and not to who sent it for him', async (world) => {
   const { london, admin } = await world.pair();
   const name = (surname: string) =>

@@ -189,6 +189,8 @@ declare namespace Api {
     subject?: string;
     /** The local part of this-IPM. */
     ipm?: string;
+    /** The control reference of its first EDI interchange. It is present when ipm is. */
+    reference?: string;
     recipients: TrackedRecipient[];
     /** How many recipients there are beyond the 1000 that a search lists. */
     'more-recipients'?: Integer;

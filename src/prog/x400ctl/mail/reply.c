@@ -166,7 +166,7 @@ static int reply_to(struct ctl *ctl, json_t *entry, struct slice content)
 
     arena_init(&r.arena, LIMIT_ENVELOPE_ARENA);
     if (!json_object_get(entry, "this-recipient") ||
-        ipm_open_beginning(content, &r.arena, &message) || !message.heading) {
+        ipm_open_beginning(content, &r.arena, &message) || !message.heading || message.edi) {
         status = complain(EXIT_REFUSED, "only an interpersonal message can be answered, not a "
                                         "report, a notification or another content");
     } else {

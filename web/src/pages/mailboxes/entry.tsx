@@ -43,7 +43,7 @@ function Actions(
   const reply = (label: string, toAll: boolean) => (
     <Button
       need="operate"
-      disabled={reading?.kind !== 'message' && why}
+      disabled={(reading?.kind !== 'message' || !!reading.edi) && why}
       onClick={() => reading && writeReply(name, entry, reading, toAll)}
     >
       {label}
@@ -62,7 +62,7 @@ function Actions(
               reply('Reply to all', true)}
             <Button
               need="operate"
-              disabled={!reading?.parts && why}
+              disabled={(!reading?.parts || !!reading.edi) && why}
               onClick={() => writeForward(name, { mailbox: dn, id }, entry, reading?.subject)}
             >
               Forward

@@ -67,6 +67,16 @@ function Part({ part, source }: { part: Console.BodyPart; source: string }) {
   );
 }
 
+function ediFacts({ edi }: Console.Reading) {
+  const fact = (key: string) => edi?.[key] && <Text>{edi[key]}</Text>;
+  return {
+    'EDI sender': fact('sender'),
+    'EDI recipient': fact('recipient'),
+    'Control reference': fact('reference'),
+    'Test interchange': fact('test'),
+  };
+}
+
 function atsFacts({ ats }: Console.Reading) {
   if (!ats) return {};
   const priority = `${ats.priority}, ${ats.meaning}`;
@@ -119,6 +129,7 @@ export function Reading({ reading, source, originator, via, delivered, converted
     Delivered: delivered && <Time ms={delivered} age />,
     'Converted to': converted,
     Content: type,
+    ...ediFacts(reading),
   };
   return (
     <div class="stack message-reading">
@@ -128,6 +139,9 @@ export function Reading({ reading, source, originator, via, delivered, converted
           Not all of it is shown: it is too long for this page, or its end is malformed. The
           downloaded content has all of it.
         </Notice>
+      )}
+      {reading.edi?.['problem'] && (
+        <Notice tone="warn">This EDI message cannot be accepted: {reading.edi['problem']}.</Notice>
       )}
       <Facts facts={facts} />
       {kind === 'other' && !text && (

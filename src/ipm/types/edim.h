@@ -1,0 +1,96 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The ASN.1 types of X.435 (EDIMSInformationObjects): the heading of an EDI message (EDIM), and the
+ * EDI notifications (EDIN). Members that nothing here uses are left out, and skipped when read.
+ * An EDIMIdentifier is kept in the struct of an IPMIdentifier, but its raw octets are not one. */
+#pragma once
+
+#include "ipm/types/types.h"
+
+/* An EDIBodyPartType is this object identifier (id-bp) with one more arc. */
+#define EDIM_BODY_TYPES "\x56\x07\x0b"
+
+/* The sender or recipient of an interchange with its qualifier, or a syntax with its version. */
+struct edim_code {
+    struct slice raw;
+    struct slice code, qualifier;
+};
+
+struct edim_extension {
+    struct slice raw;
+    bool is_critical;
+};
+
+struct edim_requests {
+    struct slice raw;
+    struct ber_bits notifications; /* PN, NN, FN */
+    struct ber_bits notification_security, reception_security;
+};
+
+struct edim_recipient {
+    struct slice raw;
+    struct or_name name;
+    struct edim_requests *requests;
+    struct edim_code *party;
+    struct slice reference;
+    bool is_test;
+    struct ber_list extensions; /* of struct edim_extension */
+};
+
+struct edin_receiver {
+    struct slice raw;
+    struct or_name name;
+    struct ipm_identifier *original;
+    struct or_name *first_recipient;
+};
+
+struct edim_heading {
+    struct slice raw;
+    struct ipm_identifier this_edim;
+    struct or_name *originator;
+    struct ber_list recipients; /* of struct edim_recipient */
+    struct edin_receiver *receiver;
+    struct slice body_type; /* absent: EDIFACT in ISO 646 */
+    bool is_incomplete;
+    struct slice expiry_time;
+    struct ber_list obsoleted;     /* of struct ipm_identifier */
+    struct ber_list message_types; /* of struct slice */
+    struct edim_code *syntax, *sender;
+    struct ber_list extensions; /* of struct edim_extension */
+};
+
+struct edin_common {
+    struct slice raw;
+    struct ipm_identifier subject;
+    struct or_name originator, *first_recipient;
+    struct slice time;
+    int64_t initiator;
+};
+
+struct edin_reason {
+    struct slice raw;
+    int which; /* who gives it: 1 a user agent or store, 2 the user, 3 physical delivery */
+    struct edin_codes {
+        struct slice raw;
+        int64_t basic;
+        struct ber_optint diagnostic;
+    } codes;
+};
+
+enum { EDIN_POSITIVE = 1, EDIN_NEGATIVE, EDIN_FORWARDED };
+/* The values of NNUAMSDiagnosticField with which we refuse a message. */
+enum { EDIN_PROTOCOL_VIOLATION = 1, EDIN_UNSUPPORTED_EXTENSION = 9, EDIN_UNABLE_TO_SIGN = 27 };
+
+/* The whole content. */
+struct edin {
+    struct slice raw;
+    int which;
+    struct edin_fields {
+        struct slice raw;
+        struct edin_common common;
+        struct or_name forwarded_to;
+        struct edin_reason reason;
+        struct slice supplementary;
+    } fields;
+};
+
+extern const struct ber_type edim_type_heading, edim_type_notification;
