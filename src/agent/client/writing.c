@@ -50,21 +50,20 @@ static const struct ipm_recipient_specifier *find_request(const struct ipm_headi
         lists.count)
         named =
             ipm_find_recipient(heading, &BER_ITEM(lists, struct mts_dl_expansion, 0)->name.address);
-    return ipm_requests_of(named) & IPM_REQUEST_RN ? named : NULL;
+    return named;
 }
 
 int write_receipt(const struct ipm_delivery_fields *delivery, const struct ipm_opened *message,
                   bool is_automatic, struct arena *arena, struct buf *out)
 {
-    const struct ipm_notice notice = {.kind = IPM_NOTIFY_RECEIPT,
-                                      .message = message,
-                                      .specifier = find_request(message->heading, delivery, arena),
-                                      .recipient = &delivery->this_recipient,
-                                      .converted = delivery->converted_eits,
-                                      .time_ms = clock_wall_ms(),
-                                      .automatic = is_automatic,
-                                      .is_labelled =
-                                          mts_marking_of(&delivery->extensions).rank > 0};
+    struct ipm_notice notice = {.kind = IPM_NOTIFY_RECEIPT,
+                                .message = message,
+                                .specifier = find_request(message->heading, delivery, arena),
+                                .recipient = &delivery->this_recipient,
+                                .converted = delivery->converted_eits,
+                                .time_ms = clock_wall_ms(),
+                                .automatic = is_automatic,
+                                .is_labelled = mts_marking_of(&delivery->extensions).rank > 0};
 
-    return notice.specifier ? ipm_notify(&notice, out) : X4_ENOTFOUND;
+    return ipm_notice_settle(&notice) ? ipm_notify(&notice, out) : X4_ENOTFOUND;
 }

@@ -76,12 +76,10 @@ bool ipm_notice_settle(struct ipm_notice *n)
            (n->kind == IPM_NOTIFY_RECEIPT ? IPM_REQUEST_RN : IPM_REQUEST_NRN);
 }
 
-const struct or_name *ipm_notice_receiver(const struct ipm_notice *n,
+const struct or_name *ipm_notice_receiver(const struct ipm_opened *m,
                                           const struct or_name *originator)
 {
-    const struct edim_opened *edi = n->message->edi;
-
-    return edi && edi->heading.receiver ? &edi->heading.receiver->name : originator;
+    return m->edi && m->edi->heading.receiver ? &m->edi->heading.receiver->name : originator;
 }
 
 /* Whoever has forwarded the responsibility for a message names the original in the receiver field,

@@ -26,7 +26,7 @@ struct ipm_notice {
  * is then requested. */
 bool ipm_notice_settle(struct ipm_notice *notice);
 /* Returns who gets the notification, given the originator in the message's envelope. */
-const struct or_name *ipm_notice_receiver(const struct ipm_notice *notice,
+const struct or_name *ipm_notice_receiver(const struct ipm_opened *message,
                                           const struct or_name *originator);
 /* Appends the content of the notification. Names and identifier are copied from the message octet
  * for octet, so that its originator recognizes them whatever they hold. Errors: those of

@@ -202,7 +202,7 @@ static int write_envelope(const struct notification *o, struct buf *out)
         .now_ms = mta_wall(o->mta),
         .originator = o->notice.recipient,
         .recipients =
-            &(struct mts_submit_recipient){ipm_notice_receiver(&o->notice, &env->originator),
+            &(struct mts_submit_recipient){ipm_notice_receiver(o->notice.message, &env->originator),
                                            .report = MTS_NO_REPORT},
         .recipient_count = 1,
         .label = o->facts->content.len ? label : SLICE_NONE,

@@ -37,6 +37,10 @@ static int put_body(struct ua_form *form, const json_t *submission, const struct
         x4_json_text_is(submission, "send-as", "text") ? ipm_verbatim_set(file, &set) : X4_OK;
 
     form->message.part_count = 1;
+    if (x4_json_text_is(submission, "send-as", "x435")) {
+        *form->parts = (struct ipm_new_part){IPM_PART_INTERCHANGE, .source = file};
+        return X4_OK;
+    }
     if (is_file || x4_json_text_is(submission, "send-as", "binary")) {
         *form->parts =
             (struct ipm_new_part){is_file ? IPM_PART_FILE : IPM_PART_BILATERAL,

@@ -72,7 +72,7 @@ static int take_content(struct drop *d, struct arrival *a)
     int error = X4_OK;
 
     if (x4_json_text_is(a->entry, "kind", "message") &&
-        !x4_json_text(a->entry, "content-type-text"))
+        (!x4_json_text(a->entry, "content-type-text") || arrival_is_edi(a)))
         error = ipm_open(&a->content, &d->scratch, &a->opened);
     if (error == X4_EIO || (error == X4_ENOMEM && !d->scratch.full))
         return drop_fail(d, error, "%s", x4_strerror(error));
@@ -80,8 +80,7 @@ static int take_content(struct drop *d, struct arrival *a)
         a->opened = (struct ipm_opened){.heading = NULL};
         arena_reset(&d->scratch);
     }
-    error =
-        a->opened.ipn ? submission_take_notification(d, a->entry, a->opened.ipn, &is_ours) : X4_OK;
+    error = a->opened.ipn ? submission_take_notification(d, a->entry, &a->opened, &is_ours) : X4_OK;
     return error || is_ours ? error : unpack_unless_repeated(d, a);
 }
 

@@ -5,6 +5,7 @@
 
 #include "agent/client/writing.h"
 #include "prog/x400drop/backend.h"
+#include "ua/envelope_json.h"
 #include "ua/json_text.h"
 
 #include <fcntl.h>
@@ -35,28 +36,54 @@ int notification_keep(struct drop *d, json_t *envelope, struct slice content)
 }
 
 /* A receipt has the priority and content type of its subject, and allows no reports. */
-static json_t *receipt_envelope(const json_t *entry, bool is_of_1984)
+static json_t *receipt_envelope(const struct arrival *a, const struct ipm_delivery_fields *f)
 {
-    const char *priority =
-        x4_json_text_is(entry, "priority", "unknown") ? NULL : x4_json_text(entry, "priority");
+    const char *priority = x4_json_text_is(a->entry, "priority", "unknown")
+                               ? NULL
+                               : x4_json_text(a->entry, "priority");
+    const char *type = f->content_type.built_in == MTS_CONTENT_P2 ? "p2" : "p22";
 
-    return json_pack("{s:[{s:s*, s:s}], s:s, s:s*, s:b}", "recipients", "address",
-                     x4_json_text(entry, "originator"), "report", "none", "content-type",
-                     is_of_1984 ? "p2" : "p22", "priority", priority, "conversion-prohibited",
-                     true);
+    return json_pack("{s:[{s:o*, s:s}], s:s, s:s*, s:b}", "recipients", "address",
+                     ua_address(ipm_notice_receiver(&a->opened, &f->originator)), "report", "none",
+                     "content-type", a->opened.edi ? "edi" : type, "priority", priority,
+                     "conversion-prohibited", true);
+}
+
+static int read_name(struct drop *d, const json_t *json, const char *key, struct or_name *out)
+{
+    return or_name_parse(slice_str(x4_json_text_or(json, key, "")), &d->scratch, out, NULL);
+}
+
+/* x400d gives the envelope only as JSON. first is the memory for the name that the sender wrote. */
+static int read_delivery(struct drop *d, const struct arrival *a, struct or_name *first,
+                         struct p3_message_delivery *out)
+{
+    const json_t *us = json_object_get(a->entry, "this-recipient");
+    const json_t *list = json_array_get(json_object_get(a->entry, "expansion-history"), 0);
+    const json_t *redirection = json_array_get(json_object_get(us, "redirections"), 0);
+
+    if (a->envelope.len)
+        return ber_decode(&ber_type_message_delivery_argument, a->envelope, &d->scratch, out, NULL,
+                          NULL);
+    if (!read_name(d, list, "address", first) || !read_name(d, redirection, "intended", first))
+        out->fields.originally_intended = first;
+    return read_name(d, us, "address", &out->fields.this_recipient)
+               ? X4_ESYNTAX
+               : read_name(d, a->entry, "originator", &out->fields.originator);
 }
 
 int notification_keep_receipt(struct drop *d, const struct arrival *a)
 {
-    struct p3_message_delivery delivery;
+    struct p3_message_delivery delivery = {0};
+    struct or_name first;
     struct buf receipt;
     int error;
 
-    if (!a->envelope.len || !a->opened.heading || !conf_bool(&d->provider.settings, "receipts"))
+    if (!a->opened.heading ||
+        (a->envelope.len ? !conf_bool(&d->provider.settings, "receipts") : !a->opened.edi))
         return X4_OK;
     buf_init(&receipt, LIMIT_ENVELOPE);
-    error = ber_decode(&ber_type_message_delivery_argument, a->envelope, &d->scratch, &delivery,
-                       NULL, NULL);
+    error = read_delivery(d, a, &first, &delivery);
     if (!error)
         error = write_receipt(&delivery.fields, &a->opened, true, &d->scratch, &receipt);
     if (error && error != X4_ENOTFOUND) /* That must not hold the message back. */
@@ -64,13 +91,8 @@ int notification_keep_receipt(struct drop *d, const struct arrival *a)
                   EV_STR("partner", partner_at(d, x4_json_text(a->entry, "originator"))->name),
                   EV_STR("mts-id", x4_json_text(a->entry, "mts-id")),
                   EV_STR("detail", "its receipt cannot be written"));
-    error =
-        error
-            ? X4_OK
-            : notification_keep(d,
-                                receipt_envelope(a->entry, delivery.fields.content_type.built_in ==
-                                                               MTS_CONTENT_P2),
-                                buf_view(&receipt));
+    error = error ? X4_OK
+                  : notification_keep(d, receipt_envelope(a, &delivery.fields), buf_view(&receipt));
     buf_free(&receipt);
     return error;
 }

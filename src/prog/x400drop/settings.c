@@ -16,7 +16,7 @@
 
 enum { PARTNERS_MAX = 10000, PARTNER_NAME_MAX = 64 };
 
-static const char *const forms[] = {"text", "ia5", "file", "binary", NULL};
+static const char *const forms[] = {"text", "ia5", "file", "binary", "x435", NULL};
 static const char *const reports[] = {"delivery", "non-delivery", NULL};
 static const char *const checks[] = {"none", "end", "edi", "counts", NULL};
 static const char *const priorities[] = {"normal", "urgent", "non-urgent", NULL};

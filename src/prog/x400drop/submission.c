@@ -3,9 +3,11 @@
 #include "prog/x400drop/submission.h"
 
 #include "base/hash.h"
+#include "ipm/open/edim.h"
 #include "prog/x400drop/repetition.h"
 #include "ua/envelope_json.h"
 #include "ua/json_text.h"
+#include "ua/reading.h"
 
 #include <fcntl.h>
 
@@ -329,10 +331,12 @@ int submission_take_report(struct drop *d, const json_t *entry, bool *is_ours)
     return error;
 }
 
-int submission_take_notification(struct drop *d, const json_t *entry, const struct ipm_ipn *ipn,
-                                 bool *is_ours)
+int submission_take_notification(struct drop *d, const json_t *entry,
+                                 const struct ipm_opened *content, bool *is_ours)
 {
     const int64_t ms = x4_json_int(entry, "delivered-ms");
+    const struct ipm_ipn *ipn = content->ipn;
+    const char *reason = content->edi ? edim_fact(content->edi, "reason") : NULL;
     json_t *submission = NULL;
     int error = X4_OK;
 
@@ -342,12 +346,19 @@ int submission_take_notification(struct drop *d, const json_t *entry, const stru
     *is_ours = submission != NULL;
     if (!submission)
         return error;
+    if (content->edi && edim_fact(content->edi, "forwarded-to") &&
+        json_object_get(submission, "edi")) {
+        json_decref(submission); /* The answer of the next recipient has overtaken it. */
+        return X4_OK;
+    }
+    json_object_set_new(submission, "edi", ua_edi_json(content->edi));
     if (ipn->choice.which == IPM_NOTIFY_RECEIPT)
         advance_at(submission, SUBMISSION_READ, NULL, ms);
     else
         advance_at(submission, SUBMISSION_NOT_READ,
-                   ipn->choice.non_receipt.reason ? "the recipient has forwarded it automatically"
-                                                  : "the recipient has discarded it",
+                   reason                           ? reason
+                   : ipn->choice.non_receipt.reason ? "the recipient has forwarded it automatically"
+                                                    : "the recipient has discarded it",
                    ms);
     json_object_set(submission, "notified-by", json_object_get(entry, "originator"));
     error = submission_settle(d, submission);

@@ -44,8 +44,8 @@ int submission_settle(struct drop *d, json_t *submission);
 
 /* These apply an entry of the mailbox. *is_ours tells whether it is about a submission. */
 int submission_take_report(struct drop *d, const json_t *entry, bool *is_ours);
-int submission_take_notification(struct drop *d, const json_t *entry, const struct ipm_ipn *ipn,
-                                 bool *is_ours);
+int submission_take_notification(struct drop *d, const json_t *entry,
+                                 const struct ipm_opened *content, bool *is_ours);
 
 /* X4_ETIMEOUT: a delivery report is overdue. */
 int submissions_check_reports(struct drop *d);

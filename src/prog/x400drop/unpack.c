@@ -3,11 +3,13 @@
  * a content that cannot be taken apart is written whole. */
 #include "prog/x400drop/unpack.h"
 
+#include "ipm/open/edim.h"
 #include "ipm/open/interchange.h"
 #include "ipm/show/extract.h"
 #include "prog/x400drop/in_names.h"
 #include "ua/envelope_json.h"
 #include "ua/json_text.h"
+#include "ua/reading.h"
 
 enum { FILES_MAX = 999, FORWARDED_MAX = 8 };
 
@@ -48,7 +50,8 @@ static int add_body(struct pieces *all, const struct ipm_opened *message, unsign
         struct ipm_opened inner;
 
         if (part->about.kind == IPM_PART_MESSAGE && depth < FORWARDED_MAX &&
-            ipm_open(&part->data, arena, &inner) == X4_OK && inner.part_count)
+            ipm_open(&part->data, arena, &inner) == X4_OK && inner.part_count &&
+            !(inner.edi && inner.edi->refusal))
             error = add_body(all, &inner, depth + 1, arena);
         else
             error = add_part(all, part, arena);
@@ -61,6 +64,25 @@ static bool is_message(const struct arrival *a)
     return x4_json_text_is(a->entry, "kind", "message") && !a->opened.ipn;
 }
 
+bool arrival_is_edi(const struct arrival *a)
+{
+    return x4_json_text_is(a->entry, "content-type", "EDI") ||
+           x4_json_text_is(a->entry, "content-type", "2.6.7.10.0");
+}
+
+/* Why an EDI message is for a person and not for the partner's program, or NULL. Some senders give
+ * a bare interchange that content type, and a program can read those. */
+static const char *refusal_of(const struct arrival *a)
+{
+    struct ipm_interchange_head head;
+
+    if (a->opened.heading || !arrival_is_edi(a))
+        return a->opened.edi ? a->opened.edi->refusal : NULL;
+    return ipm_interchange_head(&a->content, &head) || !head.is_one
+               ? "it cannot be read as an EDI message"
+               : NULL;
+}
+
 static int find_pieces(struct drop *d, const struct arrival *a, struct pieces *all)
 {
     const int error = add_body(all, &a->opened, 0, &d->scratch);
@@ -68,10 +90,12 @@ static int find_pieces(struct drop *d, const struct arrival *a, struct pieces *a
 
     if (error == X4_EIO || (error == X4_ENOMEM && !d->scratch.full))
         return drop_fail(d, error, "%s", x4_strerror(error));
-    if (!error && all->count)
+    if (!error && all->count && !refusal_of(a))
         return X4_OK;
     if (!is_message(a))
         whole.problem = "a report or notification about no file that was sent from here";
+    else if (refusal_of(a))
+        whole.problem = refusal_of(a);
     else if (!a->opened.heading)
         whole.problem = "it cannot be read as an interpersonal message";
     else if (error)
@@ -104,13 +128,14 @@ static json_t *describe(const struct arrival *a, const char *partner, const stru
 
     for (size_t k = 0; k < sizeof(copied) / sizeof(*copied); k++)
         json_object_set(about, copied[k], json_object_get(a->entry, copied[k]));
+    json_object_set_new(about, "edi", ua_edi_json(a->opened.edi));
     return about;
 }
 
 int unpack(struct drop *d, const struct arrival *arrival)
 {
-    const bool is_believed =
-        is_message(arrival) && !x4_json_flag(arrival->entry, "originator-borrowed");
+    const bool is_believed = is_message(arrival) && !refusal_of(arrival) &&
+                             !x4_json_flag(arrival->entry, "originator-borrowed");
     const char *partner =
         partner_at(d, is_believed ? x4_json_text(arrival->entry, "originator") : NULL)->name;
     const json_t *origin = json_array_get(json_object_get(arrival->entry, "trace"), 0);

@@ -13,10 +13,12 @@ struct arrival {
     const json_t *entry; /* as the API shows it */
     struct path key;     /* begins with the time of delivery, and is never used for another entry */
     struct ipm_source content;
-    struct ipm_opened opened; /* all zero unless the content is interpersonal and can be read */
+    struct ipm_opened opened; /* all zero unless the content can be read as X.420 or X.435 */
     struct path fingerprint;  /* see repetition.h; empty for a report */
     struct slice envelope;    /* of its delivery; empty unless it has come over P7 */
 };
 
+/* Does its envelope say that it is of X.435? */
+bool arrival_is_edi(const struct arrival *arrival);
 /* Fills the folder UNPACKING with a file for each body part, its JSON file, and the MANIFEST. */
 int unpack(struct drop *d, const struct arrival *arrival);

@@ -5,6 +5,7 @@
 
 #include "agent/client/describe.h"
 #include "agent/client/writing.h"
+#include "ipm/open/edim.h"
 #include "mts/submit.h"
 
 #include <errno.h>
@@ -12,18 +13,21 @@
 /* A notification has the priority and content type of its subject, and allows neither reports nor
  * conversion. */
 static int submit_receipt(struct ctl *ctl, const struct p3_message_delivery *subject,
-                          struct slice receipt)
+                          const struct ipm_opened *ipm, struct slice receipt)
 {
     const struct ipm_delivery_fields *f = &subject->fields;
     const uint8_t no_report = mts_submitted_indicators(MTS_NO_REPORT, false);
     const uint8_t no_conversion = 0x80 >> MTS_IMPLICIT_CONVERSION_PROHIBITED;
-    struct mts_recipient to = {
-        .name = f->originator, .number = 1, .indicators = {slice_make(&no_report, 1), 0}};
+    struct mts_recipient to = {.name = *ipm_notice_receiver(ipm, &f->originator),
+                               .number = 1,
+                               .indicators = {slice_make(&no_report, 1), 0}};
     const struct mts_envelope envelope = {
         .originator = f->this_recipient,
         .content_type = {.which = MTS_CONTENT_BUILT_IN,
-                         .built_in = f->content_type.built_in == MTS_CONTENT_P2 ? MTS_CONTENT_P2
-                                                                                : MTS_CONTENT_P22},
+                         .built_in = ipm->edi ? MTS_CONTENT_EDI
+                                     : f->content_type.built_in == MTS_CONTENT_P2
+                                         ? MTS_CONTENT_P2
+                                         : MTS_CONTENT_P22},
         .priority =
             f->priority == MTS_URGENT || f->priority == MTS_NON_URGENT ? f->priority : MTS_NORMAL,
         .indicators = {slice_make(&no_conversion, 1), 6},
@@ -35,7 +39,8 @@ static int submit_receipt(struct ctl *ctl, const struct p3_message_delivery *sub
     if (status != EXIT_DONE)
         return status;
     json_object_set_new(sent, "acknowledged", ua_mts_id(&subject->identifier));
-    answer(ctl, sent, "Acknowledged; the receipt is submitted as %s",
+    answer(ctl, sent, "%s is submitted as %s",
+           ipm->edi && ipm->edi->refusal ? "Refused; the non-receipt" : "Acknowledged; the receipt",
            x4_json_text_or(sent, "mts-id", "?"));
     return EXIT_DONE;
 }
@@ -61,7 +66,7 @@ int acknowledge(struct ctl *ctl, const char *name, struct slice envelope, FILE *
     else if (status)
         status = complain(EXIT_REFUSED, "the receipt for %s cannot be written", name);
     else
-        status = submit_receipt(ctl, &delivery, buf_view(&receipt));
+        status = submit_receipt(ctl, &delivery, &ipm, buf_view(&receipt));
     buf_free(&receipt);
     return status;
 }

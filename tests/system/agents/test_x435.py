@@ -2,6 +2,9 @@
 """EDI messages and notifications (X.435) in the commands, in tracking, and in the drop folders."""
 import base64
 import itertools
+import json
+import os
+import pwd
 
 import pytest
 
@@ -13,6 +16,7 @@ from harness.api import Api
 from harness.ber import tlv
 from harness.drop import Drop
 from harness.mta import memory_kib, wait_for
+from harness.site import Place, site
 
 ORDER = edim.order()
 BODY = tlv(0x80, ORDER)
@@ -64,10 +68,8 @@ def drop(request, office, partner):
 def test_the_commands_read_and_confirm(partner, tmp_path):
     mta = partner.mta
     partner.send(edim.message(partner.heading(tlv(0xad, tlv(0x14, b'ORDERS'))), BODY), '2.6.7.10.0')
-    assert 'EDIFACT ORDERS' in mta.run('mailbox', 'list', 'ann')[1]
     shown = mta.run('mailbox', 'read', 'ann', 'last')[1]
-    print(shown)
-    assert 'Müller' in shown and 'mailbox confirm sends it' in shown
+    assert 'EDIFACT ORDERS' in shown and 'Müller' in shown and 'mailbox confirm sends it' in shown
     mta.run('mailbox', 'export', 'ann', 'last', '--part', 1, '--output', tmp_path / 'order')
     assert (tmp_path / 'order').read_bytes() == ORDER
     assert 'only an interpersonal' in mta.run('mailbox', 'reply', 'ann', 'last', '--text', 'no')[2]
@@ -94,11 +96,14 @@ def test_x400ua_saves_and_acknowledges(office, partner, tmp_path):
     assert partner.answers() == [0xa0, 0xa1]
 
 
-def test_tracking_finds_the_control_reference(partner, tmp_path):
+def test_tracking_finds_the_control_reference(world, tmp_path):
     def found(words):
         return [m['mts-id'] for m in Api(mta).get('/v1/track/search', filter=words)['items']]
 
-    mta, file = partner.mta, tmp_path / 'file'
+    place, user = Place('london'), pwd.getpwuid(os.getuid()).pw_name
+    mta, file = world.mta(place, site(place)), tmp_path / 'file'
+    mta.config.write_text(json.dumps({**json.loads(mta.config.read_text()), 'admin-user': user}))
+    partner = Partner(mta.start())
     sent = {'000000905': partner.send(edim.message(partner.heading(), tlv(0x80, X12)))}
     stated = tlv(0xa3, tlv(0x30, edim.name(0xa1, partner.ann), tlv(0x87, b'STATED')))
     sent['STATED'] = partner.send(edim.message(tlv(0x30, edim.identifier(partner.bob, '2'), stated), BODY))
