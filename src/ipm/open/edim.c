@@ -3,8 +3,6 @@
  * or confirms mail serves both. An EDI message gets a heading, a subject and body parts, of which
  * the interchange is the first, however often it was forwarded. A positive notification becomes a
  * receipt, and the others become non-receipts. */
-#include "ipm/open/edim.h"
-
 #include "base/limits.h"
 #include "ipm/open/interchange.h"
 #include "ipm/open/internal.h"
@@ -69,8 +67,9 @@ static struct slice word_at(const char *words, int64_t n, const char *otherwise)
 
 static struct slice standard_of(struct slice type)
 {
-    const struct slice arcs = slice_from(type, strlen(EDIM_BODY_TYPES));
-    const int arc = arcs.len && slice_has_prefix(type, EDIM_BODY_TYPES) ? arcs.p[0] : -1;
+    static const char id_bp[] = "\x56\x07\x0b";
+    const struct slice arcs = slice_from(type, strlen(id_bp));
+    const int arc = arcs.len && slice_has_prefix(type, id_bp) ? arcs.p[0] : -1;
 
     return word_at(
         "EDIFACT|EDIFACT|EDIFACT|X12|X12|X12|X12 in EBCDIC|UNTDI|UNTDI|UNTDI|EDI|EDI|EDIFACT",
@@ -109,8 +108,8 @@ static void take_facts(struct edim_opened *edi, const struct edim_heading *h, st
     check_extensions(edi, h->extensions);
 }
 
-static struct ipm_recipient_specifier take_recipient(struct edim_opened *edi,
-                                                     struct edim_recipient *r)
+static void take_recipient(struct edim_opened *edi, struct edim_recipient *r,
+                           struct ipm_recipient_specifier *out)
 {
     const struct edim_requests asked = r->requests ? *r->requests : (struct edim_requests){0};
 
@@ -119,11 +118,10 @@ static struct ipm_recipient_specifier take_recipient(struct edim_opened *edi,
         if (ber_bit(&asked.notification_security, bit) || ber_bit(&asked.reception_security, bit))
             refuse(edi, EDIN_UNABLE_TO_SIGN, "it asks for a signed notification");
     }
-    /* PN and NN have the bits of RN and NRN. The third means something else, and is cut off. */
-    return (struct ipm_recipient_specifier){
-        .recipient.formal_name = &r->name,
-        .notification_requests = {slice_sub(asked.notifications.octets, 0, 1),
-                                  asked.notifications.octets.len ? 6 : 0}};
+    out->recipient.formal_name = &r->name;
+    out->notification_requests = asked.notifications;
+    if (ber_bit(&asked.notifications, 2)) /* PN and NN are RN and NRN, and FN is cut off. */
+        out->notification_requests = (struct ber_bits){{asked.notifications.octets.p, 1}, 6};
 }
 
 int edim_open_heading(struct slice tlv, struct arena *arena, struct ipm_opened *out)
@@ -142,7 +140,7 @@ int edim_open_heading(struct slice tlv, struct arena *arena, struct ipm_opened *
     edi->heading = h;
     take_facts(edi, &h, arena);
     for (size_t i = 0; i < h.recipients.count; i++)
-        to[i] = take_recipient(edi, BER_ITEM(h.recipients, struct edim_recipient, i));
+        take_recipient(edi, BER_ITEM(h.recipients, struct edim_recipient, i), &to[i]);
     from->formal_name = h.originator;
     *view = (struct ipm_heading){.this_ipm = h.this_edim,
                                  .originator = h.originator ? from : NULL,
@@ -225,16 +223,14 @@ static int open_additional(struct ipm_elements *e, struct ipm_element list, stru
 static int enter_forwarded(struct ipm_elements *e, struct ipm_element *x, struct edim_opened *edi)
 {
     struct ipm_element parameters = *x, data = *x, first;
-    struct ipm_source set;
     struct edim_heading h;
     struct slice tlv;
     int error = edi->forwarding_count < EDIM_FORWARDINGS_MAX ? descend(e, &data, BER_CONTEXT(1))
                                                              : X4_ELIMIT;
 
-    if (!error && !descend(e, &parameters, BER_CONTEXT(0)) &&
-        !(error = ipm_as_content(e, &parameters, BER_T_SET, &set)))
-        error = ipm_source_load(&set, IPM_PARAMETERS_MAX, e->arena,
-                                &edi->forwardings[edi->forwarding_count]);
+    if (!error && !descend(e, &parameters, BER_CONTEXT(0)))
+        error = ipm_element_load(e, &parameters, IPM_PARAMETERS_MAX, e->arena,
+                                 &edi->forwardings[edi->forwarding_count]);
     if (!error)
         error = ipm_locate_pair(e, &data, &first, x);
     if (!error)
@@ -310,8 +306,7 @@ int edim_open_notification(struct slice tlv, struct arena *arena, struct ipm_ope
     struct ipm_or_descriptor *people = arena_array(arena, 2, sizeof(*people));
     struct ipm_ipn *view = arena_alloc(arena, sizeof(*view));
     struct edin *n = edi && people && view ? arena_alloc(arena, sizeof(*n)) : NULL;
-    const int error =
-        n ? ber_decode(&edim_type_notification, tlv, arena, n, NULL, NULL) : X4_ENOMEM;
+    int error = n ? ber_decode(&edim_type_notification, tlv, arena, n, NULL, NULL) : X4_ENOMEM;
 
     if (error)
         return error;

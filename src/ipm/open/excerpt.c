@@ -9,7 +9,6 @@
 #include "base/limits.h"
 #include "ipm/open/ats.h"
 #include "ipm/open/edi_scan.h"
-#include "ipm/open/edim.h"
 #include "ipm/open/interchange.h"
 #include "ipm/open/skim.h"
 

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds the security labels in a content: in headings, in the envelopes of forwarded messages, and
  * among the signed attributes of CMS (RFC 2634). */
-#include "ipm/open/edim.h"
 #include "ipm/open/internal.h"
 
 #include "base/limits.h"

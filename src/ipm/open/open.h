@@ -11,8 +11,8 @@
 
 #include "ipm/ipm.h"
 #include "ipm/source/pieces.h"
+#include "ipm/types/edim.h"
 #include "ipm/types/names.h"
-#include "ipm/types/types.h"
 #include "mts/label.h"
 #include "text/decoder.h"
 
@@ -39,6 +39,24 @@ struct ipm_opened_part {
     struct text_report reading; /* TEXT, also of an unknown set: how undecoded was read */
 };
 
+enum { EDIM_FORWARDINGS_MAX = 8, EDIM_FACTS_MAX = 12 };
+
+/* What a content of X.435 has beyond the interpersonal shape that edim.c gives it. */
+struct edim_opened {
+    struct edim_heading heading; /* all zero for a notification */
+    struct edim_fact {
+        const char *key, *label; /* for JSON, and for people */
+        const char *text;        /* UTF-8 */
+    } facts[EDIM_FACTS_MAX];
+    size_t fact_count;
+    const char *refusal; /* why nobody here can take responsibility for the message, or NULL */
+    int diagnostic;      /* the same for its negative notification; 0: none fits */
+    struct slice forwardings[EDIM_FORWARDINGS_MAX]; /* the MessageParameters of each, or absent */
+    size_t forwarding_count;
+};
+/* Returns the text of a fact, or NULL. */
+const char *edim_fact(const struct edim_opened *edi, const char *key);
+
 struct ipm_opened {
     const struct ipm_heading *heading; /* IPM, else NULL */
     const char *subject;               /* UTF-8, extended-subject if there is one; or NULL */
@@ -50,7 +68,7 @@ struct ipm_opened {
     const struct ipm_ipn *ipn;  /* a notification without its returned-ipm; else NULL */
     struct ipm_source returned; /* the returned-ipm as a content; len 0: none */
 
-    struct edim_opened *edi; /* NULL unless all this stands for a content of X.435; see edim.h */
+    struct edim_opened *edi; /* NULL unless all this stands for a content of X.435 */
 };
 
 /* Errors: X4_ELIMIT, X4_ENOMEM, those of read(); any other: the content is malformed. */

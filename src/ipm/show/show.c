@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Printing a content for people. */
 #include "ipm/open/ats.h"
-#include "ipm/open/edim.h"
 #include "ipm/open/part.h"
 #include "ipm/show/doubtful_strings.h"
 #include "ipm/show/extract.h"

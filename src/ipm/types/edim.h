@@ -6,9 +6,6 @@
 
 #include "ipm/types/types.h"
 
-/* An EDIBodyPartType is this object identifier (id-bp) with one more arc. */
-#define EDIM_BODY_TYPES "\x56\x07\x0b"
-
 /* The sender or recipient of an interchange with its qualifier, or a syntax with its version. */
 struct edim_code {
     struct slice raw;

@@ -1,67 +1,47 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Writes an EDI message (X.435), whose heading repeats the header of its interchange. */
-#include "base/error.h"
 #include "ipm/convert/part_frame.h"
 #include "ipm/open/edi_scan.h"
 #include "ipm/types/edim.h"
 #include "ipm/write/compose.h"
 #include "ipm/write/verbatim_text.h"
 #include "oraddr/charset.h"
-#include "text/ascii_text.h"
-
-enum {
-    UB_CODE = 35,
-    UB_QUALIFIER = 4,
-    UB_REFERENCE = 14,
-    UB_TYPE = 6,
-    UB_SYNTAX = 4,
-    UB_VERSION = 5
-};
 
 /* A value that the heading cannot hold exactly is left out, since the interchange has it anyway. */
-static struct slice field(struct composer *c, const char *text, size_t max)
+static struct slice field(struct composer *c, const struct edi_header *header, enum edi_field i)
 {
-    const struct slice s = slice_str(text);
+    /* These are the upper bounds of X.435, in the order of enum edi_field. */
+    static const uint8_t bounds[] = {4, 5, 35, 4, 35, 4, [EDI_REFERENCE] = 14, [EDI_TYPE] = 6};
+    const struct slice s = slice_str(header->field[i]);
+    const bool is_exact = slice_eq(composer_text(c, s, CHARSET_T61, bounds[i], NULL), s);
 
-    return s.len && text_is_ascii(s) && slice_eq(composer_text(c, s, CHARSET_T61, max, NULL), s)
-               ? s
-               : SLICE_NONE;
+    return s.len && is_exact ? s : SLICE_NONE;
 }
 
-static struct edim_code *code(struct composer *c, struct slice first, struct slice second)
+static void put_heading(struct composer *c, const struct ipm_message *m, const struct edi_header *e,
+                        struct slice body_type)
 {
-    struct edim_code *made = first.len ? composer_alloc(c, 1, sizeof(*made)) : NULL;
-
-    if (made)
-        *made = (struct edim_code){.code = first, .qualifier = second};
-    return made;
-}
-
-static void put_heading(struct composer *c, const struct ipm_message *m,
-                        const struct edi_header *header, struct slice body_type)
-{
-    const char(*f)[EDI_VALUE_SIZE] = header->field;
     const struct or_name *name = composer_or_name(c, SLICE_NONE, m->to.items->address);
-    const struct slice version = field(c, f[EDI_VERSION], UB_VERSION);
-    struct slice type = field(c, f[EDI_TYPE], UB_TYPE);
+    struct edim_code syntax = {.code = field(c, e, EDI_SYNTAX), field(c, e, EDI_VERSION)};
+    struct edim_code from = {.code = field(c, e, EDI_SENDER), field(c, e, EDI_SENDER_QUALIFIER)};
+    struct edim_code party = {.code = field(c, e, EDI_RECIPIENT),
+                              field(c, e, EDI_RECIPIENT_QUALIFIER)};
+    struct slice type = field(c, e, EDI_TYPE);
     struct edim_requests all = {.notifications = {SLICE_LIT("\xe0"), 5}}; /* PN, NN and FN */
-    struct edim_recipient to = {.requests = m->to.items->requests ? &all : NULL,
-                                .party = code(c, field(c, f[EDI_RECIPIENT], UB_CODE),
-                                              field(c, f[EDI_RECIPIENT_QUALIFIER], UB_QUALIFIER)),
-                                .reference = field(c, f[EDI_REFERENCE], UB_REFERENCE),
-                                .is_test = edi_is_test(header)};
+    struct edim_recipient to = {.name = name ? *name : (struct or_name){.raw = SLICE_NONE},
+                                .requests = m->to.items->requests ? &all : NULL,
+                                .party = party.code.len ? &party : NULL,
+                                .reference = field(c, e, EDI_REFERENCE),
+                                .is_test = edi_is_test(e)};
     struct edim_heading h = {.this_edim = composer_id(c, &m->this_ipm),
                              .originator = composer_or_name(c, SLICE_NONE, m->originator->address),
                              .recipients = {&to, 1},
                              .body_type = body_type,
                              .message_types = {type.len ? &type : NULL, type.len > 0},
-                             .sender = code(c, field(c, f[EDI_SENDER], UB_CODE),
-                                            field(c, f[EDI_SENDER_QUALIFIER], UB_QUALIFIER))};
+                             .sender = from.code.len ? &from : NULL};
 
-    if (name)
-        to.name = *name;
-    if (version.len && or_text_is_printable(version))
-        h.syntax = code(c, field(c, f[EDI_SYNTAX], UB_SYNTAX), version);
+    if (syntax.code.len && syntax.qualifier.len && or_text_is_printable(syntax.qualifier))
+        h.syntax = &syntax;
     ipm_pieces_put(&c->out, composer_encode(c, &edim_type_heading, &h));
 }
 

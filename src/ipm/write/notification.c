@@ -6,7 +6,6 @@
 
 #include "base/ascii.h"
 #include "base/error.h"
-#include "ipm/open/edim.h"
 #include "ipm/write/compose.h"
 #include "mts/time.h"
 
@@ -88,10 +87,8 @@ static int write_edin(const struct ipm_notice *n, const struct edim_opened *edi,
 {
     enum { CANNOT_DELIVER = 1, DISCARDED = 3, SECURITY_ERROR = 6 }; /* NNUAMSBasicCodeField */
     const struct edin_receiver *receiver = edi->heading.receiver;
-    const char *refusal = edi->refusal;
     struct or_name *named = n->specifier->recipient.formal_name;
-    struct edin edin = {.which = n->kind == IPM_NOTIFY_RECEIPT && !refusal ? EDIN_POSITIVE
-                                                                           : EDIN_NEGATIVE};
+    struct edin edin = {.which = n->kind == IPM_NOTIFY_RECEIPT ? EDIN_POSITIVE : EDIN_NEGATIVE};
     struct edin_fields *f = &edin.fields;
     char time[MTS_UTCTIME_LEN + 1];
 
@@ -104,11 +101,11 @@ static int write_edin(const struct ipm_notice *n, const struct edim_opened *edi,
     if (!or_address_equal(&named->address, &n->recipient->address))
         f->common.first_recipient = named;
     f->reason = (struct edin_reason){.which = 1, .codes.basic = DISCARDED};
-    if (refusal)
+    if (edi->refusal)
         f->reason.codes.basic =
             edi->diagnostic == EDIN_UNABLE_TO_SIGN ? SECURITY_ERROR : CANNOT_DELIVER;
     f->reason.codes.diagnostic = (struct ber_optint){edi->diagnostic != 0, edi->diagnostic};
-    f->supplementary = slice_str(refusal);
+    f->supplementary = slice_str(edi->refusal);
     return ber_encode(&edim_type_notification, &edin, out, NULL);
 }
 

@@ -23,7 +23,7 @@ struct ipm_notice {
     struct slice returned; /* non-receipt: the whole content, or absent */
 };
 /* Turns a receipt for a refused EDI message into a non-receipt. Returns whether the notification
- * is then requested. */
+ * is then requested. It must be called before ipm_notify(). */
 bool ipm_notice_settle(struct ipm_notice *notice);
 /* Returns who gets the notification, given the originator in the message's envelope. */
 const struct or_name *ipm_notice_receiver(const struct ipm_opened *message,

@@ -76,7 +76,7 @@ static int take_content(struct drop *d, struct arrival *a)
         error = ipm_open(&a->content, &d->scratch, &a->opened);
     if (error == X4_EIO || (error == X4_ENOMEM && !d->scratch.full))
         return drop_fail(d, error, "%s", x4_strerror(error));
-    if (error) {
+    if (error || (arrival_is_edi(a) && !a->opened.edi)) {
         a->opened = (struct ipm_opened){.heading = NULL};
         arena_reset(&d->scratch);
     }

@@ -20,7 +20,7 @@ struct notification {
     json_t *record;
 };
 
-int notification_keep(struct drop *d, json_t *envelope, struct slice content)
+static int keep(struct drop *d, json_t *envelope, struct slice content)
 {
     const struct ipm_source source = ipm_source_of(&content);
     json_t *record;
@@ -91,8 +91,7 @@ int notification_keep_receipt(struct drop *d, const struct arrival *a)
                   EV_STR("partner", partner_at(d, x4_json_text(a->entry, "originator"))->name),
                   EV_STR("mts-id", x4_json_text(a->entry, "mts-id")),
                   EV_STR("detail", "its receipt cannot be written"));
-    error = error ? X4_OK
-                  : notification_keep(d, receipt_envelope(a, &delivery.fields), buf_view(&receipt));
+    error = error ? X4_OK : keep(d, receipt_envelope(a, &delivery.fields), buf_view(&receipt));
     buf_free(&receipt);
     return error;
 }

@@ -3,7 +3,6 @@
 #include "prog/x400drop/submission.h"
 
 #include "base/hash.h"
-#include "ipm/open/edim.h"
 #include "prog/x400drop/repetition.h"
 #include "ua/envelope_json.h"
 #include "ua/json_text.h"

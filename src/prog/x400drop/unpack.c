@@ -3,7 +3,6 @@
  * a content that cannot be taken apart is written whole. */
 #include "prog/x400drop/unpack.h"
 
-#include "ipm/open/edim.h"
 #include "ipm/open/interchange.h"
 #include "ipm/show/extract.h"
 #include "prog/x400drop/in_names.h"

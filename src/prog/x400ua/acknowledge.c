@@ -5,7 +5,6 @@
 
 #include "agent/client/describe.h"
 #include "agent/client/writing.h"
-#include "ipm/open/edim.h"
 #include "mts/submit.h"
 
 #include <errno.h>

@@ -205,7 +205,7 @@ def test_all_that_arrives_becomes_files(mta, drop):
     forwarded = tlv(0xa9, tlv(0x31, b'') + ipm(ia5(b'inner'), tag=0x30))
     for content in ipm(ia5(ORDER), tlv(0x8e, b''), forwarded), ipm(), b'\xa0\x05junk', many:
         arrive(mta, content)
-    arrive(mta, ipm(ia5(b'no IPM')), **{'content-type': 'edi'})
+    arrive(mta, ipm(ia5(b'no IPM')), **{'content-type': 'voice'})
     arrive(mta, ipm(ia5(b'who?')), 'stranger')
     mta.send(mta.place.user('ann'), [mta.place.user('nobody')])
     got = [(octets, about['part'], about['parts'], 'problem' in about)

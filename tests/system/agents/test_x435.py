@@ -145,6 +145,7 @@ def test_the_folders_get_interchanges_and_answer(partner, drop):
                (edim.message(head(), deep), 'too often'),
                (edim.message(head()), 'cannot be read'),
                (edim.message(head(asks=edim.PN), b'\x85\0'), 'cannot be read'),
+               (edim.message(tlv(0x31, tlv(0x6b, tlv(0x13, b'IPM')))), 'cannot be read'),
                (edim.message(b'\x30\0', BODY), 'cannot be read')]
     for content, _ in refused:
         partner.send(content)
