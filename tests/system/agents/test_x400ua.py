@@ -116,7 +116,7 @@ def test_texts_keep_their_octets_between_terminal_and_folder(office, people):
     ann('send', '--to', 'bob', '--content', 'content', '--content-type', 35)
     drop.put('ann', 'names', names := b'M\xfcller\r\nS\xf8ren\n')
     got = [(octets, about['type'], about['content-type'].lower())
-           for octets, about in drop.once().take('ann')]
+           for octets, about in drop.once().take('ann') + drop.take('unknown')]
     assert got == [(ORDER, 'general-text', 'p22'), (content, 'content', 'edi')]
     wait_for(lambda: '(receipt notification)' in ann('list'), 'the receipt')
     [kept] = [one for one in ann.json('fetch', '--all', '--into', 'in', '--delete') if one['files']]

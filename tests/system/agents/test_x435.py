@@ -14,9 +14,10 @@ from differential.asn1ct import text
 from harness import edim, sanitizers
 from harness.api import Api
 from harness.ber import tlv
-from harness.drop import Drop
+from harness.drop import Drop, RemoteDrop
 from harness.mta import memory_kib, wait_for
 from harness.site import Place, site
+from messages.test_labels import field
 
 ORDER = edim.order()
 BODY = tlv(0x80, ORDER)
@@ -59,10 +60,12 @@ def partner(office):
     return Partner(office.start().mta)
 
 
-@pytest.fixture(params=['local'])
+@pytest.fixture(params=['local', 'remote'])
 def drop(request, office, partner):
     settings = {'p': {'addresses': [partner.bob], 'send-as': 'x435', 'receipt': True}}
-    return Drop(partner.mta, 'ann', settings)
+    if request.param == 'remote':
+        return RemoteDrop(partner.mta, 'ann', settings, f'{office.address}:{office.port}')
+    return Drop(partner.mta, 'ann', settings)  # Its mailbox sends receipts, and must not answer too.
 
 
 def test_the_commands_read_and_confirm(partner, tmp_path):
@@ -125,7 +128,8 @@ def test_tracking_finds_the_control_reference(world, tmp_path):
 
 def test_the_folders_get_interchanges_and_answer(partner, drop):
     head = partner.heading
-    inner = edim.forwarded(head(tlv(0xb0, tlv(0x80, b'ACME'))), BODY, edim.further(b'one', 0xa0))
+    inner = edim.forwarded(head(tlv(0xb0, tlv(0x80, b'ACME'))), BODY, edim.further(b'one', 0xa0),
+                           parameters=tlv(0xa0, tlv(0xa1, tlv(0xa9, field(4)))))
     segments = b'\xa0\x80' + tlv(4, ORDER[:2]) + tlv(4, ORDER[2:]) + b'\0\0'
     partner.send(edim.message(head(edim.HARMLESS), segments), '2.6.7.10.0')
     partner.send(edim.message(head(asks=edim.NN), BODY))
@@ -133,7 +137,15 @@ def test_the_folders_get_interchanges_and_answer(partner, drop):
     files = drop.once().take('p')
     assert [octets for octets, _ in files] == [ORDER] * 3 + [b'one', b'two']
     assert files[0][1]['file'].endswith('.edi') and files[2][1]['edi']['sender'] == 'ACME'
+    assert 'secret' in files[2][1]['content-security-label'].lower()
     assert partner.answers() == [0xa0] * 2
+
+    listed = Partner(partner.mta)
+    listed.ann = partner.mta.place.user('orders')
+    partner.mta.ctl('add', 'list', 'orders', f'addresses={listed.ann}', 'members=ann')
+    listed.send(edim.message(listed.heading(), BODY))
+    partner.send(ORDER)
+    assert [octets for octets, _ in drop.once().take('p')] == [ORDER] * 2 and partner.answers() == [0xa0]
 
     deep = BODY
     for _ in range(9):
@@ -193,7 +205,7 @@ def test_asn1ct_reads_what_we_write(decode, partner, drop):
     heading, [to] = read[0]['heading'], read[0]['heading']['recipients']
     assert text(to['interchange-control-reference']) == 'PO4711' and to['test-indicator'] == 'true'
     assert to['edi-notification-requests-field']['edi-notification-requests'] == ['pn', 'nn', 'fn']
-    assert [set(map(text, field.values())) for field in (
+    assert [set(map(text, code.values())) for code in (
         heading['interchange-sender'], to['interchange-recipient'], heading['syntax-identifier'])] == [
         {'ACME', '14'}, {'BISTRO', 'ZZ'}, {'UNOC', '3'}]
     assert text(heading['edi-message-type'][0]) == 'ORDERS'
@@ -219,10 +231,13 @@ def test_asn1ct_reads_what_we_write(decode, partner, drop):
 def test_one_notification_wherever_it_is_killed(partner, drop):
     drop.once()
     for step in itertools.count(1):
-        partner.send(edim.message(partner.heading(), BODY))
+        partner.send(edim.message(partner.heading(local=str(step)), BODY))
         struck = strike(drop, 'KILL_AT', step)
         assert [octets for octets, _ in drop.once().take('p')] == [ORDER], step
-        assert partner.answers() == [0xa0], step
+        answers, doubts = partner.answers(), list(drop.folders.glob('p/warnings/*'))
+        assert answers == [0xa0] or (not answers and doubts and isinstance(drop, RemoteDrop)), step
+        for path in doubts:
+            path.unlink()
         if not struck:
             break
 

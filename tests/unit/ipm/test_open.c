@@ -315,7 +315,7 @@ static void an_edi_message_is_not_interpersonal(void **state)
     struct slice edim =
         S(TLV("\xa0", TLV("\x30", TLV("\xa1", "\x81\x01i")) TLV("\x30", "\x80\x01x")));
     const struct ipm_source source = ipm_source_of(&edim);
-    struct ipm_opened m = opened(edim);
+    struct ipm_opened m = opened(source);
 
     (void)state;
     assert_non_null(m.edi);
