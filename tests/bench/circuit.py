@@ -1,11 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-"""One x400aftn with two editions of world-wide tables: traffic in both directions at once, a distress
-message behind a long queue, and then an import while the traffic goes on."""
+"""One x400aftn with two editions of world-wide tables: traffic in both directions at once, distress
+messages within a long queue, and then an import while the traffic goes on."""
 import argparse
 import multiprocessing
 import os
 import pathlib
-import socket
 import statistics
 import sys
 import time
@@ -18,84 +17,36 @@ from access import Figure, summary
 
 sys.path.insert(0, str(pathlib.Path(__file__).parent.parent / 'system'))
 
-from harness.aftn import Centre, Message, TcpCentre  # noqa: E402
 from harness.amc import write_edition  # noqa: E402
-from harness.amhs import Land, outward  # noqa: E402
+from harness.amhs import Land  # noqa: E402
 from harness.circuit import Circuit  # noqa: E402
 from harness.gateway import CONFIGURED  # noqa: E402
+from harness.kit import Kit  # noqa: E402
 from harness.mta import Mta, wait_for  # noqa: E402
 
 PATIENCE = 600  # seconds
 RATE = 'messages a second each way'
-PLAN = ('(FPL-TST{}-IS\r\n-A320/M-SDFGHIRWY/EB1\r\n-BAAA1115\r\n-N0460F350 ALPHA1 ALPHA UW29 BRAVO\r\n'
-        '-AAAA0050 ACAA\r\n-PBN/B2B3B4B5D1O1S2 DOF/261218)')
 
 
-class LeanCentre(TcpCentre):
-    """A real centre has a machine of its own, so this one takes little of ours. It reads the messages when
-    the clock has stopped, and the thread that gets an ACK sends the next one."""
-
-    def keep(self, octets: bytes) -> str:
-        self.received.append(octets)
-        return octets[1:8].decode()
-
-    def messages(self) -> list[Message]:
-        strict = Centre()
-        for octets in self.received:
-            strict.keep(octets)
-        return strict.take(len(self.received))
-
-    def write(self, octets: bytes, identification: str | None = None) -> None:
-        with self.changed:
-            super().write(octets, identification)
-            if self.ack and len(self.waiting) == 1:
-                self.connection.sendall(octets)
-
-    def write_all(self, connection: socket.socket) -> None:
-        if not self.ack:
-            super().write_all(connection)
-
-    def answer(self, frame: bytes) -> bytes:
-        if not frame.startswith(b'\x01\x06'):
-            return b'\x01\x06%b\x03' % self.keep(frame + b'\x03').encode()
-        if frame[2:].decode() != self.waiting.popleft()[0]:
-            raise RuntimeError(f'a wrong ACK: {frame!r}')
-        return self.waiting[0][1] if self.waiting else b''
-
-    def read_all(self, connection: socket.socket) -> None:
-        if not self.ack:
-            super().read_all(connection)
-            return
-        rest = b''
-        while more := connection.recv(1 << 12):
-            *frames, rest = (rest + more).split(b'\x03')
-            with self.changed:
-                connection.sendall(b''.join(map(self.answer, frames)))
-
-
-def filed(n: int) -> str:
-    return f'18{n // 60 % 24:02}{n % 60:02}'
-
-
-def send_inward(centre: Any, numbers: range) -> None:
-    for n in numbers:
-        centre.send(Message(PLAN.format(n), 'FF', ('IUTAMHAA',), filed=filed(n)))
-
-
-def wait_passed(x: Circuit, centre: Any, count: int) -> None:
+def wait_passed(x: Circuit, centre: Kit, outward: int, inward: int) -> None:
     def have_passed() -> bool:
-        return (len(centre.received) > count and not centre.waiting and any(
-            box['entries'] == count for box in x.ask('/v1/mailboxes')))
+        return len(centre.arrivals) >= outward and any(
+            box['entries'] == inward for box in x.ask('/v1/mailboxes'))
     wait_for(have_passed, 'all messages have passed', PATIENCE, every=0.05)
 
 
-def costs(gateway: int, mta: int) -> dict[str, float]:
-    """What these processes and this one have spent so far. It depends less on the machine's load than a
+def require_ok(result: dict[str, Any]) -> None:
+    if not result['ok']:
+        raise RuntimeError(f'x400load: {result}')
+
+
+def costs(gateway: int, mta: int, centre: int) -> dict[str, float]:
+    """What these processes have spent so far. It depends less on the machine's load than a
     rate does."""
     written = pathlib.Path(f'/proc/{gateway}/io').read_text().split('wchar:')[1].split()[0]
     return {'CPU of the gateway for a message, ms': measure.cpu_of(gateway) * 1000,
             'CPU of x400d for a message, ms': measure.cpu_of(mta) * 1000,
-            'CPU of the centre for a message, ms': measure.cpu_of(os.getpid()) * 1000,
+            'CPU of the centre for a message, ms': measure.cpu_of(centre) * 1000,
             'written by the gateway for a message, KB': int(written) / 1000}
 
 
@@ -114,37 +65,37 @@ def both_ways(x: Circuit, kind: str, count: int) -> Iterator[Figure]:
     mta.start()
     mta.ctl('aftn', 'import', write_edition(x.directory / 'amc', 1))
     mta.ctl('aftn', 'import', '--at', '2090-01-01', write_edition(x.directory / 'amc', 2))
-    centre, gateway = x.attach(x.gate, kind, {})
-    sent = [outward(PLAN.format(n), 'FF', filed=filed(n)) for n in range(count + count // 4)]
-    distress = outward('MAYDAY', 'SS')
-    x.tester.transfer(*map(x.tester.ats, [*sent[:count], distress]))
+    line, gateway = x.attach(x.gate, kind, {})
+    require_ok(x.kit_as_tester('-m', count).result(seconds=PATIENCE))
+    centre = x.kit_as_centre(line, 'IUTAMHAA', '-m', count)
+    centre.listening()
     gateway.start()
-    wait_for(lambda: centre.received, 'the first message leaves', every=0.002)
-    began, before, spent = time.monotonic(), len(centre.received), costs(gateway.process.pid, mta.process.pid)
-    stolen = stolen_seconds()
-    send_inward(centre, range(count))
-    wait_passed(x, centre, count)
+    wait_for(lambda: centre.arrivals, 'the first message leaves', every=0.002)
+    pids = gateway.process.pid, mta.process.pid, centre.process.pid
+    began, spent, stolen = time.monotonic(), costs(*pids), stolen_seconds()
+    before = len(centre.arrivals), max(box['entries'] for box in x.ask('/v1/mailboxes'))
+    wait_passed(x, centre, count, count)
     took = time.monotonic() - began
-    yield Figure(RATE, (count - before) / took, least=500)
+    yield Figure(RATE, (count - max(before)) / took, least=500)
     yield Figure('time taken away by the host, %', 100 * (stolen_seconds() - stolen) / took)
-    for what, total in costs(gateway.process.pid, mta.process.pid).items():
-        yield Figure(what, (total - spent[what]) / (2 * count - before))
-    yield Figure(f'place on the line of a distress message filed after {count:,}',
-                 centre.messages().index(distress) + 1, most=1)
+    for what, total in costs(*pids).items():
+        yield Figure(what, (total - spent[what]) / (2 * count - sum(before)))
+    places = [n for n, got in enumerate(centre.arrivals) if got['priority'] == 'SS']
+    yield Figure('place on the line of the first distress message', places[0] + 1, most=1)
+    yield Figure(f'place of the last of {len(places)}', places[-1] + 1, most=len(places))
+    require_ok(centre.stop())
 
     mta.ctl('aftn', 'import', write_edition(x.directory / 'amc', 3))
-    send_inward(centre, range(count, len(sent)))
-    x.tester.transfer(*map(x.tester.ats, sent[count:]))
-    wait_passed(x, centre, len(sent))
+    centre = x.kit_as_centre(line, 'IUTAMHAA', '-m', count // 4)
+    require_ok(x.kit_as_tester('-m', count // 4).result(seconds=PATIENCE))
+    wait_passed(x, centre, count // 4, count + count // 4)
     gateway.wait_event(CONFIGURED, 2)
     yield Figure('most memory of the gateway, MB', gateway.memory_kib() * 1024 / 1e6, most=30)
-    if [message for message in centre.messages() if message != distress] != sent:
-        raise RuntimeError('the centre has not received what was sent')
+    require_ok(centre.stop())
 
 
 def one_run(scratch: pathlib.Path, kind: str, count: int) -> list[Figure]:
     with Circuit(scratch, Land('iutland')) as x:
-        x.tcp_centre = LeanCentre
         return list(both_ways(x, kind, count))
 
 

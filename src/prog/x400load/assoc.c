@@ -250,6 +250,7 @@ static struct assoc *assoc_new(struct load *load, bool caller)
     list_init(&a->ready);
     list_push_back(&load->associations, &a->link);
     load->callers += caller;
+    load->called += caller;
     message_copy_init(&a->copy, &load->text);
     if (!link_init(&a->line, load->io, &link_user, a))
         return a;

@@ -2,6 +2,7 @@
 #include "prog/x400load/check.h"
 
 #include "base/error.h"
+#include "base/hash.h"
 #include "mts/envelope.h"
 
 /* ---- content --------------------------------------------------------------------------------- */
@@ -41,7 +42,7 @@ static void look_for_stamp(struct check *c, struct slice octets)
     compare(c, slice_from(octets, part.len));
 }
 
-static void take_content(void *ctx, struct slice octets)
+void check_put_content(void *ctx, struct slice octets)
 {
     struct check *c = ctx;
 
@@ -118,6 +119,9 @@ static const struct stamp *judge(const struct check *c, const struct mts_apdu *a
         mark_report(&apdu->report, recipients, a);
         return NULL;
     }
+    if (a->ats)
+        return traffic_judge_content(slice_make(c->head, c->head_len),
+                                     hash_octets(HASH_START, env->identifier.local), a);
     if (mts_apdu_kind(apdu) == MTS_PROBE || !c->stamped) {
         a->foreign++;
         return NULL;
@@ -140,7 +144,7 @@ void check_begin(struct check *c, const struct stamp_text *text)
     c->stamped = false;
     c->damaged = false;
     c->offset = 0;
-    p1_in_init(&c->in, take_content, c);
+    p1_in_init(&c->in, check_put_content, c);
 }
 
 void check_put(struct check *c, struct slice octets)
@@ -174,15 +178,12 @@ void check_drop(struct check *c)
 
 /* ---- what a user is given -------------------------------------------------------------------- */
 
-void check_put_content(struct check *c, struct slice octets)
-{
-    take_content(c, octets);
-}
-
 const struct stamp *check_delivered(const struct check *c,
                                     const struct p3_message_delivery *message, unsigned recipient,
                                     struct arrivals *a)
 {
+    if (message && a->ats)
+        return traffic_judge_content(slice_make(c->head, c->head_len), 0, a);
     if (!message || !c->stamped || recipient > c->stamp.recipients) {
         a->foreign++;
         return NULL;

@@ -5,10 +5,9 @@
 
 #include "p1/p1_in.h"
 #include "p3/delivery.h"
-#include "prog/x400load/ledger.h"
-#include "prog/x400load/stamp.h"
+#include "prog/x400load/traffic.h"
 
-enum { CHECK_HEAD = 1024 }; /* octets of content in which the stamp has to be */
+enum { CHECK_HEAD = 2048 }; /* octets of content that have the stamp, or a whole ATS message */
 
 struct check {
     const struct stamp_text *text;
@@ -31,6 +30,7 @@ struct arrivals {
     uint64_t foreign;       /* anything that x400load did not make */
     uint64_t delivered;     /* recipients reported as such */
     uint64_t not_delivered;
+    struct traffic_judge *ats; /* NULL unless ATS messages are awaited */
 };
 
 /* One of them at a time: begin, put all octets, end. */
@@ -45,7 +45,7 @@ void check_drop(struct check *c);
 /* A user gets content and envelope apart, so these two take the place of check_put() and
  * check_end(), and nothing has to be dropped. message is NULL for a report, and recipient counts
  * from 1. */
-void check_put_content(struct check *c, struct slice octets);
+void check_put_content(void *ctx, struct slice octets);
 const struct stamp *check_delivered(const struct check *c,
                                     const struct p3_message_delivery *message, unsigned recipient,
                                     struct arrivals *a);

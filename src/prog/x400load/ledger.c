@@ -35,6 +35,7 @@ int ledger_mark(struct ledger *l, uint32_t run, uint64_t index)
         return X4_EEXIST;
     }
     r->bits.p[index / 8] |= bit;
+    l->last_run = (unsigned)(r - l->runs);
     l->marked++;
     return X4_OK;
 }

@@ -17,8 +17,9 @@ struct ledger_run {
 struct ledger {
     struct ledger_run runs[LEDGER_RUNS];
     unsigned run_count;
-    uint64_t marked; /* different ones */
-    uint64_t again;  /* marks beyond the first */
+    unsigned last_run; /* the place in runs of the last new mark */
+    uint64_t marked;   /* different ones */
+    uint64_t again;    /* marks beyond the first */
 };
 
 /* Marks one. X4_OK, X4_EEXIST (it was marked before: counted in again), X4_ELIMIT, X4_ENOMEM. */

@@ -24,6 +24,16 @@ enum {
 enum load_priority { LOAD_NORMAL, LOAD_NON_URGENT, LOAD_URGENT, LOAD_MIXED };
 enum load_protocol { LOAD_P1, LOAD_P3, LOAD_P7 };
 
+struct circuit_settings {
+    struct io_addr at;
+    bool calls, listens, has_ack;
+    const char *in, *out;      /* the letters before the numbers */
+    const char *own, *gateway; /* the addresses for service messages */
+    enum aftn_format format;
+    unsigned digits, check_s;
+    unsigned skip, drop; /* at every message with this count; 0: never */
+};
+
 struct load_settings {
     bool sends;
     bool listens;
@@ -37,9 +47,9 @@ struct load_settings {
     char password[LIMIT_PASSWORD + 1];
     const char *tsel; /* called T-selector or NULL */
     enum stack_mode mode;
-    unsigned associations;
-    uint64_t messages; /* to send, or to wait for; 0: none, resp. until a signal */
-    uint64_t size;     /* octets of content */
+    unsigned associations; /* 0 if a circuit sends */
+    uint64_t messages;     /* to send, or to wait for; 0: none, resp. until a signal */
+    uint64_t size;         /* octets of content */
     unsigned recipients;
     double rate; /* messages a second in all; 0: as fast as they are taken */
     enum load_priority priority;
@@ -54,11 +64,17 @@ struct load_settings {
     char user_password[LIMIT_PASSWORD + 1];
     const char *certificate; /* the file with the one that users expect; NULL: no TLS */
     unsigned poll_ms;
+
+    bool ats, trace, has_expected;
+    uint64_t expected;    /* messages to wait for */
+    unsigned distress_ms; /* the longest that a distress message may take; 0: any time */
+    struct circuit_settings circuits[TRAFFIC_CIRCUITS];
+    unsigned circuit_count;
 };
 
 static inline bool load_receives(const struct load_settings *s)
 {
-    return s->listens || s->takes;
+    return s->listens || s->takes || s->circuit_count;
 }
 
 struct load {
@@ -98,7 +114,7 @@ struct load {
     char failure[LOAD_FAILURE_TEXT];
     uint8_t segment[LOAD_SEGMENT];
 
-    struct arena users; /* their names, and the takers */
+    struct arena users; /* their names, the takers and the circuits */
     struct or_name originator;
     struct tls_bundle *certificate;
     struct tls_expected expected;
@@ -107,6 +123,9 @@ struct load {
     unsigned takers_there;
     bool releasing_takers;
     struct latency polled; /* from a summarize to its result */
+
+    struct traffic_judge judge;
+    struct circuit *sender;
 };
 
 /* ---- options.c ------------------------------------------------------------------------------- */
@@ -138,6 +157,15 @@ void run_arrived(struct load *load, const struct stamp *stamp);
 void run_ended(struct load *load, bool caller);
 void run_fail(struct load *load, const char *text);
 int64_t run_monotonic_us(void);
+int run_listen(struct load *load, const struct io_listen_params *params);
+/* Both are about the next message. If it is not due yet, the senders are woken when it is. */
+bool run_is_due(struct load *load);
+struct stamp run_stamp(const struct load *load);
+
+/* ---- circuit.c ------------------------------------------------------------------------------- */
+
+int circuit_start(struct load *load, unsigned index);
+void circuit_send(struct circuit *c);
 
 /* ---- assoc.c --------------------------------------------------------------------------------- */
 
@@ -179,8 +207,8 @@ struct agent_params user_params(const struct load *load, enum load_protocol prot
 /* ---- taker.c --------------------------------------------------------------------------------- */
 
 int takers_start(struct load *load, struct buf *why);
-/* Stops the event loop when all have unbound. */
-void takers_release(struct load *load);
+/* Stops the event loop when all have unbound; ctx is the load. */
+void takers_release(void *ctx);
 void takers_free(struct load *load);
 
 /* ---- result.c -------------------------------------------------------------------------------- */
@@ -189,4 +217,6 @@ void result_listening(const struct load *load, const struct io_addr *at);
 /* Tells a count, as that member of an object or between these words. */
 void result_progress(const struct load *load, const char *member, const char *before,
                      unsigned count, const char *after);
+/* Tells of the ATS message that was judged last. */
+void result_trace(const struct load *load, int64_t took_us);
 void result_print(const struct load *load);

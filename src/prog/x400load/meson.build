@@ -1,12 +1,12 @@
 lib_x400load = static_library('x400load',
-  ['check.c', 'latency.c', 'ledger.c', 'message.c', 'stamp.c'],
+  ['check.c', 'latency.c', 'ledger.c', 'message.c', 'stamp.c', 'traffic.c'],
   include_directories: src_inc,
-  dependencies: [dep_lib_p3])
+  dependencies: [dep_lib_p3, dep_lib_ipm, dep_lib_aftn])
 dep_lib_x400load = declare_dependency(link_with: lib_x400load, include_directories: src_inc,
-  dependencies: [dep_lib_p3])
+  dependencies: [dep_lib_p3, dep_lib_ipm, dep_lib_aftn])
 exe_x400load = executable('x400load',
-  ['assoc.c', 'main.c', 'options.c', 'result.c', 'run.c', 'taker.c', 'user.c'],
+  ['assoc.c', 'circuit.c', 'main.c', 'options.c', 'result.c', 'run.c', 'taker.c', 'user.c'],
   include_directories: src_inc,
   c_args: ['-DX400D_VERSION="@0@"'.format(meson.project_version()), seldom_run],
-  dependencies: [dep_lib_x400load, dep_lib_agent, dep_lib_terminal, dep_jansson],
+  dependencies: [dep_lib_x400load, dep_lib_agent, dep_lib_conf, dep_lib_terminal, dep_jansson],
   install: true)

@@ -5,6 +5,7 @@
 #include "base/limits.h"
 #include "p1/p1_out.h"
 #include "p3/submission.h"
+#include "prog/x400load/traffic.h"
 
 #include <stdio.h>
 
@@ -141,6 +142,7 @@ static int make_names(struct builder *b, struct buf *why)
 {
     int error = parse_name(&b->arena, b->params->originator, &b->originator, why);
     const struct or_standard_attributes *at = &b->originator.address.standard;
+    const uint64_t number = b->params->ats ? b->params->ats->number : 0;
 
     if (error)
         return error;
@@ -148,8 +150,8 @@ static int make_names(struct builder *b, struct buf *why)
     b->own.gdi = (struct mts_gdi){.country = at->country_name,
                                   .admd = at->administration_domain_name,
                                   .prmd = at->private_domain_name};
-    stamp_local_id(b->params->run, 0, b->local_id);
-    stamp_content_id(b->params->run, 0, b->content_id);
+    stamp_local_id(b->params->run, number, b->local_id);
+    stamp_content_id(b->params->run, number, b->content_id);
     return make_recipients(b, why);
 }
 
@@ -246,6 +248,23 @@ static int build(struct builder *b, struct message *m, struct buf *why)
     return error ? error : find_marks(m, local_id, slice_make(b->content_id, STAMP_CONTENT_ID_LEN));
 }
 
+static int build_ats(struct builder *b, struct message *m, struct buf *why)
+{
+    const struct message_params *p = b->params;
+    struct buf content = {.max = LIMIT_ENVELOPE};
+    int error = make_names(b, why);
+
+    if (!error)
+        error = traffic_compose(p->ats, p->originator, p->recipient, &content);
+    if (!error)
+        error = put_envelope(b, content.len, &m->head);
+    buf_slice(&m->head, buf_view(&content));
+    m->content_len = content.len;
+    m->apdu_len = m->head.len;
+    buf_free(&content);
+    return error ? error : m->head.error;
+}
+
 int message_build(const struct message_params *params, struct message *out, struct buf *why)
 {
     struct builder b = {.params = params};
@@ -256,7 +275,7 @@ int message_build(const struct message_params *params, struct message *out, stru
                             .is_submission = params->is_submission};
     buf_init(&out->head, LIMIT_ENVELOPE);
     arena_init(&b.arena, LIMIT_ENVELOPE_ARENA);
-    error = build(&b, out, why);
+    error = (params->ats ? build_ats : build)(&b, out, why);
     arena_free(&b.arena);
     if (error)
         message_free(out);
@@ -296,7 +315,7 @@ int message_copy_begin(struct message_copy *copy, const struct message *message,
     copy->offset = 0;
     buf_reset(&copy->head);
     buf_slice(&copy->head, buf_view(&message->head));
-    if (copy->head.error)
+    if (copy->head.error || !message->text_len) /* An ATS message is complete. */
         return copy->head.error;
     head = copy->head.p;
     if (message->is_submission)

@@ -21,8 +21,9 @@ struct message_params {
     enum mts_originator_report_request reports;
     uint64_t size; /* octets of content; raised to the smallest possible */
     uint32_t run;
-    int64_t now_ms;     /* wall clock: the time of submission that the envelope tells */
-    bool is_submission; /* the argument of message-submission takes the place of the APDU */
+    int64_t now_ms;          /* wall clock: the time of submission that the envelope tells */
+    bool is_submission;      /* the argument of message-submission takes the place of the APDU */
+    const struct stamp *ats; /* not NULL: it is that message of traffic.h, and has only one copy */
 };
 
 struct message {

@@ -5,6 +5,7 @@
 #include "base/quantity.h"
 #include "base/scan.h"
 #include "ber/constraint.h"
+#include "conf/node/keys.h"
 #include "p1/p1_bind.h"
 #include "terminal/terminal.h"
 
@@ -13,20 +14,16 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum {
-    EXIT_FINE = 0,
-    EXIT_USAGE = 2,
-    ASSOCIATIONS_MAX = 10000,
-    SECONDS_MAX = 86400,
-    PORT_MAX = 65535
-};
+enum { EXIT_FINE = 0, EXIT_USAGE = 2, ASSOCIATIONS_MAX = 10000, SECONDS_MAX = 86400 };
 #define SIZE_MAX_OCTETS ((uint64_t)1 << 40)
+#define CAPITALS        "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
 #define RATE_MAX        1000000
 
 static const char usage_text[] =
     "usage: x400load [options] --to ADDRESS:PORT [--listen ADDRESS:PORT]\n"
     "       x400load [options] --listen ADDRESS:PORT\n"
     "       x400load [options] [--to ADDRESS:PORT] --take-p3|--take-p7 ADDRESS:PORT\n"
+    "       x400load [options] --circuit call=ADDRESS:PORT|listen=ADDRESS:PORT[,KEY=VALUE...]\n"
     "\n"
     "Sends messages to an X.400 MTA, receives what it relays or delivers, and measures\n"
     "throughput, latency, and whether each message arrived exactly once and unchanged.\n";
@@ -38,10 +35,13 @@ static struct load_settings given = {.name = "LOAD",
                                      .size = 1024,
                                      .recipients = 1,
                                      .poll_ms = 2000,
+                                     .distress_ms = 5000,
                                      .wait_s = 30};
+static struct circuit_settings circuit; /* the one that is being read */
 
 /* The place of each word is its value in the option's enum. */
 static const char *const protocols[] = {"p1", "p3", "p7", NULL};
+static const char *const formats[] = {"ia-5", "ita-2", NULL};
 static const char *const priorities[] = {"normal", "non-urgent", "urgent", "mixed", NULL};
 static const char *const modes[] = {[STACK_NORMAL] = "1988-normal",
                                     [STACK_X410_1988] = "1988-x410",
@@ -107,11 +107,37 @@ static const struct load_option {
      1, SECONDS_MAX, "s"},
     {0, "hold", "SECONDS", "keep the associations open after the last message (0)", NUMBER,
      &given.hold_s, 0, SECONDS_MAX, "s"},
+    {0, "ats", "", "messages of air navigation; their order is judged too", FLAG,
+     .is_given = &given.ats},
+    {0, "circuit", "KEYS", "be an AFTN centre on this circuit; see x400load(1)", FLAG, &circuit},
+    {0, "expect", "N", "messages to wait for, if not as many as --messages", COUNT, &given.expected,
+     0, LEDGER_MAX, .is_given = &given.has_expected},
+    {0, "distress", "MILLISECS", "the longest that an SS message may take (5000); 0: any", NUMBER,
+     &given.distress_ms, 0, SECONDS_MAX * 1000, "ms"},
+    {0, "trace", "", "a line of JSON for each ATS message that arrives", FLAG,
+     .is_given = &given.trace},
     {'j', "json", "", "one JSON object per line", FLAG, .is_given = &given.json},
     {'h', "help", "", "this text", HELP},
     {0, "version", "", "the version", VERSION},
 };
 enum { OPTIONS = sizeof(options) / sizeof(options[0]), HELP_COLUMN = 29 };
+
+/* A TEXT with a max is that many capital letters. */
+static const struct load_option circuit_keys[] = {
+    {0, "call", .kind = ENDPOINT, &circuit.at, .is_given = &circuit.calls},
+    {0, "listen", .kind = ENDPOINT, &circuit.at, .is_given = &circuit.listens},
+    {0, "ack", .kind = FLAG, .is_given = &circuit.has_ack},
+    {0, "in", .kind = TEXT, &circuit.in, .max = 3},
+    {0, "out", .kind = TEXT, &circuit.out, .max = 3},
+    {0, "own", .kind = TEXT, &circuit.own, .max = AFTN_ADDRESS},
+    {0, "gateway", .kind = TEXT, &circuit.gateway, .max = AFTN_ADDRESS},
+    {0, "format", .kind = WORD, &circuit.format, .words = formats},
+    {0, "digits", .kind = NUMBER, &circuit.digits, 3, 4},
+    {0, "check", .kind = NUMBER, &circuit.check_s, 0, SECONDS_MAX, "s"},
+    {0, "skip", .kind = NUMBER, &circuit.skip, 2, LEDGER_MAX},
+    {0, "drop", .kind = NUMBER, &circuit.drop, 1, LEDGER_MAX},
+    {0},
+};
 
 /* ---- values ---------------------------------------------------------------------------------- */
 
@@ -161,19 +187,9 @@ static bool set_choice(const char *text, const char *const *words, unsigned *out
 /* "192.0.2.1:102", "[2001:db8::1]:102" */
 static bool set_endpoint(const char *text, struct io_addr *out)
 {
-    const char *colon = strrchr(text, ':');
-    bool brackets = *text == '[';
-    char host[IO_ADDR_TEXT];
-    uint64_t port;
-    size_t len;
+    struct conf_listener at = {.port = 0};
 
-    if (!colon || !set_number(colon + 1, 0, PORT_MAX, &port))
-        return false;
-    len = (size_t)(colon - text);
-    if (brackets && (len < 2 || text[len - 1] != ']'))
-        return false;
-    snprintf(host, sizeof(host), "%.*s", (int)(brackets ? len - 2 : len), text + brackets);
-    return io_addr_parse(host, (uint16_t)port, out) == 0;
+    return conf_parse_listener(text, &at) && io_addr_parse(at.address, at.port, out) == 0;
 }
 
 /* ---- options --------------------------------------------------------------------------------- */
@@ -201,7 +217,9 @@ static bool set_option(const struct load_option *o, char *text)
     if (o->value == &given.take)
         given.take_protocol = strcmp(o->name, "take-p3") == 0 ? LOAD_P3 : LOAD_P7;
     switch (o->kind) {
-    case TEXT: *(const char **)o->value = text; return true;
+    case TEXT:
+        *(const char **)o->value = text;
+        return !o->max || (strlen(text) == o->max && strspn(text, CAPITALS) == o->max);
     case PASSWORD: return take_password(text, o->value);
     case WORD: return set_choice(text, o->words, o->value);
     case COUNT: return set_number(text, o->min, o->max, o->value);
@@ -217,6 +235,52 @@ static bool set_option(const struct load_option *o, char *text)
         *(unsigned *)o->value = (unsigned)number;
         return true;
     default: return true;
+    }
+}
+
+/* Returns the part that is not right, or NULL. */
+static const char *add_circuit(char *keys)
+{
+    circuit = (struct circuit_settings){
+        .in = "IBA", .out = "BIA", .own = "BAAAYFYX", .gateway = "IUTAYFYG", .digits = 4};
+    for (char *rest = keys, *key; (key = strsep(&rest, ","));) {
+        const size_t len = strcspn(key, "=");
+        const struct load_option *o = circuit_keys;
+
+        while (o->name && !scan_is(slice_make(key, len), o->name))
+            o++;
+        if (!o->name || (o->kind == FLAG) != !key[len] || !set_option(o, key + len + 1))
+            return key;
+    }
+    if (circuit.calls == circuit.listens || given.circuit_count == TRAFFIC_CIRCUITS)
+        return "give either call or listen, for at most eight circuits";
+    given.circuits[given.circuit_count++] = circuit;
+    given.ats = true;
+    return NULL;
+}
+
+/* Without tables, eight letters can only be the XF address in the domain of the first two. */
+static void spell_out(const char **address, char out[LIMIT_ORADDR_TEXT])
+{
+    if (!*address || !aftn_is_address(slice_str(*address)))
+        return;
+    snprintf(out, LIMIT_ORADDR_TEXT, "/OU1=%.8s/O=AFTN/PRMD=%.2s/ADMD=ICAO/C=XX/", *address,
+             *address);
+    *address = out;
+}
+
+static void complete(struct load_settings *s)
+{
+    static char originator[LIMIT_ORADDR_TEXT], recipient[LIMIT_ORADDR_TEXT];
+
+    if (!s->has_expected)
+        s->expected = s->messages;
+    if (s->circuit_count && s->recipient && !s->sends && !s->takes) {
+        s->sends = true;
+        s->associations = 0;
+    } else if (s->ats) {
+        spell_out(&s->originator, originator);
+        spell_out(&s->recipient, recipient);
     }
 }
 
@@ -239,11 +303,16 @@ static int check(const struct load_settings *s, bool words_left)
     const char *wrong = NULL;
 
     if (words_left || (!s->sends && !load_receives(s)))
-        wrong = "give --to, --listen, --take-p3 or --take-p7, and options only";
+        wrong = "give --to, --listen, --circuit, --take-p3 or --take-p7, and options only";
     else if ((s->takes || (s->sends && s->messages > 0)) && !s->recipient)
         wrong = "--recipient is missing";
     else if (s->takes && s->recipients > 1 && !strchr(s->recipient, '#'))
         wrong = "--recipient needs a #, so that each recipient has a mailbox of its own";
+    else if (s->ats && (s->associations > 1 || s->recipients > 1 || s->priority))
+        wrong = "ATS messages have one association, one recipient and their own priorities";
+    else if (!s->associations && !(aftn_is_address(slice_str(s->originator)) &&
+                                   aftn_is_address(slice_str(s->recipient))))
+        wrong = "on a circuit, --originator and --recipient must be eight capital letters";
     else if (strlen(s->user_password) > MTS_UB_PASSWORD)
         wrong = "--user-password must have at most 62 octets";
     else if (s->messages * s->recipients > LEDGER_MAX)
@@ -268,6 +337,7 @@ int options_parse(int argc, char **argv, struct load_settings *out)
         names[i] = (struct option){options[i].name, *options[i].argument != '\0', NULL, i + 1};
     while ((found = getopt_long(argc, argv, "t:l:f:n:w:c:m:s:r:O:R:jh", names, NULL)) != -1) {
         const struct load_option *o = NULL;
+        const char *wrong;
 
         for (int i = 0; i < OPTIONS; i++) {
             if (found == i + 1 || found == options[i].letter)
@@ -279,6 +349,10 @@ int options_parse(int argc, char **argv, struct load_settings *out)
             puts("x400load " X400D_VERSION);
             return EXIT_FINE;
         }
+        if (o && o->value == &circuit && (wrong = add_circuit(optarg))) {
+            terminal_error("x400load: --circuit is invalid: %s; see x400load(1)", wrong);
+            return EXIT_USAGE;
+        }
         if (!o || !set_option(o, optarg)) {
             if (o)
                 terminal_error("x400load: --%s: invalid value \"%s\"", o->name, optarg);
@@ -286,6 +360,7 @@ int options_parse(int argc, char **argv, struct load_settings *out)
             return EXIT_USAGE;
         }
     }
+    complete(&given);
     *out = given;
     return check(out, optind < argc);
 }

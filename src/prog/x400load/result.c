@@ -4,6 +4,7 @@
 
 #include "base/units.h"
 
+#include <inttypes.h>
 #include <jansson.h>
 #include <stdio.h>
 #include <sys/resource.h>
@@ -40,6 +41,19 @@ void result_progress(const struct load *load, const char *member, const char *be
     else
         printf("%s%u %s\n", before, count, after);
     fflush(stdout);
+}
+
+void result_trace(const struct load *load, int64_t took_us)
+{
+    static const char *const verdicts[TRAFFIC_VERDICTS] = {"in-order", "overtaken", "damaged",
+                                                           "again",    "dupe",      "repeated"};
+    const struct traffic_judge *j = &load->judge;
+
+    print_json(json_pack("{sI, sI, ss, si, sI, sI, ss}", "run", (json_int_t)j->stamp.run, "number",
+                         (json_int_t)j->stamp.number, "priority",
+                         ats_priorities[j->priority].indicator, "circuit", (int)j->circuit,
+                         "sent-us", (json_int_t)j->stamp.wall_us, "took-us", (json_int_t)took_us,
+                         "verdict", verdicts[j->verdict]));
 }
 
 /* ---- the numbers ----------------------------------------------------------------------------- */
@@ -117,6 +131,14 @@ static json_t *reports_json(const struct load *load)
                      (json_int_t)a->reports.again);
 }
 
+static json_t *ats_json(const struct traffic_judge *j)
+{
+    return json_pack("{sI, sI, sI, sI, so}", "overtaken", (json_int_t)j->count[TRAFFIC_OVERTAKEN],
+                     "dupe", (json_int_t)j->count[TRAFFIC_DUPE], "repeated",
+                     (json_int_t)j->count[TRAFFIC_REPEATED], "late", (json_int_t)j->late,
+                     "distress-us", latency_json(&j->distress));
+}
+
 static void result_json(const struct load *load)
 {
     json_t *out = json_pack("{sb, sf}", "ok", run_succeeded(load), "cpu-seconds", cpu_seconds());
@@ -126,6 +148,8 @@ static void result_json(const struct load *load)
     if (load_receives(load->settings)) {
         json_object_set_new(out, "arrived", arrived_json(load));
         json_object_set_new(out, "reports", reports_json(load));
+        if (load->settings->ats)
+            json_object_set_new(out, "ats", ats_json(&load->judge));
     }
     if (load->settings->take_protocol == LOAD_P7)
         json_object_set_new(out, "polls-us", latency_json(&load->polled));
@@ -148,13 +172,16 @@ static void sent_text(const struct load *load)
 {
     double seconds = seconds_between(load->start_us, load->sent_us);
 
-    printf("sent %llu of %llu messages over %u associations in %.3f s: %.0f a second, %.1f MiB/s\n",
+    printf("sent %llu of %llu messages over %u %s in %.3f s: %.0f a second, %.1f MiB/s\n",
            (unsigned long long)load->acknowledged, (unsigned long long)load->settings->messages,
-           load->settings->associations, seconds, per_second(load->acknowledged, seconds),
+           load->sender ? 1 : load->settings->associations,
+           load->sender ? "circuit" : "associations", seconds,
+           per_second(load->acknowledged, seconds),
            per_second(load->acknowledged * load->message[0].content_len, seconds) / MIB);
     latency_text("acknowledged", &load->accepted);
     if (load->lost > 0)
-        printf("  %u associations were lost and opened again\n", load->lost);
+        printf("  %u %s were lost and opened again\n", load->lost,
+               load->sender ? "connections" : "associations");
 }
 
 static void arrived_text(const struct load *load)
@@ -166,11 +193,18 @@ static void arrived_text(const struct load *load)
            (unsigned long long)a->transfers, (unsigned long long)a->messages.marked, seconds,
            per_second(a->transfers, seconds), per_second(a->octets, seconds) / MIB);
     latency_text("end to end", &load->arrived);
+    latency_text("distress", &load->judge.distress);
     latency_text("a poll", &load->polled);
     printf("  %llu missing, %llu again, %llu damaged, %llu foreign\n",
            (unsigned long long)missing(run_expected(load), &a->messages),
            (unsigned long long)a->messages.again, (unsigned long long)a->damaged,
            (unsigned long long)a->foreign);
+    if (a->ats)
+        printf("  %" PRIu64 " overtaken, %" PRIu64
+               " distress messages late; harmless copies: %" PRIu64 " marked DUPE, %" PRIu64
+               " repeated by the link\n",
+               a->ats->count[TRAFFIC_OVERTAKEN], a->ats->late, a->ats->count[TRAFFIC_DUPE],
+               a->ats->count[TRAFFIC_REPEATED]);
     if (a->delivered + a->not_delivered + run_expected_reports(load) > 0)
         printf("reports for %llu recipients delivered to and %llu not: %llu missing, %llu again\n",
                (unsigned long long)a->delivered, (unsigned long long)a->not_delivered,

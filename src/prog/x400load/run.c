@@ -34,11 +34,20 @@ int64_t run_monotonic_us(void)
     return clock_us(CLOCK_MONOTONIC);
 }
 
+/* When the next message is due. */
+static int64_t due_us(const struct load *load)
+{
+    double rate = load->settings->rate;
+
+    return rate > 0 ? load->start_us + (int64_t)((double)load->started * SECOND_US / rate)
+                    : run_monotonic_us();
+}
+
 /* ---- the end --------------------------------------------------------------------------------- */
 
 uint64_t run_expected(const struct load *load)
 {
-    return load_receives(load->settings) ? load->settings->messages * load->settings->recipients
+    return load_receives(load->settings) ? load->settings->expected * load->settings->recipients
                                          : 0;
 }
 
@@ -54,9 +63,10 @@ bool run_succeeded(const struct load *load)
 {
     const struct load_settings *s = load->settings;
     const struct arrivals *a = &load->arrivals;
-    bool open_ended = !s->sends && s->messages == 0;
+    bool open_ended = !s->sends && s->expected == 0;
 
-    if (load->failed || a->damaged || a->messages.again || a->reports.again)
+    if (load->failed || a->damaged || a->messages.again || a->reports.again ||
+        load->judge.count[TRAFFIC_OVERTAKEN] || load->judge.late)
         return false;
     if (s->sends && load->acknowledged != s->messages)
         return false;
@@ -83,11 +93,6 @@ static void close_callers(void *ctx)
     }
 }
 
-static void stop_now(void *ctx)
-{
-    takers_release(ctx);
-}
-
 static bool has_all(const struct load *load)
 {
     const struct load_settings *s = load->settings;
@@ -95,7 +100,7 @@ static bool has_all(const struct load *load)
 
     if (s->sends && (load->acknowledged < s->messages || load->callers > 0))
         return false;
-    if (!s->sends && s->messages == 0)
+    if (!s->sends && s->expected == 0)
         return false; /* until a signal */
     return a->messages.marked >= run_expected(load) &&
            a->reports.marked >= run_expected_reports(load);
@@ -104,8 +109,10 @@ static bool has_all(const struct load *load)
 /* After something has happened. */
 static void look_for_end(struct load *load)
 {
+    const int64_t hold_s = load->settings->ats ? load->settings->hold_s : 0;
+
     if (has_all(load))
-        load->io->ops->timer_set(load->stop, STOP_MS);
+        load->io->ops->timer_set(load->stop, STOP_MS + hold_s * 1000);
 }
 
 static void on_tick(void *ctx)
@@ -114,8 +121,9 @@ static void on_tick(void *ctx)
     uint64_t seen = load->opened + load->takers_bound + load->acknowledged +
                     load->arrivals.transfers + load->arrivals.delivered +
                     load->arrivals.not_delivered;
-    bool paced = load->started < load->settings->messages && !list_empty(&load->ready);
-    bool waits = load->settings->sends || load->settings->messages > 0;
+    bool paced = load->started < load->settings->messages && load->settings->rate > 0 &&
+                 due_us(load) > run_monotonic_us();
+    bool waits = load->settings->sends || load->settings->expected > 0;
 
     load->idle_ticks = seen == load->seen && !paced ? load->idle_ticks + 1 : 0;
     load->seen = seen;
@@ -190,82 +198,102 @@ static void call_again(void *ctx)
     }
 }
 
-static void forget_unsent(struct load *load)
-{
-    LIST_FOR_SAFE(struct unsent, u, &load->unsent, link) {
-        message_copy_free(&u->copy);
-        free(u);
-    }
-}
-
 /* ---- sending --------------------------------------------------------------------------------- */
 
-/* When the next message is due. */
-static int64_t due_us(const struct load *load)
+/* An ATS message takes the place of the last, which has been acknowledged. */
+static int build_messages(struct load *load, const struct stamp *ats, struct buf *why)
 {
-    double rate = load->settings->rate;
+    static const enum mts_priority each[] = {
+        [LOAD_NORMAL] = MTS_NORMAL, [LOAD_NON_URGENT] = MTS_NON_URGENT, [LOAD_URGENT] = MTS_URGENT};
+    const struct load_settings *s = load->settings;
+    bool mixed = s->priority == LOAD_MIXED;
+    int error = X4_OK;
 
-    return rate > 0 ? load->start_us + (int64_t)((double)load->started * SECOND_US / rate)
-                    : run_monotonic_us();
+    for (unsigned i = 0; i < (mixed ? MESSAGE_PRIORITIES : 1) && !error; i++) {
+        const struct message_params params = {
+            .mta_name = s->name,
+            .originator = s->originator,
+            .recipient = s->recipient,
+            .recipients = s->recipients,
+            .priority = ats ? ats_priorities[traffic_make(ats).priority].transfer
+                            : each[mixed ? i : (unsigned)s->priority],
+            .reports = s->reports,
+            .size = s->size,
+            .run = load->run,
+            .now_ms = clock_us(CLOCK_REALTIME) / MS_US,
+            .is_submission = s->protocol != LOAD_P1,
+            .ats = ats,
+        };
+
+        message_free(&load->message[i]);
+        error = message_build(&params, &load->message[i], why);
+        load->message_count = i + 1;
+    }
+    return error;
 }
 
-static void begin_message(struct load *load, struct assoc *a, int64_t due)
+bool run_is_due(struct load *load)
+{
+    const int64_t due = due_us(load), wait = due - run_monotonic_us();
+
+    if (wait > 0)
+        load->io->ops->timer_set(load->pace, (wait + MS_US - 1) / MS_US);
+    return wait <= 0 && load->started < load->settings->messages;
+}
+
+struct stamp run_stamp(const struct load *load)
+{
+    return (struct stamp){load->run, load->started, .wall_us = clock_us(CLOCK_REALTIME)};
+}
+
+static void begin_message(struct load *load, struct assoc *a)
 {
     const struct message *message = &load->message[load->started % load->message_count];
-    int64_t late = run_monotonic_us() - due;
+    const int64_t due = due_us(load), late = run_monotonic_us() - due;
+    const struct stamp now = run_stamp(load);
 
-    if (message_copy_begin(&a->copy, message, load->started, clock_us(CLOCK_REALTIME) - late)) {
+    if ((load->settings->ats && build_messages(load, &now, &(struct buf){.max = 0})) ||
+        message_copy_begin(&a->copy, message, load->started++, now.wall_us - late))
         run_fail(load, "out of memory");
-        return;
-    }
-    load->started++;
-    assoc_transfer(a);
+    else
+        assoc_transfer(a);
 }
 
 /* Waiting associations begin what is due by now; the timer takes care of the rest. */
 static void on_pace(void *ctx)
 {
     struct load *load = ctx;
-    int64_t wait = 0;
 
-    while (!list_empty(&load->ready) && load->started < load->settings->messages && wait <= 0) {
+    if (load->sender)
+        circuit_send(load->sender);
+    while (!list_empty(&load->ready) && run_is_due(load)) {
         struct assoc *a = LIST_ITEM(load->ready.next, struct assoc, ready);
-        int64_t due = due_us(load);
 
-        wait = due - run_monotonic_us();
-        if (wait > 0)
-            break;
         list_remove(&a->ready);
-        begin_message(load, a, due);
+        begin_message(load, a);
         assoc_wake(a);
     }
-    if (wait > 0)
-        load->io->ops->timer_set(load->pace, (wait + MS_US - 1) / MS_US);
 }
 
 void run_next(struct load *load, struct assoc *a)
 {
-    int64_t due = due_us(load);
-
-    if (!list_empty(&load->unsent)) {
+    if (!list_empty(&load->unsent))
         send_again(load, a);
-        return;
-    }
-    if (load->started == load->settings->messages)
-        return;
-    if (due > run_monotonic_us()) {
+    else if (run_is_due(load))
+        begin_message(load, a);
+    else
         list_push_back(&load->ready, &a->ready);
-        load->io->ops->timer_set(load->pace, (due - run_monotonic_us() + MS_US - 1) / MS_US);
-        return;
-    }
-    begin_message(load, a, due);
 }
 
+/* A run with ATS messages is held at its very end, for requests and late copies. */
 static void end_sending(struct load *load)
 {
-    if (load->settings->hold_s > 0)
+    const int64_t hold_s = load->settings->ats ? 0 : load->settings->hold_s;
+
+    if (hold_s > 0)
         result_progress(load, "holding", "all is sent; ", load->callers, "associations are held");
-    load->io->ops->timer_set(load->hold, (int64_t)load->settings->hold_s * 1000);
+    load->io->ops->timer_set(load->hold, hold_s * 1000);
+    look_for_end(load);
 }
 
 /* All are open: now the first messages go. */
@@ -282,19 +310,13 @@ static void start_sending(struct load *load)
     load->io->ops->timer_set(load->pace, 0);
 }
 
-static int call(struct load *load)
-{
-    load->called++;
-    return assoc_call(load);
-}
-
 void run_opened(struct load *load, struct assoc *a)
 {
     if (load->start_us > 0)
         run_next(load, a);
     else if (++load->opened == load->settings->associations)
         start_sending(load);
-    else if (load->called < load->settings->associations && call(load))
+    else if (load->called < load->settings->associations && assoc_call(load))
         run_fail(load, "out of memory or sockets");
 }
 
@@ -307,12 +329,31 @@ void run_sent(struct load *load)
 
 /* ---- arriving -------------------------------------------------------------------------------- */
 
+/* A slow distress message fails the run, but does not end it. */
+static void time_ats(struct load *load, int64_t took_us)
+{
+    struct traffic_judge *j = &load->judge;
+    const unsigned limit_ms = load->settings->distress_ms;
+
+    if (load->settings->trace)
+        result_trace(load, took_us);
+    if (j->verdict >= TRAFFIC_AGAIN)
+        return;
+    latency_add(&load->arrived, took_us);
+    if (j->priority != ATS_SS)
+        return;
+    latency_add(&j->distress, took_us);
+    j->late += limit_ms && took_us > (int64_t)limit_ms * MS_US;
+}
+
 void run_arrived(struct load *load, const struct stamp *stamp)
 {
     load->last_us = run_monotonic_us();
     if (load->first_us == 0)
         load->first_us = load->last_us;
-    if (stamp)
+    if (stamp && load->settings->ats)
+        time_ats(load, clock_us(CLOCK_REALTIME) - stamp->wall_us);
+    else if (stamp)
         latency_add(&load->arrived, clock_us(CLOCK_REALTIME) - stamp->wall_us);
     look_for_end(load);
 }
@@ -326,45 +367,15 @@ void run_ended(struct load *load, bool caller)
 
 /* ---- start ----------------------------------------------------------------------------------- */
 
-static int build_messages(struct load *load, struct buf *why)
+int run_listen(struct load *load, const struct io_listen_params *params)
 {
-    static const enum mts_priority each[] = {
-        [LOAD_NORMAL] = MTS_NORMAL, [LOAD_NON_URGENT] = MTS_NON_URGENT, [LOAD_URGENT] = MTS_URGENT};
-    const struct load_settings *s = load->settings;
-    bool mixed = s->priority == LOAD_MIXED;
-    int error = X4_OK;
-
-    for (unsigned i = 0; i < (mixed ? MESSAGE_PRIORITIES : 1) && !error; i++) {
-        const struct message_params params = {
-            .mta_name = s->name,
-            .originator = s->originator,
-            .recipient = s->recipient,
-            .recipients = s->recipients,
-            .priority = each[mixed ? i : (unsigned)s->priority],
-            .reports = s->reports,
-            .size = s->size,
-            .run = load->run,
-            .now_ms = clock_us(CLOCK_REALTIME) / MS_US,
-            .is_submission = s->protocol != LOAD_P1,
-        };
-
-        error = message_build(&params, &load->message[i], why);
-        load->message_count++;
-    }
-    return error;
-}
-
-static int start_listening(struct load *load)
-{
-    const struct io_listen_params params = {
-        .local = load->settings->listen, .on_incoming = assoc_incoming, .ctx = load};
     struct io_listener *listener;
     struct io_addr at;
     char name[IO_ADDR_TEXT], why[128];
-    int error = load->io->ops->listen(load->io, &params, &listener, why, sizeof(why));
+    int error = load->io->ops->listen(load->io, params, &listener, why, sizeof(why));
 
     if (error) {
-        io_addr_print(&params.local, true, name);
+        io_addr_print(&params->local, true, name);
         snprintf(load->failure, sizeof(load->failure), "cannot listen on %s: %s", name, why);
         return error;
     }
@@ -383,8 +394,8 @@ static int start(struct load *load)
     int error = p1_bind_build(&bind, &load->bind);
 
     buf_init(&why, WHY_MAX);
-    if (!error && s->sends && s->messages > 0)
-        error = build_messages(load, &why);
+    if (!error && s->sends && s->associations && s->messages > 0)
+        error = build_messages(load, s->ats ? &(struct stamp){load->run} : NULL, &why);
     if (!error)
         error = users_prepare(load, &why);
     if (!error && s->takes)
@@ -394,10 +405,13 @@ static int start(struct load *load)
                  x4_strerror(error));
     buf_free(&why);
     if (!error && s->listens)
-        error = start_listening(load);
+        error = run_listen(load, &(struct io_listen_params){
+                                     s->listen, .on_incoming = assoc_incoming, .ctx = load});
+    for (unsigned i = 0; !error && i < s->circuit_count; i++)
+        error = circuit_start(load, i);
     while (s->sends && !error && load->called < s->associations &&
            load->called < LOAD_CALLS_AT_ONCE)
-        error = call(load);
+        error = assoc_call(load);
     return error;
 }
 
@@ -411,7 +425,7 @@ static int open_loop(struct load *load)
     ops = load->io->ops;
     load->pace = ops->timer_new(load->io, on_pace, load);
     load->tick = ops->timer_new(load->io, on_tick, load);
-    load->stop = ops->timer_new(load->io, stop_now, load);
+    load->stop = ops->timer_new(load->io, takers_release, load);
     load->hold = ops->timer_new(load->io, close_callers, load);
     load->again = ops->timer_new(load->io, call_again, load);
     if (!load->again || !load->pace || !load->tick || !load->stop || !load->hold)
@@ -434,7 +448,10 @@ static void close_loop(struct load *load)
         io_uv_free(&load->io);
     for (unsigned i = 0; i < load->message_count; i++)
         message_free(&load->message[i]);
-    forget_unsent(load);
+    LIST_FOR_SAFE(struct unsent, u, &load->unsent, link) {
+        message_copy_free(&u->copy);
+        free(u);
+    }
     buf_free(&load->bind);
     tls_bundle_free(&load->certificate);
     arena_free(&load->users);
@@ -449,6 +466,7 @@ int run(struct load *load)
     list_init(&load->unsent);
     buf_init(&load->bind, LOAD_BIND_MAX);
     arena_init(&load->users, USERS_MAX);
+    load->arrivals.ats = load->settings->ats ? &load->judge : NULL;
     stamp_text_init(&load->text);
     if (getrandom(&load->run, sizeof(load->run), 0) != sizeof(load->run))
         return X4_EIO;

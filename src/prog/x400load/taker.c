@@ -207,8 +207,10 @@ int takers_start(struct load *load, struct buf *why)
     return error;
 }
 
-void takers_release(struct load *load)
+void takers_release(void *ctx)
 {
+    struct load *load = ctx;
+
     load->releasing_takers = true;
     for (unsigned i = 0; i < load->takers_called; i++) {
         if (load->takers[i].agent)

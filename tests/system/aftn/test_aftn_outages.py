@@ -2,7 +2,6 @@
 """Two AFTN gateways at one MTA, hours without the channel or the MTA, and steady traffic."""
 import os
 import random
-import time
 
 import pytest
 
@@ -124,19 +123,20 @@ def test_for_an_hour_without_the_mta_the_centre_is_held_back(circuit, form, kind
 @pytest.mark.plain('it measures memory')
 def test_a_hundred_messages_a_second_each_way(circuit, form):
     x = circuit()
-    seconds, began = int(os.environ.get('X400D_SECONDS', form.pick(2, HOUR))), time.monotonic()
-    for second in range(seconds):
-        time.sleep(max(0, began + second - time.monotonic()))
-        inward, back = ([make(f'TEST {second} {n}', filed=f'1810{second // 60 % 60:02}') for n in range(100)]
-                        for make in (Message, outward))
-        for message in inward:
-            x.centre.send(message)
-        x.tester.transfer(*map(x.tester.ats, back))
-        assert (x.tester.messages(100), x.centre.take(100)) == (inward, back)
-    form.floor('messages a second each way', 100 * seconds / (time.monotonic() - began), 99)
+    seconds, place = int(os.environ.get('X400D_SECONDS', form.pick(2, HOUR))), x.tester.place
+    traffic = '-m', 100 * seconds, '--rate', 100, '--distress', form.pick(0, '5s')
+    x.centre.close()
+    x.gateway.wait_event(CHANNEL_DOWN)
+    neighbour = x.kit_as_tester('--listen', f'{place.address}:0', '--hold', '1d', *traffic)
+    x.mta.ctl('set', 'to amhsland-1', f'remote-port={neighbour.listening().split(":")[1]}')
+    kits = neighbour, x.kit_as_centre(x.centre, 'AAAAMHAA', *traffic)
+    wait_for(lambda: all(len(kit.numbers) == 100 * seconds for kit in kits), 'all arrive', seconds + 30)
+    x.mta.wait_idle()
+    for kit in kits:
+        assert kit.stop()['ok'], kit.said
+        form.floor('messages a second each way', kit.said['arrived']['per-second'], 99)
     form.figure('memory of the gateway, MiB', x.gateway.memory_kib() / 1024)
     assert x.gateway.memory_kib() < 30 * 1024
-    x.nothing_more()
 
 
 def test_waiting_messages_keep_their_order_when_the_mta_learns_about_the_peer(circuit):

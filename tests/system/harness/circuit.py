@@ -11,6 +11,7 @@ from .amc import TABLES
 from .amhs import AtsTester, Land, address, outward
 from .api import Api
 from .gateway import Gateway
+from .kit import Kit
 from .mta import BUILD, wait_for
 from .site import Place, connector, site
 from .steps import Tap
@@ -34,7 +35,6 @@ def channel_keys(centre):
 class Circuit(contextlib.ExitStack):
     """x400d has the mailboxes "control" and IUTAMHAA. here is its place; the others get addresses of their
     own, unless one is given for all."""
-    tcp_centre = aftn.TcpCentre
 
     def __init__(self, directory, here, **where):
         super().__init__()
@@ -72,13 +72,28 @@ class Circuit(contextlib.ExitStack):
     def attach(self, gate, kind, node, **options):
         """A centre, and its gateway, which does not run yet. kind is "plain", "ack" or "files"."""
         centre = (aftn.FileCentre(self.directory / f'{gate.name}-files', **options) if kind == 'files' else
-                  self.tcp_centre(kind == 'ack', **options))
+                  aftn.TcpCentre(kind == 'ack', **options))
         self.callback(centre.close)
         node = {'lmtp': None, 'gateway': self.dn(gate), 'check-interval': 0, 'compact-part-marks': False,
                 **channel_keys(centre), **node}
         gateway = AftnGateway(gate, self.directory / gate.name, self.mta, node, self.calendar.prefix)
         self.callback(gateway.kill)
         return centre, gateway
+
+    def kit_as_centre(self, centre, to, *options):
+        """x400load takes the place of that centre."""
+        centre.close()
+        line = 'listen={}:{}'.format(*centre.address) + ',ack' * centre.ack
+        return self.enter_context(Kit(
+            '--circuit', line, '-O', 'BAAAFTAA', '-R', to, '--hold', '1d', *options))
+
+    def kit_as_tester(self, *options):
+        """x400load sends to the AFTN in the name of the first tester."""
+        place = self.tester.place
+        return self.enter_context(Kit(
+            '--ats', '--to', f'{self.here.address}:{self.here.port}', '--from', place.address,
+            '-n', place.name, '-w', place.password, '-O', address('AAAAMHAA'), '-R', address('BAAAFTAA'),
+            *options))
 
     def tap(self):
         """P1 goes through to_mta and to_gateway. Gives the keys for the gateway's node file."""

@@ -1,0 +1,167 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "prog/x400load/traffic.h"
+
+#include "base/scan.h"
+#include "ipm/open/ats.h"
+#include "ipm/write/write.h"
+#include "prog/x400load/check.h"
+
+#include <inttypes.h>
+
+#define MARK "\r\nX400LOAD TEST"
+
+enum { DISTRESS_EVERY = 100, FIRST_DISTRESS = 9, FLIGHTS = 10000, DIGITS_MAX = 17 };
+
+/* Four digits stand between the two halves. The texts are fit for ITA-2. */
+static const struct kind {
+    enum ats_priority priority;
+    const char *before, *after;
+} mix[] = {
+    {ATS_FF, "(FPL-TST",
+     "-IS\r\n-A320/M-SDFGHIRWY/EB1\r\n-BAAA1115\r\n-N0460F350 ALPHA1 ALPHA UW29 BRAVO\r\n"
+     "-AAAA0050 ACAA\r\n-PBN/B2B3B4B5D1O1S2)"},
+    {ATS_GG, "METAR BAAA 181020Z 24008KT ", " FEW030 05/M01 Q1021 NOSIG="},
+    {ATS_FF, "(CNL-TST", "-BAAA1115-AAAA-0)"},
+    {ATS_GG, "(A",
+     "/26 NOTAMN\r\nQ) BAAA/QMRLC/IV/NBO/A/000/999/5000N00800E005\r\n"
+     "A) BAAA B) 2612181000 C) 2612181800\r\nE) RWY 07/25 CLSD)"},
+    {ATS_DD, "EXERCISE TST", " DIVERTS WITH A SICK PASSENGER"},
+    {ATS_KK, "CREW OF TST", " STAYS OVERNIGHT"},
+};
+static const struct kind distress = {ATS_SS, "EXERCISE TST", " IN DISTRESS. TAKE NO ACTION"};
+
+struct traffic_message traffic_make(const struct stamp *stamp)
+{
+    const uint64_t n = stamp->number;
+    const struct kind *kind =
+        n % DISTRESS_EVERY == FIRST_DISTRESS ? &distress : &mix[n % (sizeof(mix) / sizeof(*mix))];
+    struct traffic_message m = {kind->priority};
+
+    aftn_filing_time(stamp->wall_us / 1000, m.filing_time);
+    snprintf(m.text, sizeof(m.text), "%s%04" PRIu64 "%s" MARK " %" PRIu32 " %" PRIu64 " %" PRId64,
+             kind->before, n % FLIGHTS, kind->after, stamp->run, n, stamp->wall_us);
+    return m;
+}
+
+int traffic_compose(const struct stamp *stamp, const char *originator, const char *recipient,
+                    struct buf *out)
+{
+    const struct traffic_message m = traffic_make(stamp);
+    char id[STAMP_LOCAL_ID_LEN + 1] = "";
+    struct ats ats = {.priority = m.priority};
+    const struct ipm_person to = {.address = recipient,
+                                  .requests =
+                                      m.priority == ATS_SS ? IPM_REQUEST_RN | IPM_REQUEST_NRN : 0};
+    const struct ipm_message ipm = {
+        .this_ipm = {.local = id, .address = originator},
+        .originator = &(struct ipm_person){.address = originator},
+        .to = {&to, 1},
+        .parts = &(struct ipm_new_part){.kind = IPM_PART_TEXT, .data = slice_str(m.text)},
+        .part_count = 1,
+        .ats = &ats};
+
+    stamp_local_id(stamp->run, stamp->number, id);
+    ats_file_at(&ats, stamp->wall_us / 1000);
+    return ipm_compose(&ipm, out);
+}
+
+/* ---- the judge ------------------------------------------------------------------------------- */
+
+static bool read_stamp(struct slice text, struct stamp *out)
+{
+    const uint8_t *at = slice_find(text, SLICE_LIT(MARK));
+    uint64_t field[3];
+
+    if (!at)
+        return false;
+    text = slice_from(text, (size_t)(at - text.p) + strlen(MARK));
+    for (int i = 0; i < 3; i++) {
+        if (!scan_skip(&text, " ") || !scan_number(&text, DIGITS_MAX, &field[i]))
+            return false;
+    }
+    *out = (struct stamp){(uint32_t)field[0], field[1], .wall_us = (int64_t)field[2]};
+    return true;
+}
+
+/* A teleprinter's lines end with two CRs. */
+static bool has_same_lines(struct slice a, struct slice b)
+{
+    while (a.len || b.len) {
+        if (!slice_eq(slice_trim(slice_take_until(&a, '\n'), "\r"),
+                      slice_trim(slice_take_until(&b, '\n'), "\r")))
+            return false;
+    }
+    return true;
+}
+
+static bool is_transferred_again(struct traffic_judge *j, uint64_t transfer)
+{
+    for (int i = 0; i < TRAFFIC_TRANSFERS; i++) {
+        if (j->transfers[i] == transfer)
+            return true;
+    }
+    j->transfers[j->transfer_count++ % TRAFFIC_TRANSFERS] = transfer;
+    return false;
+}
+
+static enum traffic_verdict verdict_on(struct traffic_arrival got, struct arrivals *a)
+{
+    const struct stamp *stamp = &a->ats->stamp;
+    const struct traffic_message sent = traffic_make(stamp);
+    const bool is_dupe = aftn_drop_end(&got.text, TRAFFIC_DUPE_LINE);
+    uint64_t *highest;
+    int error;
+
+    if (got.is_repetition || (got.transfer && is_transferred_again(a->ats, got.transfer)))
+        return TRAFFIC_REPEATED;
+    error = ledger_mark(&a->messages, stamp->run, stamp->number);
+    if (error == X4_EEXIST) {
+        a->messages.again -= is_dupe;
+        return is_dupe ? TRAFFIC_DUPE : TRAFFIC_AGAIN;
+    }
+    if (error || got.priority != sent.priority || !has_same_lines(got.text, slice_str(sent.text)) ||
+        !slice_eq(got.filing_time, slice_str(sent.filing_time)))
+        return TRAFFIC_DAMAGED;
+    highest = &a->ats->highest[a->messages.last_run][got.circuit][got.priority];
+    if (stamp->number < *highest) /* What had to be asked for cannot keep its place. */
+        return is_dupe ? TRAFFIC_IN_ORDER : TRAFFIC_OVERTAKEN;
+    *highest = stamp->number;
+    return TRAFFIC_IN_ORDER;
+}
+
+const struct stamp *traffic_judge(struct traffic_arrival got, struct arrivals *a)
+{
+    struct traffic_judge *j = a->ats;
+
+    if (!read_stamp(got.text, &j->stamp)) {
+        a->foreign++;
+        return NULL;
+    }
+    j->verdict = verdict_on(got, a);
+    j->priority = got.priority;
+    j->circuit = got.circuit;
+    j->count[j->verdict]++;
+    a->damaged += j->verdict == TRAFFIC_DAMAGED;
+    a->transfers++;
+    return &j->stamp;
+}
+
+const struct stamp *traffic_judge_content(struct slice content, uint64_t transfer,
+                                          struct arrivals *a)
+{
+    struct traffic_arrival got = {.text = SLICE_LIT(""), .transfer = transfer};
+    const struct stamp *stamp;
+    struct ipm_opened ipm;
+    struct arena arena;
+    struct ats ats;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    if (!ipm_open_slice(content, &arena, &ipm) && !ats_read(&ipm, &arena, &ats) && ats.priority) {
+        got.priority = ats.priority;
+        got.filing_time = slice_str(ats.filing_time);
+        got.text = ats.opening;
+    }
+    stamp = traffic_judge(got, a);
+    arena_free(&arena);
+    return stamp;
+}
