@@ -51,7 +51,7 @@ static void on_sent(struct assoc *a)
 {
     a->sending = false;
     latency_add(&a->load->accepted, run_monotonic_us() - a->transfer_us);
-    run_sent(a->load);
+    run_sent(a->load, a->copy.message->content_len);
     run_next(a->load, a);
 }
 

@@ -107,7 +107,7 @@ static void send_traffic(struct circuit *c)
         transmit(c, id);
     c->is_traffic = c->unconfirmed.digits;
     if (!c->is_traffic)
-        run_sent(c->load);
+        run_sent(c->load, strlen(text));
     if (c->settings->drop && nth % c->settings->drop == 0)
         hang_up(c);
 }
@@ -208,6 +208,7 @@ static void take_message(struct circuit *c, const struct aftn_message *m, enum a
         for (size_t i = 0; i < m->addressee_count; i++)
             answer(c, &receipt, m->addressees[i], m->originator);
     }
+    c->load->arrivals.octets += m->text.len;
     got.is_repetition = !r.convert;
     if (form == AFTN_WHOLE && !r.is_asked)
         run_arrived(c->load, traffic_judge(got, &c->load->arrivals));
@@ -225,7 +226,7 @@ static void take_frame(struct circuit *c, struct slice frame)
         take_message(c, &m, (enum aftn_form)form);
     } else if (form >= 0 && m.id.number == c->unconfirmed.number) {
         if (c->is_traffic)
-            run_sent(c->load);
+            run_sent(c->load, strlen(c->sent[m.id.number].message.text));
         c->is_traffic = false;
         c->unconfirmed.digits = 0;
     }

@@ -97,12 +97,12 @@ struct load {
     unsigned callers;         /* associations that we opened and that are still there */
     unsigned called;          /* since the start */
     unsigned opened;
-    unsigned lost;    /* associations that we opened, once sending had begun */
-    uint64_t started; /* messages */
-    uint64_t acknowledged;
-    int64_t start_us; /* when the first message was due */
-    int64_t sent_us;  /* the last acknowledgement; these are CLOCK_MONOTONIC */
-    int64_t first_us; /* arrival */
+    unsigned lost;                 /* associations that we opened, once sending had begun */
+    uint64_t started;              /* messages */
+    uint64_t acknowledged, octets; /* and those of their contents, or on a circuit their texts */
+    int64_t start_us;              /* when the first message was due */
+    int64_t sent_us;               /* the last acknowledgement; these are CLOCK_MONOTONIC */
+    int64_t first_us;              /* arrival */
     int64_t last_us;
     struct arrivals arrivals;
     struct latency accepted; /* start of a transfer to its acknowledgement */
@@ -152,7 +152,7 @@ void run_opened(struct load *load, struct assoc *a);
 void run_lost(struct load *load, struct assoc *a, const char *text);
 /* Begins the next message on this association, or leaves it waiting. */
 void run_next(struct load *load, struct assoc *s);
-void run_sent(struct load *load);
+void run_sent(struct load *load, uint64_t octets);
 void run_arrived(struct load *load, const struct stamp *stamp);
 void run_ended(struct load *load, bool caller);
 void run_fail(struct load *load, const char *text);

@@ -176,8 +176,7 @@ static void sent_text(const struct load *load)
            (unsigned long long)load->acknowledged, (unsigned long long)load->settings->messages,
            load->sender ? 1 : load->settings->associations,
            load->sender ? "circuit" : "associations", seconds,
-           per_second(load->acknowledged, seconds),
-           per_second(load->acknowledged * load->message[0].content_len, seconds) / MIB);
+           per_second(load->acknowledged, seconds), per_second(load->octets, seconds) / MIB);
     latency_text("acknowledged", &load->accepted);
     if (load->lost > 0)
         printf("  %u %s were lost and opened again\n", load->lost,

@@ -320,8 +320,9 @@ void run_opened(struct load *load, struct assoc *a)
         run_fail(load, "out of memory or sockets");
 }
 
-void run_sent(struct load *load)
+void run_sent(struct load *load, uint64_t octets)
 {
+    load->octets += octets;
     load->sent_us = run_monotonic_us();
     if (++load->acknowledged == load->settings->messages)
         end_sending(load);

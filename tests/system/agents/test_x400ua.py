@@ -502,6 +502,8 @@ def test_x400load_as_users(office, sending, taking):
     result = load(office, sending, taking, '-R', office.user('u#'), '-r', 2, '-c', 2, '-m', 6, '-s', '70K')
     assert result['ok'] and result['arrived']['recipients'] == 12
     wait_for(lambda: not office.mta.entries('u1') + office.mta.entries('u2'), 'the mailboxes are empty')
+    result = load(office, sending, taking, '-R', office.user('u2'), '-m', 10, '--ats', '--distress', 0)
+    assert result['ok'] and result['ats']['distress-us']['count'] == 1
 
     assert load(office, sending, None, '-R', office.user('u1'), '-m', 2)['ok']
     store, ann = office.p7('u1'), office.p3('ann')
