@@ -9,6 +9,7 @@
 #include "mta/mta.h"
 #include "mta/receipt/receipt.h"
 #include "mta/requeue/batch.h"
+#include "mta/requeue/diversion.h"
 #include "mta/requeue/item_decision.h"
 #include "mta/retain/archive.h"
 #include "mta/retain/mailbox_expiry.h"
@@ -158,6 +159,7 @@ void mta_adopt(struct mta *mta, struct mta_settings **settings)
     if (before && !mts_gdi_equal(&before->identity.gdi, &mta->settings->identity.gdi))
         mta_profile_forget_domains(mta);
     mta->route_changes++;
+    mta_diversion_look_for_routes(mta);
     mta_check_room(mta);
     mta_run_batch(mta);
     /* Once more when the connectors have followed: one of them may have left for another server. */

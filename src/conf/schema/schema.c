@@ -393,8 +393,8 @@ static const struct conf_attribute connector_attributes[] = {
     A("urgent-associations", INT, 0, 100, "1", "associations", LIVE, 0,
       "Additional associations, beyond max-associations, for urgent messages and reports"),
     A("keep-order", BOOL, 0, 0, "false", "", LIVE, 0,
-      "Send the messages of a priority one at a time and in their order, also after a broken or "
-      "deferred transfer"),
+      "Send the messages of a priority one at a time and in their order, also after a failed "
+      "transfer; a new connector into A=ICAO is given true"),
     ADDRESS_SPACES,
     CHOICE(
         "body-parts", FLAGS, body_part_values,

@@ -66,9 +66,11 @@ static void disconnected(void *ctx, int error, const char *text)
 
     a->connection_failed = error == X4_ETIMEOUT;
     if (a->state == X400_CONNECTING) {
-        LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_CONNECT_FAILED,
-                  EV_STR("connector", a->connector->base.dn), EV_STR("peer", a->peer_text),
-                  EV_STR("local", *a->local_text ? a->local_text : "any"), EV_STR("detail", text));
+        if (x400_failure_is_new(a->connector, X400_CAUSE_TCP))
+            LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_CONNECT_FAILED,
+                      EV_STR("connector", a->connector->base.dn), EV_STR("peer", a->peer_text),
+                      EV_STR("local", *a->local_text ? a->local_text : "any"),
+                      EV_STR("detail", text));
         x400_connector_failed(a->connector, a, x400_failure(X400_CAUSE_TCP, text));
     } else if (error && !a->ticket.unbound) { /* before the bind, no_bind() logs */
         LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_CONNECTION_LOST,

@@ -7,11 +7,13 @@
 
 #include "base/error.h"
 #include "base/units.h"
+#include "mta/requeue/diversion.h"
 
 enum {
     LEAVING_POLL_MS = 50,
     FROZEN_MS = 40 * SECOND_MS, /* more than a failover of the database takes */
     ADDRESSES_MAX = 1024 * 1024,
+    FOR_DISTRESS = 1, /* with STORE_NOTIFY_CALLED; release 0.3 ignores it, and calls less often */
 };
 
 enum mta_associations x400_open_associations(void *connector)
@@ -121,12 +123,15 @@ void x400_node_changed(void *state)
 
 /* ---- polls and notifications ----------------------------------------------------------------- */
 
-/* A peer that collects its mail at this node gets it only if the queue moves here. */
+/* A peer that collects its mail at this node gets it only if the queue moves here. A peer
+ * that a distress message of ours could go to is called by the home of its queue. */
 static void ask_for_queues(struct x400 *x)
 {
     LIST_FOR(struct x400_connector, c, &x->connectors, link) {
         if (x400_open_associations(c) == MTA_PEERS_ASSOCIATION)
             mta_want_queue(x->mta, c->base.queue, true);
+        if (!mta_is_home(c->base.queue) && x400_now(x) < c->base.queue->alternate.needed_until)
+            mta_notify_about(x->mta, c->base.queue, STORE_NOTIFY_CALLED, FOR_DISTRESS);
     }
 }
 
@@ -135,6 +140,7 @@ static void polled(void *ctx, const struct store_poll *polled_state)
     struct x400 *x = ctx;
 
     x400_sources_update(x);
+    mta_diversion_look_for_routes(x->mta);
     if (!polled_state || x400_now(x) < x->node.round_at || !mta_has_lease(x->mta))
         return;
     x->node.round_at = x400_now(x) + SECOND_MS;
@@ -149,8 +155,10 @@ static void notified_about_peer(struct x400 *x, const struct store_notification 
             continue;
         if (notification->kind == STORE_NOTIFY_CROWDED)
             x400_end_idle_incoming(x, c);
-        else
+        else if (notification->id != FOR_DISTRESS)
             x400_peer_has_called(c);
+        else if (mta_is_home(c->base.queue))
+            mta_diversion_need(x->mta, c->base.queue);
     }
 }
 

@@ -5,6 +5,7 @@
 #include "connector/x400/x400.h"
 
 #include "base/error.h"
+#include "mta/requeue/diversion.h"
 #include "mta/spool/row_fetch.h"
 
 enum {
@@ -39,6 +40,10 @@ static void call(struct x400_connector *c, bool urgent)
     const struct io_addr *addr;
     unsigned count = x400_address_count(&c->profile);
 
+    c->called_at = x400_now(c->x);
+    c->distress.is_extra = c->distress.due_at && c->retry_at > c->called_at;
+    if (c->distress.due_at)
+        c->distress.due_at = c->distress.not_before = c->called_at + MTA_DISTRESS_RETRY_MS;
     if (count == 0) {
         if (!list_empty(&c->lookups))
             return;
@@ -274,7 +279,73 @@ static void reconsider_peer(struct x400_connector *c)
         return;
     if (!needs_proof || !may_attempt(c) || x400_connector_call(c) != X4_OK)
         mta_queue_end_open_retry(c->base.queue);
+    if (c->base.queue->wanted)
+        mta_diversion_look_for_routes(c->x->mta);
 }
+
+/* ---- distress -------------------------------------------------------------------------------- */
+
+/* Would another association help a distress message, in this queue or in one that fails too? */
+static bool distress_needs_call(const struct x400_connector *c)
+{
+    const struct mta_queue *q = c->base.queue;
+    const struct mta_item *item = mta_queue_distress(q);
+
+    if (item)
+        return connector_sendable(&c->base) && !x400_is_one_too_many(c, item);
+    return q->open_retry && x400_now(c->x) < q->alternate.needed_until &&
+           !connector_is_paused(&c->base);
+}
+
+/* Calls that hang count as failed for routing, and the next goes to another address. The oldest
+ * keeps its whole open-timeout, because the line may only be slow. */
+static void pass_hanging_calls(struct x400_connector *c)
+{
+    struct x400_assoc *newest = NULL;
+    unsigned count = 0;
+
+    LIST_FOR(struct x400_assoc, a, &c->associations, in_connector) {
+        if (a->initiator && a->state < X400_OPEN) {
+            newest = a;
+            count++;
+        }
+    }
+    if (count > 1 && (newest->state == X400_CONNECTING || !has_room(c, false)))
+        x400_assoc_free(newest);
+    if (!count || x400_has_open(c))
+        return;
+    c->host_at++;
+    mta_queue_open_failed_early(c->x->mta, c->base.queue, c->profile.max_open_retries,
+                                "the call is not answered, and a distress message waits");
+}
+
+/* An association that is free, or is being opened, first gets a moment to take the message. These
+ * calls do not put off the retry that was planned, and so use up no attempts. */
+static void call_for_distress(struct x400_connector *c)
+{
+    struct x400_distress *d = &c->distress;
+    int64_t now;
+
+    if (!distress_needs_call(c) || !x400_may_open(c)) {
+        d->due_at = 0;
+        return;
+    }
+    now = x400_now(c->x);
+    if (usable(c, false) == all_taken_up(c) && !usable(c, true))
+        d->due_at = c->host_tried ? now : d->not_before;
+    else if (!d->due_at)
+        d->due_at = (x400_has_open(c) ? now : c->called_at) + MTA_DISTRESS_RETRY_MS;
+    if (now < d->due_at)
+        return;
+    d->due_at = now + MTA_DISTRESS_RETRY_MS;
+    pass_hanging_calls(c);
+    if (!c->planned_at)
+        c->planned_at = c->retry_at;
+    if (!is_limited(c))
+        x400_connector_call(c);
+}
+
+/* ---- all of it ------------------------------------------------------------------------------- */
 
 void x400_dispatch(struct connector *base)
 {
@@ -285,6 +356,7 @@ void x400_dispatch(struct connector *base)
         return;
     if (c->recovery.calls_due)
         call_to_recover(c);
+    call_for_distress(c);
     if (!connector_sendable(&c->base)) {
         give_turns_back(c);
         if (!x400_set_wake_up(c) && mta_may_send(c->x->mta, c->base.queue))

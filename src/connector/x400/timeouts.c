@@ -120,6 +120,29 @@ static void discard_transfer(struct x400_assoc *a)
     stack_discard(a->stack, x400_now(a->x));
 }
 
+/* ---- a distress message is not confirmed ----------------------------------------------------- */
+
+/* An association that is older than the message may have died unnoticed. A newer one gets the usual
+ * time, and so does a gateway, which confirms only when its slow circuit has taken the message. */
+static int64_t distress_until(const struct x400_assoc *a)
+{
+    const struct mta_item *item = a->out ? mta_out_item(a->out) : NULL;
+
+    if (!item || !item->is_distress || a->opened_ms >= item->arrival_ms || !a->initiator ||
+        a->put_off || a->abort_why || a->connector->profile.reroutes_deferred)
+        return INT64_MAX;
+    return (a->idle_since > a->out_since ? a->idle_since : a->out_since) + X400_LONG_TRANSFER_MS;
+}
+
+/* The idle ones have probably died with it, and each would be tried in turn. */
+static void seems_dead(struct x400_assoc *a)
+{
+    LIST_FOR(struct x400_assoc, other, &a->connector->associations, in_connector) {
+        if (other == a || (other->initiator && x400_assoc_can_send(other)))
+            x400_assoc_abort(other, "the peer is silent, and a distress message waits");
+    }
+}
+
 /* ---- all of it ------------------------------------------------------------------------------- */
 
 static const struct timeout {
@@ -132,6 +155,7 @@ static const struct timeout {
     {x400_receive_deadline, sends_too_slowly},
     {x400_receive_rate_deadline, sends_below_rate},
     {transfer_until, discard_transfer},
+    {distress_until, seems_dead},
     {ending_until, does_not_end},
     {idle_until, x400_assoc_finish},
 };

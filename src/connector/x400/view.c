@@ -40,6 +40,8 @@ static int64_t next_open(struct x400_connector *c)
         return collection;
     if (connector_is_paused(&c->base) && !connector_sendable(&c->base))
         return c->base.pause.until_ms == INT64_MAX ? 0 : c->base.pause.until_ms;
+    if (c->distress.due_at)
+        return x400_wall(c->x) + c->distress.due_at - x400_now(c->x);
     if (x400_next_attempt(c) > x400_now(c->x))
         return x400_wall(c->x) + x400_next_attempt(c) - x400_now(c->x);
     return x400_off_hours(c) ? c->times.until : 0;

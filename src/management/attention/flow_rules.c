@@ -3,7 +3,9 @@
  * cause, and only quote the last failure. */
 #include "base/duration.h"
 #include "base/units.h"
+#include "conf/directory/index/aftn.h"
 #include "management/attention/rules.h"
+#include "management/common/context.h"
 
 enum {
     FAILURE_PATIENCE_MS = 20 * SECOND_MS,
@@ -135,6 +137,21 @@ bool calls_from_elsewhere(const struct subject *s, struct finding *f)
         "ours, set behind-nat at the stack",
         s->connector.other_source);
     offer(f, "edit", "local-address");
+    return true;
+}
+
+bool may_lose_order(const struct subject *s, struct finding *f)
+{
+    const struct conf_object *o = directory_find(mta_directory(s->c->p.mta), s->queue->dn);
+
+    if (!o || !conf_aftn_lacks_order(o->json))
+        return false;
+    f->count = 1;
+    f->headline = mail_is(s, "Mail", "may change its order");
+    f->text =
+        "A cancellation can overtake its flight plan. Set keep-order=true at the connector, or "
+        "keep-order=false if it carries no ATS messages";
+    offer(f, "edit", "keep-order");
     return true;
 }
 

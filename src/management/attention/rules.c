@@ -299,6 +299,7 @@ static const struct rule {
     {"closed", EACH_QUEUE, ATTENTION_LOOK, false, connector_is_closed},
     {"perhaps-discarded", EACH_CONNECTOR, ATTENTION_LOOK, false, perhaps_discarded},
     {"source-address", EACH_CONNECTOR, ATTENTION_LOOK, false, calls_from_elsewhere},
+    {"keep-order", EACH_CONNECTOR, ATTENTION_LOOK, false, may_lose_order},
     {"held", EACH_QUEUE, ATTENTION_LOOK, false, held_long},
     {"quarantine", QUARANTINE, ATTENTION_LOOK, false, in_quarantine},
     {"dead-letters", ONCE, ATTENTION_LOOK, false, dead_letters},

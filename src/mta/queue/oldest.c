@@ -66,19 +66,19 @@ void mta_oldest_remove(struct mta_item *item)
     item->unsorted_slot = 0;
 }
 
-/* If the head of a ready list is unsorted, the sorted items behind it have arrived after it. */
+/* If the head of a ready list is unsorted, the sorted items behind it have arrived after it,
+ * unless it is a distress message. */
 int64_t mta_queue_oldest(const struct mta_queue *q)
 {
     const struct mta_item *oldest = q->unsorted.len ? item_in(&q->unsorted, 1) : NULL;
 
     for (int rank = 0; rank < MTA_RANKS; rank++) {
-        const struct mta_item *head;
-
-        if (list_empty(&q->ready[rank]))
-            continue;
-        head = LIST_ITEM(q->ready[rank].next, struct mta_item, in_place);
-        if (!oldest || head->arrival_ms < oldest->arrival_ms)
-            oldest = head;
+        LIST_FOR(const struct mta_item, item, &q->ready[rank], in_place) {
+            if (!oldest || item->arrival_ms < oldest->arrival_ms)
+                oldest = item;
+            if (!item->is_distress)
+                break;
+        }
     }
     return oldest ? oldest->arrival_ms : 0;
 }

@@ -142,6 +142,13 @@ struct mta_item *mta_queue_first(const struct mta_queue *q, enum mta_rank worst)
     return NULL;
 }
 
+struct mta_item *mta_queue_distress(const struct mta_queue *q)
+{
+    struct mta_item *first = mta_queue_first(q, MTA_RANK_NON_URGENT);
+
+    return first && first->is_distress ? first : NULL;
+}
+
 size_t mta_queue_wake(struct mta_queue *q, int64_t now_ms)
 {
     size_t woken = 0;

@@ -84,6 +84,9 @@ struct mta_item {
 /* An item with this turn_ms gets the place of its arrival, even if it has failed before. */
 enum { MTA_TURN_OF_ARRIVAL = -1 };
 
+/* A distress message waits no longer than this for its next call or transfer. */
+enum { MTA_DISTRESS_RETRY_MS = 2000 };
+
 /* A copy that the peer may have keeps its octets. After so many refusals it follows a change of the
  * configuration all the same, because that may be the cure. */
 enum { MTA_CONCLUSIVE_DENIALS = 2 };
@@ -158,6 +161,15 @@ struct mta_rerouting {
     struct mta_item *next; /* the ready item to go on with; NULL: the first */
     int max_attempts;
     char why[256];
+    int64_t began_at;       /* monotonic */
+    uint32_t route_changes; /* those of the MTA then */
+};
+
+/* A queue as the alternate route of others, see requeue/diversion.c. The times are monotonic. */
+struct mta_alternate {
+    int64_t chosen_at;    /* when an item was last rerouted to it */
+    int64_t needed_until; /* So long a distress message in another queue waits for it to open. */
+    bool awaits_older;    /* Its next item waits for older ones that are being rerouted. */
 };
 
 /* How long the suspect items of a queue let others pass, see send/suspect_items.c. */
@@ -248,6 +260,7 @@ struct mta_queue {
     unsigned open_failures; /* since the start, see mta_item.open_base */
     struct mta_failed_opens failed_opens;
     struct mta_rerouting rerouting;
+    struct mta_alternate alternate;
     int64_t orphans_rest_until; /* monotonic; its connector is gone, see requeue/batch.c */
     int64_t held_rest_until;    /* monotonic; it was renamed, see requeue/renamed_queue.c */
     bool has_unmovable;         /* that rest is to begin */
@@ -271,6 +284,8 @@ void mta_queue_move(struct mta_item *item, enum mta_place place);
 void mta_queue_set_rank(struct mta_item *item, enum mta_rank rank);
 /* The next item to send of at least that urgency, or NULL. */
 struct mta_item *mta_queue_first(const struct mta_queue *q, enum mta_rank worst);
+/* The first distress message that is ready, or NULL. */
+struct mta_item *mta_queue_distress(const struct mta_queue *q);
 /* The ready item that is sent after this one, or NULL. */
 struct mta_item *mta_queue_after(const struct mta_item *item);
 /* Makes waiting items ready whose time has come. Returns how many. */

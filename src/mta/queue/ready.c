@@ -7,6 +7,10 @@
 
 enum { MARK_BITS = 6, MARK_SIZE = sizeof(struct mta_item *) };
 
+/* Distress shares its rank with reports and other urgent mail. It is sorted as if it had arrived so
+ * much earlier, which puts it before all of those. */
+#define DISTRESS_LEAD_MS (INT64_MAX / 2)
+
 static bool is_mark(const struct mta_item *item)
 {
     return (uint64_t)item->id * UINT64_C(0x9e3779b97f4a7c15) >> (64 - MARK_BITS) == 0;
@@ -71,12 +75,14 @@ static struct buf *marks_of(const struct mta_item *item)
 void mta_ready_add(struct mta_item *item)
 {
     const bool waits = item->place == MTA_PLACE_WAITING;
-    const bool may_go_last = !waits && item->turn_ms != MTA_TURN_OF_ARRIVAL;
+    const bool may_go_last = !waits && !item->is_distress && item->turn_ms != MTA_TURN_OF_ARRIVAL;
     struct list *head = waits ? &item->queue->waiting : &item->queue->ready[item->rank];
     struct list *before = head->prev;
     struct buf *marks = marks_of(item);
 
     item->turn_ms = waits ? item->next_ms : item->arrival_ms;
+    if (item->is_distress && !waits)
+        item->turn_ms -= DISTRESS_LEAD_MS;
     if (before != head && precedes(item, item_at(before))) {
         const struct mta_item *mark = mark_at(marks, find_mark(marks, item));
 

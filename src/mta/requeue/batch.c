@@ -5,6 +5,7 @@
 #include "mta/requeue/batch.h"
 
 #include "conf/directory/former_names.h"
+#include "mta/requeue/diversion.h"
 #include "mta/requeue/item_decision.h"
 
 enum { ORPHANS_REST_MS = 60 * 1000, DOUBT_AFTER_START_MS = 10 * 60 * 1000 };
@@ -199,6 +200,7 @@ void mta_run_batch(void *ctx)
     left -= mta_queue_redecide(mta, mta->deferred, left);
     left -= redecide_orphans(mta, left);
     left -= leave_what_fails(mta, left);
+    mta_diversion_advanced(mta, X4_OK);
     if (!batch_waits(mta) && (left == 0 || mta_batch_is_full(mta)))
         mta->io->ops->timer_set(mta->batch->timer, 0);
 }

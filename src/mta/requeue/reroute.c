@@ -9,6 +9,7 @@
 #include "mta/dedup/dedup.h"
 #include "mta/report/report.h"
 #include "mta/requeue/batch.h"
+#include "mta/requeue/diversion.h"
 #include "mta/requeue/item_decision.h"
 #include "mta/requeue/requeue.h"
 #include "mta/routing/hidden_loops.h"
@@ -27,6 +28,7 @@ static bool take_working_route(struct mta_work *w, uint32_t recipient)
         w->error = X4_ENOMEM;
     if (!route.queue || mta_loop_is_found(w, recipient, &route))
         return false;
+    route.queue->alternate.chosen_at = mta_now(w->mta);
     mta_enqueue_recipient(w, &route, recipient);
     return true;
 }
@@ -54,11 +56,9 @@ static void note_attempt(struct mta_work *w)
 static bool may_pause(const struct mta_work *w)
 {
     const struct mta_item *item = w->replaced;
-    const struct conf_object *connector = directory_find(mta_directory(w->mta), item->queue->dn);
 
     return item->place != MTA_PLACE_TAKEN && !item->refusals && !item->early_retries &&
-           !mta_item_is_suspect(item) &&
-           !(connector && json_is_true(json_object_get(connector->json, "keep-order")));
+           !mta_item_is_suspect(item) && !mta_queue_keeps_order(w->mta, item->queue);
 }
 
 /* Routes each recipient by its own address (R2.12e). False: none can be moved, or not all have been
@@ -130,7 +130,7 @@ bool mta_item_reroute(struct mta *mta, struct mta_item *item, bool last_resort,
         mta_item_abandon(&w);
         return false;
     }
-    mta_item_commit(&w, MTA_NO_CALLBACK);
+    mta_item_commit(&w, (struct mta_done){.fn = mta_diversion_advanced, .ctx = mta});
     return true;
 }
 
@@ -177,6 +177,7 @@ static enum outcome after_open_failed(struct mta *mta, struct mta_item *item)
     if (mta_item_reroute(mta, item, last_resort, &why, give_up))
         return ITEM_LEFT;
     if (!give_up) {
+        mta_diversion_seek_route(mta, item);
         mta_item_end_lingering(item);
         return ITEM_STAYS;
     }
@@ -208,37 +209,23 @@ size_t mta_queue_reroute(struct mta *mta, struct mta_queue *q, size_t most)
     return tried;
 }
 
-static bool works(const struct mta_queue *q)
-{
-    return !q->open_retry && mta_queue_activation(q) == MTA_ACTIVE;
-}
-
-/* An item that has found no other route is read again only when there may be one: after a change of
- * the configuration, or when a connector that the item would have taken works again. */
-static void look_for_routes(struct mta *mta)
-{
-    LIST_FOR(struct mta_queue, q, &mta->queues->all, link) {
-        if (!q->wanted || !works(q))
-            continue;
-        q->wanted = false;
-        mta->route_changes++;
-    }
-}
-
 bool mta_item_reroute_refused(struct mta *mta, struct mta_item *item, const struct mta_failed *why)
 {
-    look_for_routes(mta);
-    return mta_item_reroute(mta, item, item->refusals > MTA_DOUBT_OPENS, why, false);
+    mta_diversion_look_for_routes(mta);
+    if (mta_item_reroute(mta, item, item->refusals > MTA_DOUBT_OPENS, why, false))
+        return true;
+    mta_diversion_seek_route(mta, item);
+    return false;
 }
 
 void mta_queue_open_failed_early(struct mta *mta, struct mta_queue *q, int max_attempts,
                                  const char *text)
 {
     q->open_retry = true;
-    q->rerouting.left = MTA_REROUTE_BATCH;
     q->rerouting.max_attempts = max_attempts;
     snprintf(q->rerouting.why, sizeof(q->rerouting.why), "%s", text ? text : "");
-    look_for_routes(mta);
+    mta_diversion_look_for_routes(mta);
+    mta_diversion_begin(mta, q);
     mta_run_batch(mta);
     mta_clearance_withdraw(mta, q);
 }

@@ -457,11 +457,14 @@ static void give_up(struct mta *mta, struct mta_item *item, const char *text)
         mta_item_return(mta, item, &why, MTA_NO_CALLBACK);
 }
 
-/* 0: the item has had its early retries, or gets none. */
+/* 0: the item has had its early retries, or gets none. All retries of a distress message are early
+ * ones, because at their pace it would use up any limit within seconds. */
 static int64_t early_delay_ms(struct mta_item *item, const struct mta_failed *f)
 {
     static const int64_t delays_ms[] = {5000, 25000};
 
+    if (item->is_distress)
+        return MTA_DISTRESS_RETRY_MS;
     if (!f->early || f->uncounted || item->early_retries >= sizeof(delays_ms) / sizeof(*delays_ms))
         return 0;
     return delays_ms[item->early_retries++];
@@ -473,6 +476,8 @@ static void retry(struct mta *mta, struct mta_item *item, const struct mta_faile
     int *count = f->refused || f->dropped ? &item->refusals : &item->attempts;
     const int tries = f->uncounted || early_ms ? 0 : ++*count;
     bool patient = item->kind == STORE_REPORT && !f->refused && !f->dropped; /* R4.8c */
+    const bool seeks_route =
+        item->is_distress ? !f->uncounted : f->max_attempts < 0 && tries >= MTA_FAILURES_TO_TELL;
 
     if (f->max_attempts >= 0 && tries > f->max_attempts && !patient) {
         give_up(mta, item, f->text);
@@ -480,8 +485,7 @@ static void retry(struct mta *mta, struct mta_item *item, const struct mta_faile
     }
     if (f->broke)
         mta_suspects_note_break(mta, item);
-    if (f->max_attempts < 0 && tries >= MTA_FAILURES_TO_TELL &&
-        mta_item_reroute_refused(mta, item, f))
+    if (seeks_route && mta_item_reroute_refused(mta, item, f))
         return;
     item->next_ms = mta_wall(mta) + (early_ms ? early_ms : f->delay_ms);
     mta_queue_move(item, MTA_PLACE_WAITING);

@@ -68,10 +68,11 @@ static struct mta_item *first_hopeful(const struct mta_queue *q, enum mta_rank w
 
 struct mta_item *mta_out_next(const struct mta *mta, const struct mta_queue *q, enum mta_rank worst)
 {
-    struct mta_item *item = NULL;
+    struct mta_item *item = suspects_wait(mta, q) ? first_other(q, worst, UINT64_MAX) : NULL;
+    struct mta_item *hopeful = item && !item->is_distress ? first_hopeful(q, worst) : NULL;
 
-    if (suspects_wait(mta, q) && (item = first_hopeful(q, worst)) == NULL)
-        item = first_other(q, worst, UINT64_MAX);
+    if (hopeful)
+        return hopeful;
     return item ? item : mta_queue_first(q, worst);
 }
 

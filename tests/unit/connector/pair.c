@@ -292,6 +292,14 @@ void site_send(struct site *s, const struct parcel *parcel)
     site_send_to(s, s->is_london ? BOB : ANN, parcel);
 }
 
+struct parcel distress_parcel(void)
+{
+    return (struct parcel){.priority = MTS_URGENT,
+                           .content = SLICE_LIT("\xa0\x2c\x31\x05\x6b\x03\x13\x01X"
+                                                "\x30\x23\xa0\x21\x31\x00\x16\x1d"
+                                                "\x01PRI: SS\r\nFT: 181030\r\n\x02MAYDAY")};
+}
+
 void site_send_to(struct site *s, const char *address, const struct parcel *parcel)
 {
     struct or_name names[2];

@@ -68,6 +68,8 @@ struct parcel {
     bool probe, report;
     struct slice content; /* if absent, a pattern of so many octets */
 };
+/* An ATS message with the priority SS. */
+struct parcel distress_parcel(void);
 void site_send(struct site *s, const struct parcel *parcel);
 /* Likewise, to somebody else. */
 void site_send_to(struct site *s, const char *to, const struct parcel *parcel);

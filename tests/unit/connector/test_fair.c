@@ -488,6 +488,65 @@ static void in_order_a_broken_transfer_is_not_overtaken(void **state)
     }
 }
 
+static void in_order_a_refused_message_keeps_its_place_for_some_seconds(void **state)
+{
+    static struct choker c;
+    struct site *a = choker_start(&c, REFUSES_AT_END, "keep-order: true");
+
+    (void)state;
+    site_send(a, &(struct parcel){.octets = 9 * KIB});
+    site_send(a, &short_one);
+    pair_advance(c.pair, 9 * SECOND / 2);
+    assert_int_equal(c.chokes, 5);
+    assert_int_equal(c.whole, 0);
+    pair_advance(c.pair, SECOND);
+    assert_int_equal(c.whole, 1);
+    choker_end(&c);
+}
+
+/* ---- distress -------------------------------------------------------------------------------- */
+
+static void distress_passes_an_urgent_message_that_fails(void **state)
+{
+    const struct parcel distress = distress_parcel();
+    static struct choker c;
+
+    (void)state;
+    for (int i = 0; i < 2 * FAULTS; i++) {
+        struct site *a = choker_start(&c, (enum fault)(i / 2), "keep-order: true");
+
+        site_send(a, &(struct parcel){.octets = 20 * KIB, .priority = MTS_URGENT});
+        pair_advance(c.pair, i % 2 ? 7 * MINUTE : SECOND / 2);
+        site_send(a, &distress);
+        pair_advance(c.pair, SECOND / 4);
+        assert_int_equal(c.whole, 1);
+        choker_end(&c);
+    }
+}
+
+/* The first message leaves an open association behind, on which the peer may then fall silent. */
+static void distress_that_fails_is_repeated_every_few_seconds(void **state)
+{
+    const struct parcel distress = distress_parcel();
+    static struct choker c;
+
+    (void)state;
+    for (enum fault fault = 0; fault < FAULTS; fault++) {
+        struct site *a = choker_start(&c, fault, "keep-order: true, max-transfer-retries: 2");
+
+        site_send(a, &short_one);
+        pair_advance(c.pair, SECOND);
+        c.takes = 0;
+        site_send(a, &distress);
+        pair_advance(c.pair, fault == STALLS ? SECOND : MINUTE);
+        assert_in_range(c.chokes, 1, 35);
+        c.takes = KIB;
+        pair_advance(c.pair, 3 * SECOND);
+        assert_int_equal(c.whole, 2);
+        choker_end(&c);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -508,6 +567,9 @@ int main(void)
         cmocka_unit_test(in_order_a_long_one_has_more_attempts_up_to_a_limit),
         cmocka_unit_test(in_order_only_what_is_more_urgent_goes_beside_a_transfer),
         cmocka_unit_test(in_order_a_broken_transfer_is_not_overtaken),
+        cmocka_unit_test(in_order_a_refused_message_keeps_its_place_for_some_seconds),
+        cmocka_unit_test(distress_passes_an_urgent_message_that_fails),
+        cmocka_unit_test(distress_that_fails_is_repeated_every_few_seconds),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -239,7 +239,7 @@ static void a_rejected_delivery_comes_five_times_and_then_lets_others_pass(void 
     arrive(200, MTS_NORMAL);
     for (int pause = SECOND; pause <= 8 * SECOND; pause *= 2) {
         rose_reject(terminal_rose(ann), terminal_offer(ann), ROSE_RESOURCE_LIMITATION);
-        pair_advance(pair, pause - 10);
+        pair_advance(pair, (pause < 4 * SECOND ? pause : 4 * SECOND) - 10);
         assert_int_equal(offered(ann), 0);
         pair_advance(pair, 20);
         assert_int_equal(offered(ann), 100);
@@ -253,6 +253,23 @@ static void a_rejected_delivery_comes_five_times_and_then_lets_others_pass(void 
     pair_advance(pair, MINUTE + SECOND);
     assert_int_equal(take(ann), 100);
     assert_int_equal(site_messages(&pair->a), 0);
+}
+
+static void rejected_distress_comes_again_within_seconds_and_lets_others_pass(void **state)
+{
+    const struct parcel distress = distress_parcel();
+
+    (void)state;
+    site_send_to(&pair->a, ANN, &distress);
+    arrive(200, MTS_NORMAL);
+    for (int i = 1; i < 20; i++) {
+        assert_int_equal(offered(ann), distress.content.len);
+        rose_reject(terminal_rose(ann), terminal_offer(ann), ROSE_RESOURCE_LIMITATION);
+        pair_advance(pair, 2 * SECOND + 10);
+        if (i == 5)
+            assert_int_equal(take(ann), 200);
+    }
+    assert_int_equal(site_events(&pair->a, EVENT_USER_DELIVERY_LEFT), 1);
 }
 
 static void a_message_that_crashes_the_user_agent_does_not_block_the_mailbox(void **state)
@@ -489,6 +506,7 @@ int main(void)
         TEST(a_cancellation_that_fails_leaves_the_message),
         TEST(a_rejected_delivery_comes_five_times_and_then_lets_others_pass),
         TEST(a_message_that_crashes_the_user_agent_does_not_block_the_mailbox),
+        TEST(rejected_distress_comes_again_within_seconds_and_lets_others_pass),
         TEST(what_is_left_aside_comes_last_for_a_user_agent_that_calls_seldom),
         TEST(hundreds_of_refused_entries_let_others_pass),
         TEST(an_unbind_waits_until_the_last_delivery_is_deleted),

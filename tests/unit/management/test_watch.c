@@ -390,11 +390,57 @@ static void test_nothing_is_written_while_nothing_happens(void **state)
     assert_int_equal(notes, 8); /* a queue that stands still is stored once an hour */
 }
 
+static json_t *connector_attributes(void)
+{
+    return (json_t *)(uintptr_t)directory_find(p->a.directory, p->a.connector)->json;
+}
+
+static void test_a_way_into_the_amhs_keeps_order_or_is_warned_of(void **state)
+{
+    static const char *const ways[] = {
+        "{\"address-spaces\": [\"C=FR\", \"c=XX; a=icao\"]}",
+        "{\"address-spaces\": [\"/PRMD=X/ADMD=ICAO/C=XX/\"]}",
+        "{\"remote-gdi\": {\"country\": \"XX\", \"admd\": \"ICAO\", \"prmd\": \"X\"}}",
+    };
+
+    for (size_t i = 0; i < sizeof(ways) / sizeof(*ways); i++) {
+        if (i)
+            end(state);
+        start("", "");
+        site_change(&p->a, "{\"address-spaces\": [\"P=ICAO; A=ICAO2; C=XX\"]}");
+        assert_null(json_object_get(connector_attributes(), "keep-order"));
+        site_change(&p->a, ways[i]);
+        assert_true(json_is_true(json_object_get(connector_attributes(), "keep-order")));
+        assert_attention("");
+        json_object_del(connector_attributes(), "keep-order"); /* as release 0.3 has stored it */
+        site_change(&p->a, "{\"threshold\": 7}");
+        assert_attention("look keep-order 1");
+        site_change(&p->a, "{\"keep-order\": false}");
+        assert_true(json_is_false(json_object_get(connector_attributes(), "keep-order")));
+        assert_attention("solved keep-order 1");
+    }
+}
+
+static void test_a_pause_holds_for_distress(void **state)
+{
+    const struct parcel distress = distress_parcel();
+
+    (void)state;
+    start("", "");
+    ask(control_backend.pause, json_pack("{s:b}", "urgent-passes", false));
+    site_send(&p->a, &distress);
+    pair_advance(p, MINUTE);
+    assert_int_equal(site_queued(&p->a), 1);
+    assert_int_equal(sim_calls(p->net), 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_teardown(test_mail_is_late_by_its_priority_and_fades_when_sent, end),
         cmocka_unit_test_teardown(test_failing_transfers_are_told_and_return_nothing, end),
+        cmocka_unit_test_teardown(test_a_way_into_the_amhs_keeps_order_or_is_warned_of, end),
+        cmocka_unit_test_teardown(test_a_pause_holds_for_distress, end),
         cmocka_unit_test_teardown(test_failing_collection_needs_attention_without_mail, end),
         cmocka_unit_test_teardown(test_held_mail_is_not_late_but_not_forgotten, end),
         cmocka_unit_test_teardown(test_asking_more_often_does_not_count_a_long_queue_faster, end),

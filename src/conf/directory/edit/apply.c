@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Applies changes to a snapshot of the directory, which gives a new snapshot. */
 #include "conf/directory/edit/steps.h"
+#include "conf/directory/index/aftn.h"
 #include "text/utf8.h"
 
 #include <stdlib.h>
@@ -114,6 +115,14 @@ static json_t *normal_object(struct run *run, const struct conf_spot *spot,
     return json;
 }
 
+/* ATS messages go in their order (ICAO Annex 10, Volume II, 4.4.1.2.2). That costs throughput, so a
+ * neighbour that has worked without it is left to the operator, who gets a warning. */
+static void keep_order_in_amhs(json_t *connector, const struct conf_object *old)
+{
+    if (conf_aftn_lacks_order(connector) && !(old && conf_aftn_lacks_order(old->json)))
+        json_object_set_new(connector, "keep-order", json_true());
+}
+
 static void put_object(struct run *run, const struct conf_spot *spot, json_t *object)
 {
     const int64_t revision = run->b.is_loading ? take_revision(object) : run->b.from->revision + 1;
@@ -143,6 +152,8 @@ static void put_object(struct run *run, const struct conf_spot *spot, json_t *ob
         return;
     }
     json = normal_object(run, spot, class_, object, old && !known ? old->json : known);
+    if (!known && class_ == conf_class(CONF_CONNECTOR))
+        keep_order_in_amhs(json, old);
     if (old && json_equal(old->json, json) &&
         (!known || old->revision == revision)) { /* nothing changes */
         add_entry(&run->b, conf_entry_of(old), BUILT_SAME, spot->where);

@@ -6,6 +6,7 @@
 #include "base/ascii.h"
 #include "base/hash.h"
 #include "base/json.h"
+#include "base/words.h"
 #include "clock/clock.h"
 #include "conf/directory/index/index.h"
 #include "conf/schema/values.h"
@@ -310,4 +311,29 @@ bool conf_aftn_is_extended(const struct conf_object *gateway, const char *letter
             return true;
     }
     return false;
+}
+
+/* An address space is stored as it was typed, in either notation. */
+static bool is_amhs_space(const char *space)
+{
+    for (size_t len; *space; space += len + (space[len] != '\0')) {
+        const size_t label = strcspn(space, "=");
+
+        len = strcspn(space, ";/");
+        if (label < len && words_find("A|ADMD", slice_trim(slice_make(space, label), " ")) >= 0)
+            return slice_eq_nocase(slice_trim(slice_make(space + label, len - label), "= "),
+                                   SLICE_LIT("ICAO"));
+    }
+    return false;
+}
+
+bool conf_aftn_lacks_order(const json_t *connector)
+{
+    const json_t *spaces = json_object_get(connector, "address-spaces");
+    const char *admd = x4_json_text_or(json_object_get(connector, "remote-gdi"), "admd", "");
+    bool is_amhs = strcasecmp(admd, "ICAO") == 0;
+
+    for (size_t i = 0; i < json_array_size(spaces) && !is_amhs; i++)
+        is_amhs = is_amhs_space(x4_json_text_or(json_array_get(spaces, i), "space", ""));
+    return is_amhs && !json_object_get(connector, "keep-order");
 }

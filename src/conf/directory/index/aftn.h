@@ -49,3 +49,6 @@ extern const struct conf_aftn_minimum {
     int value;
     const char *words;
 } conf_aftn_minimums[];
+
+/* Do these attributes of a connector lead into A=ICAO, and leave keep-order open? */
+bool conf_aftn_lacks_order(const json_t *connector);

@@ -13,8 +13,9 @@
 #include "store/mailbox_watch.h"
 
 enum {
-    PAUSE_MS = 1000, /* after a failure; it doubles with each attempt at the same entry */
-    ATTEMPTS = 5,    /* after so many, an entry is left aside and others go on */
+    PAUSE_MS = 1000,     /* after a failure; it doubles with each attempt at the same entry */
+    PAUSE_MAX_MS = 4000, /* A distress message may arrive meanwhile. */
+    ATTEMPTS = 5,        /* after so many, an entry is left aside and others go on */
     ASIDE_MS = 10 * 60 * 1000,
     IDLE_MS = 10 * 1000, /* without mail, until the turn's row in a shared store is given up */
     LEASE_POLL_MS = 50,
@@ -91,16 +92,19 @@ static unsigned fail_offer(struct user_assoc *a, unsigned attempts, const char *
 {
     struct port *p = port_of(a);
     struct delivery_failure f = delivery_failures_get(failures_of(a), p->offer->entry.id);
+    const bool comes_soon = p->offer->is_distress && attempts < ATTEMPTS;
 
     f.attempts += attempts;
-    f.failed_at = mta_now(a->mta);
+    /* Distress lets the others pass like any entry, but its time aside is nearly over at once. */
+    f.failed_at = mta_now(a->mta) - (comes_soon ? ASIDE_MS - MTA_DISTRESS_RETRY_MS : 0);
     delivery_failures_put(failures_of(a), f);
     if (f.attempts >= ATTEMPTS) {
         if (!p->has_new_terms) /* Else the backlog finds it again, if those permit it. */
             leave_aside(p, f);
-        LOG_EVENT(mta_log(a->mta), mta_wall(a->mta), EVENT_USER_DELIVERY_LEFT,
-                  EV_STR("mts-id", p->offer->mts_id), EV_STR("mailbox", a->mailbox->dn),
-                  EV_INT("entry", f.entry), EV_STR("detail", why));
+        if (!comes_soon || f.attempts == ATTEMPTS)
+            LOG_EVENT(mta_log(a->mta), mta_wall(a->mta), EVENT_USER_DELIVERY_LEFT,
+                      EV_STR("mts-id", p->offer->mts_id), EV_STR("mailbox", a->mailbox->dn),
+                      EV_INT("entry", f.entry), EV_STR("detail", why));
     }
     offer_drop(&p->offer);
     return f.attempts;
@@ -121,13 +125,16 @@ static void log_put_off(const struct user_assoc *a, const char *error, const cha
 
 static void try_again_later(struct user_assoc *a, struct port *p, const char *error)
 {
+    const int64_t longest = p->offer->is_distress ? PAUSE_MS : PAUSE_MAX_MS;
     unsigned attempts;
+    int64_t doubled;
 
     log_put_off(a, error, "after a pause");
     attempts = fail_offer(a, 1, error);
     if (attempts >= ATTEMPTS)
         return;
-    pause_for(a, (int64_t)PAUSE_MS << (attempts - 1));
+    doubled = (int64_t)PAUSE_MS << (attempts - 1);
+    pause_for(a, doubled < longest ? doubled : longest);
     start_over(p);
 }
 

@@ -2,6 +2,7 @@
 /* Loads, sends and deletes one entry. The envelope is converted on the reading thread. */
 #include "connector/user/delivery/offer.h"
 
+#include "ipm/open/ats.h"
 #include "mta/retain/pin.h"
 #include "mta/retain/track.h"
 #include "mta/spool/damage.h"
@@ -75,6 +76,11 @@ static int make_argument(struct offer *o, const struct store_row *row)
     arena_init(&arena, (size_t)2 * LIMIT_ENVELOPE_ARENA);
     error = put_prefix(o, row, &arena);
     arena_free(&arena);
+    if (o->kind == STORE_MESSAGE && row->object.priority == MTS_URGENT) {
+        const struct ats ats = ats_glance(row->head);
+
+        o->is_distress = ats_is_distress(&ats);
+    }
     o->length = o->octets.len + row->object.content_len;
     buf_slice(&o->octets, row->head);
     return error ? mta_damage_of_decoding(error) : o->octets.error;

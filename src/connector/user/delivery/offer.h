@@ -24,7 +24,7 @@ struct offer {
     int error;
     bool is_dropped; /* The fetch that is under way frees it. */
     struct mta_entry entry;
-    bool was_read;
+    bool was_read, is_distress;
     enum store_kind kind;
     char *mts_id;
     struct buf octets; /* the argument up to its content, or all of it if the content is short */

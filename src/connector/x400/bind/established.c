@@ -5,6 +5,8 @@
  * time. */
 #include "connector/x400/bind/bind.h"
 
+#include "mta/requeue/diversion.h"
+
 void x400_bound(struct x400_assoc *a, const struct stack_open *open)
 {
     const struct x400_connector *c = a->connector;
@@ -89,5 +91,7 @@ void x400_connector_opened(struct x400_connector *c, struct x400_assoc *a)
     c->failure = NULL;
     mta_flow_succeeded(c->x->mta, &c->base.queue->flows[MTA_WAY_OUT], MTA_STAGE_BIND);
     mta_queue_end_open_retry(c->base.queue);
+    if (c->base.queue->wanted)
+        mta_diversion_look_for_routes(c->x->mta);
     connector_kick(&c->base);
 }

@@ -84,16 +84,20 @@ static int64_t next_wake_up(struct x400_connector *c)
     return c->profile.two_way ? X400_TURN_TIMEOUT_MS + 1 : NO_WAKE_UP;
 }
 
-static int64_t or_end_of_pause(const struct x400_connector *c, int64_t wait)
+static int64_t sooner(int64_t wait, int64_t left)
 {
-    const int64_t left = connector_pause_wait_ms(&c->base);
+    return left >= 0 && (wait == NO_WAKE_UP || left < wait) ? left : wait;
+}
 
-    return wait == NO_WAKE_UP || (left >= 0 && left < wait) ? left : wait;
+static int64_t or_until(const struct x400_connector *c, int64_t at, int64_t wait)
+{
+    return at && at > x400_now(c->x) ? sooner(wait, at - x400_now(c->x)) : wait;
 }
 
 bool x400_set_wake_up(struct x400_connector *c)
 {
-    const int64_t wait = or_end_of_pause(c, next_wake_up(c));
+    const int64_t usual = sooner(next_wake_up(c), connector_pause_wait_ms(&c->base));
+    const int64_t wait = or_until(c, c->distress.due_at, or_until(c, c->refused_until, usual));
     const int64_t look = x400_collect_next_check(c);
 
     if (look != INT64_MAX && (wait == NO_WAKE_UP || look < x400_now(c->x) + wait))
@@ -155,6 +159,8 @@ static void keep_failure(struct x400_connector *c, const struct x400_failure *fa
 
 bool x400_failure_is_new(const struct x400_connector *c, enum x400_cause cause)
 {
+    if (c->distress.is_extra && c->failure)
+        return false;
     return !c->profile.reroutes_deferred || cause != X400_CAUSE_BUSY || !c->failure ||
            x400_now(c->x) >= c->busy_told_until;
 }

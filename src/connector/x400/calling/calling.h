@@ -29,7 +29,8 @@ const struct io_addr *x400_address_at(const struct x400_profile *p, unsigned n);
  * for, except the next collection. */
 bool x400_set_wake_up(struct x400_connector *c);
 /* Whether a failed call is worth its events. With reroute-deferred a busy peer, like a gateway
- * whose line is down, is called until it answers, and is logged only every ten minutes. */
+ * whose line is down, is called until it answers, and is logged only every ten minutes. The extra
+ * calls for a distress message are not logged. */
 bool x400_failure_is_new(const struct x400_connector *c, enum x400_cause cause);
 /* An attempt to open has failed. a is NULL if no connection was tried. */
 void x400_connector_failed(struct x400_connector *c, const struct x400_assoc *a,

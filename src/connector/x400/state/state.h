@@ -69,6 +69,13 @@ struct x400_source_check {
     char other[IO_ADDR_TEXT]; /* "": all is well, or nothing is known */
 };
 
+/* The calls that are made for a distress message, whatever the retry timers say: dispatch.c. */
+struct x400_distress {
+    int64_t due_at;     /* of the next one; 0: no such message waits */
+    int64_t not_before; /* keeps them apart, also if the message is taken and comes back */
+    bool is_extra;      /* The last call came before the retry that was planned. */
+};
+
 struct x400_connector {
     struct connector base;
     struct list link; /* of x400 */
@@ -99,6 +106,10 @@ struct x400_connector {
     json_t *failure;         /* of the last attempt; NULL: one has succeeded since */
     int64_t failing_since;   /* wall */
     int64_t busy_told_until; /* see x400_failure_is_new() */
+    int64_t called_at;
+    int64_t
+        refused_until; /* So long an item that keeps its place after a refusal is not offered. */
+    struct x400_distress distress;
     struct x400_collection collect;
     struct x400_source_check source;
     struct x400_overtaking overtaking;

@@ -54,7 +54,7 @@ static bool is_next(const struct x400_assoc *a, const struct mta_item *item)
 {
     const struct mta_item *first = mta_out_next(a->x->mta, item->queue, x400_worst_rank(a));
 
-    return first && first->rank == item->rank &&
+    return first && first->rank == item->rank && (first == item || !first->is_distress) &&
            mta_queue_first(item->queue, x400_worst_rank(a))->rank == item->rank &&
            (!mta_item_is_suspect(item) || mta_item_is_suspect(first));
 }

@@ -12,6 +12,7 @@
 #include "connector/x400/transfer/transfer.h"
 
 #include "base/units.h"
+#include "mta/requeue/diversion.h"
 
 enum {
     SHORT = 4 * KIB,     /* less content never holds anything up */
@@ -40,10 +41,19 @@ static bool is_long(const struct x400_assoc *a)
 static bool could_overtake_a_transfer(const struct x400_connector *c, const struct mta_item *item)
 {
     LIST_FOR(const struct x400_assoc, a, &c->associations, in_connector) {
-        if (a->out && mta_out_item(a->out)->rank <= item->rank)
+        const struct mta_item *sent = a->out ? mta_out_item(a->out) : NULL;
+
+        if (sent && sent->rank <= item->rank && (sent->is_distress || !item->is_distress))
             return true;
     }
     return false;
+}
+
+static bool must_wait_in_order(const struct x400_connector *c, const struct mta_item *item)
+{
+    return could_overtake_a_transfer(c, item) ||
+           (item->retries_in_place && x400_now(c->x) < c->refused_until) ||
+           mta_diversion_holds_back(c->x->mta, item);
 }
 
 /* Only long transfers of at least its own urgency count, because the item must not wait for the
@@ -55,7 +65,7 @@ bool x400_is_one_too_many(const struct x400_connector *c, const struct mta_item 
     unsigned alike = 0;
 
     if (c->profile.keeps_order)
-        return could_overtake_a_transfer(c, item);
+        return must_wait_in_order(c, item);
     if (item->content_len < SHORT || limit < 2)
         return false;
     LIST_FOR(const struct x400_assoc, a, &c->associations, in_connector) {
@@ -102,7 +112,7 @@ struct mta_item *x400_next_item(const struct x400_connector *c, enum mta_rank wo
     struct mta_item *item = mta_out_next(c->x->mta, c->base.queue, worst);
 
     if (item && c->profile.keeps_order)
-        return could_overtake_a_transfer(c, item) ? NULL : item;
+        return must_wait_in_order(c, item) ? NULL : item;
     if (!item || item->content_len < SHORT ||
         (!short_ones_go_first(c) && !x400_is_one_too_many(c, item)))
         return item;

@@ -11,6 +11,8 @@
 
 enum {
     OTHERS_AT_ONCE = 100,
+    RETRIES_IN_PLACE = 5,
+    DISTRESS_RETRIES_IN_PLACE = 2, /* Another route or another distress message may be waiting. */
     AGAIN_TRIES = 10, /* after lost associations, with a delay that quadruples each time */
 };
 
@@ -51,6 +53,8 @@ static void begin_transfer(struct x400_assoc *a, bool in_turn)
 {
     int error;
 
+    if (mta_out_item(a->out)->is_distress)
+        a->connector->distress.due_at = 0;
     x400_overtaking_begin(a, in_turn);
     mta_out_watch(a->out, fetched, a);
     a->out_offset = 0;
@@ -210,6 +214,8 @@ void x400_send_failed(struct x400_assoc *a, const struct stack_failure *f)
         .max_attempts = p->max_transfer_retries,
         .refused = true,
         .early = p->retries_early,
+        .keeps_place = a->out && x400_send_keeps_place(a) &&
+                       mta_out_item(a->out)->retries_in_place < RETRIES_IN_PLACE,
         .text = f->text,
     };
 
@@ -217,6 +223,8 @@ void x400_send_failed(struct x400_assoc *a, const struct stack_failure *f)
         return;
     x400_overtaking_end(a, false);
     if (!x400_resume_failed(a, f)) {
+        if (failed.keeps_place)
+            a->connector->refused_until = x400_now(a->x) + SECOND_MS;
         if (f->completed)
             mta_out_sent(&a->out);
         else
@@ -241,10 +249,12 @@ static int64_t again_after(const struct x400_connector *c, const struct mta_item
  * text part by part although each transfer breaks or times out, and P1 does not show that. */
 bool x400_send_keeps_place(const struct x400_assoc *a)
 {
-    enum { RETRIES_IN_PLACE = 5, OCTETS_PER_EXTRA = 2 * KIB, EXTRAS_MAX = 100 };
+    enum { OCTETS_PER_EXTRA = 2 * KIB, EXTRAS_MAX = 100 };
     const struct mta_item *item = mta_out_item(a->out);
     const uint64_t extras = item->content_len / OCTETS_PER_EXTRA;
 
+    if (item->is_distress && item->retries_in_place >= DISTRESS_RETRIES_IN_PLACE)
+        return false;
     return a->connector->profile.keeps_order &&
            item->retries_in_place < RETRIES_IN_PLACE + (extras < EXTRAS_MAX ? extras : EXTRAS_MAX);
 }

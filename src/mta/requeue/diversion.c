@@ -1,0 +1,121 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* When a connector fails, new mail takes the alternate route at once, while the backlog follows in
+ * batches. This file keeps the new mail from overtaking that backlog, and keeps a distress message
+ * from waiting for the retry timer of a route in whose queue it is not. */
+#include "mta/requeue/diversion.h"
+
+#include "mta/requeue/batch.h"
+#include "mta/requeue/item_decision.h"
+
+/* Where a backlog goes is not known before its items are read. For so long any queue may be its
+ * alternate, and after that only those that have got some of it. */
+enum { ROUTES_UNKNOWN_MS = 1000 };
+
+bool mta_queue_keeps_order(const struct mta *mta, const struct mta_queue *q)
+{
+    const struct conf_object *connector = directory_find(mta_directory(mta), q->dn);
+
+    return connector && json_is_true(json_object_get(connector->json, "keep-order"));
+}
+
+/* A walk usually goes on where the last one has stopped. That would pass over a distress message,
+ * and would give a new route the younger items first. */
+void mta_diversion_begin(struct mta *mta, struct mta_queue *q)
+{
+    struct mta_rerouting *r = &q->rerouting;
+
+    if (mta_queue_distress(q) ||
+        (r->route_changes != mta->route_changes && mta_queue_keeps_order(mta, q)))
+        r->next = NULL;
+    r->route_changes = mta->route_changes;
+    r->began_at = mta_now(mta);
+    r->left = MTA_REROUTE_BATCH;
+}
+
+/* An item that has found no other route is read again only when there may be one: after a change of
+ * the configuration, or when a connector that the item would have taken works again. Most items
+ * then wait for the next failure of their own connector. */
+void mta_diversion_look_for_routes(struct mta *mta)
+{
+    LIST_FOR(struct mta_queue, q, &mta->queues->all, link) {
+        /* New mail may have passed it over, which nobody notes. */
+        q->wanted = q->wanted || (q->open_retry && mta_queue_keeps_order(mta, q));
+        if (!q->wanted || q->open_retry || mta_queue_activation(q) != MTA_ACTIVE)
+            continue;
+        q->wanted = false;
+        mta->route_changes++;
+    }
+    LIST_FOR(struct mta_queue, q, &mta->queues->all, link) {
+        const uint32_t known = q->rerouting.route_changes; /* 0: no call of this node has failed */
+
+        if (!q->open_retry || !known || known == mta->route_changes ||
+            mta_queue_activation(q) != MTA_ACTIVE ||
+            (!mta_queue_distress(q) && !mta_queue_keeps_order(mta, q)))
+            continue;
+        mta_diversion_begin(mta, q);
+        mta->io->ops->timer_set(mta->batch->timer, 0);
+    }
+}
+
+void mta_diversion_need(const struct mta *mta, struct mta_queue *q)
+{
+    q->alternate.needed_until = mta_now(mta) + (int64_t)2 * MTA_DISTRESS_RETRY_MS;
+    mta_kick(q);
+}
+
+void mta_diversion_seek_route(struct mta *mta, const struct mta_item *item)
+{
+    if (!item->is_distress || item->in_doubt)
+        return;
+    LIST_FOR(struct mta_queue, q, &mta->queues->all, link) {
+        if (q->wanted && q->open_retry && q != item->queue)
+            mta_diversion_need(mta, q);
+    }
+}
+
+static bool goes_before(const struct mta_item *a, const struct mta_item *b)
+{
+    return a->rank != b->rank ? a->rank < b->rank : a->turn_ms <= b->turn_ms;
+}
+
+/* The taken items of a queue without an association are those whose new route is being stored. */
+static bool may_divert_older(const struct mta_queue *q, const struct mta_item *than)
+{
+    const struct mta_item *next =
+        q->rerouting.next ? q->rerouting.next : mta_queue_first(q, MTA_RANK_NON_URGENT);
+
+    LIST_FOR(const struct mta_item, item, &q->taken, in_place) {
+        if (goes_before(item, than))
+            return true;
+    }
+    return q->rerouting.left && next && goes_before(next, than);
+}
+
+bool mta_diversion_holds_back(const struct mta *mta, const struct mta_item *item)
+{
+    struct mta_alternate *own = &item->queue->alternate;
+
+    LIST_FOR(const struct mta_queue, q, &mta->queues->all, link) {
+        const int64_t began_at = q->rerouting.began_at;
+
+        if (q->open_retry && q != item->queue &&
+            (own->chosen_at >= began_at || mta_now(mta) < began_at + ROUTES_UNKNOWN_MS) &&
+            may_divert_older(q, item)) {
+            own->awaits_older = true;
+            return true;
+        }
+    }
+    return false;
+}
+
+void mta_diversion_advanced(void *ctx, int result)
+{
+    const struct mta *mta = ctx;
+
+    (void)result;
+    LIST_FOR(struct mta_queue, q, &mta->queues->all, link) {
+        if (q->alternate.awaits_older)
+            mta_kick(q);
+        q->alternate.awaits_older = false;
+    }
+}

@@ -1,0 +1,253 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A distress message waits for no timer, and a diversion keeps the order. */
+#include "mta/requeue/diversion.h"
+#include "trio.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include <cmocka.h>
+
+enum { SECOND = 1000, OUTAGE = 250 * SECOND, LIMIT = 5 * SECOND };
+
+#define ORDERED  "keep-order: true"
+#define NOWHERE  ORDERED ", remote-hosts: 10.0.0.9"
+#define SPARE_DN "ou=Site/cn=Configuration/cn=Connections/cn=spare"
+
+static const struct parcel routine = {.octets = 100};
+
+static void send_distress(struct site *s)
+{
+    const struct parcel distress = distress_parcel();
+
+    site_send(s, &distress);
+}
+
+/* The main route leads to a machine that refuses calls or is silent, and a dearer one to PARIS. */
+static struct pair *pair_with_spare(bool is_silent)
+{
+    struct pair *p = pair_new(&(struct pair_options){
+        .a_connector = NOWHERE,
+        .a_more = "  " SPARE_DN ": {stack: ou=Site/cn=Configuration/cn=Servers/cn=S/cn=TCP,"
+                  " remote-mta-name: PARIS, remote-hosts: 10.0.0.2, " ORDERED ","
+                  " address-spaces: [{space: C=FR, cost: 50}]}\n"});
+
+    sim_host_down(sim_host(p->net, "10.0.0.9"), is_silent);
+    return p;
+}
+
+/* The length of the next content that the site has received; *at goes on through its events. */
+static size_t next_received(const char **at)
+{
+    static const char field[] = "\"content-length\":";
+    char number[16];
+
+    snprintf(number, sizeof(number), "#%d ", EVENT_MESSAGE_RECEIVED);
+    *at = strstr(strstr(*at, number), field) + strlen(field);
+    return strtoul(*at, NULL, 10);
+}
+
+static void it_causes_a_call_at_once_and_goes_before_other_urgent_mail(void **state)
+{
+    struct pair *p = pair_of(ORDERED, "");
+    const int64_t first_ms = mta_wall(p->a.mta);
+
+    (void)state;
+    sim_host_refuse(p->b.io, true);
+    site_send(&p->a, &(struct parcel){.octets = 100, .priority = MTS_URGENT});
+    pair_advance(p, OUTAGE);
+    sim_host_refuse(p->b.io, false);
+    sim_distance(p->net, 10);
+    send_distress(&p->a);
+    pair_settle(p);
+    assert_int_equal(mta_queue_oldest(mta_find_queue(p->a.mta, p->a.connector)), first_ms);
+    pair_advance(p, SECOND / 4);
+    assert_int_equal(site_messages(&p->b), 2);
+    assert_int_equal(next_received(&(const char *){p->b.events}), distress_parcel().content.len);
+    pair_free(&p);
+}
+
+static void its_calls_are_paced_uncounted_and_quiet_and_outlast_a_restart(void **state)
+{
+    struct pair *p = pair_of("open-interval: 600, max-open-retries: 2", "");
+
+    (void)state;
+    sim_host_refuse(p->b.io, true);
+    send_distress(&p->a);
+    pair_advance(p, OUTAGE);
+    assert_in_range(sim_calls(p->net), 124, 127);
+    assert_int_equal(site_events(&p->a, EVENT_OPEN_FAILED), 1);
+    assert_int_equal(site_events(&p->a, EVENT_CONNECT_FAILED), 1);
+    site_restart(&p->a);
+    pair_advance(p, OUTAGE);
+    sim_host_refuse(p->b.io, false);
+    pair_advance(p, 2 * SECOND);
+    assert_int_equal(site_messages(&p->b), 1);
+    pair_free(&p);
+}
+
+static void a_call_that_hangs_does_not_hold_it_up(void **state)
+{
+    (void)state;
+    for (int64_t outage = SECOND; outage < 100 * SECOND; outage += 7 * SECOND) {
+        struct pair *p = pair_of(ORDERED, "");
+
+        sim_host_down(p->b.io, true);
+        send_distress(&p->a);
+        pair_advance(p, outage);
+        assert_in_range(site_associations(&p->a), 1, 2);
+        sim_host_down(p->b.io, false);
+        pair_advance(p, 2 * SECOND);
+        assert_int_equal(site_messages(&p->b), 1);
+        pair_free(&p);
+    }
+}
+
+static void a_silent_address_or_route_is_passed(void **state)
+{
+    struct pair *pairs[] = {pair_of("remote-hosts: [10.0.0.9, 10.0.0.2]", ""),
+                            pair_with_spare(true)};
+
+    (void)state;
+    sim_host_down(sim_host(pairs[0]->net, "10.0.0.9"), true);
+    for (int i = 0; i < 2; i++) {
+        send_distress(&pairs[i]->a);
+        pair_advance(pairs[i], 3 * SECOND);
+        assert_int_equal(site_messages(&pairs[i]->b), 1);
+        pair_free(&pairs[i]);
+    }
+}
+
+static void a_very_slow_line_still_carries_it_once(void **state)
+{
+    struct pair *p = pair_of(ORDERED, "");
+
+    (void)state;
+    sim_distance(p->net, 2 * SECOND);
+    for (size_t n = 1; n <= 2; n++) {
+        send_distress(&p->a);
+        pair_advance(p, 40 * SECOND);
+        assert_int_equal(site_messages(&p->b), n);
+        assert_int_equal(site_queued(&p->a), 0);
+    }
+    pair_free(&p);
+}
+
+static void an_alternate_is_called_while_it_waits_for_its_own_retry(void **state)
+{
+    (void)state;
+    for (int is_silent = 0; is_silent < 2; is_silent++) {
+        struct pair *p = pair_with_spare(is_silent);
+
+        sim_host_refuse(p->b.io, true);
+        site_send(&p->a, &routine);
+        pair_advance(p, OUTAGE);
+        send_distress(&p->a);
+        pair_advance(p, OUTAGE / 2);
+        assert_int_equal(site_queued(&p->a), 1);
+        sim_host_refuse(p->b.io, false);
+        pair_advance(p, 3 * SECOND);
+        assert_int_equal(site_messages(&p->b), 2);
+        pair_free(&p);
+    }
+}
+
+static void a_closed_connector_makes_no_call(void **state)
+{
+    struct pair *p = pair_of("schedule: never", "");
+
+    (void)state;
+    send_distress(&p->a);
+    pair_advance(p, OUTAGE);
+    assert_int_equal(sim_calls(p->net), 0);
+    pair_free(&p);
+}
+
+static void the_home_of_a_queue_calls_for_other_nodes(void **state)
+{
+    struct trio *t = trio_of(ORDERED, CALLS("10.0.1.1"));
+
+    (void)state;
+    for (size_t round = 0; round < 2; round++) {
+        sim_host_refuse(t->paris.io, true);
+        sim_break(t->node[0].io, t->paris.io, false);
+        site_send(&t->node[0], &routine);
+        trio_advance(t, 33 * SECOND);
+        sim_host_refuse(t->paris.io, false);
+        if (round)
+            mta_diversion_need(t->node[1].mta, trio_queue(t, 1));
+        else
+            send_distress(&t->node[1]);
+        trio_advance(t, 2 * SECOND);
+        assert_int_equal(site_messages(&t->paris), 2 + round);
+    }
+    trio_free(&t);
+}
+
+/* Each message is longer than the one before. New ones keep coming while the backlog moves. */
+static void new_mail_does_not_overtake_a_backlog_that_is_rerouted(void **state)
+{
+    enum { BACKLOG = 600, ALL = 700 };
+    struct pair *p = pair_with_spare(true);
+    const char *at;
+    size_t n = 0;
+
+    (void)state;
+    while (n < BACKLOG)
+        site_send(&p->a, &(struct parcel){.octets = 100 + n++});
+    pair_settle(p);
+    while (!mta_find_queue(p->a.mta, p->a.connector)->open_retry) {
+        if (!sim_step(p->net))
+            sim_set_time(p->net, sim_next(p->net));
+    }
+    while (n < ALL) {
+        site_send(&p->a, &(struct parcel){.octets = 100 + n++});
+        sim_step(p->net);
+    }
+    pair_advance(p, LIMIT);
+    assert_int_equal(site_messages(&p->b), ALL);
+    for (n = 0, at = p->b.events; n < ALL; n++)
+        assert_int_equal(next_received(&at), 100 + n);
+    pair_free(&p);
+}
+
+/* Both routes have failed, and the backlog is with the one whose next call is far away. */
+static void nor_one_that_waits_when_the_alternate_returns(void **state)
+{
+    struct pair *p = pair_with_spare(false);
+    const char *at;
+
+    (void)state;
+    site_change(&p->a, "{\"open-interval\": 600}");
+    sim_host_refuse(p->b.io, true);
+    for (size_t n = 0; n < 20; n++) {
+        sim_host_refuse(p->b.io, n < 10);
+        site_send(&p->a, &(struct parcel){.octets = 100 + n});
+        pair_advance(p, SECOND);
+    }
+    assert_int_equal(site_messages(&p->b), 20);
+    at = p->b.events;
+    for (size_t n = 0; n < 20; n++)
+        assert_int_equal(next_received(&at), 100 + n);
+    pair_free(&p);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(it_causes_a_call_at_once_and_goes_before_other_urgent_mail),
+        cmocka_unit_test(its_calls_are_paced_uncounted_and_quiet_and_outlast_a_restart),
+        cmocka_unit_test(a_call_that_hangs_does_not_hold_it_up),
+        cmocka_unit_test(a_silent_address_or_route_is_passed),
+        cmocka_unit_test(a_very_slow_line_still_carries_it_once),
+        cmocka_unit_test(an_alternate_is_called_while_it_waits_for_its_own_retry),
+        cmocka_unit_test(a_closed_connector_makes_no_call),
+        cmocka_unit_test(the_home_of_a_queue_calls_for_other_nodes),
+        cmocka_unit_test(new_mail_does_not_overtake_a_backlog_that_is_rerouted),
+        cmocka_unit_test(nor_one_that_waits_when_the_alternate_returns),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
