@@ -227,6 +227,13 @@ OF_USERS_IN_CLUSTERS = {
 }
 # By the hardship (x400sim --with) that shows them.
 OF_HARDSHIPS = {
+    'keep-order': {
+        'a broken transfer loses its place': [
+            ('src/mta/send/outbound.c', 'if (f->keeps_place)', 'if (f->keeps_place && f->refused)')],
+        'letters of one priority go side by side': [
+            ('src/connector/x400/transfer/short_messages_first.c', 'sent->rank <= item->rank',
+             'sent->rank < item->rank')],
+    },
     'lodgers': {
         'a new mailbox shows the mail of its namesake': [
             ('src/management/storage/removed_mailboxes.c', 'store_rename_mailbox(txn, slice_str(dn),',

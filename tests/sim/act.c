@@ -171,7 +171,7 @@ const struct sim_kind sim_kinds[] = {
      NULL},
     {"link",
      {"a", "b", "mode", "back", "twa", "cost", "window", "checkpoint", "associations", "urgent",
-      "threshold", "times"},
+      "threshold", "times", "ordered"},
      NULL,
      "two connectors, one at each end",
      NULL},

@@ -369,6 +369,25 @@ static void make_users(struct making *m)
         add_exchange(m, node);
 }
 
+/* ---- keep-order ------------------------------------------------------------------------------ */
+
+static void make_order(struct making *m)
+{
+    const int node = any_node(m), priority = between(m, NORMAL, URGENT);
+    const int other = sim_site_nodes(m->plan) > 1 ? another_node(m, node) : node;
+    int64_t at = any_time(m);
+
+    for (size_t i = 0; i < m->plan->count; i++) {
+        if (m->plan->entry[i].kind == sim_kind_find("link"))
+            *sim_arg(&m->plan->entry[i], "ordered") = 1;
+    }
+    for (int n = between(m, 6, 15); n; n--, at += between(m, 1, 500)) {
+        *sim_arg(add_letter(m, at, node, other * 100), "priority") = priority;
+        if (sim_rng_percent(&m->rng, 20) && sim_is_chosen(m->choice, "break"))
+            *sim_arg(sim_plan_add(m->plan, at, "cut"), "octets") = between(m, 1, 2 * KIB);
+    }
+}
+
 /* ---- all of them ----------------------------------------------------------------------------- */
 
 /* New rows go to the end, because the place of a row is its stream of random numbers. */
@@ -390,6 +409,7 @@ static const struct hardship {
     {"redirection", 3, "robot", NULL, make_redirection, "a robot redirects back, without the mark"},
     {"users", 8, NULL, make_users, NULL, "terminals submit and take mail over P3 and P7"},
     {"bad-minutes", 8, "robot", NULL, make_bad_minutes, "a healthy robot fails for a while"},
+    {"keep-order", 5, NULL, make_order, NULL, "links keep the order of a series of letters"},
 };
 enum { HARDSHIPS = sizeof(hardships) / sizeof(hardships[0]) };
 

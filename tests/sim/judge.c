@@ -514,4 +514,5 @@ void sim_ledger_judge(struct sim_world *w)
         judge_passages(w, &w->ledger.passed[i]);
     for (size_t i = 0; i < w->ledger.count; i++)
         judge_letter(w, w->ledger.letter[i]);
+    sim_ledger_judge_order(w);
 }

@@ -100,4 +100,6 @@ size_t sim_ledger_collect_from(struct sim_world *world, struct sim_node *node, i
                                const char *mailbox);
 /* Holds all of it against what was promised. */
 void sim_ledger_judge(struct sim_world *world);
+/* The part of that which is about links with keep-order. */
+void sim_ledger_judge_order(struct sim_world *world);
 void sim_ledger_free(struct sim_ledger *ledger);

@@ -322,6 +322,8 @@ static void put_connector(const struct sim_plan *plan, int node, int peer, struc
     }
     buf_text(out, ",\n");
     put_protocol(plan, link, mode, out);
+    if (sim_get(link, "ordered"))
+        buf_text(out, "    keep-order: true,\n");
     put_calls(plan, node, peer, out);
     buf_text(out, sim_pki_connector(plan, node, peer));
     if (sim_pki_is_strong(plan, node, peer))
