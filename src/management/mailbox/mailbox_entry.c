@@ -3,6 +3,8 @@
  * receipt, marks it as read or unread, and deletes it. Marking and deleting may also cause an
  * automatic receipt (mta/ decides that). */
 #include "base/error.h"
+#include "base/limits.h"
+#include "conf/directory/index/aftn.h"
 #include "management/common/handlers.h"
 #include "management/common/task.h"
 #include "management/mailbox/dead_letters.h"
@@ -56,6 +58,21 @@ static void report_damage(const struct lookup *q)
         mta_damage_found(control_mta(q->c), q->object_id, "its envelope is not shown");
 }
 
+static void show_letters(const struct lookup *q, json_t *out)
+{
+    const struct amhs_tables *tables = conf_aftn_tables_now(mta_directory(control_mta(q->c)));
+    struct amhs_mapped mapped;
+    struct or_name name;
+    struct arena arena;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    if (tables &&
+        !or_name_parse(slice_str(x4_json_text_or(out, "originator", "")), &arena, &name, NULL) &&
+        !amhs_to_letters(tables, &name.address, &mapped))
+        json_object_set_new(out, "originator-letters", json_string(mapped.letters));
+    arena_free(&arena);
+}
+
 static void show_entry(struct lookup *q)
 {
     const int64_t recipient = store_delivery_recipient(q->entry.envelope);
@@ -64,6 +81,7 @@ static void show_entry(struct lookup *q)
     report_damage(q);
     control_entry_put_times(out, &q->entry);
     show_receipt(q, out);
+    show_letters(q, out);
     control_entry_hide_results(out, control_is_dead_letter_mailbox(q->c, q->dn));
     if (recipient != STORE_NO_RECIPIENT)
         hide_others(out, recipient);

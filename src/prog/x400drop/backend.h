@@ -53,6 +53,8 @@ struct backend {
 };
 
 extern const struct backend local_backend, remote_backend;
+/* Asks x400d for the O/R address of eight letters. It is NULL if they have none. */
+int local_map(struct drop *d, const char *letters, json_t **address);
 
 /* Makes the error, if it is one and the first, and drop.why those of the entry. */
 void fetch_note(struct drop *d, struct fetch *f, int error);

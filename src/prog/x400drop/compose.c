@@ -4,7 +4,7 @@
 
 #include "ipm/open/interchange.h"
 #include "ipm/write/verbatim_text.h"
-#include "ua/form.h"
+#include "prog/x400drop/ats.h"
 
 /* A reader removes escape sequences and shifts from a text. X4_EUNSUPP: it would take some of the
  * file's own octets for such. Only an interchange that declares them (UNOX) may have its own. */
@@ -59,7 +59,7 @@ static json_t *form_of(const json_t *submission)
 {
     const json_t *own = json_object_get(submission, "own");
 
-    return json_pack("{s:[s], s:s*, s:s, s:s, s:b, s:{s:s, s:b}}", "to",
+    return json_pack("{s:[s*], s:s*, s:s, s:s, s:b, s:{s:s, s:b}}", "to",
                      x4_json_text(submission, "to"), "subject", x4_json_text(submission, "subject"),
                      "report", x4_json_text(own, "report"), "priority",
                      x4_json_text(own, "priority"), "receipt", x4_json_flag(own, "receipt"),
@@ -73,11 +73,13 @@ int compose_submission(struct drop *d, const json_t *submission, const struct ip
     struct ua_form form = {form_of(submission), .originator = x4_json_text(submission, "from"),
                            .identifier = x4_json_text(submission, "id"), .arena = &d->scratch};
     struct ipm_source text, content = {.len = 0};
-    int error = put_body(&form, submission, file, &text);
+    const bool is_ats = x4_json_text_is(submission, "send-as", "ats");
+    int error = is_ats ? ats_file_compose(d, submission, file, &form)
+                       : put_body(&form, submission, file, &text);
     json_t *envelope = ua_form_envelope(&form, 0);
 
     if (!error)
-        error = form.json && ua_form_prepare(&form)
+        error = form.json && (is_ats || ua_form_prepare(&form))
                     ? ua_form_content(&form, 0, envelope, &d->scratch, &content)
                     : X4_ENOMEM;
     if (!error && form.parts->kind == IPM_PART_OTHER)
@@ -85,6 +87,9 @@ int compose_submission(struct drop *d, const json_t *submission, const struct ip
     letter->envelope = envelope;
     letter->content = content;
     json_decref(form.json);
+    if (error == X4_EINVAL && *form.why)
+        return drop_fail(d, error, "%s: %s", form.field ? form.field : "as an ATS message",
+                         form.why);
     if (error == X4_EUNSUPP)
         return drop_fail(
             d, X4_EINVAL,

@@ -26,7 +26,6 @@
 
 enum {
     DROP_WHY_SIZE = 700,
-    DROP_TURN_MS = 2000,  /* for which one partner, or the mailbox, may keep the others waiting */
     DROP_RETRY_MS = 5000, /* the pause after a failure */
     DROP_LARGE = 4 * MIB,
     DROP_ARENA_MAX = 256 * MIB,
@@ -72,6 +71,10 @@ struct drop {
     struct conf_object settings;
     struct partner *partners; /* The last one stands for unknown senders. */
     size_t partner_count;
+    struct partner *station; /* the only partner, if it has ATS messages (ats.h); else NULL */
+    const char *letters;     /* of the station */
+    int turn_ms;     /* for which one partner, or the mailbox, may keep the others waiting */
+    int pause_ms;    /* of either after a failure */
     json_t *edi_ids; /* the index of a partner under each of its edi-ids; NULL: nobody has any. */
     struct arena lasting;
     struct arena scratch; /* is emptied before each file and each entry */
@@ -103,6 +106,8 @@ struct drop {
     struct {
         int64_t after;    /* the last entry that has been dealt with or passed over */
         int64_t retry_ms; /* when those that were passed over are due again; 0: there are none */
+        int64_t searched; /* Up to this entry, distress has been taken. */
+        bool is_held[2];  /* A station's normal, or non-urgent, message was passed over. */
         bool has_failed, is_at_end;
     } reading;
     struct {

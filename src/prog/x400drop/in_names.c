@@ -75,7 +75,9 @@ int in_name_choose(struct drop *d, const struct partner *partner, const struct a
     static const enum edi_field of_header[] = {EDI_TYPE, EDI_SENDER, EDI_RECIPIENT, EDI_REFERENCE};
     const char *key = arrival->key.text, *marker = conf_str(&d->settings, "in-marker");
     const char *own = partner->address_count ? conf_str(&partner->settings, "in-name") : NULL;
-    const char *pattern = own ? own : conf_str(&d->settings, "in-name");
+    const char *pattern = own                     ? own
+                          : arrival->ats.priority ? "{counter}.{name}"
+                                                  : conf_str(&d->settings, "in-name");
     struct path values[WRONG] = {[ID] = path_of("%s-%03zu", key, part.number),
                                  [DATE] = path_of("%.8s", key),
                                  [TIME] = path_of("%.6s", key + strlen("20301224T")),

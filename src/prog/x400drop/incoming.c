@@ -74,6 +74,9 @@ static int take_content(struct drop *d, struct arrival *a)
     if (x4_json_text_is(a->entry, "kind", "message") &&
         (!x4_json_text(a->entry, "content-type-text") || arrival_is_edi(a)))
         error = ipm_open(&a->content, &d->scratch, &a->opened);
+    if (!error && d->station && x4_json_text(a->entry, "originator-letters") &&
+        !x4_json_flag(a->entry, "originator-borrowed"))
+        error = ats_read(&a->opened, &d->scratch, &a->ats);
     if (error == X4_EIO || (error == X4_ENOMEM && !d->scratch.full))
         return drop_fail(d, error, "%s", x4_strerror(error));
     if (error || (arrival_is_edi(a) && !a->opened.edi)) {
@@ -89,12 +92,22 @@ static struct path folder_of(const json_t *listed)
     return path_of(ARRIVED "/%s", key_of(listed).text);
 }
 
+/* A station's messages wait for an earlier one of their priority. NULL: this entry does not. */
+static bool *hold_of(struct drop *d, const json_t *listed)
+{
+    if (!d->station || !x4_json_text_is(listed, "kind", "message") ||
+        x4_json_text_is(listed, "priority", "urgent"))
+        return NULL;
+    return &d->reading.is_held[x4_json_text_is(listed, "priority", "non-urgent")];
+}
+
 /* The content goes into a file without a name, which takes no room once it is closed. */
 static void begin_fetch(struct drop *d, json_t *listed, struct fetch *f)
 {
     const struct path path = {WORK "/content"};
     struct stat about;
-    int error = file_stat(d, folder_of(listed), &about);
+    const bool *is_held = hold_of(d, listed);
+    int error = is_held && *is_held ? X4_EAGAIN : file_stat(d, folder_of(listed), &about);
 
     *f = (struct fetch){json_incref(listed), .fd = -1};
     if (error == X4_ENOTFOUND) {
@@ -195,7 +208,7 @@ static int finish_orphan(struct drop *d, int folder, const char *key, void *ctx)
 /* An entry that fails must not hold up the others, so it is passed over until the next pass. */
 static void pass_over(struct drop *d, int error)
 {
-    d->reading.retry_ms = d->reading.retry_ms ? d->reading.retry_ms : clock_ms() + DROP_RETRY_MS;
+    d->reading.retry_ms = d->reading.retry_ms ? d->reading.retry_ms : clock_ms() + d->pause_ms;
     if (error != X4_EAGAIN && !d->reading.has_failed) {
         fault_set(d, &d->unread, true);
         flow_failed(&d->out, clock_wall_ms(), d->unread.told);
@@ -281,7 +294,10 @@ static void take_batch(struct drop *d, struct fetch *all, size_t count)
     comes_again = !d->is_admitted && last > d->broken_entry;
     for (struct fetch *f = all; f < all + count; f++) {
         const int error = f->error ? failure_of(d, f) : folder_remove(d, folder_of(f->listed));
+        bool *is_held = hold_of(d, f->listed);
 
+        if (is_held && f->error && f->error != X4_EDAMAGED && !comes_again)
+            *is_held = true;
         if (error && comes_again)
             fault_set(d, &d->unread, true);
         else if (error)
@@ -297,9 +313,30 @@ static void take_batch(struct drop *d, struct fetch *all, size_t count)
         d->reading.after = last;
 }
 
+/* Distress is taken first, however far back in the mailbox it lies. */
+static void take_distress(struct drop *d)
+{
+    const int64_t after = d->reading.after;
+    int64_t at = d->reading.searched;
+    json_t *page, *listed;
+    struct fetch f;
+
+    for (bool has_more = true; has_more && !d->backend->list(d, at, &page, &has_more);) {
+        for (size_t i = 0; d->is_admitted && (listed = json_array_get(page, i)); i++) {
+            at = x4_json_int(listed, "entry");
+            if (x4_json_text_is(listed, "priority", "urgent"))
+                take_batch(d, &f, begin_batch(d, page, i, &f));
+        }
+        has_more &= d->is_admitted;
+        json_decref(page);
+    }
+    d->reading.after = after;
+    d->reading.searched = d->is_admitted && !d->reading.has_failed ? at : 0;
+}
+
 void incoming_turn(struct drop *d)
 {
-    const int64_t until_ms = clock_ms() + DROP_TURN_MS;
+    const int64_t until_ms = clock_ms() + d->turn_ms;
     bool has_more;
     size_t done = 0;
     json_t *page;
@@ -309,6 +346,8 @@ void incoming_turn(struct drop *d)
         return;
     if (d->reading.is_at_end && clock_ms() >= d->reading.retry_ms)
         memset(&d->reading, 0, sizeof(d->reading));
+    if (d->station)
+        take_distress(d);
     error = d->backend->list(d, d->reading.after, &page, &has_more);
     if (!error && !d->reading.after && !json_array_size(page))
         error = folder_each(d, path_of(ARRIVED), finish_orphan, NULL);

@@ -68,27 +68,35 @@ static int observe_as(struct drop *d, const char *name, int64_t valid_s)
     return call_finish(d, &call, &d->mailbox);
 }
 
+int local_map(struct drop *d, const char *letters, json_t **address)
+{
+    struct api_call *call = open_call(
+        d, (struct api_request){"GET", "/v1/aftn/map", .parameters = {{"address", letters}}});
+    json_t *answer;
+    const int error = call_finish(d, &call, &answer);
+
+    *address = json_incref(json_object_get(json_object_get(answer, "there"), "address"));
+    json_decref(answer);
+    return error;
+}
+
 /* The tables change every four weeks, so this is done anew with each observation. */
 static int map_letters(struct drop *d, struct partner *partner)
 {
     int error = X4_OK;
 
     for (size_t n = 0; !error && n < partner->address_count; n++) {
-        const char *letters = json_string_value(json_array_get(partner->typed, n)), *address;
-        struct api_call *call;
-        json_t *answer;
+        const char *letters = json_string_value(json_array_get(partner->typed, n));
+        json_t *address;
 
         if (!conf_is_aftn_address(letters))
             continue;
-        call = open_call(
-            d, (struct api_request){"GET", "/v1/aftn/map", .parameters = {{"address", letters}}});
-        error = call_finish(d, &call, &answer);
-        address = x4_json_text(json_object_get(answer, "there"), "address");
+        error = local_map(d, letters, &address);
         if (address)
-            error = partner_set_address(d, partner, n, address);
+            error = partner_set_address(d, partner, n, json_string_value(address));
         if (n == 0)
             partner->unmapped = address ? NULL : letters;
-        json_decref(answer);
+        json_decref(address);
     }
     return error;
 }

@@ -199,7 +199,9 @@ static int test(struct drop *d)
            x4_json_text_or(d->mailbox, "address", ""));
     for (const struct partner *p = d->partners; p->address_count; p++)
         printf("%s/%s/out goes as %s to %s\n", conf_str(&d->settings, "folders"), p->name,
-               conf_enum_name(&p->settings, "send-as"), conf_item(&p->settings, "addresses", 0));
+               conf_enum_name(&p->settings, "send-as"),
+               d->station ? "the addressees of each file"
+                          : conf_item(&p->settings, "addresses", 0));
     return X4_OK;
 }
 

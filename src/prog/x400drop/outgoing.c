@@ -4,6 +4,7 @@
  * an answer. A partner's next file is not touched before that, which keeps them in order.
  *
  * P7 has no such key. There a submission whose answer was lost waits for a report instead. */
+#include "prog/x400drop/ats.h"
 #include "prog/x400drop/compose.h"
 #include "prog/x400drop/lane.h"
 #include "prog/x400drop/pick.h"
@@ -173,10 +174,12 @@ static int take(struct drop *d, const struct partner *partner, const char *name,
                 const struct stat *about)
 {
     json_t *submission = submission_new(d, partner, name, about);
-    /* Where a doubt does no harm, beginning it here saves writing the record twice. */
-    int error =
-        d->backend->knows_repetitions ? begin_doubt(d, submission) : submission_save(d, submission);
+    int error = d->station ? ats_file_record(d, name, submission) : X4_OK;
 
+    /* Where a doubt does no harm, beginning it here saves writing the record twice. */
+    if (!error)
+        error = d->backend->knows_repetitions ? begin_doubt(d, submission)
+                                              : submission_save(d, submission);
     if (!error)
         error = file_move(d, path_of("%s/out/%s", partner->name, name),
                           submission_path(submission, TAKEN));
@@ -309,7 +312,7 @@ void outgoing_turn(struct drop *d, struct partner *partner)
     fault_set(d, &partner->stuck, error);
     if (error)
         flow_failed(&d->in, clock_wall_ms(), partner->stuck.told);
-    partner->retry_ms = error ? clock_ms() + DROP_RETRY_MS : 0;
+    partner->retry_ms = error ? clock_ms() + d->pause_ms : 0;
     error = folder_check_empty(d, path_of("%s/%s", partner->name, sends ? "failed" : "in"));
     for (size_t i = 0; !error && i < sizeof(for_a_person) / sizeof(*for_a_person); i++) {
         if (folder_check_empty(d, path_of("%s/%s", partner->name, for_a_person[i])) == X4_EEXIST)

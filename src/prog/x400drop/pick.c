@@ -7,6 +7,7 @@
 
 #include "base/words.h"
 #include "file/durable.h"
+#include "prog/x400drop/ats.h"
 #include "prog/x400drop/lane.h"
 
 #include <errno.h>
@@ -22,6 +23,8 @@ enum { WATCHED_MAX = 100000 }; /* Further files wait until some of these have go
 struct candidate {
     const char *name; /* a key of partner.watched */
     struct timespec modified;
+    enum ats_priority priority;
+    bool must_wait, is_new;
 };
 
 struct survey {
@@ -30,6 +33,7 @@ struct survey {
     pick_fn *take;
     json_t *watched; /* becomes partner.watched; see remember() */
     struct buf candidates;
+    unsigned held;         /* a bit for each ATS priority of which a file has stayed */
     bool is_scanning;      /* A large file has been read in part. */
     struct path complaint; /* about the first file that cannot be taken */
 };
@@ -156,6 +160,31 @@ static json_t *remember(struct survey *s, const char *name, const struct stat *a
     return json_object_set_new_nocheck(s->watched, name, seen) ? NULL : seen;
 }
 
+/* A station's file is a candidate even while it must wait, to keep its place. None goes when it is
+ * first seen, because that reading of the folder may have missed the one before it. A file without
+ * an ending is taken at last, to be refused. */
+static int watch_ats(struct drop *d, struct survey *s, const char *name, bool is_unmarked)
+{
+    json_t *seen = json_object_get(s->watched, name);
+    struct candidate c = {json_object_iter_key(json_object_iter_at(s->watched, name)),
+                          .is_new = !json_object_get(seen, "priority")};
+    const int error = c.is_new ? ats_file_glance(d, name, seen) : X4_OK;
+    const bool has_end = x4_json_flag(seen, "has-end");
+    const bool is_cut = !has_end && conf_enum(&s->partner->settings, "check");
+
+    if (error && error != X4_ENOTFOUND)
+        complain(s, name, "it cannot be read");
+    c.priority = (enum ats_priority)x4_json_int(seen, "priority");
+    c.must_wait = c.is_new || is_unmarked;
+    if (c.priority != ATS_SS || !has_end)
+        c.must_wait |= !has_rested(d, s, name, is_cut ? "settle-unseen" : "settle");
+    d->has_more |= c.is_new && has_end;
+    d->has_unsettled |= c.is_new && !error;
+    if (error != X4_EDENIED)
+        buf_append(&s->candidates, &c, sizeof(c));
+    return X4_OK;
+}
+
 /* Links are not sent, because they can lead to files that only x400drop may read. */
 static int watch(struct drop *d, int folder, const char *name, void *survey)
 {
@@ -176,6 +205,8 @@ static int watch(struct drop *d, int folder, const char *name, void *survey)
         objection = "its marker is missing";
     if (objection)
         complain_if_old(d, s, name, objection);
+    if (d->station && !objection_to_name(d, name) && S_ISREG(about.st_mode) && about.st_nlink == 1)
+        return watch_ats(d, s, name, objection != NULL);
     if (objection || !has_rested(d, s, name, "settle"))
         return X4_OK;
     if (!S_ISREG(about.st_mode)) {
@@ -198,8 +229,8 @@ static bool is_complete(struct drop *d, struct survey *s, const char *name, int 
 
     if (writers == SOME_WRITER)
         complain_if_old(d, s, name, "a program keeps it open for writing");
-    if (writers != WRITERS_UNSEEN)
-        return writers == NO_WRITER;
+    if (writers != WRITERS_UNSEEN || x4_json_flag(json_object_get(s->watched, name), "has-end"))
+        return writers != SOME_WRITER;
     if (!d->has_warned_of_unseen_writers)
         LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_WRITERS_UNSEEN,
                   EV_STR("partner", s->partner->name), EV_STR("file", name),
@@ -293,8 +324,8 @@ static int offer(struct drop *d, struct survey *s, const char *name)
                      fd == X4_EDENIED ? "x400drop may not read it" : strrchr(d->why, ':') + 2);
         return X4_OK;
     }
-    is_ready =
-        is_complete(d, s, name, fd) && !awaits_lane(d, s, fd) && passes_scan(d, s, name, fd, &scan);
+    is_ready = is_complete(d, s, name, fd) && !awaits_lane(d, s, fd) &&
+               (d->station || passes_scan(d, s, name, fd, &scan));
     /* Its writer may not have flushed it, and a repetition after a power failure needs all of it.
      */
     if (is_ready && (!durable_flush(fd) || fstat(fd, &about))) {
@@ -308,10 +339,25 @@ static int offer(struct drop *d, struct survey *s, const char *name)
     return hand_over(d, s, name, &about, &scan);
 }
 
+/* An ATS message that stays holds back the later ones of its priority, or of any if it shows none
+ * yet. Distress is held only until the next round. */
+static int offer_in_order(struct drop *d, struct survey *s, const struct candidate *c)
+{
+    const int error = c->must_wait || s->held & 1u << c->priority ? X4_OK : offer(d, s, c->name);
+
+    if (d->station && json_object_size(json_object_get(s->watched, c->name)) &&
+        (c->priority != ATS_SS || c->is_new))
+        s->held |= c->priority ? 1u << c->priority : ~0u;
+    return error;
+}
+
+/* A station's candidates have no times, so their names decide. */
 static int oldest_first(const void *x, const void *y)
 {
     const struct candidate *a = x, *b = y;
 
+    if ((a->priority == ATS_SS) != (b->priority == ATS_SS))
+        return a->priority == ATS_SS ? -1 : 1;
     if (a->modified.tv_sec != b->modified.tv_sec)
         return a->modified.tv_sec < b->modified.tv_sec ? -1 : 1;
     if (a->modified.tv_nsec != b->modified.tv_nsec)
@@ -336,9 +382,9 @@ int pick_files(struct drop *d, struct partner *partner, pick_fn *take)
     count = s.candidates.len / sizeof(*candidates);
     if (count)
         qsort(candidates, count, sizeof(*candidates), oldest_first);
-    until_ms = clock_ms() + DROP_TURN_MS;
+    until_ms = clock_ms() + d->turn_ms;
     while (!error && done < count && clock_ms() < until_ms)
-        error = offer(d, &s, candidates[done++].name);
+        error = offer_in_order(d, &s, &candidates[done++]);
     buf_free(&s.candidates);
     if (error)
         return error;

@@ -14,9 +14,9 @@
         .name = (key), .type = CONF_ENUM, .values = (words), .def = "\"" preset "\"", .unit = ""   \
     }
 
-enum { PARTNERS_MAX = 10000, PARTNER_NAME_MAX = 64 };
+enum { PARTNERS_MAX = 10000, PARTNER_NAME_MAX = 64, TURN_MS = 2000, STATION_TURN_MS = 500 };
 
-static const char *const forms[] = {"text", "ia5", "file", "binary", "x435", NULL};
+static const char *const forms[] = {"text", "ia5", "file", "binary", "x435", "ats", NULL};
 static const char *const reports[] = {"delivery", "non-delivery", NULL};
 static const char *const checks[] = {"none", "end", "edi", "counts", NULL};
 static const char *const priorities[] = {"normal", "urgent", "non-urgent", NULL};
@@ -148,6 +148,9 @@ int partner_set_address(struct drop *d, struct partner *partner, size_t n, const
 
 int partner_check_address(struct drop *d, const struct partner *partner)
 {
+    if (partner == d->station && !partner->unmapped &&
+        partner_at(d, x4_json_text(d->mailbox, "address")) != partner)
+        return drop_fail(d, X4_ECONFIG, "%s is not the first address of the mailbox", d->letters);
     return partner->unmapped
                ? drop_fail(d, X4_ECONFIG,
                            "the address of %s cannot be mapped; see x400ctl aftn map %s",
@@ -211,6 +214,15 @@ static void read_partner(struct drop *d, struct conf_spot spot, const char *name
     partner->name = arena_str(&d->lasting, slice_str(name));
     if (!d->provider.settings.json)
         stand_in_for_letters(partner, value);
+    if (x4_json_text_is(value, "send-as", "ats")) {
+        d->station = partner;
+        d->letters = json_string_value(json_array_get(partner->typed, 0));
+        if (d->provider.settings.json)
+            conf_error_add(&spot, "send-as: ats needs x400d; a provider cannot map eight letters");
+        else if (json_array_size(partner->typed) != 1 || !conf_is_aftn_address(d->letters))
+            conf_error_add(&spot,
+                           "with send-as: ats, addresses is the mailbox's own eight letters");
+    }
     partner->settings = conf_read_mapping(spot, &partner_class, value);
     if (!partner->name || strlen(name) > PARTNER_NAME_MAX ||
         strcmp(plain_name(name).text, name) != 0)
@@ -271,6 +283,10 @@ static int read_document(struct drop *d, const struct conf_document *document,
     {
         read_partner(d, conf_at_key(spot, name), name, value);
     }
+    if (d->station && count > 1)
+        conf_error_add(&spot, "one with send-as: ats must be alone, so that none delays distress");
+    d->turn_ms = d->station ? STATION_TURN_MS : TURN_MS;
+    d->pause_ms = d->station ? 0 : DROP_RETRY_MS;
     d->partners[d->partner_count++].name = UNKNOWN;
     return errors->count ? X4_ECONFIG : X4_OK;
 }

@@ -104,6 +104,65 @@ void submission_advance(json_t *submission, enum submission_state state, const c
     advance_at(submission, state, reason, clock_wall_ms());
 }
 
+/* ---- the addressees of an ATS message -------------------------------------------------------- */
+
+static bool is_same_address(struct drop *d, const char *one, const char *other)
+{
+    struct or_name a, b;
+
+    return !or_name_parse(slice_str(one), &d->scratch, &a, NULL) &&
+           !or_name_parse(slice_str(other), &d->scratch, &b, NULL) &&
+           or_address_equal(&a.address, &b.address);
+}
+
+/* Finds the row of an address. Another one, such as that of a list's member, gets a new row. A
+ * row has the members of a record, and a record without rows stands for its only recipient. */
+static json_t *addressee_at(struct drop *d, json_t *submission, const char *address)
+{
+    json_t *all = json_object_get(submission, "addressees"), *row;
+    const char *letters;
+
+    if (!all)
+        return submission;
+    if (submission_state(submission) < SUBMISSION_SENT)
+        submission_advance(submission, SUBMISSION_SENT, NULL);
+    json_object_foreach(all, letters, row)
+    {
+        if (is_same_address(d, member(row, "address"), address))
+            return row;
+    }
+    if (json_object_size(all) < RECIPIENTS_NAMED)
+        json_object_set_new(all, address, json_pack("{s:s}", "address", address));
+    return json_object_get(all, address);
+}
+
+/* The whole is as far as its last addressee. Its file comes back only if nobody has got it. */
+static void sum_up(json_t *submission)
+{
+    json_t *all = json_object_get(submission, "addressees"), *row;
+    enum submission_state state = SUBMISSION_READ;
+    const char *letters, *reason = NULL;
+    size_t failed = 0;
+    bool has_failed_member = false;
+
+    json_object_foreach(all, letters, row)
+    {
+        if (submission_state(row) == SUBMISSION_WAITING)
+            submission_advance(row, SUBMISSION_SENT, NULL);
+        state = submission_state(row) < state ? submission_state(row) : state;
+        failed += submission_state(row) == SUBMISSION_NOT_DELIVERED;
+        has_failed_member |= submission_state(row) == SUBMISSION_MEMBER_FAILED;
+        reason = x4_json_text_or(row, "reason", reason);
+    }
+    if (has_failed_member || (failed && failed < json_object_size(all)))
+        state = SUBMISSION_MEMBER_FAILED;
+    json_object_set_new(submission, "state", json_string(states[state].name));
+    json_object_set_new(submission, "reason", json_string(reason));
+    json_object_update_missing_new(
+        json_object_get(submission, "times"),
+        json_pack("{s:o}", states[state].name, time_json(clock_wall_ms())));
+}
+
 /* ---- settling -------------------------------------------------------------------------------- */
 
 int submission_save(struct drop *d, const json_t *submission)
@@ -220,11 +279,24 @@ static void log_state(struct drop *d, const json_t *submission)
                   EV_STR("mts-id", member(submission, "mts-id")));
 }
 
+/* A failure that puts no file into "failed" needs a person all the same. The warning is not put
+ * there, because people move all of that folder to "out". */
+static int leave_warning(struct drop *d, json_t *submission)
+{
+    const int error = folder_make(d, path_of("%s/" WARNINGS, member(submission, "partner")), 0770);
+
+    return error ? error : write_status(d, submission, WARNINGS);
+}
+
 int submission_settle(struct drop *d, json_t *submission)
 {
     const enum submission_state state = submission_state(submission);
-    int error = submission_save(d, submission);
+    const bool has_addressees = json_object_get(submission, "addressees") != NULL;
+    int error;
 
+    if (has_addressees && state >= SUBMISSION_SENT)
+        sum_up(submission);
+    error = submission_save(d, submission);
     if (!error) /* The partner may have been removed since, along with its folders. */
         error = folders_make_for(d, member(submission, "partner"), true);
     if (!error)
@@ -233,6 +305,8 @@ int submission_settle(struct drop *d, json_t *submission)
         error = place_file(d, submission);
     if (!error)
         error = write_status(d, submission, "status");
+    if (!error && has_addressees && submission_state(submission) == SUBMISSION_MEMBER_FAILED)
+        error = leave_warning(d, submission);
     if (error || state == SUBMISSION_WAITING)
         return error;
     log_state(d, submission);
@@ -298,15 +372,6 @@ static void apply_result(json_t *submission, const json_t *report, const json_t 
     json_object_set(submission, "supplementary", json_object_get(result, "supplementary"));
 }
 
-/* A failure that puts no file into "failed" needs a person all the same. The warning is not put
- * there, because people move all of that folder to "out". */
-static int leave_warning(struct drop *d, json_t *submission)
-{
-    const int error = folder_make(d, path_of("%s/" WARNINGS, member(submission, "partner")), 0770);
-
-    return error ? error : write_status(d, submission, WARNINGS);
-}
-
 int submission_take_report(struct drop *d, const json_t *entry, bool *is_ours)
 {
     const json_t *results = json_object_get(entry, "results");
@@ -320,8 +385,11 @@ int submission_take_report(struct drop *d, const json_t *entry, bool *is_ours)
     if (!*member(submission, "mts-id"))
         json_object_set(submission, "mts-id", json_object_get(entry, "subject-mts-id"));
     for (size_t i = 0; i < json_array_size(results); i++) {
-        apply_result(submission, entry, json_array_get(results, i));
-        has_failure |= !x4_json_flag(json_array_get(results, i), "delivered");
+        const json_t *result = json_array_get(results, i);
+        const char *address = x4_json_text_or(result, "intended", member(result, "address"));
+
+        apply_result(addressee_at(d, submission, address), entry, result);
+        has_failure |= !x4_json_flag(result, "delivered");
     }
     error = submission_settle(d, submission);
     if (!error && has_failure && !*member(submission, "failed-file"))
@@ -336,7 +404,7 @@ int submission_take_notification(struct drop *d, const json_t *entry,
     const int64_t ms = x4_json_int(entry, "delivered-ms");
     const struct ipm_ipn *ipn = content->ipn;
     const char *reason = content->edi ? edim_fact(content->edi, "reason") : NULL;
-    json_t *submission = NULL;
+    json_t *submission = NULL, *who;
     int error = X4_OK;
 
     if (ipn->choice.which != IPM_NOTIFY_OTHER)
@@ -351,10 +419,11 @@ int submission_take_notification(struct drop *d, const json_t *entry,
         return X4_OK;
     }
     json_object_set_new(submission, "edi", ua_edi_json(content->edi));
+    who = addressee_at(d, submission, member(entry, "originator"));
     if (ipn->choice.which == IPM_NOTIFY_RECEIPT)
-        advance_at(submission, SUBMISSION_READ, NULL, ms);
+        advance_at(who, SUBMISSION_READ, NULL, ms);
     else
-        advance_at(submission, SUBMISSION_NOT_READ,
+        advance_at(who, SUBMISSION_NOT_READ,
                    reason                           ? reason
                    : ipn->choice.non_receipt.reason ? "the recipient has forwarded it automatically"
                                                     : "the recipient has discarded it",

@@ -5,6 +5,7 @@
 
 #include "ipm/open/interchange.h"
 #include "ipm/show/extract.h"
+#include "prog/x400drop/ats.h"
 #include "prog/x400drop/in_names.h"
 #include "ua/envelope_json.h"
 #include "ua/json_text.h"
@@ -84,9 +85,13 @@ static const char *refusal_of(const struct arrival *a)
 
 static int find_pieces(struct drop *d, const struct arrival *a, struct pieces *all)
 {
-    const int error = add_body(all, &a->opened, 0, &d->scratch);
+    int error = add_body(all, &a->opened, 0, &d->scratch);
     struct piece whole = {a->content, "content.bin", "content"};
 
+    if (!error && a->ats.priority && all->count && a->opened.parts->about.kind == IPM_PART_TEXT) {
+        all->items->name = ats_priorities[a->ats.priority].indicator;
+        error = ats_file_frame(d, a, &all->items->octets);
+    }
     if (error == X4_EIO || (error == X4_ENOMEM && !d->scratch.full))
         return drop_fail(d, error, "%s", x4_strerror(error));
     if (!error && all->count && !refusal_of(a))
@@ -128,15 +133,20 @@ static json_t *describe(const struct arrival *a, const char *partner, const stru
     for (size_t k = 0; k < sizeof(copied) / sizeof(*copied); k++)
         json_object_set(about, copied[k], json_object_get(a->entry, copied[k]));
     json_object_set_new(about, "edi", ua_edi_json(a->opened.edi));
+    json_object_set_new(about, "ats", ua_ats_json(&a->ats));
+    json_object_set(json_object_get(about, "ats"), "originator",
+                    json_object_get(a->entry, "originator-letters"));
     return about;
 }
 
 int unpack(struct drop *d, const struct arrival *arrival)
 {
-    const bool is_believed = is_message(arrival) && !refusal_of(arrival) &&
+    const bool is_believed = !d->station && is_message(arrival) && !refusal_of(arrival) &&
                              !x4_json_flag(arrival->entry, "originator-borrowed");
     const char *partner =
-        partner_at(d, is_believed ? x4_json_text(arrival->entry, "originator") : NULL)->name;
+        arrival->ats.priority
+            ? d->station->name
+            : partner_at(d, is_believed ? x4_json_text(arrival->entry, "originator") : NULL)->name;
     const json_t *origin = json_array_get(json_object_get(arrival->entry, "trace"), 0);
     json_t *manifest =
         json_pack("{s:s, s:s, s:s*, s:O*, s:[]}", "partner", partner, "fingerprint",

@@ -2,7 +2,7 @@
 /* Turns an entry of the mailbox into the files that are to appear in a folder "in". */
 #pragma once
 
-#include "ipm/open/open.h"
+#include "ipm/open/ats.h"
 #include "prog/x400drop/files.h"
 
 /* The file that lists the others: {partner, fingerprint, mts-id, files}. All other names have
@@ -14,6 +14,7 @@ struct arrival {
     struct path key;     /* begins with the time of delivery, and is never used for another entry */
     struct ipm_source content;
     struct ipm_opened opened; /* all zero unless the content can be read as X.420 or X.435 */
+    struct ats ats;           /* all zero unless it is for drop.station */
     struct path fingerprint;  /* see repetition.h; empty for a report */
     struct slice envelope;    /* of its delivery; empty unless it has come over P7 */
 };

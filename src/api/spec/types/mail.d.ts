@@ -158,6 +158,8 @@ declare namespace Api {
     'this-recipient'?: EnvelopeRecipient;
     /** In a mailbox with drop folders: its connector may not speak for the originator. */
     'originator-borrowed'?: boolean;
+    /** The originator's AFTN address, if the tables give it one. */
+    'originator-letters'?: string;
     /** Absent if the message requests no receipt notification from this recipient. */
     receipt?: Receipt;
   }

@@ -1,0 +1,159 @@
+# SPDX-License-Identifier: Apache-2.0
+"""ATS messages in drop folders, to and from the AFTN."""
+import itertools
+
+import pytest
+from agents.test_drop_crash import strike
+from harness.aftn import Message
+from harness.amhs import address
+from harness.drop import Drop
+from harness.mta import wait_for
+
+US = 'IUTAMHAA'
+STATION = {'addresses': [US], 'send-as': 'ats'}
+
+
+def file(text, priority='FF', to='BAAAFTAA', origin=f'181030 {US}', end='NNNN\r\n'):
+    return f'{priority} {to}\r\n{origin}\r\n{text}\r\n{end}'.encode()
+
+
+def arrived(drop):
+    return [octets.decode(about['charset']).split('\r\n')[2] for octets, about in drop.take('fdp')]
+
+
+def results(drop, name, state):
+    wait_for(lambda: drop.once().states('fdp', name) == [state], f'{name} is {state}')
+    return {letters: row['state'] for letters, row in drop.statuses('fdp', name)[0]['addressees'].items()}
+
+
+def deliver(x, *messages):
+    for text, priority in messages:
+        x.centre.send(Message(text, priority, (US,)))
+    wait_for(lambda: len(x.mta.entries(US)) == len(messages), 'all are in the mailbox')
+
+
+@pytest.fixture
+def station(circuit):
+    x = circuit()
+    return x, Drop(x.mta, US, {'fdp': STATION}, settle_unseen=0).once()
+
+
+def test_both_ways_with_results_and_receipts(station):
+    x, drop = station
+    drop.put('fdp', 'plan', f'FF BAAAFTAA\nBCAAFTAA\n312359 {US} REF 1\n(FPL-A\n -B) \nNNNN'.encode())
+    assert results(drop, 'plan', 'delivered') == {'BAAAFTAA': 'delivered', 'BCAAFTAA': 'delivered'}
+    assert x.centre.take() == [
+        Message('(FPL-A\r\n -B) ', 'FF', ('BAAAFTAA', 'BCAAFTAA'), US, '312359', 'REF 1')]
+    assert drop.statuses('fdp')[0]['ats'] == {'priority': 'FF', 'filing-time': '312359', 'originator': US}
+
+    drop.put('fdp', 'some', b'\1' + file('\2a; b', to=f'{US} IUTANONE QQQQQQQQ', end='\v\3'))
+    assert results(drop, 'some', 'member-failed') == {
+        US: 'delivered', 'IUTANONE': 'not-delivered', 'QQQQQQQQ': 'not-delivered'}
+    assert arrived(drop) == ['a; b'] and drop.names('fdp/warnings') and not drop.names('fdp/failed')
+    drop.put('fdp', 'none', file('A; B', to='BAAAFTAA IUTANONE'))
+    results(drop, 'none', 'not-delivered')
+    assert drop.names('fdp/failed') == ['none']
+
+    drop.put('fdp', 'help', file('Mayday;', 'SS', 'BAAAFTAA BCAAFTAA'))
+    results(drop, 'help', 'delivered')
+    assert x.centre.texts() == ['MAYDAY?']
+    x.centre.send(Message(f'R 181030 {US}', 'SS', (US,)))
+    wait_for(lambda: results(drop, 'help', 'delivered')['BAAAFTAA'] == 'read', 'the first receipt')
+    x.centre.send(Message(f'R 181030 {US}', 'SS', (US,), 'BCAAFTAA'))
+    results(drop, 'help', 'read')
+
+    for filed, receipts in ('181031', 'manual'), ('181032', 'on-reading'), ('181033', 'on-delivery'):
+        x.mta.ctl('set', x.here.mailbox(US), f'receipts={receipts}')
+        x.centre.send(Message('MAYDAY\r\n 2', 'SS', (US,), 'BCAAFTAA', filed, 'REF'))
+        [(octets, about)] = wait_for(lambda: drop.once().take('fdp'), 'the file')
+        assert octets == file('MAYDAY\r\n 2', 'SS', US, f'{filed} BCAAFTAA REF')
+        assert (about['file'][8:], about['ats']['originator']) == ('.SS', 'BCAAFTAA')
+        assert x.centre.texts() == [f'R {filed} BCAAFTAA']
+    x.nothing_more()
+
+    send = 'send', '--to', US, '--from'
+    x.mta.ctl(*send, US, '--ats', 'GG', '--extended', '--text', '5°C')
+    x.mta.ctl(*send, US, '--text', 'no ATS message')
+    x.mta.ctl(*send, 'control', '--ats', 'GG', '--text', 'no letters')
+    assert arrived(drop.once()) == ['5°C'] and len(drop.take('unknown')) == 2
+
+
+def test_refusals(station):
+    x, drop = station
+    bad = {'cut off': file('A', end='NNN'), 'ASCII': file('5°C'), 'further message': file('A') * 2,
+           'originator must': file('A', origin='181030 AAAAMHAA'), 'a priority': b'X\n' + file('A'),
+           'eight capital': file('A', to='BAAAFTAA BAAA'), 'filing time': file('A', origin=f'329999 {US}'),
+           '64 KiB': file('A' * 70000), 'no addressee': file('A', to='QQQQQQQQ'), 'text is empty': file(''),
+           'at most 53': file('A', origin=f'181030 {US} ' + 'X' * 54)}
+    for words, octets in bad.items():
+        drop.put('fdp', words, octets)
+    for status in drop.once().statuses('fdp'):
+        assert status['state'] == 'refused' and status['file'] in status['reason']
+    assert drop.names('fdp/failed') == sorted(bad)
+    drop.configure(partners={'fdp': STATION | {'check': 'none'}})
+    drop.put('fdp', 'bare', file('BARE', end=''))
+    drop.once()
+    assert x.centre.texts() == ['BARE']
+    for words, settings in {
+            'first address': {'partners': {'fdp': STATION | {'addresses': ['BAAAFTAA']}}},
+            'own eight': {'partners': {'fdp': STATION | {'addresses': [address(US)]}}},
+            'alone': {'partners': {'fdp': STATION, 'b': {'addresses': ['BAAAFTAA']}}},
+            'cannot map': {'mailbox': address(US), 'partners': {'fdp': STATION},
+                           'provider': {'server': f'{x.here.address}:{x.here.port}',
+                                        'password-file': str(drop.config)}}}.items():
+        drop.configure(**settings)
+        status, said = drop.run('-t')
+        assert status == 78 and words in said
+
+
+def test_order_and_distress(station):
+    x, drop = station
+    drop.configure(partners={'fdp': STATION | {'report': 'non-delivery'}}, settle=3600, settle_unseen=3600)
+    for name, octets in (('10', file('CNL')), ('9', file('FPL', end='')), ('11', file('METAR', 'GG')),
+                         ('12', file('CUT', 'SS', end='')), ('13', file('MAYDAY', 'SS'))):
+        drop.put('fdp', name, octets)
+    with drop:
+        assert x.centre.texts() == ['MAYDAY']
+    (drop.folders / 'fdp/out/12').unlink()
+    drop.configure(settle=0)
+    with drop:
+        assert x.centre.texts() == ['METAR'] and drop.names('fdp/out') == ['10', '9']
+        drop.put('fdp', '9', file('FPL'))
+        assert x.centre.texts(2) == ['FPL', 'CNL']
+
+    deliver(x, ('FPL', 'FF'), ('CNL', 'FF'), ('METAR', 'GG'), ('MAYDAY', 'SS'))
+    obstacles = [drop.folders / f'fdp/in/0000000{n}.FF' for n in (2, 3)]
+    for path in obstacles:
+        path.touch()
+    assert drop.run('--once')[0] == 1
+    for path in obstacles:
+        path.unlink()
+    assert arrived(drop) == ['MAYDAY', 'METAR'] and arrived(drop.once()) == ['FPL', 'CNL']
+
+
+@pytest.mark.needs('minutes')
+def test_distress_behind_a_page_of_mail(station):
+    x, drop = station
+    texts = [f'N {n}' for n in range(210)]
+    deliver(x, *((text, 'FF') for text in texts))
+    x.mta.ctl('send', '--from', US, '--to', US, '--ats', 'SS', '--text', 'MAYDAY')
+    assert arrived(drop.once()) == ['MAYDAY', *texts]
+
+
+@pytest.mark.needs('minutes')
+@pytest.mark.parametrize('fault', ['KILL_AT', 'FAIL_AT'])
+def test_order_across_faults(station, fault):
+    """Each message also goes to ourselves, so one run has both directions."""
+    x, drop = station
+    drop.configure(partners={'fdp': STATION | {'report': 'non-delivery'}})
+    for step in itertools.count(1, 7):
+        texts = [f'FPL {step}', f'CNL {step}']
+        for n, text in enumerate(texts):
+            drop.put('fdp', f'{step}-{n}', file(text, to=f'BAAAFTAA {US}'))
+        struck = strike(drop, fault, step)
+        assert arrived(drop) + arrived(drop.once()) == x.centre.texts(2) == texts
+        assert drop.states('fdp', f'{step}-?') == ['sent'] * 2
+        if not struck:
+            break
+    assert step > 50
+    x.nothing_more()
