@@ -11,6 +11,7 @@ struct crossing {
     const struct sim_note *accepted; /* by the MTA at which it was submitted */
     const struct sim_note *arrived, *begun, *sent;
     unsigned failures;
+    bool was_rerouted;
 };
 
 static struct crossing crossing_of(const struct sim_world *w, const struct sim_letter *l, int node,
@@ -31,6 +32,7 @@ static struct crossing crossing_of(const struct sim_world *w, const struct sim_l
             c.begun = n;
         if (n->seen == SIM_SENT && n->peer == peer)
             c.sent = n;
+        c.was_rerouted |= n->seen == SIM_REROUTED;
         c.failures += n->seen == SIM_TRANSFER_FAILED;
     }
     return c;
@@ -52,12 +54,13 @@ static bool are_of_a_series(const struct sim_letter *a, const struct sim_letter 
 }
 
 /* Operators may hold items or change their rank, an item that cannot be read or written is put off,
- * and a queue is sorted by the clock. */
+ * a queue is sorted by the clock, and its home learns of items by notifications. */
 static bool was_disturbed(const struct sim_world *w, int node, int64_t until)
 {
     for (const struct sim_entry *e = w->plan->entry; e < w->plan->entry + w->plan->count; e++) {
         if (!e->off && e->at <= until &&
-            words_index("steer|damage|fails|chances|full|room|clock", e->kind->name) >= 0 &&
+            words_index("steer|damage|fails|chances|full|room|clock|deaf|late-news",
+                        e->kind->name) >= 0 &&
             sim_get(e, "node") == node)
             return true;
     }
@@ -75,7 +78,9 @@ static void judge_letter(struct sim_world *w, size_t index, int node, int peer)
     const struct sim_letter *l = w->ledger.letter[index];
     const struct crossing first = crossing_of(w, l, node, peer);
 
-    if (!has_crossed(&first) || first.failures > FAILURES_IN_PLACE)
+    /* In a cluster the two queues of a diversion may have different homes. */
+    if (!has_crossed(&first) || first.failures > FAILURES_IN_PLACE ||
+        (first.was_rerouted && sim_site_members(w->plan, node) > 1))
         return;
     for (size_t i = index + 1; i < w->ledger.count; i++) {
         const struct sim_letter *later = w->ledger.letter[i];

@@ -95,6 +95,12 @@ bool mta_diversion_holds_back(const struct mta *mta, const struct mta_item *item
 {
     struct mta_alternate *own = &item->queue->alternate;
 
+    /* A new home is still reading the older items, unless a damaged row has stopped that. */
+    if (!mta_queue_is_loaded(item->queue) && !item->queue->ownership.read_at &&
+        !item->is_distress) {
+        own->awaits_older = true;
+        return true;
+    }
     LIST_FOR(const struct mta_queue, q, &mta->queues->all, link) {
         const int64_t began_at = q->rerouting.began_at;
 

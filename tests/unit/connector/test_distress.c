@@ -32,7 +32,7 @@ static struct pair *pair_with_spare(bool is_silent)
         .a_connector = NOWHERE,
         .a_more = "  " SPARE_DN ": {stack: ou=Site/cn=Configuration/cn=Servers/cn=S/cn=TCP,"
                   " remote-mta-name: PARIS, remote-hosts: 10.0.0.2, " ORDERED ","
-                  " address-spaces: [{space: C=FR, cost: 50}]}\n"});
+                  " address-spaces: [C=DE, {space: C=FR, cost: 50}]}\n"});
 
     sim_host_down(sim_host(p->net, "10.0.0.9"), is_silent);
     return p;
@@ -189,27 +189,32 @@ static void the_home_of_a_queue_calls_for_other_nodes(void **state)
 /* Each message is longer than the one before. New ones keep coming while the backlog moves. */
 static void new_mail_does_not_overtake_a_backlog_that_is_rerouted(void **state)
 {
-    enum { BACKLOG = 600, ALL = 700 };
+    enum { STAYING = 400, BACKLOG = 50, ALL = 70 };
     struct pair *p = pair_with_spare(true);
     const char *at;
     size_t n = 0;
 
     (void)state;
+    site_send_to(&p->a, "/S=X/ADMD= /C=DE/", &(struct parcel){.octets = 99}); /* opens the spare */
+    site_change(&p->a, "{\"address-spaces\": [\"C=FR\", \"C=IT\"]}");
+    for (int i = 0; i < STAYING; i++) /* These have no other route, and keep the batches busy. */
+        site_send_to(&p->a, "/S=X/ADMD= /C=IT/", &routine);
     while (n < BACKLOG)
         site_send(&p->a, &(struct parcel){.octets = 100 + n++});
     pair_settle(p);
     while (!mta_find_queue(p->a.mta, p->a.connector)->open_retry) {
-        if (!sim_step(p->net))
+        if (!store_dispatch(p->a.store) && !store_dispatch(p->b.store) && !sim_step(p->net))
             sim_set_time(p->net, sim_next(p->net));
     }
     while (n < ALL) {
         site_send(&p->a, &(struct parcel){.octets = 100 + n++});
+        store_dispatch(p->a.store);
         sim_step(p->net);
     }
     pair_advance(p, LIMIT);
     assert_int_equal(site_messages(&p->b), ALL);
-    for (n = 0, at = p->b.events; n < ALL; n++)
-        assert_int_equal(next_received(&at), 100 + n);
+    for (n = 0, at = p->b.events; n <= ALL; n++)
+        assert_int_equal(next_received(&at), 99 + n);
     pair_free(&p);
 }
 
