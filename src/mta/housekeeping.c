@@ -86,6 +86,7 @@ void mta_housekeeping(void *ctx)
             next = mta_queue_next(q);
     }
     check_queues(mta);
+    mta_divert_paused(mta);
     mta_run_batch(mta); /* also reroutes items of removed connectors */
     if (now >= mta->next_expire_ms && mta_does_upkeep(mta) && !mta_is_halted(mta))
         clean_up(mta, now);

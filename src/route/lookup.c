@@ -138,8 +138,13 @@ int route_match(const struct route_table *t, const struct or_address *a, struct 
             continue;
         if (i && route_compare_rank(m.rows[i - 1], row, q.admd.len == 0))
             group++;
-        out->items[out->count++] = (struct route_match){
-            .rows = &t->candidates[row - t->rows], .count = row->sharers, .group = group};
+        out->items[out->count++] =
+            (struct route_match){.rows = &t->candidates[row - t->rows],
+                                 .count = row->sharers,
+                                 .group = group,
+                                 .extent = row->rank[OR_PRMD] != ROUTE_RANK_EXACT ? ROUTE_WIDE
+                                           : row->rank[OR_O] ? ROUTE_PART_OF_DOMAIN
+                                                             : ROUTE_DOMAIN};
     }
     return X4_OK;
 }

@@ -74,6 +74,7 @@ struct route_match {
     const struct route_candidate *rows; /* their group is not set */
     size_t count;
     unsigned group;
+    enum { ROUTE_WIDE, ROUTE_DOMAIN, ROUTE_PART_OF_DOMAIN } extent; /* a domain is one PRMD */
 };
 
 struct route_matches {

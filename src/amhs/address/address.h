@@ -69,3 +69,23 @@ int amhs_to_or(const struct amhs_tables *tables, struct slice letters, struct ar
                struct amhs_mapped *out);
 int amhs_to_letters(const struct amhs_tables *tables, const struct or_address *address,
                     struct amhs_mapped *out);
+
+/* ---- for routing ----------------------------------------------------------------------------- */
+
+/* How many of these eight capitals it takes to name their domain in the register; 0: it has none.
+ */
+size_t amhs_domain_letters(const struct amhs_tables *tables, const char *letters);
+/* After amhs_to_or() has failed, makes an address in the domain that it found, if any. X4_ENOMEM.
+ */
+int amhs_domain_address(struct amhs_mapped *mapped, struct arena *arena);
+
+/* Is the text one to eight capitals? */
+bool amhs_is_beginning(struct slice text);
+
+/* A row of a routing table, such as BA;BAAA;CAAA: letters, and the names of neighbouring centres.
+ */
+struct amhs_route {
+    struct slice letters, main, alternate; /* the last may be empty */
+    const char *fault;                     /* why the row is wrong, or NULL */
+};
+struct amhs_route amhs_route_read(struct slice row);

@@ -47,6 +47,23 @@ static struct amhs_hit find_domain(const struct amhs_tables *tables, const char 
     return hit;
 }
 
+/* A row such as BAAB says nothing new if the next shorter one, BA, has the same domain. */
+size_t amhs_domain_letters(const struct amhs_tables *tables, const char *letters)
+{
+    const struct amhs_row *row = tables ? find_domain(tables, letters).row : NULL;
+
+    for (size_t n = row ? strlen(row->key) - 1 : 0; n > 0; n--) {
+        char pattern[AMHS_LETTERS] = "";
+        const struct amhs_row *shorter =
+            amhs_find_key(tables, AMHS_DOMAINS, memcpy(pattern, letters, n)).row;
+
+        if (shorter && shorter->result != row->result)
+            break;
+        row = shorter ? shorter : row;
+    }
+    return row ? strlen(row->key) : 0;
+}
+
 /* Tries every pattern that fits the location. The one with the fewest asterisks wins, and two with
  * as many must agree. */
 static struct amhs_hit find_location(const struct amhs_tables *tables, const char *letters,
@@ -103,6 +120,15 @@ static int build(const struct slice *domain, struct slice region, struct arena *
         return X4_ENOMEM;
     return is_caas ? decide(out, AMHS_BY_CAAS, "the domain uses CAAS")
                    : decide(out, AMHS_BY_XF, "the domain uses XF");
+}
+
+int amhs_domain_address(struct amhs_mapped *mapped, struct arena *arena)
+{
+    struct slice domain[AMHS_FIELDS];
+
+    return amhs_row_split(AMHS_DOMAINS, slice_str(mapped->rows[AMHS_DOMAINS]), domain)
+               ? build(domain, SLICE_NONE, arena, mapped)
+               : X4_OK;
 }
 
 static int map_by_scheme(const struct amhs_tables *tables, struct arena *arena,

@@ -27,6 +27,27 @@ bool amhs_is_letters(struct slice text)
     return text.len == AMHS_LETTERS && scan_all(text, ascii_is_alpha);
 }
 
+bool amhs_is_beginning(struct slice text)
+{
+    return text.len && text.len <= AMHS_LETTERS &&
+           scan_has_only(text, "ABCDEFGHIJKLMNOPQRSTUVWXYZ");
+}
+
+struct amhs_route amhs_route_read(struct slice row)
+{
+    struct amhs_route r = {.letters = slice_trim(slice_take_until(&row, ';'), " ")};
+
+    r.main = slice_trim(slice_take_until(&row, ';'), " ");
+    r.alternate = slice_trim(slice_take_until(&row, ';'), " ");
+    if (!amhs_is_beginning(r.letters))
+        r.fault = "a route must begin with one to eight capital letters";
+    else if (!r.main.len || row.len)
+        r.fault = "a route must have letters, a main centre, and perhaps an alternate";
+    else if (slice_eq_nocase(r.main, r.alternate))
+        r.fault = "the alternate is the main centre itself";
+    return r;
+}
+
 bool amhs_row_split(enum amhs_table table, struct slice row, struct slice fields[AMHS_FIELDS])
 {
     if (table >= AMHS_USERS) { /* An O/R address may have semicolons of its own. */

@@ -9,29 +9,32 @@
 #include <limits.h>
 #include <stdlib.h>
 
-static int read_table(const char *path, json_t *edition, bool is_named)
+static int read_table(const char *path, json_t *edition, bool is_named, bool is_import)
 {
-    struct conf_errors errors;
+    struct conf_errors errors, omitted;
     struct buf text = {NULL};
-    uint32_t unused = 0;
     int error = X4_ECONFIG;
 
     conf_errors_init(&errors, path);
+    conf_errors_init(&omitted, path);
     if (read_text_file(path, &text))
-        error = amc_read(buf_view(&text), edition, &unused, &errors);
-    for (int column = 1; !error && unused; column++, unused >>= 1) {
-        if (unused & 1)
-            complain(0, "%s: column %d is not taken", path, column);
-    }
+        error = amc_read(buf_view(&text), edition, &omitted, &errors);
+    if (is_import)
+        conf_errors_print(&omitted);
+    conf_errors_free(&omitted);
     conf_errors_print(&errors);
     conf_errors_free(&errors);
     buf_free(&text);
     if (error == X4_ENOTFOUND && !is_named)
-        return complain(EXIT_DONE, "%s is no table of addresses, and is passed over", path);
+        return is_import
+                   ? complain(EXIT_DONE,
+                              "%s is no table of addresses or routes, and is passed over", path)
+                   : EXIT_DONE;
     if (error == X4_ENOTFOUND)
         return complain(EXIT_CONFIG,
                         "%s has neither domains (AA;XX;ICAO;AMHSLAND-1;CAAS), nor locations "
-                        "(XX;ICAO;AMHSLAND-1;AA-REGION;AA**), nor user addresses",
+                        "(XX;ICAO;AMHSLAND-1;AA-REGION;AA**), nor user addresses, nor routes below "
+                        "the titles letters;main;alternate",
                         path);
     if (error == X4_ENOMEM)
         return complain(EXIT_TEMPORARY, "%s: out of memory", path);
@@ -39,27 +42,31 @@ static int read_table(const char *path, json_t *edition, bool is_named)
 }
 
 /* Spreadsheets keep locks beside an open file, with names that begin with a dot or a tilde. */
-static int may_be_table(const struct dirent *entry)
+static bool may_be_table(const struct dirent *entry)
 {
     const char *dot = strrchr(entry->d_name, '.');
 
     return dot && !strchr(".~", entry->d_name[0]) && words_index("csv|tsv|txt", dot + 1) >= 0;
 }
 
-int amc_files_read(const char *path, json_t *edition)
+int amc_files_read(const char *path, json_t *edition, bool is_import)
 {
     struct dirent **entries;
-    const int count = scandir(path, &entries, may_be_table, alphasort);
+    const int count = scandir(path, &entries, NULL, alphasort);
     int status = EXIT_DONE;
 
     if (count < 0)
-        return read_table(path, edition, true);
+        return read_table(path, edition, true, is_import);
     for (int i = 0; i < count; i++) {
         char file[2 * PATH_MAX];
-        int result;
+        int result = EXIT_DONE;
 
         snprintf(file, sizeof(file), "%s/%s", path, entries[i]->d_name);
-        result = read_table(file, edition, false);
+        if (may_be_table(entries[i]))
+            result = read_table(file, edition, false, is_import);
+        else if (is_import && words_index(".|..", entries[i]->d_name) < 0)
+            complain(0, "%s is passed over: of a folder only NAME.csv, .tsv and .txt are read",
+                     file);
         status = status == EXIT_DONE ? result : status;
         free(entries[i]);
     }

@@ -5,5 +5,6 @@
 #include "cli/output/output.h"
 
 /* Adds the rows of a file, or of the tables among the files of a folder, to an object as
- * amc_read() does. It tells the user what is wrong, and returns the exit status. */
-int amc_files_read(const char *path, json_t *edition);
+ * amc_read() does. It tells the user what is wrong, and returns the exit status. An import also
+ * names all that is passed over; a terminal, which reads the files for each message, does not. */
+int amc_files_read(const char *path, json_t *edition, bool is_import);

@@ -396,6 +396,13 @@ static const struct conf_attribute connector_attributes[] = {
       "Send the messages of a priority one at a time and in their order, also after a failed "
       "transfer; a new connector into A=ICAO is given true"),
     ADDRESS_SPACES,
+    A("aftn-routes", SPACES, 0, 10000, "[]", "", LIVE, 0,
+      "Beginnings of AFTN addresses, of one to eight letters, that are routed to this connector, "
+      "each with its cost",
+      .group = "Air navigation", .label = "AFTN routes", .example = "IUTB"),
+    A("aftn-centre", IA5, 1, 32, NULL, "", LIVE, 0,
+      "Name by which imported routing tables call the centre behind this connector",
+      .label = "AFTN centre", .example = "BAAA"),
     CHOICE(
         "body-parts", FLAGS, body_part_values,
         "[\"ia5-text\", \"teletex\", \"general-text\", \"file-transfer\", \"bilaterally-defined\"]",

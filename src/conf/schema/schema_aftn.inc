@@ -6,6 +6,8 @@
 
 enum { AFTN_ROWS_MAX = 200000 };
 
+static const char *const send_back_values[] = {"own-stations", "all", "none", NULL};
+
 static const struct conf_attribute aftn_gateway_attributes[] = {
     A("aftn-address", IA5, 8, 8, NULL, "", LIVE, CONF_REQUIRED | CONF_PARTNERS,
       "Eight letters of the gateway itself, from which its service messages come",
@@ -16,6 +18,9 @@ static const struct conf_attribute aftn_gateway_attributes[] = {
     REFERENCE("connector", CONNECTOR, LIVE, 0,
               "Connector that leads to x400aftn; if none is given, the one that is named after the "
               "gateway is entered"),
+    CHOICE("send-back", ENUM, send_back_values, "\"own-stations\"", LIVE, 0,
+           "Addressees for whom a message may leave by the circuit on which it came, if that is "
+           "the main route of their letters; own stations are those in our domain"),
     A("extended-recipients", TEXTS, 0, 10000, "[]", "", LIVE, 0,
       "AFTN addresses, or their beginnings, that have the extended ATS service; * is any letter; a "
       "message gets the extended heading if all its recipients do",
@@ -45,6 +50,10 @@ static const struct conf_attribute aftn_tables_attributes[] = {
     A("users", TEXTS, 0, AFTN_ROWS_MAX, "[]", "", LIVE, 0,
       "Addresses that follow no scheme: eight letters and an O/R address", .page = "Users",
       .example = "AAAATWRX;S=Duty; O=Tower; P=AMHSLAND-1; A=ICAO; C=XX"),
+    A("routes", TEXTS, 0, 10000, "[]", "", LIVE, 0,
+      "Routing table: one to eight letters, the aftn-centre of the main connector, and perhaps "
+      "that of the alternate",
+      .page = "Routes", .example = "BA;BAAA;CAAA"),
     NOTE,
 };
 

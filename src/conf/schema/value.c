@@ -369,7 +369,9 @@ static json_t *normal_space(const struct task *task, const json_t *value)
     text = json_string_value(space);
     if (!text)
         return REFUSE(task, "space is missing: an O/R address pattern such as C=GB; A= ; P=ACME");
-    if (!is_good(task, text, conf_is_space, why))
+    /* Routes by letters have the same form, and are checked with their connector. */
+    if (strcmp(task->attribute->name, "aftn-routes") != 0 &&
+        !is_good(task, text, conf_is_space, why))
         return REFUSE(task, "'%.100s' is not an address space: %s", text, why);
     inner.attribute = &cost_attribute;
     inner.spot.where = cost ? conf_where_key(task->spot.where, "cost") : NULL;

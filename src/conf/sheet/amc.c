@@ -9,8 +9,13 @@
 #include "base/words.h"
 #include "conf/document/document.h"
 #include "conf/sheet/cells.h"
+#include "oraddr/charset.h"
 
 enum { FIELDS_MAX = 5, CELLS_MAX = 32, TITLE_SIZE = 64, TRIAL_OCTETS = 8192, ROW_MAX = 1024 };
+
+/* No file has own users, so routes take their place among the forms. Almost any two words make a
+ * route, and so these count only below their titles. */
+#define ROUTES AMHS_OWN_USERS
 
 /* Titles are compared by their letters and digits alone. */
 #define DOMAIN_TITLES                                                                              \
@@ -36,15 +41,16 @@ static const struct form {
                     2,
                     {"af|afaddress|aftn|aftnaddress|aftnaddrindicator|aftnindicator|letters",
                      "oraddress|mfaddress|amhsaddress|address"}},
+    [ROUTES] = {NULL, 3, {"letters", "main", "alternate"}},
 };
 
 struct reading {
     enum amhs_table table;
     struct sheet_reader reader;
-    json_t *rows;               /* NULL in a trial */
-    struct conf_errors *errors; /* likewise */
-    size_t understood;          /* rows, with that of the titles */
-    uint32_t unused;            /* see amc_read() */
+    json_t *rows;                         /* NULL in a trial */
+    struct conf_errors *errors, *omitted; /* likewise */
+    size_t understood;                    /* rows, with that of the titles */
+    uint32_t unused;                      /* a bit for each column with values that are not taken */
     bool has_titles;
     size_t columns[FIELDS_MAX]; /* of the fields, if it has titles */
     struct amhs_tables *judge;  /* finds mistakes while their rows are still known */
@@ -79,6 +85,8 @@ static int read_cells(struct reading *r)
             conf_error_at(r->errors, r->reader.row, r->reader.column, "%s", r->reader.fault);
         if (r->count < CELLS_MAX)
             r->cells[r->count++] = cell;
+        else if (cell.len && r->omitted)
+            conf_error_at(r->omitted, r->reader.row, 0, "column %d is not taken", r->reader.column);
         r->filled += cell.len > 0;
         if (!r->reader.has_more || r->reader.fault)
             break;
@@ -166,20 +174,35 @@ static void join_fields(struct reading *r)
     }
 }
 
-static int take_row(struct reading *r)
+static int judge_row(struct reading *r)
 {
-    int error = X4_ESYNTAX;
+    const char *fault = "the row is too long";
 
-    if (!r->filled || (!r->understood && take_titles(r)) || slice_has_prefix(r->cells[0], "#"))
-        return X4_OK;
     join_fields(r);
     buf_reset(&r->why);
-    if (r->text.error)
-        buf_text(&r->why, "the row is too long");
-    else
-        error = amhs_tables_add(r->judge, r->table, buf_view(&r->text), &r->why);
-    if (error == X4_ESYNTAX && r->errors && (r->understood || looks_like_data(r)))
+    if (!r->text.error && r->table != ROUTES)
+        return amhs_tables_add(r->judge, r->table, buf_view(&r->text), &r->why);
+    if (!r->text.error)
+        fault = r->has_titles ? amhs_route_read(buf_view(&r->text)).fault
+                              : "the titles must come first";
+    buf_text(&r->why, fault ? fault : "");
+    return fault ? X4_ESYNTAX : X4_OK;
+}
+
+static int take_row(struct reading *r)
+{
+    const bool is_comment = r->filled && slice_has_prefix(r->cells[0], "#");
+    int error;
+
+    if (!r->filled || (!r->understood && take_titles(r)))
+        return X4_OK;
+    error = is_comment ? X4_ESYNTAX : judge_row(r);
+    if (error == X4_ESYNTAX && r->errors && !is_comment && (r->understood || looks_like_data(r)))
         conf_error_at(r->errors, r->reader.row, 0, "%.*s", SLICE_ARG(buf_view(&r->why)));
+    else if (error == X4_ESYNTAX && r->omitted)
+        conf_error_at(
+            r->omitted, r->reader.row, 0, "the row that begins with '%.*s' is passed over as a %s",
+            SLICE_ARG(or_text_head(r->cells[0], TITLE_SIZE)), is_comment ? "comment" : "heading");
     if (error)
         return error == X4_ESYNTAX ? X4_OK : error;
     r->understood++;
@@ -216,7 +239,7 @@ static int read_rows(struct reading *r)
 /* Sets the table and the separator. */
 static int choose_reading(struct reading *r, const char *name)
 {
-    enum amhs_table first = AMHS_DOMAINS, last = AMHS_USERS;
+    enum amhs_table first = AMHS_DOMAINS, last = ROUTES;
     size_t most = 0;
 
     for (enum amhs_table table = AMHS_DOMAINS; table <= AMHS_USERS; table++) {
@@ -240,22 +263,27 @@ static int choose_reading(struct reading *r, const char *name)
     return most || first == last ? X4_OK : X4_ENOTFOUND;
 }
 
-int amc_read(struct slice text, json_t *edition, uint32_t *unused, struct conf_errors *errors)
+int amc_read(struct slice text, json_t *edition, struct conf_errors *omitted,
+             struct conf_errors *errors)
 {
     const char *slash = strrchr(errors->file, '/'), *name = slash ? slash : errors->file;
-    struct reading r = {.reader = {text, ';'}, .errors = errors};
+    struct reading r = {.reader = {text, ';'}, .errors = errors, .omitted = omitted};
     /* The file of the users' capabilities has addresses too, but they are no exceptions. */
     int error = strcasestr(name, "capabilit") ? X4_ENOTFOUND : choose_reading(&r, name);
+    const char *table = r.table == ROUTES ? "routes" : amhs_table_name(r.table);
 
     if (error)
         return error;
-    if (!json_object_get(edition, amhs_table_name(r.table)))
-        json_object_set_new(edition, amhs_table_name(r.table), json_array());
-    r.rows = json_object_get(edition, amhs_table_name(r.table));
+    if (!json_object_get(edition, table))
+        json_object_set_new(edition, table, json_array());
+    r.rows = json_object_get(edition, table);
     error = r.rows ? read_rows(&r) : X4_ENOMEM;
-    *unused = r.unused;
+    for (int column = 1; r.unused; column++, r.unused >>= 1) {
+        if (r.unused & 1)
+            conf_error_at(omitted, 0, 0, "column %d is not taken", column);
+    }
     /* A download that has failed must not empty a table. Titles alone say that it is meant. */
     if (!error && !errors->count && !r.understood)
-        conf_error_at(errors, 0, 0, "it has no row of %s", amhs_table_name(r.table));
+        conf_error_at(errors, 0, 0, "it has no row of %s", table);
     return error ? error : errors->count ? X4_ECONFIG : X4_OK;
 }

@@ -75,6 +75,7 @@ static void adopt(struct connectors *all, const char *dn, json_t *pause)
         .move = c->pause.move,
     };
     connector_kick(c);
+    mta_divert_paused(all->mta);
 }
 
 /* A transaction that stores the pause, or its end. NULL: out of memory. */

@@ -11,7 +11,39 @@ struct takeover {
     struct impact *h;
     const struct conf_object *edition;
     const struct amhs_tables *before, *after;
+    int64_t at_ms;
 };
+
+void impact_check_letters(struct impact *h, const struct conf_object *changed, int64_t at_ms)
+{
+    const struct mta_letter_table *old = mta_letter_table(h->before, at_ms);
+    struct mta_matches left;
+
+    for (size_t i = 0; i < old->count; i++) {
+        const struct route_candidate *row = &old->rows[i];
+
+        if (changed->class_->id == CONF_CONNECTOR
+                ? h->before->next_hops[row->target].dn != changed->dn
+                : row->row < MTA_ROWS_IMPORTED)
+            continue;
+        arena_reset(&h->arena);
+        if (mta_match_letters(h->after, at_ms, row->space, &h->arena, &left))
+            h->is_short_of_memory = true;
+        else if (!left.all.count && impact_is_first(h, IMPACT_ROUTE_LOST, row->space))
+            impact_report(h, IMPACT_ROUTE_LOST, changed,
+                          "the letters %s lose their last route, so mail for them will be returned",
+                          left.letters);
+    }
+}
+
+static bool has_route(const struct takeover *t, const struct mta_settings *settings,
+                      const struct amhs_mapped *to)
+{
+    struct mta_matches m;
+
+    return !mta_match_address(settings, t->at_ms, &to->name.address, &t->h->arena, &m) &&
+           m.all.count;
+}
 
 static void tell_conflict(void *ctx, enum amhs_table table, const char *row, const char *other)
 {
@@ -42,10 +74,10 @@ static void check_rows(const struct takeover *t, const struct conf_object *old,
             letters[n] = (char)(pattern[n] == '*' ? letters[n] : pattern[n]);
         arena_reset(&h->arena);
         if (amhs_to_or(t->before, slice_str(letters), &h->arena, &was) ||
-            !impact_route(h, h->before, &was.name.address))
+            !has_route(t, h->before, &was))
             continue;
         if (amhs_to_or(t->after, slice_str(letters), &h->arena, &is) == X4_OK &&
-            impact_route(h, h->after, &is.name.address))
+            has_route(t, h->after, &is))
             continue;
         if (!was.rows[AMHS_DOMAINS] ||
             !impact_is_first(h, IMPACT_AFTN_UNREACHABLE, slice_str(was.rows[AMHS_DOMAINS])))
@@ -120,7 +152,7 @@ void impact_check_aftn_tables(struct impact *h, const struct conf_object *before
         return;
     if (old.tables)
         amhs_tables_conflicts(old.tables, tell_conflict, &t);
-    t = (struct takeover){h, after ? after : before, old.tables, next.tables};
+    t = (struct takeover){h, after ? after : before, old.tables, next.tables, at_ms};
     if (next.tables)
         amhs_tables_conflicts(next.tables, tell_conflict, &t);
     if (!old.object)
@@ -128,6 +160,7 @@ void impact_check_aftn_tables(struct impact *h, const struct conf_object *before
     check_rows(&t, old.object, AMHS_DOMAINS);
     check_rows(&t, old.object, AMHS_LOCATIONS);
     check_recipients(&t);
+    impact_check_letters(h, t.edition, at_ms);
 }
 
 static bool is_reached(struct impact *h, const struct mta_settings *settings,

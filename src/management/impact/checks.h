@@ -3,7 +3,7 @@
 #pragma once
 
 #include "management/impact/impact.h"
-#include "mta/config/settings.h"
+#include "mta/config/letter_routes.h"
 
 /* In the order in which they are shown, the gravest first. */
 enum impact_kind {
@@ -77,7 +77,7 @@ struct impact_address {
  * before each object and each value. */
 bool impact_read_address(struct impact *h, const char *text, struct impact_address *out);
 const char *impact_show_address(struct impact *h, const struct or_address *address);
-/* The best row of a routing table for an address, or NULL. */
+/* The best route for an address, by its letters or an address space, or NULL. */
 const struct route_candidate *impact_route(struct impact *h, const struct mta_settings *settings,
                                            const struct or_address *address);
 bool impact_space_is_shared(const struct mta_settings *settings);
@@ -96,6 +96,8 @@ impact_check_fn impact_check_members, impact_check_parties,
 impact_check_fn impact_check_identity;                              /* identity.c */
 impact_check_fn impact_check_spelling;                              /* spelling.c */
 impact_check_fn impact_check_aftn_tables, impact_check_aftn_duties; /* aftn.c */
+/* Warns of letters that lose their last route with this connector, as it was, or this edition. */
+void impact_check_letters(struct impact *h, const struct conf_object *changed, int64_t at_ms);
 /* Called once, after all objects. */
 void impact_check_lost_addresses(struct impact *h);
 void impact_check_control_positions(struct impact *h);

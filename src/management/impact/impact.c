@@ -146,13 +146,13 @@ const char *impact_show_address(struct impact *h, const struct or_address *addre
 const struct route_candidate *impact_route(struct impact *h, const struct mta_settings *settings,
                                            const struct or_address *address)
 {
-    struct route_matches matches;
+    struct mta_matches matches;
 
-    if (route_match(settings->routes, address, &h->arena, &matches) != X4_OK) {
+    if (mta_match_address(settings, h->now_ms, address, &h->arena, &matches) != X4_OK) {
         h->is_short_of_memory = true;
         return NULL;
     }
-    return matches.count ? &matches.items[0].rows[0] : NULL;
+    return matches.all.count ? matches.all.items->rows : NULL;
 }
 
 bool impact_space_is_shared(const struct mta_settings *settings)

@@ -106,11 +106,14 @@ static const char *why_unroutable(struct impact *h, const struct impact_address 
     const bool is_person = !a->address.ddas.count && !slice_present(s->network_address) &&
                            !slice_present(s->terminal_identifier) &&
                            !slice_present(s->numeric_user_identifier);
+    const struct route_candidate *route = impact_route(h, h->after, &a->address);
 
+    if (route && mta_is_by_letters(route))
+        return NULL;
     if (is_person && !impact_space_is_shared(h->after) &&
         directory_find_unit(h->after->directory, a->key))
         return "no mailbox here has this address";
-    return impact_route(h, h->after, &a->address) ? NULL : "no connector has a route to it";
+    return route ? NULL : "no connector has a route to it";
 }
 
 static const char *role_of(const char *attribute)

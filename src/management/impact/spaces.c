@@ -171,6 +171,8 @@ static void check_address(struct impact *h, const struct impact_value *value)
     distance = nearest_own_domain(h, &a.address, &own);
     if (!impact_space_is_shared(h->after))
         route = impact_route(h, h->after, &a.address);
+    if (route && mta_is_by_letters(route)) /* A mailbox takes only its own address from that. */
+        return;
     if (route)
         level = level_of_space(h, route->space);
     if (distance == 0) {
@@ -298,4 +300,6 @@ void impact_check_routes(struct impact *h, const struct conf_object *before,
 {
     /* Seen from the other side, the spaces that are lost are new. */
     impact_each_new_value(h, after, before, "address-spaces", check_former_space);
+    if (before)
+        impact_check_letters(h, before, h->now_ms);
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Answers the API's questions about AFTN addresses: how one is mapped, which editions of the tables
- * there are, and where their domains are routed. The gateway need not be running for that. */
+ * there are, and where their domains and letters are routed. The gateway need not be running for
+ * that. */
 #include "amhs/address/rows.h"
 #include "api/spec/rights.h"
 #include "base/limits.h"
@@ -9,7 +10,8 @@
 #include "conf/schema/values.h"
 #include "management/common/handlers.h"
 #include "management/routing/routing.h"
-#include "mta/config/settings.h"
+#include "mta/config/letter_routes.h"
+#include "mta/routing/routes.h"
 
 /* ---- one address ----------------------------------------------------------------------------- */
 
@@ -134,16 +136,110 @@ static bool add_domains(const struct mta_settings *settings, const struct conf_o
     return good;
 }
 
+/* A domain needs no address space if all its letters have routes. It is shown with the first. */
+static void add_route_by_letters(const struct mta_settings *settings, int64_t now_ms,
+                                 json_t *domain)
+{
+    const json_t *patterns = json_object_get(domain, "letters");
+    size_t left = json_array_size(patterns);
+    struct mta_matches m;
+    struct arena arena;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    while (left--) {
+        const char *pattern = json_string_value(json_array_get(patterns, left));
+
+        arena_reset(&arena);
+        if (mta_match_letters(settings, now_ms, slice_str(pattern), &arena, &m) || !m.longest)
+            break;
+        if (!left && !json_object_get(domain, "connector") && strlen(pattern) > 2 &&
+            m.longest->rows->space.len == 2 && m.longest->rows->row < MTA_ROWS_IMPORTED)
+            json_object_set_new(domain, "enclave", json_true());
+        if (!left && (!json_object_get(domain, "connector") || m.all.count == 1 ||
+                      m.all.items[1].group != m.longest->group))
+            json_object_set_new(domain, "connector",
+                                json_string(settings->next_hops[m.all.items->rows->target].dn));
+    }
+    arena_free(&arena);
+}
+
 static json_t *edition_json(struct conf_aftn_edition e, int64_t now_ms)
 {
     const char *state = e.from_ms > now_ms ? "coming" : e.until_ms > now_ms ? "in-force" : "past";
 
-    return json_pack("{s:s, s:s, s:o*, s:o*, s:i, s:i, s:i}", "object", e.object->dn, "state",
-                     state, "from", e.from_ms == INT64_MIN ? NULL : json_integer(e.from_ms),
-                     "until", e.until_ms == INT64_MAX ? NULL : json_integer(e.until_ms), "domains",
-                     (int)conf_count(e.object, "domains"), "locations",
-                     (int)conf_count(e.object, "locations"), "users",
-                     (int)conf_count(e.object, "users"));
+    return json_pack(
+        "{s:s, s:s, s:o*, s:o*, s:i, s:i, s:i, s:i}", "object", e.object->dn, "state", state,
+        "from", e.from_ms == INT64_MIN ? NULL : json_integer(e.from_ms), "until",
+        e.until_ms == INT64_MAX ? NULL : json_integer(e.until_ms), "domains",
+        (int)conf_count(e.object, "domains"), "locations", (int)conf_count(e.object, "locations"),
+        "users", (int)conf_count(e.object, "users"), "routes", (int)conf_count(e.object, "routes"));
+}
+
+static bool has_text(const json_t *list, const char *text)
+{
+    for (size_t i = 0; i < json_array_size(list); i++)
+        if (strcmp(json_string_value(json_array_get(list, i)), text) == 0)
+            return true;
+    return false;
+}
+
+/* Each connector of these routes once, the cheapest first. */
+static json_t *connectors_json(const struct mta_settings *settings,
+                               const struct route_matches *routes)
+{
+    json_t *list = json_array();
+
+    for (unsigned cost = ROUTE_COST_MIN; cost <= ROUTE_COST_MAX; cost++) {
+        for (const struct route_match *m = routes->items; m < routes->items + routes->count; m++) {
+            for (size_t i = 0; i < m->count; i++) {
+                const char *dn = settings->next_hops[m->rows[i].target].dn;
+
+                if (m->rows[i].cost == cost && !has_text(list, dn))
+                    json_array_append_new(list, json_string(dn));
+            }
+        }
+    }
+    return list;
+}
+
+/* Address spaces that are as specific as the letters are among their routes. */
+static json_t *route_json(struct mta *mta, const struct mta_matches *m,
+                          const struct conf_object *edition)
+{
+    struct route_matches equal = {m->all.items + (m->longest - m->all.items), 1};
+    json_t *alternates, *first;
+
+    while (equal.items + equal.count < m->all.items + m->all.count &&
+           equal.items[equal.count].group == equal.items->group)
+        equal.count++;
+    alternates = connectors_json(mta_settings_in_force(mta), &equal);
+    first = json_incref(json_array_get(alternates, 0));
+    json_array_remove(alternates, 0);
+    return json_pack("{s:s, s:o, s:o, s:s*, s:s*}", "letters", m->letters, "main", first,
+                     "alternates", alternates, "in-use", mta_connector_in_use(mta, &equal),
+                     "edition", m->longest->rows->row >= MTA_ROWS_IMPORTED ? edition->dn : NULL);
+}
+
+static json_t *routes_json(struct mta *mta, int64_t now_ms)
+{
+    const struct mta_settings *settings = mta_settings_in_force(mta);
+    const struct mta_letter_table *table = mta_letter_table(settings, now_ms);
+    json_t *routes = json_array();
+    struct mta_matches m;
+    struct arena arena;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    for (size_t i = 0; i < table->count; i += m.longest->count) {
+        arena_reset(&arena);
+        if (mta_match_letters(settings, now_ms, table->rows[i].space, &arena, &m) ||
+            json_array_append_new(routes, route_json(mta, &m, table->edition))) {
+            json_decref(routes);
+            routes = NULL;
+            break;
+        }
+    }
+    arena_free(&arena);
+    return routes;
 }
 
 void control_aftn_tables(void *ctx, const struct admin_query *query, struct admin_reply *reply)
@@ -162,11 +258,14 @@ void control_aftn_tables(void *ctx, const struct admin_query *query, struct admi
                    (e.until_ms <= now_ms || add_domains(settings, e.object, seen, domains));
     }
     json_decref(seen);
+    for (size_t i = 0; settings->letter_tables && i < json_array_size(domains); i++)
+        add_route_by_letters(settings, now_ms, json_array_get(domains, i));
     admin_reply_json(
         reply,
-        good ? json_pack("{s:s, s:I, s:O, s:O}", "site",
+        good ? json_pack("{s:s, s:I, s:O, s:O, s:o}", "site",
                          directory_above(settings->directory, settings->server, CONF_SITE)->dn,
-                         "now", (json_int_t)now_ms, "editions", editions, "domains", domains)
+                         "now", (json_int_t)now_ms, "editions", editions, "domains", domains,
+                         "routes", routes_json(control_mta(ctx), now_ms))
              : NULL);
     json_decref(editions);
     json_decref(domains);

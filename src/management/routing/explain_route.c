@@ -14,12 +14,12 @@ static json_t *explained_json(const struct mta_route_explained *e)
     for (size_t i = 0; i < e->count; i++) {
         const struct mta_candidate *c = &e->candidate[i];
 
-        json_array_append_new(list,
-                              json_pack("{s:s, s:s, s:i, s:b, s:b, s:s*, s:s, s:s*}", "connector",
-                                        c->connector, "space", c->space ? c->space : "", "cost",
-                                        c->cost, "matched", c->matched, "usable", c->usable,
-                                        "attribute", *c->attribute ? c->attribute : NULL, "why",
-                                        c->why ? c->why : "", "passed-over", c->passed_over));
+        json_array_append_new(
+            list, json_pack("{s:s, s:s, s:i, s:b, s:b, s:s*, s:s, s:s*, s:s*}", "connector",
+                            c->connector, "space", c->space ? c->space : "", "cost", c->cost,
+                            "matched", c->matched, "usable", c->usable, "attribute",
+                            *c->attribute ? c->attribute : NULL, "why", c->why ? c->why : "",
+                            "passed-over", c->passed_over, "routed-by", c->routed_by));
     }
     return list;
 }

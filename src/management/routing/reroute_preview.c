@@ -43,8 +43,9 @@ struct reroute_preview {
 bool reroute_preview_is_needed(const struct conf_diff *diff)
 {
     static const char *const deciding[] = {
-        "address-spaces", "addresses", "share-address-space", "stack",
-        "enabled",        "schedule",  "message-size-limit",  "conformance"};
+        "address-spaces", "addresses",          "share-address-space", "stack",       "enabled",
+        "schedule",       "message-size-limit", "conformance",         "aftn-routes", "aftn-centre",
+        "routes"};
 
     for (size_t i = 0; i < diff->count; i++) {
         for (size_t n = 0; n < sizeof(deciding) / sizeof(*deciding); n++)

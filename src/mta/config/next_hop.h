@@ -35,6 +35,7 @@ struct mta_next_hop {
     bool own_domain_beyond; /* behind it are more sites of our domain */
 
     const struct conf_object *restricted; /* the connector, if it has delivery restrictions */
+    const struct conf_object *by_letters; /* the connector, if AFTN letters are routed to it */
 };
 
 /* The name and hosts by which we see that two connectors lead to the same peer. The name alone is

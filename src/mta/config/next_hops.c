@@ -6,7 +6,7 @@
 
 #include "base/ascii.h"
 #include "base/units.h"
-#include "mta/config/settings.h"
+#include "mta/config/letter_routes.h"
 #include "mta/core/state.h"
 
 #include <stdio.h>
@@ -38,6 +38,9 @@ static struct mta_next_hop describe(const struct mta *mta, const struct mta_sett
         .restricted = mta_has_restrictions(o) ? o : NULL,
     };
 
+    if (json_array_size(json_object_get(o->json, "aftn-routes")) ||
+        json_object_get(o->json, "aftn-centre"))
+        hop.by_letters = o;
     if (kind && kind->describe)
         kind->describe(s->directory, o, &s->identity, &hop);
     if (kind && !hop.server && conf_attribute_find(o->class_, "server"))
@@ -187,8 +190,10 @@ static int gather_own_names(struct mta_settings *s)
 
 int mta_routes_make(const struct mta *mta, struct mta_settings *s, char *text, size_t size)
 {
-    const int error = make_or_update(mta, s, text, size);
+    int error = make_or_update(mta, s, text, size);
 
+    if (!error)
+        error = mta_letter_tables_make(s);
     return error ? error : gather_own_names(s);
 }
 

@@ -35,7 +35,8 @@ struct mta_settings {
     int64_t archive_ms;
     char token[9]; /* of local identifiers, from the MTA name */
     struct route_table *routes;
-    struct mta_next_hop *next_hops; /* by route target */
+    const struct mta_letter_table *letter_tables; /* NULL: nothing is routed by letters */
+    struct mta_next_hop *next_hops;               /* by route target */
     size_t next_hop_count;
     struct slice *own_names; /* that connectors give this MTA; see mta_has_own_name() */
     size_t own_name_count;

@@ -4,8 +4,10 @@
  * from waiting for the retry timer of a route in whose queue it is not. */
 #include "mta/requeue/diversion.h"
 
+#include "conf/directory/index/aftn.h"
 #include "mta/requeue/batch.h"
 #include "mta/requeue/item_decision.h"
+#include "mta/requeue/requeue.h"
 
 /* Where a backlog goes is not known before its items are read. For so long any queue may be its
  * alternate, and after that only those that have got some of it. */
@@ -16,6 +18,15 @@ bool mta_queue_keeps_order(const struct mta *mta, const struct mta_queue *q)
     const struct conf_object *connector = directory_find(mta_directory(mta), q->dn);
 
     return connector && json_is_true(json_object_get(connector->json, "keep-order"));
+}
+
+bool mta_diversion_is_by_hand(const struct mta *mta, const struct mta_queue *q)
+{
+    struct mta_next_hop hop;
+
+    return mta->settings->letter_tables && mta_is_home(q) &&
+           mta_queue_activation(q) == MTA_PAUSED && mta_describe_next_hop(mta, q->dn, &hop) &&
+           hop.by_letters;
 }
 
 /* A walk usually goes on where the last one has stopped. That would pass over a distress message,
@@ -30,6 +41,16 @@ void mta_diversion_begin(struct mta *mta, struct mta_queue *q)
     r->route_changes = mta->route_changes;
     r->began_at = mta_now(mta);
     r->left = MTA_REROUTE_BATCH;
+}
+
+/* No failed call will continue this walk, so it covers the whole queue. */
+static void begin_by_hand(struct mta *mta, struct mta_queue *q)
+{
+    q->rerouting =
+        (struct mta_rerouting){.max_attempts = MTA_OPENS_UNLIMITED, .why = "it is paused"};
+    mta_diversion_begin(mta, q);
+    q->rerouting.left = q->ready_count;
+    mta->io->ops->timer_set(mta->batch->timer, 0);
 }
 
 /* An item that has found no other route is read again only when there may be one: after a change of
@@ -48,12 +69,29 @@ void mta_diversion_look_for_routes(struct mta *mta)
     LIST_FOR(struct mta_queue, q, &mta->queues->all, link) {
         const uint32_t known = q->rerouting.route_changes; /* 0: no call of this node has failed */
 
+        if (q->ready_count && known != mta->route_changes && mta_diversion_is_by_hand(mta, q))
+            begin_by_hand(mta, q);
         if (!q->open_retry || !known || known == mta->route_changes ||
             mta_queue_activation(q) != MTA_ACTIVE ||
             (!mta_queue_distress(q) && !mta_queue_keeps_order(mta, q)))
             continue;
         mta_diversion_begin(mta, q);
         mta->io->ops->timer_set(mta->batch->timer, 0);
+    }
+}
+
+void mta_divert_paused(struct mta *mta)
+{
+    if (!mta->settings || !mta->settings->letter_tables)
+        return;
+    /* An edition brings its routes without a change of the configuration. */
+    if (conf_aftn_edition(mta_directory(mta), mta_wall(mta)).from_ms >
+        mta_wall(mta) - 2 * (int64_t)MTA_HOUSEKEEPING_MS)
+        mta->route_changes++;
+    mta_diversion_look_for_routes(mta);
+    LIST_FOR(struct mta_queue, q, &mta->queues->all, link) {
+        if (q->ready_count && !q->rerouting.left && mta_diversion_is_by_hand(mta, q))
+            begin_by_hand(mta, q);
     }
 }
 
@@ -85,7 +123,7 @@ static bool may_divert_older(const struct mta_queue *q, const struct mta_item *t
         q->rerouting.next ? q->rerouting.next : mta_queue_first(q, MTA_RANK_NON_URGENT);
 
     LIST_FOR(const struct mta_item, item, &q->taken, in_place) {
-        if (goes_before(item, than))
+        if ((q->open_retry || item->is_rerouted) && goes_before(item, than))
             return true;
     }
     return q->rerouting.left && next && goes_before(next, than);
@@ -104,7 +142,7 @@ bool mta_diversion_holds_back(const struct mta *mta, const struct mta_item *item
     LIST_FOR(const struct mta_queue, q, &mta->queues->all, link) {
         const int64_t began_at = q->rerouting.began_at;
 
-        if (q->open_retry && q != item->queue &&
+        if ((q->open_retry || mta_diversion_is_by_hand(mta, q)) && q != item->queue &&
             (own->chosen_at >= began_at || mta_now(mta) < began_at + ROUTES_UNKNOWN_MS) &&
             may_divert_older(q, item)) {
             own->awaits_older = true;

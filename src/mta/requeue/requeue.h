@@ -55,3 +55,6 @@ void mta_queue_open_failed_early(struct mta *mta, struct mta_queue *queue, int m
 /* An association is open, or the wait after a failed open is over: the connector can be chosen
  * again. */
 void mta_queue_end_open_retry(struct mta_queue *queue);
+/* Moves what waits at paused connectors with routes by letters to the alternates that work. Call it
+ * when a pause begins, and now and then. */
+void mta_divert_paused(struct mta *mta);

@@ -130,6 +130,7 @@ bool mta_item_reroute(struct mta *mta, struct mta_item *item, bool last_resort,
         mta_item_abandon(&w);
         return false;
     }
+    item->is_rerouted = true;
     mta_item_commit(&w, (struct mta_done){.fn = mta_diversion_advanced, .ctx = mta});
     return true;
 }
@@ -192,7 +193,8 @@ size_t mta_queue_reroute(struct mta *mta, struct mta_queue *q, size_t most)
     struct mta_rerouting *r = &q->rerouting;
     size_t tried = 0;
 
-    if (!q->open_retry || !q->ready_count || q->ownership.leaving)
+    if (r->left && (!(q->open_retry || mta_diversion_is_by_hand(mta, q)) || !q->ready_count ||
+                    q->ownership.leaving))
         r->left = 0;
     for (; r->left && tried < most && !mta_batch_is_full(mta); tried++) {
         struct mta_item *item = r->next ? r->next : mta_queue_first(q, MTA_RANK_NON_URGENT);
@@ -200,7 +202,7 @@ size_t mta_queue_reroute(struct mta *mta, struct mta_queue *q, size_t most)
         r->next = mta_queue_after(item);
         switch (after_open_failed(mta, item)) {
         case ITEM_STAYS: r->left--; break;
-        case ITEM_LEFT: r->left = MTA_REROUTE_BATCH; break;
+        case ITEM_LEFT: r->left = r->left > MTA_REROUTE_BATCH ? r->left : MTA_REROUTE_BATCH; break;
         case ITEM_NOT_READ: r->next = item; break;
         }
         if (!r->next)

@@ -5,6 +5,7 @@
  * connectors, so the ranking is remembered for the further recipients of the same object. */
 #include "mta/routing/candidates.h"
 
+#include "mta/config/letter_routes.h"
 #include "mta/config/restrictions.h"
 #include "mta/config/settings.h"
 #include "mta/core/state.h"
@@ -23,9 +24,10 @@ bool mta_candidate_works(const struct mta_hop_candidate *c)
 }
 
 /* Compares candidates with equally specific address spaces, as Exchange does: first by activation,
- * then whether the last open failed, then by cost, then 1988 before 1984 (R9.4), then by length of
- * the queue. Before all that, a report avoids a next hop that it has already passed, even if it
- * must then wait: it would be dropped there as a loop, and nobody would be told (R4.8d). */
+ * then whether the last open failed, then by cost, then letters before a space, then 1988 before
+ * 1984 (R9.4), then by length of the queue. Before all that, a report avoids a next hop that it has
+ * already passed, even if it must then wait: it would be dropped there as a loop, and nobody would
+ * be told (R4.8d). */
 static bool better(const struct mta_hop_candidate *a, const struct mta_hop_candidate *b)
 {
     if (a->passed != b->passed)
@@ -36,6 +38,8 @@ static bool better(const struct mta_hop_candidate *a, const struct mta_hop_candi
         return b->queue->open_retry;
     if (a->row->cost != b->row->cost)
         return a->row->cost < b->row->cost;
+    if (mta_is_by_letters(a->row) != mta_is_by_letters(b->row))
+        return mta_is_by_letters(a->row);
     if (a->hop->to_1984 != b->hop->to_1984)
         return !a->hop->to_1984;
     if (mta_queue_length(a->queue) != mta_queue_length(b->queue))

@@ -6,6 +6,7 @@
 
 #include "conf/directory/index/gateway.h"
 #include "conf/directory/index/served.h"
+#include "mta/config/letter_routes.h"
 #include "mta/routing/routes.h"
 
 struct arrival {
@@ -32,6 +33,16 @@ static struct route_matches spaces_of(struct arrival *a, const struct or_address
     return is_ok(a, route_match(a->settings->routes, address, &a->arena, &spaces))
                ? spaces
                : (struct route_matches){.count = 0};
+}
+
+static struct mta_matches routes_of(struct arrival *a, const struct or_address *address)
+{
+    struct mta_matches routes;
+
+    return is_ok(a, mta_match_address(a->settings, mta_wall(a->work->mta), address, &a->arena,
+                                      &routes))
+               ? routes
+               : (struct mta_matches){.longest = NULL};
 }
 
 /* Several connectors may lead to one partner. Within our domain only the MTA's name shows that. */
@@ -134,7 +145,8 @@ static const struct conf_object *remote_owner(struct arrival *a, const struct or
 {
     const struct mta_settings *s = a->settings;
     const bool is_in_own_domain = mta_is_in_domain(address, &s->identity.gdi);
-    const struct route_matches spaces = spaces_of(a, address);
+    const struct mta_matches routes = routes_of(a, address);
+    const struct route_matches spaces = routes.all;
     const struct mta_next_hop *best =
         spaces.count ? &s->next_hops[spaces.items[0].rows[0].target] : NULL;
 
@@ -142,6 +154,9 @@ static const struct conf_object *remote_owner(struct arrival *a, const struct or
         if (leads_to_peer(a, &spaces.items[i]))
             return NULL;
     }
+    /* Circuits are all in our domain, but each has its own stations. */
+    if (best && is_in_own_domain && routes.longest && a->hop.by_letters)
+        return directory_find(s->directory, best->dn);
     if ((a->hop.has_domain && mta_is_in_domain(address, &a->hop.domain)) ||
         is_from_other_site(a, is_in_own_domain))
         return NULL;
@@ -165,6 +180,19 @@ static bool is_listed(struct arrival *a, const struct or_name *name)
                      or_address_equal(&mta_work_fields(w, 0)->name.address, &name->address));
 }
 
+/* A station at the location of our mailboxes lies behind the routes of its letters alone. */
+static bool is_station_of_peer(struct arrival *a, const struct or_address *address)
+{
+    struct mta_matches routes = routes_of(a, address);
+
+    mta_matches_drop_spaces(&routes);
+    for (size_t i = 0; i < routes.all.count; i++) {
+        if (leads_to_peer(a, &routes.all.items[i]))
+            return true;
+    }
+    return false;
+}
+
 static const struct conf_object *find_owner(struct arrival *a, const struct or_name *name)
 {
     const struct mta_settings *s = a->settings;
@@ -183,7 +211,9 @@ static const struct conf_object *find_owner(struct arrival *a, const struct or_n
     if (conf_count(a->connector, "originators"))
         return is_listed(a, name) ? NULL : is_local ? s->server : a->connector;
     if (is_local)
-        owner = gateway_of(a) ? NULL : s->server;
+        owner = gateway_of(a) || (!party.object && is_station_of_peer(a, &party.name.address))
+                    ? NULL
+                    : s->server;
     else
         owner = remote_owner(a, &party.name.address);
     return owner && !is_from_position(a, name) ? owner : NULL;

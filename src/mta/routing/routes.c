@@ -4,6 +4,7 @@
 #include "mta/routing/former_holder.h"
 #include "mta/work/work.h"
 
+#include "mta/config/letter_routes.h"
 #include "mta/routing/routes.h"
 
 enum { LOOKUP_ARENA = 4 * 1024 * 1024 };
@@ -65,24 +66,74 @@ const char *mta_explain_unassigned(struct mta *mta, const struct or_address *to,
     return text ? text : reason;
 }
 
-static struct mta_hop_candidate best_route(struct mta *mta, const struct mta_route_query *query)
+/* Several stations may share a circuit, and write to each other. Only a gateway gets mail back,
+ * because it has a guard against loops, and only as the main route: a neighbour that is merely the
+ * alternate would hand the message to us again. */
+static bool may_send_back(const struct mta_settings *s, const struct route_match *letters,
+                          const struct mta_route_query *query)
+{
+    const struct conf_object *o = NULL;
+    bool is_main = false;
+
+    for (size_t i = 0; i < letters->count && letters->rows[i].cost == letters->rows->cost; i++)
+        is_main |= conf_dn_equal(s->next_hops[letters->rows[i].target].dn, query->from);
+    while (is_main && (o = directory_next(s->directory, CONF_AFTN_GATEWAY, o))) {
+        const char *connector = conf_str(o, "connector"), *whom = conf_enum_name(o, "send-back");
+
+        if (connector && conf_dn_equal(connector, query->from))
+            return strcmp(whom, "all") == 0 || (strcmp(whom, "own-stations") == 0 &&
+                                                mta_is_in_domain(query->to, &s->identity.gdi));
+    }
+    return false;
+}
+
+/* Finds the routes that fit the recipient. One by letters lifts the rule for unassigned addresses,
+ * and may open the way back. */
+static int match(struct mta *mta, struct mta_route_query *query, bool *unassigned,
+                 struct arena *arena, struct mta_matches *out)
+{
+    const struct mta_settings *s = mta->settings;
+    const int error =
+        mta_match_address(s, s->letter_tables ? mta_wall(mta) : 0, query->to, arena, out);
+
+    if (error || !out->longest)
+        return error;
+    if (may_send_back(s, out->longest, query)) {
+        query->from = "";
+        query->choices = NULL;
+    }
+    if (*unassigned)
+        mta_matches_drop_spaces(out);
+    *unassigned = false;
+    return X4_OK;
+}
+
+static struct mta_hop_candidate best_route(struct mta *mta, struct mta_route_query query)
 {
     struct mta_hop_candidate best = {.why = MTA_ROUTE_UNKNOWN};
-    struct route_matches all = {.count = 0};
+    struct mta_matches matches = {.longest = NULL};
     struct arena arena;
     bool unassigned;
-    int error = mta_is_unassigned(mta, query->to, &unassigned);
+    int error = mta_is_unassigned(mta, query.to, &unassigned);
 
     arena_init(&arena, LOOKUP_ARENA);
-    if (!error && !unassigned)
-        error = route_match(mta->settings->routes, query->to, &arena, &all);
+    if (!error && (!unassigned || mta->settings->letter_tables))
+        error = match(mta, &query, &unassigned, &arena, &matches);
     if (error == X4_ENOMEM && !arena.full)
         best.why = MTA_ROUTE_NOMEM;
     else if (!error)
         best = unassigned ? (struct mta_hop_candidate){.why = MTA_ROUTE_NOT_SHARED}
-                          : mta_best_candidate(mta, &all, query, &arena);
+                          : mta_best_candidate(mta, &matches.all, &query, &arena);
     arena_free(&arena);
     return best;
+}
+
+const char *mta_connector_in_use(struct mta *mta, const struct route_matches *routes)
+{
+    const struct mta_route_query anything = {.from = "", .exclude = ""};
+    const struct mta_hop_candidate best = mta_best_candidate(mta, routes, &anything, NULL);
+
+    return mta_candidate_works(&best) ? best.hop->dn : NULL;
 }
 
 static struct mta_route route_of(const struct mta_hop_candidate *c)
@@ -95,7 +146,7 @@ static struct mta_route route_of(const struct mta_hop_candidate *c)
 
 struct mta_route mta_find_route(struct mta *mta, const struct mta_route_query *query)
 {
-    const struct mta_hop_candidate best = best_route(mta, query);
+    const struct mta_hop_candidate best = best_route(mta, *query);
 
     return route_of(&best);
 }
@@ -122,7 +173,7 @@ struct mta_route mta_find_working_route(struct mta *mta, const struct mta_route_
     struct mta_route route;
 
     working.must_work = true;
-    best = best_route(mta, &working);
+    best = best_route(mta, working);
     route = route_of(&best);
     if (!mta_candidate_works(&best) || (best.passed && !waits_to_go_back(mta, query)))
         route.queue = NULL;
@@ -136,7 +187,7 @@ const char *mta_suppose_route(struct mta *mta, const struct mta_route_query *que
     struct mta_hop_candidate best;
 
     supposed.stand_in = &idle;
-    best = best_route(mta, &supposed);
+    best = best_route(mta, supposed);
     return best.queue ? best.hop->dn : NULL;
 }
 
@@ -230,6 +281,8 @@ static const char *explain_loss(const struct mta_hop_candidate *c,
         return "does not send at present";
     if (c->row->cost != best->row->cost)
         return "costs more";
+    if (mta_is_by_letters(c->row) != mta_is_by_letters(best->row))
+        return "letters come before an address space";
     if (c->hop->to_1984 != best->hop->to_1984)
         return "speaks 1984 P1";
     return "as good: the shorter queue is chosen";
@@ -298,6 +351,43 @@ static int explain_rows(const struct explaining *e, struct mta_route_explained *
     return error;
 }
 
+static bool is_shown(const struct mta_route_explained *out, const char *connector)
+{
+    for (size_t i = 0; i < out->count; i++)
+        if (out->candidate[i].connector == connector)
+            return true;
+    return false;
+}
+
+/* Where letters have a route, each connector that fits is shown once, with its best row. */
+static void explain_with_letters(const struct explaining *e, const struct mta_matches *m,
+                                 const struct route_match *routes, struct mta_route_explained *out)
+{
+    const struct mta_settings *s = e->mta->settings;
+    const struct conf_object *edition = mta_letter_table(s, mta_wall(e->mta))->edition;
+
+    for (size_t i = 0; i < routes->count; i++) {
+        const struct route_candidate *row = &routes->rows[i];
+        const struct mta_next_hop *hop = &s->next_hops[row->target];
+        const bool is_imported = edition && row->row >= MTA_ROWS_IMPORTED;
+        struct route_reason r = {ROUTE_CANDIDATE, *row,
+                                 .text = "its O/R address lies in this space", .attribute = ""};
+
+        if (hop == e->best.hop ? row != e->best.row
+                               : is_shown(out, hop->dn) || out->count + 1 >= MTA_CANDIDATES)
+            continue;
+        r.row.group = routes->group;
+        if (mta_is_by_letters(row))
+            r.text =
+                arena_printf(e->arena, "%s begins with %.*s%s%s", m->letters, SLICE_ARG(row->space),
+                             is_imported ? ", a route of the edition " : "",
+                             is_imported ? conf_dn_leaf(edition->dn) : "");
+        explain_row(e, &r, out);
+        if (mta_is_by_letters(row))
+            out->candidate[out->count - 1].routed_by = is_imported ? edition->dn : hop->dn;
+    }
+}
+
 int mta_route_explain(struct mta *mta, const struct mta_route_question *q, struct arena *arena,
                       struct mta_route_explained *out)
 {
@@ -312,18 +402,18 @@ int mta_route_explain(struct mta *mta, const struct mta_route_question *q, struc
                   .choices = q->choices},
     };
     const struct conf_object *mailbox;
-    struct route_matches matching;
+    struct mta_matches matching;
     int error = mta->local.find(mta->local.ctx, q->to, &mailbox);
 
     *out = (struct mta_route_explained){.chosen = -1};
     if (!error && !mailbox)
         error = mta_is_unassigned(mta, q->to, &e.unassigned);
     if (!error)
-        error = route_match(mta->settings->routes, q->to, arena, &matching);
+        error = match(mta, &e.query, &e.unassigned, arena, &matching);
     if (error)
         return error;
     e.best = e.unassigned ? (struct mta_hop_candidate){.why = MTA_ROUTE_NOT_SHARED}
-                          : mta_best_candidate(mta, &matching, &e.query, arena);
+                          : mta_best_candidate(mta, &matching.all, &e.query, arena);
     if (mailbox)
         out->mailbox = mailbox->dn;
     else if (!e.best.queue)
@@ -331,9 +421,11 @@ int mta_route_explain(struct mta *mta, const struct mta_route_question *q, struc
     out->is_unknown = out->no_route && e.best.why <= MTA_ROUTE_BACK;
     if (e.best.why == MTA_ROUTE_NOMEM)
         return X4_ENOMEM;
-    if (!q->is_brief)
+    if (!q->is_brief && !matching.longest)
         return explain_rows(&e, out);
-    if (e.best.queue && !mailbox) {
+    for (size_t i = 0; !q->is_brief && i < matching.all.count; i++)
+        explain_with_letters(&e, &matching, &matching.all.items[i], out);
+    if (q->is_brief && e.best.queue && !mailbox) {
         out->chosen = (int)out->count++;
         out->candidate[0] = (struct mta_candidate){.connector = e.best.hop->dn,
                                                    .cost = (int)e.best.row->cost,

@@ -9,6 +9,7 @@
 #include "mta/work/parts.h"
 
 struct mta_redirectors;
+struct route_matches;
 
 struct mta_route_query {
     const struct or_address *to;
@@ -48,7 +49,7 @@ struct mta_route {
 };
 
 /* Does an address belong to our own mailboxes' address space without being a mailbox? Unless that
- * space is shared with other systems (share-address-space), no connector may take it: one with a
+ * space is shared with other systems (share-address-space), only a route by letters may take it: a
  * wide address space would cause a loop. */
 int mta_is_unassigned(struct mta *mta, const struct or_address *to, bool *unassigned);
 /* A private domain is the same under any ADMD. */
@@ -58,6 +59,8 @@ bool mta_is_in_domain(const struct or_address *address, const struct mts_gdi *do
 struct mta_route mta_find_route(struct mta *mta, const struct mta_route_query *query);
 /* The same, unless its connector does not send at present. */
 struct mta_route mta_find_working_route(struct mta *mta, const struct mta_route_query *query);
+/* The DN of the best connector among these routes, or NULL if none of them sends at present. */
+const char *mta_connector_in_use(struct mta *mta, const struct route_matches *routes);
 /* Returns the DN of the best connector, or NULL, under settings that the connectors do not know
  * yet. A connector that is new, or closed only under the present settings, counts as working, and
  * no queue is made for it. */
@@ -88,6 +91,7 @@ struct mta_candidate {
     const char *space;     /* the matching address space */
     int cost;
     bool matched, usable;
+    const char *routed_by;   /* if space is letters: DN of the connector or edition that has them */
     const char *attribute;   /* that decided about the match; "": none */
     const char *why;         /* text */
     const char *passed_over; /* why a usable one is not chosen; else NULL */

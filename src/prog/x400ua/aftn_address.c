@@ -37,7 +37,7 @@ static bool load_tables(struct profile *p, const char *path, struct buf *why)
     size_t i;
 
     p->aftn = amhs_tables_new();
-    good = p->aftn && (!path || amc_files_read(path, edition) == EXIT_DONE);
+    good = p->aftn && (!path || amc_files_read(path, edition, false) == EXIT_DONE);
     for (enum amhs_table table = AMHS_DOMAINS; table <= AMHS_USERS; table++) {
         json_array_foreach(json_object_get(edition, amhs_table_name(table)), i, row)
         {

@@ -190,3 +190,18 @@ test('with two gateways nothing is hidden, and letters are typed as on a telepri
   await ada.open(`/aftn/G1/journal?q=${encodeURIComponent(secret['mts-id'])}`);
   await ada.sees(ada.role('grid', 'Tracked messages').getByText('[SECRET]'));
 });
+
+test('the way of eight letters is explained', async (world) => {
+  const { mta, admin } = await world.aftn();
+  await mta.ctl('aftn', 'route', 'to G1', 'BAAB', 'BAAAYMYX');
+  const ada = await world.signIn(admin, 'ada');
+  await ada.click(ada.link(/^Routes/));
+  await ada.sees('BAAAYMYX');
+  await ada.check('routes-by-letters');
+  await ada.type('BAABZTZX', ada.field('Address'));
+  await ada.click('Find route');
+  await ada.sees('BAABZTZX begins with BAAB');
+  await ada.check('route-of-letters');
+  await ada.click(ada.link(/^BAAB$/));
+  await ada.sees('AFTN routes');
+});

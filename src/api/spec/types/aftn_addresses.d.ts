@@ -29,6 +29,7 @@ declare namespace Api {
     domains: Integer;
     locations: Integer;
     users: Integer;
+    routes: Integer;
   }
 
   interface AftnDomain {
@@ -37,6 +38,19 @@ declare namespace Api {
     letters: string[];
     own: boolean;
     connector?: Dn;
+    /** Its only route was made by hand for the two letters of the State around it. */
+    enclave?: boolean;
+  }
+
+  interface AftnRoute {
+    letters: string;
+    main: Dn;
+    /** In the order in which they are tried. */
+    alternates: Dn[];
+    /** Absent if none of them sends at present. */
+    'in-use'?: Dn;
+    /** Absent if the route was made by hand. */
+    edition?: Dn;
   }
 
   interface AftnTables {
@@ -46,6 +60,8 @@ declare namespace Api {
     editions: AftnEdition[];
     /** Of the edition in force and those to come. */
     domains: AftnDomain[];
+    /** The routes by letters that hold now, in the order of the alphabet. */
+    routes: AftnRoute[];
   }
 
   interface Routes {

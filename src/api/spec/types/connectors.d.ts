@@ -215,6 +215,8 @@ declare namespace Api {
     why: string;
     /** Why a usable one is not chosen. */
     'passed-over'?: string;
+    /** If `space` is the first letters of an AFTN address: the connector or edition with that route. */
+    'routed-by'?: Dn;
   }
 
   interface RouteAnswer {

@@ -169,6 +169,11 @@ static void check_connector(const struct conf_check *c, const struct conf_object
     check_collect(c, o);
     check_selectors(c, o);
     check_connector_tls(c, o);
+    for (size_t i = 0; i < conf_count(o, "aftn-routes"); i++) {
+        if (!amhs_is_beginning(slice_str(conf_item(o, "aftn-routes", i))))
+            WRONG(c, o, "aftn-routes", "'%.64s' must be one to eight capital letters",
+                  conf_item(o, "aftn-routes", i));
+    }
     if (evidence == 0)
         WRONG(c, o, "identify-by", "must list at least one criterion");
     if ((evidence & (1u << CONF_BY_ADDRESS)) && conf_count(o, "remote-hosts") == 0)
@@ -257,6 +262,46 @@ static void check_aftn_gateway(const struct conf_check *c, const struct conf_obj
     }
 }
 
+/* Each centre is looked for once, and noted in seen. */
+static void check_centre(const struct conf_check *c, const struct conf_object *edition,
+                         struct slice centre, json_t *seen)
+{
+    char name[CONF_WHY];
+
+    snprintf(name, sizeof(name), "%.*s", SLICE_ARG(centre));
+    if (!*name || json_object_get(seen, name))
+        return;
+    json_object_set(seen, name, json_true());
+    for (const struct conf_object *o = NULL; (o = directory_next(c->directory, CONF_CONNECTOR, o));)
+        if (slice_eq_nocase(slice_str(json_string_value(json_object_get(o->json, "aftn-centre"))),
+                            centre))
+            return;
+    WRONG(c, edition, "routes", "they need a connector with aftn-centre=%s", name);
+}
+
+static void check_aftn_routes(const struct conf_check *c, const struct conf_object *o)
+{
+    json_t *centres = json_object(), *routed = json_object();
+
+    for (size_t i = 0; i < conf_count(o, "routes"); i++) {
+        const char *row = conf_item(o, "routes", i);
+        const struct amhs_route r = amhs_route_read(slice_str(row));
+        char letters[AMHS_LETTERS + 1] = "";
+
+        if (r.fault) {
+            WRONG(c, o, "routes", "%s, in the row %s", r.fault, row);
+            continue;
+        }
+        if (json_object_get(routed, memcpy(letters, r.letters.p, r.letters.len)))
+            WRONG(c, o, "routes", "there are two rows for %s", letters);
+        json_object_set(routed, letters, json_true());
+        check_centre(c, o, r.main, centres);
+        check_centre(c, o, r.alternate, centres);
+    }
+    json_decref(centres);
+    json_decref(routed);
+}
+
 static const struct {
     conf_rule_fn *check;
     unsigned reads; /* the classes of the other objects that check() looks at */
@@ -270,6 +315,7 @@ static const struct {
     [CONF_CONTACT] = {conf_check_contact},
     [CONF_ACCOUNT] = {conf_check_account},
     [CONF_AFTN_GATEWAY] = {check_aftn_gateway},
+    [CONF_AFTN_TABLES] = {check_aftn_routes, 1u << CONF_CONNECTOR},
 };
 
 static void check_object(const struct conf_check *c, const struct conf_object *o)

@@ -331,7 +331,8 @@ bool conf_aftn_lacks_order(const json_t *connector)
 {
     const json_t *spaces = json_object_get(connector, "address-spaces");
     const char *admd = x4_json_text_or(json_object_get(connector, "remote-gdi"), "admd", "");
-    bool is_amhs = strcasecmp(admd, "ICAO") == 0;
+    bool is_amhs = strcasecmp(admd, "ICAO") == 0 || json_object_get(connector, "aftn-centre") ||
+                   json_array_size(json_object_get(connector, "aftn-routes"));
 
     for (size_t i = 0; i < json_array_size(spaces) && !is_amhs; i++)
         is_amhs = is_amhs_space(x4_json_text_or(json_array_get(spaces, i), "space", ""));

@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* "x400ctl aftn map" shows how an address is mapped, "aftn user" adds an exception, "aftn tables"
- * lists the editions of the tables and their domains, and "aftn route" gives domains to a connector
- * as address spaces. */
+ * lists the editions of the tables, their domains and the routes, and "aftn route" gives letters
+ * and domains to a connector. */
 #include "prog/x400ctl/config/config.h"
 
+#include "amhs/address/address.h"
 #include "cli/output/answer.h"
 #include "conf/schema/dn.h"
+#include "prog/x400ctl/config/new_file.h"
 
+#include <stdlib.h>
 #include <strings.h>
 
 /* ---- map ------------------------------------------------------------------------------------- */
@@ -77,6 +80,25 @@ static void add_route(struct table *table, const json_t *domain, const char *nam
         table_add(table, lacks_route(domain) ? "(no route)" : "(ours)");
 }
 
+static void add_alternates(struct table *table, const json_t *route, const char *name)
+{
+    const json_t *all = json_object_get(route, name);
+    struct buf text;
+
+    buf_init(&text, CONF_DN_MAX);
+    for (size_t i = 0; i < json_array_size(all); i++)
+        buf_printf(&text, "%s%s", i ? ", " : "",
+                   conf_dn_leaf(json_string_value(json_array_get(all, i))));
+    table_add(table, text.len && buf_cstr(&text) ? buf_cstr(&text) : "-");
+    buf_free(&text);
+}
+
+static void add_use(struct table *table, const json_t *route, const char *name)
+{
+    table_add(table, x4_json_text(route, name) ? conf_dn_leaf(x4_json_text(route, name))
+                                               : "(none: mail waits)");
+}
+
 static void show_tables(const json_t *json)
 {
     static const struct column editions[] = {
@@ -86,6 +108,7 @@ static void show_tables(const json_t *json)
         {"domains", ">DOMAINS", table_add_member},
         {"locations", ">LOCATIONS", table_add_member},
         {"users", ">USERS", table_add_member},
+        {"routes", ">ROUTES", table_add_member},
         {NULL},
     };
     static const struct column domains[] = {
@@ -94,12 +117,21 @@ static void show_tables(const json_t *json)
         {"letters", "~LETTERS", table_add_member},
         {NULL},
     };
+    static const struct column routes[] = {
+        {"letters", "=LETTERS", table_add_member},   {"main", "MAIN", table_add_leaf},
+        {"alternates", "ALTERNATE", add_alternates}, {"in-use", "IN USE", add_use},
+        {"edition", "EDITION", table_add_leaf},      {NULL},
+    };
 
     show_list(json_object_get(json, "editions"), editions, "no tables; see x400ctl aftn import");
     if (!json_array_size(json_object_get(json, "domains")))
         return;
     printf("\n");
     show_list(json_object_get(json, "domains"), domains, "");
+    if (!json_array_size(json_object_get(json, "routes")))
+        return;
+    printf("\n");
+    show_list(json_object_get(json, "routes"), routes, "");
 }
 
 int cmd_aftn_tables(struct ctl *ctl)
@@ -126,55 +158,156 @@ void offer_aftn_routes(struct ctl *ctl, const char *connector)
     }
 }
 
-static bool is_called(const json_t *domain, const char *word)
+/* How many of a domain's rows in the register are the word, go on from it, or are its beginning. */
+struct kinship {
+    size_t same, longer, shorter;
+};
+
+static struct kinship kinship_of(const json_t *domain, const char *word)
 {
-    json_t *letters;
+    struct kinship k = {0};
+    json_t *row;
     size_t i;
 
-    json_array_foreach(json_object_get(domain, "letters"), i, letters)
+    json_array_foreach(json_object_get(domain, "letters"), i, row)
     {
-        if (slice_eq_nocase(slice_str(json_string_value(letters)), slice_str(word)))
-            return true;
+        const char *pattern = json_string_value(row);
+        size_t n = 0;
+
+        while (word[n] && (pattern[n] == '*' || strncasecmp(pattern + n, word + n, 1) == 0))
+            n++;
+        k.same += strcasecmp(pattern, word) == 0;
+        k.longer += pattern[n] && !word[n];
+        k.shorter += !pattern[n] && strcasecmp(pattern, word) != 0;
     }
-    return strcasecmp(x4_json_text_or(domain, "name", ""), word) == 0;
+    return k;
 }
 
-/* Adds the spaces of the domains that a word names, or with NULL of those without a route. Letters
- * name two domains if they are about to move from one to the other. */
-static bool add_spaces(const json_t *domains, const char *word, json_t *spaces)
+/* Adds what a word stands for. Letters bring their domain along, for its addresses without letters,
+ * if they are all of it. One of several States in a domain does so if that has no route yet.
+ * Letters name two domains if they are about to move from one to the other. */
+static bool add_word(struct ctl *ctl, const json_t *domains, const char *word, json_t *spaces,
+                     json_t *letters)
 {
-    const size_t before = json_array_size(spaces);
+    const bool may_be_letters = amhs_is_beginning(slice_str(word));
+    bool is_name = false, is_row = false, is_known = false;
     json_t *domain;
     size_t i;
 
     json_array_foreach(domains, i, domain)
     {
-        if (word ? is_called(domain, word) : lacks_route(domain))
+        const struct kinship k = kinship_of(domain, word);
+        const bool is_called = strcasecmp(x4_json_text_or(domain, "name", ""), word) == 0;
+        const bool is_whole =
+            k.same + k.longer == json_array_size(json_object_get(domain, "letters"));
+        const bool is_first = strlen(word) <= 2 && !k.shorter && lacks_route(domain) &&
+                              !args_option(&ctl->args, "alternate");
+
+        if (is_called || (k.same && (is_whole || is_first || !may_be_letters)))
             json_array_append(spaces, json_object_get(domain, "space"));
+        is_name |= is_called;
+        is_row |= k.same > 0;
+        is_known |= k.same || k.longer || k.shorter;
     }
-    return json_array_size(spaces) > before;
+    if (!may_be_letters || (is_name && !is_row))
+        return is_name || is_row;
+    if (!is_known) { /* A user table may have them. */
+        struct request r = request_begin(ctl, "GET", "/v1/aftn/map");
+
+        request_add(&r, "address", word);
+        is_known = json_object_get(request_fetch(&r, NULL), "back") != NULL;
+    }
+    return is_known && !json_array_append_new(letters, json_string(word));
+}
+
+/* Puts routes into a list of an object, in place of those with the same text. */
+static void put_routes(json_t *object, const char *attribute, const json_t *routes,
+                       const char *cost)
+{
+    json_t *list = json_object_get(object, attribute), *route;
+    size_t i;
+
+    if (!list && json_array_size(routes))
+        json_object_set_new(object, attribute, json_array());
+    list = json_object_get(object, attribute);
+    json_array_foreach(routes, i, route)
+    {
+        for (size_t n = json_array_size(list); n-- > 0;)
+            if (json_equal(json_object_get(json_array_get(list, n), "space"), route))
+                json_array_remove(list, n);
+        json_array_append_new(list, cost ? json_pack("{s:O, s:s}", "space", route, "cost", cost)
+                                         : json_incref(route));
+    }
+}
+
+/* Both connectors change in one revision, which takes a document. */
+static int route_with_alternate(struct ctl *ctl, const json_t *spaces, const json_t *letters)
+{
+    enum { USUAL_COST = 50 };
+    const char *cost = args_option(&ctl->args, "cost") ? args_option(&ctl->args, "cost") : "1";
+    const unsigned long above = strtoul(cost, NULL, 10) + 1;
+    const char *names[] = {ctl->args.word[0], args_option(&ctl->args, "alternate")};
+    const char *costs[] = {
+        cost, arena_printf(&ctl->names, "%lu", above > USUAL_COST ? above : USUAL_COST)};
+    json_t *objects = keep(ctl, json_object());
+    int status = EXIT_DONE;
+    char *text;
+
+    for (size_t i = 0; i < 2; i++) {
+        const char *dn = resolve(ctl, "connector", names[i], &status);
+        json_t *object = json_object_get(fetch(ctl, "/v1/objects", dn, &status), "object");
+
+        if (status != EXIT_DONE)
+            return status;
+        json_object_del(object, "defaults");
+        put_routes(object, "address-spaces", spaces, costs[i]);
+        put_routes(object, "aftn-routes", letters, costs[i]);
+        json_object_set(objects, dn, object);
+    }
+    if (json_object_size(objects) < 2)
+        return complain(EXIT_USAGE, "a connector cannot be its own alternate");
+    text = yaml_of_new(json_pack("{s:O}", "objects", objects));
+    status = text ? apply_document(ctl, "aftn route", slice_str(text))
+                  : complain(EXIT_TEMPORARY, "out of memory");
+    free(text);
+    return status;
 }
 
 int cmd_aftn_route(struct ctl *ctl)
 {
-    struct request r = request_begin(ctl, "PATCH", "/v1/objects");
-    json_t *spaces = json_array(), *domains;
+    json_t *spaces = keep(ctl, json_array()), *letters = keep(ctl, json_array());
+    json_t *domains, *domain, *patch;
+    int status = EXIT_DONE;
+    struct request r;
+    size_t i;
 
     if (ctl->args.word_count < 2 && !args_option(&ctl->args, "rest"))
-        r.status = complain(EXIT_USAGE, "name domains of x400ctl aftn tables, or give --rest");
-    domains = json_object_get(fetch(ctl, "/v1/aftn/tables", NULL, &r.status), "domains");
-    for (size_t i = 1; r.status == EXIT_DONE && i < ctl->args.word_count; i++) {
-        if (!add_spaces(domains, ctl->args.word[i], spaces))
-            r.status = complain(EXIT_REFUSED, "there is no domain '%s'; see x400ctl aftn tables",
-                                ctl->args.word[i]);
+        return complain(EXIT_USAGE,
+                        "name letters, or domains of x400ctl aftn tables, or give --rest");
+    domains = json_object_get(fetch(ctl, "/v1/aftn/tables", NULL, &status), "domains");
+    for (i = 1; status == EXIT_DONE && i < ctl->args.word_count; i++) {
+        if (!add_word(ctl, domains, ctl->args.word[i], spaces, letters))
+            status = complain(EXIT_REFUSED,
+                              "there is no domain '%s', and no address begins with it in capitals; "
+                              "see x400ctl aftn tables",
+                              ctl->args.word[i]);
     }
-    if (args_option(&ctl->args, "rest"))
-        add_spaces(domains, NULL, spaces);
-    for (size_t i = 0; args_option(&ctl->args, "cost") && i < json_array_size(spaces); i++)
-        json_array_set_new(spaces, i,
-                           json_pack("{s:O, s:s}", "space", json_array_get(spaces, i), "cost",
-                                     args_option(&ctl->args, "cost")));
+    if (status != EXIT_DONE)
+        return status;
+    json_array_foreach(domains, i, domain)
+    {
+        const bool is_enclave = x4_json_flag(domain, "enclave") && !x4_json_flag(domain, "own");
+
+        if (args_option(&ctl->args, "rest") && (lacks_route(domain) || is_enclave))
+            json_array_append(spaces, json_object_get(domain, "space"));
+    }
+    if (args_option(&ctl->args, "alternate"))
+        return route_with_alternate(ctl, spaces, letters);
+    patch = json_pack("{s:[]}", "address-spaces+");
+    put_routes(patch, "address-spaces+", spaces, args_option(&ctl->args, "cost"));
+    put_routes(patch, "aftn-routes+", letters, args_option(&ctl->args, "cost"));
+    r = request_begin(ctl, "PATCH", "/v1/objects");
     request_append_dn(&r, "connector", ctl->args.word[0]);
-    request_set_json(&r, json_pack("{s:o}", "address-spaces+", spaces));
+    request_set_json(&r, patch);
     return send_change(&r);
 }

@@ -174,7 +174,7 @@ int cmd_aftn_import(struct ctl *ctl)
     im.tables = keep(ctl, json_object());
     im.objects = keep(ctl, json_object());
     for (size_t i = 0; i < ctl->args.word_count; i++) {
-        const int result = amc_files_read(ctl->args.word[i], im.tables);
+        const int result = amc_files_read(ctl->args.word[i], im.tables, true);
 
         status = status == EXIT_DONE ? result : status;
     }

@@ -84,6 +84,8 @@ static void tell_candidates(const json_t *route)
                                              : "Also fits",
                    "%s, for %s at cost %lld", conf_dn_leaf(dn), x4_json_text_or(c, "space", ""),
                    x4_json_int(c, "cost"));
+        if (is_usable && x4_json_text(c, "routed-by"))
+            print_member_fact("", c, "why");
         print_fact("", "%s", x4_json_text_or(c, is_usable ? "passed-over" : "why", ""));
     }
 }

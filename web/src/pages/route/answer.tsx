@@ -18,9 +18,15 @@ interface Props {
 
 export const spacesHref = (dn: Api.Dn): string => fieldHref(dn, 'address-spaces');
 
-export function Space({ connector, space }: { connector: Api.Dn; space: string }) {
+export type Route = Pick<Api.RouteCandidate, 'connector' | 'space' | 'routed-by'>;
+
+export const routeHref = ({ connector, 'routed-by': by }: Route): string =>
+  by ? fieldHref(by, by === connector ? 'aftn-routes' : 'routes') : spacesHref(connector);
+
+export function Space(route: Route) {
+  const { space, 'routed-by': by } = route;
   return (
-    <a href={spacesHref(connector)} title="Edit this address space">
+    <a href={routeHref(route)} title={by ? 'Edit these letters' : 'Edit this address space'}>
       <Text>{space || 'every address'}</Text>
     </a>
   );
@@ -145,7 +151,11 @@ export function Answer({ answer }: Props) {
               <tr>
                 <th>Outcome</th>
                 <th>Connector</th>
-                <th>Address space</th>
+                <th>
+                  {answer.candidates.some((c) => c['routed-by'])
+                    ? 'Letters or address space'
+                    : 'Address space'}
+                </th>
                 <th class="numeric">Cost</th>
                 <th>Why</th>
               </tr>

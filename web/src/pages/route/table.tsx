@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// All address spaces of this MTA's connectors.
+// All address spaces of this MTA's connectors, and its routes by letters.
 import { useMemo } from 'preact/hooks';
 import { nameOf } from '../../format';
 import { live } from '../../live';
 import { useApi } from '../../resource';
 import { param } from '../../router';
-import { Empty, Grid, Loaded, sortRows, type Column } from '../../ui';
+import { Empty, Grid, Loaded, Section, sortRows, State, Text, type Column } from '../../ui';
 import { ConnectorState } from '../connectors/columns';
-import { Space, spacesHref } from './answer';
+import { routeHref, Space } from './answer';
 
 interface Row {
   connector: Api.Dn;
@@ -42,12 +42,64 @@ export function rowsOf([connector, object]: [Api.Dn, Record<string, unknown>]): 
   }));
 }
 
+function InUse({ route: { main, 'in-use': used } }: { route: Api.AftnRoute }) {
+  if (!used) return <State tone="bad">none: mail waits</State>;
+  return (
+    <State tone={used === main ? 'ok' : 'warn'}>
+      <Text>{nameOf(used)}</Text>
+    </State>
+  );
+}
+
+function Letters({ routes }: { routes: Api.AftnRoute[] }) {
+  return (
+    <Section title="Routes by letters">
+      <table class="route-candidates" aria-label="Routes by letters">
+        <thead>
+          <tr>
+            <th>Letters</th>
+            <th>Main</th>
+            <th>Alternate</th>
+            <th>In use</th>
+          </tr>
+        </thead>
+        <tbody>
+          {routes.map((r) => (
+            <tr key={r.letters}>
+              <td>
+                <Space connector={r.main} space={r.letters} routed-by={r.edition ?? r.main} />
+              </td>
+              <td>
+                <Text>{nameOf(r.main)}</Text>
+              </td>
+              <td>
+                <Text>{r.alternates.map((dn) => nameOf(dn)).join(', ')}</Text>
+              </td>
+              <td>
+                <InUse route={r} />
+              </td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </Section>
+  );
+}
+
 export function RoutingTable() {
   const objects = useApi(
     'GET /v1/objects',
     { query: { class: 'connector' } },
     { on: [live.revision.value] },
   );
+  const hasLetters = Object.values(objects.data?.objects ?? {}).some(
+    (o) => 'aftn-routes' in o || 'aftn-centre' in o,
+  );
+  const letters =
+    useApi('GET /v1/aftn/tables', hasLetters ? {} : null, {
+      every: 5000,
+      on: [live.revision.value],
+    }).data?.routes ?? [];
   const sort = param('sort') || 'space';
   const rows = useMemo(
     () =>
@@ -59,12 +111,16 @@ export function RoutingTable() {
     [objects.data, sort],
   );
   const empty = (
-    <Empty title="No routes yet" action={<a href="/connectors">Connectors</a>}>
+    <Empty
+      title={hasLetters ? 'No address spaces' : 'No routes yet'}
+      action={<a href="/connectors">Connectors</a>}
+    >
       The address spaces of a connector say which mail it takes.
     </Empty>
   );
   return (
     <>
+      {letters.length > 0 && <Letters routes={letters} />}
       <div class="row">
         <h2>Routing table</h2>
         <span class="dim">
@@ -79,7 +135,7 @@ export function RoutingTable() {
             columns={COLUMNS}
             rows={rows}
             id={(row) => `${row.connector} ${row.space} ${row.cost}`}
-            href={(row) => spacesHref(row.connector)}
+            href={routeHref}
             empty={empty}
           />
         )}

@@ -104,7 +104,8 @@ function Row(props: RowProps) {
             />
           </label>
         )}
-        {(costs || attribute['x-type'] === 'list of O/R addresses') && (
+        {((costs && example(attribute)?.includes('=')) ||
+          attribute['x-type'] === 'list of O/R addresses') && (
           <Button small aria-pressed={building} onClick={() => setBuilding(!building)}>
             Parts
           </Button>

@@ -1,0 +1,196 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Routes by letters: their rank, alternates, diversion, and imported routing tables."""
+import os
+import re
+import subprocess
+import time
+
+import pytest
+from configuration.test_setup import new_site, say
+from harness.aftn import Message
+from harness.amc import TABLES
+from harness.amhs import address, outward
+from harness.api import Api
+from harness.mta import BUILD, wait_for
+from upgrade.clock import Calendar
+
+REGISTER = (TABLES / 'AmhsMdRegister.csv').read_text()
+BORROWED_NAME, CHANNEL_DOWN = ' 20130 ', 20543
+ELSEWHERE = ['C=XX; A=ICAO; P=ELSEWHERE']
+
+
+@pytest.fixture
+def mta(tmp_path):
+    """Three connectors, which count as working because they are never tried."""
+    mta = new_site(tmp_path / 'centre', 'P=IUTLAND; A=ICAO; C=XX')
+    mta.calendar = Calendar(tmp_path / 'calendar')
+    mta.prefix = mta.calendar.prefix
+    try:
+        mta.start()
+        say(mta, 'aftn', 'import', TABLES)
+        for n in '123':
+            say(mta, 'add', 'connector', f'N{n}', '--host', '127.0.0.1', '--port', n, '--mta-name', f'N{n}',
+                f'aftn-centre=C{n}', 'remote-mta-password=secret-of-theirs')
+        say(mta, 'add', 'mailbox', 'IUTAMHAA')
+        yield mta
+        mta.stop()
+    finally:
+        mta.kill()
+
+
+def leaf(dn):
+    return dn and dn.split('=')[-1]
+
+
+def ways(mta, *addresses):
+    return [leaf(Api(mta).get('/v1/route', address=one)['chosen']) for one in addresses]
+
+
+def table(mta):
+    return {r['letters']: (leaf(r['main']), *map(leaf, r['alternates']), leaf(r.get('in-use')))
+            for r in Api(mta).get('/v1/aftn/tables')['routes']}
+
+
+def refusal(mta, *arguments):
+    status, _, err = mta.run(*arguments)
+    assert status
+    return err
+
+
+def test_the_longest_letters_win_after_mailboxes_and_lists(mta):
+    say(mta, 'aftn', 'route', 'N1', 'IUTA', 'B')
+    say(mta, 'aftn', 'route', 'N2', 'IUTAYMYX', 'AAAATWRX', '--alternate', 'N3')
+    assert say(mta, 'export', '--secrets').count('secret-of-theirs') == 3
+    assert say(mta, 'export').count('keep-order: true') == 3
+    assert not mta.ctl('add', 'list', 'IUTAZZZX', 'members=IUTAYMYX').get('harms')
+    assert ways(mta, 'IUTAMHAA', 'IUTAZZZX', 'IUTAYMYX', 'IUTAYMYA', 'IUTBYMYX', 'BCAAFTAA', 'AAAATWRX') == [
+        'IUTAMHAA', 'IUTAZZZX', 'N2', 'N1', None, 'N1', 'N2']
+    assert ways(mta, 'CN=BARBARAS; OU1=Sales; O=Acme; P=ACME; A=ICAO; C=XX') == [None]
+    told = mta.ctl('route', 'IUTAYMYX')['candidates']
+    assert [c.get('passed-over') for c in told] == [None, 'costs more', 'less specific']
+    assert 'IUTAYMYX begins with IUTA' in say(mta, 'route', 'IUTAYMYX')
+    for name, used in ('N2', 'N3'), ('N3', None):
+        say(mta, 'connector', 'pause', name)
+        assert table(mta)['IUTAYMYX'] == ('N2', 'N3', used)
+    assert 'mail waits' in say(mta, 'aftn', 'tables') and ways(mta, 'IUTAYMYX') == ['N2']
+
+    say(mta, 'rename', 'N1', 'North')
+    say(mta, 'set', 'N2', 'address-spaces+=C=XX')
+    assert ways(mta, 'BCAAFTAA') == ['North']
+    assert 'letters IUTA lose their last route' in str(mta.ctl('delete', 'North', '--dry-run')['harms'])
+    assert 'no address begins' in refusal(mta, 'aftn', 'route', 'N2', 'QQ')
+    assert 'own alternate' in refusal(mta, 'aftn', 'route', 'N2', 'BA', '--alternate', 'N2')
+    for wrong in 'IUTAYMYXX', 'iu', 'C=XX':
+        assert 'one to eight capital' in refusal(mta, 'set', 'N2', f'aftn-routes+={wrong}')
+
+
+def test_the_space_of_a_domain_counts_as_its_letters(mta, tmp_path):
+    (tmp_path / 'a.csv').write_text(REGISTER + 'BCAB;XX;ICAO;AFTNLAND-3;XF\nBCZZ;XX;ICAO;ISLAND;XF\n')
+    say(mta, 'aftn', 'import', tmp_path / 'a.csv')
+    say(mta, 'aftn', 'route', 'N3', 'BCAB', '--cost', '9')
+    assert ways(mta, 'BCAAFTAA') == [None]
+    say(mta, 'aftn', 'route', 'N1', 'AFTNLAND-3')
+    say(mta, 'aftn', 'route', 'N2', 'BC', '--cost', '50')
+    say(mta, 'aftn', 'route', 'N3', 'B')
+    assert ways(mta, 'BCAAFTAA', 'BCABFTAA') == ['N1', 'N3'] and table(mta)['BC'] == ('N1', 'N2', 'N1')
+    say(mta, 'connector', 'pause', 'N1')
+    assert ways(mta, 'BCAAFTAA', 'S=Smith; P=AFTNLAND-3; A=ICAO; C=XX') == ['N2', 'N2']
+    say(mta, 'aftn', 'route', 'N3', '--rest')
+    assert ways(mta, 'BCZZFTAA', 'BCAAFTAA') == ['N3', 'N2']
+
+
+def test_routes_follow_the_edition(mta, tmp_path):
+    routes, register = tmp_path / 'ours.csv', tmp_path / 'register.csv'
+    for rows, told in (('A;C9', 'aftn-centre=C9'), ('A1;C1', ':2: a route must begin'), ('A;C1;c1', 'itself'),
+                       ('A;C1\nA;C2', 'two rows for A'), ('A;;C1', 'a main centre')):
+        routes.write_text('letters;main;alternate\n' + rows)
+        assert told in refusal(mta, 'aftn', 'import', routes)
+    routes.write_text('Main,Letters,Alternate\nC1,AA,C2\nC1,AB,\nC1,BC,C2\n')
+    say(mta, 'aftn', 'import', routes)
+    say(mta, 'set', 'N3', 'aftn-routes=BC')
+    assert table(mta) == {'AA': ('N1', 'N2', 'N1'), 'AB': ('N1', 'N1'), 'BC': ('N3', 'N3')}
+    assert 'a route of the edition initial' in say(mta, 'route', 'AAAAMHAA')
+    assert 'aftn-centre=C2' in refusal(mta, 'delete', 'N2')
+    say(mta, 'rename', 'N2', 'South')
+
+    routes.write_text('letters;main;alternate\nAA;C2\n')
+    register.write_text(REGISTER.replace('AFTNLAND-3', 'NEWLAND'))
+    day = time.strftime('%F', time.gmtime(mta.calendar.now() + 2 * 86400))
+    harms = str(mta.ctl('aftn', 'import', '--at', day, routes, register)['harms'])
+    assert 'letters AB lose' in harms and 'NEWLAND' not in harms
+    assert ways(mta, 'AAAAMHAA') == ['N1']
+    mta.calendar.advance(2 * 86400)
+    assert ways(mta, 'AAAAMHAA', 'ABSCMHAA', 'BCAAFTAA', address('BCAAFTAA')) == ['South', None, 'N3', 'N3']
+
+
+def test_an_import_names_what_it_passes_over(mta, tmp_path):
+    folder = tmp_path / 'amc'
+    (folder / 'caas').mkdir(parents=True)
+    others = ['AmhsCaasTables', 'AmhsCaasTables.csv.1', 'AmhsCaasTables.xlsx', '.hidden.csv']
+    for name in others:
+        (folder / name).write_text('XX;ICAO;K;ONE;KA**\n')
+    (folder / 'AmhsMdRegister.csv').write_text(
+        f'CC;CCLAND;CAAS\n#CD;XX;ICAO;D;XF\n{REGISTER}CE;XX;ICAO;E;XF{";" * 35}far\n')
+    status, _, told = mta.run('aftn', 'import', folder)
+    assert status == 0 and all(f'/{name} is passed over' in told for name in [*others, 'caas'])
+    assert ":1: the row that begins with 'CC'" in told and '#CD' in told and 'column 40 is not' in told
+
+
+def test_the_page_of_the_guide_can_be_followed(mta, tmp_path):
+    say(mta, 'rename', 'N1', 'to G1')
+    page = (TABLES.parents[3] / 'docs/guide/aftn-routes.md').read_text()
+    script = ''.join(re.findall(r'```sh\n(.*?)```', page, re.S))
+    path = f'{BUILD}/src/prog/x400ctl:{os.environ["PATH"]}'
+    subprocess.run(['sh', '-ec', script.replace('aftn setup', f'aftn setup --directory {tmp_path}')],
+                   cwd=tmp_path, env={**os.environ, 'PATH': path, 'X400_SOCKET': str(mta.socket)}, check=True)
+    assert list(table(mta)) == ['B', 'BA', 'IUTAYMYX', 'IUTB', 'IUTC']
+
+
+def test_stations_of_our_own(circuit):
+    x = circuit(second=ELSEWHERE)
+    stations = x.second_centre
+    x.mta.ctl('aftn', 'route', 'to G2', 'IUTAYMYX', 'IUTB')
+    for line, sent in ((x.centre, Message('FROM ABROAD', to=('IUTAYMYX',))),
+                       (stations, Message('NEXT DOOR', to=('IUTBZTZX',), originator='IUTAYMYX'))):
+        line.send(sent)
+        assert stations.take() == [sent]
+    stations.send(sent)
+    stations.send(*stations.take())
+    wait_for(lambda: 'third time' in str(x.ask('/v1/aftn/cases', gateway='G2')), 'the loop is stopped')
+    stations.send(Message('REPORT', to=('IUTANONE',), originator='IUTAYMYX', filed='181031'))
+    assert 'UNKNOWN IUTANONE' in stations.texts()[0]
+    assert BORROWED_NAME not in x.mta.log.read_text()
+    x.centre.send(Message('NOT THEIRS', originator='IUTAYMYX'))
+    wait_for(lambda: BORROWED_NAME in x.mta.log.read_text(), 'the warning')
+
+    def goes_back(gateway, letters):
+        return x.mta.run('route', letters, '--source', f'to {gateway}')[0] == 0
+    x.mta.ctl('aftn', 'route', 'to G1', 'BA')
+    assert goes_back('G2', 'IUTBZTZX') and not goes_back('G1', 'BAAAFTAA')
+    x.mta.ctl('set', 'G1', 'send-back=all')
+    x.mta.ctl('set', 'G2', 'send-back=none')
+    assert goes_back('G1', 'BAAAFTAA') and not goes_back('G2', 'IUTBZTZX')
+
+
+def test_diversion_by_hand_and_in_an_outage(circuit):
+    x = circuit(second=ELSEWHERE)
+    x.mta.ctl('aftn', 'route', 'to G1', 'BAAA', '--alternate', 'to G2')
+    x.mta.ctl('set', 'to G1', 'open-interval=600', 'transfer-interval=600')  # No timer may help.
+    for name in 'to G1', 'to G2':
+        x.mta.ctl('connector', 'pause', name)
+    x.tester.file(outward('NO ALTERNATE', to=['BCAAFTAA']))
+    texts = [str(n) for n in range(60)]
+    x.tester.transfer(*(x.tester.ats(outward(text)) for text in texts[:50]))
+    x.mta.ctl('connector', 'resume', 'to G2')
+    x.tester.transfer(*(x.tester.ats(outward(text)) for text in texts[50:]))
+    assert x.second_centre.texts(60) == texts
+    x.mta.ctl('connector', 'resume', 'to G1')
+    x.tester.file(outward('BACK'))
+    assert x.centre.texts(2) == ['NO ALTERNATE', 'BACK']
+    wait_for(lambda: not x.mta.queue(), 'both are acknowledged')
+
+    x.centre.close()
+    x.gateway.wait_event(CHANNEL_DOWN)
+    x.tester.transfer(*(x.tester.ats(outward(text)) for text in 'DEF'))
+    assert x.second_centre.texts(3) == list('DEF')
+    assert table(x.mta)['BAAA'] == ('to G1', 'to G2', 'to G2')
