@@ -98,9 +98,10 @@ static json_t *sheets(const struct directory *d)
 static unsigned vary(const struct directory *d, const char *dn, const struct conf_attribute *a,
                      bool *is_on_sheet)
 {
-    json_t *values = json_pack("[I, I, b, b, s, s, s, s, s, [{s:s, s:s}]]", (json_int_t)a->min + 1,
-                               (json_int_t)a->max, 0, 1, "192.0.2.77", "/other",
-                               "C=DE; A= ; P=WERK", STACK, ANN, "space", "C=GB", "to", "ann");
+    json_t *values =
+        json_pack("[I, I, b, b, s, s, s, s, s, s, [{s:s, s:s}]]", (json_int_t)a->min + 1,
+                  (json_int_t)a->max, 0, 1, "192.0.2.77", "/other", "IUTB", "C=DE; A= ; P=WERK",
+                  STACK, ANN, "space", "C=GB", "to", "ann");
     json_t *before = sheets(d), *value;
     unsigned tried = 0;
     size_t i;
