@@ -5,6 +5,7 @@
 
 #include "base/hash.h"
 #include "base/limits.h"
+#include "oraddr/readable.h"
 
 enum { HASHED_LABEL = 9, HASHED_NAME = 5 };
 
@@ -99,7 +100,7 @@ const char *mtcu_name_text(struct conversion *c, const struct or_name *name)
     struct buf text;
 
     buf_init(&text, LIMIT_ORADDR_TEXT);
-    or_address_print(&name->address, OR_TEXT_A, &text);
+    or_address_for_people(&name->address, &text);
     return take_text(c, &text);
 }
 

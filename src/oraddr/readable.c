@@ -102,8 +102,57 @@ static bool read_printed(struct slice text, struct arena *arena, struct or_attri
     return is;
 }
 
-/* Returns false, and appends nothing, if the text is not an address. */
-static bool put_address(struct slice text, struct buf *out)
+/* Returns the text of an attribute, in the last of its variants, which has the most characters. */
+static struct slice text_of(const struct or_attributes *all, enum or_attr attr)
+{
+    struct slice text = SLICE_NONE;
+
+    for (size_t i = 0; i < all->count; i++) {
+        if (all->items[i].attr == attr && (attr != OR_DDA || is_internet(&all->items[i])))
+            text = all->items[i].text;
+    }
+    return text;
+}
+
+/* A CAAS address has its eight letters as the common name, below the first four, and an XF address
+ * as its unit. Any other attribute makes it another address. */
+static struct slice letters_of(const struct or_attributes *all)
+{
+    const struct slice name = text_of(all, OR_CN), unit = text_of(all, OR_OU);
+    const struct slice letters = name.len ? name : unit;
+    bool has =
+        letters.len == 8 && (name.len ? slice_eq_nocase(unit, slice_sub(name, 0, 4))
+                                      : slice_eq_nocase(text_of(all, OR_O), SLICE_LIT("AFTN")));
+
+    for (size_t i = 0; has && i < all->count; i++)
+        has = all->items[i].attr <= OR_CN && !all->items[i].index;
+    for (size_t i = 0; has && i < letters.len; i++)
+        has = ascii_is_alpha(letters.p[i]);
+    return has ? letters : SLICE_NONE;
+}
+
+static void put_with_letters(const struct or_attributes *all, struct slice letters, struct buf *out)
+{
+    if (letters.len)
+        buf_printf(out, "%.*s (", SLICE_ARG(letters));
+    or_attributes_print(all, OR_TEXT_A, out);
+    buf_text(out, letters.len ? ")" : "");
+}
+
+void or_address_for_people(const struct or_address *address, struct buf *out)
+{
+    struct or_attributes all;
+    struct arena arena;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    if (or_address_attributes(address, &arena, &all) == X4_OK)
+        put_with_letters(&all, letters_of(&all), out);
+    arena_free(&arena);
+}
+
+/* Returns false, and appends nothing, if the text is not an address. One in quotes may be part of a
+ * command, so nothing is put before it. */
+static bool put_address(struct slice text, bool is_quoted, struct buf *out)
 {
     struct or_attributes attributes;
     struct arena arena;
@@ -112,7 +161,7 @@ static bool put_address(struct slice text, struct buf *out)
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
     is = read_printed(text, &arena, &attributes);
     if (is)
-        or_attributes_print(&attributes, OR_TEXT_A, out);
+        put_with_letters(&attributes, is_quoted ? SLICE_NONE : letters_of(&attributes), out);
     arena_free(&arena);
     return is;
 }
@@ -157,25 +206,14 @@ void or_text_for_people(struct slice text, struct buf *out)
         const size_t len = address_length(text, at);
         const size_t domain = domain_length(slice_from(text, at)), kept = domain ? domain : 1;
 
-        if (len && put_address(slice_sub(text, at, len), out)) {
+        if (len &&
+            put_address(slice_sub(text, at, len), at && strchr("\"'", text.p[at - 1]), out)) {
             at += len;
         } else {
             buf_slice(out, slice_sub(text, at, kept));
             at += kept;
         }
     }
-}
-
-/* Returns the text of an attribute, in the last of its variants, which has the most characters. */
-static struct slice text_of(const struct or_attributes *all, enum or_attr attr)
-{
-    struct slice text = SLICE_NONE;
-
-    for (size_t i = 0; i < all->count; i++) {
-        if (all->items[i].attr == attr && (attr != OR_DDA || is_internet(&all->items[i])))
-            text = all->items[i].text;
-    }
-    return text;
 }
 
 void or_text_person(struct slice address, struct buf *out)
@@ -192,8 +230,8 @@ void or_text_person(struct slice address, struct buf *out)
         buf_slice(out, text_of(&all, OR_S));
     } else if (text_of(&all, OR_CN).len || text_of(&all, OR_DDA).len) {
         buf_slice(out, text_of(&all, text_of(&all, OR_CN).len ? OR_CN : OR_DDA));
-    } else if (slice_eq(text_of(&all, OR_O), SLICE_LIT("AFTN")) && text_of(&all, OR_OU).len == 8) {
-        buf_slice(out, text_of(&all, OR_OU)); /* An XF address has its eight letters there. */
+    } else if (letters_of(&all).len) {
+        buf_slice(out, letters_of(&all));
     } else {
         or_attributes_print(&all, OR_TEXT_A, out);
     }

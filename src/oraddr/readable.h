@@ -4,6 +4,8 @@
 
 #include "base/buf.h"
 
+struct or_address;
+
 /* Appends a text that may contain O/R addresses in the form of RFC 2156 (OR_TEXT_B), with
  * "/DD.RFC-822=fred@x/" in place of "/DD.RFC-822=fred(a)x/". Each address still parses to the same
  * octets. */
@@ -14,6 +16,9 @@ void or_text_for_people(struct slice text, struct buf *out);
 /* Appends the name of the person with that address: "Ann Smith", a common name, or an Internet
  * or AFTN address. If it has none of these, the whole address is appended. */
 void or_text_person(struct slice address, struct buf *out);
+/* Appends an address in the form OR_TEXT_A. One of the AMHS that has eight letters in it
+ * begins with those: "BAAAZPZX (O=AFTN; OU1=BAAAZPZX; ...)". or_text_for_people() does the same. */
+void or_address_for_people(const struct or_address *address, struct buf *out);
 /* If an address in either text form does no more than carry an Internet address to a gateway, this
  * appends the Internet address. Otherwise it appends nothing, and returns false. */
 bool or_text_internet(struct slice address, struct buf *out);

@@ -44,7 +44,7 @@ function attributesOf(address: string): Attribute[] {
 }
 
 /** "G=Ann; S=Smith; O=Acme; A= ; C=GB". The name comes first, so a narrow column keeps it. */
-export function shortAddress(address = ''): string {
+export function typedAddress(address = ''): string {
   if (!/^\/[A-Z].*=/s.test(address)) return address;
   return attributesOf(address)
     .map(([label, value]) => {
@@ -53,6 +53,16 @@ export function shortAddress(address = ''): string {
       return `${label}=${text.replaceAll(';', ';;')}`;
     })
     .join('; ');
+}
+
+/** The eight letters of an address of the AMHS, in the schemes CAAS and XF. */
+const LETTERS = /^(?:CN=(([A-Z]{4})[A-Z]{4}); O=[^;]+; OU1=\2|O=AFTN; OU1=([A-Z]{8})); P=/i;
+
+/** The same for reading, where eight letters come first: "BAAAZPZX (O=AFTN; OU1=BAAAZPZX; ...)". */
+export function shortAddress(address = ''): string {
+  const text = typedAddress(address);
+  const [, caas, , letters = caas] = LETTERS.exec(text) ?? [];
+  return letters ? `${letters} (${text})` : text;
 }
 
 /** The same, but an address that only carries an Internet address to a gateway is shown as that. */

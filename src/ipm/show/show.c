@@ -53,7 +53,7 @@ static void put_address(struct show *s, const struct or_address *address)
     buf_init(&text, LIMIT_ORADDR_TEXT);
     if (!(s->what & IPM_SHOW_INTERNET) || or_address_print(address, OR_TEXT_B, &text) ||
         !or_text_internet(buf_view(&text), s->out))
-        or_address_print(address, OR_TEXT_A, s->out);
+        or_address_for_people(address, s->out);
     buf_free(&text);
 }
 

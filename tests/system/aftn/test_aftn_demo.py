@@ -15,4 +15,6 @@ def test_all_three_scenes_fit_one_screen():
     assert re.search(r'x400ua receive.*FF \(flight safety\).*\(FPL-TST101', plan, re.S)
     assert re.search(r'prints.*SS BAAAYCYX.*MAYDAY TST101.*receipt notification', distress, re.S)
     assert re.search(r'Not delivered to.*BAAAQQQX.*The address is unknown', unknown, re.S)
+    assert re.search(r'From: +BAAAZPZX \(O=AFTN', plan) and 'to BAAAQQQX (' in unknown
+    assert 'BAAAYCYX (O=AFTN' in distress
     assert len(shown.splitlines()) <= 45 and max(map(len, shown.splitlines())) <= 100

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What is typed into the form, how it starts, and how it is sent.
 import { signal } from '@preact/signals';
-import { shortAddress } from '../../address';
+import { typedAddress } from '../../address';
 import { ApiError, call } from '../../api';
 import { now } from '../../clock';
 import { size } from '../../format';
@@ -68,7 +68,7 @@ export function writeNew(from: string, start?: Partial<Draft>): void {
 export function writeTest(from: string, to = ''): void {
   writeNew(from, {
     title: 'Send a test message',
-    to: shortAddress(to),
+    to: typedAddress(to),
     subject: TEST_SUBJECT,
     text: 'This is a test. Please ignore it.',
     report: 'delivery',
@@ -109,8 +109,8 @@ export function writeReply(
   writeNew(from, {
     title: 'Reply',
     warning: reading.mail?.['reply-problem'],
-    to: to.map(shortAddress).join('\n'),
-    cc: toAll ? [...new Set(others)].map(shortAddress).join('\n') : '',
+    to: to.map(typedAddress).join('\n'),
+    cc: toAll ? [...new Set(others)].map(typedAddress).join('\n') : '',
     subject: prefixed('Re:', reading.subject),
     labelled:
       (reading['security-label-rank'] ?? 0) > (entry['security-label-rank'] ?? 0) ? reading : entry,
