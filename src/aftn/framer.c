@@ -47,6 +47,7 @@ static void begin(struct aftn_framer *f, bool is_ia5)
     f->recent = 0;
     f->has_text = false;
     f->head_len = 0;
+    f->parity = (struct aftn_parity){.seen = 0};
 }
 
 /* Takes an octet outside of frames, and says whether it is the true end of the last one. A second
@@ -68,10 +69,10 @@ static bool extend(struct aftn_framer *f, uint8_t octet)
     return true;
 }
 
-/* Takes an octet within a frame, and says whether the frame is to be given now. */
-static bool append(struct aftn_framer *f, uint8_t octet)
+/* Takes an octet within a frame with its character, and says whether the frame is to be given now.
+ */
+static bool append(struct aftn_framer *f, uint8_t octet, uint8_t c)
 {
-    const uint8_t c = aftn_character(octet);
     const bool is_etx = f->state == AFTN_IN_IA5 && c == AFTN_ETX;
 
     f->has_text |= c == AFTN_STX;
@@ -96,7 +97,8 @@ struct slice aftn_framer_take(struct aftn_framer *f, struct slice *input)
 
     f->is_extended = false;
     for (size_t i = 0; i < in.len; i++) {
-        const uint8_t c = aftn_character(in.p[i]);
+        const uint8_t c = aftn_character(
+            f->state == AFTN_OUTSIDE ? in.p[i] : aftn_parity_check(&f->parity, in.p[i]));
         const uint64_t recent = c ? f->recent << 8 | c : f->recent;
         const bool starts = c == AFTN_SOH || (c == 'C' && ends_with(recent, ZCZC, 4) &&
                                               (f->state != AFTN_IN_IA5 || f->format == AFTN_ITA2));
@@ -109,7 +111,7 @@ struct slice aftn_framer_take(struct aftn_framer *f, struct slice *input)
         if (starts)
             begin(f, c == AFTN_SOH);
         f->dropped += f->state == AFTN_OUTSIDE && c > ' ' && c != 'Z' && c != 'C';
-        if (f->state == AFTN_OUTSIDE ? extend(f, in.p[i]) : append(f, in.p[i])) {
+        if (f->state == AFTN_OUTSIDE ? extend(f, in.p[i]) : append(f, in.p[i], c)) {
             *input = slice_from(in, i + 1);
             return slice_make(f->frame, f->len);
         }

@@ -9,6 +9,7 @@
 #pragma once
 
 #include "aftn/message.h"
+#include "aftn/parity.h"
 
 /* What stands before an ETX, from the best to the poorest. */
 enum aftn_ending { AFTN_AFTER_VT, AFTN_AFTER_LINE, AFTN_ABRUPT };
@@ -25,6 +26,7 @@ struct aftn_framer {
     size_t held;            /* the length of the frame that is held, or 0 */
     bool may_go_on;         /* Its text has ended without VT, so what follows is still kept. */
     bool is_extended;       /* The frame just returned is the one before it, with its rest. */
+    struct aftn_parity parity;
     size_t len;
     uint8_t frame[AFTN_OCTETS];
 };
@@ -36,9 +38,3 @@ struct slice aftn_framer_take(struct aftn_framer *f, struct slice *input);
 struct slice aftn_framer_pause(struct aftn_framer *f);
 /* The circuit has ended. Returns the frame that had begun, if there is one. */
 struct slice aftn_framer_end(struct aftn_framer *f);
-
-/* The character in an octet, without its parity bit; 0 for the fillers NUL and DEL. */
-static inline uint8_t aftn_character(uint8_t octet)
-{
-    return (octet & 0x7f) == 0x7f ? 0 : octet & 0x7f;
-}

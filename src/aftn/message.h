@@ -56,6 +56,7 @@ struct aftn_message {
     /* Only the reader fills in the rest. */
     struct slice heading_time; /* day, hour and minute, if the service indication is a time */
     struct slice body;         /* all between the heading and the ending, readable or not */
+    size_t replaced;           /* So many octets were no characters, and are read as "?". */
     bool has_heading;          /* readable or not */
     bool is_ita2;
     bool ends_abruptly; /* Neither a line end nor VT stands before its ETX. */

@@ -2,24 +2,13 @@
 /* Reads an AFTN message (A4.4.15, and A4.4.2 to 4.4.6 for ITA-2). It forgives what circuits and
  * stations do to blanks and line ends, but changes nothing in the text or the optional data, over
  * which the computers of air traffic control compute checksums. */
-#include "aftn/framer.h"
+#include "aftn/message.h"
+#include "aftn/parity.h"
 
 #include "base/hash.h"
 #include "base/scan.h"
 
 enum { PAGE_FEED = 7, DIGIT_BITS = 4 };
-
-static struct slice characters_of(struct slice octets, struct arena *arena)
-{
-    uint8_t *characters = arena_alloc(arena, octets.len);
-    size_t len = 0;
-
-    for (size_t i = 0; characters && i < octets.len; i++) {
-        characters[len] = aftn_character(octets.p[i]);
-        len += characters[len] != 0;
-    }
-    return slice_make(characters, len);
-}
 
 static bool has_line_end(struct slice s)
 {
@@ -234,12 +223,13 @@ bool aftn_differ_only_in_filing_time(uint64_t fingerprint, uint64_t other)
 
 int aftn_read(struct slice octets, struct arena *arena, struct aftn_message *out)
 {
-    const struct slice characters = characters_of(octets, arena);
+    size_t replaced = 0;
+    const struct slice characters = aftn_characters(octets, arena, &replaced);
     struct slice inside = characters;
     bool has_end;
     int form;
 
-    *out = (struct aftn_message){.addressee_count = 0};
+    *out = (struct aftn_message){.replaced = replaced};
     if (!inside.p)
         return X4_ENOMEM;
     has_end = unwrap(&inside, out);

@@ -3,23 +3,25 @@
 #include "aftn/service.h"
 
 #include "aftn/text.h"
+#include "base/scan.h"
 #include "base/words.h"
 
 #include <assert.h>
 
 /* A word in lower case stands for a value. A text must match to its end, because a request that
  * is only half understood is better given to a person. */
-enum value { ID, SECOND, RANGE, ORIGIN, MESSAGE, TIME, LINE, ADDRESSES, ANYTHING };
-static const char values[] = "id|second|range|origin|message|time|line|addresses|anything";
+enum value { ID, SECOND, RANGES, ORIGIN, MESSAGE, MESSAGES, TIME, LINE, ADDRESSES, ANYTHING };
+static const char values[] =
+    "id|second|ranges|origin|message|messages|time|line|addresses|anything";
 
 static const char *const forms[AFTN_SERVICE_KINDS] = {
     [AFTN_SVC_RECEIPT] = "R origin",
     [AFTN_SVC_UNKNOWN] = "SVC ADS message line UNKNOWN addresses", /* A4.4.11.13.3 */
     [AFTN_SVC_CHECK] = "SVC ADS message line CHECK addresses",     /* A4.4.11.13 */
-    [AFTN_SVC_MISSING] = "SVC QTA MIS range",                      /* A4.4.1.4.1.1 */
+    [AFTN_SVC_MISSING] = "SVC QTA MIS ranges",                     /* A4.4.1.4.1.1 */
     [AFTN_SVC_EXPECTED] = "SVC LR id EXP second",
     [AFTN_SVC_NO_CHECK] = "SVC MIS CH time LR id",
-    [AFTN_SVC_REPEAT] = "SVC QTA RPT message", /* A4.4.11.3 to .5 */
+    [AFTN_SVC_REPEAT] = "SVC QTA RPT messages", /* A4.4.11.3 to .5 */
     [AFTN_SVC_MISROUTED] = "SVC QTA MSR id",
     [AFTN_SVC_BAD_ADDRESS] = "SVC QTA ADS id CORRUPT",
     [AFTN_SVC_BAD_ORIGIN] = "SVC QTA OGN id CORRUPT",
@@ -32,20 +34,62 @@ static const char *const forms[AFTN_SERVICE_KINDS] = {
 
 /* ---- reading --------------------------------------------------------------------------------- */
 
+enum { RANGES_MAX = 200 }; /* A text of the usual length has no room for more. */
+
+/* Takes a word that a sign may end, and the blanks around it. */
+static struct slice take_number(struct slice *text)
+{
+    const struct slice from = slice_from(*text, scan_span(*text, " \r\n"));
+    size_t len = 0;
+
+    while (len < from.len && !strchr(" \r\n-,.", from.p[len]))
+        len++;
+    *text = slice_from(from, len + scan_span(slice_from(from, len), " \r\n"));
+    return slice_sub(from, 0, len);
+}
+
 /* The end of a range may repeat the letters of the circuit. */
-static bool read_range(struct slice word, struct aftn_service *s)
+static bool read_range(struct slice *text, struct aftn_service *s)
 {
     char whole[AFTN_ID_TEXT];
+    struct slice word;
 
-    if (!aftn_id_parse(slice_take_until(&word, '-'), &s->id))
+    s->second = (struct aftn_id){.digits = 0};
+    if (!aftn_id_parse(take_number(text), &s->id))
         return false;
-    if (!word.p || aftn_id_parse(word, &s->second))
+    if (!scan_skip(text, "-"))
         return true;
-    if (word.len > 4)
+    word = take_number(text);
+    if (aftn_id_parse(word, &s->second))
+        return true;
+    if (!word.len || word.len > 4)
         return false;
     memcpy(whole, s->id.circuit, 3);
     memcpy(whole + 3, word.p, word.len);
     return aftn_id_parse(slice_make(whole, 3 + word.len), &s->second);
+}
+
+bool aftn_service_next_range(struct aftn_service *s)
+{
+    scan_skip(&s->further, ",");
+    return read_range(&s->further, s);
+}
+
+/* Each must name the circuit, because "IBA0002 0004" may be two numbers or three. */
+static bool read_ranges(struct slice *text, struct aftn_service *s)
+{
+    struct aftn_service next;
+
+    if (!read_range(text, s))
+        return false;
+    s->further = *text;
+    next = *s;
+    for (int n = 1; n < RANGES_MAX && aftn_service_next_range(&next) &&
+                    strcmp(next.id.circuit, s->id.circuit) == 0;
+         n++)
+        *text = next.further;
+    scan_skip(text, ".");
+    return true;
 }
 
 static bool read_origin(struct slice *text, struct aftn_service *s)
@@ -79,9 +123,10 @@ static bool read_word(struct slice *form, struct slice *text, struct aftn_servic
     switch (words_find(values, word)) {
     case ID: return aftn_id_parse(aftn_take_word(text), &s->id);
     case SECOND: return aftn_id_parse(aftn_take_word(text), &s->second);
-    case RANGE: return read_range(aftn_take_word(text), s);
+    case RANGES: return read_ranges(text, s);
     case ORIGIN: return read_origin(text, s);
-    case MESSAGE: return read_origin(text, s) || read_range(aftn_take_word(text), s);
+    case MESSAGE: return read_origin(text, s) || read_range(text, s);
+    case MESSAGES: return read_origin(text, s) || read_ranges(text, s);
     case TIME: s->check_time = take_before(text, aftn_take_word(&following)); return true;
     case LINE: s->address_line = take_before(text, aftn_take_word(&following)); return true;
     case ADDRESSES: s->addresses = take_before(text, SLICE_NONE); return s->addresses.len > 0;
@@ -132,8 +177,9 @@ static void write_word(struct slice word, const struct aftn_service *s, struct b
     switch (words_find(values, word)) {
     case ID: add(out, slice_str(aftn_id_print(s->id, id))); break;
     case SECOND: add(out, slice_str(aftn_id_print(s->second, id))); break;
-    case RANGE: write_reference(s, false, out); break;
+    case RANGES: write_reference(s, false, out); break;
     case ORIGIN:
+    case MESSAGES:
     case MESSAGE: write_reference(s, s->originator.len > 0, out); break;
     case TIME: add(out, s->check_time); break;
     case LINE:

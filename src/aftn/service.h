@@ -36,9 +36,12 @@ struct aftn_service {
     struct slice address_line; /* the first one of the message that is meant */
     /* The words after UNKNOWN or CHECK, for aftn_take_word(). The writer makes lines of them. */
     struct slice addresses;
+    struct slice further; /* the numbers and ranges after the first; the writer ignores them */
 };
 
 /* The result borrows from the text. */
 struct aftn_service aftn_service_read(struct slice text);
+/* Moves id and second on to the next range of a request, and says whether there is one. */
+bool aftn_service_next_range(struct aftn_service *s);
 /* Appends a text that is fit for the line. */
 void aftn_service_write(const struct aftn_service *s, struct buf *out);

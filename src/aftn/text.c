@@ -48,6 +48,22 @@ static unsigned fit_characters(struct slice text, bool full_ia5, bool has_lines,
     return loss;
 }
 
+/* Returns how much of a line that is too long stays on it. Where there is no blank, hyphens and
+ * strokes separate coordinates and fields. A hyphen goes with what follows, whose sign it may be.
+ */
+static size_t fold_point(struct slice line, size_t line_max)
+{
+    size_t joint = 0;
+
+    for (size_t at = line_max; at > 0; at--) {
+        if (line.p[at] == ' ')
+            return at;
+        if (!joint && (line.p[at] == '-' || line.p[at - 1] == '/'))
+            joint = at;
+    }
+    return joint ? joint : line_max;
+}
+
 /* Appends the next line with its end, and says whether it had to be folded. */
 static bool fold(struct slice *rest, const struct aftn_text_rules *rules, struct buf *out)
 {
@@ -59,13 +75,11 @@ static bool fold(struct slice *rest, const struct aftn_text_rules *rules, struct
     while (returns < 2 && returns < line.len && line.p[line.len - returns - 1] == '\r')
         returns++;
     for (; line.len - returns > line_max; folded = true) {
-        size_t blank = line_max;
+        const size_t at = fold_point(line, line_max);
 
-        while (blank > 0 && line.p[blank] != ' ')
-            blank--;
-        buf_slice(out, slice_sub(line, 0, blank ? blank : line_max));
+        buf_slice(out, slice_sub(line, 0, at));
         buf_text(out, aftn_alignment(rules->format));
-        line = slice_from(line, blank ? blank + 1 : line_max);
+        line = slice_from(line, at + (line.p[at] == ' '));
     }
     buf_slice(out, line);
     if (rest->p)

@@ -108,3 +108,15 @@ export function useApi<R extends Route & `GET ${string}`>(
     refresh,
   );
 }
+
+const TYPING_MS = 400;
+
+/** The text as it is after a pause in typing, so that half a name is not refused. */
+export function useSettled(text: string): string {
+  const [settled, setSettled] = useState(text);
+  useEffect(() => {
+    const timer = setTimeout(() => setSettled(text), TYPING_MS);
+    return () => clearTimeout(timer);
+  }, [text]);
+  return settled;
+}

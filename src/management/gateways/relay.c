@@ -46,7 +46,8 @@ static void clear(void *ctx)
 
 static const json_t *order_of(const struct waiter *w)
 {
-    return json_object_get(w->request, "body");
+    return x4_json_text_is(w->request, "what", "order") ? json_object_get(w->request, "body")
+                                                        : NULL;
 }
 
 static void refuse_in_doubt(struct waiter *w, const char *why)
@@ -312,6 +313,8 @@ static void relay(struct control *c, const char *what, const struct admin_query 
                         (admin_reply_rights(reply) & API_CONTENTS) != 0);
     if (!request)
         admin_reply_error(reply, X4_ENOMEM, "out of memory");
+    else if (json_dumpb(query->body, NULL, 0, JSON_COMPACT) > ORDER_MAX)
+        admin_reply_error(reply, X4_ELIMIT, "the %s is longer than %d KiB", what, ORDER_MAX / KIB);
     else if (x4_json_text_is(k->best, "state", "stopped"))
         admin_reply_error(reply, X4_EBUSY,
                           "the gateway %s does not run; the mailbox of its control position has a "
@@ -383,8 +386,10 @@ void control_aftn_fields(void *ctx, const struct admin_query *query, struct admi
 
 void control_aftn_order(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    if (json_dumpb(query->body, NULL, 0, JSON_COMPACT) > ORDER_MAX)
-        admin_reply_error(reply, X4_ELIMIT, "the order is longer than %d KiB", ORDER_MAX / KIB);
-    else
-        relay(ctx, "order", query, reply);
+    relay(ctx, "order", query, reply);
+}
+
+void control_aftn_preview(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    relay(ctx, "preview", query, reply);
 }

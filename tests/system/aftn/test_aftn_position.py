@@ -9,6 +9,7 @@ import subprocess
 import sys
 
 import pytest
+from harness import journal
 from harness.aftn import CENTRE, GATEWAY, Message, service
 from harness.amhs import address, outward, text_part
 from harness.api import Api
@@ -124,6 +125,33 @@ def test_cases_about_addresses(circuit):
     find_all_after_30_days(x)
 
 
+def test_a_held_message_is_given_up_only_by_an_action_that_says_so(circuit):
+    x = circuit()
+    x.centre.send(Message('TOO LATE'))
+    x.tester.report(*x.tester.wait(), (1, 5))
+    late = seen(x, 'not-delivered')
+    assert 'delivered to AAAAMHAA (CN=' in late['text']
+    x.centre.send(Message('PLAN', originator='QQAAFTAA'))
+    plan = seen(x, 'unknown-originator')
+    x.centre.write(b'\1\r\nGG AAAAMHAA\r\nNO ORIGIN\r\n\2TEXT\r\n\v\3')
+    garbled = seen(x, 'unreadable')
+    for case in late, plan:
+        assert 'stays open' in shell(x, 'act', case['case'], 'confirm', '--comment', 'I ask')
+        assert 'has confirmed it: I ask' in seen(x, case['kind'])['text']
+    wait_for(lambda: not alarms(x), 'the bell stops')
+    for case in late, plan, garbled:
+        for action in 'close', 'close-alike':
+            assert 'give-up' in shell(x, 'act', case['case'], action, status=1)
+    assert 'given up the message' in shell(x, 'act', garbled['case'], 'give-up')
+
+    x.calendar.advance(31 * DAY)
+    wait_for(lambda: journal.rows(x.gateway, 'journal WHERE expires_ms = 0') == 3, 'the sweep')
+    act(x, 'not-delivered', 'again')
+    assert x.tester.messages() == [Message('TOO LATE')]
+    assert 'given up the message' in shell(x, 'act', plan['case'], 'tell-originator')
+    assert not journal.rows(x.gateway, 'journal WHERE expires_ms = 0')
+
+
 def test_distress_is_an_alarm_until_somebody_confirms_it(circuit):
     x = circuit()
     for filed in '181040', '181041':
@@ -154,7 +182,7 @@ def test_distress_is_an_alarm_until_somebody_confirms_it(circuit):
     x.centre.send(Message('LESS GRAVE', originator='QQAAFTAA'))
     seen(x, 'unknown-originator')
     assert x.cases()[-1]['kind'] == 'unknown-originator'
-    act(x, 'unknown-originator', 'confirm')
+    act(x, 'unknown-originator', 'give-up')
     for action in 'again', 'confirm':
         assert x.centre.texts() == ['MAYDAY']
         x.calendar.advance(5 * 60)
@@ -244,7 +272,7 @@ def test_cases_about_the_line(circuit):
         x.tester.wait()
         x.tester.file(outward('ROUND', originator='BAAAFTAA'))
         wait_for(lambda: x.cases() or x.centre.received and x.centre.take(), 'the message comes round')
-    act(x, 'loop', 'confirm')
+    act(x, 'loop', 'give-up')
     find_all_after_30_days(x)
 
 
@@ -390,7 +418,7 @@ def test_rights_and_names(circuit):
         otto.ask('POST', ORDERS, divert))} == {403}
     for wrong in {}, {**confirm, 'case': 1}, {**confirm, 'user': 'ada'}, {**confirm, 'comment': 'a\nb'}:
         assert otto.ask('POST', ORDERS, wrong).status == 400
-    otto.post(ORDERS, confirm)
+    otto.post(ORDERS, {**confirm, 'action': 'give-up'})
     assert vera.get('/v1/aftn/cases', closed=1)['items'][0]['closed']['by'] == 'otto'
     assert [event['user'] for event in logged(x, DONE)] == ['otto']
 
@@ -402,7 +430,7 @@ def test_one_list_for_two_gateways(circuit):
         centre.wait_taken()
         x.ask('/v1/aftn/cases', gateway=name)
     assert 'several' in shell(x, 'act', 1, 'confirm', status=1)
-    shell(x, 'act', 1, 'confirm', '--gateway', 'g1')
+    shell(x, 'act', 1, 'give-up', '--gateway', 'g1')
     assert 'aftn case --gateway G2 1' in shell(x, 'cases')
     x.gateway.stop()
     assert re.search('(?s)CIA0001.*G1 does not run', shell(x, 'find', 'QQAAFTAA', status=6))

@@ -98,7 +98,7 @@ def test_what_has_expired_leaves_the_file_and_the_index_unless_a_case_keeps_it(c
     assert serials(x, 'text:rare,kept') == [303, 590]
     assert journal.rows(x.gateway, "search('text: (rar are)')") == 1
     assert 'KEPT' in x.ask(f'/v1/aftn/cases/{case["case"]}')['message']['octets']
-    Api(x.mta).post('/v1/aftn/orders', {'case': case['case'], 'action': 'confirm'})
+    Api(x.mta).post('/v1/aftn/orders', {'case': case['case'], 'action': 'give-up'})
     x.calendar.advance(31 * DAY)
     old = ['journal WHERE serial <= 600', "search('met OR kep')", 'cases WHERE id = 1', 'memos', 'parts']
     wait_for(lambda: not any(journal.rows(x.gateway, rows) for rows in old), 'the last sweep')

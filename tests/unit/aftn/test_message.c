@@ -150,10 +150,85 @@ static void the_overhead_is_what_is_written_around_the_text(void **state)
     }
 }
 
+static uint8_t with_parity(uint8_t c, enum aftn_parity_kind kind)
+{
+    const bool is_set = kind == AFTN_MARK || (kind && __builtin_parity(c) == (kind == AFTN_EVEN));
+
+    return is_set ? c | 0x80 : c;
+}
+
+/* Each character stands for the star with the wrong eighth bit; without parity, signals too. */
+static void no_octet_becomes_another_character(void **state)
+{
+    static const char *const forms[] = {
+        "\1BIA001\r\nGG AAAAMHAA\r\n181030 BAAAFTAA 1*\r\n\2T 5*C\r\n\v\3",
+        "ZCZC BIA001\r\nGG AAAAMHAA\r\n181030 BAAAFTAA 1*\r\nT 5*C\r\nNNNN"};
+    struct aftn_message m;
+    struct arena arena;
+
+    (void)state;
+    arena_init(&arena, 1 << 20);
+    for (unsigned n = 0; n < 2 * AFTN_PARITIES; n++) {
+        for (uint8_t c = n / 2 ? AFTN_ETX + 1 : 0; c < 0x7f; c++) {
+            const struct slice form = slice_str(forms[n % 2]);
+            uint8_t octets[100];
+            struct slice line = slice_make(octets, form.len);
+
+            for (size_t i = 0; i < form.len; i++)
+                octets[i] =
+                    form.p[i] == '*' ? with_parity(c, n / 2) ^ 0x80 : with_parity(form.p[i], n / 2);
+            assert_int_equal(
+                aftn_read(aftn_framer_take(&(struct aftn_framer){n % 2}, &line), &arena, &m),
+                AFTN_WHOLE);
+            assert_true(slice_eq(m.text, SLICE_LIT("T 5?C")) && m.replaced == 2);
+            assert_true(slice_eq(m.optional_data, SLICE_LIT("1?")) && m.id.number == 1);
+        }
+    }
+    aftn_read(SLICE_LIT("\1GG AAAAMH\xc4X\r\n181030 BAAAFTAA\r\n\2\r\n\v\3"), &arena, &m);
+    assert_true(slice_eq(m.addressees[0], SLICE_LIT("AAAAMH?X")));
+    arena_free(&arena);
+}
+
+static void noise_hides_no_start_of_any_parity(void **state)
+{
+    (void)state;
+    for (unsigned round = 0; round < 200; round++) {
+        uint8_t octets[60] = "\1\n";
+        struct slice line = slice_make(octets, sizeof(octets));
+
+        for (size_t i = 2; i < line.len; i++)
+            octets[i] = (uint8_t)(' ' + below(64) + 0x80 * below(2));
+        octets[line.len - 1] = with_parity(AFTN_SOH, round % AFTN_PARITIES);
+        aftn_framer_take(&(struct aftn_framer){AFTN_IA5}, &line);
+        assert_int_equal(line.len, 1);
+    }
+}
+
+static void a_line_without_a_blank_is_folded_at_a_joint(void **state)
+{
+    static const char *const cases[][2] = {{"5130N-5131N-5132N", "5130N\r\n-5131N\r\n-5132N"},
+                                           {"5130N/5131N", "5130N/\r\n5131N"},
+                                           {"AB 51N-52N", "AB\r\n51N-52N"},
+                                           {"-123456789", "-1234567\r\n89"}};
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        struct buf out;
+
+        buf_init(&out, AFTN_TEXT);
+        aftn_text_fit(slice_str(cases[i][0]), &(struct aftn_text_rules){.line_max = 8}, &out);
+        assert_string_equal(buf_cstr(&out), cases[i][1]);
+        buf_free(&out);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(what_is_written_is_read),
+        cmocka_unit_test(no_octet_becomes_another_character),
+        cmocka_unit_test(a_line_without_a_blank_is_folded_at_a_joint),
+        cmocka_unit_test(noise_hides_no_start_of_any_parity),
         cmocka_unit_test(zczc_starts_a_message_only_on_a_line_of_ita2),
         cmocka_unit_test(a_filing_time_is_a_minute_of_a_month),
         cmocka_unit_test(the_overhead_is_what_is_written_around_the_text),

@@ -60,6 +60,8 @@ test('job: keep a watch at the control position', async (world) => {
   await ada.sees('The channel of G1 to BAAAYFYX is closed');
   await ada.click('Write…');
   await ada.type('svc back at noon', ada.field('Text'));
+  await ada.sees(ada.role('region', 'As it leaves G1').getByText(/SVC BACK AT NOON/));
+  await look('aftn-write');
   await ada.click('Send');
   await ada.click('Open channel');
   await until('the centre has it', () =>
@@ -143,11 +145,16 @@ test('with two gateways nothing is hidden, and letters are typed as on a telepri
   await ada.sees(/do not map QQAAFTAA/);
   await look('aftn-again-alike');
   await ada.click('Cancel');
-  await ada.click('Close all like it…');
-  await ada.sees('They are alarms.');
+  await ada.click('Confirm');
+  await ada.sees(/it stays open until its message is sent or given up/);
+  await ada.click('Give up the message…');
+  await ada.click('Give up');
+  await ada.sees(/ada has given up the message/);
+  await ada.click('Give up all like it…');
+  await ada.sees('Their messages are not sent');
   await look('aftn-alike');
-  await ada.click('Close all');
-  await ada.sees(/ada has closed/);
+  await ada.click('Give up all');
+  await ada.sees(/given up the messages, and closed 1 case/);
   await ada.click('Back to the list');
   await ada.sees('No case of G2 needs a person');
   await ada.click('Close channel…');
@@ -204,4 +211,33 @@ test('the way of eight letters is explained', async (world) => {
   await ada.check('route-of-letters');
   await ada.click(ada.link(/^BAAB$/));
   await ada.sees('AFTN routes');
+});
+
+test('a message for the AFTN is shown as it will leave, before it is sent', async (world) => {
+  const { gateway, admin } = await world.aftn();
+  const ada = await world.signIn(admin, 'ada', '/mailboxes/tower');
+  await ada.click('New message');
+  await ada.type('BAAAZPZX');
+  await ada.sees(/the AFTN needs the priority/);
+  await ada.field('Priority').selectOption('GG');
+  await ada.field('Text').fill('rwy 27 wet');
+  await ada.sees(/GG BAAAZPZX\s\d{6} IUTAMHAA\sRWY 27 WET/);
+
+  // Send is pressed before the answer about the last keys has come.
+  let release: (() => void) | undefined;
+  const pressed = new Promise<void>((resolve) => (release = resolve));
+  await ada.page.route(/v1\/aftn\/preview/, (route) => pressed.then(() => route.continue()));
+  await ada.field('Text').fill('rwy 27 wet 50%');
+  await ada.role('button', 'Send').click();
+  release?.();
+  await ada.sees(/Not sent yet/);
+  await ada.sees('The AFTN cannot carry these characters: %');
+  await ada.check('aftn-preview');
+  assert.equal(gateway.sent(), '');
+  await ada.click('Send');
+  await until('the centre has it', () => gateway.sent().includes('RWY 27 WET 50?'));
+  gateway.arrive('GG IUTAMHAA', '181030 BAAAZPZX', 'THANKS');
+  await ada.open('/mailboxes/tower');
+  await ada.click(ada.row(/THANKS/));
+  await ada.sees(/BAAAZPZX \(O=AFTN; OU1=BAAAZPZX;/);
 });

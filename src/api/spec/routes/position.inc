@@ -29,6 +29,8 @@ CALL(GET, "/v1/aftn/export", CONTENTS, NONE, JSON, aftn_export, AT(GATEWAY_NODE,
 CALL(POST, "/v1/aftn/orders", OPERATE, JSON, JSON, aftn_order, AT(GATEWAY_NODE, first, ALWAYS),
      "Act on a case, send a message, or steer the channel; a repeated order sends nothing twice",
      PARAMS(AFTN_GATEWAY))
+CALL(POST, "/v1/aftn/preview", OPERATE, JSON, JSON, aftn_preview, AT(GATEWAY_NODE, first, ALWAYS),
+     "How a message would leave on the channel; nothing is sent", PARAMS(AFTN_GATEWAY))
 CALL(POST, "/v1/aftn/poll", OBSERVE, JSON, JSON, aftn_poll, HERE(ALWAYS),
      "For x400aftn: hand in its state and an answer, and wait a moment for the next request",
      PARAMS(AFTN_GATEWAY))

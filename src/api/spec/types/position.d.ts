@@ -105,7 +105,7 @@ declare namespace Api {
     subject?: AftnEntry;
     /** The object of the class aftn-user that the client puts before the action add-user. */
     'user-row'?: Dn;
-    /** The open cases that again-alike and close-alike cover, this one included. */
+    /** The open cases that the actions for all like it cover, this one included. */
     alike: Integer;
     actions: AftnAction[];
   }
@@ -143,13 +143,35 @@ declare namespace Api {
     confirmed?: string;
   }
 
+  /** A message that is being written at a mailbox. */
+  interface AftnMail {
+    /** O/R addresses. */
+    from: string;
+    to: string[];
+    priority: string;
+    text: string;
+    'filing-time'?: string;
+    'optional-data'?: string;
+    subject?: string;
+    extended?: boolean;
+    'has-files'?: boolean;
+  }
+
+  interface AftnPreview {
+    /** The first 20, without heading and signals. There is none if it would be refused. */
+    messages: string[];
+    /** Sentences about what would be lost or refused, and about what only changes its form. */
+    problems: string[];
+    notes: string[];
+  }
+
   /** A request of one of the routes below, as the gateway gets it. */
   interface AftnRequest {
     serial: Id;
-    what: 'cases' | 'case' | 'journal' | 'entry' | 'export' | 'order' | 'recall';
+    what: 'cases' | 'case' | 'journal' | 'entry' | 'export' | 'order' | 'recall' | 'preview';
     id: Integer;
     params: Record<string, unknown>;
-    body?: AftnOrder;
+    body?: AftnOrder | AftnMail;
     user: string;
     contents: boolean;
   }
@@ -176,6 +198,7 @@ declare namespace Api {
     /** An item for each entry, with its day in UTC. */
     'GET /v1/aftn/export': { answer: { items: { day: string; text: string }[]; next: Id | null } };
     'POST /v1/aftn/orders': { body: AftnOrder; answer: AftnDone };
+    'POST /v1/aftn/preview': { body: AftnOrder | AftnMail; answer: AftnPreview };
     /** In base64. Only x400aftn knows their form. */
     'POST /v1/aftn/recall': { answer: { memos: string[] } };
     'POST /v1/aftn/poll': {

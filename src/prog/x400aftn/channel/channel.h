@@ -14,14 +14,17 @@
 struct channel;
 
 enum channel_fault {
-    CHANNEL_UNREADABLE,     /* an incomplete or unreadable message */
-    CHANNEL_FOR_OPERATOR,   /* a service message that only a person can deal with */
-    CHANNEL_NOT_IN_JOURNAL, /* A repetition was asked for, and cannot be made. */
-    CHANNEL_REJECTED,       /* The centre cannot read a message of ours, however often it goes. */
-    CHANNEL_UNANSWERED,     /* The centre acknowledges nothing. */
-    CHANNEL_WITHDRAWN,      /* The MTA has given up a message that the centre may have. */
-    CHANNEL_NUMBERS,        /* Only the centre can say whether messages are missing. */
-    CHANNEL_SILENCE,        /* A channel check is missing. */
+    CHANNEL_UNREADABLE,      /* an incomplete or unreadable message */
+    CHANNEL_STRANDED,        /* the same, if it has not passed and nobody is asked for it */
+    CHANNEL_CHARACTERS,      /* Some octets of a message were no characters. */
+    CHANNEL_UNCLEAR_REQUEST, /* The centre misses messages, and only a person can tell which. */
+    CHANNEL_FOR_OPERATOR,    /* a service message that only a person can deal with */
+    CHANNEL_NOT_IN_JOURNAL,  /* A repetition was asked for, and cannot be made. */
+    CHANNEL_REJECTED,        /* The centre cannot read a message of ours, however often it goes. */
+    CHANNEL_UNANSWERED,      /* The centre acknowledges nothing. */
+    CHANNEL_WITHDRAWN,       /* The MTA has given up a message that the centre may have. */
+    CHANNEL_NUMBERS,         /* Only the centre can say whether messages are missing. */
+    CHANNEL_SILENCE,         /* A channel check is missing. */
     CHANNEL_MTA_AWAY,
     CHANNEL_RESTORED, /* The state is a copy. */
 };

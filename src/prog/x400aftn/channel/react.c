@@ -7,6 +7,7 @@
 #include <stdio.h>
 
 enum {
+    NUMBERS = 10000,
     NOISE_SAMPLE = 256,
     FRAGMENT = 8 * KIB,    /* So much is kept of a message that has never ended. */
     QUEUED_MAX = 10000,    /* With more queued, the centre cannot ask for repetitions. */
@@ -134,7 +135,8 @@ static int serve_number(struct reception *r, const struct aftn_service *s,
                          "originator has not been told.");
 }
 
-static int repeat_numbers(struct reception *r, const struct aftn_service *s, struct arena *arena)
+static int repeat_range(struct reception *r, const struct aftn_service *s, bool is_served[NUMBERS],
+                        struct arena *arena)
 {
     const int count = aftn_range_length(s->id, s->second);
     int result = count ? X4_OK : X4_ENOTFOUND;
@@ -142,8 +144,12 @@ static int repeat_numbers(struct reception *r, const struct aftn_service *s, str
 
     for (int i = 0; i < count; i++, number = aftn_number_after(number, s->id.digits)) {
         struct journal_entry entry;
-        int error = journal_find(r->channel->journal, JOURNAL_OUT, number, arena, &entry);
+        int error;
 
+        if (is_served[number])
+            continue;
+        is_served[number] = true;
+        error = journal_find(r->channel->journal, JOURNAL_OUT, number, arena, &entry);
         if (!error)
             error = serve_number(r, s, &entry, arena);
         /* A centre that counts 0000 after 9999 misses it at each turn, but nothing is lost. */
@@ -155,6 +161,20 @@ static int repeat_numbers(struct reception *r, const struct aftn_service *s, str
             return error;
         arena_reset(arena);
     }
+    return result;
+}
+
+/* A number that is named twice is repeated once. */
+static int repeat_numbers(struct reception *r, struct aftn_service s, struct arena *arena)
+{
+    bool is_served[NUMBERS] = {false};
+    int result = X4_OK;
+
+    do {
+        const int error = repeat_range(r, &s, is_served, arena);
+
+        result = error ? error : result;
+    } while ((!result || result == X4_ENOTFOUND) && aftn_service_next_range(&s));
     return result;
 }
 
@@ -201,7 +221,7 @@ static int serve_request(struct reception *r, const struct aftn_service *s, stru
     int error;
 
     arena_init(&arena, JOURNAL_MEMORY);
-    error = s->id.digits ? repeat_numbers(r, s, &arena) : repeat_origin(r, s, asker, &arena);
+    error = s->id.digits ? repeat_numbers(r, *s, &arena) : repeat_origin(r, s, asker, &arena);
     arena_free(&arena);
     if (error == X4_ESTATE)
         return tell_operator(
@@ -265,16 +285,22 @@ static int add_to_tally(void *ctx, enum aftn_tally tally, uint64_t fingerprint, 
 
 /* ---- a frame --------------------------------------------------------------------------------- */
 
-static int report(struct reception *r, enum aftn_form form, const struct aftn_reaction *reaction,
-                  const struct journal_entry *entry)
+static int report(struct reception *r, const struct aftn_arrival *a,
+                  const struct aftn_reaction *reaction, const struct journal_entry *entry)
 {
     const struct channel *c = r->channel;
     char text[AFTN_ID_TEXT];
     const char *id = entry->id.digits ? aftn_id_print(entry->id, text) : "without a number";
+    const bool may_have_passed = a->form == AFTN_FALSE_END && !reaction->is_counted;
 
     if (reaction->remark)
         GATEWAY_EVENT(c->gateway, EVENT_AFTN_NUMBERS, EV_STR("id", id),
                       EV_STR("detail", reaction->remark));
+    if (reaction->fault == AFTN_FOR_OPERATOR && !a->is_third_party &&
+        slice_has_prefix(a->message->text, "SVC QTA "))
+        return tell_operator(r, CHANNEL_UNCLEAR_REQUEST, entry,
+                             "The centre may lack messages, but the gateway cannot act on this "
+                             "request by itself. Nothing was repeated.");
     if (reaction->fault == AFTN_FOR_OPERATOR)
         return tell_operator(r, CHANNEL_FOR_OPERATOR, entry,
                              "The gateway cannot act on this service message by itself.");
@@ -291,12 +317,11 @@ static int report(struct reception *r, enum aftn_form form, const struct aftn_re
     GATEWAY_EVENT(c->gateway, EVENT_AFTN_UNREADABLE, EV_STR("circuit", c->name),
                   EV_STR("detail", reaction->action));
     return tell_operator(
-        r, CHANNEL_UNREADABLE, entry,
-        arena_printf(
-            &r->arena, "Message %s %s: %s.%s", id,
-            form == AFTN_FALSE_END && !reaction->is_counted ? "may have been passed on shortened"
-                                                            : "was not passed on",
-            reaction->action, reaction->is_asked ? " The centre is asked to repeat it." : ""));
+        r, reaction->is_asked ? CHANNEL_UNREADABLE : CHANNEL_STRANDED, entry,
+        arena_printf(&r->arena, "Message %s %s: %s.%s", id,
+                     may_have_passed ? "may have been passed on shortened" : "was not passed on",
+                     reaction->action,
+                     reaction->is_asked ? " The centre is asked to repeat it." : ""));
 }
 
 static int record(struct reception *r, const struct aftn_arrival *a,
@@ -325,9 +350,13 @@ static int record(struct reception *r, const struct aftn_arrival *a,
     journal_put(c->journal, &entry);
     if (!error && reaction->repeat.kind != AFTN_NO_SERVICE)
         error = serve_request(r, &reaction->repeat, m->originator, &entry);
+    if (!error && reaction->convert && m->replaced)
+        error = tell_operator(r, CHANNEL_CHARACTERS, &entry,
+                              "This message has octets that are not IA-5, or have the wrong "
+                              "parity. Its addressees read a question mark for each.");
     if (!error && reaction->doubt)
         error = tell_operator(r, CHANNEL_NUMBERS, &entry, reaction->doubt);
-    return error ? error : report(r, a->form, reaction, &entry);
+    return error ? error : report(r, a, reaction, &entry);
 }
 
 int channel_react(struct reception *r, struct slice frame, bool is_file, struct buf *acks)

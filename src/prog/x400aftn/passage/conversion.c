@@ -124,5 +124,5 @@ int conversion_give_up(const struct gateway *g, struct journal_entry *entry, int
     why_set(&why, error,
             "The message cannot be converted (%s), and its originator has not been told.",
             x4_strerror(error));
-    return station_of(g)->user->fault(g, CHANNEL_UNREADABLE, entry, why.text);
+    return station_of(g)->user->fault(g, CHANNEL_STRANDED, entry, why.text);
 }

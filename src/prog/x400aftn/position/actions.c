@@ -3,6 +3,8 @@
  * console only show this table, so they cannot disagree. */
 #include "prog/x400aftn/position/request.h"
 
+#include "aftn/parity.h"
+
 int topic_of_case(struct request *r, int64_t id, struct topic *out)
 {
     int error;
@@ -55,9 +57,11 @@ static bool correct(struct request *r, const struct topic *t, struct draft *d)
     *d = (struct draft){e->kept.direction == JOURNAL_IN, e->message, e};
     d->m.id = (struct aftn_id){.digits = 0};
     if (e->form != AFTN_WHOLE && !d->m.text.len) { /* The reader has stopped before the text. */
-        d->m.text = e->kept.octets;
+        const struct slice all = aftn_characters(e->kept.octets, &r->arena, &d->m.replaced);
+
+        d->m.text = all;
         slice_take_until(&d->m.text, AFTN_STX);
-        d->m.text = slice_trim(d->m.text.p ? d->m.text : e->kept.octets, "\1\3\v\r\n");
+        d->m.text = slice_trim(d->m.text.p ? d->m.text : all, "\1\3\v\r\n");
     }
     if (t->c.id && case_kind_of(&t->c)->is_of_addressee) {
         draft_to(r, d, slice_str(t->c.address));
@@ -184,7 +188,7 @@ static const struct action actions[] = {
     {"again-alike", "Send all like it again", "sent again", SENDS_ALIKE, OFFER_AGAIN},
     {"pass-on", "Pass on into the AMHS", "passed on", SENDS_AGAIN, OFFER_PASS_ON, pass_on},
     {"correct", "Correct and send", "corrected and sent", SENDS_CORRECTED, OFFER_CORRECT, correct},
-    {"tell-originator", "Tell the originator", "sent", SENDS_NEW, OFFER_TELL_ORIGINATOR,
+    {"tell-originator", "Give up and tell the originator", "sent", SENDS_NEW, OFFER_TELL_ORIGINATOR,
      tell_originator},
     {"ask-originator", "Ask the originator", "sent", SENDS_NEW, OFFER_ASK_ORIGINATOR,
      ask_originator},
@@ -192,6 +196,9 @@ static const struct action actions[] = {
      ask_repetition},
     {"answer", "Write to its originator", "sent", SENDS_NEW, OFFER_ANSWER, answer},
     {"write", "Write", "sent", SENDS_NEW, .prepare = write_freely},
+    {"confirm", "Confirm", "confirmed", SILENCES, OFFER_GIVE_UP},
+    {"give-up", "Give up the message", "closed", CLOSES, OFFER_GIVE_UP},
+    {"give-up-alike", "Give up all like it", "closed", CLOSES_ALIKE, OFFER_GIVE_UP},
     {"confirm", "Confirm", "confirmed", CLOSES},
     {"close", "Close", "closed", CLOSES},
     {"close-alike", "Close all like it", "closed", CLOSES_ALIKE},
@@ -213,7 +220,7 @@ static bool is_offered(struct request *r, const struct topic *t, const struct ac
 {
     const unsigned offers = t->c.id ? case_kind_of(&t->c)->offers : OFFER_AGAIN | OFFER_CORRECT;
 
-    if (a->offer & ~offers)
+    if (a->offer & ~offers || (offers & OFFER_GIVE_UP && !a->offer))
         return false;
     if (a->effect == CLOSES_ALIKE)
         return action_count_alike(r, &t->c) > 0;
@@ -221,8 +228,10 @@ static bool is_offered(struct request *r, const struct topic *t, const struct ac
         return t->c.address && action_count_alike(r, &t->c) > (t->c.closed_ms ? 0 : 1);
     if (t->c.closed_ms)
         return false;
+    if (a->effect == SILENCES)
+        return t->c.is_alarm;
     if (a->effect == CLOSES)
-        return t->c.id && t->c.is_alarm == (strcmp(a->name, "confirm") == 0);
+        return a->offer || (t->c.id && t->c.is_alarm == (strcmp(a->name, "confirm") == 0));
     return a->prepare(r, t, d);
 }
 

@@ -7,10 +7,10 @@
 enum { SEND = OFFER_AGAIN | OFFER_CORRECT | OFFER_TELL_ORIGINATOR };
 
 static const struct case_kind kinds[] = {
-    {"unknown-originator", "Unknown originator", OFFER_ADD_USER | SEND},
+    {"unknown-originator", "Unknown originator", OFFER_ADD_USER | SEND | OFFER_GIVE_UP},
     {"unknown-addressee", "Unknown addressee", OFFER_ADD_USER | SEND, .is_of_addressee = true},
     {"asymmetric-mapping", "The mapping is not symmetric", .is_remark = true},
-    {"not-delivered", "Not delivered in the AMHS", SEND, true, true},
+    {"not-delivered", "Not delivered in the AMHS", SEND | OFFER_GIVE_UP, true, true},
     {"distress", "Distress message"},
     {"irregular-distress", "Irregular distress message"},
     {"unacknowledged", "Distress message not acknowledged", OFFER_AGAIN | OFFER_CORRECT,
@@ -21,12 +21,16 @@ static const struct case_kind kinds[] = {
     {"other-gateway", "Answer for a gateway that is away", OFFER_ANSWER, true},
     {"for-operator", "Message for the operator", OFFER_ANSWER},
     {"notification", "Notification without AFTN form", OFFER_ANSWER, true},
-    {"loop", "Message in a loop", OFFER_CORRECT | OFFER_TELL_ORIGINATOR},
+    {"loop", "Message in a loop", OFFER_CORRECT | OFFER_TELL_ORIGINATOR | OFFER_GIVE_UP},
     {"unreadable", "Incomplete or unreadable message", OFFER_CORRECT | OFFER_ASK_REPETITION},
+    {"stranded", "Incomplete or unreadable message",
+     OFFER_CORRECT | OFFER_ASK_REPETITION | OFFER_GIVE_UP, .shown_as = "unreadable"},
+    {"characters", "Characters were replaced", OFFER_CORRECT | OFFER_ASK_REPETITION | OFFER_ANSWER,
+     .is_remark = true},
     {"service", "Service message for the operator", OFFER_PASS_ON | OFFER_ANSWER,
      .is_remark = true},
     {"repetition-missing", "Repetition is not in the journal", OFFER_ASK_ORIGINATOR | OFFER_ANSWER},
-    {"rejected", "The centre cannot read a message", SEND},
+    {"rejected", "The centre cannot read a message", SEND | OFFER_GIVE_UP},
     {"unanswered", "The centre acknowledges nothing"},
     {"withdrawn", "Unconfirmed message was withdrawn", OFFER_AGAIN},
     {"numbers", "Messages may be missing"},
@@ -45,9 +49,14 @@ const struct case_kind *case_kind_of(const struct position_case *c)
     return k;
 }
 
+const char *case_kind_name(const struct position_case *c)
+{
+    return case_kind_of(c)->shown_as ? case_kind_of(c)->shown_as : c->kind;
+}
+
 bool case_is_grave(const struct position_case *c)
 {
-    return c->is_distress && !case_kind_of(c)->is_remark;
+    return c->is_distress && c->is_alarm && !case_kind_of(c)->is_remark;
 }
 
 /* The variables for the columns of the table, in their order. */
@@ -108,7 +117,7 @@ json_t *case_json(const struct position_case *c)
                          : NULL;
 
     return json_pack("{s:o, s:I, s:s, s:s, s:o, s:o*, s:b, s:b, s:o*}", "case", spell_id(c->id),
-                     "time-ms", (json_int_t)c->time_ms, "kind", c->kind, "title",
+                     "time-ms", (json_int_t)c->time_ms, "kind", case_kind_name(c), "title",
                      case_kind_of(c)->title, "text", spell_text(slice_str(c->text)), "address",
                      spell_text(slice_str(c->address)), "alarm", c->is_alarm, "distress",
                      case_is_grave(c), "closed", closed);
@@ -144,8 +153,10 @@ int case_open(const struct gateway *g, struct position_case *c, const struct jou
 /* An entry that was kept only for its cases expires anew. */
 int case_close(const struct gateway *g, int64_t id, const char *by, const char *how)
 {
-    state_run(g->state, SQL("UPDATE journal SET expires_ms = 1 WHERE expires_ms = 0"
-                            " AND serial = (SELECT serial FROM cases WHERE id = ?)",
+    state_run(g->state, SQL("UPDATE journal SET expires_ms = 1 WHERE expires_ms = 0 AND serial IN"
+                            " (SELECT serial FROM cases WHERE id = ?1 UNION SELECT m.serial"
+                            " FROM cases JOIN journal AS report USING (serial) JOIN journal AS m"
+                            " ON m.mts_id = report.subject_mts_id WHERE id = ?1)",
                             SQL_VAR(id)));
     return state_run(g->state, SQL("UPDATE cases SET closed_ms = ?1, closed_by = ?, closed_how = ?,"
                                    " expires_ms = ?1 + ?, urgency = 0 WHERE id = ?",
@@ -154,12 +165,20 @@ int case_close(const struct gateway *g, int64_t id, const char *by, const char *
                                    SQL_VAR(id)));
 }
 
+int case_silence(const struct gateway *g, int64_t id, const char *by, const char *how)
+{
+    return state_run(g->state, SQL("UPDATE cases SET is_alarm = 0, urgency = 0,"
+                                   " text = printf('%s %s has %s.', text, ?, ?) WHERE id = ?",
+                                   SQL_VAR(by), SQL_VAR(how), SQL_VAR(id)));
+}
+
 /* Several O/R addresses may be taken for the same letters, and only the text names the pair. */
 int cases_find_alike(const struct gateway *g, const struct position_case *c,
                      struct alike_cases *out)
 {
     struct query q = state_query(
         g->state, SQL("SELECT id FROM cases WHERE is_open = 1 AND NOT is_distress AND kind = ?"
+                      " AND NOT (is_alarm AND kind = 'service')"
                       " AND iif(kind = 'asymmetric-mapping', text = ?, address IS ?) ORDER BY rank",
                       SQL_VAR(c->kind), SQL_VAR(c->text), SQL_VAR(c->address)));
 

@@ -33,6 +33,7 @@ enum case_offer {
     OFFER_ASK_REPETITION = 32,
     OFFER_ANSWER = 64,
     OFFER_PASS_ON = 128,
+    OFFER_GIVE_UP = 256, /* It holds a message that has not arrived, so it cannot just be closed. */
 };
 
 struct case_kind {
@@ -41,8 +42,10 @@ struct case_kind {
     bool acts_on_subject; /* and not on the report or receipt that has caused it */
     bool is_of_addressee; /* Only its address lacks the message. */
     bool is_remark;       /* Even about an SS message, it is listed behind distress. */
+    const char *shown_as; /* the kind of which it is a variant, or NULL */
 };
 const struct case_kind *case_kind_of(const struct position_case *c);
+const char *case_kind_name(const struct position_case *c);
 /* Whether it is about distress and more than a remark. Such cases are listed first. */
 bool case_is_grave(const struct position_case *c);
 
@@ -54,6 +57,8 @@ int cases_count(const struct gateway *g, struct case_counts *out);
 /* Both need a transaction if the case has an entry. The first sets the id; entry may be NULL. */
 int case_open(const struct gateway *g, struct position_case *c, const struct journal_entry *entry);
 int case_close(const struct gateway *g, int64_t id, const char *by, const char *how);
+/* Ends its alarm, and leaves it open. Its text then says who has done that. */
+int case_silence(const struct gateway *g, int64_t id, const char *by, const char *how);
 
 int case_get(const struct gateway *g, int64_t id, struct arena *arena, struct position_case *out);
 int case_get_entry(const struct gateway *g, const struct position_case *c, struct arena *arena,

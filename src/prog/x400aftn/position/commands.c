@@ -18,6 +18,8 @@
 enum { TABLES_FOLLOW_MS = 3 * SECOND_MS, LOOK_AGAIN_MS = 50, COMMENT_MAX = 500 };
 
 #define REFUSE(...) why_set(&r->why, X4_EINVAL, __VA_ARGS__)
+#define GIVEN_UP    "given up the message"
+#define STAYS_OPEN  "; it stays open until its message is sent or given up"
 
 static bool has_control(struct slice text)
 {
@@ -309,19 +311,25 @@ static int send_draft(struct request *r, const struct action *a, const struct dr
 }
 
 /* sent says what has been sent for it, or is NULL. */
-static int close_case(struct request *r, const struct action *a, const struct position_case *c,
-                      const char *sent)
+static int settle_case(struct request *r, const struct action *a, const struct position_case *c,
+                       const char *sent)
 {
     const char *comment = x4_json_text_or(r->command, "comment", ""),
                *title = case_kind_of(c)->title;
-    const char *how = arena_printf(&r->arena, "%s%s%s%s", sent ? sent : a->done, sent ? "" : " it",
-                                   *comment ? ": " : "", comment);
-    const int error = how ? case_close(r->g, c->id, r->user, how) : X4_ENOMEM;
+    const char *how;
+    int error;
 
+    if (a->offer & (OFFER_GIVE_UP | OFFER_TELL_ORIGINATOR) && a->effect != SILENCES)
+        sent = sent ? arena_printf(&r->arena, GIVEN_UP ", %s", sent) : GIVEN_UP;
+    how = arena_printf(&r->arena, "%s%s%s%s", sent ? sent : a->done, sent ? "" : " it",
+                       *comment ? ": " : "", comment);
+    error = how ? (a->effect == SILENCES ? case_silence : case_close)(r->g, c->id, r->user, how)
+                : X4_ENOMEM;
     if (error)
         return error;
-    return say_done(r, arena_printf(&r->arena, "%s%s case %lld (%s)", sent ? sent : "",
-                                    sent ? ", and closed" : a->done, (long long)c->id, title));
+    return say_done(r, arena_printf(&r->arena, "%s%s case %lld (%s)%s", sent ? sent : "",
+                                    sent ? ", and closed" : a->done, (long long)c->id, title,
+                                    a->effect == SILENCES ? STAYS_OPEN : ""));
 }
 
 /* ---- all cases that are alike ---------------------------------------------------------------- */
@@ -344,7 +352,7 @@ static int settle_one(struct request *r, const struct action *all, int64_t id)
         return error;
     journal_begin(journal);
     error = sent ? send_draft(r, a, &d) : X4_OK;
-    return journal_end(journal, error ? error : close_case(r, a, &t.c, sent));
+    return journal_end(journal, error ? error : settle_case(r, a, &t.c, sent));
 }
 
 /* Messages go in the order in which they came. One that cannot go keeps its case. The answer is not
@@ -380,9 +388,11 @@ static int settle_alike(struct request *r, const struct action *a, const struct 
         rest = arena_printf(&r->arena, "; %zu still open (%s)", alike.total - done,
                             error ? r->why.text : "repeat the order");
     return say_done(r, arena_printf(&r->arena, "%sclosed %zu case%s like case %lld (%s)%s",
-                                    a->effect == SENDS_ALIKE ? "sent again and " : "", done,
-                                    done == 1 ? "" : "s", (long long)c->id, case_kind_of(c)->title,
-                                    rest ? rest : ""));
+                                    a->effect == SENDS_ALIKE ? "sent again and "
+                                    : a->offer               ? GIVEN_UP "s, and "
+                                                             : "",
+                                    done, done == 1 ? "" : "s", (long long)c->id,
+                                    case_kind_of(c)->title, rest ? rest : ""));
 }
 
 /* The new row would let the other messages of that address pass too, but some may be out of date,
@@ -454,6 +464,21 @@ static int find_topic(struct request *r, struct topic *t)
     return error;
 }
 
+int command_rehearse(struct request *r, struct topic *t, struct draft *d)
+{
+    const struct action *a;
+    const char *sent;
+    int error = check_form(r);
+
+    if (error || (error = find_topic(r, t)))
+        return error;
+    a = action_find(r, t, x4_json_text_or(r->command, "action", ""), d);
+    /* Reading a message takes a right and is logged, so only a text that was typed is shown. */
+    if (!a || !a->prepare || !typed(r, "text"))
+        return REFUSE("this order sends no text that was typed");
+    return make_ready(r, a, d, &sent);
+}
+
 /* Only this thread closes cases, so the topic can be read before the transaction. */
 static int carry_out(struct request *r, const struct digest *digest)
 {
@@ -482,7 +507,7 @@ static int carry_out(struct request *r, const struct digest *digest)
     if (a->prepare)
         error = send_draft(r, a, &d);
     if (!error)
-        error = t.c.id ? close_case(r, a, &t.c, sent) : say_done(r, sent);
+        error = t.c.id ? settle_case(r, a, &t.c, sent) : say_done(r, sent);
     if (!error && t.c.id && strcmp(t.c.kind, "distress") == 0)
         json_object_set_new(r->answer, "confirmed", spell_text(t.entry.kept.mts_id));
     if (!error && a->offer == OFFER_ADD_USER)

@@ -221,14 +221,14 @@ int entry_get_subject(const struct gateway *g, const struct entry *e, struct are
 {
     const struct journal_entry *k = &e->kept;
 
-    return entry_select(g,
-                        SQL(JOURNAL_SELECT JOURNAL_LIVE
-                            " AND origin = ? AND serial < ? AND is_conversion"
-                            " AND ? IN ('', mts_id) AND (direction = ?) = ? ORDER BY serial DESC",
-                            SQL_NOW, SQL_VAR(k->subject_origin), SQL_VAR(k->serial),
-                            SQL_VAR(k->subject_mts_id), SQL_INT(JOURNAL_IN),
-                            SQL_INT(k->direction != JOURNAL_IN)),
-                        arena, out);
+    return entry_select(
+        g,
+        SQL(JOURNAL_SELECT "(" JOURNAL_LIVE " OR " ENTRY_HAS_OPEN_CASE ")"
+                           " AND origin = ? AND serial < ? AND is_conversion"
+                           " AND ? IN ('', mts_id) AND (direction = ?) = ? ORDER BY serial DESC",
+            SQL_NOW, SQL_VAR(k->subject_origin), SQL_VAR(k->serial), SQL_VAR(k->subject_mts_id),
+            SQL_INT(JOURNAL_IN), SQL_INT(k->direction != JOURNAL_IN)),
+        arena, out);
 }
 
 /* ---- the parts of a text --------------------------------------------------------------------- */

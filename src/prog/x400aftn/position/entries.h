@@ -19,10 +19,13 @@ struct entry {
 int entry_read(const struct journal_entry *kept, struct arena *arena, struct entry *out);
 /* Returns X4_ENOTFOUND if it has expired or does not exist yet. */
 int entry_get(const struct gateway *g, int64_t serial, struct arena *arena, struct entry *out);
-/* Like journal_select(). The macro is a condition for such a query. */
+/* Like journal_select(). The macro is a condition for such a query. The case of a report also keeps
+ * the message that was not delivered. */
 int entry_select(const struct gateway *g, struct sql sql, struct arena *arena, struct entry *out);
 #define ENTRY_HAS_OPEN_CASE                                                                        \
-    "EXISTS (SELECT 1 FROM cases WHERE serial = journal.serial AND NOT closed_ms)"
+    "(EXISTS (SELECT 1 FROM cases WHERE serial = journal.serial AND NOT closed_ms) OR"             \
+    " EXISTS (SELECT 1 FROM journal AS report CROSS JOIN cases USING (serial)"                     \
+    " WHERE report.subject_mts_id = journal.mts_id AND NOT closed_ms))"
 
 enum entry_field { JOURNAL_FIELDS(JOURNAL_FIELD_CONSTANT) ENTRY_FIELDS };
 /* Gives the n-th text in which a field of the search looks, or returns false after the last. None

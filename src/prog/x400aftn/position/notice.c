@@ -143,8 +143,8 @@ static int notice(const struct gateway *g, struct position_case c,
         error = case_open(g, &c, entry);
     if (!error) {
         mail(g, (struct copy){&c, entry ? &e : NULL, is_first, &arena});
-        GATEWAY_EVENT(g, EVENT_AFTN_CASE_OPENED, EV_INT("case", c.id), EV_STR("kind", c.kind),
-                      EV_STR("detail", c.text));
+        GATEWAY_EVENT(g, EVENT_AFTN_CASE_OPENED, EV_INT("case", c.id),
+                      EV_STR("kind", case_kind_name(&c)), EV_STR("detail", c.text));
     }
     arena_free(&arena);
     return error;
@@ -283,6 +283,9 @@ int position_fault(const struct gateway *g, enum channel_fault fault,
 {
     static const struct position_case cases[] = {
         [CHANNEL_UNREADABLE] = {.kind = "unreadable"},
+        [CHANNEL_STRANDED] = {.kind = "stranded"},
+        [CHANNEL_CHARACTERS] = {.kind = "characters"},
+        [CHANNEL_UNCLEAR_REQUEST] = {.kind = "service", .is_alarm = true},
         [CHANNEL_FOR_OPERATOR] = {.kind = "service"},
         [CHANNEL_NOT_IN_JOURNAL] = {.kind = "repetition-missing"},
         [CHANNEL_REJECTED] = {.kind = "rejected", .is_alarm = true},

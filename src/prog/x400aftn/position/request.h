@@ -23,6 +23,8 @@ typedef int request_fn(struct request *r);
 request_fn answer_journal, answer_export; /* search.c */
 request_fn answer_command;                /* commands.c */
 
+request_fn answer_preview; /* preview.c */
+
 /* ---- actions.c ------------------------------------------------------------------------------- */
 
 /* What a command or an answer is about. Each of the three may be absent, and then has 0 as its id
@@ -45,7 +47,15 @@ bool draft_to(struct request *r, struct draft *d, struct slice words);
 struct action {
     const char *name, *label;
     const char *done; /* in the past participle */
-    enum { SENDS_NEW, SENDS_AGAIN, SENDS_CORRECTED, CLOSES, CLOSES_ALIKE, SENDS_ALIKE } effect;
+    enum {
+        SENDS_NEW,
+        SENDS_AGAIN,
+        SENDS_CORRECTED,
+        SILENCES,
+        CLOSES,
+        CLOSES_ALIKE,
+        SENDS_ALIKE
+    } effect;
     enum case_offer offer;
     /* Returns whether the action fits the topic, and fills in what it would send. */
     bool (*prepare)(struct request *r, const struct topic *t, struct draft *d);
@@ -57,3 +67,8 @@ const struct action *action_find(struct request *r, const struct topic *t, const
 size_t action_count_alike(const struct request *r, const struct position_case *c);
 /* Returns a list of the API's type AftnAction. */
 json_t *actions_json(struct request *r, const struct topic *t);
+
+/* ---- commands.c ------------------------------------------------------------------------------ */
+
+/* Makes what the command would send, or refuses it, and changes nothing. d borrows from t. */
+int command_rehearse(struct request *r, struct topic *t, struct draft *d);

@@ -110,7 +110,7 @@ static json_t *answer_to(const struct gateway *g, const struct settings *s, cons
     } handlers[] = {{"cases", answer_cases},     {"case", answer_case},
                     {"journal", answer_journal}, {"entry", answer_entry},
                     {"export", answer_export},   {"order", answer_command},
-                    {"recall", answer_recall}};
+                    {"recall", answer_recall},   {"preview", answer_preview}};
     struct request r = {g,
                         s->derived,
                         x4_json_int(asked, "id"),

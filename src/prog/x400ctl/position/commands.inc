@@ -32,7 +32,7 @@
  "x400ctl aftn case 7",
  {AFTN_GATEWAY}},
 {"aftn act", "CASE ACTION", cmd_aftn_act,
- "Carry out an action that a case offers, and close it",
+ "Carry out an action that a case offers",
  "x400ctl aftn act 7 correct --to AAAAMHAB",
  {AFTN_DRAFT,
   {"address", "ADDRESS", "with add-user: for which the eight letters stand"},

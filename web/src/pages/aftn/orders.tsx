@@ -6,6 +6,7 @@ import { call } from '../../api';
 import { plural } from '../../format';
 import type { Need } from '../../session';
 import { Button, Dialog, Field, SelectField, TextField, toast } from '../../ui';
+import { OrderPreview } from './preview';
 
 /** Counts the orders of this browser, so that what is shown follows them at once. */
 export const ordersGiven = signal(0);
@@ -72,17 +73,23 @@ export function DraftDialog({ gateway, action, about, onClose }: ActionProps) {
             <TextField label="Originator" {...bind('originator')} />
             <TextField label="Optional data" {...bind('optional-data')} />
           </div>
-          <Field label="Text" hint="It is sent in capitals, in lines of 69 characters">
+          <Field label="Text">
             {(control) => (
               <textarea
                 {...control}
                 class="aftn-text"
-                rows={9}
+                rows={6}
                 value={draft.text}
                 onInput={(event) => bind('text').onChange(event.currentTarget.value)}
               />
             )}
           </Field>
+          {draft.text && (
+            <OrderPreview
+              gateway={gateway}
+              order={{ ...about, action: action.action, draft: { ...changes, text: draft.text } }}
+            />
+          )}
         </>
       )}
     </Dialog>
@@ -174,6 +181,7 @@ function AlikeDialog({
   onClose,
 }: ActionProps & { like: Api.AftnWholeCase }) {
   const sends = action.action === 'again-alike';
+  const givesUp = action.action === 'give-up-alike';
   async function run() {
     await order(gateway, { ...about, action: action.action });
     onClose();
@@ -182,7 +190,11 @@ function AlikeDialog({
     <Dialog
       title={action.label}
       onClose={onClose}
-      submit={{ label: sends ? 'Send all' : 'Close all', kind: 'danger', run }}
+      submit={{
+        label: sends ? 'Send all' : givesUp ? 'Give up all' : 'Close all',
+        kind: 'danger',
+        run,
+      }}
     >
       <p>
         This closes the {plural(like.alike, 'open case')} “{like.title}”
@@ -192,18 +204,38 @@ function AlikeDialog({
       {sends && (
         <p>Their messages are sent again unchanged, the oldest first, however old they are.</p>
       )}
-      {!sends && like.alarm && (
+      {givesUp && (
         <p>
-          <strong>They are alarms.</strong> Their messages are not sent again, and no originator is
-          told.
+          <strong>Their messages are not sent</strong>, and this tells no originator.
         </p>
       )}
     </Dialog>
   );
 }
 
+function GiveUpDialog({ gateway, action, about, onClose }: ActionProps) {
+  const [comment, setComment] = useState('');
+  async function run() {
+    await order(gateway, { ...about, action: action.action, comment: comment || undefined });
+    onClose();
+  }
+  return (
+    <Dialog
+      title={action.label}
+      onClose={onClose}
+      submit={{ label: 'Give up', kind: 'danger', run }}
+    >
+      <p>
+        <strong>The message is not sent</strong>, and this does not tell its originator.
+      </p>
+      <TextField label="Reason" value={comment} onChange={setComment} />
+    </Dialog>
+  );
+}
+
 const isForAlike = ({ action }: Api.AftnAction) => action.endsWith('-alike');
-const hasDialog = (action: Api.AftnAction) => Boolean(action.draft) || isForAlike(action);
+const hasDialog = (action: Api.AftnAction) =>
+  Boolean(action.draft) || isForAlike(action) || action.action === 'give-up';
 
 const NEEDS: Record<string, Need> = { 'add-user': 'configure', correct: ['operate', 'contents'] };
 
@@ -236,6 +268,8 @@ export function Actions(props: {
       {chosen &&
         (chosen.action === 'add-user' && row ? (
           <UserDialog {...common} action={chosen} row={row} />
+        ) : chosen.action === 'give-up' ? (
+          <GiveUpDialog {...common} action={chosen} />
         ) : isForAlike(chosen) && ofCase ? (
           <AlikeDialog {...common} action={chosen} like={ofCase} />
         ) : (

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The fields of the form for a message.
+import type { ComponentChildren } from 'preact';
 import { useId, useState } from 'preact/hooks';
 import { shortAddress } from '../../address';
 import type { Refusal } from '../../api';
@@ -133,7 +134,8 @@ function Attachments(props: Props) {
   );
 }
 
-export function ComposeFields(props: Props) {
+/** The children stand below the text, where they are in view even if the form is long. */
+export function ComposeFields(props: Props & { children: ComponentChildren }) {
   const { draft, edit } = props;
   const [copies, setCopies] = useState(Boolean(draft.cc || draft.bcc));
   return (
@@ -143,7 +145,7 @@ export function ComposeFields(props: Props) {
         {...props}
         label="To"
         name="to"
-        placeholder="Names, O/R addresses or Internet addresses, one a line"
+        placeholder="Names, eight letters, O/R or Internet addresses, one a line"
       />
       {copies ? (
         <>
@@ -174,6 +176,7 @@ export function ComposeFields(props: Props) {
           draft.about?.forward && 'The forwarded message follows unchanged, with its attachments.'
         }
       />
+      {props.children}
       <Attachments {...props} />
       <div class="mailboxes-options">
         <SelectField

@@ -6,9 +6,11 @@ import { plural } from '../../format';
 import { param, setParams } from '../../router';
 import { may } from '../../session';
 import { Button, Dialog, ErrorNotice, Notice, Section, toast } from '../../ui';
+import { Previews } from '../aftn/preview';
 import { trackLink } from '../message/envelope';
 import { Label } from '../message/label';
 import { TimeLine } from '../track/timeline';
+import { useAftnPreview } from './aftn-preview';
 import { ComposeFields, FIELDS } from './compose-fields';
 import { composing, mailboxChanges, submit, typedRecipients, type Draft } from './draft';
 import { Receipts } from './receipts';
@@ -20,6 +22,7 @@ function Form({ start }: { start: Draft }) {
   const key = JSON.stringify(start);
   const [draft, setDraft] = useState(unsent.get(key) ?? start);
   const [error, setError] = useState<ApiError>();
+  const { previews, hasUnseenProblem } = useAftnPreview(draft);
   const close = () => (composing.value = null);
   function edit(change: Partial<Draft>) {
     const next = { ...draft, ...change };
@@ -50,6 +53,8 @@ function Form({ start }: { start: Draft }) {
   async function send(probe: boolean) {
     setError(undefined);
     try {
+      if (!probe && (await hasUnseenProblem()))
+        throw new Error('Not sent yet. Read the warning about the AFTN first.');
       showSent(await submit(draft, probe), probe);
     } catch (thrown) {
       setError(asApiError(thrown));
@@ -79,10 +84,12 @@ function Form({ start }: { start: Draft }) {
       footer={footer}
       submit={{ label: 'Send', need: 'operate', run: () => send(false) }}
     >
-      <ComposeFields draft={draft} edit={edit} refusal={error?.body} />
+      <ComposeFields draft={draft} edit={edit} refusal={error?.body}>
+        {!FIELDS.includes(error?.body.where ?? '') && <ErrorNotice error={error} />}
+        <Previews of={previews} />
+      </ComposeFields>
       {draft.labelled && <Label of={draft.labelled} />}
       {draft.warning && <Notice tone="warn">Mind that {draft.warning}.</Notice>}
-      {!FIELDS.includes(error?.body.where ?? '') && <ErrorNotice error={error} />}
     </Dialog>
   );
 }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The dialog for somebody who leaves. It asks what becomes of the mail, and its review shows every
 // list and other object from which x400d will take the person.
-import { useEffect, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import { call } from '../../api';
 import { nameOf, plural, type Query } from '../../format';
-import { useApi } from '../../resource';
+import { useApi, useSettled } from '../../resource';
 import { may } from '../../session';
 import { shellCommand } from '../../text';
 import { attempt, Field, SelectField } from '../../ui';
@@ -14,7 +14,6 @@ import { loadMailbox } from '../mailboxes/names';
 import { deleteOrphans } from '../mailboxes/orphans';
 import './people.css';
 
-const TYPING_MS = 400;
 const FATES = [
   ['keep', 'Keep it aside'],
   ['give', 'Give it to a mailbox'],
@@ -24,16 +23,6 @@ type Fate = (typeof FATES)[number][0];
 
 export const isPerson = (dn: Api.Dn): boolean =>
   /^\/o=[^/]*\/ou=[^/]*\/cn=(Recipients|Distribution Lists|Contacts)\/cn=[^/]*$/i.test(dn);
-
-/** The text as it is after a pause in typing, so that half a name is not refused. */
-function useSettled(text: string): string {
-  const [settled, setSettled] = useState(text);
-  useEffect(() => {
-    const timer = setTimeout(() => setSettled(text), TYPING_MS);
-    return () => clearTimeout(timer);
-  }, [text]);
-  return settled;
-}
 
 /** The entries are the orphans that this revision has made. */
 async function deleteMail(dn: Api.Dn, revision: number): Promise<void> {

@@ -1,0 +1,203 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Shows somebody who is typing a message how it would leave, and what the channel cannot carry.
+ * The message takes the very steps of a real one, but their result is neither stored nor sent. */
+#include "prog/x400aftn/position/request.h"
+
+#include "base/limits.h"
+#include "ipm/types/ats.h"
+#include "ipm/write/write.h"
+#include "mts/submit.h"
+#include "prog/x400aftn/passage/conversion.h"
+#include "text/ascii_text.h"
+#include "text/control.h"
+#include "text/utf8.h"
+
+enum { MESSAGES_SHOWN = 20, SIGNS_TEXT = 80 };
+
+#define SAY(list, ...)                                                                             \
+    json_array_append_new(json_object_get(r->answer, list), json_sprintf(__VA_ARGS__))
+
+static struct slice field(const json_t *typed, const char *name)
+{
+    return slice_str(x4_json_text_or(typed, name, ""));
+}
+
+static unsigned losses_of(struct slice text, const struct aftn_text_rules *rules)
+{
+    struct buf fitted;
+    unsigned losses;
+
+    buf_init(&fitted, POSITION_ARENA);
+    losses = aftn_text_fit(text, rules, &fitted);
+    buf_free(&fitted);
+    return losses;
+}
+
+static void describe_text(struct request *r, struct slice text, const struct aftn_text_rules *rules)
+{
+    const unsigned losses = losses_of(text, rules);
+    const char *signs = "";
+
+    while (losses & AFTN_LOSS_SIGN && text.len && signs && strlen(signs) < SIGNS_TEXT) {
+        struct slice sign = text;
+        const bool is_control = text_is_control(utf8_next(&text));
+
+        sign.len -= text.len;
+        if (!(losses_of(sign, rules) & AFTN_LOSS_SIGN))
+            continue;
+        sign = is_control ? SLICE_LIT("(tab or control character)") : sign;
+        if (!slice_find(slice_str(signs), sign))
+            signs = arena_printf(&r->arena, "%s %.*s", signs, SLICE_ARG(sign));
+    }
+    if (signs && *signs)
+        SAY("problems", "The AFTN cannot carry these characters:%s", signs);
+    else if (losses & AFTN_LOSS_SIGN)
+        SAY("problems",
+            "The AFTN cannot carry its own signals: ZCZC NNNN +:+: ,,,, or a last QTA QTA");
+    if (losses & AFTN_LOSS_LETTER)
+        SAY("notes", "Small letters become capitals.");
+    if (losses & AFTN_LOSS_LINE)
+        SAY("notes", "Lines of more than %zu characters are folded.", rules->line_max);
+}
+
+static void show_messages(struct request *r, const struct aftn_message *messages, size_t count)
+{
+    if (count > 1)
+        SAY("notes", "It leaves as %zu messages.", count);
+    for (size_t n = 0; n < count && n < MESSAGES_SHOWN; n++) {
+        struct buf line;
+        size_t len = 0;
+
+        buf_init(&line, POSITION_ARENA);
+        aftn_write(&messages[n], AFTN_IA5, &line);
+        for (size_t i = 0; i < line.len; i++) {
+            if (line.p[i] >= ' ' || line.p[i] == '\n' || line.p[i] == '\t')
+                line.p[len++] = line.p[i];
+        }
+        SAY("messages", "%.*s", SLICE_ARG(slice_trim(slice_make(line.p, len), "\n")));
+        buf_free(&line);
+    }
+}
+
+static int preview_order(struct request *r, const struct aftn_text_rules *rules)
+{
+    struct draft d = {.cause = NULL};
+    struct aftn_message *parts = &d.m;
+    struct topic t;
+    int count = command_rehearse(r, &t, &d);
+
+    if (count == X4_OK)
+        count = d.into_amhs ? 1 : aftn_split(&d.m, rules, &r->arena, &parts);
+    if (count > 0)
+        show_messages(r, parts, (size_t)count);
+    return count > 0 ? X4_OK : count;
+}
+
+/* ---- a message of a mailbox ------------------------------------------------------------------ */
+
+static int compose_content(struct request *r, struct slice *out)
+{
+    const struct slice time = field(r->command, "filing-time");
+    const struct ipm_new_part text = {IPM_PART_TEXT, field(r->command, "text")};
+    struct ats ats = {.priority = ats_priority_find(field(r->command, "priority")),
+                      .optional_data = field(r->command, "optional-data"),
+                      .is_extended = x4_json_flag(r->command, "extended")};
+    const struct ipm_message m = {.this_ipm.local = "preview",
+                                  .to = {&(struct ipm_person){.free_form_name = "AFTN"}, 1},
+                                  .ats = &ats,
+                                  .parts = &text,
+                                  .part_count = 1};
+    struct buf content;
+
+    if (!ats.priority)
+        return why_set(&r->why, X4_EINVAL, "the AFTN needs the priority SS, DD, FF, GG or KK");
+    if (x4_json_flag(r->command, "has-files"))
+        return why_set(&r->why, X4_EINVAL, "the AFTN carries no files or forwarded messages");
+    if (!ats.is_extended && !text_is_ascii(text.data))
+        return why_set(&r->why, X4_EINVAL, "the basic service carries only ASCII");
+    if (time.len && !ats_is_filing_time(time))
+        return why_set(&r->why, X4_EINVAL, "the filing time must be like 181030");
+    ats_file_at(&ats, time.len ? ats_filing_moment(time, clock_wall_ms()) : clock_wall_ms());
+    buf_init(&content, POSITION_ARENA);
+    buf_fail(&content, ipm_compose(&m, &content));
+    *out = arena_keep(&r->arena, &content);
+    return out->p ? X4_OK : why_set(&r->why, X4_EINVAL, "the optional data does not fit");
+}
+
+static const struct or_name *name_of(struct request *r, const json_t *address)
+{
+    struct or_name *name = arena_array(&r->arena, 1, sizeof(*name));
+
+    return name && json_is_string(address) &&
+                   !or_name_parse(slice_str(json_string_value(address)), &r->arena, name, NULL)
+               ? name
+               : NULL;
+}
+
+static int compose_envelope(struct request *r, struct mts_apdu *out)
+{
+    const json_t *to = json_object_get(r->command, "to");
+    struct mts_submit_recipient *all = arena_array(&r->arena, json_array_size(to), sizeof(*all));
+    const struct mts_submission s = {
+        .own = &r->settings->own,
+        .identifier = {.gdi = r->settings->own.gdi, .local = SLICE_LIT("preview")},
+        .now_ms = clock_wall_ms(),
+        .originator = name_of(r, json_object_get(r->command, "from")),
+        .recipients = all,
+        .recipient_count = json_array_size(to),
+        .content_type = {.which = MTS_CONTENT_BUILT_IN, .built_in = MTS_CONTENT_P22},
+        .deferred_ms = MTS_NO_TIME,
+        .latest_ms = MTS_NO_TIME};
+    bool is_good = all && s.originator && s.recipient_count;
+    struct buf stored;
+
+    for (size_t i = 0; is_good && i < s.recipient_count; i++) {
+        all[i] = (struct mts_submit_recipient){.name = name_of(r, json_array_get(to, i)),
+                                               .report = MTS_NON_DELIVERY_REPORT};
+        is_good = all[i].name != NULL;
+    }
+    if (!is_good)
+        return why_set(&r->why, X4_EINVAL, "from and to must be O/R addresses");
+    buf_init(&stored, LIMIT_ENVELOPE);
+    buf_fail(&stored, mts_submit(&s, &stored));
+    return mts_apdu_decode(arena_keep(&r->arena, &stored), &r->arena, out, NULL);
+}
+
+static int preview_mail(struct request *r)
+{
+    const struct mtcu_arrival now = {clock_wall_ms()};
+    struct mts_apdu apdu;
+    struct conversion c;
+    int error = conversion_begin(&c, r->g, now.time_ms);
+
+    if (!error && !(error = compose_envelope(r, &apdu)))
+        error = compose_content(r, &apdu.message.content);
+    if (!error)
+        error = mtcu_to_aftn(&c.mtcu, &apdu, now, &r->arena, &c.result);
+    if (!error && c.result.is_refused)
+        SAY("problems", "At the gateway it would be %s.", c.result.action);
+    for (size_t i = 0; !error && i < c.result.case_count; i++) {
+        if (c.result.cases[i].kind == MTCU_OPTIONAL_DATA)
+            SAY("problems", "The AFTN cannot carry the optional data unchanged.");
+    }
+    if (field(r->command, "subject").len)
+        SAY("problems", "The AFTN cannot carry the subject.");
+    if (!error)
+        show_messages(r, c.result.messages, c.result.message_count);
+    conversion_end(&c);
+    return error;
+}
+
+int answer_preview(struct request *r)
+{
+    const struct aftn_text_rules rules = channel_text_rules(r->g);
+    const json_t *draft = json_object_get(r->command, "draft");
+    int error;
+
+    r->answer = json_pack("{s:[], s:[], s:[]}", "messages", "problems", "notes");
+    describe_text(r, field(draft ? draft : r->command, "text"), &rules);
+    error = draft ? preview_order(r, &rules) : preview_mail(r);
+    if ((error == X4_EINVAL || error == X4_ESTATE) && *r->why.text)
+        return SAY("problems", "It cannot be sent: %s.", r->why.text) ? error : X4_OK;
+    return error;
+}

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+// How a message that is being typed would leave on a channel. The words come from its gateway.
+import { call } from '../../api';
+import { useLoad, useSettled, type Resource } from '../../resource';
+import { Notice, Text } from '../../ui';
+import './aftn.css';
+
+export type Preview = Api.AftnPreview & { gateway: string };
+
+export async function loadPreview(
+  gateway: string,
+  body: Api.AftnOrder | Api.AftnMail,
+  signal: AbortSignal,
+): Promise<Preview> {
+  return {
+    gateway,
+    ...(await call('POST /v1/aftn/preview', { query: { gateway }, body, signal })),
+  };
+}
+
+export function Previews({ of: { data, error } }: { of: Resource<Preview[]> }) {
+  if (error)
+    return (
+      <small>
+        <Text>{`There is no preview: ${error.message}`}</Text>
+      </small>
+    );
+  return (
+    <>
+      {data?.map(({ gateway, messages, problems, notes }) => (
+        <section
+          key={gateway}
+          class="aftn-preview"
+          tabIndex={0}
+          aria-label={`As it leaves ${gateway}`}
+        >
+          {problems.length > 0 && (
+            <Notice tone={messages.length ? 'warn' : 'bad'}>
+              {problems.map((problem) => (
+                <div key={problem}>
+                  <Text>{problem}</Text>
+                </div>
+              ))}
+            </Notice>
+          )}
+          {messages.length > 0 && (
+            <small>
+              As it leaves {gateway}. {notes.join(' ')}
+            </small>
+          )}
+          {messages.map((message, index) => (
+            <pre key={index} class="aftn-octets">
+              {message}
+            </pre>
+          ))}
+        </section>
+      ))}
+    </>
+  );
+}
+
+export function OrderPreview({ gateway, order }: { gateway: string; order: Api.AftnOrder }) {
+  const previews = useLoad(useSettled(JSON.stringify(order)), async (signal) => [
+    await loadPreview(gateway, order, signal),
+  ]);
+  return <Previews of={previews} />;
+}

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+// Asks the AFTN gateways through which a draft would leave what they would make of it.
+import { call } from '../../api';
+import { useApi, useLoad, useSettled } from '../../resource';
+import { loadPreview, type Preview } from '../aftn/preview';
+import { needsExtendedHeading, typedRecipients, type Draft } from './draft';
+import { loadMailbox } from './names';
+
+/** A gateway that is away must not hold a message up. */
+const PATIENCE_MS = 2000;
+
+async function previewsOf(
+  draft: Draft,
+  gateways: Api.Gateway[],
+  signal: AbortSignal,
+): Promise<Preview[]> {
+  // An address that is wrong, or only half typed, is refused when the message is sent.
+  const routes = await Promise.all(
+    (['to', 'cc', 'bcc'] as const)
+      .flatMap((field) => typedRecipients(draft, field))
+      .map((address) =>
+        call('GET /v1/route', { query: { address }, signal }).catch(() => undefined),
+      ),
+  );
+  const previews = [];
+  for (const { name, connector } of gateways) {
+    const to = routes.flatMap((route) =>
+      route && route.chosen === connector ? route['normal-form'] : [],
+    );
+    if (!to.length) continue;
+    const mail: Api.AftnMail = {
+      from: (await loadMailbox(draft.from.trim())).address ?? '',
+      to,
+      priority: draft.priority,
+      text: draft.text,
+      'filing-time': draft.filingTime.trim(),
+      'optional-data': draft.optionalData.trim(),
+      subject: draft.subject,
+      extended: draft.extended,
+      'has-files': needsExtendedHeading(draft),
+    };
+    previews.push(await loadPreview(name, mail, signal));
+  }
+  return previews;
+}
+
+const problemsOf = (previews: Preview[] = []) => previews.flatMap((one) => one.problems);
+
+export function useAftnPreview(draft: Draft) {
+  const gateways = useApi('GET /v1/aftn/channels').data ?? [];
+  const question = useSettled(JSON.stringify(draft));
+  const previews = useLoad(gateways.length && draft.to ? question : null, (signal) =>
+    previewsOf(draft, gateways, signal),
+  );
+  /** Somebody quick presses Send before the preview has followed the last keys. */
+  async function hasUnseenProblem(): Promise<boolean> {
+    if (!gateways.length || !draft.to) return false;
+    const fresh = await previewsOf(draft, gateways, AbortSignal.timeout(PATIENCE_MS)).catch(
+      () => [],
+    );
+    previews.reload();
+    return problemsOf(fresh).some((problem) => !problemsOf(previews.data).includes(problem));
+  }
+  return { previews, hasUnseenProblem };
+}
