@@ -462,6 +462,20 @@ static int finish_address(struct parser *p)
     return add(p, &admd, OR_PRINTABLE, SLICE_LIT(" ")); /* RFC 1685 F.4 */
 }
 
+/* People are shown "BAAAZPZX (O=AFTN; OU1=BAAAZPZX; ...)", and paste that back. If they have
+ * changed the letters in only one place, it stays an error. */
+static struct slice without_letters(struct slice text)
+{
+    enum { LETTERS = 8 };
+    struct slice inside;
+
+    if (text.len < LETTERS + strlen(" ()") || text.p[text.len - 1] != ')' ||
+        !slice_has_prefix(slice_from(text, LETTERS), " (") || memchr(text.p, '=', LETTERS))
+        return text;
+    inside = slice_sub(text, LETTERS + strlen(" ("), text.len - LETTERS - strlen(" ()"));
+    return slice_find(inside, slice_sub(text, 0, LETTERS)) ? inside : text;
+}
+
 int or_attributes_parse(struct slice text, enum or_parse_mode mode, struct arena *arena,
                         struct or_attributes *out, struct buf *why)
 {
@@ -471,7 +485,7 @@ int or_attributes_parse(struct slice text, enum or_parse_mode mode, struct arena
     if (text.len > LIMIT_ORADDR_TEXT)
         return fail_parse(&p, X4_ELIMIT, text.len, "address has %zu octets, %d allowed", text.len,
                           LIMIT_ORADDR_TEXT);
-    error = or_scanner_init(&p.scan, text, arena, mode);
+    error = or_scanner_init(&p.scan, without_letters(text), arena, mode);
     if (!error && !or_text_valid(p.scan.in))
         return fail_parse(&p, X4_ESYNTAX, 0, "address is not UTF-8 text or has control characters");
     while (!error && or_scanner_more(&p.scan))

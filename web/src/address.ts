@@ -74,10 +74,14 @@ export function partyOf(address = ''): string {
 }
 
 /** A text of the MTA, such as that of an event, with each address in it as people read it. */
-export function withAddresses(text = ''): string {
+export const withAddresses = (text = ''): string => respelt(text, shortAddress);
+/** The same for what may be edited and sent back. */
+export const withTypedAddresses = (text = ''): string => respelt(text, typedAddress);
+
+function respelt(text: string, spell: (address: string) => string): string {
   // An MTS identifier, "[/PRMD=ACME/ADMD= /C=GB/;EX1.1]", is no address and keeps its form.
   return text.replace(ADDRESS, (address: string, at: number) =>
-    text[at - 1] === '[' && text[at + address.length] === ';' ? address : shortAddress(address),
+    text[at - 1] === '[' && text[at + address.length] === ';' ? address : spell(address),
   );
 }
 

@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """What people write in the AFTN and for it: foreign characters, lists of numbers, and previews."""
+import re
+
 from harness.aftn import Message, service
 from harness.amhs import outward
 from harness.api import Api
@@ -13,6 +15,9 @@ def test_what_the_centre_writes(circuit):
     shown = wait_for(lambda: x.mta.run('--brief', 'mailbox', 'read', 'IUTAMHAA', 'last')[1], 'the message')
     assert 'TEMP 5?C' in shown and ' BAAAFTAA (CN=BAAAFTAA;' in shown
     assert 'BAAAFTAA (CN=' in x.mta.run('--brief', 'track', x.journal('BIA0001')[0]['mts-id'])[1]
+    pasted = re.search(r'From: +(.*)', shown)[1]
+    assert x.mta.ctl('route', pasted)['chosen'] == x.mta.ctl('route', 'BAAAFTAA')['chosen']
+    assert x.mta.run('route', 'C' + pasted[1:])[0]
 
     for n in range(1, 5):
         x.tester.file(outward(f'TEXT {n}'))

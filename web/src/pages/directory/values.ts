@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Values of attributes: as typed, as sent, and as text for people, x400ctl and site files.
-import { withAddresses } from '../../address';
+import { withTypedAddresses } from '../../address';
 import { shellCommand } from '../../text';
 
 export type Value = Api.AttributeValue | null;
@@ -29,7 +29,7 @@ export function tidy(typed: Value, field?: Api.AttributeSchema): Value {
 export function valueText(value?: Value | Api.AddressSpace): string {
   if (value == null) return 'none';
   if (Array.isArray(value)) return value.map(valueText).join(', ') || 'none';
-  if (typeof value !== 'object') return withAddresses(String(value));
+  if (typeof value !== 'object') return withTypedAddresses(String(value));
   if ('space' in value && value.to) return `${value.space} → ${value.to}`;
   if ('space' in value)
     return (value.cost ?? 1) === 1 ? value.space : `${value.space} (cost ${value.cost})`;

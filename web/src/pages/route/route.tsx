@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Where would this address go?
 import { useLayoutEffect, useState } from 'preact/hooks';
-import { withAddresses } from '../../address';
+import { withTypedAddresses } from '../../address';
 import { nameOf } from '../../format';
 import { live } from '../../live';
 import { useApi } from '../../resource';
@@ -13,7 +13,7 @@ import { Members } from './members';
 import { RoutingTable } from './table';
 
 const asked = () => ({
-  to: withAddresses(param('to')),
+  to: withTypedAddresses(param('to')),
   source: param('source'),
   kib: param('kib'),
 });

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { withAddresses } from '../../../address';
+import { withTypedAddresses } from '../../../address';
 import type { ControlProps } from '../../../ui';
 import type { Attribute } from '../schema';
 import type { Value } from '../values';
@@ -32,7 +32,7 @@ export function typing(value: string, onChange: (text: string) => void) {
 /** A saved O/R address is shown in the form that it has everywhere. What is being typed stays. */
 export function asShown(text: string, saved: Value): string {
   const all: unknown[] = [saved].flat();
-  return all.includes(text) ? withAddresses(text) : text;
+  return all.includes(text) ? withTypedAddresses(text) : text;
 }
 
 export const example = ({ 'x-example': text }: Attribute) => text && `e.g. ${text}`;
