@@ -724,6 +724,9 @@ EVENT(USER_DELIVERY_IN_DOUBT, 20850, WARNING, X400,
       "Event 20701 says why it has ended. x400ua recognizes the repetition; with another agent, look for a second copy.")
 EVENT(USER_ATTRIBUTE_LEFT_OUT, 20851, INFO, X400,
       "association {association}: the user of {mailbox} asks for the attribute {type}, which is left out of the answers; further ones are not named", "")
+EVENT(USER_BIND_OF_1994, 20852, WARNING, X400,
+      "association {association}: the bind to {mailbox} names a UA registration or extensions of 1994, which have no effect",
+      "The result of 1988 cannot tell the user agent so. Set it to P7 of 1988.")
 
 /* ---- air navigation ---------------------------------------------------------------------------- */
 

@@ -221,16 +221,6 @@ static void take_numbers(struct ms_check *check, struct ber_list given, struct m
         ms_refuse(check, MS_INVALID_PARAMETERS_ERROR);
 }
 
-static void read_items(struct ms_check *check, struct ms_items *items, struct ms_request *r)
-{
-    r->override = items->selector.override;
-    if (items->which == MS_BY_SELECTOR)
-        r->query = ms_query_of(check, &items->selector);
-    else
-        take_numbers(
-            check, items->numbers.items ? items->numbers : (struct ber_list){&items->number, 1}, r);
-}
-
 /* Counts the members of a TLV that is absent or has been decoded. */
 static int count_members(struct slice tlv)
 {
@@ -247,7 +237,7 @@ static int count_members(struct slice tlv)
 /* The decoder skips members that it does not expect. All those of a selector and of a range are
  * optional, so one with a wrong tag would select more than the user means, up to the whole mailbox.
  */
-static bool is_understood(const struct ms_selector *selector)
+static void check_selector(struct ms_check *check, const struct ms_selector *selector)
 {
     const struct ms_number_range *numbers = &selector->range.numbers;
     const struct ms_time_range *times = &selector->range.times;
@@ -255,9 +245,21 @@ static bool is_understood(const struct ms_selector *selector)
 
     for (const struct ber_field *field = ms_type_selector.fields; field->name; field++)
         known += slice_present(ms_member(selector->raw, field->tag));
-    return count_members(selector->raw) == known &&
-           count_members(numbers->raw) == numbers->from.present + numbers->to.present &&
-           count_members(times->raw) == slice_present(times->from) + slice_present(times->to);
+    if (count_members(selector->raw) != known ||
+        count_members(numbers->raw) != numbers->from.present + numbers->to.present ||
+        count_members(times->raw) != slice_present(times->from) + slice_present(times->to))
+        ms_refuse(check, MS_MISTYPED);
+}
+
+static void read_items(struct ms_check *check, struct ms_items *items, struct ms_request *r)
+{
+    check_selector(check, &items->selector);
+    r->override = items->selector.override;
+    if (items->which == MS_BY_SELECTOR)
+        r->query = ms_query_of(check, &items->selector);
+    else
+        take_numbers(
+            check, items->numbers.items ? items->numbers : (struct ber_list){&items->number, 1}, r);
 }
 
 struct ms_request ms_request_of(struct ms_check *check, enum ms_operation_code operation,
@@ -278,11 +280,13 @@ struct ms_request ms_request_of(struct ms_check *check, enum ms_operation_code o
     switch (operation) {
     case MS_SUMMARIZE:
         check_class(check, a.summarize.entry_class, a.summarize.extensions);
+        check_selector(check, &a.summarize.selector);
         r.query = ms_query_of(check, &a.summarize.selector);
         r.wanted = summarized(check, &a.summarize.requests);
         break;
     case MS_LIST:
         check_class(check, a.list.entry_class, a.list.extensions);
+        check_selector(check, &a.list.selector);
         r.query = ms_query_of(check, &a.list.selector);
         r.wanted = a.list.requested.items ? ms_wanted_of(check, &a.list.requested, false)
                                           : defaults(check, registered, false);
@@ -294,8 +298,6 @@ struct ms_request ms_request_of(struct ms_check *check, enum ms_operation_code o
                                            : defaults(check, registered, true);
         break;
     default:
-        if (!is_understood(&a.deletion.items.selector))
-            ms_refuse(check, MS_MISTYPED);
         check_class(check, a.deletion.entry_class, a.deletion.extensions);
         read_items(check, &a.deletion.items, &r);
         if (check->refusal.code == MS_ATTRIBUTE_ERROR) { /* That is no error of this operation. */

@@ -259,3 +259,18 @@ void p3_controls_print(const struct p3_controls *c, struct buf *out)
         mts_content_type_print(BER_ITEM(c->content_types, struct mts_content_type, i), out);
     }
 }
+
+bool p3_has_critical(struct slice argument, uint32_t tag)
+{
+    enum { ANY_ROLE = 0xe0 };
+    struct ber_tlv whole, extensions, one, bits;
+
+    if (ber_single(argument, &whole) || ber_find(whole.value, tag, &extensions))
+        return false;
+    while (!ber_next(&extensions.value, &one)) {
+        if (!ber_find(one.value, BER_CONTEXT(1), &bits) && bits.value.len > 1 &&
+            (bits.constructed || bits.value.p[1] & ANY_ROLE))
+            return true;
+    }
+    return false;
+}

@@ -53,6 +53,8 @@ extern const struct ber_type ber_type_register_88;
 
 /* ---- at the MTA ------------------------------------------------------------------------------ */
 
+/* Are there critical extensions under this tag of a bind, control or register? We know none. */
+bool p3_has_critical(struct slice argument, uint32_t tag);
 /* These apply the argument of an operation to what is in force, which then borrows from it. A
  * member that is absent stays as it was. The second may fail with X4_ENOMEM. */
 void p3_controls_update(struct p3_controls *in_force, const struct p3_controls *given);

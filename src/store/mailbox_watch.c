@@ -114,7 +114,7 @@ static void notified(void *ctx, const struct store_notification *notification, s
 {
     for (const struct store_notification *n = notification; n < notification + count; n++) {
         if (n->kind == STORE_NOTIFY_MAILBOX)
-            tell(ctx, n->about, (unsigned)n->id & (STORE_MAILBOX_ANY | STORE_MAILBOX_BOUND));
+            tell(ctx, n->about, (unsigned)n->id);
         else if (n->kind == STORE_NOTIFY_MISSED)
             tell(ctx, ALL_MAILBOXES, STORE_MAILBOX_ANY);
     }

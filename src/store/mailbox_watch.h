@@ -22,8 +22,8 @@ enum store_mailbox_change {
     STORE_MAILBOX_MOVED = 16, /* deliveries have come or gone with their ids: read from the start */
     STORE_MAILBOX_SETTINGS = 32, /* what its user has registered; only by store_announce() */
     STORE_MAILBOX_ANY = 63,
-    STORE_MAILBOX_BOUND =
-        64, /* An agent has bound for deliveries. This is not told on suspicion. */
+    STORE_MAILBOX_BOUND = 64,      /* An agent has bound for deliveries, or answers a roll call. */
+    STORE_MAILBOX_ROLL_CALL = 128, /* Neither of these two is told on suspicion. */
 };
 
 /* The caller fills in the first two members of a struct of zeros, and keeps it while it watches. */

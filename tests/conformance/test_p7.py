@@ -295,6 +295,9 @@ def test_wrong_selections_get_their_errors(office):
     for operation in bob.summarize, bob.list, bob.search:
         assert problems(failure(operation, where=p7.present(NO_SUCH_TYPE))) == unavailable
     assert problems(failure(bob.summarize, NO_SUCH_TYPE)) == unavailable
+    for code in p7.SUMMARIZE, p7.LIST, p7.FETCH, p7.DELETE:
+        with pytest.raises(Rejected):
+            bob.call(p7.RETRIEVAL, code, tlv(0x31, tagged(1, tlv(0x31, tagged(9, integer(1))))))
     unordered = p7.at_least(p7.ORIGINATOR, orname(bob.address))
     assert problems(failure(bob.list, where=unordered)) == (p7.ATTRIBUTE_ERROR, [(2, p7.ORIGINATOR)])
     assert failure(bob.delete, where=p7.negated(p7.present(NO_SUCH_TYPE))).code == p7.INVALID_PARAMETERS

@@ -191,6 +191,10 @@ def test_credentials_and_labels_that_cannot_be_judged_are_refused(office):
     critical = tlv(0xa5, extension('1.2.3', critical='111'))
     assert refusal(office.p3, 'ann', critical).error == p3.AUTHENTICATION_ERROR
     office.p3('ann', tlv(0xa5, extension('1.2.3')))
+    for count, member in enumerate((p7.tagged(6, tlv(0x13, b'laptop')),
+                                    p7.tagged(7, tlv(0x30, tlv(0x28, oid('1.2.3'), tlv(0xa0, tlv(5)))))), 1):
+        office.p7('ann', member)
+        office.mta.wait_event(20852, count)
 
 
 @element('MTS-bind, MS-bind')

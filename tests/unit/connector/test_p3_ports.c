@@ -383,6 +383,31 @@ static void a_slow_user_agent_stays_if_it_has_spoken_since_the_last_bind(void **
     terminal_unbind(&other);
 }
 
+static void a_slow_user_agent_stays_if_the_other_has_left(void **state)
+{
+    struct terminal *other = terminal_bind(pair);
+
+    (void)state;
+    terminal_unbind(&other);
+    arrive(100, MTS_NORMAL);
+    for (int minutes = 0; minutes < 4; minutes++)
+        pair_advance(pair, MINUTE);
+    assert_false(ann->has_ended);
+    assert_int_equal(take(ann), 100);
+}
+
+static void only_critical_extensions_are_refused(void **state)
+{
+    const struct slice plain = ber_text(&arena, "31{a6{30{83{2a03}}}}");
+    const struct slice critical = ber_text(&arena, "31{a6{30{83{2a03}}30{83{2a04}81{0520}}}}");
+
+    (void)state;
+    assert_int_equal(call(ann, &p3_register, critical), P3_REGISTER_REJECTED);
+    assert_int_equal(call(ann, &p3_delivery_control, critical), ROSE_MISTYPED_ARGUMENT);
+    assert_int_equal(call(ann, &p3_register, plain), 0);
+    assert_int_equal(call(ann, &p3_delivery_control, plain), 0);
+}
+
 static void members_of_1994_are_not_answered_with_success(void **state)
 {
     static const char *const registrations[] = {"31{31{31{}}}", "31{a5{}}", "31{a2{31{30{}}}}"};
@@ -513,6 +538,8 @@ int main(void)
         TEST(a_failing_disk_does_not_hold_up_an_unbind),
         TEST(what_a_silent_user_agent_was_offered_goes_to_the_next),
         TEST(a_slow_user_agent_stays_if_it_has_spoken_since_the_last_bind),
+        TEST(a_slow_user_agent_stays_if_the_other_has_left),
+        TEST(only_critical_extensions_are_refused),
         TEST(members_of_1994_are_not_answered_with_success),
         TEST(nothing_follows_a_delivery_until_it_is_deleted),
         TEST(what_one_association_holds_back_goes_to_another),

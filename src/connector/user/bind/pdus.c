@@ -2,24 +2,14 @@
 /* Reads the argument and writes the result of a bind, which is where P3 and P7 differ. */
 #include "connector/user/bind/binding.h"
 
+#include "p3/controls.h"
+
 enum { RESULT_MAX = 64 * 1024 };
 
 static void lack(struct binding *b, const char *what)
 {
     b->refusal = USER_UNSUPPORTED;
     b->detail = what;
-}
-
-/* We know no extension of a bind. */
-static bool has_critical(const struct ber_list *extensions)
-{
-    for (size_t i = 0; i < extensions->count; i++) {
-        for (unsigned bit = MTS_FOR_SUBMISSION; bit <= MTS_FOR_DELIVERY; bit++) {
-            if (ber_bit(&BER_ITEM(*extensions, struct mts_extension, i)->criticality, bit))
-                return true;
-        }
-    }
-    return false;
 }
 
 static int read_mts_bind(struct binding *b, struct slice octets)
@@ -36,7 +26,7 @@ static int read_mts_bind(struct binding *b, struct slice octets)
         lack(b, "the caller names itself as an MTA");
     else
         b->address = &in->name.user.address;
-    if (has_critical(&in->extensions))
+    if (p3_has_critical(octets, BER_CONTEXT(5)))
         lack(b, "the bind has a critical extension");
     return X4_OK;
 }

@@ -71,6 +71,7 @@ static bool has_member(struct slice set, uint32_t tag)
     return !ber_single(set, &whole) && !ber_find(whole.value, tag, &member);
 }
 
+#define EXTENSIONS             BER_CONTEXT(6)
 #define EIT_CONSTRAINTS        BER_T_SEQUENCE
 #define DELIVERABLE_CLASS      BER_T_SET
 #define RETRIEVE_REGISTRATIONS BER_CONTEXT(5)
@@ -101,7 +102,8 @@ bool delivery_controls_set(struct user_assoc *a, const struct rose_event *event,
 
     arena_init(&arena, DELIVERY_CONTROLS_ARENA);
     error = read_argument(event, &arena, &given);
-    if (!error && has_member(given.raw, EIT_CONSTRAINTS))
+    if (!error &&
+        (has_member(given.raw, EIT_CONSTRAINTS) || p3_has_critical(given.raw, EXTENSIONS)))
         error = X4_ESYNTAX;
     if (!error)
         error = delivery_terms_read(user_setting(a->mailbox, USER_SETTING_DELIVERY),
@@ -212,6 +214,7 @@ static bool is_of_1994(const struct p3_register *given)
 {
     return has_member(given->raw, DELIVERABLE_CLASS) ||
            has_member(given->raw, RETRIEVE_REGISTRATIONS) ||
+           p3_has_critical(given->raw, EXTENSIONS) ||
            (given->default_controls && has_member(given->default_controls->raw, EIT_CONSTRAINTS));
 }
 

@@ -39,6 +39,7 @@ struct port {
     uint64_t heard;                /* octets from the user agent */
     int64_t quiet_since;           /* Nothing has been heard or sent since then. */
     bool has_successor;            /* Another agent has bound since this one was last heard. */
+    bool has_called_roll;          /* Since then we have asked whether it is still there. */
     bool awaits_own_news;          /* The announcement of our bind also comes back to us. */
 };
 
@@ -141,14 +142,14 @@ static void try_again_later(struct user_assoc *a, struct port *p, const char *er
 /* ---- a silent user agent --------------------------------------------------------------------- */
 
 /* If the news is lost, ROSE's timeout still ends a silence. */
-static void announce_bind(struct user_assoc *a, struct port *p)
+static void announce(struct user_assoc *a, enum store_mailbox_change news)
 {
     struct store_txn *txn = store_begin(mta_store(a->mta));
 
     if (!txn)
         return;
-    p->awaits_own_news = true;
-    store_announce(txn, slice_str(a->mailbox->dn), STORE_MAILBOX_BOUND);
+    port_of(a)->awaits_own_news |= news == STORE_MAILBOX_BOUND;
+    store_announce(txn, slice_str(a->mailbox->dn), news);
     store_commit(&txn, NULL, NULL);
 }
 
@@ -162,7 +163,7 @@ static int64_t gives_way_at(struct user_assoc *a, struct port *p, int64_t now)
     if (p->heard != a->link.received) {
         p->heard = a->link.received;
         p->quiet_since = now;
-        p->has_successor = false;
+        p->has_successor = p->has_called_roll = false;
     }
     if (a->link.unread_since != INT64_MAX && a->link.unread_since > p->quiet_since)
         p->quiet_since = a->link.unread_since;
@@ -284,6 +285,8 @@ static void mailbox_changed(void *association, unsigned changes)
         p->awaits_own_news = false;
     else if (changes & STORE_MAILBOX_BOUND)
         p->has_successor = true;
+    if (changes & STORE_MAILBOX_ROLL_CALL && !p->has_successor && !p->offer)
+        announce(association, STORE_MAILBOX_BOUND);
     if (changes & STORE_MAILBOX_MOVED)
         start_over(p);
     else if (changes & STORE_MAILBOX_DELIVERED)
@@ -454,7 +457,12 @@ static int64_t look(struct user_assoc *a, void *state)
     if (a->takes_deliveries && now >= p->paused_until)
         recover_from(a, p, deliver(a, p));
     next = gives_way_at(a, p, now);
-    if (next <= now) {
+    if (next <= now && !p->has_called_roll) { /* The successor may have left long ago. */
+        p->has_called_roll = true;
+        p->has_successor = false;
+        announce(a, STORE_MAILBOX_ROLL_CALL);
+        next = INT64_MAX;
+    } else if (next <= now) {
         user_abort(a, "it does not answer a delivery, and a newer association takes over");
         return INT64_MAX;
     }
@@ -508,7 +516,7 @@ static int open_port(struct user_assoc *a, void *state, struct user_bind *bind)
     p->watch = (struct store_watch){.changed = mailbox_changed, .ctx = a};
     if (a->takes_deliveries) {
         store_watch_mailbox(mta_store(a->mta), &p->watch, slice_str(a->mailbox->dn));
-        announce_bind(a, p);
+        announce(a, STORE_MAILBOX_BOUND);
     }
     p->backlog = (struct backlog){.a = a, .controls = &p->controls, .fetched = backlog_fetched};
     backlog_restart(&p->backlog);

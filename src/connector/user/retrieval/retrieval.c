@@ -52,6 +52,9 @@ static int open_port(struct user_assoc *a, void *state, struct user_bind *bind)
         list_init(&box->waiting);
         store_watch_mailbox(mta_store(a->mta), &box->watch, slice_str(a->mailbox->dn));
     }
+    if (bind->ms_argument->ua_registration.len || bind->ms_argument->extensions.len)
+        LOG_EVENT(mta_log(a->mta), mta_wall(a->mta), EVENT_USER_BIND_OF_1994,
+                  EV_INT("association", a->number), EV_STR("mailbox", a->mailbox->dn));
     buf_init(&session->restrictions, LIMIT_TSDU_UNKNOWN);
     if (restrictions)
         buf_slice(&session->restrictions, restrictions->raw);
