@@ -131,8 +131,3 @@ bool durable_make_folder_at(int parent, const char *name, mode_t mode)
 {
     return mkdirat(parent, name, mode) == 0 ? durable_flush(parent) : errno == EEXIST;
 }
-
-bool durable_rename_at(int from_folder, const char *from, int to_folder, const char *to)
-{
-    return renameat(from_folder, from, to_folder, to) == 0 && durable_flush(to_folder);
-}

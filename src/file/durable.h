@@ -31,5 +31,3 @@ bool durable_rename(const char *from, const char *to);
  */
 bool durable_flush(int fd);
 bool durable_make_folder_at(int parent, const char *name, mode_t mode);
-/* The old name may be back after a power failure, until its folder has been flushed too. */
-bool durable_rename_at(int from_folder, const char *from, int to_folder, const char *to);

@@ -53,6 +53,8 @@ def race(drop: Any, what: str, event: int) -> Iterator[Figure]:
 
 def large_file(office: Office, server: str | None) -> Iterator[Figure]:
     (sender, recipient), octets = pair(office, server), os.urandom(LARGE)
+    for drop in sender, recipient:
+        drop.configure(overtake='all')
     way = 'over P7' if server else 'through x400d'
     with open(sender.put('p', 'large', octets), 'rb') as file:
         os.fsync(file.fileno())

@@ -295,9 +295,6 @@ def test_wrong_selections_get_their_errors(office):
     for operation in bob.summarize, bob.list, bob.search:
         assert problems(failure(operation, where=p7.present(NO_SUCH_TYPE))) == unavailable
     assert problems(failure(bob.summarize, NO_SUCH_TYPE)) == unavailable
-    for code in p7.SUMMARIZE, p7.LIST, p7.FETCH, p7.DELETE:
-        with pytest.raises(Rejected):
-            bob.call(p7.RETRIEVAL, code, tlv(0x31, tagged(1, tlv(0x31, tagged(9, integer(1))))))
     unordered = p7.at_least(p7.ORIGINATOR, orname(bob.address))
     assert problems(failure(bob.list, where=unordered)) == (p7.ATTRIBUTE_ERROR, [(2, p7.ORIGINATOR)])
     assert failure(bob.delete, where=p7.negated(p7.present(NO_SUCH_TYPE))).code == p7.INVALID_PARAMETERS
@@ -400,3 +397,10 @@ def test_the_operations_of_1994_are_refused(office):
     error = failure(ann.call, p7.RETRIEVAL, p7.MODIFY, tlv(0x31, p7.selector(), change))
     assert error.code == rose.UNRECOGNIZED_OPERATION
     assert (ann.numbers(where=IS_NEW), office.mta.entries('bob')) == ([1], [])
+
+
+@pytest.mark.unrecorded('the selector has a member that no standard knows')
+def test_a_selector_is_understood_whole_or_rejected(office):
+    bob, argument = office.start().p7('bob'), tlv(0x31, tagged(1, tlv(0x31, tagged(9, integer(1)))))
+    for code in p7.SUMMARIZE, p7.LIST, p7.FETCH, p7.DELETE:
+        assert failure(bob.call, p7.RETRIEVAL, code, argument).kind == rose.REJECT

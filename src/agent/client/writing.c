@@ -54,7 +54,8 @@ static const struct ipm_recipient_specifier *find_request(const struct ipm_headi
 }
 
 int write_receipt(const struct ipm_delivery_fields *delivery, const struct ipm_opened *message,
-                  bool is_automatic, struct arena *arena, struct buf *out)
+                  const struct or_name *user, bool is_automatic, struct arena *arena,
+                  struct buf *out)
 {
     struct ipm_notice notice = {.kind = IPM_NOTIFY_RECEIPT,
                                 .message = message,
@@ -65,5 +66,12 @@ int write_receipt(const struct ipm_delivery_fields *delivery, const struct ipm_o
                                 .automatic = is_automatic,
                                 .is_labelled = mts_marking_of(&delivery->extensions).rank > 0};
 
+    /* A provider may deliver under a fuller name than partners know. */
+    if (!notice.specifier && user)
+        notice.specifier = ipm_find_recipient(message->heading, &user->address);
+    if (!notice.specifier && message->edi && message->heading->primary_recipients.count == 1)
+        notice.specifier = message->heading->primary_recipients.items;
+    if (!notice.specifier && ipm_find_recipient(message->heading, NULL))
+        return X4_EUNSUPP;
     return ipm_notice_settle(&notice) ? ipm_notify(&notice, out) : X4_ENOTFOUND;
 }

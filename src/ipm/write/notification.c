@@ -24,7 +24,8 @@ const struct ipm_recipient_specifier *ipm_find_recipient(const struct ipm_headin
                 BER_ITEM(fields[f], struct ipm_recipient_specifier, i);
             const struct or_name *name = r->recipient.formal_name;
 
-            if (name && or_address_equal(&name->address, address))
+            if (address ? name && or_address_equal(&name->address, address)
+                        : ipm_requests_of(r) != 0)
                 return r;
         }
     }

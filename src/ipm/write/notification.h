@@ -5,7 +5,8 @@
 
 #include "ipm/open/open.h"
 
-/* The first primary, copy or blind copy recipient with this address, or NULL. */
+/* The first primary, copy or blind copy recipient with this address, or NULL. Without an address
+ * it is the first of whom a notification is requested. */
 const struct ipm_recipient_specifier *ipm_find_recipient(const struct ipm_heading *heading,
                                                          const struct or_address *address);
 /* Returns the requests as a mask of IPM_REQUEST_*, or 0 if specifier is NULL. */

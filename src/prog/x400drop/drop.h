@@ -45,13 +45,16 @@ struct partner {
     json_t *typed;        /* the addresses as the file has them, which may be eight letters */
     const char *unmapped; /* the first of them, if it is letters that stand for nothing now */
     json_t *watched;      /* pick.c: the files in "out", and since when they have not changed */
-    int64_t retry_ms;
-    int64_t aged_ms; /* when its folders were last searched for old files */
+    int64_t retry_ms, pause_ms;
+    bool awaits_lane;    /* This turn has met a large file that has not gone yet. */
+    int64_t large_entry; /* Its mail waits behind this one in this pass; 0: it does not. */
+    int64_t aged_ms;     /* when its folders were last searched for old files */
     struct fault uncollected;
     struct fault stuck;             /* Nothing can be sent. */
     struct fault in_doubt;          /* A submission waits for a report to settle it. */
     bool has_doubt;                 /* This turn has met one. */
     struct fault left_in_out;       /* One file cannot be taken. */
+    bool is_only_misnamed;          /* That is for its name, as it may be for years. */
     struct fault left_for_a_person; /* There are failed files, or some of unknown senders. */
 };
 
@@ -91,14 +94,14 @@ struct drop {
     struct lane *sending, *fetching;
     const atomic_bool *cancelled; /* NULL unless this is the copy that a lane has */
     bool is_turned_away;          /* The last attempt to get an association has failed. */
-    struct fault large_unsent, large_unread;
+    struct fault large_unread;
 
     json_t *mailbox;       /* its DN ("mailbox") and "address", as x400d has last given them */
     bool is_admitted;      /* The server answers, and lets us use the mailbox. */
     struct fault unheard;  /* The server does not admit us. */
     struct fault unread;   /* Mail stays in the mailbox. */
     struct fault untidy;   /* Old records cannot be removed. */
-    struct fault overdue;  /* A report is. x400d is not told, because it watches that itself. */
+    struct fault overdue;  /* A provider's report is. x400d watches its own. */
     bool must_observe;     /* A fault has changed since x400d was last told. */
     bool knows_its_faults; /* All has been tried since the start. */
     struct flow in, out;   /* into X.400, and out of it */
@@ -117,6 +120,7 @@ struct drop {
     int64_t broken_entry; /* at which the server was last lost */
     int64_t poll_ms;      /* An empty mailbox is left alone until then. */
     int64_t submitted_ms; /* when a file was last sent */
+    unsigned unanswered;  /* submissions in doubt since the last success */
     bool has_more;        /* The round has moved something, so the next follows at once. */
     bool has_unsettled;   /* The round has seen a file that must rest longer. */
     bool has_warned_of_unseen_writers;
@@ -143,6 +147,8 @@ int drop_fail(struct drop *d, int error, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 /* Makes drop.why the fault's text if it holds, or else ends the fault. Changes are logged. */
 void fault_set(struct drop *d, struct fault *fault, bool holds);
+/* Returns when to try again after a failure. A provider is spared by doubling the pause. */
+int64_t fault_retry_at(const struct drop *d, int64_t *pause_ms);
 /* The first fault that stops files or mail, and the first other one; NULL: there is none. */
 const char *fault_that_stops(const struct drop *d);
 const char *fault_to_look_at(const struct drop *d);
@@ -154,6 +160,7 @@ void health_write(struct drop *d);
 /* Prints it, and returns a monitor's exit status. */
 int health_show(struct drop *d, bool has_settings);
 
+#define REMOTE_CONFIG SYSCONFDIR "/x400drop/drop.yaml"
 struct setup {
     const char *server, *mailbox, *partner, *folders, *tls, *trust_anchors;
 };

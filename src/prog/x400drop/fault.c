@@ -45,14 +45,22 @@ void fault_set(struct drop *d, struct fault *fault, bool holds)
     d->must_observe = true;
 }
 
+/* The pause gets longer than that before a new bind, or the same file would always be first. */
+int64_t fault_retry_at(const struct drop *d, int64_t *pause_ms)
+{
+    if (!*pause_ms || !d->provider.settings.json)
+        *pause_ms = d->pause_ms;
+    else if (*pause_ms <= conf_int(&d->provider.settings, "poll") * SECOND_MS)
+        *pause_ms *= 2;
+    return clock_ms() + *pause_ms;
+}
+
 const char *fault_that_stops(const struct drop *d)
 {
     for (size_t i = 0; i < d->partner_count; i++) {
         if (*d->partners[i].stuck.text)
             return d->partners[i].stuck.told;
     }
-    if (*d->large_unsent.text)
-        return d->large_unsent.told;
     if (*d->large_unread.text)
         return d->large_unread.told;
     return *d->unread.text ? d->unread.told : NULL;
@@ -60,15 +68,19 @@ const char *fault_that_stops(const struct drop *d)
 
 const char *fault_to_look_at(const struct drop *d)
 {
+    const char *least = NULL;
+
     for (size_t i = 0; i < d->partner_count; i++) {
         if (*d->partners[i].in_doubt.text)
             return d->partners[i].in_doubt.told;
-        if (*d->partners[i].left_in_out.text)
+        if (*d->partners[i].left_in_out.text && d->partners[i].is_only_misnamed)
+            least = d->partners[i].left_in_out.told;
+        else if (*d->partners[i].left_in_out.text)
             return d->partners[i].left_in_out.told;
         if (*d->partners[i].left_for_a_person.text)
             return d->partners[i].left_for_a_person.told;
         if (*d->partners[i].uncollected.text)
             return d->partners[i].uncollected.told;
     }
-    return *d->untidy.text ? d->untidy.told : NULL;
+    return *d->overdue.text ? d->overdue.told : *d->untidy.text ? d->untidy.told : least;
 }

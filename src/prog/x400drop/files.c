@@ -151,14 +151,15 @@ int file_remove(struct drop *d, struct path path)
     return remove_name(d, path, 0);
 }
 
-static int rename_and_flush(struct drop *d, struct path from, struct path to, bool flushes_source)
+int file_rename(struct drop *d, struct path from, struct path to, enum flush flush)
 {
     const int source = open_parent(d, from);
     const int target = source < 0 ? source : open_parent(d, to);
     int error = target < 0 ? target : X4_OK;
 
-    if (!error && (!durable_rename_at(source, last_step(&from), target, last_step(&to)) ||
-                   (flushes_source && !durable_flush(source))))
+    if (!error && (renameat(source, last_step(&from), target, last_step(&to)) ||
+                   (flush != FLUSH_NONE && !durable_flush(target)) ||
+                   (flush == FLUSH_BOTH && !durable_flush(source))))
         error = fail_at(d, "move",
                         slice_has_prefix(slice_str(from.text), WORK)
                             ? path_of("a file to %s", to.text).text
@@ -172,7 +173,7 @@ static int rename_and_flush(struct drop *d, struct path from, struct path to, bo
 
 int file_move(struct drop *d, struct path from, struct path to)
 {
-    return rename_and_flush(d, from, to, true);
+    return file_rename(d, from, to, FLUSH_BOTH);
 }
 
 int file_check_absent(struct drop *d, struct path path)
@@ -225,7 +226,7 @@ int file_save(struct drop *d, struct path path, const struct ipm_source *octets)
                                      : fail_at(d, "write to", conf_str(&d->settings, "folders"));
     if (error) /* Half a file must not keep the disk full. */
         file_remove(d, draft);
-    return error ? error : rename_and_flush(d, draft, path, false);
+    return error ? error : file_rename(d, draft, path, FLUSH_TARGET);
 }
 
 int file_save_json(struct drop *d, struct path path, const json_t *value)

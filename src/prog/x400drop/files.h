@@ -61,6 +61,8 @@ int file_save(struct drop *d, struct path path, const struct ipm_source *octets)
 int file_save_json(struct drop *d, struct path path, const json_t *value);
 int file_load_json(struct drop *d, struct path path, json_t **out);
 int file_move(struct drop *d, struct path from, struct path to);
+enum flush { FLUSH_NONE, FLUSH_TARGET, FLUSH_BOTH }; /* the folders; file_move() flushes both */
+int file_rename(struct drop *d, struct path from, struct path to, enum flush flush);
 /* X4_EEXIST: something has that name. It stands in for RENAME_NOREPLACE, which NFS lacks. */
 int file_check_absent(struct drop *d, struct path path);
 /* Replaces nothing. It is no error if the file has gone already. */

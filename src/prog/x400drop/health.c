@@ -18,7 +18,7 @@ enum level { OK, WARNING, CRITICAL, UNKNOWN };
 void health_write(struct drop *d)
 {
     const char *stuck = *d->unheard.text ? d->unheard.text : fault_that_stops(d);
-    const char *look = fault_to_look_at(d) ? fault_to_look_at(d) : d->overdue.told;
+    const char *look = fault_to_look_at(d) ? fault_to_look_at(d) : "";
     const bool is_locked =
         !d->once && !fcntl(d->root, F_OFD_SETLK, &(struct flock){.l_type = F_RDLCK});
     const struct path text = path_of("%s", stuck ? stuck : look);

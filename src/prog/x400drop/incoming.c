@@ -236,7 +236,8 @@ void incoming_collect(struct drop *d)
             fetch_note(d, f, folder_make(d, folder_of(f->listed), 0700));
         fault_set(d, &d->large_unread, failure_of(d, f) && f->error != X4_EAGAIN);
     }
-    lane->retry_ms = f->error ? clock_ms() + DROP_RETRY_MS : 0;
+    lane->pause_ms = f->error ? lane->pause_ms : 0;
+    lane->retry_ms = f->error ? fault_retry_at(d, &lane->pause_ms) : 0;
     memset(&d->reading, 0, sizeof(d->reading));
     end_fetch(f);
 }
@@ -247,12 +248,31 @@ static void leave_to_lane(struct drop *d, struct fetch *f)
     struct lane *lane = d->fetching;
     const struct path key = key_of(f->listed);
 
-    if (lane_is_free(lane) || (!lane->is_busy && strcmp(key.text, lane->subject.text) > 0)) {
+    if (!lane->is_busy &&
+        (clock_ms() >= lane->retry_ms || strcmp(key.text, lane->subject.text) > 0)) {
         lane->fetch = (struct fetch){json_deep_copy(f->listed), .fd = f->fd};
         f->fd = -1;
         lane_start(d, lane, key.text, carry);
     }
     f->error = X4_EAGAIN;
+}
+
+/* Leaves a large entry to the lane, and lets its partner's later mail wait. If the list does not
+ * name the sender, the order is kept by doing without the lane. */
+static void choose_way(struct drop *d, struct fetch *f, int64_t size)
+{
+    const bool keeps_order = conf_enum(&d->settings, "overtake") != OVERTAKE_ALL && !d->station;
+    const char *sender = x4_json_text(f->listed, "originator");
+    struct partner *partner = partner_at(d, sender);
+    const int64_t entry = x4_json_int(f->listed, "entry");
+
+    if (keeps_order && sender && partner->large_entry && entry > partner->large_entry) {
+        f->error = X4_EAGAIN;
+    } else if ((sender || !keeps_order) && lane_is_for(d, d->fetching, size)) {
+        partner->large_entry = entry;
+        leave_to_lane(d, f);
+    }
+    arena_reset(&d->scratch);
 }
 
 /* Returns how many entries of the page, from the first on, are to be taken together. Those of a
@@ -268,8 +288,8 @@ static size_t begin_batch(struct drop *d, const json_t *page, size_t first, stru
         const int64_t size = x4_json_int(listed, "content-length");
 
         begin_fetch(d, listed, &all[count]);
-        if (all[count].fd >= 0 && !all[count].error && lane_is_for(d, d->fetching, size))
-            leave_to_lane(d, &all[count]);
+        if (all[count].fd >= 0 && !all[count].error)
+            choose_way(d, &all[count], size);
         d->fetching->is_shut_out &= size < DROP_LARGE;
         room = size < 0 || x4_json_int(listed, "entry") <= d->broken_entry ? 0 : room - size;
     }
@@ -346,6 +366,8 @@ void incoming_turn(struct drop *d)
         return;
     if (d->reading.is_at_end && clock_ms() >= d->reading.retry_ms)
         memset(&d->reading, 0, sizeof(d->reading));
+    for (size_t i = 0; !d->reading.after && i < d->partner_count; i++)
+        d->partners[i].large_entry = 0;
     if (d->station)
         take_distress(d);
     error = d->backend->list(d, d->reading.after, &page, &has_more);

@@ -6,12 +6,7 @@
 
 bool lane_is_for(const struct drop *d, const struct lane *lane, int64_t size)
 {
-    return size >= DROP_LARGE && !lane->is_shut_out && conf_bool(&d->settings, "overtake");
-}
-
-bool lane_is_free(const struct lane *lane)
-{
-    return !lane->is_busy && clock_ms() >= lane->retry_ms;
+    return size >= DROP_LARGE && !lane->is_shut_out && conf_enum(&d->settings, "overtake");
 }
 
 static void *run(void *ctx)

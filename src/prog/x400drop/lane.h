@@ -8,6 +8,8 @@
 
 #include <pthread.h>
 
+enum overtake { OVERTAKE_NONE, OVERTAKE_OTHERS, OVERTAKE_ALL }; /* as the setting has them */
+
 struct lane {
     /* These belong to the thread while the lane is busy. */
     struct drop drop; /* It uses only what never changes, such as settings and descriptors. */
@@ -19,7 +21,7 @@ struct lane {
     bool is_busy;
     bool is_shut_out;  /* It got no connection, so the next large file goes like the others. */
     bool was_in_doubt; /* The submission was so before this attempt. */
-    int64_t retry_ms;  /* after a failure */
+    int64_t retry_ms, pause_ms; /* after a failed fetch */
     void (*carry)(struct lane *lane);
     pthread_t thread, rounds;
     atomic_bool is_done, is_cancelled;
@@ -27,7 +29,6 @@ struct lane {
 
 /* Does a file of this size belong in the lane? */
 bool lane_is_for(const struct drop *d, const struct lane *lane, int64_t size);
-bool lane_is_free(const struct lane *lane);
 void lane_start(struct drop *d, struct lane *lane, const char *subject,
                 void (*carry)(struct lane *lane));
 /* True: the lane has finished, and drop.why has its words. Only a cancelled one is waited for. */

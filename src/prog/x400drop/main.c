@@ -13,7 +13,6 @@
 #include <unistd.h>
 
 #define DEFAULT_CONFIG SYSCONFDIR "/x400d/drop.yaml"
-#define REMOTE_CONFIG  SYSCONFDIR "/x400drop/drop.yaml"
 
 enum { SERVICE_VALID_S = 110 }; /* The default of silence-alarm is for runs from a timer. */
 enum { OPEN_FILES = 256, OBSERVE_EVERY_MS = 30 * 1000, EXPIRE_EVERY_MS = 3600 * 1000 };
@@ -90,9 +89,10 @@ static void do_round(struct drop *d, struct schedule *s)
         observe_if_due(d, s);
         await_signal(d, s, 0);
     }
-    if (d->reading.is_at_end && clock_ms() >= s->overdue_ms) {
+    if (d->provider.settings.json && conf_int(&d->settings, "report-alarm") &&
+        d->reading.is_at_end && clock_ms() >= s->overdue_ms) {
         fault_set(d, &d->overdue, submissions_check_reports(d));
-        s->overdue_ms = clock_ms() + OBSERVE_EVERY_MS;
+        s->overdue_ms = clock_ms() + (*d->overdue.text ? OBSERVE_EVERY_MS : 10 * MINUTE_MS);
     }
     if (d->is_admitted && d->reading.is_at_end && backup_give_back_lost(d))
         fault_set(d, &d->untidy, true);

@@ -85,17 +85,20 @@ int notification_keep_receipt(struct drop *d, const struct arrival *a)
     int error;
 
     if (!a->opened.heading ||
-        (a->envelope.len ? !conf_bool(&d->provider.settings, "receipts") : !is_ours))
+        !(is_ours || (a->envelope.len && conf_bool(&d->provider.settings, "receipts"))))
         return X4_OK;
     buf_init(&receipt, LIMIT_ENVELOPE);
     error = read_delivery(d, a, &first, &delivery);
     if (!error)
-        error = write_receipt(&delivery.fields, &a->opened, true, &d->scratch, &receipt);
+        error = write_receipt(&delivery.fields, &a->opened,
+                              a->envelope.len ? &d->provider.account.user : NULL, true, &d->scratch,
+                              &receipt);
     if (error && error != X4_ENOTFOUND) /* That must not hold the message back. */
         LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_NOT_NOTIFIED,
                   EV_STR("partner", partner_at(d, x4_json_text(a->entry, "originator"))->name),
                   EV_STR("mts-id", x4_json_text(a->entry, "mts-id")),
-                  EV_STR("detail", "its receipt cannot be written"));
+                  EV_STR("detail", error == X4_EUNSUPP ? "its heading does not name this mailbox"
+                                                       : "its receipt cannot be written"));
     error = error ? X4_OK : keep(d, receipt_envelope(a, &delivery.fields), buf_view(&receipt));
     buf_free(&receipt);
     return error;

@@ -16,9 +16,15 @@
 
 enum {
     AGE_EVERY_MS = 20 * SECOND_MS,
+    ONE_BLOCK = 16 * KIB,
     /* x400d knows a key for 24 hours. The last one is left for slow requests and wrong clocks. */
     KEY_LASTS_MS = 23 * 3600 * 1000,
 };
+
+static struct partner *partner_of(struct drop *d, const json_t *submission)
+{
+    return partner_named(d, x4_json_text(submission, "partner"));
+}
 
 static int check_unchanged(struct drop *d, const json_t *submission)
 {
@@ -142,12 +148,23 @@ static int attempt(struct drop *d, json_t *submission, bool was_in_doubt)
         lane->is_shut_out &= size < DROP_LARGE;
         return conclude(d, submission, submit(d, submission), was_in_doubt);
     }
-    if (lane_is_free(lane)) {
+    partner_of(d, submission)->awaits_lane = true;
+    if (!lane->is_busy) {
         lane->submission = json_deep_copy(submission);
         lane->was_in_doubt = was_in_doubt;
         lane_start(d, lane, x4_json_text(submission, "id"), carry);
     }
     return X4_OK;
+}
+
+static void note_outcome(struct drop *d, struct partner *partner, int error)
+{
+    fault_set(d, &partner->stuck, error);
+    if (error)
+        flow_failed(&d->in, clock_wall_ms(), partner->stuck.told);
+    else
+        partner->pause_ms = 0;
+    partner->retry_ms = error ? fault_retry_at(d, &partner->pause_ms) : 0;
 }
 
 void outgoing_collect(struct drop *d)
@@ -156,16 +173,14 @@ void outgoing_collect(struct drop *d)
     json_t *saved;
     int error = X4_OK;
 
-    if (*d->large_unsent.text && !folder_check_empty(d, path_of(DUE)))
-        fault_set(d, &d->large_unsent, false);
     if (!lane_collect(d, lane))
         return;
     /* Its report may have been quicker than the answer. */
     file_load_json(d, submission_path(lane->submission, DUE), &saved);
     if (saved && submission_state(saved) == SUBMISSION_WAITING && !lane->is_shut_out)
         error = conclude(d, lane->submission, lane->result, lane->was_in_doubt);
-    fault_set(d, &d->large_unsent, error && !lane->is_cancelled);
-    lane->retry_ms = error ? clock_ms() + DROP_RETRY_MS : 0;
+    if (!lane->is_cancelled && !lane->is_shut_out)
+        note_outcome(d, partner_of(d, lane->submission), error);
     json_decref(saved);
     json_decref(lane->submission);
 }
@@ -173,18 +188,25 @@ void outgoing_collect(struct drop *d)
 static int take(struct drop *d, const struct partner *partner, const char *name,
                 const struct stat *about)
 {
+    /* Beginning the doubt here saves writing the record twice. That does no harm if the submission
+     * can be repeated, or if its last block follows the move at once. */
+    const bool doubts_now =
+        d->backend->knows_repetitions || (d->line && about->st_size <= ONE_BLOCK);
     json_t *submission = submission_new(d, partner, name, about);
     int error = d->station ? ats_file_record(d, name, submission) : X4_OK;
 
-    /* Where a doubt does no harm, beginning it here saves writing the record twice. */
+    if (!d->backend->knows_repetitions && d->unanswered > 1)
+        error = drop_fail(d, X4_EBUSY, "files wait, because two in a row have got no answer");
     if (!error)
-        error = d->backend->knows_repetitions ? begin_doubt(d, submission)
-                                              : submission_save(d, submission);
-    if (!error)
+        error = doubts_now ? begin_doubt(d, submission) : submission_save(d, submission);
+    if (!error) {
         error = file_move(d, path_of("%s/out/%s", partner->name, name),
                           submission_path(submission, TAKEN));
-    if (!error)
-        error = attempt(d, submission, false);
+        if (!error)
+            error = attempt(d, submission, false);
+        else if (!json_object_del(json_object_get(submission, "own"), "doubt-ms"))
+            submission_save(d, submission); /* It may have moved all the same. */
+    }
     json_decref(submission);
     return error;
 }
@@ -207,7 +229,7 @@ static int await_report(struct drop *d, json_t *submission)
 
     if (d->reading.is_at_end && clock_wall_ms() - doubt_of(submission) > HOUR_MS)
         return give_up(d, submission, reason);
-    partner_named(d, x4_json_text(submission, "partner"))->has_doubt = true;
+    partner_of(d, submission)->has_doubt = true;
     if (x4_json_text_is(submission, "reason", reason))
         return X4_OK;
     submission_advance(submission, SUBMISSION_WAITING, reason);
@@ -246,30 +268,32 @@ static int resume(struct drop *d, json_t *submission)
 /* The submissions of a partner that has been removed fall to the stand-in for unknown senders. */
 static int resume_if_for(struct drop *d, int folder, const char *id, void *partner)
 {
+    const bool is_in_lane = d->sending->is_busy && strcmp(d->sending->subject.text, id) == 0;
     json_t *submission;
     int error = file_load_json(d, path_of(DUE "/%s", id), &submission);
 
     (void)folder;
-    if (error == X4_ENOTFOUND || partner_named(d, x4_json_text(submission, "partner")) != partner)
+    if (error == X4_ENOTFOUND || partner_of(d, submission) != partner)
         error = X4_OK;
-    else if (!error && !(d->sending->is_busy && strcmp(d->sending->subject.text, id) == 0))
+    else if (is_in_lane)
+        partner_of(d, submission)->awaits_lane = true;
+    else if (!error)
         error = resume(d, submission);
+    d->unanswered += !is_in_lane && submission_state(submission) == SUBMISSION_WAITING &&
+                     doubt_of(submission) > d->in.succeeded_ms;
     json_decref(submission);
     return error;
 }
 
-/* A file in "out" may have brought its time along, so there the last change of its inode counts.
- * Programs that take a file from "in" need not take its description. */
+/* Programs that take a file from "in" need not take its description. */
 static int object_if_old(struct drop *d, int folder, const char *name, void *path)
 {
     const long long minutes = conf_int(&d->settings, "collect-alarm");
-    const bool is_in = slice_eq(slice_str(strrchr(path, '/')), SLICE_LIT("/in"));
     struct stat about;
 
-    if (!minutes || (is_in && slice_eq(slice_str(strrchr(name, '.')), SLICE_LIT(".json"))) ||
+    if (!minutes || name_ends_in(name, ".json") ||
         fstatat(folder, name, &about, AT_SYMLINK_NOFOLLOW) || S_ISDIR(about.st_mode) ||
-        (is_in ? about.st_mtime : about.st_ctime) >
-            (clock_wall_ms() - minutes * MINUTE_MS) / SECOND_MS)
+        about.st_mtime > (clock_wall_ms() - minutes * MINUTE_MS) / SECOND_MS)
         return X4_OK;
     return drop_fail(d, X4_EEXIST, "a file has lain in %s for more than %lld min",
                      (const char *)path, minutes);
@@ -277,15 +301,13 @@ static int object_if_old(struct drop *d, int folder, const char *name, void *pat
 
 static void look_for_old_files(struct drop *d, struct partner *partner)
 {
-    struct path in = path_of("%s/in", partner->name), out = path_of("%s/out", partner->name);
+    struct path in = path_of("%s/in", partner->name);
 
     if (llabs(clock_wall_ms() - partner->aged_ms) <
         (*partner->uncollected.text ? SECOND_MS : AGE_EVERY_MS))
         return;
     partner->aged_ms = clock_wall_ms();
-    fault_set(d, &partner->uncollected,
-              folder_each(d, in, object_if_old, in.text) == X4_EEXIST ||
-                  folder_each(d, out, object_if_old, out.text) == X4_EEXIST);
+    fault_set(d, &partner->uncollected, folder_each(d, in, object_if_old, in.text) == X4_EEXIST);
 }
 
 void outgoing_turn(struct drop *d, struct partner *partner)
@@ -298,7 +320,8 @@ void outgoing_turn(struct drop *d, struct partner *partner)
         return;
     if (*partner->stuck.text || *partner->left_for_a_person.text) /* A folder may be missing. */
         error = folders_make_for(d, partner->name, sends);
-    partner->has_doubt = false;
+    partner->has_doubt = partner->awaits_lane = false;
+    d->unanswered = 0;
     if (!error)
         error = folder_each(d, path_of(DUE), resume_if_for, partner);
     if (!error) {
@@ -309,10 +332,8 @@ void outgoing_turn(struct drop *d, struct partner *partner)
         error = partner_check_address(d, partner);
     if (!error && (sends || d->edi_ids))
         error = pick_files(d, partner, take);
-    fault_set(d, &partner->stuck, error);
-    if (error)
-        flow_failed(&d->in, clock_wall_ms(), partner->stuck.told);
-    partner->retry_ms = error ? clock_ms() + d->pause_ms : 0;
+    if (error || !partner->awaits_lane)
+        note_outcome(d, partner, error);
     error = folder_check_empty(d, path_of("%s/%s", partner->name, sends ? "failed" : "in"));
     for (size_t i = 0; !error && i < sizeof(for_a_person) / sizeof(*for_a_person); i++) {
         if (folder_check_empty(d, path_of("%s/%s", partner->name, for_a_person[i])) == X4_EEXIST)

@@ -34,7 +34,6 @@ struct survey {
     json_t *watched; /* becomes partner.watched; see remember() */
     struct buf candidates;
     unsigned held;         /* a bit for each ATS priority of which a file has stayed */
-    bool is_scanning;      /* A large file has been read in part. */
     struct path complaint; /* about the first file that cannot be taken */
 };
 
@@ -76,8 +75,8 @@ static const char *objection_to_name(const struct drop *d, const char *name)
         return "its name is a hidden or temporary one";
     if (name_ends_in(name, conf_str(&d->settings, "out-marker")))
         return "it is a marker without its file";
-    if (!fits_any(d, "take", name) || fits_any(d, "ignore", name))
-        return "the setting take or ignore excludes its name";
+    if (!fits_any(d, "take", name))
+        return "the setting take excludes its name";
     return NULL;
 }
 
@@ -118,8 +117,9 @@ static struct path state_of(const struct stat *about)
 
 static void complain(struct survey *s, const char *name, const char *what)
 {
-    if (!*s->complaint.text)
+    if (!*s->complaint.text || s->partner->is_only_misnamed)
         s->complaint = path_of("a file is not sent, %s/out/%s: %s", s->partner->name, name, what);
+    s->partner->is_only_misnamed = false;
 }
 
 static void complain_if_old(struct drop *d, struct survey *s, const char *name, const char *what)
@@ -195,17 +195,24 @@ static int watch(struct drop *d, int folder, const char *name, void *survey)
 
     /* Files that are never sent must leave room for the others. */
     if (json_object_size(s->watched) >= (objection ? WATCHED_MAX / 2 : WATCHED_MAX) ||
-        marks_a_file(d, folder, name) || fstatat(folder, name, &about, AT_SYMLINK_NOFOLLOW))
+        fits_any(d, "ignore", name) || marks_a_file(d, folder, name) ||
+        fstatat(folder, name, &about, AT_SYMLINK_NOFOLLOW))
         return X4_OK;
     seen = remember(s, name, &about);
     if (!seen)
         return drop_fail(d, X4_ENOMEM, "out of memory");
-    objection = x4_json_text_or(seen, "objection", objection);
+    if (objection && !*s->complaint.text) {
+        complain_if_old(d, s, name, objection);
+        s->partner->is_only_misnamed = true;
+    }
+    if (objection)
+        return X4_OK;
+    objection = x4_json_text(seen, "objection");
     if (!objection && S_ISREG(about.st_mode) && lacks_marker(d, folder, name, &about))
         objection = "its marker is missing";
     if (objection)
         complain_if_old(d, s, name, objection);
-    if (d->station && !objection_to_name(d, name) && S_ISREG(about.st_mode) && about.st_nlink == 1)
+    if (d->station && S_ISREG(about.st_mode) && about.st_nlink == 1)
         return watch_ats(d, s, name, objection != NULL);
     if (objection || !has_rested(d, s, name, "settle"))
         return X4_OK;
@@ -243,9 +250,11 @@ static bool is_complete(struct drop *d, struct survey *s, const char *name, int 
 static bool awaits_lane(struct drop *d, const struct survey *s, int fd)
 {
     struct stat about;
+    const bool waits = (s->partner->awaits_lane || d->sending->is_busy) && !fstat(fd, &about) &&
+                       lane_is_for(d, d->sending, about.st_size);
 
-    return (s->is_scanning || !lane_is_free(d->sending)) && !fstat(fd, &about) &&
-           lane_is_for(d, d->sending, about.st_size);
+    s->partner->awaits_lane |= waits;
+    return waits;
 }
 
 /* A large file is read over several turns. Between them its scan, which owns no memory, is kept as
@@ -262,9 +271,9 @@ static bool passes_scan(struct drop *d, struct survey *s, const char *name, int 
     if (begun)
         memcpy(scan, begun, sizeof(*scan));
     error =
-        edi_scan_source(scan, &file, conf_bool(&d->settings, "overtake") ? DROP_LARGE : file.len);
-    s->is_scanning |= error == X4_EAGAIN;
-    d->has_more |= s->is_scanning;
+        edi_scan_source(scan, &file, conf_enum(&d->settings, "overtake") ? DROP_LARGE : file.len);
+    s->partner->awaits_lane |= error == X4_EAGAIN;
+    d->has_more |= error == X4_EAGAIN;
     if (error == X4_EAGAIN)
         json_object_set_new(seen, "scan", json_stringn_nocheck((const char *)scan, sizeof(*scan)));
     else if (error)
@@ -383,7 +392,8 @@ int pick_files(struct drop *d, struct partner *partner, pick_fn *take)
     if (count)
         qsort(candidates, count, sizeof(*candidates), oldest_first);
     until_ms = clock_ms() + d->turn_ms;
-    while (!error && done < count && clock_ms() < until_ms)
+    while (!error && done < count && clock_ms() < until_ms &&
+           (!partner->awaits_lane || conf_enum(&d->settings, "overtake") == OVERTAKE_ALL))
         error = offer_in_order(d, &s, &candidates[done++]);
     buf_free(&s.candidates);
     if (error)

@@ -191,7 +191,8 @@ static int observe(struct drop *d, int64_t valid_s)
  * know their lengths. Reports mostly follow soon, so the polls after a submission are closer. */
 static int list(struct drop *d, int64_t after, json_t **entries, bool *has_more)
 {
-    static const enum ms_attribute_id wanted[] = {MS_ATTR_CREATION_TIME, MS_ATTR_CONTENT_LENGTH};
+    static const enum ms_attribute_id wanted[] = {MS_ATTR_CREATION_TIME, MS_ATTR_CONTENT_LENGTH,
+                                                  MS_ATTR_ORIGINATOR_NAME};
     const struct agent_selection all = {AGENT_ANY, after + 1, PAGE_ENTRIES};
     const int64_t quiet_ms = d->submitted_ms ? clock_ms() - d->submitted_ms : poll_ms(d);
     struct page page = {json_array(), after + 1, false};
@@ -199,16 +200,18 @@ static int list(struct drop *d, int64_t after, json_t **entries, bool *has_more)
     int error = X4_EBUSY;
 
     if (s) {
-        int status = session_await(s, agent_list(s->agent, &all, wanted, 2), describe_page, &page);
+        int status = session_await(s, agent_list(s->agent, &all, wanted, 3), describe_page, &page);
 
         if (s->error_code == MS_ATTRIBUTE_ERROR)
             status = session_await(s, agent_list(s->agent, &all, wanted, 1), describe_page, &page);
         error = status ? lose_server(d, X4_EBUSY, s->failure) : X4_OK;
     }
-    for (size_t i = 0; i < json_array_size(page.entries); i++) {
+    for (size_t i = 0; !error && i < json_array_size(page.entries); i++) {
         json_t *entry = json_array_get(page.entries, i);
 
         json_object_set(entry, "entry", json_object_get(entry, "number"));
+        if (!x4_json_int(entry, "delivered-ms")) /* Its number alone may be an earlier entry's. */
+            error = lose_server(d, X4_EBUSY, "it lists an entry without its creation-time");
     }
     if (!error)
         d->provider.pause_ms = 0;
@@ -263,10 +266,12 @@ static void fetch(struct drop *d, struct fetch *all, size_t count)
         s = reach(d);
         if (s && f->returned) {
             s->arrival = f;
-            fetch_note(
-                d, f,
-                outcome(d, s,
-                        session_await(s, agent_fetch(s->agent, f->returned, NULL), NULL, NULL)));
+            /* The report matters more than a content that the store refuses to give. */
+            if (outcome(d, s,
+                        session_await(s, agent_fetch(s->agent, f->returned, NULL), NULL, NULL)) ==
+                    X4_EBUSY ||
+                !d->line)
+                fetch_note(d, f, X4_EBUSY);
         } else {
             fetch_note(d, f, s ? drop_fail(d, X4_EBUSY, "it cannot be asked for") : X4_EBUSY);
         }
@@ -322,6 +327,10 @@ static int submit(struct drop *d, struct letter *letter, const struct ipm_source
     if (!s)
         return X4_EBUSY;
     error = outcome(d, s, session_submit(s, &apdu.message.envelope, content, &submitted));
+    if (error == X4_EBUSY && !d->line) { /* The file may be the cause, so others go on at once. */
+        d->provider.retry_ms = 0;
+        d->has_more = true;
+    }
     letter->mts_id = json_incref(json_object_get(submitted, "mts-id"));
     json_decref(submitted);
     return error;

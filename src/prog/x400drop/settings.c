@@ -19,6 +19,7 @@ enum { PARTNERS_MAX = 10000, PARTNER_NAME_MAX = 64, TURN_MS = 2000, STATION_TURN
 static const char *const forms[] = {"text", "ia5", "file", "binary", "x435", "ats", NULL};
 static const char *const reports[] = {"delivery", "non-delivery", NULL};
 static const char *const checks[] = {"none", "end", "edi", "counts", NULL};
+static const char *const overtakers[] = {"none", "others", "all", NULL};
 static const char *const priorities[] = {"normal", "urgent", "non-urgent", NULL};
 
 static const struct conf_attribute top_keys[] = {
@@ -29,7 +30,7 @@ static const struct conf_attribute top_keys[] = {
     KEY("settle", INT, 0, 3600, "2", "s"),
     KEY("settle-unseen", INT, 0, 86400, "60", "s"),
     KEY("size-limit", INT, 1, 2000, "1024", "MiB"),
-    KEY("overtake", BOOL, 0, 0, "true", ""),
+    ONE_OF("overtake", overtakers, "others"),
     KEY("keep", INT, 1, 3650, "30", "days"),
     KEY("silence-alarm", INT, 2, 10080, "3", "min"),
     KEY("collect-alarm", INT, 0, 525600, "1440", "min"),

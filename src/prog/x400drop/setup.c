@@ -8,6 +8,7 @@
 
 #include <errno.h>
 #include <libgen.h>
+#include <pwd.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -22,15 +23,27 @@ static json_t *settings_of(const struct setup *s, const char *password_file)
                      address + strspn(address, " "));
 }
 
+/* The service has a user of its own, and may write only where its unit says. */
+static bool make_folders(const char *path, bool is_for_service)
+{
+    const struct passwd *user = is_for_service && !geteuid() ? getpwnam("x400drop") : NULL;
+
+    if (is_for_service)
+        printf("the service needs ReadWritePaths=%s (systemctl edit x400drop-remote)\n", path);
+    return !access(path, F_OK) ||
+           (durable_make_folder(path, 0755) &&
+            !(user && lchown(path, user->pw_uid, user->pw_gid)) && !chmod(path, 02750));
+}
+
 /* The users of the folders are in the group of x400drop, so the password is for its user alone. */
-static int save_password(struct drop *d, const char *file)
+static int save_password(struct drop *d, const char *file, bool is_for_service)
 {
     const char *folders = conf_str(&d->settings, "folders");
     char password[ANSWER_SIZE];
     struct stat about;
     bool is_saved;
 
-    if (!durable_make_folder(folders, 0750) || stat(folders, &about))
+    if (!make_folders(folders, is_for_service) || stat(folders, &about))
         return drop_fail(d, X4_ECONFIG, "%s: %s", folders, strerror(errno));
     if (!ask_password("Password:", password))
         return drop_fail(d, X4_ECONFIG, "no password was given");
@@ -65,7 +78,7 @@ int setup_write(struct drop *d, const struct setup *s, const char *file)
     free(text);
     json_decref(settings);
     if (!error)
-        error = save_password(d, password_file.text);
+        error = save_password(d, password_file.text, s->folders && !strcmp(file, REMOTE_CONFIG));
     if (error)
         unlink(file);
     else

@@ -310,7 +310,9 @@ int submission_settle(struct drop *d, json_t *submission)
     if (error || state == SUBMISSION_WAITING)
         return error;
     log_state(d, submission);
-    return file_move(d, submission_path(submission, DUE), submission_path(submission, FOLLOWED));
+    /* If a power failure undoes this, the record is merely settled again. */
+    return file_rename(d, submission_path(submission, DUE), submission_path(submission, FOLLOWED),
+                       FLUSH_NONE);
 }
 
 /* ---- reports and receipts -------------------------------------------------------------------- */

@@ -58,9 +58,9 @@ int acknowledge(struct ctl *ctl, const char *name, struct slice envelope, FILE *
         !ipm.heading)
         return complain(EXIT_REFUSED, "%s is no interpersonal message", name);
     buf_init(&receipt, LIMIT_ENVELOPE);
-    status = write_receipt(&delivery.fields, &ipm, args_option(&ctl->args, "acknowledge"), arena,
-                           &receipt);
-    if (status == X4_ENOTFOUND)
+    status = write_receipt(&delivery.fields, &ipm, &ctl->profile.account.user,
+                           args_option(&ctl->args, "acknowledge"), arena, &receipt);
+    if (status == X4_ENOTFOUND || status == X4_EUNSUPP)
         status = complain(EXIT_REFUSED, "%s asks you for no receipt", name);
     else if (status)
         status = complain(EXIT_REFUSED, "the receipt for %s cannot be written", name);

@@ -152,8 +152,21 @@ def test_a_restored_store_repeats_no_file(mta, drop, tmp_path):
     assert len(drop.once().take('bob')) == 1
 
 
-@pytest.mark.parametrize('overtake, order', [(True, ['later', 'large', 'larger']),
-                                             (False, ['large', 'larger', 'later'])])
+@pytest.mark.threads
+def test_a_large_file_lets_other_partners_go_first(mta):
+    drop = Drop(mta, 'ann', {'a': {'addresses': [mta.place.user('bob')], 'send-as': 'file'},
+                             'b': mta.place.user('ann')})
+    for partner, name, size in ('b', 'small', 1), ('a', 'large', 4 << 20), ('a', 'later', 1):
+        drop.put(partner, name, bytes(size))
+    news = [event['fields'] for event in drop.once().events(20802)]
+    assert [one['file'] for one in news if one['state'] == 'sent'] == ['small', 'large', 'later']
+    mta.send(mta.place.user('bob'), [mta.place.user('bob')])
+    bob = Drop(mta, 'bob', {'ann': mta.place.user('ann')}).once()
+    assert [event['fields']['file'][-5:] for event in bob.events(20804)][1:] == ['large', 'later']
+
+
+@pytest.mark.parametrize('overtake, order', [('all', ['later', 'large', 'larger']),
+                                             ('none', ['large', 'larger', 'later'])])
 def test_small_files_overtake_large_ones(mta, overtake, order):
     drop = Drop(mta, 'ann', {'a': {'addresses': [mta.place.user('bob')], 'send-as': 'file'}},
                 overtake=overtake)

@@ -50,7 +50,7 @@ def test_every_step(world, fault, recipient, end):
             assert not drop.names(folder), (step, folder)
         if None in calls:
             break
-    assert calls >= {'renameat', 'write', 'send', 'recv'}
+    assert calls >= {'renameat', 'unlinkat', 'send', *(('write', 'fsync', 'recv') if fault == 'FAIL_AT' else ())}
 
 
 @pytest.mark.needs('minutes')
@@ -70,7 +70,7 @@ def test_every_step_over_p7(office, fault, recipient, end):
 
     with Wire(office.start().address, office.port) as wire:
         partners = {'p': {'addresses': [office.user(recipient)], 'receipt': True}}
-        drop, doubts = RemoteDrop(office.mta, 'ann', partners, wire.at).once(), 0
+        drop, doubts = RemoteDrop(office.mta, 'ann', partners, wire.at).once(), []
         for step in itertools.count(1):
             name, octets = f'file{step}', b'order %d' % step
             drop.put('p', name, octets)
@@ -83,12 +83,30 @@ def test_every_step_over_p7(office, fault, recipient, end):
             assert got + [data for data, _ in drop.take('p')] + [*take('failed')] == [octets], step
             [state], warnings = drop.states('p', name), [*take('warnings')]
             assert state in (end, 'uncertain') or (state == 'delivered' and warnings), step
-            doubts += state != end
+            doubts += [state] * (state != end)
             for folder in 'p/in', 'p/out', 'unknown/in', '.work/taken', '.work/due', '.work/arrived':
                 assert not drop.names(folder), (step, folder)
             if not is_struck:
                 break
-    assert step > 10 and doubts <= (2 if fault == 'cut' else 0) and not office.mta.entries('ann')
+    assert step > 10 and 'uncertain' in doubts and len(doubts) <= 2 and not office.mta.entries('ann')
+
+
+@pytest.mark.needs('minutes')
+@pytest.mark.unrecorded('lines are cut')
+def test_every_step_of_a_batch(office):
+    partners = {'p': office.start().peer.place.user('tess')}
+    drop = RemoteDrop(office.mta, 'ann', partners, f'{office.address}:{office.port}').once()
+    published = set()
+    for step in itertools.count(1):
+        office.fill('ann', 3)
+        sent = [entry['mts-id'] for entry in office.mta.wait_messages('ann', 3)]
+        is_struck, got = strike(drop, 'KILL_AT', step), drop.take('p')
+        published.add(len(got))
+        got += drop.once(LD_PRELOAD=FAULTY).take('p')
+        assert [about['mts-id'] for _, about in got] == sent and not office.mta.entries('ann'), step
+        if not is_struck:
+            break
+    assert published == {0, 1, 2, 3}
 
 
 @pytest.mark.parametrize('report, hours, end', [('non-delivery', 22, 'sent'), ('delivery', 25, 'delivered'),

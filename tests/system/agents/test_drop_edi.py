@@ -51,10 +51,10 @@ def test_half_an_interchange_stays_until_its_end_comes(mta):
 
 def test_whatever_lies_in_out_becomes_a_warning(mta):
     reasons = {'.a.edi': 'hidden', 'a.edi.1f.partial': 'temporary', 'a.edi~': 'temporary',
-               'a.csv': 'excludes', 'TEST1.edi': 'excludes', 'b.edi': 'marker is missing',
+               'a.csv': 'excludes', 'a.ed': 'excludes', 'b.edi': 'marker is missing',
                'c.edi.ok': 'marker without', '.folder': 'hidden'}
     drop = Drop(mta, 'ann', {f'p{n}': mta.place.user(f'u{n}') for n in range(len(reasons))},
-                take=['*.edi*'], ignore=['test*'], out_marker='.ok').once()
+                take=['*.edi*'], out_marker='.ok').once()
     (drop.folders / 'p7/out/.folder').mkdir()
     for n, name in enumerate(list(reasons)[:-1]):
         drop.put(f'p{n}', name)
@@ -68,6 +68,25 @@ def test_whatever_lies_in_out_becomes_a_warning(mta):
     drop.put('p5', 'b.edi.ok', b'')
     assert drop.once().states('p5') and not drop.names('p5/out')
     assert not list(drop.folders.glob('.work/marker*'))
+
+
+def test_a_name_hides_no_other_warning_and_can_be_ignored(mta):
+    def status():
+        return drop.once().run('status')[1]
+
+    drop = Drop(mta, 'ann', {'a': mta.place.user('bob'), 'b': mta.place.user('cy')}, out_alarm=1)
+    half = drop.put('b', 'half', order()[:-1])
+    for partner in 'ab':
+        drop.put(partner, '.keep')
+    wait_for(lambda: drop.run('--once')[1].count('a file is not sent') == 2, 'both warnings')
+    assert 'without its end' in status()
+    failed = half.rename(drop.folders / 'b/failed/half')
+    assert 'b/failed' in status()
+    failed.unlink()
+    assert 'hidden' in status()
+    drop.configure(ignore=['.keep', 'test*'])
+    drop.put('a', 'TEST1')
+    assert 'X400DROP OK' in status() and not mta.messages('bob')
 
 
 @pytest.mark.parametrize('settle, reason', [(0, 'keeps it open'), (3600, 'still being written')])
@@ -137,6 +156,7 @@ def test_names_follow_the_pattern_and_replace_nothing(mta):
 
 
 @pytest.mark.needs('minutes')
+@pytest.mark.plain('a library is preloaded')
 def test_markers_counter_and_common_folder_survive_a_kill_at_every_step(mta):
     def take():
         for marker in drop.folders.glob('p/in/*.ok'):

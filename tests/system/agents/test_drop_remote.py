@@ -3,13 +3,16 @@
 import concurrent.futures
 import json
 import os
+import re
 import signal
 import socket
 import subprocess
+import time
 
 import pytest
 
-from harness import p7client as p7, pki, rose, sanitizers, vectors
+from harness import p3client as p3, p7client as p7, pki, rose, sanitizers, vectors
+from harness.apdu import orname, utc
 from harness.ber import integer, tlv
 from harness.drop import ORDER, X400DROP, Drop, RemoteDrop
 from harness.mta import HANGS, wait_for
@@ -56,6 +59,21 @@ def test_from_nothing_to_the_first_order(office, wire, tmp_path):
     assert (run('status'), run('--once')) == (2, 0)
     (tmp_path / 'f/p/out/order').write_bytes(ORDER)
     assert (run('--once'), run('status'), len(office.mta.messages('bob'))) == (0, 0, 1)
+
+
+@pytest.mark.needs('namespaces')
+@pytest.mark.plain('it has an empty /etc')
+def test_setup_gives_new_folders_to_the_service(office, wire, tmp_path):
+    etc = re.search(r'(\S+)/x400drop/drop.yaml', subprocess.check_output([X400DROP, '-h'], text=True))[1]
+    script = ('mount -t tmpfs none "$0" && mount -t tmpfs none /etc && '
+              'echo x400drop:x:71:72::/: >/etc/passwd && "$@" && stat -c %u "$0"/x400drop/*.password')
+    said = subprocess.check_output(
+        ['unshare', '--mount', 'sh', '-c', script, etc, X400DROP, 'setup', '--server', wire.at, '--mailbox',
+         office.user('ann'), '--partner', 'p:' + office.user('bob'), '--folders', tmp_path / 'f'],
+        input='secret\n', text=True, timeout=HANGS)
+    about = (tmp_path / 'f').stat()
+    assert (about.st_uid, about.st_gid, about.st_mode & 0o7777) == (71, 72, 0o2750)
+    assert f'ReadWritePaths={tmp_path}/f ' in said and said.endswith('\n71\n')
 
 
 @pytest.mark.parametrize('receipts, end', [(True, 'read'), (False, 'delivered')])
@@ -124,6 +142,17 @@ def test_a_submission_in_doubt_is_told_and_not_repeated(office, wire):
     assert drop.names('p/failed') == ['a'] and len(office.mta.messages('bob')) == 1
 
 
+def test_files_stay_in_out_while_submissions_get_no_answer(office, wire):
+    drop = folders(office, wire)
+    for name in 'abc':
+        drop.put('p', name, b'an order')
+    wire.cuts = lambda data: b'an order' in data
+    assert [drop.run('--once')[0] for _ in 'abc'] == [1] * 3
+    assert drop.names('p/out') == ['c'] and says(drop, 2, 'two in a row')
+    wire.cut_at(None)
+    assert drop.let_an_hour_pass().once().states('p') == ['uncertain', 'uncertain', 'delivered']
+
+
 def test_a_receipt_whose_answer_is_lost_is_told_and_not_repeated(office, wire):
     def follows_the_receipt(data):
         pieces.append(data)
@@ -164,9 +193,12 @@ def test_tls(office):
 
 
 @pytest.mark.needs('minutes')
+@pytest.mark.plain('it measures memory')
 def test_a_large_file_holds_nothing_up_and_outlasts_a_kill(office, wire):
     ann = folders(office, wire, **{'send-as': 'file'})
     bob, large = folders(office, wire, 'bob', 'ann', {'poll': 1}), os.urandom(24 << 20)
+    for drop in ann, bob:
+        drop.configure(overtake='all')
     wire.bulk_may_pass.clear()
     ann.put('p', 'large', large)
     with ann:
@@ -184,11 +216,52 @@ def test_a_large_file_holds_nothing_up_and_outlasts_a_kill(office, wire):
         assert [octets for octets, _ in bob.take('p')] == [ORDER] * 2
         wire.bulk_may_pass.set()
         office.wait_entries('bob', 0)
-        assert sanitizers.active or bob.memory_kib() < 25 << 10
+        assert bob.memory_kib() < 25 << 10
     assert [octets for octets, _ in bob.take('p')] == [large]
 
 
 @pytest.mark.needs('minutes')
+@pytest.mark.threads
+def test_only_other_partners_pass_a_large_file(office, wire):
+    ann, bob = folders(office, wire, **{'send-as': 'file'}), folders(office, wire, 'bob', 'ann')
+    ann.put('p', 'large', bytes(5 << 20))
+    ann.put('p', 'later')
+    ann.once()
+    office.arrive('bob')
+    wire.bulk_may_pass.clear()
+    with bob:
+        office.wait_entries('bob', 2)
+        assert bob.take('unknown') and not bob.names('p/in')
+        wire.bulk_may_pass.set()
+        office.wait_entries('bob', 0)
+    assert [event['fields']['file'][-5:] for event in bob.events(20804)][1:] == ['large', 'later']
+
+
+@pytest.mark.needs('minutes')
+def test_a_file_that_breaks_the_line_starves_nobody_and_is_tried_ever_more_seldom(office, wire):
+    def is_poison(data):
+        if b'poison' in data:
+            attempts.append(time.monotonic())
+        return b'poison' in data
+
+    drop = RemoteDrop(office.mta, 'ann', {'a': {'addresses': [office.user('cy')], 'send-as': 'file'},
+                                          'b': office.user('bob')}, wire.at)
+    drop.configure(overtake='none')
+    drop.put('a', 'large', b'poison' + bytes(24 << 20))
+    drop.put('b', 'order')
+    attempts, wire.cuts = [], is_poison
+    assert drop.run('--once')[0] == 1 and drop.states('b') == ['delivered']
+    attempts.clear()
+    drop.configure(overtake='others')
+    drop.put('a', 'later')
+    with drop:
+        for count in 2, 3:
+            wait_for(lambda: len(attempts) >= count, 'the next attempt', 30)
+    assert attempts[2] - attempts[1] >= 10 and drop.names('a/out') == ['later']
+
+
+@pytest.mark.needs('minutes')
+@pytest.mark.threads
 def test_a_large_file_needs_no_second_association(office, wire):
     ann, bob = folders(office, wire, **{'send-as': 'file'}), folders(office, wire, 'bob', 'ann')
     ann.put('p', 'large', bytes(4 << 20))
@@ -199,44 +272,94 @@ def test_a_large_file_needs_no_second_association(office, wire):
 
 
 def test_status_beside_x400d(office, wire):
-    drop = Drop(office.mta, 'ann', {'p': office.user('bob')})
-    assert says(drop.once(), 0, 'OK')
+    drop = Drop(office.mta, 'ann', {'p': office.peer.place.user('tess')})
+    drop.put('p', 'order')
+    [record] = drop.once().folders.glob('.work/followed/*')
+    edit(record, lambda r: r['times'].update(sent='2001-01-01T00:00:00Z'))
+    assert says(drop.once(), 0, 'OK'), 'x400d watches for reports itself'
     office.mta.stop()
     assert drop.run('--once')[0] == 1 and says(drop, 2, 'x400d does not answer')
 
 
-@pytest.mark.parametrize('habit', ['rejects', 'hangs up'])
-def test_a_store_without_lengths_that_takes_one_operation_at_a_time(office, habit, request):
-    def show(*numbers):
-        store.refuse(p7.LIST, 21, tlv(0x31))
-        entries = [tlv(0x30, integer(n)) for n in numbers]
-        store.answer(p7.LIST, tlv(0x31, tlv(0xa1, tlv(0x30, *entries))) if numbers else tlv(0x31))
+class Store(ScriptedServer):
+    """It knows no lengths."""
 
-    def give(number, invoked=None):
-        delivery = rose.read_pdu(vectors.read('p3')['p3-deliver'].tsdu).value
-        envelope = tlv(0x30, *(member.encoded() for member in delivery.members[:-1]))
-        attributes = tlv(0x31, tlv(0x30, p7.ENVELOPE, tlv(0x30, envelope)),
-                         tlv(0x30, p7.CONTENT, tlv(0x30, tlv(4, b'%d' % number))))
-        store.answer(p7.FETCH, tlv(0x31, tlv(0xa0, tlv(0x30, integer(number), attributes))), invoked)
+    @staticmethod
+    def entry(number, attributes):
+        return tlv(0x30, integer(number),
+                   tlv(0x31, *(tlv(0x30, kind, tlv(0x30, value)) for kind, value in attributes.items())))
 
-    store = ScriptedServer()
+    def show(self, *numbers, time_as=p7.CREATION_TIME):
+        self.refuse(p7.LIST, 21, tlv(0x31))
+        entries = [self.entry(n, {time_as: utc(1e9)}) for n in numbers]
+        self.answer(p7.LIST, tlv(0x31, tlv(0xa1, tlv(0x30, *entries))) if numbers else tlv(0x31))
+
+    def give(self, number, attributes, invoked=None):
+        self.answer(p7.FETCH, tlv(0x31, tlv(0xa0, self.entry(number, attributes))), invoked)
+
+
+def recorded(name):
+    return [member.encoded() for member in rose.read_pdu(vectors.read('p3')[name].tsdu).value.members]
+
+
+@pytest.fixture
+def scripted(office, request):
+    store = Store()
     request.addfinalizer(store.close)
     drop = RemoteDrop(office.start().mta, 'ann', {'p': office.user('bob')}, store.address)
     request.addfinalizer(drop.kill)
     drop.spawn(X400DROP, ['--once'])
     store.accept()
-    show(1, 2)
+    return store, drop
+
+
+def test_a_store_without_creation_times_is_left_alone(scripted):
+    store, drop = scripted
+    store.show(1, time_as=p7.DELIVERY_TIME)
+    store.release()
+    assert drop.wait_end() == 1 and says(drop, 2, 'creation-time')
+
+
+def test_a_report_counts_without_its_returned_content(scripted):
+    store, drop = scripted
+    store.show(1)
+    envelope = tlv(0x31, *(member for member in recorded('p3-report-ndr') if member[0] != 0x80))
+    store.give(1, {p7.REPORT_ENVELOPE: envelope, p7.CHILDREN: integer(2)})
+    store.refuse(p7.FETCH, 21, tlv(0x31))
+    store.answer(p7.DELETE, rose.NULL)
+    store.show()
+    store.release()
+    assert drop.wait_end() == 0 and drop.take('unknown')[0][1]['results']
+
+
+def test_a_receipt_is_sent_although_the_store_delivers_under_another_name(office, scripted):
+    store, _ = scripted
+    store.show(1)
+    asked = tlv(0x31, tlv(0xa0, orname(office.user('ann'))), tlv(0x81, b'\6\xc0'))
+    content = tlv(0xa0, tlv(0x31, tlv(0x6b, tlv(0x13, b'id')), tlv(0xa2, asked)), tlv(0x30))
+    store.give(1, {p7.ENVELOPE: tlv(0x30, *recorded('p3-deliver')[:-1]), p7.CONTENT: tlv(4, content)})
+    store.expect(p3.MESSAGE_SUBMISSION)
+
+
+@pytest.mark.parametrize('habit', ['rejects', 'hangs up'])
+def test_a_store_without_lengths_that_takes_one_operation_at_a_time(scripted, habit):
+    def give(number, invoked=None):
+        store.give(number, {p7.ENVELOPE: tlv(0x30, *recorded('p3-deliver')[:-1]),
+                            p7.CONTENT: tlv(4, b'%d' % number)}, invoked)
+
+    store, drop = scripted
+    store.show(1, 2)
     first = store.expect(p7.FETCH)
     if habit == 'rejects':
         store.reject(p7.FETCH)
         give(1, first)
     else:
         store.accept()
-        show(1, 2)
+        store.show(1, 2)
         give(1)
         store.answer(p7.DELETE, rose.NULL)
     give(2)
     store.answer(p7.DELETE, rose.NULL)
-    show()
+    store.show()
     store.release()
     assert drop.wait_end() == 0 and [octets for octets, _ in drop.take('unknown')] == [b'1', b'2']

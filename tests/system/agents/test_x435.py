@@ -5,17 +5,18 @@ import itertools
 import json
 import os
 import pwd
+import urllib.parse
 
 import pytest
 
 from agents.test_drop_crash import strike
 from agents.test_x400ua import Person
 from differential.asn1ct import text
-from harness import edim, sanitizers
+from harness import edim, unix_http
 from harness.api import Api
 from harness.ber import tlv
-from harness.drop import Drop, RemoteDrop
-from harness.mta import memory_kib, wait_for
+from harness.drop import FAULTY, Drop, RemoteDrop
+from harness.mta import HANGS, memory_kib, wait_for
 from harness.site import Place, site
 from messages.test_labels import field
 
@@ -41,13 +42,14 @@ class Partner:
 
     def take(self):
         """Empties his mailbox, and gives the contents."""
-        contents, file = [], self.mta.directory / 'content'
+        contents = []
         for entry in self.mta.messages('bob'):
             assert entry['content-type-text'] == 'EDI message (X.435)'
-            self.mta.run('mailbox', 'export', 'bob', entry['entry'], '--output', file)
-            self.mta.ctl('mailbox', 'delete', 'bob', entry['entry'])
-            contents.append(file.read_bytes())
-            file.unlink()
+            path = urllib.parse.quote(f"/v1/mailboxes{self.mta.place.mailbox('bob')}/{entry['entry']}")
+            got, gone = (unix_http.exchange(self.mta.socket, *request, None, {}, HANGS)
+                         for request in (('GET', f'{path}/content'), ('DELETE', path)))
+            assert got.status == 200 and gone.status < 300
+            contents.append(got.body)
         return contents
 
     def answers(self):
@@ -64,7 +66,7 @@ def partner(office):
 def drop(request, office, partner):
     settings = {'p': {'addresses': [partner.bob], 'send-as': 'x435', 'receipt': True}}
     if request.param == 'remote':
-        return RemoteDrop(partner.mta, 'ann', settings, f'{office.address}:{office.port}')
+        return RemoteDrop(partner.mta, 'ann', settings, f'{office.address}:{office.port}', receipts=False)
     return Drop(partner.mta, 'ann', settings)  # Its mailbox sends receipts, and must not answer too.
 
 
@@ -167,6 +169,15 @@ def test_the_folders_get_interchanges_and_answer(partner, drop):
     assert partner.answers() == [0xa1] * 6
 
 
+def test_a_heading_that_names_us_otherwise(partner, drop):
+    asked = tlv(0x30, edim.name(0xa1, partner.mta.place.user('other')), tlv(0xa3, tlv(0x80, b'\5\xc0')))
+    for count in 1, 2:
+        sent = partner.send(edim.message(
+            tlv(0x30, edim.identifier(partner.bob, str(count)), tlv(0xa3, asked * count)), BODY))
+    assert len(drop.once().take('p')) == 2 and partner.answers() == [0xa0]
+    assert [event['fields']['mts-id'] for event in drop.events(20810)] == [sent]
+
+
 def test_notifications_change_the_status(partner, drop):
     def notify(name, tag, *more):
         subject = edim.identifier(partner.ann, drop.statuses('p', name)[0]['id'])
@@ -194,6 +205,7 @@ def decode(oracle):
 
 
 @pytest.mark.needs('oracle')
+@pytest.mark.plain('the oracle is slow to start')
 def test_asn1ct_reads_what_we_write(decode, partner, drop):
     files = [ORDER, X12, edim.order('longer than is allowed').replace(b'\xfc', b'u'), b'a;b']
     for number, octets in enumerate(files):
@@ -228,12 +240,14 @@ def test_asn1ct_reads_what_we_write(decode, partner, drop):
 
 
 @pytest.mark.needs('minutes')
+@pytest.mark.plain('a library is preloaded')
+@pytest.mark.unrecorded('lines are cut')
 def test_one_notification_wherever_it_is_killed(partner, drop):
     drop.once()
     for step in itertools.count(1):
         partner.send(edim.message(partner.heading(local=str(step)), BODY))
         struck = strike(drop, 'KILL_AT', step)
-        assert [octets for octets, _ in drop.once().take('p')] == [ORDER], step
+        assert [octets for octets, _ in drop.once(LD_PRELOAD=FAULTY).take('p')] == [ORDER], step
         answers, doubts = partner.answers(), list(drop.folders.glob('p/warnings/*'))
         assert answers == [0xa0] or (not answers and doubts and isinstance(drop, RemoteDrop)), step
         for path in doubts:
@@ -243,10 +257,11 @@ def test_one_notification_wherever_it_is_killed(partner, drop):
 
 
 @pytest.mark.needs('minutes')
+@pytest.mark.plain('it measures memory')
 def test_a_large_interchange_is_not_loaded(world):
     mta, octets = world.single(), edim.order(middle='x' * 30_000_000)
     with Drop(mta, 'ann', {'p': {'addresses': [mta.place.user('ann')], 'send-as': 'x435'}}) as drop:
         drop.put('p', 'large', octets)
         wait_for(lambda: len(drop.names('p/in')) == 2, 'it comes back')
         assert [got == octets for got, _ in drop.take('p')] == [True]
-        assert sanitizers.BUILD or memory_kib(drop.process.pid) < 25 * 1024
+        assert memory_kib(drop.process.pid) < 25 * 1024

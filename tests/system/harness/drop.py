@@ -49,8 +49,8 @@ class Drop(Daemon):
                               check=False)
         return done.returncode, done.stdout.decode(errors='replace')
 
-    def once(self):
-        status, said = self.run('--once')
+    def once(self, **environment):
+        status, said = self.run('--once', **environment)
         assert status == 0, said
         return self
 

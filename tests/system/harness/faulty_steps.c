@@ -5,6 +5,7 @@
  * KILL_ON=TEXT the process is killed when it receives that text. */
 #undef _FORTIFY_SOURCE
 #include <errno.h>
+#include <fcntl.h>
 #include <signal.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -13,6 +14,7 @@
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
+#include <sys/uio.h>
 #include <unistd.h>
 
 static bool is_due(const char *variable, long step)
@@ -36,6 +38,22 @@ static bool strikes(const char *call)
         raise(SIGKILL);
     errno = ENOSPC;
     return true;
+}
+
+/* The program never reads a draft, a log or a nameless file that a kill has left, so the next step
+ * stands for a write to those. */
+static bool is_worth_striking(int fd)
+{
+    char link[32], path[4096] = "";
+    struct stat about;
+
+    if (fd <= STDERR_FILENO || fstat(fd, &about))
+        return false;
+    if (!S_ISREG(about.st_mode))
+        return S_ISSOCK(about.st_mode);
+    snprintf(link, sizeof(link), "/proc/self/fd/%d", fd);
+    return getenv("FAIL_AT") || readlink(link, path, sizeof(path) - 1) < 0 ||
+           (about.st_nlink && !(fcntl(fd, F_GETFL) & O_APPEND) && !strstr(path, "/.work/draft"));
 }
 
 #pragma GCC visibility push(default)
@@ -69,10 +87,12 @@ int fsync(int fd)
 
 ssize_t write(int fd, const void *buf, size_t n)
 {
-    struct stat about;
-    const bool is_file = fd > STDERR_FILENO && fstat(fd, &about) == 0 && S_ISREG(about.st_mode);
+    return is_worth_striking(fd) && strikes(__func__) ? -1 : syscall(SYS_write, fd, buf, n);
+}
 
-    return is_file && strikes(__func__) ? -1 : syscall(SYS_write, fd, buf, n);
+ssize_t writev(int fd, const struct iovec *iovec, int count)
+{
+    return is_worth_striking(fd) && strikes(__func__) ? -1 : syscall(SYS_writev, fd, iovec, count);
 }
 
 ssize_t send(int fd, const void *buf, size_t n, int flags)
@@ -80,6 +100,7 @@ ssize_t send(int fd, const void *buf, size_t n, int flags)
     return strikes(__func__) ? -1 : sendto(fd, buf, n, flags, NULL, 0);
 }
 
+/* As with fsync(), a kill would leave the same as one at the next step. */
 ssize_t recv(int fd, void *buf, size_t n, int flags)
 {
     const ssize_t got = recvfrom(fd, buf, n, flags, NULL, NULL);
@@ -87,5 +108,5 @@ ssize_t recv(int fd, void *buf, size_t n, int flags)
 
     if (got > 0 && text && memmem(buf, (size_t)got, text, strlen(text)))
         raise(SIGKILL);
-    return got > 0 && strikes(__func__) ? -1 : got;
+    return got > 0 && getenv("FAIL_AT") && strikes(__func__) ? -1 : got;
 }
