@@ -284,6 +284,10 @@ bool edi_scan_feed(struct edi_scan *s, struct slice octets)
 
         if (s->offset == 1 && c + s->previous == 0xfe + 0xff)
             s->utf16 = s->previous;
+        else if (!c && s->offset < 2 && s->len == s->offset) /* UTF-16 may lack its mark. */
+            s->utf16 = s->offset ? 0xff : 0xfe;
+        else if (s->offset == 1 && !s->previous && !ascii_is_alpha(c))
+            s->state = NO_EDI;
         else if (!s->utf16 || s->offset % 2) /* Beyond ISO 8859-1 all characters are alike. */
             take_character(s, !s->utf16 ? c : high ? 0xff : c | s->previous);
         s->previous = c;
@@ -314,7 +318,7 @@ enum edi_verdict edi_scan_verdict(const struct edi_scan *scan)
     if (is_in(&s, TRAILER) && s.open.terminator == '\n' && s.open.element == 2 &&
         (s.open.component || (s.len && repeats_reference(&s))))
         end_segment(&s);
-    if (s.state == NO_EDI || !s.offset)
+    if (s.state == NO_EDI || (s.offset < 2 && !s.previous))
         return EDI_OTHER;
     if (s.state > REMARK || s.len || !s.has_ended_one)
         return EDI_CUT;

@@ -102,6 +102,7 @@ struct drop {
     struct fault unread;   /* Mail stays in the mailbox. */
     struct fault untidy;   /* Old records cannot be removed. */
     struct fault overdue;  /* A provider's report is. x400d watches its own. */
+    int fault_count;       /* of all that hold */
     bool must_observe;     /* A fault has changed since x400d was last told. */
     bool knows_its_faults; /* All has been tried since the start. */
     struct flow in, out;   /* into X.400, and out of it */

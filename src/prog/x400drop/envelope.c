@@ -28,7 +28,9 @@ static struct path object_to_recipient(struct drop *d, const struct partner *par
         return (struct path){""};
     if (scan->has_several_recipients)
         return path_of("its interchanges have different recipients");
-    return path_of("no edi-ids fit its recipient %s", *id ? plain_name(id).text : "(none)");
+    return path_of("no edi-ids fit its recipient %s with %s qualifier",
+                   *id ? plain_name(id).text : "(none)",
+                   *scan->first.field[EDI_RECIPIENT_QUALIFIER] ? "its" : "no");
 }
 
 /* The reasons have no colon, because fault.c takes all before the last one for a file's name. */

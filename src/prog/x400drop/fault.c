@@ -40,6 +40,7 @@ void fault_set(struct drop *d, struct fault *fault, bool holds)
         LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_TROUBLE, EV_STR("detail", text));
     else
         LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_TROUBLE_OVER, EV_STR("detail", fault->text));
+    d->fault_count += !!*text - !!*fault->text;
     memcpy(fault->text, text, strlen(text) + 1);
     withhold_name(text, fault->told);
     d->must_observe = true;

@@ -21,7 +21,9 @@ void health_write(struct drop *d)
     const char *look = fault_to_look_at(d) ? fault_to_look_at(d) : "";
     const bool is_locked =
         !d->once && !fcntl(d->root, F_OFD_SETLK, &(struct flock){.l_type = F_RDLCK});
-    const struct path text = path_of("%s", stuck ? stuck : look);
+    const struct path more = path_of(" (and %d more in the log)", d->fault_count - 1);
+    const struct path text =
+        path_of("%s%s", stuck ? stuck : look, d->fault_count > 1 ? more.text : "");
     const enum level level = stuck ? CRITICAL : *look ? WARNING : OK;
     const uint64_t hash = hash_octets(level + 1, slice_str(text.text));
     json_t *verdict;
@@ -59,7 +61,7 @@ static int judge(struct drop *d, json_t **verdict)
     if (time_ms / SECOND_MS < clock_wall_ms() / SECOND_MS - x4_json_int(*verdict, "valid-s"))
         return drop_fail(d, CRITICAL, "x400drop has been silent since %s", utc_text(time_ms).text);
     return drop_fail(d, (int)x4_json_int(*verdict, "level"), "%s",
-                     x4_json_text_or(*verdict, "text", "Files flow. Nothing needs you."));
+                     x4_json_text_or(*verdict, "text", "nothing has failed or is overdue"));
 }
 
 int health_show(struct drop *d, bool has_settings)

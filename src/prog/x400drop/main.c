@@ -195,7 +195,7 @@ static int test(struct drop *d)
         error = partner_check_address(d, &d->partners[i]);
     if (error)
         return error == X4_ENOTFOUND ? X4_ECONFIG : error;
-    printf("the configuration is valid\nfiles are sent from %s\n",
+    printf("the configuration is valid\nthe mailbox answers; files are sent from %s\n",
            x4_json_text_or(d->mailbox, "address", ""));
     for (const struct partner *p = d->partners; p->address_count; p++)
         printf("%s/%s/out goes as %s to %s\n", conf_str(&d->settings, "folders"), p->name,

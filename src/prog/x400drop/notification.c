@@ -121,8 +121,10 @@ static int give_up(struct drop *d, struct notification *n, const json_t *manifes
     const char *partner = x4_json_text_or(manifest, "partner", "");
     const struct path folder = path_of("%s/" WARNINGS, partner);
     const char *id = x4_json_text_or(n->record, "id", "");
-    json_t *warning = json_pack("{s:s*, s:o}", "mts-id", x4_json_text(manifest, "mts-id"), "reason",
-                                ua_text(slice_str(d->why)));
+    json_t *warning =
+        json_pack("{s:O*, s:s, s:s*, s:o}", "files", json_object_get(manifest, "files"), "advice",
+                  "tell the partner that it has arrived, and delete this file", "mts-id",
+                  x4_json_text(manifest, "mts-id"), "reason", ua_text(slice_str(d->why)));
     int error;
 
     LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_NOT_NOTIFIED, EV_STR("partner", partner),

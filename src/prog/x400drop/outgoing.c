@@ -129,6 +129,8 @@ static int conclude(struct drop *d, json_t *submission, int result, bool was_in_
         d->has_more |= !error;
         return error;
     }
+    if (result == X4_ELOST && !d->backend->knows_repetitions) /* The doubt outlasts this fault. */
+        return drop_fail(d, result, "%s", x4_json_text_or(submission, "reason", ""));
     return drop_fail(
         d, result, "a file waits, %s/out/%s: %s", x4_json_text_or(submission, "partner", ""),
         x4_json_text_or(submission, "file", ""), x4_json_text_or(submission, "reason", ""));
@@ -226,10 +228,18 @@ static int await_report(struct drop *d, json_t *submission)
 {
     static const char reason[] = "its submission was interrupted, and may have succeeded; ask the "
                                  "partner before you send it again";
+    struct partner *partner = partner_of(d, submission);
 
     if (d->reading.is_at_end && clock_wall_ms() - doubt_of(submission) > HOUR_MS)
         return give_up(d, submission, reason);
-    partner_of(d, submission)->has_doubt = true;
+    drop_fail(d, X4_ELOST,
+              "%s may or may not have been sent, %s/out/%s: without a report it "
+              "comes back in failed after an hour",
+              x4_json_text_or(submission, "id", ""), partner->name,
+              x4_json_text_or(submission, "file", ""));
+    if (!partner->has_doubt)
+        fault_set(d, &partner->in_doubt, true);
+    partner->has_doubt = true;
     if (x4_json_text_is(submission, "reason", reason))
         return X4_OK;
     submission_advance(submission, SUBMISSION_WAITING, reason);
@@ -299,6 +309,17 @@ static int object_if_old(struct drop *d, int folder, const char *name, void *pat
                      (const char *)path, minutes);
 }
 
+static int object_if_unserved(struct drop *d, int folder, const char *name, void *ctx)
+{
+    const struct partner *partner = partner_named(d, name);
+
+    (void)folder, (void)ctx;
+    if (partner->address_count || (d->edi_ids && strcmp(partner->name, name) == 0) ||
+        folder_check_empty(d, path_of("%s/out", name)) != X4_EEXIST)
+        return X4_OK;
+    return drop_fail(d, X4_EEXIST, "%s, which belongs to no partner", d->why);
+}
+
 static void look_for_old_files(struct drop *d, struct partner *partner)
 {
     struct path in = path_of("%s/in", partner->name);
@@ -307,7 +328,10 @@ static void look_for_old_files(struct drop *d, struct partner *partner)
         (*partner->uncollected.text ? SECOND_MS : AGE_EVERY_MS))
         return;
     partner->aged_ms = clock_wall_ms();
-    fault_set(d, &partner->uncollected, folder_each(d, in, object_if_old, in.text) == X4_EEXIST);
+    fault_set(d, &partner->uncollected,
+              folder_each(d, in, object_if_old, in.text) == X4_EEXIST ||
+                  (!partner->address_count &&
+                   folder_each(d, path_of("."), object_if_unserved, NULL) == X4_EEXIST));
 }
 
 void outgoing_turn(struct drop *d, struct partner *partner)
@@ -324,10 +348,8 @@ void outgoing_turn(struct drop *d, struct partner *partner)
     d->unanswered = 0;
     if (!error)
         error = folder_each(d, path_of(DUE), resume_if_for, partner);
-    if (!error) {
-        drop_fail(d, X4_ELOST, "a file for %s may or may not have been sent", partner->name);
-        fault_set(d, &partner->in_doubt, partner->has_doubt);
-    }
+    if (!error && !partner->has_doubt)
+        fault_set(d, &partner->in_doubt, false);
     if (!error)
         error = partner_check_address(d, partner);
     if (!error && (sends || d->edi_ids))

@@ -61,7 +61,8 @@ int setup_write(struct drop *d, const struct setup *s, const char *file)
     int error;
 
     if (access(file, F_OK) == 0)
-        return drop_fail(d, X4_ECONFIG, "%s exists; edit it, and try it with -t", file);
+        return drop_fail(d, X4_ECONFIG, "%s exists; edit it or its password-file, and try -t",
+                         file);
     password_file = *file != '/' && getcwd(here, sizeof(here))
                         ? path_of("%s/%s.password", here, file)
                         : path_of("%s.password", file);
@@ -79,6 +80,8 @@ int setup_write(struct drop *d, const struct setup *s, const char *file)
     json_decref(settings);
     if (!error)
         error = save_password(d, password_file.text, s->folders && !strcmp(file, REMOTE_CONFIG));
+    if (error && !*d->why)
+        drop_fail(d, error, "correct the options; %s was not kept", file);
     if (error)
         unlink(file);
     else

@@ -70,6 +70,15 @@ def test_whatever_lies_in_out_becomes_a_warning(mta):
     assert not list(drop.folders.glob('.work/marker*'))
 
 
+def test_files_in_an_out_that_is_not_served_are_a_warning(mta):
+    drop = Drop(mta, 'ann', {'p': mta.place.user('bob')})
+    for folder in 'former', 'unknown':
+        path = drop.put(folder, 'order')
+        assert f'WARNING - there are files in {folder}/out' in drop.once().run('status')[1]
+        path.unlink()
+    assert drop.once().run('status') == (0, 'X400DROP OK - nothing has failed or is overdue\n')
+
+
 def test_a_name_hides_no_other_warning_and_can_be_ignored(mta):
     def status():
         return drop.once().run('status')[1]
@@ -79,7 +88,7 @@ def test_a_name_hides_no_other_warning_and_can_be_ignored(mta):
     for partner in 'ab':
         drop.put(partner, '.keep')
     wait_for(lambda: drop.run('--once')[1].count('a file is not sent') == 2, 'both warnings')
-    assert 'without its end' in status()
+    assert re.search('without its end.*and 1 more', status())
     failed = half.rename(drop.folders / 'b/failed/half')
     assert 'b/failed' in status()
     failed.unlink()
@@ -103,10 +112,13 @@ def test_the_header_chooses_the_partner(mta):
         'c': {'addresses': [mta.place.user('di')], 'check': 'none'}})
     cases = [('unknown', order(), 'a'), ('unknown', order('WERK:ZZZ') * 2, 'b'),
              ('unknown', order('4012345000009'), 'b'), ('c', order('NEW')[:-5], 'c'), ('b', b'text', 'b'),
-             ('unknown', order('NEW'), 'recipient NEW'), ('unknown', b'text', 'no EDI'),
+             ('unknown', order('NEW'), 'NEW with no qualifier'), ('unknown', b'text', 'no EDI'),
              ('unknown', order() + order('WERK'), 'different'), ('unknown', order()[:-1], 'its end'),
              ('c', order(), 'is for a'), ('a', order('NEW'), 'recipient NEW'),
              ('a', b'text', 'no EDI'), ('a', order(count=2), 'wrong count')]
+    for octets in map(order().decode().encode, ('utf-16-le', 'utf-16-be')):
+        cases += [('unknown', octets, 'a'), ('b', octets[:-30], 'its end')]
+    cases += [('b', b'\0\x0aHelloWorld', 'b'), ('b', b'\0', 'b')]
     for n, (folder, octets, _) in enumerate(cases):
         drop.put(folder, str(n), octets)
     drop.put('unknown', '12', order())
