@@ -403,4 +403,4 @@ def test_the_operations_of_1994_are_refused(office):
 def test_a_selector_is_understood_whole_or_rejected(office):
     bob, argument = office.start().p7('bob'), tlv(0x31, tagged(1, tlv(0x31, tagged(9, integer(1)))))
     for code in p7.SUMMARIZE, p7.LIST, p7.FETCH, p7.DELETE:
-        assert failure(bob.call, p7.RETRIEVAL, code, argument).kind == rose.REJECT
+        assert failure(bob.call, p7.RETRIEVAL, code, argument).code == rose.MISTYPED_ARGUMENT

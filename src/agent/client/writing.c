@@ -35,40 +35,40 @@ int write_envelope(struct ua_envelope_reader *reader, struct mts_apdu *out)
 }
 
 /* The heading has the request under the name that the originator wrote, which a redirection or a
- * list may have replaced since. */
+ * list may have replaced since. A provider may also deliver under a fuller name than the user's. */
 static const struct ipm_recipient_specifier *find_request(const struct ipm_heading *heading,
                                                           const struct ipm_delivery_fields *f,
-                                                          struct arena *arena)
+                                                          const struct or_name *user)
 {
     const struct ipm_recipient_specifier *named =
         ipm_find_recipient(heading, &f->this_recipient.address);
     struct ber_list lists;
+    struct arena arena;
 
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
     if (!named && f->originally_intended)
         named = ipm_find_recipient(heading, &f->originally_intended->address);
-    if (!named && !mts_extension_get(&f->extensions, MTS_EXT_DL_EXPANSION_HISTORY, arena, &lists) &&
+    if (!named &&
+        !mts_extension_get(&f->extensions, MTS_EXT_DL_EXPANSION_HISTORY, &arena, &lists) &&
         lists.count)
         named =
             ipm_find_recipient(heading, &BER_ITEM(lists, struct mts_dl_expansion, 0)->name.address);
-    return named;
+    arena_free(&arena);
+    return named || !user ? named : ipm_find_recipient(heading, &user->address);
 }
 
 int write_receipt(const struct ipm_delivery_fields *delivery, const struct ipm_opened *message,
-                  const struct or_name *user, bool is_automatic, struct arena *arena,
-                  struct buf *out)
+                  const struct or_name *user, bool is_automatic, struct buf *out)
 {
     struct ipm_notice notice = {.kind = IPM_NOTIFY_RECEIPT,
                                 .message = message,
-                                .specifier = find_request(message->heading, delivery, arena),
+                                .specifier = find_request(message->heading, delivery, user),
                                 .recipient = &delivery->this_recipient,
                                 .converted = delivery->converted_eits,
                                 .time_ms = clock_wall_ms(),
                                 .automatic = is_automatic,
                                 .is_labelled = mts_marking_of(&delivery->extensions).rank > 0};
 
-    /* A provider may deliver under a fuller name than partners know. */
-    if (!notice.specifier && user)
-        notice.specifier = ipm_find_recipient(message->heading, &user->address);
     if (!notice.specifier && message->edi && message->heading->primary_recipients.count == 1)
         notice.specifier = message->heading->primary_recipients.items;
     if (!notice.specifier && ipm_find_recipient(message->heading, NULL))

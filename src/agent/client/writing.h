@@ -12,5 +12,4 @@ int write_envelope(struct ua_envelope_reader *reader, struct mts_apdu *out);
  * X4_EUNSUPP: it asks somebody, and has none of our names, of which user is the one we bind with.
  */
 int write_receipt(const struct ipm_delivery_fields *delivery, const struct ipm_opened *message,
-                  const struct or_name *user, bool is_automatic, struct arena *arena,
-                  struct buf *out);
+                  const struct or_name *user, bool is_automatic, struct buf *out);

@@ -91,8 +91,7 @@ int notification_keep_receipt(struct drop *d, const struct arrival *a)
     error = read_delivery(d, a, &first, &delivery);
     if (!error)
         error = write_receipt(&delivery.fields, &a->opened,
-                              a->envelope.len ? &d->provider.account.user : NULL, true, &d->scratch,
-                              &receipt);
+                              a->envelope.len ? &d->provider.account.user : NULL, true, &receipt);
     if (error && error != X4_ENOTFOUND) /* That must not hold the message back. */
         LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_NOT_NOTIFIED,
                   EV_STR("partner", partner_at(d, x4_json_text(a->entry, "originator"))->name),

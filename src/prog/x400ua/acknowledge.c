@@ -59,7 +59,7 @@ int acknowledge(struct ctl *ctl, const char *name, struct slice envelope, FILE *
         return complain(EXIT_REFUSED, "%s is no interpersonal message", name);
     buf_init(&receipt, LIMIT_ENVELOPE);
     status = write_receipt(&delivery.fields, &ipm, &ctl->profile.account.user,
-                           args_option(&ctl->args, "acknowledge"), arena, &receipt);
+                           args_option(&ctl->args, "acknowledge"), &receipt);
     if (status == X4_ENOTFOUND || status == X4_EUNSUPP)
         status = complain(EXIT_REFUSED, "%s asks you for no receipt", name);
     else if (status)

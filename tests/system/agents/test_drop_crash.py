@@ -50,7 +50,7 @@ def test_every_step(world, fault, recipient, end):
             assert not drop.names(folder), (step, folder)
         if None in calls:
             break
-    assert calls >= {'renameat', 'unlinkat', 'send', *(('write', 'fsync', 'recv') if fault == 'FAIL_AT' else ())}
+    assert calls >= {'renameat', 'unlinkat', 'send', *['write', 'fsync', 'recv'] * (fault == 'FAIL_AT')}
 
 
 @pytest.mark.needs('minutes')
