@@ -18,6 +18,12 @@ static void place_items(struct mta_pending *p)
         struct mta_queue *queue = item->queue;
         const bool is_held = queue == p->mta->quarantine || item->taken_from == MTA_PLACE_HELD;
 
+        /* The connector has failed during the commit, so its rerouting has missed this item. */
+        if (item->had_open_route && queue->open_retry && queue->rerouting.route_changes) {
+            queue->rerouting.next = NULL;
+            queue->rerouting.left = MTA_REROUTE_BATCH;
+            mta_housekeeping_by(p->mta, mta_wall(p->mta));
+        }
         list_remove(&item->in_place);
         mta_item_add(p->mta, item, queue,
                      is_held         ? MTA_PLACE_HELD

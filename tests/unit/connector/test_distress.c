@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A distress message waits for no timer, and a diversion keeps the order. */
 #include "mta/requeue/diversion.h"
+#include "mta/requeue/requeue.h"
 #include "trio.h"
 
 #include <setjmp.h>
@@ -239,6 +240,25 @@ static void nor_one_that_waits_when_the_alternate_returns(void **state)
     pair_free(&p);
 }
 
+/* The call fails after the first message is routed, and before its commit has ended. */
+static void nor_one_that_was_being_stored_when_its_route_failed(void **state)
+{
+    struct pair *p = pair_with_spare(true);
+    const char *at;
+
+    (void)state;
+    pair_settle(p);
+    site_send(&p->a, &routine);
+    mta_queue_open_failed(p->a.mta, mta_find_queue(p->a.mta, p->a.connector), 100, "refused");
+    site_send(&p->a, &(struct parcel){.octets = 101});
+    pair_advance(p, SECOND / 2);
+    assert_int_equal(site_messages(&p->b), 2);
+    at = p->b.events;
+    for (size_t n = 0; n < 2; n++)
+        assert_int_equal(next_received(&at), 100 + n);
+    pair_free(&p);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -252,6 +272,7 @@ int main(void)
         cmocka_unit_test(the_home_of_a_queue_calls_for_other_nodes),
         cmocka_unit_test(new_mail_does_not_overtake_a_backlog_that_is_rerouted),
         cmocka_unit_test(nor_one_that_waits_when_the_alternate_returns),
+        cmocka_unit_test(nor_one_that_was_being_stored_when_its_route_failed),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
