@@ -11,8 +11,8 @@ enum { EXIT_MISSED = 1 };
 
 int main(int argc, char **argv)
 {
-    struct load_settings settings;
-    struct load *load;
+    static struct load_settings settings;
+    static struct load load;
     int status;
 
     terminal_guard();
@@ -22,21 +22,15 @@ int main(int argc, char **argv)
     if (settings.json)
         terminal_expect_json();
     heap_keep();
-    load = calloc(1, sizeof(*load));
-    if (!load) {
-        fputs("x400load: out of memory\n", stderr);
-        return EXIT_MISSED;
-    }
-    load->settings = &settings;
-    if (run(load)) {
-        fprintf(stderr, "x400load: %s\n", load->failure);
+    load.settings = &settings;
+    if (run(&load)) {
+        fprintf(stderr, "x400load: %s\n", load.failure);
         status = EXIT_MISSED;
     } else {
-        result_print(load);
-        status = run_succeeded(load) ? EXIT_SUCCESS : EXIT_MISSED;
+        result_print(&load);
+        status = run_succeeded(&load) ? EXIT_SUCCESS : EXIT_MISSED;
     }
-    ledger_free(&load->arrivals.messages);
-    ledger_free(&load->arrivals.reports);
-    free(load);
+    ledger_free(&load.arrivals.messages);
+    ledger_free(&load.arrivals.reports);
     return status;
 }

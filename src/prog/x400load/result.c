@@ -25,11 +25,10 @@ void result_listening(const struct load *load, const struct io_addr *at)
     char text[IO_ADDR_TEXT];
 
     io_addr_print(at, true, text);
-    if (load->settings->json) {
+    if (load->settings->json)
         print_json(json_pack("{ss}", "listening", text));
-        return;
-    }
-    printf("listening on %s\n", text);
+    else
+        printf("listening on %s\n", text);
     fflush(stdout);
 }
 

@@ -132,12 +132,10 @@ static void on_tick(void *ctx)
     load->io->ops->timer_set(load->tick, TICK_MS);
 }
 
-static void on_signal(void *ctx, int signum)
+static void on_signal(void *io, int signum)
 {
-    struct load *load = ctx;
-
     (void)signum;
-    io_uv_stop(load->io);
+    io_uv_stop(io);
 }
 
 /* ---- what was lost --------------------------------------------------------------------------- */
@@ -432,8 +430,8 @@ static int open_loop(struct load *load)
     if (!load->again || !load->pace || !load->tick || !load->stop || !load->hold)
         return X4_ENOMEM;
     ops->timer_set(load->tick, TICK_MS);
-    if (io_uv_signal(load->io, SIGINT, on_signal, load) ||
-        io_uv_signal(load->io, SIGTERM, on_signal, load))
+    if (io_uv_signal(load->io, SIGINT, on_signal, load->io) ||
+        io_uv_signal(load->io, SIGTERM, on_signal, load->io))
         return X4_ENOMEM;
     return X4_OK;
 }
