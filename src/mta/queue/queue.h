@@ -73,7 +73,7 @@ struct mta_item {
     bool too_long_at_start;   /* for the size limit of its connector */
     bool is_distress;         /* an ATS message with the priority SS */
     bool is_rerouted;         /* the commit that gives it another route has begun */
-    bool had_open_route;      /* its connector had not failed when it was routed */
+    bool had_open_route;      /* its connector was in service when it was routed */
     bool is_announced;        /* it is being committed for another home */
     uint8_t form;             /* of the copy that it may have, see mta_peer_form(); 0: unknown */
     uint8_t denials;          /* how often the peer has refused that copy */

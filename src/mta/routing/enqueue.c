@@ -120,7 +120,7 @@ struct mta_item *mta_enqueue_item(struct mta_work *w, struct mta_queue *queue,
         return NULL;
     }
     item->queue = queue;
-    item->had_open_route = !queue->open_retry;
+    item->had_open_route = !queue->open_retry && mta_queue_activation(queue) == MTA_ACTIVE;
     item->arrival_ms = w->arrival_ms;
     item->content_len = w->content_len;
     item->kind = (uint8_t)w->kind;

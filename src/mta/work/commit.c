@@ -11,6 +11,21 @@
 #include <assert.h>
 #include <stdlib.h>
 
+/* If the connector has failed or was paused during the commit, its rerouting has missed an item. */
+static void resume_rerouting(struct mta *mta, struct mta_queue *q)
+{
+    struct mta_rerouting *r = &q->rerouting;
+
+    if (mta_queue_activation(q) == MTA_PAUSED)
+        *r = (struct mta_rerouting){.max_attempts = MTA_OPENS_UNLIMITED, .why = "it is paused"};
+    else if (!q->open_retry || !r->route_changes)
+        return;
+    r->next = NULL;
+    r->left = q->ready_count + 1;
+    r->began_at = mta_now(mta);
+    mta_housekeeping_by(mta, mta_wall(mta));
+}
+
 static void place_items(struct mta_pending *p)
 {
     while (!list_empty(&p->items)) {
@@ -18,12 +33,8 @@ static void place_items(struct mta_pending *p)
         struct mta_queue *queue = item->queue;
         const bool is_held = queue == p->mta->quarantine || item->taken_from == MTA_PLACE_HELD;
 
-        /* The connector has failed during the commit, so its rerouting has missed this item. */
-        if (item->had_open_route && queue->open_retry && queue->rerouting.route_changes) {
-            queue->rerouting.next = NULL;
-            queue->rerouting.left = MTA_REROUTE_BATCH;
-            mta_housekeeping_by(p->mta, mta_wall(p->mta));
-        }
+        if (item->had_open_route)
+            resume_rerouting(p->mta, queue);
         list_remove(&item->in_place);
         mta_item_add(p->mta, item, queue,
                      is_held         ? MTA_PLACE_HELD

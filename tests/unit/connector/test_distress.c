@@ -240,23 +240,41 @@ static void nor_one_that_waits_when_the_alternate_returns(void **state)
     pair_free(&p);
 }
 
-/* The call fails after the first message is routed, and before its commit has ended. */
+static void send_second(void *site, int result)
+{
+    assert_int_equal(result, X4_OK);
+    site_send(site, &(struct parcel){.octets = 101});
+}
+
+/* The call fails, or the connector is paused, after the first message is routed and before its
+ * commit has ended. */
 static void nor_one_that_was_being_stored_when_its_route_failed(void **state)
 {
-    struct pair *p = pair_with_spare(true);
-    const char *at;
+    json_t *pause = json_object();
 
     (void)state;
-    pair_settle(p);
-    site_send(&p->a, &routine);
-    mta_queue_open_failed(p->a.mta, mta_find_queue(p->a.mta, p->a.connector), 100, "refused");
-    site_send(&p->a, &(struct parcel){.octets = 101});
-    pair_advance(p, SECOND / 2);
-    assert_int_equal(site_messages(&p->b), 2);
-    at = p->b.events;
-    for (size_t n = 0; n < 2; n++)
-        assert_int_equal(next_received(&at), 100 + n);
-    pair_free(&p);
+    for (int is_paused = 0; is_paused < 2; is_paused++) {
+        struct pair *p = pair_with_spare(true);
+        const char *at;
+
+        site_change(&p->a, "{\"aftn-routes\": [\"BA\"]}");
+        pair_settle(p);
+        if (is_paused)
+            connectors_pause(p->a.connectors, p->a.connector, pause,
+                             (struct mta_done){.fn = send_second, .ctx = &p->a});
+        site_send(&p->a, &routine);
+        if (!is_paused) {
+            mta_queue_open_failed(p->a.mta, mta_find_queue(p->a.mta, p->a.connector), 100, "down");
+            send_second(&p->a, X4_OK);
+        }
+        pair_advance(p, SECOND / 2);
+        assert_int_equal(site_messages(&p->b), 2);
+        at = p->b.events;
+        for (size_t n = 0; n < 2; n++)
+            assert_int_equal(next_received(&at), 100 + n);
+        pair_free(&p);
+    }
+    json_decref(pause);
 }
 
 int main(void)
