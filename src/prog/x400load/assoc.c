@@ -136,8 +136,9 @@ static void on_event(void *ctx, const struct stack_event *event)
     }
 }
 
-void assoc_free(struct assoc *a)
+void assoc_free(void *assoc)
 {
+    struct assoc *a = assoc;
     struct load *load = a->load;
     bool caller = a->caller;
 
@@ -155,11 +156,6 @@ static void on_closed(void *ctx, int error, const char *text)
 {
     (void)error;
     on_trouble(ctx, text);
-}
-
-static void on_ended(void *ctx)
-{
-    assoc_free(ctx);
 }
 
 static struct stack_params stack_params(struct load *load, bool initiator)
@@ -194,7 +190,7 @@ static const struct link_user link_user = {
     .connected = on_connected,
     .event = on_event,
     .closed = on_closed,
-    .ended = on_ended,
+    .ended = assoc_free,
 };
 
 /* ---- as a user ------------------------------------------------------------------------------- */

@@ -195,7 +195,7 @@ void assoc_transfer(struct assoc *s);
 void assoc_wake(struct assoc *s);
 /* An orderly release, once nothing is in transfer. */
 void assoc_close(struct assoc *s);
-void assoc_free(struct assoc *s);
+void assoc_free(void *assoc);
 
 /* ---- user.c ---------------------------------------------------------------------------------- */
 

@@ -10,7 +10,6 @@
 #include <stdio.h>
 
 enum {
-    STORED_MAX = LIMIT_ENVELOPE,
     HEADING_MAX = 1024,
     TAG_THIS_IPM = 11, /* IPMIdentifier [APPLICATION 11] */
     TAG_SUBJECT = 8,
@@ -195,7 +194,7 @@ static int put_envelope(struct builder *b, uint64_t content_len, struct buf *out
     struct buf stored;
     int error;
 
-    buf_init(&stored, STORED_MAX);
+    buf_init(&stored, LIMIT_ENVELOPE);
     error = mts_submit(&submission, &stored);
     if (!error && b->params->is_submission)
         error = put_submission(b, buf_view(&stored), content_len, out);

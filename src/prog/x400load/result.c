@@ -3,11 +3,11 @@
 #include "prog/x400load/load.h"
 
 #include "base/units.h"
+#include "clock/clock.h"
 
 #include <inttypes.h>
 #include <jansson.h>
 #include <stdio.h>
-#include <sys/resource.h>
 
 #define SECOND_US 1e6
 #define MIB       (1024.0 * 1024.0)
@@ -70,11 +70,7 @@ static double per_second(uint64_t count, double seconds)
 /* Of this process. */
 static double cpu_seconds(void)
 {
-    struct rusage usage;
-
-    getrusage(RUSAGE_SELF, &usage);
-    return (double)usage.ru_utime.tv_sec + (double)usage.ru_stime.tv_sec +
-           (double)(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) / SECOND_US;
+    return (double)clock_read_ns(CLOCK_PROCESS_CPUTIME_ID) / 1e9;
 }
 
 /* From the first message until everything was here; a mere receiver has only arrivals. */
