@@ -51,7 +51,7 @@ install_data('../examples/node.yaml', '../examples/site.yaml', '../examples/clus
   '../examples/admin.yaml',
   '../examples/active-site.yaml', '../examples/keepalived.conf',
   install_dir: datadir / 'doc/x400d/examples')
-install_data('x400d.rules.yml', install_dir: datadir / 'x400d/prometheus')
+install_data('x400d.rules.yml', 'x400d.grafana.json', install_dir: datadir / 'x400d/prometheus')
 
 install_data('x400ctl.bash', rename: 'x400ctl', install_dir: datadir / 'bash-completion/completions')
 configure_file(input: 'x400ctl.zsh.in', output: '_x400ctl', configuration: paths,

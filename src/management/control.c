@@ -70,11 +70,12 @@ int control_watch(struct control *c)
     c->attention = attention_new(c);
     c->series = series_new(c);
     c->flow_watch = flow_watch_new(c);
+    c->silence_watch = silence_watch_new(c);
     c->uncollected = uncollected_new(c);
     c->reports = overdue_watch_new(c);
     c->backup_watch = backup_watch_new(c);
     if (!c->gateways || !c->attention || !c->series || !c->flow_watch || !c->uncollected ||
-        !c->reports || !c->backup_watch)
+        !c->reports || !c->backup_watch || !c->silence_watch)
         return X4_ENOMEM;
     queue_statistics_refresh(c->statistics);
     disk_usage_keep_fresh(c->disk_usage);
@@ -89,6 +90,7 @@ void control_save_figures(struct control *c)
 {
     if (c->series)
         series_flush(c->series);
+    silence_watch_save(c->silence_watch);
     flow_watch_save(c->flow_watch, true);
 }
 
@@ -109,6 +111,7 @@ void control_free(struct control **handle)
     task_free(c->attention);
     task_free(c->gateways);
     task_free(c->series);
+    task_free(c->silence_watch);
     task_free(c->flow_watch);
     task_free(c->uncollected);
     task_free(c->backup_watch);

@@ -51,6 +51,7 @@ BELOW_PREFIX = {
     'share/fish/vendor_completions.d/x400ctl.fish': DATA,
     'share/zsh/site-functions/_x400ctl': DATA,
     'share/x400d/prometheus/x400d.rules.yml': DATA,
+    'share/x400d/prometheus/x400d.grafana.json': DATA,
     'share/x400d/demo/run': PROGRAM,
     'share/x400d/demo/access': PROGRAM,
     'share/x400d/demo/aftn': PROGRAM,

@@ -46,6 +46,7 @@ export const PAGES: Page[] = [
   page('queue', 'Queues', 'q', () => import('./pages/queue/queue')),
   page('events', 'Events', 'e', () => import('./pages/events/events')),
   page('track', 'Track', 't', () => import('./pages/track/track')),
+  page('traffic', 'Traffic', 'x', () => import('./pages/traffic/traffic')),
   page('route', 'Routes', 'r', () => import('./pages/route/route')),
   page('mailboxes', 'Mailboxes', 'm', () => import('./pages/mailboxes/mailboxes')),
   page('archive', 'Archive', 'i', () => import('./pages/archive/archive')),

@@ -431,6 +431,7 @@ static const struct conf_attribute connector_attributes[] = {
       "An interrupted transfer goes on from its last checkpoint, in both directions; false = it "
       "starts again, and every call needs a bind"),
     CONNECTOR_SIZE_LIMIT,
+    SILENCE_ALARM,
     A("remote-gdi", GDI, 0, 0, NULL, "", LIVE, 0,
       "Global domain identifier of the other MTA; absent = as the trace information of messages "
       "from there shows, and until then another domain if no address space is in the server's own",
@@ -509,6 +510,8 @@ static const struct conf_attribute node_attributes[] = {
     A("drop-user", TEXT, 1, 64, NULL, "", RESTART, 0,
       "User of x400drop, who may only use the mailboxes that have drop-folders, even as a member "
       "of socket-group; absent = x400drop, if that user exists"),
+    A("monitor-user", TEXT, 1, 64, NULL, "", RESTART, 0,
+      "User who may only view, even as a member of socket-group; absent = Debian-snmp"),
     A("user", TEXT, 1, 64, NULL, "", RESTART, 0,
       "User to run as; x400d keeps the permission to open ports below 1024"),
     CHOICE("seccomp", ENUM, switch_values, "\"on\"", RESTART, 0,

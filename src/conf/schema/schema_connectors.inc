@@ -12,6 +12,10 @@
           "Age at which a queued non-urgent message needs attention; 0 = never",                   \
           .label = "Non-urgent messages")
 
+#define SILENCE_ALARM                                                                              \
+    A("silence-alarm", INT, 0, AGE_MAX, "0", "min", LIVE, 0,                                       \
+      "Time without incoming mail after which the partner needs attention; 0 = never")
+
 #define ADDRESS_SPACES                                                                             \
     A("address-spaces", SPACES, 0, 10000, "[]", "", LIVE, 0,                                       \
       "O/R addresses that are routed to this connector, each with its cost",                       \
@@ -44,7 +48,7 @@
 #define CONNECTOR_ATTRIBUTES                                                                       \
     A("enabled", BOOL, 0, 0, "true", "", LIVE, 0, "false = messages stay in the queue"),           \
         REFERENCE("server", SERVER, LIVE, CONF_REQUIRED, "Server on which the connector runs"),    \
-        CONNECTOR_SIZE_LIMIT, LATE_ATTRIBUTES(CONF_INHERIT), ADDRESS_SPACES,                       \
+        CONNECTOR_SIZE_LIMIT, SILENCE_ALARM, LATE_ATTRIBUTES(CONF_INHERIT), ADDRESS_SPACES,        \
         CONNECTOR_RESTRICTIONS, NOTE
 
 /* Makes a class of a row of CONF_CONNECTOR_CLASSES. */

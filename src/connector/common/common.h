@@ -44,7 +44,7 @@ void connectors_drain(struct connectors *all, void (*done)(void *ctx), void *ctx
  * without building JSON. */
 struct connector_figures {
     uint64_t sent, received;
-    unsigned associations;
+    unsigned associations, incoming; /* all, and those of them that the peer has opened */
     enum mta_activation activation;
     const char *other_source; /* the address of our calls, if the partner's sheet lacks it */
     bool enabled, paused;

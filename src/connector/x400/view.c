@@ -69,6 +69,8 @@ void x400_figures(struct connector *base, struct connector_figures *f)
 
     f->other_source = x400_other_source(x400_connector_of(base));
     f->associations = open_count(c);
+    LIST_FOR(struct x400_assoc, a, &c->associations, in_connector)
+        f->incoming += a->state >= X400_OPEN && !a->initiator;
     f->is_in_use = !list_empty(&c->associations);
     f->failure = c->failure;
     f->failing_since_ms = c->failing_since;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The background work behind the rules about flows (mta/queue/flows.h). Both objects are tasks,
+/* The background work behind the rules about flows (mta/queue/flows.h). The objects are tasks,
  * which task_free() ends. NULL: out of memory. */
 #pragma once
 
@@ -9,6 +9,10 @@
 struct flow_watch *flow_watch_new(struct control *c);
 /* Stores the flows that have begun or ceased to fail, or with all_of_them any that has changed. */
 void flow_watch_save(struct flow_watch *watch, bool all_of_them);
+
+/* silence.c: keeps in the store since when each partner with silence-alarm has sent nothing. */
+struct silence_watch *silence_watch_new(struct control *c);
+void silence_watch_save(struct silence_watch *watch);
 
 /* uncollected.c: finds the mailboxes whose agents leave mail lying. */
 struct uncollected *uncollected_new(struct control *c);

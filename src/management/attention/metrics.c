@@ -108,6 +108,45 @@ static void connector_metrics(const struct control *c, struct admin_metrics *out
     json_decref(all);
 }
 
+static const struct mta_queue *next_connector(const struct control *c, const struct mta_queue *q,
+                                              struct connector_figures *figures)
+{
+    do
+        q = mta_next_queue(c->p.mta, q);
+    while (q && !connector_figures(q, figures));
+    return q;
+}
+
+/* Each node has its own share of these, whether or not it is the connector's home. */
+static void traffic_metrics(const struct control *c, struct admin_metrics *out)
+{
+    struct connector_figures f;
+
+#define PUT(type, name, help, value)                                                               \
+    admin_metric(out, ADMIN_##type, "x400d_connector_" name, help);                                \
+    for (const struct mta_queue *q = NULL; (q = next_connector(c, q, &f)) != NULL;)                \
+    admin_metric_labelled(out,                                                                     \
+                          (const char *[]){"connector", q->dn, "name", conf_dn_leaf(q->dn), NULL}, \
+                          (double)(value))
+
+    PUT(COUNTER, "received_total", "Objects received", q->traffic.received);
+    PUT(COUNTER, "sent_total", "Copies transferred", q->traffic.sent);
+    PUT(COUNTER, "octets_in_total", "Octets of the objects received", q->traffic.octets_in);
+    PUT(COUNTER, "octets_out_total", "Octets of the copies transferred", q->traffic.octets_out);
+    PUT(COUNTER, "failures_in_total", "Its failed calls and transfers", q->traffic.failures_in);
+    PUT(COUNTER, "failures_out_total", "Our failed calls and transfers", q->traffic.failures_out);
+    PUT(COUNTER, "refused_total", "Its calls that were not accepted", q->traffic.refused_calls);
+    PUT(COUNTER, "rejected_total", "Recipients not delivered on arrival", q->traffic.rejected);
+    PUT(COUNTER, "returned_total", "Recipients not delivered from its queue", q->traffic.returned);
+    PUT(COUNTER, "delay_seconds_total", "Time that the transferred copies have spent here",
+        (double)q->traffic.delay_ms / SECOND_MS);
+    PUT(GAUGE, "associations_in", "Associations that the partner has opened", f.incoming);
+    PUT(GAUGE, "associations_out", "Associations that we have opened", f.associations - f.incoming);
+    PUT(GAUGE, "queued", "Items in its queue, held or not", mta_is_home(q) ? q->count : 0);
+    PUT(GAUGE, "queued_octets", "Octets of the queued contents", mta_is_home(q) ? q->octets : 0);
+#undef PUT
+}
+
 /* ---- flows ----------------------------------------------------------------------------------- */
 
 struct flow_table {
@@ -203,6 +242,7 @@ void attention_metrics(void *ctx, struct admin_metrics *out)
     control_metrics(c, out);
     problem_metrics(c, out);
     connector_metrics(c, out);
+    traffic_metrics(c, out);
     flow_metrics(c, out);
     certificate_metrics(c, out);
     backup_metrics(c, out);

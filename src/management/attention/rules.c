@@ -296,6 +296,7 @@ static const struct rule {
     {"agent-refused", EACH_FLOW, ATTENTION_REFUSED, false, agent_is_refused},
     {"refused", EACH_INCIDENT, ATTENTION_REFUSED, false, peer_refused},
     {"cannot-send", EACH_CONNECTOR, ATTENTION_LOOK, false, cannot_send},
+    {"partner-silent", EACH_CONNECTOR, ATTENTION_LOOK, true, partner_is_silent},
     {"closed", EACH_QUEUE, ATTENTION_LOOK, false, connector_is_closed},
     {"perhaps-discarded", EACH_CONNECTOR, ATTENTION_LOOK, false, perhaps_discarded},
     {"source-address", EACH_CONNECTOR, ATTENTION_LOOK, false, calls_from_elsewhere},

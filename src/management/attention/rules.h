@@ -91,7 +91,7 @@ rule_fn peer_refused, commits_lost, distress_arrived, not_acknowledged;
 rule_fn gateway_is_stopped, gateway_is_blocked, gateway_is_on_loopback, gateway_certificate_ends;
 rule_fn cannot_open, cannot_collect, mail_is_late, distress_waits, expires_soon, has_backlog,
     connector_is_closed, held_long;
-rule_fn cannot_receive, cannot_send, transfers_fail, perhaps_discarded;
+rule_fn cannot_receive, cannot_send, transfers_fail, perhaps_discarded, partner_is_silent;
 rule_fn agent_is_refused, is_uncollected, distress_is_unconfirmed;
 rule_fn aftn_has_alarm, aftn_has_cases, gateway_is_silent, gateway_is_outdated;
 rule_fn drop_is_stopped, drop_needs_a_look;

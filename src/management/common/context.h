@@ -39,6 +39,7 @@ struct control {
     /* The API's LostSpan, by which side programs find what they have passed in vain; or NULL. */
     json_t *lost_span;
     struct flow_watch *flow_watch;
+    struct silence_watch *silence_watch;
     struct uncollected *uncollected;
     /* Tests the rules, and returns {DN: {level, summary}} with the worst finding about each
      * connector. It is a pointer because attention/ builds on the rooms that show this. */

@@ -27,6 +27,7 @@ static const struct new_attribute new_attributes[] = {
     {"0.4", "connector", "aftn-routes"},
     {"0.4", "connector", "drop-labels-up-to"},
     {"0.4", "connector", "originators"},
+    {"0.4", "connector", "silence-alarm"},
     {"0.4", "gateway", "drop-labels-up-to"},
     {"0.4", "mailbox", "collect-alarm"},
     {"0.4", "server", "collect-alarm"},

@@ -25,7 +25,6 @@ enum {
      * client asks for may begin a little earlier. */
     RECENT_BLOCKS = 8,
     SUBJECTS_AT_ONCE = 16,
-    BLOCK_TEXT = 64 * 1024,
 };
 
 const struct series_kind series_kinds[SERIES_KINDS] = {
@@ -44,11 +43,12 @@ const struct series_scale series_scales[SERIES_SCALES] = {
 
 struct subject {
     struct subject *next;
-    const struct mta_queue *queue; /* NULL: the whole MTA */
-    struct series_row last;        /* the counters and levels of the last sample */
-    int64_t last_s;                /* when that was taken */
-    int64_t revision;      /* of the directory, when the history of its name was read; or 0 */
-    int64_t reassigned_ms; /* when the name was last given to another connector */
+    struct mta_queue *queue; /* NULL: the whole MTA */
+    struct series_row last;  /* the counters and levels of the last sample */
+    int64_t last_s;          /* when that was taken */
+    int64_t revision;        /* of the directory, when the history of its name was read; or 0 */
+    int64_t reassigned_ms;   /* when the name was last given to another connector */
+    int64_t closing_ms;      /* dates the blocks that the last sample of a former connector opens */
     /* Whether, since the blocks were last stored, a sampled value has changed, and whether anything
      * has been added to a row. */
     bool changed, unsaved;
@@ -91,6 +91,12 @@ void series_row_add(struct series_row *to, const struct series_row *row)
             sum[SERIES_MAX] = value[SERIES_MAX];
         sum[SERIES_AREA] += value[SERIES_AREA];
     }
+    for (int i = SERIES_OCTETS_IN; i < SERIES_LONGEST_DELAY_MS; i++) {
+        if (__builtin_add_overflow(to->column[i], row->column[i], &to->column[i]))
+            to->column[i] = INT64_MAX;
+    }
+    if (row->column[SERIES_LONGEST_DELAY_MS] > to->column[SERIES_LONGEST_DELAY_MS])
+        to->column[SERIES_LONGEST_DELAY_MS] = row->column[SERIES_LONGEST_DELAY_MS];
     to->column[SERIES_SECONDS] += row->column[SERIES_SECONDS];
 }
 
@@ -104,7 +110,7 @@ void series_key(int scale, const char *dn, int64_t block, int64_t opened_ms, cha
              series_scales[scale].letter, hash, block, opened_ms);
 }
 
-static void print_block(const struct series_block *b, struct buf *out)
+void series_print_block(const struct series_block *b, struct buf *out)
 {
     buf_text(out, "[");
     for (int i = 0; i < SERIES_ROWS; i++) {
@@ -136,8 +142,8 @@ static void save(struct series *s, struct subject *subject)
 
         if (!b)
             continue;
-        buf_init(&text, BLOCK_TEXT);
-        print_block(b, &text);
+        buf_init(&text, SERIES_BLOCK_TEXT);
+        series_print_block(b, &text);
         note.key = slice_str(b->key);
         note.until_ms = ((b->number + 1) * scale->rows * scale->row_s + scale->kept_s) * SECOND_MS;
         note.json = buf_view(&text);
@@ -183,15 +189,22 @@ static struct series_row read_whole(struct mta *mta)
 
 static struct series_row read_connector(const struct mta_queue *q)
 {
+    const struct mta_traffic *t = &q->traffic;
     struct connector_figures f;
+    const bool is_served = connector_figures(q, &f);
 
-    if (!connector_figures(q, &f))
-        return (struct series_row){{0}};
     return (struct series_row){{
-        [SERIES_RECEIVED] = (int64_t)f.received,
-        [SERIES_SENT] = (int64_t)f.sent,
-        [SERIES_ASSOCIATIONS] = f.associations,
-        [SERIES_QUEUED] = (int64_t)q->count,
+        [SERIES_RECEIVED] = t->received,
+        [SERIES_SENT] = t->sent,
+        [SERIES_ASSOCIATIONS] = is_served ? f.associations : 0,
+        [SERIES_QUEUED] = is_served ? (int64_t)q->count : 0,
+        [SERIES_OCTETS_IN] = t->octets_in,
+        [SERIES_OCTETS_OUT] = t->octets_out,
+        [SERIES_FAILURES_IN] = t->failures_in,
+        [SERIES_FAILURES_OUT] = t->failures_out,
+        [SERIES_REJECTED] = t->rejected,
+        [SERIES_RETURNED] = t->returned,
+        [SERIES_DELAY_MS] = t->delay_ms,
     }};
 }
 
@@ -232,11 +245,20 @@ static bool measure(struct series *s, struct subject *subject, struct series_row
         if (series_kinds[i].is_level) {
             row->column[at + SERIES_MIN] = row->column[at + SERIES_MAX] = value;
             row->column[at + SERIES_AREA] = value * row->column[SERIES_SECONDS];
-        } else { /* A connector that is made anew counts from 0. */
-            row->column[at] = value >= last ? value - last : value;
+        } else {
+            row->column[at] = value - last;
         }
         any |= at != SERIES_DISK_FREE && row->column[at];
         subject->changed |= at != SERIES_DISK_FREE && value != last;
+    }
+    for (int at = SERIES_OCTETS_IN; at < SERIES_LONGEST_DELAY_MS; at++) {
+        row->column[at] = now.column[at] - subject->last.column[at];
+        if (row->column[at])
+            any = subject->changed = true;
+    }
+    if (subject->queue) {
+        row->column[SERIES_LONGEST_DELAY_MS] = subject->queue->traffic.longest_delay_ms;
+        subject->queue->traffic.longest_delay_ms = 0;
     }
     subject->last = now;
     return any;
@@ -272,8 +294,8 @@ static void record(struct series *s, struct subject *subject, int64_t at_s,
         }
         if (row && !*b && (*b = calloc(1, sizeof(**b))) != NULL) {
             (*b)->number = number;
-            series_key(i, subject->queue ? subject->queue->dn : "", number, mta_wall(s->mta),
-                       (*b)->key);
+            series_key(i, subject->queue ? subject->queue->dn : "", number,
+                       subject->closing_ms ? subject->closing_ms : mta_wall(s->mta), (*b)->key);
             if (s->task.c->cluster_view)
                 snprintf(strchr((*b)->key, '\0'), SERIES_KEY - strlen((*b)->key), "/%" PRId64,
                          store_epoch(mta_store(s->mta)));
@@ -306,7 +328,7 @@ static void sample(struct series *s, struct subject *subject)
 /* Queues are only ever added, at the end. */
 static void follow_queues(struct series *s)
 {
-    const struct mta_queue *q;
+    struct mta_queue *q;
 
     while ((q = mta_next_queue(s->mta, s->tail->queue)) != NULL) {
         s->tail->next = calloc(1, sizeof(struct subject));
@@ -334,6 +356,9 @@ static void follow_name(struct series *s, struct subject *subject)
         name_history_last_ms(json_object_get(s->histories, subject->queue->dn));
 
     if (subject->revision && reassigned_ms != subject->reassigned_ms) {
+        subject->closing_ms = reassigned_ms;
+        sample(s, subject);
+        subject->closing_ms = 0;
         save(s, subject);
         free_blocks(subject);
     }

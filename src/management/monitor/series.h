@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Traffic and queue lengths over time, of the MTA and of each connector. series.c records them, and
- * series_read.c answers the API.
+ * series_read.c and traffic.c answer the API.
  *
  * A row covers a minute or an hour. The rows of an hour or a day are a block, which is stored as
  * one note (a small value in the store). Its subject is a connector or the whole MTA. The note's
@@ -33,11 +33,20 @@ enum series_column {
     SERIES_SENT,
     SERIES_ASSOCIATIONS,
     SERIES_QUEUED = SERIES_ASSOCIATIONS + SERIES_LEVEL,
-    SERIES_SUBMITTED = SERIES_QUEUED + SERIES_LEVEL, /* from here on only of the whole MTA */
+    SERIES_SUBMITTED = SERIES_QUEUED + SERIES_LEVEL, /* these four only of the whole MTA */
     SERIES_DELIVERED,
     SERIES_NON_DELIVERED,
     SERIES_DISK_FREE,
-    SERIES_COLUMNS = SERIES_DISK_FREE + SERIES_LEVEL,
+    /* The rest is only of connectors (struct mta_traffic), and release 0.3 did not record it. */
+    SERIES_OCTETS_IN = SERIES_DISK_FREE + SERIES_LEVEL,
+    SERIES_OCTETS_OUT,
+    SERIES_FAILURES_IN,
+    SERIES_FAILURES_OUT,
+    SERIES_REJECTED,
+    SERIES_RETURNED,
+    SERIES_DELAY_MS,
+    SERIES_LONGEST_DELAY_MS, /* a maximum, while those before it are sums */
+    SERIES_COLUMNS,
 };
 
 struct series_row {
@@ -67,6 +76,14 @@ struct series_block {
     int64_t number; /* since 1970 */
     struct series_row row[SERIES_ROWS];
 };
+
+/* Writes the JSON of a block's note. */
+enum { SERIES_BLOCK_TEXT = 64 * 1024 };
+void series_print_block(const struct series_block *block, struct buf *out);
+/* Reads one element of that, and returns the number of the row. */
+int64_t series_read_row(const json_t *stored, struct series_row *row);
+/* Returns the number of the block. The key must at least begin like one of series_key(). */
+int64_t series_read_key(const char *key, int64_t *opened_ms);
 
 /* It is a task, which task_free() ends. NULL: out of memory. */
 struct series *series_new(struct control *c);

@@ -50,11 +50,27 @@ static void add_row(struct reading *r, int64_t block, int64_t index, const struc
         series_row_add(&r->point[after_s / r->period.step_s], row);
 }
 
-static int64_t number_at(const json_t *list, size_t at)
+static int64_t number_at(const json_t *list, size_t at, int64_t limit)
 {
     const int64_t value = json_integer_value(json_array_get(list, at));
 
-    return value > 0 && value < VALUE_MAX ? value : 0;
+    return value > 0 && value < limit ? value : 0;
+}
+
+int64_t series_read_row(const json_t *stored, struct series_row *row)
+{
+    for (size_t k = 0; k < SERIES_COLUMNS; k++)
+        row->column[k] = number_at(stored, k + 1, k == SERIES_DELAY_MS ? INT64_MAX : VALUE_MAX);
+    return number_at(stored, 0, VALUE_MAX);
+}
+
+int64_t series_read_key(const char *key, int64_t *opened_ms)
+{
+    char *end;
+    const int64_t block = (int32_t)strtol(strchr(key + 2, '/') + 1, &end, 10);
+
+    *opened_ms = *end ? strtoll(end + 1, NULL, 10) : 0;
+    return block;
 }
 
 static bool add_note(void *ctx, const struct store_note *note)
@@ -62,20 +78,16 @@ static bool add_note(void *ctx, const struct store_note *note)
     struct reading *r = ctx;
     json_t *rows = slice_eq(note->key, slice_str(r->open)) ? NULL : x4_json_parse(note->json);
     int64_t block, opened_ms;
-    char *end;
 
     snprintf(r->next, sizeof(r->next), "%.*s~", SLICE_ARG(slice_sub(note->key, 0, SERIES_KEY - 1)));
     /* The key is in range, so it begins like r->last. */
-    block = (int32_t)strtol(strchr(r->next + 2, '/') + 1, &end, 10);
-    opened_ms = *end ? strtoll(end + 1, NULL, 10) : 0;
+    block = series_read_key(r->next, &opened_ms);
     if (name_history_removal(json_object_get(r->histories, r->dn), opened_ms))
         json_array_clear(rows);
     for (size_t i = 0; i < json_array_size(rows); i++) {
         struct series_row row;
 
-        for (size_t k = 0; k < SERIES_COLUMNS; k++)
-            row.column[k] = number_at(json_array_get(rows, i), k + 1);
-        add_row(r, block, number_at(json_array_get(rows, i), 0), &row);
+        add_row(r, block, series_read_row(json_array_get(rows, i), &row), &row);
     }
     json_decref(rows);
     return --r->left > 0;

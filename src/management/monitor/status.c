@@ -342,6 +342,10 @@ void control_metrics(void *ctx, struct admin_metrics *out)
         admin_metric(out, ADMIN_COUNTER, counters[i].name, counters[i].help);
         admin_metric_value(out, NULL, NULL, (double)counters[i].value);
     }
+    admin_metric(out, ADMIN_GAUGE, "x400d_build_info", "1, with the version as a label");
+    admin_metric_value(out, "version", c->p.version, 1);
+    admin_metric(out, ADMIN_GAUGE, "x400d_start_time_seconds", "When this node was started");
+    admin_metric_value(out, NULL, NULL, (double)c->p.started_ms / SECOND_MS);
     call_metrics(c, out);
     kind_metrics(c, out);
     fault_metrics(c, out);

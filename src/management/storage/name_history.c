@@ -2,7 +2,7 @@
 /* Records and reads when a mailbox or connector was removed, or brought back by a revert, so that a
  * later one of the same name does not inherit its archived mail or its statistics (name_history.h).
  * Each such moment is a note (a small value in the store) with the key "DN|REVISION" and the JSON
- * {"time-ms", "removed" or "reverts": revision}. */
+ * {"dn", "time-ms", "removed" or "reverts": revision}. */
 #include "management/storage/name_history.h"
 
 #include "base/ascii.h"
@@ -10,6 +10,7 @@
 #include "base/json.h"
 #include "base/limits.h"
 #include "conf/directory/former_names.h"
+#include "mta/core/notes.h"
 #include "store/batch.h"
 
 #include <inttypes.h>
@@ -17,7 +18,7 @@
 
 #define TOPIC SLICE_LIT("namesakes")
 
-enum { KEY_MAX = CONF_DN_MAX + sizeof("|9223372036854775807"), JSON_MAX = 80 };
+enum { KEY_MAX = CONF_DN_MAX + sizeof("|9223372036854775807") };
 _Static_assert((int)KEY_MAX <= (int)LIMIT_ORADDR_TEXT, "the store takes the key");
 
 static struct slice key_of(const char *dn, int64_t revision, char key[KEY_MAX])
@@ -32,16 +33,37 @@ void name_history_record(struct store_txn *txn, const struct admin_change *chang
                          bool is_removed)
 {
     const int64_t revision = directory_revision(change->after);
-    char key[KEY_MAX], json[JSON_MAX];
+    char key[KEY_MAX];
 
     if (!is_removed && !change->reverts)
         return;
-    snprintf(json, sizeof(json), "{\"time-ms\":%" PRId64 ",\"%s\":%" PRId64 "}", change->time_ms,
-             is_removed ? "removed" : "reverts", is_removed ? revision : change->reverts);
-    store_put_note(txn, &(struct store_note){.topic = TOPIC,
-                                             .key = key_of(dn, revision, key),
-                                             .until_ms = INT64_MAX,
-                                             .json = slice_str(json)});
+    mta_note_put(txn, TOPIC, key_of(dn, revision, key), INT64_MAX,
+                 json_pack("{s:s, s:I, s:I}", "dn", dn, "time-ms", (json_int_t)change->time_ms,
+                           is_removed ? "removed" : "reverts",
+                           (json_int_t)(is_removed ? revision : change->reverts)));
+}
+
+/* The notes of release 0.3 have the DN only in their key, in small letters. */
+static bool add_if_connector(void *dns, const struct store_note *note)
+{
+    char key[KEY_MAX], *end;
+
+    snprintf(key, sizeof(key), "%.*s", SLICE_ARG(note->key));
+    if (strstr(key, "/cn=configuration/") && (end = strrchr(key, '|')) != NULL) {
+        json_t *json = x4_json_parse(note->json);
+
+        *end = '\0';
+        json_object_update_missing_new(dns,
+                                       json_pack("{s:s}", key, x4_json_text_or(json, "dn", key)));
+        json_decref(json);
+    }
+    return true;
+}
+
+int name_history_add_connectors(struct store *store, json_t *dns)
+{
+    return store_scan_notes(store, &(struct store_note_range){.topic = TOPIC}, add_if_connector,
+                            dns);
 }
 
 struct reading {

@@ -16,6 +16,8 @@ void name_history_record(struct store_txn *txn, const struct admin_change *chang
 /* Adds the history of each of these DNs to the JSON object histories, unless it is already there.
  * That takes one read of the store, and may run on any thread. */
 int name_history_read(struct store *store, const char *const *dns, size_t count, json_t *histories);
+/* Adds the DNs that connectors have given up to an object, each under itself in small letters. */
+int name_history_add_connectors(struct store *store, json_t *dns);
 /* Returns the revision that removed the object which had the name at that time, or 0 if it still
  * has it. */
 int64_t name_history_removal(const json_t *history, int64_t time_ms);

@@ -37,6 +37,19 @@ struct mta_flow {
     bool is_unsaved, has_turned; /* The second: more than the time of a success has changed. */
 };
 
+/* What has passed between this node and a partner since the start. It is part of the queue, and so
+ * outlasts a connector that is renamed or removed before management/ has recorded it. */
+struct mta_traffic {
+    int64_t received, sent, octets_in, octets_out; /* of whole transfers, without duplicates */
+    int64_t failures_in, failures_out;             /* calls and transfers */
+    int64_t refused_calls;                         /* those of failures_in that were calls */
+    /* Recipients that we have not delivered: of its mail on arrival, and of mail queued for it. */
+    int64_t rejected, returned;
+    int64_t delay_ms;         /* how long all that was sent has been with us, in sum */
+    int64_t longest_delay_ms; /* since management/ has last taken it */
+    int64_t received_ms;      /* the time of the last arrival */
+};
+
 /* Returns the flow of a connector or any other object, which is made if need be. NULL: out of
  * memory. The functions that change a flow accept that. */
 struct mta_flow *mta_flow_of(struct mta *mta, const char *dn, enum mta_way way);

@@ -247,6 +247,7 @@ struct mta_queue {
     size_t ready_count;
     struct mta_suspects suspects;
     struct mta_flow flows[MTA_WAYS];
+    struct mta_traffic traffic;
     struct mta_failed_transfers failed_transfers;
     struct mta_clearance clearance;
     unsigned pending_io; /* commits and reads after which more items can be sent */

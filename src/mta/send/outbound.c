@@ -32,8 +32,9 @@ struct mta_out {
     struct store_stream *stream; /* of a content that is not in memory */
     void (*fetched)(void *ctx);
     void *fetched_ctx;
-    int64_t rest_until; /* monotonic: the store has not answered */
-    uint64_t read_to;   /* octets that the connector has read */
+    int64_t released_ms; /* the end of a deferral, or MTS_NO_TIME */
+    int64_t rest_until;  /* monotonic: the store has not answered */
+    uint64_t read_to;    /* octets that the connector has read */
     uint32_t association;
     enum mta_encoding_risk risk;
     uint32_t rules;
@@ -102,6 +103,7 @@ static int make_prefix(struct mta_work *w, const struct mta_peer *peer, struct m
     const int error =
         w->recipients.history.is_courtesy_copy ? mta_courtesy_copy_form(w, &stored) : X4_OK;
 
+    o->released_ms = passage.deferred_ms;
     return error ? error : p1_out_prefix(stored, o->content.len, &relay, &o->prefix);
 }
 
@@ -414,6 +416,24 @@ static void track_sent(struct mta_out *o, struct store_txn *txn)
                                    lost->rank ? lost->words : NULL));
 }
 
+/* The time for which the sender has deferred a message is no delay. */
+static void count_sent(const struct mta_out *o)
+{
+    struct mta_traffic *t = &o->item->queue->traffic;
+    const uint64_t octets = mta_out_len(o);
+    const int64_t due_ms =
+        o->released_ms > o->item->arrival_ms ? o->released_ms : o->item->arrival_ms;
+    const int64_t delay_ms = mta_wall(o->mta) - due_ms;
+
+    o->mta->counters.sent++;
+    o->mta->counters.octets_out += octets;
+    t->sent++;
+    t->octets_out += (int64_t)octets;
+    t->delay_ms += delay_ms > 0 ? delay_ms : 0;
+    if (delay_ms > t->longest_delay_ms)
+        t->longest_delay_ms = delay_ms;
+}
+
 void mta_out_sent(struct mta_out **out)
 {
     struct mta_out *o = *out;
@@ -425,8 +445,7 @@ void mta_out_sent(struct mta_out **out)
     mta_flow_succeeded(mta, &o->item->queue->flows[MTA_WAY_OUT], MTA_STAGE_TRANSFER);
     mta_clearance_count_sent(mta, o->item->queue);
     mta_suspects_note_sent(mta, o->item->queue);
-    mta->counters.sent++;
-    mta->counters.octets_out += mta_out_len(o);
+    count_sent(o);
     if (o->content.summary)
         LOG_EVENT(mta->log, mta_wall(mta), EVENT_CONVERTED, EV_STR("mts-id", o->mts_id),
                   EV_STR("connector", o->item->queue->dn), EV_STR("detail", o->content.summary));
@@ -521,6 +540,7 @@ static void note_failure(const struct mta_out *o, const struct mta_failed *f)
     t->object_id = !out->failed_transfers || t->object_id == item->object_id ? item->object_id : 0;
     t->is_deferral = !f->refused && !f->broke;
     t->may_be_encoding = o->risk != MTA_RISKS_NOTHING && !t->is_deferral;
+    item->queue->traffic.failures_out++;
     mta_flow_failed(o->mta, out, MTA_STAGE_TRANSFER, f->text);
 }
 

@@ -181,6 +181,8 @@ void mta_decision_begin(struct mta_decision *d, struct mta_work *w)
     mta_lookups_begin(&d->lookups);
     w->decision = d;
     w->counters = &d->counted;
+    d->came_over = NULL;
+    d->waited_in = w->replaced ? w->replaced->queue : NULL;
 }
 
 /* A commit can also fail for a claim that the decision knows nothing of, see mta_in_record(). No
@@ -226,6 +228,16 @@ void mta_decision_confirm(struct mta_decision *d)
     struct mta *mta = d->lookups.mta;
 
     add_counted(&mta->counters, &d->counted);
+    if (d->came_over) {
+        struct mta_traffic *t = &d->came_over->traffic;
+
+        t->received += (int64_t)d->counted.received;
+        t->octets_in += (int64_t)d->counted.octets_in;
+        t->rejected += (int64_t)d->counted.non_delivered;
+        t->received_ms = mta_wall(mta);
+    }
+    if (d->waited_in)
+        d->waited_in->traffic.returned += (int64_t)d->counted.non_delivered;
     if (!log_some(mta, &d->events, EVENTS_AT_ONCE) && !log_later(mta, &d->events))
         log_some(mta, &d->events, SIZE_MAX);
     d->undo = NULL;

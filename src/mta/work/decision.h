@@ -41,6 +41,7 @@ struct mta_decision {
     bool was_objected_to; /* the last round's commit found a guess wrong */
     /* of the round under way: */
     struct mta_counters counted;
+    struct mta_queue *came_over, *waited_in; /* for whose traffic that counts too; or NULL */
     struct mta_held_events events;
     /* Removes what the round has added to the loop cache under the digest `sender`. It is NULL if
      * nothing was added. */

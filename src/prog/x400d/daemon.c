@@ -49,6 +49,7 @@ static bool user_exists(const struct daemon *d, const char *attribute)
 static bool find_accounts(struct daemon *d)
 {
     const char *group = conf_str(&d->node, "socket-group");
+    const char *monitor = conf_str(&d->node, "monitor-user");
 
     for (size_t i = 0; i < side_program_count; i++) {
         const struct side_program *p = &side_programs[i];
@@ -59,10 +60,13 @@ static bool find_accounts(struct daemon *d)
             return false;
         d->side_users[i] = (struct admin_side_user){uid != (uid_t)-1, uid};
     }
+    d->monitor.uid = privileges_user(monitor ? monitor : "Debian-snmp");
+    d->monitor.exists = d->monitor.uid != (uid_t)-1;
     d->group = privileges_group(group);
     if (group && d->group == (gid_t)-1)
         fprintf(stderr, "%s: socket-group: this machine has no group %s\n", d->config, group);
-    return user_exists(d, "user") && (!group || d->group != (gid_t)-1);
+    return user_exists(d, "user") && user_exists(d, "monitor-user") &&
+           (!group || d->group != (gid_t)-1);
 }
 
 int x400d_load(struct daemon *d, const char *path)
@@ -137,6 +141,7 @@ static int open_admin(struct daemon *d)
         .group = d->group,
         .owner = geteuid(),
         .version = X400D_VERSION,
+        .monitor = d->monitor,
         .backend = &control_backend,
         .backend_ctx = d->control,
         .log = d->log,

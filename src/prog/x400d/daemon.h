@@ -19,7 +19,7 @@ struct daemon {
     const char *seed;   /* path of the site file; NULL: the node file names none */
     char name[128];     /* this node */
     gid_t group;        /* of the control socket; (gid_t)-1: none */
-    struct admin_side_user side_users[SIDE_PROGRAMS_MAX];
+    struct admin_side_user side_users[SIDE_PROGRAMS_MAX], monitor;
     struct log *log;
     struct io *io;
     struct storage storage;

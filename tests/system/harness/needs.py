@@ -57,6 +57,7 @@ NEEDS = {
     'systemd': Need('systemd and logrotate', lambda: installed('systemd-analyze', 'logrotate')),
     'libsystemd': Need('a build with libsystemd', lambda: b'libsystemd.so' in X400D.read_bytes()),
     'prometheus': Need('Prometheus', lambda: installed('prometheus', 'promtool')),
+    'snmp': Need('snmpd and snmpwalk', lambda: installed('snmpd', 'snmpwalk')),
     'shells': Need('zsh and fish', lambda: installed('zsh', 'fish')),
     'man': Need('man', lambda: installed('man')),
     'tshark': Need('tshark', lambda: installed('tshark')),

@@ -22,7 +22,7 @@ NOT_OUTPUT = ('Obj-Class',)
 TAKES_A_MOMENT = {'x400ctl mailbox read ann-smith last': 'Delivered', 'x400ctl health': 'X400 OK',
                   'curl ': 'x400d_attention_level 0', 'cat /var/spool': '"state": "delivered"',
                   'tail -n 20 /var/spool': 'UNZ+0+7', 'x400ctl mailbox read IUTAZTZX': '(DEP-TST102',
-                  'x400ctl aftn status': 'BIA001'}
+                  'x400ctl aftn status': 'BIA001', 'snmpwalk': 'Paris'}
 # The packages are installed already. The reader types a password where one is asked for.
 SHELL = """
 PATH=$PATH:/usr/local/sbin:/usr/local/bin
@@ -36,6 +36,7 @@ systemd-tmpfiles --create x400d.conf
 ip link set lo up
 mkdir /run/reader
 mount -t tmpfs tmpfs /var/backups
+rm -f /etc/systemd/system/snmpd.service
 systemctl daemon-reload
 systemctl start systemd-journald
 echo matterhorn > /run/reader/berne.password
@@ -114,6 +115,13 @@ def test_guide_can_be_followed(tmp_path):
         assert 'It works.' in shell('x400ctl mailbox read ann-smith first')
         assert 'S=Lind' in shell('x400ctl list staff')
         assert 'LONDON' in shell('journalctl -t x400d-alarm')
+
+
+@pytest.mark.needs('systemd', 'namespaces', 'snmp')
+def test_statistics_and_snmp(tmp_path):
+    with followed([*PAGES[:3], 'statistics'], tmp_path) as shell:
+        assert 'Paris,0,0,' in shell('cat traffic.csv')
+        assert 'read-only' in shell('! runuser -u Debian-snmp x400ctl connector disable Paris 2>&1')
 
 
 @pytest.mark.needs('systemd', 'namespaces')

@@ -3,6 +3,8 @@
 #include "../connector/robot.h"
 #include "../mta/cached.h"
 #include "management/control.h"
+#include "management/monitor/series.h"
+#include "mta/core/notes.h"
 #include "mta/core/state.h"
 #include "reply.h"
 
@@ -334,6 +336,73 @@ static void test_the_last_hour_is_by_ten_seconds_unless_that_hides_traffic(void 
     assert_last_hour("10:");
 }
 
+static json_t *traffic_in(const char *month)
+{
+    ask(control_backend.traffic, json_pack("{s:s*}", "month", month));
+    return json_array_get(json_object_get(answer, "partners"), 0);
+}
+
+static void test_traffic_is_summed_by_month(void **state)
+{
+    const int64_t december = MIDNIGHT + INT64_C(12) * 24 * HOUR;
+    char key[SERIES_KEY];
+
+    (void)state;
+    p = pair_new(&(struct pair_options){.a_connector = "enabled: false",
+                                        .wall_ms = december - INT64_C(2) * HOUR});
+    watch();
+    submit(1, MTS_NORMAL);
+    pair_advance(p, 8 * MINUTE);
+    site_change(&p->a, "{\"enabled\": true}");
+    pair_advance(p, 111 * MINUTE);
+    submit(3, MTS_NORMAL);
+    pair_advance(p, MINUTE + SECOND);
+    submit(2, MTS_NORMAL);
+    assert_int_equal(x4_json_int(traffic_in(NULL), "sent"), 2);
+    assert_in_range(x4_json_int(traffic_in(NULL), "longest-delay-ms"), 0, SECOND);
+    assert_int_equal(x4_json_int(traffic_in("last"), "sent"), 4);
+    assert_int_equal(x4_json_int(traffic_in("last"), "longest-delay-ms") / SECOND, 480);
+    assert_int_equal(x4_json_int(traffic_in("last"), "peak-messages"), 3);
+    assert_string_equal(x4_json_text(traffic_in("2026-11"), "peak-hour"), "2026-11-30T23:00:00Z");
+    assert_false(x4_json_flag(traffic_in("last"), "partial"));
+
+    /* A row of release 0.3 counts, but does not lower the mean. */
+    series_key(SERIES_HOURS, p->a.connector, MIDNIGHT / HOUR / 24, MIDNIGHT, key);
+    mta_note_save(p->a.mta, SERIES_TOPIC, slice_str(key), INT64_MAX,
+                  json_loads("[[5,10,0,20]]", 0, NULL));
+    pair_settle(p);
+    assert_int_equal(x4_json_int(traffic_in("last"), "sent"), 24);
+    assert_int_equal(x4_json_int(traffic_in("last"), "mean-delay-ms") / SECOND, 120);
+    assert_true(x4_json_flag(traffic_in("last"), "partial"));
+}
+
+static void test_a_silent_partner_is_missed_unless_it_is_closed(void **state)
+{
+    (void)state;
+    start("", "");
+    pair_advance(p, HOUR);
+    site_change(&p->a, "{\"silence-alarm\": 10}");
+    pair_advance(p, 9 * MINUTE);
+    assert_attention("");
+    submit(1, MTS_NORMAL);
+    control_free(&control);
+    watch();
+    pair_advance(p, 2 * MINUTE);
+    assert_attention("look partner-silent 1");
+    site_send(&p->b, &(struct parcel){.octets = 10});
+    pair_advance(p, 9 * MINUTE);
+    assert_attention("");
+    site_change(&p->a, "{\"enabled\": false}");
+    pair_advance(p, HOUR);
+    site_change(&p->a, "{\"enabled\": true}");
+    pair_advance(p, 9 * MINUTE);
+    assert_attention("");
+    pair_advance(p, 2 * MINUTE);
+    assert_attention("look partner-silent 1");
+    ask(control_backend.pause, json_object());
+    assert_attention("solved partner-silent 1");
+}
+
 static void observe(const char *certificate, int64_t ends_ms, const char *peers)
 {
     ask(control_backend.observe,
@@ -449,6 +518,8 @@ int main(void)
         cmocka_unit_test_teardown(test_series_add_up_over_hours_and_days, end),
         cmocka_unit_test_teardown(test_the_last_hour_is_by_ten_seconds_unless_that_hides_traffic,
                                   end),
+        cmocka_unit_test_teardown(test_traffic_is_summed_by_month, end),
+        cmocka_unit_test_teardown(test_a_silent_partner_is_missed_unless_it_is_closed, end),
         cmocka_unit_test_teardown(test_what_consoles_observe_does_not_end_by_time, end),
         cmocka_unit_test_teardown(test_a_new_store_needs_a_backup_after_a_week, end),
         cmocka_unit_test_teardown(test_nothing_is_written_while_nothing_happens, end),

@@ -51,8 +51,9 @@ static struct peer peer_of(const struct admin *admin, struct MHD_Connection *con
         of_programs |= side_programs[i].rights;
     }
     member = params->group != (gid_t)-1 &&
+             !(params->monitor.exists && params->monitor.uid == ids.uid) &&
              (ids.gid == params->group || has_group(info->connect_fd, params->group));
-    /* Side programs are in the group only to open the socket. */
+    /* Side programs and the monitor are in the group only to open the socket. */
     if (ids.uid == 0 || ids.uid == params->owner || (member && !is_program))
         peer.rights = API_EVERYTHING | API_OBSERVE | API_AFTN;
     else if (is_program)

@@ -221,7 +221,7 @@ struct admin_params {
     struct admin_side_user {
         bool exists;
         uid_t uid;
-    } side_users[SIDE_PROGRAMS_MAX];
+    } side_users[SIDE_PROGRAMS_MAX], monitor; /* The monitor may only view. */
     const char *version;
     const struct admin_backend *backend;
     void *backend_ctx;

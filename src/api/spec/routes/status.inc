@@ -35,6 +35,10 @@ CALL(GET, "/v1/series", VIEW, NONE, JSON, series, AT(SERIES_HOME, first, STORE),
              .is_time = true},
             {"to", "integer", "milliseconds since 1970; now unless given", .is_time = true},
             {"points", "integer", "at most so many steps (300)", 2, 1000}))
+CALL(GET, "/v1/traffic", VIEW, NONE, JSON, traffic, HERE(STORE),
+     "A month's traffic with each partner",
+     PARAMS({"month", "string", "YYYY-MM in UTC, or last; the present one unless given"},
+            {"connector", "string", "only of the connector with this DN"}))
 ROUTE(GET, "/v1/openapi.json", VIEW, NONE, JSON, admin_get_openapi, HERE(ALWAYS),
       "This description")
 ROUTE(GET, "/metrics", VIEW, NONE, TEXT, admin_get_metrics, HERE(ALWAYS),

@@ -294,6 +294,39 @@ declare namespace Api {
     >;
   }
 
+  interface PartnerTraffic {
+    connector: Dn;
+    name: string;
+    removed: boolean;
+    /** Some records are damaged, or of release 0.3, which counted only received and sent. */
+    partial: boolean;
+    /** Messages, reports and probes, and their octets with the envelopes. */
+    received: Integer;
+    sent: Integer;
+    'octets-in': Integer;
+    'octets-out': Integer;
+    /** Calls and transfers that have failed. */
+    'failures-in': Integer;
+    'failures-out': Integer;
+    /** Recipients not delivered: of its mail on arrival, and of mail that was queued for it. */
+    rejected: Integer;
+    returned: Integer;
+    /** From the arrival here, or the end of a deferral, until the partner has taken it. */
+    'mean-delay-ms'?: Integer;
+    'longest-delay-ms'?: Integer;
+    /** The beginning of the hour with the most received and sent (RFC 3339), and their number. */
+    'peak-hour'?: string;
+    'peak-messages': Integer;
+  }
+
+  interface Traffic {
+    /** YYYY-MM, in UTC */
+    month: string;
+    partners: PartnerTraffic[];
+    /** Of these partners together, for each hour of the month so far. */
+    hours: { received: Integer[]; sent: Integer[] };
+  }
+
   /** What x400drop says of itself. */
   interface DropObservations {
     /** The name or DN of its mailbox. */
@@ -350,5 +383,6 @@ declare namespace Api {
     /** For each channel, in the order in which they have answered. */
     'POST /v1/notifications/test': { answer: { channel: 'command' | 'webhook'; error?: string }[] };
     'GET /v1/series': { answer: Series };
+    'GET /v1/traffic': { answer: Traffic };
   }
 }

@@ -21,8 +21,11 @@ static bool has_address(const struct x400_connector *c, const struct io_addr *ca
 void x400_incoming_failed(struct x400_connector *c, enum mta_stage stage, const char *why)
 {
     if (!c->base.removed && c->profile.enabled && c->profile.schedule != CONF_NEVER &&
-        !c->x->all->draining && mta_node_state(c->x->mta) == MTA_NODE_READY)
+        !c->x->all->draining && mta_node_state(c->x->mta) == MTA_NODE_READY) {
         mta_flow_failed(c->x->mta, incoming_flow(c), stage, why);
+        c->base.queue->traffic.failures_in++;
+        c->base.queue->traffic.refused_calls += stage <= MTA_STAGE_BIND;
+    }
 }
 
 static void note_refusal(struct x400_connector *c, const struct io_addr *caller,

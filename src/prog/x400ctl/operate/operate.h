@@ -14,7 +14,7 @@ command_fn cmd_health, cmd_dismiss, cmd_notify_test;
 command_fn cmd_node_list, cmd_node_ready, cmd_node_forget, cmd_node_drain;
 command_fn cmd_queue_list, cmd_queue_show, cmd_queue_action;
 command_fn cmd_certificates, cmd_status, cmd_top;
-command_fn cmd_track;
+command_fn cmd_track, cmd_traffic, cmd_snmp;
 
 /* Whether the text can be the number of a queued item. Returns false after a message. */
 bool check_item_number(const char *text);

@@ -1,0 +1,133 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The alarm for a partner that sends nothing. For each connector with silence-alarm, a note (a
+ * small value in the store) says since when it is silent. Any node that knows a later time raises
+ * it, and its key outlasts a rename. Flows cannot tell this, because a mere call is a success. */
+#include "base/duration.h"
+#include "conf/directory/former_names.h"
+#include "management/attention/flows.h"
+#include "management/attention/rules.h"
+#include "management/common/cluster_view.h"
+#include "management/common/context.h"
+#include "management/common/task.h"
+#include "mta/core/notes.h"
+
+#define TOPIC "silence"
+
+enum { TICK_MS = 10 * SECOND_MS };
+
+struct silence_watch {
+    struct task task;
+    struct mta *mta;
+    json_t *notes; /* NULL until they have been read */
+    struct mta_notes fetch;
+};
+
+/* Returns the key of the note, or NULL if the queue's connector has no alarm. */
+static const char *watched_as(const struct mta *mta, const struct mta_queue *q)
+{
+    const struct directory *d = mta_directory(mta);
+    const struct conf_object *own = directory_find(d, q->dn),
+                             *connector = own ? own : directory_successor(d, q->dn);
+
+    return connector && conf_int(connector, "silence-alarm")
+               ? directory_lasting_name(d, connector->dn)
+               : NULL;
+}
+
+/* Nothing is expected before the alarm was set, or while we have closed the connector. */
+static int64_t silent_since(const struct mta *mta, const struct mta_queue *q, const json_t *note)
+{
+    const int64_t noted_ms = x4_json_int(note, "since-ms");
+    struct connector_figures f;
+
+    if (!noted_ms || (connector_figures(q, &f) && (f.paused || !f.enabled)))
+        return mta_wall(mta);
+    return q->traffic.received_ms > noted_ms ? q->traffic.received_ms : noted_ms;
+}
+
+void silence_watch_save(struct silence_watch *w)
+{
+    json_t *unused, *note;
+    const char *key;
+
+    if (!w || !w->notes || control_commits_wait(w->task.c) || mta_is_inquiry(w->mta))
+        return;
+    unused = json_copy(w->notes);
+    for (const struct mta_queue *q = NULL; (q = mta_next_queue(w->mta, q)) != NULL;) {
+        if (!(key = watched_as(w->mta, q)))
+            continue;
+        json_object_del(unused, key);
+        note = json_object_get(w->notes, key);
+        if (silent_since(w->mta, q, note) == x4_json_int(note, "since-ms"))
+            continue;
+        note = json_pack("{s:I}", "since-ms", (json_int_t)silent_since(w->mta, q, note));
+        json_object_set(w->notes, key, note);
+        mta_note_save(w->mta, SLICE_LIT(TOPIC), slice_str(key), INT64_MAX, note);
+    }
+    json_object_foreach(unused, key, note)
+        mta_note_delete(w->mta, SLICE_LIT(TOPIC), slice_str(key));
+    json_decref(unused);
+}
+
+static void take_notes(void *ctx, int result, json_t *notes)
+{
+    struct silence_watch *w = ctx;
+
+    if (result)
+        return;
+    json_decref(w->notes);
+    w->notes = json_copy(notes);
+    silence_watch_save(w);
+}
+
+static void tick(void *ctx)
+{
+    struct silence_watch *w = ctx;
+
+    w->fetch.is_stale = !w->notes || json_object_size(w->notes);
+    for (const struct mta_queue *q = NULL; (q = mta_next_queue(w->mta, q)) != NULL;)
+        w->fetch.is_stale |= watched_as(w->mta, q) != NULL;
+    mta_notes_follow(w->mta, SLICE_LIT(TOPIC), take_notes, w, &w->fetch);
+    task_wake_in(w, TICK_MS);
+}
+
+static void clear(void *ctx)
+{
+    struct silence_watch *w = ctx;
+
+    mta_notes_cancel(&w->fetch);
+    json_decref(w->notes);
+}
+
+struct silence_watch *silence_watch_new(struct control *c)
+{
+    struct silence_watch *w = task_new_with_timer(c, NULL, sizeof(*w), clear, tick);
+
+    if (w) {
+        w->mta = control_mta(c);
+        task_wake_in(w, 0);
+    }
+    return w;
+}
+
+bool partner_is_silent(const struct subject *s, struct finding *f)
+{
+    const struct silence_watch *w = s->c->silence_watch;
+    const struct conf_object *connector = directory_find(mta_directory(s->c->p.mta), s->queue->dn);
+    const char *key = w && connector ? watched_as(w->mta, s->queue) : NULL;
+    char text[DURATION_TEXT];
+
+    if (!key)
+        return false;
+    f->since_ms = silent_since(w->mta, s->queue, json_object_get(w->notes, key));
+    f->count = 1;
+    f->urgent = false;
+    f->headline = TEXT("%s is silent",
+                       s->name + (slice_has_prefix(slice_str(s->name), "to ") ? strlen("to ") : 0));
+    f->text =
+        TEXT("Nothing has come in for %s", duration_text(mta_wall(w->mta) - f->since_ms, text));
+    if (s->connector.has_test)
+        offer(f, "test", NULL);
+    offer(f, "edit", "silence-alarm");
+    return mta_wall(w->mta) - f->since_ms >= conf_int(connector, "silence-alarm") * MINUTE_MS;
+}

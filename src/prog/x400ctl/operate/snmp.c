@@ -1,0 +1,245 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* "x400ctl snmp" gives the metrics of this node to net-snmp's snmpd, as objects of RFC 2788
+ * (applTable) and RFC 2789 (mtaTable, and mtaGroupTable with a group for each connector). It speaks
+ * the lines of pass_persist in snmpd.conf(5) on standard input and output. */
+#include "prog/x400ctl/operate/operate.h"
+
+#include "api/client/client.h"
+#include "base/hash.h"
+#include "base/units.h"
+#include "base/words.h"
+#include "clock/clock.h"
+#include "conf/directory/directory.h"
+
+#include <stdlib.h>
+#include <time.h>
+#include <unistd.h>
+
+#define MIB_2         ".1.3.6.1.2.1."
+#define APPL(column)  MIB_2 "27.1.1." #column ".1"
+#define MTA(column)   MIB_2 "28.1.1." #column ".1"
+#define GROUP(column) MIB_2 "28.2.1." #column ".1." /* The connector's index follows. */
+
+enum { FRESH_S = 5, METRICS_MAX = 64 * MIB, OID_TEXT = 2048, TICKS_PER_S = 100 };
+enum { STATUS_UP = 1, STATUS_DOWN, STATUS_HALTED };
+
+/* An object is the sum of all samples of its metrics. One without any sample is absent. */
+static const struct object {
+    const char *oid, *type, *metrics;
+    double factor;
+} objects[] = {
+    {APPL(8), "gauge", "connector_associations_in|users_bound", 1},
+    {APPL(9), "gauge", "connector_associations_out", 1},
+    {APPL(14), "counter", "failed_binds_total|calls_refused_total", 1},
+    {MTA(1), "counter", "received_total|submitted_total", 1},
+    {MTA(2), "gauge", "queue_length", 1},
+    {MTA(3), "counter", "sent_total|delivered_total", 1},
+    {MTA(4), "counter", "octets_in_total", 1.0 / KIB},
+    {MTA(5), "gauge", "connector_queued_octets", 1.0 / KIB},
+    {MTA(6), "counter", "octets_out_total", 1.0 / KIB},
+    {MTA(12), "counter", "loops_total", 1},
+    {GROUP(2), "counter", "connector_received_total", 1},
+    {GROUP(4), "gauge", "connector_queued", 1},
+    {GROUP(5), "counter", "connector_sent_total", 1},
+    {GROUP(6), "counter", "connector_octets_in_total", 1.0 / KIB},
+    {GROUP(7), "gauge", "connector_queued_octets", 1.0 / KIB},
+    {GROUP(8), "counter", "connector_octets_out_total", 1.0 / KIB},
+    {GROUP(12), "integer", "connector_oldest_age_seconds", TICKS_PER_S},
+    {GROUP(13), "gauge", "connector_associations_in", 1},
+    {GROUP(14), "gauge", "connector_associations_out", 1},
+    {GROUP(19), "counter", "connector_refused_total", 1},
+};
+
+struct view {
+    json_t *values;    /* {OID: [type, value]} */
+    const char **oids; /* its keys, sorted */
+    double read_s;
+};
+
+static double seconds(clockid_t clock)
+{
+    return (double)clock_read_ns(clock) / 1e9;
+}
+
+/* applUptime is what sysUpTime was at our start, and that counts from the start of snmpd, our
+ * parent: field 22 of its stat in proc(5). */
+static void put_uptime(json_t *values, double started_s)
+{
+    FILE *file = fopen(phrase_of("/proc/%d/stat", (int)getppid()).text, "r");
+    char line[KIB], *at = file && fgets(line, sizeof(line), file) ? strrchr(line, ')') : NULL;
+    const double since_boot_s = started_s - seconds(CLOCK_REALTIME) + seconds(CLOCK_BOOTTIME);
+
+    for (int field = 2; at && field < 22; field++)
+        at = strchr(at + 1, ' ');
+    if (at)
+        json_object_set_new(
+            values, APPL(5),
+            json_pack("[s, f]", "timeticks",
+                      (since_boot_s - strtod(at, NULL) / (double)sysconf(_SC_CLK_TCK)) *
+                          TICKS_PER_S));
+    if (file)
+        fclose(file);
+}
+
+/* The index is a hash of the DN, so that it outlasts restarts and the removal of other connectors.
+ * The value of mtaGroupName has the DN as a third element, which shows who has taken an index. */
+static uint32_t group_of(json_t *values, const char *dn)
+{
+    for (uint32_t index = hash32(slice_str(dn)) % INT32_MAX + 1;; index = index % INT32_MAX + 1) {
+        const struct phrase oid = phrase_of(GROUP(25) "%u", index);
+        const char *holder =
+            json_string_value(json_array_get(json_object_get(values, oid.text), 2));
+
+        if (!holder)
+            json_object_set_new(values, oid.text,
+                                json_pack("[s, s, s]", "string", conf_dn_leaf(dn), dn));
+        if (!holder || strcmp(holder, dn) == 0)
+            return index;
+    }
+}
+
+static void add_sample(json_t *values, const char *metric, const char *label, double value)
+{
+    if (strcmp(metric, "build_info") == 0)
+        json_object_set_new(values, APPL(4), json_pack("[s, s]", "string", label));
+    if (strcmp(metric, "start_time_seconds") == 0)
+        put_uptime(values, value);
+    if (strcmp(metric, "problems") == 0)
+        json_object_set_new(values, APPL(6),
+                            json_pack("[s, i]", "integer", value > 0 ? STATUS_HALTED : STATUS_UP));
+    for (const struct object *o = objects; o < objects + sizeof(objects) / sizeof(*o); o++) {
+        const bool is_of_group = o->oid[strlen(o->oid) - 1] == '.';
+        struct phrase oid;
+        double sum;
+
+        if (words_index(o->metrics, metric) < 0)
+            continue;
+        oid = is_of_group ? phrase_of("%s%u", o->oid, group_of(values, label))
+                          : phrase_of("%s", o->oid);
+        sum = json_number_value(json_array_get(json_object_get(values, oid.text), 1));
+        json_object_set_new(values, oid.text,
+                            json_pack("[s, f]", o->type, sum + value * o->factor));
+    }
+}
+
+/* Only the first label matters, which is a DN or the version. */
+static void add_line(json_t *values, char *line)
+{
+    const char *value = strrchr(line, ' '), *quote = strchr(line, '"');
+    char label[CONF_DN_MAX + 1];
+    size_t len = 0;
+
+    if (!value || !slice_has_prefix(slice_str(line), "x400d_"))
+        return;
+    for (const char *c = quote ? quote + 1 : ""; *c && *c != '"' && len < CONF_DN_MAX; c++) {
+        c += *c == '\\' && c[1];
+        label[len++] = *c;
+    }
+    label[len] = '\0';
+    line[strcspn(line, "{ ")] = '\0';
+    add_sample(values, line + strlen("x400d_"), label, strtod(value + 1, NULL));
+}
+
+static int compare_oids(const void *a, const void *b)
+{
+    return strverscmp(*(const char *const *)a, *(const char *const *)b);
+}
+
+/* All of snmpd waits for us, so x400d counts as down after a second. */
+static void refresh(const struct ctl *ctl, struct view *v)
+{
+    struct api_call *call = api_call_open(&(struct api_request){
+        .method = "GET", .target = "/metrics", .socket = ctl->socket, .patience_s = 1});
+    struct buf text;
+    size_t count = 0;
+
+    json_decref(v->values);
+    v->values = json_pack("{s:[s, s], s:[s, i]}", APPL(2), "string", "x400d", APPL(6), "integer",
+                          STATUS_DOWN);
+    buf_init(&text, METRICS_MAX);
+    if (api_call_status(call) == 200 && api_call_read_all(call, &text) && buf_cstr(&text)) {
+        for (char *rest = (char *)text.p; rest;)
+            add_line(v->values, strsep(&rest, "\n"));
+    }
+    buf_free(&text);
+    api_call_close(&call);
+    free(v->oids);
+    v->oids = calloc(json_object_size(v->values) + 1, sizeof(*v->oids));
+    if (!v->oids)
+        return;
+    for (void *at = json_object_iter(v->values); at; at = json_object_iter_next(v->values, at))
+        v->oids[count++] = json_object_iter_key(at);
+    qsort(v->oids, count, sizeof(*v->oids), compare_oids);
+    v->read_s = seconds(CLOCK_BOOTTIME);
+}
+
+/* Returns "" at the end of the MIB, since snmpd asks for each of the two by itself. */
+static const char *next_oid(const struct view *v, const char *oid)
+{
+    size_t low = 0, high = v->oids ? json_object_size(v->values) : 0;
+
+    while (low < high) {
+        const size_t middle = (low + high) / 2;
+
+        if (strverscmp(v->oids[middle], oid) <= 0)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return v->oids && v->oids[low] && strncmp(v->oids[low], oid, strlen(MIB_2 "27")) == 0
+               ? v->oids[low]
+               : "";
+}
+
+/* Counters and ticks wrap at 32 bits, and the others stay at their maximum (RFC 2578, 7.1). */
+static void print_value(const struct view *v, const char *oid)
+{
+    const char *type;
+    json_t *value;
+    double number, most;
+
+    if (json_unpack(json_object_get(v->values, oid), "[s, o]", &type, &value)) {
+        puts("NONE");
+        return;
+    }
+    printf("%s\n%s\n", oid, type);
+    number = json_number_value(value);
+    most = strcmp(type, "integer") == 0 ? INT32_MAX
+           : strcmp(type, "gauge") == 0 ? UINT32_MAX
+                                        : 0x1p63;
+    if (json_is_string(value))
+        print_line(stdout, "%s", json_string_value(value));
+    else
+        printf("%u\n", (uint32_t)(uint64_t)(number < 0 ? 0 : number < most ? number : most));
+}
+
+static bool read_line(char line[OID_TEXT])
+{
+    if (!fgets(line, OID_TEXT, stdin))
+        return false;
+    line[strcspn(line, "\n")] = '\0';
+    return true;
+}
+
+int cmd_snmp(struct ctl *ctl)
+{
+    char command[OID_TEXT], oid[OID_TEXT];
+    struct view v = {NULL};
+
+    if (isatty(STDIN_FILENO))
+        return complain(EXIT_USAGE, "snmpd runs this command; see snmp in x400ctl(1)");
+    while (fflush(stdout) == 0 && read_line(command)) {
+        if (strcmp(command, "PING") == 0) {
+            puts("PONG");
+        } else if (strcmp(command, "set") == 0 && read_line(oid) && read_line(command)) {
+            puts("not-writable");
+        } else if (words_index("get|getnext", command) >= 0 && read_line(oid)) {
+            if (!v.oids || seconds(CLOCK_BOOTTIME) - v.read_s >= FRESH_S)
+                refresh(ctl, &v);
+            print_value(&v, strcmp(command, "get") == 0 ? oid : next_oid(&v, oid));
+        }
+    }
+    json_decref(v.values);
+    free(v.oids);
+    return EXIT_DONE;
+}

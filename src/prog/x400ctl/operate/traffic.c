@@ -1,0 +1,111 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* "x400ctl traffic": a month's statistics for each partner, as a table or as CSV. */
+#include "prog/x400ctl/operate/operate.h"
+
+#include "base/duration.h"
+#include "base/size_text.h"
+#include "conf/sheet/cells.h"
+#include "terminal/terminal.h"
+
+static void add_name(struct table *table, const json_t *partner, const char *name)
+{
+    table_add_format(table, "%s%s%s", x4_json_text_or(partner, name, ""),
+                     x4_json_flag(partner, "removed") ? " (removed)" : "",
+                     x4_json_flag(partner, "partial") ? " (partial)" : "");
+}
+
+static void add_size(struct table *table, const json_t *partner, const char *name)
+{
+    struct buf text;
+
+    buf_init(&text, KIB);
+    size_print(x4_json_int(partner, name), &text);
+    table_add(table, buf_cstr(&text));
+    buf_free(&text);
+}
+
+static void add_delay(struct table *table, const json_t *partner, const char *name)
+{
+    const long long ms = x4_json_int(partner, name);
+    char text[DURATION_TEXT];
+
+    if (!json_object_get(partner, name))
+        table_add(table, NULL);
+    else
+        table_add(table, ms < SECOND_MS ? phrase_of("%lld ms", ms).text : duration_text(ms, text));
+}
+
+/* They are three tables, so that each fits into 80 columns. */
+static const struct column tables[][8] = {
+    {{"name", "FROM", add_name},
+     {"received", ">MESSAGES", table_add_member},
+     {"octets-in", ">SIZE", add_size},
+     {"failures-in", ">FAILURES", table_add_member},
+     {"rejected", ">REJECTED", table_add_member}},
+    {{"name", "TO", add_name},
+     {"sent", ">MESSAGES", table_add_member},
+     {"octets-out", ">SIZE", add_size},
+     {"failures-out", ">FAILURES", table_add_member},
+     {"returned", ">RETURNED", table_add_member},
+     {"mean-delay-ms", ">MEAN DELAY", add_delay},
+     {"longest-delay-ms", ">LONGEST", add_delay}},
+    {{"name", "BOTH WAYS", add_name},
+     {"peak-hour", "=PEAK HOUR", table_add_member},
+     {"peak-messages", ">MESSAGES", table_add_member}},
+};
+
+static void show_tables(const json_t *traffic)
+{
+    const json_t *partners = json_object_get(traffic, "partners");
+
+    print_line(stdout, "Traffic in %s (UTC)%s", x4_json_text_or(traffic, "month", ""),
+               json_array_size(partners) ? "" : ": there are no partners.");
+    for (size_t i = 0; json_array_size(partners) && i < sizeof(tables) / sizeof(*tables); i++) {
+        putchar('\n');
+        show_list(partners, tables[i], NULL);
+    }
+}
+
+/* Without a partner it prints the titles. */
+static void print_csv_row(const char *first, const json_t *partner)
+{
+    static const char *const members[] = {
+        "name",          "received", "sent",     "octets-in",     "octets-out",       "failures-in",
+        "failures-out",  "rejected", "returned", "mean-delay-ms", "longest-delay-ms", "peak-hour",
+        "peak-messages", "removed",  "partial"};
+    struct buf row;
+
+    buf_init(&row, MIB);
+    for (size_t i = 0; i < sizeof(members) / sizeof(*members); i++) {
+        const json_t *value = json_object_get(partner, members[i]);
+
+        buf_text(&row, ",");
+        if (!partner || json_is_string(value))
+            sheet_write_cell(slice_str(x4_json_text_or(partner, members[i], members[i])), &row);
+        else if (value)
+            value_text(value, &row);
+    }
+    printf("%s%.*s\r\n", first, SLICE_ARG(buf_view(&row)));
+    buf_free(&row);
+}
+
+/* Excel reads UTF-8 only after a byte order mark. */
+static void show_csv(const json_t *traffic)
+{
+    const json_t *partners = json_object_get(traffic, "partners");
+
+    terminal_expect_data();
+    print_csv_row(output_is_for_people() ? "month" : "\xef\xbb\xbfmonth", NULL);
+    for (size_t i = 0; i < json_array_size(partners); i++)
+        print_csv_row(x4_json_text_or(traffic, "month", ""), json_array_get(partners, i));
+}
+
+int cmd_traffic(struct ctl *ctl)
+{
+    struct request r = request_begin(ctl, "GET", "/v1/traffic");
+
+    if (ctl->args.word_count)
+        request_add(&r, "connector", resolve(ctl, "connector", ctl->args.word[0], &r.status));
+    request_add_option(&r, "month");
+    return request_show(&r, args_option(&ctl->args, "csv") ? show_csv : show_tables);
+}

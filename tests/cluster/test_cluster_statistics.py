@@ -1,0 +1,29 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Traffic and silence are those of the whole MTA, whichever node has the mail and whichever is asked."""
+from harness.api import Api
+from harness.mta import wait_for
+
+
+def test_traffic_and_silence_outlast_a_rename(lab):
+    def counted(node):
+        partners = Api(node).get('/v1/traffic')['partners']
+        return {p['name']: (p['received'], p['sent']) for p in partners if p['peak-messages']}
+
+    def silent(node):
+        return [m for m in Api(node).get('/v1/attention')
+                if (m['rule'], m['level']) == ('partner-silent', 'look')]
+
+    peer = lab.peers[0]
+    lab.ask('set', 'to peer1', 'silence-alarm=1')
+    for node in lab.nodes:
+        node.send(lab.place.user('ann'), [peer.place.user('ann')], 'test', 'text', '--report', 'none')
+    peer.send(peer.place.user('ann'), [lab.place.user('ann')], 'test', 'text', '--report', 'none')
+    wait_for(lambda: all(counted(node) == {'to peer1': (1, 3)} for node in lab.nodes), 'all have counted')
+    [before] = wait_for(lambda: silent(lab.nodes[0]), 'the alarm', 120, every=2)
+    lab.ask('rename', 'to peer1', 'Oslo')
+    for node in lab.nodes:
+        wait_for(lambda: counted(node) == {'Oslo': (1, 3)}, 'the figures follow')
+        wait_for(lambda: [(m['headline'], m['since-ms']) for m in silent(node)]
+                 == [('Oslo is silent', before['since-ms'])], 'the alarm follows')
+    peer.send(peer.place.user('ann'), [lab.place.user('ann')])
+    wait_for(lambda: not any(map(silent, lab.nodes)), 'the alarm ends')

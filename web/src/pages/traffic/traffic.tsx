@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+// A month's traffic with each partner: a chart by the day and by the hour, a table, and CSV.
+import { now } from '../../clock';
+import { count, nameOf, size } from '../../format';
+import { useApi } from '../../resource';
+import { param, setParams, withParams } from '../../router';
+import { duration, formatDay, iso } from '../../time';
+import {
+  Button,
+  downloadCsv,
+  Empty,
+  Grid,
+  Loaded,
+  PageHead,
+  SelectField,
+  sortRows,
+  type Column,
+} from '../../ui';
+import { Plot } from '../../ui/plot';
+import { DAY_MS } from '../../ui/plot-ticks';
+import './traffic.css';
+
+type Partner = Api.PartnerTraffic;
+
+/** So many always lie within the 400 days that are kept. */
+const MONTHS = 13;
+
+const delay = (ms: number) => (ms < 1000 ? `${ms} ms` : duration(ms));
+
+/** Member, title, text and width, in the order of `x400ctl traffic --csv`. */
+const FIGURES = [
+  ['received', 'Received', count, 85],
+  ['sent', 'Sent', count, 85],
+  ['octets-in', 'Size in', size, 75],
+  ['octets-out', 'Size out', size, 80],
+  ['failures-in', 'Failed in', count, 80],
+  ['failures-out', 'Failed out', count, 90],
+  ['rejected', 'Rejected', count, 85],
+  ['returned', 'Returned', count, 85],
+  ['mean-delay-ms', 'Mean delay', delay, 100],
+  ['longest-delay-ms', 'Longest', delay, 85],
+] as const;
+
+function peak({ 'peak-hour': hour, 'peak-messages': messages }: Partner) {
+  return hour ? `${formatDay(Date.parse(hour))} ${hour.slice(11, 16)}Z (${count(messages)})` : '–';
+}
+
+const COLUMNS: Column<Partner>[] = [
+  {
+    title: 'Partner',
+    cell: (p) => `${p.name}${p.removed ? ' (removed)' : ''}${p.partial ? ' (partial)' : ''}`,
+  },
+  ...FIGURES.map(([member, title, text, width]): Column<Partner> => ({
+    title,
+    width,
+    numeric: true,
+    sort: member,
+    descends: true,
+    optional: text !== count,
+    cell: ({ [member]: value }) => (value === undefined ? '–' : text(value)),
+  })),
+  { title: 'Peak hour', width: 165, cell: peak },
+];
+const ORDERS = Object.fromEntries(
+  FIGURES.map(([member]) => [member, (p: Partner) => -(p[member] ?? 0)]),
+);
+
+function exportCsv({ month, partners }: Api.Traffic) {
+  const members = [
+    'name',
+    ...FIGURES.map(([member]) => member),
+    'peak-hour',
+    'peak-messages',
+    'removed',
+    'partial',
+  ] as const;
+  const cell = (value: Partner[keyof Partner]) =>
+    typeof value === 'boolean' ? (value ? 'yes' : 'no') : value;
+  downloadCsv(`traffic-${month}.csv`, [
+    ['month', ...members],
+    ...partners.map((p) => [month, ...members.map((member) => cell(p[member]))]),
+  ]);
+}
+
+function months() {
+  const today = new Date(now.peek());
+  return Array.from({ length: MONTHS }, (_, back) => {
+    const month = iso(Date.UTC(today.getUTCFullYear(), today.getUTCMonth() - back)).slice(0, 7);
+    return [back ? month : '', month] as const;
+  });
+}
+
+function Chart({ title, traffic, hours }: { title: string; traffic: Api.Traffic; hours: number }) {
+  const sums = (values: number[]) =>
+    Array.from({ length: Math.ceil(values.length / hours) }, (_, step) =>
+      values.slice(step * hours, (step + 1) * hours).reduce((sum, n) => sum + n, 0),
+    );
+  return (
+    <Plot
+      title={title}
+      fromMs={Date.parse(traffic.month)}
+      stepMs={(hours * DAY_MS) / 24}
+      lines={[
+        { label: 'out', values: sums(traffic.hours.sent) },
+        { label: 'in', values: sums(traffic.hours.received) },
+      ]}
+    />
+  );
+}
+
+export default function Traffic() {
+  const [month, connector] = [param('month'), param('connector')];
+  const traffic = useApi('GET /v1/traffic', { query: { month, connector } }, { every: 60_000 });
+  return (
+    <>
+      <PageHead
+        title={connector ? nameOf(connector) : 'Traffic'}
+        up={connector ? { href: withParams({ connector: null }), label: 'Traffic' } : undefined}
+      >
+        <Button disabled={!traffic.data} onClick={() => traffic.data && exportCsv(traffic.data)}>
+          Export CSV
+        </Button>
+      </PageHead>
+      <div class="row">
+        <SelectField
+          label="Month (UTC)"
+          value={month}
+          options={months()}
+          onChange={(chosen) => setParams({ month: chosen })}
+        />
+      </div>
+      <Loaded resource={traffic}>
+        {(data) => (
+          <>
+            <div class="traffic-charts">
+              <Chart title="Messages per day" traffic={data} hours={24} />
+              <Chart title="Messages per hour" traffic={data} hours={1} />
+            </div>
+            <Grid
+              main
+              label="Partners"
+              columns={COLUMNS}
+              rows={sortRows(data.partners, param('sort'), ORDERS)}
+              id={(p) => `${p.connector} ${p.removed}`}
+              href={(p) => withParams({ connector: p.removed ? null : p.connector })}
+              empty={<Empty title="There are no partners" />}
+            />
+          </>
+        )}
+      </Loaded>
+    </>
+  );
+}
