@@ -38,6 +38,9 @@ const page = (path: string, title: string, key: string, load: Page['load']): Pag
   load,
 });
 
+/** The navigation shows these only within Settings. */
+export const UNDER_SETTINGS = ['changes', 'certificates', 'backup', 'accounts'];
+
 export const PAGES: Page[] = [
   page('now', 'Now', 'n', () => import('./pages/now/now')),
   page('connectors', 'Connectors', 'c', () => import('./pages/connectors/connectors')),
@@ -52,8 +55,9 @@ export const PAGES: Page[] = [
   page('archive', 'Archive', 'i', () => import('./pages/archive/archive')),
   page('people', 'People', 'p', () => import('./pages/people/people')),
   page('directory', 'Directory', 'd', () => import('./pages/directory/directory')),
-  page('changes', 'Changes', 'v', () => import('./pages/changes/changes')),
   page('cluster', 'Cluster', 'l', () => import('./pages/cluster/cluster')),
+  page('settings', 'Settings', 's', () => import('./pages/settings/settings')),
+  page('changes', 'Changes', 'v', () => import('./pages/changes/changes')),
   page('certificates', 'Certificates', 'f', () => import('./pages/certificates/certificates')),
   page('backup', 'Backup', 'b', () => import('./pages/backup/backup')),
   page('accounts', 'Accounts', 'a', () => import('./pages/accounts/accounts')),

@@ -4,6 +4,7 @@
  * causes a report, and fails for the list. The operator should read and acknowledge that once. So
  * alerts whose last events are about the same message, association or failed call are joined into
  * one incident, and the rules test incidents. */
+#include "connector/common/unlisted_caller.h"
 #include "management/attention/rules.h"
 #include "management/common/context.h"
 #include "management/gateways/gateways.h"
@@ -144,7 +145,7 @@ static const char *events_of(const struct subject *s, const char *connector)
     return connector ? connector_filter(s, connector, numbers) : numbers;
 }
 
-static void describe_alert(const struct subject *s, struct finding *f)
+static void state_alert(const struct subject *s, struct finding *f)
 {
     const struct control_alert *a = s->incident->alerts;
     int64_t *related = arena_array(s->arena, s->incident->count, sizeof(*related));
@@ -161,29 +162,62 @@ static void describe_alert(const struct subject *s, struct finding *f)
     f->count = (size_t)a->count;
     f->owner = a->owner ? TEXT("%s", a->owner) : NULL;
     f->comment = a->comment ? TEXT("%s", a->comment) : NULL;
-    offer(f, "events", events_of(s, f->object));
-    offer(f, "acknowledge", TEXT("%lld", (long long)a->last_seq));
 }
 
-/* Returns what would have to be added to the connector's remote-hosts to admit the last refused
- * caller, or NULL. Anybody can claim an MTA name, so the suggestion is a prefix (/32 or /128) and
- * not a plain address: we would call an address and send it our password, but we never call a
- * prefix. */
-static const char *missing_host(const struct subject *s, const char *connector)
+static void offer_events(const struct subject *s, struct finding *f)
+{
+    offer(f, "events", events_of(s, f->object));
+    offer(f, "acknowledge", TEXT("%lld", (long long)s->incident->alerts->last_seq));
+}
+
+static void describe_alert(const struct subject *s, struct finding *f)
+{
+    state_alert(s, f);
+    offer_events(s, f);
+}
+
+/* Offers to add the caller to the remote-hosts of the finding's connector, if it is missing there.
+ * Anybody can claim an MTA name, so the suggestion is a prefix (/32 or /128) and not a plain
+ * address: we would call an address and send it our password, but we never call a prefix. */
+static const char *offer_host(const struct subject *s, struct finding *f,
+                              const struct io_addr *caller, const char *mta_name,
+                              const char *remark)
+{
+    char text[IO_ADDR_TEXT];
+
+    if (!connectors_lacks_address(s->c->p.connectors, f->object, caller, slice_str(mta_name)))
+        return NULL;
+    io_addr_print(caller, false, text);
+    offer(f, "add-host", TEXT("%s/%s", text, strchr(text, ':') ? "128" : "32"));
+    return TEXT("%s calls from %s, which is not listed. %s", mta_name, text, remark);
+}
+
+const char *offer_proven_host(const struct subject *s, struct finding *f)
+{
+    const struct mta_queue *queue = mta_find_queue(s->c->p.mta, f->object);
+    const struct conf_object *connector = directory_find(mta_directory(s->c->p.mta), f->object);
+    struct io_addr caller;
+
+    if (!queue || !connector || !unlisted_caller_of(&queue->flows[MTA_WAY_IN], &caller))
+        return NULL;
+    return offer_host(s, f, &caller, conf_str(connector, "remote-mta-name"),
+                      "Its name and password are right");
+}
+
+/* The last refused caller may have nothing but the partner's name. */
+static const char *offer_claimed_host(const struct subject *s, struct finding *f)
 {
     const struct control_alert *a = s->incident->alerts;
     const char *port = a->peer ? strrchr(a->peer, ':') : NULL;
     char text[IO_ADDR_TEXT];
     struct io_addr caller;
 
-    if (a->entry->number != EVENT_NO_CONNECTOR || !connector || !port)
+    if (!port || !a->mta_name)
         return NULL;
     snprintf(text, sizeof(text), "%.*s", (int)(port - a->peer), a->peer);
-    if (io_addr_parse(text, 0, &caller) ||
-        !connectors_lacks_address(s->c->p.connectors, connector, &caller, slice_str(a->mta_name)))
+    if (io_addr_parse(text, 0, &caller))
         return NULL;
-    io_addr_print(&caller, false, text);
-    return TEXT("%s/%s", text, strchr(text, ':') ? "128" : "32");
+    return offer_host(s, f, &caller, a->mta_name, "Anybody can claim that name");
 }
 
 /* Like control_alert_refusal(). But a peer that is refused two-way alternate usually calls again in
@@ -202,15 +236,20 @@ static const char *lasting_refusal(const struct subject *s)
 bool peer_refused(const struct subject *s, struct finding *f)
 {
     const char *field = lasting_refusal(s);
-    const char *host;
+    const char *unlisted;
+    bool may_be_unlisted;
 
     if (!field)
         return false;
-    describe_alert(s, f);
+    state_alert(s, f);
     f->headline = "A peer was refused";
-    host = missing_host(s, f->object);
-    if (host)
-        offer(f, "add-host", host);
+    may_be_unlisted = f->object && f->event->number == EVENT_NO_CONNECTOR;
+    unlisted = may_be_unlisted ? offer_proven_host(s, f) : NULL;
+    offer_events(s, f);
+    if (may_be_unlisted && !unlisted)
+        unlisted = offer_claimed_host(s, f);
+    if (unlisted)
+        f->summary = unlisted;
     else if (f->object && *field)
         offer(f, "edit", field);
     return true;

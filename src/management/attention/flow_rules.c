@@ -45,6 +45,7 @@ static void describe(const struct subject *s, struct finding *f, const struct mt
 bool cannot_receive(const struct subject *s, struct finding *f)
 {
     const struct mta_flow *in = &s->queue->flows[MTA_WAY_IN];
+    const char *unlisted;
 
     if (!keeps_failing(s, in) || s->connector.activation == MTA_NEVER ||
         (in->stage < MTA_STAGE_BIND && gateway_of_queue(s)))
@@ -53,7 +54,10 @@ bool cannot_receive(const struct subject *s, struct finding *f)
     f->headline = slice_has_prefix(slice_str(s->name), "to ")
                       ? TEXT("Mail from %s cannot come in", s->name + strlen("to "))
                       : TEXT("Mail cannot come in over %s", s->name);
+    unlisted = offer_proven_host(s, f);
     describe(s, f, in);
+    if (unlisted)
+        f->text = unlisted;
     return true;
 }
 

@@ -73,6 +73,10 @@ const char *connector_filter(const struct subject *s, const char *connector, con
 const char *mail_is(const struct subject *s, const char *mail, const char *state);
 /* Offers to show the items of the connector that match the terms, and to give them an order. */
 void offer_items(const struct subject *s, struct finding *f, const char *terms, const char *order);
+/* If the partner of the finding's connector has given its name and password from an address that
+ * is not listed, offers to add that and returns a sentence about it; otherwise NULL. Only this
+ * "add-host" may be the first offer. */
+const char *offer_proven_host(const struct subject *s, struct finding *f);
 /* Returns a list in the arena, which is valid until the caller returns to the event loop. */
 const struct incident *incidents_of_alerts(const struct subject *s);
 

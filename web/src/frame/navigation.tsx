@@ -2,18 +2,20 @@
 import { computed } from '@preact/signals';
 import { Fragment } from 'preact';
 import { useEffect } from 'preact/hooks';
+import { useFeatures } from '../features';
 import { count } from '../format';
 import { live } from '../live';
-import { PAGES } from '../pages';
+import { PAGES, UNDER_SETTINGS } from '../pages';
+import { needsYou, toneOf } from '../problems';
 import { segments } from '../router';
 import { State } from '../ui';
 
 /** Events have their own count. */
 export const unsolved = computed(() =>
-  live.attention.value.filter((problem) => problem.level !== 'solved' && problem.rule !== 'events'),
+  needsYou.value.filter((problem) => problem.rule !== 'events'),
 );
 
-const anyStopped = (problems: Api.Attention[]) => problems.some(({ level }) => level === 'stopped');
+const anyBad = (problems: Api.Attention[]) => problems.some((problem) => toneOf(problem) === 'bad');
 
 function Alarm({ n, bad }: { n: number; bad: boolean }) {
   return n ? <State tone={bad ? 'bad' : 'warn'}>{count(n)}</State> : null;
@@ -22,22 +24,22 @@ function Alarm({ n, bad }: { n: number; bad: boolean }) {
 function Count({ path }: { path: string }) {
   switch (path) {
     case 'now':
-      return <Alarm n={unsolved.value.length} bad={anyStopped(unsolved.value)} />;
+      return <Alarm n={unsolved.value.length} bad={anyBad(unsolved.value)} />;
     case 'connectors': {
       const problems = unsolved.value.filter(
         ({ object }) => object && live.connectorsByDn.value[object],
       );
       return (
-        <Alarm n={new Set(problems.map(({ object }) => object)).size} bad={anyStopped(problems)} />
+        <Alarm n={new Set(problems.map(({ object }) => object)).size} bad={anyBad(problems)} />
       );
     }
     case 'gateways': {
       const problems = unsolved.value.filter(({ rule }) => rule.startsWith('gateway-'));
-      return <Alarm n={problems.length} bad={anyStopped(problems)} />;
+      return <Alarm n={problems.length} bad={anyBad(problems)} />;
     }
     case 'aftn': {
       const problems = unsolved.value.filter(({ rule }) => rule.startsWith('aftn-'));
-      return <Alarm n={problems.reduce((sum, m) => sum + m.count, 0)} bad={anyStopped(problems)} />;
+      return <Alarm n={problems.reduce((sum, m) => sum + m.count, 0)} bad={anyBad(problems)} />;
     }
     case 'queue': {
       const queued = live.status.value?.queued;
@@ -58,21 +60,30 @@ function Count({ path }: { path: string }) {
 const HEADINGS: Record<string, string> = {
   track: 'Mail',
   people: 'Configuration',
-  cluster: 'System',
 };
 
 export function Navigation() {
+  const [current = ''] = segments.value;
+  const { has } = useFeatures();
+  const inSettings = ['settings', ...UNDER_SETTINGS].includes(current);
+  const shown = PAGES.filter(({ path }) =>
+    UNDER_SETTINGS.includes(path) ? inSettings : path === current || (has[path] ?? true),
+  );
   // On a narrow screen it is one line that scrolls.
   useEffect(() => {
     const link = document.querySelector<HTMLElement>('.frame-pages [aria-current]');
     link?.parentElement?.scrollTo({ left: link.offsetLeft - 120 });
-  }, [segments.value[0]]);
+  }, [current]);
   return (
     <nav class="frame-pages" aria-label="Pages">
-      {PAGES.map(({ path, title }) => (
+      {shown.map(({ path, title }) => (
         <Fragment key={path}>
           {HEADINGS[path] && <small class="frame-group">{HEADINGS[path]}</small>}
-          <a href={`/${path}`} aria-current={segments.value[0] === path ? 'page' : undefined}>
+          <a
+            href={`/${path}`}
+            data-nested={UNDER_SETTINGS.includes(path)}
+            aria-current={current === path ? 'page' : undefined}
+          >
             {title} <Count path={path} />
           </a>
         </Fragment>

@@ -103,9 +103,17 @@ export function Notice(props: Parent & { tone: Tone; actions?: ComponentChildren
 }
 
 /** `<HelpLink page="x400-site.5" entry="window-size" />`; in a tab of its own, so drafts stay. */
-export function HelpLink({ page, entry }: { page: string; entry: string }) {
+export function HelpLink({
+  page,
+  entry,
+  title = 'Manual',
+}: {
+  page: string;
+  entry: string;
+  title?: string;
+}) {
   return (
-    <a class="help-link" href={`/help/${page}#${entry}`} target="help" title="Manual">
+    <a class="help-link" href={`/help/${page}#${entry}`} target="help" title={title}>
       ?
     </a>
   );

@@ -15,10 +15,21 @@ export function Lines({ all, top }: { all: readonly Values[]; top: number }) {
   );
 }
 
-/** A line without axes, beside a figure that says the same in words. */
-export function Sparkline({ values, spanMs }: { values: Values; spanMs: number }) {
+/** A small line beside a figure that says the same in words. `scale` words the value at its top. */
+export function Sparkline({
+  values,
+  spanMs,
+  scale,
+}: {
+  values: Values;
+  spanMs: number;
+  scale: (top: number) => string;
+}) {
   return (
     <>
+      <span class="sparkline-axis sparkline-top" aria-hidden="true">
+        {values.length > 0 && scale(roundTop(values))}
+      </span>
       <span class="sparkline">
         <Lines all={[values]} top={roundTop(values)} />
       </span>

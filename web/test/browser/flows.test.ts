@@ -9,7 +9,7 @@ test('a refused partner shows until a person dismisses it', async (world) => {
   for (let call = 0; call < 3; call++)
     await paris.ctl('ping', paris.connector(london)).catch(() => 'refused');
   const ada = await world.signIn(admin, 'ada', '/connectors');
-  await ada.sees(ada.row(/refused.*to Paris/i));
+  await ada.sees(ada.row(/to Parisrefused.*idle/));
   await ada.check('shut-out-connector');
   await ada.click(/^Now/);
   await ada.sees(ada.role('heading', 'Mail from Paris cannot come in'));

@@ -73,6 +73,7 @@ task(11, async (world) => {
   await london.send(paris.user('bob'));
   const urgent = await london.send(paris.user('bob'), 'Fire', '--priority', 'urgent');
   await until('one is sent', async () => (await london.api<Api.Status>('GET /v1/status')).sent);
+  await otto.open('/connectors/to-paris/status');
   await otto.sees(otto.row(`${paris.address}:${paris.port}`).filter({ hasText: 'idle for' }));
   await otto.check('connector-paused');
   const arrived = await paris.ctl<{ 'mts-id': string }[]>('mailbox', 'list', paris.mailbox('bob'));
@@ -145,14 +146,11 @@ test('ticked connectors are tested together; a plot is read by keys', async (wor
   await otto.sees('OSLO cannot be reached');
   await otto.sees('PARIS refuses our name or password');
   await otto.open('/connectors/to-paris');
+  await otto.sees('PARIS refuses our name or password');
+  await otto.click('Status');
   const plot = otto.role('slider', 'Queued');
   await otto.sees(plot.and(otto.page.locator('[aria-valuetext*="most 40,"]')));
   await otto.check('connector');
-  const tabs = await otto
-    .role('navigation', 'Property pages')
-    .getByRole('link')
-    .evaluateAll((all: HTMLElement[]) => all.map((tab) => tab.offsetTop));
-  assert.deepEqual([tabs.length > 11, new Set(tabs).size], [true, 1]);
   assert.ok(Number(await plot.getAttribute('aria-valuemax')) < 130, 'the period fits a new MTA');
   await otto.sees(otto.role('slider', 'Messages per 10 s'));
   await plot.press('Home');

@@ -11,7 +11,8 @@ type Views = Record<string, string>;
 function details(network: Awaited<ReturnType<typeof scene>>) {
   const { london, item, tracked, recipient, archived, certificate } = network;
   return {
-    connector: '/connectors/to Berne',
+    connector: '/connectors/to Berne/status',
+    overview: '/connectors/to Paris',
     properties: `/directory${london.connector({ name: 'Paris' })}/general`,
     message: `/queue/${item}?tab=octets`,
     history: withQuery('/track', { id: tracked }),
@@ -23,9 +24,12 @@ function details(network: Awaited<ReturnType<typeof scene>>) {
   };
 }
 
+/** Settings has a link to every page. */
 async function pages(ada: Operator): Promise<Views> {
-  const links = ada.role('navigation', 'Pages').getByRole('link');
-  const paths = await links.evaluateAll((all: HTMLAnchorElement[]) => all.map((a) => a.pathname));
+  await ada.open('/settings');
+  const paths = await ada
+    .role('link')
+    .evaluateAll((all: HTMLAnchorElement[]) => all.map((a) => a.pathname));
   return { ...Object.fromEntries(paths.map((path) => [path.slice(1), path])), wall: '/now?wall' };
 }
 
@@ -43,20 +47,20 @@ async function settle(ada: Operator): Promise<void> {
 
 async function forManual(world: World): Promise<void> {
   const network = await scene(world, 60);
-  const { connector, properties, message, history } = details(network);
+  const { connector, overview, properties, message, history } = details(network);
   const { ada } = network;
   await ada.resize({ width: 1280, height: 730 });
   for (const [name, path] of Object.entries({
     now: '/now',
     connector,
+    overview,
     queue: '/queue',
     message,
     track: history,
     directory: properties,
   })) {
     await ada.page.emulateMedia({ colorScheme: name === 'message' ? 'dark' : 'light' });
-    // Now is open already, and has measured the rates meanwhile.
-    if (name !== 'now') await show(ada, path);
+    await show(ada, path);
     if (name === 'queue') await ada.press('j j Shift+ArrowDown Shift+ArrowDown');
     if (name === 'connector') {
       await ada.click('1 h');

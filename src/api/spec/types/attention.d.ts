@@ -51,6 +51,7 @@ declare namespace Api {
     alarm: boolean;
     /** Urgent mail is affected. */
     urgent?: boolean;
+    /** add-host is the first only if the caller's name and password were right. */
     offers: Offer[];
     /** If it is about events that nobody has acknowledged. */
     event?: {

@@ -2,6 +2,7 @@
 /* Decides whether an incoming call that has failed was a partner's, and notes it in the flow of
  * that partner's connector. Anybody can claim an MTA name, so the caller must have the partner's
  * address, or its name and its password. */
+#include "connector/common/unlisted_caller.h"
 #include "connector/x400/state/state.h"
 
 #include <stdio.h>
@@ -60,12 +61,21 @@ void x400_bind_refused(struct x400_assoc *a, const struct p1_bind *bind, const c
     }
     LIST_FOR(struct x400_connector, c, &a->x->connectors, link) {
         const struct x400_profile *p = &c->profile;
+        bool has_password;
 
         if (c->base.removed || !p1_name_equal(bind->mta_name, slice_str(p->remote_name), false))
             continue;
-        if (has_address(c, &a->peer) ||
-            (bind->password.len && p->remote_password &&
-             p1_password_equal(bind->password, slice_str(p->remote_password)))) {
+        has_password = bind->password.len && p->remote_password &&
+                       p1_password_equal(bind->password, slice_str(p->remote_password));
+        if (has_password && p->evidence & 1u << CONF_BY_ADDRESS &&
+            !x400_host_matches(p, &a->peer)) {
+            char text[FLOW_WHY_SIZE];
+
+            unlisted_caller_say(&a->peer, text);
+            x400_incoming_failed(c, MTA_STAGE_BIND, text);
+            return;
+        }
+        if (has_password || has_address(c, &a->peer)) {
             note_refusal(c, &a->peer, MTA_STAGE_BIND, why);
             return;
         }

@@ -3,17 +3,37 @@
 import { count, size } from '../../format';
 import { connectorHref } from '../../live';
 import { Age, sortRows, State, Text, Time, type Column } from '../../ui';
-import { badness, health, worstFirst } from './health';
+import { roundTop } from '../../ui/plot-scale';
+import { Lines } from '../../ui/sparkline';
+import { badness, gravity, health, incoming, outgoing, worstFirst, type Health } from './health';
 import { queueHref } from './links';
-import { rate } from './rates';
+import { HOUR_MS, useSeries } from './series';
 
 interface Props {
   connector: Api.Connector;
 }
 
-export function ConnectorState({ connector }: Props) {
-  const { tone, word } = health(connector);
-  return <State tone={tone}>{word}</State>;
+const stateOf = ({ tone, word, text }: Health) => (
+  <span title={text}>
+    <State tone={tone}>{word}</State>
+  </span>
+);
+
+export const ConnectorState = ({ connector }: Props) => stateOf(health(connector));
+
+const lastSuccess = (flow?: Api.Flow) =>
+  flow?.['succeeded-ms'] ? <Age ms={flow['succeeded-ms']} /> : <span class="dim">not yet</span>;
+
+function Day({ dn }: { dn: Api.Dn }) {
+  const { sent, received = [] } = useSeries(24 * HOUR_MS, 25, dn).data?.counts ?? {};
+  if (!sent) return null;
+  const total = (values: number[]) => count(values.reduce((sum, n) => sum + n, 0));
+  const both = sent.map((n, i) => n + (received[i] ?? 0));
+  return (
+    <span class="sparkline" role="img" title={`${total(received)} received, ${total(sent)} sent`}>
+      <Lines all={[both]} top={roundTop(both)} />
+    </span>
+  );
 }
 
 function NextTry({ connector: { pause, enabled, 'next-open-ms': next } }: Props) {
@@ -25,10 +45,9 @@ function NextTry({ connector: { pause, enabled, 'next-open-ms': next } }: Props)
 const figure = (n: number) => <span class={n ? undefined : 'dim'}>{count(n)}</span>;
 
 export const COLUMNS: Column<Api.Connector>[] = [
-  { title: 'State', width: 116, sort: 'state', cell: (c) => <ConnectorState connector={c} /> },
   {
     title: 'Connector',
-    width: 140,
+    width: 120,
     grow: 1,
     sort: 'name',
     cell: (c) => (
@@ -37,9 +56,13 @@ export const COLUMNS: Column<Api.Connector>[] = [
       </a>
     ),
   },
+  { title: 'Incoming', width: 108, sort: 'incoming', cell: (c) => stateOf(incoming(c)) },
+  { title: 'Last in', width: 92, grow: 0.3, cell: (c) => lastSuccess(c.flows?.in) },
+  { title: 'Outgoing', width: 108, sort: 'outgoing', cell: (c) => stateOf(outgoing(c)) },
+  { title: 'Last out', width: 92, grow: 0.3, cell: (c) => lastSuccess(c.flows?.out) },
   {
     title: 'Queued',
-    width: 88,
+    width: 80,
     numeric: true,
     sort: 'queued',
     cell: (c) =>
@@ -53,14 +76,20 @@ export const COLUMNS: Column<Api.Connector>[] = [
   },
   {
     title: 'Oldest',
-    width: 96,
+    width: 88,
+    optional: true,
     numeric: true,
     sort: 'oldest',
     cell: (c) => <Age ms={c['oldest-ms']} />,
   },
-  { title: 'In/s', width: 64, numeric: true, cell: (c) => figure(rate(c, 'received')) },
-  { title: 'Out/s', width: 64, numeric: true, cell: (c) => figure(rate(c, 'sent')) },
-  { title: 'Next try', width: 200, grow: 1, cell: (c) => <NextTry connector={c} /> },
+  { title: '24 h', width: 80, grow: 0.5, optional: true, cell: (c) => <Day dn={c.connector} /> },
+  {
+    title: 'Next try',
+    width: 170,
+    grow: 1,
+    optional: true,
+    cell: (c) => <NextTry connector={c} />,
+  },
 ];
 
 export const ALL_COLUMNS: Column<Api.Connector>[] = [
@@ -71,20 +100,6 @@ export const ALL_COLUMNS: Column<Api.Connector>[] = [
     grow: 3,
     optional: true,
     cell: (c) => <Text>{c.failure?.summary ?? c.attention?.summary ?? ''}</Text>,
-  },
-  {
-    title: 'Last in',
-    width: 88,
-    numeric: true,
-    optional: true,
-    cell: (c) => <Age ms={c.flows?.in['succeeded-ms'] ?? 0} />,
-  },
-  {
-    title: 'Last out',
-    width: 88,
-    numeric: true,
-    optional: true,
-    cell: (c) => <Age ms={c.flows?.out['succeeded-ms'] ?? 0} />,
   },
   {
     title: 'Associations',
@@ -104,14 +119,16 @@ export const ALL_COLUMNS: Column<Api.Connector>[] = [
 ];
 
 export const COLUMNS_WITH_HOME: Column<Api.Connector>[] = [
-  ...ALL_COLUMNS.slice(0, 2),
+  ...ALL_COLUMNS.slice(0, 1),
   { title: 'Home', width: 70, cell: (c) => c.home },
-  ...ALL_COLUMNS.slice(2),
+  ...ALL_COLUMNS.slice(1),
 ];
 
 export function sorted(connectors: readonly Api.Connector[], sort: string) {
   return sortRows(worstFirst(connectors), sort, {
     state: (c) => -badness(c),
+    incoming: (c) => -gravity(incoming(c)),
+    outgoing: (c) => -gravity(outgoing(c)),
     name: (c) => c.name,
     queued: (c) => c.queued,
     oldest: (c) => -(c['oldest-ms'] || Number.MAX_SAFE_INTEGER),

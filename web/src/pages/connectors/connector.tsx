@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// One connector: its state in front of its property pages.
+// One connector: its overview and its state in front of its property pages.
 import { useComputed } from '@preact/signals';
 import { useRef, useState } from 'preact/hooks';
 import { nameOf } from '../../format';
 import { connectorHref, live } from '../../live';
-import { navigate } from '../../router';
+import { navigate, param } from '../../router';
 import { Empty, PageHead, Skeleton, type MenuItem } from '../../ui';
 import { DeleteDialog } from '../directory/actions';
 import { duplicateHref } from '../directory/names';
@@ -15,7 +15,7 @@ import { ConnectorActions } from './actions';
 import { ConnectorState } from './columns';
 import { OwnSheet } from './partner';
 import { connectedSitesTab } from './sites';
-import { Status } from './status';
+import { Situation, Status } from './status';
 import { TestConnection, TestDialog } from './test';
 
 const UP = { href: '/connectors', label: 'Connectors' };
@@ -72,6 +72,11 @@ function Head({ dn }: { dn: Api.Dn }) {
   );
 }
 
+function Notices({ dn }: { dn: Api.Dn }) {
+  const connector = live.connectorsByDn.value[dn];
+  return connector ? <Situation connector={connector} /> : null;
+}
+
 function Missing({ name }: { name: string }) {
   return (
     <>
@@ -101,7 +106,8 @@ export function Connector({ name, tab }: { name: string; tab?: string }) {
       <Jobs />
       <Properties
         dn={dn}
-        tab={tab}
+        tab={tab ?? (param('range') ? 'status' : undefined)}
+        overview={{ notices: <Notices dn={dn} /> }}
         href={(id) => `${connectorHref(dn)}/${id}`}
         before={[{ id: 'status', title: 'Status', content: <Status dn={dn} /> }]}
         after={[connectedSitesTab(dn)]}

@@ -20,7 +20,7 @@ import { Jobs } from '../queue/jobs';
 import { ConnectorActions } from './actions';
 import { ALL_COLUMNS, COLUMNS_WITH_HOME, sorted } from './columns';
 import { Connector } from './connector';
-import { health, passesMail } from './health';
+import { health, incoming, outgoing, passesMail } from './health';
 import { FromSheet, OwnSheet } from './partner';
 import { TestDialog } from './test';
 
@@ -29,6 +29,8 @@ function matches(connector: Api.Connector, filter: string): boolean {
     connector.name,
     connector['remote-mta-name'],
     health(connector).word,
+    incoming(connector).word,
+    outgoing(connector).word,
     connector.failure?.summary,
   ]
     .join(' ')

@@ -30,7 +30,7 @@ export function useSeries(
         signal,
       });
     },
-    { every: Math.max(5000, spanMs / 5000) },
+    { every: Math.max(5000, spanMs / 1440) },
   );
 }
 

@@ -3,7 +3,6 @@
 import { count, nameOf, size, withQuery } from '../../format';
 import { live } from '../../live';
 import { useApi } from '../../resource';
-import { param, withParams } from '../../router';
 import { duration } from '../../time';
 import {
   Age,
@@ -20,8 +19,9 @@ import {
 } from '../../ui';
 import { Plot } from '../../ui/plot';
 import { RecentEvents } from '../events/recent';
-import { health } from './health';
+import { health, incoming, incomingProblem, outgoing } from './health';
 import { eventFilter, fieldHref, queueHref } from './links';
+import { chosenRange, rangeMs, RangePicker, stepText } from './range';
 import { RefusalFacts } from './refusal';
 import { HOUR_MS, useFittedSpan, useSeries } from './series';
 import { TestConnection } from './test';
@@ -29,16 +29,6 @@ import { TestConnection } from './test';
 interface Props {
   connector: Api.Connector;
 }
-
-const RANGES = new Map([
-  ['10min', 1 / 6],
-  ['1h', 1],
-  ['6h', 6],
-  ['24h', 24],
-  ['7d', 7 * 24],
-  ['31d', 31 * 24],
-  ['365d', 365 * 24],
-]);
 
 function Closed({ connector: c }: Props) {
   if (!c.enabled) return <>Disabled: mail waits, and the peer is refused.</>;
@@ -95,8 +85,9 @@ function Collecting({ state }: { state: Api.Collecting }) {
   );
 }
 
-function Situation({ connector: c }: Props) {
-  const { tone, word } = health(c);
+export function Situation({ connector: c }: Props) {
+  const { tone } = outgoing(c);
+  const shutOut = incomingProblem(c);
   return (
     <>
       {tone === 'off' && (
@@ -136,9 +127,9 @@ function Situation({ connector: c }: Props) {
         </p>
       )}
       {c.collecting && <Collecting state={c.collecting} />}
-      {word === 'idle' && c.sent + c.received === 0 && (
-        <Notice tone="idle" actions={<TestConnection dn={c.connector} />}>
-          Nothing has been sent or received since the MTA started.
+      {shutOut && shutOut.rule !== 'cannot-collect' && (
+        <Notice tone={incoming(c).tone}>
+          <Text>{shutOut.summary ?? shutOut.text}</Text>
         </Notice>
       )}
     </>
@@ -178,11 +169,9 @@ function Figures({ connector: c }: Props) {
   );
 }
 
-const stepText = (s: number) => (s < 60 ? `${s} s` : s < 3600 ? `${s / 60} min` : `${s / 3600} h`);
-
 function History({ dn }: { dn: Api.Dn }) {
   const fitted = useFittedSpan(dn);
-  const hours = RANGES.get(param('range')) ?? fitted / HOUR_MS;
+  const hours = (rangeMs(chosenRange()) || fitted) / HOUR_MS;
   const series = useSeries(hours * HOUR_MS, hours <= 1 ? 361 : 121, dn); // an hour by 10 s
   const filter = `${eventFilter(dn)} severity:warning,error since:-${Math.round(hours * 60)}m`;
   const events = useApi('GET /v1/events/search', hours ? { query: { filter, limit: 200 } } : null, {
@@ -192,16 +181,6 @@ function History({ dn }: { dn: Api.Dn }) {
     ms: event['time-ms'],
     label: `event ${event.number}`,
   }));
-  const ranges = ['', ...RANGES.keys()].map((range) => (
-    <a
-      key={range}
-      class="connector-range"
-      href={withParams({ range })}
-      aria-current={range === (RANGES.has(param('range')) ? param('range') : '')}
-    >
-      {range.replace(/\D/, ' $&') || 'Fit'}
-    </a>
-  ));
   function plots({ counts, levels, 'from-ms': fromMs, 'step-s': step }: Api.Series) {
     const axis = { fromMs, stepMs: step * 1000, marks };
     const level = (name: string) => [
@@ -224,7 +203,7 @@ function History({ dn }: { dn: Api.Dn }) {
     );
   }
   return (
-    <Section title="History" actions={ranges}>
+    <Section title="History" actions={<RangePicker />}>
       {hours ? <Loaded resource={series}>{plots}</Loaded> : <Skeleton />}
     </Section>
   );
@@ -272,6 +251,11 @@ export function Status({ dn }: { dn: Api.Dn }) {
   return (
     <div class="stack">
       <Situation connector={connector} />
+      {health(connector).word === 'idle' && connector.sent + connector.received === 0 && (
+        <Notice tone="idle" actions={<TestConnection dn={dn} />}>
+          Nothing has been sent or received since the MTA started.
+        </Notice>
+      )}
       <Figures connector={connector} />
       <History dn={dn} />
       <Section title="Associations">

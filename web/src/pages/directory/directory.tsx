@@ -30,7 +30,7 @@ const tryAtItsGateway = (dn: Api.Dn): [string, string] => [
 
 /** Where one usually goes on from an object of a class. */
 const NEXT_STEP: Record<string, (dn: Api.Dn) => [label: string, href: string]> = {
-  connector: (dn) => ['Status', connectorHref(dn)],
+  connector: (dn) => ['Overview', connectorHref(dn)],
   site: (dn) => ['New connector', newHref('connector', dn)],
   server: () => ['Queues', '/queue'],
   mailbox: (dn) => ['Entries', `/mailboxes/${encodeURIComponent(dn)}`],

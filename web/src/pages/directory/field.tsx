@@ -56,7 +56,17 @@ function defaultOf(
   if (attribute.default !== undefined) return { value: attribute.default, from: 'built-in' };
 }
 
-export function AttributeField({ attribute, ...subject }: Subject & { attribute: Attribute }) {
+export function differsFromDefault(attribute: Attribute, subject: Subject): boolean {
+  const saved = ownValues(subject.object)[attribute.name];
+  return saved != null && !same(saved, defaultOf(attribute, subject)?.value);
+}
+
+/** `terse` leaves the meaning to the "?" and to screen readers. */
+export function AttributeField({
+  attribute,
+  terse,
+  ...subject
+}: Subject & { attribute: Attribute; terse?: boolean }) {
   const { name, label, description } = attribute;
   const { draft, object } = subject;
   const saved = ownValues(object)[name] ?? null;
@@ -85,7 +95,6 @@ export function AttributeField({ attribute, ...subject }: Subject & { attribute:
         <label for={name} data-needed={attribute.needed}>
           {label}
         </label>
-        <code>{name}</code>
       </div>
       <div>
         <div class="row directory-widget">
@@ -119,11 +128,13 @@ export function AttributeField({ attribute, ...subject }: Subject & { attribute:
             </div>
           )}
           {attribute.needed && <span class="unseen">Needed. </span>}
-          {description !== label && `${inFormWords(description)}. `}
+          {description !== label && (
+            <span class={terse ? 'unseen' : undefined}>{inFormWords(description)}. </span>
+          )}
           {changed && <b>Takes effect {TAKES_EFFECT[attribute['x-reload'] ?? 'live']}.</b>}
         </div>
       </div>
-      <HelpLink page="x400-site.5" entry={name} />
+      <HelpLink page="x400-site.5" entry={name} title={`${name}: ${inFormWords(description)}`} />
     </div>
   );
 }

@@ -6,8 +6,11 @@ import { fragment, navigate, url } from '../../router';
 import { whyNot } from '../../session';
 import { Tabs } from '../../ui';
 import { AttributeField, type Subject } from './field';
+import { ESSENTIALS, Overview } from './overview';
 import type { Attribute } from './schema';
 import './form.css';
+
+const OVERVIEW = 'overview';
 
 /** A tab that does not come from the schema. */
 export interface ExtraTab {
@@ -22,6 +25,8 @@ export interface TabbedProps {
   href: (tab: string) => string;
   before?: readonly ExtraTab[];
   after?: readonly ExtraTab[];
+  /** It opens on an Overview, with `notices` above, and lists the property pages at the side. */
+  overview?: { notices?: ComponentChildren };
 }
 
 interface FormProps extends TabbedProps, Subject {
@@ -33,10 +38,12 @@ interface FormProps extends TabbedProps, Subject {
   bar: ComponentChildren;
 }
 
-/** Opens the tab of the first wrong field, and gives that the focus. */
+/** Gives the first wrong field the focus, and opens its tab unless it is on the card. */
 export function showFirstError(errors: object, attributes: Attribute[], href: TabbedProps['href']) {
   const first = attributes.find(({ name }) => name in errors);
-  if (first) navigate(`${href(first.tab)}#${first.name}`, { replace: true });
+  if (!first) return;
+  const isOnCard = document.getElementById(first.name)?.closest('.card');
+  navigate(`${href(isOnCard ? OVERVIEW : first.tab)}#${first.name}`, { replace: true });
 }
 
 export function Form({
@@ -45,6 +52,7 @@ export function Form({
   href,
   before = [],
   after = [],
+  overview,
   onSubmit,
   details,
   bar,
@@ -53,10 +61,19 @@ export function Form({
   const pages = [...new Map(attributes.map((a) => [a.tab, a['x-page'] ?? '']))].map(
     ([id, title]) => ({ id, title, content: null }),
   );
-  const all = [...before, ...pages.slice(0, -1), ...after, ...pages.slice(-1)];
+  const front = overview
+    ? [{ id: OVERVIEW, title: 'Overview', content: overview.notices }, ...before]
+    : before;
+  const behind = [...pages.slice(0, -1), ...after, ...pages.slice(-1)];
+  const all = [...front, ...behind];
   const linked = attributes.find(({ name }) => name === fragment.value);
-  const current = all.find(({ id }) => id === (linked?.tab ?? tab)) ?? all[0];
+  const staysOnCard =
+    overview && (tab || OVERVIEW) === OVERVIEW && ESSENTIALS.includes(fragment.value);
+  const current =
+    all.find(({ id }) => id === (linked && !staysOnCard ? linked.tab : tab)) ?? all[0];
   const fields = attributes.filter((attribute) => attribute.tab === current?.id);
+  const isOverview = current?.id === OVERVIEW;
+  const hasFields = isOverview || fields.length > 0;
   useEffect(() => {
     const control = linked && document.getElementById(linked.name);
     control?.focus();
@@ -72,16 +89,19 @@ export function Form({
     onSubmit();
   }
   const refusal = whyNot('configure');
-  return (
+  const tabs = (label: string, some: readonly ExtraTab[]) => (
+    <Tabs
+      label={label}
+      current={current?.id ?? ''}
+      tabs={some.map(({ id, title }) => ({ id, label: title, href: href(id), tone: tone(id) }))}
+    />
+  );
+  const page = (
     <>
-      <Tabs
-        label="Property pages"
-        current={current?.id ?? ''}
-        tabs={all.map(({ id, title }) => ({ id, label: title, href: href(id), tone: tone(id) }))}
-      />
       {current?.content}
-      <form id="properties" class="directory-form" hidden={!fields.length} onSubmit={submit}>
+      <form id="properties" class="directory-form" hidden={!hasFields} onSubmit={submit}>
         <fieldset disabled={Boolean(refusal)} title={refusal}>
+          {isOverview && <Overview attributes={attributes} {...subject} />}
           {fields.map((attribute, at) => (
             <Fragment key={attribute.name}>
               {attribute['x-group'] && attribute['x-group'] !== fields[at - 1]?.['x-group'] && (
@@ -93,7 +113,26 @@ export function Form({
         </fieldset>
       </form>
       {current?.id === 'details' && details}
-      {(fields.length > 0 || Object.keys(subject.draft.changes).length > 0) && (
+    </>
+  );
+  return (
+    <>
+      {overview ? tabs('Views', front) : tabs('Property pages', all)}
+      {overview && !before.some(({ id }) => id === current?.id) ? (
+        <div class="directory-sides">
+          <div class="stack">
+            {!isOverview && <h2>{current?.title}</h2>}
+            {page}
+          </div>
+          <div class="directory-pages">
+            <small class="frame-group">Property pages</small>
+            {tabs('Property pages', behind)}
+          </div>
+        </div>
+      ) : (
+        page
+      )}
+      {(hasFields || Object.keys(subject.draft.changes).length > 0) && (
         <div class="directory-bar row control">{bar}</div>
       )}
     </>

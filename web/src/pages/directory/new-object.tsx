@@ -15,11 +15,9 @@ import { draftOf, errorsOf, fieldErrors } from './draft';
 import { Form, showFirstError } from './form';
 import { getsAddressFromName, MadeAddress, useMadeAddress } from './made-address';
 import { classWords, isWithin, nameBelow, objectHref, ownerShape } from './names';
-import { attributesOf, useSchema, type Attribute, type Schema } from './schema';
+import { attributesOf, useSchema, type Schema } from './schema';
 import { applyCommand, asYaml, ownValues } from './values';
 
-/** Hardly a connector works without these, so a new one has them on its first page. */
-const FIRST_PAGE = ['remote-hosts', 'remote-port', 'address-spaces'];
 const NAME_OCTETS = 64;
 
 /** What was typed as the name, by draft. */
@@ -64,12 +62,6 @@ function whatIsWrong(name: string): string | undefined {
   if (name.includes('/')) return 'A name cannot contain a slash.';
   if (new TextEncoder().encode(name).length > NAME_OCTETS)
     return `A name has at most ${NAME_OCTETS} octets.`;
-}
-
-function forNewObject(attribute: Attribute): Attribute {
-  return FIRST_PAGE.includes(attribute.name)
-    ? { ...attribute, tab: 'general', 'x-page': 'General' }
-    : attribute;
 }
 
 function useName(id: string, owners: Api.Dn[], shape: string, suggested: string) {
@@ -149,9 +141,9 @@ function NewForm({ id, className, schema, owners, values }: NewFormProps) {
   const isNamed = getsAddressFromName(className);
   const made = useMadeAddress(className, name.owner, name.text);
   const offered = !draft.changes.addresses && made;
-  const attributes = attributesOf(schema)
-    .map(forNewObject)
-    .map((a) => (isNamed && a.name === 'addresses' ? { ...a, needed: false } : a));
+  const attributes = attributesOf(schema).map((a) =>
+    isNamed && a.name === 'addresses' ? { ...a, needed: false } : a,
+  );
   const href = (tab: string) => withParams({ tab });
   const yaml = asYaml(dn, { ...draft.changes, ...(offered && { addresses: [offered] }) }, schema);
   function leave(go: () => void) {
@@ -190,6 +182,7 @@ function NewForm({ id, className, schema, owners, values }: NewFormProps) {
       <Form
         {...{ attributes, href, draft, defaults, bar }}
         tab={param('tab')}
+        overview={className === 'connector' ? {} : undefined}
         onSubmit={() => setReviewing(!name.refuse(whatIsWrong(name.text)))}
       />
       {reviewing && (

@@ -1,25 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
-// The traffic of the last ten minutes, and the free space of up to six hours.
+// The traffic and the free space, over one period.
 import { call } from '../../api';
 import { now } from '../../clock';
 import { count, size, withQuery } from '../../format';
 import { live } from '../../live';
 import { useLoad } from '../../resource';
+import { Section } from '../../ui';
 import { Sparkline } from '../../ui/sparkline';
 import { withoutGaps, type Values } from '../../ui/plot-scale';
 import { fieldHref } from '../connectors/links';
-import { HOUR_MS, useFittedSpan, useSeries } from '../connectors/series';
+import { chosenRange, rangeMs, RangePicker, rangeText, stepText } from '../connectors/range';
+import { useSeries } from '../connectors/series';
 
 const MIB = 1024 * 1024;
-const RECENT_MS = HOUR_MS / 6;
+const USUAL_RANGE = '10min';
 const TRAFFIC = [
   { title: 'In', of: ['received', 'submitted'], filter: '' },
   { title: 'Out', of: ['sent', 'delivered'], filter: ' outcome:sent,delivered' },
 ];
-const FAILED = 'since:-10m outcome:not-delivered,returned';
+const FAILED = 'outcome:not-delivered,returned';
 /** Track reads every message of the period, so it is not asked again and again about more. */
 const TRACKED_MOST = 1000;
+/** It may have forgotten what is older. */
+const TRACKED_MS = rangeMs('24h');
 
+const range = () => chosenRange(USUAL_RANGE);
+const since = () => `since:-${range().replace('min', 'm')}`;
+const during = () => `in ${rangeText(range())}`;
+const perStep = (series?: Api.Series) => (top: number) =>
+  `${count(top)} per ${stepText(series?.['step-s'] ?? 0)}`;
 const total = (values: readonly number[]) => values.reduce((sum, value) => sum + value, 0);
 
 function added(series: Api.Series | undefined, names: readonly string[]): number[] {
@@ -34,8 +43,7 @@ function Card(props: {
   note: string;
   href: string;
   values: Values;
-  /** The period of the line. */
-  spanMs: number;
+  scale: (top: number) => string;
 }) {
   return (
     <a class="now-card" href={props.href}>
@@ -43,7 +51,7 @@ function Card(props: {
       <span>
         <b>{props.figure}</b> <small>{props.note}</small>
       </span>
-      <Sparkline values={props.values} spanMs={props.spanMs} />
+      <Sparkline values={props.values} spanMs={rangeMs(range())} scale={props.scale} />
     </a>
   );
 }
@@ -56,55 +64,62 @@ function NotDelivered({ recent }: { recent?: Api.Series }) {
   const arrived = recent && total(added(recent, ['received', 'submitted']));
   const counted = added(recent, ['non-delivered']);
   const here = total(counted);
-  const { data } = useLoad(
-    arrived && arrived <= TRACKED_MOST ? 'not delivered' : null,
-    (signal) =>
-      call('GET /v1/track/search', { query: { filter: FAILED, limit: TRACKED_MOST }, signal }),
+  const filter = `${since()} ${FAILED}`;
+  const { data, view } = useLoad(
+    arrived && arrived <= TRACKED_MOST && rangeMs(range()) <= TRACKED_MS ? filter : null,
+    (signal) => call('GET /v1/track/search', { query: { filter, limit: TRACKED_MOST }, signal }),
     { every: 30_000, on: [arrived, here] },
   );
-  const tracked = arrived === 0 ? 0 : data && !data.next ? data.items.length : undefined;
+  const tracked =
+    arrived === 0 ? 0 : view === filter && data && !data.next ? data.items.length : undefined;
   const stepOf = ({ 'time-ms': ms }: Api.TrackedMessage) =>
-    Math.round((counted.length - 1) * Math.max(0, Math.min(1, 1 - (now.peek() - ms) / RECENT_MS)));
+    Math.round(
+      (counted.length - 1) * Math.max(0, Math.min(1, 1 - (now.peek() - ms) / rangeMs(range()))),
+    );
   const steps = tracked ? data?.items.map(stepOf) : undefined;
   return (
     <Card
       title="Not delivered"
       figure={recent ? count(tracked ?? here) : '–'}
-      note={recent && tracked === undefined ? 'here, in 10 min' : 'in 10 min'}
-      href={withQuery('/track', { q: FAILED })}
+      note={recent && tracked === undefined ? `here, ${during()}` : during()}
+      href={withQuery('/track', { q: filter })}
       values={counted.map((n, i) => steps?.filter((step) => step === i).length ?? n)}
-      spanMs={RECENT_MS}
+      scale={perStep(recent)}
     />
   );
 }
 
 export function Cards({ status: { disk, server } }: { status: Api.Status }) {
-  const recent = useSeries(RECENT_MS, 61).data;
-  const spanMs = useFittedSpan();
-  const history = useSeries(spanMs, 73).data;
+  const series = useSeries(rangeMs(range()), 61);
+  const recent = series.loading ? undefined : series.data;
   const limited = Number.isSafeInteger(disk['free-mib'] * MIB);
   return (
-    <div class="now-cards">
-      {TRAFFIC.map(({ title, of, filter }) => (
+    <Section title="Activity" actions={<RangePicker otherwise={USUAL_RANGE} />}>
+      <div class="now-cards">
+        {TRAFFIC.map(({ title, of, filter }) => (
+          <Card
+            key={title}
+            title={title}
+            figure={recent ? count(total(added(recent, of))) : '–'}
+            note={during()}
+            href={withQuery('/track', { q: `${since()}${filter}` })}
+            values={added(recent, of)}
+            scale={perStep(recent)}
+          />
+        ))}
+        <NotDelivered recent={recent} />
         <Card
-          key={title}
-          title={title}
-          figure={recent ? count(total(added(recent, of))) : '–'}
-          note="in 10 min"
-          href={withQuery('/track', { q: `since:-10m${filter}` })}
-          values={added(recent, of)}
-          spanMs={RECENT_MS}
+          title={live.status.value?.nodes ? 'Database' : 'Disk'}
+          figure={limited ? size(disk['free-mib'] * MIB) : '–'}
+          note={limited ? 'free' : 'no limit is set'}
+          href={fieldHref(server, 'minimum-free-disk')}
+          values={withoutGaps(
+            (limited && recent?.levels['disk-free']?.min) || [],
+            disk['free-mib'],
+          )}
+          scale={(top) => size(top * MIB)}
         />
-      ))}
-      <NotDelivered recent={recent} />
-      <Card
-        title={live.status.value?.nodes ? 'Database' : 'Disk'}
-        figure={limited ? size(disk['free-mib'] * MIB) : '–'}
-        note={limited ? 'free' : 'no limit is set'}
-        href={fieldHref(server, 'minimum-free-disk')}
-        values={withoutGaps((limited && history?.levels['disk-free']?.min) || [], disk['free-mib'])}
-        spanMs={spanMs}
-      />
-    </div>
+      </div>
+    </Section>
   );
 }

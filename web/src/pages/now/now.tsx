@@ -4,6 +4,7 @@ import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { count } from '../../format';
 import { connectorHref, live, liveState, silentSince } from '../../live';
+import { isMereWarning, needsYou } from '../../problems';
 import { useLoad } from '../../resource';
 import { param } from '../../router';
 import { Grid, Loaded, Section, Shape, Text } from '../../ui';
@@ -12,7 +13,7 @@ import { passesMail } from '../connectors/health';
 import { Jobs } from '../queue/jobs';
 import { banner } from './banner';
 import { Cards } from './cards';
-import { isError, Problems } from './problems';
+import { Problems } from './problems';
 import './now.css';
 import { SoundButton } from './sound';
 
@@ -69,23 +70,18 @@ export default function Now() {
   const [dialog, show] = useState<ComponentChildren>(null);
   const status = live.status.value;
   const problems = live.attention.value;
-  const isWarning = (problem: Api.Attention) => problem.rule === 'events' && !isError(problem);
-  const present = problems.filter((problem) => !isWarning(problem));
   return (
     <>
       <Verdict />
       <Jobs />
       {status && (
         <div class="stack">
-          <Problems
-            title="Needs you"
-            problems={present.filter(({ level }) => level !== 'solved')}
-            foldAt={8}
-            show={show}
-          />
+          <Problems title="Needs you" problems={needsYou.value} foldAt={8} show={show} />
           <Problems
             title="Just solved"
-            problems={present.filter(({ level }) => level === 'solved')}
+            problems={problems.filter(
+              (problem) => problem.level === 'solved' && !isMereWarning(problem),
+            )}
             foldAt={3}
             show={show}
           />
@@ -94,7 +90,7 @@ export default function Now() {
           {live.connectors.value.length > 0 && <Connectors />}
           <Problems
             title="Not acknowledged"
-            problems={problems.filter(isWarning)}
+            problems={problems.filter(isMereWarning)}
             foldAt={5}
             show={show}
           />

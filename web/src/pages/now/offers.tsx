@@ -3,16 +3,20 @@
 import type { ComponentChildren } from 'preact';
 import { call } from '../../api';
 import { nameOf, withQuery } from '../../format';
+import { isMereWarning } from '../../problems';
 import { Button, copy } from '../../ui';
-import { act } from '../connectors/actions';
 import { fieldHref } from '../connectors/links';
-import { proposeItem } from '../connectors/propose';
-import { TestDialog } from '../connectors/test';
 import { Acknowledge } from '../events/acknowledge';
 import { OrderDialog } from '../queue/orders';
 
 /** Dialogs belong to the page, because their row may be solved while they are open. */
 export type ShowDialog = (dialog: ComponentChildren) => void;
+
+// These bring dialogs and drafts along, so they are fetched when a button needs them.
+const act = async (action: 'open' | 'enable' | 'resume', dns: Api.Dn[]) =>
+  (await import('../connectors/actions')).act(action, dns);
+const addHost = async (dn: Api.Dn, host: string) =>
+  (await import('../connectors/propose')).proposeItem(dn, 'remote-hosts', host);
 
 /** "local-mta-password" is checked as "password". */
 const subjectOf = (attribute: string) =>
@@ -43,14 +47,25 @@ export function Offer({
   );
   switch (action) {
     case 'test':
-      return button('Test now', () => show(<TestDialog dns={[dn]} onClose={close} />));
+      return button('Test now', async () => {
+        const { TestDialog } = await import('../connectors/test');
+        show(<TestDialog dns={[dn]} onClose={close} />);
+      });
     case 'open':
       return button('Try now', () => act(action, [dn]));
     case 'edit':
       return link(`Check ${subjectOf(text)}`, fieldHref(dn, text));
     case 'add-host':
+      // The MTA offers it first only if the caller's name and password were right. Once that partner
+      // has a problem of its own, the button stands there.
+      if (offer === problem.offers[0] && isMereWarning(problem)) return null;
       return (
-        <Button small need="configure" onClick={() => proposeItem(dn, 'remote-hosts', text)}>
+        <Button
+          small
+          kind={offer === problem.offers[0] ? 'primary' : 'quiet'}
+          need="configure"
+          onClick={() => addHost(dn, text)}
+        >
           Add this address
         </Button>
       );

@@ -6,25 +6,16 @@ import { call } from '../../api';
 import { now } from '../../clock';
 import { count, nameOf } from '../../format';
 import { paused } from '../../live';
+import { isError, toneOf } from '../../problems';
 import { session } from '../../session';
 import { visible } from '../../text';
 import { Age, Button, Dialog, Menu, Section, State, Text, TextField, Time } from '../../ui';
 import { keepOrder, type Line } from '../../ui/grid-order';
-import type { Tone } from '../../ui/state';
 import { objectHref } from '../connectors/links';
 import { Offer, type ShowDialog } from './offers';
 
 /** A pointer that has not moved for so long was left there, and is not about to click. */
 const RESTING_MS = 5000;
-
-const LEVEL_TONES: Record<Api.AttentionLevel, Tone> = {
-  stopped: 'bad',
-  late: 'warn',
-  refused: 'bad',
-  look: 'off',
-  soon: 'warn',
-  solved: 'ok',
-};
 
 interface RowProps {
   problem: Api.Attention;
@@ -76,14 +67,12 @@ function Owner({ problem, show }: RowProps) {
   return <Menu small kind="quiet" need="operate" label="Taken" items={items} />;
 }
 
-export const isError = (problem: Api.Attention): boolean => problem.event?.severity === 'error';
-
 /** A name such as "x400-admin" keeps its small letter. */
 const asSentence = (text: string) =>
   text.replace(/^[a-z](?=[a-z-]*[ :])/, (first) => first.toUpperCase());
 
 function What({
-  problem: { object, text, summary, event, count: times },
+  problem: { rule, object, text, summary, event, count: times },
 }: {
   problem: Api.Attention;
 }) {
@@ -95,6 +84,12 @@ function What({
           ({times > 1 && `${count(times)} times, `}event {event.number}
           {event.related && ` and ${event.related.length} more`})
         </span>
+        {rule === 'refused' && (
+          <details class="dim">
+            <summary>All that was compared</summary>
+            <Text>{text}</Text>
+          </details>
+        )}
       </div>
     );
   return (
@@ -122,9 +117,9 @@ function Row({ problem, show, gone }: RowProps & { gone?: boolean }) {
     <tr class={level === 'solved' ? 'solved' : undefined}>
       <td>
         {event && level === 'look' ? (
-          <State tone={isError(problem) ? 'bad' : 'warn'}>{event.severity}</State>
+          <State tone={toneOf(problem)}>{event.severity}</State>
         ) : (
-          <State tone={LEVEL_TONES[level]}>
+          <State tone={level === 'solved' ? 'ok' : toneOf(problem)}>
             {(level === 'stopped' && /^distress|alarm$/.exec(problem.rule)?.[0]) || level}
           </State>
         )}

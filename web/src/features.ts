@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+// Which of the parts that a site can do without this one has, each by the path of its page.
+import { call } from './api';
+import { live } from './live';
+import { useLoad } from './resource';
+import { session } from './session';
+
+const STARTS = 'number:9298';
+
+async function configured(server: Api.Dn, signal: AbortSignal) {
+  const has = async (name: string) =>
+    (await call('GET /v1/directory', { query: { class: name, limit: 1 }, signal })).items.length >
+    0;
+  const [internet, aftn, { object }] = await Promise.all([
+    has('gateway'),
+    has('aftn-gateway'),
+    call('GET /v1/objects{dn}', { path: { dn: server }, signal }),
+  ]);
+  return { gateways: internet || aftn, aftn, archive: object.archive === true };
+}
+
+/** Nothing in the site tells of a cluster on a shared disk, but the starts of its nodes do. */
+async function hasSwitched(node: string | null, signal: AbortSignal) {
+  const { items } = await call('GET /v1/events/search', {
+    query: { filter: STARTS, limit: 50 },
+    signal,
+  });
+  return items.some(({ fields }) => fields.node !== node);
+}
+
+export function useFeatures(): { known: boolean; has: Record<string, boolean> } {
+  const { server = '', node = null, nodes, revision } = live.status.value ?? {};
+  const site = useLoad(server || null, (signal) => configured(server, signal), { on: [revision] });
+  const switched = useLoad(node, (signal) => hasSwitched(node, signal)).data;
+  const cluster = Boolean(nodes || switched || session.value?.peers.length);
+  return {
+    known: Boolean(site.data),
+    has: { gateways: false, aftn: false, archive: false, ...site.data, cluster },
+  };
+}

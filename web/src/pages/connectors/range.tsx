@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+// The period of all charts of a page, which is kept in its URL.
+import { param, withParams } from '../../router';
+import { HOUR_MS } from './series';
+
+const HOURS = new Map([
+  ['10min', 1 / 6],
+  ['1h', 1],
+  ['6h', 6],
+  ['24h', 24],
+  ['7d', 7 * 24],
+  ['31d', 31 * 24],
+  ['365d', 365 * 24],
+]);
+
+export const chosenRange = (otherwise = '') =>
+  HOURS.has(param('range')) ? param('range') : otherwise;
+/** 0 for "", which stands for the period that fits the traffic. */
+export const rangeMs = (range: string) => (HOURS.get(range) ?? 0) * HOUR_MS;
+export const rangeText = (range: string) => range.replace(/\D/, ' $&') || 'Fit';
+export const stepText = (s: number) =>
+  s < 60 ? `${s} s` : s < 3600 ? `${s / 60} min` : `${s / 3600} h`;
+
+export function RangePicker({ otherwise = '' }: { otherwise?: string }) {
+  return (
+    <>
+      {[...new Set([otherwise, ...HOURS.keys()])].map((range) => (
+        <a
+          key={range}
+          class="connector-range"
+          href={withParams({ range })}
+          aria-current={range === chosenRange(otherwise)}
+        >
+          {rangeText(range)}
+        </a>
+      ))}
+    </>
+  );
+}

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+// The first page of a connector: what everybody sets, then what is special about this one.
+import { useRef } from 'preact/hooks';
+import { AttributeField, differsFromDefault, type Subject } from './field';
+import type { Attribute } from './schema';
+
+export const ESSENTIALS = [
+  'remote-hosts',
+  'remote-port',
+  'remote-mta-name',
+  'remote-mta-password',
+  'address-spaces',
+  'tls',
+];
+
+export function Overview({ attributes, ...subject }: Subject & { attributes: Attribute[] }) {
+  const { object, draft } = subject;
+  // A field that is emptied must not vanish under the cursor.
+  const typed = useRef(new Set<string>()).current;
+  for (const name of Object.keys(draft.typed)) typed.add(name);
+  const essential = ESSENTIALS.flatMap((name) => attributes.filter((a) => a.name === name));
+  const special = attributes.filter(
+    (a) =>
+      !essential.includes(a) &&
+      (typed.has(a.name) || (a.needed ? !object : differsFromDefault(a, subject))),
+  );
+  const field = (a: Attribute) => (
+    <AttributeField key={a.name} attribute={a} terse={Boolean(object)} {...subject} />
+  );
+  const title = object ? 'Differs from the defaults' : 'Further settings';
+  return (
+    <>
+      <section class="card" aria-label="The partner">
+        {essential.map(field)}
+      </section>
+      <section class="directory-special" aria-label={title}>
+        <h2>{title}</h2>
+        {special.length ? special.map(field) : <p class="dim">Nothing else does.</p>}
+      </section>
+    </>
+  );
+}
