@@ -46,6 +46,34 @@ export function showFirstError(errors: object, attributes: Attribute[], href: Ta
   navigate(`${href(isOnCard ? OVERVIEW : first.tab)}#${first.name}`, { replace: true });
 }
 
+const pagesOf = (attributes: Attribute[]): ExtraTab[] =>
+  [...new Map(attributes.map((a) => [a.tab, a['x-page'] ?? '']))].map(([id, title]) => ({
+    id,
+    title,
+    content: null,
+  }));
+
+function Fields({ fields, ...subject }: Subject & { fields: Attribute[] }) {
+  return (
+    <>
+      {fields.map((attribute, at) => (
+        <Fragment key={attribute.name}>
+          {attribute['x-group'] && attribute['x-group'] !== fields[at - 1]?.['x-group'] && (
+            <h2>{attribute['x-group']}</h2>
+          )}
+          <AttributeField attribute={attribute} {...subject} />
+        </Fragment>
+      ))}
+    </>
+  );
+}
+
+function toneOfTab(id: string, attributes: Attribute[], subject: Subject) {
+  const has = (names: object) => attributes.some((a) => a.tab === id && a.name in names);
+  if (has(subject.draft.errors)) return 'bad';
+  return subject.object && has(subject.draft.changes) ? 'busy' : undefined;
+}
+
 export function Form({
   attributes,
   tab,
@@ -58,9 +86,7 @@ export function Form({
   bar,
   ...subject
 }: FormProps) {
-  const pages = [...new Map(attributes.map((a) => [a.tab, a['x-page'] ?? '']))].map(
-    ([id, title]) => ({ id, title, content: null }),
-  );
+  const pages = pagesOf(attributes);
   const front = overview
     ? [{ id: OVERVIEW, title: 'Overview', content: overview.notices }, ...before]
     : before;
@@ -79,11 +105,7 @@ export function Form({
     control?.focus();
     control?.scrollIntoView({ block: 'center' });
   }, [url.value]);
-  function tone(id: string) {
-    const has = (names: object) => attributes.some((a) => a.tab === id && a.name in names);
-    if (has(subject.draft.errors)) return 'bad';
-    return subject.object && has(subject.draft.changes) ? 'busy' : undefined;
-  }
+  const markOf = (id: string) => toneOfTab(id, attributes, subject);
   function submit(event: Event) {
     event.preventDefault();
     onSubmit();
@@ -93,7 +115,7 @@ export function Form({
     <Tabs
       label={label}
       current={current?.id ?? ''}
-      tabs={some.map(({ id, title }) => ({ id, label: title, href: href(id), tone: tone(id) }))}
+      tabs={some.map(({ id, title }) => ({ id, label: title, href: href(id), tone: markOf(id) }))}
     />
   );
   const page = (
@@ -102,14 +124,7 @@ export function Form({
       <form id="properties" class="directory-form" hidden={!hasFields} onSubmit={submit}>
         <fieldset disabled={Boolean(refusal)} title={refusal}>
           {isOverview && <Overview attributes={attributes} {...subject} />}
-          {fields.map((attribute, at) => (
-            <Fragment key={attribute.name}>
-              {attribute['x-group'] && attribute['x-group'] !== fields[at - 1]?.['x-group'] && (
-                <h2>{attribute['x-group']}</h2>
-              )}
-              <AttributeField attribute={attribute} {...subject} />
-            </Fragment>
-          ))}
+          <Fields fields={fields} {...subject} />
         </fieldset>
       </form>
       {current?.id === 'details' && details}

@@ -23,28 +23,27 @@ const subjectOf = (attribute: string) =>
   ({ 'two-way-alternate': 'dialogue mode', tls: 'TLS' })[attribute] ??
   attribute.replace(/^.*-/, '');
 
-export function Offer({
-  problem,
-  offer,
-  show,
-}: {
+const link = (label: string, href: string) => (
+  <a class="button small" href={href}>
+    {label}
+  </a>
+);
+const button = (label: string, run: () => unknown) => (
+  <Button small need="operate" onClick={run}>
+    {label}
+  </Button>
+);
+
+interface OfferProps {
   problem: Api.Attention;
   offer: Api.Offer;
   show: ShowDialog;
-}) {
+}
+
+export function Offer({ problem, offer, show }: OfferProps) {
   const { action, with: text = '' } = offer;
   const dn = problem.object ?? '';
   const close = () => show(null);
-  const link = (label: string, href: string) => (
-    <a class="button small" href={href}>
-      {label}
-    </a>
-  );
-  const button = (label: string, run: () => unknown) => (
-    <Button small need="operate" onClick={run}>
-      {label}
-    </Button>
-  );
   switch (action) {
     case 'test':
       return button('Test now', async () => {
