@@ -57,6 +57,8 @@ dep_seccomp = dependency('libseccomp', version: '>= 2.4.2',        # the name cl
 dep_systemd = dependency('libsystemd', required: get_option('systemd'))
 dep_pq = dependency('libpq', version: '>= 14',                     # pipeline mode
   required: get_option('postgresql'))
+dep_ldap = dependency('ldap', version: '>= 2.5',                   # ldap_connect()
+  required: get_option('ldap'))
 dep_gmime = dependency('gmime-3.0', version: '>= 3.2.1',           # GMIME_CRIT_INVALID_HEADER_NAME
   include_type: 'system', required: get_option('mail-gateway'))
 if dep_microhttpd.version().version_compare('< 0.9.74') # It has older names for two statuses.
@@ -71,8 +73,8 @@ with_page = find_program('esbuild', required: get_option('page').require(
   fs.is_dir('web/node_modules/preact') or fs.is_dir('web/vendor/preact'),
   error_message: 'its libraries are missing: run "npm ci" in web/')).found()
 dep_cmocka = dependency('cmocka', required: get_option('tests').require(
-  with_postgresql and with_mail_gateway and with_aftn_gateway,
-  error_message: 'the tests need the options postgresql, mail-gateway and aftn-gateway'))
+  with_postgresql and with_mail_gateway and with_aftn_gateway and dep_ldap.found(),
+  error_message: 'the tests need the options postgresql, mail-gateway, aftn-gateway and ldap'))
 
 subdir('src')
 subdir('tools')
@@ -90,6 +92,7 @@ foreach option, part : {
     'mail-gateway': ['gateway to Internet mail', with_mail_gateway, 'GMime 3.2.1'],
     'aftn-gateway': ['gateway to the AFTN', with_aftn_gateway, ''],
     'page': ['page of the web console', with_page, 'esbuild, and "npm ci" in web/'],
+    'ldap': ['people and sign-in from LDAP', dep_ldap.found(), 'libldap 2.5'],
     'seccomp': ['filter of system calls', dep_seccomp.found(), 'libseccomp 2.4.2'],
     'systemd': ['journal and readiness, which the units await', dep_systemd.found(), 'libsystemd']}
   why = get_option(option).disabled() ? f'-D@option@=disabled' : 'needs ' + part[2]

@@ -12,6 +12,10 @@ units = ['x400d.service', 'x400-admin.service', 'x400drop.service', 'x400drop-re
 demos = ['run', 'web', 'access']
 demo_files = ['common.sh', 'london.yaml', 'paris.yaml', 'berne.yaml']
 
+if dep_ldap.found()
+  units += 'x400-sync.service'
+  install_data('x400-sync.timer', install_dir: prefix / 'lib/systemd/system')
+endif
 if with_postgresql
   demos += 'cluster'
 endif

@@ -8,7 +8,7 @@
 %{!?_unitdir:%global _unitdir %{_prefix}/lib/systemd/system}
 %{!?_sysusersdir:%global _sysusersdir %{_prefix}/lib/sysusers.d}
 %{!?_tmpfilesdir:%global _tmpfilesdir %{_prefix}/lib/tmpfiles.d}
-%global units x400d.service x400-admin.service x400drop.service x400drop-remote.service x400-backup.timer
+%global units x400d.service x400-admin.service x400drop.service x400drop-remote.service x400-backup.timer x400-sync.timer
 
 Name:           x400d
 Version:        0.4.0
@@ -23,6 +23,7 @@ BuildRequires:  libunistring-devel
 BuildRequires:  meson >= 0.61
 BuildRequires:  pkgconfig(gnutls) >= 3.6.3
 BuildRequires:  pkgconfig(jansson) >= 2.14
+BuildRequires:  pkgconfig(ldap) >= 2.5
 BuildRequires:  pkgconfig(libcrypt) >= 4.3
 BuildRequires:  pkgconfig(libcrypto) >= 3.0
 BuildRequires:  pkgconfig(libcurl) >= 7.71
@@ -45,8 +46,9 @@ BuildRequires:  /usr/bin/esbuild
 BuildRequires:  mandoc
 %endif
 
-# The programs load libcurl when they need it, so rpm does not find it by itself.
+# The programs load libcurl and libldap when they need them, so rpm does not find them by itself.
 Requires:       libcurl.so.4%[0%{?__isa_bits} == 64 ? "()(64bit)" : ""]
+Recommends:     libldap.so.2%[0%{?__isa_bits} == 64 ? "()(64bit)" : ""]
 # For x400-backup.
 Requires:       diffutils
 Requires:       findutils
@@ -193,6 +195,8 @@ fi
 %{_unitdir}/x400-admin.service
 %{_unitdir}/x400-backup.service
 %{_unitdir}/x400-backup.timer
+%{_unitdir}/x400-sync.service
+%{_unitdir}/x400-sync.timer
 %{_unitdir}/x400d.service
 %{_unitdir}/x400drop.service
 %{_unitdir}/x400drop-remote.service

@@ -760,4 +760,5 @@ EVENT(ENCODING_UNPROVED, 20960, WARNING, X400,
       "{connector}: an earlier release took the peer for PP, perhaps from mail that it had only relayed; set extensions to explicit for PP, and to all for any other MTA",
       "Until then, or until the peer writes an extension itself, it gets X.411's form. In X.410 mode mail with extensions waits instead, because PP would confirm and discard that form.")
 EVENT(GATEWAY_LEFT_OUT, 20961, INFO, X400, "{mts-id}: not carried to X.400: {detail}", "")
+EVENT(SOURCE_FAILED, 20970, INFO, CONFIG, "the sync of {source} has changed nothing: {detail}", "")
 /* clang-format on */

@@ -1,8 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
 """A spreadsheet is imported at one node and reverted at another."""
+import subprocess
 import time
 
+import pytest
+
+from harness.api import Api
 from harness.lab import FENCED, FROZEN, GONE
+from harness.mta import X400CTL
+from harness.slapd import Slapd, person
 
 
 def test_an_import_reaches_all_nodes(lab, form, tmp_path):
@@ -25,3 +31,18 @@ def test_an_import_reaches_all_nodes(lab, form, tmp_path):
     lab.wait_ready(*lab.nodes)
     assert third.run('export')[1] == before
     form.figure('leases lost', len(lab.events(FROZEN, FENCED, GONE)), 0)
+
+
+@pytest.mark.needs('slapd')
+def test_every_node_may_sync(lab, tmp_path):
+    first, second, third = lab.nodes
+    file = tmp_path / 'sync.yaml'
+    with Slapd(tmp_path / 'slapd') as slapd:
+        slapd.add(person('cy'), person('long', sn='x' * 41))
+        file.write_text(f'source: corp\nservers: {slapd.plain}\n'
+                        'mailboxes: {base: o=example, filter: (uid=*)}')
+        for node, said in (first, '1 mailbox added'), (second, 'nothing to change'):
+            # node.ctl() would run on the node's host, whose loopback has no slapd.
+            assert said in subprocess.check_output([X400CTL, '--socket', node.socket, 'sync', file]).decode()
+    assert Api(third).get('/v1/sources')['corp']['left-out'] == 1
+    assert 'left out 1 row' in third.run('health')[1]

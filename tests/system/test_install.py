@@ -23,7 +23,7 @@ MANUALS = ('man1/x400ctl.1', 'man1/x400dump.1', 'man1/x400load.1', 'man5/x400-si
            'man5/x400-admin.conf.5', 'man8/x400-admin.8', 'man1/x400ua.1',
            'man5/x400drop.conf.5', 'man8/x400drop.8',
            'man5/x400gw.conf.5', 'man8/x400gw.8', 'man8/x400gw-postfix.8', 'man5/x400aftn.conf.5',
-           'man8/x400aftn.8', 'man8/x400-backup.8')
+           'man8/x400aftn.8', 'man8/x400-backup.8', 'man5/x400-sync.conf.5')
 BELOW_PREFIX = {
     'sbin/x400d': PROGRAM,
     'sbin/x400-admin': PROGRAM,
@@ -40,6 +40,8 @@ BELOW_PREFIX = {
     'lib/systemd/system/x400-admin.service': DATA,
     'lib/systemd/system/x400-backup.service': DATA,
     'lib/systemd/system/x400-backup.timer': DATA,
+    'lib/systemd/system/x400-sync.service': DATA,
+    'lib/systemd/system/x400-sync.timer': DATA,
     'lib/systemd/system/x400aftn.service': DATA,
     'lib/systemd/system/x400aftn@.service': DATA,
     'lib/systemd/system/x400drop.service': DATA,

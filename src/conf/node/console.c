@@ -23,6 +23,8 @@ static const struct conf_attribute top_keys[] = {
     KEY("request-timeout", INT, 1, 120, "20", "s"),
     KEY("seccomp", BOOL, 0, 0, "true", ""),
     KEY("log", SINKS, 0, 6, "[{\"to\":\"stderr\",\"level\":\"info\"}]", ""),
+    KEY("ldap-servers", TEXTS, 0, 8, NULL, ""),
+    PATH("ldap-trust-anchors", NULL),
     NESTED("session"),
     NESTED("proxy"),
     NESTED("peers"),

@@ -124,6 +124,9 @@ static const char *const downgrade_values[] = {"auto", "always", "never", NULL};
           "These may not send to it, even if accept-from has them",                                \
           .label = "Reject messages from", .example = "C=GB; P=ACME; O=Sales")
 
+#define SOURCE                                                                                     \
+    A("source", IA5, 3, 256, NULL, "", LIVE, 0,                                                    \
+      "NAME:KEY of the entry from which x400ctl sync copies it")
 #define NOTE                                                                                       \
     A("note", TEXT, 0, 1024, NULL, "", LIVE, 0, "Free text for the people who run the MTA",        \
       .page = "Details")
@@ -455,29 +458,7 @@ static const struct conf_attribute connector_attributes[] = {
 
 #include "conf/schema/schema_recipients.inc"
 
-static const struct conf_attribute account_attributes[] = {
-    A("display-name", TEXT, 0, 256, NULL, "", LIVE, 0, "Display name"),
-    CHOICE("role", ENUM, role_values, "\"viewer\"", LIVE, 0,
-           "A viewer looks; an operator also acts on queues, connectors and events; an "
-           "administrator also changes the directory"),
-    A("contents", BOOL, 0, 0, "false", "", LIVE, 0,
-      "May read mailboxes and the contents of messages"),
-    A("password-hash", IA5, 13, 255, NULL, "", LIVE, CONF_SECRET,
-      "Hash of the password, as crypt(3) writes it"),
-    A("totp-secret", IA5, 26, 128, NULL, "", LIVE, CONF_SECRET,
-      "Key of the one-time codes (RFC 6238) that must accompany the password, in base 32"),
-    A("enabled", BOOL, 0, 0, "true", "", LIVE, 0, "May sign in"),
-    A("expires", IA5, 1, 32, NULL, "", LIVE, CONF_DAY, "Last day (UTC) on which it may sign in",
-      .example = "2030-12-31"),
-    A("certificates", TEXT, 1, 4000, NULL, "", LIVE, 0,
-      "Client certificates that sign in, separated by semicolons: SHA-256 fingerprints, or "
-      "subjects for which client-ca vouches",
-      .example = "CN=Ann Smith,O=Acme"),
-    A("wall-screens", ADDRESSES, 0, 32, NULL, "", LIVE, 0,
-      "Addresses at which the session of a viewer does not end by itself"),
-    NOTE,
-};
-
+#include "conf/schema/schema_accounts.inc"
 #include "conf/schema/schema_aftn.inc"
 #include "conf/schema/schema_gateway.inc"
 

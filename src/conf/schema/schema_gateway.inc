@@ -95,6 +95,7 @@ static const struct conf_attribute alias_attributes[] = {
     CHOICE("direction", ENUM, direction_values, "\"both\"", LIVE, 0,
            "Which way addresses are mapped; a second Internet address of somebody is to-x400"),
     NOTE,
+    SOURCE,
 };
 
 static const struct conf_attribute mapping_attributes[] = {

@@ -52,6 +52,7 @@ static const struct conf_attribute mailbox_attributes[] = {
       "Last day of the absence, or the time at which it ends", .example = "2031-01-06"),
     RESTRICTIONS,
     NOTE,
+    SOURCE,
 };
 
 static const struct conf_attribute list_attributes[] = {
@@ -75,6 +76,7 @@ static const struct conf_attribute list_attributes[] = {
       .example = "S=Dupont; P=BISTRO; A= ; C=FR"),
     RESTRICTIONS,
     NOTE,
+    SOURCE,
 };
 
 /* The target is checked later, when conf/directory/edit/builder.c finds its O/R address. */

@@ -191,7 +191,7 @@ static void read_column(struct import *im, const struct row *row, enum sheet_rol
     char name[TYPE_MAX + 1];
 
     if (cell_empties(cell)) {
-        found[X400].replaces |= role == SHEET_ADDRESSES;
+        found[X400].replaces |= role == SHEET_ADDRESSES && !im->source;
         found[INTERNET].replaces |=
             role == SHEET_EMAIL || (role == SHEET_ADDRESSES && im->header.is_exchange);
         return;
@@ -334,7 +334,9 @@ static void set_or_addresses(struct import *im, struct row *row, struct found *f
 
     if (old && !found->replaces)
         keep_old(im, json_copy(old), found, X400);
-    if (needs_one && (!json_array_size(found->list) || (!old && !found->replaces)))
+    if (row->class_->id == CONF_ALIAS && !json_array_size(found->list))
+        import_refuse(im, row, NULL, "it has no O/R address");
+    else if (needs_one && (!json_array_size(found->list) || (!old && !found->replaces)))
         make_address(im, row, found->list);
     if (json_array_size(found->list))
         import_set(im, row->json, "addresses", json_incref(found->list));
@@ -374,7 +376,7 @@ static void keep_internet_addresses(struct import *im, struct row *row, struct f
 
 void import_addresses(struct import *im, struct row *row)
 {
-    struct found found[OTHER] = {{json_array()}, {json_array()}};
+    struct found found[OTHER] = {{json_array()}, {json_array(), .replaces = im->source != NULL}};
     const bool is_contact = row->class_->id == CONF_CONTACT;
     const size_t errors = im->errors->count;
 

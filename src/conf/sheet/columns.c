@@ -18,7 +18,7 @@ const enum conf_class_id sheet_classes[SHEET_CLASSES] = {CONF_MAILBOX, CONF_LIST
 
 #define GIVEN_NAME_ABROAD "Vorname|Prénom|PRÉNOM|Prenom"
 
-enum forms { PLAIN = 1, EXCHANGE = 2, BOTH = PLAIN | EXCHANGE };
+enum forms { PLAIN = 1, EXCHANGE = 2, BOTH = PLAIN | EXCHANGE, SOURCE = 4 };
 
 /* Exchange has two titles for each attribute: the one that its Administrator shows, and the name in
  * its schema. There "Address" is the street, and "E-mail Address" that of a custom recipient. */
@@ -31,6 +31,9 @@ static const struct meaning {
     {SHEET_CLASS, EXCHANGE, "Obj-Class|Object-Class"},
     {SHEET_CLASS, PLAIN, "class|kind"},
     {SHEET_MODE, BOTH, "mode"},
+    {SHEET_KEY, SOURCE, "key"},
+    {SHEET_ATTRIBUTE, SOURCE, "role", "role"},
+    {SHEET_ATTRIBUTE, SOURCE, "ldap-dn", "ldap-dn"},
     {SHEET_NAME, BOTH, "Directory Name|Common-Name"},
     {SHEET_NAME, PLAIN, "name|full name"},
     {SHEET_LOGIN, BOTH, "Alias Name|Mail-Nickname"},
@@ -129,7 +132,7 @@ static struct match match_title(struct slice title, enum forms forms, unsigned w
             const struct conf_attribute *a = &class_->attributes[i];
             const struct meaning meaning = {SHEET_ATTRIBUTE, BOTH, NULL, a->name};
 
-            if (strcmp(a->name, "addresses") == 0 || strcmp(a->name, "target") == 0)
+            if (words_index("addresses|target|source", a->name) >= 0)
                 continue;
             compare(&m, slice_str(a->name), meaning);
             compare(&m, slice_str(a->label), meaning);
@@ -263,7 +266,9 @@ void sheet_read_titles(struct sheet_reader *r, struct sheet_header *header, json
                        struct conf_errors *errors)
 {
     while (sheet_read_cell(r)) {
-        const struct match m = match_title(r->text, header->is_exchange ? EXCHANGE : PLAIN, 0);
+        const struct match m = match_title(
+            r->text, (header->is_exchange ? EXCHANGE : PLAIN) | (header->has_source ? SOURCE : 0),
+            0);
 
         if (r->fault) {
             conf_error_at(errors, r->row, r->column, "%s", r->fault);

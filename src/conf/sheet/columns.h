@@ -10,6 +10,7 @@
 enum sheet_role {
     SHEET_CLASS,
     SHEET_MODE,
+    SHEET_KEY,
     /* From here to SHEET_EMAIL a column can tell whom a row is about. */
     SHEET_NAME,
     SHEET_LOGIN, /* a short name, which Exchange calls the alias */
@@ -42,7 +43,7 @@ extern const enum conf_class_id sheet_classes[SHEET_CLASSES];
 
 /* The columns that are taken, from left to right. */
 struct sheet_header {
-    bool is_exchange;
+    bool is_exchange, has_source;
     int row;
     bool has_title[SHEET_WIDTH_MAX + 1]; /* by the number of a column */
     int width;                           /* the number of the last column that has a title */

@@ -273,7 +273,8 @@ static void add_used_columns(struct export *e, const struct conf_class *class_)
         }
     }
     for (size_t i = 0; i < class_->count && i < SHEET_COLUMNS_MAX; i++) {
-        if (used >> i & 1 && !(class_->attributes[i].flags & CONF_SECRET))
+        if (used >> i & 1 && !(class_->attributes[i].flags & CONF_SECRET) &&
+            strcmp(class_->attributes[i].name, "source") != 0)
             add_column_for(e, class_->attributes[i].name);
     }
 }

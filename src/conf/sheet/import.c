@@ -19,6 +19,7 @@ enum {
     ROWS_ARENA = 8 * CONF_FILE_MAX,
     LISTED = 30,        /* things in one sentence of the report */
     LISTED_OCTETS = 80, /* of one of them */
+    ATTEMPTS = 40,      /* at the sheet of a source; each leaves out further rows */
     SENTENCE_MAX = 8192,
     WINDOWS_1252_END = 0x2123, /* Its last character is the trade mark sign. */
 };
@@ -28,12 +29,16 @@ enum {
 /* ---- errors ---------------------------------------------------------------------------------- */
 
 /* The row that has made an object, or NULL. */
-static const struct row *row_of_object(const struct import *im, const char *dn)
+static struct row *row_of_object(const struct import *im, const char *dn)
 {
     const char *internet = x4_json_text(json_object_get(im->objects, dn), "internet-address");
-    const struct row *row = import_find_row(im, internet ? im->by_internet : im->by_name,
-                                            internet ? internet : conf_dn_leaf(dn));
+    struct row *row = import_find_row(im, internet ? im->by_internet : im->by_name,
+                                      internet ? internet : conf_dn_leaf(dn));
 
+    for (size_t i = 0; im->source && i < im->count; i++) {
+        if (im->rows[i].dn && conf_dn_equal(im->rows[i].dn, dn))
+            return &im->rows[i];
+    }
     return row && (internet || (row->dn && conf_dn_equal(row->dn, dn))) ? row : NULL;
 }
 
@@ -42,7 +47,7 @@ static void trace_errors(struct import *im)
 {
     for (size_t i = 0; i < im->errors->count && i < CONF_ERRORS; i++) {
         struct conf_error *error = &im->errors->item[i];
-        const struct row *row = error->where ? row_of_object(im, error->where) : NULL;
+        struct row *row = error->where ? row_of_object(im, error->where) : NULL;
 
         for (size_t c = 0; row && error->attribute && c < im->header.count; c++) {
             const struct sheet_column *column = &im->header.columns[c];
@@ -52,6 +57,10 @@ static void trace_errors(struct import *im)
                 error->column = column->number;
         }
         error->line = row ? row->number : 0;
+        if (im->source && row && row->json && error->message) {
+            source_excuse(im, row, error->message);
+            im->must_repeat = true;
+        }
     }
 }
 
@@ -166,16 +175,19 @@ static json_t *remarks_of(struct import *im)
 
 static json_t *report_of(struct import *im)
 {
-    json_t *sentences = json_array(), *things;
+    json_t *sentences = json_array(), *left_out = im->source ? json_array() : NULL, *things;
     const char *beginning;
 
+    json_object_foreach(im->left_out, beginning, things)
+        import_append(im, left_out, json_incref(things));
     json_object_foreach(im->not_taken, beginning, things)
     {
         if (json_object_size(things))
             import_append(im, sentences, sentence_of(beginning, things));
     }
-    return json_pack("{s:s, s:I, s:o, s:o}", "site", im->naming.site->dn, "rows",
-                     (json_int_t)im->count, "not-taken", sentences, "remarks", remarks_of(im));
+    return json_pack("{s:s, s:I, s:o, s:o, s:o*}", "site", im->naming.site->dn, "rows",
+                     (json_int_t)im->count, "not-taken", sentences, "remarks", remarks_of(im),
+                     "left-out", left_out);
 }
 
 static struct slice take_word(struct slice *text)
@@ -218,13 +230,14 @@ static json_t *assumption_of(struct slice text)
 
 void sheet_summary(const struct conf_diff *diff, struct buf *out)
 {
-    enum { KINDS = 4 };
+    enum { KINDS = 5 };
     static const struct {
         enum conf_class_id id;
         const char *one, *many;
     } kinds[KINDS] = {{CONF_MAILBOX, "mailbox", "mailboxes"},
                       {CONF_LIST, "list", "lists"},
                       {CONF_CONTACT, "contact", "contacts"},
+                      {CONF_ACCOUNT, "account", "accounts"},
                       {CONF_ALIAS, "Internet address", "Internet addresses"}};
     const size_t start = out->len;
 
@@ -293,6 +306,8 @@ static void read_sheet(struct import *im, struct slice text)
     else if (!refuse_fence(im->errors, text))
         sheet_read_titles(&reader, &im->header, json_object_get(im->not_taken, UNKNOWN_COLUMNS),
                           im->errors);
+    if (im->source)
+        source_begin(im);
     if (!im->errors->count)
         import_read_rows(im, &reader);
     buf_free(&reader.room);
@@ -323,6 +338,31 @@ static void make_objects(struct import *im)
         import_memberships(im);
 }
 
+static void make_objects_of_source(struct import *im)
+{
+    for (size_t i = 0; i < im->count && !im->failed; i++) {
+        struct row *row = &im->rows[i];
+
+        if (row->json && row->class_->id != CONF_ALIAS)
+            import_attributes(im, row);
+        if (row->json && row->class_->id != CONF_ACCOUNT)
+            import_addresses(im, row);
+        source_excuse_errors(im, row);
+    }
+    source_retire(im);
+    for (size_t i = 0; i < im->count && !im->failed; i++) {
+        struct row *row = &im->rows[i];
+
+        if (!row->json)
+            continue;
+        source_claim_addresses(im, row);
+        if (!im->errors->count)
+            import_put_aliases(im, row);
+        import_parties(im, row);
+        im->must_repeat |= source_excuse_errors(im, row);
+    }
+}
+
 static int apply_objects(struct import *im, struct sheet_import *import)
 {
     int error;
@@ -341,7 +381,12 @@ static int import_text(struct import *im, struct slice text, struct sheet_import
                  !im->other_domains;
     if (!im->failed)
         read_sheet(im, text);
-    make_objects(im);
+    if (!im->source)
+        make_objects(im);
+    else if (!im->errors->count && !im->failed)
+        make_objects_of_source(im);
+    if (im->must_repeat)
+        conf_error_at(im->errors, 0, 0, "too many rows depend on others that are wrong");
     if (im->arena.full)
         conf_error_at(im->errors, 0, 0, "the sheet is too large; import it in parts");
     if (im->errors->count)
@@ -357,6 +402,9 @@ static void import_free(struct import *im)
     json_decref(im->by_name);
     json_decref(im->by_internet);
     json_decref(im->keys);
+    json_decref(im->by_key);
+    json_decref(im->copies);
+    json_decref(im->mapped);
     json_decref(im->objects);
     json_decref(im->not_taken);
     json_decref(im->sample);
@@ -366,8 +414,9 @@ static void import_free(struct import *im)
     buf_free(&im->value);
 }
 
-int sheet_import(const struct directory *from, struct sheet_import *import,
-                 struct conf_errors *errors)
+/* X4_EAGAIN: left_out has grown, and another attempt may succeed. */
+static int attempt(const struct directory *from, struct sheet_import *import, json_t *left_out,
+                   struct conf_errors *errors)
 {
     struct import im = {.from = from,
                         .by_name = json_object(),
@@ -376,6 +425,12 @@ int sheet_import(const struct directory *from, struct sheet_import *import,
                         .objects = json_object(),
                         .not_taken = json_object(),
                         .other_domains = json_object(),
+                        .source = import->source,
+                        .header.has_source = import->source != NULL,
+                        .by_key = json_object(),
+                        .copies = json_object(),
+                        .mapped = json_object(),
+                        .left_out = left_out,
                         .errors = errors};
     struct text_file_fault fault;
     int error = X4_ECONFIG;
@@ -404,7 +459,22 @@ int sheet_import(const struct directory *from, struct sheet_import *import,
         error = X4_ENOMEM;
     import_free(&im);
     buf_free(&text);
-    return error;
+    return im.must_repeat ? X4_EAGAIN : error;
+}
+
+int sheet_import(const struct directory *from, struct sheet_import *import,
+                 struct conf_errors *errors)
+{
+    json_t *left_out = json_object();
+    int error;
+
+    for (int n = 1; (error = attempt(from, import, left_out, errors)) == X4_EAGAIN && n < ATTEMPTS;
+         n++) {
+        json_decref(import->report);
+        conf_errors_free(errors);
+    }
+    json_decref(left_out);
+    return error == X4_EAGAIN ? X4_ECONFIG : error;
 }
 
 bool sheet_is_recognised(struct slice saved)

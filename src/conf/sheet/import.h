@@ -26,6 +26,8 @@ struct row {
     const struct conf_object *old; /* NULL: it is new */
     json_t *json;                  /* its attributes; borrowed from the import's objects */
     json_t *internet;              /* all its Internet addresses to be; NULL: the row has none */
+    const char *source;            /* that attribute of its objects, or NULL */
+    bool has_main_alias;           /* that is not the source's */
 };
 
 struct import {
@@ -49,12 +51,21 @@ struct import {
     bool lacks_names;      /* it has been said that no column gives names */
     struct conf_errors *errors;
     bool failed; /* out of memory */
+
+    const char *source; /* NULL: the rest is not used */
+    json_t *by_key;     /* leads from the key of an entry, or of an O/R address, to a row */
+    json_t *copies;     /* {class and key: DN of the source's object} */
+    json_t *mapped;     /* {key of an O/R address: DN of the alias that maps it to the Internet} */
+    json_t *left_out;   /* {class and source of a row: why}; it lasts through all attempts */
+    bool must_repeat;   /* A row was left out after others may have counted on it. */
+    char label[CONF_DN_MAX];
 };
 
 /* ---- the steps ------------------------------------------------------------------------------- */
 
 /* rows.c: reads the rows, and finds out whom each is about. */
 void import_read_rows(struct import *im, struct sheet_reader *reader);
+bool import_make_dn(struct import *im, struct row *row, const struct sheet_column *named);
 /* attributes.c: sets the attributes that have a value of their own, such as a number or a text. */
 void import_attributes(struct import *im, struct row *row);
 /* addresses.c: sets O/R addresses and a contact's target, and collects the Internet addresses. */
@@ -64,6 +75,9 @@ void import_addresses(struct import *im, struct row *row);
 void import_drop_aliases(struct import *im, const struct row *row);
 void import_sift_contacts(struct import *im);
 void import_put_aliases(struct import *im, const struct row *row);
+const char *row_main_address(const struct row *row);
+bool row_has_or_address(struct import *im, const struct row *row, const char *address);
+bool row_has_internet(const struct row *row, const char *internet);
 /* parties.c: sets the attributes that name other recipients; then follows the column "member of",
  * and takes those who are deleted out of all that names them. */
 void import_parties(struct import *im, struct row *row);
@@ -71,6 +85,19 @@ void import_memberships(struct import *im);
 
 /* import.c: says, once for all rows, that no column gives the name that this row lacks. */
 void import_refuse_nameless(struct import *im, const struct row *row);
+
+/* source.c: the steps for the sheet of a source, and what the others ask about it. */
+void source_begin(struct import *im);
+void source_identify(struct import *im, struct row *row);
+void source_retire(struct import *im);
+void source_claim_addresses(struct import *im, struct row *row);
+void source_refuse_taken(struct import *im, const struct row *row, const char *address,
+                         const struct conf_object *holder);
+struct row *source_row_of(struct import *im, const struct conf_object *o);
+json_t *source_party(struct import *im, const char *key, bool may_be_list);
+/* These leave a row out: the second if there is a source and there are errors, which it takes. */
+void source_excuse(struct import *im, struct row *row, const char *why);
+bool source_excuse_errors(struct import *im, struct row *row);
 
 /* ---- what they share (rows.c) ---------------------------------------------------------------- */
 

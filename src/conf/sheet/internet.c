@@ -12,19 +12,17 @@
 
 enum { NAME_OCTETS = 64, NAME_DIGEST = 17 };
 
-static const char *main_address(const struct row *row)
+const char *row_main_address(const struct row *row)
 {
     return json_string_value(json_array_get(json_object_get(row->json, "addresses"), 0));
 }
 
-static bool has_or_address(struct import *im, const struct row *row,
-                           const struct sheet_alias *alias)
+bool row_has_or_address(struct import *im, const struct row *row, const char *address)
 {
     const json_t *addresses = json_object_get(row->json, "addresses");
 
     for (size_t i = 0; i < json_array_size(addresses); i++) {
-        if (is_same_or_address(im, json_string_value(json_array_get(addresses, i)),
-                               conf_str(alias->object, "or-address")))
+        if (is_same_or_address(im, json_string_value(json_array_get(addresses, i)), address))
             return true;
     }
     return false;
@@ -36,13 +34,13 @@ static bool keeps_or_addresses(const struct row *row)
                                   json_object_get(row->json, "addresses"));
 }
 
-static bool is_wanted(const struct row *row, const struct sheet_alias *alias)
+bool row_has_internet(const struct row *row, const char *internet)
 {
     for (size_t i = 0; i < json_array_size(row->internet); i++) {
-        if (conf_dn_equal(json_string_value(json_array_get(row->internet, i)), alias->internet))
+        if (conf_dn_equal(json_string_value(json_array_get(row->internet, i)), internet))
             return true;
     }
-    return !row->internet && main_address(row);
+    return !row->internet && row_main_address(row);
 }
 
 void import_drop_aliases(struct import *im, const struct row *row)
@@ -51,7 +49,7 @@ void import_drop_aliases(struct import *im, const struct row *row)
     const struct sheet_alias *aliases = sheet_aliases_of(&im->aliases, row->old, &count);
 
     for (size_t i = 0; i < count; i++) {
-        if (!is_wanted(row, &aliases[i]))
+        if (!row_has_internet(row, aliases[i].internet))
             import_set(im, im->objects, aliases[i].object->dn, json_null());
     }
 }
@@ -146,8 +144,10 @@ static void put_alias(struct import *im, const struct row *row, const char *inte
                        : json_pack("{s:s}", "internet-address", internet);
     char dn[3 * CONF_DN_MAX];
 
-    if (!old || !is_same_or_address(im, conf_str(old->object, "or-address"), main_address(row)))
-        import_set(im, json, "or-address", json_string(main_address(row)));
+    if (!old || !is_same_or_address(im, conf_str(old->object, "or-address"), row_main_address(row)))
+        import_set(im, json, "or-address", json_string(row_main_address(row)));
+    if (row->source)
+        import_set(im, json, "source", json_string(row->source));
     if (!is_main)
         import_set(im, json, "direction", json_string("to-x400"));
     else if (old && !old->is_main)
@@ -173,12 +173,32 @@ static bool claim(struct import *im, const struct row *row, const char *internet
         return false;
     }
     import_index_row(im, im->by_internet, internet, row);
-    if (!old || (old->owner ? old->owner == row->old : has_or_address(im, row, old)) ||
+    if (!old ||
+        (old->owner ? old->owner == row->old
+                    : row_has_or_address(im, row, conf_str(old->object, "or-address"))) ||
         json_is_null(json_object_get(im->objects, old->object->dn)))
         return true;
     import_refuse(im, row, column, "%s already belongs to %s", internet,
                   old->owner ? conf_dn_leaf(old->owner->dn) : conf_str(old->object, "or-address"));
     return false;
+}
+
+/* An operator's alias stays as it is, even if it says the same as the row. */
+static void put_for_source(struct import *im, const struct row *row, const char *internet,
+                           bool is_main)
+{
+    const struct sheet_alias *old = sheet_alias_find(&im->aliases, internet);
+    const struct row *rival = import_find_row(im, im->by_internet, internet);
+
+    if (rival && rival->json) {
+        import_refuse(im, row, NULL, "%s already belongs to %s", internet, rival->name);
+    } else if (!old || source_row_of(im, old->object) == row ||
+               json_is_null(json_object_get(im->objects, old->object->dn))) {
+        import_index_row(im, im->by_internet, internet, row);
+        put_alias(im, row, internet, old, is_main);
+    } else if (!row_has_or_address(im, row, conf_str(old->object, "or-address"))) {
+        source_refuse_taken(im, row, internet, old->owner ? old->owner : old->object);
+    }
 }
 
 void import_put_aliases(struct import *im, const struct row *row)
@@ -191,10 +211,10 @@ void import_put_aliases(struct import *im, const struct row *row)
         count && first && conf_dn_equal(had->internet, first) && keeps_or_addresses(row);
     json_t *item;
 
-    if (!main_address(row))
+    if (!row_main_address(row))
         return;
     for (i = 0; !row->internet && !keeps_or_addresses(row) && i < count; i++) {
-        if (!has_or_address(im, row, &had[i]))
+        if (!row_has_or_address(im, row, conf_str(had[i].object, "or-address")))
             put_alias(im, row, had[i].internet, &had[i], i == 0 && had->is_main);
     }
     json_array_foreach(row->internet, i, item)
@@ -202,7 +222,9 @@ void import_put_aliases(struct import *im, const struct row *row)
         const char *internet = json_string_value(item);
         const struct sheet_alias *old = sheet_alias_find(&im->aliases, internet);
 
-        if (claim(im, row, internet, old) && !(is_steady && old && old->owner == row->old))
+        if (im->source)
+            put_for_source(im, row, internet, i == 0 && !row->has_main_alias);
+        else if (claim(im, row, internet, old) && !(is_steady && old && old->owner == row->old))
             put_alias(im, row, internet, old, i == 0);
     }
 }

@@ -137,6 +137,8 @@ static json_t *party_of(struct import *im, const struct cell *cell, const char *
     char *key;
     json_t *had;
 
+    if (im->source)
+        return source_party(im, item, strcmp(cell->attribute->name, "owner") != 0);
     if (named)
         return named_row(im, cell, named);
     object = *name == '/' ? directory_find(im->from, name)

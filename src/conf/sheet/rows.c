@@ -326,7 +326,7 @@ static enum row_action find_action(struct import *im, const struct row *row,
 
 /* Other rows could not name a recipient whose name looks like an address. Nor must the sum below a
  * table become a mailbox. */
-static bool make_dn(struct import *im, struct row *row, const struct sheet_column *named)
+bool import_make_dn(struct import *im, struct row *row, const struct sheet_column *named)
 {
     const struct conf_spot spot = {.errors = im->errors};
     const size_t errors = im->errors->count;
@@ -376,7 +376,7 @@ static enum row_action identify(struct import *im, struct row *row)
     if (!row->class_)
         row->class_ = likely_class(im, row);
     if (!is_of_this_site(im, row, SHEET_DN) || !is_of_this_site(im, row, SHEET_CONTAINER) ||
-        !make_dn(im, row, named))
+        !import_make_dn(im, row, named))
         return ROW_UNUSED;
     return find_action(im, row, named);
 }
@@ -397,6 +397,10 @@ static void add_row(struct import *im, const struct row *read, size_t *capacity)
     }
     row = &im->rows[im->count++];
     *row = *read;
+    if (im->source) {
+        source_identify(im, row);
+        return;
+    }
     row->action = identify(im, row);
     if (row->action == ROW_PUT) {
         row->json = row->old ? json_copy((json_t *)(uintptr_t)row->old->json) : json_object();
@@ -443,7 +447,7 @@ static void read_cells(struct import *im, struct sheet_reader *r, struct row *ro
         const bool is_taken = next < h->count && h->columns[next].number == r->column;
 
         row->number = r->row;
-        if (is_taken && has_hexadecimal(r->text))
+        if (is_taken && !im->source && has_hexadecimal(r->text))
             r->fault = "X'...' is csvde's hexadecimal form; export with Export-Csv -Encoding UTF8";
         if (r->text.len && r->column < h->width && !h->has_title[r->column])
             import_pass_over(im, "These columns have no title, and are not taken",
@@ -473,7 +477,7 @@ void import_read_rows(struct import *im, struct sheet_reader *reader)
 {
     size_t capacity = 0, rows = 0;
 
-    while (reader->rest.len && !im->failed) {
+    while (reader->rest.len && !im->failed && !(im->source && im->errors->count)) {
         struct row row = {.action = ROW_PUT};
 
         read_cells(im, reader, &row);

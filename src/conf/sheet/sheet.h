@@ -16,6 +16,7 @@ struct sheet_import {
     struct slice saved;   /* the file, in any encoding of text/text_file.h */
     const char *encoding; /* for text_file_read_as(), or NULL */
     const char *site;     /* as for conf_naming_init() */
+    const char *source;   /* The sheet is all of this source (source.c); or NULL. */
 
     /* The results: */
     struct directory *after;
@@ -28,6 +29,9 @@ int sheet_import(const struct directory *from, struct sheet_import *import,
                  struct conf_errors *errors);
 /* Appends what a difference comes to: "200 mailboxes and 1 list added, 2 lists changed". */
 void sheet_summary(const struct conf_diff *diff, struct buf *out);
+/* Does a difference remove or disable more than ten objects of a class, and more than a tenth of
+ * all? Then it returns one of them, and both numbers. */
+const struct conf_object *sheet_mass_loss(const struct conf_diff *diff, size_t *lost, size_t *all);
 /* Has a file the titles of a sheet? It may have been taken for something else. */
 bool sheet_is_recognised(struct slice saved);
 

@@ -84,3 +84,5 @@ void attention_metrics(void *ctx, struct admin_metrics *out);
 
 /* It is a task, which task_free() ends. NULL: out of memory. */
 struct attention *attention_new(struct control *c);
+/* Follows the runs of x400ctl sync until task_free(). NULL: out of memory. */
+struct task *source_watch_new(struct control *c);

@@ -20,6 +20,11 @@ enum { CONNECTOR_ROWS = 2 };
 static const struct new_attribute new_attributes[] = {
     {"0.4", "aftn-gateway", "connector"},
     {"0.4", "gateway", "connector"},
+    {"0.4", "account", "source"},
+    {"0.4", "alias", "source"},
+    {"0.4", "list", "source"},
+    {"0.4", "mailbox", "source"},
+    {"0.4", "account", "ldap-dn"},
     {"0.4", "aftn-gateway", "drop-labels-up-to"},
     {"0.4", "aftn-gateway", "send-back"},
     {"0.4", "aftn-tables", "routes"},

@@ -7,6 +7,7 @@
 
 /* In the order in which they are shown, the gravest first. */
 enum impact_kind {
+    IMPACT_MANY_GO,
     IMPACT_ADDRESSES_CLAIMED,
     IMPACT_ROUTE_LOST,
     IMPACT_SECURITY_LOWERED,
@@ -17,6 +18,7 @@ enum impact_kind {
     IMPACT_ARCHIVE_CUT,
     IMPACT_MAILBOX_CUT,
     IMPACT_UNDONE,
+    IMPACT_COPY_CHANGED,
     IMPACT_AFTN_UNREACHABLE,
     IMPACT_AFTN_MOVED,
     IMPACT_AFTN_DUTY,

@@ -4,6 +4,7 @@
  * helpers that several checks use. */
 #include "base/limits.h"
 #include "conf/schema/dn.h"
+#include "conf/sheet/sheet.h"
 #include "management/impact/checks.h"
 
 #include <stdlib.h>
@@ -37,6 +38,8 @@ static const struct {
                             impact_check_archive},
     [IMPACT_MAILBOX_CUT] = {"mailbox-cut", "mailboxes are cut back", OF(MAILBOX),
                             impact_check_retention},
+    [IMPACT_MANY_GO] = {"many-go", "classes lose many objects"},
+    [IMPACT_COPY_CHANGED] = {"copy-changed", "changes will be undone by the next sync"},
     [IMPACT_UNDONE] = {"later-change-undone", "later changes are undone by the file"},
     [IMPACT_AFTN_UNREACHABLE] = {"aftn-unreachable", "groups of AFTN addresses cannot be reached",
                                  OF(AFTN_TABLES), impact_check_aftn_tables},
@@ -183,6 +186,37 @@ static void check_object(struct impact *h, const struct conf_diff_item *item)
     }
 }
 
+static void check_copy(struct impact *h, const struct conf_diff_item *item)
+{
+    static const char *const copied[] = {
+        "display-name", "addresses",        "members",    "owner",     "role",
+        "ldap-dn",      "internet-address", "or-address", "direction", NULL};
+    const char *source =
+        item->before && item->after ? x4_json_text(item->after->json, "source") : NULL;
+
+    for (const char *const *name = copied; source && *name; name++) {
+        if (conf_attribute_find(item->class_, *name) && conf_diff_alters(item, *name))
+            impact_report(
+                h, IMPACT_COPY_CHANGED, item->after,
+                "%s is copied from %.*s, so the next sync will undo this; change it there", *name,
+                (int)strcspn(source, ":"), source);
+    }
+}
+
+static void check_imports(struct impact *h, const struct admin_change *change)
+{
+    size_t lost = 0, all = 0;
+    const struct conf_object *one =
+        change->sheet ? sheet_mass_loss(change->diff, &lost, &all) : NULL;
+    const bool is_sync = json_object_get(change->sheet, "left-out") != NULL;
+
+    if (one)
+        impact_report(h, IMPACT_MANY_GO, one,
+                      "it is one of %zu, out of %zu, that are removed or disabled", lost, all);
+    for (size_t i = 0; !is_sync && !h->renamed && i < change->diff->count; i++)
+        check_copy(h, &change->diff->items[i]);
+}
+
 struct impact *impact_find(const struct mta_settings *before, const struct mta_settings *after,
                            const struct admin_change *change, struct io *io)
 {
@@ -202,6 +236,7 @@ struct impact *impact_find(const struct mta_settings *before, const struct mta_s
     buf_init(&h->key, SCRATCH_MAX);
     for (size_t i = 0; i < change->diff->count; i++)
         check_object(h, &change->diff->items[i]);
+    check_imports(h, change);
     impact_check_lost_addresses(h);
     impact_check_control_positions(h);
     impact_check_site_space(h);

@@ -191,14 +191,15 @@ json_t *person_json(struct people *people, const struct conf_object *person)
     json_t *json;
 
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    json = json_pack("{s:s, s:s, s:s, s:s*, s:o, s:o, s:s*, s:s, s:o, s:o}", "dn", person->dn,
+    json = json_pack("{s:s, s:s, s:s, s:s*, s:o, s:o, s:s*, s:s, s:o, s:o, s:s*}", "dn", person->dn,
                      "name", conf_dn_leaf(person->dn), "kind", person->class_->name, "display-name",
                      conf_str(person, "display-name"), "address",
                      address_json(conf_recipient_address(person), &arena), "other-addresses",
                      other_addresses_json(person, &arena), "internet-address",
                      internet_address(people, person, &arena), "away", person_away(people, person),
                      "member-of", lists_json(people, person), "deputy-of",
-                     references_json(people, person, add_if_deputy));
+                     references_json(people, person, add_if_deputy), "source",
+                     x4_json_text(person->json, "source"));
     arena_free(&arena);
     if (json_object_update_new(json, particulars_json(people, person)) == 0)
         return json;

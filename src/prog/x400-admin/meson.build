@@ -1,7 +1,7 @@
 console_args = ['-DX400D_VERSION="@0@"'.format(meson.project_version()),
   '-DDEFAULT_CONFIG="@0@"'.format(get_option('prefix') / get_option('sysconfdir') / 'x400d/admin.yaml'),
   '-DDEFAULT_PAGE="@0@"'.format(get_option('prefix') / get_option('datadir') / 'x400d/page')]
-console_deps = [dep_lib_api, dep_lib_daemon, dep_lib_tls, dep_lib_file, dep_lib_ua,
+console_deps = [dep_lib_api, dep_lib_daemon, dep_lib_tls, dep_lib_file, dep_lib_ua, dep_lib_ldap,
   dep_lib_password, dep_lib_api_client, dep_gnutls, dep_microhttpd, dep_threads]
 # Apart from main(), so that it can be tested.
 lib_console = static_library('console',

@@ -7,6 +7,7 @@
 #include "base/error.h"
 #include "base/units.h"
 #include "daemon/daemon.h"
+#include "ldap/session.h"
 #include "password/guesses.h"
 #include "prog/x400-admin/accounts/accounts.h"
 #include "prog/x400-admin/accounts/secret.h"
@@ -27,6 +28,7 @@ enum { SECRET_MAX = 1023, SECRET_MIN = 16 };
 /* Hashing a password takes 16 MiB. One address gets one hash at a time, so that the brake knows
  * of each failure before the next attempt. */
 static const struct limiter_params hashing = {.slots = 2, .per_owner = 1, .wait_ms = 10000};
+static const struct limiter_params signing_in = {.slots = 64, .per_owner = 1, .wait_ms = 10000};
 /* x400d takes 64 connections, and x400ctl must always get one. */
 static const struct limiter_params mta_calls = {.slots = 24, .per_owner = 8, .wait_ms = 10000};
 static const struct limiter_params peer_calls = {.slots = 64, .per_owner = 4, .wait_ms = 10000};
@@ -62,6 +64,7 @@ int console_configure(struct console *c, const char *file)
     c->config_file = file;
     c->handlers = console_handlers;
     pthread_mutex_init(&c->hosts_lock, NULL);
+    limiter_init(&c->signing_in, signing_in);
     limiter_init(&c->hashing, hashing);
     limiter_init(&c->mta_calls, mta_calls);
     limiter_init(&c->peer_calls, peer_calls);
@@ -69,6 +72,12 @@ int console_configure(struct console *c, const char *file)
     limiter_init(&c->downloads, downloads);
     if (read_file(c))
         return X4_ECONFIG;
+    if (conf_count(&c->conf.top, "ldap-servers")) {
+        const char *problem = WITH_LDAP ? ldap_session_start() : "it was built without LDAP";
+
+        if (problem)
+            return console_fail(X4_ECONFIG, "ldap-servers: %s", problem);
+    }
     c->state = conf_str(&c->conf.top, "state");
     c->page = conf_str(&c->conf.top, "page");
     if (!c->page)

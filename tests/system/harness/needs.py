@@ -58,6 +58,7 @@ NEEDS = {
     'libsystemd': Need('a build with libsystemd', lambda: b'libsystemd.so' in X400D.read_bytes()),
     'prometheus': Need('Prometheus', lambda: installed('prometheus', 'promtool')),
     'snmp': Need('snmpd and snmpwalk', lambda: installed('snmpd', 'snmpwalk')),
+    'slapd': Need("OpenLDAP's server", lambda: installed('/usr/sbin/slapd', 'ldapmodify')),
     'shells': Need('zsh and fish', lambda: installed('zsh', 'fish')),
     'man': Need('man', lambda: installed('man')),
     'tshark': Need('tshark', lambda: installed('tshark')),

@@ -195,6 +195,7 @@ static void ask_about_the_directory(void)
     delete_at("/v1/objects" EVES);
     post(TEXT("/v1/remains/%s/give?to=" MAILBOX, left), NULL);
     post("/v1/apply", "objects: {" EVES ": {addresses: ['" EVE "']}}");
+    post("/v1/sources?source=corp&alarm=60", "");
     post("/v1/sheet?dry-run=1", "name\nnewcomer\n");
     submit(EVE);
     delete_at("/v1/objects" EVES);

@@ -51,3 +51,13 @@ test('job: add 200 mailboxes from a spreadsheet', async (world) => {
   await ada.act('choose', () => ada.field('Encoding of the file').selectOption('windows-1250'));
   await ada.sees(/Rafał Wałęsa/);
 });
+
+test('people from a directory are marked', async (world) => {
+  const london = await world.mta('London');
+  await london.start();
+  await london.ctl('add', 'mailbox', 'Cy Young', 'source=corp:17');
+  const ada = await world.signIn(await world.console(london), 'ada', '/people');
+  await ada.page.getByText('from corp').click();
+  await ada.sees(/The next sync undoes changes/);
+  await ada.check('person-copied');
+});

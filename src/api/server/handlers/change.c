@@ -48,8 +48,9 @@ struct proposal {
     struct conf_obstacle obstacle;    /* of a revert that is refused */
     enum directory_mode mode;
     bool is_json;
-    bool is_sheet;               /* the body is a spreadsheet */
-    const char *site, *encoding; /* for that */
+    bool is_sheet;                        /* the body is a spreadsheet */
+    const char *site, *encoding, *source; /* for that */
+    bool refuses_mass_loss;
     struct admin_change change;
     struct conf_errors errors;
     json_error_t not_json; /* without a text: it is */
@@ -70,8 +71,10 @@ static int read_document(struct proposal *p, struct conf_document *document)
 
 static int import_sheet(struct proposal *p)
 {
-    struct sheet_import import = {
-        .saved = buf_view(&p->request->body), .encoding = p->encoding, .site = p->site};
+    struct sheet_import import = {.saved = buf_view(&p->request->body),
+                                  .encoding = p->encoding,
+                                  .site = p->site,
+                                  .source = p->source};
     const int result = sheet_import(p->change.before, &import, &p->errors);
 
     p->change.after = import.after;
@@ -135,6 +138,9 @@ static void work_out_change(void *ctx)
     if (p->request->body.len > LARGE_BODY)
         heap_trim(); /* The transaction cannot use the small gaps that reading has left. */
     p->change.diff = conf_diff_new(p->change.before, p->change.after);
+    if (p->change.diff && p->change.diff->count && p->refuses_mass_loss &&
+        sheet_mass_loss(p->change.diff, &(size_t){0}, &(size_t){0}))
+        p->change.dry_run = p->change.is_withheld = true;
     if (!p->change.diff || (p->change.sheet && !add_summary(&p->change)))
         p->result = X4_ENOMEM;
     else if (p->change.diff->count > 0 && params->backend->prepare)
@@ -271,6 +277,8 @@ void admin_import_sheet(struct request *request)
     if (!p)
         return;
     p->is_sheet = true;
+    p->source = request_param(request, "source");
+    p->refuses_mass_loss = p->source && !p->change.dry_run && !request_flag(request, "force");
     p->site = request_param(request, "site");
     p->encoding = request_param(request, "encoding");
     p->change.shown = (size_t)admin_query_int(&request->query, "limit", 0);

@@ -48,9 +48,18 @@ ROUTE(POST, "/v1/sheet", CONFIGURE, SHEET, JSON, admin_import_sheet, HERE(STORE)
       "Import mailboxes, lists and contacts from a spreadsheet, all of them or none",
       PARAMS(CHANGE_PARAMS,
              {"site", "string", "name or DN of the site; default: the only one with a server"},
+             {"source", "string", "the sheet is all of this source; see x400-sheet(5)"},
+             {"force", "boolean", "with source: apply it even if many objects go"},
              {"encoding", "string", "of a file that is not in UTF-8 or UTF-16; default windows-1252"},
              {"limit", "integer", "return at most so many of the changes; default all", 1, INT32_MAX},
              {"file", "string", "name of the file, for error messages"}))
+CALL(GET, "/v1/sources", VIEW, NONE, JSON, sources, HERE(STORE),
+     "How the last sync of each source went")
+CALL(POST, "/v1/sources", CONFIGURE, NONE, JSON, source_run, HERE(STORE), "Tell how a sync went",
+     PARAMS({"source", "string", "its name"}, {"failure", "string", "why it has changed nothing"},
+            {"left-out", "integer", "the number of such rows", 0, INT32_MAX},
+            {"alarm", "integer", "seconds until a success is overdue; 0 or none: forget the source",
+             0, INT32_MAX}))
 ROUTE(GET, "/v1/sheet", VIEW, NONE, OCTETS, admin_export_sheet, HERE(ALWAYS),
       "The mailboxes, lists and contacts of a site as a spreadsheet (CSV)",
       PARAMS({"form", "string", "plain (default), or exchange for Exchange's directory import",

@@ -24,6 +24,8 @@ declare namespace Api {
     role: Role;
     contents: boolean;
     'password-hash'?: string;
+    'ldap-dn'?: string;
+    source?: string;
     'totp-secret'?: string;
     enabled: boolean;
     /** The last day on which the account may sign in, such as 2030-12-31. */

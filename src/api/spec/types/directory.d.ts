@@ -191,6 +191,17 @@ declare namespace Api {
     remarks: string[];
     /** If the encoding had to be assumed: says so, with words by which a person can check it. */
     assumed?: string;
+    /** Only with source: for each row that was left out, whose it is and why. */
+    'left-out'?: string[];
+  }
+
+  interface SourceRun {
+    'time-ms': Instant;
+    /** Without a success until then, the source needs attention. */
+    'due-ms': Instant;
+    /** Rows, in the last run that succeeded. */
+    'left-out': Integer;
+    failure?: string;
   }
 
   interface Renaming {
@@ -288,6 +299,8 @@ declare namespace Api {
     'GET /v1/partner': { answer: PartnerSheet };
     'POST /v1/apply': { body: string; answer: ChangeResult };
     'POST /v1/sheet': { body: string; answer: ChangeResult };
+    'GET /v1/sources': { answer: Record<string, SourceRun> };
+    'POST /v1/sources': { answer: Record<string, SourceRun> };
     'GET /v1/revisions': { answer: { items: Revision[]; next: string | null } };
     'GET /v1/revisions/{id}': { answer: Revision };
     'GET /v1/revisions/compare': {

@@ -48,6 +48,8 @@ declare namespace Api {
     /** Absent: none. */
     access?: Access;
     'has-password'?: boolean;
+    /** NAME:KEY, if x400ctl sync copies it from a directory. */
+    source?: string;
     /** Of a list. */
     members?: Integer;
     /** Of a contact, as it is configured. */

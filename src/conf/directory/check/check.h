@@ -28,3 +28,5 @@ conf_rule_fn conf_check_parties, conf_check_contact, conf_check_users_stack, con
 conf_rule_fn conf_check_password_hash; /* of an account or a mailbox */
 /* Where there was an administrator, one must stay. */
 void conf_check_administrators(const struct conf_check *c);
+/* An enabled administrator who needs no LDAP, if possible one who does not expire; or NULL. */
+const struct conf_object *conf_local_administrator(const struct directory *directory);

@@ -23,6 +23,8 @@ void conf_check_account(const struct conf_check *c, const struct conf_object *o)
     const char *key = conf_str(o, "totp-secret");
 
     conf_check_password_hash(c, o);
+    if (conf_value(o, "ldap-dn") && conf_value(o, "password-hash"))
+        conf_refuse(c->errors, o, "password-hash", "this account has its password in LDAP");
     if (key && key[strspn(key, "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567")])
         conf_refuse(c->errors, o, "totp-secret",
                     "must be base 32: A to Z and 2 to 7, without padding");
@@ -30,13 +32,12 @@ void conf_check_account(const struct conf_check *c, const struct conf_object *o)
         conf_refuse(c->errors, o, "wall-screens", "only for a viewer who may not read contents");
 }
 
-/* Finds an enabled administrator, if possible one who does not expire. NULL: there is none. */
-static const struct conf_object *best_administrator(const struct directory *directory)
+const struct conf_object *conf_local_administrator(const struct directory *directory)
 {
     const struct conf_object *best = NULL;
 
     for (const struct conf_object *o = NULL; (o = directory_next(directory, CONF_ACCOUNT, o));) {
-        if (has_role(o, "administrator") && conf_bool(o, "enabled") &&
+        if (has_role(o, "administrator") && conf_bool(o, "enabled") && !conf_value(o, "ldap-dn") &&
             (!best || conf_value(best, "expires")))
             best = o;
     }
@@ -45,12 +46,13 @@ static const struct conf_object *best_administrator(const struct directory *dire
 
 void conf_check_administrators(const struct conf_check *c)
 {
-    const struct conf_object *had = best_administrator(c->before);
-    const struct conf_object *has = best_administrator(c->directory);
+    const struct conf_object *had = conf_local_administrator(c->before);
+    const struct conf_object *has = conf_local_administrator(c->directory);
     const struct conf_spot spot = {c->errors, NULL, had ? had->dn : NULL, NULL};
 
     if (had && !has)
-        conf_error_add(&spot, "it is the last administrator; make another one first");
+        conf_error_add(&spot,
+                       "it is the last administrator; make another one first, not from LDAP");
     else if (had && conf_value(has, "expires") && !conf_value(had, "expires"))
         conf_error_add(&spot, "it is the last administrator who does not expire");
 }

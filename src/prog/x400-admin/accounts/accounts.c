@@ -151,22 +151,27 @@ json_t *accounts_by_certificate(struct accounts *a, const struct client_certific
     return find(a, has_certificate, certificate, wall_ms);
 }
 
+const char *account_verifier(const json_t *account)
+{
+    return x4_json_text_or(account, "password-hash", x4_json_text_or(account, "ldap-dn", ""));
+}
+
 void account_person(const json_t *account, struct person *out)
 {
     snprintf(out->account, sizeof(out->account), "%s", x4_json_text_or(account, "account", ""));
     snprintf(out->name, sizeof(out->name), "%s", x4_json_text_or(account, "name", ""));
     snprintf(out->role, sizeof(out->role), "%s", x4_json_text_or(account, "role", ""));
     out->rights = api_role_rights(out->role, x4_json_flag(account, "contents"));
-    out->confirmed = x4_json_text_is(account, "password-hash", "");
+    out->confirmed = !*account_verifier(account);
 }
 
 void account_stamp(const json_t *account, char stamp[DIGEST_TEXT])
 {
-    char text[2 * PASSWORD_HASH_TEXT];
+    char text[2 * PASSWORD_HASH_TEXT + 4096]; /* the most octets of ldap-dn */
 
     secret_digest(slice_str(x4_json_text_or(account, "certificates", "")), stamp);
     snprintf(text, sizeof(text), "%s %s %d %s%s", stamp, x4_json_text_or(account, "role", ""),
-             x4_json_flag(account, "contents"), x4_json_text_or(account, "password-hash", ""),
+             x4_json_flag(account, "contents"), account_verifier(account),
              x4_json_text_or(account, "totp-secret", ""));
     secret_digest(slice_str(text), stamp);
 }

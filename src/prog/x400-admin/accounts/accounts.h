@@ -37,6 +37,8 @@ json_t *accounts_by_name(struct accounts *accounts, const char *name, int64_t wa
 json_t *accounts_by_certificate(struct accounts *accounts,
                                 const struct client_certificate *certificate, int64_t wall_ms);
 
+/* What its password is checked against: a hash, or a name in LDAP. "": it has no password. */
+const char *account_verifier(const json_t *account);
 void account_person(const json_t *account, struct person *out);
 /* Makes a digest of the credentials and rights of an account. A session keeps the digest from its
  * sign-in, and ends when the account's digest no longer matches. */

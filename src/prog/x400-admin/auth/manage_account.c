@@ -99,7 +99,7 @@ void auth_set_password(struct request *r)
     const char *objection = password_objection(password);
     json_t *own = accounts_by_name(r->console->accounts, r->person.account, clock_wall_ms());
     /* Somebody who is meant to sign in by certificate or proxy must not open another way in. */
-    const bool allowed = may_manage(r, account) && !x4_json_text_is(own, "password-hash", "");
+    const bool allowed = may_manage(r, account) && *account_verifier(own);
     char hash[PASSWORD_HASH_TEXT];
     struct route_match match;
 
@@ -119,7 +119,7 @@ static bool may_enrol(struct request *r)
 {
     json_t *own = accounts_by_name(r->console->accounts, r->person.account, clock_wall_ms());
 
-    if (x4_json_text_is(own, "password-hash", ""))
+    if (!*account_verifier(own))
         reply_error(r, MHD_HTTP_CONFLICT, "wrong-state",
                     "codes go with a password, and this account has none");
     else if (!x4_json_text_is(own, "totp-secret", ""))

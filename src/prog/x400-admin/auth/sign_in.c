@@ -7,6 +7,7 @@
 
 #include "base/ascii.h"
 #include "conf/directory/directory.h"
+#include "ldap/session.h"
 #include "password/guesses.h"
 #include "prog/x400-admin/accounts/secret.h"
 #include "prog/x400-admin/accounts/sessions.h"
@@ -19,7 +20,17 @@
 
 #include <inttypes.h>
 #include <microhttpd.h>
+#include <poll.h>
 #include <stdio.h>
+
+enum { LDAP_PATIENCE_S = 5, LDAP_REFUSAL_MS = 300 };
+
+struct attempt {
+    struct limiter_slot *hashing; /* It is given up before LDAP is asked, which may take long. */
+    struct ldap_session ldap;     /* with the server that was asked last, if any */
+    bool is_unanswered;           /* by all servers */
+    bool is_excused;              /* No password has been tested, so it is no failed guess. */
+};
 
 static void begin_session(struct request *r, const json_t *account, const char *method)
 {
@@ -61,16 +72,49 @@ static bool is_confirmation(const struct request *r, const json_t *account)
     return *r->session && x4_json_text_is(account, "account", r->person.account);
 }
 
+static bool binds(const struct console *c, struct attempt *a, const char *dn, const char *password)
+{
+    int error = X4_ENET;
+
+    limiter_release(a->hashing);
+    a->hashing = NULL;
+    for (size_t i = 0; WITH_LDAP && i < conf_count(&c->conf.top, "ldap-servers"); i++) {
+        a->ldap =
+            (struct ldap_session){conf_item(&c->conf.top, "ldap-servers", i),
+                                  conf_str(&c->conf.top, "ldap-trust-anchors"), LDAP_PATIENCE_S};
+        error = ldap_session_open(&a->ldap, dn, password);
+        ldap_session_close(&a->ldap);
+        a->is_unanswered = error && error != X4_EINVAL;
+        if (!a->is_unanswered)
+            break;
+    }
+    return !error;
+}
+
+/* Every refusal costs one hash and one bind, and hides how long the server has hashed, so that it
+ * does not tell which names exist. */
+static void disguise_refusal(const struct console *c, struct attempt *a, int64_t began_ms)
+{
+    if (!a->ldap.url)
+        binds(c, a, "cn=unknown to x400-admin", "none");
+    if (a->ldap.url)
+        poll(NULL, 0, (int)(LDAP_REFUSAL_MS - (clock_ms() - began_ms) % LDAP_REFUSAL_MS));
+}
+
 /* Returns why the sign-in is refused, for the audit log, or NULL if password and code are right. A
  * wrong password uses up no code. */
-static const char *why_refused(struct request *r, const json_t *account, const json_t *form)
+static const char *why_refused(struct request *r, const json_t *account, const json_t *form,
+                               struct attempt *a)
 {
+    const char *password = x4_json_text_or(form, "password", ""),
+               *dn = x4_json_text(account, "ldap-dn");
     const char *secret = x4_json_text_or(account, "totp-secret", "");
     const int64_t step = totp_step(secret, x4_json_text_or(form, "code", ""), clock_wall_ms());
 
-    if (!password_fits(PASSWORD_OF_ACCOUNT, x4_json_text_or(form, "password", ""),
-                       x4_json_text_or(account, "password-hash", "")))
-        return "wrong password";
+    if (!password_fits(PASSWORD_OF_ACCOUNT, password,
+                       x4_json_text_or(account, "password-hash", "")) &&
+        !(dn && *password && binds(r->console, a, dn, password)))
+        return dn && *password && !a->ldap.url ? "ldap-servers is not set" : "wrong password";
     if (!*secret || is_confirmation(r, account))
         return NULL;
     if (!step)
@@ -93,8 +137,9 @@ static const char *refusal(const struct request *r)
 /* Checks the credentials in the form. Returns the account, or NULL after it has replied with a
  * refusal. An unknown name is not logged, because it is often a password that was typed into the
  * wrong field. */
-static json_t *check(struct request *r, const json_t *form)
+static json_t *check(struct request *r, const json_t *form, struct attempt *a)
 {
+    const int64_t began_ms = clock_ms();
     const bool by_certificate = x4_json_flag(form, "certificate");
     const char *name = x4_json_text_or(form, "name", ""), *why;
     struct console *c = r->console;
@@ -107,15 +152,26 @@ static json_t *check(struct request *r, const json_t *form)
                              : accounts_by_name(c->accounts, name, clock_wall_ms());
     if (by_certificate && account)
         return account;
-    why = by_certificate ? "no certificate" : why_refused(r, account, form);
+    why = by_certificate ? "no certificate" : why_refused(r, account, form, a);
     if (!why)
         return account;
+    if (!by_certificate)
+        disguise_refusal(c, a, began_ms);
+    a->is_excused = a->is_unanswered && !x4_json_text(account, "password-hash");
     AUDIT(c, EVENT_SIGN_IN_REFUSED,
           EV_STR("user", account ? x4_json_text_or(account, "name", "") : "unknown"),
           EV_STR("from", r->from),
-          EV_STR("detail", account ? why : "no such account, or it is disabled or expired"));
-    reply_error(r, MHD_HTTP_UNAUTHORIZED, "sign-in", "%s",
-                by_certificate ? "the browser has shown no certificate of an account" : refusal(r));
+          EV_STR("detail", a->is_excused ? a->ldap.why
+                           : account     ? why
+                                         : "no such account, or it is disabled or expired"));
+    if (a->is_unanswered)
+        reply_error(
+            r, MHD_HTTP_SERVICE_UNAVAILABLE, "busy",
+            "LDAP does not answer; only a local account with its right password can sign in");
+    else
+        reply_error(r, MHD_HTTP_UNAUTHORIZED, "sign-in", "%s",
+                    by_certificate ? "the browser has shown no certificate of an account"
+                                   : refusal(r));
     json_decref(account);
     return NULL;
 }
@@ -132,7 +188,8 @@ static void reply_throttled(struct request *r, int64_t wait_ms)
 
 /* A failure counts against the source, both with this name and with any. Only the right password
  * clears the first count, and nothing clears the second. A name and its DN count alike. */
-static json_t *check_unless_throttled(struct request *r, const char *source, const json_t *form)
+static json_t *check_unless_throttled(struct request *r, const char *source, const json_t *form,
+                                      struct attempt *a)
 {
     struct guesses *guesses = r->console->guesses;
     struct guess at_any = {GUESS_AT_ANY_ACCOUNT, slice_str(source), .now = clock_ms()};
@@ -149,11 +206,11 @@ static json_t *check_unless_throttled(struct request *r, const char *source, con
         reply_busy(r, "attempts to sign in");
     } else if (any.check_at > at_any.now || one.check_at > at_any.now) {
         reply_throttled(r, (any.check_at > one.check_at ? any : one).check_at - at_any.now);
-    } else if (!(account = check(r, form))) {
+    } else if (!(account = check(r, form, a)) && !a->is_excused) {
         at_any.now = at_one.now = clock_ms();
         guesses_count(guesses, &at_one, &one);
         guesses_count(guesses, &at_any, &any);
-    } else if (!x4_json_flag(form, "certificate")) {
+    } else if (account && !x4_json_flag(form, "certificate")) {
         guesses_forgive(guesses, one.guesser);
     }
     return account;
@@ -163,14 +220,17 @@ static json_t *check_in_turn(struct request *r, const json_t *form)
 {
     char source[IO_ADDR_TEXT];
     struct limiter_slot *slot;
+    struct attempt a = {NULL};
     json_t *account = NULL;
 
     syntax_source(r->from, source);
-    slot = limiter_acquire(&r->console->hashing, source);
-    if (!slot)
+    slot = limiter_acquire(&r->console->signing_in, source);
+    a.hashing = slot ? limiter_acquire(&r->console->hashing, source) : NULL;
+    if (!a.hashing)
         reply_busy(r, "attempts to sign in");
     else
-        account = check_unless_throttled(r, source, form);
+        account = check_unless_throttled(r, source, form, &a);
+    limiter_release(a.hashing);
     limiter_release(slot);
     return account;
 }

@@ -35,7 +35,7 @@ struct console {
     struct guesses *guesses;
     struct feed *feed;
     struct poller *poller;
-    struct limiter hashing, mta_calls, peer_calls, streams, downloads;
+    struct limiter signing_in, hashing, mta_calls, peer_calls, streams, downloads;
     atomic_size_t held; /* the octets of all request bodies that are in memory */
     atomic_bool stopping;
 };

@@ -141,7 +141,7 @@ bool request_change(struct request *r, show_fn *show)
         refuse_if_mail_is_left(r);
     request_add_option(r, "dry-run");
     request_add_option(r, "comment");
-    if (!may_ask(ctl) || args_option(&ctl->args, "dry-run"))
+    if (!may_ask(ctl) || ctl->args.command->run == cmd_sync || args_option(&ctl->args, "dry-run"))
         send_once(r);
     else if (send_and_ask(r))
         show = show == show_changes || json_object_get(r->json, "sheet") ? show_applied : show;

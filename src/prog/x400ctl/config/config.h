@@ -13,7 +13,7 @@ command_fn cmd_list;
 command_fn cmd_gateway_map, cmd_gateway_import;
 command_fn cmd_revisions, cmd_revision_show, cmd_revision_compare, cmd_revision_revert;
 command_fn cmd_set;
-command_fn cmd_import;
+command_fn cmd_import, cmd_sync;
 command_fn cmd_init, cmd_add, cmd_add_connector, cmd_add_gateway, cmd_rename, cmd_partner;
 command_fn cmd_people, cmd_leave;
 command_fn cmd_user_listen, cmd_user_password, cmd_user_list;
@@ -75,3 +75,5 @@ size_t show_missing(const json_t *list, const json_t *other, const char *indent,
 void show_list_difference(const json_t *change, const char *indent);
 /* Prints the warnings of a change, what a revert has left, and the effect on queued messages. */
 show_fn show_consequences;
+/* Like request_change(), with a sheet as the body. */
+bool send_sheet(struct request *r, struct slice sheet);

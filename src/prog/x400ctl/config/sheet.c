@@ -23,6 +23,8 @@ void show_sheet_report(const json_t *json)
                   x4_json_text_or(sheet, "summary", ""), output_is_for_people() ? "" : ".");
     if (x4_json_text(sheet, "assumed"))
         print_wrapped(x4_json_text(sheet, "assumed"), 0);
+    json_array_foreach(json_object_get(sheet, "left-out"), i, sentence)
+        print_line(stdout, "Left out: %s", json_string_value(sentence));
     json_array_foreach(json_object_get(sheet, "not-taken"), i, sentence)
         print_wrapped(json_string_value(sentence), 0);
     json_array_foreach(json_object_get(sheet, "remarks"), i, sentence)
@@ -34,7 +36,16 @@ static void show_import(const json_t *json)
     show_sheet_report(json);
     show_difference(json, SIZE_MAX);
     show_consequences(json);
-    suggest_revert(json);
+    if (!x4_json_flag(json, "withheld"))
+        suggest_revert(json);
+}
+
+bool send_sheet(struct request *r, struct slice sheet)
+{
+    if (!r->ctl->json && !args_option(&r->ctl->args, "all"))
+        request_add_int(r, "limit", SHOWN_OBJECTS);
+    r->upload = (struct upload){.content_type = "text/csv", .body = sheet};
+    return request_change(r, show_import);
 }
 
 int cmd_import(struct ctl *ctl)
@@ -49,10 +60,7 @@ int cmd_import(struct ctl *ctl)
     request_add(&r, "file", strcmp(file, "-") == 0 ? "(standard input)" : file);
     request_add_option(&r, "site");
     request_add_option(&r, "encoding");
-    if (!ctl->json && !args_option(&ctl->args, "all"))
-        request_add_int(&r, "limit", SHOWN_OBJECTS);
-    r.upload = (struct upload){.content_type = "text/csv", .body = buf_view(&saved)};
-    request_change(&r, show_import);
+    send_sheet(&r, buf_view(&saved));
     buf_free(&saved);
     return request_end(&r);
 }

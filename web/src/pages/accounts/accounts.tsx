@@ -28,6 +28,7 @@ import {
 import { DeleteDialog } from '../directory/actions';
 import { Properties } from '../directory/properties';
 import { RecentEvents } from '../events/recent';
+import { Source } from '../people/words';
 import { NewAccount } from './new-account';
 import { Sessions } from './sessions';
 
@@ -58,6 +59,7 @@ const COLUMNS: Column<Account>[] = [
         <span class="dim">
           <Text>{account['display-name']}</Text>
         </span>
+        <Source source={account.source} />
       </>
     ),
   },
@@ -124,9 +126,11 @@ function OneAccount({ name, account, tab }: { name: string; account?: Account; t
         <a class="button" href={actsOf(name)}>
           Acts
         </a>
-        <Button need={own ? 'view' : 'configure'} onClick={() => setAsking(true)}>
-          Set password
-        </Button>
+        {!account['ldap-dn'] && (
+          <Button need={own ? 'view' : 'configure'} onClick={() => setAsking(true)}>
+            Set password
+          </Button>
+        )}
         {account['totp-secret'] && (
           <Button need="configure" onClick={() => setRemoving(true)}>
             Second factor…

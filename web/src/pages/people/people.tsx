@@ -25,15 +25,16 @@ import { AllBoundUsers, BoundUsersLink } from './bound-users';
 import './people.css';
 import { Person } from './person';
 import { ExportPeople, ImportPeople } from './sheets';
-import { Absence, namesOf, personHref } from './words';
+import { Absence, namesOf, personHref, Source } from './words';
 
 const COLUMNS: Column<Api.Person>[] = [
   {
     title: 'Name',
     sort: 'name',
-    cell: ({ name, 'display-name': shown }) => (
+    cell: ({ name, 'display-name': shown, source }) => (
       <>
         <Text>{name}</Text> <small>{shown !== name && <Text>{shown}</Text>}</small>
+        <Source source={source} />
       </>
     ),
   },

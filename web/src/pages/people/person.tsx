@@ -32,6 +32,9 @@ function About({ person }: { person: Api.Person }) {
           <Text lines>{others.map((other) => shortAddress(other)).join('\n')}</Text>
         ),
         Internet: person['internet-address'],
+        'Copied from':
+          person.source &&
+          `${person.source.split(':')[0]}. The next sync undoes changes of ${kind === 'list' ? 'members, owner, ' : ''}display name and addresses.`,
         Mail: entries !== undefined && (
           <a href={mailboxHref(person.dn)}>
             {plural(entries, 'entry', 'entries')}, {count(person.unread ?? 0)} unread

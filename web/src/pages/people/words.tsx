@@ -33,6 +33,14 @@ export function Absence({ person }: { person: Api.Person }) {
   );
 }
 
+/** Marks what x400ctl sync has copied from a directory. */
+export const Source = ({ source }: { source?: string }) =>
+  source ? (
+    <small class="dim">
+      <Text>{` from ${source.split(':')[0]}`}</Text>
+    </small>
+  ) : null;
+
 /** "sales, all and 3 more" */
 export function namesOf(dns: Api.Dn[], count: number): string {
   const more = count > dns.length ? ` and ${count - dns.length} more` : '';

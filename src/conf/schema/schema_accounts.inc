@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The part of the table in schema.c that describes the accounts of the console. */
+
+static const struct conf_attribute account_attributes[] = {
+    A("display-name", TEXT, 0, 256, NULL, "", LIVE, 0, "Display name"),
+    CHOICE("role", ENUM, role_values, "\"viewer\"", LIVE, 0,
+           "A viewer looks; an operator also acts on queues, connectors and events; an "
+           "administrator also changes the directory"),
+    A("contents", BOOL, 0, 0, "false", "", LIVE, 0,
+      "May read mailboxes and the contents of messages"),
+    A("password-hash", IA5, 13, 255, NULL, "", LIVE, CONF_SECRET,
+      "Hash of the password, as crypt(3) writes it"),
+    A("ldap-dn", TEXT, 1, 1024, NULL, "", LIVE, 0,
+      "Entry whose password LDAP checks, in place of password-hash", .label = "LDAP name"),
+    A("totp-secret", IA5, 26, 128, NULL, "", LIVE, CONF_SECRET,
+      "Key of the one-time codes (RFC 6238) that must accompany the password, in base 32"),
+    A("enabled", BOOL, 0, 0, "true", "", LIVE, 0, "May sign in"),
+    A("expires", IA5, 1, 32, NULL, "", LIVE, CONF_DAY, "Last day (UTC) on which it may sign in",
+      .example = "2030-12-31"),
+    A("certificates", TEXT, 1, 4000, NULL, "", LIVE, 0,
+      "Client certificates that sign in, separated by semicolons: SHA-256 fingerprints, or "
+      "subjects for which client-ca vouches",
+      .example = "CN=Ann Smith,O=Acme"),
+    A("wall-screens", ADDRESSES, 0, 32, NULL, "", LIVE, 0,
+      "Addresses at which the session of a viewer does not end by itself"),
+    NOTE,
+    SOURCE,
+};

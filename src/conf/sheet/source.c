@@ -1,0 +1,334 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What an import does differently if the sheet is all of a source, such as an LDAP directory.
+ *
+ * The source's objects have the attribute source, "NAME:KEY", and no others are touched. Rows are
+ * matched by the key, so a namesake inherits nothing. What has no row goes, but a mailbox is only
+ * disabled. A wrong row is left out, and its object stays as it was. */
+#include "conf/sheet/import.h"
+
+#include "base/json.h"
+#include "base/words.h"
+#include "conf/directory/check/check.h"
+#include "conf/directory/index/parties.h"
+#include "conf/schema/values.h"
+
+#include <stdlib.h>
+
+#define GONE " (gone)" /* follows the key of a mailbox that an import has disabled */
+
+enum { CLASSES = 1u << CONF_MAILBOX | 1u << CONF_LIST | 1u << CONF_ALIAS | 1u << CONF_ACCOUNT };
+
+/* ---- keys ------------------------------------------------------------------------------------ */
+
+/* A text for the indexes, which is valid until the next call. */
+static const char *label(struct import *im, enum conf_class_id id, struct slice key)
+{
+    snprintf(im->label, sizeof(im->label), "%d %.*s", (int)id, SLICE_ARG(key));
+    return im->label;
+}
+
+/* Empty: the object, which may be NULL, is not of this source. */
+static struct slice key_of(const struct import *im, const struct conf_object *o)
+{
+    struct slice rest = slice_str(o ? x4_json_text(o->json, "source") : NULL);
+
+    return slice_eq(slice_take_until(&rest, ':'), slice_str(im->source))
+               ? slice_take_until(&rest, ' ')
+               : SLICE_NONE;
+}
+
+static const struct conf_object *object_of(struct import *im, enum conf_class_id id,
+                                           struct slice key)
+{
+    const char *dn = x4_json_text(im->copies, label(im, id, key));
+
+    return dn ? directory_find(im->from, dn) : NULL;
+}
+
+/* An entry may have one row as an account, and one of any other class. */
+static struct row *row_at(struct import *im, enum conf_class_id id, struct slice key)
+{
+    return import_find_row(im, im->by_key, label(im, id == CONF_ACCOUNT ? id : CONF_ALIAS, key));
+}
+
+struct row *source_row_of(struct import *im, const struct conf_object *o)
+{
+    struct row *row = row_at(im, o->class_->id, key_of(im, o));
+
+    return row && (o->class_->id == CONF_ALIAS || row->old == o) ? row : NULL;
+}
+
+void source_begin(struct import *im)
+{
+    if (!*im->source || strpbrk(im->source, ": ") || !slice_is_visible(slice_str(im->source)))
+        conf_error_at(im->errors, 0, 0, "source: must be one word of ASCII without a colon");
+    for (const struct conf_object *o = NULL;
+         !im->errors->count && (o = directory_next_of(im->from, CLASSES, o));) {
+        if (!key_of(im, o).len)
+            continue;
+        import_set(im, im->copies, label(im, o->class_->id, key_of(im, o)), json_string(o->dn));
+        if (conf_is_recipient(o) && !conf_dn_is_below(o->dn, im->naming.site->dn))
+            conf_error_at(im->errors, 0, 0, "this source is another site's, and has %s", o->dn);
+    }
+}
+
+/* ---- rows ------------------------------------------------------------------------------------ */
+
+void source_excuse(struct import *im, struct row *row, const char *why)
+{
+    import_set(im, im->left_out, label(im, row->class_->id, slice_str(row->source)),
+               json_sprintf("%s %s (%s): %s", row->class_->name, row->name ? row->name : "?",
+                            row->source, why));
+    json_object_del(im->objects, row->dn);
+    row->json = NULL;
+    row->action = ROW_UNUSED;
+}
+
+bool source_excuse_errors(struct import *im, struct row *row)
+{
+    if (!im->source || !im->errors->count || im->values > CONF_NODES_MAX)
+        return false;
+    source_excuse(im, row, im->errors->item->message ? im->errors->item->message : "");
+    conf_errors_free(im->errors);
+    return true;
+}
+
+static void name_newcomer(struct import *im, struct row *row)
+{
+    const char *site = im->naming.site->dn, *wanted = row->name;
+    const bool is_account = row->class_->id == CONF_ACCOUNT;
+
+    for (int n = 2; row->name; row->name = arena_printf(&im->arena, "%s-%d", wanted, n++)) {
+        const char *name = row->name;
+
+        if (is_account)
+            name = row->dn = arena_printf(&im->arena, "%.*s/cn=Administrators/cn=%s",
+                                          (int)conf_dn_parent_len(site), site, name);
+        if (!name || import_find_row(im, im->by_name, name) ||
+            (is_account ? directory_find(im->from, name)
+                        : conf_find_in_site(im->from, site, name, NULL)))
+            continue;
+        import_index_row(im, im->by_name, name, row);
+        if (!is_account)
+            import_make_dn(im, row, NULL);
+        else if (!conf_local_administrator(im->from))
+            import_refuse(im, row, NULL,
+                          "make a local administrator first: x400-admin --first-account NAME");
+        return;
+    }
+    import_refuse(im, row, NULL, "the name is missing");
+}
+
+/* A row that cannot be recognised refuses the whole sheet, because its object would seem gone. */
+void source_identify(struct import *im, struct row *row)
+{
+    const char *class_name = row_text(im, row, SHEET_CLASS);
+    const struct slice key = slice_str(row_text(im, row, SHEET_KEY));
+    enum conf_class_id id;
+
+    row->action = ROW_UNUSED;
+    row->name = row_text(im, row, SHEET_NAME);
+    row->class_ = conf_class_find(class_name ? class_name : "mailbox");
+    id = row->class_ ? row->class_->id : CONF_NODE;
+    if (!(CLASSES & 1u << id) || !key.len || !slice_is_visible(key) ||
+        slice_find(key, SLICE_LIT(" ")) || row_at(im, id, key)) {
+        import_refuse(im, row, NULL,
+                      "%.100s needs a key of its own, one word of ASCII, and the class mailbox, "
+                      "alias, list or account",
+                      row->name ? row->name : "it");
+        return;
+    }
+    import_index_row(im, im->by_key, im->label, row);
+    row->source = arena_printf(&im->arena, "%s:%.*s", im->source, SLICE_ARG(key));
+    row->old = id == CONF_ALIAS ? NULL : object_of(im, id, key);
+    row->dn = row->old ? row->old->dn : NULL;
+    row->name = row->old           ? conf_dn_leaf(row->dn)
+                : row->name        ? row->name
+                : id == CONF_ALIAS ? "?"
+                                   : NULL;
+    im->failed |= !row->source;
+    if (im->failed || json_object_get(im->left_out, label(im, id, slice_str(row->source))))
+        return;
+    if (!row->old && id != CONF_ALIAS)
+        name_newcomer(im, row);
+    if (source_excuse_errors(im, row))
+        return;
+    row->action = ROW_PUT;
+    row->json = row->old ? json_copy((json_t *)(uintptr_t)row->old->json) : json_object();
+    if (strstr(x4_json_text_or(row->json, "source", ""), GONE))
+        json_object_del(row->json, "enabled");
+    import_set(im, row->json, "source", json_string(row->source));
+    /* A row of aliases is no object itself, but needs a place for its addresses. */
+    import_set(im, row->dn ? im->objects : im->copies, row->dn ? row->dn : row->source, row->json);
+}
+
+json_t *source_party(struct import *im, const char *key, bool may_be_list)
+{
+    const struct row *row = row_at(im, CONF_ALIAS, slice_str(key));
+    const struct conf_object *alias =
+        row && !row->json ? object_of(im, CONF_ALIAS, slice_str(key)) : NULL;
+
+    if (row && row->class_->id == CONF_ALIAS && (row->json || alias))
+        return json_string(alias ? conf_str(alias, "or-address") : row_main_address(row));
+    if (row && (row->json || row->old) && (may_be_list || row->class_->id != CONF_LIST))
+        return json_string(conf_dn_leaf(row->dn));
+    import_pass_over(im, "These members or owners are left out",
+                     row && row->name ? row->name : key);
+    return NULL;
+}
+
+/* ---- what has no row ------------------------------------------------------------------------- */
+
+struct need {
+    struct import *im;
+    bool is_needed;
+};
+
+static bool note_need(void *ctx, const struct conf_object *holder, const struct conf_attribute *a)
+{
+    struct need *need = ctx;
+
+    need->is_needed |=
+        !key_of(need->im, holder).len || words_index("members|or-address", a->name) < 0;
+    return true;
+}
+
+/* For a list that stays although no row rewrites it. */
+static void drop_gone_members(struct import *im, const struct conf_object *list)
+{
+    json_t *members = json_object_get(conf_draft_of(im->objects, list), "members");
+
+    for (size_t i = json_array_size(members); i-- > 0;) {
+        const struct conf_object *member =
+            conf_party_object(im->from, list, conf_party_item(members, i));
+
+        if (member && key_of(im, member).len && !source_row_of(im, member))
+            json_array_remove(members, i);
+    }
+}
+
+static void retire(struct import *im, const struct conf_object *o)
+{
+    struct need need = {im};
+
+    if (o->class_->id == CONF_LIST)
+        conf_each_reference(im->from, o, note_need, &need);
+    if (need.is_needed) {
+        import_pass_over(im, "These lists are gone, but stay because others name them",
+                         conf_dn_leaf(o->dn));
+    } else if (o->class_->id != CONF_MAILBOX) {
+        import_set(im, im->objects, o->dn, json_null());
+    } else if (conf_bool(o, "enabled")) {
+        import_set(im, conf_draft_of(im->objects, o), "enabled", json_false());
+        import_set(im, conf_draft_of(im->objects, o), "source",
+                   json_sprintf("%s:%.*s" GONE, im->source, SLICE_ARG(key_of(im, o))));
+    }
+}
+
+static bool stays(const struct import *im, const struct conf_object *o)
+{
+    return o && !json_is_null(json_object_get(im->objects, o->dn));
+}
+
+/* An alias goes if its row no longer has it, or without a row, unless it leads to somebody here. */
+static void review_alias(struct import *im, const struct conf_object *o)
+{
+    const struct row *row = source_row_of(im, o);
+    char *address;
+
+    if (row ? row->json && !row_has_internet(row, conf_str(o, "internet-address"))
+            : key_of(im, o).len &&
+                  !stays(im, conf_recipient_at(im->from, conf_str(o, "or-address"))))
+        import_set(im, im->objects, o->dn, json_null());
+    if ((row && row->old) || x4_json_text_is(o->json, "direction", "to-x400"))
+        return;
+    address = conf_oraddr_key(conf_str(o, "or-address"));
+    im->failed |= json_object_set_new_nocheck(im->mapped, address, json_string(o->dn)) != 0;
+    free(address);
+}
+
+void source_retire(struct import *im)
+{
+    const struct conf_object *o = NULL;
+
+    while ((o = directory_next_of(im->from, CLASSES & ~(1u << CONF_ALIAS), o))) {
+        if (key_of(im, o).len && !source_row_of(im, o))
+            retire(im, o);
+        if (o->class_->id == CONF_LIST && key_of(im, o).len && !json_object_get(im->objects, o->dn))
+            drop_gone_members(im, o);
+    }
+    while (im->aliases.gateway &&
+           (o = directory_next_within(im->from, im->aliases.gateway, CONF_ALIAS, o)))
+        review_alias(im, o);
+}
+
+/* ---- addresses: whoever has one keeps it ----------------------------------------------------- */
+
+void source_refuse_taken(struct import *im, const struct row *row, const char *address,
+                         const struct conf_object *holder)
+{
+    import_refuse(im, row, NULL, "%s already belongs to %s%s", address, conf_dn_leaf(holder->dn),
+                  json_is_false(json_object_get(conf_draft_of(im->objects, holder), "enabled"))
+                      ? ", which is disabled; x400ctl leave frees it"
+                      : "");
+}
+
+static void claim(struct import *im, struct row *row, const char *address, const char *key)
+{
+    const char *dn = x4_json_text(im->mapped, key);
+    const struct conf_object *alias = dn ? directory_find(im->from, dn) : NULL;
+    const struct conf_object *holder = directory_find_address(im->from, key);
+    const struct row *rival = import_find_row(im, im->by_key, key), *its_row;
+
+    if (alias && !key_of(im, alias).len)
+        row->has_main_alias |= address == row_main_address(row);
+    else if (!holder)
+        holder = alias;
+    its_row = holder ? source_row_of(im, holder) : NULL;
+    if (its_row != row &&
+        (its_row && its_row->json ? row_has_or_address(im, its_row, address) : stays(im, holder)))
+        source_refuse_taken(im, row, address, holder);
+    else if (rival && rival != row && rival->json)
+        import_refuse(im, row, NULL, "%s already belongs to %s", address, rival->name);
+    else
+        import_index_row(im, im->by_key, key, row);
+}
+
+void source_claim_addresses(struct import *im, struct row *row)
+{
+    const char *address;
+
+    for (size_t i = 0; (address = conf_party_item(json_object_get(row->json, "addresses"), i));
+         i++) {
+        char *key = conf_oraddr_key(address);
+
+        if (key)
+            claim(im, row, address, key);
+        free(key);
+    }
+}
+
+const struct conf_object *sheet_mass_loss(const struct conf_diff *diff, size_t *lost, size_t *all)
+{
+    enum { FEW = 10, SHARE = 10 };
+    const struct conf_object *example[CONF_CLASS_COUNT] = {NULL};
+    size_t counts[CONF_CLASS_COUNT] = {0};
+
+    for (const struct conf_diff_item *i = diff->items; i != diff->items + diff->count; i++) {
+        if (i->before &&
+            (!i->after || (i->class_->id == CONF_MAILBOX && conf_bool(i->before, "enabled") &&
+                           !conf_bool(i->after, "enabled"))) &&
+            ++counts[i->class_->id] > FEW)
+            example[i->class_->id] = i->before;
+    }
+    for (enum conf_class_id id = 0; id < CONF_CLASS_COUNT; id++) {
+        *lost = counts[id];
+        *all = 0;
+        for (const struct conf_object *o = NULL;
+             example[id] && (o = directory_next(diff->before, id, o));)
+            ++*all;
+        if (example[id] && *lost * SHARE > *all)
+            return example[id];
+    }
+    return NULL;
+}

@@ -1,0 +1,135 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Keeps how the last run of each source of people (x400ctl sync) went, and has the rule about that.
+ * The outcomes are notes of the store, so a run at any node counts for all. */
+#include "base/units.h"
+#include "management/attention/rules.h"
+#include "management/common/context.h"
+#include "management/common/handlers.h"
+#include "management/common/task.h"
+#include "mta/core/notes.h"
+
+#define TOPIC "source"
+
+enum { SOURCES_MAX = 100 };
+
+struct source_task {
+    struct task task; /* Its answer is {name: SourceRun}. */
+    json_t *told;     /* the parameters of the request */
+};
+
+static int read_runs(struct store *reader, void *task)
+{
+    json_object_clear(((struct task *)task)->answer);
+    return mta_notes_read(reader, TOPIC, ((struct task *)task)->answer);
+}
+
+static void remember(void *task, int result)
+{
+    const struct task *t = task;
+
+    if (result)
+        return;
+    json_object_clear(t->c->sources);
+    json_object_update_new(t->c->sources, json_deep_copy(t->answer));
+}
+
+static void wake(void *task)
+{
+    const struct task *t = task;
+
+    task_wake_in(task, t->c->cluster_view ? MINUTE_MS : HOUR_MS);
+    if (!t->is_reading)
+        task_try_read(task, read_runs, remember);
+}
+
+struct task *source_watch_new(struct control *c)
+{
+    struct task *t = task_new_with_timer(c, NULL, sizeof(*t), NULL, wake);
+
+    if (t && !mta_is_inquiry(control_mta(c))) {
+        t->answer = json_object();
+        c->sources = task_keep(t, json_object());
+        task_wake_in(t, 0);
+    }
+    return t;
+}
+
+static void answer(void *task)
+{
+    remember(task, X4_OK);
+    task_finish(task, X4_OK);
+}
+
+static void store_run(void *task)
+{
+    struct source_task *t = task;
+    const char *name = x4_json_text_or(t->told, "source", ""),
+               *failure = x4_json_text(t->told, "failure");
+    const json_t *last = json_object_get(t->task.answer, name);
+    const json_int_t now = mta_wall(control_mta(t->task.c)), alarm = x4_json_int(t->told, "alarm");
+    struct store_txn *txn = NULL;
+
+    if (!*name || (!last && json_object_size(t->task.answer) >= SOURCES_MAX))
+        task_refuse(t, X4_EINVAL, "source: is needed, and there may be at most %d", SOURCES_MAX);
+    else
+        txn = task_begin(t);
+    if (!txn)
+        return;
+    if (failure)
+        CONTROL_EVENT(t->task.c, EVENT_SOURCE_FAILED, EV_STR("source", name),
+                      EV_STR("detail", failure));
+    if (alarm) {
+        json_t *run = json_pack(
+            "{s:I, s:I, s:I, s:s*}", "time-ms", now, "due-ms",
+            failure && last ? x4_json_int(last, "due-ms") : now + alarm * SECOND_MS, "left-out",
+            x4_json_int(failure ? last : t->told, "left-out"), "failure", failure);
+
+        json_object_set_new(t->task.answer, name, json_deep_copy(run));
+        mta_note_put(txn, SLICE_LIT(TOPIC), slice_str(name), INT64_MAX, run);
+    } else {
+        json_object_del(t->task.answer, name);
+        store_delete_note(txn, SLICE_LIT(TOPIC), slice_str(name));
+    }
+    task_commit(t, &txn, answer);
+}
+
+void control_source_run(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    struct source_task *t = task_new(ctx, reply, sizeof(*t), NULL);
+
+    if (!t)
+        return;
+    t->task.answer = json_object();
+    t->told = task_keep(t, json_deep_copy(query->params));
+    task_read(t, read_runs, store_run);
+}
+
+void control_sources(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    struct task *t = task_with_answer(ctx, reply, json_object());
+
+    (void)query;
+    if (t)
+        task_read(t, read_runs, answer);
+}
+
+bool source_is_behind(const struct subject *s, struct finding *f)
+{
+    const char *name;
+    json_t *run;
+
+    f->headline = "People from LDAP are not up to date";
+    offer(f, "command", "journalctl -u x400-sync");
+    json_object_foreach(s->c->sources, name, run)
+    {
+        const size_t left_out = (size_t)x4_json_int(run, "left-out");
+
+        if (mta_wall(s->c->p.mta) > x4_json_int(run, "due-ms"))
+            f->text = TEXT("The sync of %s is overdue: %s", name,
+                           x4_json_text_or(run, "failure", "it has not been run"));
+        else if (left_out && !f->text)
+            f->text =
+                TEXT("The sync of %s has left out %zu row%s", name, left_out, plural(left_out));
+    }
+    return f->text != NULL;
+}

@@ -1,0 +1,110 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The command "sync": reads an LDAP directory, imports it as the sheet of a source, and tells x400d
+ * how that went. */
+#include "prog/x400ctl/config/config.h"
+
+#include "conf/document/document.h"
+#include "ldap/people.h"
+
+#include <signal.h>
+
+#if WITH_LDAP
+/* All of a sheet comes from one server, because another may be behind it. */
+static bool read_directory(const struct ldap_source *source, struct ldap_session *s,
+                           struct buf *sheet)
+{
+    const struct conf_object *top = &source->top;
+    const char *file = conf_str(top, "password-file"), *problem = ldap_session_start();
+    struct buf text = {.len = 0};
+    char password[ANSWER_SIZE];
+    int error = X4_ENET;
+
+    if (file && !read_text_file(file, &text))
+        problem = "password-file cannot be read";
+    snprintf(password, sizeof(password), "%.*s", SLICE_ARG(text_file_first_line(buf_view(&text))));
+    buf_wipe(&text);
+    snprintf(s->why, sizeof(s->why), "%s", problem ? problem : "");
+    signal(SIGPIPE, SIG_IGN);
+    for (size_t i = 0; !problem && error && i < conf_count(top, "servers"); i++) {
+        if (i)
+            complain(0, "%s; trying the next server", s->why);
+        *s = (struct ldap_session){conf_item(top, "servers", i), conf_str(top, "trust-anchors"),
+                                   (int)conf_int(top, "timeout")};
+        error = ldap_session_open(s, conf_str(top, "bind-dn"), password);
+        if (!error)
+            error = ldap_source_read(source, s, sheet);
+        ldap_session_close(s);
+    }
+    return !error;
+}
+
+/* Returns why the sheet was not applied, or NULL. */
+static const char *post_sheet(struct request *r, const struct conf_object *top, struct slice sheet)
+{
+    const char *const withheld = "too many would go; if that is right, use --force";
+
+    request_add(r, "source", conf_str(top, "source"));
+    request_add(r, "site", conf_str(top, "site"));
+    request_add(r, "comment", arena_printf(&r->ctl->names, "sync of %s", conf_str(top, "source")));
+    request_add_option(r, "force");
+    if (!send_sheet(r, sheet))
+        return x4_json_text_or(r->json, "message", "x400d has not taken the sheet");
+    if (!x4_json_flag(r->json, "withheld"))
+        return NULL;
+    r->status = complain(EXIT_REFUSED, "nothing was changed: %s", withheld);
+    return withheld;
+}
+
+static int run(struct ctl *ctl, const struct ldap_source *source)
+{
+    struct request r = request_begin(ctl, "POST", "/v1/sheet");
+    struct request outcome = request_begin(ctl, "POST", "/v1/sources");
+    struct ldap_session session;
+    const char *failure = session.why;
+    struct buf sheet;
+
+    buf_init(&sheet, CONF_FILE_MAX);
+    if (read_directory(source, &session, &sheet))
+        failure = post_sheet(&r, &source->top, buf_view(&sheet));
+    else
+        r.status = complain(EXIT_TEMPORARY, "nothing was changed: %s", failure);
+    request_add(&outcome, "source", conf_str(&source->top, "source"));
+    request_add(&outcome, "failure", failure);
+    request_add_int(&outcome, "alarm", conf_int(&source->top, "alarm"));
+    request_add_int(
+        &outcome, "left-out",
+        (int64_t)json_array_size(json_object_get(json_object_get(r.json, "sheet"), "left-out")));
+    if (!args_option(&ctl->args, "dry-run") && !request_send(&outcome) && !r.status)
+        r.status = outcome.status;
+    request_end(&outcome);
+    buf_free(&sheet);
+    return request_end(&r);
+}
+
+int cmd_sync(struct ctl *ctl)
+{
+    struct ldap_source source = {.may_be_empty = args_option(&ctl->args, "force") != NULL};
+    struct conf_errors errors;
+    int status = EXIT_CONFIG;
+
+    conf_errors_init(&errors, ctl->args.word[0]);
+    if (!ldap_source_load(&source, &errors)) {
+        conf_errors_print(&errors);
+    } else if (args_option(&ctl->args, "forget") && !args_option(&ctl->args, "dry-run")) {
+        struct request r = request_begin(ctl, "POST", "/v1/sources?alarm=0");
+
+        request_add(&r, "source", conf_str(&source.top, "source"));
+        status = request_show(&r, NULL);
+    } else {
+        status = run(ctl, &source);
+    }
+    conf_errors_free(&errors);
+    ldap_source_free(&source);
+    return status;
+}
+#else
+int cmd_sync(struct ctl *ctl)
+{
+    return complain(EXIT_REFUSED, "%s: x400ctl was built without LDAP", ctl->args.word[0]);
+}
+#endif

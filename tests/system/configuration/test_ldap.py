@@ -1,0 +1,301 @@
+# SPDX-License-Identifier: Apache-2.0
+"""People, lists and sign-in from LDAP, with the files and commands of docs/guide/ldap.md."""
+import contextlib
+import json
+import pathlib
+import re
+import select
+import socket
+import threading
+import time
+import uuid
+
+import pytest
+
+from harness.api import Api
+from harness.ber import decode, integer, tlv
+from harness.console import ACCOUNTS, PASSWORD, Client
+from harness.mta import wait_for
+from harness.pki import Certificate
+from harness.slapd import SECRET, Slapd, entry, group, person
+
+GUIDE = (pathlib.Path(__file__).resolve().parents[3] / 'docs/guide/ldap.md').read_text()
+SOURCE, COMMANDS, ROLES, SIGN_IN = re.findall(r'^```\w+\n(.*?)^```', GUIDE, re.S | re.M)
+ALIASES = 'aliases: {base: o=example, filter: (employeeType=elsewhere)}\n'
+REFUSED, CONFIG, TEMPORARY = 1, 5, 6
+
+pytestmark = pytest.mark.unrecorded('only the API is used')
+
+
+def at(name):
+    return f'S={name}; O=Test; P=LONDON; A= ; C=GB'
+
+
+@pytest.fixture
+def slapd(tmp_path):
+    with Slapd(tmp_path / 'slapd') as server:
+        yield server
+
+
+def localised(text, slapd):
+    return text.replace('ldaps://ldap.example.com', slapd.url).replace('/etc/x400d/admin/ldap-ca.pem',
+                                                                       str(slapd.ca.path))
+
+
+class Site:
+    def __init__(self, mta, slapd, more=''):
+        self.mta, self.file = mta, mta.directory / 'sync.yaml'
+        self.text = localised(SOURCE + more, slapd).replace('/etc/x400d', str(mta.directory))
+        self.file.write_text(self.text)
+        (mta.directory / 'ldap.password').write_text(SECRET + '\n')
+
+    def sync(self, *options):
+        """Also shows that a second run finds nothing to do."""
+        answer, again = self.mta.ctl('sync', *options, self.file), self.mta.ctl('sync', *options, self.file)
+        assert (again['changes'], again['revision']) == ([], answer['revision'])
+        return answer['sheet']
+
+    def run_with(self, changes):
+        text = self.text
+        for old, new in changes.items():
+            text = text.replace(str(old), str(new))
+        return self.mta.run('sync', write(self.file.with_name('other.yaml'), text))
+
+    def __getitem__(self, name):
+        objects = self.mta.ctl('export')['objects']
+        return next((value for dn, value in objects.items() if dn.endswith(f'/cn={name}')), None)
+
+    def attention(self):
+        return self.mta.run('health')[1]
+
+
+def write(path, text):
+    path.write_text(text)
+    return path
+
+
+@contextlib.contextmanager
+def serving(handle):
+    """Gives the URL of a server that calls handle() for each connection."""
+    def serve():
+        with contextlib.suppress(OSError):
+            while True:
+                with listener.accept()[0] as peer:
+                    handle(peer)
+
+    with socket.create_server(('127.0.0.1', 0)) as listener:
+        threading.Thread(target=serve, daemon=True).start()
+        yield f'ldap://127.0.0.1:{listener.getsockname()[1]}'
+        listener.shutdown(socket.SHUT_RDWR)
+
+
+def stay_silent(peer):
+    while peer.recv(9999):
+        pass
+
+
+def test_people_come_change_and_go(world, slapd):
+    site = Site(mta := world.single(), slapd)
+    slapd.add(person('cy', givenName='Cy', sn='Young'), person('di'), person('Jörg'),
+              person('ann', sn='Other'), group('inner', 'UID=JÖRG '),
+              group('staff', 'uid=cy', 'uid=di', 'cn=inner', 'uid=ghost', owner='uid=cy,o=example'))
+    ann = site['ann']
+    commands = COMMANDS.replace('/etc/x400d', str(mta.directory))
+    dry, real, _ = (line.split()[1:] for line in commands.splitlines())
+    assert '4 mailboxes and 2 lists added' in mta.run(*dry)[1] and not site['cy']
+    assert 'left out: uid=ghost,o=example' in mta.run(*real)[1]
+    assert site['ann'] == ann and site['ann-2']['addresses'] == [at('Other')]
+    assert (site['staff']['members'], site['staff']['owner']) == (['cy', 'di', 'inner'], 'cy')
+    assert site['inner']['members'] == ['Jörg']
+    mta.send(at('ann'), [at('staff')])
+    mta.wait_messages('cy', 1)
+    assert 'corp:' not in mta.run('export', '--format', 'csv')[1]
+
+    assert 'harms' not in mta.ctl('set', 'di', 'quota=5', 'enabled=false')
+    assert mta.ctl('set', 'di', 'display-name=Mine')['harms'][0]['kind'] == 'copy-changed'
+    slapd.tool('ldapmodrdn', '-r', 'uid=di,o=example', 'uid=diana')
+    slapd.set('cn=staff', 'owner')
+    site.sync()
+    assert (site['di']['display-name'], site['di']['quota'], site['diana']) == ('Di', 5, None)
+    assert 'owner' not in site['staff']
+    for kind, enabled, members in ('gone', False, ['inner']), ('x400', True, ['cy', 'inner']):
+        slapd.set('uid=cy', 'employeeType', kind)
+        slapd.set('uid=diana', 'employeeType', kind)
+        site.sync()
+        assert (site['cy'].get('enabled', True), site['di']['enabled']) == (enabled, False)
+        assert site['staff']['members'] == members
+
+    slapd.delete('uid=cy')
+    slapd.add(person('cy', givenName='Cy', sn='Young'))
+    assert 'x400ctl leave' in site.sync()['left-out'][0] and 'left out 1 row' in site.attention()
+    slapd.set('uid=cy', 'sn', 'Younger')
+    assert site.sync()['left-out'] == [] and 'corp' not in site.attention()
+    assert (len(mta.messages('cy')), mta.messages('cy-2')) == (1, [])
+
+    mta.ctl('set', 'di', 'deputy=staff')
+    slapd.delete('cn=staff', 'cn=inner')
+    slapd.add(person('bob'))
+    [line] = site.sync()['left-out']
+    assert (site['staff']['members'], site['inner']) == (['cy-2'], None)
+    mta.ctl('set', 'bob', 'source=' + re.search(r'corp:[\w-]+', line)[0])
+    assert site.sync()['left-out'] == [] and site['bob']['display-name'] == 'Bob'
+
+
+def test_addresses_and_wrong_entries(world, slapd, tmp_path):
+    site = Site(mta := world.single(), slapd, ALIASES)
+    mta.ctl('add', 'gateway', 'example.com', '--directory', tmp_path)
+    far = {'employeeType': 'elsewhere', 'textEncodedORAddress': at('far')}
+    slapd.add(*(person(n, textEncodedORAddress=at(n), mail=f'{n}@example.com') for n in ('cy', 'di', 'ed')),
+              person('far', mail=['far@example.org', 'f@example.org'], **far),
+              group('staff', 'uid=far', 'uid=cy'),
+              *(person(f'odd{n}', cn=cn)
+                for n, cn in enumerate(["X'41'", 'a\n```\0', '“Al', '=1,"', 'Ã¼\ufffd'])))
+    assert site.sync()['left-out'] == []
+    assert (site['far'], site['far@example.org']['or-address']) == (None, at('far'))
+    assert site['f@example.org']['direction'] == 'to-x400' and site['staff']['members'] == [at('far'), 'cy']
+
+    wrong = [*(person(f'long{n}', sn='x' * 41) for n in range(30)), person('a/b'), person('n' * 200, sn='n'),
+             person('thief', mail='ed@example.com'), person('twin', mail='twin@example.org', **far),
+             person('bare', employeeType='elsewhere'), person('mail', mail='no address'),
+             person('many', textEncodedORAddress=[at(f'm{n}') for n in range(101)])]
+    slapd.add(*wrong, person('good'))
+    ed = site['ed']
+    slapd.set('uid=ed', 'textEncodedORAddress', 'S=nowhere; Q=')
+    for one, other in ('cy', 'di'), ('di', 'cy'):
+        slapd.set(f'uid={one}', 'textEncodedORAddress', at(other))
+    assert len(site.sync()['left-out']) == len(wrong) + 1
+    assert site['good'] and site['ed'] == ed and site['ed@example.com']['or-address'] == at('ed')
+    assert site['cy']['addresses'] == [site['cy@example.com']['or-address']] == [at('di')]
+
+    mta.ctl('set', 'cy@example.com', 'source=')
+    own = site['cy@example.com']
+    slapd.set('uid=cy', 'mail', 'cyril@example.com')
+    slapd.delete('uid=far', 'uid=di')
+    mta.ctl('leave', 'di', '--forward-to', 'ann')
+    site.sync()
+    assert site['cy@example.com'] == own and site['cyril@example.com']['direction'] == 'to-x400'
+    assert site['di@example.com'] and site['twin@example.org'] and not site['far@example.org']
+
+
+def test_a_directory_that_is_down_empty_or_half_read_changes_nothing(world, slapd, tmp_path, monkeypatch):
+    site = Site(mta := world.single(), slapd, 'alarm: 1\n')
+    slapd.add(*(person(f'u{n}') for n in range(510)))
+    assert site.sync()['rows'] == 510
+    before, called = mta.ctl('export'), []
+    monkeypatch.setenv('LDAPTLS_REQCERT', 'never')
+
+    def cut(peer, left=30000):
+        with socket.create_connection(('127.0.0.1', slapd.port)) as server:
+            while left:
+                ready = select.select([peer, server], [], [])[0][0]
+                data = ready.recv(left)
+                (server if ready is peer else peer).sendall(data)
+                left = left - len(data) if data else 0
+
+    hasty = {'alarm:': 'timeout: 1\nalarm:'}
+    with (serving(cut) as cutter, serving(lambda peer: cut(peer) or stay_silent(peer)) as staller,
+          serving(stay_silent) as silent, serving(called.append) as referred):
+        slapd.add(entry('ou=far', objectClass=['referral', 'extensibleObject'], ref=referred))
+        for changes, why in [
+                ({'cn=reader': 'cn=limited'}, 'Size limit'), ({'cn=reader': 'cn=blind'}, 'has no mailboxes'),
+                ({'cn=reader': 'cn=nobody'}, 'Invalid cred'), ({'password-file': '#'}, 'password is empty'),
+                ({'base: ': 'base: ou=far,'}, 'Referral'), ({slapd.url: slapd.misnamed}, 'no TLS'),
+                ({slapd.ca.path: Certificate(tmp_path, 'other').path}, 'no TLS'),
+                ({slapd.url: f'ldap://localhost:{slapd.port}', 'trust-': '#'}, 'trust-anchors is missing'),
+                ({slapd.url: 'nonsense'}, 'is written like'), ({slapd.url: cutter}, "Can't contact"),
+                ({slapd.url: staller, **hasty}, 'Timed out'),
+                ({slapd.url: silent.replace('ldap', 'ldaps'), **hasty}, 'no TLS')]:
+            status, _, said = site.run_with(changes)
+            assert status == TEMPORARY and why in said and said.count('\n') == 1, said
+        assert 'nothing to change' in site.run_with({slapd.url: f'{cutter}, {slapd.plain}'})[1]
+    assert site.run_with({'alarm:': 'attributes: {key: title}\nalarm:'})[0] == CONFIG
+    assert 'did you mean filter' in site.run_with({'filter': 'fitler'})[2]
+    slapd.delete(*(f'uid=u{n}' for n in range(52)))
+    status, shown, said = site.run_with({})
+    assert status == REFUSED and 'one of 52, out of 512' in shown + said
+    assert mta.ctl('export') == before and not called
+    mta.restart()
+    wait_for(lambda: 'overdue: too many would go' in site.attention(), 'the alarm')
+    assert site.sync('--force')['summary'] == '52 mailboxes changed'
+    assert mta.ctl('sync', '--forget', site.file) == Api(mta).get('/v1/sources') == {}
+    sheet = 'name,mode\n' + ''.join(f'u{n},delete\n' for n in range(52))
+    assert mta.ctl('import', write(tmp_path / 'gone.csv', sheet))['harms'][0]['kind'] == 'many-go'
+
+
+def test_sign_in_by_groups(consoles, slapd):
+    settings = dict(line.split(': ') for line in localised(SIGN_IN, slapd).splitlines())
+    silences = []
+    with serving(lambda peer: silences and silences.pop()(peer)) as first:
+        console = consoles(**{**settings, 'ldap-servers': [first, settings['ldap-servers'].strip('[]')]})
+        site = Site(console.mta, slapd, ROLES)
+        slapd.add(person('cy'), person('di'), person('root'), group('admins', 'cn=inner', 'uid=ghost'),
+                  group('inner', 'uid=cy', 'cn=admins'), group('helpdesk', 'uid=cy', 'uid=di', 'uid=root'))
+        assert 'local administrator' in site.sync()['left-out'][0]
+        console.account('root', 'administrator')
+        assert site.sync()['summary'] == '3 accounts added' and 'role' not in site['root-2']
+        assert 'last administrator' in console.mta.run('delete', ACCOUNTS + 'root')[2]
+        cy, di = Client(console), Client(console)
+        assert cy.sign_in('cy', SECRET).body['account']['role'] == 'administrator'
+        silences.append(stay_silent)
+        assert di.sign_in('di', SECRET).body['account']['role'] == 'viewer' and not silences
+        for n, guess in enumerate([('cy', 'wrong'), ('cy', ''), ('nobody', SECRET), ('root', SECRET)]):
+            began = time.monotonic()
+            answer = Client(console, f'127.0.0.{n + 2}').sign_in(*guess)
+            assert (answer.status, answer.body['message']) == (401, 'the name or the password is wrong')
+            assert time.monotonic() - began > 0.29
+        change = 'PATCH', f'/api/v1/objects{ACCOUNTS}di'
+        assert cy.refusal(*change, {'contents': True}) == (403, 'password-again')
+        cy.sign_in('cy', SECRET)
+        assert 'password in LDAP' in str(cy.ask(*change, {'password-hash': '$' * 20}).body)
+        slapd.set('cn=helpdesk', 'member', 'uid=cy,o=example')
+        site.sync()
+        wait_for(lambda: di.name() is None, 'the session ends')
+        assert cy.name() == 'cy'
+        slapd.process.kill()
+        assert {di.sign_in(name, SECRET).status for name in ['cy'] * 7 + ['nobody']} == {503}
+        assert di.sign_in('root', PASSWORD).status == 200
+        assert 429 in (di.sign_in('root', 'guess').status for _ in range(12))
+
+
+def test_active_directory_gives_members_in_ranges(consoles, tmp_path):
+    users = {f'CN=u{n},DC=people': {
+        'objectGUID': [uuid.UUID(int=n << 100).bytes_le], 'sAMAccountName': [f'u{n}'],
+        'proxyAddresses': [f'x400:{at(f"old{n}")}', f'X400:c=GB;a= ;p=LONDON;o=Test;s=u{n};'],
+        'userAccountControl': ['514' if n == 4 else '512']} for n in range(5)}
+    served = {0: '0-1', 2: '2-3', 4: '4-*'}
+
+    def text(value):
+        return tlv(4, value if isinstance(value, bytes) else value.encode())
+
+    def found(base, asked):
+        if base != 'CN=all':
+            return {dn: user for dn, user in users.items() if dn.endswith(base)}
+        low = int(re.search(rb'member;range=(\d)-\*', asked)[1])
+        part = {f'member;range={served[low]}': list(users)[low:low + 2]} if low in served else {}
+        return {base: part if low else {'objectGUID': [b'\xff' * 16], 'sAMAccountName': ['all'], **part}}
+
+    def play(peer):
+        while asked := peer.recv(9999):
+            number, operation = decode(asked)[0].members[:2]
+            entries = found(operation.members[0].octets().decode(), asked) if operation.tag == 0x63 else {}
+            answers = [tlv(0x64, text(dn), tlv(0x30, *(tlv(0x30, text(name), tlv(0x31, *map(text, values)))
+                                                       for name, values in attributes.items())))
+                       for dn, attributes in entries.items()]
+            if operation.tag == 0x42:  # unbind
+                return
+            answers.append(tlv(0x65 if entries else 0x61, integer(0, 0x0a), text(''), text('')))
+            peer.sendall(b''.join(tlv(0x30, number.encoded(), answer) for answer in answers))
+
+    console = consoles()
+    console.account('root', 'administrator')
+    with serving(play) as url:
+        file = write(tmp_path / 'sync.yaml', json.dumps({
+            'source': 'ad', 'servers': [url], 'schema': 'active-directory', 'roles': {'viewer': 'CN=all'},
+            'mailboxes': {'base': 'DC=people', 'filter': '(a=b)'},
+            'lists': {'base': 'CN=all', 'filter': '(a=b)'}}))
+        assert console.mta.ctl('sync', file)['sheet']['summary'] == '5 mailboxes, 1 list and 4 accounts added'
+        del served[4]
+        assert console.mta.run('sync', file)[0] == TEMPORARY
+    assert len(console.mta.ctl('show', 'all')['members']) == 5
+    last = console.mta.ctl('show', 'u4')
+    assert (last['source'], last['addresses']) == (f'ad:{uuid.UUID(int=4 << 100)}', [at('u4'), at('old4')])
