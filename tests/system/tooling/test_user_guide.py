@@ -125,6 +125,25 @@ def test_statistics_and_snmp(tmp_path):
 
 
 @pytest.mark.needs('systemd', 'namespaces')
+def test_three_commands_lead_to_the_first_order(tmp_path):
+    """Our own MTA is the provider, and has the partner's mailbox too."""
+    (_, commands), = blocks('provider')
+    for example, ours in (('p7.example.net:102', '127.0.0.1:3001 --tls off'),
+                          ('S=EDI; O=ACME; A=EXAMPLE', 'S=EDI; O=London; P=ACME; A= '),
+                          ('S=EDI; O=Paris; P=BISTRO; A= ; C=FR', 'S=Bistro; O=London; P=ACME; A= ; C=GB')):
+        assert example in commands
+        commands = commands.replace(example, ours)
+    with followed(['install'], tmp_path) as shell:
+        shell("""x400ctl user listen; x400ctl add mailbox EDI; x400ctl add mailbox Bistro
+                 x400ctl user password EDI <<< 'correct horse battery'
+                 echo "UNB+UNOA:3+ACME+BISTRO+261228:0900+7'UNZ+0+7'" > order.edi""")
+        shell("echo 'correct horse battery' | " + commands)
+        wait_for(lambda: '"delivered"' in shell('cat /var/spool/x400drop/*/status/* || true'), 'delivery')
+        assert 'UNZ+0+7' in shell('x400ctl mailbox read Bistro last')
+        wait_for(lambda: ' OK ' in shell('x400drop status || true'), 'all is well')
+
+
+@pytest.mark.needs('systemd', 'namespaces')
 def test_a_centre_for_air_navigation_can_be_set_up(tmp_path):
     with followed(['aftn', 'backup#gateways'], tmp_path) as shell:
         assert 'is a copy' in shell('x400ctl --json aftn cases; x400ctl --json aftn cases --closed')
