@@ -308,7 +308,8 @@ static void relay(struct control *c, const char *what, const struct admin_query 
         return;
     request = json_pack("{s:o, s:s, s:I, s:O, s:O*, s:s, s:b}", "serial",
                         control_id(store_new_id(control_store(c))), "what", what, "id",
-                        (json_int_t)query->id, "params", query->params, "body", query->body, "user",
+                        (json_int_t)query->id, "params", query->params,
+                        strcmp(what, "preview") == 0 ? "draft" : "body", query->body, "user",
                         admin_reply_user(reply), "contents",
                         (admin_reply_rights(reply) & API_CONTENTS) != 0);
     if (!request)

@@ -17,7 +17,7 @@ export class World {
   readonly acts: string[] = [];
   readonly faults: string[] = [];
   readonly profiles: BrowserContext[] = [];
-  private daemons: (Mta | AdminConsole | Database | Gateway)[] = [];
+  private daemons: (Mta | AdminConsole | Database | Gateway | AftnGateway)[] = [];
 
   /** Not started yet. It has the mailboxes ann and bob, and ACCOUNTS. */
   async mta(name: string): Promise<Mta> {

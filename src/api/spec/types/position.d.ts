@@ -171,7 +171,9 @@ declare namespace Api {
     what: 'cases' | 'case' | 'journal' | 'entry' | 'export' | 'order' | 'recall' | 'preview';
     id: Integer;
     params: Record<string, unknown>;
-    body?: AftnOrder | AftnMail;
+    body?: AftnOrder;
+    /** Of a preview. */
+    draft?: AftnOrder | AftnMail;
     user: string;
     contents: boolean;
   }

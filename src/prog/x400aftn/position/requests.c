@@ -115,7 +115,7 @@ static json_t *answer_to(const struct gateway *g, const struct settings *s, cons
                         s->derived,
                         x4_json_int(asked, "id"),
                         json_object_get(asked, "params"),
-                        json_object_get(asked, "body"),
+                        json_object_get(asked, json_object_get(asked, "draft") ? "draft" : "body"),
                         x4_json_text_or(asked, "user", ""),
                         x4_json_flag(asked, "contents")};
     json_t *serial = json_object_get(asked, "serial"), *message;
