@@ -118,6 +118,17 @@ unsigned aftn_text_fit(struct slice text, const struct aftn_text_rules *rules, s
     return loss;
 }
 
+unsigned aftn_text_losses(struct slice text, const struct aftn_text_rules *rules)
+{
+    struct buf fitted;
+    unsigned losses;
+
+    buf_init(&fitted, BUF_MIN); /* It may overflow, because nobody reads it. */
+    losses = aftn_text_fit(text, rules, &fitted);
+    buf_free(&fitted);
+    return losses;
+}
+
 unsigned aftn_optional_data_fit(struct slice data, const struct aftn_text_rules *rules,
                                 struct buf *out)
 {

@@ -24,7 +24,9 @@ enum aftn_loss {
  * folded. Line ends stay as they are in IA-5, and become CR CR LF in ITA-2. Returns a set of enum
  * aftn_loss. */
 unsigned aftn_text_fit(struct slice text, const struct aftn_text_rules *rules, struct buf *out);
-/* The same for optional data, in which line ends are forbidden too. It is not cut or folded. */
+/* Only tells what that would lose. */
+unsigned aftn_text_losses(struct slice text, const struct aftn_text_rules *rules);
+/* Fits optional data, in which line ends are forbidden too. It is not cut or folded. */
 unsigned aftn_optional_data_fit(struct slice data, const struct aftn_text_rules *rules,
                                 struct buf *out);
 

@@ -142,4 +142,4 @@ static inline const struct mts_recipient *mtcu_recipient(const struct mts_envelo
 /* ---- loop_guard.c ---------------------------------------------------------------------------- */
 
 /* Notes that a text with the result's origin passes, or makes a case if it must be stopped. */
-bool mtcu_is_looping(struct conversion *c, struct slice text);
+bool mtcu_is_looping(struct conversion *c, const struct aftn_message *m, struct slice text);

@@ -260,7 +260,7 @@ static bool make_messages(struct conversion *c, const struct subject *s, const s
         return mtcu_refuse_all(c, REFUSE_TEXT_LENGTH);
     if (!mtcu_ok(c, count))
         return false;
-    if (mtcu_is_looping(c, text))
+    if (mtcu_is_looping(c, &whole, text))
         return mtcu_refuse_all(c, REFUSE_LOOP);
     c->out->message_count = (size_t)count;
     return true;

@@ -245,7 +245,7 @@ void mtcu_send_ipm(struct conversion *c, struct slice text)
                       c->out->origin);
     } else if (!map_addressees(c, &to)) {
         c->out->action = "refused: no addressee is known";
-    } else if (!mtcu_is_looping(c, text)) {
+    } else if (!mtcu_is_looping(c, c->message, text)) {
         submit_ipm(c, from, &to, without_second_returns(c, text));
         c->out->action = is_service(c)        ? "converted to service information"
                          : c->out->is_refused ? "converted for the addressees that are known"

@@ -298,25 +298,30 @@ static bool distress_needs_call(const struct x400_connector *c)
 }
 
 /* Calls that hang count as failed for routing, and the next goes to another address. The oldest
- * keeps its whole open-timeout, because the line may only be slow. */
-static void pass_hanging_calls(struct x400_connector *c)
+ * keeps its whole open-timeout, because the line may only be slow. Returns whether to call again: a
+ * frozen peer finds all connections that its machine has accepted, and may take them for a flood.
+ */
+static bool pass_hanging_calls(struct x400_connector *c)
 {
     struct x400_assoc *newest = NULL;
-    unsigned count = 0;
+    unsigned count = 0, accepted = 0;
 
     LIST_FOR(struct x400_assoc, a, &c->associations, in_connector) {
         if (a->initiator && a->state < X400_OPEN) {
             newest = a;
+            accepted += a->state != X400_CONNECTING;
             count++;
         }
     }
     if (count > 1 && (newest->state == X400_CONNECTING || !has_room(c, false)))
         x400_assoc_free(newest);
     if (!count || x400_has_open(c))
-        return;
+        return true;
     c->host_at++;
     mta_queue_open_failed_early(c->x->mta, c->base.queue, c->profile.max_open_retries,
                                 "the call is not answered, and a distress message waits");
+    return accepted <= x400_address_count(&c->profile) ||
+           x400_now(c->x) >= c->called_at + X400_DISTRESS_RESTRAINT_MS;
 }
 
 /* An association that is free, or is being opened, first gets a moment to take the message. These
@@ -338,7 +343,8 @@ static void call_for_distress(struct x400_connector *c)
     if (now < d->due_at)
         return;
     d->due_at = now + MTA_DISTRESS_RETRY_MS;
-    pass_hanging_calls(c);
+    if (!pass_hanging_calls(c))
+        return;
     if (!c->planned_at)
         c->planned_at = c->retry_at;
     if (!is_limited(c))

@@ -131,7 +131,8 @@ static int64_t distress_until(const struct x400_assoc *a)
     if (!item || !item->is_distress || a->opened_ms >= item->arrival_ms || !a->initiator ||
         a->put_off || a->abort_why || a->connector->profile.reroutes_deferred)
         return INT64_MAX;
-    return (a->idle_since > a->out_since ? a->idle_since : a->out_since) + X400_LONG_TRANSFER_MS;
+    return (a->idle_since > a->out_since ? a->idle_since : a->out_since) + X400_LONG_TRANSFER_MS +
+           4 * a->connector->round_trip_ms;
 }
 
 /* The idle ones have probably died with it, and each would be tried in turn. */

@@ -131,8 +131,8 @@ bool distress_waits(const struct subject *s, struct finding *f)
     f->text = TEXT("%zu distress message%s (SS) not sent. Reroute, or use the telephone", f->count,
                    plural(f->count));
     if (f->text && n->distress_in_doubt)
-        f->text = TEXT("%s. The peer may have %s already, so rerouting needs x400ctl queue reroute "
-                       "--in-doubt, and may deliver it twice",
+        f->text = TEXT("%s. The peer may have %s already, so an alternate, or x400ctl queue "
+                       "reroute --in-doubt, may deliver it twice",
                        f->text, f->count == 1 ? "it" : "one");
     offer_items(s, f, "priority:urgent", "reroute");
     return true;

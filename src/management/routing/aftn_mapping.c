@@ -152,9 +152,6 @@ static void add_route_by_letters(const struct mta_settings *settings, int64_t no
         arena_reset(&arena);
         if (mta_match_letters(settings, now_ms, slice_str(pattern), &arena, &m) || !m.longest)
             break;
-        if (!left && !json_object_get(domain, "connector") && strlen(pattern) > 2 &&
-            m.longest->rows->space.len == 2 && m.longest->rows->row < MTA_ROWS_IMPORTED)
-            json_object_set_new(domain, "enclave", json_true());
         if (!left && (!json_object_get(domain, "connector") || m.all.count == 1 ||
                       m.all.items[1].group != m.longest->group))
             json_object_set_new(domain, "connector",

@@ -346,6 +346,8 @@ static void take_over(struct mta_in *in, struct mta_work *w)
     const struct ats ats = mta_in_ats(in, &w->apdu);
 
     w->next_history.is_distress = ats_is_distress(&ats);
+    w->next_history.answers_distress = (ats.priority == ATS_SS && ats.is_acknowledgement) ||
+                                       mta_in_is_distress_receipt(in, &w->apdu);
     put_object(in, w);
     mta_track_arrival(w, (struct mta_submitter){in->user, in->agent.mailbox, in->agent.protocol},
                       mta_in_beginning(in), &ats);

@@ -93,6 +93,17 @@ static inline struct slice mta_in_beginning(const struct mta_in *in)
     return buf_view(in->chunks ? &in->excerpt : &in->chunk);
 }
 
+/* In the AMHS only SS is urgent, and a notification has the priority of its subject. */
+static inline bool mta_in_is_distress_receipt(const struct mta_in *in, const struct mts_apdu *apdu)
+{
+    const struct mts_envelope *env = &apdu->message.envelope;
+
+    return mts_apdu_kind(apdu) == MTS_MESSAGE && env->priority == MTS_URGENT &&
+           mts_is_interpersonal(env) &&
+           slice_has_prefix(mta_in_beginning(in), "\xa1") && /* the tag of an IPN */
+           slice_eq_nocase(env->identifier.gdi.admd.value, SLICE_LIT("ICAO"));
+}
+
 static inline struct ats mta_in_ats(const struct mta_in *in, const struct mts_apdu *apdu)
 {
     const bool is_ipm =

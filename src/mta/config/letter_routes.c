@@ -248,7 +248,7 @@ void mta_matches_drop_spaces(struct mta_matches *m)
     size_t kept = 0;
 
     for (size_t i = 0; i < m->all.count; i++) {
-        if (mta_is_by_letters(m->all.items[i].rows))
+        if (mta_names_location(m->all.items[i].rows))
             m->all.items[kept++] = m->all.items[i];
     }
     m->all.count = kept;

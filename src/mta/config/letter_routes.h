@@ -44,5 +44,12 @@ int mta_match_address(const struct mta_settings *s, int64_t at_ms, const struct 
 /* For the addresses that begin with one to eight capitals, and have no longer route. */
 int mta_match_letters(const struct mta_settings *s, int64_t at_ms, struct slice letters,
                       struct arena *arena, struct mta_matches *out);
-/* Leaves only the routes by letters. */
+
+/* A shorter route leads to the rest of a State or region, and knows nothing of our stations. */
+static inline bool mta_names_location(const struct route_candidate *row)
+{
+    return mta_is_by_letters(row) && row->space.len >= AMHS_LETTERS / 2;
+}
+
+/* Leaves only the routes that name a location. */
 void mta_matches_drop_spaces(struct mta_matches *matches);

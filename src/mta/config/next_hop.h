@@ -24,6 +24,7 @@ struct mta_next_hop {
     uint64_t size_limit;              /* octets of content, 0: none */
     bool to_1984;                     /* it is called with 1984 P1 */
     bool closed; /* nothing is sent there for now: disabled, or schedule never */
+    bool keeps_order;
     enum mta_trace_visibility trace;
     struct mta_capabilities capabilities;
     int extensions;         /* CONF_EXTENSIONS_... */

@@ -34,6 +34,7 @@ static struct mta_next_hop describe(const struct mta *mta, const struct mta_sett
         .dn = o->dn,
         .size_limit = (uint64_t)conf_int(o, "message-size-limit") * KIB,
         .closed = !conf_bool(o, "enabled"),
+        .keeps_order = json_is_true(json_object_get(o->json, "keep-order")),
         .trace = MTA_TRACE_INTERNAL,
         .restricted = mta_has_restrictions(o) ? o : NULL,
     };

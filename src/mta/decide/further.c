@@ -38,6 +38,7 @@ static int begin_further(struct mta_work *parent, struct further *f)
         return error;
     w->next_history.checksum = parent->next_history.checksum;
     w->next_history.is_distress = parent->next_history.is_distress;
+    w->next_history.answers_distress = parent->next_history.answers_distress;
     w->next_history.composed = parent->next_history.composed;
     w->next_history.is_courtesy_copy = f->is_courtesy_copy;
     w->next_history.borrowed = f->borrowed;

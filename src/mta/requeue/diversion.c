@@ -103,7 +103,7 @@ void mta_diversion_need(const struct mta *mta, struct mta_queue *q)
 
 void mta_diversion_seek_route(struct mta *mta, const struct mta_item *item)
 {
-    if (!item->is_distress || item->in_doubt)
+    if (!item->is_distress)
         return;
     LIST_FOR(struct mta_queue, q, &mta->queues->all, link) {
         if (q->wanted && q->open_retry && q != item->queue)

@@ -84,10 +84,11 @@ static bool reroute(struct mta_work *w)
 }
 
 /* An item in doubt is not rerouted once it has expired: the other MTA would only return it,
- * although the first may have got it in time. */
+ * although the first may have got it in time. Distress had better come twice than late. */
 static bool may_reroute(const struct mta *mta, const struct mta_item *item, bool last_resort)
 {
-    return (!item->in_doubt || (last_resort && item->expires_ms > mta_wall(mta))) &&
+    return (!item->in_doubt ||
+            ((last_resort || item->is_distress) && item->expires_ms > mta_wall(mta))) &&
            item->no_route != mta->route_changes;
 }
 
@@ -104,8 +105,12 @@ static bool decide_rerouting(struct mta_work *w, const struct mta_command *r)
         w->requeue.route_changes = w->mta->route_changes;
     if ((is_resumed || !mta_dedup_has_arrived(w)) && w->recipients.history.reroutes < most &&
         reroute(w)) {
+        const char *why = w->replaced->is_distress && w->replaced->in_doubt
+                              ? "a distress message is unconfirmed, and may now arrive twice"
+                              : r->why.text;
+
         MTA_WORK_EVENT(w, EVENT_REROUTED, EV_STR("mts-id", w->mts_id),
-                       EV_STR("connector", w->replaced->queue->dn), EV_STR("detail", r->why.text));
+                       EV_STR("connector", w->replaced->queue->dn), EV_STR("detail", why));
         return true;
     }
     if (w->requeue.resume_at)
@@ -213,8 +218,10 @@ size_t mta_queue_reroute(struct mta *mta, struct mta_queue *q, size_t most)
 
 bool mta_item_reroute_refused(struct mta *mta, struct mta_item *item, const struct mta_failed *why)
 {
+    const struct mta_failed with_reserve = {.text = why->text, .max_attempts = -1};
+
     mta_diversion_look_for_routes(mta);
-    if (mta_item_reroute(mta, item, item->refusals > MTA_DOUBT_OPENS, why, false))
+    if (mta_item_reroute(mta, item, item->refusals > MTA_DOUBT_OPENS, &with_reserve, false))
         return true;
     mta_diversion_seek_route(mta, item);
     return false;

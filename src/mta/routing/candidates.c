@@ -42,7 +42,8 @@ static bool better(const struct mta_hop_candidate *a, const struct mta_hop_candi
         return mta_is_by_letters(a->row);
     if (a->hop->to_1984 != b->hop->to_1984)
         return !a->hop->to_1984;
-    if (mta_queue_length(a->queue) != mta_queue_length(b->queue))
+    if (!(a->hop->keeps_order && b->hop->keeps_order) && /* Sharing would undo the order. */
+        mta_queue_length(a->queue) != mta_queue_length(b->queue))
         return mta_queue_length(a->queue) < mta_queue_length(b->queue);
     return a->row->row < b->row->row;
 }

@@ -124,7 +124,7 @@ struct mta_item *mta_enqueue_item(struct mta_work *w, struct mta_queue *queue,
     item->arrival_ms = w->arrival_ms;
     item->content_len = w->content_len;
     item->kind = (uint8_t)w->kind;
-    item->is_distress = w->next_history.is_distress;
+    item->is_distress = w->next_history.is_distress || w->next_history.answers_distress;
     item->ranked = w->replaced && w->replaced->ranked;
     item->rank =
         item->ranked ? w->replaced->rank : (uint8_t)mta_rank_of(w->kind, mta_work_priority(w));

@@ -81,14 +81,15 @@ static bool may_send_back(const struct mta_settings *s, const struct route_match
         const char *connector = conf_str(o, "connector"), *whom = conf_enum_name(o, "send-back");
 
         if (connector && conf_dn_equal(connector, query->from))
-            return strcmp(whom, "all") == 0 || (strcmp(whom, "own-stations") == 0 &&
-                                                mta_is_in_domain(query->to, &s->identity.gdi));
+            return strcmp(whom, "all") == 0 ||
+                   (strcmp(whom, "own-stations") == 0 && mta_names_location(letters->rows) &&
+                    mta_is_in_domain(query->to, &s->identity.gdi));
     }
     return false;
 }
 
-/* Finds the routes that fit the recipient. One by letters lifts the rule for unassigned addresses,
- * and may open the way back. */
+/* Finds the routes that fit the recipient. One for its location lifts the rule for unassigned
+ * addresses, and may open the way back. */
 static int match(struct mta *mta, struct mta_route_query *query, bool *unassigned,
                  struct arena *arena, struct mta_matches *out)
 {
@@ -96,7 +97,7 @@ static int match(struct mta *mta, struct mta_route_query *query, bool *unassigne
     const int error =
         mta_match_address(s, s->letter_tables ? mta_wall(mta) : 0, query->to, arena, out);
 
-    if (error || !out->longest)
+    if (error || !out->longest || (*unassigned && !mta_names_location(out->longest->rows)))
         return error;
     if (may_send_back(s, out->longest, query)) {
         query->from = "";

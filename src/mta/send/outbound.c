@@ -10,6 +10,7 @@
 #include "mta/convert/extension_encoding.h"
 #include "mta/requeue/item_decision.h"
 #include "mta/routing/routing.h"
+#include "mta/send/early_retry.h"
 #include "mta/send/outbound.h"
 #include "mta/send/send.h"
 #include "store/stream.h"
@@ -476,22 +477,10 @@ static void give_up(struct mta *mta, struct mta_item *item, const char *text)
         mta_item_return(mta, item, &why, MTA_NO_CALLBACK);
 }
 
-/* 0: the item has had its early retries, or gets none. All retries of a distress message are early
- * ones, because at their pace it would use up any limit within seconds. */
-static int64_t early_delay_ms(struct mta_item *item, const struct mta_failed *f)
-{
-    static const int64_t delays_ms[] = {5000, 25000};
-
-    if (item->is_distress)
-        return MTA_DISTRESS_RETRY_MS;
-    if (!f->early || f->uncounted || item->early_retries >= sizeof(delays_ms) / sizeof(*delays_ms))
-        return 0;
-    return delays_ms[item->early_retries++];
-}
-
 static void retry(struct mta *mta, struct mta_item *item, const struct mta_failed *f)
 {
-    const int64_t early_ms = early_delay_ms(item, f);
+    const int64_t early_ms = mta_early_retry_ms(item, f);
+    const int64_t usual_ms = item->is_distress ? MTA_DISTRESS_RETRY_MS : f->delay_ms;
     int *count = f->refused || f->dropped ? &item->refusals : &item->attempts;
     const int tries = f->uncounted || early_ms ? 0 : ++*count;
     bool patient = item->kind == STORE_REPORT && !f->refused && !f->dropped; /* R4.8c */
@@ -506,7 +495,7 @@ static void retry(struct mta *mta, struct mta_item *item, const struct mta_faile
         mta_suspects_note_break(mta, item);
     if (seeks_route && mta_item_reroute_refused(mta, item, f))
         return;
-    item->next_ms = mta_wall(mta) + (early_ms ? early_ms : f->delay_ms);
+    item->next_ms = mta_wall(mta) + (early_ms ? early_ms : usual_ms);
     mta_queue_move(item, MTA_PLACE_WAITING);
     save_item(mta, item, f->text);
     mta_housekeeping_by(mta, item->next_ms);

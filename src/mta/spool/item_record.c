@@ -74,6 +74,8 @@ static const struct ber_field history_fields[] = {
               BER_DEFAULT, 0),
     BER_FIELD("borrowed", struct mta_history, borrowed, &ber_type_integer, BER_CONTEXT(40),
               BER_DEFAULT, 0),
+    BER_FIELD("answers-distress", struct mta_history, answers_distress, &ber_type_boolean,
+              BER_CONTEXT(41), BER_DEFAULT, 0),
     /* The seal must come last, because it is the checksum of all that precedes it. */
     BER_FIELD("seal", struct mta_history, seal, &ber_type_octet_string, BER_CONTEXT(SEAL),
               BER_OPTIONAL, 0),
@@ -232,7 +234,7 @@ int64_t mta_recipients_restore(struct slice octets, struct mta_item *item)
     if (read_plain_history(octets, start, &r.history) ||
         mta_recipients_read(octets, &arena, &r) == X4_OK) {
         item->unoffered = r.history.form == MTA_FORM_UNOFFERED;
-        item->is_distress = r.history.is_distress;
+        item->is_distress = r.history.is_distress || r.history.answers_distress;
         item->form = (uint8_t)r.history.form;
         if (slice_present(r.history.seal)) /* a sealed row says itself whether it was offered */
             item->too_long_at_start = false;

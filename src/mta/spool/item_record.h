@@ -42,6 +42,7 @@ struct mta_history {
     int64_t traits;        /* of the next hop, by which copies are made; see mta_profile_traits() */
     bool composed;         /* by a user agent of this MTA */
     bool is_distress;      /* an ATS message with the priority SS */
+    bool answers_distress; /* It travels as distress does, but its arrival is no alarm. */
     bool is_courtesy_copy; /* for the deputy of a mailbox that has kept the message */
     int64_t borrowed;      /* as in struct mta_senders */
     struct ber_optint rank; /* enum mta_rank that an operator has given it */

@@ -352,7 +352,7 @@ const struct command commands[] = {
       DRY_RUN,
       REVISION_COMMENT},
      .group = GROUP_FLOW},
-    {"aftn import", "FILE...", cmd_aftn_import, "Take the AMC's address tables from files or a folder",
+    {"aftn import", "FILE...", cmd_aftn_import, "Take address and routing tables from files or a folder",
      "x400ctl aftn import --dry-run --at 2030-01-17 amc/",
      {{"at", "DATE", "they hold from this day, or DAY HH:MM (UTC); default: now"},
       DRY_RUN,

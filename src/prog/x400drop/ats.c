@@ -11,7 +11,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
-/* A file that is too long is given as an empty one. */
+/* Of a file that is too long, just enough is given to see that. */
 static int load(struct drop *d, const char *name, struct slice *octets)
 {
     int fd = file_open(d, path_of("%s/out/%s", d->station->name, name), O_RDONLY), error;
@@ -22,16 +22,27 @@ static int load(struct drop *d, const char *name, struct slice *octets)
         return fd;
     arena_reset(&d->scratch);
     file = descriptor_source(&fd, (uint64_t)lseek(fd, 0, SEEK_END));
-    error =
-        file.len > AFTN_OCTETS ? X4_OK : ipm_source_load(&file, AFTN_OCTETS, &d->scratch, octets);
+    file.len = file.len > AFTN_OCTETS ? AFTN_OCTETS + 1 : file.len;
+    error = ipm_source_load(&file, AFTN_OCTETS + 1, &d->scratch, octets);
     close(fd);
     return error ? drop_fail(d, X4_EIO, "a file in out cannot be read") : X4_OK;
+}
+
+static struct slice trimmed(struct slice octets)
+{
+    scan_skip(&octets, "\xef\xbb\xbf"); /* Editors put this byte order mark first. */
+    return slice_trim(octets, " \r\n\1");
+}
+
+static enum ats_priority priority_of(struct slice octets)
+{
+    return ats_priority_find(slice_sub(trimmed(octets), 0, strlen("SS")));
 }
 
 /* Leaves address, origin and text, and says whether an ending has followed them. */
 static bool unwrap(struct slice *octets)
 {
-    struct slice rest = slice_trim(*octets, " \r\n\1");
+    struct slice rest = trimmed(*octets);
     const bool has_letters = aftn_drop_end(&rest, "\nNNNN");
 
     if (!has_letters && !aftn_drop_end(&rest, "\3"))
@@ -48,8 +59,7 @@ int ats_file_glance(struct drop *d, const char *name, json_t *notes)
     if (error)
         return error;
     json_object_set_new(notes, "has-end", json_boolean(unwrap(&octets)));
-    octets = slice_sub(slice_trim(octets, " \r\n\1"), 0, strlen("SS"));
-    json_object_set_new(notes, "priority", json_integer(ats_priority_find(octets)));
+    json_object_set_new(notes, "priority", json_integer(priority_of(octets)));
     return X4_OK;
 }
 
@@ -62,16 +72,24 @@ static bool is_character(uint8_t c)
 static const char *parse(struct drop *d, struct slice octets, bool needs_end,
                          struct aftn_message *m)
 {
+    const bool is_distress = priority_of(octets) == ATS_SS;
+    uint8_t *frame;
     int form;
 
-    if (!octets.len)
+    if (!octets.len || octets.len > AFTN_OCTETS)
         return "it is empty, or longer than 64 KiB";
     if (!unwrap(&octets) && needs_end)
         return "it ends with neither a line NNNN nor ETX, so it may be cut off";
-    if (!scan_all(octets, is_character))
+    if (!is_distress && !scan_all(octets, is_character))
         return "it has a control character, or one that is not in ASCII";
-    octets = slice_str(arena_printf(&d->scratch, "\1%.*s\3", SLICE_ARG(octets)));
-    form = aftn_read(octets, &d->scratch, m);
+    frame = arena_alloc(&d->scratch, octets.len + 2);
+    if (!frame)
+        return "there is no memory for it";
+    frame[0] = '\1';
+    for (size_t i = 0; i < octets.len; i++)
+        frame[i + 1] = is_character(octets.p[i]) ? octets.p[i] : '?';
+    frame[octets.len + 1] = '\3';
+    form = aftn_read(slice_make(frame, octets.len + 2), &d->scratch, m);
     if (m->has_heading || !m->addressee_count)
         return "it must begin with a priority and 1 to 512 addressees, such as FF BAAAZPZX";
     for (size_t i = 0; i < m->addressee_count; i++) {
@@ -80,10 +98,24 @@ static const char *parse(struct drop *d, struct slice octets, bool needs_end,
     }
     if (form == AFTN_BAD_ORIGIN)
         return "filing time and originator must follow the addressees, such as 181030 AAAAZPZX";
-    if (form != AFTN_WHOLE || !m->text.len || scan_has_any(m->text, "\a\v\2") ||
+    if (form != AFTN_WHOLE || !m->text.len || (!is_distress && scan_has_any(m->text, "\a\v\2")) ||
         slice_find(octets, SLICE_LIT("\nNNNN")))
         return "its text is empty, is cancelled, or has signals of a further message";
     return NULL;
+}
+
+/* The number of the first line in which a gateway may replace a character, or 0. */
+static int unfit_line(struct slice octets)
+{
+    const struct aftn_text_rules rules = {.full_ia5 = false};
+
+    unwrap(&octets);
+    for (int line = 1; octets.len; line++) {
+        if (aftn_text_losses(slice_trim(slice_take_until(&octets, '\n'), "\r\a\v\2"), &rules) &
+            (AFTN_LOSS_SIGN | AFTN_LOSS_LETTER))
+            return line;
+    }
+    return 0;
 }
 
 int ats_file_record(struct drop *d, const char *name, json_t *submission)
@@ -114,23 +146,12 @@ int ats_file_record(struct drop *d, const char *name, json_t *submission)
                         json_pack("{s:s%, s:s%, s:s%}", "priority", m.priority.p, m.priority.len,
                                   "filing-time", m.filing_time.p, m.filing_time.len, "originator",
                                   m.originator.p, m.originator.len));
+    if (priority_of(octets) == ATS_SS)
+        json_object_set_new(submission, "distress", json_true());
+    if (unfit_line(octets))
+        json_object_set_new(submission, "unfit-line", json_integer(unfit_line(octets)));
     json_object_set_new(submission, "addressees", all);
     return error;
-}
-
-/* A gateway may fold lines, but shall rather return a message than replace a character. Distress
- * must get through in any case. */
-static bool forbids_loss(const struct aftn_message *m)
-{
-    const struct aftn_text_rules rules = {.full_ia5 = false};
-    struct buf fitted;
-    unsigned loss;
-
-    buf_init(&fitted, (size_t)2 * AFTN_OCTETS);
-    loss = aftn_optional_data_fit(m->optional_data, &rules, &fitted);
-    loss |= aftn_text_fit(m->text, &rules, &fitted);
-    buf_free(&fitted);
-    return loss & (AFTN_LOSS_SIGN | AFTN_LOSS_LETTER) && !aftn_is_distress(m);
 }
 
 int ats_file_compose(struct drop *d, const json_t *submission, const struct ipm_source *file,
@@ -152,8 +173,9 @@ int ats_file_compose(struct drop *d, const json_t *submission, const struct ipm_
         return X4_EINVAL;
     }
     json_object_del(form->json, "priority");
+    /* A gateway shall rather return a message than replace a character, unless it is distress. */
     json_object_set_new(json_object_get(form->json, "envelope"), "conversion-with-loss-prohibited",
-                        json_boolean(forbids_loss(&m)));
+                        json_boolean(unfit_line(octets) && !aftn_is_distress(&m)));
     *form->parts =
         (struct ipm_new_part){IPM_PART_TEXT, m.text, .is_data = scan_has_any(m.text, "\r")};
     form->message.part_count = 1;
@@ -164,6 +186,30 @@ int ats_file_compose(struct drop *d, const json_t *submission, const struct ipm_
         return X4_EINVAL;
     memcpy(form->ats.filing_time, m.filing_time.p, ATS_TIME);
     return X4_OK;
+}
+
+/* A reader would take a line NNNN for the ending, so it gets question marks as on a circuit. */
+static void put_text(struct ipm_pieces *file, uint64_t from)
+{
+    static const char ending[] = "\nNNNN";
+    const uint64_t start = from, len = file->source.len;
+    char block[BUFSIZ];
+
+    for (uint64_t at = start, matched = 1; at < len && !file->error; at++) {
+        const size_t i = (at - start) % BUFSIZ;
+
+        if (!i)
+            ipm_pieces_fail(file, ipm_source_read(&file->source, at, block,
+                                                  len - at < BUFSIZ ? len - at : BUFSIZ));
+        matched = block[i] == ending[matched] ? matched + 1 : block[i] == '\n';
+        if (!ending[matched]) {
+            ipm_pieces_run(file, from, at + 1 - strlen("NNNN") - from);
+            ipm_pieces_put(file, SLICE_LIT("????"));
+            from = at + 1;
+            matched = 0;
+        }
+    }
+    ipm_pieces_run(file, from, len - from);
 }
 
 int ats_file_frame(struct drop *d, const struct arrival *a, struct ipm_source *text)
@@ -183,7 +229,7 @@ int ats_file_frame(struct drop *d, const struct arrival *a, struct ipm_source *t
     for (uint8_t c = 0; from < ats->header_len && from < text->len && c != AFTN_STX; from++)
         ipm_pieces_fail(&file, ipm_source_read(text, from, &c, 1));
     ipm_pieces_put(&file, slice_str(head));
-    ipm_pieces_run(&file, from, text->len - from);
+    put_text(&file, from);
     ipm_pieces_put(&file, SLICE_LIT("\r\nNNNN\r\n"));
     return head ? ipm_pieces_source(&file, text) : X4_ENOMEM;
 }

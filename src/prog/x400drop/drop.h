@@ -53,6 +53,8 @@ struct partner {
     struct fault stuck;             /* Nothing can be sent. */
     struct fault in_doubt;          /* A submission waits for a report to settle it. */
     bool has_doubt;                 /* This turn has met one. */
+    struct fault distress;          /* An SS file has failed, or is cut off. */
+    bool has_cut_distress;          /* This turn has met one without an ending. */
     struct fault left_in_out;       /* One file cannot be taken. */
     bool is_only_misnamed;          /* That is for its name, as it may be for years. */
     struct fault left_for_a_person; /* There are failed files, or some of unknown senders. */

@@ -59,6 +59,8 @@ int64_t fault_retry_at(const struct drop *d, int64_t *pause_ms)
 const char *fault_that_stops(const struct drop *d)
 {
     for (size_t i = 0; i < d->partner_count; i++) {
+        if (*d->partners[i].distress.text)
+            return d->partners[i].distress.told;
         if (*d->partners[i].stuck.text)
             return d->partners[i].stuck.told;
     }

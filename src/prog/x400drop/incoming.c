@@ -12,6 +12,7 @@
 #include "prog/x400drop/submission.h"
 #include "prog/x400drop/unpack.h"
 
+#include <assert.h>
 #include <fcntl.h>
 #include <unistd.h>
 
@@ -74,8 +75,7 @@ static int take_content(struct drop *d, struct arrival *a)
     if (x4_json_text_is(a->entry, "kind", "message") &&
         (!x4_json_text(a->entry, "content-type-text") || arrival_is_edi(a)))
         error = ipm_open(&a->content, &d->scratch, &a->opened);
-    if (!error && d->station && x4_json_text(a->entry, "originator-letters") &&
-        !x4_json_flag(a->entry, "originator-borrowed"))
+    if (!error && d->station && x4_json_text(a->entry, "originator-letters"))
         error = ats_read(&a->opened, &d->scratch, &a->ats);
     if (error == X4_EIO || (error == X4_ENOMEM && !d->scratch.full))
         return drop_fail(d, error, "%s", x4_strerror(error));
@@ -340,18 +340,22 @@ static void take_distress(struct drop *d)
     int64_t at = d->reading.searched;
     json_t *page, *listed;
     struct fetch f;
+    bool has_failed = false;
 
+    assert(d->backend->batch == 1);
     for (bool has_more = true; has_more && !d->backend->list(d, at, &page, &has_more);) {
         for (size_t i = 0; d->is_admitted && (listed = json_array_get(page, i)); i++) {
             at = x4_json_int(listed, "entry");
-            if (x4_json_text_is(listed, "priority", "urgent"))
+            if (x4_json_text_is(listed, "priority", "urgent")) {
                 take_batch(d, &f, begin_batch(d, page, i, &f));
+                has_failed |= f.error && f.error != X4_EDAMAGED;
+            }
         }
         has_more &= d->is_admitted;
         json_decref(page);
     }
     d->reading.after = after;
-    d->reading.searched = d->is_admitted && !d->reading.has_failed ? at : 0;
+    d->reading.searched = d->is_admitted && !has_failed ? at : 0;
 }
 
 void incoming_turn(struct drop *d)

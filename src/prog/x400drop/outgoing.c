@@ -344,7 +344,7 @@ void outgoing_turn(struct drop *d, struct partner *partner)
         return;
     if (*partner->stuck.text || *partner->left_for_a_person.text) /* A folder may be missing. */
         error = folders_make_for(d, partner->name, sends);
-    partner->has_doubt = partner->awaits_lane = false;
+    partner->has_doubt = partner->has_cut_distress = partner->awaits_lane = false;
     d->unanswered = 0;
     if (!error)
         error = folder_each(d, path_of(DUE), resume_if_for, partner);
@@ -362,5 +362,12 @@ void outgoing_turn(struct drop *d, struct partner *partner)
             error = X4_EEXIST;
     }
     fault_set(d, &partner->left_for_a_person, error);
+    if (d->station == partner)
+        fault_set(d, &partner->distress,
+                  partner->has_cut_distress
+                      ? drop_fail(d, X4_EINVAL, "a distress file (SS) in %s/out has no ending",
+                                  partner->name) != X4_OK
+                      : folder_check_empty(d, path_of("%s/failed-distress", partner->name)) ==
+                            X4_EEXIST);
     look_for_old_files(d, partner);
 }

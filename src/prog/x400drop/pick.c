@@ -178,6 +178,8 @@ static int watch_ats(struct drop *d, struct survey *s, const char *name, bool is
     c.must_wait = c.is_new || is_unmarked;
     if (c.priority != ATS_SS || !has_end)
         c.must_wait |= !has_rested(d, s, name, is_cut ? "settle-unseen" : "settle");
+    s->partner->has_cut_distress |=
+        c.priority == ATS_SS && is_cut && has_rested(d, s, name, "settle");
     d->has_more |= c.is_new && has_end;
     d->has_unsettled |= c.is_new && !error;
     if (error != X4_EDENIED)

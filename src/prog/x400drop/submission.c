@@ -280,12 +280,13 @@ static void log_state(struct drop *d, const json_t *submission)
 }
 
 /* A failure that puts no file into "failed" needs a person all the same. The warning is not put
- * there, because people move all of that folder to "out". */
+ * there, because people move all of that folder to "out". Distress always leaves one. */
 static int leave_warning(struct drop *d, json_t *submission)
 {
-    const int error = folder_make(d, path_of("%s/" WARNINGS, member(submission, "partner")), 0770);
+    const char *folder = x4_json_flag(submission, "distress") ? "failed-distress" : WARNINGS;
+    const int error = folder_make(d, path_of("%s/%s", member(submission, "partner"), folder), 0770);
 
-    return error ? error : write_status(d, submission, WARNINGS);
+    return error ? error : write_status(d, submission, folder);
 }
 
 int submission_settle(struct drop *d, json_t *submission)
@@ -305,7 +306,9 @@ int submission_settle(struct drop *d, json_t *submission)
         error = place_file(d, submission);
     if (!error)
         error = write_status(d, submission, "status");
-    if (!error && has_addressees && submission_state(submission) == SUBMISSION_MEMBER_FAILED)
+    if (!error && has_addressees &&
+        (submission_state(submission) == SUBMISSION_MEMBER_FAILED ||
+         (x4_json_flag(submission, "distress") && *member(submission, "failed-file"))))
         error = leave_warning(d, submission);
     if (error || state == SUBMISSION_WAITING)
         return error;

@@ -71,8 +71,12 @@ void assoc_close(struct assoc *a)
 static void on_receive_end(struct assoc *a)
 {
     struct load *load = a->load;
-    const struct stamp *stamp = check_end(&a->check, load->settings->recipients, &load->arrivals);
+    struct traffic_judge *ats = load->arrivals.ats;
+    const struct stamp *stamp;
 
+    if (ats)
+        ats->association = a->number = a->number ? a->number : ++ats->associations;
+    stamp = check_end(&a->check, load->settings->recipients, &load->arrivals);
     a->receiving = false;
     stack_receive_secured(a->line.stack, load->io->ops->now(load->io));
     run_arrived(load, stamp);

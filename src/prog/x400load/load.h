@@ -183,6 +183,7 @@ struct assoc {
     int64_t transfer_us; /* start of the transfer */
     struct message_copy copy;
     struct check check;
+    unsigned number; /* for the judge of ATS traffic; 0 until it has brought some */
 };
 
 /* Opens one. X4_ENOMEM, X4_ENET. */

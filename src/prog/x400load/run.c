@@ -128,7 +128,9 @@ static void on_tick(void *ctx)
     load->idle_ticks = seen == load->seen && !paced ? load->idle_ticks + 1 : 0;
     load->seen = seen;
     if (waits && load->idle_ticks > load->settings->wait_s + load->settings->hold_s)
-        run_fail(load, "no more progress");
+        run_fail(load, load->settings->sends
+                           ? "no more progress"
+                           : "no more progress, and with these options it only receives");
     load->io->ops->timer_set(load->tick, TICK_MS);
 }
 

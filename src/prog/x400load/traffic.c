@@ -94,12 +94,14 @@ static bool has_same_lines(struct slice a, struct slice b)
     return true;
 }
 
+/* An association that has had our confirmation has no reason to repeat. */
 static bool is_transferred_again(struct traffic_judge *j, uint64_t transfer)
 {
     for (int i = 0; i < TRAFFIC_TRANSFERS; i++) {
         if (j->transfers[i] == transfer)
-            return true;
+            return j->carriers[i] != j->association;
     }
+    j->carriers[j->transfer_count % TRAFFIC_TRANSFERS] = j->association;
     j->transfers[j->transfer_count++ % TRAFFIC_TRANSFERS] = transfer;
     return false;
 }
@@ -109,18 +111,20 @@ static enum traffic_verdict verdict_on(struct traffic_arrival got, struct arriva
     const struct stamp *stamp = &a->ats->stamp;
     const struct traffic_message sent = traffic_make(stamp);
     const bool is_dupe = aftn_drop_end(&got.text, TRAFFIC_DUPE_LINE);
+    const bool is_damaged = got.priority != sent.priority ||
+                            !has_same_lines(got.text, slice_str(sent.text)) ||
+                            !slice_eq(got.filing_time, slice_str(sent.filing_time));
     uint64_t *highest;
     int error;
 
     if (got.is_repetition || (got.transfer && is_transferred_again(a->ats, got.transfer)))
-        return TRAFFIC_REPEATED;
+        return is_damaged ? TRAFFIC_DAMAGED : TRAFFIC_REPEATED;
     error = ledger_mark(&a->messages, stamp->run, stamp->number);
     if (error == X4_EEXIST) {
         a->messages.again -= is_dupe;
-        return is_dupe ? TRAFFIC_DUPE : TRAFFIC_AGAIN;
+        return is_damaged ? TRAFFIC_DAMAGED : is_dupe ? TRAFFIC_DUPE : TRAFFIC_AGAIN;
     }
-    if (error || got.priority != sent.priority || !has_same_lines(got.text, slice_str(sent.text)) ||
-        !slice_eq(got.filing_time, slice_str(sent.filing_time)))
+    if (error || is_damaged)
         return TRAFFIC_DAMAGED;
     highest = &a->ats->highest[a->messages.last_run][got.circuit][got.priority];
     if (stamp->number < *highest) /* What had to be asked for cannot keep its place. */

@@ -52,6 +52,8 @@ struct traffic_judge {
     uint64_t late; /* distress messages that have taken too long */
     uint64_t highest[LEDGER_RUNS][TRAFFIC_CIRCUITS + 1][ATS_SS + 1];
     uint64_t transfers[TRAFFIC_TRANSFERS], transfer_count;
+    unsigned carriers[TRAFFIC_TRANSFERS]; /* the association of each of these */
+    unsigned association, associations;   /* the present one, and how many have a number */
     /* These describe the last arrival. */
     struct stamp stamp;
     enum traffic_verdict verdict;

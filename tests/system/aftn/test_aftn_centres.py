@@ -232,10 +232,13 @@ def test_three_centres_lose_double_and_reorder_nothing(centres, form):
     disorder = []
     for sender, to in FLOWS.items():
         arrived, ats = results[to]['arrived'], results[to]['ats']
-        assert (arrived['recipients'], arrived['again'], arrived['damaged'], ats['dupe']) == (each, 0, 0, 0)
+        assert (arrived['recipients'], arrived['damaged'], ats['dupe']) == (each, 0, 0)
+        twice = [got for got in kits[to].arrivals if got['verdict'] == 'again']
+        assert [got['priority'] for got in twice] == ['SS'] * arrived['again']
+        counts['second copies of distress'] += len(twice)
         assert results[to]['reports']['not-delivered'] == 0
         counts['repetitions that the last link must drop'] += ats['repeated']
-        firsts = [got for got in kits[to].arrivals if got['verdict'] != 'repeated']
+        firsts = [got for got in kits[to].arrivals if got['verdict'] not in ('repeated', 'again')]
         for (priority, circuit, *links), numbers in by_route(centres, firsts).items():
             disorder += [(sender, priority, circuit, links, f'{a} before {b}')
                          for a, b in itertools.pairwise(numbers) if a > b]
@@ -249,6 +252,8 @@ def test_three_centres_lose_double_and_reorder_nothing(centres, form):
                 print(time.strftime('%T', time.localtime(got['sent-us'] / 1e6)), 'slow from', sender, got)
     for what, count in counts.items():
         form.figure(what, count)
+    announced = sum(centre.mta.log.read_text().count('may now arrive twice') for centre in centres.values())
+    assert counts['second copies of distress'] <= announced
     assert not disorder, '\n'.join(map(str, disorder))
     form.floor('faults for each 10,000 messages', counts['faults'] * 10_000 / counts['messages'], 5)
     assert counts['on a spare circuit'] and counts['through the third centre']

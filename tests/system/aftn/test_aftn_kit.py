@@ -50,7 +50,10 @@ CASES = {
     'nothing': (list, {}, True),
     'a loss': (lambda sent: sent[1:], {'missing': 1}, False),
     'a double': (lambda sent: [sent[0], *sent], {'again': 1}, False),
+    'a needless repetition': (lambda sent: [sent[0], *sent], {'again': 1}, False),
     'a marked copy': (lambda sent: [sent[0], dupe(sent[0]), *sent[1:]], {'dupe': 1}, True),
+    'a damaged copy': (lambda sent: [dupe(m) for m in (sent[0], *changed(priority='DD')(sent))],
+                       {'damaged': 1}, False),
     'the cancellation first': (lambda sent: [*sent[1:], sent[0]], {'overtaken': 1}, False),
     'a marked latecomer': (lambda sent: [*sent[1:], dupe(sent[0])], {}, True),
     'distress first': (lambda sent: [sent[SS], *sent[:SS]], {}, True),
@@ -83,7 +86,9 @@ def test_the_verdict_in_the_amhs(traffic, case):
             '-m', 10, '--hold', '1h') as kit:
         kit.listening()
         apdus = list(map(tester.ats, spoil(traffic)))
-        tester.transfer(*apdus, apdus[-1])
+        is_needless = case == 'a needless repetition'  # Its association has had the confirmation.
+        tester.transfer(apdus[is_needless], *apdus[1:])
+        tester.transfer(apdus[-1])
         assert (findings(kit.stop()), kit.said['ok']) == (found | {'repeated': 1}, is_ok)
 
 

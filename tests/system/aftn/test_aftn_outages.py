@@ -134,6 +134,8 @@ def test_a_hundred_messages_a_second_each_way(circuit, form):
     x.mta.wait_idle()
     for kit in kits:
         assert kit.stop()['ok'], kit.said
+        assert kit.said['ats']['repeated'] == kit.said['ats']['dupe'] == 0
+        assert kit.said['arrived']['foreign'] <= seconds  # the answer to each SS
         form.floor('messages a second each way', kit.said['arrived']['per-second'], 99)
     form.figure('memory of the gateway, MiB', x.gateway.memory_kib() / 1024)
     assert x.gateway.memory_kib() < 30 * 1024

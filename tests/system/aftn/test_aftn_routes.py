@@ -92,11 +92,26 @@ def test_the_space_of_a_domain_counts_as_its_letters(mta, tmp_path):
     say(mta, 'aftn', 'route', 'N1', 'AFTNLAND-3')
     say(mta, 'aftn', 'route', 'N2', 'BC', '--cost', '50')
     say(mta, 'aftn', 'route', 'N3', 'B')
-    assert ways(mta, 'BCAAFTAA', 'BCABFTAA') == ['N1', 'N3'] and table(mta)['BC'] == ('N1', 'N2', 'N1')
+    assert ways(mta, 'BCAAFTAA', 'BCABFTAA') == ['N1', 'N3'] and 'BC' not in table(mta)
     say(mta, 'connector', 'pause', 'N1')
     assert ways(mta, 'BCAAFTAA', 'S=Smith; P=AFTNLAND-3; A=ICAO; C=XX') == ['N2', 'N2']
     say(mta, 'aftn', 'route', 'N3', '--rest')
     assert ways(mta, 'BCZZFTAA', 'BCAAFTAA') == ['N3', 'N2']
+    say(mta, 'aftn', 'route', 'N3', 'BC', '--cost', '60', '--alternate', 'N2')
+    assert table(mta)['BC'] == ('N1', 'N3', 'N2', 'N3')
+    assert 'apart from its domain' in mta.run('aftn', 'route', 'N2', 'BCAB')[2]
+
+
+def test_short_routes_and_equal_costs(mta):
+    say(mta, 'set', 'N1', 'aftn-routes=IUT')
+    assert ways(mta, 'IUTAZZZX', 'IUTBZZZX') == [None, 'N1']
+    for name in 'N1', 'N2':
+        say(mta, 'aftn', 'route', name, 'BA')
+        say(mta, 'set', name, 'schedule=never')
+    first = ways(mta, 'BAAAFTAA')
+    say(mta, 'send', '--from', 'IUTAMHAA', '--to', 'BAAAFTAA', '--ats', 'FF', '--text', 'FPL')
+    assert ways(mta, 'BAAAFTAA') == first and len(mta.queue()) == 1
+    assert 'mailbox' not in refusal(mta, 'aftn', 'route', 'N2', 'QQ')
 
 
 def test_routes_follow_the_edition(mta, tmp_path):
@@ -105,6 +120,8 @@ def test_routes_follow_the_edition(mta, tmp_path):
                        ('A;C1\nA;C2', 'two rows for A'), ('A;;C1', 'a main centre')):
         routes.write_text('letters;main;alternate\n' + rows)
         assert told in refusal(mta, 'aftn', 'import', routes)
+    routes.write_text('letters;main;alternate\nA;C9')
+    assert not re.search(r':\d+:|line \d', refusal(mta, 'aftn', 'import', routes))
     routes.write_text('Main,Letters,Alternate\nC1,AA,C2\nC1,AB,\nC1,BC,C2\n')
     say(mta, 'aftn', 'import', routes)
     say(mta, 'set', 'N3', 'aftn-routes=BC')
@@ -143,7 +160,7 @@ def test_the_page_of_the_guide_can_be_followed(mta, tmp_path):
     path = f'{BUILD}/src/prog/x400ctl:{os.environ["PATH"]}'
     subprocess.run(['sh', '-ec', script.replace('aftn setup', f'aftn setup --directory {tmp_path}')],
                    cwd=tmp_path, env={**os.environ, 'PATH': path, 'X400_SOCKET': str(mta.socket)}, check=True)
-    assert list(table(mta)) == ['B', 'BA', 'IUTAYMYX', 'IUTB', 'IUTC']
+    assert list(table(mta)) == ['BA', 'BC', 'IUTAYMYX', 'IUTB', 'IUTC']
 
 
 def test_stations_of_our_own(circuit):
@@ -157,6 +174,10 @@ def test_stations_of_our_own(circuit):
     stations.send(sent)
     stations.send(*stations.take())
     wait_for(lambda: 'third time' in str(x.ask('/v1/aftn/cases', gateway='G2')), 'the loop is stopped')
+    for sent in (*(Message('TO EACH', to=(f'IUTBZTZ{c}',), originator='IUTAYMYX') for c in 'ABC'),
+                 *[Message('MAYDAY', 'SS', ('IUTBZTZX',), 'IUTAYMYX')] * 4):
+        stations.send(sent)
+        assert stations.take() == [sent]
     stations.send(Message('REPORT', to=('IUTANONE',), originator='IUTAYMYX', filed='181031'))
     assert 'UNKNOWN IUTANONE' in stations.texts()[0]
     assert BORROWED_NAME not in x.mta.log.read_text()
@@ -165,7 +186,9 @@ def test_stations_of_our_own(circuit):
 
     def goes_back(gateway, letters):
         return x.mta.run('route', letters, '--source', f'to {gateway}')[0] == 0
-    x.mta.ctl('aftn', 'route', 'to G1', 'BA')
+    x.mta.ctl('set', 'to G1', 'aftn-routes+=BA', 'aftn-routes+=I')
+    assert not goes_back('G1', 'IUTCZTZX') and not goes_back('G1', 'IUTANONE')
+    x.mta.ctl('set', 'to G1', 'aftn-routes-=I')
     assert goes_back('G2', 'IUTBZTZX') and not goes_back('G1', 'BAAAFTAA')
     x.mta.ctl('set', 'G1', 'send-back=all')
     x.mta.ctl('set', 'G2', 'send-back=none')
@@ -194,3 +217,13 @@ def test_diversion_by_hand_and_in_an_outage(circuit):
     x.tester.transfer(*(x.tester.ats(outward(text)) for text in 'DEF'))
     assert x.second_centre.texts(3) == list('DEF')
     assert table(x.mta)['BAAA'] == ('to G1', 'to G2', 'to G2')
+
+
+def test_the_acknowledgement_waits_as_distress(circuit):
+    x = circuit()
+    x.tester.file(outward('MAYDAY', priority='SS'))
+    [sent] = x.centre.take()
+    x.mta.ctl('set', 'to amhsland-1', 'schedule=never')
+    for n, origin in (1, sent.origin), (2, f'010101 {sent.originator}'):  # a receipt, and a text
+        x.centre.send(Message(f'R {origin}', 'SS', (sent.originator,), sent.to[0]))
+        wait_for(lambda: f'{n} distress message' in x.mta.run('health')[1], 'the alarm')

@@ -78,6 +78,31 @@ def test_both_ways_with_results_and_receipts(station):
     assert arrived(drop.once()) == ['5°C'] and len(drop.take('unknown')) == 2
 
 
+def test_distress_passes_or_is_critical(station):
+    x, drop = station
+    drop.put('fdp', 'odd', b'\xef\xbb\xbf' + file('MAYDAY\r\n50°N\0\aX', 'SS'))
+    results(drop, 'odd', 'delivered')
+    assert x.centre.texts() == ['MAYDAY\r\n50??N??X'] and drop.statuses('fdp')[0]['unfit-line'] == 4
+    for octets in file('A', 'SS', 'BAAA'), file('A' * 70000, 'SS'), file('A', 'SS', 'IUTANONE'):
+        assert drop.once().run('status')[0] < 2
+        drop.put('fdp', 'bad', octets)
+        wait_for(lambda: (drop.run('--once')[0], drop.run('status')[0]) == (1, 2), 'it is critical')
+        [status] = (drop.folders / 'fdp/failed-distress').iterdir()
+        status.unlink()
+    drop.configure(settle_unseen=3600)
+    drop.put('fdp', 'cut', file('MAYDAY', 'SS', end=''))
+    with drop:
+        wait_for(lambda: 'has no ending' in x.mta.run('health')[1], 'x400d tells of it')
+        assert x.mta.run('health')[0] == 2
+
+
+def test_diverted_mail_and_an_inner_ending(station):
+    x, drop = station
+    x.tester.file(Message('NNNN\r\nA NNNN\r\nNNNN', 'FF', (US,), 'BAAAFTAA'))
+    [(octets, about)] = wait_for(lambda: drop.once().take('fdp'), 'the file')
+    assert octets.endswith(b'BAAAFTAA\r\n????\r\nA NNNN\r\n????\r\nNNNN\r\n') and about['originator-borrowed']
+
+
 def test_refusals(station):
     x, drop = station
     bad = {'cut off': file('A', end='NNN'), 'ASCII': file('5°C'), 'further message': file('A') * 2,

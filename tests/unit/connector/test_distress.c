@@ -133,6 +133,7 @@ static void a_very_slow_line_still_carries_it_once(void **state)
         assert_int_equal(site_messages(&p->b), n);
         assert_int_equal(site_queued(&p->a), 0);
     }
+    assert_null(strstr(p->a.events, "the peer is silent"));
     pair_free(&p);
 }
 
@@ -153,6 +154,35 @@ static void an_alternate_is_called_while_it_waits_for_its_own_retry(void **state
         assert_int_equal(site_messages(&p->b), 2);
         pair_free(&p);
     }
+}
+
+static void in_doubt_it_alone_takes_the_alternate(void **state)
+{
+    (void)state;
+    for (unsigned is_distress = 0; is_distress < 2; is_distress++) {
+        struct pair *p = pair_with_spare(true);
+        const struct parcel parcel = is_distress ? distress_parcel() : routine;
+        struct mta_queue *q = mta_find_queue(p->a.mta, p->a.connector);
+
+        site_send(&p->a, &parcel);
+        pair_settle(p);
+        mta_queue_first(q, MTA_RANK_NON_URGENT)->in_doubt = true;
+        pair_advance(p, is_distress ? LIMIT : OUTAGE);
+        assert_int_equal(site_messages(&p->b), is_distress);
+        assert_true(!is_distress || site_event_says(&p->a, EVENT_REROUTED, "twice"));
+        pair_free(&p);
+    }
+}
+
+static void a_peer_that_refuses_us_is_not_flooded(void **state)
+{
+    struct pair *p = pair_of(ORDERED ", open-interval: 600", "remote-mta-password: other");
+
+    (void)state;
+    send_distress(&p->a);
+    pair_advance(p, 70 * SECOND);
+    assert_int_equal(sim_calls(p->net), 3);
+    pair_free(&p);
 }
 
 static void a_closed_connector_makes_no_call(void **state)
@@ -286,6 +316,8 @@ int main(void)
         cmocka_unit_test(a_silent_address_or_route_is_passed),
         cmocka_unit_test(a_very_slow_line_still_carries_it_once),
         cmocka_unit_test(an_alternate_is_called_while_it_waits_for_its_own_retry),
+        cmocka_unit_test(in_doubt_it_alone_takes_the_alternate),
+        cmocka_unit_test(a_peer_that_refuses_us_is_not_flooded),
         cmocka_unit_test(a_closed_connector_makes_no_call),
         cmocka_unit_test(the_home_of_a_queue_calls_for_other_nodes),
         cmocka_unit_test(new_mail_does_not_overtake_a_backlog_that_is_rerouted),

@@ -30,6 +30,7 @@ struct choker {
         bool choked;
     } visit[CALLS];
     unsigned calls, chokes, whole;
+    bool is_frozen;
 };
 
 static void choke(struct visit *v)
@@ -53,6 +54,8 @@ static void on_event(void *ctx, const struct stack_event *ev)
     struct choker *c = v->choker;
     const int64_t now = sim_peer_now(&v->peer);
 
+    if (c->is_frozen)
+        return;
     if (ev->type == STACK_EV_OPEN_IND) {
         stack_accept(v->peer.stack, SLICE_NONE, now);
     } else if (ev->type == STACK_EV_RECEIVE_START) {
@@ -547,6 +550,37 @@ static void distress_that_fails_is_repeated_every_few_seconds(void **state)
     }
 }
 
+static void refused_distress_uses_one_retry_in_each_interval(void **state)
+{
+    const struct parcel distress = distress_parcel();
+    static struct choker c;
+    struct site *a =
+        choker_start(&c, REFUSES_AT_END, "max-transfer-retries: 2, transfer-interval: 20");
+
+    (void)state;
+    c.takes = 0;
+    site_send(a, &distress);
+    pair_advance(c.pair, 40 * SECOND);
+    assert_int_equal(site_reports(a), 0);
+    pair_advance(c.pair, 30 * SECOND);
+    assert_int_equal(site_reports(a), 1);
+    choker_end(&c);
+}
+
+static void distress_does_not_flood_a_frozen_peer(void **state)
+{
+    const struct parcel distress = distress_parcel();
+    static struct choker c;
+    struct site *a = choker_start(&c, STALLS, "");
+
+    (void)state;
+    c.is_frozen = true;
+    site_send(a, &distress);
+    pair_advance(c.pair, 70 * SECOND);
+    assert_in_range(c.calls, 3, 8);
+    choker_end(&c);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -568,6 +602,8 @@ int main(void)
         cmocka_unit_test(in_order_only_what_is_more_urgent_goes_beside_a_transfer),
         cmocka_unit_test(in_order_a_broken_transfer_is_not_overtaken),
         cmocka_unit_test(in_order_a_refused_message_keeps_its_place_for_some_seconds),
+        cmocka_unit_test(refused_distress_uses_one_retry_in_each_interval),
+        cmocka_unit_test(distress_does_not_flood_a_frozen_peer),
         cmocka_unit_test(distress_passes_an_urgent_message_that_fails),
         cmocka_unit_test(distress_that_fails_is_repeated_every_few_seconds),
     };

@@ -241,3 +241,15 @@ test('a message for the AFTN is shown as it will leave, before it is sent', asyn
   await ada.click(ada.row(/THANKS/));
   await ada.sees(/BAAAZPZX \(O=AFTN; OU1=BAAAZPZX;/);
 });
+
+test('a message through a neighbour is shown as the AFTN would carry it', async (world) => {
+  const { mta, admin } = await world.aftn();
+  await mta.ctl('add', 'connector', 'N', '--host', '127.0.0.1', '--port', '1', '--mta-name', 'N');
+  await mta.ctl('aftn', 'route', 'N', 'BAAB');
+  const ada = await world.signIn(admin, 'ada', '/mailboxes/tower');
+  await ada.click('New message');
+  await ada.type('BAABZPZX');
+  await ada.field('Priority').selectOption('GG');
+  await ada.field('Text').fill('wet 50%');
+  await ada.sees(ada.role('region', 'If it reaches the AFTN').getByText(/WET 50\?/));
+});

@@ -38,8 +38,6 @@ declare namespace Api {
     letters: string[];
     own: boolean;
     connector?: Dn;
-    /** Its only route was made by hand for the two letters of the State around it. */
-    enclave?: boolean;
   }
 
   interface AftnRoute {

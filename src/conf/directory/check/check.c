@@ -276,7 +276,8 @@ static void check_centre(const struct conf_check *c, const struct conf_object *e
         if (slice_eq_nocase(slice_str(json_string_value(json_object_get(o->json, "aftn-centre"))),
                             centre))
             return;
-    WRONG(c, edition, "routes", "they need a connector with aftn-centre=%s", name);
+    WRONG(c, edition, "routes",
+          "they need a connector with aftn-centre=%s; a past edition can be deleted", name);
 }
 
 static void check_aftn_routes(const struct conf_check *c, const struct conf_object *o)

@@ -6,10 +6,11 @@
 #include "base/ascii.h"
 #include "base/hash.h"
 #include "base/json.h"
-#include "base/words.h"
+#include "base/limits.h"
 #include "clock/clock.h"
 #include "conf/directory/index/index.h"
 #include "conf/schema/values.h"
+#include "oraddr/attr.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -313,18 +314,19 @@ bool conf_aftn_is_extended(const struct conf_object *gateway, const char *letter
     return false;
 }
 
-/* An address space is stored as it was typed, in either notation. */
 static bool is_amhs_space(const char *space)
 {
-    for (size_t len; *space; space += len + (space[len] != '\0')) {
-        const size_t label = strcspn(space, "=");
+    struct or_attributes all;
+    struct arena arena;
+    bool is_amhs = false;
 
-        len = strcspn(space, ";/");
-        if (label < len && words_find("A|ADMD", slice_trim(slice_make(space, label), " ")) >= 0)
-            return slice_eq_nocase(slice_trim(slice_make(space + label, len - label), "= "),
-                                   SLICE_LIT("ICAO"));
-    }
-    return false;
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    if (or_attributes_parse(slice_str(space), OR_PARSE_PATTERN, &arena, &all, NULL) == X4_OK)
+        for (size_t i = 0; i < all.count; i++)
+            is_amhs |= all.items[i].attr == OR_ADMD &&
+                       slice_eq_nocase(all.items[i].text, SLICE_LIT("ICAO"));
+    arena_free(&arena);
+    return is_amhs;
 }
 
 bool conf_aftn_lacks_order(const json_t *connector)

@@ -197,6 +197,8 @@ void x400_connector_failed(struct x400_connector *c, const struct x400_assoc *a,
     c->host_tried = 0;
     delay = x400_retry_delay(c, failure.permanent) + (gives_way(c, failure.cause) ? SECOND_MS : 0);
     c->retry_at = x400_now(c->x) + delay;
+    if (failure.permanent && c->distress.due_at)
+        c->distress.not_before = x400_now(c->x) + X400_DISTRESS_RESTRAINT_MS;
     if (x400_failure_is_new(c, failure.cause)) {
         c->busy_told_until = failure.cause == X400_CAUSE_BUSY ? x400_now(c->x) + BUSY_TOLD_MS : 0;
         LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_OPEN_FAILED, EV_STR("connector", c->base.dn),

@@ -28,6 +28,8 @@ const struct io_addr *x400_address_at(const struct x400_profile *p, unsigned n);
 /* Sets the connector's timer, in place of a pending kick. Returns false if there is nothing to wait
  * for, except the next collection. */
 bool x400_set_wake_up(struct x400_connector *c);
+/* Calls for distress keep this distance where the peer might block a caller that insists. */
+enum { X400_DISTRESS_RESTRAINT_MS = 30000 };
 /* Whether a failed call is worth its events. With reroute-deferred a busy peer, like a gateway
  * whose line is down, is called until it answers, and is logged only every ten minutes. The extra
  * calls for a distress message are not logged. */

@@ -243,7 +243,10 @@ const struct action *action_find(struct request *r, const struct topic *t, const
     for (const struct action *a = actions; a->name && others; a++) {
         if (!is_offered(r, t, a, d))
             continue;
-        if (strcmp(a->name, name) == 0)
+        /* Scripts give up with "close" and "close-alike" too, which are not proposed. */
+        if (strcmp(a->name, name) == 0 ||
+            (a->effect == CLOSES && !t->c.is_alarm && strcmp(name, "close") == 0) ||
+            (a->effect == CLOSES_ALIKE && strcmp(name, "close-alike") == 0))
             return a;
         others = arena_printf(&r->arena, "%s%s%s", others, *others ? ", " : "", a->name);
     }

@@ -115,10 +115,13 @@ json_t *case_json(const struct position_case *c)
                          ? json_pack("{s:I, s:s, s:s}", "time-ms", (json_int_t)c->closed_ms, "by",
                                      c->closed_by, "how", c->closed_how)
                          : NULL;
+    const bool holds_distress =
+        c->is_distress && !closed && case_kind_of(c)->offers & OFFER_GIVE_UP;
 
-    return json_pack("{s:o, s:I, s:s, s:s, s:o, s:o*, s:b, s:b, s:o*}", "case", spell_id(c->id),
+    return json_pack("{s:o, s:I, s:s, s:s+, s:o, s:o*, s:b, s:b, s:o*}", "case", spell_id(c->id),
                      "time-ms", (json_int_t)c->time_ms, "kind", case_kind_name(c), "title",
-                     case_kind_of(c)->title, "text", spell_text(slice_str(c->text)), "address",
+                     case_kind_of(c)->title, holds_distress ? ": DISTRESS (SS) IS HELD" : "",
+                     "text", spell_text(slice_str(c->text)), "address",
                      spell_text(slice_str(c->address)), "alarm", c->is_alarm, "distress",
                      case_is_grave(c), "closed", closed);
 }

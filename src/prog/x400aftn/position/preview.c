@@ -22,20 +22,9 @@ static struct slice field(const json_t *typed, const char *name)
     return slice_str(x4_json_text_or(typed, name, ""));
 }
 
-static unsigned losses_of(struct slice text, const struct aftn_text_rules *rules)
-{
-    struct buf fitted;
-    unsigned losses;
-
-    buf_init(&fitted, POSITION_ARENA);
-    losses = aftn_text_fit(text, rules, &fitted);
-    buf_free(&fitted);
-    return losses;
-}
-
 static void describe_text(struct request *r, struct slice text, const struct aftn_text_rules *rules)
 {
-    const unsigned losses = losses_of(text, rules);
+    const unsigned losses = aftn_text_losses(text, rules);
     const char *signs = "";
 
     while (losses & AFTN_LOSS_SIGN && text.len && signs && strlen(signs) < SIGNS_TEXT) {
@@ -43,7 +32,7 @@ static void describe_text(struct request *r, struct slice text, const struct aft
         const bool is_control = text_is_control(utf8_next(&text));
 
         sign.len -= text.len;
-        if (!(losses_of(sign, rules) & AFTN_LOSS_SIGN))
+        if (!(aftn_text_losses(sign, rules) & AFTN_LOSS_SIGN))
             continue;
         sign = is_control ? SLICE_LIT("(tab or control character)") : sign;
         if (!slice_find(slice_str(signs), sign))

@@ -183,18 +183,23 @@ static struct kinship kinship_of(const json_t *domain, const char *word)
     return k;
 }
 
-/* Adds what a word stands for. Letters bring their domain along, for its addresses without letters,
- * if they are all of it. One of several States in a domain does so if that has no route yet.
- * Letters name two domains if they are about to move from one to the other. */
-static bool add_word(struct ctl *ctl, const json_t *domains, const char *word, json_t *spaces,
+/* Adds what a word stands for. Letters stand for their domain if they are all of it, or one of
+ * several States in a domain without a route. They name two domains if they are about to move from
+ * one to the other. Beside a domain they are kept only for what its address space cannot do:
+ * diversion, stations at our location, and changing a route by these letters. */
+static bool add_word(struct ctl *ctl, const json_t *tables, const char *word, json_t *spaces,
                      json_t *letters)
 {
     const bool may_be_letters = amhs_is_beginning(slice_str(word));
     bool is_name = false, is_row = false, is_known = false;
-    json_t *domain;
+    bool needs_letters = args_option(&ctl->args, "alternate") != NULL;
+    const size_t before = json_array_size(spaces);
+    json_t *domain, *route;
     size_t i;
 
-    json_array_foreach(domains, i, domain)
+    json_array_foreach(json_object_get(tables, "routes"), i, route) needs_letters |=
+        x4_json_text_is(route, "letters", word);
+    json_array_foreach(json_object_get(tables, "domains"), i, domain)
     {
         const struct kinship k = kinship_of(domain, word);
         const bool is_called = strcasecmp(x4_json_text_or(domain, "name", ""), word) == 0;
@@ -205,13 +210,17 @@ static bool add_word(struct ctl *ctl, const json_t *domains, const char *word, j
 
         if (is_called || (k.same && (is_whole || is_first || !may_be_letters)))
             json_array_append(spaces, json_object_get(domain, "space"));
+        needs_letters |= k.same && x4_json_flag(domain, "own") && strlen(word) > 2;
         is_name |= is_called;
         is_row |= k.same > 0;
         is_known |= k.same || k.longer || k.shorter;
     }
-    if (!may_be_letters || (is_name && !is_row))
+    if (!may_be_letters || (is_name && !is_row) ||
+        (json_array_size(spaces) > before && !needs_letters))
         return is_name || is_row;
-    if (!is_known) { /* A user table may have them. */
+    if (is_row && json_array_size(spaces) == before)
+        complain(0, "%s is routed apart from its domain; for all of that, give its name", word);
+    if (!is_known && strlen(word) == AMHS_LETTERS) { /* A user table may have them. */
         struct request r = request_begin(ctl, "GET", "/v1/aftn/map");
 
         request_add(&r, "address", word);
@@ -276,7 +285,7 @@ static int route_with_alternate(struct ctl *ctl, const json_t *spaces, const jso
 int cmd_aftn_route(struct ctl *ctl)
 {
     json_t *spaces = keep(ctl, json_array()), *letters = keep(ctl, json_array());
-    json_t *domains, *domain, *patch;
+    json_t *tables, *domain, *patch;
     int status = EXIT_DONE;
     struct request r;
     size_t i;
@@ -284,9 +293,9 @@ int cmd_aftn_route(struct ctl *ctl)
     if (ctl->args.word_count < 2 && !args_option(&ctl->args, "rest"))
         return complain(EXIT_USAGE,
                         "name letters, or domains of x400ctl aftn tables, or give --rest");
-    domains = json_object_get(fetch(ctl, "/v1/aftn/tables", NULL, &status), "domains");
+    tables = fetch(ctl, "/v1/aftn/tables", NULL, &status);
     for (i = 1; status == EXIT_DONE && i < ctl->args.word_count; i++) {
-        if (!add_word(ctl, domains, ctl->args.word[i], spaces, letters))
+        if (!add_word(ctl, tables, ctl->args.word[i], spaces, letters))
             status = complain(EXIT_REFUSED,
                               "there is no domain '%s', and no address begins with it in capitals; "
                               "see x400ctl aftn tables",
@@ -294,11 +303,9 @@ int cmd_aftn_route(struct ctl *ctl)
     }
     if (status != EXIT_DONE)
         return status;
-    json_array_foreach(domains, i, domain)
+    json_array_foreach(json_object_get(tables, "domains"), i, domain)
     {
-        const bool is_enclave = x4_json_flag(domain, "enclave") && !x4_json_flag(domain, "own");
-
-        if (args_option(&ctl->args, "rest") && (lacks_route(domain) || is_enclave))
+        if (args_option(&ctl->args, "rest") && lacks_route(domain))
             json_array_append(spaces, json_object_get(domain, "space"));
     }
     if (args_option(&ctl->args, "alternate"))

@@ -136,7 +136,6 @@ static int send_document(const struct import *im)
         r.status = complain(EXIT_TEMPORARY, "out of memory");
     if (!im->ctl->json)
         show_rows(im);
-    request_add(&r, "file", im->ctl->args.word[0]);
     r.upload = (struct upload){.content_type = "application/yaml", .body = slice_str(text)};
     if (request_change(&r, show_import) && !im->ctl->json && !x4_json_flag(r.json, "dry-run"))
         offer_aftn_routes(im->ctl, "CONNECTOR");

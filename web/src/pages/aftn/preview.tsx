@@ -5,7 +5,7 @@ import { useLoad, useSettled, type Resource } from '../../resource';
 import { Notice, Text } from '../../ui';
 import './aftn.css';
 
-export type Preview = Api.AftnPreview & { gateway: string };
+export type Preview = Api.AftnPreview & { gateway: string; isSupposed?: boolean };
 
 export async function loadPreview(
   gateway: string,
@@ -27,13 +27,14 @@ export function Previews({ of: { data, error } }: { of: Resource<Preview[]> }) {
     );
   return (
     <>
-      {data?.map(({ gateway, messages, problems, notes }) => (
+      {data?.map(({ gateway, messages, problems, notes, isSupposed }) => (
         <section
-          key={gateway}
+          key={isSupposed ? '' : gateway}
           class="aftn-preview"
           tabIndex={0}
-          aria-label={`As it leaves ${gateway}`}
+          aria-label={isSupposed ? 'If it reaches the AFTN' : `As it leaves ${gateway}`}
         >
+          {isSupposed && <small>If it reaches the AFTN behind a neighbour:</small>}
           {problems.length > 0 && (
             <Notice tone={messages.length ? 'warn' : 'bad'}>
               {problems.map((problem) => (
@@ -45,7 +46,7 @@ export function Previews({ of: { data, error } }: { of: Resource<Preview[]> }) {
           )}
           {messages.length > 0 && (
             <small>
-              As it leaves {gateway}. {notes.join(' ')}
+              As it {isSupposed ? 'would leave' : 'leaves'} {gateway}. {notes.join(' ')}
             </small>
           )}
           {messages.map((message, index) => (

@@ -23,9 +23,17 @@ async function previewsOf(
       ),
   );
   const previews = [];
-  for (const { name, connector } of gateways) {
+  // A neighbour's gateway cannot be asked, so one of ours stands in for it.
+  const standIn = gateways.find((one) => one.channel) ?? gateways[0];
+  const isNeighbour = (chosen: string) =>
+    /\/cn=Connections\//i.test(chosen) && gateways.every((one) => one.connector !== chosen);
+  const asked = gateways.map((one) => ({ ...one, isSupposed: false }));
+  if (standIn && /^[A-Z]{2}$/.test(draft.priority)) asked.push({ ...standIn, isSupposed: true });
+  for (const { name, connector, isSupposed } of asked) {
     const to = routes.flatMap((route) =>
-      route && route.chosen === connector ? route['normal-form'] : [],
+      route?.chosen && (isSupposed ? isNeighbour(route.chosen) : route.chosen === connector)
+        ? route['normal-form']
+        : [],
     );
     if (!to.length) continue;
     const mail: Api.AftnMail = {
@@ -39,7 +47,7 @@ async function previewsOf(
       extended: draft.extended,
       'has-files': needsExtendedHeading(draft),
     };
-    previews.push(await loadPreview(name, mail, signal));
+    previews.push({ ...(await loadPreview(name, mail, signal)), isSupposed });
   }
   return previews;
 }
