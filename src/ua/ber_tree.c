@@ -45,6 +45,7 @@ static struct meaning meaning_of_external(struct slice oid)
                                 ipm_extended_parameters_type(parameters)};
     switch (data) {
     case IPM_EXT_UNKNOWN: return (struct meaning){.name = NULL};
+    case IPM_EXT_MILITARY_MESSAGE:
     case IPM_EXT_MESSAGE: return (struct meaning){ipm_extended_name(data), &ipm_type_ipm};
     case IPM_EXT_NOTIFICATION: return (struct meaning){ipm_extended_name(data), &ipm_type_ipn};
     default: return (struct meaning){ipm_extended_name(data), ipm_extended_data_type(data)};

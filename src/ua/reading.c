@@ -11,6 +11,7 @@
 #include "ipm/show/extract.h"
 #include "ipm/show/internet_mail.h"
 #include "ipm/show/show.h"
+#include "ipm/types/military.h"
 #include "text/spelling.h"
 #include "text/transfer.h"
 #include "ua/ats.h"
@@ -266,6 +267,25 @@ json_t *ua_edi_json(const struct edim_opened *edi)
     return out;
 }
 
+void ua_put_military(json_t *out, const struct ipm_opened *c, int64_t now_ms, struct arena *arena)
+{
+    json_t *all = json_object();
+
+    for (size_t i = 0; i < c->extensions.other_count; i++) {
+        const struct ipm_extension *e = &c->extensions.others[i];
+        const struct military_field *field = military_field_find(e->type);
+
+        if (field && field->key)
+            json_object_set_new(all, field->key,
+                                ua_text(military_field_text(field, e->value, now_ms, arena)));
+    }
+    if (json_object_size(all))
+        json_object_set(out, "military", all);
+    if (c->is_signed)
+        json_object_set_new(out, "signature", json_string("not checked"));
+    json_decref(all);
+}
+
 static json_t *content_json(struct reader *r, struct slice content, const char *path)
 {
     struct slice readable = content;
@@ -294,6 +314,7 @@ static json_t *content_json(struct reader *r, struct slice content, const char *
                         ua_text(slice_sub(ipm_mail_marking(&c), 0, MTS_MARKING_MAX)));
     json_object_set_new(out, "ats", ua_ats_json(&ats));
     json_object_set_new(out, "edi", ua_edi_json(c.edi));
+    ua_put_military(out, &c, r->now_ms, &r->arena);
     if (c.heading)
         put_heading(r, &c, out);
     return out;
@@ -336,7 +357,7 @@ bool ua_is_interpersonal(struct slice content)
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
     error = open_readable(&content, &arena, &c);
     arena_free(&arena);
-    return !error && !c.edi;
+    return !error && !c.edi && !c.is_signed;
 }
 
 int ua_find_part(struct slice content, const char *path, struct arena *arena, struct ua_part *out)

@@ -23,6 +23,8 @@ json_t *ua_reading(struct slice content, int64_t now_ms);
  * none. */
 json_t *ua_subject(struct slice content);
 bool ua_is_interpersonal(struct slice content);
+/* Adds the members "military" and "signature" of a Reading, if the content has them. */
+void ua_put_military(json_t *out, const struct ipm_opened *c, int64_t now_ms, struct arena *arena);
 /* Returns the facts of an opened content of X.435, or NULL if edi is NULL. */
 json_t *ua_edi_json(const struct edim_opened *edi);
 

@@ -90,7 +90,7 @@ int ua_set_forwarded_kind(struct ipm_new_part *part)
     error = ipm_open_slice(part->data, &arena, &content);
     part->kind = content.ipn ? IPM_PART_NOTIFICATION : IPM_PART_MESSAGE;
     arena_free(&arena);
-    return content.edi ? X4_ESYNTAX : error;
+    return content.edi || content.is_signed ? X4_ESYNTAX : error;
 }
 
 int ua_envelope_line(json_t *envelope, int64_t length, struct buf *out)

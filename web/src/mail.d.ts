@@ -85,6 +85,10 @@ declare namespace Console {
     };
     /** Only of an EDI message or notification (X.435). x400drop(8) lists the members. */
     edi?: Record<string, string>;
+    /** Only of a military message (P772): its fields in words, with a line for each item. */
+    military?: Record<string, string>;
+    /** Only of a signed content. */
+    signature?: 'not checked';
     /** Only of an ATS message, whose header is left out of its text. */
     ats?: {
       priority: AtsPriority;

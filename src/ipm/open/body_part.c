@@ -111,7 +111,7 @@ static int open_content(struct ipm_elements *e, const struct ipm_located *x,
 static int open_forwarded(struct ipm_elements *e, const struct ipm_located *x,
                           struct ipm_opened_part *out)
 {
-    const bool message = x->type == IPM_EXT_MESSAGE;
+    const bool message = x->type != IPM_EXT_NOTIFICATION;
     struct ipm_message_parameters p;
     const int error = ber_decode(ipm_extended_parameters_type(x->type), out->parameters, e->arena,
                                  &p, NULL, NULL);
@@ -138,9 +138,11 @@ static int open_data(struct ipm_elements *e, const struct ipm_located *x,
     switch (x->type) {
     case IPM_EXT_IA5_TEXT:
     case IPM_EXT_TELETEX:
+    case IPM_EXT_ADATP3:
     case IPM_EXT_GENERAL_TEXT: return open_text(e, x, out);
     case IPM_EXT_FILE_TRANSFER: return open_file(e, x, out);
     case IPM_EXT_MESSAGE:
+    case IPM_EXT_MILITARY_MESSAGE:
     case IPM_EXT_NOTIFICATION:
     case IPM_EXT_CONTENT: return open_forwarded(e, x, out);
     case IPM_EXT_NATIONALLY_DEFINED: out->about.kind = IPM_PART_NATIONAL; return X4_OK;

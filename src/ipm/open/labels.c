@@ -110,12 +110,15 @@ static int add_content(const struct ipm_source *content, struct mts_marking *m, 
     struct arena arena;
     struct ipm_elements e = {.source = content, .arena = &arena, .patient = true, .skims = true};
     struct ipm_element object;
+    struct ipm_source inner;
     struct ipm_opened opened = {.heading = NULL};
     int error = depth > LIMIT_BER_DEPTH ? X4_ELIMIT : ipm_element_only(&e, &object);
 
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
     if (!error && object.tag == BER_T_SEQUENCE) /* CMS, or else a forwarded military message */
         error = add_signed(&e, &object, 0, m);
+    if (!error && object.tag == BER_T_SEQUENCE && !ipm_signed_content(content, &arena, &inner))
+        error = add_content(&inner, m, depth + 1);
     if (!error)
         error = ipm_open_object(&e, &object, &opened);
     if (!error && opened.returned.len)

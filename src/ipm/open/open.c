@@ -138,10 +138,12 @@ int ipm_open_object(struct ipm_elements *e, const struct ipm_element *object,
                                          : open_message(e, object, out);
 }
 
-int ipm_open(const struct ipm_source *content, struct arena *arena, struct ipm_opened *out)
+static int open_content(const struct ipm_source *content, bool only_x420, struct arena *arena,
+                        struct ipm_opened *out)
 {
     const struct ipm_source source = *content; /* a copy, because content may point into *out */
-    struct ipm_elements e = {.source = &source, .arena = arena, .patient = true};
+    struct ipm_elements e = {
+        .source = &source, .arena = arena, .patient = true, .only_x420 = only_x420};
     struct ipm_element object;
     int error = ipm_element_only(&e, &object);
 
@@ -158,10 +160,53 @@ int ipm_open(const struct ipm_source *content, struct arena *arena, struct ipm_o
     return error;
 }
 
+int ipm_open(const struct ipm_source *content, struct arena *arena, struct ipm_opened *out)
+{
+    return open_content(content, false, arena, out);
+}
+
+int ipm_signed_content(const struct ipm_source *content, struct arena *arena,
+                       struct ipm_source *out)
+{
+    /* These tags lead from ContentInfo through SignedData and encapContentInfo to eContent. */
+    static const uint32_t path[] = {BER_CONTEXT(0), BER_T_SEQUENCE, BER_T_SEQUENCE, BER_CONTEXT(0),
+                                    BER_T_OCTET_STRING};
+    struct ipm_elements e = {.source = content, .arena = arena, .patient = true};
+    struct ipm_element at;
+    struct ipm_pieces octets;
+    int error = ipm_element_only(&e, &at);
+
+    for (size_t i = 0; !error && i < sizeof(path) / sizeof(*path); i++) {
+        const struct ipm_element parent = at;
+
+        at = (struct ipm_element){.end = 0};
+        while (!error && at.tag != path[i])
+            error = ipm_element_next(&e, &parent, &at);
+    }
+    ipm_pieces_init(&octets, content, arena);
+    if (!error)
+        error = ipm_gather(&e, &at, &octets);
+    return error ? error : ipm_pieces_source(&octets, out);
+}
+
+int ipm_open_for_reader(const struct ipm_source *content, struct arena *arena,
+                        struct ipm_opened *out)
+{
+    struct ipm_source inner;
+    const int error = ipm_open(content, arena, out);
+
+    if (error != X4_ESYNTAX || ipm_signed_content(content, arena, &inner) ||
+        ipm_open(&inner, arena, out))
+        return error;
+    out->is_signed = true;
+    out->marking = ipm_content_marking(content);
+    return X4_OK;
+}
+
 int ipm_open_interpersonal(const struct ipm_source *content, struct arena *arena,
                            struct ipm_opened *out)
 {
-    const int error = ipm_open(content, arena, out);
+    const int error = open_content(content, true, arena, out);
 
     if (!out->edi)
         return error;
@@ -175,7 +220,7 @@ int ipm_open_slice(struct slice content, struct arena *arena, struct ipm_opened 
     const int error = ipm_source_borrow(content, arena, &source);
 
     *out = (struct ipm_opened){.heading = NULL};
-    return error ? error : ipm_open(&source, arena, out);
+    return error ? error : ipm_open_for_reader(&source, arena, out);
 }
 
 int ipm_open_beginning(struct slice beginning, struct arena *arena, struct ipm_opened *out)

@@ -64,6 +64,7 @@ struct ipm_opened {
     struct ipm_opened_part *parts;
     size_t part_count;
     struct mts_marking marking; /* all labels in the heading, those of the parts too */
+    bool is_signed; /* It was taken out of SignedData. Nobody has checked the signature. */
 
     const struct ipm_ipn *ipn;  /* a notification without its returned-ipm; else NULL */
     struct ipm_source returned; /* the returned-ipm as a content; len 0: none */
@@ -76,7 +77,13 @@ int ipm_open(const struct ipm_source *content, struct arena *arena, struct ipm_o
 /* For whoever converts or passes on a content as one of X.420. To this, X.435 is malformed. */
 int ipm_open_interpersonal(const struct ipm_source *content, struct arena *arena,
                            struct ipm_opened *out);
-/* Like ipm_open(), for a content in memory, which has to live as long as the result. */
+/* For whoever shows a content to a person. This also opens one that is signed. */
+int ipm_open_for_reader(const struct ipm_source *content, struct arena *arena,
+                        struct ipm_opened *out);
+/* Finds the content within the SignedData of CMS (RFC 5652). Anything else is malformed to this. */
+int ipm_signed_content(const struct ipm_source *content, struct arena *arena,
+                       struct ipm_source *out);
+/* Like ipm_open_for_reader(), for a content in memory, which must outlive the result. */
 int ipm_open_slice(struct slice content, struct arena *arena, struct ipm_opened *out);
 /* Opens a message without its body, or a notification, from the beginning of a content. X4_EAGAIN:
  * more octets may help. */

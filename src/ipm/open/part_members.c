@@ -82,6 +82,8 @@ static int locate_extended(struct ipm_elements *e, struct ipm_located *x)
     if (error != X4_ENOTFOUND || !slice_present(x->data.oid))
         return error == X4_ENOTFOUND ? X4_EMISSING : error;
     x->type = ipm_extended_find(x->data.oid, false, NULL);
+    if (e->only_x420 && x->type >= IPM_EXT_ADATP3)
+        x->type = IPM_EXT_UNKNOWN;
     return X4_OK;
 }
 
@@ -171,6 +173,10 @@ static int gather_text(struct ipm_elements *e, struct ipm_located x, bool paged,
 
     if (error)
         return error;
+    if (x.type == IPM_EXT_ADATP3) /* It is a text, or a list of sets, each of which is a line. */
+        return x.data.value.tag == BER_CONTEXT(1) && !x.data.bare
+                   ? gather_strings(e, &x.data.value, true, false, to)
+                   : ipm_gather_external(e, &x.data, BER_CONTEXT(0), to);
     if (x.type == IPM_EXT_TELETEX)
         return gather_strings(e, &x.data.value, x.part.tag == BER_CONTEXT(13), paged, to);
     return ipm_gather_external(e, &x.data, x.type == IPM_EXT_IA5_TEXT ? BER_T_IA5 : BER_T_GENERAL,

@@ -120,7 +120,8 @@ static void dump_extended(struct dump *d, const struct ipm_extended_part *part, 
                      d->out);
     }
     line(d, indent + STEP, "data:");
-    if (type == IPM_EXT_MESSAGE || type == IPM_EXT_NOTIFICATION || type == IPM_EXT_CONTENT)
+    if (type == IPM_EXT_MESSAGE || type == IPM_EXT_NOTIFICATION || type == IPM_EXT_CONTENT ||
+        type == IPM_EXT_MILITARY_MESSAGE)
         dump_nested(d, tlv, indent + 2 * STEP);
     else if (slice_present(data))
         ber_dump(ipm_extended_data_type(type), data, indent + 2 * STEP, &d->calendar, d->out);
@@ -191,6 +192,8 @@ static void dump_content(struct dump *d, struct slice content, unsigned indent)
 
     if (ber_single(content, &tlv) == X4_OK && tlv.tag == BER_CONTEXT(0) && tlv.constructed)
         dump_ipm(d, tlv.value, indent);
+    else if (ber_single(content, &tlv) == X4_OK && tlv.tag == BER_T_SEQUENCE) /* It is signed. */
+        ber_dump(NULL, content, indent, &d->calendar, d->out);
     else
         dump_ipn(d, content, indent);
 }

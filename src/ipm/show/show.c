@@ -10,6 +10,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "ipm/show/show.h"
+#include "ipm/types/military.h"
 #include "mts/time.h"
 #include "oraddr/readable.h"
 #include "text/encoded_word.h"
@@ -244,8 +245,14 @@ static void show_extensions(struct show *s, const struct ber_list *list)
     for (size_t i = 0; i < list->count; i++) {
         const struct ipm_extension *e = BER_ITEM(*list, struct ipm_extension, i);
         const struct ipm_extension_info *info = ipm_extension_find(e->type);
+        const struct military_field *military = military_field_find(e->type);
+        const struct slice words = military_field_text(military, e->value, s->now_ms, s->arena);
         char oid[OID_TEXT];
 
+        if (military && slice_present(words)) {
+            show_text(s, military->label, words);
+            continue;
+        }
         if (slice_eq(e->type, ipm_oid_extended_subject))
             continue; /* shown as the subject */
         if (slice_eq(e->type, ipm_oid_security_label) || slice_eq(e->type, ipm_oid_military_labels))
@@ -534,6 +541,8 @@ static void show_notification(struct show *s, const struct ipm_opened *content)
 static void show_content(struct show *s, const struct ipm_opened *content)
 {
     (void)ats_read(content, s->arena, &s->ats); /* If that fails, the header shows in the text. */
+    if (content->is_signed)
+        show_text(s, "Signature:", SLICE_LIT("not checked"));
     if (content->ipn) {
         show_notification(s, content);
         return;
@@ -563,7 +572,7 @@ int ipm_show_source(const struct ipm_source *content, unsigned what, size_t text
     /* texts may grow threefold */
     arena_init(&arena, LIMIT_ENVELOPE_ARENA +
                            (content->len < text_max ? (size_t)content->len : text_max) * 4);
-    error = ipm_open(content, &arena, &opened);
+    error = ipm_open_for_reader(content, &arena, &opened);
     if (!error)
         show_content(&s, &opened);
     arena_free(&arena);

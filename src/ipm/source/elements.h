@@ -14,7 +14,8 @@ struct ipm_elements {
     /* Set this if no other work waits for the thread. Deeper nesting is then allowed, and the limit
      * on the number of headers grows with the length of the source. */
     bool patient;
-    bool skims; /* Texts and files are left unopened, so that their size costs nothing. */
+    bool skims;     /* Texts and files are left unopened, so that their size costs nothing. */
+    bool only_x420; /* The body parts of P772 count as unknown, so that they keep their octets. */
     uint8_t window[IPM_WINDOW]; /* what was read last */
     uint64_t window_at;
     size_t window_len;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ipm/types/names.h"
 
+#include "ipm/types/military.h"
 #include "ipm/types/table.h"
 
 #include <string.h>
@@ -150,7 +151,10 @@ const struct ipm_extension_info *ipm_extension_find(struct slice oid)
 {
     static const struct ipm_extension_info field_list = {.name = "rfc-822-field-list",
                                                          .type = &ipm_type_field_list};
+    const struct military_field *military = military_field_find(oid);
 
+    if (military)
+        return &military->info;
     for (size_t i = 0; i < sizeof(extensions) / sizeof(extensions[0]); i++)
         if (slice_eq(oid, slice_make(extensions[i].oid, sizeof(extensions[i].oid))))
             return &extensions[i];
@@ -169,7 +173,7 @@ const struct slice ipm_oid_precedence_policy = {extensions[12].oid, sizeof(exten
 const struct slice ipm_oid_precedence = {extensions[18].oid, sizeof(extensions[18].oid)};
 const struct slice ipm_oid_security_label = {extensions[4].oid, sizeof(extensions[4].oid)};
 /* 1.3.26.0.4406.0.2.17, of STANAG 4406 */
-static const uint8_t military_labels[] = {0x2b, 26, 0, 0xa2, 0x36, 0, 2, 17};
+static const uint8_t military_labels[] = {MILITARY_OID, 2, 17};
 const struct slice ipm_oid_military_labels = {military_labels, sizeof(military_labels)};
 
 /* 1.0.8571.5.3, 1.0.8571.5.1, 1.0.8571.2.4 (ISO 8571-2) and 2.1.1 */
@@ -181,13 +185,13 @@ const struct slice ipm_oid_binary_syntax = {(const uint8_t *)"\x28\xc2\x7b\x02\x
 
 static const struct extended_info {
     enum ipm_extended type;
-    uint8_t et[4], ep[4];
+    uint8_t oid_len, et[8], ep[8];
     const char *name;
     const struct ber_type *parameters, *data;
 } extended[] = {
 #define ROW(n, nm, par, dat)                                                                       \
     {                                                                                              \
-        n, {OID_2_6, IPMS, ID_ET, n}, {OID_2_6, IPMS, ID_EP, n}, nm, par, dat                      \
+        n, 4, {OID_2_6, IPMS, ID_ET, n}, {OID_2_6, IPMS, ID_EP, n}, nm, par, dat                   \
     }
     ROW(IPM_EXT_IA5_TEXT, "ia5-text", &ipm_type_ia5_parameters, T(ia5_string)),
     ROW(IPM_EXT_G3_FACSIMILE, "g3-facsimile", NULL, NULL),
@@ -207,6 +211,20 @@ static const struct extended_info {
     ROW(IPM_EXT_CONTENT, "content", &ipm_type_content_parameters, T(octet_string)),
     ROW(IPM_EXT_PKCS7, "pkcs7", NULL, NULL),
 #undef ROW
+    {IPM_EXT_ADATP3,
+     8,
+     {MILITARY_OID, 7, 0},
+     {MILITARY_OID, 7, 2},
+     "adatp3",
+     T(integer),
+     &military_type_adatp3},
+    {IPM_EXT_MILITARY_MESSAGE,
+     8,
+     {MILITARY_OID, 7, 9},
+     {MILITARY_OID, 7, 10},
+     "mm-message",
+     &ipm_type_message_parameters,
+     NULL},
 };
 
 static const struct extended_info *extended_info(enum ipm_extended type)
@@ -221,7 +239,7 @@ enum ipm_extended ipm_extended_find(struct slice oid, bool ep, struct slice *res
 {
     for (size_t i = 0; i < sizeof(extended) / sizeof(extended[0]); i++) {
         const struct extended_info *e = &extended[i];
-        struct slice own = slice_make(ep ? e->ep : e->et, sizeof(e->et));
+        struct slice own = slice_make(ep ? e->ep : e->et, e->oid_len);
         struct slice after = slice_from(oid, own.len);
 
         if (!slice_starts_with(oid, own))
@@ -260,5 +278,5 @@ struct slice ipm_extended_oid(enum ipm_extended type, bool ep)
 {
     const struct extended_info *e = extended_info(type);
 
-    return e ? slice_make(ep ? e->ep : e->et, sizeof(e->et)) : SLICE_NONE;
+    return e ? slice_make(ep ? e->ep : e->et, e->oid_len) : SLICE_NONE;
 }

@@ -23,6 +23,8 @@ enum ipm_extended {
     IPM_EXT_VOICE = 16,
     IPM_EXT_CONTENT = 17, /* a prefix: the content type follows */
     IPM_EXT_PKCS7 = 18,
+    IPM_EXT_ADATP3 = 100, /* This and the next are of P772, and have other identifiers. */
+    IPM_EXT_MILITARY_MESSAGE,
     IPM_EXT_UNKNOWN = -1,
 };
 
@@ -34,7 +36,7 @@ const char *ipm_extended_name(enum ipm_extended type); /* "file-transfer"; "unkn
 const struct ber_type *ipm_extended_parameters_type(enum ipm_extended type);
 const struct ber_type *ipm_extended_data_type(enum ipm_extended type);
 
-/* The contents of id-et-N and id-ep-N, 4 octets in static memory. */
+/* The contents of id-et-N and id-ep-N, in static memory. */
 struct slice ipm_extended_oid(enum ipm_extended type, bool ep);
 
 /* An extension of the heading, of a recipient or of a notification. */

@@ -323,13 +323,14 @@ bool arrival_finish(struct arrival *a)
     if (!begin(a) || fflush(a->content) != 0 || !file_source(a->content, &content))
         return fail(a);
     arena_init(&parts, LIMIT_ENVELOPE_ARENA);
-    if (ipm_open(&content, &parts, &opened))
+    if (ipm_open_for_reader(&content, &parts, &opened))
         opened = (struct ipm_opened){.heading = NULL};
     json_object_set_new(a->entry, "content-length", json_integer((json_int_t)content.len));
     json_object_set_new(a->entry, "content-security-label",
                         ua_marking(ipm_content_marking(&content)));
     json_object_set_new(a->entry, "subject", ua_text(slice_str(opened.subject)));
     json_object_set_new(a->entry, "edi", ua_edi_json(opened.edi));
+    ua_put_military(a->entry, &opened, clock_wall_ms(), &parts);
     if (ats_read(&opened, &parts, &ats) == X4_OK)
         json_object_set_new(a->entry, "ats", ua_ats_json(&ats));
     if (content.len && (a->json || a->folder))

@@ -87,7 +87,7 @@ static void labels_are_found_wherever_they_are(void **state)
         assert_string_equal(m.words, cases[i].all);
         if (!cases[i].of_last_part)
             continue;
-        assert_int_equal(ipm_open(&source, &arena, &opened), X4_OK);
+        assert_int_equal(ipm_open_interpersonal(&source, &arena, &opened), X4_OK);
         m = ipm_part_marking(&opened.parts[opened.part_count - 1]);
         assert_string_equal(m.words, cases[i].of_last_part);
         assert_int_equal(ipm_convert(&source, &(struct ipm_target){.to_1984 = true}, &arena, &made),

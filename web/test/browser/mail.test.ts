@@ -344,3 +344,20 @@ test('a security label stands above its message, and a reply repeats it', async 
     ['security-label', 'TOP SECRET; SECRET', 'SECRET; RESTRICTED'],
   );
 });
+
+test('a military message shows its precedence and its ADatP-3 text', async (world) => {
+  const { admin, london } = await world.pair();
+  const heading = '31166b03130131af0f300d06082b1a00a236000200020104';
+  const body = '3016af14281206082b1a00a236000700a00680044f504552';
+  await london.api('POST /v1/messages', {
+    originator: london.user('ann'),
+    recipients: [{ address: london.user('bob') }],
+    'content-type': '1.3.26.0.4406.0.4.1',
+    content: Buffer.from(`a030${heading}${body}`, 'hex').toString('base64'),
+  });
+  const [message] = await entries(london, 'bob');
+  const otto = await world.signIn(admin, 'otto', `/mailboxes/bob/${message?.id}`);
+  await otto.sees(otto.role('definition').filter({ hasText: 'flash' }));
+  await otto.sees(/^OPER$/);
+  await otto.check('military');
+});

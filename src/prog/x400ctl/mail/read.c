@@ -4,11 +4,13 @@
 #include "prog/x400ctl/mail/mail.h"
 
 #include "base/error.h"
+#include "base/limits.h"
 #include "cli/mail/mail.h"
 #include "clock/clock.h"
 #include "ipm/show/internet_mail.h"
 #include "ipm/show/show.h"
 #include "ua/envelope_json.h"
+#include "ua/reading.h"
 
 #include <string.h>
 #include <time.h>
@@ -28,8 +30,14 @@ static void describe(json_t *entry, struct slice content, const struct ctl *ctl,
                           (is_short ? IPM_SHOW_INTERNET : 0);
     const char *type = x4_json_text(entry, "content-type-text");
     const struct ipm_source source = ipm_source_of(&content);
+    struct ipm_opened opened;
+    struct arena arena;
     int result;
 
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    if (ctl->json && ipm_open_for_reader(&source, &arena, &opened) == X4_OK)
+        ua_put_military(entry, &opened, clock_wall_ms(), &arena);
+    arena_free(&arena);
     json_object_set_new(entry, "content-security-label", ua_marking(ipm_content_marking(&source)));
     if (type) /* Some other types, such as P772, are built like an interpersonal message. */
         buf_printf(out, "%-*s%s\n", ENTRY_LABEL_WIDTH, "Content:", type);

@@ -91,6 +91,25 @@ function atsFacts({ ats }: Console.Reading) {
   };
 }
 
+function militaryFacts({ military }: Console.Reading) {
+  if (!military) return {};
+  const fact = (key: string) =>
+    military[key] && <Text>{military[key].replaceAll('\n', ' · ')}</Text>;
+  return {
+    Precedence: military['precedence'] && <strong>{fact('precedence')}</strong>,
+    'Copy precedence': fact('copy-precedence'),
+    DTG: fact('dtg'),
+    'Message type': fact('type'),
+    SICs: fact('sics'),
+    Handling: fact('handling'),
+    Instructions: fact('instructions'),
+    Reference: fact('reference'),
+    'Originator’s PLAD': fact('plad'),
+    'Other recipients': fact('other-recipients'),
+    Exempted: fact('exempted'),
+  };
+}
+
 interface Props {
   reading: Console.Reading;
   source: string;
@@ -110,7 +129,9 @@ export function Reading({ reading, source, originator, via, delivered, converted
   const authors = people(reading['authorized-by']);
   const facts = {
     'Sender’s marking': reading['senders-marking'] && <Text>{reading['senders-marking']}</Text>,
+    Signature: reading.signature,
     ...atsFacts(reading),
+    ...militaryFacts(reading),
     Subject: reading.subject && (
       <strong>
         <Text>{reading.subject}</Text>

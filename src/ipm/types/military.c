@@ -1,0 +1,156 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The types of P772's heading fields, and their values in words. They follow the modules of STANAG
+ * 4406 that come with Wireshark. We only read them, so they have no upper bounds. */
+#include "ipm/types/military.h"
+
+#include "base/limits.h"
+#include "ipm/types/table.h"
+#include "mts/time.h"
+#include "oraddr/readable.h"
+#include "text/decoder.h"
+
+#include <time.h>
+
+#define NUMBER(id, name, ...)                                                                      \
+    static const struct ber_name id##_names[] = {__VA_ARGS__, {0, NULL}};                          \
+    static BER_NUMBER_TYPE(id, name, BER_INTEGER, BER_T_INTEGER, 0, 0, id##_names)
+#define LIST(id, name, item)                                                                       \
+    static BER_LIST_TYPE(id, name, BER_SEQUENCE_OF, BER_T_SEQUENCE, item, 0, 0)
+
+NUMBER(precedence, "MMHSPrecedence", {0, "deferred"}, {1, "routine"}, {2, "priority"},
+       {3, "immediate"}, {4, "flash"}, {5, "override"});
+NUMBER(purpose, "TypeMessage", {0, "exercise"}, {1, "operation"}, {2, "project"}, {3, "drill"});
+NUMBER(role, "OtherRecipientType", {0, "primary"}, {1, "copy"});
+LIST(strings, "SEQUENCE OF MilitaryString", T(printable_string));
+LIST(exempted, "ExemptedAddressSeq", &ipm_type_or_descriptor);
+LIST(sets, "SEQUENCE OF IA5String", T(ia5_string));
+LIST(other_codes, "SEQUENCE OF DistributionExtensionField", T(any));
+
+/* All constructed types here are a [0] and a [1], and each uses two of these members. */
+struct pair {
+    struct slice raw;
+    int which;
+    int64_t number;
+    struct slice text;
+    struct ber_list list, others;
+};
+#define F(n, name, member, type, flags) BER_FIELD(name, struct pair, member, type, C(n), flags, 0)
+#define PAIR(id, name, kind, tag, ...)                                                             \
+    BER_STRUCT_TYPE(id, name, kind, tag, struct pair,                                              \
+                    ((const struct ber_field[]){__VA_ARGS__, BER_END}))
+
+static PAIR(message_type, "MessageType", BER_SET, BER_T_SET,
+            F(0, "type", number, &purpose, BER_MANDATORY),
+            F(1, "identifier", text, T(printable_string), BER_OPTIONAL));
+static PAIR(recipient, "OtherRecipientDesignator", BER_SET, BER_T_SET,
+            F(0, "type", number, &role, BER_MANDATORY),
+            F(1, "designator", text, T(printable_string), BER_MANDATORY));
+static PAIR(codes, "DistributionCodes", BER_SET, BER_T_SET,
+            F(0, "sics", list, &strings, BER_OPTIONAL),
+            F(1, "dist-Extensions", others, &other_codes, BER_OPTIONAL));
+PAIR(military_type_adatp3, "ADatP3Data", BER_CHOICE, BER_TAG_NONE,
+     F(0, "lineOriented", text, T(ia5_string), BER_MANDATORY),
+     F(1, "setOriented", list, &sets, BER_MANDATORY));
+LIST(recipients, "OtherRecipientDesignatorSeq", &recipient);
+
+/* The index is the last arc of the identifier. */
+static const struct military_field fields[] = {
+    {{.name = "primary-precedence", &precedence}, "precedence", "Precedence:"},
+    {{.name = "copy-precedence", &precedence}, "copy-precedence", "Copy precedence:"},
+    {{.name = "message-type", &message_type}, "type", "Message type:"},
+    {{.name = "address-list-indicator"}},
+    {{.name = "exempted-address", &exempted}, "exempted", "Exempted:"},
+    {{.name = "extended-authorisation-info", T(utctime)}, "dtg", "DTG:"},
+    {{.name = "distribution-codes", &codes}, "sics", "SICs:"},
+    {{.name = "handling-instructions", &strings}, "handling", "Handling:"},
+    {{.name = "message-instructions", &strings}, "instructions", "Instructions:"},
+    {{.name = "codress-message"}},
+    {{.name = "originator-reference", T(printable_string)}, "reference", "Reference:"},
+    {{.name = "other-recipients-indicator", &recipients}, "other-recipients", "Other recipients:"},
+    {{.name = "pilot-forwarding-info"}},
+    {{.name = "acp127-message-identifier"}},
+    {{.name = "originator-plad", T(printable_string)}, "plad", "Originator's PLAD:"},
+    {{.name = "acp127-notification-request"}},
+    {{.name = "acp127-notification-response"}},
+    {{.name = "security-information-labels"}},
+};
+
+const struct military_field *military_field_find(struct slice oid)
+{
+    static const uint8_t above[] = {MILITARY_OID, 2};
+
+    if (oid.len != sizeof(above) + 1 || !slice_starts_with(oid, slice_make(above, sizeof(above))) ||
+        oid.p[sizeof(above)] >= sizeof(fields) / sizeof(*fields))
+        return NULL;
+    return &fields[oid.p[sizeof(above)]];
+}
+
+/* ---- in words -------------------------------------------------------------------------------- */
+
+static void put_number(const struct ber_name *names, int64_t number, struct buf *out)
+{
+    while (names->name && names->value != number)
+        names++;
+    if (names->name)
+        buf_text(out, names->name);
+    else
+        buf_printf(out, "%lld", (long long)number);
+}
+
+static void put_date_time_group(int64_t ms, struct buf *out)
+{
+    static const char months[] = "JANFEBMARAPRMAYJUNJULAUGSEPOCTNOVDEC";
+    struct tm t;
+
+    if (gmtime_r(&(time_t){ms / 1000}, &t))
+        buf_printf(out, "%02d%02d%02dZ %.3s %02d", t.tm_mday, t.tm_hour, t.tm_min,
+                   &months[3 * (size_t)t.tm_mon], t.tm_year % 100);
+}
+
+static void put_value(const struct ber_type *type, const void *value, const char *between,
+                      struct buf *out)
+{
+    const struct ipm_or_descriptor *person = value;
+    const struct ber_list *list = value;
+    const struct pair *pair = value;
+
+    if (type->element) {
+        for (size_t i = 0; i < list->count; i++) {
+            buf_text(out, i ? between : "");
+            put_value(type->element, (const char *)list->items + i * type->element->size, "", out);
+        }
+    } else if (type == &precedence) {
+        put_number(type->names, *(const int64_t *)value, out);
+    } else if (type == &codes) {
+        put_value(&strings, &pair->list, " ", out);
+        buf_text(out, pair->others.count ? " (and codes of another kind)" : "");
+    } else if (type == &message_type || type == &recipient) {
+        put_number(type->fields[0].type->names, pair->number, out);
+        buf_text(out, pair->text.len ? ": " : "");
+        charset_to_utf8(pair->text, CHARSET_T61, out);
+    } else if (type != &ipm_type_or_descriptor) {
+        charset_to_utf8(*(const struct slice *)value, CHARSET_T61, out);
+    } else if (person->formal_name) {
+        or_address_print(&person->formal_name->address, OR_TEXT_A, out);
+    } else {
+        charset_to_utf8(person->free_form_name, CHARSET_T61, out);
+    }
+}
+
+struct slice military_field_text(const struct military_field *field, struct slice value,
+                                 int64_t now_ms, struct arena *arena)
+{
+    const struct ber_type *type = field && value.len ? field->info.type : NULL;
+    void *decoded = type ? arena_alloc(arena, type->size) : NULL;
+    struct buf text;
+    int64_t ms;
+
+    if (!decoded || ber_decode(type, value, arena, decoded, NULL, NULL))
+        return SLICE_NONE;
+    buf_init(&text, LIMIT_ENVELOPE);
+    if (type == T(utctime) && mts_utctime_parse(*(struct slice *)decoded, now_ms, &ms) == 0)
+        put_date_time_group(ms, &text);
+    else
+        put_value(type, decoded, "\n", &text);
+    return arena_keep(arena, &text);
+}
