@@ -761,4 +761,8 @@ EVENT(ENCODING_UNPROVED, 20960, WARNING, X400,
       "Until then, or until the peer writes an extension itself, it gets X.411's form. In X.410 mode mail with extensions waits instead, because PP would confirm and discard that form.")
 EVENT(GATEWAY_LEFT_OUT, 20961, INFO, X400, "{mts-id}: not carried to X.400: {detail}", "")
 EVENT(SOURCE_FAILED, 20970, INFO, CONFIG, "the sync of {source} has changed nothing: {detail}", "")
+
+/* ---- partners ---------------------------------------------------------------------------------- */
+
+EVENT(NEW_PASSWORD_USED, 20990, INFO, SECURITY, "{connector}: the peer has changed to its new password", "")
 /* clang-format on */

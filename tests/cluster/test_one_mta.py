@@ -129,6 +129,31 @@ def test_one_queue(lab, form):
     assert not lab.peers[0].entries('ann')
 
 
+def test_a_window_and_a_new_password_hold_at_every_node(lab):
+    def rules(node):
+        return {m['rule'] for m in Api(node).get('/v1/attention') if m['level'] != 'solved'}
+
+    lab.ask('connector', 'resume', 'to peer1')
+    plan = lab.ask('connector', 'pause', 'to peer1', '--from', '+1h', '--until', '+2h')['pause']
+    with lab.without(lab.home('peer1'), signal.SIGTERM):
+        wait_for(lambda: lab.ask('connector', 'show', 'to peer1').get('planned-pause') == plan, 'it is kept')
+    lab.ask('connector', 'pause', 'to peer1', '--from', 'now', '--until', '+2h')
+    for node in lab.nodes:
+        send(lab, node)
+        assert 'closed' not in rules(node)
+    wait_for(lambda: len(lab.nodes[0].queue()) == len(lab.nodes), 'all of it waits')
+    lab.ask('connector', 'resume', 'to peer1')
+    lab.wait_idle()
+
+    lab.ask('set', 'to caller', 'new-remote-mta-password=fresh', 'old-password-until=2041-01-31')
+    assert {lab.knock(node) for node in lab.nodes} == {'accepted'}
+    lab.caller.password = 'fresh'
+    assert lab.knock(lab.others(lab.home('caller'))[0]) == 'accepted'
+    wait_for(lambda: all('password' in rules(node) for node in lab.nodes), 'all nodes tell of the change')
+    lab.ask('set', 'to caller', 'remote-mta-password=fresh', 'new-remote-mta-password=',
+            'old-password-until=')
+
+
 def test_configuration(lab, form):
     def change():
         lab.caller.password = f'word{next(numbers)}'

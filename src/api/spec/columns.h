@@ -93,6 +93,7 @@ enum { QUEUE_FILTERS(INDEX) QUEUE_FILTER_COUNT };
     X("failing-since-ms", figures.failure ? JSON_NUMBER(figures.failing_since_ms) : NULL, NULL,    \
       NULL)                                                                                        \
     X("pause", figures.paused ? json_incref(c->pause.json) : NULL, NULL, NULL)                     \
+    X("planned-pause", figures.has_planned_pause ? json_incref(c->pause.json) : NULL, NULL, NULL)  \
     X("collecting", view.collecting, NULL, NULL)                                                   \
     X("learned", mta_profile_json(&c->queue->profile), NULL, NULL)                                 \
     X("sent", JSON_NUMBER(c->sent), NULL, NULL)                                                    \

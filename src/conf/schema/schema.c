@@ -326,6 +326,11 @@ static const struct conf_attribute connector_attributes[] = {
       "Name that the other MTA must send in its bind; case is ignored", .example = "PARIS"),
     A("remote-mta-password", IA5, 0, PASSWORD_MAX, NULL, "", NEXT, CONF_SECRET,
       "Password that the other MTA must send in its bind; absent = it must send none"),
+    A("new-remote-mta-password", IA5, 1, PASSWORD_MAX, NULL, "", NEXT, CONF_SECRET,
+      "Password to which the other MTA is changing; both hold until old-password-until"),
+    A("old-password-until", TIME, 0, 0, NULL, "", NEXT, 0,
+      "Last day of remote-mta-password, or the time from which only the new one holds",
+      .example = "2031-01-31"),
     CHOICE("schedule", SCHEDULE, schedule_values, "\"always\"", LIVE, 0,
            "When to open associations: always, never (incoming ones are rejected too), never from "
            "this side (remote-initiated), or at times of the week",

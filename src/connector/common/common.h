@@ -47,7 +47,7 @@ struct connector_figures {
     unsigned associations, incoming; /* all, and those of them that the peer has opened */
     enum mta_activation activation;
     const char *other_source; /* the address of our calls, if the partner's sheet lacks it */
-    bool enabled, paused;
+    bool enabled, paused, is_in_maintenance, has_planned_pause;
     bool is_in_use;        /* An association is open, or being opened. */
     bool has_test;         /* Its kind knows connectors_ping(). */
     bool sendable;         /* something is ready, and no pause keeps it back */

@@ -61,7 +61,7 @@ static void dispatch(void *ctx)
             connector_free(c);
         return;
     }
-    if (connector_is_paused(c)) {
+    if (connector_has_pause(c)) {
         c->all->io->ops->timer_set(c->timer, connector_pause_wait_ms(c));
     } else {
         json_decref(c->pause.json);

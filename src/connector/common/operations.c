@@ -26,6 +26,8 @@ bool connector_figures(const struct mta_queue *queue, struct connector_figures *
         .activation = connector_activation(c),
         .enabled = c->enabled,
         .paused = connector_is_paused(c),
+        .is_in_maintenance = connector_is_in_maintenance(c),
+        .has_planned_pause = connector_has_pause(c) && !connector_is_paused(c),
         .has_test = c->kind->ping != NULL,
         .sendable = connector_sendable(c) > 0,
         .max_open_retries = MTA_OPENS_UNLIMITED,

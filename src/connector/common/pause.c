@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Lets an operator pause and resume a connector, and says what a paused connector may still send. A
  * pause is kept as a note (a small value in the store), so it outlasts a restart and holds on every
- * node.
+ * node. One that is planned with a start is a maintenance window, which raises no alarms.
  *
  * When a connector is renamed, its note is stored under the new name. The old note is marked as
  * moved and stays for a while, because nodes that have not followed the change yet would otherwise
@@ -26,9 +26,19 @@ struct pause_move {
     struct mta_notes notes; /* reads the note under the old name */
 };
 
-bool connector_is_paused(const struct connector *c)
+bool connector_has_pause(const struct connector *c)
 {
     return c->pause.json && connectors_wall(c->all) < c->pause.until_ms;
+}
+
+bool connector_is_paused(const struct connector *c)
+{
+    return connector_has_pause(c) && connectors_wall(c->all) >= c->pause.from_ms;
+}
+
+bool connector_is_in_maintenance(const struct connector *c)
+{
+    return c->pause.from_ms && connector_is_paused(c);
 }
 
 size_t connector_sendable(const struct connector *c)
@@ -48,7 +58,8 @@ enum mta_rank connector_worst_rank(const struct connector *c)
 /* The wait is short, because the system clock may be set meanwhile. */
 int64_t connector_pause_wait_ms(const struct connector *c)
 {
-    const int64_t left = c->pause.until_ms - connectors_wall(c->all);
+    const int64_t now = connectors_wall(c->all);
+    const int64_t left = (now < c->pause.from_ms ? c->pause.from_ms : c->pause.until_ms) - now;
 
     return !c->pause.json ? -1 : left < 0 ? 0 : left < MINUTE_MS ? left : MINUTE_MS;
 }
@@ -70,6 +81,7 @@ static void adopt(struct connectors *all, const char *dn, json_t *pause)
     free(c->pause.former);
     c->pause = (struct connector_pause){
         .json = json_incref(pause),
+        .from_ms = x4_json_int(pause, "from-ms"),
         .until_ms = end_of(pause),
         .urgent_passes = json_is_true(json_object_get(pause, "urgent-passes")),
         .move = c->pause.move,
@@ -315,7 +327,7 @@ void pause_inherit(struct connector *successor, struct connector *c)
     /* If the connector is renamed twice in quick succession, its note still has the first name. */
     const char *from = c->pause.move ? c->pause.move->from : c->dn;
 
-    if (!connector_is_paused(c))
+    if (!connector_has_pause(c))
         return;
     inherit(successor, from, c->pause.json);
     c->pause.is_inherited = true;

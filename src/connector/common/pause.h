@@ -12,6 +12,7 @@ struct connectors;
 
 struct connector_pause {
     json_t *json;     /* as the API shows it; NULL: there is no pause */
+    int64_t from_ms;  /* wall clock; only a maintenance window has it */
     int64_t until_ms; /* wall clock; INT64_MAX: until it is resumed */
     bool urgent_passes;
     bool stale;        /* the pauses are being read, and this one has not been found yet */
@@ -23,12 +24,15 @@ struct connector_pause {
 };
 
 bool connector_is_paused(const struct connector *c);
+/* Whether it has a pause that is not over, though it may not have begun. */
+bool connector_has_pause(const struct connector *c);
+bool connector_is_in_maintenance(const struct connector *c);
 /* The number of ready items that this node may send now, whether or not the connector is enabled.
  * During a pause that lets urgent mail pass, it is 1 if any urgent item is ready. */
 size_t connector_sendable(const struct connector *c);
 /* The least urgent rank that may be sent. */
 enum mta_rank connector_worst_rank(const struct connector *c);
-/* In how many milliseconds to check whether the pause is over; -1 if there is none. */
+/* In how many milliseconds to check whether the pause begins or ends; -1 if there is none. */
 int64_t connector_pause_wait_ms(const struct connector *c);
 
 /* ---- for the files of this folder ------------------------------------------------------------ */

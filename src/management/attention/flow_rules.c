@@ -8,6 +8,7 @@
 #include "management/common/context.h"
 
 enum {
+    PASSWORD_NOTICE_MS = 72 * HOUR_MS,
     FAILURE_PATIENCE_MS = 20 * SECOND_MS,
     /* Further mailboxes come up when these are cured, so that they cannot crowd out worse things.
      */
@@ -142,6 +143,31 @@ bool calls_from_elsewhere(const struct subject *s, struct finding *f)
         s->connector.other_source);
     offer(f, "edit", "local-address");
     return true;
+}
+
+bool password_changes(const struct subject *s, struct finding *f)
+{
+    const struct conf_object *o = directory_find(mta_directory(s->c->p.mta), s->queue->dn);
+    const struct flow *used = &s->queue->flows[MTA_WAY_NEW_PASSWORD].flow;
+    const char *end = o ? x4_json_text(o->json, "old-password-until") : NULL;
+    int64_t end_ms;
+
+    if (!end || !conf_time(o, "old-password-until", true, &end_ms))
+        return false;
+    if (used->failures && strcmp(used->why, end) == 0) {
+        f->newest = used->failed_ms;
+        f->headline = TEXT("%s uses its new password", conf_str(o, "remote-mta-name"));
+        f->text = "Make it the remote-mta-password, and remove new-remote-mta-password and "
+                  "old-password-until";
+    } else if (end_ms - mta_wall(s->c->p.mta) < PASSWORD_NOTICE_MS) {
+        f->headline = TEXT("%s does not use its new password yet", conf_str(o, "remote-mta-name"));
+        f->text = TEXT(
+            "The old one is refused after %s. Remind the partner, or change old-password-until",
+            end);
+    }
+    f->count = 1;
+    offer(f, "edit", "old-password-until");
+    return f->text != NULL;
 }
 
 bool may_lose_order(const struct subject *s, struct finding *f)

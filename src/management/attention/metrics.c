@@ -93,9 +93,11 @@ static void connector_metrics(const struct control *c, struct admin_metrics *out
             put_for(out, one, states[k], x4_json_text_is(one, "state", states[k]));
     }
     admin_metric(out, ADMIN_GAUGE, "x400d_connector_failing",
-                 "Whether the last attempt to open a connector has failed");
+                 "Whether the last attempt to open a connector has failed, outside maintenance");
     json_array_foreach(all, i, one)
-        put_for(out, one, NULL, json_is_object(json_object_get(one, "failure")));
+        put_for(out, one, NULL,
+                json_is_object(json_object_get(one, "failure")) &&
+                    !x4_json_int(json_object_get(one, "pause"), "from-ms"));
     admin_metric(out, ADMIN_GAUGE, "x400d_connector_waiting",
                  "Items in the queue of a connector that are not held");
     json_array_foreach(all, i, one)
@@ -161,7 +163,7 @@ static void add_flow(void *ctx, const char *dn, enum mta_way way, struct mta_flo
     const struct flow_table *t = ctx;
     const struct mta_queue *queue = mta_find_queue(t->mta, dn);
 
-    if (way == MTA_WAY_UNCONFIRMED ||
+    if (way > MTA_WAY_OUT ||
         !(queue ? mta_is_home(queue) : f->flow.failures && mta_does_upkeep(t->mta)))
         return;
     json_object_update_missing_new(t->by_object, json_pack("{s:{}}", dn));

@@ -5,6 +5,7 @@
  * somebody watches, so they read only counters, never the queued items. */
 #include "management/attention/rules.h"
 #include "base/units.h"
+#include "base/words.h"
 #include "management/attention/certificates.h"
 #include "management/common/context.h"
 #include "management/gateways/gateways.h"
@@ -313,6 +314,7 @@ static const struct rule {
     {"source", ONCE, ATTENTION_LOOK, false, source_is_behind},
     {"no-users-stack", ONCE, ATTENTION_LOOK, false, users_have_no_stack},
     {"user-connections", THIS_NODE, ATTENTION_SOON, false, users_near_limit},
+    {"password", EACH_CONNECTOR, ATTENTION_SOON, false, password_changes},
     {"disk", ONCE, ATTENTION_SOON, false, disk_fills},
     {"backup", ONCE, ATTENTION_SOON, false, backup_is_old},
     {"console-silent", EACH_CONSOLE, ATTENTION_SOON, false, console_is_silent},
@@ -325,6 +327,12 @@ static const struct rule {
     {"node-behind", THIS_NODE, ATTENTION_LOOK, true, node_is_behind},
     {"node-gone", EACH_NODE, ATTENTION_LOOK, true, node_is_gone},
 };
+
+/* During a maintenance window only these rules speak of the connector. Either their mail cannot
+ * wait, or the window is not their cause. */
+#define DESPITE_MAINTENANCE                                                                        \
+    "distress-waits|late-urgent|expiring|held|perhaps-discarded|source-address|keep-order|"        \
+    "password"
 
 static void test_rules(const struct subject *s, enum scope scope)
 {
@@ -341,6 +349,8 @@ static void test_rules(const struct subject *s, enum scope scope)
                              .duty = s->duty,
                              .urgent = scope == EACH_FAULT};
         if (scope == EACH_CONNECTOR || scope == EACH_QUEUE) {
+            if (s->connector.is_in_maintenance && words_index(DESPITE_MAINTENANCE, r->name) < 0)
+                continue;
             f.object = s->queue->dn;
             f.count = s->queue->count - s->queue->held_count;
             f.urgent = s->queue->census.rank[MTA_RANK_URGENT].count > 0;

@@ -100,6 +100,6 @@ rule_fn agent_is_refused, is_uncollected, distress_is_unconfirmed;
 rule_fn aftn_has_alarm, aftn_has_cases, gateway_is_silent, gateway_is_outdated;
 rule_fn drop_is_stopped, drop_needs_a_look;
 rule_fn node_is_not_ready, node_is_behind, node_is_gone;
-rule_fn calls_from_elsewhere, may_lose_order;
+rule_fn calls_from_elsewhere, may_lose_order, password_changes;
 /* Whether the alarm of a control position stands for this alert about a distress message. */
 bool aftn_rings_for(const struct subject *s, const struct control_alert *alert);

@@ -2,8 +2,8 @@
 /* What the API's thread prepares for a change of the configuration, and hands to change.c. */
 #pragma once
 
+#include "management/common/new_attributes.h"
 #include "management/config/config.h"
-#include "management/config/new_attributes.h"
 #include "management/impact/impact.h"
 
 struct prepared {

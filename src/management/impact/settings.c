@@ -55,6 +55,12 @@ static bool loses_password(const struct setting *s)
     return is_removed(s) && !proves_by_certificate(s->after);
 }
 
+static bool loses_new_password(const struct setting *s)
+{
+    return is_removed(s) &&
+           !json_equal(conf_value(s->before, s->name), conf_value(s->after, "remote-mta-password"));
+}
+
 static bool loses_evidence(const struct setting *s)
 {
     const unsigned proofs =
@@ -101,6 +107,9 @@ static const struct {
     {CONF_CONNECTOR, "remote-mta-password", loses_password,
      "remote-mta-password is removed, so a caller needs no password, and a partner that sends one "
      "will be refused"},
+    {CONF_CONNECTOR, "new-remote-mta-password", loses_new_password,
+     "the new password is removed without becoming remote-mta-password, so a partner that has "
+     "changed to it will be refused"},
     {CONF_CONNECTOR, "identify-by", loses_evidence,
      "identify-by asks for less, so it is easier to pass for the other MTA"},
     {CONF_ACCOUNT, "totp-secret", is_removed,

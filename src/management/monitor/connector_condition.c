@@ -20,6 +20,8 @@ static struct condition condition_of(const json_t *c)
     if (x4_json_text_is(c, "state", "disabled"))
         return (struct condition){"off", "disabled",
                                   "is disabled: ", "mail waits, and the peer is refused"};
+    if (x4_json_int(json_object_get(c, "pause"), "from-ms"))
+        return (struct condition){"off", "maintenance", "is paused for maintenance", ""};
     if (x4_json_text_is(c, "state", "paused"))
         return (struct condition){"off", "paused", "is paused: ",
                                   urgent_passes ? "only urgent mail passes" : "all mail waits"};

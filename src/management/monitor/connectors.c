@@ -5,6 +5,7 @@
 #include "base/error.h"
 #include "management/common/cluster_view.h"
 #include "management/common/handlers.h"
+#include "management/common/new_attributes.h"
 #include "management/common/printing.h"
 #include "management/common/task.h"
 #include "management/gateways/gateways.h"
@@ -65,12 +66,13 @@ static void refuse(struct admin_reply *reply, int error, const char *dn)
 }
 
 /* Logs a command that has been carried out, and answers with what the connector does now. */
-static void confirm(const struct control *c, const char *dn, const char *done, const char *doing,
+static void confirm(const struct control *c, const char *dn, const char *done, json_t *answer,
                     struct admin_reply *reply)
 {
     CONTROL_EVENT(c, EVENT_CONNECTOR_STATE, EV_STR("connector", dn), EV_STR("action", done),
                   EV_STR("user", admin_reply_user(reply)));
-    admin_reply_json(reply, json_pack("{s:s, s:s}", "connector", dn, "action", doing));
+    json_object_set_new(answer, "connector", json_string(dn));
+    admin_reply_json(reply, answer);
 }
 
 void control_connector(void *ctx, const struct admin_query *query, struct admin_reply *reply)
@@ -111,7 +113,8 @@ static void open_or_close(struct control *c, const char *dn, bool open, struct a
     else if (error)
         admin_reply_error(reply, error, "%s: disabled, or its schedule does not allow it now", dn);
     else
-        confirm(c, dn, open ? "opened" : "closed", open ? "opening" : "closing", reply);
+        confirm(c, dn, open ? "opened" : "closed",
+                json_pack("{s:s}", "action", open ? "opening" : "closing"), reply);
 }
 
 void control_open_connector(void *ctx, const struct admin_query *query, struct admin_reply *reply)
@@ -212,12 +215,13 @@ void control_collect(void *ctx, const struct admin_query *query, struct admin_re
     else if (error)
         refuse(reply, error, dn);
     else
-        confirm(c, dn, "told to collect", "collecting", reply);
+        confirm(c, dn, "told to collect", json_pack("{s:s}", "action", "collecting"), reply);
 }
 
 struct pausing {
     struct task task;
     const char *action;
+    json_t *answer;
     char dn[];
 };
 
@@ -228,7 +232,7 @@ static void pause_stored(void *ctx, int result)
     if (result)
         refuse(p->task.reply, result, p->dn);
     else
-        confirm(p->task.c, p->dn, p->action, p->action, p->task.reply);
+        confirm(p->task.c, p->dn, p->action, json_incref(p->answer), p->task.reply);
     task_free(p);
 }
 
@@ -239,7 +243,13 @@ static void set_pause(struct control *c, const char *dn, json_t *pause, struct a
 
     if (!p)
         return;
-    p->action = pause ? "paused" : "resumed";
+    p->action = !pause                          ? "resumed"
+                : x4_json_int(pause, "from-ms") ? "scheduled for maintenance"
+                                                : "paused";
+    p->answer = task_keep(p, json_pack("{s:s, s:O*}", "action", p->action, "pause", pause));
+    if (json_object_get(task_keep(p, connectors_show(c->p.connectors, dn)), "planned-pause"))
+        json_object_set_new(p->answer, "warnings",
+                            json_pack("[s]", "The window that was planned before is cancelled."));
     memcpy(p->dn, dn, strlen(dn) + 1);
     error = connectors_pause(c->p.connectors, dn, pause,
                              (struct mta_done){.fn = pause_stored, .ctx = p});
@@ -247,16 +257,37 @@ static void set_pause(struct control *c, const char *dn, json_t *pause, struct a
         pause_stored(p, error);
 }
 
+/* Answers if not. A node of an earlier release would begin the pause at once. */
+static bool may_plan(struct control *c, const struct admin_query *query, struct admin_reply *reply)
+{
+    static const struct new_attribute start = {"0.4", "connector", "from-ms"};
+    const int64_t from = x4_json_int(query->body, "from-ms");
+    const struct mta_queue *queue = mta_find_queue(c->p.mta, query->object->dn);
+    struct connector_figures now;
+    char why[256];
+
+    if (from <= 0 || from >= x4_json_int(query->body, "until-ms"))
+        admin_reply_error(reply, X4_EINVAL, "a maintenance window needs a start, and a later end");
+    else if (from > mta_wall(c->p.mta) && queue && connector_figures(queue, &now) && now.paused)
+        admin_reply_error(reply, X4_ESTATE,
+                          "it is paused now, and can have only one pause; resume it first");
+    else if (new_attribute_check_nodes(c, &start, why, sizeof(why)))
+        admin_reply_error(reply, X4_ESTATE, "%s", why);
+    else
+        return true;
+    return false;
+}
+
 void control_pause(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     const int64_t now = mta_wall(control_mta(ctx));
-    json_t *until = NULL, *pause;
-    int urgent_passes = true;
+    json_t *from = NULL, *until = NULL, *pause;
+    int urgent_passes = !json_object_get(query->body, "from-ms");
 
-    if (json_unpack(query->body, "{s?o, s?b !}", "until-ms", &until, "urgent-passes",
-                    &urgent_passes)) {
+    if (json_unpack(query->body, "{s?o, s?o, s?b !}", "from-ms", &from, "until-ms", &until,
+                    "urgent-passes", &urgent_passes)) {
         admin_reply_error(reply, X4_EINVAL,
-                          "a pause has only until-ms and urgent-passes (true or false)");
+                          "a pause has only from-ms, until-ms and urgent-passes (true or false)");
         return;
     }
     if (until &&
@@ -265,8 +296,11 @@ void control_pause(void *ctx, const struct admin_query *query, struct admin_repl
                           "until-ms: a pause must end in the future, within a year");
         return;
     }
-    pause = json_pack("{s:I, s:O*, s:b, s:s}", "since-ms", (json_int_t)now, "until-ms", until,
-                      "urgent-passes", urgent_passes, "user", admin_reply_user(reply));
+    if (from && !may_plan(ctx, query, reply))
+        return;
+    pause = json_pack("{s:I, s:O*, s:O*, s:b, s:s}", "since-ms", (json_int_t)now, "from-ms", from,
+                      "until-ms", until, "urgent-passes", urgent_passes, "user",
+                      admin_reply_user(reply));
     if (pause)
         set_pause(ctx, query->object->dn, pause, reply);
     else

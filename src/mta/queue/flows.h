@@ -14,6 +14,9 @@ enum mta_way {
     MTA_WAY_OUT,
     /* Mail that has left, but perhaps reached nobody. No later message can make up for that. */
     MTA_WAY_UNCONFIRMED,
+    /* It has a failure while the peer uses its new password, because then the operator has to
+     * complete the change. Its why is old-password-until, which tells one change from the next. */
+    MTA_WAY_NEW_PASSWORD,
     MTA_WAYS
 };
 

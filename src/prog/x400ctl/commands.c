@@ -17,6 +17,7 @@
 #define CLASS(doc) {"class", "CLASS", (doc), \
                     &CONF_CLASSES(CLASS_WORD) CONF_CONNECTOR_CLASSES(KIND_WORD)[1]}
 #define DRY_RUN {"dry-run", NULL, "only show what would change"}
+#define IF_NO_IMPACT {"if-no-impact", NULL, "change nothing, and fail, if the change is risky"}
 #define REVISION_COMMENT {"comment", "TEXT", "why; kept with the revision"}
 #define WITH_LISTING {"all", NULL, "also list all that is known"}
 #define OWN_ADDRESS {"address", "TEXT", "O/R address in place of that from its name; may be repeated"}
@@ -138,6 +139,7 @@ const struct command commands[] = {
      "x400ctl apply --dry-run site.yaml",
      {DRY_RUN,
       REVISION_COMMENT,
+      IF_NO_IMPACT,
       {"replace", NULL, "remove objects that the file does not name"},
       FORCE("also remove connectors with queued messages and mailboxes with entries")},
      .group = GROUP_SETUP},
@@ -145,6 +147,7 @@ const struct command commands[] = {
      "x400ctl import --dry-run people.csv",
      {DRY_RUN,
       REVISION_COMMENT,
+      IF_NO_IMPACT,
       {"site", "NAME", "of several sites, this one"},
       {"encoding", "NAME", "of a file that is not Unicode, such as windows-1250"},
       {"all", NULL, "list every changed object, not only the first"},
@@ -224,9 +227,10 @@ const struct command commands[] = {
     {"connector pause", "CONNECTOR", cmd_connector_action,
      "Send only urgent messages, reports and probes",
      "x400ctl connector pause to-paris --until +1h",
-     {{"until", "TIME", "resume at this time"},
+     {{"from", "TIME", "plan a maintenance window: nothing is sent, and no alarm raised"},
+      {"until", "TIME", "resume at this time"},
       {"urgent-too", NULL, "send nothing at all"}}},
-    {"connector resume", "CONNECTOR", cmd_connector_action, "End a pause",
+    {"connector resume", "CONNECTOR", cmd_connector_action, "End a pause, or cancel a planned one",
      "x400ctl connector resume to-paris"},
     {"associations", "", cmd_associations, "Open associations with other MTAs",
      "x400ctl associations"},

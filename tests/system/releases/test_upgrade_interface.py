@@ -64,7 +64,7 @@ def test_routes_fields_attributes_filters_events_and_metrics(world, release):
     with store.opened(world, release / 'store.tar.xz') as (mta, _):
         check(release, interface.of_the_mta(mta, recording.ROOT / 'src'))
         assert not openapi.breaks(recording.read(release / 'openapi.json'), interface.description(mta))
-        source = (recording.ROOT / 'src/management/config/new_attributes.c').read_text()
+        source = (recording.ROOT / 'src/management/common/new_attributes.c').read_text()
         listed = {(name, attribute) for since, name, attribute
                   in re.findall(r'\{"([\d.]+)", "([\w-]+)"(?:, "([\w-]+)")?\}', source)
                   if since > release.name}

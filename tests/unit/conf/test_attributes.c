@@ -99,9 +99,9 @@ static unsigned vary(const struct directory *d, const char *dn, const struct con
                      bool *is_on_sheet)
 {
     json_t *values =
-        json_pack("[I, I, b, b, s, s, s, s, s, s, [{s:s, s:s}]]", (json_int_t)a->min + 1,
-                  (json_int_t)a->max, 0, 1, "192.0.2.77", "/other", "IUTB", "C=DE; A= ; P=WERK",
-                  STACK, ANN, "space", "C=GB", "to", "ann");
+        json_pack("[I, I, b, b, s, s, s, s, s, s, s, [{s:s, s:s}]]", (json_int_t)a->min + 1,
+                  (json_int_t)a->max, 0, 1, "192.0.2.77", "/other", "2031-01-31", "IUTB",
+                  "C=DE; A= ; P=WERK", STACK, ANN, "space", "C=GB", "to", "ann");
     json_t *before = sheets(d), *value;
     unsigned tried = 0;
     size_t i;
@@ -140,6 +140,7 @@ static void the_flags_are_those_of_the_sheet(void **state)
                               "  " OTHER ": {port: 103, tls: optional, " FILES "}\n"
                               "  " PARIS ": {stack: " OTHER
                               ", remote-mta-name: PARIS, remote-hosts: p.example,\n"
+                              "    new-remote-mta-password: next, old-password-until: 2030-01-31,\n"
                               "    local-address: 192.0.2.1, two-way-alternate: true}\n");
 
     (void)state;

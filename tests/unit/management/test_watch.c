@@ -241,6 +241,51 @@ static void test_a_pause_lets_urgent_mail_pass_and_ends_by_itself(void **state)
     assert_int_equal(site_messages(&p->b), 5);
 }
 
+static void plan_maintenance(int from, int until)
+{
+    ask(control_backend.pause, json_pack("{s:I, s:I}", "from-ms", (json_int_t)MIDNIGHT + from,
+                                         "until-ms", (json_int_t)MIDNIGHT + until));
+}
+
+static void test_a_window_begins_and_ends_by_itself_and_is_quiet(void **state)
+{
+    (void)state;
+    start("two-way-alternate: true, collect: always, late-normal: 5, late-urgent: 5", "");
+    site_change(&p->b, "{\"two-way-alternate\": true}");
+    plan_maintenance(10 * MINUTE, 2 * HOUR);
+    submit(1, MTS_NORMAL);
+    pair_advance(p, 10 * MINUTE);
+    assert_int_equal(site_messages(&p->b), 1);
+    const uint64_t calls = sim_calls(p->net);
+
+    submit(2, MTS_NORMAL);
+    pair_advance(p, HOUR);
+    assert_attention("");
+    submit(1, MTS_URGENT);
+    pair_advance(p, 49 * MINUTE);
+    assert_attention("late late-urgent 1");
+    assert_int_equal(sim_calls(p->net), calls);
+    assert_int_equal(site_messages(&p->b), 1);
+    pair_advance(p, MINUTE + SECOND);
+    assert_int_equal(site_messages(&p->b), 4);
+}
+
+static void test_an_old_password_ends_by_itself_after_a_warning(void **state)
+{
+    (void)state;
+    start("new-remote-mta-password: fresh, old-password-until: '2026-11-22 01:00'", "");
+    assert_attention("");
+    pair_advance(p, 2 * HOUR);
+    assert_attention("soon password 1");
+    for (int i = 0; i < 2; i++) {
+        submit(1, MTS_NORMAL);
+        site_send(&p->b, &(struct parcel){.octets = 10});
+        pair_advance(p, i ? MINUTE : 71 * HOUR);
+        assert_int_equal(site_messages(&p->a), 1);
+        assert_int_equal(site_messages(&p->b), 1);
+    }
+}
+
 static void test_a_full_pause_only_receives(void **state)
 {
     (void)state;
@@ -514,6 +559,8 @@ int main(void)
         cmocka_unit_test_teardown(test_held_mail_is_not_late_but_not_forgotten, end),
         cmocka_unit_test_teardown(test_asking_more_often_does_not_count_a_long_queue_faster, end),
         cmocka_unit_test_teardown(test_a_pause_lets_urgent_mail_pass_and_ends_by_itself, end),
+        cmocka_unit_test_teardown(test_a_window_begins_and_ends_by_itself_and_is_quiet, end),
+        cmocka_unit_test_teardown(test_an_old_password_ends_by_itself_after_a_warning, end),
         cmocka_unit_test_teardown(test_a_full_pause_only_receives, end),
         cmocka_unit_test_teardown(test_series_add_up_over_hours_and_days, end),
         cmocka_unit_test_teardown(test_the_last_hour_is_by_ten_seconds_unless_that_hides_traffic,

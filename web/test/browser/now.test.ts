@@ -62,6 +62,25 @@ task(4, async (world) => {
   await ada.sees(ada.page.locator('#local-mta-password:focus-within'));
 });
 
+test('maintenance is planned and cancelled', async (world) => {
+  const { admin } = await world.pair();
+  const otto = await world.signIn(admin, 'otto');
+  const day = new Date(Date.now() + 2 * 86_400_000).toISOString().slice(0, 10);
+  await otto.click('to Paris');
+  await otto.click('Pause');
+  await otto.click('Plan maintenance…');
+  await otto.field('From (UTC)').fill(`${day}T10:00`);
+  await otto.click('Plan');
+  await otto.sees('Choose an end after the start.');
+  await otto.field('Until (UTC)').fill(`${day}T12:00`);
+  await otto.check('plan-maintenance');
+  await otto.click('Plan');
+  await otto.sees(/Maintenance is planned from .*10:00.* until .*12:00/);
+  await otto.click('Pause');
+  await otto.click('Cancel planned maintenance');
+  await otto.seesNo(/Maintenance is planned/);
+});
+
 task(11, async (world) => {
   const { london, paris, admin } = await world.pair();
   await paris.start();

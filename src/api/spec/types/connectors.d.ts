@@ -24,6 +24,8 @@ declare namespace Api {
 
   interface Pause {
     'since-ms': Instant;
+    /** Only of a maintenance window, which raises no alarms. */
+    'from-ms'?: Instant;
     /** Absent: until it is resumed. */
     'until-ms'?: Instant;
     /** Urgent messages, reports and probes are still sent. */
@@ -93,6 +95,8 @@ declare namespace Api {
     failure?: OpenRefusal;
     'failing-since-ms'?: Instant;
     pause?: Pause;
+    /** A maintenance window that has not begun. */
+    'planned-pause'?: Pause;
     collecting?: Collecting;
     learned?: Learned;
     /** The gateway that it leads to. */
@@ -284,6 +288,8 @@ declare namespace Api {
   interface ConnectorAction {
     connector: Dn;
     action: string;
+    pause?: Pause;
+    warnings?: string[];
   }
 
   /** What an address becomes when it crosses a gateway in one direction. */
@@ -340,9 +346,9 @@ declare namespace Api {
     'POST /v1/connectors{dn}/close': { answer: ConnectorAction };
     'POST /v1/connectors{dn}/enable': { answer: ChangeResult };
     'POST /v1/connectors{dn}/disable': { answer: ChangeResult };
-    /** urgent-passes is true unless given. */
+    /** from-ms plans a maintenance window. Unless given, urgent-passes is false for that, and else true. */
     'POST /v1/connectors{dn}/pause': {
-      body: { 'until-ms'?: Instant; 'urgent-passes'?: boolean };
+      body: { 'from-ms'?: Instant; 'until-ms'?: Instant; 'urgent-passes'?: boolean };
       answer: ConnectorAction;
     };
     'POST /v1/connectors{dn}/resume': { answer: ConnectorAction };

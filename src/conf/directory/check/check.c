@@ -174,6 +174,9 @@ static void check_connector(const struct conf_check *c, const struct conf_object
             WRONG(c, o, "aftn-routes", "'%.64s' must be one to eight capital letters",
                   conf_item(o, "aftn-routes", i));
     }
+    if (!conf_str(o, "new-remote-mta-password") != !conf_str(o, "old-password-until"))
+        WRONG(c, o, "old-password-until",
+              "must be set and removed together with new-remote-mta-password");
     if (evidence == 0)
         WRONG(c, o, "identify-by", "must list at least one criterion");
     if ((evidence & (1u << CONF_BY_ADDRESS)) && conf_count(o, "remote-hosts") == 0)

@@ -38,7 +38,7 @@ static bool make_stamp(const struct x400_assoc *a, const struct x400_profile *p,
 {
     const uint32_t facts[] = {a->initiator, mode, two_way, p->evidence, a->tcp_link.tls != NULL};
     struct slice parts[] = {SLICE_NONE, slice_make(facts, sizeof(facts)), slice_str(p->remote_name),
-                            slice_str(p->remote_password)};
+                            slice_str(x400_password(p, x400_wall(a->x)))};
     char host[IO_ADDR_TEXT];
 
     io_addr_print(&a->peer, a->initiator, host);

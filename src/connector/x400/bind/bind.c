@@ -394,6 +394,7 @@ static void identify(struct x400_assoc *a, const struct stack_open *open,
         .calling = open->calling,
         .called = open->called,
         .bind = bind,
+        .now_ms = x400_wall(a->x),
         .mode = open->mode,
         .two_way = open->two_way_alternate,
     };
@@ -419,6 +420,7 @@ static void identify(struct x400_assoc *a, const struct stack_open *open,
         };
 
         a->signer = j.proof.signer;
+        x400_note_password(a->x, &j.connector->profile, bind->password);
         admit(a, j.connector, &caller);
     } else if (is_meant(j.but_for_proof, &j, bind)) {
         refuse_proof(a, bind, j.but_for_proof, &j.disproof);

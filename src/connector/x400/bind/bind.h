@@ -52,6 +52,8 @@ struct x400_failure x400_result_problem(struct x400 *x, const struct x400_profil
 /* After a successful bind, the first of these updates the association, and the second its
  * connector. */
 void x400_bound(struct x400_assoc *a, const struct stack_open *open);
+/* Notes for the operator whether a peer that has passed uses its new password. */
+void x400_note_password(struct x400 *x, const struct x400_profile *p, struct slice password);
 void x400_connector_opened(struct x400_connector *c, struct x400_assoc *a);
 void x400_peer_has_called(struct x400_connector *c);
 

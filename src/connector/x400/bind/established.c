@@ -35,6 +35,24 @@ void x400_bound(struct x400_assoc *a, const struct stack_open *open)
     x400_recover_opened(a, open->recover != NULL);
 }
 
+void x400_note_password(struct x400 *x, const struct x400_profile *p, struct slice password)
+{
+    const struct conf_object *o = directory_find(mta_directory(x->mta), p->object->dn);
+    const char *end = conf_str(p->object, "old-password-until");
+    struct mta_flow *flow = o && json_equal(o->json, p->object->json)
+                                ? mta_flow_of(x->mta, o->dn, MTA_WAY_NEW_PASSWORD)
+                                : NULL;
+
+    if (!flow) /* A test may use a draft of the connector. */
+        return;
+    if (!x400_is_new_password(p, password)) {
+        mta_flow_forgive(x->mta, flow);
+    } else if (!flow->flow.failures || strcmp(flow->flow.why, end) != 0) {
+        mta_flow_failed(x->mta, flow, MTA_STAGE_BIND, end);
+        LOG_EVENT(x->log, x400_wall(x), EVENT_NEW_PASSWORD_USED, EV_STR("connector", o->dn));
+    }
+}
+
 /* Gives up connection attempts without an answer: the peer may have been down when they began. */
 static bool give_up_calls(struct x400_connector *c)
 {

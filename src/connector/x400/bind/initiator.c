@@ -69,6 +69,7 @@ struct x400_failure x400_result_problem(struct x400 *x, const struct x400_profil
                                         struct slice bind, struct buf *space,
                                         struct x400_proof *proof)
 {
+    const bool needs_password = x400_password(p, x400_wall(x)) != NULL;
     struct arena arena;
     struct p1_bind got = {.credentials = P1_CREDENTIALS_NONE}; /* RTOAC may have no user data */
     struct x400_failure problem = x400_failure(X400_CAUSE_THEIR_PASSWORD, NULL);
@@ -82,14 +83,16 @@ struct x400_failure x400_result_problem(struct x400 *x, const struct x400_profil
         problem = wrong_name(got.mta_name, space);
     else if (p->strong)
         problem = x400_strong_verify(x, p, &got, proof) ? problem : x400_failure_of_proof(proof);
-    else if (got.credentials == P1_CREDENTIALS_STRONG && p->remote_password)
+    else if (got.credentials == P1_CREDENTIALS_STRONG && needs_password)
         problem = x400_failure(
             X400_CAUSE_AUTHENTICATION,
             "the responding MTA sent strong credentials, but authentication is simple");
     else if (got.credentials == P1_CREDENTIALS_NONE)
-        problem.text = p->remote_password ? "the bind result carries no credentials" : NULL;
-    else if (p->remote_password && !p1_password_equal(got.password, slice_str(p->remote_password)))
+        problem.text = needs_password ? "the bind result carries no credentials" : NULL;
+    else if (needs_password && !x400_password_matches(p, got.password, x400_wall(x)))
         problem.text = "the responding MTA sent another password (case-sensitive)";
+    else
+        x400_note_password(x, p, got.password);
     arena_wipe(&arena);
     problem.permanent = true;
     return problem;

@@ -69,7 +69,8 @@ static int64_t interval_left(const struct x400_connector *c)
 
 bool x400_collect_is_due(struct x400_connector *c)
 {
-    return (c->collect.commanded || (is_within_times(c) && !interval_left(c))) &&
+    return (c->collect.commanded ||
+            (is_within_times(c) && !interval_left(c) && !connector_is_in_maintenance(&c->base))) &&
            !c->collect.with && x400_may_open(c);
 }
 

@@ -82,11 +82,23 @@ static bool called_matches(const struct connector_stack_profile *stack,
     return selector_is(&own->s, e->called.ssel) && selector_is(&own->p, e->called.psel);
 }
 
-static bool password_matches(const struct x400_profile *p, const struct p1_bind *bind)
+const char *x400_password(const struct x400_profile *p, int64_t now_ms)
 {
-    if (!p->remote_password)
-        return bind->password.len == 0;
-    return p1_password_equal(bind->password, slice_str(p->remote_password));
+    return p->new_password && now_ms >= p->old_password_until_ms ? p->new_password
+                                                                 : p->remote_password;
+}
+
+bool x400_is_new_password(const struct x400_profile *p, struct slice password)
+{
+    return p->new_password && p1_password_equal(password, slice_str(p->new_password));
+}
+
+bool x400_password_matches(const struct x400_profile *p, struct slice password, int64_t now_ms)
+{
+    const char *demanded = x400_password(p, now_ms);
+
+    return x400_is_new_password(p, password) ||
+           (demanded ? p1_password_equal(password, slice_str(demanded)) : password.len == 0);
 }
 
 unsigned x400_mismatches(const struct x400_profile *p, const struct connector_stack_profile *stack,
@@ -109,7 +121,8 @@ unsigned x400_mismatches(const struct x400_profile *p, const struct connector_st
         !p1_name_equal(e->bind->mta_name, slice_str(p->remote_name), false))
         m |= X400_NAME;
     if (!p->strong && (e->bind->credentials == P1_CREDENTIALS_STRONG ||
-                       (required(p, CONF_BY_PASSWORD) && !password_matches(p, e->bind))))
+                       (required(p, CONF_BY_PASSWORD) &&
+                        !x400_password_matches(p, e->bind->password, e->now_ms))))
         m |= X400_PASSWORD;
     return m;
 }
@@ -131,10 +144,12 @@ static const char *password_text(const struct x400_profile *p, const struct p1_b
 {
     if (bind->credentials == P1_CREDENTIALS_STRONG)
         return "strong credentials were sent, but authentication is simple";
-    if (!p->remote_password)
+    if (!p->remote_password && !p->new_password)
         return "a password was sent, but none is expected";
     if (bind->password.len == 0)
         return "no password was sent";
+    if (p->new_password && x400_password_matches(p, bind->password, INT64_MIN))
+        return "the old password was sent, and old-password-until has passed";
     return "the password differs (case-sensitive)";
 }
 

@@ -15,6 +15,7 @@ struct x400_evidence {
     const struct p1_bind *bind;
     enum stack_mode mode; /* of the call */
     bool two_way;         /* two-way alternate was requested */
+    int64_t now_ms;       /* wall clock */
 };
 
 /* Reasons why a connector does not match, a mask. */
@@ -28,6 +29,10 @@ enum x400_mismatch {
     X400_CALLED = 1 << 6,
 };
 
+/* The password that is demanded now, or NULL. During a change the new one passes too. */
+const char *x400_password(const struct x400_profile *p, int64_t now_ms);
+bool x400_is_new_password(const struct x400_profile *p, struct slice password);
+bool x400_password_matches(const struct x400_profile *p, struct slice password, int64_t now_ms);
 /* With strong authentication the credentials are still to be judged: strong_bind.c. */
 unsigned x400_mismatches(const struct x400_profile *p, const struct connector_stack_profile *stack,
                          const struct x400_evidence *e);

@@ -110,6 +110,8 @@ void x400_profile_load(struct x400_profile *p, const struct directory *directory
     p->stack_dn = stack ? stack->dn : "";
     p->remote_name = conf_str(o, "remote-mta-name");
     p->remote_password = conf_str(o, "remote-mta-password");
+    p->new_password = conf_str(o, "new-remote-mta-password");
+    (void)conf_time(o, "old-password-until", true, &p->old_password_until_ms);
     p->local_name = either(conf_str(o, "local-mta-name"), conf_str(server, "mta-name"));
     p->local_password = either(conf_str(o, "local-mta-password"), conf_str(server, "mta-password"));
     p->remote_port = (uint16_t)conf_int(o, "remote-port");

@@ -34,6 +34,8 @@ struct x400_profile {
     const char *stack_dn;
     enum conf_tls tls;
     const char *remote_name, *remote_password; /* password NULL: none is expected */
+    const char *new_password;                  /* NULL: the peer is not changing its password */
+    int64_t old_password_until_ms;
     const char *local_name, *local_password;
     struct x400_host host[X400_HOSTS];
     unsigned host_count;

@@ -65,8 +65,8 @@ void x400_bind_refused(struct x400_assoc *a, const struct p1_bind *bind, const c
 
         if (c->base.removed || !p1_name_equal(bind->mta_name, slice_str(p->remote_name), false))
             continue;
-        has_password = bind->password.len && p->remote_password &&
-                       p1_password_equal(bind->password, slice_str(p->remote_password));
+        has_password =
+            bind->password.len && x400_password_matches(p, bind->password, x400_wall(a->x));
         if (has_password && p->evidence & 1u << CONF_BY_ADDRESS &&
             !x400_host_matches(p, &a->peer)) {
             char text[FLOW_WHY_SIZE];

@@ -119,6 +119,20 @@ static bool send_and_ask(struct request *r)
     return withheld != NULL;
 }
 
+/* A dry run fails too, so that it foretells the real one. */
+static void send_unless_risky(struct request *r)
+{
+    json_t *harm;
+    size_t i;
+
+    request_add(r, "if-harmless", "1");
+    if (!send_once(r) || !json_object_get(r->json, "harms"))
+        return;
+    json_array_foreach(json_object_get(r->json, "harms"), i, harm)
+        complain(0, "%s", x4_json_text_or(harm, "text", ""));
+    r->status = complain(EXIT_REFUSED, "nothing was changed, because of --if-no-impact");
+}
+
 /* After a question the difference is still on the screen. */
 static void show_applied(const json_t *json)
 {
@@ -141,7 +155,10 @@ bool request_change(struct request *r, show_fn *show)
         refuse_if_mail_is_left(r);
     request_add_option(r, "dry-run");
     request_add_option(r, "comment");
-    if (!may_ask(ctl) || ctl->args.command->run == cmd_sync || args_option(&ctl->args, "dry-run"))
+    if (args_option(&ctl->args, "if-no-impact"))
+        send_unless_risky(r);
+    else if (!may_ask(ctl) || ctl->args.command->run == cmd_sync ||
+             args_option(&ctl->args, "dry-run"))
         send_once(r);
     else if (send_and_ask(r))
         show = show == show_changes || json_object_get(r->json, "sheet") ? show_applied : show;

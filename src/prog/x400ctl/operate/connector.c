@@ -50,17 +50,22 @@ static void tell_done(const struct ctl *ctl, const json_t *json, const char *dn)
                   {"pause", "is paused", "resume"},
                   {"resume", "is no longer paused", NULL}};
     const char *command = args_verb(&ctl->args);
+    const json_t *pause = json_object_get(json, "pause");
+    const bool is_window = x4_json_int(pause, "from-ms") != 0;
     json_t *warning;
     size_t n = 0, i;
 
     while (n + 1 < sizeof(orders) / sizeof(orders[0]) && strcmp(orders[n].command, command) != 0)
         n++;
-    print_verdict("ok", "“%s” %s", conf_dn_leaf(dn), orders[n].state);
+    print_verdict("ok", "“%s” %s", conf_dn_leaf(dn),
+                  is_window ? "has a maintenance window" : orders[n].state);
+    print_time_fact("From", x4_json_int(pause, "from-ms"));
+    print_time_fact("Until", x4_json_int(pause, "until-ms"));
     json_array_foreach(json_object_get(json, "warnings"), i, warning)
         print_fact("Warning", "%s", json_string_value(warning));
     if (orders[n].undo)
-        suggest_command("when it is to send again", "connector", orders[n].undo, conf_dn_leaf(dn),
-                        NULL);
+        suggest_command(is_window ? "to cancel it" : "when it is to send again", "connector",
+                        orders[n].undo, conf_dn_leaf(dn), NULL);
 }
 
 /* The second word of the command, such as "open", is the last step of the path. */
@@ -72,9 +77,11 @@ int cmd_connector_action(struct ctl *ctl)
     request_append_dn(&r, NULL, dn);
     buf_printf(&r.target, "/%s", args_verb(&ctl->args));
     if (strcmp(args_verb(&ctl->args), "pause") == 0) {
-        json_t *body = json_pack("{s:b}", "urgent-passes", !args_option(&ctl->args, "urgent-too"));
+        json_t *body =
+            json_pack("{s:b}", "urgent-passes",
+                      !args_option(&ctl->args, "urgent-too") && !args_option(&ctl->args, "from"));
 
-        args_put(&ctl->args, "until=until-ms", body);
+        args_put(&ctl->args, "from=from-ms|until=until-ms", body);
         request_set_json(&r, body);
     }
     if (ctl->json || !output_is_for_people())

@@ -68,6 +68,8 @@ static void tell(const json_t *c)
 
     print_member_fact("Paused by", pause, "user");
     print_time_fact("Until", x4_json_int(pause, "until-ms"));
+    print_time_fact("Pauses", x4_json_int(json_object_get(c, "planned-pause"), "from-ms"));
+    print_time_fact("Resumes", x4_json_int(json_object_get(c, "planned-pause"), "until-ms"));
     if (failure) {
         begin_paragraph();
         if (x4_json_text_is(json_object_get(c, "condition"), "tone", "off"))

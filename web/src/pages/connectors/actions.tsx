@@ -49,33 +49,81 @@ export async function act(action: keyof typeof DONE, dns: Dns): Promise<void> {
   });
 }
 
-async function pause(dns: Dns, until: number | undefined, urgentPasses = true): Promise<void> {
+async function pause(
+  dns: Dns,
+  until: number | undefined,
+  urgentPasses = true,
+  from?: number,
+): Promise<void> {
   const before = live.connectorsByDn.peek();
-  const body = { 'until-ms': until && Math.round(until), 'urgent-passes': urgentPasses };
+  const body = {
+    'from-ms': from,
+    'until-ms': until && Math.round(until),
+    'urgent-passes': urgentPasses,
+  };
   const done = await withEach(dns, (dn) =>
     call('POST /v1/connectors{dn}/pause', { path: { dn }, body }),
   );
-  const undo = done.some((dn) => before[dn]?.pause) ? undefined : () => act('resume', done);
-  toast(`Paused ${named(done)}${until ? ` until ${timeText(until, 'minute')}` : ''}`, { undo });
+  const undo = done.some((dn) => before[dn]?.pause ?? before[dn]?.['planned-pause'])
+    ? undefined
+    : () => act('resume', done);
+  const replaced = done.filter((dn) => before[dn]?.['planned-pause']);
+  if (replaced.length)
+    toast(`The window that was planned before for ${named(replaced)} is cancelled`, {
+      seconds: 30,
+    });
+  toast(
+    `${from ? 'Maintenance planned for' : 'Paused'} ${named(done)}${until ? ` until ${timeText(until, 'minute')}` : ''}`,
+    { undo },
+  );
 }
 
-function PauseDialog({ dns, onClose }: { dns: Dns; onClose: () => void }) {
+function PauseDialog({
+  dns,
+  planned,
+  onClose,
+}: {
+  dns: Dns;
+  planned: boolean;
+  onClose: () => void;
+}) {
+  const [from, setFrom] = useState('');
   const [until, setUntil] = useState('');
-  const [urgentPasses, setUrgentPasses] = useState(true);
+  const [urgentPasses, setUrgentPasses] = useState(!planned);
   const [error, setError] = useState<string>();
   const local = preferences.value.localTime;
+  const parse = (time: string) => (time ? Date.parse(local ? time : `${time}Z`) : undefined);
   async function run() {
-    const ms = until ? Date.parse(local ? until : `${until}Z`) : undefined;
+    const ms = parse(until);
+    const start = planned ? (parse(from) ?? Math.round(now.peek() - MINUTE_MS)) : undefined;
+    if (start && !(ms && ms > start)) return setError('Choose an end after the start.');
     if (ms !== undefined && !(ms > now.peek())) return setError('Choose a time in the future.');
-    await pause(dns, ms, urgentPasses);
+    await pause(dns, ms, urgentPasses, start);
     onClose();
   }
   return (
-    <Dialog title={`Pause ${named(dns)}`} onClose={onClose} submit={{ label: 'Pause', run }}>
+    <Dialog
+      title={`${planned ? 'Plan maintenance for' : 'Pause'} ${named(dns)}`}
+      onClose={onClose}
+      submit={{ label: planned ? 'Plan' : 'Pause', run }}
+    >
+      {planned && (
+        <TextField
+          label={`From (${local ? 'local time' : 'UTC'})`}
+          type="datetime-local"
+          hint="Empty: from now on."
+          value={from}
+          onChange={setFrom}
+        />
+      )}
       <TextField
         label={`Until (${local ? 'local time' : 'UTC'})`}
         type="datetime-local"
-        hint="Empty: until somebody resumes it. Mail is still received."
+        hint={
+          planned
+            ? 'Meanwhile mail waits without an alarm, unless it is urgent or about to expire.'
+            : 'Empty: until somebody resumes it. Mail is still received.'
+        }
         value={until}
         onChange={setUntil}
         error={error}
@@ -89,6 +137,22 @@ function PauseDialog({ dns, onClose }: { dns: Dns; onClose: () => void }) {
   );
 }
 
+const pauses = (
+  all: Dns,
+  planned: Dns,
+  setDialog: (dialog: 'pause' | 'plan') => void,
+): MenuItem[] => [
+  { label: 'For 10 minutes, urgent passes', run: () => pause(all, now.peek() + 10 * MINUTE_MS) },
+  { label: 'For 1 hour, urgent passes', run: () => pause(all, now.peek() + 60 * MINUTE_MS) },
+  { label: 'Until…', run: () => setDialog('pause') },
+  { label: 'Plan maintenance…', run: () => setDialog('plan') },
+  {
+    label: 'Cancel planned maintenance',
+    disabled: !planned.length && 'None is planned',
+    run: () => act('resume', planned),
+  },
+];
+
 /** With `counted` the buttons say how many connectors they are about. */
 export function ConnectorActions(props: {
   connectors: readonly Api.Connector[];
@@ -96,7 +160,7 @@ export function ConnectorActions(props: {
   more?: readonly MenuItem[];
   onTest: () => void;
 }) {
-  const [dialog, setDialog] = useState<'pause' | 'reroute'>();
+  const [dialog, setDialog] = useState<'pause' | 'plan' | 'reroute'>();
   const close = () => setDialog(undefined);
   const those = (test: (connector: Api.Connector) => unknown) =>
     props.connectors.filter(test).map((c) => c.connector);
@@ -108,14 +172,10 @@ export function ConnectorActions(props: {
     those((c) => c.associations),
     those((c) => c.queued),
   ];
+  const planned = those((c) => c['planned-pause']);
   const label = (verb: string, dns: Dns) =>
     props.counted && dns.length ? `${verb} ${dns.length}` : verb;
   const common = { need: 'operate', disabled: !all.length && 'Select connectors first' } as const;
-  const pauses: MenuItem[] = [
-    { label: 'For 10 minutes, urgent passes', run: () => pause(all, now.peek() + 10 * MINUTE_MS) },
-    { label: 'For 1 hour, urgent passes', run: () => pause(all, now.peek() + 60 * MINUTE_MS) },
-    { label: 'Until…', run: () => setDialog('pause') },
-  ];
   const more: MenuItem[] = [
     {
       label: 'Reroute its mail…',
@@ -157,9 +217,11 @@ export function ConnectorActions(props: {
       <Button {...common} title="Do not wait for the next try" onClick={() => act('open', all)}>
         {label('Try', all)} now
       </Button>
-      <Menu {...common} label={label('Pause', all)} items={pauses} />
+      <Menu {...common} label={label('Pause', all)} items={pauses(all, planned, setDialog)} />
       <Menu {...common} label="More" items={[...more, ...(props.more ?? [])]} />
-      {dialog === 'pause' && <PauseDialog dns={all} onClose={close} />}
+      {(dialog === 'pause' || dialog === 'plan') && (
+        <PauseDialog planned={dialog === 'plan'} dns={all} onClose={close} />
+      )}
       {dialog === 'reroute' && (
         <OrderDialog
           action="reroute"

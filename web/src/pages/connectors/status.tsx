@@ -36,7 +36,7 @@ function Closed({ connector: c }: Props) {
     const { user, 'until-ms': until, 'urgent-passes': passes } = c.pause;
     return (
       <>
-        Paused by <Text>{user}</Text> until{' '}
+        Paused {c.pause['from-ms'] && 'for maintenance '}by <Text>{user}</Text> until{' '}
         {until ? <Time ms={until} precision="minute" age /> : 'it is resumed'}.{' '}
         {passes ? 'Urgent mail still passes.' : 'Urgent mail waits too.'}
       </>
@@ -93,6 +93,13 @@ export function Situation({ connector: c }: Props) {
       {tone === 'off' && (
         <Notice tone="off">
           <Closed connector={c} />
+        </Notice>
+      )}
+      {c['planned-pause'] && (
+        <Notice tone="off">
+          Maintenance is planned from{' '}
+          <Time ms={c['planned-pause']['from-ms']} precision="minute" age /> until{' '}
+          <Time ms={c['planned-pause']['until-ms']} precision="minute" />.
         </Notice>
       )}
       {c.failure && (

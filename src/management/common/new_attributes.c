@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Lists the classes and attributes that earlier releases lack, and refuses them during a rolling
  * upgrade (new_attributes.h). test_upgrade_interface.py holds the list to the recorded releases. */
-#include "management/config/new_attributes.h"
+#include "management/common/new_attributes.h"
 
 #include "base/error.h"
 #include "base/json.h"
@@ -31,6 +31,8 @@ static const struct new_attribute new_attributes[] = {
     {"0.4", "connector", "aftn-centre"},
     {"0.4", "connector", "aftn-routes"},
     {"0.4", "connector", "drop-labels-up-to"},
+    {"0.4", "connector", "new-remote-mta-password"},
+    {"0.4", "connector", "old-password-until"},
     {"0.4", "connector", "originators"},
     {"0.4", "connector", "silence-alarm"},
     {"0.4", "gateway", "drop-labels-up-to"},

@@ -1,0 +1,123 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The commands of docs/guide/partner-changes.md and ansible.md as they stand."""
+import os
+import pathlib
+import re
+import subprocess
+
+import pytest
+
+from harness.api import Api
+from harness.mta import HANGS, X400CTL
+from harness.site import Place, site
+
+GUIDE = pathlib.Path(__file__).resolve().parents[3] / 'docs/guide'
+NEW_PASSWORD_USED = 20990
+
+
+def blocks(page):
+    return re.findall(r'^```\w*\n(.*?)^```', (GUIDE / f'{page}.md').read_text(), re.S | re.M)
+
+
+PLAN, CANCEL, BEGIN, COMPLETE = blocks('partner-changes')
+
+
+class Desk:
+    def __init__(self, world, folder):
+        here, there = Place('london'), Place('paris')
+        self.paris = world.mta(there, site(there, [here])).start()
+        self.london = world.mta(here, site(here, [there])).start()
+        self.london.ctl('rename', 'to paris', 'Paris')
+        self.folder = folder
+
+    def shell(self, script, status=0):
+        env = {**os.environ, 'PATH': f'{X400CTL.parent}:{os.environ["PATH"]}', 'HOME': str(self.folder),
+               'X400_SOCKET': str(self.london.socket), 'LC_ALL': 'C.UTF-8'}
+        done = subprocess.run(['sh', '-ec', script], cwd=self.folder, env=env, input='', text=True,
+                              capture_output=True, timeout=HANGS, check=False)
+        print(script, done.stdout, done.stderr)
+        assert done.returncode == status
+        return done.stdout + done.stderr
+
+    def send(self):
+        self.london.send(self.london.place.user('ann'), [self.paris.place.user('bob')])
+
+    def passes(self, password):
+        self.paris.ctl('set', 'to london', f'local-mta-password={password}')
+        [status] = {self.paris.run('ping', 'to london')[0], self.london.run('ping', 'Paris')[0]}
+        return status == 0
+
+
+@pytest.fixture
+def desk(world, tmp_path):
+    return Desk(world, tmp_path)
+
+
+def test_a_maintenance_window(desk):
+    def planned():
+        return Api(desk.london).get('/v1/connectors')[0].get('planned-pause')
+
+    desk.shell(PLAN)
+    plan = planned()
+    assert round((plan['until-ms'] - plan['from-ms']) / 60000) == 240
+    desk.shell('x400ctl rename Paris Lyon; x400ctl rename Lyon Paris')
+    desk.london.restart()
+    assert planned() == plan and 'Pauses' in desk.shell('x400ctl --brief connector show Paris')
+    desk.send()
+    desk.paris.wait_messages('bob', 1)
+    desk.shell(CANCEL)
+    assert not planned()
+
+    assert 'is cancelled' in desk.shell(PLAN + 'x400ctl connector pause Paris')
+    assert 'resume it first' in desk.shell(PLAN, 1)
+    assert 'a later end' in desk.london.run('connector', 'pause', 'Paris', '--from', '+1h')[2]
+    desk.send()
+    assert 'WARNING' in desk.shell('x400ctl health', 1)
+    desk.shell('x400ctl --brief connector pause Paris --from now --until +1h; x400ctl health')
+    assert len(desk.london.queue()) == 1
+    desk.shell(CANCEL)
+    desk.paris.wait_messages('bob', 2)
+
+
+@pytest.mark.unrecorded('binds are refused and aborted')
+def test_a_new_password(desk):
+    assert 'together' in desk.london.run('set', 'Paris', 'new-remote-mta-password=fresh')[2]
+    assert 'fresh' not in desk.shell('echo fresh > paris.password\n' + BEGIN + 'x400ctl export')
+    assert desk.passes('secret') and not desk.london.events(NEW_PASSWORD_USED)
+    desk.shell('x400ctl health')
+    assert not desk.passes('wrong') and desk.passes('fresh')
+    desk.london.restart()
+    assert 'uses its new password' in desk.shell('x400ctl health', 1)
+    assert len(desk.london.events(NEW_PASSWORD_USED)) == 1
+
+    desk.london.ctl('set', 'Paris', 'old-password-until=2020-01-01')
+    assert not desk.passes('secret') and desk.passes('fresh')
+    assert 'old-password-until has passed' in str(desk.london.events())
+    assert 'will be refused' in desk.shell(COMPLETE.replace(' remote-mta-password', ' --dry-run'))
+    assert 'will be refused' not in desk.shell(COMPLETE + 'x400ctl health')
+    assert desk.passes('fresh') and not desk.passes('secret')
+
+
+@pytest.mark.needs('ansible')
+def test_the_play(desk):
+    def edit(old, new):
+        text, count = re.subn(old, new, template.read_text())
+        assert count == 1
+        template.write_text(text)
+
+    export, play, run = (block.strip() for block in blocks('ansible'))
+    template = desk.folder / 'site.yaml.j2'
+    (desk.folder / 'x400.yaml').write_text(play)
+    (desk.folder / 'ansible.cfg').write_text(f'[defaults]\ninventory=hosts\nremote_tmp={desk.folder}\n')
+    (desk.folder / 'hosts').write_text('[mta]\nlocalhost ansible_connection=local paris_password=n3wword '
+                                       'ansible_python_interpreter=/usr/bin/python3\n')
+    desk.shell(export)
+    edit('remote-mta-password: .*', 'remote-mta-password: {{ paris_password | to_json }}')
+    for option, changed in ('--check', 1), ('-vvv', 1), ('', 0):
+        said = desk.shell(f'{run} {option}')
+        assert f'changed={changed}' in said and 'n3wword' not in said
+    edit('remote-mta-password: .*', 'remote-mta-password: null')
+    for option in '--check', '':
+        assert 'a caller needs no password' in desk.shell(f'{run} {option}', 2)
+    assert desk.passes('n3wword')
+    assert 'changed=1' in desk.shell(f'{run} -e risky=true')
