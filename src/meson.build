@@ -30,6 +30,9 @@ subdir('ms')
 subdir('file')
 subdir('ua')
 subdir('mixer/address')
+subdir('smtp')
+subdir('mime')
+subdir('mixer')
 subdir('store')
 subdir('store/postgresql')
 subdir('conf')
@@ -51,10 +54,7 @@ if with_mail_gateway or with_aftn_gateway
   subdir('gateway')
 endif
 if with_mail_gateway
-  subdir('smtp')
-  subdir('mime')
   subdir('mime/read')
-  subdir('mixer')
 endif
 if with_aftn_gateway
   subdir('mtcu')

@@ -762,6 +762,12 @@ EVENT(ENCODING_UNPROVED, 20960, WARNING, X400,
 EVENT(GATEWAY_LEFT_OUT, 20961, INFO, X400, "{mts-id}: not carried to X.400: {detail}", "")
 EVENT(SOURCE_FAILED, 20970, INFO, CONFIG, "the sync of {source} has changed nothing: {detail}", "")
 
+/* ---- stored mail ------------------------------------------------------------------------------- */
+
+EVENT(PERSON_ERASED, 20985, INFO, SECURITY,
+      "{user} has {result} a person who left in revision {revision}: {entries} entries of the mailbox and {archived} of the archive are deleted, and {tracked} tracking records redacted; other people's mail, the queue, events, revisions, backups, journals and free pages stay", "")
+EVENT(RESEND_ORDERED, 20986, INFO, SECURITY, "{mts-id}: {user} has asked to send it again", "")
+
 /* ---- partners ---------------------------------------------------------------------------------- */
 
 EVENT(NEW_PASSWORD_USED, 20990, INFO, SECURITY, "{connector}: the peer has changed to its new password", "")

@@ -24,6 +24,7 @@ lib_control = static_library('control',
    'mailbox/mailbox_entry.c', 'mailbox/mailbox_search.c',
    'monitor/connector_condition.c', 'monitor/connectors.c', 'monitor/nodes.c', 'monitor/series.c',
    'monitor/series_read.c', 'monitor/status.c', 'monitor/traffic.c',
+   'mailbox/export.c', 'people/erasure.c', 'submission/resend.c',
    'object/download.c', 'object/lookup.c', 'object/object.c',
    'people/people_search.c', 'people/person.c',
    'queue/bulk_job.c', 'queue/bulk_requests.c', 'queue/command_routes.c', 'queue/item_columns.c',
@@ -42,6 +43,6 @@ lib_control = static_library('control',
    'tracking/tracked_message.c', 'tracking/tracking.c',
   ],
   include_directories: src_inc,
-  dependencies: [dep_lib_connector_common, dep_lib_admin, dep_lib_filter, dep_lib_ua, dep_jansson])
+  dependencies: [dep_lib_connector_common, dep_lib_admin, dep_lib_filter, dep_lib_ua, dep_lib_mixer, dep_jansson])
 dep_lib_control = declare_dependency(link_with: lib_control, include_directories: src_inc,
-  dependencies: [dep_lib_connector_common, dep_lib_admin, dep_lib_filter, dep_lib_ua, dep_jansson])
+  dependencies: [dep_lib_connector_common, dep_lib_admin, dep_lib_filter, dep_lib_ua, dep_lib_mixer, dep_jansson])

@@ -28,12 +28,13 @@ enum { MIXER_DIGEST = 32, MIXER_TEXT = MTS_UB_SUPPLEMENTARY_INFO + 1 };
 /* One conversion. */
 struct mixer {
     const struct mixer_settings *settings;
-    const struct mixer_memory *memory;
-    struct arena *arena; /* of all that the conversion makes */
-    int64_t now_ms;      /* for expiry, and in place of a time that the input does not have */
+    const struct mixer_memory *memory; /* NULL: nothing is remembered */
+    struct arena *arena;               /* of all that the conversion makes */
+    int64_t now_ms; /* for expiry, and in place of a time that the input does not have */
     /* The mail server has authenticated the sender, or has the mail from its own networks. Only
      * then can a sender or an author become an X.400 user. */
     bool is_vouched;
+    bool is_export; /* The mail goes into a file, so no rule of the gateway holds it back. */
 };
 
 /* A mail with this field is never vouched for. The mail server adds it to the mail of strangers,
@@ -129,6 +130,12 @@ struct mixer_mail_sink {
 size_t mixer_outcome_count(const struct mts_apdu *apdu);
 int mixer_to_internet(const struct mixer *m, const struct mixer_object *object,
                       const struct mixer_mail_sink *sink, struct mixer_outcome *outcomes);
+
+/* Writes a stored message or report as one mail, whoever its recipients are. A content that cannot
+ * be converted is shown as text, and attached. m->is_export must be set. Of the sink, only write is
+ * called. */
+int mixer_export(const struct mixer *m, const struct mixer_object *object,
+                 const struct mixer_mail_sink *sink);
 
 /* Makes the outcome for a recipient whom the SMTP server has refused for good. */
 void mixer_outcome_of_reply(const struct smtp_reply *reply, struct mixer_outcome *out);

@@ -21,7 +21,9 @@ int mixer_recall(const struct mixer *m, enum mixer_row kind, struct slice name, 
     int error = address_digest(name, KEY_DIGEST, key + 1);
 
     if (!error)
-        error = m->memory->get(m->memory->ctx, table_of(kind), slice_str(key), m->arena, value);
+        error = !m->memory ? X4_ENOTFOUND
+                           : m->memory->get(m->memory->ctx, table_of(kind), slice_str(key),
+                                            m->arena, value);
     if (error)
         *value = SLICE_NONE;
     return error == X4_ENOTFOUND ? X4_OK : error;
@@ -33,7 +35,9 @@ int mixer_remember(const struct mixer *m, enum mixer_row kind, struct slice name
     char key[KEY_DIGEST + 2] = {(char)kind};
     const int error = address_digest(name, KEY_DIGEST, key + 1);
 
-    return error ? error : m->memory->put(m->memory->ctx, table_of(kind), slice_str(key), value);
+    return error || !m->memory
+               ? error
+               : m->memory->put(m->memory->ctx, table_of(kind), slice_str(key), value);
 }
 
 int mixer_keep(const struct mixer *m, struct buf *built, struct slice *out)

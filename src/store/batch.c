@@ -230,11 +230,12 @@ int store_count_deliveries(struct store *store, struct store_count *counts, size
     if (batch_ops(store) && count)
         return batch_ops(store)->count_deliveries(engine_to_read(store), counts, count);
     for (size_t n = 0; n < count && !rc; n++) {
-        struct store_tally tally = {.entries = 0};
+        struct store_tally tally = {.with_octets = counts[n].with_octets};
 
-        while (!tally.complete && tally.entries < counts[n].enough)
+        while (!tally.complete && (tally.with_octets || tally.entries < counts[n].enough))
             rc = tally_step(store, counts[n].mailbox, &tally);
         counts[n].entries = tally.entries;
+        counts[n].octets = tally.octets;
     }
     return rc;
 }

@@ -88,6 +88,10 @@ struct store_tally {
     int64_t entries, unread;
     int64_t last; /* id of the newest, 0: none */
     bool complete;
+    /* If the caller sets this, in all tallies of a call, the lengths of the contents are added up.
+     * That reads the row of each object, and takes much longer. */
+    bool with_octets;
+    int64_t octets;
 };
 enum { STORE_TALLY_STEP = 4096 }; /* so many are counted in about a millisecond */
 
@@ -105,8 +109,10 @@ int store_tally_mailboxes(struct store *store, const struct store_tallies_wanted
  * one call is enough for mailboxes of any size. */
 struct store_count {
     struct slice mailbox;
-    int64_t enough;  /* counting may stop here */
-    int64_t entries; /* the result */
+    int64_t enough;   /* counting may stop here */
+    int64_t entries;  /* the result */
+    bool with_octets; /* as in a tally; then all entries are read */
+    int64_t octets;
 };
 int store_count_deliveries(struct store *store, struct store_count *counts, size_t count);
 

@@ -38,6 +38,7 @@ enum op_kind {
     OP_PUT_DIGEST,
     OP_EXPECT_ABSENT,
     OP_PUT_TRACK,
+    OP_REDACT_TRACK,
     OP_PUT_EVENT,
     OP_PUT_ENTRY,
     OP_DELETE_ENTRY,

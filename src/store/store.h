@@ -232,6 +232,8 @@ void store_put_digest(struct store_txn *txn, struct slice digest, int64_t until_
  * duplicates of pending transactions, which no read can see. */
 void store_claim_digest(struct store_txn *txn, struct slice digest, int64_t until_ms);
 void store_put_track(struct store_txn *txn, const struct store_track *track);
+/* Replaces the detail of the record with track->number, if that still exists. */
+void store_redact_track(struct store_txn *txn, const struct store_track *track);
 void store_put_event(struct store_txn *txn, const struct store_event *event);
 void store_put_entry(struct store_txn *txn, const struct store_entry *entry);
 void store_delete_entry(struct store_txn *txn, struct slice dn);

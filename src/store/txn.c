@@ -284,6 +284,11 @@ void store_put_track(struct store_txn *txn, const struct store_track *track)
         txn_add_record(txn, OP_PUT_TRACK, &record_track, track);
 }
 
+void store_redact_track(struct store_txn *txn, const struct store_track *track)
+{
+    txn_add_record(txn, OP_REDACT_TRACK, &record_track, track);
+}
+
 void store_put_event(struct store_txn *txn, const struct store_event *event)
 {
     txn_add_record(txn, OP_PUT_EVENT, &record_event, event);

@@ -19,6 +19,7 @@ from harness.pki import AUTHORITY, Certificate
 from harness.site import Place
 from harness.steps import MailServer
 from harness.strong import credentials, token
+from messages.test_stored_mail import tour
 
 STRONG_REFUSED = 20385
 
@@ -160,3 +161,7 @@ def test_one_gateway_serves_all_nodes(lab):
     send(heir)
     assert not post()
     wait_for(lambda: seen_by(heir) == ('blocked', 'tested'), 'the other nodes miss it', every=0.2)
+
+
+def test_the_guide_to_stored_mail(lab, tmp_path):
+    tour(*lab.nodes[:2], tmp_path)

@@ -277,6 +277,19 @@ static int put_track(struct engine_memory *e, const struct op *op)
                               number);
 }
 
+static int redact_track(struct engine_memory *e, const struct op *op)
+{
+    const struct memory_key key = memory_key_of('T', op->u.track.number);
+    const struct store_track *old = memory_get(e, 'T', op->u.track.number);
+    struct store_track track;
+
+    if (!old)
+        return X4_OK;
+    track = *old;
+    track.detail = op->u.track.detail;
+    return memory_set(e, &key, &record_track, &track);
+}
+
 static int put_event(struct engine_memory *e, const struct op *op)
 {
     struct store_event event = op->u.event;
@@ -421,6 +434,7 @@ static operation *const operations[OP_COUNT] = {
     [OP_PUT_DIGEST] = put_digest,
     [OP_EXPECT_ABSENT] = expect_absent,
     [OP_PUT_TRACK] = put_track,
+    [OP_REDACT_TRACK] = redact_track,
     [OP_PUT_EVENT] = put_event,
     [OP_PUT_ENTRY] = put_entry,
     [OP_DELETE_ENTRY] = delete_entry,

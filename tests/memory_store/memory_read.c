@@ -255,10 +255,18 @@ static int scan_mailboxes(struct engine *engine, struct slice after, unsigned li
     return rc == X4_ENOTFOUND ? X4_OK : rc;
 }
 
+struct tallying {
+    struct engine_memory *e;
+    struct store_tally *tally;
+};
+
 static bool tally(void *ctx, const struct store_delivery *delivery)
 {
-    struct store_tally *t = ctx;
+    const struct tallying *of = ctx;
+    const struct store_object *object = memory_get(of->e, 'O', delivery->object_id);
+    struct store_tally *t = of->tally;
 
+    t->octets += t->with_octets && object ? (int64_t)object->content_len : 0;
     t->entries++;
     t->unread += !delivery->read;
     t->last = delivery->id;
@@ -268,7 +276,7 @@ static bool tally(void *ctx, const struct store_delivery *delivery)
 int memory_tally_deliveries(struct engine *engine, struct slice mailbox, struct store_tally *out)
 {
     return scan_deliveries(engine, &(struct delivery_range){mailbox, .after = out->last}, tally,
-                           out);
+                           &(struct tallying){memory_of(engine), out});
 }
 
 static int scan_track(struct engine *engine, struct slice local_id, int64_t after,

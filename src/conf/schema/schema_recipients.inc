@@ -23,6 +23,8 @@ static const struct conf_attribute mailbox_attributes[] = {
     A("quota", INT, 0, 100000, "0", "entries", LIVE, 0,
       "With so many messages and reports the mailbox is full, and takes only reports; 0 = no "
       "limit"),
+    A("size-quota", INT, 0, KIB_MAX, "0", "MiB", LIVE, 0,
+      "With contents of this size the mailbox is full, as with quota; 0 = no limit"),
     A("retention", INT, 0, 3650, "0", "d", LIVE, 0,
       "Older entries are deleted, read or not, and nobody is told; 0 = they stay"),
     A("enabled", BOOL, 0, 0, "true", "", LIVE, 0,

@@ -4,6 +4,7 @@
  * its owner is away, the message may go to a configured deputy instead, or to both. */
 #include "connector/mailbox/mailbox.h"
 
+#include "base/units.h"
 #include "conf/directory/index/parties.h"
 #include "mta/config/restrictions.h"
 #include "mta/work/lookups.h"
@@ -22,8 +23,11 @@ static void test_conditions(struct mta_lookups *lookups, const struct conf_objec
     const char *deputy = conf_str(o, "deputy");
     const unsigned when = deputy ? conf_flags(o, "deputy-when") : 0;
     const int64_t quota = conf_int(o, "quota");
+    const int64_t size = json_object_get(o->json, "size-quota") ? conf_int(o, "size-quota") : 0;
+    const bool is_full = (quota && mta_lookup_is_full(lookups, o->dn, quota)) ||
+                         (size && mta_lookup_octets(lookups, o->dn) >= size * MIB);
     const bool holds[CONDITIONS] = {[AWAY] = deputy && conf_is_away(o, mta_wall(mta)),
-                                    [FULL] = quota && mta_lookup_is_full(lookups, o->dn, quota),
+                                    [FULL] = is_full,
                                     [DISABLED] = !conf_bool(o, "enabled")};
 
     for (int c = DISABLED; c >= AWAY && !v->deputy; c--) {

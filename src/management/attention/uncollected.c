@@ -93,16 +93,19 @@ static int check_mailbox(struct uncollected *u, struct store *reader)
 static int check_quota(struct uncollected *u, struct store *reader)
 {
     const char *dn = u->mailbox->dn;
-    struct store_count count = {slice_str(dn), conf_int(u->mailbox, "quota")};
+    const int64_t size = conf_int(u->mailbox, "size-quota") * MIB;
+    struct store_count count = {slice_str(dn), conf_int(u->mailbox, "quota"),
+                                .with_octets = size > 0};
     int error = X4_OK;
 
     if (u->now_ms != u->counted_ms && !json_object_get(u->full, dn))
         return X4_OK;
-    if (count.enough && !conf_value(u->mailbox, "deputy") && limit_ms(u->mailbox, u->server)) {
+    if ((count.enough || size) && !conf_value(u->mailbox, "deputy") &&
+        limit_ms(u->mailbox, u->server)) {
         u->work += WORK_OF_A_READ;
         error = store_count_deliveries(reader, &count, 1);
     }
-    if (!error && (!count.entries || count.entries < count.enough))
+    if (!error && (!count.enough || count.entries < count.enough) && (!size || count.octets < size))
         json_object_del(u->full, dn);
     else if (!error && !json_object_get(u->full, dn))
         json_object_set_new(u->full, dn, json_integer(u->now_ms));

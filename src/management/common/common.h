@@ -20,6 +20,7 @@
 enum {
     /* the most memory for one request, enough for a decoded envelope */
     CONTROL_ARENA = 128 * 1024 * 1024,
+    CONTROL_CONTENT_MAX = CONTROL_ARENA / 2, /* of a content that is held in memory as a whole */
     CONTROL_TEXT = 512,
 };
 

@@ -37,6 +37,7 @@ static const struct new_attribute new_attributes[] = {
     {"0.4", "connector", "silence-alarm"},
     {"0.4", "gateway", "drop-labels-up-to"},
     {"0.4", "mailbox", "collect-alarm"},
+    {"0.4", "mailbox", "size-quota"},
     {"0.4", "server", "collect-alarm"},
     {"0.4", "stack", "behind-nat"},
     {"0.4", "server", "backup-alarm"},

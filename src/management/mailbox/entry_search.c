@@ -301,6 +301,17 @@ void control_mailbox_entries(void *ctx, const struct admin_query *query, struct 
     control_list_entries(ctx, query->object->dn, &range, reply);
 }
 
+void control_mailbox_mbox(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    static const struct search_pass pass = {scan, search_load_stored, test, export_found};
+    struct entries *e = begin(ctx, query->object->dn, admin_query_text(query, "filter"), reply);
+
+    if (!e)
+        return;
+    e->search.pass = &pass;
+    export_search(&e->search, query->object->dn);
+}
+
 SEARCH_FIELDS_HANDLER(control_entry_fields, fields)
 
 /* ---- beginnings of contents ------------------------------------------------------------------ */

@@ -30,3 +30,9 @@ struct entry_range {
 /* Answers with a plain list of these entries. The mailbox may also be a system mailbox. */
 void control_list_entries(struct control *c, const char *dn, const struct entry_range *range,
                           struct admin_reply *reply);
+
+/* Runs a search that finds entries, newest first, and answers with them as an mbox. Its pass has
+ * export_found() as found(), and its rows begin with their id. place is for events. */
+struct search;
+void export_search(struct search *s, const char *place);
+bool export_found(struct search *s, void *row);

@@ -9,23 +9,25 @@
 
 #include <stdlib.h>
 
-enum { NAME, ADDRESS, ENTRIES, UNREAD };
+enum { NAME, ADDRESS, ENTRIES, UNREAD, SIZE };
 static const struct filter_field fields[] = {
     [NAME] = {"name", FILTER_TEXT, NULL, "name or display name"},
     [ADDRESS] = {"address", FILTER_TEXT, NULL, "one of its O/R addresses"},
     [ENTRIES] = {"entries", FILTER_NUMBER, NULL, "number of entries"},
     [UNREAD] = {"unread", FILTER_NUMBER, NULL, "number of unread entries"},
+    [SIZE] = {"size", FILTER_SIZE, NULL, "length of all contents"},
     {0},
 };
 
-#define SORTS "dn|name|entries|unread"
-enum sort { BY_DN, BY_NAME, BY_ENTRIES, BY_UNREAD };
+#define SORTS "dn|name|entries|unread|size"
+enum sort { BY_DN, BY_NAME, BY_ENTRIES, BY_UNREAD, BY_SIZE };
 
 /* The state of one search. Each of its rows is a struct ranked that points to a mailbox. */
 struct mailboxes {
     struct search search;
     const struct conf_object *next; /* to be scanned */
     bool counts;                    /* Entries are counted in this pass. */
+    bool with_sizes;
     enum sort sort;
     bool reversed;
     /* The scan may stop after one page, because the directory has the wanted order and no total is
@@ -52,6 +54,8 @@ static bool test(struct search *s, void *ctx, size_t field, const struct filter_
     if (field == NAME)
         return search_name_fits(term, slice_str(conf_dn_leaf(mailbox->dn))) ||
                search_text_fits(term, conf_str(mailbox, "display-name"));
+    if (field == SIZE && row->tally.complete)
+        return filter_number(term, row->tally.octets);
     if (field != ADDRESS)
         return row->tally.complete
                    ? filter_number(term, field == ENTRIES ? row->tally.entries : row->tally.unread)
@@ -71,7 +75,7 @@ static int scan_directory(struct search *s, struct store *reader)
     if (m->ends_early && m->ranking.count > m->ranking.limit)
         return X4_OK;
     for (bool goes_on = true; goes_on && m->next;) {
-        struct ranked row = {.row = m->next};
+        struct ranked row = {.row = m->next, .tally.with_octets = m->with_sizes};
 
         m->next = directory_next(s->directory, CONF_MAILBOX, m->next);
         goes_on = search_take(s, 0, search_keep(s, &row, sizeof(row)));
@@ -125,10 +129,12 @@ static bool show(struct search *s, void *ctx)
     const struct conf_object *o = row->row;
 
     return search_print(
-        s, json_pack("{s:s, s:s, s:s*, s:s*, s:I, s:I}", "mailbox", o->dn, "name",
+        s, json_pack("{s:s, s:s, s:s*, s:s*, s:I, s:I, s:o*, s:O*}", "mailbox", o->dn, "name",
                      conf_dn_leaf(o->dn), "display-name", conf_str(o, "display-name"), "address",
                      conf_item(o, "addresses", 0), "entries", (json_int_t)row->tally.entries,
-                     "unread", (json_int_t)row->tally.unread));
+                     "unread", (json_int_t)row->tally.unread, "octets",
+                     row->tally.with_octets ? json_integer(row->tally.octets) : NULL, "size-quota",
+                     conf_int(o, "size-quota") ? conf_value(o, "size-quota") : NULL));
 }
 
 /* ---- a page ---------------------------------------------------------------------------------- */
@@ -147,7 +153,9 @@ static bool rank(struct search *s, void *ctx)
     struct ranked *row = ctx;
 
     row->rank = rank_of(m, ((const struct conf_object *)row->row)->dn,
-                        m->sort == BY_UNREAD ? row->tally.unread : row->tally.entries);
+                        m->sort == BY_SIZE     ? row->tally.octets
+                        : m->sort == BY_UNREAD ? row->tally.unread
+                                               : row->tally.entries);
     m->total += m->total >= 0;
     ranking_add(&m->ranking, row);
     return true;
@@ -225,7 +233,9 @@ void control_mailbox_search(void *ctx, const struct admin_query *query, struct a
     m->reversed = reversed;
     m->total = admin_query_flag(query, "total") ? 0 : -1;
     m->ends_early = sort == BY_DN && !reversed && m->total < 0;
-    m->counts = sort >= BY_ENTRIES || search_uses(s, ENTRIES) || search_uses(s, UNREAD);
+    m->counts = sort >= BY_ENTRIES || search_uses(s, ENTRIES) || search_uses(s, UNREAD) ||
+                search_uses(s, SIZE);
+    m->with_sizes = sort == BY_SIZE || search_uses(s, SIZE) || admin_query_flag(query, "sizes");
     search_check(s, ranking_init(&m->ranking, limit, &s->task.arena));
     if (!cursor || !*cursor || read_cursor(m, cursor))
         search_answer(s);

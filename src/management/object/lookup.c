@@ -189,6 +189,7 @@ void control_look_up(const struct lookup *q)
     if (!l)
         return;
     l->q = *q;
+    l->q.body = q->body ? task_keep(l, json_incref(q->body)) : NULL;
     l->now_ms = mta_wall(mta);
     l->may_be_elsewhere = mta_node_ops(control_mta(q->c))->shares_queues;
     l->is_for_drop = q->dn && conf_is_drop_mailbox(directory_find(mta_directory(mta), q->dn));

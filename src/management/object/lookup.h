@@ -21,6 +21,7 @@ struct lookup {
     enum lookup_depth depth;
     enum { LOOKUP_KEEP, LOOKUP_MARK_READ, LOOKUP_MARK_UNREAD, LOOKUP_DELETE } change;
     enum lookup_part { LOOKUP_CONTENT, LOOKUP_ENVELOPE, LOOKUP_WHOLE } part; /* to be downloaded */
+    json_t *body; /* of the request, if run() needs it */
 
     /* Also read the state of the entry's receipt. For a deletion only its note is read. */
     bool with_receipt;

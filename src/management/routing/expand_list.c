@@ -167,7 +167,8 @@ static void ask_about(struct expansion *w, const struct level *at, const struct 
     const struct conf_object *o = party->object;
 
     if (o && (o->class_->id == CONF_CONTACT ||
-              (o->class_->id == CONF_MAILBOX && (conf_int(o, "quota") || conf_str(o, "deputy")))))
+              (o->class_->id == CONF_MAILBOX &&
+               (conf_int(o, "quota") || conf_int(o, "size-quota") || conf_str(o, "deputy")))))
         (void)route(w, at, &party->name.address, arena);
 }
 

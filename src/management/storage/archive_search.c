@@ -7,6 +7,7 @@
 #include "base/error.h"
 #include "conf/directory/former_names.h"
 #include "management/common/handlers.h"
+#include "management/mailbox/mailbox.h"
 #include "management/object/object.h"
 #include "management/search/heading.h"
 #include "management/storage/name_history.h"
@@ -372,17 +373,17 @@ static void clear(struct search *s)
     mta_mail_clear(&archive_of(s)->mail);
 }
 
-void control_archive_search(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+/* Returns NULL after an error reply. */
+static struct search *begin(struct control *ctx, const struct search_pass *pass,
+                            const struct admin_query *query, struct admin_reply *reply)
 {
     static const struct search_source source = {sizeof(struct archive), fields, clear};
-    static const struct search_pass pass = {scan, load, test, show};
     struct archive *a = search_new(ctx, &source, admin_query_text(query, "filter"), reply);
     struct search *s = (struct search *)a;
 
     if (!a)
-        return;
-    search_read_page(s, query);
-    s->pass = &pass;
+        return NULL;
+    s->pass = pass;
     s->rest = end_page;
     s->stored = (struct store_rows_wanted){STORE_OF_DELIVERIES, .part = STORE_PART_HEAD};
     s->offer_stored = offer;
@@ -390,7 +391,27 @@ void control_archive_search(void *ctx, const struct admin_query *query, struct a
     LOG_EVENT(mta_log(control_mta(ctx)), s->now_ms, EVENT_ARCHIVE_SEARCHED,
               EV_STR("user", admin_reply_user(reply)),
               EV_STR("filter", *s->filter_text ? search_redacted_filter(s) : "everything"));
+    return s;
+}
+
+void control_archive_search(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    static const struct search_pass pass = {scan, load, test, show};
+    struct search *s = begin(ctx, &pass, query, reply);
+
+    if (!s)
+        return;
+    search_read_page(s, query);
     search_answer(s);
+}
+
+void control_archive_mbox(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    static const struct search_pass pass = {scan, load, test, export_found};
+    struct search *s = begin(ctx, &pass, query, reply);
+
+    if (s)
+        export_search(s, "the archive");
 }
 
 SEARCH_FIELDS_HANDLER(control_archive_fields, fields)

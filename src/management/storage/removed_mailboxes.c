@@ -22,19 +22,16 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum {
-    STORED_NAME_MAX = CONF_DN_MAX + sizeof(ORPHANS_PREFIX "before 9223372036854775807)"),
-    NAMES_AT_ONCE = ENTRY_COUNTS_MAX
-};
-_Static_assert((int)STORED_NAME_MAX <= (int)LIMIT_ORADDR_TEXT,
+enum { NAMES_AT_ONCE = ENTRY_COUNTS_MAX };
+_Static_assert((int)ORPHANS_NAME_MAX <= (int)LIMIT_ORADDR_TEXT,
                "the store takes the name of a system mailbox");
 
 /* ---- changes of the directory ---------------------------------------------------------------- */
 
-static struct slice stored_name_of(const char *when, int64_t revision, const char *dn,
-                                   char out[STORED_NAME_MAX])
+struct slice orphans_name(const char *when, int64_t revision, const char *dn,
+                          char out[ORPHANS_NAME_MAX])
 {
-    snprintf(out, STORED_NAME_MAX, ORPHANS_PREFIX "%s %lld)%s", when, (long long)revision, dn);
+    snprintf(out, ORPHANS_NAME_MAX, ORPHANS_PREFIX "%s %lld)%s", when, (long long)revision, dn);
     return slice_str(out);
 }
 
@@ -43,13 +40,13 @@ static struct slice stored_name_of(const char *when, int64_t revision, const cha
 void orphans_set_aside(struct store_txn *txn, const struct admin_change *change, const char *dn)
 {
     const int64_t revision = directory_revision(change->after);
-    char stored_name[STORED_NAME_MAX];
+    char stored_name[ORPHANS_NAME_MAX];
 
     if (change->target) {
         store_move_deliveries(txn, slice_str(dn), slice_str(change->target->dn));
         return;
     }
-    store_rename_mailbox(txn, slice_str(dn), stored_name_of("in", revision, dn, stored_name),
+    store_rename_mailbox(txn, slice_str(dn), orphans_name("in", revision, dn, stored_name),
                          revision);
 }
 
@@ -59,15 +56,15 @@ void orphans_set_aside(struct store_txn *txn, const struct admin_change *change,
 void orphans_settle_for_new_mailbox(struct store_txn *txn, const struct admin_change *change,
                                     const char *dn)
 {
-    char stored_name[STORED_NAME_MAX];
+    char stored_name[ORPHANS_NAME_MAX];
 
     if (change->reverts)
-        store_rename_mailbox(txn, stored_name_of("in", change->reverts, dn, stored_name),
+        store_rename_mailbox(txn, orphans_name("in", change->reverts, dn, stored_name),
                              slice_str(dn), directory_revision(change->after));
     else
         store_move_deliveries(
             txn, slice_str(dn),
-            stored_name_of("before", directory_revision(change->after), dn, stored_name));
+            orphans_name("before", directory_revision(change->after), dn, stored_name));
 }
 
 /* ---- finding them ---------------------------------------------------------------------------- */
@@ -100,7 +97,7 @@ struct orphans_request {
     struct entry_range range;
     char to[CONF_DN_MAX + 1];
 
-    char stored_name[STORED_NAME_MAX]; /* "": there is no such entry */
+    char stored_name[ORPHANS_NAME_MAX]; /* "": there is no such entry */
     int64_t directory;
 };
 
@@ -148,11 +145,11 @@ static struct orphans_request *find(struct control *c, const struct admin_query 
 struct listing {
     struct task task;
     struct directory *directory;
-    char after[STORED_NAME_MAX];
+    char after[ORPHANS_NAME_MAX];
 
     /* The present portion: how many names were seen, and those of them that hold orphans. */
     size_t seen;
-    char names[NAMES_AT_ONCE][STORED_NAME_MAX];
+    char names[NAMES_AT_ONCE][ORPHANS_NAME_MAX];
     struct entry_counts entry_counts;
 };
 
@@ -176,7 +173,7 @@ static bool is_counted(const struct listing *l)
 static int read_some(struct store *reader, void *ctx)
 {
     struct listing *l = ctx;
-    char after[STORED_NAME_MAX];
+    char after[ORPHANS_NAME_MAX];
     int error = X4_OK;
 
     if (is_counted(l)) {

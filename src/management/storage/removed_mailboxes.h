@@ -9,6 +9,10 @@
 #include "management/common/common.h"
 
 #define ORPHANS_PREFIX "(removed "
+enum { ORPHANS_NAME_MAX = CONF_DN_MAX + sizeof(ORPHANS_PREFIX "before 9223372036854775807)") };
+/* The name of that system mailbox. when is "in", or "before" if the removal is not known. */
+struct slice orphans_name(const char *when, int64_t revision, const char *dn,
+                          char out[ORPHANS_NAME_MAX]);
 
 /* These add to the transaction of a change what has to happen to the entries of a mailbox that it
  * removes or adds. */

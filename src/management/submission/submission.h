@@ -9,7 +9,7 @@
  * Everything runs on the event loop. Read submit.c first. */
 #pragma once
 
-#include "management/common/common.h"
+#include "management/common/task.h"
 
 /* The MTA stops: answers the clients that have sent everything, and refuses the others. */
 void control_end_submissions(struct control *c);
@@ -20,3 +20,5 @@ void *control_submit_begin(void *ctx, const json_t *envelope, struct admin_reply
 int control_submit_data(void *submission, struct slice octets);
 void control_submit_end(void *submission);
 void control_probe(void *ctx, const json_t *envelope, struct admin_reply *reply);
+/* Submits a content that is in memory, and may take the buffer over. */
+void control_submit_whole(struct task *request, const json_t *envelope, struct buf *content);

@@ -277,3 +277,18 @@ void control_probe(void *ctx, const json_t *envelope, struct admin_reply *reply)
     if (s)
         control_submit_end(s);
 }
+
+void control_submit_whole(struct task *request, const json_t *envelope, struct buf *content)
+{
+    struct submission *s = begin_submission(request->c, MTS_MESSAGE, envelope, request->reply);
+
+    if (!s)
+        return;
+    if (s->in) {
+        mta_in_content(s->in, buf_view(content));
+    } else {
+        s->early = *content;
+        buf_init(content, 0);
+    }
+    control_submit_end(s);
+}

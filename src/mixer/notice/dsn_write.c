@@ -307,7 +307,8 @@ int mixer_report_to_internet(const struct mixer *m, const struct mixer_object *o
     struct dsn d = {.report = &object->apdu->report};
     const struct mts_report_envelope *e = &d.report->envelope;
     struct address_result to;
-    int error = mixer_address_to_internet(m, &e->destination.address, ADDRESS_RECIPIENT, &to);
+    int error = mixer_address_to_internet(m, &e->destination.address,
+                                          m->is_export ? ADDRESS_HEADING : ADDRESS_RECIPIENT, &to);
 
     if (!error)
         error = mixer_find_mail(m, &d.report->content.subject, &e->destination, &d.sent);
@@ -320,10 +321,10 @@ int mixer_report_to_internet(const struct mixer *m, const struct mixer_object *o
         to.internet = slice_str(d.sent.reverse_path);
     else if (to.refusal)
         return notice_drop(&d.w, to.refusal->text, outcome);
-    if (!is_awaited(&d, to))
+    if (!m->is_export && !is_awaited(&d, to))
         return notice_drop(&d.w, "the report is about no mail that the gateway remembers", outcome);
     notice_trace(&d.w, &e->trace, &e->extensions);
-    compose(&d, false);
+    compose(&d, m->is_export);
     if (d.delivered + d.failed == 0)
         return notice_drop(&d.w, "the sender has not asked for this report", outcome);
     d.w.returned_header = d.sent.header;

@@ -89,7 +89,7 @@ void notice_trace(struct notice_writer *w, const struct ber_list *trace,
     const struct mts_marking marking = mts_marking_of(extensions);
 
     w->is_labelled = marking.rank > 0;
-    if (w->is_labelled && mts_may_drop(&marking, w->m->settings->label_limit))
+    if (w->is_labelled && (w->m->is_export || mts_may_drop(&marking, w->m->settings->label_limit)))
         buf_printf(&w->words, "%s\n\n", marking.words);
     notice_note_error(w, mixer_put_trace(w->m, trace, extensions, &w->header));
     mime_put_field(&w->header, "Date", slice_str(mixer_date(mixer_trace_time(w->m, trace)).text));
@@ -109,6 +109,8 @@ void notice_return_content(struct notice_writer *w, const struct ipm_source *con
     }
     if (w->returned)
         buf_text(&w->words, "\nThe original message follows.\n");
+    else if (w->m->is_export && content && content->len > 0)
+        buf_text(&w->words, "\nThe content that it returns is only in an export as BER.\n");
 }
 
 /* ---- the whole ------------------------------------------------------------------------------- */
@@ -144,7 +146,7 @@ static void assemble(struct notice_writer *w, const char *boundary)
 static int transmit(const struct notice_writer *w, const struct mixer_transaction *transaction,
                     const struct mixer_mail_sink *sink)
 {
-    int error = sink->begin(sink->ctx, transaction);
+    int error = w->m->is_export ? X4_OK : sink->begin(sink->ctx, transaction);
 
     if (!error)
         error = sink->write(sink->ctx, buf_view(&w->header));
@@ -152,7 +154,7 @@ static int transmit(const struct notice_writer *w, const struct mixer_transactio
         error = mixer_write_returned(w->m, w->returned, sink);
     if (!error)
         error = sink->write(sink->ctx, SLICE_LIT("\r\n--" SENT "--\r\n"));
-    return error ? error : sink->end(sink->ctx, true);
+    return error || w->m->is_export ? error : sink->end(sink->ctx, true);
 }
 
 int notice_send(struct notice_writer *w, const struct notice_addressee *to,

@@ -104,7 +104,9 @@ static void put_details(struct draft *d, const struct ipm_heading *heading)
     if (ber_bit(&e->indicators, MTS_DISCLOSURE_OF_OTHER_RECIPIENTS) &&
         !heading->blind_copy_recipients.count)
         put_recipients(d);
-    if (envelope_content(e) != CONTENT_IPM)
+    if (envelope_content(e) == CONTENT_OTHER)
+        mts_content_type_print(&e->content_type, &d->value);
+    else if (envelope_content(e) != CONTENT_IPM)
         trace_add_oid(&d->value, e->content_type.extended);
     else
         buf_text(&d->value,

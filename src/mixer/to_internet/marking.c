@@ -44,7 +44,8 @@ void draft_labels(struct draft *d, struct draft_message *message)
     for (char *c = d->marking.words; *c; c++) /* Reports and header fields take only ASCII. */
         *c = (char)((uint8_t)*c > '~' ? '?' : *c);
     /* Without an envelope it is a returned content, and the report goes without it. */
-    if (!d->envelope || !mts_may_drop(&d->marking, d->m->settings->label_limit)) {
+    if (!d->envelope ||
+        !(d->m->is_export || mts_may_drop(&d->marking, d->m->settings->label_limit))) {
         draft_refuse(d, MTS_UNABLE_TO_TRANSFER, MTS_UNSUPPORTED_CRITICAL_FUNCTION,
                      mts_marking_refusal(&d->marking, d->m->arena));
         return;

@@ -5,8 +5,12 @@
  * this file first. */
 #include "mixer/to_internet/message.h"
 
+#include "ipm/show/show.h"
+#include "mixer/notice/notice.h"
 #include "mixer/outcome.h"
 #include "mixer/to_internet/draft.h"
+
+static const struct ipm_heading empty = {.importance = IPM_IMPORTANCE_NORMAL};
 
 static void refuse_malformed(struct draft *d)
 {
@@ -28,7 +32,6 @@ static void convert_ipm(struct draft *d, struct draft_message *message)
 /* S/MIME as a content of its own (RFC 3855) has no heading, and is not converted. */
 static void unwrap_smime(struct draft *d, struct draft_message *message)
 {
-    static const struct ipm_heading empty = {.importance = IPM_IMPORTANCE_NORMAL};
     const bool is_mime = envelope_content(d->envelope) == CONTENT_MIME;
     struct draft_body body = {.source = d->content};
 
@@ -116,4 +119,62 @@ int mixer_write_returned(const struct mixer *m, const struct ipm_source *content
         draft_write(&d, SLICE_NONE, sink);
     draft_free(&d);
     return d.error;
+}
+
+/* For the export of notifications, of other types of content, and of malformed ones. */
+static void show_and_attach(struct draft *d, struct draft_message *message)
+{
+    unsigned multipart;
+
+    if (!draft_open(d, &d->content, message) || !message->ipm.heading)
+        *message = (struct draft_message){
+            .ipm = {.heading = &empty,
+                    .subject = message->ipm.ipn ? "X.400 notification" : "X.400 content"}};
+    message->ipm.part_count = 0; /* so that a marking gets a part of its own */
+    draft_envelope_fields(d, message);
+    draft_labels(d, message);
+    draft_heading(d, message);
+    multipart = draft_begin_multipart(d, SLICE_LIT("mixed"), SLICE_NONE);
+    draft_next_part(d, multipart);
+    if (ipm_show_source(&d->content, IPM_SHOW_ALL, d->value.max / 2, d->m->now_ms, &d->value))
+        buf_reset(&d->value);
+    buf_text(&d->value, "\nThis X.400 content was not converted. It is attached unchanged.\n");
+    mime_put_text_part(&d->text, "text/plain", buf_view(&d->value));
+    buf_reset(&d->value);
+    draft_next_part(d, multipart);
+    draft_file(d, "application/octet-stream", "content.ber", &d->content);
+    draft_end_multipart(d, multipart);
+}
+
+static int export_as(void (*make)(struct draft *d, struct draft_message *message),
+                     const struct mixer *m, const struct mixer_object *object,
+                     const struct mixer_mail_sink *sink)
+{
+    struct draft d;
+
+    draft_init(&d, m, mts_apdu_envelope(object->apdu), object->content);
+    make(&d, &(struct draft_message){0});
+    if (d.marked_multipart)
+        draft_end_multipart(&d, d.marked_multipart);
+    d.sending = draft_ok(&d, X4_OK);
+    draft_write(&d, SLICE_NONE, sink);
+    draft_free(&d);
+    return d.refusal.fate == MIXER_FAILED ? X4_EUNSUPP : d.error;
+}
+
+int mixer_export(const struct mixer *m, const struct mixer_object *object,
+                 const struct mixer_mail_sink *sink)
+{
+    const struct mts_envelope *e = mts_apdu_envelope(object->apdu);
+    struct mixer_outcome outcome;
+    int error = X4_EUNSUPP;
+
+    if (!e) {
+        error = mixer_report_to_internet(m, object, sink, &outcome);
+        return error || outcome.fate == MIXER_PASSED ? error : X4_EUNSUPP;
+    }
+    if (envelope_content(e) != CONTENT_OTHER)
+        error = export_as(envelope_content(e) == CONTENT_IPM ? convert_ipm : unwrap_smime, m,
+                          object, sink);
+    return error == X4_EUNSUPP ? export_as(show_and_attach, m, object, sink) : error;
 }

@@ -319,6 +319,9 @@ void draft_people(struct draft *d, const struct draft_message *message)
     add_recipients(d, &heading->copy_recipients);
     draft_built(d, "Cc");
     take_names(d, SLICE_NONE);
+    if (d->m->is_export)
+        add_recipients(d, &heading->blind_copy_recipients);
+    draft_built(d, "Bcc");
     if (!outermost)
         return;
     if (d->text.len == before)

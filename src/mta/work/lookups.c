@@ -237,6 +237,18 @@ bool mta_lookup_is_full(struct mta_lookups *a, const char *mailbox, int64_t quot
     return false;
 }
 
+int64_t mta_lookup_octets(struct mta_lookups *a, const char *mailbox)
+{
+    struct mta_fact_lookup *f = fact_of(a, MTA_LOOKUP_COUNT, slice_str(mailbox));
+
+    if (!f)
+        return 0;
+    f->is_fetched &= f->u.count.with_octets;
+    f->u.count.with_octets = true;
+    f->is_guessed = !f->is_fetched;
+    return f->u.count.octets;
+}
+
 void mta_lookups_add_entry(struct mta_lookups *a, const char *mailbox, bool is_limited)
 {
     struct mta_fact_lookup *f = fact_of(a, MTA_LOOKUP_COUNT, slice_str(mailbox));
@@ -244,7 +256,7 @@ void mta_lookups_add_entry(struct mta_lookups *a, const char *mailbox, bool is_l
     if (!f)
         return;
     f->u.count.added++;
-    f->is_guessed &= !is_limited;
+    f->is_guessed &= !is_limited || f->u.count.with_octets;
 }
 
 struct slice mta_lookup_note(struct mta_lookups *a, const struct store_note_range *range)

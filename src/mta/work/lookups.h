@@ -98,6 +98,8 @@ void mta_lookups_write(struct mta_lookups *lookups, struct store_txn *txn);
 
 /* Has the mailbox reached its quota, counting the entries that this decision adds? */
 bool mta_lookup_is_full(struct mta_lookups *lookups, const char *mailbox, int64_t quota);
+/* The size of the contents that a mailbox has. No commit checks it, so it is always fetched. */
+int64_t mta_lookup_octets(struct mta_lookups *lookups, const char *mailbox);
 /* Counts an entry that the decision adds. If is_limited, the commit checks the quota for it, so the
  * count need not be fetched. */
 void mta_lookups_add_entry(struct mta_lookups *lookups, const char *mailbox, bool is_limited);

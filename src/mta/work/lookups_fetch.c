@@ -117,11 +117,14 @@ static int read_counts(struct store *reader, struct wanted_fact *q, size_t count
     if (!counts)
         return X4_ENOMEM;
     for (size_t n = 0; n < count; n++)
-        counts[n] = (struct store_count){q[n].fact->key, q[n].fact->u.count.quota};
+        counts[n] = (struct store_count){q[n].fact->key, q[n].fact->u.count.quota,
+                                         .with_octets = q[n].fact->u.count.with_octets};
     error = store_count_deliveries(reader, counts, count);
     for (size_t n = 0; n < count && !error; n++) {
-        q[n].owner->found_new |= q[n].fact->u.count.stored != counts[n].entries;
+        q[n].owner->found_new |= q[n].fact->u.count.stored != counts[n].entries ||
+                                 q[n].fact->u.count.octets != counts[n].octets;
         q[n].fact->u.count.stored = counts[n].entries;
+        q[n].fact->u.count.octets = counts[n].octets;
     }
     free(counts);
     return error;

@@ -29,6 +29,8 @@ struct mta_fact_lookup {
         struct {
             int64_t quota, stored;
             int64_t added; /* by the decision under way */
+            bool with_octets;
+            int64_t octets;
         } count;
         struct {
             struct store_note_range range;

@@ -22,6 +22,9 @@
 #define WITH_LISTING {"all", NULL, "also list all that is known"}
 #define OWN_ADDRESS {"address", "TEXT", "O/R address in place of that from its name; may be repeated"}
 #define ADD_OPTIONS {"site", "TEXT", "in this site, if there are several"}, DRY_RUN, REVISION_COMMENT
+#define FORMAT {"format", "KIND", "ber (default), eml for one entry, or mbox for all", "ber|eml|mbox"}
+#define RESEND_OPTIONS {"to", "ADDRESS", "instead of its recipients; may be repeated"}, \
+    {"from", "ADDRESS", "instead of its originator, who gets the reports"}
 #define FORCE(doc) {"force", NULL, (doc)}
 #define FILTER(name, placeholder, words, doc, fits) {name, placeholder, doc, words},
 /* See join_filter() in args.c. */
@@ -299,6 +302,10 @@ const struct command commands[] = {
       {"forward-to", "WHO", "send future mail on to this name or address"},
       DRY_RUN,
       REVISION_COMMENT}},
+    {"erase", "NAME", cmd_erase, "Erase a person who has left, and say what stays",
+     "x400ctl erase ann --dry-run",
+     {{"revision", "N", "of namesakes, the last who left up to this revision"}, DRY_RUN},
+     .group = GROUP_PEOPLE},
     {"member add", "LIST WHO...", cmd_member,
      "Add members to a list, by name, O/R address or Internet address",
      "x400ctl member add sales ann carol@example.org",
@@ -393,8 +400,8 @@ const struct command commands[] = {
      "x400ctl mailbox list ann --filter read:no",
      {{"filter", "FILTER", "only those that match; entries newest first"},
       OF_CONTENTS,
-      {"sort", "KEY", "mailboxes by name, entries or unread; entries by delivered",
-       "name|entries|unread|delivered"},
+      {"sort", "KEY", "mailboxes by name, entries, unread or size; entries by delivered",
+       "name|entries|unread|size|delivered"},
       {"limit", "N", "show at most N; of entries the newest"},
       {"all", NULL, "entries with whole numbers, sizes and identifiers instead of subjects"}}},
     {"mailbox read", "MAILBOX ENTRY", cmd_mailbox_read, "Show a message or report",
@@ -402,11 +409,15 @@ const struct command commands[] = {
      {{"envelope", NULL, "show the whole envelope: trace, types, extensions"},
       {"mark", NULL, "mark it as read, which may send a receipt; the default for scripts"},
       {"peek", NULL, "do not mark it; the default at a terminal and with --brief"}}},
-    {"mailbox export", "MAILBOX ENTRY", cmd_mailbox_export, "Write the content, octet for octet",
+    {"mailbox export", "MAILBOX [ENTRY]", cmd_mailbox_export, "Write a content, or mail as EML or mbox",
      "x400ctl mailbox export ann last --part 2 --output report.pdf",
      {{"output", "FILE", "write to this file instead of standard output"},
       {"part", "PART", "only this body part, decoded: 2, or 2.1 in a forwarded message"},
-      {"original", NULL, "a text part as it was sent, not as UTF-8"}}},
+      {"original", NULL, "a text part as it was sent, not as UTF-8"},
+      FORMAT,
+      {"filter", "FILTER", "in an mbox: only entries that match"}}},
+    {"mailbox resend", "MAILBOX ENTRY", cmd_resend, "Send a message again",
+     "x400ctl mailbox resend ann last --to bob", {RESEND_OPTIONS}},
     {"mailbox delete", "MAILBOX ENTRY...", cmd_mailbox_delete, "Delete entries",
      "x400ctl mailbox delete ann first"},
     {"mailbox confirm", "MAILBOX ENTRY", cmd_mailbox_confirm,
@@ -444,11 +455,14 @@ const struct command commands[] = {
       {"limit", "N", "show at most N, the newest (100)"}},
      .group = GROUP_MAIL},
     {"archive export", "[NUMBER]", cmd_archive_export,
-     "Write archived messages with their envelopes, for x400dump",
+     "Write archived messages for x400dump, or as EML or mbox",
      "x400ctl archive export --filter since:yesterday --directory inquiry",
      {{"output", "FILE", "write entry NUMBER to this file instead of standard output"},
       {"directory", "PATH", "make this directory, with a file for each entry and an index"},
-      {"filter", "FILTER", "with --directory: only entries that match"}}},
+      {"filter", "FILTER", "in a directory or mbox: only entries that match"},
+      FORMAT}},
+    {"archive resend", "NUMBER", cmd_resend, "Send an archived message again",
+     "x400ctl archive resend 42", {RESEND_OPTIONS}},
     {"archive delete", "NUMBER", cmd_archive_delete,
      "Delete an entry whose message is damaged in the store",
      "x400ctl archive delete 42"},

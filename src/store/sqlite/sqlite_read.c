@@ -149,12 +149,13 @@ int sqlite_scan(struct engine *engine, struct scan *s)
 int sqlite_tally_deliveries(struct engine *engine, struct slice mailbox, struct store_tally *out)
 {
     struct query q = QUERY(reader_of(engine), SQL_TALLY_DELIVERIES, AS_TEXT(mailbox),
-                           AS_INT(out->last), AS_INT(STORE_TALLY_STEP));
+                           AS_INT(out->last), AS_INT(out->with_octets), AS_INT(STORE_TALLY_STEP));
 
     if (query_row(&q)) {
         out->entries += query_get_int(&q, 0);
         out->unread += query_get_int(&q, 1);
         out->last = query_get_int(&q, 2);
+        out->octets += query_get_int(&q, 3);
     }
     return query_end(&q);
 }

@@ -215,6 +215,9 @@ static int apply(struct engine_sqlite *e, const struct op *op)
     case OP_PUT_DIGEST: return put_digest(e, &op->u.digest);
     case OP_EXPECT_ABSENT: return expect_absent(e, op);
     case OP_PUT_TRACK: return put_track(c, ++e->last_track, &op->u.track);
+    case OP_REDACT_TRACK:
+        return query_run(
+            QUERY(c, SQL_REDACT_TRACK, AS_TEXT(op->u.track.detail), AS_INT(op->u.track.number)));
     case OP_COPY_TRACK: return put_track(c, op->u.track.number, &op->u.track);
     case OP_PUT_EVENT: return put_event(c, ++e->last_event, &op->u.event);
     case OP_COPY_EVENT: return put_event(c, op->u.event.seq, &op->u.event);

@@ -161,6 +161,7 @@ STATEMENT(SQL_PUT_DIGEST, "INSERT INTO digests (digest, until_ms) VALUES ($1, $2
 STATEMENT(SQL_CLAIM_DIGEST, "INSERT INTO digests (digest, until_ms) VALUES ($1, $2)"
     " ON CONFLICT DO NOTHING")
 STATEMENT(SQL_PUT_TRACK, "INSERT INTO track (id, {track}) VALUES ($1, {track:$#})")
+STATEMENT(SQL_REDACT_TRACK, "UPDATE track SET detail = $1 WHERE id = $2")
 STATEMENT(SQL_PUT_EVENT, "INSERT INTO events (seq, {event}) VALUES ($1, {event:$#})")
 STATEMENT(SQL_PUT_ENTRY, "INSERT INTO entries (dn, {entry}) VALUES ($1, {entry:$#})"
     " ON CONFLICT (dn) DO UPDATE SET {entry:# = $#}")
@@ -196,9 +197,11 @@ STATEMENT(SQL_HAS_DIGEST, "SELECT 1 FROM digests WHERE digest = $1")
 STATEMENT(SQL_SCAN_DELIVERIES, DELIVERIES_OF_MAILBOX " AND id > $2 ORDER BY id")
 STATEMENT(SQL_SCAN_DELIVERIES_BEFORE, DELIVERIES_OF_MAILBOX " AND id < $2 ORDER BY id DESC")
 STATEMENT(SQL_TALLY_DELIVERIES, "SELECT entries, (SELECT COUNT(*) FROM deliveries"
-    " WHERE mailbox = $1 AND seen = 0 AND id > $2 AND id <= newest), newest"
+    " WHERE mailbox = $1 AND seen = 0 AND id > $2 AND id <= newest), newest,"
+    " CASE WHEN $3 THEN (SELECT SUM((SELECT content_len FROM objects WHERE id = object_id))"
+    " FROM deliveries WHERE mailbox = $1 AND id > $2 AND id <= newest) END"
     " FROM (SELECT COUNT(*) AS entries, COALESCE(MAX(id), $2) AS newest FROM (SELECT id"
-    " FROM deliveries WHERE mailbox = $1 AND id > $2 ORDER BY id LIMIT $3) AS ids) AS portion")
+    " FROM deliveries WHERE mailbox = $1 AND id > $2 ORDER BY id LIMIT $4) AS ids) AS portion")
 STATEMENT(SQL_COUNT_DELIVERIES,
     "SELECT COUNT(*) FROM (SELECT 1 FROM deliveries WHERE mailbox = $1 LIMIT $2) AS some")
 STATEMENT(SQL_GET_DELIVERY, DELIVERIES_WITH(MAILBOX_CONFIRMED) " WHERE id = $1")

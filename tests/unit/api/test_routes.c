@@ -81,6 +81,7 @@ static void rights_follow_methods(void **state)
                        strncmp(routes[i].path, "/v1/remains/", 12) == 0 ||
                        strcmp(routes[i].path, "/v1/accounts") == 0 ||
                        strcmp(routes[i].path, "/v1/aftn/export") == 0 ||
+                       strcmp(routes[i].path, "/v1/archive/mbox") == 0 ||
                        strcmp(routes[i].path, "/v1/archive") == 0 ||
                        strncmp(routes[i].path, "/v1/archive/{id}", 16) == 0 ||
                        strcmp(routes[i].path, "/v1/backup") == 0;

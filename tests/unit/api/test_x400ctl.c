@@ -308,83 +308,83 @@ static void everything_comes_as_json(void **state)
     "'/G=Ann/S=Smith/O=London/PRMD=ACME/ADMD= /C=GB/'\n"
 #define NO_ADDRESS "is not an O/R address: no \"=\" after \"Smith\" (position 8)\n" HOW_TO_WRITE
 
+static const struct {
+    const char *word[6];
+    const char *error;
+} wrong_lines[] = {
+    {{NULL}, "x400ctl: no command; x400ctl --help lists them\n"},
+    {{"frobnicate"}, "x400ctl: frobnicate: no such command; x400ctl --help lists them\n"},
+    {{"queue"},
+     "x400ctl: queue: no such command; there is queue list, show, hold, release, reroute, "
+     "priority, delete, return\n"},
+    {{"queue", "purge"},
+     "x400ctl: queue purge: no such command; there is queue list, show, hold, release, "
+     "reroute, priority, delete, return\n"},
+    {{"queue", "show"}, "x400ctl: usage: x400ctl queue show ITEM; see x400ctl queue show --help\n"},
+    {{"queue", "show", "1", "2"},
+     "x400ctl: usage: x400ctl queue show ITEM; see x400ctl queue show --help\n"},
+    {{"status", "now"}, "x400ctl: status takes no argument 'now'; see x400ctl status --help\n"},
+    {{"queue", "show", "x"}, "x400ctl: 'x' is not the number of an item or entry\n"},
+    {{"queue", "hold", "1", "-2"}, "x400ctl: '-2' is not the number of an item or entry\n"},
+    {{"mailbox", "export", "--colour"},
+     "x400ctl: unknown option --colour; mailbox export has --output, --part, --original, "
+     "--format, --filter\n"},
+    {{"associations", "--all"}, "x400ctl: unknown option --all; associations has none\n"},
+    {{"--all"}, "x400ctl: unknown option --all; options of a command must follow it\n"},
+    {{"help", "frobnicate"}, "x400ctl: frobnicate: no such command; x400ctl --help lists them\n"},
+    {{"queue", "list", "--limit"}, "x400ctl: --limit needs a value: N\n"},
+    {{"status", "--json=yes"}, "x400ctl: --json takes no value\n"},
+    {{"events", "--after", "x"}, "x400ctl: --after: 'x' is not a number\n"},
+    {{"events", "--limit", "0"}, "x400ctl: --limit: '0' is not allowed: must be at least 1\n"},
+    {{"ping", "h", "--port", "0"}, "x400ctl: --port: 0 is not a port, 1 to 65535\n"},
+    {{"ping", "h", "--port", "65536"}, "x400ctl: --port: 65536 is not a port, 1 to 65535\n"},
+    {{"queue", "hold"}, "x400ctl: give either items, or options that select some\n"},
+    {{"queue", "delete", "4", "--all"},
+     "x400ctl: give either items, or options that select some\n"},
+    {{"events", "--severity", "loud"},
+     "x400ctl: --severity: 'loud' is not debug, info, warning or error\n"},
+    {{"set", PARIS, "window-size"}, "x400ctl: window-size is not ATTRIBUTE=VALUE\n"},
+    {{"queue", "list", "--state", "lost"},
+     "x400ctl: --state: 'lost' is not ready, held, deferred or sending\n"},
+    {{"queue", "return", "1", "--reason", "-1"}, "x400ctl: --reason: '-1' is not a number\n"},
+    {{"route", "G=Ann; Smith"}, "x400ctl: route: 'G=Ann; Smith' " NO_ADDRESS},
+    {{"send", "--from", "G=Ann; Smith"}, "x400ctl: --from: 'G=Ann; Smith' " NO_ADDRESS},
+    {{"send", "--priority", "superb"},
+     "x400ctl: --priority: 'superb' is not urgent, normal or non-urgent\n"},
+    {{"probe", "--report", "all"},
+     "x400ctl: --report: 'all' is not none, non-delivery or delivery\n"},
+    {{"send", "--importance", "huge"},
+     "x400ctl: --importance: 'huge' is not low, normal or high\n"},
+    {{"send", "--content-type", "p3"},
+     "x400ctl: --content-type: 'p3' is not p2, p22, edi, unidentified, a number or an "
+     "object identifier such "
+     "as 2.6.1.4.1\n"},
+    {{"send", "--content-type", "p2"},
+     "x400ctl: --content-type needs --content; a composed message has its own type\n"},
+    {{"send", "--content", "x"}, "x400ctl: --content needs --content-type\n"},
+    {{"send", "--content=x", "--content-type=p2", "--text=y"},
+     "x400ctl: --text cannot be used with --content, which is the whole message\n"},
+    {{"send", "--deferred", "lunchtime"},
+     "x400ctl: --deferred: 'lunchtime' is not a time: yesterday, -2h, +2h, 2026-11-22 or "
+     "2026-11-22T19:30+01:00\n"},
+    {{"mailbox", "read", "ann", "newest"},
+     "x400ctl: 'newest' is not an entry: must be a number, first or last\n"},
+    {{"apply", "/nonexistent.yaml"}, "x400ctl: /nonexistent.yaml: No such file or directory\n"},
+    {{"send", "--from", "S=A; C=GB"}, "x400ctl: at least one --to, --cc or --bcc is needed\n"},
+    {{"send", "--to", "S=A; C=GB"}, "x400ctl: --from is needed\n"},
+    {{"send"}, "x400ctl: --from is needed, and at least one --to\n"},
+};
+
 static void wrong_command_lines_are_explained(void **state)
 {
-    static const struct {
-        const char *word[6];
-        const char *error;
-    } cases[] = {
-        {{NULL}, "x400ctl: no command; x400ctl --help lists them\n"},
-        {{"frobnicate"}, "x400ctl: frobnicate: no such command; x400ctl --help lists them\n"},
-        {{"queue"},
-         "x400ctl: queue: no such command; there is queue list, show, hold, release, reroute, "
-         "priority, delete, return\n"},
-        {{"queue", "purge"},
-         "x400ctl: queue purge: no such command; there is queue list, show, hold, release, "
-         "reroute, priority, delete, return\n"},
-        {{"queue", "show"},
-         "x400ctl: usage: x400ctl queue show ITEM; see x400ctl queue show --help\n"},
-        {{"queue", "show", "1", "2"},
-         "x400ctl: usage: x400ctl queue show ITEM; see x400ctl queue show --help\n"},
-        {{"status", "now"}, "x400ctl: status takes no argument 'now'; see x400ctl status --help\n"},
-        {{"queue", "show", "x"}, "x400ctl: 'x' is not the number of an item or entry\n"},
-        {{"queue", "hold", "1", "-2"}, "x400ctl: '-2' is not the number of an item or entry\n"},
-        {{"mailbox", "export", "--colour"},
-         "x400ctl: unknown option --colour; mailbox export has --output, --part, --original\n"},
-        {{"associations", "--all"}, "x400ctl: unknown option --all; associations has none\n"},
-        {{"--all"}, "x400ctl: unknown option --all; options of a command must follow it\n"},
-        {{"help", "frobnicate"},
-         "x400ctl: frobnicate: no such command; x400ctl --help lists them\n"},
-        {{"queue", "list", "--limit"}, "x400ctl: --limit needs a value: N\n"},
-        {{"status", "--json=yes"}, "x400ctl: --json takes no value\n"},
-        {{"events", "--after", "x"}, "x400ctl: --after: 'x' is not a number\n"},
-        {{"events", "--limit", "0"}, "x400ctl: --limit: '0' is not allowed: must be at least 1\n"},
-        {{"ping", "h", "--port", "0"}, "x400ctl: --port: 0 is not a port, 1 to 65535\n"},
-        {{"ping", "h", "--port", "65536"}, "x400ctl: --port: 65536 is not a port, 1 to 65535\n"},
-        {{"queue", "hold"}, "x400ctl: give either items, or options that select some\n"},
-        {{"queue", "delete", "4", "--all"},
-         "x400ctl: give either items, or options that select some\n"},
-        {{"events", "--severity", "loud"},
-         "x400ctl: --severity: 'loud' is not debug, info, warning or error\n"},
-        {{"set", PARIS, "window-size"}, "x400ctl: window-size is not ATTRIBUTE=VALUE\n"},
-        {{"queue", "list", "--state", "lost"},
-         "x400ctl: --state: 'lost' is not ready, held, deferred or sending\n"},
-        {{"queue", "return", "1", "--reason", "-1"}, "x400ctl: --reason: '-1' is not a number\n"},
-        {{"route", "G=Ann; Smith"}, "x400ctl: route: 'G=Ann; Smith' " NO_ADDRESS},
-        {{"send", "--from", "G=Ann; Smith"}, "x400ctl: --from: 'G=Ann; Smith' " NO_ADDRESS},
-        {{"send", "--priority", "superb"},
-         "x400ctl: --priority: 'superb' is not urgent, normal or non-urgent\n"},
-        {{"probe", "--report", "all"},
-         "x400ctl: --report: 'all' is not none, non-delivery or delivery\n"},
-        {{"send", "--importance", "huge"},
-         "x400ctl: --importance: 'huge' is not low, normal or high\n"},
-        {{"send", "--content-type", "p3"},
-         "x400ctl: --content-type: 'p3' is not p2, p22, edi, unidentified, a number or an "
-         "object identifier such "
-         "as 2.6.1.4.1\n"},
-        {{"send", "--content-type", "p2"},
-         "x400ctl: --content-type needs --content; a composed message has its own type\n"},
-        {{"send", "--content", "x"}, "x400ctl: --content needs --content-type\n"},
-        {{"send", "--content=x", "--content-type=p2", "--text=y"},
-         "x400ctl: --text cannot be used with --content, which is the whole message\n"},
-        {{"send", "--deferred", "lunchtime"},
-         "x400ctl: --deferred: 'lunchtime' is not a time: yesterday, -2h, +2h, 2026-11-22 or "
-         "2026-11-22T19:30+01:00\n"},
-        {{"mailbox", "read", "ann", "newest"},
-         "x400ctl: 'newest' is not an entry: must be a number, first or last\n"},
-        {{"apply", "/nonexistent.yaml"}, "x400ctl: /nonexistent.yaml: No such file or directory\n"},
-        {{"send", "--from", "S=A; C=GB"}, "x400ctl: at least one --to, --cc or --bcc is needed\n"},
-        {{"send", "--to", "S=A; C=GB"}, "x400ctl: --from is needed\n"},
-        {{"send"}, "x400ctl: --from is needed, and at least one --to\n"},
-    };
     struct scene *s = *state;
 
-    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+    for (size_t i = 0; i < sizeof(wrong_lines) / sizeof(wrong_lines[0]); i++) {
         const char *words[WORDS] = {NULL};
 
-        memcpy(words, cases[i].word, sizeof(cases[i].word));
+        memcpy(words, wrong_lines[i].word, sizeof(wrong_lines[i].word));
         assert_int_equal(run_words(s, words), 2);
-        assert_string_equal(buf_cstr(&s->err), cases[i].error);
+        assert_string_equal(buf_cstr(&s->err), wrong_lines[i].error);
         assert_string_equal(out_of(s), "");
     }
 }

@@ -143,6 +143,12 @@ static void ask_about_mail(void)
     get(TEXT("/v1/archive/%s", archived));
     get(TEXT("/v1/archive/%s/envelope", archived));
     get(TEXT("/v1/archive/%s/content", archived));
+    get(TEXT("/v1/archive/%s/eml", archived));
+    get(TEXT(ANNS "/%s/eml", first_id(ANNS)));
+    get(ANNS "/mbox");
+    post(TEXT("/v1/archive/%s/resend", first_id("/v1/archive?filter=direction:sent")), "{}");
+    post(TEXT(ANNS "/%s/resend", first_id(ANNS "/entries?filter=kind:message")), "{}");
+    ask("POST /v1/people/erase", "{'name':'nobody'}", 404);
     ask(TEXT("DELETE /v1/archive/%s", archived), NULL, 409);
     post("/v1/archive/prune?before=1795000020000", NULL);
     post("/v1/probes", "{'originator':'" ANN "','content-length':1,'content-type':'p22',"

@@ -118,3 +118,36 @@ test('mail that is kept aside is found on Mailboxes, and handed over later', asy
   await ada.seesNo('Mail of removed mailboxes');
   assert.equal((await person('cay')).entries, 1);
 });
+
+test('job: see sizes, send again, export, and erase somebody', async (world) => {
+  const { london, ada } = await office(world);
+  await london.ctl('set', 'bob', 'size-quota=500M');
+  await london.ctl('send', '--from', 'ann', '--to', 'bob', '--subject', 'Lunch', '--text', 'Noon?');
+  await ada.page.getByRole('link', { name: 'Mailboxes' }).click();
+  await ada.click(ada.row(/^bob.* B of 500/));
+  await ada.click(ada.row(/Lunch/));
+  await ada.click('Send again…');
+  await ada.click('Send again');
+  await ada.sees('2 entries');
+  await ada.check('sent again');
+  for (const [name, mails] of [
+    ['Save as EML', 1],
+    ['Save as mbox', 2],
+  ] as const) {
+    const text = await ada.page
+      .getByRole('link', { name })
+      .evaluate(async (link: HTMLAnchorElement) => (await fetch(link.href)).text());
+    assert.equal(text.match(/^Subject: Lunch/gm)?.length, mails);
+  }
+  await london.ctl('leave', 'bob', '--keep-mail');
+  await ada.page.getByRole('link', { name: 'Mailboxes' }).first().click();
+  await ada.click('Erase a person…');
+  await ada.type('bob', ada.field('Name of the removed mailbox'));
+  await ada.click('Show what would go');
+  await ada.sees('This erases 2 entries');
+  await ada.check('erase');
+  await ada.click('Erase for good');
+  await ada.confirmPassword();
+  await ada.sees('Erased: 2 entries');
+  assert.deepEqual(await london.ctl('orphans', 'list'), []);
+});

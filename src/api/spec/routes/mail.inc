@@ -65,7 +65,8 @@ CALL(GET, "/v1/mailboxes/search", VIEW, NONE, JSON, mailbox_search, HERE(STORE),
      "A page of mailboxes",
      PARAMS({"filter", "string", "see /v1/mailboxes/fields"},
             {"sort", "string",
-             "dn (default), name, entries or unread (most first); a leading - reverses"},
+             "dn (default), name, entries, unread or size (most first); a leading - reverses"},
+            {"sizes", "boolean", "also add up their octets, as a sort or filter by size does"},
             {"total", "boolean", "also count all that match"},
             {"limit", "integer", "maximum number to return; default 100", 1, 1000},
             {"cursor", "string", "next of the previous page, or the DN to begin with"}))
@@ -83,6 +84,20 @@ CALL(GET, "/v1/mailboxes/entries/fields", VIEW, NONE, JSON, entry_fields, HERE(A
 CALL(GET, "/v1/mailboxes{dn}/heads", CONTENTS, NONE, JSON, entry_heads, HERE(STORE),
      "The first 8 KiB of the contents of entries, in hexadecimal, by id",
      PARAMS({"ids", "string", "up to 100, separated by commas"}))
+CALL(GET, "/v1/mailboxes{dn}/mbox", CONTENTS, NONE, OCTETS, mailbox_mbox, HERE(STORE),
+     "Entries as Internet mail in an mbox, oldest first", OF_CLASS("mailbox"),
+     PARAMS({"filter", "string", "see /v1/mailboxes/entries/fields"}))
+CALL(GET, "/v1/archive/mbox", CONTENTS, NONE, OCTETS, archive_mbox, HERE(STORE),
+     "The archive as Internet mail in an mbox, oldest first",
+     PARAMS({"filter", "string", "see /v1/archive/fields"}))
+CALL(GET, "/v1/mailboxes{dn}/{id}/eml", CONTENTS, NONE, OCTETS, entry_eml, HERE(STORE),
+     "An entry as Internet mail", OF_CLASS("mailbox"))
+CALL(GET, "/v1/archive/{id}/eml", CONTENTS, NONE, OCTETS, archive_eml, HERE(STORE),
+     "An entry of the archive as Internet mail")
+CALL(POST, "/v1/mailboxes{dn}/{id}/resend", MAILBOX, JSON, JSON, entry_resend, HERE(STORE),
+     "Submit the message of an entry again", OF_CLASS("mailbox"))
+CALL(POST, "/v1/archive/{id}/resend", MAILBOX, JSON, JSON, archive_resend, HERE(STORE),
+     "Submit a message of the archive again")
 CALL(GET, "/v1/queue/{id}/content", CONTENTS, NONE, OCTETS, item_content, HERE(STORE),
      "The content of an item, octet for octet; takes Range")
 /* This needs the right CONTENTS, because in a malformed APDU nobody knows where the envelope

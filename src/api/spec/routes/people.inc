@@ -18,6 +18,11 @@ ROUTE(POST, "/v1/people{dn}/leave", CONFIGURE, JSON, JSON, admin_leave, HERE(STO
 EDIT(POST, "/v1/people{dn}/password", CONFIGURE, JSON, JSON, admin_set_password, HERE(STORE),
      "Set the password with which user agents bind to a mailbox, and their access",
      PARAMS(CHANGE_PARAMS))
+CALL(POST, "/v1/people/erase", EVERYTHING, JSON, JSON, erase, HERE(STORE),
+     "Erase the owner of a removed mailbox from its mail, the archive and tracking", CONFIRM(PRUNING),
+     PARAMS({"revision", "integer", "the last mailbox of that name that was removed up to this one", 1,
+             INT32_MAX},
+            DRY_RUN))
 CALL(GET, "/v1/users", VIEW, NONE, JSON, users, AT(AVAILABLE_NODES, lists, ALWAYS),
      "The user agents that are bound with P3 or P7",
      PARAMS({"mailbox", "string", "only those of the mailbox with this DN"}))

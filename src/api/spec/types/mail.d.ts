@@ -131,6 +131,10 @@ declare namespace Api {
     address?: string;
     entries: Integer;
     unread: Integer;
+    /** Of all contents, if it was asked for. */
+    octets?: Integer;
+    /** In MiB. */
+    'size-quota'?: Integer;
   }
 
   interface MailboxPage {
@@ -304,7 +308,15 @@ declare namespace Api {
     'mts-id': string;
   }
 
+  /** What is to differ from the first time. */
+  interface Resending {
+    originator?: string;
+    recipients?: { address: string; report?: ReportRequest }[];
+  }
+
   interface Routes {
+    'POST /v1/mailboxes{dn}/{id}/resend': { body: Resending; answer: Submitted };
+    'POST /v1/archive/{id}/resend': { body: Resending; answer: Submitted };
     'POST /v1/messages': { body: MessageSubmission; answer: Submitted };
     'POST /v1/probes': { body: Submission; answer: Submitted };
     'GET /v1/mailboxes': { answer: Mailbox[] };

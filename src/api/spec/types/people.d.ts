@@ -106,7 +106,22 @@ declare namespace Api {
     deleted: Integer;
   }
 
+  interface Erasure {
+    mailbox: Dn;
+    /** The one that has removed the mailbox. */
+    revision: Integer;
+    /** Deleted entries of the mailbox. */
+    entries: Integer;
+    /** Deleted entries of the archive. */
+    archived: Integer;
+    /** Redacted tracking records. */
+    tracked: Integer;
+    /** Where the person may still be found, in words. */
+    stays: string[];
+  }
+
   interface Routes {
+    'POST /v1/people/erase': { body: { name: string }; answer: Erasure };
     'GET /v1/users': { answer: BoundUser[] };
     'POST /v1/people{dn}/password': { body: MailboxPassword; answer: ChangeResult };
     'GET /v1/people': { answer: PeoplePage };

@@ -15,7 +15,7 @@ command_fn cmd_revisions, cmd_revision_show, cmd_revision_compare, cmd_revision_
 command_fn cmd_set;
 command_fn cmd_import, cmd_sync;
 command_fn cmd_init, cmd_add, cmd_add_connector, cmd_add_gateway, cmd_rename, cmd_partner;
-command_fn cmd_people, cmd_leave;
+command_fn cmd_people, cmd_leave, cmd_erase;
 command_fn cmd_user_listen, cmd_user_password, cmd_user_list;
 command_fn cmd_aftn_setup, cmd_aftn_import, cmd_aftn_map, cmd_aftn_tables, cmd_aftn_route,
     cmd_aftn_user;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* "x400ctl leave": has x400d remove a mailbox, list or contact from all that names it
  * in one revision, and sees to its mail. A mailbox with entries is not removed until the
- * operator has said what is to become of them. */
+ * operator has said what is to become of them. "x400ctl erase" may follow it. */
 #include "prog/x400ctl/config/config.h"
 
 #include "cli/output/answer.h"
@@ -128,4 +128,37 @@ int cmd_leave(struct ctl *ctl)
     if (fates == 0 && x4_json_int(person, "entries") && !args_option(&ctl->args, "dry-run"))
         return ask_for_fate(ctl, person);
     return status == EXIT_DONE ? send_leave(ctl, person) : status;
+}
+
+static int send_erase(struct ctl *ctl, bool dry_run)
+{
+    struct request r =
+        request_begin(ctl, "POST", "/v1/people/erase%s", dry_run ? "?dry-run=1" : "");
+
+    r.patience_s = 0;
+    request_add_option(&r, "revision");
+    request_set_json(&r, json_pack("{s:s}", "name", ctl->args.word[0]));
+    if (request_print(&r, NULL) && !ctl->json) {
+        const json_t *stays = json_object_get(r.json, "stays");
+
+        print_line(stdout, "%s %s, who left in revision %lld.", dry_run ? "Would erase" : "Erased",
+                   x4_json_text_or(r.json, "mailbox", ""), x4_json_int(r.json, "revision"));
+        print_fact("Entries", "%lld of the mailbox, %lld of the archive",
+                   x4_json_int(r.json, "entries"), x4_json_int(r.json, "archived"));
+        print_fact("Tracking", "name, addresses and subjects in %lld records",
+                   x4_json_int(r.json, "tracked"));
+        for (size_t i = 0; i < json_array_size(stays); i++)
+            print_fact("Stays", "%s", json_string_value(json_array_get(stays, i)));
+    }
+    return request_end(&r);
+}
+
+int cmd_erase(struct ctl *ctl)
+{
+    const bool dry_run = args_option(&ctl->args, "dry-run") != NULL;
+    const int status = send_erase(ctl, dry_run || may_ask(ctl));
+
+    if (status != EXIT_DONE || dry_run || !may_ask(ctl))
+        return status;
+    return ask_yes("Erase for good?") ? send_erase(ctl, false) : EXIT_REFUSED;
 }

@@ -173,6 +173,11 @@ int cmd_archive_export(struct ctl *ctl)
     const char *directory = args_option(args, "directory");
     struct request r;
 
+    if (args_word(args, "format", 0)) {
+        r = args->word_count ? numbered_request(ctl, "GET", "archive", "")
+                             : request_begin(ctl, "GET", "/v1/archive");
+        return export_as_mail(&r, args->word_count > 0);
+    }
     if (directory && args->word_count == 0 && !args_option(args, "output"))
         return export_all(ctl, directory);
     if (directory || args->word_count == 0 || args_option(args, "filter"))

@@ -13,7 +13,7 @@ command_fn cmd_mailbox_list, cmd_mailbox_export, cmd_mailbox_delete;
 command_fn cmd_mailbox_read;
 command_fn cmd_orphans_list, cmd_orphans_export, cmd_orphans_give, cmd_orphans_delete;
 command_fn cmd_mailbox_confirm, cmd_mailbox_reply;
-command_fn cmd_send, cmd_probe;
+command_fn cmd_send, cmd_probe, cmd_resend;
 
 /* Begins a request about a mailbox, or about one of its entries: a number, "first" or "last". */
 struct request mailbox_request(struct ctl *ctl, const char *method, const char *mailbox,
@@ -25,6 +25,8 @@ struct request numbered_request(struct ctl *ctl, const char *method, const char 
                                 const char *behind);
 /* Lets write() fill the file of --output, or standard output. write() must end the request. */
 int with_output(struct request *r, int (*write)(struct request *r, FILE *to));
+/* Exports what the request names, one entry or all, if --format is not ber. Ends the request. */
+int export_as_mail(struct request *r, bool is_one);
 /* Begins a further request about the same entry, even if another one has become the last meanwhile.
  * If the earlier request has failed, so has this one. */
 struct request same_entry_request(const struct request *entry, const char *method,

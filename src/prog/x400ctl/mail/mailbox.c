@@ -3,6 +3,7 @@
 #include "prog/x400ctl/mail/mail.h"
 
 #include "base/error.h"
+#include "base/units.h"
 #include "cli/mail/mail.h"
 #include "ipm/show/extract.h"
 #include "prog/x400ctl/request/paging.h"
@@ -15,12 +16,20 @@
 
 enum { ARENA_MAX = 256 * 1024 * 1024, PIECE = 64 * 1024 };
 
+static void add_size(struct table *table, const json_t *mailbox, const char *name)
+{
+    table_add_format(table, "%.1f", (double)x4_json_int(mailbox, name) / MIB);
+}
+
 static void show_mailboxes(const json_t *json)
 {
+    const bool has_sizes = json_object_get(json_array_get(json, 0), "octets") != NULL;
     const struct column columns[] = {
         {"name", "NAME", table_add_member},
         {"entries", ">ENTRIES", table_add_member},
         {"unread", ">UNREAD", table_add_member},
+        {"octets", has_sizes ? ">MiB" : NULL, add_size},
+        {"size-quota", has_sizes ? ">QUOTA" : NULL, table_add_member},
         {"mailbox", output_is_for_people() ? NULL : "MAILBOX", table_add_member},
         {NULL}};
 
@@ -259,10 +268,59 @@ int with_output(struct request *r, int (*write)(struct request *r, FILE *to))
     return out.error ? complain(EXIT_REFUSED, "%s: %s", out.path, strerror(out.error)) : status;
 }
 
+/* Counts the mails that stand for entries which x400d has left out of an mbox. Lines of a text that
+ * begin with "From " are quoted, so no message can pass for one. */
+struct gaps {
+    FILE *to;
+    size_t matched, count;
+};
+
+static ssize_t count_gaps(void *ctx, const char *data, size_t len)
+{
+    static const char mark[] = "\nFrom left-out@";
+    struct gaps *g = ctx;
+
+    for (size_t i = 0; i < len; i++) {
+        g->matched = data[i] && data[i] == mark[g->matched] ? g->matched + 1 : data[i] == '\n';
+        g->count += g->matched == strlen(mark);
+    }
+    return (ssize_t)fwrite(data, 1, len, g->to);
+}
+
+static int download_mbox(struct request *r, FILE *to)
+{
+    struct gaps gaps = {to, .matched = 1};
+    FILE *counted = fopencookie(&gaps, "w", (cookie_io_functions_t){.write = count_gaps});
+    const int status = counted ? request_download(r, counted) : request_end(r);
+
+    if (!counted || fclose(counted) != 0)
+        return complain(EXIT_REFUSED, "the output cannot be written");
+    return gaps.count ? complain(EXIT_REFUSED,
+                                 "entries left out: %zu; in the mbox, mails from left-out say why",
+                                 gaps.count)
+                      : status;
+}
+
+int export_as_mail(struct request *r, bool is_one)
+{
+    const char *format = is_one ? "eml" : "mbox", *given = args_option(&r->ctl->args, "format");
+
+    if (!given || strcmp(given, format) != 0 ||
+        args_any(&r->ctl->args, is_one ? "part|directory|filter" : "part|directory"))
+        r->status = complain(
+            EXIT_USAGE, "give either one entry [--format eml], or --format mbox [--filter FILTER]");
+    buf_printf(&r->target, "/%s", format);
+    request_add_option(r, "filter");
+    return with_output(r, is_one ? request_download : download_mbox);
+}
+
 int cmd_mailbox_export(struct ctl *ctl)
 {
-    struct request r = mailbox_request(ctl, "GET", ctl->args.word[0], ctl->args.word[1]);
+    const char *entry = ctl->args.word_count > 1 ? ctl->args.word[1] : NULL;
+    struct request r = mailbox_request(ctl, "GET", ctl->args.word[0], entry);
 
+    if (!entry || args_word(&ctl->args, "format", 0) || args_option(&ctl->args, "filter"))
+        return export_as_mail(&r, entry != NULL);
     buf_text(&r.target, "/content");
     return with_output(&r, args_option(&ctl->args, "part") ? export_part : request_download);
 }

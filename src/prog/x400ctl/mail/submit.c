@@ -122,3 +122,20 @@ int cmd_probe(struct ctl *ctl)
     request_set_json(&r, envelope);
     return request_show(&r, show_submitted);
 }
+
+int cmd_resend(struct ctl *ctl)
+{
+    const struct args *args = &ctl->args;
+    struct request r = args->word_count == 1
+                           ? numbered_request(ctl, "POST", "archive", "")
+                           : mailbox_request(ctl, "POST", args->word[0], args->word[1]);
+    json_t *to = args_option(args, "to") ? json_array() : NULL;
+
+    for (size_t i = 0; args_each(args, "to", i); i++)
+        json_array_append_new(
+            to, json_pack("{s:o?}", "address", json_string(args_each(args, "to", i))));
+    buf_text(&r.target, "/resend");
+    request_set_json(
+        &r, json_pack("{s:s*, s:o*}", "originator", args_option(args, "from"), "recipients", to));
+    return request_show(&r, show_submitted);
+}

@@ -164,16 +164,21 @@ static int find_track_since(struct engine *engine, int64_t time_ms, int64_t *num
 
 /* ---- mailboxes ------------------------------------------------------------------------------- */
 
+#define OCTETS "(SELECT content_len FROM objects WHERE id = object_id)"
+
 static int tally_mailboxes(struct engine *engine, const struct store_tallies_wanted *wanted)
 {
     static const struct pg_scan tally = {
-        {"iiB", "SELECT n, COUNT(*), COUNT(*) FILTER (WHERE seen = 0), MAX(id) FROM"
-                " (SELECT n, id, seen FROM unnest($3) WITH ORDINALITY u (wanted, n),"
-                "  LATERAL (SELECT id, seen FROM deliveries WHERE mailbox = wanted"
-                "  AND id + 0 > CASE n WHEN 1 THEN $1 ELSE 0 END ORDER BY id + 0 LIMIT $2) d"
-                "  ORDER BY n, id LIMIT $2) portion GROUP BY n ORDER BY n"}};
+        {"iiiB", "SELECT n, COUNT(*), COUNT(*) FILTER (WHERE seen = 0), MAX(id),"
+                 " COALESCE(SUM(CASE $3 WHEN 1 THEN " OCTETS " END), 0)::BIGINT FROM"
+                 " (SELECT n, d.* FROM unnest($4) WITH ORDINALITY u (wanted, n),"
+                 "  LATERAL (SELECT id, seen, object_id FROM deliveries WHERE mailbox = wanted"
+                 "  AND id + 0 > CASE n WHEN 1 THEN $1 ELSE 0 END ORDER BY id + 0 LIMIT $2) d"
+                 "  ORDER BY n, id LIMIT $2) portion GROUP BY n ORDER BY n"}};
     struct pg_cursor c = pg_cursor_for_keys(
-        engine, &tally, PG_VALUES({wanted->tallies[0].last}, {wanted->most}), wanted->count);
+        engine, &tally,
+        PG_VALUES({wanted->tallies[0].last}, {wanted->most}, {wanted->tallies[0].with_octets}),
+        wanted->count);
     int64_t counted = 0;
     size_t last = 0;
 
@@ -188,6 +193,7 @@ static int tally_mailboxes(struct engine *engine, const struct store_tallies_wan
         wanted->tallies[last].entries += entries;
         wanted->tallies[last].unread += pg_int(&c.row);
         wanted->tallies[last].last = pg_int(&c.row);
+        wanted->tallies[last].octets += pg_int(&c.row);
     }
     for (size_t i = 0; !c.error && i < (counted < wanted->most ? wanted->count : last); i++)
         wanted->tallies[i].complete = true;
@@ -197,17 +203,21 @@ static int tally_mailboxes(struct engine *engine, const struct store_tallies_wan
 static int count_deliveries(struct engine *engine, struct store_count *counts, size_t count)
 {
     static const struct pg_scan find = {
-        {"BI", "SELECT n, (SELECT COUNT(*) FROM"
-               " (SELECT FROM deliveries WHERE mailbox = wanted LIMIT enough) d)"
-               " FROM unnest($1, $2) WITH ORDINALITY u (wanted, enough, n)"}};
+        {"BII", "SELECT n, (SELECT COUNT(*) FROM"
+                " (SELECT FROM deliveries WHERE mailbox = wanted LIMIT enough) d),"
+                " (SELECT COALESCE(SUM(" OCTETS "), 0)::BIGINT"
+                "  FROM deliveries WHERE with_octets = 1 AND mailbox = wanted)"
+                " FROM unnest($1, $2, $3) WITH ORDINALITY u (wanted, enough, with_octets, n)"}};
     struct pg_cursor c = pg_cursor_for_keys(engine, &find, NULL, count);
 
     for (size_t n = 0; n < count; n++)
-        pg_add_key(&c, PG_VALUES({.b = counts[n].mailbox}, {counts[n].enough}));
+        pg_add_key(
+            &c, PG_VALUES({.b = counts[n].mailbox}, {counts[n].enough}, {counts[n].with_octets}));
     while (pg_next(&c)) {
         const int64_t n = pg_int(&c.row);
 
         counts[n - 1].entries = pg_int(&c.row);
+        counts[n - 1].octets = pg_int(&c.row);
     }
     return pg_end(&c);
 }

@@ -220,6 +220,7 @@ STATEMENT(STMT_DELETE_SENT, "io", {"II",
 
 /* ---- tracking, events, directory, digests ---- */
 STATEMENT(STMT_PUT_TRACK, "", {"R", "INSERT INTO track ({track}) SELECT {track:unnest($#)}", {&record_track}})
+STATEMENT(STMT_REDACT_TRACK, "", {"ib", "UPDATE track SET detail = $2 WHERE id = $1"})
 STATEMENT(STMT_PUT_EVENTS, "", {"R", "INSERT INTO events_new ({event}) SELECT {event:unnest($#)}", {&record_event}})
 STATEMENT(STMT_COPY_TRACK, "", {"IR",
     "INSERT INTO track (id, {track}) OVERRIDING SYSTEM VALUE SELECT * FROM unnest($1, {track:$#})",

@@ -367,6 +367,9 @@ int pg_apply(struct engine *engine, const struct op *op)
             ADD(w, STMT_EXPECT_ABSENT, {.b = store_digests_at(op->u.digests, i)});
         break;
     case OP_PUT_TRACK: ADD_RECORD(w, STMT_PUT_TRACK, &op->u.track, {0}); break;
+    case OP_REDACT_TRACK:
+        ADD(w, STMT_REDACT_TRACK, {op->u.track.number}, {.b = op->u.track.detail});
+        break;
     case OP_PUT_EVENT: put_event(w, &op->u.event); break;
     case OP_PUT_ENTRY: ADD_RECORD(w, STMT_PUT_ENTRIES, entry, {.b = entry->dn}); break;
     case OP_DELETE_ENTRY: ADD(w, STMT_DELETE_ENTRY, {.b = entry->dn}); break;

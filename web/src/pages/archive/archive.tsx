@@ -199,6 +199,15 @@ function Search({ id }: { id?: Api.Id }) {
         />
         <Button onClick={list.reload}>Refresh</Button>
         <Export filter={filter} refusal={(isEmpty || Boolean(list.error)) && 'Nothing was found'} />
+        {!isEmpty && !list.error && (
+          <a
+            class="button"
+            href={apiUrl('/v1/archive/mbox', { query: { filter } })}
+            download="x400-archive.mbox"
+          >
+            Save as mbox
+          </a>
+        )}
       </PageHead>
       {keeping?.enabled === false && !isUnused && (
         <Notice tone="warn" actions={<TurnOn server={server} />}>

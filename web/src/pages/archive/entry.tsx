@@ -5,6 +5,7 @@ import { count, nameOf, withQuery } from '../../format';
 import { useApi } from '../../resource';
 import { param, withParams } from '../../router';
 import { Facts, Loaded, PageHead, Tabs, Text, Time } from '../../ui';
+import { Resend } from '../mailboxes/resend';
 import {
   EnvelopeFacts,
   hasContent,
@@ -85,6 +86,12 @@ export function ArchivedMessage({ id }: { id: Api.Id }) {
     <>
       <PageHead title="Entry" up={up} note={entry.data && <Whose entry={entry.data} />}>
         {entry.data && <Download source={`/v1/archive/${id}`} name={`${id}.ber`} label="Export" />}
+        {entry.data && (
+          <Download source={`/v1/archive/${id}/eml`} name={`${id}.eml`} label="Save as EML" />
+        )}
+        {entry.data?.envelope.kind === 'message' && (
+          <Resend id={id} wasSent={entry.data.direction === 'sent'} />
+        )}
       </PageHead>
       <Loaded resource={entry}>{(data) => <Opened {...data} />}</Loaded>
     </>

@@ -22,6 +22,7 @@ import { writeForward, writeReply } from './draft';
 import { CHANGE, changeEntries, DeleteEntries } from './entry-actions';
 import { mailboxHref } from './names';
 import { Receipt } from './receipt';
+import { Resend } from './resend';
 
 interface Place {
   /** As in the URL. */
@@ -72,6 +73,8 @@ function Actions(
         {hasContent(entry) && (
           <Download source={contentOf(props)} name={`${id}-content.ber`} label="Export" />
         )}
+        <Download source={`/v1/mailboxes${dn}/${id}/eml`} name={`${id}.eml`} label="Save as EML" />
+        {entry.kind === 'message' && <Resend dn={dn} id={id} />}
         <Button need={CHANGE} onClick={() => changeEntries(mark, dn, [id]).then(props.reload)}>
           Mark {mark}
         </Button>

@@ -3,7 +3,7 @@
 import { useEffect } from 'preact/hooks';
 import { shortAddress } from '../../address';
 import { call } from '../../api';
-import { count, encodePath, nameOf, plural } from '../../format';
+import { count, encodePath, nameOf, plural, size } from '../../format';
 import { live } from '../../live';
 import type { PageProps } from '../../pages';
 import { useApi, useLoad } from '../../resource';
@@ -20,10 +20,12 @@ import {
   Text,
   type Column,
 } from '../../ui';
+import { Download } from '../message/reading';
 import { Compose, Sent } from './compose';
 import { mailboxChanges, writeNew, writeTest } from './draft';
 import { Entries } from './entries';
 import { Entry } from './entry';
+import { Erase } from './erase';
 import './mailboxes.css';
 import { findMailboxes, loadMailbox, mailboxHref } from './names';
 import { usePaging } from './paging';
@@ -57,6 +59,16 @@ const COLUMNS: Column<Api.Mailbox>[] = [
     numeric: true,
     cell: (box) => count(box.entries),
   },
+  {
+    title: 'Size',
+    sort: 'size',
+    descends: true,
+    width: 150,
+    numeric: true,
+    optional: true,
+    cell: ({ octets = 0, 'size-quota': quota }) =>
+      size(octets) + (quota ? ` of ${size(quota * 2 ** 20)}` : ''),
+  },
 ];
 
 function AllMailboxes() {
@@ -64,7 +76,8 @@ function AllMailboxes() {
   const fields = useApi('GET /v1/mailboxes/fields');
   const { list, pager } = usePaging(
     { filter: q, sort: param('sort') },
-    (query, signal) => call('GET /v1/mailboxes/search', { query, signal }),
+    (query, signal) =>
+      call('GET /v1/mailboxes/search', { query: { ...query, sizes: true }, signal }),
     [mailboxChanges.value, live.revision.value],
   );
   const first = list.data?.items[0];
@@ -90,6 +103,7 @@ function AllMailboxes() {
   return (
     <>
       <PageHead title="Mailboxes">
+        <Erase />
         <Button
           kind="primary"
           need="operate"
@@ -158,6 +172,11 @@ function Mailbox({ name, id }: { name: string; id?: Api.Id }) {
             <a class="button quiet" href={`/directory${encodePath(box.mailbox)}`}>
               Properties
             </a>
+            <Download
+              source={`/v1/mailboxes${box.mailbox}/mbox`}
+              name={`${box.name}.mbox`}
+              label="Save as mbox"
+            />
             <Button need="operate" onClick={() => writeTest(name)}>
               Send test
             </Button>

@@ -1,0 +1,222 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Sends entries of a mailbox or of the archive as Internet mail: one as EML, or many as an mbox
+ * (RFC 4155, quoted as mboxrd). A reading thread converts one entry when the client has taken the
+ * one before. An entry that cannot be written leaves a mail in the mbox that says so. */
+#include "base/units.h"
+#include "conf/directory/index/gateway.h"
+#include "management/common/handlers.h"
+#include "management/mailbox/mailbox.h"
+#include "management/object/lookup.h"
+#include "management/search/search.h"
+#include "mixer/address/map.h"
+#include "mixer/mixer.h"
+#include "mta/retain/archive.h"
+
+#include <stdio.h>
+#include <time.h>
+
+#define NO_DOMAIN "x400.invalid"
+
+struct mail_export {
+    struct task task;
+    struct search *search; /* which has found the entries of an mbox; NULL: it is one EML */
+    char place[CONF_DN_MAX + 1];
+    struct address_map *map; /* of a site without a gateway */
+    struct mixer_settings settings;
+    struct buf ids; /* of the entries that are still to come, the next one last */
+
+    /* The present entry. */
+    struct mta_mail mail;
+    struct buf eml, mbox;
+    struct slice unsent;
+    int fault; /* why it is left out */
+    int error; /* ends the export */
+};
+
+static int collect(void *ctx, struct slice data)
+{
+    buf_slice(ctx, data);
+    return ((struct buf *)ctx)->error;
+}
+
+static int convert(struct mail_export *e, struct store *reader, const struct store_delivery *entry)
+{
+    const int error = mta_mail_read(&e->mail, reader, entry->object_id, &(size_t){0});
+    const struct mixer m = {&e->settings, NULL, &e->mail.arena, entry->delivered_ms,
+                            .is_export = true};
+    struct mta_stored_content stored = {reader, entry->object_id, {e->mail.head, e->mail.head_len}};
+    const struct ipm_source content = mta_stored_source(&stored, e->mail.object.content_len);
+
+    if (error || content.len > CONTROL_CONTENT_MAX)
+        return error ? error : X4_ELIMIT;
+    return mixer_export(&m, &(struct mixer_object){&e->mail.apdu, &content},
+                        &(struct mixer_mail_sink){.write = collect, .ctx = &e->eml});
+}
+
+static void put_into_mbox(struct mail_export *e, const struct store_delivery *entry)
+{
+    const time_t time = entry->delivered_ms / SECOND_MS;
+    char date[CONTROL_TEXT];
+    struct tm tm;
+
+    strftime(date, sizeof(date), "%a %b %e %T %Y", gmtime_r(&time, &tm));
+    buf_printf(&e->mbox, "From %s@" NO_DOMAIN " %s\nStatus: %s\n", e->fault ? "left-out" : "export",
+               date, entry->read ? "RO" : "O");
+    if (e->fault)
+        buf_printf(&e->mbox,
+                   "From: left-out@" NO_DOMAIN "\nSubject: Entry %lld is left out: %s\n\n",
+                   (long long)entry->id, x4_strerror(e->fault));
+    for (struct slice rest = buf_view(&e->eml); rest.len && !e->fault;) {
+        const struct slice line = slice_trim(slice_take_until(&rest, '\n'), "\r");
+
+        buf_text(&e->mbox, slice_has_prefix(slice_trim(line, ">"), "From ") ? ">" : "");
+        buf_slice(&e->mbox, line);
+        buf_u8(&e->mbox, '\n');
+    }
+    buf_u8(&e->mbox, '\n');
+}
+
+static int read_next(struct store *reader, void *ctx)
+{
+    struct mail_export *e = ctx;
+    struct store_delivery entry = {.id = 0};
+
+    mta_mail_clear(&e->mail);
+    arena_reset(&e->task.arena);
+    buf_reset(&e->eml);
+    buf_reset(&e->mbox);
+    e->ids.len -= sizeof(entry.id);
+    memcpy(&entry.id, e->ids.p + e->ids.len, sizeof(entry.id));
+    e->fault = store_get_delivery(reader, entry.id, &e->task.arena, &entry);
+    if (!e->fault)
+        e->fault = convert(e, reader, &entry);
+    if (e->search)
+        put_into_mbox(e, &entry);
+    e->unsent = buf_view(e->search ? &e->mbox : &e->eml);
+    return !e->search || e->fault == X4_EAGAIN ? e->fault : e->mbox.error;
+}
+
+static void resume(void *ctx, int result)
+{
+    struct mail_export *e = ctx;
+
+    e->error = result;
+    if (!result && !e->fault)
+        CONTROL_EVENT(e->task.c, EVENT_CONTENT_READ, EV_SLICE("mts-id", e->mail.object.mts_id),
+                      EV_STR("user", admin_reply_user(e->task.reply)), EV_STR("part", "content"),
+                      EV_STR("where", e->place));
+    admin_reply_resume(e->task.reply);
+}
+
+static bool send_more(void *ctx, struct buf *out)
+{
+    struct mail_export *e = ctx;
+
+    out->error = e->error;
+    if (e->error || (!e->unsent.len && !e->ids.len))
+        return false;
+    buf_slice(out, slice_sub(e->unsent, 0, LIMIT_CHUNK));
+    e->unsent = slice_from(e->unsent, out->len);
+    if (!out->len)
+        task_try_read(e, read_next, resume);
+    return true;
+}
+
+static void clear(void *ctx)
+{
+    struct mail_export *e = ctx;
+
+    address_map_free(&e->map);
+    mta_mail_clear(&e->mail);
+    buf_free(&e->ids);
+    buf_free(&e->eml);
+    buf_free(&e->mbox);
+}
+
+/* Addresses are those of the site's first gateway. Without one, the local part of each is its whole
+ * O/R address. Returns NULL after an error reply. */
+static struct mail_export *export_new(struct control *c, const char *place,
+                                      struct admin_reply *reply)
+{
+    static const struct address_options alone = {NO_DOMAIN, "O=export; A=none; C=XX",
+                                                 .long_local_parts = true};
+    struct mail_export *e = task_new(c, reply, sizeof(*e), clear);
+    struct directory *directory = e ? task_directory(e) : NULL;
+    const struct conf_object *gateway = e ? directory_next(directory, CONF_GATEWAY, NULL) : NULL;
+
+    if (!e)
+        return NULL;
+    if (!gateway && (address_map_new(&alone, &e->map, NULL) || address_map_seal(e->map, NULL))) {
+        task_finish(e, X4_ENOMEM);
+        return NULL;
+    }
+    e->settings.map = gateway ? conf_gateway_map(directory, gateway) : e->map;
+    e->settings.domain = address_map_domain(e->settings.map);
+    e->settings.all_x400_headers = true;
+    snprintf(e->place, sizeof(e->place), "%s", place);
+    buf_init(&e->ids, CONTROL_ARENA);
+    buf_init(&e->eml, CONTROL_ARENA);
+    buf_init(&e->mbox, 2 * (size_t)CONTROL_ARENA);
+    return e;
+}
+
+/* ---- mbox ------------------------------------------------------------------------------------ */
+
+bool export_found(struct search *s, void *row)
+{
+    buf_append(&s->text, row, sizeof(int64_t));
+    return true;
+}
+
+static void send_mbox(void *ctx, int error)
+{
+    struct mail_export *e = ctx;
+
+    buf_slice(&e->ids, buf_view(&e->search->text));
+    if (error || e->ids.error)
+        task_finish(e, error ? error : X4_ENOMEM);
+    else
+        admin_reply_pieces(e->task.reply,
+                           &(struct admin_pieces){"application/mbox", send_more, task_free, e});
+}
+
+void export_search(struct search *s, const char *place)
+{
+    struct mail_export *e = export_new(s->task.c, place, s->task.reply);
+
+    if (e)
+        search_run(e->search = s, send_mbox, e);
+    else
+        task_free(s);
+}
+
+/* ---- EML ------------------------------------------------------------------------------------- */
+
+static void send_eml(void *ctx)
+{
+    struct mail_export *e = ctx;
+
+    admin_reply_pieces(e->task.reply,
+                       &(struct admin_pieces){"message/rfc822", send_more, task_free, e});
+    resume(e, X4_OK);
+}
+
+static void export_one(struct lookup *q)
+{
+    struct mail_export *e = export_new(q->c, lookup_place(q), q->reply);
+
+    if (e && collect(&e->ids, slice_make(&q->id, sizeof(q->id))))
+        task_finish(e, X4_ENOMEM);
+    else if (e)
+        task_read(e, read_next, send_eml);
+}
+
+void control_entry_eml(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    control_look_up(&(struct lookup){ctx, reply, export_one, query->id, query->object->dn});
+}
+
+void control_archive_eml(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    control_look_up(&(struct lookup){ctx, reply, export_one, query->id, MTA_ARCHIVE});
+}

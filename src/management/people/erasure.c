@@ -1,0 +1,295 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Erases a person whose mailbox has been removed. The revision of that removal tells the person
+ * from namesakes, and has the addresses. The mail that the mailbox has left is deleted, and so are
+ * its entries of the archive. Tracking records are redacted instead, because they are also the
+ * history of other people's mail. Each stage goes in portions, and all of it can be repeated. */
+#include "conf/directory/index/parties.h"
+#include "conf/directory/search.h"
+#include "management/common/handlers.h"
+#include "management/common/task.h"
+#include "management/config/revision.h"
+#include "management/storage/name_history.h"
+#include "management/storage/removed_mailboxes.h"
+#include "mta/retain/archive.h"
+#include "mta/retain/retain.h"
+
+#define ERASED "(erased)"
+
+static const char *const stays[] = {
+    "messages from, to or about the person in other mailboxes, and in their part of the archive",
+    "mail in the queue, and what tracking records of it from now on",
+    "in tracking: earlier addresses, the words of reports, and subjects of other people's mail",
+    "events, until they expire, and the logs outside the store",
+    "revisions, for up to 400 days; the mailbox's name in the store; a contact that forwards",
+    "backups, exports, drop folders, and the journals and tables of gateways",
+    "deleted octets in free pages and logs of the database or the disk, until they are reused",
+    NULL};
+
+enum stage { FINDING, MAIL, ARCHIVE, TRACKING, DONE };
+
+struct erasure {
+    struct task task;
+    struct directory *directory;
+    const char *name; /* as it was typed, and then the DN */
+    bool dry_run, names_revision;
+    struct revision_reader revisions;
+    int64_t revision, removed_ms;
+    json_t *addresses; /* {key: whether somebody has it today} */
+    json_t *histories;
+    enum stage stage;
+    int64_t cursor;
+    json_int_t counts[DONE];
+
+    /* The present portion. */
+    struct arena scratch;
+    struct store *reader;
+    size_t seen, count;
+    int error;
+    struct {
+        int64_t id, object_id;
+        struct slice detail;
+    } rows[CONTROL_ROWS_AT_ONCE];
+};
+
+/* Returns the form in which addresses are compared, or "" if the value is none. */
+static const char *key_of(struct erasure *e, const json_t *value)
+{
+    const char *key = "";
+    struct or_name name;
+    struct buf text;
+    int error = json_is_string(value)
+                    ? or_name_parse(slice_str(json_string_value(value)), &e->scratch, &name, NULL)
+                    : X4_EINVAL;
+
+    buf_init(&text, LIMIT_ORADDR_TEXT);
+    if (!error && !(error = or_address_key(&name.address, &text)))
+        key = arena_str(&e->scratch, buf_view(&text));
+    buf_free(&text);
+    if (!key || error == X4_ENOMEM)
+        e->error = X4_ENOMEM;
+    return key ? key : "";
+}
+
+/* Was the mailbox that had this DN at that time the person's? */
+static bool was_theirs(struct erasure *e, const char *dn, int64_t time_ms)
+{
+    struct name_holder holder = {.dn = NULL};
+
+    while (dn && !e->error &&
+           (holder = name_history_follow(e->directory, e->histories, dn, time_ms)).is_unread)
+        e->error = name_history_read(e->reader, &holder.dn, 1, e->histories);
+    return holder.dn && holder.removal == e->revision && conf_dn_equal(holder.dn, e->name);
+}
+
+static void take_change(struct erasure *e, json_t *change, const char *typed)
+{
+    const char *dn = x4_json_text_or(change, "object", "/");
+    json_t *addresses = NULL;
+
+    if (!x4_json_text_is(change, "change", "removed") ||
+        !x4_json_text_is(change, "class", "mailbox") ||
+        !(conf_dn_equal(dn, typed) ||
+          conf_is_loose_name(slice_str(conf_dn_leaf(dn)), slice_str(typed))))
+        return;
+    e->counts[FINDING]++;
+    if (task_keep(e, json_incref(change)))
+        e->name = dn;
+    json_unpack(change, "{s:{s:{s:o}}}", "attributes", "addresses", "from", &addresses);
+    for (size_t i = 0; i < json_array_size(addresses); i++) {
+        const char *key = key_of(e, json_array_get(addresses, i));
+
+        if (!*key ||
+            json_object_set_new_nocheck(e->addresses, key,
+                                        json_boolean(directory_find_address(e->directory, key))))
+            e->error = X4_ENOMEM;
+    }
+}
+
+/* Looks for the removal in one revision. It does not count if it was a rename or is reverted. */
+static int find_removal(struct erasure *e)
+{
+    struct admin_difference d = {.changes = NULL};
+    const char *typed = e->name;
+    const struct conf_object *namesake;
+    json_t *record;
+    int error = revision_find(&e->revisions, e->revision - 1, &record, &d);
+
+    e->revision = d.revision;
+    e->removed_ms = x4_json_int(record, "time-ms");
+    while (!error && d.next < d.end && x4_json_int(record, "removed")) {
+        error = revision_read_part(&e->revisions, &d);
+        for (size_t i = 0; i < json_array_size(d.changes); i++)
+            take_change(e, json_array_get(d.changes, i), typed);
+    }
+    json_decref(record);
+    json_decref(d.changes);
+    if (error || !e->counts[FINDING])
+        return error;
+    namesake = e->names_revision ? NULL : directory_find(e->directory, e->name);
+    if (namesake && namesake->class_->id == CONF_MAILBOX)
+        return X4_ENOTFOUND;
+    return e->counts[FINDING] == 1 && was_theirs(e, e->name, e->removed_ms) ? X4_OK : X4_ENOTFOUND;
+}
+
+static bool take_entry(void *ctx, const struct store_delivery *entry)
+{
+    struct erasure *e = ctx;
+    json_t *label = e->stage == ARCHIVE ? mta_system_mailbox_label(entry) : NULL;
+
+    e->rows[e->count].id = e->cursor = entry->id;
+    e->rows[e->count].object_id = entry->object_id;
+    e->count +=
+        e->stage == MAIL || was_theirs(e, x4_json_text(label, "mailbox"), entry->delivered_ms);
+    json_decref(label);
+    return ++e->seen < CONTROL_ROWS_AT_ONCE;
+}
+
+/* Replaces a text that is the person's mailbox or address, and returns whether it was. */
+static bool redact(struct erasure *e, json_t *value, int64_t time_ms)
+{
+    const char *text = json_string_value(value);
+    const json_t *is_reused =
+        text && *text == '/' ? json_object_get(e->addresses, key_of(e, value)) : NULL;
+    const bool is_theirs = is_reused
+                               ? json_is_false(is_reused) || time_ms <= e->removed_ms
+                               : text && strcasestr(text, "/cn=") && was_theirs(e, text, time_ms);
+
+    if (is_theirs && json_string_set(value, ERASED))
+        e->error = X4_ENOMEM;
+    return is_theirs;
+}
+
+/* Parsing drops the excerpt with the subject, see mta/retain/track.c. */
+static bool take_record(void *ctx, const struct store_track *record)
+{
+    struct erasure *e = ctx;
+    json_t *detail = x4_json_parse(record->detail), *value;
+    bool is_changed = false;
+    const char *member;
+    struct buf text;
+
+    json_object_foreach(detail, member, value)
+    {
+        is_changed |= redact(e, value, record->time_ms);
+        for (size_t i = 0; i < json_array_size(value); i++)
+            is_changed |= redact(e, json_array_get(value, i), record->time_ms);
+    }
+    e->rows[e->count].id = e->cursor = record->number;
+    if (is_changed) {
+        json_object_del(detail, "content-id");
+        if (x4_json_text_is(detail, "mailbox", ERASED))
+            json_object_del(detail, "user");
+        buf_init(&text, CONTROL_ARENA);
+        x4_json_print_new(json_incref(detail), &text);
+        e->rows[e->count].detail = arena_dup(&e->scratch, buf_view(&text));
+        if (!e->rows[e->count++].detail.len || text.error)
+            e->error = X4_ENOMEM;
+        buf_free(&text);
+    }
+    json_decref(detail);
+    return ++e->seen < CONTROL_ROWS_AT_ONCE;
+}
+
+static int read_portion(struct store *reader, void *ctx)
+{
+    struct erasure *e = ctx;
+    char name[ORPHANS_NAME_MAX];
+
+    e->reader = e->revisions.store = reader;
+    e->seen = e->count = 0;
+    arena_reset(&e->scratch);
+    if (e->stage == FINDING)
+        return find_removal(e);
+    if (e->stage == TRACKING)
+        return store_scan_track_before(reader, e->cursor, take_record, e);
+    return store_scan_deliveries_before(
+        reader,
+        e->stage == MAIL ? orphans_name("in", e->revision, e->name, name) : SLICE_LIT(MTA_ARCHIVE),
+        e->cursor, take_entry, e);
+}
+
+/* The event names the revision and not the person, and is also left after a failure. */
+static void finish(struct erasure *e, int error)
+{
+    json_t *list = json_array();
+
+    if (!e->dry_run && e->stage != FINDING)
+        CONTROL_EVENT(
+            e->task.c, EVENT_PERSON_ERASED, EV_STR("user", admin_reply_user(e->task.reply)),
+            EV_STR("result", error ? "partly erased" : "erased"), EV_INT("revision", e->revision),
+            EV_INT("entries", e->counts[MAIL]), EV_INT("archived", e->counts[ARCHIVE]),
+            EV_INT("tracked", e->counts[TRACKING]));
+    for (const char *const *text = stays; *text; text++)
+        json_array_append_new(list, json_string(*text));
+    e->task.answer = json_pack("{s:s, s:I, s:I, s:I, s:I, s:o}", "mailbox", e->name, "revision",
+                               (json_int_t)e->revision, "entries", e->counts[MAIL], "archived",
+                               e->counts[ARCHIVE], "tracked", e->counts[TRACKING], "stays", list);
+    if (error == X4_ENOTFOUND)
+        task_refuse(e, error,
+                    "%s is not the name of one removed mailbox; let the person leave first, or "
+                    "tell namesakes apart by DN or revision",
+                    e->name);
+    else
+        task_finish(e, error);
+}
+
+static task_result_fn erase_portion;
+
+static void go_on(void *ctx, int result)
+{
+    struct erasure *e = ctx;
+
+    if (!result)
+        e->counts[e->stage] += (json_int_t)e->count;
+    if (!result && e->counts[FINDING] && e->seen < CONTROL_ROWS_AT_ONCE) {
+        e->stage++;
+        e->cursor = INT64_MAX;
+    }
+    if (result || e->stage == DONE)
+        finish(e, result);
+    else
+        task_try_read(e, read_portion, erase_portion);
+}
+
+static void erase_portion(void *ctx, int result)
+{
+    struct erasure *e = ctx;
+    struct store_txn *txn;
+
+    if (result || e->error || e->dry_run || !e->count) {
+        go_on(e, e->error ? e->error : result);
+    } else if ((txn = task_begin(e))) {
+        for (size_t i = 0; i < e->count; i++) {
+            if (e->stage == TRACKING)
+                store_redact_track(
+                    txn, &(struct store_track){e->rows[i].id, .detail = e->rows[i].detail});
+            else
+                store_delete_delivery(txn, e->rows[i].id, e->rows[i].object_id);
+        }
+        store_commit(&txn, go_on, e);
+    }
+}
+
+static void clear(void *ctx)
+{
+    revision_reader_free(&((struct erasure *)ctx)->revisions);
+    arena_free(&((struct erasure *)ctx)->scratch);
+}
+
+void control_erase(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    struct erasure *e = task_new(ctx, reply, sizeof(*e), clear);
+
+    if (!e)
+        return;
+    revision_reader_init(&e->revisions, ctx, true);
+    arena_init(&e->scratch, CONTROL_ARENA);
+    e->directory = task_directory(e);
+    e->name = arena_str(&e->task.arena, slice_str(x4_json_text_or(query->body, "name", "")));
+    e->dry_run = admin_query_flag(query, "dry-run");
+    e->revision = admin_query_int(query, "revision", e->revisions.head.revision) + 1;
+    e->names_revision = admin_query_int(query, "revision", 0) > 0;
+    e->addresses = task_keep(e, json_object());
+    e->histories = task_keep(e, json_object());
+    go_on(e, e->name && e->addresses && e->histories ? X4_OK : X4_ENOMEM);
+}

@@ -1,0 +1,127 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Submits a message of a mailbox or of the archive once more: the same content, under a new MTS
+ * identifier. What was received goes only to the recipient of that entry, because the others have
+ * their copies. */
+#include "management/common/handlers.h"
+#include "management/object/lookup.h"
+#include "management/submission/submission.h"
+#include "mta/retain/archive.h"
+#include "mta/retain/retain.h"
+
+struct resending {
+    struct task task;
+    json_t *envelope;
+    int64_t object_id;
+    struct mta_mail mail;
+    struct buf content;
+};
+
+static void clear(void *ctx)
+{
+    mta_mail_clear(&((struct resending *)ctx)->mail);
+    buf_free(&((struct resending *)ctx)->content);
+}
+
+static int read_message(struct store *reader, void *ctx)
+{
+    struct resending *r = ctx;
+    const int error = mta_mail_read(&r->mail, reader, r->object_id, &(size_t){0});
+    const size_t len = (size_t)r->mail.object.content_len;
+
+    if (error || !len || !buf_grow(&r->content, len))
+        return error ? error : r->content.error;
+    return store_read_content(reader, r->object_id, 0, r->content.p, len, &r->content.len);
+}
+
+/* Adds what a description does not have in the form of a submission. */
+static void submit(void *ctx)
+{
+    struct resending *r = ctx;
+    const struct mts_envelope *e = mts_apdu_envelope(&r->mail.apdu);
+    json_t *type = e->content_type.which == MTS_CONTENT_BUILT_IN
+                       ? json_sprintf("%lld", (long long)e->content_type.built_in)
+                       : NULL;
+    json_t *more = json_pack(
+        "{s:o*, s:b, s:b, s:b, s:b}", "content-type", type, "conversion-prohibited",
+        ber_bit(&e->indicators, MTS_IMPLICIT_CONVERSION_PROHIBITED),
+        "conversion-with-loss-prohibited",
+        mts_extension_enum(&e->extensions, MTS_EXT_CONVERSION_WITH_LOSS_PROHIBITED) > 0,
+        "expansion-prohibited",
+        mts_extension_enum(&e->extensions, MTS_EXT_DL_EXPANSION_PROHIBITED) > 0,
+        "redirection-prohibited",
+        mts_extension_enum(&e->extensions, MTS_EXT_RECIPIENT_REASSIGNMENT_PROHIBITED) > 0);
+
+    CONTROL_EVENT(r->task.c, EVENT_RESEND_ORDERED, EV_SLICE("mts-id", r->mail.object.mts_id),
+                  EV_STR("user", admin_reply_user(r->task.reply)));
+    if (json_object_update_new(r->envelope, more))
+        admin_reply_error(r->task.reply, X4_ENOMEM, "out of memory");
+    else
+        control_submit_whole(&r->task, r->envelope, &r->content);
+    task_free(r);
+}
+
+/* Returns NULL if there is no memory. */
+static json_t *envelope_of(const struct lookup *q)
+{
+    static const char *const kept[] = {"originator",
+                                       "priority",
+                                       "content-type",
+                                       "content-identifier",
+                                       "encoded-information-types",
+                                       "security-label-field",
+                                       "disclose-recipients",
+                                       NULL};
+    json_t *label = *q->dn == '/' ? NULL : mta_system_mailbox_label(&q->entry);
+    const bool was_sent = x4_json_text_is(label, "direction", "sent");
+    const int64_t own = label ? x4_json_int(label, "recipient") : lookup_entry(q).recipient;
+    json_t *to = json_array(), *out = json_pack("{s:o}", "recipients", to), *one;
+    bool fails = !out;
+
+    json_decref(label);
+    for (const char *const *name = kept; *name && !fails; name++)
+        fails = (one = json_object_get(q->description, *name)) && json_object_set(out, *name, one);
+    if (!fails && (one = json_object_get(q->description, "converted-information-types")))
+        fails = json_object_set(out, "encoded-information-types", one);
+    for (size_t i = 0;
+         !fails && (one = json_array_get(json_object_get(q->description, "recipients"), i)); i++) {
+        if (was_sent || (int64_t)i == own)
+            fails = json_array_append_new(
+                to, json_pack("{s:s, s:s*}", "address", x4_json_text(one, "address"), "report",
+                              was_sent ? x4_json_text(one, "report") : NULL));
+    }
+    if (!fails && !json_object_update(out, q->body))
+        return out;
+    json_decref(out);
+    return NULL;
+}
+
+static void resend(struct lookup *q)
+{
+    struct resending *r = task_new(q->c, q->reply, sizeof(*r), clear);
+
+    if (!r)
+        return;
+    buf_init(&r->content, CONTROL_CONTENT_MAX);
+    r->object_id = q->object_id;
+    if (!json_is_object(q->body) || admin_reply_key(q->reply))
+        task_refuse(r, X4_EINVAL, "this request takes a JSON object, and no Idempotency-Key");
+    else if (!x4_json_text_is(q->description, "kind", "message"))
+        task_refuse(r, X4_ESTATE, "the entry is %s, and cannot be sent again",
+                    q->description ? "a report" : "damaged");
+    else if (!(r->envelope = task_keep(r, envelope_of(q))))
+        task_finish(r, X4_ENOMEM);
+    else
+        task_read(r, read_message, submit);
+}
+
+void control_entry_resend(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    control_look_up(&(struct lookup){ctx, reply, resend, query->id, query->object->dn,
+                                     LOOKUP_DESCRIPTION, .body = (json_t *)(uintptr_t)query->body});
+}
+
+void control_archive_resend(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    control_look_up(&(struct lookup){ctx, reply, resend, query->id, MTA_ARCHIVE, LOOKUP_DESCRIPTION,
+                                     .body = (json_t *)(uintptr_t)query->body});
+}

@@ -1,0 +1,158 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Sizes, export, sending again and erasing (docs/guide/stored-mail.md)."""
+import contextlib
+import email
+import json
+import mailbox
+import pathlib
+import re
+import shlex
+import sqlite3
+
+from harness.api import Api
+from harness.gateway import DOMAIN
+from harness.mta import wait_for
+from harness.tester import ipm
+from messages.test_labels import SECRET, field, submit
+
+GUIDE = pathlib.Path(__file__).resolve().parents[3] / 'docs/guide/stored-mail.md'
+READ, ERASED, RESENT = 20210, 20985, 20986
+
+
+def follow(mta, title, folder, number=''):
+    """Runs the commands of a section, and gives what they say."""
+    block = re.search(f'## {title}\n\n```sh\n(.*?)```', GUIDE.read_text(), re.S)[1]
+    lines = block.replace('--output ', f'--output {folder}/').replace('NUMBER', number).splitlines()
+    results = [mta.run(*shlex.split(line)[1:]) for line in lines]
+    assert not [result for result in results if result[0]]
+    return [result[1] for result in results]
+
+
+def mails(path):
+    with contextlib.closing(mailbox.mbox(path, create=False)) as box:
+        return list(box)
+
+
+def parts(mail):
+    return [part.get_payload(decode=True) for part in mail.walk() if not part.is_multipart()]
+
+
+def tracking(mta):
+    api = Api(mta)
+    found = api.get('/v1/track/search', subjects=1, filter='kind:message,report', limit=1000)['items']
+    return json.dumps([found, [api.get('/v1/track', mts_id=one['mts-id']) for one in found]]).lower()
+
+
+def tour(mta, other, folder):
+    """The whole page. In a cluster, other is a second node."""
+    ann, bob = mta.place.user('ann'), mta.place.user('bob')
+    big = bytes(range(256)) * 4200
+    mta.ctl('set', mta.ctl('status')['server'], 'archive=true')
+    mta.send(ann, [bob, ann], 'Grüße', 'one\r\nFrom left-out@here\r\n>From there\r\n')
+    mta.send(bob, [mta.place.user('nobody')], 'private matter')
+    wait_for(lambda: len(mta.entries('bob')) == 2, 'the report has come')
+    mta.ctl('set', 'bob', 'size-quota=1M', 'quota=100')
+    submit(mta, bob, field(SECRET), big, **{'content-type': 'unidentified'})
+    mta.send(ann, [bob], 'too much')
+    wait_for(lambda: 'the mailbox is full' in str(mta.entries('ann')), 'it is returned')
+    [box] = Api(other).get('/v1/mailboxes/search', filter='size>1M')['items']
+    assert box['octets'] == sum(entry['content-length'] for entry in mta.entries('bob'))
+    assert re.match(r'bob +3 +3 +1\.0 +500 ', follow(mta, 'Sizes and quotas', folder)[1].splitlines()[1])
+    submit(mta, bob, field(SECRET), priority='urgent', **{'expansion-prohibited': True})
+
+    follow(other, 'Export for a mail program', folder)
+    letter, report, opaque, secret = mails(folder / 'bob.mbox')
+    assert str(email.header.make_header(email.header.decode_header(letter['Subject']))) == 'Grüße'
+    assert re.sub(b'(?m)^>(>*From )', rb'\1', parts(letter)[0]) == b'one\nFrom left-out@here\n>From there\n'
+    assert 'ann' in letter['From'].lower() and '@x400.invalid' in letter['From'] and letter['Date']
+    assert report.get_content_type() == 'multipart/report' and 'Action: failed' in str(report)
+    assert parts(opaque)[-1] == big and opaque['X400-Content-Type'] == 'unidentified'
+    for mail in opaque, secret, email.message_from_bytes((folder / 'last.eml').read_bytes()):
+        assert 'SECRET' in mail['SIO-Label'] and parts(mail)[0].startswith(b'SECRET') and not mail.defects
+    assert len(mails(folder / 'sent.mbox')) == 4 and other.wait_event(READ)
+
+    first = mta.ctl('archive', 'list', '--filter', 'direction:sent')[-1]['id']
+    wait_for(lambda: 500 in [one.get('size-quota') for one in other.ctl('mailbox', 'list')], 'it has room')
+    follow(other, 'Send again', folder, first)
+    assert (len(mta.messages('ann')), len(mta.messages('bob'))) == (3, 4) and other.wait_event(RESENT)
+    again = mta.ctl('mailbox', 'read', 'ann', mta.messages('ann')[1]['id'])
+    assert (again['priority'], again['security-label']) == ('urgent', 'SECRET')
+    assert 'dl-expansion-prohibited' in str(again['extensions'])
+    mta.ctl('mailbox', 'resend', 'bob', 'first', '--from', 'bob')
+    mta.ctl('archive', 'resend', mta.ctl('archive', 'list', '--filter', 'mailbox=bob size>1M')[0]['id'])
+    assert mta.run('mailbox', 'export', 'bob', 'last', binary=True)[1] == big
+    assert len(mta.messages('ann')) == 3 and len({one['mts-id'] for one in mta.messages('bob')}) == 6
+    assert 'bob' in mta.messages('bob')[-2]['originator'].lower()
+    assert 'is a report' in mta.run('mailbox', 'resend', 'bob', mta.entries('bob')[1]['id'])[2]
+
+    assert 'leave first' in mta.run('erase', 'bob')[2]
+    assert 'bob' in tracking(other) and 'private matter' in tracking(other)
+    anns = mta.ctl('archive', 'list', '--filter', 'mailbox=ann')
+    _, planned, done = follow(mta, 'Erase a person', folder)
+    assert done == planned.replace('Would erase', 'Erased') and '7 of the mailbox, 9 of the archive' in done
+    for word in 'other mailboxes', 'queue', 'events', 'revisions', 'backups', 'journals', 'free pages':
+        assert word in done
+    assert not re.findall('.{40}(?:bob|private matter)', tracking(other)) and '=ann' in tracking(other)
+    assert other.ctl('archive', 'list') == anns and other.ctl('orphans', 'list') == []
+    assert len(mta.messages('ann')) == 3 and '7 entries' in str(mta.wait_event(ERASED))
+    assert Api(mta).post('/v1/people/erase', {'name': 'bob'})['tracked'] == 0
+
+
+def test_the_guide(world, tmp_path):
+    mta = world.single()
+    tour(mta, mta, tmp_path)
+    assert mta.tool('--check')[0] == 0
+
+
+def test_erasing_follows_a_rename_and_spares_a_namesake(world):
+    mta = world.single()
+    ann, bob = mta.place.user('ann'), mta.place.user('bob')
+    mta.ctl('set', mta.ctl('status')['server'], 'archive=true')
+    Api(mta).post('/v1/messages', {'originator': ann, 'recipients': [{'address': bob}] * 600,
+                                   'content-type': 'unidentified', 'content': 'MAA='})
+    mta.ctl('archive', 'resend', mta.ctl('archive', 'list', '--filter', 'direction:sent')[0]['id'])
+    count = len(mta.entries('bob'))
+    mta.ctl('rename', 'bob', 'robert')
+    assert mta.run('erase', 'bob')[0] == 1
+    undone = mta.ctl('leave', 'robert', '--keep-mail')['revision']
+    mta.ctl('revision', 'revert', undone)
+    assert mta.run('erase', 'robert', '--revision', undone)[0] == 1
+    left = mta.ctl('leave', 'robert', '--keep-mail')['revision']
+    objects = {mta.place.mailbox('robert'): {'addresses': [bob]}}
+    mta.ctl('apply', '-', text_input=json.dumps({'objects': objects}).encode())
+    mta.send(ann, [bob], 'for the new one')
+    assert mta.run('erase', 'robert')[0] == 1
+    done = mta.ctl('erase', 'robert', '--revision', left)
+    assert done['entries'] == done['archived'] == count == 1200
+    [kept] = Api(mta).get('/v1/track/search', filter='to:robert', subjects=1)['items']
+    assert kept['subject'] == 'for the new one' and len(mta.entries('robert')) == 1
+    assert len(mta.ctl('archive', 'list', '--filter', 'direction:received')) == 1
+
+
+def test_an_export_skips_nothing_silently(world, tmp_path):
+    mta = world.single()
+    ann, bob = mta.place.user('ann'), mta.place.user('bob')
+    export = 'mailbox', 'export', 'bob', '--format', 'mbox', '--output', tmp_path / 'out'
+    assert mta.run(*export)[0] == 0 and mails(tmp_path / 'out') == []
+    assert mta.run(*export[:3])[0] == mta.run(*export, '--part', '1')[0] == 2
+    broken = mta.send(ann, [bob], 'broken')
+    submit(mta, bob, content=ipm()[:-3])
+    mta.send(bob, [ann], 'confirm this', 'please', '--receipt')
+    mta.ctl('mailbox', 'confirm', 'ann', 'last')
+    wait_for(lambda: len(mta.entries('bob')) == 3, 'the receipt has come')
+    mta.stop()
+    with contextlib.closing(sqlite3.connect(next(mta.store.glob('*.db')))) as db, db:
+        db.execute('UPDATE objects SET content = zeroblob(content_len) WHERE mts_id = ?', [broken])
+    status, _, said = mta.start().run(*export)
+    gap, malformed, receipt = mails(tmp_path / 'out')
+    assert status == 1 and 'left out: 1;' in said and mta.entries('bob')[0]['id'] in gap['Subject']
+    assert parts(malformed)[1] == ipm()[:-3] and b'receipt' in parts(receipt)[0].lower()
+    assert mta.run('mailbox', 'export', 'bob', 'first', '--format', 'eml')[0] != 0
+    assert mta.run('mailbox', 'resend', 'bob', 'first')[0] != 0 and len(mta.entries('bob')) == 3
+
+
+def test_an_export_has_the_addresses_of_the_gateway(crossing):
+    mta = crossing().mta
+    mta.send(mta.place.user('ann'), [mta.place.user('bob')])
+    mail = email.message_from_string(mta.run('mailbox', 'export', 'bob', 'last', '--format', 'eml')[1])
+    assert mail['From'].endswith('@' + DOMAIN)

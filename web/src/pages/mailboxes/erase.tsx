@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+// Erasing a person who has left. The dialog first shows what would go and what stays.
+import { useState } from 'preact/hooks';
+import { call } from '../../api';
+import { count, plural } from '../../format';
+import { Button, Dialog, Field, toast } from '../../ui';
+import { mailboxChanges } from './draft';
+
+const figures = ({ entries, archived, tracked }: Api.Erasure) =>
+  `${plural(entries, 'entry', 'entries')} of the mailbox, ${count(archived)} of the archive, and the name in ${plural(tracked, 'tracking record')}`;
+
+function EraseDialog({ onClose }: { onClose: () => void }) {
+  const [name, setName] = useState('');
+  const [plan, setPlan] = useState<Api.Erasure>();
+  async function run() {
+    const query = plan ? { revision: plan.revision } : { 'dry-run': true };
+    const answer = await call('POST /v1/people/erase', { query, body: { name: name.trim() } });
+    setPlan(answer);
+    if (!plan) return;
+    toast(`Erased: ${figures(answer)}.`);
+    mailboxChanges.value++;
+    onClose();
+  }
+  return (
+    <Dialog
+      title="Erase a person who has left"
+      onClose={onClose}
+      submit={
+        plan
+          ? { label: 'Erase for good', kind: 'danger', run }
+          : { label: 'Show what would go', run, disabled: !name.trim() && 'Name a mailbox' }
+      }
+    >
+      <Field label="Name of the removed mailbox">
+        {(control) => (
+          <input
+            {...control}
+            value={name}
+            disabled={Boolean(plan)}
+            onInput={(event) => setName(event.currentTarget.value)}
+          />
+        )}
+      </Field>
+      {plan && (
+        <>
+          <p>This erases {figures(plan)}. These stay:</p>
+          <ul>
+            {plan.stays.map((text) => (
+              <li key={text}>{text}</li>
+            ))}
+          </ul>
+        </>
+      )}
+    </Dialog>
+  );
+}
+
+export function Erase() {
+  const [asked, setAsked] = useState(false);
+  return (
+    <>
+      <Button need={['configure', 'contents']} onClick={() => setAsked(true)}>
+        Erase a person…
+      </Button>
+      {asked && <EraseDialog onClose={() => setAsked(false)} />}
+    </>
+  );
+}

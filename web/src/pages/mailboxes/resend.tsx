@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+// Sending a message of a mailbox, or of the archive if there is no dn, once more.
+import { useState } from 'preact/hooks';
+import { call } from '../../api';
+import { Button, Dialog, toast } from '../../ui';
+import { mailboxChanges } from './draft';
+import { CHANGE } from './entry-actions';
+
+export function Resend({ dn, id, wasSent }: { dn?: Api.Dn; id: Api.Id; wasSent?: boolean }) {
+  const [asked, setAsked] = useState(false);
+  async function run() {
+    const sent = await (dn
+      ? call('POST /v1/mailboxes{dn}/{id}/resend', { path: { dn, id }, body: {} })
+      : call('POST /v1/archive/{id}/resend', { path: { id }, body: {} }));
+    toast(`Sent again as ${sent['mts-id']}.`);
+    mailboxChanges.value++;
+    setAsked(false);
+  }
+  return (
+    <>
+      <Button need={CHANGE} onClick={() => setAsked(true)}>
+        Send again…
+      </Button>
+      {asked && (
+        <Dialog
+          title="Send this message again?"
+          onClose={() => setAsked(false)}
+          submit={{ label: 'Send again', run }}
+        >
+          <p>
+            {wasSent ? 'All its recipients get' : 'The recipient of this entry gets'} another copy,
+            in the name of the same originator.
+          </p>
+        </Dialog>
+      )}
+    </>
+  );
+}
