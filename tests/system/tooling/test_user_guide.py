@@ -159,7 +159,8 @@ def test_every_page_is_listed_and_followed():
     pages = {page.stem for page in GUIDE.glob('*.md')} - {'README'}
     assert set(re.findall(r'\]\(([\w-]+)\.md', (GUIDE / 'README.md').read_text())) == pages
     assert pages - set(PAGES) == {'ideas', 'cluster', 'cluster-active', 'cluster-maintenance', 'gateway',
-                                  'aftn', 'aftn-routes', 'container', 'ldap', 'stored-mail'}
+                                  'aftn', 'aftn-routes', 'container', 'ldap', 'stored-mail', 'provider',
+                                  'statistics', 'partner-changes', 'ansible'}
 
 
 def test_no_page_has_over_1200_words():
