@@ -8,7 +8,7 @@
 
 #include <stdlib.h>
 
-enum { NAMES_MAX = 4, DISABLED_IN_AD = 2, SHOWN_MAX = 80 };
+enum { NAMES_MAX = 4, DISABLED_IN_AD = 2 };
 enum field {
     ID,
     NAME,
@@ -152,13 +152,11 @@ static void put_row(struct reading *r, const json_t *entry, const char *class_na
                     const char *role)
 {
     const bool is_list = strcmp(class_name, "list") == 0;
-    const char *shown = value_of(r, entry, DISPLAY_NAME, 0);
 
     buf_text(r->sheet, class_name);
     put_cell(r, value_of(r, entry, ID, 0), "");
     put_cell(r, value_of(r, entry, is_list ? LIST_NAME : NAME, 0), "");
-    /* People may edit their display names, and a row that is left out would keep its old role. */
-    put_cell(r, role && slice_str(shown).len > SHOWN_MAX ? NULL : shown, "~DEL");
+    put_cell(r, value_of(r, entry, DISPLAY_NAME, 0), "~DEL");
     put_cell(r, value_of(r, entry, SURNAME, 0), "");
     put_cell(r, value_of(r, entry, GIVEN_NAME, 0), "");
     put_values(r, entry, ADDRESSES, role ? 0 : SIZE_MAX);

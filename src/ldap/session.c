@@ -38,7 +38,6 @@ static struct {
 const char *ldap_session_start(void)
 {
     void *library;
-    int version;
 
     setenv("LDAPNOINIT", "1", 1); /* An ldap.conf could turn the check of certificates off. */
     library = dlopen("libldap.so.2", RTLD_NOW);
@@ -47,7 +46,7 @@ const char *ldap_session_start(void)
     if (!(library FUNCTIONS(FIND)))
         return "libldap 2.5 or later is not installed";
     /* The first call sets the library up, which is not safe among threads. */
-    lib.ldap_get_option(NULL, LDAP_OPT_PROTOCOL_VERSION, &version);
+    lib.ldap_get_option(NULL, LDAP_OPT_PROTOCOL_VERSION, &(int){0});
     return NULL;
 }
 
@@ -249,6 +248,8 @@ static int read_page(struct ldap_session *s, const struct ldap_query *q, struct 
     if (!result)
         result = ask(s, q, page, &answer);
     lib.ldap_control_free(page);
+    if (!result && !q->filter && !lib.ldap_first_entry(s->ld, answer))
+        result = LDAP_NO_SUCH_OBJECT; /* An access rule hides it. */
     if (!result)
         result = lib.ldap_parse_result(s->ld, answer, NULL, NULL, NULL, NULL, &controls, 0);
     if (!result && (page = lib.ldap_control_find(LDAP_CONTROL_PAGEDRESULTS, controls, NULL)))

@@ -205,6 +205,9 @@ void import_attributes(struct import *im, struct row *row)
         else if (!conf_type_names_parties(a->type))
             set_attribute(im, row, a, row->cells[i]);
         import_blame(im, errors, row, column);
+        /* People may edit their display names, and an account that is left out keeps its role. */
+        if (row->class_->id == CONF_ACCOUNT && column->role == SHEET_DISPLAY_NAME && !errors)
+            conf_errors_free(im->errors);
     }
     if (!row->old && !row_text(im, row, SHEET_DISPLAY_NAME))
         give_display_name(im, row);

@@ -163,7 +163,7 @@ bool sheet_read_cell(struct sheet_reader *r)
 
 void sheet_write_cell(struct slice text, struct buf *out)
 {
-    bool is_quoted = text_has_curly_quotes(text);
+    bool is_quoted = text_has_curly_quotes(slice_trim(text, " "));
 
     for (size_t i = 0; i < text.len && !is_quoted; i++)
         is_quoted = strchr(",;|\"\t\r\n", text.p[i]) != NULL;

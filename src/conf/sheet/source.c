@@ -142,10 +142,9 @@ void source_identify(struct import *im, struct row *row)
     row->source = arena_printf(&im->arena, "%s:%.*s", im->source, SLICE_ARG(key));
     row->old = id == CONF_ALIAS ? NULL : object_of(im, id, key);
     row->dn = row->old ? row->old->dn : NULL;
-    row->name = row->old           ? conf_dn_leaf(row->dn)
-                : row->name        ? row->name
-                : id == CONF_ALIAS ? "?"
-                                   : NULL;
+    row->name = row->old ? conf_dn_leaf(row->dn) : row->name;
+    if (!row->name && id == CONF_ALIAS)
+        row->name = "?";
     im->failed |= !row->source;
     if (im->failed || json_object_get(im->left_out, label(im, id, slice_str(row->source))))
         return;

@@ -43,7 +43,7 @@ void connectors_drain(struct connectors *all, void (*done)(void *ctx), void *ctx
 /* The part of a connector's state that is sampled every second, and must therefore be available
  * without building JSON. */
 struct connector_figures {
-    uint64_t sent, received;
+    uint64_t sent;
     unsigned associations, incoming; /* all, and those of them that the peer has opened */
     enum mta_activation activation;
     const char *other_source; /* the address of our calls, if the partner's sheet lacks it */

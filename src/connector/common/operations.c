@@ -22,7 +22,6 @@ bool connector_figures(const struct mta_queue *queue, struct connector_figures *
         return false;
     *out = (struct connector_figures){
         .sent = c->sent,
-        .received = c->received,
         .activation = connector_activation(c),
         .enabled = c->enabled,
         .paused = connector_is_paused(c),

@@ -149,7 +149,7 @@ def test_addresses_and_wrong_entries(world, slapd, tmp_path):
               person('far', mail=['far@example.org', 'f@example.org'], **far),
               group('staff', 'uid=far', 'uid=cy'),
               *(person(f'odd{n}', cn=cn)
-                for n, cn in enumerate(["X'41'", 'a\n```\0', '“Al', '=1,"', 'Ã¼\ufffd'])))
+                for n, cn in enumerate(["X'41'", 'a\n```\0', '“Al', '\t“Al”', '“Al” ', '=1,"', 'Ã¼\ufffd'])))
     assert site.sync()['left-out'] == []
     assert (site['far'], site['far@example.org']['or-address']) == (None, at('far'))
     assert site['f@example.org']['direction'] == 'to-x400' and site['staff']['members'] == [at('far'), 'cy']
@@ -251,6 +251,20 @@ def test_sign_in_by_groups(consoles, slapd):
         site.sync()
         wait_for(lambda: di.name() is None, 'the session ends')
         assert cy.name() == 'cy'
+        assert 'No such object' in site.run_with({'cn=helpdesk': 'cn=blind'})[2]
+        console.stop()
+        slapd.delete('uid=cy')
+        site.sync()
+        slapd.add(person('cy'))
+        site.sync()
+        console.start()
+        wait_for(lambda: cy.name() is None, "the leaver's session is not the namesake's")
+        for shown, member in ('x' * 300, 'uid=ghost'), ('“Cy”', 'uid=cy'), ('\uffff', 'uid=ghost'):
+            slapd.set('uid=cy', 'cn', shown)
+            slapd.set('cn=inner', 'member', f'{member},o=example')
+            site.sync()
+            role = console.mta.ctl('export')['objects'][ACCOUNTS + 'cy']['role']
+            assert role == ('administrator' if member == 'uid=cy' else 'viewer')
         slapd.process.kill()
         assert {di.sign_in(name, SECRET).status for name in ['cy'] * 7 + ['nobody']} == {503}
         assert di.sign_in('root', PASSWORD).status == 200

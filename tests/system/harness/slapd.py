@@ -27,6 +27,7 @@ rootpw root
 directory {home}
 limits dn.exact=cn=reader,o=example size.prtotal=unlimited
 access to attrs=employeeType by dn.exact=cn=blind,o=example none by * read
+access to dn.exact=cn=blind,o=example attrs=objectClass by * none
 access to * by * read
 """
 

@@ -122,6 +122,7 @@ def test_statistics_and_snmp(tmp_path):
     with followed([*PAGES[:3], 'statistics'], tmp_path) as shell:
         assert 'Paris,0,0,' in shell('cat traffic.csv')
         assert 'read-only' in shell('! runuser -u Debian-snmp x400ctl connector disable Paris 2>&1')
+        assert shell('ls -A /proc/$(systemctl show -P MainPID snmpd)/root/etc/x400d') == ''
 
 
 @pytest.mark.needs('systemd', 'namespaces')

@@ -167,12 +167,12 @@ void account_person(const json_t *account, struct person *out)
 
 void account_stamp(const json_t *account, char stamp[DIGEST_TEXT])
 {
-    char text[2 * PASSWORD_HASH_TEXT + 4096]; /* the most octets of ldap-dn */
+    char text[2 * PASSWORD_HASH_TEXT + 4096 + 256]; /* the most octets of ldap-dn and source */
 
     secret_digest(slice_str(x4_json_text_or(account, "certificates", "")), stamp);
-    snprintf(text, sizeof(text), "%s %s %d %s%s", stamp, x4_json_text_or(account, "role", ""),
+    snprintf(text, sizeof(text), "%s %s %d %s%s%s", stamp, x4_json_text_or(account, "role", ""),
              x4_json_flag(account, "contents"), account_verifier(account),
-             x4_json_text_or(account, "totp-secret", ""));
+             x4_json_text_or(account, "totp-secret", ""), x4_json_text_or(account, "source", ""));
     secret_digest(slice_str(text), stamp);
 }
 
