@@ -274,6 +274,24 @@ int ldap_session_search(struct ldap_session *s, const struct ldap_query *query, 
     return judge(s, result, query->base);
 }
 
+int ldap_session_check_key(struct ldap_session *s, const char *dn, const char *attribute,
+                           const char *key)
+{
+    const char *usual[] = {"entryUUID", "objectGUID", NULL}, *chosen[] = {attribute, NULL}, *name;
+    const struct ldap_query query = {dn, NULL, attribute ? chosen : usual};
+    json_t *entries = json_array(), *wanted = json_string(key), *values;
+    int error = ldap_session_search(s, &query, entries) == X4_ENET ? X4_ENET : X4_EINVAL;
+
+    json_object_foreach(json_array_get(entries, 0), name, values)
+    {
+        if (json_equal(json_array_get(values, 0), wanted))
+            error = X4_OK;
+    }
+    json_decref(wanted);
+    json_decref(entries);
+    return error;
+}
+
 const char *ldap_name_key(const char *dn, struct buf *out)
 {
     char *normal = NULL;

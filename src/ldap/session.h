@@ -30,5 +30,9 @@ void ldap_session_close(struct ldap_session *s);
 /* Appends all entries as {dn: text, attribute in lower case: [text]}. After an error they are
  * incomplete. X4_ENOTFOUND: this server does not have the base. */
 int ldap_session_search(struct ldap_session *s, const struct ldap_query *query, json_t *entries);
+/* X4_EINVAL: the entry shows no such key in that attribute, or without one in those that are usual.
+ */
+int ldap_session_check_key(struct ldap_session *s, const char *dn, const char *attribute,
+                           const char *key);
 /* Fills the buffer with a text that is the same for all spellings of a name, and returns it. */
 const char *ldap_name_key(const char *dn, struct buf *out);

@@ -25,6 +25,7 @@ static const struct conf_attribute top_keys[] = {
     KEY("log", SINKS, 0, 6, "[{\"to\":\"stderr\",\"level\":\"info\"}]", ""),
     KEY("ldap-servers", TEXTS, 0, 8, NULL, ""),
     PATH("ldap-trust-anchors", NULL),
+    KEY("ldap-key", TEXT, 1, 64, NULL, ""),
     NESTED("session"),
     NESTED("proxy"),
     NESTED("peers"),

@@ -252,6 +252,9 @@ def test_sign_in_by_groups(consoles, slapd):
         wait_for(lambda: di.name() is None, 'the session ends')
         assert cy.name() == 'cy'
         assert 'No such object' in site.run_with({'cn=helpdesk': 'cn=blind'})[2]
+        slapd.delete('uid=cy')
+        slapd.add(person('cy'))
+        assert Client(console, '127.0.0.9').sign_in('cy', SECRET).status == 401, 'a namesake has the DN'
         console.stop()
         slapd.delete('uid=cy')
         site.sync()

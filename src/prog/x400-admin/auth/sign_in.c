@@ -28,8 +28,9 @@ enum { LDAP_PATIENCE_S = 5, LDAP_REFUSAL_MS = 300 };
 struct attempt {
     struct limiter_slot *hashing; /* It is given up before LDAP is asked, which may take long. */
     struct ldap_session ldap;     /* with the server that was asked last, if any */
-    bool is_unanswered;           /* by all servers */
-    bool is_excused;              /* No password has been tested, so it is no failed guess. */
+    bool has_bound;
+    bool is_unanswered; /* by all servers */
+    bool is_excused;    /* No password has been tested, so it is no failed guess. */
 };
 
 static void begin_session(struct request *r, const json_t *account, const char *method)
@@ -72,8 +73,13 @@ static bool is_confirmation(const struct request *r, const json_t *account)
     return *r->session && x4_json_text_is(account, "account", r->person.account);
 }
 
-static bool binds(const struct console *c, struct attempt *a, const char *dn, const char *password)
+/* Since the last copying the name may have passed to a namesake, so the entry's key must fit too.
+ */
+static bool binds(const struct console *c, struct attempt *a, const json_t *account,
+                  const char *password)
 {
+    const char *dn = x4_json_text_or(account, "ldap-dn", "cn=unknown to x400-admin");
+    const char *key = strchr(x4_json_text_or(account, "source", ""), ':');
     int error = X4_ENET;
 
     limiter_release(a->hashing);
@@ -83,6 +89,10 @@ static bool binds(const struct console *c, struct attempt *a, const char *dn, co
             (struct ldap_session){conf_item(&c->conf.top, "ldap-servers", i),
                                   conf_str(&c->conf.top, "ldap-trust-anchors"), LDAP_PATIENCE_S};
         error = ldap_session_open(&a->ldap, dn, password);
+        a->has_bound = !error;
+        if (!error && key)
+            error =
+                ldap_session_check_key(&a->ldap, dn, conf_str(&c->conf.top, "ldap-key"), key + 1);
         ldap_session_close(&a->ldap);
         a->is_unanswered = error && error != X4_EINVAL;
         if (!a->is_unanswered)
@@ -96,7 +106,7 @@ static bool binds(const struct console *c, struct attempt *a, const char *dn, co
 static void disguise_refusal(const struct console *c, struct attempt *a, int64_t began_ms)
 {
     if (!a->ldap.url)
-        binds(c, a, "cn=unknown to x400-admin", "none");
+        binds(c, a, NULL, "none");
     if (a->ldap.url)
         poll(NULL, 0, (int)(LDAP_REFUSAL_MS - (clock_ms() - began_ms) % LDAP_REFUSAL_MS));
 }
@@ -113,8 +123,11 @@ static const char *why_refused(struct request *r, const json_t *account, const j
 
     if (!password_fits(PASSWORD_OF_ACCOUNT, password,
                        x4_json_text_or(account, "password-hash", "")) &&
-        !(dn && *password && binds(r->console, a, dn, password)))
+        !(dn && *password && binds(r->console, a, account, password))) {
+        if (a->has_bound)
+            return "right password, but the entry in LDAP does not show the account's key";
         return dn && *password && !a->ldap.url ? "ldap-servers is not set" : "wrong password";
+    }
     if (!*secret || is_confirmation(r, account))
         return NULL;
     if (!step)
