@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The plain types that the descriptor tables share. */
-#include "ber/define.h"
+#include "ber/shorthand.h"
 
 BER_PLAIN_TYPE(ber_type_boolean, "BOOLEAN", BER_BOOLEAN, BER_T_BOOLEAN, bool);
 BER_PLAIN_TYPE(ber_type_integer, "INTEGER", BER_INTEGER, BER_T_INTEGER, int64_t);
@@ -27,18 +27,13 @@ BER_PLAIN_TYPE(ber_type_universal_string, "UniversalString", BER_STRING, BER_T_U
 
 static BER_STRING_TYPE(object_descriptor, "ObjectDescriptor", 7, 0, 0);
 
-static const struct ber_field external_encoding_fields[] = {
-    BER_FIELD("single-ASN1-type", struct ber_external_encoding, single, &ber_type_any,
-              BER_CONTEXT(0), BER_EXPLICIT, 0),
-    BER_FIELD("octet-aligned", struct ber_external_encoding, octets, &ber_type_octet_string,
-              BER_CONTEXT(1), BER_MANDATORY, 0),
-    BER_FIELD("arbitrary", struct ber_external_encoding, arbitrary, &ber_type_bit_string,
-              BER_CONTEXT(2), BER_MANDATORY, 0),
-    BER_END,
-};
-
-static BER_STRUCT_TYPE(external_encoding, "encoding", BER_CHOICE, BER_TAG_NONE,
-                       struct ber_external_encoding, external_encoding_fields);
+#define OF struct ber_external_encoding
+static CHOICE(external_encoding, "encoding",
+              MEMBER("single-ASN1-type", single, &ber_type_any, BER_CONTEXT(0), BER_EXPLICIT),
+              MEMBER("octet-aligned", octets, &ber_type_octet_string, BER_CONTEXT(1),
+                     BER_MANDATORY),
+              MEMBER("arbitrary", arbitrary, &ber_type_bit_string, BER_CONTEXT(2), BER_MANDATORY));
+#undef OF
 
 static const struct ber_field external_fields[] = {
     BER_FIELD("direct-reference", struct ber_external, direct_reference, &ber_type_oid,

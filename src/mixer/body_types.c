@@ -5,7 +5,7 @@
 #include "mixer/body_types.h"
 
 #include "base/ascii.h"
-#include "ber/define.h"
+#include "ber/shorthand.h"
 #include "text/control.h"
 #include "text/utf8.h"
 
@@ -200,12 +200,8 @@ const char *mixer_file_name(struct slice utf8, size_t number, const char *extens
     return arena_str(arena, slice_str(name));
 }
 
-static const struct ber_field multipart_fields[] = {
-    BER_FIELD("subtype", struct mixer_multipart, subtype, &ber_type_ia5_string, BER_TAG_NONE,
-              BER_MANDATORY, 0),
-    BER_FIELD("isAMessage", struct mixer_multipart, is_a_message, &ber_type_boolean, BER_TAG_NONE,
-              BER_DEFAULT, 1),
-    BER_END,
-};
-BER_STRUCT_TYPE(mixer_type_multipart, "MultipartType", BER_SEQUENCE, BER_T_SEQUENCE,
-                struct mixer_multipart, multipart_fields);
+#define OF struct mixer_multipart
+SEQUENCE(mixer_type_multipart, "MultipartType", UNTAGGED("subtype", subtype, &ber_type_ia5_string),
+         BER_FIELD("isAMessage", OF, is_a_message, &ber_type_boolean, BER_TAG_NONE, BER_DEFAULT,
+                   1));
+#undef OF

@@ -4,7 +4,7 @@
 #include "mtcu/conversion.h"
 
 #include "base/units.h"
-#include "ber/define.h"
+#include "ber/shorthand.h"
 #include "mts/amend.h"
 
 enum { SUBJECT_DAYS = 7 };
@@ -12,33 +12,28 @@ enum { SUBJECT_DAYS = 7 };
 #define FIELD(of, member, type, number, flags)                                                     \
     BER_FIELD(#member, struct of, member, &ber_type_##type, BER_CONTEXT(number), flags, 0)
 
-static const struct ber_field recipient_fields[] = {
-    FIELD(subject_recipient, index, integer, 0, BER_MANDATORY),
-    FIELD(subject_recipient, letters, octet_string, 1, BER_MANDATORY),
-    FIELD(subject_recipient, wants_receipt, boolean, 2, BER_DEFAULT),
-    FIELD(subject_recipient, preferred, octet_string, 3, BER_OPTIONAL),
-    FIELD(subject_recipient, reported_by, octet_string, 4, BER_OPTIONAL),
-    BER_END,
-};
-static BER_STRUCT_TYPE(ber_type_recipient, "SubjectRecipient", BER_SET, BER_T_SET,
-                       struct subject_recipient, recipient_fields);
-static BER_LIST_TYPE(ber_type_recipients, "SubjectRecipients", BER_SEQUENCE_OF, BER_T_SEQUENCE,
-                     &ber_type_recipient, 0, 0);
+#define OF struct subject_recipient
+static SET(ber_type_recipient, "SubjectRecipient",
+           FIELD(subject_recipient, index, integer, 0, BER_MANDATORY),
+           FIELD(subject_recipient, letters, octet_string, 1, BER_MANDATORY),
+           FIELD(subject_recipient, wants_receipt, boolean, 2, BER_DEFAULT),
+           FIELD(subject_recipient, preferred, octet_string, 3, BER_OPTIONAL),
+           FIELD(subject_recipient, reported_by, octet_string, 4, BER_OPTIONAL));
+#undef OF
 
-static const struct ber_field subject_fields[] = {
-    FIELD(subject, id, octet_string, 0, BER_MANDATORY),
-    FIELD(subject, priority, octet_string, 1, BER_MANDATORY),
-    FIELD(subject, filing_time, octet_string, 2, BER_MANDATORY),
-    FIELD(subject, originator, octet_string, 3, BER_MANDATORY),
-    FIELD(subject, stored, octet_string, 4, BER_MANDATORY),
-    FIELD(subject, recipients, recipients, 5, BER_OPTIONAL),
-    FIELD(subject, this_ipm, octet_string, 6, BER_OPTIONAL),
-    FIELD(subject, address_line, octet_string, 7, BER_OPTIONAL),
-    FIELD(subject, is_service, boolean, 8, BER_DEFAULT),
-    BER_END,
-};
-static BER_STRUCT_TYPE(ber_type_subject, "Subject", BER_SET, BER_T_SET, struct subject,
-                       subject_fields);
+static SEQUENCE_OF(ber_type_recipients, "SubjectRecipients", &ber_type_recipient, 0, 0);
+
+#define OF struct subject
+static SET(ber_type_subject, "Subject", FIELD(subject, id, octet_string, 0, BER_MANDATORY),
+           FIELD(subject, priority, octet_string, 1, BER_MANDATORY),
+           FIELD(subject, filing_time, octet_string, 2, BER_MANDATORY),
+           FIELD(subject, originator, octet_string, 3, BER_MANDATORY),
+           FIELD(subject, stored, octet_string, 4, BER_MANDATORY),
+           FIELD(subject, recipients, recipients, 5, BER_OPTIONAL),
+           FIELD(subject, this_ipm, octet_string, 6, BER_OPTIONAL),
+           FIELD(subject, address_line, octet_string, 7, BER_OPTIONAL),
+           FIELD(subject, is_service, boolean, 8, BER_DEFAULT));
+#undef OF
 
 static const char *key_of(struct conversion *c, enum direction went, struct slice name)
 {

@@ -2,6 +2,7 @@
 #include "mts/common.h"
 
 #include "base/error.h"
+#include "ber/shorthand.h"
 #include "mts/table.h"
 
 #include <string.h>
@@ -49,21 +50,19 @@ static const struct ber_name eit_names[] = {
 static BER_BITS_TYPE(built_in_eits, "BuiltInEncodedInformationTypes", BER_T_BIT_STRING, 0, 32,
                      eit_names);
 
-static const struct ber_field teletex_fields[] = {
-    BER_FIELD("graphic-character-sets", struct mts_teletex_parameters, graphic_character_sets,
-              &ber_type_teletex_string, BER_CONTEXT(0), BER_OPTIONAL, 0),
-    BER_FIELD("control-character-sets", struct mts_teletex_parameters, control_character_sets,
-              &ber_type_teletex_string, BER_CONTEXT(1), BER_OPTIONAL, 0),
-    BER_FIELD("page-formats", struct mts_teletex_parameters, page_formats, &ber_type_octet_string,
-              BER_CONTEXT(2), BER_OPTIONAL, 0),
-    BER_FIELD("miscellaneous-terminal-capabilities", struct mts_teletex_parameters, miscellaneous,
-              &ber_type_teletex_string, BER_CONTEXT(3), BER_OPTIONAL, 0),
-    BER_FIELD("private-use", struct mts_teletex_parameters, private_use, &ber_type_octet_string,
-              BER_CONTEXT(4), BER_OPTIONAL, 0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(teletex_parameters, "TeletexNonBasicParameters", BER_SET, BER_T_SET,
-                       struct mts_teletex_parameters, teletex_fields);
+#define OF struct mts_teletex_parameters
+static SET(teletex_parameters, "TeletexNonBasicParameters",
+           MEMBER("graphic-character-sets", graphic_character_sets, &ber_type_teletex_string,
+                  BER_CONTEXT(0), BER_OPTIONAL),
+           MEMBER("control-character-sets", control_character_sets, &ber_type_teletex_string,
+                  BER_CONTEXT(1), BER_OPTIONAL),
+           MEMBER("page-formats", page_formats, &ber_type_octet_string, BER_CONTEXT(2),
+                  BER_OPTIONAL),
+           MEMBER("miscellaneous-terminal-capabilities", miscellaneous, &ber_type_teletex_string,
+                  BER_CONTEXT(3), BER_OPTIONAL),
+           MEMBER("private-use", private_use, &ber_type_octet_string, BER_CONTEXT(4),
+                  BER_OPTIONAL));
+#undef OF
 
 /* As T.30 numbers them. */
 static const struct ber_name g3_facsimile_names[] = {
@@ -96,8 +95,8 @@ static const struct ber_name g3_facsimile_names[] = {
 static BER_BITS_TYPE(g3_facsimile, "G3FacsimileNonBasicParameters", BER_T_BIT_STRING, 0, 0,
                      g3_facsimile_names);
 
-static BER_LIST_TYPE(extended_eits, "ExtendedEncodedInformationTypes", BER_SET_OF, BER_T_SET,
-                     &ber_type_oid, 1, MTS_UB_INFORMATION_TYPES);
+static SET_OF(extended_eits, "ExtendedEncodedInformationTypes", &ber_type_oid, 1,
+              MTS_UB_INFORMATION_TYPES);
 
 static const struct ber_field eits_fields[] = {
     BER_FIELD("built-in-encoded-information-types", struct mts_eits, built_in, &built_in_eits,
@@ -163,17 +162,11 @@ static BER_NUMBER_TYPE(built_in_content_type, "BuiltInContentType", BER_INTEGER,
 
 static BER_PLAIN_TYPE(relative_oid, "RELATIVE-OID", BER_OID, 13, struct slice);
 
-static const struct ber_field content_type_fields[] = {
-    BER_FIELD("built-in", struct mts_content_type, built_in, &built_in_content_type, BER_TAG_NONE,
-              BER_MANDATORY, 0),
-    BER_FIELD("extended", struct mts_content_type, extended, &ber_type_oid, BER_TAG_NONE,
-              BER_MANDATORY, 0),
-    BER_FIELD("extended", struct mts_content_type, relative, &relative_oid, BER_TAG_NONE,
-              BER_MANDATORY, 0),
-    BER_END,
-};
-BER_STRUCT_TYPE(ber_type_content_type, "ContentType", BER_CHOICE, BER_TAG_NONE,
-                struct mts_content_type, content_type_fields);
+#define OF struct mts_content_type
+CHOICE(ber_type_content_type, "ContentType", UNTAGGED("built-in", built_in, &built_in_content_type),
+       UNTAGGED("extended", extended, &ber_type_oid),
+       UNTAGGED("extended", relative, &relative_oid));
+#undef OF
 
 static void print_built_in(int64_t type, struct buf *out)
 {

@@ -2,7 +2,7 @@
 /* The descriptor table of Credentials. */
 #include "mts/credentials.h"
 
-#include "ber/define.h"
+#include "ber/shorthand.h"
 
 static const struct ber_field no_fields[] = {BER_END};
 
@@ -21,16 +21,9 @@ static const struct ber_type password_octets = {
 };
 
 /* Password is an untagged CHOICE inside Credentials: its alternatives stand here. */
-static const struct ber_field credentials_fields[] = {
-    BER_FIELD("simple", struct mts_credentials, password, &password_ia5, BER_TAG_NONE,
-              BER_MANDATORY, 0),
-    BER_FIELD("simple", struct mts_credentials, password, &password_octets, BER_TAG_NONE,
-              BER_MANDATORY, 0),
-    BER_FIELD("strong", struct mts_credentials, other, &strong_credentials, BER_CONTEXT(0),
-              BER_MANDATORY, 0),
-    BER_FIELD("protected", struct mts_credentials, other, &protected_password, BER_CONTEXT(1),
-              BER_MANDATORY, 0),
-    BER_END,
-};
-BER_STRUCT_TYPE(ber_type_credentials, "Credentials", BER_CHOICE, BER_TAG_NONE,
-                struct mts_credentials, credentials_fields);
+#define OF struct mts_credentials
+CHOICE(ber_type_credentials, "Credentials", UNTAGGED("simple", password, &password_ia5),
+       UNTAGGED("simple", password, &password_octets),
+       MEMBER("strong", other, &strong_credentials, BER_CONTEXT(0), BER_MANDATORY),
+       MEMBER("protected", other, &protected_password, BER_CONTEXT(1), BER_MANDATORY));
+#undef OF

@@ -1,51 +1,41 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mts/envelope.h"
 
+#include "ber/shorthand.h"
 #include "mts/report_delivery.h"
 #include "mts/table.h"
 
 /* ---- PerDomainBilateralInformation ----------------------------------------------------------- */
 
-static const struct ber_field bilateral_private_fields[] = {
-    BER_FIELD("administration-domain-name", struct mts_bilateral_private, admd,
-              &ber_type_administration_domain_name, BER_CONTEXT(0), BER_MANDATORY, 0),
-    BER_FIELD("private-domain-identifier", struct mts_bilateral_private, prmd,
-              &ber_type_private_domain_identifier, BER_CONTEXT(1), BER_MANDATORY, 0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(bilateral_private, "private-domain", BER_SEQUENCE, BER_T_SEQUENCE,
-                       struct mts_bilateral_private, bilateral_private_fields);
+#define OF struct mts_bilateral_private
+static SEQUENCE(bilateral_private, "private-domain",
+                MEMBER("administration-domain-name", admd, &ber_type_administration_domain_name,
+                       BER_CONTEXT(0), BER_MANDATORY),
+                MEMBER("private-domain-identifier", prmd, &ber_type_private_domain_identifier,
+                       BER_CONTEXT(1), BER_MANDATORY));
+#undef OF
 
-static const struct ber_field bilateral_domain_fields[] = {
-    BER_FIELD("administration-domain-name", struct mts_bilateral_domain, admd,
-              &ber_type_administration_domain_name, BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("private-domain", struct mts_bilateral_domain, private_domain, &bilateral_private,
-              BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(bilateral_domain, "domain", BER_CHOICE, BER_TAG_NONE,
-                       struct mts_bilateral_domain, bilateral_domain_fields);
+#define OF struct mts_bilateral_domain
+static CHOICE(bilateral_domain, "domain",
+              UNTAGGED("administration-domain-name", admd, &ber_type_administration_domain_name),
+              UNTAGGED("private-domain", private_domain, &bilateral_private));
+#undef OF
 
-static const struct ber_field bilateral_fields[] = {
-    BER_FIELD("country-name", struct mts_bilateral, country, &ber_type_country_name, BER_TAG_NONE,
-              BER_MANDATORY, 0),
-    BER_FIELD("domain", struct mts_bilateral, domain, &bilateral_domain, BER_TAG_NONE,
-              BER_MANDATORY, 0),
-    BER_FIELD("bilateral-information", struct mts_bilateral, information, &ber_type_any,
-              BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_END,
-};
-BER_STRUCT_TYPE(ber_type_per_domain_bilateral_information, "PerDomainBilateralInformation",
-                BER_SEQUENCE, BER_T_SEQUENCE, struct mts_bilateral, bilateral_fields);
+#define OF struct mts_bilateral
+SEQUENCE(ber_type_per_domain_bilateral_information, "PerDomainBilateralInformation",
+         UNTAGGED("country-name", country, &ber_type_country_name),
+         UNTAGGED("domain", domain, &bilateral_domain),
+         UNTAGGED("bilateral-information", information, &ber_type_any));
+#undef OF
+
 /* Entries are for other domains and are relayed unseen: one that is wrong must not cost the
  * message. */
-static BER_LIST_TYPE(bilaterals, "per-domain-bilateral-information", BER_SEQUENCE_OF,
-                     BER_T_SEQUENCE, &ber_type_any, 1, MTS_UB_TRANSFERS);
+static SEQUENCE_OF(bilaterals, "per-domain-bilateral-information", &ber_type_any, 1,
+                   MTS_UB_TRANSFERS);
 
 /* ---- recipients ------------------------------------------------------------------------------ */
 
-static BER_NUMBER_TYPE(recipient_number, "OriginallySpecifiedRecipientNumber", BER_INTEGER,
-                       BER_T_INTEGER, 1, MTS_UB_RECIPIENTS, NULL);
+static INTEGER(recipient_number, "OriginallySpecifiedRecipientNumber", 1, MTS_UB_RECIPIENTS);
 
 static const struct ber_field recipient_fields[] = {
     BER_FIELD("recipient-name", struct mts_recipient, name, &ber_type_or_name, BER_TAG_NONE,
@@ -62,129 +52,91 @@ static const struct ber_field recipient_fields[] = {
 };
 BER_FORGIVING_TYPE(ber_type_per_recipient_fields, "PerRecipientMessageTransferFields", BER_SET,
                    BER_T_SET, struct mts_recipient, recipient_fields);
-static BER_LIST_TYPE(message_recipients, "per-recipient-fields", BER_SEQUENCE_OF, BER_T_SEQUENCE,
-                     &ber_type_per_recipient_fields, 1, MTS_UB_RECIPIENTS);
+static SEQUENCE_OF(message_recipients, "per-recipient-fields", &ber_type_per_recipient_fields, 1,
+                   MTS_UB_RECIPIENTS);
 static BER_FORGIVING_TYPE(probe_recipient, "PerRecipientProbeTransferFields", BER_SET, BER_T_SET,
                           struct mts_recipient, recipient_fields);
-static BER_LIST_TYPE(probe_recipients, "per-recipient-fields", BER_SEQUENCE_OF, BER_T_SEQUENCE,
-                     &probe_recipient, 1, MTS_UB_RECIPIENTS);
+static SEQUENCE_OF(probe_recipients, "per-recipient-fields", &probe_recipient, 1,
+                   MTS_UB_RECIPIENTS);
 
 /* ---- MessageTransferEnvelope, ProbeTransferEnvelope ------------------------------------------ */
 
-static const struct ber_field message_envelope_fields[] = {
-    BER_FIELD("message-identifier", struct mts_envelope, identifier, &ber_type_mts_identifier,
-              BER_TAG_NONE, BER_MANDATORY, 0),
-    MTS_ENVELOPE_FIELDS,
-    BER_FIELD("priority", struct mts_envelope, priority, &ber_type_priority, BER_TAG_NONE,
-              BER_DEFAULT, MTS_NORMAL),
-    BER_FIELD("per-message-indicators", struct mts_envelope, indicators,
-              &ber_type_per_message_indicators, BER_TAG_NONE, BER_DEFAULT, 0),
-    BER_FIELD("deferred-delivery-time", struct mts_envelope, deferred_delivery_time,
-              &ber_type_utctime, BER_CONTEXT(0), BER_OPTIONAL, 0),
-    BER_FIELD("per-domain-bilateral-information", struct mts_envelope, bilateral, &bilaterals,
-              BER_CONTEXT(1), BER_OPTIONAL, 0),
-    BER_FIELD("trace-information", struct mts_envelope, trace, &ber_type_trace_information,
-              BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("extensions", struct mts_envelope, extensions, &ber_type_extensions, BER_CONTEXT(3),
-              BER_DEFAULT, 0),
-    BER_FIELD("per-recipient-fields", struct mts_envelope, recipients, &message_recipients,
-              BER_CONTEXT(2), BER_MANDATORY, 0),
-    BER_END,
-};
-BER_STRUCT_TYPE(ber_type_message_transfer_envelope, "MessageTransferEnvelope", BER_SET, BER_T_SET,
-                struct mts_envelope, message_envelope_fields);
+#define OF struct mts_envelope
+SET(ber_type_message_transfer_envelope, "MessageTransferEnvelope",
+    UNTAGGED("message-identifier", identifier, &ber_type_mts_identifier), MTS_ENVELOPE_FIELDS,
+    BER_FIELD("priority", OF, priority, &ber_type_priority, BER_TAG_NONE, BER_DEFAULT, MTS_NORMAL),
+    MEMBER("per-message-indicators", indicators, &ber_type_per_message_indicators, BER_TAG_NONE,
+           BER_DEFAULT),
+    MEMBER("deferred-delivery-time", deferred_delivery_time, &ber_type_utctime, BER_CONTEXT(0),
+           BER_OPTIONAL),
+    MEMBER("per-domain-bilateral-information", bilateral, &bilaterals, BER_CONTEXT(1),
+           BER_OPTIONAL),
+    UNTAGGED("trace-information", trace, &ber_type_trace_information),
+    MEMBER("extensions", extensions, &ber_type_extensions, BER_CONTEXT(3), BER_DEFAULT),
+    MEMBER("per-recipient-fields", recipients, &message_recipients, BER_CONTEXT(2), BER_MANDATORY));
+#undef OF
 
-static BER_NUMBER_TYPE(content_length, "ContentLength", BER_INTEGER, BER_T_INTEGER, 0,
-                       MTS_UB_CONTENT_LENGTH, NULL);
+static INTEGER(content_length, "ContentLength", 0, MTS_UB_CONTENT_LENGTH);
 
-static const struct ber_field probe_envelope_fields[] = {
-    BER_FIELD("probe-identifier", struct mts_envelope, identifier, &ber_type_mts_identifier,
-              BER_TAG_NONE, BER_MANDATORY, 0),
-    MTS_ENVELOPE_FIELDS,
-    BER_FIELD("content-length", struct mts_envelope, content_length, &content_length,
-              BER_CONTEXT(0), BER_OPTIONAL, 0),
-    BER_FIELD("per-message-indicators", struct mts_envelope, indicators,
-              &ber_type_per_message_indicators, BER_TAG_NONE, BER_DEFAULT, 0),
-    BER_FIELD("per-domain-bilateral-information", struct mts_envelope, bilateral, &bilaterals,
-              BER_CONTEXT(1), BER_OPTIONAL, 0),
-    BER_FIELD("trace-information", struct mts_envelope, trace, &ber_type_trace_information,
-              BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("extensions", struct mts_envelope, extensions, &ber_type_extensions, BER_CONTEXT(3),
-              BER_DEFAULT, 0),
-    BER_FIELD("per-recipient-fields", struct mts_envelope, recipients, &probe_recipients,
-              BER_CONTEXT(2), BER_MANDATORY, 0),
-    BER_END,
-};
-BER_STRUCT_TYPE(ber_type_probe_transfer_envelope, "ProbeTransferEnvelope", BER_SET, BER_T_SET,
-                struct mts_envelope, probe_envelope_fields);
+#define OF struct mts_envelope
+SET(ber_type_probe_transfer_envelope, "ProbeTransferEnvelope",
+    UNTAGGED("probe-identifier", identifier, &ber_type_mts_identifier), MTS_ENVELOPE_FIELDS,
+    MEMBER("content-length", content_length, &content_length, BER_CONTEXT(0), BER_OPTIONAL),
+    MEMBER("per-message-indicators", indicators, &ber_type_per_message_indicators, BER_TAG_NONE,
+           BER_DEFAULT),
+    MEMBER("per-domain-bilateral-information", bilateral, &bilaterals, BER_CONTEXT(1),
+           BER_OPTIONAL),
+    UNTAGGED("trace-information", trace, &ber_type_trace_information),
+    MEMBER("extensions", extensions, &ber_type_extensions, BER_CONTEXT(3), BER_DEFAULT),
+    MEMBER("per-recipient-fields", recipients, &probe_recipients, BER_CONTEXT(2), BER_MANDATORY));
+#undef OF
 
-static const struct ber_field message_fields[] = {
-    BER_FIELD("envelope", struct mts_message, envelope, &ber_type_message_transfer_envelope,
-              BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("content", struct mts_message, content, &ber_type_octet_string, BER_TAG_NONE,
-              BER_OPTIONAL, 0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(message, "Message", BER_SEQUENCE, BER_T_SEQUENCE, struct mts_message,
-                       message_fields);
+#define OF struct mts_message
+static SEQUENCE(message, "Message",
+                UNTAGGED("envelope", envelope, &ber_type_message_transfer_envelope),
+                MEMBER("content", content, &ber_type_octet_string, BER_TAG_NONE, BER_OPTIONAL));
+#undef OF
 
 /* ---- Report ---------------------------------------------------------------------------------- */
 
-static const struct ber_field report_envelope_fields[] = {
-    BER_FIELD("report-identifier", struct mts_report_envelope, identifier, &ber_type_mts_identifier,
-              BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("report-destination-name", struct mts_report_envelope, destination, &ber_type_or_name,
-              BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("trace-information", struct mts_report_envelope, trace, &ber_type_trace_information,
-              BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("extensions", struct mts_report_envelope, extensions, &ber_type_extensions,
-              BER_CONTEXT(1), BER_DEFAULT, 0),
-    BER_END,
-};
-BER_STRUCT_TYPE(ber_type_report_transfer_envelope, "ReportTransferEnvelope", BER_SET, BER_T_SET,
-                struct mts_report_envelope, report_envelope_fields);
+#define OF struct mts_report_envelope
+SET(ber_type_report_transfer_envelope, "ReportTransferEnvelope",
+    UNTAGGED("report-identifier", identifier, &ber_type_mts_identifier),
+    UNTAGGED("report-destination-name", destination, &ber_type_or_name),
+    UNTAGGED("trace-information", trace, &ber_type_trace_information),
+    MEMBER("extensions", extensions, &ber_type_extensions, BER_CONTEXT(1), BER_DEFAULT));
+#undef OF
 
-static const struct ber_field delivery_fields[] = {
-    BER_FIELD("message-delivery-time", struct mts_delivery_report, delivery_time, &ber_type_utctime,
-              BER_CONTEXT(0), BER_MANDATORY, 0),
-    BER_FIELD("type-of-MTS-user", struct mts_delivery_report, type_of_user, &mts_type_type_of_user,
-              BER_CONTEXT(1), BER_DEFAULT, MTS_USER_PUBLIC),
-    BER_END,
-};
-static BER_STRUCT_TYPE(delivery_report, "DeliveryReport", BER_SET, BER_T_SET,
-                       struct mts_delivery_report, delivery_fields);
+#define OF struct mts_delivery_report
+static SET(delivery_report, "DeliveryReport",
+           MEMBER("message-delivery-time", delivery_time, &ber_type_utctime, BER_CONTEXT(0),
+                  BER_MANDATORY),
+           BER_FIELD("type-of-MTS-user", OF, type_of_user, &mts_type_type_of_user, BER_CONTEXT(1),
+                     BER_DEFAULT, MTS_USER_PUBLIC));
+#undef OF
 
-static const struct ber_field non_delivery_fields[] = {
-    BER_FIELD("non-delivery-reason-code", struct mts_non_delivery_report, reason, &mts_type_reason,
-              BER_CONTEXT(0), BER_MANDATORY, 0),
-    BER_FIELD("non-delivery-diagnostic-code", struct mts_non_delivery_report, diagnostic,
-              &mts_type_diagnostic, BER_CONTEXT(1), BER_OPTIONAL, 0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(non_delivery_report, "NonDeliveryReport", BER_SET, BER_T_SET,
-                       struct mts_non_delivery_report, non_delivery_fields);
+#define OF struct mts_non_delivery_report
+static SET(non_delivery_report, "NonDeliveryReport",
+           MEMBER("non-delivery-reason-code", reason, &mts_type_reason, BER_CONTEXT(0),
+                  BER_MANDATORY),
+           MEMBER("non-delivery-diagnostic-code", diagnostic, &mts_type_diagnostic, BER_CONTEXT(1),
+                  BER_OPTIONAL));
+#undef OF
 
-static const struct ber_field report_type_fields[] = {
-    BER_FIELD("delivery", struct mts_report_type, delivery, &delivery_report, BER_CONTEXT(0),
-              BER_MANDATORY, 0),
-    BER_FIELD("non-delivery", struct mts_report_type, non_delivery, &non_delivery_report,
-              BER_CONTEXT(1), BER_MANDATORY, 0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(report_type, "ReportType", BER_CHOICE, BER_TAG_NONE, struct mts_report_type,
-                       report_type_fields);
+#define OF struct mts_report_type
+static CHOICE(report_type, "ReportType",
+              MEMBER("delivery", delivery, &delivery_report, BER_CONTEXT(0), BER_MANDATORY),
+              MEMBER("non-delivery", non_delivery, &non_delivery_report, BER_CONTEXT(1),
+                     BER_MANDATORY));
+#undef OF
 
-static const struct ber_field last_trace_fields[] = {
-    BER_FIELD("arrival-time", struct mts_last_trace, arrival_time, &ber_type_utctime,
-              BER_CONTEXT(0), BER_MANDATORY, 0),
-    BER_FIELD("converted-encoded-information-types", struct mts_last_trace, converted_eits,
-              &ber_type_encoded_information_types, BER_TAG_NONE, BER_OPTIONAL, 0),
-    BER_FIELD("report-type", struct mts_last_trace, report_type, &report_type, BER_CONTEXT(1),
-              BER_MANDATORY, 0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(last_trace, "LastTraceInformation", BER_SET, BER_T_SET,
-                       struct mts_last_trace, last_trace_fields);
+#define OF struct mts_last_trace
+static SET(last_trace, "LastTraceInformation",
+           MEMBER("arrival-time", arrival_time, &ber_type_utctime, BER_CONTEXT(0), BER_MANDATORY),
+           MEMBER("converted-encoded-information-types", converted_eits,
+                  &ber_type_encoded_information_types, BER_TAG_NONE, BER_OPTIONAL),
+           MEMBER("report-type", report_type, &report_type, BER_CONTEXT(1), BER_MANDATORY));
+#undef OF
 
 static BER_STRING_TYPE(supplementary, "SupplementaryInformation", BER_T_PRINTABLE, 1,
                        MTS_UB_SUPPLEMENTARY_INFO);
@@ -208,97 +160,75 @@ static const struct ber_field reported_recipient_fields[] = {
 };
 static BER_FORGIVING_TYPE(reported_recipient, "PerRecipientReportTransferFields", BER_SET,
                           BER_T_SET, struct mts_reported_recipient, reported_recipient_fields);
-static BER_LIST_TYPE(reported_recipients, "per-recipient-fields", BER_SEQUENCE_OF, BER_T_SEQUENCE,
-                     &reported_recipient, 1, MTS_UB_RECIPIENTS);
+static SEQUENCE_OF(reported_recipients, "per-recipient-fields", &reported_recipient, 1,
+                   MTS_UB_RECIPIENTS);
 
-static const struct ber_field report_content_fields[] = {
-    BER_FIELD("subject-identifier", struct mts_report_content, subject, &ber_type_mts_identifier,
-              BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("subject-intermediate-trace-information", struct mts_report_content,
-              intermediate_trace, &ber_type_trace_information, BER_TAG_NONE, BER_OPTIONAL, 0),
-    BER_FIELD("original-encoded-information-types", struct mts_report_content, original_eits,
-              &ber_type_encoded_information_types, BER_TAG_NONE, BER_OPTIONAL, 0),
-    BER_FIELD("content-type", struct mts_report_content, content_type, &ber_type_content_type,
-              BER_TAG_NONE, BER_OPTIONAL, 0),
-    BER_FIELD("content-identifier", struct mts_report_content, content_identifier,
-              &ber_type_content_identifier, BER_TAG_NONE, BER_OPTIONAL, 0),
-    BER_FIELD("returned-content", struct mts_report_content, returned_content,
-              &ber_type_octet_string, BER_CONTEXT(1), BER_OPTIONAL, 0),
-    BER_FIELD("extensions", struct mts_report_content, extensions, &ber_type_extensions,
-              BER_CONTEXT(3), BER_DEFAULT, 0),
-    BER_FIELD("per-recipient-fields", struct mts_report_content, recipients, &reported_recipients,
-              BER_CONTEXT(0), BER_MANDATORY, 0),
-    BER_END,
-};
-BER_STRUCT_TYPE(ber_type_report_transfer_content, "ReportTransferContent", BER_SET, BER_T_SET,
-                struct mts_report_content, report_content_fields);
+#define OF struct mts_report_content
+SET(ber_type_report_transfer_content, "ReportTransferContent",
+    UNTAGGED("subject-identifier", subject, &ber_type_mts_identifier),
+    MEMBER("subject-intermediate-trace-information", intermediate_trace,
+           &ber_type_trace_information, BER_TAG_NONE, BER_OPTIONAL),
+    MEMBER("original-encoded-information-types", original_eits, &ber_type_encoded_information_types,
+           BER_TAG_NONE, BER_OPTIONAL),
+    MEMBER("content-type", content_type, &ber_type_content_type, BER_TAG_NONE, BER_OPTIONAL),
+    MEMBER("content-identifier", content_identifier, &ber_type_content_identifier, BER_TAG_NONE,
+           BER_OPTIONAL),
+    MEMBER("returned-content", returned_content, &ber_type_octet_string, BER_CONTEXT(1),
+           BER_OPTIONAL),
+    MEMBER("extensions", extensions, &ber_type_extensions, BER_CONTEXT(3), BER_DEFAULT),
+    MEMBER("per-recipient-fields", recipients, &reported_recipients, BER_CONTEXT(0),
+           BER_MANDATORY));
+#undef OF
 
-static const struct ber_field report_fields[] = {
-    BER_FIELD("envelope", struct mts_report, envelope, &ber_type_report_transfer_envelope,
-              BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("content", struct mts_report, content, &ber_type_report_transfer_content,
-              BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(report, "Report", BER_SEQUENCE, BER_T_SEQUENCE, struct mts_report,
-                       report_fields);
+#define OF struct mts_report
+static SEQUENCE(report, "Report",
+                UNTAGGED("envelope", envelope, &ber_type_report_transfer_envelope),
+                UNTAGGED("content", content, &ber_type_report_transfer_content));
+#undef OF
 
 /* ---- report, as delivered -------------------------------------------------------------------- */
 
-static const struct ber_field delivered_recipient_fields[] = {
-    BER_FIELD("actual-recipient-name", struct mts_reported_recipient, actual, &ber_type_or_name,
-              BER_CONTEXT(0), BER_MANDATORY, 0),
-    BER_FIELD("report-type", struct mts_reported_recipient, last_trace.report_type, &report_type,
-              BER_CONTEXT(1), BER_MANDATORY, 0),
-    BER_FIELD("converted-encoded-information-types", struct mts_reported_recipient,
-              last_trace.converted_eits, &ber_type_encoded_information_types, BER_TAG_NONE,
-              BER_OPTIONAL, 0),
-    BER_FIELD("originally-intended-recipient-name", struct mts_reported_recipient,
-              originally_intended, &ber_type_or_name, BER_CONTEXT(2), BER_OPTIONAL, 0),
-    BER_FIELD("supplementary-information", struct mts_reported_recipient, supplementary,
-              &supplementary, BER_CONTEXT(3), BER_OPTIONAL, 0),
-    BER_FIELD("extensions", struct mts_reported_recipient, extensions, &ber_type_extensions,
-              BER_CONTEXT(4), BER_DEFAULT, 0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(delivered_recipient, "PerRecipientReportDeliveryFields", BER_SET, BER_T_SET,
-                       struct mts_reported_recipient, delivered_recipient_fields);
-static BER_LIST_TYPE(delivered_recipients, "per-recipient-fields", BER_SEQUENCE_OF, BER_T_SEQUENCE,
-                     &delivered_recipient, 1, MTS_UB_RECIPIENTS);
+#define OF struct mts_reported_recipient
+static SET(delivered_recipient, "PerRecipientReportDeliveryFields",
+           MEMBER("actual-recipient-name", actual, &ber_type_or_name, BER_CONTEXT(0),
+                  BER_MANDATORY),
+           MEMBER("report-type", last_trace.report_type, &report_type, BER_CONTEXT(1),
+                  BER_MANDATORY),
+           MEMBER("converted-encoded-information-types", last_trace.converted_eits,
+                  &ber_type_encoded_information_types, BER_TAG_NONE, BER_OPTIONAL),
+           MEMBER("originally-intended-recipient-name", originally_intended, &ber_type_or_name,
+                  BER_CONTEXT(2), BER_OPTIONAL),
+           MEMBER("supplementary-information", supplementary, &supplementary, BER_CONTEXT(3),
+                  BER_OPTIONAL),
+           MEMBER("extensions", extensions, &ber_type_extensions, BER_CONTEXT(4), BER_DEFAULT));
+#undef OF
 
-static const struct ber_field report_delivery_fields[] = {
-    BER_FIELD("subject-submission-identifier", struct mts_report_content, subject,
-              &ber_type_mts_identifier, BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("content-identifier", struct mts_report_content, content_identifier,
-              &ber_type_content_identifier, BER_TAG_NONE, BER_OPTIONAL, 0),
-    BER_FIELD("content-type", struct mts_report_content, content_type, &ber_type_content_type,
-              BER_TAG_NONE, BER_OPTIONAL, 0),
-    BER_FIELD("original-encoded-information-types", struct mts_report_content, original_eits,
-              &ber_type_encoded_information_types, BER_TAG_NONE, BER_OPTIONAL, 0),
-    BER_FIELD("extensions", struct mts_report_content, extensions, &ber_type_extensions,
-              BER_CONTEXT(1), BER_DEFAULT, 0),
-    BER_FIELD("per-recipient-fields", struct mts_report_content, recipients, &delivered_recipients,
-              BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("returned-content", struct mts_report_content, returned_content,
-              &ber_type_octet_string, BER_CONTEXT(0), BER_OPTIONAL, 0),
-    BER_END,
-};
-BER_STRUCT_TYPE(ber_type_report_delivery_argument, "ReportDeliveryArgument", BER_SET, BER_T_SET,
-                struct mts_report_content, report_delivery_fields);
+static SEQUENCE_OF(delivered_recipients, "per-recipient-fields", &delivered_recipient, 1,
+                   MTS_UB_RECIPIENTS);
+
+#define OF struct mts_report_content
+SET(ber_type_report_delivery_argument, "ReportDeliveryArgument",
+    UNTAGGED("subject-submission-identifier", subject, &ber_type_mts_identifier),
+    MEMBER("content-identifier", content_identifier, &ber_type_content_identifier, BER_TAG_NONE,
+           BER_OPTIONAL),
+    MEMBER("content-type", content_type, &ber_type_content_type, BER_TAG_NONE, BER_OPTIONAL),
+    MEMBER("original-encoded-information-types", original_eits, &ber_type_encoded_information_types,
+           BER_TAG_NONE, BER_OPTIONAL),
+    MEMBER("extensions", extensions, &ber_type_extensions, BER_CONTEXT(1), BER_DEFAULT),
+    UNTAGGED("per-recipient-fields", recipients, &delivered_recipients),
+    MEMBER("returned-content", returned_content, &ber_type_octet_string, BER_CONTEXT(0),
+           BER_OPTIONAL));
+#undef OF
 
 /* ---- MTS-APDU -------------------------------------------------------------------------------- */
 
-static const struct ber_field apdu_fields[] = {
-    BER_FIELD("message", struct mts_apdu, message, &message, BER_CONTEXT(MTS_MESSAGE),
-              BER_MANDATORY, 0),
-    BER_FIELD("report", struct mts_apdu, report, &report, BER_CONTEXT(MTS_REPORT), BER_MANDATORY,
-              0),
-    BER_FIELD("probe", struct mts_apdu, probe, &ber_type_probe_transfer_envelope,
-              BER_CONTEXT(MTS_PROBE), BER_MANDATORY, 0),
-    BER_END,
-};
-BER_STRUCT_TYPE(ber_type_mts_apdu, "MTS-APDU", BER_CHOICE, BER_TAG_NONE, struct mts_apdu,
-                apdu_fields);
+#define OF struct mts_apdu
+CHOICE(ber_type_mts_apdu, "MTS-APDU",
+       MEMBER("message", message, &message, BER_CONTEXT(MTS_MESSAGE), BER_MANDATORY),
+       MEMBER("report", report, &report, BER_CONTEXT(MTS_REPORT), BER_MANDATORY),
+       MEMBER("probe", probe, &ber_type_probe_transfer_envelope, BER_CONTEXT(MTS_PROBE),
+              BER_MANDATORY));
+#undef OF
 
 const struct mts_envelope *mts_apdu_envelope(const struct mts_apdu *apdu)
 {

@@ -2,6 +2,7 @@
 /* ExtensionField and criticality (X.411, R1.7 and R2.7). */
 #include "mts/extension.h"
 
+#include "ber/shorthand.h"
 #include "mts/table.h"
 
 /* ---- tables ---------------------------------------------------------------------------------- */
@@ -40,17 +41,13 @@ static const struct ber_type extension_type = {.name = "ExtensionType",
                                                .size = sizeof(struct slice),
                                                .fields = extension_type_fields};
 
-static const struct ber_field extension_fields[] = {
-    BER_FIELD("type", struct mts_extension, type, &extension_type, BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("criticality", struct mts_extension, criticality, &criticality, BER_CONTEXT(1),
-              BER_DEFAULT, 0),
-    BER_FIELD("value", struct mts_extension, value, &ber_type_any, BER_CONTEXT(2), BER_DEFAULT, 0),
-    BER_END,
-};
-BER_STRUCT_TYPE(ber_type_extension_field, "ExtensionField", BER_SEQUENCE, BER_T_SEQUENCE,
-                struct mts_extension, extension_fields);
-BER_LIST_TYPE(ber_type_extensions, "extensions", BER_SET_OF, BER_T_SET, &ber_type_extension_field,
-              0, 0);
+#define OF struct mts_extension
+SEQUENCE(ber_type_extension_field, "ExtensionField", UNTAGGED("type", type, &extension_type),
+         MEMBER("criticality", criticality, &criticality, BER_CONTEXT(1), BER_DEFAULT),
+         MEMBER("value", value, &ber_type_any, BER_CONTEXT(2), BER_DEFAULT));
+#undef OF
+
+SET_OF(ber_type_extensions, "extensions", &ber_type_extension_field, 0, 0);
 
 /* ---- which one is it? ------------------------------------------------------------------------ */
 

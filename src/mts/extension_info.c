@@ -3,34 +3,20 @@
  * X.420; R1.7) and the types of their values. */
 #include "mts/extension.h"
 
+#include "ber/shorthand.h"
 #include "mts/table.h"
 #include "mts/trace.h"
 
 /* ---- values ---------------------------------------------------------------------------------- */
 
-static const struct ber_name reassignment_names[] = {
-    {0, "recipient-reassignment-allowed"},
-    {1, "recipient-reassignment-prohibited"},
-    {0, NULL},
-};
-static BER_NUMBER_TYPE(reassignment, "RecipientReassignmentProhibited", BER_ENUMERATED,
-                       BER_T_ENUMERATED, 0, 0, reassignment_names);
+static ENUMERATED(reassignment, "RecipientReassignmentProhibited",
+                  {0, "recipient-reassignment-allowed"}, {1, "recipient-reassignment-prohibited"});
 
-static const struct ber_name expansion_names[] = {
-    {0, "dl-expansion-allowed"},
-    {1, "dl-expansion-prohibited"},
-    {0, NULL},
-};
-static BER_NUMBER_TYPE(expansion, "DLExpansionProhibited", BER_ENUMERATED, BER_T_ENUMERATED, 0, 0,
-                       expansion_names);
+static ENUMERATED(expansion, "DLExpansionProhibited", {0, "dl-expansion-allowed"},
+                  {1, "dl-expansion-prohibited"});
 
-static const struct ber_name loss_names[] = {
-    {0, "conversion-with-loss-allowed"},
-    {1, "conversion-with-loss-prohibited"},
-    {0, NULL},
-};
-static BER_NUMBER_TYPE(loss, "ConversionWithLossProhibited", BER_ENUMERATED, BER_T_ENUMERATED, 0, 0,
-                       loss_names);
+static ENUMERATED(loss, "ConversionWithLossProhibited", {0, "conversion-with-loss-allowed"},
+                  {1, "conversion-with-loss-prohibited"});
 
 static const struct ber_name method_names[] = {
     {0, "any-delivery-method"},
@@ -47,24 +33,14 @@ static const struct ber_name method_names[] = {
 };
 static BER_NUMBER_TYPE(method, "INTEGER", BER_INTEGER, BER_T_INTEGER, 0, MTS_UB_INTEGER_OPTIONS,
                        method_names);
-static BER_LIST_TYPE(methods, "RequestedDeliveryMethod", BER_SEQUENCE_OF, BER_T_SEQUENCE, &method,
-                     0, 0);
+static SEQUENCE_OF(methods, "RequestedDeliveryMethod", &method, 0, 0);
 
-static const struct ber_name forwarding_names[] = {
-    {0, "physical-forwarding-allowed"},
-    {1, "physical-forwarding-prohibited"},
-    {0, NULL},
-};
-static BER_NUMBER_TYPE(forwarding, "PhysicalForwardingProhibited", BER_ENUMERATED, BER_T_ENUMERATED,
-                       0, 0, forwarding_names);
+static ENUMERATED(forwarding, "PhysicalForwardingProhibited", {0, "physical-forwarding-allowed"},
+                  {1, "physical-forwarding-prohibited"});
 
-static const struct ber_name forwarding_address_names[] = {
-    {0, "physical-forwarding-address-not-requested"},
-    {1, "physical-forwarding-address-requested"},
-    {0, NULL},
-};
-static BER_NUMBER_TYPE(forwarding_address, "PhysicalForwardingAddressRequest", BER_ENUMERATED,
-                       BER_T_ENUMERATED, 0, 0, forwarding_address_names);
+static ENUMERATED(forwarding_address, "PhysicalForwardingAddressRequest",
+                  {0, "physical-forwarding-address-not-requested"},
+                  {1, "physical-forwarding-address-requested"});
 
 static const struct ber_name mode_names[] = {
     {0, "ordinary-mail"},
@@ -101,21 +77,11 @@ static const struct ber_name pd_report_names[] = {
 static BER_NUMBER_TYPE(pd_report, "PhysicalDeliveryReportRequest", BER_INTEGER, BER_T_INTEGER, 0,
                        MTS_UB_INTEGER_OPTIONS, pd_report_names);
 
-static const struct ber_name submission_proof_names[] = {
-    {0, "proof-of-submission-not-requested"},
-    {1, "proof-of-submission-requested"},
-    {0, NULL},
-};
-static BER_NUMBER_TYPE(submission_proof, "ProofOfSubmissionRequest", BER_ENUMERATED,
-                       BER_T_ENUMERATED, 0, 0, submission_proof_names);
+static ENUMERATED(submission_proof, "ProofOfSubmissionRequest",
+                  {0, "proof-of-submission-not-requested"}, {1, "proof-of-submission-requested"});
 
-static const struct ber_name delivery_proof_names[] = {
-    {0, "proof-of-delivery-not-requested"},
-    {1, "proof-of-delivery-requested"},
-    {0, NULL},
-};
-static BER_NUMBER_TYPE(delivery_proof, "ProofOfDeliveryRequest", BER_ENUMERATED, BER_T_ENUMERATED,
-                       0, 0, delivery_proof_names);
+static ENUMERATED(delivery_proof, "ProofOfDeliveryRequest", {0, "proof-of-delivery-not-requested"},
+                  {1, "proof-of-delivery-requested"});
 
 static const struct ber_name classification_names[] = {
     {0, "unmarked"}, {1, "unclassified"}, {2, "restricted"}, {3, "confidential"},
@@ -124,101 +90,67 @@ static const struct ber_name classification_names[] = {
 static BER_NUMBER_TYPE(classification, "SecurityClassification", BER_INTEGER, BER_T_INTEGER, 0,
                        MTS_UB_INTEGER_OPTIONS, classification_names);
 static BER_STRING_TYPE(privacy_mark, "PrivacyMark", BER_T_PRINTABLE, 1, 128);
-static BER_LIST_TYPE(security_categories, "SecurityCategories", BER_SET_OF, BER_T_SET,
-                     &ber_type_any, 1, 64);
-static const struct ber_field label_fields[] = {
-    BER_FIELD("security-policy-identifier", struct mts_security_label, policy, &ber_type_oid,
-              BER_TAG_NONE, BER_OPTIONAL, 0),
-    BER_FIELD("security-classification", struct mts_security_label, classification, &classification,
-              BER_TAG_NONE, BER_OPTIONAL, 0),
-    BER_FIELD("privacy-mark", struct mts_security_label, privacy_mark, &privacy_mark, BER_TAG_NONE,
-              BER_OPTIONAL, 0),
-    BER_FIELD("security-categories", struct mts_security_label, categories, &security_categories,
-              BER_TAG_NONE, BER_OPTIONAL, 0),
-    BER_END,
-};
-BER_STRUCT_TYPE(ber_type_security_label, "SecurityLabel", BER_SET, BER_T_SET,
-                struct mts_security_label, label_fields);
+static SET_OF(security_categories, "SecurityCategories", &ber_type_any, 1, 64);
+#define OF struct mts_security_label
+SET(ber_type_security_label, "SecurityLabel",
+    MEMBER("security-policy-identifier", policy, &ber_type_oid, BER_TAG_NONE, BER_OPTIONAL),
+    MEMBER("security-classification", classification, &classification, BER_TAG_NONE, BER_OPTIONAL),
+    MEMBER("privacy-mark", privacy_mark, &privacy_mark, BER_TAG_NONE, BER_OPTIONAL),
+    MEMBER("security-categories", categories, &security_categories, BER_TAG_NONE, BER_OPTIONAL));
+#undef OF
 
-static const struct ber_field correlator_fields[] = {
-    BER_FIELD("ia5text", struct mts_content_correlator, value, &ber_type_ia5_string, BER_TAG_NONE,
-              BER_MANDATORY, 0),
-    BER_FIELD("octets", struct mts_content_correlator, value, &ber_type_octet_string, BER_TAG_NONE,
-              BER_MANDATORY, 0),
-    BER_END,
-};
-BER_STRUCT_TYPE(ber_type_content_correlator, "ContentCorrelator", BER_CHOICE, BER_TAG_NONE,
-                struct mts_content_correlator, correlator_fields);
+#define OF struct mts_content_correlator
+CHOICE(ber_type_content_correlator, "ContentCorrelator",
+       UNTAGGED("ia5text", value, &ber_type_ia5_string),
+       UNTAGGED("octets", value, &ber_type_octet_string));
+#undef OF
 
-static const struct ber_name redirection_names[] = {
-    {MTS_REDIRECT_RECIPIENT_ASSIGNED, "recipient-assigned-alternate-recipient"},
-    {MTS_REDIRECT_ORIGINATOR_REQUESTED, "originator-requested-alternate-recipient"},
-    {MTS_REDIRECT_MD_ASSIGNED, "recipient-MD-assigned-alternate-recipient"},
-    {MTS_REDIRECT_DIRECTORY_LOOK_UP, "directory-look-up"},
-    {MTS_REDIRECT_ALIAS, "alias"},
-    {0, NULL},
-};
-static BER_NUMBER_TYPE(redirection_reason, "RedirectionReason", BER_ENUMERATED, BER_T_ENUMERATED, 0,
-                       0, redirection_names);
-static const struct ber_field intended_fields[] = {
-    BER_FIELD("intended-recipient", struct mts_intended_recipient, name, &ber_type_or_name,
-              BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("redirection-time", struct mts_intended_recipient, time, &ber_type_utctime,
-              BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(intended, "IntendedRecipientName", BER_SEQUENCE, BER_T_SEQUENCE,
-                       struct mts_intended_recipient, intended_fields);
-static const struct ber_field redirection_fields[] = {
-    BER_FIELD("intended-recipient-name", struct mts_redirection, intended, &intended, BER_TAG_NONE,
-              BER_MANDATORY, 0),
-    BER_FIELD("redirection-reason", struct mts_redirection, reason, &redirection_reason,
-              BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(redirection, "Redirection", BER_SEQUENCE, BER_T_SEQUENCE,
-                       struct mts_redirection, redirection_fields);
-BER_LIST_TYPE(ber_type_redirection_history, "RedirectionHistory", BER_SEQUENCE_OF, BER_T_SEQUENCE,
-              &redirection, 1, MTS_UB_REDIRECTIONS);
+static ENUMERATED(redirection_reason, "RedirectionReason",
+                  {MTS_REDIRECT_RECIPIENT_ASSIGNED, "recipient-assigned-alternate-recipient"},
+                  {MTS_REDIRECT_ORIGINATOR_REQUESTED, "originator-requested-alternate-recipient"},
+                  {MTS_REDIRECT_MD_ASSIGNED, "recipient-MD-assigned-alternate-recipient"},
+                  {MTS_REDIRECT_DIRECTORY_LOOK_UP, "directory-look-up"},
+                  {MTS_REDIRECT_ALIAS, "alias"});
+#define OF struct mts_intended_recipient
+static SEQUENCE(intended, "IntendedRecipientName",
+                UNTAGGED("intended-recipient", name, &ber_type_or_name),
+                UNTAGGED("redirection-time", time, &ber_type_utctime));
+#undef OF
 
-static const struct ber_field dl_expansion_fields[] = {
-    BER_FIELD("dl", struct mts_dl_expansion, name, &ber_type_or_name, BER_TAG_NONE, BER_MANDATORY,
-              0),
-    BER_FIELD("dl-expansion-time", struct mts_dl_expansion, time, &ber_type_utctime, BER_TAG_NONE,
-              BER_MANDATORY, 0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(dl_expansion, "DLExpansion", BER_SEQUENCE, BER_T_SEQUENCE,
-                       struct mts_dl_expansion, dl_expansion_fields);
-BER_LIST_TYPE(ber_type_dl_expansion_history, "DLExpansionHistory", BER_SEQUENCE_OF, BER_T_SEQUENCE,
-              &dl_expansion, 1, MTS_UB_DL_EXPANSIONS);
+#define OF struct mts_redirection
+static SEQUENCE(redirection, "Redirection",
+                UNTAGGED("intended-recipient-name", intended, &intended),
+                UNTAGGED("redirection-reason", reason, &redirection_reason));
+#undef OF
 
-static const struct ber_field originator_or_dl_fields[] = {
-    BER_FIELD("originator-or-dl-name", struct mts_dl_expansion, name, &ber_type_or_name,
-              BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("origination-or-expansion-time", struct mts_dl_expansion, time, &ber_type_utctime,
-              BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(originator_or_dl, "OriginatorAndDLExpansion", BER_SEQUENCE, BER_T_SEQUENCE,
-                       struct mts_dl_expansion, originator_or_dl_fields);
-BER_LIST_TYPE(ber_type_originator_and_dl_expansion_history, "OriginatorAndDLExpansionHistory",
-              BER_SEQUENCE_OF, BER_T_SEQUENCE, &originator_or_dl, 2, MTS_UB_DL_EXPANSIONS + 1);
+SEQUENCE_OF(ber_type_redirection_history, "RedirectionHistory", &redirection, 1,
+            MTS_UB_REDIRECTIONS);
 
-static const struct ber_field reporting_mta_fields[] = {
-    BER_FIELD("domain", struct mts_reporting_mta_name, domain, &ber_type_global_domain_identifier,
-              BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("mta-name", struct mts_reporting_mta_name, mta_name, &ber_type_mta_name, BER_TAG_NONE,
-              BER_MANDATORY, 0),
-    BER_FIELD("mta-directory-name", struct mts_reporting_mta_name, directory_name, &ber_type_any,
-              BER_CONTEXT(0), BER_OPTIONAL, 0),
-    BER_END,
-};
-BER_STRUCT_TYPE(ber_type_reporting_mta_name, "ReportingMTAName", BER_SEQUENCE, BER_T_SEQUENCE,
-                struct mts_reporting_mta_name, reporting_mta_fields);
+#define OF struct mts_dl_expansion
+static SEQUENCE(dl_expansion, "DLExpansion", UNTAGGED("dl", name, &ber_type_or_name),
+                UNTAGGED("dl-expansion-time", time, &ber_type_utctime));
+#undef OF
 
-BER_LIST_TYPE(ber_type_dl_exempted_recipients, "DLExemptedRecipients", BER_SET_OF, BER_T_SET,
-              &ber_type_or_name, 0, 0);
+SEQUENCE_OF(ber_type_dl_expansion_history, "DLExpansionHistory", &dl_expansion, 1,
+            MTS_UB_DL_EXPANSIONS);
+
+#define OF struct mts_dl_expansion
+static SEQUENCE(originator_or_dl, "OriginatorAndDLExpansion",
+                UNTAGGED("originator-or-dl-name", name, &ber_type_or_name),
+                UNTAGGED("origination-or-expansion-time", time, &ber_type_utctime));
+#undef OF
+
+SEQUENCE_OF(ber_type_originator_and_dl_expansion_history, "OriginatorAndDLExpansionHistory",
+            &originator_or_dl, 2, MTS_UB_DL_EXPANSIONS + 1);
+
+#define OF struct mts_reporting_mta_name
+SEQUENCE(ber_type_reporting_mta_name, "ReportingMTAName",
+         UNTAGGED("domain", domain, &ber_type_global_domain_identifier),
+         UNTAGGED("mta-name", mta_name, &ber_type_mta_name),
+         MEMBER("mta-directory-name", directory_name, &ber_type_any, BER_CONTEXT(0), BER_OPTIONAL));
+#undef OF
+
+SET_OF(ber_type_dl_exempted_recipients, "DLExemptedRecipients", &ber_type_or_name, 0, 0);
 
 /* ---- the registry ---------------------------------------------------------------------------- */
 

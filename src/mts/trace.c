@@ -2,18 +2,14 @@
 #include "mts/trace.h"
 
 #include "base/limits.h"
+#include "ber/shorthand.h"
 #include "mts/extension.h"
 #include "mts/table.h"
 
 /* ---- tables (X.411 MTAAbstractService) ------------------------------------------------------- */
 
-static const struct ber_name routing_names[] = {
-    {MTS_RELAYED, "relayed"},
-    {MTS_REROUTED, "rerouted"},
-    {0, NULL},
-};
-BER_NUMBER_TYPE(mts_type_routing_action, "RoutingAction", BER_ENUMERATED, BER_T_ENUMERATED, 0, 0,
-                routing_names);
+ENUMERATED(mts_type_routing_action, "RoutingAction", {MTS_RELAYED, "relayed"},
+           {MTS_REROUTED, "rerouted"});
 
 static const struct ber_name action_names[] = {
     {0, "redirected"},
@@ -23,76 +19,56 @@ static const struct ber_name action_names[] = {
 BER_BITS_TYPE(mts_type_other_actions, "OtherActions", BER_T_BIT_STRING, 0, MTS_UB_BIT_OPTIONS,
               action_names);
 
-static const struct ber_field domain_supplied_fields[] = {
-    BER_FIELD("arrival-time", struct mts_supplied, arrival_time, &ber_type_utctime, BER_CONTEXT(0),
-              BER_MANDATORY, 0),
-    BER_FIELD("routing-action", struct mts_supplied, routing_action, &mts_type_routing_action,
-              BER_CONTEXT(2), BER_MANDATORY, 0),
-    BER_FIELD("attempted-domain", struct mts_supplied, attempted_domain,
-              &ber_type_global_domain_identifier, BER_TAG_NONE, BER_OPTIONAL, 0),
-    BER_FIELD("deferred-time", struct mts_supplied, deferred_time, &ber_type_utctime,
-              BER_CONTEXT(1), BER_OPTIONAL, 0),
-    BER_FIELD("converted-encoded-information-types", struct mts_supplied, converted_eits,
-              &ber_type_encoded_information_types, BER_TAG_NONE, BER_OPTIONAL, 0),
-    BER_FIELD("other-actions", struct mts_supplied, other_actions, &mts_type_other_actions,
-              BER_CONTEXT(3), BER_DEFAULT, 0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(domain_supplied, "DomainSuppliedInformation", BER_SET, BER_T_SET,
-                       struct mts_supplied, domain_supplied_fields);
+#define OF struct mts_supplied
+static SET(domain_supplied, "DomainSuppliedInformation",
+           MEMBER("arrival-time", arrival_time, &ber_type_utctime, BER_CONTEXT(0), BER_MANDATORY),
+           MEMBER("routing-action", routing_action, &mts_type_routing_action, BER_CONTEXT(2),
+                  BER_MANDATORY),
+           MEMBER("attempted-domain", attempted_domain, &ber_type_global_domain_identifier,
+                  BER_TAG_NONE, BER_OPTIONAL),
+           MEMBER("deferred-time", deferred_time, &ber_type_utctime, BER_CONTEXT(1), BER_OPTIONAL),
+           MEMBER("converted-encoded-information-types", converted_eits,
+                  &ber_type_encoded_information_types, BER_TAG_NONE, BER_OPTIONAL),
+           MEMBER("other-actions", other_actions, &mts_type_other_actions, BER_CONTEXT(3),
+                  BER_DEFAULT));
+#undef OF
 
-static const struct ber_field trace_element_fields[] = {
-    BER_FIELD("global-domain-identifier", struct mts_trace_element, gdi,
-              &ber_type_global_domain_identifier, BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("domain-supplied-information", struct mts_trace_element, info, &domain_supplied,
-              BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_END,
-};
-BER_STRUCT_TYPE(ber_type_trace_information_element, "TraceInformationElement", BER_SEQUENCE,
-                BER_T_SEQUENCE, struct mts_trace_element, trace_element_fields);
+#define OF struct mts_trace_element
+SEQUENCE(ber_type_trace_information_element, "TraceInformationElement",
+         UNTAGGED("global-domain-identifier", gdi, &ber_type_global_domain_identifier),
+         UNTAGGED("domain-supplied-information", info, &domain_supplied));
+#undef OF
+
 BER_LIST_TYPE(ber_type_trace_information, "TraceInformation", BER_SEQUENCE_OF, BER_APPLICATION(9),
               &ber_type_trace_information_element, 1, MTS_UB_TRANSFERS);
 
-static const struct ber_field attempted_fields[] = {
-    BER_FIELD("mta", struct mts_attempted, mta, &ber_type_mta_name, BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("domain", struct mts_attempted, domain, &ber_type_global_domain_identifier,
-              BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(attempted, "attempted", BER_CHOICE, BER_TAG_NONE, struct mts_attempted,
-                       attempted_fields);
+#define OF struct mts_attempted
+static CHOICE(attempted, "attempted", UNTAGGED("mta", mta, &ber_type_mta_name),
+              UNTAGGED("domain", domain, &ber_type_global_domain_identifier));
+#undef OF
 
-static const struct ber_field mta_supplied_fields[] = {
-    BER_FIELD("arrival-time", struct mts_supplied, arrival_time, &ber_type_utctime, BER_CONTEXT(0),
-              BER_MANDATORY, 0),
-    BER_FIELD("routing-action", struct mts_supplied, routing_action, &mts_type_routing_action,
-              BER_CONTEXT(2), BER_MANDATORY, 0),
-    BER_FIELD("attempted", struct mts_supplied, attempted, &attempted, BER_TAG_NONE, BER_OPTIONAL,
-              0),
-    BER_FIELD("deferred-time", struct mts_supplied, deferred_time, &ber_type_utctime,
-              BER_CONTEXT(1), BER_OPTIONAL, 0),
-    BER_FIELD("converted-encoded-information-types", struct mts_supplied, converted_eits,
-              &ber_type_encoded_information_types, BER_TAG_NONE, BER_OPTIONAL, 0),
-    BER_FIELD("other-actions", struct mts_supplied, other_actions, &mts_type_other_actions,
-              BER_CONTEXT(3), BER_DEFAULT, 0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(mta_supplied, "MTASuppliedInformation", BER_SET, BER_T_SET,
-                       struct mts_supplied, mta_supplied_fields);
+#define OF struct mts_supplied
+static SET(mta_supplied, "MTASuppliedInformation",
+           MEMBER("arrival-time", arrival_time, &ber_type_utctime, BER_CONTEXT(0), BER_MANDATORY),
+           MEMBER("routing-action", routing_action, &mts_type_routing_action, BER_CONTEXT(2),
+                  BER_MANDATORY),
+           MEMBER("attempted", attempted, &attempted, BER_TAG_NONE, BER_OPTIONAL),
+           MEMBER("deferred-time", deferred_time, &ber_type_utctime, BER_CONTEXT(1), BER_OPTIONAL),
+           MEMBER("converted-encoded-information-types", converted_eits,
+                  &ber_type_encoded_information_types, BER_TAG_NONE, BER_OPTIONAL),
+           MEMBER("other-actions", other_actions, &mts_type_other_actions, BER_CONTEXT(3),
+                  BER_DEFAULT));
+#undef OF
 
-static const struct ber_field internal_element_fields[] = {
-    BER_FIELD("global-domain-identifier", struct mts_trace_element, gdi,
-              &ber_type_global_domain_identifier, BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("mta-name", struct mts_trace_element, mta_name, &ber_type_mta_name, BER_TAG_NONE,
-              BER_MANDATORY, 0),
-    BER_FIELD("mta-supplied-information", struct mts_trace_element, info, &mta_supplied,
-              BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_END,
-};
-BER_STRUCT_TYPE(ber_type_internal_trace_information_element, "InternalTraceInformationElement",
-                BER_SEQUENCE, BER_T_SEQUENCE, struct mts_trace_element, internal_element_fields);
-BER_LIST_TYPE(ber_type_internal_trace_information, "InternalTraceInformation", BER_SEQUENCE_OF,
-              BER_T_SEQUENCE, &ber_type_internal_trace_information_element, 1, MTS_UB_TRANSFERS);
+#define OF struct mts_trace_element
+SEQUENCE(ber_type_internal_trace_information_element, "InternalTraceInformationElement",
+         UNTAGGED("global-domain-identifier", gdi, &ber_type_global_domain_identifier),
+         UNTAGGED("mta-name", mta_name, &ber_type_mta_name),
+         UNTAGGED("mta-supplied-information", info, &mta_supplied));
+#undef OF
+
+SEQUENCE_OF(ber_type_internal_trace_information, "InternalTraceInformation",
+            &ber_type_internal_trace_information_element, 1, MTS_UB_TRANSFERS);
 
 /* ---- questions ------------------------------------------------------------------------------- */
 

@@ -2,7 +2,7 @@
 /* ORAddress and ORName (X.411 figure 2, MTSAbstractService). What the Recommendation makes
  * mandatory inside a personal name is optional here: an MTA that only passes an address on has no
  * reason to refuse it, and or_address_form() reports what is missing. */
-#include "ber/define.h"
+#include "ber/shorthand.h"
 #include "oraddr/ext.h"
 
 /* There are domains with a "_" or "@" in their names, and mail for them must spell them so. */
@@ -66,60 +66,47 @@ BER_STRUCT_TYPE(or_type_physical_delivery_country_name, "PhysicalDeliveryCountry
 BER_STRUCT_TYPE(or_type_postal_code, "PostalCode", BER_CHOICE, BER_TAG_NONE, struct or_domain_name,
                 postal_code_fields);
 
-static const struct ber_field personal_name_fields[] = {
-    BER_FIELD("surname", struct or_personal_name, surname, &surname, BER_CONTEXT(0), BER_OPTIONAL,
-              0),
-    BER_FIELD("given-name", struct or_personal_name, given_name, &given_name, BER_CONTEXT(1),
-              BER_OPTIONAL, 0),
-    BER_FIELD("initials", struct or_personal_name, initials, &initials, BER_CONTEXT(2),
-              BER_OPTIONAL, 0),
-    BER_FIELD("generation-qualifier", struct or_personal_name, generation_qualifier,
-              &generation_qualifier, BER_CONTEXT(3), BER_OPTIONAL, 0),
-    BER_END,
-};
+#define OF struct or_personal_name
+static SET(personal_name, "PersonalName",
+           MEMBER("surname", surname, &surname, BER_CONTEXT(0), BER_OPTIONAL),
+           MEMBER("given-name", given_name, &given_name, BER_CONTEXT(1), BER_OPTIONAL),
+           MEMBER("initials", initials, &initials, BER_CONTEXT(2), BER_OPTIONAL),
+           MEMBER("generation-qualifier", generation_qualifier, &generation_qualifier,
+                  BER_CONTEXT(3), BER_OPTIONAL));
+#undef OF
 
-static BER_STRUCT_TYPE(personal_name, "PersonalName", BER_SET, BER_T_SET, struct or_personal_name,
-                       personal_name_fields);
-
-static BER_LIST_TYPE(organizational_unit_names, "OrganizationalUnitNames", BER_SEQUENCE_OF,
-                     BER_T_SEQUENCE, &organizational_unit_name, 1, 4);
+static SEQUENCE_OF(organizational_unit_names, "OrganizationalUnitNames", &organizational_unit_name,
+                   1, 4);
 
 #define STANDARD(nm, member, typ, tg)                                                              \
     BER_FIELD(nm, struct or_standard_attributes, member, &(typ), tg, BER_OPTIONAL, 0)
 
-static const struct ber_field standard_fields[] = {
-    STANDARD("country-name", country_name, ber_type_country_name, BER_TAG_NONE),
-    STANDARD("administration-domain-name", administration_domain_name,
-             ber_type_administration_domain_name, BER_TAG_NONE),
-    STANDARD("network-address", network_address, x121_address, BER_CONTEXT(0)),
-    STANDARD("terminal-identifier", terminal_identifier, terminal_identifier, BER_CONTEXT(1)),
-    STANDARD("private-domain-name", private_domain_name, private_domain_name, BER_CONTEXT(2)),
-    STANDARD("organization-name", organization_name, organization_name, BER_CONTEXT(3)),
-    STANDARD("numeric-user-identifier", numeric_user_identifier, numeric_user_identifier,
-             BER_CONTEXT(4)),
-    STANDARD("personal-name", personal_name, personal_name, BER_CONTEXT(5)),
-    STANDARD("organizational-unit-names", organizational_unit_names, organizational_unit_names,
-             BER_CONTEXT(6)),
-    BER_END,
-};
+#define OF struct or_standard_attributes
+static SEQUENCE(standard_attributes, "BuiltInStandardAttributes",
+                STANDARD("country-name", country_name, ber_type_country_name, BER_TAG_NONE),
+                STANDARD("administration-domain-name", administration_domain_name,
+                         ber_type_administration_domain_name, BER_TAG_NONE),
+                STANDARD("network-address", network_address, x121_address, BER_CONTEXT(0)),
+                STANDARD("terminal-identifier", terminal_identifier, terminal_identifier,
+                         BER_CONTEXT(1)),
+                STANDARD("private-domain-name", private_domain_name, private_domain_name,
+                         BER_CONTEXT(2)),
+                STANDARD("organization-name", organization_name, organization_name, BER_CONTEXT(3)),
+                STANDARD("numeric-user-identifier", numeric_user_identifier,
+                         numeric_user_identifier, BER_CONTEXT(4)),
+                STANDARD("personal-name", personal_name, personal_name, BER_CONTEXT(5)),
+                STANDARD("organizational-unit-names", organizational_unit_names,
+                         organizational_unit_names, BER_CONTEXT(6)));
+#undef OF
 
-static BER_STRUCT_TYPE(standard_attributes, "BuiltInStandardAttributes", BER_SEQUENCE,
-                       BER_T_SEQUENCE, struct or_standard_attributes, standard_fields);
+#define OF struct or_dda
+static SEQUENCE(dda, "BuiltInDomainDefinedAttribute", UNTAGGED("type", type, &dda_type),
+                UNTAGGED("value", value, &dda_value));
+#undef OF
 
-static const struct ber_field dda_fields[] = {
-    BER_FIELD("type", struct or_dda, type, &dda_type, BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("value", struct or_dda, value, &dda_value, BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_END,
-};
+static SEQUENCE_OF(ddas, "BuiltInDomainDefinedAttributes", &dda, 1, 4);
 
-static BER_STRUCT_TYPE(dda, "BuiltInDomainDefinedAttribute", BER_SEQUENCE, BER_T_SEQUENCE,
-                       struct or_dda, dda_fields);
-
-static BER_LIST_TYPE(ddas, "BuiltInDomainDefinedAttributes", BER_SEQUENCE_OF, BER_T_SEQUENCE, &dda,
-                     1, 4);
-
-static BER_NUMBER_TYPE(extension_type, "ExtensionAttributeType", BER_INTEGER, BER_T_INTEGER, 0, 256,
-                       NULL);
+static INTEGER(extension_type, "ExtensionAttributeType", 0, 256);
 
 static const struct ber_field extension_fields[] = {
     BER_FIELD("extension-attribute-type", struct or_extension, type, &extension_type,
@@ -145,7 +132,7 @@ static const struct ber_type extension = {.name = "ExtensionAttribute",
                                           .fields = extension_fields,
                                           .open_type = type_of_value};
 
-static BER_LIST_TYPE(extensions, "ExtensionAttributes", BER_SET_OF, BER_T_SET, &extension, 1, 256);
+static SET_OF(extensions, "ExtensionAttributes", &extension, 1, 256);
 
 /* The components of ORAddress, in a struct or at a place inside one. */
 #define ADDRESS_FIELDS(ctype, at)                                                                  \
@@ -156,13 +143,9 @@ static BER_LIST_TYPE(extensions, "ExtensionAttributes", BER_SET_OF, BER_T_SET, &
         BER_FIELD("extension-attributes", ctype, at extensions, &extensions, BER_TAG_NONE,         \
                   BER_OPTIONAL, 0)
 
-static const struct ber_field address_fields[] = {
-    ADDRESS_FIELDS(struct or_address, ),
-    BER_END,
-};
-
-BER_STRUCT_TYPE(ber_type_or_address, "ORAddress", BER_SEQUENCE, BER_T_SEQUENCE, struct or_address,
-                address_fields);
+#define OF struct or_address
+SEQUENCE(ber_type_or_address, "ORAddress", ADDRESS_FIELDS(struct or_address, ));
+#undef OF
 
 static const struct ber_field name_fields[] = {
     ADDRESS_FIELDS(struct or_name, address.),

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The extension attributes (X.411, ExtensionAttributeTable). */
-#include "ber/define.h"
+#include "ber/shorthand.h"
 #include "oraddr/ext.h"
 
 static BER_STRING_TYPE(common_name, "CommonName", BER_T_PRINTABLE, 1, 64);
@@ -24,28 +24,22 @@ static BER_STRING_TYPE(e163_4_sub_address, "sub-address", BER_T_NUMERIC, 1, 40);
 
 #define PN(nm, member, typ, tg)                                                                    \
     BER_FIELD(nm, struct or_personal_name, member, &(typ), BER_CONTEXT(tg), BER_OPTIONAL, 0)
-static const struct ber_field teletex_personal_name_fields[] = {
-    PN("surname", surname, teletex_surname, 0),
-    PN("given-name", given_name, teletex_given_name, 1),
-    PN("initials", initials, teletex_initials, 2),
-    PN("generation-qualifier", generation_qualifier, teletex_generation_qualifier, 3),
-    BER_END,
-};
-static BER_STRUCT_TYPE(teletex_personal_name, "TeletexPersonalName", BER_SET, BER_T_SET,
-                       struct or_personal_name, teletex_personal_name_fields);
+#define OF struct or_personal_name
+static SET(teletex_personal_name, "TeletexPersonalName", PN("surname", surname, teletex_surname, 0),
+           PN("given-name", given_name, teletex_given_name, 1),
+           PN("initials", initials, teletex_initials, 2),
+           PN("generation-qualifier", generation_qualifier, teletex_generation_qualifier, 3));
+#undef OF
 
-static BER_LIST_TYPE(teletex_unit_names, "TeletexOrganizationalUnitNames", BER_SEQUENCE_OF,
-                     BER_T_SEQUENCE, &teletex_unit_name, 1, 4);
+static SEQUENCE_OF(teletex_unit_names, "TeletexOrganizationalUnitNames", &teletex_unit_name, 1, 4);
 
-static const struct ber_field teletex_dda_fields[] = {
-    BER_FIELD("type", struct or_dda, type, &teletex_dda_type, BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("value", struct or_dda, value, &teletex_dda_value, BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(teletex_dda, "TeletexDomainDefinedAttribute", BER_SEQUENCE, BER_T_SEQUENCE,
-                       struct or_dda, teletex_dda_fields);
-static BER_LIST_TYPE(teletex_ddas, "TeletexDomainDefinedAttributes", BER_SEQUENCE_OF,
-                     BER_T_SEQUENCE, &teletex_dda, 1, 4);
+#define OF struct or_dda
+static SEQUENCE(teletex_dda, "TeletexDomainDefinedAttribute",
+                UNTAGGED("type", type, &teletex_dda_type),
+                UNTAGGED("value", value, &teletex_dda_value));
+#undef OF
+
+static SEQUENCE_OF(teletex_ddas, "TeletexDomainDefinedAttributes", &teletex_dda, 1, 4);
 
 /* ---- universal twins ------------------------------------------------------------------------- */
 
@@ -66,89 +60,62 @@ OR_UNIVERSAL_TYPE(static, universal_unformatted, "UniversalUnformattedPostalAddr
 #define UPN(nm, member, tg)                                                                        \
     BER_FIELD(nm, struct or_universal_personal_name, member, &universal_##member, BER_CONTEXT(tg), \
               BER_OPTIONAL, 0)
-static const struct ber_field universal_personal_name_fields[] = {
-    UPN("surname", surname, 0),
-    UPN("given-name", given_name, 1),
-    UPN("initials", initials, 2),
-    UPN("generation-qualifier", generation_qualifier, 3),
-    BER_END,
-};
-static BER_STRUCT_TYPE(universal_personal_name, "UniversalPersonalName", BER_SET, BER_T_SET,
-                       struct or_universal_personal_name, universal_personal_name_fields);
+#define OF struct or_universal_personal_name
+static SET(universal_personal_name, "UniversalPersonalName", UPN("surname", surname, 0),
+           UPN("given-name", given_name, 1), UPN("initials", initials, 2),
+           UPN("generation-qualifier", generation_qualifier, 3));
+#undef OF
 
-static BER_LIST_TYPE(universal_unit_names, "UniversalOrganizationalUnitNames", BER_SEQUENCE_OF,
-                     BER_T_SEQUENCE, &universal_unit_name, 1, 4);
+static SEQUENCE_OF(universal_unit_names, "UniversalOrganizationalUnitNames", &universal_unit_name,
+                   1, 4);
 
-static const struct ber_field universal_dda_fields[] = {
-    BER_FIELD("type", struct or_universal_dda, type, &universal_dda_type, BER_TAG_NONE,
-              BER_MANDATORY, 0),
-    BER_FIELD("value", struct or_universal_dda, value, &universal_dda_value, BER_TAG_NONE,
-              BER_MANDATORY, 0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(universal_dda, "UniversalDomainDefinedAttribute", BER_SEQUENCE,
-                       BER_T_SEQUENCE, struct or_universal_dda, universal_dda_fields);
-static BER_LIST_TYPE(universal_ddas, "UniversalDomainDefinedAttributes", BER_SEQUENCE_OF,
-                     BER_T_SEQUENCE, &universal_dda, 1, 4);
+#define OF struct or_universal_dda
+static SEQUENCE(universal_dda, "UniversalDomainDefinedAttribute",
+                UNTAGGED("type", type, &universal_dda_type),
+                UNTAGGED("value", value, &universal_dda_value));
+#undef OF
+
+static SEQUENCE_OF(universal_ddas, "UniversalDomainDefinedAttributes", &universal_dda, 1, 4);
 
 /* ---- postal and network addresses ------------------------------------------------------------ */
 
-static const struct ber_field pds_parameter_fields[] = {
-    BER_FIELD("printable-string", struct or_pds_parameter, printable, &pds_printable, BER_TAG_NONE,
-              BER_OPTIONAL, 0),
-    BER_FIELD("teletex-string", struct or_pds_parameter, teletex, &pds_teletex, BER_TAG_NONE,
-              BER_OPTIONAL, 0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(pds_parameter, "PDSParameter", BER_SET, BER_T_SET, struct or_pds_parameter,
-                       pds_parameter_fields);
+#define OF struct or_pds_parameter
+static SET(pds_parameter, "PDSParameter",
+           MEMBER("printable-string", printable, &pds_printable, BER_TAG_NONE, BER_OPTIONAL),
+           MEMBER("teletex-string", teletex, &pds_teletex, BER_TAG_NONE, BER_OPTIONAL));
+#undef OF
 
-static BER_LIST_TYPE(printable_address, "printable-address", BER_SEQUENCE_OF, BER_T_SEQUENCE,
-                     &pds_printable, 1, 6);
-static const struct ber_field unformatted_fields[] = {
-    BER_FIELD("printable-address", struct or_unformatted_postal_address, printable,
-              &printable_address, BER_TAG_NONE, BER_OPTIONAL, 0),
-    BER_FIELD("teletex-string", struct or_unformatted_postal_address, teletex, &unformatted_teletex,
-              BER_TAG_NONE, BER_OPTIONAL, 0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(unformatted, "UnformattedPostalAddress", BER_SET, BER_T_SET,
-                       struct or_unformatted_postal_address, unformatted_fields);
+static SEQUENCE_OF(printable_address, "printable-address", &pds_printable, 1, 6);
+#define OF struct or_unformatted_postal_address
+static SET(unformatted, "UnformattedPostalAddress",
+           MEMBER("printable-address", printable, &printable_address, BER_TAG_NONE, BER_OPTIONAL),
+           MEMBER("teletex-string", teletex, &unformatted_teletex, BER_TAG_NONE, BER_OPTIONAL));
+#undef OF
 
-static const struct ber_field e163_4_fields[] = {
-    BER_FIELD("number", struct or_e163_4_address, number, &e163_4_number, BER_CONTEXT(0),
-              BER_MANDATORY, 0),
-    BER_FIELD("sub-address", struct or_e163_4_address, sub_address, &e163_4_sub_address,
-              BER_CONTEXT(1), BER_OPTIONAL, 0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(e163_4_address, "e163-4-address", BER_SEQUENCE, BER_T_SEQUENCE,
-                       struct or_e163_4_address, e163_4_fields);
+#define OF struct or_e163_4_address
+static SEQUENCE(e163_4_address, "e163-4-address",
+                MEMBER("number", number, &e163_4_number, BER_CONTEXT(0), BER_MANDATORY),
+                MEMBER("sub-address", sub_address, &e163_4_sub_address, BER_CONTEXT(1),
+                       BER_OPTIONAL));
+#undef OF
 
-static BER_LIST_TYPE(n_addresses, "nAddresses", BER_SET_OF, BER_T_SET, &ber_type_octet_string, 0,
-                     0);
+static SET_OF(n_addresses, "nAddresses", &ber_type_octet_string, 0, 0);
 #define PA(nm, member, typ, tg, flg)                                                               \
     BER_FIELD(nm, struct or_presentation_address, member, &(typ), BER_CONTEXT(tg),                 \
               (flg) | BER_EXPLICIT, 0)
-static const struct ber_field presentation_address_fields[] = {
-    PA("pSelector", p_selector, ber_type_octet_string, 0, BER_OPTIONAL),
-    PA("sSelector", s_selector, ber_type_octet_string, 1, BER_OPTIONAL),
-    PA("tSelector", t_selector, ber_type_octet_string, 2, BER_OPTIONAL),
-    PA("nAddresses", n_addresses, n_addresses, 3, BER_MANDATORY),
-    BER_END,
-};
-static BER_STRUCT_TYPE(presentation_address, "PresentationAddress", BER_SEQUENCE, BER_T_SEQUENCE,
-                       struct or_presentation_address, presentation_address_fields);
+#define OF struct or_presentation_address
+static SEQUENCE(presentation_address, "PresentationAddress",
+                PA("pSelector", p_selector, ber_type_octet_string, 0, BER_OPTIONAL),
+                PA("sSelector", s_selector, ber_type_octet_string, 1, BER_OPTIONAL),
+                PA("tSelector", t_selector, ber_type_octet_string, 2, BER_OPTIONAL),
+                PA("nAddresses", n_addresses, n_addresses, 3, BER_MANDATORY));
+#undef OF
 
-static const struct ber_field extended_network_address_fields[] = {
-    BER_FIELD("e163-4-address", struct or_extended_network_address, e163_4, &e163_4_address,
-              BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("psap-address", struct or_extended_network_address, psap, &presentation_address,
-              BER_CONTEXT(0), BER_MANDATORY, 0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(extended_network_address, "ExtendedNetworkAddress", BER_CHOICE, BER_TAG_NONE,
-                       struct or_extended_network_address, extended_network_address_fields);
+#define OF struct or_extended_network_address
+static CHOICE(extended_network_address, "ExtendedNetworkAddress",
+              UNTAGGED("e163-4-address", e163_4, &e163_4_address),
+              MEMBER("psap-address", psap, &presentation_address, BER_CONTEXT(0), BER_MANDATORY));
+#undef OF
 
 static const struct ber_name terminal_type_names[] = {
     {3, "telex"},    {4, "teletex"}, {5, "g3-facsimile"}, {6, "g4-facsimile"}, {7, "ia5-terminal"},

@@ -3,7 +3,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
-#include "ber/define.h"
+#include "ber/shorthand.h"
 #include "mts/common.h"
 #include "mts/credentials.h"
 
@@ -33,26 +33,18 @@ static const struct ber_field no_fields[] = {BER_END};
 static BER_STRUCT_TYPE(security_context, "SecurityContext", BER_SET, BER_T_SET, struct opaque,
                        no_fields);
 
-static const struct ber_field authenticated_fields[] = {
-    BER_FIELD("name", struct authenticated, name, &ber_type_mta_name, BER_CONTEXT(0), BER_MANDATORY,
-              0),
-    BER_FIELD("credentials", struct authenticated, credentials, &ber_type_credentials,
-              BER_CONTEXT(1), BER_MANDATORY, 0),
-    BER_FIELD("security-context", struct authenticated, security_context, &security_context,
-              BER_CONTEXT(2), BER_OPTIONAL, 0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(authenticated, "authenticated", BER_SET, BER_T_SET, struct authenticated,
-                       authenticated_fields);
+#define OF struct authenticated
+static SET(authenticated, "authenticated",
+           MEMBER("name", name, &ber_type_mta_name, BER_CONTEXT(0), BER_MANDATORY),
+           MEMBER("credentials", credentials, &ber_type_credentials, BER_CONTEXT(1), BER_MANDATORY),
+           MEMBER("security-context", security_context, &security_context, BER_CONTEXT(2),
+                  BER_OPTIONAL));
+#undef OF
 
-static const struct ber_field bind_fields[] = {
-    BER_FIELD("unauthenticated", struct bind, null, &ber_type_null, BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("authenticated", struct bind, authenticated, &authenticated, BER_CONTEXT(1),
-              BER_MANDATORY, 0),
-    BER_END,
-};
-BER_STRUCT_TYPE(ber_type_mta_bind, "MTABindArgument", BER_CHOICE, BER_TAG_NONE, struct bind,
-                bind_fields);
+#define OF struct bind
+CHOICE(ber_type_mta_bind, "MTABindArgument", UNTAGGED("unauthenticated", null, &ber_type_null),
+       MEMBER("authenticated", authenticated, &authenticated, BER_CONTEXT(1), BER_MANDATORY));
+#undef OF
 
 /* ---- reading --------------------------------------------------------------------------------- */
 

@@ -5,7 +5,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
-#include "ber/define.h"
+#include "ber/shorthand.h"
 
 #define ID_ASYMMETRIC_TOKEN SLICE_LIT("\x56\x03\x06\x00") /* 2.6.3.6.0 */
 
@@ -19,29 +19,22 @@ struct algorithm {
     struct slice id;
     struct slice parameters;
 };
-static const struct ber_field algorithm_fields[] = {
-    BER_FIELD("algorithm", struct algorithm, id, &ber_type_oid, BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("parameters", struct algorithm, parameters, &ber_type_any, BER_TAG_NONE, BER_OPTIONAL,
-              0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(algorithm_type, "AlgorithmIdentifier", BER_SEQUENCE, BER_T_SEQUENCE,
-                       struct algorithm, algorithm_fields);
+#define OF struct algorithm
+static SEQUENCE(algorithm_type, "AlgorithmIdentifier", UNTAGGED("algorithm", id, &ber_type_oid),
+                MEMBER("parameters", parameters, &ber_type_any, BER_TAG_NONE, BER_OPTIONAL));
+#undef OF
 
 struct named_mta {
     struct slice raw;
     struct mts_gdi *domain;
     struct slice name;
 };
-static const struct ber_field named_mta_fields[] = {
-    BER_FIELD("global-domain-identifier", struct named_mta, domain,
-              &ber_type_global_domain_identifier, BER_TAG_NONE, BER_OPTIONAL, 0),
-    BER_FIELD("mta-name", struct named_mta, name, &ber_type_mta_name, BER_TAG_NONE, BER_MANDATORY,
-              0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(named_mta_type, "mta", BER_SEQUENCE, BER_T_SEQUENCE, struct named_mta,
-                       named_mta_fields);
+#define OF struct named_mta
+static SEQUENCE(named_mta_type, "mta",
+                MEMBER("global-domain-identifier", domain, &ber_type_global_domain_identifier,
+                       BER_TAG_NONE, BER_OPTIONAL),
+                UNTAGGED("mta-name", name, &ber_type_mta_name));
+#undef OF
 
 struct recipient {
     struct slice raw;
@@ -49,28 +42,21 @@ struct recipient {
     struct or_name or_name;
     struct named_mta mta;
 };
-static const struct ber_field recipient_fields[] = {
-    BER_FIELD("recipient-name", struct recipient, or_name, &ber_type_or_name, BER_TAG_NONE,
-              BER_MANDATORY, 0),
-    BER_FIELD("mta", struct recipient, mta, &named_mta_type, BER_CONTEXT(3), BER_MANDATORY, 0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(recipient_type, "name", BER_CHOICE, BER_TAG_NONE, struct recipient,
-                       recipient_fields);
+#define OF struct recipient
+static CHOICE(recipient_type, "name", UNTAGGED("recipient-name", or_name, &ber_type_or_name),
+              MEMBER("mta", mta, &named_mta_type, BER_CONTEXT(3), BER_MANDATORY));
+#undef OF
 
 struct token_data {
     struct slice raw;
     int64_t type;
     struct ber_bits random;
 };
-static const struct ber_field token_data_fields[] = {
-    BER_FIELD("type", struct token_data, type, &ber_type_integer, BER_CONTEXT(0), BER_MANDATORY, 0),
-    BER_FIELD("value", struct token_data, random, &ber_type_bit_string, BER_CONTEXT(1),
-              BER_EXPLICIT, 0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(token_data_type, "TokenData", BER_SEQUENCE, BER_T_SEQUENCE,
-                       struct token_data, token_data_fields);
+#define OF struct token_data
+static SEQUENCE(token_data_type, "TokenData",
+                MEMBER("type", type, &ber_type_integer, BER_CONTEXT(0), BER_MANDATORY),
+                MEMBER("value", random, &ber_type_bit_string, BER_CONTEXT(1), BER_EXPLICIT));
+#undef OF
 
 struct to_sign {
     struct slice raw;
@@ -81,21 +67,16 @@ struct to_sign {
     struct algorithm *encryption;
     struct ber_bits encrypted;
 };
-static const struct ber_field to_sign_fields[] = {
-    BER_FIELD("signature-algorithm-identifier", struct to_sign, algorithm, &algorithm_type,
-              BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("name", struct to_sign, name, &recipient_type, BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("time", struct to_sign, time, &ber_type_utctime, BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("signed-data", struct to_sign, data, &token_data_type, BER_CONTEXT(0), BER_OPTIONAL,
-              0),
-    BER_FIELD("encryption-algorithm-identifier", struct to_sign, encryption, &algorithm_type,
-              BER_CONTEXT(1), BER_OPTIONAL, 0),
-    BER_FIELD("encrypted-data", struct to_sign, encrypted, &ber_type_bit_string, BER_CONTEXT(2),
-              BER_OPTIONAL, 0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(to_sign_type, "toBeSigned", BER_SEQUENCE, BER_T_SEQUENCE, struct to_sign,
-                       to_sign_fields);
+#define OF struct to_sign
+static SEQUENCE(to_sign_type, "toBeSigned",
+                UNTAGGED("signature-algorithm-identifier", algorithm, &algorithm_type),
+                UNTAGGED("name", name, &recipient_type), UNTAGGED("time", time, &ber_type_utctime),
+                MEMBER("signed-data", data, &token_data_type, BER_CONTEXT(0), BER_OPTIONAL),
+                MEMBER("encryption-algorithm-identifier", encryption, &algorithm_type,
+                       BER_CONTEXT(1), BER_OPTIONAL),
+                MEMBER("encrypted-data", encrypted, &ber_type_bit_string, BER_CONTEXT(2),
+                       BER_OPTIONAL));
+#undef OF
 
 struct asymmetric {
     struct slice raw;
@@ -103,50 +84,35 @@ struct asymmetric {
     struct algorithm algorithm;
     struct ber_bits signature;
 };
-static const struct ber_field asymmetric_fields[] = {
-    BER_FIELD("toBeSigned", struct asymmetric, to_sign, &to_sign_type, BER_TAG_NONE, BER_MANDATORY,
-              0),
-    BER_FIELD("algorithmIdentifier", struct asymmetric, algorithm, &algorithm_type, BER_TAG_NONE,
-              BER_MANDATORY, 0),
-    BER_FIELD("encrypted", struct asymmetric, signature, &ber_type_bit_string, BER_TAG_NONE,
-              BER_MANDATORY, 0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(asymmetric_type, "AsymmetricToken", BER_SEQUENCE, BER_T_SEQUENCE,
-                       struct asymmetric, asymmetric_fields);
+#define OF struct asymmetric
+static SEQUENCE(asymmetric_type, "AsymmetricToken", UNTAGGED("toBeSigned", to_sign, &to_sign_type),
+                UNTAGGED("algorithmIdentifier", algorithm, &algorithm_type),
+                UNTAGGED("encrypted", signature, &ber_type_bit_string));
+#undef OF
 
 struct token {
     struct slice raw;
     struct slice id;
     struct asymmetric value;
 };
-static const struct ber_field token_fields[] = {
-    BER_FIELD("token-type-identifier", struct token, id, &ber_type_oid, BER_CONTEXT(0),
-              BER_MANDATORY, 0),
-    BER_FIELD("token", struct token, value, &asymmetric_type, BER_CONTEXT(1), BER_EXPLICIT, 0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(token_type, "Token", BER_SEQUENCE, BER_T_SEQUENCE, struct token,
-                       token_fields);
+#define OF struct token
+static SEQUENCE(token_type, "Token",
+                MEMBER("token-type-identifier", id, &ber_type_oid, BER_CONTEXT(0), BER_MANDATORY),
+                MEMBER("token", value, &asymmetric_type, BER_CONTEXT(1), BER_EXPLICIT));
+#undef OF
 
-static BER_LIST_TYPE(cross_type, "CrossCertificates", BER_SET_OF, BER_T_SET, &ber_type_any, 0, 0);
-static BER_LIST_TYPE(path_type, "ForwardCertificationPath", BER_SEQUENCE_OF, BER_T_SEQUENCE,
-                     &cross_type, 0, 0);
+static SET_OF(cross_type, "CrossCertificates", &ber_type_any, 0, 0);
+static SEQUENCE_OF(path_type, "ForwardCertificationPath", &cross_type, 0, 0);
 
 struct certificates {
     struct slice raw;
     struct slice user;
     struct ber_list path;
 };
-static const struct ber_field certificates_fields[] = {
-    BER_FIELD("userCertificate", struct certificates, user, &ber_type_any, BER_TAG_NONE,
-              BER_MANDATORY, 0),
-    BER_FIELD("certificationPath", struct certificates, path, &path_type, BER_TAG_NONE,
-              BER_OPTIONAL, 0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(certificates_type, "Certificates", BER_SEQUENCE, BER_T_SEQUENCE,
-                       struct certificates, certificates_fields);
+#define OF struct certificates
+static SEQUENCE(certificates_type, "Certificates", UNTAGGED("userCertificate", user, &ber_type_any),
+                MEMBER("certificationPath", path, &path_type, BER_TAG_NONE, BER_OPTIONAL));
+#undef OF
 
 /* The member certificate-selector is skipped, because it refers to an X.500 Directory. */
 struct strong {

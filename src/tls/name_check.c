@@ -5,7 +5,7 @@
  * wildcards. */
 #include "tls/internal.h"
 
-#include "ber/define.h"
+#include "ber/shorthand.h"
 
 enum { NAME_ARENA = 64 * 1024, IPV4_OCTETS = 4 };
 
@@ -17,15 +17,11 @@ struct mta_name {
     struct slice name;
 };
 
-static const struct ber_field mta_name_fields[] = {
-    BER_FIELD("domain", struct mta_name, domain, &ber_type_global_domain_identifier, BER_TAG_NONE,
-              BER_MANDATORY, 0),
-    BER_FIELD("mta-name", struct mta_name, name, &ber_type_mta_name, BER_TAG_NONE, BER_MANDATORY,
-              0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(mta_name_type, "mta-name", BER_SEQUENCE, BER_T_SEQUENCE, struct mta_name,
-                       mta_name_fields);
+#define OF struct mta_name
+static SEQUENCE(mta_name_type, "mta-name",
+                UNTAGGED("domain", domain, &ber_type_global_domain_identifier),
+                UNTAGGED("mta-name", name, &ber_type_mta_name));
+#undef OF
 
 struct search {
     const struct tls_expected *expected;

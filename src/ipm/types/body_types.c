@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Tables of X.420's body parts (IPMSInformationObjects, IPMSExtendedBodyPartTypes,
  * IPMSForwardedContentBodyPartType). */
+#include "ber/shorthand.h"
 #include "ipm/types/table.h"
 
 static const struct ber_field opaque_fields[] = {BER_END};
@@ -30,28 +31,18 @@ static BER_STRUCT_TYPE(sfd, "SFDBodyPart", BER_SEQUENCE, BER_T_SEQUENCE, struct 
 
 /* ---- ia5-text ------------------------------------------------------------------------------- */
 
-static const struct ber_name repertoire_names[] = {{2, "ita2"}, {5, "ia5"}, {0, NULL}};
-static BER_NUMBER_TYPE(repertoire, "Repertoire", BER_ENUMERATED, BER_T_ENUMERATED, 0, 0,
-                       repertoire_names);
+static ENUMERATED(repertoire, "Repertoire", {2, "ita2"}, {5, "ia5"});
 
-static const struct ber_field ia5_parameters_fields[] = {
-    BER_FIELD("repertoire", struct ipm_ia5_parameters, repertoire, &repertoire, BER_CONTEXT(0),
-              BER_DEFAULT, 5),
-    BER_END,
-};
-BER_STRUCT_TYPE(ipm_type_ia5_parameters, "IA5TextParameters", BER_SET, BER_T_SET,
-                struct ipm_ia5_parameters, ia5_parameters_fields);
+#define OF struct ipm_ia5_parameters
+SET(ipm_type_ia5_parameters, "IA5TextParameters",
+    BER_FIELD("repertoire", OF, repertoire, &repertoire, BER_CONTEXT(0), BER_DEFAULT, 5));
+#undef OF
 
-#define F(nm, member, typ)                                                                         \
-    BER_FIELD(nm, struct ipm_ia5_text, member, typ, BER_TAG_NONE, BER_MANDATORY, 0)
-static const struct ber_field ia5_text_fields[] = {
-    F("parameters", parameters, &ipm_type_ia5_parameters),
-    F("data", data, T(ia5_string)),
-    BER_END,
-};
-#undef F
-static BER_STRUCT_TYPE(ia5_text, "IA5TextBodyPart", BER_SEQUENCE, BER_T_SEQUENCE,
-                       struct ipm_ia5_text, ia5_text_fields);
+#define OF struct ipm_ia5_text
+static SEQUENCE(ia5_text, "IA5TextBodyPart",
+                UNTAGGED("parameters", parameters, &ipm_type_ia5_parameters),
+                UNTAGGED("data", data, T(ia5_string)));
+#undef OF
 
 /* ---- message -------------------------------------------------------------------------------- */
 
@@ -74,69 +65,50 @@ BER_STRUCT_TYPE(ipm_type_message_parameters, "MessageParameters", BER_SET, BER_T
 BER_STRUCT_TYPE(ipm_type_content_parameters, "ForwardedContentParameters", BER_SET, BER_T_SET,
                 struct ipm_message_parameters, content_parameters_fields);
 
-#define F(nm, member, typ)                                                                         \
-    BER_FIELD(nm, struct ipm_message_part, member, typ, BER_TAG_NONE, BER_MANDATORY, 0)
-static const struct ber_field message_fields[] = {
-    F("parameters", parameters, &ipm_type_message_parameters),
-    F("data", data, &ipm_data),
-    BER_END,
-};
-#undef F
-static BER_STRUCT_TYPE(message, "MessageBodyPart", BER_SEQUENCE, BER_T_SEQUENCE,
-                       struct ipm_message_part, message_fields);
+#define OF struct ipm_message_part
+static SEQUENCE(message, "MessageBodyPart",
+                UNTAGGED("parameters", parameters, &ipm_type_message_parameters),
+                UNTAGGED("data", data, &ipm_data));
+#undef OF
 
 /* ---- extended and the whole BodyPart -------------------------------------------------------- */
 
-static const struct ber_field extended_fields[] = {
-    BER_FIELD("parameters", struct ipm_extended_part, parameters, T(external), BER_CONTEXT(0),
-              BER_OPTIONAL, 0),
-    BER_FIELD("data", struct ipm_extended_part, data, T(external), BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(extended, "ExtendedBodyPart", BER_SEQUENCE, BER_T_SEQUENCE,
-                       struct ipm_extended_part, extended_fields);
+#define OF struct ipm_extended_part
+static SEQUENCE(extended, "ExtendedBodyPart",
+                MEMBER("parameters", parameters, T(external), BER_CONTEXT(0), BER_OPTIONAL),
+                UNTAGGED("data", data, T(external)));
+#undef OF
 
-#define F(nm, member, typ, n)                                                                      \
-    BER_FIELD(nm, struct ipm_body_part, member, typ, BER_CONTEXT(n), BER_MANDATORY, 0)
-static const struct ber_field body_part_fields[] = {
-    F("ia5-text", ia5_text, &ia5_text, 0),
-    F("telex", other, &telex, 1),
-    F("voice", other, &voice, 2),
-    F("g3-facsimile", other, &g3_facsimile, 3),
-    F("g4-class1", other, &g4_class1, 4),
-    F("teletex", other, &teletex, 5),
-    F("videotex", other, &videotex, 6),
-    F("nationally-defined", nationally_defined, T(any), 7),
-    F("encrypted", other, &encrypted, 8),
-    F("message", message, &message, 9),
-    F("sfd", other, &sfd, 10),
-    F("mixed-mode", other, &mixed_mode, 11),
-    F("iso6937-text", other, &iso6937_text, 13),
-    F("bilaterally-defined", bilaterally_defined, T(octet_string), 14),
-    F("extended", extended, &extended, 15),
-    BER_END,
-};
-#undef F
-BER_STRUCT_TYPE(ipm_type_body_part, "BodyPart", BER_CHOICE, BER_TAG_NONE, struct ipm_body_part,
-                body_part_fields);
+#define OF struct ipm_body_part
+CHOICE(ipm_type_body_part, "BodyPart",
+       MEMBER("ia5-text", ia5_text, &ia5_text, BER_CONTEXT(0), BER_MANDATORY),
+       MEMBER("telex", other, &telex, BER_CONTEXT(1), BER_MANDATORY),
+       MEMBER("voice", other, &voice, BER_CONTEXT(2), BER_MANDATORY),
+       MEMBER("g3-facsimile", other, &g3_facsimile, BER_CONTEXT(3), BER_MANDATORY),
+       MEMBER("g4-class1", other, &g4_class1, BER_CONTEXT(4), BER_MANDATORY),
+       MEMBER("teletex", other, &teletex, BER_CONTEXT(5), BER_MANDATORY),
+       MEMBER("videotex", other, &videotex, BER_CONTEXT(6), BER_MANDATORY),
+       MEMBER("nationally-defined", nationally_defined, T(any), BER_CONTEXT(7), BER_MANDATORY),
+       MEMBER("encrypted", other, &encrypted, BER_CONTEXT(8), BER_MANDATORY),
+       MEMBER("message", message, &message, BER_CONTEXT(9), BER_MANDATORY),
+       MEMBER("sfd", other, &sfd, BER_CONTEXT(10), BER_MANDATORY),
+       MEMBER("mixed-mode", other, &mixed_mode, BER_CONTEXT(11), BER_MANDATORY),
+       MEMBER("iso6937-text", other, &iso6937_text, BER_CONTEXT(13), BER_MANDATORY),
+       MEMBER("bilaterally-defined", bilaterally_defined, T(octet_string), BER_CONTEXT(14),
+              BER_MANDATORY),
+       MEMBER("extended", extended, &extended, BER_CONTEXT(15), BER_MANDATORY));
+#undef OF
 
 /* ---- parameters of extended types ----------------------------------------------------------- */
 
-static BER_NUMBER_TYPE(registration, "CharacterSetRegistration", BER_INTEGER, BER_T_INTEGER, 1,
-                       32767, NULL);
-BER_LIST_TYPE(ipm_type_general_text_parameters, "GeneralTextParameters", BER_SET_OF, BER_T_SET,
-              &registration, 0, 0);
+static INTEGER(registration, "CharacterSetRegistration", 1, 32767);
+SET_OF(ipm_type_general_text_parameters, "GeneralTextParameters", &registration, 0, 0);
 
-#define F(nm, member, typ, n)                                                                      \
-    BER_FIELD(nm, struct ipm_fax_parameters, member, typ, C(n), BER_OPTIONAL, 0)
-static const struct ber_field fax_parameters_fields[] = {
-    F("number-of-pages", number_of_pages, T(integer), 0),
-    F("non-basic-parameters", non_basic, T(bit_string), 1),
-    BER_END,
-};
-#undef F
-BER_STRUCT_TYPE(ipm_type_fax_parameters, "G3FacsimileParameters", BER_SET, BER_T_SET,
-                struct ipm_fax_parameters, fax_parameters_fields);
+#define OF struct ipm_fax_parameters
+SET(ipm_type_fax_parameters, "G3FacsimileParameters",
+    MEMBER("number-of-pages", number_of_pages, T(integer), C(0), BER_OPTIONAL),
+    MEMBER("non-basic-parameters", non_basic, T(bit_string), C(1), BER_OPTIONAL));
+#undef OF
 
 /* VoiceParameters, printed only */
 struct voice_parameters {
@@ -145,44 +117,28 @@ struct voice_parameters {
     struct slice encoding;
     struct slice information;
 };
-#define F(nm, member, typ, n, flg)                                                                 \
-    BER_FIELD(nm, struct voice_parameters, member, typ, BER_CONTEXT(n), flg, 0)
-static const struct ber_field voice_parameters_fields[] = {
-    F("voice-message-duration", duration, T(integer), 0, BER_OPTIONAL),
-    F("voice-encoding-type", encoding, T(oid), 1, BER_MANDATORY),
-    F("supplementary-information", information, T(ia5_string), 2, BER_OPTIONAL),
-    BER_END,
-};
-#undef F
-BER_STRUCT_TYPE(ipm_type_voice_parameters, "VoiceParameters", BER_SEQUENCE, BER_T_SEQUENCE,
-                struct voice_parameters, voice_parameters_fields);
+#define OF struct voice_parameters
+SEQUENCE(ipm_type_voice_parameters, "VoiceParameters",
+         MEMBER("voice-message-duration", duration, T(integer), BER_CONTEXT(0), BER_OPTIONAL),
+         MEMBER("voice-encoding-type", encoding, T(oid), BER_CONTEXT(1), BER_MANDATORY),
+         MEMBER("supplementary-information", information, T(ia5_string), BER_CONTEXT(2),
+                BER_OPTIONAL));
+#undef OF
 
 /* ---- RFC 2156 and 2157 ---------------------------------------------------------------------- */
 
-BER_LIST_TYPE(ipm_type_field_list, "RFC822FieldList", BER_SEQUENCE_OF, BER_T_SEQUENCE,
-              T(ia5_string), 0, 0);
+SEQUENCE_OF(ipm_type_field_list, "RFC822FieldList", T(ia5_string), 0, 0);
 
-#define F(nm, member)                                                                              \
-    BER_FIELD(nm, struct ipm_mime_parameter, member, T(ia5_string), BER_TAG_NONE, BER_MANDATORY, 0)
-static const struct ber_field mime_parameter_fields[] = {
-    F("parameter", name),
-    F("parameter-value", value),
-    BER_END,
-};
-#undef F
-static BER_STRUCT_TYPE(mime_parameter, "SEQUENCE", BER_SEQUENCE, BER_T_SEQUENCE,
-                       struct ipm_mime_parameter, mime_parameter_fields);
-static BER_LIST_TYPE(mime_parameter_list, "SEQUENCE OF", BER_SEQUENCE_OF, BER_T_SEQUENCE,
-                     &mime_parameter, 0, 0);
+#define OF struct ipm_mime_parameter
+static SEQUENCE(mime_parameter, "SEQUENCE", UNTAGGED("parameter", name, T(ia5_string)),
+                UNTAGGED("parameter-value", value, T(ia5_string)));
+#undef OF
 
-#define F(nm, member, typ)                                                                         \
-    BER_FIELD(nm, struct ipm_mime_parameters, member, typ, BER_TAG_NONE, BER_MANDATORY, 0)
-static const struct ber_field mime_parameters_fields[] = {
-    F("content-type", content_type, T(ia5_string)),
-    F("content-parameters", parameters, &mime_parameter_list),
-    F("other-header-fields", fields, &ipm_type_field_list),
-    BER_END,
-};
-#undef F
-BER_STRUCT_TYPE(ipm_type_mime_parameters, "MimeParameters", BER_SEQUENCE, BER_T_SEQUENCE,
-                struct ipm_mime_parameters, mime_parameters_fields);
+static SEQUENCE_OF(mime_parameter_list, "SEQUENCE OF", &mime_parameter, 0, 0);
+
+#define OF struct ipm_mime_parameters
+SEQUENCE(ipm_type_mime_parameters, "MimeParameters",
+         UNTAGGED("content-type", content_type, T(ia5_string)),
+         UNTAGGED("content-parameters", parameters, &mime_parameter_list),
+         UNTAGGED("other-header-fields", fields, &ipm_type_field_list));
+#undef OF

@@ -4,6 +4,7 @@
 #include "ipm/types/military.h"
 
 #include "base/limits.h"
+#include "ber/shorthand.h"
 #include "ipm/types/table.h"
 #include "mts/time.h"
 #include "oraddr/readable.h"
@@ -11,20 +12,15 @@
 
 #include <time.h>
 
-#define NUMBER(id, name, ...)                                                                      \
-    static const struct ber_name id##_names[] = {__VA_ARGS__, {0, NULL}};                          \
-    static BER_NUMBER_TYPE(id, name, BER_INTEGER, BER_T_INTEGER, 0, 0, id##_names)
-#define LIST(id, name, item)                                                                       \
-    static BER_LIST_TYPE(id, name, BER_SEQUENCE_OF, BER_T_SEQUENCE, item, 0, 0)
-
-NUMBER(precedence, "MMHSPrecedence", {0, "deferred"}, {1, "routine"}, {2, "priority"},
-       {3, "immediate"}, {4, "flash"}, {5, "override"});
-NUMBER(purpose, "TypeMessage", {0, "exercise"}, {1, "operation"}, {2, "project"}, {3, "drill"});
-NUMBER(role, "OtherRecipientType", {0, "primary"}, {1, "copy"});
-LIST(strings, "SEQUENCE OF MilitaryString", T(printable_string));
-LIST(exempted, "ExemptedAddressSeq", &ipm_type_or_descriptor);
-LIST(sets, "SEQUENCE OF IA5String", T(ia5_string));
-LIST(other_codes, "SEQUENCE OF DistributionExtensionField", T(any));
+static NAMED_INTEGER(precedence, "MMHSPrecedence", {0, "deferred"}, {1, "routine"}, {2, "priority"},
+                     {3, "immediate"}, {4, "flash"}, {5, "override"});
+static NAMED_INTEGER(purpose, "TypeMessage", {0, "exercise"}, {1, "operation"}, {2, "project"},
+                     {3, "drill"});
+static NAMED_INTEGER(role, "OtherRecipientType", {0, "primary"}, {1, "copy"});
+static SEQUENCE_OF(strings, "SEQUENCE OF MilitaryString", T(printable_string), 0, 0);
+static SEQUENCE_OF(exempted, "ExemptedAddressSeq", &ipm_type_or_descriptor, 0, 0);
+static SEQUENCE_OF(sets, "SEQUENCE OF IA5String", T(ia5_string), 0, 0);
+static SEQUENCE_OF(other_codes, "SEQUENCE OF DistributionExtensionField", T(any), 0, 0);
 
 /* All constructed types here are a [0] and a [1], and each uses two of these members. */
 struct pair {
@@ -34,24 +30,18 @@ struct pair {
     struct slice text;
     struct ber_list list, others;
 };
-#define F(n, name, member, type, flags) BER_FIELD(name, struct pair, member, type, C(n), flags, 0)
-#define PAIR(id, name, kind, tag, ...)                                                             \
-    BER_STRUCT_TYPE(id, name, kind, tag, struct pair,                                              \
-                    ((const struct ber_field[]){__VA_ARGS__, BER_END}))
+#define F(n, name, member, type, flags) MEMBER(name, member, type, C(n), flags)
+#define OF                              struct pair
 
-static PAIR(message_type, "MessageType", BER_SET, BER_T_SET,
-            F(0, "type", number, &purpose, BER_MANDATORY),
-            F(1, "identifier", text, T(printable_string), BER_OPTIONAL));
-static PAIR(recipient, "OtherRecipientDesignator", BER_SET, BER_T_SET,
-            F(0, "type", number, &role, BER_MANDATORY),
-            F(1, "designator", text, T(printable_string), BER_MANDATORY));
-static PAIR(codes, "DistributionCodes", BER_SET, BER_T_SET,
-            F(0, "sics", list, &strings, BER_OPTIONAL),
-            F(1, "dist-Extensions", others, &other_codes, BER_OPTIONAL));
-PAIR(military_type_adatp3, "ADatP3Data", BER_CHOICE, BER_TAG_NONE,
-     F(0, "lineOriented", text, T(ia5_string), BER_MANDATORY),
-     F(1, "setOriented", list, &sets, BER_MANDATORY));
-LIST(recipients, "OtherRecipientDesignatorSeq", &recipient);
+static SET(message_type, "MessageType", F(0, "type", number, &purpose, BER_MANDATORY),
+           F(1, "identifier", text, T(printable_string), BER_OPTIONAL));
+static SET(recipient, "OtherRecipientDesignator", F(0, "type", number, &role, BER_MANDATORY),
+           F(1, "designator", text, T(printable_string), BER_MANDATORY));
+static SET(codes, "DistributionCodes", F(0, "sics", list, &strings, BER_OPTIONAL),
+           F(1, "dist-Extensions", others, &other_codes, BER_OPTIONAL));
+CHOICE(military_type_adatp3, "ADatP3Data", F(0, "lineOriented", text, T(ia5_string), BER_MANDATORY),
+       F(1, "setOriented", list, &sets, BER_MANDATORY));
+static SEQUENCE_OF(recipients, "OtherRecipientDesignatorSeq", &recipient, 0, 0);
 
 /* The index is the last arc of the identifier. */
 static const struct military_field fields[] = {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ipm/types/names.h"
 
+#include "ber/shorthand.h"
 #include "ipm/types/military.h"
 #include "ipm/types/table.h"
 
@@ -35,12 +36,10 @@ enum {
 /* ---- types of extension values -------------------------------------------------------------- */
 
 static BER_EITHER_TYPE(language, "Language", BER_T_PRINTABLE, 2, 5);
-BER_LIST_TYPE(ipm_type_languages, "SET OF Language", BER_SET_OF, BER_T_SET, &language, 0, 0);
+SET_OF(ipm_type_languages, "SET OF Language", &language, 0, 0);
 
-static const struct ber_name auto_submitted_names[] = {
-    {0, "not-auto-submitted"}, {1, "auto-generated"}, {2, "auto-replied"}, {0, NULL}};
-static BER_NUMBER_TYPE(auto_submitted, "AutoSubmitted", BER_ENUMERATED, BER_T_ENUMERATED, 0, 0,
-                       auto_submitted_names);
+static ENUMERATED(auto_submitted, "AutoSubmitted", {0, "not-auto-submitted"}, {1, "auto-generated"},
+                  {2, "auto-replied"});
 
 OR_UNIVERSAL_TYPE(, ipm_type_extended_subject, "ExtendedSubject", UB_EXTENDED_SUBJECT);
 OR_UNIVERSAL_TYPE(static, alpha_code, "AlphaCode", UB_ALPHA_CODE);
@@ -48,8 +47,8 @@ OR_UNIVERSAL_TYPE(static, description, "DescriptionString", UB_INFORMATION_CATEG
 OR_UNIVERSAL_TYPE(static, instruction, "ManualHandlingInstruction", UB_MANUAL_HANDLING_INSTRUCTION);
 OR_UNIVERSAL_TYPE(static, originators_reference, "OriginatorsReference", UB_ORIGINATORS_REFERENCE);
 
-static BER_LIST_TYPE(instructions, "ManualHandlingInstructions", BER_SEQUENCE_OF, BER_T_SEQUENCE,
-                     &instruction, 1, UB_MANUAL_HANDLING_INSTRUCTIONS);
+static SEQUENCE_OF(instructions, "ManualHandlingInstructions", &instruction, 1,
+                   UB_MANUAL_HANDLING_INSTRUCTIONS);
 
 /* The rest are only printed, so their structs need no name outside. */
 struct distribution_code {
@@ -58,70 +57,58 @@ struct distribution_code {
     struct or_universal_string *alphanumeric;
     struct ipm_or_descriptor *descriptor;
 };
-#define F(nm, member, typ, tg)                                                                     \
-    BER_FIELD(nm, struct distribution_code, member, typ, tg, BER_OPTIONAL, 0)
-static const struct ber_field distribution_code_fields[] = {
-    F("oid-code", oid, T(oid), BER_TAG_NONE),
-    F("alphanumeric-code", alphanumeric, &alpha_code, BER_TAG_NONE),
-    F("or-descriptor", descriptor, &ipm_type_or_descriptor, BER_CONTEXT(0)),
-    BER_END,
-};
-#undef F
-static BER_STRUCT_TYPE(distribution_code, "DistributionCode", BER_SEQUENCE, BER_T_SEQUENCE,
-                       struct distribution_code, distribution_code_fields);
-static BER_LIST_TYPE(distribution_codes, "DistributionCodes", BER_SEQUENCE_OF, BER_T_SEQUENCE,
-                     &distribution_code, 1, UB_DISTRIBUTION_CODES);
+#define OF struct distribution_code
+static SEQUENCE(distribution_code, "DistributionCode",
+                MEMBER("oid-code", oid, T(oid), BER_TAG_NONE, BER_OPTIONAL),
+                MEMBER("alphanumeric-code", alphanumeric, &alpha_code, BER_TAG_NONE, BER_OPTIONAL),
+                MEMBER("or-descriptor", descriptor, &ipm_type_or_descriptor, BER_CONTEXT(0),
+                       BER_OPTIONAL));
+#undef OF
+
+static SEQUENCE_OF(distribution_codes, "DistributionCodes", &distribution_code, 1,
+                   UB_DISTRIBUTION_CODES);
 
 struct information_category {
     struct slice raw;
     struct slice reference;
     struct or_universal_string *description;
 };
-static const struct ber_field information_category_fields[] = {
-    BER_FIELD("reference", struct information_category, reference, T(oid), BER_CONTEXT(0),
-              BER_OPTIONAL, 0),
-    BER_FIELD("description", struct information_category, description, &description, BER_CONTEXT(1),
-              BER_OPTIONAL, 0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(information_category, "InformationCategory", BER_SEQUENCE, BER_T_SEQUENCE,
-                       struct information_category, information_category_fields);
-static BER_LIST_TYPE(information_categories, "InformationCategories", BER_SEQUENCE_OF,
-                     BER_T_SEQUENCE, &information_category, 1, UB_INFORMATION_CATEGORIES);
+#define OF struct information_category
+static SEQUENCE(information_category, "InformationCategory",
+                MEMBER("reference", reference, T(oid), BER_CONTEXT(0), BER_OPTIONAL),
+                MEMBER("description", description, &description, BER_CONTEXT(1), BER_OPTIONAL));
+#undef OF
+
+static SEQUENCE_OF(information_categories, "InformationCategories", &information_category, 1,
+                   UB_INFORMATION_CATEGORIES);
 
 struct circulation_member {
     struct slice raw;
     struct ipm_recipient_specifier recipient;
     struct slice checked; /* NULL, GeneralizedTime or SIGNED */
 };
-static const struct ber_field circulation_member_fields[] = {
-    BER_FIELD("circulation-recipient", struct circulation_member, recipient,
-              &ipm_type_recipient_specifier, BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("checked", struct circulation_member, checked, T(any), BER_TAG_NONE, BER_OPTIONAL, 0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(circulation_member, "CirculationMember", BER_SET, BER_T_SET,
-                       struct circulation_member, circulation_member_fields);
-static BER_LIST_TYPE(circulation_list, "CirculationList", BER_SEQUENCE_OF, BER_T_SEQUENCE,
-                     &circulation_member, 2, UB_CIRCULATION_LIST_MEMBERS);
+#define OF struct circulation_member
+static SET(circulation_member, "CirculationMember",
+           UNTAGGED("circulation-recipient", recipient, &ipm_type_recipient_specifier),
+           MEMBER("checked", checked, T(any), BER_TAG_NONE, BER_OPTIONAL));
+#undef OF
+
+static SEQUENCE_OF(circulation_list, "CirculationList", &circulation_member, 2,
+                   UB_CIRCULATION_LIST_MEMBERS);
 
 struct change_of_address {
     struct slice raw;
     struct ipm_or_descriptor new_address;
     struct slice effective_from;
 };
-static const struct ber_field change_of_address_fields[] = {
-    BER_FIELD("new-address", struct change_of_address, new_address, &ipm_type_or_descriptor,
-              BER_CONTEXT(0), BER_MANDATORY, 0),
-    BER_FIELD("effective-from", struct change_of_address, effective_from, T(utctime),
-              BER_CONTEXT(1), BER_OPTIONAL, 0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(change_of_address, "ChangeOfAddressAdvice", BER_SEQUENCE, BER_T_SEQUENCE,
-                       struct change_of_address, change_of_address_fields);
+#define OF struct change_of_address
+static SEQUENCE(change_of_address, "ChangeOfAddressAdvice",
+                MEMBER("new-address", new_address, &ipm_type_or_descriptor, BER_CONTEXT(0),
+                       BER_MANDATORY),
+                MEMBER("effective-from", effective_from, T(utctime), BER_CONTEXT(1), BER_OPTIONAL));
+#undef OF
 
-static BER_NUMBER_TYPE(precedence, "Precedence", BER_INTEGER, BER_T_INTEGER, 0, UB_PRECEDENCE,
-                       NULL);
+static INTEGER(precedence, "Precedence", 0, UB_PRECEDENCE);
 
 /* ---- extensions ----------------------------------------------------------------------------- */
 

@@ -7,7 +7,7 @@
 
 #include "mta/spool/item_record.h"
 #include "base/hash.h"
-#include "ber/define.h"
+#include "ber/shorthand.h"
 #include "mta/core/state.h"
 #include "mta/spool/damage.h"
 #include "mta/spool/row_cache.h"
@@ -34,55 +34,35 @@ static const struct ber_field setbacks_fields[] = {
 static BER_STRUCT_TYPE(setbacks_type, "Setbacks", BER_SEQUENCE, BER_T_SEQUENCE, struct mta_setbacks,
                        setbacks_fields);
 
-static const struct ber_field history_fields[] = {
-    BER_FIELD("released", struct mta_history, released_ms, &ber_type_integer, BER_CONTEXT(0),
-              BER_OPTIONAL, 0),
-    BER_FIELD("reroutes", struct mta_history, reroutes, &ber_type_integer, BER_CONTEXT(1),
-              BER_DEFAULT, 0),
-    BER_FIELD("passage", struct mta_history, passage, &ber_type_integer, BER_CONTEXT(2),
-              BER_DEFAULT, MTA_PASSAGE_OPEN),
-    BER_FIELD("attempted-domain", struct mta_history, domain, &ber_type_global_domain_identifier,
-              BER_TAG_NONE, BER_OPTIONAL, 0),
-    BER_FIELD("attempted-mta", struct mta_history, mta, &ber_type_ia5_string, BER_TAG_NONE,
-              BER_OPTIONAL, 0),
-    BER_FIELD("checksum", struct mta_history, checksum, &ber_type_octet_string,
-              BER_CONTEXT(CHECKSUM), BER_OPTIONAL, 0),
-    BER_FIELD("life", struct mta_history, resend_count, &ber_type_integer, BER_CONTEXT(4),
-              BER_DEFAULT, 0),
-    BER_FIELD("apdu", struct mta_history, apdu, &ber_type_octet_string, BER_CONTEXT(5),
-              BER_OPTIONAL, 0),
-    BER_FIELD("form", struct mta_history, form, &ber_type_integer, BER_CONTEXT(FORM), BER_DEFAULT,
-              0),
-    BER_FIELD("rank", struct mta_history, rank, &ber_type_integer, BER_CONTEXT(7), BER_OPTIONAL, 0),
-    BER_FIELD("courtesy-copy", struct mta_history, is_courtesy_copy, &ber_type_boolean,
-              BER_CONTEXT(8), BER_DEFAULT, 0),
-    BER_FIELD("composed", struct mta_history, composed, &ber_type_boolean, BER_CONTEXT(20),
-              BER_DEFAULT, 0),
-    BER_FIELD("terms", struct mta_history, rules, &ber_type_integer, BER_CONTEXT(TERMS),
-              BER_DEFAULT, 0),
-    BER_FIELD("traits", struct mta_history, traits, &ber_type_integer, BER_CONTEXT(22), BER_DEFAULT,
-              0),
-    BER_FIELD("first-arrival", struct mta_history, first_arrival_ms, &ber_type_integer,
-              BER_CONTEXT(23), BER_DEFAULT, 0),
-    BER_FIELD("setbacks", struct mta_history, setbacks, &setbacks_type, BER_CONTEXT(24),
-              BER_OPTIONAL, 0),
-    BER_FIELD("entered", struct mta_history, entered_ms, &ber_type_integer, BER_CONTEXT(25),
-              BER_DEFAULT, 0),
-    BER_FIELD("recounted", struct mta_history, recounted_ms, &ber_type_integer, BER_CONTEXT(30),
-              BER_DEFAULT, 0),
-    BER_FIELD("distress", struct mta_history, is_distress, &ber_type_boolean, BER_CONTEXT(31),
-              BER_DEFAULT, 0),
-    BER_FIELD("borrowed", struct mta_history, borrowed, &ber_type_integer, BER_CONTEXT(40),
-              BER_DEFAULT, 0),
-    BER_FIELD("answers-distress", struct mta_history, answers_distress, &ber_type_boolean,
-              BER_CONTEXT(41), BER_DEFAULT, 0),
+#define OF struct mta_history
+static SEQUENCE(
+    history_type, "Past",
+    MEMBER("released", released_ms, &ber_type_integer, BER_CONTEXT(0), BER_OPTIONAL),
+    MEMBER("reroutes", reroutes, &ber_type_integer, BER_CONTEXT(1), BER_DEFAULT),
+    BER_FIELD("passage", OF, passage, &ber_type_integer, BER_CONTEXT(2), BER_DEFAULT,
+              MTA_PASSAGE_OPEN),
+    MEMBER("attempted-domain", domain, &ber_type_global_domain_identifier, BER_TAG_NONE,
+           BER_OPTIONAL),
+    MEMBER("attempted-mta", mta, &ber_type_ia5_string, BER_TAG_NONE, BER_OPTIONAL),
+    MEMBER("checksum", checksum, &ber_type_octet_string, BER_CONTEXT(CHECKSUM), BER_OPTIONAL),
+    MEMBER("life", resend_count, &ber_type_integer, BER_CONTEXT(4), BER_DEFAULT),
+    MEMBER("apdu", apdu, &ber_type_octet_string, BER_CONTEXT(5), BER_OPTIONAL),
+    MEMBER("form", form, &ber_type_integer, BER_CONTEXT(FORM), BER_DEFAULT),
+    MEMBER("rank", rank, &ber_type_integer, BER_CONTEXT(7), BER_OPTIONAL),
+    MEMBER("courtesy-copy", is_courtesy_copy, &ber_type_boolean, BER_CONTEXT(8), BER_DEFAULT),
+    MEMBER("composed", composed, &ber_type_boolean, BER_CONTEXT(20), BER_DEFAULT),
+    MEMBER("terms", rules, &ber_type_integer, BER_CONTEXT(TERMS), BER_DEFAULT),
+    MEMBER("traits", traits, &ber_type_integer, BER_CONTEXT(22), BER_DEFAULT),
+    MEMBER("first-arrival", first_arrival_ms, &ber_type_integer, BER_CONTEXT(23), BER_DEFAULT),
+    MEMBER("setbacks", setbacks, &setbacks_type, BER_CONTEXT(24), BER_OPTIONAL),
+    MEMBER("entered", entered_ms, &ber_type_integer, BER_CONTEXT(25), BER_DEFAULT),
+    MEMBER("recounted", recounted_ms, &ber_type_integer, BER_CONTEXT(30), BER_DEFAULT),
+    MEMBER("distress", is_distress, &ber_type_boolean, BER_CONTEXT(31), BER_DEFAULT),
+    MEMBER("borrowed", borrowed, &ber_type_integer, BER_CONTEXT(40), BER_DEFAULT),
+    MEMBER("answers-distress", answers_distress, &ber_type_boolean, BER_CONTEXT(41), BER_DEFAULT),
     /* The seal must come last, because it is the checksum of all that precedes it. */
-    BER_FIELD("seal", struct mta_history, seal, &ber_type_octet_string, BER_CONTEXT(SEAL),
-              BER_OPTIONAL, 0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(history_type, "Past", BER_SEQUENCE, BER_T_SEQUENCE, struct mta_history,
-                       history_fields);
+    MEMBER("seal", seal, &ber_type_octet_string, BER_CONTEXT(SEAL), BER_OPTIONAL));
+#undef OF
 
 static uint32_t index_at(struct slice octets, size_t i)
 {

@@ -2,7 +2,7 @@
 #include "osi/acse/acse.h"
 
 #include "base/error.h"
-#include "ber/define.h"
+#include "ber/shorthand.h"
 
 static const uint8_t oid_ber[] = {0x51, 0x01};
 
@@ -88,19 +88,15 @@ static BER_NUMBER_TYPE(type_abort_diagnostic, "ABRT-diagnostic", BER_ENUMERATED,
                        0, 0, abort_diagnostic_names);
 static BER_BITS_TYPE(type_version, "protocol-version", BER_T_BIT_STRING, 0, 0, version_bits);
 
-static BER_LIST_TYPE(type_user_information, "Association-information", BER_SEQUENCE_OF,
-                     BER_T_SEQUENCE, &ber_type_external, 0, 0);
+static SEQUENCE_OF(type_user_information, "Association-information", &ber_type_external, 0, 0);
 
-static const struct ber_field diagnostic_fields[] = {
-    BER_FIELD("acse-service-user", struct acse_source_diagnostic, user, &type_user_diagnostic,
-              BER_CONTEXT(1), BER_EXPLICIT, 0),
-    BER_FIELD("acse-service-provider", struct acse_source_diagnostic, provider,
-              &type_provider_diagnostic, BER_CONTEXT(2), BER_EXPLICIT, 0),
-    BER_END,
-};
-
-static BER_STRUCT_TYPE(type_diagnostic, "Associate-source-diagnostic", BER_CHOICE, BER_TAG_NONE,
-                       struct acse_source_diagnostic, diagnostic_fields);
+#define OF struct acse_source_diagnostic
+static CHOICE(type_diagnostic, "Associate-source-diagnostic",
+              MEMBER("acse-service-user", user, &type_user_diagnostic, BER_CONTEXT(1),
+                     BER_EXPLICIT),
+              MEMBER("acse-service-provider", provider, &type_provider_diagnostic, BER_CONTEXT(2),
+                     BER_EXPLICIT));
+#undef OF
 
 #define ASSOCIATE_FIELD(nm, member, typ, tg, flg)                                                  \
     BER_FIELD(nm, struct acse_associate, member, &(typ), tg, flg, 0)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "osi/presentation/ppdu.h"
 
-#include "ber/define.h"
+#include "ber/shorthand.h"
 
 static const struct ber_name result_names[] = {
     {P_ACCEPTANCE, "acceptance"},
@@ -108,8 +108,7 @@ static const struct ber_type type_selector = {.name = "Presentation-selector",
                                               .size = sizeof(struct slice),
                                               .min = 1,
                                               .max = BER_MAX};
-static BER_NUMBER_TYPE(type_context_number, "Presentation-context-identifier", BER_INTEGER,
-                       BER_T_INTEGER, 1, BER_MAX, NULL);
+static INTEGER(type_context_number, "Presentation-context-identifier", 1, BER_MAX);
 BER_NUMBER_TYPE(p_type_result, "Result", BER_INTEGER, BER_T_INTEGER, 0, 0, result_names);
 static BER_NUMBER_TYPE(type_result_reason, "provider-reason", BER_INTEGER, BER_T_INTEGER, 0, 0,
                        result_reason_names);
@@ -127,163 +126,124 @@ static BER_BITS_TYPE(type_requirements, "Presentation-requirements", BER_T_BIT_S
 static BER_BITS_TYPE(type_session_requirements, "User-session-requirements", BER_T_BIT_STRING, 0, 0,
                      session_requirement_bits);
 
-static BER_LIST_TYPE(type_transfer_syntaxes, "transfer-syntax-name-list", BER_SEQUENCE_OF,
-                     BER_T_SEQUENCE, &ber_type_oid, 0, 0);
+static SEQUENCE_OF(type_transfer_syntaxes, "transfer-syntax-name-list", &ber_type_oid, 0, 0);
 
-static const struct ber_field context_item_fields[] = {
-    BER_FIELD("presentation-context-identifier", struct p_context_item, id, &type_context_number,
-              BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("abstract-syntax-name", struct p_context_item, abstract_syntax, &ber_type_oid,
-              BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("transfer-syntax-name-list", struct p_context_item, transfer_syntaxes,
-              &type_transfer_syntaxes, BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_END,
-};
-BER_STRUCT_TYPE(type_context_item, "Context-item", BER_SEQUENCE, BER_T_SEQUENCE,
-                struct p_context_item, context_item_fields);
-static BER_LIST_TYPE(type_contexts, "Presentation-context-definition-list", BER_SEQUENCE_OF,
-                     BER_T_SEQUENCE, &type_context_item, 0, 0);
+#define OF struct p_context_item
+SEQUENCE(type_context_item, "Context-item",
+         UNTAGGED("presentation-context-identifier", id, &type_context_number),
+         UNTAGGED("abstract-syntax-name", abstract_syntax, &ber_type_oid),
+         UNTAGGED("transfer-syntax-name-list", transfer_syntaxes, &type_transfer_syntaxes));
+#undef OF
 
-static const struct ber_field result_item_fields[] = {
-    BER_FIELD("result", struct p_result_item, result, &p_type_result, BER_CONTEXT(0), BER_MANDATORY,
-              0),
-    BER_FIELD("transfer-syntax-name", struct p_result_item, transfer_syntax, &ber_type_oid,
-              BER_CONTEXT(1), BER_OPTIONAL, 0),
-    BER_FIELD("provider-reason", struct p_result_item, provider_reason, &type_result_reason,
-              BER_CONTEXT(2), BER_OPTIONAL, 0),
-    BER_END,
-};
-BER_STRUCT_TYPE(type_result_item, "Result-item", BER_SEQUENCE, BER_T_SEQUENCE, struct p_result_item,
-                result_item_fields);
-static BER_LIST_TYPE(type_results, "Presentation-context-definition-result-list", BER_SEQUENCE_OF,
-                     BER_T_SEQUENCE, &type_result_item, 0, 0);
+static SEQUENCE_OF(type_contexts, "Presentation-context-definition-list", &type_context_item, 0, 0);
 
-static const struct ber_field context_id_fields[] = {
-    BER_FIELD("presentation-context-identifier", struct p_context_id, id, &type_context_number,
-              BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("transfer-syntax-name", struct p_context_id, transfer_syntax, &ber_type_oid,
-              BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_END,
-};
-BER_STRUCT_TYPE(type_context_id, "Context-identifier-item", BER_SEQUENCE, BER_T_SEQUENCE,
-                struct p_context_id, context_id_fields);
-static BER_LIST_TYPE(type_context_ids, "Presentation-context-identifier-list", BER_SEQUENCE_OF,
-                     BER_T_SEQUENCE, &type_context_id, 0, 0);
+#define OF struct p_result_item
+SEQUENCE(type_result_item, "Result-item",
+         MEMBER("result", result, &p_type_result, BER_CONTEXT(0), BER_MANDATORY),
+         MEMBER("transfer-syntax-name", transfer_syntax, &ber_type_oid, BER_CONTEXT(1),
+                BER_OPTIONAL),
+         MEMBER("provider-reason", provider_reason, &type_result_reason, BER_CONTEXT(2),
+                BER_OPTIONAL));
+#undef OF
 
-static const struct ber_field values_fields[] = {
-    BER_FIELD("single-ASN1-type", struct p_values, single, &ber_type_any, BER_CONTEXT(0),
-              BER_EXPLICIT, 0),
-    BER_FIELD("octet-aligned", struct p_values, octets, &ber_type_octet_string, BER_CONTEXT(1),
-              BER_MANDATORY, 0),
-    BER_FIELD("arbitrary", struct p_values, arbitrary, &ber_type_bit_string, BER_CONTEXT(2),
-              BER_MANDATORY, 0),
-    BER_END,
-};
-BER_STRUCT_TYPE(type_values, "presentation-data-values", BER_CHOICE, BER_TAG_NONE, struct p_values,
-                values_fields);
+static SEQUENCE_OF(type_results, "Presentation-context-definition-result-list", &type_result_item,
+                   0, 0);
 
-static const struct ber_field pdv_list_fields[] = {
-    BER_FIELD("transfer-syntax-name", struct p_pdv_list, transfer_syntax, &ber_type_oid,
-              BER_TAG_NONE, BER_OPTIONAL, 0),
-    BER_FIELD("presentation-context-identifier", struct p_pdv_list, context, &type_context_number,
-              BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("presentation-data-values", struct p_pdv_list, values, &type_values, BER_TAG_NONE,
-              BER_MANDATORY, 0),
-    BER_END,
-};
-BER_STRUCT_TYPE(type_pdv_list, "PDV-list", BER_SEQUENCE, BER_T_SEQUENCE, struct p_pdv_list,
-                pdv_list_fields);
-static BER_LIST_TYPE(type_full, "Fully-encoded-data", BER_SEQUENCE_OF, BER_T_SEQUENCE,
-                     &type_pdv_list, 1, BER_MAX);
+#define OF struct p_context_id
+SEQUENCE(type_context_id, "Context-identifier-item",
+         UNTAGGED("presentation-context-identifier", id, &type_context_number),
+         UNTAGGED("transfer-syntax-name", transfer_syntax, &ber_type_oid));
+#undef OF
 
-static const struct ber_field user_data_fields[] = {
-    BER_FIELD("simply-encoded-data", struct p_user_data, simple, &ber_type_octet_string,
-              BER_APPLICATION(0), BER_MANDATORY, 0),
-    BER_FIELD("fully-encoded-data", struct p_user_data, full, &type_full, BER_APPLICATION(1),
-              BER_MANDATORY, 0),
-    BER_END,
-};
-BER_STRUCT_TYPE(p_type_user_data, "User-data", BER_CHOICE, BER_TAG_NONE, struct p_user_data,
-                user_data_fields);
+static SEQUENCE_OF(type_context_ids, "Presentation-context-identifier-list", &type_context_id, 0,
+                   0);
 
-static const struct ber_field mode_selector_fields[] = {
-    BER_FIELD("mode-value", struct p_mode_selector, mode, &type_mode, BER_CONTEXT(0), BER_MANDATORY,
-              0),
-    BER_END,
-};
-BER_STRUCT_TYPE(type_mode_selector, "Mode-selector", BER_SET, BER_T_SET, struct p_mode_selector,
-                mode_selector_fields);
+#define OF struct p_values
+CHOICE(type_values, "presentation-data-values",
+       MEMBER("single-ASN1-type", single, &ber_type_any, BER_CONTEXT(0), BER_EXPLICIT),
+       MEMBER("octet-aligned", octets, &ber_type_octet_string, BER_CONTEXT(1), BER_MANDATORY),
+       MEMBER("arbitrary", arbitrary, &ber_type_bit_string, BER_CONTEXT(2), BER_MANDATORY));
+#undef OF
+
+#define OF struct p_pdv_list
+SEQUENCE(type_pdv_list, "PDV-list",
+         MEMBER("transfer-syntax-name", transfer_syntax, &ber_type_oid, BER_TAG_NONE, BER_OPTIONAL),
+         UNTAGGED("presentation-context-identifier", context, &type_context_number),
+         UNTAGGED("presentation-data-values", values, &type_values));
+#undef OF
+
+static SEQUENCE_OF(type_full, "Fully-encoded-data", &type_pdv_list, 1, BER_MAX);
+
+#define OF struct p_user_data
+CHOICE(p_type_user_data, "User-data",
+       MEMBER("simply-encoded-data", simple, &ber_type_octet_string, BER_APPLICATION(0),
+              BER_MANDATORY),
+       MEMBER("fully-encoded-data", full, &type_full, BER_APPLICATION(1), BER_MANDATORY));
+#undef OF
+
+#define OF struct p_mode_selector
+SET(type_mode_selector, "Mode-selector",
+    MEMBER("mode-value", mode, &type_mode, BER_CONTEXT(0), BER_MANDATORY));
+#undef OF
 
 #define CONNECT_FIELD(nm, member, typ, tg, flg)                                                    \
     BER_FIELD(nm, struct p_connect_params, member, &(typ), tg, flg, 0)
 
-static const struct ber_field cp_normal_fields[] = {
-    CONNECT_FIELD("protocol-version", version, type_version, BER_CONTEXT(0), BER_DEFAULT),
-    CONNECT_FIELD("calling-presentation-selector", calling_psel, type_selector, BER_CONTEXT(1),
-                  BER_OPTIONAL),
-    CONNECT_FIELD("called-presentation-selector", called_psel, type_selector, BER_CONTEXT(2),
-                  BER_OPTIONAL),
-    CONNECT_FIELD("presentation-context-definition-list", contexts, type_contexts, BER_CONTEXT(4),
-                  BER_OPTIONAL),
-    CONNECT_FIELD("presentation-requirements", requirements, type_requirements, BER_CONTEXT(8),
-                  BER_OPTIONAL),
-    CONNECT_FIELD("user-session-requirements", session_requirements, type_session_requirements,
-                  BER_CONTEXT(9), BER_OPTIONAL),
-    CONNECT_FIELD("user-data", user_data, p_type_user_data, BER_TAG_NONE, BER_OPTIONAL),
-    BER_END,
-};
-BER_STRUCT_TYPE(type_cp_normal, "normal-mode-parameters", BER_SEQUENCE, BER_T_SEQUENCE,
-                struct p_connect_params, cp_normal_fields);
+#define OF struct p_connect_params
+SEQUENCE(type_cp_normal, "normal-mode-parameters",
+         CONNECT_FIELD("protocol-version", version, type_version, BER_CONTEXT(0), BER_DEFAULT),
+         CONNECT_FIELD("calling-presentation-selector", calling_psel, type_selector, BER_CONTEXT(1),
+                       BER_OPTIONAL),
+         CONNECT_FIELD("called-presentation-selector", called_psel, type_selector, BER_CONTEXT(2),
+                       BER_OPTIONAL),
+         CONNECT_FIELD("presentation-context-definition-list", contexts, type_contexts,
+                       BER_CONTEXT(4), BER_OPTIONAL),
+         CONNECT_FIELD("presentation-requirements", requirements, type_requirements, BER_CONTEXT(8),
+                       BER_OPTIONAL),
+         CONNECT_FIELD("user-session-requirements", session_requirements, type_session_requirements,
+                       BER_CONTEXT(9), BER_OPTIONAL),
+         CONNECT_FIELD("user-data", user_data, p_type_user_data, BER_TAG_NONE, BER_OPTIONAL));
+#undef OF
 
-static const struct ber_field cp_fields[] = {
-    BER_FIELD("mode-selector", struct p_connect_ppdu, mode_selector, &type_mode_selector,
-              BER_CONTEXT(0), BER_MANDATORY, 0),
-    BER_FIELD("normal-mode-parameters", struct p_connect_ppdu, normal, &type_cp_normal,
-              BER_CONTEXT(2), BER_OPTIONAL, 0),
-    BER_END,
-};
-BER_STRUCT_TYPE(p_type_cp, "CP-type", BER_SET, BER_T_SET, struct p_connect_ppdu, cp_fields);
+#define OF struct p_connect_ppdu
+SET(p_type_cp, "CP-type",
+    MEMBER("mode-selector", mode_selector, &type_mode_selector, BER_CONTEXT(0), BER_MANDATORY),
+    MEMBER("normal-mode-parameters", normal, &type_cp_normal, BER_CONTEXT(2), BER_OPTIONAL));
+#undef OF
 
-static const struct ber_field cpa_normal_fields[] = {
-    CONNECT_FIELD("protocol-version", version, type_version, BER_CONTEXT(0), BER_DEFAULT),
-    CONNECT_FIELD("responding-presentation-selector", responding_psel, type_selector,
-                  BER_CONTEXT(3), BER_OPTIONAL),
-    CONNECT_FIELD("presentation-context-definition-result-list", results, type_results,
-                  BER_CONTEXT(5), BER_OPTIONAL),
-    CONNECT_FIELD("presentation-requirements", requirements, type_requirements, BER_CONTEXT(8),
-                  BER_OPTIONAL),
-    CONNECT_FIELD("user-session-requirements", session_requirements, type_session_requirements,
-                  BER_CONTEXT(9), BER_OPTIONAL),
-    CONNECT_FIELD("user-data", user_data, p_type_user_data, BER_TAG_NONE, BER_OPTIONAL),
-    BER_END,
-};
-BER_STRUCT_TYPE(type_cpa_normal, "normal-mode-parameters", BER_SEQUENCE, BER_T_SEQUENCE,
-                struct p_connect_params, cpa_normal_fields);
+#define OF struct p_connect_params
+SEQUENCE(type_cpa_normal, "normal-mode-parameters",
+         CONNECT_FIELD("protocol-version", version, type_version, BER_CONTEXT(0), BER_DEFAULT),
+         CONNECT_FIELD("responding-presentation-selector", responding_psel, type_selector,
+                       BER_CONTEXT(3), BER_OPTIONAL),
+         CONNECT_FIELD("presentation-context-definition-result-list", results, type_results,
+                       BER_CONTEXT(5), BER_OPTIONAL),
+         CONNECT_FIELD("presentation-requirements", requirements, type_requirements, BER_CONTEXT(8),
+                       BER_OPTIONAL),
+         CONNECT_FIELD("user-session-requirements", session_requirements, type_session_requirements,
+                       BER_CONTEXT(9), BER_OPTIONAL),
+         CONNECT_FIELD("user-data", user_data, p_type_user_data, BER_TAG_NONE, BER_OPTIONAL));
+#undef OF
 
-static const struct ber_field cpa_fields[] = {
-    BER_FIELD("mode-selector", struct p_connect_ppdu, mode_selector, &type_mode_selector,
-              BER_CONTEXT(0), BER_MANDATORY, 0),
-    BER_FIELD("normal-mode-parameters", struct p_connect_ppdu, normal, &type_cpa_normal,
-              BER_CONTEXT(2), BER_OPTIONAL, 0),
-    BER_END,
-};
-BER_STRUCT_TYPE(p_type_cpa, "CPA-PPDU", BER_SET, BER_T_SET, struct p_connect_ppdu, cpa_fields);
+#define OF struct p_connect_ppdu
+SET(p_type_cpa, "CPA-PPDU",
+    MEMBER("mode-selector", mode_selector, &type_mode_selector, BER_CONTEXT(0), BER_MANDATORY),
+    MEMBER("normal-mode-parameters", normal, &type_cpa_normal, BER_CONTEXT(2), BER_OPTIONAL));
+#undef OF
 
-static const struct ber_field cpr_fields[] = {
-    CONNECT_FIELD("protocol-version", version, type_version, BER_CONTEXT(0), BER_DEFAULT),
-    CONNECT_FIELD("responding-presentation-selector", responding_psel, type_selector,
-                  BER_CONTEXT(3), BER_OPTIONAL),
-    CONNECT_FIELD("presentation-context-definition-result-list", results, type_results,
-                  BER_CONTEXT(5), BER_OPTIONAL),
-    CONNECT_FIELD("default-context-result", default_context_result, p_type_result, BER_CONTEXT(7),
-                  BER_OPTIONAL),
-    CONNECT_FIELD("provider-reason", provider_reason, type_provider_reason, BER_CONTEXT(10),
-                  BER_OPTIONAL),
-    CONNECT_FIELD("user-data", user_data, p_type_user_data, BER_TAG_NONE, BER_OPTIONAL),
-    BER_END,
-};
-BER_STRUCT_TYPE(p_type_cpr, "CPR-PPDU", BER_SEQUENCE, BER_T_SEQUENCE, struct p_connect_params,
-                cpr_fields);
+#define OF struct p_connect_params
+SEQUENCE(p_type_cpr, "CPR-PPDU",
+         CONNECT_FIELD("protocol-version", version, type_version, BER_CONTEXT(0), BER_DEFAULT),
+         CONNECT_FIELD("responding-presentation-selector", responding_psel, type_selector,
+                       BER_CONTEXT(3), BER_OPTIONAL),
+         CONNECT_FIELD("presentation-context-definition-result-list", results, type_results,
+                       BER_CONTEXT(5), BER_OPTIONAL),
+         CONNECT_FIELD("default-context-result", default_context_result, p_type_result,
+                       BER_CONTEXT(7), BER_OPTIONAL),
+         CONNECT_FIELD("provider-reason", provider_reason, type_provider_reason, BER_CONTEXT(10),
+                       BER_OPTIONAL),
+         CONNECT_FIELD("user-data", user_data, p_type_user_data, BER_TAG_NONE, BER_OPTIONAL));
+#undef OF
 
 static const struct ber_field aru_fields[] = {
     BER_FIELD("presentation-context-identifier-list", struct p_aru, contexts, &type_context_ids,
@@ -294,11 +254,9 @@ static const struct ber_field aru_fields[] = {
 };
 BER_STRUCT_TYPE(p_type_aru, "ARU-PPDU", BER_SEQUENCE, BER_CONTEXT(0), struct p_aru, aru_fields);
 
-static const struct ber_field arp_fields[] = {
-    BER_FIELD("provider-reason", struct p_arp, provider_reason, &type_abort_reason, BER_CONTEXT(0),
-              BER_OPTIONAL, 0),
-    BER_FIELD("event-identifier", struct p_arp, event, &type_event, BER_CONTEXT(1), BER_OPTIONAL,
-              0),
-    BER_END,
-};
-BER_STRUCT_TYPE(p_type_arp, "ARP-PPDU", BER_SEQUENCE, BER_T_SEQUENCE, struct p_arp, arp_fields);
+#define OF struct p_arp
+SEQUENCE(p_type_arp, "ARP-PPDU",
+         MEMBER("provider-reason", provider_reason, &type_abort_reason, BER_CONTEXT(0),
+                BER_OPTIONAL),
+         MEMBER("event-identifier", event, &type_event, BER_CONTEXT(1), BER_OPTIONAL));
+#undef OF
