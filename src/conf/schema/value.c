@@ -98,8 +98,9 @@ static json_t *normal_int(const struct task *task, const json_t *value)
 
     if (!json_is_integer(value) &&
         !(json_is_string(value) && quantity_read(json_string_value(value), a->unit, &number)))
-        return REFUSE(task, "%s is not an integer: must be %" PRId64 "..%" PRId64 "%s%s",
-                      shown(task, value, buffer), a->min, a->max, unit, a->unit);
+        return REFUSE(task, "%s is not an integer: must be %" PRId64 "..%" PRId64 "%s%s%s",
+                      shown(task, value, buffer), a->min, a->max, unit, a->unit,
+                      strcmp(a->name, "quota") == 0 ? "; for a size, set size-quota" : "");
     if (number < a->min || number > a->max)
         return REFUSE(task, "%" PRId64 " is not allowed: must be %" PRId64 "..%" PRId64 "%s%s",
                       number, a->min, a->max, unit, a->unit);

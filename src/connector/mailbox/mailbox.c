@@ -5,7 +5,7 @@
 #include "base/limits.h"
 #include "base/units.h"
 #include "conf/directory/index/aftn.h"
-#include "conf/directory/index/drop_mailbox.h"
+#include "conf/directory/index/parties.h"
 #include "mta/receipt/receipt.h"
 #include "mta/retain/archive.h"
 #include "mta/work/lookups.h"
@@ -85,7 +85,7 @@ static void put_entry(struct mta *mta, const struct mta_delivery *d, const struc
     const int64_t quota = conf_int(o, "quota");
     char mark[MTA_BORROWED_MARK];
 
-    if (d->is_borrowed && conf_is_drop_mailbox(o))
+    if (d->is_borrowed)
         store_put_digest(d->txn, mta_borrowed_mark(row, mark),
                          d->now_ms + (int64_t)MTA_BORROWED_MARK_DAYS * DAY_MS);
     store_deliver(d->txn, row, is_limited ? quota : 0);

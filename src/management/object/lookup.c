@@ -22,7 +22,7 @@ struct lookup_task {
     struct mta_mail mail;
     int64_t now_ms;
     bool may_be_elsewhere;
-    bool is_for_drop; /* The mailbox has drop folders. */
+    bool needs_borrowed; /* for drop folders, and for sending again */
     bool found;
     char dn[];
 };
@@ -151,7 +151,7 @@ static int read_subject(struct store *reader, void *ctx)
         return check_row_again(reader, l);
     if (!q->object_error && q->depth == LOOKUP_DESCRIPTION)
         q->object_error = control_object_describe(&q->object, l->now_ms, &q->description);
-    if (q->description && l->is_for_drop && (error = read_borrowed(reader, q)))
+    if (q->description && l->needs_borrowed && (error = read_borrowed(reader, q)))
         return error;
     if (q->description && q->object.kind != STORE_PROBE && !l->mail.damaged)
         return read_label(reader, l);
@@ -192,7 +192,8 @@ void control_look_up(const struct lookup *q)
     l->q.body = q->body ? task_keep(l, json_incref(q->body)) : NULL;
     l->now_ms = mta_wall(mta);
     l->may_be_elsewhere = mta_node_ops(control_mta(q->c))->shares_queues;
-    l->is_for_drop = q->dn && conf_is_drop_mailbox(directory_find(mta_directory(mta), q->dn));
+    l->needs_borrowed =
+        q->dn && (q->body || conf_is_drop_mailbox(directory_find(mta_directory(mta), q->dn)));
     if (q->dn)
         l->q.dn = memcpy(l->dn, q->dn, dn_size);
     l->q.object_id = item ? item->object_id : 0;

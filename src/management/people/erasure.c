@@ -25,16 +25,16 @@ static const char *const stays[] = {
     "deleted octets in free pages and logs of the database or the disk, until they are reused",
     NULL};
 
-enum stage { FINDING, MAIL, ARCHIVE, TRACKING, DONE };
+enum stage { FINDING, HOLDERS, MAIL, ARCHIVE, TRACKING, DONE };
 
 struct erasure {
     struct task task;
     struct directory *directory;
-    const char *name; /* as it was typed, and then the DN */
+    const char *typed, *name; /* The name becomes the DN when that is found. */
     bool dry_run, names_revision;
     struct revision_reader revisions;
     int64_t revision, removed_ms;
-    json_t *addresses; /* {key: whether somebody has it today} */
+    json_t *addresses; /* {key: {"from", "to"}}: the times between which nobody else had it */
     json_t *histories;
     enum stage stage;
     int64_t cursor;
@@ -81,52 +81,83 @@ static bool was_theirs(struct erasure *e, const char *dn, int64_t time_ms)
     return holder.dn && holder.removal == e->revision && conf_dn_equal(holder.dn, e->name);
 }
 
-static void take_change(struct erasure *e, json_t *change, const char *typed)
+/* Returns the addresses of an object before ("from") or after ("to") a change, if they differ. */
+static json_t *addresses_in(const json_t *change, const char *side)
+{
+    const json_t *attributes = json_object_get(change, "attributes");
+
+    return json_object_get(json_object_get(attributes, "addresses"), side);
+}
+
+static void take_removal(struct erasure *e, json_t *change, int64_t time_ms)
 {
     const char *dn = x4_json_text_or(change, "object", "/");
-    json_t *addresses = NULL;
+    const json_t *addresses = addresses_in(change, "from");
 
     if (!x4_json_text_is(change, "change", "removed") ||
         !x4_json_text_is(change, "class", "mailbox") ||
-        !(conf_dn_equal(dn, typed) ||
-          conf_is_loose_name(slice_str(conf_dn_leaf(dn)), slice_str(typed))))
+        !(conf_dn_equal(dn, e->typed) ||
+          conf_is_loose_name(slice_str(conf_dn_leaf(dn)), slice_str(e->typed))))
         return;
     e->counts[FINDING]++;
+    e->revision = e->cursor;
+    e->removed_ms = time_ms;
     if (task_keep(e, json_incref(change)))
         e->name = dn;
-    json_unpack(change, "{s:{s:{s:o}}}", "attributes", "addresses", "from", &addresses);
     for (size_t i = 0; i < json_array_size(addresses); i++) {
         const char *key = key_of(e, json_array_get(addresses, i));
+        const json_int_t to = directory_find_address(e->directory, key) ? time_ms : INT64_MAX;
 
-        if (!*key ||
-            json_object_set_new_nocheck(e->addresses, key,
-                                        json_boolean(directory_find_address(e->directory, key))))
+        if (!*key || json_object_set_new_nocheck(e->addresses, key,
+                                                 json_pack("{s:i, s:I}", "from", 0, "to", to)))
             e->error = X4_ENOMEM;
     }
+}
+
+/* An address was the person's only after others had given it up, and until the next one got it. */
+static void take_holder(struct erasure *e, json_t *change, int64_t time_ms)
+{
+    const bool is_earlier = e->cursor < e->revision;
+    const char *side = is_earlier ? "from" : "to";
+
+    arena_reset(&e->scratch);
+    for (size_t i = 0; i < json_array_size(addresses_in(change, side)); i++) {
+        const char *key = key_of(e, json_array_get(addresses_in(change, side), i));
+        json_t *bound = json_object_get(json_object_get(e->addresses, key), side);
+
+        if (bound && (time_ms > json_integer_value(bound)) == is_earlier &&
+            !was_theirs(e, x4_json_text(change, "object"), time_ms))
+            json_integer_set(bound, time_ms);
+    }
+}
+
+/* Takes the changes of the revision before the cursor. X4_ENOTFOUND: there is none. */
+static int read_revision(struct erasure *e, void (*take)(struct erasure *, json_t *, int64_t))
+{
+    struct admin_difference d = {.changes = NULL};
+    json_t *record;
+    int error = revision_find(&e->revisions, e->cursor - 1, &record, &d);
+
+    e->cursor = d.revision;
+    while (!error && d.next < d.end) {
+        error = revision_read_part(&e->revisions, &d);
+        for (size_t i = 0; i < json_array_size(d.changes); i++)
+            take(e, json_array_get(d.changes, i), x4_json_int(record, "time-ms"));
+    }
+    json_decref(record);
+    json_decref(d.changes);
+    return error;
 }
 
 /* Looks for the removal in one revision. It does not count if it was a rename or is reverted. */
 static int find_removal(struct erasure *e)
 {
-    struct admin_difference d = {.changes = NULL};
-    const char *typed = e->name;
-    const struct conf_object *namesake;
-    json_t *record;
-    int error = revision_find(&e->revisions, e->revision - 1, &record, &d);
+    const int error = read_revision(e, take_removal);
+    const struct conf_object *namesake = directory_find(e->directory, e->name);
 
-    e->revision = d.revision;
-    e->removed_ms = x4_json_int(record, "time-ms");
-    while (!error && d.next < d.end && x4_json_int(record, "removed")) {
-        error = revision_read_part(&e->revisions, &d);
-        for (size_t i = 0; i < json_array_size(d.changes); i++)
-            take_change(e, json_array_get(d.changes, i), typed);
-    }
-    json_decref(record);
-    json_decref(d.changes);
     if (error || !e->counts[FINDING])
         return error;
-    namesake = e->names_revision ? NULL : directory_find(e->directory, e->name);
-    if (namesake && namesake->class_->id == CONF_MAILBOX)
+    if (!e->names_revision && namesake && namesake->class_->id == CONF_MAILBOX)
         return X4_ENOTFOUND;
     return e->counts[FINDING] == 1 && was_theirs(e, e->name, e->removed_ms) ? X4_OK : X4_ENOTFOUND;
 }
@@ -148,11 +179,11 @@ static bool take_entry(void *ctx, const struct store_delivery *entry)
 static bool redact(struct erasure *e, json_t *value, int64_t time_ms)
 {
     const char *text = json_string_value(value);
-    const json_t *is_reused =
+    const json_t *held =
         text && *text == '/' ? json_object_get(e->addresses, key_of(e, value)) : NULL;
-    const bool is_theirs = is_reused
-                               ? json_is_false(is_reused) || time_ms <= e->removed_ms
-                               : text && strcasestr(text, "/cn=") && was_theirs(e, text, time_ms);
+    const bool is_theirs =
+        held ? time_ms >= x4_json_int(held, "from") && time_ms <= x4_json_int(held, "to")
+             : text && strcasestr(text, "/cn=") && was_theirs(e, text, time_ms);
 
     if (is_theirs && json_string_set(value, ERASED))
         e->error = X4_ENOMEM;
@@ -181,10 +212,9 @@ static bool take_record(void *ctx, const struct store_track *record)
             json_object_del(detail, "user");
         buf_init(&text, CONTROL_ARENA);
         x4_json_print_new(json_incref(detail), &text);
-        e->rows[e->count].detail = arena_dup(&e->scratch, buf_view(&text));
-        if (!e->rows[e->count++].detail.len || text.error)
+        e->rows[e->count].detail = arena_keep(&e->scratch, &text);
+        if (!e->rows[e->count++].detail.len)
             e->error = X4_ENOMEM;
-        buf_free(&text);
     }
     json_decref(detail);
     return ++e->seen < CONTROL_ROWS_AT_ONCE;
@@ -200,6 +230,8 @@ static int read_portion(struct store *reader, void *ctx)
     arena_reset(&e->scratch);
     if (e->stage == FINDING)
         return find_removal(e);
+    if (e->stage == HOLDERS)
+        return read_revision(e, take_holder);
     if (e->stage == TRACKING)
         return store_scan_track_before(reader, e->cursor, take_record, e);
     return store_scan_deliveries_before(
@@ -213,7 +245,7 @@ static void finish(struct erasure *e, int error)
 {
     json_t *list = json_array();
 
-    if (!e->dry_run && e->stage != FINDING)
+    if (!e->dry_run && e->stage >= MAIL)
         CONTROL_EVENT(
             e->task.c, EVENT_PERSON_ERASED, EV_STR("user", admin_reply_user(e->task.reply)),
             EV_STR("result", error ? "partly erased" : "erased"), EV_INT("revision", e->revision),
@@ -241,9 +273,11 @@ static void go_on(void *ctx, int result)
 
     if (!result)
         e->counts[e->stage] += (json_int_t)e->count;
-    if (!result && e->counts[FINDING] && e->seen < CONTROL_ROWS_AT_ONCE) {
+    if (e->stage == HOLDERS ? result == X4_ENOTFOUND
+                            : !result && e->counts[FINDING] && e->seen < CONTROL_ROWS_AT_ONCE) {
         e->stage++;
-        e->cursor = INT64_MAX;
+        e->cursor = e->stage == HOLDERS ? e->revisions.head.revision + 1 : INT64_MAX;
+        result = X4_OK;
     }
     if (result || e->stage == DONE)
         finish(e, result);
@@ -285,9 +319,10 @@ void control_erase(void *ctx, const struct admin_query *query, struct admin_repl
     revision_reader_init(&e->revisions, ctx, true);
     arena_init(&e->scratch, CONTROL_ARENA);
     e->directory = task_directory(e);
-    e->name = arena_str(&e->task.arena, slice_str(x4_json_text_or(query->body, "name", "")));
+    e->name = e->typed =
+        arena_str(&e->task.arena, slice_str(x4_json_text_or(query->body, "name", "")));
     e->dry_run = admin_query_flag(query, "dry-run");
-    e->revision = admin_query_int(query, "revision", e->revisions.head.revision) + 1;
+    e->cursor = admin_query_int(query, "revision", e->revisions.head.revision) + 1;
     e->names_revision = admin_query_int(query, "revision", 0) > 0;
     e->addresses = task_keep(e, json_object());
     e->histories = task_keep(e, json_object());

@@ -61,7 +61,7 @@ static void submit(void *ctx)
 }
 
 /* Returns NULL if there is no memory. */
-static json_t *envelope_of(const struct lookup *q)
+static json_t *envelope_of(const struct lookup *q, const json_t *label)
 {
     static const char *const kept[] = {"originator",
                                        "priority",
@@ -71,13 +71,11 @@ static json_t *envelope_of(const struct lookup *q)
                                        "security-label-field",
                                        "disclose-recipients",
                                        NULL};
-    json_t *label = *q->dn == '/' ? NULL : mta_system_mailbox_label(&q->entry);
     const bool was_sent = x4_json_text_is(label, "direction", "sent");
     const int64_t own = label ? x4_json_int(label, "recipient") : lookup_entry(q).recipient;
     json_t *to = json_array(), *out = json_pack("{s:o}", "recipients", to), *one;
     bool fails = !out;
 
-    json_decref(label);
     for (const char *const *name = kept; *name && !fails; name++)
         fails = (one = json_object_get(q->description, *name)) && json_object_set(out, *name, one);
     if (!fails && (one = json_object_get(q->description, "converted-information-types")))
@@ -98,17 +96,22 @@ static json_t *envelope_of(const struct lookup *q)
 static void resend(struct lookup *q)
 {
     struct resending *r = task_new(q->c, q->reply, sizeof(*r), clear);
+    json_t *label, *from = NULL, *to;
 
     if (!r)
         return;
     buf_init(&r->content, CONTROL_CONTENT_MAX);
     r->object_id = q->object_id;
-    if (!json_is_object(q->body) || admin_reply_key(q->reply))
-        task_refuse(r, X4_EINVAL, "this request takes a JSON object, and no Idempotency-Key");
+    label = *q->dn == '/' ? NULL : task_keep(r, mta_system_mailbox_label(&q->entry));
+    if (json_unpack(q->body, "{s?o, s?o !}", "originator", &from, "recipients", &to) ||
+        admin_reply_key(q->reply))
+        task_refuse(r, X4_EINVAL, "give only originator and recipients, and no Idempotency-Key");
+    else if (!from && x4_json_flag(label ? label : q->description, "originator-borrowed"))
+        task_refuse(r, X4_ESTATE, "it came in a borrowed name; choose its originator (--from)");
     else if (!x4_json_text_is(q->description, "kind", "message"))
         task_refuse(r, X4_ESTATE, "the entry is %s, and cannot be sent again",
                     q->description ? "a report" : "damaged");
-    else if (!(r->envelope = task_keep(r, envelope_of(q))))
+    else if (!(r->envelope = task_keep(r, envelope_of(q, label))))
         task_finish(r, X4_ENOMEM);
     else
         task_read(r, read_message, submit);
@@ -117,11 +120,11 @@ static void resend(struct lookup *q)
 void control_entry_resend(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     control_look_up(&(struct lookup){ctx, reply, resend, query->id, query->object->dn,
-                                     LOOKUP_DESCRIPTION, .body = (json_t *)(uintptr_t)query->body});
+                                     LOOKUP_DESCRIPTION, .body = query->body});
 }
 
 void control_archive_resend(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     control_look_up(&(struct lookup){ctx, reply, resend, query->id, MTA_ARCHIVE, LOOKUP_DESCRIPTION,
-                                     .body = (json_t *)(uintptr_t)query->body});
+                                     .body = query->body});
 }

@@ -27,8 +27,10 @@ int mta_archive_delivery(struct mta *mta, const struct mta_delivery *d, const ch
     return mta_system_mailbox_put(
         mta, d->txn,
         (struct mta_system_entry){MTA_ARCHIVE, d->object_id,
-                                  json_pack("{s:s, s:s, s:I}", "direction", "received", "mailbox",
-                                            mailbox, "recipient", (json_int_t)d->recipient)});
+                                  json_pack("{s:s, s:s, s:I, s:o*}", "direction", "received",
+                                            "mailbox", mailbox, "recipient",
+                                            (json_int_t)d->recipient, "originator-borrowed",
+                                            d->is_borrowed ? json_true() : NULL)});
 }
 
 static enum mta_swept expire(struct mta *mta, const struct mta_sweep_portion *portion, size_t n)

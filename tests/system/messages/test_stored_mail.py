@@ -9,6 +9,7 @@ import re
 import shlex
 import sqlite3
 
+from harness import apdu
 from harness.api import Api
 from harness.gateway import DOMAIN
 from harness.mta import wait_for
@@ -51,6 +52,7 @@ def tour(mta, other, folder):
     mta.send(ann, [bob, ann], 'Grüße', 'one\r\nFrom left-out@here\r\n>From there\r\n')
     mta.send(bob, [mta.place.user('nobody')], 'private matter')
     wait_for(lambda: len(mta.entries('bob')) == 2, 'the report has come')
+    assert 'set size-quota' in mta.run('set', 'bob', 'quota=500M')[2]
     mta.ctl('set', 'bob', 'size-quota=1M', 'quota=100')
     submit(mta, bob, field(SECRET), big, **{'content-type': 'unidentified'})
     mta.send(ann, [bob], 'too much')
@@ -127,6 +129,50 @@ def test_erasing_follows_a_rename_and_spares_a_namesake(world):
     [kept] = Api(mta).get('/v1/track/search', filter='to:robert', subjects=1)['items']
     assert kept['subject'] == 'for the new one' and len(mta.entries('robert')) == 1
     assert len(mta.ctl('archive', 'list', '--filter', 'direction:received')) == 1
+
+
+def test_erasing_spares_those_who_had_the_address_before_and_after(world):
+    mta = world.single()
+    desk = mta.place.user('desk')
+    for name in 'first', 'second', 'third':
+        objects = {mta.place.mailbox(name): {'addresses': [desk]}}
+        mta.ctl('apply', '-', text_input=json.dumps({'objects': objects}).encode())
+        mta.send(mta.place.user('ann'), [desk], f'for the {name}')
+        mta.ctl('rename', name, f'{name}-clerk')
+        mta.ctl('leave', f'{name}-clerk', '--keep-mail')
+    mta.ctl('erase', 'second-clerk')
+    kept = Api(mta).get('/v1/track/search', filter='to:desk', subjects=1)['items']
+    assert {one.get('subject') for one in kept} == {'for the first', 'for the third'}
+    assert 'second' not in tracking(mta)
+
+
+def test_sending_again_neither_vouches_for_a_name_nor_changes_a_label(office):
+    mta = office.start().mta
+    mta.ctl('set', mta.ctl('status')['server'], 'archive=true')
+    office.peer.transfer(apdu.message(office.user('bob'), [office.user('ann')], 'forged', ipm()))
+    [archived] = Api(mta).get('/v1/archive', filter='mailbox=ann')['items']
+    for command in ('mailbox', 'resend', 'ann', 'first'), ('archive', 'resend', archived['id']):
+        assert 'borrowed name' in mta.run(*command)[2]
+        mta.ctl(*command, '--from', 'cy')
+    body = {'originator': office.user('cy'), 'security-label-field': None}
+    assert 'give only' in str(Api(mta).ask('POST', f'/v1/archive/{archived["id"]}/resend', body).body)
+    assert len(mta.messages('ann')) == 3
+
+
+def test_what_came_by_a_list_or_to_a_deputy_goes_again_only_to_that_mailbox(world):
+    mta = world.single()
+    ann, team = mta.place.user('ann'), mta.place.user('team')
+    mta.ctl('add', 'list', 'team', '--address', team)
+    mta.ctl('member', 'add', 'team', 'ann', 'bob')
+    mta.send(ann, [team])
+    mta.wait_messages('ann', 1)
+    mta.ctl('set', 'ann', 'deputy=bob', 'deputy-when=disabled', 'enabled=false')
+    mta.send(ann, [ann])
+    mta.wait_messages('bob', 2)
+    mta.ctl('set', 'ann', 'enabled=true')
+    for entry in mta.messages('bob'):
+        mta.ctl('mailbox', 'resend', 'bob', entry['id'])
+    assert (len(mta.messages('ann')), len(mta.messages('bob'))) == (1, 4)
 
 
 def test_an_export_skips_nothing_silently(world, tmp_path):

@@ -405,7 +405,8 @@ static void mistakes_have_their_place(void **state)
         {"Staff\n\nname,note,quota,member of,deputy,away from\n"
          "cy,\"two\nlines\",many,slaes,Ann Smith\nCY\n,a note\ndi,a,1,ann,,01/02/2030\nTotal: 3\n"
          "ed,Young, Cy,,,,1\n",
-         "row 4, column C (quota): 'many' is not an integer: must be 0..100000 entries\n"
+         "row 4, column C (quota): 'many' is not an integer: must be 0..100000 entries; "
+         "for a size, set size-quota\n"
          "row 4, column D (member of): there is no list 'slaes', in the sheet or in the site; did "
          "you mean sales?\n"
          "row 4, column E (deputy): there is no mailbox, list or contact 'Ann Smith', in the sheet "

@@ -448,6 +448,20 @@ static void test_a_silent_partner_is_missed_unless_it_is_closed(void **state)
     assert_attention("solved partner-silent 1");
 }
 
+static void test_silence_counts_from_the_end_of_a_maintenance_window(void **state)
+{
+    (void)state;
+    start("", "");
+    site_change(&p->a, "{\"silence-alarm\": 10}");
+    plan_maintenance(5 * MINUTE, HOUR);
+    pair_advance(p, 30 * MINUTE);
+    assert_attention("");
+    pair_advance(p, 39 * MINUTE);
+    assert_attention("");
+    pair_advance(p, 2 * MINUTE);
+    assert_attention("look partner-silent 1");
+}
+
 static void observe(const char *certificate, int64_t ends_ms, const char *peers)
 {
     ask(control_backend.observe,
@@ -567,6 +581,7 @@ int main(void)
                                   end),
         cmocka_unit_test_teardown(test_traffic_is_summed_by_month, end),
         cmocka_unit_test_teardown(test_a_silent_partner_is_missed_unless_it_is_closed, end),
+        cmocka_unit_test_teardown(test_silence_counts_from_the_end_of_a_maintenance_window, end),
         cmocka_unit_test_teardown(test_what_consoles_observe_does_not_end_by_time, end),
         cmocka_unit_test_teardown(test_a_new_store_needs_a_backup_after_a_week, end),
         cmocka_unit_test_teardown(test_nothing_is_written_while_nothing_happens, end),

@@ -186,6 +186,8 @@ declare namespace Api {
     mailbox?: Dn;
     /** The revision that has removed that mailbox; one that has its name today is another. */
     'mailbox-removed'?: Integer;
+    /** It came over a connector that may not speak for its originator. */
+    'originator-borrowed'?: boolean;
     /** Who submitted it. */
     user?: string;
     kind: 'message' | 'notification' | 'report';
