@@ -2,7 +2,6 @@
 /* The journal of systemd, with every field of an event as X400_<NAME>. */
 #include "log/log_internal.h"
 
-#include <string.h>
 #include <sys/uio.h>
 #include <unistd.h>
 

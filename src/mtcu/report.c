@@ -3,7 +3,6 @@
 #include "mtcu/conversion.h"
 
 #include "base/hash.h"
-#include "base/limits.h"
 
 #define DUE_TO "unable to convert to AFTN due to "
 

@@ -3,7 +3,6 @@
  * signer's certificates. The signatures themselves are made and checked in tls/. */
 #include "p1/p1_strong.h"
 
-#include "base/error.h"
 #include "base/limits.h"
 #include "ber/shorthand.h"
 

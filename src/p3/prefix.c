@@ -2,8 +2,6 @@
 /* Writes an argument up to its content. */
 #include "p3/prefix.h"
 
-#include "base/error.h"
-
 int p3_put_prefix(const struct ber_type *type, const void *value, uint32_t content_tag,
                   uint64_t content_len, struct buf *out)
 {

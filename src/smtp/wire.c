@@ -3,7 +3,6 @@
  * which a leading dot is doubled and a lone dot marks the end. Client and server share it. */
 #include "smtp/wire.h"
 
-#include "base/ascii.h"
 #include "base/error.h"
 #include "base/limits.h"
 

@@ -3,7 +3,6 @@
  * malformed UTF-8 and control characters are replaced first. */
 #include "ua/json_text.h"
 
-#include "base/error.h"
 #include "base/limits.h"
 
 json_t *ua_text(struct slice utf8)

@@ -7,7 +7,6 @@
 #include "base/words.h"
 
 #include <assert.h>
-#include <stdlib.h>
 #include <string.h>
 
 static const struct option_spec *find_option(const struct option_spec *options, size_t most,

@@ -6,7 +6,6 @@
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 void conf_errors_init(struct conf_errors *errors, const char *file)
 {

@@ -9,7 +9,6 @@
 #include "text/utf8.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 
 enum { PRINT_MAX = 256 * 1024 * 1024 };
 

@@ -4,8 +4,6 @@
 #include "base/ascii.h"
 #include "base/buf.h"
 
-#include <stdlib.h>
-
 enum { RDN_VALUE_MAX = 64 };
 
 /* '/' sorts before everything, so that a parent's children follow it directly. */

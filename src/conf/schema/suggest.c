@@ -4,8 +4,6 @@
 #include "conf/schema/dn.h"
 #include "conf/schema/schema.h"
 
-#include <stdlib.h>
-
 enum {
     SHAPE_NEAR = 4, /* wrong letters allowed in the fixed parts of a name */
 };

@@ -1,15 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Checks attribute values and brings them into the normal form that is stored. YAML supplies
  * strings, the API JSON types. Error messages say what is allowed. */
-#include "base/ascii.h"
-#include "base/limits.h"
 #include "base/quantity.h"
 #include "conf/document/document.h"
 #include "conf/schema/normal_form.h"
 #include "conf/schema/values.h"
 #include "text/utf8.h"
 
-#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>

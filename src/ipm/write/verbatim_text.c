@@ -2,7 +2,6 @@
 /* Labels octets as a text without changing them. */
 #include "ipm/write/verbatim_text.h"
 
-#include "base/error.h"
 #include "ipm/convert/part_frame.h"
 #include "ipm/open/interchange.h"
 #include "text/ascii_text.h"

@@ -16,8 +16,6 @@
 #include "management/tracking/overdue_reports.h"
 #include "mta/active/active.h"
 
-#include <stdio.h>
-
 enum { CLOCK_TOLERANCE_S = 30 };
 
 const char *connector_filter(const struct subject *s, const char *connector, const char *more)

@@ -3,7 +3,6 @@
  * from the catalogue. It also answers the request for the catalogue. */
 #include "management/events/event_row.h"
 
-#include "base/error.h"
 #include "base/json.h"
 #include "management/common/handlers.h"
 #include "management/common/task.h"

@@ -4,7 +4,6 @@
 #include "management/gateways/known.h"
 
 #include "api/spec/rights.h"
-#include "base/limits.h"
 #include "base/units.h"
 #include "management/common/cluster_view.h"
 #include "management/common/context.h"

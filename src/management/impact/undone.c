@@ -6,7 +6,6 @@
  * earlier one if it brings back the value from before that. A value that the object never had is
  * taken to be meant. impact.open_changes has the file's changes that are not settled yet, as
  * {DN in lower case: {attribute: {from, to}}}, or with "added" or "removed" as the value. */
-#include "base/limits.h"
 #include "conf/schema/dn.h"
 #include "management/impact/checks.h"
 

@@ -221,7 +221,6 @@ void control_collect(void *ctx, const struct admin_query *query, struct admin_re
 struct pausing {
     struct task task;
     const char *action;
-    json_t *answer;
     char dn[];
 };
 
@@ -232,7 +231,7 @@ static void pause_stored(void *ctx, int result)
     if (result)
         refuse(p->task.reply, result, p->dn);
     else
-        confirm(p->task.c, p->dn, p->action, json_incref(p->answer), p->task.reply);
+        confirm(p->task.c, p->dn, p->action, json_incref(p->task.answer), p->task.reply);
     task_free(p);
 }
 
@@ -246,9 +245,9 @@ static void set_pause(struct control *c, const char *dn, json_t *pause, struct a
     p->action = !pause                          ? "resumed"
                 : x4_json_int(pause, "from-ms") ? "scheduled for maintenance"
                                                 : "paused";
-    p->answer = task_keep(p, json_pack("{s:s, s:O*}", "action", p->action, "pause", pause));
+    p->task.answer = json_pack("{s:s, s:O*}", "action", p->action, "pause", pause);
     if (json_object_get(task_keep(p, connectors_show(c->p.connectors, dn)), "planned-pause"))
-        json_object_set_new(p->answer, "warnings",
+        json_object_set_new(p->task.answer, "warnings",
                             json_pack("[s]", "The window that was planned before is cancelled."));
     memcpy(p->dn, dn, strlen(dn) + 1);
     error = connectors_pause(c->p.connectors, dn, pause,

@@ -2,7 +2,6 @@
 /* Answers /v1/route: where a message to an address would go and why, with every connector that was
  * considered and every redirection on the way. Nothing is sent. */
 #include "base/error.h"
-#include "base/limits.h"
 #include "management/common/handlers.h"
 #include "management/routing/routing.h"
 #include "mta/routing/resolve.h"

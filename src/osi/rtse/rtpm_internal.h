@@ -87,7 +87,6 @@ void rt_abort_here(struct rtpm *r, enum rt_abort_reason reason, const char *text
 
 bool rt_acceptable(const struct rtpm *r, const struct rt_input *in);
 bool rt_refused_below(const struct rtpm *r, const struct rt_input *in);
-bool rt_accepted(const struct rtpm *r, const struct rt_input *in);
 bool rt_answer_is_wrong(const struct rtpm *r, const struct rt_input *in);
 bool rt_turn_at_start(const struct rtpm *r, const struct rt_input *in);
 bool rt_is_part(const struct rtpm *r, const struct rt_input *in);

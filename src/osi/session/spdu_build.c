@@ -2,8 +2,6 @@
 #include "base/error.h"
 #include "osi/session/spdu_table.h"
 
-#include <stdio.h>
-
 enum { LI_SHORT_MAX = 254, LI_MAX = 65535, USER_DATA_MAX = 512 };
 
 /* Put an identifier and a length indicator in front of what was built from start on. The value is

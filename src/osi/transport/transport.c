@@ -6,7 +6,6 @@
 #include "base/list.h"
 #include "osi/transport/tpdu.h"
 
-#include <assert.h>
 #include <stdlib.h>
 
 /* Reference of our end. One TCP connection carries one transport connection in class 0, so any

@@ -5,7 +5,6 @@
 #include "ber/table.h"
 #include "text/utf8.h"
 
-#include <inttypes.h>
 #include <time.h>
 
 enum {

@@ -10,8 +10,6 @@
 #include "p1/p1_strong.h"
 #include "prog/x400dump/apdu_dump.h"
 
-#include <stdio.h>
-
 enum {
     RTORQ = 16,
     RTOAC = 17,

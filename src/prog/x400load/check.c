@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400load/check.h"
 
-#include "base/error.h"
 #include "base/hash.h"
 #include "mts/envelope.h"
 

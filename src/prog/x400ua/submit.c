@@ -5,7 +5,6 @@
 
 #include "agent/client/describe.h"
 #include "agent/client/writing.h"
-#include "clock/clock.h"
 #include "oraddr/charset.h"
 #include "ua/envelope_json.h"
 

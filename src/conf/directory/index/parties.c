@@ -12,7 +12,6 @@
 #include "route/route.h"
 
 #include <assert.h>
-#include <stdio.h>
 #include <stdlib.h>
 
 enum { LOOKUP_ARENA = 4 * LIMIT_ENVELOPE_ARENA };

@@ -4,7 +4,6 @@
  * with the code that will read them, and writes either both or none. */
 #include "prog/x400ctl/config/config.h"
 
-#include "base/error.h"
 #include "cli/output/answer.h"
 #include "conf/directory/edit/edit.h"
 #include "conf/node/node.h"

@@ -2,7 +2,6 @@
 /* "x400ctl people", which lists mailboxes, lists and contacts, or describes one in sentences. */
 #include "prog/x400ctl/config/config.h"
 
-#include "base/limits.h"
 #include "cli/output/answer.h"
 #include "conf/schema/dn.h"
 #include "oraddr/readable.h"

@@ -4,7 +4,6 @@
  * then runs the command send. */
 #include "prog/x400ctl/mail/mail.h"
 
-#include "base/error.h"
 #include "base/limits.h"
 #include "conf/schema/values.h"
 #include "ipm/open/ats.h"

@@ -12,8 +12,6 @@
 #include "prog/x400ctl/operate/track_message.h"
 #include "prog/x400ctl/request/paging.h"
 
-#include <string.h>
-
 enum { LIMIT = 100 };
 
 static void show_messages(const json_t *json)
