@@ -117,8 +117,13 @@ static int add_content(const struct ipm_source *content, struct mts_marking *m, 
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
     if (!error && object.tag == BER_T_SEQUENCE) /* CMS, or else a forwarded military message */
         error = add_signed(&e, &object, 0, m);
-    if (!error && object.tag == BER_T_SEQUENCE && !ipm_signed_content(content, &arena, &inner))
-        error = add_content(&inner, m, depth + 1);
+    if (!error && object.tag == BER_T_SEQUENCE) {
+        error = ipm_signed_content(content, &arena, &inner);
+        if (!error)
+            error = add_content(&inner, m, depth + 1);
+        else if (error == X4_ENOTFOUND || (error != X4_ELIMIT && ipm_is_malformed(error)))
+            error = X4_OK; /* It has no signed content. */
+    }
     if (!error)
         error = ipm_open_object(&e, &object, &opened);
     if (!error && opened.returned.len)
