@@ -45,7 +45,8 @@ bool lane_collect(struct drop *d, struct lane *lane)
         return false;
     if (!pthread_equal(lane->thread, lane->rounds))
         pthread_join(lane->thread, NULL);
-    lane->is_busy = lane->is_done = false;
+    lane->is_busy = false;
+    lane->is_done = false;
     lane->is_shut_out = lane->drop.is_turned_away;
     memcpy(d->why, lane->drop.why, sizeof(d->why));
     json_decref(lane->drop.mailbox);

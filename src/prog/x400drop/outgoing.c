@@ -190,7 +190,7 @@ void outgoing_collect(struct drop *d)
 static int take(struct drop *d, const struct partner *partner, const char *name,
                 const struct stat *about)
 {
-    /* Beginning the doubt here saves writing the record twice. That does no harm if the submission
+    /* Beginning the doubt here saves writing the record twice. That is safe if the submission
      * can be repeated, or if its last block follows the move at once. */
     const bool doubts_now =
         d->backend->knows_repetitions || (d->line && about->st_size <= ONE_BLOCK);

@@ -266,7 +266,7 @@ static void fetch(struct drop *d, struct fetch *all, size_t count)
         s = reach(d);
         if (s && f->returned) {
             s->arrival = f;
-            /* The report matters more than a content that the store refuses to give. */
+            /* The report is worth more than a content that the store refuses to give. */
             if (outcome(d, s,
                         session_await(s, agent_fetch(s->agent, f->returned, NULL), NULL, NULL)) ==
                     X4_EBUSY ||

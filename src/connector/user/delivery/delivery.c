@@ -40,7 +40,7 @@ struct port {
     int64_t quiet_since;           /* Nothing has been heard or sent since then. */
     bool has_successor;            /* Another agent has bound since this one was last heard. */
     bool has_called_roll;          /* Since then we have asked whether it is still there. */
-    bool awaits_own_news;          /* The announcement of our bind also comes back to us. */
+    bool awaits_echo;              /* The announcement of our bind also comes back to us. */
 };
 
 static struct port *port_of(const struct user_assoc *a)
@@ -141,15 +141,15 @@ static void try_again_later(struct user_assoc *a, struct port *p, const char *er
 
 /* ---- a silent user agent --------------------------------------------------------------------- */
 
-/* If the news is lost, ROSE's timeout still ends a silence. */
-static void announce(struct user_assoc *a, enum store_mailbox_change news)
+/* If the notification is lost, ROSE's timeout still ends a silence. */
+static void announce(struct user_assoc *a, enum store_mailbox_change change)
 {
     struct store_txn *txn = store_begin(mta_store(a->mta));
 
     if (!txn)
         return;
-    port_of(a)->awaits_own_news |= news == STORE_MAILBOX_BOUND;
-    store_announce(txn, slice_str(a->mailbox->dn), news);
+    port_of(a)->awaits_echo |= change == STORE_MAILBOX_BOUND;
+    store_announce(txn, slice_str(a->mailbox->dn), change);
     store_commit(&txn, NULL, NULL);
 }
 
@@ -281,8 +281,8 @@ static void mailbox_changed(void *association, unsigned changes)
 {
     struct port *p = port_of(association);
 
-    if (changes & STORE_MAILBOX_BOUND && p->awaits_own_news)
-        p->awaits_own_news = false;
+    if (changes & STORE_MAILBOX_BOUND && p->awaits_echo)
+        p->awaits_echo = false;
     else if (changes & STORE_MAILBOX_BOUND)
         p->has_successor = true;
     if (changes & STORE_MAILBOX_ROLL_CALL && !p->has_successor && !p->offer)

@@ -122,14 +122,14 @@ static bool send_and_ask(struct request *r)
 /* A dry run fails too, so that it foretells the real one. */
 static void send_unless_risky(struct request *r)
 {
-    json_t *harm;
+    json_t *warning;
     size_t i;
 
     request_add(r, "if-harmless", "1");
     if (!send_once(r) || !json_object_get(r->json, "harms"))
         return;
-    json_array_foreach(json_object_get(r->json, "harms"), i, harm)
-        complain(0, "%s", x4_json_text_or(harm, "text", ""));
+    json_array_foreach(json_object_get(r->json, "harms"), i, warning)
+        complain(0, "%s", x4_json_text_or(warning, "text", ""));
     r->status = complain(EXIT_REFUSED, "nothing was changed, because of --if-no-impact");
 }
 

@@ -122,7 +122,7 @@ static void add_sample(json_t *values, const char *metric, const char *label, do
     }
 }
 
-/* Only the first label matters, which is a DN or the version. */
+/* Only the first label counts, which is a DN or the version. */
 static void add_line(json_t *values, char *line)
 {
     const char *value = strrchr(line, ' '), *quote = strchr(line, '"');

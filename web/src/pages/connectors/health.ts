@@ -43,11 +43,11 @@ function usage(c: Api.Connector, direction: Api.Association['direction']): Healt
 
 export function incoming(c: Api.Connector): Health {
   const problem = incomingProblem(c);
-  const trouble = problem && INCOMING[problem.rule];
+  const fault = problem && INCOMING[problem.rule];
   if (!c.enabled || c.schedule === 'never')
     return { tone: 'off', word: c.enabled ? 'closed' : 'disabled' };
-  if (trouble) return { ...trouble, text: problem.summary };
-  return c['gateway-trouble'] ? c.condition : usage(c, 'incoming');
+  if (fault) return { ...fault, text: problem.summary };
+  return c['gateway-fault'] ? c.condition : usage(c, 'incoming');
 }
 
 /** The MTA's condition is about sending, unless a problem with receiving has taken its place. */
