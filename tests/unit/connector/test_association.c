@@ -291,16 +291,18 @@ static void test_wrong_password_of_the_answer(void **state)
 static void test_answer_without_a_name(void **state)
 {
     const struct x400_profile profile = {.remote_name = "PARIS"};
+    struct pair *p = pair_of("", "");
     struct buf space;
 
     (void)state;
     buf_init(&space, 256);
-    assert_string_equal(x400_result_problem(NULL, &profile,
+    assert_string_equal(x400_result_problem(p->a.x400, &profile,
                                             SLICE_LIT("\xa1\x06\x80\x00\xa1\x02\x16\x00"), &space,
                                             &(struct x400_proof){.check = NULL})
                             .text,
                         "the responding MTA sent no name; perhaps it does not know this MTA");
     buf_free(&space);
+    pair_free(&p);
 }
 
 /* Somebody else answers: the operator reads who. */
