@@ -64,10 +64,17 @@ static int judge(struct ldap_session *s, int result, const char *step)
     lib.ldap_memfree(more);
     if (result == LDAP_NO_SUCH_OBJECT || result == LDAP_REFERRAL)
         return X4_ENOTFOUND;
+    if (result == LDAP_X_CONNECTING)
+        return X4_EBUSY;
     return result == LDAP_INVALID_CREDENTIALS ? X4_EINVAL : X4_ENET;
 }
 
 /* ---- connecting ------------------------------------------------------------------------------ */
+
+/* Older versions of libldap limit a handshake's time only in their asynchronous mode. Newer ones do
+ * so only outside it, and in it return with the handshake unfinished, by which we tell them apart.
+ */
+static _Atomic bool is_newer_library;
 
 static int start_tls(struct ldap_session *s, bool at_once)
 {
@@ -86,7 +93,7 @@ static int unblock(struct ldap_session *s)
 
     if (lib.ldap_get_option(s->ld, LDAP_OPT_DESC, &fd) || fcntl(fd, F_SETFL, O_NONBLOCK))
         return LDAP_LOCAL_ERROR;
-    return lib.ldap_set_option(s->ld, LDAP_OPT_CONNECT_ASYNC, &(int){1});
+    return lib.ldap_set_option(s->ld, LDAP_OPT_CONNECT_ASYNC, is_newer_library ? NULL : &(int){1});
 }
 
 /* If libldap connected without blocking, it would try only the first address of a host. */
@@ -107,7 +114,7 @@ static int connect_to(struct ldap_session *s, const char *host, int port)
     return result ? result : unblock(s);
 }
 
-int ldap_session_open(struct ldap_session *s, const char *dn, const char *password)
+static int open_once(struct ldap_session *s, const char *dn, const char *password)
 {
     struct berval secret = {strlen(password), (char *)(uintptr_t)password};
     LDAPURLDesc *url = NULL;
@@ -133,6 +140,17 @@ int ldap_session_open(struct ldap_session *s, const char *dn, const char *passwo
         return error;
     return judge(s, lib.ldap_sasl_bind_s(s->ld, dn, LDAP_SASL_SIMPLE, &secret, NULL, NULL, NULL),
                  "binding");
+}
+
+int ldap_session_open(struct ldap_session *s, const char *dn, const char *password)
+{
+    const int error = open_once(s, dn, password);
+
+    if (error != X4_EBUSY)
+        return error;
+    is_newer_library = true;
+    ldap_session_close(s);
+    return open_once(s, dn, password);
 }
 
 void ldap_session_close(struct ldap_session *s)
