@@ -142,6 +142,11 @@ def test_three_commands_lead_to_the_first_order(tmp_path):
         wait_for(lambda: '"delivered"' in shell('cat /var/spool/x400drop/*/status/* || true'), 'delivery')
         assert 'UNZ+0+7' in shell('x400ctl mailbox read Bistro last')
         wait_for(lambda: ' OK ' in shell('x400drop status || true'), 'all is well')
+        settings = 'stat -c %n:%U:%G:%a /etc/x400drop{,/*}; cat /etc/x400drop/*'
+        saved = shell(settings)
+        shell('systemctl start x400-backup; rm -r /etc/x400drop\n'
+              'x400-backup restore /var/backups/x400d/site-* files')
+        assert shell(settings) == saved
 
 
 @pytest.mark.needs('systemd', 'namespaces')
