@@ -154,6 +154,13 @@ void impact_check_security(struct impact *h, const struct conf_object *before,
 void impact_check_numbers(struct impact *h, const struct conf_object *before,
                           const struct conf_object *after)
 {
+    int64_t end_ms;
+
+    if (after && after->class_ == conf_class(CONF_CONNECTOR) &&
+        conf_time(after, "old-password-until", true, &end_ms) && end_ms <= h->now_ms &&
+        (!before || conf_differs(before, after, "old-password-until")))
+        impact_report(h, IMPACT_IMPLAUSIBLE, after,
+                      "old-password-until has passed, so the old password is refused at once");
     for (size_t i = 0; after && i < after->class_->count; i++) {
         const struct conf_attribute *a = &after->class_->attributes[i];
         const json_t *value = a->type == CONF_INT ? json_object_get(after->json, a->name) : NULL;

@@ -90,7 +90,8 @@ def test_a_new_password(desk):
     assert 'uses its new password' in desk.shell('x400ctl health', 1)
     assert len(desk.london.events(NEW_PASSWORD_USED)) == 1
 
-    desk.london.ctl('set', 'Paris', 'old-password-until=2020-01-01')
+    assert 'at once' not in str(desk.london.ctl('set', 'Paris', 'old-password-until=2042-01-01'))
+    assert 'refused at once' in str(desk.london.ctl('set', 'Paris', 'old-password-until=2020-01-01'))
     assert not desk.passes('secret') and desk.passes('fresh')
     assert 'old-password-until has passed' in str(desk.london.events())
     assert 'will be refused' in desk.shell(COMPLETE.replace(' remote-mta-password', ' --dry-run'))
