@@ -128,8 +128,8 @@ bool source_is_behind(const struct subject *s, struct finding *f)
             f->text = TEXT("The sync of %s is overdue: %s", name,
                            x4_json_text_or(run, "failure", "it has not been run"));
         else if (left_out && !f->text)
-            f->text =
-                TEXT("The sync of %s has left out %zu row%s", name, left_out, plural(left_out));
+            f->text = TEXT("The sync of %s has left out %zu row%s, which its output names", name,
+                           left_out, plural(left_out));
     }
     return f->text != NULL;
 }

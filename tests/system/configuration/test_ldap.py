@@ -127,7 +127,8 @@ def test_people_come_change_and_go(world, slapd):
 
     slapd.delete('uid=cy')
     slapd.add(person('cy', givenName='Cy', sn='Young'))
-    assert 'x400ctl leave' in site.sync()['left-out'][0] and 'left out 1 row' in site.attention()
+    assert 'x400ctl leave' in site.sync()['left-out'][0]
+    assert 'left out 1 row, which its output names' in site.attention()
     slapd.set('uid=cy', 'sn', 'Younger')
     assert site.sync()['left-out'] == [] and 'corp' not in site.attention()
     assert (len(mta.messages('cy')), mta.messages('cy-2')) == (1, [])

@@ -197,6 +197,21 @@ def test_an_export_skips_nothing_silently(world, tmp_path):
     assert mta.run('mailbox', 'resend', 'bob', 'first')[0] != 0 and len(mta.entries('bob')) == 3
 
 
+def test_a_mistaken_export_says_what_to_do(world, tmp_path):
+    mta, out = world.single(), tmp_path / 'out.eml'
+    export = 'archive', 'export', '--format', 'mbox', '--output', out
+    out.write_text('earlier')
+    status, _, said = mta.run(*export)
+    assert status == 1
+    mta.ctl(*shlex.split(re.search('to turn it on: x400ctl (.*)', said)[1]))
+    mta.send(mta.place.user('ann'), [mta.place.user('bob')])
+    mta.wait_messages('bob', 1)
+    status, _, said = mta.run(*export, '--filter', 'mailbox=nobody')
+    assert status == 1 and 'nothing matches' in said and out.read_text() == 'earlier'
+    assert mta.run(*export)[0] == 0 and len(mails(out)) == 2
+    assert 'add --format eml' in mta.run('mailbox', 'export', 'bob', 'last', '--output', out)[2]
+
+
 def test_an_export_has_the_addresses_of_the_gateway(crossing):
     mta = crossing().mta
     mta.send(mta.place.user('ann'), [mta.place.user('bob')])

@@ -14,6 +14,15 @@
 
 enum { LISTED = 100 };
 
+static void say_archive_is_off(struct ctl *ctl)
+{
+    struct request r = request_begin(ctl, "GET", "/v1/status");
+    const char *server = x4_json_text(request_fetch(&r, NULL), "server");
+
+    complain(0, "the archive is off; to turn it on: x400ctl set --class server '%s' archive=true",
+             server ? conf_dn_leaf(server) : "NAME");
+}
+
 /* Passes the entries that match --filter to each(), newest first. There may be millions, so only
  * one page is in memory at a time. */
 static int each_entry(struct ctl *ctl, int64_t limit, search_row_fn *each, void *ctx)
@@ -23,7 +32,7 @@ static int each_entry(struct ctl *ctl, int64_t limit, search_row_fn *each, void 
     const int status = search_each(ctl, &search, each, ctx);
 
     if (search.is_off)
-        complain(0, "the archive is off; to turn it on: x400ctl set SERVER archive=true");
+        say_archive_is_off(ctl);
     return status;
 }
 
@@ -167,6 +176,18 @@ static int export_all(struct ctl *ctl, const char *directory)
     return status;
 }
 
+/* An empty mbox would hide a mistake in the filter, and might replace an earlier export. */
+static int require_match(struct ctl *ctl)
+{
+    json_t *found = keep(ctl, json_array());
+    const int status = each_entry(ctl, 1, search_collect, found);
+
+    if (status != EXIT_DONE || json_array_size(found) > 0)
+        return status;
+    return complain(EXIT_REFUSED, "nothing matches, so nothing was written; in a filter, = needs "
+                                  "the exact name, and : a part or its short form");
+}
+
 int cmd_archive_export(struct ctl *ctl)
 {
     const struct args *args = &ctl->args;
@@ -176,6 +197,8 @@ int cmd_archive_export(struct ctl *ctl)
     if (args_word(args, "format", 0)) {
         r = args->word_count ? numbered_request(ctl, "GET", "archive", "")
                              : request_begin(ctl, "GET", "/v1/archive");
+        if (!args->word_count && !directory && strcmp(args_option(args, "format"), "mbox") == 0)
+            r.status = require_match(ctl);
         return export_as_mail(&r, args->word_count > 0);
     }
     if (directory && args->word_count == 0 && !args_option(args, "output"))

@@ -317,10 +317,14 @@ int export_as_mail(struct request *r, bool is_one)
 int cmd_mailbox_export(struct ctl *ctl)
 {
     const char *entry = ctl->args.word_count > 1 ? ctl->args.word[1] : NULL;
+    const char *output = args_option(&ctl->args, "output");
+    const char *suffix = output ? strrchr(output, '.') : NULL;
     struct request r = mailbox_request(ctl, "GET", ctl->args.word[0], entry);
 
     if (!entry || args_word(&ctl->args, "format", 0) || args_option(&ctl->args, "filter"))
         return export_as_mail(&r, entry != NULL);
+    if (suffix && strcmp(suffix, ".eml") == 0 && !args_any(&ctl->args, "format|part"))
+        complain(0, "warning: this writes BER; for a mail program, add --format eml");
     buf_text(&r.target, "/content");
     return with_output(&r, args_option(&ctl->args, "part") ? export_part : request_download);
 }
