@@ -291,6 +291,8 @@ def test_packages_that_the_programs_need(tree):
     for program in PROGRAMS:  # a library that is loaded when it is needed is named only in a string
         named = re.findall(rb'\0(lib[\w-]+\.so\.\d+)(?=\0)', tree.path(program).read_bytes())
         needed |= {name.decode() for name in named}
+    if run('dpkg', '-S', '*/libldap.so.2').returncode:  # The programs try Debian 12's name next.
+        needed = {name.replace('libldap.so.2', 'libldap-2.5.so.0') for name in needed}
     found = run('dpkg', '-S', *(f'*/{library}' for library in needed))
     assert found.returncode == 0, found.stderr
     owners = {line.split(':')[0] for line in found.stdout.splitlines() if not line.startswith('diversion ')}
