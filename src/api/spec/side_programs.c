@@ -53,6 +53,7 @@ const struct side_program side_programs[] = {
                  {"GET", "/v1/mailboxes{dn}/{id}"},
                  {"GET", "/v1/mailboxes{dn}/{id}/content"},
                  {"POST", "/v1/mailboxes{dn}/{id}/read"},
+                 {"POST", "/v1/mailboxes{dn}/{id}/receipt"},
                  {"DELETE", "/v1/mailboxes{dn}/{id}"}),
         .state = "/var/spool/x400drop", .state_key = "folders"},
 };

@@ -188,11 +188,26 @@ static void fetch(struct drop *d, struct fetch *all, size_t count)
     }
 }
 
+/* Nobody can acknowledge distress by hand once its entry is gone. A rule of the mailbox may be
+ * about to do it, so x400d sends the receipt, which it does only once. */
+static int acknowledge_distress(struct drop *d, const struct fetch *f)
+{
+    json_t *entry;
+    int error = call_mailbox(d, "GET", path_at(f, ""), &entry);
+
+    if (!error && x4_json_text_is(json_object_get(entry, "receipt"), "state", "requested"))
+        error = call_mailbox(d, "POST", path_at(f, "/receipt"), NULL);
+    json_decref(entry);
+    return error == X4_EEXIST ? X4_OK : error;
+}
+
 /* Marking a message as read sends its receipt if the mailbox is set to, and keeps its deletion from
  * causing a non-receipt. */
 static void remove_entries(struct drop *d, struct fetch *all, size_t count)
 {
     for (struct fetch *f = all; f < all + count; f++) {
+        if (!f->error && d->station && x4_json_text_is(f->listed, "priority", "urgent"))
+            fetch_note(d, f, acknowledge_distress(d, f));
         if (!f->error && x4_json_text_is(f->listed, "kind", "message"))
             fetch_note(d, f, call_mailbox(d, "POST", path_at(f, "/read"), NULL));
         if (!f->error)

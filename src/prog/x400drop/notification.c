@@ -74,18 +74,13 @@ static int read_delivery(struct drop *d, const struct arrival *a, struct or_name
 
 int notification_keep_receipt(struct drop *d, const struct arrival *a)
 {
-    const json_t *asked = json_object_get(a->entry, "receipt");
-    /* Nobody can acknowledge distress by hand once its entry is gone. */
-    const bool is_ours = a->opened.edi || (ats_is_distress(&a->ats) &&
-                                           x4_json_text_is(asked, "state", "requested") &&
-                                           !x4_json_flag(asked, "automatic"));
     struct p3_message_delivery delivery = {0};
     struct or_name first;
     struct buf receipt;
     int error;
 
     if (!a->opened.heading ||
-        !(is_ours || (a->envelope.len && conf_bool(&d->provider.settings, "receipts"))))
+        !(a->opened.edi || (a->envelope.len && conf_bool(&d->provider.settings, "receipts"))))
         return X4_OK;
     buf_init(&receipt, LIMIT_ENVELOPE);
     error = read_delivery(d, a, &first, &delivery);
