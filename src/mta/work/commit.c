@@ -11,7 +11,8 @@
 #include <assert.h>
 #include <stdlib.h>
 
-/* If the connector has failed or was paused during the commit, its rerouting has missed an item. */
+/* If the connector has failed or was paused during the commit, or an alternate has come back, its
+ * rerouting has missed an item. */
 static void resume_rerouting(struct mta *mta, struct mta_queue *q)
 {
     struct mta_rerouting *r = &q->rerouting;
@@ -33,7 +34,7 @@ static void place_items(struct mta_pending *p)
         struct mta_queue *queue = item->queue;
         const bool is_held = queue == p->mta->quarantine || item->taken_from == MTA_PLACE_HELD;
 
-        if (item->had_open_route)
+        if (item->had_open_route || queue->rerouting.route_changes > p->route_changes)
             resume_rerouting(p->mta, queue);
         list_remove(&item->in_place);
         mta_item_add(p->mta, item, queue,
@@ -141,6 +142,7 @@ void mta_work_commit(struct mta_work *w, struct mta_pending *p)
     mta_work_cache_rows(w);
     p->mta = w->mta;
     p->replaced = w->replaced;
+    p->route_changes = w->mta->route_changes;
     p->decision = w->decision;
     if (w->decision)
         mta_lookups_write(&w->decision->lookups, w->txn);

@@ -19,7 +19,8 @@ struct mta_pending {
     void (*partial_ended)(struct mta *mta, struct mta_partial *partial, int result);
     struct mta_decision *decision; /* is made again if the commit finds a wrong guess; or NULL */
     struct mta_ticket ticket;
-    int result; /* X4_OK, or an error found before the commit */
+    int result;             /* X4_OK, or an error found before the commit */
+    uint32_t route_changes; /* of the MTA, when the commit began */
     mta_done_fn *done;
     void *ctx;
 };

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A distress message waits for no timer, and a diversion keeps the order. */
+#include "mta/requeue/batch.h"
 #include "mta/requeue/diversion.h"
 #include "mta/requeue/requeue.h"
 #include "trio.h"
@@ -307,6 +308,35 @@ static void nor_one_that_was_being_stored_when_its_route_failed(void **state)
     json_decref(pause);
 }
 
+/* Both routes are down when the first is routed, and the spare opens before its commit has ended.
+ */
+static void nor_one_that_was_being_stored_when_the_spare_came_back(void **state)
+{
+    struct pair *p = pair_with_spare(true);
+    struct mta_queue *spare;
+    char dn[160];
+    const char *at;
+
+    (void)state;
+    pair_settle(p);
+    snprintf(dn, sizeof(dn), "%.*s" SPARE_DN, (int)(strstr(p->a.connector, "ou=") - p->a.connector),
+             p->a.connector);
+    spare = mta_find_queue(p->a.mta, dn);
+    mta_queue_open_failed(p->a.mta, spare, 100, "down");
+    mta_queue_open_failed(p->a.mta, mta_find_queue(p->a.mta, p->a.connector), 100, "down");
+    site_send(&p->a, &routine);
+    mta_queue_end_open_retry(spare);
+    mta_diversion_look_for_routes(p->a.mta);
+    mta_run_batch(p->a.mta);
+    send_second(&p->a, X4_OK);
+    pair_advance(p, SECOND / 2);
+    assert_int_equal(site_messages(&p->b), 2);
+    at = p->b.events;
+    for (size_t n = 0; n < 2; n++)
+        assert_int_equal(next_received(&at), 100 + n);
+    pair_free(&p);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -323,6 +353,7 @@ int main(void)
         cmocka_unit_test(new_mail_does_not_overtake_a_backlog_that_is_rerouted),
         cmocka_unit_test(nor_one_that_waits_when_the_alternate_returns),
         cmocka_unit_test(nor_one_that_was_being_stored_when_its_route_failed),
+        cmocka_unit_test(nor_one_that_was_being_stored_when_the_spare_came_back),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
