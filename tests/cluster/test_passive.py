@@ -116,6 +116,7 @@ def test_stack_without_address_is_refused_and_told_in_one_line(world, network):
     node = scene.nodes['a'].start()
     scene.to_peer(node, 'from a stranger')
     event = scene.peer.wait_event(9301)[0]
+    wait_for(lambda: ' 9301 ' in scene.peer.log.read_text(), 'the log of text has it too')
     line = next(line for line in scene.peer.log.read_text().splitlines() if ' 9301 ' in line)
     for wanted in (NODE_A, PEER, 'cluster', 'to cluster', VIP):
         assert wanted in line, f'{wanted} is not in: {line}'
