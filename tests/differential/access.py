@@ -30,6 +30,10 @@ PERFORMED = ('mts-bind', 'message-submission', 'probe-submission', 'cancel-defer
 INVOKED = 'message-delivery', 'report-delivery', 'alert'
 # Later attributes need modules that asn1ct cannot compile. A Judge fails if it meets one.
 LAST_KNOWN = {'att': 41, 'sat': 2, 'hat': 22, 'bat': 26, 'nat': 14}
+# The types of body parts and of their parameters are attributes too, which no module lists. Their values are
+# the member "encoding" of EXTERNAL. The last type is the private one of our tests.
+OF_PARTS = '2.6.1.4.', '2.6.1.11.', '1.2.3.4.5.6.7'
+ENCODING = 'CHOICE { single [0] ANY, octets [1] IMPLICIT OCTET STRING, arbitrary [2] IMPLICIT BIT STRING }'
 
 
 @functools.cache
@@ -74,7 +78,7 @@ def roots():
 def module():
     """The roots, and all that they refer to. Types of X.420's attributes have implicit tags."""
     wanted = [(name, ('', text)) for name, (_, text) in roots().items()]
-    wanted.append(('AlgorithmIdentifier', ('', 'ANY')))
+    wanted += [('AlgorithmIdentifier', ('', 'ANY')), ('PartEncoding', ('', ENCODING))]
     lines, imports = {}, {}
     for name, (kind, text) in wanted:
         if name in lines:
@@ -111,7 +115,8 @@ class Judge:
             is_counted = value.keys() == {'type', 'value', 'count'}
             for octets in [value['value']] if is_counted else value.get('attribute-values', ()):
                 kind = value['type' if is_counted else 'attribute-type']
-                self.value(self.types[kind], bytes.fromhex(octets.removeprefix("x'")))
+                name = 'PartEncoding' if kind.startswith(OF_PARTS) else self.types[kind]
+                self.value(name, bytes.fromhex(octets.removeprefix("x'")))
             value = list(value.values())
         for part in value if isinstance(value, list) else ():
             self.attributes(part)

@@ -241,6 +241,7 @@ def test_the_way_out_for_distress_in_doubt_is_named_and_works(circuit):
     x = circuit('ack', node={'ack-timeout': 1}, second=[{'space': AFTNLANDS[0], 'cost': 50}])
     x.nothing_more()
     ignore(x.centre, b'')
+    x.mta.ctl('connector', 'disable', 'to G2')
     x.tester.file(outward('MAYDAY', 'SS'))
 
     def names_it(*command):
@@ -249,8 +250,9 @@ def test_the_way_out_for_distress_in_doubt_is_named_and_works(circuit):
     wait_for(lambda: names_it('status'), 'the status names it', every=0.3)
     [item] = x.mta.queue()
     assert names_it('queue', 'show', item['id'])
-    wait_for(lambda: x.mta.run('queue', 'reroute', '--in-doubt', item['id'])[0] == 0, 'it is between tries')
+    x.mta.ctl('connector', 'enable', 'to G2')
     assert x.second_centre.texts() == ['MAYDAY']
+    wait_for(lambda: 'may now arrive twice' in x.mta.log.read_text(), 'the log says so')
 
 
 @pytest.mark.parametrize('order', [['return'], ['delete', '--yes']], ids=['return', 'delete'])
