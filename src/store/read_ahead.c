@@ -8,12 +8,14 @@
 enum { PORTION_OCTETS = 1024 * 1024, CACHE_LINE = 64 };
 
 struct read_ahead {
-    _Alignas(CACHE_LINE) struct store *store; /* away from what the caller writes */
+    struct store *store;
+    char before[CACHE_LINE]; /* The caller writes to the stack on both sides. */
     pthread_barrier_t swap;
     int result;
     /* In a portion, each struct store_queued is followed by the octets of its item. The first one
      * that is not full is the last. */
     struct buf portions[2], *filling;
+    char after[CACHE_LINE];
 };
 
 static bool keep_row(void *ctx, const struct store_queued *row)
