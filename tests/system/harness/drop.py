@@ -87,6 +87,7 @@ class RemoteDrop(Drop):
 
     def __init__(self, mta, mailbox, partners, server, **provider):
         super().__init__(mta, mailbox, partners)
+        self.prefix = sanitizers.prefix_for_many_loops()
         mta.ctl('set', mta.place.mailbox(mailbox), 'drop-folders=', 'receipts=')
         self.password = self.directory / 'password'
         self.password.write_text('secret\n')

@@ -30,6 +30,12 @@ def program(plain):
     return BUILD / 'src/prog' / plain.name / plain.name if active else plain
 
 
+def prefix_for_many_loops():
+    """Starts a program in which several threads use libuv."""
+    options = os.environ.get('TSAN_OPTIONS')
+    return ('env', f'TSAN_OPTIONS={options}:suppressions={SUPPRESSIONS}-libuv') if active else ()
+
+
 def x400ctl(plain, words):
     return program(plain) if READING_COMMANDS.intersection(words) else plain
 
