@@ -47,7 +47,7 @@ export function incoming(c: Api.Connector): Health {
   if (!c.enabled || c.schedule === 'never')
     return { tone: 'off', word: c.enabled ? 'closed' : 'disabled' };
   if (fault) return { ...fault, text: problem.summary };
-  return c['gateway-fault'] ? c.condition : usage(c, 'incoming');
+  return c['gateway-trouble'] ? c.condition : usage(c, 'incoming');
 }
 
 /** The MTA's condition is about sending, unless a problem with receiving has taken its place. */
