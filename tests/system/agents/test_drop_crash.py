@@ -36,21 +36,25 @@ def test_every_step(world, fault, recipient, end):
     mta = world.single()
     drop = Drop(mta, 'ann', {'p': {'addresses': [mta.place.user(recipient)], 'receipt': True}}).once()
     mta.ctl('set', 'ann', 'receipts=on-delivery')
-    calls = set()
-    for step in itertools.count(1):
-        got, octets = [], ORDER + b'%d' % step
-        drop.put('p', f'file{step}', octets)
-        calls.add(strike(drop, fault, step))
+    unstruck = {'renameat', 'unlinkat', 'send', *['write', 'fsync', 'recv'] * (fault == 'FAIL_AT')}
+    step, sweeps = 1, 1
+    for number in itertools.count(1):
+        got, octets = [], ORDER + b'%d' % number
+        drop.put('p', f'file{number}', octets)
+        call = strike(drop, fault, step)
+        unstruck.discard(call)
         take()
         wait_for(lambda: drop.run('--once', LD_PRELOAD=FAULTY)[0] == 0
-                 and drop.states('p', f'file{step}') == [end], f'step {step}')
+                 and drop.states('p', f'file{number}') == [end], f'step {step}')
         take()
         assert got == [octets] and not mta.entries('ann'), step
         for folder in 'p/in', 'p/out', 'unknown/in', '.work/taken', '.work/due', '.work/arrived':
             assert not drop.names(folder), (step, folder)
-        if None in calls:
+        if not call and not unstruck:
             break
-    assert calls >= {'renameat', 'unlinkat', 'send', *['write', 'fsync', 'recv'] * (fault == 'FAIL_AT')}
+        # A run has fewer steps if it ends before the MTA has answered. Then all are tried again.
+        step, sweeps = (step + 1, sweeps) if call else (1, sweeps + 1)
+        assert sweeps <= 10, unstruck
 
 
 @pytest.mark.needs('minutes')

@@ -201,4 +201,5 @@ def test_snmpd_serves_both_mibs(two, tmp_path):
             london.process.send_signal(signal.SIGCONT)
         london.restart()
         wait_for(lambda: 0 < int(walk('27.1.1').get('5.1', 0)) < int(walk('1.3')['0']), 'it is up anew')
-        assert walk('28.2.1.25.1') == {index: name}
+        # Each MIB has a process of its own, which keeps its figures for some seconds.
+        wait_for(lambda: walk('28.2.1.25.1') == {index: name}, 'the same index')

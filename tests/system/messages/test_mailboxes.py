@@ -123,7 +123,8 @@ def test_mailboxes_sorted_and_counted(world):
     for text, total in (('', 32), ('name:user1', 10), ('entries>1', 2), ('nobody', 0)):
         page = api.get(path, filter=text, total='true', limit=1, cursor=boxes[20]['mailbox'])
         assert page['total'] == total
-    for wrong in ({'sort': 'colour'}, {'sort': '-'}, {'cursor': '3/o=x'}, {'sort': 'unread', 'cursor': '/o=x'}):
+    for wrong in ({'sort': 'colour'}, {'sort': '-'}, {'cursor': '3/o=x'},
+                  {'sort': 'unread', 'cursor': '/o=x'}):
         assert api.ask('GET', path, **wrong).status == 400, wrong
 
 

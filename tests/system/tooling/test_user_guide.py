@@ -87,6 +87,8 @@ def followed(pages, tmp_path):
             return shell(re.sub(r'^x400ctl (?!partner)', 'x400ctl --brief ', text, flags=re.M))
         if text.startswith(NOT_OUTPUT):
             shell(f"cat > exchange.csv <<'END'\n{text}{EXCHANGE_ROWS}END\n")
+        elif text.startswith('take:'):
+            shell(f"cat > erp.yaml <<'END'\nmailbox: EDI\n{text}END\nx400drop -t -c erp.yaml")
         elif language != 'text':
             assert text in said
         return said
