@@ -129,7 +129,7 @@ static void cut_excerpt(struct slice content, struct arena *arena)
 
     if (error && error != X4_ELIMIT)
         abort();
-    (void)ipm_excerpt_reference(excerpt);
+    (void)ipm_excerpt_references(excerpt);
     (void)ipm_open_beginning(excerpt, arena, &read);
 }
 

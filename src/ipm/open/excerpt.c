@@ -67,58 +67,117 @@ void ipm_excerpt_labels(struct slice excerpt, struct mts_marking *marking)
 
 /* ---- EDI ------------------------------------------------------------------------------------- */
 
-/* The excerpt's heading has the control reference as a member with a tag of our own. */
-enum { REFERENCE_OCTET = 0xc0, SHORT_MAX = 127 };
+/* The excerpt's heading has the control references as a member with a tag of our own. */
+#define REFERENCES_OPENING "\xc0\x82"
+#define COMMA              ", "
+#define AND_MORE           ", ..."
+
+struct references {
+    uint8_t list[FIELD_MAX];
+    size_t len;
+};
+
+enum { SHORT_MAX = 127, REFERENCES_FULL = FIELD_MAX - EDI_VALUE_SIZE - sizeof(COMMA AND_MORE) };
 
 static size_t append_short(uint8_t *to, size_t len, uint8_t identifier, struct slice value)
 {
-    value = slice_sub(value, 0, identifier == REFERENCE_OCTET ? EDI_VALUE_SIZE : SHORT_MAX);
+    value = slice_sub(value, 0, SHORT_MAX);
     to[len++] = identifier;
     to[len++] = (uint8_t)value.len;
     return append(to, len, value);
 }
 
-static size_t append_scanned(uint8_t *to, size_t len, struct slice string)
+struct slice ipm_excerpt_next_reference(struct slice *list)
+{
+    const uint8_t *end = slice_find(*list, SLICE_LIT(COMMA));
+    const struct slice first = slice_sub(*list, 0, end ? (size_t)(end - list->p) : list->len);
+
+    *list = slice_from(*list, first.len + strlen(COMMA));
+    return first;
+}
+
+static void add_reference(struct references *r, struct slice reference)
+{
+    for (struct slice rest = {r->list, r->len}; rest.len;) {
+        if (slice_eq(ipm_excerpt_next_reference(&rest), reference))
+            return;
+    }
+    r->len = r->len ? append(r->list, r->len, SLICE_LIT(COMMA)) : 0;
+    r->len = append(r->list, r->len, reference);
+    if (r->len >= REFERENCES_FULL)
+        r->len = append(r->list, r->len, SLICE_LIT(AND_MORE));
+}
+
+/* Headers are found by their tags, because reading all segments would slow relaying down. */
+static void find_headers(struct references *r, struct slice octets)
+{
+    for (size_t at = 0; at + 3 < octets.len && r->len < REFERENCES_FULL; at++) {
+        const uint8_t *p = octets.p + at;
+
+        if (!memcmp(p, "UNA", 3) || !memcmp(p, "UNB", 3) || !memcmp(p, "UIB", 3) ||
+            !memcmp(p, "ISA", 3) || !memcmp(p, "STX", 3)) {
+            struct edi_scan scan = {.offset = 0};
+            const char *reference = scan.first.field[EDI_REFERENCE];
+
+            while (!*reference && scan.offset < IPM_EXCERPT_HEADER && at < octets.len &&
+                   edi_scan_feed(&scan, slice_sub(octets, at, 1)))
+                at++;
+            if (*reference)
+                add_reference(r, slice_str(reference));
+        }
+    }
+}
+
+/* Appends those that are known, and those of the headers among the octets. */
+static size_t append_references(uint8_t *to, size_t len, struct slice known, struct slice octets)
+{
+    struct references r;
+
+    r.len = append(r.list, 0, known);
+    find_headers(&r, octets);
+    if (!r.len)
+        return len;
+    len = append(to, len, SLICE_LIT(REFERENCES_OPENING));
+    to[len++] = (uint8_t)(r.len >> 8);
+    to[len++] = (uint8_t)r.len;
+    return append(to, len, slice_make(r.list, r.len));
+}
+
+static bool is_interchange(struct slice string)
 {
     const struct ipm_source source = ipm_source_of(&string);
     struct ipm_interchange_head head;
-    struct edi_scan scan = {.offset = 0};
-    const char *reference = scan.first.field[EDI_REFERENCE];
 
-    if (ipm_interchange_head(&source, &head) || !head.is_one)
-        return len;
-    edi_scan_feed(&scan, slice_from(string, head.lead));
-    return *reference ? append_short(to, len, REFERENCE_OCTET, slice_str(reference)) : len;
+    return !ipm_interchange_head(&source, &head) && head.is_one;
 }
 
 /* Finds the first interchange in any kind of body part, by stepping from one string to the next.
  * Nearly all other strings are ruled out by their length or their first octet. */
-static size_t append_reference(uint8_t *to, size_t len, struct slice body)
+static struct slice from_interchange(struct slice body)
 {
-    enum { STEPS = 200, HEADER_MIN = 24, HEADER_MAX = 320, END_OF_CONTENTS = 2 };
+    enum { STEPS = 200, HEADER_MIN = 24, END_OF_CONTENTS = 2 };
     struct ber_header h;
-    size_t end = len;
 
-    for (int n = 0; n < STEPS && end == len && body.len > HEADER_MIN; n++) {
+    for (int n = 0; n < STEPS && body.len > HEADER_MIN; n++) {
         if (!body.p[0])
             h = (struct ber_header){.header_len = END_OF_CONTENTS};
         else if (ber_header(body, &h))
             break;
         body = slice_from(body, h.header_len);
         if (!h.constructed && h.len >= HEADER_MIN && body.len &&
-            strchr("UIS\x1b\xef\r\n ", *body.p))
-            end = append_scanned(to, len,
-                                 slice_sub(body, 0, h.len < HEADER_MAX ? h.len : HEADER_MAX));
+            strchr("UIS\x1b\xef\r\n ", *body.p) &&
+            is_interchange(slice_sub(body, 0, (size_t)h.len)))
+            return body;
         body = slice_from(body, h.constructed ? 0 : (size_t)h.len);
     }
-    return end;
+    return SLICE_NONE;
 }
 
-struct slice ipm_excerpt_reference(struct slice excerpt)
+struct slice ipm_excerpt_references(struct slice excerpt)
 {
     struct ber_tlv tlv;
 
-    return ber_single(excerpt, &tlv) || ber_find(tlv.value, BER_T_SET, &tlv) ||
+    return ber_next(&excerpt, &tlv) || ber_find(tlv.value, BER_T_SET, &tlv) ||
                    ber_find(tlv.value, BER_PRIVATE(0), &tlv)
                ? SLICE_NONE
                : tlv.value;
@@ -142,8 +201,7 @@ static size_t excerpt_of_edi(struct slice content, uint8_t *to)
             len = append_short(to, append(to, len, SLICE_LIT("\0\0\xa8\x80")), BER_T_TELETEX,
                                slice_str(m.subject));
         len = append(to, len, SLICE_LIT("\0\0"));
-        len = stated ? append_short(to, len, REFERENCE_OCTET, slice_str(stated))
-                     : append_reference(to, len, content);
+        len = append_references(to, len, slice_str(stated), from_interchange(content));
         len = append(to, len, SLICE_LIT("\0\0\0\0"));
     }
     arena_free(&arena);
@@ -155,7 +213,7 @@ static size_t excerpt_of_edi(struct slice content, uint8_t *to)
 size_t ipm_excerpt(struct slice beginning, uint8_t to[IPM_EXCERPT_MAX])
 {
     const struct slice content = beginning;
-    struct slice reference = SLICE_NONE; /* It is there if the content is an excerpt already. */
+    struct slice body, references = SLICE_NONE; /* Only an excerpt has the latter already. */
     struct slice identifier = SLICE_NONE, subject = SLICE_NONE, extensions = SLICE_NONE;
     const struct ats ats = ats_glance(beginning);
     const bool is_message = skim_enter(&beginning, BER_CONTEXT(0));
@@ -172,7 +230,7 @@ size_t ipm_excerpt(struct slice beginning, uint8_t to[IPM_EXCERPT_MAX])
         else if (is_message && member.tag == BER_CONTEXT(TAG_EXTENSIONS))
             extensions = member.value;
         else if (member.tag == BER_PRIVATE(0))
-            reference = member.value;
+            references = member.value;
     }
     if (!is_kept(identifier) && !is_kept(subject) && !extensions.len)
         return is_message ? 0 : excerpt_of_edi(content, to);
@@ -181,10 +239,8 @@ size_t ipm_excerpt(struct slice beginning, uint8_t to[IPM_EXCERPT_MAX])
     len = append(to, 0, SLICE_LIT("\xa0\x80\x31\x80"));
     len = append(to, len, is_kept(identifier) ? identifier : SLICE_LIT("\x6b\x02\x13\x00"));
     len = append(to, len, subject);
-    if (reference.len)
-        len = append_short(to, len, REFERENCE_OCTET, reference);
-    else if (is_message)
-        len = append_reference(to, len, slice_from(content, (size_t)(beginning.p - content.p)));
+    body = slice_from(content, is_message ? (size_t)(beginning.p - content.p) : content.len);
+    len = append_references(to, len, references, references.len ? body : from_interchange(body));
     if (extensions.len) {
         len = append(to, len, SLICE_LIT("\xaf\x80"));
         len = append(to, len, skim_extension(extensions, ipm_oid_extended_subject, &value));

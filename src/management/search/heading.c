@@ -75,7 +75,7 @@ struct heading heading_read(struct search *s, struct slice beginning, struct are
 {
     uint8_t excerpt[IPM_EXCERPT_MAX];
     const size_t len = ipm_excerpt(beginning, excerpt);
-    const struct slice reference = ipm_excerpt_reference(slice_make(excerpt, len));
+    const struct slice reference = ipm_excerpt_references(slice_make(excerpt, len));
     struct heading h = {.subject = NULL};
     struct ipm_opened ipm;
     struct arena decoded;
@@ -113,6 +113,19 @@ bool heading_subject_fits(const struct filter_term *term, const struct heading *
         (void)utf8_next(&rest);
     return characters == IPM_EXTENDED_SUBJECT_MAX ? filter_cut_text(term, slice_str(h->subject))
                                                   : search_text_fits(term, h->subject);
+}
+
+/* X12 fills a control number up with zeros, which people leave out. */
+bool heading_reference_fits(const struct filter_term *term, const struct heading *h)
+{
+    for (struct slice rest = slice_str(h->reference); rest.len;) {
+        const struct slice one = ipm_excerpt_next_reference(&rest);
+
+        if (filter_text(term, one) ||
+            filter_text(term, slice_from(one, strspn((const char *)one.p, "0"))))
+            return true;
+    }
+    return search_text_fits(term, h->reference);
 }
 
 /* ---- identifiers ----------------------------------------------------------------------------- */

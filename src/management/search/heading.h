@@ -13,7 +13,7 @@ struct heading {
     const char *subject;
     const char *local, *user; /* the parts of this-IPM; user in slash form */
     const char *message_id;   /* what a gateway makes of them, with < > */
-    const char *reference;    /* of an EDI interchange; heading_of() does not find it */
+    const char *reference;    /* those of EDI interchanges; heading_of() finds none */
 };
 
 /* The entries for these two fields in a search's table of filter fields. */
@@ -40,6 +40,7 @@ struct mts_marking heading_labels(struct search *s, const struct store_row *stor
 /* A subject of the greatest length that X.420 allows may have been cut off. So it also matches a
  * longer value that begins with it. */
 bool heading_subject_fits(const struct filter_term *term, const struct heading *h);
+bool heading_reference_fits(const struct filter_term *term, const struct heading *h);
 /* Takes a Message-ID with or without < >, or a part of it; or this-IPM as "LOCAL of ADDRESS", or
  * its local part. */
 bool heading_id_fits(struct search *s, const struct filter_term *term, const struct heading *h);

@@ -136,7 +136,7 @@ static bool test(struct search *s, void *ctx, size_t field, const struct filter_
     case ID: return filter_text(term, row->mts_id);
     case SUBJECT: return heading_subject_fits(term, &row->heading);
     case MESSAGE_ID: return heading_id_fits(s, term, &row->heading);
-    case REFERENCE: return search_text_fits(term, row->heading.reference);
+    case REFERENCE: return heading_reference_fits(term, &row->heading);
     default: break;
     }
     if (row->arrival)

@@ -71,6 +71,7 @@ static void put_chunk(struct mta_in *in)
     }
     if (in->chunks == 0)
         mta_track_keep_excerpt(&in->excerpt, buf_view(&in->chunk));
+    mta_track_extend_excerpt(&in->excerpt, buf_view(&in->chunk));
     mta_write_chunk(in->mta, txn, (struct mta_chunk){in->object_id, in->chunks++, &in->chunk},
                     &in->in_memory);
     buf_reserve(&in->chunk, LIMIT_CHUNK); /* room for the next one */
@@ -587,6 +588,7 @@ struct mta_pending *mta_in_end(struct mta_in **handle, mta_done_fn *secured, voi
     in->ending = true;
     if (!in->submission) /* the splitter's last octets are content, and may fill a chunk */
         in->framing = p1_in_finish(&in->split, &in->framed);
+    mta_track_extend_excerpt(&in->excerpt, buf_view(&in->chunk));
     mta_resumable_end(in);
     if (!in->outstanding)
         finish(in);

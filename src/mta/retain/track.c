@@ -41,10 +41,20 @@ static void print_detail(struct slice excerpt, json_t *detail, struct buf *out)
 void mta_track_keep_excerpt(struct buf *kept, struct slice beginning)
 {
     uint8_t excerpt[IPM_EXCERPT_MAX];
+    const size_t len = ipm_excerpt(beginning, excerpt);
 
     buf_free(kept);
-    buf_init(kept, sizeof(excerpt));
-    buf_append(kept, excerpt, ipm_excerpt(beginning, excerpt));
+    buf_init(kept, sizeof(excerpt) + IPM_EXCERPT_HEADER + LIMIT_CHUNK);
+    buf_append(kept, excerpt, len);
+}
+
+void mta_track_extend_excerpt(struct buf *kept, struct slice chunk)
+{
+    if (!kept->len || !ipm_excerpt_references(buf_view(kept)).len)
+        return;
+    buf_slice(kept, chunk);
+    mta_track_keep_excerpt(kept, buf_view(kept));
+    buf_slice(kept, slice_from(chunk, LIMIT_CHUNK - IPM_EXCERPT_HEADER));
 }
 
 size_t mta_track_excerpt(struct slice detail, uint8_t to[IPM_EXCERPT_MAX])

@@ -26,6 +26,8 @@ void mta_track_arrival(struct mta_work *work, struct mta_submitter by, struct sl
 /* Saves what mta_track_arrival() needs from the beginning of a long content, because the first
  * chunk is no longer in memory when that is called. */
 void mta_track_keep_excerpt(struct buf *kept, struct slice beginning);
+/* Adds the EDI control references of each chunk, and its end, where a header may begin. */
+void mta_track_extend_excerpt(struct buf *kept, struct slice chunk);
 /* Copies out the excerpt of the content that is hidden in the detail of an arrival, and returns its
  * length, which may be 0. It must be shown only to those who may read contents. */
 size_t mta_track_excerpt(struct slice detail, uint8_t to[IPM_EXCERPT_MAX]);

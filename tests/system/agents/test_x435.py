@@ -119,13 +119,33 @@ def test_tracking_finds_the_control_reference(world, tmp_path):
     for reference, mts_id in sent.items():
         assert found(f'reference={reference}') == found(reference) == [mts_id]
     assert mta.ctl('track', '--filter', 'reference:905')['messages'][0]['reference'] == '000000905'
+    assert found('reference=905') == [sent['000000905']]
     other = Api(mta, 'name=al; role=administrator')
     assert other.ask('GET', '/v1/track/search', filter='reference:TYPED').status == 403
     assert not other.get('/v1/track/search', filter='TYPED')['items']
     assert 'TYPED' not in str([other.get('/v1/track/search'), other.get('/v1/track', mts_id=sent['TYPED'])])
     mta.ctl('set', mta.place.server, 'track-subjects=false')
     partner.send(edim.message(partner.heading(), BODY))
-    assert not found('PO4711')
+    assert found('PO4711') == [sent['STATED']]
+
+
+def test_tracking_finds_each_interchange_of_a_file(partner):
+    def listed(reference):
+        found = Api(partner.mta).get('/v1/track/search', filter=f'reference={reference}')['items']
+        return [message['reference'] for message in found]
+
+    def message(*interchanges):
+        return edim.message(partner.heading(), tlv(0x80, b''.join(interchanges)))
+
+    def long(size):
+        return message(edim.order('B1', 'x' * size), edim.order('B2', 'x' * 70_000), edim.order('B3'))
+
+    partner.send(message(edim.order('A1'), X12, edim.order('A3')))
+    assert listed('A3') == listed(905) == ['A1, 000000905, A3'] and not listed('A')
+    partner.send(long(65_535 - long(0).index(b'B2')))  # The store's first chunk ends within B2.
+    assert listed('B2') == listed('B3') == ['B1, B2, B3']
+    partner.send(message(*(edim.order(f'C{n:08}') for n in range(2000))))
+    assert listed('C00000099')[0].endswith(', ...')
 
 
 def test_the_folders_get_interchanges_and_answer(partner, drop):

@@ -189,7 +189,7 @@ declare namespace Api {
     subject?: string;
     /** The local part of this-IPM. */
     ipm?: string;
-    /** The control reference of its first EDI interchange. It is present when ipm is. */
+    /** Its EDI control references, as in "4711, 4712". It is present when ipm is. */
     reference?: string;
     recipients: TrackedRecipient[];
     /** How many recipients there are beyond the 1000 that a search lists. */
