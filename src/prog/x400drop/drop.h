@@ -45,6 +45,7 @@ struct partner {
     json_t *typed;        /* the addresses as the file has them, which may be eight letters */
     const char *unmapped; /* the first of them, if it is letters that stand for nothing now */
     json_t *watched;      /* pick.c: the files in "out", and since when they have not changed */
+    size_t held_count;    /* of those, how many stay for their name, marker or envelope */
     int64_t retry_ms, pause_ms;
     bool awaits_lane;    /* This turn has met a large file that has not gone yet. */
     int64_t large_entry; /* Its mail waits behind this one in this pass; 0: it does not. */
@@ -70,8 +71,11 @@ struct provider {
     json_t *denied; /* the last refusal of the password */
 };
 
+enum overtake { OVERTAKE_NONE, OVERTAKE_OTHERS, OVERTAKE_ALL }; /* as the setting has them */
+
 struct drop {
     bool once;
+    enum overtake overtake;
     struct provider provider;
     struct conf_object settings;
     struct partner *partners; /* The last one stands for unknown senders. */

@@ -261,7 +261,7 @@ static void leave_to_lane(struct drop *d, struct fetch *f)
  * name the sender, the order is kept by doing without the lane. */
 static void choose_way(struct drop *d, struct fetch *f, int64_t size)
 {
-    const bool keeps_order = conf_enum(&d->settings, "overtake") != OVERTAKE_ALL && !d->station;
+    const bool keeps_order = d->overtake != OVERTAKE_ALL && !d->station;
     const char *sender = x4_json_text(f->listed, "originator");
     struct partner *partner = partner_at(d, sender);
     const int64_t entry = x4_json_int(f->listed, "entry");

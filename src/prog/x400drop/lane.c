@@ -6,7 +6,7 @@
 
 bool lane_is_for(const struct drop *d, const struct lane *lane, int64_t size)
 {
-    return size >= DROP_LARGE && !lane->is_shut_out && conf_enum(&d->settings, "overtake");
+    return size >= DROP_LARGE && !lane->is_shut_out && d->overtake;
 }
 
 static void *run(void *ctx)

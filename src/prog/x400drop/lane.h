@@ -8,8 +8,6 @@
 
 #include <pthread.h>
 
-enum overtake { OVERTAKE_NONE, OVERTAKE_OTHERS, OVERTAKE_ALL }; /* as the setting has them */
-
 struct lane {
     /* These belong to the thread while the lane is busy. */
     struct drop drop; /* It uses only what never changes, such as settings and descriptors. */

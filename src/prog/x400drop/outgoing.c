@@ -188,8 +188,9 @@ void outgoing_collect(struct drop *d)
 }
 
 static int take(struct drop *d, const struct partner *partner, const char *name,
-                const struct stat *about)
+                const struct stat *about, enum edi_verdict verdict)
 {
+    static const char *const verdicts[EDI_WHOLE + 1] = {"unchecked", "cut", "miscounted", "whole"};
     /* Beginning the doubt here saves writing the record twice. That is safe if the submission
      * can be repeated, or if its last block follows the move at once. */
     const bool doubts_now =
@@ -197,8 +198,12 @@ static int take(struct drop *d, const struct partner *partner, const char *name,
     json_t *submission = submission_new(d, partner, name, about);
     int error = d->station ? ats_file_record(d, name, submission) : X4_OK;
 
-    if (!d->backend->knows_repetitions && d->unanswered > 1)
+    if (!d->station)
+        json_object_set_new(submission, "interchange", json_string(verdicts[verdict]));
+    if (!d->backend->knows_repetitions && d->unanswered > 1) {
         error = drop_fail(d, X4_EBUSY, "files wait, because two in a row have got no answer");
+        partner_of(d, submission)->pause_ms = 0; /* Looking again costs the provider nothing. */
+    }
     if (!error)
         error = doubts_now ? begin_doubt(d, submission) : submission_save(d, submission);
     if (!error) {
@@ -229,14 +234,25 @@ static int await_report(struct drop *d, json_t *submission)
     static const char reason[] = "its submission was interrupted, and may have succeeded; ask the "
                                  "partner before you send it again";
     struct partner *partner = partner_of(d, submission);
+    const char *id = x4_json_text_or(submission, "id", "");
+    const struct path request = path_of("%s/status/%s.give-up", partner->name, id);
+    json_t *own = json_object_get(submission, "own");
 
-    if (d->reading.is_at_end && clock_wall_ms() - doubt_of(submission) > HOUR_MS)
+    if (d->reading.is_at_end &&
+        (x4_json_flag(own, "given-up") || clock_wall_ms() - doubt_of(submission) > HOUR_MS)) {
+        file_remove(d, request);
         return give_up(d, submission, reason);
+    }
+    if (!x4_json_flag(own, "given-up") && file_check_absent(d, request) == X4_EEXIST) {
+        json_object_set_new(own, "given-up", json_true());
+        d->reading.is_at_end = false; /* Its report may have come since the last poll. */
+        d->has_more = partner->has_doubt = true;
+        return submission_save(d, submission);
+    }
     drop_fail(d, X4_ELOST,
               "%s may or may not have been sent, %s/out/%s: without a report it "
-              "comes back in failed after an hour",
-              x4_json_text_or(submission, "id", ""), partner->name,
-              x4_json_text_or(submission, "file", ""));
+              "comes back in failed after an hour, or when you touch %s",
+              id, partner->name, x4_json_text_or(submission, "file", ""), request.text);
     if (!partner->has_doubt)
         fault_set(d, &partner->in_doubt, true);
     partner->has_doubt = true;
@@ -322,7 +338,7 @@ static int object_if_unserved(struct drop *d, int folder, const char *name, void
 
 static void look_for_old_files(struct drop *d, struct partner *partner)
 {
-    struct path in = path_of("%s/in", partner->name);
+    struct path top = path_of("%s", partner->name), in = path_of("%s/in", partner->name);
 
     if (llabs(clock_wall_ms() - partner->aged_ms) <
         (*partner->uncollected.text ? SECOND_MS : AGE_EVERY_MS))
@@ -330,6 +346,7 @@ static void look_for_old_files(struct drop *d, struct partner *partner)
     partner->aged_ms = clock_wall_ms();
     fault_set(d, &partner->uncollected,
               folder_each(d, in, object_if_old, in.text) == X4_EEXIST ||
+                  folder_each(d, top, pick_object_if_astray, top.text) == X4_EEXIST ||
                   (!partner->address_count &&
                    folder_each(d, path_of("."), object_if_unserved, NULL) == X4_EEXIST));
 }

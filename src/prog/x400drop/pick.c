@@ -207,11 +207,13 @@ static int watch(struct drop *d, int folder, const char *name, void *survey)
         complain_if_old(d, s, name, objection);
         s->partner->is_only_misnamed = true;
     }
+    s->partner->held_count += objection != NULL;
     if (objection)
         return X4_OK;
     objection = x4_json_text(seen, "objection");
     if (!objection && S_ISREG(about.st_mode) && lacks_marker(d, folder, name, &about))
         objection = "its marker is missing";
+    s->partner->held_count += objection != NULL;
     if (objection)
         complain_if_old(d, s, name, objection);
     if (d->station && S_ISREG(about.st_mode) && about.st_nlink == 1)
@@ -272,8 +274,7 @@ static bool passes_scan(struct drop *d, struct survey *s, const char *name, int 
 
     if (begun)
         memcpy(scan, begun, sizeof(*scan));
-    error =
-        edi_scan_source(scan, &file, conf_enum(&d->settings, "overtake") ? DROP_LARGE : file.len);
+    error = edi_scan_source(scan, &file, d->overtake ? DROP_LARGE : file.len);
     s->partner->awaits_lane |= error == X4_EAGAIN;
     d->has_more |= error == X4_EAGAIN;
     if (error == X4_EAGAIN)
@@ -286,6 +287,7 @@ static bool passes_scan(struct drop *d, struct survey *s, const char *name, int 
     LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_HELD, EV_STR("partner", s->partner->name),
               EV_STR("file", name), EV_STR("detail", objection.text));
     json_object_set_new(seen, "objection", json_string(objection.text));
+    s->partner->held_count++;
     complain_if_old(d, s, name, objection.text);
     return false;
 }
@@ -311,7 +313,7 @@ static int hand_over(struct drop *d, struct survey *s, const char *name, const s
             json_object_clear(json_object_get(s->watched, name));
         return error == X4_EEXIST ? X4_OK : error;
     }
-    error = s->take(d, s->partner, name, about);
+    error = s->take(d, s->partner, name, about, edi_scan_verdict(scan));
     if (!fstatat(d->root, path.text, &left, AT_SYMLINK_NOFOLLOW) && left.st_ino == about->st_ino)
         return error;
     unlinkat(d->root, claim_of(about).text, 0);
@@ -376,6 +378,18 @@ static int oldest_first(const void *x, const void *y)
     return strverscmp(a->name, b->name);
 }
 
+int pick_object_if_astray(struct drop *d, int folder, const char *name, void *path)
+{
+    struct stat about;
+
+    if (fits_any(d, "ignore", name) || fstatat(folder, name, &about, AT_SYMLINK_NOFOLLOW) ||
+        !S_ISREG(about.st_mode) ||
+        clock_wall_ms() / SECOND_MS - about.st_ctime < conf_int(&d->settings, "out-alarm"))
+        return X4_OK;
+    return drop_fail(d, X4_EEXIST, "a file is not sent, because it lies beside %s/out",
+                     (char *)path);
+}
+
 int pick_files(struct drop *d, struct partner *partner, pick_fn *take)
 {
     struct survey s = {
@@ -385,6 +399,7 @@ int pick_files(struct drop *d, struct partner *partner, pick_fn *take)
     int64_t until_ms;
     int error;
 
+    partner->held_count = 0;
     buf_init(&s.candidates, WATCHED_MAX * sizeof(*candidates));
     error = folder_each(d, path_of("%s/out", partner->name), watch, &s);
     json_decref(partner->watched);
@@ -395,7 +410,7 @@ int pick_files(struct drop *d, struct partner *partner, pick_fn *take)
         qsort(candidates, count, sizeof(*candidates), oldest_first);
     until_ms = clock_ms() + d->turn_ms;
     while (!error && done < count && clock_ms() < until_ms &&
-           (!partner->awaits_lane || conf_enum(&d->settings, "overtake") == OVERTAKE_ALL))
+           (!partner->awaits_lane || d->overtake == OVERTAKE_ALL))
         error = offer_in_order(d, &s, &candidates[done++]);
     buf_free(&s.candidates);
     if (error)

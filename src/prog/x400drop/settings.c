@@ -286,6 +286,10 @@ static int read_document(struct drop *d, const struct conf_document *document,
     }
     if (d->station && count > 1)
         conf_error_add(&spot, "one with send-as: ats must be alone, so that none delays distress");
+    /* A large file takes seconds to reach x400d, but may take an hour on the line to a provider. */
+    d->overtake = d->provider.settings.json && !json_object_get(document->root, "overtake")
+                      ? OVERTAKE_ALL
+                      : (enum overtake)conf_enum(&d->settings, "overtake");
     d->turn_ms = d->station ? STATION_TURN_MS : TURN_MS;
     d->pause_ms = d->station ? 0 : DROP_RETRY_MS;
     d->partners[d->partner_count++].name = UNKNOWN;

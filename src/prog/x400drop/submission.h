@@ -6,6 +6,7 @@
  *     report, receipt, priority
  *                the partner's settings at that time, so that a repetition is the same request
  *     doubt-ms   since when the server may have it without our knowing; absent: it has not
+ *     given-up   a person has asked to end that doubt
  *     refusal    why an ATS message cannot be sent
  *     keyless    that server would not recognise a repetition
  *

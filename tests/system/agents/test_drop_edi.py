@@ -43,6 +43,7 @@ def test_half_an_interchange_stays_until_its_end_comes(mta):
         wait_for(lambda: drop.states('p') == ['delivered'] * 3, 'the completed file')
         assert octets_read() - before < 100_000 and drop.names('p/out') == ['early', 'large']
     assert [event['fields']['file'] for event in drop.events(MISCOUNTED)] == ['miscounted']
+    assert [status['interchange'] for status in drop.statuses('p')] == ['miscounted', 'unchecked', 'whole']
     (drop.folders / 'p/out/early').unlink()
     drop.put('p', 'large', cut['large'] + b"'")
     assert not drop.once().names('p/out') and len(mta.messages('bob')) == 4
@@ -77,6 +78,20 @@ def test_files_in_an_out_that_is_not_served_are_a_warning(mta):
         assert f'WARNING - there are files in {folder}/out' in drop.once().run('status')[1]
         path.unlink()
     assert drop.once().run('status') == (0, 'X400DROP OK - nothing has failed or is overdue\n')
+
+
+def test_status_counts_held_files_and_tells_of_one_beside_out(mta):
+    drop = Drop(mta, 'ann', {'a': mta.place.user('bob'), 'b': mta.place.user('cy')}, ignore=['README'])
+    half, upload = drop.put('a', 'half', order()[:-1]), drop.put('b', 'order.part')
+    drop.put('a', 'ebcdic', order().decode().encode('cp500'))
+    drop.put('a', 'preamble', b'JOB 1\n' + order())
+    status, said = drop.once().run('status')
+    assert status == 0 and said.endswith('; 2 files are held in out\n')
+    assert [status['interchange'] for status in drop.statuses('a')] == ['unchecked'] * 2
+    upload.rename(drop.folders / 'a/README')
+    half.rename(drop.folders / 'b/order')
+    drop.configure(out_alarm=1)
+    wait_for(lambda: drop.once().run('status')[1].endswith('it lies beside b/out\n'), 'the warning')
 
 
 def test_a_name_hides_no_other_warning_and_can_be_ignored(mta):

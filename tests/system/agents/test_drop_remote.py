@@ -144,6 +144,22 @@ def test_a_submission_in_doubt_is_told_and_not_repeated(office, wire):
     assert drop.names('p/failed') == ['a'] and len(office.mta.messages('bob')) == 1
 
 
+def test_a_person_ends_a_doubt_after_one_more_poll(office, wire):
+    drop = folders(office, wire)
+    drop.put('p', 'a', b'the first order')
+    wire.cuts = lambda data: b'the first order' in data
+    assert drop.run('--once')[0] == 1
+    wire.cut_at(None)
+    with drop:
+        wait_for(lambda: says(drop, 1, 'touch'), 'the advice')
+        office.arrive('ann')
+        request = drop.folders / drop.run('status')[1].split()[-1]
+        request.touch()
+        wait_for(lambda: drop.states('p') == ['uncertain'], 'the end of the doubt')
+        assert drop.take('unknown') and drop.names('p/failed') == ['a'] and not request.exists()
+    assert not office.mta.messages('bob')
+
+
 def test_files_stay_in_out_while_submissions_get_no_answer(office, wire):
     drop = folders(office, wire)
     for name in 'abc':
@@ -200,8 +216,6 @@ def test_tls(office):
 def test_a_large_file_holds_nothing_up_and_outlasts_a_kill(office, wire):
     ann = folders(office, wire, **{'send-as': 'file'})
     bob, large = folders(office, wire, 'bob', 'ann', {'poll': 1}), os.urandom(24 << 20)
-    for drop in ann, bob:
-        drop.configure(overtake='all')
     wire.bulk_may_pass.clear()
     ann.put('p', 'large', large)
     with ann:
@@ -227,6 +241,8 @@ def test_a_large_file_holds_nothing_up_and_outlasts_a_kill(office, wire):
 @pytest.mark.threads
 def test_only_other_partners_pass_a_large_file(office, wire):
     ann, bob = folders(office, wire, **{'send-as': 'file'}), folders(office, wire, 'bob', 'ann')
+    for drop in ann, bob:
+        drop.configure(overtake='others')
     ann.put('p', 'large', bytes(5 << 20))
     ann.put('p', 'later')
     ann.once()
