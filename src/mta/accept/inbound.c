@@ -90,8 +90,7 @@ static void take_content(void *ctx, struct slice octets)
         struct slice part = slice_sub(octets, 0, room);
 
         buf_slice(&in->chunk, part);
-        if (in->chunk.error)
-            in->error = in->chunk.error;
+        in->error = in->chunk.error;
         octets = slice_from(octets, part.len);
         if (in->chunk.len == LIMIT_CHUNK && octets.len)
             put_chunk(in); /* the last chunk goes with the object */
