@@ -17,6 +17,7 @@ from access import Figure, summary
 
 sys.path.insert(0, str(pathlib.Path(__file__).parent.parent / 'system'))
 
+from harness import kit  # noqa: E402
 from harness.amc import write_edition  # noqa: E402
 from harness.amhs import Land  # noqa: E402
 from harness.circuit import Circuit  # noqa: E402
@@ -74,9 +75,12 @@ def both_ways(x: Circuit, kind: str, count: int) -> Iterator[Figure]:
     pids = gateway.process.pid, mta.process.pid, centre.process.pid
     began, spent, stolen = time.monotonic(), costs(*pids), stolen_seconds()
     before = len(centre.arrivals), max(box['entries'] for box in x.ask('/v1/mailboxes'))
+    wait_for(lambda: len(centre.arrivals) >= count, 'all messages have left', PATIENCE, every=0.05)
+    took_outward = time.monotonic() - began
     wait_passed(x, centre, count, count)
     took = time.monotonic() - began
     yield Figure(RATE, (count - max(before)) / took, least=500)
+    yield Figure('messages a second towards the AFTN', (count - before[0]) / took_outward)
     yield Figure('time taken away by the host, %', 100 * (stolen_seconds() - stolen) / took)
     for what, total in costs(*pids).items():
         yield Figure(what, (total - spent[what]) / (2 * count - sum(before)))
@@ -94,7 +98,8 @@ def both_ways(x: Circuit, kind: str, count: int) -> Iterator[Figure]:
     require_ok(centre.stop())
 
 
-def one_run(scratch: pathlib.Path, kind: str, count: int) -> list[Figure]:
+def one_run(scratch: pathlib.Path, kind: str, count: int, x400load: pathlib.Path) -> list[Figure]:
+    kit.X400LOAD = x400load  # Both builds get the same one, because that of 0.3.0 lacks options.
     with Circuit(scratch, Land('iutland')) as x:
         return list(both_ways(x, kind, count))
 
@@ -104,7 +109,7 @@ def run_build(build: pathlib.Path, scratch: pathlib.Path, kind: str, count: int)
     scratch.mkdir()
     os.environ['X400D_BUILD'] = str(build)
     with ProcessPoolExecutor(1, multiprocessing.get_context('spawn')) as pool:
-        return pool.submit(one_run, scratch, kind, count).result()
+        return pool.submit(one_run, scratch, kind, count, kit.X400LOAD).result()
 
 
 def rate_of(figures: list[Figure]) -> float:
