@@ -16,9 +16,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
-enum { SMALLEST_PAGE = 512, CHECKPOINT_OCTETS = 4 * MIB, STATEMENTS = 128 };
+enum { SMALLEST_PAGE = 512, STATEMENTS = 128 };
+enum { SHORT_LOG = 4 * MIB, LONG_LOG = 32 * MIB, AMPLE_ROOM = 16 * LONG_LOG };
 
 /* A commit logs each page that it has changed, and the short rows of one message lie in about a
  * dozen. So small pages make a flush much shorter. An existing file keeps the size that it has.
@@ -26,7 +28,7 @@ enum { SMALLEST_PAGE = 512, CHECKPOINT_OCTETS = 4 * MIB, STATEMENTS = 128 };
 static const char schema[] =
     "PRAGMA page_size = 1024; PRAGMA cache_size = 500;"
     "PRAGMA journal_mode = WAL;" LOG_VFS_UNFLUSHED_COMMITS
-    "PRAGMA journal_size_limit = 8388608; PRAGMA temp_store = MEMORY; BEGIN EXCLUSIVE;"
+    "PRAGMA journal_size_limit = 41943040; PRAGMA temp_store = MEMORY; BEGIN EXCLUSIVE;"
     "CREATE TABLE IF NOT EXISTS kept (kind TEXT NOT NULL, key BLOB NOT NULL,"
     " expires_ms INTEGER NOT NULL, value NOT NULL, UNIQUE (kind, key));"
     "CREATE INDEX IF NOT EXISTS kept_expiry ON kept (expires_ms); COMMIT";
@@ -106,15 +108,19 @@ static int claim(struct state *s, const char *path, struct why *why)
                            : why_errno(why, path);
 }
 
-/* A checkpoint holds up all threads for three flushes. SQLite counts the log in pages, so small
- * ones would make that frequent. */
-static int space_checkpoints(sqlite3 *db)
+/* A checkpoint holds up all threads for three flushes, one of them of scattered pages. So the log
+ * grows long before it, unless it could fill the disk and never get there. */
+static int space_checkpoints(sqlite3 *db, const char *path)
 {
+    struct statvfs disk;
+    const bool has_room =
+        statvfs(path, &disk) == 0 && (uint64_t)disk.f_bavail * disk.f_frsize >= AMPLE_ROOM;
     sqlite3_stmt *q = NULL;
     const int result = sqlite3_prepare_v2(db, "PRAGMA page_size", -1, &q, NULL);
 
     if (!result && sqlite3_step(q) == SQLITE_ROW)
-        sqlite3_wal_autocheckpoint(db, CHECKPOINT_OCTETS / sqlite3_column_int(q, 0));
+        sqlite3_wal_autocheckpoint(db,
+                                   (has_room ? LONG_LOG : SHORT_LOG) / sqlite3_column_int(q, 0));
     return result ? result : sqlite3_finalize(q);
 }
 
@@ -127,7 +133,7 @@ static int open_database(struct state *s, const char *path, bool is_alone, int *
         result = read_version(s->db, is_alone, version);
     if (!result && *version >= 0 && *version <= known_version(s->gateway))
         result = sqlite3_exec(s->db, schema, NULL, NULL, NULL);
-    return result ? result : space_checkpoints(s->db);
+    return result ? result : space_checkpoints(s->db, path);
 }
 
 static struct state *state_new(const struct gateway *g)

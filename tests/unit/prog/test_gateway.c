@@ -15,6 +15,7 @@
 #include <stdlib.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -179,15 +180,28 @@ int fdatasync(int fildes)
     return 0;
 }
 
+static unsigned free_mib;
+
+int statvfs(const char *file, struct statvfs *buf)
+{
+    (void)file;
+    *buf = (struct statvfs){.f_frsize = MIB, .f_bavail = free_mib};
+    return 0;
+}
+
 /* A checkpoint must flush the log, then the database, and then the header of the new log. */
-static void commits_are_not_flushed_but_checkpoints_are(void **unused)
+static void expect_one_checkpoint(unsigned room_mib, int commits)
 {
     static const struct state_table table = {"long", 1};
     static uint8_t value[100 * KIB];
+    struct why why;
 
-    (void)unused;
+    free_mib = room_mib;
+    state_close(&gateway.state);
+    assert_int_equal(state_open(&gateway, &why), X4_OK);
+    assert_int_equal(state_put(gateway.state, &table, SLICE_NONE, SLICE_LIT("first")), X4_OK);
     memset(flushes, 0, sizeof(flushes));
-    for (int i = 1; i <= 60; i++) {
+    for (int i = 1; i <= commits; i++) {
         memset(value, i, sizeof(value));
         assert_int_equal(
             state_put(gateway.state, &table, SLICE_NONE, slice_make(value, sizeof(value))), X4_OK);
@@ -195,6 +209,13 @@ static void commits_are_not_flushed_but_checkpoints_are(void **unused)
     assert_string_equal(flushes, "LDL");
     assert_int_equal(state_flush(gateway.state), X4_OK);
     assert_string_equal(flushes, "LDLL");
+}
+
+static void commits_are_not_flushed_but_checkpoints_are(void **unused)
+{
+    (void)unused;
+    expect_one_checkpoint(512, 340);
+    expect_one_checkpoint(511, 60);
 }
 
 static sqlite3 *other_connection;
