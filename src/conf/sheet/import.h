@@ -57,6 +57,7 @@ struct import {
     json_t *copies;     /* {class and key: DN of the source's object} */
     json_t *mapped;     /* {key of an O/R address: DN of the alias that maps it to the Internet} */
     json_t *left_out;   /* {class and source of a row: why}; it lasts through all attempts */
+    unsigned keyless;   /* a bit for each class that has a row without a key of its own */
     bool must_repeat;   /* A row was left out after others may have counted on it. */
     char label[CONF_DN_MAX];
 };
@@ -90,6 +91,8 @@ void import_refuse_nameless(struct import *im, const struct row *row);
 void source_begin(struct import *im);
 void source_identify(struct import *im, struct row *row);
 void source_retire(struct import *im);
+/* Gives a list back those members whose rows may be among the ones without a key. */
+void source_keep_members(struct import *im, const struct row *row);
 void source_claim_addresses(struct import *im, struct row *row);
 void source_refuse_taken(struct import *im, const struct row *row, const char *address,
                          const struct conf_object *holder);

@@ -119,7 +119,35 @@ static void name_newcomer(struct import *im, struct row *row)
     import_refuse(im, row, NULL, "the name is missing");
 }
 
-/* A row that cannot be recognised refuses the whole sheet, because its object would seem gone. */
+/* A row without a key of its own may be that of any object of its class, so none of those goes
+ * meanwhile. But a leaver must lose the account in any case, so accounts are told by ldap-dn. */
+static void excuse_keyless(struct import *im, struct row *row)
+{
+    row->source = arena_printf(&im->arena, "row %d", row->number);
+    im->failed |= !row->source;
+    im->keyless |= 1u << row->class_->id;
+    if (row->source)
+        source_excuse(im, row, "it needs a key of its own, one word of ASCII");
+    for (size_t c = 0; row->class_->id == CONF_ACCOUNT && c < im->header.count; c++) {
+        if (row->cells[c] &&
+            slice_eq(slice_str(im->header.columns[c].attribute), SLICE_LIT("ldap-dn")))
+            import_index_row(im, im->by_name, row->cells[c], row);
+    }
+}
+
+/* Is it an object of the source that has no row, unless that is one without a key? */
+static bool is_in_doubt(struct import *im, const struct conf_object *o)
+{
+    return key_of(im, o).len && im->keyless & 1u << o->class_->id && !source_row_of(im, o) &&
+           (o->class_->id != CONF_ACCOUNT ||
+            import_find_row(im, im->by_name, x4_json_text_or(o->json, "ldap-dn", "")));
+}
+
+static bool is_gone(struct import *im, const struct conf_object *o)
+{
+    return key_of(im, o).len && !source_row_of(im, o) && !is_in_doubt(im, o);
+}
+
 void source_identify(struct import *im, struct row *row)
 {
     const char *class_name = row_text(im, row, SHEET_CLASS);
@@ -130,12 +158,15 @@ void source_identify(struct import *im, struct row *row)
     row->name = row_text(im, row, SHEET_NAME);
     row->class_ = conf_class_find(class_name ? class_name : "mailbox");
     id = row->class_ ? row->class_->id : CONF_NODE;
-    if (!(CLASSES & 1u << id) || !key.len || !slice_is_visible(key) ||
-        slice_find(key, SLICE_LIT(" ")) || row_at(im, id, key)) {
-        import_refuse(im, row, NULL,
-                      "%.100s needs a key of its own, one word of ASCII, and the class mailbox, "
-                      "alias, list or account",
-                      row->name ? row->name : "it");
+    if (!(CLASSES & 1u << id)) {
+        import_refuse(im, row, NULL, "the class must be mailbox, alias, list or account");
+        return;
+    }
+    if (row_at(im, id, key) || !key.len || !slice_is_visible(key) ||
+        slice_find(key, SLICE_LIT(" "))) {
+        if (row_at(im, id, key))
+            excuse_keyless(im, row_at(im, id, key));
+        excuse_keyless(im, row);
         return;
     }
     import_index_row(im, im->by_key, im->label, row);
@@ -201,8 +232,28 @@ static void drop_gone_members(struct import *im, const struct conf_object *list)
         const struct conf_object *member =
             conf_party_object(im->from, list, conf_party_item(members, i));
 
-        if (member && key_of(im, member).len && !source_row_of(im, member))
+        if (is_gone(im, member))
             json_array_remove(members, i);
+    }
+}
+
+void source_keep_members(struct import *im, const struct row *row)
+{
+    const json_t *had = im->keyless && row->old ? json_object_get(row->old->json, "members") : NULL;
+    const char *member;
+
+    if (had == json_object_get(row->json, "members"))
+        return;
+    for (size_t i = 0; (member = conf_party_item(had, i)); i++) {
+        char *address = conf_oraddr_key(member);
+        const char *alias = x4_json_text(im->mapped, address);
+
+        free(address);
+        if (!is_in_doubt(im, alias ? directory_find(im->from, alias)
+                                   : conf_party_object(im->from, row->old, member)))
+            continue;
+        json_object_update_missing_new(row->json, json_pack("{s:[]}", "members"));
+        import_append(im, json_object_get(row->json, "members"), json_string(member));
     }
 }
 
@@ -236,8 +287,7 @@ static void review_alias(struct import *im, const struct conf_object *o)
     char *address;
 
     if (row ? row->json && !row_has_internet(row, conf_str(o, "internet-address"))
-            : key_of(im, o).len &&
-                  !stays(im, conf_recipient_at(im->from, conf_str(o, "or-address"))))
+            : is_gone(im, o) && !stays(im, conf_recipient_at(im->from, conf_str(o, "or-address"))))
         import_set(im, im->objects, o->dn, json_null());
     if ((row && row->old) || x4_json_text_is(o->json, "direction", "to-x400"))
         return;
@@ -250,9 +300,14 @@ void source_retire(struct import *im)
 {
     const struct conf_object *o = NULL;
 
+    if (im->keyless && !json_object_size(im->by_key))
+        conf_error_at(im->errors, 0, 0, "no entry has a key, which must be one word of ASCII");
     while ((o = directory_next_of(im->from, CLASSES & ~(1u << CONF_ALIAS), o))) {
-        if (key_of(im, o).len && !source_row_of(im, o))
+        if (is_gone(im, o))
             retire(im, o);
+        else if (is_in_doubt(im, o) && !strstr(conf_str(o, "source"), GONE))
+            import_pass_over(im, "These seem gone, but stay while an entry lacks its key",
+                             conf_dn_leaf(o->dn));
         if (o->class_->id == CONF_LIST && key_of(im, o).len && !json_object_get(im->objects, o->dn))
             drop_gone_members(im, o);
     }

@@ -178,6 +178,36 @@ def test_addresses_and_wrong_entries(world, slapd, tmp_path):
     assert site['di@example.com'] and site['twin@example.org'] and not site['far@example.org']
 
 
+def test_an_entry_without_its_key_stops_no_others_and_removes_nobody(consoles, slapd, tmp_path):
+    console = consoles()
+    console.account('root', 'administrator')
+    console.mta.ctl('add', 'gateway', 'example.com', '--directory', tmp_path)
+    site = Site(console.mta, slapd, ALIASES + 'attributes: {key: description}\n'
+                'roles: {viewer: "cn=staff,o=example"}\n')
+    slapd.add(*(person(name, description=name) for name in ('cy', 'di')),
+              person('far', description='far', employeeType='elsewhere', mail='far@example.org',
+                     textEncodedORAddress=at('far')),
+              group('staff', 'uid=cy', 'uid=di', 'uid=far', description='staff'))
+    site.sync()
+    before = console.mta.ctl('export')['objects']
+    slapd.set('uid=far', 'description')
+    for n, key in enumerate([[], ['two words'], ['di']]):
+        slapd.set('uid=cy', 'description', *key)
+        slapd.add(person(f'new{n}', description=f'new{n}'))
+        assert re.search(r'mailbox (cy|di) \(row \d\): it needs a key', str(site.sync()['left-out']))
+        after = console.mta.ctl('export')['objects']
+        assert site[f'new{n}'] and all(after[dn] == o for dn, o in before.items() if 'members' not in o)
+        assert sorted(site['staff']['members']) == [at('far'), 'cy', 'di']
+
+    slapd.set('uid=cy', 'description')
+    slapd.delete('uid=di')
+    assert re.search('stay while an entry lacks its key: .*di', str(site.sync()))
+    assert ACCOUNTS + 'di' not in console.mta.ctl('export')['objects'] and 'enabled' not in site['di']
+    slapd.set('uid=cy', 'description', 'cy')
+    site.sync()
+    assert site['di']['enabled'] is False and site['staff']['members'] == ['cy', at('far')]
+
+
 def test_a_directory_that_is_down_empty_or_half_read_changes_nothing(world, slapd, tmp_path, monkeypatch):
     site = Site(mta := world.single(), slapd, 'alarm: 1\n')
     slapd.add(*(person(f'u{n}') for n in range(510)))
@@ -221,6 +251,12 @@ def test_a_directory_that_is_down_empty_or_half_read_changes_nothing(world, slap
     assert mta.ctl('sync', '--forget', site.file) == Api(mta).get('/v1/sources') == {}
     sheet = 'name,mode\n' + ''.join(f'u{n},delete\n' for n in range(52))
     assert mta.ctl('import', write(tmp_path / 'gone.csv', sheet))['harms'][0]['kind'] == 'many-go'
+
+
+def test_twenty_thousand_people_make_one_revision(world, slapd):
+    site = Site(world.single(), slapd)
+    slapd.load(*(person(f'u{n}') for n in range(20000)))
+    assert site.sync()['rows'] == 20000
 
 
 def test_sign_in_by_groups(consoles, slapd):
@@ -270,9 +306,9 @@ def test_sign_in_by_groups(consoles, slapd):
             role = console.mta.ctl('export')['objects'][ACCOUNTS + 'cy']['role']
             assert role == ('administrator' if member == 'uid=cy' else 'viewer')
         slapd.process.kill()
-        assert {di.sign_in(name, SECRET).status for name in ['cy'] * 7 + ['nobody']} == {503}
-        assert di.sign_in('root', PASSWORD).status == 200
-        assert 429 in (di.sign_in('root', 'guess').status for _ in range(12))
+        for name in 'cy', 'nobody', 'root':
+            assert di.sign_in('root', PASSWORD).status == 200
+            assert [Client(console).sign_in(name, SECRET).status for _ in range(6)] == [503] * 5 + [429]
 
 
 def test_active_directory_gives_members_in_ranges(consoles, tmp_path):

@@ -53,12 +53,13 @@ class Slapd(contextlib.AbstractContextManager):
         home.mkdir()
         self.ca = Certificate(home, 'authority', 'basicConstraints=critical,CA:true')
         own = self.ca.issue('ldap', 'subjectAltName=IP:127.0.0.1')
-        (home / 'slapd.conf').write_text(CONFIG.format(own=own, home=home))
+        self.config = home / 'slapd.conf'
+        self.config.write_text(CONFIG.format(own=own, home=home))
         with socket.create_server(('127.0.0.1', 0)) as one, socket.create_server(('127.0.0.1', 0)) as two:
             self.port, secure = one.getsockname()[1], two.getsockname()[1]
         self.plain, self.url = f'ldap://127.0.0.1:{self.port}', f'ldaps://127.0.0.1:{secure}'
         self.misnamed = f'ldaps://127.0.0.2:{secure}'
-        self.process = subprocess.Popen(['/usr/sbin/slapd', '-d0', '-f', home / 'slapd.conf',
+        self.process = subprocess.Popen(['/usr/sbin/slapd', '-d0', '-f', self.config,
                                          '-h', f'{self.plain} {self.url} {self.misnamed}'])
 
     def __enter__(self):
@@ -79,6 +80,11 @@ class Slapd(contextlib.AbstractContextManager):
 
     def add(self, *entries):
         self.tool('ldapmodify', '-a', text=''.join(entries))
+
+    def load(self, first, *entries):
+        """Writes many entries straight into the database. The first tells slapd of their attributes."""
+        self.add(first)
+        subprocess.run(['/usr/sbin/slapadd', '-qf', self.config], input=''.join(entries).encode(), check=True)
 
     def delete(self, *rdns):
         self.tool('ldapdelete', *(f'{rdn},o=example' for rdn in rdns))

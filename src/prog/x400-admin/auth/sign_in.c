@@ -30,7 +30,6 @@ struct attempt {
     struct ldap_session ldap;     /* with the server that was asked last, if any */
     bool has_bound;
     bool is_unanswered; /* by all servers */
-    bool is_excused;    /* No password has been tested, so it is no failed guess. */
 };
 
 static void begin_session(struct request *r, const json_t *account, const char *method)
@@ -170,13 +169,12 @@ static json_t *check(struct request *r, const json_t *form, struct attempt *a)
         return account;
     if (!by_certificate)
         disguise_refusal(c, a, began_ms);
-    a->is_excused = a->is_unanswered && !x4_json_text(account, "password-hash");
     AUDIT(c, EVENT_SIGN_IN_REFUSED,
           EV_STR("user", account ? x4_json_text_or(account, "name", "") : "unknown"),
           EV_STR("from", r->from),
-          EV_STR("detail", a->is_excused ? a->ldap.why
-                           : account     ? why
-                                         : "no such account, or it is disabled or expired"));
+          EV_STR("detail", a->is_unanswered && !x4_json_text(account, "password-hash") ? a->ldap.why
+                           : account                                                   ? why
+                                     : "no such account, or it is disabled or expired"));
     if (a->is_unanswered)
         reply_error(
             r, MHD_HTTP_SERVICE_UNAVAILABLE, "busy",
@@ -200,7 +198,8 @@ static void reply_throttled(struct request *r, int64_t wait_ms)
 }
 
 /* A failure counts against the source, both with this name and with any. Only the right password
- * clears the first count, and nothing clears the second. A name and its DN count alike. */
+ * clears the first count, and nothing clears the second. A name and its DN count alike. Failures
+ * count while LDAP is down too: those of local names must, and a difference would reveal them. */
 static json_t *check_unless_throttled(struct request *r, const char *source, const json_t *form,
                                       struct attempt *a)
 {
@@ -219,7 +218,7 @@ static json_t *check_unless_throttled(struct request *r, const char *source, con
         reply_busy(r, "attempts to sign in");
     } else if (any.check_at > at_any.now || one.check_at > at_any.now) {
         reply_throttled(r, (any.check_at > one.check_at ? any : one).check_at - at_any.now);
-    } else if (!(account = check(r, form, a)) && !a->is_excused) {
+    } else if (!(account = check(r, form, a))) {
         at_any.now = at_one.now = clock_ms();
         guesses_count(guesses, &at_one, &one);
         guesses_count(guesses, &at_any, &any);
