@@ -59,6 +59,7 @@ NEEDS = {
     'prometheus': Need('Prometheus', lambda: installed('prometheus', 'promtool')),
     'snmp': Need('snmpd and snmpwalk', lambda: installed('snmpd', 'snmpwalk')),
     'slapd': Need("OpenLDAP's server", lambda: installed('/usr/sbin/slapd', 'ldapmodify')),
+    'samba': Need("Samba's domain controller", lambda: installed('/usr/sbin/samba', 'samba-tool')),
     'ansible': Need('Ansible', lambda: installed('ansible-playbook')),
     'shells': Need('zsh and fish', lambda: installed('zsh', 'fish')),
     'man': Need('man', lambda: installed('man')),

@@ -1,0 +1,90 @@
+# SPDX-License-Identifier: Apache-2.0
+"""People, lists and sign-in from Samba's domain controller, which has a network namespace of its own."""
+import json
+import re
+import socket
+import subprocess
+
+import pytest
+
+from harness.console import Client
+from harness.mta import HANGS, wait_for
+from harness.netns import Network
+from harness.pki import AUTHORITY, Certificate
+
+USERS, SECRET, URL = 'CN=Users,DC=corp,DC=test', 'Open-sesame-1', 'ldaps://127.0.0.1'
+
+pytestmark = [pytest.mark.needs('namespaces'), pytest.mark.unrecorded('only the API is used')]
+
+
+class Samba:
+    def __init__(self, home):
+        self.ca, self.config = Certificate(home, 'authority', AUTHORITY), home / 'etc/smb.conf'
+        own = self.ca.issue('dc', 'subjectAltName=IP:127.0.0.1')
+        folders = ('private dir', 'lock directory', 'state directory', 'cache directory', 'pid directory',
+                   'ncalrpc dir', 'binddns dir')
+        settings = {'server services': 'ldap', 'interfaces': '127.0.0.1', 'bind interfaces only': 'yes',
+                    'tls keyfile': own.key, 'tls certfile': own.path, 'tls cafile': self.ca.path,
+                    'log file': home / 'log', 'vfs objects': 'dfs_samba4 acl_xattr xattr_tdb',
+                    **{name: home / name.split()[0] for name in folders}}
+        self.config.parent.mkdir()
+        self.config.touch()
+        self.tool('domain', 'provision', '--realm=corp.test', '--domain=CORP', '--host-name=dc',
+                  '--dns-backend=NONE', f'--adminpass={SECRET}', f'--targetdir={home}',
+                  *(f'--option={name}={value}' for name, value in settings.items()))
+
+    def tool(self, *words):
+        return subprocess.check_output(['samba-tool', *words, f'--configfile={self.config}'], text=True,
+                                       timeout=10 * HANGS)
+
+
+def listens():
+    with socket.socket() as caller:
+        return caller.connect_ex(('127.0.0.1', 636)) == 0
+
+
+@pytest.fixture
+def samba(tmp_path_factory):
+    with Network(dc='192.0.2.1') as network, network.inside('dc'):
+        made = Samba(tmp_path_factory.mktemp('dc'))
+        with subprocess.Popen(['/usr/sbin/samba', '--interactive', '--model=single',
+                               f'--configfile={made.config}'], stdin=subprocess.PIPE) as server:
+            try:
+                wait_for(listens, 'Samba listens')
+                yield made
+            finally:
+                server.kill()
+
+
+def test_people_lists_and_sign_in(samba, consoles, tmp_path):
+    def mailbox(name):
+        return mta.ctl('export')['objects'][mta.place.mailbox(name)]
+
+    console = consoles(ldap_servers=[URL], ldap_trust_anchors=samba.ca.path)
+    console.account('root', 'administrator')
+    mta, file = console.mta, tmp_path / 'sync.yaml'
+    (tmp_path / 'password').write_text(SECRET)
+    file.write_text(json.dumps({
+        'source': 'ad', 'servers': [URL], 'schema': 'active-directory', 'trust-anchors': samba.ca.path,
+        'bind-dn': f'CN=Administrator,{USERS}', 'password-file': tmp_path / 'password',
+        'mailboxes': {'base': 'DC=corp,DC=test', 'filter': '(sn=*)'},
+        'lists': {'base': USERS, 'filter': '(cn=staff)'}, 'roles': {'operator': f'CN=staff,{USERS}'}},
+        default=str))
+    for name, surname in ('cy', 'Young'), ('di', 'Müller'):
+        samba.tool('user', 'add', name, SECRET, f'--surname={surname}')
+    samba.tool('user', 'disable', 'di')
+    samba.tool('group', 'add', 'staff')
+    samba.tool('group', 'addmembers', 'staff', 'cy,di')
+    assert mta.ctl('sync', file)['sheet']['summary'] == '2 mailboxes, 1 list and 1 account added'
+    assert mta.ctl('sync', file)['changes'] == []
+    assert sorted(mta.ctl('show', 'staff')['members']) == ['cy', 'di']
+    guid = re.search('objectGUID: (.*)', samba.tool('user', 'show', 'cy'))[1]
+    assert mailbox('cy')['source'] == f'ad:{guid}'
+    assert Client(console).sign_in('cy', 'wrong').status == 401
+    assert Client(console).sign_in('cy', SECRET).body['account']['role'] == 'operator'
+
+    samba.tool('user', 'delete', 'cy')
+    samba.tool('user', 'add', 'cy', SECRET, '--surname=Young')
+    assert Client(console).sign_in('cy', SECRET).status == 401, 'a namesake has the DN'
+    assert 'x400ctl leave' in mta.ctl('sync', file)['sheet']['left-out'][0]
+    assert mailbox('cy')['enabled'] is False and mta.ctl('show', 'staff')['members'] == ['di']
