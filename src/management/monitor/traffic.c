@@ -4,6 +4,7 @@
  * present and former names, and credits each block to the connector that has become of its own. */
 #include "base/json_time.h"
 #include "base/quantity.h"
+#include "conf/sheet/cells.h"
 #include "management/common/handlers.h"
 #include "management/common/task.h"
 #include "management/monitor/series.h"
@@ -33,6 +34,8 @@ struct traffic {
     void *turn;              /* the iterator of dns */
     json_t *open; /* the blocks in memory by their keys, which are newer than the notes */
     struct partner *partners;
+    bool is_csv;
+    const struct partner *unprinted; /* the next row of CSV; NULL: the titles */
     int64_t received[MONTH_HOURS], sent[MONTH_HOURS];
 };
 
@@ -151,6 +154,37 @@ static json_t *partner_json(const struct traffic *t, const struct partner *p)
     return json;
 }
 
+/* Excel reads UTF-8 only after a byte order mark. */
+static bool print_csv_row(void *ctx, struct buf *out)
+{
+    static const char *const members[] = {
+        "name",          "received", "sent",     "octets-in",     "octets-out",       "failures-in",
+        "failures-out",  "rejected", "returned", "mean-delay-ms", "longest-delay-ms", "peak-hour",
+        "peak-messages", "removed",  "partial"};
+    struct traffic *t = ctx;
+    json_t *row = t->unprinted ? partner_json(t, t->unprinted) : NULL;
+
+    if (t->unprinted && !row)
+        buf_fail(out, X4_ENOMEM);
+    buf_slice(out, row ? slice_make(utc_text(t->from_ms).text, MONTH_LEN)
+                       : SLICE_LIT("\xef\xbb\xbfmonth"));
+    for (size_t i = 0; i < sizeof(members) / sizeof(*members); i++) {
+        const json_t *value = json_object_get(row, members[i]);
+
+        buf_u8(out, ',');
+        if (!row || json_is_string(value))
+            sheet_write_cell(slice_str(x4_json_text_or(row, members[i], members[i])), out);
+        else if (json_is_boolean(value))
+            buf_text(out, json_is_true(value) ? "yes" : "no");
+        else if (value)
+            buf_printf(out, "%lld", json_integer_value(value));
+    }
+    buf_text(out, "\r\n");
+    json_decref(row);
+    t->unprinted = t->unprinted ? t->unprinted->next : t->partners;
+    return t->unprinted != NULL;
+}
+
 static void answer(struct traffic *t)
 {
     json_t *partners = json_array(), *received = json_array(), *sent = json_array();
@@ -174,6 +208,9 @@ static void next_name(void *ctx)
     t->turn = t->turn ? json_object_iter_next(t->dns, t->turn) : json_object_iter(t->dns);
     if (t->turn)
         task_read(t, read_name, next_name);
+    else if (t->is_csv)
+        admin_reply_pieces(t->task.reply,
+                           &(struct admin_pieces){"text/csv", print_csv_row, task_free, t});
     else
         answer(t);
 }
@@ -243,13 +280,14 @@ static void clear(void *traffic)
     }
 }
 
-void control_traffic(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+static void sum_up(void *ctx, const struct admin_query *query, struct admin_reply *reply, bool csv)
 {
     const char *dn = admin_query_text(query, "connector");
     struct traffic *t = task_new(ctx, reply, sizeof(*t), clear);
 
     if (!t)
         return;
+    t->is_csv = csv;
     t->directory = task_directory(t);
     t->only = dn ? directory_find(t->directory, dn) : NULL;
     t->dns = task_keep(t, json_object());
@@ -264,4 +302,14 @@ void control_traffic(void *ctx, const struct admin_query *query, struct admin_re
         task_finish(t, X4_ENOMEM);
     else
         task_read(t, read_former_names, next_name);
+}
+
+void control_traffic(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    sum_up(ctx, query, reply, false);
+}
+
+void control_traffic_csv(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    sum_up(ctx, query, reply, true);
 }

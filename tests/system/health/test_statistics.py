@@ -90,6 +90,7 @@ def test_figures_follow_the_connector_and_not_its_name(two):
     assert figures(london.restart(), 'name', 'sent') == [(odd, 2)]
     [row] = csv.DictReader(london.run('traffic', '--csv')[1].splitlines())
     assert (row['name'], row['sent'], row['removed']) == ("'" + odd, '2', 'no') and row['\ufeffmonth']
+    assert Api(london).ask('GET', '/v1/traffic/csv', month='May').status == 400
 
     london.ctl('rename', odd, 'to paris')
     send(london, paris)

@@ -20,9 +20,9 @@ test('a month of traffic is shown, narrowed to a partner, and exported', async (
   await ada.sees(ada.role('heading', 'to Paris'));
   await ada.sees(ada.row(/to Paris.*:00Z/));
   const saved = ada.page.waitForEvent('download');
-  await ada.click('Export CSV');
+  await ada.click(ada.role('link', 'Export CSV'));
   assert.match(
-    readFileSync(await (await saved).path(), 'utf8').replaceAll('"', ''),
+    readFileSync(await (await saved).path(), 'utf8'),
     /^\ufeffmonth,name,received,sent,.*\r\n[\d-]{7},to Paris,\d,3,.*,no,no\r\n$/,
   );
   await ada.page.getByLabel('Month (UTC)').selectOption({ index: 12 });

@@ -39,6 +39,9 @@ CALL(GET, "/v1/traffic", VIEW, NONE, JSON, traffic, HERE(STORE),
      "A month's traffic with each partner",
      PARAMS({"month", "string", "YYYY-MM in UTC, or last; the present one unless given"},
             {"connector", "string", "only of the connector with this DN"}))
+CALL(GET, "/v1/traffic/csv", VIEW, NONE, OCTETS, traffic_csv, HERE(STORE),
+     "A month's traffic as a spreadsheet (CSV)",
+     PARAMS({"month", "string", "as for /v1/traffic"}, {"connector", "string", "as for /v1/traffic"}))
 ROUTE(GET, "/v1/openapi.json", VIEW, NONE, JSON, admin_get_openapi, HERE(ALWAYS),
       "This description")
 ROUTE(GET, "/metrics", VIEW, NONE, TEXT, admin_get_metrics, HERE(ALWAYS),

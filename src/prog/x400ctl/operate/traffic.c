@@ -4,7 +4,6 @@
 
 #include "base/duration.h"
 #include "base/size_text.h"
-#include "conf/sheet/cells.h"
 #include "terminal/terminal.h"
 
 static void add_name(struct table *table, const json_t *partner, const char *name)
@@ -66,46 +65,16 @@ static void show_tables(const json_t *traffic)
     }
 }
 
-/* Without a partner it prints the titles. */
-static void print_csv_row(const char *first, const json_t *partner)
-{
-    static const char *const members[] = {
-        "name",          "received", "sent",     "octets-in",     "octets-out",       "failures-in",
-        "failures-out",  "rejected", "returned", "mean-delay-ms", "longest-delay-ms", "peak-hour",
-        "peak-messages", "removed",  "partial"};
-    struct buf row;
-
-    buf_init(&row, MIB);
-    for (size_t i = 0; i < sizeof(members) / sizeof(*members); i++) {
-        const json_t *value = json_object_get(partner, members[i]);
-
-        buf_text(&row, ",");
-        if (!partner || json_is_string(value))
-            sheet_write_cell(slice_str(x4_json_text_or(partner, members[i], members[i])), &row);
-        else if (value)
-            value_text(value, &row);
-    }
-    printf("%s%.*s\r\n", first, SLICE_ARG(buf_view(&row)));
-    buf_free(&row);
-}
-
-/* Excel reads UTF-8 only after a byte order mark. */
-static void show_csv(const json_t *traffic)
-{
-    const json_t *partners = json_object_get(traffic, "partners");
-
-    terminal_expect_data();
-    print_csv_row(output_is_for_people() ? "month" : "\xef\xbb\xbfmonth", NULL);
-    for (size_t i = 0; i < json_array_size(partners); i++)
-        print_csv_row(x4_json_text_or(traffic, "month", ""), json_array_get(partners, i));
-}
-
 int cmd_traffic(struct ctl *ctl)
 {
-    struct request r = request_begin(ctl, "GET", "/v1/traffic");
+    const bool is_csv = args_option(&ctl->args, "csv") && !ctl->json;
+    struct request r = request_begin(ctl, "GET", "/v1/traffic%s", is_csv ? "/csv" : "");
 
     if (ctl->args.word_count)
         request_add(&r, "connector", resolve(ctl, "connector", ctl->args.word[0], &r.status));
     request_add_option(&r, "month");
-    return request_show(&r, args_option(&ctl->args, "csv") ? show_csv : show_tables);
+    if (!is_csv)
+        return request_show(&r, show_tables);
+    terminal_expect_data();
+    return request_download(&r, stdout);
 }

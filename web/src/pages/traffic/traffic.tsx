@@ -1,21 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // A month's traffic with each partner: a chart by the day and by the hour, a table, and CSV.
+import { apiUrl } from '../../api';
 import { now } from '../../clock';
 import { count, nameOf, size } from '../../format';
 import { useApi } from '../../resource';
 import { param, setParams, withParams } from '../../router';
 import { duration, formatDay, iso } from '../../time';
-import {
-  Button,
-  downloadCsv,
-  Empty,
-  Grid,
-  Loaded,
-  PageHead,
-  SelectField,
-  sortRows,
-  type Column,
-} from '../../ui';
+import { Empty, Grid, Loaded, PageHead, SelectField, sortRows, type Column } from '../../ui';
 import { Plot } from '../../ui/plot';
 import { DAY_MS } from '../../ui/plot-ticks';
 import './traffic.css';
@@ -27,7 +18,7 @@ const MONTHS = 13;
 
 const delay = (ms: number) => (ms < 1000 ? `${ms} ms` : duration(ms));
 
-/** Member, title, text and width, in the order of `x400ctl traffic --csv`. */
+/** Member, title, text and width. */
 const FIGURES = [
   ['received', 'Received', count, 85],
   ['sent', 'Sent', count, 85],
@@ -65,23 +56,6 @@ const ORDERS = Object.fromEntries(
   FIGURES.map(([member]) => [member, (p: Partner) => -(p[member] ?? 0)]),
 );
 
-function exportCsv({ month, partners }: Api.Traffic) {
-  const members = [
-    'name',
-    ...FIGURES.map(([member]) => member),
-    'peak-hour',
-    'peak-messages',
-    'removed',
-    'partial',
-  ] as const;
-  const cell = (value: Partner[keyof Partner]) =>
-    typeof value === 'boolean' ? (value ? 'yes' : 'no') : value;
-  downloadCsv(`traffic-${month}.csv`, [
-    ['month', ...members],
-    ...partners.map((p) => [month, ...members.map((member) => cell(p[member]))]),
-  ]);
-}
-
 function months() {
   const today = new Date(now.peek());
   return Array.from({ length: MONTHS }, (_, back) => {
@@ -117,9 +91,15 @@ export default function Traffic() {
         title={connector ? nameOf(connector) : 'Traffic'}
         up={connector ? { href: withParams({ connector: null }), label: 'Traffic' } : undefined}
       >
-        <Button disabled={!traffic.data} onClick={() => traffic.data && exportCsv(traffic.data)}>
-          Export CSV
-        </Button>
+        {traffic.data && (
+          <a
+            class="button"
+            href={apiUrl('/v1/traffic/csv', { query: { month, connector } })}
+            download={`traffic-${traffic.data.month}.csv`}
+          >
+            Export CSV
+          </a>
+        )}
       </PageHead>
       <div class="row">
         <SelectField
