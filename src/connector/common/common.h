@@ -46,8 +46,9 @@ struct connector_figures {
     uint64_t sent;
     unsigned associations, incoming; /* all, and those of them that the peer has opened */
     enum mta_activation activation;
-    const char *other_source; /* the address of our calls, if the partner's sheet lacks it */
-    bool enabled, paused, is_in_maintenance, has_planned_pause;
+    const char *other_source;     /* the address of our calls, if the partner's sheet lacks it */
+    int64_t maintenance_until_ms; /* 0: it is not within a window */
+    bool enabled, paused, has_planned_pause;
     bool is_in_use;        /* An association is open, or being opened. */
     bool has_test;         /* Its kind knows connectors_ping(). */
     bool sendable;         /* something is ready, and no pause keeps it back */

@@ -25,7 +25,7 @@ bool connector_figures(const struct mta_queue *queue, struct connector_figures *
         .activation = connector_activation(c),
         .enabled = c->enabled,
         .paused = connector_is_paused(c),
-        .is_in_maintenance = connector_is_in_maintenance(c),
+        .maintenance_until_ms = connector_is_in_maintenance(c) ? c->pause.until_ms : 0,
         .has_planned_pause = connector_has_pause(c) && !connector_is_paused(c),
         .has_test = c->kind->ping != NULL,
         .sendable = connector_sendable(c) > 0,

@@ -142,6 +142,8 @@ static void configure(struct connector *base, bool credentials_changed)
 /* What has been learned of the peer's extensions holds only under the same setting. */
 static void renamed(struct connector *c, struct connector *successor)
 {
+    LIST_FOR_SAFE(struct x400_assoc, a, &x400_connector_of(c)->associations, in_connector)
+        a->done_with = true;
     if (!conf_differs(c->object, successor->object, "extensions"))
         mta_profile_inherit(c->all->mta, successor->queue, c->queue);
 }
@@ -152,7 +154,7 @@ static void remove_connector(struct connector *base)
 
     x400_hosts_cancel(c);
     LIST_FOR_SAFE(struct x400_assoc, a, &c->associations, in_connector)
-        x400_assoc_drop(a, "its connector was removed");
+        x400_assoc_drop(a, a->done_with ? "renamed here" : "its connector was removed");
 }
 
 static bool is_busy(const struct connector *base)

@@ -347,7 +347,7 @@ static void test_rules(const struct subject *s, enum scope scope)
                              .duty = s->duty,
                              .urgent = scope == EACH_FAULT};
         if (scope == EACH_CONNECTOR || scope == EACH_QUEUE) {
-            if (s->connector.is_in_maintenance && words_index(DESPITE_MAINTENANCE, r->name) < 0)
+            if (s->connector.maintenance_until_ms && words_index(DESPITE_MAINTENANCE, r->name) < 0)
                 continue;
             f.object = s->queue->dn;
             f.count = s->queue->count - s->queue->held_count;

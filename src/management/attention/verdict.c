@@ -7,6 +7,7 @@
 #include "management/attention/verdict.h"
 
 #include "base/duration.h"
+#include "base/json_time.h"
 #include "management/common/cluster_view.h"
 #include "management/common/context.h"
 #include "management/gateways/gateways.h"
@@ -45,21 +46,23 @@ static bool passes_mail(const struct digesting *d, const struct mta_queue *queue
            !gateways_stop_mail(c, queue->dn);
 }
 
-static bool is_connector(const struct mta_queue *queue)
-{
-    struct connector_figures connector;
-
-    return connector_figures(queue, &connector);
-}
-
 static json_t *digest_new(const struct digesting *d)
 {
     const struct control *c = d->c;
     json_int_t not_passing = 0;
+    json_t *windows = json_object();
 
-    for (struct mta_queue *q = mta_next_queue(c->p.mta, NULL); q; q = mta_next_queue(c->p.mta, q))
-        not_passing += mta_is_home(q) && is_connector(q) && !passes_mail(d, q);
-    return json_pack("{s:{s:I}}", "figures", "not-passing", not_passing);
+    for (struct mta_queue *q = mta_next_queue(c->p.mta, NULL); q; q = mta_next_queue(c->p.mta, q)) {
+        struct connector_figures connector;
+
+        if (!mta_is_home(q) || !connector_figures(q, &connector))
+            continue;
+        not_passing += !passes_mail(d, q);
+        if (connector.maintenance_until_ms)
+            json_object_set_new(windows, conf_dn_leaf(q->dn),
+                                time_json(connector.maintenance_until_ms));
+    }
+    return json_pack("{s:{s:I, s:o}}", "figures", "not-passing", not_passing, "windows", windows);
 }
 
 enum { RANK_DISTRESS = -2, RANK_HALTED = -1 };
@@ -195,7 +198,7 @@ static void count_connectors(const struct control *c, struct facts *f)
 {
     f->passing = -x4_json_int(f->figures, "not-passing");
     for (struct mta_queue *q = mta_next_queue(c->p.mta, NULL); q; q = mta_next_queue(c->p.mta, q)) {
-        if (!is_connector(q))
+        if (!connector_figures(q, &(struct connector_figures){0}))
             continue;
         f->connectors++;
         f->passing += mta_is_home(q) || cluster_living_node(c, mta_queue_home(q));
@@ -206,16 +209,25 @@ static void count_connectors(const struct control *c, struct facts *f)
 
 static void say_flow(struct buf *out, const struct facts *f)
 {
+    json_t *windows = json_object_get(f->figures, "windows");
+    const char *first = json_object_iter_key(json_object_iter(windows));
+    const long long count = (long long)json_object_size(windows);
+
     if (!f->connectors)
         buf_text(out, "No connector leads to another MTA yet");
     else if (!f->passing)
-        buf_text(out, "No connector passes mail");
+        buf_text(out, count < f->connectors ? "No connector passes mail" : "");
     else if (f->passing < f->connectors)
         buf_printf(out, "Mail flows on %lld of %lld connectors", f->passing, f->connectors);
     else if (f->connectors <= 2)
         buf_text(out, f->connectors == 1 ? "Mail flows" : "Mail flows on both connectors");
     else
         buf_printf(out, "Mail flows on all %lld connectors", f->connectors);
+    if (first)
+        buf_printf(out, "%s%s is in maintenance until %s", count < f->connectors ? "; " : "", first,
+                   x4_json_text_or(windows, first, ""));
+    if (count > 1)
+        buf_printf(out, " (one of %lld windows)", count);
 }
 
 static void say_waiting(struct buf *out, const struct facts *f, const json_t *mail)

@@ -4,15 +4,16 @@ import os
 import pathlib
 import re
 import subprocess
+import time
 
 import pytest
 
 from harness.api import Api
-from harness.mta import HANGS, X400CTL
+from harness.mta import HANGS, X400CTL, wait_for
 from harness.site import Place, site
 
 GUIDE = pathlib.Path(__file__).resolve().parents[3] / 'docs/guide'
-NEW_PASSWORD_USED = 20990
+ABORTED, NEW_PASSWORD_USED = 1294, 20990
 
 
 def blocks(page):
@@ -20,6 +21,16 @@ def blocks(page):
 
 
 PLAN, CANCEL, BEGIN, COMPLETE = blocks('partner-changes')
+
+
+def shell(mta, folder, script, status=0):
+    env = {**os.environ, 'PATH': f'{X400CTL.parent}:{os.environ["PATH"]}', 'HOME': str(folder),
+           'X400_SOCKET': str(mta.socket), 'LC_ALL': 'C.UTF-8'}
+    done = subprocess.run(['sh', '-ec', script], cwd=folder, env=env, input='', text=True,
+                          capture_output=True, timeout=HANGS, check=False)
+    print(script, done.stdout, done.stderr)
+    assert done.returncode == status
+    return done.stdout + done.stderr
 
 
 class Desk:
@@ -31,13 +42,7 @@ class Desk:
         self.folder = folder
 
     def shell(self, script, status=0):
-        env = {**os.environ, 'PATH': f'{X400CTL.parent}:{os.environ["PATH"]}', 'HOME': str(self.folder),
-               'X400_SOCKET': str(self.london.socket), 'LC_ALL': 'C.UTF-8'}
-        done = subprocess.run(['sh', '-ec', script], cwd=self.folder, env=env, input='', text=True,
-                              capture_output=True, timeout=HANGS, check=False)
-        print(script, done.stdout, done.stderr)
-        assert done.returncode == status
-        return done.stdout + done.stderr
+        return shell(self.london, self.folder, script, status)
 
     def send(self):
         self.london.send(self.london.place.user('ann'), [self.paris.place.user('bob')])
@@ -73,10 +78,22 @@ def test_a_maintenance_window(desk):
     assert 'a later end' in desk.london.run('connector', 'pause', 'Paris', '--from', '+1h')[2]
     desk.send()
     assert 'WARNING' in desk.shell('x400ctl health', 1)
-    desk.shell('x400ctl --brief connector pause Paris --from now --until +1h; x400ctl health')
+    end = time.strftime('%FT%TZ', time.gmtime(time.time() + 3600))
+    assert f'OK - Paris is in maintenance until {end}.' in desk.shell(
+        f'x400ctl --brief connector pause Paris --from now --until {end}; x400ctl health')
     assert len(desk.london.queue()) == 1
     desk.shell(CANCEL)
     desk.paris.wait_messages('bob', 2)
+
+
+def test_a_rename_ends_associations_without_a_warning(desk):
+    for count, (mta, name) in enumerate([(desk.london, 'Paris'), (desk.paris, 'to london')], 1):
+        desk.send()
+        desk.paris.wait_messages('bob', count)
+        desk.london.wait_idle()
+        mta.ctl('rename', name, 'other')
+        wait_for(lambda: 'renamed here' in str(mta.events()), 'the association ends')
+        assert not mta.events(ABORTED)
 
 
 @pytest.mark.unrecorded('binds are refused and aborted')
@@ -99,6 +116,16 @@ def test_a_new_password(desk):
     assert desk.passes('fresh') and not desk.passes('secret')
 
 
+def prepare_the_play(folder):
+    """Gives the guide's commands that make the template, and that run the play."""
+    export, play, run = (block.strip() for block in blocks('ansible'))
+    (folder / 'x400.yaml').write_text(play)
+    (folder / 'ansible.cfg').write_text(f'[defaults]\ninventory=hosts\nremote_tmp={folder}\n')
+    (folder / 'hosts').write_text('[mta]\nlocalhost ansible_connection=local paris_password=n3wword '
+                                  'ansible_python_interpreter=/usr/bin/python3\n')
+    return export, run
+
+
 @pytest.mark.needs('ansible')
 def test_the_play(desk):
     def edit(old, new):
@@ -106,12 +133,8 @@ def test_the_play(desk):
         assert count == 1
         template.write_text(text)
 
-    export, play, run = (block.strip() for block in blocks('ansible'))
+    export, run = prepare_the_play(desk.folder)
     template = desk.folder / 'site.yaml.j2'
-    (desk.folder / 'x400.yaml').write_text(play)
-    (desk.folder / 'ansible.cfg').write_text(f'[defaults]\ninventory=hosts\nremote_tmp={desk.folder}\n')
-    (desk.folder / 'hosts').write_text('[mta]\nlocalhost ansible_connection=local paris_password=n3wword '
-                                       'ansible_python_interpreter=/usr/bin/python3\n')
     desk.shell(export)
     edit('remote-mta-password: .*', 'remote-mta-password: {{ paris_password | to_json }}')
     for option, changed in ('--check', 1), ('-vvv', 1), ('', 0):

@@ -136,7 +136,7 @@ struct x400_assoc {
     bool recheck_due; /* files have been renewed since its certificates were checked */
     bool initiator, urgent;
     bool refused_here;      /* refused by us, and the reason is in the log */
-    bool done_with;         /* aborted because it is idle, the only way for a responder to end it */
+    bool done_with;         /* Its abort is no fault: we are an idle responder, or were renamed. */
     bool connection_failed; /* TCP timed out; neither side ended it */
     const char *abort_why;  /* why we abort it, for the log; NULL: we do not */
     enum x400_state state;
