@@ -56,19 +56,29 @@ static const char *read_number(const char *text, int64_t *number)
     return errno || !ascii_is_digit((uint8_t)text[*text == '-']) ? NULL : end + strspn(end, " ");
 }
 
-/* Adds up numbers with units, in milliseconds or octets. */
+/* Adds up numbers with units, in milliseconds or octets. They may have two decimals, but not
+ * three, because 1.000 is a thousand in many countries. */
 static bool read_sum(const char *text, enum kind kind, int64_t *sum)
 {
     int64_t part;
 
     *sum = 0;
-    while ((text = read_number(text, &part)) != NULL && part >= 0) {
-        const size_t len = strcspn(text, " " SCAN_DIGITS);
-        const struct unit *unit = find_unit(text, len, kind);
+    while (*text != '-' && (text = read_number(text, &part)) != NULL) {
+        const struct unit *unit;
+        int64_t scale = 1;
+        size_t len;
 
-        if (!unit || part > (INT64_MAX - *sum) / unit->factor)
+        if (*text == '.' && text[-1] != ' ' && ascii_is_digit((uint8_t)text[1])) {
+            for (text++; ascii_is_digit((uint8_t)*text) && part < INT32_MAX && scale < 100;
+                 scale *= 10)
+                part = part * 10 + (*text++ - '0');
+            text += strspn(text, " ");
+        }
+        len = strcspn(text, " " SCAN_DIGITS);
+        unit = find_unit(text, len, kind);
+        if (!unit || part > (INT64_MAX - *sum) / unit->factor || part * unit->factor % scale != 0)
             return false;
-        *sum += part * unit->factor;
+        *sum += part * unit->factor / scale;
         if (!text[len])
             return true;
         text += len + strspn(text + len, " ");

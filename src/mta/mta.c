@@ -124,6 +124,7 @@ void mta_free(struct mta **handle)
         return;
     mta_in_free_deciding(mta);
     mta_item_decisions_free(mta);
+    json_decref(mta->works->sizes);
     mta_lookup_lanes_free(&mta->works->lanes);
     mta_free_confirmed_events(mta);
     mta_partials_free(mta);

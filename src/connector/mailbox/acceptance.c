@@ -25,7 +25,7 @@ static void test_conditions(struct mta_lookups *lookups, const struct conf_objec
     const int64_t quota = conf_int(o, "quota");
     const int64_t size = json_object_get(o->json, "size-quota") ? conf_int(o, "size-quota") : 0;
     const bool is_full = (quota && mta_lookup_is_full(lookups, o->dn, quota)) ||
-                         (size && mta_lookup_octets(lookups, o->dn) >= size * MIB);
+                         (size && mta_lookup_is_oversize(lookups, o->dn, size * MIB));
     const bool holds[CONDITIONS] = {[AWAY] = deputy && conf_is_away(o, mta_wall(mta)),
                                     [FULL] = is_full,
                                     [DISABLED] = !conf_bool(o, "enabled")};

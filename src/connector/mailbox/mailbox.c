@@ -89,8 +89,8 @@ static void put_entry(struct mta *mta, const struct mta_delivery *d, const struc
         store_put_digest(d->txn, mta_borrowed_mark(row, mark),
                          d->now_ms + (int64_t)MTA_BORROWED_MARK_DAYS * DAY_MS);
     store_deliver(d->txn, row, is_limited ? quota : 0);
-    if (quota)
-        mta_lookups_add_entry(d->lookups, o->dn, is_limited);
+    if (quota || json_object_get(o->json, "size-quota"))
+        mta_lookups_add_entry(d->lookups, o->dn, is_limited, d->content_len);
     if (mta_receipt_note(mta, d->txn, &entry, MTA_ENTRY_DELIVERED) ||
         mta_archive_delivery(mta, d, o->dn))
         store_fail(d->txn, X4_ENOMEM);

@@ -5,7 +5,8 @@
  * check that those which it took for absent really are. */
 #include "mta/work/lookups_private.h"
 
-#include "mta/work/lookups.h"
+#include "base/json.h"
+#include "mta/work/work.h"
 #include "store/txn.h"
 
 #include <assert.h>
@@ -237,22 +238,41 @@ bool mta_lookup_is_full(struct mta_lookups *a, const char *mailbox, int64_t quot
     return false;
 }
 
-int64_t mta_lookup_octets(struct mta_lookups *a, const char *mailbox)
+/* Adding up a large mailbox is slow, so the answer is kept for a time that grows with its entries.
+ * Other nodes deliver to it too, so this one looks again when it has used a share of the room. */
+bool mta_lookup_is_oversize(struct mta_lookups *a, const char *mailbox, int64_t most)
 {
+    enum { LARGE = 1000, ENTRIES_PER_MS = 10, ENTRIES_PER_MS_IF_FULL = 100, SHARE = 4 };
     struct mta_fact_lookup *f = fact_of(a, MTA_LOOKUP_COUNT, slice_str(mailbox));
+    json_t **sizes = &a->mta->works->sizes, *kept = json_object_get(*sizes, mailbox);
+    json_int_t revision = directory_revision(mta_directory(a->mta)), now = mta_now(a->mta), room;
 
-    if (!f)
-        return 0;
+    if (!f ||
+        (kept && x4_json_int(kept, "revision") == revision && now < x4_json_int(kept, "until") &&
+         (x4_json_flag(kept, "full") || x4_json_int(kept, "room") > 0)))
+        return x4_json_flag(kept, "full");
     f->is_fetched &= f->u.count.with_octets;
     f->u.count.with_octets = true;
     f->is_guessed = !f->is_fetched;
-    return f->u.count.octets;
+    room = most - f->u.count.octets;
+    if (f->is_fetched && f->u.count.stored >= LARGE) {
+        const int64_t ms = f->u.count.stored / (room > 0 ? ENTRIES_PER_MS : ENTRIES_PER_MS_IF_FULL);
+
+        *sizes = *sizes ? *sizes : json_object();
+        json_object_set_new(*sizes, mailbox,
+                            json_pack("{s:b, s:I, s:I, s:I}", "full", room <= 0, "room",
+                                      room / SHARE, "until", now + ms, "revision", revision));
+    }
+    return room <= 0;
 }
 
-void mta_lookups_add_entry(struct mta_lookups *a, const char *mailbox, bool is_limited)
+void mta_lookups_add_entry(struct mta_lookups *a, const char *mailbox, bool is_limited,
+                           uint64_t len)
 {
     struct mta_fact_lookup *f = fact_of(a, MTA_LOOKUP_COUNT, slice_str(mailbox));
+    json_t *room = json_object_get(json_object_get(a->mta->works->sizes, mailbox), "room");
 
+    json_integer_set(room, json_integer_value(room) - (json_int_t)len);
     if (!f)
         return;
     f->u.count.added++;

@@ -98,11 +98,12 @@ void mta_lookups_write(struct mta_lookups *lookups, struct store_txn *txn);
 
 /* Has the mailbox reached its quota, counting the entries that this decision adds? */
 bool mta_lookup_is_full(struct mta_lookups *lookups, const char *mailbox, int64_t quota);
-/* The size of the contents that a mailbox has. No commit checks it, so it is always fetched. */
-int64_t mta_lookup_octets(struct mta_lookups *lookups, const char *mailbox);
+/* Have the contents of a mailbox reached so many octets? No commit checks that. */
+bool mta_lookup_is_oversize(struct mta_lookups *lookups, const char *mailbox, int64_t most);
 /* Counts an entry that the decision adds. If is_limited, the commit checks the quota for it, so the
  * count need not be fetched. */
-void mta_lookups_add_entry(struct mta_lookups *lookups, const char *mailbox, bool is_limited);
+void mta_lookups_add_entry(struct mta_lookups *lookups, const char *mailbox, bool is_limited,
+                           uint64_t len);
 /* Returns the JSON of the first note in a range, or an absent slice if there is none. The range
  * must have both a first and a last key. */
 struct slice mta_lookup_note(struct mta_lookups *lookups, const struct store_note_range *range);

@@ -109,6 +109,12 @@ static void list_facts(struct batch *b, enum mta_fact_kind kind, struct buf *out
     }
 }
 
+/* A mailbox is added up once for a run of messages to it. */
+static bool repeats_sum(const struct wanted_fact *q, size_t n)
+{
+    return n && q[n - 1].fact->u.count.with_octets && slice_eq(q[n].fact->key, q[n - 1].fact->key);
+}
+
 static int read_counts(struct store *reader, struct wanted_fact *q, size_t count)
 {
     struct store_count *counts = calloc(count, sizeof(*counts));
@@ -116,11 +122,15 @@ static int read_counts(struct store *reader, struct wanted_fact *q, size_t count
 
     if (!counts)
         return X4_ENOMEM;
-    for (size_t n = 0; n < count; n++)
-        counts[n] = (struct store_count){q[n].fact->key, q[n].fact->u.count.quota,
-                                         .with_octets = q[n].fact->u.count.with_octets};
+    for (size_t n = 0; n < count; n++) {
+        const bool sums = q[n].fact->u.count.with_octets && !repeats_sum(q, n);
+
+        counts[n] = (struct store_count){
+            q[n].fact->key, sums ? INT64_MAX : q[n].fact->u.count.quota, .with_octets = sums};
+    }
     error = store_count_deliveries(reader, counts, count);
     for (size_t n = 0; n < count && !error; n++) {
+        counts[n] = counts[repeats_sum(q, n) ? n - 1 : n];
         q[n].owner->found_new |= q[n].fact->u.count.stored != counts[n].entries ||
                                  q[n].fact->u.count.octets != counts[n].octets;
         q[n].fact->u.count.stored = counts[n].entries;

@@ -29,6 +29,7 @@ struct mta_works {
     struct list confirmed_events;     /* see decision.c */
     struct mta_lookup_lanes *lanes;   /* see lookups.h */
     struct mta_serializer serializer; /* see serialize.h */
+    json_t *sizes;                    /* by mailbox, see mta_lookup_is_oversize(); or NULL */
     size_t loaded_octets;             /* of envelopes, since the present batch began */
 
     uint8_t warned[MTA_WARNED][MTA_DIGEST]; /* see decide/borrowed_names.c */
