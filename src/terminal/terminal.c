@@ -164,7 +164,7 @@ static int close_guarded(void *cookie)
 FILE *terminal_open_output(const char *path)
 {
     const cookie_io_functions_t functions = {.write = write_guarded, .close = close_guarded};
-    const int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_NOCTTY | O_CLOEXEC, 0666);
+    const int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_NOCTTY | O_CLOEXEC, 0600);
     struct guard *g = fd < 0 ? NULL : malloc(sizeof(*g));
     FILE *stream = g ? fopencookie(g, "w", functions) : NULL;
 

@@ -24,7 +24,7 @@ void terminal_expect_data(void);
 /* Writes one line to standard error. Line feeds and tabs in it become '?' too, so that an argument
  * cannot begin a line that looks like the program's own. */
 __attribute__((format(printf, 1, 2))) void terminal_error(const char *format, ...);
-/* Opens a file for data as fopen(path, "w") does, with the same guard if it is a terminal. */
+/* Opens a file for mail, with the same guard if it is a terminal. A new one has mode 600. */
 FILE *terminal_open_output(const char *path);
 /* Writes an escape sequence of the program's own to stdout or stderr, past the filter. */
 void terminal_command(FILE *to, const char *sequence);

@@ -4,6 +4,7 @@
 #include "management/config/later_edits.h"
 
 #include "management/common/task.h"
+#include "mta/core/notes.h"
 
 /* A revision with more parts is an import of many thousands of objects. It is passed over, because
  * reading it would add seconds to every file that is applied. */
@@ -15,6 +16,7 @@ void later_edits_init(struct later_edits *edits, const struct control *c,
     *edits = (struct later_edits){
         .impact = impact, .difference = change->diff, .removes_unnamed = change->removes_unnamed};
     revision_reader_init(&edits->reader, c, true);
+    edits->reverts = change->reverts;
     edits->next = change->is_file ? edits->reader.head.revision : 0;
 }
 
@@ -46,9 +48,26 @@ static int read_revision(struct later_edits *edits)
     return error;
 }
 
+static int read_erasures(struct later_edits *edits, struct store *store)
+{
+    json_t *notes, *note;
+    const int error =
+        mta_notes_scan(store, (struct store_note_range){.topic = ERASED_TOPIC}, &notes);
+    const char *key;
+
+    json_object_foreach(notes, key, note)
+    {
+        if (x4_json_int(note, "revision") >= edits->reverts)
+            impact_check_erased(edits->impact, edits->difference, x4_json_text_or(note, "dn", "/"));
+    }
+    json_decref(notes);
+    edits->reverts = 0;
+    return error;
+}
+
 int later_edits_read(struct later_edits *edits, struct store *store)
 {
-    int error = X4_OK;
+    int error = edits->reverts ? read_erasures(edits, store) : X4_OK;
 
     edits->reader.store = store;
     edits->reader.work = 0;

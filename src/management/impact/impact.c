@@ -40,6 +40,7 @@ static const struct {
                             impact_check_retention},
     [IMPACT_MANY_GO] = {"many-go", "classes lose many objects"},
     [IMPACT_COPY_CHANGED] = {"copy-changed", "changes will be undone by the next sync"},
+    [IMPACT_ERASED_RETURNS] = {"erased-returns", "erased people come back"},
     [IMPACT_UNDONE] = {"later-change-undone", "later changes are undone by the file"},
     [IMPACT_AFTN_UNREACHABLE] = {"aftn-unreachable", "groups of AFTN addresses cannot be reached",
                                  OF(AFTN_TABLES), impact_check_aftn_tables},

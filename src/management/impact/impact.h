@@ -30,3 +30,5 @@ json_t *impact_json(const struct impact *impact);
 void impact_begin_history(struct impact *impact, const struct conf_diff *diff,
                           bool removes_unnamed);
 void impact_check_revision(struct impact *impact, const json_t *record, const json_t *changes);
+/* Another needs the store: does a revert add this mailbox, whose person was erased? */
+void impact_check_erased(struct impact *impact, const struct conf_diff *diff, const char *dn);

@@ -188,3 +188,12 @@ void impact_check_revision(struct impact *h, const json_t *record, const json_t 
         json_object_del(h->open_changes, key); /* What lies further back was another object. */
     }
 }
+
+void impact_check_erased(struct impact *h, const struct conf_diff *diff, const char *dn)
+{
+    const struct conf_object *o = directory_find(diff->after, dn);
+
+    if (o && !directory_find(diff->before, dn))
+        impact_report(h, IMPACT_ERASED_RETURNS, o,
+                      "it was erased, and comes back without its mail");
+}

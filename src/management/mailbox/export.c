@@ -16,6 +16,7 @@
 #include <time.h>
 
 #define NO_DOMAIN "x400.invalid"
+#define TOO_LARGE "it is above 64 MiB, or too complex; export it as BER"
 
 struct mail_export {
     struct task task;
@@ -65,7 +66,7 @@ static void put_into_mbox(struct mail_export *e, const struct store_delivery *en
     if (e->fault)
         buf_printf(&e->mbox,
                    "From: left-out@" NO_DOMAIN "\nSubject: Entry %lld is left out: %s\n\n",
-                   (long long)entry->id, x4_strerror(e->fault));
+                   (long long)entry->id, e->fault == X4_ELIMIT ? TOO_LARGE : x4_strerror(e->fault));
     for (struct slice rest = buf_view(&e->eml); rest.len && !e->fault;) {
         const struct slice line = slice_trim(slice_take_until(&rest, '\n'), "\r");
 
@@ -93,7 +94,8 @@ static int read_next(struct store *reader, void *ctx)
     if (e->search)
         put_into_mbox(e, &entry);
     e->unsent = buf_view(e->search ? &e->mbox : &e->eml);
-    return !e->search || e->fault == X4_EAGAIN ? e->fault : e->mbox.error;
+    return (!e->search && e->fault != X4_ELIMIT) || e->fault == X4_EAGAIN ? e->fault
+                                                                          : e->mbox.error;
 }
 
 static void resume(void *ctx, int result)
@@ -196,6 +198,10 @@ static void send_eml(void *ctx)
 {
     struct mail_export *e = ctx;
 
+    if (e->fault) {
+        task_refuse(e, e->fault, TOO_LARGE);
+        return;
+    }
     admin_reply_pieces(e->task.reply,
                        &(struct admin_pieces){"message/rfc822", send_more, task_free, e});
     resume(e, X4_OK);

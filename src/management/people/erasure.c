@@ -7,9 +7,10 @@
 #include "conf/directory/search.h"
 #include "management/common/handlers.h"
 #include "management/common/task.h"
-#include "management/config/revision.h"
+#include "management/config/later_edits.h"
 #include "management/storage/name_history.h"
 #include "management/storage/removed_mailboxes.h"
+#include "mta/core/notes.h"
 #include "mta/retain/archive.h"
 #include "mta/retain/retain.h"
 
@@ -258,7 +259,7 @@ static void finish(struct erasure *e, int error)
                                e->counts[ARCHIVE], "tracked", e->counts[TRACKING], "stays", list);
     if (error == X4_ENOTFOUND)
         task_refuse(e, error,
-                    "%s is not the name of one removed mailbox; let the person leave first, or "
+                    "%s is not the name of one removed mailbox; use x400ctl leave first, or "
                     "tell namesakes apart by DN or revision",
                     e->name);
     else
@@ -288,11 +289,16 @@ static void go_on(void *ctx, int result)
 static void erase_portion(void *ctx, int result)
 {
     struct erasure *e = ctx;
+    char key[ORPHANS_NAME_MAX];
     struct store_txn *txn;
 
-    if (result || e->error || e->dry_run || !e->count) {
+    if (result || e->error || e->dry_run || (!e->count && e->stage != MAIL)) {
         go_on(e, e->error ? e->error : result);
     } else if ((txn = task_begin(e))) {
+        if (e->stage == MAIL)
+            mta_note_put(
+                txn, ERASED_TOPIC, orphans_name("in", e->revision, e->name, key), INT64_MAX,
+                json_pack("{s:s, s:I}", "dn", e->name, "revision", (json_int_t)e->revision));
         for (size_t i = 0; i < e->count; i++) {
             if (e->stage == TRACKING)
                 store_redact_track(

@@ -42,6 +42,7 @@ struct draft {
     struct draft_body *bodies, **last_body;
 
     struct mts_marking marking; /* all security labels of the message */
+    struct slice marking_line;  /* its words in UTF-8 */
     bool lacks_marking;         /* Its words are yet to be written, as a part of their own. */
     unsigned marked_multipart;  /* holds that part and the body; 0: there is none */
 

@@ -5,8 +5,11 @@
 
 #include "mixer/verbatim.h"
 
+/* Only an export uses RFC 2231, because mail may come back to X.400, where that is not read. */
 static void put_field(struct draft *d)
 {
+    const bool is_encoded =
+        d->m->is_export && !slice_eq(d->marking_line, slice_str(d->marking.words));
     uint8_t digits[2 * MTS_LABEL_MAX];
     size_t len;
 
@@ -14,9 +17,14 @@ static void put_field(struct draft *d)
     draft_ok(d, d->value.error);
     len = base64_write(buf_view(&d->value), digits);
     buf_reset(&d->value);
-    buf_text(&d->value, "marking=");
-    mime_add_quoted(&d->value, slice_str(d->marking.words));
-    buf_printf(&d->value, "; type=\":x411\"; label=\"%.*s\"", (int)len, (const char *)digits);
+    if (!is_encoded) {
+        buf_text(&d->value, "marking=");
+        mime_add_quoted(&d->value, slice_str(d->marking.words));
+        buf_text(&d->value, "; ");
+    }
+    buf_printf(&d->value, "type=\":x411\"; label=\"%.*s\"", (int)len, (const char *)digits);
+    if (is_encoded)
+        mime_add_parameter(&d->value, "marking", d->marking_line);
     draft_built(d, "SIO-Label");
 }
 
@@ -41,6 +49,8 @@ void draft_labels(struct draft *d, struct draft_message *message)
     mts_marking_add_recipients(&d->marking, d->envelope);
     if (!draft_ok(d, ipm_add_all_labels(&d->content, &d->marking)) || !d->marking.rank)
         return;
+    d->marking_line = arena_dup(d->m->arena, slice_str(d->marking.words));
+    draft_ok(d, slice_present(d->marking_line) ? X4_OK : X4_ENOMEM);
     for (char *c = d->marking.words; *c; c++) /* Reports and header fields take only ASCII. */
         *c = (char)((uint8_t)*c > '~' ? '?' : *c);
     /* Without an envelope it is a returned content, and the report goes without it. */
@@ -55,7 +65,7 @@ void draft_labels(struct draft *d, struct draft_message *message)
     if (d->lacks_marking)
         return;
     ipm_pieces_init(&text, &message->ipm.parts->data, d->m->arena);
-    ipm_pieces_put(&text, slice_str(d->marking.words));
+    ipm_pieces_put(&text, d->marking_line);
     ipm_pieces_put(&text, SLICE_LIT("\r\n\r\n"));
     ipm_pieces_run(&text, 0, text.source.len);
     draft_ok(d, ipm_pieces_source(&text, &message->ipm.parts->data));
@@ -68,6 +78,6 @@ void draft_marking_part(struct draft *d)
     d->lacks_marking = false;
     d->marked_multipart = draft_begin_multipart(d, SLICE_LIT("mixed"), SLICE_NONE);
     draft_next_part(d, d->marked_multipart);
-    mime_put_text_part(&d->text, "text/plain", slice_str(d->marking.words));
+    mime_put_text_part(&d->text, "text/plain", d->marking_line);
     draft_next_part(d, d->marked_multipart);
 }

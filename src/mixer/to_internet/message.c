@@ -121,12 +121,14 @@ int mixer_write_returned(const struct mixer *m, const struct ipm_source *content
     return d.error;
 }
 
-/* For the export of notifications, of other types of content, and of malformed ones. */
+/* For the export of notifications, and of signed, malformed and other types of content. */
 static void show_and_attach(struct draft *d, struct draft_message *message)
 {
+    struct ipm_source inner;
+    const bool is_signed = ipm_signed_content(&d->content, d->m->arena, &inner) == X4_OK;
     unsigned multipart;
 
-    if (!draft_open(d, &d->content, message) || !message->ipm.heading)
+    if (!draft_open(d, is_signed ? &inner : &d->content, message) || !message->ipm.heading)
         *message = (struct draft_message){
             .ipm = {.heading = &empty,
                     .subject = message->ipm.ipn ? "X.400 notification" : "X.400 content"}};
@@ -167,14 +169,18 @@ int mixer_export(const struct mixer *m, const struct mixer_object *object,
 {
     const struct mts_envelope *e = mts_apdu_envelope(object->apdu);
     struct mixer_outcome outcome;
+    struct ipm_opened inner;
     int error = X4_EUNSUPP;
 
     if (!e) {
         error = mixer_report_to_internet(m, object, sink, &outcome);
         return error || outcome.fate == MIXER_PASSED ? error : X4_EUNSUPP;
     }
-    if (envelope_content(e) != CONTENT_OTHER)
-        error = export_as(envelope_content(e) == CONTENT_IPM ? convert_ipm : unwrap_smime, m,
-                          object, sink);
+    /* As S/MIME, a signed X.400 content would be of no use to a mail program. */
+    if (envelope_content(e) == CONTENT_IPM)
+        error = export_as(convert_ipm, m, object, sink);
+    else if (envelope_content(e) != CONTENT_OTHER &&
+             ipm_open_for_reader(object->content, m->arena, &inner) != X4_OK)
+        error = export_as(unwrap_smime, m, object, sink);
     return error == X4_EUNSUPP ? export_as(show_and_attach, m, object, sink) : error;
 }

@@ -2,6 +2,7 @@
 """Sizes, export, sending again and erasing (docs/guide/stored-mail.md)."""
 import contextlib
 import email
+import email.utils
 import json
 import mailbox
 import pathlib
@@ -9,12 +10,15 @@ import re
 import shlex
 import sqlite3
 
+import pytest
+
 from harness import apdu
 from harness.api import Api
+from harness.ber import integer, oid, tlv
 from harness.gateway import DOMAIN
 from harness.mta import wait_for
 from harness.tester import ipm
-from messages.test_labels import SECRET, field, submit
+from messages.test_labels import CMS, SECRET, field, label, submit, text
 
 GUIDE = pathlib.Path(__file__).resolve().parents[3] / 'docs/guide/stored-mail.md'
 READ, ERASED, RESENT = 20210, 20985, 20986
@@ -72,6 +76,7 @@ def tour(mta, other, folder):
     for mail in opaque, secret, email.message_from_bytes((folder / 'last.eml').read_bytes()):
         assert 'SECRET' in mail['SIO-Label'] and parts(mail)[0].startswith(b'SECRET') and not mail.defects
     assert len(mails(folder / 'sent.mbox')) == 4 and other.wait_event(READ)
+    assert {(folder / name).stat().st_mode & 0o777 for name in ('bob.mbox', 'last.eml')} == {0o600}
 
     first = mta.ctl('archive', 'list', '--filter', 'direction:sent')[-1]['id']
     wait_for(lambda: 500 in [one.get('size-quota') for one in other.ctl('mailbox', 'list')], 'it has room')
@@ -98,6 +103,42 @@ def tour(mta, other, folder):
     assert other.ctl('archive', 'list') == anns and other.ctl('orphans', 'list') == []
     assert len(mta.messages('ann')) == 3 and '7 entries' in str(mta.wait_event(ERASED))
     assert Api(mta).post('/v1/people/erase', {'name': 'bob'})['tracked'] == 0
+    left = other.ctl('erase', 'bob', '--dry-run')['revision']
+    [warning] = other.ctl('revision', 'revert', left, '--dry-run')['harms']
+    assert warning['kind'] == 'erased-returns' and 'mailbox bob' in warning['text']
+
+
+def fill_a_large_mailbox(mta, other):
+    """Its size is remembered between messages, which must neither let it overflow nor keep it shut."""
+    def takes(node, size):
+        before = other.ctl('mailbox', 'list')[-1]['entries']
+        submit(node, bob, content=bytes(size), **{'content-type': 'unidentified'})
+        return other.ctl('mailbox', 'list')[-1]['entries'] > before
+
+    ann, bob = mta.place.user('ann'), mta.place.user('bob')
+    Api(mta).post('/v1/messages', {'originator': ann, 'recipients': [{'address': bob}] * 5000,
+                                   'content-type': 'unidentified', 'content': 'MAA='})
+    mta.ctl('set', 'bob', 'size-quota=1M')
+    assert [takes(node, 400_000) for node in (mta, other, mta, other)] == [True, True, True, False]
+    mta.ctl('mailbox', 'delete', 'bob', 'last')
+    wait_for(lambda: takes(other, 400_000), 'there is room again')
+    assert not takes(other, 1)
+    mta.ctl('set', 'bob', 'size-quota=1.5G')
+    assert takes(other, 1)
+
+
+def test_the_quota_of_a_large_mailbox(world):
+    mta = world.single()
+    fill_a_large_mailbox(mta, mta)
+
+
+def test_a_revert_warns_only_of_who_was_erased(world):
+    mta = world.single()
+    left = {name: mta.ctl('leave', name)['revision'] for name in ('ann', 'bob')}
+    mta.ctl('erase', 'ann', '--dry-run')
+    mta.ctl('erase', 'bob')
+    assert 'erased' not in str(mta.restart().ctl('revision', 'revert', left['ann']))
+    assert 'was erased' in str(mta.ctl('revision', 'revert', left['bob'])['warnings'])
 
 
 def test_the_guide(world, tmp_path):
@@ -195,6 +236,39 @@ def test_an_export_skips_nothing_silently(world, tmp_path):
     assert parts(malformed)[1] == ipm()[:-3] and b'receipt' in parts(receipt)[0].lower()
     assert mta.run('mailbox', 'export', 'bob', 'first', '--format', 'eml')[0] != 0
     assert mta.run('mailbox', 'resend', 'bob', 'first')[0] != 0 and len(mta.entries('bob')) == 3
+
+
+def test_an_export_shows_a_signed_message_and_its_label(world):
+    mta, words = world.single(), 'NUR FÜR DIE ÜBUNG'
+    order = tlv(0xa0, tlv(0x31, tlv(0x6b, tlv(0x13, b'1')), tlv(0xa8, tlv(0x14, b'Signed order'))),
+                tlv(0x30, text('sail at dawn')))
+    labelled = tlv(0x30, oid('1.2.840.113549.1.9.16.2.2'), tlv(0x31, label(SECRET, tlv(12, words.encode()))))
+    data = tlv(0x30, integer(3), tlv(0x31), tlv(0x30, oid('1.3.26.0.4406.0.4.1'), tlv(0xa0, tlv(4, order))),
+               tlv(0x31, tlv(0x30, integer(1), tlv(0x30), tlv(0x30), tlv(0xa0, labelled))))
+    content = tlv(0x30, oid('1.2.840.113549.1.7.2'), tlv(0xa0, data))
+    submit(mta, mta.place.user('bob'), content=content, **{'content-type': CMS})
+    eml = mta.run('mailbox', 'export', 'bob', 'last', '--format', 'eml')[1]
+    mail = email.message_from_string(eml)
+    marking, shown, attached = parts(mail)
+    assert eml.isascii() and mail['Subject'] == 'Signed order' and words in marking.decode()
+    assert words in email.utils.collapse_rfc2231_value(mail.get_param('marking', header='SIO-Label'))
+    assert b'sail at dawn' in shown and attached == content
+
+
+@pytest.mark.needs('minutes')
+def test_an_export_names_what_is_too_large_and_goes_on(world, tmp_path):
+    mta, file = world.single(), tmp_path / 'file'
+    ann, bob = mta.place.user('ann'), mta.place.user('bob')
+    for size in 65, 63, 2:
+        file.write_bytes(bytes(size << 20))
+        mta.ctl('send', '--from', ann, '--to', bob, '--content', file, '--content-type', 'unidentified')
+    status, _, said = mta.run('mailbox', 'export', 'bob', '--format', 'mbox', '--output', file)
+    assert status == 1 and 'left out: 1;' in said
+    gap, *others = file.read_bytes().split(b'\nFrom export@')
+    assert f'Entry {mta.entries("bob")[0]["id"]} is left out: it is above 64 MiB' in gap.decode()
+    assert [len(mail) >> 20 for mail in others] == [85, 2]
+    status, _, said = mta.run('mailbox', 'export', 'bob', 'first', '--format', 'eml')
+    assert status and 'above 64 MiB' in said
 
 
 def test_a_mistaken_export_says_what_to_do(world, tmp_path):
