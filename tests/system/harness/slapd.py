@@ -81,10 +81,13 @@ class Slapd(contextlib.AbstractContextManager):
     def add(self, *entries):
         self.tool('ldapmodify', '-a', text=''.join(entries))
 
-    def load(self, first, *entries):
-        """Writes many entries straight into the database. The first tells slapd of their attributes."""
+    def load(self, *entries):
+        """Writes straight into the database. slapd learns of the attributes from the first entry, and of the
+        highest number from the last."""
+        first, *bulk, last = entries
         self.add(first)
-        subprocess.run(['/usr/sbin/slapadd', '-qf', self.config], input=''.join(entries).encode(), check=True)
+        subprocess.run(['/usr/sbin/slapadd', '-f', self.config], input=''.join(bulk).encode(), check=True)
+        self.add(last)
 
     def delete(self, *rdns):
         self.tool('ldapdelete', *(f'{rdn},o=example' for rdn in rdns))
