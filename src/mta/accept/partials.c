@@ -436,6 +436,9 @@ static void note_partial(struct refresh *s, const struct store_partial *row)
 {
     struct mta_partial *k = find_own(s->mta, row->object_id);
 
+    /* Its node has gone on with the one that we are taking over, so our commit will fail. */
+    if (k && k->id != row->object_id && k->former_hash != mta_hash(row->state))
+        k = NULL;
     if (k)
         k->missing = false;
     if (k || store_epoch_of(row->object_id) == store_epoch(s->mta->store))

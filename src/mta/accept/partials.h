@@ -56,9 +56,10 @@ struct mta_partial {
     bool ending;          /* until mta_partial_ended() */
     unsigned resumptions; /* since it was listed */
     /* On a shared store: */
-    bool saved;        /* the commit that makes it or takes it over has ended */
-    int64_t former_id; /* its id at another node, until that commit has ended */
-    bool missing;      /* the refresh under way has yet to find it */
+    bool saved;           /* the commit that makes it or takes it over has ended */
+    int64_t former_id;    /* its id at another node, until that commit has ended */
+    uint64_t former_hash; /* of the state that it had under that id */
+    bool missing;         /* the refresh under way has yet to find it */
     struct mta_partial_state state;
     struct buf encoded; /* the state, whose slices point here */
 };

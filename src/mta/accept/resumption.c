@@ -145,6 +145,7 @@ static void take_up(struct mta_in *in, struct mta_partial *k, struct slice store
     r->saved_as = k->id;
     if (foreign) {
         k->former_id = k->id;
+        k->former_hash = mta_hash(stored_state);
         k->id = in->object_id;
         mta_replay_follow(r->replay, k->id);
     }
