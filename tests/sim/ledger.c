@@ -406,7 +406,7 @@ static void take_message(struct collecting *c, struct sim_letter *l, const json_
 }
 
 /* Its submission may never have been answered, or a terminal may have repeated it. */
-static void learn_id(struct sim_world *w, struct sim_letter *l, const json_t *entry)
+void sim_ledger_learn_id(struct sim_world *w, struct sim_letter *l, const json_t *entry)
 {
     const char *id = json_string_value(
         json_object_get(entry, json_object_get(entry, "results") ? "subject-mts-id" : "mts-id"));
@@ -422,7 +422,7 @@ static bool book(struct collecting *c, struct sim_letter *l, const json_t *entry
 {
     const bool is_report = json_object_get(entry, "results") != NULL;
 
-    learn_id(c->world, l, entry);
+    sim_ledger_learn_id(c->world, l, entry);
     if (c->user == SIM_LODGER_USER)
         sim_lodgers_judge(c->node, c->mailbox, l, entry);
     if (sim_lists_reach(c->world->plan, l->entry, NULL, NULL).lists) {

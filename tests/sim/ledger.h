@@ -84,6 +84,8 @@ void sim_ledger_taken(struct sim_world *world, const struct sim_taken *taken);
 /* A terminal has it, and has checked its content. mailbox: as a recipient in a plan. */
 void sim_ledger_handed(struct sim_world *world, int mailbox, struct sim_letter *letter,
                        const json_t *entry);
+/* Must precede any verdict that looks for the letter in the journal. */
+void sim_ledger_learn_id(struct sim_world *world, struct sim_letter *l, const json_t *entry);
 /* As the API takes it. */
 json_t *sim_ledger_envelope(const struct sim_world *world, const struct sim_letter *letter);
 /* Submits the letter or probe of an entry. */

@@ -218,12 +218,13 @@ void sim_terminal_got(struct sim_terminal *t, const struct agent_object *object,
         return;
     sim_say(t->world, NULL, "%s has %sletter %u, number %lld", t->label,
             message ? "" : "a report on ", got.letter->serial, (long long)number);
+    got.entry = message ? describe_message(got.letter, message)
+                        : describe_report(t->world, got.letter, object->report);
+    sim_ledger_learn_id(t->world, got.letter, got.entry);
     if (message)
         check_message(t, got.letter, &message->fields);
     else if (t->content.len)
         sim_ledger_compare(t->world, got.letter, buf_view(&t->content), t->label);
-    got.entry = message ? describe_message(got.letter, message)
-                        : describe_report(t->world, got.letter, object->report);
     note_entry(t, &got);
 }
 
