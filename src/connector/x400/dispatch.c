@@ -266,14 +266,15 @@ static void give_turns_back(struct x400_connector *c)
 }
 
 /* The delay after a failed open is over, and there is nothing to send. Usually the peer then counts
- * as usable, because otherwise messages with another route would never try it. But two gateways
- * that stand in for each other are tried every few seconds. While both are down, a message would
- * use up its reroutes between them within a minute, and could not take the one that returns. So
- * such a peer is called until it accepts. */
+ * as usable, because otherwise messages with another route would never try it. But while two peers
+ * that stand in for each other are both down, a message would use up its reroutes between them, and
+ * newer ones would pass it on the one that returns. So a gateway, or a peer with keep-order, is
+ * called until it accepts. */
 static void reconsider_peer(struct x400_connector *c)
 {
-    const bool needs_proof = c->profile.reroutes_deferred && c->base.queue->open_retry &&
-                             !connector_is_paused(&c->base) && !x400_has_open(c);
+    const bool needs_proof = (c->profile.reroutes_deferred || c->profile.keeps_order) &&
+                             c->base.queue->open_retry && !connector_is_paused(&c->base) &&
+                             !x400_has_open(c);
 
     if (needs_proof && first_is_opening(c))
         return;

@@ -127,6 +127,7 @@ struct mta_failed {
     bool early;     /* RETRY: the first ones come sooner than delay_ms, and do not count */
     bool expired;   /* it has expired */
     bool ordered;   /* by an operator */
+    bool way_back;  /* nothing has failed, see mta_rerouting.is_way_back */
     /* RETRY: it stays ready ahead of the others, and is not counted. Any pause is the connector's.
      */
     bool keeps_place;
@@ -165,12 +166,14 @@ struct mta_rerouting {
     char why[256];
     int64_t began_at;       /* monotonic */
     uint32_t route_changes; /* those of the MTA then */
+    bool is_way_back;       /* The queue works, and gives items to a better route that is back. */
 };
 
 /* A queue as the alternate route of others, see requeue/diversion.c. The times are monotonic. */
 struct mta_alternate {
     int64_t chosen_at;    /* when an item was last rerouted to it */
     int64_t needed_until; /* So long a distress message in another queue waits for it to open. */
+    int64_t back_ms;      /* when it last came back into service, by the wall clock */
     bool awaits_older;    /* Its next item waits for older ones that are being rerouted. */
 };
 

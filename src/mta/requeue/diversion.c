@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* When a connector fails, new mail takes the alternate route at once, while the backlog follows in
- * batches. This file keeps the new mail from overtaking that backlog, and keeps a distress message
- * from waiting for the retry timer of a route in whose queue it is not. */
+ * batches. This file keeps the new mail from overtaking that backlog, also on the way back, and
+ * keeps a distress message from waiting for the retry timer of a route in whose queue it is not. */
 #include "mta/requeue/diversion.h"
 
 #include "conf/directory/index/aftn.h"
@@ -20,7 +20,8 @@ bool mta_queue_keeps_order(const struct mta *mta, const struct mta_queue *q)
     return connector && json_is_true(json_object_get(connector->json, "keep-order"));
 }
 
-bool mta_diversion_is_by_hand(const struct mta *mta, const struct mta_queue *q)
+/* At connectors without routes by letters, mail waits for a pause to end. */
+static bool is_by_hand(const struct mta *mta, const struct mta_queue *q)
 {
     struct mta_next_hop hop;
 
@@ -29,28 +30,52 @@ bool mta_diversion_is_by_hand(const struct mta *mta, const struct mta_queue *q)
            hop.by_letters;
 }
 
+bool mta_queue_is_diverted(const struct mta *mta, const struct mta_queue *q)
+{
+    return q->open_retry || is_by_hand(mta, q);
+}
+
 /* A walk usually goes on where the last one has stopped. That would pass over a distress message,
  * and would give a new route the younger items first. */
 void mta_diversion_begin(struct mta *mta, struct mta_queue *q)
 {
     struct mta_rerouting *r = &q->rerouting;
 
-    if (mta_queue_distress(q) ||
+    if (mta_queue_distress(q) || r->is_way_back ||
         (r->route_changes != mta->route_changes && mta_queue_keeps_order(mta, q)))
         r->next = NULL;
+    r->is_way_back = false;
     r->route_changes = mta->route_changes;
     r->began_at = mta_now(mta);
     r->left = MTA_REROUTE_BATCH;
 }
 
 /* No failed call will continue this walk, so it covers the whole queue. */
-static void begin_by_hand(struct mta *mta, struct mta_queue *q)
+static void begin_whole(struct mta *mta, struct mta_queue *q, bool is_way_back)
 {
     q->rerouting =
         (struct mta_rerouting){.max_attempts = MTA_OPENS_UNLIMITED, .why = "it is paused"};
     mta_diversion_begin(mta, q);
     q->rerouting.left = q->ready_count;
+    q->rerouting.is_way_back = is_way_back;
     mta->io->ops->timer_set(mta->batch->timer, 0);
+}
+
+static bool works_here_in_order(const struct mta *mta, const struct mta_queue *q)
+{
+    return mta_is_home(q) && !q->open_retry && mta_queue_activation(q) == MTA_ACTIVE &&
+           mta_queue_keeps_order(mta, q);
+}
+
+/* What still waits at an alternate would come back behind newer mail if that failed too. */
+static void take_back(struct mta *mta, struct mta_queue *back)
+{
+    LIST_FOR(struct mta_queue, q, &mta->queues->all, link) {
+        if (q != back && works_here_in_order(mta, q))
+            begin_whole(mta, q, true);
+    }
+    back->alternate.back_ms = mta_wall(mta);
+    back->alternate.chosen_at = mta_now(mta);
 }
 
 /* An item that has found no other route is read again only when there may be one: after a change of
@@ -60,17 +85,19 @@ void mta_diversion_look_for_routes(struct mta *mta)
 {
     LIST_FOR(struct mta_queue, q, &mta->queues->all, link) {
         /* New mail may have passed it over, which nobody notes. */
-        q->wanted = q->wanted || (q->open_retry && mta_queue_keeps_order(mta, q));
+        q->wanted = q->wanted || (mta_queue_is_diverted(mta, q) && mta_queue_keeps_order(mta, q));
         if (!q->wanted || q->open_retry || mta_queue_activation(q) != MTA_ACTIVE)
             continue;
         q->wanted = false;
         mta->route_changes++;
+        if (works_here_in_order(mta, q))
+            take_back(mta, q);
     }
     LIST_FOR(struct mta_queue, q, &mta->queues->all, link) {
         const uint32_t known = q->rerouting.route_changes; /* 0: no call of this node has failed */
 
-        if (q->ready_count && known != mta->route_changes && mta_diversion_is_by_hand(mta, q))
-            begin_by_hand(mta, q);
+        if (q->ready_count && known != mta->route_changes && is_by_hand(mta, q))
+            begin_whole(mta, q, false);
         if (!q->open_retry || !known || known == mta->route_changes ||
             mta_queue_activation(q) != MTA_ACTIVE ||
             (!mta_queue_distress(q) && !mta_queue_keeps_order(mta, q)))
@@ -90,8 +117,9 @@ void mta_divert_paused(struct mta *mta)
         mta->route_changes++;
     mta_diversion_look_for_routes(mta);
     LIST_FOR(struct mta_queue, q, &mta->queues->all, link) {
-        if (q->ready_count && !q->rerouting.left && mta_diversion_is_by_hand(mta, q))
-            begin_by_hand(mta, q);
+        if (q->ready_count && (!q->rerouting.left || q->rerouting.is_way_back) &&
+            is_by_hand(mta, q))
+            begin_whole(mta, q, false);
     }
 }
 
@@ -141,9 +169,12 @@ bool mta_diversion_holds_back(const struct mta *mta, const struct mta_item *item
     }
     LIST_FOR(const struct mta_queue, q, &mta->queues->all, link) {
         const int64_t began_at = q->rerouting.began_at;
+        const bool may_come =
+            (q->rerouting.is_way_back || mta_queue_is_diverted(mta, q)) &&
+            (own->chosen_at >= began_at || mta_now(mta) < began_at + ROUTES_UNKNOWN_MS);
 
-        if ((q->open_retry || mta_diversion_is_by_hand(mta, q)) && q != item->queue &&
-            (own->chosen_at >= began_at || mta_now(mta) < began_at + ROUTES_UNKNOWN_MS) &&
+        /* Those that are just leaving its own queue come back if that works again. */
+        if ((q == item->queue ? !mta_queue_is_diverted(mta, q) : may_come) &&
             may_divert_older(q, item)) {
             own->awaits_older = true;
             return true;

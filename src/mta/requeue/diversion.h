@@ -5,8 +5,8 @@
 #include "mta/queue/queue.h"
 
 bool mta_queue_keeps_order(const struct mta *mta, const struct mta_queue *q);
-/* Is it paused, and has routes by letters? At other connectors mail waits for the pause to end. */
-bool mta_diversion_is_by_hand(const struct mta *mta, const struct mta_queue *q);
+/* Has its last call failed, or is it paused and has routes by letters? */
+bool mta_queue_is_diverted(const struct mta *mta, const struct mta_queue *q);
 /* Lets mta_queue_reroute() walk the ready items of a queue whose connector fails. */
 void mta_diversion_begin(struct mta *mta, struct mta_queue *q);
 /* Finds out whether a connector that items would have taken works again. */

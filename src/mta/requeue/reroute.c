@@ -18,15 +18,20 @@
 #include <stdio.h>
 
 /* Moves one recipient to another connector with a working route, unless that would be a loop.
- * False: there is none. */
-static bool take_working_route(struct mta_work *w, uint32_t recipient)
+ * False: there is none. The way back is only to one that has returned while the item lay here. */
+static bool take_working_route(struct mta_work *w, uint32_t recipient, bool way_back)
 {
-    const struct mta_route_query query = mta_route_query_for(w, recipient, w->replaced->queue->dn);
+    const struct mta_queue *here = w->replaced->queue;
+    const int64_t entered_ms = w->recipients.history.entered_ms;
+    const struct mta_route_query query =
+        mta_route_query_for(w, recipient, way_back ? "" : here->dn);
     const struct mta_route route = mta_find_working_route(w->mta, &query);
 
     if (!route.queue && route.why == MTA_ROUTE_NOMEM)
         w->error = X4_ENOMEM;
-    if (!route.queue || mta_loop_is_found(w, recipient, &route))
+    if (!route.queue || route.queue == here ||
+        (way_back && route.queue->alternate.back_ms < (entered_ms ? entered_ms : w->arrival_ms)) ||
+        mta_loop_is_found(w, recipient, &route))
         return false;
     route.queue->alternate.chosen_at = mta_now(w->mta);
     mta_enqueue_recipient(w, &route, recipient);
@@ -63,13 +68,13 @@ static bool may_pause(const struct mta_work *w)
 
 /* Routes each recipient by its own address (R2.12e). False: none can be moved, or not all have been
  * tried yet. */
-static bool reroute(struct mta_work *w)
+static bool reroute(struct mta_work *w, bool way_back)
 {
     const size_t from = w->requeue.resume_at, count = mta_work_item_count(w);
     const size_t end = from || may_pause(w) ? from + MTA_RECIPIENTS_AT_ONCE : count;
 
     for (size_t i = from; i < end && i < count; i++) {
-        if (take_working_route(w, w->recipients.index[i]))
+        if (take_working_route(w, w->recipients.index[i], way_back))
             w->requeue.has_moved = true;
         else
             mta_enqueue_staying(w, w->recipients.index[i]);
@@ -104,7 +109,7 @@ static bool decide_rerouting(struct mta_work *w, const struct mta_command *r)
     if (!is_resumed)
         w->requeue.route_changes = w->mta->route_changes;
     if ((is_resumed || !mta_dedup_has_arrived(w)) && w->recipients.history.reroutes < most &&
-        reroute(w)) {
+        reroute(w, r->why.way_back)) {
         const char *why = w->replaced->is_distress && w->replaced->in_doubt
                               ? "a distress message is unconfirmed, and may now arrive twice"
                               : r->why.text;
@@ -115,7 +120,8 @@ static bool decide_rerouting(struct mta_work *w, const struct mta_command *r)
     }
     if (w->requeue.resume_at)
         return true;
-    if (!w->error && !is_reserve && !mta_lookups_are_incomplete(mta_work_lookups(w)))
+    if (!w->error && !is_reserve && !r->why.way_back &&
+        !mta_lookups_are_incomplete(mta_work_lookups(w)))
         w->replaced->no_route = w->requeue.route_changes;
     if (!r->or_return || (w->decision->rounds == 1 && !is_resumed))
         return false;
@@ -191,6 +197,17 @@ static enum outcome after_open_failed(struct mta *mta, struct mta_item *item)
     return ITEM_LEFT;
 }
 
+static enum outcome offer_way_back(struct mta *mta, struct mta_item *item)
+{
+    const struct mta_failed why = {
+        .text = "a better route is back", .max_attempts = -1, .way_back = true};
+
+    if (mta_batch_must_wait(mta, item, false))
+        return ITEM_NOT_READ;
+    return !item->in_doubt && mta_item_reroute(mta, item, false, &why, false) ? ITEM_LEFT
+                                                                              : ITEM_STAYS;
+}
+
 /* Walks the ready items to their end, or until MTA_REROUTE_BATCH in a row have found no other
  * route. After the next failure to open an association, the walk goes on from there. */
 size_t mta_queue_reroute(struct mta *mta, struct mta_queue *q, size_t most)
@@ -198,14 +215,14 @@ size_t mta_queue_reroute(struct mta *mta, struct mta_queue *q, size_t most)
     struct mta_rerouting *r = &q->rerouting;
     size_t tried = 0;
 
-    if (r->left && (!(q->open_retry || mta_diversion_is_by_hand(mta, q)) || !q->ready_count ||
+    if (r->left && (!(r->is_way_back || mta_queue_is_diverted(mta, q)) || !q->ready_count ||
                     q->ownership.leaving))
         r->left = 0;
     for (; r->left && tried < most && !mta_batch_is_full(mta); tried++) {
         struct mta_item *item = r->next ? r->next : mta_queue_first(q, MTA_RANK_NON_URGENT);
 
         r->next = mta_queue_after(item);
-        switch (after_open_failed(mta, item)) {
+        switch (r->is_way_back ? offer_way_back(mta, item) : after_open_failed(mta, item)) {
         case ITEM_STAYS: r->left--; break;
         case ITEM_LEFT: r->left = r->left > MTA_REROUTE_BATCH ? r->left : MTA_REROUTE_BATCH; break;
         case ITEM_NOT_READ: r->next = item; break;

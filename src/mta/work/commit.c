@@ -11,15 +11,15 @@
 #include <assert.h>
 #include <stdlib.h>
 
-/* If the connector has failed or was paused during the commit, or an alternate has come back, its
+/* If the connector has failed or was paused during the commit, or another route has come back, its
  * rerouting has missed an item. */
-static void resume_rerouting(struct mta *mta, struct mta_queue *q)
+static void resume_rerouting(struct mta *mta, struct mta_queue *q, bool has_walked)
 {
     struct mta_rerouting *r = &q->rerouting;
 
     if (mta_queue_activation(q) == MTA_PAUSED)
         *r = (struct mta_rerouting){.max_attempts = MTA_OPENS_UNLIMITED, .why = "it is paused"};
-    else if (!q->open_retry || !r->route_changes)
+    else if (r->is_way_back ? !has_walked : !q->open_retry || !r->route_changes)
         return;
     r->next = NULL;
     r->left = q->ready_count + 1;
@@ -33,9 +33,10 @@ static void place_items(struct mta_pending *p)
         struct mta_item *item = LIST_ITEM(p->items.next, struct mta_item, in_place);
         struct mta_queue *queue = item->queue;
         const bool is_held = queue == p->mta->quarantine || item->taken_from == MTA_PLACE_HELD;
+        const bool has_walked = queue->rerouting.route_changes > p->route_changes;
 
-        if (item->had_open_route || queue->rerouting.route_changes > p->route_changes)
-            resume_rerouting(p->mta, queue);
+        if (item->had_open_route || has_walked)
+            resume_rerouting(p->mta, queue, has_walked);
         list_remove(&item->in_place);
         mta_item_add(p->mta, item, queue,
                      is_held         ? MTA_PLACE_HELD

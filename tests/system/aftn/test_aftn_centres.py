@@ -189,7 +189,7 @@ def seconds_with_a_route(got, closed):
 @pytest.mark.unrecorded('there is too much')
 @pytest.mark.plain('x400ctl writes the node files')
 def test_three_centres_lose_double_and_reorder_nothing(centres, form):
-    """One thing fails at a time: a backlog that two failures send to and fro has not taken one route."""
+    """One thing fails at a time. tests/unit/connector/test_distress.c has failures that overlap."""
     each = -(-int(os.environ.get('X400D_MESSAGES', form.pick(600, 100_000))) // len(FLOWS))
     rate = int(os.environ.get('X400D_RATE', form.pick(5, 25)))  # a second, of each flow
     kinds = list(zip(*(centre.faults() for centre in centres.values())))

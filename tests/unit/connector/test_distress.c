@@ -40,6 +40,15 @@ static struct pair *pair_with_spare(bool is_silent)
     return p;
 }
 
+static struct mta_queue *spare_of(const struct pair *p)
+{
+    char dn[160];
+
+    snprintf(dn, sizeof(dn), "%.*s" SPARE_DN, (int)(strstr(p->a.connector, "ou=") - p->a.connector),
+             p->a.connector);
+    return mta_find_queue(p->a.mta, dn);
+}
+
 /* The length of the next content that the site has received; *at goes on through its events. */
 static size_t next_received(const char **at)
 {
@@ -314,14 +323,11 @@ static void nor_one_that_was_being_stored_when_the_spare_came_back(void **state)
 {
     struct pair *p = pair_with_spare(true);
     struct mta_queue *spare;
-    char dn[160];
     const char *at;
 
     (void)state;
     pair_settle(p);
-    snprintf(dn, sizeof(dn), "%.*s" SPARE_DN, (int)(strstr(p->a.connector, "ou=") - p->a.connector),
-             p->a.connector);
-    spare = mta_find_queue(p->a.mta, dn);
+    spare = spare_of(p);
     mta_queue_open_failed(p->a.mta, spare, 100, "down");
     mta_queue_open_failed(p->a.mta, mta_find_queue(p->a.mta, p->a.connector), 100, "down");
     site_send(&p->a, &routine);
@@ -334,6 +340,61 @@ static void nor_one_that_was_being_stored_when_the_spare_came_back(void **state)
     at = p->b.events;
     for (size_t n = 0; n < 2; n++)
         assert_int_equal(next_received(&at), 100 + n);
+    pair_free(&p);
+}
+
+/* The main route leads to PARIS, which refuses calls at first. The spare never works. */
+static struct pair *pair_with_dead_spare(bool is_silent)
+{
+    struct pair *p = pair_new(&(struct pair_options){
+        .a_connector = ORDERED ", open-interval: 5",
+        .a_more = "  " SPARE_DN ": {stack: ou=Site/cn=Configuration/cn=Servers/cn=S/cn=TCP,"
+                  " remote-mta-name: ROME, open-interval: 7, " NOWHERE ","
+                  " address-spaces: [C=DE, {space: C=FR, cost: 50}]}\n"});
+
+    sim_host_down(sim_host(p->net, "10.0.0.9"), is_silent);
+    sim_host_refuse(p->b.io, true);
+    return p;
+}
+
+/* The main route returns while the spare's call hangs. The spare's own mail stays there. */
+static void nor_one_that_lies_at_a_spare_which_fails_later(void **state)
+{
+    enum { BACKLOG = 300, ALL = 320 };
+    struct pair *p = pair_with_dead_spare(true);
+    const char *at;
+    size_t n = 0;
+
+    (void)state;
+    site_send_to(&p->a, "/S=X/ADMD= /C=DE/", &routine);
+    while (n < BACKLOG)
+        site_send(&p->a, &(struct parcel){.octets = 100 + n++});
+    pair_advance(p, SECOND / 2);
+    assert_int_equal(spare_of(p)->count, BACKLOG + 1);
+    sim_host_refuse(p->b.io, false);
+    while (n < ALL) {
+        site_send(&p->a, &(struct parcel){.octets = 100 + n++});
+        pair_advance(p, SECOND / 2);
+    }
+    pair_advance(p, OUTAGE);
+    assert_int_equal(site_messages(&p->b), ALL);
+    assert_int_equal(spare_of(p)->count, 1);
+    for (n = 0, at = p->b.events; n < ALL; n++)
+        assert_int_equal(next_received(&at), 100 + n);
+    pair_free(&p);
+}
+
+static void two_dead_routes_do_not_use_up_the_reroutes(void **state)
+{
+    struct pair *p = pair_with_dead_spare(false);
+
+    (void)state;
+    site_send(&p->a, &routine);
+    pair_advance(p, OUTAGE);
+    assert_int_equal(site_events(&p->a, EVENT_REROUTED), 1);
+    sim_host_refuse(p->b.io, false);
+    pair_advance(p, 2 * LIMIT);
+    assert_int_equal(site_messages(&p->b), 1);
     pair_free(&p);
 }
 
@@ -354,6 +415,8 @@ int main(void)
         cmocka_unit_test(nor_one_that_waits_when_the_alternate_returns),
         cmocka_unit_test(nor_one_that_was_being_stored_when_its_route_failed),
         cmocka_unit_test(nor_one_that_was_being_stored_when_the_spare_came_back),
+        cmocka_unit_test(nor_one_that_lies_at_a_spare_which_fails_later),
+        cmocka_unit_test(two_dead_routes_do_not_use_up_the_reroutes),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
