@@ -220,6 +220,12 @@ bool aftn_has_cases(const struct subject *s, struct finding *f)
                        x4_json_text_or(s->gateway, "name", ""), f->count, plural(f->count));
     f->text = TEXT("%zu case%s for a person at the control position", f->count,
                    count == 1 ? " waits" : "s wait");
+    if (x4_json_int(channel, "held-distress")) {
+        f->level = ATTENTION_STOPPED;
+        f->is_distress = f->urgent = true;
+        f->headline = TEXT("The gateway %s still holds a distress message (SS)",
+                           x4_json_text_or(s->gateway, "name", ""));
+    }
     offer(f, "aftn-cases", NULL);
     return true;
 }

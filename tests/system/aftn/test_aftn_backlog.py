@@ -68,3 +68,18 @@ def test_all_messages_of_a_new_user_follow_in_order(circuit, form):
         assert 'closed' in x.mta.ctl('aftn', 'case', 2 * count)
     assert len(x.cases()) == 1
     x.nothing_more()
+
+
+def test_sending_all_again_leaves_no_backlog_for_distress_to_wait_behind(circuit):
+    """The MTA refuses the gateway for a while, which is the slowest that it can be."""
+    x, count = circuit(), 40
+    for n in range(count):
+        x.centre.send(Message(f'TEST {n}', originator='QQAAFTAA'))
+    wait_for(lambda: channel(x).get('cases') == count, 'the cases')
+    shell(x, 'act', 1, 'add-user', '--address', '/CN=QQAAFTAA/O=FAR/PRMD=AFTNLAND-1/ADMD=ICAO/C=XX/')
+    x.tester.wait(1)
+    x.mta.ctl('set', 'to G1', 'enabled=false')
+    assert '23 still open (repeat the order)' in shell(x, 'act', 1, 'again-alike')
+    x.mta.ctl('set', 'to G1', 'enabled=true')
+    x.centre.send(Message('MAYDAY', 'SS'))
+    assert any(b'MAYDAY' in m.content for m in x.tester.wait(17))

@@ -154,6 +154,12 @@ def test_held_distress_says_so_after_the_bell(circuit):
     x.centre.send(Message('MAYDAY', 'SS', originator='QQAAFTAA'))
     shell(x, 'act', seen(x, 'unknown-originator')['case'], 'confirm')
     assert 'DISTRESS (SS) IS HELD' in shell(x, 'cases')
+    act(x, 'distress', 'confirm')
+    wait_for(lambda: not alarms(x), 'the bell stops')
+    status, said, _ = x.mta.run('health')
+    assert status == 2 and 'still holds a distress message' in said
+    act(x, 'unknown-originator', 'give-up')
+    wait_for(lambda: x.mta.run('health')[0] != 2, 'it is over')
 
 
 def test_distress_is_an_alarm_until_somebody_confirms_it(circuit):

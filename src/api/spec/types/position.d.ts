@@ -25,6 +25,8 @@ declare namespace Api {
     'own-waiting'?: Integer;
     /** The name of the edition of the tables that it uses. */
     tables?: string;
+    /** The cases that still hold a distress message after their alarm was confirmed. */
+    'held-distress'?: Integer;
     /** The open cases, those of them that are alarms, and the first alarm of the list. */
     cases: Integer;
     alarms: Integer;

@@ -55,7 +55,7 @@ static const char tables[] =
     " answer_addressee TEXT, answer_originator TEXT, answer_text TEXT, expires_ms INT,\n"
     " urgency INT, -- while it is open: 1 for an alarm, 2 for distress\n"
     " rank INT AS (id + (urgency << 48)) STORED, is_open INT AS (closed_ms = 0) STORED);"
-    "CREATE INDEX cases_rank ON cases (is_open, rank, is_alarm);"
+    "CREATE INDEX cases_rank ON cases (is_open, rank, is_alarm, is_distress);"
     "CREATE INDEX cases_serial ON cases (serial);"
     "CREATE INDEX cases_expiry ON cases (expires_ms);"
 

@@ -71,8 +71,9 @@ int cases_count(const struct gateway *g, struct case_counts *out)
 {
     *out = (struct case_counts){.open = 0};
     return state_row(state_reader(g->state),
-                     SQL("SELECT count(*), sum(is_alarm) FROM cases WHERE is_open = 1"), NULL,
-                     SQL_INTO(SQL_VAR(out->open), SQL_VAR(out->alarms)));
+                     SQL("SELECT count(*), sum(is_alarm), sum(is_distress AND NOT is_alarm)"
+                         " FROM cases WHERE is_open = 1"),
+                     NULL, SQL_INTO(SQL_VAR(out->open), SQL_VAR(out->alarms), SQL_VAR(out->held)));
 }
 
 int case_get(const struct gateway *g, int64_t id, struct arena *arena, struct position_case *out)

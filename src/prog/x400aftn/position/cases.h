@@ -50,7 +50,7 @@ const char *case_kind_name(const struct position_case *c);
 bool case_is_grave(const struct position_case *c);
 
 struct case_counts {
-    int64_t open, alarms;
+    int64_t open, alarms, held; /* The last hold a distress message, and ring no more. */
 };
 int cases_count(const struct gateway *g, struct case_counts *out);
 

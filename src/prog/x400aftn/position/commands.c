@@ -16,6 +16,7 @@
 #include <stdlib.h>
 
 enum { TABLES_FOLLOW_MS = 3 * SECOND_MS, LOOK_AGAIN_MS = 50, COMMENT_MAX = 500 };
+enum { ALIKE_AHEAD = 16, ALIKE_MS = 3 * SECOND_MS };
 
 #define REFUSE(...) why_set(&r->why, X4_EINVAL, __VA_ARGS__)
 #define GIVEN_UP    "given up the message"
@@ -355,10 +356,23 @@ static int settle_one(struct request *r, const struct action *all, int64_t id)
     return journal_end(journal, error ? error : settle_case(r, a, &t.c, sent));
 }
 
+/* The queue for the MTA has no priorities, so it must stay short, or distress would wait in it. */
+static bool has_mta_caught_up(struct journal *journal, int stop, int64_t deadline)
+{
+    const struct journal_head was = journal_head(journal);
+    const int64_t end = was.queues[JOURNAL_MTA].first + was.queues[JOURNAL_MTA].length;
+    bool goes_on = journal_flush(journal) == X4_OK;
+
+    while (goes_on && journal_head(journal).queues[JOURNAL_MTA].first < end)
+        goes_on = clock_ms() < deadline && connection_is_quiet(stop, clock_ms() + 2);
+    return goes_on;
+}
+
 /* Messages go in the order in which they came. One that cannot go keeps its case. The answer is not
  * remembered, because a repeated command is to take the cases that are left. */
 static int settle_alike(struct request *r, const struct action *a, const struct position_case *c)
 {
+    const int64_t deadline = clock_ms() + ALIKE_MS;
     struct alike_cases alike;
     int error = cases_find_alike(r->g, c, &alike);
     const char *rest = "";
@@ -373,6 +387,9 @@ static int settle_alike(struct request *r, const struct action *a, const struct 
         struct request one = {r->g, r->settings, .command = r->command, .user = r->user};
         int result;
 
+        if (a->effect == SENDS_ALIKE && i % ALIKE_AHEAD == 0 &&
+            !has_mta_caught_up(station_of(r->g)->journal, r->g->stop, deadline))
+            break;
         arena_init(&one.arena, POSITION_ARENA);
         result = settle_one(&one, a, alike.ids[i]);
         done += !result;

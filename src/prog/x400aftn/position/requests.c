@@ -208,6 +208,7 @@ static void describe_cases(const struct gateway *g, json_t *channel)
         c = listed_case(g, first.ids[0]);
     json_object_set_new(channel, "cases", json_integer(counts.open));
     json_object_set_new(channel, "alarms", json_integer(counts.alarms));
+    json_object_set_new(channel, "held-distress", json_integer(counts.held));
     if (c)
         json_object_set_new(
             channel, "alarm",
