@@ -85,7 +85,7 @@ static void on_receive_end(struct assoc *a)
 static void on_receive_dropped(struct assoc *a)
 {
     if (a->receiving)
-        check_drop(&a->check);
+        p1_in_free(&a->check.in);
     a->receiving = false;
 }
 

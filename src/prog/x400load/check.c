@@ -32,7 +32,7 @@ static void look_for_stamp(struct check *c, struct slice octets)
     memcpy(c->head + c->head_len, part.p, part.len);
     c->head_len += part.len;
     head = slice_make(c->head, c->head_len);
-    at = stamp_find(head);
+    at = slice_find(head, SLICE_LIT(STAMP_MARK));
     if (!at || !stamp_parse(slice_from(head, (size_t)(at - head.p)), &c->stamp))
         return;
     c->stamped = true;
@@ -94,19 +94,21 @@ static void mark_report(const struct mts_report *report, unsigned recipients, st
     }
 }
 
-/* Is the text whole, and is one of the envelope's identifiers the one that went with it? */
-static bool is_unchanged(const struct check *c, struct slice local_id, struct slice content_id)
+/* The text must be whole, and one of the envelope's identifiers the one that went with it. */
+static const struct stamp *count_transfer(const struct check *c, struct slice local_id,
+                                          struct slice content_id, struct arrivals *a)
 {
     char expected[STAMP_CONTENT_ID_LEN];
-    uint32_t run;
-    uint64_t number;
+    bool is_whole = !c->damaged && c->offset == c->stamp.text_len;
+    struct stamp id;
 
-    if (c->damaged || c->offset != c->stamp.text_len)
-        return false;
-    if (stamp_local_id_parse(local_id, &run, &number))
-        return run == c->stamp.run && number == c->stamp.number;
     stamp_content_id(c->stamp.run, c->stamp.number, expected);
-    return slice_eq(content_id, slice_make(expected, sizeof(expected)));
+    is_whole &= stamp_local_id_parse(local_id, &id.run, &id.number)
+                    ? id.run == c->stamp.run && id.number == c->stamp.number
+                    : slice_eq(content_id, slice_make(expected, sizeof(expected)));
+    a->transfers++;
+    a->damaged += !is_whole;
+    return is_whole ? &c->stamp : NULL;
 }
 
 static const struct stamp *judge(const struct check *c, const struct mts_apdu *apdu,
@@ -118,20 +120,21 @@ static const struct stamp *judge(const struct check *c, const struct mts_apdu *a
         mark_report(&apdu->report, recipients, a);
         return NULL;
     }
-    if (a->ats)
+    if (a->ats) {
+        uint32_t parties = traffic_add_party(0, &env->originator);
+
+        for (size_t i = 0; i < env->recipients.count; i++)
+            parties = traffic_add_party(parties,
+                                        &BER_ITEM(env->recipients, struct mts_recipient, i)->name);
         return traffic_judge_content(slice_make(c->head, c->head_len),
-                                     hash_octets(HASH_START, env->identifier.local), a);
+                                     hash_octets(HASH_START, env->identifier.local), parties, a);
+    }
     if (mts_apdu_kind(apdu) == MTS_PROBE || !c->stamped) {
         a->foreign++;
         return NULL;
     }
-    a->transfers++;
     mark_message(c, env, a);
-    if (!is_unchanged(c, env->identifier.local, env->content_identifier)) {
-        a->damaged++;
-        return NULL;
-    }
-    return &c->stamp;
+    return count_transfer(c, env->identifier.local, env->content_identifier, a);
 }
 
 /* ---- one APDU -------------------------------------------------------------------------------- */
@@ -170,11 +173,6 @@ const struct stamp *check_end(struct check *c, unsigned recipients, struct arriv
     return stamp;
 }
 
-void check_drop(struct check *c)
-{
-    p1_in_free(&c->in);
-}
-
 /* ---- what a user is given -------------------------------------------------------------------- */
 
 const struct stamp *check_delivered(const struct check *c,
@@ -182,15 +180,15 @@ const struct stamp *check_delivered(const struct check *c,
                                     struct arrivals *a)
 {
     if (message && a->ats)
-        return traffic_judge_content(slice_make(c->head, c->head_len), 0, a);
+        return traffic_judge_content(
+            slice_make(c->head, c->head_len), 0,
+            traffic_add_party(traffic_add_party(0, &message->fields.originator),
+                              &message->fields.this_recipient),
+            a);
     if (!message || !c->stamped || recipient > c->stamp.recipients) {
         a->foreign++;
         return NULL;
     }
-    a->transfers++;
     ledger_mark(&a->messages, c->stamp.run, c->stamp.number * c->stamp.recipients + recipient - 1);
-    if (is_unchanged(c, message->identifier.local, message->fields.content_identifier))
-        return &c->stamp;
-    a->damaged++;
-    return NULL;
+    return count_transfer(c, message->identifier.local, message->fields.content_identifier, a);
 }

@@ -33,14 +33,12 @@ struct arrivals {
     struct traffic_judge *ats; /* NULL unless ATS messages are awaited */
 };
 
-/* One of them at a time: begin, put all octets, end. */
+/* One of them at a time: begin, put all octets, and end, or drop it with p1_in_free(). */
 void check_begin(struct check *c, const struct stamp_text *text);
 void check_put(struct check *c, struct slice octets);
 /* Enters it into a. Gives the stamp of a whole, generated message, else NULL; valid while c is.
  * recipients: of reports' subjects, to find the subject's place in the ledger. */
 const struct stamp *check_end(struct check *c, unsigned recipients, struct arrivals *a);
-/* Forgets one that was not ended. */
-void check_drop(struct check *c);
 
 /* A user gets content and envelope apart, so these two take the place of check_put() and
  * check_end(), and nothing has to be dropped. message is NULL for a report, and recipient counts

@@ -5,6 +5,7 @@
 
 #include "aftn/framer.h"
 #include "aftn/procedure.h"
+#include "base/hash.h"
 #include "clock/clock.h"
 
 enum { NUMBERS = 10000 };
@@ -95,10 +96,11 @@ static struct outgoing addressed(struct traffic_message m, struct slice from, st
 static void send_traffic(struct circuit *c)
 {
     const struct load_settings *s = c->load->settings;
-    const struct stamp stamp = run_stamp(c->load);
+    const struct slice from = slice_str(s->originator), to = slice_str(s->recipient);
+    const struct stamp stamp =
+        run_stamp(c->load, (uint32_t)hash_caseless(hash_caseless(0, from), to));
     const uint64_t nth = ++c->load->started;
-    const struct aftn_id id = give_number(
-        c, addressed(traffic_make(&stamp), slice_str(s->originator), slice_str(s->recipient)));
+    const struct aftn_id id = give_number(c, addressed(traffic_make(&stamp), from, to));
     char *text = c->sent[id.number].message.text;
 
     if (c->settings->skip && nth % c->settings->skip == 0 && nth < s->messages)
@@ -187,7 +189,7 @@ static void take_message(struct circuit *c, const struct aftn_message *m, enum a
     const struct aftn_service receipt = {AFTN_SVC_RECEIPT, .filing_time = m->filing_time,
                                          .originator = m->originator};
     struct traffic_arrival got = {ats_priority_find(m->priority), m->filing_time, m->text,
-                                  c->number};
+                                  c->number, .parties = (uint32_t)hash_caseless(0, m->originator)};
     const struct aftn_memory memory = {recall, add_to_tally, c};
     struct buf ack = {.max = AFTN_LINE};
     struct aftn_reaction r;
@@ -204,8 +206,9 @@ static void take_message(struct circuit *c, const struct aftn_message *m, enum a
         put(c, &ack);
     }
     react(c, &r);
-    if (r.convert && aftn_is_distress(m) && aftn_service_read(m->text).kind == AFTN_NO_SERVICE) {
-        for (size_t i = 0; i < m->addressee_count; i++)
+    for (size_t i = 0; i < m->addressee_count; i++) {
+        got.parties = (uint32_t)hash_caseless(got.parties, m->addressees[i]);
+        if (r.convert && aftn_is_distress(m) && aftn_service_read(m->text).kind == AFTN_NO_SERVICE)
             answer(c, &receipt, m->addressees[i], m->originator);
     }
     c->load->arrivals.octets += m->text.len;

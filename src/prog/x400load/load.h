@@ -160,7 +160,7 @@ int64_t run_monotonic_us(void);
 int run_listen(struct load *load, const struct io_listen_params *params);
 /* Both are about the next message. If it is not due yet, the senders are woken when it is. */
 bool run_is_due(struct load *load);
-struct stamp run_stamp(const struct load *load);
+struct stamp run_stamp(const struct load *load, uint32_t parties);
 
 /* ---- circuit.c ------------------------------------------------------------------------------- */
 

@@ -7,8 +7,6 @@
 #include "p3/submission.h"
 #include "prog/x400load/traffic.h"
 
-#include <stdio.h>
-
 enum {
     HEADING_MAX = 1024,
     TAG_THIS_IPM = 11, /* IPMIdentifier [APPLICATION 11] */
@@ -94,12 +92,8 @@ struct builder {
 
 static int parse_name(struct arena *arena, const char *text, struct or_name *out, struct buf *why)
 {
-    const char *kept = arena_str(arena, slice_str(text));
-    int error;
+    const int error = or_name_check(slice_str(text), arena, out, why);
 
-    if (!kept)
-        return X4_ENOMEM;
-    error = or_name_check(slice_str(kept), arena, out, why);
     if (error)
         buf_printf(why, " in the address '%s'", text);
     return error;
@@ -108,14 +102,12 @@ static int parse_name(struct arena *arena, const char *text, struct or_name *out
 int message_name(const char *pattern, unsigned n, struct arena *arena, struct or_name *out,
                  struct buf *why)
 {
-    char text[LIMIT_ORADDR_TEXT];
     const char *mark = strchr(pattern, '#');
+    const char *text =
+        mark ? arena_printf(arena, "%.*s%u%s", (int)(mark - pattern), pattern, n, mark + 1)
+             : pattern;
 
-    if (mark)
-        snprintf(text, sizeof(text), "%.*s%u%s", (int)(mark - pattern), pattern, n, mark + 1);
-    else
-        snprintf(text, sizeof(text), "%s", pattern);
-    return parse_name(arena, text, out, why);
+    return text ? parse_name(arena, text, out, why) : X4_ENOMEM;
 }
 
 static int make_recipients(struct builder *b, struct buf *why)
@@ -224,18 +216,17 @@ static int find_marks(struct message *m, struct slice local_id, struct slice con
     return X4_OK;
 }
 
-static int build(struct builder *b, struct message *m, struct buf *why)
+static int build(struct builder *b, struct message *m)
 {
     struct slice local_id = slice_make(b->local_id, STAMP_LOCAL_ID_LEN);
     struct buf heading;
     struct lengths l;
-    int error = make_names(b, why);
+    int error;
 
     buf_init(&heading, HEADING_MAX);
     put_heading(&heading, local_id);
     l = fit(b->params->size, heading.len);
-    if (!error)
-        error = put_envelope(b, l.content, &m->head);
+    error = put_envelope(b, l.content, &m->head);
     if (!error) {
         m->apdu_len = m->head.len + l.content;
         put_content(&m->head, &l, buf_view(&heading));
@@ -247,14 +238,15 @@ static int build(struct builder *b, struct message *m, struct buf *why)
     return error ? error : find_marks(m, local_id, slice_make(b->content_id, STAMP_CONTENT_ID_LEN));
 }
 
-static int build_ats(struct builder *b, struct message *m, struct buf *why)
+static int build_ats(struct builder *b, struct message *m)
 {
     const struct message_params *p = b->params;
     struct buf content = {.max = LIMIT_ENVELOPE};
-    int error = make_names(b, why);
+    struct stamp stamp = *p->ats;
+    int error;
 
-    if (!error)
-        error = traffic_compose(p->ats, p->originator, p->recipient, &content);
+    stamp.parties = traffic_add_party(traffic_add_party(0, &b->originator), b->recipients->name);
+    error = traffic_compose(&stamp, p->originator, p->recipient, &content);
     if (!error)
         error = put_envelope(b, content.len, &m->head);
     buf_slice(&m->head, buf_view(&content));
@@ -274,7 +266,9 @@ int message_build(const struct message_params *params, struct message *out, stru
                             .is_submission = params->is_submission};
     buf_init(&out->head, LIMIT_ENVELOPE);
     arena_init(&b.arena, LIMIT_ENVELOPE_ARENA);
-    error = (params->ats ? build_ats : build)(&b, out, why);
+    error = make_names(&b, why);
+    if (!error)
+        error = (params->ats ? build_ats : build)(&b, out);
     arena_free(&b.arena);
     if (error)
         message_free(out);

@@ -4,6 +4,7 @@
 
 #include "base/quantity.h"
 #include "base/scan.h"
+#include "base/words.h"
 #include "ber/constraint.h"
 #include "conf/node/keys.h"
 #include "p1/p1_bind.h"
@@ -12,9 +13,9 @@
 #include <getopt.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 enum { EXIT_FINE = 0, EXIT_USAGE = 2, ASSOCIATIONS_MAX = 10000, SECONDS_MAX = 86400 };
+enum { MS_MAX = SECONDS_MAX * 1000 };
 #define SIZE_MAX_OCTETS ((uint64_t)1 << 40)
 #define CAPITALS        "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
 #define RATE_MAX        1000000
@@ -39,29 +40,16 @@ static struct load_settings given = {.name = "LOAD",
                                      .wait_s = 30};
 static struct circuit_settings circuit; /* the one that is being read */
 
-/* The place of each word is its value in the option's enum. */
-static const char *const protocols[] = {"p1", "p3", "p7", NULL};
-static const char *const formats[] = {"ia-5", "ita-2", NULL};
-static const char *const priorities[] = {"normal", "non-urgent", "urgent", "mixed", NULL};
-static const char *const modes[] = {[STACK_NORMAL] = "1988-normal",
-                                    [STACK_X410_1988] = "1988-x410",
-                                    [STACK_X410_1984] = "1984",
-                                    NULL};
-static const char *const reports[] = {[MTS_NO_REPORT] = "none",
-                                      [MTS_NON_DELIVERY_REPORT] = "non-delivery",
-                                      [MTS_REPORT_BOTH] = "all",
-                                      NULL};
-
-enum kind { HELP, VERSION, FLAG, TEXT, PASSWORD, WORD, NUMBER, COUNT, SIZE, RATE, HOST, ENDPOINT };
+enum kind { HELP, VERSION, FLAG, TEXT, PASSWORD, WORD, NUMBER, COUNT, RATE, HOST, ENDPOINT };
 
 static const struct load_option {
     char letter;
     const char *name, *argument, *help;
     enum kind kind;
     void *value; /* a NUMBER is an unsigned, and a COUNT has 64 bits */
-    unsigned min, max;
-    const char *unit; /* of a NUMBER that is a duration */
-    const char *const *words;
+    uint64_t min, max;
+    const char *unit;  /* of a duration or a size */
+    const char *words; /* The place of each is its value in the option's enum. */
     bool *is_given;
 } options[] = {
     {'t', "to", "ADDRESS:PORT", "send to the MTA that listens there", ENDPOINT, &given.to,
@@ -69,13 +57,13 @@ static const struct load_option {
     {'l', "listen", "ADDRESS:PORT", "receive messages and reports there; port 0: any free one",
      ENDPOINT, &given.listen, .is_given = &given.listens},
     {0, "protocol", "P", "of --to: p1 (the default), or p3 or p7 as the originator", WORD,
-     &given.protocol, .words = protocols},
+     &given.protocol, .words = "p1|p3|p7"},
     {0, "take-p3", "ADDRESS:PORT", "bind there as each recipient, and take the deliveries",
      ENDPOINT, &given.take, .is_given = &given.takes},
     {0, "take-p7", "ADDRESS:PORT", "likewise, but poll, fetch and delete", ENDPOINT, &given.take,
      .is_given = &given.takes},
     {0, "poll", "MILLISECONDS", "between the polls of one recipient (2000)", NUMBER, &given.poll_ms,
-     1, SECONDS_MAX * 1000, "ms"},
+     1, MS_MAX, "ms"},
     {0, "user-password", "TEXT", "password of all users (empty)", PASSWORD, given.user_password},
     {0, "certificate", "FILE", "users call with TLS, and expect this certificate", TEXT,
      &given.certificate},
@@ -85,20 +73,21 @@ static const struct load_option {
     {'w', "password", "TEXT", "password of both binds (empty)", PASSWORD, given.password},
     {0, "tsel", "TEXT", "called T-selector", TEXT, &given.tsel},
     {0, "mode", "MODE", "1988-normal (the default), 1988-x410 or 1984", WORD, &given.mode,
-     .words = modes},
+     .words = "1988-normal|1988-x410|1984"},
     {'c', "associations", "N", "associations to open (1)", NUMBER, &given.associations, 1,
      ASSOCIATIONS_MAX},
     {'m', "messages", "N", "messages to send, or to wait for (1); 0: none, or until a signal",
      COUNT, &given.messages, 0, LEDGER_MAX},
-    {'s', "size", "N", "octets of content; K, M and G may follow (1K)", SIZE, &given.size},
+    {'s', "size", "N", "octets of content; K, M and G may follow (1K)", COUNT, &given.size, 1,
+     SIZE_MAX_OCTETS, "B"},
     {'r', "recipients", "N", "of each message (1)", NUMBER, &given.recipients, 1,
      MTS_UB_RECIPIENTS},
     {0, "rate", "N", "messages per second in total; default: as fast as accepted", RATE,
      &given.rate},
     {0, "priority", "P", "normal (the default), non-urgent, urgent or mixed", WORD, &given.priority,
-     .words = priorities},
+     .words = "normal|non-urgent|urgent|mixed"},
     {0, "reports", "R", "none (the default), non-delivery or all", WORD, &given.reports,
-     .words = reports},
+     .words = "none|non-delivery|all"},
     {'O', "originator", "ADDRESS", "O/R address (/S=load/PRMD=LOAD/ADMD= /C=GB/)", TEXT,
      &given.originator},
     {'R', "recipient", "ADDRESS", "likewise; # is replaced by the recipient's number", TEXT,
@@ -113,7 +102,7 @@ static const struct load_option {
     {0, "expect", "N", "messages to wait for, if not as many as --messages", COUNT, &given.expected,
      0, LEDGER_MAX, .is_given = &given.has_expected},
     {0, "distress", "MILLISECS", "the longest that an SS message may take (5000); 0: any", NUMBER,
-     &given.distress_ms, 0, SECONDS_MAX * 1000, "ms"},
+     &given.distress_ms, 0, MS_MAX, "ms"},
     {0, "trace", "", "a line of JSON for each ATS message that arrives", FLAG,
      .is_given = &given.trace},
     {'j', "json", "", "one JSON object per line", FLAG, .is_given = &given.json},
@@ -131,7 +120,7 @@ static const struct load_option circuit_keys[] = {
     {0, "out", .kind = TEXT, &circuit.out, .max = 3},
     {0, "own", .kind = TEXT, &circuit.own, .max = AFTN_ADDRESS},
     {0, "gateway", .kind = TEXT, &circuit.gateway, .max = AFTN_ADDRESS},
-    {0, "format", .kind = WORD, &circuit.format, .words = formats},
+    {0, "format", .kind = WORD, &circuit.format, .words = "ia-5|ita-2"},
     {0, "digits", .kind = NUMBER, &circuit.digits, 3, 4},
     {0, "check", .kind = NUMBER, &circuit.check_s, 0, SECONDS_MAX, "s"},
     {0, "skip", .kind = NUMBER, &circuit.skip, 2, LEDGER_MAX},
@@ -141,29 +130,18 @@ static const struct load_option circuit_keys[] = {
 
 /* ---- values ---------------------------------------------------------------------------------- */
 
-static bool set_number(const char *text, uint64_t min, uint64_t max, uint64_t *out)
+static bool set_number(const struct load_option *o, const char *text)
 {
     struct slice rest = slice_str(text);
+    uint64_t n = 0;
+    const bool is_number = o->unit ? quantity_read(text, o->unit, (int64_t *)&n)
+                                   : scan_number(&rest, SIZE_MAX, &n) && !rest.len;
 
-    return scan_number(&rest, SIZE_MAX, out) && !rest.len && *out >= min && *out <= max;
-}
-
-static bool set_size(const char *text, uint64_t *out)
-{
-    int64_t octets = 0;
-    const bool fine = quantity_read(text, "B", &octets);
-
-    *out = (uint64_t)octets;
-    return fine && *out >= 1 && *out <= SIZE_MAX_OCTETS;
-}
-
-static bool set_duration(const struct load_option *o, const char *text)
-{
-    int64_t value = 0;
-    const bool fine = quantity_read(text, o->unit, &value);
-
-    *(unsigned *)o->value = (unsigned)value;
-    return fine && value >= o->min && value <= o->max;
+    if (o->kind == COUNT)
+        *(uint64_t *)o->value = n;
+    else
+        *(unsigned *)o->value = (unsigned)n;
+    return is_number && n >= o->min && n <= o->max;
 }
 
 static bool set_rate(const char *text, double *out)
@@ -172,16 +150,6 @@ static bool set_rate(const char *text, double *out)
 
     *out = strtod(text, &end);
     return end != text && *end == '\0' && *out > 0 && *out <= RATE_MAX;
-}
-
-/* The position of text in a list of words that ends with NULL. */
-static bool set_choice(const char *text, const char *const *words, unsigned *out)
-{
-    for (*out = 0; words[*out]; (*out)++) {
-        if (strcmp(text, words[*out]) == 0)
-            return true;
-    }
-    return false;
 }
 
 /* "192.0.2.1:102", "[2001:db8::1]:102" */
@@ -210,8 +178,6 @@ static bool take_password(char *value, char password[LIMIT_PASSWORD + 1])
 /* False: the value is not right. */
 static bool set_option(const struct load_option *o, char *text)
 {
-    uint64_t number;
-
     if (o->is_given)
         *o->is_given = true;
     if (o->value == &given.take)
@@ -221,19 +187,12 @@ static bool set_option(const struct load_option *o, char *text)
         *(const char **)o->value = text;
         return !o->max || (strlen(text) == o->max && strspn(text, CAPITALS) == o->max);
     case PASSWORD: return take_password(text, o->value);
-    case WORD: return set_choice(text, o->words, o->value);
-    case COUNT: return set_number(text, o->min, o->max, o->value);
-    case SIZE: return set_size(text, o->value);
+    case WORD: return (*(int *)o->value = words_index(o->words, text)) >= 0;
+    case NUMBER:
+    case COUNT: return set_number(o, text);
     case RATE: return set_rate(text, o->value);
     case HOST: return io_addr_parse(text, 0, o->value) == 0;
     case ENDPOINT: return set_endpoint(text, o->value);
-    case NUMBER:
-        if (o->unit)
-            return set_duration(o, text);
-        if (!set_number(text, o->min, o->max, &number))
-            return false;
-        *(unsigned *)o->value = (unsigned)number;
-        return true;
     default: return true;
     }
 }

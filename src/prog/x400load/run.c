@@ -241,16 +241,16 @@ bool run_is_due(struct load *load)
     return wait <= 0 && load->started < load->settings->messages;
 }
 
-struct stamp run_stamp(const struct load *load)
+struct stamp run_stamp(const struct load *load, uint32_t parties)
 {
-    return (struct stamp){load->run, load->started, .wall_us = clock_us(CLOCK_REALTIME)};
+    return (struct stamp){load->run, load->started, .wall_us = clock_us(CLOCK_REALTIME), parties};
 }
 
 static void begin_message(struct load *load, struct assoc *a)
 {
     const struct message *message = &load->message[load->started % load->message_count];
     const int64_t due = due_us(load), late = run_monotonic_us() - due;
-    const struct stamp now = run_stamp(load);
+    const struct stamp now = run_stamp(load, 0);
 
     if ((load->settings->ats && build_messages(load, &now, &(struct buf){.max = 0})) ||
         message_copy_begin(&a->copy, message, load->started++, now.wall_us - late))

@@ -17,7 +17,6 @@ enum {
     DECIMAL = 10,
 };
 
-#define MARK          "x400load "
 #define LOCAL_ID_MARK "x400load-"
 
 /* "x400load rrrrrrrr nnnnnnnnnn ccccc llllllllllllll ttttttttttttttttt" and blanks up to the end.
@@ -25,7 +24,7 @@ enum {
 void stamp_print(const struct stamp *s, char out[STAMP_LEN])
 {
     char line[STAMP_LEN + 1];
-    int len = snprintf(line, sizeof(line), MARK "%08x %010llu %05u %014llu %017lld", s->run,
+    int len = snprintf(line, sizeof(line), STAMP_MARK "%08x %010llu %05u %014llu %017lld", s->run,
                        (unsigned long long)s->number, s->recipients,
                        (unsigned long long)s->text_len, (long long)s->wall_us);
 
@@ -35,11 +34,11 @@ void stamp_print(const struct stamp *s, char out[STAMP_LEN])
     out[STAMP_LEN - 1] = '\n';
 }
 
-/* Takes a number of exactly so many digits and the octet behind it off the line. */
+/* Takes a number of exactly so many digits and any octet behind it off the line. */
 static bool take(struct slice *line, unsigned digits, unsigned base, uint64_t *out)
 {
     *out = 0;
-    if (line->len <= digits)
+    if (line->len < digits)
         return false;
     for (unsigned i = 0; i < digits; i++) {
         int value = ascii_hex_value(line->p[i]);
@@ -55,7 +54,7 @@ static bool take(struct slice *line, unsigned digits, unsigned base, uint64_t *o
 bool stamp_parse(struct slice line, struct stamp *out)
 {
     uint64_t run, recipients, time;
-    struct slice mark = SLICE_LIT(MARK);
+    struct slice mark = SLICE_LIT(STAMP_MARK);
 
     if (line.len < STAMP_LEN || !slice_starts_with(line, mark))
         return false;
@@ -69,11 +68,6 @@ bool stamp_parse(struct slice line, struct stamp *out)
     out->recipients = (unsigned)recipients;
     out->wall_us = (int64_t)time;
     return out->text_len >= STAMP_LEN && recipients > 0;
-}
-
-const uint8_t *stamp_find(struct slice octets)
-{
-    return slice_find(octets, SLICE_LIT(MARK));
 }
 
 void stamp_local_id(uint32_t run, uint64_t number, char out[STAMP_LOCAL_ID_LEN])
@@ -95,16 +89,11 @@ void stamp_content_id(uint32_t run, uint64_t number, char out[STAMP_CONTENT_ID_L
 
 bool stamp_local_id_parse(struct slice local, uint32_t *run, uint64_t *number)
 {
-    struct slice mark = SLICE_LIT(LOCAL_ID_MARK);
-    uint8_t ended[STAMP_LOCAL_ID_LEN + 1] = {0};
-    struct slice left;
+    struct slice left = slice_from(local, strlen(LOCAL_ID_MARK));
     uint64_t value;
 
-    if (local.len != STAMP_LOCAL_ID_LEN || !slice_starts_with(local, mark))
-        return false;
-    memcpy(ended, local.p, local.len);
-    left = slice_from(slice_make(ended, sizeof(ended)), mark.len);
-    if (!take(&left, DIGITS_RUN, HEX, &value) || !take(&left, DIGITS_NUMBER, DECIMAL, number))
+    if (local.len != STAMP_LOCAL_ID_LEN || !slice_has_prefix(local, LOCAL_ID_MARK) ||
+        !take(&left, DIGITS_RUN, HEX, &value) || !take(&left, DIGITS_NUMBER, DECIMAL, number))
         return false;
     *run = (uint32_t)value;
     return true;

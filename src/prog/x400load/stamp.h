@@ -8,6 +8,7 @@
 
 #include "base/slice.h"
 
+#define STAMP_MARK "x400load " /* The line begins with it. */
 enum {
     STAMP_LEN = 80, /* of the line, with its CR LF */
     STAMP_CONTENT_ID_LEN = 16,
@@ -20,14 +21,13 @@ struct stamp {
     unsigned recipients; /* the message has */
     uint64_t text_len;   /* with this line */
     int64_t wall_us;     /* when it was due to be sent, since 1970 */
+    uint32_t parties;    /* only of an ATS message, see traffic.h */
 };
 
 /* No NUL at the end. */
 void stamp_print(const struct stamp *s, char out[STAMP_LEN]);
 /* The line begins at the first octet; false: it is none. */
 bool stamp_parse(struct slice line, struct stamp *out);
-/* Where the line begins in octets, or NULL. */
-const uint8_t *stamp_find(struct slice octets);
 
 void stamp_local_id(uint32_t run, uint64_t number, char out[STAMP_LOCAL_ID_LEN]);
 bool stamp_local_id_parse(struct slice local, uint32_t *run, uint64_t *number);

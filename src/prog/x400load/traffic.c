@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400load/traffic.h"
 
+#include "base/hash.h"
 #include "base/scan.h"
 #include "ipm/open/ats.h"
 #include "ipm/write/write.h"
@@ -30,6 +31,18 @@ static const struct kind {
 };
 static const struct kind distress = {ATS_SS, "EXERCISE TST", " IN DISTRESS. TAKE NO ACTION"};
 
+uint32_t traffic_add_party(uint32_t sum, const struct or_name *name)
+{
+    struct buf key = {.max = LIMIT_ENVELOPE};
+    struct amhs_mapped mapped;
+
+    if (amhs_to_letters(NULL, &name->address, &mapped))
+        or_address_key(&name->address, &key);
+    sum = (uint32_t)hash_caseless(sum, key.len ? buf_view(&key) : slice_str(mapped.letters));
+    buf_free(&key);
+    return sum;
+}
+
 struct traffic_message traffic_make(const struct stamp *stamp)
 {
     const uint64_t n = stamp->number;
@@ -38,8 +51,9 @@ struct traffic_message traffic_make(const struct stamp *stamp)
     struct traffic_message m = {kind->priority};
 
     aftn_filing_time(stamp->wall_us / 1000, m.filing_time);
-    snprintf(m.text, sizeof(m.text), "%s%04" PRIu64 "%s" MARK " %" PRIu32 " %" PRIu64 " %" PRId64,
-             kind->before, n % FLIGHTS, kind->after, stamp->run, n, stamp->wall_us);
+    snprintf(m.text, sizeof(m.text),
+             "%s%04" PRIu64 "%s" MARK " %" PRIu32 " %" PRIu64 " %" PRId64 " %" PRIu32, kind->before,
+             n % FLIGHTS, kind->after, stamp->run, n, stamp->wall_us, stamp->parties);
     return m;
 }
 
@@ -141,6 +155,7 @@ const struct stamp *traffic_judge(struct traffic_arrival got, struct arrivals *a
         a->foreign++;
         return NULL;
     }
+    j->stamp.parties = got.parties; /* With other parties, the text that is made anew differs. */
     j->verdict = verdict_on(got, a);
     j->priority = got.priority;
     j->circuit = got.circuit;
@@ -150,10 +165,10 @@ const struct stamp *traffic_judge(struct traffic_arrival got, struct arrivals *a
     return &j->stamp;
 }
 
-const struct stamp *traffic_judge_content(struct slice content, uint64_t transfer,
+const struct stamp *traffic_judge_content(struct slice content, uint64_t transfer, uint32_t parties,
                                           struct arrivals *a)
 {
-    struct traffic_arrival got = {.text = SLICE_LIT(""), .transfer = transfer};
+    struct traffic_arrival got = {.text = SLICE_LIT(""), .transfer = transfer, .parties = parties};
     const struct stamp *stamp;
     struct ipm_opened ipm;
     struct arena arena;

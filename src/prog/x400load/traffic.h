@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The traffic of air navigation, and its judge. The last line of each text has the run, the number
- * and the time of sending. All else follows from these, so the judge makes the message anew and
- * compares, whichever networks it has crossed. */
+/* The traffic of air navigation, and its judge. The last line of each text has the run, the number,
+ * the time of sending and a checksum of the parties. All else follows from these, so the judge
+ * makes the message anew and compares, whichever networks it has crossed. */
 #pragma once
 
 #include "aftn/message.h"
+#include "amhs/address/address.h"
 #include "ipm/types/ats.h"
 #include "prog/x400load/latency.h"
 #include "prog/x400load/ledger.h"
@@ -23,6 +24,9 @@ struct traffic_message {
     char text[TRAFFIC_TEXT];
 };
 
+/* Adds a party to the checksum, which begins with 0, the originator, and then has the addressees.
+ * For eight letters it is the same as hash_caseless(). */
+uint32_t traffic_add_party(uint32_t sum, const struct or_name *name);
 struct traffic_message traffic_make(const struct stamp *stamp);
 /* Appends it as a content of the basic ATS service. The errors are those of ipm_compose(). */
 int traffic_compose(const struct stamp *stamp, const char *originator, const char *recipient,
@@ -44,6 +48,7 @@ struct traffic_arrival {
     unsigned circuit;   /* counted from 1; 0 is the AMHS */
     uint64_t transfer;  /* over P1 a hash of its MTS-identifier, and otherwise 0 */
     bool is_repetition; /* by the procedure of its circuit */
+    uint32_t parties;
 };
 
 struct traffic_judge {
@@ -64,5 +69,5 @@ struct traffic_judge {
 struct arrivals;
 /* Both enter an arrival into a. They give its stamp, or NULL if x400load has not made it. */
 const struct stamp *traffic_judge(struct traffic_arrival got, struct arrivals *a);
-const struct stamp *traffic_judge_content(struct slice content, uint64_t transfer,
+const struct stamp *traffic_judge_content(struct slice content, uint64_t transfer, uint32_t parties,
                                           struct arrivals *a);

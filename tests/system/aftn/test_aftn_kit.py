@@ -58,6 +58,9 @@ CASES = {
     'a marked latecomer': (lambda sent: [*sent[1:], dupe(sent[0])], {}, True),
     'distress first': (lambda sent: [sent[SS], *sent[:SS]], {}, True),
     'another priority': (changed(priority='DD'), {'damaged': 1}, False),
+    'another addressee': (changed(to=('AAAAMHAB',)), {'damaged': 1}, False),
+    'a further addressee': (changed(to=('AAAAMHAA', 'AAAAMHAB')), {'damaged': 1}, False),
+    'another originator': (changed(originator='BAAAFTAB'), {'damaged': 1}, False),
     'another filing time': (
         lambda sent: changed(filed=f'{int(sent[0].filed) ^ 1:06}')(sent), {'damaged': 1}, False),
     'another text': (
