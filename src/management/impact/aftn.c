@@ -3,6 +3,7 @@
  * and what a centre must keep. */
 #include "conf/directory/index/aftn.h"
 
+#include "base/units.h"
 #include "conf/directory/index/parties.h"
 #include "management/impact/checks.h"
 
@@ -136,6 +137,36 @@ static void check_recipients(const struct takeover *t)
     }
 }
 
+/* A space that is as specific as the letters follows them, in the same group. */
+static bool is_hidden(const struct mta_matches *m)
+{
+    const struct route_match *best = m->all.items;
+
+    return best->rows->row < MTA_ROWS_IMPORTED ||
+           (m->all.count > 1 && best[1].group == best->group &&
+            best[1].rows->cost < best->rows->cost);
+}
+
+static void name_hidden_routes(struct impact *h, const struct conf_object *edition, int64_t at_ms)
+{
+    struct buf all = {.max = MIB};
+    struct mta_matches m;
+
+    for (size_t i = 0; i < conf_count(edition, "routes"); i++) {
+        const struct amhs_route r = amhs_route_read(slice_str(conf_item(edition, "routes", i)));
+
+        arena_reset(&h->arena);
+        if (!mta_match_letters(h->after, at_ms, r.letters, &h->arena, &m) && m.longest &&
+            is_hidden(&m))
+            buf_printf(&all, " %s", m.letters);
+    }
+    if (all.len)
+        impact_report(h, IMPACT_AFTN_HIDDEN, edition,
+                      "routes made by hand come before its rows for%.*s",
+                      SLICE_ARG(buf_view(&all)));
+    buf_free(&all);
+}
+
 void impact_check_aftn_tables(struct impact *h, const struct conf_object *before,
                               const struct conf_object *after)
 {
@@ -155,6 +186,8 @@ void impact_check_aftn_tables(struct impact *h, const struct conf_object *before
     t = (struct takeover){h, after ? after : before, old.tables, next.tables, at_ms};
     if (next.tables)
         amhs_tables_conflicts(next.tables, tell_conflict, &t);
+    if (after && !(before && json_equal(conf_value(before, "routes"), conf_value(after, "routes"))))
+        name_hidden_routes(h, after, at_ms);
     if (!old.object)
         return;
     check_rows(&t, old.object, AMHS_DOMAINS);

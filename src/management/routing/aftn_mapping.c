@@ -172,30 +172,24 @@ static json_t *edition_json(struct conf_aftn_edition e, int64_t now_ms)
         "users", (int)conf_count(e.object, "users"), "routes", (int)conf_count(e.object, "routes"));
 }
 
-static bool has_text(const json_t *list, const char *text)
-{
-    for (size_t i = 0; i < json_array_size(list); i++)
-        if (strcmp(json_string_value(json_array_get(list, i)), text) == 0)
-            return true;
-    return false;
-}
-
 /* Each connector of these routes once, the cheapest first. */
 static json_t *connectors_json(const struct mta_settings *settings,
                                const struct route_matches *routes)
 {
-    json_t *list = json_array();
+    json_t *list = json_array(), *seen = json_object();
 
     for (unsigned cost = ROUTE_COST_MIN; cost <= ROUTE_COST_MAX; cost++) {
         for (const struct route_match *m = routes->items; m < routes->items + routes->count; m++) {
             for (size_t i = 0; i < m->count; i++) {
                 const char *dn = settings->next_hops[m->rows[i].target].dn;
 
-                if (m->rows[i].cost == cost && !has_text(list, dn))
+                if (m->rows[i].cost == cost && !json_object_get(seen, dn) &&
+                    !json_object_set(seen, dn, json_true()))
                     json_array_append_new(list, json_string(dn));
             }
         }
     }
+    json_decref(seen);
     return list;
 }
 
@@ -204,6 +198,7 @@ static json_t *route_json(struct mta *mta, const struct mta_matches *m,
                           const struct conf_object *edition)
 {
     struct route_matches equal = {m->all.items + (m->longest - m->all.items), 1};
+    const struct mta_queue *used;
     json_t *alternates, *first;
 
     while (equal.items + equal.count < m->all.items + m->all.count &&
@@ -212,9 +207,11 @@ static json_t *route_json(struct mta *mta, const struct mta_matches *m,
     alternates = connectors_json(mta_settings_in_force(mta), &equal);
     first = json_incref(json_array_get(alternates, 0));
     json_array_remove(alternates, 0);
-    return json_pack("{s:s, s:o, s:o, s:s*, s:s*}", "letters", m->letters, "main", first,
-                     "alternates", alternates, "in-use", mta_connector_in_use(mta, &equal),
-                     "edition", m->longest->rows->row >= MTA_ROWS_IMPORTED ? edition->dn : NULL);
+    used = mta_queue_in_use(mta, &equal);
+    return json_pack("{s:s, s:o, s:o, s:s*, s:I, s:s*}", "letters", m->letters, "main", first,
+                     "alternates", alternates, "in-use", used ? used->dn : NULL, "worked-ms",
+                     (json_int_t)(used ? used->flows[MTA_WAY_OUT].flow.succeeded_ms : 0), "edition",
+                     m->longest->rows->row >= MTA_ROWS_IMPORTED ? edition->dn : NULL);
 }
 
 static json_t *routes_json(struct mta *mta, int64_t now_ms)

@@ -4,6 +4,7 @@
 #include "mta/routing/former_holder.h"
 #include "mta/work/work.h"
 
+#include "base/units.h"
 #include "mta/config/letter_routes.h"
 #include "mta/routing/routes.h"
 
@@ -129,12 +130,12 @@ static struct mta_hop_candidate best_route(struct mta *mta, struct mta_route_que
     return best;
 }
 
-const char *mta_connector_in_use(struct mta *mta, const struct route_matches *routes)
+const struct mta_queue *mta_queue_in_use(struct mta *mta, const struct route_matches *routes)
 {
     const struct mta_route_query anything = {.from = "", .exclude = ""};
     const struct mta_hop_candidate best = mta_best_candidate(mta, routes, &anything, NULL);
 
-    return mta_candidate_works(&best) ? best.hop->dn : NULL;
+    return mta_candidate_works(&best) ? best.queue : NULL;
 }
 
 static struct mta_route route_of(const struct mta_hop_candidate *c)
@@ -248,17 +249,22 @@ struct mta_route mta_route_over(struct mta_work *w, uint32_t recipient, const ch
 }
 
 /* The state of a connector as text. */
-static const char *explain_state(const struct mta_queue *q, const struct mta_next_hop *t)
+static const char *explain_state(const struct mta_hop_candidate *c, int64_t now_ms,
+                                 struct arena *arena)
 {
     static const char *const states[] = {[MTA_ACTIVE] = "",
                                          [MTA_PAUSED] = "; paused",
                                          [MTA_LATER] = "; closed at this time of the week",
                                          [MTA_WHEN_CALLED] = "; waits until the peer calls",
                                          [MTA_NEVER] = "; closed by an operator"};
-    const enum mta_activation activation = mta_candidate_activation(q, t);
+    const int64_t ms = c->queue->flows[MTA_WAY_OUT].flow.succeeded_ms;
+    const char *age =
+        arena_printf(arena, "; last worked %d min ago", (int)((now_ms - ms) / MINUTE_MS));
 
-    return activation == MTA_ACTIVE && q->open_retry ? "; waits after a failed open"
-                                                     : states[activation];
+    if (mta_candidate_works(c) && c->hop->keeps_order && age)
+        return ms ? age : "; not tried yet";
+    return c->activation == MTA_ACTIVE && c->queue->open_retry ? "; waits after a failed open"
+                                                               : states[c->activation];
 }
 
 static const char *explain_obstacle(enum mta_no_route why)
@@ -327,7 +333,8 @@ static void explain_row(const struct explaining *e, const struct route_reason *r
     if (!shown->usable || !c.queue || !e->best.queue)
         return;
     c.activation = mta_candidate_activation(c.queue, c.hop);
-    shown->why = arena_printf(e->arena, "%s%s", r->text, explain_state(c.queue, c.hop));
+    shown->why =
+        arena_printf(e->arena, "%s%s", r->text, explain_state(&c, mta_wall(e->mta), e->arena));
     if (out->mailbox)
         shown->passed_over = "a mailbox has the address";
     else if (c.queue == e->best.queue)

@@ -59,8 +59,8 @@ bool mta_is_in_domain(const struct or_address *address, const struct mts_gdi *do
 struct mta_route mta_find_route(struct mta *mta, const struct mta_route_query *query);
 /* The same, unless its connector does not send at present. */
 struct mta_route mta_find_working_route(struct mta *mta, const struct mta_route_query *query);
-/* The DN of the best connector among these routes, or NULL if none of them sends at present. */
-const char *mta_connector_in_use(struct mta *mta, const struct route_matches *routes);
+/* The queue of the best connector among these routes, or NULL if none of them sends at present. */
+const struct mta_queue *mta_queue_in_use(struct mta *mta, const struct route_matches *routes);
 /* Returns the DN of the best connector, or NULL, under settings that the connectors do not know
  * yet. A connector that is new, or closed only under the present settings, counts as working, and
  * no queue is made for it. */

@@ -69,6 +69,7 @@ def test_the_longest_letters_win_after_mailboxes_and_lists(mta):
     told = mta.ctl('route', 'IUTAYMYX')['candidates']
     assert [c.get('passed-over') for c in told] == [None, 'costs more', 'less specific']
     assert 'IUTAYMYX begins with IUTA' in say(mta, 'route', 'IUTAYMYX')
+    assert 'N2 (not tried yet)' in say(mta, 'aftn', 'tables') and 'not tried' in told[0]['why']
     for name, used in ('N2', 'N3'), ('N3', None):
         say(mta, 'connector', 'pause', name)
         assert table(mta)['IUTAYMYX'] == ('N2', 'N3', used)
@@ -153,6 +154,17 @@ def test_an_import_names_what_it_passes_over(mta, tmp_path):
     assert ":1: the row that begins with 'CC'" in told and '#CD' in told and 'column 40 is not' in told
 
 
+def test_an_import_names_hidden_routes(mta, tmp_path):
+    say(mta, 'set', 'N1', 'aftn-routes=AAAA')
+    say(mta, 'aftn', 'route', 'N1', 'BA')  # These two become address spaces.
+    say(mta, 'aftn', 'route', 'N1', 'BB', '--cost', '50')
+    routes = tmp_path / 'routes.csv'
+    routes.write_text('letters;main;alternate\nAA;C2\nAAAA;C2\nBA;C2\nBAAB;C2\nBB;C2\n')
+    for options in ['--dry-run'], []:
+        assert 'before its rows for AAAA BA\n' in ''.join(mta.run('aftn', 'import', routes, *options)[1:])
+    assert ways(mta, 'AAAAMHAA', 'BAAAFTAA', 'BAABFTAA', 'BBAAFTAA') == ['N1', 'N1', 'N2', 'N2']
+
+
 def test_the_page_of_the_guide_can_be_followed(mta, tmp_path):
     say(mta, 'rename', 'N1', 'to G1')
     page = (TABLES.parents[3] / 'docs/guide/aftn-routes.md').read_text()
@@ -217,6 +229,8 @@ def test_diversion_by_hand_and_in_an_outage(circuit):
     x.tester.transfer(*(x.tester.ats(outward(text)) for text in 'DEF'))
     assert x.second_centre.texts(3) == list('DEF')
     assert table(x.mta)['BAAA'] == ('to G1', 'to G2', 'to G2')
+    assert re.search(r'BAAA .* to G2 +\d', x.mta.run('aftn', 'tables')[1])
+    assert re.search(r'last worked \d min ago', x.mta.run('route', 'BAAAFTAA')[1])
 
 
 def test_the_acknowledgement_waits_as_distress(circuit):

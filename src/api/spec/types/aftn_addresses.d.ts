@@ -47,6 +47,8 @@ declare namespace Api {
     alternates: Dn[];
     /** Absent if none of them sends at present. */
     'in-use'?: Dn;
+    /** When a call or transfer of that one last succeeded, or 0. It may have died since. */
+    'worked-ms': Integer;
     /** Absent if the route was made by hand. */
     edition?: Dn;
   }

@@ -95,8 +95,10 @@ static void add_alternates(struct table *table, const json_t *route, const char 
 
 static void add_use(struct table *table, const json_t *route, const char *name)
 {
-    table_add(table, x4_json_text(route, name) ? conf_dn_leaf(x4_json_text(route, name))
-                                               : "(none: mail waits)");
+    const char *dn = x4_json_text(route, name);
+
+    table_add_format(table, "%s%s", dn ? conf_dn_leaf(dn) : "(none: mail waits)",
+                     dn && !x4_json_int(route, "worked-ms") ? " (not tried yet)" : "");
 }
 
 static void show_tables(const json_t *json)
@@ -118,9 +120,13 @@ static void show_tables(const json_t *json)
         {NULL},
     };
     static const struct column routes[] = {
-        {"letters", "=LETTERS", table_add_member},   {"main", "MAIN", table_add_leaf},
-        {"alternates", "ALTERNATE", add_alternates}, {"in-use", "IN USE", add_use},
-        {"edition", "EDITION", table_add_leaf},      {NULL},
+        {"letters", "=LETTERS", table_add_member},
+        {"main", "MAIN", table_add_leaf},
+        {"alternates", "ALTERNATE", add_alternates},
+        {"in-use", "CHOSEN", add_use},
+        {"worked-ms", "LAST WORKED", table_add_time},
+        {"edition", "EDITION", table_add_leaf},
+        {NULL},
     };
 
     show_list(json_object_get(json, "editions"), editions, "no tables; see x400ctl aftn import");

@@ -5,7 +5,7 @@ import { nameOf } from '../../format';
 import { live } from '../../live';
 import { useApi } from '../../resource';
 import { param } from '../../router';
-import { Empty, Grid, Loaded, Section, sortRows, State, Text, type Column } from '../../ui';
+import { Empty, Grid, Loaded, Section, sortRows, State, Text, Time, type Column } from '../../ui';
 import { ConnectorState } from '../connectors/columns';
 import { routeHref, Space } from './answer';
 
@@ -42,10 +42,10 @@ export function rowsOf([connector, object]: [Api.Dn, Record<string, unknown>]): 
   }));
 }
 
-function InUse({ route: { main, 'in-use': used } }: { route: Api.AftnRoute }) {
+function InUse({ route: { main, 'in-use': used, 'worked-ms': worked } }: { route: Api.AftnRoute }) {
   if (!used) return <State tone="bad">none: mail waits</State>;
   return (
-    <State tone={used === main ? 'ok' : 'warn'}>
+    <State tone={used !== main ? 'warn' : worked ? 'ok' : 'idle'}>
       <Text>{nameOf(used)}</Text>
     </State>
   );
@@ -60,7 +60,8 @@ function Letters({ routes }: { routes: Api.AftnRoute[] }) {
             <th>Letters</th>
             <th>Main</th>
             <th>Alternate</th>
-            <th>In use</th>
+            <th>Chosen</th>
+            <th>Last worked</th>
           </tr>
         </thead>
         <tbody>
@@ -77,6 +78,9 @@ function Letters({ routes }: { routes: Api.AftnRoute[] }) {
               </td>
               <td>
                 <InUse route={r} />
+              </td>
+              <td>
+                {r['worked-ms'] ? <Time ms={r['worked-ms']} /> : r['in-use'] && 'not tried yet'}
               </td>
             </tr>
           ))}
