@@ -114,6 +114,20 @@ static struct slice text_of(const struct or_attributes *all, enum or_attr attr)
     return text;
 }
 
+const char *(*or_user_letters)(void *table, const char *address);
+void *or_user_table;
+
+static struct slice user_letters_of(const struct or_attributes *all)
+{
+    struct buf text = {.max = LIMIT_ORADDR_TEXT};
+    const bool asks =
+        or_user_letters && !or_attributes_print(all, OR_TEXT_A, &text) && buf_cstr(&text);
+    const char *letters = asks ? or_user_letters(or_user_table, buf_cstr(&text)) : NULL;
+
+    buf_free(&text);
+    return slice_str(letters);
+}
+
 /* A CAAS address has its eight letters as the common name, below the first four, and an XF address
  * as its unit. Any other attribute makes it another address. */
 static struct slice letters_of(const struct or_attributes *all)
@@ -128,7 +142,7 @@ static struct slice letters_of(const struct or_attributes *all)
         has = all->items[i].attr <= OR_CN && !all->items[i].index;
     for (size_t i = 0; has && i < letters.len; i++)
         has = ascii_is_alpha(letters.p[i]);
-    return has ? letters : SLICE_NONE;
+    return has ? letters : user_letters_of(all);
 }
 
 static void put_with_letters(const struct or_attributes *all, struct slice letters, struct buf *out)

@@ -6,6 +6,11 @@
 
 struct or_address;
 
+/* A program with one thread may set this. It gives the eight letters that a user table has for an
+ * address in the form OR_TEXT_A, or NULL. */
+extern const char *(*or_user_letters)(void *table, const char *address);
+extern void *or_user_table;
+
 /* Appends a text that may contain O/R addresses in the form of RFC 2156 (OR_TEXT_B), with
  * "/DD.RFC-822=fred@x/" in place of "/DD.RFC-822=fred(a)x/". Each address still parses to the same
  * octets. */

@@ -58,10 +58,13 @@ export function typedAddress(address = ''): string {
 /** The eight letters of an address of the AMHS, in the schemes CAAS and XF. */
 const LETTERS = /^(?:CN=(([A-Z]{4})[A-Z]{4}); O=[^;]+; OU1=\2|O=AFTN; OU1=([A-Z]{8})); P=/i;
 
+/** Gives the letters that a user table has for an address; see user-letters.ts. */
+export const userTable: { lettersOf?: (address: string) => string | undefined } = {};
+
 /** The same for reading, where eight letters come first: "BAAAZPZX (O=AFTN; OU1=BAAAZPZX; ...)". */
 export function shortAddress(address = ''): string {
   const text = typedAddress(address);
-  const [, caas, , letters = caas] = LETTERS.exec(text) ?? [];
+  const [, caas, , letters = caas ?? userTable.lettersOf?.(address)] = LETTERS.exec(text) ?? [];
   return letters ? `${letters} (${text})` : text;
 }
 

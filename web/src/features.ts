@@ -4,6 +4,7 @@ import { call } from './api';
 import { live } from './live';
 import { useLoad } from './resource';
 import { session } from './session';
+import { forgetUserLetters } from './user-letters';
 
 const STARTS = 'number:9298';
 
@@ -11,11 +12,13 @@ async function configured(server: Api.Dn, signal: AbortSignal) {
   const has = async (name: string) =>
     (await call('GET /v1/directory', { query: { class: name, limit: 1 }, signal })).items.length >
     0;
-  const [internet, aftn, { object }] = await Promise.all([
+  const [internet, aftn, tables, { object }] = await Promise.all([
     has('gateway'),
     has('aftn-gateway'),
+    has('aftn-tables'),
     call('GET /v1/objects{dn}', { path: { dn: server }, signal }),
   ]);
+  forgetUserLetters(tables);
   return { gateways: internet || aftn, aftn, archive: object.archive === true };
 }
 

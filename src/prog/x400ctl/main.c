@@ -4,6 +4,7 @@
 
 #include "base/units.h"
 #include "cli/output/answer.h"
+#include "oraddr/readable.h"
 #include "prog/x400ctl/request/request.h"
 #include "terminal/terminal.h"
 
@@ -45,6 +46,20 @@ static const struct synonym synonyms[] = {{remains, orphans}, {NULL, NULL}};
 
 static const struct program x400ctl = {commands, global_options, headings, examples, synonyms};
 
+/* A site without tables is asked only once, and a long list is not held up for ever. */
+static const char *ask_user_letters(void *ctl, const char *address)
+{
+    static int left = 2000;
+    const struct api_request ask = {"GET", "/v1/aftn/map", .parameters = {{"address", address}},
+                                    .socket = ((struct ctl *)ctl)->socket, .patience_s = 2};
+    const json_t *map = keep(ctl, api_json(&ask, &(struct api_result){0}));
+    const json_t *there = json_object_get(map, "there");
+
+    if (!json_object_get(map, "tables") || !--left)
+        or_user_letters = NULL;
+    return x4_json_text_is(there, "rule", "user") ? x4_json_text(there, "address") : NULL;
+}
+
 int main(int argc, char **argv)
 {
     static struct ctl ctl; /* its table of arguments is large */
@@ -73,6 +88,8 @@ int main(int argc, char **argv)
     if (!ctl.connection || !ctl.kept)
         return complain(EXIT_TEMPORARY, "out of memory");
     arena_init(&ctl.names, NAMES_MAX);
+    or_user_letters = output_is_for_people() && !ctl.json ? ask_user_letters : NULL;
+    or_user_table = &ctl;
     status = resolve_address_options(&ctl);
     if (status == EXIT_DONE)
         status = ctl.args.command->run(&ctl);

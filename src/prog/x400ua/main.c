@@ -3,6 +3,7 @@
 #include "prog/x400ua/x400ua.h"
 
 #include "cli/mail/option_rows.h"
+#include "oraddr/readable.h"
 #include "terminal/terminal.h"
 
 const char program_name[] = "x400ua";
@@ -145,6 +146,8 @@ int main(int argc, char **argv)
     arena_init(&ctl.arena, LIMIT_ENVELOPE_ARENA);
     ctl.session = (struct session){&ctl.profile.account, .content = arrival_put,
                                    .fetched = arrival_take_awaited, .takes_signals = true};
+    or_user_letters = ctl.json ? NULL : profile_user_letters;
+    or_user_table = &ctl.profile;
     status = profile_load(&ctl.profile, &ctl.args, &ctl.arena);
     if (status == EXIT_DONE)
         status = ctl.args.command->run(&ctl);

@@ -50,3 +50,4 @@ void profile_free(struct profile *p);
 bool profile_means_aftn(const struct profile *p, const char *text);
 /* Returns the O/R address of eight letters, or NULL after a message. */
 const char *profile_map_aftn(struct profile *p, const char *letters);
+const char *profile_user_letters(void *profile, const char *address); /* for or_user_letters */

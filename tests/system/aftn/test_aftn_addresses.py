@@ -246,11 +246,14 @@ def test_x400ua_takes_letters(centre, tmp_path):
     server = next(one['local'] for one in Api(centre).get('/v1/status')['listeners']
                   if one.get('serves') == 'users')
 
-    def send(user, to, *more):
-        return subprocess.run([BUILD / 'src/prog/x400ua/x400ua', 'send', '--profile', tmp_path / 'none',
-                               '--server', server, '--user', user, '--to', to, '--text', 'x', *more],
+    def x400ua(verb, user, *more):
+        return subprocess.run([BUILD / 'src/prog/x400ua/x400ua', verb, '--profile', tmp_path / 'none',
+                               '--server', server, '--user', user, *more],
                               capture_output=True, text=True, timeout=HANGS, check=False,
                               env={**os.environ, 'X400UA_PASSWORD': 'a long password'})
+
+    def send(user, to, *more):
+        return x400ua('send', user, '--to', to, '--text', 'x', *more)
 
     own = mapped(centre, 'IUTAMHAA')['there']['address']
     assert send('IUTAMHAA', 'IUTAMHAA', '--subject', 'tables', '--aftn-tables', TABLES).returncode == 0
@@ -258,6 +261,8 @@ def test_x400ua_takes_letters(centre, tmp_path):
     assert send(own, 'IUTAMHAA', '--subject', 'location').returncode == 0
     wait_subject(centre, 'IUTAMHAA', 'location')
     assert '--aftn-tables' in send(own, 'BAAAFTAA').stderr
+    say(centre, 'send', '--from', 'IUTAMHAA', '--to', 'IUTAMHAA', '--to', 'AAAATWRX', '--text', 'x')
+    assert 'AAAATWRX (' in x400ua('receive', own, tmp_path / 'in', '--show', '--aftn-tables', TABLES).stdout
 
 
 def test_what_setup_makes(centre):

@@ -18,6 +18,12 @@ def test_what_the_centre_writes(circuit):
     pasted = re.search(r'From: +(.*)', shown)[1]
     assert x.mta.ctl('route', pasted)['chosen'] == x.mta.ctl('route', 'BAAAFTAA')['chosen']
     assert x.mta.run('route', 'C' + pasted[1:])[0]
+    x.mta.ctl('add', 'mailbox', 'Ann Smith')
+    x.mta.ctl('aftn', 'user', 'IUTAANNX', 'Ann Smith')
+    x.mta.ctl('send', '--from', 'Ann Smith', '--to', 'IUTAMHAA', '--text', 'HELLO')
+    shown = x.mta.run('--brief', 'mailbox', 'read', 'IUTAMHAA', 'last')[1]
+    pasted = re.search(r'From: .*(IUTAANNX \(.*?\))', shown)[1]
+    assert x.mta.ctl('aftn', 'map', pasted)['there']['address'] == 'IUTAANNX'
 
     for n in range(1, 5):
         x.tester.file(outward(f'TEXT {n}'))

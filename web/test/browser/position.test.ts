@@ -204,6 +204,7 @@ test('the way of eight letters is explained', async (world) => {
   const ada = await world.signIn(admin, 'ada');
   await ada.click(ada.link(/^Routes/));
   await ada.sees('BAAAYMYX');
+  await ada.sees('Last worked');
   await ada.check('routes-by-letters');
   await ada.type('BAABZTZX', ada.field('Address'));
   await ada.click('Find route');
@@ -211,6 +212,11 @@ test('the way of eight letters is explained', async (world) => {
   await ada.check('route-of-letters');
   await ada.click(ada.link(/^BAAB$/));
   await ada.sees('AFTN routes');
+
+  await mta.ctl('add', 'mailbox', 'Ann Smith');
+  await mta.ctl('aftn', 'user', 'IUTAANNX', 'Ann Smith');
+  await ada.open('/mailboxes');
+  await ada.sees(/IUTAANNX \(G=Ann/);
 });
 
 test('a message for the AFTN is shown as it will leave, before it is sent', async (world) => {
