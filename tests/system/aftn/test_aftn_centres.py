@@ -142,6 +142,9 @@ class Centre:
     def divert(self, connector):
         return [functools.partial(self.mta.ctl, 'connector', verb, connector) for verb in ('pause', 'resume')]
 
+    def both_circuits(self, action):
+        return lambda: [action(line) for line in random.sample(self.circuits, 2)]
+
     def faults(self):
         """Of each: its name, the sender or centre that no message can leave meanwhile, its beginning and
         its end. An AFTN centre sends only on its main circuit."""
@@ -150,6 +153,7 @@ class Centre:
             ('x400d is killed', [self.name], self.mta.kill, self.mta.start),
             ('x400aftn is killed', behind, self.gateways[0].kill, self.gateways[0].start),
             ('the circuit breaks', behind, self.circuits[0].cut, self.circuits[0].mend),
+            ('both circuits break', [self.name], *map(self.both_circuits, (Line.cut, Line.mend))),
             (f'the link to {far} breaks', [], self.links[far].cut, self.links[far].mend),
             ('the circuit is diverted', [], *self.divert('to G1')))]
 
@@ -189,7 +193,6 @@ def seconds_with_a_route(got, closed):
 @pytest.mark.unrecorded('there is too much')
 @pytest.mark.plain('x400ctl writes the node files')
 def test_three_centres_lose_double_and_reorder_nothing(centres, form):
-    """One thing fails at a time. tests/unit/connector/test_distress.c has failures that overlap."""
     each = -(-int(os.environ.get('X400D_MESSAGES', form.pick(600, 100_000))) // len(FLOWS))
     rate = int(os.environ.get('X400D_RATE', form.pick(5, 25)))  # a second, of each flow
     kinds = list(zip(*(centre.faults() for centre in centres.values())))
