@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Wrappers around jansson that parse JSON, read the members of an object, and print into a buffer.
+/* Wrappers around jansson that parse JSON, read objects and arrays, and print into a buffer.
  * JSON is parsed nowhere else (tools/check-layers sees to that), so that all programs agree on what
  * can be read. The parsers return NULL for a text that they cannot read; a caller must take that
  * for an error, never for an empty list. */
@@ -61,6 +61,34 @@ static inline json_int_t x4_json_int(const json_t *object, const char *name)
 static inline bool x4_json_flag(const json_t *object, const char *name)
 {
     return json_is_true(json_object_get(object, name));
+}
+
+/* Loops over the items of an array and the members of an object; any other value has none. Unlike
+ * those of jansson, they declare their variables. That is all the outer "for" is there for: it runs
+ * once, so "break" works as usual. The array or object is evaluated again in each round. */
+#define JSON_FOR(item, array) JSON_FOR_AT(item##_at, item, array)
+#define JSON_FOR_AT(i, item, array)                                                                \
+    for (size_t i = 0; i != SIZE_MAX; i = SIZE_MAX)                                                \
+        for (json_t * item; (item = json_array_get(array, i)) != NULL; i++)
+#define JSON_FOR_MEMBER(key, value, object)                                                        \
+    for (const char *key = x4_json_key_after(object, NULL); key; key = NULL)                       \
+        for (json_t * value;                                                                       \
+             key && (value = json_object_iter_value(json_object_key_to_iter(key)));                \
+             key = x4_json_key_after(object, key))
+
+static inline const char *x4_json_key_after(const json_t *object, const char *key)
+{
+    json_t *o = (json_t *)(uintptr_t)object; /* jansson only reads it. */
+
+    return json_object_iter_key(key ? json_object_iter_next(o, json_object_key_to_iter(key))
+                                    : json_object_iter(o));
+}
+
+/* Releases what the place holds, and gives it the caller's reference. Either may be NULL. */
+static inline void x4_json_replace(json_t **place, json_t *value)
+{
+    json_decref(*place);
+    *place = value;
 }
 
 static inline int x4_json_append(const char *text, size_t len, void *out)

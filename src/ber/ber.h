@@ -148,6 +148,12 @@ bool ber_has_oid(const struct ber_list *oids, struct slice oid);
 
 /* Item i of a list as a pointer to type. */
 #define BER_ITEM(list, type, i) (&((type *)(list).items)[i])
+/* Loops over a list with a variable that points to each item. The outer "for" only declares the
+ * index and runs once, so "break" works as usual. */
+#define BER_FOR(type, item, list) BER_FOR_AT(item##_at, type, item, list)
+#define BER_FOR_AT(i, type, item, list)                                                            \
+    for (size_t i = 0; i != SIZE_MAX; i = SIZE_MAX)                                                \
+        for (type * item; i < (list).count && (item = BER_ITEM(list, type, i), true); i++)
 
 struct ber_field;
 

@@ -93,8 +93,7 @@ void lost_mail_keep_watching(const struct gateway *g)
             raise_alarm(g, path);
             due = clock_ms() + (error ? MINUTE_MS : REPEAT_MS);
         }
-        json_decref(known);
-        known = restore;
+        x4_json_replace(&known, restore);
     }
     json_decref(known);
 }

@@ -96,8 +96,7 @@ static unsigned post(struct observer *o)
     /* A portion that cannot be sent or understood would hold up all the rest for ever. */
     if (status == HTTP_OK || status == HTTP_BAD_REQUEST ||
         json_dumpb(o->portion, NULL, 0, JSON_COMPACT) >= BODY_MAX) {
-        json_decref(o->portion);
-        o->portion = NULL;
+        x4_json_replace(&o->portion, NULL);
     }
     return status;
 }

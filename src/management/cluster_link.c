@@ -74,10 +74,8 @@ static void publish(void *ctx)
     json_object_set_new(node, "digest", attention_digest(l->task.c));
     json_object_set_new(node, "gateways", gateways_published(l->task.c));
     text = json_equal(node, l->published) ? NULL : json_dumps(node, JSON_COMPACT);
-    if (text && mta_node_set_json(l->task.c->p.mta, slice_str(text)) == X4_OK) {
-        json_decref(l->published);
-        l->published = json_incref(node);
-    }
+    if (text && mta_node_set_json(l->task.c->p.mta, slice_str(text)) == X4_OK)
+        x4_json_replace(&l->published, json_incref(node));
     conf_json_text_free(text);
     json_decref(node);
     task_wake_in(l, STORE_HEARTBEAT_MS);

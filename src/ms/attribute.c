@@ -49,8 +49,7 @@ const struct ms_attribute_type *ms_attribute_find(struct slice oid)
 struct slice ms_information_values(const struct ms_entry_information *entry,
                                    enum ms_attribute_id id)
 {
-    for (size_t i = 0; i < entry->attributes.count; i++) {
-        const struct ms_attribute *attribute = BER_ITEM(entry->attributes, struct ms_attribute, i);
+    BER_FOR(const struct ms_attribute, attribute, entry->attributes) {
         struct ber_tlv values;
 
         if (slice_eq(attribute->type, ms_attribute_oid(id)) &&

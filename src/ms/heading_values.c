@@ -64,9 +64,7 @@ static struct slice extension_value(const struct ber_list *extensions, uint8_t f
 {
     const uint8_t oid[] = {0x56, 1, family, (uint8_t)arc};
 
-    for (size_t i = 0; i < extensions->count; i++) {
-        const struct ipm_extension *e = BER_ITEM(*extensions, struct ipm_extension, i);
-
+    BER_FOR(const struct ipm_extension, e, *extensions) {
         if (slice_eq(e->type, slice_make(oid, sizeof(oid))))
             return slice_present(e->value) ? e->value : P3_NULL;
     }
@@ -102,10 +100,7 @@ static bool is_requestor(enum ms_attribute_id id, const struct ipm_recipient_spe
 
 static void derive_from_recipients(struct ms_collection *c, const struct ber_list *recipients)
 {
-    for (size_t i = 0; i < recipients->count; i++) {
-        const struct ipm_recipient_specifier *r =
-            BER_ITEM(*recipients, struct ipm_recipient_specifier, i);
-
+    BER_FOR(const struct ipm_recipient_specifier, r, *recipients) {
         if (c->type->id == MS_ATTR_PRECEDENCE)
             add_precedence(c, r);
         else if (is_requestor(c->type->id, r))

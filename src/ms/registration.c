@@ -64,9 +64,7 @@ static void deregister(struct actions *all, int64_t identifier)
 
 static void register_each(struct ms_check *check, const struct ber_list *list, struct actions *all)
 {
-    for (size_t i = 0; i < list->count; i++) {
-        const struct ms_auto_action *action = BER_ITEM(*list, struct ms_auto_action, i);
-
+    BER_FOR(const struct ms_auto_action, action, *list) {
         if (!is_offered(check, action))
             return;
         (void)read_alert(check, action);
@@ -109,10 +107,7 @@ struct slice ms_registration_change(struct ms_check *check, struct slice registe
         return SLICE_NONE;
     refuse_the_rest(check, change);
     register_each(check, &all.registrations, &actions);
-    for (size_t i = 0; i < change->deregistrations.count; i++) {
-        const struct ms_auto_action *action =
-            BER_ITEM(change->deregistrations, struct ms_auto_action, i);
-
+    BER_FOR(const struct ms_auto_action, action, change->deregistrations) {
         if (is_offered(check, action))
             deregister(&actions, action->identifier);
     }

@@ -30,8 +30,7 @@ static const struct subject *find_subject(struct conversion *c, struct slice id,
 static const char *addressee_named(struct conversion *c, const struct subject *s,
                                    const struct or_name *name)
 {
-    for (size_t i = 0; i < s->recipients.count; i++) {
-        const struct subject_recipient *r = BER_ITEM(s->recipients, struct subject_recipient, i);
+    BER_FOR(const struct subject_recipient, r, s->recipients) {
         const struct mts_recipient *sent =
             mtcu_recipient(&s->apdu.message.envelope, (size_t)r->index);
 
@@ -236,10 +235,7 @@ void mtcu_convert_report(struct conversion *c)
 
     c->out->subject_mts_id = mtcu_identifier_text(c, &report->subject);
     buf_init(&unknown, AFTN_OCTETS);
-    for (size_t i = 0; i < report->recipients.count; i++) {
-        const struct mts_reported_recipient *r =
-            BER_ITEM(report->recipients, struct mts_reported_recipient, i);
-
+    BER_FOR(const struct mts_reported_recipient, r, report->recipients) {
         if (r->last_trace.report_type.which == MTS_REPORT_DELIVERY)
             continue;
         has_failed = true;

@@ -18,8 +18,7 @@ struct demands {
 
 static struct demands add_demands(struct demands d, const struct ber_list *extensions)
 {
-    for (size_t i = 0; i < extensions->count; i++) {
-        const struct mts_extension *e = BER_ITEM(*extensions, struct mts_extension, i);
+    BER_FOR(const struct mts_extension, e, *extensions) {
         const int64_t number = mts_extension_id(e).standard;
         const bool for_delivery = ber_bit(&e->criticality, MTS_FOR_DELIVERY);
 

@@ -61,9 +61,7 @@ int mts_extension_set(struct ber_list *extensions, int number, const void *value
 
     if (!items)
         return X4_ENOMEM;
-    for (size_t i = 0; i < extensions->count; i++) {
-        const struct mts_extension *ext = BER_ITEM(*extensions, struct mts_extension, i);
-
+    BER_FOR(const struct mts_extension, ext, *extensions) {
         if (mts_extension_id(ext).standard != number)
             items[count++] = *ext;
     }

@@ -243,9 +243,7 @@ static void complete_recipients(struct ber_list *recipients)
     /* responsibility, and non-delivery reports for MTA and user */
     static const uint8_t answerable[] = {0xa8};
 
-    for (size_t i = 0; i < recipients->count; i++) {
-        struct mts_recipient *r = BER_ITEM(*recipients, struct mts_recipient, i);
-
+    BER_FOR_AT(i, struct mts_recipient, r, *recipients) {
         if (r->unread && r->number == 0)
             r->number = (int64_t)i + 1;
         if (r->unread && !slice_present(r->indicators.octets))
@@ -256,10 +254,7 @@ static void complete_recipients(struct ber_list *recipients)
 /* A report that does not tell what became of a recipient is none. */
 static int check_results(const struct ber_list *recipients, struct ber_error *err)
 {
-    for (size_t i = 0; i < recipients->count; i++) {
-        const struct mts_reported_recipient *r =
-            BER_ITEM(*recipients, struct mts_reported_recipient, i);
-
+    BER_FOR(const struct mts_reported_recipient, r, *recipients) {
         if (!r->unread || r->last_trace.report_type.which)
             continue;
         if (err)

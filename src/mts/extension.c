@@ -91,9 +91,7 @@ void mts_extension_print_id(const struct mts_extension *ext, struct buf *out)
 
 const struct mts_extension *mts_extension_find(const struct ber_list *extensions, int64_t number)
 {
-    for (size_t i = 0; i < extensions->count; i++) {
-        const struct mts_extension *ext = BER_ITEM(*extensions, struct mts_extension, i);
-
+    BER_FOR(const struct mts_extension, ext, *extensions) {
         if (mts_extension_id(ext).standard == number)
             return ext;
     }
@@ -157,9 +155,7 @@ static bool is_understood(const struct mts_extension *ext, enum mts_role role)
 const struct mts_extension *mts_critical_unsupported(const struct ber_list *extensions,
                                                      enum mts_role role)
 {
-    for (size_t i = 0; i < extensions->count; i++) {
-        const struct mts_extension *ext = BER_ITEM(*extensions, struct mts_extension, i);
-
+    BER_FOR(const struct mts_extension, ext, *extensions) {
         if (is_critical(ext, role) && !is_understood(ext, role))
             return ext;
     }
@@ -179,9 +175,7 @@ static bool is_void(const struct mts_extension *ext)
 
 const struct mts_extension *mts_critical_for_1984(const struct ber_list *extensions)
 {
-    for (size_t i = 0; i < extensions->count; i++) {
-        const struct mts_extension *ext = BER_ITEM(*extensions, struct mts_extension, i);
-
+    BER_FOR(const struct mts_extension, ext, *extensions) {
         if (is_critical(ext, MTS_ROLE_DELIVERY) && !is_void(ext))
             return ext;
     }

@@ -111,8 +111,7 @@ static bool find_in_token(struct slice token, struct ber_tlv *label)
 void mts_marking_add_envelope(struct mts_marking *m, const struct ber_list *extensions,
                               bool with_critical)
 {
-    for (size_t i = 0; i < extensions->count; i++) {
-        const struct mts_extension *e = BER_ITEM(*extensions, struct mts_extension, i);
+    BER_FOR(const struct mts_extension, e, *extensions) {
         const bool is_critical = ber_bit(&e->criticality, MTS_FOR_TRANSFER) ||
                                  ber_bit(&e->criticality, MTS_FOR_DELIVERY);
         const int64_t type = mts_extension_id(e).standard;

@@ -11,9 +11,7 @@ enum { DDA_MAX_1984 = 4 };
 
 static const struct or_extension *find_attribute(const struct or_address *a, int64_t type)
 {
-    for (size_t i = 0; i < a->extensions.count; i++) {
-        const struct or_extension *ext = BER_ITEM(a->extensions, struct or_extension, i);
-
+    BER_FOR(const struct or_extension, ext, a->extensions) {
         if (ext->type == type)
             return ext;
     }

@@ -307,9 +307,7 @@ static void put_one_extension(struct view *v, const struct or_extension *ext)
 static void put_extensions(struct view *v, const struct ber_list *list)
 {
     for (int late = 0; late < 2; late++) {
-        for (size_t i = 0; i < list->count; i++) {
-            const struct or_extension *ext = BER_ITEM(*list, struct or_extension, i);
-
+        BER_FOR(const struct or_extension, ext, *list) {
             if ((ext->type == OR_EXT_UNIVERSAL_DOMAIN_DEFINED_ATTRIBUTES) == (late == 1))
                 put_one_extension(v, ext);
         }

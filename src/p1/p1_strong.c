@@ -149,9 +149,7 @@ static int put_der(struct to_sign *t, struct buf *out)
 static const char *take_certificates(const struct certificates *from, struct p1_strong *out)
 {
     out->certificate[out->certificate_count++] = from->user;
-    for (size_t i = 0; i < from->path.count; i++) {
-        const struct ber_list *cross = BER_ITEM(from->path, struct ber_list, i);
-
+    BER_FOR(const struct ber_list, cross, from->path) {
         if (cross->count > P1_CERTIFICATES - out->certificate_count)
             return "the credentials have too many certificates";
         for (size_t k = 0; k < cross->count; k++)

@@ -75,10 +75,7 @@ static int urgency(int64_t priority)
 
 static bool permits_content_type(const struct p3_controls *c, const struct mts_content_type *type)
 {
-    for (size_t i = 0; i < c->content_types.count; i++) {
-        const struct mts_content_type *named =
-            BER_ITEM(c->content_types, struct mts_content_type, i);
-
+    BER_FOR(const struct mts_content_type, named, c->content_types) {
         if (named->which == type->which && named->built_in == type->built_in &&
             slice_eq(named->extended, type->extended) && slice_eq(named->relative, type->relative))
             return true;

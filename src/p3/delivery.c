@@ -43,9 +43,7 @@ static int gather_extensions(const struct extension_source *sources, struct aren
     if (!kept)
         return X4_ENOMEM;
     for (const struct extension_source *s = sources; s->list; s++) {
-        for (size_t i = 0; i < s->list->count; i++) {
-            const struct mts_extension *extension = BER_ITEM(*s->list, struct mts_extension, i);
-
+        BER_FOR(const struct mts_extension, extension, *s->list) {
             if (is_delivered(extension, s->place))
                 kept[count++] = *extension;
         }
@@ -85,9 +83,7 @@ static int list_other_recipients(const struct mts_envelope *transfer, size_t own
 
     if (!names)
         return X4_ENOMEM;
-    for (size_t i = 0; i < transfer->recipients.count; i++) {
-        const struct mts_recipient *r = BER_ITEM(transfer->recipients, struct mts_recipient, i);
-
+    BER_FOR_AT(i, const struct mts_recipient, r, transfer->recipients) {
         if (i != own && !r->unread &&
             !mts_extension_find(&r->extensions, MTS_EXT_BLIND_COPY_RECIPIENTS))
             names[count++] = r->name;
@@ -166,8 +162,7 @@ static int list_results(const struct mts_report *transfer, struct arena *arena,
     *out = (struct ber_list){.items = shown};
     if (!shown)
         return X4_ENOMEM;
-    for (size_t i = 0; i < all->count; i++) {
-        const struct mts_reported_recipient *r = BER_ITEM(*all, struct mts_reported_recipient, i);
+    BER_FOR(const struct mts_reported_recipient, r, *all) {
         const struct extension_source sources[] = {{&r->extensions, MTS_PLACE_REPORT_RECIPIENT},
                                                    {.list = NULL}};
 

@@ -17,8 +17,7 @@ static int filter_extensions(struct ber_list *list, unsigned places, struct aren
 
     if (!kept)
         return X4_ENOMEM;
-    for (size_t i = 0; i < list->count; i++) {
-        const struct mts_extension *extension = BER_ITEM(*list, struct mts_extension, i);
+    BER_FOR(const struct mts_extension, extension, *list) {
         const struct mts_extension_info *info =
             mts_extension_info(mts_extension_id(extension).standard);
 

@@ -68,11 +68,8 @@ static int check_members(struct ua_envelope_reader *r, const json_t *object,
                                         [JSON_ARRAY] = "an array",
                                         [JSON_INTEGER] = "an integer",
                                         [JSON_TRUE] = "true or false"};
-    const char *name;
-    json_t *value;
 
-    json_object_foreach((json_t *)(uintptr_t)object, name, value)
-    {
+    JSON_FOR_MEMBER(name, value, object) {
         const json_type type = json_is_false(value) ? JSON_TRUE : json_typeof(value);
         const struct member *m = members;
 

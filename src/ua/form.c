@@ -178,11 +178,11 @@ static bool check_address(struct ua_form *f, const char *field, const char *addr
 
 static bool check_people(struct ua_form *f, const char *field)
 {
-    const json_t *list = json_object_get(f->json, field), *item;
+    const json_t *list = json_object_get(f->json, field);
 
     if (json_array_size(list) > UA_RECIPIENTS_MAX)
         return refuse(f, field, "at most %d recipients", UA_RECIPIENTS_MAX);
-    for (size_t i = 0; (item = json_array_get(list, i)) != NULL; i++) {
+    JSON_FOR(item, list) {
         if (!json_is_string(item))
             return refuse(f, field, "an address must be text");
         if (!check_address(f, field, json_string_value(item)))
@@ -228,12 +228,11 @@ static bool read_body(struct ua_form *f)
         return refuse(f, "attachments", "at most %d files", UA_PARTS_MAX - 2);
     if (text.len > 0)
         *part++ = ua_text_part(text, UA_TYPED);
-    for (size_t i = 0; i < json_array_size(files); i++) {
+    JSON_FOR_AT(i, file, files) {
         json_int_t length;
         const char *name;
 
-        if (json_unpack(json_array_get(files, i), "{s:s, s:I!}", "name", &name, "length",
-                        &length) ||
+        if (json_unpack(file, "{s:s, s:I!}", "name", &name, "length", &length) ||
             (uint64_t)length > rest.len)
             return refuse(f, "attachments", "file %zu lacks its name, its length or octets", i + 1);
         *part++ =
@@ -279,11 +278,7 @@ json_t *ua_form_split(struct slice body, struct slice *octets)
 
 bool ua_form_read(struct ua_form *f)
 {
-    const char *name;
-    json_t *value;
-
-    json_object_foreach(f->json, name, value)
-    {
+    JSON_FOR_MEMBER(name, value, f->json) {
         if (!check_member(f, name, value))
             return false;
     }
@@ -318,7 +313,7 @@ json_t *ua_form_envelope(const struct ua_form *f, size_t copy)
 {
     const char *report =
         x4_json_text_or(f->json, "report", is_probe(f) ? "delivery" : "non-delivery");
-    json_t *list = json_array(), *envelope, *r;
+    json_t *list = json_array(), *envelope;
 
     if (copy < open_copies(f)) {
         json_array_extend(list, json_object_get(f->json, "to"));
@@ -326,7 +321,7 @@ json_t *ua_form_envelope(const struct ua_form *f, size_t copy)
     } else {
         json_array_append(list, recipient_at(f, "bcc", copy - open_copies(f)));
     }
-    for (size_t i = 0; (r = json_array_get(list, i)) != NULL; i++)
+    JSON_FOR_AT(i, r, list)
         json_array_set_new(list, i,
                            json_pack("{s:s, s:s, s:s*}", "address", address_of(r), "report", report,
                                      "alternate", x4_json_text(r, "alternate")));

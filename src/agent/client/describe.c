@@ -2,6 +2,7 @@
 /* Turns delivery envelopes and the attributes of entries into JSON. */
 #include "agent/client/describe.h"
 
+#include "base/json.h"
 #include "clock/clock.h"
 #include "ipm/open/open.h"
 #include "ipm/open/part.h"
@@ -64,9 +65,7 @@ static void put_report(json_t *out, const struct mts_report_content *report)
     const int64_t now = clock_wall_ms();
     json_t *results = json_array();
 
-    for (size_t i = 0; i < report->recipients.count; i++) {
-        const struct mts_reported_recipient *r =
-            BER_ITEM(report->recipients, struct mts_reported_recipient, i);
+    BER_FOR(const struct mts_reported_recipient, r, report->recipients) {
         json_t *result = ua_reported(r, ua_text(r->supplementary), now);
 
         json_object_del(result, "number"); /* Only MTAs are told it. */
@@ -90,10 +89,8 @@ json_t *describe_object(const struct agent_object *object)
     else
         put_message(out, object->message);
     ua_put_lists(out, extensions, object->report != NULL, &arena, clock_wall_ms());
-    if (ua_put_label(out, mts_marking_of(extensions), extensions, &arena)) {
-        json_decref(out);
-        out = NULL;
-    }
+    if (ua_put_label(out, mts_marking_of(extensions), extensions, &arena))
+        x4_json_replace(&out, NULL);
     arena_free(&arena);
     return out;
 }
@@ -169,10 +166,7 @@ void describe_page(void *ctx, const struct agent_answer *outcome)
     struct page *page = ctx;
     const int64_t from = page->next;
 
-    for (size_t i = 0; i < result->entries.count; i++) {
-        const struct ms_entry_information *entry =
-            BER_ITEM(result->entries, struct ms_entry_information, i);
-
+    BER_FOR(const struct ms_entry_information, entry, result->entries) {
         if (entry->number < from || entry->number > MS_UB_MESSAGES)
             continue;
         json_array_append_new(page->entries, describe_listed(entry));

@@ -337,8 +337,7 @@ static void merge(void *ctx)
         } else if (is_worse(r->rule, status, worst)) {
             failed_node = p->node;
             worst = status;
-            json_decref(bad);
-            bad = json_incref(body);
+            x4_json_replace(&bad, json_incref(body));
         }
         json_decref(answer);
     }

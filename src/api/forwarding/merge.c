@@ -26,28 +26,28 @@ json_t *merge_first(json_t *answers, const json_t *request)
 
 json_t *merge_sums(json_t *answers, const json_t *request)
 {
-    json_t *sum = json_object(), *answer;
-    const char *node;
+    json_t *sum = json_object();
 
     (void)request;
-    json_object_foreach(answers, node, answer) control_add_figures(sum, answer);
+    JSON_FOR_MEMBER(node, answer, answers)
+        control_add_figures(sum, answer);
     return sum;
 }
 
 static void append_from(json_t *all, json_t *list, const char *node)
 {
-    for (size_t i = 0; i < json_array_size(list); i++)
-        json_object_set_new(json_array_get(list, i), "node", json_string(node));
+    JSON_FOR(item, list)
+        json_object_set_new(item, "node", json_string(node));
     json_array_extend(all, list);
 }
 
 json_t *merge_lists(json_t *answers, const json_t *request)
 {
-    json_t *all = json_array(), *list;
-    const char *node;
+    json_t *all = json_array();
 
     (void)request;
-    json_object_foreach(answers, node, list) append_from(all, list, node);
+    JSON_FOR_MEMBER(node, list, answers)
+        append_from(all, list, node);
     return all;
 }
 
@@ -55,21 +55,18 @@ json_t *merge_lists(json_t *answers, const json_t *request)
  */
 static json_t *merge_by(json_t *answers, const char *key, merge_fn *merge)
 {
-    json_t *groups = json_object(), *all = json_array(), *value;
-    const char *name;
+    json_t *groups = json_object(), *all = json_array();
 
-    json_object_foreach(answers, name, value)
-    {
-        for (size_t i = 0; i < json_array_size(value); i++) {
-            json_t *element = json_array_get(value, i);
-
+    JSON_FOR_MEMBER(name, value, answers) {
+        JSON_FOR(element, value) {
             if (!json_object_get(groups, x4_json_text_or(element, key, "")))
                 json_object_set_new(groups, x4_json_text_or(element, key, ""), json_object());
             json_object_set(json_object_get(groups, x4_json_text_or(element, key, "")), name,
                             element);
         }
     }
-    json_object_foreach(groups, name, value) json_array_append_new(all, merge(value, NULL));
+    JSON_FOR_MEMBER(name, value, groups)
+        json_array_append_new(all, merge(value, NULL));
     json_decref(groups);
     return all;
 }
@@ -121,24 +118,23 @@ json_t *merge_pages(json_t *answers, const json_t *request)
     const char *given = x4_json_text_or(json_object_get(request, "params"), "limit", "");
     const size_t limit = *given ? strtoul(given, NULL, 10) : ADMIN_PAGE_ROWS;
     json_t *rows = json_array(), *shown = json_array(), *page;
-    const char *node, *end = "";
+    const char *end = "";
 
-    json_object_foreach(answers, node, page)
-    {
-        const char *next = x4_json_text_or(page, "next", "");
+    JSON_FOR_MEMBER(node, own, answers) {
+        const char *next = x4_json_text_or(own, "next", "");
 
-        append_from(rows, json_object_get(page, "items"), node);
-        json_object_del(page, "items");
+        append_from(rows, json_object_get(own, "items"), node);
+        json_object_del(own, "items");
         if (*next && (!*end || compare_cursors(next, end) < 0))
             end = next;
     }
     rows = sorted(rows, by_cursor);
-    for (size_t i = 0; i < json_array_size(rows); i++) {
-        const char *cursor = x4_json_text_or(json_array_get(rows, i), "cursor", "");
+    JSON_FOR_AT(i, row, rows) {
+        const char *cursor = x4_json_text_or(row, "cursor", "");
 
         if (*end && compare_cursors(cursor, end) > 0)
             break;
-        json_array_append(shown, json_array_get(rows, i));
+        json_array_append(shown, row);
         if (i + 1 == limit && limit < json_array_size(rows))
             end = cursor;
     }
@@ -153,12 +149,13 @@ json_t *merge_pages(json_t *answers, const json_t *request)
  * have. These are subtracted from the sum, which leaves the items that no node has. */
 json_t *merge_previews(json_t *answers, const json_t *request)
 {
-    const char *missing = queue_command_refusal(NULL, X4_ENOTFOUND), *why;
+    const char *missing = queue_command_refusal(NULL, X4_ENOTFOUND);
     const json_int_t nodes = (json_int_t)json_object_size(answers);
-    json_t *sum = merge_sums(answers, request), *skipped = json_object_get(sum, "skipped"), *count;
+    json_t *sum = merge_sums(answers, request), *skipped = json_object_get(sum, "skipped");
     json_int_t judged = x4_json_int(sum, "matched"), nowhere;
 
-    json_object_foreach(skipped, why, count) judged += json_integer_value(count);
+    JSON_FOR_MEMBER(why, count, skipped)
+        judged += json_integer_value(count);
     nowhere = x4_json_int(skipped, missing) - judged / nodes * (nodes - 1);
     if (nowhere > 0)
         json_object_set_new(skipped, missing, json_integer(nowhere));
@@ -179,12 +176,10 @@ static int progress_of(const json_t *job)
  * has died. */
 json_t *merge_job(json_t *answers, const json_t *request)
 {
-    json_t *job = merge_sums(answers, request), *part, *slowest = NULL;
-    const char *node;
+    json_t *job = merge_sums(answers, request), *slowest = NULL;
     json_int_t lost;
 
-    json_object_foreach(answers, node, part)
-    {
+    JSON_FOR_MEMBER(node, part, answers) {
         if (!slowest || progress_of(part) < progress_of(slowest))
             slowest = part;
     }
@@ -214,11 +209,9 @@ json_t *merge_jobs(json_t *answers, const json_t *request)
 json_t *merge_connector(json_t *answers, const json_t *request)
 {
     static const char *const added[] = {"associations", "sent", "received", "refused"};
-    json_t *sum = merge_sums(answers, request), *row, *home = NULL;
-    const char *node;
+    json_t *sum = merge_sums(answers, request), *home = NULL;
 
-    json_object_foreach(answers, node, row)
-    {
+    JSON_FOR_MEMBER(node, row, answers) {
         if (!home || x4_json_text_is(row, "home", node))
             home = row;
     }
@@ -269,13 +262,13 @@ static int worst_first(const void *x, const void *y)
 
 static json_t *merge_problem(json_t *answers, const json_t *request)
 {
-    json_t *problem = merge_first(answers, request), *other;
+    json_t *problem = merge_first(answers, request);
     json_int_t count = 0;
-    const char *node;
 
     if (!x4_json_text_is(problem, "id", "more"))
         return problem;
-    json_object_foreach(answers, node, other) count += x4_json_int(other, "count");
+    JSON_FOR_MEMBER(node, other, answers)
+        count += x4_json_int(other, "count");
     json_object_set_new(problem, "count", json_integer(count));
     json_object_set_new(problem, "text", json_sprintf("and %lld more", count));
     if (json_object_get(problem, "summary"))

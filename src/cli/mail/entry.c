@@ -85,11 +85,8 @@ static void tell_result(const json_t *result)
 static void show_redirections(const json_t *recipient)
 {
     char text[LINE_MAX_LEN];
-    json_t *step;
-    size_t i;
 
-    json_array_foreach(json_object_get(recipient, "redirections"), i, step)
-    {
+    JSON_FOR(step, json_object_get(recipient, "redirections")) {
         if (!x4_json_text(step, "intended") || !x4_json_text(step, "reason"))
             continue;
         snprintf(text, sizeof(text), "from %s (%s), %s", x4_json_text(step, "intended"),
@@ -178,10 +175,7 @@ static void show_receipt(const json_t *receipt)
 
 static void show_lists(const json_t *entry)
 {
-    const json_t *list;
-    size_t i;
-
-    json_array_foreach(json_object_get(entry, "expansion-history"), i, list)
+    JSON_FOR(list, json_object_get(entry, "expansion-history"))
         show_line("Via list:", x4_json_text(list, "address"));
     show_line("Your list:", x4_json_text(entry, "reporting-list"));
 }
@@ -223,8 +217,6 @@ static void show_for_reader(const json_t *entry, struct slice content)
 void show_entry(const json_t *entry, struct slice beginning, bool envelope)
 {
     const char *text = x4_json_text(entry, "text");
-    size_t i;
-    json_t *result;
 
     show_line("Label:", x4_json_text(entry, "security-label"));
     show_line("Label within:", x4_json_text(entry, "content-security-label"));
@@ -234,8 +226,7 @@ void show_entry(const json_t *entry, struct slice beginning, bool envelope)
         show_for_reader(entry, beginning);
     if (entry_is_report(entry))
         printf("\n");
-    json_array_foreach(json_object_get(entry, "results"), i, result)
-    {
+    JSON_FOR(result, json_object_get(entry, "results")) {
         /* An MTA of release 0.2.0 gives no cause. */
         if (output_is_for_people() &&
             (x4_json_flag(result, "delivered") || json_object_get(result, "cause")))
@@ -254,8 +245,8 @@ void show_entry(const json_t *entry, struct slice beginning, bool envelope)
 
 bool has_security_labels(const json_t *rows)
 {
-    for (size_t i = 0; i < json_array_size(rows); i++) {
-        if (*x4_json_text_or(json_array_get(rows, i), "security-label", ""))
+    JSON_FOR(row, rows) {
+        if (*x4_json_text_or(row, "security-label", ""))
             return true;
     }
     return false;

@@ -228,12 +228,9 @@ int send_message(const struct submitter *submitter, json_t **sent)
 
 void show_sent_besides(const json_t *sent)
 {
-    size_t i;
-    json_t *copy;
-
     if (x4_json_text(sent, "ipm"))
         fprintf(stderr, "notifications will be about %s\n", x4_json_text(sent, "ipm"));
-    json_array_foreach(json_object_get(sent, "blind-copies"), i, copy)
+    JSON_FOR(copy, json_object_get(sent, "blind-copies"))
         print_line(stderr, "blind copy for %s: %s", x4_json_text_or(copy, "address", ""),
                    x4_json_text_or(copy, "mts-id", ""));
 }

@@ -72,15 +72,12 @@ static bool is_plain(const char *text)
 /* Mappings as site files have them, "{space: C=DE, cost: 5}", and lists of them. */
 static void flow_text(const json_t *value, struct buf *out)
 {
-    const char *key, *before = "";
-    json_t *member;
-    size_t i;
+    const char *before = "";
     char *text;
 
     if (json_is_object(value)) {
         buf_text(out, "{");
-        json_object_foreach((json_t *)(uintptr_t)value, key, member)
-        {
+        JSON_FOR_MEMBER(key, member, value) {
             buf_printf(out, "%s%s: ", before, key);
             flow_text(member, out);
             before = ", ";
@@ -88,8 +85,7 @@ static void flow_text(const json_t *value, struct buf *out)
         buf_text(out, "}");
     } else if (json_is_array(value)) {
         buf_text(out, "[");
-        json_array_foreach(value, i, member)
-        {
+        JSON_FOR(member, value) {
             buf_text(out, before);
             flow_text(member, out);
             before = ", ";
@@ -111,9 +107,9 @@ void value_text(const json_t *value, struct buf *out)
     } else if (json_is_boolean(value)) {
         buf_text(out, json_is_true(value) ? "yes" : "no");
     } else if (json_is_array(value) && !json_is_object(json_array_get(value, 0))) {
-        for (size_t i = 0; i < json_array_size(value); i++) {
+        JSON_FOR_AT(i, item, value) {
             buf_text(out, i ? ", " : "");
-            value_text(json_array_get(value, i), out);
+            value_text(item, out);
         }
     } else if (value && !json_is_null(value)) {
         flow_text(value, out);
@@ -152,12 +148,9 @@ static void describe_member(const char *key, const json_t *value, struct buf *te
 /* All members in one line: "address X, number 1", nested objects in brackets. */
 static void inline_text(const json_t *object, struct buf *out)
 {
-    const char *key;
-    json_t *value;
     bool first = true;
 
-    json_object_foreach((json_t *)(uintptr_t)object, key, value)
-    {
+    JSON_FOR_MEMBER(key, value, object) {
         buf_text(out, first ? "" : ", ");
         first = false;
         if (json_is_object(value)) {
@@ -173,12 +166,8 @@ static void inline_text(const json_t *object, struct buf *out)
 
 static void print_list(const char *key, const json_t *list, unsigned indent)
 {
-    size_t i;
-    json_t *item;
-
     printf("%*s%s:\n", (int)indent, "", key);
-    json_array_foreach(list, i, item)
-    {
+    JSON_FOR_AT(i, item, list) {
         struct buf text;
 
         buf_init(&text, CELL_MAX);
@@ -203,11 +192,7 @@ static void print_member(const char *key, const json_t *value, unsigned indent)
 
 void print_object(const json_t *object, unsigned indent)
 {
-    const char *key;
-    json_t *value;
-
-    json_object_foreach((json_t *)(uintptr_t)object, key, value)
-    {
+    JSON_FOR_MEMBER(key, value, object) {
         if (json_is_object(value)) {
             printf("%*s%s:\n", (int)indent, "", key);
             print_object(value, indent + 2);
@@ -234,8 +219,8 @@ void show_members_except(const json_t *object, const char *names)
 
         json_object_deln(shown, (const char *)name.p, name.len);
     }
-    for (size_t i = 0; i < json_array_size(results); i++)
-        json_object_del(json_array_get(results, i), "cause");
+    JSON_FOR(result, results)
+        json_object_del(result, "cause");
     show_members(shown);
     json_decref(shown);
 }

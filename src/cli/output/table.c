@@ -92,15 +92,12 @@ void show_list(const json_t *list, const struct column *columns, const char *emp
 {
     struct table table = {.columns = 0};
     const struct column *c;
-    size_t i;
-    json_t *item;
 
     for (c = columns; c->name; c++) {
         if (title_of(c, list))
             add_column(&table, title_of(c, list));
     }
-    json_array_foreach(list, i, item)
-    {
+    JSON_FOR(item, list) {
         for (c = columns; c->name; c++) {
             const char *dot = strchr(c->name, '.');
 

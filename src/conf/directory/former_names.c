@@ -35,9 +35,9 @@ static const json_t *next_rename(const struct directory *directory, const char *
 {
     const json_t *renames = json_object_get(directory_name_record(directory, dn), "renames");
 
-    for (size_t i = 0; i < json_array_size(renames); i++)
-        if (x4_json_int(json_array_get(renames, i), "revision") > revision)
-            return json_array_get(renames, i);
+    JSON_FOR(rename, renames)
+        if (x4_json_int(rename, "revision") > revision)
+            return rename;
     return NULL;
 }
 
@@ -78,11 +78,7 @@ void directory_each_former_name(const struct directory *directory,
                                              const struct conf_object *successor),
                                 void *ctx)
 {
-    const char *key;
-    json_t *record;
-
-    json_object_foreach(directory->names, key, record)
-    {
+    JSON_FOR_MEMBER(key, record, directory->names) {
         const struct conf_object *successor = directory_successor(directory, key);
 
         if (successor)
@@ -106,10 +102,8 @@ static json_t *own_record(const struct directory *before, struct directory *afte
     char key[CONF_DN_MAX + 1];
 
     assert(after->refs == 1);
-    if (after->names == before->names) {
-        json_decref(after->names);
-        after->names = before->names ? json_copy(before->names) : json_object();
-    }
+    if (after->names == before->names)
+        x4_json_replace(&after->names, before->names ? json_copy(before->names) : json_object());
     conf_dn_key(slice_str(dn), key);
     return json_object_set_new(after->names, key, record) == 0 ? record : NULL;
 }

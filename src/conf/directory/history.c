@@ -183,9 +183,7 @@ void conf_obstacle_begin(struct conf_obstacle *o, const char *dn, const char *at
                          const json_t *left)
 {
     *o = (struct conf_obstacle){.dn = dn, .attribute = attribute, .sum = json_object()};
-    for (size_t i = 0; i < json_array_size(left); i++) {
-        const json_t *item = json_array_get(left, i);
-
+    JSON_FOR(item, left) {
         if (!x4_json_text(item, "attribute") &&
             conf_dn_equal(x4_json_text_or(item, "object", ""), dn))
             o->attribute = "";
@@ -197,11 +195,8 @@ void conf_obstacle_begin(struct conf_obstacle *o, const char *dn, const char *at
 static bool prepend(struct conf_obstacle *o, const json_t *change)
 {
     bool is_concerned = false;
-    const char *name;
-    json_t *sides;
 
-    json_object_foreach(json_object_get(change, "attributes"), name, sides)
-    {
+    JSON_FOR_MEMBER(name, sides, json_object_get(change, "attributes")) {
         const json_t *later = json_object_get(o->sum, name);
 
         if (*o->attribute && strcmp(name, o->attribute) != 0)
@@ -217,11 +212,7 @@ static bool prepend(struct conf_obstacle *o, const json_t *change)
 
 static bool cancels_out(json_t *sum)
 {
-    const char *name;
-    json_t *sides;
-
-    json_object_foreach(sum, name, sides)
-    {
+    JSON_FOR_MEMBER(name, sides, sum) {
         if (!json_equal(json_array_get(sides, 0), json_array_get(sides, 1)))
             return false;
     }
@@ -230,9 +221,7 @@ static bool cancels_out(json_t *sum)
 
 void conf_obstacle_consider(struct conf_obstacle *o, int64_t revision, const json_t *changes)
 {
-    for (size_t i = 0; i < json_array_size(changes); i++) {
-        const json_t *change = json_array_get(changes, i);
-
+    JSON_FOR(change, changes) {
         if (!conf_dn_equal(x4_json_text_or(change, "object", ""), o->dn) || !prepend(o, change))
             continue;
         if (cancels_out(o->sum))

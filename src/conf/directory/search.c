@@ -4,6 +4,7 @@
 #include "conf/directory/search.h"
 
 #include "base/ascii.h"
+#include "base/json.h"
 
 #include <string.h>
 
@@ -53,8 +54,8 @@ enum conf_fit conf_name_fit(const char *dn, const char *name)
 
 static bool value_has(const json_t *value, const char *word)
 {
-    for (size_t i = 0; i < json_array_size(value); i++)
-        if (value_has(json_array_get(value, i), word))
+    JSON_FOR(item, value)
+        if (value_has(item, word))
             return true;
     if (json_is_object(value))
         value = json_object_get(value, "space");

@@ -41,10 +41,10 @@ static void print_object(json_t *object, struct buf *out)
 static void print_array(const json_t *array, struct buf *out)
 {
     buf_u8(out, '[');
-    for (size_t i = 0; i < json_array_size(array); i++) {
+    JSON_FOR_AT(i, item, array) {
         if (i > 0)
             buf_u8(out, ',');
-        compact_json_print(json_array_get(array, i), out);
+        compact_json_print(item, out);
     }
     buf_u8(out, ']');
 }

@@ -3,6 +3,7 @@
  * the same text. Strings are quoted whenever a parser might take them for something else. */
 #include "base/ascii.h"
 #include "base/buf.h"
+#include "base/json.h"
 #include "base/words.h"
 #include "conf/document/document.h"
 #include "text/control.h"
@@ -91,11 +92,7 @@ static void put_node(struct buf *out, const json_t *value, unsigned depth, bool 
 
 static void put_mapping(struct buf *out, const json_t *object, unsigned depth, bool inline_first)
 {
-    const char *key;
-    json_t *value;
-
-    json_object_foreach((json_t *)(uintptr_t)object, key, value)
-    {
+    JSON_FOR_MEMBER(key, value, object) {
         if (!inline_first)
             indent(out, depth);
         inline_first = false;
@@ -108,11 +105,7 @@ static void put_mapping(struct buf *out, const json_t *object, unsigned depth, b
 
 static void put_sequence(struct buf *out, const json_t *array, unsigned depth, bool inline_first)
 {
-    size_t i;
-    json_t *value;
-
-    json_array_foreach(array, i, value)
-    {
+    JSON_FOR(value, array) {
         if (!inline_first)
             indent(out, depth);
         inline_first = false;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Checks attribute values and brings them into the normal form that is stored. YAML supplies
  * strings, the API JSON types. Error messages say what is allowed. */
+#include "base/json.h"
 #include "base/quantity.h"
 #include "conf/document/document.h"
 #include "conf/schema/normal_form.h"
@@ -29,19 +30,13 @@ typedef json_t *normal_fn(const struct task *task, const json_t *value);
  * changed. */
 static bool is_in(const json_t *old, const char *text)
 {
-    const char *key;
-    json_t *item;
-    size_t i;
-
     if (json_is_string(old))
         return strcmp(json_string_value(old), text) == 0;
-    json_array_foreach(old, i, item)
-    {
+    JSON_FOR(item, old) {
         if (is_in(item, text))
             return true;
     }
-    json_object_foreach((json_t *)(uintptr_t)old, key, item)
-    {
+    JSON_FOR_MEMBER(key, item, old) {
         if (is_in(item, text))
             return true;
     }
@@ -208,13 +203,10 @@ enum { SCHEDULE_MAX = 1024 };
 static bool join_texts(const json_t *value, char *out, size_t size)
 {
     size_t len = 0;
-    json_t *item;
-    size_t i;
 
     if (json_is_string(value))
         return (size_t)snprintf(out, size, "%s", json_string_value(value)) < size;
-    json_array_foreach(value, i, item)
-    {
+    JSON_FOR_AT(i, item, value) {
         if (json_is_string(item) && len < size)
             len += (size_t)snprintf(out + len, size - len, "%s%s", i ? ", " : "",
                                     json_string_value(item));
@@ -326,16 +318,13 @@ static json_t *normal_oraddr(const struct task *task, const json_t *value)
 static bool has_only(const struct task *task, const json_t *value, const char *const *names)
 {
     char buffer[128], allowed[256];
-    const char *key;
-    json_t *member;
 
     if (!json_is_object(value)) {
         conf_error_add(&task->spot, "%s is not a mapping with %s", shown(task, value, buffer),
                        choices(names, allowed));
         return false;
     }
-    json_object_foreach((json_t *)(uintptr_t)value, key, member)
-    {
+    JSON_FOR_MEMBER(key, member, value) {
         struct conf_spot spot = task->spot;
 
         if (choice_index(names, key) >= 0)

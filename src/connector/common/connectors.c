@@ -64,8 +64,7 @@ static void dispatch(void *ctx)
     if (connector_has_pause(c)) {
         c->all->io->ops->timer_set(c->timer, connector_pause_wait_ms(c));
     } else {
-        json_decref(c->pause.json);
-        c->pause.json = NULL;
+        x4_json_replace(&c->pause.json, NULL);
     }
     if (c->kind->dispatch)
         c->kind->dispatch(c);

@@ -88,12 +88,9 @@ static void restore(struct connectors *all, json_t *json)
 static void restore_all(void *ctx, int result, json_t *notes)
 {
     struct connectors *all = ctx;
-    const char *key;
-    json_t *block;
 
     all->blocks.notes.is_stale |= result == X4_EAGAIN;
-    json_object_foreach(notes, key, block)
-    {
+    JSON_FOR_MEMBER(key, block, notes) {
         remember_key(&all->blocks, key);
         restore(all, block);
     }

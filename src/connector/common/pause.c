@@ -157,11 +157,7 @@ static void confirm_successors(struct connectors *all, const char *dn)
 
 static void adopt_all(struct connectors *all, json_t *notes)
 {
-    const char *dn;
-    json_t *note;
-
-    json_object_foreach(notes, dn, note)
-    {
+    JSON_FOR_MEMBER(dn, note, notes) {
         struct connector *c = connector_find(all, dn);
 
         if (c && is_moved(note))
@@ -182,11 +178,7 @@ static void inherit(struct connector *successor, const char *dn, json_t *pause)
 /* The last run may have ended between a rename and the move of the note. */
 static int finish_moves(struct connectors *all, json_t *notes)
 {
-    const char *dn;
-    json_t *pause;
-
-    json_object_foreach(notes, dn, pause)
-    {
+    JSON_FOR_MEMBER(dn, pause, notes) {
         const char *renamed = dn;
         const bool is_orphan = !connector_find(all, dn) && !is_moved(pause) && !json_is_null(pause);
         const int error = is_orphan ? mta_read_successor(all->mta, &renamed) : X4_OK;

@@ -65,8 +65,7 @@ static void recall(void *ctx, int result, json_t *notes)
             tls_lists_read(&n->recalled, slice_str(whole), slice_str(heads));
         json_object_clear(note); /* It is large, and only its key is needed from now on. */
     }
-    json_decref(n->known);
-    n->known = json_incref(notes);
+    x4_json_replace(&n->known, json_incref(notes));
 }
 
 static void fetched(void *ctx, int result, json_t *notes)

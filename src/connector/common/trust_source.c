@@ -321,12 +321,9 @@ const char *trust_effect_of_tried(const struct connectors *all, const json_t *tr
     json_t *files = former ? trust_files(all) : NULL;
     bool stays = false;
 
-    for (size_t i = 0; i < json_array_size(files); i++) {
-        const json_t *file = json_array_get(files, i);
-
+    JSON_FOR(file, files)
         stays |= x4_json_text_is(file, "file", former) && x4_json_flag(file, "in-use") &&
                  x4_json_text_is(file, "attribute", x4_json_text_or(tried, "attribute", ""));
-    }
     json_decref(files);
     return stays ? "a better one that is in use stays until the next start"
                  : "associations that need it will fail";

@@ -137,8 +137,7 @@ static int poll_for_change(const struct gateway *g, bool *changed, struct why *w
     version = json_pack("[O?, O?]", json_object_get(status, "started-ms"),
                         json_object_get(status, "revision"));
     *changed = !json_equal(version, f->version);
-    json_decref(f->version);
-    f->version = version;
+    x4_json_replace(&f->version, version);
     pthread_mutex_lock(&f->lock);
     json_decref(f->restore);
     f->restore =

@@ -60,12 +60,10 @@ static bool take_object(const struct gateway *g, json_t *extract, const char *dn
 /* Takes the list over. */
 static int take_list(const struct gateway *g, json_t *extract, json_t *list, struct why *why)
 {
-    json_t *objects = json_object_get(list, "objects"), *object;
+    json_t *objects = json_object_get(list, "objects");
     bool taken = objects != NULL;
-    const char *dn;
 
-    json_object_foreach(objects, dn, object)
-    {
+    JSON_FOR_MEMBER(dn, object, objects) {
         taken = taken && take_object(g, extract, dn, object);
     }
     json_decref(list);

@@ -36,8 +36,7 @@ static void put_oid(struct dump *d, struct slice oid)
 
 static void dump_extensions(struct dump *d, const struct ber_list *list, unsigned indent)
 {
-    for (size_t i = 0; i < list->count; i++) {
-        const struct ipm_extension *e = BER_ITEM(*list, struct ipm_extension, i);
+    BER_FOR(const struct ipm_extension, e, *list) {
         const struct ipm_extension_info *info = ipm_extension_find(e->type);
 
         buf_printf(d->out, "%*sextension ", (int)indent, "");

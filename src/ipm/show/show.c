@@ -96,10 +96,7 @@ static void show_recipients(struct show *s, const char *name, const struct ber_l
 {
     static const char *const requests[] = {"receipt", "non-receipt", "return of the message"};
 
-    for (size_t i = 0; i < list->count; i++) {
-        const struct ipm_recipient_specifier *r =
-            BER_ITEM(*list, struct ipm_recipient_specifier, i);
-
+    BER_FOR(const struct ipm_recipient_specifier, r, *list) {
         label(s, name);
         put_descriptor(s, &r->recipient);
         for (unsigned bit = 0; bit < 3; bit++)
@@ -242,8 +239,7 @@ static void show_ats(struct show *s)
 
 static void show_extensions(struct show *s, const struct ber_list *list)
 {
-    for (size_t i = 0; i < list->count; i++) {
-        const struct ipm_extension *e = BER_ITEM(*list, struct ipm_extension, i);
+    BER_FOR(const struct ipm_extension, e, *list) {
         const struct ipm_extension_info *info = ipm_extension_find(e->type);
         const struct military_field *military = military_field_find(e->type);
         const struct slice words = military_field_text(military, e->value, s->now_ms, s->arena);

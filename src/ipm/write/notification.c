@@ -19,9 +19,7 @@ const struct ipm_recipient_specifier *ipm_find_recipient(const struct ipm_headin
                                       h->blind_copy_recipients};
 
     for (size_t f = 0; f < sizeof(fields) / sizeof(fields[0]); f++) {
-        for (size_t i = 0; i < fields[f].count; i++) {
-            const struct ipm_recipient_specifier *r =
-                BER_ITEM(fields[f], struct ipm_recipient_specifier, i);
+        BER_FOR(const struct ipm_recipient_specifier, r, fields[f]) {
             const struct or_name *name = r->recipient.formal_name;
 
             if (address ? name && or_address_equal(&name->address, address)

@@ -88,12 +88,10 @@ static void adopt_note(struct problem *m, const json_t *stored)
 /* With a store of our own, nobody else writes the notes, so they are read only at the start. */
 static void load_notes(struct attention *a)
 {
-    json_t *by_id = json_object(), *stored;
-    const char *id;
+    json_t *by_id = json_object();
 
     mta_notes_read(control_store(a->task.c), TOPIC, by_id);
-    json_object_foreach(by_id, id, stored)
-    {
+    JSON_FOR_MEMBER(id, stored, by_id) {
         struct problem *m = json_object_get(stored, "note") ? find_or_add(a, id) : NULL;
 
         if (m) {
@@ -159,8 +157,7 @@ static bool keep_as_solved(struct attention *a, struct problem *m, struct arena 
     const int64_t now = control_now(a->task.c);
 
     if (last.duty && !mta_is_home(last.duty) && !m->solved_ms) { /* Another node goes on with it. */
-        json_decref(m->note);
-        m->note = NULL;
+        x4_json_replace(&m->note, NULL);
         return false;
     }
     if (last.event)

@@ -60,11 +60,9 @@ static void judge(const struct control *c, json_t *file, struct arena *arena)
 /* A gateway tells only the file and the end of the certificate that it uses. */
 static void add_of_gateways(struct control *c, json_t *files)
 {
-    json_t *gateways = gateways_list(c), *gateway;
-    size_t i;
+    json_t *gateways = gateways_list(c);
 
-    json_array_foreach(gateways, i, gateway)
-    {
+    JSON_FOR(gateway, gateways) {
         const json_t *told = json_object_get(gateway, "certificate");
 
         if (x4_json_text(told, "file"))
@@ -85,17 +83,17 @@ void control_certificates(void *ctx, const struct admin_query *query, struct adm
     struct arena arena;
 
     (void)query;
-    for (size_t i = 0; i < json_array_size(consoles); i++) {
-        const json_t *own = json_object_get(json_array_get(consoles, i), "files");
+    JSON_FOR(console, consoles) {
+        const json_t *own = json_object_get(console, "files");
 
-        for (size_t k = 0; k < json_array_size(own); k++)
-            json_array_append_new(files, json_deep_copy(json_array_get(own, k)));
+        JSON_FOR(item, own)
+            json_array_append_new(files, json_deep_copy(item));
     }
     json_decref(consoles);
     add_of_gateways(c, files);
     arena_init(&arena, CONTROL_ARENA);
-    for (size_t i = 0; i < json_array_size(files); i++)
-        judge(c, json_array_get(files, i), &arena);
+    JSON_FOR(file, files)
+        judge(c, file, &arena);
     arena_free(&arena);
     admin_reply_json(reply, files);
 }

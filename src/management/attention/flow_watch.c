@@ -37,11 +37,8 @@ static void adopt_notes(void *ctx, int result)
 {
     struct flow_watch *w = ctx;
     struct mta *mta = control_mta(w->task.c);
-    const char *key;
-    json_t *note;
 
-    json_object_foreach(w->notes, key, note)
-    {
+    JSON_FOR_MEMBER(key, note, w->notes) {
         const char *dn = x4_json_text(note, "object");
         const enum mta_way way = (enum mta_way)(*key - '0');
         const bool is_known = dn && way < MTA_WAYS && directory_find(mta_directory(mta), dn);

@@ -31,9 +31,7 @@ static bool is_faulty(const struct subject *s, const json_t *gateway, const char
 
 const json_t *gateway_of_queue(const struct subject *s)
 {
-    const json_t *gateway;
-
-    for (size_t i = 0; (gateway = json_array_get(s->gateways, i)) != NULL; i++) {
+    JSON_FOR(gateway, s->gateways) {
         if (x4_json_text_is(gateway, "connector", s->queue->dn))
             return gateway;
     }

@@ -22,9 +22,8 @@ static void count_by_rule(void *by_rule, const char *id, const struct finding *f
 
 static void problem_metrics(struct control *c, struct admin_metrics *out)
 {
-    json_t *digest = attention_digest(c), *by_rule = json_object(), *verdict, *count;
+    json_t *digest = attention_digest(c), *by_rule = json_object(), *verdict;
     const json_t *by_level = json_object_get(json_object_get(digest, "figures"), "matters");
-    const char *rule;
 
     admin_metric(out, ADMIN_GAUGE, "x400d_matters", "Open problems of this node, by level");
     for (int i = 0; i < ATTENTION_SOLVED; i++)
@@ -33,7 +32,7 @@ static void problem_metrics(struct control *c, struct admin_metrics *out)
     admin_metric(out, ADMIN_GAUGE, "x400d_rule_matters",
                  "Open problems of this node, for each rule that has any");
     attention_each_open(c, count_by_rule, by_rule);
-    json_object_foreach(by_rule, rule, count)
+    JSON_FOR_MEMBER(rule, count, by_rule)
         admin_metric_value(out, "rule", rule, (double)json_integer_value(count));
     json_decref(by_rule);
     verdict = verdict_from(c, digest);
@@ -83,29 +82,27 @@ static void connector_metrics(const struct control *c, struct admin_metrics *out
 {
     static const char *const states[] = {"connected", "idle",   "opening", "retrying",
                                          "scheduled", "paused", "disabled"};
-    json_t *all = own_connectors(c), *one;
-    size_t i;
+    json_t *all = own_connectors(c);
 
     admin_metric(out, ADMIN_GAUGE, "x400d_connector_state", "1 for the state of a connector");
-    json_array_foreach(all, i, one)
-    {
+    JSON_FOR(one, all) {
         for (size_t k = 0; k < sizeof(states) / sizeof(*states); k++)
             put_for(out, one, states[k], x4_json_text_is(one, "state", states[k]));
     }
     admin_metric(out, ADMIN_GAUGE, "x400d_connector_failing",
                  "Whether the last attempt to open a connector has failed, outside maintenance");
-    json_array_foreach(all, i, one)
+    JSON_FOR(one, all)
         put_for(out, one, NULL,
                 json_is_object(json_object_get(one, "failure")) &&
                     !x4_json_int(json_object_get(one, "pause"), "from-ms"));
     admin_metric(out, ADMIN_GAUGE, "x400d_connector_waiting",
                  "Items in the queue of a connector that are not held");
-    json_array_foreach(all, i, one)
+    JSON_FOR(one, all)
         put_for(out, one, NULL, (double)(x4_json_int(one, "queued") - x4_json_int(one, "held")));
     admin_metric(
         out, ADMIN_GAUGE, "x400d_connector_oldest_age_seconds",
         "Age of the oldest item in the queue of a connector, held or not; 0 if it is empty");
-    json_array_foreach(all, i, one)
+    JSON_FOR(one, all)
         put_for(out, one, NULL, age_s(c, x4_json_int(one, "oldest-ms")));
     json_decref(all);
 }
@@ -174,15 +171,13 @@ static void add_flow(void *ctx, const char *dn, enum mta_way way, struct mta_flo
 static void put_flows(const struct control *c, json_t *by_object, bool of_failure,
                       struct admin_metrics *out)
 {
-    const char *dn, *way;
-    json_t *flows, *flow;
-
-    json_object_foreach(by_object, dn, flows)
-    {
-        json_object_foreach(flows, way, flow) admin_metric_labelled(
-            out, (const char *[]){"object", dn, "name", conf_dn_leaf(dn), "direction", way, NULL},
-            of_failure ? age_s(c, x4_json_int(flow, "failing-since-ms"))
-                       : (double)x4_json_int(flow, "succeeded-ms") / SECOND_MS);
+    JSON_FOR_MEMBER(dn, flows, by_object) {
+        JSON_FOR_MEMBER(way, flow, flows)
+            admin_metric_labelled(
+                out,
+                (const char *[]){"object", dn, "name", conf_dn_leaf(dn), "direction", way, NULL},
+                of_failure ? age_s(c, x4_json_int(flow, "failing-since-ms"))
+                           : (double)x4_json_int(flow, "succeeded-ms") / SECOND_MS);
     }
 }
 
@@ -221,19 +216,18 @@ static void put_for_file(struct admin_metrics *out, const json_t *file, double v
 
 static void certificate_metrics(const struct control *c, struct admin_metrics *out)
 {
-    json_t *files = trust_files(c->p.connectors), *file;
-    size_t i;
+    json_t *files = trust_files(c->p.connectors);
 
     admin_metric(out, ADMIN_GAUGE, "x400d_certificate_end_timestamp_seconds",
                  "When the certificate or revocation list that is in use ends");
-    json_array_foreach(files, i, file)
-    {
+    JSON_FOR(file, files) {
         if (json_object_get(file, "ends-ms"))
             put_for_file(out, file, (double)x4_json_int(file, "ends-ms") / SECOND_MS);
     }
     admin_metric(out, ADMIN_GAUGE, "x400d_certificate_file_usable",
                  "Whether a file of certificates or revocation lists can be used as it is now");
-    json_array_foreach(files, i, file) put_for_file(out, file, !x4_json_text(file, "problem"));
+    JSON_FOR(file, files)
+        put_for_file(out, file, !x4_json_text(file, "problem"));
     json_decref(files);
 }
 

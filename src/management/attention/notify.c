@@ -76,12 +76,6 @@ static struct watched *watch(struct notify *n, const char *id)
     return w;
 }
 
-static void replace(json_t **place, json_t *value)
-{
-    json_decref(*place);
-    *place = value;
-}
-
 /* Is it for this node to tell of the end? The upkeep takes over for a connector that is gone. */
 static bool is_ours(const struct control *c, const json_t *record)
 {
@@ -107,11 +101,8 @@ static int read_notes(struct store *reader, void *ctx)
 static void notes_read(void *ctx, int result)
 {
     struct notify *n = ctx;
-    const char *id;
-    json_t *note;
 
-    json_object_foreach(n->notes, id, note)
-    {
+    JSON_FOR_MEMBER(id, note, n->notes) {
         if (is_ours(n->task.c, note))
             watch(n, id);
     }
@@ -119,7 +110,7 @@ static void notes_read(void *ctx, int result)
         struct watched *w = n->by_id[i];
 
         if (!w->is_settled || !w->found)
-            replace(&w->told, json_incref(json_object_get(n->notes, w->id)));
+            x4_json_replace(&w->told, json_incref(json_object_get(n->notes, w->id)));
         w->is_settled = true;
     }
     n->has_read |= !result;
@@ -163,7 +154,7 @@ static void note_open(void *ctx, const char *id, const struct finding *f, int64_
           : NULL;
 
     if (found) {
-        replace(&w->found, found);
+        x4_json_replace(&w->found, found);
         w->is_open = true;
         w->is_distress = f->is_distress;
     }
@@ -287,7 +278,7 @@ static json_t *tell(struct watched *w)
     json_object_set_new(problem, "state", json_string(w->is_open ? "open" : "ended"));
     if (!w->is_open)
         json_object_set_new(problem, "ended-ms", json_integer(w->closed_ms));
-    replace(&w->told, w->is_open ? json_incref(w->found) : NULL);
+    x4_json_replace(&w->told, w->is_open ? json_incref(w->found) : NULL);
     w->is_settled = true;
     return problem;
 }

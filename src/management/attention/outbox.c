@@ -34,8 +34,7 @@ static void log_failure(const struct outbox *o, const char *error, const char *e
 
 static void end_test(struct outbox *o, const char *error)
 {
-    json_decref(o->test);
-    o->test = NULL;
+    x4_json_replace(&o->test, NULL);
     o->retry_at = error ? o->retry_at : 0;
     o->test_done(o->test_ctx, o->channel.name, error);
 }

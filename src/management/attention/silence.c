@@ -75,8 +75,7 @@ static void take_notes(void *ctx, int result, json_t *notes)
 
     if (result)
         return;
-    json_decref(w->notes);
-    w->notes = json_copy(notes);
+    x4_json_replace(&w->notes, json_copy(notes));
     silence_watch_save(w);
 }
 

@@ -142,12 +142,9 @@ static void end_alarm_if_collected(void *ctx, const char *dn, enum mta_way way, 
 static void note_results(struct uncollected *u)
 {
     struct mta *mta = control_mta(u->task.c);
-    const char *dn;
-    json_t *oldest;
 
     mta_each_flow(mta, end_alarm_if_collected, u);
-    json_object_foreach(u->late, dn, oldest)
-    {
+    JSON_FOR_MEMBER(dn, oldest, u->late) {
         struct mta_flow *f = mta_flow_of(mta, dn, MTA_WAY_OUT);
 
         if (f && f->flow.failing_since_ms != json_integer_value(oldest)) {

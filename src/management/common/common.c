@@ -80,11 +80,7 @@ json_t *control_address(const struct or_address *address)
 
 void control_add_figures(json_t *sum, const json_t *more)
 {
-    const char *name;
-    json_t *value;
-
-    json_object_foreach((json_t *)(uintptr_t)more, name, value)
-    {
+    JSON_FOR_MEMBER(name, value, more) {
         json_t *own = json_object_get(sum, name);
         const json_int_t a = json_integer_value(own), b = json_integer_value(value);
         json_int_t both = a < b ? a : b;

@@ -17,11 +17,7 @@ enum { NOTE_MAX = 1024, ACCOUNTS_LOGGED_MAX = 100 };
 
 static bool is_preferences(json_t *object)
 {
-    const char *name;
-    json_t *value;
-
-    json_object_foreach(object, name, value)
-    {
+    JSON_FOR_MEMBER(name, value, object) {
         if (!json_is_boolean(value) && !json_is_string(value))
             return false;
     }
@@ -125,13 +121,10 @@ void control_account_note(void *ctx, const struct admin_query *query, struct adm
     struct task *t =
         check_notes(query, reply) ? task_with_answer(ctx, reply, json_incref(query->body)) : NULL;
     struct store_txn *txn = t ? task_begin(t) : NULL;
-    const char *topic;
-    json_t *value;
 
     if (!txn)
         return;
-    json_object_foreach(query->body, topic, value)
-    {
+    JSON_FOR_MEMBER(topic, value, query->body) {
         mta_note_put(txn, slice_str(topic), slice_str(query->object->dn), INT64_MAX,
                      json_incref(value));
     }

@@ -153,11 +153,8 @@ static void answer(struct change *ch)
 static void log_stranded(const struct change *ch)
 {
     const struct mta *mta = ch->task.c->p.mta;
-    size_t i;
-    json_t *dn;
 
-    json_array_foreach(ch->stranded, i, dn)
-    {
+    JSON_FOR(dn, ch->stranded) {
         const struct mta_queue *q = mta_find_queue(mta, json_string_value(dn));
 
         if (q && mta_queue_length(q))
@@ -168,8 +165,8 @@ static void log_stranded(const struct change *ch)
 
 static bool contains(const json_t *array, const json_t *value)
 {
-    for (size_t i = 0; i < json_array_size(array); i++) {
-        if (json_equal(json_array_get(array, i), value))
+    JSON_FOR(item, array) {
+        if (json_equal(item, value))
             return true;
     }
     return false;
@@ -180,15 +177,12 @@ static void put_in_force(struct change *ch)
 {
     json_t *before = control_faults(ch->task.c);
     json_t *after;
-    size_t i;
-    json_t *fault;
 
     mta_adopt(ch->task.c->p.mta, &ch->prepared->settings);
     trust_take_files(ch->task.c->p.connectors, ch->prepared->large_files);
     control_follow_directory(ch->task.c);
     after = control_faults(ch->task.c);
-    json_array_foreach(after, i, fault)
-    {
+    JSON_FOR(fault, after) {
         if (!contains(before, fault))
             json_array_append_new(
                 ch->warnings,
@@ -330,11 +324,7 @@ static void warn_of_entries(void *ctx)
  * afterwards. */
 static void warn_of_files(struct change *ch)
 {
-    size_t i;
-    json_t *file;
-
-    json_array_foreach(ch->prepared->files, i, file)
-    {
+    JSON_FOR(file, ch->prepared->files) {
         const char *object, *attribute, *path, *problem = NULL, *remark = NULL;
 
         if (json_unpack(file, "{s:s, s:s, s:s, s?s, s?s}", "object", &object, "attribute",
@@ -416,8 +406,6 @@ static int read_later_edits(struct store *reader, void *ctx)
 static void warn_of_impact(void *ctx)
 {
     struct change *ch = ctx;
-    json_t *warning;
-    size_t i;
 
     if (!ch->abandoned && !later_edits_are_read(&ch->later_edits)) {
         task_read(ch, read_later_edits, warn_of_impact);
@@ -428,7 +416,7 @@ static void warn_of_impact(void *ctx)
         refuse_change(ch, ch->abandoned ? X4_EBUSY : X4_ENOMEM);
         return;
     }
-    json_array_foreach(ch->impact, i, warning)
+    JSON_FOR(warning, ch->impact)
         json_array_append(ch->warnings, json_object_get(warning, "text"));
     if (ch->if_no_impact && !ch->dry_run && json_array_size(ch->impact) > 0)
         ch->dry_run = ch->is_withheld = true;

@@ -39,15 +39,12 @@ int control_configure(struct control *c, struct directory *directory, char *text
 int control_put_entry(struct store_txn *txn, const struct directory *d, const struct conf_object *o)
 {
     struct store_entry entry = {.dn = slice_str(o->dn), .class_name = slice_str(o->class_->name)};
-    const char *name;
     struct buf text;
-    json_t *value;
     int error;
 
     buf_init(&text, SIZE_MAX / 2);
     buf_u8(&text, '{');
-    json_object_foreach((json_t *)(uintptr_t)o->json, name, value)
-    {
+    JSON_FOR_MEMBER(name, value, o->json) {
         if (strcmp(name, "connector") == 0 && !conf_must_store_connector(d, o))
             continue;
         compact_json_string(text.len > 1 ? "," : "", slice_str(name), &text);

@@ -31,12 +31,10 @@ static bool find_subject(const struct mta *mta, const char *dn, struct conf_own_
 
 static int port_of(const struct control *c, const struct conf_object *stack)
 {
-    json_t *listeners = connectors_listeners(c->p.connectors), *listener;
+    json_t *listeners = connectors_listeners(c->p.connectors);
     int port = (int)conf_int(stack, "port");
-    size_t i;
 
-    json_array_foreach(listeners, i, listener)
-    {
+    JSON_FOR(listener, listeners) {
         const char *colon = strrchr(x4_json_text_or(listener, "local", ""), ':');
 
         if (!port && colon && conf_dn_equal(x4_json_text_or(listener, "stack", ""), stack->dn))

@@ -150,8 +150,7 @@ static bool list_more(struct reader *r, struct buf *out)
         return false;
     if (!is_searched(r) || list_revision(r, out)) {
         r->before = r->difference.revision;
-        json_decref(r->record);
-        r->record = NULL;
+        x4_json_replace(&r->record, NULL);
     }
     return true;
 }

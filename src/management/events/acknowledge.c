@@ -240,11 +240,8 @@ static void log_action(const struct operator_action *o, const json_t *row)
 static void stored(void *ctx)
 {
     struct operator_action *o = ctx;
-    const char *group;
-    json_t *row;
 
-    json_object_foreach(o->rows, group, row)
-    {
+    JSON_FOR_MEMBER(group, row, o->rows) {
         const struct alert_change change = change_of(o, group, row);
 
         control_alert_changed(o->task.c, &change);
@@ -257,8 +254,6 @@ static void act_on_events(void *ctx)
 {
     struct operator_action *o = ctx;
     struct store_txn *txn;
-    const char *group;
-    json_t *row;
 
     for (size_t i = 0, at = 0; i < o->count; i++) {
         while (at < o->found.count && o->found.events[at]->seq < o->named[i])
@@ -269,8 +264,7 @@ static void act_on_events(void *ctx)
     txn = task_begin(o);
     if (!txn)
         return;
-    json_object_foreach(o->rows, group, row)
-    {
+    JSON_FOR_MEMBER(group, row, o->rows) {
         put_notes(o, txn, group, row);
     }
     store_notify(txn, STORE_NOTIFY_NOTE, 0, ALERT_NOTIFICATION);

@@ -117,8 +117,7 @@ static void keep_as_last(struct group *g, const struct store_event *event)
 static void set_taken(struct group *g, json_t *note)
 {
     json_incref(note);
-    json_decref(g->taken);
-    g->taken = note;
+    x4_json_replace(&g->taken, note);
 }
 
 /* Finds or adds the group of an event of the present portion. Returns NULL if the table is full. */
@@ -176,9 +175,9 @@ static void describe_last(struct group *g)
 {
     json_t *row = event_row_plain(&g->last);
 
-    json_decref(g->description);
-    g->description = json_pack("{s:O, s:o*, s:O*}", "text", json_object_get(row, "text"), "summary",
-                               event_summary(row), "fields", json_object_get(row, "fields"));
+    x4_json_replace(&g->description,
+                    json_pack("{s:O, s:o*, s:O*}", "text", json_object_get(row, "text"), "summary",
+                              event_summary(row), "fields", json_object_get(row, "fields")));
     json_decref(row);
 }
 

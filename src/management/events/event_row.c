@@ -38,10 +38,8 @@ json_t *event_row_plain(const struct store_event *event)
 {
     json_t *row = x4_json_parse(event->json);
 
-    if (!json_is_object(row)) {
-        json_decref(row);
-        row = damaged_row(event);
-    }
+    if (!json_is_object(row))
+        x4_json_replace(&row, damaged_row(event));
     json_object_set_new(row, "seq", json_integer(event->seq));
     return row;
 }

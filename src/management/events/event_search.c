@@ -93,8 +93,7 @@ static const json_t *parsed(struct search *s, struct row *row)
 
 static void forget_parsed(struct row *row)
 {
-    json_decref(row->parsed);
-    row->parsed = NULL;
+    x4_json_replace(&row->parsed, NULL);
 }
 
 /* Keeps the length of the string, because a peer may have put a NUL into it. */

@@ -108,8 +108,8 @@ static void tested(void *ctx, json_t *ping)
                      (x4_json_flag(ping, "ok") ? TEST_WORKING_MS : TEST_AGAIN_MS);
         k->doubt_at = k->test_at;
         if (is_speaking(k->best))
-            set_text(&k->unreached,
-                     why_unreached(t->all->task.c, k, json_object_get(ping, "refused")));
+            x4_json_replace(&k->unreached,
+                            why_unreached(t->all->task.c, k, json_object_get(ping, "refused")));
         else
             gateway_set_observation(t->all, k, observation_of_test(t->all->task.c, k, ping));
         gateway_keep_told(t->all, k);
@@ -148,7 +148,7 @@ static void test_if_due(struct gateways *all, struct known_gateway *k)
     const struct control *c = all->task.c;
 
     if (k->best) /* Otherwise we have just started, and what we knew before still holds. */
-        set_text(&k->unreached, NULL);
+        x4_json_replace(&k->unreached, NULL);
     k->doubt_at = 0;
     if (control_now(c) < k->test_at || k->is_being_tested || k->is_elsewhere)
         return;
@@ -175,7 +175,7 @@ static void test_if_in_doubt(struct gateways *all, struct known_gateway *k)
     if (!queue || !connector_figures(queue, &figures) || !figures.enabled ||
         !(k->unreached || other_port(c, k) ||
           (leaves_doubt(figures.failure) && age_ms >= SILENCE_MS))) {
-        set_text(&k->unreached, NULL);
+        x4_json_replace(&k->unreached, NULL);
         k->doubt_at = 0;
     } else if (control_now(c) >= k->doubt_at && !k->is_being_tested) {
         k->doubt_at = control_now(c) + TEST_AGAIN_MS;

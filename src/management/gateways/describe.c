@@ -313,18 +313,16 @@ json_t *gateways_explain_item(struct control *c, const char *connector, const ch
 
 static void put_states(const json_t *list, struct admin_metrics *out)
 {
-    const json_t *row;
-
     admin_metric(out, ADMIN_GAUGE, "x400d_gateway_up",
                  "Whether a gateway runs; absent while that is not known");
-    for (size_t i = 0; (row = json_array_get(list, i)) != NULL; i++) {
+    JSON_FOR(row, list) {
         if (!x4_json_text_is(row, "state", "unknown"))
             admin_metric_value(out, "gateway", x4_json_text(row, "gateway"),
                                !x4_json_text_is(row, "state", "stopped"));
     }
     admin_metric(out, ADMIN_GAUGE, "x400d_gateway_blocked",
                  "Whether a gateway runs but passes no mail, as when its mail server is away");
-    for (size_t i = 0; (row = json_array_get(list, i)) != NULL; i++)
+    JSON_FOR(row, list)
         admin_metric_value(out, "gateway", x4_json_text(row, "gateway"),
                            x4_json_text_is(row, "state", "blocked"));
 }
@@ -357,13 +355,12 @@ void gateways_metrics(struct control *c, struct admin_metrics *out)
     };
     const char *unnamed = c->cluster_view ? "" : c->p.node;
     json_t *list = gateways_list(c);
-    const json_t *row;
 
     if (json_array_size(list))
         put_states(list, out);
     for (size_t f = 0; json_array_size(list) && f < sizeof(figures) / sizeof(*figures); f++) {
         admin_metric(out, figures[f].type, figures[f].name, figures[f].help);
-        for (size_t i = 0; (row = json_array_get(list, i)) != NULL; i++) {
+        JSON_FOR(row, list) {
             const json_t *group = json_object_get(row, figures[f].group);
 
             if (group && strcmp(x4_json_text_or(row, "node", unnamed), c->p.node) == 0)

@@ -80,13 +80,6 @@ static inline bool is_speaking(const json_t *observation)
            !x4_json_text_is(observation, "state", "stopped");
 }
 
-/* Takes the reference to the text, which may be NULL. */
-static inline void set_text(json_t **place, json_t *text)
-{
-    json_decref(*place);
-    *place = text;
-}
-
 /* ---- state.c and calls.c --------------------------------------------------------------------- */
 
 /* Makes the list follow the configuration. Returns NULL before the MTA has started. */

@@ -63,12 +63,12 @@ const char *records_fault(const json_t *body)
     if (!json_is_array(events) || json_array_size(events) > ITEMS_MOST || !json_is_array(replies) ||
         json_array_size(replies) > ITEMS_MOST)
         return "events and replies: must be lists of at most 1000";
-    for (size_t i = 0; i < json_array_size(events); i++) {
-        if (!event_is_of_gateway(x4_json_int(json_array_get(events, i), "number")))
+    JSON_FOR(event, events) {
+        if (!event_is_of_gateway(x4_json_int(event, "number")))
             return "events: a gateway has only the numbers 20500 to 20599";
     }
-    for (size_t i = 0; i < json_array_size(replies); i++) {
-        if (!is_reply(json_array_get(replies, i)))
+    JSON_FOR(reply, replies) {
+        if (!is_reply(reply))
             return "replies: each needs mts-id, time-ms, result and reply";
     }
     return NULL;
@@ -227,10 +227,9 @@ static bool note_deferral(struct batch *b, const struct mta_tracked *t, json_t *
 
     records_keep_deferral(b->all->deferrals, DEFERRALS_MOST, key, words);
     records_keep_deferral(b->all->latest, PUBLISHED_DEFERRALS, key, words);
-    json_decref(b->k->last_deferral);
-    b->k->last_deferral = json_incref(words);
-    for (size_t i = 0; i < json_array_size(t->recipients); i++)
-        hash = hash_octets(hash, slice_str(json_string_value(json_array_get(t->recipients, i))));
+    x4_json_replace(&b->k->last_deferral, json_incref(words));
+    JSON_FOR(recipient, t->recipients)
+        hash = hash_octets(hash, slice_str(json_string_value(recipient)));
     snprintf(key, sizeof(key), "%llx", (unsigned long long)hash);
     return records_keep_deferral(b->all->tracked, DEFERRALS_MOST, key, words);
 }
@@ -265,10 +264,9 @@ static bool is_own_field(const char *name)
 static void take_event(struct batch *b, const json_t *event)
 {
     const int number = (int)x4_json_int(event, "number");
-    json_t *given = json_object_get(event, "fields"), *value;
+    json_t *given = json_object_get(event, "fields");
     const bool is_refusal = number == EVENT_GATEWAY_MAIL_REFUSED;
     struct event_field fields[FIELDS_MOST + 3];
-    const char *name;
     size_t count = 0;
 
     if (!event_find(number) || /* The gateway is of a later release. */
@@ -277,8 +275,7 @@ static void take_event(struct batch *b, const json_t *event)
         return;
     if (is_refusal)
         fields[count++] = EV_STR("mts-id", track_refusal(b, event));
-    json_object_foreach(given, name, value)
-    {
+    JSON_FOR_MEMBER(name, value, given) {
         if (count == FIELDS_MOST || !is_own_field(name) ||
             (is_refusal && strcmp(name, "mts-id") == 0))
             continue;
@@ -300,10 +297,10 @@ void records_take(struct gateways *all, struct known_gateway *k, const json_t *b
     struct batch b = {all, k, control_mta(all->task.c)};
 
     arena_init(&b.arena, CONTROL_ARENA);
-    for (size_t i = 0; i < json_array_size(events); i++)
-        take_event(&b, json_array_get(events, i));
-    for (size_t i = 0; i < json_array_size(replies); i++)
-        take_reply(&b, json_array_get(replies, i));
+    JSON_FOR(event, events)
+        take_event(&b, event);
+    JSON_FOR(reply, replies)
+        take_reply(&b, reply);
     if (lost > 0 && lost <= INT32_MAX)
         k->allowance.folded += lost;
     if (b.txn)

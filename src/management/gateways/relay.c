@@ -282,8 +282,7 @@ void control_aftn_poll(void *ctx, const struct admin_query *query, struct admin_
         k = meant(c, query, reply);
     if (!k)
         return;
-    json_decref(k->channel);
-    k->channel = json_deep_copy(channel);
+    x4_json_replace(&k->channel, json_deep_copy(channel));
     json_object_set(json_object_get(k->own, "told"), "channel", k->channel);
     gateway_keep_told(c->gateways, k);
     LIST_FOR(struct waiter, w, &c->gateways->waiters, link) {

@@ -138,10 +138,8 @@ static void consider(struct known_gateway *k, json_t *observation)
                          ? is_speaking(observation)
                          : x4_json_int(observation, "as-of-ms") > x4_json_int(k->best, "as-of-ms"));
 
-    if (json_is_object(observation) && is_better) {
-        json_decref(k->best);
-        k->best = json_incref(observation);
-    }
+    if (json_is_object(observation) && is_better)
+        x4_json_replace(&k->best, json_incref(observation));
 }
 
 /* The gateway keeps the time since when it has been in that state. */
@@ -189,10 +187,9 @@ json_t *gateways_published(const struct control *c)
 
 static void learn_from(struct gateways *all, const struct cluster_node *node)
 {
-    json_t *row = x4_json_parse(node->figures), *words;
+    json_t *row = x4_json_parse(node->figures);
     const json_t *published = json_object_get(row, "gateways");
     char dn[CONF_DN_MAX + 1];
-    const char *key;
 
     for (size_t i = 0; i < all->count; i++) {
         struct known_gateway *k = all->known[i];
@@ -201,17 +198,16 @@ static void learn_from(struct gateways *all, const struct cluster_node *node)
 
         consider(k, json_object_get(json_object_get(published, "sightings"), k->dn));
         if (published && queue && mta_queue_home(queue) == node->epoch)
-            set_text(&k->unreached, json_incref(unreached));
+            x4_json_replace(&k->unreached, json_incref(unreached));
     }
-    json_object_foreach(json_object_get(published, "deferrals"), key, words)
-    {
+    JSON_FOR_MEMBER(key, words, json_object_get(published, "deferrals")) {
         struct known_gateway *k;
 
         snprintf(dn, sizeof(dn), "%.*s", (int)strcspn(key, "\n"), key);
         k = gateway_find(all, dn);
         if (k && json_is_string(words) &&
             records_keep_deferral(all->deferrals, DEFERRALS_MOST, key, words))
-            set_text(&k->last_deferral, json_incref(words));
+            x4_json_replace(&k->last_deferral, json_incref(words));
     }
     json_decref(row);
 }
@@ -260,8 +256,7 @@ static void tick(void *ctx)
                                               x4_json_text(k->own, "why") ? "blocked" : "unknown",
                                               "why", x4_json_text(k->own, "why"), "told",
                                               json_object_get(k->own, "told")));
-        json_decref(k->best);
-        k->best = json_incref(k->own);
+        x4_json_replace(&k->best, json_incref(k->own));
     }
     for (const struct cluster_node *n = view->nodes; n && n < view->nodes + view->node_count; n++) {
         if (!n->dead && !cluster_node_is_silent(c, n) && n->epoch != store_epoch(control_store(c)))

@@ -112,12 +112,9 @@ static int read_notes(struct store *reader, void *ctx)
 static void adopt_notes(void *ctx, int result)
 {
     struct gateways *all = ctx;
-    const char *key;
-    json_t *said;
 
     for (size_t i = 0; i < HEARD_SHARED; i++) {
-        json_object_foreach(all->fetched[i], key, said)
-        {
+        JSON_FOR_MEMBER(key, said, all->fetched[i]) {
             if (!result && is_newer(said, json_object_get(all->heard[i], key)))
                 json_object_set(all->heard[i], key, said);
         }
@@ -334,12 +331,8 @@ json_t *programs_consoles(struct control *c)
  * place of those that do not speak again. */
 static void mark_replaced(struct gateways *all, bool at_once)
 {
-    const char *key;
-    json_t *said;
-
     heard_now(all, HEARD_DISMISSALS, FIRST_CONSOLE, json_object(), NULL);
-    json_object_foreach(all->heard[HEARD_CONSOLES], key, said)
-    {
+    JSON_FOR_MEMBER(key, said, all->heard[HEARD_CONSOLES]) {
         if (x4_json_text_is(said, "node", own_node(all->task.c)) &&
             json_object_update_new(
                 said, json_pack("{s:b, s:b}", "replaced", true, "missed", at_once)) == 0)

@@ -281,13 +281,11 @@ static json_t *folded(const struct impact *h, int kind, json_t *warning)
 
 json_t *impact_json(const struct impact *h)
 {
-    json_t *all = json_array(), *warning;
+    json_t *all = json_array();
     bool good = all && !h->is_short_of_memory;
-    size_t i;
 
     for (int kind = 0; kind < IMPACT_KINDS; kind++) {
-        json_array_foreach(h->told[kind], i, warning)
-        {
+        JSON_FOR_AT(i, warning, h->told[kind]) {
             const bool folds = i == WARNINGS_TOLD && h->untold[kind] > 0;
 
             good = good && !json_array_append_new(all, folds ? folded(h, kind, warning)

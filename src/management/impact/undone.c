@@ -51,11 +51,9 @@ void impact_begin_history(struct impact *h, const struct conf_diff *diff, bool r
 /* Returns the items of a list as the keys of an object. Any other value has none. */
 static json_t *set_of(const json_t *list, struct buf *text)
 {
-    json_t *set = json_object(), *item;
-    size_t i;
+    json_t *set = json_object();
 
-    json_array_foreach(list, i, item)
-    {
+    JSON_FOR(item, list) {
         buf_reset(text);
         x4_json_print(item, text);
         if (buf_cstr(text))
@@ -74,16 +72,12 @@ static bool undoes_an_item(struct impact *h, const json_t *ours, const json_t *e
                       set_of(json_object_get(ours, "to"), &h->key)};
     enum { THEN, EDITED, NOW, FILED };
     bool undoes = false;
-    const char *key;
-    json_t *item;
 
-    json_object_foreach(sets[NOW], key, item)
-    {
+    JSON_FOR_MEMBER(key, item, sets[NOW]) {
         undoes |= !json_object_get(sets[FILED], key) && json_object_get(sets[EDITED], key) &&
                   !json_object_get(sets[THEN], key);
     }
-    json_object_foreach(sets[FILED], key, item)
-    {
+    JSON_FOR_MEMBER(key, item, sets[FILED]) {
         undoes |= !json_object_get(sets[NOW], key) && !json_object_get(sets[EDITED], key) &&
                   json_object_get(sets[THEN], key);
     }
@@ -164,11 +158,8 @@ void impact_check_revision(struct impact *h, const json_t *record, const json_t 
 {
     const char *user = x4_json_text_or(record, "user", "somebody");
     char key[CONF_DN_MAX + 1];
-    json_t *change;
-    size_t i;
 
-    json_array_foreach(changes, i, change)
-    {
+    JSON_FOR(change, changes) {
         const char *kind = x4_json_text_or(change, "change", ""), *ours;
         json_t *open;
 

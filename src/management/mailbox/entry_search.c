@@ -67,11 +67,7 @@ static struct entries *entries_of(struct search *s)
 static bool test_results(struct search *s, const json_t *summary, size_t field,
                          const struct filter_term *term)
 {
-    const json_t *result;
-    size_t i;
-
-    json_array_foreach(json_object_get(summary, "results"), i, result)
-    {
+    JSON_FOR(result, json_object_get(summary, "results")) {
         const bool delivered = x4_json_flag(result, "delivered");
 
         if (field == OUTCOME ? search_text_fits(term, delivered ? "delivered" : "not-delivered")

@@ -45,8 +45,8 @@ static const char *why_broken(const struct control *c, const json_t *faults)
     bool hears_mtas = false;
     int error;
 
-    for (size_t i = 0; i < json_array_size(listeners); i++)
-        hears_mtas |= !x4_json_text_is(json_array_get(listeners, i), "serves", "users");
+    JSON_FOR(listener, listeners)
+        hears_mtas |= !x4_json_text_is(listener, "serves", "users");
     json_decref(listeners);
     if (store_write_fault(control_store(c), &error) && error != X4_EFULL)
         return "cannot write to the store";
@@ -192,11 +192,10 @@ static size_t count_homeless(const struct control *c)
 
 void control_add_other_nodes(const struct control *c, json_t *status)
 {
-    json_t *nodes = control_all_nodes(c), *states = json_object(), *node;
-    size_t i, queued = 0;
+    json_t *nodes = control_all_nodes(c), *states = json_object();
+    size_t queued = 0;
 
-    json_array_foreach(nodes, i, node)
-    {
+    JSON_FOR(node, nodes) {
         json_object_set(states, x4_json_text_or(node, "node", ""), json_object_get(node, "state"));
         if (!x4_json_flag(node, "self"))
             control_add_figures(status, json_object_get(node, "counts"));
@@ -210,16 +209,15 @@ void control_add_other_nodes(const struct control *c, json_t *status)
 
 void control_node_metrics(const struct control *c, struct admin_metrics *out)
 {
-    json_t *nodes = control_all_nodes(c), *node;
-    size_t i;
+    json_t *nodes = control_all_nodes(c);
 
     admin_metric(out, ADMIN_GAUGE, "x400d_node_ready", "Whether a node takes calls and sends");
-    json_array_foreach(nodes, i, node)
+    JSON_FOR(node, nodes)
         admin_metric_value(out, "node", x4_json_text_or(node, "node", ""),
                            strcmp(x4_json_text_or(node, "state", ""), "ready") == 0);
     if (c->cluster_view) {
         admin_metric(out, ADMIN_GAUGE, "x400d_node_queues", "Queues whose home a node is");
-        json_array_foreach(nodes, i, node)
+        JSON_FOR(node, nodes)
             admin_metric_value(out, "node", x4_json_text_or(node, "node", ""),
                                (double)json_array_size(json_object_get(node, "queues")));
         admin_metric(out, ADMIN_GAUGE, "x400d_queues_without_home", "Queues that no node serves");

@@ -285,18 +285,16 @@ static void call_metrics(struct control *c, struct admin_metrics *out)
 
 static void kind_metrics(const struct control *c, struct admin_metrics *out)
 {
-    json_t *metrics = connectors_list(c->p.connectors, CONNECTOR_METRICS), *metric, *number;
-    const char *value;
-    size_t i;
+    json_t *metrics = connectors_list(c->p.connectors, CONNECTOR_METRICS);
 
-    json_array_foreach(metrics, i, metric)
-    {
+    JSON_FOR(metric, metrics) {
         const char *name = x4_json_text_or(metric, "name", "");
 
         admin_metric(out, strstr(name, "_total") ? ADMIN_COUNTER : ADMIN_GAUGE, name,
                      x4_json_text(metric, "help"));
-        json_object_foreach(json_object_get(metric, "values"), value, number) admin_metric_value(
-            out, x4_json_text(metric, "label"), value, json_number_value(number));
+        JSON_FOR_MEMBER(value, number, json_object_get(metric, "values"))
+            admin_metric_value(out, x4_json_text(metric, "label"), value,
+                               json_number_value(number));
     }
     json_decref(metrics);
 }

@@ -65,9 +65,7 @@ static json_t *recipients_json(const struct mts_envelope *env, int64_t now)
 {
     json_t *list = json_array();
 
-    for (size_t i = 0; i < env->recipients.count; i++) {
-        const struct mts_recipient *r = BER_ITEM(env->recipients, struct mts_recipient, i);
-
+    BER_FOR(const struct mts_recipient, r, env->recipients) {
         json_array_append_new(
             list, json_pack("{s:o, s:I, s:b, s:s, s:s*, s:o*}", "address",
                             control_address(&r->name.address), "number", (json_int_t)r->number,

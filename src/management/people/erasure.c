@@ -105,8 +105,8 @@ static void take_removal(struct erasure *e, json_t *change, int64_t time_ms)
     e->removed_ms = time_ms;
     if (task_keep(e, json_incref(change)))
         e->name = dn;
-    for (size_t i = 0; i < json_array_size(addresses); i++) {
-        const char *key = key_of(e, json_array_get(addresses, i));
+    JSON_FOR(address, addresses) {
+        const char *key = key_of(e, address);
         const json_int_t to = directory_find_address(e->directory, key) ? time_ms : INT64_MAX;
 
         if (!*key || json_object_set_new_nocheck(e->addresses, key,
@@ -142,8 +142,8 @@ static int read_revision(struct erasure *e, void (*take)(struct erasure *, json_
     e->cursor = d.revision;
     while (!error && d.next < d.end) {
         error = revision_read_part(&e->revisions, &d);
-        for (size_t i = 0; i < json_array_size(d.changes); i++)
-            take(e, json_array_get(d.changes, i), x4_json_int(record, "time-ms"));
+        JSON_FOR(change, d.changes)
+            take(e, change, x4_json_int(record, "time-ms"));
     }
     json_decref(record);
     json_decref(d.changes);
@@ -195,16 +195,14 @@ static bool redact(struct erasure *e, json_t *value, int64_t time_ms)
 static bool take_record(void *ctx, const struct store_track *record)
 {
     struct erasure *e = ctx;
-    json_t *detail = x4_json_parse(record->detail), *value;
+    json_t *detail = x4_json_parse(record->detail);
     bool is_changed = false;
-    const char *member;
     struct buf text;
 
-    json_object_foreach(detail, member, value)
-    {
+    JSON_FOR_MEMBER(member, value, detail) {
         is_changed |= redact(e, value, record->time_ms);
-        for (size_t i = 0; i < json_array_size(value); i++)
-            is_changed |= redact(e, json_array_get(value, i), record->time_ms);
+        JSON_FOR(item, value)
+            is_changed |= redact(e, item, record->time_ms);
     }
     e->rows[e->count].id = e->cursor = record->number;
     if (is_changed) {

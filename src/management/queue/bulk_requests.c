@@ -74,8 +74,8 @@ struct job_request {
 
 static bool are_ids(const json_t *ids)
 {
-    for (size_t i = 0; i < json_array_size(ids); i++) {
-        if (!control_read_id(json_array_get(ids, i)))
+    JSON_FOR(id, ids) {
+        if (!control_read_id(id))
             return false;
     }
     return json_is_array(ids) && json_array_size(ids) <= IDS_MAX;
@@ -145,8 +145,7 @@ static bool read_job_request(const struct control *c, json_t *body, struct job_r
 
 static void adopt(struct job *job, const struct job_request *w, json_t *body)
 {
-    json_decref(job->request);
-    job->request = json_incref(body);
+    x4_json_replace(&job->request, json_incref(body));
     job->command = w->command;
     job->delay_ms = w->delay_s * SECOND_MS;
 }

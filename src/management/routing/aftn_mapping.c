@@ -227,8 +227,7 @@ static json_t *routes_json(struct mta *mta, int64_t now_ms)
         arena_reset(&arena);
         if (mta_match_letters(settings, now_ms, table->rows[i].space, &arena, &m) ||
             json_array_append_new(routes, route_json(mta, &m, table->edition))) {
-            json_decref(routes);
-            routes = NULL;
+            x4_json_replace(&routes, NULL);
             break;
         }
     }

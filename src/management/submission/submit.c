@@ -39,8 +39,7 @@ struct submission {
 
 static void drop_envelope(struct submission *s)
 {
-    json_decref(s->envelope);
-    s->envelope = NULL;
+    x4_json_replace(&s->envelope, NULL);
     arena_free(&s->task.arena);
     arena_free(&s->scratch);
     buf_free(&s->early);

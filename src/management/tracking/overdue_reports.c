@@ -181,13 +181,10 @@ static void begin_round(struct control *c, struct overdue_watch *w)
 struct overdue_reports overdue_reports(struct overdue_watch *w)
 {
     struct overdue_reports result = {.count = 0};
-    const char *mts_id;
-    json_t *since;
 
     if (!w->round && llabs(mta_wall(control_mta(w->task.c)) - w->begun_ms) >= ROUND_MS)
         begin_round(w->task.c, w);
-    json_object_foreach(json_object_get(w->kept, "awaited"), mts_id, since)
-    {
+    JSON_FOR_MEMBER(mts_id, since, json_object_get(w->kept, "awaited")) {
         const int64_t since_ms = json_integer_value(since);
 
         if (since_ms && (result.count++ == 0 || since_ms < result.since_ms))

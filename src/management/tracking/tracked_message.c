@@ -190,9 +190,6 @@ static void add_outcome(struct tracked_message *m, const struct meaning *meaning
 {
     const json_t *names = json_object_get(detail, "recipients");
     const json_t *name = json_object_get(detail, "address");
-    const char *address;
-    json_t *each;
-    size_t i;
 
     add_redirection(m, t, detail);
     if (!name &&
@@ -200,12 +197,13 @@ static void add_outcome(struct tracked_message *m, const struct meaning *meaning
                          "report")) /* dead letters, and deliveries recorded by the first release */
         name = json_object_get(detail, "mailbox");
     if (names) {
-        json_array_foreach(names, i, each)
+        JSON_FOR(each, names)
             note_outcome(find_recipient(m, each), meaning, t, detail);
     } else if (name) {
         note_outcome(find_recipient(m, name), meaning, t, detail);
     } else {
-        json_object_foreach(m->by_address, address, each) note_outcome(each, meaning, t, detail);
+        JSON_FOR_MEMBER(address, each, m->by_address)
+            note_outcome(each, meaning, t, detail);
     }
 }
 
@@ -258,11 +256,8 @@ void tracked_message_finish(struct tracked_message *m, const struct conf_object 
     const char *limit = strcmp(priority, "urgent") == 0       ? "report-overdue-urgent"
                         : strcmp(priority, "non-urgent") == 0 ? "report-overdue-non-urgent"
                                                               : "report-overdue-normal";
-    const char *address;
-    json_t *known;
 
-    json_object_foreach(m->by_address, address, known)
-    {
+    JSON_FOR_MEMBER(address, known, m->by_address) {
         json_t *r = json_array_get(known, 0);
         const json_int_t rank = json_integer_value(json_array_get(known, 1));
         int64_t due_ms = x4_json_int(r, "time-ms");

@@ -129,8 +129,7 @@ static void put_others(struct notice_writer *w, const struct ber_list *others)
 {
     w->type = NULL;
     buf_text(&w->words, "was answered automatically.\n\n");
-    for (size_t i = 0; i < others->count; i++) {
-        const struct ipm_extension *e = BER_ITEM(*others, struct ipm_extension, i);
+    BER_FOR(const struct ipm_extension, e, *others) {
         const bool is_absence = slice_eq(e->type, SLICE_LIT(ABSENCE_ADVICE));
         struct ber_tlv advice, member;
 

@@ -25,9 +25,7 @@ static int last_seen(const struct mixer *m, const struct mts_envelope *subject, 
     const struct ber_list internal = mts_internal_trace(&subject->extensions, m->arena, &error);
     struct mixer_time outer = mixer_trace_time(m, &subject->trace), inner = {.ms = MTS_NO_TIME};
 
-    for (size_t i = 0; i < subject->trace.count; i++) {
-        const struct mts_trace_element *e = BER_ITEM(subject->trace, struct mts_trace_element, i);
-
+    BER_FOR(const struct mts_trace_element, e, subject->trace) {
         if (!mixer_utctime_read(e->info.deferred_time, m->now_ms, &outer))
             mixer_utctime_read(e->info.arrival_time, m->now_ms, &outer);
     }

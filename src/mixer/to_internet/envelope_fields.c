@@ -51,9 +51,7 @@ static void add_discarded(struct draft *d, const struct ber_list *extensions)
 static void put_discarded(struct draft *d)
 {
     add_discarded(d, &d->envelope->extensions);
-    for (size_t i = 0; i < d->envelope->recipients.count; i++) {
-        const struct mts_recipient *r = BER_ITEM(d->envelope->recipients, struct mts_recipient, i);
-
+    BER_FOR(const struct mts_recipient, r, d->envelope->recipients) {
         if (mts_responsible(r))
             add_discarded(d, &r->extensions);
     }

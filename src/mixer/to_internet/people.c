@@ -144,9 +144,7 @@ void draft_add_person(struct draft *d, const struct ipm_or_descriptor *person)
 
 static void add_recipients(struct draft *d, const struct ber_list *list)
 {
-    for (size_t i = 0; i < list->count; i++) {
-        const struct ipm_recipient_specifier *r =
-            BER_ITEM(*list, struct ipm_recipient_specifier, i);
+    BER_FOR_AT(i, const struct ipm_recipient_specifier, r, *list) {
         const size_t before = d->value.len;
 
         if (before > LIST_MAX) { /* MTAs would cut the field within an address, or refuse it */
@@ -162,8 +160,7 @@ static void add_recipients(struct draft *d, const struct ber_list *list)
 /* Adds those people of the list who have an Internet address. */
 static void add_reachable(struct draft *d, const struct ber_list *list, enum address_role role)
 {
-    for (size_t i = 0; i < list->count; i++) {
-        const struct ipm_or_descriptor *person = BER_ITEM(*list, struct ipm_or_descriptor, i);
+    BER_FOR(const struct ipm_or_descriptor, person, *list) {
         const char *address = address_as(d, formal_name(person), role);
 
         if (address)
@@ -245,10 +242,7 @@ static bool is_unverified(struct draft *d, const struct or_name *name)
 static const struct ipm_or_descriptor *unverified_author(struct draft *d,
                                                          const struct ipm_heading *h)
 {
-    for (size_t i = 0; i < h->authorizing_users.count; i++) {
-        const struct ipm_or_descriptor *author =
-            BER_ITEM(h->authorizing_users, struct ipm_or_descriptor, i);
-
+    BER_FOR(const struct ipm_or_descriptor, author, h->authorizing_users) {
         if (is_unverified(d, author->formal_name))
             return author;
     }

@@ -125,9 +125,7 @@ static int by_kind(const void *a, const void *b)
  * must be sorted by that address. */
 static void mark(struct draft *d, struct copies *copies, const struct ber_list *list, bool blind)
 {
-    for (size_t i = 0; i < list->count; i++) {
-        const struct ipm_recipient_specifier *r =
-            BER_ITEM(*list, struct ipm_recipient_specifier, i);
+    BER_FOR(const struct ipm_recipient_specifier, r, *list) {
         const bool receipt = (ipm_requests_of(r) & IPM_REQUEST_RN) && copies->originator[0] &&
                              text_is_ascii(slice_str(copies->originator));
         const struct or_name *name = r->recipient.formal_name;

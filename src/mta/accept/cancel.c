@@ -123,8 +123,7 @@ static bool read_record(void *cancellation, const struct store_track *record)
         if (!c->submitted)
             c->submitted = x4_json_parse(record->detail);
     } else if (slice_eq(record->action, SLICE_LIT("cancelled"))) {
-        json_decref(c->submitted);
-        c->submitted = NULL;
+        x4_json_replace(&c->submitted, NULL);
     }
     return true;
 }

@@ -89,8 +89,7 @@ static int read_notes(struct store *reader, void *keyed)
 
 static void forget_found(struct mta_keyed *k)
 {
-    json_decref(k->found);
-    k->found = NULL;
+    x4_json_replace(&k->found, NULL);
 }
 
 static void notes_fetched(void *keyed, int result)
@@ -114,8 +113,8 @@ static bool was_answered_earlier(const struct mta_keyed *k)
 {
     const json_t *earlier = json_object_get(k->found, "earlier");
 
-    for (size_t i = 0; i < json_array_size(earlier); i++) {
-        if (json_integer_value(json_array_get(earlier, i)) == k->token)
+    JSON_FOR(item, earlier) {
+        if (json_integer_value(item) == k->token)
             return true;
     }
     return false;

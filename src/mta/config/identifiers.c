@@ -98,13 +98,11 @@ static bool is_made_by(const struct mts_identifier *id, const char *token,
 
 static bool is_ours(const struct mta *mta, const struct mts_identifier *id, bool in_any_domain)
 {
-    const char *key, *token, *country, *admd, *prmd;
-    json_t *name;
+    const char *token, *country, *admd, *prmd;
 
     if (is_made_by(id, mta->settings->token, in_any_domain ? NULL : &mta->settings->identity.gdi))
         return true;
-    json_object_foreach(mta->former_names, key, name)
-    {
+    JSON_FOR_MEMBER(key, name, mta->former_names) {
         struct mts_gdi gdi;
 
         if (json_unpack(name, "[s, s, s, s]", &token, &country, &admd, &prmd))

@@ -78,12 +78,10 @@ int mta_notes_scan(struct store *reader, struct store_note_range range, json_t *
 
 int mta_notes_read(struct store *reader, const char *topic, json_t *by_key)
 {
-    json_t *all, *note;
-    const char *key;
+    json_t *all;
     const int error = mta_notes_scan(reader, (struct store_note_range){slice_str(topic)}, &all);
 
-    json_object_foreach(all, key, note)
-    {
+    JSON_FOR_MEMBER(key, note, all) {
         if (!json_is_null(note))
             json_object_set_nocheck(by_key, key, note);
     }

@@ -55,10 +55,7 @@ static void put_results(const struct mts_report_content *c, struct buf *out)
 {
     mts_identifier_print(&c->subject, out);
     put_text(out, c->content_identifier);
-    for (size_t i = 0; i < c->recipients.count; i++) {
-        const struct mts_reported_recipient *r =
-            BER_ITEM(c->recipients, struct mts_reported_recipient, i);
-
+    BER_FOR(const struct mts_reported_recipient, r, c->recipients) {
         put_number(out, r->number);
         put_number(out, r->last_trace.report_type.which);
         put_text(out, r->last_trace.report_type.delivery.delivery_time);

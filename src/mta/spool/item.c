@@ -120,7 +120,6 @@ void mta_item_drop(struct mta *mta, struct mta_item **item)
 void mta_free_items(struct list *items)
 {
     LIST_FOR_SAFE(struct mta_item, item, items, in_place) {
-
         list_remove(&item->in_place);
         mta_item_free(item);
     }

@@ -62,8 +62,7 @@ static int negotiate(struct presentation *p, const struct ber_list *proposed, in
         *refusal = P_REFUSED_LOCAL_LIMIT;
         return X4_EPROTO;
     }
-    for (size_t i = 0; i < proposed->count; i++) {
-        const struct p_context_item *item = BER_ITEM(*proposed, struct p_context_item, i);
+    BER_FOR(const struct p_context_item, item, *proposed) {
         struct p_context c = {.id = item->id, .syntax = find_syntax(p, item->abstract_syntax)};
 
         if (item->id <= 0 || id_in_use(p, item->id)) {

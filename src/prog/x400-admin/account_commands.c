@@ -111,11 +111,7 @@ static int write_account(struct console *c, const char *method, const char *dn, 
  * administrator. */
 static const char *find(json_t *listing, const char *name, bool or_administrator)
 {
-    const char *dn;
-    json_t *account;
-
-    json_object_foreach(json_object_get(listing, "objects"), dn, account)
-    {
+    JSON_FOR_MEMBER(dn, account, json_object_get(listing, "objects")) {
         if (conf_dn_equal(*name == '/' ? dn : conf_dn_leaf(dn), name) ||
             (or_administrator && x4_json_text_is(account, "role", "administrator")))
             return dn;

@@ -126,14 +126,14 @@ static int test_certificates(struct daemon *d, const struct directory *directory
     const struct conf_object *server =
         mta_pick_server(directory, conf_str(&d->node, "server"), d->why, sizeof(d->why));
     struct io *io;
-    json_t *files, *file;
+    json_t *files;
 
     preflight_find_exposed_keys(d, directory);
     io = io_uv_new();
     if (!io)
         return X4_ENOMEM;
     files = trust_try_files(io, NULL, directory, server, NULL);
-    for (size_t i = 0; (file = json_array_get(files, i)) != NULL; i++) {
+    JSON_FOR(file, files) {
         const char *path = "", *attribute = "", *object = "", *problem = NULL, *remark = "in order";
 
         json_unpack(file, "{s:s, s:s, s:s, s?s, s?s}", "file", &path, "attribute", &attribute,

@@ -89,8 +89,7 @@ void content_record(struct out *o, const struct out_where *where,
 static void put_extensions(const char *of, const struct ber_list *list,
                            const struct ber_calendar *calendar, struct buf *out)
 {
-    for (size_t i = 0; i < list->count; i++) {
-        const struct mts_extension *e = BER_ITEM(*list, struct mts_extension, i);
+    BER_FOR(const struct mts_extension, e, *list) {
         const struct mts_extension_info *info = mts_extension_info(mts_extension_id(e).standard);
 
         buf_printf(out, "%s: ", of);

@@ -49,8 +49,7 @@ static void put_oid(struct out *o, const char *field, struct slice oid)
 
 static void put_contexts(struct out *o, const struct ber_list *list)
 {
-    for (size_t i = 0; i < list->count; i++) {
-        const struct p_context_item *item = BER_ITEM(*list, struct p_context_item, i);
+    BER_FOR(const struct p_context_item, item, *list) {
         char field[FIELD_NAME];
 
         snprintf(field, sizeof(field), "context %lld", (long long)item->id);
@@ -60,8 +59,7 @@ static void put_contexts(struct out *o, const struct ber_list *list)
 
 static void put_results(struct out *o, const struct ber_list *list)
 {
-    for (size_t i = 0; i < list->count; i++) {
-        const struct p_result_item *item = BER_ITEM(*list, struct p_result_item, i);
+    BER_FOR_AT(i, const struct p_result_item, item, *list) {
         char field[FIELD_NAME];
 
         snprintf(field, sizeof(field), "result %zu", i + 1);

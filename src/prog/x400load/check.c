@@ -56,9 +56,7 @@ void check_put_content(void *ctx, struct slice octets)
 /* Every recipient that this copy is for is marked. */
 static void mark_message(const struct check *c, const struct mts_envelope *env, struct arrivals *a)
 {
-    for (size_t i = 0; i < env->recipients.count; i++) {
-        const struct mts_recipient *r = BER_ITEM(env->recipients, struct mts_recipient, i);
-
+    BER_FOR(const struct mts_recipient, r, env->recipients) {
         if (!mts_responsible(r))
             continue;
         if (r->number < 1 || r->number > c->stamp.recipients)
@@ -79,10 +77,7 @@ static void mark_report(const struct mts_report *report, unsigned recipients, st
         a->foreign++;
         return;
     }
-    for (size_t i = 0; i < content->recipients.count; i++) {
-        const struct mts_reported_recipient *r =
-            BER_ITEM(content->recipients, struct mts_reported_recipient, i);
-
+    BER_FOR(const struct mts_reported_recipient, r, content->recipients) {
         if (r->last_trace.report_type.which == MTS_REPORT_DELIVERY)
             a->delivered++;
         else

@@ -32,15 +32,13 @@ static json_t *rows_of_own_location(const struct or_address *user)
 
 static bool load_tables(struct profile *p, const char *path, struct buf *why)
 {
-    json_t *edition = path ? json_object() : rows_of_own_location(&p->account.user.address), *row;
+    json_t *edition = path ? json_object() : rows_of_own_location(&p->account.user.address);
     bool good;
-    size_t i;
 
     p->aftn = amhs_tables_new();
     good = p->aftn && (!path || amc_files_read(path, edition, false) == EXIT_DONE);
     for (enum amhs_table table = AMHS_DOMAINS; table <= AMHS_USERS; table++) {
-        json_array_foreach(json_object_get(edition, amhs_table_name(table)), i, row)
-        {
+        JSON_FOR(row, json_object_get(edition, amhs_table_name(table))) {
             good = good && !amhs_tables_add(p->aftn, table, slice_str(json_string_value(row)), why);
         }
     }

@@ -180,13 +180,12 @@ static void tell_kept(const json_t *entry, const char *kind)
     const char *folder = x4_json_text_or(entry, "folder", "?"),
                *subject = x4_json_text(entry, "subject");
     const char *verb = x4_json_flag(entry, "repeated") ? "was already saved" : "is saved";
-    const json_t *result, *ats = json_object_get(entry, "ats");
+    const json_t *ats = json_object_get(entry, "ats");
     const struct phrase person = person_text(x4_json_text(entry, "originator"));
     bool has_failure = false;
-    size_t i;
 
-    json_array_foreach(json_object_get(entry, "results"), i, result) has_failure |=
-        !x4_json_flag(result, "delivered");
+    JSON_FOR(result, json_object_get(entry, "results"))
+        has_failure |= !x4_json_flag(result, "delivered");
     if (x4_json_text(entry, "security-label"))
         printf("[%s] ", x4_json_text(entry, "security-label"));
     if (x4_json_text(entry, "content-security-label"))

@@ -66,8 +66,6 @@ static int take_file(struct profile *p)
     struct conf_document document = {NULL, NULL};
     struct conf_errors errors;
     int status = EXIT_DONE;
-    const char *key;
-    json_t *value;
 
     if (access(p->path, F_OK) != 0 && errno == ENOENT)
         return EXIT_DONE;
@@ -76,8 +74,7 @@ static int take_file(struct profile *p)
         conf_errors_print(&errors);
         status = complain(EXIT_CONFIG, "%s cannot be read as a profile", p->path);
     }
-    json_object_foreach(document.root, key, value)
-    {
+    JSON_FOR_MEMBER(key, value, document.root) {
         if (status == EXIT_DONE)
             status = take_key(p, key, value);
     }

@@ -359,11 +359,9 @@ static void revert_new_addresses(struct proposal *p)
 {
     const struct conf_object *o =
         directory_find(p->change.before, x4_json_text_or(p->json, "object", ""));
-    json_t *former = json_object_get(p->json, "former-addresses"), *item;
-    size_t i;
+    json_t *former = json_object_get(p->json, "former-addresses");
 
-    json_array_foreach(p->reverted.changes, i, item)
-    {
+    JSON_FOR(item, p->reverted.changes) {
         if (o && former && x4_json_text(item, "renamed-from") &&
             json_equal(addresses_in(item, "to"), json_object_get(o->json, "addresses")) &&
             json_object_set(p->json, "addresses", former))

@@ -61,8 +61,7 @@ static bool begin_with_line(struct request *request)
     else
         admin_reply_error(&request->reply, X4_ESYNTAX,
                           "the first line must be the envelope as JSON: %s", u->error.text);
-    json_decref(u->envelope);
-    u->envelope = NULL;
+    x4_json_replace(&u->envelope, NULL);
     return true;
 }
 

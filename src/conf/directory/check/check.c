@@ -98,7 +98,6 @@ static void check_stack(const struct conf_check *c, const struct conf_object *o)
 static void check_certificates(const struct conf_check *c, const struct conf_object *o,
                                const struct conf_object *stack, const char *needed_by)
 {
-
     if (!conf_value(stack, "certificate"))
         WRONG(c, o, needed_by, "needs a certificate in its stack");
     if (!conf_value(o, "remote-certificates") && !conf_value(o, "trust-anchors") &&

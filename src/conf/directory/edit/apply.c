@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Applies changes to a snapshot of the directory, which gives a new snapshot. */
+#include "base/json.h"
 #include "conf/directory/edit/steps.h"
 #include "conf/directory/index/aftn.h"
 #include "text/utf8.h"
@@ -176,9 +177,6 @@ static void refuse_so_many(struct conf_errors *errors, const json_t *where)
 
 static void put_objects(struct run *run, const json_t *objects, const json_t *where)
 {
-    const char *key;
-    json_t *object;
-
     if (objects && !json_is_object(objects) && !json_is_null(objects)) {
         struct conf_spot spot = {run->b.errors, where, NULL, "objects"};
 
@@ -189,8 +187,7 @@ static void put_objects(struct run *run, const json_t *objects, const json_t *wh
         refuse_so_many(run->b.errors, where);
         return;
     }
-    json_object_foreach((json_t *)(uintptr_t)objects, key, object)
-    {
+    JSON_FOR_MEMBER(key, object, objects) {
         struct conf_spot spot = {run->b.errors, conf_where_key(where, key), key, NULL};
         char *dn = conf_dn_normal(&spot, run->base, key);
 
@@ -205,15 +202,12 @@ static void put_objects(struct run *run, const json_t *objects, const json_t *wh
 static void read_head(struct run *run, const struct conf_document *document)
 {
     struct conf_spot spot = {run->b.errors, NULL, NULL, NULL};
-    const char *key;
-    json_t *value;
 
     if (!json_is_object(document->root)) {
         conf_error_add(&spot, "must be a mapping with base (optional) and objects");
         return;
     }
-    json_object_foreach(document->root, key, value)
-    {
+    JSON_FOR_MEMBER(key, value, document->root) {
         spot.where = conf_where_key(document->where, key);
         spot.attribute = key;
         if (strcmp(key, "base") == 0 && json_is_string(value))
@@ -351,8 +345,7 @@ int directory_load(const struct directory *before, const struct directory_stored
     directory_unref(&empty);
     if (result == X4_OK) {
         (*out)->revision = stored->revision;
-        json_decref((*out)->names);
-        (*out)->names = json_incref(stored->names);
+        x4_json_replace(&(*out)->names, json_incref(stored->names));
     }
     return result;
 }

@@ -61,12 +61,12 @@ static void sift(struct leaving *l, const struct conf_object *holder,
     if (!conf_type_names_parties(a->type) || !json_is_array(items))
         return;
     rest = json_array();
-    for (size_t n = 0; n < json_array_size(items); n++) {
+    JSON_FOR_AT(n, item, items) {
         o = a->type == CONF_SENDERS
                 ? conf_party_object(l->from, holder, conf_party_item(items, n))
                 : conf_party_recipient(l->from, holder, conf_party_item(items, n));
         if (!leaves(l, o))
-            l->failed |= json_array_append(rest, json_array_get(items, n)) != 0;
+            l->failed |= json_array_append(rest, item) != 0;
         else if (o->class_->id == CONF_CONTACT && strcmp(a->name, "reject-from") == 0)
             l->failed |= json_array_append_new(rest, json_string(conf_str(o, "target"))) != 0;
     }
@@ -88,19 +88,16 @@ static void note_forwarded(struct leaving *l, const json_t *addresses)
 bool conf_draft_leavers(const struct directory *from, json_t *draft, json_t *leavers)
 {
     struct leaving l = {from, draft, leavers};
-    json_t *value;
-    const char *dn;
 
     l.failed = json_object_update_missing(draft, leavers) != 0;
-    json_object_foreach(draft, dn, value) note_forwarded(&l, json_object_get(value, "addresses"));
-    json_object_foreach(leavers, dn, value)
-    {
+    JSON_FOR_MEMBER(dn, value, draft)
+        note_forwarded(&l, json_object_get(value, "addresses"));
+    JSON_FOR_MEMBER(dn, value, leavers) {
         assert(conf_is_recipient(directory_find(from, dn)));
         l.is_forwarded = json_is_true(value);
         conf_each_reference(from, directory_find(from, dn), take_out, &l);
     }
-    json_object_foreach(draft, dn, value)
-    {
+    JSON_FOR_MEMBER(dn, value, draft) {
         const struct conf_object *holder = directory_find(from, dn);
 
         for (size_t i = 0; holder && i < holder->class_->count; i++)

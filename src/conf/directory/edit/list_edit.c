@@ -4,6 +4,7 @@
  * somebody else has added meanwhile. Values are compared by what they mean. A member is therefore
  * found under its name and under each of its addresses, however these are spelt. Names that are
  * typed for a whole attribute are read in the same way. */
+#include "base/json.h"
 #include "base/limits.h"
 #include "conf/directory/edit/steps.h"
 #include "conf/directory/index/typed_address.h"
@@ -128,8 +129,8 @@ void conf_spell_out_names(const struct directory *directory, const char *dn,
         json_t *value = json_object_get(attributes, e.attribute->name);
 
         spell_out(&e, value);
-        for (size_t n = 0; n < json_array_size(value); n++)
-            spell_out(&e, json_array_get(value, n));
+        JSON_FOR(item, value)
+            spell_out(&e, item);
     }
 }
 
@@ -139,21 +140,20 @@ void conf_spell_out_names(const struct directory *directory, const char *dn,
  * takes the place of the old one, which is how those are changed. */
 static int add_values(struct edit *e, const json_t *values, json_t *list)
 {
-    json_t *places = json_object(), *item;
+    json_t *places = json_object();
     bool good = places != NULL;
-    const char *key;
-    size_t i;
 
-    json_array_foreach(list, i, item)
-    {
-        key = key_of(e, item);
+    JSON_FOR_AT(i, item, list) {
+        const char *key = key_of(e, item);
+
         good = good && key && !json_object_set_new(places, key, json_integer((json_int_t)i));
     }
-    for (i = 0; good && i < json_array_size(values); i++) {
+    for (size_t i = 0; good && i < json_array_size(values); i++) {
         const json_int_t end = (json_int_t)json_array_size(list);
+        json_t *item = meant_value(e, json_array_get(values, i), &e->spot);
         const json_t *place;
+        const char *key;
 
-        item = meant_value(e, json_array_get(values, i), &e->spot);
         if (!item)
             continue;
         key = key_of(e, item);
@@ -173,26 +173,24 @@ static int add_values(struct edit *e, const json_t *values, json_t *list)
  */
 static int remove_values(struct edit *e, const json_t *values, json_t *list)
 {
-    json_t *unwanted = json_object(), *found = json_object(), *rest = json_array(), *item;
+    json_t *unwanted = json_object(), *found = json_object(), *rest = json_array();
     bool good = unwanted && found && rest;
-    const char *key;
-    size_t i;
 
-    for (i = 0; good && i < json_array_size(values); i++) {
-        item = meant_value(e, json_array_get(values, i), &e->spot);
-        key = item ? key_of(e, item) : NULL;
+    for (size_t i = 0; good && i < json_array_size(values); i++) {
+        json_t *item = meant_value(e, json_array_get(values, i), &e->spot);
+        const char *key = item ? key_of(e, item) : NULL;
+
         good = !item || (key && !json_object_set(unwanted, key, json_array_get(values, i)));
         json_decref(item);
     }
-    json_array_foreach(list, i, item)
-    {
-        key = key_of(e, item);
+    JSON_FOR(item, list) {
+        const char *key = key_of(e, item);
+
         good = good && key &&
                !(json_object_get(unwanted, key) ? json_object_set(found, key, item)
                                                 : json_array_append(rest, item));
     }
-    json_object_foreach(unwanted, key, item)
-    {
+    JSON_FOR_MEMBER(key, item, unwanted) {
         if (good && !json_object_get(found, key))
             conf_error_add(&e->spot, "'%.200s' is not among them, so it cannot be removed",
                            text_of(item) ? text_of(item) : "?");
@@ -258,15 +256,12 @@ int conf_edit_lists(const struct directory *directory, const struct conf_object 
                     const json_t *patch, json_t *attributes, struct conf_errors *errors)
 {
     struct edit e = {directory, object, .spot = {errors, NULL, object->dn, NULL}};
-    const char *member;
     int error = X4_OK;
-    json_t *value;
 
     arena_init(&e.arena, LIMIT_ENVELOPE_ARENA);
     buf_init(&e.key, LIMIT_ENVELOPE_ARENA);
     for (const char *sign = "-+"; *sign; sign++) {
-        json_object_foreach((json_t *)(uintptr_t)patch, member, value)
-        {
+        JSON_FOR_MEMBER(member, value, patch) {
             if (error || !*member || member[strlen(member) - 1] != *sign)
                 continue;
             json_object_del(attributes, member);

@@ -3,6 +3,7 @@
  * sender, such as a member or a deputy. It is replaced by the O/R address that it is mapped to,
  * before the object is checked. So the directory itself has only names and O/R addresses. An AFTN
  * address may also stand where only an O/R address will do, as that of a recipient itself. */
+#include "base/json.h"
 #include "conf/directory/edit/steps.h"
 #include "conf/directory/index/typed_address.h"
 #include "conf/schema/values.h"
@@ -43,8 +44,8 @@ static bool needs_mapping(const struct mapping *m, const json_t *item)
 
 static bool has_item_to_map(const struct mapping *m, json_t *value)
 {
-    for (size_t i = 0; i < json_array_size(value); i++)
-        if (needs_mapping(m, party_of(json_array_get(value, i))))
+    JSON_FOR(item, value)
+        if (needs_mapping(m, party_of(item)))
             return true;
     return needs_mapping(m, value);
 }
@@ -74,8 +75,8 @@ static bool map_party(const struct mapping *m, json_t *party)
 /* False: out of memory. */
 static bool map_value(const struct mapping *m, json_t *value)
 {
-    for (size_t i = 0; i < json_array_size(value); i++)
-        if (!map_party(m, party_of(json_array_get(value, i))))
+    JSON_FOR(item, value)
+        if (!map_party(m, party_of(item)))
             return false;
     return map_party(m, value);
 }
@@ -123,16 +124,13 @@ json_t *conf_map_parties(const struct directory *before, const struct directory 
             json_decref(value);
             continue;
         }
-        if (result == object) {
-            json_decref(result);
-            result = json_copy(object);
-        }
+        if (result == object)
+            x4_json_replace(&result, json_copy(object));
         m.spot.attribute = a->name;
         m.spot.where = conf_where_key(spot->where, a->name);
         if (json_object_set_new(result, a->name, json_deep_copy(value)) ||
             !map_value(&m, json_object_get(result, a->name))) {
-            json_decref(result);
-            result = NULL;
+            x4_json_replace(&result, NULL);
         }
         json_decref(value);
     }

@@ -29,11 +29,8 @@ struct addition {
 static bool is_well_formed(const json_t *order, struct conf_errors *errors)
 {
     static const char members[] = "class|name|site|sheet|attributes|connector";
-    const char *key;
-    json_t *value;
 
-    json_object_foreach((json_t *)(uintptr_t)order, key, value)
-    {
+    JSON_FOR_MEMBER(key, value, order) {
         const struct conf_spot spot = {errors, NULL, NULL, key};
         const bool is_attributes = words_index("attributes|connector", key) >= 0;
 

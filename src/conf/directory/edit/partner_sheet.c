@@ -268,15 +268,12 @@ static void take(const struct reading *r, const char *key, const char *attribute
 
 static void refuse_unknown_keys(const struct reading *r)
 {
-    const char *name;
-    json_t *value;
     struct buf known;
 
     buf_init(&known, LIMIT_EVENT_TEXT);
     for (size_t i = 0; i < KEYS; i++)
         buf_printf(&known, "%s%s", i ? "|" : "", keys[i].name);
-    json_object_foreach(buf_cstr(&known) ? r->sheet.root : NULL, name, value)
-    {
+    JSON_FOR_MEMBER(name, value, buf_cstr(&known) ? r->sheet.root : NULL) {
         const struct slice near = words_nearest(buf_cstr(&known), slice_str(name));
         const int i = words_index(buf_cstr(&known), name);
 
@@ -292,11 +289,9 @@ static void refuse_unknown_keys(const struct reading *r)
 
 static void refuse_prefixes(const struct reading *r)
 {
-    json_t *hosts = conf_list_items(CONF_HOSTS, value_of(r, "hosts")), *host;
-    size_t i;
+    json_t *hosts = conf_list_items(CONF_HOSTS, value_of(r, "hosts"));
 
-    json_array_foreach(hosts, i, host)
-    {
+    JSON_FOR(host, hosts) {
         if (json_is_string(host) && conf_is_prefix(json_string_value(host)))
             REFUSE(r, "hosts",
                    "%s is a whole network; if it may call us, give remote-hosts yourself",
@@ -368,10 +363,9 @@ static void take_spaces(const struct reading *r)
 {
     static const char advice[] = "if that is meant, give address-spaces yourself";
     const json_t *domain = json_object_get(r->attributes, "remote-gdi");
-    json_t *own = conf_domain_text(own_domain(r->directory, r->stack)), *item;
+    json_t *own = conf_domain_text(own_domain(r->directory, r->stack));
     const bool is_own_domain = own && depth_in(json_string_value(own), domain) == 0;
     const char *key = is_own_domain ? "site-space" : "address-spaces";
-    size_t i;
 
     json_decref(own);
     if (is_given(r, "address-spaces"))
@@ -379,8 +373,7 @@ static void take_spaces(const struct reading *r)
     take(r, key, "address-spaces");
     if (is_own_domain && !value_of(r, key))
         REFUSE(r, "domain", "it is our own, and the sheet has no site-space; %s", advice);
-    json_array_foreach(json_object_get(r->attributes, "address-spaces"), i, item)
-    {
+    JSON_FOR(item, json_object_get(r->attributes, "address-spaces")) {
         const char *space = x4_json_text_or(item, "space", "");
         const int depth = depth_in(space, domain);
         const struct conf_object *rival = find_rival(r, space, domain, is_own_domain);

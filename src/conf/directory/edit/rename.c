@@ -158,8 +158,8 @@ json_t *directory_addresses_for_name(const struct directory *from, const char *d
     const struct conf_object *o = directory_find_as_written(from, dn);
     const struct conf_spot spot = {errors, NULL, dn, NULL};
     struct conf_naming naming;
-    json_t *addresses, *old;
-    size_t made, i;
+    json_t *addresses;
+    size_t made;
 
     if (!o || (o->class_->id != CONF_MAILBOX && o->class_->id != CONF_LIST)) {
         conf_error_add(&spot, "%s",
@@ -170,8 +170,7 @@ json_t *directory_addresses_for_name(const struct directory *from, const char *d
     conf_naming_init_like(&naming, from, o);
     addresses = conf_naming_addresses(&naming, o->class_, &(struct conf_person){name}, &spot);
     made = json_array_size(addresses);
-    json_array_foreach(json_object_get(o->json, "addresses"), i, old)
-    {
+    JSON_FOR(old, json_object_get(o->json, "addresses")) {
         if (!is_among(addresses, made, json_string_value(old)) &&
             json_array_append(addresses, old)) {
             json_decref(addresses);

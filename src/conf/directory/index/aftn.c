@@ -301,8 +301,8 @@ bool conf_aftn_is_extended(const struct conf_object *gateway, const char *letter
 {
     const json_t *patterns = conf_value(gateway, "extended-recipients");
 
-    for (size_t i = 0; i < json_array_size(patterns); i++) {
-        const char *pattern = json_string_value(json_array_get(patterns, i));
+    JSON_FOR(item, patterns) {
+        const char *pattern = json_string_value(item);
         size_t n = 0;
 
         while (letters[n] && (pattern[n] == '*' ||

@@ -30,7 +30,6 @@ struct map_builder {
 static void report(struct map_builder *m, int error, const struct conf_object *o,
                    const char *attribute)
 {
-
     if (error == X4_ENOMEM)
         m->error = error;
     else if (error)

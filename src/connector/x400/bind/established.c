@@ -105,8 +105,7 @@ void x400_connector_opened(struct x400_connector *c, struct x400_assoc *a)
     c->call_back_at = 0;
     c->hinted = c->hinted && c->breaks;
     *c->last_error = '\0';
-    json_decref(c->failure);
-    c->failure = NULL;
+    x4_json_replace(&c->failure, NULL);
     mta_flow_succeeded(c->x->mta, &c->base.queue->flows[MTA_WAY_OUT], MTA_STAGE_BIND);
     mta_queue_end_open_retry(c->base.queue);
     if (c->base.queue->wanted)

@@ -151,8 +151,7 @@ static void keep_failure(struct x400_connector *c, const struct x400_failure *fa
         return;
     if (!c->failure)
         c->failing_since = x400_wall(c->x);
-    json_decref(c->failure);
-    c->failure = x400_failure_json(failure, &c->profile);
+    x4_json_replace(&c->failure, x400_failure_json(failure, &c->profile));
     c->base.queue->traffic.failures_out++;
     mta_flow_failed(c->x->mta, &c->base.queue->flows[MTA_WAY_OUT], MTA_STAGE_BIND,
                     x4_json_text(c->failure, "summary"));

@@ -18,8 +18,7 @@ enum {
 
 static void forget_failure(struct x400_collection *k)
 {
-    json_decref(k->failure);
-    k->failure = NULL;
+    x4_json_replace(&k->failure, NULL);
 }
 
 void x400_collect_configure(struct x400_connector *c, bool changed)
@@ -162,8 +161,7 @@ static void fail(struct x400_connector *c, json_t *why)
                   EV_STR("detail", json_string_value(why)));
     if (!k->failure)
         k->failing_since = x400_wall(c->x);
-    json_decref(k->failure);
-    k->failure = why;
+    x4_json_replace(&k->failure, why);
     k->with = NULL;
     k->commanded = false;
 }

@@ -39,8 +39,8 @@ static bool excludes(struct x400 *x, const json_t *hosts, const struct io_addr *
 {
     bool is_excluded = json_array_size(hosts) > 0;
 
-    for (size_t i = 0; i < json_array_size(hosts); i++) {
-        const char *host = json_string_value(json_array_get(hosts, i));
+    JSON_FOR(item, hosts) {
+        const char *host = json_string_value(item);
         struct io_prefix prefix;
 
         if (io_prefix_parse(host, &prefix) == X4_OK)

@@ -49,8 +49,7 @@ bool accounts_set(struct accounts *a, json_t *list, uint64_t ticket)
     pthread_mutex_lock(&a->lock);
     if (json_is_array(list) && ticket > a->ticket) {
         changed = !json_equal(list, a->list);
-        json_decref(a->list);
-        a->list = json_incref(list);
+        x4_json_replace(&a->list, json_incref(list));
         a->ticket = ticket;
     }
     json_decref(list);
@@ -92,9 +91,7 @@ static json_t *find(struct accounts *a, bool (*fits)(const json_t *, const void 
     size_t count = 0;
 
     pthread_mutex_lock(&a->lock);
-    for (size_t i = 0; i < json_array_size(a->list); i++) {
-        json_t *account = json_array_get(a->list, i);
-
+    JSON_FOR(account, a->list) {
         if (fits(account, wanted) && may_sign_in(account, wall_ms)) {
             found = account;
             count++;

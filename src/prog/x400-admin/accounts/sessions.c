@@ -44,13 +44,11 @@ void sessions_free(struct sessions **sessions)
 
 static void make_room(struct sessions *s, const char *dn)
 {
-    const char *key, *stalest = NULL;
+    const char *stalest = NULL;
     int64_t least = INT64_MAX;
     size_t count = 0;
-    json_t *session;
 
-    json_object_foreach(s->open, key, session)
-    {
+    JSON_FOR_MEMBER(key, session, s->open) {
         if (!x4_json_text_is(session, "account", dn))
             continue;
         count++;
@@ -134,15 +132,14 @@ void sessions_forget_removed(struct sessions *s, const json_t *accounts)
     if (!kept)
         return;
     pthread_mutex_lock(&s->lock);
-    for (size_t i = 0; i < json_array_size(accounts); i++) {
-        const char *dn = x4_json_text_or(json_array_get(accounts, i), "account", "");
+    JSON_FOR(account, accounts) {
+        const char *dn = x4_json_text_or(account, "account", "");
         json_t *last = json_object_get(s->last, dn);
 
         if (last)
             json_object_set(kept, dn, last);
     }
-    json_decref(s->last);
-    s->last = kept;
+    x4_json_replace(&s->last, kept);
     pthread_mutex_unlock(&s->lock);
 }
 

@@ -24,11 +24,9 @@ static bool may_manage(const struct request *r, const char *account)
 void auth_list_sessions(struct request *r)
 {
     json_t *all = sessions_export(r->console->sessions);
-    json_t *open = json_array(), *last = json_object(), *value;
-    const char *key;
+    json_t *open = json_array(), *last = json_object();
 
-    json_object_foreach(json_object_get(all, "sessions"), key, value)
-    {
+    JSON_FOR_MEMBER(key, value, json_object_get(all, "sessions")) {
         json_object_del(value, "stamp");
         json_object_del(value, "confirmed-ms");
         json_object_set_new(value, "id", json_string(key));
@@ -36,8 +34,7 @@ void auth_list_sessions(struct request *r)
         if (may_manage(r, x4_json_text_or(value, "account", "")))
             json_array_append(open, value);
     }
-    json_object_foreach(json_object_get(all, "last-sign-in"), key, value)
-    {
+    JSON_FOR_MEMBER(key, value, json_object_get(all, "last-sign-in")) {
         if (may_manage(r, key))
             json_object_set(last, key, value);
     }

@@ -7,6 +7,7 @@
 #include "api/spec/target.h"
 
 #include "base/ascii.h"
+#include "base/json.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -112,8 +113,8 @@ bool syntax_is_among(const char *address, const json_t *addresses)
 
     if (io_addr_parse(address, 0, &wanted))
         return false;
-    for (size_t i = 0; i < json_array_size(addresses); i++) {
-        const char *text = json_string_value(json_array_get(addresses, i));
+    JSON_FOR(item, addresses) {
+        const char *text = json_string_value(item);
 
         if (text && !io_addr_parse(text, 0, &listed) && io_addr_same_host(&wanted, &listed))
             return true;

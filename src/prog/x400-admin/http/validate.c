@@ -47,9 +47,8 @@ static bool is_well_formed(struct request *r)
 
 static bool is_among(const char *host, const json_t *names)
 {
-    for (size_t i = 0; i < json_array_size(names); i++) {
-        if (slice_eq_nocase(slice_str(host),
-                            slice_str(json_string_value(json_array_get(names, i)))))
+    JSON_FOR(name, names) {
+        if (slice_eq_nocase(slice_str(host), slice_str(json_string_value(name))))
             return true;
     }
     return false;

@@ -48,13 +48,11 @@ static json_t *tree_json(const struct job *job, struct slice in)
 
 static json_t *subjects_json(struct slice in)
 {
-    json_t *heads = x4_json_parse(in), *head;
+    json_t *heads = x4_json_parse(in);
     struct buf octets;
-    const char *id;
 
     buf_init(&octets, JOB_INPUT_MAX);
-    json_object_foreach(heads, id, head)
-    {
+    JSON_FOR_MEMBER(id, head, heads) {
         const struct slice hex = slice_str(json_string_value(head));
 
         buf_reset(&octets);

@@ -20,12 +20,10 @@ void account_sync_end_session(struct console *c, const char *key, const char *wh
 
 void account_sync_sweep_sessions(struct console *c)
 {
-    json_t *all = sessions_export(c->sessions), *open = json_object_get(all, "sessions"), *session;
+    json_t *all = sessions_export(c->sessions), *open = json_object_get(all, "sessions");
     const int64_t now = clock_wall_ms();
-    const char *key;
 
-    json_object_foreach(open, key, session)
-    {
+    JSON_FOR_MEMBER(key, session, open) {
         json_t *account =
             accounts_by_name(c->accounts, x4_json_text_or(session, "account", ""), now);
         const char *why = sessions_why_over(c->sessions, session, account, now);

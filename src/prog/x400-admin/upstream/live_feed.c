@@ -77,19 +77,16 @@ static void add_frame(struct feed *f, const char *kind, struct slice data)
 
 static json_t *merge_patch(json_t *from, json_t *to)
 {
-    json_t *patch, *value;
-    const char *key;
+    json_t *patch;
 
     if (!json_is_object(from) || !json_is_object(to))
         return json_incref(to);
     patch = json_object();
-    json_object_foreach(from, key, value)
-    {
+    JSON_FOR_MEMBER(key, value, from) {
         if (!json_object_get(to, key))
             json_object_set_new(patch, key, json_null());
     }
-    json_object_foreach(to, key, value)
-    {
+    JSON_FOR_MEMBER(key, value, to) {
         json_t *old = json_object_get(from, key);
 
         if (!json_equal(old, value))
@@ -108,8 +105,7 @@ void feed_set_state(struct feed *f, json_t *state)
     patch = merge_patch(f->state, state);
     text = json_dumps(patch, JSON_COMPACT);
     add_frame(f, "change", slice_str(text));
-    json_decref(f->state);
-    f->state = state;
+    x4_json_replace(&f->state, state);
     pthread_mutex_unlock(&f->lock);
     json_decref(patch);
     free(text);

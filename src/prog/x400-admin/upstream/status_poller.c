@@ -36,11 +36,8 @@ static json_t *by_name(json_t *connectors)
 {
     json_t *map = json_object();
 
-    for (size_t i = 0; i < json_array_size(connectors); i++) {
-        json_t *connector = json_array_get(connectors, i);
-
+    JSON_FOR(connector, connectors)
         json_object_set(map, x4_json_text_or(connector, "connector", ""), connector);
-    }
     json_decref(connectors);
     return map;
 }
@@ -129,8 +126,7 @@ static void take_public_hosts(struct console *c, const json_t *hosts)
     if (hosts == c->public_hosts || json_equal(hosts, c->public_hosts))
         return;
     pthread_mutex_lock(&c->hosts_lock);
-    json_decref(c->public_hosts);
-    c->public_hosts = json_deep_copy(hosts);
+    x4_json_replace(&c->public_hosts, json_deep_copy(hosts));
     pthread_mutex_unlock(&c->hosts_lock);
     for (size_t i = 0; is_self_signed && i < json_array_size(hosts); i++) {
         const char *host = json_string_value(json_array_get(hosts, i));

@@ -32,18 +32,15 @@ static void print_values(const char *label, const json_t *values)
 {
     enum { SHOWN = 5 };
     char party[PERSON_MAX];
-    const json_t *item;
-    size_t i;
 
-    json_array_foreach(values, i, item)
-    {
+    JSON_FOR_AT(i, item, values) {
         if (i < SHOWN)
             print_fact(i ? "" : label, "%s",
                        json_is_string(item) ? party_text(json_string_value(item), party)
                                             : x4_json_text_or(item, "space", ""));
     }
-    if (i > SHOWN)
-        print_fact("", "and %zu more", i - SHOWN);
+    if (json_array_size(values) > SHOWN)
+        print_fact("", "and %zu more", json_array_size(values) - SHOWN);
 }
 
 /* What a sheet has set was written by somebody else, so the operator should see it. */
@@ -222,11 +219,8 @@ static void show_renamed_addresses(const json_t *json)
 {
     const json_t *changes = json_object_get(json, "changes"), *old = json_array_get(changes, 0);
     const json_t *had = json_object_get(json_object_get(old, "attributes"), "addresses");
-    json_t *item;
-    size_t i;
 
-    json_array_foreach(changes, i, item)
-    {
+    JSON_FOR(item, changes) {
         if (!x4_json_text(item, "renamed-from"))
             continue;
         if (had && !json_equal(json_object_get(had, "from"), new_value(item, "addresses")))
@@ -254,8 +248,7 @@ static void show_readdressed(const json_t *json, const json_t *change)
 static void show_renamed(const json_t *json)
 {
     const json_t *changes = json_object_get(json, "changes"), *old = json_array_get(changes, 0);
-    json_t *holders, *item;
-    size_t i;
+    json_t *holders;
 
     if (!x4_json_text(old, "renamed-to")) {
         show_readdressed(json, old);
@@ -269,8 +262,7 @@ static void show_renamed(const json_t *json)
                x4_json_text_is(old, "class", "mailbox")     ? "its mail and its addresses"
                : x4_json_text_is(old, "class", "connector") ? "its queue"
                                                             : "");
-    json_array_foreach(changes, i, item)
-    {
+    JSON_FOR(item, changes) {
         if (x4_json_text_is(item, "change", "changed"))
             json_array_append_new(
                 holders,

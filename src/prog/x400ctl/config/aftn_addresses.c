@@ -16,13 +16,9 @@
 
 static void show_step(const char *title, const json_t *step)
 {
-    json_t *row;
-    size_t i;
-
     print_line(stdout, "%-10s%s", title, x4_json_text_or(step, "address", "cannot be mapped"));
     print_line(stdout, "%-10s%s", "", x4_json_text_or(step, "why", ""));
-    json_array_foreach(json_object_get(step, "rows"), i, row)
-    {
+    JSON_FOR(row, json_object_get(step, "rows")) {
         print_line(stdout, "%-10s%s: %s", "", x4_json_text_or(row, "table", ""),
                    x4_json_text_or(row, "row", ""));
     }
@@ -86,9 +82,8 @@ static void add_alternates(struct table *table, const json_t *route, const char 
     struct buf text;
 
     buf_init(&text, CONF_DN_MAX);
-    for (size_t i = 0; i < json_array_size(all); i++)
-        buf_printf(&text, "%s%s", i ? ", " : "",
-                   conf_dn_leaf(json_string_value(json_array_get(all, i))));
+    JSON_FOR_AT(i, item, all)
+        buf_printf(&text, "%s%s", i ? ", " : "", conf_dn_leaf(json_string_value(item)));
     table_add(table, text.len && buf_cstr(&text) ? buf_cstr(&text) : "-");
     buf_free(&text);
 }
@@ -149,12 +144,12 @@ int cmd_aftn_tables(struct ctl *ctl)
 
 void offer_aftn_routes(struct ctl *ctl, const char *connector)
 {
-    json_t *domains = json_object_get(fetch(ctl, "/v1/aftn/tables", NULL, NULL), "domains"),
-           *domain;
+    json_t *domains = json_object_get(fetch(ctl, "/v1/aftn/tables", NULL, NULL), "domains");
     char why[64];
-    size_t i, count = 0;
+    size_t count = 0;
 
-    json_array_foreach(domains, i, domain) count += lacks_route(domain);
+    JSON_FOR(domain, domains)
+        count += lacks_route(domain);
     snprintf(why, sizeof(why), "%zu domain%s no route", count, count == 1 ? " has" : "s have");
     if (!json_array_size(domains))
         suggest_command("the AMC's address tables", "aftn", "import", "FOLDER", NULL);
@@ -172,11 +167,8 @@ struct kinship {
 static struct kinship kinship_of(const json_t *domain, const char *word)
 {
     struct kinship k = {0};
-    json_t *row;
-    size_t i;
 
-    json_array_foreach(json_object_get(domain, "letters"), i, row)
-    {
+    JSON_FOR(row, json_object_get(domain, "letters")) {
         const char *pattern = json_string_value(row);
         size_t n = 0;
 
@@ -200,13 +192,10 @@ static bool add_word(struct ctl *ctl, const json_t *tables, const char *word, js
     bool is_name = false, is_row = false, is_known = false;
     bool needs_letters = args_option(&ctl->args, "alternate") != NULL;
     const size_t before = json_array_size(spaces);
-    json_t *domain, *route;
-    size_t i;
 
-    json_array_foreach(json_object_get(tables, "routes"), i, route) needs_letters |=
-        x4_json_text_is(route, "letters", word);
-    json_array_foreach(json_object_get(tables, "domains"), i, domain)
-    {
+    JSON_FOR(route, json_object_get(tables, "routes"))
+        needs_letters |= x4_json_text_is(route, "letters", word);
+    JSON_FOR(domain, json_object_get(tables, "domains")) {
         const struct kinship k = kinship_of(domain, word);
         const bool is_called = strcasecmp(x4_json_text_or(domain, "name", ""), word) == 0;
         const bool is_whole =

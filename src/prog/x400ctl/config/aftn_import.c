@@ -51,12 +51,10 @@ static int make_document(struct import *im)
     struct request r = request_begin(im->ctl, "GET", "/v1/aftn/tables");
     json_t *editions = request_send(&r) ? json_object_get(r.json, "editions") : NULL;
     const int64_t now_ms = x4_json_int(r.json, "now");
-    json_t *base = NULL, *edition;
-    size_t i;
+    json_t *base = NULL;
 
     im->at_ms = im->at ? instant_read(im->at, 0, 0).ms : now_ms;
-    json_array_foreach(editions, i, edition)
-    {
+    JSON_FOR(edition, editions) {
         const char *dn = x4_json_text_or(edition, "object", "");
 
         if (x4_json_int(edition, "from") <= im->at_ms)
@@ -86,11 +84,8 @@ static int make_document(struct import *im)
 static void show_rows(const struct import *im)
 {
     const size_t most = args_option(&im->ctl->args, "dry-run") ? SIZE_MAX : ROWS_SHOWN;
-    const char *name;
-    json_t *rows;
 
-    json_object_foreach(im->tables, name, rows)
-    {
+    JSON_FOR_MEMBER(name, rows, im->tables) {
         const json_t *old = json_object_get(im->base, name);
 
         printf("%s: %zu -> %zu rows\n", name, json_array_size(old), json_array_size(rows));
@@ -104,13 +99,10 @@ static void show_rows(const struct import *im)
 static void show_import(const json_t *json)
 {
     const json_t *changes = json_object_get(json, "changes");
-    json_t *change;
-    size_t i;
 
     if (!json_array_size(changes))
         print_no_change("");
-    json_array_foreach(changes, i, change)
-    {
+    JSON_FOR(change, changes) {
         const char *from = json_string_value(new_value(change, "from"));
 
         if (x4_json_text_is(change, "change", "removed"))
@@ -146,11 +138,7 @@ static int send_document(const struct import *im)
 /* The daemon would name a line of our document, which the operator has never seen. */
 static int check_sizes(json_t *tables)
 {
-    const char *name;
-    json_t *rows;
-
-    json_object_foreach(tables, name, rows)
-    {
+    JSON_FOR_MEMBER(name, rows, tables) {
         const long long most = conf_attribute_find(conf_class_find("aftn-tables"), name)->max;
 
         if ((long long)json_array_size(rows) > most)

@@ -14,16 +14,14 @@ enum { GATEWAY_NAME_MAX = 8 };
 
 static void show_gateway(const json_t *json)
 {
-    json_t *raised = json_object_get(added_of(json, "server"), "attributes"), *change;
-    const char *name;
+    json_t *raised = json_object_get(added_of(json, "server"), "attributes");
 
     print_change_verdict(json, "Added", "add", "the AFTN gateway %s",
                          changed_name(added_of(json, "aftn-gateway")));
     print_fact("Address", "%s", added_text(json, "aftn-gateway", "aftn-address"));
     print_fact("Connector", "%s", changed_name(added_of(json, "connector")));
     print_fact("Cases go to", "%s", added_text(json, "aftn-gateway", "control-position"));
-    json_object_foreach(raised, name, change)
-    {
+    JSON_FOR_MEMBER(name, change, raised) {
         const struct conf_attribute *a = conf_attribute_find(conf_class(CONF_SERVER), name);
 
         if (x4_json_flag(change, "to"))

@@ -18,14 +18,12 @@ enum { REVIEWED_OBJECTS = 20 }; /* More would push the question's subject off th
 static void refuse_if_mail_is_left(struct request *r)
 {
     const size_t len = r->target.len;
-    json_t *warning;
-    size_t i;
 
     request_add(r, "dry-run", "1");
     if (request_send(r) && find_item(json_object_get(r->json, "changes"), "change", "removed") &&
         json_array_size(json_object_get(r->json, "warnings")) >
             json_array_size(json_object_get(r->json, "harms"))) {
-        json_array_foreach(json_object_get(r->json, "warnings"), i, warning)
+        JSON_FOR(warning, json_object_get(r->json, "warnings"))
             complain(0, "%s", json_string_value(warning));
         r->status = complain(EXIT_REFUSED, "nothing was changed; use --force to do it anyway");
     }
@@ -69,13 +67,11 @@ static bool is_wanted(const json_t *withheld)
 /* Takes out of an answer the warnings that the person has just read and accepted. */
 static void drop_accepted(json_t *answer, const json_t *withheld)
 {
-    json_t *accepted = json_object(), *rest = json_array(), *warning;
-    size_t i;
+    json_t *accepted = json_object(), *rest = json_array();
 
-    json_array_foreach(json_object_get(withheld, "warnings"), i, warning)
+    JSON_FOR(warning, json_object_get(withheld, "warnings"))
         json_object_set(accepted, json_string_value(warning), json_true());
-    json_array_foreach(json_object_get(answer, "warnings"), i, warning)
-    {
+    JSON_FOR(warning, json_object_get(answer, "warnings")) {
         if (!json_object_get(accepted, json_string_value(warning)))
             json_array_append(rest, warning);
     }
@@ -122,13 +118,10 @@ static bool send_and_ask(struct request *r)
 /* A dry run fails too, so that it foretells the real one. */
 static void send_unless_risky(struct request *r)
 {
-    json_t *warning;
-    size_t i;
-
     request_add(r, "if-harmless", "1");
     if (!send_once(r) || !json_object_get(r->json, "harms"))
         return;
-    json_array_foreach(json_object_get(r->json, "harms"), i, warning)
+    JSON_FOR(warning, json_object_get(r->json, "harms"))
         complain(0, "%s", x4_json_text_or(warning, "text", ""));
     r->status = complain(EXIT_REFUSED, "nothing was changed, because of --if-no-impact");
 }

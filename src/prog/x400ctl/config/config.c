@@ -55,12 +55,9 @@ int cmd_export(struct ctl *ctl)
 static void show_names(const json_t *json)
 {
     struct table table;
-    const char *dn;
-    json_t *object;
 
     table_begin(&table, "=CLASS|~NAME");
-    json_object_foreach(json_object_get(json, "objects"), dn, object)
-    {
+    JSON_FOR_MEMBER(dn, object, json_object_get(json, "objects")) {
         table_add_member(&table, object, "class");
         table_add(&table, dn);
     }

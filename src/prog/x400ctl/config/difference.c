@@ -50,15 +50,15 @@ static const char *item_text(const json_t *item, struct buf *text)
 size_t show_missing(const json_t *list, const json_t *other, const char *indent, char sign,
                     size_t most)
 {
-    json_t *there = json_object(), *item;
-    size_t i, count = 0;
+    json_t *there = json_object();
+    size_t count = 0;
     char party[PERSON_MAX];
     struct buf text;
 
     buf_init(&text, PATH_MAX_LEN);
-    json_array_foreach(other, i, item) json_object_set(there, item_text(item, &text), item);
-    json_array_foreach(list, i, item)
-    {
+    JSON_FOR(item, other)
+        json_object_set(there, item_text(item, &text), item);
+    JSON_FOR(item, list) {
         if (!json_object_get(there, item_text(item, &text)) && count++ < most)
             print_line(stdout, "%s%c %s", indent, sign, party_text(item_text(item, &text), party));
     }
@@ -113,9 +113,9 @@ static void put_value(const struct conf_attribute *attribute, const json_t *valu
     if (names_parties && json_is_string(value)) {
         buf_text(out, party_text(json_string_value(value), party));
     } else if (names_parties && json_is_array(value)) {
-        for (size_t i = 0; i < json_array_size(value); i++) {
+        JSON_FOR_AT(i, item, value) {
             buf_text(out, i ? ", " : "");
-            put_value(attribute, json_array_get(value, i), out);
+            put_value(attribute, item, out);
         }
     } else if (attribute && json_is_integer(value)) {
         conf_print_int(attribute, json_integer_value(value), out);
@@ -127,11 +127,8 @@ static void put_value(const struct conf_attribute *attribute, const json_t *valu
 static void show_attributes(const json_t *item)
 {
     const struct conf_class *class_ = conf_class_find(x4_json_text_or(item, "class", ""));
-    const char *name;
-    json_t *change;
 
-    json_object_foreach(json_object_get(item, "attributes"), name, change)
-    {
+    JSON_FOR_MEMBER(name, change, json_object_get(item, "attributes")) {
         const struct conf_attribute *a = class_ ? conf_attribute_find(class_, name) : NULL;
         struct buf from, to;
 
@@ -154,11 +151,8 @@ static bool wants_names(const json_t *changes)
 {
     const char *first = x4_json_text_or(json_array_get(changes, 0), "object", "");
     const size_t len = site_length(first);
-    json_t *item;
-    size_t i;
 
-    json_array_foreach(changes, i, item)
-    {
+    JSON_FOR(item, changes) {
         const char *dn = x4_json_text_or(item, "object", "");
 
         if (site_length(dn) != len || strncmp(dn, first, len) != 0)
@@ -214,37 +208,34 @@ static void show_warning(const char *text)
 static void show_changed_route(const json_t *route)
 {
     const char *from = x4_json_text(route, "from"), *to = x4_json_text(route, "to");
-    size_t i;
-    json_t *item;
+    const json_t *sample = json_object_get(route, "sample");
 
     printf("another route for %lld queued: ", x4_json_int(route, "count"));
     print_safe(stdout, from ? conf_dn_leaf(from) : "?");
     printf(" -> ");
     print_safe(stdout, to ? conf_dn_leaf(to) : "(no route)");
-    json_array_foreach(json_object_get(route, "sample"), i, item)
-    {
+    JSON_FOR(item, sample) {
         print_labelled("\n    ", item, "id");
         print_labelled("  ", item, "recipient");
     }
-    printf("%s\n", x4_json_int(route, "count") > (int64_t)i ? "\n    ..." : "");
+    printf("%s\n",
+           x4_json_int(route, "count") > (int64_t)json_array_size(sample) ? "\n    ..." : "");
 }
 
 void show_consequences(const json_t *json)
 {
     const json_t *queued = json_object_get(json, "queued");
-    size_t i;
-    json_t *item;
 
-    json_array_foreach(json_object_get(json, "warnings"), i, item)
+    JSON_FOR(item, json_object_get(json, "warnings"))
         show_warning(json_string_value(item));
-    json_array_foreach(json_object_get(json, "not-reverted"), i, item)
-    {
+    JSON_FOR(item, json_object_get(json, "not-reverted")) {
         print_labelled("not reverted: ", item, "object");
         print_labelled(": ", item, "attribute");
         print_labelled(": ", item, "why");
         printf("\n");
     }
-    json_array_foreach(json_object_get(queued, "routes"), i, item) show_changed_route(item);
+    JSON_FOR(item, json_object_get(queued, "routes"))
+        show_changed_route(item);
     if (x4_json_int(queued, "not-examined"))
         printf("%lld queued messages were not examined\n", x4_json_int(queued, "not-examined"));
 }

@@ -70,11 +70,7 @@ static void take_listener(struct gateway_plan *p, const char *local)
 /* Has one of the objects in this answer the port in this attribute? */
 static bool has_port(const json_t *answer, const char *attribute, int port)
 {
-    const char *dn;
-    json_t *object;
-
-    json_object_foreach(json_object_get(answer, "objects"), dn, object)
-    {
+    JSON_FOR_MEMBER(dn, object, json_object_get(answer, "objects")) {
         if (x4_json_int(object, attribute) == port)
             return true;
     }

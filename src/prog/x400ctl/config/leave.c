@@ -36,12 +36,9 @@ static int delete_mail(struct ctl *ctl, const char *dn, long long revision)
 {
     struct request r = request_begin(ctl, "GET", "/v1/remains");
     long long deleted = 0;
-    json_t *orphans;
-    size_t i;
 
     request_send(&r);
-    json_array_foreach(r.json, i, orphans)
-    {
+    JSON_FOR(orphans, r.json) {
         if (x4_json_int(orphans, "revision") == revision && x4_json_text_is(orphans, "mailbox", dn))
             r.status = delete_orphans(ctl, x4_json_text_or(orphans, "id", ""), &deleted);
     }
@@ -147,8 +144,8 @@ static int send_erase(struct ctl *ctl, bool dry_run)
                    x4_json_int(r.json, "entries"), x4_json_int(r.json, "archived"));
         print_fact("Tracking", "name, addresses and subjects in %lld records",
                    x4_json_int(r.json, "tracked"));
-        for (size_t i = 0; i < json_array_size(stays); i++)
-            print_fact("Stays", "%s", json_string_value(json_array_get(stays, i)));
+        JSON_FOR(item, stays)
+            print_fact("Stays", "%s", json_string_value(item));
     }
     return request_end(&r);
 }

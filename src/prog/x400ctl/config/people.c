@@ -91,12 +91,11 @@ static void show_people(const json_t *people)
 {
     struct table table;
     struct buf text;
-    json_t *person;
-    size_t i;
 
     buf_init(&text, LINE_MAX_LEN);
     table_begin(&table, "=NAME|=KIND|~MEMBER OF|~AWAY|ADDRESS");
-    json_array_foreach(people, i, person) add_row(&table, person, &text);
+    JSON_FOR(person, people)
+        add_row(&table, person, &text);
     table_end(&table, "nobody was found; x400ctl add mailbox NAME makes a mailbox");
     buf_free(&text);
 }
@@ -143,11 +142,9 @@ static void say_what(const json_t *person, struct buf *s)
 static void show_addresses(const json_t *person)
 {
     const bool is_contact = x4_json_text_is(person, "kind", "contact");
-    json_t *other;
-    size_t i;
 
     print_member_fact(is_contact ? "Stands for" : "Address", person, "address");
-    json_array_foreach(json_object_get(person, "other-addresses"), i, other)
+    JSON_FOR_AT(i, other, json_object_get(person, "other-addresses"))
         print_fact(is_contact && i == 0 ? "Address" : "", "%s", json_string_value(other));
     print_member_fact("Internet", person, "internet-address");
 }
@@ -156,11 +153,8 @@ static void show_addresses(const json_t *person)
 static void put_occasions(const json_t *deputy, struct buf *s)
 {
     const char *joint = ", for when the mailbox is ";
-    json_t *when;
-    size_t i;
 
-    json_array_foreach(json_object_get(deputy, "when"), i, when)
-    {
+    JSON_FOR(when, json_object_get(deputy, "when")) {
         if (slice_eq(slice_str(json_string_value(when)), SLICE_LIT("away")))
             continue;
         buf_printf(s, "%s%s", joint, json_string_value(when));

@@ -192,11 +192,9 @@ static int list_attributes(struct ctl *ctl)
 static int resolve_references(struct ctl *ctl, json_t *changes)
 {
     int status = EXIT_DONE;
-    const char *name, *dn;
-    json_t *value;
+    const char *dn;
 
-    json_object_foreach(changes, name, value)
-    {
+    JSON_FOR_MEMBER(name, value, changes) {
         const struct conf_attribute *a = find_attribute(name);
 
         if (a && a->type == CONF_DN &&

@@ -71,11 +71,7 @@ static void show_stack_secured(const json_t *json)
 /* Returns the DN of the stack for users that listens under this name, or NULL. */
 static const char *listening_stack(const json_t *status, const char *name)
 {
-    json_t *listener;
-    size_t i;
-
-    json_array_foreach(json_object_get(status, "listeners"), i, listener)
-    {
+    JSON_FOR(listener, json_object_get(status, "listeners")) {
         const char *dn = x4_json_text_or(listener, "stack", "");
 
         if (x4_json_text_is(listener, "serves", "users") && strcasecmp(conf_dn_leaf(dn), name) == 0)
@@ -176,17 +172,15 @@ static void tell_how_to_bind(struct ctl *ctl, const char *mailbox)
 {
     const json_t *person = fetch(ctl, "/v1/people", mailbox, NULL);
     const json_t *mta = fetch(ctl, "/v1/status", NULL, NULL);
-    size_t i, count = 0;
+    size_t count = 0;
     const char *last = "";
-    json_t *listener;
 
     if (person) {
         print_member_fact("Binds as", person, "address");
         print_fact("Access", "%s%s", access_in_words(x4_json_text_or(person, "access", "none")),
                    x4_json_flag(person, "enabled") ? "" : ", but the mailbox is disabled");
     }
-    json_array_foreach(json_object_get(mta, "listeners"), i, listener)
-    {
+    JSON_FOR(listener, json_object_get(mta, "listeners")) {
         if (x4_json_text_is(listener, "serves", "users") &&
             !x4_json_text_is(listener, "stack", last))
             tell_where_to_call(ctl, listener, &count);

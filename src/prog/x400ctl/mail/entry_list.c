@@ -37,12 +37,9 @@ void append_entry_by_short_number(struct request *r, const char *mailbox, const 
 {
     struct request list = request_begin(r->ctl, "GET", "%s", mailbox);
     long long found = 0;
-    json_t *entry;
-    size_t i;
 
     request_send(&list);
-    json_array_foreach(list.json, i, entry)
-    {
+    JSON_FOR(entry, list.json) {
         if (strcmp(short_number(entry).text, number) != 0 || list.status != EXIT_DONE)
             continue;
         if (found)
@@ -114,12 +111,10 @@ static bool add_subjects(struct ctl *ctl, const char *mailbox, const json_t *ent
 /* A report has no subject, so what it says stands there. */
 static void put_report(const json_t *entry, struct buf *out)
 {
-    const json_t *results = json_object_get(entry, "results"), *shown = NULL, *result;
+    const json_t *results = json_object_get(entry, "results"), *shown = NULL;
     const char *cause;
-    size_t i;
 
-    json_array_foreach(results, i, result)
-    {
+    JSON_FOR(result, results) {
         if (!shown || (x4_json_flag(shown, "delivered") && !x4_json_flag(result, "delivered")))
             shown = result;
     }

@@ -106,8 +106,7 @@ int cmd_send(struct ctl *ctl)
     if (sent)
         print_result(ctl, sent, show_submitted);
     json_decref(sent);
-    json_decref(ctl->label);
-    ctl->label = NULL;
+    x4_json_replace(&ctl->label, NULL);
     return status;
 }
 

@@ -21,8 +21,8 @@ static void print_users(const json_t *file)
     buf_init(&text, PATH_MAX_LEN);
     buf_printf(&text, "%s of %s", x4_json_text_or(file, "attribute", ""),
                json_array_size(users) ? "" : "the console");
-    for (size_t i = 0; i < json_array_size(users); i++) {
-        const char *dn = json_string_value(json_array_get(users, i));
+    JSON_FOR_AT(i, user, users) {
+        const char *dn = json_string_value(user);
 
         buf_printf(&text, "%s%s", i ? ", " : "", dn ? conf_dn_leaf(dn) : "");
     }
@@ -83,9 +83,9 @@ static void judge(const json_t *files, size_t due)
 
 static void print_files(const json_t *files, bool fine)
 {
-    for (size_t i = 0; i < json_array_size(files); i++) {
-        if (is_fine(json_array_get(files, i)) == fine)
-            print_file(json_array_get(files, i));
+    JSON_FOR(file, files) {
+        if (is_fine(file) == fine)
+            print_file(file);
     }
 }
 
@@ -93,8 +93,8 @@ static void show_certificates(const json_t *files)
 {
     size_t due = 0;
 
-    for (size_t i = 0; i < json_array_size(files); i++)
-        due += !is_fine(json_array_get(files, i));
+    JSON_FOR(file, files)
+        due += !is_fine(file);
     judge(files, due);
     print_files(files, false);
     print_files(files, true);

@@ -13,9 +13,7 @@ static void show_connectors(const json_t *json)
     static const struct column columns[] = {CONNECTOR_COLUMNS(COLUMN){NULL}};
 #undef COLUMN
 
-    for (size_t i = 0; i < json_array_size(json); i++) {
-        json_t *c = json_array_get(json, i);
-
+    JSON_FOR(c, json) {
         if (!*x4_json_text_or(c, "last-error", "")) /* That is only about our own calls. */
             json_object_set(c, "last-error",
                             json_object_get(json_object_get(c, "attention"), "summary"));
@@ -31,11 +29,10 @@ int cmd_connector_list(struct ctl *ctl)
 static void show_done(const json_t *json)
 {
     const json_t *warnings = json_object_get(json, "warnings");
-    size_t i;
-    json_t *item;
 
     printf("%s\n", x4_json_text_or(json, "action", "done"));
-    json_array_foreach(warnings, i, item) printf("warning: %s\n", json_string_value(item));
+    JSON_FOR(item, warnings)
+        printf("warning: %s\n", json_string_value(item));
 }
 
 static void tell_done(const struct ctl *ctl, const json_t *json, const char *dn)
@@ -52,8 +49,7 @@ static void tell_done(const struct ctl *ctl, const json_t *json, const char *dn)
     const char *command = args_verb(&ctl->args);
     const json_t *pause = json_object_get(json, "pause");
     const bool is_window = x4_json_int(pause, "from-ms") != 0;
-    json_t *warning;
-    size_t n = 0, i;
+    size_t n = 0;
 
     while (n + 1 < sizeof(orders) / sizeof(orders[0]) && strcmp(orders[n].command, command) != 0)
         n++;
@@ -61,7 +57,7 @@ static void tell_done(const struct ctl *ctl, const json_t *json, const char *dn)
                   is_window ? "has a maintenance window" : orders[n].state);
     print_time_fact("From", x4_json_int(pause, "from-ms"));
     print_time_fact("Until", x4_json_int(pause, "until-ms"));
-    json_array_foreach(json_object_get(json, "warnings"), i, warning)
+    JSON_FOR(warning, json_object_get(json, "warnings"))
         print_fact("Warning", "%s", json_string_value(warning));
     if (orders[n].undo)
         suggest_command(is_window ? "to cancel it" : "when it is to send again", "connector",

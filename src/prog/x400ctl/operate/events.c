@@ -81,13 +81,11 @@ static bool show_event(void *ctx, int64_t seq, const json_t *event)
  * line. */
 static void show_events(struct watching *w, const json_t *events, int status)
 {
-    json_t *event;
-    size_t i;
-
     if (status == EXIT_DONE && w->ctl->json && !args_option(&w->ctl->args, "follow"))
         print_json(events);
     else
-        json_array_foreach(events, i, event) show_event(w, x4_json_int(event, "seq"), event);
+        JSON_FOR(event, events)
+            show_event(w, x4_json_int(event, "seq"), event);
 }
 
 static int show_stored(struct watching *w)
@@ -133,13 +131,10 @@ static void add_to(json_t *sum, const json_t *part, const char *name)
  * here. */
 static int find_groups(struct ctl *ctl, struct search *search, json_t *groups)
 {
-    json_t *parts, *part, *by_key = json_object();
+    json_t *parts, *by_key = json_object();
     const int status = search_all(ctl, search, &parts);
-    const char *name;
-    size_t i;
 
-    json_array_foreach(parts, i, part)
-    {
+    JSON_FOR(part, parts) {
         const json_t *last = json_object_get(part, "last"), *older;
         char key[PATH_MAX_LEN];
 
@@ -152,7 +147,8 @@ static int find_groups(struct ctl *ctl, struct search *search, json_t *groups)
         json_object_del(by_key, key);
         json_object_set(by_key, key, part);
     }
-    json_object_foreach(by_key, name, part) json_array_append(groups, part);
+    JSON_FOR_MEMBER(name, part, by_key)
+        json_array_append(groups, part);
     json_decref(by_key);
     json_decref(parts);
     return status;
@@ -310,11 +306,11 @@ int cmd_events_explain(struct ctl *ctl)
 {
     const char *number = ctl->args.word[0];
     int status = value_check_numbers("NUMBER", &ctl->args) ? EXIT_DONE : EXIT_USAGE;
-    const json_t *catalogue = fetch(ctl, "/v1/events/catalogue", NULL, &status), *entry;
+    const json_t *catalogue = fetch(ctl, "/v1/events/catalogue", NULL, &status);
     struct search cases = {"/v1/events/search", arena_printf(&ctl->names, "number:%s", number),
                            .limit = CASES};
 
-    for (size_t i = 0; (entry = json_array_get(catalogue, i)) != NULL; i++) {
+    JSON_FOR(entry, catalogue) {
         if (x4_json_int(entry, "number") != strtoll(number, NULL, 10))
             continue;
         print_result(ctl, entry, show_members);

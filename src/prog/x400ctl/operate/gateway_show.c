@@ -36,9 +36,9 @@ static void advise(const json_t *gateway)
 
 static const json_t *first_faulty(const json_t *all)
 {
-    for (size_t i = 0; i < json_array_size(all); i++) {
-        if (!x4_json_text_is(json_array_get(all, i), "state", "running"))
-            return json_array_get(all, i);
+    JSON_FOR(item, all) {
+        if (!x4_json_text_is(item, "state", "running"))
+            return item;
     }
     return NULL;
 }
@@ -168,9 +168,7 @@ static void list_one(const json_t *gateway)
 /* Returns the gateway with this DN, or with NULL the only one. NULL after printing an error. */
 static json_t *pick(const json_t *all, const char *dn)
 {
-    for (size_t i = 0; i < json_array_size(all); i++) {
-        json_t *gateway = json_array_get(all, i);
-
+    JSON_FOR(gateway, all) {
         if (dn ? conf_dn_equal(x4_json_text_or(gateway, "gateway", ""), dn)
                : json_array_size(all) == 1)
             return gateway;

@@ -46,14 +46,10 @@ static void show_nodes(const json_t *json)
         {"queues", "+HOME OF", add_queues},
         {NULL},
     };
-    json_t *node, *fault;
-    size_t i, k;
 
     show_list(json, columns, "no nodes");
-    json_array_foreach(json, i, node)
-    {
-        json_array_foreach(json_object_get(node, "problems"), k, fault)
-        {
+    JSON_FOR(node, json) {
+        JSON_FOR(fault, json_object_get(node, "problems")) {
             print_labelled("PROBLEM: ", node, "node");
             print_labelled(": ", fault, "kind");
             print_labelled(": ", fault, "text");

@@ -32,18 +32,11 @@ static void show_refusal(const json_t *refused)
 static void show_ping(const json_t *json)
 {
     const json_t *refused = json_object_get(json, "refused");
-    size_t i;
-    json_t *step;
 
-    json_array_foreach(json_object_get(json, "steps"), i, step)
-    {
-        const char *key;
-        json_t *value;
-
+    JSON_FOR(step, json_object_get(json, "steps")) {
         print_line(stdout, "%-14s %s", x4_json_text_or(step, "layer", "?"),
                    x4_json_text_or(step, "result", "?"));
-        json_object_foreach(step, key, value)
-        {
+        JSON_FOR_MEMBER(key, value, step) {
             if (!json_is_object(value) || json_object_size(value) == 0)
                 continue;
             printf("  %s:\n", key);
@@ -110,10 +103,9 @@ static void tell(const json_t *ping)
     const json_t *refusal = json_object_get(ping, "refused");
     const json_t *to_check = json_object_get(refusal, "peer-fields");
     const char *dn = x4_json_text(ping, "connector"), *gateway = x4_json_text(ping, "gateway");
-    json_t *step;
-    size_t i;
 
-    json_array_foreach(json_object_get(ping, "steps"), i, step) tell_step(step, refusal);
+    JSON_FOR(step, json_object_get(ping, "steps"))
+        tell_step(step, refusal);
     if (!refusal)
         return;
     begin_paragraph();
@@ -152,11 +144,9 @@ static bool has_word(const char *text, const char *word)
  * message if there are several. */
 static const char *find_by_word(json_t *connectors, const char *name, int *status)
 {
-    const char *dn, *found = NULL;
-    json_t *connector;
+    const char *found = NULL;
 
-    json_object_foreach(connectors, dn, connector)
-    {
+    JSON_FOR_MEMBER(dn, connector, connectors) {
         if (!has_word(conf_dn_leaf(dn), name) &&
             !slice_eq_nocase(slice_str(x4_json_text(connector, "remote-mta-name")),
                              slice_str(name)))

@@ -39,11 +39,7 @@ static void put_selection(struct ctl *ctl, json_t *body, int *status)
 
 static void show_counts(json_t *counts, const char *lead)
 {
-    const char *name;
-    json_t *count;
-
-    json_object_foreach(counts, name, count)
-    {
+    JSON_FOR_MEMBER(name, count, counts) {
         const bool is_in_doubt = *lead && strcmp(name, API_REFUSAL_IN_DOUBT) == 0;
 
         print_line(stdout, "%8lld %s%s%s", json_integer_value(count), lead, name,

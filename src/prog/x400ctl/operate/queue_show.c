@@ -115,17 +115,15 @@ static void list(const json_t *item)
 static void append_item_of(struct request *r, const char *id)
 {
     struct request queue = request_begin(r->ctl, "GET", "/v1/queue");
-    size_t i, count = 0;
+    size_t count = 0;
     struct buf text;
-    json_t *item;
 
     buf_init(&text, PATH_MAX_LEN);
     filter_put_term("id", slice_str(id), &text);
     request_add(&queue, "filter", buf_cstr(&text));
     request_send(&queue);
     buf_reset(&text);
-    json_array_foreach(json_object_get(queue.json, "items"), i, item)
-    {
+    JSON_FOR(item, json_object_get(queue.json, "items")) {
         const struct slice has = slice_str(x4_json_text(item, "mts-id"));
 
         if (slice_eq(has, slice_str(id)) || slice_eq(mts_identifier_local_text(has), slice_str(id)))

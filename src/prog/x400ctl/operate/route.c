@@ -18,18 +18,15 @@ static void show_route(const json_t *json)
 {
     const char *chosen = x4_json_text(json, "chosen");
     struct table table;
-    size_t i;
-    json_t *c;
 
     show_fact("address", x4_json_text(json, "normal-form"), NULL);
-    json_array_foreach(json_object_get(json, "redirections"), i, c)
+    JSON_FOR(c, json_object_get(json, "redirections"))
         show_fact("to deputy", x4_json_text(c, "to"), x4_json_text(c, "why"));
     if (x4_json_text(json, "copy-to"))
         show_fact("copy to", x4_json_text(json, "copy-to"), "the mailbox delivers to both");
     printf("\n");
     table_begin(&table, "=|CONNECTOR|ADDRESS SPACE|>COST|=USABLE|+WHY");
-    json_array_foreach(json_object_get(json, "candidates"), i, c)
-    {
+    JSON_FOR(c, json_object_get(json, "candidates")) {
         const char *name = x4_json_text(c, "connector");
         const bool usable = x4_json_flag(c, "usable");
 
@@ -69,11 +66,8 @@ static void judge(const json_t *route, struct verdict *v)
 static void tell_candidates(const json_t *route)
 {
     const char *chosen = x4_json_text_or(route, "chosen", "");
-    json_t *c;
-    size_t i;
 
-    json_array_foreach(json_object_get(route, "candidates"), i, c)
-    {
+    JSON_FOR(c, json_object_get(route, "candidates")) {
         const char *dn = x4_json_text_or(c, "connector", "");
         const bool is_usable = x4_json_flag(c, "usable");
 
@@ -92,11 +86,8 @@ static void tell_candidates(const json_t *route)
 
 static void tell(const json_t *route)
 {
-    json_t *redirection;
-    size_t i;
-
     print_member_fact("Address", route, "normal-form");
-    json_array_foreach(json_object_get(route, "redirections"), i, redirection)
+    JSON_FOR(redirection, json_object_get(route, "redirections"))
         print_fact("Passed to", "%s: %s", x4_json_text_or(redirection, "to", ""),
                    x4_json_text_or(redirection, "why", ""));
     print_member_fact("Copy to", route, "copy-to");

@@ -19,10 +19,7 @@ enum { PROBLEMS_SHOWN = 6, COMMANDS_SUGGESTED = 2 };
 
 static void show_each(const json_t *faults, const char *label)
 {
-    size_t i;
-    json_t *fault;
-
-    json_array_foreach(faults, i, fault)
+    JSON_FOR(fault, faults)
         print_line(stdout, "%s: %s %s: %s", label, x4_json_text(fault, "kind"),
                    x4_json_text(fault, "object"), x4_json_text(fault, "text"));
 }
@@ -45,18 +42,13 @@ static void warn_of_file(const json_t *file, const char *kind, const char *dn, c
  * help. */
 static void show_certificates(const json_t *status)
 {
-    json_t *file, *dn;
-    size_t i, k;
-
-    json_array_foreach(json_object_get(status, "certificates"), i, file)
-    {
+    JSON_FOR(file, json_object_get(status, "certificates")) {
         const json_t *connectors = json_object_get(file, "connectors");
         const bool in_use = x4_json_flag(file, "in-use");
         const bool has_ended = json_object_get(file, "ends-ms") &&
                                x4_json_int(file, "ends-ms") <= x4_json_int(status, "now-ms");
 
-        json_array_foreach(connectors, k, dn)
-        {
+        JSON_FOR(dn, connectors) {
             warn_of_file(file, "connector", json_string_value(dn),
                          "has no usable certificate, so its TLS fails: ");
         }
@@ -170,13 +162,10 @@ static bool is_open(const json_t *problem)
 /* Suggests the first offer of each of the worst problems. */
 static void advise(const json_t *problems)
 {
-    size_t suggested = 0, i, k;
-    json_t *problem, *offer;
+    size_t suggested = 0;
 
-    json_array_foreach(problems, i, problem)
-    {
-        json_array_foreach(json_object_get(problem, "offers"), k, offer)
-        {
+    JSON_FOR(problem, problems) {
+        JSON_FOR(offer, json_object_get(problem, "offers")) {
             if (suggested < COMMANDS_SUGGESTED && is_open(problem) &&
                 suggest_offer(problem, offer)) {
                 suggested++;
@@ -223,11 +212,8 @@ static void tell_problem(const json_t *m)
 static void tell_problems(const json_t *status)
 {
     long long shown = 0, more = 0;
-    json_t *m;
-    size_t i;
 
-    json_array_foreach(json_object_get(status, "matters"), i, m)
-    {
+    JSON_FOR(m, json_object_get(status, "matters")) {
         if (x4_json_text_is(m, "rule", "more"))
             more += x4_json_int(m, "count");
         else if (is_open(m) && shown++ >= PROBLEMS_SHOWN)
@@ -237,11 +223,10 @@ static void tell_problems(const json_t *status)
     }
     if (more)
         print_fact("", "and %lld more, which x400ctl top shows", more);
-    json_array_foreach(json_object_get(status, "warnings"), i, m)
+    JSON_FOR(m, json_object_get(status, "warnings"))
         print_member_fact("warning", m, "text");
     /* Only a fault of these kinds always has a problem of its own. */
-    json_array_foreach(json_object_get(status, "problems"), i, m)
-    {
+    JSON_FOR(m, json_object_get(status, "problems")) {
         if (!shown || words_index("store|listener|node", x4_json_text_or(m, "kind", "")) < 0)
             print_member_fact("problem", m, "text");
     }
@@ -249,11 +234,7 @@ static void tell_problems(const json_t *status)
 
 static void put_listeners(const json_t *status, bool of_users, struct buf *text)
 {
-    json_t *each;
-    size_t i;
-
-    json_array_foreach(json_object_get(status, "listeners"), i, each)
-    {
+    JSON_FOR(each, json_object_get(status, "listeners")) {
         if (x4_json_text_is(each, "serves", "users") == of_users)
             buf_printf(text, "%s%s", text->len ? ", " : "", x4_json_text_or(each, "local", "?"));
     }
@@ -261,12 +242,10 @@ static void put_listeners(const json_t *status, bool of_users, struct buf *text)
 
 static void tell_places(const json_t *status)
 {
-    const char *name;
     struct buf text;
-    json_t *each;
 
     buf_init(&text, PATH_MAX_LEN);
-    json_object_foreach(json_object_get(status, "nodes"), name, each)
+    JSON_FOR_MEMBER(name, each, json_object_get(status, "nodes"))
         buf_printf(&text, "%s%s %s", text.len ? ", " : "", name, json_string_value(each));
     print_fact("Nodes", "%.*s", SLICE_ARG(buf_view(&text)));
     buf_reset(&text);

@@ -17,18 +17,14 @@ enum { LIMIT = 100 };
 static void show_messages(const json_t *json)
 {
     struct table table;
-    size_t i, j;
-    json_t *m, *r;
     bool has_subjects = has_security_labels(json_object_get(json, "messages"));
 
-    json_array_foreach(json_object_get(json, "messages"), i, m) has_subjects |=
-        x4_json_text(m, "subject") != NULL;
+    JSON_FOR(m, json_object_get(json, "messages"))
+        has_subjects |= x4_json_text(m, "subject") != NULL;
     table_begin(&table, has_subjects ? "=TIME|FROM|TO|=OUTCOME|+SUBJECT|+DETAIL|=MTS-ID"
                                      : "=TIME|FROM|TO|=OUTCOME|+DETAIL|=MTS-ID");
-    json_array_foreach(json_object_get(json, "messages"), i, m)
-    {
-        json_array_foreach(json_object_get(m, "recipients"), j, r)
-        {
+    JSON_FOR(m, json_object_get(json, "messages")) {
+        JSON_FOR(r, json_object_get(m, "recipients")) {
             table_add_time(&table, m, "time-ms");
             table_add_member(&table, m, "originator");
             table_add_member(&table, r, "address");
@@ -47,11 +43,9 @@ static void judge(const json_t *found, struct verdict *v)
 {
     const json_t *messages = json_object_get(found, "messages");
     struct outcome_tally tally = {.all = 0};
-    size_t i, reports = 0;
-    json_t *m;
+    size_t reports = 0;
 
-    json_array_foreach(messages, i, m)
-    {
+    JSON_FOR(m, messages) {
         tally_add(&tally, worst_recipient(m));
         reports += x4_json_text_is(m, "kind", "report");
     }
@@ -94,15 +88,12 @@ static void tell(const json_t *found)
     const json_t *messages = json_object_get(found, "messages"), *failed = NULL;
     bool has_subjects = has_security_labels(messages); /* They share that column. */
     struct table table;
-    size_t i;
-    json_t *m;
 
     if (json_array_size(messages) == 0) {
         print_advice("Without --since or --filter only the last 24 hours are searched.");
         return;
     }
-    json_array_foreach(messages, i, m)
-    {
+    JSON_FOR(m, messages) {
         const char *tone = outcome_of(worst_recipient(m))->tone;
 
         has_subjects |= x4_json_text(m, "subject") != NULL;
@@ -111,7 +102,8 @@ static void tell(const json_t *found)
     printf("\n");
     table_begin(&table, has_subjects ? "=TIME|FROM|TO|=OUTCOME|SUBJECT|=MTS-ID"
                                      : "=TIME|FROM|TO|=OUTCOME|=MTS-ID");
-    json_array_foreach(messages, i, m) add_row(&table, m, has_subjects);
+    JSON_FOR(m, messages)
+        add_row(&table, m, has_subjects);
     table_end(&table, "");
     if (failed)
         suggest_tracking(x4_json_text_or(failed, "mts-id", ""));

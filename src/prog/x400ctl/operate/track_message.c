@@ -27,15 +27,12 @@ static const char *step_text(const json_t *record)
 static void put_report_requests(const json_t *detail, const json_t *positions, struct buf *out)
 {
     const json_t *recipients = json_object_get(detail, "recipients");
-    json_t *position;
-    size_t i;
 
     if (json_array_size(positions) == json_array_size(recipients)) {
         buf_text(out, "all");
         return;
     }
-    json_array_foreach(positions, i, position)
-    {
+    JSON_FOR_AT(i, position, positions) {
         buf_text(out, i ? ", " : "");
         value_text(json_array_get(recipients, (size_t)json_integer_value(position)), out);
     }
@@ -43,13 +40,10 @@ static void put_report_requests(const json_t *detail, const json_t *positions, s
 
 static void add_detail(struct table *table, const json_t *detail)
 {
-    const char *key;
-    json_t *value;
     struct buf text;
 
     buf_init(&text, PATH_MAX_LEN);
-    json_object_foreach((json_t *)(uintptr_t)detail, key, value)
-    {
+    JSON_FOR_MEMBER(key, value, detail) {
         buf_printf(&text, "%s%s=", text.len ? " " : "", key);
         if (strcmp(key, "report-requests") == 0)
             put_report_requests(detail, value, &text);
@@ -70,12 +64,9 @@ static bool is_of(const json_t *record, const char *mts_id)
 static void show_records(const json_t *records, const char *mts_id)
 {
     struct table table;
-    size_t i;
-    json_t *t;
 
     table_begin(&table, "=TIME|=ACTION|+DETAIL");
-    json_array_foreach(records, i, t)
-    {
+    JSON_FOR(t, records) {
         if (!is_of(t, mts_id))
             continue;
         table_add_time(&table, t, "time-ms");
@@ -90,17 +81,16 @@ static void show_records(const json_t *records, const char *mts_id)
 static void show_track(const json_t *records)
 {
     const char *first = x4_json_text(json_array_get(records, 0), "mts-id");
-    size_t i, j;
-    json_t *t;
+    size_t j;
     bool several = false;
 
-    json_array_foreach(records, i, t) several |= !is_of(t, first ? first : "");
+    JSON_FOR(t, records)
+        several |= !is_of(t, first ? first : "");
     if (!first || !several) {
         show_records(records, first ? first : "");
         return;
     }
-    json_array_foreach(records, i, t)
-    {
+    JSON_FOR_AT(i, t, records) {
         const char *mts_id = x4_json_text(t, "mts-id");
 
         for (j = 0; j < i && !is_of(json_array_get(records, j), mts_id); j++)
@@ -157,11 +147,9 @@ const struct outcome *outcome_of(const json_t *recipient)
 
 const json_t *worst_recipient(const json_t *message)
 {
-    json_t *r, *worst = NULL;
-    size_t i;
+    json_t *worst = NULL;
 
-    json_array_foreach(json_object_get(message, "recipients"), i, r)
-    {
+    JSON_FOR(r, json_object_get(message, "recipients")) {
         if (!worst || outcome_index(r) < outcome_index(worst))
             worst = r;
     }
@@ -214,11 +202,8 @@ static void judge(const json_t *story, struct verdict *v)
                  *steps = json_object_get(story, "steps");
     const json_t *last = json_array_get(steps, json_array_size(steps) - 1);
     struct outcome_tally tally = {.all = 0};
-    json_t *r;
-    size_t i;
 
-    json_array_foreach(json_object_get(message, "recipients"), i, r)
-    {
+    JSON_FOR(r, json_object_get(message, "recipients")) {
         if (outcome_of(r)->tone)
             tally_add(&tally, r);
     }
@@ -241,12 +226,10 @@ static void tell_recipients(const json_t *message)
 {
     const json_t *recipients = json_object_get(message, "recipients");
     const size_t count = json_array_size(recipients);
-    size_t shown = 0, i;
-    json_t *r;
+    size_t shown = 0;
 
     for (size_t outcome = 0; outcome < OUTCOMES; outcome++) {
-        json_array_foreach(recipients, i, r)
-        {
+        JSON_FOR(r, recipients) {
             if (shown == RECIPIENTS_SHOWN || outcome_index(r) != outcome)
                 continue;
             if (count == 1)
@@ -345,11 +328,9 @@ static json_t *records_of(struct ctl *ctl, const char *mts_id, int *status)
  * that it has come or was made. */
 static void add_steps_of_report(struct ctl *ctl, const char *mts_id, json_t *steps)
 {
-    json_t *records = records_of(ctl, mts_id, NULL), *step;
-    size_t i;
+    json_t *records = records_of(ctl, mts_id, NULL);
 
-    json_array_foreach(records, i, step)
-    {
+    JSON_FOR(step, records) {
         size_t at = json_array_size(steps);
 
         while (at > 0 &&
@@ -398,8 +379,8 @@ static json_t *story_of(struct ctl *ctl, json_t *records)
     const bool is_report = x4_json_text_is(first, "action", "report-made") ||
                            x4_json_text_is(json_object_get(first, "detail"), "kind", "report");
     struct request r = request_begin(ctl, "GET", "/v1/track/search");
-    json_t *story = keep(ctl, json_pack("{s:O}", "records", records)), *record;
-    size_t i, others = 0;
+    json_t *story = keep(ctl, json_pack("{s:O}", "records", records));
+    size_t others = 0;
 
     request_add(&r, "mts-id", mts_id);
     request_add(&r, "filter", is_report ? "kind:report" : NULL);
@@ -409,7 +390,8 @@ static json_t *story_of(struct ctl *ctl, json_t *records)
     json_object_set_new(story, "steps",
                         output_is_for_people() ? steps_of(ctl, records, mts_id ? mts_id : "")
                                                : json_incref(records));
-    json_array_foreach(records, i, record) others += mts_id && !is_of(record, mts_id);
+    JSON_FOR(record, records)
+        others += mts_id && !is_of(record, mts_id);
     if (others && output_is_for_people())
         complain(0, "several messages have this identifier; this is %s, and --all lists each",
                  mts_id);

@@ -83,7 +83,7 @@ static void suggest_action(const json_t *action, const char *id, const char *gat
 static void tell_case(const json_t *c, const char *gateway)
 {
     const json_t *closed = json_object_get(c, "closed"), *subject = json_object_get(c, "subject");
-    const json_t *message = json_object_get(c, "message"), *action;
+    const json_t *message = json_object_get(c, "message");
     const char *id = x4_json_text_or(c, "case", ""), *address = x4_json_text(c, "address");
     const bool rings = x4_json_flag(c, "alarm") && !closed;
     const char *tone = rings ? "bad" : "warn";
@@ -103,7 +103,7 @@ static void tell_case(const json_t *c, const char *gateway)
         printf("\nThe message that it is about:\n");
         position_tell_entry(subject);
     }
-    for (size_t i = 0; (action = json_array_get(json_object_get(c, "actions"), i)) != NULL; i++)
+    JSON_FOR(action, json_object_get(c, "actions"))
         suggest_action(action, id, gateway);
     if (address)
         suggest_command("See both mappings and their rows", "aftn", "map", address, NULL);

@@ -54,16 +54,14 @@ static size_t merge(json_t *items, size_t at, json_t *item)
 static int gather_from(struct request *r, const char *label, json_t *found)
 {
     int64_t missing = args_int(&r->ctl->args, "limit", POSITION_ROWS);
-    json_t *item;
-    size_t i, at = 0;
+    size_t at = 0;
 
     for (unsigned pages = 1; missing > 0 && request_next_page(r, "cursor"); pages++) {
         if (pages % PAGES_IN_SILENCE == 0 &&
             json_array_size(json_object_get(r->json, "items")) < POSITION_ROWS)
             tell_progress(r->json);
         json_object_set(found, "tracking", json_object_get(r->json, "tracking"));
-        json_array_foreach(json_object_get(r->json, "items"), i, item)
-        {
+        JSON_FOR(item, json_object_get(r->json, "items")) {
             json_object_set_new(item, "gateway", json_string(label));
             if (missing-- > 0)
                 at = merge(json_object_get(found, "items"), at, item);
@@ -184,15 +182,14 @@ static void tell_channel(const json_t *gateway)
 static void show_channels(const json_t *all, bool needs_names)
 {
     bool has_cases = false, has_fault = false;
-    const json_t *g;
 
     if (!json_array_size(all))
         print_line(stdout, "This MTA has no AFTN gateway; x400ctl aftn setup makes one.");
-    for (size_t i = 0; (g = json_array_get(all, i)) != NULL; i++) {
+    JSON_FOR_AT(i, g, all) {
         printf("%s", i ? "\n" : "");
         tell_channel(g);
     }
-    for (size_t i = 0; (g = json_array_get(all, i)) != NULL; i++) {
+    JSON_FOR(g, all) {
         const json_t *channel = json_object_get(g, "channel");
 
         has_cases |= is_heard(g) && x4_json_int(channel, "cases") > 0;

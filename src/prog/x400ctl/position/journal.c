@@ -69,12 +69,12 @@ static void list_entries(const json_t *items)
 
 static void tell_whole(struct ctl *ctl, const json_t *e)
 {
-    const json_t *related = json_object_get(e, "related"), *c;
+    const json_t *related = json_object_get(e, "related");
 
     printf("At the gateway:\n");
     position_tell_entry(e);
     begin_paragraph();
-    for (size_t i = 0; (c = json_array_get(json_object_get(e, "cases"), i)) != NULL; i++)
+    JSON_FOR(c, json_object_get(e, "cases"))
         print_fact("Case", "%s, %s: %s", x4_json_text_or(c, "case", ""),
                    json_object_get(c, "closed") ? "closed" : "open",
                    x4_json_text_or(c, "title", ""));

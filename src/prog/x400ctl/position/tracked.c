@@ -20,12 +20,11 @@ static int ask_backlog(struct ctl *ctl, struct backlog *out)
     int status = EXIT_DONE;
     const json_t *gateways = fetch(ctl, "/v1/aftn/channels", NULL, &status);
     const json_t *connectors = fetch(ctl, "/v1/connectors", NULL, &status);
-    const json_t *g, *c;
 
     *out = (struct backlog){0};
-    for (size_t i = 0; (g = json_array_get(gateways, i)) != NULL; i++) {
+    JSON_FOR(g, gateways) {
         out->in_gateways += x4_json_int(json_object_get(g, "channel"), "own-waiting");
-        for (size_t k = 0; (c = json_array_get(connectors, k)) != NULL; k++) {
+        JSON_FOR(c, connectors) {
             const int64_t ms = x4_json_int(c, "oldest-ms");
 
             if (json_equal(json_object_get(c, "connector"), json_object_get(g, "connector")) &&

@@ -70,8 +70,7 @@ int request_end(struct request *r)
     buf_free(&r->target);
     buf_free(&r->json_body);
     buf_free(&r->content);
-    json_decref(r->json);
-    r->json = NULL;
+    x4_json_replace(&r->json, NULL);
     return r->status;
 }
 
@@ -110,8 +109,8 @@ static int show_refusal(const struct ctl *ctl, unsigned http, const json_t *answ
     if (json_array_size(errors) == 0)
         show_reason(message ? message : "the MTA refused the request without giving a reason",
                     false);
-    for (size_t i = 0; i < json_array_size(errors); i++)
-        show_reason(x4_json_text_or(json_array_get(errors, i), "text", "?"), true);
+    JSON_FOR(item, errors)
+        show_reason(x4_json_text_or(item, "text", "?"), true);
     if (more > 0)
         fprintf(stderr, "... and %lld more\n", (long long)more);
     return status;
@@ -204,11 +203,9 @@ static int read_answer(struct request *r, struct api_call *call)
 
     r->is_incomplete =
         slice_eq(slice_str(api_call_header(call, "X400-Incomplete")), SLICE_LIT("yes"));
-    json_decref(r->json);
-    r->json = is_json ? x4_json_parse(buf_view(&r->content)) : NULL;
+    x4_json_replace(&r->json, is_json ? x4_json_parse(buf_view(&r->content)) : NULL);
     if (http == 404 && r->may_be_unknown) {
-        json_decref(r->json);
-        r->json = NULL;
+        x4_json_replace(&r->json, NULL);
         return EXIT_DONE;
     }
     if (http >= 400)

@@ -18,11 +18,7 @@ static size_t find_names(const json_t *objects, const char *name, const char *dn
     size_t found = 0;
 
     for (unsigned fit = CONF_FIT_LEAF; fit > CONF_FIT_NONE && found == 0; fit--) {
-        const char *key;
-        json_t *object;
-
-        json_object_foreach((json_t *)(uintptr_t)objects, key, object)
-        {
+        JSON_FOR_MEMBER(key, object, objects) {
             if (conf_name_fit(key, name) != fit)
                 continue;
             if (found < SHOWN)
@@ -54,14 +50,12 @@ static void list_candidates(const json_t *objects, const char *const dns[SHOWN],
 static int look_up(struct ctl *ctl, const char *kind, const char *name, json_t **objects)
 {
     struct request r = request_begin(ctl, "GET", "/v1/directory?limit=%d", CANDIDATES);
-    json_t *item;
-    size_t i;
 
     request_add(&r, "class", kind);
     request_add(&r, "name", name);
     request_send(&r);
     *objects = json_object();
-    json_array_foreach(json_object_get(r.json, "items"), i, item)
+    JSON_FOR(item, json_object_get(r.json, "items"))
         json_object_set(*objects, x4_json_text(item, "dn"), item);
     return request_end(&r);
 }
@@ -70,11 +64,9 @@ static int look_up(struct ctl *ctl, const char *kind, const char *name, json_t *
 static const char *nearest_name(json_t *objects, const char *name)
 {
     unsigned least = (unsigned)strlen(name) / 3 + 1;
-    const char *dn, *nearest = NULL;
-    json_t *object;
+    const char *nearest = NULL;
 
-    json_object_foreach(objects, dn, object)
-    {
+    JSON_FOR_MEMBER(dn, object, objects) {
         const unsigned distance = words_distance(slice_str(name), slice_str(conf_dn_leaf(dn)));
 
         if (distance < least && distance < WORDS_FAR) {
@@ -103,8 +95,7 @@ static int not_found(struct ctl *ctl, const char *kind, const char *name)
 {
     json_t *objects = NULL;
     struct buf list;
-    const char *key, *near;
-    json_t *object;
+    const char *near;
     size_t n = 0;
 
     if (kind)
@@ -113,8 +104,7 @@ static int not_found(struct ctl *ctl, const char *kind, const char *name)
         objects = usual_objects(ctl);
     near = output_is_for_people() ? nearest_name(objects, name) : NULL;
     buf_init(&list, SHOWN_MAX);
-    json_object_foreach(objects, key, object)
-    {
+    JSON_FOR_MEMBER(key, object, objects) {
         if (n++ < SHOWN)
             buf_printf(&list, "%s%s", list.len ? ", " : "", conf_dn_leaf(key));
     }

@@ -64,8 +64,8 @@ static int list_names(struct search *s, json_t *record)
 {
     const json_t *names = detail_of(record, "recipients");
 
-    for (size_t i = 0; i < json_array_size(names); i++) {
-        const char *name = json_string_value(json_array_get(names, i));
+    JSON_FOR(item, names) {
+        const char *name = json_string_value(item);
 
         if (name && json_object_set(s->names, name, json_object_get(record, "mts-id")))
             return why_no_memory(s->why);
@@ -207,9 +207,7 @@ void arrival_free(struct arrival *arrival)
 
 void arrival_log(const struct arrival *arrival, const struct gateway *g, const char *reverse_path)
 {
-    for (size_t i = 0; i < json_array_size(arrival->records); i++) {
-        const json_t *record = json_array_get(arrival->records, i);
-
+    JSON_FOR(record, arrival->records) {
         GATEWAY_EVENT(g, EVENT_GATEWAY_TO_X400, EV_STR("mts-id", id_of(record)),
                       EV_STR("sender", reverse_path),
                       EV_INT("recipients", json_array_size(detail_of(record, "recipients"))),
@@ -225,9 +223,7 @@ bool arrival_overlaps(const struct arrival *arrival, const struct product *p)
         if (arrival->served[p->covers[i]])
             return true;
     }
-    for (size_t i = 0; i < json_array_size(arrival->records); i++) {
-        const json_t *record = json_array_get(arrival->records, i);
-
+    JSON_FOR(record, arrival->records) {
         /* A report with the same identifier says the same, and the MTA knows it. */
         if (detail_of(record, "originator") && strcmp(p->id, id_of(record)) == 0)
             return true;
