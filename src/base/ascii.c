@@ -5,7 +5,7 @@
 
 bool ascii_is_printablestring(uint8_t c)
 {
-    return ascii_is_alpha(c) || ascii_is_digit(c) ||
+    return ascii_is_alnum(c) ||
            (c != 0 && memchr(" '()+,-./:=?", c, sizeof(" '()+,-./:=?") - 1) != NULL);
 }
 

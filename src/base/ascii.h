@@ -21,6 +21,11 @@ static inline bool ascii_is_alpha(uint8_t c)
     return c >= 'a' && c <= 'z';
 }
 
+static inline bool ascii_is_alnum(uint8_t c)
+{
+    return ascii_is_alpha(c) || ascii_is_digit(c);
+}
+
 /* ASN.1 PrintableString (X.680 clause 41): letters, digits, space and ' ( ) + , - . / : = ? */
 bool ascii_is_printablestring(uint8_t c);
 

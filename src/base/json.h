@@ -84,6 +84,15 @@ static inline const char *x4_json_key_after(const json_t *object, const char *ke
                                     : json_object_iter(o));
 }
 
+/* Returns the text of a buffer as a string, or NULL if the buffer has failed. Frees the buffer. */
+static inline json_t *x4_json_take_text(struct buf *text)
+{
+    json_t *string = json_string(buf_cstr(text));
+
+    buf_free(text);
+    return string;
+}
+
 /* Releases what the place holds, and gives it the caller's reference. Either may be NULL. */
 static inline void x4_json_replace(json_t **place, json_t *value)
 {

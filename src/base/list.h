@@ -63,6 +63,15 @@ static inline void list_remove(struct list *item)
     list_init(item);
 }
 
+/* Takes the first item out of a list that is not empty. */
+static inline struct list *list_pop(struct list *head)
+{
+    struct list *item = head->next;
+
+    list_remove(item);
+    return item;
+}
+
 /* Takes the item out of its list, if it is in one, and appends it to this one. */
 static inline void list_move_back(struct list *head, struct list *item)
 {

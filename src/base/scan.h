@@ -63,6 +63,14 @@ static inline int scan_hex_octet(struct slice text)
     return ascii_hex_value(text.p[0]) * 16 + ascii_hex_value(text.p[1]);
 }
 
+/* Reads pairs of hexadecimal digits into text.len / 2 octets. False: a pair is something else. */
+static inline bool scan_hex(struct slice text, uint8_t *to)
+{
+    for (int octet; (octet = scan_hex_octet(text)) >= 0; text = slice_from(text, 2))
+        *to++ = (uint8_t)octet;
+    return text.len < 2;
+}
+
 /* Takes 1 to max_digits decimal digits off the text. A number that is too large is UINT64_MAX. */
 static inline bool scan_number(struct slice *text, size_t max_digits, uint64_t *number)
 {

@@ -80,15 +80,14 @@ struct slice words_nearest(const char *words, struct slice typed)
     struct slice nearest = SLICE_NONE;
     size_t best = typed.len / 3 + 1;
 
-    while (*words) {
-        const struct slice word = slice_make(words, strcspn(words, "|"));
+    for (struct slice rest = slice_str(words); rest.len;) {
+        const struct slice word = slice_take_until(&rest, '|');
         const unsigned distance = words_distance(typed, word);
 
         if (distance < best && distance < WORDS_FAR) {
             best = distance;
             nearest = word;
         }
-        words += word.len + (words[word.len] == '|');
     }
     return nearest;
 }

@@ -146,6 +146,13 @@ struct ber_list {
 };
 bool ber_has_oid(const struct ber_list *oids, struct slice oid);
 
+/* Makes a list without items absent: DEFAULT {} is left out when nothing is in it (R4.9). */
+static inline void ber_omit_if_empty(struct ber_list *list)
+{
+    if (list->count == 0)
+        list->items = NULL;
+}
+
 /* Item i of a list as a pointer to type. */
 #define BER_ITEM(list, type, i) (&((type *)(list).items)[i])
 /* Loops over a list with a variable that points to each item. The outer "for" only declares the
@@ -162,6 +169,8 @@ struct ber_name {
     int64_t value;
     const char *name;
 };
+/* The name of a value, or NULL; names may be NULL. */
+const char *ber_name_of(const struct ber_name *names, int64_t value);
 
 struct ber_type {
     const char *name; /* as in the Recommendation, "MTSIdentifier" */
@@ -275,6 +284,9 @@ int ber_put_edited(const struct ber_tlv *tlv, const struct buf *contents, struct
 void ber_put_integer(struct buf *out, uint32_t tag, int64_t v);
 /* Octets that ber_put_header() would write. */
 size_t ber_header_size(uint32_t tag, size_t len);
+/* The same for ber_put_tlv(), and for ber_put_integer() with the tag of INTEGER. */
+size_t ber_tlv_size(uint32_t tag, size_t len);
+size_t ber_integer_size(int64_t value);
 
 /* Bit n of a bit string, counted from the most significant; false beyond its end. */
 bool ber_bit(const struct ber_bits *bits, unsigned n);

@@ -71,7 +71,7 @@ int ber_decode_member(const struct ber_type *type, const struct ber_tlv *tlv, st
     struct buf retagged;
     struct slice octets;
 
-    buf_init(&retagged, ber_header_size(type->tag, tlv->value.len) + tlv->value.len);
+    buf_init(&retagged, ber_tlv_size(type->tag, tlv->value.len));
     ber_put_tlv(&retagged, type->tag, tlv->constructed, tlv->value);
     octets = arena_keep(arena, &retagged);
     return slice_present(octets) ? ber_decode(type, octets, arena, value, NULL, NULL) : X4_ENOMEM;

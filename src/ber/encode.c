@@ -58,6 +58,20 @@ size_t ber_header_size(uint32_t tag, size_t len)
     return (size_t)tag_octets(tag & 0x3fffffff) + length_octets(len);
 }
 
+size_t ber_tlv_size(uint32_t tag, size_t len)
+{
+    return ber_header_size(tag, len) + len;
+}
+
+size_t ber_integer_size(int64_t value)
+{
+    size_t len = 1;
+
+    for (uint64_t rest = (uint64_t)(value < 0 ? ~value : value); rest > INT8_MAX; rest >>= 8)
+        len++;
+    return ber_tlv_size(BER_T_INTEGER, len);
+}
+
 static void put_tag(struct buf *out, uint32_t tag, bool constructed)
 {
     uint32_t number = tag & 0x3fffffff;

@@ -37,9 +37,6 @@ static inline uint32_t ber_string_type(const struct ber_type *t)
     return t->kind != BER_STRING ? 0 : t->string_type ? t->string_type : t->tag;
 }
 
-/* The name of a value, or NULL; names may be NULL. */
-const char *ber_name_of(const struct ber_name *names, int64_t value);
-
 /* May a TLV with this tag be a value of the type, resp. of the member? */
 bool ber_type_matches(const struct ber_type *t, uint32_t tag);
 bool ber_field_matches(const struct ber_field *f, uint32_t tag);

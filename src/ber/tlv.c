@@ -5,10 +5,7 @@
 #include "base/cursor.h"
 #include "base/limits.h"
 
-enum {
-    TAG_NUMBER_MAX = 0x0fffffff,
-    LENGTH_OCTETS_MAX = 8,
-};
+enum { TAG_NUMBER_MAX = 0x0fffffff };
 
 static uint32_t read_tag(struct cursor *c, bool *constructed)
 {

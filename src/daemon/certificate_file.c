@@ -12,12 +12,6 @@
 
 enum { READ_AGAIN_MS = 10 * 1000 };
 
-static const char *read_file(void *unused, const char *path, struct buf *out)
-{
-    (void)unused;
-    return io_file_read(path, out);
-}
-
 static uint64_t stamp_of(const struct tls_source *s)
 {
     return io_file_stamp(s->path) + io_file_stamp(s->key) + io_file_stamp(s->passphrase);
@@ -30,7 +24,7 @@ void certificate_file_init(struct certificate_file *f, enum tls_content content,
                                               .path = path,
                                               .key = key ? key : "",
                                               .passphrase = passphrase ? passphrase : "",
-                                              .read = read_file},
+                                              .read = io_file_reader},
                                    .blamed = path};
 }
 

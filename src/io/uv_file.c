@@ -88,3 +88,9 @@ const char *uv_op_file_read(struct io *io, const char *path, struct buf *out)
     (void)io;
     return io_file_read(path, out);
 }
+
+const char *io_file_reader(void *unused, const char *path, struct buf *out)
+{
+    (void)unused;
+    return io_file_read(path, out);
+}

@@ -103,9 +103,8 @@ static void on_again(uv_idle_t *handle)
     list_init(&next);
     loop->round++;
     while (!list_empty(&loop->soon)) {
-        struct io_timer *t = LIST_ITEM(loop->soon.next, struct io_timer, soon);
+        struct io_timer *t = LIST_ITEM(list_pop(&loop->soon), struct io_timer, soon);
 
-        list_remove(&t->soon);
         if (t->round == loop->round) {
             list_push_back(&next, &t->soon);
             continue;
@@ -158,9 +157,8 @@ static void flush_dirty(struct io_uv *loop)
     list_init(&batch);
     list_move_all(&batch, &loop->dirty);
     while (!list_empty(&batch)) {
-        struct io_conn *conn = LIST_ITEM(batch.next, struct io_conn, dirty);
+        struct io_conn *conn = LIST_ITEM(list_pop(&batch), struct io_conn, dirty);
 
-        list_remove(&conn->dirty);
         uv_conn_flush(conn);
     }
 }

@@ -176,10 +176,8 @@ static struct io_lookup *take_answered(struct uv_names *names)
     struct io_lookup *l = NULL;
 
     pthread_mutex_lock(&names->lock);
-    if (!list_empty(&names->answered)) {
-        l = LIST_ITEM(names->answered.next, struct io_lookup, link);
-        list_remove(&l->link);
-    }
+    if (!list_empty(&names->answered))
+        l = LIST_ITEM(list_pop(&names->answered), struct io_lookup, link);
     pthread_mutex_unlock(&names->lock);
     return l;
 }

@@ -136,7 +136,6 @@ static bool may_go_on(const struct sink *sink)
 static uint64_t write_to_fd(struct sink *sink, struct slice lines)
 {
     int next = atomic_exchange(&sink->next_fd, -1);
-    uint64_t lost = 0;
 
     if (next >= 0) {
         close(sink->fd);
@@ -150,9 +149,7 @@ static uint64_t write_to_fd(struct sink *sink, struct slice lines)
         else if (!may_go_on(sink))
             break;
     }
-    for (size_t i = 0; i < lines.len; i++)
-        lost += lines.p[i] == '\n';
-    return lost;
+    return slice_count(lines, '\n');
 }
 
 static uint64_t write_lines(void *ctx, struct slice lines)

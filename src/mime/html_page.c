@@ -66,7 +66,7 @@ static bool needs_gap(const struct html_page *p, uint32_t code)
         return ascii_is_digit((uint8_t)code) &&
                (ascii_is_digit(last) || ((last == '.' || last == ',') && p->out.len > 1 &&
                                          ascii_is_digit(p->out.p[p->out.len - 2])));
-    return last != ' ' && (ascii_is_digit((uint8_t)code) || ascii_is_alpha((uint8_t)code));
+    return last != ' ' && ascii_is_alnum((uint8_t)code);
 }
 
 static void put_visible(struct html_page *p, uint32_t code)

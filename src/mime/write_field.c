@@ -139,8 +139,7 @@ static void add_q_words(struct buf *value, struct slice utf8, size_t max)
     for (size_t begin = value->len; utf8.len;) {
         uint8_t octets[UTF8_MAX];
         const size_t len = take_character(&utf8, octets);
-        const bool literal =
-            ascii_is_alpha(octets[0]) || ascii_is_digit(octets[0]) || octets[0] == ' ';
+        const bool literal = ascii_is_alnum(octets[0]) || octets[0] == ' ';
 
         if (value->len - begin + (literal ? 1 : 3 * len) > max) {
             buf_text(value, "?= =?utf-8?q?");

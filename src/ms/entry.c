@@ -47,8 +47,7 @@ static void collect_from_row(struct ms_collection *c)
             ms_add_number(c, entry->parent);
         break;
     case MS_ATTR_CREATION_TIME:
-        mts_utctime_print(entry->created_ms, time);
-        ms_add_primitive(c, slice_make(time, MTS_UTCTIME_LEN));
+        ms_add_primitive(c, mts_utctime_print(entry->created_ms, time));
         break;
     default: break;
     }

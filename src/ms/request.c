@@ -3,6 +3,7 @@
  * may ask for. */
 #include "ms/request.h"
 
+#include "base/compare.h"
 #include "ms/values.h"
 #include "mts/common.h"
 
@@ -198,20 +199,13 @@ static void check_class(struct ms_check *check, int64_t entry_class, struct slic
         ms_refuse(check, MS_INVALID_PARAMETERS_ERROR);
 }
 
-static int compare_numbers(const void *a, const void *b)
-{
-    const int64_t x = *(const int64_t *)a, y = *(const int64_t *)b;
-
-    return (x > y) - (x < y);
-}
-
 static void take_numbers(struct ms_check *check, struct ber_list given, struct ms_request *r)
 {
     int64_t *numbers = ms_check_array(check, given.count, sizeof(*numbers));
 
     if (!numbers)
         return;
-    qsort(given.items, given.count, sizeof(*numbers), compare_numbers);
+    qsort(given.items, given.count, sizeof(*numbers), compare_int64);
     for (size_t i = 0; i < given.count; i++) {
         if (i == 0 || *BER_ITEM(given, int64_t, i) != numbers[r->number_count - 1])
             numbers[r->number_count++] = *BER_ITEM(given, int64_t, i);

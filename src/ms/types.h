@@ -10,7 +10,6 @@
 /* MSUpperBounds */
 enum {
     MS_UB_ATTRIBUTE_VALUES = 32767,
-    MS_UB_AUTO_ACTIONS = 128,
     MS_UB_MESSAGES = 2147483647, /* also the highest sequence number */
     MS_UB_PER_AUTO_ACTION = 32767,
     MS_UB_PER_ENTRY = 1024,

@@ -2,7 +2,6 @@
 /* Names of reason codes, diagnostic codes and types of user (X.411; R3.2, R4.10, R4.11). */
 #include "mts/report.h"
 
-#include "ber/table.h"
 #include "mts/table.h"
 
 const struct ber_name mts_reason_names[] = {

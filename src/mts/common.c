@@ -122,10 +122,7 @@ int mts_eit_find(const char *name)
 
 const char *mts_eit_name(unsigned bit)
 {
-    for (const struct ber_name *n = eit_names; n->name; n++)
-        if (n->value == bit)
-            return n->name;
-    return NULL;
+    return ber_name_of(eit_names, bit);
 }
 
 int mts_eits_set_built_in(struct mts_eits *eits, uint32_t set, struct arena *arena)

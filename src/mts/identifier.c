@@ -12,8 +12,7 @@ static void print_value(struct slice value, struct buf *out)
 {
     size_t i = 0;
 
-    while (i < value.len &&
-           (ascii_is_alpha(value.p[i]) || ascii_is_digit(value.p[i]) || value.p[i] == '.'))
+    while (i < value.len && (ascii_is_alnum(value.p[i]) || value.p[i] == '.'))
         i++;
     buf_append(out, value.p, i);
     for (; i < value.len; i++) {

@@ -83,13 +83,6 @@ static struct ber_list extension_list(struct builder *b)
     return (struct ber_list){.items = items};
 }
 
-/* DEFAULT {} is left out when nothing is in it (R4.9). */
-static void close_list(struct ber_list *list)
-{
-    if (list->count == 0)
-        list->items = NULL;
-}
-
 /* A history among the subject's extensions. One that cannot be read is as if it were not there. */
 static struct ber_list get_history(struct builder *b, const struct ber_list *extensions, int number)
 {
@@ -112,8 +105,7 @@ static struct slice time_text(struct builder *b, int64_t ms)
 {
     char text[MTS_UTCTIME_LEN + 1];
 
-    mts_utctime_print(ms, text);
-    buf_append(&b->scratch, text, MTS_UTCTIME_LEN);
+    buf_slice(&b->scratch, mts_utctime_print(ms, text));
     return keep_scratch(b);
 }
 
@@ -257,7 +249,7 @@ static void build_recipient(struct builder *b, const struct mts_outcome *outcome
         *to->originally_intended = BER_ITEM(history, struct mts_redirection, 0)->intended.name;
         copy_extension(&r->extensions, MTS_EXT_REDIRECTION_HISTORY, &to->extensions);
     }
-    close_list(&to->extensions);
+    ber_omit_if_empty(&to->extensions);
 }
 
 static void build_recipients(struct builder *b, struct ber_list *list)
@@ -299,7 +291,7 @@ static void build_content(struct builder *b, struct mts_report_content *content)
     if (b->error)
         return;
     copy_extension(&b->subject->extensions, MTS_EXT_CONTENT_CORRELATOR, &content->extensions);
-    close_list(&content->extensions);
+    ber_omit_if_empty(&content->extensions);
     build_recipients(b, &content->recipients);
 }
 

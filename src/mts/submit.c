@@ -16,9 +16,8 @@ static bool has_utctime(int64_t ms, int64_t now_ms)
 
     if (ms == MTS_NO_TIME)
         return true;
-    mts_utctime_print(ms, text);
-    return mts_utctime_parse(slice_make(text, MTS_UTCTIME_LEN), now_ms, &again) == X4_OK &&
-           again <= ms && ms - again < 1000;
+    return mts_utctime_parse(mts_utctime_print(ms, text), now_ms, &again) == X4_OK && again <= ms &&
+           ms - again < 1000;
 }
 
 /* What is encoded already is somebody. */
@@ -90,8 +89,7 @@ static void put_time(struct writer *w, enum depth at, uint32_t tag, int64_t ms)
 {
     char text[MTS_UTCTIME_LEN + 1];
 
-    mts_utctime_print(ms, text);
-    ber_put_tlv(&w->buf[at], tag, false, slice_make(text, MTS_UTCTIME_LEN));
+    ber_put_tlv(&w->buf[at], tag, false, mts_utctime_print(ms, text));
 }
 
 /* What one buffer holds goes into another as a constructed value. */
@@ -221,8 +219,7 @@ static void put_apdu(const struct writer *w, struct buf *out)
         ber_put_tlv(out, BER_CONTEXT(MTS_PROBE), true, members);
         return;
     }
-    ber_put_header(out, BER_CONTEXT(MTS_MESSAGE), true,
-                   ber_header_size(BER_T_SET, members.len) + members.len);
+    ber_put_header(out, BER_CONTEXT(MTS_MESSAGE), true, ber_tlv_size(BER_T_SET, members.len));
     ber_put_tlv(out, BER_T_SET, true, members);
 }
 

@@ -183,7 +183,7 @@ static char *put_two(char *to, unsigned v)
     return to;
 }
 
-void mts_utctime_print(int64_t ms, char text[MTS_UTCTIME_LEN + 1])
+struct slice mts_utctime_print(int64_t ms, char text[MTS_UTCTIME_LEN + 1])
 {
     struct civil c = civil_from_ms(ms);
     char *to = put_two(text, (unsigned)(c.year % 100));
@@ -195,6 +195,7 @@ void mts_utctime_print(int64_t ms, char text[MTS_UTCTIME_LEN + 1])
     to = put_two(to, c.second);
     *to++ = 'Z';
     *to = '\0';
+    return slice_make(text, MTS_UTCTIME_LEN);
 }
 
 void mts_time_print_iso(int64_t ms, char text[24])

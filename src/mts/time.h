@@ -22,8 +22,8 @@ int mts_utctime_parse(struct slice text, int64_t now_ms, int64_t *out);
 /* Is it one of those with four digits? */
 bool mts_utctime_has_century(struct slice text);
 
-/* Writes "YYMMDDhhmmssZ" and a NUL. */
-void mts_utctime_print(int64_t ms, char text[MTS_UTCTIME_LEN + 1]);
+/* Writes "YYMMDDhhmmssZ" and a NUL, and returns that text. */
+struct slice mts_utctime_print(int64_t ms, char text[MTS_UTCTIME_LEN + 1]);
 
 /* For people: "2026-11-22 17:01:05Z", always 20 characters and a NUL. */
 void mts_time_print_iso(int64_t ms, char text[24]);

@@ -134,12 +134,6 @@ static struct ber_bits join_actions(uint8_t *octets, const struct ber_bits *befo
     };
 }
 
-static struct slice time_value(char text[MTS_UTCTIME_LEN + 1], int64_t ms)
-{
-    mts_utctime_print(ms, text);
-    return slice_make(text, MTS_UTCTIME_LEN);
-}
-
 static struct mts_trace_element
 amended(const struct mts_passage *p, const struct mts_trace_element *last, struct passage_values *v)
 {
@@ -149,7 +143,7 @@ amended(const struct mts_passage *p, const struct mts_trace_element *last, struc
     e.info.raw = SLICE_NONE;
     e.info.other_actions = join_actions(v->actions, &last->info.other_actions, p->actions);
     if (p->deferred_ms != MTS_NO_TIME)
-        e.info.deferred_time = time_value(v->deferred, p->deferred_ms);
+        e.info.deferred_time = mts_utctime_print(p->deferred_ms, v->deferred);
     if (slice_present(p->converted_eits)) {
         v->converted = (struct mts_eits){.raw = p->converted_eits};
         e.info.converted_eits = &v->converted;
@@ -200,7 +194,7 @@ int mts_put_trace_element(const struct mts_passage *p, struct buf *out)
     char arrival[MTS_UTCTIME_LEN + 1];
     struct mts_trace_element e = {.gdi = p->own->gdi};
 
-    e.info.arrival_time = time_value(arrival, p->arrival_ms);
+    e.info.arrival_time = mts_utctime_print(p->arrival_ms, arrival);
     return mts_amend_trace_element(p, &e, out);
 }
 
@@ -209,7 +203,7 @@ int mts_put_internal_element(const struct mts_passage *p, struct buf *out)
     char arrival[MTS_UTCTIME_LEN + 1];
     struct mts_trace_element e = {.gdi = p->own->gdi, .mta_name = p->own->mta_name};
 
-    e.info.arrival_time = time_value(arrival, p->arrival_ms);
+    e.info.arrival_time = mts_utctime_print(p->arrival_ms, arrival);
     return mts_amend_internal_element(p, &e, out);
 }
 

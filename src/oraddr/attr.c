@@ -130,8 +130,7 @@ bool or_pair_ahead(struct slice text)
 {
     size_t len = 0;
 
-    while (text.len && text.p[0] == ' ')
-        text = slice_from(text, 1);
+    text = slice_from(text, scan_span(text, " "));
     while (len < text.len && len < LABEL_MAX && text.p[len] != '=')
         len++;
     if (len == text.len || text.p[len] != '=')
@@ -151,11 +150,7 @@ static const struct ber_name terminal_types[] = {
 
 const char *or_terminal_type_name(int64_t value)
 {
-    for (const struct ber_name *n = terminal_types; n->name; n++) {
-        if (n->value == value)
-            return n->name;
-    }
-    return NULL;
+    return ber_name_of(terminal_types, value);
 }
 
 int or_terminal_type_value(struct slice text, int64_t *value)

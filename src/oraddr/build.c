@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* From attributes to an address. */
 #include "base/limits.h"
+#include "base/scan.h"
 #include "ber/strict.h"
 #include "oraddr/charset.h"
 #include "oraddr/ext.h"
@@ -171,17 +172,9 @@ static void build_unknown(struct builder *b, const struct or_attribute *item)
 
     if (!to)
         return;
-    for (size_t i = 0; i + 1 < item->text.len; i += 2) {
-        int high = ascii_hex_value(item->text.p[i]);
-        int low = ascii_hex_value(item->text.p[i + 1]);
-
-        if (high < 0 || low < 0)
-            fail_build(b, X4_ESYNTAX);
-        to[i / 2] = (uint8_t)((unsigned)high << 4 | (unsigned)low);
-    }
     *ext = (struct or_extension){.type = item->index};
     ext->value = slice_make(to, item->text.len / 2);
-    if (item->text.len % 2 || ber_single(ext->value, &tlv))
+    if (item->text.len % 2 || !scan_hex(item->text, to) || ber_single(ext->value, &tlv))
         fail_build(b, X4_ESYNTAX);
     b->out->extensions.items = b->extensions;
     b->out->extensions.count++;

@@ -39,9 +39,6 @@ int or_text_to_ascii(struct slice text, struct arena *arena, struct slice *out);
 int or_text_to_t61(struct slice text, struct arena *arena, struct slice *out);
 int or_text_to_wide(struct slice text, size_t width, struct arena *arena, struct slice *out);
 
-/* Lower case of a letter of the Latin, Greek and Cyrillic alphabets. */
-uint32_t or_fold_code(uint32_t code);
-
 /* ASCII inside PrintableString (RFC 2156 3.4): (a) is @, (126) is ~. Both take memory from the
  * arena where something changes. to_printable: X4_EUNSUPP for a character that is not ASCII. */
 int or_ascii_to_printable(struct slice text, struct arena *arena, struct slice *out);

@@ -110,10 +110,8 @@ struct checker {
     enum or_bounds_of what;
 };
 
-static void violation(struct checker *c, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
-
-static void violation(struct checker *c, const char *format, ...)
+__attribute__((format(printf, 2, 3))) static void violation(struct checker *c, const char *format,
+                                                            ...)
 {
     char text[128];
 

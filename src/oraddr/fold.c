@@ -23,7 +23,8 @@ static const struct {
     {0x1e00, 0x1e94, 2, 1},  {0x1ea0, 0x1efe, 2, 1},    {0x2126, 0x2126, 1, -7517},
 };
 
-uint32_t or_fold_code(uint32_t code)
+/* Lower case of a letter of the Latin, Greek and Cyrillic alphabets. */
+static uint32_t fold_code(uint32_t code)
 {
     if (code < 'A')
         return code;
@@ -62,7 +63,7 @@ static size_t fold_put(uint8_t *to, size_t len, size_t *last, uint32_t code)
     if (composed)
         len = *last;
     *last = len;
-    return len + utf8_write(or_fold_code(composed ? composed : code), to + len);
+    return len + utf8_write(fold_code(composed ? composed : code), to + len);
 }
 
 int or_attribute_fold(enum or_attr attr, struct slice text, struct arena *arena, struct slice *out)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Text forms of addresses, one parser for all of them. */
 #include "base/limits.h"
+#include "base/scan.h"
 #include "oraddr/charset.h"
 #include "oraddr/group.h"
 #include "oraddr/labels.h"
@@ -31,10 +32,8 @@ struct label {
 
 enum { INDEX_MAX = LIMIT_ORADDR_TEXT };
 
-static int fail_parse(struct parser *p, int error, size_t at, const char *format, ...)
-    __attribute__((format(printf, 4, 5)));
-
-static int fail_parse(struct parser *p, int error, size_t at, const char *format, ...)
+__attribute__((format(printf, 4, 5))) static int fail_parse(struct parser *p, int error, size_t at,
+                                                            const char *format, ...)
 {
     char text[256];
 
@@ -185,15 +184,13 @@ static int check_value(struct parser *p, const struct label *label, struct slice
         return fail_parse(p, X4_ESYNTAX, label->at, "%.*s has no value",
                           SLICE_ARG(brief(label->text)));
     if (info->flags & OR_NUMERIC_STRING) {
-        for (size_t i = 0; i < text.len && !error; i++)
-            error = text.p[i] == ' ' || ascii_is_digit(text.p[i]) ? X4_OK : X4_ESYNTAX;
+        error = scan_has_only(text, SCAN_DIGITS " ") ? X4_OK : X4_ESYNTAX;
     } else if (label->attr == OR_T_TY) {
         error = or_terminal_type_value(text, &number);
     } else if (label->attr == OR_PSAP) {
         error = or_psap_parse(text, p->scan.arena, &pa);
     } else if (label->attr == OR_EXT) {
-        for (size_t i = 0; i < text.len && !error; i++)
-            error = ascii_hex_value(text.p[i]) >= 0 ? X4_OK : X4_ESYNTAX;
+        error = scan_has_only(text, SCAN_DIGITS "abcdefABCDEF") ? X4_OK : X4_ESYNTAX;
     }
     if (error)
         return fail_parse(p, error, label->at, "%s cannot be \"%.*s\"", info->label,

@@ -55,15 +55,8 @@ static int parse_hex(struct slice text, struct arena *arena, struct slice *out)
 
     if (!to)
         return X4_ENOMEM;
-    if (text.len == 0 || text.len % 2)
+    if (text.len == 0 || text.len % 2 || !scan_hex(text, to))
         return X4_ESYNTAX;
-    for (size_t i = 0; i < text.len; i += 2) {
-        const int octet = scan_hex_octet(slice_from(text, i));
-
-        if (octet < 0)
-            return X4_ESYNTAX;
-        to[i / 2] = (uint8_t)octet;
-    }
     *out = slice_make(to, text.len / 2);
     return X4_OK;
 }

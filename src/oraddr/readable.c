@@ -7,6 +7,7 @@
 #include "base/ascii.h"
 #include "base/error.h"
 #include "base/limits.h"
+#include "base/scan.h"
 #include "oraddr/attr.h"
 #include "oraddr/charset.h"
 
@@ -140,9 +141,7 @@ static struct slice letters_of(const struct or_attributes *all)
 
     for (size_t i = 0; has && i < all->count; i++)
         has = all->items[i].attr <= OR_CN && !all->items[i].index;
-    for (size_t i = 0; has && i < letters.len; i++)
-        has = ascii_is_alpha(letters.p[i]);
-    return has ? letters : user_letters_of(all);
+    return has && scan_all(letters, ascii_is_alpha) ? letters : user_letters_of(all);
 }
 
 static void put_with_letters(const struct or_attributes *all, struct slice letters, struct buf *out)

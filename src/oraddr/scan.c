@@ -239,7 +239,7 @@ static int scan(struct scanner *s, bool in_label, struct scanned *out)
     while (s->pos < s->in.len) {
         uint8_t c = peek(s, 0);
 
-        if (ascii_is_alpha(c) || ascii_is_digit(c) || c == ' ') { /* They are never special. */
+        if (ascii_is_alnum(c) || c == ' ') { /* They are never special. */
             put(s, c);
             s->pos++;
         } else if (is_quoting(s) || is_doubled(s, in_label, start)) {

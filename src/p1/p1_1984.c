@@ -129,7 +129,7 @@ int p1_1984_indicators(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 void p1_1984_put_external(struct slice oid, uint64_t content_len, struct buf *out)
 {
     size_t header = ber_header_size(BER_CONTEXT(1), (size_t)content_len);
-    size_t reference = ber_header_size(BER_T_OID, oid.len) + oid.len;
+    size_t reference = ber_tlv_size(BER_T_OID, oid.len);
 
     ber_put_header(out, BER_T_EXTERNAL, true, (size_t)(reference + header + content_len));
     ber_put_tlv(out, BER_T_OID, false, oid);

@@ -408,7 +408,7 @@ static void store_report(struct p1_in *in, struct slice envelope)
     const size_t len = members_len(in);
 
     ber_put_header(&in->stored, BER_CONTEXT(MTS_REPORT), true,
-                   envelope.len + ber_header_size(BER_T_SET, len) + len);
+                   envelope.len + ber_tlv_size(BER_T_SET, len));
     buf_slice(&in->stored, envelope);
     store_members(in, BER_T_SET);
 }

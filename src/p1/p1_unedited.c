@@ -5,11 +5,6 @@
 
 #include "mts/envelope.h"
 
-static size_t size_of(uint32_t tag, size_t len)
-{
-    return ber_header_size(tag, len) + len;
-}
-
 /* The returned content is a member of the report's second SET. */
 static int put_report(struct ber_tlv apdu, size_t len, struct buf *out)
 {
@@ -21,8 +16,8 @@ static int put_report(struct ber_tlv apdu, size_t len, struct buf *out)
         error = ber_next(&apdu.value, &results);
     if (error)
         return error;
-    members = results.value.len + size_of(BER_CONTEXT(1), len);
-    ber_put_header(out, apdu.tag, true, envelope.raw.len + size_of(results.tag, members));
+    members = results.value.len + ber_tlv_size(BER_CONTEXT(1), len);
+    ber_put_header(out, apdu.tag, true, envelope.raw.len + ber_tlv_size(results.tag, members));
     buf_slice(out, envelope.raw);
     ber_put_header(out, results.tag, true, members);
     buf_slice(out, results.value);
@@ -39,7 +34,7 @@ int p1_unedited_prefix(struct slice stored, uint64_t content_len, struct buf *ou
     if (error)
         return error;
     if (apdu.tag == BER_CONTEXT(MTS_MESSAGE)) {
-        ber_put_header(out, apdu.tag, true, apdu.value.len + size_of(BER_T_OCTET_STRING, len));
+        ber_put_header(out, apdu.tag, true, apdu.value.len + ber_tlv_size(BER_T_OCTET_STRING, len));
         buf_slice(out, apdu.value);
         ber_put_header(out, BER_T_OCTET_STRING, false, len);
     } else if (len) {

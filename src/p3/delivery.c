@@ -58,8 +58,7 @@ static struct slice time_text(int64_t ms, struct arena *arena)
 {
     char text[MTS_UTCTIME_LEN + 1];
 
-    mts_utctime_print(ms, text);
-    return arena_dup(arena, slice_make(text, MTS_UTCTIME_LEN));
+    return arena_dup(arena, mts_utctime_print(ms, text));
 }
 
 static struct ipm_delivered_content_type delivered_type(const struct mts_content_type *type)

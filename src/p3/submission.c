@@ -28,12 +28,6 @@ static int filter_extensions(struct ber_list *list, unsigned places, struct aren
     return X4_OK;
 }
 
-static void omit_if_empty(struct ber_list *list)
-{
-    if (list->count == 0)
-        list->items = NULL;
-}
-
 /* ---- recipients ------------------------------------------------------------------------------ */
 
 static enum mts_originator_report_request report_request(const struct ber_bits *bits)
@@ -70,7 +64,7 @@ static int convert_recipients(struct ber_list *list, enum mts_extension_place pl
         }
         if (r->extensions.count && filter_extensions(&r->extensions, place, arena))
             return X4_ENOMEM;
-        omit_if_empty(&r->extensions);
+        ber_omit_if_empty(&r->extensions);
     }
     return X4_OK;
 }
@@ -88,7 +82,7 @@ static int put_argument(enum mts_kind kind, const struct mts_envelope *envelope,
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
     submitted->raw = SLICE_NONE;
     error = filter_extensions(&submitted->extensions, MTS_PLACE_SUBMISSION, &arena);
-    omit_if_empty(&submitted->extensions);
+    ber_omit_if_empty(&submitted->extensions);
     if (!error)
         error = convert_recipients(&submitted->recipients, MTS_PLACE_SUBMISSION, &arena);
     if (!error && kind == MTS_PROBE)

@@ -113,3 +113,9 @@ struct route_explanation {
 /* Why: looks at every row, for people. Errors as route_lookup(). */
 int route_explain(const struct route_table *t, const struct or_address *a, struct arena *arena,
                   struct route_explanation *out);
+
+/* Does this text of an address space hold one of the two wildcards? */
+static inline bool route_has_wildcard(struct slice text)
+{
+    return text.len && (memchr(text.p, '*', text.len) || memchr(text.p, '%', text.len));
+}

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Building the table. */
+#include "base/compare.h"
 #include "base/limits.h"
 #include "base/scan.h"
 #include "oraddr/charset.h"
@@ -59,8 +60,7 @@ static size_t foreign_type(struct slice space)
     static const char *const labels[] = {"X400", "X.400", "DDA", "DD"};
     size_t n = 0;
 
-    while (n < space.len &&
-           (ascii_is_alpha(space.p[n]) || ascii_is_digit(space.p[n]) || strchr("-.*%", space.p[n])))
+    while (n < space.len && (ascii_is_alnum(space.p[n]) || strchr("-.*%", space.p[n])))
         n++;
     if (n == 0 || n == space.len || space.p[n] != ':')
         return 0;
@@ -94,11 +94,6 @@ static int parse_space(struct slice space, struct arena *arena, struct or_attrib
     return X4_OK;
 }
 
-static bool is_pattern(struct slice text)
-{
-    return text.len && (memchr(text.p, '*', text.len) || memchr(text.p, '%', text.len));
-}
-
 static int make_test(const struct or_attribute *item, struct arena *arena, struct route_test *out)
 {
     int error;
@@ -109,7 +104,8 @@ static int make_test(const struct or_attribute *item, struct arena *arena, struc
     error = or_item_fold(item, arena, &out->type, &out->pattern);
     if (slice_eq(out->pattern, SLICE_LIT("*")) || (item->attr == OR_DDA && !out->pattern.len))
         out->kind = ROUTE_ANY;
-    else if (is_pattern(out->pattern) || (item->attr == OR_DDA && is_pattern(out->type)))
+    else if (route_has_wildcard(out->pattern) ||
+             (item->attr == OR_DDA && route_has_wildcard(out->type)))
         out->kind = ROUTE_PATTERN;
     return error;
 }
@@ -249,26 +245,21 @@ int route_table_add(struct route_table *t, struct slice space, unsigned cost, ui
     return error;
 }
 
-static int compare_numbers(size_t x, size_t y)
-{
-    return (x > y) - (x < y);
-}
-
 static int compare_texts(struct slice x, struct slice y)
 {
-    return x.len != y.len || !x.len ? compare_numbers(x.len, y.len) : memcmp(x.p, y.p, x.len);
+    return x.len != y.len || !x.len ? COMPARE(x.len, y.len) : memcmp(x.p, y.p, x.len);
 }
 
 /* Any order in which spaces that mean the same are equal, however they are written. */
 static int compare_spaces(const struct route_row *x, const struct route_row *y)
 {
-    int order = compare_numbers(x->count, y->count);
+    int order = COMPARE(x->count, y->count);
 
     for (unsigned i = 0; i < x->count && !order; i++) {
         const struct route_test *a = &x->tests[i], *b = &y->tests[i];
 
-        order = compare_numbers(route_level(a->attr, a->index), route_level(b->attr, b->index));
-        order = order ? order : compare_numbers(a->index, b->index);
+        order = COMPARE(route_level(a->attr, a->index), route_level(b->attr, b->index));
+        order = order ? order : COMPARE(a->index, b->index);
         order = order ? order : compare_texts(a->type, b->type);
         order = order ? order : compare_texts(a->pattern, b->pattern);
     }
@@ -280,8 +271,8 @@ static int compare(const void *a, const void *b)
     const struct route_row *x = a, *y = b;
     int order = compare_spaces(x, y);
 
-    order = order ? order : compare_numbers(x->cost, y->cost);
-    return order ? order : compare_numbers(x->number, y->number);
+    order = order ? order : COMPARE(x->cost, y->cost);
+    return order ? order : COMPARE(x->number, y->number);
 }
 
 static int gather_spaces(struct route_table *t)

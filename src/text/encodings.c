@@ -160,7 +160,7 @@ static struct slice simplify(const char *label, uint8_t room[LABEL_MAX])
 
         if (len == 0 && c == 'x' && label[1] == '-')
             continue;
-        if (ascii_is_alpha(c) || ascii_is_digit(c))
+        if (ascii_is_alnum(c))
             room[len++] = c;
     }
     return without_vendor(slice_make(room, len));
@@ -168,12 +168,9 @@ static struct slice simplify(const char *label, uint8_t room[LABEL_MAX])
 
 static bool is_among(struct slice word, const char *list)
 {
-    while (*list) {
-        const size_t len = strcspn(list, " ");
-
-        if (slice_eq(word, slice_make(list, len)))
+    for (struct slice rest = slice_str(list); rest.len;) {
+        if (slice_eq(word, slice_take_until(&rest, ' ')))
             return true;
-        list += len + (list[len] == ' ');
     }
     return false;
 }

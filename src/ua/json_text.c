@@ -3,20 +3,18 @@
  * malformed UTF-8 and control characters are replaced first. */
 #include "ua/json_text.h"
 
+#include "base/json.h"
 #include "base/limits.h"
 
 json_t *ua_text(struct slice utf8)
 {
     struct buf safe;
-    json_t *out;
 
     if (!slice_present(utf8))
         return NULL;
     buf_init(&safe, (utf8.len + 1) * UTF8_MAX);
     utf8_put_safe(utf8, 0, &safe);
-    out = json_string(buf_cstr(&safe));
-    buf_free(&safe);
-    return out;
+    return x4_json_take_text(&safe);
 }
 
 json_t *ua_take_text(struct buf *utf8)

@@ -124,7 +124,7 @@ static json_t *listed_labels(const struct ms_entry_information *entry)
     return ua_marking(marking);
 }
 
-json_t *describe_listed(const struct ms_entry_information *entry)
+static json_t *describe_listed(const struct ms_entry_information *entry)
 {
     json_t *out = json_pack("{s:I, s:o*}", "number", (json_int_t)entry->number, "security-label",
                             listed_labels(entry));

@@ -15,7 +15,6 @@ json_t *describe_object(const struct agent_object *object);
  * are labels, nor the two of X.420 before them. */
 enum { LISTED_ATTRIBUTES = 12, UNLABELLED_ATTRIBUTES = 10, GENERAL_ATTRIBUTES = 8 };
 extern const enum ms_attribute_id listed_attributes[LISTED_ATTRIBUTES];
-json_t *describe_listed(const struct ms_entry_information *entry);
 
 enum { PAGE_ENTRIES = 250 }; /* of one list operation */
 struct page {

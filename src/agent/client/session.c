@@ -215,12 +215,6 @@ static bool wants_tls(const struct session *s)
            x4_json_text(settings, "certificate-name");
 }
 
-static const char *read_whole(void *ctx, const char *path, struct buf *out)
-{
-    (void)ctx;
-    return io_file_read(path, out);
-}
-
 static bool load(struct session *s, const struct tls_source *source, struct tls_bundle **out)
 {
     struct tls_texts texts;
@@ -241,12 +235,12 @@ static int load_trust(struct session *s)
     const json_t *settings = s->account->settings;
     const char *pinned = x4_json_text(settings, "pinned-certificates");
     const char *path = pinned ? pinned : x4_json_text_or(settings, "trust-anchors", SYSTEM_ANCHORS);
-    const struct tls_source trusted = {TLS_CERTIFICATES, path, "", "", read_whole, NULL};
+    const struct tls_source trusted = {TLS_CERTIFICATES, path, "", "", io_file_reader, NULL};
     const struct tls_source own = {TLS_IDENTITY,
                                    x4_json_text(settings, "certificate"),
                                    x4_json_text_or(settings, "private-key", ""),
                                    "",
-                                   read_whole,
+                                   io_file_reader,
                                    NULL};
 
     if (!load(s, &trusted, &s->trusted) || (own.path && !load(s, &own, &s->identity)))

@@ -512,7 +512,7 @@ void api_escape(struct buf *target, struct slice text, const char *keep)
     for (size_t i = 0; i < text.len; i++) {
         const uint8_t c = text.p[i];
 
-        if (ascii_is_alpha(c) || ascii_is_digit(c) || (c && (strchr("-._", c) || strchr(keep, c))))
+        if (ascii_is_alnum(c) || (c && (strchr("-._", c) || strchr(keep, c))))
             buf_u8(target, c);
         else
             buf_printf(target, "%%%02X", c);

@@ -5,6 +5,7 @@
  * connectors, and the list of what needs attention. */
 #include "api/forwarding/merge.h"
 
+#include "base/compare.h"
 #include "base/error.h"
 #include "base/json.h"
 #include "base/words.h"
@@ -14,8 +15,6 @@
 
 #include <assert.h>
 #include <stdlib.h>
-
-#define COMPARE(a, b) (((a) > (b)) - ((a) < (b)))
 
 json_t *merge_first(json_t *answers, const json_t *request)
 {

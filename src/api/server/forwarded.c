@@ -133,8 +133,7 @@ void admin_local_run(struct admin *admin)
 
     if (list_empty(&admin->local_requests))
         return;
-    local = LIST_ITEM(admin->local_requests.next, struct local_request, request.link);
-    list_remove(&local->request.link);
+    local = LIST_ITEM(list_pop(&admin->local_requests), struct local_request, request.link);
     if (!local->request.pieces.more || !add_piece(&local->request))
         end(local);
 }

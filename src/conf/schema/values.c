@@ -5,6 +5,7 @@
 #include "base/json_time.h"
 #include "base/limits.h"
 #include "base/quantity.h"
+#include "base/scan.h"
 #include "base/words.h"
 #include "clock/clock.h"
 #include "oraddr/charset.h"
@@ -30,24 +31,14 @@ int conf_selector_parse(const char *text, uint8_t octets[CONF_SELECTOR_MAX])
     bool hex = len >= 2 && text[0] == '0' && ascii_lower((uint8_t)text[1]) == 'x';
 
     if (!hex) {
-        if (len > CONF_SELECTOR_MAX)
+        if (len > CONF_SELECTOR_MAX || !slice_is_visible(slice_str(text)))
             return -1;
-        for (size_t i = 0; i < len; i++)
-            if (text[i] < 0x20 || text[i] > 0x7E)
-                return -1;
         memcpy(octets, text, len);
         return (int)len;
     }
     if (len % 2 != 0 || (len - 2) / 2 > CONF_SELECTOR_MAX)
         return -1;
-    for (size_t i = 2; i < len; i += 2) {
-        int high = ascii_hex_value((uint8_t)text[i]), low = ascii_hex_value((uint8_t)text[i + 1]);
-
-        if (high < 0 || low < 0)
-            return -1;
-        octets[i / 2 - 1] = (uint8_t)(high << 4 | low);
-    }
-    return (int)(len / 2 - 1);
+    return scan_hex(slice_str(text + 2), octets) ? (int)(len / 2 - 1) : -1;
 }
 
 bool conf_parse_bool(const char *text, bool *out)
@@ -242,12 +233,10 @@ bool conf_is_host_name(const char *text)
 
 bool conf_is_country(const char *text)
 {
-    const uint8_t *p = (const uint8_t *)text;
+    const struct slice s = slice_str(text);
 
-    if (strlen(text) == 2)
-        return ascii_is_alpha(p[0]) && ascii_is_alpha(p[1]);
-    return strlen(text) == 3 && ascii_is_digit(p[0]) && ascii_is_digit(p[1]) &&
-           ascii_is_digit(p[2]);
+    return (s.len == 2 && scan_all(s, ascii_is_alpha)) ||
+           (s.len == 3 && scan_all(s, ascii_is_digit));
 }
 
 bool conf_is_domain(const char *text)

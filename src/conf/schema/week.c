@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "conf/schema/week.h"
 
-#include "base/ascii.h"
+#include "base/slice.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -14,11 +14,7 @@ static const char *const day_names[DAYS] = {"mon", "tue", "wed", "thu", "fri", "
 static int take_day(const char **text)
 {
     for (int i = 0; i < DAYS; i++) {
-        int k = 0;
-
-        while (k < NAME_LEN && ascii_lower((uint8_t)(*text)[k]) == (uint8_t)day_names[i][k])
-            k++;
-        if (k == NAME_LEN) {
+        if (slice_starts_with_nocase(slice_str(*text), slice_make(day_names[i], NAME_LEN))) {
             *text += NAME_LEN;
             return i;
         }
@@ -76,8 +72,7 @@ static int take_time(const char **text)
 
 static void skip_spaces(const char **text)
 {
-    while (**text == ' ')
-        ++*text;
+    *text += strspn(*text, " ");
 }
 
 /* Reads the times that follow the days, in minutes after midnight. Without times: the whole day. */

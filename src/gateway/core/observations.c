@@ -131,13 +131,10 @@ static size_t weight_of(const json_t *reply)
 static json_t *escaped(const char *words)
 {
     struct buf text;
-    json_t *json;
 
     buf_init(&text, LIMIT_EVENT_TEXT);
     event_escape(&text, slice_str(words));
-    json = json_string(buf_cstr(&text));
-    buf_free(&text);
-    return json;
+    return x4_json_take_text(&text);
 }
 
 void observe_reply(const struct gateway *g, struct observed_reply reply)

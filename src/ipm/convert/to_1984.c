@@ -264,7 +264,7 @@ static void put_file_name(struct slice name, struct buf *out)
     for (size_t i = 0; i < name.len; i++) {
         const uint8_t c = name.p[i];
 
-        if (!plain && !(ascii_is_digit(c) || ascii_is_alpha(c) || c == '.' || c == '-' || c == '_'))
+        if (!plain && !(ascii_is_alnum(c) || c == '.' || c == '-' || c == '_'))
             buf_printf(out, "%%%02X", c);
         else
             buf_u8(out, c < ' ' || c == '"' || c == '\\' ? '_' : c);

@@ -3,6 +3,7 @@
 #include "ipm/open/ats.h"
 
 #include "base/ascii.h"
+#include "base/scan.h"
 #include "ipm/open/part.h"
 #include "ipm/open/skim.h"
 #include "mts/time.h"
@@ -54,8 +55,7 @@ static struct ats read_header(struct slice text)
     ats.priority = ats_priority_find(slice_trim(take_field(&rest, "PRI:"), " "));
     time = slice_sub(slice_trim(take_field(&rest, "FT:"), " "), 0, ATS_TIME);
     ats.optional_data = take_field(&rest, "OHI:");
-    while (rest.len && (rest.p[0] == '\r' || rest.p[0] == '\n'))
-        rest = slice_from(rest, 1);
+    rest = slice_from(rest, scan_span(rest, "\r\n"));
     if (!ats.priority || !time.p || !ats_is_filing_time(time) || !rest.len || rest.p[0] != STX)
         return (struct ats){.priority = ATS_NONE};
     memcpy(ats.filing_time, time.p, ATS_TIME);

@@ -36,8 +36,7 @@ int ipm_salvage(struct slice beginning, struct buf *out)
     heading = take_complete(&members);
     body = take_complete(&members);
     ber_put_header(out, BER_CONTEXT(0), true,
-                   ber_header_size(BER_T_SET, heading.len) + heading.len +
-                       ber_header_size(BER_T_SEQUENCE, body.len) + body.len);
+                   ber_tlv_size(BER_T_SET, heading.len) + ber_tlv_size(BER_T_SEQUENCE, body.len));
     ber_put_tlv(out, is_edi ? BER_T_SEQUENCE : BER_T_SET, true, heading);
     ber_put_tlv(out, BER_T_SEQUENCE, true, body);
     return out->error;

@@ -6,6 +6,7 @@
 
 #include "base/ascii.h"
 #include "base/error.h"
+#include "base/scan.h"
 #include "ipm/open/interchange.h"
 #include "ipm/types/types.h"
 #include "text/control.h"
@@ -38,8 +39,7 @@ static bool is_named(struct slice name, const char *stem)
     size_t end = strlen(stem);
 
     if (end < name.len && name.p[end] == '-') {
-        for (end++; end < name.len && ascii_is_digit(name.p[end]);)
-            end++;
+        end += 1 + scan_span(slice_from(name, end + 1), SCAN_DIGITS);
     }
     return slice_has_prefix(name, stem) && slice_eq(slice_from(name, end), SLICE_LIT(".txt"));
 }
@@ -70,8 +70,7 @@ struct slice ipm_file_charset(const struct ipm_opened_part *part)
     label = slice_from(slice_str(parameter), strlen(" charset="));
     label = slice_from(label, label.len && label.p[0] == '"' ? 1 : 0);
     while (len < label.len && len < LABEL_MAX &&
-           (ascii_is_alpha(label.p[len]) || ascii_is_digit(label.p[len]) ||
-            strchr("-_.:", label.p[len])))
+           (ascii_is_alnum(label.p[len]) || strchr("-_.:", label.p[len])))
         len++;
     label = slice_sub(label, 0, len);
     return slice_eq_nocase(label, SLICE_LIT("utf-8")) ||
@@ -189,8 +188,7 @@ static const char *harmless_name(struct slice name, struct arena *arena)
         else
             i++;
     }
-    while (name.len > 0 && (name.p[0] == '.' || name.p[0] == ' '))
-        name = slice_from(name, 1);
+    name = slice_from(name, scan_span(name, ". "));
     buf_init(&text, NAME_MAX_OCTETS + 8);
     while (name.len > 0 && text.len <= NAME_MAX_OCTETS) {
         uint32_t code = utf8_next(&name);

@@ -241,9 +241,10 @@ void ipm_spell_name(struct slice utf8, struct buf *out)
     buf_free(&t61);
 }
 
+/* Is this free-form name, in T.61, what a gateway has made of the mailbox? */
 /* The free-form name need not equal the display name. The gateway cuts a long name, uses the local
  * part if nothing is left of a name, and may have had no room for a downgraded address. */
-bool ipm_name_stands_for(struct slice free_form_name, const struct ipm_mailbox *mailbox)
+static bool name_stands_for(struct slice free_form_name, const struct ipm_mailbox *mailbox)
 {
     const bool is_cut = free_form_name.len >= NAME_CUT;
     struct buf given, spelt;
@@ -280,7 +281,7 @@ struct slice ipm_exact_name(const struct ipm_or_descriptor *person, struct ipm_m
     for (size_t i = 0, passed = 0; i < rest->count && passed <= PASSED_MAX; i++) {
         const struct ipm_mailbox *mailbox = &rest->items[i];
 
-        if (ipm_name_stands_for(person->free_form_name, mailbox)) {
+        if (name_stands_for(person->free_form_name, mailbox)) {
             pass_mailboxes(rest, i + 1);
             return mailbox->name;
         }

@@ -53,8 +53,6 @@ bool ipm_mailbox_is_downgraded(const struct ipm_mailbox *mailbox);
  * characters get substitutes, and a word in another script is left out. Nothing is appended if no
  * name would be left. */
 void ipm_spell_name(struct slice utf8, struct buf *out);
-/* Is this free-form name, in T.61, what a gateway has made of the mailbox? */
-bool ipm_name_stands_for(struct slice free_form_name, const struct ipm_mailbox *mailbox);
 /* Returns the best name of a person in UTF-8, or absent if there is none. If one of the next
  * mailboxes in *rest is that person's, its exact name is returned and *rest moves behind it.
  * Otherwise the free-form name is used. */

@@ -79,10 +79,10 @@ const struct military_field *military_field_find(struct slice oid)
 
 static void put_number(const struct ber_name *names, int64_t number, struct buf *out)
 {
-    while (names->name && names->value != number)
-        names++;
-    if (names->name)
-        buf_text(out, names->name);
+    const char *name = ber_name_of(names, number);
+
+    if (name)
+        buf_text(out, name);
     else
         buf_printf(out, "%lld", (long long)number);
 }

@@ -56,13 +56,6 @@ int64_t control_read_id(const json_t *text)
     return digits && !digits[strspn(digits, "0123456789")] ? strtoll(digits, NULL, 10) : 0;
 }
 
-int control_compare_ids(const void *first, const void *second)
-{
-    const int64_t a = *(const int64_t *)first, b = *(const int64_t *)second;
-
-    return (a > b) - (a < b);
-}
-
 void control_count(json_t *counts, const char *name, size_t by)
 {
     if (json_integer_set(json_object_get(counts, name), x4_json_int(counts, name) + (json_int_t)by))

@@ -60,8 +60,6 @@ json_t *control_text(struct slice s); /* with control characters escaped */
 json_t *control_id(int64_t id);
 /* Reads an id that was sent as text. Returns 0 if the value is not a text of digits. */
 int64_t control_read_id(const json_t *text);
-/* For qsort(): compares ids, or structs that begin with one. */
-int control_compare_ids(const void *first, const void *second);
 /* Raises the counter of this name in a JSON object, and creates it if it is missing. */
 void control_count(json_t *counts, const char *name, size_t by);
 /* Adds the figures of one node to those of the same name in sum, at any depth. Members named

@@ -7,6 +7,7 @@
  * same way. */
 #include "management/events/acknowledge.h"
 
+#include "base/compare.h"
 #include "base/error.h"
 #include "base/units.h"
 #include "management/common/handlers.h"
@@ -86,7 +87,7 @@ static bool read_body(struct operator_action *o, json_t *body)
             return refuse(o, "events: must be integers, the seq of each");
         o->named[o->count] = json_integer_value(json_array_get(events, o->count));
     }
-    qsort(o->named, o->count, sizeof(*o->named), control_compare_ids);
+    qsort(o->named, o->count, sizeof(*o->named), compare_int64);
     o->note = task_keep(o, json_pack("{s:s, s:I, s:s*}", "user", admin_reply_user(o->task.reply),
                                      "time-ms", (json_int_t)mta_wall(o->task.c->p.mta), "comment",
                                      *comment ? comment : NULL));

@@ -61,11 +61,6 @@ static unsigned nearest_own_domain(const struct impact *h, const struct or_addre
     return least;
 }
 
-static bool has_wildcard(struct slice text)
-{
-    return slice_find(text, SLICE_LIT("*")) || slice_find(text, SLICE_LIT("%"));
-}
-
 /* The lowest level of the hierarchy to which an address space gives a fixed value. */
 static enum directory_level level_of_space(struct impact *h, struct slice space)
 {
@@ -78,7 +73,7 @@ static enum directory_level level_of_space(struct impact *h, struct slice space)
         const struct or_attribute *part = &parts.items[i];
         const bool is_empty = part->text.len == 0 || slice_eq(part->text, SLICE_LIT(" "));
 
-        if (part->attr <= OR_OU && !is_empty && !has_wildcard(part->text))
+        if (part->attr <= OR_OU && !is_empty && !route_has_wildcard(part->text))
             level = (enum directory_level)(DIRECTORY_LEVEL_COUNTRY + (unsigned)part->attr +
                                            part->index);
     }

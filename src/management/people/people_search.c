@@ -61,7 +61,7 @@ static void read_clue(struct slice text, char clue[CLUE_MAX])
     for (size_t i = 0; i <= text.len; i++) {
         const uint8_t c = i < text.len ? text.p[i] : 0;
 
-        if ((ascii_is_alpha(c) || ascii_is_digit(c)) && len < CLUE_MAX - 1)
+        if (ascii_is_alnum(c) && len < CLUE_MAX - 1)
             clue[len++] = (char)c;
         else if (c == '=' || c == ':')
             len = 0;

@@ -9,6 +9,7 @@
  * stops goes on to undoing and stopped. */
 #include "management/queue/bulk_job.h"
 
+#include "base/compare.h"
 #include "base/error.h"
 #include "management/common/context.h"
 #include "management/common/task.h"
@@ -35,7 +36,7 @@ enum {
 };
 
 struct job_item {
-    int64_t id; /* first, for control_compare_ids() */
+    int64_t id; /* first, for compare_int64() */
     bool held;  /* by this job */
 };
 
@@ -119,7 +120,7 @@ static void end_selection(struct job *job)
     }
     /* Items are treated by id, so that what is released or rerouted keeps its order. */
     if (job->count)
-        qsort(job->items.p, job->count, sizeof(struct job_item), control_compare_ids);
+        qsort(job->items.p, job->count, sizeof(struct job_item), compare_int64);
     enter(job, JOB_SELECTED);
     if (job->selected)
         job->selected(job);
@@ -153,7 +154,7 @@ static void select_named(struct job *job, const json_t *ids)
     }
     for (size_t i = 0; i < count; i++)
         named[i].id = control_read_id(json_array_get(ids, i));
-    qsort(named, count, sizeof(*named), control_compare_ids);
+    qsort(named, count, sizeof(*named), compare_int64);
     for (size_t i = 0; i < count; i++) {
         const struct mta_item *item = mta_find_item(control_mta(job->task.c), named[i].id);
 

@@ -8,6 +8,7 @@
 #include "management/queue/item_search.h"
 
 #include "api/spec/columns.h"
+#include "base/compare.h"
 #include "base/error.h"
 #include "management/common/handlers.h"
 #include "management/queue/item_texts.h"
@@ -198,7 +199,7 @@ static int scan_unread(struct search *s, struct store *reader)
 
     (void)reader;
     if (s->cursor == 0)
-        qsort(rows, count, sizeof(*rows), control_compare_ids);
+        qsort(rows, count, sizeof(*rows), compare_int64);
     return search_take_array(s, rows, count, sizeof(*rows));
 }
 

@@ -123,11 +123,10 @@ static json_t *words_json(const char *words)
 {
     json_t *list = json_array();
 
-    while (words && *words) {
-        const size_t len = strcspn(words, "|");
+    for (struct slice rest = slice_str(words); rest.len;) {
+        const struct slice word = slice_take_until(&rest, '|');
 
-        json_array_append_new(list, json_stringn(words, len));
-        words += len + (words[len] == '|');
+        json_array_append_new(list, json_stringn((const char *)word.p, word.len));
     }
     return list;
 }

@@ -10,6 +10,7 @@
  * - if a queue has come or gone since then, because another home may have served it. */
 #include "mta/active/cluster.h"
 
+#include "base/compare.h"
 #include "base/error.h"
 #include "base/throttle.h"
 #include "mta/receipt/receipt.h"
@@ -184,17 +185,10 @@ static int read_items(struct store *reader, void *ctx)
 
 /* ---- using the rows -------------------------------------------------------------------------- */
 
-static int compare_ids(const void *a, const void *b)
-{
-    const int64_t x = *(const int64_t *)a, y = *(const int64_t *)b;
-
-    return (x > y) - (x < y);
-}
-
 static bool has_departed(const struct mta_item_fetch *f, int64_t id)
 {
     return f->departed.len &&
-           bsearch(&id, f->departed.p, f->departed.len / sizeof(id), sizeof(id), compare_ids);
+           bsearch(&id, f->departed.p, f->departed.len / sizeof(id), sizeof(id), compare_int64);
 }
 
 /* May an earlier home of the queue have sent this item? Such an item is found when the queue is
@@ -326,7 +320,7 @@ static void fetched(void *ctx, int result)
             want_id(mta, f->ids[i]);
     } else {
         if (f->departed.len)
-            qsort(f->departed.p, f->departed.len / sizeof(int64_t), sizeof(int64_t), compare_ids);
+            qsort(f->departed.p, f->departed.len / sizeof(int64_t), sizeof(int64_t), compare_int64);
         mta_note_directory(mta, f->directory);
         if (f->queue)
             use_page(f);

@@ -104,8 +104,7 @@ int mta_list_record(const struct conf_object *list, int64_t now_ms, struct ber_l
 
     if (!own)
         return X4_ENOMEM;
-    mts_utctime_print(now_ms, now);
-    own->time = slice_str(now);
+    own->time = mts_utctime_print(now_ms, now);
     error = or_name_parse(slice_str(conf_item(list, "addresses", 0)), arena, &own->name, NULL);
     if (error)
         return error;

@@ -53,7 +53,7 @@ static int make_identity(struct mta_settings *s, const struct directory *directo
     s->identity.gdi = mts_gdi_make(gdi.country, gdi.admd, gdi.prmd);
     s->identity.mta_name = slice_str(name);
     for (size_t i = 0, n = 0; name[i] && n < sizeof(s->token) - 1; i++) {
-        if (ascii_is_alpha((uint8_t)name[i]) || ascii_is_digit((uint8_t)name[i]))
+        if (ascii_is_alnum((uint8_t)name[i]))
             s->token[n++] = name[i];
     }
     return X4_OK;

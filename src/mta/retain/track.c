@@ -166,13 +166,10 @@ static void track_with_recipients(struct mta_work *w, const char *action, json_t
 static json_t *peer_text(struct slice octets)
 {
     struct buf text;
-    json_t *json;
 
     buf_init(&text, LIMIT_EVENT_TEXT);
     event_escape(&text, slice_sub(octets, 0, PEER_TEXT_MOST));
-    json = json_string(buf_cstr(&text));
-    buf_free(&text);
-    return json;
+    return x4_json_take_text(&text);
 }
 
 /* Tracks each result in a report under the identifier of the message that it is about. */

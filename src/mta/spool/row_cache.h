@@ -16,7 +16,6 @@
 struct mta;
 struct mta_envelope;
 struct mta_item;
-struct content_buffer;
 
 struct mta_rows {
     struct mta *mta;

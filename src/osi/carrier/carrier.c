@@ -309,21 +309,13 @@ static enum carrier_step deliver_transport(struct carrier *c, const struct t_pri
     return CARRIER_MOVED;
 }
 
-static struct list *pop(struct list *queue)
-{
-    struct list *item = queue->next;
-
-    list_remove(item);
-    return item;
-}
-
 enum carrier_step carrier_step(struct carrier *c, const struct s_prim **prim)
 {
     assert(carrier_has_input(c));
     if (list_empty(&c->from_session))
-        return deliver_transport(c,
-                                 &LIST_ITEM(pop(&c->from_transport), struct queued_t, item)->prim);
-    *prim = &LIST_ITEM(pop(&c->from_session), struct queued_s, item)->prim;
+        return deliver_transport(
+            c, &LIST_ITEM(list_pop(&c->from_transport), struct queued_t, item)->prim);
+    *prim = &LIST_ITEM(list_pop(&c->from_session), struct queued_s, item)->prim;
     return CARRIER_PRIMITIVE;
 }
 

@@ -191,17 +191,11 @@ int presentation_put_data_header(const struct presentation *p, unsigned syntax, 
                                  struct buf *out)
 {
     int64_t id = presentation_context_id(p, syntax);
-    size_t value_len = ber_header_size(BER_CONTEXT(0), len) + len;
-    size_t id_len = 1;
-    size_t list_len;
+    size_t list_len = ber_integer_size(id) + ber_tlv_size(BER_CONTEXT(0), len);
 
     if (id == 0)
         return X4_ESTATE;
-    for (int64_t rest = id; rest > 0x7f; rest >>= 8)
-        id_len++;
-    list_len = ber_header_size(BER_T_INTEGER, id_len) + id_len + value_len;
-    ber_put_header(out, TAG_FULLY_ENCODED, true,
-                   ber_header_size(BER_T_SEQUENCE, list_len) + list_len);
+    ber_put_header(out, TAG_FULLY_ENCODED, true, ber_tlv_size(BER_T_SEQUENCE, list_len));
     ber_put_header(out, BER_T_SEQUENCE, true, list_len);
     ber_put_integer(out, BER_T_INTEGER, id);
     ber_put_header(out, BER_CONTEXT(0), true, len);

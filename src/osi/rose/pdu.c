@@ -6,20 +6,6 @@
 
 /* ---- writing --------------------------------------------------------------------------------- */
 
-static size_t tlv_size(size_t len)
-{
-    return ber_header_size(BER_T_SEQUENCE, len) + len;
-}
-
-static size_t integer_size(int64_t value)
-{
-    size_t len = 1;
-
-    for (uint64_t rest = (uint64_t)(value < 0 ? ~value : value); rest > INT8_MAX; rest >>= 8)
-        len++;
-    return tlv_size(len);
-}
-
 /* Returns 1 if the length is indefinite. */
 static unsigned begin_tlv(const struct rose_head *head, uint32_t tag, size_t len, struct buf *out)
 {
@@ -36,13 +22,14 @@ unsigned rose_put_head(const struct rose_head *head, struct buf *out)
     const bool is_reject = head->type == ROSE_PDU_REJECT;
     const bool is_result = head->type == ROSE_PDU_RESULT;
     const int64_t number = is_reject ? (int64_t)(head->problem & UINT8_MAX) : head->code;
-    const size_t inner = integer_size(number) + (head->length == UINT64_MAX ? 0 : head->length);
+    const size_t inner = ber_integer_size(number) + (head->length == UINT64_MAX ? 0 : head->length);
     size_t behind_id = inner;
     unsigned open;
 
     if (is_result)
-        behind_id = head->length ? tlv_size(inner) : 0;
-    open = begin_tlv(head, BER_CONTEXT(head->type), tlv_size(head->id.len) + behind_id, out);
+        behind_id = head->length ? ber_tlv_size(BER_T_SEQUENCE, inner) : 0;
+    open = begin_tlv(head, BER_CONTEXT(head->type),
+                     ber_tlv_size(BER_T_SEQUENCE, head->id.len) + behind_id, out);
     ber_put_tlv(out, head->id.len ? BER_T_INTEGER : BER_T_NULL, false,
                 rose_integer_octets(&head->id));
     if (behind_id == 0)

@@ -160,7 +160,7 @@ static int put_release(struct rt_lower *l, enum prim_op op)
 static int put_data(struct rt_lower *l, const struct rl_prim *prim, struct s_prim *out)
 {
     size_t len = prim->part == PART_FIRST ? (size_t)prim->total : prim->data.len;
-    size_t tlv_len = ber_header_size(BER_T_OCTET_STRING, len) + len;
+    size_t tlv_len = ber_tlv_size(BER_T_OCTET_STRING, len);
     int error;
 
     out->data = prim->data;

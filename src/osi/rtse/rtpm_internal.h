@@ -42,7 +42,6 @@ enum rt_input_type {
     RT_L_P_EXCEPTION,
     RT_L_OTHER, /* a primitive that RTSE never uses */
     RT_TIMER,
-    RT_INPUTS,
 };
 
 struct rt_input {

@@ -29,8 +29,7 @@ bool stack_next(struct stack *st, struct stack_event *event)
 
     if (!stack_pump(st))
         return stack_send_offer(st, event);
-    q = LIST_ITEM(st->events.next, struct stack_queued_event, item);
-    list_remove(&q->item);
+    q = LIST_ITEM(list_pop(&st->events), struct stack_queued_event, item);
     *event = q->event;
     return true;
 }

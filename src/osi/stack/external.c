@@ -7,19 +7,9 @@
 #define TAG_SINGLE_ASN1_TYPE BER_CONTEXT(0)
 #define TAG_OCTET_ALIGNED    BER_CONTEXT(1)
 
-static size_t integer_octets(int64_t v)
-{
-    size_t n = 1;
-
-    for (; v > 0x7f; v >>= 8)
-        n++;
-    return n;
-}
-
 int external_put_header(int64_t context, size_t len, struct buf *out)
 {
-    size_t reference = ber_header_size(BER_T_INTEGER, 1) + integer_octets(context);
-    size_t contents = reference + ber_header_size(TAG_SINGLE_ASN1_TYPE, len) + len;
+    size_t contents = ber_integer_size(context) + ber_tlv_size(TAG_SINGLE_ASN1_TYPE, len);
 
     ber_put_header(out, BER_T_EXTERNAL, true, contents);
     ber_put_integer(out, BER_T_INTEGER, context);

@@ -4,6 +4,7 @@
  * prepares x400d --inquiry, a start on an existing store that moves no mail. */
 #include "prog/x400d/recovery.h"
 
+#include "base/compare.h"
 #include "base/error.h"
 #include "base/json_time.h"
 #include "base/units.h"
@@ -147,21 +148,13 @@ static int check_objects(struct store *store, struct findings *found)
     return error;
 }
 
-static int compare_ids(const void *a, const void *b)
-{
-    int64_t x, y;
-
-    memcpy(&x, a, sizeof(x));
-    memcpy(&y, b, sizeof(y));
-    return (x > y) - (x < y);
-}
-
 static bool needs_advice(const struct findings *found, int64_t object_id)
 {
     const struct slice ids = buf_view(&found->object_ids);
 
     return found->advises && ids.len &&
-           bsearch(&object_id, ids.p, ids.len / sizeof(object_id), sizeof(object_id), compare_ids);
+           bsearch(&object_id, ids.p, ids.len / sizeof(object_id), sizeof(object_id),
+                   compare_int64);
 }
 
 static bool check_item(void *ctx, const struct store_queued *queued)

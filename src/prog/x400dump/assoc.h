@@ -87,8 +87,6 @@ void assoc_user_data(struct assoc *a, struct slice data);
 void assoc_abort_data(struct assoc *a, struct slice data);
 /* The presentation data values in User-data. */
 void assoc_values(struct assoc *a, const struct p_user_data *data);
-/* An ACSE APDU and what is in it. */
-void assoc_acse(struct assoc *a, struct slice apdu);
 /* RTORQ, RTOAC, RTORJ or RTAB with this tag, and the bind in it. */
 void assoc_rtse(struct assoc *a, uint32_t tag, struct slice apdu);
 /* The octets of the APDU in the user information of a DT; absent: none. */

@@ -63,19 +63,18 @@ static int open_classic(struct capture *c, uint32_t magic)
 
 static int next_classic(struct capture *c, struct capture_packet *out)
 {
-    uint32_t seconds, fraction, captured, original;
+    uint32_t seconds, fraction, captured;
 
     if (cursor_left(&c->in) == 0)
         return X4_ENOTFOUND;
     seconds = get32(&c->in, c->little);
     fraction = get32(&c->in, c->little);
     captured = get32(&c->in, c->little);
-    original = get32(&c->in, c->little);
+    get32(&c->in, c->little); /* the length on the wire */
     *out = (struct capture_packet){
         .link = c->interfaces[0].link,
         .time_us = (int64_t)seconds * MICRO + to_us(fraction, c->interfaces[0].ticks_per_second),
         .octets = cursor_take(&c->in, captured),
-        .cut = captured < original,
     };
     return c->in.error ? broken(c, X4_ETRUNC, "the last packet is cut off") : X4_OK;
 }
@@ -126,15 +125,14 @@ static int read_enhanced(struct capture *c, struct cursor *b, struct capture_pac
     uint64_t high = get32(b, c->little);
     uint64_t ticks = high << 32 | get32(b, c->little);
     uint32_t captured = get32(b, c->little);
-    uint32_t original = get32(b, c->little);
 
+    get32(b, c->little); /* the length on the wire */
     if (interface >= c->interface_count)
         return broken(c, X4_ESYNTAX, "a packet of an interface that is not described");
     *out = (struct capture_packet){
         .link = c->interfaces[interface].link,
         .time_us = to_us(ticks, c->interfaces[interface].ticks_per_second),
         .octets = cursor_take(b, captured),
-        .cut = captured < original,
     };
     return b->error ? broken(c, X4_ESYNTAX, "a packet is longer than its block") : X4_OK;
 }
@@ -150,7 +148,6 @@ static int read_simple(struct capture *c, struct cursor *b, struct capture_packe
     *out = (struct capture_packet){
         .link = c->interfaces[0].link,
         .octets = cursor_take(b, captured),
-        .cut = captured < original,
     };
     return X4_OK;
 }

@@ -42,7 +42,6 @@ struct capture_packet {
     uint32_t link;
     int64_t time_us; /* since 1970; 0: not known */
     struct slice octets;
-    bool cut; /* the capture has less than was on the wire */
 };
 
 /* X4_ESYNTAX: no capture file. file must live as long as the capture. */

@@ -2,7 +2,6 @@
 #include "prog/x400dump/out.h"
 
 #include "ber/constraint.h"
-#include "ber/table.h"
 #include "text/utf8.h"
 
 #include <time.h>

@@ -13,7 +13,6 @@ enum {
     HEADERS_MAX = 8, /* IPv6 extension headers, VLAN tags */
     IPV6_HOP_BY_HOP = 0,
     IPV6_ROUTING = 43,
-    IPV6_FRAGMENT = 44,
     IPV6_DESTINATION = 60,
 };
 

@@ -311,7 +311,8 @@ static void dump_turn_please(struct assoc *a, struct slice value)
     out_end(a->out);
 }
 
-void assoc_acse(struct assoc *a, struct slice apdu)
+/* An ACSE APDU and what is in it. */
+static void assoc_acse(struct assoc *a, struct slice apdu)
 {
     struct ber_tlv tlv;
 

@@ -147,8 +147,7 @@ static void put_text(struct arrival *a, const struct ipm_source *content, unsign
                    x4_json_text_or(a->entry, "content-type-text", "a content that cannot be read"),
                    (unsigned long long)content->len);
     }
-    json_object_set_new(a->entry, "text", json_string(buf_cstr(&text)));
-    buf_free(&text);
+    json_object_set_new(a->entry, "text", x4_json_take_text(&text));
 }
 
 static void show(struct arrival *a, struct ipm_source content)

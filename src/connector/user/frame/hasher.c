@@ -100,8 +100,7 @@ static void run_next(void *ctx)
 
     if (h->is_running || list_empty(&h->waiting))
         return;
-    h->job = LIST_ITEM(h->waiting.next, struct hash_job, link);
-    list_remove(&h->job->link);
+    h->job = LIST_ITEM(list_pop(&h->waiting), struct hash_job, link);
     h->copy = *h->job;
     h->turn = h->job->turn;
     h->is_running = true;

@@ -108,9 +108,9 @@ static int64_t look(struct user_assoc *a, void *state)
     struct retrieval_session *session = state;
 
     while (!list_empty(&session->queued) && can_begin(a, session)) {
-        struct retrieval_task *t = LIST_ITEM(session->queued.next, struct retrieval_task, link);
+        struct retrieval_task *t =
+            LIST_ITEM(list_pop(&session->queued), struct retrieval_task, link);
 
-        list_remove(&t->link);
         session->current = t;
         if (retrieval_answer_again(a, session, t->invocation, t->argument))
             retrieval_end(t);

@@ -121,9 +121,8 @@ static void admit(struct retrieval_gate *gate, enum store_fetch_lane lane)
     const unsigned most = lane == STORE_FETCH_ADMIN ? BACKGROUND_READS : PROMPT_READS;
 
     while (gate->reading < most && !list_empty(&gate->waiting)) {
-        struct retrieval_task *t = LIST_ITEM(gate->waiting.next, struct retrieval_task, link);
+        struct retrieval_task *t = LIST_ITEM(list_pop(&gate->waiting), struct retrieval_task, link);
 
-        list_remove(&t->link);
         if (is_abandoned(t)) {
             retrieval_end(t);
         } else {

@@ -83,8 +83,7 @@ static int put_result(const struct submission *s, const struct mta_accepted *acc
     struct arena arena;
     int error;
 
-    mts_utctime_print(accepted->time_ms, time);
-    result.time = slice_make(time, MTS_UTCTIME_LEN);
+    result.time = mts_utctime_print(accepted->time_ms, time);
     if (s->content_identifier_len)
         result.content_identifier = slice_make(s->content_identifier, s->content_identifier_len);
     arena_init(&arena, LIMIT_ENVELOPE);

@@ -10,6 +10,7 @@
 #include "base/ascii.h"
 #include "base/error.h"
 #include "base/json.h"
+#include "base/scan.h"
 #include "base/units.h"
 #include "mta/core/notes.h"
 
@@ -35,13 +36,10 @@ static struct slice key_of(int64_t item, char space[KEY])
 static json_t *hex_json(const uint8_t *octets, size_t len)
 {
     struct buf text;
-    json_t *json;
 
     buf_init(&text, 2 * len + 1);
     buf_hex(&text, slice_make(octets, len));
-    json = json_string(buf_cstr(&text));
-    buf_free(&text);
-    return json;
+    return x4_json_take_text(&text);
 }
 
 /* Returns the number of octets, or -1 if the text is not hexadecimal or too long. */
@@ -50,16 +48,8 @@ static int read_hex(const json_t *json, uint8_t *to, size_t room)
     const char *text = json_string_value(json);
     const size_t len = json_string_length(json) / 2;
 
-    if (!text || len > room)
+    if (!text || len > room || !scan_hex(slice_make(text, 2 * len), to))
         return -1;
-    for (size_t i = 0; i < len; i++) {
-        const int high = ascii_hex_value((uint8_t)text[2 * i]);
-        const int low = ascii_hex_value((uint8_t)text[2 * i + 1]);
-
-        if (high < 0 || low < 0)
-            return -1;
-        to[i] = (uint8_t)(high << 4 | low);
-    }
     return (int)len;
 }
 

@@ -8,14 +8,10 @@
 
 #include "base/ascii.h"
 #include "base/json.h"
+#include "base/scan.h"
 
 #include <stdio.h>
 #include <stdlib.h>
-
-static bool is_alnum(char c)
-{
-    return ascii_is_alpha((uint8_t)c) || ascii_is_digit((uint8_t)c);
-}
 
 static bool is_target(const char *target)
 {
@@ -34,11 +30,8 @@ static bool unescape(char *text)
         int c = (uint8_t)*p;
 
         if (c == '%') {
-            const int high = ascii_hex_value((uint8_t)p[1]);
-            const int low = high < 0 ? -1 : ascii_hex_value((uint8_t)p[2]);
-
-            c = high * 16 + low;
-            if (low < 0 || c < ' ' || c == 0x7f)
+            c = scan_hex_octet(slice_make(p + 1, strnlen(p + 1, 2)));
+            if (c < ' ' || c == 0x7f)
                 return false;
             p += 2;
         }
@@ -73,7 +66,8 @@ bool syntax_host(const char *header, char host[HOST_TEXT])
     const char *p = header + bracket;
     size_t len = 0;
 
-    while (*p && len < HOST_TEXT - 1 && (is_alnum(*p) || strchr(bracket ? ":." : "-._", *p)))
+    while (*p && len < HOST_TEXT - 1 &&
+           (ascii_is_alnum((uint8_t)*p) || strchr(bracket ? ":." : "-._", *p)))
         host[len++] = *p++;
     host[len] = '\0';
     if (bracket && *p++ != ']')
