@@ -4,6 +4,8 @@
  * single value is checked in value.c. */
 #include "conf/schema/normal_form.h"
 
+#include "base/json.h"
+
 /* The present value of a secret, if the document has "***" for it. */
 static json_t *known_secret(const struct conf_spot *spot, const struct conf_attribute *attribute,
                             const json_t *old)
@@ -35,11 +37,7 @@ void conf_refuse_attribute(const struct conf_spot *spot, const struct conf_class
 static void check_names(const struct conf_spot *spot, const struct conf_class *class_,
                         const json_t *object)
 {
-    const char *key;
-    json_t *value;
-
-    json_object_foreach((json_t *)(uintptr_t)object, key, value)
-    {
+    JSON_FOR_MEMBER(key, value, object) {
         const struct conf_spot at = {spot->errors, conf_where_key(spot->where, key), spot->dn, key};
 
         if (strcmp(key, "class") != 0 && !conf_attribute_find(class_, key))

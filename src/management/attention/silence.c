@@ -47,14 +47,16 @@ static int64_t silent_since(const struct mta *mta, const struct mta_queue *q, co
 
 void silence_watch_save(struct silence_watch *w)
 {
-    json_t *unused, *note;
-    const char *key;
+    json_t *unused;
 
     if (!w || !w->notes || control_commits_wait(w->task.c) || mta_is_inquiry(w->mta))
         return;
     unused = json_copy(w->notes);
     for (const struct mta_queue *q = NULL; (q = mta_next_queue(w->mta, q)) != NULL;) {
-        if (!(key = watched_as(w->mta, q)))
+        const char *key = watched_as(w->mta, q);
+        json_t *note;
+
+        if (!key)
             continue;
         json_object_del(unused, key);
         note = json_object_get(w->notes, key);
@@ -64,7 +66,7 @@ void silence_watch_save(struct silence_watch *w)
         json_object_set(w->notes, key, note);
         mta_note_save(w->mta, SLICE_LIT(TOPIC), slice_str(key), INT64_MAX, note);
     }
-    json_object_foreach(unused, key, note)
+    JSON_FOR_MEMBER(key, note, unused)
         mta_note_delete(w->mta, SLICE_LIT(TOPIC), slice_str(key));
     json_decref(unused);
 }

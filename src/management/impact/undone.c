@@ -140,11 +140,9 @@ static void report(struct impact *h, const json_t *record, const json_t *change,
 static void check_attributes(struct impact *h, const json_t *record, const json_t *change,
                              json_t *open)
 {
-    const char *name, *names = NULL;
-    json_t *earlier;
+    const char *names = NULL;
 
-    json_object_foreach(json_object_get(change, "attributes"), name, earlier)
-    {
+    JSON_FOR_MEMBER(name, earlier, json_object_get(change, "attributes")) {
         if (json_object_get(open, name) && undoes_attribute(h, open, name, earlier))
             names = names ? arena_printf(&h->arena, "%s, %s", names, name) : name;
     }

@@ -161,19 +161,18 @@ static bool names(const json_t *route, const char *member, const char *dn)
 /* Finds or adds the entry for this pair of connectors. Returns NULL if there are too many. */
 static json_t *route_of(struct reroute_preview *s, const char *from, const char *to)
 {
-    json_t *routes = json_object_get(s->result, "routes"), *route;
-    size_t i;
+    json_t *routes = json_object_get(s->result, "routes");
+    const size_t count = json_array_size(routes);
 
-    json_array_foreach(routes, i, route)
-    {
+    JSON_FOR(route, routes) {
         if (names(route, "from", from) && names(route, "to", to))
             return route;
     }
-    if (i < ROUTES_SHOWN)
+    if (count < ROUTES_SHOWN)
         s->failed |=
             json_array_append_new(routes, json_pack("{s:s, s:s?, s:i, s:[], s:[]}", "from", from,
                                                     "to", to, "count", 0, "sample", "ids")) != 0;
-    return json_array_get(routes, i);
+    return json_array_get(routes, count);
 }
 
 static void note_change(void *ctx, const struct mta_route_change *change)

@@ -214,12 +214,10 @@ static void add_arrival(struct tracked_message *m, const struct store_track *t,
         "kind",       "originator",   "from",       "user", "content-length", "priority",
         "content-id", "content-type", "last-trace", "ats",  "filed",          "security-label"};
     const json_t *names = json_object_get(detail, "recipients");
-    const json_t *each;
-    size_t i;
 
-    json_array_foreach(names, i, each) find_recipient(m, each);
-    json_array_foreach(json_object_get(detail, "report-requests"), i, each)
-    {
+    JSON_FOR(each, names)
+        find_recipient(m, each);
+    JSON_FOR(each, json_object_get(detail, "report-requests")) {
         const json_t *name = json_array_get(names, (size_t)json_integer_value(each));
 
         json_object_set_new(json_array_get(find_recipient(m, name), 0), "report-requested",
@@ -228,7 +226,7 @@ static void add_arrival(struct tracked_message *m, const struct store_track *t,
     if (json_object_get(m->json, "time-ms"))
         return; /* This is a further copy, or a record that only lists more recipients. */
     json_object_set_new(m->json, "time-ms", json_integer((json_int_t)t->time_ms));
-    for (i = 0; i < sizeof(copied) / sizeof(copied[0]); i++)
+    for (size_t i = 0; i < sizeof(copied) / sizeof(copied[0]); i++)
         json_object_set(m->json, copied[i], json_object_get(detail, copied[i]));
     json_object_set(m->json, "source", json_object_get(detail, "from")); /* name in release 0.1.0 */
     json_object_set(m->json, "subject-mts-id", json_object_get(detail, "subject"));

@@ -72,11 +72,7 @@ static struct tracking_search *tracking_of(struct search *s)
 static bool test_recipients(struct search *s, const json_t *json, size_t field,
                             const struct filter_term *term)
 {
-    const json_t *r;
-    size_t i;
-
-    json_array_foreach(json_object_get(json, "recipients"), i, r)
-    {
+    JSON_FOR(r, json_object_get(json, "recipients")) {
         const char *address = json_is_string(r) ? json_string_value(r) : x4_json_text(r, "address");
 
         if (field == OUTCOME ? search_text_fits(term, x4_json_text(r, "outcome"))
@@ -341,11 +337,7 @@ static void cut_recipients(struct search *s, json_t *recipients, size_t most)
 
 static void add_causes(json_t *recipients)
 {
-    json_t *r;
-    size_t i;
-
-    json_array_foreach(recipients, i, r)
-    {
+    JSON_FOR(r, recipients) {
         if (x4_json_text(r, "reason") && !json_object_get(r, "cause"))
             json_object_set_new(r, "cause",
                                 ua_failure_cause(x4_json_text(r, "reason"),

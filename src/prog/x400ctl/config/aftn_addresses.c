@@ -228,14 +228,12 @@ static bool add_word(struct ctl *ctl, const json_t *tables, const char *word, js
 static void put_routes(json_t *object, const char *attribute, const json_t *routes,
                        const char *cost)
 {
-    json_t *list = json_object_get(object, attribute), *route;
-    size_t i;
+    json_t *list = json_object_get(object, attribute);
 
     if (!list && json_array_size(routes))
         json_object_set_new(object, attribute, json_array());
     list = json_object_get(object, attribute);
-    json_array_foreach(routes, i, route)
-    {
+    JSON_FOR(route, routes) {
         for (size_t n = json_array_size(list); n-- > 0;)
             if (json_equal(json_object_get(json_array_get(list, n), "space"), route))
                 json_array_remove(list, n);
@@ -280,16 +278,15 @@ static int route_with_alternate(struct ctl *ctl, const json_t *spaces, const jso
 int cmd_aftn_route(struct ctl *ctl)
 {
     json_t *spaces = keep(ctl, json_array()), *letters = keep(ctl, json_array());
-    json_t *tables, *domain, *patch;
+    json_t *tables, *patch;
     int status = EXIT_DONE;
     struct request r;
-    size_t i;
 
     if (ctl->args.word_count < 2 && !args_option(&ctl->args, "rest"))
         return complain(EXIT_USAGE,
                         "name letters, or domains of x400ctl aftn tables, or give --rest");
     tables = fetch(ctl, "/v1/aftn/tables", NULL, &status);
-    for (i = 1; status == EXIT_DONE && i < ctl->args.word_count; i++) {
+    for (size_t i = 1; status == EXIT_DONE && i < ctl->args.word_count; i++) {
         if (!add_word(ctl, tables, ctl->args.word[i], spaces, letters))
             status = complain(EXIT_REFUSED,
                               "there is no domain '%s', and no address begins with it in capitals; "
@@ -298,8 +295,7 @@ int cmd_aftn_route(struct ctl *ctl)
     }
     if (status != EXIT_DONE)
         return status;
-    json_array_foreach(json_object_get(tables, "domains"), i, domain)
-    {
+    JSON_FOR(domain, json_object_get(tables, "domains")) {
         if (args_option(&ctl->args, "rest") && lacks_route(domain))
             json_array_append(spaces, json_object_get(domain, "space"));
     }

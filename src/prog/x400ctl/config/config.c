@@ -73,11 +73,7 @@ static const char *unit_of(const struct conf_attribute *a)
 static void add_attributes(struct table *table, const struct conf_class *class_,
                            const json_t *values, const char *mark)
 {
-    const char *name;
-    json_t *value;
-
-    json_object_foreach((json_t *)(uintptr_t)values, name, value)
-    {
+    JSON_FOR_MEMBER(name, value, values) {
         const struct conf_attribute *a = class_ ? conf_attribute_find(class_, name) : NULL;
 
         if (json_is_object(value) && strcmp(name, "defaults") == 0)

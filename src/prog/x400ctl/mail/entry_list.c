@@ -152,20 +152,20 @@ static void add_row(struct table *table, const json_t *entry, const json_t *uses
 
 void tell_mailbox_entries(struct ctl *ctl, const char *mailbox, const json_t *entries)
 {
-    json_t *uses = json_object(), *entry; /* how many entries have each short number */
+    json_t *uses = json_object(); /* how many entries have each short number */
     struct table table;
     size_t i = 0;
 
     while (i < json_array_size(entries) && add_subjects(ctl, mailbox, entries, i))
         i += HEADS_AT_ONCE;
-    json_array_foreach(entries, i, entry)
-    {
+    JSON_FOR(entry, entries) {
         const struct phrase number = short_number(entry);
 
         json_object_set_new(uses, number.text, json_integer(x4_json_int(uses, number.text) + 1));
     }
     table_begin(&table, ">ENTRY|=|=DELIVERED|FROM|SUBJECT");
-    json_array_foreach(entries, i, entry) add_row(&table, entry, uses);
+    JSON_FOR(entry, entries)
+        add_row(&table, entry, uses);
     table_end(&table, "the mailbox is empty");
     json_decref(uses);
 }

@@ -344,20 +344,19 @@ static void add_steps_of_report(struct ctl *ctl, const char *mts_id, json_t *ste
 
 static json_t *steps_of(struct ctl *ctl, const json_t *records, const char *mts_id)
 {
-    json_t *steps = json_array(), *reports = json_object(), *record;
-    const char *report;
-    size_t i;
+    json_t *steps = json_array(), *reports = json_object();
 
-    json_array_foreach(records, i, record)
-    {
+    JSON_FOR(record, records) {
+        const char *report = x4_json_text(json_object_get(record, "detail"), "report");
+
         if (!is_of(record, mts_id))
             continue;
         json_array_append(steps, record);
-        report = x4_json_text(json_object_get(record, "detail"), "report");
         if (report && json_object_size(reports) < REPORTS_FOLLOWED)
             json_object_set_new(reports, report, json_true());
     }
-    json_object_foreach(reports, report, record) add_steps_of_report(ctl, report, steps);
+    JSON_FOR_MEMBER(report, record, reports)
+        add_steps_of_report(ctl, report, steps);
     json_decref(reports);
     return steps;
 }
