@@ -3,7 +3,6 @@
 
 #include "base/error.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 
 void buf_init(struct buf *b, size_t max)

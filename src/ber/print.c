@@ -3,8 +3,6 @@
  * interface. Any input can be printed: what is malformed appears in hexadecimal. */
 #include "ber/walk.h"
 
-#include "ber/table.h"
-
 #include <inttypes.h>
 
 enum {

@@ -2,7 +2,6 @@
 /* Checks an O/R address or an address space (a pattern of addresses) that a person has typed, and
  * suggests a correction. The parser accepts nearly anything as a value, so a wrong separator would
  * otherwise give a valid address with one long attribute, which belongs to nobody. */
-#include "oraddr/charset.h"
 #include "oraddr/group.h"
 #include "oraddr/labels.h"
 #include "oraddr/scan.h"

@@ -2,7 +2,6 @@
 /* [[[psel "/"] ssel "/"] tsel "/"] address *("_" address)    (RFC 1278 section 3) */
 #include "oraddr/psap.h"
 
-#include "base/cursor.h"
 #include "base/scan.h"
 
 enum { SELECTORS = 3, ADDRESSES_MAX = 8, PSAP_TEXT_MAX = 4096 };

@@ -5,7 +5,6 @@
 #include "base/limits.h"
 #include "ber/shorthand.h"
 #include "mts/common.h"
-#include "mts/credentials.h"
 
 /* ---- tables (X.411 MTAAbstractService, MTSAbstractService) ----------------------------------- */
 

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* From an address to its candidates. */
-#include "oraddr/charset.h"
 #include "route/internal.h"
 
 #include <stdlib.h>

@@ -10,7 +10,6 @@
 #include "ipm/open/open.h"
 #include "ipm/write/write.h"
 #include "text/transfer.h"
-#include "ua/json_text.h"
 
 #include <assert.h>
 

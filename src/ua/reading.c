@@ -7,7 +7,6 @@
 #include "base/ascii.h"
 #include "base/error.h"
 #include "base/limits.h"
-#include "ipm/open/open.h"
 #include "ipm/show/extract.h"
 #include "ipm/show/internet_mail.h"
 #include "ipm/show/show.h"

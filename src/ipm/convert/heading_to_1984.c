@@ -9,7 +9,6 @@
 #include "ipm/open/open.h"
 #include "ipm/open/part.h"
 #include "oraddr/to_1984.h"
-#include "text/decoder.h"
 #include "text/spelling.h"
 #include "text/transfer.h"
 

@@ -7,7 +7,6 @@
 #include "base/ascii.h"
 #include "base/error.h"
 #include "base/scan.h"
-#include "ipm/open/interchange.h"
 #include "ipm/types/types.h"
 #include "text/control.h"
 #include "text/utf8.h"

@@ -13,7 +13,6 @@
 #include "ipm/write/write.h"
 #include "text/ascii_text.h"
 #include "text/encoded_word.h"
-#include "text/spelling.h"
 
 #include <strings.h>
 

@@ -7,7 +7,6 @@
 #include "ipm/show/internet_mail.h"
 
 #include "base/ascii.h"
-#include "base/error.h"
 #include "base/limits.h"
 #include "ipm/show/show.h"
 #include "ipm/types/military.h"

@@ -7,7 +7,6 @@
 #include "ber/shorthand.h"
 #include "ipm/types/table.h"
 #include "mts/time.h"
-#include "oraddr/readable.h"
 #include "text/decoder.h"
 
 #include <time.h>

@@ -5,8 +5,6 @@
 #include "ipm/types/military.h"
 #include "ipm/types/table.h"
 
-#include <string.h>
-
 /* 2.6.1: joint-iso-itu-t mhs(6) ipms(1), in contents octets */
 enum {
     OID_2_6 = 0x56,

@@ -8,10 +8,8 @@
  * problem over. */
 #include "management/attention/attention.h"
 
-#include "api/spec/rights.h"
 #include "base/error.h"
 #include "base/json.h"
-#include "management/attention/certificates.h"
 #include "management/attention/flows.h"
 #include "management/attention/notify.h"
 #include "management/common/handlers.h"

@@ -8,7 +8,6 @@
 #include "management/common/cluster_view.h"
 #include "management/common/context.h"
 #include "management/common/task.h"
-#include "mta/active/active.h"
 #include "mta/core/notes.h"
 
 #include <stdio.h>

@@ -10,7 +10,6 @@
 #include "management/common/context.h"
 #include "management/gateways/gateways.h"
 #include "management/monitor/monitor.h"
-#include "mta/active/active.h"
 
 static void count_by_rule(void *by_rule, const char *id, const struct finding *finding,
                           int64_t since_ms)

@@ -11,7 +11,6 @@
 #include "management/gateways/gateways.h"
 #include "management/mailbox/dead_letters.h"
 #include "management/monitor/monitor.h"
-#include "management/queue/queue.h"
 #include "management/queue/statistics.h"
 #include "management/tracking/overdue_reports.h"
 #include "mta/active/active.h"

@@ -11,7 +11,6 @@
 #include "base/units.h"
 #include "management/common/context.h"
 #include "management/common/task.h"
-#include "mta/active/active.h"
 #include "store/batch.h"
 
 #include <stdlib.h>

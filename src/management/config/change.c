@@ -6,7 +6,6 @@
  * change is done in portions. */
 #include "base/error.h"
 #include "base/limits.h"
-#include "conf/directory/former_names.h"
 #include "management/common/cluster_view.h"
 #include "management/common/context.h"
 #include "management/common/printing.h"
@@ -15,17 +14,14 @@
 #include "management/config/later_edits.h"
 #include "management/config/prepare.h"
 #include "management/config/reload.h"
-#include "management/config/revision.h"
 #include "management/mailbox/entry_counts.h"
 #include "management/monitor/monitor.h"
 #include "management/routing/routing.h"
 #include "management/storage/removed_mailboxes.h"
-#include "mta/config/settings.h"
 #include "store/shared.h"
 
 #include <assert.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 enum { NODES_WAIT_MS = 5000, NODES_POLL_MS = 50, ANSWER_PORTION = 64 * 1024 };
 

@@ -9,7 +9,6 @@
 #include "base/json.h"
 #include "mta/core/notes.h"
 #include "mta/work/lookups.h"
-#include "store/batch.h"
 
 #include <inttypes.h>
 #include <stdio.h>

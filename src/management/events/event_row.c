@@ -5,7 +5,6 @@
 
 #include "base/json.h"
 #include "management/common/handlers.h"
-#include "management/common/task.h"
 #include "management/events/event_summary.h"
 
 static void add_notes(const struct store_event *event, const struct event_notes *notes,

@@ -14,7 +14,6 @@
 #include "conf/directory/index/typed_address.h"
 #include "conf/node/console.h"
 #include "management/common/handlers.h"
-#include "mta/active/active.h"
 #include "mta/core/notes.h"
 
 #include <stdio.h>

@@ -5,7 +5,6 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "ipm/convert/convert.h"
-#include "management/common/common.h"
 #include "mta/spool/damage.h"
 #include "mts/content_type.h"
 #include "ua/envelope_json.h"

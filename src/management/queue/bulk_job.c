@@ -12,9 +12,7 @@
 #include "base/compare.h"
 #include "base/error.h"
 #include "management/common/context.h"
-#include "management/common/task.h"
 #include "management/queue/item_search.h"
-#include "management/queue/queue.h"
 #include "mta/core/node.h"
 #include "mta/spool/row_fetch.h"
 

@@ -12,7 +12,6 @@
 #include "base/error.h"
 #include "management/common/handlers.h"
 #include "management/queue/item_texts.h"
-#include "management/queue/queue.h"
 #include "mta/core/node.h"
 
 #include <stdlib.h>

@@ -7,7 +7,6 @@
 #include "base/limits.h"
 #include "base/quantity.h"
 #include "conf/directory/index/aftn.h"
-#include "conf/schema/values.h"
 #include "management/common/handlers.h"
 #include "management/routing/routing.h"
 #include "mta/config/letter_routes.h"

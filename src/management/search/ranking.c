@@ -4,7 +4,6 @@
 #include "management/search/ranking.h"
 
 #include "base/error.h"
-#include "conf/directory/directory.h"
 
 #include <assert.h>
 #include <stdlib.h>

@@ -7,9 +7,7 @@
 
 #include "base/error.h"
 #include "conf/directory/search.h"
-#include "filter/term.h"
 #include "management/common/printing.h"
-#include "management/common/task.h"
 #include "mta/spool/damage.h"
 #include "store/shared.h"
 

@@ -6,7 +6,6 @@
 #include "ipm/open/excerpt.h"
 #include "mta/core/state.h"
 #include "store/fetch.h"
-#include "store/shared.h"
 
 #include <stdlib.h>
 

@@ -16,7 +16,6 @@
 #include "store/stream.h"
 
 #include <assert.h>
-#include <stdio.h>
 #include <stdlib.h>
 
 struct mta_out {

@@ -4,7 +4,6 @@
 
 #include "base/error.h"
 #include "osi/acse/acse.h"
-#include "osi/presentation/presentation.h"
 #include "osi/rtse/apdu.h"
 #include "p1/p1_bind.h"
 #include "p1/p1_strong.h"

@@ -4,7 +4,6 @@
 
 #include "conf/directory/index/typed_address.h"
 #include "conf/document/document.h"
-#include "conf/schema/values.h"
 #include "file/durable.h"
 
 #include <errno.h>

@@ -12,7 +12,6 @@
 #include "conf/schema/values.h"
 #include "oraddr/attr.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 
 enum { SHEET_MAX = 16 * 1024, REMARK_COLUMN = 42, SPACE_ARENA = 256 * 1024 };

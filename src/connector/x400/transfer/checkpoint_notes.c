@@ -7,7 +7,6 @@
  * has outlived its transfer, the peer refuses the resumption. */
 #include "connector/x400/transfer/transfer.h"
 
-#include "base/ascii.h"
 #include "base/error.h"
 #include "base/json.h"
 #include "base/scan.h"

@@ -10,7 +10,6 @@
 #include "prog/x400-admin/http/identity.h"
 #include "prog/x400-admin/https/https.h"
 #include "prog/x400-admin/https/trial_handshake.h"
-#include "prog/x400-admin/upstream/call.h"
 
 #include <assert.h>
 #include <microhttpd.h>

@@ -8,7 +8,6 @@
 #include "base/json.h"
 #include "confine/sandbox.h"
 #include "ua/form.h"
-#include "ua/json_text.h"
 #include "ua/reading.h"
 
 #include <unistd.h>

@@ -6,7 +6,6 @@
 
 #include "base/units.h"
 #include "cli/mail/amc_files.h"
-#include "cli/output/answer.h"
 #include "conf/schema/dn.h"
 #include "conf/schema/schema.h"
 #include "conf/schema/values.h"

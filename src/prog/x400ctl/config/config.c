@@ -6,7 +6,6 @@
 #include "conf/directory/directory.h"
 #include "terminal/terminal.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 int apply_document(struct ctl *ctl, const char *file, struct slice text)

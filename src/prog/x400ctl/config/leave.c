@@ -9,8 +9,6 @@
 #include "conf/schema/dn.h"
 #include "prog/x400ctl/mail/mail.h"
 
-#include <string.h>
-
 static int count_fates(const struct args *args)
 {
     return (args_option(args, "give-mail-to") != NULL) + (args_option(args, "keep-mail") != NULL) +

@@ -9,7 +9,6 @@
 #include "conf/schema/values.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
 /* Returns the first attribute with this name in any class of objects, or NULL. */

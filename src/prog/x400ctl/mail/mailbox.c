@@ -11,7 +11,6 @@
 #include "ua/reading.h"
 
 #include <errno.h>
-#include <stdlib.h>
 #include <string.h>
 
 enum { ARENA_MAX = 256 * 1024 * 1024, PIECE = 64 * 1024 };

@@ -12,7 +12,6 @@
 #include "ua/envelope_json.h"
 #include "ua/reading.h"
 
-#include <string.h>
 #include <time.h>
 #include <unistd.h>
 

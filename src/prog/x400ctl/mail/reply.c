@@ -7,7 +7,6 @@
 #include "base/limits.h"
 #include "conf/schema/values.h"
 #include "ipm/open/ats.h"
-#include "ipm/write/notification.h"
 #include "mts/identifier_text.h"
 #include "ua/envelope_json.h"
 #include "ua/reply_check.h"

@@ -6,7 +6,6 @@
 #include "mts/identifier_text.h"
 #include "ua/submission.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 /* A script gets the identifier alone on standard output; those of blind copies are told

@@ -6,7 +6,6 @@
 #include "cli/mail/mail.h"
 
 #include <assert.h>
-#include <stdlib.h>
 #include <string.h>
 
 /* "to Paris cannot be opened, next try 15:31: connection refused" */

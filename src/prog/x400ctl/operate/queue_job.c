@@ -7,7 +7,6 @@
 
 #include "api/spec/refusals.h"
 
-#include <stdlib.h>
 #include <unistd.h>
 
 enum { POLL_US = 50 * 1000 };

@@ -5,7 +5,6 @@
 #include "base/size_text.h"
 #include "conf/directory/directory.h"
 #include "mts/identifier_text.h"
-#include "prog/x400ctl/request/paging.h"
 
 static bool is_in(const json_t *item, const char *queue)
 {

@@ -3,7 +3,6 @@
  * has not arrived. The sentences for the steps and for a failure are the daemon's. */
 #include "prog/x400ctl/operate/track_message.h"
 
-#include "conf/directory/directory.h"
 #include "conf/directory/index/typed_address.h"
 #include "ipm/types/ats.h"
 #include "mts/identifier_text.h"
