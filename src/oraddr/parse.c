@@ -470,10 +470,6 @@ static struct slice without_letters(struct slice text)
         !slice_has_prefix(slice_from(text, LETTERS), " (") || memchr(text.p, '=', LETTERS))
         return text;
     inside = slice_sub(text, LETTERS + strlen(" ("), text.len - LETTERS - strlen(" ()"));
-    if (!slice_has_prefix(inside, "O=AFTN;") &&
-        !(slice_has_prefix(inside, "CN=") &&
-          slice_has_prefix(slice_from(inside, 3 + LETTERS), ";")))
-        return inside; /* The letters are from a user table. */
     return slice_find(inside, slice_sub(text, 0, LETTERS)) ? inside : text;
 }
 

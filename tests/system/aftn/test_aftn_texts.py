@@ -23,7 +23,8 @@ def test_what_the_centre_writes(circuit):
     x.mta.ctl('send', '--from', 'Ann Smith', '--to', 'IUTAMHAA', '--text', 'HELLO')
     shown = x.mta.run('--brief', 'mailbox', 'read', 'IUTAMHAA', 'last')[1]
     pasted = re.search(r'From: .*(IUTAANNX \(.*?\))', shown)[1]
-    assert x.mta.ctl('aftn', 'map', pasted)['there']['address'] == 'IUTAANNX'
+    assert x.mta.ctl('aftn', 'map', pasted[10:-1])['there']['address'] == 'IUTAANNX'
+    assert x.mta.run('route', 'IUTABOBX' + pasted[8:])[0]
 
     for n in range(1, 5):
         x.tester.file(outward(f'TEXT {n}'))
