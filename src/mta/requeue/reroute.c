@@ -39,11 +39,11 @@ static bool take_working_route(struct mta_work *w, uint32_t recipient, bool way_
 }
 
 /* Records the failed next hop, so that the traces of the new copies name it as attempted (R2.14a).
- * Its domain is named only if that is configured. */
-static void note_attempt(struct mta_work *w)
+ * Its domain is named only if that is configured. On the way back, none has failed. */
+static void note_attempt(struct mta_work *w, bool way_back)
 {
     struct mta_next_hop hop;
-    const bool known = mta_describe_next_hop(w->mta, w->replaced->queue->dn, &hop);
+    const bool known = !way_back && mta_describe_next_hop(w->mta, w->replaced->queue->dn, &hop);
 
     w->next_history.reroutes++;
     w->next_history.domain = NULL;
@@ -83,7 +83,7 @@ static bool reroute(struct mta_work *w, bool way_back)
     w->requeue.resume_at = end < count ? end : 0;
     if (end < count || !w->requeue.has_moved)
         return false;
-    note_attempt(w);
+    note_attempt(w, way_back);
     mta_enqueue_groups(w);
     return true;
 }
