@@ -238,30 +238,30 @@ bool mta_lookup_is_full(struct mta_lookups *a, const char *mailbox, int64_t quot
     return false;
 }
 
-/* Adding up a large mailbox is slow, so the answer is kept for a time that grows with its entries.
- * Other nodes deliver to it too, so this one looks again when it has used a share of the room. */
+/* Adding up a large mailbox is slow, so its room is kept for a time that grows with its entries.
+ * Other nodes deliver to it too, so this one looks again when it has used a share of that room.
+ * A refusal always rests on a new sum, because entries may have been deleted. */
 bool mta_lookup_is_oversize(struct mta_lookups *a, const char *mailbox, int64_t most)
 {
-    enum { LARGE = 1000, ENTRIES_PER_MS = 10, ENTRIES_PER_MS_IF_FULL = 100, SHARE = 4 };
+    enum { LARGE = 1000, ENTRIES_PER_MS = 10, SHARE = 4 };
     struct mta_fact_lookup *f = fact_of(a, MTA_LOOKUP_COUNT, slice_str(mailbox));
     json_t **sizes = &a->mta->works->sizes, *kept = json_object_get(*sizes, mailbox);
     json_int_t revision = directory_revision(mta_directory(a->mta)), now = mta_now(a->mta), room;
 
-    if (!f ||
-        (kept && x4_json_int(kept, "revision") == revision && now < x4_json_int(kept, "until") &&
-         (x4_json_flag(kept, "full") || x4_json_int(kept, "room") > 0)))
-        return x4_json_flag(kept, "full");
+    if (!f || (x4_json_int(kept, "room") > 0 && x4_json_int(kept, "revision") == revision &&
+               now < x4_json_int(kept, "until")))
+        return false;
     f->is_fetched &= f->u.count.with_octets;
     f->u.count.with_octets = true;
     f->is_guessed = !f->is_fetched;
     room = most - f->u.count.octets;
     if (f->is_fetched && f->u.count.stored >= LARGE) {
-        const int64_t ms = f->u.count.stored / (room > 0 ? ENTRIES_PER_MS : ENTRIES_PER_MS_IF_FULL);
+        const json_int_t until = now + f->u.count.stored / ENTRIES_PER_MS;
 
         *sizes = *sizes ? *sizes : json_object();
         json_object_set_new(*sizes, mailbox,
-                            json_pack("{s:b, s:I, s:I, s:I}", "full", room <= 0, "room",
-                                      room / SHARE, "until", now + ms, "revision", revision));
+                            json_pack("{s:I, s:I, s:I}", "room", room / SHARE, "until", until,
+                                      "revision", revision));
     }
     return room <= 0;
 }

@@ -121,7 +121,7 @@ def fill_a_large_mailbox(mta, other):
     mta.ctl('set', 'bob', 'size-quota=1M')
     assert [takes(node, 400_000) for node in (mta, other, mta, other)] == [True, True, True, False]
     mta.ctl('mailbox', 'delete', 'bob', 'last')
-    wait_for(lambda: takes(other, 400_000), 'there is room again')
+    assert takes(other, 400_000)
     assert not takes(other, 1)
     mta.ctl('set', 'bob', 'size-quota=1.5G')
     assert takes(other, 1)
