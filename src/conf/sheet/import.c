@@ -359,7 +359,6 @@ static void make_objects_of_source(struct import *im)
         if (!im->errors->count)
             import_put_aliases(im, row);
         import_parties(im, row);
-        source_keep_members(im, row);
         im->must_repeat |= source_excuse_errors(im, row);
     }
 }

@@ -28,6 +28,7 @@ struct row {
     json_t *internet;              /* all its Internet addresses to be; NULL: the row has none */
     const char *source;            /* that attribute of its objects, or NULL */
     bool has_main_alias;           /* that is not the source's */
+    bool is_keyless;               /* Its key is missing or shared, so it stands for no object. */
 };
 
 struct import {
@@ -91,8 +92,8 @@ void import_refuse_nameless(struct import *im, const struct row *row);
 void source_begin(struct import *im);
 void source_identify(struct import *im, struct row *row);
 void source_retire(struct import *im);
-/* Gives a list back those members whose rows may be among the ones without a key. */
-void source_keep_members(struct import *im, const struct row *row);
+/* Could this party, which holder names, be one of the rows without a key of their own? */
+bool source_doubts_party(struct import *im, const struct conf_object *holder, const char *party);
 void source_claim_addresses(struct import *im, struct row *row);
 void source_refuse_taken(struct import *im, const struct row *row, const char *address,
                          const struct conf_object *holder);

@@ -212,6 +212,20 @@ static void keep_share(struct import *im, const struct cell *cell, bool of_lists
     }
 }
 
+/* A source cannot name those who lack a key of their own, so they keep their places. They come
+ * last, so that a new owner or deputy replaces them. */
+static void keep_doubtful(struct import *im, const struct row *row, json_t *had, json_t *set)
+{
+    const char *key;
+    json_t *item;
+
+    json_object_foreach(had, key, item)
+    {
+        if (source_doubts_party(im, row->old, json_string_value(item)))
+            im->failed |= json_object_set_nocheck(set, key, item) != 0;
+    }
+}
+
 /* The same parties in another order or spelling are no change. */
 static void set_parties(struct import *im, const struct cell *cell, json_t *set)
 {
@@ -254,6 +268,8 @@ static void read_attribute(struct import *im, struct row *row, const struct conf
         else if (is_split)
             keep_share(im, &cell, i == 1, set);
     }
+    if (im->keyless)
+        keep_doubtful(im, row, had, set);
     set_parties(im, &(struct cell){row, NULL, a, had}, set);
     json_decref(had);
     json_decref(set);

@@ -55,7 +55,7 @@ struct row *source_row_of(struct import *im, const struct conf_object *o)
 {
     struct row *row = row_at(im, o->class_->id, key_of(im, o));
 
-    return row && (o->class_->id == CONF_ALIAS || row->old == o) ? row : NULL;
+    return row && !row->is_keyless && (o->class_->id == CONF_ALIAS || row->old == o) ? row : NULL;
 }
 
 void source_begin(struct import *im)
@@ -125,6 +125,7 @@ static void excuse_keyless(struct import *im, struct row *row)
 {
     row->source = arena_printf(&im->arena, "row %d", row->number);
     im->failed |= !row->source;
+    row->is_keyless = true;
     im->keyless |= 1u << row->class_->id;
     if (row->source)
         source_excuse(im, row, "it needs a key of its own, one word of ASCII");
@@ -148,6 +149,15 @@ static bool is_gone(struct import *im, const struct conf_object *o)
     return key_of(im, o).len && !source_row_of(im, o) && !is_in_doubt(im, o);
 }
 
+/* Those who share a key may have only one account among them, so the recipients count too. */
+static bool is_own_key(struct import *im, enum conf_class_id id, struct slice key)
+{
+    const struct row *recipient = row_at(im, CONF_ALIAS, key);
+
+    return key.len && slice_is_visible(key) && !slice_find(key, SLICE_LIT(" ")) &&
+           !(recipient && recipient->is_keyless) && !row_at(im, id, key);
+}
+
 void source_identify(struct import *im, struct row *row)
 {
     const char *class_name = row_text(im, row, SHEET_CLASS);
@@ -162,8 +172,7 @@ void source_identify(struct import *im, struct row *row)
         import_refuse(im, row, NULL, "the class must be mailbox, alias, list or account");
         return;
     }
-    if (row_at(im, id, key) || !key.len || !slice_is_visible(key) ||
-        slice_find(key, SLICE_LIT(" "))) {
+    if (!is_own_key(im, id, key)) {
         if (row_at(im, id, key))
             excuse_keyless(im, row_at(im, id, key));
         excuse_keyless(im, row);
@@ -198,6 +207,8 @@ json_t *source_party(struct import *im, const char *key, bool may_be_list)
     const struct conf_object *alias =
         row && !row->json ? object_of(im, CONF_ALIAS, slice_str(key)) : NULL;
 
+    if (row && row->is_keyless)
+        row = NULL;
     if (row && row->class_->id == CONF_ALIAS && (row->json || alias))
         return json_string(alias ? conf_str(alias, "or-address") : row_main_address(row));
     if (row && (row->json || row->old) && (may_be_list || row->class_->id != CONF_LIST))
@@ -237,24 +248,14 @@ static void drop_gone_members(struct import *im, const struct conf_object *list)
     }
 }
 
-void source_keep_members(struct import *im, const struct row *row)
+bool source_doubts_party(struct import *im, const struct conf_object *holder, const char *party)
 {
-    const json_t *had = im->keyless && row->old ? json_object_get(row->old->json, "members") : NULL;
-    const char *member;
+    char *address = conf_oraddr_key(party);
+    const char *alias = x4_json_text(im->mapped, address);
 
-    if (had == json_object_get(row->json, "members"))
-        return;
-    for (size_t i = 0; (member = conf_party_item(had, i)); i++) {
-        char *address = conf_oraddr_key(member);
-        const char *alias = x4_json_text(im->mapped, address);
-
-        free(address);
-        if (!is_in_doubt(im, alias ? directory_find(im->from, alias)
-                                   : conf_party_object(im->from, row->old, member)))
-            continue;
-        json_object_update_missing_new(row->json, json_pack("{s:[]}", "members"));
-        import_append(im, json_object_get(row->json, "members"), json_string(member));
-    }
+    free(address);
+    return is_in_doubt(im, alias ? directory_find(im->from, alias)
+                                 : conf_party_object(im->from, holder, party));
 }
 
 static void retire(struct import *im, const struct conf_object *o)

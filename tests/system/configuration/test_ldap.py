@@ -208,6 +208,30 @@ def test_an_entry_without_its_key_stops_no_others_and_removes_nobody(consoles, s
     assert site['di']['enabled'] is False and site['staff']['members'] == ['cy', at('far')]
 
 
+@pytest.mark.parametrize('key', [[], ['di'], ['far'], ['of-di']], ids=str)
+def test_a_missing_or_shared_key_changes_no_list(consoles, slapd, tmp_path, key):
+    console = consoles()
+    console.account('root', 'administrator')
+    console.mta.ctl('add', 'gateway', 'example.com', '--directory', tmp_path)
+    site = Site(console.mta, slapd, ALIASES + 'attributes: {key: description}\n'
+                'roles: {viewer: "cn=of-cy,o=example"}\n')
+    slapd.add(*(person(n, description=n, mail=f'{n}@example.com') for n in ('cy', 'di', 'ed')),
+              *(person(n, description=n, employeeType='elsewhere', mail=f'{n}@example.org',
+                       textEncodedORAddress=at(n)) for n in ('far', 'off')),
+              *(group(f'of-{n}', f'uid={n}', 'uid=ed', description=f'of-{n}', owner=f'uid={n},o=example')
+                for n in ('cy', 'di', 'far', 'off')))
+    site.sync()
+    console.mta.ctl('set', 'di', 'deputy=cy', 'accept-from=cy', 'reject-from=of-cy')
+    before = console.mta.ctl('export')['objects']
+    for name in 'off', 'cy':
+        slapd.set(f'uid={name}', 'description', *key)
+        assert site.sync()['left-out']
+        assert console.mta.ctl('export')['objects'] == before
+    slapd.set('cn=of-cy', 'owner', 'uid=ed,o=example')
+    site.sync()
+    assert site['of-cy']['owner'] == 'ed'
+
+
 def test_a_directory_that_is_down_empty_or_half_read_changes_nothing(world, slapd, tmp_path, monkeypatch):
     site = Site(mta := world.single(), slapd, 'alarm: 1\n')
     slapd.add(*(person(f'u{n}') for n in range(510)))
@@ -306,7 +330,7 @@ def test_sign_in_by_groups(consoles, slapd):
             role = console.mta.ctl('export')['objects'][ACCOUNTS + 'cy']['role']
             assert role == ('administrator' if member == 'uid=cy' else 'viewer')
         slapd.process.kill()
-        for name in 'cy', 'nobody', 'root':
+        for name in 'cy', *(f'nobody{n}' for n in range(9)), 'root':  # 50 failures would stop all names.
             assert di.sign_in('root', PASSWORD).status == 200
             assert [Client(console).sign_in(name, SECRET).status for _ in range(6)] == [503] * 5 + [429]
 

@@ -198,8 +198,9 @@ static void reply_throttled(struct request *r, int64_t wait_ms)
 }
 
 /* A failure counts against the source, both with this name and with any. Only the right password
- * clears the first count, and nothing clears the second. A name and its DN count alike. Failures
- * count while LDAP is down too: those of local names must, and a difference would reveal them. */
+ * clears the first count, and nothing clears the second. A name and its DN count alike. While LDAP
+ * is down, right passwords fail too, and the second count would lock out the local administrator.
+ * The first goes on for all names: local ones need it, and a difference would reveal them. */
 static json_t *check_unless_throttled(struct request *r, const char *source, const json_t *form,
                                       struct attempt *a)
 {
@@ -221,7 +222,8 @@ static json_t *check_unless_throttled(struct request *r, const char *source, con
     } else if (!(account = check(r, form, a))) {
         at_any.now = at_one.now = clock_ms();
         guesses_count(guesses, &at_one, &one);
-        guesses_count(guesses, &at_any, &any);
+        if (!a->is_unanswered)
+            guesses_count(guesses, &at_any, &any);
     } else if (account && !x4_json_flag(form, "certificate")) {
         guesses_forgive(guesses, one.guesser);
     }
