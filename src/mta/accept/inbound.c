@@ -192,8 +192,8 @@ int mta_in_envelope(struct mta_in *in, struct buf *stored)
     buf_init(stored, stored->max);
     if (read_envelope(in))
         return X4_ENOMEM;
-    if (!in->decoding.code) /* This prints all names, and keeps them for tracking. */
-        (void)mta_work_recipients(in->work);
+    if (!in->decoding.code) /* Tracking needs the list, and this may be off the event loop. */
+        in->work->memo.listed = mta_work_list_recipients(in->work);
     return in->decoding.code;
 }
 
@@ -517,12 +517,8 @@ static int read_envelope(struct mta_in *in)
     if (in->framing)
         return X4_OK;
     in->work->stored = in->submission ? buf_view(&in->envelope) : in->framed.stored;
-    if (in->decoded) {
-        in->work->apdu = in->decoded->apdu;
-        in->work->kind = in->decoded->kind;
-        in->work->memo.names = in->decoded->memo.names;
-        return mta_work_set_mts_id(in->work);
-    }
+    if (in->decoded)
+        return mta_work_borrow_decoded(in->work, in->decoded);
     own_short_envelope(in->work);
     in->decoding.code = mta_work_decode(in->work, &in->decoding);
     return in->decoding.code == X4_ENOMEM ? X4_ENOMEM : X4_OK;

@@ -81,11 +81,12 @@ static const char *next_recipient(struct mta_work *w, uint32_t *at)
 const char *mta_work_recipients(struct mta_work *w)
 {
     uint32_t at = 0;
-    size_t more = 0;
+    const size_t listed = json_array_size(w->memo.listed);
+    size_t more = listed ? listed - 1 : 0;
     const char *first = next_recipient(w, &at);
     const char *text = NULL;
 
-    while (first && next_recipient(w, &at))
+    while (first && !listed && next_recipient(w, &at))
         more++;
     if (more)
         text = arena_printf(w->arena, "%s and %zu more", first, more);
@@ -94,9 +95,12 @@ const char *mta_work_recipients(struct mta_work *w)
 
 json_t *mta_work_list_recipients(struct mta_work *w)
 {
-    json_t *list = json_array();
     const char *name;
+    json_t *list;
 
+    if (w->memo.listed)
+        return json_incref(w->memo.listed);
+    list = json_array();
     for (uint32_t at = 0; (name = next_recipient(w, &at)) != NULL;)
         json_array_append_new(list, json_string(name));
     return list;

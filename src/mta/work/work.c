@@ -46,6 +46,7 @@ void mta_work_free(struct mta_work **work)
     mta_work_drop_tasks(w);
     mta_free_items(&w->items);
     free(w->mts_id);
+    json_decref(w->memo.listed);
     mta_envelope_release(&w->shared);
     mta_rows_release(&w->rows);
     arena_free(&w->memory);
@@ -82,6 +83,15 @@ int mta_work_decode(struct mta_work *w, struct ber_error *err)
     if (error)
         return error;
     w->kind = (enum store_kind)mts_apdu_kind(&w->apdu);
+    return mta_work_set_mts_id(w);
+}
+
+int mta_work_borrow_decoded(struct mta_work *w, const struct mta_work *from)
+{
+    w->apdu = from->apdu;
+    w->kind = from->kind;
+    w->memo.names = from->memo.names;
+    w->memo.listed = json_incref(from->memo.listed);
     return mta_work_set_mts_id(w);
 }
 

@@ -39,6 +39,7 @@ struct mta_works {
 struct mta_work_memo {
     const char *originator;        /* see mta_work_originator() */
     const char **names;            /* see mta_work_recipient() */
+    json_t *listed;                /* of a submission: mta_work_list_recipients() */
     struct mts_envelope *abridged; /* see mta_work_abridged() */
     struct ber_list expansions;    /* see mta_work_expansions() */
     bool has_expansions;
@@ -112,6 +113,8 @@ int mta_work_load(struct mta *mta, struct mta_item *item, struct mta_work **out)
 /* Decodes work->stored. X4_OK; X4_ELIMIT: larger than LIMIT_ENVELOPE_ARENA; or the decoder's error,
  * explained in *err. */
 int mta_work_decode(struct mta_work *work, struct ber_error *err);
+/* The same without decoding, from a work that has done it and lives longer. X4_OK, X4_ENOMEM. */
+int mta_work_borrow_decoded(struct mta_work *work, const struct mta_work *from);
 /* Reads what is readable in an envelope that cannot be decoded. Is it enough for a report? */
 bool mta_work_salvage(struct mta_work *work);
 /* Sets work->mts_id from the decoded envelope. X4_OK, X4_ENOMEM, X4_ELIMIT. */
