@@ -16,8 +16,10 @@ static int rank(char c)
 int conf_dn_compare(const char *a, const char *b)
 {
     enum { WORD = 8 };
+    const size_t a_len = strlen(a), b_len = strlen(b);
 
-    for (size_t n = strnlen(b, strlen(a)); n >= WORD && memcmp(a, b, WORD) == 0; n -= WORD) {
+    for (size_t n = a_len < b_len ? a_len : b_len; n >= WORD && memcmp(a, b, WORD) == 0;
+         n -= WORD) {
         a += WORD;
         b += WORD;
     }

@@ -49,15 +49,17 @@ json_t *conf_normal_object(const struct conf_spot *spot, const struct conf_class
                            const json_t *object, const json_t *old, const char *base)
 {
     json_t *result = json_object();
+    size_t unmet = json_object_size(object);
 
     check_names(spot, class_, object);
     for (size_t i = 0; i < class_->count; i++) {
         const struct conf_attribute *a = &class_->attributes[i];
-        const json_t *value = json_object_get(object, a->name);
+        const json_t *value = unmet ? json_object_get(object, a->name) : NULL;
         const char *text = json_string_value(value);
         struct conf_spot at = *spot;
         json_t *normal;
 
+        unmet -= value != NULL;
         at.attribute = a->name;
         if (!value || json_is_null(value)) {
             if (a->flags & CONF_REQUIRED)

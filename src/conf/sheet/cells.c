@@ -234,8 +234,10 @@ bool sheet_next_value(struct sheet_values *values, struct buf *out)
     while (values->rest.len && !out->len && !out->error) {
         const size_t len = value_len(values->rest, values->separators, values->has_types);
         const struct slice value = slice_trim(slice_sub(values->rest, 0, len), BLANKS);
+        const size_t plain = memchr(values->rest.p, '\\', len) ? 0 : value.len;
 
-        for (size_t i = 0; i < value.len; i++) {
+        buf_append(out, value.p, plain);
+        for (size_t i = plain; i < value.len; i++) {
             i += is_escape(value, i);
             buf_u8(out, value.p[i]);
         }

@@ -114,7 +114,7 @@ void impact_each_new_value(struct impact *h, const struct conf_object *before,
                            impact_value_fn *each)
 {
     const json_t *now = after ? json_object_get(after->json, attribute) : NULL;
-    const json_t *then = before ? json_object_get(before->json, attribute) : NULL;
+    const json_t *then = now && before ? json_object_get(before->json, attribute) : NULL;
     struct impact_value value = {after, attribute, NULL};
     json_t *old;
 
