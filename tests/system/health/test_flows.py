@@ -88,6 +88,8 @@ class Pair:
         assign(self.london, self.here.stack, **self.ca.issue('london', days=(-1, 2)).attributes())
         self.paris.start()
         calendar.advance(3 * DAY)
+        # The older alarm comes first, so the leap must be noticed before a call fails.
+        expect(self.london, 'A certificate of “TCP” has ended')
         yield
         assign(self.london, self.here.stack, **self.ca.issue('london').attributes())
 
