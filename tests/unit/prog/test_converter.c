@@ -333,21 +333,33 @@ static void used_converters_make_the_octets_of_fresh_ones(void **unused)
     assert_still(used);
 }
 
-/* The allowance is for the heap's fragments. A sanitizer keeps what is freed. */
-#ifdef PLAIN_HEAP
+#ifdef PLAIN_HEAP /* A sanitizer keeps what is freed. */
+static long memory_kib(struct converters of)
+{
+    return status_of_process(of.pids[0], "RssAnon:") + status_of_process(of.pids[1], "RssAnon:");
+}
+
+/* Fragments add about 120 KiB to a heap during its first few thousand messages, ever more slowly.
+ * A leak does not slow down: the smallest block for each message would be 17 KiB in every batch. */
 static void a_converter_does_not_grow(void **unused)
 {
-    enum { ROUNDS = 40, ALLOWANCE_KIB = 64 };
+    enum { BATCH = 40 * JOBS, BATCHES_MAX = 16, SETTLED_KIB = 8, FRAGMENTS_KIB = 256 };
     const struct converters used = the_two();
-    const long before[] = {status_of_process(used.pids[0], "RssAnon:"),
-                           status_of_process(used.pids[1], "RssAnon:")};
+    const long first = memory_kib(used);
+    long before, now = first;
+    int batches = 0;
 
-    for (size_t i = 0; i < (size_t)ROUNDS * JOBS; i++)
-        assert_as_expected(i % JOBS);
-    assert_still(used);
-    for (size_t i = 0; i < 2; i++)
-        assert_in_range(status_of_process(used.pids[i], "RssAnon:"), 1, before[i] + ALLOWANCE_KIB);
     (void)unused;
+    do {
+        batches++;
+        assert_in_range(batches, 1, BATCHES_MAX);
+        before = now;
+        for (size_t i = 0; i < BATCH; i++)
+            assert_as_expected(i % JOBS);
+        assert_still(used);
+        now = memory_kib(used);
+        assert_in_range(now, 1, first + FRAGMENTS_KIB);
+    } while (now - before > SETTLED_KIB);
 }
 #endif
 
