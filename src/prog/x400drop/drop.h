@@ -129,7 +129,7 @@ struct drop {
     int64_t submitted_ms; /* when a file was last sent */
     unsigned unanswered;  /* submissions in doubt since the last success */
     bool has_more;        /* The round has moved something, so the next follows at once. */
-    bool has_unsettled;   /* The round has seen a file that must rest longer. */
+    bool has_unsettled;   /* A file must rest longer, or the round had no time for it. */
     bool has_warned_of_unseen_writers;
     char why[DROP_WHY_SIZE];
 };

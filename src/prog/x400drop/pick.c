@@ -412,6 +412,7 @@ int pick_files(struct drop *d, struct partner *partner, pick_fn *take)
     while (!error && done < count && clock_ms() < until_ms &&
            (!partner->awaits_lane || d->overtake == OVERTAKE_ALL))
         error = offer_in_order(d, &s, &candidates[done++]);
+    d->has_unsettled |= !error && done < count && clock_ms() >= until_ms;
     buf_free(&s.candidates);
     if (error)
         return error;

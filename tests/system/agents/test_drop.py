@@ -15,7 +15,7 @@ import pytest
 from harness import apdu, sanitizers
 from harness.api import Api
 from harness.ber import tlv
-from harness.drop import ORDER, Drop
+from harness.drop import FAULTY, ORDER, Drop
 from harness.form import Form
 from harness.mta import BUILD, HANGS, wait_for
 from harness.site import Place, site
@@ -173,6 +173,13 @@ def test_small_files_overtake_large_ones(mta, overtake, order):
     for name, size in ('large', 4 << 20), ('larger', 5 << 20), ('later', 1):
         drop.put('a', name, bytes(size))
     assert list(dict.fromkeys(event['fields']['file'] for event in drop.once().events(20802))) == order
+
+
+def test_a_held_file_that_takes_a_whole_turn_to_read_stops_no_other(mta):
+    drop = Drop(mta, 'ann', {'bob': mta.place.user('bob')})
+    drop.put('bob', 'half', ORDER[:-10].replace(b'NAD', b'FTX'))
+    drop.put('bob', 'whole')
+    assert drop.once(LD_PRELOAD=FAULTY, SLOW_ON='FTX').names('bob/out') == ['half']
 
 
 def test_non_receipt(mta):

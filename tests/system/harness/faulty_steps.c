@@ -2,7 +2,8 @@
 /* A library for LD_PRELOAD that counts the calls by which a program's main thread changes files or
  * talks to a server. With KILL_AT=N the process gets SIGKILL in place of the N-th. With FAIL_AT=N
  * that one call fails as on a full disk. It says on standard error that it has struck. With
- * KILL_ON=TEXT the process is killed when it receives that text. */
+ * KILL_ON=TEXT the process is killed when it receives that text. With SLOW_ON=TEXT, reading that
+ * text from a file seems to take three seconds. */
 #undef _FORTIFY_SOURCE
 #include <errno.h>
 #include <fcntl.h>
@@ -15,7 +16,10 @@
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
+#include <time.h>
 #include <unistd.h>
+
+static _Atomic int seconds_lost;
 
 static bool is_due(const char *variable, long step)
 {
@@ -109,4 +113,23 @@ ssize_t recv(int fd, void *buf, size_t n, int flags)
     if (got > 0 && text && memmem(buf, (size_t)got, text, strlen(text)))
         raise(SIGKILL);
     return got > 0 && getenv("FAIL_AT") && strikes(__func__) ? -1 : got;
+}
+
+ssize_t pread(int fd, void *buf, size_t nbytes, off_t offset)
+{
+    const ssize_t got = syscall(SYS_pread64, fd, buf, nbytes, offset);
+    const char *text = getenv("SLOW_ON");
+
+    if (got > 0 && text && memmem(buf, (size_t)got, text, strlen(text)))
+        seconds_lost += 3;
+    return got;
+}
+
+int clock_gettime(clockid_t clock_id, struct timespec *tp)
+{
+    if (syscall(SYS_clock_gettime, clock_id, tp))
+        return -1;
+    if (clock_id != CLOCK_REALTIME)
+        tp->tv_sec += seconds_lost;
+    return 0;
 }
