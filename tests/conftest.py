@@ -6,6 +6,7 @@ import os
 import pathlib
 import subprocess
 import sys
+import time
 
 import pytest
 
@@ -20,7 +21,7 @@ from harness.circuit import circuits  # noqa: E402
 from harness.console import Console, trust  # noqa: E402
 from harness.crossing import crossing  # noqa: E402,F401
 from harness.form import Form  # noqa: E402
-from harness.mta import Mta, X400CTL, X400D, X400LOAD  # noqa: E402
+from harness.mta import Mta, X400CTL, X400D, X400LOAD, wait_for  # noqa: E402
 from harness.office import office  # noqa: E402,F401
 from harness.p1client import P1Client  # noqa: E402
 from harness.site import NETWORK, Place, site  # noqa: E402
@@ -73,6 +74,13 @@ def sanitized(request, monkeypatch):
     wanted = sanitizers.BUILD and not request.node.get_closest_marker('plain')
     with sanitizers.watching(monkeypatch) if wanted else contextlib.nullcontext():
         yield
+
+
+@pytest.fixture
+def same_day():
+    """For a test on the real calendar that must not meet midnight, when channels begin their numbers again
+    and statistics may begin a month."""
+    wait_for(lambda: time.time() % 86400 < 86400 - 240, 'midnight in UTC', 300)
 
 
 @pytest.fixture(scope='session', autouse=True)

@@ -4,7 +4,7 @@ from harness.api import Api
 from harness.mta import wait_for
 
 
-def test_traffic_and_silence_outlast_a_rename(lab):
+def test_traffic_and_silence_outlast_a_rename(same_day, lab):
     def counted(node):
         partners = Api(node).get('/v1/traffic')['partners']
         return {p['name']: (p['received'], p['sent']) for p in partners if p['peak-messages']}

@@ -192,7 +192,7 @@ def seconds_with_a_route(got, closed):
 @pytest.mark.needs('minutes')
 @pytest.mark.unrecorded('there is too much')
 @pytest.mark.plain('x400ctl writes the node files')
-def test_three_centres_lose_double_and_reorder_nothing(centres, form):
+def test_three_centres_lose_double_and_reorder_nothing(same_day, centres, form):
     each = -(-int(os.environ.get('X400D_MESSAGES', form.pick(600, 100_000))) // len(FLOWS))
     rate = int(os.environ.get('X400D_RATE', form.pick(5, 25)))  # a second, of each flow
     kinds = list(zip(*(centre.faults() for centre in centres.values())))

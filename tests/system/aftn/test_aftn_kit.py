@@ -12,6 +12,8 @@ from harness.kit import Kit
 from harness.mta import X400LOAD, wait_for
 from harness.site import free_port
 
+pytestmark = pytest.mark.usefixtures('same_day')
+
 SENDS = '-O', 'BAAAFTAA', '-R', 'AAAAMHAA', '--expect', 0
 VERDICTS = 'missing', 'again', 'damaged', 'overtaken', 'late', 'dupe', 'repeated'
 SS = 9  # the number of the first distress message

@@ -121,7 +121,7 @@ def test_for_an_hour_without_the_mta_the_centre_is_held_back(circuit, form, kind
 @pytest.mark.needs('minutes')
 @pytest.mark.unrecorded('there is too much')
 @pytest.mark.plain('it measures memory')
-def test_a_hundred_messages_a_second_each_way(circuit, form):
+def test_a_hundred_messages_a_second_each_way(same_day, circuit, form):
     x = circuit()
     seconds, place = int(os.environ.get('X400D_SECONDS', form.pick(2, HOUR))), x.tester.place
     traffic = '-m', 100 * seconds, '--rate', 100, '--distress', form.pick(0, '5s')

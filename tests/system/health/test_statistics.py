@@ -29,7 +29,7 @@ MIB_2 = '.1.3.6.1.2.1.'
 
 
 @pytest.fixture
-def two(world):
+def two(world, same_day):
     here, there = Place('london'), Place('paris')
     return world.mta(here, site(here, [there])).start(), world.mta(there, site(there, [here])).start()
 
@@ -138,9 +138,16 @@ def test_each_query_of_the_dashboard_has_data(world, consoles, tmp_path):
 
 
 def test_snmp_wraps_counters_caps_the_rest_and_orders_many_groups(tmp_path):
-    def ask(lines, count=3):
+    def ask(lines, count):
         print(lines, file=agent.stdin, flush=True)
         return [agent.stdout.readline().strip() for _ in range(count)]
+
+    def variable(lines):
+        """A server that has stalled for a second counts as down for a while, and has no rows."""
+        def answer():
+            [oid] = ask(lines, 1)
+            return oid != 'NONE' and [oid, *(agent.stdout.readline().strip() for _ in range(2))]
+        return wait_for(answer, lines)
 
     metrics = f'x400d_received_total {2 ** 32 + 7}\nx400d_queue_length {2 ** 33}\nx400d_problems 1\n'
     for i in range(1000):
@@ -156,11 +163,11 @@ def test_snmp_wraps_counters_caps_the_rest_and_orders_many_groups(tmp_path):
                         call.sendall(f'HTTP/1.0 200 OK\r\n\r\n{metrics}'.encode())
         threading.Thread(target=serve, daemon=True).start()
         assert ask(f'set\n{MIB_2}27.1.1.2.1\nstring "x"\n\nPING', 2) == ['not-writable', 'PONG']
-        assert ask(f'get\n{MIB_2}27.1.1.6.1')[2] == '3'
+        wait_for(lambda: variable(f'get\n{MIB_2}27.1.1.6.1')[2] == '3', 'its status is halted')
         assert ask(f'getnext\n{MIB_2}27.1.1.6.1\nget\n{MIB_2}28.1.1.3.1', 2) == ['NONE', 'NONE']
-        rows = [ask(f'getnext\n{MIB_2}28')]
+        rows = [variable(f'getnext\n{MIB_2}28')]
         while len(rows) < 2002:
-            rows.append(ask(f'getnext\n{rows[-1][0]}'))
+            rows.append(variable(f'getnext\n{rows[-1][0]}'))
         server.shutdown(socket.SHUT_RDWR)
     assert [int(row[2]) for row in rows[:3]] == [7, 2 ** 32 - 1, 2 ** 31 - 1]
     assert {row[2] for row in rows[1002:]} == {f'"a" {i}' for i in range(1000)}
@@ -173,6 +180,10 @@ def test_snmpd_serves_both_mibs(two, tmp_path):
         said = subprocess.run([program, '-v2c', '-c', 'public', '-Onqt', '-t', '5', address, MIB_2 + oid],
                               env=env, capture_output=True, text=True, timeout=HANGS, check=False).stdout
         return dict(line.removeprefix(f'{MIB_2}{oid}.').split(' ', 1) for line in said.splitlines())
+
+    def table(size, *arguments):
+        """An x400d that has stalled for a second counts as down for a while, and has few rows."""
+        return wait_for(lambda: len(rows := walk(*arguments)) >= size and rows, arguments[0])
 
     london, paris = two
     for _ in range(2):
@@ -189,11 +200,11 @@ def test_snmpd_serves_both_mibs(two, tmp_path):
                  env=env):
         wait_for(lambda: walk('28.1.1') == {'1.1': '3', '2.1': '1', '3.1': '2', '4.1': '0', '5.1': '3',
                                             '6.1': '6', '12.1': '0'}, 'mtaTable')
-        [(index, name)] = walk('28.2.1.25.1').items()
-        groups = walk('28.2.1', 'snmpbulkwalk')
+        groups = table(11, '28.2.1', 'snmpbulkwalk')
+        [(index, name)] = [(oid[5:], value) for oid, value in groups.items() if oid.startswith('25.1.')]
         assert name == '"to paris"' and len(groups) == 11
         assert [int(groups[f'{column}.1.{index}']) for column in (2, 4, 5, 6, 7, 8)] == [0, 1, 2, 0, 3, 6]
-        own = walk('27.1.1')
+        own = table(4, '27.1.1')
         assert (own['4.1'], own['5.1'], own['6.1']) == (f'"{london.answers()["version"]}"', '0', '1')
         london.process.send_signal(signal.SIGSTOP)
         try:

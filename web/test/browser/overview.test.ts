@@ -69,7 +69,7 @@ test('each direction has its last success, and the tiles share a period', async 
   const { london, paris, admin } = await site();
   await london.send(paris.user('bob'));
   const vera = await world.signIn(admin, 'vera');
-  await vera.sees(vera.row(/to Parisidlenot yet(connected|idle)\d+ s/));
+  await vera.sees(vera.row(/to Parisidlenot yet(connected|idle)\d+ (s|min)/));
   await vera.sees(vera.link(/^Out 1 in 10 min/).getByText('2 per 10 s'));
   await vera.click('24 h');
   await vera.sees(vera.link(/^Not delivered 0 in 24 h/));

@@ -2,10 +2,14 @@
 // The page Traffic.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from '../harness';
 import { until } from '../harness/process';
 
 test('a month of traffic is shown, narrowed to a partner, and exported', async (world) => {
+  // The month must not end between sending and asking.
+  while (new Date(Date.now() + 90_000).getUTCMonth() !== new Date().getUTCMonth())
+    await sleep(1000);
   const { london, paris, admin } = await world.pair();
   await paris.start();
   for (let i = 0; i < 3; i++) await london.send(paris.user('bob'));
