@@ -26,6 +26,6 @@ sim_compiling = test_compiling + cc.get_supported_arguments('-mstringop-strategy
 x400sim = executable('x400sim', sim_sources, sim_network, c_args: sim_compiling,
   link_args: sim_wrapped + test_linking, dependencies: [dep_lib_agent, dep_lib_control, dep_lib_connector, dep_memory_store, dep_sqlite, dep_crypto])
 # Of the first 2,000 seeds; tests/system/test_simulator.py runs the others.
-seeds = get_option('b_sanitize') == 'none' ? ['--from', '1', '--runs', '100'] : ['--from', '101', '--runs', '150']
+seeds = get_option('b_sanitize') == 'none' ? ['--from', '1', '--runs', '20'] : ['--from', '21', '--runs', '150']
 test('simulator', x400sim, args: seeds, priority: 1, suite: 'unit', timeout: 600)
 test('simulator-cluster', x400sim, args: ['--cluster', '--runs', '15'], suite: 'unit', timeout: 600)

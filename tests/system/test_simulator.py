@@ -20,8 +20,8 @@ def run(*args, timeout=500):
 
 @pytest.mark.needs('minutes')
 def test_two_thousand_networks():
-    """The first 250 run in the tests of meson."""
-    done = run('--from', 251, '--runs', 1750, '--jobs', 2, timeout=3600)
+    """The first 170 run in the tests of meson."""
+    done = run('--from', 171, '--runs', 1830, '--jobs', 2, timeout=3600)
     print(done.stdout.splitlines()[-1])
     assert done.returncode == 0, done.stdout + done.stderr
     assert int(re.search(r'(\d+) resumed', done.stdout)[1]) > 300
@@ -43,6 +43,7 @@ def test_a_plan_with_a_cluster_is_what_its_seed_does(tmp_path):
     assert trace.splitlines()[:-1] == run('--cluster', '--seed', 17).stdout.splitlines()[:-1]
 
 
+@pytest.mark.needs('minutes')
 @pytest.mark.parametrize('mode', [0, 1, 2], ids=['1988-normal', '1988-x410', '1984'])
 @pytest.mark.parametrize('node,how', [(2, 0), (1, 1), (2, 1), (2, 3)],
                          ids=['line cut', 'sender killed', 'receiver killed', 'other machine'])
@@ -163,6 +164,7 @@ def test_a_plan_is_what_its_seed_does(tmp_path):
     assert replayed[:-1] == run('--seed', 41).stdout.splitlines()[:-1]
 
 
+@pytest.mark.needs('minutes')
 @pytest.mark.parametrize('path', SEEDS, ids=lambda path: path.stem)
 def test_a_bug_stays_away(path):
     done = run('--replay', '--quiet', path)
