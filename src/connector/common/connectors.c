@@ -63,8 +63,9 @@ static void dispatch(void *ctx)
     }
     if (connector_has_pause(c)) {
         c->all->io->ops->timer_set(c->timer, connector_pause_wait_ms(c));
-    } else {
+    } else if (c->pause.json) {
         x4_json_replace(&c->pause.json, NULL);
+        mta_divert_paused(c->all->mta);
     }
     if (c->kind->dispatch)
         c->kind->dispatch(c);

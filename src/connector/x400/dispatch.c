@@ -273,8 +273,7 @@ static void give_turns_back(struct x400_connector *c)
 static void reconsider_peer(struct x400_connector *c)
 {
     const bool needs_proof = (c->profile.reroutes_deferred || c->profile.keeps_order) &&
-                             c->base.queue->open_retry && !connector_is_paused(&c->base) &&
-                             !x400_has_open(c);
+                             c->base.queue->open_retry && !x400_has_open(c);
 
     if (needs_proof && first_is_opening(c))
         return;
@@ -361,6 +360,8 @@ void x400_dispatch(struct connector *base)
     x400_follow_address(c);
     if (x400_await_checkpoints(c))
         return;
+    if (c->base.queue->open_retry && x400_has_open(c)) /* It has outlasted a pause. */
+        reconsider_peer(c);
     if (c->recovery.calls_due)
         call_to_recover(c);
     call_for_distress(c);

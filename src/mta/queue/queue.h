@@ -175,6 +175,7 @@ struct mta_alternate {
     int64_t needed_until; /* So long a distress message in another queue waits for it to open. */
     int64_t back_ms;      /* when it last came back into service, by the wall clock */
     bool awaits_older;    /* Its next item waits for older ones that are being rerouted. */
+    bool was_paused;      /* It was diverted by hand at the last look for routes. */
 };
 
 /* How long the suspect items of a queue let others pass, see send/suspect_items.c. */

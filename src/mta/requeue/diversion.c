@@ -78,12 +78,24 @@ static void take_back(struct mta *mta, struct mta_queue *back)
     back->alternate.chosen_at = mta_now(mta);
 }
 
+/* Nobody calls a paused peer, so it may have died unnoticed. It counts as failed until it answers,
+ * or mail would leave a working alternate to wait for a call that hangs. */
+static void doubt_after_pause(const struct mta *mta, struct mta_queue *q)
+{
+    if (q->alternate.was_paused && works_here_in_order(mta, q)) {
+        q->open_retry = true;
+        mta_kick(q);
+    }
+    q->alternate.was_paused = is_by_hand(mta, q);
+}
+
 /* An item that has found no other route is read again only when there may be one: after a change of
  * the configuration, or when a connector that the item would have taken works again. Most items
  * then wait for the next failure of their own connector. */
 void mta_diversion_look_for_routes(struct mta *mta)
 {
     LIST_FOR(struct mta_queue, q, &mta->queues->all, link) {
+        doubt_after_pause(mta, q);
         /* New mail may have passed it over, which nobody notes. */
         q->wanted = q->wanted || (mta_queue_is_diverted(mta, q) && mta_queue_keeps_order(mta, q));
         if (!q->wanted || q->open_retry || mta_queue_activation(q) != MTA_ACTIVE)

@@ -398,6 +398,130 @@ static void two_dead_routes_do_not_use_up_the_reroutes(void **state)
     pair_free(&p);
 }
 
+static void pause_stored(void *ctx, int result)
+{
+    (void)ctx;
+    assert_int_equal(result, X4_OK);
+}
+
+/* Takes the pause over. NULL resumes the main route. */
+static void set_pause(struct pair *p, json_t *pause)
+{
+    connectors_pause(p->a.connectors, p->a.connector, pause, (struct mta_done){.fn = pause_stored});
+    json_decref(pause);
+    pair_settle(p);
+}
+
+/* The pause is ended by hand or by its time, with or without mail that has no alternate. */
+static void a_silent_peer_gets_nothing_back_after_a_pause(void **state)
+{
+    enum { BACKLOG = 40, ALL = 50 };
+
+    (void)state;
+    for (int i = 0; i < 4; i++) {
+        struct pair *p = pair_with_spare(true);
+        const json_int_t until_ms = mta_wall(p->a.mta) + (i % 2 ? SECOND / 2 : OUTAGE);
+        const char *at;
+        size_t n = 0;
+
+        site_change(&p->a, "{\"aftn-routes\": [\"BA\"], \"address-spaces\": [\"C=FR\", \"C=IT\"]}");
+        sim_distance(p->net, 20);
+        set_pause(p, json_pack("{s:I}", "until-ms", until_ms));
+        if (i / 2)
+            site_send_to(&p->a, "/S=X/ADMD= /C=IT/", &routine);
+        while (n < BACKLOG)
+            site_send(&p->a, &(struct parcel){.octets = 100 + n++});
+        pair_advance(p, SECOND / 2 + 1);
+        if (i % 2 == 0)
+            set_pause(p, NULL);
+        assert_in_range(site_messages(&p->b), 1, BACKLOG / 2);
+        while (n < ALL)
+            site_send(&p->a, &(struct parcel){.octets = 100 + n++});
+        pair_advance(p, 3 * SECOND);
+        assert_int_equal(site_messages(&p->b), ALL);
+        for (n = 0, at = p->b.events; n < ALL; n++)
+            assert_int_equal(next_received(&at), 100 + n);
+        pair_free(&p);
+    }
+}
+
+/* In the second round the association of the first is still open. */
+static void one_that_answers_gets_it_at_once(void **state)
+{
+    struct pair *p = pair_with_dead_spare(true);
+
+    (void)state;
+    sim_host_refuse(p->b.io, false);
+    site_change(&p->a, "{\"aftn-routes\": [\"BA\"]}");
+    for (size_t n = 1; n <= 2; n++) {
+        set_pause(p, json_object());
+        site_send(&p->a, &routine);
+        pair_advance(p, SECOND / 10);
+        assert_int_equal(spare_of(p)->count, 1);
+        set_pause(p, NULL);
+        pair_advance(p, SECOND / 10);
+        assert_int_equal(site_messages(&p->b), n);
+        assert_int_equal(sim_calls(p->net), 2);
+    }
+    pair_free(&p);
+}
+
+static void a_planned_pause_does_not_keep_a_failed_route_out_of_use(void **state)
+{
+    struct pair *p = pair_with_dead_spare(true);
+
+    (void)state;
+    set_pause(p, json_pack("{s:I}", "from-ms", (json_int_t)mta_wall(p->a.mta) + OUTAGE));
+    site_send(&p->a, &routine);
+    pair_advance(p, SECOND / 2);
+    assert_int_equal(spare_of(p)->count, 1);
+    sim_host_refuse(p->b.io, false);
+    pair_advance(p, 2 * LIMIT);
+    assert_int_equal(site_messages(&p->b), 1);
+    pair_free(&p);
+}
+
+static bool note_object(void *id, const struct store_delivery *delivery)
+{
+    *(int64_t *)id = delivery->object_id;
+    return true;
+}
+
+/* Only as an attempted MTA in the trace can this name come into the delivered envelope. */
+static bool trace_names_rome(const struct site *s)
+{
+    struct store_object object;
+    struct arena arena;
+    int64_t id = 0;
+    bool names;
+
+    arena_init(&arena, 1 << 20);
+    store_scan_deliveries_after(s->store, slice_str(s->mailbox), 0, note_object, &id);
+    assert_int_equal(store_get_object(s->store, id, &arena, &object), X4_OK);
+    names = slice_find(object.envelope, SLICE_LIT("ROME")) != NULL;
+    arena_free(&arena);
+    return names;
+}
+
+/* The message leaves the queue for ROME because that has failed, or because PARIS is back. */
+static void the_trace_names_no_attempt_on_the_way_back(void **state)
+{
+    (void)state;
+    for (int is_way_back = 0; is_way_back < 2; is_way_back++) {
+        struct pair *p = pair_with_dead_spare(is_way_back);
+
+        site_change(&p->a, "{\"internal-trace\": \"send\"}");
+        site_send(&p->a, &routine);
+        pair_advance(p, SECOND / 2);
+        assert_int_equal(spare_of(p)->count, 1);
+        sim_host_refuse(p->b.io, false);
+        pair_advance(p, 2 * LIMIT);
+        assert_true(site_event_says(&p->a, EVENT_REROUTED, is_way_back ? "is back" : "refused"));
+        assert_int_equal(trace_names_rome(&p->b), !is_way_back);
+        pair_free(&p);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -417,6 +541,10 @@ int main(void)
         cmocka_unit_test(nor_one_that_was_being_stored_when_the_spare_came_back),
         cmocka_unit_test(nor_one_that_lies_at_a_spare_which_fails_later),
         cmocka_unit_test(two_dead_routes_do_not_use_up_the_reroutes),
+        cmocka_unit_test(a_silent_peer_gets_nothing_back_after_a_pause),
+        cmocka_unit_test(one_that_answers_gets_it_at_once),
+        cmocka_unit_test(a_planned_pause_does_not_keep_a_failed_route_out_of_use),
+        cmocka_unit_test(the_trace_names_no_attempt_on_the_way_back),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -96,15 +96,16 @@ static int64_t or_until(const struct x400_connector *c, int64_t at, int64_t wait
 
 bool x400_set_wake_up(struct x400_connector *c)
 {
-    const int64_t usual = sooner(next_wake_up(c), connector_pause_wait_ms(&c->base));
-    const int64_t wait = or_until(c, c->distress.due_at, or_until(c, c->refused_until, usual));
+    const int64_t usual =
+        or_until(c, c->distress.due_at, or_until(c, c->refused_until, next_wake_up(c)));
+    const int64_t wait = sooner(usual, connector_pause_wait_ms(&c->base));
     const int64_t look = x400_collect_next_check(c);
 
     if (look != INT64_MAX && (wait == NO_WAKE_UP || look < x400_now(c->x) + wait))
         c->x->io->ops->timer_set(c->base.timer, look - x400_now(c->x));
     else if (wait != NO_WAKE_UP)
         c->x->io->ops->timer_set(c->base.timer, wait);
-    return wait != NO_WAKE_UP;
+    return usual != NO_WAKE_UP || connector_is_paused(&c->base);
 }
 
 /* ---- after a failure ------------------------------------------------------------------------- */

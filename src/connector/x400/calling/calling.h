@@ -26,7 +26,7 @@ bool x400_has_open(const struct x400_connector *c);
 unsigned x400_address_count(const struct x400_profile *p);
 const struct io_addr *x400_address_at(const struct x400_profile *p, unsigned n);
 /* Sets the connector's timer, in place of a pending kick. Returns false if there is nothing to wait
- * for, except the next collection. */
+ * for, except the next collection or a planned pause. */
 bool x400_set_wake_up(struct x400_connector *c);
 /* Calls for distress keep this distance where the peer might block a caller that insists. */
 enum { X400_DISTRESS_RESTRAINT_MS = 30000 };
