@@ -100,7 +100,9 @@ const char *mtcu_name_text(struct conversion *c, const struct or_name *name)
     struct buf text;
 
     buf_init(&text, LIMIT_ORADDR_TEXT);
+    amhs_show_user_letters(c->mtcu->tables);
     or_address_for_people(&name->address, &text);
+    amhs_show_user_letters(NULL);
     return take_text(c, &text);
 }
 

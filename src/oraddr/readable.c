@@ -115,8 +115,8 @@ static struct slice text_of(const struct or_attributes *all, enum or_attr attr)
     return text;
 }
 
-const char *(*or_user_letters)(void *table, const char *address);
-void *or_user_table;
+_Thread_local const char *(*or_user_letters)(void *table, const char *address);
+_Thread_local void *or_user_table;
 
 static struct slice user_letters_of(const struct or_attributes *all)
 {
@@ -229,25 +229,34 @@ void or_text_for_people(struct slice text, struct buf *out)
     }
 }
 
+static void put_person(const struct or_attributes *all, struct buf *out)
+{
+    const struct slice letters = letters_of(all), surname = text_of(all, OR_S);
+    const struct slice name =
+        surname.len ? surname : text_of(all, text_of(all, OR_CN).len ? OR_CN : OR_DDA);
+    const bool has_both = letters.len && name.len && !slice_eq_nocase(letters, name);
+
+    if (has_both)
+        buf_printf(out, "%.*s (", SLICE_ARG(letters));
+    if (surname.len && text_of(all, OR_G).len)
+        buf_printf(out, "%.*s ", SLICE_ARG(text_of(all, OR_G)));
+    if (name.len || letters.len)
+        buf_slice(out, name.len ? name : letters);
+    else
+        or_attributes_print(all, OR_TEXT_A, out);
+    buf_text(out, has_both ? ")" : "");
+}
+
 void or_text_person(struct slice address, struct buf *out)
 {
     struct or_attributes all = {.count = 0};
     struct arena arena;
 
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    if (!read_printed(address, &arena, &all)) {
+    if (read_printed(address, &arena, &all))
+        put_person(&all, out);
+    else
         buf_slice(out, address);
-    } else if (text_of(&all, OR_S).len) {
-        buf_slice(out, text_of(&all, OR_G));
-        buf_text(out, text_of(&all, OR_G).len ? " " : "");
-        buf_slice(out, text_of(&all, OR_S));
-    } else if (text_of(&all, OR_CN).len || text_of(&all, OR_DDA).len) {
-        buf_slice(out, text_of(&all, text_of(&all, OR_CN).len ? OR_CN : OR_DDA));
-    } else if (letters_of(&all).len) {
-        buf_slice(out, letters_of(&all));
-    } else {
-        or_attributes_print(&all, OR_TEXT_A, out);
-    }
     arena_free(&arena);
 }
 

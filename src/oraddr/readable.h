@@ -6,10 +6,10 @@
 
 struct or_address;
 
-/* A program with one thread may set this. It gives the eight letters that a user table has for an
+/* Each thread may set this for itself. It gives the eight letters that a user table has for an
  * address in the form OR_TEXT_A, or NULL. */
-extern const char *(*or_user_letters)(void *table, const char *address);
-extern void *or_user_table;
+extern _Thread_local const char *(*or_user_letters)(void *table, const char *address);
+extern _Thread_local void *or_user_table;
 
 /* Appends a text that may contain O/R addresses in the form of RFC 2156 (OR_TEXT_B), with
  * "/DD.RFC-822=fred@x/" in place of "/DD.RFC-822=fred(a)x/". Each address still parses to the same
@@ -19,7 +19,8 @@ void or_text_readable(struct slice text, struct buf *out);
  * Internet addresses as above. MTS identifiers and DNs stay as they are. */
 void or_text_for_people(struct slice text, struct buf *out);
 /* Appends the name of the person with that address: "Ann Smith", a common name, or an Internet
- * or AFTN address. If it has none of these, the whole address is appended. */
+ * or AFTN address. If it has none of these, the whole address is appended. Letters from a user
+ * table come first: "IUTAANNX (Ann Smith)". */
 void or_text_person(struct slice address, struct buf *out);
 /* Appends an address in the form OR_TEXT_A. One of the AMHS that has eight letters in it
  * begins with those: "BAAAZPZX (O=AFTN; OU1=BAAAZPZX; ...)". or_text_for_people() does the same. */

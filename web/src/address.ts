@@ -61,10 +61,15 @@ const LETTERS = /^(?:CN=(([A-Z]{4})[A-Z]{4}); O=[^;]+; OU1=\2|O=AFTN; OU1=([A-Z]
 /** Gives the letters that a user table has for an address; see user-letters.ts. */
 export const userTable: { lettersOf?: (address: string) => string | undefined } = {};
 
+function lettersOf(address: string): string | undefined {
+  const [, caas, , xf] = LETTERS.exec(typedAddress(address)) ?? [];
+  return xf ?? caas ?? userTable.lettersOf?.(address);
+}
+
 /** The same for reading, where eight letters come first: "BAAAZPZX (O=AFTN; OU1=BAAAZPZX; ...)". */
 export function shortAddress(address = ''): string {
   const text = typedAddress(address);
-  const [, caas, , letters = caas ?? userTable.lettersOf?.(address)] = LETTERS.exec(text) ?? [];
+  const letters = lettersOf(address);
   return letters ? `${letters} (${text})` : text;
 }
 
@@ -95,11 +100,12 @@ function valuesOf(address: string, ...labels: string[]): string[] {
   return labels.flatMap((label) => all.find(([key]) => key === label)?.[1]?.trim() || []);
 }
 
-/** "Ann Smith", for a sentence or where several share a cell. An XF address gives its letters. */
+/** "Ann Smith", for a sentence or where several share a cell. Eight letters come first. */
 export function personOf(address: string): string {
-  const letters = /^AFTN,([A-Z]{8})$/i.exec(valuesOf(address, 'O', 'OU1').join())?.[1];
-  const [other = letters ?? shortAddress(address)] = valuesOf(address, 'CN', 'DDA:RFC-822');
-  return valuesOf(address, 'G', 'S').join(' ') || other;
+  const letters = lettersOf(address);
+  const name = valuesOf(address, 'G', 'S').join(' ') || valuesOf(address, 'CN', 'DDA:RFC-822')[0];
+  if (!name) return letters ?? typedAddress(address);
+  return letters && letters.toUpperCase() !== name.toUpperCase() ? `${letters} (${name})` : name;
 }
 
 /** "Acme, LONDON, GB" */

@@ -70,6 +70,11 @@ int amhs_to_or(const struct amhs_tables *tables, struct slice letters, struct ar
 int amhs_to_letters(const struct amhs_tables *tables, const struct or_address *address,
                     struct amhs_mapped *out);
 
+/* An or_user_letters() over sealed tables. The letters last until the thread calls it again. */
+const char *amhs_user_letters(void *tables, const char *address);
+/* Lets oraddr/readable.h show such letters on this thread, until it is called with NULL. */
+void amhs_show_user_letters(const struct amhs_tables *tables);
+
 /* ---- for routing ----------------------------------------------------------------------------- */
 
 /* How many of these eight capitals it takes to name their domain in the register; 0: it has none.
@@ -81,6 +86,8 @@ int amhs_domain_address(struct amhs_mapped *mapped, struct arena *arena);
 
 /* Is the text one to eight capitals? */
 bool amhs_is_beginning(struct slice text);
+/* Can any address that begins with these one to eight capitals be mapped? */
+bool amhs_maps_any(const struct amhs_tables *tables, struct slice beginning);
 
 /* A row of a routing table, such as BA;BAAA;CAAA: letters, and the names of neighbouring centres.
  */

@@ -3,6 +3,7 @@
 #include "amhs/address/rows.h"
 #include "base/limits.h"
 #include "oraddr/attr.h"
+#include "oraddr/readable.h"
 
 static const struct amhs_tables no_tables;
 
@@ -179,6 +180,34 @@ int amhs_to_or(const struct amhs_tables *tables, struct slice letters, struct ar
     return decide(out, AMHS_BY_USER, "the user table has these letters");
 }
 
+/* Tries each location that can have a domain, and behind it the letters that some row names. */
+bool amhs_maps_any(const struct amhs_tables *tables, struct slice beginning)
+{
+    const size_t len = beginning.len;
+    char letters[AMHS_LETTERS + 1] = "", anywhere[AMHS_LETTERS + 1] = "";
+    struct slice domain[AMHS_FIELDS];
+    const struct amhs_row *row;
+    bool maps;
+
+    for (size_t i = 0; i < len; i++) {
+        letters[i] = (char)beginning.p[i];
+        anywhere[i] = (char)(i == 2 || i == 3 ? '*' : letters[i]); /* as in BA**XMT */
+    }
+    row = find_domain(tables, letters).row;
+    maps = amhs_has_beginning(tables, AMHS_OWN_USERS, letters) ||
+           amhs_has_beginning(tables, AMHS_USERS, letters);
+    if (!maps && row && len >= AMHS_LOCATION_LETTERS &&
+        amhs_row_split(AMHS_DOMAINS, slice_str(amhs_row_text(row)), domain))
+        maps = !slice_eq_nocase(domain[DOMAIN_SCHEME], SLICE_LIT("CAAS")) ||
+               find_location(tables, letters, domain).row;
+    if ((row && len < AMHS_LOCATION_LETTERS) || amhs_has_beginning(tables, AMHS_DOMAINS, letters) ||
+        amhs_has_beginning(tables, AMHS_DOMAINS, anywhere)) {
+        for (letters[len] = 'A'; !maps && letters[len] <= 'Z'; letters[len]++)
+            maps = amhs_maps_any(tables, slice_str(letters));
+    }
+    return maps;
+}
+
 /* ---- to eight letters ------------------------------------------------------------------------ */
 
 /* An address of a scheme has exactly its attributes; one more makes it another address. Of the
@@ -257,4 +286,24 @@ int amhs_to_letters(const struct amhs_tables *tables, const struct or_address *a
             back.rule == AMHS_UNMAPPED || !or_address_equal(address, &back.name.address);
     arena_free(&arena);
     return error;
+}
+
+const char *amhs_user_letters(void *tables, const char *address)
+{
+    static _Thread_local struct amhs_mapped mapped;
+    struct or_address parsed;
+    struct arena arena;
+    bool has;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    has = !or_address_parse(slice_str(address), &arena, &parsed, NULL) &&
+          !find_letters(tables, &parsed, &arena, &mapped) && mapped.rule == AMHS_BY_USER;
+    arena_free(&arena);
+    return has ? mapped.letters : NULL;
+}
+
+void amhs_show_user_letters(const struct amhs_tables *tables)
+{
+    or_user_letters = tables ? amhs_user_letters : NULL;
+    or_user_table = (void *)(uintptr_t)tables;
 }

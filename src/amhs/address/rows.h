@@ -44,6 +44,8 @@ struct amhs_hit {
 };
 struct amhs_hit amhs_find_key(const struct amhs_tables *tables, enum amhs_table table,
                               const char *key);
+/* Does the key of any row begin so? */
+bool amhs_has_beginning(const struct amhs_tables *tables, enum amhs_table table, const char *text);
 /* Finds the first user in the alphabet whose address has this or_address_key(). X4_ENOTFOUND,
  * X4_ENOMEM. */
 int amhs_find_address(const struct amhs_tables *tables, enum amhs_table table, struct slice key,

@@ -381,6 +381,14 @@ struct amhs_hit amhs_find_key(const struct amhs_tables *tables, enum amhs_table 
         first, first->result != row_at(index, rank(index, has_no_higher_key, key) - 1)->result};
 }
 
+bool amhs_has_beginning(const struct amhs_tables *tables, enum amhs_table table, const char *text)
+{
+    const struct buf *index = &tables->by_letters[table];
+    const size_t at = rank(index, has_lower_key, text);
+
+    return at < count_of(index) && slice_has_prefix(slice_str(row_at(index, at)->key), text);
+}
+
 /* A sender could make up an address with the hash of a user's, so the row itself is read too. */
 int amhs_find_address(const struct amhs_tables *tables, enum amhs_table table, struct slice key,
                       const struct amhs_row **out)

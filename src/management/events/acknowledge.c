@@ -142,8 +142,9 @@ static bool choose_event(struct operator_action *o, json_int_t seq, const struct
         return false;
     }
     event_group_of(event, group);
-    if (json_object_set_new_nocheck(
-            o->rows, group, event_row(event, &o->found.notes, mta_wall(o->task.c->p.mta))) == 0)
+    if (json_object_set_new_nocheck(o->rows, group,
+                                    event_row(mta_directory(o->task.c->p.mta), event,
+                                              &o->found.notes, mta_wall(o->task.c->p.mta))) == 0)
         return true;
     task_finish(o, X4_ENOMEM);
     return false;
@@ -287,7 +288,8 @@ static void show_event(void *ctx)
     struct operator_action *o = ctx;
 
     if (o->found.count)
-        task_answer(o, event_row(o->found.events[0], &o->found.notes, mta_wall(o->task.c->p.mta)));
+        task_answer(o, event_row(mta_directory(o->task.c->p.mta), o->found.events[0],
+                                 &o->found.notes, mta_wall(o->task.c->p.mta)));
     else
         task_refuse(o, X4_ENOTFOUND, "the store has no event #%lld", (long long)o->named[0]);
 }

@@ -171,13 +171,13 @@ static void count_event(struct alerts *a, const struct store_event *event)
     a->after = event->seq;
 }
 
-static void describe_last(struct group *g)
+static void describe_last(const struct directory *d, struct group *g)
 {
     json_t *row = event_row_plain(&g->last);
 
     x4_json_replace(&g->description,
                     json_pack("{s:O, s:o*, s:O*}", "text", json_object_get(row, "text"), "summary",
-                              event_summary(row), "fields", json_object_get(row, "fields")));
+                              event_summary(d, row), "fields", json_object_get(row, "fields")));
     json_decref(row);
 }
 
@@ -193,7 +193,7 @@ static void show_counts(struct alerts *a, bool complete)
         g->shown = g->counted;
         a->has_shown_loss |= g->shown.count && g->entry->number == EVENT_DATABASE_FORGETFUL;
         if (newer)
-            describe_last(g);
+            describe_last(mta_directory(control_mta(a->task.c)), g);
     }
 }
 

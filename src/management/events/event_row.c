@@ -43,14 +43,15 @@ json_t *event_row_plain(const struct store_event *event)
     return row;
 }
 
-json_t *event_row(const struct store_event *event, const struct event_notes *notes, int64_t now_ms)
+json_t *event_row(const struct directory *directory, const struct store_event *event,
+                  const struct event_notes *notes, int64_t now_ms)
 {
     const struct event_entry *entry = event_find(event->number);
     json_t *row = event_row_plain(event);
     const json_t *item = json_object_get(json_object_get(row, "fields"), "item");
 
     json_object_set_new(row, "time-ms", json_integer(event->time_ms));
-    json_object_set_new(row, "summary", event_summary(row));
+    json_object_set_new(row, "summary", event_summary(directory, row));
     if (json_is_integer(item))
         json_object_set_new(row, "item-id", json_sprintf("%lld", json_integer_value(item)));
     if (entry && *entry->action)

@@ -10,6 +10,7 @@
 json_t *event_row_plain(const struct store_event *event);
 /* Like event_row_plain(), with the event's acknowledgement and advice for the operator. The notes
  * must have been read with for_rows. */
-json_t *event_row(const struct store_event *event, const struct event_notes *notes, int64_t now_ms);
+json_t *event_row(const struct directory *directory, const struct store_event *event,
+                  const struct event_notes *notes, int64_t now_ms);
 /* Returns a field of the event that is a text, or NULL. */
 const char *event_row_field(const json_t *row, const char *name);

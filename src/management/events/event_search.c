@@ -362,7 +362,7 @@ static int load(struct search *s, struct store *reader, void **rows, size_t coun
 
 static bool show_event(struct search *s, void *row)
 {
-    return search_print(s, event_row(row, &events_of(s)->notes, s->now_ms));
+    return search_print(s, event_row(s->directory, row, &events_of(s)->notes, s->now_ms));
 }
 
 static json_t *end_page(struct search *s)
@@ -407,9 +407,10 @@ static bool show_group(struct search *s, void *row)
 {
     const struct group *g = row;
 
-    return search_print(s, json_pack("{s:I, s:I, s:I, s:o}", "count", g->count, "unacknowledged",
-                                     g->unacknowledged, "first-ms", g->first_ms, "last",
-                                     event_row(row, &events_of(s)->notes, s->now_ms)));
+    return search_print(s,
+                        json_pack("{s:I, s:I, s:I, s:o}", "count", g->count, "unacknowledged",
+                                  g->unacknowledged, "first-ms", g->first_ms, "last",
+                                  event_row(s->directory, row, &events_of(s)->notes, s->now_ms)));
 }
 
 static const struct search_pass *go_on_to_groups(struct search *s)

@@ -6,6 +6,7 @@
 #include "management/events/event_summary.h"
 
 #include "base/limits.h"
+#include "conf/directory/index/aftn.h"
 #include "mts/identifier_text.h"
 #include "oraddr/readable.h"
 
@@ -107,7 +108,7 @@ static void drop_ending(struct buf *text, const char *ending)
         text->len -= len;
 }
 
-json_t *event_summary(const json_t *event)
+json_t *event_summary(const struct directory *directory, const json_t *event)
 {
     const struct event_entry *entry = event_find((int)x4_json_int(event, "number"));
     const json_t *fields = json_object_get(event, "fields");
@@ -119,11 +120,13 @@ json_t *event_summary(const json_t *event)
     if (strncmp(rest, "{mts-id}: ", strlen("{mts-id}: ")) == 0)
         rest += strlen("{mts-id}: ");
     buf_init(&out, 16 * LIMIT_EVENT_TEXT);
+    amhs_show_user_letters(conf_aftn_tables_now(directory));
     for (const char *open, *close; (open = strchr(rest, '{')) && (close = strchr(open, '}'));) {
         buf_append(&out, rest, (size_t)(open - rest));
         put_field(&out, fields, slice_make(open + 1, (size_t)(close - open - 1)));
         rest = close + 1;
     }
+    amhs_show_user_letters(NULL);
     buf_text(&out, rest);
     drop_ending(&out, " (filter: -; reason: -)");
     drop_ending(&out, ": -");

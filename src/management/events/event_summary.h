@@ -7,4 +7,4 @@
 /* Returns the text of an event (a LoggedEvent of the API) without the MTS identifier at its front,
  * and with the names of objects and people in place of their DNs and addresses. NULL: out of
  * memory. */
-json_t *event_summary(const json_t *event);
+json_t *event_summary(const struct directory *directory, const json_t *event);

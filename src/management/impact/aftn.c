@@ -147,24 +147,34 @@ static bool is_hidden(const struct mta_matches *m)
             best[1].rows->cost < best->rows->cost);
 }
 
-static void name_hidden_routes(struct impact *h, const struct conf_object *edition, int64_t at_ms)
+/* Of a routing table that stays as it was, only rows that lose their last address are named. */
+static void name_idle_routes(const struct takeover *t, bool is_new)
 {
-    struct buf all = {.max = MIB};
+    struct buf hidden = {.max = MIB}, unmapped = {.max = MIB};
+    struct impact *h = t->h;
     struct mta_matches m;
 
-    for (size_t i = 0; i < conf_count(edition, "routes"); i++) {
-        const struct amhs_route r = amhs_route_read(slice_str(conf_item(edition, "routes", i)));
+    for (size_t i = 0; i < conf_count(t->edition, "routes"); i++) {
+        const struct amhs_route r = amhs_route_read(slice_str(conf_item(t->edition, "routes", i)));
 
         arena_reset(&h->arena);
-        if (!mta_match_letters(h->after, at_ms, r.letters, &h->arena, &m) && m.longest &&
-            is_hidden(&m))
-            buf_printf(&all, " %s", m.letters);
+        if (!amhs_maps_any(t->after, r.letters) &&
+            (is_new || !t->before || amhs_maps_any(t->before, r.letters)))
+            buf_printf(&unmapped, " %.*s", SLICE_ARG(r.letters));
+        if (is_new && !mta_match_letters(h->after, t->at_ms, r.letters, &h->arena, &m) &&
+            m.longest && is_hidden(&m))
+            buf_printf(&hidden, " %s", m.letters);
     }
-    if (all.len)
-        impact_report(h, IMPACT_AFTN_HIDDEN, edition,
+    if (hidden.len)
+        impact_report(h, IMPACT_AFTN_HIDDEN, t->edition,
                       "routes made by hand come before its rows for%.*s",
-                      SLICE_ARG(buf_view(&all)));
-    buf_free(&all);
+                      SLICE_ARG(buf_view(&hidden)));
+    if (unmapped.len)
+        impact_report(h, IMPACT_AFTN_UNMAPPED, t->edition,
+                      "no address in its tables fits its routes for%.*s",
+                      SLICE_ARG(buf_view(&unmapped)));
+    buf_free(&hidden);
+    buf_free(&unmapped);
 }
 
 void impact_check_aftn_tables(struct impact *h, const struct conf_object *before,
@@ -186,8 +196,9 @@ void impact_check_aftn_tables(struct impact *h, const struct conf_object *before
     t = (struct takeover){h, after ? after : before, old.tables, next.tables, at_ms};
     if (next.tables)
         amhs_tables_conflicts(next.tables, tell_conflict, &t);
-    if (after && !(before && json_equal(conf_value(before, "routes"), conf_value(after, "routes"))))
-        name_hidden_routes(h, after, at_ms);
+    if (after && next.tables)
+        name_idle_routes(
+            &t, !before || !json_equal(conf_value(before, "routes"), conf_value(after, "routes")));
     if (!old.object)
         return;
     check_rows(&t, old.object, AMHS_DOMAINS);

@@ -46,6 +46,7 @@ static const struct {
                                  OF(AFTN_TABLES), impact_check_aftn_tables},
     [IMPACT_AFTN_MOVED] = {"aftn-moved", "addresses are no longer those of their eight letters"},
     [IMPACT_AFTN_HIDDEN] = {"aftn-hidden", "routing tables have hidden rows"},
+    [IMPACT_AFTN_UNMAPPED] = {"aftn-unmapped", "routing tables have rows without addresses"},
     [IMPACT_AFTN_DUTY] = {"aftn-duty", "times are too short for air navigation", OF(SERVER),
                           impact_check_aftn_duties},
     [IMPACT_FOLDERS_SHARED] = {"folders-shared", "drop folders share their mail with user agents",

@@ -8,6 +8,7 @@
 #include "base/json.h"
 #include "base/limits.h"
 #include "base/scan.h"
+#include "conf/directory/index/aftn.h"
 #include "management/common/handlers.h"
 #include "management/tracking/step_text.h"
 #include "management/tracking/tracking.h"
@@ -62,7 +63,9 @@ static bool show_record(struct search *s, void *row)
         json_object_del(json_object_get(record, "detail"), "content-id");
     if (track_is_arrival(t) || track_begins_report(t))
         tracking->is_at_report = track_begins_report(t);
+    amhs_show_user_letters(conf_aftn_tables_now(s->directory));
     track_add_step_text(record, tracking->is_at_report);
+    amhs_show_user_letters(NULL);
     return search_print(s, record);
 }
 

@@ -74,15 +74,7 @@ const char *profile_user_letters(void *profile, const char *address)
 {
     struct profile *p = profile;
     const char *path = x4_json_text(p->settings, "aftn-tables");
-    static struct amhs_mapped mapped;
-    struct or_address parsed;
-    struct arena arena;
-    bool has;
+    const bool has_tables = path && (p->aftn || load_tables(p, path, &(struct buf){.max = 0}));
 
-    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    has = path && (p->aftn || load_tables(p, path, &(struct buf){.max = 0})) &&
-          !or_address_parse(slice_str(address), &arena, &parsed, NULL) &&
-          !amhs_to_letters(p->aftn, &parsed, &mapped) && mapped.rule == AMHS_BY_USER;
-    arena_free(&arena);
-    return has ? mapped.letters : NULL;
+    return has_tables ? amhs_user_letters(p->aftn, address) : NULL;
 }

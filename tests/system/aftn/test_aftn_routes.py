@@ -165,6 +165,24 @@ def test_an_import_names_hidden_routes(mta, tmp_path):
     assert ways(mta, 'AAAAMHAA', 'BAAAFTAA', 'BAABFTAA', 'BBAAFTAA') == ['N1', 'N1', 'N2', 'N2']
 
 
+def test_an_import_names_routes_that_fit_no_address(mta, tmp_path):
+    def named(*files):
+        harms = mta.ctl('aftn', 'import', *files)['harms']
+        return [harm['text'].split(' routes for ')[1] for harm in harms if harm['kind'] == 'aftn-unmapped']
+
+    routes, register, caas = (tmp_path / f'{name}.csv' for name in ('routes', 'register', 'AmhsCaasTables'))
+    domains = REGISTER + 'KA;XX;ICAO;K;CAAS\nKB;XX;ICAO;EMPTY;CAAS\nLA**XMT;XX;ICAO;MET;XF\n'
+    register.write_text(domains + 'MAAB;XX;ICAO;M;XF\n')
+    caas.write_text((TABLES / caas.name).read_text() + 'XX;ICAO;K;ONE;KAZZ\n')
+    say(mta, 'aftn', 'user', 'QAAAUSER', 'S=Far; P=Q; A=ICAO; C=XX')
+    fit = 'K KAZ KAZZYFYX L LAB LABCX LABCXMTA M QA QAAAUSER'
+    idle = 'KAA KAZY KB LABCY MAAC QAAAUSES QB Z'
+    routes.write_text('letters;main;alternate\n' + ''.join(f'{one};C1\n' for one in f'{fit} {idle}'.split()))
+    assert named(routes, register, caas) == [idle]
+    register.write_text(domains)
+    assert named(register) == ['M']
+
+
 def test_the_page_of_the_guide_can_be_followed(mta, tmp_path):
     say(mta, 'rename', 'N1', 'to G1')
     page = (TABLES.parents[3] / 'docs/guide/aftn-routes.md').read_text()
@@ -220,8 +238,9 @@ def test_diversion_by_hand_and_in_an_outage(circuit):
     x.tester.transfer(*(x.tester.ats(outward(text)) for text in texts[50:]))
     assert x.second_centre.texts(60) == texts
     x.mta.ctl('connector', 'resume', 'to G1')
+    assert x.centre.texts() == ['NO ALTERNATE']
     x.tester.file(outward('BACK'))
-    assert x.centre.texts(2) == ['NO ALTERNATE', 'BACK']
+    assert x.centre.texts() == ['BACK']
     wait_for(lambda: not x.mta.queue(), 'both are acknowledged')
 
     x.centre.close()

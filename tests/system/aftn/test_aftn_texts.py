@@ -25,6 +25,11 @@ def test_what_the_centre_writes(circuit):
     pasted = re.search(r'From: .*(IUTAANNX \(.*?\))', shown)[1]
     assert x.mta.ctl('aftn', 'map', pasted[10:-1])['there']['address'] == 'IUTAANNX'
     assert x.mta.run('route', 'IUTABOBX' + pasted[8:])[0]
+    x.mta.ctl('aftn', 'user', 'AAAAGONE', '/S=Gone/O=FAR/PRMD=NOWHERE/ADMD=ICAO/C=XX/')
+    sent = x.mta.ctl('send', '--from', 'Ann Smith', '--to', 'AAAAGONE', '--text', 'HELLO')['mts-id']
+    wait_for(lambda: 'Not delivered to AAAAGONE (Gone).' in str(x.mta.ctl('track', sent)), 'the step')
+    wait_for(lambda: 'IUTAANNX (Ann Smith)' in str(Api(x.mta).get('/v1/events/search')), 'the summary')
+    assert 'IUTAANNX' in x.mta.run('--brief', 'mailbox', 'list', 'IUTAMHAA')[1]
 
     for n in range(1, 5):
         x.tester.file(outward(f'TEXT {n}'))
@@ -36,6 +41,9 @@ def test_what_the_centre_writes(circuit):
     for unclear in 'IBA0002 0004', 'IBA0002 XYZ0004', 'IBA0002-':
         x.centre.send(service(f'SVC QTA MIS {unclear}'))
     wait_for(lambda: sum(case['alarm'] for case in x.cases()) == 3, 'an alarm for each')
+    x.centre.send(Message('TOO LATE', to=('AAAATWRX',)))
+    x.tester.report(*x.tester.wait(), (1, 5))
+    wait_for(lambda: 'not delivered to AAAATWRX (G=OFFICER;' in str(x.cases()), 'the case')
     x.nothing_more()
 
 

@@ -1,7 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { domainOf, partyOf, personOf, shortAddress, withAddresses } from '../../src/address';
+import {
+  domainOf,
+  partyOf,
+  personOf,
+  shortAddress,
+  userTable,
+  withAddresses,
+} from '../../src/address';
 
 const ANN = '/G=Ann/S=Smith/O=London/PRMD=ACME/ADMD= /C=GB/';
 const SHOWN = 'G=Ann; S=Smith; O=London; P=ACME; A= ; C=GB';
@@ -37,4 +44,11 @@ void test('an address that only carries an Internet address is shown as that', (
   assert.equal(partyOf('/DD.RFC-822=a(u)b(a)x.org/O=Gate/ADMD= /C=GB/'), 'a_b@x.org');
   const named = 'DDA:RFC-822=a@x.org; S=Smith; A= ; C=GB';
   assert.equal(partyOf(named), named);
+});
+
+void test('letters from a user table come before a name', () => {
+  userTable.lettersOf = () => 'IUTAANNX';
+  const shown = [ANN, '/CN=IUTAANNX/O=x/ADMD= /C=GB/', '/O=x/ADMD= /C=GB/'].map(personOf);
+  delete userTable.lettersOf;
+  assert.deepEqual(shown, ['IUTAANNX (Ann Smith)', 'IUTAANNX', 'IUTAANNX']);
 });
