@@ -750,6 +750,8 @@ EVENT(AFTN_TEXTS_SEARCHED, 20924, INFO, SECURITY,
 EVENT(STORE_RESTORED, 20940, ERROR, ADMIN,
       "the store was restored: what it accepted from {from} to {until} is missing, and what waited before that is sent again",
       "Ask partners and users to repeat the mail of that time, then acknowledge this. Gateways list theirs in event 20590.")
+EVENT(STORE_UPGRADED, 20941, INFO, INTERNAL,
+      "store {store} is upgraded from schema {schema}; going back to the former release needs a backup from before", "")
 EVENT(CONSOLE_NAME_MISSING, 20950, WARNING, SECURITY,
       "the self-signed certificate {file} of x400-admin is not for the site's public name {host}",
       "Remove the file and restart x400-admin, which makes a new one; give that to the monitors and consoles that trust the old one.")

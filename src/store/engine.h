@@ -245,6 +245,7 @@ struct engine {
     const struct engine_ops *ops;
     bool awaited;  /* transactions wait during upkeep: postpone what can be postponed */
     int64_t epoch; /* ids of this opening start at epoch << 32; larger than any epoch before */
+    int64_t former_schema;
     struct store_truncated cut;
     struct heartbeat heartbeat; /* shared: as the last group that is stored has found the row */
 };

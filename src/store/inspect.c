@@ -101,3 +101,8 @@ const struct store_truncated *store_truncated(const struct store *store)
 {
     return &store->engine->cut;
 }
+
+int64_t store_former_schema(const struct store *store)
+{
+    return store->engine->former_schema;
+}

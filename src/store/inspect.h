@@ -41,3 +41,5 @@ struct store_truncated {
     int64_t object_ids[STORE_TRUNCATED_NAMED]; /* of the first of them */
 };
 const struct store_truncated *store_truncated(const struct store *store);
+/* The version of the schema from which this opening has upgraded the store, or 0. */
+int64_t store_former_schema(const struct store *store);

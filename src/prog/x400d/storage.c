@@ -7,6 +7,7 @@
 
 #include "base/error.h"
 #include "clock/clock.h"
+#include "store/inspect.h"
 #include "store/sqlite/wal_audit.h"
 #include "tls/export.h"
 
@@ -237,6 +238,9 @@ int storage_open(struct daemon *d)
     }
     LOG_EVENT(d->log, clock_wall_ms(), EVENT_STORE_OPENED, EV_STR("store", s->name),
               EV_STR("node", d->name));
+    if (store_former_schema(d->store))
+        LOG_EVENT(d->log, clock_wall_ms(), EVENT_STORE_UPGRADED, EV_STR("store", s->name),
+                  EV_INT("schema", store_former_schema(d->store)));
     s->listener = (struct store_listener){.fenced = on_fenced, .ctx = d};
     store_listen(d->store, &s->listener);
     return X4_OK;

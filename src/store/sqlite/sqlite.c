@@ -193,8 +193,10 @@ static int upgrade_and_start(struct engine_sqlite *e, int64_t now_ms)
     int64_t version;
     int rc = schema_version(&e->writer, &version);
 
-    if (!rc && version != SQL_SCHEMA_VERSION)
+    if (!rc && version != SQL_SCHEMA_VERSION) {
         rc = upgrade(&e->writer, version);
+        e->base.former_schema = version;
+    }
     if (rc && version) {
         const size_t len = strlen(e->writer.text);
 

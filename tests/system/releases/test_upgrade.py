@@ -51,8 +51,11 @@ def ids(entries):
 
 
 @over()
-def test_the_store_is_whole(upgraded):
+def test_the_store_is_whole(upgraded, request):
     mta, was = upgraded
+    file, is_copied = request.node.callspec.params['upgraded']
+    if (file.parent.name, file.name, is_copied) == ('0.3.0', 'store.tar.xz', False):
+        assert [event['fields']['schema'] for event in mta.events(20941)] == [6]
     queue = {item['item']: item for item in mta.queue()}
     if 'peers' in was:
         del queue[peers.kept_item(mta, was)['item']]
