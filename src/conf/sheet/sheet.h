@@ -12,6 +12,8 @@
 
 #include "conf/directory/directory.h"
 
+#define SHEET_GONE " (gone)" /* ends the source of a mailbox that an import has disabled */
+
 struct sheet_import {
     struct slice saved;   /* the file, in any encoding of text/text_file.h */
     const char *encoding; /* for text_file_read_as(), or NULL */

@@ -14,8 +14,6 @@
 
 #include <stdlib.h>
 
-#define GONE " (gone)" /* follows the key of a mailbox that an import has disabled */
-
 enum { CLASSES = 1u << CONF_MAILBOX | 1u << CONF_LIST | 1u << CONF_ALIAS | 1u << CONF_ACCOUNT };
 
 /* ---- keys ------------------------------------------------------------------------------------ */
@@ -194,7 +192,7 @@ void source_identify(struct import *im, struct row *row)
         return;
     row->action = ROW_PUT;
     row->json = row->old ? json_copy((json_t *)(uintptr_t)row->old->json) : json_object();
-    if (strstr(x4_json_text_or(row->json, "source", ""), GONE))
+    if (strstr(x4_json_text_or(row->json, "source", ""), SHEET_GONE))
         json_object_del(row->json, "enabled");
     import_set(im, row->json, "source", json_string(row->source));
     /* A row of aliases is no object itself, but needs a place for its addresses. */
@@ -272,7 +270,7 @@ static void retire(struct import *im, const struct conf_object *o)
     } else if (conf_bool(o, "enabled")) {
         import_set(im, conf_draft_of(im->objects, o), "enabled", json_false());
         import_set(im, conf_draft_of(im->objects, o), "source",
-                   json_sprintf("%s:%.*s" GONE, im->source, SLICE_ARG(key_of(im, o))));
+                   json_sprintf("%s:%.*s" SHEET_GONE, im->source, SLICE_ARG(key_of(im, o))));
     }
 }
 
@@ -306,7 +304,7 @@ void source_retire(struct import *im)
     while ((o = directory_next_of(im->from, CLASSES & ~(1u << CONF_ALIAS), o))) {
         if (is_gone(im, o))
             retire(im, o);
-        else if (is_in_doubt(im, o) && !strstr(conf_str(o, "source"), GONE))
+        else if (is_in_doubt(im, o) && !strstr(conf_str(o, "source"), SHEET_GONE))
             import_pass_over(im, "These seem gone, but stay while an entry lacks its key",
                              conf_dn_leaf(o->dn));
         if (o->class_->id == CONF_LIST && key_of(im, o).len && !json_object_get(im->objects, o->dn))

@@ -206,6 +206,17 @@ static void check_copy(struct impact *h, const struct conf_diff_item *item)
     }
 }
 
+static void check_removed_copy(struct impact *h, const struct conf_object *removed)
+{
+    const char *source = x4_json_text(removed->json, "source");
+
+    if (source && !strstr(source, SHEET_GONE))
+        impact_report(h, IMPACT_COPY_CHANGED, removed,
+                      "it is copied from %.*s, so the next sync will try to make it anew unless it "
+                      "is removed there too",
+                      (int)strcspn(source, ":"), source);
+}
+
 static void check_imports(struct impact *h, const struct admin_change *change)
 {
     size_t lost = 0, all = 0;
@@ -216,8 +227,14 @@ static void check_imports(struct impact *h, const struct admin_change *change)
     if (one)
         impact_report(h, IMPACT_MANY_GO, one,
                       "it is one of %zu, out of %zu, that are removed or disabled", lost, all);
-    for (size_t i = 0; !is_sync && !h->renamed && i < change->diff->count; i++)
-        check_copy(h, &change->diff->items[i]);
+    for (size_t i = 0; !is_sync && !h->renamed && i < change->diff->count; i++) {
+        const struct conf_diff_item *item = &change->diff->items[i];
+
+        /* An alias that goes with its person needs no warning of its own. */
+        if (!item->after && (item->class_->id != CONF_ALIAS || change->diff->count == 1))
+            check_removed_copy(h, item->before);
+        check_copy(h, item);
+    }
 }
 
 struct impact *impact_find(const struct mta_settings *before, const struct mta_settings *after,

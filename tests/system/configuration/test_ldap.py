@@ -124,6 +124,8 @@ def test_people_come_change_and_go(world, slapd):
         site.sync()
         assert (site['cy'].get('enabled', True), site['di']['enabled']) == (enabled, False)
         assert site['staff']['members'] == members
+        for more in (), ('--forward-to', 'ann'):
+            assert ('make it anew' in str(mta.ctl('leave', 'cy', '--dry-run', *more))) == enabled
 
     slapd.delete('uid=cy')
     slapd.add(person('cy', givenName='Cy', sn='Young'))
