@@ -13,6 +13,7 @@
 #include "management/config/config.h"
 #include "management/config/reload.h"
 #include "management/config/revision.h"
+#include "management/events/alerts.h"
 #include "management/events/events.h"
 #include "management/gateways/gateways.h"
 #include "management/mailbox/dead_letters.h"
@@ -66,6 +67,8 @@ struct control *control_new(const struct control_params *params)
 
 int control_watch(struct control *c)
 {
+    int error;
+
     c->gateways = gateways_new(c);
     c->attention = attention_new(c);
     c->series = series_new(c);
@@ -84,7 +87,13 @@ int control_watch(struct control *c)
     late_deliveries_follow(c->late_deliveries);
     if (c->link)
         cluster_link_start(c->link);
-    return connectors_load_pauses(c->p.connectors);
+    error = connectors_load_pauses(c->p.connectors);
+    if (!error && c->lost_span) { /* The first count must find the alarm about a restore. */
+        control_flush_events(c);
+        store_flush(control_store(c));
+    }
+    control_alerts_follow(c);
+    return error;
 }
 
 void control_save_figures(struct control *c)

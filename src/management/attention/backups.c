@@ -120,7 +120,9 @@ struct backup_watch *backup_watch_new(struct control *c)
     if (w && !mta_is_inquiry(control_mta(c))) {
         w->notes = task_keep(w, json_object());
         w->fetched = task_keep(w, json_object());
-        task_wake_in(w, 0);
+        if (!c->cluster_view) /* The very first status must know of a restore. */
+            take_notes(w, read_notes(control_store(c), w));
+        task_wake_in(w, w->read_at ? MINUTE_MS : 0);
     }
     return w;
 }
@@ -146,6 +148,14 @@ bool backup_is_old(const struct subject *s, struct finding *f)
     offer(f, "command", "x400-backup save && systemctl enable --now x400-backup.timer");
     offer(f, "edit", "backup-alarm");
     return limit && days >= limit && (has_had_one || days >= SETTING_UP_DAYS);
+}
+
+json_t *backup_last_time(const struct control *c)
+{
+    const struct backup_watch *w = c->backup_watch;
+    const int64_t noted = w ? x4_json_int(json_object_get(w->notes, BACKUP_LAST), "time-ms") : 0;
+
+    return w && w->read_at ? json_integer(noted > c->saved_ms ? noted : c->saved_ms) : NULL;
 }
 
 void backup_metrics(const struct control *c, struct admin_metrics *out)

@@ -8,4 +8,6 @@
 
 /* It is a task, which task_free() ends. NULL: out of memory. */
 struct backup_watch *backup_watch_new(struct control *c);
+/* The status's last-backup-ms; NULL while that is not known. */
+json_t *backup_last_time(const struct control *c);
 void backup_metrics(const struct control *c, struct admin_metrics *out);

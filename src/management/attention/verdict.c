@@ -10,6 +10,7 @@
 #include "base/json_time.h"
 #include "management/common/cluster_view.h"
 #include "management/common/context.h"
+#include "management/events/alerts.h"
 #include "management/gateways/gateways.h"
 #include "mta/core/node.h"
 
@@ -299,7 +300,15 @@ json_t *verdict_from(const struct control *c, json_t *digest)
     level = level < VERDICT_OK || level > VERDICT_CRITICAL ? VERDICT_CRITICAL : level;
     buf_init(&headline, CONF_DN_MAX + CONTROL_TEXT);
     buf_init(&detail, CONF_DN_MAX + CONTROL_TEXT);
-    (level == VERDICT_OK ? say_nothing_is_wrong : say_what_is_wrong)(&headline, &detail, &f);
+    if (level != VERDICT_OK) {
+        say_what_is_wrong(&headline, &detail, &f);
+    } else if (control_first_count(c) != FIRST_COUNT_DONE || control_awaits_loss_alert(c)) {
+        level = VERDICT_WARNING;
+        buf_text(&headline, "The MTA has not read all its alarms since its start");
+        buf_text(&detail, "Ask again in a few seconds.");
+    } else {
+        say_nothing_is_wrong(&headline, &detail, &f);
+    }
     for (int i = 0; i < ATTENTION_SOLVED; i++)
         json_object_set_new(
             problems, attention_levels[i],

@@ -26,6 +26,7 @@ struct control {
         uint64_t octets;
         int64_t last_ms; /* when the last one of the whole site began; 0: none since the start */
     } backup;
+    int64_t saved_ms;                  /* like backup.last_ms, but the store alone counts too */
     struct task *source_watch;         /* attention/sources.c */
     json_t *sources;                   /* what that has read last */
     struct backup_watch *backup_watch; /* attention/; NULL before control_watch() */

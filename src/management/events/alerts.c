@@ -73,6 +73,7 @@ struct alerts {
     bool expiry_is_due; /* Events may have expired. */
     bool notes_changed; /* since the last fetch began */
     bool has_shown_loss;
+    enum first_count first_count;
     struct portion portion;
 };
 
@@ -313,6 +314,8 @@ static void count_portion(struct alerts *a)
         count_event(a, p->batch.events[i]);
     show_counts(a, is_last);
     a->is_behind |= !is_last;
+    if (is_last)
+        a->first_count = FIRST_COUNT_DONE;
 }
 
 static void fetch_portion(struct alerts *a);
@@ -325,6 +328,8 @@ static void portion_fetched(void *ctx, int result)
     if (!result) {
         count_portion(a);
         forget_expired(a, a->portion.oldest);
+    } else if (a->first_count == FIRST_COUNT_RUNS) {
+        a->first_count = FIRST_COUNT_FAILED;
     }
     event_batch_clear(&a->portion.batch);
     if (result) /* The next event or refresh leads to a new attempt. */
@@ -458,6 +463,8 @@ void control_each_alert(struct control *c,
     if (!c->alerts)
         return;
     check_expiry(c->alerts);
+    if (c->alerts->first_count == FIRST_COUNT_FAILED)
+        fetch_portion(c->alerts);
     for (size_t i = 0; i < c->alerts->count; i++) {
         const struct control_alert alert = alert_of(c->alerts->groups[i]);
 
@@ -497,6 +504,11 @@ const char *control_alert_refusal(const struct control_alert *alert)
     case EVENT_SOURCE_BLOCKED: return "";
     default: return NULL;
     }
+}
+
+enum first_count control_first_count(const struct control *c)
+{
+    return c->alerts ? c->alerts->first_count : FIRST_COUNT_DONE;
 }
 
 bool control_awaits_loss_alert(const struct control *c)

@@ -26,6 +26,9 @@ void control_each_alert(struct control *c,
                         void (*each)(void *ctx, const struct control_alert *alert), void *ctx);
 /* Returns {errors, warnings, rejected-changes}, the numbers of events in all alerts. */
 json_t *control_unacknowledged(struct control *c);
+/* Until the count after a start is done, alerts may be missing. A failed one is tried again. */
+enum first_count { FIRST_COUNT_RUNS, FIRST_COUNT_FAILED, FIRST_COUNT_DONE };
+enum first_count control_first_count(const struct control *c);
 /* Whether the store knew of lost commits at the start, and their alert has not appeared yet. */
 bool control_awaits_loss_alert(const struct control *c);
 /* The number of events in the alert about lost commits; 1 while that is awaited. */

@@ -54,6 +54,7 @@ static void remember(struct control *c, json_t *record, bool is_of_site)
 {
     struct store_txn *txn = store_begin(control_store(c));
 
+    c->saved_ms = c->backup.begun_ms;
     c->backup.last_ms = is_of_site ? c->backup.begun_ms : c->backup.last_ms;
     if (!txn)
         return;

@@ -342,3 +342,22 @@ def test_an_old_backup_is_a_warning_until_a_whole_one_is_made(world, tmp_path):
     assert [file.stat().st_mode & 0o777 for file in folder.glob('*.tar')] == [0o600]
     with tarfile.open(next(folder.glob('*.tar'))) as site:
         assert 'x400drop@two.tar' in site.getnames()
+
+
+def test_the_first_status_knows_of_backup_and_restore(world, tmp_path):
+    mta, file = world.single(), tmp_path / 'store.tar'
+
+    def first_status():
+        mta.spawn()
+        return wait_for(mta.answers, 'the first answer')
+
+    assert 'none is on record' in mta.run('--brief', 'status')[1]
+    mta.ctl('backup', file)
+    made = wait_for(lambda: Api(mta).get('/v1/backup/state').get('last'), 'its record')['time-ms']
+    assert mta.ctl('status')['last-backup-ms'] == made
+    mta.stop()
+    assert first_status()['last-backup-ms'] == made
+    mta.stop()
+    backup(mta, 'restore', file)
+    assert first_status()['verdict']['level'] != 'ok'
+    wait_for(lambda: holding(mta, 'restored'), 'the alarm')

@@ -366,6 +366,22 @@ static void test_the_status_waits_for_no_read(void **state)
     nodes[0].holds_fetches = false;
 }
 
+static void test_the_first_verdict_waits_for_the_alarms(void **state)
+{
+    int client;
+
+    (void)state;
+    LOG_EVENT(nodes[0].log, mta_wall(nodes[0].mta), EVENT_STORE_RESTORED, EV_STR("from", "dusk"),
+              EV_STR("until", "dawn"));
+    trio_restart(0);
+    nodes[0].holds_fetches = true;
+    client = begin("GET /v1/status", NULL);
+    assert_non_null(strstr(json_string_value(get("/metrics")), "\nx400d_attention_level 1\n"));
+    nodes[0].holds_fetches = false;
+    assert_true(
+        x4_json_text_is(json_object_get(trio_finish(client, 200), "verdict"), "level", "critical"));
+}
+
 /* Every second client goes away. The others are told that the MTA stops. */
 static void test_a_stop_ends_the_requests_that_wait(void **state)
 {
@@ -502,6 +518,7 @@ int main(void)
         THREE(test_every_route),
         THREE(test_a_store_that_does_not_answer_is_not_empty),
         ONE(test_the_status_waits_for_no_read),
+        ONE(test_the_first_verdict_waits_for_the_alarms),
         ONE(test_a_stop_ends_the_requests_that_wait),
         THREE(test_a_stop_ends_the_requests_that_wait),
         THREE(test_mail_that_comes_while_its_mailbox_is_removed_remains),

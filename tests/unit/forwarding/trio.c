@@ -137,6 +137,12 @@ void trio_stop(int node)
     mta_free(&n->mta);
 }
 
+void trio_restart(int node)
+{
+    trio_stop(node);
+    start(&nodes[node]);
+}
+
 void trio_fail_to_start(int node)
 {
     const struct store_params params = {

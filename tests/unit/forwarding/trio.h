@@ -34,6 +34,7 @@ int trio_start(void **state);
 int trio_start_alone(void **state);
 int trio_end(void **state);
 void trio_stop(int node);
+void trio_restart(int node); /* No time passes. */
 /* Another process of that name joins, and leaves at once. */
 void trio_fail_to_start(int node);
 void trio_fault(int node, unsigned faults);

@@ -181,6 +181,8 @@ declare namespace Api {
   }
 
   interface Status extends Counts {
+    /** 0: none is on record. One that another node has made shows within a minute. */
+    'last-backup-ms'?: Instant;
     'lost-span'?: LostSpan;
     /** Absent in the answers of release 0.2.0. */
     verdict?: Verdict;

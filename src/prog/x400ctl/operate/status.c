@@ -306,6 +306,10 @@ static void tell(const json_t *status)
                duration_text(x4_json_int(status, "uptime-s") * SECOND_MS, up));
     tell_places(status);
     tell_figures(status);
+    if (x4_json_int(status, "last-backup-ms"))
+        print_time_fact("Backup", x4_json_int(status, "last-backup-ms"));
+    else if (json_object_get(status, "last-backup-ms"))
+        print_fact("Backup", "none is on record");
     advise(json_object_get(status, "matters"));
 }
 
