@@ -68,6 +68,7 @@ def test_a_maintenance_window(desk):
     desk.shell('x400ctl rename Paris Lyon; x400ctl rename Lyon Paris')
     desk.london.restart()
     assert planned() == plan and 'Pauses' in desk.shell('x400ctl --brief connector show Paris')
+    assert 'Paris has a maintenance window from' in desk.shell('x400ctl --brief connector list')
     desk.send()
     desk.paris.wait_messages('bob', 1)
     desk.shell(CANCEL)

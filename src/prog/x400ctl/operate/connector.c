@@ -19,6 +19,17 @@ static void show_connectors(const json_t *json)
                             json_object_get(json_object_get(c, "attention"), "summary"));
     }
     show_list(json, columns, "no connectors");
+    fflush(stdout);
+    JSON_FOR(c, json) {
+        const json_t *plan = json_object_get(c, "planned-pause");
+
+        if (x4_json_int(plan, "from-ms")) /* On stdout a script expects nothing but rows. */
+            print_line(output_is_for_people() ? stdout : stderr,
+                       "%s has a maintenance window from %s until %s.",
+                       x4_json_text_or(c, "name", ""),
+                       short_time_text(x4_json_int(plan, "from-ms")).text,
+                       short_time_text(x4_json_int(plan, "until-ms")).text);
+    }
 }
 
 int cmd_connector_list(struct ctl *ctl)
