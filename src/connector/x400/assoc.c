@@ -296,6 +296,8 @@ static void aborted(struct x400_assoc *a, const struct stack_abort *ab)
         tell_closed(a, a->abort_why);
     else if (is_farewell(a, ab))
         tell_closed(a, "idle, aborted by the peer, as when it stops");
+    else if (a->connector && !a->abort_why && connector_is_in_maintenance(&a->connector->base))
+        tell_closed(a, "broken off during the peer's maintenance");
     else
         LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_ASSOCIATION_ABORTED,
                   EV_INT("association", a->number), EV_STR("connector", x400_assoc_dn(a)),

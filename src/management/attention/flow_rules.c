@@ -157,8 +157,8 @@ bool password_changes(const struct subject *s, struct finding *f)
     if (used->failures && strcmp(used->why, end) == 0) {
         f->newest = used->failed_ms;
         f->headline = TEXT("%s uses its new password", conf_str(o, "remote-mta-name"));
-        f->text = "Make it the remote-mta-password, and remove new-remote-mta-password and "
-                  "old-password-until";
+        f->text = "Make the new password the remote-mta-password, and remove "
+                  "new-remote-mta-password and old-password-until";
     } else if (end_ms - mta_wall(s->c->p.mta) < PASSWORD_NOTICE_MS) {
         f->headline = TEXT("%s does not use its new password yet", conf_str(o, "remote-mta-name"));
         f->text = TEXT(

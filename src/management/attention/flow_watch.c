@@ -18,6 +18,7 @@
 enum {
     TICK_MS = SECOND_MS,
     SUCCESS_SAVED_MS = 5 * MINUTE_MS, /* So seldom a flow that works is written. */
+    SHARED_MS = 10 * SECOND_MS,       /* A connector's is shown by other nodes too. */
     READ_MS = 3 * SECOND_MS,
     READ_MS_PER_NOTE = 5, /* The more mailboxes have agents, the less often the notes are read. */
 };
@@ -73,11 +74,14 @@ static void save_if_due(void *ctx, const char *dn, enum mta_way way, struct mta_
     struct mta *mta = control_mta(w->task.c);
     const bool is_gone = w->revision != directory_revision(mta_directory(mta)) &&
                          !directory_find(mta_directory(mta), dn);
+    const int64_t pause_ms = w->task.c->cluster_view && f->is_unsaved && mta_find_queue(mta, dn)
+                                 ? SHARED_MS
+                                 : SUCCESS_SAVED_MS;
     char key[1 + CONF_DN_MAX + 1] = {(char)('0' + way)};
     struct slice whole_key;
 
     if (!is_gone && !f->has_turned &&
-        !(f->is_unsaved && (w->saves_all || llabs(w->saving_ms - f->saved_ms) >= SUCCESS_SAVED_MS)))
+        !(f->is_unsaved && (w->saves_all || llabs(w->saving_ms - f->saved_ms) >= pause_ms)))
         return;
     if (!w->txn && !(w->txn = store_begin(mta_store(mta))))
         return;

@@ -57,7 +57,7 @@ bool node_is_gone(const struct subject *s, struct finding *f)
     if (!name || !x4_json_text_is(s->node, "state", "gone"))
         return false;
     f->part = TEXT("%s", name);
-    f->headline = "A node is gone";
+    f->headline = TEXT("Node %s is gone", name);
     f->text = TEXT("%s has failed, and the others have taken over. Start it again", name);
     f->offers[0].action = "cluster";
     return true;

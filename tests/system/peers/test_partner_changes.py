@@ -87,6 +87,17 @@ def test_a_maintenance_window(desk):
     desk.paris.wait_messages('bob', 2)
 
 
+@pytest.mark.unrecorded('the partner is killed')
+def test_an_association_may_break_in_a_window(desk):
+    desk.send()
+    desk.paris.wait_messages('bob', 1)
+    desk.london.wait_idle()
+    desk.london.ctl('connector', 'pause', 'Paris', '--from', 'now', '--until', '+1h')
+    desk.paris.kill()
+    wait_for(lambda: "the peer's maintenance" in str(desk.london.events()), 'the association ends')
+    assert not desk.london.events(ABORTED)
+
+
 def test_a_rename_ends_associations_without_a_warning(desk):
     for count, (mta, name) in enumerate([(desk.london, 'Paris'), (desk.paris, 'to london')], 1):
         desk.send()
@@ -106,6 +117,7 @@ def test_a_new_password(desk):
     assert not desk.passes('wrong') and desk.passes('fresh')
     desk.london.restart()
     assert 'uses its new password' in desk.shell('x400ctl health', 1)
+    assert 'uses its new' not in desk.shell('x400ctl connector list')
     assert len(desk.london.events(NEW_PASSWORD_USED)) == 1
 
     assert 'at once' not in str(desk.london.ctl('set', 'Paris', 'old-password-until=2042-01-01'))

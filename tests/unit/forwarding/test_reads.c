@@ -382,6 +382,19 @@ static void test_the_first_verdict_waits_for_the_alarms(void **state)
         x4_json_text_is(json_object_get(trio_finish(client, 200), "verdict"), "level", "critical"));
 }
 
+static void test_all_nodes_soon_know_of_a_success(void **state)
+{
+    struct mta_flow *in = mta_flow_of(nodes[1].mta, CONNECTOR "0", MTA_WAY_IN);
+
+    (void)state;
+    for (int round = 0; round < 2; round++) {
+        mta_flow_succeeded(nodes[1].mta, in, MTA_STAGE_TRANSFER);
+        trio_advance(15000);
+        assert_int_equal(mta_flow_of(nodes[0].mta, CONNECTOR "0", MTA_WAY_IN)->flow.succeeded_ms,
+                         in->flow.succeeded_ms);
+    }
+}
+
 /* Every second client goes away. The others are told that the MTA stops. */
 static void test_a_stop_ends_the_requests_that_wait(void **state)
 {
@@ -523,6 +536,7 @@ int main(void)
         THREE(test_a_stop_ends_the_requests_that_wait),
         THREE(test_mail_that_comes_while_its_mailbox_is_removed_remains),
         THREE(test_one_key_at_two_nodes_at_once_sends_once),
+        THREE(test_all_nodes_soon_know_of_a_success),
         ONE(test_many_mailboxes_and_revisions),
     };
 

@@ -77,6 +77,10 @@ test('maintenance is planned and cancelled', async (world) => {
   await otto.click('Plan');
   await otto.sees(/Maintenance is planned from .*10:00.* until .*12:00/);
   await otto.click('Pause');
+  await otto.click('Until…');
+  await otto.sees(/This cancels the maintenance that is planned/);
+  await otto.click('Cancel');
+  await otto.click('Pause');
   await otto.click('Cancel planned maintenance');
   await otto.seesNo(/Maintenance is planned/);
 });

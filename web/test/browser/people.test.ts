@@ -2,6 +2,7 @@
 // The page People: lists and their members, absences, and somebody who leaves.
 import assert from 'node:assert/strict';
 import { test } from '../harness';
+import { until } from '../harness/process';
 
 type World = Parameters<Parameters<typeof test>[1]>[0];
 
@@ -130,6 +131,13 @@ test('job: see sizes, send again, export, and erase somebody', async (world) => 
   await ada.click('Send again');
   await ada.sees('2 entries');
   await ada.check('sent again');
+  await ada.click('Send again…');
+  await ada.field('To').fill('ann');
+  await ada.click('Send again');
+  await ada.seesNo('Send this message again?');
+  await until('Ann has it', async () =>
+    JSON.stringify(await london.ctl('mailbox', 'list', 'ann')).includes('"kind":"message"'),
+  );
   for (const [name, mails] of [
     ['Save as EML', 1],
     ['Save as mbox', 2],

@@ -14,9 +14,11 @@ static void show_connectors(const json_t *json)
 #undef COLUMN
 
     JSON_FOR(c, json) {
-        if (!*x4_json_text_or(c, "last-error", "")) /* That is only about our own calls. */
-            json_object_set(c, "last-error",
-                            json_object_get(json_object_get(c, "attention"), "summary"));
+        const json_t *worst = json_object_get(c, "attention");
+
+        /* last-error is only about our own calls, and what is due soon is no error. */
+        if (!*x4_json_text_or(c, "last-error", "") && !x4_json_text_is(worst, "level", "soon"))
+            json_object_set(c, "last-error", json_object_get(worst, "summary"));
     }
     show_list(json, columns, "no connectors");
     fflush(stdout);

@@ -6,12 +6,13 @@ import { now, timeText } from '../../clock';
 import { nameOf, plural } from '../../format';
 import { live } from '../../live';
 import { preferences } from '../../preferences';
-import { Button, Checkbox, Dialog, Menu, TextField, toast, type MenuItem } from '../../ui';
+import { Button, Checkbox, Dialog, Menu, Notice, TextField, toast, type MenuItem } from '../../ui';
 import { OrderDialog } from '../queue/orders';
 import { queueFilter } from './links';
 
 type Dns = readonly Api.Dn[];
 const MINUTE_MS = 60_000;
+const WOULD_CANCEL = 'It would cancel the planned maintenance; use Until…';
 const DONE = {
   open: 'Trying',
   collect: 'Collecting over',
@@ -91,6 +92,7 @@ function PauseDialog({
   const [until, setUntil] = useState('');
   const [urgentPasses, setUrgentPasses] = useState(!planned);
   const [error, setError] = useState<string>();
+  const replaced = dns.filter((dn) => live.connectorsByDn.value[dn]?.['planned-pause']);
   const local = preferences.value.localTime;
   const parse = (time: string) => (time ? Date.parse(local ? time : `${time}Z`) : undefined);
   async function run() {
@@ -107,6 +109,11 @@ function PauseDialog({
       onClose={onClose}
       submit={{ label: planned ? 'Plan' : 'Pause', run }}
     >
+      {replaced.length > 0 && (
+        <Notice tone="warn">
+          This cancels the maintenance that is planned for {named(replaced)}.
+        </Notice>
+      )}
       {planned && (
         <TextField
           label={`From (${local ? 'local time' : 'UTC'})`}
@@ -142,8 +149,16 @@ const pauses = (
   planned: Dns,
   setDialog: (dialog: 'pause' | 'plan') => void,
 ): MenuItem[] => [
-  { label: 'For 10 minutes, urgent passes', run: () => pause(all, now.peek() + 10 * MINUTE_MS) },
-  { label: 'For 1 hour, urgent passes', run: () => pause(all, now.peek() + 60 * MINUTE_MS) },
+  {
+    label: 'For 10 minutes, urgent passes',
+    disabled: planned.length > 0 && WOULD_CANCEL,
+    run: () => pause(all, now.peek() + 10 * MINUTE_MS),
+  },
+  {
+    label: 'For 1 hour, urgent passes',
+    disabled: planned.length > 0 && WOULD_CANCEL,
+    run: () => pause(all, now.peek() + 60 * MINUTE_MS),
+  },
   { label: 'Until…', run: () => setDialog('pause') },
   { label: 'Plan maintenance…', run: () => setDialog('plan') },
   {

@@ -36,8 +36,15 @@ function Day({ dn }: { dn: Api.Dn }) {
   );
 }
 
-function NextTry({ connector: { pause, enabled, 'next-open-ms': next } }: Props) {
+function NextTry({ connector }: Props) {
+  const { pause, enabled, 'next-open-ms': next, 'planned-pause': plan } = connector;
   if (!enabled) return null;
+  if (plan && !next)
+    return (
+      <>
+        pauses <Time ms={plan['from-ms']} precision="minute" />
+      </>
+    );
   if (pause && !pause['until-ms']) return <>when resumed</>;
   return <Time ms={pause?.['until-ms'] ?? next} precision="minute" age />;
 }

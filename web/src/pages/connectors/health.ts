@@ -50,12 +50,18 @@ export function incoming(c: Api.Connector): Health {
   return c['gateway-trouble'] ? c.condition : usage(c, 'incoming');
 }
 
-/** The MTA's condition is about sending, unless a problem with receiving has taken its place. */
+/**
+ * The MTA's condition is about sending, unless a problem of receiving, or one that is not due yet,
+ * has taken its place.
+ */
 export function outgoing(c: Api.Connector): Health {
   const { condition, failure, state } = c;
   if (condition.word === 'connected') return usage(c, 'outgoing');
-  const problems = problemsOf(c).filter(({ event }) => !event);
-  if (!problems.some(({ rule, level }) => rule in INCOMING && level === condition.word))
+  const problems = problemsOf(c).filter(({ event, level }) => !event && level !== 'soon');
+  if (
+    condition.word !== 'soon' &&
+    !problems.some(({ rule, level }) => rule in INCOMING && level === condition.word)
+  )
     return condition;
   if (state === 'paused' || state === 'scheduled') return { tone: 'off', word: state };
   const other = problems.find(({ rule }) => !(rule in INCOMING));

@@ -17,6 +17,7 @@ import {
   Loaded,
   PageHead,
   Split,
+  State,
   Text,
   type Column,
 } from '../../ui';
@@ -67,7 +68,11 @@ const COLUMNS: Column<Api.Mailbox>[] = [
     numeric: true,
     optional: true,
     cell: ({ octets = 0, 'size-quota': quota }) =>
-      size(octets) + (quota ? ` of ${size(quota * 2 ** 20)}` : ''),
+      quota && octets >= quota * 2 ** 20 ? (
+        <State tone="bad">full: {size(octets)}</State>
+      ) : (
+        size(octets) + (quota ? ` of ${size(quota * 2 ** 20)}` : '')
+      ),
   },
 ];
 

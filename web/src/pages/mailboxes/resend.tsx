@@ -2,23 +2,32 @@
 // Sending a message of a mailbox, or of the archive if there is no dn, once more.
 import { useState } from 'preact/hooks';
 import { call } from '../../api';
-import { Button, Dialog, toast } from '../../ui';
+import { Button, Dialog, TextField, toast } from '../../ui';
 import { mailboxChanges } from './draft';
 import { CHANGE } from './entry-actions';
 
 export function Resend({ dn, id, wasSent }: { dn?: Api.Dn; id: Api.Id; wasSent?: boolean }) {
   const [asked, setAsked] = useState(false);
+  const [to, setTo] = useState('');
   async function run() {
+    const other = to && (await call('GET /v1/address', { query: { text: to } }));
+    const body = other ? { recipients: [{ address: other.address }] } : {};
     const sent = await (dn
-      ? call('POST /v1/mailboxes{dn}/{id}/resend', { path: { dn, id }, body: {} })
-      : call('POST /v1/archive/{id}/resend', { path: { id }, body: {} }));
+      ? call('POST /v1/mailboxes{dn}/{id}/resend', { path: { dn, id }, body })
+      : call('POST /v1/archive/{id}/resend', { path: { id }, body }));
     toast(`Sent again as ${sent['mts-id']}.`);
     mailboxChanges.value++;
     setAsked(false);
   }
   return (
     <>
-      <Button need={CHANGE} onClick={() => setAsked(true)}>
+      <Button
+        need={CHANGE}
+        onClick={() => {
+          setTo('');
+          setAsked(true);
+        }}
+      >
         Send again…
       </Button>
       {asked && (
@@ -27,10 +36,13 @@ export function Resend({ dn, id, wasSent }: { dn?: Api.Dn; id: Api.Id; wasSent?:
           onClose={() => setAsked(false)}
           submit={{ label: 'Send again', run }}
         >
-          <p>
-            {wasSent ? 'All its recipients get' : 'The recipient of this entry gets'} another copy,
-            in the name of the same originator.
-          </p>
+          <p>Another copy is sent in the name of the same originator.</p>
+          <TextField
+            label="To"
+            hint={`A name or an address. Empty: ${wasSent ? 'all its recipients' : 'the recipient of this entry'}.`}
+            value={to}
+            onChange={setTo}
+          />
         </Dialog>
       )}
     </>

@@ -20,8 +20,9 @@ const addHost = async (dn: Api.Dn, host: string) =>
 
 /** "local-mta-password" is checked as "password". */
 const subjectOf = (attribute: string) =>
-  ({ 'two-way-alternate': 'dialogue mode', tls: 'TLS' })[attribute] ??
-  attribute.replace(/^.*-/, '');
+  ({ 'two-way-alternate': 'dialogue mode', tls: 'TLS', 'old-password-until': 'passwords' })[
+    attribute
+  ] ?? attribute.replace(/^.*-/, '');
 
 const link = (label: string, href: string) => (
   <a class="button small" href={href}>
