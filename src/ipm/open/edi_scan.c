@@ -318,7 +318,7 @@ enum edi_verdict edi_scan_verdict(const struct edi_scan *scan)
     if (is_in(&s, TRAILER) && s.open.terminator == '\n' && s.open.element == 2 &&
         (s.open.component || (s.len && repeats_reference(&s))))
         end_segment(&s);
-    if (s.state == NO_EDI || (s.offset < 2 && !s.previous))
+    if (s.state == NO_EDI || !s.offset)
         return EDI_OTHER;
     if (s.state > REMARK || s.len || !s.has_ended_one)
         return EDI_CUT;

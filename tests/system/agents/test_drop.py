@@ -156,7 +156,7 @@ def test_a_restored_store_repeats_no_file(mta, drop, tmp_path):
 def test_a_large_file_lets_other_partners_go_first(mta):
     drop = Drop(mta, 'ann', {'a': {'addresses': [mta.place.user('bob')], 'send-as': 'file'},
                              'b': mta.place.user('ann')})
-    for partner, name, size in ('b', 'small', 1), ('a', 'large', 4 << 20), ('a', 'later', 1):
+    for partner, name, size in ('b', 'small', 2), ('a', 'large', 4 << 20), ('a', 'later', 2):
         drop.put(partner, name, bytes(size))
     news = [event['fields'] for event in drop.once().events(20802)]
     assert [one['file'] for one in news if one['state'] == 'sent'] == ['small', 'large', 'later']
@@ -170,7 +170,7 @@ def test_a_large_file_lets_other_partners_go_first(mta):
 def test_small_files_overtake_large_ones(mta, overtake, order):
     drop = Drop(mta, 'ann', {'a': {'addresses': [mta.place.user('bob')], 'send-as': 'file'}},
                 overtake=overtake)
-    for name, size in ('large', 4 << 20), ('larger', 5 << 20), ('later', 1):
+    for name, size in ('large', 4 << 20), ('larger', 5 << 20), ('later', 2):
         drop.put('a', name, bytes(size))
     assert list(dict.fromkeys(event['fields']['file'] for event in drop.once().events(20802))) == order
 

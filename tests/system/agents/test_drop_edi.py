@@ -133,7 +133,7 @@ def test_the_header_chooses_the_partner(mta):
              ('a', b'text', 'no EDI'), ('a', order(count=2), 'wrong count')]
     for octets in map(order().decode().encode, ('utf-16-le', 'utf-16-be')):
         cases += [('unknown', octets, 'a'), ('b', octets[:-30], 'its end')]
-    cases += [('b', b'\0\x0aHelloWorld', 'b'), ('b', b'\0', 'b')]
+    cases += [('b', b'\0\x0aHelloWorld', 'b'), ('b', b'\0\0', 'b'), ('b', b'\0', 'its end')]
     for n, (folder, octets, _) in enumerate(cases):
         drop.put(folder, str(n), octets)
     drop.put('unknown', '12', order())

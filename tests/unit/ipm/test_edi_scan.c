@@ -137,6 +137,22 @@ static void only_the_end_of_a_trailer_makes_it_whole(void **state)
     }
 }
 
+static void utf16_without_its_mark_is_cut_at_every_octet(void **state)
+{
+    const char text[] = UNB UNH UNZ;
+    const size_t len = 2 * strlen(text);
+
+    (void)state;
+    for (size_t low = 0; low < 2; low++) {
+        struct writer w = {.utf16 = 0};
+
+        for (size_t i = 0; i < len; i++) {
+            put(&w, (char)(i % 2 == low ? text[i / 2] : 0));
+            assert_int_equal(edi_scan_verdict(&w.scan), i + 1 < len ? EDI_CUT : EDI_WHOLE);
+        }
+    }
+}
+
 static void line_ends_may_be_the_terminator(void **state)
 {
     static const char *const texts[] = {
@@ -192,6 +208,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(headers_are_read),
         cmocka_unit_test(only_the_end_of_a_trailer_makes_it_whole),
+        cmocka_unit_test(utf16_without_its_mark_is_cut_at_every_octet),
         cmocka_unit_test(line_ends_may_be_the_terminator),
         cmocka_unit_test(other_files_and_faulty_ones),
     };
