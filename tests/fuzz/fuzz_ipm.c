@@ -8,6 +8,7 @@
 #include "ipm/open/excerpt.h"
 #include "ipm/show/extract.h"
 #include "ipm/show/fax.h"
+#include "ipm/types/edim.h"
 #include "ipm/types/types.h"
 #include "ipm/write/notification.h"
 #include "ipm/write/write.h"
@@ -178,7 +179,25 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     return 0;
 }
 
+/* The reader streams an EDI message, and so has no table for the whole of it. */
+static const struct ber_field edim_fields[] = {
+    {"heading", &edim_type_heading, BER_TAG_NONE}, {"body", &ber_type_any, BER_TAG_NONE}, BER_END};
+static const struct ber_type edim = {"EDIM", BER_SEQUENCE, BER_CONTEXT(0), .fields = edim_fields};
+
+static const struct ber_type *type_of(struct slice content)
+{
+    const struct ber_type *type = &ipm_type_information_object;
+    struct ipm_opened read;
+    struct arena arena;
+
+    arena_init(&arena, ARENA_MAX);
+    if (!ipm_open_beginning(content, &arena, &read) && read.edi)
+        type = read.ipn ? &edim_type_notification : &edim;
+    arena_free(&arena);
+    return type;
+}
+
 size_t LLVMFuzzerCustomMutator(uint8_t *data, size_t size, size_t max, unsigned seed)
 {
-    return mutate_ber(&ipm_type_information_object, data, size, max, seed);
+    return mutate_ber(type_of(slice_make(data, size)), data, size, max, seed);
 }
