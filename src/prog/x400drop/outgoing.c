@@ -336,9 +336,21 @@ static int object_if_unserved(struct drop *d, int folder, const char *name, void
     return drop_fail(d, X4_EEXIST, "%s, which belongs to no partner", d->why);
 }
 
+static bool has_stray_file(struct drop *d, const char *folder, struct path place)
+{
+    return folder_each(d, path_of("%s", folder), pick_object_if_astray, place.text) == X4_EEXIST;
+}
+
+static bool has_file_without_partner(struct drop *d)
+{
+    return folder_each(d, path_of("."), object_if_unserved, NULL) == X4_EEXIST ||
+           has_stray_file(d, ".", path_of("in the top folder, not in a partner's out")) ||
+           has_stray_file(d, "out", path_of("in the top folder's out, not in a partner's"));
+}
+
 static void look_for_old_files(struct drop *d, struct partner *partner)
 {
-    struct path top = path_of("%s", partner->name), in = path_of("%s/in", partner->name);
+    struct path in = path_of("%s/in", partner->name);
 
     if (llabs(clock_wall_ms() - partner->aged_ms) <
         (*partner->uncollected.text ? SECOND_MS : AGE_EVERY_MS))
@@ -346,9 +358,8 @@ static void look_for_old_files(struct drop *d, struct partner *partner)
     partner->aged_ms = clock_wall_ms();
     fault_set(d, &partner->uncollected,
               folder_each(d, in, object_if_old, in.text) == X4_EEXIST ||
-                  folder_each(d, top, pick_object_if_astray, top.text) == X4_EEXIST ||
-                  (!partner->address_count &&
-                   folder_each(d, path_of("."), object_if_unserved, NULL) == X4_EEXIST));
+                  has_stray_file(d, partner->name, path_of("beside %s/out", partner->name)) ||
+                  (!partner->address_count && has_file_without_partner(d)));
 }
 
 void outgoing_turn(struct drop *d, struct partner *partner)

@@ -378,7 +378,7 @@ static int oldest_first(const void *x, const void *y)
     return strverscmp(a->name, b->name);
 }
 
-int pick_object_if_astray(struct drop *d, int folder, const char *name, void *path)
+int pick_object_if_astray(struct drop *d, int folder, const char *name, void *place)
 {
     struct stat about;
 
@@ -386,8 +386,7 @@ int pick_object_if_astray(struct drop *d, int folder, const char *name, void *pa
         !S_ISREG(about.st_mode) ||
         clock_wall_ms() / SECOND_MS - about.st_ctime < conf_int(&d->settings, "out-alarm"))
         return X4_OK;
-    return drop_fail(d, X4_EEXIST, "a file is not sent, because it lies beside %s/out",
-                     (char *)path);
+    return drop_fail(d, X4_EEXIST, "a file is not sent, because it lies %s", (char *)place);
 }
 
 int pick_files(struct drop *d, struct partner *partner, pick_fn *take)

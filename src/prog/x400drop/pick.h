@@ -13,7 +13,7 @@ typedef int pick_fn(struct drop *d, const struct partner *partner, const char *n
                     const struct stat *about, enum edi_verdict verdict);
 /* Calls take() for each, the oldest first, until it fails or the partner's turn is over. */
 int pick_files(struct drop *d, struct partner *partner, pick_fn *take);
-/* Visits a partner's folder, with its path as context. X4_EEXIST: a file has missed "out". */
+/* Visits a folder, with words for that place as context. X4_EEXIST: a file has missed "out". */
 folder_visit_fn pick_object_if_astray;
 
 /* envelope.c: returns why the scanned file must stay in this partner's "out", or an empty text. */

@@ -94,6 +94,18 @@ def test_status_counts_held_files_and_tells_of_one_beside_out(mta):
     wait_for(lambda: drop.once().run('status')[1].endswith('it lies beside b/out\n'), 'the warning')
 
 
+def test_files_in_the_top_folder_are_a_warning(mta):
+    drop = Drop(mta, 'ann', {'a': mta.place.user('bob')}, ignore=['README'], out_alarm=1)
+    for name in 'README', 'order':
+        (drop.folders / name).write_bytes(order())
+    strays = {'top folder,': drop.folders / 'order', "top folder's out,": drop.put('.', 'order')}
+    for place, path in strays.items():
+        warning = f'WARNING - a file is not sent, because it lies in the {place}'
+        wait_for(lambda: warning in drop.once().run('status')[1], 'the warning')
+        path.unlink()
+    assert drop.once().run('status')[0] == 0
+
+
 def test_a_name_hides_no_other_warning_and_can_be_ignored(mta):
     def status():
         return drop.once().run('status')[1]
