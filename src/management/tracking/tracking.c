@@ -53,7 +53,8 @@ static const struct filter_field fields[] = {
     [TO] = {"to", FILTER_TEXT, NULL, "O/R address of any recipient"},
     [SUBJECT] = HEADING_SUBJECT_FIELD(FILTER_CONTENTS),
     [MESSAGE_ID] = HEADING_ID_FIELD(FILTER_CONTENTS),
-    [REFERENCE] = {"reference", FILTER_TEXT, NULL, "EDI control reference", FILTER_CONTENTS},
+    [REFERENCE] = {"reference", FILTER_TEXT, NULL,
+                   "EDI control reference; about 100 for each message", FILTER_CONTENTS},
     [OUTCOME] = {"outcome", FILTER_WORD,
                  "on-its-way|held|sent|delivered|expanded|not-delivered|refused|returned|deleted|"
                  "cancelled|dead-"

@@ -146,6 +146,8 @@ def test_tracking_finds_each_interchange_of_a_file(partner):
     assert listed('B2') == listed('B3') == ['B1, B2, B3']
     partner.send(message(*(edim.order(f'C{n:08}') for n in range(2000))))
     assert listed('C00000099')[0].endswith(', ...')
+    status, _, hint = partner.mta.run('track', '--filter', 'reference=C00001999')
+    assert status == 1 and "'reference=...'" in hint and listed('...') == listed('C00000099')
 
 
 def test_the_folders_get_interchanges_and_answer(partner, drop):

@@ -165,6 +165,7 @@ static int track_filtered(struct ctl *ctl)
     const struct args *args = &ctl->args;
     struct search search = {"/v1/track/search"};
     struct buf filter;
+    int status;
 
     buf_init(&filter, PATH_MAX_LEN);
     buf_text(&filter, args_option(args, "filter"));
@@ -178,8 +179,13 @@ static int track_filtered(struct ctl *ctl)
                             &filter);
     }
     search.filter = arena_keep_str(&ctl->names, &filter);
-    return search.filter ? list_messages(ctl, search)
-                         : complain(EXIT_USAGE, "the filter is too long");
+    if (!search.filter)
+        return complain(EXIT_USAGE, "the filter is too long");
+    status = list_messages(ctl, search);
+    if (status == EXIT_REFUSED && !ctl->json && strstr(search.filter, "reference"))
+        complain(0, "only about 100 references of a message are kept; "
+                    "--filter 'reference=...' lists the messages that may have more");
+    return status;
 }
 
 int cmd_track(struct ctl *ctl)
