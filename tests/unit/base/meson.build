@@ -2,3 +2,5 @@ foreach name : ['memory', 'octets', 'quantity']
   test('base-' + name, executable('test_base_' + name, 'test_' + name + '.c',
       dependencies: [dep_lib_base, dep_cmocka]), suite: 'unit')
 endforeach
+test('base-loops', executable('test_base_loops', 'test_loops.c',
+    dependencies: [dep_lib_base, dep_jansson, dep_cmocka]), suite: 'unit')

@@ -362,6 +362,36 @@ static void untouched_octets_come_back_as_they_were(void **state)
     assert_true(slice_eq(buf_view(&f->out), hex(f, received)));
 }
 
+static int decode_integers(struct fixture *f, const char *text)
+{
+    return ber_decode(&integers, hex(f, text), &f->arena, &f->value.list, NULL, NULL);
+}
+
+static void loops_visit_the_members_of_a_list(void **state)
+{
+    struct fixture *f = *state;
+    int64_t digits = 0;
+
+    BER_FOR(int64_t, n, (struct ber_list){NULL})
+        fail_msg("%d", (int)*n);
+    assert_int_equal(decode_integers(f, "30()"), X4_OK);
+    BER_FOR(int64_t, n, f->value.list)
+        fail_msg("%d", (int)*n);
+    assert_int_equal(decode_integers(f, "30(020101 020102 020103 020104)"), X4_OK);
+    BER_FOR_AT(i, const int64_t, outer, f->value.list) {
+        if (i == 2)
+            continue;
+        BER_FOR(const int64_t, inner, f->value.list) {
+            if (inner == outer)
+                break;
+            digits = 10 * digits + *inner;
+        }
+    }
+    assert_int_equal(digits, 1123);
+    /* No loop meets a malformed member, because that fails the whole list. */
+    assert_int_not_equal(decode_integers(f, "30(020101 0500 020103)"), X4_OK);
+}
+
 static void a_change_is_encoded_and_the_rest_kept(void **state)
 {
     struct fixture *f = *state;
@@ -549,6 +579,7 @@ int main(void)
         T(nesting_of_types_is_limited),
         T(untouched_octets_come_back_as_they_were),
         T(the_members_of_a_list_are_limited),
+        T(loops_visit_the_members_of_a_list),
         T(a_change_is_encoded_and_the_rest_kept),
         T(kept_octets_have_to_be_a_value),
         T(a_struct_moves_under_another_tag),
