@@ -2,6 +2,7 @@
 """What may leave "out", for whom, and under which names files appear in "in"."""
 import itertools
 import json
+import os
 import pathlib
 import re
 
@@ -103,6 +104,18 @@ def test_files_in_the_top_folder_are_a_warning(mta):
         warning = f'WARNING - a file is not sent, because it lies in the {place}'
         wait_for(lambda: warning in drop.once().run('status')[1], 'the warning')
         path.unlink()
+    assert drop.once().run('status')[0] == 0
+
+
+def test_a_file_that_nobody_takes_from_in_is_a_warning(mta):
+    drop = Drop(mta, 'ann', {'a': mta.place.user('bob')}).once()
+    path = drop.folders / 'a/in/order'
+    path.write_bytes(order())
+    assert drop.once().run('status')[0] == 0
+    os.utime(path, (1, 1))
+    assert 'WARNING - a file has lain in a/in for more than 1440 min' in drop.once().run('status')[1]
+    wait_for(lambda: 'has lain in a/in' in mta.run('health')[1], 'the matter')
+    drop.configure(collect_alarm=0)
     assert drop.once().run('status')[0] == 0
 
 
