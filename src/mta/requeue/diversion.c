@@ -80,10 +80,11 @@ static void take_back(struct mta *mta, struct mta_queue *back)
 
 /* Nobody calls a paused peer, so it may have died unnoticed. It counts as failed until it answers,
  * or mail would leave a working alternate to wait for a call that hangs. */
-static void doubt_after_pause(const struct mta *mta, struct mta_queue *q)
+static void doubt_after_pause(struct mta *mta, struct mta_queue *q)
 {
     if (q->alternate.was_paused && works_here_in_order(mta, q)) {
         q->open_retry = true;
+        begin_whole(mta, q, false); /* As after a failure, its mail follows any route that opens. */
         mta_kick(q);
     }
     q->alternate.was_paused = is_by_hand(mta, q);

@@ -445,6 +445,34 @@ static void a_silent_peer_gets_nothing_back_after_a_pause(void **state)
     }
 }
 
+/* The first message comes while neither route works, and so lies at the resumed one. */
+static void what_waits_for_that_peer_is_not_overtaken_at_the_spare(void **state)
+{
+    struct pair *p = pair_with_spare(true);
+    const char *at;
+
+    (void)state;
+    site_change(&p->a, "{\"aftn-routes\": [\"BA\"]}");
+    set_pause(p, json_object());
+    sim_host_refuse(p->b.io, true);
+    site_send_to(&p->a, "/S=X/ADMD= /C=DE/", &routine);
+    pair_advance(p, SECOND / 10);
+    set_pause(p, NULL);
+    site_send(&p->a, &(struct parcel){.octets = 101});
+    pair_advance(p, SECOND / 10);
+    assert_int_equal(mta_find_queue(p->a.mta, p->a.connector)->count, 1);
+    sim_host_refuse(p->b.io, false);
+    while (spare_of(p)->open_retry)
+        pair_advance(p, SECOND / 10);
+    site_send(&p->a, &(struct parcel){.octets = 102});
+    pair_advance(p, 2 * SECOND);
+    assert_int_equal(site_messages(&p->b), 2);
+    at = p->b.events;
+    for (size_t octets = 100; octets <= 102; octets++)
+        assert_int_equal(next_received(&at), octets);
+    pair_free(&p);
+}
+
 /* In the second round the association of the first is still open. */
 static void one_that_answers_gets_it_at_once(void **state)
 {
@@ -542,6 +570,7 @@ int main(void)
         cmocka_unit_test(nor_one_that_lies_at_a_spare_which_fails_later),
         cmocka_unit_test(two_dead_routes_do_not_use_up_the_reroutes),
         cmocka_unit_test(a_silent_peer_gets_nothing_back_after_a_pause),
+        cmocka_unit_test(what_waits_for_that_peer_is_not_overtaken_at_the_spare),
         cmocka_unit_test(one_that_answers_gets_it_at_once),
         cmocka_unit_test(a_planned_pause_does_not_keep_a_failed_route_out_of_use),
         cmocka_unit_test(the_trace_names_no_attempt_on_the_way_back),
