@@ -376,6 +376,10 @@ static void test_the_first_verdict_waits_for_the_alarms(void **state)
     trio_restart(0);
     nodes[0].holds_fetches = true;
     client = begin("GET /v1/status", NULL);
+    trio_advance(2000);
+    assert_true(
+        x4_json_text_is(json_object_get(trio_finish(client, 200), "verdict"), "level", "warning"));
+    client = begin("GET /v1/status", NULL);
     assert_non_null(strstr(json_string_value(get("/metrics")), "\nx400d_attention_level 1\n"));
     nodes[0].holds_fetches = false;
     assert_true(
