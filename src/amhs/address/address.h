@@ -86,8 +86,9 @@ int amhs_domain_address(struct amhs_mapped *mapped, struct arena *arena);
 
 /* Is the text one to eight capitals? */
 bool amhs_is_beginning(struct slice text);
-/* Can any address that begins with these one to eight capitals be mapped? */
-bool amhs_maps_any(const struct amhs_tables *tables, struct slice beginning);
+/* Can any address that begins with these one to eight capitals be mapped? Patterns can make
+ * that a long search, so it counts *steps down, and assumes so when none is left. */
+bool amhs_maps_any(const struct amhs_tables *tables, struct slice beginning, int *steps);
 
 /* A row of a routing table, such as BA;BAAA;CAAA: letters, and the names of neighbouring centres.
  */

@@ -181,7 +181,7 @@ int amhs_to_or(const struct amhs_tables *tables, struct slice letters, struct ar
 }
 
 /* Tries each location that can have a domain, and behind it the letters that some row names. */
-bool amhs_maps_any(const struct amhs_tables *tables, struct slice beginning)
+bool amhs_maps_any(const struct amhs_tables *tables, struct slice beginning, int *steps)
 {
     const size_t len = beginning.len;
     char letters[AMHS_LETTERS + 1] = "", anywhere[AMHS_LETTERS + 1] = "";
@@ -189,6 +189,8 @@ bool amhs_maps_any(const struct amhs_tables *tables, struct slice beginning)
     const struct amhs_row *row;
     bool maps;
 
+    if (--*steps < 0)
+        return true;
     for (size_t i = 0; i < len; i++) {
         letters[i] = (char)beginning.p[i];
         anywhere[i] = (char)(i == 2 || i == 3 ? '*' : letters[i]); /* as in BA**XMT */
@@ -203,7 +205,7 @@ bool amhs_maps_any(const struct amhs_tables *tables, struct slice beginning)
     if ((row && len < AMHS_LOCATION_LETTERS) || amhs_has_beginning(tables, AMHS_DOMAINS, letters) ||
         amhs_has_beginning(tables, AMHS_DOMAINS, anywhere)) {
         for (letters[len] = 'A'; !maps && letters[len] <= 'Z'; letters[len]++)
-            maps = amhs_maps_any(tables, slice_str(letters));
+            maps = amhs_maps_any(tables, slice_str(letters), steps);
     }
     return maps;
 }

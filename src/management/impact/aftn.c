@@ -153,13 +153,14 @@ static void name_idle_routes(const struct takeover *t, bool is_new)
     struct buf hidden = {.max = MIB}, unmapped = {.max = MIB};
     struct impact *h = t->h;
     struct mta_matches m;
+    int steps = 1000000; /* A usual row takes one to a few hundred. */
 
     for (size_t i = 0; i < conf_count(t->edition, "routes"); i++) {
         const struct amhs_route r = amhs_route_read(slice_str(conf_item(t->edition, "routes", i)));
 
         arena_reset(&h->arena);
-        if (!amhs_maps_any(t->after, r.letters) &&
-            (is_new || !t->before || amhs_maps_any(t->before, r.letters)))
+        if (!amhs_maps_any(t->after, r.letters, &steps) &&
+            (is_new || !t->before || amhs_maps_any(t->before, r.letters, &steps)))
             buf_printf(&unmapped, " %.*s", SLICE_ARG(r.letters));
         if (is_new && !mta_match_letters(h->after, t->at_ms, r.letters, &h->arena, &m) &&
             m.longest && is_hidden(&m))

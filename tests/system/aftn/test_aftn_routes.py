@@ -182,6 +182,12 @@ def test_an_import_names_routes_that_fit_no_address(mta, tmp_path):
     register.write_text(domains)
     assert named(register) == ['M']
 
+    # Each of these patterns makes for 50,000 steps of the search, which ends long before the last.
+    states = [first + second for first in 'STUVW' for second in 'ABCDEFGHIJKLMNOPQRSTUVWXYZ']
+    register.write_text(REGISTER + ''.join(f'{one}**XMT;XX;ICAO;EMPTY;CAAS\n' for one in states))
+    routes.write_text('letters;main;alternate\n' + ''.join(f'{one};C1\n' for one in states))
+    assert 10 < len(named(routes, register)[0].split()) < 30
+
 
 def test_the_page_of_the_guide_can_be_followed(mta, tmp_path):
     say(mta, 'rename', 'N1', 'to G1')
