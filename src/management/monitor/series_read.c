@@ -5,6 +5,7 @@
 #include "base/error.h"
 #include "base/json.h"
 #include "base/units.h"
+#include "conf/directory/former_names.h"
 #include "management/common/handlers.h"
 #include "management/common/task.h"
 #include "management/monitor/series.h"
@@ -24,7 +25,8 @@ struct period {
 
 struct reading {
     struct task task;
-    json_t *histories; /* has that of the connector's name, see name_history.h */
+    json_t *names; /* dn and the connector's former DNs; each is dropped when it has been read */
+    json_t *histories; /* of these names, see name_history.h */
     unsigned kinds;    /* bits, by index in series_kinds */
 
     /* What the request asks for. */
@@ -77,12 +79,15 @@ static bool add_note(void *ctx, const struct store_note *note)
 {
     struct reading *r = ctx;
     json_t *rows = slice_eq(note->key, slice_str(r->open)) ? NULL : x4_json_parse(note->json);
+    struct name_holder holder;
     int64_t block, opened_ms;
 
     snprintf(r->next, sizeof(r->next), "%.*s~", SLICE_ARG(slice_sub(note->key, 0, SERIES_KEY - 1)));
     /* The key is in range, so it begins like r->last. */
     block = series_read_key(r->next, &opened_ms);
-    if (name_history_removal(json_object_get(r->histories, r->dn), opened_ms))
+    holder = name_history_follow(r->task.directory, r->histories,
+                                 json_string_value(json_array_get(r->names, 0)), opened_ms);
+    if (holder.removal || !conf_dn_equal(holder.dn, r->dn))
         json_array_clear(rows);
     for (size_t i = 0; i < json_array_size(rows); i++) {
         struct series_row row;
@@ -150,20 +155,27 @@ static void print_kinds(const struct reading *r, bool levels, struct buf *out)
 static int read_more(struct store *reader, void *ctx)
 {
     struct reading *r = ctx;
+    const struct period p = r->period;
+    const int64_t block_s = series_scales[p.scale].rows * series_scales[p.scale].row_s;
+    const char *dn = json_string_value(json_array_get(r->names, 0));
     char first[sizeof(r->next)];
-    struct store_note_range range = {.topic = SERIES_TOPIC, .last = slice_str(r->last)};
+    struct store_note_range range = {.topic = SERIES_TOPIC};
 
+    if (!*r->next || r->left) /* Only a full portion is continued; else a new name begins. */
+        series_key(p.scale, dn, p.from_s / block_s, 0, r->next);
+    series_key(p.scale, dn, (p.from_s + p.points * p.step_s) / block_s + 1, 0, r->last);
     memcpy(first, r->next, sizeof(first));
     range.first = slice_str(first);
+    range.last = slice_str(r->last);
     r->left = BLOCKS_AT_ONCE;
     return r->period.scale == SERIES_RECENT ? X4_OK : store_scan_notes(reader, &range, add_note, r);
 }
 
 static bool print_when_read(void *ctx, struct buf *out)
 {
-    const struct reading *r = ctx;
+    struct reading *r = ctx;
 
-    if (r->left == 0)
+    if (r->left == 0 || (json_array_remove(r->names, 0) == 0 && json_array_size(r->names)))
         return true;
     buf_printf(
         out, "{\"from-ms\":%" PRId64 ",\"step-s\":%" PRId64 ",\"points\":%" PRId64 ",\"counts\":{",
@@ -224,11 +236,16 @@ static bool note_earlier_run(void *ctx, const struct store_note *note)
 static int read_past(struct store *reader, void *ctx)
 {
     struct reading *r = ctx;
-    const char *dn = r->dn;
-    const int error = *dn ? name_history_read(reader, &dn, 1, r->histories) : X4_OK;
+    int error = X4_OK;
     char first[SERIES_KEY], last[SERIES_KEY];
 
-    r->in_memory &= r->from_s > name_history_last_ms(json_object_get(r->histories, dn)) / SECOND_MS;
+    for (size_t i = 0; *r->dn && !error && i < json_array_size(r->names); i++) {
+        const char *dn = json_string_value(json_array_get(r->names, i));
+
+        error = name_history_read(reader, &dn, 1, r->histories);
+        r->in_memory &=
+            r->from_s > name_history_last_ms(json_object_get(r->histories, dn)) / SECOND_MS;
+    }
     if (error || !r->in_memory || r->from_s * SECOND_MS >= r->started_ms)
         return error;
     series_key(SERIES_MINUTES, r->dn, r->from_s / HOUR_S, 0, first);
@@ -288,17 +305,22 @@ static void answer(void *ctx)
 {
     struct reading *r = ctx;
     const struct period p = r->period = choose_period(r);
-    const int64_t block_s = series_scales[p.scale].rows * series_scales[p.scale].row_s;
 
     r->point = arena_array(&r->task.arena, (size_t)p.points, sizeof(*r->point));
-    if (!r->point) {
+    if (!r->point || !r->names) {
         task_finish(r, X4_ENOMEM);
         return;
     }
-    series_key(p.scale, r->dn, p.from_s / block_s, 0, r->next);
-    series_key(p.scale, r->dn, (p.from_s + p.points * p.step_s) / block_s + 1, 0, r->last);
     series_each_open(r->task.c->series, p.scale, r->dn, add_open, r);
     task_print(r, "", read_more, print_when_read);
+}
+
+static void add_former_name(void *ctx, const char *dn, const struct conf_object *successor)
+{
+    struct reading *r = ctx;
+
+    if (conf_dn_equal(successor->dn, r->dn) && !conf_dn_equal(dn, r->dn))
+        json_array_append_new(r->names, json_string(dn));
 }
 
 void control_series(void *ctx, const struct admin_query *query, struct admin_reply *reply)
@@ -314,6 +336,8 @@ void control_series(void *ctx, const struct admin_query *query, struct admin_rep
     r->kinds = choose_kinds(admin_query_text(query, "of"), !dn);
     r->started_ms = series_started_ms(c->series);
     memcpy(r->dn, dn ? dn : "", dn_len);
+    r->names = task_keep(r, json_pack("[s]", r->dn));
+    directory_each_former_name(task_directory(r), add_former_name, r);
     if (dn && (*dn != '/' || !mta_find_queue(c->p.mta, dn)))
         task_refuse(r, X4_ENOTFOUND, "%s: no such connector of this server", dn);
     else if (!r->kinds)

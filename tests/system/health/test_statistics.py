@@ -87,6 +87,12 @@ def test_figures_follow_the_connector_and_not_its_name(two):
         london.wait_idle()
         london.ctl('rename', old, new)
     wait_for(lambda: figures(london, 'name', 'sent') == [(odd, 2)], 'the old figures are stored')
+    dn = london.ctl('connector', 'list')[0]['connector']
+    for seconds in (600, 86400, 30 * 86400):
+        since = {'from': int(time.time() - seconds) * 1000}
+        wait_for(lambda: sum(Api(london).get('/v1/series', connector=dn, **since)['counts']['sent']) == 2,
+                 'the plot has them')
+    assert '0 refused since the last start or rename' in london.run('connector', 'show', dn, '--brief')[1]
     assert figures(london.restart(), 'name', 'sent') == [(odd, 2)]
     [row] = csv.DictReader(london.run('traffic', '--csv')[1].splitlines())
     assert (row['name'], row['sent'], row['removed']) == ("'" + odd, '2', 'no') and row['\ufeffmonth']

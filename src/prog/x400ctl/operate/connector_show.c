@@ -88,7 +88,7 @@ static void tell(const json_t *c)
                    x4_json_text_or(c, "conformance", "?"), open, plural_s(open));
     print_member_fact("Sent from", c, "home");
     tell_queue(c);
-    print_fact("Mail", "%lld sent, %lld received, %lld refused since the MTA started",
+    print_fact("Mail", "%lld sent, %lld received, %lld refused since the last start or rename",
                x4_json_int(c, "sent"), x4_json_int(c, "received"), x4_json_int(c, "refused"));
     print_time_fact("Last in", x4_json_int(json_object_get(flows, "in"), "succeeded-ms"));
     print_time_fact("Last out", x4_json_int(json_object_get(flows, "out"), "succeeded-ms"));

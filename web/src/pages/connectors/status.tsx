@@ -260,7 +260,7 @@ export function Status({ dn }: { dn: Api.Dn }) {
       <Situation connector={connector} />
       {health(connector).word === 'idle' && connector.sent + connector.received === 0 && (
         <Notice tone="idle" actions={<TestConnection dn={dn} />}>
-          Nothing has been sent or received since the MTA started.
+          Nothing has been sent or received since the last start or rename.
         </Notice>
       )}
       <Figures connector={connector} />
