@@ -767,7 +767,7 @@ EVENT(SOURCE_FAILED, 20970, INFO, CONFIG, "the sync of {source} has changed noth
 /* ---- stored mail ------------------------------------------------------------------------------- */
 
 EVENT(PERSON_ERASED, 20985, INFO, SECURITY,
-      "{user} has {result} a person who left in revision {revision}: {entries} entries of the mailbox and {archived} of the archive are deleted, and {tracked} tracking records redacted; other people's mail, the queue, events, revisions, backups, journals and free pages stay", "")
+      "{user} has {result} a person who left in revision {revision}: {entries} of the mailbox's entries and {archived} of the archive's deleted, {tracked} of the tracking records redacted; other people's mail, the queue, events, revisions, backups, journals and free pages stay", "")
 EVENT(RESEND_ORDERED, 20986, INFO, SECURITY, "{mts-id}: {user} has asked to send it again", "")
 
 /* ---- partners ---------------------------------------------------------------------------------- */

@@ -161,9 +161,9 @@ bool password_changes(const struct subject *s, struct finding *f)
                   "new-remote-mta-password and old-password-until";
     } else if (end_ms - mta_wall(s->c->p.mta) < PASSWORD_NOTICE_MS) {
         f->headline = TEXT("%s does not use its new password yet", conf_str(o, "remote-mta-name"));
-        f->text = TEXT(
-            "The old one is refused after %s. Remind the partner, or change old-password-until",
-            end);
+        f->text = TEXT("The old password is refused after %s. Remind the partner, or change "
+                       "old-password-until",
+                       end);
     }
     f->count = 1;
     offer(f, "edit", "old-password-until");

@@ -257,7 +257,7 @@ static void finish(struct erasure *e, int error)
                                e->counts[ARCHIVE], "tracked", e->counts[TRACKING], "stays", list);
     if (error == X4_ENOTFOUND)
         task_refuse(e, error,
-                    "%s is not the name of one removed mailbox; use x400ctl leave first, or "
+                    "%s is not the name of one removed mailbox; let the person leave first, or "
                     "tell namesakes apart by DN or revision",
                     e->name);
     else

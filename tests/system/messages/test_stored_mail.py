@@ -101,7 +101,7 @@ def tour(mta, other, folder):
         assert word in done
     assert not re.findall('.{40}(?:bob|private matter)', tracking(other)) and '=ann' in tracking(other)
     assert other.ctl('archive', 'list') == anns and other.ctl('orphans', 'list') == []
-    assert len(mta.messages('ann')) == 3 and '7 entries' in str(mta.wait_event(ERASED))
+    assert len(mta.messages('ann')) == 3 and '7 of the' in str(mta.wait_event(ERASED))
     assert Api(mta).post('/v1/people/erase', {'name': 'bob'})['tracked'] == 0
     left = other.ctl('erase', 'bob', '--dry-run')['revision']
     [warning] = other.ctl('revision', 'revert', left, '--dry-run')['harms']

@@ -117,6 +117,7 @@ def test_a_new_password(desk):
     assert not desk.passes('wrong') and desk.passes('fresh')
     desk.london.restart()
     assert 'uses its new password' in desk.shell('x400ctl health', 1)
+    assert 'Make the new password the' in str(desk.london.run('health', '--json'))
     assert 'uses its new' not in desk.shell('x400ctl connector list')
     assert len(desk.london.events(NEW_PASSWORD_USED)) == 1
 

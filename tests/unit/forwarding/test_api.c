@@ -714,6 +714,8 @@ static void test_metrics_add_up_and_show_a_dead_node_until_it_is_forgotten(void 
     trio_advance(500);
     assert_string_equal(column(get(1, "nodes"), "node"), "ex0 ex1 ");
     assert_text(row_with(get(1, "attention"), "id", "node-gone:ex2"), "level", "solved");
+    assert_text(row_with(get(1, "attention"), "id", "node-gone:ex2"), "headline",
+                "Node ex2 is gone");
     ask(1, "DELETE /v1/node?node=ex2", NULL, 404);
 
     sim_host_clock(nodes[1].io, 60000);

@@ -76,13 +76,34 @@ test('maintenance is planned and cancelled', async (world) => {
   await otto.check('plan-maintenance');
   await otto.click('Plan');
   await otto.sees(/Maintenance is planned from .*10:00.* until .*12:00/);
+  await otto.open('/connectors');
+  await otto.resize({ width: 1600, height: 1000 });
+  await otto.sees(otto.row(/to Paris.*pauses .*10:00/));
+  await otto.click('to Paris');
+  await otto.sees(/Maintenance is planned from/);
   await otto.click('Pause');
+  for (const name of [/^For 10 minutes/, /^For 1 hour/])
+    assert.ok(await otto.role('menuitem', name).isDisabled(), String(name));
   await otto.click('Until…');
   await otto.sees(/This cancels the maintenance that is planned/);
   await otto.click('Cancel');
   await otto.click('Pause');
   await otto.click('Cancel planned maintenance');
   await otto.seesNo(/Maintenance is planned/);
+});
+
+test('a password change is found from the card and from Now', async (world) => {
+  const { london, admin } = await world.pair({ 'remote-mta-password': 'old' });
+  const ada = await world.signIn(admin);
+  await ada.click('to Paris');
+  await ada.click('Change it without a break');
+  await ada.sees(ada.page.locator('#new-remote-mta-password:focus-within'));
+  const day = new Date(Date.now() + 86_400_000).toISOString().slice(0, 10);
+  await london.ctl('set', 'to-paris', 'new-remote-mta-password=new', `old-password-until=${day}`);
+  await ada.open('/now');
+  await ada.sees(ada.link('Check passwords'));
+  await ada.sees(ada.role('grid', 'Connectors').getByText('to Paris'));
+  await ada.seesNo(ada.role('grid', 'Connectors').getByText('soon'));
 });
 
 task(11, async (world) => {

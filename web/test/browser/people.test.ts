@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The page People: lists and their members, absences, and somebody who leaves.
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
 import { test } from '../harness';
 import { until } from '../harness/process';
 
@@ -147,10 +148,23 @@ test('job: see sizes, send again, export, and erase somebody', async (world) => 
       .evaluate(async (link: HTMLAnchorElement) => (await fetch(link.href)).text());
     assert.equal(text.match(/^Subject: Lunch/gm)?.length, mails);
   }
+  await london.ctl('set', 'ann', 'size-quota=1M');
+  const large = `${london.directory}/large`;
+  writeFileSync(large, Buffer.alloc(2 ** 20));
+  await london.send(london.user('ann'), 'Large', '--attach', large);
+  await until(
+    'Ann is full',
+    async () => (await london.ctl<unknown[]>('mailbox', 'list', '--filter', 'size>1M')).length > 0,
+  );
   await london.ctl('leave', 'bob', '--keep-mail');
   await ada.page.getByRole('link', { name: 'Mailboxes' }).first().click();
+  await ada.sees(ada.row(/^ann.*full: 1/));
   await ada.click('Erase a person…');
   await ada.type('bob', ada.field('Name of the removed mailbox'));
+  await ada.click('Show what would go');
+  await ada.sees('This erases 2 entries');
+  await ada.click('Cancel');
+  await ada.click('Erase…');
   await ada.click('Show what would go');
   await ada.sees('This erases 2 entries');
   await ada.check('erase');

@@ -106,7 +106,11 @@ export const ALL_COLUMNS: Column<Api.Connector>[] = [
     width: 280,
     grow: 3,
     optional: true,
-    cell: (c) => <Text>{c.failure?.summary ?? c.attention?.summary ?? ''}</Text>,
+    cell: (c) => (
+      <Text>
+        {c.failure?.summary ?? (c.attention?.level === 'soon' ? '' : c.attention?.summary)}
+      </Text>
+    ),
   },
   {
     title: 'Associations',

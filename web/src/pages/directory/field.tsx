@@ -45,6 +45,13 @@ export interface Subject {
   draft: Draft;
 }
 
+/** Typing over a password locks the partner out until it has followed. */
+const PasswordOverlap = () => (
+  <div class="directory-other-way">
+    <a href="#new-remote-mta-password">Change it without a break</a>
+  </div>
+);
+
 function defaultOf(
   attribute: Attribute,
   { object, defaults }: Subject,
@@ -131,6 +138,7 @@ export function AttributeField({
           {description !== label && (
             <span class={terse ? 'unseen' : undefined}>{inFormWords(description)}. </span>
           )}
+          {terse && saved && name === 'remote-mta-password' && <PasswordOverlap />}
           {changed && <b>Takes effect {TAKES_EFFECT[attribute['x-reload'] ?? 'live']}.</b>}
         </div>
       </div>

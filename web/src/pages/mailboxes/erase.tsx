@@ -2,19 +2,23 @@
 // Erasing a person who has left. The dialog first shows what would go and what stays.
 import { useState } from 'preact/hooks';
 import { call } from '../../api';
-import { count, plural } from '../../format';
+import { count, nameOf, plural } from '../../format';
 import { Button, Dialog, Field, toast } from '../../ui';
 import { mailboxChanges } from './draft';
 
 const figures = ({ entries, archived, tracked }: Api.Erasure) =>
   `${plural(entries, 'entry', 'entries')} of the mailbox, ${count(archived)} of the archive, and the name in ${plural(tracked, 'tracking record')}`;
 
-function EraseDialog({ onClose }: { onClose: () => void }) {
-  const [name, setName] = useState('');
+/** With `orphans` it erases the person who has left that mail, and not a namesake. */
+export function EraseDialog({ orphans, onClose }: { orphans?: Api.Remains; onClose: () => void }) {
+  const [name, setName] = useState(orphans ? nameOf(orphans.mailbox) : '');
   const [plan, setPlan] = useState<Api.Erasure>();
   async function run() {
-    const query = plan ? { revision: plan.revision } : { 'dry-run': true };
-    const answer = await call('POST /v1/people/erase', { query, body: { name: name.trim() } });
+    const query = plan
+      ? { revision: plan.revision }
+      : { revision: orphans?.revision || undefined, 'dry-run': true };
+    const body = { name: orphans?.mailbox ?? name.trim() };
+    const answer = await call('POST /v1/people/erase', { query, body });
     setPlan(answer);
     if (!plan) return;
     toast(`Erased: ${figures(answer)}.`);
@@ -36,7 +40,7 @@ function EraseDialog({ onClose }: { onClose: () => void }) {
           <input
             {...control}
             value={name}
-            disabled={Boolean(plan)}
+            disabled={Boolean(plan ?? orphans)}
             onInput={(event) => setName(event.currentTarget.value)}
           />
         )}

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The mail that removed mailboxes have left behind. It can be given to a mailbox, or deleted.
+// The mail that removed mailboxes have left behind. It can be given to a mailbox, deleted or erased.
 import { useState } from 'preact/hooks';
 import { call } from '../../api';
 import { count, nameOf, plural } from '../../format';
@@ -8,6 +8,7 @@ import { useApi } from '../../resource';
 import { Button, Dialog, Field, Grid, Section, toast, type Column } from '../../ui';
 import { RecipientInput } from '../directory/widgets/recipient';
 import { mailboxChanges } from './draft';
+import { EraseDialog } from './erase';
 import { loadMailbox } from './names';
 
 const ALL_RIGHTS = ['configure', 'contents'] as const;
@@ -97,6 +98,7 @@ export function Orphans() {
     { title: 'Entries', width: 84, numeric: true, cell: (orphans) => count(orphans.entries) },
     action('Give', GiveDialog),
     action('Delete', DeleteDialog),
+    action('Erase', EraseDialog),
   ];
   function close() {
     ask(undefined);
