@@ -4,6 +4,7 @@
 #include "amhs/address/rows.h"
 #include "base/error.h"
 #include "base/limits.h"
+#include "oraddr/readable.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -295,6 +296,59 @@ static void random_addresses_come_back_in_editions_that_outlive_their_lenders(vo
     }
 }
 
+static bool maps_any(const char *beginning, int steps)
+{
+    return amhs_maps_any(tables, slice_str(beginning), &steps);
+}
+
+static void a_beginning_maps_if_one_of_its_addresses_does(void **state)
+{
+    static const char *const mapped[] = {"AANTFTAA", "BAQQXMTA", "CCCCCCCC", "DAAAANNX"};
+    static const char *const idle[] = {"AB", "AAS", "BB", "BAQQXMU", "DAAAANNY", "E", "F"};
+
+    (void)state;
+    ADD(AMHS_DOMAINS, "A;XX;ICAO;LAND;CAAS");
+    ADD(AMHS_LOCATIONS, "XX;ICAO;LAND;NORTH;AAN*");
+    ADD(AMHS_DOMAINS, "BA**XMT;XX;ICAO;FIRM;XF");
+    ADD(AMHS_DOMAINS, "C;XX;ICAO;SEA;XF");
+    ADD(AMHS_USERS, "DAAAANNX;/S=Ann/P=D/A=ICAO/C=XX/");
+    ADD(AMHS_DOMAINS, "E;XX;ICAO;EMPTY;CAAS");
+    amhs_tables_seal(tables);
+    for (size_t i = 0; i < sizeof(mapped) / sizeof(*mapped); i++) {
+        assert_int_not_equal(to_or(mapped[i]).rule, AMHS_UNMAPPED);
+        for (int len = 1; len <= AMHS_LETTERS; len++)
+            assert_true(maps_any(TEXT("%.*s", len, mapped[i]), 100000));
+    }
+    for (size_t i = 0; i < sizeof(idle) / sizeof(*idle); i++)
+        assert_false(maps_any(idle[i], 100000));
+    assert_true(maps_any("E", 10)); /* A search that is cut short calls no route idle. */
+}
+
+static const char *person(const char *address)
+{
+    const char *text;
+    struct buf out;
+
+    buf_init(&out, LIMIT_EVENT_TEXT);
+    or_text_person(slice_str(address), &out);
+    text = TEXT("%s", buf_cstr(&out));
+    buf_free(&out);
+    return text;
+}
+
+static void letters_of_the_user_table_are_shown_on_demand(void **state)
+{
+    (void)state;
+    ADD(AMHS_USERS, "DAAAANNX;/S=Ann/P=D/A=ICAO/C=XX/");
+    amhs_tables_seal(tables);
+    amhs_show_user_letters(tables);
+    assert_string_equal(person("/S=Ann/PRMD=D/ADMD=ICAO/C=XX/"), "DAAAANNX (Ann)");
+    assert_string_equal(person("/S=Bob/PRMD=D/ADMD=ICAO/C=XX/"), "Bob");
+    assert_null(amhs_user_letters(tables, "no address"));
+    amhs_show_user_letters(NULL);
+    assert_string_equal(person("/S=Ann/PRMD=D/ADMD=ICAO/C=XX/"), "Ann");
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
 
 int main(void)
@@ -308,6 +362,8 @@ int main(void)
         TEST(rows_that_disagree_map_nothing),
         TEST(a_wrong_row_is_explained_and_left_out),
         TEST(random_addresses_come_back_in_editions_that_outlive_their_lenders),
+        TEST(a_beginning_maps_if_one_of_its_addresses_does),
+        TEST(letters_of_the_user_table_are_shown_on_demand),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
