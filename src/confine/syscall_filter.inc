@@ -13,7 +13,7 @@ ALLOW(open) ALLOW(openat) ALLOW(close) ALLOW(access) ALLOW(faccessat) ALLOW(facc
 ALLOW(stat) ALLOW(fstat) ALLOW(lstat) ALLOW(newfstatat) ALLOW(fstatat64) ALLOW(statx)
 ALLOW(statfs) ALLOW(fstatfs) ALLOW(getdents64) ALLOW(getcwd) ALLOW(readlink) ALLOW(readlinkat)
 ALLOW(fsync) ALLOW(fdatasync) ALLOW(ftruncate) ALLOW(fallocate) ALLOW(fadvise64)
-ALLOW(flock) ALLOW(fcntl) ALLOW(fcntl64) ALLOW(dup) ALLOW(umask)
+ALLOW(flock) ALLOW(fcntl) ALLOW(fcntl64) ALLOW(dup) ALLOW(umask) ALLOW(fremovexattr)
 ALLOW(rename) ALLOW(renameat) ALLOW(renameat2) ALLOW(unlink) ALLOW(unlinkat)
 ALLOW(mkdir) ALLOW(mkdirat) ALLOW(rmdir)
 ALLOW(chmod) ALLOW(fchmod) ALLOW(fchmodat) ALLOW(chown) ALLOW(fchown) ALLOW(fchownat)

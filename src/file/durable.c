@@ -2,6 +2,8 @@
 /* Writing with fsync(). */
 #include "file/durable.h"
 
+#include "flush/flush.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <libgen.h>
@@ -19,7 +21,7 @@ static const char *parent_of(const char *path, char room[PATH_MAX])
 
 static bool flush_and_close(int fd, bool is_written)
 {
-    const bool is_flushed = is_written && fsync(fd) == 0;
+    const bool is_flushed = is_written && durable_flush(fd);
 
     return close(fd) == 0 && is_flushed;
 }
@@ -75,7 +77,7 @@ bool durable_write(const char *path, const struct ipm_source *octets, mode_t mod
 
 bool durable_close(FILE *file)
 {
-    const bool is_flushed = fflush(file) == 0 && !ferror(file) && fsync(fileno(file)) == 0;
+    const bool is_flushed = fflush(file) == 0 && !ferror(file) && durable_flush(fileno(file));
 
     return fclose(file) == 0 && is_flushed;
 }
@@ -122,7 +124,7 @@ bool durable_replace(const char *path, struct slice octets, mode_t mode)
 
 bool durable_flush(int fd)
 {
-    return fsync(fd) == 0;
+    return fsync(fd) == 0 && flush_has_held(fd);
 }
 
 bool durable_make_folder_at(int parent, const char *name, mode_t mode)

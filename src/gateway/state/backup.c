@@ -209,7 +209,7 @@ static bool append_trailer(const struct gateway *g, int fd)
     errno = ENOSPC; /* A short write sets none. */
     return len > 0 && write(fd, t.gateway, sizeof(t.gateway)) == sizeof(t.gateway) &&
            sum_file(fd, len + (off_t)sizeof(t.gateway), &t.digest) &&
-           write(fd, &t.digest, sizeof(t.digest)) == sizeof(t.digest) && fsync(fd) == 0;
+           write(fd, &t.digest, sizeof(t.digest)) == sizeof(t.digest) && durable_flush(fd);
 }
 
 static int check_target(const struct gateway *g, const char *path, struct why *why)

@@ -4,6 +4,7 @@
  * one SQL table, whose column "kind" tells their tables apart. */
 #include "gateway/state/sql.h"
 
+#include "flush/flush.h"
 #include "gateway/core/observations.h"
 #include "gateway/state/pack.h"
 #include "store/sqlite/log_vfs.h"
@@ -414,7 +415,7 @@ int state_end(struct state *s, int error)
  * so that threads can share a flush. */
 int state_flush(struct state *s)
 {
-    if (fdatasync(s->wal) == 0)
+    if (fdatasync(s->wal) == 0 && flush_has_held(s->wal))
         return X4_OK;
     GATEWAY_EVENT(s->gateway, EVENT_GATEWAY_STATE_FAILED, EV_STR("detail", strerror(errno)));
     return X4_EIO;

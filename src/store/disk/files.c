@@ -2,6 +2,7 @@
 #include "store/disk/files.h"
 
 #include "base/error.h"
+#include "flush/flush.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -38,7 +39,7 @@ static int make_directory(void *ctx, const char *path)
 static int sync_directory(void *ctx, const char *path)
 {
     int fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    int rc = result(fd < 0 ? fd : fsync(fd));
+    int rc = fd >= 0 && fsync(fd) == 0 && flush_has_held(fd) ? 0 : -errno;
 
     (void)ctx;
     if (fd >= 0)
@@ -151,7 +152,7 @@ static int allocate_file(void *ctx, int file, int64_t from, int64_t len)
 static int sync_file(void *ctx, int file)
 {
     (void)ctx;
-    return result(fdatasync(file));
+    return fdatasync(file) == 0 && flush_has_held(file) ? 0 : -errno;
 }
 
 const struct store_files files_system = {

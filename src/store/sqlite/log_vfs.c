@@ -3,27 +3,31 @@
 
 #include "base/error.h"
 #include "base/slice.h"
+#include "flush/flush.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <sqlite3.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <unistd.h>
 
 /* SQLite never writes more than the largest page at once. */
 enum { HELD_MAX = 64 * 1024, HEADER = 32, FRAME_HEADER = 24, NAME_ROOM = 40 };
 
-/* The methods of the database's file, except for one. */
-struct index_methods {
+/* The methods of the database's file, except for two. */
+struct database_methods {
     sqlite3_io_methods methods; /* first */
     const sqlite3_io_methods *base;
+    int witness; /* our own descriptor of the log, for flush_has_held(), or -1 */
 };
 
 struct log_vfs {
     sqlite3_vfs vfs; /* first; a copy of base's, whose pAppData its functions look for */
     sqlite3_vfs *base;
-    struct index_methods database;
+    struct database_methods database;
     char name[NAME_ROOM];
     bool padded; /* a log is padded to whole sectors */
     bool skips_commit_syncs;
@@ -35,7 +39,7 @@ struct log_file {
     sqlite3_file file; /* first */
     uint8_t *held;     /* octets written but not yet passed on; NULL: none so far */
     int len;
-    const struct log_vfs *vfs;
+    struct log_vfs *vfs;
     sqlite3_int64 at;      /* their offset */
     sqlite3_int64 written; /* end of the data that log_truncate() has to overwrite */
     int64_t base[];        /* the other VFS's file */
@@ -141,13 +145,18 @@ static int log_truncate(sqlite3_file *file, sqlite3_int64 size)
     return size == 0 ? wipe(file) : BASE(file, xTruncate)(base_of(file), size);
 }
 
+static int check_sync(const struct database_methods *m, int rc)
+{
+    return rc || m->witness < 0 || flush_has_held(m->witness) ? rc : SQLITE_IOERR_FSYNC;
+}
+
 static int log_sync(sqlite3_file *file, int flags)
 {
     int rc = hand_down(file);
 
-    if (log_of(file)->vfs->skips_commit_syncs && flags == SQLITE_SYNC_NORMAL)
+    if (rc || (log_of(file)->vfs->skips_commit_syncs && flags == SQLITE_SYNC_NORMAL))
         return rc;
-    return rc ? rc : BASE(file, xSync)(base_of(file), flags);
+    return check_sync(&log_of(file)->vfs->database, BASE(file, xSync)(base_of(file), flags));
 }
 
 static int log_size(sqlite3_file *file, sqlite3_int64 *size)
@@ -169,6 +178,8 @@ static int log_close(sqlite3_file *file)
     int failed = hand_down(file);
     int rc = BASE(file, xClose)(base_of(file));
 
+    close(log_of(file)->vfs->database.witness);
+    log_of(file)->vfs->database.witness = -1;
     sqlite3_free(log_of(file)->held);
     return failed ? failed : rc;
 }
@@ -223,18 +234,20 @@ static int open_log(struct log_vfs *v, const char *name, sqlite3_file *file, int
     *f = (struct log_file){.vfs = v};
     rc = v->base->xOpen(v->base, name, base_of(file), flags, out);
     f->file.pMethods = base_of(file)->pMethods ? &log_methods : NULL;
-    if (rc == SQLITE_OK)
+    if (rc == SQLITE_OK) {
         BASE(file, xFileSize)(base_of(file), &f->written);
+        v->database.witness = open(name, O_RDONLY | O_CLOEXEC); /* A log has no locks to lose. */
+    }
     return rc;
 }
 
-/* ---- the log's index ------------------------------------------------------------------------- */
+/* ---- the database and the log's index -------------------------------------------------------- */
 
 /* The index is a memory-mapped file. If the disk is full when a page of it is first written, the
  * process gets a signal and ends; allocating the space beforehand gives an error instead. */
 static int map_index(sqlite3_file *file, int region, int size, int extend, volatile void **out)
 {
-    const struct index_methods *m = (const struct index_methods *)(const void *)file->pMethods;
+    const struct database_methods *m = (const void *)file->pMethods;
     int rc = m->base->xShmMap(file, region, size, extend, out);
 
     if (rc != SQLITE_OK || !*out ||
@@ -244,12 +257,20 @@ static int map_index(sqlite3_file *file, int region, int size, int extend, volat
     return SQLITE_FULL;
 }
 
-static void guard_index(struct log_vfs *v, sqlite3_file *database)
+static int sync_database(sqlite3_file *file, int flags)
+{
+    const struct database_methods *m = (const void *)file->pMethods;
+
+    return check_sync(m, m->base->xSync(file, flags));
+}
+
+static void guard_database(struct log_vfs *v, sqlite3_file *database)
 {
     if (database->pMethods->iVersion < 2 || !database->pMethods->xShmMap)
         return;
-    v->database = (struct index_methods){.methods = *database->pMethods, database->pMethods};
+    v->database = (struct database_methods){.methods = *database->pMethods, database->pMethods, -1};
     v->database.methods.xShmMap = map_index;
+    v->database.methods.xSync = sync_database;
     database->pMethods = &v->database.methods;
 }
 
@@ -271,7 +292,7 @@ static int vfs_open(sqlite3_vfs *vfs, const char *name, sqlite3_file *file, int 
     rc = v->base->xOpen(v->base, name, file, flags, out);
     if (rc == SQLITE_OK && flags & SQLITE_OPEN_MAIN_DB) {
         v->padded |= is_padded(file);
-        guard_index(v, file);
+        guard_database(v, file);
     }
     return rc;
 }
@@ -286,7 +307,7 @@ int log_vfs_new(const char *base, struct log_vfs **out)
     v = malloc(sizeof(*v));
     if (!v)
         return X4_ENOMEM;
-    *v = (struct log_vfs){.vfs = *real, .base = real};
+    *v = (struct log_vfs){.vfs = *real, .base = real, .database.witness = -1};
     snprintf(v->name, sizeof(v->name), "x400d's log %p", (void *)v);
     v->vfs.zName = v->name;
     v->vfs.szOsFile = (int)sizeof(struct log_file) + real->szOsFile;

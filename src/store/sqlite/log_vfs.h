@@ -7,8 +7,9 @@
  * This is safe because other connections read frames only after the commit has published them,
  * which with synchronous=FULL is after the sync.
  *
- * It also does two things that SQLite does not: it overwrites a log that is emptied, and it turns a
- * full disk into an error instead of a signal when the index of the log grows. */
+ * It also does three things that SQLite does not: it overwrites a log that is emptied, it turns a
+ * full disk into an error instead of a signal when the index of the log grows, and it checks that
+ * syncs have held (flush/flush.h). It serves one connection at a time. */
 #pragma once
 
 #include <stdbool.h>

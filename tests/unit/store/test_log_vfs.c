@@ -3,12 +3,17 @@
  * not there yet. */
 #include "fault_vfs.h"
 #include "fixture.h"
+#include "store/disk/files.h"
 #include "store/sqlite/log_vfs.h"
 
+#include <errno.h>
 #include <limits.h>
+#include <linux/magic.h>
 #include <sqlite3.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/vfs.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 enum { ROWS = 2000, ROW_OCTETS = 3000 };
@@ -182,6 +187,59 @@ static void test_what_cannot_be_written_fails(void **state)
     check_failure(FAULT_SYNC, 1, SQLITE_IOERR_FSYNC);
 }
 
+static int journal_error = ENODATA, file_system = EXT4_SUPER_MAGIC;
+
+/* These two take the place of the C library's. */
+int fremovexattr(int fd, const char *name)
+{
+    (void)fd;
+    (void)name;
+    errno = journal_error;
+    return -1;
+}
+
+int fstatfs(int fildes, struct statfs *buf)
+{
+    (void)fildes;
+    *buf = (struct statfs){.f_type = file_system};
+    return 0;
+}
+
+static void check_flushes(int system, int error, bool have_held)
+{
+    const struct store_files *files = &files_system;
+    sqlite3_file *database;
+    struct database d;
+    char path[128];
+    int contents;
+
+    open_database(&d, "");
+    sqlite3_file_control(d.writer, "main", SQLITE_FCNTL_FILE_POINTER, &database);
+    snprintf(path, sizeof(path), "%s/contents", d.directory);
+    contents = files->open(NULL, path, true);
+    file_system = system;
+    journal_error = error;
+    assert_int_equal(sqlite3_exec(d.writer, "INSERT INTO t VALUES (1, 1)", NULL, NULL, NULL),
+                     have_held ? SQLITE_OK : SQLITE_IOERR);
+    assert_int_equal(database->pMethods->xSync(database, SQLITE_SYNC_NORMAL),
+                     have_held ? SQLITE_OK : SQLITE_IOERR_FSYNC);
+    assert_int_equal(files->sync(NULL, contents), have_held ? 0 : -error);
+    assert_int_equal(files->sync_directory(NULL, d.directory), have_held ? 0 : -error);
+    journal_error = ENODATA;
+    files->close(NULL, contents);
+    close_database(&d);
+}
+
+static void test_a_flush_fails_with_the_journal_of_ext4(void **state)
+{
+    (void)state;
+    check_flushes(EXT4_SUPER_MAGIC, EROFS, false);
+    check_flushes(EXT4_SUPER_MAGIC, EIO, false);
+    check_flushes(EXT4_SUPER_MAGIC, EACCES, true);
+    check_flushes(EXT4_SUPER_MAGIC, EOPNOTSUPP, true);
+    check_flushes(NFS_SUPER_MAGIC, EIO, true);
+}
+
 static void test_unknown_base(void **state)
 {
     struct log_vfs *log = NULL;
@@ -200,6 +258,7 @@ int main(void)
         cmocka_unit_test(test_long_transaction),
         cmocka_unit_test(test_checkpoint_and_reopen),
         cmocka_unit_test(test_what_cannot_be_written_fails),
+        cmocka_unit_test(test_a_flush_fails_with_the_journal_of_ext4),
         cmocka_unit_test(test_unknown_base),
     };
 

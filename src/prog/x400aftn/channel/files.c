@@ -264,7 +264,7 @@ static int remove_taken(struct channel *c, struct why *why)
     if (!f->is_taken)
         return X4_OK;
     if ((unlinkat(dirfd(f->in), f->names[f->next].text, 0) && errno != ENOENT) ||
-        fsync(dirfd(f->in)))
+        !durable_flush(dirfd(f->in)))
         return why_errno(why, f->names[f->next].text);
     f->next++;
     f->is_taken = false;
