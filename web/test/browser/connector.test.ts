@@ -44,7 +44,8 @@ test('the address of a refused caller joins the draft', async (world) => {
   const { london, paris, berne, admin } = await scene();
   const accepted = async () =>
     (await paris.api<Api.Ping>('POST /v1/ping', { connector: paris.connector(london) })).ok;
-  assert.ok(!(await accepted()));
+  // After fewer refusals the pages would change by themselves, 30 s later.
+  for (let times = 0; times < 3; times++) assert.ok(!(await accepted()));
   const ada = await world.signIn(admin, 'ada', '/connectors/to-paris/stack');
   await ada.type('no name', ada.field('Remote hosts 2'));
   await ada.sees('This is no host name');

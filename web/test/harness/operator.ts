@@ -30,9 +30,16 @@ async function violations(onlyOfColour: boolean): Promise<string[]> {
     preload: false,
     selectors: false,
   });
-  return result.violations.map(
-    ({ id, nodes: [node] }) => `${id}: ${node?.html} ${node?.failureSummary}`,
-  );
+  let found = result.violations;
+  const bar = document.querySelector<HTMLElement>('.directory-bar');
+  if (bar && found.some(({ id }) => id === 'target-size')) {
+    // A field that happens to be scrolled under the bar is no neighbour of the bar's buttons.
+    bar.style.position = 'static';
+    const sizes = await axe.run({ runOnly: ['target-size'], preload: false, selectors: false });
+    bar.style.position = '';
+    found = [...found.filter(({ id }) => id !== 'target-size'), ...sizes.violations];
+  }
+  return found.map(({ id, nodes: [node] }) => `${id}: ${node?.html} ${node?.failureSummary}`);
 }
 
 /** Runs in the page. A grid may scroll within itself when zoomed (WCAG 1.4.10). */
