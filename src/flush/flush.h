@@ -10,13 +10,13 @@
 #include <sys/vfs.h>
 #include <sys/xattr.h>
 
-/* Call it after the flush, with any file or folder of that mount. After false, errno says why.
- * Removing an attribute that does not exist needs the journal, but writes nothing. Other file
- * systems may refuse that for reasons of their own, so their answers do not count. */
+/* Call it after the flush, with a file or folder of that mount that we may write. After false,
+ * errno says why. Removing an attribute that does not exist needs the journal, but writes nothing.
+ * Other file systems are not asked, because some would change the file's times. */
 static inline bool flush_has_held(int fd)
 {
     struct statfs system;
 
-    return fremovexattr(fd, "user.x400d.absent") == 0 || (errno != EROFS && errno != EIO) ||
-           (fstatfs(fd, &system) == 0 && system.f_type != EXT4_SUPER_MAGIC);
+    return fstatfs(fd, &system) != 0 || system.f_type != EXT4_SUPER_MAGIC ||
+           fremovexattr(fd, "user.x400d.absent") == 0 || (errno != EROFS && errno != EIO);
 }

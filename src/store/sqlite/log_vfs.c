@@ -112,6 +112,11 @@ static int log_read(sqlite3_file *file, void *to, int len, sqlite3_int64 at)
     return rc ? rc : BASE(file, xRead)(base_of(file), to, len, at);
 }
 
+static int check_sync(const struct database_methods *m, int rc)
+{
+    return rc || m->witness < 0 || flush_has_held(m->witness) ? rc : SQLITE_IOERR_FSYNC;
+}
+
 /* Overwrites the header first, because without it the rest of the log is ignored. Otherwise, after
  * a power failure that left some old frames, these would be taken for new ones. */
 static int wipe(sqlite3_file *file)
@@ -121,14 +126,14 @@ static int wipe(sqlite3_file *file)
     int rc = BASE(file, xWrite)(base_of(file), zeros, HEADER, 0);
 
     if (!rc)
-        rc = BASE(file, xSync)(base_of(file), SQLITE_SYNC_NORMAL);
+        rc = check_sync(&f->vfs->database, BASE(file, xSync)(base_of(file), SQLITE_SYNC_NORMAL));
     for (sqlite3_int64 at = HEADER; at < f->written && !rc; at += HELD_MAX) {
         const sqlite3_int64 left = f->written - at;
 
         rc = BASE(file, xWrite)(base_of(file), zeros, left < HELD_MAX ? (int)left : HELD_MAX, at);
     }
     if (!rc)
-        rc = BASE(file, xSync)(base_of(file), SQLITE_SYNC_NORMAL);
+        rc = check_sync(&f->vfs->database, BASE(file, xSync)(base_of(file), SQLITE_SYNC_NORMAL));
     if (!rc)
         f->written = 0;
     return rc;
@@ -143,11 +148,6 @@ static int log_truncate(sqlite3_file *file, sqlite3_int64 size)
     if (rc)
         return rc;
     return size == 0 ? wipe(file) : BASE(file, xTruncate)(base_of(file), size);
-}
-
-static int check_sync(const struct database_methods *m, int rc)
-{
-    return rc || m->witness < 0 || flush_has_held(m->witness) ? rc : SQLITE_IOERR_FSYNC;
 }
 
 static int log_sync(sqlite3_file *file, int flags)
@@ -234,11 +234,12 @@ static int open_log(struct log_vfs *v, const char *name, sqlite3_file *file, int
     *f = (struct log_file){.vfs = v};
     rc = v->base->xOpen(v->base, name, base_of(file), flags, out);
     f->file.pMethods = base_of(file)->pMethods ? &log_methods : NULL;
-    if (rc == SQLITE_OK) {
-        BASE(file, xFileSize)(base_of(file), &f->written);
-        v->database.witness = open(name, O_RDONLY | O_CLOEXEC); /* A log has no locks to lose. */
-    }
-    return rc;
+    if (rc)
+        return rc;
+    BASE(file, xFileSize)(base_of(file), &f->written);
+    /* A log has no locks that closing this would drop. That of a simulated disk is not found. */
+    v->database.witness = open(name, O_RDONLY | O_CLOEXEC);
+    return v->database.witness >= 0 || errno == ENOENT ? SQLITE_OK : SQLITE_CANTOPEN;
 }
 
 /* ---- the database and the log's index -------------------------------------------------------- */

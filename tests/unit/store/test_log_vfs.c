@@ -194,6 +194,7 @@ int fremovexattr(int fd, const char *name)
 {
     (void)fd;
     (void)name;
+    assert_int_equal(file_system, EXT4_SUPER_MAGIC);
     errno = journal_error;
     return -1;
 }
