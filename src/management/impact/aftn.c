@@ -160,7 +160,7 @@ static void name_idle_routes(const struct takeover *t, bool is_new)
 
         arena_reset(&h->arena);
         if (!amhs_maps_any(t->after, r.letters, &steps) &&
-            (is_new || !t->before || amhs_maps_any(t->before, r.letters, &steps)))
+            (is_new || !t->before || amhs_maps_any(t->before, r.letters, &steps)) && steps >= 0)
             buf_printf(&unmapped, " %.*s", SLICE_ARG(r.letters));
         if (is_new && !mta_match_letters(h->after, t->at_ms, r.letters, &h->arena, &m) &&
             m.longest && is_hidden(&m))

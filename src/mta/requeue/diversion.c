@@ -9,6 +9,8 @@
 #include "mta/requeue/item_decision.h"
 #include "mta/requeue/requeue.h"
 
+#include <stdio.h>
+
 /* Where a backlog goes is not known before its items are read. For so long any queue may be its
  * alternate, and after that only those that have got some of it. */
 enum { ROUTES_UNKNOWN_MS = 1000 };
@@ -85,6 +87,7 @@ static void doubt_after_pause(struct mta *mta, struct mta_queue *q)
     if (q->alternate.was_paused && works_here_in_order(mta, q)) {
         q->open_retry = true;
         begin_whole(mta, q, false); /* As after a failure, its mail follows any route that opens. */
+        snprintf(q->rerouting.why, sizeof(q->rerouting.why), "no answer since its pause");
         mta_kick(q);
     }
     q->alternate.was_paused = is_by_hand(mta, q);

@@ -467,6 +467,7 @@ static void what_waits_for_that_peer_is_not_overtaken_at_the_spare(void **state)
     site_send(&p->a, &(struct parcel){.octets = 102});
     pair_advance(p, 2 * SECOND);
     assert_int_equal(site_messages(&p->b), 2);
+    assert_non_null(strstr(p->a.events, "no answer since its pause"));
     at = p->b.events;
     for (size_t octets = 100; octets <= 102; octets++)
         assert_int_equal(next_received(&at), octets);
