@@ -161,10 +161,8 @@ void gateway_set_observation(struct gateways *all, struct known_gateway *k, json
                                          : mta_wall(c->p.mta)));
     if (c->cluster_view)
         json_object_set_new(observation, "node", json_string(c->p.node));
-    json_decref(k->own);
-    json_decref(k->best);
-    k->own = observation;
-    k->best = json_incref(observation);
+    x4_json_replace(&k->own, observation);
+    x4_json_replace(&k->best, json_incref(observation));
     if (!c->cluster_view)
         remember_fault(all, k->dn, observation);
 }
@@ -178,8 +176,12 @@ json_t *gateways_published(const struct control *c)
         return NULL;
     unreached = json_object();
     for (size_t i = 0; i < all->count; i++) {
-        json_object_set(observations, all->known[i]->dn, all->known[i]->own);
-        json_object_set(unreached, all->known[i]->dn, all->known[i]->unreached);
+        const struct known_gateway *k = all->known[i];
+        const struct mta_queue *q = gateway_queue(c, k);
+
+        json_object_set(observations, k->dn, k->own);
+        /* This may still be read when we have become the home, so null says that we cannot tell. */
+        json_object_set(unreached, k->dn, q && mta_is_home(q) ? k->unreached : json_null());
     }
     return json_pack("{s:o, s:o, s:o}", "sightings", observations, "unreached", unreached,
                      "deferrals", json_copy(all->latest));
@@ -197,7 +199,7 @@ static void learn_from(struct gateways *all, const struct cluster_node *node)
         const struct mta_queue *queue = gateway_queue(all->task.c, k);
 
         consider(k, json_object_get(json_object_get(published, "sightings"), k->dn));
-        if (published && queue && mta_queue_home(queue) == node->epoch)
+        if (published && queue && mta_queue_home(queue) == node->epoch && !json_is_null(unreached))
             x4_json_replace(&k->unreached, json_incref(unreached));
     }
     JSON_FOR_MEMBER(key, words, json_object_get(published, "deferrals")) {
