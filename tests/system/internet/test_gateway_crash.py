@@ -175,29 +175,35 @@ def bring(pid, sign, state):
 
 
 @contextlib.contextmanager
-def next_converter_killed(gateway):
-    """The front and the process that makes converters run in turns, so none can finish unseen."""
+def next_converter_killed(gateway, at_once=1, until=None):
+    """The front and the process that makes converters run in turns, so none can finish unseen. A second
+    after a failure the gateway starts a converter to test itself, which cannot be told from that of a
+    message. So for failures in a row, several are killed at_once, or all until() a condition holds."""
     front = gateway.process.pid
     [maker] = states('--ppid', front)
+
+    def kill_all():
+        for child in states('--ppid', maker):
+            os.kill(child, signal.SIGKILL)
+        wait_for(lambda: not states('--ppid', maker), 'the converters end')
 
     def turn():
         bring(front, signal.SIGSTOP, 'T')
         bring(maker, signal.SIGCONT, 'S')
-        for child in (children := states('--ppid', maker)):
+        bring(maker, signal.SIGSTOP, 'T')
+        children = states('--ppid', maker)
+        for child in (child for child, state in children.items() if state != 'T'):
             status = pathlib.Path(f'/proc/{child}/status')
             wait_for(lambda: 'Seccomp:\t2' in (text := status.read_text()) and 'State:\tS' in text,
                      'the converter is confined, and waits')
-            os.kill(child, signal.SIGKILL)
-        if not children:
-            bring(maker, signal.SIGSTOP, 'T')
+            bring(child, signal.SIGSTOP, 'T')
+        if len(children) >= at_once:
+            kill_all()
         os.kill(front, signal.SIGCONT)
-        return children
+        return until() if until else len(children) >= at_once
 
-    for idle in states('--ppid', maker):  # which counts against nobody
-        with contextlib.suppress(ProcessLookupError):
-            os.kill(idle, signal.SIGKILL)
-    wait_for(lambda: not states('--ppid', maker), 'earlier converters end')
     bring(maker, signal.SIGSTOP, 'T')
+    kill_all()  # Idle ones count against nobody.
     try:
         yield
         wait_for(turn, 'a converter starts')
@@ -224,8 +230,9 @@ def test_mail_that_kills_its_converter_twice_is_refused_and_stops_no_other(cross
 def test_nothing_is_refused_for_good_while_all_converters_fail(crossing):
     x = crossing()
     for _ in range(3):
-        with concurrent.futures.ThreadPoolExecutor() as pool, next_converter_killed(x.gateway):
-            answer = pool.submit(x.codes, letter('sound'))
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            with next_converter_killed(x.gateway, until=lambda: answer.done()):
+                answer = pool.submit(x.codes, letter('sound'))
         assert answer.result() == ['451 4.3.0']
     assert x.codes(letter('sound')) == [OK]
 
@@ -236,10 +243,9 @@ def test_mail_of_strangers_that_kills_converters_leaves_the_verdict_ok(crossing)
         return [g for g in x.mta.ctl('gateway', 'list') if g.get('counts', {}).get('refused')]
 
     x = crossing()
-    for n in range(4):
-        with concurrent.futures.ThreadPoolExecutor() as pool, next_converter_killed(x.gateway):
-            answer = pool.submit(x.codes, letter(f'poison {n}'))
-        assert answer.result() == ['451 4.3.0']
+    with concurrent.futures.ThreadPoolExecutor() as pool, next_converter_killed(x.gateway, at_once=4):
+        answers = pool.map(x.codes, [letter(f'poison {n}') for n in range(4)])
+    assert list(answers) == [['451 4.3.0']] * 4
     assert x.codes(letter('the last'), ['nobody']) == ['550 5.1.1']
     [gateway] = wait_for(told, 'x400d has heard of all')
     assert gateway['state'] == 'running' and x.mta.run('health')[0] == 0
