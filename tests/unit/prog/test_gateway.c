@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The state of x400gw under a clock of the test, and its front against converters that lie. */
 #include "conf/node/keys.h"
+#include "file/durable.h"
 #include "gateway/core/node.h"
 #include "gateway/state/state.h"
 #include "prog/x400gw/converter/converter.h"
@@ -8,6 +9,7 @@
 #include "prog/x400gw/to_internet/to_internet.h"
 
 #include <errno.h>
+#include <linux/magic.h>
 #include <setjmp.h>
 #include <signal.h>
 #include <sqlite3.h>
@@ -17,6 +19,8 @@
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <sys/syscall.h>
+#include <sys/vfs.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 #include <cmocka.h>
@@ -216,6 +220,35 @@ static void commits_are_not_flushed_but_checkpoints_are(void **unused)
     (void)unused;
     expect_one_checkpoint(512, 340);
     expect_one_checkpoint(511, 60);
+}
+
+static bool is_journal_aborted;
+
+/* These two make every file system look like ext4. */
+int fstatfs(int fildes, struct statfs *buf)
+{
+    (void)fildes;
+    *buf = (struct statfs){.f_type = EXT4_SUPER_MAGIC};
+    return 0;
+}
+
+int fremovexattr(int fd, const char *name)
+{
+    (void)fd;
+    (void)name;
+    errno = is_journal_aborted ? EROFS : ENODATA;
+    return -1;
+}
+
+static void flushes_fail_with_the_journal_of_ext4(void **unused)
+{
+    (void)unused;
+    is_journal_aborted = true;
+    assert_int_equal(state_flush(gateway.state), X4_EIO);
+    assert_false(durable_flush_folder(file_named(".")));
+    is_journal_aborted = false;
+    assert_int_equal(state_flush(gateway.state), X4_OK);
+    assert_true(durable_flush_folder(file_named(".")));
 }
 
 static sqlite3 *other_connection;
@@ -550,6 +583,7 @@ int main(void)
         cmocka_unit_test(a_rate_starts_anew_a_minute_after_its_first_count),
         cmocka_unit_test(a_list_keeps_its_order_under_a_key_of_any_octets),
         cmocka_unit_test(commits_are_not_flushed_but_checkpoints_are),
+        cmocka_unit_test(flushes_fail_with_the_journal_of_ext4),
         cmocka_unit_test(a_transaction_that_reads_first_waits_for_the_lock),
         cmocka_unit_test(rows_are_put_together_or_not_at_all),
         cmocka_unit_test(a_spool_reads_the_same_from_memory_and_disk),
