@@ -287,10 +287,10 @@ static void take_aarq(struct rose *r, const struct s_prim *cn, const struct acse
     if (acse_user_information(&aarq->user_information, &bind) != X4_OK)
         bind.tlv = SLICE_NONE;
     r->agreement.offers_awaited_syntax =
-        context->awaited_syntax.len && settle(r, ro_data(cn), context->awaited_syntax, 0);
-    has_context = settle(r, ro_data(cn), context->bind_syntax, bind.context) ||
+        context->awaited_syntax.len && settle(r, s_user_data(cn), context->awaited_syntax, 0);
+    has_context = settle(r, s_user_data(cn), context->bind_syntax, bind.context) ||
                   (context->later_bind_syntax.len &&
-                   settle(r, ro_data(cn), context->later_bind_syntax, bind.context));
+                   settle(r, s_user_data(cn), context->later_bind_syntax, bind.context));
     if (!has_context || !has_operations(r)) {
         refuse_aarq(r, name, ACSE_CONTEXT_NAME_NOT_SUPPORTED,
                     " without the abstract syntaxes that are served here");
@@ -318,7 +318,7 @@ static void take_cp(struct rose *r, const struct s_prim *cn)
     int error;
 
     know_syntaxes(r, NULL, SLICE_NONE);
-    error = presentation_take_cp(&r->presentation, ro_data(cn), &c->inbox, &info, &reason);
+    error = presentation_take_cp(&r->presentation, s_user_data(cn), &c->inbox, &info, &reason);
     c->calling.psel = carrier_keep(c, slice_sub(info.calling_psel, 0, LIMIT_PSEL));
     c->called.psel = carrier_keep(c, slice_sub(info.called_psel, 0, LIMIT_PSEL));
     if (error)
@@ -342,7 +342,7 @@ void ro_take_bind(struct rose *r, const struct s_prim *prim)
     if (!stack_selector_matches(c->params.called.ssel, c->called.ssel)) {
         request_session(r, S_REFUSED_SSEL_UNKNOWN, SLICE_NONE);
         ro_end_wrong_selector(r, STACK_LAYER_SESSION, c->called.ssel);
-    } else if (presentation_mode(ro_data(prim), &mode) == X4_OK && mode == P_MODE_X410) {
+    } else if (presentation_mode(s_user_data(prim), &mode) == X4_OK && mode == P_MODE_X410) {
         request_session(r, S_REFUSED_IMPLEMENTATION, SLICE_NONE); /* It could not read our CPR. */
         ro_end(r, ROSE_EV_REFUSED, (struct rose_end){.layer = STACK_LAYER_PRESENTATION},
                "the caller uses X.410 mode, which is not served here; it may be an MTA");
@@ -398,7 +398,7 @@ static void take_refusal(struct rose *r, const struct s_prim *rf)
     struct acse_associate aare;
 
     if (result != S_REFUSED_BY_USER ||
-        presentation_take_cpr(&r->presentation, ro_data(rf), inbox, &info) != X4_OK)
+        presentation_take_cpr(&r->presentation, s_user_data(rf), inbox, &info) != X4_OK)
         end_refused(r, STACK_LAYER_SESSION, (int)(result & UINT8_MAX),
                     result == S_REFUSED_CONGESTION || result == S_REFUSED_SPM_CONGESTION);
     else if (acse_take_aare(info.value.tlv, inbox, &aare) != X4_OK)
@@ -418,7 +418,7 @@ void ro_take_bind_answer(struct rose *r, const struct s_prim *prim)
     r->holds_bind = true;
     if (prim->u.connect.result != S_ACCEPTED) {
         take_refusal(r, prim);
-    } else if (presentation_take_cpa(&r->presentation, ro_data(prim), inbox, &info) != X4_OK) {
+    } else if (presentation_take_cpa(&r->presentation, s_user_data(prim), inbox, &info) != X4_OK) {
         ro_abort(r, STACK_LAYER_PRESENTATION, "the peer's CPA presentation PDU cannot be decoded");
     } else if (info.value.syntax != RO_ACSE ||
                acse_take_aare(info.value.tlv, inbox, &aare) != X4_OK) {

@@ -101,11 +101,6 @@ struct rose {
     char text[RO_TEXT];      /* of the last event */
 };
 
-static inline struct slice ro_data(const struct s_prim *prim)
-{
-    return prim->data.count ? prim->data.part[0] : SLICE_NONE;
-}
-
 /* ---- state.c ---- */
 
 void ro_enter(struct rose *r, enum ro_state next);

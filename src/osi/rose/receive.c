@@ -349,7 +349,7 @@ void ro_take_data(struct rose *r, const struct s_prim *prim)
     in->parts_come = prim->part == PART_FIRST || prim->part == PART_MIDDLE;
     in->has_part = !in->is_spoilt;
     in->is_copied = false;
-    in->rest = ro_data(prim);
+    in->rest = s_user_data(prim);
     in->unread = SLICE_NONE;
     if (!in->parts_come)
         r->timers.pdu_deadline = RO_UNSET;

@@ -65,7 +65,7 @@ static void take_user_abort(struct rose *r, const struct s_prim *prim)
     struct rose_end end = {.layer = STACK_LAYER_ACSE, .by_peer = true};
     struct p_abort ppdu;
 
-    if (presentation_take_abort(&r->presentation, ro_data(prim), &r->carrier.inbox, &ppdu) !=
+    if (presentation_take_abort(&r->presentation, s_user_data(prim), &r->carrier.inbox, &ppdu) !=
             X4_OK ||
         ppdu.kind != P_ABORT_PROVIDER) {
         ro_end(r, ROSE_EV_ABORTED, end, "the peer aborted the association");

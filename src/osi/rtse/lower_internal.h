@@ -18,8 +18,6 @@ void lower_set_data(struct rt_lower *l, struct s_prim *out);
 
 /* ---- up: lower_take.c --- */
 
-/* The SS-user data of an indication. */
-struct slice lower_data(const struct s_prim *prim);
 /* What both modes take from S-CONNECT. False: the session refused, *out is complete. */
 bool lower_take_connect(struct rt_lower *l, const struct s_prim *prim, struct rl_prim *out);
 /* SS-user data of S-U-ABORT, in whichever mode it was written. */

@@ -369,7 +369,7 @@ static int take_data(struct rt_lower *l, const struct s_prim *prim, struct rl_pr
         return X4_EPROTO;
     if (is_first)
         pdv_stream_init(&l->segment, context);
-    error = take_rttr(l, lower_data(prim), &octets);
+    error = take_rttr(l, s_user_data(prim), &octets);
     if (!error && is_last && !pdv_stream_is_whole(&l->segment))
         error = X4_ETRUNC;
     if (!error)
@@ -391,7 +391,7 @@ static int take_please(struct rt_lower *l, struct slice data, struct rl_prim *ou
 static int take(struct rt_lower *l, const struct s_prim *prim, struct rl_prim *out,
                 struct s_prim *reply)
 {
-    struct slice data = lower_data(prim);
+    struct slice data = s_user_data(prim);
     int error;
 
     switch (prim->service) {

@@ -7,11 +7,6 @@
 
 #define TAG_RTAB_ISODE BER_UNIVERSAL(22) /* ISODE's RTSE aborts with 36 in place of b6 */
 
-struct slice lower_data(const struct s_prim *prim)
-{
-    return prim->data.count ? prim->data.part[0] : SLICE_NONE;
-}
-
 /* ---- connect --------------------------------------------------------------------------------- */
 
 /* Responder: notes what a CN says that the answer repeats. */
@@ -103,7 +98,7 @@ static int take_cpr_normal(struct rt_lower *l, struct slice data, struct rl_prim
 
 static void take_refusal(struct rt_lower *l, const struct s_prim *prim, struct rl_prim *out)
 {
-    struct slice data = lower_data(prim);
+    struct slice data = s_user_data(prim);
     struct ber_tlv tlv;
     int error;
 

@@ -117,7 +117,7 @@ static int take_connect_cnf(struct rt_lower *l, struct slice data, struct rl_pri
 static int take(struct rt_lower *l, const struct s_prim *prim, struct rl_prim *out,
                 struct s_prim *reply)
 {
-    struct slice data = lower_data(prim);
+    struct slice data = s_user_data(prim);
 
     switch (prim->service) {
     case S_CONNECT:

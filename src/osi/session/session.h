@@ -136,6 +136,12 @@ struct s_prim {
     } u;
 };
 
+/* The SS-user data of an indication. */
+static inline struct slice s_user_data(const struct s_prim *prim)
+{
+    return prim->data.count ? prim->data.part[0] : SLICE_NONE;
+}
+
 /* The part that begins an SSDU, ends it, does both or does neither. */
 static inline enum data_part data_part_of(bool begins, bool ends)
 {

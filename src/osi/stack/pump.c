@@ -115,7 +115,7 @@ static void give_up(struct stack *st)
 
 static void deliver_session(struct stack *st, const struct s_prim *prim)
 {
-    struct slice data = prim->data.count ? prim->data.part[0] : SLICE_NONE;
+    struct slice data = s_user_data(prim);
     struct s_prim reply;
     struct rl_prim up;
     int error;
