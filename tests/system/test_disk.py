@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """What an operator sees of a disk that is full, or cannot be written."""
 import os
+import re
 
 import pytest
 
@@ -61,7 +62,8 @@ def test_what_was_not_done_is_not_told(world, disk):
     [problem] = mta.ctl('status')['problems']
     assert problem['kind'] == 'store' and problem['object'] == str(mta.store)
     assert 'read-only' in problem['text']
-    assert 'Read-only file system' in mta.wait_event(FAILED)[0]['fields']['detail']
+    # The kernel gives the second reason to a flush that is under way, such as that of a failed call.
+    assert re.search('Read-only file system|Input/output error', mta.wait_event(FAILED)[0]['fields']['detail'])
     mta.kill()
     own.mount_again()
     mta.start()

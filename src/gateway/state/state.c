@@ -257,8 +257,10 @@ void state_close(struct state **state)
 static int check(struct state *s, int result)
 {
     if (result && clock_ms() >= s->silent_until) {
+        const int cause = log_vfs_errno(s->db, result);
+
         GATEWAY_EVENT(s->gateway, EVENT_GATEWAY_STATE_FAILED,
-                      EV_STR("detail", sqlite3_errstr(result)));
+                      EV_STR("detail", cause ? strerror(cause) : sqlite3_errstr(result)));
         s->silent_until = clock_ms() + (int64_t)60 * SECOND_MS;
     }
     if (result) {

@@ -7,7 +7,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <sqlite3.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -22,6 +21,7 @@ struct database_methods {
     sqlite3_io_methods methods; /* first */
     const sqlite3_io_methods *base;
     int witness; /* our own descriptor of the log, for flush_has_held(), or -1 */
+    int cause;   /* errno of that check, until the next sync; 0: it has not failed */
 };
 
 struct log_vfs {
@@ -112,9 +112,10 @@ static int log_read(sqlite3_file *file, void *to, int len, sqlite3_int64 at)
     return rc ? rc : BASE(file, xRead)(base_of(file), to, len, at);
 }
 
-static int check_sync(const struct database_methods *m, int rc)
+static int check_sync(struct database_methods *m, int rc)
 {
-    return rc || m->witness < 0 || flush_has_held(m->witness) ? rc : SQLITE_IOERR_FSYNC;
+    m->cause = rc || m->witness < 0 || flush_has_held(m->witness) ? 0 : errno;
+    return m->cause ? SQLITE_IOERR_FSYNC : rc;
 }
 
 /* Overwrites the header first, because without it the rest of the log is ignored. Otherwise, after
@@ -260,7 +261,7 @@ static int map_index(sqlite3_file *file, int region, int size, int extend, volat
 
 static int sync_database(sqlite3_file *file, int flags)
 {
-    const struct database_methods *m = (const void *)file->pMethods;
+    struct database_methods *m = (void *)(uintptr_t)file->pMethods;
 
     return check_sync(m, m->base->xSync(file, flags));
 }
@@ -331,6 +332,23 @@ bool log_vfs_limit_commits(struct log_vfs *v, bool (*fits)(void *ctx, int64_t pa
     v->fits = fits;
     v->fits_ctx = ctx;
     return !v->padded;
+}
+
+int log_vfs_errno(sqlite3 *db, int code)
+{
+    static const int files[] = {SQLITE_FCNTL_JOURNAL_POINTER, SQLITE_FCNTL_FILE_POINTER};
+    int cause = (code & 0xff) == SQLITE_CANTOPEN ? sqlite3_system_errno(db) : 0;
+
+    for (size_t i = 0; i < 2 && cause == 0 && (code & 0xff) == SQLITE_IOERR; i++) {
+        sqlite3_file *file = NULL;
+
+        sqlite3_file_control(db, "main", files[i], &file);
+        if (file && file->pMethods == &log_methods)
+            cause = log_of(file)->vfs->database.cause;
+        if (file && file->pMethods && cause == 0)
+            file->pMethods->xFileControl(file, SQLITE_FCNTL_LAST_ERRNO, &cause);
+    }
+    return cause;
 }
 
 const char *log_vfs_name(const struct log_vfs *v)

@@ -12,6 +12,7 @@
  * syncs have held (flush/flush.h). It serves one connection at a time. */
 #pragma once
 
+#include <sqlite3.h>
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -29,6 +30,8 @@ void log_vfs_skip_commit_syncs(struct log_vfs *vfs);
 /* Until it is called with NULL, a commit fails as on a full disk unless fits() accepts the pages
  * that the database would then have. False: this VFS does not see the log. */
 bool log_vfs_limit_commits(struct log_vfs *vfs, bool (*fits)(void *ctx, int64_t pages), void *ctx);
+/* The errno behind the error code that db has just given, whichever VFS it uses; 0: unknown. */
+int log_vfs_errno(sqlite3 *db, int code);
 const char *log_vfs_name(const struct log_vfs *vfs);
 /* Only when no connection uses it any more. */
 void log_vfs_free(struct log_vfs **vfs);

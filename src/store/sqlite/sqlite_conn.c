@@ -2,6 +2,7 @@
 #include "store/sqlite/sqlite_conn.h"
 
 #include "store/sql_template.h"
+#include "store/sqlite/log_vfs.h"
 
 #include <assert.h>
 #include <errno.h>
@@ -39,31 +40,12 @@ static void note_text(struct conn *c, const char *what, int cause, int code)
              cause ? ": " : "", cause ? strerror(cause) : "", code);
 }
 
-/* The last system error of this database or its log; 0: none. */
-static int system_error(struct conn *c, int code)
-{
-    static const int files[] = {SQLITE_FCNTL_JOURNAL_POINTER, SQLITE_FCNTL_FILE_POINTER};
-    int cause = 0;
-
-    if ((code & 0xff) == SQLITE_CANTOPEN)
-        return sqlite3_system_errno(c->db);
-    for (size_t i = 0; i < 2 && cause == 0 && (code & 0xff) == SQLITE_IOERR; i++) {
-        sqlite3_file *file = NULL;
-
-        sqlite3_file_control(c->db, "main", files[i], &file);
-        if (file && file->pMethods)
-            file->pMethods->xFileControl(file, SQLITE_FCNTL_LAST_ERRNO, &cause);
-    }
-    return cause;
-}
-
 int conn_error(struct conn *c)
 {
     const int code = c->db ? sqlite3_extended_errcode(c->db) : SQLITE_NOMEM;
     const int error = map_error(code);
 
-    note_text(c, c->db ? sqlite3_errmsg(c->db) : "out of memory", c->db ? system_error(c, code) : 0,
-              code);
+    note_text(c, c->db ? sqlite3_errmsg(c->db) : "out of memory", log_vfs_errno(c->db, code), code);
     return error ? error : X4_EIO;
 }
 

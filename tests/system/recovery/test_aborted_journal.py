@@ -4,6 +4,7 @@ that it has lost (src/flush/flush.h)."""
 import concurrent.futures
 import contextlib
 import json
+import re
 
 import pytest
 
@@ -62,3 +63,5 @@ def test_what_was_confirmed_is_there_at_the_next_mount(world, tmp_path):
                 lost = confirmed - {entry['mts-id'] for entry in mta.messages('bob')}
                 assert not lost, f'at fault {fault}'
                 confirmed |= confirmed_before_fault(mta, disk)
+    reasons = set(re.findall(r'disk I/O error(.*?) \(SQLite', mta.log.read_text()))
+    assert reasons and reasons <= {': Read-only file system', ': Input/output error'}

@@ -251,6 +251,30 @@ static void flushes_fail_with_the_journal_of_ext4(void **unused)
     assert_true(durable_flush_folder(file_named(".")));
 }
 
+static char last_event[128];
+
+static void keep_event(void *ctx, const struct event_record *record)
+{
+    (void)ctx;
+    snprintf(last_event, sizeof(last_event), "%s", record->text);
+}
+
+/* The first commit after a start flushes the header of the log. */
+static void a_failed_commit_is_told_with_the_reason_of_the_system(void **unused)
+{
+    static const struct state_table table = {"failed", 1};
+    struct why why;
+
+    (void)unused;
+    state_close(&gateway.state);
+    assert_int_equal(state_open(&gateway, &why), X4_OK);
+    assert_int_equal(log_add_callback(gateway.log, SEVERITY_ERROR, keep_event, NULL), X4_OK);
+    is_journal_aborted = true;
+    assert_int_equal(state_put(gateway.state, &table, SLICE_NONE, SLICE_LIT("lost")), X4_EIO);
+    is_journal_aborted = false;
+    assert_string_equal(last_event, "the gateway's state.db cannot be used: Read-only file system");
+}
+
 static sqlite3 *other_connection;
 
 /* SQLite calls this while it waits for a lock. */
@@ -584,6 +608,7 @@ int main(void)
         cmocka_unit_test(a_list_keeps_its_order_under_a_key_of_any_octets),
         cmocka_unit_test(commits_are_not_flushed_but_checkpoints_are),
         cmocka_unit_test(flushes_fail_with_the_journal_of_ext4),
+        cmocka_unit_test(a_failed_commit_is_told_with_the_reason_of_the_system),
         cmocka_unit_test(a_transaction_that_reads_first_waits_for_the_lock),
         cmocka_unit_test(rows_are_put_together_or_not_at_all),
         cmocka_unit_test(a_spool_reads_the_same_from_memory_and_disk),

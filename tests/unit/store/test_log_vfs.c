@@ -222,11 +222,14 @@ static void check_flushes(int system, int error, bool have_held)
     journal_error = error;
     assert_int_equal(sqlite3_exec(d.writer, "INSERT INTO t VALUES (1, 1)", NULL, NULL, NULL),
                      have_held ? SQLITE_OK : SQLITE_IOERR);
+    assert_int_equal(log_vfs_errno(d.writer, SQLITE_IOERR), have_held ? 0 : error);
     assert_int_equal(database->pMethods->xSync(database, SQLITE_SYNC_NORMAL),
                      have_held ? SQLITE_OK : SQLITE_IOERR_FSYNC);
     assert_int_equal(files->sync(NULL, contents), have_held ? 0 : -error);
     assert_int_equal(files->sync_directory(NULL, d.directory), have_held ? 0 : -error);
     journal_error = ENODATA;
+    assert_int_equal(database->pMethods->xSync(database, SQLITE_SYNC_NORMAL), SQLITE_OK);
+    assert_int_equal(log_vfs_errno(d.writer, SQLITE_IOERR), 0);
     files->close(NULL, contents);
     close_database(&d);
 }
