@@ -109,16 +109,18 @@ static int run(struct drop *d)
     const bool once = d->once;
     const int64_t patience_s =
         conf_int(&d->settings, "settle") + conf_int(&d->settings, "settle-unseen") + 1;
-    const int64_t last_ms = clock_ms() + patience_s * SECOND_MS;
     const bool is_patient = once || json_object_get(d->settings.json, "silence-alarm");
     struct schedule s = {.observe_ms = 0};
+    int64_t last_ms = 0;
 
     d->health.valid_s = is_patient ? conf_int(&d->settings, "silence-alarm") * 60 : SERVICE_VALID_S;
     d->health.renew_ms = clock_ms() + OBSERVE_EVERY_MS;
     while (!s.is_stopping) {
-        bool is_overdue;
+        const bool is_overdue = last_ms && clock_ms() >= last_ms;
 
         do_round(d, &s);
+        if (!last_ms) /* A file settles from our first look, however late a slow line makes that. */
+            last_ms = clock_ms() + patience_s * SECOND_MS;
         if (!d->is_admitted && !*d->unheard.text)
             observe_if_due(d, &s);
         health_write(d);
@@ -126,7 +128,6 @@ static int run(struct drop *d)
             d->backend->hang_up(d);
         if (!d->sending->is_busy) /* A backup must not see half of a submission. */
             backup_end_round(d);
-        is_overdue = clock_ms() > last_ms;
         if (!d->knows_its_faults && d->is_admitted && !s.is_stopping && !s.is_resting &&
             (is_overdue || !(d->has_unsettled || d->has_more))) {
             d->knows_its_faults = d->must_observe = true;

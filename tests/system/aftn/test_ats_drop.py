@@ -6,7 +6,7 @@ import pytest
 from agents.test_drop_crash import strike
 from harness.aftn import Message
 from harness.amhs import address
-from harness.drop import Drop
+from harness.drop import FAULTY, Drop
 from harness.mta import wait_for
 
 US = 'IUTAMHAA'
@@ -117,7 +117,7 @@ def test_refusals(station):
     assert drop.names('fdp/failed') == sorted(bad)
     drop.configure(partners={'fdp': STATION | {'check': 'none'}})
     drop.put('fdp', 'bare', file('BARE', end=''))
-    drop.once()
+    drop.once(LD_PRELOAD=FAULTY, SLOW_ON='BARE')  # The first look outlasts the time to settle.
     assert x.centre.texts() == ['BARE']
     for words, settings in {
             'first address': {'partners': {'fdp': STATION | {'addresses': ['BAAAFTAA']}}},

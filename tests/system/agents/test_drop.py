@@ -175,6 +175,13 @@ def test_small_files_overtake_large_ones(mta, overtake, order):
     assert list(dict.fromkeys(event['fields']['file'] for event in drop.once().events(20802))) == order
 
 
+def test_once_lets_a_file_settle_that_a_slow_round_has_seen_late(mta):
+    drop = Drop(mta, 'ann', {'bob': mta.place.user('bob')}, settle=1, settle_unseen=0)
+    drop.put('bob', 'order')
+    arrive(mta, ipm(ia5(b'slow to fetch')))
+    assert drop.once(LD_PRELOAD=FAULTY, SLOW_ON='slow to fetch').names('bob/out') == []
+
+
 def test_a_held_file_that_takes_a_whole_turn_to_read_stops_no_other(mta):
     drop = Drop(mta, 'ann', {'bob': mta.place.user('bob')})
     drop.put('bob', 'half', ORDER[:-10].replace(b'NAD', b'FTX'))

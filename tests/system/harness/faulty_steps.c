@@ -3,7 +3,7 @@
  * talks to a server. With KILL_AT=N the process gets SIGKILL in place of the N-th. With FAIL_AT=N
  * that one call fails as on a full disk. It says on standard error that it has struck. With
  * KILL_ON=TEXT the process is killed when it receives that text. With SLOW_ON=TEXT, reading that
- * text from a file seems to take three seconds. */
+ * text from a file or a socket seems to take three seconds. */
 #undef _FORTIFY_SOURCE
 #include <errno.h>
 #include <fcntl.h>
@@ -104,23 +104,30 @@ ssize_t send(int fd, const void *buf, size_t n, int flags)
     return strikes(__func__) ? -1 : sendto(fd, buf, n, flags, NULL, 0);
 }
 
+static bool has_text(const char *variable, const void *octets, ssize_t len)
+{
+    const char *text = getenv(variable);
+
+    return len > 0 && text && memmem(octets, (size_t)len, text, strlen(text));
+}
+
 /* As with fsync(), a kill would leave the same as one at the next step. */
 ssize_t recv(int fd, void *buf, size_t n, int flags)
 {
     const ssize_t got = recvfrom(fd, buf, n, flags, NULL, NULL);
-    const char *text = getenv("KILL_ON");
 
-    if (got > 0 && text && memmem(buf, (size_t)got, text, strlen(text)))
+    if (has_text("KILL_ON", buf, got))
         raise(SIGKILL);
+    if (has_text("SLOW_ON", buf, got))
+        seconds_lost += 3;
     return got > 0 && getenv("FAIL_AT") && strikes(__func__) ? -1 : got;
 }
 
 ssize_t pread(int fd, void *buf, size_t nbytes, off_t offset)
 {
     const ssize_t got = syscall(SYS_pread64, fd, buf, nbytes, offset);
-    const char *text = getenv("SLOW_ON");
 
-    if (got > 0 && text && memmem(buf, (size_t)got, text, strlen(text)))
+    if (has_text("SLOW_ON", buf, got))
         seconds_lost += 3;
     return got;
 }
