@@ -63,7 +63,8 @@ def test_what_was_not_done_is_not_told(world, disk):
     assert problem['kind'] == 'store' and problem['object'] == str(mta.store)
     assert 'read-only' in problem['text']
     # The kernel gives the second reason to a flush that is under way, such as that of a failed call.
-    assert re.search('Read-only file system|Input/output error', mta.wait_event(FAILED)[0]['fields']['detail'])
+    detail = mta.wait_event(FAILED)[0]['fields']['detail']
+    assert re.search('Read-only file system|Input/output error', detail)
     mta.kill()
     own.mount_again()
     mta.start()

@@ -18,7 +18,7 @@ from harness.amhs import outward
 from harness.api import Api
 from harness.circuit import AftnGateway
 from harness.drop import ORDER, Drop
-from harness.mta import BUILD, HANGS
+from harness.mta import BUILD, HANGS, wait_for
 from configuration.test_saved_files import SAVED
 from configuration.test_setup import new_site, say, wait_subject
 from upgrade.clock import Calendar
@@ -262,7 +262,8 @@ def test_x400ua_takes_letters(centre, tmp_path):
     wait_subject(centre, 'IUTAMHAA', 'location')
     assert '--aftn-tables' in send(own, 'BAAAFTAA').stderr
     say(centre, 'send', '--from', 'IUTAMHAA', '--to', 'IUTAMHAA', '--to', 'AAAATWRX', '--text', 'x')
-    assert 'AAAATWRX (' in x400ua('receive', own, tmp_path / 'in', '--show', '--aftn-tables', TABLES).stdout
+    receive = 'receive', own, tmp_path / 'in', '--show', '--aftn-tables', TABLES
+    wait_for(lambda: 'AAAATWRX (' in x400ua(*receive).stdout, 'the letters are shown')
 
 
 def test_what_setup_makes(centre):

@@ -164,7 +164,7 @@ def test_snmp_wraps_counters_caps_the_rest_and_orders_many_groups(tmp_path):
         def serve():
             with contextlib.suppress(OSError):
                 while True:
-                    with server.accept()[0] as call:
+                    with server.accept()[0] as call, contextlib.suppress(ConnectionError):
                         call.recv(4096)
                         call.sendall(f'HTTP/1.0 200 OK\r\n\r\n{metrics}'.encode())
         threading.Thread(target=serve, daemon=True).start()
