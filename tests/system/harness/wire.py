@@ -65,9 +65,17 @@ class Wire(socketserver.ThreadingTCPServer):
         self.cut_at(None)
         threading.Thread(target=self.serve_forever, args=[0.05], daemon=True).start()
 
-    def cut_at(self, piece):
-        pieces = itertools.count(1)
-        self.has_cut, self.cuts = False, lambda _: next(pieces) == piece
+    def cut_at(self, packet):
+        """Counts short TPKTs and not pieces, because TCP joins two of them only in some runs."""
+        def cuts(data):
+            while packet and data:
+                if next(packets) == packet:
+                    return True
+                data = data[max(4, int.from_bytes(data[2:4], 'big')):]
+            return False
+
+        packets = itertools.count(1)
+        self.has_cut, self.cuts = False, cuts
 
     def __exit__(self, *_):
         self.bulk_may_pass.set()
