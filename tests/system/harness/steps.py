@@ -130,10 +130,11 @@ class Tap(Stepped):
     STEPS = {bytes([1, 0, AS]): 'start', bytes([1, 0, AE]): 'end', bytes([2, 0, AEA]): 'acknowledgement'}
 
     def __init__(self, caller, called, listen=None):
-        self.caller, self.called = caller, called
+        self.caller, self.called, self.calls = caller, called, 0
         super().__init__(listen or (called.address, 0))
 
     def serve(self, connection):
+        self.calls += 1
         self.reach('call')
         with socket.create_connection((self.called.address, self.called.port),
                                       source_address=(self.caller.address, 0)) as far:

@@ -55,10 +55,16 @@ class Secured:
         self.x.wait_mails(mails + 1)
 
     def failures(self, count):
-        """The first so many. x400d calls again by itself after a failure, but no call has two events."""
-        failed = [event['fields'] for event in self.gateway.wait_event(TLS_FAILED, count)]
-        assert len({fields['peer'] for fields in failed}) == len(failed), failed
-        return [(fields['direction'], fields['check']) for fields in failed[:count]]
+        """The first so many, without the gateway's repetitions. Both sides call again by themselves after a
+        failure, but no call has two events."""
+        def by_peer():
+            failed = [event['fields'] for event in self.gateway.events(TLS_FAILED)]
+            callers = [fields['peer'] for fields in failed if fields['direction'] == 'incoming']
+            assert len(set(callers)) == len(callers), failed
+            assert len(failed) - len(callers) <= self.x.to_mta.calls, failed
+            found = list(dict.fromkeys((f['peer'], f['direction'], f['check']) for f in failed))
+            return len(found) >= count and found
+        return [failure[1:] for failure in wait_for(by_peer, f'{count} failures of TLS')[:count]]
 
     def fails(self, check):
         """In both directions, with one event for each. The mail waits."""
