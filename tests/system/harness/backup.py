@@ -9,10 +9,10 @@ from .mta import BUILD, HANGS
 PATH = ':'.join([*map(str, BUILD.glob('src/prog/*')), os.environ['PATH']])
 
 
-def backup(mta, *words, status=0, path=PATH):
-    done = subprocess.run([BUILD / 'dist/x400-backup', '-c', mta.config, *words], timeout=HANGS, text=True,
+def backup(mta, *words, status=0, path=PATH, prefix=()):
+    done = subprocess.run([*prefix, BUILD / 'dist/x400-backup', '-c', mta.config, *words], timeout=HANGS,
                           env={**os.environ, 'PATH': path, 'TMPDIR': str(mta.directory.parent)},
-                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
+                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
     assert done.returncode == status, done.stdout
     return done.stdout
 
