@@ -10,7 +10,7 @@ import pytest
 from .api import Api
 from .mta import X400D
 from .p1client import P1Error
-from .pki import AUTHORITY, Certificate, context
+from .pki import AUTHORITY, Certificate, context, put
 from .site import Place, site
 from .tester import Tester
 
@@ -84,6 +84,13 @@ class Link:
 
     def reload(self, number):
         with self.event(number) as event:
+            self.mta.process.send_signal(signal.SIGHUP)
+        return event
+
+    def replace(self, path, octets, number):
+        """x400d may notice the new file before it is told to reload, and says a fault only once."""
+        with self.event(number) as event:
+            put(path, octets)
             self.mta.process.send_signal(signal.SIGHUP)
         return event
 

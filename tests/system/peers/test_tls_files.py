@@ -180,8 +180,8 @@ def test_a_caller_may_show_the_certificate_of_a_server(link):
 
 
 def test_our_certificate_without_client_usage(link):
-    put(one_file(link, link.own), whole(link.ca.issue('public', SERVER_ONLY)))
-    assert 'clientAuth' in link.reload(DOUBTFUL)['detail']
+    event = link.replace(one_file(link, link.own), whole(link.ca.issue('public', SERVER_ONLY)), DOUBTFUL)
+    assert 'clientAuth' in event['detail']
     assert shown(link) == 'public' and not link.ping()['ok']  # this peer insists on it
     second = link.ca.issue('london', 'extendedKeyUsage=clientAuth')
     assign(link.mta, link.stack, client_certificate=second.path, client_private_key=second.key)
@@ -247,8 +247,7 @@ def test_a_certificate_that_would_do_worse_is_held_back(link):
             (bare.openssl('x509', '-in', bare.path) + key_of(bare), 'lacks the certificate of its issuer'),
             (whole(revoked), 'it is revoked'),
             (whole(foreign), 'no trust anchor')]:
-        put(path, octets)
-        event = link.reload(UNUSABLE)
+        event = link.replace(path, octets, UNUSABLE)
         assert why in event['detail'] and 'stays in use' in event['effect']
         assert shown(link) == 'old'
     assign(link.mta, link.stack, certificate=link.ca.home / 'mistyped')
@@ -288,8 +287,7 @@ def test_a_list_that_would_do_worse_leaves_the_old_one(link):
                 (ca.revocation_list(extension='2.999.1=critical,ASN1:NULL'), UNUSABLE, 'critical extension'),
                 (ca.delta_list(), UNUSABLE, 'without its complete list'),
                 (Certificate(ca.home, 'other', AUTHORITY).revocation_list(), DOUBTFUL, 'lacks the list of')]:
-            put(lists, octets)
-            assert why in link.reload(number)['detail']
+            assert why in link.replace(lists, octets, number)['detail']
             link.passes()
         lasting.release()
     assert not link.mta.events(WITHDRAWN)
@@ -304,8 +302,9 @@ def test_a_list_is_taken_when_it_begins_and_no_issuer_holds_up_another(link):
         link.mta.process.send_signal(signal.SIGHUP)
     assert time.time() >= begins
     link.passes()
-    put(lists, other.revocation_list(days=(-2, -1)) + link.ca.revocation_list(link.theirs))
-    assert 'CN=other is out of date' in link.reload(UNUSABLE)['detail']
+    octets = other.revocation_list(days=(-2, -1)) + link.ca.revocation_list(link.theirs)
+    event = link.replace(lists, octets, UNUSABLE)
+    assert 'CN=other is out of date' in event['detail']
     link.fails('revoked', 'certificate')
 
 
@@ -320,8 +319,7 @@ def test_an_older_list_admits_nobody_again(link, old, new, why):
     older = link.ca.revocation_list(**old)
     lists = use_lists(link, link.ca.revocation_list(link.theirs, **new))
     for _ in range(2):
-        put(lists, older)
-        event = link.reload(UNUSABLE)
+        event = link.replace(lists, older, UNUSABLE)
         assert why in event['detail'] and 'stays in use' in event['effect']
         link.fails('revoked', 'certificate')
     use_lists(link, older, 'on-purpose')
@@ -367,8 +365,8 @@ def test_an_older_list_still_revokes_and_delays_no_other_issuer(link):
     assign(link.mta, link.connector, trust_anchors=put(other.home / 'anchors', pkcs7(other, link.ca)))
     lists = use_lists(link, link.ca.revocation_list(number=2) + other.revocation_list(number=1))
     older = link.ca.revocation_list(third, days=(-2, 7), number=1)
-    put(lists, older + other.revocation_list(second, number=2))
-    assert 'CN=root is older' in link.reload(UNUSABLE)['detail']
+    event = link.replace(lists, older + other.revocation_list(second, number=2), UNUSABLE)
+    assert 'CN=root is older' in event['detail']
     link.passes()
     for revoked in second, third:
         link.show(revoked)
@@ -381,8 +379,7 @@ def test_a_delta_stays_until_something_newer_comes(link):
     held = ca.delta_list(link.theirs, reason='certificateHold', days=(-2, 7), number=3)
     lists = use_lists(link, complete + held)
     for octets in complete + first, complete:
-        put(lists, octets)
-        assert 'is older than the delta of' in link.reload(UNUSABLE)['detail']
+        assert 'is older than the delta of' in link.replace(lists, octets, UNUSABLE)['detail']
         link.fails('revoked', 'certificate')
     put(lists, ca.revocation_list(number=4) + first)
     link.reload(READ)
@@ -395,16 +392,16 @@ def test_an_authority_that_counts_anew_still_revokes(link):
     put(lists, ca.revocation_list(days=(-2, 7), number=5))
     link.reload(READ)
     link.passes()
-    put(lists, ca.revocation_list(link.theirs, number=1))
-    assert 'has a lower number' in link.reload(UNUSABLE)['detail']
+    event = link.replace(lists, ca.revocation_list(link.theirs, number=1), UNUSABLE)
+    assert 'has a lower number' in event['detail']
     link.fails('revoked', 'certificate')
 
 
 def test_pins_that_are_not_valid_yet_leave_the_old_ones(link):
     pins = put(link.ca.home / 'pins', link.theirs.path.read_bytes())
     assign(link.mta, link.connector, remote_certificates=pins)
-    put(pins, link.ca.issue('paris', days=(1, 9)).path.read_bytes())
-    assert 'not valid before' in link.reload(UNUSABLE)['detail']
+    event = link.replace(pins, link.ca.issue('paris', days=(1, 9)).path.read_bytes(), UNUSABLE)
+    assert 'not valid before' in event['detail']
     link.passes()
 
 
