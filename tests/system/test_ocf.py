@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The resource agent, called as Pacemaker calls it."""
+import contextlib
 import os
 import pathlib
 import re
@@ -30,6 +31,7 @@ class Agent:
     def __init__(self, mta):
         self.mta = mta
         self.pidfile = mta.directory / 'x400d.pid'
+        self.prefix = []
         self.env = {
             'PATH': os.environ['PATH'], 'OCF_ROOT': '/nonexistent', 'OCF_RESKEY_config': mta.config,
             'OCF_RESKEY_binary': X400D, 'OCF_RESKEY_ctl': X400CTL,
@@ -38,10 +40,18 @@ class Agent:
 
     def __call__(self, action, **changes):
         env = {key: str(value) for key, value in {**self.env, **changes}.items()}
-        done = subprocess.run(['sh', AGENT, action], env=env, capture_output=True, text=True,
+        done = subprocess.run([*self.prefix, 'sh', AGENT, action], env=env, capture_output=True, text=True,
                               timeout=HANGS, check=False)
         self.said = done.stdout + done.stderr
         return done.returncode
+
+    def kill_daemons(self):
+        """Does not rely on the agent, which may be the reason why the test has failed."""
+        node_file_option = f'\0-c\0{self.mta.directory}/'.encode()
+        for process in pathlib.Path('/proc').glob('[0-9]*'):
+            with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+                if node_file_option in (process / 'cmdline').read_bytes():
+                    os.kill(int(process.name), signal.SIGKILL)
 
     @property
     def pid(self):
@@ -58,7 +68,7 @@ def agent(world):
     place = Place('london')
     made = Agent(world.mta(place, site(place)))
     yield made
-    made('stop')
+    made.kill_daemons()
 
 
 def test_life(agent):
@@ -155,7 +165,11 @@ def test_foreign_process_is_not_taken_for_the_daemon(agent):
 
 @pytest.mark.parametrize('how', ['pid file lost', 'node file spoilt too', 'lock removed too',
                                  'another path to the node file'])
-def test_daemon_is_found_by_the_lock_of_its_store(agent, how):
+@pytest.mark.parametrize('prefix', [
+    pytest.param([], id='as we are'),
+    pytest.param(['setpriv', '--bounding-set=-sys_ptrace'], id='no ptrace', marks=pytest.mark.needs('root'))])
+def test_daemon_is_found_by_the_lock_of_its_store(agent, how, prefix):
+    agent.prefix = prefix
     link = agent.mta.directory / 'link.yaml'
     link.symlink_to(agent.mta.config)
     assert agent('start', OCF_RESKEY_config=link if 'path' in how else agent.mta.config) == SUCCESS
