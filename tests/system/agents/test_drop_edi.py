@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """What may leave "out", for whom, and under which names files appear in "in"."""
+import ctypes
 import itertools
 import json
 import os
-import pathlib
 import re
 
 import pytest
@@ -28,21 +28,27 @@ def held(drop):
     return {event['fields']['file']: event['fields']['detail'] for event in drop.events(HELD)}
 
 
-def test_half_an_interchange_stays_until_its_end_comes(mta):
-    def octets_read():
-        return int(pathlib.Path(f'/proc/{drop.process.pid}/io').read_text().split()[1])
+def watch_reads(path):
+    """An inotify descriptor that has data as soon as any process reads the file."""
+    libc, in_access = ctypes.CDLL(None), 1
+    watch = open(libc.inotify_init1(os.O_NONBLOCK | os.O_CLOEXEC), 'rb')
+    assert libc.inotify_add_watch(watch.fileno(), bytes(path), in_access) >= 0
+    return watch
 
+
+def test_half_an_interchange_stays_until_its_end_comes(mta):
     drop = Drop(mta, 'ann', {'p': mta.place.user('bob')}, out_alarm=1)
     cut = {'early': b'UN', 'large': order(lines=450_000)[:-1], 'second': order() + order()[:50]}
     for name, octets in {**cut, 'miscounted': order(count=2), 'plain': b'a;b\n'}.items():
         drop.put('p', name, octets)
-    with drop:
+    with watch_reads(drop.folders / 'p/out/large') as reads_of_large, drop:
         wait_for(lambda: len(held(drop)) == 3 and 'without its end' in mta.run('health')[1], 'the warning')
-        before = octets_read()
+        assert reads_of_large.read()
         with open(drop.folders / 'p/out/second', 'ab') as file:
             file.write(order()[50:])
         wait_for(lambda: drop.states('p') == ['delivered'] * 3, 'the completed file')
-        assert octets_read() - before < 100_000 and drop.names('p/out') == ['early', 'large']
+        assert not reads_of_large.read(), 'an unchanged file is scanned only once'
+        assert drop.names('p/out') == ['early', 'large']
     assert [event['fields']['file'] for event in drop.events(MISCOUNTED)] == ['miscounted']
     assert [status['interchange'] for status in drop.statuses('p')] == ['miscounted', 'unchecked', 'whole']
     (drop.folders / 'p/out/early').unlink()

@@ -3,7 +3,8 @@
  * talks to a server. With KILL_AT=N the process gets SIGKILL in place of the N-th. With FAIL_AT=N
  * that one call fails as on a full disk. It says on standard error that it has struck. With
  * KILL_ON=TEXT the process is killed when it receives that text. With SLOW_ON=TEXT, reading that
- * text from a file or a socket seems to take three seconds. */
+ * text from a file or a socket seems to take three seconds. With KILL_AFTER_BYTES=N the process is
+ * killed as soon as SQLite has written more than N bytes. */
 #undef _FORTIFY_SOURCE
 #include <errno.h>
 #include <fcntl.h>
@@ -130,6 +131,18 @@ ssize_t pread(int fd, void *buf, size_t nbytes, off_t offset)
     if (has_text("SLOW_ON", buf, got))
         seconds_lost += 3;
     return got;
+}
+
+ssize_t pwrite64(int fd, const void *buf, size_t n, off64_t offset)
+{
+    static _Atomic size_t total;
+    const char *limit = getenv("KILL_AFTER_BYTES");
+    const ssize_t written = syscall(SYS_pwrite64, fd, buf, n, offset);
+
+    total += n;
+    if (limit && total > strtoul(limit, NULL, 10))
+        raise(SIGKILL);
+    return written;
 }
 
 int clock_gettime(clockid_t clock_id, struct timespec *tp)

@@ -134,7 +134,8 @@ def test_a_webhook_is_not_called_without_a_trusted_certificate_and_may_need_a_pr
     ca = Certificate(world.directory, 'root', AUTHORITY)
     with Webhook(tls=context(ca.issue('hook'), ca, server=True)) as hook:
         notify_by(mta, webhook=hook.url).start()
-        assert 'certificate' in Api(mta).post('/v1/notifications/test')[0]['error']
+        error = Api(mta).post('/v1/notifications/test')[0]['error']
+        assert re.search('self.signed certificate|issuer certificate', error)
         assert not hook.taken
     with Webhook() as proxy:
         notify_by(mta, webhook='http://127.0.0.1:1/behind', proxy=proxy.origin).restart()

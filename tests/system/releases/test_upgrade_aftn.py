@@ -5,8 +5,8 @@ import contextlib
 import copy
 import json
 import os
-import pathlib
 import shutil
+import signal
 import sqlite3
 
 import pytest
@@ -14,9 +14,10 @@ import pytest
 from harness import aftn as line, amhs, journal
 from harness.aftn import CENTRE, Message, service
 from harness.disk import MIB, Disk
+from harness.drop import FAULTY
 from harness.mta import wait_for
 from harness.received import DELIVERED, REPORT, Received
-from upgrade import aftn, recording
+from upgrade import aftn, clock, recording
 from upgrade.compare import missing
 
 UNKNOWN_NAME = (1, 0)
@@ -171,12 +172,12 @@ def progress(gateway):
 
 
 def test_a_migration_that_is_killed_goes_on(packed):
-    seen = [progress(packed)]
+    seen, doomed = [progress(packed)], copy.copy(packed)
+    libraries = f'{clock.preloading()["LD_PRELOAD"]}:{FAULTY}'
     for octets in 1, 20_000, 60_000, 100_000, 200_000, 400_000, 800_000:
-        packed.spawn(packed.program)
-        io = pathlib.Path(f'/proc/{packed.process.pid}/io')
-        wait_for(lambda io=io, n=octets: int(io.read_text().split()[3]) > n, 'it writes', every=0.001)
-        packed.kill()
+        doomed.prefix = [*packed.prefix, 'env', f'LD_PRELOAD={libraries}', f'KILL_AFTER_BYTES={octets}']
+        status, said = doomed.run()
+        assert status == -signal.SIGKILL, said
         seen.append(progress(packed))
         if seen[-1][1] < BALLAST / 2:
             break
