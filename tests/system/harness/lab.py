@@ -11,6 +11,7 @@ import signal
 import subprocess
 import threading
 import time
+import warnings
 
 from . import netns, postgresql
 from .api import Api
@@ -28,6 +29,10 @@ GONE, FENCED, FROZEN, THAWED, SLOW = 20620, 20621, 20622, 20623, 20680
 BROKEN, STARTED, DUPLICATE, RECOVERED = 1294, 9298, 20030, 20609
 ROUTINE = re.compile(r' info (271|272|20031|2002[01] .*to caller) ')
 NO_ANSWER, TEMPORARY, NOT_READY = 3, 6, 7  # exit statuses of x400ctl
+
+
+class RetryWarning(UserWarning):
+    """A step of a test has failed on a starved cluster, and was repeated."""
 
 
 class Host(Mta):
@@ -196,7 +201,7 @@ class Lab(contextlib.ExitStack):
 
     def undisturbed(self, step, signs=(GONE, FENCED, FROZEN)):
         """Runs step(). In the short form a failure does not count if a node was starved meanwhile, as
-        these events or a temporary error show."""
+        these events or a temporary error show. Each retry is reported as a warning."""
         for _ in range(0 if self.form.full else 5):
             before, was_slow = len(self.events(*signs, SLOW)), self.is_slow()  # which hides freezes
             self.wait_ready()
@@ -207,6 +212,8 @@ class Lab(contextlib.ExitStack):
                 starved = was_slow or len(self.events(*signs, SLOW)) > before
                 if not starved and getattr(error, 'code', 0) != TEMPORARY:
                     raise
+                reason = 'a node was starved' if starved else 'the error is temporary'
+                warnings.warn(f'retrying because {reason}: {error!r}', RetryWarning, stacklevel=2)
         return step()
 
     # ---- mail -----------------------------------------------------------------------------------
