@@ -22,7 +22,7 @@ BuildRequires:  gcc
 BuildRequires:  libunistring-devel
 BuildRequires:  meson >= 0.61
 BuildRequires:  pkgconfig(gnutls) >= 3.6.3
-BuildRequires:  pkgconfig(jansson) >= 2.14
+BuildRequires:  pkgconfig(jansson) >= 2.13
 BuildRequires:  pkgconfig(ldap) >= 2.5
 BuildRequires:  pkgconfig(libcrypt) >= 4.3
 BuildRequires:  pkgconfig(libcrypto) >= 3.0

@@ -304,7 +304,7 @@ def test_debian_packages_are_of_this_version_and_build_with_these_libraries():
     version = json.loads(run('meson', 'introspect', '--projectinfo', BUILD).stdout)['version']
     assert (ROOT / 'debian/changelog').read_text().startswith(f'x400d ({version}) ')
     control = (ROOT / 'debian/control').read_text()
-    listed = set(re.findall(r'^ ([\w.-]+-dev),$', control, re.M))
+    listed = set(re.findall(r'^ ([\w.-]+-dev)(?: \(.*\))?,$', control, re.M))
     assert listed == {name for name in packages('build') if name.endswith('-dev')} - {'libcmocka-dev'}
 
 

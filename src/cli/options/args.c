@@ -2,6 +2,7 @@
 /* Parses the command line by the table of commands. */
 #include "cli/options/help.h"
 
+#include "base/json_key.h"
 #include "base/limits.h"
 #include "base/scan.h"
 #include "base/words.h"
@@ -307,16 +308,16 @@ const char *args_any(const struct args *args, const char *names)
 static bool put_option(const struct args *args, const struct given_option *o, struct slice member,
                        bool is_list, json_t *object)
 {
-    const char *kind = o->spec->argument, *key = (const char *)member.p;
+    const char *kind = o->spec->argument;
+    const struct x4_json_key key = x4_json_key(member);
     json_t *value = !kind ? json_true()
                     : words_index("N|DURATION|TIME|WHEN", kind) >= 0
                         ? json_integer(args_int(args, o->spec->name, 0))
                         : json_string(o->value);
 
     if (is_list && o->value != args_each(args, o->spec->name, 0))
-        return json_array_append_new(json_object_getn(object, key, member.len), value) == 0;
-    return !json_object_setn_new(object, key, member.len,
-                                 is_list ? json_pack("[o]", value) : value);
+        return json_array_append_new(json_object_get(object, key.text), value) == 0;
+    return !json_object_set_new(object, key.text, is_list ? json_pack("[o]", value) : value);
 }
 
 bool args_put(const struct args *args, const char *names, json_t *object)

@@ -2,6 +2,7 @@
 /* Output for people. */
 #include "cli/output/output.h"
 
+#include "base/json_key.h"
 #include "terminal/terminal.h"
 
 #include <ctype.h>
@@ -217,7 +218,7 @@ void show_members_except(const json_t *object, const char *names)
     for (struct slice rest = slice_str(names); rest.len;) {
         const struct slice name = slice_take_until(&rest, '|');
 
-        json_object_deln(shown, (const char *)name.p, name.len);
+        json_object_del(shown, x4_json_key(name).text);
     }
     JSON_FOR(result, results)
         json_object_del(result, "cause");

@@ -4,6 +4,7 @@
  * of the terminal. */
 #include "cli/output/output.h"
 
+#include "base/json_key.h"
 #include "clock/clock.h"
 #include "conf/directory/directory.h"
 #include "mts/identifier_text.h"
@@ -78,7 +79,9 @@ void table_begin(struct table *table, const char *titles)
 
 static const json_t *outer_member(const json_t *item, const struct column *c)
 {
-    return json_object_getn(item, c->name, strcspn(c->name, "."));
+    const struct slice name = slice_make(c->name, strcspn(c->name, "."));
+
+    return json_object_get(item, x4_json_key(name).text);
 }
 
 static const char *title_of(const struct column *c, const json_t *list)

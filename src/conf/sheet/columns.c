@@ -4,6 +4,7 @@
 #include "conf/sheet/columns.h"
 
 #include "base/ascii.h"
+#include "base/json_key.h"
 #include "base/words.h"
 
 #include <stdio.h>
@@ -228,7 +229,7 @@ static void pass_over(const struct sheet_reader *r, bool is_exchange, json_t *ot
                       "one, and the column is passed over",
                       SLICE_ARG(r->text), SLICE_ARG(near.title));
     else
-        json_object_setn_new(others, (const char *)r->text.p, r->text.len, json_true());
+        x4_json_set_new(others, r->text, json_true());
 }
 
 static void add_column(const struct sheet_reader *r, const struct meaning *meaning,

@@ -7,6 +7,7 @@
 #include "base/ascii.h"
 #include "base/error.h"
 #include "base/json.h"
+#include "base/json_key.h"
 #include "text/control.h"
 #include "text/decoder.h"
 #include "text/text_file.h"
@@ -218,7 +219,7 @@ static json_t *assumption_of(struct slice text)
             if (code < 0x80 || code >= WINDOWS_1252_END || is_shown[code])
                 continue;
             is_shown[code] = true;
-            json_object_setn_new(words, (const char *)word.p, word.len, json_true());
+            x4_json_set_new(words, word, json_true());
         }
     }
     sentence = sentence_of("The file does not show its encoding, so Windows-1252 is assumed. Name "

@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "base/json.h"
+#include "base/json_key.h"
 #include "management/config/config.h"
 #include "store/shared.h"
 
@@ -20,7 +21,7 @@ static bool load_entry(void *ctx, const struct store_entry *entry)
 
     if (!json)
         l->error = X4_ESYNTAX;
-    else if (json_object_setn_new(l->objects, (const char *)dn.p, dn.len, json) ||
+    else if (x4_json_set_new(l->objects, dn, json) ||
              json_object_set_new(json, "class", json_stringn((const char *)class_.p, class_.len)))
         l->error = X4_ENOMEM;
     return l->error == X4_OK;

@@ -2,6 +2,7 @@
 /* The sentence for each kind of tracking record, and the filling in of its details. */
 #include "management/tracking/step_text.h"
 
+#include "base/json_key.h"
 #include "base/size_text.h"
 #include "management/common/common.h"
 #include "mts/identifier_text.h"
@@ -131,7 +132,7 @@ static bool put_member(const json_t *detail, struct slice placeholder, struct bu
     const struct slice form =
         slice_sub(placeholder, 0, colon ? (size_t)(colon - placeholder.p) : 0);
     const struct slice name = slice_from(placeholder, colon ? form.len + 1 : 0);
-    const json_t *member = json_object_getn(detail, (const char *)name.p, name.len);
+    const json_t *member = json_object_get(detail, x4_json_key(name).text);
 
     if (!member || (json_is_array(member) && json_array_size(member) == 0))
         return false;

@@ -57,10 +57,10 @@ static bool add_note(void *ctx, const struct store_note *note)
 {
     struct scan *s = ctx;
     json_t *value = x4_json_parse(note->json);
+    char *key = slice_strdup(note->key);
 
-    s->lacks_memory =
-        json_object_setn_new_nocheck(s->by_key, note->key.len ? (const char *)note->key.p : "",
-                                     note->key.len, value ? value : json_null());
+    s->lacks_memory = json_object_set_new_nocheck(s->by_key, key, value ? value : json_null());
+    free(key);
     return !s->lacks_memory;
 }
 

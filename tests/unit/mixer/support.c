@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "support.h"
 
+#include "base/json_key.h"
+
 #include <stdlib.h>
 #include <strings.h>
 
@@ -43,7 +45,7 @@ json_t *vector_at(json_t *value, const char *path)
     while (*path) {
         const size_t len = strcspn(path, "/");
 
-        value = json_object_getn(value, path, len);
+        value = json_object_get(value, x4_json_key(slice_make(path, len)).text);
         path += len + (path[len] == '/');
     }
     return value;

@@ -60,12 +60,13 @@ static int decode(const json_t *note, struct buf *value)
 
 static int take_setting(struct open_mailbox *m, enum user_setting setting, json_t *notes)
 {
-    char room[USER_SETTING_KEY];
-    const struct slice key = key_of(m, setting, room);
-    const json_t *note = json_object_getn(notes, (const char *)key.p, key.len);
+    char key[USER_SETTING_KEY];
+    const json_t *note;
     struct buf value;
     int error = X4_OK;
 
+    key_of(m, setting, key);
+    note = json_object_get(notes, key);
     buf_init(&value, BASE64_MAX);
     if (note)
         error = decode(note, &value);

@@ -86,8 +86,7 @@ static int find_recipient(struct search *s, size_t i)
     buf_init(&text, LIMIT_ORADDR_TEXT);
     if (!error && !or_address_absent(&name.address) &&
         or_address_print(&name.address, OR_TEXT_B, &text) == X4_OK)
-        s->out->served[i] =
-            json_string_value(json_object_getn(s->names, (const char *)text.p, text.len));
+        s->out->served[i] = x4_json_text(s->names, buf_cstr(&text));
     buf_free(&text);
     return error ? why_set(s->why, error, "%s", x4_strerror(error)) : X4_OK;
 }
