@@ -11,7 +11,7 @@
 %global units x400d.service x400-admin.service x400drop.service x400drop-remote.service x400-backup.timer x400-sync.timer
 
 Name:           x400d
-Version:        0.4.0
+Version:        0.5.0~dev
 Release:        1%{?dist}
 Summary:        X.400 message transfer agent for TCP/IP networks and clusters
 # The page of the web console includes Preact.
@@ -257,5 +257,8 @@ fi
 %doc %{_datadir}/doc/x400d/docs/
 
 %changelog
+* Wed Dec 30 2026 x400d maintainers <maintainers@x400d.invalid> - 0.5.0~dev-1
+- Development version.
+
 * Mon Dec 28 2026 x400d maintainers <maintainers@x400d.invalid> - 0.4.0-1
 - debian/changelog in the source says what an upgrade changes.

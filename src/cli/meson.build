@@ -7,7 +7,7 @@ lib_cli = static_library('cli',
    'output/answer.c', 'output/full_screen.c', 'output/out.c', 'output/prompt.c', 'output/reader.c',
    'output/table.c', 'output/times.c'],
   include_directories: src_inc,
-  c_args: ['-DX400D_VERSION="@0@"'.format(meson.project_version()), seldom_run],
+  c_args: [seldom_run],
   dependencies: cli_needs)
 dep_lib_cli = declare_dependency(link_with: lib_cli, include_directories: src_inc,
   dependencies: cli_needs)

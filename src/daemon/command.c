@@ -2,6 +2,7 @@
 /* Parses a daemon's command line, both the options that all our daemons have and its own, answers
  * --help, --version and wrong usage, and turns the daemon's result into an exit status. */
 #include "base/error.h"
+#include "base/version.h"
 #include "confine/confine.h"
 #include "daemon/daemon.h"
 #include "terminal/terminal.h"
@@ -53,7 +54,7 @@ void daemon_begin(struct daemon_command *command, int argc, char **argv)
         case 'c': command->config = optarg; break;
         case 't': command->test = true; break;
         case 'h': fputs(command->usage, stdout); exit(EXIT_SUCCESS);
-        case 'V': printf("%s " X400D_VERSION "\n", command->program); exit(EXIT_SUCCESS);
+        case 'V': version_print(command->program); exit(EXIT_SUCCESS);
         case '?': daemon_refuse_usage(command);
         default: take_own_option(&command->options[c - FIRST_OWN]);
         }

@@ -2,7 +2,6 @@ daemon_deps = [dep_lib_ber, dep_lib_conf, dep_lib_confine, dep_lib_io, dep_lib_l
   dep_lib_tls, dep_systemd]
 lib_daemon = static_library('daemon',
   ['certificate_file.c', 'command.c', 'listener.c', 'log.c', 'notify.c', 'process.c'],
-  c_args: ['-DX400D_VERSION="@0@"'.format(meson.project_version()),
-    dep_systemd.found() ? ['-DHAVE_SYSTEMD'] : []],
+  c_args: dep_systemd.found() ? ['-DHAVE_SYSTEMD'] : [],
   dependencies: daemon_deps)
 dep_lib_daemon = declare_dependency(link_with: lib_daemon, dependencies: daemon_deps)

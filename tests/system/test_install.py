@@ -150,7 +150,9 @@ def test_programs_run(tree, program):
     name = pathlib.Path(program).name
     version = run('meson', 'introspect', '--projectinfo', BUILD)
     done = run(tree.path(program), '--version', env={}, cwd='/')
-    assert done.stdout == f'{name} {json.loads(version.stdout)["version"]}\n'
+    without_commit = re.sub(r'(?<=~dev)\+g[0-9a-f]{8,}$', '', done.stdout)
+    assert without_commit == f'{name} {json.loads(version.stdout)["version"]}\n'
+    assert done.stdout.split()[1] == run(tree.path('sbin/x400d'), '-V').stdout.split()[1]
     help_ = run(tree.path(program), '--help', env={}, cwd='/')
     assert help_.returncode == 0 and help_.stdout.startswith(f'usage: {name} ')
 

@@ -93,6 +93,7 @@ def test_rooms(tree, path, text, wanted):
     ('int f(int a, int b, int c, int d, int e, int (*g)(int, int))\n{\n}', '6 parameters'),
     ('static int f(void)\n{\n' + '    f();\n' * 80 + '}', '83 lines'),
     ('void f(char *a)\n{\n    strcpy(a, "x");\n}', 'strcpy() is forbidden'),
+    ('void f(json_t *a)\n{\n    json_object_deln(a, "x", 1);\n}', 'works with jansson 2.13'),
     ('extern int x;', 'extern'),
     ('int x;\n' * 700, 'lines; a file has at most'),
     ('/* TO' + 'DO: more */', 'finish it'),

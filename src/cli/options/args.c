@@ -5,6 +5,7 @@
 #include "base/json_key.h"
 #include "base/limits.h"
 #include "base/scan.h"
+#include "base/version.h"
 #include "base/words.h"
 
 #include <assert.h>
@@ -222,7 +223,7 @@ bool args_parse(struct args *args, const struct program *program, int argc, char
     helps = wants_help(args);
     command = find_command(args, &used);
     if (args_option(args, "version")) {
-        printf("%s %s\n", program_name, X400D_VERSION);
+        version_print(program_name);
         return true;
     }
     if (helps)

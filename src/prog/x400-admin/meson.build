@@ -1,5 +1,4 @@
-console_args = ['-DX400D_VERSION="@0@"'.format(meson.project_version()),
-  '-DDEFAULT_CONFIG="@0@"'.format(get_option('prefix') / get_option('sysconfdir') / 'x400d/admin.yaml'),
+console_args = ['-DDEFAULT_CONFIG="@0@"'.format(get_option('prefix') / get_option('sysconfdir') / 'x400d/admin.yaml'),
   '-DDEFAULT_PAGE="@0@"'.format(get_option('prefix') / get_option('datadir') / 'x400d/page')]
 console_deps = [dep_lib_api, dep_lib_daemon, dep_lib_tls, dep_lib_file, dep_lib_ua, dep_lib_ldap,
   dep_lib_password, dep_lib_api_client, dep_gnutls, dep_microhttpd, dep_threads]
@@ -20,5 +19,5 @@ lib_console = static_library('console',
   c_args: [console_args, seldom_run], dependencies: console_deps)
 dep_lib_console = declare_dependency(link_with: lib_console, dependencies: console_deps)
 x400_admin = executable('x400-admin', 'main.c', c_args: console_args,
-  dependencies: dep_lib_console,
+  dependencies: [dep_lib_console, dep_version],
   install: true, install_dir: get_option('sbindir'))

@@ -12,5 +12,5 @@ x400aftn = executable('x400aftn',
    'position/awaited.c', 'position/text_index.c'],
   c_args: ['-DX400D_VERSION="@0@"'.format(meson.project_version()),
     '-DDEFAULT_CONFIG="@0@"'.format(get_option('prefix') / get_option('sysconfdir') / 'x400d/aftn.yaml')],
-  dependencies: [dep_lib_aftn, dep_lib_filter, dep_lib_gateway, dep_lib_mtcu],
+  dependencies: [dep_lib_aftn, dep_lib_filter, dep_lib_gateway, dep_lib_mtcu, dep_version],
   install: true, install_dir: get_option('sbindir'))

@@ -4,6 +4,6 @@ x400d = executable('x400d', ['daemon.c', 'main.c', 'notifier.c', 'notifier_proce
    'recovery.c', 'site_list.c', 'start_config.c', 'storage.c', 'store_copy.c'],
   c_args: [x400d_args, seldom_run],
   dependencies: [dep_lib_cluster, dep_lib_connector, dep_lib_database, dep_lib_daemon,
-    dep_lib_api_client],
+    dep_lib_api_client, dep_version],
   link_depends: module_postgresql,
   install: true, install_dir: get_option('sbindir'))

@@ -5,5 +5,5 @@ x400drop = executable('x400drop',
   c_args: [seldom_run, '-DX400D_VERSION="@0@"'.format(meson.project_version()),
     '-DSYSCONFDIR="@0@"'.format(get_option('prefix') / get_option('sysconfdir'))],
   dependencies: [dep_lib_daemon, dep_lib_api_client, dep_lib_file, dep_lib_agent_client, dep_lib_cli,
-    dep_lib_aftn],
+    dep_lib_aftn, dep_version],
   install: true, install_dir: get_option('sbindir'))

@@ -7,6 +7,6 @@ lib_x400dump = static_library('x400dump',
 dep_lib_x400dump = declare_dependency(link_with: lib_x400dump, include_directories: src_inc,
   dependencies: [dep_lib_rtse, dep_lib_p1, dep_lib_clock, dep_lib_ipm, dep_lib_rose, dep_lib_ms])
 exe_x400dump = executable('x400dump', 'main.c',
-  c_args: ['-DX400D_VERSION="@0@"'.format(meson.project_version()), seldom_run],
-  dependencies: [dep_lib_x400dump, dep_lib_terminal],
+  c_args: [seldom_run],
+  dependencies: [dep_lib_x400dump, dep_lib_terminal, dep_version],
   install: true)

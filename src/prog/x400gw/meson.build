@@ -12,5 +12,5 @@ x400gw = executable('x400gw', 'main.c',
   c_args: ['-DX400D_VERSION="@0@"'.format(meson.project_version()),
     '-DDEFAULT_CONFIG="@0@"'.format(get_option('prefix') / get_option('sysconfdir') / 'x400d/gateway.yaml')],
   link_args: '-Wl,-z,now',  # or each converter would look up the functions that it calls
-  dependencies: [dep_lib_x400gw],
+  dependencies: [dep_lib_x400gw, dep_version],
   install: true, install_dir: get_option('sbindir'))

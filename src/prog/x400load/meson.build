@@ -7,6 +7,6 @@ dep_lib_x400load = declare_dependency(link_with: lib_x400load, include_directori
 exe_x400load = executable('x400load',
   ['assoc.c', 'circuit.c', 'main.c', 'options.c', 'result.c', 'run.c', 'taker.c', 'user.c'],
   include_directories: src_inc,
-  c_args: ['-DX400D_VERSION="@0@"'.format(meson.project_version()), seldom_run],
-  dependencies: [dep_lib_x400load, dep_lib_agent, dep_lib_conf, dep_lib_terminal, dep_jansson],
+  c_args: [seldom_run],
+  dependencies: [dep_lib_x400load, dep_lib_agent, dep_lib_conf, dep_lib_terminal, dep_jansson, dep_version],
   install: true)

@@ -4,6 +4,7 @@
 
 #include "base/quantity.h"
 #include "base/scan.h"
+#include "base/version.h"
 #include "base/words.h"
 #include "ber/constraint.h"
 #include "conf/node/keys.h"
@@ -305,7 +306,7 @@ int options_parse(int argc, char **argv, struct load_settings *out)
         if (o && o->kind == HELP)
             return print_help();
         if (o && o->kind == VERSION) {
-            puts("x400load " X400D_VERSION);
+            version_print("x400load");
             return EXIT_FINE;
         }
         if (o && o->value == &circuit && (wrong = add_circuit(optarg))) {

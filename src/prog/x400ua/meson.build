@@ -4,5 +4,5 @@ x400ua = executable('x400ua',
    'retrieve.c', 'submit.c', 'unsaved.c'],
   include_directories: src_inc,
   c_args: [seldom_run],
-  dependencies: [dep_lib_cli, dep_lib_agent_client],
+  dependencies: [dep_lib_cli, dep_lib_agent_client, dep_version],
   install: true)

@@ -1,0 +1,8 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The output of --version. Programs get it from dep_version. It is not part of the base library,
+ * because every new commit would then relink all the tests. */
+#pragma once
+
+/* Prints one line of two words, such as "x400d 0.4.0". Many commits share a development version,
+ * so the commit is appended to it when it is known: "x400d 0.5.0~dev+g146c558b". */
+void version_print(const char *program);
