@@ -55,6 +55,7 @@ install_data('../examples/node.yaml', '../examples/site.yaml', '../examples/clus
   '../examples/admin.yaml',
   '../examples/active-site.yaml', '../examples/keepalived.conf',
   install_dir: datadir / 'doc/x400d/examples')
+install_data('../NEWS.md', '../SECURITY.md', install_dir: datadir / 'doc/x400d')
 install_data('x400d.rules.yml', 'x400d.grafana.json', install_dir: datadir / 'x400d/prometheus')
 
 install_data('x400ctl.bash', rename: 'x400ctl', install_dir: datadir / 'bash-completion/completions')

@@ -212,7 +212,9 @@ fi
 %exclude %{_datadir}/x400d/demo/mail
 %endif
 %dir %{_datadir}/doc/x400d
+%doc %{_datadir}/doc/x400d/NEWS.md
 %doc %{_datadir}/doc/x400d/README.md
+%doc %{_datadir}/doc/x400d/SECURITY.md
 %doc %{_datadir}/doc/x400d/examples/
 %{_mandir}/man1/x400*
 %{_mandir}/man[58]/x400-*
@@ -221,6 +223,7 @@ fi
 
 %if %{with mail_gateway}
 %files -n x400gw
+%doc NEWS.md
 %{_sbindir}/x400gw
 %{_sbindir}/x400gw-postfix
 %{_unitdir}/x400gw.service
@@ -229,6 +232,7 @@ fi
 %endif
 
 %files -n x400drop
+%doc NEWS.md
 %license LICENSE
 %doc docs/guide/folders.md docs/guide/provider.md
 %{_sbindir}/x400drop
@@ -238,6 +242,7 @@ fi
 %{_mandir}/man[58]/x400drop*
 
 %files -n x400aftn
+%doc NEWS.md
 %{_sbindir}/x400aftn
 %{_unitdir}/x400aftn.service
 %{_unitdir}/x400aftn@.service
@@ -246,10 +251,12 @@ fi
 
 %if %{with postgresql}
 %files postgresql
+%doc NEWS.md
 %{_libdir}/x400d/
 %endif
 
 %files doc
+%doc NEWS.md
 %license LICENSE
 %dir %{_datadir}/doc/x400d
 %doc %{_datadir}/doc/x400d/ARCHITECTURE.md
@@ -258,7 +265,7 @@ fi
 
 %changelog
 * Wed Dec 30 2026 x400d maintainers <maintainers@x400d.invalid> - 0.5.0~dev-1
-- Development version.
+- See NEWS.md for the changes and the upgrade steps.
 
 * Mon Dec 28 2026 x400d maintainers <maintainers@x400d.invalid> - 0.4.0-1
-- debian/changelog in the source says what an upgrade changes.
+- See NEWS.md for the changes and the upgrade steps.

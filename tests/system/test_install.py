@@ -50,6 +50,8 @@ BELOW_PREFIX = {
     'lib/sysusers.d/x400d.conf': DATA,
     'lib/tmpfiles.d/x400d.conf': DATA,
     'share/bash-completion/completions/x400ctl': DATA,
+    'share/doc/x400d/NEWS.md': DATA,
+    'share/doc/x400d/SECURITY.md': DATA,
     'share/fish/vendor_completions.d/x400ctl.fish': DATA,
     'share/zsh/site-functions/_x400ctl': DATA,
     'share/x400d/prometheus/x400d.rules.yml': DATA,

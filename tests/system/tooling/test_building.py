@@ -57,3 +57,10 @@ def test_the_spec_has_this_version_these_libraries_and_the_packages_of_debian():
     named = re.findall(r'^%files (-n )?(.*)', SPEC, re.M)
     packages = {'x400d', *(name if is_whole else f'x400d-{name}' for is_whole, name in named)}
     assert packages == set(re.findall(r'^Package: (.*)', (ROOT / 'debian/control').read_text(), re.M))
+
+
+def test_the_release_notes_begin_with_this_version_and_are_in_every_rpm():
+    heading = re.search(r"  version: '(.*)'", MESON)[1].replace('~dev', ' (in development)')
+    assert re.search(r'^## (.*)', (ROOT / 'NEWS.md').read_text(), re.M)[1] == heading
+    file_lists = SPEC.split('\n%files')[1:]
+    assert file_lists and all(re.search(r'^%doc \S*NEWS.md$', files, re.M) for files in file_lists)
