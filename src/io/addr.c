@@ -129,6 +129,13 @@ void io_addr_network(const struct io_addr *addr, struct io_addr *out)
     }
 }
 
+bool io_addr_is_loopback(const struct io_addr *addr)
+{
+    if (is_v6(addr))
+        return IN6_IS_ADDR_LOOPBACK(&addr->u.v6.sin6_addr);
+    return is_v4(addr) && ntohl(addr->u.v4.sin_addr.s_addr) >> IN_CLASSA_NSHIFT == IN_LOOPBACKNET;
+}
+
 uint16_t io_addr_port(const struct io_addr *addr)
 {
     if (is_v6(addr))

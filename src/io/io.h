@@ -25,6 +25,7 @@ void io_addr_print(const struct io_addr *addr, bool with_port, char text[IO_ADDR
 /* A literal address, no names. X4_ESYNTAX. */
 int io_addr_parse(const char *text, uint16_t port, struct io_addr *out);
 bool io_addr_same_host(const struct io_addr *a, const struct io_addr *b);
+bool io_addr_is_loopback(const struct io_addr *addr);
 /* The network in which a host may choose its address: an IPv4 address as it is, the /64 of an IPv6
  * address; without port. All octets of *out are set. */
 void io_addr_network(const struct io_addr *addr, struct io_addr *out);
@@ -36,6 +37,23 @@ struct io_prefix {
 };
 int io_prefix_parse(const char *text, struct io_prefix *out);
 bool io_prefix_holds(const struct io_prefix *prefix, const struct io_addr *addr);
+
+enum io_interface_kind {
+    IO_INTERFACE_LAN,
+    IO_INTERFACE_TUNNEL,   /* point-to-point, such as a VPN */
+    IO_INTERFACE_INTERNAL, /* loopback or dummy: it has addresses, but leads to no network */
+};
+enum { IO_INTERFACE_NAME = 16 };
+/* One address of this host. An interface with several addresses is listed once for each. */
+struct io_interface {
+    struct io_prefix subnet; /* the address itself, with its prefix length */
+    char name[IO_INTERFACE_NAME];
+    enum io_interface_kind kind;
+};
+struct io_interfaces {
+    struct io_interface *items;
+    size_t count;
+};
 
 struct io;
 struct io_timer;
@@ -116,9 +134,10 @@ struct io_ops {
     /* Closes after the output is sent (graceful), or at once with a reset. No callback follows. */
     void (*close)(struct io_conn **conn, bool graceful);
     void (*conn_addrs)(const struct io_conn *conn, struct io_addr *local, struct io_addr *remote);
-    /* Asks the system from which address it would call; nothing is sent. False, or NULL: unknown.
-     */
-    bool (*source_for)(const struct io_addr *remote, struct io_addr *local);
+    /* Asks the system which source address it would use; nothing is sent. False: unknown. */
+    bool (*source_for)(struct io *io, const struct io_addr *remote, struct io_addr *local);
+    /* Lists the usable addresses of this host. After X4_OK the caller frees out->items. */
+    int (*list_interfaces)(struct io *io, struct io_interfaces *out);
     /* Looks up a name. The lookup ends with done(), or with resolve_end(), after which done() is
      * not called. X4_EINVAL: it cannot be a name; X4_ENOMEM. */
     int (*resolve)(struct io *io, const struct io_resolve_params *params, struct io_lookup **out);

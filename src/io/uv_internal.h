@@ -138,7 +138,8 @@ void uv_op_accept(struct io_conn *conn, const struct io_conn_cb *cb, void *ctx);
 void uv_op_pause(struct io_conn *conn, bool paused);
 void uv_op_no_separate_ack(struct io_conn *conn);
 void uv_op_close(struct io_conn **conn, bool graceful);
-bool uv_op_source_for(const struct io_addr *remote, struct io_addr *local);
+bool uv_op_source_for(struct io *io, const struct io_addr *remote, struct io_addr *local);
+int uv_op_list_interfaces(struct io *io, struct io_interfaces *out);
 void uv_op_conn_addrs(const struct io_conn *conn, struct io_addr *local, struct io_addr *remote);
 
 /* uv_file.c */

@@ -323,6 +323,7 @@ static const struct io_ops ops = {
     .close = uv_op_close,
     .conn_addrs = uv_op_conn_addrs,
     .source_for = uv_op_source_for,
+    .list_interfaces = uv_op_list_interfaces,
     .resolve = uv_op_resolve,
     .resolve_end = uv_op_resolve_end,
     .file_stamp = uv_op_file_stamp,

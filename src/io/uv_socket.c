@@ -211,13 +211,14 @@ void uv_socket_addrs(const uv_tcp_t *tcp, struct io_addr *local, struct io_addr 
 }
 
 /* Connecting a datagram socket only chooses its route. */
-bool uv_op_source_for(const struct io_addr *remote, struct io_addr *local)
+bool uv_op_source_for(struct io *io, const struct io_addr *remote, struct io_addr *local)
 {
     const int fd = socket(remote->u.any.sa_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
     socklen_t size = sizeof(*local);
     const bool is_known = fd >= 0 && connect(fd, &remote->u.any, addr_len(remote)) == 0 &&
                           getsockname(fd, &local->u.any, &size) == 0;
 
+    (void)io;
     if (fd >= 0)
         close(fd);
     return is_known;

@@ -145,6 +145,8 @@ def test_a_node_with_the_same_schema_is_told_by_its_version(cold):
              every=0.2)
     with pytest.raises(CtlError, match=f'node {last.name} runs an older release.* originators'):
         first.ask('set', 'to peer1', 'keep-order=true', 'originators=["*"]')
+    with pytest.raises(CtlError, match=f'node {last.name} runs an older release.* connect-from'):
+        first.ask('set', 'TCP', 'behind-nat=true', 'connect-from=public-address')
     with pytest.raises(CtlError, match=f'node {last.name} runs an older release'):
         first.ask('connector', 'pause', 'to peer1', '--from', '+1h', '--until', '+2h')
     first.ask('set', 'to peer1', 'keep-order=true')

@@ -177,6 +177,27 @@ static int op_connect(struct io *io, const struct io_connect_params *params,
     return X4_OK;
 }
 
+static bool op_source_for(struct io *io, const struct io_addr *remote, struct io_addr *local)
+{
+    const struct io_addr *first = any_of_family(net_host_of(io), remote);
+
+    if (first)
+        *local = *first;
+    return first != NULL;
+}
+
+/* All machines are on one subnet, with one interface each. */
+static int op_list_interfaces(struct io *io, struct io_interfaces *out)
+{
+    const struct host *h = net_host_of(io);
+
+    out->items = net_obtain(SIM_HOST_ADDRESSES * sizeof(*out->items));
+    out->count = h->address_count;
+    for (unsigned i = 0; i < h->address_count; i++)
+        out->items[i] = (struct io_interface){.subnet.addr = h->address[i], .name = "eth0"};
+    return X4_OK;
+}
+
 static void op_accept(struct io_conn *c, const struct io_conn_cb *cb, void *ctx)
 {
     c->cb = *cb;
@@ -421,6 +442,8 @@ const struct io_ops net_io_ops = {
     .no_separate_ack = op_no_separate_ack,
     .close = op_close,
     .conn_addrs = op_conn_addrs,
+    .source_for = op_source_for,
+    .list_interfaces = op_list_interfaces,
     .resolve = op_resolve,
     .resolve_end = op_resolve_end,
     .file_stamp = op_file_stamp,

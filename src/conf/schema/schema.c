@@ -22,6 +22,7 @@ static const char *const evidence_values[] = {
     "address",           "mta-name",         "password",    "called-tsel",
     "calling-selectors", "called-selectors", "certificate", NULL};
 static const char *const access_values[] = {"none", "submit", "p3", "p7", "both", NULL};
+static const char *const connect_from_values[] = {"system", "public-address", NULL};
 static const char *const serves_values[] = {"mtas", "users", NULL};
 static const char *const stack_tls_values[] = {"off", "optional", "required", NULL};
 static const char *const connector_tls_values[] = {"off", "outgoing", "required", NULL};
@@ -274,6 +275,10 @@ static const struct conf_attribute stack_attributes[] = {
       "Host names or addresses that partners and users are told, and that the console accepts; "
       "none = those of the server's other stack, local-addresses, or the name of the machine",
       .example = "mta.example.net"),
+    CHOICE("connect-from", ENUM, connect_from_values, "\"system\"", NEXT, 0,
+           "Source address of outbound connections. public-address, which new sites get: the "
+           "address of public-hosts, if this host has it on the network that leads to the partner. "
+           "system: the first of local-addresses, or else the kernel's choice"),
     A("behind-nat", BOOL, 0, 0, "false", "", LIVE, CONF_PARTNERS,
       "A router translates the address of our calls to one of public-hosts", .label = "Behind NAT"),
     A("port", INT, 0, 65535, "102", "", REOPEN, CONF_CALLERS,
@@ -347,7 +352,8 @@ static const struct conf_attribute connector_attributes[] = {
       .page = "Stack", .example = "mta.example.net"),
     A("remote-port", INT, 1, 65535, "102", "", NEXT, 0, "TCP port to connect to"),
     A("local-address", ADDRESS, 0, 0, NULL, "", NEXT, CONF_PARTNERS,
-      "Address to connect from; absent = one of the stack's", .example = "192.0.2.10"),
+      "Source address of outbound connections; absent = as connect-from of the stack says",
+      .example = "192.0.2.10"),
     A("outgoing-t-selector", SELECTOR, 0, 32, NULL, "octets", NEXT, 0,
       "Called transport selector of the other MTA", .group = "Outgoing associations",
       .label = "Outgoing T-selector", .example = "X400"),

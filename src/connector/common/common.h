@@ -47,6 +47,8 @@ struct connector_figures {
     unsigned associations, incoming; /* all, and those of them that the peer has opened */
     enum mta_activation activation;
     const char *other_source;     /* the address of our calls, if the partner's sheet lacks it */
+    const char *public_source;    /* with other_source: the address that we advertise */
+    const char *source_fix;       /* with other_source: what the operator should do */
     int64_t maintenance_until_ms; /* 0: it is not within a window */
     bool enabled, paused, has_planned_pause;
     bool is_in_use;        /* An association is open, or being opened. */

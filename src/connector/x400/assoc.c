@@ -45,7 +45,8 @@ static void connected(void *ctx)
 
     if (link_local_addr(&a->tcp_link, &local)) {
         io_addr_print(&local, true, a->local_text);
-        a->connector->source = (struct x400_source_check){.used = local};
+        a->source.address = local;
+        a->connector->source = (struct x400_source_check){.remote = a->peer};
     }
     a->state = X400_OPENING;
     a->connector->round_trip_ms = x400_now(a->x) - a->idle_since;
@@ -142,7 +143,6 @@ bool x400_assoc_incoming(void *state, struct connector_stack *s, struct io_conn 
 void x400_assoc_call(struct x400_connector *c, const struct io_addr *remote, bool urgent)
 {
     struct x400 *x = c->x;
-    const struct io_addr *source = x400_source_address(x, &c->profile, remote);
     struct io_connect_params params = {
         .remote = *remote,
         .timeout_ms = (uint32_t)conf_int(mta_server(x->mta), "open-timeout") * 1000,
@@ -160,9 +160,12 @@ void x400_assoc_call(struct x400_connector *c, const struct io_addr *remote, boo
     a->state = X400_CONNECTING;
     x400_assoc_join(a, c);
     io_addr_print(remote, true, a->peer_text);
-    params.local = source;
-    if (source)
-        io_addr_print(source, false, a->local_text);
+    a->source = x400_choose_source(x, &c->profile, remote);
+    c->lacked_public_source = !a->source.is_public && x400_lacks_public_source(c);
+    if (a->source.is_bound) {
+        params.local = &a->source.address;
+        io_addr_print(params.local, false, a->local_text);
+    }
     error = link_connect(&a->tcp_link, &params);
     if (error) {
         x400_connector_failed(c, a, x400_failure(X400_CAUSE_TCP, x4_strerror(error)));

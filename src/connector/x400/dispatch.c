@@ -353,12 +353,26 @@ static void call_for_distress(struct x400_connector *c)
 
 /* ---- all of it ------------------------------------------------------------------------------- */
 
+/* The first connection after a start must not use the wrong source address only because our own
+ * host name is not resolved yet. */
+static bool await_public_hosts(struct x400_connector *c)
+{
+    const struct io_addr *remote = x400_address_at(&c->profile, 0);
+
+    if (!remote || !list_empty(&c->associations) || !x400_may_open(c))
+        return false;
+    if (!x400_awaits_public_hosts(c->x, &c->profile, remote))
+        return false;
+    c->x->io->ops->timer_set(c->base.timer, X400_PUBLIC_HOSTS_POLL_MS);
+    return true;
+}
+
 void x400_dispatch(struct connector *base)
 {
     struct x400_connector *c = x400_connector_of(base);
 
     x400_follow_address(c);
-    if (x400_await_checkpoints(c))
+    if (x400_await_checkpoints(c) || await_public_hosts(c))
         return;
     if (c->base.queue->open_retry && x400_has_open(c)) /* It has outlasted a pause. */
         reconsider_peer(c);

@@ -34,6 +34,8 @@ struct x400_ping {
     unsigned next_host; /* of profile */
     char unresolved[PING_TEXT]; /* why the last name has no address */
     struct link tcp_link;
+    struct x400_source source; /* of the connection to target[at] */
+    bool awaits_public_hosts;
     struct x400_spending spending; /* of the responder's token */
     int64_t began, deadline;       /* monotonic */
     char failed[PING_TEXT];        /* the addresses that did not answer, and why */
@@ -55,6 +57,11 @@ static void step(struct x400_ping *p, const char *layer, json_t *detail, const c
 
 static void conclude(struct x400_ping *p, struct x400_failure failure)
 {
+    struct x400_source_mismatch mismatch;
+
+    if (p->tcp_link.stack && x400_find_source_mismatch(p->x, &p->profile, &p->source.address,
+                                                       &p->target[p->at], &mismatch))
+        failure.mismatch = &mismatch;
     if (!p->over)
         p->refused = x400_failure_json(&failure, &p->profile);
     p->over = true;
@@ -239,10 +246,25 @@ static void handle(void *ctx, const struct stack_event *ev)
     }
 }
 
+static void call_next(struct x400_ping *p);
+
+/* Choosing and checking the source address needs the addresses of our own host name. While they
+ * are being looked up, look() calls this again. */
+static void call_first(struct x400_ping *p)
+{
+    p->awaits_public_hosts = x400_awaits_public_hosts(p->x, &p->profile, &p->target[0]);
+    if (!p->awaits_public_hosts)
+        call_next(p);
+}
+
 static int64_t look(void *ctx)
 {
     struct x400_ping *p = ctx;
 
+    if (p->awaits_public_hosts)
+        call_first(p);
+    if (p->awaits_public_hosts)
+        return x400_now(p->x) + X400_PUBLIC_HOSTS_POLL_MS;
     note_tls(p);
     if (x400_now(p->x) >= p->deadline) {
         const enum x400_cause cause = p->tcp_link.stack ? X400_CAUSE_NO_ANSWER
@@ -260,11 +282,10 @@ static void connected(void *ctx)
     struct x400_ping *p = ctx;
     const struct x400_opening opening = {.number = ++p->x->all->last_association,
                                          .two_way = p->profile.two_way};
-    struct io_addr local;
     int error;
 
-    if (link_local_addr(&p->tcp_link, &local))
-        io_addr_print(&local, true, p->local);
+    if (link_local_addr(&p->tcp_link, &p->source.address))
+        io_addr_print(&p->source.address, true, p->local);
     step(p, "TCP", json_pack("{s:s, s:s}", "local", p->local, "remote", p->peer), "connected");
     error = x400_secure_call(p->x, &p->tcp_link, &p->profile);
     if (!error)
@@ -294,13 +315,11 @@ static void call_next(struct x400_ping *p)
 {
     while (p->at < p->count) {
         const struct io_addr *remote = &p->target[p->at];
-        const struct io_connect_params params = {
-            .remote = *remote,
-            .local = x400_source_address(p->x, &p->profile, remote),
-            .timeout_ms = PING_CONNECT_MS,
-        };
+        struct io_connect_params params = {.remote = *remote, .timeout_ms = PING_CONNECT_MS};
         int error;
 
+        p->source = x400_choose_source(p->x, &p->profile, remote);
+        params.local = p->source.is_bound ? &p->source.address : NULL;
         io_addr_print(remote, true, p->peer);
         p->deadline = x400_now(p->x) + PING_TIMEOUT_MS;
         error = link_connect(&p->tcp_link, &params);
@@ -385,7 +404,8 @@ static void gather(struct x400_ping *p)
             return;
     }
     if (p->count) {
-        call_next(p);
+        call_first(p);
+        link_wake(&p->tcp_link);
         return;
     }
     refuse_ping(p, x400_failure(X400_CAUSE_NO_ADDRESS,
@@ -412,7 +432,7 @@ static int begin_ping(struct x400_ping *p, const json_t *params)
     if (io_addr_parse(host, number, &addr))
         return look_up(p, number);
     take_target(p, &addr);
-    call_next(p);
+    call_first(p);
     return X4_OK;
 }
 
@@ -526,7 +546,7 @@ static const char *awaited(const struct x400_ping *p)
         return "TLS";
     if (p->tcp_link.stack)
         return stack_has_transport(p->tcp_link.stack) ? "bind" : "transport";
-    return p->lookup ? "names" : "TCP";
+    return p->lookup || p->awaits_public_hosts ? "names" : "TCP";
 }
 
 void x400_list_pings(const void *state, json_t *list)

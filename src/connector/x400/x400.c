@@ -21,7 +21,9 @@ static int start(void *state, struct connectors *all)
     x->own_names = json_object();
     x->ahead.octets = malloc(X400_AHEAD);
     x->recheck_timer = x->io->ops->timer_new(x->io, x400_recheck_next, x);
-    if (!x->ahead.octets || !x->recheck_timer || x400_room_init(x) || x400_hosts_init(x))
+    x->own_addresses.timer = x->io->ops->timer_new(x->io, x400_watch_public_source, x);
+    if (!x->ahead.octets || !x->recheck_timer || !x->own_addresses.timer || x400_room_init(x) ||
+        x400_hosts_init(x))
         return X4_ENOMEM;
     return x400_node_init(x);
 }
@@ -36,6 +38,8 @@ static void stop(void *state)
     x->io->ops->timer_free(&x->names_timer);
     x->io->ops->timer_free(&x->room_timer);
     x->io->ops->timer_free(&x->recheck_timer);
+    x->io->ops->timer_free(&x->own_addresses.timer);
+    free(x->own_addresses.interfaces.items);
     x400_node_free(x);
     x400_used_tokens_free(&x->replay);
     mta_notes_cancel(&x->checkpoint_fetch.notes);
@@ -51,6 +55,7 @@ static void configured(void *state, bool changed)
         x400_recheck_all(x);
     if (mta_node_ops(x->mta)->shares_queues)
         x400_sources_update(x);
+    x400_watch_public_source(x);
 }
 
 static void drain(void *state, bool overdue)

@@ -76,6 +76,7 @@ bool cannot_send(const struct subject *s, struct finding *f)
     if (s->connector.has_test)
         offer(f, "test", NULL);
     describe(s, f, out);
+    f->text = with_fix(s, out->flow.why);
     return true;
 }
 
@@ -136,11 +137,8 @@ bool calls_from_elsewhere(const struct subject *s, struct finding *f)
         return false;
     f->count = 1;
     f->headline = mail_is(s, "Mail", "leaves from an unexpected address");
-    f->text = TEXT(
-        "Our calls leave from %s, which the partner's sheet does not state. If this machine has "
-        "the public address, put it into local-address of the connector; if a router translates "
-        "ours, set behind-nat at the stack",
-        s->connector.other_source);
+    f->text = TEXT("Our source address %s is not our public address %s. %s",
+                   s->connector.other_source, s->connector.public_source, s->connector.source_fix);
     offer(f, "edit", "local-address");
     return true;
 }

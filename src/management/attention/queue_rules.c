@@ -51,6 +51,16 @@ bool connector_is_stopped(const struct subject *s, const char *dn)
            connector_figures(of.queue, &of.connector) && is_stopped(&of);
 }
 
+const char *with_fix(const struct subject *s, const char *reason)
+{
+    const json_t *failure = s->connector.failure;
+    const char *fix = x4_json_text(failure, "fix");
+
+    if (fix && x4_json_text_is(failure, "summary", reason))
+        return TEXT("%s. %s", reason, fix);
+    return TEXT("%s", reason);
+}
+
 bool cannot_open(const struct subject *s, struct finding *f)
 {
     const struct flow *out = &s->queue->flows[MTA_WAY_OUT].flow;
@@ -63,7 +73,7 @@ bool cannot_open(const struct subject *s, struct finding *f)
         return false;
     f->since_ms = out->failures ? out->failing_since_ms : s->connector.failing_since_ms;
     f->headline = mail_is(s, "Mail", "is stopped");
-    f->text = TEXT("%s", x4_json_text_or(failure, "summary", out->why));
+    f->text = with_fix(s, x4_json_text_or(failure, "summary", out->why));
     if (s->connector.has_test)
         offer(f, "test", NULL);
     if (field)
@@ -80,7 +90,7 @@ bool cannot_collect(const struct subject *s, struct finding *f)
     f->is_explained = is_stopped(s);
     f->since_ms = s->connector.not_collected_since_ms;
     f->headline = TEXT("Mail cannot be collected over %s", s->name);
-    f->text = TEXT("%s", s->connector.not_collected);
+    f->text = with_fix(s, s->connector.not_collected);
     if (s->connector.has_test)
         offer(f, "test", NULL);
     return true;

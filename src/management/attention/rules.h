@@ -71,6 +71,8 @@ const char *connector_filter(const struct subject *s, const char *connector, con
 /* Makes "Mail to Paris is late" of a connector named "to Paris", and "Mail for NAME is late" of
  * others. */
 const char *mail_is(const struct subject *s, const char *mail, const char *state);
+/* Copies the reason for the connector's failure, and appends the fix if one is known. */
+const char *with_fix(const struct subject *s, const char *reason);
 /* Offers to show the items of the connector that match the terms, and to give them an order. */
 void offer_items(const struct subject *s, struct finding *f, const char *terms, const char *order);
 /* If the partner of the finding's connector has given its name and password from an address that

@@ -20,6 +20,7 @@ enum { CONNECTOR_ROWS = 2 };
 static const struct new_attribute new_attributes[] = {
     {"0.4", "aftn-gateway", "connector"},
     {"0.4", "gateway", "connector"},
+    {"0.5", "stack", "connect-from"},
     {"0.4", "account", "source"},
     {"0.4", "alias", "source"},
     {"0.4", "list", "source"},
@@ -70,10 +71,18 @@ static bool has(const struct conf_object *object, const struct new_attribute *n)
            (!n->attribute || json_object_get(object->json, n->attribute));
 }
 
+/* Within one release, the earlier row wins. */
+static bool is_newer(const struct new_attribute *row, const struct new_attribute *other)
+{
+    const int order = other ? strverscmp(row->release, other->release) : 1;
+
+    return order > 0 || (order == 0 && row < other);
+}
+
 static void look_at(const struct conf_diff_item *item, const struct new_attribute **found)
 {
     for (size_t i = CONNECTOR_ROWS; i < sizeof(new_attributes) / sizeof(*new_attributes); i++) {
-        if ((!*found || *found > &new_attributes[i]) && has(item->after, &new_attributes[i]) &&
+        if (is_newer(&new_attributes[i], *found) && has(item->after, &new_attributes[i]) &&
             !has(item->before, &new_attributes[i]))
             *found = &new_attributes[i];
     }

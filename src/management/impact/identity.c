@@ -168,6 +168,14 @@ static const char *changed(struct impact *h, const struct conf_object *before,
     return names;
 }
 
+static bool gives_up_public_source(const struct impact *h, const struct conf_object *before,
+                                   const struct conf_object *after)
+{
+    return x4_json_text_is(before->json, "connect-from", "public-address") &&
+           conf_differs(before, after, "connect-from") &&
+           directory_next(h->after->directory, CONF_CONNECTOR, NULL);
+}
+
 void impact_check_identity(struct impact *h, const struct conf_object *before,
                            const struct conf_object *after)
 {
@@ -185,6 +193,10 @@ void impact_check_identity(struct impact *h, const struct conf_object *before,
         impact_report(h, IMPACT_IDENTITY_CHANGED, after,
                       "whoever calls it at an address that local-addresses now leaves out is cut "
                       "off; gateways call 127.0.0.1 unless their node files have another mta");
+    if (gives_up_public_source(h, before, after))
+        impact_report(h, IMPACT_IDENTITY_CHANGED, after,
+                      "connections may no longer come from our public address, so partners may "
+                      "refuse them");
     if (after->class_->id == CONF_MAILBOX && conf_served_by(before) &&
         (!only_widens(before, after, "addresses") ||
          strcasecmp(conf_recipient_address(before), conf_recipient_address(after)) != 0))

@@ -38,17 +38,18 @@ def test_users_and_the_console_have_the_name_of_the_site(world):
 
 def test_calls_that_would_leave_from_another_address(world):
     here, paris = Place('london'), Place('paris')
-    stack = {'local-addresses': [], 'port': 0, 'public-hosts': [here.address]}
+    stack = {'local-addresses': [], 'port': 0, 'public-hosts': [here.address], 'connect-from': 'system'}
     mta = world.mta(here, site(here, [paris], stack=stack)).start()
 
     def sheet():
         return Api(mta).get('/v1/partner', connector=here.connector(paris))['sheet']
 
     wait_for(lambda: 'unexpected address' in mta.run('health')[1], 'the warning')
-    assert 'local-address of the connector' in str(Api(mta).get('/v1/attention'))
+    assert f'local-address={here.address} on this connector' in str(Api(mta).get('/v1/attention'))
     assert 'gateways call 127.0.0.1' in mta.ctl('set', here.stack, f'local-addresses={here.address}',
                                                 '--dry-run')['warnings'][0]
     for dn, name, value in ((here.stack, 'behind-nat', 'true'), (here.stack, 'local-addresses', here.address),
+                            (here.stack, 'connect-from', 'public-address'),
                             (here.connector(paris), 'local-address', here.address),
                             (here.connector(paris), 'schedule', 'remote-initiated')):
         assert 'leave from 127.0.0.1' in sheet()

@@ -179,7 +179,6 @@ static const char *other_source(struct pair *p)
     return figures.other_source;
 }
 
-/* This network cannot tell beforehand from where a call would leave. */
 static void a_call_is_compared_with_our_public_name(void **state)
 {
     struct pair *p = pair_new(

@@ -293,7 +293,7 @@ static int apply_document(const struct directory *from, const char *dn, const js
     const struct conf_document document = {.root = (json_t *)(uintptr_t)json};
 
     (void)dn;
-    return directory_apply(from, &document, DIRECTORY_MERGE, out, errors);
+    return directory_apply(from, &document, DIRECTORY_REVERT, out, errors);
 }
 
 int admin_rename_object(const struct directory *from, const char *dn, const json_t *json,

@@ -11,6 +11,8 @@ declare namespace Api {
     side: 'here' | 'there' | 'network';
     /** For people: "PARIS refuses our name or password". */
     summary: string;
+    /** For people: what to do. Present if our source address is the likely cause. */
+    fix?: string;
     /** Attributes of our connector to check, the likeliest first. */
     fields: string[];
     /** The attributes of the peer that those in fields must agree with, if the peer is an x400d. */

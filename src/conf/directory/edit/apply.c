@@ -15,6 +15,7 @@ struct run {
     const struct directory *mapping;
     bool *has_addresses_to_map;
     json_t *draft; /* gets the normal forms, so that no object is in memory twice; or NULL */
+    enum directory_mode mode;
 };
 
 static const struct conf_class *class_of_shape(const char *dn)
@@ -124,6 +125,49 @@ static void keep_order_in_amhs(json_t *connector, const struct conf_object *old)
         json_object_set_new(connector, "keep-order", json_true());
 }
 
+static bool site_connects_from_public_address(const struct directory *site)
+{
+    bool has_stack = false;
+
+    for (const struct conf_object *o = NULL; (o = directory_next(site, CONF_STACK, o));) {
+        if (x4_json_text_is(o->json, "serves", "users"))
+            continue;
+        if (!x4_json_text_is(o->json, "connect-from", "public-address"))
+            return false;
+        has_stack = true;
+    }
+    return has_stack;
+}
+
+/* The default of connect-from is "system", so that an upgrade changes no source address. New sites
+ * therefore store "public-address". Should a stack that does not have the attribute get it? */
+static bool inherits_public_source(const struct run *run, const json_t *stack,
+                                   const struct conf_object *old)
+{
+    const bool is_site_file = run->mode == DIRECTORY_MERGE || run->mode == DIRECTORY_REPLACE;
+    const bool is_new_site = directory_size(run->b.from) == 0;
+
+    if (run->mode == DIRECTORY_REVERT || json_object_get(stack, "connect-from") ||
+        x4_json_text_is(stack, "serves", "users"))
+        return false;
+    /* Applying a file that never had the attribute must not change the source address. */
+    if (old)
+        return is_site_file && x4_json_text_is(old->json, "connect-from", "public-address");
+    /* Such a stack advertises its local-addresses, and connects from them anyway. */
+    if (json_array_size(json_object_get(stack, "local-addresses")) &&
+        !json_array_size(json_object_get(stack, "public-hosts")))
+        return false;
+    return is_new_site || site_connects_from_public_address(run->b.from);
+}
+
+/* Normalizing again puts the attribute in its place, so exports have a stable order. */
+static void add_public_source(const struct conf_spot *spot, json_t **stack)
+{
+    if (json_object_set_new(*stack, "connect-from", json_string("public-address")) == 0)
+        x4_json_replace(stack,
+                        conf_normal_object(spot, conf_class(CONF_STACK), *stack, *stack, NULL));
+}
+
 static void put_object(struct run *run, const struct conf_spot *spot, json_t *object)
 {
     const int64_t revision = run->b.is_loading ? take_revision(object) : run->b.from->revision + 1;
@@ -155,6 +199,8 @@ static void put_object(struct run *run, const struct conf_spot *spot, json_t *ob
     json = normal_object(run, spot, class_, object, old && !known ? old->json : known);
     if (!known && class_ == conf_class(CONF_CONNECTOR))
         keep_order_in_amhs(json, old);
+    if (!known && class_ == conf_class(CONF_STACK) && inherits_public_source(run, json, old))
+        add_public_source(spot, &json);
     if (old && json_equal(old->json, json) &&
         (!known || old->revision == revision)) { /* nothing changes */
         add_entry(&run->b, conf_entry_of(old), BUILT_SAME, spot->where);
@@ -262,6 +308,7 @@ int directory_apply(const struct directory *from, const struct conf_document *do
     bool again = false;
     struct run run = {{from, .errors = errors, .replaces = mode == DIRECTORY_REPLACE},
                       .has_addresses_to_map = &again,
+                      .mode = mode,
                       .draft = mode == DIRECTORY_DRAFT ? json_object_get(document->root, "objects")
                                                        : NULL};
     struct directory *without;

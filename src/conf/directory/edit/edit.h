@@ -12,6 +12,7 @@ enum directory_mode {
     DIRECTORY_MERGE,   /* objects named are replaced, others stay */
     DIRECTORY_REPLACE, /* objects not named are removed */
     DIRECTORY_DRAFT,   /* merges, and may put the normal forms of the objects into the document */
+    DIRECTORY_REVERT,  /* merges earlier versions of objects, which inherit nothing */
 };
 /* A new snapshot with the document's objects (see directory.h; null removes one). Secrets
  * given as "***" keep their value. X4_OK, X4_ECONFIG (errors tells, nothing changed), X4_ENOMEM. */

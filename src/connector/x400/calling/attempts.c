@@ -184,8 +184,12 @@ void x400_connector_failed(struct x400_connector *c, const struct x400_assoc *a,
     unsigned count = x400_address_count(p);
     const unsigned attempt = c->open_attempts + 1;
     const int limit = p->max_open_retries == MTA_OPENS_UNLIMITED ? 0 : p->max_open_retries;
+    struct x400_source_mismatch mismatch;
     int64_t delay;
 
+    if (a && !c->base.removed &&
+        x400_find_source_mismatch(c->x, p, &a->source.address, &a->peer, &mismatch))
+        failure.mismatch = &mismatch;
     if (a && !a->tcp_link.tls && !a->tcp_link.received)
         failure = x400_failure_unanswered(failure);
     snprintf(c->last_error, sizeof(c->last_error), "%s: %s", peer, text ? text : "-");

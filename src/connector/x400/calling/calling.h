@@ -78,10 +78,9 @@ unsigned x400_call_expected(struct x400 *x, const struct io_addr *remote);
 
 /* ---- source_address.c ------------------------------------------------------------------------ */
 
-/* The address to connect from: the connector's own address, else the stack's of that family. With
- * NULL the system chooses. */
-const struct io_addr *x400_source_address(const struct x400 *x, const struct x400_profile *p,
-                                          const struct io_addr *remote);
+/* The connector's local-address, else the stack's address of that family, else NULL. */
+const struct io_addr *x400_configured_source(const struct x400 *x, const struct x400_profile *p,
+                                             const struct io_addr *remote);
 /* Finds out which of the configured source addresses this node has now, and tells the other
  * nodes. */
 void x400_sources_update(struct x400 *x);
@@ -90,11 +89,49 @@ bool x400_can_call_from(void *connector, struct slice addresses);
 /* Begins or ends the wait for a source address that this node does not have. */
 void x400_follow_address(struct x400_connector *c);
 
+/* ---- public_hosts.c -------------------------------------------------------------------------- */
+
+/* The addresses from which a partner expects our connections. */
+struct x400_public_hosts {
+    struct io_prefix address[CONNECTOR_STACK_ADDRESSES];
+    unsigned count;
+    bool is_incomplete; /* There may be others, for example because a name was not resolved. */
+    bool is_pending;    /* A lookup is under way that is worth waiting for. */
+};
+/* There are none behind NAT. Loopback addresses apply only to a remote address on loopback, and
+ * other addresses only to other remote addresses. */
+void x400_public_hosts(struct x400 *x, const struct x400_profile *p, const struct io_addr *remote,
+                       struct x400_public_hosts *out);
+bool x400_is_public(const struct x400_public_hosts *hosts, const struct io_addr *address);
+/* Should a connection wait until our own host name is resolved? If so, ask again after
+ * X400_PUBLIC_HOSTS_POLL_MS. The wait ends after a few seconds, even without an answer. */
+bool x400_awaits_public_hosts(struct x400 *x, const struct x400_profile *p,
+                              const struct io_addr *remote);
+enum { X400_PUBLIC_HOSTS_POLL_MS = 20 };
+
+/* ---- public_source.c ------------------------------------------------------------------------- */
+
+/* Chooses the source address of a connection: the connector's local-address, else the public
+ * address if the stack prefers it, else one of the stack's local-addresses, else none. */
+struct x400_source x400_choose_source(struct x400 *x, const struct x400_profile *p,
+                                      const struct io_addr *remote);
+/* Finds a public address that this host has, on the network that leads to remote. */
+bool x400_find_public_source(struct x400 *x, const struct x400_public_hosts *hosts,
+                             const struct io_addr *remote, struct io_addr *out);
+bool x400_host_has_address(struct x400 *x, const struct io_addr *address);
+/* True if no address of the partner would be connected to from a public address now. */
+bool x400_lacks_public_source(struct x400_connector *c);
+/* The callback of x400.own_addresses.timer, which it restarts while any connector needs it. */
+void x400_watch_public_source(void *state);
+
 /* ---- source_check.c -------------------------------------------------------------------------- */
 
-/* Returns the address from which the last call has left, or the next would, if the partner's sheet
- * does not state it. Otherwise, and as long as that is not known, it returns NULL. */
-const char *x400_other_source(struct x400_connector *c);
+/* Returns true, and fills *out, if source is certainly not an address that we advertise. */
+bool x400_find_source_mismatch(struct x400 *x, const struct x400_profile *p,
+                               const struct io_addr *source, const struct io_addr *remote,
+                               struct x400_source_mismatch *out);
+/* The same for the connector's next connection, cached for a few seconds. NULL: no mismatch. */
+const struct x400_source_mismatch *x400_check_source(struct x400_connector *c);
 
 /* ---- mail_collection.c ----------------------------------------------------------------------- */
 

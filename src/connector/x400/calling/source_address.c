@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Chooses the local address that a connector calls from, because peers recognize us by it. In a
+/* Handles the source addresses that local-address and local-addresses give to a connector. In a
  * cluster such addresses move from machine to machine, so this file also finds out which of them
  * this node has. A connector's queue then moves to a node that has its address, and associations
  * whose address has left this machine are aborted. */
@@ -32,8 +32,8 @@ static unsigned sources_of(const struct x400 *x, const struct x400_profile *p,
     return s ? s->profile.source_count : p->has_local_address;
 }
 
-const struct io_addr *x400_source_address(const struct x400 *x, const struct x400_profile *p,
-                                          const struct io_addr *remote)
+const struct io_addr *x400_configured_source(const struct x400 *x, const struct x400_profile *p,
+                                             const struct io_addr *remote)
 {
     const struct io_addr *source, *first = NULL;
     const unsigned count = sources_of(x, p, &source);

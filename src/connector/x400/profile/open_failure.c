@@ -183,13 +183,54 @@ static enum x400_cause when_strong(enum x400_cause cause)
     }
 }
 
+/* An MTA that does not know our address refuses the bind, or drops the connection before it. */
+static bool may_be_due_to_source(enum x400_cause cause)
+{
+    switch (cause) {
+    case X400_CAUSE_CREDENTIALS:
+    case X400_CAUSE_TLS_CREDENTIALS:
+    case X400_CAUSE_BIND:
+    case X400_CAUSE_RTSE:
+    case X400_CAUSE_ACSE:
+    case X400_CAUSE_TLS:
+    case X400_CAUSE_TRANSPORT:
+    case X400_CAUSE_HANGS_UP: return true;
+    default: return false;
+    }
+}
+
+static void put_first(json_t *names, const char *name)
+{
+    for (size_t i = 0; i < json_array_size(names); i++) {
+        if (strcmp(json_string_value(json_array_get(names, i)), name) == 0)
+            json_array_remove(names, i);
+    }
+    json_array_insert_new(names, 0, json_string(name));
+}
+
+/* The other attributes stay in the lists, because the partner does not say what it objects to. */
+static void name_source_first(json_t *refusal, const struct x400_source_mismatch *mismatch,
+                              const char *partner)
+{
+    json_object_set_new(refusal, "summary",
+                        json_sprintf("%s refuses our connection from %s, which is not our public "
+                                     "address %s",
+                                     partner, mismatch->used, mismatch->advertised));
+    json_object_set_new(refusal, "fix", json_string(mismatch->fix));
+    put_first(json_object_get(refusal, "fields"), "local-address");
+    put_first(json_object_get(refusal, "peer-fields"), "remote-hosts");
+}
+
 json_t *x400_failure_json(const struct x400_failure *f, const struct x400_profile *p)
 {
     const struct cause *cause = &causes[p->strong ? when_strong(f->cause) : f->cause];
+    json_t *refusal = json_pack(
+        "{s:s, s:s, s:s++, s:o, s:o, s:s*, s:s*, s:s}", "layer", x400_failure_layer(f), "side",
+        cause->side, "summary", p->remote_name, " ", cause->summary, "fields",
+        names_json(cause->fields), "peer-fields", names_json(cause->peer_fields), "expected",
+        f->got ? p->remote_name : NULL, "got", f->got, "text", f->text ? f->text : "-");
 
-    return json_pack("{s:s, s:s, s:s++, s:o, s:o, s:s*, s:s*, s:s}", "layer", x400_failure_layer(f),
-                     "side", cause->side, "summary", p->remote_name, " ", cause->summary, "fields",
-                     names_json(cause->fields), "peer-fields", names_json(cause->peer_fields),
-                     "expected", f->got ? p->remote_name : NULL, "got", f->got, "text",
-                     f->text ? f->text : "-");
+    if (f->mismatch && may_be_due_to_source(f->cause))
+        name_source_first(refusal, f->mismatch, p->remote_name);
+    return refusal;
 }

@@ -46,12 +46,21 @@ enum x400_cause {
     X400_CAUSE_STRONG_SESSION,
 };
 
+enum { X400_FIX_TEXT = 384 };
+
+/* Our source address is not one that we advertise to partners. */
+struct x400_source_mismatch {
+    char used[IO_ADDR_TEXT], advertised[IO_ADDR_TEXT];
+    char fix[X400_FIX_TEXT]; /* what the operator should do */
+};
+
 struct x400_failure {
     enum x400_cause cause;
     const char *text;
     bool permanent;    /* the reason will not disappear by itself */
     const char *layer; /* the layer that reported it; NULL: the cause's usual one */
     const char *got;   /* X400_CAUSE_THEIR_NAME: the name that the peer sent */
+    const struct x400_source_mismatch *mismatch; /* of the failed connection, or NULL */
 };
 
 struct x400_failure x400_failure(enum x400_cause cause, const char *text);

@@ -116,6 +116,8 @@ void x400_profile_load(struct x400_profile *p, const struct directory *directory
     p->local_password = either(conf_str(o, "local-mta-password"), conf_str(server, "mta-password"));
     p->remote_port = (uint16_t)conf_int(o, "remote-port");
     p->has_local_address = address && io_addr_parse(address, 0, &p->local_address) == X4_OK;
+    p->prefers_public_source = stack && !p->has_local_address &&
+                               strcmp(conf_str(stack, "connect-from"), "public-address") == 0;
     load_hosts(p, o);
     connector_selectors_load(&p->outgoing, o, outgoing);
     connector_selectors_load(&p->incoming, o, incoming);

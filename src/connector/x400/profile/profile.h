@@ -40,6 +40,7 @@ struct x400_profile {
     struct x400_host host[X400_HOSTS];
     unsigned host_count;
     uint16_t remote_port;
+    bool prefers_public_source; /* connect-from=public-address applies */
     bool has_local_address;
     struct io_addr local_address;
     struct connector_selectors outgoing, incoming;

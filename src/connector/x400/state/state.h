@@ -64,9 +64,24 @@ struct x400_queue_home {
 
 /* Whether our calls leave from where the partner expects them: calling/source_check.c. */
 struct x400_source_check {
-    struct io_addr used; /* by the last call since a change; its family is 0 if there was none */
+    struct io_addr remote; /* of the last connection since a change, or AF_UNSPEC */
     int64_t due_at;
-    char other[IO_ADDR_TEXT]; /* "": all is well, or nothing is known */
+    bool differs;
+    struct x400_source_mismatch mismatch;
+};
+
+/* The source address of an outbound connection. */
+struct x400_source {
+    struct io_addr address; /* Unless is_bound, it is AF_UNSPEC until TCP has connected. */
+    bool is_bound;          /* false: the kernel chooses */
+    bool is_public;         /* chosen as a public address that this host has */
+};
+
+/* The addresses of this host: calling/public_source.c. */
+struct x400_own_addresses {
+    struct io_interfaces interfaces;
+    int64_t valid_until;
+    struct io_timer *timer;
 };
 
 /* The calls that are made for a distress message, whatever the retry timers say: dispatch.c. */
@@ -112,6 +127,7 @@ struct x400_connector {
     struct x400_distress distress;
     struct x400_collection collect;
     struct x400_source_check source;
+    bool lacked_public_source; /* x400_lacks_public_source() when the last attempt began */
     struct x400_overtaking overtaking;
     struct x400_recovery recovery;
     struct x400_queue_home home;
@@ -141,6 +157,7 @@ struct x400_assoc {
     const char *abort_why;  /* why we abort it, for the log; NULL: we do not */
     enum x400_state state;
     struct io_addr peer;
+    struct x400_source source; /* initiator */
     char peer_text[IO_ADDR_TEXT], local_text[IO_ADDR_TEXT];
     enum stack_mode mode;
     bool two_way;
@@ -226,7 +243,8 @@ struct x400 {
     struct io_timer *names_timer;
     int64_t names_at;         /* when it fires */
     int64_t refreshed_all_at; /* when all host names were last refreshed early */
-    json_t *own_names;        /* {public host: {addresses, due-at}} */
+    json_t *own_names;        /* {public host: {addresses, asked-at, awaited-until}} */
+    struct x400_own_addresses own_addresses;
     struct io_timer *recheck_timer;
     struct x400_node node;
     struct x400_checkpoint_fetch checkpoint_fetch;

@@ -86,7 +86,7 @@ static json_t *stack_attributes(const struct plan *p)
 {
     const bool is_private = place_is_private(&p->place);
     json_t *stack = json_pack(
-        "{s:o*, s:i, s:o*}", "local-addresses",
+        "{s:s, s:o*, s:i, s:o*}", "connect-from", "public-address", "local-addresses",
         is_private && !args_option(p->args, "host") ? json_pack("[s]", "127.0.0.1") : NULL, "port",
         is_private ? UNPRIVILEGED_PORT : 102, "freebind",
         args_option(p->args, "listen") ? json_true() : NULL);

@@ -54,6 +54,7 @@ static void show_ping(const json_t *json)
 
 void tell_refusal(const json_t *refusal)
 {
+    print_member_fact("Fix", refusal, "fix");
     print_member_fact("Detail", refusal, "text");
     if (!x4_json_text_is(refusal, "side", "network"))
         print_fact("Refused by", "%s",
@@ -117,8 +118,11 @@ static void tell(const json_t *ping)
         return;
     }
     tell_refusal(refusal);
-    if (x4_json_text_is(refusal, "side", "there") &&
-        find_item(to_check, NULL, "remote-mta-password"))
+    if (x4_json_text(refusal, "fix"))
+        print_advice("If the partner already accepts this source address, check the other "
+                     "attributes. Its own log has the exact reason.");
+    else if (x4_json_text_is(refusal, "side", "there") &&
+             find_item(to_check, NULL, "remote-mta-password"))
         print_advice("A peer says the same if it has no connector to us yet, or expects our calls "
                      "from another address. Its own log tells which it is.");
     if (dn)

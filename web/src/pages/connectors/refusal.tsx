@@ -46,6 +46,7 @@ export function RefusalFacts({ refusal, href, onFollow, peerEvent }: RefusalProp
   return (
     <Facts
       facts={{
+        Fix: refusal.fix,
         'Refused by': SIDES[refusal.side],
         Expected: refusal.expected,
         Got: refusal.got,
