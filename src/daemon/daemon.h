@@ -17,7 +17,7 @@
 
 /* ---- the command line ------------------------------------------------------------------------ */
 
-enum { DAEMON_OPTIONS = 8 };
+enum { DAEMON_OPTIONS = 12 };
 
 /* A long option of one daemon. It has either an argument or a flag to set. */
 struct daemon_option {

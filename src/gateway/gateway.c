@@ -16,25 +16,48 @@
 
 #include <stdlib.h>
 
-void gateway_begin(struct gateway *g, struct daemon_command *command, int argc, char **argv)
+struct state_options {
+    const char *backup, *restore, *check;
+    bool compact;
+};
+
+static int act_on_state(struct gateway *g, const struct state_options *options, const char *config,
+                        struct why *why)
 {
-    static const char *backup, *restore;
-    struct why why = {""};
     int error;
 
-    command->options[0] = (struct daemon_option){"backup", &backup};
-    command->options[1] = (struct daemon_option){"restore", &restore};
+    if (options->check) /* This needs no node file, which a restore may not have put back yet. */
+        return state_verify(options->check, why);
+    error = node_load(g, config, why);
+    if (error)
+        return error;
+    if (options->backup)
+        return state_backup(g, options->backup, why);
+    if (options->compact)
+        return state_compact(conf_str(&g->node, "state"), why);
+    return state_restore(g, options->restore, why);
+}
+
+void gateway_begin(struct gateway *g, struct daemon_command *command, int argc, char **argv)
+{
+    static struct state_options options;
+    struct why why = {""};
+    int actions, error;
+
+    command->options[0] = (struct daemon_option){"backup", &options.backup};
+    command->options[1] = (struct daemon_option){"restore", &options.restore};
+    command->options[2] = (struct daemon_option){"check-state", &options.check};
+    command->options[3] = (struct daemon_option){"compact", .flag = &options.compact};
     daemon_begin(command, argc, argv);
-    if (!backup && !restore)
+    actions = !!options.backup + !!options.restore + !!options.check + options.compact;
+    if (actions == 0)
         return;
-    if (command->test || (backup && restore))
+    if (command->test || actions > 1)
         daemon_refuse_usage(command);
-    error = node_load(g, command->config, &why);
-    if (!error)
-        error = backup ? state_backup(g, backup, &why) : state_restore(g, restore, &why);
+    error = act_on_state(g, &options, command->config, &why);
     if (error)
         fprintf(stderr, "%s: %s\n", g->program->name, why.text);
-    else if (restore)
+    else if (options.restore)
         printf("%s is restored; start the gateway\n", conf_str(&g->node, "state"));
     gateway_free(g);
     exit(daemon_exit_status(error));

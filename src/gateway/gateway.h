@@ -30,8 +30,8 @@ struct gateway_listener {
     void (*on_failure)(const struct gateway *g, const char *why);
 };
 
-/* The first call of main(), in place of daemon_begin(). It adds the options --backup and --restore,
- * which it carries out before it ends the process. */
+/* The first call of main(), in place of daemon_begin(). It adds the options --backup, --restore,
+ * --check-state and --compact, which it carries out before it ends the process. */
 void gateway_begin(struct gateway *g, struct daemon_command *command, int argc, char **argv);
 /* Reads the node file into g, of which only the member program is set so far. gateway_free() must
  * follow. Start any sandboxes before this call, so that they do not inherit the file's

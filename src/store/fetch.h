@@ -17,6 +17,7 @@ enum store_fetch_lane {
     STORE_FETCH_MAIL,    /* short reads that a message waits for */
     STORE_FETCH_CONTENT, /* portions of long contents */
     STORE_FETCH_ADMIN,   /* for operators and upkeep, in portions of about 50 ms at most */
+    STORE_FETCH_BACKUP,  /* only with SQLite: compacts a backup, which may take minutes */
     STORE_FETCH_LANES
 };
 

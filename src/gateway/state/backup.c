@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Makes and restores backups of state.db (backup.h). A backup is SQLite's copy of the database,
+/* Makes and restores backups of state.db (backup.h). A backup is a compacted copy of the database,
  * followed by a trailer that says whose it is and has a checksum, which SQLite's pages lack. The
  * copy is read in one transaction, for which a gateway that writes does not have to wait.
  *
@@ -13,6 +13,7 @@
 #include "file/source.h"
 #include "gateway/state/digest.h"
 #include "gateway/state/state.h"
+#include "store/sqlite/vacuum.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -31,9 +32,7 @@
 
 #define RESTORING "restoring" /* the name of state.db until it is whole */
 
-/* The copy is flushed after each step, because one flush of gigabytes would hold up those of the
- * gateway on the same disk. */
-enum { STEP_PAGES = 1024 };
+enum { STEPS_BETWEEN_POLLS = 1000 }; /* of SQLite's virtual machine */
 
 struct trailer {
     char gateway[STATE_BACKUP_TRAILER - DIGEST_OCTETS]; /* "x400aftn G1", and zeros */
@@ -77,37 +76,7 @@ static int become_owner(const char *folder, struct why *why)
     return privileges_drop(owner->pw_name, why->text, sizeof(why->text));
 }
 
-/* ---- backup ---------------------------------------------------------------------------------- */
-
-/* The gateway's write-ahead log grows while we read, and the copy may be on the same disk. */
-static bool is_disk_short(const struct gateway *g)
-{
-    struct statvfs disk;
-
-    return statvfs(conf_str(&g->node, "state"), &disk) == 0 &&
-           (uint64_t)disk.f_bavail * disk.f_frsize / MIB <
-               (uint64_t)conf_int(&g->node, "minimum-free-disk");
-}
-
-static int copy_pages(const struct gateway *g, sqlite3 *from, sqlite3 *to, const struct part *part,
-                      struct why *why)
-{
-    sqlite3_backup *copy = sqlite3_backup_init(to, "main", from, "main");
-    int result = copy ? SQLITE_OK : sqlite3_errcode(to), error = X4_OK;
-
-    while (!error && result == SQLITE_OK) {
-        result = sqlite3_backup_step(copy, STEP_PAGES);
-        if (fdatasync(part->fd))
-            error = why_errno(why, part->path);
-        else if (is_disk_short(g))
-            error = why_set(why, X4_EIO, "the disk of %s has less room than minimum-free-disk",
-                            conf_str(&g->node, "state"));
-    }
-    sqlite3_backup_finish(copy);
-    if (!error && result != SQLITE_DONE)
-        error = why_set(why, X4_EIO, "copying to %s: %s", part->path, sqlite3_errstr(result));
-    return error;
-}
+/* ---- checking and compacting ----------------------------------------------------------------- */
 
 static int is_fault(void *ctx, int columns, char **values, char **names)
 {
@@ -115,49 +84,118 @@ static int is_fault(void *ctx, int columns, char **values, char **names)
     return !values[0] || strcmp(values[0], "ok") != 0;
 }
 
-/* The transaction stays open, so that all steps see the same moment. */
-static int begin_reading(const char *folder, sqlite3 **db, struct why *why)
+/* The first statement rejects an empty file, which would be a valid database. */
+static int check_database(sqlite3 *db, const char *path, struct why *why)
 {
-    char path[PATH_MAX];
-    int result;
+    const int result = sqlite3_exec(db, "SELECT 1 FROM kept LIMIT 0; PRAGMA integrity_check(1)",
+                                    is_fault, NULL, NULL);
 
-    snprintf(path, sizeof(path), "%s/state.db", folder);
-    if (access(path, F_OK))
-        return why_errno(why, path);
-    result = sqlite3_open_v2(path, db, SQLITE_OPEN_READWRITE, NULL);
-    if (!result)
-        result = sqlite3_busy_timeout(*db, STATE_BUSY_MS);
-    if (!result)
-        result = sqlite3_exec(*db, "BEGIN; SELECT 1 FROM kept LIMIT 0; PRAGMA quick_check(1)",
-                              is_fault, NULL, NULL);
     if (result == SQLITE_ABORT || result == SQLITE_CORRUPT)
         return why_set(why, X4_EDAMAGED, "%s is damaged", path);
     if (result == SQLITE_BUSY)
         return why_set(why, X4_EBUSY, "%s is locked; restart the gateway", path);
-    return result ? why_set(why, X4_EIO, "%s: %s", path, sqlite3_errmsg(*db)) : X4_OK;
+    return result ? why_set(why, X4_EIO, "%s: %s", path, sqlite3_errmsg(db)) : X4_OK;
+}
+
+/* The caller closes *db in any case. */
+static int open_checked(const char *folder, sqlite3 **db, struct why *why)
+{
+    char path[PATH_MAX];
+
+    snprintf(path, sizeof(path), "%s/state.db", folder);
+    if (access(path, F_OK))
+        return why_errno(why, path);
+    if (sqlite3_open_v2(path, db, SQLITE_OPEN_READWRITE | SQLITE_OPEN_URI, NULL))
+        return why_set(why, X4_EIO, "%s: %s", path, sqlite3_errmsg(*db));
+    sqlite3_busy_timeout(*db, STATE_BUSY_MS);
+    return check_database(*db, path, why);
+}
+
+int state_verify(const char *folder, struct why *why)
+{
+    sqlite3 *db = NULL;
+    int error = become_owner(folder, why);
+
+    if (!error)
+        error = open_checked(folder, &db, why);
+    sqlite3_close(db);
+    return error;
+}
+
+/* The exclusive lock is refused while a gateway has the database open, and is then held until the
+ * connection is closed. */
+int state_compact(const char *folder, struct why *why)
+{
+    static const char lock[] =
+        "PRAGMA busy_timeout = 0; PRAGMA locking_mode = EXCLUSIVE; BEGIN EXCLUSIVE; COMMIT";
+    sqlite3 *db = NULL;
+    int error = become_owner(folder, why);
+
+    if (!error)
+        error = open_checked(folder, &db, why);
+    if (!error && sqlite3_exec(db, lock, NULL, NULL, NULL))
+        error = why_set(why, X4_EBUSY, "%s is in use; stop the gateway first", folder);
+    if (!error && vacuum_in_place(db))
+        error = why_set(why, X4_EIO, "cannot compact %s: %s", folder, sqlite3_errmsg(db));
+    sqlite3_close(db);
+    return error;
+}
+
+/* ---- backup ---------------------------------------------------------------------------------- */
+
+/* The gateway's write-ahead log grows while we read, and the copy may be on the same disk. */
+static int is_disk_short(void *node)
+{
+    struct statvfs disk;
+
+    return statvfs(conf_str(node, "state"), &disk) == 0 &&
+           (uint64_t)disk.f_bavail * disk.f_frsize / MIB <
+               (uint64_t)conf_int(node, "minimum-free-disk");
+}
+
+static int copy_database(const struct gateway *g, sqlite3 *from, const struct part *part,
+                         struct why *why)
+{
+    struct conf_object node = g->node;
+    int result;
+
+    sqlite3_progress_handler(from, STEPS_BETWEEN_POLLS, is_disk_short, &node);
+    result = vacuum_into(from, part->fd);
+    sqlite3_progress_handler(from, 0, NULL, NULL);
+    if (result == SQLITE_INTERRUPT || is_disk_short(&node))
+        return why_set(why, X4_EIO, "the disk of %s has less free space than minimum-free-disk",
+                       conf_str(&node, "state"));
+    if (result)
+        return why_set(why, X4_EIO, "copying to %s: %s", part->path, sqlite3_errstr(result));
+    return X4_OK;
+}
+
+static int check_copy(const struct part *part, struct why *why)
+{
+    sqlite3 *db = NULL;
+    int error;
+
+    if (vacuum_open_copy(part->fd, &db))
+        error = why_set(why, X4_EIO, "%s: %s", part->path, sqlite3_errmsg(db));
+    else
+        error = check_database(db, part->path, why);
+    sqlite3_close(db);
+    return error;
 }
 
 static int copy_as_owner(const struct gateway *g, const struct part *part, struct why *why)
 {
     const char *folder = conf_str(&g->node, "state");
-    sqlite3 *from = NULL, *to = NULL;
-    int error;
+    sqlite3 *from = NULL;
+    int error = become_owner(folder, why);
 
-    /* The owner may have no right to the backup's folder, so SQLite must need no file there but
-     * the one that is open. "unix-none" takes no locks, which on NFS would collide with ours. */
-    if (sqlite3_open_v2(part->path, &to, SQLITE_OPEN_READWRITE, "unix-none") ||
-        sqlite3_exec(to, "PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF", NULL, NULL, NULL))
-        error = why_set(why, X4_EIO, "%s: %s", part->path, sqlite3_errmsg(to));
-    else
-        error = become_owner(folder, why);
     prctl(PR_SET_PDEATHSIG, SIGKILL); /* A change of user would clear this. */
     if (!error)
-        error = begin_reading(folder, &from, why);
+        error = open_checked(folder, &from, why);
     if (!error)
-        error = copy_pages(g, from, to, part, why);
+        error = copy_database(g, from, part, why);
     sqlite3_close(from);
-    sqlite3_close(to);
-    return error;
+    return error ? error : check_copy(part, why);
 }
 
 /* This process keeps its rights, which it needs to give the backup its name. */

@@ -12,3 +12,7 @@ int state_backup(const struct gateway *g, const char *path, struct why *why);
 /* The state's folder must be empty or missing. A file that is damaged, or of another gateway, is
  * refused. */
 int state_restore(const struct gateway *g, const char *path, struct why *why);
+/* Reads the whole database in a state directory, which may be in use, and reports any damage. */
+int state_verify(const char *folder, struct why *why);
+/* Returns the database's free pages to the file system. The gateway must be stopped. */
+int state_compact(const char *folder, struct why *why);

@@ -163,6 +163,18 @@ struct state *state_reader(struct state *s)
     return s->reader ? s->reader : s;
 }
 
+/* x400-backup keeps a state whose backups.txt lists the backup that is being restored. A new
+ * database does not descend from any backup, so that list must not outlive the old database. */
+static void forget_backups_if_new(const struct state *s, const char *directory)
+{
+    char path[PATH_MAX];
+    struct stat about;
+
+    snprintf(path, sizeof(path), "%s/backups.txt", directory);
+    if (fstat(s->claim, &about) == 0 && about.st_size == 0)
+        unlink(path);
+}
+
 int state_open(struct gateway *g, struct why *why)
 {
     const char *directory = conf_str(&g->node, "state");
@@ -178,8 +190,10 @@ int state_open(struct gateway *g, struct why *why)
         return why_errno(why, directory);
     snprintf(path, sizeof(path), "%s/state.db", directory);
     error = claim(s, path, why);
-    if (!error)
-        error = state_check(g, why);
+    if (error)
+        return error;
+    forget_backups_if_new(s, directory);
+    error = state_check(g, why);
     if (error)
         return error;
     if (log_vfs_new(NULL, &s->vfs))

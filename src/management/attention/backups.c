@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The rule and the metric for old backups, and the alarm after a restore (backups.h). */
+/* The alerts for old and failed backups and after a restore, and the metric (backups.h). */
 #include "management/attention/backups.h"
 
 #include "base/units.h"
 #include "management/attention/rules.h"
 #include "management/common/context.h"
 #include "management/common/task.h"
+#include "management/storage/storage.h"
 #include "mta/core/notes.h"
 #include "store/backup/backup.h"
 #include "store/database.h"
@@ -60,6 +61,20 @@ static int read_shared_notes(struct store *reader, void *watch)
     return error ? error : store_scan_notes(reader, &losses, add_lost_commits, notes);
 }
 
+/* After the start, storage/backup.c keeps the failure up to date in memory. */
+static void load_failure(struct control *c, const json_t *notes)
+{
+    struct backup_failure *failure = &c->backup_failure;
+    char key[CONTROL_TEXT];
+    const json_t *note = json_object_get(notes, control_backup_failure_key(c, key));
+
+    if (failure->is_known)
+        return;
+    failure->is_known = true;
+    failure->is_store_only = json_is_true(json_object_get(note, "store-only"));
+    snprintf(failure->reason, sizeof(failure->reason), "%s", x4_json_text_or(note, "reason", ""));
+}
+
 static void take_notes(void *ctx, int result)
 {
     struct backup_watch *w = ctx;
@@ -69,6 +84,7 @@ static void take_notes(void *ctx, int result)
         return;
     w->read_at = control_now(c) + REPEAT_MS;
     json_object_update(w->notes, w->fetched);
+    load_failure(c, w->fetched);
     c->lost_span = json_object_get(w->notes, BACKUP_LOST_SPAN);
     if (json_object_get(w->fetched, BACKUP_ALARM))
         CONTROL_EVENT(c, EVENT_STORE_RESTORED,
@@ -84,6 +100,13 @@ static int64_t unsaved_since(const struct control *c)
     const int64_t due_ms = x4_json_int(json_object_get(notes, BACKUP_DUE_SINCE), "time-ms");
 
     return due_ms > c->backup.last_ms ? due_ms : c->backup.last_ms;
+}
+
+/* A time that was recorded while the clock was ahead would suppress the alert until that date. The
+ * tolerance is for the clocks of other nodes. */
+static bool is_in_future(const struct control *c, int64_t time_ms)
+{
+    return time_ms > mta_wall(c->p.mta) + HOUR_MS;
 }
 
 static void begin_ageing(struct backup_watch *w)
@@ -103,9 +126,12 @@ static void wake(void *ctx)
 {
     struct backup_watch *w = ctx;
     struct control *c = w->task.c;
+    const bool was_clock_ahead = is_in_future(c, unsaved_since(c));
 
     task_wake_in(w, MINUTE_MS);
-    if (w->read_at && !unsaved_since(c))
+    if (is_in_future(c, c->backup.last_ms))
+        c->backup.last_ms = mta_wall(c->p.mta);
+    if (w->read_at && (!unsaved_since(c) || was_clock_ahead))
         begin_ageing(w);
     if (w->task.is_reading || (!c->cluster_view && control_now(c) < w->read_at))
         return;
@@ -150,12 +176,29 @@ bool backup_is_old(const struct subject *s, struct finding *f)
     return limit && days >= limit && (has_had_one || days >= SETTING_UP_DAYS);
 }
 
+bool backup_has_failed(const struct subject *s, struct finding *f)
+{
+    const char *reason = s->c->backup_failure.reason;
+
+    if (!*reason)
+        return false;
+    f->object = TEXT("%s", mta_server(s->c->p.mta)->dn);
+    f->headline = "The last backup failed";
+    f->text = TEXT("The last backup on %s failed: %s", s->c->p.node, reason);
+    offer(f, "command", "x400-backup save");
+    return true;
+}
+
 json_t *backup_last_time(const struct control *c)
 {
     const struct backup_watch *w = c->backup_watch;
     const int64_t noted = w ? x4_json_int(json_object_get(w->notes, BACKUP_LAST), "time-ms") : 0;
 
-    return w && w->read_at ? json_integer(noted > c->saved_ms ? noted : c->saved_ms) : NULL;
+    if (!w || !w->read_at)
+        return NULL;
+    if (c->saved_ms && is_in_future(c, noted))
+        return json_integer(c->saved_ms);
+    return json_integer(noted > c->saved_ms ? noted : c->saved_ms);
 }
 
 void backup_metrics(const struct control *c, struct admin_metrics *out)

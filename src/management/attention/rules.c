@@ -308,6 +308,7 @@ static const struct rule {
     {"aftn-cases", EACH_GATEWAY, ATTENTION_LOOK, false, aftn_has_cases},
     {"folders", EACH_DROP, ATTENTION_LOOK, false, drop_needs_a_look},
     {"events", EACH_INCIDENT, ATTENTION_LOOK, false, not_acknowledged},
+    {"backup-failed", THIS_NODE, ATTENTION_LOOK, false, backup_has_failed},
     {"source", ONCE, ATTENTION_LOOK, false, source_is_behind},
     {"no-users-stack", ONCE, ATTENTION_LOOK, false, users_have_no_stack},
     {"user-connections", THIS_NODE, ATTENTION_SOON, false, users_near_limit},

@@ -92,7 +92,7 @@ bool connector_is_stopped(const struct subject *s, const char *dn);
 
 /* Fills in the finding, and returns whether the rule holds. */
 typedef bool rule_fn(const struct subject *s, struct finding *f);
-rule_fn backup_is_old, lost_by_restore, source_is_behind;
+rule_fn backup_has_failed, backup_is_old, lost_by_restore, source_is_behind;
 rule_fn peer_refused, commits_lost, distress_arrived, not_acknowledged;
 rule_fn gateway_is_stopped, gateway_is_blocked, gateway_is_on_loopback, gateway_certificate_ends;
 rule_fn cannot_open, cannot_collect, mail_is_late, distress_waits, expires_soon, has_backlog,

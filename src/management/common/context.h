@@ -25,7 +25,14 @@ struct control {
         const char *state; /* as the API spells it */
         uint64_t octets;
         int64_t last_ms; /* when the last one of the whole site began; 0: none since the start */
+        bool is_damaged;
+        char problem[CONTROL_TEXT]; /* the damage, or else why it was not compacted, or empty */
     } backup;
+    struct backup_failure {
+        bool is_known; /* It was read from the store, or has changed since the start. */
+        bool is_store_only;
+        char reason[CONTROL_TEXT]; /* empty unless the last backup has failed */
+    } backup_failure;
     int64_t saved_ms;                  /* like backup.last_ms, but the store alone counts too */
     struct task *source_watch;         /* attention/sources.c */
     json_t *sources;                   /* what that has read last */

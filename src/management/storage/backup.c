@@ -1,17 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Answers /v1/backup with a tar archive of the running MTA's SQLite store. A transaction fixes the
- * moment that the backup shows, and the archive is then sent while it is read, without a copy on
- * disk. The last backup that was sent to its end is remembered in a note (a small value in the
- * store), so that an operator can see how old it is. */
+/* Answers /v1/backup with a tar archive of the running MTA's SQLite store. A transaction takes a
+ * snapshot, a reading thread checks and compacts it, and the archive is then sent while it is read.
+ * The last good backup, and any failure since, are recorded in notes (small values in the store),
+ * from which attention/backups.c raises its alerts. */
 #include "store/backup/backup.h"
 #include "base/error.h"
+#include "base/units.h"
 #include "conf/directory/index/served.h"
 #include "management/common/handlers.h"
 #include "management/common/octet_stream.h"
+#include "management/storage/storage.h"
 #include "mta/core/notes.h"
 
 #define RUNNING "running"
 #define WHOLE   "whole"
+#define BROKEN  "broken"
+
+/* Left free beyond minimum-free-disk, for the mail that arrives during a backup. */
+enum { SPARE_MIB = 64 };
 
 static const char is_busy[] = "another backup is being made";
 static const char is_database[] = "the store is a database: use x400-backup, which runs pg_dump";
@@ -21,6 +27,9 @@ struct backup {
     struct store_backup *files;
     json_t *record;  /* for the note */
     bool is_partial; /* The caller has more to save, and says when that is done. */
+    bool is_raw;
+    struct store *store;
+    int64_t keep_free;
 };
 
 /* A backup reads the store's files directly. It uses the reading thread, but not that thread's
@@ -50,6 +59,52 @@ static json_t *record_of(const struct control *c, struct admin_reply *reply)
                      admin_reply_user(reply), "octets", (json_int_t)c->backup.octets);
 }
 
+/* Each node of a cluster saves its own files and gateways, so each has its own failure. */
+const char *control_backup_failure_key(const struct control *c, char key[CONTROL_TEXT])
+{
+    if (!c->cluster_view)
+        return BACKUP_FAILED;
+    snprintf(key, CONTROL_TEXT, BACKUP_FAILED " %s", c->p.node);
+    return key;
+}
+
+/* The text may quote damaged data or be cut within a character, which JSON would not accept. */
+static void copy_as_ascii(char to[CONTROL_TEXT], const char *text)
+{
+    snprintf(to, CONTROL_TEXT, "%s", text);
+    for (; *to; to++) {
+        if (*to < ' ' || *to > '~')
+            *to = *to == '\n' ? ' ' : '?';
+    }
+}
+
+static json_t *failure_json(const struct backup_failure *failure)
+{
+    return json_pack("{s:s, s:b}", "reason", failure->reason, "store-only", failure->is_store_only);
+}
+
+/* The alert is raised from memory, because a damaged store may be unable to save the note. */
+static void record_failure(struct control *c, const char *reason, bool is_store_only)
+{
+    struct backup_failure *failure = &c->backup_failure;
+    const bool has_site_failed = *failure->reason && !failure->is_store_only;
+    char key[CONTROL_TEXT];
+
+    failure->is_known = true;
+    failure->is_store_only = is_store_only && !has_site_failed;
+    copy_as_ascii(failure->reason, *reason ? reason : "no reason was given");
+    mta_note_save(control_mta(c), SLICE_LIT(BACKUP_NOTES),
+                  slice_str(control_backup_failure_key(c, key)), INT64_MAX, failure_json(failure));
+}
+
+static void clear_failure(struct control *c, struct store_txn *txn)
+{
+    char key[CONTROL_TEXT];
+
+    c->backup_failure = (struct backup_failure){.is_known = true};
+    store_delete_note(txn, SLICE_LIT(BACKUP_NOTES), slice_str(control_backup_failure_key(c, key)));
+}
+
 static void remember(struct control *c, json_t *record, bool is_of_site)
 {
     struct store_txn *txn = store_begin(control_store(c));
@@ -63,6 +118,8 @@ static void remember(struct control *c, json_t *record, bool is_of_site)
     if (is_of_site)
         mta_note_put(txn, SLICE_LIT(BACKUP_NOTES), SLICE_LIT(BACKUP_DUE_SINCE), INT64_MAX,
                      json_incref(record));
+    if (is_of_site || c->backup_failure.is_store_only)
+        clear_failure(c, txn);
     store_commit(&txn, NULL, NULL);
 }
 
@@ -71,44 +128,91 @@ static void backup_ended(void *ctx, bool is_whole)
     const struct backup *b = ctx;
     struct control *c = b->out.task.c;
 
-    c->backup.state = is_whole ? WHOLE : "broken";
-    if (is_whole && !b->is_partial && c->admin)
+    c->backup.state = is_whole ? WHOLE : BROKEN;
+    if (is_whole && !b->is_partial && !c->backup.is_damaged && c->admin)
         remember(c, b->record, !conf_next_served(mta_directory(control_mta(c)), NULL));
 }
 
-static void send_backup(void *ctx, int result)
+static void send_backup(struct backup *b)
 {
-    struct backup *b = ctx;
     struct control *c = b->out.task.c;
-    const uint64_t length = result ? 0 : store_backup_size(b->files);
+    const uint64_t length = store_backup_size(b->files);
 
-    if (result) {
-        task_refuse(b, result, "%s", result == X4_EBUSY ? is_busy : x4_strerror(result));
-        return;
-    }
     CONTROL_EVENT(c, EVENT_BACKUP_READ, EV_STR("user", admin_reply_user(b->out.task.reply)),
                   EV_INT("octets", (int64_t)length));
-    c->backup =
-        (struct backup_attempt){mta_wall(control_mta(c)), RUNNING, length, c->backup.last_ms};
+    c->backup.octets = length;
     b->record = task_keep(b, record_of(c, b->out.task.reply));
     task_send(&b->out, &(struct control_octets){"application/x-tar", length, .read = read_backup,
                                                 .ended = backup_ended});
 }
 
-static void begin_backup(struct control *c, bool is_partial, struct admin_reply *reply)
+static int compact(struct store *reader, void *ctx)
+{
+    const struct backup *b = ctx;
+
+    return store_backup_compact(b->files, b->store, reader, b->keep_free);
+}
+
+/* A store that is damaged, or whose disk is nearly full, is sent as it is, because a copy is most
+ * valuable just then. */
+static void compacted(void *ctx, int result)
+{
+    struct backup *b = ctx;
+    struct control *c = b->out.task.c;
+    const char *problem = store_backup_problem(b->files);
+
+    if (!*problem)
+        problem = x4_strerror(result);
+    if (result == X4_ESTATE || control_is_unanswered(result)) {
+        c->backup.state = BROKEN;
+        task_refuse(b, result, "the backup was cancelled: %s", problem);
+        return;
+    }
+    if (result)
+        copy_as_ascii(c->backup.problem, problem);
+    c->backup.is_damaged = result == X4_EDAMAGED;
+    if (c->backup.is_damaged)
+        record_failure(c, problem, true);
+    send_backup(b);
+}
+
+static void snapshot_taken(void *ctx, int result)
+{
+    struct backup *b = ctx;
+    struct control *c = b->out.task.c;
+
+    if (result) {
+        task_refuse(b, result, "%s", result == X4_EBUSY ? is_busy : x4_strerror(result));
+        return;
+    }
+    c->backup =
+        (struct backup_attempt){mta_wall(control_mta(c)), RUNNING, .last_ms = c->backup.last_ms};
+    if (b->is_raw) {
+        send_backup(b);
+        return;
+    }
+    b->store = control_store(c);
+    b->keep_free = (conf_int(mta_server(control_mta(c)), "minimum-free-disk") + SPARE_MIB) * MIB;
+    b->out.task.lane = STORE_FETCH_BACKUP;
+    task_try_read(b, compact, compacted);
+}
+
+static void begin_backup(struct control *c, const struct admin_query *query,
+                         struct admin_reply *reply)
 {
     struct backup *b = task_new(c, reply, sizeof(*b), clear);
     struct store_txn *txn = b ? task_begin(b) : NULL;
 
     if (!txn)
         return;
-    b->is_partial = is_partial;
+    b->is_partial = admin_query_flag(query, "partial");
+    b->is_raw = admin_query_flag(query, "raw");
     b->files = store_backup_new();
     if (b->files)
         store_put_backup(txn, b->files);
     else
         store_fail(txn, X4_ENOMEM);
-    store_commit(&txn, send_backup, b);
+    store_commit(&txn, snapshot_taken, b);
 }
 
 void control_backup(void *ctx, const struct admin_query *query, struct admin_reply *reply)
@@ -118,7 +222,7 @@ void control_backup(void *ctx, const struct admin_query *query, struct admin_rep
     if (c->cluster_view)
         admin_reply_error(reply, X4_EUNSUPP, "%s", is_database);
     else
-        begin_backup(c, admin_query_flag(query, "partial"), reply);
+        begin_backup(c, query, reply);
 }
 
 void control_complete_backup(void *ctx, const struct admin_query *query, struct admin_reply *reply)
@@ -133,9 +237,21 @@ void control_complete_backup(void *ctx, const struct admin_query *query, struct 
         admin_reply_error(reply, X4_ENOTFOUND, "the store has not been sent to its end");
         return;
     }
+    if (c->backup.is_damaged) {
+        admin_reply_error(reply, X4_EDAMAGED, "the backup is damaged: %s", c->backup.problem);
+        return;
+    }
     record = record_of(c, reply);
     remember(c, record, true);
     admin_reply_json(reply, record);
+}
+
+void control_fail_backup(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    struct control *c = ctx;
+
+    record_failure(c, admin_query_text(query, "reason"), admin_query_flag(query, "store-only"));
+    admin_reply_json(reply, failure_json(&c->backup_failure));
 }
 
 /* A browser streams a download only from a link, and then the page cannot see a refusal. So it asks
@@ -168,6 +284,9 @@ static void show_state(void *ctx)
                                       "state", latest->state)
                           : NULL;
 
+    if (*latest->problem)
+        json_object_set_new(attempt, latest->is_damaged ? "damage" : "not-compacted",
+                            json_string(latest->problem));
     task_answer(ctx, json_pack("{s:b, s:O*, s:o*}", "possible", !t->c->cluster_view, "last",
                                json_object_get(t->answer, BACKUP_LAST), "attempt", attempt));
 }

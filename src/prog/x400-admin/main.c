@@ -21,12 +21,14 @@
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 enum { SAVE_EVERY_S = 60, OPEN_FILES = 16384, URL_MAX = 128 };
 
 static const char usage[] =
     "usage: x400-admin [-c FILE] [-t | --first-account NAME | --password NAME]\n"
     "       x400-admin [-c FILE] --remove-totp NAME\n"
+    "       x400-admin --check-state DIR\n"
     "       x400-admin --help | --version\n"
     "\n"
     "The web console of x400d.\n"
@@ -36,6 +38,7 @@ static const char usage[] =
     "      --first-account NAME  make the first administrator, and exit\n"
     "      --password NAME       set the password of an account, and exit\n"
     "      --remove-totp NAME    remove the second factor of an account, and exit\n"
+    "      --check-state DIR     check a state directory for damage, and exit\n"
     "  -h, --help                this text\n"
     "  -V, --version             the version\n"
     "\n"
@@ -162,13 +165,26 @@ static int act(struct console *c, const struct arguments *args, bool only_test)
     return only_test ? test(c) : serve(c);
 }
 
+static int check_state(const char *directory)
+{
+    const struct console console = {.state = directory};
+
+    if (access(directory, R_OK | X_OK))
+        return console_fail(EXIT_FAILURE, "%s: %s", directory, strerror(errno));
+    if (state_verify(&console) || https_check_self_signed(directory))
+        return EXIT_FAILURE;
+    return EXIT_SUCCESS;
+}
+
 int main(int argc, char **argv)
 {
     struct arguments args = {.first_account = NULL};
+    const char *checked = NULL;
     struct daemon_command command = {
         .program = "x400-admin",
         .usage = usage,
         .options = {{"first-account", .argument = &args.first_account},
+                    {"check-state", .argument = &checked},
                     {"password", .argument = &args.password},
                     {"remove-totp", .argument = &args.remove_totp}},
     };
@@ -176,8 +192,10 @@ int main(int argc, char **argv)
     int error;
 
     daemon_begin(&command, argc, argv);
-    if (command.test + !!args.first_account + !!args.password + !!args.remove_totp > 1)
+    if (command.test + !!checked + !!args.first_account + !!args.password + !!args.remove_totp > 1)
         daemon_refuse_usage(&command);
+    if (checked)
+        return check_state(checked);
     setvbuf(stdout, NULL, _IOLBF, 0);
     signal(SIGPIPE, SIG_IGN);
     if (api_client_start())

@@ -19,7 +19,8 @@
 enum { OPEN_FILES = 1024, LOOK_AGAIN_MS = 250 };
 
 static const char usage[] =
-    "usage: x400aftn [-c FILE] [-t | --backup FILE | --restore FILE]\n"
+    "usage: x400aftn [-c FILE] [-t | --backup FILE | --restore FILE | --compact]\n"
+    "       x400aftn --check-state DIR\n"
     "       x400aftn --help | --version\n"
     "\n"
     "The gateway between X.400 (AMHS) and a circuit of the AFTN.\n"
@@ -28,6 +29,8 @@ static const char usage[] =
     "  -t, --test         check the configuration, and exit\n"
     "  --backup FILE      save the gateway's state, also while it runs\n"
     "  --restore FILE     check such a file, and make it the state\n"
+    "  --compact          return the free space of a stopped gateway's state to the disk\n"
+    "  --check-state DIR  check a state directory for damage\n"
     "  -h, --help         this text\n"
     "  -V, --version      the version\n"
     "\n"

@@ -6,6 +6,7 @@
 #include "base/heap.h"
 #include "conf/node/keys.h"
 #include "daemon/daemon.h"
+#include "prog/x400d/backup_tools.h"
 #include "prog/x400d/preflight.h"
 #include "prog/x400d/recovery.h"
 #include "prog/x400d/site_list.h"
@@ -14,7 +15,8 @@
 enum { EXIT_IMPAIRED = 3, EXIT_DAMAGED = 4 };
 
 static const char usage[] =
-    "usage: x400d -c FILE [-t | --check | --list-site]\n"
+    "usage: x400d -c FILE [-t | --check | --compact | --list-site | --inventory]\n"
+    "       x400d -c FILE --verify BACKUP | --compact-backup BACKUP\n"
     "       x400d -c FILE [--restore BACKUP [--force]] [--inquiry]\n"
     "       x400d -c FILE --copy-from STORE\n"
     "       x400d --help | --version\n"
@@ -24,7 +26,13 @@ static const char usage[] =
     "  -c, --config FILE  node file, see x400d.conf(5)\n"
     "  -t, --test         check whether x400d could start, and exit\n"
     "      --check        read all of the store, list what is damaged, and exit\n"
+    "      --compact      return the free space of a stopped store to the disk, and exit\n"
     "      --list-site    list the programs of this site with their files, and exit\n"
+    "      --inventory    like --list-site, plus all files that the configuration uses\n"
+    "      --verify BACKUP\n"
+    "                     test whether a backup of the store can be restored, and exit\n"
+    "      --compact-backup BACKUP\n"
+    "                     copy a backup to standard output without its free space\n"
     "      --restore BACKUP\n"
     "                     make the store of a backup, and exit unless --inquiry is given\n"
     "      --force        restore what is left of an incomplete or damaged backup\n"
@@ -39,20 +47,22 @@ static const char usage[] =
     "and reads changed certificates.\n"
     "Exit status: 0 success, 1 x400d could not run, 2 wrong usage, 78 wrong configuration;\n"
     "with -t, 3: it would start, but a certificate file cannot be used;\n"
-    "with --check, --restore or --copy-from, 4: the store or the backup is damaged.\n";
+    "4: the store or the backup is damaged.\n";
 
 struct arguments {
     const char *restore;
     const char *original;
-    bool test, check, list, force, inquiry;
+    const char *verify, *compact_backup;
+    bool test, check, compact, list, inventory, force, inquiry;
 };
 
 static bool go_together(const struct arguments *args)
 {
-    return args->test + args->check + args->list + !!args->original +
-                   (args->restore || args->inquiry) <=
-               1 &&
-           (args->restore || !args->force);
+    const int actions = args->test + args->check + args->compact + args->list + args->inventory +
+                        !!args->verify + !!args->compact_backup + !!args->original +
+                        (args->restore || args->inquiry);
+
+    return actions <= 1 && (args->restore || !args->force);
 }
 
 static int act(struct daemon *d, const struct arguments *args)
@@ -65,6 +75,12 @@ static int act(struct daemon *d, const struct arguments *args)
         return recovery_check(d);
     if (args->list)
         return site_list(d);
+    if (args->compact)
+        return backup_compact_store(d);
+    if (args->verify)
+        return backup_verify(d, args->verify);
+    if (args->compact_backup)
+        return backup_compact(d, args->compact_backup);
     if (args->original)
         return copy_from(d, args->original);
     error = args->restore ? recovery_restore(d, args->restore, args->force) : X4_OK;
@@ -82,6 +98,10 @@ int main(int argc, char **argv)
         .usage = usage,
         .options = {{"check", .flag = &args.check},
                     {"list-site", .flag = &args.list},
+                    {"inventory", .flag = &args.inventory},
+                    {"compact", .flag = &args.compact},
+                    {"verify", .argument = &args.verify},
+                    {"compact-backup", .argument = &args.compact_backup},
                     {"restore", .argument = &args.restore},
                     {"force", .flag = &args.force},
                     {"inquiry", .flag = &args.inquiry},
@@ -95,9 +115,13 @@ int main(int argc, char **argv)
     if (!command.config || !go_together(&args))
         daemon_refuse_usage(&command);
     heap_keep();
-    error = x400d_load(&daemon, command.config);
-    if (!error)
-        error = act(&daemon, &args);
+    if (args.inventory) {
+        error = site_inventory(&daemon, command.config);
+    } else {
+        error = x400d_load(&daemon, command.config);
+        if (!error)
+            error = act(&daemon, &args);
+    }
     conf_node_free(&daemon.node);
     if (error == X4_EDAMAGED)
         return EXIT_DAMAGED;

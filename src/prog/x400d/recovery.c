@@ -242,6 +242,7 @@ static int mark_as_restored(struct store *store, int64_t made_s)
         mta_note_put(txn, topic, SLICE_LIT(BACKUP_DUE_SINCE), INT64_MAX,
                      json_pack("{s:I}", "time-ms", (json_int_t)made_ms));
         mta_note_put(txn, topic, SLICE_LIT(BACKUP_ALARM), INT64_MAX, json_object());
+        store_delete_note(txn, topic, SLICE_LIT(BACKUP_FAILED));
         store_commit(&txn, note_result, &result);
         store_flush(store);
     }
@@ -351,6 +352,14 @@ static int unpack_and_check(struct daemon *d, struct store_restore *r, FILE *bac
                       usable ? "take another backup, or use --force to get what is left of this one"
                              : "take another backup");
     return error;
+}
+
+int recovery_check_unpacked(struct daemon *d, struct store_restore *restore, const char *name)
+{
+    const struct store_params params = {
+        .engine = &engine_sqlite, .directory = restore->unpacked, .owner = d->name};
+
+    return open_and_check(d, &params, &(struct findings){.name = name, .restore = restore});
 }
 
 static int restore_from(struct daemon *d, FILE *backup, const char *path, bool force)

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "prog/x400d/daemon.h"
+#include "store/backup/restore.h"
 
 /* Reads all of the store, which may be in use. Returns X4_EDAMAGED if something is wrong with
  * it. */
@@ -13,6 +14,8 @@ int recovery_check(struct daemon *d);
  * X4_EDAMAGED if the backup is refused. With force that happens only if its database cannot be
  * opened. */
 int recovery_restore(struct daemon *d, const char *path, bool force);
+/* Checks an unpacked backup exactly as recovery_restore() does. */
+int recovery_check_unpacked(struct daemon *d, struct store_restore *restore, const char *name);
 /* Prepares --inquiry, a start that only answers an operator's queries and moves no mail. Returns
  * X4_ECONFIG if there is no store. */
 int recovery_prepare_inquiry(struct daemon *d);

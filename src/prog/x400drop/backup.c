@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Rests while the folders are saved, and finds the files that a restored x400d lacks (backup.h). */
+/* Pauses while the folders are saved, checks their state, and finds the files that a restored x400d
+ * lacks (backup.h). */
 #include "prog/x400drop/backup.h"
 
 #include "prog/x400drop/submission.h"
@@ -66,5 +67,55 @@ int backup_give_back_lost(struct drop *d)
         error = error ? error : file_save_json(d, path, span);
     }
     json_decref(done);
+    return error;
+}
+
+static int check_json(struct drop *d, struct path path)
+{
+    json_t *value;
+    const int error = file_load_json(d, path, &value);
+
+    json_decref(value);
+    return error;
+}
+
+static int check_record(struct drop *d, int folder, const char *id, void *parent)
+{
+    (void)folder;
+    return check_json(d, path_of("%s/%s", ((struct path *)parent)->text, id));
+}
+
+/* A file without a record would never be sent or returned. */
+static int check_taken_file(struct drop *d, int folder, const char *id, void *unused)
+{
+    struct stat about;
+
+    (void)folder, (void)unused;
+    if (file_stat(d, path_of(DUE "/%s", id), &about) == X4_OK ||
+        file_stat(d, path_of(FOLLOWED "/%s", id), &about) == X4_OK)
+        return X4_OK;
+    return drop_fail(d, X4_EDAMAGED, TAKEN "/%s: the record of this file is missing", id);
+}
+
+int backup_check_state(struct drop *d, const char *directory)
+{
+    static const char *const others[] = {SUBMITTED, ARRIVED, SEEN};
+    struct stat about;
+    int error;
+
+    d->root = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (d->root < 0)
+        return drop_fail(d, X4_EIO, "%s: %s", directory, strerror(errno));
+    error = check_json(d, path_of(WORK "/identity"));
+    if (error == X4_ENOTFOUND && file_stat(d, path_of(DUE), &about) == X4_ENOTFOUND)
+        return X4_OK; /* x400drop has never run here. */
+    if (!error)
+        error = folder_each(d, path_of(DUE), check_record, &(struct path){DUE});
+    if (!error)
+        error = folder_each(d, path_of(FOLLOWED), check_record, &(struct path){FOLLOWED});
+    if (!error)
+        error = folder_each(d, path_of(TAKEN), check_taken_file, NULL);
+    for (size_t i = 0; !error && i < sizeof(others) / sizeof(*others); i++)
+        error = file_stat(d, path_of("%s", others[i]), &about);
     return error;
 }

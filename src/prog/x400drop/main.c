@@ -23,6 +23,7 @@ static const char usage[] =
     "       x400drop setup [-c FILE] --server HOST:PORT --mailbox ADDRESS\n"
     "                --partner NAME:ADDRESS [--folders FOLDER]\n"
     "                [--tls required|off] [--trust-anchors FILE]\n"
+    "       x400drop --check-state DIR\n"
     "       x400drop --help | --version\n"
     "\n"
     "Sends the files in folders through x400d or a provider's mailbox (P7), and writes the\n"
@@ -33,6 +34,7 @@ static const char usage[] =
     "                     and without that " REMOTE_CONFIG "\n"
     "  -t, --test         check the configuration, the folders and the mailbox, and exit\n"
     "      --once         send and fetch what there is, and exit\n"
+    "  --check-state DIR  check the records of a stopped x400drop in its top folder, and exit\n"
     "  -h, --help         this text\n"
     "  -V, --version      the version\n"
     "\n"
@@ -223,15 +225,25 @@ static int test_or_serve(struct drop *d, bool only_test)
     return error;
 }
 
+static int check_state(struct drop *d, const char *directory)
+{
+    const int error = backup_check_state(d, directory);
+
+    if (error)
+        fprintf(stderr, "x400drop: %s\n", d->why);
+    return daemon_exit_status(error);
+}
+
 int main(int argc, char **argv)
 {
     static struct lane sending, fetching;
     struct drop d = {.root = -1, .sending = &sending, .fetching = &fetching};
     struct setup s = {NULL};
-    const char *word = "";
+    const char *word = "", *checked = NULL;
     struct daemon_command command = {"x400drop",
                                      usage,
                                      {{"once", .flag = &d.once},
+                                      {"check-state", &checked},
                                       {"server", &s.server},
                                       {"mailbox", &s.mailbox},
                                       {"partner", &s.partner},
@@ -245,10 +257,12 @@ int main(int argc, char **argv)
     daemon_begin(&command, argc, argv);
     is_setup = strcmp(word, "setup") == 0;
     is_status = strcmp(word, "status") == 0;
-    if (command.test + d.once + !!*word > 1 || (*word && !is_setup && !is_status) ||
+    if (command.test + d.once + !!checked + !!*word > 1 || (*word && !is_setup && !is_status) ||
         (is_setup ? !s.server || !s.mailbox || !s.partner || !strchr(s.partner, ':')
                   : s.server || s.mailbox || s.partner || s.folders || s.tls || s.trust_anchors))
         daemon_refuse_usage(&command);
+    if (checked)
+        return check_state(&d, checked);
     if (!command.config)
         command.config = is_setup || (access(DEFAULT_CONFIG, F_OK) && !access(REMOTE_CONFIG, F_OK))
                              ? REMOTE_CONFIG

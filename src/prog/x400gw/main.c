@@ -21,7 +21,8 @@
 enum { OPEN_FILES = 4096, CONVERTER_IDLE_MS = 2 * SECOND_MS };
 
 static const char usage[] =
-    "usage: x400gw [-c FILE] [-t | --backup FILE | --restore FILE]\n"
+    "usage: x400gw [-c FILE] [-t | --backup FILE | --restore FILE | --compact]\n"
+    "       x400gw --check-state DIR\n"
     "       x400gw --help | --version\n"
     "\n"
     "The gateway between X.400 and Internet mail.\n"
@@ -30,6 +31,8 @@ static const char usage[] =
     "  -t, --test         check the configuration, and exit\n"
     "  --backup FILE      save the gateway's state, also while it runs\n"
     "  --restore FILE     check such a file, and make it the state\n"
+    "  --compact          return the free space of a stopped gateway's state to the disk\n"
+    "  --check-state DIR  check a state directory for damage\n"
     "  -h, --help         this text\n"
     "  -V, --version      the version\n"
     "\n"

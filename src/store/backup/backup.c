@@ -1,24 +1,32 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Produces a backup: presents a snapshot of the store's files, followed by their checksums, as a
- * tar archive. The archive is put together piece by piece while it is read, so no copy is made on
- * the disk. */
+ * tar archive. The archive is put together piece by piece while it is read. In a compacted
+ * backup a copy replaces the database and its log, and the contents are read without gaps. */
 #include "store/backup/backup.h"
 
 #include "base/error.h"
+#include "base/limits.h"
 #include "base/tar.h"
+#include "store/backup/compact.h"
 #include "store/backup/sha256sums.h"
 #include "store/engine.h"
+#include "store/state.h"
 
 #include <assert.h>
 #include <stdlib.h>
 #include <time.h>
 #include <unistd.h>
 
+enum { DATABASE, LOG, CONTENTS }; /* the files of a snapshot */
+
 struct store_backup {
     struct store_snapshot snapshot;
     long owner, group;
     int64_t time_s;
     struct backup_sums sums; /* of what has been read */
+    struct store *store;
+    struct compact_copy copy;
+    char problem[ENGINE_TEXT];
 };
 
 struct store_backup *store_backup_new(void)
@@ -29,6 +37,7 @@ struct store_backup *store_backup_new(void)
         b->owner = (long)getuid();
         b->group = (long)getgid();
         b->time_s = (int64_t)time(NULL);
+        b->copy.fd = -1;
     }
     return b;
 }
@@ -45,13 +54,59 @@ void store_backup_end(struct store_backup **backup)
 
     *backup = NULL;
     if (b && b->snapshot.hold) {
-        if (b->snapshot.file[1].file >= 0)
-            b->snapshot.files->close(b->snapshot.files->ctx, b->snapshot.file[1].file);
+        if (b->snapshot.file[LOG].file >= 0)
+            b->snapshot.files->close(b->snapshot.files->ctx, b->snapshot.file[LOG].file);
         atomic_store(b->snapshot.hold, BACKUP_NONE);
     }
-    if (b)
+    if (b) {
         backup_sums_free(&b->sums);
+        compact_copy_free(&b->copy);
+    }
     free(b);
+}
+
+void store_backup_set_time(struct store_backup *b, int64_t time_s)
+{
+    b->time_s = time_s;
+}
+
+static int is_cancelled(void *backup)
+{
+    const struct store_backup *b = backup;
+    struct fetcher *fetcher = &b->store->fetcher;
+    bool is_closing;
+
+    pthread_mutex_lock(&fetcher->lock);
+    is_closing = fetcher->stopped;
+    pthread_mutex_unlock(&fetcher->lock);
+    return is_closing || atomic_load(b->snapshot.hold) != BACKUP_HELD;
+}
+
+int store_backup_compact(struct store_backup *b, struct store *store, struct store *reader,
+                         int64_t keep_free)
+{
+    struct backup_file *files = b->snapshot.file;
+    int error;
+
+    b->store = store;
+    b->copy = (struct compact_copy){keep_free, is_cancelled, b, .fd = -1};
+    error = compact_copy_make(&b->copy, reader, b->problem);
+    if (is_cancelled(b)) {
+        snprintf(b->problem, sizeof(b->problem), "x400d is stopping, or needs the disk space");
+        return X4_ESTATE;
+    }
+    if (error)
+        return error;
+    files[DATABASE].file = b->copy.fd;
+    files[DATABASE].size = files_system.size(NULL, b->copy.fd);
+    files[LOG].size = 0;
+    files[CONTENTS].size = packing_size(&b->copy.packing);
+    return X4_OK;
+}
+
+const char *store_backup_problem(const struct store_backup *b)
+{
+    return b->problem;
 }
 
 /* ---- the archive ----------------------------------------------------------------------------- */
@@ -96,20 +151,52 @@ static size_t read_header(const struct store_backup *b, const struct backup_file
     return len;
 }
 
+/* Reads span->got octets from the given position. */
+static bool read_at(const struct store_backup *b, int member, struct content_span *span, int64_t at)
+{
+    const struct store_files *files = b->snapshot.files;
+
+    return files->read(files->ctx, b->snapshot.file[member].file, span->to, span->got, at) ==
+           (int64_t)span->got;
+}
+
+static void read_at_most(struct content_span *span, uint64_t limit)
+{
+    if (span->got > limit)
+        span->got = (size_t)limit;
+}
+
+/* The unused end of a block may hold deleted mail, so it reads as zeros. */
+static bool read_packed(const struct store_backup *b, struct content_span *span)
+{
+    const struct packed_block *blocks = b->copy.packing.blocks;
+    const uint32_t source = blocks[span->offset / LIMIT_CHUNK].counterpart;
+    const uint32_t within = span->offset % LIMIT_CHUNK;
+
+    if (within >= blocks[source].len) {
+        read_at_most(span, LIMIT_CHUNK - within);
+        memset(span->to, 0, span->got);
+        return true;
+    }
+    read_at_most(span, blocks[source].len - within);
+    return read_at(b, CONTENTS, span, (int64_t)source * LIMIT_CHUNK + within);
+}
+
 /* The engine gives up the snapshot if it needs the disk space, and may then overwrite the files. So
  * the data is valid only if the snapshot is still held after the read. */
 static int read_file(struct store_backup *b, int member, struct content_span *span)
 {
-    const struct backup_file *f = &b->snapshot.file[member];
-    const int64_t at = (int64_t)span->offset, left = f->size - at;
-    const size_t len = (int64_t)span->len < left ? span->len : (size_t)left;
-    const int64_t n = b->snapshot.files->read(b->snapshot.files->ctx, f->file, span->to, len, at);
+    const bool is_packed = member == CONTENTS && b->copy.fd >= 0;
+    const int64_t at = (int64_t)span->offset;
+    bool is_read;
 
-    span->got = len;
-    if (n != (int64_t)len || atomic_load(b->snapshot.hold) != BACKUP_HELD)
+    span->got = span->len;
+    read_at_most(span, (uint64_t)(b->snapshot.file[member].size - at));
+    is_read = is_packed ? read_packed(b, span) : read_at(b, member, span, at);
+    if (!is_read || atomic_load(b->snapshot.hold) != BACKUP_HELD)
         return X4_EIO;
     if (at == b->sums.octets[member] &&
-        !backup_sums_add(&b->sums, member, slice_make(span->to, len)))
+        !backup_sums_add(&b->sums, member, slice_make(span->to, span->got)))
         return X4_ENOMEM;
     return X4_OK;
 }

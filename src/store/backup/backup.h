@@ -20,6 +20,8 @@
 #define BACKUP_DUE_SINCE "due-since" /* {time-ms}, since which the site is unsaved */
 #define BACKUP_LOST_SPAN "lost-span" /* the API's LostSpan of the last restore */
 #define BACKUP_ALARM     "alarm"     /* is there until that restore is acknowledged */
+/* {reason, store-only}, until the next good backup. In a shared store the node's name follows. */
+#define BACKUP_FAILED "failed"
 
 struct store_backup;
 
@@ -27,7 +29,20 @@ struct store_backup *store_backup_new(void); /* NULL: out of memory */
 /* Makes the backup show the store as it is when this transaction ends. The commit fails with
  * X4_EBUSY if another backup exists, and with X4_EUNSUPP if the engine has no files. */
 void store_put_backup(struct store_txn *txn, struct store_backup *backup);
-/* The next two functions may be called only after the transaction has succeeded. */
+/* Replaces the time that the archive records, when an older backup is repacked. */
+void store_backup_set_time(struct store_backup *backup, int64_t time_s);
+
+/* The following functions may be called only after the transaction has succeeded. */
+
+/* Checks the store's structure, and removes all free space from the backup, which then shows the
+ * store as it is during this call. That needs space for a temporary copy of the database, plus
+ * keep_free octets. It reads the whole database through `reader`, and gives up with X4_ESTATE if
+ * `store` is closing or needs the disk space. After any other error, such as X4_EDAMAGED or
+ * X4_EFULL, the backup can still be read, and has the store's files as they are. */
+int store_backup_compact(struct store_backup *backup, struct store *store, struct store *reader,
+                         int64_t keep_free);
+/* Explains an error of store_backup_compact(). */
+const char *store_backup_problem(const struct store_backup *backup);
 uint64_t store_backup_size(const struct store_backup *backup);
 /* Reads up to len octets of the archive from offset on. X4_EIO: the backup is no longer valid. The
  * checksums are computed while the files are read, so reading them fails with X4_EINVAL unless the

@@ -19,6 +19,8 @@ enum { DATABASE, LOG, CONTENTS, MEMBERS, LOG_INDEX = MEMBERS, LOCK, LOG_COPY, NA
 static const char *const names[NAMES] = {
     "store.db", "store.db-wal", "contents", "store.db-shm", "lock", ("store.db" LOG_AUDIT_COPY)};
 
+#define GZIP_MAGIC "\x1f\x8b"
+
 enum { PATH_ROOM = PATH_MAX + 32 };
 
 static const struct store_files *const files = &files_system;
@@ -103,6 +105,11 @@ static int read_header(struct store_restore *r, FILE *backup, const char *name, 
 
     if (fread(&h, sizeof(h), 1, backup) != 1)
         return lacks(r, backup, "the header of a file");
+    if (memcmp(h.name, GZIP_MAGIC, strlen(GZIP_MAGIC)) == 0) {
+        snprintf(r->text, sizeof(r->text),
+                 "it is compressed: decompress it with gunzip, or use x400-backup restore");
+        return X4_EDAMAGED;
+    }
     *size = number_of(h.size, sizeof(h.size));
     if (*size >= 0 && number_of(h.sum, sizeof(h.sum)) == tar_sum(&h) &&
         strncmp(h.name, name, sizeof(h.name)) == 0) {

@@ -87,7 +87,7 @@ def test_server_dies_under_a_backup(world, tmp_path):
 
 def test_backup_has_checksums(world, tmp_path):
     mta = world.single(server={'mta-password': 'sesame-1'})
-    mta.ctl('backup', tmp_path / 'b.tar')
+    mta.ctl('backup', tmp_path / 'b.tar', '--raw')
     in_log = (tmp_path / 'b.tar').read_bytes()
     mta.restart().ctl('backup', tmp_path / 'b.tar')  # now the password is in the database
     whole = (tmp_path / 'b.tar').read_bytes()

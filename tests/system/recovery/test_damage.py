@@ -13,6 +13,7 @@ import tarfile
 import pytest
 
 from harness.api import Api
+from harness.backup import holding
 from harness.mta import wait_for
 from harness.site import Place, site
 
@@ -155,7 +156,7 @@ def saved(world, tmp_path):
     london.ctl('connector', 'pause', london.place.connector(paris.place), '--urgent-too')
     for _ in range(4):
         send(london, paris.place.user('bob'), 400_000, mark=b'pay 100')
-    london.ctl('backup', tmp_path / 'b.tar')
+    london.ctl('backup', tmp_path / 'b.tar', '--raw')  # Only this form has a log that can be damaged.
     london.stop()
     again = world.mta(london.place, site(london.place), 'again')
     return tmp_path / 'b.tar', again, paris
@@ -231,6 +232,7 @@ def test_backup_tells_of_damage_and_check_how_to_remove_it(world, tmp_path):
     exchange(mta.store, b'pay 100', b'pay 900')
     code, _, warning = mta.start().run('backup', tmp_path / 'b.tar')
     assert code == 0 and '2 messages are damaged' in warning and '--force' in warning
+    assert 'damaged messages' in holding(mta, 'backup-failed')[0]
     assert mta.wait_event(CONTENT_DAMAGED)[0]['fields']['mts-id'] == bad
 
     again = world.mta(mta.place, site(mta.place), 'again')

@@ -136,7 +136,7 @@ def test_log_in_a_backup_is_repaired(killed, world, tmp_path):
     mta, log = killed
     at = HEAD + log.frame(replaced=True) * FRAME
     frame = log.path.read_bytes()[at:at + FRAME]
-    mta.start().ctl('backup', tmp_path / 'b.tar')
+    mta.start().ctl('backup', tmp_path / 'b.tar', '--raw')
     mta.stop()
     whole = (tmp_path / 'b.tar').read_bytes()
     assert frame in whole

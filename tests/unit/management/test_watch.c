@@ -502,6 +502,21 @@ static void test_a_new_store_needs_a_backup_after_a_week(void **state)
     assert_attention("soon backup 1");
 }
 
+static void test_a_clock_that_was_ahead_does_not_silence_the_backup_alert(void **state)
+{
+    (void)state;
+    start("enabled: false", "");
+    sim_host_clock(p->a.io, INT64_C(365) * 24 * HOUR);
+    pair_advance(p, 2 * MINUTE);
+    sim_host_clock(p->a.io, 0);
+    pair_advance(p, 167 * HOUR);
+    assert_attention("");
+    control_free(&control);
+    watch();
+    pair_advance(p, 2 * HOUR);
+    assert_attention("soon backup 1");
+}
+
 static void test_nothing_is_written_while_nothing_happens(void **state)
 {
     (void)state;
@@ -584,6 +599,8 @@ int main(void)
         cmocka_unit_test_teardown(test_silence_counts_from_the_end_of_a_maintenance_window, end),
         cmocka_unit_test_teardown(test_what_consoles_observe_does_not_end_by_time, end),
         cmocka_unit_test_teardown(test_a_new_store_needs_a_backup_after_a_week, end),
+        cmocka_unit_test_teardown(test_a_clock_that_was_ahead_does_not_silence_the_backup_alert,
+                                  end),
         cmocka_unit_test_teardown(test_nothing_is_written_while_nothing_happens, end),
         cmocka_unit_test_teardown(test_failing_transfers_outlast_their_mail_until_one_passes, end),
     };

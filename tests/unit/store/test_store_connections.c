@@ -147,7 +147,7 @@ static void connections_that_were_closed_while_idle_heal_unnoticed(void **state)
 {
     (void)state;
     for (int round = 1; round <= 2; round++) {
-        for (enum store_fetch_lane lane = 0; lane < STORE_FETCH_LANES; lane++)
+        for (enum store_fetch_lane lane = 0; lane <= STORE_FETCH_ADMIN; lane++)
             assert_int_equal(fetch_on(lane), X4_ENOTFOUND);
         put_large(a, round, round, 2 * LIMIT_CHUNK);
         assert_true(backend_of("x400d reader mail a") && backend_of("x400d reader content a") &&

@@ -51,7 +51,12 @@ CALL(POST, "/v1/store/check", EVERYTHING, NONE, JSON, store_check, HERE(STORE),
      PARAMS({"cursor", "integer", "next of the previous answer", 1}))
 CALL(GET, "/v1/backup", EVERYTHING, NONE, OCTETS, backup, HERE(ALWAYS),
      "All of the store as a tar archive, with passwords and contents", CONFIRM(PASSWORDS),
-     PARAMS({"partial", "boolean", "it counts as a backup only with POST /v1/backup/complete"}))
+     PARAMS({"partial", "boolean", "it counts as a backup only with POST /v1/backup/complete"},
+            {"raw", "boolean", "send the files as they are, without checking or compacting them"}))
+CALL(POST, "/v1/backup/failed", EVERYTHING, NONE, JSON, fail_backup, HERE(ALWAYS),
+     "Reports a failed backup, which raises an alert until the next good one",
+     PARAMS({"reason", "string", "shown in the alert", .need = API_REQUIRED},
+            {"store-only", "boolean", "a good backup of the store alone resolves the alert"}))
 CALL(POST, "/v1/backup/complete", EVERYTHING, NONE, JSON, complete_backup, HERE(ALWAYS),
      "Records the latest partial backup as the last one, now that the rest of the site is saved")
 CALL(POST, "/v1/backup/prepare", EVERYTHING, NONE, JSON, prepare_backup, HERE(ALWAYS),

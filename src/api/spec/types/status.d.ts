@@ -105,7 +105,14 @@ declare namespace Api {
     /** The last one that was sent to its end. It has the store as it was at this time. */
     last?: { 'time-ms': Instant; user: string; octets: Integer };
     /** The latest since x400d has started. */
-    attempt?: { 'time-ms': Instant; state: 'running' | 'whole' | 'broken' };
+    attempt?: {
+      'time-ms': Instant;
+      state: 'running' | 'whole' | 'broken';
+      /** The store's structure is damaged in this way, so the backup does not count. */
+      damage?: string;
+      /** Why the backup could not be compacted, and so may contain deleted mail. */
+      'not-compacted'?: string;
+    };
   }
 
   interface Counts {
@@ -352,6 +359,7 @@ declare namespace Api {
     'POST /v1/certificates/reload': { answer: Certificate[] };
     'GET /v1/backup/state': { answer: BackupState };
     'POST /v1/backup/complete': { answer: { 'time-ms': Instant; user: string; octets: Integer } };
+    'POST /v1/backup/failed': { answer: { reason: string; 'store-only': boolean } };
     'POST /v1/backup/prepare': { answer: { 'time-ms': Instant } };
     'GET /v1/cluster': { answer: Cluster };
     'GET /v1/nodes': { answer: ClusterNode[] };

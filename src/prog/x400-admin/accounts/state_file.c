@@ -59,6 +59,18 @@ int state_check(const struct console *c)
                                              : X4_OK;
 }
 
+int state_verify(const struct console *c)
+{
+    char path[PATH_MAX];
+    json_t *all = x4_json_parse_file(path_of(c, path), false);
+    const bool is_readable = json_is_object(all);
+
+    json_decref(all);
+    if (!is_readable && access(path, F_OK) == 0)
+        return console_fail(X4_EDAMAGED, "%s is unreadable or damaged", path);
+    return state_check(c);
+}
+
 void state_load(struct console *c)
 {
     char path[PATH_MAX];

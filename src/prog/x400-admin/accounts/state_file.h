@@ -16,3 +16,5 @@ void state_load(struct console *console);
 /* Writes the file if something has changed. If that fails, or if another console has put a file
  * there whose version we cannot read, an event says so and the service goes on. */
 void state_save(struct console *console);
+/* Like state_check(), but also fails for a damaged file, which a start would discard. */
+int state_verify(const struct console *console);

@@ -254,6 +254,26 @@ int https_open(struct console *c, const json_t *public_hosts)
     return take_own_first(tls);
 }
 
+int https_check_self_signed(const char *state)
+{
+    char certificate[PATH_MAX], key[PATH_MAX];
+    gnutls_certificate_credentials_t pair;
+    int result;
+
+    snprintf(certificate, sizeof(certificate), "%s/certificate.pem", state);
+    snprintf(key, sizeof(key), "%s/key.pem", state);
+    if (access(certificate, F_OK))
+        return X4_OK;
+    if (gnutls_certificate_allocate_credentials(&pair))
+        return console_fail(X4_ENOMEM, "out of memory");
+    result = gnutls_certificate_set_x509_key_file(pair, certificate, key, GNUTLS_X509_FMT_PEM);
+    gnutls_certificate_free_credentials(pair);
+    if (result < 0)
+        return console_fail(X4_EDAMAGED, "cannot load %s with its key: %s", certificate,
+                            gnutls_strerror(result));
+    return X4_OK;
+}
+
 void https_free(struct tls **tls)
 {
     struct tls *t = *tls;

@@ -24,6 +24,8 @@ struct https_pem {
 
 /* For x400-admin -t: tries every file that the configuration names, and writes none. */
 int https_test(struct console *console);
+/* Checks that the self-signed certificate in a state directory, if any, loads with its key. */
+int https_check_self_signed(const char *state);
 /* Sets console->tls and prints the fingerprint, or says on standard error why it cannot. If it
  * makes a certificate, that is also for the array of public hosts. */
 int https_open(struct console *console, const json_t *public_hosts);

@@ -14,6 +14,8 @@
 #include <stdlib.h>
 
 enum { PEER_PATIENCE_S = 10 };
+/* x400d checks and compacts the whole database before it starts to send a backup. */
+enum { BACKUP_PATIENCE_S = 3600 };
 
 bool proxy_open(struct request *r, struct api_request params)
 {
@@ -135,6 +137,8 @@ void proxy_begin(struct request *r)
     for (size_t i = 0; i < sizeof(passed) / sizeof(passed[0]); i++)
         params.headers[i] = (struct api_header){passed[i], request_header(r, passed[i])};
     r->route = find_route(r, params.target);
+    if (r->route && strcmp(r->route->path, "/v1/backup") == 0)
+        params.patience_s = BACKUP_PATIENCE_S;
     if (r->route && request_may(r, r->route->rights) && validate_length(r, body_max(r->route)))
         proxy_open(r, params);
 }

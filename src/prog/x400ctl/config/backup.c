@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* "x400ctl backup": downloads a copy of the store from the running MTA. An existing file is
- * replaced only when the new one is complete and on the disk. Afterwards the store is checked, to
- * warn if the backup contains damaged messages. It also warns of what the backup leaves out. */
+ * replaced only when the new one is complete and on the disk, and its database is sound. The
+ * command also warns of damaged messages, and of data that the backup leaves out. */
 #include "prog/x400ctl/config/config.h"
 
 #include "cli/output/answer.h"
@@ -11,6 +11,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -31,7 +32,57 @@ static int download(struct ctl *ctl, FILE *to)
     struct request r = request_begin(ctl, "GET", "/v1/backup");
 
     request_add_option(&r, "partial");
+    request_add_option(&r, "raw");
     return request_download(&r, to);
+}
+
+/* Raises the alert "backup-failed". */
+static int report_failure(struct ctl *ctl, const char *reason, bool is_store_only)
+{
+    struct request r = request_begin(ctl, "POST", "/v1/backup/failed");
+
+    r.may_be_unknown = true;
+    request_add(&r, "reason", reason);
+    request_add(&r, "store-only", is_store_only ? "1" : NULL);
+    request_send(&r);
+    return request_end(&r);
+}
+
+/* Asks what x400d found when it checked and compacted the backup, and returns the exit status. */
+static int check_attempt(struct ctl *ctl)
+{
+    struct request r = request_begin(ctl, "GET", "/v1/backup/state");
+    const char *damage, *not_compacted;
+
+    r.may_be_unknown = true;
+    if (args_option(&ctl->args, "raw") || !request_send(&r))
+        return request_end(&r);
+    damage = x4_json_text_or(json_object_get(r.json, "attempt"), "damage", NULL);
+    not_compacted = x4_json_text_or(json_object_get(r.json, "attempt"), "not-compacted", NULL);
+    if (not_compacted)
+        complain(0,
+                 "warning: this backup includes free space, which may contain deleted mail: %s."
+                 " x400-backup save can use another disk for that",
+                 not_compacted);
+    if (damage)
+        r.status =
+            complain(EXIT_REFUSED, "the store is damaged, and so is this backup: %s", damage);
+    return request_end(&r);
+}
+
+/* A backup that fails the check must not replace a good one. It is kept under another name, because
+ * it may be the only copy of recent mail. */
+static int put_in_place(struct ctl *ctl, const char *part, const char *path)
+{
+    const int status = check_attempt(ctl);
+    char name[PATH_MAX];
+
+    snprintf(name, sizeof(name), "%s%s", path, status == EXIT_DONE ? "" : ".incomplete");
+    if (!durable_rename(part, name))
+        return complain(EXIT_REFUSED, "%s: %s", name, strerror(errno));
+    if (status != EXIT_DONE)
+        complain(0, "%s was not replaced; the copy is in %s. Run x400d --check", path, name);
+    return status;
 }
 
 static int write_backup(struct ctl *ctl, const char *part, const char *path)
@@ -42,13 +93,16 @@ static int write_backup(struct ctl *ctl, const char *part, const char *path)
     if (!file)
         return complain(EXIT_USAGE, "%s: %s", part, strerror(errno));
     status = download(ctl, file);
-    if (status == EXIT_DONE && durable_close(file) && durable_rename(part, path))
-        return status;
-    if (status == EXIT_DONE)
-        status = complain(EXIT_REFUSED, "%s: %s", path, strerror(errno));
-    else
+    if (status != EXIT_DONE) {
         fclose(file);
-    unlink(part);
+    } else if (durable_close(file)) {
+        status = put_in_place(ctl, part, path);
+    } else {
+        status = complain(EXIT_REFUSED, "%s: %s", path, strerror(errno));
+        report_failure(ctl, "its file could not be written", true);
+    }
+    if (status != EXIT_DONE)
+        unlink(part);
     return status;
 }
 
@@ -60,7 +114,8 @@ static int make_backup(struct ctl *ctl, const char *path)
 
     if (strcmp(path, "-") == 0) {
         terminal_expect_data();
-        return download(ctl, stdout);
+        status = download(ctl, stdout);
+        return status == EXIT_DONE ? check_attempt(ctl) : status;
     }
     if (stat(path, &st) == 0 && !S_ISREG(st.st_mode))
         return complain(EXIT_USAGE, "%s: not a file", path);
@@ -88,6 +143,8 @@ static void warn_of_damage(struct ctl *ctl)
                  damaged, damaged == 1 ? "message is" : "messages are");
     else if (r.status != EXIT_DONE)
         complain(0, "warning: the backup is written, but the store could not be checked");
+    if (damaged)
+        report_failure(ctl, "it contains damaged messages; x400d --check lists them", true);
     request_end(&r);
 }
 
@@ -124,15 +181,18 @@ static int back_up(struct ctl *ctl)
     }
     if (status == EXIT_DONE && !args_option(&ctl->args, "store-only"))
         warn_of_journals(ctl);
-    if (status == EXIT_DONE)
+    if (status == EXIT_DONE && !args_option(&ctl->args, "raw"))
         warn_of_damage(ctl);
     return status;
 }
 
 int cmd_backup(struct ctl *ctl)
 {
+    const char *failure = args_option(&ctl->args, "failed");
     struct request r;
 
+    if (failure)
+        return report_failure(ctl, failure, false);
     if (!args_option(&ctl->args, "complete"))
         return back_up(ctl);
     r = request_begin(ctl, "POST", "/v1/backup/complete");

@@ -34,8 +34,8 @@ enum pg_role {
     PG_WATCHER,
     PG_MAINTENANCE,
     PG_BULK,
-    PG_FIRST_LANE, /* those of store/fetch.h */
-    PG_ROLES = PG_FIRST_LANE + STORE_FETCH_LANES
+    PG_FIRST_LANE,                                /* those of store/fetch.h */
+    PG_ROLES = PG_FIRST_LANE + STORE_FETCH_BACKUP /* That last lane is only for SQLite. */
 };
 
 /* Attempts to open a connection that have failed in a row. */

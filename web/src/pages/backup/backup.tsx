@@ -83,6 +83,13 @@ function Attempt({ attempt, asked }: Pick<Api.BackupState, 'attempt'> & { asked?
         No whole backup was sent. See the downloads of your browser, and try again.
       </Notice>
     );
+  if (attempt?.damage)
+    return (
+      <Notice tone="bad">
+        The store is damaged, and so is the backup of <Time ms={attempt['time-ms']} />:{' '}
+        <Text>{attempt.damage}</Text>. Keep your older backups, and run <code>x400d --check</code>.
+      </Notice>
+    );
   switch (attempt?.state) {
     case 'running':
       return (
@@ -99,7 +106,17 @@ function Attempt({ attempt, asked }: Pick<Api.BackupState, 'attempt'> & { asked?
         </Notice>
       );
     default:
-      return asked ? <Finished asked={asked} /> : null;
+      return (
+        <>
+          {asked && <Finished asked={asked} />}
+          {attempt?.['not-compacted'] && (
+            <Notice tone="warn">
+              The last backup includes free space, which may contain deleted mail:{' '}
+              <Text>{attempt['not-compacted']}</Text>.
+            </Notice>
+          )}
+        </>
+      );
   }
 }
 
