@@ -40,8 +40,12 @@ foreach unit : units
   configure_file(input: unit + '.in', output: unit, configuration: paths,
     install: true, install_dir: prefix / 'lib/systemd/system')
 endforeach
-configure_file(input: 'x400-backup.in', output: 'x400-backup', configuration: paths,
-  install: true, install_mode: 'rwxr-xr-x', install_dir: paths.get('sbindir'))
+subdir('backup')
+# This second x400-backup loads its modules from the source tree, so it runs without being installed.
+values = configuration_data({'modules': ' '.join(backup_modules),
+  'moduledir': meson.current_source_dir() / 'backup'})
+values.merge_from(paths)
+configure_file(input: 'backup/x400-backup.in', output: 'x400-backup', configuration: values)
 install_data('x400-backup.timer', install_dir: prefix / 'lib/systemd/system')
 foreach name : demos + demo_files
   install_data('../examples/demo' / name, install_dir: datadir / 'x400d/demo',

@@ -52,6 +52,7 @@ Recommends:     libldap.so.2%[0%{?__isa_bits} == 64 ? "()(64bit)" : ""]
 # For x400-backup.
 Requires:       diffutils
 Requires:       findutils
+Requires:       gzip
 Requires:       tar
 Requires:       util-linux
 Requires(post): systemd

@@ -1,12 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """x400-backup with a store in PostgreSQL."""
 import re
-import shutil
 import time
 
 from harness import postgresql
 from harness.api import Api
-from harness.backup import PATH, backup, holding
+from harness.backup import backup, holding, path_with
 from harness.mta import wait_for
 from harness.site import Place, site
 from test_restored import ask
@@ -20,10 +19,7 @@ def test_the_database_is_saved_and_set_back_only_if_named_or_lost(database, worl
         ask(node, 'send', '--from', 'ann', '--to', 'bob', '--text', 'hello')
 
     def with_tool(name, script):
-        (tmp_path / name).mkdir(exist_ok=True)
-        (tmp_path / name / name).write_text(f'#!/bin/sh\n{shutil.which(name)} "$@" {script}\n')
-        (tmp_path / name / name).chmod(0o755)
-        return f'{tmp_path / name}:{PATH}'
+        return path_with(tmp_path, name, f'$real "$@" {script}')
 
     (database.data / 'pg_hba.conf').write_text(postgresql.ACCESS + 'local all guest scram-sha-256\n')
     database.sql('SELECT pg_reload_conf()', "CREATE USER guest PASSWORD 'p@ss'",
@@ -62,3 +58,24 @@ def test_the_database_is_saved_and_set_back_only_if_named_or_lost(database, worl
     assert len(ask(node.start(), 'mailbox', 'list', 'bob')) == 1
     wait_for(lambda: 'lost-span' in Api(node).get('/v1/status'), 'the side programs are told')
     wait_for(lambda: node.events(FORGETFUL) and node.run('health')[0] == 2, 'the alarm', every=0.2)
+
+
+def test_a_bad_dump_or_a_damaged_database_does_not_count(database, world, tmp_path):
+    london, file = Place('london'), tmp_path / 'site.tar'
+    store = f'postgresql://postgres@/x400d?host={database.data}'
+    node = world.mta(london, site(london, []), 'node', store=store).start()
+    ask(node, 'send', '--from', 'ann', '--to', 'bob', '--text', 'hello')
+    cut_short = path_with(tmp_path, 'pg_dump', '$real "$@" | head -c -200')
+    assert 'x400d failed verification' in backup(node, 'save', file, status=1, path=cut_short)
+    assert not file.exists() and holding(node, 'backup-failed')
+    assert backup(node, 'save', file) == '' and not holding(node, 'backup-failed')
+
+    good = file.read_bytes()
+    database.sql('UPDATE x400.objects SET content = set_byte(content, 0, 0)')
+    assert 'with a damaged content: 1' in backup(node, 'save', file, status=1)
+    assert file.read_bytes() == good
+    node.restart()
+    wait_for(lambda: holding(node, 'backup-failed'), 'the alert survives a restart')
+    node.stop()
+    assert 'fails its check' in backup(node, 'restore', file, status=1)
+    assert 'x400d: restored' in backup(node, 'restore', file, 'x400d')

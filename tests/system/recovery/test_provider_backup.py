@@ -12,6 +12,8 @@ x400ctl init 'P=ACME; A= ; C=GB'
 install -d -o x400drop -g x400drop $folders
 echo secret | x400drop setup --server 127.0.0.1:3001 --folders $folders --mailbox 'S=a; O=o; A= ; C=GB' \\
     --partner 'p: S=b; O=o; A= ; C=GB' || test -e /etc/x400drop/drop.yaml
+mkdir -p /etc/systemd/system/x400drop-remote.service.d
+printf '[Service]\\nNice=7\\n' >/etc/systemd/system/x400drop-remote.service.d/override.conf
 systemctl enable --now x400d x400drop-remote
 echo order >$folders/p/out/order
 x400-backup save /tmp/site.tar
@@ -34,6 +36,8 @@ def test_a_restore_stops_starts_and_enables_the_unit(tmp_path, folders):
         assert 'x400drop-remote: kept' in shell('x400-backup restore /tmp/site.tar')
         assert machine.property('x400drop-remote', 'MainPID') not in ('0', before)
         shell("""systemctl disable --now x400d x400drop-remote; rm -r /etc/x400drop $folders
+                 rm /etc/systemd/system/x400drop-remote.service.d/override.conf; systemctl daemon-reload
                  x400-backup restore /tmp/site.tar
                  systemctl is-enabled x400drop-remote; systemctl is-active x400drop-remote
                  test -e $folders/p/restored-out/order""")
+        assert machine.property('x400drop-remote', 'Nice') == '7'

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """x400-backup, and what the programs make of a restored MTA. test_user_guide.py runs it under systemd,
-and tests/cluster/test_moving_gateway.py under Pacemaker."""
+and tests/cluster/test_pacemaker_site.py under Pacemaker."""
 import contextlib
 import fcntl
 import os
@@ -18,22 +18,13 @@ import pytest
 
 from harness.aftn import Message
 from harness.api import Api
-from harness.backup import PATH, backup, holding
+from harness.backup import PATH, backup, drop_beside, holding
 from harness.crossing import SENDER, letter
-from harness.drop import ORDER, Drop
+from harness.drop import ORDER
 from harness.mta import wait_for
 from upgrade.clock import Calendar
 
 RESTORED, MAIL_LOST = 20940, 20590
-
-
-def drop_beside(mta, address):
-    """Its folders are outside that of the node files."""
-    drop = Drop(mta, 'ann', {'bob': address})
-    drop.folders = drop.folders.rename(mta.directory.parent / 'folders')
-    drop.configure(folders=str(drop.folders))
-    shutil.copy(drop.config, mta.directory / 'drop.yaml')
-    return drop.once()
 
 
 def test_side_programs_list_what_the_mta_has_lost_and_repeat_nothing(crossing, tmp_path):

@@ -1,0 +1,131 @@
+# SPDX-License-Identifier: Apache-2.0
+# What is special about drop folders. Mail moves between them and the store, so both copies must show the
+# same moment. And applications act on any file that appears in "in", as x400drop does in "out", so saved
+# files must never reappear there: they have probably been processed since.
+
+# This expression makes tar extract PARTNER/in as PARTNER/restored-in, and likewise for "out".
+to_restored_folders='s,^(\./[^/]+/)(in|out)(/|$),\1restored-\2\3,xS'
+sender_clock_tolerance_s=3600
+pause_locks=()
+
+# The units x400drop and x400drop-remote have the same default directory, which only one can be using.
+unused_drop_unit() {
+    [ "${STATE[x400drop]:-}" -ef "${STATE[x400drop-remote]:-}" ] || return 0
+    if [ ! -e "${NODE_FILE[x400drop]}" ] || { has_systemd && systemctl -q is-enabled x400drop-remote; }; then
+        echo x400drop
+    else
+        echo x400drop-remote
+    fi
+}
+
+# ---- pausing x400drop --------------------------------------------------------------------------------
+
+# The first lock keeps x400drop from starting another round, and the second waits for the current round
+# to end (src/prog/x400drop/backup.c). Applications have no access to either. x400drop learns from the
+# file's modification time how long it has been paused.
+pause_drop() { # UNIT
+    local path fd
+    [ -d "${STATE[$1]}/.work" ] || return 0
+    append_in_state '' "$1" .work/backup <"$WORK/stamp" || return
+    for path in "${STATE[$1]}/.work/backup" "${STATE[$1]}/.work"; do
+        exec {fd}<"$path" || return
+        pause_locks+=("$fd")
+        flock -w 600 "$fd" || return
+    done
+}
+
+resume_drop() {
+    local fd
+    for fd in "${pause_locks[@]}"; do
+        flock -u "$fd"
+    done
+}
+
+# A filter for the copy of the store. Its snapshot has been taken by the time the first byte arrives.
+resume_drop_at_first_byte() {
+    dd bs=1 count=1 status=none && resume_drop && cat
+}
+
+# ---- completing a state that is kept -----------------------------------------------------------------
+
+# x400drop gives itself a new identity when it starts without its records.
+has_saved_identity() { # UNIT
+    local saved
+    saved=$(tar -xOf "$WORK/$1.tar" ./.work/identity 2>/dev/null) || return 0
+    [ "$saved" = "$(head -c 4096 "${STATE[$1]}/.work/identity" 2>/dev/null)" ]
+}
+
+# Files come and go, but a partner's folder and its four standard folders are permanent.
+lost_drop_folders() { # UNIT
+    local member lost_partner=''
+    missing_members "$1" | while IFS= read -r member; do
+        if [[ $member =~ ^[^./][^/]*/$ ]]; then
+            lost_partner=$member
+            echo "${member%/}"
+        elif [[ $member =~ ^([^./][^/]*/)(in|out|status|failed)/$ && ${BASH_REMATCH[1]} != "$lost_partner" ]]; then
+            echo "${member%/}"
+        fi
+    done
+}
+
+lost_drop_folders_kib() { # UNIT
+    local lost
+    mapfile -t lost < <(lost_drop_folders "$1")
+    if [ ${#lost[@]} = 0 ]; then
+        echo 0
+    else
+        extracted_kib "$WORK/$1.tar" "${lost[@]/#/./}"
+    fi
+}
+
+is_set_aside_in_drop() { # UNIT MEMBER
+    [[ $2 =~ ^([^/]+)/((in|out)/.*) ]] &&
+        exists "${STATE[$1]}/$(printf %b "${BASH_REMATCH[1]}/restored-${BASH_REMATCH[2]}")"
+}
+
+list_restored_drop_files() { # UNIT
+    list_doubtful_files "${STATE[$1]}" -mindepth 3 -maxdepth 3 -regex '.*/restored-\(in\|out\)/[^/]*'
+}
+
+# The rest of the directory stays in place and may contain links, so the user of x400drop writes. The
+# first pass extracts the files, and the second creates "in" and "out" empty.
+restore_lost_drop_folders() { # UNIT FOLDER...
+    local unit=$1 archive=$WORK/$1.tar untar=(run_in_state '' "$1" tar --acls --anchored -xp)
+    shift
+    if ! "${untar[@]}" --backup=numbered --transform "$to_restored_folders" "${@/#/./}" <"$archive" ||
+        ! "${untar[@]}" --skip-old-files --exclude './*/in/*' --exclude './*/out/*' "${@/#/./}" <"$archive"; then
+        note_shortfall "the folders of $unit are NOT completely restored; copy them from $unit.tar in the backup"
+    fi
+    remove_empty_restored_folders '' "$unit"
+    sync -f "${STATE[$unit]}"
+    list_restored_drop_files "$unit"
+}
+
+# This only tidies up, so a failure does not matter.
+remove_empty_restored_folders() { # WRITER UNIT
+    run_in_state "$@" find . -mindepth 2 -maxdepth 2 -type d -name 'restored-*' -empty -delete 2>/dev/null || :
+}
+
+# ---- replacing the whole state -----------------------------------------------------------------------
+
+# With these times, x400drop also diverts the mail that was in the mailbox or in a queue at the backup.
+# It recognises queued mail by the time of submission, which comes from the sender's clock.
+record_restore_times() { # WRITER UNIT
+    local now queued
+    now=$(date +%s)
+    queued=$(($(date -r "$WORK/SHA256SUMS" +%s) + sender_clock_tolerance_s))
+    [ "$queued" -le "$now" ] || queued=$now
+    [ ! -d "${STATE[$2]}/.work" ] ||
+        append_in_state "$@" .work/restored <<<"{\"time-ms\": ${now}000, \"queued-ms\": ${queued}000}"
+    echo "$2: mail submitted before $(date -ud "@$queued" +%FT%TZ) may have been collected, and will go to restored-in"
+}
+
+extract_drop_folders() { # WRITER UNIT
+    local where=("$1" "${STATE[$2]}" "$WORK/$2.tar") skipped=(--exclude ./backups.txt --exclude ./.work/restored)
+    extract "${where[@]}" "${skipped[@]}" --backup=numbered --transform "$to_restored_folders"
+    remove_empty_restored_folders "${1:-root}" "$2"
+    list_restored_drop_files "$2"
+    extract "${where[@]}" "${skipped[@]}" --skip-old-files --exclude './*/in/*' --exclude './*/out/*'
+    reopen_directory "${where[@]}"
+    record_restore_times "$@"
+}

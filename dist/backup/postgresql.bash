@@ -1,0 +1,162 @@
+# SPDX-License-Identifier: Apache-2.0
+# Saves, verifies and restores a store in PostgreSQL.
+
+schema_name() {
+    if [[ ${STATE[x400d]} == *\?schema=* ]]; then
+        echo "${STATE[x400d]##*=}"
+    else
+        echo x400
+    fi
+}
+
+percent_decode() { # TEXT
+    local text=${1//\\/%5c}
+    printf %b "${text//%/\\x}"
+}
+
+# Prints the NAME=VALUE parameters of the database's URI, one per line.
+uri_parameters() {
+    local uri
+    uri=$(setting x400d address)
+    [[ ! $uri =~ ^[^/]*//[^@/]*@(.*) ]] || uri=${BASH_REMATCH[1]} # A password may contain a "?".
+    [[ $uri != *\?* ]] || tr '&' '\n' <<<"${uri#*\?}"
+}
+
+# Adds the password file and the certificates in the URI to the files that are saved.
+add_database_files() {
+    local name value
+    while IFS='=' read -r name value; do
+        value=$(percent_decode "$value")
+        [[ $name == host || $value != /* ]] || REQUIRED_FILES+=("$value")
+    done < <(uri_parameters)
+}
+
+# Runs a client program with the same user and connection settings as x400d. The password is moved to the
+# environment, because every user can read a command line.
+pg() ( # PROGRAM ARGUMENT...
+    local uri parameter query='' tls
+    uri=$(setting x400d address) tls=$(setting x400d lowest-tls)
+    export PGPASSWORD PGCONNECT_TIMEOUT=10
+    if [[ $uri =~ ^([^/]*//[^:@/]*):([^@/]*)(@.*) ]]; then # postgresql://USER:PASSWORD@...
+        uri=${BASH_REMATCH[1]}${BASH_REMATCH[3]}
+        PGPASSWORD=$(percent_decode "${BASH_REMATCH[2]}")
+    fi
+    while IFS= read -r parameter; do
+        case $parameter in
+        '' | schema=*) ;; # libpq does not know this parameter of ours.
+        password=*) PGPASSWORD=$(percent_decode "${parameter#*=}") ;;
+        sslpassword=*) fail "move sslpassword from $CONFIG to a libpq service file" ;;
+        *) query+="$parameter&" ;;
+        esac
+    done < <(uri_parameters)
+    query+="target_session_attrs=read-write${tls:+&ssl_min_protocol_version=$tls}"
+    run_as "$(setting x400d user)" env -C / -u HOME "$@" -w -d "${uri%%\?*}?$query"
+)
+
+sql() { # [-c STATEMENT]
+    pg psql -XAtq -v ON_ERROR_STOP=1 "$@"
+}
+
+# Prints nothing if the schema has no tables.
+database_kib() {
+    sql -c "SELECT sum(pg_table_size(relid))::BIGINT / 1024 FROM pg_stat_user_tables
+            WHERE schemaname = '$(schema_name)'"
+}
+
+dump_database() {
+    pg pg_dump -Fc -n "$(schema_name)"
+}
+
+# ---- saving ------------------------------------------------------------------------------------------
+
+# Part of a dump is of no use, so it is not kept.
+save_postgresql() {
+    dump_database | resume_drop_at_first_byte >"$WORK/x400d.backup" && return
+    rm -f "$WORK/x400d.backup"
+    return 1
+}
+
+# A trial restore would need a second database. Instead pg_restore reads the whole dump, and the check
+# that follows a restore is run on the live database.
+verify_postgresql() {
+    pg_restore -f - <"$WORK/x400d.backup" >/dev/null && quietly x400d -c "$CONFIG" --check
+}
+
+# ---- restoring ---------------------------------------------------------------------------------------
+
+# The server may need a moment to notice that a node has stopped.
+await_unused_database() {
+    local name nodes
+    name=x400d/$(schema_name)
+    for _ in {1..6}; do
+        nodes=$(sql -c "SELECT string_agg(DISTINCT split_part(application_name, ' ', 3), ', ') FROM pg_stat_activity
+            WHERE datname = current_database() AND application_name ~ '^${name%/x400} (writer|watcher) '") || return
+        [ -n "$nodes" ] || return 0
+        sleep 0.5
+    done
+    warn "the database is in use: stop x400d on $nodes first"
+    return 1
+}
+
+# Prints a single transaction, so that a failure at any point changes nothing.
+print_restoring_sql() {
+    local schema from until forever=$((~(1 << 63)))
+    schema=$(schema_name) from=$(date -ur "$WORK/stamp" +%FT%TZ)
+    # The role may have no right to create its schema, so an existing schema is only emptied.
+    echo "BEGIN; SET client_min_messages = error; DO \$\$ DECLARE old TEXT; BEGIN
+        IF to_regnamespace('\"$schema\"') IS NULL THEN CREATE SCHEMA \"$schema\"; END IF;
+        FOR old IN SELECT o.type || ' IF EXISTS ' || o.identity FROM pg_depend, pg_identify_object(classid, objid, 0) o
+            WHERE refobjid = to_regnamespace('\"$schema\"') AND o.type IN ('table', 'sequence', 'function') ORDER BY 1 DESC
+        LOOP EXECUTE 'DROP ' || old; END LOOP; END \$\$;"
+    # A newer pg_restore sets a parameter that servers before version 17 reject.
+    pg_restore --no-owner --no-privileges --no-publications -n "$schema" -f - <"$WORK/x400d.backup" |
+        sed '/^SET transaction_timeout = 0;$/d' || return
+    # This note raises the alert, and gives the companion services the period that was lost, even if no
+    # node remembers its own commits (src/store/postgresql/node/lost_commits.h). x400d parses its text.
+    until=$(date -ud '1 second' +%FT%TZ)
+    echo "INSERT INTO \"$schema\".notes (topic, name, until_ms, json) VALUES ('lost-commits', '0', $forever,
+        'what the site stored from $from to $until; it was restored')
+        ON CONFLICT (topic, name) DO UPDATE SET until_ms = excluded.until_ms, json = excluded.json; COMMIT;"
+}
+
+# Dumps the database that is about to be replaced, and prints the name of the file.
+save_former_database() { # ITS-SIZE-IN-KIB
+    local file
+    if ! has_space "$TEMP" "$1"; then
+        warn "$(describe_shortage "$TEMP" "$1"); set TMPDIR to another directory"
+        return 1
+    fi
+    file=$(mktemp "$TEMP/x400d-before-restore-$NOW.XXX") || return
+    if ! dump_database >"$file" || ! sync "$file" "$TEMP"; then
+        rm "$file"
+        return 1
+    fi
+    echo "$file"
+}
+
+keep_database() {
+    local advice='to replace the database, stop all other nodes and restore the part x400d'
+    if quietly x400d -c "$CONFIG" --check; then
+        echo "x400d: kept; $advice"
+    else
+        note_shortfall "x400d: NOT restored, although the existing database fails its check; $advice"
+    fi
+}
+
+# The database outlives any one node, so restoring a node does not replace it unless that is requested.
+restore_postgresql() {
+    local size aside=''
+    size=$(database_kib) || roll_back
+    if [ -n "$size" ] && ! is_named x400d; then
+        keep_database
+        return
+    fi
+    await_unused_database || roll_back
+    if [ -n "$size" ] && ! aside=$(save_former_database "$size"); then
+        warn "the existing database cannot be saved, so it is replaced only with --force"
+        [ -n "$FORCE" ] || roll_back
+    fi
+    print_restoring_sql | sql >/dev/null || roll_back
+    echo "x400d: restored${aside:+; the former store is in $aside}"
+    x400d -c "$CONFIG" --check || [ -n "$FORCE" ] || fail "restore x400d from another backup, or with --force"
+}

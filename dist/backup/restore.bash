@@ -1,0 +1,178 @@
+# SPDX-License-Identifier: Apache-2.0
+# "x400-backup restore". It verifies the archive, stops the programs, decides which states can be kept,
+# and checks the free space. Only then does it change any data. Nothing is deleted, and every step can be
+# repeated after an interruption.
+
+named_parts=()     # from the command line
+units=()           # the units to restore, with x400d last
+declare -A kept=() # the units whose live state is kept
+has_shortfall=''
+headroom_kib=8192 # what a database needs beyond its own size, for its log
+
+is_named() { # PART
+    [[ " ${named_parts[*]} " == *" $1 "* || " ${named_parts[*]} " == *" all "* ]]
+}
+
+is_wanted() { # PART
+    has_part "$1" && { [ ${#named_parts[@]} = 0 ] || is_named "$1"; }
+}
+
+is_kept() { # UNIT
+    [ -n "${kept[$1]:-}" ]
+}
+
+# Reports a problem that need not keep the rest of the site down. The command fails at its end.
+note_shortfall() { # TEXT...
+    warn "$@"
+    has_shortfall=yes
+}
+
+finish_restore() {
+    rm -rf "$WORK"
+    [ -z "$MARKER" ] || warn "the restore is unfinished; the programs will not start until you run it again"
+}
+
+# Gives up while the store is unchanged. After an interrupted run there is no whole site to go back to.
+roll_back() {
+    if [ -z "$WAS_INTERRUPTED" ]; then
+        undo_files
+        warn "the store is as it was, and so are the files"
+        start_programs
+    fi
+    exit 1
+}
+
+# ---- checks ------------------------------------------------------------------------------------------
+
+choose_units() {
+    local unit
+    for unit in "${named_parts[@]}"; do
+        [ "$unit" = all ] || has_part "$unit" || fail "nothing was restored: this backup has no part $unit"
+    done
+    for unit in "${COMPANIONS[@]}" x400d; do
+        is_wanted "$unit" || continue
+        command -v "${PROGRAM[$unit]}" >/dev/null || fail "nothing was restored: install ${PROGRAM[$unit]} first"
+        if [ "$EUID" = 0 ] && has_link_of_user "${STATE[$unit]}"; then
+            fail "nothing was restored: a symbolic link in the path ${STATE[$unit]} is not root's"
+        fi
+        units+=("$unit")
+    done
+}
+
+choose_states_to_keep() {
+    local unit reason
+    for unit in "${units[@]}"; do
+        if [ "$unit" = x400d ] || is_named "$unit" || is_empty "${STATE[$unit]}"; then
+            continue
+        fi
+        reason=$(why_not_intact "$unit")
+        if [ -z "$reason" ]; then
+            kept[$unit]=yes
+        else
+            echo "The state of $unit cannot be kept: $reason"
+        fi
+    done
+}
+
+# Prints a line "KIB DIRECTORY" for each thing that will be written. Former data is only moved aside, so
+# its space does not become free.
+print_space_needed() { # UNIT...
+    local unit channel
+    ! is_wanted files || echo "$(size_kib "$WORK/files.tar") $CONFIG_DIR"
+    for unit; do
+        if is_kept "$unit"; then
+            [ "${PROGRAM[$unit]}" != x400drop ] || echo "$(lost_drop_folders_kib "$unit") ${STATE[$unit]}"
+        elif [ "${KIND[$unit]}" != postgresql ]; then
+            [ ! -e "$WORK/$unit.tar" ] || echo "$(extracted_kib "$WORK/$unit.tar") ${STATE[$unit]}"
+            [ ! -e "$WORK/$unit.backup" ] || echo "$(($(size_kib "$WORK/$unit.backup") + headroom_kib)) ${STATE[$unit]}"
+        fi
+        for channel in "$WORK/$unit".files-*; do
+            echo "$(extracted_kib "$channel") $TEMP"
+        done
+    done
+}
+
+# Adds up the needs of all directories that share a file system.
+has_space_to_restore() { # UNIT...
+    local kib directory device status=0
+    local -A kib_on=() directory_on=()
+    while read -r kib directory; do
+        device=$(device_of "$directory")
+        kib_on[$device]=$((${kib_on[$device]:-0} + kib))
+        directory_on[$device]=$directory
+    done < <(print_space_needed "$@")
+    for device in "${!kib_on[@]}"; do
+        has_space "${directory_on[$device]}" "${kib_on[$device]}" && continue
+        warn "nothing was restored: $(describe_shortage "${directory_on[$device]}" "${kib_on[$device]}")." \
+            "A restore keeps the existing data; free some space, or move that data to another disk"
+        status=1
+    done
+    return $status
+}
+
+# These checks need no outage. The others need stopped programs and, in a cluster, mounted disks.
+check_before_stopping() {
+    if is_clustered; then
+        require_local_disks "${units[@]}"
+        return
+    fi
+    ! is_wanted x400d || has_space_to_restore x400d || exit 1
+    has_systemd || require_stopped "${units[@]}"
+}
+
+# ---- the command -------------------------------------------------------------------------------------
+
+restore_store() {
+    if [ "${KIND[x400d]}" = store ]; then
+        restore_sqlite
+    else
+        restore_postgresql
+    fi
+    is_clustered || remember_to_resume x400d
+}
+
+restore_companion() { # UNIT
+    if is_kept "$1"; then
+        keep_state "$1"
+    else
+        replace_state "$1"
+    fi
+    restore_channel "$1" files-in
+    restore_channel "$1" files-out
+}
+
+restore_units() {
+    local unit
+    find_cluster
+    check_before_stopping
+    [ -d "$CONFIG_DIR" ] || restore_directories # The marker goes there.
+    create_marker
+    stop_programs "${units[@]}"
+    choose_states_to_keep
+    has_space_to_restore "${units[@]}" || roll_back
+
+    # x400d needs its node file, and may still refuse the store. Up to that point we can roll back.
+    ! is_wanted files || restore_files
+    ! is_wanted x400d || restore_store
+    for unit in "${units[@]}"; do
+        [ "$unit" = x400d ] || restore_companion "$unit"
+    done
+    ! is_wanted files || enable_saved_units
+    start_programs
+}
+
+restore() { # FILE [PART...]
+    named_parts=("${@:2}")
+    WORK=$(make_temporary_directory "$TEMP")
+    trap finish_restore EXIT
+    unpack_archive "$1"
+    choose_units
+    ! has_part files || unpack_files
+    if [ ${#units[@]} = 0 ]; then
+        has_space_to_restore || exit 1
+        restore_files
+    else
+        restore_units
+    fi
+    [ -z "$has_shortfall" ] || fail "the restore is incomplete; see the messages above"
+}

@@ -1,0 +1,134 @@
+# SPDX-License-Identifier: Apache-2.0
+# Stops and starts the programs for a restore.
+#
+# While a restore is in progress, the marker file "unfinished-restore" keeps x400d and the units from
+# starting on half a site. It lists what has to be resumed at the end, so that a second run can do that
+# if the first is interrupted.
+# shellcheck disable=SC2034  # Other modules use these variables.
+
+MARKER=''          # its path, for as long as this run holds it
+WAS_INTERRUPTED='' # An earlier run has left the marker behind.
+
+# The descriptor, and with it the lock, stays open until the script exits.
+create_marker() {
+    local path=$CONFIG_DIR/unfinished-restore lock
+    [ ! -e "$path" ] || WAS_INTERRUPTED=yes
+    exec {lock}>>"$path"
+    flock -n "$lock" || fail "another restore is in progress"
+    MARKER=$path
+    sync "$MARKER" "$CONFIG_DIR"
+}
+
+remember_to_resume() { # UNIT, or maintenance-mode
+    echo "$1" >>"$MARKER"
+    sync "$MARKER"
+}
+
+stop_programs() { # UNIT...
+    local unit
+    ! is_clustered || take_over_from_cluster "$@"
+    for unit; do
+        if is_clustered && [ "$unit" = x400d ]; then
+            stop_clustered_mta
+        elif has_systemd && [ "$(systemctl is-active "$unit")" != inactive ]; then
+            remember_to_resume "$unit"
+            systemctl stop "$unit"
+        fi
+    done
+}
+
+start_programs() {
+    local unit remembered
+    remembered=$(sort -u "$MARKER")
+    rm "$MARKER"
+    sync "$CONFIG_DIR"
+    MARKER=''
+    if is_clustered && [ -n "$NO_START" ]; then
+        echo 'Start the programs with: crm resource refresh; crm maintenance off'
+        return
+    elif is_clustered; then
+        hand_back_to_cluster "$remembered"
+    elif [ -n "$NO_START" ] || ! has_systemd; then
+        echo 'Start the programs'
+        return
+    fi
+    for unit in $remembered; do
+        if [ "$unit" != maintenance-mode ] && ! is_cluster_resource "$unit"; then
+            systemctl start "$unit" || note_shortfall "$unit could not be started: see systemctl status $unit"
+        fi
+    done
+    ! is_clustered || require_clustered_mta_running
+}
+
+# ---- units that start at boot ------------------------------------------------------------------------
+
+print_enabled_units() { # UNIT...
+    local unit
+    has_systemd || return 0
+    for unit; do
+        ! systemctl -q is-enabled "$unit" || echo "$unit"
+    done
+}
+
+# A new host, on which x400d is not enabled yet, gets the units that the old one had.
+enable_saved_units() {
+    local unit
+    if is_clustered || [ -n "$NO_START" ] || ! has_systemd || systemctl -q is-enabled x400d; then
+        return
+    fi
+    while read -r unit; do
+        remember_to_resume "$unit"
+    done <"$WORK/enabled"
+    xargs -r systemctl -q enable <"$WORK/enabled"
+}
+
+# ---- finding programs that still run -----------------------------------------------------------------
+
+# For a process in a container, the same path may be another directory. A directory that has been removed
+# may still be in use.
+processes_in() { # DIRECTORY
+    local pid root
+    for pid in $(find /proc/[0-9]*/fd -lname "$1/*" 2>/dev/null | cut -d / -f 3 | uniq); do
+        root=/proc/$pid/root
+        if [[ $root$1 -ef $1 || (! -e $root$1 && $root -ef /) ]]; then
+            echo "$pid"
+        fi
+    done
+    hidden_lock_holders "$1/state.db"
+    hidden_lock_holders "$1/.work/lock"
+}
+
+# Our daemons hide their open files from a caller without CAP_SYS_PTRACE: an ordinary user, or root in a
+# container. Anybody can read /proc/locks, which names a file as MAJOR:MINOR:INODE. On btrfs only the mount
+# table has the device number that is used there.
+hidden_lock_holders() { # FILE
+    local device wanted pid file
+    [ -e "$1" ] || return 0
+    device=$(findmnt -rnfo MAJ:MIN -d backward -T "$1" || stat -Lc %Hd:%Ld "$1")
+    printf -v wanted %02x:%02x:%s "${device%:*}" "${device#*:}" "$(stat -Lc %i "$1")"
+    while read -r _ _ _ _ pid file _; do
+        if [[ $file == "$wanted" && $pid != -1 && ! -e /proc/$pid/root ]]; then
+            echo "$pid"
+        fi
+    done <<<"$(cat /proc/locks)" | sort -u
+}
+
+store_holder() {
+    local key value
+    while IFS=$'\t' read -r key value; do
+        [ "$key" != holder ] || echo "$value"
+    done < <(x400d -c "$CONFIG" --list-site 2>/dev/null)
+}
+
+require_stopped() { # UNIT...
+    local unit users
+    for unit; do
+        if [ "$unit" = x400d ]; then
+            users=$(store_holder)
+        else
+            users=$(processes_in "$(realpath -m "${STATE[$unit]}")" | paste -sd ' ')
+            users=${users:+process $users}
+        fi
+        [ -z "$users" ] || fail "${STATE[$unit]} is in use by $users: stop $unit first"
+    done
+}

@@ -1,0 +1,33 @@
+# SPDX-License-Identifier: Apache-2.0
+# Saves, verifies and restores an SQLite store.
+
+# x400d could compact the backup itself, but that takes space on the store's disk, and x400drop would
+# have to pause for all that time. So this takes a raw snapshot, and compacts it in SCRATCH.
+save_sqlite() {
+    ctl backup - --raw --store-only --partial | resume_drop_at_first_byte |
+        TMPDIR=$SCRATCH x400d -c "$CONFIG" --compact-backup - >"$WORK/x400d.backup"
+}
+
+# This is a trial restore, with the same checks as a real one.
+verify_sqlite() {
+    TMPDIR=$SCRATCH quietly x400d -c "$CONFIG" --verify - <"$WORK/x400d.backup"
+}
+
+restore_sqlite() {
+    local store=${STATE[x400d]} writer aside
+    require_stopped x400d
+    writer=$(setting x400d user)
+    [[ -n $writer || ! -e $store ]] || writer=$(stat -Lc %U "$store")
+    [[ $EUID != 0 || -z $writer ]] || is_user "$writer" || fail "the owner of $store is not a user of this host"
+    aside=$(set_aside "$writer" "$store" "$store"/store.db* "$store/contents")
+    if quietly x400d -c "$CONFIG" --restore - ${FORCE:+--force} <"$WORK/x400d.backup"; then
+        echo "x400d: restored${aside:+; the former store is in $aside}"
+        [ -z "$aside" ] || warn "move the former store to a safe place: only it has the mail since the backup"
+        return
+    fi
+    # Go back only to a store that this run has moved aside, and that no earlier run has touched.
+    [[ -n $aside && -z $WAS_INTERRUPTED && ! -e $store/store.db ]] || exit 1
+    run_as "$writer" mv "$aside"/* "$store"
+    run_as "$writer" rmdir "$aside"
+    roll_back
+}
