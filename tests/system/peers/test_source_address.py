@@ -72,6 +72,22 @@ def test_a_site_without_the_attribute_keeps_its_source_and_is_shown_the_fix(worl
     assert source_of(ping(london, paris)) == '127.0.0.1'
 
 
+def test_the_first_stack_gets_the_attribute_but_not_a_further_stack_of_an_old_site(world):
+    here = Place('london')
+    bare = site(here)
+    stack = {**bare['objects'].pop(here.stack), 'port': 0, 'public-hosts': [here.address]}
+    london = world.mta(here, bare).start()
+
+    def is_added_with_attribute(dn):
+        london.write_site({'objects': {dn: stack}})
+        london.ctl('apply', london.seed)
+        return london.ctl('show', dn).get('connect-from') == 'public-address'
+
+    assert is_added_with_attribute(here.stack)
+    london.ctl('set', here.stack, 'connect-from=')
+    assert not is_added_with_attribute(f'{here.server}/cn=Second')
+
+
 class Hosts:
     """london, which "x400ctl init" has set up with NAME, and paris, which accepts only PUBLIC."""
 

@@ -181,6 +181,18 @@ test('a stop rings until it is taken, and a comment stays text', async (world) =
   assert.equal(await page.evaluate('tones'), before);
 });
 
+test('a refused source address is shown with its fix', async (world) => {
+  const [london, paris] = [await world.mta('London'), await world.mta('Paris')];
+  await paris.connect(london).start();
+  await london.connect(paris, { 'local-address': '127.0.0.1', 'open-interval': 600 }).start();
+  await london.send(paris.user('bob'));
+  const otto = await world.signIn(await world.console(london), 'otto', '/connectors/to-paris');
+  await otto.click('Status');
+  await otto.sees(/refuses our connection from 127.0.0.1, which is not our public address/);
+  await otto.sees(new RegExp(`^Set local-address=${london.address} on the connector`));
+  await otto.check('connector-source');
+});
+
 test('ticked connectors are tested together; a plot is read by keys', async (world) => {
   const otto = await world.signIn((await troubled()).admin, 'otto', '/connectors');
   for (const name of ['to Paris', 'to Oslo'])

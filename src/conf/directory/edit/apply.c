@@ -125,18 +125,15 @@ static void keep_order_in_amhs(json_t *connector, const struct conf_object *old)
         json_object_set_new(connector, "keep-order", json_true());
 }
 
-static bool site_connects_from_public_address(const struct directory *site)
+/* Also true for a new site, which has no stack yet. */
+static bool all_stacks_connect_from_public_address(const struct directory *site)
 {
-    bool has_stack = false;
-
     for (const struct conf_object *o = NULL; (o = directory_next(site, CONF_STACK, o));) {
-        if (x4_json_text_is(o->json, "serves", "users"))
-            continue;
-        if (!x4_json_text_is(o->json, "connect-from", "public-address"))
+        if (!x4_json_text_is(o->json, "serves", "users") &&
+            !x4_json_text_is(o->json, "connect-from", "public-address"))
             return false;
-        has_stack = true;
     }
-    return has_stack;
+    return true;
 }
 
 /* The default of connect-from is "system", so that an upgrade changes no source address. New sites
@@ -145,7 +142,6 @@ static bool inherits_public_source(const struct run *run, const json_t *stack,
                                    const struct conf_object *old)
 {
     const bool is_site_file = run->mode == DIRECTORY_MERGE || run->mode == DIRECTORY_REPLACE;
-    const bool is_new_site = directory_size(run->b.from) == 0;
 
     if (run->mode == DIRECTORY_REVERT || json_object_get(stack, "connect-from") ||
         x4_json_text_is(stack, "serves", "users"))
@@ -157,7 +153,7 @@ static bool inherits_public_source(const struct run *run, const json_t *stack,
     if (json_array_size(json_object_get(stack, "local-addresses")) &&
         !json_array_size(json_object_get(stack, "public-hosts")))
         return false;
-    return is_new_site || site_connects_from_public_address(run->b.from);
+    return all_stacks_connect_from_public_address(run->b.from);
 }
 
 /* Normalizing again puts the attribute in its place, so exports have a stable order. */
