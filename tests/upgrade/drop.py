@@ -110,27 +110,29 @@ def to_itself(mta, mailbox):
     return Drop(mta, mailbox, {'self': LONDON.user(mailbox)})
 
 
-def stage(mta, drop):
+def stage(mta, drop, mailbox):
     """What tells one stage from another: the files without their numbers, the states, and the mailbox."""
     names = (str(path.relative_to(drop.folders)) for path in drop.folders.glob('*/*/**/*'))
+    due = [json.loads(path.read_text()) for path in drop.folders.glob('.work/due/*')]
     return {'files': sorted(re.sub(r'\w*\d[\w-]*', 'N', name) for name in names),
-            'due': [json.loads(path.read_text())['state'] for path in drop.folders.glob('.work/due/*')],
+            'due': [record['state'] for record in due],
+            'in-doubt': any('doubt-ms' in record['own'] for record in due),
             'states': drop.states('self'),
-            'mailbox': [[entry['kind'], entry['read']] for entry in mta.entries(drop.settings['mailbox'])]}
+            'mailbox': [[entry['kind'], entry['read']] for entry in mta.entries(mailbox)]}
 
 
-def crash_everywhere(mta):
+def crash_everywhere(mta, drop_of):
     """Kills x400drop at each of its steps, and keeps the folders if their stage is new. Gives the stages, by
     mailbox."""
     stages = {}
     for step in itertools.count(1):
         mailbox = f'step{step:03}'
         mta.ctl('add', 'mailbox', mailbox, '--address', LONDON.user(mailbox))
-        drop = to_itself(mta, mailbox).once()
+        drop = drop_of(mailbox).once()
         put(drop, 'self', 'order', content(mailbox))
         if not killed(drop, KILL_AT=str(step)):
             return stages
-        if (found := stage(mta, drop)) in stages.values():
+        if (found := stage(mta, drop, mailbox)) in stages.values():
             mta.ctl('leave', mailbox, '--delete-mail')
         else:
             stages[mailbox] = found
@@ -146,7 +148,7 @@ def lose_answer(mta):
 def record(world, out):
     mta = world.mta(LONDON, site(LONDON, [PARIS], ('ann', 'bob', 'cy', 'edi', 'unanswered'),
                                  stack={'port': 0}, **{'open-interval': 600})).start()
-    stages = crash_everywhere(mta)
+    stages = crash_everywhere(mta, lambda mailbox: to_itself(mta, mailbox))
     lose_answer(mta)
     drop = Drop(mta, 'edi', PARTNERS)
     leave_uncertain(drop)

@@ -67,11 +67,11 @@ def events(mta, source):
 
 
 def metrics(mta):
-    """{name: its type, and each of its sets of labels}. Names of nodes and queues are left out."""
+    """{name: its type, and each of its sets of labels}. Nodes, queues and versions are left out."""
     text = Api(mta).get('/metrics').decode()
     labels = collections.defaultdict(set)
     for name, pairs in re.findall(r'^(\w+)(?:\{(.*)\})? ', text, re.M):
-        labels[name].add(re.sub(r'\b(node|queue)="[^"]*"', r'\1', pairs))
+        labels[name].add(re.sub(r'\b(node|queue|version)="[^"]*"', r'\1', pairs))
     return {name: {'type': kind, 'labels': sorted(labels[name])}
             for name, kind in re.findall(r'^# TYPE (\w+) (\w+)$', text, re.M)}
 

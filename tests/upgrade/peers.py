@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """What a store keeps about the encoding of extensions that its neighbours read. All three behave like PP:
 
-Oslo has shown its encoding. Lisbon has aborted until the MTA guessed it. Madrid has confirmed a message and
-discarded it, so the guess is wrong, and the MTA has a copy in the mailbox "(perhaps unread)"."""
+Oslo has shown its encoding, and Madrid has confirmed a message and discarded it. Release 0.3.0 also guessed
+encodings: its recording has a guess for Lisbon, and a copy of Madrid's message (the facts under "peers")."""
 import contextlib
 
 from harness.api import Api
@@ -49,10 +49,7 @@ def speak(mta, peer, *more):
 
 
 def learned(mta):
-    """The end of a guess is stored in whole seconds."""
-    return {name: {key: value // 1000 * 1000 if key == 'tried-again-ms' else value
-                   for key, value in mta.ctl('connector', 'show', f'to {name}')['learned'].items()}
-            for name in PEERS}
+    return {name: mta.ctl('connector', 'show', f'to {name}')['learned'] for name in PEERS}
 
 
 def kept_item(mta, was):
@@ -71,12 +68,8 @@ def fill(mta):
                 '--member', there.user('otto'))
     with running(mta, 'oslo') as oslo:
         speak(mta, oslo, oslo.internal_trace())
-    with running(mta, 'lisbon'):
-        send_with_extension(mta, 'lisbon')
     with running(mta, 'madrid') as madrid:
-        # A peer that has never spoken is probed after two minutes, which would change a slow test's queue.
-        speak(mta, madrid)
-        kept = send_with_extension(mta, 'madrid')
-        [discarded] = madrid.unread
+        send_with_extension(mta, 'madrid')
+        assert madrid.unread
     wait_for(lambda: not mta.ctl('associations'), 'the associations have ended')
-    return {'learned': learned(mta), 'kept': kept, 'discarded': discarded.hex()}
+    return learned(mta)

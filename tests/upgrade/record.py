@@ -3,8 +3,8 @@
 """record.py CHECKOUT [PART...]: writes down what a release stored and promised; see README.md.
 
 CHECKOUT is a checkout of that release, built in its directory "build". Run it as root.
-The parts are sqlite, postgresql, console, gateway, in-flight, aftn, drop and interface.
-The default is all."""
+The parts are sqlite, postgresql, console, gateway, in-flight, aftn, drop, provider, monitoring,
+site-backup and interface. The default is all."""
 import calendar
 import os
 import pathlib
@@ -26,13 +26,15 @@ def record(checkout, wanted):
     sys.path[0:1] = [str(HERE.parent), str(HERE.parent / 'system')]
     from conftest import World
     from harness.mta import X400D
-    from upgrade import aftn, clock, console, drop, gateway, in_flight, interface, store
+    from upgrade import (aftn, clock, console, drop, gateway, in_flight, interface, monitoring, provider,
+                         site_backup, store)
 
-    out = HERE / subprocess.check_output([X400D, '--version'], text=True).split()[1]
+    out = HERE / subprocess.check_output([X400D, '--version'], text=True).split()[1].partition('~')[0]
     out.mkdir(exist_ok=True)
     parts = {'sqlite': store.record_sqlite, 'postgresql': store.record_postgresql,
              'console': console.record, 'gateway': gateway.record, 'in-flight': in_flight.record,
-             'aftn': aftn.record, 'drop': drop.record,
+             'aftn': aftn.record, 'drop': drop.record, 'provider': provider.record,
+             'monitoring': monitoring.record, 'site-backup': site_backup.record,
              'interface': lambda world, out: interface.record(world, out, checkout)}
     for name in wanted or parts:
         world = World(PLACE / name, record=False)
@@ -69,6 +71,8 @@ def main():
     subprocess.run(['mount', '-t', 'tmpfs', 'none', PLACE], check=True)
     subprocess.run(['ip', 'link', 'set', 'lo', 'up'], check=True)
     checkout = pathlib.Path(sys.argv[1]).resolve()
+    # "meson install" writes a log, and the checkout must stay as it is.
+    subprocess.run(['mount', '-t', 'tmpfs', 'none', checkout / 'build/meson-logs'], check=True)
     out = record(checkout, sys.argv[2:])
     check_neutral(out, [os.environ['RECORDING_HOST'], str(checkout), str(HERE.parents[1]), '/tmp'])
 

@@ -15,7 +15,7 @@ from harness.circuit import AftnGateway
 from harness.console import X400ADMIN
 from harness.drop import X400DROP
 from harness.gateway import X400GW, gateway_objects
-from harness.mta import HANGS, X400D
+from harness.mta import HANGS, X400CTL, X400D
 from harness.site import Place, site
 
 PROGRAMS = {'x400d': X400D, 'x400-admin': X400ADMIN, 'x400gw': X400GW, 'x400aftn': AftnGateway.program,
@@ -30,7 +30,18 @@ TLS = {'tls': 'required', 'certificate': '$here/certificate.pem', 'private-key':
 AFTN = {**GATEWAY, 'circuit-in': 'BIA', 'circuit-out': 'IBA', 'centre-address': 'BAAAYFYX'}
 PARTNER = {'addresses': ['S=EDI; P=BISTRO; A= ; C=FR']}
 DROP = {'mailbox': 'ann', 'folders': '$here', 'control': '$here/running/control', 'partners': {'p': PARTNER}}
+REMOTE_DROP = {**DROP, 'mailbox': 'S=EDI; P=ACME; A= ; C=GB'}
+PROVIDER = {'server': '127.0.0.1:1', 'password-file': '$here/secret'}
+SYNC = {'source': 'corp', 'servers': ['ldap://127.0.0.1:1'],
+        'mailboxes': {'base': 'dc=example,dc=org', 'filter': '(objectClass=person)'}}
 SAMPLES = {
+    'x400-sync': [
+        {**SYNC, 'schema': 'openldap', 'timeout': 1, 'alarm': 1},
+        {**SYNC, 'schema': 'active-directory', 'timeout': 600, 'alarm': 2**31 - 1, 'site': 'london',
+         'servers': [f'ldaps://127.0.0.1:{n + 1}' for n in range(8)], 'bind-dn': 'cn=reader',
+         'trust-anchors': '$here/certificate.pem', 'password-file': '$here/secret',
+         'aliases': SYNC['mailboxes'], 'lists': SYNC['mailboxes'], 'attributes': {'display-name': ['cn']},
+         'roles': {role: f'cn={role}' for role in ('administrator', 'operator', 'viewer')}}],
     'x400d': [
         NODE,
         {**NODE, 'node-name': 'n', 'database-limit': 0, 'socket-mode': '0600', 'seccomp': 'off',
@@ -40,7 +51,7 @@ SAMPLES = {
          'socket-group': '$group', 'admin-user': '$user', 'gateway-user': 'nobody', 'user': '$user',
          'aftn-user': 'daemon', 'drop-user': 'bin', 'notify-command': '/bin/cat', 'notify-level': 'critical',
          'notify-webhook': 'https://127.0.0.1:1/hook', 'notify-proxy': 'http://127.0.0.1:1',
-         'notify-delay': 86400, 'notify-timeout': 300}],
+         'notify-delay': 86400, 'notify-timeout': 300, 'monitor-user': 'sys'}],
     'x400-admin': [
         CONSOLE,
         {**CONSOLE, 'listen': ['127.0.0.1:0', '$here/http'], 'tls': False, 'public-status': False,
@@ -49,7 +60,8 @@ SAMPLES = {
          'names': [f'mta{n}.example.org' for n in range(32)], 'certificate': '$here/certificate.pem',
          'key': '$here/key.pem', 'client-ca': '$here/certificate.pem', 'page': '$here', 'seccomp': 'on',
          'request-timeout': 120, 'log': LOG, 'session': {'idle': 10080, 'longest': 10080},
-         'passphrase-file': '$here/secret',
+         'passphrase-file': '$here/secret', 'ldap-servers': ['ldaps://127.0.0.1:1'], 'ldap-key': 'nsUniqueId',
+         'ldap-trust-anchors': '$here/certificate.pem',
          'proxy': {'from': ['127.0.0.1'], 'secret-file': '$here/secret', 'header': 'X-User'},
          'peers': [{'name': 'PARIS', 'url': 'https://127.0.0.1:1', 'certificate': '$here/certificate.pem',
                     'standby': True}]}],
@@ -57,13 +69,13 @@ SAMPLES = {
         GATEWAY,
         {**GATEWAY, 'lmtp': '127.0.0.1:1', 'smtp': '127.0.0.1:1', 'mta-name': 'G', 'password': '',
          'max-message-size': 1, 'minimum-free-disk': 0, 'rate-limit': 0, 'timeout': 1, 'partial-timeout': 1,
-         'seccomp': 'off', 'log': [], 'tls': 'off', 'messages-per-converter': 1},
+         'seccomp': 'off', 'log': [], 'tls': 'off', 'messages-per-converter': 1, 'recipient-delimiter': ''},
         {**GATEWAY, 'lmtp': '$here/lmtp', 'socket-mode': '0666', 'socket-group': '$group',
          'smtp': '$here/smtp', 'p1-listen': '[::1]:1', 'mta': '[::1]:1', 'mta-t-selector': 'x' * 32,
          'mta-name': 'G' * 32, 'password': 'p' * 62, 'remote-mta-name': 'L' * 32, 'remote-password': 'p' * 62,
          'max-message-size': 2000000, 'minimum-free-disk': 1000000000, 'rate-limit': 1000000, 'timeout': 3600,
          'partial-timeout': 604800, 'seccomp': 'on', 'log': LOG, 'policy': '$here/policy',
-         'messages-per-converter': 10000},
+         'messages-per-converter': 10000, 'recipient-delimiter': '+-'},
         {**GATEWAY, **TLS, 'trust-anchors': '$here/certificate.pem', 'remote-certificate-name': 'L',
          'allow-tls12': False},
         {**GATEWAY, **TLS, 'remote-certificates': '$here/certificate.pem', 'allow-tls12': True},
@@ -85,7 +97,21 @@ SAMPLES = {
          'max-message-size': 2000000, 'timeout': 3600, 'seccomp': 'on', 'log': LOG}],
     'x400drop': [
         {**DROP, 'settle': 0, 'settle-unseen': 0, 'size-limit': 1, 'keep': 1, 'silence-alarm': 2,
-         'seccomp': False, 'log': []},
+         'seccomp': False, 'log': [], 'overtake': 'none', 'collect-alarm': 0, 'out-alarm': 1, 'ignore': []},
+        {**DROP, 'overtake': 'all', 'collect-alarm': 525600, 'out-alarm': 31536000, 'take': ['*.edi'],
+         'ignore': ['.keep'], 'out-marker': '.ok', 'in-marker': '.done', 'descriptions-apart': True,
+         'in-name': '{counter}-{date}-{time}-{type}-{sender}-{recipient}-{reference}', 'partners': {
+             check: {'addresses': [f'S={check}; A= ; C=FR'], 'check': check, 'send-as': 'x435',
+                     'edi-ids': [f'{check}:14'], 'in-name': '{id}-{name}'}
+             for check in ('none', 'end', 'edi', 'counts')}},
+        {**REMOTE_DROP, 'report-alarm': 0, 'provider': {
+            **PROVIDER, 'poll': 1, 'timeout': 1, 'receipts': False, 'tls': 'off', 't-selector': 'MS',
+            's-selector': '0x01', 'p-selector': 'P7'}},
+        {**REMOTE_DROP, 'report-alarm': 525600, 'provider': {
+            **PROVIDER, 'poll': 86400, 'timeout': 3600, 'receipts': True, 'tls': 'required',
+            'trust-anchors': '$here/certificate.pem', 'certificate-name': 'mta.example.org',
+            'certificate': '$here/certificate.pem', 'private-key': '$here/key.pem'}},
+        {**REMOTE_DROP, 'provider': {**PROVIDER, 'pinned-certificates': '$here/certificate.pem'}},
         {**DROP, 'settle': 3600, 'settle-unseen': 86400, 'size-limit': 2000, 'keep': 3650,
          'silence-alarm': 10080, 'seccomp': True, 'log': LOG, 'partners': {
              form: {'addresses': [f'S={form}{n}; A= ; C=FR' for n in range(count)], 'send-as': form, **more}
@@ -99,7 +125,7 @@ SAMPLES = {
 def documented(manuals):
     """{program: {key: the default that its manual page gives, or None}}; a key of a nested list is "a.b"."""
     found = {}
-    for program in PROGRAMS:
+    for program in SAMPLES:
         keys, outer, key = found.setdefault(program, {}), [], None
         page = (manuals / f'{program}.conf.5').read_text()
         for part in re.split(r'^(?=\.(?:It|Bl|El)\b)', page, flags=re.M):
@@ -117,7 +143,8 @@ def documented(manuals):
 
 def keys_of(sample):
     inner = {key: value[0] if isinstance(value, list) and value else value for key, value in sample.items()}
-    return {*sample, *(key for partner in sample.get('partners', {}).values() for key in partner),
+    return {*sample, *sample.get('provider', ()),
+            *(key for partner in sample.get('partners', {}).values() for key in partner),
             *(f'{key}.{name}' for key, value in inner.items() if isinstance(value, dict) for name in value)}
 
 
@@ -132,6 +159,12 @@ def make_certificate(here):
                     '-nodes', '-subj', '/CN=mta.example.org', '-keyout', here / 'key.pem',
                     '-out', here / 'certificate.pem'], check=True, capture_output=True)
     return here / 'certificate.pem'
+
+
+def check_command(program, here):
+    if program == 'x400-sync':  # --forget reads the file without contacting the LDAP servers.
+        return [X400CTL, '--socket', here / 'running/control', 'sync', '--forget']
+    return [PROGRAMS[program], '--test', '--config']
 
 
 def refused(samples, world):
@@ -151,7 +184,9 @@ def refused(samples, world):
     for program, files in samples.items():
         for sample in files:
             (here / 'sample.yaml').write_text(string.Template(json.dumps(sample)).substitute(names))
-            done = subprocess.run([PROGRAMS[program], '--test', '--config', here / 'sample.yaml'], text=True,
+            done = subprocess.run([*check_command(program, here), here / 'sample.yaml'], text=True,
                                   capture_output=True, timeout=HANGS, check=False)
-            said += [f'{program}: {done.stdout}{done.stderr}'] if done.returncode else []
+            # With valid settings x400drop goes on to connect to the provider, which does not exist.
+            is_valid = done.returncode == (1 if 'provider' in sample else 0)
+            said += [] if is_valid else [f'{program}: {done.stdout}{done.stderr}']
     return said

@@ -201,7 +201,7 @@ def fill(mta):
     sent = submit(mta)
     facts = {'address': london.address, 'neighbour': paris.address, 'doubter': rome.address, 'sent': sent,
              'keyed': submit_with_key(mta), 'received': receive(mta), 'half': receive_half(mta),
-             'in-doubt': leave_in_doubt(mta), 'users': users.fill(mta), 'peers': peers.fill(mta),
+             'in-doubt': leave_in_doubt(mta), 'users': users.fill(mta), 'encodings': peers.fill(mta),
              'marked': operate(mta)}
     boxes = {london.mailbox(user): [{**entry, 'sha256': content_digest(mta, user, entry['entry'])}
                                     for entry in mta.entries(user)] for user in ('ann', 'bob', 'dan')}
@@ -277,5 +277,7 @@ def opened(world, file, copied=False):
         mta.start()
         if is_dump != copied:
             wait_ready(mta)
+        if 'encodings' in was:  # The recorded metrics and listings include this alert.
+            wait_for(lambda: 'perhaps-discarded' in [m['rule'] for m in matters(mta)], "Madrid's alert")
         yield mta, was
         mta.stop()

@@ -46,7 +46,16 @@ def people(tour):
     tour.ctl('remains list', first['id'])
     tour.ctl('remains give', first['id'], 'Cy Jones')
     tour.ctl('remains delete', second['id'])
+    tour.ctl('erase', 'Eva Green')
     tour.ctl('archive prune', '--before', '2020-01-01')
+
+
+def operate(tour):
+    mta = tour.mta
+    mta.send('ann', ['bob'], 'resent')
+    tour.ctl('mailbox resend', 'bob', 'last')
+    tour.ctl('archive resend', mta.ctl('archive', 'list', '--filter', 'subject:resent')[0]['id'])
+    tour.ctl('traffic')
 
 
 def user_agent(tour, ann):
@@ -90,7 +99,7 @@ def of_a_site(world):
     mta = world.mta(place, site(place, server={'archive': True}), 'site')
     mta.config.write_text(json.dumps({**json.loads(mta.config.read_text()), 'notify-command': '/bin/cat'}))
     tour = Tour(mta.start(), {})
-    for part in set_up, people, users:
+    for part in set_up, people, users, operate:
         part(tour)
     return tour.seen
 

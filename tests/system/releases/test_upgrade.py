@@ -25,14 +25,14 @@ FORMS = {'store.tar.xz': (), 'backup.tar.xz': (), 'database.dump.xz': pytest.mar
 pytestmark = pytest.mark.unrecorded('the exchanges of other tests')
 
 
-def over(*left_out):
+def over(*left_out, last=recording.releases('store.tar.xz')[-1].name):
     """A test for each recorded file, except those of releases that could not store its subject. What
     the last release has stored is also tested after x400d --copy-from has moved it to the other engine."""
     return pytest.mark.parametrize('upgraded', [
         *(pytest.param((release / name, False), id=f'{release.name}-{name.split(".")[0]}', marks=marks)
           for name, marks in FORMS.items() for release in recording.releases(name)
-          if release.name not in left_out),
-        *(pytest.param((recording.releases(name)[-1] / name, True), id=f'copied-{name.split(".")[0]}',
+          if release.name not in left_out and release.name <= last),
+        *(pytest.param((recording.HERE / last / name, True), id=f'copied-{name.split(".")[0]}',
                        marks=pytest.mark.needs('postgresql'))
           for name in ('store.tar.xz', 'database.dump.xz'))], indirect=True)
 
@@ -233,7 +233,16 @@ def test_users_keep_their_numbers_their_settings_and_their_mail(upgraded, reques
     assert ids(mta.entries('gus')) == [was['left']]
 
 
-@over('0.1.0', '0.2.0')
+@over('0.1.0', '0.2.0', '0.3.0')
+def test_the_encoding_that_a_peer_has_shown_is_still_used(upgraded):
+    mta, was = upgraded
+    assert not missing(was['encodings'], peers.learned(mta))
+    with peers.running(mta, 'oslo') as peer:
+        peers.send_with_extension(mta, 'oslo')
+        assert len(peer.received) == 1 and not peer.unread
+
+
+@over('0.1.0', '0.2.0', last='0.3.0')
 def test_guesses_about_peers_are_forgotten_and_a_discarded_message_is_held(upgraded):
     mta, was = upgraded
     assert {name: (one['extensions'], one['guessed']) for name, one in peers.learned(mta).items()} == {

@@ -1,0 +1,35 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Today's x400-backup restores the archives of earlier releases. tests/upgrade/site_backup.py made them."""
+import re
+
+import pytest
+
+from harness.mta import wait_for
+from upgrade import clock, recording
+from upgrade.compare import missing
+from upgrade.site_backup import ARCHIVE, contents, new_host
+
+
+@pytest.mark.needs('systemd', 'namespaces')
+@pytest.mark.parametrize('engine', [
+    'sqlite', pytest.param('postgresql', marks=pytest.mark.needs('postgresql'))])
+@pytest.mark.parametrize('release', recording.releases('site-sqlite.json'), ids=lambda path: path.name)
+def test_a_whole_site_is_restored_on_a_new_host(tmp_path, release, engine):
+    was = recording.read(release / f'site-{engine}.json')
+    with clock.set_to(was['made-ms']), new_host(tmp_path, engine, release / f'site-{engine}.tar.xz') as shell:
+        said = shell(f'x400-backup restore {ARCHIVE}')
+        for unit in was['units']:
+            assert f'{unit}: restored' in said
+            shell(f'systemctl is-enabled {unit}; systemctl is-active {unit}')
+        shell('systemctl is-enabled x400-backup.timer')
+        wait_for(lambda: 'IBA001' in shell('x400ctl aftn find text:TST101 || true'), 'the AFTN journal')
+        wait_for(lambda: contents(shell)['queue'], 'the queue is loaded')
+        assert not missing(was['contents'], contents(shell))
+        assert shell('x400ctl mailbox export Ann last --part 1').strip() == 'order'
+
+        # Files that may have been processed since the backup are set aside.
+        assert 'invoice' in shell('cat /var/spool/x400drop/ann/restored-in/*')
+        assert shell('cat /var/log/x400drop/remote/p/restored-out/order') == 'remote order\n'
+        set_aside = re.search(r'/\S+\.aftn', said)[0]
+        assert 'TST101' in shell(f'cat {set_aside}') and not shell('ls /var/spool/x400aftn/out')
+        shell('x400-backup save /var/backups/next.tar')

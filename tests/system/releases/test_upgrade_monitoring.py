@@ -1,0 +1,40 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Statistics, alerts and planned changes survive an upgrade. tests/upgrade/monitoring.py describes them."""
+import pytest
+
+from harness.mta import wait_for
+from harness.p1client import P1Error
+from upgrade import monitoring, recording
+from upgrade.compare import missing
+from upgrade.monitoring import ANN, CARL, DAY, NEW_PASSWORD, PARIS, connect
+
+pytestmark = pytest.mark.unrecorded('the exchanges of other tests')
+
+
+@pytest.fixture(params=recording.releases('monitoring.json'), ids=lambda path: path.name)
+def upgraded(world, request):
+    return monitoring.opened(world, request.param)
+
+
+def test_the_state_is_complete_and_the_statistics_continue(upgraded):
+    mta, calendar, was = upgraded
+    assert not missing(was['state'], monitoring.stored_state(mta))
+    monitoring.receive_from_paris(mta, calendar, CARL, ANN, 'after the upgrade')
+    wait_for(lambda: monitoring.traffic(mta)['received'] == 2, 'the new message is added to the old one')
+    harms = mta.ctl('revision', 'revert', was['erased'], '--dry-run')['harms']
+    assert 'erased-returns' in [harm['kind'] for harm in harms]
+
+
+def test_open_alerts_stay_open(upgraded):
+    mta, calendar, was = upgraded
+    assert monitoring.wait_for_alerts(mta, calendar, {rule for rule, _ in was['alerts']}) == was['alerts']
+
+
+def test_both_passwords_are_valid_until_the_overlap_ends(upgraded):
+    mta, calendar, _ = upgraded
+    for password in PARIS.password, NEW_PASSWORD:
+        connect(mta, PARIS, password)
+    calendar.advance(20 * DAY)
+    connect(mta, PARIS, NEW_PASSWORD)
+    with pytest.raises(P1Error):
+        connect(mta, PARIS, PARIS.password)

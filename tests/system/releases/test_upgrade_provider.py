@@ -1,0 +1,80 @@
+# SPDX-License-Identifier: Apache-2.0
+"""x400drop over P7 continues in the folders of an earlier release, without losing or duplicating a file.
+tests/upgrade/provider.py describes their contents."""
+import pytest
+
+from harness import edim
+from harness.drop import Drop
+from harness.mta import wait_for
+from upgrade import clock, provider, recording
+from upgrade.drop import LONDON, content, entry_at_bob, visible
+
+pytestmark = pytest.mark.unrecorded('the exchanges of other tests')
+
+
+@pytest.fixture(params=recording.releases('provider.json'), ids=lambda path: path.name)
+def upgraded(world, request):
+    with provider.opened(world, request.param) as made:
+        yield made
+
+
+def run_an_hour_later(drop):
+    with clock.set_to(clock.now_ms() + 3_700_000):
+        return drop.once()
+
+
+def test_pending_mail_passes_once_and_the_counter_continues(upgraded):
+    mta, drop_of, _ = upgraded
+    drop = drop_of('edi')
+    before = visible(drop)
+    wait_for(lambda: drop.once().states('bob', 'behind') == ['delivered'], 'the pending file is delivered')
+    assert before.items() < visible(drop).items()
+    assert (len(mta.messages('bob')), len(mta.messages('buyer')), len(mta.queue())) == (2, 1, 1)
+    assert drop.names('bob/in')[::2] == ['00000001.edi', '00000002.edi']
+    assert [octets.strip() for octets, _ in drop.take('bob')] == [b'fetched', b'not fetched']
+
+
+def test_reports_receipts_and_edi_notifications_find_their_old_files(upgraded):
+    mta, drop_of, _ = upgraded
+    drop = drop_of('edi')
+    mta.ctl('mailbox', 'confirm', 'bob', entry_at_bob(drop, mta, 'delivered'))
+    mta.ctl('queue', 'return', '--connector', 'to paris')
+    [(order, _)] = Drop(mta, 'buyer', {'edi': LONDON.user('edi')}).once().take('edi')
+    assert order == edim.order()
+    wait_for(lambda: drop.once().states('bob', 'delivered') == ['read'], 'the receipt')
+    wait_for(lambda: drop.once().states('x435') == ['read'], 'the EDI notification')
+    wait_for(lambda: drop.once().states('carl') == ['not-delivered'], 'the report')
+    assert (drop.folders / 'carl/failed/sent').read_bytes() == content('sent')
+
+
+def test_a_submission_in_doubt_is_not_repeated(upgraded):
+    mta, drop_of, _ = upgraded
+    drop, before = drop_of('doubt'), len(mta.messages('bob'))
+    assert drop.once().states('bob') == ['waiting']
+    assert run_an_hour_later(drop).states('bob') == ['uncertain']
+    assert (drop.folders / 'bob/failed/order').read_bytes() == content('in doubt')
+    assert len(mta.messages('bob')) == before
+
+
+def test_a_rejected_password_is_reported_until_it_is_replaced(upgraded):
+    _, drop_of, _ = upgraded
+    drop = drop_of('denied')
+    status, said = drop.run('status')
+    assert status == 2 and 'password' in said
+    assert drop.once().run('status')[0] == 0
+
+
+def test_a_file_arrives_once_or_is_handed_back_wherever_the_release_was_killed(upgraded):
+    """P7 has no idempotency key, so a file may end as uncertain if the kill came just before it was sent."""
+    mta, drop_of, was = upgraded
+    assert was['stages']
+    for mailbox, stage in was['stages'].items():
+        drop = drop_of(mailbox)
+        taken = drop.take('self')
+        is_lost_in_doubt = stage['in-doubt'] and not stage['mailbox'] and not drop.names('self/out')
+        end = 'uncertain' if is_lost_in_doubt else 'delivered'
+        wait_for(lambda: run_an_hour_later(drop).states('self') == [end], f'{end} after {stage}')
+        arrived = [octets for octets, _ in taken + drop.take('self')]
+        handed_back = [path.read_bytes() for path in drop.folders.glob('self/failed/*')]
+        assert arrived + handed_back == [content(mailbox)], stage
+        assert not mta.entries(mailbox) + drop.names('self/out') + drop.names('unknown/in'), stage
