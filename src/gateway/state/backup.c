@@ -84,11 +84,15 @@ static int is_fault(void *ctx, int columns, char **values, char **names)
     return !values[0] || strcmp(values[0], "ok") != 0;
 }
 
-/* The first statement rejects an empty file, which would be a valid database. */
-static int check_database(sqlite3 *db, const char *path, struct why *why)
+/* The quick check reads every page, and its first statement rejects an empty file. The full check
+ * also compares the indexes with their tables, which is slow for a large journal. So it is only run
+ * on a copy, where it holds up neither the gateway's checkpoints nor a restore. */
+static const char quick_check[] = "SELECT 1 FROM kept LIMIT 0; PRAGMA quick_check(1)";
+static const char full_check[] = "PRAGMA integrity_check(1)";
+
+static int check_database(sqlite3 *db, const char *check, const char *path, struct why *why)
 {
-    const int result = sqlite3_exec(db, "SELECT 1 FROM kept LIMIT 0; PRAGMA integrity_check(1)",
-                                    is_fault, NULL, NULL);
+    const int result = sqlite3_exec(db, check, is_fault, NULL, NULL);
 
     if (result == SQLITE_ABORT || result == SQLITE_CORRUPT)
         return why_set(why, X4_EDAMAGED, "%s is damaged", path);
@@ -108,7 +112,7 @@ static int open_checked(const char *folder, sqlite3 **db, struct why *why)
     if (sqlite3_open_v2(path, db, SQLITE_OPEN_READWRITE | SQLITE_OPEN_URI, NULL))
         return why_set(why, X4_EIO, "%s: %s", path, sqlite3_errmsg(*db));
     sqlite3_busy_timeout(*db, STATE_BUSY_MS);
-    return check_database(*db, path, why);
+    return check_database(*db, quick_check, path, why);
 }
 
 int state_verify(const char *folder, struct why *why)
@@ -178,7 +182,7 @@ static int check_copy(const struct part *part, struct why *why)
     if (vacuum_open_copy(part->fd, &db))
         error = why_set(why, X4_EIO, "%s: %s", part->path, sqlite3_errmsg(db));
     else
-        error = check_database(db, part->path, why);
+        error = check_database(db, full_check, part->path, why);
     sqlite3_close(db);
     return error;
 }

@@ -3,6 +3,9 @@
  * the schema's version. */
 #include "fixture.h"
 
+#include "store/backup/backup.h"
+#include "store/backup/compact.h"
+#include "store/fetch.h"
 #include "store/inspect.h"
 #include "store/sqlite/sqlite_conn.h"
 
@@ -674,6 +677,55 @@ static void hole_in_a_content_without_sums_is_remembered(void **state)
     assert_int_equal(store_check_content(f->store, 1, 0, sizeof(whole)), X4_OK);
 }
 
+static void compaction_moves_shared_contents_and_partials(void **state)
+{
+    static uint8_t octets[LIMIT_CHUNK], back[LIMIT_CHUNK];
+    struct fixture *f = *state;
+    struct store_object sharer = make_object(f, 5, NULL);
+    const struct store_item item = make_item(6, 5);
+    const struct store_partial partials[] = {{.object_id = 7, .chunks = 1}, {.object_id = 8}};
+    struct stat about;
+    size_t got;
+
+    sharer.content_len = LIMIT_CHUNK + 1;
+    fill_pattern(octets, sizeof(octets), 77);
+    put_large(f, 1, 2, (uint64_t)5 * LIMIT_CHUNK);
+    put_large(f, 3, 4, sharer.content_len);
+    COMMIT_OK(f, {
+        store_put_object(txn, &sharer);
+        store_share_content(txn, 3, 5);
+        store_put_item(txn, &item);
+        store_put_chunk(txn, 7, 0, slice_make(octets, LIMIT_CHUNK));
+        store_put_partial(txn, &partials[0]);
+        store_put_partial(txn, &partials[1]);
+    });
+    COMMIT_OK(f, store_delete_item(txn, 2, 1));
+    store_close(&f->store);
+    assert_int_equal(compact_in_place(f->params.directory, f->text), X4_OK);
+    assert_int_equal(stat(fixture_path(f, "contents"), &about), 0);
+    assert_int_equal(about.st_size, 3 * LIMIT_CHUNK);
+    assert_int_equal(open_again(f, &f->store), X4_OK);
+    assert_sound(f);
+    assert_int_equal(store_check_content(f->store, 3, 0, sharer.content_len), X4_OK);
+    assert_int_equal(store_check_content(f->store, 5, 0, sharer.content_len), X4_OK);
+    assert_int_equal(store_read_partial(f->store, 7, 0, back, &got), X4_OK);
+    assert_memory_equal(back, octets, sizeof(octets));
+}
+
+/* The interrupted check must not be reported as damage. */
+static void stopping_cancels_the_compaction_of_a_backup(void **state)
+{
+    struct fixture *f = *state;
+    struct store_backup *backup = store_backup_new();
+
+    for (int64_t id = 1; id < 100; id += 2)
+        assert_int_equal(put_message(f, id, id + 1, "text"), X4_OK);
+    COMMIT_OK(f, store_put_backup(txn, backup));
+    store_stop_fetching(f->store);
+    assert_int_equal(store_backup_compact(backup, f->store, f->store, 0), X4_ESTATE);
+    store_backup_end(&backup);
+}
+
 static void damage_of_a_partial_is_not_adopted_as_good(void **state)
 {
     static uint8_t octets[LIMIT_CHUNK];
@@ -804,6 +856,8 @@ int main(void)
         CASE(changed_bit_is_found_in_each_chunk_and_each_sharer),
         CASE(sums_of_today_stay_readable),
         CASE(hole_in_a_content_without_sums_is_remembered),
+        CASE(compaction_moves_shared_contents_and_partials),
+        CASE(stopping_cancels_the_compaction_of_a_backup),
         CASE(damage_of_a_partial_is_not_adopted_as_good),
         CASE(scrambled_pages_are_found),
         CASE(changed_entry_is_overwritten),
