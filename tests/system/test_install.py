@@ -56,6 +56,10 @@ BELOW_PREFIX = {
     'share/zsh/site-functions/_x400ctl': DATA,
     'share/x400d/prometheus/x400d.rules.yml': DATA,
     'share/x400d/prometheus/x400d.grafana.json': DATA,
+    'share/x400d/pacemaker/lock-mount-point': PROGRAM,
+    'share/x400d/pacemaker/corosync.conf': DATA,
+    **{f'share/x400d/pacemaker/{name}.crm': DATA
+       for name in ('fencing', 'mta', 'drop', 'gateway', 'aftn', 'console')},
     'share/x400d/demo/run': PROGRAM,
     'share/x400d/demo/access': PROGRAM,
     'share/x400d/demo/aftn': PROGRAM,

@@ -111,6 +111,9 @@ class Network:
     def unplug(self, host):
         ip('-n', self.namespace('switch'), 'link', 'set', f'v-{host}', 'nomaster')
 
+    def plug(self, host):
+        ip('-n', self.namespace('switch'), 'link', 'set', f'v-{host}', 'master', 'br0')
+
     @contextlib.contextmanager
     def cut(self, one, others):
         """Meanwhile packets between one host and the others vanish without a word."""

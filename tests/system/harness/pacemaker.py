@@ -1,15 +1,18 @@
 # SPDX-License-Identifier: Apache-2.0
 """A cluster on one machine: corosync, Pacemaker, fencing and the resource agent are real, each node has
 namespaces of its own. The machine's own files and services are not touched."""
+import fcntl
 import os
 import pathlib
 import re
 import shutil
 import signal
 import socketserver
+import struct
 import subprocess
 import threading
 import xml.etree.ElementTree
+import xmlrpc.server
 
 import pytest
 
@@ -17,46 +20,58 @@ from .mta import HANGS, wait_for
 
 HERE = pathlib.Path(__file__).parent
 ROOT = HERE.parents[2]
-MANUAL = ROOT / 'pacemaker/ocf/ocf_x400d_x400d.7'
+CONFIG = ROOT / 'pacemaker/config'
 PATIENCE = 60  # seconds of a quiet machine for a cluster to settle; 2 to 15 are usual
 
-COROSYNC = """totem {{
-    version: 2
-    cluster_name: x400
-    transport: udpu
-    token: 3000
-    crypto_cipher: none
-    crypto_hash: none
-}}
-quorum {{
-    provider: corosync_votequorum
-}}
-nodelist {{
-{nodes}}}
-logging {{
-    to_stderr: yes
-    to_syslog: no
-}}
-system {{
+# The addresses in the shipped files. One power switch serves both nodes.
+VIP = '192.0.2.10'
+NODES = {'node-a': '192.0.2.1', 'node-b': '192.0.2.2'}
+HOSTS = {**NODES, 'node-w': '192.0.2.3', 'power': '192.0.2.111'}
+ETC_HOSTS = '127.0.0.1 localhost\n' + ''.join(f'{address} {name}\n' for name, address in HOSTS.items())
+FENCING = {'fence_ipmilan': 'fence_test', r'192\.0\.2\.112': HOSTS['power']}
+
+# Corosync must stay in the control group of its test, where real-time scheduling is not available.
+COROSYNC_IN_NAMESPACE = """
+system {
     sched_rr: no
+    priority: max
     move_to_root_cgroup: no
-}}
+}
 """
 
+EXT4_IOC_SHUTDOWN, EXT4_GOING_FLAGS_NOLOGFLUSH = 0x8004587d, 2
 
-def corosync_conf(addresses):
-    return COROSYNC.format(nodes=''.join(
-        f'    node {{\n        name: {name}\n        nodeid: {number}\n'
-        f'        ring0_addr: {address}\n    }}\n'
-        for number, (name, address) in enumerate(addresses.items(), 1)))
+
+def edited(text, changes):
+    """changes is {regular expression: replacement}. Each must match."""
+    for pattern, replacement in changes.items():
+        text, found = re.subn(pattern, replacement, text)
+        assert found, f'the text has no {pattern}'
+    return text
+
+
+class Controller(socketserver.ThreadingMixIn, xmlrpc.server.SimpleXMLRPCServer):
+    """Lets programs on the nodes, such as fence_test, call functions of the test. It listens only inside
+    the test's network, on the host "power"."""
+
+    def __init__(self, network, *functions):
+        with network.inside('power'):
+            super().__init__((HOSTS['power'], 80), logRequests=False, allow_none=True, use_builtin_types=True)
+        for function in functions:
+            self.register_function(function)
+        threading.Thread(target=self.serve_forever, daemon=True).start()
+
+    def close(self):
+        self.shutdown()
+        self.server_close()
 
 
 class Disk:
     """A file system that one node at a time mounts."""
 
-    def __init__(self, path):
+    def __init__(self, path, size=256 << 20):
         path.write_bytes(b'')
-        os.truncate(path, 256 << 20)
+        os.truncate(path, size)
         subprocess.run(['mkfs.ext4', '-q', '-e', 'remount-ro', path], check=True)
         done = subprocess.run(['losetup', '--find', '--show', path], capture_output=True, text=True,
                               check=False)
@@ -69,6 +84,16 @@ class Disk:
         name = pathlib.Path(self.device).name
         pathlib.Path(f'/sys/fs/ext4/{name}/trigger_fs_error').write_text('fault of the test\n')
 
+    def lose_power(self, mount_point):
+        """If the disk is mounted there, discards everything that has not been flushed. Killing a node's
+        processes is not enough for that, because the page cache outlives them."""
+        directory = os.open(mount_point, os.O_RDONLY)
+        try:
+            if os.fstat(directory).st_dev == os.stat(self.device).st_rdev:
+                fcntl.ioctl(directory, EXT4_IOC_SHUTDOWN, struct.pack('I', EXT4_GOING_FLAGS_NOLOGFLUSH))
+        finally:
+            os.close(directory)
+
     def close(self):
         subprocess.run(['losetup', '-d', self.device], check=False)
 
@@ -76,17 +101,17 @@ class Disk:
 class Node:
     """One machine of the cluster. directory is its own, and /run/x400d there."""
 
-    def __init__(self, name, directory, network, host):
+    def __init__(self, name, directory, network):
         self.name = name
         self.directory = directory / name
         self.directory.mkdir()
-        self.network, self.host = network, host
+        self.network = network
         self.process = self.first = None
 
     def power_on(self):
         with open(self.directory / 'console.log', 'ab') as log:
             self.process = subprocess.Popen(
-                [*self.network.on(self.host), 'unshare', '-m', '-u', '-i', '-p', '-f',
+                [*self.network.on(self.name), 'unshare', '-m', '-u', '-i', '-p', '-f',
                  '--kill-child=KILL', '--propagation', 'private', HERE / 'pacemaker-node',
                  self.directory.parent, self.name], stdin=subprocess.DEVNULL, stdout=log, stderr=log)
         children = pathlib.Path(f'/proc/{self.process.pid}/task/{self.process.pid}/children')
@@ -100,10 +125,10 @@ class Node:
         self.process.wait()
         self.process = None
         for address in self.addresses()[1:]:
-            self.network.drop_address(self.host, address)
+            self.network.drop_address(self.name, address)
 
     def addresses(self):
-        shown = subprocess.run([*self.network.on(self.host), 'ip', '-4', '-o', 'addr', 'show', 'eth0'],
+        shown = subprocess.run([*self.network.on(self.name), 'ip', '-4', '-o', 'addr', 'show', 'eth0'],
                                capture_output=True, text=True, check=True).stdout
         return re.findall(r'inet ([\d.]+)', shown)
 
@@ -118,47 +143,45 @@ class Node:
 
 
 class Cluster:
-    """Nodes, their power switch, and the group of the manual. Use as a context manager."""
+    """Two nodes, the witness and the power switch, with the shipped configuration of the MTA alone.
+    Use as a context manager."""
 
-    def __init__(self, directory, network, hosts, changes):
-        """hosts: {node name: (host of the network, its address)}; changes: {text of the manual's
-        group: text for the test}."""
+    def __init__(self, directory, network, changes):
+        """network has HOSTS. changes are applied to fencing.crm and mta.crm; see edited()."""
         self.directory = directory
-        self.nodes = {name: Node(name, directory, network, host) for name, (host, _) in hosts.items()}
+        self.nodes = {name: Node(name, directory, network) for name in NODES}
+        self.witness = Node('node-w', directory, network)
         self.fenced = []
-        self.write_files(hosts)
-        self.switch = self.make_switch()
+        self.write_files()
         self.write_group(changes)
+        self.controller = Controller(network, self.fence)
 
     def __enter__(self):
-        for node in self.nodes.values():
+        for node in self.witness, *self.nodes.values():
             node.power_on()
         return self
 
     def __exit__(self, *_):
-        self.switch.shutdown()
-        self.switch.server_close()
-        for node in self.nodes.values():
+        self.controller.close()
+        for node in self.witness, *self.nodes.values():
             node.power_off()
 
     # ---- what nodes read ------------------------------------------------------------------------
 
-    def write_files(self, hosts):
-        addresses = {name: address for name, (_, address) in hosts.items()}
-        (self.directory / 'hosts').write_text('127.0.0.1 localhost\n' + ''.join(
-            f'{address} {name}\n' for name, address in addresses.items()))
-        (self.directory / 'corosync.conf').write_text(corosync_conf(addresses))
+    def write_files(self):
+        (self.directory / 'hosts').write_text(ETC_HOSTS)
+        (self.directory / 'authkey').write_bytes(os.urandom(256))
+        # Creating certificates is slow. pacemaker_site.py does it, and keeps TLS on.
+        corosync = edited((CONFIG / 'corosync.conf').read_text(),
+                          {'tls: required': 'tls: off', 'to_syslog: yes': 'to_syslog: no'})
+        (self.directory / 'corosync.conf').write_text(corosync + COROSYNC_IN_NAMESPACE)
         for source, folder in ((ROOT / 'pacemaker/ocf/x400d', 'agents/x400d'), (HERE / 'fence_test', 'sbin')):
             (self.directory / folder).mkdir(parents=True)
             shutil.copy(source, self.directory / folder)
 
     def write_group(self, changes):
-        """The group as a reader of the manual types it, but for what is the test's own."""
-        group = manual_group()
-        for text, own in changes.items():
-            group, found = re.subn(text, own, group)
-            assert found, f'the group of the manual has no {text}'
-        (self.directory / 'group.crm').write_text(group)
+        shipped = (CONFIG / 'fencing.crm').read_text() + (CONFIG / 'mta.crm').read_text()
+        (self.directory / 'group.crm').write_text(edited(shipped, {**FENCING, **changes}))
         empty = subprocess.run(['cibadmin', '--empty'], capture_output=True, text=True, check=True).stdout
         cib = self.directory / 'cib.xml'
         cib.write_text(empty)
@@ -172,26 +195,10 @@ class Cluster:
 
     # ---- fencing --------------------------------------------------------------------------------
 
-    @property
-    def switch_path(self):
-        return self.directory / 'switch'
-
-    def make_switch(self):
-        cluster = self
-
-        class Order(socketserver.StreamRequestHandler):
-            """ACTION NODE: "off" and "reboot" end the node; it comes back when the test says so."""
-
-            def handle(self):
-                action, name = self.rfile.readline().decode().split()
-                if action in ('off', 'reboot'):
-                    cluster.fenced.append(name)
-                    cluster.nodes[name].power_off()
-                self.wfile.write(b'done\n')
-
-        switch = socketserver.ThreadingUnixStreamServer(str(self.switch_path), Order)
-        threading.Thread(target=switch.serve_forever, daemon=True).start()
-        return switch
+    def fence(self, name):
+        """The node stays off until the test switches it on."""
+        self.fenced.append(name)
+        self.nodes[name].power_off()
 
     # ---- what the cluster says ------------------------------------------------------------------
 
@@ -223,10 +230,3 @@ class Cluster:
         """Why actions failed, as crm_mon shows it."""
         state = self.state()
         return [failure.get('exitreason') for failure in state.iter('failure')] if state is not None else []
-
-
-def manual_group():
-    """The example of the resource agent's manual page."""
-    source = MANUAL.read_text()
-    example = re.search(r'^property .*?(?=^\.Ed$)', source, re.M | re.S)[0]
-    return example.replace('\\e\n', '\\\n')

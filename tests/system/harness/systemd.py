@@ -21,12 +21,12 @@ def cgroups():
 
 class Machine:
     """Runs while it is a context manager. tree is laid over the files below root. It has no network,
-    unless host is the Network.on() of one."""
+    unless host is the Network.on() of one. With a block device as disk, it keeps its files between runs."""
 
-    def __init__(self, tree, log, root='/', host=()):
+    def __init__(self, tree, log, root='/', host=(), disk=''):
         if not cgroups():
             pytest.skip('this machine has no control groups of version 2')
-        self.tree, self.log, self.root, self.host = tree, log, root, host
+        self.tree, self.log, self.root, self.host, self.disk = tree, log, root, host, disk
         self.group = cgroups() / f'x400-{os.getpid()}-{id(self)}'
         self.process = self.first = None
 
@@ -37,10 +37,10 @@ class Machine:
             pytest.skip(f'this machine lets nobody make control groups: {error}')
         unshare = ' '.join([*self.host, 'unshare']) if self.host else 'unshare -n'
         enter = f'echo $$ >"$1/cgroup.procs" && exec {unshare} -m -u -i -p -f -C --kill-child=KILL ' \
-                '--propagation private "$2" "$3" "$4"'
+                '--propagation private "$2" "$3" "$4" "$5"'
         with open(self.log, 'wb') as log:
             self.process = subprocess.Popen(['sh', '-c', enter, 'sh', self.group, HERE / 'systemd-machine',
-                                             self.tree, self.root],
+                                             self.tree, self.root, self.disk],
                                             stdin=subprocess.DEVNULL, stdout=log, stderr=log)
         try:
             wait_for(self.is_up, 'systemd answers')
@@ -55,6 +55,7 @@ class Machine:
         else:
             self.process.kill()
         self.process.wait()
+        self.first = None
         wait_for(self.remove_groups, 'its control groups can go')
 
     def remove_groups(self):
@@ -75,11 +76,11 @@ class Machine:
         return self.run('systemctl', 'is-active', 'nothing.target').stdout == 'active\n'
 
     def run(self, *command, text_input=''):
-        """A command on that machine."""
+        """A command on that machine. If the input is bytes, so is the output."""
         enter = ['nsenter', '-t', str(self.first), '-m', '-u', '-i', '-n', '-p', '-C', '--root', '--wd', '--',
                  'env', '-u', 'TMPDIR']  # The machine has a /tmp of its own.
         return subprocess.run([*enter, 'timeout', str(HANGS), *map(str, command)], input=text_input,
-                              capture_output=True, text=True, check=False)
+                              capture_output=True, text=isinstance(text_input, str), check=False)
 
     def write(self, path, text):
         """Owner and mode of the file stay."""

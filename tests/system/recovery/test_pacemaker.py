@@ -1,14 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
 """An MTA behind a virtual address that a peer knows as its only one, under a real Pacemaker with the
-group of the manual. Whatever fails, mail flows again and nobody has to do anything."""
+shipped configuration. Whatever fails, mail flows again and nobody has to do anything."""
+import re
+
 import pytest
 
 from harness import netns, pacemaker
 from harness.mta import X400CTL, X400D, CtlError, Mta, wait_for
+from harness.pacemaker import VIP
 from harness.site import Place, site
 
-VIP, PEER = '10.99.0.100', '10.99.0.21'
-HOSTS = {'node-a': ('a', '10.99.0.11'), 'node-b': ('b', '10.99.0.12'), 'node-w': ('w', '10.99.0.13')}
+PEER = '192.0.2.80'
 
 
 class Scene:
@@ -18,27 +20,25 @@ class Scene:
         self.network, self.disk = network, disk
         self.here, self.there = Place('cluster', address=VIP, port=102), \
             Place('peer', address=PEER, port=102, country='FR')
-        self.cluster = pacemaker.Cluster(directory, network, HOSTS, self.changes(directory, disk))
-        for node in list(self.cluster.nodes.values())[:2]:
+        self.cluster = pacemaker.Cluster(directory, network, self.changes(disk))
+        for node in self.cluster.nodes.values():
             node.mta = Mta(self.here, node.directory, site(self.here, [self.there]), store='/run/store')
         self.peer = Mta(self.there, directory / 'peer', site(self.there, [self.here]),
                         prefix=network.on('peer'))
         self.sent = {'ann': set(), 'bob': set()}
 
     @staticmethod
-    def changes(directory, disk):
-        """What differs from the manual's group: the test's own things, and more frequent looks."""
+    def changes(disk):
+        """What differs from the shipped files: the test's own things, and more frequent looks."""
         return {
-            'fence_ipmilan': 'fence_test',
-            r'ip=\S+ username=cluster [\\\s]+password=secret lanplus=1': f'ip={directory}/switch',
             r'device=\S+ directory=\S+': f'device={disk.device} directory=/run/store',
-            r'ip=192\.0\.2\.10 cidr_netmask=24': f'ip={VIP} cidr_netmask=32 nic=eth0',
+            'cidr_netmask=24': 'cidr_netmask=32 nic=eth0',
             'ocf:x400d:x400d': f'ocf:x400d:x400d params binary={X400D} ctl={X400CTL} '
                                'config=/run/x400d/node.yaml log=/run/x400d/stderr.log',
             'monitor interval=10s': 'monitor interval=2s',
             'failure-timeout=600s': 'failure-timeout=10s',
             'interval=2s timeout=20s': 'interval=2s timeout=10s',
-            '^property': 'property dc-deadtime=2s cluster-recheck-interval=5s',
+            'property': 'property dc-deadtime=2s cluster-recheck-interval=5s',
         }
 
     def active(self, condition=lambda node: True, what='runs'):
@@ -78,7 +78,7 @@ def scene_fixture(tmp_path_factory):
     directory = tmp_path_factory.mktemp('cluster')
     disk = pacemaker.Disk(directory / 'disk')
     try:
-        with netns.Network(peer=PEER, **dict(HOSTS.values())) as network:
+        with netns.Network(peer=PEER, **pacemaker.HOSTS) as network:
             made = Scene(directory, network, disk)
             try:
                 made.peer.start()
@@ -113,7 +113,7 @@ def test_peer_sees_the_virtual_address_only(scene, node):
 
 
 def test_address_that_vanished_comes_back(scene, node):
-    scene.network.drop_address(node.host, VIP)
+    scene.network.drop_address(node.name, VIP)
     scene.active(lambda found: VIP in found.addresses(), 'has its address again')
 
 
@@ -137,6 +137,28 @@ def test_daemon_that_hangs_is_replaced_and_no_node_fenced(scene, node):
              pacemaker.PATIENCE, every=0.3)
     scene.active()
     assert scene.cluster.fenced == fenced
+
+
+def wait_votes(node, count):
+    wait_for(lambda: re.search(rf'Total votes: +{count}', node.run('corosync-quorumtool', check=False)),
+             f'the cluster has {count} votes', pacemaker.PATIENCE, every=0.3)
+
+
+def test_daemon_is_restarted_while_the_witness_is_dead(scene, node):
+    fenced = list(scene.cluster.fenced)
+    wait_votes(node, 3)
+    scene.cluster.witness.power_off()
+    wait_votes(node, 2)
+    pid = node.run('cat', '/run/x400d-mta.pid')
+    node.run('kill', '-KILL', pid.strip())
+    scene.active(lambda found: found.run('cat', '/run/x400d-mta.pid', check=False) not in ('', pid),
+                 'is restarted')
+    scene.send_in('without the witness')
+    scene.wait_mail()
+    assert scene.cluster.fenced == fenced
+    scene.cluster.witness.power_on()
+    for member in scene.cluster.running():
+        wait_votes(member, 3)
 
 
 def test_fault_of_one_node_bars_no_other(scene, node):
