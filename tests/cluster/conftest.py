@@ -1,13 +1,18 @@
 # SPDX-License-Identifier: Apache-2.0
 """Fixtures for clusters."""
 import contextlib
+import os
+import pathlib
+import re
 import shutil
+import subprocess
 
 import pytest
 
 from harness import postgresql
 from harness.form import Form
 from harness.lab import Active, Passive
+from harness.mta import BUILD, X400D
 
 
 def has_database(item):
@@ -73,6 +78,21 @@ def replicated(cold, form):
 @pytest.fixture
 def lab(replicated):
     return replicated.open()
+
+
+def version_of(program):
+    version = re.search(r'\d+\.\d+\.\d+', subprocess.check_output([program, '-V'], text=True))[0]
+    return [int(number) for number in version.split('.')]
+
+
+@pytest.fixture
+def last_release():
+    """x400d of the build directory X400D_OLD. Tests that use it are marked mixed_versions."""
+    if not os.environ.get('X400D_OLD'):
+        pytest.skip('needs a build of the last release in X400D_OLD')
+    program = pathlib.Path(os.environ['X400D_OLD']).resolve() / X400D.relative_to(BUILD)
+    assert version_of(program) < version_of(X400D), 'X400D_OLD must be a build of an earlier version'
+    return program
 
 
 @pytest.fixture(params=['passive', 'active'])

@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """Searches in a database: how long they take when it is far away, and what an older node shows."""
 import json
-import os
-import pathlib
+
+import pytest
 
 from harness.api import Api
-from harness.mta import BUILD, X400D, wait_for
+from harness.mta import wait_for
 
 ROWS, MAILBOXES = 100, 200
 
@@ -35,10 +35,10 @@ def test_lists_of_a_hundred_rows(cold, form):
         assert {row['mts-id'] for row in api.get(path, filter='subject:needle')['items']} == {sent}
 
 
-def test_an_older_node_tracks_a_message_without_showing_its_subject(cold):
-    """That of the build directory X400D_OLD, or else this program."""
+@pytest.mark.mixed_versions
+def test_an_older_node_tracks_a_message_without_showing_its_subject(last_release, cold):
     new, old = cold.nodes[:2]
-    old.program = pathlib.Path(os.environ.get('X400D_OLD', BUILD)).resolve() / X400D.relative_to(BUILD)
+    old.program = last_release
     here = cold.open().place
     sent = new.send(here.user('ann'), [here.user('bob')], 'Needle')
     assert Api(new).get('/v1/track/search', filter='subject:needle')['items']

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The guide's steps for an upgrade, under traffic."""
 import contextlib
-import os
-import pathlib
 import shutil
 import signal
 import socket
@@ -19,13 +17,15 @@ from harness.mta import BUILD, X400D, CtlError, wait_for
 
 CANNOT_START, NOT_FOLLOWED = 20059, 20651
 PROGRAM, MODULE = X400D.relative_to(BUILD), 'src/store/postgresql/x400d-postgresql.so'
+# An object, and a setting that the last release lacks: see src/management/common/new_attributes.c.
+NEW_ATTRIBUTE = 'TCP', 'connect-from=public-address'
 
 
-@pytest.fixture
-def releases(tmp_path):
-    """This program, and the same with next_schema.c; or that of the build directory X400D_OLD, and this."""
-    if old := os.environ.get('X400D_OLD'):
-        return pathlib.Path(old).resolve() / PROGRAM, X400D
+@pytest.fixture(params=['next schema', pytest.param('last release', marks=pytest.mark.mixed_versions)])
+def releases(request, tmp_path):
+    """The old and the new x400d: this one and a copy with next_schema.c, or the last release and this one."""
+    if request.param == 'last release':
+        return request.getfixturevalue('last_release'), X400D
     for source, name in ((X400D, PROGRAM), (BUILD / 'tests/cluster/next-postgresql.so', MODULE)):
         (tmp_path / name).parent.mkdir(parents=True)
         shutil.copy(source, tmp_path / name)
@@ -40,12 +40,15 @@ def install(lab, traffic, node, program):
         traffic.flows()
 
 
-def test_upgrade_of_passive_nodes(build, releases, form):
+@pytest.mark.mixed_versions
+def test_upgrade_of_passive_nodes(last_release, build, form):
     lab = build(Passive).with_store()
-    lab.nodes[0].program = releases[0]  # The standby is upgraded first.
+    lab.nodes[0].program = last_release  # The standby is upgraded first.
     traffic = lab.open().traffic()
+    old_version = lab.ask('status')['version']
     for node in lab.nodes:
         install(lab, traffic, node, X400D)
+        assert lab.ask('status')['version'] != old_version
     form.figure('deliveries', traffic.finish())
 
 
@@ -90,17 +93,36 @@ def test_upgrade_of_active_nodes(replicated, releases, form):
     form.figure('takeovers, and nodes that froze', len(lab.events(GONE, FROZEN)), 0)
 
 
-def test_an_aftn_gateway_is_set_up_only_after_the_last_node_is_new(cold, releases, tmp_path):
-    """Without X400D_OLD, a node of today is entered in the database as an old one."""
-    lab, (first, *_, last), own = cold, cold.nodes, HOSTS['ex1']
-    for node in lab.nodes:
-        node.program = releases[0]
+@pytest.mark.mixed_versions
+def test_a_new_attribute_is_refused_until_the_last_node_is_upgraded(last_release, cold):
+    lab, (first, *_, last) = cold, cold.nodes
+    last.program = last_release
     traffic = lab.open().traffic()
-    if releases[0] == X400D:
-        lab.database.sql(f"UPDATE x400.nodes SET speaks = 1 WHERE name = '{last.name}'")
-    else:
-        for node in lab.others(last):
-            install(lab, traffic, node, X400D)
+    old_version = last.ask('status')['version']
+
+    def sees_old_node():
+        return old_version in [node.get('version') for node in first.ask('node', 'list')]
+
+    wait_for(sees_old_node, 'the old node publishes its version', every=0.2)
+    with pytest.raises(CtlError, match=f'node {last.name} runs an older release'):
+        first.ask('set', *NEW_ATTRIBUTE)
+    for writer, reader in (first, last), (last, first):
+        name = f'Added on {writer.name}'
+        writer.ask('add', 'mailbox', name)
+        wait_for(lambda reader=reader, name=name: reader.run('show', name)[0] == 0, 'the change is applied')
+
+    install(lab, traffic, last, X400D)
+    wait_for(lambda: not sees_old_node(), 'the node publishes its new version', every=0.2)
+    first.ask('set', *NEW_ATTRIBUTE)
+    traffic.finish()
+    assert not lab.events(NOT_FOLLOWED)
+
+
+def test_an_aftn_gateway_is_set_up_only_after_the_last_node_is_new(cold, tmp_path):
+    """A node of today is entered in the database as one of 0.2.0, the last release without AFTN."""
+    lab, (first, *_, last), own = cold, cold.nodes, HOSTS['ex1']
+    traffic = lab.open().traffic()
+    lab.database.sql(f"UPDATE x400.nodes SET speaks = 1 WHERE name = '{last.name}'")
     first.ask('add', 'mailbox', 'Known To All')
     changes = [('aftn', 'import', TABLES), ('set', 'to peer1', 'reroute-deferred=true'),
                ('aftn', 'setup', 'IUTAYFYG', 'listen=127.0.0.1:5000', 'circuit-in=BIA', 'circuit-out=IBA',
