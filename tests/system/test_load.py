@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """x400load against an x400d: what it sends and takes, and that it sees what is wrong."""
+import contextlib
 import json
 import pathlib
 import socket
@@ -107,11 +108,21 @@ def test_nobody_listens(relay):
     assert status == 1 and 'connection refused' in result['failure']
 
 
-def test_lost_associations_are_opened_anew(relay):
+@pytest.fixture
+def start_load():
+    """Starts x400load in the background, and ends it even if the test fails."""
+    with contextlib.ExitStack() as stack:
+        def start(*arguments):
+            process = subprocess.Popen(command(*arguments), stdout=subprocess.PIPE, text=True)
+            stack.callback(stack.enter_context(process).kill)
+            return process
+        yield start
+
+
+def test_lost_associations_are_opened_anew(relay, start_load):
     source, mta, sink = relay
-    load = subprocess.Popen(command(source, '--to', end(mta.place), '--listen', end(sink), '-m', 400,
-                                    '-c', 3, '--rate', 100, '--recipient', sink.user('bob')),
-                            stdout=subprocess.PIPE, text=True)
+    load = start_load(source, '--to', end(mta.place), '--listen', end(sink), '-m', 400, '-c', 3, '--rate', 100,
+                      '--recipient', sink.user('bob'))
     incoming = mta.place.connector(source)
     wait_for(lambda: mta.ctl('connector', 'show', incoming)['received'] >= 20, 'twenty messages')
     mta.restart()
@@ -122,10 +133,9 @@ def test_lost_associations_are_opened_anew(relay):
     assert result['arrived']['missing'] == 0
 
 
-def test_a_second_sender_is_told_apart_by_one_receiver(relay):
+def test_a_second_sender_is_told_apart_by_one_receiver(relay, start_load):
     source, mta, sink = relay
-    taker = subprocess.Popen(command(source, '--listen', end(sink), '-m', 40),
-                             stdout=subprocess.PIPE, text=True)
+    taker = start_load(source, '--listen', end(sink), '-m', 40)
     assert 'listening' in json.loads(taker.stdout.readline())
     for _ in range(2):
         status, _, _ = run(source, '--to', end(mta.place), '-m', 20, '--recipient',
@@ -136,10 +146,9 @@ def test_a_second_sender_is_told_apart_by_one_receiver(relay):
     assert taker.returncode == 0 and result['arrived']['transfers'] == 40
 
 
-def test_other_peoples_messages_are_foreign(relay):
+def test_other_peoples_messages_are_foreign(relay, start_load):
     source, mta, sink = relay
-    taker = subprocess.Popen(command(source, '--listen', end(sink), '-m', 0), stdout=subprocess.PIPE,
-                             text=True)
+    taker = start_load(source, '--listen', end(sink), '-m', 0)
     assert 'listening' in json.loads(taker.stdout.readline())
     mta.send(mta.place.user('bob'), [sink.user('bob')])
     mta.wait_idle()
@@ -162,18 +171,18 @@ def backlog_fixture(relay):
 def test_a_peer_that_is_down_costs_one_attempt(backlog):
     _, mta, sink = backlog
     mta.ctl('set', mta.place.connector(sink), 'open-interval=3600')
+    mta.stop()
     before = len(mta.events(289))
-    mta.restart()
+    mta.start()
     mta.wait_event(289, before + 1)
     shown = mta.ctl('connector', 'show', mta.place.connector(sink))
     assert shown['ready'] == 100 and not mta.ctl('associations')
     assert shown['open-attempts'] == 1
 
 
-def test_all_associations_are_opened_when_the_first_is(backlog):
+def test_all_associations_are_opened_when_the_first_is(backlog, start_load):
     source, mta, sink = backlog
-    taker = subprocess.Popen(command(source, '--listen', end(sink), '-m', 0),
-                             stdout=subprocess.PIPE, text=True)
+    taker = start_load(source, '--listen', end(sink), '-m', 0)
     to_sink = mta.place.connector(sink)
     wait_for(lambda: mta.ctl('connector', 'show', to_sink)['associations'] == 4, 'four are open')
     mta.wait_idle()
@@ -182,11 +191,9 @@ def test_all_associations_are_opened_when_the_first_is(backlog):
     assert json.loads(out.splitlines()[-1])['arrived']['transfers'] == 100
 
 
-def test_idle_associations_are_held(relay):
+def test_idle_associations_are_held(relay, start_load):
     source, mta, _ = relay
-    load = subprocess.Popen(command(source, '--to', end(mta.place), '-m', 0, '-c', 3, '--hold',
-                                    3600),
-                            stdout=subprocess.PIPE, text=True)
+    load = start_load(source, '--to', end(mta.place), '-m', 0, '-c', 3, '--hold', 3600)
     assert json.loads(load.stdout.readline()) == {'opened': 3}
     assert json.loads(load.stdout.readline()) == {'holding': 3}
     wait_for(lambda: len(mta.ctl('associations')) == 3, 'three associations')
@@ -200,14 +207,13 @@ def resident_mib(mta):
 
 
 @pytest.mark.unrecorded('240 MiB of what other tests show')
-def test_idle_associations_give_back_what_large_messages_needed(world):
+def test_idle_associations_give_back_what_large_messages_needed(world, start_load):
     source, relay, sink = Place('source'), Place('relay', country='FR'), Place('sink')
     changes = {'max-associations': 60, 'threshold': 1, 'remote-mta-name': source.name}
     mta = world.mta(relay, site(relay, [source, sink], **changes)).start()
     before = resident_mib(mta)
-    load = subprocess.Popen(
-        command(source, '--to', end(relay), '--listen', end(sink), '-m', 120, '-c', 60, '-s', '1M',
-                '--hold', 3600, '--recipient', sink.user('bob')), stdout=subprocess.PIPE, text=True)
+    load = start_load(source, '--to', end(relay), '--listen', end(sink), '-m', 120, '-c', 60, '-s', '1M',
+                      '--hold', 3600, '--recipient', sink.user('bob'))
     while 'holding' not in json.loads(load.stdout.readline()):
         pass
     mta.wait_idle()

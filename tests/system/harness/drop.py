@@ -35,7 +35,11 @@ class Drop(Daemon):
     def __enter__(self):
         before = len(self.events(STARTED))
         self.spawn(X400DROP)
-        self.wait_event(STARTED, before + 1)
+        try:
+            self.wait_event(STARTED, before + 1)
+        except BaseException:
+            self.kill()  # __exit__() is not called in this case.
+            raise
         return self
 
     def __exit__(self, *_):
