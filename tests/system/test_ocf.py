@@ -36,7 +36,7 @@ class Agent:
             'PATH': os.environ['PATH'], 'OCF_ROOT': '/nonexistent', 'OCF_RESKEY_config': mta.config,
             'OCF_RESKEY_binary': X400D, 'OCF_RESKEY_ctl': X400CTL,
             'OCF_RESKEY_socket': mta.socket, 'OCF_RESKEY_pidfile': self.pidfile,
-            'OCF_RESKEY_log': mta.log, 'OCF_RESKEY_CRM_meta_timeout': '20000'}
+            'OCF_RESKEY_log': mta.log, 'OCF_RESKEY_CRM_meta_timeout': HANGS * 1000 // 2}
 
     def __call__(self, action, **changes):
         env = {key: str(value) for key, value in {**self.env, **changes}.items()}

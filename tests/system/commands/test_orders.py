@@ -9,6 +9,7 @@ from harness.api import Api
 from harness.doubt import crash_in_transfers
 from harness.mta import HANGS, X400LOAD, wait_for
 from harness.site import Place, site
+from upgrade.clock import Calendar
 
 ORDERS, ORDER_GIVEN = '/v1/queue/orders', 20170
 
@@ -18,10 +19,10 @@ pytestmark = pytest.mark.unrecorded('the API is tested')
 class Scene:
     """London, whose connectors to Paris and Berne send nothing."""
 
-    def __init__(self, world):
+    def __init__(self, world, prefix=()):
         self.here, self.paris, self.berne, self.source = map(Place, ('london', 'paris', 'berne', 'source'))
         others = [self.paris, self.berne, (self.source, {'schedule': 'always'})]
-        self.mta = world.mta(self.here, site(self.here, others, schedule='never')).start()
+        self.mta = world.mta(self.here, site(self.here, others, schedule='never'), prefix=prefix).start()
         self.api = Api(self.mta)
 
     def fill(self, count, user='bob', *more):
@@ -155,11 +156,14 @@ def test_an_item_that_is_moved_ahead_goes_first_also_after_a_crash(scene, world)
     assert (first['mts-id'], first['priority']) == (last['mts-id'], 'normal')
 
 
-def test_a_delayed_deletion_spares_what_is_released_meanwhile(scene):
+def test_a_delayed_deletion_spares_what_is_released_meanwhile(world):
+    calendar = Calendar(world.directory / 'calendar')
+    scene = Scene(world, [*calendar.prefix, 'CLOCK_SHIFT_UPTIME=1'])
     scene.fill(3)
     saved = scene.items()[1]['id']
-    job = scene.until(scene.api.post(ORDERS, {'action': 'delete', 'filter': '', 'delay-s': 4}), 'waiting')
+    job = scene.until(scene.api.post(ORDERS, {'action': 'delete', 'filter': '', 'delay-s': 600}), 'waiting')
     scene.api.post(f'/v1/queue/{saved}/release')
+    calendar.advance(600)
     assert scene.until(job, 'done')['refused'] == {'it was not held when the delay ended': 1}
     assert [item['id'] for item in scene.items()] == [saved]
 

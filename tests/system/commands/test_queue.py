@@ -164,11 +164,12 @@ def test_times_on_a_terminal_are_local_and_say_so(full, monkeypatch):
     """Also those of events, which programs get in UTC."""
     mta, *_ = full
     monkeypatch.setenv('TZ', 'EAT-3')
-    [event] = mta.ctl('events', '--limit', 1)
+    only_the_start = 'events', '--filter', 'number:9298'
+    [event] = mta.ctl(*only_the_start)
     assert event['time'].endswith('Z')
     local = datetime.datetime.fromisoformat(event['time'][:19]) + datetime.timedelta(hours=3)
-    assert on_terminal(mta, 200, 'events', '--limit', '1')[0].startswith(f'{local} EAT ')
-    assert mta.run('events', '--limit', 1)[1].startswith(event['time'])
+    assert on_terminal(mta, 200, *only_the_start)[0].startswith(f'{local} EAT ')
+    assert mta.run(*only_the_start)[1].startswith(event['time'])
     assert 'SINCE (EAT)' in on_terminal(mta, 200, 'queue', 'list')[0]
 
 

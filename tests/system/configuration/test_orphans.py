@@ -124,13 +124,13 @@ def test_archive_tells_namesakes_apart(world):
 def test_new_connector_has_no_past(world):
     london, paris = world.pair()
     dn = london.place.connector(paris.place)
+    began = london.ctl('status')['now-ms']
 
     def sent(count):
         for _ in range(count):
             london.send(london.place.user('ann'), [paris.place.user('bob')])
         wait_for(lambda: not london.queue(), 'all is sent')
-        now = london.ctl('status')['now-ms']
-        sums = {sum(Api(london).get('/v1/series', connector=dn, **{'from': now - ms})['counts']['sent'])
+        sums = {sum(Api(london).get('/v1/series', connector=dn, **{'from': began - ms})['counts']['sent'])
                 for ms in (60_000, 6 * 3600_000, 90 * 24 * 3600_000)}
         return sums.pop() if len(sums) == 1 else sums
 

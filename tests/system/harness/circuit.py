@@ -125,7 +125,13 @@ class Circuit(contextlib.ExitStack):
         return self.ask('/v1/aftn/cases')['items']
 
     def journal(self, words):
-        return self.ask('/v1/aftn/journal', filter=words)['items']
+        """All matches. A page ends after 0.2 s of searching, even if it is still empty."""
+        found, cursor = [], None
+        while True:
+            page = self.ask('/v1/aftn/journal', filter=words, cursor=cursor)
+            found, cursor = found + page['items'], page['next']
+            if not cursor:
+                return found
 
     @contextlib.contextmanager
     def new_case(self, words=''):

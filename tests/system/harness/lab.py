@@ -64,15 +64,6 @@ class Host(Mta):
                     raise
         return wait_for(answer, f'{self.name} answers {arguments}', every=0.1)[0]
 
-    @contextlib.contextmanager
-    def paused(self):
-        process = self.process
-        process.send_signal(signal.SIGSTOP)
-        try:
-            yield
-        finally:
-            process.send_signal(signal.SIGCONT)
-
 
 class Lab(contextlib.ExitStack):
     """What both kinds have. names: of the nodes; addresses: the virtual ones."""

@@ -124,6 +124,15 @@ class Daemon:
         self.stop()
         return self.start()
 
+    @contextlib.contextmanager
+    def paused(self):
+        process = self.process
+        process.send_signal(signal.SIGSTOP)
+        try:
+            yield
+        finally:
+            process.send_signal(signal.SIGCONT)
+
     def memory_kib(self):
         return memory_kib(self.process.pid)
 

@@ -15,9 +15,11 @@ def notify_by(mta, **settings):
 
 
 def script(directory, lines):
+    """It is read-only, because an x400d that is not root warns about a command that it could change."""
     path = directory / 'notify.sh'
+    path.unlink(missing_ok=True)
     path.write_text(f'#!/bin/sh\n{lines}\n')
-    path.chmod(0o755)
+    path.chmod(0o555)
     return str(path)
 
 

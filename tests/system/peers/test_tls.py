@@ -244,7 +244,8 @@ def test_the_guard_and_the_timeout_cover_handshakes(link):
         assign(link.mta, link.mta.place.server, open_timeout=1)
         link.peer.server.respond = lambda connection: connection.makefile('rb').read()
         with link.event(CALLER_REFUSED) as event:
-            begin(b'\x16\x03\x01')
+            with link.mta.paused():  # The timeout must not start before these octets are sent.
+                begin(b'\x16\x03\x01')
             assert 'handshake was not finished in time' in link.ping()['refused']['text']
         assert 'in time' in event['detail']
         assign(link.mta, link.mta.place.server, open_timeout=600, max_unbound=1, bind_failures=1)
