@@ -6,6 +6,7 @@
 #include "confine/refused_call.h"
 
 #include <errno.h>
+#include <linux/fs.h>
 #include <sched.h>
 #include <seccomp.h>
 #include <signal.h>
@@ -54,6 +55,7 @@ static const struct rule rules[] = {
     {"ioctl", SCMP_ACT_ALLOW, IS(1, TCGETS)},
     {"ioctl", SCMP_ACT_ALLOW, IS(1, GET_TERMIOS2)},
     {"ioctl", SCMP_ACT_ALLOW, IS(1, TIOCGWINSZ)},
+    {"ioctl", SCMP_ACT_ALLOW, IS(1, FS_IOC_SETFLAGS)}, /* for store/sqlite/btrfs.c */
     /* Libraries may be loaded (the resolver does), but memory that is written is not executed. */
     {"mmap", SCMP_ACT_ALLOW, LACKS(2, PROT_WRITE)},
     {"mmap", SCMP_ACT_ALLOW, LACKS(2, PROT_EXEC)},

@@ -138,15 +138,30 @@ void *observer_keep_telling(void *ctx)
     return NULL;
 }
 
-/* Takes the steps of a message, as far as that goes without one. */
-static void test_way(const struct gateway *g, enum gateway_way way)
+static int check_sockets(const struct observer *o, struct why *why)
 {
+    for (size_t i = 0; i < sizeof(o->sockets) / sizeof(o->sockets[0]); i++) {
+        const enum path_state state = path_watch_state(o->sockets[i]);
+
+        if (state != PATH_IN_PLACE)
+            return why_set(why, X4_ENET, "the socket %s %s; restart the gateway",
+                           path_watch_path(o->sockets[i]), path_state_text(state));
+    }
+    return X4_OK;
+}
+
+/* Takes the steps of a message, as far as that goes without one. */
+static void test_way(const struct observer *o, enum gateway_way way)
+{
+    const struct gateway *g = o->gateway;
     struct why why;
     int error;
 
     if (way == WAY_OUT && p1_check_other_side(g))
         return; /* That has been noted. */
     error = state_try(g->state, &why);
+    if (!error && way == WAY_IN)
+        error = check_sockets(o, &why);
     if (!error && g->program->test)
         error = g->program->test(g, &why);
     if (!error && way == WAY_IN && g->program->test_inlet)
@@ -158,11 +173,14 @@ static void test_way(const struct gateway *g, enum gateway_way way)
 
 void *observer_keep_checking(void *ctx)
 {
-    const struct gateway *g = ((struct observer *)ctx)->gateway;
+    const struct observer *o = ctx;
+    const struct gateway *g = o->gateway;
     int64_t inlet_at = clock_ms() + INLET_SOON_MS;
     struct why why;
 
     while (connection_is_quiet(g->stop, clock_ms() + SECOND_MS)) {
+        if (state_check_directory(g->state, &why) || check_sockets(o, &why))
+            observe_way(g, WAY_IN, WAY_TEST_FAILED, why.text);
         if (g->program->test_inlet && clock_ms() >= inlet_at) {
             const int error = g->program->test_inlet(g, &why);
 
@@ -172,7 +190,7 @@ void *observer_keep_checking(void *ctx)
         }
         for (enum gateway_way way = WAY_IN; way < WAYS; way++) {
             if (observations_need_test(g->observations, way))
-                test_way(g, way);
+                test_way(o, way);
         }
         if (observations_need_check(g->observations))
             p1_check_other_side(g);

@@ -3,7 +3,8 @@
  * uses it. */
 #pragma once
 
-#include "gateway/core/core.h"
+#include "gateway/gateway.h"
+#include "path_watch/path_watch.h"
 
 #include <stdatomic.h>
 
@@ -17,6 +18,7 @@ struct observer {
     /* What x400d has not confirmed yet. It is sent again unchanged, and x400d recognizes a
      * repetition by its serial number. */
     json_t *portion;
+    struct path_watch *sockets[GATEWAY_LISTENERS + 1]; /* for each listener; NULL for TCP */
 };
 
 /* The two threads, which run until g->stop becomes readable. The gateway must have observations. */

@@ -218,6 +218,17 @@ static void close_listeners(const struct server *s)
     }
 }
 
+static int watch_sockets(struct server *s, struct why *why)
+{
+    for (size_t i = 0; i < s->count; i++) {
+        const char *address = s->listeners[i].given->socket.at.address;
+
+        if (*address == '/' && !(s->observer.sockets[i] = path_watch_start(address)))
+            return why_errno(why, address);
+    }
+    return X4_OK;
+}
+
 static int start(struct server *s, struct why *why)
 {
     struct gateway *g = s->gateway;
@@ -283,6 +294,8 @@ int gateway_run(struct gateway *g, const struct gateway_listener *listeners, str
     if (!error)
         error = open_listener(&s, &p1, why);
     if (!error)
+        error = watch_sockets(&s, why);
+    if (!error)
         error = start(&s, why);
     started = !error;
     if (started && !start_threads(&s))
@@ -294,5 +307,7 @@ int gateway_run(struct gateway *g, const struct gateway_listener *listeners, str
     close_listeners(&s);
     if (started)
         stop(&s, error);
+    for (size_t i = 0; i < s.count; i++)
+        path_watch_free(&s.observer.sockets[i]);
     return error;
 }

@@ -222,6 +222,11 @@ EVENT(STORE_RECOVERED, 20053, INFO, RESOURCE,
       "store {store} accepts messages again", "")
 EVENT(STORE_WRITE_FAILED, 20054, ERROR, INTERNAL,
       "writing to store {store} failed: {detail}", "Check the disk.")
+EVENT(PATH_DISPLACED, 20055, ERROR, SYSTEM,
+      "{path} {detail}",
+      "Check the mounts with findmnt, and put the original back. See docs/reference/directories.md.")
+EVENT(PATH_IN_USE, 20056, INFO, SYSTEM,
+      "{path} {detail}", "")
 EVENT(WRONG_SELECTOR, 20058, WARNING, FIELD,
       "association from {peer} to {local} rejected: called {layer} selector {called}, expected {expected}",
       "Set the peer's outgoing selectors to those of this stack, or change the stack to match.")

@@ -2,13 +2,17 @@
 /* Sinks. */
 #include "base/decimal.h"
 #include "base/error.h"
+#include "base/units.h"
+#include "clock/clock.h"
 #include "log/event.h"
 #include "log/log_internal.h"
 #include "log/sink_thread.h"
+#include "path_watch/path_watch.h"
 
 #include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <libgen.h>
 #include <poll.h>
 #include <pthread.h>
 #include <stdatomic.h>
@@ -27,6 +31,12 @@ struct sink {
     const char *ident;          /* system log */
     struct sink_thread *writer; /* NULL: lines are written at once */
     uint64_t refused;           /* lines that found no room there, since that was last told */
+
+    /* A file follows its directory; see follow_directory(). */
+    struct path_watch *directory;
+    int64_t check_due_ms;
+    atomic_bool is_stranded; /* The directory is displaced, and the file cannot be reopened. */
+    bool was_stranded;       /* at the last event */
 };
 
 struct log {
@@ -54,6 +64,7 @@ static void free_sink(struct sink *sink)
     if (sink->next_fd >= 0)
         close(sink->next_fd);
     free(sink->path);
+    path_watch_free(&sink->directory);
 }
 
 /* One of those that need the log has ended. */
@@ -132,6 +143,36 @@ static bool may_go_on(const struct sink *sink)
     return errno == EINTR || (errno == EAGAIN && sink->writer && poll(&poll_fd, 1, -1) > 0);
 }
 
+static int open_file(const char *path)
+{
+    return open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC | O_NOCTTY, 0640);
+}
+
+/* Reopens the file if its directory has been displaced. The file itself is not watched, because
+ * log rotation renames it, and sends SIGHUP when the new file is ready. */
+static void follow_directory(struct sink *sink)
+{
+    enum path_state state;
+    int fd;
+
+    if (!sink->directory || clock_ms() < sink->check_due_ms)
+        return;
+    sink->check_due_ms = clock_ms() + SECOND_MS;
+    state = path_watch_check(sink->directory);
+    if (state == PATH_IN_PLACE) {
+        sink->is_stranded = false;
+        return;
+    }
+    /* The next mount would hide a file in the bare mount point. */
+    fd = state == PATH_UNMOUNTED ? -1 : open_file(sink->path);
+    sink->is_stranded = fd < 0;
+    if (fd < 0)
+        return;
+    close(sink->fd);
+    sink->fd = fd;
+    path_watch_follow(sink->directory);
+}
+
 /* Whole lines in one write, so that those of several writers do not mix. */
 static uint64_t write_to_fd(struct sink *sink, struct slice lines)
 {
@@ -141,6 +182,7 @@ static uint64_t write_to_fd(struct sink *sink, struct slice lines)
         close(sink->fd);
         sink->fd = next;
     }
+    follow_directory(sink);
     while (lines.len > 0) {
         ssize_t n = write(sink->fd, lines.p, lines.len);
 
@@ -208,9 +250,13 @@ int log_add_text_fd(struct log *log, enum event_severity least, int fd)
     return add(log, (struct sink){SINK_TEXT, least, .fd = fd});
 }
 
-static int open_file(const char *path)
+static struct path_watch *watch_directory_of(const char *file)
 {
-    return open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC | O_NOCTTY, 0640);
+    char *copy = strdup(file);
+    struct path_watch *watch = copy ? path_watch_new(dirname(copy)) : NULL;
+
+    free(copy);
+    return watch;
 }
 
 int log_add_json_file(struct log *log, enum event_severity least, const char *path)
@@ -220,9 +266,11 @@ int log_add_json_file(struct log *log, enum event_severity least, const char *pa
     if (sink.fd < 0)
         return x4_error_of_errno(errno);
     sink.path = strdup(path);
-    if (sink.path && add(log, sink) == X4_OK)
+    sink.directory = watch_directory_of(path);
+    if (sink.path && sink.directory && add(log, sink) == X4_OK)
         return X4_OK;
     free(sink.path);
+    path_watch_free(&sink.directory);
     close(sink.fd);
     return X4_ENOMEM;
 }
@@ -293,13 +341,25 @@ static const char *name_of(const struct sink *sink)
     return sink->path ? sink->path : sink->ident ? "the system's log" : "standard error";
 }
 
-/* What a sink has not taken is told when it takes again. */
-static void tell_refused(struct log *log, int64_t wall_ms)
+static void report_stranded(struct sink *sink, int64_t wall_ms)
+{
+    sink->was_stranded = !sink->was_stranded;
+    if (sink->was_stranded)
+        LOG_EVENT(sink->log, wall_ms, EVENT_PATH_DISPLACED, EV_STR("path", sink->path),
+                  EV_STR("detail", "cannot be reopened after its directory was replaced or "
+                                   "unmounted. Events are still written to the old file"));
+}
+
+/* Raises the events about the sinks themselves, which their threads must not do. Lines that a sink
+ * has refused are reported when it accepts lines again. */
+static void report_sink_problems(struct log *log, int64_t wall_ms)
 {
     for (unsigned i = 0; i < log->count && !log->telling; i++) {
         struct sink *sink = &log->sinks[i];
         uint64_t refused = sink->refused;
 
+        if (sink->is_stranded != sink->was_stranded)
+            report_stranded(sink, wall_ms);
         if (!refused || !sink_thread_has_caught_up(sink->writer))
             continue;
         sink->refused = 0;
@@ -322,7 +382,7 @@ void log_event(struct log *log, int64_t wall_ms, enum event_number number,
     if (!log || !log_wants(log, entry->severity))
         return;
     pthread_mutex_lock(&log->lock);
-    tell_refused(log, wall_ms);
+    report_sink_problems(log, wall_ms);
     buf_init(&text, LOG_LINE_MAX);
     buf_init(&json, LOG_LINE_MAX);
     event_print_text(&text, entry, fields, count);

@@ -115,6 +115,7 @@ void control_free(struct control **handle)
     if (c->cluster_view)
         control_end_change(c);
     notify_stop(c);
+    json_decref(c->path_faults);
     task_free(c->recorder);
     task_free(c->alerts);
     task_free(c->reports);

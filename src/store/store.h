@@ -58,6 +58,7 @@ struct store_params {
      * for, which outlives them, and which of them this is. */
     struct engine *parent;
     int lane;
+    bool watch_directory; /* sqlite: see store/sqlite/directory.h */
 };
 
 /* Opens and locks the store, and deletes contents that belong to neither an object nor a

@@ -37,11 +37,11 @@ static int exists(void *ctx, const char *path)
     return medium_size(p->disk, path) < 0 ? -ENOENT : 0;
 }
 
-static int64_t free_space(void *ctx, const char *path)
+static int64_t free_space(void *ctx, int file)
 {
     const struct sim_process *p = ctx;
 
-    (void)path;
+    (void)file;
     return medium_free_space(p->disk);
 }
 

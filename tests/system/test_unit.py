@@ -252,6 +252,23 @@ def test_journal_drops_nothing(service):
     assert service.property('x400d', 'LogRateLimitIntervalUSec') == '0'
 
 
+@pytest.mark.parametrize('change, alert', [('mount -t tmpfs none', 'mounted over'),
+                                           ('umount', 'has been unmounted')])
+def test_mounts_on_the_host_are_noticed_in_the_sandbox(service, change, alert):
+    """systemd makes the mounts of a real host shared, but not those of a container."""
+    try:
+        done = service.run('sh', '-ec', f"""
+            systemctl stop x400d
+            mount --make-rshared /
+            mount -t tmpfs none /var/lib/x400d
+            systemctl start x400d
+            {change} /var/lib/x400d""")
+        assert done.returncode == 0, done.stderr
+        wait_for(lambda: alert in service.run('x400ctl', 'health').stdout, 'the alert', every=0.2)
+    finally:
+        service.run('sh', '-c', 'systemctl stop x400d; while umount /var/lib/x400d; do :; done')
+
+
 def test_logs_are_rotated(service):
     """x400d goes on in a new file; what it said elsewhere is copied away."""
     service.run('sh', '-c', 'echo old >/var/log/x400d-mta.log')

@@ -7,6 +7,8 @@
 #include "flush/flush.h"
 #include "gateway/core/observations.h"
 #include "gateway/state/pack.h"
+#include "path_watch/path_watch.h"
+#include "store/sqlite/btrfs.h"
 #include "store/sqlite/log_vfs.h"
 
 #include <assert.h>
@@ -37,6 +39,7 @@ static const char schema[] =
 struct state {
     const struct gateway *gateway;
     pthread_mutex_t lock;
+    struct path_watch *directory; /* NULL in the reader */
     struct log_vfs *vfs;
     sqlite3 *db;
     int claim;            /* state.db once more, for the lock that keeps a second gateway out */
@@ -175,6 +178,24 @@ static void forget_backups_if_new(const struct state *s, const char *directory)
         unlink(path);
 }
 
+/* What is committed in a displaced directory would be missing after a restart. So commits fail as
+ * on a full disk, and both neighbours keep their mail. */
+static bool may_commit(void *directory, int64_t pages)
+{
+    (void)pages;
+    return path_watch_state(directory) == PATH_IN_PLACE;
+}
+
+int state_check_directory(const struct state *s, struct why *why)
+{
+    const enum path_state found = path_watch_state(s->directory);
+
+    if (found == PATH_IN_PLACE)
+        return X4_OK;
+    return why_set(why, X4_EIO, "%s %s; put the original back before restarting the gateway",
+                   path_watch_path(s->directory), path_state_text(found));
+}
+
 int state_open(struct gateway *g, struct why *why)
 {
     const char *directory = conf_str(&g->node, "state");
@@ -188,6 +209,9 @@ int state_open(struct gateway *g, struct why *why)
     (void)sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0);
     if (mkdir(directory, 0700) && errno != EEXIST)
         return why_errno(why, directory);
+    s->directory = path_watch_start(directory);
+    if (!s->directory)
+        return why_errno(why, directory);
     snprintf(path, sizeof(path), "%s/state.db", directory);
     error = claim(s, path, why);
     if (error)
@@ -196,9 +220,11 @@ int state_open(struct gateway *g, struct why *why)
     error = state_check(g, why);
     if (error)
         return error;
+    btrfs_protect_index(path);
     if (log_vfs_new(NULL, &s->vfs))
         return why_no_memory(why);
     log_vfs_skip_commit_syncs(s->vfs);
+    log_vfs_limit_commits(s->vfs, may_commit, s->directory);
     result = open_database(s, path, false, &version);
     /* A full disk has no room for state.db-shm. */
     if (result == SQLITE_IOERR || result == SQLITE_FULL) {
@@ -256,7 +282,11 @@ void state_close(struct state **state)
     state_close(&(*state)->reader);
     for (size_t i = 0; i < STATEMENTS; i++)
         sqlite3_finalize((*state)->statements[i]);
+    /* SQLite removes the log by its path, where there may now be the log of another state. */
+    if ((*state)->db && path_watch_check((*state)->directory) != PATH_IN_PLACE)
+        sqlite3_db_config((*state)->db, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, NULL);
     sqlite3_close((*state)->db);
+    path_watch_free(&(*state)->directory);
     log_vfs_free(&(*state)->vfs);
     if ((*state)->wal >= 0)
         close((*state)->wal);
@@ -272,9 +302,11 @@ static int check(struct state *s, int result)
 {
     if (result && clock_ms() >= s->silent_until) {
         const int cause = log_vfs_errno(s->db, result);
+        struct why why;
 
-        GATEWAY_EVENT(s->gateway, EVENT_GATEWAY_STATE_FAILED,
-                      EV_STR("detail", cause ? strerror(cause) : sqlite3_errstr(result)));
+        if (state_check_directory(s, &why) == X4_OK)
+            why_set(&why, X4_EIO, "%s", cause ? strerror(cause) : sqlite3_errstr(result));
+        GATEWAY_EVENT(s->gateway, EVENT_GATEWAY_STATE_FAILED, EV_STR("detail", why.text));
         s->silent_until = clock_ms() + (int64_t)60 * SECOND_MS;
     }
     if (result) {
@@ -479,6 +511,8 @@ int state_try(struct state *s, struct why *why)
     static const struct state_table no_table = {"", 0};
     static const uint8_t filling[PIECE];
 
+    if (state_check_directory(s, why))
+        return X4_EIO;
     if (state_put(s, &no_table, SLICE_NONE, slice_make(filling, sizeof(filling))) ||
         state_delete(s, &no_table, SLICE_NONE) || state_flush(s))
         return why_set(why, X4_EIO, "it cannot write to %s, whose disk may be full",

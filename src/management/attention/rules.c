@@ -45,6 +45,19 @@ static bool store_refuses(const struct subject *s, struct finding *f)
     return true;
 }
 
+static bool path_is_displaced(const struct subject *s, struct finding *f)
+{
+    const char *path = x4_json_text_or(s->fault, "object", "");
+
+    if (!x4_json_text_is(s->fault, "kind", "path"))
+        return false;
+    f->part = TEXT("%s", path);
+    f->headline = "A directory has been replaced or unmounted";
+    f->text = TEXT("%s %s", path, x4_json_text_or(s->fault, "text", ""));
+    offer(f, "command", "findmnt");
+    return true;
+}
+
 static bool does_not_listen(const struct subject *s, struct finding *f)
 {
     if (strcmp(x4_json_text_or(s->fault, "kind", ""), "listener") != 0)
@@ -269,6 +282,7 @@ static const struct rule {
     bool alarm;
     rule_fn *holds;
 } rules[] = {
+    {"path", EACH_FAULT, ATTENTION_STOPPED, true, path_is_displaced},
     {"store", EACH_FAULT, ATTENTION_STOPPED, true, store_refuses},
     {"listener", EACH_FAULT, ATTENTION_STOPPED, true, does_not_listen},
     {"lost-commits", EACH_INCIDENT, ATTENTION_STOPPED, true, commits_lost},

@@ -16,6 +16,7 @@ struct control {
     int64_t refused;               /* the newest version that this node could not put in force */
     char refusal[CONF_ERROR_TEXT]; /* why it could not */
 
+    json_t *path_faults;               /* monitor/: a text for each displaced path; may be NULL */
     struct overdue_watch *reports;     /* tracking/ */
     struct dead_letters *dead_letters; /* mailbox/ */
     struct disk_usage *disk_usage;     /* storage/ */

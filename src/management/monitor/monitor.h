@@ -19,6 +19,8 @@ json_t *control_status_json(struct control *c);
 /* All present faults of the node, its store and its listeners: [{kind, object, text}]. The status
  * has them as "problems", but they are not the problems that attention/ follows. */
 json_t *control_faults(const struct control *c);
+/* Sets the fault of a path that was replaced or unmounted, or ends it if text is NULL. */
+void control_set_path_fault(struct control *c, const char *path, const char *text);
 /* Appends to such a list. Takes the reference of text. */
 void control_add_fault(json_t *faults, const char *kind, const char *object, json_t *text);
 /* Returns the figures of this node that can be added to those of other nodes, as the API's type

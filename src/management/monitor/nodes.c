@@ -11,6 +11,7 @@
 #include "management/monitor/monitor.h"
 #include "mta/active/active.h"
 #include "store/shared.h"
+#include "store/sqlite/directory.h"
 
 /* ---- this node ------------------------------------------------------------------------------- */
 
@@ -48,6 +49,9 @@ static const char *why_broken(const struct control *c, const json_t *faults)
     JSON_FOR(listener, listeners)
         hears_mtas |= !x4_json_text_is(listener, "serves", "users");
     json_decref(listeners);
+    /* A cluster manager would restart us, and the new process would open the wrong store. */
+    if (path_watch_state(store_directory_watch(control_store(c))) != PATH_IN_PLACE)
+        return NULL;
     if (store_write_fault(control_store(c), &error) && error != X4_EFULL)
         return "cannot write to the store";
     for (size_t i = 0; !hears_mtas && i < json_array_size(faults); i++) {

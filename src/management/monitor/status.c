@@ -118,12 +118,35 @@ static void add_lost_commits(const struct control *c, json_t *list)
                          EVENT_DATABASE_FORGETFUL, (long long)count));
 }
 
+void control_set_path_fault(struct control *c, const char *path, const char *text)
+{
+    if (!c->path_faults)
+        c->path_faults = json_object();
+    if (text)
+        json_object_set_new(c->path_faults, path, json_string(text));
+    else
+        json_object_del(c->path_faults, path);
+}
+
+static void add_path_faults(const struct control *c, json_t *list)
+{
+    const char *path;
+    json_t *text;
+
+    json_object_foreach(c->path_faults, path, text)
+    {
+        control_add_fault(list, "path", path, json_copy(text));
+    }
+}
+
 json_t *control_faults(const struct control *c)
 {
     json_t *list = json_array();
 
     control_add_node_faults(c, list);
-    add_store_faults(c, list);
+    add_path_faults(c, list);
+    if (!json_object_get(c->path_faults, c->p.store_path))
+        add_store_faults(c, list);
     add_lost_commits(c, list);
     connectors_add_faults(c->p.connectors, list);
     return list;

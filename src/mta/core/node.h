@@ -100,6 +100,7 @@ struct mta_node {
     enum mta_node_state state;
     bool is_draining;
     bool is_stalled;
+    bool is_suspended; /* see mta_node_suspend() */
     bool lacks_upkeep; /* this node does not do the upkeep, see mta_does_upkeep() */
     /* The version of the directory in force here, and the highest that the store has shown. Only a
      * shared store counts them. */

@@ -45,7 +45,7 @@ void mta_queue_spell(struct mta_queue *q, struct slice dn)
 bool mta_may_send(const struct mta *mta, const struct mta_queue *q)
 {
     return mta->node.state == MTA_NODE_READY && !mta->inquiry && !mta->node.is_stalled &&
-           mta_is_home(q) && !q->ownership.leaving;
+           !mta->node.is_suspended && mta_is_home(q) && !q->ownership.leaving;
 }
 
 void mta_node_drain(struct mta *mta, bool drain)
@@ -55,4 +55,16 @@ void mta_node_drain(struct mta *mta, bool drain)
                   EV_INT("count", mta_item_count(mta)));
     mta->node.is_draining = drain;
     mta->node.ops->follow_drain(mta);
+}
+
+void mta_node_suspend(struct mta *mta, bool suspend)
+{
+    if (suspend == mta->node.is_suspended)
+        return;
+    mta->node.is_suspended = suspend;
+    if (suspend)
+        return;
+    LIST_FOR(struct mta_queue, queue, &mta->queues->all, link) {
+        mta_kick(queue);
+    }
 }

@@ -70,3 +70,6 @@ bool mta_may_send(const struct mta *mta, const struct mta_queue *queue);
 /* Begins or ends draining, in which the node serves no queue. Listeners stay open, and transfers
  * may finish within stop-timeout. */
 void mta_node_drain(struct mta *mta, bool drain);
+/* Stops or resumes sending and expiry. While the store cannot record that a message was sent, a
+ * restart would send it again. */
+void mta_node_suspend(struct mta *mta, bool suspend);

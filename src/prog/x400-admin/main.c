@@ -8,6 +8,7 @@
 #include "base/error.h"
 #include "daemon/daemon.h"
 #include "daemon/listener.h"
+#include "path_watch/path_watch.h"
 #include "prog/x400-admin/account_commands.h"
 #include "prog/x400-admin/accounts/state_file.h"
 #include "prog/x400-admin/http/connection_limits.h"
@@ -82,14 +83,51 @@ static int start_server(struct console *c, size_t i, struct MHD_Daemon **server,
     return *server ? X4_OK : console_fail(X4_ENET, "libmicrohttpd cannot serve %s", url);
 }
 
+struct watches {
+    struct path_watch *state;
+    struct path_watch *sockets[CONF_LISTENERS]; /* NULL for TCP */
+};
+
+static int watch_path(const char *path, struct path_watch **watch)
+{
+    *watch = path_watch_start(path);
+    return *watch ? X4_OK : console_fail(X4_EIO, "cannot watch %s: %s", path, strerror(errno));
+}
+
+/* The whole state is in memory, so it is simply written to the new directory, where an older file
+ * could bring ended sessions back. state_rewrite() reports a directory that is missing. */
+static void follow_state_directory(struct console *c, struct path_watch *watch)
+{
+    if (path_watch_state(watch) == PATH_IN_PLACE)
+        return;
+    path_watch_follow(watch);
+    state_rewrite(c);
+}
+
+/* Nobody can connect to a displaced socket. The service manager's restart creates a new one. */
+static int check_sockets(const struct watches *watches)
+{
+    for (size_t i = 0; i < CONF_LISTENERS; i++) {
+        const enum path_state state = path_watch_state(watches->sockets[i]);
+
+        if (state != PATH_IN_PLACE)
+            return console_fail(X4_ENET, "stopping, because the socket %s %s",
+                                path_watch_path(watches->sockets[i]), path_state_text(state));
+    }
+    return X4_OK;
+}
+
 /* The main thread does the housekeeping, once a second. */
-static void run_until_stopped(struct console *c)
+static int run_until_stopped(struct console *c, const struct watches *watches)
 {
     for (unsigned second = 1;; second++) {
         const int got = daemon_wait_signal(1);
 
         if (got == SIGTERM)
-            return;
+            return X4_OK;
+        if (check_sockets(watches))
+            return X4_ENET;
+        follow_state_directory(c, watches->state);
         if (got == SIGHUP)
             log_reopen(c->log);
         clients_close_slow(conf_int(&c->conf.top, "request-timeout") * 1000);
@@ -105,6 +143,8 @@ static int serve(struct console *c)
 {
     struct MHD_Daemon *servers[CONF_LISTENERS] = {NULL};
     char urls[CONF_LISTENERS][URL_MAX];
+    struct watches watches = {.state = NULL};
+    bool has_started;
     int error;
 
     if (!daemon_prepare_threads(OPEN_FILES, &sandboxes))
@@ -119,20 +159,29 @@ static int serve(struct console *c)
     state_load(c);
     if (!poller_start(c))
         error = console_fail(X4_ENOMEM, "cannot start a thread");
-    for (size_t i = 0; !error && i < c->conf.listener_count; i++)
+    if (!error)
+        error = watch_path(c->state, &watches.state);
+    for (size_t i = 0; !error && i < c->conf.listener_count; i++) {
         error = start_server(c, i, &servers[i], urls[i]);
+        if (!error && *c->conf.listeners[i].address == '/')
+            error = watch_path(c->conf.listeners[i].address, &watches.sockets[i]);
+    }
     for (size_t i = 0; !error && i < c->conf.listener_count; i++)
         printf("listening on %s\n", urls[i]);
-    if (!error) {
+    has_started = !error;
+    if (has_started) {
         daemon_notify_ready();
-        run_until_stopped(c);
+        error = run_until_stopped(c, &watches);
         daemon_notify_stopping();
     }
     c->stopping = true;
-    for (size_t i = 0; i < c->conf.listener_count; i++)
+    for (size_t i = 0; i < c->conf.listener_count; i++) {
         http_stop(servers[i]);
+        path_watch_free(&watches.sockets[i]);
+    }
+    path_watch_free(&watches.state);
     poller_stop(&c->poller);
-    if (!error)
+    if (has_started)
         state_save(c);
     return error;
 }

@@ -251,6 +251,7 @@ static void say_stopped(struct daemon *d)
 static void take_apart(struct daemon *d)
 {
     notifiers_close(d);
+    watched_paths_stop(d);
     if (d->forwarding)
         forwarding_stop(d->forwarding);
     if (d->store)
@@ -327,6 +328,8 @@ static int start(struct daemon *d)
     directory_unref(&directory);
     if (!error)
         error = open_admin(d);
+    if (!error)
+        error = watched_paths_start(d);
     if (!error)
         error = mta_load(d->mta);
     if (!error)

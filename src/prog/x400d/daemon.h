@@ -8,6 +8,7 @@
 #include "management/control.h"
 #include "prog/x400d/notifier.h"
 #include "prog/x400d/storage.h"
+#include "prog/x400d/watched_paths.h"
 
 #include <sys/types.h>
 
@@ -23,6 +24,7 @@ struct daemon {
     struct log *log;
     struct io *io;
     struct storage storage;
+    struct watched_paths paths;
     struct store *store;
     struct mta *mta;
     struct connectors *connectors;

@@ -198,6 +198,7 @@ static const char *make_history(struct daemon *d, char path[PATH_MAX])
     if (fd < 0) {
         LOG_EVENT(d->log, clock_wall_ms(), EVENT_LESS_PROTECTED, EV_STR("measure", path),
                   EV_STR("detail", strerror(errno)));
+        *path = '\0';
         return NULL;
     }
     close(fd);
@@ -207,10 +208,9 @@ static const char *make_history(struct daemon *d, char path[PATH_MAX])
 int storage_open(struct daemon *d)
 {
     struct storage *s = &d->storage;
-    char history[PATH_MAX];
     const struct database_params database = {
         .limit = conf_int(&d->node, "database-limit") * 1024 * 1024,
-        .history = make_history(d, history),
+        .history = make_history(d, s->history),
         .condition = on_condition,
         .ctx = d,
     };
@@ -220,6 +220,7 @@ int storage_open(struct daemon *d)
         .database = &database,
         .owner = d->name,
         .threaded = true,
+        .watch_directory = true,
         .wake = store_wake,
         .wake_ctx = d,
         .fault = on_fault,

@@ -14,7 +14,8 @@ struct storage {
     const struct engine_ops *engine;
     const char *name; /* for people: without a password */
     char address[256];
-    char file[PATH_MAX]; /* the main one of a store in files; else empty */
+    char file[PATH_MAX];    /* the main one of a store in files; else empty */
+    char history[PATH_MAX]; /* the record of commits to a database; empty if there is none */
     struct store_listener listener;
     int64_t since_ms[DATABASE_CONDITIONS];
     bool fenced; /* The event loop was stopped because other nodes took this one for dead. */

@@ -27,6 +27,7 @@
 enum {
     DROP_WHY_SIZE = 700,
     DROP_RETRY_MS = 5000, /* the pause after a failure */
+    DROP_WATCHES = 8,     /* the root, ".work" and its permanent folders */
     DROP_LARGE = 4 * MIB,
     DROP_ARENA_MAX = 256 * MIB,
 };
@@ -93,6 +94,8 @@ struct drop {
     int64_t restored_ms;    /* when x400-backup has put the folders back; 0: never */
     int64_t queued_ms;      /* What was submitted earlier may be in the queue of that backup. */
     const char *folders_id; /* by which x400d tells these folders from others */
+    struct path_watch *watches[DROP_WATCHES];
+    struct fault displaced; /* One of the watched folders is, so no files are moved. */
 
     const struct backend *backend;
     struct api_connection *connection; /* of local.c */

@@ -58,6 +58,8 @@ int64_t fault_retry_at(const struct drop *d, int64_t *pause_ms)
 
 const char *fault_that_stops(const struct drop *d)
 {
+    if (*d->displaced.text)
+        return d->displaced.text;
     for (size_t i = 0; i < d->partner_count; i++) {
         if (*d->partners[i].distress.text)
             return d->partners[i].distress.told;

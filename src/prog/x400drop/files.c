@@ -5,11 +5,13 @@
 #include "base/ascii.h"
 #include "base/words.h"
 #include "file/durable.h"
+#include "path_watch/path_watch.h"
 #include "text/utf8.h"
 
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/file.h>
@@ -386,14 +388,53 @@ int folders_find(struct drop *d)
     return d->root < 0 ? fail_at(d, "open", root) : X4_OK;
 }
 
+static int watch_folder(struct drop *d, const char *folder, struct path_watch **watch)
+{
+    char path[PATH_MAX];
+
+    snprintf(path, sizeof(path), "%s%s%s", conf_str(&d->settings, "folders"), *folder ? "/" : "",
+             folder);
+    *watch = path_watch_new(path);
+    return *watch ? X4_OK : fail_at(d, "open", path);
+}
+
+int folders_check_in_place(struct drop *d)
+{
+    for (size_t i = 0; i < DROP_WATCHES; i++) {
+        const enum path_state state = path_watch_check(d->watches[i]);
+
+        if (state == PATH_IN_PLACE)
+            continue;
+        drop_fail(d, X4_EIO,
+                  "%s %s; put the original back, or restart x400drop to use the new folder",
+                  path_watch_path(d->watches[i]), path_state_text(state));
+        fault_set(d, &d->displaced, true);
+        return X4_EIO;
+    }
+    fault_set(d, &d->displaced, false);
+    return X4_OK;
+}
+
+void folders_close(struct drop *d)
+{
+    for (size_t i = 0; i < DROP_WATCHES; i++)
+        path_watch_free(&d->watches[i]);
+}
+
 int folders_open(struct drop *d)
 {
     static const char *const own[] = {WORK, TAKEN, DUE, FOLLOWED, SUBMITTED, ARRIVED, SEEN};
     int error = folders_find(d);
 
+    _Static_assert(1 + sizeof(own) / sizeof(*own) == DROP_WATCHES, "each folder has a watch");
+    if (!error)
+        error = watch_folder(d, "", &d->watches[0]);
     umask(0007);
-    for (size_t i = 0; !error && i < sizeof(own) / sizeof(*own); i++)
+    for (size_t i = 0; !error && i < sizeof(own) / sizeof(*own); i++) {
         error = folder_make(d, path_of("%s", own[i]), 0700);
+        if (!error)
+            error = watch_folder(d, own[i], &d->watches[1 + i]);
+    }
     d->work = error ? error : file_open(d, path_of(WORK), O_RDONLY | O_DIRECTORY);
     error = d->work < 0 ? d->work : lock(d);
     for (size_t i = 0; !error && i < d->partner_count; i++)

@@ -38,6 +38,11 @@ struct path new_id(void);
 int folders_find(struct drop *d);
 /* Opens drop.root, keeps other processes out, and makes the folders that are missing. */
 int folders_open(struct drop *d);
+void folders_close(struct drop *d);
+/* Fails, and sets drop.displaced, while the root or a folder of our state is displaced. We cannot
+ * follow these: a new folder lacks the records of what was sent, and a copy has outdated ones. The
+ * partners' folders are looked up at each use, and so are always followed. */
+int folders_check_in_place(struct drop *d);
 /* Makes those of one partner: "in", and the others too if files are sent to it. The stand-in for
  * unknown senders has "out" if partners have edi-ids. */
 int folders_make_for(struct drop *d, const char *partner, bool sends);

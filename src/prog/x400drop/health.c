@@ -61,12 +61,14 @@ static int judge(struct drop *d, json_t **verdict)
         return UNKNOWN;
     error = file_load_json(d, path_of(HEALTH), verdict);
     if (error == X4_ENOTFOUND)
-        return drop_fail(d, CRITICAL, "x400drop has not run, or cannot write to its folders");
+        return drop_fail(d, CRITICAL,
+                         "x400drop has not run, or cannot write to its folders, or they have been "
+                         "replaced or unmounted");
     if (error)
         return UNKNOWN;
     if (x4_json_flag(*verdict, "locked") && !fcntl(d->root, F_OFD_GETLK, &lock) &&
         lock.l_type == F_UNLCK)
-        return drop_fail(d, CRITICAL, "x400drop does not run");
+        return drop_fail(d, CRITICAL, "x400drop does not run, or its folders have been replaced");
     time_ms = x4_json_int(*verdict, "time-ms");
     if (time_ms / SECOND_MS < clock_wall_ms() / SECOND_MS - x4_json_int(*verdict, "valid-s"))
         return drop_fail(d, CRITICAL, "x400drop has been silent since %s", utc_text(time_ms).text);

@@ -305,6 +305,8 @@ static void take_batch(struct drop *d, struct fetch *all, size_t count)
 
     d->backend->fetch(d, all, count);
     for (struct fetch *f = all; f < all + count; f++) {
+        if (!f->error) /* The fetch may have taken long. */
+            fetch_note(d, f, folders_check_in_place(d));
         if (!f->error && f->entry)
             fetch_note(d, f, take_fetched(d, f));
         if (!f->error)

@@ -78,7 +78,7 @@ static void do_round(struct drop *d, struct schedule *s)
 {
     d->has_more = false;
     d->has_unsettled = false;
-    s->is_resting = !backup_allows_round(d);
+    s->is_resting = !backup_allows_round(d) || folders_check_in_place(d) != X4_OK;
     observe_if_due(d, s);
     outgoing_collect(d);
     if (s->is_resting)
@@ -276,6 +276,7 @@ int main(int argc, char **argv)
         fprintf(stderr, "x400drop: %s\n", d.why);
     status = is_status ? health_show(&d, !error) : daemon_exit_status(error);
     json_decref(d.mailbox);
+    folders_close(&d);
     settings_free(&d);
     arena_free(&d.scratch);
     arena_free(&d.lasting);

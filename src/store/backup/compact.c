@@ -4,6 +4,7 @@
 #include "store/backup/compact.h"
 
 #include "base/units.h"
+#include "store/sqlite/btrfs.h"
 #include "store/sqlite/sqlite.h"
 #include "store/sqlite/vacuum.h"
 #include "store/state.h"
@@ -12,6 +13,7 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <stdlib.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 enum { STEPS_BETWEEN_POLLS = 1000 }; /* of SQLite's virtual machine */
@@ -20,6 +22,7 @@ enum { STEPS_BETWEEN_POLLS = 1000 }; /* of SQLite's virtual machine */
 static int check_space(struct conn *database, const char *path, int64_t keep_free)
 {
     int64_t page_size = 0, pages = 0, free_pages = 0, needed;
+    struct statvfs disk;
     int error = query_number(query_begin(database, SQL_PAGE_SIZE, NULL), &page_size);
 
     if (!error)
@@ -29,7 +32,7 @@ static int check_space(struct conn *database, const char *path, int64_t keep_fre
     if (error)
         return error;
     needed = (pages - free_pages) * page_size + keep_free;
-    if (files_system.free_space(NULL, path) >= needed)
+    if (statvfs(path, &disk) != 0 || (int64_t)(disk.f_bavail * disk.f_frsize) >= needed)
         return X4_OK;
     snprintf(database->text, sizeof(database->text),
              "compacting the database needs %lld MiB of free space on its disk",
@@ -188,6 +191,7 @@ int compact_in_place(const char *directory, char *text)
     int error;
 
     snprintf(path, sizeof(path), "%s/store.db", directory);
+    btrfs_protect_index(path);
     error = conn_open(&database, path, NULL, SQLITE_OPEN_READWRITE,
                       "PRAGMA synchronous = FULL; PRAGMA wal_checkpoint(TRUNCATE)");
     if (!error)

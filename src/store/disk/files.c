@@ -55,12 +55,12 @@ static int exists(void *ctx, const char *path)
     return result(stat(path, &st));
 }
 
-static int64_t free_space(void *ctx, const char *path)
+static int64_t free_space(void *ctx, int file)
 {
     struct statvfs vfs;
 
     (void)ctx;
-    if (statvfs(path, &vfs) != 0)
+    if (fstatvfs(file, &vfs) != 0)
         return INT64_MAX;
     return (int64_t)(vfs.f_bavail * vfs.f_frsize);
 }

@@ -15,8 +15,8 @@ struct store_files {
     /* Makes new and removed names in a directory durable. */
     int (*sync_directory)(void *ctx, const char *path);
     int (*exists)(void *ctx, const char *path); /* 0, or -ENOENT */
-    /* Free octets of the file system of path; INT64_MAX: unknown. */
-    int64_t (*free_space)(void *ctx, const char *path);
+    /* Free octets of the file system of an open file; INT64_MAX: unknown. */
+    int64_t (*free_space)(void *ctx, int file);
     /* for_writing: created if missing, and always with mode 0600. Symbolic links are not
      * followed. */
     int (*open)(void *ctx, const char *path, bool for_writing);

@@ -22,9 +22,10 @@ enum {
     LOG_SHARE = 8, /* the log may grow by this fraction of the free space before it is moved */
 };
 
+/* The event loop calls this too. A path could lead it into a hung mount that covers the store. */
 static int64_t free_on_disk(const struct engine_sqlite *e)
 {
-    return e->files->free_space(e->files->ctx, e->path);
+    return e->files->free_space(e->files->ctx, e->file >= 0 ? e->file : e->contents.file);
 }
 
 /* ---- the database ---------------------------------------------------------------------------- */

@@ -5,6 +5,8 @@
 #include "store/sqlite/sqlite.h"
 
 #include "clock/clock.h"
+#include "store/sqlite/btrfs.h"
+#include "store/sqlite/directory.h"
 
 #include <errno.h>
 #include <limits.h>
@@ -221,8 +223,10 @@ static int open_for_writing(struct engine_sqlite *e, int64_t now_ms)
 {
     char *text = e->writer.text;
     int64_t version;
-    int rc = log_vfs_new(e->vfs, &e->log);
+    int rc;
 
+    btrfs_protect_index(e->path);
+    rc = log_vfs_new(e->vfs, &e->log);
     if (rc) {
         snprintf(text, ENGINE_TEXT, "%s", x4_strerror(rc));
         return rc;
@@ -278,6 +282,9 @@ static void engine_close(struct engine **engine)
 {
     struct engine_sqlite *e = sqlite_of(*engine);
 
+    /* SQLite removes the log by its path, where there may now be the log of another store. */
+    if (path_watch_check(e->directory) != PATH_IN_PLACE)
+        e->distrust = true;
     if (e->distrust) { /* the contents of the log must stay there */
         conn_keep_log(&e->reader);
         conn_keep_log(&e->writer);
@@ -294,6 +301,7 @@ static void engine_close(struct engine **engine)
     contents_close(&e->contents);
     log_vfs_free(&e->log);
     lock_release(&e->lock);
+    path_watch_free(&e->directory);
     quota_forget(&e->quotas);
     checksummer_free(&e->checksummer);
     buf_free(&e->swept);
@@ -313,6 +321,8 @@ static int open_locked(struct engine_sqlite *e, const struct store_params *param
     const struct lock_owner owner = {.name = params->owner, .now_ms = now_ms};
     int rc = make_directory(e->files, params->directory, text);
 
+    if (!rc && params->watch_directory && !(e->directory = path_watch_start(params->directory)))
+        rc = files_error(-errno, params->directory, text, ENGINE_TEXT);
     if (!rc)
         rc = lock_take(&e->lock, params->directory, &owner, text);
     if (!rc)
@@ -324,6 +334,19 @@ static int open_locked(struct engine_sqlite *e, const struct store_params *param
     if (!rc)
         rc = log_rewrite(e, text);
     return rc ? rc : open_for_writing(e, now_ms);
+}
+
+static int open_unlocked(struct engine_sqlite *e, const struct store_params *params)
+{
+    char *text = e->writer.text;
+    int rc = params->parent ? sqlite_check_directory(sqlite_of(params->parent), text) : X4_OK;
+
+    if (rc)
+        return rc;
+    rc = e->files->exists(e->files->ctx, e->path);
+    if (rc < 0)
+        return files_error(rc, e->path, text, ENGINE_TEXT);
+    return contents_open(&e->contents, e->files, params->directory, false, text);
 }
 
 static int engine_open(const struct store_params *params, struct engine **out, char *text)
@@ -357,10 +380,7 @@ static int engine_open(const struct store_params *params, struct engine **out, c
     } else if (!params->read_only) {
         rc = open_locked(e, params);
     } else {
-        rc = e->files->exists(e->files->ctx, e->path);
-        rc = rc < 0
-                 ? files_error(rc, e->path, e->writer.text, ENGINE_TEXT)
-                 : contents_open(&e->contents, e->files, params->directory, false, e->writer.text);
+        rc = open_unlocked(e, params);
     }
     if (rc)
         snprintf(text, ENGINE_TEXT, "%s", e->writer.text);
@@ -390,6 +410,8 @@ static int engine_recover(struct engine *engine)
 
     e->distrust = true;
     e->numbers_known = false;
+    if (!rc)
+        rc = sqlite_check_directory(e, e->writer.text);
     if (rc)
         return rc;
     snprintf(why, sizeof(why), "%s", e->writer.text);
@@ -411,7 +433,9 @@ static int engine_begin(struct engine *engine)
 
     if (e->lock.file < 0)
         return X4_EDENIED;
-    if (e->indexes_wrong)
+    if (path_watch_state(e->directory) != PATH_IN_PLACE)
+        rc = sqlite_check_directory(e, e->writer.text);
+    if (!rc && e->indexes_wrong)
         rc = index_repair_rebuild(e);
     e->taking = false;
     if (!rc && e->distrust)
@@ -439,6 +463,8 @@ static int engine_commit(struct engine *engine)
     const bool sync = e->adopted || contents_are_due(&e->contents);
     int rc = sync ? contents_sync(&e->contents) : X4_OK;
 
+    if (!rc && e->backup) /* A backup opens the log by its path. */
+        rc = sqlite_check_directory(e, e->writer.text);
     if (!rc)
         rc = space_commit(e);
     e->full = rc == X4_EFULL;
@@ -494,7 +520,7 @@ static int engine_upkeep(struct engine *engine, bool *more)
     int rc = X4_OK;
 
     *more = false;
-    if (e->lock.file < 0 || e->distrust)
+    if (e->lock.file < 0 || e->distrust || path_watch_state(e->directory) != PATH_IN_PLACE)
         return X4_OK;
     partial_free_cache(e);
     if (e->expiring)

@@ -33,7 +33,8 @@ struct engine_sqlite {
     const struct store_files *files;
     struct lock lock; /* not held: read-only */
     struct contents contents;
-    struct log_audit audit; /* of the opening */
+    struct log_audit audit;       /* of the opening */
+    struct path_watch *directory; /* may be NULL; see directory.h */
 
     /* the caller's thread only */
     struct checksummer *checksummer;

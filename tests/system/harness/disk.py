@@ -8,6 +8,7 @@ import pytest
 MIB = 1 << 20
 
 MOUNTS = {
+    'btrfs': 'truncate -s "$1"M "$2" && mkfs.btrfs -q "$2" >&2 && mount -o loop "$2" "$0"',
     'tmpfs': 'mount -t tmpfs -o size="$1"m none "$0"',
     # blocks smaller than a page: what is mapped may lack some of a page's
     'ext4': 'truncate -s "$1"M "$2" && mkfs.ext4 -q -b 1024 -m 0 "$2"'

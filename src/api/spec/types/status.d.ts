@@ -3,7 +3,7 @@
 // statistics over time. common.d.ts says how these files are used.
 declare namespace Api {
   interface Problem {
-    kind: 'store' | 'listener' | 'node' | 'content' | 'database';
+    kind: 'store' | 'listener' | 'node' | 'content' | 'database' | 'path';
     /** The path of the store, the DN of a stack, or the name of this node. */
     object: string;
     text: string;

@@ -125,7 +125,7 @@ static enum saving save(struct console *c, const char *text, enum saving before)
     return FAILED;
 }
 
-void state_save(struct console *c)
+static void save_if_needed(struct console *c, bool is_forced)
 {
     static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
     static char saved[DIGEST_TEXT];
@@ -135,10 +135,20 @@ void state_save(struct console *c)
     pthread_mutex_lock(&lock);
     text = state_text(c);
     secret_digest(slice_str(text ? text : ""), digest);
-    if (text && (last != SAVED || strcmp(digest, saved) != 0)) {
+    if (text && (is_forced || last != SAVED || strcmp(digest, saved) != 0)) {
         last = save(c, text, last);
         memcpy(saved, digest, sizeof(saved));
     }
     pthread_mutex_unlock(&lock);
     free(text);
+}
+
+void state_save(struct console *c)
+{
+    save_if_needed(c, false);
+}
+
+void state_rewrite(struct console *c)
+{
+    save_if_needed(c, true);
 }

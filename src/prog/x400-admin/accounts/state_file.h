@@ -18,3 +18,5 @@ void state_load(struct console *console);
 void state_save(struct console *console);
 /* Like state_check(), but also fails for a damaged file, which a start would discard. */
 int state_verify(const struct console *console);
+/* Like state_save(), but also writes the file if nothing has changed. */
+void state_rewrite(struct console *console);

@@ -87,6 +87,8 @@ void channel_close(struct channel **channel)
         close(c->call);
     if (c->wake >= 0)
         close(c->wake);
+    if (c->link && c->medium->destroy)
+        c->medium->destroy(c);
     free(c->link);
     free(c);
 }

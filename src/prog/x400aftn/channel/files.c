@@ -7,6 +7,7 @@
 
 #include "base/hash.h"
 #include "file/durable.h"
+#include "path_watch/path_watch.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -29,6 +30,7 @@ struct name {
 };
 
 struct files_link {
+    struct path_watch *in_watch, *out_watch; /* set before the channel first comes up */
     DIR *in;
     int file; /* the one of names[next], or -1 */
     struct name names[LISTED];
@@ -39,6 +41,39 @@ struct files_link {
     int64_t written[UNTAKEN]; /* the serials of the last files; guarded by channel.writing */
     size_t oldest;
 };
+
+/* ---- displaced folders ----------------------------------------------------------------------- */
+
+/* Follows a replaced folder if no file is left behind. A bare mount point is never followed,
+ * because the next mount would hide the messages that we write there. */
+static int check_folder(const struct channel *c, struct path_watch *watch, struct why *why)
+{
+    const enum path_state state = path_watch_check(watch);
+    const char *path;
+
+    if (state == PATH_IN_PLACE)
+        return X4_OK;
+    path = path_watch_path(watch);
+    if (state != PATH_REPLACED)
+        return why_set(why, X4_EIO, "%s %s", path, path_state_text(state));
+    if (path_watch_original_has_files(watch))
+        return why_set(why, X4_EIO,
+                       "%s %s, and the original still contains files; put it back, or move its "
+                       "files, including hidden ones, to the new folder",
+                       path, path_state_text(state));
+    if (!path_watch_follow(watch))
+        return why_errno(why, path);
+    GATEWAY_EVENT(c->gateway, EVENT_PATH_IN_USE, EV_STR("path", path),
+                  EV_STR("detail", "has been replaced or mounted over; using the new folder"));
+    return X4_OK;
+}
+
+static int watch_folder(const char *path, struct path_watch **watch, struct why *why)
+{
+    if (!*watch)
+        *watch = path_watch_new(path);
+    return *watch ? X4_OK : why_errno(why, path);
+}
 
 /* ---- writing --------------------------------------------------------------------------------- */
 
@@ -102,9 +137,12 @@ static int flush_names(const struct channel *c, struct why *why)
 
 static int files_stage(struct channel *c, struct slice octets, struct why *why)
 {
+    const struct files_link *f = c->link;
     char path[PATH_MAX];
 
-    return durable_create(hidden_path(c, path), octets, 0666) ? X4_OK : why_errno(why, path);
+    if (!durable_create(hidden_path(c, path), octets, 0666))
+        return why_errno(why, path);
+    return check_folder(c, f->out_watch, why);
 }
 
 /* A loss of power can take the confirmation of one message and the entry of the next, whose hidden
@@ -131,6 +169,9 @@ static int files_write(struct channel *c, int64_t serial, struct slice octets, s
     char from[PATH_MAX], to[PATH_MAX];
     const int staged = is_staged(hidden_path(c, from), octets, why);
 
+    /* A missing hidden file means that the message was sent, but only in the right folder. */
+    if (staged == 0 && check_folder(c, f->out_watch, why))
+        return X4_EIO;
     if (staged <= 0)
         return staged ? staged : flush_names(c, why);
     while (check_taken(c, f->written[f->oldest], why) || check_taken(c, serial, why)) {
@@ -210,6 +251,8 @@ static int look(struct channel *c, struct why *why)
     const char *folder = conf_str(&c->gateway->node, "files-in");
     struct files_link *f = c->link;
 
+    if (check_folder(c, f->in_watch, why) || check_folder(c, f->out_watch, why))
+        return X4_EIO;
     if (f->in)
         closedir(f->in);
     f->in = access(folder, W_OK) ? NULL : opendir(folder);
@@ -289,6 +332,10 @@ static int files_open(struct channel *c, struct why *why)
     int error;
 
     f->file = -1;
+    if (watch_folder(out_folder(c), &f->out_watch, why) ||
+        watch_folder(conf_str(&c->gateway->node, "files-in"), &f->in_watch, why) ||
+        check_folder(c, f->out_watch, why))
+        return X4_EIO;
     if (access(out_folder(c), W_OK))
         return why_errno(why, out_folder(c));
     pthread_mutex_lock(&c->writing);
@@ -309,6 +356,19 @@ static void files_close(struct channel *c)
     }
 }
 
-const struct medium files_medium = {
-    sizeof(struct files_link), files_open, files_read, files_release, files_stage, files_write,
-    .close = files_close};
+static void files_destroy(struct channel *c)
+{
+    struct files_link *f = c->link;
+
+    path_watch_free(&f->in_watch);
+    path_watch_free(&f->out_watch);
+}
+
+const struct medium files_medium = {sizeof(struct files_link),
+                                    files_open,
+                                    files_read,
+                                    files_release,
+                                    files_stage,
+                                    files_write,
+                                    .close = files_close,
+                                    .destroy = files_destroy};

@@ -31,6 +31,8 @@ struct medium {
      * none. */
     int (*drain)(struct channel *c, uint8_t to[PIECE]);
     void (*close)(struct channel *c);
+    /* If set, it frees what the medium keeps from one opening to the next. */
+    void (*destroy)(struct channel *c);
 };
 extern const struct medium tcp_medium, files_medium;
 

@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* While the directory of a store is displaced (path_watch/path_watch.h), all commits fail. Mail
+ * that was accepted then would be missing after a restart. No connection is opened either, because
+ * it could combine our files with those of another store. */
+#pragma once
+
+#include "path_watch/path_watch.h"
+
+struct store;
+struct engine_sqlite;
+
+/* Returns NULL unless the store is in files, and was opened with watch_directory. */
+struct path_watch *store_directory_watch(const struct store *store);
+
+/* For the engine. Checks the directory now, and returns X4_EREADONLY with a text if it is
+ * displaced. Clients take that for a temporary error after which nothing was stored. */
+int sqlite_check_directory(const struct engine_sqlite *e, char *text);
