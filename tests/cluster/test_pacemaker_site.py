@@ -62,7 +62,7 @@ class Rounds:
 
     def __init__(self, paris, listener):
         self.paris, self.listener = paris, listener
-        self.count = 0
+        self.count = self.aftn_received = 0
         self.line = self.certificate = None
 
     def connect(self):
@@ -76,12 +76,21 @@ class Rounds:
         if self.line:
             self.line.close()
 
-    def send(self, host):
+    def receive_aftn(self):
+        message = b''.join(iter(lambda: self.line.recv(1) or b'\x03', b'\x03')).decode()
+        self.aftn_received += 1
+        assert f'IBA{self.aftn_received:04}' in message
+        return message
+
+    def send(self, host, after_power_failure=False):
         """The AFTN messages have the next numbers. Nothing else is waited for."""
         number = self.count = self.count + 1
         host.shell(f'x400ctl send --from IUTAZTZX --to BAAAZPZX --ats FF --text OUT{number}')
-        got = b''.join(iter(lambda: self.line.recv(1) or b'\x03', b'\x03')).decode()
-        assert f'IBA{number:04}' in got and f'OUT{number}' in got
+        message = self.receive_aftn()
+        # On plain TCP, the last message before a crash can be repeated (docs/internals/aftn.md).
+        if after_power_failure and f'OUT{number - 1}' in message:
+            message = self.receive_aftn()
+        assert f'OUT{number}' in message
         self.line.sendall(Message(f'IN{number}', to=('IUTAZTZX',)).written(f'BIA{number:04}'))
         self.paris.send(PARIS.user('ann'), [ANN])
         host.shell(f"""
@@ -106,9 +115,9 @@ class Rounds:
         self.certificate = self.certificate or shown
         assert shown == self.certificate
 
-    def exchange(self, host):
+    def exchange(self, host, after_power_failure=False):
         self.connect()
-        self.send(host)
+        self.send(host, after_power_failure)
         self.check(host)
 
 
@@ -209,7 +218,7 @@ def fail_each_node(scene, measured):
         with measured('the active node loses power', 60):
             fail_node(scene, active)
         assert scene.roles() == (standby, active)
-        scene.rounds.exchange(standby)
+        scene.rounds.exchange(standby, after_power_failure=True)
         rejoin(scene, active)
     _, standby = scene.roles()
     with measured('the standby node loses power', 5):
@@ -242,8 +251,8 @@ def restore_on_bare_host(scene, archive):
     spare.shell('cat >/var/backups/site.tar', archive)
     spare.shell(f'{RESTORE}; {JOIN_POSTFIX}; systemctl restart x400gw postfix')
     spare.shell('systemctl start x400d x400drop x400aftn x400-admin')
-    number = scene.rounds.count + 1
-    spare.wait_until(f'x400ctl aftn numbers --next-in {number} --next-out {number}')
+    next_in, next_out = scene.rounds.count + 1, scene.rounds.aftn_received + 1
+    spare.wait_until(f'x400ctl aftn numbers --next-in {next_in} --next-out {next_out}')
     spare.shell('x400ctl aftn open')
     return spare
 
@@ -318,4 +327,4 @@ def test_a_site_survives_a_move_a_restore_and_a_network_split(scene):
     scene.network.unplug(second.name)
     wait_for(lambda: scene.fenced == [second.name], 'the isolated node is fenced', PATIENCE)
     assert scene.roles() == (first, second)
-    scene.rounds.exchange(first)
+    scene.rounds.exchange(first, after_power_failure=True)
