@@ -1,15 +1,15 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Counts the instructions of x400d and its libraries for four jobs, and compares them with ratchet.json.
+"""Counts the instructions of x400d and its libraries for four jobs, and compares them with an older build.
 
-The counts do not depend on the machine. x400d's clocks stand still (stopped_clock.c). It gets its input in
-fixed portions, each when it has finished with the one before, so reads and commits always fall into the same
-groups. And valgrind shows the libraries the same processor on every x86-64 with AVX2."""
+Both builds are counted in the same run, so the processor, the compiler and the libraries affect both alike.
+The load on the machine does not matter either. x400d's clocks are stopped (stopped_clock.c), and it gets its
+input in fixed portions, each when it has finished with the previous one. So reads and commits always fall
+into the same groups."""
 import argparse
 import contextlib
 import json
 import os
 import pathlib
-import platform
 import re
 import select
 import shutil
@@ -27,12 +27,12 @@ import start
 import x400
 from measure import KIB, MIB
 
-RECORD = pathlib.Path(__file__).with_suffix('.json')
-GROWTH = 0.03
+STOPPED_CLOCK = pathlib.Path(__file__).with_name('stopped_clock.c')
+# To accept the cost of a change, raise the job's value and give the reason. Reset it after the next release.
+ALLOWED_GROWTH = {'relay-1KiB': 0.03, 'relay-1MiB': 0.03, 'import': 0.03, 'start': 0.03}
 RELAYED = {KIB: 150, MIB: 6}  # messages of each size
 QUEUED, MAILBOXES = 30000, 500
 PORTION = 32 * KIB
-LIBRARIES = ('sqlite3', 'libcrypto', 'jansson', 'libuv')
 # Callgrind would count "rep movsb" once for each octet, and copies would then outweigh all else.
 TUNABLES = ':'.join(f'glibc.cpu.x86_rep_{name}_threshold={measure.GIB}' for name in ('movsb', 'stosb'))
 
@@ -63,8 +63,7 @@ class Counted:
         self.listener = stack.enter_context(socket.create_server((relay.sink.address, relay.sink.port)))
         self.ends: dict[socket.socket, socket.socket] = {}  # where the input of each socket goes
         mta, clock = relay.mta, relay.mta.directory / 'stopped_clock.so'
-        subprocess.run(['cc', '-O2', '-shared', '-fPIC', '-o', clock, RECORD.with_name('stopped_clock.c')],
-                       check=True)
+        subprocess.run(['cc', '-O2', '-shared', '-fPIC', '-o', clock, STOPPED_CLOCK], check=True)
         mta.config.write_text(json.dumps({**json.loads(mta.config.read_text()), 'seccomp': 'off'}))
         mta.prefix = ['env', '-i', f'LD_PRELOAD={clock}', f'GLIBC_TUNABLES={TUNABLES}',
                       f'TMPDIR={mta.directory}', shutil.which('valgrind'), '--tool=callgrind', '--vgdb=no',
@@ -149,12 +148,14 @@ def count_import(daemon: Counted) -> int:
     return daemon.count('import')
 
 
-def count_all(build: pathlib.Path, scratch: str) -> Iterator[tuple[str, int]]:
+def count_all(build: pathlib.Path, clients: pathlib.Path, scratch: pathlib.Path) -> Iterator[tuple[str, int]]:
+    """Only x400d comes from the build that is counted. x400ctl and x400load come from clients."""
     with contextlib.ExitStack() as stack:
-        daemon = Counted(x400.Relay(build, pathlib.Path(scratch, 'relay'), 1), build, stack)
+        daemon = Counted(x400.Relay(clients, scratch / 'relay', 1), build, stack)
         yield from count_relaying(daemon)
         yield 'import', count_import(daemon)
-    relay = x400.Relay(build, pathlib.Path(scratch, 'start'), 1)
+    relay = x400.Relay(clients, scratch / 'start', 1)
+    relay.daemon = build / start.DAEMON  # An older x400d may not be able to open a newer store.
     start.fill(relay, QUEUED)
     with contextlib.ExitStack() as stack:
         daemon = Counted(relay, build, stack)
@@ -163,50 +164,37 @@ def count_all(build: pathlib.Path, scratch: str) -> Iterator[tuple[str, int]]:
         yield 'start', daemon.count('start')
 
 
-# ---- the verdict --------------------------------------------------------------------------------
+def compiler(build: pathlib.Path) -> str:
+    """The compiler's version and optimisation level."""
+    compilers = json.loads((build / 'meson-info/intro-compilers.json').read_text())
+    options = json.loads((build / 'meson-info/intro-buildoptions.json').read_text())
+    level = next(option['value'] for option in options if option['name'] == 'optimization')
+    return f'{compilers["host"]["c"]["full_version"]} -O{level}'
 
 
-def toolchain(build: pathlib.Path) -> dict[str, str]:
-    """All that the counts depend on, besides our source."""
-    def said(*command: str) -> str:
-        return subprocess.check_output(command, text=True).strip()
-
-    compiler = json.loads((build / 'compile_commands.json').read_text())[0]['command'].split()
-    version = said(*compiler[:1 + compiler[0].endswith('ccache')], '-dumpfullversion', '-dumpversion')
-    has_avx2 = 'avx2' in pathlib.Path('/proc/cpuinfo').read_text()
-    return {'processor': platform.machine() + ' with AVX2' * has_avx2,
-            'compiler': ' '.join([version, *(word for word in compiler if word.startswith('-O'))]),
-            'valgrind': said('valgrind', '--version'), 'libc': ' '.join(platform.libc_ver()),
-            **{name: said('pkg-config', '--modversion', name) for name in LIBRARIES}}
-
-
-def judge(found: dict[str, Any], record: dict[str, Any]) -> tuple[list[str], list[str]]:
+def judge(new: dict[str, int], old: dict[str, int]) -> tuple[list[str], list[str]]:
     """The bounds that were missed, and the lines to print."""
-    counts, recorded = found['instructions'], record['instructions']
-    changes = {name: counts[name] / recorded[name] - 1 for name in {**counts, **recorded}}
-    lines = measure.table(['instructions', 'recorded', 'counted', ''],
-                          [[name, f'{recorded[name]:,}', f'{counts[name]:,}', f'{change:+.2%}']
-                           for name, change in changes.items()])
-    others = [f'  {name}: {version} here, {record["toolchain"].get(name)} in the record'
-              for name, version in found['toolchain'].items() if version != record['toolchain'].get(name)]
-    if others:
-        lines += ['The toolchain is not that of the record, which may change the counts by itself:', *others,
-                  'To judge a change with this toolchain, first record the commit before it.']
-    if others or any(abs(change) > GROWTH for change in changes.values()):
-        lines += ['To record anew: tests/bench/run ratchet BUILD --record',
-                  'To see a profile: callgrind_annotate BUILD/callgrind.NAME']
-    return [f'{name} has grown by over {GROWTH:.0%}' for name in changes if changes[name] > GROWTH], lines
+    growth = {name: new[name] / old[name] - 1 for name in ALLOWED_GROWTH}
+    rows = [[name, f'{old[name]:,}', f'{new[name]:,}', f'{growth[name]:+.2%}'] for name in growth]
+    lines = measure.table(['instructions', 'old', 'new', ''], rows)
+    missed = [f'{name} has grown by over {allowed:.0%}'
+              for name, allowed in ALLOWED_GROWTH.items() if growth[name] > allowed]
+    if missed:
+        lines.append('To see the profile of either build: callgrind_annotate BUILD/callgrind.NAME')
+    return missed, lines
 
 
 def bench(arguments: argparse.Namespace, scratch: str,
           say: Callable[[str], None]) -> tuple[dict[str, Any], str]:
+    if compiler(arguments.build) != compiler(arguments.against):
+        sys.exit(f'The builds cannot be compared: {arguments.build} uses {compiler(arguments.build)}, '
+                 f'but {arguments.against} uses {compiler(arguments.against)}. Rebuild one of them.')
     if not shutil.which('valgrind'):
         sys.exit('needs valgrind: tools/deps bench')
-    found: dict[str, Any] = {'toolchain': toolchain(arguments.build), 'instructions': {}}
-    for name, count in count_all(arguments.build, scratch):
-        say(f'  {name}: {count:,}')
-        found['instructions'][name] = count
-    if arguments.record:
-        RECORD.write_text(json.dumps(found, indent=1) + '\n')
-    missed, lines = judge(found, json.loads(RECORD.read_text()))
-    return {**found, 'missed': missed}, '\n'.join(lines)
+    counts: dict[str, dict[str, int]] = {'old': {}, 'new': {}}
+    for age, build in ('old', arguments.against), ('new', arguments.build):
+        for name, count in count_all(build, arguments.build, pathlib.Path(scratch, age)):
+            say(f'  {name}, {age}: {count:,}')
+            counts[age][name] = count
+    missed, lines = judge(counts['new'], counts['old'])
+    return {'instructions': counts['new'], 'against': counts['old'], 'missed': missed}, '\n'.join(lines)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The verdict of tests/bench/ratchet.py on counts that differ from its record."""
+"""How tests/bench/ratchet.py compares the instruction counts of two builds."""
 import json
 import pathlib
 import subprocess
@@ -8,22 +8,34 @@ import sys
 import pytest
 
 BENCH = pathlib.Path(__file__).resolve().parents[2] / 'bench'
-RECORD = json.loads((BENCH / 'ratchet.json').read_text())
+JOBS = 'relay-1KiB', 'relay-1MiB', 'import', 'start'
 
 
-def judged(part, **changes):
+def missed_bounds(new, old):
     """In a process of its own, because the benchmarks' modules have names that tests use too."""
-    found = {**RECORD, part: {**RECORD[part], **changes}}
-    code = f'import json, ratchet; print(json.dumps(ratchet.judge({found}, {RECORD})))'
-    missed, lines = json.loads(subprocess.check_output([sys.executable, '-Bc', code], cwd=BENCH))
-    return missed, '\n'.join(lines)
+    code = f'import json, ratchet; print(json.dumps(ratchet.judge({new}, {old})[0]))'
+    return json.loads(subprocess.check_output([sys.executable, '-Bc', code], cwd=BENCH))
 
 
 @pytest.mark.parametrize('factor, missed', [(0.5, []), (1.029, []), (1.031, ['start has grown by over 3%'])])
 def test_only_growth_beyond_three_per_cent_fails(factor, missed):
-    got, said = judged('instructions', start=int(RECORD['instructions']['start'] * factor))
-    assert got == missed and 'toolchain' not in said
+    old = dict.fromkeys(JOBS, 1_000_000)
+    assert missed_bounds({**old, 'start': int(old['start'] * factor)}, old) == missed
 
 
-def test_another_library_is_named():
-    assert 'sqlite3: 9.9 here' in judged('toolchain', sqlite3='9.9')[1]
+def configured_build(directory, compiler, level):
+    info = directory / 'meson-info'
+    info.mkdir(parents=True)
+    (info / 'intro-compilers.json').write_text(json.dumps({'host': {'c': {'full_version': compiler}}}))
+    (info / 'intro-buildoptions.json').write_text(json.dumps([{'name': 'optimization', 'value': level}]))
+    return directory
+
+
+@pytest.mark.parametrize('compiler, level', [('gcc 14', '2'), ('gcc 12', 'g')])
+def test_builds_with_different_compilers_are_not_compared(tmp_path, compiler, level):
+    new = configured_build(tmp_path / 'new', 'gcc 12', '2')
+    old = configured_build(tmp_path / 'old', compiler, level)
+    done = subprocess.run([sys.executable, BENCH / 'run', 'ratchet', new, '--against', old],
+                          capture_output=True, text=True, check=False)
+    assert done.returncode == 1
+    assert f'uses gcc 12 -O2, but {old} uses {compiler} -O{level}' in done.stderr
