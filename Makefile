@@ -9,14 +9,16 @@ program = src/prog/$(1)/$(1)
 CLUSTER_PROGRAMS = $(foreach name,x400d x400ctl x400load,$(call program,$(name)))
 FUZZ_TARGETS ?=
 SIM_FROM ?= 1
-SIMULATOR = X400_STRICT_BER=1 X400_STRICT_READS=1 build/tests/sim/x400sim
-# Files for "make lint"; none: all. With LINTED=yes "make test-all" also reads what has changed.
+SIMULATOR = X400_STRICT_BER=1 X400_STRICT_READS=1 build-optimised/tests/sim/x400sim
+# Files for "make lint"; none: all.
 FILES ?=
-LINTED ?=
+# Stages for "make release-check"; none: all. STAGE=list lists them.
+STAGE ?=
+TEST_PACKAGES = build test-all page npm browser mail lint fresh
 # The release of Debian for "make fresh": 12, 13 or testing.
 DEBIAN ?= 13
 
-.PHONY: help build page dist demo demo-access demo-aftn demo-cluster demo-mail demo-web test test-all test-cluster asan lint fuzz coverage bench sim sim-long install uninstall deb fresh deps clean
+.PHONY: help build page dist demo demo-access demo-aftn demo-cluster demo-mail demo-web test test-all test-cluster release-check simulator asan lint fuzz coverage bench sim sim-long install uninstall deb fresh deps clean
 
 help:
 	@echo "make demo     build, then two MTAs exchange a message, and one explains a refused call"
@@ -25,8 +27,9 @@ help:
 	@echo "make demo-aftn  a teleprinter and a P3 terminal exchange a flight plan and a distress message"
 	@echo "make demo-mail  Internet mail to X.400 and back, through a private Postfix; as root"
 	@echo "make demo-cluster  three nodes over a private PostgreSQL; one is killed under load"
-	@echo "make test     build, and run the tests that any user can run; a few minutes"
-	@echo "make test-all that and all other tests; as root, and it installs much"
+	@echo "make test     build, and run the quick tests; any user, about five minutes"
+	@echo "make test-all all tests in their short forms; as root, installs many packages"
+	@echo "make release-check  every check, which takes hours; STAGE=NAME runs one stage, STAGE=list lists them"
 	@echo "make test-cluster  the full forms of tests/cluster, with figures; as root on a quiet machine"
 	@echo "make build    build into build/"
 	@echo "make page     the web page of x400-admin, with packages from npm"
@@ -85,23 +88,25 @@ demo-web: page
 
 test:
 	@tools/deps build
-	@tools/run-tests quick $(if $(RECORDED),--record)
+	@tools/run-tests quick
 
-# The sum of the rest includes what has failed before.
 test-all:
-	@tools/deps build test-all page npm browser mail lint fresh
-	@$(MAKE) --no-print-directory test RECORDED=yes || true
-	@tools/run-tests rest $(if $(LINTED),--lint)
+	@tools/deps $(TEST_PACKAGES)
+	@tools/run-tests all
+
+release-check:
+ifneq ($(STAGE),list)
+	@tools/deps $(TEST_PACKAGES)
+endif
+	@WERROR=yes tools/run-tests release $(STAGE)
 
 test-cluster:
-	tools/deps build test-all
-	tools/setup build-release
-	ninja -C build-release $(CLUSTER_PROGRAMS) $(call program,x400gw) $(call program,x400aftn) tests/cluster/next-postgresql.so
-	X400D_BUILD=build-release X400D_FULL=1 pytest-3 -v -rs -p no:cacheprovider tests/cluster
+	@tools/deps build test-all mail
+	@tools/run-tests release bounds-cluster
 
 asan:
 	@tools/deps build test-all
-	@tools/run-tests rest --only ASan
+	@tools/run-tests all asan
 
 lint:
 	tools/deps build lint npm
@@ -126,11 +131,16 @@ bench:
 	ninja -C build-release
 	tests/bench/run relay build-release --json build-release/bench.json --svg build-release/bench.svg
 
-sim: build
+simulator:
+	@tools/deps build
+	@tools/setup build-optimised
+	@tools/progress Building ninja -C build-optimised tests/sim/x400sim
+
+sim: simulator
 	$(SIMULATOR) --runs 2000 --jobs 2 --from $(SIM_FROM)
 	$(SIMULATOR) --cluster --runs 2000 --jobs 2 --from $(SIM_FROM)
 
-sim-long: build
+sim-long: simulator
 	$(SIMULATOR) --runs 0 --jobs 2 --from $(SIM_FROM)
 
 install:
@@ -160,4 +170,5 @@ deps:
 	tools/deps build test-all fresh lint fuzz page npm browser mail
 
 clean:
-	rm -rf build build-asan build-clang build-coverage build-deb build-fresh build-fuzz build-release build-tsan
+	rm -rf build build-asan build-clang build-coverage build-deb build-fresh build-fuzz build-last-release \
+		build-optimised build-release build-tsan

@@ -11,6 +11,7 @@ import time
 import pytest
 
 sys.path[:0] = [str(pathlib.Path(__file__).parent / 'system'), str(pathlib.Path(__file__).parent)]
+sys.path.append(str(pathlib.Path(__file__).parents[1] / 'tools'))
 os.environ['X400_STRICT_BER'] = '1'  # all programs refuse to encode a value outside its constraints
 os.environ['X400_STRICT_READS'] = '1'  # x400d aborts if its event loop reads the store
 os.environ.pop('COLUMNS', None)  # x400ctl would break its sentences there
@@ -25,17 +26,26 @@ from harness.mta import Mta, X400CTL, X400D, X400LOAD, wait_for  # noqa: E402
 from harness.office import office  # noqa: E402,F401
 from harness.p1client import P1Client  # noqa: E402
 from harness.site import NETWORK, Place, site  # noqa: E402
+from testing.tiers import TIERS, Tiers  # noqa: E402
 
 
-# The parts that tools/run-tests runs. Without --part all tests run.
+def has_short_form(item):
+    return 'full form' not in needs.of(item)
+
+
+# How tools/run-tests divides a tier among its stages.
 PARTS = {
-    'quick': 'the tests that need nothing; the others are skipped with what they need',
-    'rest': 'the others',
-    'threads': 'the scenarios for ThreadSanitizer'}
+    'unprivileged': lambda item: not needs.of(item),
+    'demanding': lambda item: needs.of(item) and has_short_form(item),
+    'short-form': has_short_form,
+    'full-form': lambda item: 'form' in item.fixturenames or not has_short_form(item)}
 
 
 def pytest_addoption(parser):
-    parser.addoption('--part', choices=PARTS, help='; '.join(map(': '.join, PARTS.items())))
+    parser.addoption('--tier', choices=TIERS, action='append',
+                     help='only the tests that tests/tiers.txt assigns to this tier; may be repeated')
+    parser.addoption('--part', choices=PARTS, help='only the tests that declare no need, that declare one, '
+                     'that have a short form, or that have a full form')
     parser.addoption('--record', choices=('yes', 'no'), help='whether tshark reads the traffic of the tests; '
                      'without this option it does if it can')
 
@@ -45,27 +55,29 @@ def pytest_configure(config):
         raise pytest.UsageError(f'--record=yes needs {needs.NEEDS["captures"].what}')
     config.addinivalue_line('markers', 'needs(name...): rows of harness/needs.py')
     config.addinivalue_line('markers', 'plain(why): its daemons are never those with sanitizers')
+    config.addinivalue_line('markers', 'mixed_versions: runs against the release in X400D_OLD')
     config.addinivalue_line('markers', 'threads: also runs with daemons that have ThreadSanitizer')
     config.addinivalue_line('markers', 'unrecorded(why): what this test does on the wire is not '
                             'shown to tshark')
     config.addinivalue_line('markers', 'element(name...): shows these of conformance/elements.tsv')
 
 
-def is_in(part, item):
-    if part == 'rest':
-        return bool(needs.of(item))
-    return part != 'threads' or item.get_closest_marker('threads')
-
-
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(config, items):
-    items[:] = [item for item in items if is_in(config.option.part, item)]
+    if config.option.tier:
+        tiers = Tiers()
+        items[:] = [item for item in items if tiers.tier_of(item.nodeid) in config.option.tier]
+    if config.option.part:
+        # The mixed-version tests have a stage of their own, which builds the last release for them.
+        is_in_part = PARTS[config.option.part]
+        items[:] = [item for item in items
+                    if is_in_part(item) and not item.get_closest_marker('mixed_versions')]
 
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_runtest_setup(item):
     for name in needs.of(item):
-        if item.config.option.part == 'quick' or not needs.is_met(name):
+        if not needs.is_met(name):
             pytest.skip(f'needs {needs.NEEDS[name].what}')
 
 

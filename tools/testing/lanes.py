@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Runs lanes of stages side by side, and shows how far they are."""
+"""Runs the phases of a plan, with the lanes of each phase in parallel, and shows their progress."""
 import collections
 import concurrent.futures
 import dataclasses
@@ -16,6 +16,9 @@ SECONDS_BETWEEN_LINES = 30  # of progress, where it cannot be rewritten in place
 FAILURES_SHOWN = 5  # of one stage
 LINES_SHOWN = 120  # of one failure
 
+Lane = Sequence[Stage]
+Phase = Sequence[Lane]
+
 
 def clock(seconds: float) -> str:
     return f'{int(seconds) // 60:2}:{int(seconds) % 60:02}'
@@ -29,12 +32,12 @@ def shortened(text: str) -> str:
 
 
 class Run:
-    def __init__(self, lanes: Sequence[Sequence[Stage]]) -> None:
-        self.lanes = lanes
+    def __init__(self, phases: Sequence[Phase]) -> None:
+        self.phases = phases
         self.began = time.monotonic()
         self.running: list[Stage] = []
         self.good: dict[Stage, concurrent.futures.Future[bool]] = {
-            stage: concurrent.futures.Future() for lane in lanes for stage in lane}
+            stage: concurrent.futures.Future() for phase in phases for lane in phase for stage in lane}
         self.results: list[Result] = []
         self.interrupted = False
         self.screen = threading.Lock()
@@ -60,12 +63,13 @@ class Run:
         outcome = ', '.join(words) or ('done' if isinstance(stage, Build) else 'nothing ran')
         lines = [f'{clock(time.monotonic() - self.began)}  {stage.name}: {outcome} '
                  f'in {clock(seconds).strip()} (CPU {clock(stage.processor_seconds).strip()})']
+        lines += [f'       {note}' for note in stage.notes()]
         failed = [result for result in results if result.verdict == Verdict.FAILED]
         for result in failed[:FAILURES_SHOWN]:
             lines += ['', f'FAILED {result.test}', shortened(result.detail)]
         if failed:
             files = f', and its files are in {stage.scratch}' if stage.scratch.exists() else ''
-            lines += [f'All that it printed is in {stage.log}{files}.', '']
+            lines += [f'The full output of this stage is in {stage.log}{files}.', '']
         self.say('\n'.join(lines))
 
     def run_stage(self, stage: Stage) -> bool:
@@ -84,7 +88,7 @@ class Run:
             self.show_end(stage, results, time.monotonic() - began)
         return is_good
 
-    def run_lane(self, lane: Sequence[Stage]) -> None:
+    def run_lane(self, lane: Lane) -> None:
         try:
             for stage in lane:
                 self.good[stage].set_result(self.run_stage(stage))
@@ -93,9 +97,9 @@ class Run:
                 if not self.good[stage].done():
                     self.good[stage].set_result(False)
 
-    def run(self) -> list[Result]:
-        with concurrent.futures.ThreadPoolExecutor(len(self.lanes)) as pool:
-            lanes = [pool.submit(self.run_lane, lane) for lane in self.lanes]
+    def run_phase(self, phase: Phase) -> None:
+        with concurrent.futures.ThreadPoolExecutor(len(phase)) as pool:
+            lanes = [pool.submit(self.run_lane, lane) for lane in phase]
             try:
                 while concurrent.futures.wait(lanes, 1 if self.in_place else SECONDS_BETWEEN_LINES).not_done:
                     self.show_progress()
@@ -105,4 +109,8 @@ class Run:
                 raise
         for lane in lanes:
             lane.result()
+
+    def run(self) -> list[Result]:
+        for phase in self.phases:
+            self.run_phase(phase)
         return self.results

@@ -4,14 +4,12 @@ import collections
 import dataclasses
 import enum
 import fnmatch
-import json
 import pathlib
 from collections.abc import Iterable
 
 
 class Verdict(enum.IntEnum):
     """Of several runs of one test, the highest counts."""
-    LEFT = 0  # by the quick part, to the rest
     PASSED = 1
     SKIPPED = 2
     FAILED = 3
@@ -54,21 +52,16 @@ class Results:
     def having(self, verdict: Verdict) -> list[Result]:
         return [result for _, result in sorted(self.by_test.items()) if result.verdict == verdict]
 
-    def save(self, path: pathlib.Path) -> None:
-        path.write_text(json.dumps([dataclasses.astuple(result) for result in self.by_test.values()]))
-
-    def load(self, path: pathlib.Path) -> None:
-        self.add(Result(test, Verdict(verdict), *more)
-                 for test, verdict, *more in json.loads(path.read_text()))
-
-    def fail_what_has_not_run(self, allowed: list[AllowedSkip]) -> None:
-        """When all should have run, only the skips that the list names remain skips. What the quick part
-        has left, and no later stage has run, counts as skipped."""
-        for result in self.having(Verdict.LEFT) + self.having(Verdict.SKIPPED):
-            if any(row.covers(result) for row in allowed):
-                self.add([dataclasses.replace(result, verdict=Verdict.SKIPPED)])
-            else:
+    def fail_unlisted_skips(self, allowed: list[AllowedSkip]) -> None:
+        for result in self.having(Verdict.SKIPPED):
+            if not any(row.covers(result) for row in allowed):
                 self.add([Result(result.test, Verdict.FAILED, stage=f'skipped: {result.detail}')])
+
+    def fail_missing(self, expected: Iterable[str]) -> None:
+        """A program with several cases has run if there is a result named "PROGRAM: CASE"."""
+        ran = set(self.by_test) | {name.partition(': ')[0] for name in self.by_test}
+        self.add(Result(test, Verdict.FAILED, stage='no stage ran it')
+                 for test in expected if test not in ran)
 
     def counted_by_reason(self, verdict: Verdict) -> list[str]:
         reasons = collections.Counter(result.detail for result in self.having(verdict))

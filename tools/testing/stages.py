@@ -6,14 +6,23 @@ import pathlib
 import re
 import shutil
 import subprocess
+import sys
 import tempfile
 import xml.etree.ElementTree
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 
+from . import catalogue
 from .results import Result, Verdict
+from .tiers import Tiers
 
 LOGS = pathlib.Path('build/test-logs')
 MEMORY = '/dev/shm'
+SUPERVISE = pathlib.Path(__file__).resolve().parents[1] / 'supervise'
+# Debian's pytest-3 runs on Debian's Python, whichever Python comes first in PATH.
+PYTEST = [shutil.which('pytest-3') or 'pytest', '-p', 'no:cacheprovider', '--rootdir=.']
+# gcc runs briefly, thousands of times, and spends a tenth of that time on growing its heap.
+COMPILER_TUNING = {'GLIBC_TUNABLES': ':'.join(
+    f'glibc.malloc.{setting}' for setting in ('hugetlb=1', 'tcache_count=4000', 'top_pad=4194304'))}
 
 
 def has_room_in_memory() -> bool:
@@ -26,14 +35,21 @@ def has_room_in_memory() -> bool:
 class Stage:
     """A command that is one test: it passes with exit status 0."""
     PROGRESS = re.compile(r'(?!)')  # a share that is done, and perhaps of how many; else of 100
+    # Lines of the output that are shown even if the stage passes.
+    NOTE = re.compile(r'^(?:supervise: |proved for |== \S+ took ).*', re.M)
 
     def __init__(self, name: str, command: Sequence[str], env: dict[str, str] | None = None) -> None:
         self.name, self.command, self.env = name, list(command), env or {}
         self.log = LOGS / (re.sub(r'\W+', '-', name.lower()).strip('-') + '.log')
+        self.description = ''
         self.needed: list[Stage] = []
         self.processor_seconds = 0.0
         self.scratch_parent: str | None = None
         self.scratch: pathlib.Path  # made by run()
+
+    def described(self, description: str) -> 'Stage':
+        self.description = description
+        return self
 
     def needing(self, *builds: 'Stage') -> 'Stage':
         self.needed += builds
@@ -49,20 +65,28 @@ class Stage:
         self.command = ['nice', '-n', '10', *self.command]
         return self
 
-    def command_in(self, scratch: str) -> list[str]:
-        return self.command
+    def commands(self) -> Iterator[list[str]]:
+        """Each command is requested only after the previous one has succeeded."""
+        yield self.command
+
+    def execute(self) -> int:
+        """Returns the status of the first command that fails or leaves a process running, or else 0."""
+        env = {**os.environ, 'TMPDIR': str(self.scratch), **self.env}
+        with open(self.log, 'wb') as log:
+            for command in self.commands():
+                process = subprocess.Popen([sys.executable, str(SUPERVISE), *command], env=env,
+                                           stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+                _, status, usage = os.wait4(process.pid, 0)
+                self.processor_seconds += usage.ru_utime + usage.ru_stime
+                if status != 0:
+                    return status
+        return 0
 
     def run(self) -> list[Result]:
         """Its temporary files stay in self.scratch."""
-        scratch = tempfile.mkdtemp(prefix='x400-', dir=self.scratch_parent)
-        self.scratch = pathlib.Path(scratch)
-        os.chmod(scratch, 0o1777)  # some tests start programs as other users
-        env = {**os.environ, 'TMPDIR': scratch, **self.env}
-        with open(self.log, 'wb') as log:
-            process = subprocess.Popen(self.command_in(scratch), env=env, stdin=subprocess.DEVNULL,
-                                       stdout=log, stderr=log)
-        _, status, usage = os.wait4(process.pid, 0)
-        self.processor_seconds = usage.ru_utime + usage.ru_stime
+        self.scratch = pathlib.Path(tempfile.mkdtemp(prefix='x400-', dir=self.scratch_parent))
+        self.scratch.chmod(0o1777)  # some tests start programs as other users
+        status = self.execute()
         results = list(self.read())
         if status != 0 and all(result.verdict != Verdict.FAILED for result in results):
             results.append(Result(self.name, Verdict.FAILED, self.complaint()))
@@ -75,6 +99,9 @@ class Stage:
 
     def complaint(self) -> str:
         return self.said()
+
+    def notes(self) -> list[str]:
+        return self.NOTE.findall(self.said())
 
     def read(self) -> Iterator[Result]:
         yield Result(self.name, Verdict.PASSED)
@@ -90,12 +117,27 @@ class Stage:
 class Build(Stage):
     PROGRESS = re.compile(r'^\[(\d+)/(\d+)\] ', re.M)
 
+    def __init__(self, name: str, command: Sequence[str]) -> None:
+        super().__init__(name, command, COMPILER_TUNING)
+
     def read(self) -> Iterator[Result]:
         return iter(())
 
     def complaint(self) -> str:
         lines = self.said().splitlines()
         return '\n'.join(line[:400] for line in lines if not self.PROGRESS.match(line))
+
+
+class MesonBuild(Build):
+    """Configures a directory, and builds the targets that a function chooses there, or else all targets."""
+
+    def __init__(self, name: str, directory: str, targets: Callable[[str], list[str]] | None = None) -> None:
+        super().__init__(name, ['ninja', '-C', directory])
+        self.directory, self.targets = directory, targets
+
+    def commands(self) -> Iterator[list[str]]:
+        yield ['tools/setup', self.directory, '-Dtests=enabled']
+        yield self.command + (self.targets(self.directory) if self.targets else [])
 
 
 class Meson(Stage):
@@ -106,11 +148,16 @@ class Meson(Stage):
     VERDICTS = {'OK': Verdict.PASSED, 'EXPECTEDFAIL': Verdict.PASSED, 'SKIP': Verdict.SKIPPED,
                 'SKIPPED': Verdict.SKIPPED}
 
-    def __init__(self, name: str, build: str, options: Sequence[str] = (),
+    def __init__(self, name: str, build: str, selects: catalogue.Selection,
                  prefix: Sequence[str] = ()) -> None:
-        super().__init__(name, [*prefix, 'meson', 'test', '-C', build, '--no-rebuild', *options])
+        super().__init__(name, [*prefix, 'meson', 'test', '-C', build, '--no-rebuild'])
         self.command += ['--logbase', self.log.stem]
-        self.build = pathlib.Path(build)
+        self.build, self.selects = pathlib.Path(build), selects
+
+    def commands(self) -> Iterator[list[str]]:
+        names = [test.name for test in catalogue.meson_tests(str(self.build)) if self.selects(test)]
+        if names:  # Without names, Meson would run all tests.
+            yield [*self.command, *names]
 
     def run(self) -> list[Result]:
         for report in self.reports():
@@ -144,18 +191,17 @@ class Meson(Stage):
 
 class Pytest(Stage):
     PROGRESS = re.compile(r'\[ *(\d+)%\]')
+    NOTE = re.compile(r'^supervise: .*|^test_.*\(bound: .*|\bRetryWarning: .*', re.M)
 
     def __init__(self, name: str, arguments: Sequence[str], env: dict[str, str] | None = None,
                  prefix: Sequence[str] = ()) -> None:
-        # Debian's pytest runs on Debian's python, whichever python comes first in PATH.
-        super().__init__(name, [*prefix, shutil.which('pytest-3') or 'pytest', *arguments], env)
+        super().__init__(name, [*prefix, *PYTEST, *arguments], env)
         self.report = self.log.with_suffix('.xml')
-        self.command += ['-v', '--tb=short', '-p', 'no:cacheprovider', '--rootdir=.',
-                         f'--junitxml={self.report}',
+        self.command += ['-v', '--tb=short', f'--junitxml={self.report}',
                          '-o', 'junit_logging=out-err', '-o', 'junit_log_passing_tests=false']
 
-    def command_in(self, scratch: str) -> list[str]:
-        return [*self.command, f'--basetemp={scratch}/t']  # the path of a socket must be short
+    def commands(self) -> Iterator[list[str]]:
+        yield [*self.command, f'--basetemp={self.scratch}/t']  # the path of a socket must be short
 
     def run(self) -> list[Result]:
         self.report.unlink(missing_ok=True)
@@ -176,9 +222,13 @@ class Pytest(Stage):
 
 
 class Page(Stage):
-    """The tests of the web page. Each of the operators' tasks must have one."""
+    """Tests of the web console. When all of them run, each of the operators' tasks must have a test."""
     PROGRESS = re.compile(r'^# file (\d+) of (\d+)', re.M)
     LINE = re.compile(r'^# file \d+ of \d+: (.*)$|^ *(ok|not ok) \d+ - (.*?)( # (?:SKIP|TODO).*)?$', re.M)
+
+    def __init__(self, name: str, files: list[str]) -> None:
+        super().__init__(name, ['web/test/run', *files], {'REPORTER': 'tap'})
+        self.is_sample = files != catalogue.web_tests()
 
     def read(self) -> Iterator[Result]:
         said, file, titles = self.said(), '', []
@@ -189,10 +239,35 @@ class Page(Stage):
                 titles.append(line[3])
                 yield (Result(f'{file}: {line[3]}', Verdict.PASSED) if line[2] == 'ok' and not line[4]
                        else Result(f'{file}: {line[3]}', Verdict.FAILED, said[line.start():end]))
+        if self.is_sample:
+            return
         for number, (title, _) in json.loads(pathlib.Path('web/test/tasks.json').read_text()).items():
             task = f'task {number}: {title}'
             if not any(title.endswith(task) for title in titles):
                 yield Result(task, Verdict.FAILED, 'no test of this task has run')
+
+
+class Inventory(Stage):
+    """Lists all tests in the tree, and checks them against tests/tiers.txt."""
+
+    def __init__(self, name: str, build: str, expected_tiers: Sequence[str]) -> None:
+        super().__init__(name, [*PYTEST, '--collect-only', '--quiet', '--disable-warnings', 'tests'])
+        self.build, self.expected_tiers, self.tiers = build, expected_tiers, Tiers()
+
+    def tests(self) -> dict[str, str]:
+        """Maps the name of each test in tests/tiers.txt to its name in the results."""
+        collected = re.findall(r'^tests/\S+\.py::.*', self.said(), re.M)
+        names = {name: name for name in collected + catalogue.web_tests()}
+        return names | {test.full_name: test.name for test in catalogue.meson_tests(self.build)}
+
+    def expected_tests(self) -> list[str]:
+        return [result_name for name, result_name in self.tests().items()
+                if self.tiers.tier_of(name) in self.expected_tiers]
+
+    def read(self) -> Iterator[Result]:
+        errors = list(self.tiers.errors(self.tests()))
+        errors += [f'{file} is in no meson.build.' for file in catalogue.uncompiled_tests(self.build)]
+        yield Result(self.name, Verdict.FAILED if errors else Verdict.PASSED, '\n'.join(errors))
 
 
 class Checks(Stage):

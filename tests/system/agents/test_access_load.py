@@ -9,7 +9,6 @@ import pytest
 from harness import p3client as p3, p7client as p7
 from harness.ber import tlv
 from harness.disk import MIB, Disk
-from harness.form import Form
 from harness.mta import HANGS, wait_for
 from harness.office import failure
 from harness.p1client import GT, pdv
@@ -81,8 +80,8 @@ def test_clients_that_stall_or_never_read_hold_nobody_up(office):
     assert len(office.mta.entries('bob')) == 1
 
 
-def test_mail_flows_while_a_large_mailbox_is_numbered(office):
-    count = Form.pick(5000, 100_000)
+def test_mail_flows_while_a_large_mailbox_is_numbered(office, form):
+    count = form.pick(5000, 100_000)
     office.start(debug=False)
     office.flood('bob', count)
     bob, other = office.p7('bob'), office.p7('bob')

@@ -16,7 +16,6 @@ from harness import apdu, sanitizers
 from harness.api import Api
 from harness.ber import tlv
 from harness.drop import FAULTY, ORDER, Drop
-from harness.form import Form
 from harness.mta import BUILD, HANGS, wait_for
 from harness.site import Place, site
 
@@ -378,8 +377,8 @@ def test_its_user_may_use_only_its_mailbox(world):
 
 
 @pytest.mark.needs('minutes')
-def test_many_files_in_order_and_a_large_one_in_little_memory(mta):
-    count, size = (10_000, 200 << 20) if Form.full else (110, 24 << 20)
+def test_many_files_in_order_and_a_large_one_in_little_memory(mta, form):
+    count, size = (10_000, 200 << 20) if form.full else (110, 24 << 20)
     drop = Drop(mta, 'ann', {'self': {'addresses': [mta.place.user('ann')], 'send-as': 'file'}})
     files, got = [*(b'%d' % n for n in range(count)), os.urandom(size)], []
     for n, octets in enumerate(files):

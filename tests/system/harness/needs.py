@@ -2,8 +2,8 @@
 """What a test needs beyond the packages of the build and the rights of any user.
 
 A test says so with @pytest.mark.needs('postfix', ...), or by using a fixture that has the name of a need.
-"make test" runs the tests that need nothing, and "make test-all" also the others. Where a need is not met,
-the test is skipped with its description."""
+"make test" never runs such a test, whatever its tier. Where a need is not met, the test is skipped with the
+description of the need."""
 import collections
 import functools
 import os
@@ -72,7 +72,7 @@ NEEDS = {
     'linters': Need('the linters', lambda: installed('git', 'clang-format', 'shellcheck', 'flake8', 'mypy')
                     and (ROOT / 'web/node_modules/eslint').exists()),
     'minutes': Need('more time', lambda: True),
-    'full form': Need('a quiet machine for a long time: make test-cluster', lambda: Form.full),
+    'full form': Need('a quiet machine for a long time: X400D_FULL=1', lambda: Form.full),
 }
 
 

@@ -1,0 +1,230 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The stages of each test command, and their order.
+
+A plan is a sequence of phases. The lanes of a phase run in parallel, and the stages of a lane run one after
+the other. Builds have phases of their own, because a compiler would starve the tests that wait for timers."""
+import dataclasses
+import os
+import pathlib
+import subprocess
+import sys
+from collections.abc import Callable, Sequence
+
+from .catalogue import MesonTest, meson_targets, meson_tests, web_tests
+from .lanes import Phase
+from .stages import COMPILER_TUNING, Build, Checks, Inventory, Meson, MesonBuild, Page, Pytest, Stage
+from .tiers import Tiers, up_to
+
+TIERS = Tiers()
+CORES = len(os.sched_getaffinity(0))
+WORKERS = f'--numprocesses={min(3 * CORES, 16)}'  # A system test spends most of its time waiting.
+
+OPTIMISED = 'build-optimised'
+LAST_RELEASE = 'build-last-release/build'
+SYSTEM = ['tests', '--ignore=tests/cluster']
+CLUSTER_FAILURES = ['tests/cluster/test_failures.py', 'tests/cluster/test_both_kinds.py']
+DISTANT_DATABASE = {'X400D_FAR': '20'}
+# The ninja targets below tests/ that system tests of the quick tier use.
+SYSTEM_TEST_TOOLS = ('tests/system/', 'tests/sim/')
+# These Meson suites look for memory errors, so running them without a sanitizer would add nothing.
+SANITIZER_SUITES = {'stress', 'faults', 'fuzz'}
+DECODER_TESTS = tuple(f'tests/unit/{name}/' for name in (
+    'aftn', 'base', 'ber', 'filter', 'ipm', 'mime', 'ms', 'mts', 'oraddr', 'osi', 'smtp', 'text'))
+# The system tests that give untrusted input to the daemons.
+UNTRUSTED_INPUT = {
+    'tests/system': ('gateway_*', 'console_*', 'hostile', 'drop', 'x400ua', 'contents', 'ats', 'aftn_answers',
+                     'aftn_position', 'drop_edi', 'drop_remote', 'x435', 'military'),
+    'tests/conformance': ('aftn', 'aftn_channel', 'p3', 'p7', 'remote_operations')}
+
+
+@dataclasses.dataclass
+class Plan:
+    build: str  # the directory with the programs for the system tests
+    phases: list[Phase]
+    allows_any_skip: bool = False
+
+    def stages(self) -> list[Stage]:
+        return [stage for phase in self.phases for lane in phase for stage in lane]
+
+    def stage(self, name: str) -> Stage:
+        return next(stage for stage in self.stages() if stage.name == name)
+
+    def only(self, names: Sequence[str]) -> list[Phase]:
+        """The named stages, and the stages that they need."""
+        chosen: list[Stage] = []
+        for name in names:
+            found = [stage for stage in self.stages() if f'{stage.name}-'.startswith(f'{name}-')]
+            if not found:
+                known = ', '.join(stage.name for stage in self.stages())
+                sys.exit(f'run-tests: there is no stage "{name}". The stages are: {known}')
+            chosen += found
+        for stage in chosen:  # The list grows, so this also follows indirect needs.
+            chosen += [needed for needed in stage.needed if needed not in chosen]
+        return [[[stage for stage in lane if stage in chosen] for lane in phase] for phase in self.phases]
+
+
+def is_quick(test: MesonTest) -> bool:
+    return TIERS.tier_of(test.full_name) == 'quick'
+
+
+def is_unprivileged(test: MesonTest) -> bool:
+    return not {'postgresql', 'stress'}.intersection(test.suites)
+
+
+def runs_optimised_in_ci(test: MesonTest) -> bool:
+    return TIERS.tier_of(test.full_name) in up_to('ci') and not SANITIZER_SUITES.intersection(test.suites)
+
+
+def runs_under_asan_in_ci(test: MesonTest) -> bool:
+    if TIERS.tier_of(test.full_name) not in up_to('ci'):
+        return False
+    if SANITIZER_SUITES.intersection(test.suites):
+        return True
+    return any(target.startswith(DECODER_TESTS) for target in test.targets)
+
+
+def quick_targets(build: str) -> list[str]:
+    programs = [target for target in meson_targets(build).values()
+                if not target.startswith('tests/') or target.startswith(SYSTEM_TEST_TOOLS)]
+    return programs + [target for test in meson_tests(build) if is_quick(test) for target in test.targets]
+
+
+def decoder_targets(build: str) -> list[str]:
+    return [target for test in meson_tests(build) if runs_under_asan_in_ci(test) for target in test.targets]
+
+
+def fixed_addresses() -> list[str]:
+    """The sanitizers of gcc 12 crash at start on kernels that spread mappings over more than 28 bits."""
+    command = ['setarch', '--addr-no-randomize']
+    return command if subprocess.run([*command, 'true'], capture_output=True).returncode == 0 else []
+
+
+def fresh_debian(name: str, release: str, *proofs: str) -> Stage:
+    stage = Stage(name, ['tools/prove-fresh', release, *proofs], COMPILER_TUNING)
+    return stage.described(f'in a fresh Debian {release}: {", ".join(proofs)}')
+
+
+def plan_for_any_user(build: Stage, unit: Stage, selection: list[str]) -> Plan:
+    system = Pytest('system', ['--part=unprivileged', '--record=no', WORKERS, *selection])
+    return Plan('build', allows_any_skip=True, phases=[
+        [[build]],
+        [[unit.needing(build).in_memory().described('the tests in C')],
+         [system.needing(build).in_memory().described('the programs, end to end')]]])
+
+
+def quick() -> Plan:
+    return plan_for_any_user(MesonBuild('build', 'build', quick_targets), Meson('unit', 'build', is_quick),
+                             ['--tier=quick', *TIERS.pytest_files('quick')])
+
+
+def unprivileged() -> Plan:
+    return plan_for_any_user(MesonBuild('build', 'build'), Meson('unit', 'build', is_unprivileged), ['tests'])
+
+
+def ci(last_expected_tier: str = 'ci') -> Plan:
+    tiers = [f'--tier={tier}' for tier in up_to('ci')]
+    optimised = MesonBuild('build-optimised', OPTIMISED)
+    asan = MesonBuild('build-decoders', 'build-asan', decoder_targets)
+    old_daemon = Build('build-old-daemon', ['tools/build-last-release', 'src/prog/x400d/x400d'])
+
+    lint = Checks('lint', ['sh', '-c', 'tools/setup build-clang && exec tools/lint --change build-clang'])
+    lint.described('the linters, on the files that differ from the last release')
+    inventory = Inventory('tiers', OPTIMISED, up_to(last_expected_tier)).needing(optimised)
+    inventory.described('every test belongs to a tier')
+    unit = Meson('unit', OPTIMISED, runs_optimised_in_ci).needing(optimised).in_memory()
+    unit.described('the tests in C, and a sample of the simulator\'s seeds')
+    decoders = Meson('decoders', 'build-asan', runs_under_asan_in_ci, fixed_addresses())
+    decoders.needing(asan).in_memory().described('the decoders\' tests and fuzzing inputs under ASan')
+    system = Pytest('system-basic', [*tiers, '--part=unprivileged', '--record=yes', WORKERS, 'tests'])
+    system.needing(optimised).in_memory().described('system tests that any user can run, checked by tshark')
+    services = Pytest('system-services', [*tiers, '--part=demanding', *SYSTEM,
+                                          '--numprocesses=3', '--dist=loadfile'])
+    services.needing(optimised).described('system tests that need root, other servers or more time')
+    cluster = Pytest('sample-cluster', [*tiers, '--part=demanding', 'tests/cluster'], DISTANT_DATABASE)
+    cluster.needing(optimised).described('a sample of the cluster tests')
+    browser = Page('sample-browser', [file for file in web_tests() if TIERS.tier_of(file) == 'ci'])
+    browser.needing(optimised).described('a sample of the web console\'s tests')
+    ratchet = Stage('ratchet', ['tests/bench/run', 'ratchet', OPTIMISED, '--against', LAST_RELEASE])
+    ratchet.needing(optimised, old_daemon).in_memory()
+    ratchet.described('x400d executes no more instructions than the last release')
+
+    return Plan(OPTIMISED, [
+        [[optimised, inventory, asan, old_daemon], [lint]],
+        [[system, unit, decoders], [services], [cluster, browser, ratchet]],
+        [[fresh_debian('readme', '13', 'demo', 'test')]]])
+
+
+def sanitizer_phases(optimised: Stage) -> list[Phase]:
+    fixed, root = fixed_addresses(), pathlib.Path.cwd()
+    asan = MesonBuild('build-asan', 'build-asan')
+    reset = Build('reset-coverage', ['tools/coverage', '--forget', 'build-asan']).needing(asan)
+    tsan = MesonBuild('build-tsan', 'build-tsan', lambda build: ['threaded'])
+    counted = {'X400D_SANITIZED': 'build-asan', 'GCOV_ERROR_FILE': '/dev/null',
+               'GCOV_PREFIX': str(root / 'build-asan/counts-of-programs'),  # See tools/coverage.
+               'GCOV_PREFIX_STRIP': str(len(root.parts))}
+    exposed = [str(path) for folder, names in UNTRUSTED_INPUT.items() for name in names
+               for path in sorted(pathlib.Path(folder).rglob(f'test_{name}.py'))]
+
+    unit = Meson('asan-unit', 'build-asan', lambda test: 'rules' not in test.suites, fixed)
+    unit.needing(reset).in_memory().described('all tests in C under ASan and UBSan')
+    system = Pytest('asan-system', ['--record=no', '-m', 'not plain', WORKERS, *exposed], counted, fixed)
+    system.needing(optimised, reset).in_memory().described('the daemons under ASan, with untrusted input')
+    coverage = Stage('asan-coverage', ['tools/coverage', 'build-asan']).needing(unit, system)
+    coverage.described('the minimum line coverage of the other two ASan stages')
+    threads = Meson('tsan-unit', 'build-tsan', lambda test: 'threads' in test.suites, fixed).needing(tsan)
+    threads.described('the threaded tests in C under TSan')
+    daemons = Pytest('tsan-system', ['-m', 'threads', 'tests'], {'X400D_SANITIZED': 'build-tsan'}, fixed)
+    daemons.needing(optimised, tsan).described('the daemons under TSan')
+    return [[[asan, reset, tsan]], [[unit, coverage], [system, threads, daemons]]]
+
+
+def all_tests(last_expected_tier: str = 'ci') -> Plan:
+    plan = ci(last_expected_tier)
+    optimised = plan.stage('build-optimised')
+    rest = ['--tier=release', '--part=short-form']
+
+    planted = Checks('planted', ['tests/planted/run', '--read-only']).in_memory()
+    planted.described('the tests find faults that are planted in the source')
+    slow = Pytest('system-slow', [*rest, *SYSTEM]).in_idle_time()
+    slow.described('the system tests that take too long for CI, such as 2,000 simulated networks')
+    far = Pytest('cluster-far', [*rest, 'tests/cluster'], DISTANT_DATABASE)
+    far.described('the remaining cluster tests, with the database 20 ms away')
+    near = Pytest('cluster-near', ['-k', 'not passive', *CLUSTER_FAILURES])
+    near.described('cluster failures with a nearby database, where the races differ')
+    browser = Page('browser', web_tests()).described('all tests of the web console')
+    for stage in planted, slow, far, near, browser:
+        stage.needing(optimised)
+
+    plan.phases += [[[planted]], [[slow], [far, near], [browser]]]
+    plan.phases += sanitizer_phases(optimised)
+    return plan
+
+
+def release() -> Plan:
+    plan = all_tests('release')
+    optimised = plan.stage('build-optimised')
+    old = Build('build-last-release', ['tools/build-last-release'])
+    full = {'X400D_FULL': '1'}
+
+    mixed = Pytest('mixed-versions', ['-m', 'mixed_versions', 'tests'], {'X400D_OLD': LAST_RELEASE})
+    mixed.needing(optimised, old).described('clusters with nodes of the last release')
+    system = Pytest('bounds-system', ['--part=full-form', *SYSTEM], full).needing(optimised)
+    system.described('system tests at full size, with bounds on times and rates; needs a quiet machine')
+    cluster = Pytest('bounds-cluster', ['--part=full-form', 'tests/cluster'], full).needing(optimised)
+    cluster.described('cluster tests at full size, with bounds on times and rates; needs a quiet machine')
+    analyzer = Checks('analyzer', ['sh', '-c', 'tools/setup build-clang && exec tools/lint build-clang'])
+    analyzer.described('all linters and clang\'s static analyzer, on every file')
+
+    lane = [old, mixed, system, cluster, analyzer]
+    for debian in '12', '13':
+        lane += [
+            fresh_debian(f'fresh-{debian}', debian, 'demo', 'test', 'unprivileged', 'test-root'),
+            fresh_debian(f'packages-{debian}', debian, 'clone', 'package', 'guide', 'gateway', 'cluster')]
+    lane += [fresh_debian(f'portable-{proof}', '13', proof)
+             for proof in ('install', 'minimal', 'rpm', 'container', 'clang')]
+    plan.phases.append([lane])
+    return plan
+
+
+PLANS: dict[str, Callable[[], Plan]] = {
+    'quick': quick, 'unprivileged': unprivileged, 'ci': ci, 'all': all_tests, 'release': release}
