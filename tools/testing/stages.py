@@ -191,7 +191,7 @@ class Meson(Stage):
 
 class Pytest(Stage):
     PROGRESS = re.compile(r'\[ *(\d+)%\]')
-    NOTE = re.compile(r'^supervise: .*|^test_.*\(bound: .*|\bRetryWarning: .*', re.M)
+    NOTE = re.compile(r'^supervise: .*|^test_\S+: .*|\bRetryWarning: .*', re.M)
 
     def __init__(self, name: str, arguments: Sequence[str], env: dict[str, str] | None = None,
                  prefix: Sequence[str] = ()) -> None:
