@@ -11,6 +11,7 @@
 #   UNIT.tar       the state directory of a companion service, without its database
 #   UNIT.backup    the database of a gateway
 #   UNIT.files-in, UNIT.files-out   tar archives of the directories of an AFTN channel
+#   unsaved        only in an incomplete archive: the units that could not be saved
 #   SHA256SUMS     the checksums of all other members
 
 # Creates an inner archive, and reads it back. x400drop needs the nanoseconds of the POSIX format.

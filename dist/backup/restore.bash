@@ -46,6 +46,9 @@ roll_back() {
 
 choose_units() {
     local unit
+    if [[ -s $WORK/unsaved && ${#named_parts[@]} = 0 ]]; then
+        fail "nothing was restored: this backup lacks $(paste -sd ' ' "$WORK/unsaved"); name the parts to restore"
+    fi
     for unit in "${named_parts[@]}"; do
         [ "$unit" = all ] || has_part "$unit" || fail "nothing was restored: this backup has no part $unit"
     done

@@ -12,6 +12,7 @@ add_problem() { # TEXT
 
 discard_part() { # UNIT
     rm -f "$WORK/$1".{tar,backup,files-in,files-out}
+    echo "$1" >>"$WORK/unsaved"
     add_problem "$1 could not be saved"
 }
 
@@ -78,6 +79,24 @@ warn_of_other_hosts() { # COMPANION...
             "or run x400-backup on their host too"
 }
 
+# An empty state directory usually belongs to a service that is not in use. But if the previous backup has
+# that state, its disk is probably not mounted, and a backup without it must not replace the complete ones.
+check_for_vanished_states() { # TARGET
+    local unit backups=("$1")
+    [ ! -d "$1" ] || backups=("$1"/site-????????T??????Z.tar)
+    [[ $1 != - && ${#backups[@]} != 0 ]] || return 0
+    for unit in "${COMPANIONS[@]}"; do
+        [ "${KIND[$unit]}" = folder ] || continue
+        [[ -e ${NODE_FILE[$unit]} || -d ${STATE[$unit]} ]] || continue
+        is_empty "${STATE[$unit]}" || continue
+        [ -f "${backups[-1]}" ] || continue
+        tar -t "$unit.tar" <"${backups[-1]}" &>/dev/null || continue
+        warn "${STATE[$unit]} is empty or missing, but the previous backup has its contents. Check its mount." \
+            "If $unit is no longer used, remove that directory and ${NODE_FILE[$unit]}"
+        discard_part "$unit"
+    done
+}
+
 save_store() {
     local engine=sqlite
     [ "${KIND[x400d]}" = store ] || engine=postgresql
@@ -136,6 +155,17 @@ remove_old_backups() { # NEW-BACKUP
     done
 }
 
+require_store_in_use() {
+    local displaced="x400d is running, but not on the store at ${STATE[x400d]}; check its mount"
+    [ -z "$(setting x400d holder)" ] || return 0
+    # Only a running x400d can accept this report.
+    if ctl backup - --failed "$displaced" &>/dev/null; then
+        fail "no backup was made: $displaced"
+    fi
+    [ -z "$IF_ACTIVE" ] || exit 0
+    fail "no backup was made: x400d is not running on this host"
+}
+
 save() { # [TARGET]
     local target=${1:-/var/backups/x400d/} inventory directory file unit in_use=()
     inventory=$(x400d -c "$CONFIG" --inventory) || {
@@ -144,10 +174,7 @@ save() { # [TARGET]
         add_problem 'part of the configuration could not be read'
     }
     read_inventory <<<"$inventory"
-    if [[ ${KIND[x400d]} == store && -z $(setting x400d holder) ]]; then
-        [ -z "$IF_ACTIVE" ] || exit 0
-        fail "no backup was made: x400d is not running on this host"
-    fi
+    [ "${KIND[x400d]}" != store ] || require_store_in_use
     for unit in "${COMPANIONS[@]}"; do
         ! is_set_up "$unit" || in_use+=("$unit")
     done
@@ -172,6 +199,7 @@ save() { # [TARGET]
 
     echo "$inventory" >"$WORK/site"
     echo "$NOW ${WORK##*.}" >"$WORK/stamp"
+    check_for_vanished_states "$target"
     save_parts "${in_use[@]}"
     warn_of_other_hosts "${in_use[@]}"
     if [ -n "$problems" ]; then

@@ -5,7 +5,10 @@
 # have to pause for all that time. So this takes a raw snapshot, and compacts it in SCRATCH.
 save_sqlite() {
     ctl backup - --raw --store-only --partial | resume_drop_at_first_byte |
-        TMPDIR=$SCRATCH x400d -c "$CONFIG" --compact-backup - >"$WORK/x400d.backup"
+        TMPDIR=$SCRATCH x400d -c "$CONFIG" --compact-backup - >"$WORK/x400d.backup" && return
+    # A store that is too damaged to be compacted is saved as it is, for "restore --force".
+    [ -s "$WORK/x400d.backup" ] || ctl backup - --raw --store-only --partial >"$WORK/x400d.backup"
+    return 1
 }
 
 # This is a trial restore, with the same checks as a real one.

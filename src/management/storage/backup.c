@@ -127,9 +127,10 @@ static void backup_ended(void *ctx, bool is_whole)
 {
     const struct backup *b = ctx;
     struct control *c = b->out.task.c;
+    const bool is_verified = !b->is_raw && !c->backup.is_damaged;
 
     c->backup.state = is_whole ? WHOLE : BROKEN;
-    if (is_whole && !b->is_partial && !c->backup.is_damaged && c->admin)
+    if (is_whole && is_verified && !b->is_partial && c->admin)
         remember(c, b->record, !conf_next_served(mta_directory(control_mta(c)), NULL));
 }
 

@@ -58,6 +58,8 @@ def test_x400ctl_does_not_replace_a_good_backup_with_a_damaged_database(world, t
     assert holding(mta, 'backup-failed') and mta.ctl('status')['last-backup-ms'] == counted
     assert Api(mta).get('/v1/backup/state')['attempt']['damage']
     assert mta.tool('--verify', f'{file}.incomplete')[0] == DAMAGED
+    mta.ctl('backup', tmp_path / 'rescue.tar', '--raw')
+    assert holding(mta, 'backup-failed') and mta.ctl('status')['last-backup-ms'] == counted
 
 
 def test_an_archive_that_the_disk_has_altered_does_not_count(world, tmp_path):
@@ -88,6 +90,46 @@ def test_a_damaged_state_of_any_service_fails_the_backup(crossing, tmp_path):
     assert x.mta.run('backup', tmp_path / 'store.tar')[0] == 0  # The store alone resolves nothing.
     [alert] = holding(x.mta, 'backup-failed')
     assert 'x400-admin failed verification, x400drop failed verification, x400gw could not be saved' in alert
+
+
+@pytest.mark.parametrize('name', ['', 'site.tar'], ids=['directory', 'file'])
+def test_a_backup_without_the_drop_folders_replaces_no_complete_one(world, tmp_path, name):
+    mta, nightly = world.single(), tmp_path / 'nightly'
+    drop = drop_beside(mta, mta.place.user('bob'))
+    nightly.mkdir()
+    backup(mta, 'save', nightly / name)
+    good = next(nightly.iterdir()).rename(nightly / (name or 'site-20200101T000000Z.tar'))
+    saved = good.read_bytes()
+    shutil.rmtree(drop.folders)
+    drop.folders.mkdir()  # like a mount point without its disk
+    assert 'Check its mount' in backup(mta, 'save', '--keep', '1', nightly / name, status=1)
+    assert good.read_bytes() == saved and 'x400drop could not be saved' in holding(mta, 'backup-failed')[0]
+    assert 'lacks x400drop' in backup(mta, 'restore', next(nightly.glob('*.incomplete')), status=1)
+
+    drop.folders.rmdir()
+    (mta.directory / 'drop.yaml').unlink()
+    backup(mta, 'save', nightly / name)
+    assert not holding(mta, 'backup-failed')
+
+
+def test_a_displaced_store_is_not_taken_for_a_passive_node(world, tmp_path):
+    mta, file = world.single(), tmp_path / 'site.tar'
+    moved = mta.store.rename(tmp_path / 'moved')
+    mta.store.mkdir()
+    assert 'check its mount' in backup(mta, 'save', '--if-active', file, status=1)
+    moved.rename(mta.store)
+    mta.stop()
+    assert backup(mta, 'save', '--if-active', file) == '' and not file.exists()
+
+
+def test_a_store_that_cannot_be_compacted_is_kept_in_the_incomplete_archive(world, tmp_path):
+    mta = world.single()
+    send_text(mta, 'bob', 'the only copy')
+    failing = path_with(tmp_path, 'x400d', '[ "$3" = --compact-backup ] || exec $real "$@"; exit 4')
+    assert 'x400d failed verification' in backup(mta, 'save', tmp_path / 'site.tar', status=1, path=failing)
+    mta.stop()
+    assert 'x400d: restored' in backup(mta, 'restore', tmp_path / 'site.tar.incomplete')
+    assert len(mta.start().messages('bob')) == 1
 
 
 def test_backups_dated_in_the_future_displace_no_others(world, tmp_path):
