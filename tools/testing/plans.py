@@ -206,8 +206,8 @@ def release() -> Plan:
     old = Build('build-last-release', ['tools/build-last-release'])
     full = {'X400D_FULL': '1'}
 
-    mixed = Pytest('mixed-versions', ['-m', 'mixed_versions', 'tests'], {'X400D_OLD': LAST_RELEASE})
-    mixed.needing(optimised, old).described('clusters with nodes of the last release')
+    mixed = Pytest('mixed-versions', ['-m', 'mixed_versions', 'tests'], {**full, 'X400D_OLD': LAST_RELEASE})
+    mixed.needing(optimised, old).described('clusters with nodes of the last release; needs a quiet machine')
     system = Pytest('bounds-system', ['--part=full-form', *SYSTEM], full).needing(optimised)
     system.described('system tests at full size, with bounds on times and rates; needs a quiet machine')
     cluster = Pytest('bounds-cluster', ['--part=full-form', 'tests/cluster'], full).needing(optimised)

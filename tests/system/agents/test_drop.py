@@ -157,8 +157,9 @@ def test_a_large_file_lets_other_partners_go_first(mta):
                              'b': mta.place.user('ann')})
     for partner, name, size in ('b', 'small', 2), ('a', 'large', 4 << 20), ('a', 'later', 2):
         drop.put(partner, name, bytes(size))
-    news = [event['fields'] for event in drop.once().events(20802)]
-    assert [one['file'] for one in news if one['state'] == 'sent'] == ['small', 'large', 'later']
+    # If its report arrives quickly, the first event of a file is "delivered" instead of "sent".
+    files = [event['fields']['file'] for event in drop.once().events(20802)]
+    assert list(dict.fromkeys(files)) == ['small', 'large', 'later']
     mta.send(mta.place.user('bob'), [mta.place.user('bob')])
     bob = Drop(mta, 'bob', {'ann': mta.place.user('ann')}).once()
     assert [event['fields']['file'][-5:] for event in bob.events(20804)][1:] == ['large', 'later']
