@@ -64,7 +64,7 @@ class Results:
                  for test in expected if test not in ran)
 
     def counted_by_reason(self, verdict: Verdict) -> list[str]:
-        reasons = collections.Counter(result.detail for result in self.having(verdict))
+        reasons = collections.Counter(result.detail or 'no reason given' for result in self.having(verdict))
         return [f'{count:6} {"test " if count == 1 else "tests"}  {reason}'
                 for reason, count in reasons.most_common()]
 
