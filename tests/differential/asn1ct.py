@@ -14,7 +14,9 @@ import pytest
 HERE = pathlib.Path(__file__).resolve().parent
 ITU = pathlib.Path(os.environ.get('X400D_ITU_MODULES',
                                   HERE.parents[2] / 'shared/spec/asn1/itu'))
-COMPILE_SECONDS, ANSWER_SECONDS = 120, 20
+COMPILE_SECONDS, ANSWER_SECONDS = 900, 120
+# Erlang's idle schedulers spin by default, which makes it crawl on a busy machine.
+ERL_FLAGS = '+S 1 +sbwt none +sbwtdcpu none +sbwtdio none'
 
 # What is compiled, in this order; sources come from HERE/modules or from ITU.
 MODULES = [
@@ -70,6 +72,7 @@ class Oracle:
         self.log = open(self.scratch / 'oracle.log', 'w+', encoding='utf-8')
         self.process = subprocess.Popen(
             ['escript', HERE / 'oracle.erl', self.scratch, *MODULES], cwd=self.scratch,
+            env={**os.environ, 'ERL_FLAGS': ERL_FLAGS},
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=self.log)
         os.set_blocking(self.process.stdout.fileno(), False)
         self.selector = selectors.DefaultSelector()

@@ -135,7 +135,8 @@ def ci(last_expected_tier: str = 'ci') -> Plan:
     unit.described('the tests in C, and a sample of the simulator\'s seeds')
     decoders = Meson('decoders', 'build-asan', runs_under_asan_in_ci, fixed_addresses())
     decoders.needing(asan).in_memory().described('the decoders\' tests and fuzzing inputs under ASan')
-    system = Pytest('system-basic', [*tiers, '--part=unprivileged', '--record=yes', WORKERS, 'tests'])
+    system = Pytest('system-basic', [*tiers, '--part=unprivileged', '--record=yes', 'tests',
+                                     f'--numprocesses={min(2 * CORES, 16)}'])
     system.needing(optimised).in_memory().described('system tests that any user can run, checked by tshark')
     services = Pytest('system-services', [*tiers, '--part=demanding', *SYSTEM,
                                           '--numprocesses=3', '--dist=loadfile'])
