@@ -150,6 +150,7 @@ def count_import(daemon: Counted) -> int:
 
 def count_all(build: pathlib.Path, clients: pathlib.Path, scratch: pathlib.Path) -> Iterator[tuple[str, int]]:
     """Only x400d comes from the build that is counted. x400ctl and x400load come from clients."""
+    scratch.mkdir()
     with contextlib.ExitStack() as stack:
         daemon = Counted(x400.Relay(clients, scratch / 'relay', 1), build, stack)
         yield from count_relaying(daemon)
@@ -166,10 +167,10 @@ def count_all(build: pathlib.Path, clients: pathlib.Path, scratch: pathlib.Path)
 
 def compiler(build: pathlib.Path) -> str:
     """The compiler's version and optimisation level."""
-    compilers = json.loads((build / 'meson-info/intro-compilers.json').read_text())
-    options = json.loads((build / 'meson-info/intro-buildoptions.json').read_text())
-    level = next(option['value'] for option in options if option['name'] == 'optimization')
-    return f'{compilers["host"]["c"]["full_version"]} -O{level}'
+    words = json.loads((build / 'compile_commands.json').read_text())[0]['command'].split()
+    program = words[1] if words[0].endswith('ccache') else words[0]
+    version = subprocess.check_output([program, '--version'], text=True).splitlines()[0]
+    return ' '.join([version, *(word for word in words if word.startswith('-O'))])
 
 
 def judge(new: dict[str, int], old: dict[str, int]) -> tuple[list[str], list[str]]:

@@ -24,10 +24,10 @@ def test_only_growth_beyond_three_per_cent_fails(factor, missed):
 
 
 def configured_build(directory, compiler, level):
-    info = directory / 'meson-info'
-    info.mkdir(parents=True)
-    (info / 'intro-compilers.json').write_text(json.dumps({'host': {'c': {'full_version': compiler}}}))
-    (info / 'intro-buildoptions.json').write_text(json.dumps([{'name': 'optimization', 'value': level}]))
+    directory.mkdir()
+    (directory / 'cc').write_text(f'#!/bin/sh\necho {compiler}\n')
+    (directory / 'cc').chmod(0o755)
+    (directory / 'compile_commands.json').write_text(json.dumps([{'command': f'{directory}/cc -O{level}'}]))
     return directory
 
 
