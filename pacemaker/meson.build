@@ -5,6 +5,7 @@ install_man('ocf/ocf_x400d_x400d.7')
 # Not below share/doc, where packages compress files and minimal installations omit them.
 cluster_dir = get_option('datadir') / 'x400d/pacemaker'
 install_data('config/corosync.conf', 'config/fencing.crm', 'config/mta.crm', 'config/drop.crm',
-  'config/gateway.crm', 'config/aftn.crm', 'config/console.crm',
+  'config/console.crm', with_mail_gateway ? ['config/gateway.crm'] : [],
+  with_aftn_gateway ? ['config/aftn.crm'] : [],
   install_dir: cluster_dir, install_mode: 'rw-r--r--')
 install_data('lock-mount-point', install_dir: cluster_dir, install_mode: 'rwxr-xr-x')

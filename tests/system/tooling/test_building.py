@@ -36,7 +36,8 @@ def test_parts_that_are_left_out_are_named_and_not_installed(tmp_path):
         'needs libpq', 'needs GMime', '-Daftn-gateway=disabled', '-Dpage=disabled']
     installed = json.loads((tmp_path / 'build/meson-info/intro-installed.json').read_text()).values()
     assert '/usr/local/sbin/x400d' in installed
-    assert not [path for path in installed if re.search('x400gw|aftn|postgresql|/page|demo/mail', path)]
+    optional = [path for path in installed if re.search('x400gw|aftn|postgresql|/page|demo/mail', path)]
+    assert optional == ['/usr/local/share/x400d/backup/postgresql.bash']  # x400-backup loads all its modules.
     commands = (tmp_path / 'build/compile_commands.json').read_text()
     assert '-Werror' not in commands and '"output": "tests/' not in commands
 
