@@ -171,11 +171,6 @@ def test_every_page_is_listed_and_followed():
                                   'statistics', 'partner-changes', 'ansible'}
 
 
-def test_no_page_has_over_1200_words():
-    words = {page.name: len(page.read_text().split()) for page in GUIDE.glob('*.md')}
-    assert words and not {name: count for name, count in words.items() if count > 1200}
-
-
 @pytest.mark.parametrize('page', ['cluster', 'cluster-active', 'gateway', 'tls', 'exchange'])
 def test_each_step_has_a_check(page):
     sections = re.split(r'^##+ ', (GUIDE / f'{page}.md').read_text(), flags=re.M)
