@@ -12,7 +12,7 @@ from collections.abc import Callable, Sequence
 
 from .catalogue import MesonTest, meson_targets, meson_tests, web_tests
 from .lanes import Phase
-from .stages import COMPILER_TUNING, Build, Checks, Inventory, Meson, MesonBuild, Page, Pytest, Stage
+from .stages import Build, Checks, Inventory, Meson, MesonBuild, Page, Pytest, Stage
 from .tiers import Tiers, up_to
 
 TIERS = Tiers()
@@ -100,7 +100,7 @@ def fixed_addresses() -> list[str]:
 
 
 def fresh_debian(name: str, release: str, *proofs: str) -> Stage:
-    stage = Stage(name, ['tools/prove-fresh', release, *proofs], COMPILER_TUNING)
+    stage = Stage(name, ['tools/prove-fresh', release, *proofs])
     return stage.described(f'in a fresh Debian {release}: {", ".join(proofs)}')
 
 
