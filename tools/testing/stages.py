@@ -144,7 +144,8 @@ class Meson(Stage):
     """Each test function of a cmocka program counts; any other program counts as one test. A test that is
     skipped says why in a line that begins with "needs"."""
     PROGRESS = re.compile(r'^ *(\d+)/(\d+) ', re.M)
-    FUNCTION = re.compile(r'^(?:(needs .*)\n)?\[ +(OK|FAILED|SKIPPED) +\] (?!\d+ test)(\S+)', re.M)
+    # The summary lines read "1 test(s)", or "GROUP: 1 test(s)" in the cmocka of Debian 13.
+    FUNCTION = re.compile(r'^(?:(needs .*)\n)?\[ +(OK|FAILED|SKIPPED) +\] (?!.*\d test\(s\))(\S+)', re.M)
     VERDICTS = {'OK': Verdict.PASSED, 'EXPECTEDFAIL': Verdict.PASSED, 'SKIP': Verdict.SKIPPED,
                 'SKIPPED': Verdict.SKIPPED}
 

@@ -69,6 +69,14 @@ def test_each_function_of_a_cmocka_program_counts_and_so_does_its_crash():
     assert found[1].detail == 'needs root'
 
 
+@pytest.mark.parametrize('summary', ['1 test(s), listed below:', 'tests: 1 test(s), listed below:'])
+def test_the_summary_of_a_cmocka_program_is_not_counted_as_a_test(summary):
+    output = f'[  FAILED  ] a\n[  FAILED  ] {summary}\n[  FAILED  ] a\n'
+    test = {'name': 'x400d:unit / io', 'result': 'FAIL', 'stdout': output}
+    found = stages.Meson('unit', 'build', plans.is_quick).read_program(test)
+    assert [result.test for result in found] == ['io: a']
+
+
 def test_every_allowed_skip_has_a_reason():
     rows = read_allowed_skips(ROOT / 'tests/skips.tsv')
     assert rows and all(row.lack.startswith('needs ') and row.reason.endswith('.') for row in rows)
