@@ -1,6 +1,7 @@
 # One static library per layer; a layer's link dependencies repeat src/LAYERS.
 subdir('base')
 subdir('clock')
+subdir('net')
 subdir('path_watch')
 subdir('password')
 subdir('api/spec')

@@ -6,15 +6,13 @@
  * without callbacks; their handles must not be used after it.
  *
  * Sockets: IPv6 sockets carry IPv6 only, so "every address" means listening on 0.0.0.0 and on [::].
- * A connection ends after IO_SILENT_MS if the peer no longer acknowledges anything. If the peer
+ * A connection ends with X4_ETIMEOUT if the peer is dead (net/dead_peer.h). If the peer
  * acknowledges, but does not read, the owner has to end it. */
 #pragma once
 
 #include "io/io.h"
 
 enum {
-    IO_SILENT_MS = 60 * 1000,      /* without an acknowledgement of what was sent: X4_ETIMEOUT */
-    IO_KEEPALIVE_S = 30,           /* idle seconds before the kernel probes the peer */
     IO_LINGER_MS = 5000,           /* bound of a graceful close */
     IO_OUT_MAX = 64 * 1024 * 1024, /* octets waiting in one connection; more ends it, X4_ELIMIT */
 };

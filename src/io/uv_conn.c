@@ -127,19 +127,11 @@ static struct io_conn *conn_new(struct io_uv *loop)
 
 /* ---- a peer that is gone --------------------------------------------------------------------- */
 
-/* Ends the connection if the peer no longer acknowledges anything. The kernel's TCP_USER_TIMEOUT is
- * no alternative: it also ends connections with peers that acknowledge, but do not read. */
 static void look(struct io_conn *conn)
 {
     const int64_t now = (int64_t)uv_now(&conn->loop->loop);
-    int64_t silent_ms = 0;
-    const bool waits = uv_socket_waits(&conn->tcp, &silent_ms) || conn->writing;
 
-    if (!waits)
-        conn->silent_since = 0;
-    else if (!conn->silent_since || now - silent_ms > conn->silent_since)
-        conn->silent_since = now;
-    else if (now - conn->silent_since >= IO_SILENT_MS)
+    if (net_peer_is_dead(&conn->watch, uv_socket_fd(&conn->tcp), now, NET_DEAD_MS))
         uv_conn_lost(conn, UV_ETIMEDOUT);
 }
 

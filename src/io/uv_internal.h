@@ -5,6 +5,7 @@
 #include "base/buf.h"
 #include "base/list.h"
 #include "io/io_uv.h"
+#include "net/dead_peer.h"
 
 #include <uv.h>
 
@@ -75,7 +76,7 @@ struct io_conn {
     bool eof;             /* the peer's FIN has been received */
     bool has_owner;       /* somebody to call back */
     bool no_separate_ack; /* the peer waits for our answer */
-    int64_t silent_since; /* monotonic: output has not been acknowledged since then; 0: it has */
+    struct net_watch watch;
     struct io_conn_cb cb;
     void *ctx;
     struct buf sending;
@@ -100,8 +101,8 @@ int uv_socket_outgoing(const struct io_addr *remote, const struct io_addr *local
                        char *text, size_t size);
 /* Sets the options of a connected socket. Failures are ignored, as it works without them, too. */
 void uv_socket_tune(const uv_tcp_t *tcp);
-/* Has the peer still to acknowledge output? silent_ms: time since its last acknowledgement. */
-bool uv_socket_waits(const uv_tcp_t *tcp, int64_t *silent_ms);
+/* The descriptor, or -1. */
+int uv_socket_fd(const uv_tcp_t *tcp);
 /* Acknowledges at once what has been read. */
 void uv_socket_acknowledge(const uv_tcp_t *tcp);
 void uv_socket_addrs(const uv_tcp_t *tcp, struct io_addr *local, struct io_addr *remote);

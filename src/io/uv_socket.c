@@ -12,8 +12,6 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-enum { KEEPALIVE_INTERVAL_S = 10, KEEPALIVE_PROBES = 3 };
-
 struct reason {
     int status; /* libuv's, that is a negative errno */
     int error;
@@ -66,7 +64,7 @@ static socklen_t addr_len(const struct io_addr *addr)
 }
 
 /* Returns -1 if the handle has no socket, and then every call with it fails. */
-static int fd_of(const uv_tcp_t *tcp)
+int uv_socket_fd(const uv_tcp_t *tcp)
 {
     int fd;
 
@@ -107,7 +105,7 @@ int io_uv_try_address(const struct io_listen_params *params, char *text, size_t 
 
 void uv_op_listener_share(struct io_listener *l, bool shared)
 {
-    io_socket_set(fd_of(&l->tcp), SOL_SOCKET, SO_REUSEPORT, shared);
+    io_socket_set(uv_socket_fd(&l->tcp), SOL_SOCKET, SO_REUSEPORT, shared);
 }
 
 /* The error concerns our own address, so the text names it. */
@@ -144,29 +142,16 @@ int uv_socket_outgoing(const struct io_addr *remote, const struct io_addr *local
 
 void uv_socket_tune(const uv_tcp_t *tcp)
 {
-    const int fd = fd_of(tcp);
+    const int fd = uv_socket_fd(tcp);
 
     io_socket_set(fd, IPPROTO_TCP, TCP_NODELAY, 1);
-    io_socket_set(fd, SOL_SOCKET, SO_KEEPALIVE, 1);
-    io_socket_set(fd, IPPROTO_TCP, TCP_KEEPIDLE, IO_KEEPALIVE_S);
-    io_socket_set(fd, IPPROTO_TCP, TCP_KEEPINTVL, KEEPALIVE_INTERVAL_S);
-    io_socket_set(fd, IPPROTO_TCP, TCP_KEEPCNT, KEEPALIVE_PROBES);
-}
-
-bool uv_socket_waits(const uv_tcp_t *tcp, int64_t *silent_ms)
-{
-    struct tcp_info info = {.tcpi_unacked = 0};
-    socklen_t len = sizeof(info);
-
-    if (getsockopt(fd_of(tcp), IPPROTO_TCP, TCP_INFO, &info, &len))
-        return false;
-    *silent_ms = info.tcpi_last_ack_recv;
-    return info.tcpi_unacked > 0;
+    net_keep_alive(fd);
 }
 
 void uv_socket_acknowledge(const uv_tcp_t *tcp)
 {
-    io_socket_set(fd_of(tcp), IPPROTO_TCP, TCP_QUICKACK, 1); /* in effect until the next write */
+    io_socket_set(uv_socket_fd(tcp), IPPROTO_TCP, TCP_QUICKACK,
+                  1); /* in effect until the next write */
 }
 
 int uv_socket_status(const uv_tcp_t *tcp)
@@ -174,7 +159,7 @@ int uv_socket_status(const uv_tcp_t *tcp)
     int error = 0;
     socklen_t len = sizeof(error);
 
-    if (getsockopt(fd_of(tcp), SOL_SOCKET, SO_ERROR, &error, &len))
+    if (getsockopt(uv_socket_fd(tcp), SOL_SOCKET, SO_ERROR, &error, &len))
         return 0;
     return -error;
 }
@@ -194,7 +179,7 @@ int uv_socket_end(void)
 /* The kernel assigns the lowest free descriptor, so a high one means that the others are in use. */
 bool uv_socket_fits(const uv_tcp_t *tcp, int end)
 {
-    return fd_of(tcp) >= 0 && fd_of(tcp) < end;
+    return uv_socket_fd(tcp) >= 0 && uv_socket_fd(tcp) < end;
 }
 
 void uv_socket_addrs(const uv_tcp_t *tcp, struct io_addr *local, struct io_addr *remote)

@@ -6,6 +6,7 @@
 #include "conf/directory/directory.h"
 #include "conf/node/keys.h"
 #include "conf/schema/values.h"
+#include "net/dead_peer.h"
 #include "text/caseless.h"
 #include "text/control.h"
 #include "text/utf8.h"
@@ -101,7 +102,7 @@ static int connect_to(struct ldap_session *s, const char *host, int port)
 {
     const struct timeval patience = {s->patience_s};
     char url[CONF_DN_MAX];
-    int result;
+    int result, fd = -1;
 
     snprintf(url, sizeof(url), strchr(host, ':') ? "ldap://[%s]:%d" : "ldap://%s:%d", host, port);
     if (lib.ldap_initialize(&s->ld, url) ||
@@ -111,7 +112,11 @@ static int connect_to(struct ldap_session *s, const char *host, int port)
         lib.ldap_set_option(s->ld, LDAP_OPT_TIMEOUT, &patience))
         return LDAP_LOCAL_ERROR;
     result = lib.ldap_connect(s->ld);
-    return result ? result : unblock(s);
+    if (result)
+        return result;
+    lib.ldap_get_option(s->ld, LDAP_OPT_DESC, &fd);
+    net_keep_alive_unwatched(fd);
+    return unblock(s);
 }
 
 static int open_once(struct ldap_session *s, const char *dn, const char *password)

@@ -9,6 +9,7 @@
 #include "base/json.h"
 #include "base/units.h"
 #include "clock/clock.h"
+#include "net/dead_peer.h"
 
 #include <assert.h>
 #include <curl/curl.h>
@@ -225,6 +226,14 @@ static bool set_pem(CURL *easy, CURLoption option, struct slice pem)
     return curl.easy_setopt(easy, option, &blob) == CURLE_OK;
 }
 
+static int prepare_socket(void *ctx, curl_socket_t fd, curlsocktype purpose)
+{
+    (void)ctx;
+    (void)purpose;
+    net_keep_alive_unwatched(fd);
+    return CURL_SOCKOPT_OK;
+}
+
 /* libcurl gets no file names, since it would use whatever is in the files, checked or not. */
 static void aim_at_remote(struct api_call *call, const struct api_remote *remote)
 {
@@ -232,6 +241,7 @@ static void aim_at_remote(struct api_call *call, const struct api_remote *remote
     const long lowest = remote->only_tls_1_3 ? CURL_SSLVERSION_TLSv1_3 : CURL_SSLVERSION_TLSv1_2;
 
     curl.easy_setopt(easy, CURLOPT_URL, remote->url);
+    curl.easy_setopt(easy, CURLOPT_SOCKOPTFUNCTION, prepare_socket);
     curl.easy_setopt(easy, CURLOPT_SSLVERSION, lowest);
     curl.easy_setopt(easy, CURLOPT_PROXY_SSLVERSION, lowest);
     if ((remote->certificates.len && (!set_pem(easy, CURLOPT_SSLCERT_BLOB, remote->certificates) ||

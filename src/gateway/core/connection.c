@@ -4,14 +4,16 @@
 #include "gateway/core/connection.h"
 
 #include "io/server_socket.h"
+#include "net/dead_peer.h"
 
 #include <errno.h>
-#include <limits.h>
 #include <netinet/tcp.h>
 #include <poll.h>
 #include <stdio.h>
 #include <sys/un.h>
 #include <unistd.h>
+
+enum { PEER_CHECK_MS = 2000 };
 
 struct endpoint {
     union {
@@ -43,7 +45,7 @@ static int tune(int fd)
 {
     if (fd >= 0) {
         io_socket_set(fd, SOL_SOCKET, SO_REUSEADDR, 1);
-        io_socket_set(fd, SOL_SOCKET, SO_KEEPALIVE, 1);
+        net_keep_alive(fd);
         io_socket_set(fd, IPPROTO_TCP, TCP_NODELAY, 1);
     }
     return fd;
@@ -58,16 +60,26 @@ static int give_up(int fd, const struct endpoint *p, struct why *why)
     return error;
 }
 
+/* Returns X4_ENET if the peer is dead. The socket is then shut down, so that later calls fail at
+ * once. */
 static int wait_for(int fd, short events, int stop, int64_t deadline)
 {
+    struct net_watch watch = {0};
+
     for (;;) {
         struct pollfd fds[] = {{.fd = fd, .events = events}, {.fd = stop, .events = POLLIN}};
         const int64_t left = deadline - clock_ms();
+        const int64_t wait_ms = left < PEER_CHECK_MS ? left : PEER_CHECK_MS;
 
-        if (poll(fds, 2, left < 0 ? 0 : left > INT_MAX ? INT_MAX : (int)left) > 0)
+        if (poll(fds, 2, wait_ms < 0 ? 0 : (int)wait_ms) > 0)
             return fds[1].revents ? X4_ESTATE : X4_OK;
         if (left <= 0)
             return X4_ETIMEOUT;
+        if (net_peer_is_dead(&watch, fd, clock_ms(), NET_DEAD_MS)) {
+            net_discard_on_close(fd);
+            shutdown(fd, SHUT_RDWR);
+            return X4_ENET;
+        }
     }
 }
 

@@ -36,6 +36,7 @@ static void limit_anonymous(const char *source, size_t max)
 
 void clients_add(struct client *client)
 {
+    net_keep_alive(client->fd);
     pthread_mutex_lock(&lock);
     list_push_back(&clients, &client->link);
     limit_anonymous(client->source, ANONYMOUS_PER_SOURCE);
@@ -54,7 +55,11 @@ void clients_close_slow(int64_t patience_ms)
 {
     pthread_mutex_lock(&lock);
     LIST_FOR_SAFE(struct client, client, &clients, link) {
-        if (client->awaited_since_ms <= clock_ms() - patience_ms)
+        const bool is_dead = net_peer_is_dead(&client->watch, client->fd, clock_ms(), NET_DEAD_MS);
+
+        if (is_dead)
+            net_discard_on_close(client->fd);
+        if (is_dead || client->awaited_since_ms <= clock_ms() - patience_ms)
             hang_up(client);
     }
     pthread_mutex_unlock(&lock);

@@ -6,6 +6,7 @@
 
 #include "base/list.h"
 #include "io/io.h"
+#include "net/dead_peer.h"
 
 #include <stdatomic.h>
 
@@ -14,6 +15,7 @@ enum { CLIENTS_MAX = 768, ANONYMOUS_MAX = 256, ANONYMOUS_PER_SOURCE = 64 };
 struct client {
     struct list link;
     int fd;
+    struct net_watch watch;
     char source[IO_ADDR_TEXT];
     atomic_bool signed_in;
     /* The time since which we have been waiting for a request, or for the rest of one. It is
@@ -26,4 +28,5 @@ struct client {
  * a chance to sign in. */
 void clients_add(struct client *client);
 void clients_remove(struct client *client);
+/* Also closes the connections of dead clients, so it must be called every few seconds. */
 void clients_close_slow(int64_t patience_ms);

@@ -1,0 +1,49 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Detects a TCP peer that has disappeared without closing the connection, for all our programs.
+ *
+ * An idle connection is probed by the kernel (keepalive), and fails with ETIMEDOUT. The kernel
+ * sends no such probes while output is pending, and would retransmit that output for a quarter of
+ * an hour. So the owner of a socket also calls net_peer_is_dead() every few seconds.
+ *
+ * Only the peer's TCP is judged. A peer on a slow link is alive as long as any output gets through,
+ * and a peer that has stopped reading is alive as long as it answers the kernel's window probes.
+ *
+ * On a descriptor that is not a TCP socket, the peer is never considered dead. */
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+/* This leaves room for coarse timers, so that a dead peer is detected within a minute. */
+enum { NET_DEAD_MS = 40 * 1000 };
+
+/* The state that is kept between two checks of one socket. It starts as all zeros. */
+struct net_watch {
+    uint64_t progress;   /* a counter that grows whenever the peer acknowledges new output */
+    int64_t progress_at; /* when a check first saw this value with output pending */
+    bool has_output;
+    bool probes_often;
+};
+
+/* Enables keepalive. Call it for every socket that is connected or accepted. */
+void net_keep_alive(int fd);
+/* The same for a socket on which a library waits, so that we cannot check it. The kernel then also
+ * gives up on pending output, even if the peer is alive and only leaves it unread for NET_DEAD_MS.
+ */
+void net_keep_alive_unwatched(int fd);
+
+/* Returns for how long pending output has been unanswered, or 0. The time counts from the first
+ * call that saw the output, so it is too short by up to the interval between calls. now_ms is
+ * monotonic. */
+int64_t net_stalled_ms(struct net_watch *watch, int fd, int64_t now_ms);
+/* Returns true if output has been stalled for limit_ms, or if it is stalled and nothing has come
+ * from the peer for NET_DEAD_MS. */
+bool net_peer_is_dead(struct net_watch *watch, int fd, int64_t now_ms, int64_t limit_ms);
+
+/* Returns how many of the bytes written the peer's TCP has not acknowledged, or -1 if that is
+ * unknown. It still works after the connection has failed. After shutdown(), the FIN counts as one
+ * byte. Unacknowledged bytes may have arrived: perhaps only the acknowledgement was lost. */
+int64_t net_unacknowledged(int fd);
+/* Makes close() reset the connection. Otherwise the kernel keeps retransmitting pending output, and
+ * delivers it if the link returns. */
+void net_discard_on_close(int fd);
