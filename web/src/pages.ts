@@ -42,7 +42,7 @@ const page = (path: string, title: string, key: string, load: Page['load']): Pag
 export const UNDER_SETTINGS = ['changes', 'certificates', 'backup', 'accounts'];
 
 export const PAGES: Page[] = [
-  page('now', 'Now', 'n', () => import('./pages/now/now')),
+  page('now', 'Overview', 'n', () => import('./pages/now/now')),
   page('connectors', 'Connectors', 'c', () => import('./pages/connectors/connectors')),
   page('gateways', 'Gateways', 'w', () => import('./pages/gateways/gateways')),
   page('aftn', 'AFTN', 'o', () => import('./pages/aftn/aftn')),

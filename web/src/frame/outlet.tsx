@@ -45,7 +45,7 @@ export function Outlet() {
       ) : (
         <>
           <PageHead title="No such page" />
-          <Empty title="Nothing has this address" action={<a href="/now">Go to Now</a>} />
+          <Empty title="Page not found" action={<a href="/now">Go to Overview</a>} />
         </>
       )}
     </main>

@@ -20,6 +20,8 @@ export interface Column<T> {
   descends?: boolean;
   /** Left out, last first, if there is no room. */
   optional?: boolean;
+  /** Long text continues on further lines instead of being cut off. Not for very long lists. */
+  wraps?: boolean;
 }
 
 const TICK_WIDTH = 32;
@@ -100,13 +102,14 @@ function titleIfCut({ currentTarget: cell }: { currentTarget: HTMLElement }): vo
 export function Cells<T>({ columns, row }: { columns: readonly Column<T>[]; row: T }) {
   return (
     <>
-      {columns.map(({ title, numeric, cell }) => {
+      {columns.map(({ title, numeric, wraps, cell }) => {
         const value = cell(row);
         return (
           <div
             key={title}
             role="gridcell"
             class={numeric ? 'numeric' : undefined}
+            data-wraps={wraps}
             onMouseEnter={titleIfCut}
           >
             {typeof value === 'string' ? <Text>{value}</Text> : value}

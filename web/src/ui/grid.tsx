@@ -148,9 +148,13 @@ export function Grid<T>(props: GridProps<T>) {
     if (atEnd) props.onMore?.();
   }, [atEnd, lines.length]);
   useLayoutEffect(() => void props.onCursor?.(lines[cursor.index]?.row), [lines[cursor.index]?.id]);
+  const wraps = columns.some((column) => column.wraps);
   // The row with the cursor is drawn even out of sight, or it would lose the focus.
-  const drawn = (index: number) =>
-    (index >= from && index < to) || index === Math.max(0, cursor.index);
+  function drawn(index: number): boolean {
+    // Wrapped rows differ in height, so the browser needs all earlier rows to position one.
+    if (wraps) return index < to || index <= cursor.index;
+    return (index >= from && index < to) || index === Math.max(0, cursor.index);
+  }
   return (
     <div class={main ? 'grid main' : 'grid'}>
       {waiting > 0 && (
@@ -168,7 +172,11 @@ export function Grid<T>(props: GridProps<T>) {
         style={style}
       >
         <HeadRow columns={columns} selection={selection} sorted={props.sorted} />
-        <div role="rowgroup" style={{ height: `${lines.length * ROW_HEIGHT}px` }}>
+        <div
+          role="rowgroup"
+          data-wraps={wraps || undefined}
+          style={{ minHeight: `${lines.length * ROW_HEIGHT}px` }}
+        >
           {lines.flatMap((line, index) =>
             drawn(index) ? (
               <Row key={line.id} {...props} {...{ columns, line, index, cursor }} />

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The lines of a plot, and a small one without axes. It is apart from plot.tsx so that Now stays light.
+// The lines of a plot, and a small one without axes. It is apart from plot.tsx so that Overview stays light.
 import { duration } from '../time';
 import { roundTop, stairs, type Values } from './plot-scale';
 import './plot.css';

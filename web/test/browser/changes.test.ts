@@ -61,7 +61,7 @@ task(21, async (world) => {
   await ada.click('Revert #2');
   await ada.sees(ada.row(/window-size\s*8\s*64/));
   await ada.click('Revert #2');
-  await ada.sees(/ada.*takes back #2/);
+  await ada.sees(/ada.*reverts #2/);
   await ada.check('changes');
   const now = (await london.api<Api.DirectoryObject>(`GET ${object}`)).object;
   assert.deepEqual([now['window-size'], now.threshold], [undefined, 5]);
@@ -82,7 +82,7 @@ test('an export applies again, but only as it was reviewed', async (world) => {
   await ada.sees('cy mailbox removed');
   await london.ctl('set', 'bob', `note=${HOSTILE}`, '--comment', HOSTILE);
   await ada.click('Apply and remove');
-  await ada.sees('another change came first');
+  await ada.sees('the configuration has changed in the meantime');
   await ada.sees('1 changed, 1 removed');
   await ada.click('Apply and remove');
   await ada.sees('Applied.');

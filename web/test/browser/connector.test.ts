@@ -40,7 +40,7 @@ test('a viewer sees what routes here, and how names resolve', async (world) => {
   await vera.seesNo(vera.row('LYON'));
 });
 
-test('the address of a refused caller joins the draft', async (world) => {
+test('a rejected address is added in one dialog, and an unsaved draft is kept', async (world) => {
   const { london, paris, berne, admin } = await scene();
   const accepted = async () =>
     (await paris.api<Api.Ping>('POST /v1/ping', { connector: paris.connector(london) })).ok;
@@ -48,23 +48,30 @@ test('the address of a refused caller joins the draft', async (world) => {
   for (let times = 0; times < 3; times++) assert.ok(!(await accepted()));
   const ada = await world.signIn(admin, 'ada', '/connectors/to-paris/stack');
   await ada.type('no name', ada.field('Remote hosts 2'));
-  await ada.sees('This is no host name');
+  await ada.sees('This is not a valid host name');
   await ada.type('localhost', ada.field('Remote hosts 2'));
   await ada.sees(/Resolves to .*127\.0\.0\.1/);
-  for (let times = 0; times < 2; times++) {
-    await ada.click(/^Now/);
-    await ada.click('Add this address');
-    await ada.sees('A prefix: calls may come from there');
-  }
-  await ada.sees('Resolves to');
+  await ada.sees('Not saved yet.');
   await ada.check('hosts');
-  await ada.click('Review');
+  const hosts = async () =>
+    (await london.api<Api.DirectoryObject>(`GET /v1/objects${london.connector(paris)}`)).object[
+      'remote-hosts'
+    ];
+  await ada.click(ada.role('navigation', 'Pages').getByRole('link', { name: 'Overview' }));
+  await ada.click('Add this address');
+  await ada.click('Cancel');
+  assert.deepEqual(await hosts(), [berne.address]);
+  await ada.click('Add this address');
+  await ada.sees('will accept inbound connections');
+  await ada.check('add-host');
   await ada.click('Apply');
   await ada.sees('Applied.');
-  const { object } = await london.api<Api.DirectoryObject>(
-    `GET /v1/objects${london.connector(paris)}`,
-  );
-  assert.deepEqual(object['remote-hosts'], [berne.address, 'localhost', `${paris.address}/32`]);
+  assert.deepEqual(await hosts(), [berne.address, `${paris.address}/32`]);
+  await ada.page.goBack();
+  await ada.click('Review and save');
+  await ada.click('Keep both and apply');
+  await ada.sees('Inbound only');
+  assert.deepEqual(await hosts(), [berne.address, `${paris.address}/32`, 'localhost']);
   assert.ok(await accepted());
 });
 

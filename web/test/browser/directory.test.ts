@@ -49,7 +49,7 @@ task(13, async (world) => {
   await ada.sees('2 queued messages would go another way');
   assert.equal(await ada.link(/S=bob/).count(), 2);
   await ada.check('review');
-  await ada.click(ada.field(/^Route 2 messages anew/));
+  await ada.click(ada.field(/^Reroute 2 messages/));
   await ada.click('Apply');
   const queued = async (other: Mta) =>
     (await london.api<Api.Connector>(`GET /v1/connectors${london.connector(other)}`)).queued;
@@ -75,7 +75,7 @@ task(19, async (world) => {
   await ada.sees('The test passed');
   await assert.rejects(read(london, london.connector(rome)), /404/);
   await ada.click('Close');
-  await ada.click('Review');
+  await ada.click('Review and save');
   await ada.click('Apply');
   await ada.sees('Applied.');
   await london.send(rome.user('bob'));
@@ -90,12 +90,12 @@ task(22, async (world) => {
   const ada = await world.signIn(admin, 'ada', `/directory${dn}/override`);
   await ada.type('8', ada.field('Window size'));
   await alan.type('20', alan.field('Threshold'));
-  await alan.click('Review');
+  await alan.click('Review and save');
   await alan.click('Apply');
   world.startCounting();
   await ada.sees(/alan.* changed this connector while you were editing/);
   await ada.check('override');
-  await ada.click('Review');
+  await ada.click('Review and save');
   await ada.click('Keep both and apply');
   await ada.sees('Applied.');
   const now = await read(london, dn);
@@ -109,7 +109,7 @@ test('a draft survives errors, a lost x400d, a rival and a deletion', async (wor
   await ada.type('0');
   await ada.click('General');
   await ada.type('mine', ada.field('Display name'));
-  await ada.click('Review');
+  await ada.click('Review and save');
   await ada.focusIsOn(ada.page.locator('#window-size[aria-invalid=true]'));
   await ada.type('8');
   await london.kill();
@@ -117,7 +117,7 @@ test('a draft survives errors, a lost x400d, a rival and a deletion', async (wor
   await ada.click(/^General/);
   await ada.check('directory-lost');
   await london.start();
-  await ada.click('Review');
+  await ada.click('Review and save');
   await ada.sees('64 checkpoints (default)');
   await london.ctl('set', dn, 'window-size=9', 'threshold=7', `display-name=${HOSTILE}`);
   await ada.sees(HOSTILE_SHOWN);
@@ -130,7 +130,7 @@ test('a draft survives errors, a lost x400d, a rival and a deletion', async (wor
   const now = await read(london, dn);
   assert.deepEqual([now['window-size'], now['display-name']], [8, HOSTILE]);
   await ada.click('Undo');
-  await ada.sees('Taken back.');
+  await ada.sees('Reverted.');
   assert.equal((await read(london, dn))['window-size'], 9);
   await ada.type('NICE', ada.field('Remote MTA name'));
   await london.ctl('delete', dn);
@@ -185,7 +185,7 @@ test('what the widgets write, x400d reads', async (world) => {
     '--dry-run',
     `${world.directory}/copied.yaml`,
   );
-  await ada.click('Review');
+  await ada.click('Review and save');
   await ada.click('Apply');
   await ada.sees('Applied.');
   const { changes } = await london.api<Api.Revision>('GET /v1/revisions/2');
@@ -234,7 +234,7 @@ test('tree, table, duplicate and delete; a viewer only looks', async (world) => 
   await ada.click('Duplicate');
   await ada.type('ann', ada.field('Name'));
   await ada.type(london.user('cy'), ada.field('O/R addresses 1'));
-  await ada.click('Review');
+  await ada.click('Review and save');
   await ada.sees('ann exists already');
   await ada.type('cy');
   await ada.press('Enter');
@@ -251,7 +251,7 @@ test('tree, table, duplicate and delete; a viewer only looks', async (world) => 
 
   const vera = await world.signIn(admin, 'vera', `/directory${london.server}`);
   assert.ok(await vera.field('MTA name').isDisabled());
-  assert.ok(await vera.button('Review').isDisabled());
+  assert.ok(await vera.button('Review and save').isDisabled());
   await vera.check('directory-viewer');
 });
 
@@ -260,7 +260,7 @@ test('a deputy, a restriction and a default recipient', async (world) => {
   const dn = london.mailbox('bob');
   const ada = await world.signIn(admin, 'ada', `/directory${dn}#deputy`);
   async function apply() {
-    await ada.click('Review');
+    await ada.click('Review and save');
     await ada.click('Apply');
     await ada.sees('Applied.');
   }

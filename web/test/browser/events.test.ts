@@ -144,7 +144,7 @@ test('tracking is exported and copied, and shown while a peer is down', async (w
   assert.match(await otto.clipboard(), /S=carl; .*P=PARIS; .*, not delivered, unable-to-transfer/);
 });
 
-test('the log book follows, pauses, and acknowledges only what was seen', async (world) => {
+test('the event log follows, pauses, and acknowledges only what was seen', async (world) => {
   const { london, admin } = await world.pair();
   const otto = await world.signIn(admin, 'otto', '/events?q=number:142');
   await otto.sees('No event matches');
@@ -155,7 +155,7 @@ test('the log book follows, pauses, and acknowledges only what was seen', async 
   await london.send(NOWHERE);
   await otto.sees('1 new');
   await otto.sees('1 warning,');
-  await otto.click('Follow again');
+  await otto.click('Resume');
   await otto.click('Acknowledge');
   await london.send(NOWHERE);
   await otto.sees('3 warnings,');
@@ -170,12 +170,12 @@ test('the log book follows, pauses, and acknowledges only what was seen', async 
   await otto.click(otto.row('by otto').first());
   await otto.sees(HOSTILE_SHOWN);
   await otto.click(otto.role('region', 'Similar events').getByRole('link').first());
-  await otto.click('Take it');
-  await otto.sees('Taken by otto');
+  await otto.click('Assign to me');
+  await otto.sees('Assigned to otto');
   await otto.check('events-one');
 
   const vera = await world.signIn(admin, 'vera', '/events');
-  await vera.sees('otto has it');
+  await vera.sees('Assigned to otto');
   assert.ok(await vera.button('Acknowledge').first().isDisabled());
   await vera.check('events');
   await london.stop();
@@ -185,6 +185,25 @@ test('the log book follows, pauses, and acknowledges only what was seen', async 
   await london.start();
   await vera.sees(vera.row('credentials of MTA'));
   await vera.check('events-catalogue');
+});
+
+test('long events are wrapped, and the keys still reach the last row', async (world) => {
+  const { london, admin } = await world.pair();
+  const to = '/G=Maximiliane/S=Meier-Oberhausen/OU=Foreign Payments/O=Bank/ADMD= /C=DE/';
+  await london.fill({ to, count: 60 });
+  const otto = await world.signIn(admin, 'otto', '/events?each=1&q=number:142');
+  await otto.sees('60 warnings,');
+  const cell = otto.role('gridcell', /Meier-Oberhausen/).first();
+  const { height, isCut } = await cell.evaluate((box) => ({
+    height: box.clientHeight,
+    isCut: box.scrollWidth > box.clientWidth || box.scrollHeight > box.clientHeight,
+  }));
+  assert.ok(height > 30 && !isCut, `the cell is ${height} px high`);
+  await otto.check('events-wrapped');
+  await otto.press('j End');
+  const last = otto.page.locator('[aria-rowindex="61"]');
+  await otto.focusIsOn(last);
+  assert.ok(await last.evaluate((row) => row.getBoundingClientRect().bottom <= innerHeight));
 });
 
 test('job: print the report of a busy shift on one page', async (world) => {
@@ -200,12 +219,12 @@ test('job: print the report of a busy shift on one page', async (world) => {
     });
     await london.api(`PATCH /v1/objects${london.server}`, { 'queue-alarm': 100 + n });
   }
-  await until('the stop is in the log book', () => latest('number:20190'));
+  await until('the stop is in the event log', () => latest('number:20190'));
   await until('the last comment too', () => latest('"call 40"'));
   const vera = await world.signIn(admin, 'vera', '/events/report');
-  await vera.sees(vera.row(/stopped.*Paris.*not solved/));
+  await vera.sees(vera.row(/stopped.*Paris.*unresolved/));
   await vera.sees(`call 40: ${HOSTILE_SHOWN}`);
-  await vera.sees('more in the log book');
+  await vera.sees('more in the event log');
   await vera.check('events-report');
   assert.match(await exported(vera), /"Submitted",1,.*"call 1: /s);
   for (const format of ['A4', 'Letter']) {

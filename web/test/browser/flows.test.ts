@@ -11,7 +11,7 @@ test('a refused partner shows until a person dismisses it', async (world) => {
   const ada = await world.signIn(admin, 'ada', '/connectors');
   await ada.sees(ada.row(/to Parisrefused.*idle/));
   await ada.check('shut-out-connector');
-  await ada.click(/^Now/);
+  await ada.click(/^Overview/);
   await ada.sees(ada.role('heading', 'Mail from Paris cannot come in'));
   await ada.check('shut-out');
   await ada.click('Dismiss');

@@ -127,7 +127,7 @@ test('the filter box suggests, underlines, and lives in the URL', async (world) 
   assert.equal(await vera.role('combobox').inputValue(), 'priority:normal ');
 });
 
-test('Now needs at most 60 KB, compressed', async (world) => {
+test('Overview needs at most 60 KB, compressed', async (world) => {
   const vera = await world.signIn((await site()).admin, 'vera');
   const loaded = await vera.page.evaluate(() =>
     performance.getEntriesByType('resource').map(({ name }) => name),

@@ -36,7 +36,7 @@ test('job: try an address at the gateway', async (world) => {
   await ada.click(ada.row(/^ann/));
   await ada.click('Add address…');
   await ada.page.getByRole('textbox', { name: 'Internet address' }).fill('info@acme.example.com');
-  await ada.click('Review');
+  await ada.click('Review and save');
   await ada.click('Apply');
   await ada.sees(ada.page.getByRole('definition').getByText('info@acme.example.com'));
   if (process.env.SHOTS) await ada.check('person-alias');
@@ -56,7 +56,7 @@ test('job: see what the gateway has refused, and that it has stopped', async (wo
   if (process.env.SHOTS) await otto.check('gateway-refused');
 
   await gateway.stop();
-  await otto.click(otto.link(/^Now/));
+  await otto.click(otto.link(/^Overview/));
   await otto.sees('The gateway Internet does not run');
   if (process.env.SHOTS) await otto.check('gateway-now');
   await otto.click(otto.link(/^Gateways/));

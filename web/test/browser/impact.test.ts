@@ -21,11 +21,11 @@ test('job: two administrators each add a member', async (world) => {
     clipboardData.setData('text/plain', 'cy\r\n di \r\n\r\nann\r\ned\r\n');
     field.dispatchEvent(new ClipboardEvent('paste', { clipboardData, bubbles: true }));
   });
-  await ada.click('Review');
+  await ada.click('Review and save');
   await ada.click('Apply');
-  await ada.sees('Applied. Undo takes back the change of members in “all”.');
+  await ada.sees('Applied. Undo reverts the change of members in “all”.');
   await ada.check('applied');
-  await alan.click('Review');
+  await alan.click('Review and save');
   await alan.sees('adds cy, di, ed');
   await alan.check('merged');
   await alan.click('Keep both and apply');
@@ -42,7 +42,7 @@ test('the review warns of the impact, and looking at a message sends no receipt'
   const bob = london.mailbox('bob');
   const ada = await world.signIn(admin, 'ada', `/directory${bob}#addresses`);
   await ada.type(paris.user('ola'), ada.field('O/R addresses 2'));
-  await ada.click('Review');
+  await ada.click('Review and save');
   await ada.sees(ada.role('alert').getByText(/from the connector 'to Paris'.*make a contact/));
   await ada.check('impact');
   await ada.press('Escape');

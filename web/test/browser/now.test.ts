@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Now, Connectors and Routes.
+// Overview, Connectors and Routes.
 import assert from 'node:assert/strict';
 import { HOSTILE, HOSTILE_SHOWN, shared, task, test, until } from '../harness';
 
@@ -92,11 +92,11 @@ test('maintenance is planned and cancelled', async (world) => {
   await otto.seesNo(/Maintenance is planned/);
 });
 
-test('a password change is found from the card and from Now', async (world) => {
+test('a password change is found from the card and from Overview', async (world) => {
   const { london, admin } = await world.pair({ 'remote-mta-password': 'old' });
   const ada = await world.signIn(admin);
   await ada.click('to Paris');
-  await ada.click('Change it without a break');
+  await ada.click('Rotate password');
   await ada.sees(ada.page.locator('#new-remote-mta-password:focus-within'));
   const day = new Date(Date.now() + 86_400_000).toISOString().slice(0, 10);
   await london.ctl('set', 'to-paris', 'new-remote-mta-password=new', `old-password-until=${day}`);
@@ -113,7 +113,7 @@ task(11, async (world) => {
   await otto.click('to Paris');
   await otto.click('Pause');
   await otto.click(/^For 1 hour/);
-  await otto.sees(/Paused by otto until .*\d\d:\d\dZ \(in 59 min\)\. Urgent mail still passes/);
+  await otto.sees(/Paused by otto until .*\d\d:\d\dZ \(in 59 min\)\. Urgent mail is still sent/);
   await london.send(paris.user('bob'));
   const urgent = await london.send(paris.user('bob'), 'Fire', '--priority', 'urgent');
   await until('one is sent', async () => (await london.api<Api.Status>('GET /v1/status')).sent);
@@ -157,7 +157,7 @@ test('routes: the table, a wrong address, another source, no route', async (worl
   await ada.click('Add a space to');
   await ada.click(ada.role('menuitem', 'to Oslo'));
   assert.equal(await ada.field('Address spaces 2').inputValue(), 'C=JP; A= ');
-  await ada.sees('1 change');
+  await ada.sees('1 unsaved change');
 });
 
 test('a stop rings until it is taken, and a comment stays text', async (world) => {

@@ -50,7 +50,7 @@ test('job: see which lists a person is in, and who is away', async (world) => {
   await ada.sees(ada.button('Remove from all'));
   await ada.click('Rename…');
   await ada.type('rob', ada.field('New name'));
-  await ada.click('Review');
+  await ada.click('Review and save');
   await ada.click('Rename');
   await ada.sees(ada.role('heading', 'rob'));
   assert.equal((await person('rob'))['member-of'].count, 1);
@@ -63,11 +63,11 @@ test('job: name a deputy for a holiday', async (world) => {
   await ada.type('anne', ada.field('Deputy'));
   await ada.type('2999-01-06', ada.field('Last day'));
   await ada.click(ada.field('Keep the mail here too; the deputy gets a copy'));
-  await ada.click('Review');
+  await ada.click('Review and save');
   await ada.sees(/there is no .*'anne'/);
   await ada.check('absence');
   await ada.type('ann', ada.field('Deputy'));
-  await ada.click('Review');
+  await ada.click('Review and save');
   await ada.click('Apply');
   await ada.sees('Away until 2999-01-06: ann gets a copy');
   await london.send(london.user('bob'));

@@ -180,7 +180,7 @@ test('Try now opens the failed connectors of the messages that match', async (wo
   await until('it has left', async () => (await total(london)) === 0);
 });
 
-test('Now leads to what is in quarantine, and to rerouting', async (world) => {
+test('Overview leads to what is in quarantine, and to rerouting', async (world) => {
   const { london, paris, admin } = await world.pair(STILL);
   await london.send(paris.user('Bob'));
   await tamper(

@@ -15,7 +15,7 @@ test('job: a stack, a mailbox and the first message from First steps', async (wo
   await ada.type('TCP', ada.field('Name'));
   await ada.type(london.address, ada.page.locator('#local-addresses'));
   await ada.type(String(london.port), ada.page.locator('#port'));
-  await ada.click('Review');
+  await ada.click('Review and save');
   await ada.click('Apply');
   await ada.sees('Applied');
   await ada.open('/now');
@@ -26,7 +26,7 @@ test('job: a stack, a mailbox and the first message from First steps', async (wo
   const address = 'G=Zoe; S=van Dyke; P=LONDON; A= ; C=GB';
   await ada.sees(address);
   await ada.check('new-mailbox');
-  await ada.click('Review');
+  await ada.click('Review and save');
   await ada.click('Apply');
   await ada.sees('Applied');
   const made = await london.ctl<Api.Attributes>('show', 'Zoë van Dyke');
@@ -47,7 +47,7 @@ test('a connector from the sheet of a partner', async (world) => {
   const [london, paris] = [await world.mta('London'), await world.mta('Paris')];
   await paris.connect(london).start();
   const ada = await world.signIn(await world.console(await london.start()));
-  await ada.click('Show our sheet');
+  await ada.click('Show our details');
   await ada.sees(`port: ${london.port}`);
   await ada.check('own-sheet');
   await ada.click('Close');
@@ -55,12 +55,12 @@ test('a connector from the sheet of a partner', async (world) => {
   await ada.click('New connector');
   await ada.type('to Paris', ada.field('Name'));
   const { sheet } = await paris.ctl<Api.PartnerSheet>('partner');
-  await ada.type(sheet, ada.field('The partner’s sheet'));
-  await ada.click('Review');
+  await ada.type(sheet, ada.field('The partner’s connection details'));
+  await ada.click('Review and save');
   await ada.sees('the partner sends a password');
   await ada.check('from-sheet');
   await ada.type(paris.password, ada.field('The partner’s password'));
-  await ada.click('Review');
+  await ada.click('Review and save');
   await ada.click('Apply');
   await ada.sees(ada.role('heading', 'to Paris'));
   await london.send(paris.user('bob'));

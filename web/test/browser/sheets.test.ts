@@ -14,17 +14,17 @@ test('job: add 200 mailboxes from a spreadsheet', async (world) => {
   await ada.click('Import…');
   await ada.check('import');
   await ada.type(cells.replace('Clerk7\tStaff', 'Clerk7\tStaf'), ada.field('Cells'));
-  await ada.click('Review');
+  await ada.click('Review and save');
   await ada.sees(/Row 10, column D \(member of\).*did you mean Staff\?/);
   await ada.check('import-refused');
   await ada.press('Escape');
   await ada.type(cells, ada.field('Cells'));
-  await ada.click('Review');
+  await ada.click('Review and save');
   await ada.sees('201 rows: 200 mailboxes and 1 list added.');
   await ada.sees('These columns are not taken: room.');
   await ada.check('import-review');
   await ada.click('Import');
-  await ada.sees(/Applied. Undo takes back the change of 201 objects/);
+  await ada.sees(/Applied. Undo reverts the change of 201 objects/);
   const staff = await london.ctl<{ members: string[] }>('show', 'Staff');
   assert.equal(staff.members.length, 200);
 
@@ -39,7 +39,7 @@ test('job: add 200 mailboxes from a spreadsheet', async (world) => {
 
   await ada.click('Back');
   await ada.type((await ada.field('Cells').getAttribute('placeholder')) ?? '', ada.field('Cells'));
-  await ada.click('Review');
+  await ada.click('Review and save');
   await ada.sees('2 rows: 1 mailbox and 1 list added.');
   await ada.click('Back');
   const buffer = Buffer.from('name\r\nRafa\xb3 Wa\xb3\xeasa\r\n', 'latin1');

@@ -24,7 +24,7 @@ test('a test names the field that keeps TLS from working', async (world) => {
   await london.ctl('connector', 'open', london.connector(paris));
   const tab = await ada.newTab('/connectors/to-paris/status');
   await tab.sees(tab.row(/1\.3ours/));
-  await tab.click(/^Now/);
+  await tab.click(/^Overview/);
   await tab.sees(/\(certificate\) ends within 5 days/);
 });
 

@@ -130,7 +130,7 @@ test('job: make a backup that can be restored', async (world) => {
   await london.start();
 });
 
-test('job: renew a certificate that Now warns of', async (world) => {
+test('job: renew a certificate that Overview warns of', async (world) => {
   const { london, admin } = await site();
   const file = await certify(london, 'LONDON', 5);
   const ada = await world.signIn(admin);

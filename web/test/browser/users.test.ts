@@ -24,7 +24,7 @@ test('job: let a terminal use a mailbox, and shut it out again', async (world) =
   async function offer(password: string) {
     await ada.type(password, ada.field('New password'));
     await ada.type(password, ada.field('Again'));
-    await ada.click('Review');
+    await ada.click('Review and save');
   }
   await ada.click(ada.row(/^alice/));
   await ada.click('Allow access…');
@@ -36,7 +36,7 @@ test('job: let a terminal use a mailbox, and shut it out again', async (world) =
   await ada.confirmPassword();
   await ada.click('Listen for users…');
   await ada.type(String(port), ada.field('Port'));
-  await ada.click('Review');
+  await ada.click('Review and save');
   await ada.click('Apply');
   await ada.sees(`User agents call 127.0.0.1:${port}.`);
 
@@ -49,7 +49,7 @@ test('job: let a terminal use a mailbox, and shut it out again', async (world) =
   await ada.click(ada.row(/^alice.*P7/));
   await ada.click('Password and access…');
   await ada.field('Access').selectOption('none');
-  await ada.click('Review');
+  await ada.click('Review and save');
   await ada.click('Apply');
   await ada.sees('Bound users: 0');
 });

@@ -71,7 +71,7 @@ const COLUMNS: Column<Account>[] = [
     cell: ({ contents }) => (contents ? 'yes' : <span class="dim">no</span>),
   },
   {
-    title: 'Code',
+    title: '2FA',
     width: 56,
     cell: (account) => (account['totp-secret'] ? 'yes' : <span class="dim">no</span>),
   },
@@ -87,7 +87,7 @@ const COLUMNS: Column<Account>[] = [
         </>
       ),
   },
-  { title: '', width: 56, numeric: true, cell: ({ name }) => <a href={actsOf(name)}>Acts</a> },
+  { title: '', width: 80, numeric: true, cell: ({ name }) => <a href={actsOf(name)}>Audit log</a> },
 ];
 
 const SORT_KEYS = {
@@ -124,7 +124,7 @@ function OneAccount({ name, account, tab }: { name: string; account?: Account; t
     <>
       <PageHead title={name} up={up} note={<AccountState {...account} />}>
         <a class="button" href={actsOf(name)}>
-          Acts
+          Audit log
         </a>
         {!account['ldap-dn'] && (
           <Button need={own ? 'view' : 'configure'} onClick={() => setAsking(true)}>

@@ -48,7 +48,7 @@ export function Refusal({ error, source }: { error?: ApiError; source?: string }
 export function notReverted(result: Api.ChangeResult): string[] {
   return (result['not-reverted'] ?? []).map(
     ({ object, attribute, why }) =>
-      `Not taken back: ${attribute ? `${attribute} of ` : ''}${nameOf(object)}: ${why}.`,
+      `Not reverted: ${attribute ? `${attribute} of ` : ''}${nameOf(object)}: ${why}.`,
   );
 }
 
@@ -107,8 +107,7 @@ export function SheetReport({ sheet }: { sheet: Api.SheetReport }) {
 /** The remarks, which follow the warnings of impact. */
 export function Warnings({ plan }: { plan: Api.ChangeResult }) {
   const all = [...notReverted(plan), ...plan.warnings.slice(plan.harms?.length).map(nameOf)];
-  if (losesPassword(plan))
-    all.unshift('The old password is not kept, so it cannot be brought back.');
+  if (losesPassword(plan)) all.unshift('The old password is not kept, so it cannot be restored.');
   if (!all.length) return null;
   return (
     <Notice tone="warn">

@@ -53,7 +53,7 @@ function Line({
         )}
         <small>
           <Text>{revision.user}</Text> · <Time ms={revision['time-ms']} age />
-          {reverts && ` · takes back #${reverts}`}
+          {reverts && ` · reverts #${reverts}`}
           {comment && (
             <>
               {' '}
@@ -117,7 +117,7 @@ export function History({
             </>
           ) : (
             <Empty title={search ? 'No change has this text' : 'No changes yet'}>
-              Each change appears here with who made it and why, and can be taken back.
+              Each change appears here with who made it and why, and can be reverted.
             </Empty>
           )
         }

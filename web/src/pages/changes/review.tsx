@@ -71,19 +71,19 @@ function tell(done: string, result: Api.ChangeResult, undo?: () => unknown): voi
 /** What "Undo" would do, as the rest of a sentence. */
 function undoText({ changes: [first, ...others], sheet }: Api.ChangeResult): string {
   if (!first || others.length)
-    return `takes back the change of ${plural(sheet?.changes ?? others.length + 1, 'object')}`;
+    return `reverts the change of ${plural(sheet?.changes ?? others.length + 1, 'object')}`;
   const name = `“${nameOf(first.object)}”`;
   const names = Object.keys(first.attributes);
   if (first.change === 'added') return `removes the new ${first.class} ${name}`;
-  if (first.change === 'removed') return `brings back the ${first.class} ${name}`;
+  if (first.change === 'removed') return `restores the ${first.class} ${name}`;
   const what = names.length > 3 ? plural(names.length, 'attribute') : names.join(', ');
-  return `takes back the change of ${what} in ${name}`;
+  return `reverts the change of ${what} in ${name}`;
 }
 
 function tellApplied(result: Api.ChangeResult): void {
   async function undo() {
     const back = await call('POST /v1/revisions/{id}/revert', { path: { id: result.revision } });
-    tell(back.changes.length ? 'Taken back.' : 'Nothing was changed.', back);
+    tell(back.changes.length ? 'Reverted.' : 'Nothing was changed.', back);
   }
   if (!result.changes.length) tell('Nothing was changed.', result);
   else if (losesPassword(result)) tell('Applied.', result);
@@ -114,7 +114,7 @@ function useReview({ change, question = '', onRefused, onApplied, onClose }: Rev
     if (!ids.length) return;
     await attempt(async () => {
       await call('POST /v1/queue/orders', { body: { action: 'reroute', ids, comment } });
-      toast(`Routing ${plural(ids.length, 'message')} anew; see Queues.`);
+      toast(`Rerouting ${plural(ids.length, 'message')}; see Queues.`);
     });
   }
   return { dry, plan, open, overtaken, apply };
@@ -144,7 +144,9 @@ export function Review(props: ReviewProps) {
       }}
     >
       {overtaken > 0 && (
-        <Notice tone="warn">Not applied: another change came first. Please look again.</Notice>
+        <Notice tone="warn">
+          Not applied: the configuration has changed in the meantime. Review the change again.
+        </Notice>
       )}
       {props.children}
       {dry.loading && <Skeleton />}
@@ -157,7 +159,7 @@ export function Review(props: ReviewProps) {
       <QueuedMail queued={plan?.queued} />
       {ids.length > 0 && (
         <Checkbox
-          label={`Route ${plural(ids.length, 'message')} anew with this change`}
+          label={`Reroute ${plural(ids.length, 'message')} with this change`}
           value={reroute}
           onChange={setReroute}
         />
@@ -165,7 +167,7 @@ export function Review(props: ReviewProps) {
       {!empty && !dry.error && (
         <TextField
           label="Comment"
-          placeholder="Why? Kept with the revision"
+          placeholder="Reason for the change, saved with the revision"
           maxLength={500}
           value={comment}
           onChange={setComment}
@@ -180,7 +182,7 @@ export function RevertDialog({ id, onClose }: { id: number; onClose: () => void 
     <Review
       title={`Revert #${id}`}
       label={`Revert #${id}`}
-      nothing="There is nothing to take back"
+      nothing="There is nothing to revert"
       command={`x400ctl revision revert ${id}`}
       onClose={onClose}
       change={(query, seen) =>

@@ -128,7 +128,7 @@ function PauseDialog({
         type="datetime-local"
         hint={
           planned
-            ? 'Meanwhile mail waits without an alarm, unless it is urgent or about to expire.'
+            ? 'During maintenance, mail is queued without an alert, unless it is urgent or about to expire.'
             : 'Empty: until somebody resumes it. Mail is still received.'
         }
         value={until}
@@ -194,7 +194,7 @@ export function ConnectorActions(props: {
   const more: MenuItem[] = [
     {
       label: 'Reroute its mail…',
-      disabled: !queued.length && 'No mail waits',
+      disabled: !queued.length && 'No mail is queued',
       run: () => setDialog('reroute'),
     },
     { label: 'Collect mail now', run: () => act('collect', all) },

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The table of connectors, on Now and on Connectors.
+// The table of connectors, on Overview and on Connectors.
 import { count, size } from '../../format';
 import { connectorHref } from '../../live';
 import { Age, sortRows, State, Text, Time, type Column } from '../../ui';
@@ -63,9 +63,9 @@ export const COLUMNS: Column<Api.Connector>[] = [
       </a>
     ),
   },
-  { title: 'Incoming', width: 108, sort: 'incoming', cell: (c) => stateOf(incoming(c)) },
+  { title: 'Inbound', width: 108, sort: 'incoming', cell: (c) => stateOf(incoming(c)) },
   { title: 'Last in', width: 92, grow: 0.3, cell: (c) => lastSuccess(c.flows?.in) },
-  { title: 'Outgoing', width: 108, sort: 'outgoing', cell: (c) => stateOf(outgoing(c)) },
+  { title: 'Outbound', width: 108, sort: 'outgoing', cell: (c) => stateOf(outgoing(c)) },
   { title: 'Last out', width: 92, grow: 0.3, cell: (c) => lastSuccess(c.flows?.out) },
   {
     title: 'Queued',
@@ -91,7 +91,7 @@ export const COLUMNS: Column<Api.Connector>[] = [
   },
   { title: '24 h', width: 80, grow: 0.5, optional: true, cell: (c) => <Day dn={c.connector} /> },
   {
-    title: 'Next try',
+    title: 'Next attempt',
     width: 170,
     grow: 1,
     optional: true,
@@ -105,6 +105,7 @@ export const ALL_COLUMNS: Column<Api.Connector>[] = [
     title: 'Last failure',
     width: 280,
     grow: 3,
+    wraps: true,
     optional: true,
     cell: (c) => (
       <Text>

@@ -35,7 +35,7 @@ function Head({ dn }: { dn: Api.Dn }) {
   const [renaming, setRenaming] = useState(false);
   const [telling, setTelling] = useState(false);
   const more: MenuItem[] = [
-    { label: 'Our sheet for this partner', run: () => setTelling(true) },
+    { label: 'Our details for this partner', run: () => setTelling(true) },
     { label: 'Rename…', need: 'configure', run: () => setRenaming(true) },
     { label: 'Duplicate', need: 'configure', run: () => navigate(duplicateHref('connector', dn)) },
     { label: 'Delete…', need: 'configure', danger: true, run: () => setDeleting(true) },

@@ -72,9 +72,9 @@ function List() {
         <Menu
           label="Partner"
           items={[
-            { label: 'Show our sheet', run: () => setSheet('own') },
+            { label: 'Show our details', run: () => setSheet('own') },
             {
-              label: 'New connector from a sheet…',
+              label: 'Import a partner’s details…',
               need: 'configure',
               run: () => setSheet('theirs'),
             },

@@ -41,7 +41,7 @@ export function OwnSheet({ connector, onClose }: { connector?: Api.Dn; onClose: 
         sheet && (
           <>
             <Button onClick={() => download('partner.txt', sheet)}>Save as a file</Button>
-            <Copy label="Copy the sheet" text={sheet} />
+            <Copy label="Copy details" text={sheet} />
           </>
         )
       }
@@ -57,7 +57,7 @@ export function OwnSheet({ connector, onClose }: { connector?: Api.Dn; onClose: 
             <pre class="partner-sheet">{visible(data.sheet, true)}</pre>
             {data['has-password'] && (
               <div class="row">
-                <span>Our password is not on the sheet. Tell it to the partner in a safe way.</span>
+                <span>Our password is not included. Send it to the partner securely.</span>
                 {password ? (
                   <Command>{password}</Command>
                 ) : (
@@ -94,7 +94,7 @@ function SheetField({
   return (
     <>
       <Field
-        label="The partner’s sheet"
+        label="The partner’s connection details"
         hint="Paste what x400ctl partner, or this console, shows at the partner’s x400d."
         error={error}
       >
@@ -170,14 +170,14 @@ export function FromSheet({ onClose }: { onClose: () => void }) {
   return (
     <Dialog
       wide
-      title="New connector from a partner’s sheet"
+      title="New connector from a partner’s details"
       onClose={onClose}
       footer={
         <a href="/connectors/new" onClick={onClose}>
-          I have no sheet
+          Enter details manually
         </a>
       }
-      submit={{ label: 'Review', need: 'configure', run: () => setReviewing(true) }}
+      submit={{ label: 'Review and save', need: 'configure', run: () => setReviewing(true) }}
     >
       <TextField
         required

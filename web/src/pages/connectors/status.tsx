@@ -31,14 +31,15 @@ interface Props {
 }
 
 function Closed({ connector: c }: Props) {
-  if (!c.enabled) return <>Disabled: mail waits, and the peer is refused.</>;
+  if (!c.enabled)
+    return <>Disabled: outbound mail is queued, and inbound connections are rejected.</>;
   if (c.pause) {
     const { user, 'until-ms': until, 'urgent-passes': passes } = c.pause;
     return (
       <>
         Paused {c.pause['from-ms'] && 'for maintenance '}by <Text>{user}</Text> until{' '}
         {until ? <Time ms={until} precision="minute" age /> : 'it is resumed'}.{' '}
-        {passes ? 'Urgent mail still passes.' : 'Urgent mail waits too.'}
+        {passes ? 'Urgent mail is still sent.' : 'Urgent mail is queued too.'}
       </>
     );
   }
@@ -62,8 +63,8 @@ function Collecting({ state }: { state: Api.Collecting }) {
     <Notice tone={failure ? 'bad' : 'idle'}>
       {failure && (
         <>
-          Mail cannot be collected since <Time ms={state['failing-since-ms']} precision="minute" />:{' '}
-          <Text>{failure}</Text>.{' '}
+          Mail collection has been failing since{' '}
+          <Time ms={state['failing-since-ms']} precision="minute" />: <Text>{failure}</Text>.{' '}
         </>
       )}
       {last && (
@@ -76,10 +77,10 @@ function Collecting({ state }: { state: Api.Collecting }) {
         'Collecting now.'
       ) : next ? (
         <>
-          Next call to collect <Time ms={next} precision="minute" age />.
+          Next collection <Time ms={next} precision="minute" age />.
         </>
       ) : (
-        'No call to collect is planned.'
+        'No collection is scheduled.'
       )}
     </Notice>
   );
@@ -112,7 +113,7 @@ export function Situation({ connector: c }: Props) {
             {tone !== 'off' && c['next-open-ms'] > 0 && (
               <>
                 {' '}
-                Next try <Time ms={c['next-open-ms']} precision="minute" age />.
+                Next attempt <Time ms={c['next-open-ms']} precision="minute" age />.
               </>
             )}
           </p>
@@ -126,7 +127,7 @@ export function Situation({ connector: c }: Props) {
       )}
       {c.gateway && (
         <p>
-          It leads to the gateway{' '}
+          This connector leads to the gateway{' '}
           <a href={`/gateways/${encodeURIComponent(nameOf(c.gateway))}`}>
             <Text>{nameOf(c.gateway)}</Text>
           </a>
@@ -235,13 +236,17 @@ const ASSOCIATIONS: Column<Api.Association>[] = [
     width: 116,
     cell: (a) => <State tone={a.state === 'open' ? 'ok' : 'busy'}>{a.state}</State>,
   },
-  { title: 'Caller', width: 64, cell: (a) => (a.direction === 'outgoing' ? 'we' : 'peer') },
+  {
+    title: 'Direction',
+    width: 84,
+    cell: (a) => (a.direction === 'outgoing' ? 'outbound' : 'inbound'),
+  },
   { title: 'Peer', width: 170, grow: 1, cell: (a) => a.peer },
   { title: 'TLS', width: 52, cell: (a) => a.tls?.version ?? (a.state === 'open' && 'no') },
   { title: 'Turn', width: 60, cell: (a) => a.state === 'open' && (a.turn ? 'ours' : 'theirs') },
   { title: 'In', width: 64, numeric: true, cell: (a) => count(a.received) },
   { title: 'Out', width: 64, numeric: true, cell: (a) => count(a.sent) },
-  { title: 'Transfer', width: 200, grow: 1, cell: activity },
+  { title: 'Transfer', width: 180, grow: 1, cell: activity },
   { title: 'Local', width: 170, grow: 1, optional: true, cell: (a) => a.local },
   { title: 'Mode', width: 240, optional: true, cell: (a) => a.mode && `${a.mode}, ${a.dialogue}` },
 ];
@@ -271,7 +276,7 @@ export function Status({ dn }: { dn: Api.Dn }) {
           columns={connector.home === undefined ? ASSOCIATIONS : AT_NODES}
           rows={associations}
           id={(a) => `${a.node ?? ''} ${a.association}`}
-          empty={<p class="dim">None is open.</p>}
+          empty={<p class="dim">No associations are open.</p>}
         />
       </Section>
       <Section title="Events">

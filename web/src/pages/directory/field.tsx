@@ -48,8 +48,15 @@ export interface Subject {
 /** Typing over a password locks the partner out until it has followed. */
 const PasswordOverlap = () => (
   <div class="directory-other-way">
-    <a href="#new-remote-mta-password">Change it without a break</a>
+    <a href="#new-remote-mta-password">Rotate password</a>
   </div>
+);
+
+const Unsaved = ({ attribute }: { attribute: Attribute }) => (
+  <>
+    <b>Not saved yet.</b> Once saved, it takes effect{' '}
+    {TAKES_EFFECT[attribute['x-reload'] ?? 'live']}.
+  </>
 );
 
 function defaultOf(
@@ -139,7 +146,7 @@ export function AttributeField({
             <span class={terse ? 'unseen' : undefined}>{inFormWords(description)}. </span>
           )}
           {terse && saved && name === 'remote-mta-password' && <PasswordOverlap />}
-          {changed && <b>Takes effect {TAKES_EFFECT[attribute['x-reload'] ?? 'live']}.</b>}
+          {changed && <Unsaved attribute={attribute} />}
         </div>
       </div>
       <HelpLink page="x400-site.5" entry={name} title={`${name}: ${inFormWords(description)}`} />

@@ -164,7 +164,7 @@ function NewForm({ id, className, schema, owners, values }: NewFormProps) {
   const bar = (
     <>
       <Button type="submit" form="properties" kind="primary" need="configure">
-        Review
+        Review and save
       </Button>
       <Button onClick={() => leave(back)}>Discard</Button>
       {className === 'connector' && <TestConnection dn={dn} draft={draft.changes} />}

@@ -134,7 +134,9 @@ function ReviewDraft({
               setChoices({ ...choices, [`${object.revision} ${name}`]: side })
             }
           />
-          {meeting.length > 0 && <p>Where you both changed the same, choose theirs or yours.</p>}
+          {meeting.length > 0 && (
+            <p>Choose their value or yours for each setting that you both changed.</p>
+          )}
         </>
       )}
     </Review>
@@ -157,14 +159,14 @@ function Editor({
         form="properties"
         kind="primary"
         need="configure"
-        disabled={!changed && 'Nothing is changed'}
+        disabled={!changed && 'There are no changes to save'}
       >
-        Review
+        Review and save
       </Button>
       {changed > 0 && <Button onClick={draft.discard}>Discard</Button>}
       {actions?.(draft.changes)}
       <span class="dim" role="status">
-        {changed ? plural(changed, 'change') : whyNot('configure')}
+        {changed ? plural(changed, 'unsaved change') : whyNot('configure')}
       </span>
       <div class="actions">
         {changed > 0 && (

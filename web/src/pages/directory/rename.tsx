@@ -58,7 +58,7 @@ export function RenameDialog({ dn, onRenamed, onClose }: RenameProps) {
       title={title}
       onClose={onClose}
       submit={{
-        label: 'Review',
+        label: 'Review and save',
         need: 'configure',
         disabled: (!name || name === nameOf(dn)) && 'Type another name',
         run: () => setReviewing(true),

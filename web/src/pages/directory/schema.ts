@@ -15,9 +15,9 @@ export interface Attribute extends Api.AttributeSchema {
 }
 
 export const TAKES_EFFECT: Record<Api.Reload, string> = {
-  live: 'at once',
+  live: 'immediately',
   next: 'with the next association',
-  reopen: 'at once, by listening anew',
+  reopen: 'immediately (reopens the listener)',
   restart: 'after a restart',
 };
 

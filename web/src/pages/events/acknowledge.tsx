@@ -57,12 +57,12 @@ export function AcknowledgeDialog({
         </p>
       )}
       <p class="dim">
-        This includes all earlier events with the same number and connector, but none that came
-        after you looked.
+        This includes earlier events with the same number and connector. Events logged after you
+        opened this dialog stay unacknowledged.
       </p>
       <TextField
         label="Comment"
-        hint="For the log book and the shift report"
+        hint="Shown in the event log and the shift report"
         maxLength={300}
         value={comment}
         onChange={setComment}

@@ -130,7 +130,7 @@ function Handling({ event }: { event: Api.Event }) {
   ) : (
     <>
       <Button small need="operate" onClick={take}>
-        {mine ? 'Give it back' : 'Take it'}
+        {mine ? 'Unassign' : 'Assign to me'}
       </Button>
       <Acknowledge events={[seq]} count={open} />
     </>
@@ -139,7 +139,7 @@ function Handling({ event }: { event: Api.Event }) {
     <Notice tone={acknowledged ? 'ok' : TONES[event.severity]} actions={actions}>
       {note ? (
         <>
-          {acknowledged ? 'Acknowledged' : 'Taken'} by <Text>{note.user}</Text> at{' '}
+          {acknowledged ? 'Acknowledged by' : 'Assigned to'} <Text>{note.user}</Text> at{' '}
           <Time ms={note['time-ms']} />
           {note.comment && <Text>{`: ${note.comment}`}</Text>}
         </>

@@ -60,7 +60,7 @@ function What({ last }: Row) {
       {last.taken && (
         <>
           <span class="badge">
-            <Text>{`${last.taken.user} has it`}</Text>
+            <Text>{`Assigned to ${last.taken.user}`}</Text>
           </span>{' '}
         </>
       )}
@@ -96,11 +96,12 @@ function columns({ grouped, items }: Rows, acknowledge: (seen: Seen) => void): C
     { title: 'Severity', width: 86, cell: ({ last }) => <Severity of={last} /> },
     { title: 'No.', width: 58, numeric: true, cell: ({ last }) => last.number },
     ...(grouped ? [times] : []),
-    { title: 'What happened', width: 280, grow: 1, cell: What },
+    { title: 'Description', width: 280, grow: 1, wraps: true, cell: What },
     { title: 'Acknowledged', width: 122, optional: true, cell: acknowledged },
     {
       title: 'Connector',
       width: 150,
+      wraps: true,
       optional: true,
       cell: ({ last }) => nameOf(String(last.fields.connector ?? '')),
     },
@@ -124,8 +125,8 @@ function Totals({ rows, unseen, more }: { rows: Rows; unseen: number; more: () =
   return (
     <div class="row">
       <span class="dim">
-        {plural(of('error'), 'error')}, {plural(of('warning'), 'warning')}, {count(of('info'))} for
-        information{rows.next && ' so far'}
+        {plural(of('error'), 'error')}, {plural(of('warning'), 'warning')}, {count(of('info'))}{' '}
+        informational{rows.next && ' so far'}
       </span>
       {rows.next && (
         <Button small kind="quiet" onClick={more}>
@@ -135,7 +136,7 @@ function Totals({ rows, unseen, more }: { rows: Rows; unseen: number; more: () =
       <div class="actions">
         {unseen > 0 && <span class="badge">{count(unseen)} new</span>}
         <Button small kind="quiet" onClick={() => (paused.value = !paused.value)}>
-          {paused.value ? 'Follow again' : 'Pause'}
+          {paused.value ? 'Resume' : 'Pause'}
         </Button>
       </div>
     </div>
@@ -153,7 +154,7 @@ function List(props: { list: ReturnType<typeof useEvents>; fresh: Rows; seq?: st
   const current = rows.items.find(({ last }) => String(last.seq) === props.seq);
   const empty = (
     <Empty title="No event matches" action={<a href={withParams({ q: '' })}>Show all events</a>}>
-      New ones appear by themselves. The way of each message is under Track.
+      New events appear automatically. For the delivery status of a message, see Track.
     </Empty>
   );
   return (
@@ -194,10 +195,10 @@ function LogBook({ seq }: { seq?: string }) {
   const fields = useApi('GET /v1/events/fields').data;
   const tabs = [
     { id: 'groups', label: 'Grouped', href: withQuery('/events', { q }) },
-    { id: 'each', label: 'One by one', href: withQuery('/events', { q, each: 1 }) },
+    { id: 'each', label: 'Ungrouped', href: withQuery('/events', { q, each: 1 }) },
     { id: 'catalogue', label: 'Catalogue', href: '/events/number' },
   ];
-  useKeys({ f: ['Events grouped, or one by one', () => setParams({ each: grouped && 1 })] });
+  useKeys({ f: ['Group or ungroup events', () => setParams({ each: grouped && 1 })] });
   return (
     <Split detail={seq && <EventDetail key={seq} seq={seq} />}>
       <PageHead title="Events">

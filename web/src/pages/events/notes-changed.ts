@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tells the lists of events that acknowledgements have changed. Now needs this without the search.
+// Tells the lists of events that acknowledgements have changed. Overview needs this without the search.
 import { signal } from '@preact/signals';
 import { eventListeners } from '../../live';
 

@@ -14,12 +14,12 @@ export function RecentEvents({ filter, limit = 5 }: { filter: string; limit?: nu
             <a key={event.seq} class="events-line" href={`/events/${event.seq}`}>
               <Time ms={event['time-ms']} /> <Severity of={event} />{' '}
               <span class="numeric">{event.number}</span>{' '}
-              <span class="events-brief">
+              <span class="events-text">
                 <Text>{sentence(event)}</Text>
               </span>
             </a>
           ))}
-          {!items.length && <p class="dim">No such events.</p>}
+          {!items.length && <p class="dim">No matching events.</p>}
           {(next || items.length > limit) && (
             <p>
               <a href={listHref(filter)}>Show all</a>

@@ -63,7 +63,7 @@ function Lines({ part: { title, filter, lines, cut }, most }: { part: Part; most
       </table>
       {!lines.length && !cut && <p class="dim">None.</p>}
       {(rest > 0 || cut) && (
-        <a href={listHref(filter)}>{cut ? 'More' : `${count(rest)} more`} in the log book</a>
+        <a href={listHref(filter)}>{cut ? 'More' : `${count(rest)} more`} in the event log</a>
       )}
     </Section>
   );
@@ -75,7 +75,7 @@ function exportShift({ figures, parts }: Awaited<ReturnType<typeof loadShift>>):
     ...Object.entries(figures).map(([name, value]) => ['Traffic', '', name, value, '']),
     ...parts.flatMap(({ title, lines, cut }) => [
       ...lines.map(({ ms, label, text, note }) => [title, iso(ms), label, text, note]),
-      ...(cut ? [[title, '', '', 'More in the log book', '']] : []),
+      ...(cut ? [[title, '', '', 'More in the event log', '']] : []),
     ]),
   ]);
 }

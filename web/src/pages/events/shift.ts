@@ -50,7 +50,7 @@ function stops(events: readonly Api.Event[], fromMs: number, toMs: number): Line
         tone: level === 'stopped' ? 'bad' : 'warn',
         label: String(level),
         text: `${headline}: ${detail}`,
-        note: 'not solved',
+        note: 'unresolved',
       };
       open.set(key, [...(open.get(key) ?? []), line]);
       lines.push(line);
@@ -63,7 +63,7 @@ function stops(events: readonly Api.Event[], fromMs: number, toMs: number): Line
         text: String(headline),
         note: '',
       };
-      line.note = `solved in ${duration(lasted)}`;
+      line.note = `resolved in ${duration(lasted)}`;
       if (!begun) lines.push(line);
     } else {
       for (const line of [...open.values()].flat()) line.note = 'until the restart';
@@ -75,17 +75,17 @@ function stops(events: readonly Api.Event[], fromMs: number, toMs: number): Line
     const { id, level, summary, text, 'since-ms': ms, 'solved-ms': solvedMs } = problem;
     // The log says so only a minute later.
     const justSolved = solvedMs && solvedMs < toMs && open.get(id)?.at(-1);
-    if (justSolved) justSolved.note = `solved in ${duration(solvedMs - ms)}`;
+    if (justSolved) justSolved.note = `resolved in ${duration(solvedMs - ms)}`;
     if (ms < fromMs && (level === 'stopped' || level === 'late'))
       lines.push({
         ms,
         tone: 'bad',
         label: level,
         text: summary ?? text,
-        note: 'not solved',
+        note: 'unresolved',
       });
   }
-  const unsolved = (line: Line) => Number(line.note === 'not solved');
+  const unsolved = (line: Line) => Number(line.note === 'unresolved');
   return lines.sort((a, b) => unsolved(b) - unsolved(a) || b.ms - a.ms);
 }
 
@@ -162,7 +162,7 @@ export async function loadShift(from: number, to: number, signal: AbortSignal) {
     call('GET /v1/series', { query: { from, to: to - 1, points: 1000 }, signal }),
     part('Stops and delays', STOPS, (events) => stops(events, from, to)),
     grave(),
-    part('Acts by operators', ACTS, acts),
+    part('Operator actions', ACTS, acts),
     part('Comments', COMMENTS, comments),
   ]);
   const total = (name: string) => series.counts[name]?.reduce((a, b) => a + b, 0) ?? 0;

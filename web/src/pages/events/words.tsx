@@ -46,8 +46,8 @@ export function WhatToDo({
   children?: preact.ComponentChildren;
 }) {
   const usual = isGrave(of)
-    ? 'The text names the cause. Look into it if it happens again.'
-    : 'Nothing: this is for the record.';
+    ? 'The description gives the cause. Investigate if the event recurs.'
+    : 'No action is needed.';
   return (
     <section class="card events-todo" aria-label="What to do">
       <h2>What to do</h2>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the banner of Now says: the verdict of x400d, or why there is none.
+// What the banner of Overview says: the verdict of x400d, or why there is none.
 import type { LiveState } from '../../live';
 import { needsYou, toneOf } from '../../problems';
 import type { Tone } from '../../ui/state';

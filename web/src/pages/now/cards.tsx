@@ -14,9 +14,10 @@ import { useSeries } from '../connectors/series';
 
 const MIB = 1024 * 1024;
 const USUAL_RANGE = '10min';
+/** Received and Sent count transfers with partners, as the Traffic page does. */
 const TRAFFIC = [
-  { title: 'In', of: ['received', 'submitted'], filter: '' },
-  { title: 'Out', of: ['sent', 'delivered'], filter: ' outcome:sent,delivered' },
+  { title: 'Received', counter: 'received', hint: 'Messages and reports from partners' },
+  { title: 'Sent', counter: 'sent', hint: 'Messages and reports to partners' },
 ];
 const FAILED = 'outcome:not-delivered,returned';
 /** Track reads every message of the period, so it is not asked again and again about more. */
@@ -39,6 +40,7 @@ function added(series: Api.Series | undefined, names: readonly string[]): number
 
 function Card(props: {
   title: string;
+  hint?: string;
   figure: string;
   note: string;
   href: string;
@@ -46,7 +48,7 @@ function Card(props: {
   scale: (top: number) => string;
 }) {
   return (
-    <a class="now-card" href={props.href}>
+    <a class="now-card" href={props.href} title={props.hint}>
       <span>{props.title}</span>
       <span>
         <b>{props.figure}</b> <small>{props.note}</small>
@@ -93,20 +95,24 @@ export function Cards({ status: { disk, server } }: { status: Api.Status }) {
   const series = useSeries(rangeMs(range()), 61);
   const recent = series.loading ? undefined : series.data;
   const limited = Number.isSafeInteger(disk['free-mib'] * MIB);
+  const counted = (counter: string) => ({
+    figure: recent ? count(total(added(recent, [counter]))) : '–',
+    note: during(),
+    values: added(recent, [counter]),
+    scale: perStep(recent),
+  });
   return (
     <Section title="Activity" actions={<RangePicker otherwise={USUAL_RANGE} />}>
       <div class="now-cards">
-        {TRAFFIC.map(({ title, of, filter }) => (
-          <Card
-            key={title}
-            title={title}
-            figure={recent ? count(total(added(recent, of))) : '–'}
-            note={during()}
-            href={withQuery('/track', { q: `${since()}${filter}` })}
-            values={added(recent, of)}
-            scale={perStep(recent)}
-          />
+        {TRAFFIC.map(({ counter, ...card }) => (
+          <Card key={counter} {...card} {...counted(counter)} href="/traffic" />
         ))}
+        <Card
+          title="Delivered"
+          hint="Deliveries to local mailboxes"
+          {...counted('delivered')}
+          href={withQuery('/track', { q: `${since()} outcome:delivered` })}
+        />
         <NotDelivered recent={recent} />
         <Card
           title={live.status.value?.nodes ? 'Database' : 'Disk'}

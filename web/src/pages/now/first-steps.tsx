@@ -38,7 +38,9 @@ function serverSteps(status: Api.Status): Step[] {
     {
       title: 'Listen for partners',
       done: Boolean(addresses),
-      text: addresses ? `It listens on ${addresses}.` : 'A stack says on which address and port.',
+      text: addresses
+        ? `It listens on ${addresses}.`
+        : 'A stack sets the address and port to listen on.',
       label: stack ? 'Change stack' : 'New stack',
       need: 'configure',
       run: () => navigate(stack ? fieldHref(stack, 'local-addresses') : newHref('stack')),
@@ -58,9 +60,11 @@ function useMailSteps(): Step[] {
   const first = person ?? mailboxes?.at(-1);
   return [
     {
-      title: 'Make a mailbox',
+      title: 'Create a mailbox',
       done: Boolean(person),
-      text: person ? `${person.name} has one.` : 'A name is enough; the address follows from it.',
+      text: person
+        ? `${person.name} has a mailbox.`
+        : 'Enter a name, and the address is derived from it.',
       label: 'New mailbox',
       need: 'configure',
       run: () => navigate(newHref('mailbox')),
@@ -68,7 +72,7 @@ function useMailSteps(): Step[] {
     {
       title: 'Send a message',
       done: Boolean(sent),
-      text: sent ? 'Track shows what became of it.' : 'Write to that mailbox, and see it arrive.',
+      text: sent ? 'Track shows its delivery status.' : 'Write to that mailbox, and see it arrive.',
       label: 'Send a test',
       need: 'operate',
       disabled: !first && 'Needs a mailbox',
@@ -89,14 +93,14 @@ export function FirstSteps({ status }: { status: Api.Status }) {
     ...useMailSteps(),
     {
       title: 'Tell a partner about us',
-      text: 'One sheet has all that the other side needs.',
-      label: 'Show our sheet',
+      text: 'Send the partner our connection details.',
+      label: 'Show our details',
       run: () => setDialog('own'),
     },
     {
       title: 'Connect to the partner',
       done: false,
-      text: 'With its sheet, or with its name, password, host and addresses.',
+      text: 'Import its connection details, or enter its name, password, host and addresses.',
       label: 'New connector',
       need: 'configure',
       run: () => setDialog('theirs'),

@@ -66,7 +66,7 @@ function FirstSteps({ status }: { status: Api.Status }) {
   return <Loaded resource={steps}>{(module) => <module.FirstSteps status={status} />}</Loaded>;
 }
 
-export default function Now() {
+export default function Overview() {
   const [dialog, show] = useState<ComponentChildren>(null);
   const status = live.status.value;
   const problems = live.attention.value;

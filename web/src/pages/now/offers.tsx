@@ -15,8 +15,6 @@ export type ShowDialog = (dialog: ComponentChildren) => void;
 // These bring dialogs and drafts along, so they are fetched when a button needs them.
 const act = async (action: 'open' | 'enable' | 'resume', dns: Api.Dn[]) =>
   (await import('../connectors/actions')).act(action, dns);
-const addHost = async (dn: Api.Dn, host: string) =>
-  (await import('../connectors/propose')).proposeItem(dn, 'remote-hosts', host);
 
 /** "local-mta-password" is checked as "password". */
 const subjectOf = (attribute: string) =>
@@ -45,6 +43,11 @@ export function Offer({ problem, offer, show }: OfferProps) {
   const { action, with: text = '' } = offer;
   const dn = problem.object ?? '';
   const close = () => show(null);
+  async function addHost() {
+    const { AddHostDialog } = await import('../connectors/add-host');
+    const authenticated = offer === problem.offers[0];
+    show(<AddHostDialog {...{ dn, authenticated }} host={text} onClose={close} />);
+  }
   switch (action) {
     case 'test':
       return button('Test now', async () => {
@@ -64,7 +67,7 @@ export function Offer({ problem, offer, show }: OfferProps) {
           small
           kind={offer === problem.offers[0] ? 'primary' : 'quiet'}
           need="configure"
-          onClick={() => addHost(dn, text)}
+          onClick={addHost}
         >
           Add this address
         </Button>

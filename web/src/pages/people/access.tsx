@@ -74,7 +74,12 @@ function AccessDialog({ person, onClose }: Props) {
     <Dialog
       title={title}
       onClose={onClose}
-      submit={{ label: 'Review', need: 'configure', disabled, run: () => setReviewing(true) }}
+      submit={{
+        label: 'Review and save',
+        need: 'configure',
+        disabled,
+        run: () => setReviewing(true),
+      }}
     >
       <TextField
         label="New password"

@@ -27,7 +27,12 @@ export function AliasDialog({ person, onClose }: { person: Api.Person; onClose: 
   return (
     <Dialog
       {...{ title, onClose }}
-      submit={{ label: 'Review', need: 'configure', disabled, run: () => setReviewing(true) }}
+      submit={{
+        label: 'Review and save',
+        need: 'configure',
+        disabled,
+        run: () => setReviewing(true),
+      }}
     >
       <TextField
         label="Internet address"

@@ -75,7 +75,12 @@ function AwayDialog({ person, onClose }: Props) {
     <Dialog
       title={title}
       onClose={onClose}
-      submit={{ label: 'Review', need: 'configure', disabled, run: () => setReviewing(true) }}
+      submit={{
+        label: 'Review and save',
+        need: 'configure',
+        disabled,
+        run: () => setReviewing(true),
+      }}
     >
       <Field label="Deputy" error={errors.deputy}>
         {(control) => (

@@ -109,7 +109,7 @@ function ImportDialog({ onClose }: { onClose: () => void }) {
       onClose={onClose}
       footer={<Button onClick={() => chooser.current?.click()}>Choose a file…</Button>}
       submit={{
-        label: 'Review',
+        label: 'Review and save',
         kind: 'primary',
         need: 'configure',
         disabled: !cells.trim() && 'Paste cells, or choose a file',

@@ -53,7 +53,12 @@ function StackDialog({ server, onClose }: { server: Api.Dn; onClose: () => void 
     <Dialog
       title={TITLE}
       onClose={onClose}
-      submit={{ label: 'Review', need: 'configure', disabled, run: () => setReviewing(true) }}
+      submit={{
+        label: 'Review and save',
+        need: 'configure',
+        disabled,
+        run: () => setReviewing(true),
+      }}
     >
       {FIELDS.map(([name, label, hint]) => (
         <TextField

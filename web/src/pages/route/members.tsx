@@ -13,7 +13,7 @@ import './route.css';
 const SHOWN = 200;
 const OUTCOMES: Record<Api.Reached['outcome'], [Tone, string]> = {
   mailbox: ['ok', 'delivered'],
-  connector: ['ok', 'sent on'],
+  connector: ['ok', 'relayed'],
   list: ['idle', 'expanded'],
   repeated: ['off', 'left out'],
   loop: ['warn', 'loop'],
@@ -50,7 +50,7 @@ function Table({ items, totals }: Api.Expansion) {
   return (
     <>
       <p class="dim">
-        {count(totals.mailbox)} delivered here, {count(totals.connector)} sent on,{' '}
+        {count(totals.mailbox)} delivered here, {count(totals.connector)} relayed,{' '}
         {count(totals.fails)} failing.
         {items.length === SHOWN && ' These are the first; x400ctl list shows all.'}
       </p>

@@ -5,7 +5,7 @@ import type { Tone } from '../../ui';
 const OUTCOMES: Record<string, [Tone, string]> = {
   'on-its-way': ['busy', 'waiting'],
   held: ['off', 'held'],
-  sent: ['idle', 'sent on'],
+  sent: ['idle', 'relayed'],
   delivered: ['ok', 'delivered'],
   redirected: ['idle', 'redirected'],
   expanded: ['ok', 'expanded'],

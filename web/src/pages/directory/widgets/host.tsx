@@ -47,13 +47,12 @@ function Lookup({ name }: { name: string }) {
   const { data, error } = useLoad(typed ? name : null, (signal) =>
     call('POST /v1/resolve', { query: { name }, signal }),
   );
-  if (error?.status === 400) return <State tone="bad">This is no host name</State>;
+  if (error?.status === 400) return <State tone="bad">This is not a valid host name</State>;
   return error ? <Text>{`Not looked up: ${error.message}`}</Text> : <Resolution {...data} />;
 }
 
 export function HostNote({ host, known }: { host: string; known?: Api.HostName[] }) {
-  if (host.includes('/'))
-    return <small>A prefix: calls may come from there, but none go there</small>;
+  if (host.includes('/')) return <small>Inbound only</small>;
   if (!isName(host)) return null;
   const inUse = known?.find(({ name }) => name === host);
   return (
