@@ -74,12 +74,14 @@ int control_watch(struct control *c)
     c->series = series_new(c);
     c->flow_watch = flow_watch_new(c);
     c->silence_watch = silence_watch_new(c);
+    c->bounce_watch = bounce_watch_new(c);
     c->uncollected = uncollected_new(c);
     c->reports = overdue_watch_new(c);
     c->source_watch = source_watch_new(c);
     c->backup_watch = backup_watch_new(c);
     if (!c->gateways || !c->attention || !c->series || !c->flow_watch || !c->uncollected ||
-        !c->reports || !c->backup_watch || !c->silence_watch || !c->source_watch)
+        !c->reports || !c->backup_watch || !c->silence_watch || !c->source_watch ||
+        !c->bounce_watch)
         return X4_ENOMEM;
     queue_statistics_refresh(c->statistics);
     disk_usage_keep_fresh(c->disk_usage);
@@ -123,6 +125,7 @@ void control_free(struct control **handle)
     task_free(c->gateways);
     task_free(c->series);
     task_free(c->silence_watch);
+    task_free(c->bounce_watch);
     task_free(c->flow_watch);
     task_free(c->uncollected);
     task_free(c->backup_watch);

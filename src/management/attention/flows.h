@@ -10,6 +10,9 @@ struct flow_watch *flow_watch_new(struct control *c);
 /* Stores the flows that have begun or ceased to fail, or with all_of_them any that has changed. */
 void flow_watch_save(struct flow_watch *watch, bool all_of_them);
 
+/* bounce_watch.c: marks the flows of partners and mailboxes whose mail mostly bounces. */
+struct task *bounce_watch_new(struct control *c);
+
 /* silence.c: keeps in the store since when each partner with silence-alarm has sent nothing. */
 struct silence_watch *silence_watch_new(struct control *c);
 void silence_watch_save(struct silence_watch *watch);

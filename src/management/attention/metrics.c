@@ -135,7 +135,8 @@ static void traffic_metrics(const struct control *c, struct admin_metrics *out)
     PUT(COUNTER, "failures_out_total", "Our failed calls and transfers", q->traffic.failures_out);
     PUT(COUNTER, "refused_total", "Its calls that were not accepted", q->traffic.refused_calls);
     PUT(COUNTER, "rejected_total", "Recipients not delivered on arrival", q->traffic.rejected);
-    PUT(COUNTER, "returned_total", "Recipients not delivered from its queue", q->traffic.returned);
+    PUT(COUNTER, "returned_total", "Its recipients that we have bounced", q->traffic.returned);
+    PUT(COUNTER, "bounced_total", "Recipients in its non-delivery reports", q->traffic.bounced);
     PUT(COUNTER, "delay_seconds_total", "Time that the transferred copies have spent here",
         (double)q->traffic.delay_ms / SECOND_MS);
     PUT(GAUGE, "associations_in", "Associations that the partner has opened", f.incoming);

@@ -51,6 +51,7 @@ struct control {
     json_t *lost_span;
     struct flow_watch *flow_watch;
     struct silence_watch *silence_watch;
+    struct task *bounce_watch;
     struct uncollected *uncollected;
     /* Tests the rules, and returns {DN: {level, summary}} with the worst finding about each
      * connector. It is a pointer because attention/ builds on the rooms that show this. */

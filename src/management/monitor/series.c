@@ -91,7 +91,9 @@ void series_row_add(struct series_row *to, const struct series_row *row)
             sum[SERIES_MAX] = value[SERIES_MAX];
         sum[SERIES_AREA] += value[SERIES_AREA];
     }
-    for (int i = SERIES_OCTETS_IN; i < SERIES_LONGEST_DELAY_MS; i++) {
+    for (int i = SERIES_OCTETS_IN; i < SERIES_COLUMNS; i++) {
+        if (i == SERIES_LONGEST_DELAY_MS)
+            continue;
         if (__builtin_add_overflow(to->column[i], row->column[i], &to->column[i]))
             to->column[i] = INT64_MAX;
     }
@@ -205,6 +207,7 @@ static struct series_row read_connector(const struct mta_queue *q)
         [SERIES_REJECTED] = t->rejected,
         [SERIES_RETURNED] = t->returned,
         [SERIES_DELAY_MS] = t->delay_ms,
+        [SERIES_BOUNCED] = t->bounced,
     }};
 }
 
@@ -251,7 +254,9 @@ static bool measure(struct series *s, struct subject *subject, struct series_row
         any |= at != SERIES_DISK_FREE && row->column[at];
         subject->changed |= at != SERIES_DISK_FREE && value != last;
     }
-    for (int at = SERIES_OCTETS_IN; at < SERIES_LONGEST_DELAY_MS; at++) {
+    for (int at = SERIES_OCTETS_IN; at < SERIES_COLUMNS; at++) {
+        if (at == SERIES_LONGEST_DELAY_MS)
+            continue;
         row->column[at] = now.column[at] - subject->last.column[at];
         if (row->column[at])
             any = subject->changed = true;

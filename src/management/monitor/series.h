@@ -45,7 +45,8 @@ enum series_column {
     SERIES_REJECTED,
     SERIES_RETURNED,
     SERIES_DELAY_MS,
-    SERIES_LONGEST_DELAY_MS, /* a maximum, while those before it are sums */
+    SERIES_LONGEST_DELAY_MS, /* a maximum, while the others are sums */
+    SERIES_BOUNCED,          /* since release 0.5 */
     SERIES_COLUMNS,
 };
 

@@ -130,7 +130,8 @@ static json_t *partner_json(const struct traffic *t, const struct partner *p)
         [SERIES_RECEIVED] = "received",       [SERIES_SENT] = "sent",
         [SERIES_OCTETS_IN] = "octets-in",     [SERIES_OCTETS_OUT] = "octets-out",
         [SERIES_FAILURES_IN] = "failures-in", [SERIES_FAILURES_OUT] = "failures-out",
-        [SERIES_REJECTED] = "rejected",       [SERIES_RETURNED] = "returned"};
+        [SERIES_REJECTED] = "rejected",       [SERIES_RETURNED] = "returned",
+        [SERIES_BOUNCED] = "bounced"};
     json_t *json =
         json_pack("{s:s, s:s, s:b, s:b}", "connector", p->dn, "name", conf_dn_leaf(p->dn),
                   "removed", p->is_removed, "partial", p->is_partial);
@@ -160,7 +161,7 @@ static bool print_csv_row(void *ctx, struct buf *out)
     static const char *const members[] = {
         "name",          "received", "sent",     "octets-in",     "octets-out",       "failures-in",
         "failures-out",  "rejected", "returned", "mean-delay-ms", "longest-delay-ms", "peak-hour",
-        "peak-messages", "removed",  "partial"};
+        "peak-messages", "removed",  "partial",  "bounced"};
     struct traffic *t = ctx;
     json_t *row = t->unprinted ? partner_json(t, t->unprinted) : NULL;
 

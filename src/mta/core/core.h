@@ -56,6 +56,8 @@ struct mta_counters {
     uint64_t reports_made, non_delivered, duplicates, quarantined, loops, expired;
     uint64_t dead_letters;
     uint64_t octets_in, octets_out;
+    /* These two count recipients, and are only added up for each connector (struct mta_traffic). */
+    uint64_t recipients_in, bounced_remotely;
 };
 
 struct io *mta_io(const struct mta *mta);

@@ -217,6 +217,7 @@ static void delivered(struct mta_work *w, uint32_t i, const struct mta_verdict *
     mta_dedup_note_other_name(w, i, dn);
     w->deliveries++;
     w->root->counters->delivered++;
+    mta_bounce_note_delivery(w, dn);
     mta_track_delivered(w, i, dn);
     if (w->next_history.is_distress)
         MTA_WORK_EVENT(w, EVENT_DISTRESS_ARRIVED, EV_STR("mts-id", w->mts_id),
@@ -517,6 +518,8 @@ static void decide_some(struct mta_work *w)
     for (; w->decide.decided < end; w->decide.decided++) {
         if (!mta_work_is_responsible(w, w->decide.decided))
             continue;
+        if (w == w->root && w->kind == STORE_MESSAGE)
+            w->counters->recipients_in++;
         if (w->decide.refusal)
             mta_fail_recipient(w, w->decide.decided, w->decide.refusal->reason,
                                w->decide.refusal->diagnostic, w->decide.refusal->text);
@@ -547,6 +550,7 @@ bool mta_decide(struct mta_work *w)
 
     if (w->kind == STORE_REPORT) {
         decide_report(w);
+        mta_bounce_note_report(w);
         return true;
     }
     if (first && is_settled(w))

@@ -29,6 +29,7 @@ static void record(struct mta_work *w, const struct mts_outcome *failure)
         report(w, failure);
     mta_redirect_note_end(w, recipient);
     w->root->counters->non_delivered++;
+    mta_bounce_note_failure(w, failure);
     mta_track_failed(w, failure);
     MTA_WORK_EVENT(w, EVENT_DELIVERY_FAILED, EV_STR("mts-id", w->mts_id),
                    EV_INT("recipient", mta_work_recipient_number(w, recipient)),

@@ -17,6 +17,9 @@ enum mta_way {
     /* It has a failure while the peer uses its new password, because then the operator has to
      * complete the change. Its why is old-password-until, which tells one change from the next. */
     MTA_WAY_NEW_PASSWORD,
+    /* These fail while most mail from a partner bounces, or most mail to a partner or mailbox. */
+    MTA_WAY_BOUNCES_IN,
+    MTA_WAY_BOUNCES_OUT,
     MTA_WAYS
 };
 
@@ -46,11 +49,13 @@ struct mta_traffic {
     int64_t received, sent, octets_in, octets_out; /* of whole transfers, without duplicates */
     int64_t failures_in, failures_out;             /* calls and transfers */
     int64_t refused_calls;                         /* those of failures_in that were calls */
-    /* Recipients that we have not delivered: of its mail on arrival, and of mail queued for it. */
+    /* Recipients that we have not delivered: of its mail on arrival, and of mail for it. */
     int64_t rejected, returned;
-    int64_t delay_ms;         /* how long all that was sent has been with us, in sum */
-    int64_t longest_delay_ms; /* since management/ has last taken it */
-    int64_t received_ms;      /* the time of the last arrival */
+    int64_t bounced; /* recipients in the non-delivery reports that it has sent us */
+    int64_t recipients_in, recipients_out; /* of the mail, without reports */
+    int64_t delay_ms;                      /* how long all that was sent has been with us, in sum */
+    int64_t longest_delay_ms;              /* since management/ has last taken it */
+    int64_t received_ms;                   /* the time of the last arrival */
 };
 
 /* Returns the flow of a connector or any other object, which is made if need be. NULL: out of

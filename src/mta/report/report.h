@@ -37,3 +37,11 @@ bool mta_list_report(struct mta_work *work, const struct mta_reporting_list *lis
  * or NULL. */
 void mta_report_pass_on(struct mta_work *work, const struct mta_reporting_list *list,
                         const struct mts_apdu *copy, bool with_content);
+
+/* ---- bounce_attribution.c -------------------------------------------------------------------- */
+
+/* These feed the alerts about bounces (work/bounces.h) with a recipient that we have failed, with
+ * a delivery, and with a received report after it has been routed. */
+void mta_bounce_note_failure(struct mta_work *work, const struct mts_outcome *failure);
+void mta_bounce_note_delivery(struct mta_work *work, const char *mailbox);
+void mta_bounce_note_report(struct mta_work *work);

@@ -428,6 +428,8 @@ static void count_sent(const struct mta_out *o)
     o->mta->counters.sent++;
     o->mta->counters.octets_out += octets;
     t->sent++;
+    if (o->item->kind != STORE_REPORT)
+        t->recipients_out += (int64_t)json_array_size(o->recipients);
     t->octets_out += (int64_t)octets;
     t->delay_ms += delay_ms > 0 ? delay_ms : 0;
     if (delay_ms > t->longest_delay_ms)

@@ -147,6 +147,49 @@ void mta_free_confirmed_events(struct mta *mta)
         free_backlog(b);
 }
 
+/* ---- bounces --------------------------------------------------------------------------------- */
+
+void mta_observe_bounces(struct mta *mta, struct mta_bounce_observer observer)
+{
+    mta->works->bounce_observer = observer;
+}
+
+void mta_decision_hold_bounce(struct mta_decision *d, const struct mta_bounce *bounce)
+{
+    struct arena *arena = &d->events.arena;
+    struct mta_bounce *last = d->bounces, *copy;
+
+    /* Thousands of recipients may fail alike. */
+    if (last && !last->mailbox && !bounce->mailbox && last->from == bounce->from &&
+        last->to == bounce->to) {
+        last->recipients += bounce->recipients;
+        return;
+    }
+    copy = arena_alloc(arena, sizeof(*copy));
+    if (!copy)
+        return;
+    *copy = *bounce;
+    copy->mailbox = bounce->mailbox ? arena_str(arena, slice_str(bounce->mailbox)) : NULL;
+    copy->detail = arena_str(arena, slice_str(bounce->detail));
+    copy->address = arena_str(arena, slice_str(bounce->address));
+    copy->next = last;
+    d->bounces = copy;
+}
+
+static void confirm_bounces(struct mta *mta, const struct mta_decision *d)
+{
+    const struct mta_bounce_observer *observer = &mta->works->bounce_observer;
+
+    for (const struct mta_bounce *bounce = d->bounces; bounce; bounce = bounce->next) {
+        const bool was_never_queued = !bounce->is_remote && bounce->to != d->waited_in;
+
+        if (bounce->to && was_never_queued)
+            bounce->to->traffic.returned += bounce->recipients;
+        if (observer->note)
+            observer->note(observer->ctx, bounce);
+    }
+}
+
 /* ---- rounds ---------------------------------------------------------------------------------- */
 
 void mta_decision_init(struct mta_decision *d, struct mta *mta, const struct mta_decision_ops *ops,
@@ -163,6 +206,7 @@ static void forget_round(struct mta_decision *d)
         d->undo(d);
     d->undo = NULL;
     d->counted = (struct mta_counters){.received = 0};
+    d->bounces = NULL;
     arena_free(&d->events.arena);
     init_events(&d->events);
 }
@@ -234,10 +278,13 @@ void mta_decision_confirm(struct mta_decision *d)
         t->received += (int64_t)d->counted.received;
         t->octets_in += (int64_t)d->counted.octets_in;
         t->rejected += (int64_t)d->counted.non_delivered;
+        t->bounced += (int64_t)d->counted.bounced_remotely;
+        t->recipients_in += (int64_t)d->counted.recipients_in;
         t->received_ms = mta_wall(mta);
     }
     if (d->waited_in)
         d->waited_in->traffic.returned += (int64_t)d->counted.non_delivered;
+    confirm_bounces(mta, d);
     if (!log_some(mta, &d->events, EVENTS_AT_ONCE) && !log_later(mta, &d->events))
         log_some(mta, &d->events, SIZE_MAX);
     d->undo = NULL;

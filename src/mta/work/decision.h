@@ -5,6 +5,7 @@
  * have no effect, so its events and counters are held here until the commit has succeeded. */
 #pragma once
 
+#include "mta/work/bounces.h"
 #include "mta/work/lookups.h"
 
 struct mta_work;
@@ -43,6 +44,7 @@ struct mta_decision {
     struct mta_counters counted;
     struct mta_queue *came_over, *waited_in; /* for whose traffic that counts too; or NULL */
     struct mta_held_events events;
+    struct mta_bounce *bounces; /* newest first, in the arena of the events */
     /* Removes what the round has added to the loop cache under the digest `sender`. It is NULL if
      * nothing was added. */
     void (*undo)(struct mta_decision *decision);
@@ -58,6 +60,8 @@ void mta_decision_begin(struct mta_decision *decision, struct mta_work *work);
 /* Gives the round up, because its lookups are incomplete or the commit has found a guess wrong.
  * Fetches what it has looked up, and then calls again(). False: there have been too many rounds. */
 bool mta_decision_revise(struct mta_decision *decision, bool was_objected_to);
+/* Copies a bounce for the observer. It only feeds an alert, so it is dropped if memory is short. */
+void mta_decision_hold_bounce(struct mta_decision *decision, const struct mta_bounce *bounce);
 /* The round is final: its events are logged and its counters added. */
 void mta_decision_confirm(struct mta_decision *decision);
 

@@ -13,6 +13,7 @@
 
 #include "mta/config/settings.h"
 #include "mta/core/state.h"
+#include "mta/work/bounces.h"
 #include "mta/work/commit.h"
 #include "mta/work/parts.h"
 #include "mta/work/recipients.h"
@@ -33,6 +34,7 @@ struct mta_works {
     size_t loaded_octets;             /* of envelopes, since the present batch began */
 
     uint8_t warned[MTA_WARNED][MTA_DIGEST]; /* see decide/borrowed_names.c */
+    struct mta_bounce_observer bounce_observer;
 };
 
 /* What has been worked out from the envelope, each when it was first needed. */

@@ -59,6 +59,7 @@ def test_both_sides_count_the_same(two):
              'two messages and a report')
     assert figures(london, 'octets-out', 'octets-in') == figures(paris, 'octets-in', 'octets-out')
     assert figures(paris, 'rejected', 'returned', 'failures-in') == [(1, 0, 0)]
+    assert (figures(london, 'bounced'), figures(paris, 'bounced')) == ([(1,)], [(0,)])
     assert re.search(r'\nto paris +2 +[67]\.\d KiB +0 +0 +\d+ m?s', london.run('traffic', 'to paris')[1])
 
     paris.ctl('set', 'to london', 'remote-mta-password=other')

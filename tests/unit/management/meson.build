@@ -24,3 +24,5 @@ test('control-usage', executable('test_control_usage', 'test_usage.c',
     link_args: '-Wl,--wrap=store_scan_objects',
     dependencies: [dep_lib_control, dep_mta_test]),
   suite: 'unit', timeout: 60)
+test('control-bounces', executable('test_bounce_history', 'test_bounce_history.c',
+    dependencies: [dep_lib_control, dep_cmocka]), suite: 'unit')

@@ -317,9 +317,11 @@ declare namespace Api {
     /** Calls and transfers that have failed. */
     'failures-in': Integer;
     'failures-out': Integer;
-    /** Recipients not delivered: of its mail on arrival, and of mail that was queued for it. */
+    /** Recipients not delivered: of its mail on arrival, and of mail for it. */
     rejected: Integer;
     returned: Integer;
+    /** Recipients for which it has sent us a non-delivery report. */
+    bounced: Integer;
     /** From the arrival here, or the end of a deferral, until the partner has taken it. */
     'mean-delay-ms'?: Integer;
     'longest-delay-ms'?: Integer;

@@ -35,7 +35,7 @@ static void add_delay(struct table *table, const json_t *partner, const char *na
 }
 
 /* They are three tables, so that each fits into 80 columns. */
-static const struct column tables[][8] = {
+static const struct column tables[][9] = {
     {{"name", "FROM", add_name},
      {"received", ">MESSAGES", table_add_member},
      {"octets-in", ">SIZE", add_size},
@@ -47,7 +47,8 @@ static const struct column tables[][8] = {
      {"failures-out", ">FAILURES", table_add_member},
      {"returned", ">RETURNED", table_add_member},
      {"mean-delay-ms", ">MEAN DELAY", add_delay},
-     {"longest-delay-ms", ">LONGEST", add_delay}},
+     {"longest-delay-ms", ">LONGEST", add_delay},
+     {"bounced", ">BOUNCED", table_add_member}},
     {{"name", "BOTH WAYS", add_name},
      {"peak-hour", "=PEAK HOUR", table_add_member},
      {"peak-messages", ">MESSAGES", table_add_member}},

@@ -1,0 +1,181 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Decides whether most recent mail bounces, and when that has ended (bounce_history.h). */
+#include "management/attention/bounce_history.h"
+
+#include "base/json.h"
+#include "base/units.h"
+#include "mts/report.h"
+#include "ua/failure_cause.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+enum {
+    RECENT_MS = 15 * MINUTE_MS, /* All mail of this time is recent, however much it is. */
+    MIN_BOUNCES = 5,            /* Fewer messages may be typos, */
+    MIN_BOUNCES_IF_FULL = 3,    /* but no typo explains a full mailbox. */
+    MIN_PASSED = 3,             /* recipients that show that a partner's mail passes again */
+    SETTLE_MS = 5 * MINUTE_MS,
+    MAX_REPORT_DELAY_MS = DAY_MS,
+    BUSY_RECIPIENTS = 20,
+    HEALTHY_RATIO = 4, /* A busy partner has recovered if at most one in so many bounces. */
+};
+
+/* ---- recording ------------------------------------------------------------------------------- */
+
+static struct bounce_totals *current_totals(struct bounce_history *h, int64_t now_ms)
+{
+    if (llabs(now_ms - h->periods[0].start_ms) >= MINUTE_MS) {
+        memmove(&h->periods[1], &h->periods[0], sizeof(h->periods) - sizeof(*h->periods));
+        h->periods[0] = (struct bounce_period){.start_ms = now_ms};
+    }
+    return &h->periods[0].totals;
+}
+
+void bounce_history_add_mail(struct bounce_history *h, int64_t now_ms, int64_t recipients)
+{
+    if (!recipients)
+        return;
+    current_totals(h, now_ms)->recipients += recipients;
+    h->mail_ms = now_ms;
+    h->passed += recipients;
+    if (!h->passed_ms && (h->is_mailbox || h->passed >= MIN_PASSED))
+        h->passed_ms = now_ms;
+}
+
+void bounce_history_adopt(struct bounce_history *h, int64_t bounced_ms, bool is_remote)
+{
+    h->bounced_ms = bounced_ms;
+    h->passed = h->passed_ms = 0;
+    h->report_wait_ms = is_remote ? SETTLE_MS : 0;
+}
+
+/* The text may come from another MTA. As ASCII it can be cut anywhere. */
+static void copy_printable(char *to, size_t size, const char *text)
+{
+    snprintf(to, size, "%s", text ? text : "");
+    for (; *to; to++) {
+        if (*to < ' ' || *to > '~')
+            *to = '?';
+    }
+}
+
+void bounce_history_add_bounce(struct bounce_history *h, int64_t now_ms,
+                               const struct mta_bounce *bounce)
+{
+    struct bounce_totals *totals = current_totals(h, now_ms);
+    struct bounce_cause *cause = &h->causes[0];
+    const int64_t report_delay_ms = now_ms - h->mail_ms;
+
+    totals->bounced += bounce->recipients;
+    bounce_history_adopt(h, now_ms, bounce->is_remote);
+    if (bounce->is_remote && report_delay_ms > 0 && report_delay_ms <= MAX_REPORT_DELAY_MS)
+        h->report_wait_ms += report_delay_ms;
+    /* Some MTAs send a separate report for each recipient of a message. */
+    for (size_t i = 0; i < BOUNCE_CAUSES; i++) {
+        if (h->causes[i].message == bounce->message)
+            return;
+    }
+    totals->messages++;
+    memmove(cause + 1, cause, sizeof(h->causes) - sizeof(*cause));
+    *cause = (struct bounce_cause){bounce->message, bounce->reason, bounce->diagnostic};
+    copy_printable(cause->detail, sizeof(cause->detail), bounce->detail);
+    copy_printable(cause->address, sizeof(cause->address), bounce->address);
+}
+
+/* ---- judging --------------------------------------------------------------------------------- */
+
+/* With little traffic, "recent" reaches back as far as it takes to find enough bounces. A report
+ * arrives later than its message left, so it also reaches back to as much mail as has bounced. */
+bool bounce_history_is_failing(const struct bounce_history *h, int64_t now_ms,
+                               struct bounce_totals *recent)
+{
+    const bool is_full = h->is_mailbox && h->causes[0].diagnostic == MTS_RECIPIENT_UNAVAILABLE;
+    const int64_t needed = is_full ? MIN_BOUNCES_IF_FULL : MIN_BOUNCES;
+
+    *recent = (struct bounce_totals){.recipients = 0};
+    for (const struct bounce_period *p = h->periods; p < h->periods + BOUNCE_PERIODS; p++) {
+        const bool has_enough = recent->messages >= needed && recent->recipients >= recent->bounced;
+
+        if (has_enough && now_ms - p->start_ms >= RECENT_MS)
+            break;
+        recent->recipients += p->totals.recipients;
+        recent->bounced += p->totals.bounced;
+        recent->messages += p->totals.messages;
+    }
+    if (recent->bounced > recent->recipients) /* Some of the mail left before the history began. */
+        recent->bounced = recent->recipients;
+    return recent->messages >= needed && recent->bounced >= needed &&
+           2 * recent->bounced > recent->recipients;
+}
+
+/* A busy partner always has some typos, so it may never have a long run without a bounce. */
+static bool is_busy_and_healthy(const struct bounce_history *h, int64_t now_ms)
+{
+    int64_t settled = 0, bounced = 0;
+
+    for (const struct bounce_period *p = h->periods; p < h->periods + BOUNCE_PERIODS; p++) {
+        if (now_ms - p->start_ms >= RECENT_MS)
+            break;
+        bounced += p->totals.bounced;
+        if (now_ms - p->start_ms >= h->report_wait_ms)
+            settled += p->totals.recipients;
+    }
+    return bounced && settled >= BUSY_RECIPIENTS && HEALTHY_RATIO * bounced <= settled;
+}
+
+bool bounce_history_has_recovered(const struct bounce_history *h, int64_t now_ms)
+{
+    struct bounce_totals recent;
+
+    if (is_busy_and_healthy(h, now_ms))
+        return true;
+    if (!h->passed_ms)
+        return false;
+    if (h->report_wait_ms)
+        return now_ms - h->passed_ms >= h->report_wait_ms;
+    /* A few good messages among many bounces may be luck, so see whether the bounces go on. */
+    bounce_history_is_failing(h, now_ms, &recent);
+    return h->passed >= recent.bounced || now_ms - h->passed_ms >= SETTLE_MS;
+}
+
+/* ---- describing ------------------------------------------------------------------------------ */
+
+static const struct bounce_cause *most_common_cause(const struct bounce_history *h,
+                                                    int64_t messages)
+{
+    const struct bounce_cause *end =
+        h->causes + (messages < BOUNCE_CAUSES ? messages : BOUNCE_CAUSES);
+    const struct bounce_cause *best = h->causes;
+    int best_count = 0;
+
+    for (const struct bounce_cause *cause = h->causes; cause < end; cause++) {
+        int count = 0;
+
+        for (const struct bounce_cause *other = cause; other < end; other++)
+            count += other->reason == cause->reason && other->diagnostic == cause->diagnostic;
+        if (count > best_count) {
+            best = cause;
+            best_count = count;
+        }
+    }
+    return best;
+}
+
+void bounce_history_describe(const struct bounce_history *h, const struct bounce_totals *recent,
+                             struct buf *out)
+{
+    const struct bounce_cause *cause = most_common_cause(h, recent->messages);
+    const char *diagnostic =
+        cause->diagnostic == MTS_NO_DIAGNOSTIC ? NULL : mts_diagnostic_text(cause->diagnostic);
+    json_t *words = ua_failure_cause(mts_reason_text(cause->reason), diagnostic, cause->detail);
+
+    buf_printf(out, "%" PRId64 " of the last %" PRId64 " deliveries failed. Most common reason: %s",
+               recent->bounced, recent->recipients, x4_json_text_or(words, "text", "unknown"));
+    if (*cause->detail)
+        buf_printf(out, " (%s)", cause->detail);
+    if (!h->is_mailbox)
+        buf_printf(out, ". Example recipient: %s", cause->address);
+    json_decref(words);
+}

@@ -1,0 +1,356 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Keeps a bounce history for each connector and direction, and for each mailbox with a recent
+ * bounce. While most mail bounces, the object's flow MTA_WAY_BOUNCES_IN or _OUT is failing. The
+ * histories are only in memory, but flows are stored and shared, so the alert survives a restart.
+ *
+ * In a cluster each node judges the mail that it has received. Outbound mail is counted by the node
+ * that serves the queue, so the other nodes forward their bounces of such mail to it in notes. */
+#include "management/attention/flows.h"
+
+#include "base/units.h"
+#include "management/attention/bounce_history.h"
+#include "management/common/context.h"
+#include "management/common/task.h"
+#include "management/gateways/gateways.h"
+#include "mta/core/notes.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#define TOPIC SLICE_LIT("bounces")
+
+enum {
+    TICK_MS = SECOND_MS,
+    FETCH_MS = 10 * SECOND_MS,
+    BUCKETS = 256,
+    MAX_MAILBOXES = 2000,
+    MAILBOX_KEPT_MS = 14 * DAY_MS, /* after its last bounce, unless it has an alert */
+};
+
+struct tally {
+    struct tally *next;      /* in its bucket */
+    struct mta_queue *queue; /* NULL: it is a mailbox's */
+    enum mta_way way;
+    struct mta_flow *flow;
+    int64_t counted; /* the queue's count of recipients that is in the history */
+    bool had_alert;
+    struct bounce_history history;
+    char dn[];
+};
+
+struct bounce_watch {
+    struct task task;
+    struct mta *mta;
+    struct tally *buckets[BUCKETS];
+    size_t mailboxes;
+    json_t *to_forward; /* {connector: [bounce]}, until the next tick */
+    json_t *fetched;    /* the notes of the last fetch, whose deletion may still be under way */
+    struct mta_notes fetch;
+    int64_t fetch_at; /* monotonic */
+};
+
+static void note_bounce(void *ctx, const struct mta_bounce *bounce);
+
+/* ---- tallies --------------------------------------------------------------------------------- */
+
+static struct tally **find_slot(struct bounce_watch *w, const char *dn, enum mta_way way)
+{
+    struct tally **slot = &w->buckets[mta_hash(slice_str(dn)) % BUCKETS];
+
+    while (*slot && ((*slot)->way != way || !conf_dn_equal((*slot)->dn, dn)))
+        slot = &(*slot)->next;
+    return slot;
+}
+
+static bool follows_mailbox(void *ctx, const char *dn)
+{
+    return *find_slot(ctx, dn, MTA_WAY_BOUNCES_OUT) != NULL;
+}
+
+static void observe(struct bounce_watch *w)
+{
+    mta_observe_bounces(w->mta, (struct mta_bounce_observer){
+                                    note_bounce, w->mailboxes ? follows_mailbox : NULL, w});
+}
+
+/* Finds or creates a tally. Returns NULL if there is no room for it. */
+static struct tally *tally_of(struct bounce_watch *w, const char *dn, enum mta_way way)
+{
+    struct tally **slot = find_slot(w, dn, way), *t;
+    struct mta_queue *queue;
+    struct mta_flow *flow;
+
+    if (*slot)
+        return *slot;
+    queue = mta_find_queue(w->mta, dn);
+    if (!queue && w->mailboxes >= MAX_MAILBOXES)
+        return NULL;
+    flow = mta_flow_of(w->mta, dn, way);
+    t = flow ? malloc(sizeof(*t) + strlen(dn) + 1) : NULL;
+    if (!t)
+        return NULL;
+    *t = (struct tally){.queue = queue, .way = way, .flow = flow, .history.is_mailbox = !queue};
+    memcpy(t->dn, dn, strlen(dn) + 1);
+    w->mailboxes += !queue;
+    observe(w);
+    return *slot = t;
+}
+
+static void start_afresh(struct tally *t)
+{
+    t->history = (struct bounce_history){.is_mailbox = !t->queue};
+}
+
+/* Follows what others have done to the flow, and adds the connector's new mail to the history. */
+static void catch_up(struct bounce_watch *w, struct tally *t)
+{
+    const struct flow *flow = &t->flow->flow;
+    const bool is_outbound = t->queue && t->way == MTA_WAY_BOUNCES_OUT;
+
+    /* The bounces behind a resolved or acknowledged alert must not raise the next one. */
+    if (t->had_alert && !flow->failures)
+        start_afresh(t);
+    t->had_alert = flow->failures > 0;
+    if (flow->failures && flow->failed_ms > t->history.bounced_ms)
+        bounce_history_adopt(&t->history, flow->failed_ms, is_outbound);
+    if (t->queue) {
+        const struct mta_traffic *traffic = &t->queue->traffic;
+        const int64_t count = is_outbound ? traffic->recipients_out : traffic->recipients_in;
+
+        bounce_history_add_mail(&t->history, mta_wall(w->mta), count - t->counted);
+        t->counted = count;
+    }
+}
+
+static void raise_alert(struct bounce_watch *w, struct tally *t, const struct bounce_totals *recent)
+{
+    struct buf text;
+
+    buf_init(&text, KIB);
+    bounce_history_describe(&t->history, recent, &text);
+    mta_flow_failed(w->mta, t->flow, MTA_STAGE_TRANSFER, buf_cstr(&text));
+    buf_free(&text);
+    t->flow->flow.failures = recent->bounced;
+    t->history.bounced_ms = t->flow->flow.failed_ms;
+    t->had_alert = true;
+}
+
+/* ---- counting -------------------------------------------------------------------------------- */
+
+/* A gateway whose other side rejects everything has an alert of its own. */
+static bool is_blocked_gateway(struct bounce_watch *w, const char *connector)
+{
+    json_t *gateways = gateways_list(w->task.c);
+    bool is_blocked = false;
+
+    JSON_FOR(gateway, gateways) {
+        if (x4_json_text_is(gateway, "connector", connector))
+            is_blocked |= x4_json_text_is(gateway, "state", "blocked");
+    }
+    json_decref(gateways);
+    return is_blocked;
+}
+
+/* Returns whether an alert about the destination covers this bounce. */
+static bool count_for_destination(struct bounce_watch *w, const char *dn,
+                                  const struct mta_bounce *bounce)
+{
+    struct tally *t = tally_of(w, dn, MTA_WAY_BOUNCES_OUT);
+    const int64_t now_ms = mta_wall(w->mta);
+    struct bounce_totals recent;
+
+    if (!t)
+        return false;
+    catch_up(w, t);
+    if (!bounce->recipients) {
+        bounce_history_add_mail(&t->history, now_ms, 1);
+        return false;
+    }
+    if (!bounce->is_remote) /* It was never sent, so the queue has not counted it. */
+        bounce_history_add_mail(&t->history, now_ms, bounce->recipients);
+    bounce_history_add_bounce(&t->history, now_ms, bounce);
+    if (!bounce_history_is_failing(&t->history, now_ms, &recent))
+        return t->had_alert;
+    if (!t->had_alert && t->queue && is_blocked_gateway(w, dn))
+        start_afresh(t);
+    else
+        raise_alert(w, t, &recent);
+    return true;
+}
+
+static void count_for_source(struct bounce_watch *w, const struct mta_bounce *bounce,
+                             bool is_covered)
+{
+    struct tally *t = tally_of(w, bounce->from->dn, MTA_WAY_BOUNCES_IN);
+    struct bounce_totals recent;
+
+    if (!t)
+        return;
+    catch_up(w, t);
+    if (is_covered && !t->had_alert) { /* One fault raises one alert. */
+        start_afresh(t);
+        return;
+    }
+    bounce_history_add_bounce(&t->history, mta_wall(w->mta), bounce);
+    if (bounce_history_is_failing(&t->history, mta_wall(w->mta), &recent))
+        raise_alert(w, t, &recent);
+}
+
+static void forward(struct bounce_watch *w, const struct mta_bounce *b)
+{
+    json_object_update_missing_new(w->to_forward, json_pack("{s:[]}", b->to->dn));
+    json_array_append_new(json_object_get(w->to_forward, b->to->dn),
+                          json_pack("{s:I, s:I, s:b, s:I, s:I, s:o*, s:o*}", "recipients",
+                                    (json_int_t)b->recipients, "message", (json_int_t)b->message,
+                                    "remote", b->is_remote, "reason", (json_int_t)b->reason,
+                                    "diagnostic", (json_int_t)b->diagnostic, "detail",
+                                    json_string(b->detail), "address", json_string(b->address)));
+}
+
+static void note_bounce(void *ctx, const struct mta_bounce *bounce)
+{
+    struct bounce_watch *w = ctx;
+    const char *destination = bounce->to ? bounce->to->dn : bounce->mailbox;
+    bool is_covered;
+
+    if (bounce->to && !mta_is_home(bounce->to)) {
+        forward(w, bounce);
+        return;
+    }
+    is_covered = destination && count_for_destination(w, destination, bounce);
+    /* In a cluster, other nodes may have received the sender's good mail. */
+    if (bounce->from && !(bounce->is_remote && w->task.c->cluster_view))
+        count_for_source(w, bounce, is_covered);
+}
+
+/* ---- between the nodes of a cluster ---------------------------------------------------------- */
+
+static void count_forwarded(struct bounce_watch *w, const char *connector, const json_t *bounces)
+{
+    JSON_FOR(json, bounces) {
+        const struct mta_bounce bounce = {.recipients = x4_json_int(json, "recipients"),
+                                          .message = (uint64_t)x4_json_int(json, "message"),
+                                          .is_remote = x4_json_flag(json, "remote"),
+                                          .reason = x4_json_int(json, "reason"),
+                                          .diagnostic = x4_json_int(json, "diagnostic"),
+                                          .detail = x4_json_text(json, "detail"),
+                                          .address = x4_json_text(json, "address")};
+
+        count_for_destination(w, connector, &bounce);
+    }
+}
+
+static void take_notes(void *ctx, int result, json_t *notes)
+{
+    struct bounce_watch *w = ctx;
+
+    if (result)
+        return;
+    JSON_FOR_MEMBER(key, note, notes) {
+        const struct mta_queue *queue =
+            mta_find_queue(w->mta, x4_json_text_or(note, "connector", ""));
+
+        if (!queue || !mta_is_home(queue))
+            continue;
+        if (!json_object_get(w->fetched, key))
+            count_forwarded(w, queue->dn, json_object_get(note, "bounces"));
+        mta_note_delete(w->mta, TOPIC, slice_str(key));
+    }
+    x4_json_replace(&w->fetched, json_incref(notes));
+}
+
+static void exchange_notes(struct bounce_watch *w)
+{
+    JSON_FOR_MEMBER(connector, bounces, w->to_forward) {
+        char key[sizeof("-9223372036854775807")];
+
+        snprintf(key, sizeof(key), "%019" PRId64, store_new_id(mta_store(w->mta)));
+        mta_note_save(w->mta, TOPIC, slice_str(key), mta_wall(w->mta) + HOUR_MS,
+                      json_pack("{s:s, s:O}", "connector", connector, "bounces", bounces));
+    }
+    json_object_clear(w->to_forward);
+    if (mta_now(w->mta) < w->fetch_at)
+        return;
+    w->fetch_at = mta_now(w->mta) + FETCH_MS;
+    w->fetch.is_stale = true;
+    mta_notes_follow(w->mta, TOPIC, take_notes, w, &w->fetch);
+}
+
+/* ---- the timer ------------------------------------------------------------------------------- */
+
+/* An alert from another node or an earlier run needs a tally here that can resolve it. */
+static void follow_alert(void *ctx, const char *dn, enum mta_way way, struct mta_flow *flow)
+{
+    if (way == MTA_WAY_BOUNCES_OUT && flow->flow.failures)
+        tally_of(ctx, dn, way);
+}
+
+/* Resolves the alert if mail passes again. Returns whether the tally is still needed. */
+static bool review(struct bounce_watch *w, struct tally *t)
+{
+    const int64_t now_ms = mta_wall(w->mta);
+
+    catch_up(w, t);
+    if (t->had_alert && bounce_history_has_recovered(&t->history, now_ms))
+        mta_flow_succeeded(w->mta, t->flow, MTA_STAGE_TRANSFER);
+    if (t->queue || t->had_alert)
+        return true;
+    return t->history.passed < BOUNCE_CAUSES && now_ms - t->history.bounced_ms < MAILBOX_KEPT_MS;
+}
+
+static void tick(void *ctx)
+{
+    struct bounce_watch *w = ctx;
+
+    for (const struct mta_queue *q = NULL; (q = mta_next_queue(w->mta, q)) != NULL;) {
+        if (q->traffic.recipients_in)
+            tally_of(w, q->dn, MTA_WAY_BOUNCES_IN);
+        if (q->traffic.recipients_out)
+            tally_of(w, q->dn, MTA_WAY_BOUNCES_OUT);
+    }
+    mta_each_flow(w->mta, follow_alert, w);
+    for (size_t i = 0; i < BUCKETS; i++) {
+        for (struct tally **slot = &w->buckets[i], *t; (t = *slot) != NULL;) {
+            if (review(w, t)) {
+                slot = &t->next;
+                continue;
+            }
+            *slot = t->next;
+            w->mailboxes--;
+            free(t);
+        }
+    }
+    observe(w);
+    if (w->task.c->cluster_view)
+        exchange_notes(w);
+    task_wake_in(w, TICK_MS);
+}
+
+static void clear(void *ctx)
+{
+    struct bounce_watch *w = ctx;
+
+    if (w->mta)
+        mta_observe_bounces(w->mta, (struct mta_bounce_observer){.note = NULL});
+    mta_notes_cancel(&w->fetch);
+    json_decref(w->fetched);
+    for (size_t i = 0; i < BUCKETS; i++) {
+        for (struct tally *t = w->buckets[i], *next; t; t = next) {
+            next = t->next;
+            free(t);
+        }
+    }
+}
+
+struct task *bounce_watch_new(struct control *c)
+{
+    struct bounce_watch *w = task_new_with_timer(c, NULL, sizeof(*w), clear, tick);
+
+    if (!w)
+        return NULL;
+    w->mta = control_mta(c);
+    w->to_forward = task_keep(w, json_object());
+    task_wake_in(w, 0);
+    return &w->task;
+}

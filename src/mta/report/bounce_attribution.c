@@ -1,0 +1,153 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Finds the partners and the mailbox that a bounce counts for (work/bounces.h). Bounces that do not
+ * indicate a fault, such as those of Internet spam, are left out here. */
+#include "mta/report/report.h"
+
+#include "mta/convert/extension_encoding.h"
+#include "mta/routing/routing.h"
+#include "mta/work/decision.h"
+
+static bool is_internet_gateway(struct mta *mta, const struct mta_queue *queue)
+{
+    const struct directory *directory = mta_directory(mta);
+    const struct conf_object *gateway = NULL;
+
+    while (queue && (gateway = directory_next(directory, CONF_GATEWAY, gateway)) != NULL) {
+        const struct conf_object *connector = directory_follow(directory, gateway, "connector");
+
+        if (connector && conf_dn_equal(connector->dn, queue->dn))
+            return true;
+    }
+    return false;
+}
+
+/* Returns the connector that mail for the address normally takes, or NULL. */
+static struct mta_queue *usual_route(struct mta *mta, const struct or_address *to)
+{
+    const struct mta_route_query query = {.to = to, .from = "", .exclude = ""};
+
+    return or_address_absent(to) ? NULL : mta_find_route(mta, &query).queue;
+}
+
+/* ---- our own bounces ------------------------------------------------------------------------- */
+
+/* These come from the size limit, delivery restrictions or protocol of an outbound connector. */
+static bool may_be_refused_by_connector(const struct mts_outcome *failure)
+{
+    return failure->reason == MTS_RESTRICTED_DELIVERY ||
+           failure->diagnostic == MTS_CONTENT_TOO_LONG ||
+           failure->diagnostic == MTS_UNABLE_TO_DOWNGRADE;
+}
+
+static void find_destination(struct mta_work *w, const struct mts_outcome *failure,
+                             struct mta_bounce *bounce)
+{
+    const struct mts_recipient *recipient = mta_work_fields(w, failure->recipient);
+    const struct or_address *address = &recipient->name.address;
+    const struct conf_object *mailbox;
+
+    if (w->decide.refusal || recipient->unread || failure->diagnostic == MTS_UNRECOGNISED_OR_NAME)
+        return;
+    mailbox = mta_work_mailbox(w, address);
+    /* A disabled mailbox is meant to bounce its mail. */
+    if (mailbox && conf_bool(mailbox, "enabled"))
+        bounce->mailbox = mailbox->dn;
+    else if (!mailbox && may_be_refused_by_connector(failure))
+        bounce->to = usual_route(w->mta, address);
+}
+
+/* Mail that expires or runs out of attempts has already raised an alert while it was queued. */
+static bool is_result_of_outage(const struct mts_outcome *failure)
+{
+    return failure->diagnostic == MTS_MAXIMUM_TIME_EXPIRED ||
+           failure->reason == MTS_TRANSFER_FAILURE;
+}
+
+void mta_bounce_note_failure(struct mta_work *w, const struct mts_outcome *failure)
+{
+    struct mta_decision *decision = w->root->decision;
+    struct mta_bounce bounce = {.recipients = 1,
+                                .reason = failure->reason,
+                                .diagnostic = failure->diagnostic,
+                                .detail = failure->supplementary};
+    bool is_full_mailbox;
+
+    if (!decision || w->kind != STORE_MESSAGE || w->decide.is_returned_by_operator)
+        return;
+    if (!w->replaced || w->replaced->queue == w->mta->deferred)
+        find_destination(w, failure, &bounce);
+    else if (!is_result_of_outage(failure))
+        bounce.to = w->replaced->queue;
+
+    /* Anybody can send spam, so Internet mail counts only if the fault is certainly ours. */
+    is_full_mailbox = bounce.mailbox && failure->diagnostic == MTS_RECIPIENT_UNAVAILABLE;
+    if (is_internet_gateway(w->mta, decision->came_over)) {
+        if (!is_full_mailbox)
+            return;
+    } else if (w == w->root) { /* The sender has not addressed a list's members or a deputy. */
+        bounce.from = decision->came_over;
+    }
+    bounce.message = mta_hash(slice_str(w->mts_id));
+    bounce.address = mta_work_recipient(w, (uint32_t)failure->recipient);
+    mta_decision_hold_bounce(decision, &bounce);
+}
+
+void mta_bounce_note_delivery(struct mta_work *w, const char *mailbox)
+{
+    const struct mta_bounce_observer *observer = &w->mta->works->bounce_observer;
+
+    if (observer->follows && w->root->decision && observer->follows(observer->ctx, mailbox))
+        mta_decision_hold_bounce(w->root->decision, &(struct mta_bounce){.mailbox = mailbox});
+}
+
+/* ---- the bounces of other MTAs --------------------------------------------------------------- */
+
+static void hold_reported(struct mta_work *w, const struct mts_reported_recipient *first,
+                          int64_t count)
+{
+    const struct mts_non_delivery_report *failure = &first->last_trace.report_type.non_delivery;
+    const struct or_name *name =
+        first->originally_intended ? first->originally_intended : &first->actual;
+    struct mta_bounce bounce = {
+        .from = usual_route(w->mta, &w->apdu.report.envelope.destination.address),
+        /* A report need not return over the connector that its message took. */
+        .to = first->unread ? NULL : usual_route(w->mta, &name->address),
+        .recipients = count,
+        .message = mta_hash(slice_str(mta_report_subject(w))),
+        .is_remote = true,
+        .reason = failure->reason,
+        .diagnostic = failure->diagnostic.present ? failure->diagnostic.value : MTS_NO_DIAGNOSTIC,
+        .detail = arena_str(w->arena, first->supplementary),
+        .address = mta_name_text(w->arena, name, first->unread)};
+
+    if (!w->routing.group_count) /* The report is not relayed, so the sender is local. */
+        bounce.from = NULL;
+    if (!bounce.to)
+        bounce.to = w->decision->came_over;
+    if (!is_internet_gateway(w->mta, bounce.from))
+        mta_decision_hold_bounce(w->decision, &bounce);
+}
+
+void mta_bounce_note_report(struct mta_work *w)
+{
+    const struct mts_report *report = &w->apdu.report;
+    const struct mts_reported_recipient *first = NULL;
+    int64_t count = 0;
+
+    for (size_t i = 0; i < report->content.recipients.count; i++) {
+        const struct mts_reported_recipient *recipient =
+            BER_ITEM(report->content.recipients, struct mts_reported_recipient, i);
+
+        if (recipient->last_trace.report_type.which != MTS_REPORT_NON_DELIVERY)
+            continue;
+        if (!first)
+            first = recipient;
+        count++;
+    }
+    if (!first || !w->decision || !w->decision->came_over || mta_is_encoding_probe_report(w))
+        return;
+    w->decision->counted.bounced_remotely += (uint64_t)count;
+    /* If a remote list reports on its members, our message has reached its recipient, the list. */
+    if (!mts_extension_find(&report->envelope.extensions, MTS_EXT_REPORTING_DL_NAME))
+        hold_reported(w, first, count);
+}
