@@ -92,6 +92,8 @@ int64_t agent_messages_waiting(const struct agent *a);
 /* Has all of the open operation's argument left? If the association ends then, nobody can tell
  * whether the server has performed the operation. */
 bool agent_is_in_doubt(const struct agent *a);
+/* Whether AGENT_UNTRUSTED only means that the connection broke or stalled in the TLS handshake. */
+bool agent_is_handshake_cut(const struct agent *a);
 
 /* ---- operations ------------------------------------------------------------------------------ */
 

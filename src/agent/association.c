@@ -100,6 +100,7 @@ static void on_last_event(struct agent *a, const struct rose_event *event)
         end = AGENT_RELEASED;
     } else if (!a->is_bound && link_tls_failed(&a->link, &verdict)) {
         end = AGENT_UNTRUSTED;
+        a->is_handshake_cut = tls_state(a->link.tls) != TLS_FAILED;
         text = verdict.text;
     } else if (event->type == ROSE_EV_REFUSED && event->value.len) {
         text = agent_explain_refusal(a->params.protocol, event->value, &a->arena, &end);
@@ -238,4 +239,9 @@ void agent_free(struct agent **a)
 int64_t agent_messages_waiting(const struct agent *a)
 {
     return a->messages_waiting;
+}
+
+bool agent_is_handshake_cut(const struct agent *a)
+{
+    return a->is_handshake_cut;
 }

@@ -14,6 +14,7 @@ struct agent {
     struct link link;
     struct arena arena; /* of one event */
     bool is_bound, is_releasing;
+    bool is_handshake_cut;
     int64_t messages_waiting;
 
     const struct rose_operation *operation; /* ours that is open, or NULL */

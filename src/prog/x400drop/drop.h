@@ -14,6 +14,7 @@
 #pragma once
 
 #include "agent/client/account.h"
+#include "base/alert_policy.h"
 #include "base/flow.h"
 #include "base/json.h"
 #include "base/units.h"
@@ -35,7 +36,9 @@ enum {
 /* Something that is wrong until further notice. The text is empty while all is well. */
 struct fault {
     char text[DROP_WHY_SIZE];
-    char told[DROP_WHY_SIZE]; /* the same without the names of files, for all but the log */
+    char told[DROP_WHY_SIZE];   /* the same without the names of files, for x400d and systemd */
+    char folder[DROP_WHY_SIZE]; /* whose files it is about, or empty; "status" counts them */
+    bool is_transient; /* The provider was unreachable or busy, which may clear by itself. */
 };
 
 struct partner {
@@ -69,7 +72,9 @@ struct provider {
     bool is_serial, can_overlap; /* what has been found out about fetches */
     int64_t retry_ms, pause_ms;  /* after it was lost */
     char why[DROP_WHY_SIZE];
-    json_t *denied; /* the last refusal of the password */
+    bool may_recover;         /* The last request has failed for a reason that needs no person. */
+    int64_t failing_since_ms; /* Transient faults have held since then; 0: none holds. */
+    json_t *denied;           /* the last refusal of the password */
 };
 
 enum overtake { OVERTAKE_NONE, OVERTAKE_OTHERS, OVERTAKE_ALL }; /* as the setting has them */
@@ -111,7 +116,6 @@ struct drop {
     struct fault unread;   /* Mail stays in the mailbox. */
     struct fault untidy;   /* Old records cannot be removed. */
     struct fault overdue;  /* A provider's report is. x400d watches its own. */
-    int fault_count;       /* of all that hold */
     bool must_observe;     /* A fault has changed since x400d was last told. */
     bool knows_its_faults; /* All has been tried since the start. */
     struct flow in, out;   /* into X.400, and out of it */
@@ -157,14 +161,28 @@ int drop_fail(struct drop *d, int error, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 /* Makes drop.why the fault's text if it holds, or else ends the fault. Changes are logged. */
 void fault_set(struct drop *d, struct fault *fault, bool holds);
+/* The same for the result of a request to the server. requester is d, or the copy of a lane. */
+void fault_set_outcome(struct drop *d, const struct drop *requester, struct fault *fault,
+                       bool has_failed);
 /* Returns when to try again after a failure. A provider is spared by doubling the pause. */
 int64_t fault_retry_at(const struct drop *d, int64_t *pause_ms);
-/* The first fault that stops files or mail, and the first other one; NULL: there is none. */
+
+struct fault_summary {
+    const struct fault *critical, *warning, *notice; /* the first of each severity, or NULL */
+    int count;                                       /* All transient faults count as one. */
+    bool has_transient;
+};
+/* With is_in_grace, transient faults are only notices. */
+struct fault_summary fault_summarize(const struct drop *d, bool is_in_grace);
+/* For x400d, without file names: the first fault that stops files or mail, and the first warning.
+ * NULL: there is none. */
 const char *fault_that_stops(const struct drop *d);
 const char *fault_to_look_at(const struct drop *d);
 
 /* ---- health.c and setup.c -------------------------------------------------------------------- */
 
+/* Continues the grace period of an earlier run, so that restarts and --once cannot extend it. */
+void health_resume(struct drop *d);
 /* Writes the verdict if it has changed or is getting old. */
 void health_write(struct drop *d);
 /* Prints it, and returns a monitor's exit status. */
@@ -184,3 +202,5 @@ void incoming_collect(struct drop *d);
 void outgoing_collect(struct drop *d);
 void incoming_turn(struct drop *d);
 void outgoing_turn(struct drop *d, struct partner *partner);
+/* The part of that turn that needs no server: looks for failed and uncollected files. */
+void outgoing_inspect(struct drop *d, struct partner *partner);

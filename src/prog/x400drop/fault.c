@@ -30,20 +30,38 @@ static void withhold_name(const char *text, char told[DROP_WHY_SIZE])
              name ? "/..." : "", why ? why : "");
 }
 
-void fault_set(struct drop *d, struct fault *fault, bool holds)
+static void change(struct drop *d, struct fault *fault, const char *text, bool is_logged)
 {
-    const char *text = holds ? d->why : "";
-
     if (strcmp(fault->text, text) == 0)
         return;
-    if (holds)
+    if (is_logged && *text)
         LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_TROUBLE, EV_STR("detail", text));
-    else
+    else if (is_logged)
         LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_TROUBLE_OVER, EV_STR("detail", fault->text));
-    d->fault_count += !!*text - !!*fault->text;
     memcpy(fault->text, text, strlen(text) + 1);
     withhold_name(text, fault->told);
     d->must_observe = true;
+}
+
+void fault_set(struct drop *d, struct fault *fault, bool holds)
+{
+    fault->is_transient = false;
+    change(d, fault, holds ? d->why : "", true);
+}
+
+/* A lost connection fails both the reading of the mailbox and the next login, with one text. */
+static bool repeats_unread(const struct drop *d, const struct fault *fault, const char *text)
+{
+    return fault == &d->unheard && strcmp(text, d->unread.text) == 0;
+}
+
+void fault_set_outcome(struct drop *d, const struct drop *requester, struct fault *fault,
+                       bool has_failed)
+{
+    const bool is_logged = !repeats_unread(d, fault, has_failed ? d->why : fault->text);
+
+    fault->is_transient = has_failed && requester->provider.may_recover;
+    change(d, fault, has_failed ? d->why : "", is_logged);
 }
 
 /* The pause gets longer than that before a new bind, or the same file would always be first. */
@@ -56,36 +74,72 @@ int64_t fault_retry_at(const struct drop *d, int64_t *pause_ms)
     return clock_ms() + *pause_ms;
 }
 
+/* ---- severities ------------------------------------------------------------------------------ */
+
+static void add(struct fault_summary *s, const struct fault *fault, enum alert_severity severity,
+                bool is_in_grace)
+{
+    const struct fault **first = severity == ALERT_CRITICAL ? &s->critical : &s->warning;
+
+    if (!*fault->text)
+        return;
+    if (fault->is_transient && is_in_grace)
+        first = &s->notice;
+    if (!*first)
+        *first = fault;
+    if (!fault->is_transient || !s->has_transient)
+        s->count++;
+    s->has_transient |= fault->is_transient;
+}
+
+/* Adds all faults except a failed login. Within a severity, the most important comes first. */
+static void add_all(struct fault_summary *s, const struct drop *d, bool is_in_grace)
+{
+    const struct partner *end = d->partners + d->partner_count;
+
+    add(s, &d->displaced, ALERT_CRITICAL, is_in_grace);
+    for (const struct partner *p = d->partners; p < end; p++) {
+        add(s, &p->distress, ALERT_CRITICAL, is_in_grace);
+        add(s, &p->stuck, ALERT_CRITICAL, is_in_grace);
+        add(s, &p->in_doubt, ALERT_WARNING, is_in_grace);
+        if (!p->is_only_misnamed)
+            add(s, &p->left_in_out, ALERT_WARNING, is_in_grace);
+        add(s, &p->left_for_a_person, ALERT_WARNING, is_in_grace);
+        add(s, &p->uncollected, ALERT_WARNING, is_in_grace);
+    }
+    add(s, &d->large_unread, ALERT_CRITICAL, is_in_grace);
+    add(s, &d->unread, ALERT_CRITICAL, is_in_grace);
+    add(s, &d->overdue, ALERT_WARNING, is_in_grace);
+    add(s, &d->untidy, ALERT_WARNING, is_in_grace);
+    for (const struct partner *p = d->partners; p < end; p++) {
+        if (p->is_only_misnamed)
+            add(s, &p->left_in_out, ALERT_WARNING, is_in_grace);
+    }
+}
+
+struct fault_summary fault_summarize(const struct drop *d, bool is_in_grace)
+{
+    struct fault_summary s = {.count = 0};
+
+    if (!repeats_unread(d, &d->unheard, d->unheard.text))
+        add(&s, &d->unheard, ALERT_CRITICAL, is_in_grace);
+    add_all(&s, d, is_in_grace);
+    return s;
+}
+
 const char *fault_that_stops(const struct drop *d)
 {
-    if (*d->displaced.text)
-        return d->displaced.text;
-    for (size_t i = 0; i < d->partner_count; i++) {
-        if (*d->partners[i].distress.text)
-            return d->partners[i].distress.told;
-        if (*d->partners[i].stuck.text)
-            return d->partners[i].stuck.told;
-    }
-    if (*d->large_unread.text)
-        return d->large_unread.told;
-    return *d->unread.text ? d->unread.told : NULL;
+    struct fault_summary s = {.count = 0};
+
+    add_all(&s, d, false);
+    if (s.critical == &d->displaced) /* Its paths are those of folders. */
+        return s.critical->text;
+    return s.critical ? s.critical->told : NULL;
 }
 
 const char *fault_to_look_at(const struct drop *d)
 {
-    const char *least = NULL;
+    const struct fault *warning = fault_summarize(d, false).warning;
 
-    for (size_t i = 0; i < d->partner_count; i++) {
-        if (*d->partners[i].in_doubt.text)
-            return d->partners[i].in_doubt.told;
-        if (*d->partners[i].left_in_out.text && d->partners[i].is_only_misnamed)
-            least = d->partners[i].left_in_out.told;
-        else if (*d->partners[i].left_in_out.text)
-            return d->partners[i].left_in_out.told;
-        if (*d->partners[i].left_for_a_person.text)
-            return d->partners[i].left_for_a_person.told;
-        if (*d->partners[i].uncollected.text)
-            return d->partners[i].uncollected.told;
-    }
-    return *d->overdue.text ? d->overdue.told : *d->untidy.text ? d->untidy.told : least;
+    return warning ? warning->told : NULL;
 }

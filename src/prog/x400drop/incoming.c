@@ -210,7 +210,7 @@ static void pass_over(struct drop *d, int error)
 {
     d->reading.retry_ms = d->reading.retry_ms ? d->reading.retry_ms : clock_ms() + d->pause_ms;
     if (error != X4_EAGAIN && !d->reading.has_failed) {
-        fault_set(d, &d->unread, true);
+        fault_set_outcome(d, d, &d->unread, true);
         flow_failed(&d->out, clock_wall_ms(), d->unread.told);
         d->reading.has_failed = true;
     }
@@ -234,7 +234,8 @@ void incoming_collect(struct drop *d)
             fetch_note(d, f, take_fetched(d, f));
         if (!f->error)
             fetch_note(d, f, folder_make(d, folder_of(f->listed), 0700));
-        fault_set(d, &d->large_unread, failure_of(d, f) && f->error != X4_EAGAIN);
+        fault_set_outcome(d, &lane->drop, &d->large_unread,
+                          failure_of(d, f) && f->error != X4_EAGAIN);
     }
     lane->pause_ms = f->error ? lane->pause_ms : 0;
     lane->retry_ms = f->error ? fault_retry_at(d, &lane->pause_ms) : 0;
@@ -321,7 +322,7 @@ static void take_batch(struct drop *d, struct fetch *all, size_t count)
         if (is_held && f->error && f->error != X4_EDAMAGED && !comes_again)
             *is_held = true;
         if (error && comes_again)
-            fault_set(d, &d->unread, true);
+            fault_set_outcome(d, d, &d->unread, true);
         else if (error)
             pass_over(d, error);
         else
@@ -380,7 +381,7 @@ void incoming_turn(struct drop *d)
     if (!error && !d->reading.after && !json_array_size(page))
         error = folder_each(d, path_of(ARRIVED), finish_orphan, NULL);
     if (error)
-        fault_set(d, &d->unread, true);
+        fault_set_outcome(d, d, &d->unread, true);
     while (done < json_array_size(page) && d->is_admitted && (!done || clock_ms() < until_ms)) {
         struct fetch batch[BACKEND_BATCH];
         const size_t count = begin_batch(d, page, done, batch);

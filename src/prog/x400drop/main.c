@@ -57,7 +57,7 @@ static void observe_if_due(struct drop *d, struct schedule *s)
 
     if (d->is_admitted && !d->must_observe && clock_ms() < s->observe_ms)
         return;
-    fault_set(d, &d->unheard, d->backend->observe(d, d->health.valid_s));
+    fault_set_outcome(d, d, &d->unheard, d->backend->observe(d, d->health.valid_s));
     d->must_observe = false;
     s->observe_ms = clock_ms() + OBSERVE_EVERY_MS;
     fault = worst_fault(d) ? worst_fault(d) : fault_to_look_at(d);
@@ -76,6 +76,8 @@ static void await_signal(struct drop *d, struct schedule *s, int seconds)
 /* The mailbox comes first, because its reports may settle submissions that are in doubt or old. */
 static void do_round(struct drop *d, struct schedule *s)
 {
+    bool is_outage;
+
     d->has_more = false;
     d->has_unsettled = false;
     s->is_resting = !backup_allows_round(d) || folders_check_in_place(d) != X4_OK;
@@ -91,8 +93,12 @@ static void do_round(struct drop *d, struct schedule *s)
         observe_if_due(d, s);
         await_signal(d, s, 0);
     }
+    /* An outage starts as a notice, which must not replace the warnings of an earlier run. */
+    is_outage = !d->is_admitted && d->provider.may_recover;
+    for (size_t i = 0; is_outage && i < d->partner_count; i++)
+        outgoing_inspect(d, &d->partners[i]);
     if (d->provider.settings.json && conf_int(&d->settings, "report-alarm") &&
-        d->reading.is_at_end && clock_ms() >= s->overdue_ms) {
+        (d->reading.is_at_end || is_outage) && clock_ms() >= s->overdue_ms) {
         fault_set(d, &d->overdue, submissions_check_reports(d));
         s->overdue_ms = clock_ms() + (*d->overdue.text ? OBSERVE_EVERY_MS : 10 * MINUTE_MS);
     }
@@ -117,6 +123,7 @@ static int run(struct drop *d)
 
     d->health.valid_s = is_patient ? conf_int(&d->settings, "silence-alarm") * 60 : SERVICE_VALID_S;
     d->health.renew_ms = clock_ms() + OBSERVE_EVERY_MS;
+    health_resume(d);
     while (!s.is_stopping) {
         const bool is_overdue = last_ms && clock_ms() >= last_ms;
 

@@ -159,9 +159,10 @@ static int attempt(struct drop *d, json_t *submission, bool was_in_doubt)
     return X4_OK;
 }
 
-static void note_outcome(struct drop *d, struct partner *partner, int error)
+static void note_outcome(struct drop *d, const struct drop *requester, struct partner *partner,
+                         int error)
 {
-    fault_set(d, &partner->stuck, error);
+    fault_set_outcome(d, requester, &partner->stuck, error);
     if (error)
         flow_failed(&d->in, clock_wall_ms(), partner->stuck.told);
     else
@@ -182,7 +183,7 @@ void outgoing_collect(struct drop *d)
     if (saved && submission_state(saved) == SUBMISSION_WAITING && !lane->is_shut_out)
         error = conclude(d, lane->submission, lane->result, lane->was_in_doubt);
     if (!lane->is_cancelled && !lane->is_shut_out)
-        note_outcome(d, partner_of(d, lane->submission), error);
+        note_outcome(d, &lane->drop, partner_of(d, lane->submission), error);
     json_decref(saved);
     json_decref(lane->submission);
 }
@@ -299,6 +300,7 @@ static int resume_if_for(struct drop *d, int folder, const char *id, void *partn
     int error = file_load_json(d, path_of(DUE "/%s", id), &submission);
 
     (void)folder;
+    submission_follow_rename(d, submission);
     if (error == X4_ENOTFOUND || partner_of(d, submission) != partner)
         error = X4_OK;
     else if (is_in_lane)
@@ -325,15 +327,24 @@ static int object_if_old(struct drop *d, int folder, const char *name, void *pat
                      (const char *)path, minutes);
 }
 
-static int object_if_unserved(struct drop *d, int folder, const char *name, void *ctx)
+/* A file for a partner that has been removed can still bounce. It returns to the old folder. */
+static int object_if_unserved(struct drop *d, int folder, const char *name, void *found)
 {
+    static const char *const watched[] = {"failed", WARNINGS, "out"};
     const struct partner *partner = partner_named(d, name);
 
-    (void)folder, (void)ctx;
-    if (partner->address_count || (d->edi_ids && strcmp(partner->name, name) == 0) ||
-        folder_check_empty(d, path_of("%s/out", name)) != X4_EEXIST)
+    (void)folder;
+    if (partner->address_count || (d->edi_ids && strcmp(partner->name, name) == 0))
         return X4_OK;
-    return drop_fail(d, X4_EEXIST, "%s, which belongs to no partner", d->why);
+    for (size_t i = 0; i < sizeof(watched) / sizeof(*watched); i++) {
+        const struct path path = path_of("%s/%s", name, watched[i]);
+
+        if (folder_check_empty(d, path) == X4_EEXIST) {
+            *(struct path *)found = path;
+            return drop_fail(d, X4_EEXIST, "%s, which belongs to no partner", d->why);
+        }
+    }
+    return X4_OK;
 }
 
 static bool has_stray_file(struct drop *d, const char *folder, struct path place)
@@ -341,30 +352,59 @@ static bool has_stray_file(struct drop *d, const char *folder, struct path place
     return folder_each(d, path_of("%s", folder), pick_object_if_astray, place.text) == X4_EEXIST;
 }
 
-static bool has_file_without_partner(struct drop *d)
+static bool has_file_without_partner(struct drop *d, struct path *folder)
 {
-    return folder_each(d, path_of("."), object_if_unserved, NULL) == X4_EEXIST ||
+    return folder_each(d, path_of("."), object_if_unserved, folder) == X4_EEXIST ||
            has_stray_file(d, ".", path_of("in the top folder, not in a partner's out")) ||
            has_stray_file(d, "out", path_of("in the top folder's out, not in a partner's"));
 }
 
+static void set_folder_fault(struct drop *d, struct fault *fault, bool holds,
+                             const struct path *folder)
+{
+    fault_set(d, fault, holds);
+    memcpy(fault->folder, folder->text, strlen(folder->text) + 1);
+}
+
 static void look_for_old_files(struct drop *d, struct partner *partner)
 {
-    struct path in = path_of("%s/in", partner->name);
+    struct path folder = path_of("%s/in", partner->name);
+    bool has_old;
 
     if (llabs(clock_wall_ms() - partner->aged_ms) <
         (*partner->uncollected.text ? SECOND_MS : AGE_EVERY_MS))
         return;
     partner->aged_ms = clock_wall_ms();
-    fault_set(d, &partner->uncollected,
-              folder_each(d, in, object_if_old, in.text) == X4_EEXIST ||
-                  has_stray_file(d, partner->name, path_of("beside %s/out", partner->name)) ||
-                  (!partner->address_count && has_file_without_partner(d)));
+    has_old = folder_each(d, folder, object_if_old, folder.text) == X4_EEXIST;
+    if (!has_old) {
+        folder = (struct path){""};
+        has_old = has_stray_file(d, partner->name, path_of("beside %s/out", partner->name)) ||
+                  (!partner->address_count && has_file_without_partner(d, &folder));
+    }
+    set_folder_fault(d, &partner->uncollected, has_old, &folder);
+}
+
+static void look_for_failed_files(struct drop *d, struct partner *partner)
+{
+    static const char *const optional[] = {WARNINGS, "restored-in", "restored-out"};
+    struct path folder = path_of("%s/%s", partner->name, partner->address_count ? "failed" : "in");
+    bool holds = folder_check_empty(d, folder) != X4_OK;
+
+    for (size_t i = 0; !holds && i < sizeof(optional) / sizeof(*optional); i++) {
+        folder = path_of("%s/%s", partner->name, optional[i]);
+        holds = folder_check_empty(d, folder) == X4_EEXIST;
+    }
+    set_folder_fault(d, &partner->left_for_a_person, holds, &folder);
+}
+
+void outgoing_inspect(struct drop *d, struct partner *partner)
+{
+    look_for_failed_files(d, partner);
+    look_for_old_files(d, partner);
 }
 
 void outgoing_turn(struct drop *d, struct partner *partner)
 {
-    static const char *const for_a_person[] = {WARNINGS, "restored-in", "restored-out"};
     const bool sends = partner->address_count > 0;
     int error = X4_OK;
 
@@ -383,13 +423,7 @@ void outgoing_turn(struct drop *d, struct partner *partner)
     if (!error && (sends || d->edi_ids))
         error = pick_files(d, partner, take);
     if (error || !partner->awaits_lane)
-        note_outcome(d, partner, error);
-    error = folder_check_empty(d, path_of("%s/%s", partner->name, sends ? "failed" : "in"));
-    for (size_t i = 0; !error && i < sizeof(for_a_person) / sizeof(*for_a_person); i++) {
-        if (folder_check_empty(d, path_of("%s/%s", partner->name, for_a_person[i])) == X4_EEXIST)
-            error = X4_EEXIST;
-    }
-    fault_set(d, &partner->left_for_a_person, error);
+        note_outcome(d, d, partner, error);
     if (d->station == partner)
         fault_set(d, &partner->distress,
                   partner->has_cut_distress
@@ -397,5 +431,5 @@ void outgoing_turn(struct drop *d, struct partner *partner)
                                   partner->name) != X4_OK
                       : folder_check_empty(d, path_of("%s/failed-distress", partner->name)) ==
                             X4_EEXIST);
-    look_for_old_files(d, partner);
+    outgoing_inspect(d, partner);
 }

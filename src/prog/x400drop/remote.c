@@ -89,6 +89,22 @@ static int lose_server(struct drop *d, int error, const char *why)
     return error;
 }
 
+/* Notes whether a failure may clear by itself, and returns the status. */
+static int classify(struct drop *d, int status)
+{
+    d->provider.may_recover = status == SESSION_UNREACHABLE || status == SESSION_TEMPORARY;
+    return status;
+}
+
+static int log_in(struct drop *d, struct session *s)
+{
+    const int status = classify(d, session_open(s, AGENT_P7));
+
+    if (s->agent && agent_is_handshake_cut(s->agent))
+        d->provider.may_recover = true;
+    return status;
+}
+
 /* A provider may lock an account after a few wrong passwords. So the pause is kept on disk, where
  * it also holds for --once and restarts. It ends when the account or the password file changes. */
 static int bind_unless_denied(struct drop *d, struct session *s, const char *password_file)
@@ -102,12 +118,12 @@ static int bind_unless_denied(struct drop *d, struct session *s, const char *pas
     int64_t pause_ms;
 
     if (!remembers)
-        return session_open(s, AGENT_P7) ? drop_fail(d, X4_EBUSY, "%s", s->failure) : X4_OK;
+        return log_in(d, s) ? drop_fail(d, X4_EBUSY, "%s", s->failure) : X4_OK;
     if (!denied && file_load_json(d, path, &denied) == X4_OK)
         d->provider.denied = denied;
     pause_ms = x4_json_text_is(denied, "stamp", stamp.text) ? x4_json_int(denied, "pause-ms") : 0;
     if (llabs(clock_wall_ms() - x4_json_int(denied, "time-ms")) >= pause_ms) {
-        if (session_open(s, AGENT_P7) == SESSION_DONE)
+        if (log_in(d, s) == SESSION_DONE)
             return json_object_clear(denied) == 0 ? file_remove(d, path) : X4_OK;
         if (!s->is_denied)
             return drop_fail(d, X4_EBUSY, "%s", s->failure);
@@ -152,9 +168,11 @@ static struct session *reach(struct drop *d)
         drop_fail(d, X4_EBUSY, "%s", d->provider.why);
     } else if (d->line) {
         session_await_arrival(&d->line->session, &(bool){false});
+        d->provider.may_recover = d->line->session.has_ended;
         if (d->line->session.has_ended)
             lose_server(d, X4_EBUSY, d->line->session.end_text);
     } else {
+        d->provider.may_recover = false;
         d->is_turned_away = open_line(d) != X4_OK;
         if (d->is_turned_away)
             lose_server(d, X4_EBUSY, d->why);
@@ -164,7 +182,7 @@ static struct session *reach(struct drop *d)
 
 static int outcome(struct drop *d, const struct session *s, int status)
 {
-    if (status == SESSION_DONE)
+    if (classify(d, status) == SESSION_DONE)
         return X4_OK;
     if (s->has_ended)
         return lose_server(d, agent_is_in_doubt(s->agent) ? X4_ELOST : X4_EBUSY, s->failure);
@@ -204,7 +222,7 @@ static int list(struct drop *d, int64_t after, json_t **entries, bool *has_more)
 
         if (s->error_code == MS_ATTRIBUTE_ERROR)
             status = session_await(s, agent_list(s->agent, &all, wanted, 1), describe_page, &page);
-        error = status ? lose_server(d, X4_EBUSY, s->failure) : X4_OK;
+        error = classify(d, status) ? lose_server(d, X4_EBUSY, s->failure) : X4_OK;
     }
     for (size_t i = 0; !error && i < json_array_size(page.entries); i++) {
         json_t *entry = json_array_get(page.entries, i);

@@ -43,6 +43,7 @@ static const struct conf_attribute top_keys[] = {
     KEY("descriptions-apart", BOOL, 0, 0, "false", ""),
     KEY("seccomp", BOOL, 0, 0, "true", ""),
     KEY("log", SINKS, 0, 6, "[{\"to\":\"stderr\",\"level\":\"info\"}]", ""),
+    KEY("alert-grace", INT, 0, 1440, "15", "min"),
     KEY("report-alarm", INT, 0, 525600, "240", "min"),
     NESTED("provider"),
     NESTED("partners"),

@@ -59,10 +59,29 @@ struct path submission_path(const json_t *submission, const char *folder)
     return path_of("%s/%s", folder, member(submission, "id"));
 }
 
+static struct path status_path_at(const char *partner, const json_t *submission, const char *folder)
+{
+    return path_of("%s/%s/%s.%s.json", partner, folder, plain_name(member(submission, "file")).text,
+                   member(submission, "id"));
+}
+
 static struct path status_path(const json_t *submission, const char *folder)
 {
-    return path_of("%s/%s/%s.%s.json", member(submission, "partner"), folder,
-                   plain_name(member(submission, "file")).text, member(submission, "id"));
+    return status_path_at(member(submission, "partner"), submission, folder);
+}
+
+void submission_follow_rename(struct drop *d, json_t *submission)
+{
+    struct stat about;
+
+    if (!submission || partner_named(d, member(submission, "partner"))->address_count)
+        return;
+    for (const struct partner *p = d->partners; p->address_count; p++) {
+        if (file_stat(d, status_path_at(p->name, submission, "status"), &about) == X4_OK) {
+            json_object_set_new(submission, "partner", json_string(p->name));
+            return;
+        }
+    }
 }
 
 static struct path failed_path(const json_t *submission, const char *name)
@@ -327,6 +346,7 @@ static int find(struct drop *d, const char *id, json_t **out)
 
     if (error == X4_ENOTFOUND)
         error = file_load_json(d, path_of(FOLLOWED "/%s", plain_name(id).text), out);
+    submission_follow_rename(d, *out);
     return error == X4_ENOTFOUND ? X4_OK : error;
 }
 
@@ -466,28 +486,56 @@ static bool awaits_report(struct drop *d, const json_t *submission)
            file_stat(d, status_path(submission, "status"), &about) == X4_OK;
 }
 
-static int object_if_overdue(struct drop *d, int folder, const char *id, void *before)
+struct overdue {
+    struct utc_text sent_before;
+    size_t count;
+    json_t *oldest;
+    bool has_several_partners;
+};
+
+static const char *time_sent(const json_t *submission)
 {
+    return member(json_object_get(submission, "times"), "sent");
+}
+
+static int count_if_overdue(struct drop *d, int folder, const char *id, void *ctx)
+{
+    struct overdue *overdue = ctx;
     json_t *submission;
-    int error = X4_OK;
 
     (void)folder;
     find(d, id, &submission);
-    if (awaits_report(d, submission) &&
-        strcmp(member(json_object_get(submission, "times"), "sent"), before) < 0)
-        error = drop_fail(d, X4_ETIMEOUT,
-                          "the report on %s is overdue; ask %s, and delete its status file", id,
-                          member(submission, "partner"));
+    if (strcmp(time_sent(submission), overdue->sent_before.text) < 0 &&
+        awaits_report(d, submission)) {
+        const json_t *oldest = overdue->oldest;
+
+        overdue->count++;
+        if (oldest && !x4_json_text_is(oldest, "partner", member(submission, "partner")))
+            overdue->has_several_partners = true;
+        if (!oldest || strcmp(time_sent(submission), time_sent(oldest)) < 0)
+            x4_json_replace(&overdue->oldest, json_incref(submission));
+    }
     json_decref(submission);
-    return error;
+    return X4_OK;
 }
 
 int submissions_check_reports(struct drop *d)
 {
-    struct utc_text before =
-        utc_text(clock_wall_ms() - conf_int(&d->settings, "report-alarm") * MINUTE_MS);
+    struct overdue overdue = {
+        utc_text(clock_wall_ms() - conf_int(&d->settings, "report-alarm") * MINUTE_MS)};
+    int error = folder_each(d, path_of(TAKEN), count_if_overdue, &overdue);
+    const json_t *oldest = overdue.oldest;
 
-    return folder_each(d, path_of(TAKEN), object_if_overdue, before.text);
+    if (oldest)
+        error =
+            drop_fail(d, X4_ETIMEOUT,
+                      "%zu delivery %s overdue from %s%s; the oldest file was sent at %s, see "
+                      "%s: ask the partner, and then delete the status file",
+                      overdue.count, overdue.count > 1 ? "reports are" : "report is",
+                      member(oldest, "partner"), overdue.has_several_partners ? " and others" : "",
+                      time_sent(oldest), status_path(oldest, "status").text);
+    json_decref(overdue.oldest);
+    return error;
 }
 
 static int expire(struct drop *d, int folder, const char *id, void *before_s)

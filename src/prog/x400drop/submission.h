@@ -38,6 +38,10 @@ enum submission_state submission_state(const json_t *submission);
 /* Changes only the record in memory. reason may be NULL. */
 void submission_advance(json_t *submission, enum submission_state state, const char *reason);
 
+/* If the record's partner is no longer configured, and its status file is now in another partner's
+ * folder, makes it that partner's. The record may be NULL. */
+void submission_follow_rename(struct drop *d, json_t *submission);
+
 /* Writes the record to DUE. */
 int submission_save(struct drop *d, const json_t *submission);
 /* Saves the record, and does what follows from its state: puts the file where it belongs, writes
@@ -49,7 +53,7 @@ int submission_take_report(struct drop *d, const json_t *entry, bool *is_ours);
 int submission_take_notification(struct drop *d, const json_t *entry,
                                  const struct ipm_opened *content, bool *is_ours);
 
-/* X4_ETIMEOUT: a delivery report is overdue. */
+/* X4_ETIMEOUT: delivery reports are overdue. */
 int submissions_check_reports(struct drop *d);
 /* Forgets the submissions of which nothing has been heard for the time "keep", and arrivals of that
  * age. */

@@ -102,6 +102,7 @@ def test_status(office, wire):
         assert says(drop, 2, 'silent since')
         drop.kill()
     assert says(drop, 2, 'does not run') and drop.states('p') == ['not-delivered']
+    drop.configure(alert_grace=0)
     wire.refused = range(1000)
     drop.put('p', 'next')
     assert drop.run('--once')[0] == 1 and says(drop, 2, wire.at) and drop.names('p/out') == ['next']
@@ -114,7 +115,7 @@ def test_an_overdue_report_is_a_warning_until_a_person_ends_it(office, wire):
     [record] = drop.folders.glob('.work/followed/*')
     edit(record, lambda r: r['times'].update(sent='2001-01-01T00:00:00Z'))
     os.utime(record, (1, 1))
-    assert says(drop.once().once(), 1, f'{record.name} is overdue')
+    assert says(drop.once().once(), 1, f'p/status/order.{record.name}.json')
     next(drop.folders.glob('p/status/*')).unlink()
     assert says(drop.once(), 0, 'OK')
 
