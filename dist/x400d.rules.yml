@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 # Alert rules for Prometheus. Name this file under rule_files, and call the job that scrapes x400d
 # "x400d". Scrape every node of a cluster.
+#
+# x400d_alert has one series for each warning or critical line of "x400ctl health". x400d has already
+# applied its grace period, so these rules only sort the alerts by name.
 groups:
   - name: x400d
     rules:
@@ -13,61 +16,60 @@ groups:
           description: "Assume that no mail flows there. See: systemctl status x400d x400-admin"
 
       - alert: X400dMailStopped
-        expr: x400d_connector_failing == 1 and x400d_connector_waiting > 0
-        for: 2m
+        expr: x400d_alert{severity="critical", rule="cannot-open"}
+        for: 1m
         labels: {severity: critical}
         annotations:
-          summary: 'Mail waits for "{{ $labels.name }}", which cannot be opened'
+          summary: 'Mail is stopped on connector "{{ $labels.name }}"'
           description: "See the cause with: x400ctl connector show, and test it with: x400ctl ping"
 
-      # The rule above says more about a connector, so it is left out here.
       - alert: X400dStopped
-        expr: >-
-          x400d_matters{level="stopped"}
-          > on (job, instance) (x400d_rule_matters{rule="cannot-open"} or on (job, instance) 0 * x400d_attention_level)
-        for: 2m
+        expr: x400d_alert{severity="critical", rule!="cannot-open"}
+        for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "Something stops the mail on {{ $labels.instance }}"
-          description: "It may be the store, a listener or a certificate. See: x400ctl health"
+          summary: 'Alert "{{ $labels.rule }}" {{ with $labels.name }}for "{{ . }}" {{ end }}on {{ $labels.instance }}'
+          description: "See: x400ctl health"
 
       - alert: X400dMailLate
-        expr: x400d_matters{level="late"} > 0
-        for: 5m
+        expr: >-
+          x400d_alert{severity="warning",
+          rule=~"late-.*|expiring|backlog|transfers-fail|report-overdue|uncollected"}
+        for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "Mail is late on {{ $labels.instance }}"
+          summary: 'Mail is late {{ with $labels.name }}for "{{ . }}" {{ end }}on {{ $labels.instance }}'
           description: "See: x400ctl health"
 
-      # Events that nobody has acknowledged are problems too, but any caller can cause them.
       - alert: X400dNeedsAttention
         expr: >-
-          x400d_rule_matters{rule!~"events|refused|mta-certificate"}
-          unless on (job, instance) x400d_matters{level=~"stopped|late"} > 0
-        for: 15m
+          x400d_alert{severity="warning",
+          rule!~"late-.*|expiring|backlog|transfers-fail|report-overdue|uncollected|mta-certificate"}
+        for: 1m
         labels: {severity: warning}
         annotations:
-          summary: 'The rule "{{ $labels.rule }}" holds on {{ $labels.instance }}'
+          summary: 'Alert "{{ $labels.rule }}" {{ with $labels.name }}for "{{ . }}" {{ end }}on {{ $labels.instance }}'
           description: "See: x400ctl health"
 
-      # Revocation lists are issued every few days.
       - alert: X400dCertificateEnds
         expr: >-
-          x400d_certificate_end_timestamp_seconds{attribute!="revocation-lists"} - time() < 21 * 86400
-          or x400d_certificate_end_timestamp_seconds - time() < 86400
-        for: 15m
+          x400d_alert{severity="warning", rule="mta-certificate"}
+          unless on (job, instance) x400d_certificate_file_usable == 0
+        for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.file }} ends soon, or has ended"
+          summary: 'A certificate or revocation list of "{{ $labels.name }}" expires soon'
           description: "Replace the file; x400d needs no restart."
 
       - alert: X400dCertificateUnusable
-        expr: x400d_certificate_file_usable == 0
-        for: 15m
+        expr: >-
+          x400d_alert{severity="warning", rule="mta-certificate"}
+          and on (job, instance) x400d_certificate_file_usable == 0
+        for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.file }} cannot be used"
-          description: "See why with: x400ctl health"
+          summary: 'A certificate file on {{ $labels.instance }} cannot be used'
+          description: "See: x400ctl health"
 
       - alert: X400dCannotNotify
         expr: x400d_notification_failing == 1

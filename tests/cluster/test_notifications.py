@@ -26,10 +26,11 @@ def test_a_stop_is_known_everywhere_and_told_once(cold, tmp_path):
     for node in cold.nodes:
         node.configure(notify_command=script(tmp_path, f'cat >>{tmp_path}/told'), notify_delay=0)
     lab, peer = cold.open(), cold.peers[0]
-    wait_until_all_say(0, 'Mail flows on all 4 connectors')
+    lab.ask('set', lab.place.server, 'alert-grace=0')
+    wait_until_all_say(0, 'and 3 more have never connected')
     peer.stop()
     lab.nodes[0].send(lab.place.user('ann'), [peer.place.user('ann')])
-    wait_until_all_say(2, 'Mail to peer1 is stopped. 1 message waits')
+    wait_until_all_say(2, 'Mail to peer1 is stopped. 1 message queued')
     home = lab.home('peer1')
     wait_for(told, 'it is told')
 
@@ -54,7 +55,7 @@ def test_a_refusal_outlasts_its_node_and_ends_at_another(cold):
 
     def wait_until_all_say(is_shut_out):
         for node in lab.up:
-            wait_for(lambda n=node: ('from peer1 cannot come in' in n.run('health')[1]) == is_shut_out,
+            wait_for(lambda n=node: ('from peer1 is failing' in n.run('health')[1]) == is_shut_out,
                      f'{node.name} knows', every=0.2)
 
     lab, peer = cold.open(), cold.peers[0].place

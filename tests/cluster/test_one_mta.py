@@ -141,7 +141,7 @@ def test_a_window_and_a_new_password_hold_at_every_node(lab):
     for node in lab.nodes:
         send(lab, node)
         assert 'closed' not in rules(node)
-        wait_for(lambda: 'connectors; to peer1 is in maintenance until' in node.run('health')[1], 'all know')
+        wait_for(lambda: '; to peer1 is in maintenance until' in node.run('health')[1], 'all know')
     wait_for(lambda: len(lab.nodes[0].queue()) == len(lab.nodes), 'all of it waits')
     lab.ask('connector', 'resume', 'to peer1')
     lab.wait_idle()

@@ -21,7 +21,7 @@ CARL = Place('paris', port=1, country='FR').user('carl')
 # The first shows a screen, two write octets, and the last needs a damaged store.
 UNTOURED = ('top', 'mailbox export', 'remains export', 'archive delete')
 # These speak snmpd's protocol, need an LDAP server, and need an alert that takes minutes to appear.
-UNTOURED += ('snmp', 'sync', 'dismiss')
+UNTOURED += ('snmp', 'sync', 'dismiss', 'acknowledge')
 # The help does not list the former names. The tours use them, as scripts for a release do.
 FORMER_NAMES = {f'orphans {verb}': f'remains {verb}' for verb in ('list', 'export', 'give', 'delete')}
 UNTOURED += tuple(FORMER_NAMES)

@@ -249,11 +249,27 @@ static int rank_of(const json_t *problem)
            !json_object_get(problem, "urgent");
 }
 
+/* Nodes of older releases send no severity. */
+static int severity_of(const json_t *problem)
+{
+    const char *severity = x4_json_text(problem, "severity");
+
+    if (x4_json_text_is(problem, "id", "more") || x4_json_text_is(problem, "level", "solved"))
+        return -1;
+    if (severity)
+        return words_index("notice|warning|critical", severity);
+    if (x4_json_text_is(problem, "level", "stopped"))
+        return ALERT_CRITICAL;
+    return json_object_get(problem, "event") ? ALERT_NOTICE : ALERT_WARNING;
+}
+
 static int worst_first(const void *x, const void *y)
 {
     const json_t *a = *(json_t *const *)x, *b = *(json_t *const *)y;
-    int order = COMPARE(rank_of(a), rank_of(b));
+    int order = COMPARE(severity_of(b), severity_of(a));
 
+    if (!order)
+        order = COMPARE(rank_of(a), rank_of(b));
     if (!order)
         order = COMPARE(x4_json_int(a, "since-ms"), x4_json_int(b, "since-ms"));
     return order ? order : strcmp(x4_json_text_or(a, "id", ""), x4_json_text_or(b, "id", ""));

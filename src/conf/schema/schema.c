@@ -245,6 +245,9 @@ static const struct conf_attribute server_attributes[] = {
       .usual = {1, 1000}),
     A("minimum-free-disk", INT, 0, KIB_MAX, "10", "MiB", LIVE, 0,
       "Free space below which new messages are refused", .usual = {1, 200 * 1024}),
+    A("alert-grace", INT, 0, 1440, "15", "min", LIVE, 0,
+      "How long a failure that may clear by itself is only a notice, unless mail becomes late; 0 = "
+      "alert at once"),
     A("queue-alarm", INT, 0, MESSAGES_MAX, "1000", "messages", LIVE, 0,
       "Queue length that is reported as a backlog; 0 = never"),
     A("backup-alarm", INT, 0, 3650, "3", "d", LIVE, 0,
@@ -252,8 +255,8 @@ static const struct conf_attribute server_attributes[] = {
     A("held-alarm", INT, 0, AGE_MAX, "60", "min", LIVE, 0,
       "Age at which a held message needs attention; 0 = never"),
     A("collect-alarm", INT, 0, AGE_MAX, "1440", "min", LIVE, 0,
-      "Age at which an entry needs attention that a user agent or x400drop has not fetched; 0 = "
-      "never",
+      "Age at which an entry that a user agent or x400drop has not fetched raises an alert; unless "
+      "it is set, mailboxes with P7 access get 3 more days; 0 = never",
       .usual = {1, AGE_MAX}),
     A("open-timeout", INT, 1, 3600, "60", "s", NEXT, 0,
       "How long opening an association may take, from the TCP connection to the bind",
@@ -446,6 +449,7 @@ static const struct conf_attribute connector_attributes[] = {
       "starts again, and every call needs a bind"),
     CONNECTOR_SIZE_LIMIT,
     SILENCE_ALARM,
+    COLLECT_ALARM,
     A("remote-gdi", GDI, 0, 0, NULL, "", LIVE, 0,
       "Global domain identifier of the other MTA; absent = as the trace information of messages "
       "from there shows, and until then another domain if no address space is in the server's own",
@@ -473,7 +477,7 @@ static const struct conf_attribute connector_attributes[] = {
 #include "conf/schema/schema_aftn.inc"
 #include "conf/schema/schema_gateway.inc"
 
-/* in the order of enum verdict_level */
+/* in the order of enum alert_severity */
 static const char *const notify_values[] = {"all", "warning", "critical", NULL};
 
 static const struct conf_attribute node_attributes[] = {

@@ -16,6 +16,11 @@
     A("silence-alarm", INT, 0, AGE_MAX, "0", "min", LIVE, 0,                                       \
       "Time without incoming mail after which the partner needs attention; 0 = never")
 
+#define COLLECT_ALARM                                                                              \
+    A("collect-alarm", INT, 0, AGE_MAX, "1500", "min", LIVE, 0,                                    \
+      "With schedule remote-initiated, the longest expected time between the partner's "           \
+      "connections; its mail can become late only after that; 0 = never")
+
 #define ADDRESS_SPACES                                                                             \
     A("address-spaces", SPACES, 0, 10000, "[]", "", LIVE, 0,                                       \
       "O/R addresses that are routed to this connector, each with its cost",                       \
@@ -48,8 +53,8 @@
 #define CONNECTOR_ATTRIBUTES                                                                       \
     A("enabled", BOOL, 0, 0, "true", "", LIVE, 0, "false = messages stay in the queue"),           \
         REFERENCE("server", SERVER, LIVE, CONF_REQUIRED, "Server on which the connector runs"),    \
-        CONNECTOR_SIZE_LIMIT, SILENCE_ALARM, LATE_ATTRIBUTES(CONF_INHERIT), ADDRESS_SPACES,        \
-        CONNECTOR_RESTRICTIONS, NOTE
+        CONNECTOR_SIZE_LIMIT, SILENCE_ALARM, COLLECT_ALARM, LATE_ATTRIBUTES(CONF_INHERIT),         \
+        ADDRESS_SPACES, CONNECTOR_RESTRICTIONS, NOTE
 
 /* Makes a class of a row of CONF_CONNECTOR_CLASSES. */
 #define ATTRIBUTES(...) ((const struct conf_attribute[]){__VA_ARGS__, CONNECTOR_ATTRIBUTES})

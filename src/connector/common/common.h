@@ -64,6 +64,7 @@ struct connector_figures {
     int64_t open_interval_ms;  /* between failed calls that count */
     const char *not_collected; /* why planned collections fail; NULL: they do not */
     int64_t not_collected_since_ms;
+    bool is_collection_refused; /* The partner does not allow two-way alternate. */
 };
 /* Returns false if no connector serves the queue. */
 bool connector_figures(const struct mta_queue *queue, struct connector_figures *out);

@@ -80,6 +80,8 @@ static size_t end_waiting(const struct x400_ping *p)
 {
     struct x400_connector *c = x400_find(p->x, p->profile.object->dn);
 
+    if (c && !c->base.queue->flows[MTA_WAY_OUT].flow.failures)
+        mta_flow_succeeded(p->x->mta, &c->base.queue->flows[MTA_WAY_OUT], MTA_STAGE_BIND);
     if (!c || !x400_may_open(c))
         return 0;
     if (c->collect.failure)

@@ -85,6 +85,7 @@ void x400_figures(struct connector *base, struct connector_figures *f)
     f->open_interval_ms = c->profile.open_interval_ms;
     if (c->collect.when != CONF_NEVER)
         f->not_collected = json_string_value(c->collect.failure);
+    f->is_collection_refused = c->collect.is_refused;
     f->not_collected_since_ms = c->collect.failing_since;
 }
 

@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps the list of what needs an operator, and answers the API about it. Each entry is a problem:
- * it begins when a rule of rules.c first holds, and is forgotten a minute after the rule has ceased
- * to. The file also lets an operator take a problem or comment on it.
+/* Keeps the list of alerts, and serves it to the API. Each entry is a problem: it begins when a
+ * rule first applies, and is removed a minute after the rule has ceased to apply.
  *
- * The owner and the comment are saved in a note (a small value in the store), so they outlast a
- * restart. In a cluster one node at a time reports a problem, and reads its note when it takes the
- * problem over. */
-#include "management/attention/attention.h"
+ * The owner and comment of a problem are saved in a note (a small value in the store), so they
+ * survive a restart. In a cluster one node at a time reports a problem, and reads the note when it
+ * takes the problem over. */
+#include "management/attention/problems.h"
 
 #include "base/error.h"
 #include "base/json.h"
@@ -15,10 +14,8 @@
 #include "management/common/handlers.h"
 #include "management/common/sorted_table.h"
 #include "management/common/task.h"
-#include "management/gateways/gateways.h"
 #include "management/mailbox/dead_letters.h"
 #include "management/storage/disk_usage.h"
-#include "management/tracking/overdue_reports.h"
 #include "mta/core/node.h"
 #include "mta/core/notes.h"
 
@@ -31,36 +28,7 @@ enum {
     /* A stored problem is forgotten if no rule finds it this long after a start. */
     RETURN_MS = 5 * 60 * 1000,
     LISTED_MAX = 100,
-    PROBLEMS_MAX = 8192,
-    COMMENT_MAX = 500,
     ID_MAX = CONF_DN_MAX + 256,
-    /* In a shared store notes expire, because the node that should delete one may have died. */
-    NOTE_MS = 14 * 24 * 3600 * 1000,
-};
-#define TOPIC "attention"
-
-struct problem {
-    const char *id; /* first, for sorted_table.h */
-    /* The latest finding. If it has no text, the problem is known only from its note. */
-    struct finding finding;
-    bool found; /* by the last evaluation */
-    int64_t since_ms, solved_ms;
-    int64_t forget_at; /* when it is forgotten unless it is found again; monotonic */
-    json_t *note;      /* {id, owner, comment}, or NULL */
-    /* In a cluster, the note of a new problem has to be read first. Until then this is the number
-     * of the evaluation that found the problem; otherwise it is 0. */
-    unsigned unread_since;
-    bool is_unlogged; /* It is still to be logged as new, unless it turns out to have a note. */
-};
-
-struct attention {
-    struct task task;
-    struct arena arenas[2]; /* the texts of the last evaluation, and of the next */
-    unsigned evaluations;
-    struct list fetches; /* of notes */
-    size_t count;
-    struct problem *by_id[PROBLEMS_MAX];
-    const struct problem *by_rank[PROBLEMS_MAX];
 };
 
 const char *const attention_levels[] = {
@@ -81,6 +49,9 @@ static void adopt_note(struct problem *m, const json_t *stored)
 {
     m->note = json_incref(json_object_get(stored, "note"));
     m->since_ms = x4_json_int(stored, "since-ms");
+    m->noted_severity = json_object_get(stored, "severity")
+                            ? (enum alert_severity)x4_json_int(stored, "severity")
+                            : ALERT_CRITICAL;
 }
 
 /* With a store of our own, nobody else writes the notes, so they are read only at the start. */
@@ -88,7 +59,7 @@ static void load_notes(struct attention *a)
 {
     json_t *by_id = json_object();
 
-    mta_notes_read(control_store(a->task.c), TOPIC, by_id);
+    mta_notes_read(control_store(a->task.c), PROBLEM_NOTES, by_id);
     JSON_FOR_MEMBER(id, stored, by_id) {
         struct problem *m = json_object_get(stored, "note") ? find_or_add(a, id) : NULL;
 
@@ -106,8 +77,27 @@ static void log_if_new(const struct attention *a, struct problem *m)
         CONTROL_EVENT(a->task.c, EVENT_ATTENTION,
                       EV_STR("level", attention_levels[m->finding.level]),
                       EV_STR("matter", m->finding.headline), EV_STR("detail", m->finding.text),
-                      EV_STR("matter-id", m->id));
+                      EV_STR("matter-id", m->id),
+                      EV_STR("alert-severity", alert_severities[m->finding.severity]));
     m->is_unlogged = false;
+}
+
+static void update_finding(struct attention *a, struct problem *m, const struct finding *latest)
+{
+    struct finding *f = &m->finding;
+
+    if (m->solved_ms) /* A fault that recurs gets a new grace period. */
+        m->history = (struct policy_history){.has_escalated = false};
+    *f = *latest;
+    if (!f->since_ms)
+        f->since_ms = m->since_ms;
+    if (!f->fault)
+        f->fault = m->id;
+    policy_apply(a->task.c, f, &m->history);
+    if (f->severity > m->noted_severity) /* It has to be acknowledged again. */
+        json_object_del(m->note, "owner");
+    if (f->severity == ALERT_NOTICE && f->notice_headline)
+        f->headline = f->notice_headline;
 }
 
 static void found(void *ctx, const struct finding *f)
@@ -115,11 +105,13 @@ static void found(void *ctx, const struct finding *f)
     struct attention *a = ctx;
     struct mta *mta = a->task.c->p.mta;
     const bool own = a->task.c->cluster_view && !f->duty;
+    enum alert_severity severity_before;
+    bool was_open;
     char id[ID_MAX];
     struct problem *m;
 
-    snprintf(id, sizeof(id), "%s%s%s:%s%s", f->rule, own ? "@" : "", own ? a->task.c->p.node : "",
-             f->part ? f->part : "", f->object ? f->object : "");
+    snprintf(id, sizeof(id), "%s%s%s:%s%s", f->rule->name, own ? "@" : "",
+             own ? a->task.c->p.node : "", f->part ? f->part : "", f->object ? f->object : "");
     m = f->is_explained ? sorted_table_find(a->by_id, a->count, id) : find_or_add(a, id);
     if (!m || m->found || (f->is_explained && m->solved_ms))
         return;
@@ -132,7 +124,11 @@ static void found(void *ctx, const struct finding *f)
         m->unread_since = a->task.c->cluster_view ? a->evaluations : 0;
         m->is_unlogged = !f->event;
     }
-    m->finding = *f;
+    was_open = m->finding.text && !m->solved_ms;
+    severity_before = m->finding.severity;
+    update_finding(a, m, f);
+    if (was_open && m->finding.severity > severity_before)
+        m->is_unlogged = true;
     if (!m->unread_since)
         log_if_new(a, m);
     if (own)
@@ -147,14 +143,14 @@ static const char *copy(struct arena *arena, const char *text)
     return text ? arena_str(arena, slice_str(text)) : NULL;
 }
 
-/* Deals with a problem that the last evaluation has not found. It is shown as solved for a while,
- * so its texts are copied into the new arena. Returns false if it is to be forgotten now. */
+/* Handles a problem that the last evaluation did not find. It is shown as resolved for a while, so
+ * its texts are copied into the new arena. Returns false if it is to be removed now. */
 static bool keep_as_solved(struct attention *a, struct problem *m, struct arena *arena)
 {
     const struct finding last = m->finding;
     const int64_t now = control_now(a->task.c);
 
-    if (last.duty && !mta_is_home(last.duty) && !m->solved_ms) { /* Another node goes on with it. */
+    if (last.duty && !mta_is_home(last.duty) && !m->solved_ms) { /* Another node has taken over. */
         x4_json_replace(&m->note, NULL);
         return false;
     }
@@ -168,6 +164,8 @@ static bool keep_as_solved(struct attention *a, struct problem *m, struct arena 
         .rule = last.rule,
         .level = ATTENTION_SOLVED,
         .object = copy(arena, last.object),
+        .fault = copy(arena, last.fault),
+        .part_of = copy(arena, last.part_of),
         .headline = copy(arena, last.headline),
         .text = copy(arena, last.text),
         .summary = copy(arena, last.summary),
@@ -176,8 +174,8 @@ static bool keep_as_solved(struct attention *a, struct problem *m, struct arena 
     return now < m->forget_at;
 }
 
-/* That a problem is solved is logged only when it is forgotten, so that a problem that comes and
- * goes does not fill the log. */
+/* The resolution is logged only when the problem is removed, so that a flapping problem does not
+ * fill the log. */
 static void forget(struct attention *a, struct problem *m)
 {
     struct mta *mta = a->task.c->p.mta;
@@ -188,7 +186,7 @@ static void forget(struct attention *a, struct problem *m)
                       EV_INT("seconds", (m->solved_ms - m->since_ms) / 1000),
                       EV_STR("matter-id", m->id));
     if (txn) {
-        store_delete_note(txn, SLICE_LIT(TOPIC), slice_str(m->id));
+        store_delete_note(txn, SLICE_LIT(PROBLEM_NOTES), slice_str(m->id));
         store_commit(&txn, NULL, NULL);
     }
     json_decref(m->note);
@@ -213,6 +211,7 @@ static void evaluate(struct attention *a)
             forget(a, m);
     }
     a->count = kept;
+    problems_group(a, arena);
     arena_free(old);
     arena_init(old, CONTROL_ARENA);
     flow_watch_save(a->task.c->flow_watch, false);
@@ -226,6 +225,8 @@ static int worst_first(const void *x, const void *y)
     const struct problem *a = *(const struct problem *const *)x;
     const struct problem *b = *(const struct problem *const *)y;
 
+    if (a->finding.severity != b->finding.severity)
+        return a->finding.severity > b->finding.severity ? -1 : 1;
     if (a->finding.level != b->finding.level)
         return a->finding.level < b->finding.level ? -1 : 1;
     if (a->finding.is_distress != b->finding.is_distress)
@@ -249,42 +250,60 @@ json_t *finding_summary(const struct finding *f)
 
 static json_t *event_json_of(const struct finding *f)
 {
-    json_t *related = f->related_count ? json_array() : NULL;
+    json_t *related = f->event_groups > 1 ? json_array() : NULL;
 
-    for (size_t i = 0; i < f->related_count; i++)
-        json_array_append_new(related, json_integer(f->related[i]));
+    for (size_t i = 1; i < f->event_groups; i++)
+        json_array_append_new(related, json_integer(f->last_events[i]));
     return json_pack("{s:i, s:s, s:o*}", "number", (int)f->event->number, "severity",
                      event_severity_name(f->event->severity), "related", related);
+}
+
+static json_t *policy_json(const struct problem *m)
+{
+    static const char *const directions[] = {[INBOUND] = "in", [OUTBOUND] = "out"};
+    static const char *const clearings[] = {
+        [BY_CONDITION] = "condition", [BY_SUCCESS] = "success", [BY_ACK] = "acknowledgement"};
+    const struct finding *f = &m->finding;
+
+    return json_pack("{s:s*, s:s, s:s*, s:s*, s:s*, s:o*}", "severity",
+                     m->found ? alert_severities[f->severity] : NULL, "clears",
+                     clearings[f->rule->clears], "direction", directions[f->rule->direction],
+                     "state", f->state, "part-of", f->part_of, "escalates-ms",
+                     f->escalates_ms ? json_integer(f->escalates_ms) : NULL);
 }
 
 static json_t *problem_json(const struct problem *m)
 {
     const struct finding *f = &m->finding;
     json_t *event = f->event ? event_json_of(f) : NULL;
-    json_t *offers = json_array();
+    json_t *offers = json_array(), *json;
 
     for (size_t i = 0; i < ATTENTION_OFFERS && f->offers[i].action; i++)
         json_array_append_new(offers, json_pack("{s:s, s:s*}", "action", f->offers[i].action,
                                                 "with", f->offers[i].with));
-    return json_pack(
+    json = json_pack(
         "{s:s, s:s, s:s, s:s*, s:s, s:s, s:o, s:I, s:o*, s:I, s:b, s:o, s:s*, s:s*, s:o*, s:o*}",
-        "id", m->id, "rule", f->rule, "level", attention_levels[f->level], "object", f->object,
-        "headline", f->headline, "text", f->text, "summary", finding_summary(f), "since-ms",
-        (json_int_t)m->since_ms, "solved-ms", m->solved_ms ? json_integer(m->solved_ms) : NULL,
-        "count", (json_int_t)f->count, "alarm", f->alarm, "offers", offers, "owner",
+        "id", m->id, "rule", f->rule->name, "level", attention_levels[f->level], "object",
+        f->object, "headline", f->headline, "text", f->text, "summary", finding_summary(f),
+        "since-ms", (json_int_t)m->since_ms, "solved-ms",
+        m->solved_ms ? json_integer(m->solved_ms) : NULL, "count", (json_int_t)f->count, "alarm",
+        policy_sounds_alarm(f), "offers", offers, "owner",
         x4_json_text_or(m->note, "owner", f->owner), "comment",
         x4_json_text_or(m->note, "comment", f->comment), "event", event, "urgent",
         f->urgent ? json_true() : NULL);
+    json_object_update_new(json, policy_json(m));
+    return json;
 }
 
 /* One entry stands for all problems that are not listed. first is the worst of them. */
 static json_t *rest_json(const struct problem *first, size_t count)
 {
-    return json_pack("{s:s, s:s, s:s, s:s, s:o, s:o, s:I, s:I, s:b, s:[]}", "id", "more", "rule",
-                     "more", "level", attention_levels[first->finding.level], "headline", "More",
-                     "text", json_sprintf("and %zu more", count), "summary",
+    return json_pack("{s:s, s:s, s:s, s:s, s:o, s:o, s:I, s:I, s:b, s:[], s:s*}", "id", "more",
+                     "rule", "more", "level", attention_levels[first->finding.level], "headline",
+                     "More", "text", json_sprintf("and %zu more", count), "summary",
                      json_sprintf("and %zu more", count), "since-ms", (json_int_t)first->since_ms,
-                     "count", (json_int_t)count, "alarm", false, "offers");
+                     "count", (json_int_t)count, "alarm", false, "offers", "severity",
+                     first->found ? alert_severities[first->finding.severity] : NULL);
 }
 
 static void reply_list(struct attention *a, struct admin_reply *reply)
@@ -316,7 +335,7 @@ struct note_fetch {
 
 static int read_notes(struct store *reader, void *ctx)
 {
-    return mta_notes_read(reader, TOPIC, ((struct note_fetch *)ctx)->by_id);
+    return mta_notes_read(reader, PROBLEM_NOTES, ((struct note_fetch *)ctx)->by_id);
 }
 
 /* If the notes could not be read, the next evaluation tries again. A waiting request still gets the
@@ -407,88 +426,6 @@ void attention_each_open(const struct control *c, problem_fn *each, void *ctx)
         if (m->found)
             each(ctx, m->id, &m->finding, m->since_ms);
     }
-}
-
-/* ---- owners and comments --------------------------------------------------------------------- */
-
-/* The note stays in memory even if the commit fails, because operators must be able to take a
- * problem such as a full disk, which makes commits fail. */
-static void commit_note(struct attention *a, const struct problem *m, struct admin_reply *reply)
-{
-    const int64_t until_ms =
-        a->task.c->cluster_view ? mta_wall(a->task.c->p.mta) + NOTE_MS : INT64_MAX;
-    struct task *t = task_with_answer(a->task.c, reply, json_incref(m->note));
-    struct store_txn *txn = t ? task_begin(t) : NULL;
-
-    if (!txn)
-        return;
-    mta_note_put(txn, slice_str(TOPIC), slice_str(m->id), until_ms,
-                 json_pack("{s:I, s:O}", "since-ms", (json_int_t)m->since_ms, "note", m->note));
-    task_commit(t, &txn, NULL);
-}
-
-/* Only what has happened can be dismissed. What is so now would be found again at once. */
-static void dismiss(struct control *c, const struct problem *m, const char *comment,
-                    struct admin_reply *reply)
-{
-    const bool is_overdue = m->found && strcmp(m->finding.rule, "report-overdue") == 0;
-
-    if (!m->finding.flow && !is_overdue && !m->finding.is_of_silent_program) {
-        admin_reply_error(reply, X4_ESTATE, "this ends only with its cause: %s", m->finding.text);
-        return;
-    }
-    CONTROL_EVENT(c, EVENT_ATTENTION_NOTED, EV_STR("user", admin_reply_user(reply)),
-                  EV_STR("action", "dismissed"), EV_STR("matter", m->finding.headline),
-                  EV_STR("comment", comment));
-    notify_dismissed(c->notify, m->id, admin_reply_user(reply));
-    mta_flow_forgive(c->p.mta, (struct mta_flow *)(uintptr_t)m->finding.flow);
-    if (m->finding.is_of_silent_program)
-        programs_dismiss(c, m->finding.object);
-    if (is_overdue)
-        overdue_reports_dismiss(c->reports);
-    admin_reply_json(reply, json_pack("{s:s}", "id", m->id));
-    evaluate(c->attention);
-}
-
-void control_attend(void *ctx, const struct admin_query *query, struct admin_reply *reply)
-{
-    struct control *c = ctx;
-    const char *id, *owner, *comment = NULL;
-    const char *user = admin_reply_user(reply);
-    int take = -1, dismisses = 0;
-    struct problem *m;
-    json_t *before;
-
-    if (json_unpack(query->body, "{s:s, s?b, s?b, s?s !}", "id", &id, "take", &take, "dismiss",
-                    &dismisses, "comment", &comment) ||
-        (comment && strlen(comment) > COMMENT_MAX)) {
-        admin_reply_error(
-            reply, X4_EINVAL,
-            "expected are id, take or dismiss (true or false) and a comment of up to %d octets",
-            COMMENT_MAX);
-        return;
-    }
-    m = sorted_table_find(c->attention->by_id, c->attention->count, id);
-    if (!m || !m->finding.text) {
-        admin_reply_error(reply, X4_ENOTFOUND, "this no longer needs attention");
-        return;
-    }
-    if (dismisses) {
-        dismiss(c, m, comment, reply);
-        return;
-    }
-    CONTROL_EVENT(c, EVENT_ATTENTION_NOTED, EV_STR("user", user),
-                  EV_STR("action", take < 0 ? "commented on"
-                                   : take   ? "took"
-                                            : "gave back"),
-                  EV_STR("matter", m->finding.headline), EV_STR("comment", comment));
-    before = m->note;
-    owner = take < 0 ? x4_json_text(before, "owner") : take ? user : NULL;
-    comment = comment ? comment : x4_json_text_or(before, "comment", "");
-    m->note = json_pack("{s:s, s:s*, s:s*}", "id", id, "owner", owner, "comment",
-                        *comment ? comment : NULL);
-    json_decref(before);
-    commit_note(c->attention, m, reply);
 }
 
 static void clear(void *ctx)

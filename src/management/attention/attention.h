@@ -1,20 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The list of what needs an operator, which the Administrator (the web interface) and x400ctl top
- * show.
+/* Alerts: the list of faults that the console, x400ctl and the notifications report.
  *
- * A rule tests the present state and yields a finding (rules.c, event_rules.c, node_rules.c).
- * attention.c runs all rules for each request and at least every 30 seconds, and follows each
- * finding over time as a problem: since when it holds, who has taken it, and when it was solved.
- * verdict.c sums the problems up in one sentence, metrics.c gives them to Prometheus, and notify.h
- * tells somebody of them.
+ * A rule examines the current state and yields a finding (*_rules.c). policy.c has the table of all
+ * rules, and decides how severe each finding is. attention.c runs the rules for each request and at
+ * least every 30 seconds, follows each finding over time as a problem, and groups the problems that
+ * belong to the same fault. verdict.c sums them up as the health status, metrics.c exports them,
+ * and notify.c sends notifications.
  *
- * Rules run on the event loop and read only counters, never the store or single items. So the list
- * is cheap, and it is there when the store is failing. Read rules.c first;
- * docs/reference/attention.md lists the rules. */
+ * Rules run on the event loop and read only counters, never the store or individual messages. This
+ * keeps the list cheap, and available while the store is failing. Read policy.c first. */
 #pragma once
 
+#include "base/alert_policy.h"
 #include "management/common/common.h"
 
+/* A category for API clients and metrics. Decisions are based on the severity instead. */
 enum attention_level {
     ATTENTION_STOPPED,
     ATTENTION_LATE,
@@ -24,56 +24,75 @@ enum attention_level {
     ATTENTION_SOLVED
 };
 extern const char *const attention_levels[ATTENTION_SOLVED + 1]; /* their names in the API */
+extern const char *const alert_severities[ALERT_CRITICAL + 1];
 enum { ATTENTION_OFFERS = 4 };
 
 struct finding {
-    const char *rule;
-    enum attention_level level;
-    bool alarm;
-    /* The kind of event that the finding is about, or NULL. A finding about an event logs no event
-     * of its own. */
-    const struct event_entry *event;
-    /* The last event of each further group that belongs to the same incident. */
-    const int64_t *related;
-    size_t related_count;
+    const struct rule *rule;
     const char *object; /* DN, or NULL */
-    const char *part;   /* tells several findings of one rule and object apart; or NULL */
+    const char *part;   /* distinguishes several findings of one rule and object; or NULL */
     const char *headline, *text;
-    const char *summary; /* see Attention in the API; NULL: the headline and the text */
-    int64_t since_ms;    /* 0: since it was first found */
+    const char *notice_headline; /* replaces the headline during the grace period; or NULL */
+    const char *summary;         /* see Attention in the API; NULL: the headline and the text */
+    const char *state;           /* see Attention in the API; or NULL */
     size_t count;
-    bool urgent;      /* urgent mail is affected */
-    bool is_distress; /* It comes before all others, and is notified at once. */
-    /* Another finding says more, so this one opens no problem. But it keeps one open, which would
-     * otherwise be called solved just when things have got worse. */
-    bool is_explained;
-    /* Marks the newest of its causes. When this grows, the problem rings and is notified anew. */
-    int64_t newest;
-    const struct mta_flow *flow; /* that is forgiven if a person dismisses the problem, or NULL */
     struct finding_offer {
         const char *action; /* NULL: none */
         const char *with;
-    } offers[ATTENTION_OFFERS];
-    const char *owner, *comment; /* set if an operator has taken the events that it is about */
+    } offers[ATTENTION_OFFERS]; /* The fix comes first. */
+    bool urgent;                /* Urgent mail is affected. */
+    bool is_distress;           /* It is listed first, and notified without delay. */
+    int64_t newest; /* When this grows, there is a new cause, and the alert is notified again. */
+
+    /* Findings with the same key are one fault, with one row and one notification. The default
+     * follows from the rule's direction. Without a direction, each finding is its own fault. */
+    const char *fault;
+    /* Faults or rules that would explain this finding. It is shown inside the first that is open.
+     */
+    const char *causes[2];
+    /* The finding opens no problem, but keeps an open one from being reported as resolved. */
+    bool is_explained;
     /* In a cluster, only the node that serves this queue reports the finding, so that it is listed
      * once. NULL: the finding is about this node. */
     const struct mta_queue *duty;
-    bool is_of_silent_program; /* A person may end it, with programs_dismiss(). */
+
+    /* Facts for the policy */
+    int64_t since_ms;              /* 0: since it was first found */
+    int64_t failed_ms;             /* the last failed attempt, or 0 */
+    const struct mta_queue *queue; /* of the connector concerned, or NULL */
+    bool needs_person;             /* Retrying will not help, so there is no grace period. */
+    bool is_in_maintenance;
+
+    /* Results of the policy and of grouping */
+    enum alert_severity severity;
+    enum attention_level level;
+    int64_t escalates_ms; /* when the grace period ends, or 0 */
+    const char *part_of;  /* the id of the problem whose row includes this one, or NULL */
+
+    /* For a finding about events, which logs no event of its own */
+    const struct event_entry *event;
+    const int64_t *last_events; /* the seq of each group's last event; the main group is first */
+    size_t event_groups;
+    const char *owner, *comment; /* set if the events are assigned to an operator */
+
+    /* What is reset if an operator dismisses the alert */
+    const struct mta_flow *flow;
+    bool is_of_silent_program;
 };
 
-/* Tests all rules. Texts are made in the arena. */
+/* Runs all rules. Texts are allocated in the arena. */
 typedef void finding_fn(void *ctx, const struct finding *finding);
 void attention_find(struct control *c, struct arena *arena, finding_fn *found, void *ctx);
 
 /* The summary of a finding as a JSON string. */
 json_t *finding_summary(const struct finding *finding);
 
-/* Tests all rules now. */
+/* Runs all rules now. */
 void attention_evaluate(struct control *c);
-/* Visits the problems that the last test of the rules has found. */
+/* Visits the problems that the last evaluation found. */
 typedef void problem_fn(void *ctx, const char *id, const struct finding *finding, int64_t since_ms);
 void attention_each_open(const struct control *c, problem_fn *each, void *ctx);
-/* Tests all rules, and returns the digest of this node's problems (verdict.h). */
+/* Runs all rules, and returns the digest of this node's problems (verdict.h). */
 json_t *attention_digest(struct control *c);
 
 /* See the member of struct control. */

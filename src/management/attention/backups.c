@@ -71,6 +71,7 @@ static void load_failure(struct control *c, const json_t *notes)
     if (failure->is_known)
         return;
     failure->is_known = true;
+    snprintf(failure->damage, sizeof(failure->damage), "%s", x4_json_text_or(note, "damage", ""));
     failure->is_store_only = json_is_true(json_object_get(note, "store-only"));
     snprintf(failure->reason, sizeof(failure->reason), "%s", x4_json_text_or(note, "reason", ""));
 }
@@ -169,6 +170,7 @@ bool backup_is_old(const struct subject *s, struct finding *f)
         s->c->backup.last_ms || (days && json_object_get(s->c->backup_watch->notes, BACKUP_LAST));
 
     f->object = TEXT("%s", server->dn);
+    f->fault = BACKUP_FAULT;
     f->headline = "A backup is overdue";
     f->text = TEXT("No backup of the whole site has been made for %zu day%s", days, plural(days));
     offer(f, "command", "x400-backup save && systemctl enable --now x400-backup.timer");
@@ -184,15 +186,44 @@ bool backup_has_failed(const struct subject *s, struct finding *f)
         return false;
     f->object = TEXT("%s", mta_server(s->c->p.mta)->dn);
     f->headline = "The last backup failed";
-    f->text = TEXT("The last backup on %s failed: %s", s->c->p.node, reason);
+    f->text = TEXT("%s", reason);
+    f->fault = BACKUP_FAULT;
+    f->causes[0] = DAMAGE_FAULT;
     offer(f, "command", "x400-backup save");
     return true;
+}
+
+/* A backup reads the whole database, so it is usually the first to find damage. */
+bool database_is_damaged(const struct subject *s, struct finding *f)
+{
+    const char *damage = s->c->backup_failure.damage;
+
+    if (!*damage)
+        return false;
+    f->fault = DAMAGE_FAULT;
+    f->headline = "The database is damaged";
+    f->text =
+        TEXT("The last backup found damage in %s (%s). Check the store, and restore a good backup",
+             s->c->p.store_path, damage);
+    offer(f, "command", "x400d --check");
+    return true;
+}
+
+/* A backup cannot contain the record of its own completion. But a restore notes the time of its
+ * backup as the time since which the site is unsaved. */
+static int64_t last_recorded(const json_t *notes)
+{
+    const int64_t last_ms = x4_json_int(json_object_get(notes, BACKUP_LAST), "time-ms");
+    const json_t *due = json_object_get(notes, BACKUP_DUE_SINCE);
+    const int64_t restored_ms = x4_json_flag(due, "restored") ? x4_json_int(due, "time-ms") : 0;
+
+    return restored_ms > last_ms ? restored_ms : last_ms;
 }
 
 json_t *backup_last_time(const struct control *c)
 {
     const struct backup_watch *w = c->backup_watch;
-    const int64_t noted = w ? x4_json_int(json_object_get(w->notes, BACKUP_LAST), "time-ms") : 0;
+    const int64_t noted = w ? last_recorded(w->notes) : 0;
 
     if (!w || !w->read_at)
         return NULL;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Watches the age of the last backup, and tells of what a restore has lost. Both are in notes of
+/* Watches the age of the last backup, and reports what a restore has lost. Both are in notes of
  * the store (store/backup/backup.h), which are read in the background because rules must not wait.
  */
 #pragma once

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Answers /v1/certificates with all files of certificates and revocation lists: those of this
- * node's stacks and connectors, and those that its consoles and gateways have told it of. Each gets
+ * node's stacks and connectors, and those that its consoles and gateways have reported. Each gets
  * a state and a sentence that says what is wrong with it, which the clients only show. */
 #include "management/attention/certificates.h"
 
@@ -27,9 +27,9 @@ bool certificate_is_due(const char *attribute, int64_t days_left)
 
 const char *certificate_ending(struct arena *arena, int64_t days)
 {
-    return days ? arena_printf(arena, "ends within %lld day%s", (long long)days,
+    return days ? arena_printf(arena, "expires within %lld day%s", (long long)days,
                                days == 1 ? "" : "s")
-                : "has ended";
+                : "has expired";
 }
 
 /* Adds "state" and "text" to a file. What stops mail comes before what only threatens to. */
@@ -45,7 +45,7 @@ static void judge(const struct control *c, json_t *file, struct arena *arena)
     } else if (problem) {
         state = days ? "held-back" : "ended";
         text = arena_printf(arena, "cannot be used: %s; what was read before %s", problem,
-                            days ? "stays in use" : "has ended");
+                            days ? "stays in use" : "has expired");
     } else if (certificate_is_due(x4_json_text_or(file, "attribute", ""), days)) {
         state = days ? "ends-soon" : "ended";
         text = certificate_ending(arena, days);
@@ -57,7 +57,7 @@ static void judge(const struct control *c, json_t *file, struct arena *arena)
     json_object_set_new(file, "text", json_string(text));
 }
 
-/* A gateway tells only the file and the end of the certificate that it uses. */
+/* A gateway reports only the file name and expiry of its certificate. */
 static void add_of_gateways(struct control *c, json_t *files)
 {
     json_t *gateways = gateways_list(c);

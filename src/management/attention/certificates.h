@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* When a certificate needs an operator. The rules of attention and the list of all certificates
- * both judge by this, so they cannot disagree. */
+/* Decides when a certificate is due for renewal. The alert rules and the certificate list share
+ * these functions, so they cannot disagree. */
 #pragma once
 
 #include "management/attention/attention.h"
 
-/* The days that have begun before the "ends-ms" of a file or a console; 0 if it has ended, and
+/* The days that have begun before the "ends-ms" of a file or a console; 0 if it has expired, and
  * INT64_MAX if it never does. */
 int64_t certificate_days_left(const struct control *c, const json_t *file);
 /* Is it time to renew the file that this attribute names? */
 bool certificate_is_due(const char *attribute, int64_t days_left);
-/* "ends within 5 days" or "has ended"; NULL: out of memory. */
+/* "expires within 5 days" or "has expired"; NULL: out of memory. */
 const char *certificate_ending(struct arena *arena, int64_t days_left);

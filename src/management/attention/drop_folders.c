@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The rules that tell an operator when drop folders are stuck, or hold files for a person. */
+/* The rules about drop folders. x400drop applies its own grace period before it reports a fault. */
 #include "management/attention/rules.h"
 
 static bool describe(const struct subject *s, struct finding *f, const char *headline,
@@ -26,5 +26,5 @@ bool drop_is_stopped(const struct subject *s, struct finding *f)
 
 bool drop_needs_a_look(const struct subject *s, struct finding *f)
 {
-    return describe(s, f, "need a person", x4_json_text(s->drop, "look"));
+    return describe(s, f, "need attention", x4_json_text(s->drop, "look"));
 }

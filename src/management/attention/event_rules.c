@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The rules about warnings and errors that nobody has acknowledged. One mishap is often logged by
- * several parts of the MTA: mail for an unknown member of a list has no route, is not delivered,
- * causes a report, and fails for the list. The operator should read and acknowledge that once. So
- * alerts whose last events are about the same message, association or failed call are joined into
- * one incident, and the rules test incidents. */
+/* The rules about unacknowledged warnings and errors. Several parts of the MTA often log the same
+ * failure: mail for an unknown list member has no route, is not delivered, causes a report, and
+ * fails for the list. The operator should read and acknowledge that once. Event groups whose last
+ * events concern the same message, association or failed connection are therefore joined into one
+ * incident, and the rules examine incidents. */
 #include "connector/common/unlisted_caller.h"
 #include "management/attention/rules.h"
 #include "management/common/context.h"
@@ -26,7 +26,7 @@ struct collection {
     size_t count, room;
 };
 
-static bool is_failed_call(const struct control_alert *a)
+static bool is_failed_connection(const struct control_alert *a)
 {
     switch (a->entry->number) {
     case EVENT_OPEN_FAILED:
@@ -60,7 +60,7 @@ static const char *about(const struct subject *s, const struct control_alert *a)
         return TEXT("association %lld %s", (long long)a->association, a->connector);
     if (a->mts_id && *a->mts_id == '[')
         return a->mts_id;
-    return is_failed_call(a) ? a->connector : "";
+    return is_failed_connection(a) ? a->connector : "";
 }
 
 static void count_alert(void *ctx, const struct control_alert *alert)
@@ -78,9 +78,11 @@ static void collect(void *ctx, const struct control_alert *alert)
         c->all[c->count++] = (struct keyed_alert){key ? key : "", *alert};
 }
 
-/* The lower, the more an event says of the cause. Those named here follow from many causes. */
+/* The lower the result, the more specific the event is about the cause. */
 static int vagueness(const struct control_alert *a)
 {
+    if (a->likely_cause)
+        return 0;
     switch (a->entry->number) {
     case EVENT_NON_DELIVERY: return 4;
     case EVENT_DELIVERY_FAILED:
@@ -148,16 +150,16 @@ static const char *events_of(const struct subject *s, const char *connector)
 static void state_alert(const struct subject *s, struct finding *f)
 {
     const struct control_alert *a = s->incident->alerts;
-    int64_t *related = arena_array(s->arena, s->incident->count, sizeof(*related));
+    int64_t *last_events = arena_array(s->arena, s->incident->count, sizeof(*last_events));
 
     f->event = a->entry;
     f->object = a->connector && *a->connector == '/' ? TEXT("%s", a->connector) : NULL;
     f->part = TEXT("%d", (int)a->entry->number);
     f->text = TEXT("%s", a->text ? a->text : "");
     f->summary = a->summary ? TEXT("%s", a->summary) : f->text;
-    f->related = related;
-    for (size_t i = 1; related && i < s->incident->count; i++)
-        related[f->related_count++] = a[i].last_seq;
+    f->last_events = last_events;
+    for (size_t i = 0; last_events && i < s->incident->count; i++)
+        last_events[f->event_groups++] = a[i].last_seq;
     f->since_ms = a->first_ms;
     f->count = (size_t)a->count;
     f->owner = a->owner ? TEXT("%s", a->owner) : NULL;
@@ -189,7 +191,7 @@ static const char *offer_host(const struct subject *s, struct finding *f,
         return NULL;
     io_addr_print(caller, false, text);
     offer(f, "add-host", TEXT("%s/%s", text, strchr(text, ':') ? "128" : "32"));
-    return TEXT("%s calls from %s, which is not listed. %s", mta_name, text, remark);
+    return TEXT("%s connects from %s, which is not listed. %s", mta_name, text, remark);
 }
 
 const char *offer_proven_host(const struct subject *s, struct finding *f)
@@ -202,6 +204,33 @@ const char *offer_proven_host(const struct subject *s, struct finding *f)
         return NULL;
     return offer_host(s, f, &caller, conf_str(connector, "remote-mta-name"),
                       "Its name and password are right");
+}
+
+struct last_refusal {
+    const char *connector, *attribute;
+    int64_t time_ms;
+};
+
+static void keep_last_refusal(void *ctx, const struct control_alert *a)
+{
+    struct last_refusal *last = ctx;
+    const char *attribute = control_alert_refusal(a);
+    const bool is_of_connector = a->connector && conf_dn_equal(a->connector, last->connector);
+
+    if (is_of_connector && attribute && *attribute && a->last_ms >= last->time_ms) {
+        last->attribute = attribute;
+        last->time_ms = a->last_ms;
+    }
+}
+
+void offer_refused_attribute(const struct subject *s, struct finding *f)
+{
+    const struct flow *in = &s->queue->flows[MTA_WAY_IN].flow;
+    struct last_refusal last = {.connector = f->object, .time_ms = in->succeeded_ms};
+
+    control_each_alert(s->c, keep_last_refusal, &last);
+    if (last.attribute)
+        offer(f, "edit", last.attribute);
 }
 
 /* The last refused caller may have nothing but the partner's name. */
@@ -242,7 +271,8 @@ bool peer_refused(const struct subject *s, struct finding *f)
     if (!field)
         return false;
     state_alert(s, f);
-    f->headline = "A peer was refused";
+    f->headline = "A connection was refused";
+    f->causes[0] = fault_key(s, f->object, INBOUND);
     may_be_unlisted = f->object && f->event->number == EVENT_NO_CONNECTOR;
     unlisted = may_be_unlisted ? offer_proven_host(s, f) : NULL;
     offer_events(s, f);
@@ -273,9 +303,8 @@ bool lost_by_restore(const struct subject *s, struct finding *f)
     return true;
 }
 
-/* This rests on the event and not on the mailbox, from which a terminal takes a message at once.
- * Each message has a problem of its own, so it rings and is notified whoever has taken the others.
- */
+/* This is based on the event, because a terminal removes the message from the mailbox at once. Each
+ * message is a separate alert, so it is notified even if earlier ones are still open. */
 bool distress_arrived(const struct subject *s, struct finding *f)
 {
     const struct control_alert *a = s->incident->alerts;
@@ -290,18 +319,19 @@ bool distress_arrived(const struct subject *s, struct finding *f)
     return true;
 }
 
-/* A connector that has not tried since the start has no failure either, so its mail must move. */
-static bool has_recovered(const struct subject *s, const char *dn)
+/* A connector that has not tried since the start has no failure either, so this requires a success.
+ */
+static bool has_recovered(const struct subject *s, const struct control_alert *a)
 {
-    const struct mta_queue *queue = mta_find_queue(s->c->p.mta, dn);
+    const struct mta_queue *queue = mta_find_queue(s->c->p.mta, a->connector);
     struct connector_figures connector;
 
     return queue && mta_is_home(queue) && connector_figures(queue, &connector) &&
-           !connector.failure && (connector.sent || !queue->count);
+           !connector.failure && queue->flows[MTA_WAY_OUT].flow.succeeded_ms >= a->last_ms;
 }
 
-/* Whether the alert tells of a state that has ended. */
-static bool is_over(const struct subject *s, const struct control_alert *a)
+/* Whether the events report a condition that is known to have ended. */
+static bool is_resolved(const struct subject *s, const struct control_alert *a)
 {
     switch (a->entry->number) {
     case EVENT_DISK_FULL:
@@ -310,22 +340,40 @@ static bool is_over(const struct subject *s, const struct control_alert *a)
     case EVENT_GATEWAY_STATE_FAILED:
     case EVENT_AFTN_CHANNEL_DOWN:
     case EVENT_AFTN_MTA_AWAY: return a->connector && !gateways_stop_mail(s->c, a->connector);
-    default: return is_failed_call(a) && has_recovered(s, a->connector);
+    default: return is_failed_connection(a) && has_recovered(s, a);
     }
 }
 
-/* Failed calls belong to the problem of their stopped connector, and come up only when that has
- * ended. A rejected change has done nothing, and its author has been told why. */
+static void name_causes(const struct subject *s, struct finding *f)
+{
+    const struct control_alert *a = s->incident->alerts;
+
+    switch (a->entry->number) {
+    case EVENT_DISK_FULL:
+    case EVENT_STORE_FULL: f->causes[0] = STORE_FAULT; break;
+    case EVENT_CONTENT_DAMAGED: f->causes[0] = DAMAGE_FAULT; break;
+    case EVENT_STACK_LISTEN_FAILED: f->causes[0] = "listener"; break;
+    case EVENT_SOURCE_FAILED: f->causes[0] = "source"; break;
+    case EVENT_USER_REFUSED: f->causes[0] = "agent-refused"; break;
+    default:
+        f->causes[0] = fault_key(s, f->object, OUTBOUND);
+        if (!is_failed_connection(a))
+            f->causes[1] = fault_key(s, f->object, INBOUND);
+    }
+}
+
+/* A rejected configuration change had no effect, and its author has seen the error. */
 bool not_acknowledged(const struct subject *s, struct finding *f)
 {
     const struct control_alert *a = s->incident->alerts;
 
-    if (lasting_refusal(s) || has_own_rule(a) || a->entry->number == EVENT_CONFIG_REJECTED ||
-        (is_failed_call(a) && connector_is_stopped(s, a->connector)))
+    if (lasting_refusal(s) || has_own_rule(a) || a->entry->number == EVENT_CONFIG_REJECTED)
         return false;
     describe_alert(s, f);
     f->headline = "Some events are not acknowledged";
-    if (f->summary && is_over(s, a))
-        f->summary = TEXT("over now: %s", f->summary);
+    if (f->summary && is_resolved(s, a))
+        f->summary = TEXT("resolved: %s", f->summary);
+    else
+        name_causes(s, f);
     return true;
 }

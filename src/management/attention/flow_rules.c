@@ -1,22 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The rules about ways in and out that keep failing (mta/queue/flows.h). They do not ask for the
- * cause, and only quote the last failure. */
+/* The rules about inbound and outbound flows that keep failing (mta/queue/flows.h), and about
+ * connector settings. They quote the last failure, whatever its cause. */
 #include "base/duration.h"
 #include "base/units.h"
 #include "conf/directory/index/aftn.h"
+#include "connector/common/unlisted_caller.h"
 #include "management/attention/rules.h"
 #include "management/common/context.h"
 
 enum {
     PASSWORD_NOTICE_MS = 72 * HOUR_MS,
     FAILURE_PATIENCE_MS = 20 * SECOND_MS,
-    /* Further mailboxes come up when these are cured, so that they cannot crowd out worse things.
+    /* Limit the number of mailbox alerts so that they cannot push more serious ones off the list.
      */
     MAILBOXES_LISTED = 50
 };
 
-/* Lines break now and then, and the sender may take its time to try again. So a single transfer
- * that has failed says nothing yet, and neither does a single abort. */
+/* Connections drop occasionally, and the sender may take a while to retry. A single failed transfer
+ * or abort is therefore ignored. */
 static bool keeps_failing(const struct subject *s, const struct mta_flow *f)
 {
     if (f->failed_transfers >= FLOW_FAILURES)
@@ -32,6 +33,7 @@ static bool keeps_failing(const struct subject *s, const struct mta_flow *f)
 static void describe(const struct subject *s, struct finding *f, const struct mta_flow *flow)
 {
     f->since_ms = flow->flow.failing_since_ms;
+    f->failed_ms = flow->flow.failed_ms;
     f->count = (size_t)flow->flow.failures;
     f->text = TEXT("%s", flow->flow.why);
     f->urgent = false;
@@ -41,8 +43,8 @@ static void describe(const struct subject *s, struct finding *f, const struct mt
 
 /* ---- connectors ------------------------------------------------------------------------------ */
 
-/* A gateway shares its address with all programs of its machine, so a caller from there counts only
- * once it has named itself. */
+/* A gateway shares its address with all programs on its host, so a connection from there counts
+ * only after the client has identified itself. */
 bool cannot_receive(const struct subject *s, struct finding *f)
 {
     const struct mta_flow *in = &s->queue->flows[MTA_WAY_IN];
@@ -52,18 +54,37 @@ bool cannot_receive(const struct subject *s, struct finding *f)
         (in->stage < MTA_STAGE_BIND && gateway_of_queue(s)))
         return false;
     f->is_explained = gateway_explains_queue(s);
-    f->headline = slice_has_prefix(slice_str(s->name), "to ")
-                      ? TEXT("Mail from %s cannot come in", s->name + strlen("to "))
-                      : TEXT("Mail cannot come in over %s", s->name);
+    f->headline = TEXT("Inbound mail from %s is failing", partner_name(s->name));
+    f->causes[0] = in->stage == MTA_STAGE_TRANSFER ? "store" : certificate_fault_of_connector(s);
     unlisted = offer_proven_host(s, f);
+    if (!unlisted && in->stage <= MTA_STAGE_BIND)
+        offer_refused_attribute(s, f);
     describe(s, f, in);
     if (unlisted)
         f->text = unlisted;
     return true;
 }
 
-/* While mail waits, other rules say more. This one goes on when the mail has expired or taken
- * another route. Gateways are watched in their own way. */
+/* The partner was refused for its address, which has since been added to remote-hosts. */
+bool awaits_partner_retry(const struct subject *s, struct finding *f)
+{
+    const struct mta_flow *in = &s->queue->flows[MTA_WAY_IN];
+    char address[IO_ADDR_TEXT];
+    struct io_addr caller;
+
+    if (!unlisted_caller_of(in, &caller) || s->connector.activation == MTA_NEVER ||
+        offer_proven_host(s, f))
+        return false;
+    describe(s, f, in);
+    io_addr_print(&caller, false, address);
+    f->state = "fixed";
+    f->headline = TEXT("Fixed, waiting for %s to retry", partner_name(s->name));
+    f->text = TEXT("Connections from %s are now accepted", address);
+    return true;
+}
+
+/* While mail is queued, other rules are more specific. This rule continues the alert after the mail
+ * has expired or been rerouted. Gateways have their own rules. */
 bool cannot_send(const struct subject *s, struct finding *f)
 {
     const struct mta_flow *out = &s->queue->flows[MTA_WAY_OUT];
@@ -72,45 +93,65 @@ bool cannot_send(const struct subject *s, struct finding *f)
         gateway_of_queue(s))
         return false;
     f->is_explained = f->count || s->connector.not_collected;
-    f->headline = mail_is(s, "Mail", "cannot go out");
+    f->headline = mail_is(s, "Outbound mail", "is failing");
     if (s->connector.has_test)
         offer(f, "test", NULL);
     describe(s, f, out);
+    describe_retries(s, f);
+    f->needs_person |= out->stage == MTA_STAGE_TRANSFER;
     f->text = with_fix(s, out->flow.why);
     return true;
 }
 
-/* Either some messages have failed again and again, or several have failed for a while, and none
- * has passed since. Only the second stops the connector's mail. A gateway defers single messages
- * for the other side's reasons, which is everyday life until they are late. */
-bool transfers_fail(const struct subject *s, struct finding *f)
+/* Gateways routinely defer messages. These only need an alert once they are late. */
+static bool is_deferred_by_gateway(const struct subject *s)
+{
+    const struct mta_failed_transfers *failed = &s->queue->failed_transfers;
+
+    return (failed->is_deferral || !failed->last_ms) && gateway_of_queue(s);
+}
+
+static void describe_failed_transfers(const struct subject *s, struct finding *f)
 {
     const struct mta_failed_transfers *t = &s->queue->failed_transfers;
     const struct mta_flow *out = &s->queue->flows[MTA_WAY_OUT];
-    const bool all_fail = out->failed_transfers >= FLOW_FAILURES && !t->object_id &&
-                          out->flow.failed_ms - out->flow.failing_since_ms >= FAILURE_PATIENCE_MS;
 
-    if (!f->count || !(all_fail || s->queue->census.failing) ||
-        ((t->is_deferral || !t->last_ms) && gateway_of_queue(s)))
-        return false;
     f->is_explained = connector_is_stopped(s, s->queue->dn) || gateway_explains_queue(s);
-    if (all_fail) {
-        f->level = ATTENTION_STOPPED;
-        f->alarm = true;
-        f->since_ms = out->flow.failing_since_ms;
-    } else {
-        f->count = s->queue->census.failing;
-    }
-    f->headline = mail_is(s, "Mail", all_fail ? "is stopped" : "is not taken");
+    f->state = "retrying";
     f->text =
-        TEXT("%zu message%s, because transfers keep failing%s%s%s", f->count,
-             f->count == 1 ? " waits" : "s wait", *out->flow.why ? ": " : "", out->flow.why,
+        TEXT("%zu message%s queued, because transfers keep failing%s%s%s", f->count,
+             plural(f->count), *out->flow.why ? ": " : "", out->flow.why,
              t->may_be_encoding ? ". If the peer is PP or ISODE, set extensions to explicit" : "");
     if (!out->flow.failures && s->queue->profile.has_sent_explicit && !s->queue->profile.reads)
         f->text = "Mail with extensions waits, because " MTA_MAY_BE_PP;
-    offer_items(s, f, "-state:held", "reroute");
     if (t->may_be_encoding)
         offer(f, "edit", "extensions");
+    offer_items(s, f, "-state:held", "reroute");
+}
+
+bool all_transfers_fail(const struct subject *s, struct finding *f)
+{
+    const struct mta_flow *out = &s->queue->flows[MTA_WAY_OUT];
+    const bool several_messages_fail =
+        out->failed_transfers >= FLOW_FAILURES && !s->queue->failed_transfers.object_id;
+    const int64_t lasted_ms = out->flow.failed_ms - out->flow.failing_since_ms;
+
+    if (!f->count || !several_messages_fail || lasted_ms < FAILURE_PATIENCE_MS ||
+        is_deferred_by_gateway(s))
+        return false;
+    f->since_ms = out->flow.failing_since_ms;
+    f->headline = mail_is(s, "Mail", "is stopped");
+    describe_failed_transfers(s, f);
+    return true;
+}
+
+bool some_transfers_fail(const struct subject *s, struct finding *f)
+{
+    if (!f->count || !s->queue->census.failing || is_deferred_by_gateway(s))
+        return false;
+    f->count = s->queue->census.failing;
+    f->headline = mail_is(s, "Mail", "is not being accepted");
+    describe_failed_transfers(s, f);
     return true;
 }
 
@@ -139,33 +180,43 @@ bool calls_from_elsewhere(const struct subject *s, struct finding *f)
     f->headline = mail_is(s, "Mail", "leaves from an unexpected address");
     f->text = TEXT("Our source address %s is not our public address %s. %s",
                    s->connector.other_source, s->connector.public_source, s->connector.source_fix);
+    if (x4_json_text(s->connector.failure, "fix"))
+        f->causes[0] = fault_key(s, f->object, OUTBOUND);
     offer(f, "edit", "local-address");
     return true;
 }
 
-bool password_changes(const struct subject *s, struct finding *f)
+bool uses_new_password(const struct subject *s, struct finding *f)
 {
     const struct conf_object *o = directory_find(mta_directory(s->c->p.mta), s->queue->dn);
     const struct flow *used = &s->queue->flows[MTA_WAY_NEW_PASSWORD].flow;
+
+    if (!o || !used->failures || !x4_json_text_is(o->json, "old-password-until", used->why))
+        return false;
+    f->part = "used"; /* A separate id lets the warning about the old password be resolved. */
+    f->count = 1;
+    f->headline = TEXT("%s uses its new password", conf_str(o, "remote-mta-name"));
+    f->text = "Make the new password the remote-mta-password, and remove "
+              "new-remote-mta-password and old-password-until";
+    offer(f, "edit", "old-password-until");
+    return true;
+}
+
+bool old_password_expires(const struct subject *s, struct finding *f)
+{
+    const struct conf_object *o = directory_find(mta_directory(s->c->p.mta), s->queue->dn);
     const char *end = o ? x4_json_text(o->json, "old-password-until") : NULL;
     int64_t end_ms;
 
-    if (!end || !conf_time(o, "old-password-until", true, &end_ms))
+    if (!end || !conf_time(o, "old-password-until", true, &end_ms) || uses_new_password(s, f))
         return false;
-    if (used->failures && strcmp(used->why, end) == 0) {
-        f->newest = used->failed_ms;
-        f->headline = TEXT("%s uses its new password", conf_str(o, "remote-mta-name"));
-        f->text = "Make the new password the remote-mta-password, and remove "
-                  "new-remote-mta-password and old-password-until";
-    } else if (end_ms - mta_wall(s->c->p.mta) < PASSWORD_NOTICE_MS) {
-        f->headline = TEXT("%s does not use its new password yet", conf_str(o, "remote-mta-name"));
-        f->text = TEXT("The old password is refused after %s. Remind the partner, or change "
-                       "old-password-until",
-                       end);
-    }
     f->count = 1;
+    f->headline = TEXT("%s does not use its new password yet", conf_str(o, "remote-mta-name"));
+    f->text = TEXT(
+        "The old password is refused after %s. Remind the partner, or change old-password-until",
+        end);
     offer(f, "edit", "old-password-until");
-    return f->text != NULL;
+    return end_ms - mta_wall(s->c->p.mta) < PASSWORD_NOTICE_MS;
 }
 
 bool may_lose_order(const struct subject *s, struct finding *f)
@@ -192,7 +243,7 @@ bool agent_is_refused(const struct subject *s, struct finding *f)
         return false;
     f->object = TEXT("%s", s->object->dn);
     f->is_explained = s->failing[s->way] > MAILBOXES_LISTED;
-    f->headline = TEXT("The agent of the mailbox %s is refused", s->name);
+    f->headline = TEXT("Login to mailbox %s failed", s->name);
     describe(s, f, s->flow);
     return true;
 }
@@ -206,15 +257,17 @@ bool is_uncollected(const struct subject *s, struct finding *f)
     f->object = TEXT("%s", s->object->dn);
     f->since_ms = s->flow->flow.failing_since_ms;
     f->is_explained = s->failing[s->way] > MAILBOXES_LISTED;
-    f->headline = TEXT("Mail lies uncollected in the mailbox %s", s->name);
-    f->text = TEXT("%s for %s. See to the program that fetches it", s->flow->flow.why,
+    f->causes[0] = fault_key(s, f->object, INBOUND);
+    f->headline = TEXT("Mail in mailbox %s is not being collected", s->name);
+    f->text = TEXT("%s for %s. Check the program that fetches it", s->flow->flow.why,
                    duration_text(mta_wall(control_mta(s->c)) - f->since_ms, age));
     offer(f, "mailbox", NULL);
     offer(f, "edit", "collect-alarm");
     return true;
 }
 
-/* The rule "distress" rests on an event, which expires. alerts.c then leaves this in its place. */
+/* The other rule "distress" is based on an event. When that expires, events/alerts.c records this
+ * flow instead. */
 bool distress_is_unconfirmed(const struct subject *s, struct finding *f)
 {
     if (s->way != MTA_WAY_UNCONFIRMED)

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps each flow in a note (a small value in the store), so that neither a restart nor a failover
- * ends an alarm. The nodes of a cluster read each other's notes, and the latest change holds: a
- * partner whom one node has refused may get through at another. */
+/* Saves each flow in a note (a small value in the store), so that neither a restart nor a failover
+ * clears an alert. The nodes of a cluster read each other's notes, and the latest change wins,
+ * because a partner that one node refused may succeed at another. */
 #include "management/attention/flows.h"
 
 #include "base/units.h"
+#include "management/attention/policy.h"
 #include "management/common/cluster_view.h"
 #include "management/common/context.h"
 #include "management/common/task.h"
@@ -17,8 +18,9 @@
 
 enum {
     TICK_MS = SECOND_MS,
-    SUCCESS_SAVED_MS = 5 * MINUTE_MS, /* So seldom a flow that works is written. */
-    SHARED_MS = 10 * SECOND_MS,       /* A connector's is shown by other nodes too. */
+    SUCCESS_SAVED_MS = 5 * MINUTE_MS, /* how often a healthy flow is saved */
+    SHARED_MS = 10 * SECOND_MS,       /* the same for a connector in a cluster */
+    LAST_RETRY_MS = 20 * SECOND_MS,   /* before the end of the grace period */
     READ_MS = 3 * SECOND_MS,
     READ_MS_PER_NOTE = 5, /* The more mailboxes have agents, the less often the notes are read. */
 };
@@ -132,21 +134,42 @@ void flow_watch_save(struct flow_watch *w, bool all_of_them)
 
 /* ---- the timer ------------------------------------------------------------------------------- */
 
-/* A connector without mail makes no call, and so would never learn that its peer is back. The
- * pauses grow up to open-interval, because a peer may block a caller that keeps failing. */
-static void call_if_due(const struct control *c, const struct mta_queue *queue)
+/* A connector without mail does not connect, and so would never learn that its partner is back. The
+ * interval grows up to open-interval, because a partner may block a client that keeps failing. */
+static bool is_idle_retry_due(const struct flow *out, const struct connector_figures *connector,
+                              int64_t now_ms)
+{
+    const int64_t rested_ms = now_ms - out->failed_ms;
+    const int64_t lasted_ms = out->failed_ms - out->failing_since_ms;
+
+    return rested_ms >= FLOW_PATIENCE_MS / 2 &&
+           (rested_ms >= lasted_ms || rested_ms >= connector->open_interval_ms);
+}
+
+/* Regular retries are minutes apart by the end of the grace period. One extra attempt avoids paging
+ * somebody about a partner that has already recovered. */
+static bool is_last_retry_due(const struct control *c, const struct flow *out,
+                              const struct connector_figures *connector)
+{
+    const int64_t due_ms = out->failing_since_ms + policy_grace_ms(c) - LAST_RETRY_MS;
+
+    return x4_json_flag(connector->failure, "transient") && out->failed_ms < due_ms &&
+           mta_wall(c->p.mta) >= due_ms;
+}
+
+static void retry_if_due(const struct control *c, const struct mta_queue *queue)
 {
     const struct mta_flow *out = &queue->flows[MTA_WAY_OUT];
-    const int64_t rested_ms = mta_wall(c->p.mta) - out->flow.failed_ms;
-    const int64_t lasted_ms = out->flow.failed_ms - out->flow.failing_since_ms;
+    const bool is_idle = queue->count == queue->held_count;
     struct connector_figures connector;
 
-    if (!out->flow.failures || out->stage != MTA_STAGE_BIND || queue->count > queue->held_count ||
-        !connector_figures(queue, &connector) || connector.activation != MTA_ACTIVE ||
-        connector.is_in_use)
+    if (!out->flow.failures || out->stage != MTA_STAGE_BIND ||
+        !connector_figures(queue, &connector))
         return;
-    if (rested_ms >= FLOW_PATIENCE_MS / 2 &&
-        (rested_ms >= lasted_ms || rested_ms >= connector.open_interval_ms))
+    if (connector.activation != MTA_ACTIVE || connector.is_in_use)
+        return;
+    if (is_last_retry_due(c, &out->flow, &connector) ||
+        (is_idle && is_idle_retry_due(&out->flow, &connector, mta_wall(c->p.mta))))
         connectors_open(c->p.connectors, queue->dn);
 }
 
@@ -159,7 +182,7 @@ static void tick(void *ctx)
     if (c->cluster_view && !w->task.is_reading && control_now(c) >= w->read_at)
         task_try_read(w, read_notes, adopt_notes);
     for (struct mta_queue *q = NULL; (q = mta_next_queue(c->p.mta, q)) != NULL;) {
-        call_if_due(c, q);
+        retry_if_due(c, q);
         /* If only one message has failed, the fault has probably left the queue with it. */
         if (!q->count && q->failed_transfers.object_id && mta_is_home(q) &&
             q->flows[MTA_WAY_OUT].stage == MTA_STAGE_TRANSFER)

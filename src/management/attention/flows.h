@@ -5,7 +5,7 @@
 
 #include "management/common/common.h"
 
-/* flow_watch.c: keeps the flows in the store, and has connectors that fail try again. */
+/* flow_watch.c: keeps the flows in the store, and makes failing connectors retry. */
 struct flow_watch *flow_watch_new(struct control *c);
 /* Stores the flows that have begun or ceased to fail, or with all_of_them any that has changed. */
 void flow_watch_save(struct flow_watch *watch, bool all_of_them);
@@ -17,5 +17,5 @@ struct task *bounce_watch_new(struct control *c);
 struct silence_watch *silence_watch_new(struct control *c);
 void silence_watch_save(struct silence_watch *watch);
 
-/* uncollected.c: finds the mailboxes whose agents leave mail lying. */
+/* uncollected.c: finds the mailboxes whose mail is not being collected. */
 struct uncollected *uncollected_new(struct control *c);

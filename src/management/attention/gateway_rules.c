@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The rules that put gateways on the list of what needs an operator: one does not run, it runs but
- * passes no mail, or its certificate ends. The first two hold even if nothing is queued, because
- * mail from the other side then waits where the MTA cannot see it. An AFTN gateway also has cases.
- */
+/* The rules about gateways, and about the cases of an AFTN gateway. A stopped or blocked gateway
+ * raises an alert even if nothing is queued, because mail from its other side is then queued where
+ * the MTA cannot see it. */
 #include "base/units.h"
 #include "management/attention/certificates.h"
 #include "management/attention/rules.h"
@@ -11,7 +10,7 @@
 
 #include <stdlib.h>
 
-/* A gateway that is being restarted is not worth an alarm, unless it had one. */
+/* Restarting a healthy gateway raises no alert. */
 enum { RESTART_MS = 2 * SECOND_MS };
 
 /* A disabled connector shows that the gateway is meant to be out of use. */
@@ -29,13 +28,18 @@ static bool is_faulty(const struct subject *s, const json_t *gateway, const char
     return x4_json_text_is(gateway, "state", state) && !is_disabled(s, gateway);
 }
 
-const json_t *gateway_of_queue(const struct subject *s)
+const json_t *gateway_of_connector(const struct subject *s, const char *dn)
 {
     JSON_FOR(gateway, s->gateways) {
-        if (x4_json_text_is(gateway, "connector", s->queue->dn))
+        if (x4_json_text_is(gateway, "connector", dn))
             return gateway;
     }
     return NULL;
+}
+
+const json_t *gateway_of_queue(const struct subject *s)
+{
+    return gateway_of_connector(s, s->queue->dn);
 }
 
 bool gateway_explains_queue(const struct subject *s)
@@ -50,11 +54,13 @@ static void describe(const struct subject *s, struct finding *f, const char *hea
 {
     const size_t queued = (size_t)x4_json_int(s->gateway, "queued");
     const char *waiting =
-        queued ? TEXT("%zu message%s for it. ", queued, queued == 1 ? " waits" : "s wait") : "";
+        queued ? TEXT("%zu message%s for it. ", queued, queued == 1 ? " is queued" : "s are queued")
+               : "";
 
     f->object = TEXT("%s", x4_json_text_or(s->gateway, "gateway", ""));
     f->since_ms = x4_json_int(s->gateway, "since-ms");
     f->count = queued ? queued : 1;
+    f->fault = fault_key(s, x4_json_text(s->gateway, "connector"), OUTBOUND);
     f->headline = TEXT("The gateway %s %s", x4_json_text_or(s->gateway, "name", ""), headline);
     f->text = waiting
                   ? TEXT("The gateway %s %s. %s%s", opening, x4_json_text_or(s->gateway, "why", ""),
@@ -74,11 +80,11 @@ bool gateway_is_stopped(const struct subject *s, struct finding *f)
 {
     const int64_t for_ms = mta_wall(control_mta(s->c)) - x4_json_int(s->gateway, "since-ms");
     const json_t *flows = json_object_get(s->gateway, "flows");
-    const bool was_well = !x4_json_int(json_object_get(flows, "in"), "failures") &&
-                          !x4_json_int(json_object_get(flows, "out"), "failures");
+    const bool was_healthy = !x4_json_int(json_object_get(flows, "in"), "failures") &&
+                             !x4_json_int(json_object_get(flows, "out"), "failures");
 
     if (!is_faulty(s, s->gateway, "stopped") ||
-        (was_well && for_ms >= 0 && for_ms < RESTART_MS && !x4_json_int(s->gateway, "queued")))
+        (was_healthy && for_ms >= 0 && for_ms < RESTART_MS && !x4_json_int(s->gateway, "queued")))
         return false;
     if (x4_json_flag(s->gateway, "other-answers"))
         describe(s, f, "does not answer", "does not answer:");
@@ -91,7 +97,7 @@ bool gateway_is_blocked(const struct subject *s, struct finding *f)
 {
     if (!is_faulty(s, s->gateway, "blocked"))
         return false;
-    describe(s, f, "passes no mail", "runs, but");
+    describe(s, f, "is blocked", "runs, but");
     return true;
 }
 
@@ -101,6 +107,7 @@ bool gateway_is_silent(const struct subject *s, struct finding *f)
         return false;
     describe(s, f, "does not report", "");
     f->text = f->summary;
+    f->fault = NULL; /* Mail still passes, so this must not hide late mail. */
     return true;
 }
 
@@ -112,8 +119,8 @@ bool gateway_is_outdated(const struct subject *s, struct finding *f)
         return false;
     f->object = TEXT("%s", x4_json_text_or(s->gateway, "gateway", ""));
     f->headline = TEXT("The gateway %s is outdated", x4_json_text_or(s->gateway, "name", ""));
-    f->text = TEXT("Its release %s does not keep the rules about security labels and borrowed "
-                   "names. Upgrade it, and restart it",
+    f->text = TEXT("Its release %s does not enforce the restrictions on security labels and "
+                   "spoofed senders. Upgrade and restart it",
                    version);
     offer(f, "gateway", NULL);
     return true;
@@ -126,14 +133,14 @@ bool gateway_is_on_loopback(const struct subject *s, struct finding *f)
     if (!warning || !is_faulty(s, s->gateway, "running"))
         return false;
     f->object = TEXT("%s", x4_json_text_or(s->gateway, "gateway", ""));
-    f->headline =
-        TEXT("Only one node can call the gateway %s", x4_json_text_or(s->gateway, "name", ""));
+    f->headline = TEXT("Only one node can connect to the gateway %s",
+                       x4_json_text_or(s->gateway, "name", ""));
     f->text = TEXT("%s", warning);
     offer(f, "gateway", NULL);
     return true;
 }
 
-bool gateway_certificate_ends(const struct subject *s, struct finding *f)
+bool gateway_certificate_is_due(const struct subject *s, struct finding *f)
 {
     const json_t *certificate = json_object_get(s->gateway, "certificate");
     const int64_t days = certificate_days_left(s->c, certificate);
@@ -142,11 +149,9 @@ bool gateway_certificate_ends(const struct subject *s, struct finding *f)
 
     if (!when)
         return false;
-    f->alarm = !days;
-    f->level = days ? f->level : ATTENTION_STOPPED;
     f->object = TEXT("%s", x4_json_text_or(s->gateway, "gateway", ""));
     f->headline = TEXT("The certificate of the gateway %s %s",
-                       x4_json_text_or(s->gateway, "name", ""), days ? "ends soon" : when);
+                       x4_json_text_or(s->gateway, "name", ""), days ? "expires soon" : when);
     f->text = TEXT("The gateway's certificate %s %s. Replace it and its key; the gateway needs no "
                    "restart",
                    x4_json_text_or(certificate, "file", ""), when);
@@ -154,9 +159,15 @@ bool gateway_certificate_ends(const struct subject *s, struct finding *f)
     return true;
 }
 
+bool gateway_certificate_expired(const struct subject *s, struct finding *f)
+{
+    return certificate_days_left(s->c, json_object_get(s->gateway, "certificate")) == 0 &&
+           gateway_certificate_is_due(s, f);
+}
+
 /* ---- the control position of an AFTN gateway ------------------------------------------------- */
 
-/* A message can be delivered before the gateway's next poll tells of its case. Other nodes learn of
+/* A message can be delivered before the gateway's next poll reports its case. Other nodes learn of
  * that up to two seconds later. */
 enum { CASE_FOLLOWS_MS = SECOND_MS, CASE_SPREADS_MS = 3 * SECOND_MS };
 
@@ -179,7 +190,7 @@ bool aftn_rings_for(const struct subject *s, const struct control_alert *alert)
     return false;
 }
 
-/* All alarms of a gateway are one finding, so none looks solved while any is open. */
+/* All alarms of a gateway are one finding, so none looks resolved while any is open. */
 bool aftn_has_alarm(const struct subject *s, struct finding *f)
 {
     const json_t *channel = json_object_get(s->gateway, "channel");
@@ -218,12 +229,17 @@ bool aftn_has_cases(const struct subject *s, struct finding *f)
                        x4_json_text_or(s->gateway, "name", ""), f->count, plural(f->count));
     f->text = TEXT("%zu case%s for a person at the control position", f->count,
                    count == 1 ? " waits" : "s wait");
-    if (x4_json_int(channel, "held-distress")) {
-        f->level = ATTENTION_STOPPED;
-        f->is_distress = f->urgent = true;
-        f->headline = TEXT("The gateway %s still holds a distress message (SS)",
-                           x4_json_text_or(s->gateway, "name", ""));
-    }
     offer(f, "aftn-cases", NULL);
+    return true;
+}
+
+bool aftn_holds_distress(const struct subject *s, struct finding *f)
+{
+    if (!x4_json_int(json_object_get(s->gateway, "channel"), "held-distress") ||
+        !aftn_has_cases(s, f))
+        return false;
+    f->is_distress = f->urgent = true;
+    f->headline = TEXT("The gateway %s still holds a distress message (SS)",
+                       x4_json_text_or(s->gateway, "name", ""));
     return true;
 }

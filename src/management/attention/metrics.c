@@ -16,7 +16,20 @@ static void count_by_rule(void *by_rule, const char *id, const struct finding *f
 {
     (void)id;
     (void)since_ms;
-    control_count(by_rule, finding->rule, 1);
+    control_count(by_rule, finding->rule->name, 1);
+}
+
+static void put_alert(void *out, const char *id, const struct finding *f, int64_t since_ms)
+{
+    const char *const labels[] = {"severity", alert_severities[f->severity],
+                                  "rule",     f->rule->name,
+                                  "name",     f->object ? conf_dn_leaf(f->object) : "",
+                                  "id",       id,
+                                  NULL};
+
+    (void)since_ms;
+    if (!f->part_of && f->severity != ALERT_NOTICE)
+        admin_metric_labelled(out, labels, 1);
 }
 
 static void problem_metrics(struct control *c, struct admin_metrics *out)
@@ -34,9 +47,12 @@ static void problem_metrics(struct control *c, struct admin_metrics *out)
     JSON_FOR_MEMBER(rule, count, by_rule)
         admin_metric_value(out, "rule", rule, (double)json_integer_value(count));
     json_decref(by_rule);
+    admin_metric(out, ADMIN_GAUGE, "x400d_alert",
+                 "1 for each warning or critical alert of this node");
+    attention_each_open(c, put_alert, out);
     verdict = verdict_from(c, digest);
     admin_metric(out, ADMIN_GAUGE, "x400d_attention_level",
-                 "The verdict on the whole MTA: 0 ok, 1 warning, 2 critical");
+                 "Health of the whole MTA: 0 ok, 1 warning, 2 critical");
     admin_metric_value(out, NULL, NULL,
                        words_index("ok|warning|critical", x4_json_text_or(verdict, "level", "")));
     json_decref(verdict);
@@ -193,10 +209,10 @@ static void flow_metrics(struct control *c, struct admin_metrics *out)
                             json_copy(json_object_get(row, "flows")));
     mta_each_flow(t.mta, add_flow, &t);
     admin_metric(out, ADMIN_GAUGE, "x400d_flow_failing_seconds",
-                 "For how long a way in or out has only failed; 0 if it works");
+                 "For how long a direction has been failing; 0 if it works");
     put_flows(c, t.by_object, true, out);
     admin_metric(out, ADMIN_GAUGE, "x400d_flow_success_timestamp_seconds",
-                 "When a call or transfer on a way in or out has last succeeded");
+                 "Time of the last successful connection or transfer in a direction");
     put_flows(c, t.by_object, false, out);
     json_decref(t.by_object);
     json_decref(programs);
@@ -219,7 +235,7 @@ static void certificate_metrics(const struct control *c, struct admin_metrics *o
     json_t *files = trust_files(c->p.connectors);
 
     admin_metric(out, ADMIN_GAUGE, "x400d_certificate_end_timestamp_seconds",
-                 "When the certificate or revocation list that is in use ends");
+                 "When the certificate or revocation list that is in use expires");
     JSON_FOR(file, files) {
         if (json_object_get(file, "ends-ms"))
             put_for_file(out, file, (double)x4_json_int(file, "ends-ms") / SECOND_MS);

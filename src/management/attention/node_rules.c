@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The rules that put nodes on the list of what needs an operator: this node is not ready, it keeps
- * an old configuration, or another node has died. A dead node is reported only by the one node that
- * does the cluster's housekeeping (the "upkeep"), so that it is listed once. */
+/* The rules about nodes: this node is not ready or has an outdated configuration, or another node
+ * has failed. A failed node is reported only by the node that does the cluster's housekeeping (the
+ * "upkeep"), so that it is listed once. */
 #include "management/attention/rules.h"
 #include "management/common/cluster_view.h"
 #include "management/common/context.h"
@@ -24,20 +24,30 @@ static bool is_any_other_ready(const struct control *c)
 
 bool node_is_not_ready(const struct subject *s, struct finding *f)
 {
-    const struct control *c = s->c;
-    const enum mta_node_state state = mta_node_state(c->p.mta);
-    const bool drains = state == MTA_NODE_DRAINING;
-    const bool mail_flows = state < MTA_NODE_FROZEN && is_any_other_ready(c);
-
-    f->level = mail_flows ? ATTENTION_LOOK : f->level;
-    f->alarm = !drains || (c->cluster_view && !mail_flows);
-    f->headline = state == MTA_NODE_FROZEN         ? "The database does not answer"
-                  : c->cluster_view && !mail_flows ? "No node is ready"
-                  : drains                         ? "A node is drained"
-                                                   : "A node does not work";
-    f->text = control_why_not_ready(c->p.mta);
-    f->offers[0].action = "cluster";
+    switch (mta_node_state(s->c->p.mta)) {
+    case MTA_NODE_FROZEN: f->headline = "The database does not answer"; break;
+    case MTA_NODE_DRAINING: f->headline = "A node is drained"; break;
+    default: f->headline = "A node is not working";
+    }
+    f->text = control_why_not_ready(s->c->p.mta);
+    offer(f, "cluster", NULL);
     return f->text != NULL;
+}
+
+bool node_is_drained(const struct subject *s, struct finding *f)
+{
+    return mta_node_state(s->c->p.mta) == MTA_NODE_DRAINING && node_is_not_ready(s, f);
+}
+
+bool no_node_is_ready(const struct subject *s, struct finding *f)
+{
+    const enum mta_node_state state = mta_node_state(s->c->p.mta);
+
+    if (!node_is_not_ready(s, f) || (state < MTA_NODE_FROZEN && is_any_other_ready(s->c)))
+        return false;
+    if (s->c->cluster_view && state != MTA_NODE_FROZEN)
+        f->headline = "No node is ready";
+    return true;
 }
 
 bool node_is_behind(const struct subject *s, struct finding *f)

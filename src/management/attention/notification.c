@@ -30,17 +30,17 @@ json_t *notification_problem(const char *id, const struct finding *f, int64_t si
 {
     json_t *summary = finding_summary(f);
     json_t *problem = json_pack(
-        "{s:s, s:s, s:s, s:s, s:s*, s:o, s:o, s:I}", "id", id, "rule", f->rule, "level",
-        attention_levels[f->level], "severity", verdict_levels[verdict_level_of(f)], "object",
-        f->object, "headline", one_line(f->event ? json_string_value(summary) : f->headline),
-        "summary", one_line(json_string_value(summary)), "since-ms", (json_int_t)since_ms);
+        "{s:s, s:s, s:s, s:s, s:s*, s:o, s:o, s:I}", "id", id, "rule", f->rule->name, "level",
+        attention_levels[f->level], "severity", verdict_levels[f->severity], "object", f->object,
+        "headline", one_line(f->event ? json_string_value(summary) : f->headline), "summary",
+        one_line(json_string_value(summary)), "since-ms", (json_int_t)since_ms);
 
     json_decref(summary);
     return problem;
 }
 
-/* A summary can quote what a stranger has sent, such as the name of an MTA. A chat must not make a
- * mention, a link with a false label or a picture of that. */
+/* A summary can quote text from an unauthenticated client, such as an MTA name. A chat service must
+ * not turn that into a mention, a disguised link or an image. */
 static void put_without_markup(struct buf *out, const char *text)
 {
     for (; *text; text++) {
@@ -69,11 +69,12 @@ static void put_line(struct buf *out, const char *mta_name, const json_t *proble
     put_without_markup(out, mta_name);
     if (has_ended(problem))
         buf_printf(
-            out, ", %s after %s: ", x4_json_text(problem, "dismissed-by") ? "dismissed" : "solved",
+            out,
+            ", %s after %s: ", x4_json_text(problem, "dismissed-by") ? "dismissed" : "resolved",
             duration_text(x4_json_int(problem, "ended-ms") - x4_json_int(problem, "since-ms"),
                           lasted));
     else
-        buf_printf(out, ", %s: ", strcmp(severity, "ok") == 0 ? "logged" : severity);
+        buf_printf(out, ", %s: ", strcmp(severity, "ok") == 0 ? "notice" : severity);
     put_without_markup(
         out, x4_json_text_or(problem, in_full && !has_ended(problem) ? "summary" : "headline", ""));
 }

@@ -1,15 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Decides which problems somebody is told of, and when.
+/* Decides which alerts are notified, and when.
  *
- * Each review compares the open problems with those that have been told. A difference that has
- * lasted for the delay is due, and all that is due goes into one notification. A few notifications
- * may follow each other at once, and then one a minute. Nothing is lost by waiting, because the
- * difference is still there at the next review. Distress waits neither for the delay nor its turn.
+ * Each review compares the open problems with those already notified. A difference that has lasted
+ * for the delay is due, and everything that is due goes into one notification. A few notifications
+ * may be sent in a burst, and then one per minute. Waiting loses nothing, because the next review
+ * finds the same difference. Distress is exempt from both the delay and the rate limit.
  *
- * What has been told is kept in notes (small values in the store), so that a restart repeats
- * nothing. In a cluster each node tells of the problems that it reports. It reads the notes again
- * before it does, because another node may have told of the problem before its queue moved here. If
- * the store does not answer, it tells all the same: twice is better than never. */
+ * A fault can pass from rule to rule, as when the mail for an unreachable partner expires. It is
+ * notified again only if it becomes more severe, and is resolved when none of its problems is open.
+ *
+ * What was sent is kept in notes (small values in the store), so that a restart repeats nothing. In
+ * a cluster each node notifies the problems that it reports. It first reads the notes again,
+ * because another node may have notified the problem before its queue moved here. If the store does
+ * not answer, it notifies anyway: twice is better than never. */
 #include "management/attention/outbox.h"
 
 #include "base/units.h"
@@ -33,19 +36,24 @@ enum {
     READ_AGAIN_MS = MINUTE_MS, /* for problems that have ended while they moved here */
     READ_WAIT_MS = 5 * SECOND_MS,
     WATCHED_MAX = 8192,
+    NOT_SENT = -1,
 };
 #define TOPIC   "notified"
 #define NOTE_MS (INT64_C(365) * DAY_MS)
 
-/* A problem that is open, or has been told as open. */
+/* A problem that is open, or has been notified as open. */
 struct watched {
     const char *id;     /* first, for sorted_table.h */
     json_t *found;      /* the latest finding with its duty and node; NULL: none in this run */
-    json_t *told;       /* the same, as it was told; NULL: nobody has been told */
+    json_t *sent;       /* the same, as it was notified; NULL: not notified */
     int64_t changed_at; /* when it was opened or closed; monotonic */
     int64_t closed_ms;
-    bool is_open, was_open, is_distress;
-    bool is_settled; /* We know whether it was told: its note has been read since we have it. */
+    bool is_open, was_open; /* Any problem of its fault is open. */
+    bool is_distress;
+    bool is_reportable,
+        was_reportable; /* It is open, severe enough, and not part of another row. */
+    int fault_severity; /* the highest that has been sent for its fault, or NOT_SENT */
+    bool is_settled; /* We know whether it was notified: its note has been read since we have it. */
 };
 
 struct notify {
@@ -56,7 +64,8 @@ struct notify {
     json_t *notes;       /* by id, while they are being read */
     int64_t read_at;     /* when the last read began */
     bool has_read;
-    struct task *test; /* its answer has the results so far */
+    json_t *open_faults; /* a set, during a review */
+    struct task *test;   /* its answer has the results so far */
     size_t count;
     struct watched *by_id[WATCHED_MAX];
 };
@@ -76,7 +85,7 @@ static struct watched *watch(struct notify *n, const char *id)
     return w;
 }
 
-/* Is it for this node to tell of the end? The upkeep takes over for a connector that is gone. */
+/* Whether this node notifies the resolution. The upkeep node does for a deleted connector. */
 static bool is_ours(const struct control *c, const json_t *record)
 {
     const char *duty = x4_json_text(record, "duty");
@@ -110,7 +119,7 @@ static void notes_read(void *ctx, int result)
         struct watched *w = n->by_id[i];
 
         if (!w->is_settled || !w->found)
-            x4_json_replace(&w->told, json_incref(json_object_get(n->notes, w->id)));
+            x4_json_replace(&w->sent, json_incref(json_object_get(n->notes, w->id)));
         w->is_settled = true;
     }
     n->has_read |= !result;
@@ -134,9 +143,9 @@ static void read_notes_if_needed(struct notify *n)
 
 static void write_note(const struct notify *n, struct store_txn *txn, const struct watched *w)
 {
-    if (txn && w->told)
+    if (txn && w->sent)
         mta_note_put(txn, slice_str(TOPIC), slice_str(w->id), mta_wall(n->task.c->p.mta) + NOTE_MS,
-                     json_incref(w->told));
+                     json_incref(w->sent));
     else if (txn)
         store_delete_note(txn, slice_str(TOPIC), slice_str(w->id));
 }
@@ -146,77 +155,105 @@ static void write_note(const struct notify *n, struct store_txn *txn, const stru
 static void note_open(void *ctx, const char *id, const struct finding *f, int64_t since_ms)
 {
     struct notify *n = ctx;
-    struct watched *w = verdict_level_of(f) >= n->params.least ? watch(n, id) : NULL;
-    json_t *found =
-        w ? json_pack("{s:o, s:s*, s:s, s:I}", "matter", notification_problem(id, f, since_ms),
-                      "duty", f->duty ? f->duty->dn : NULL, "node", n->task.c->p.node, "newest",
-                      (json_int_t)f->newest)
-          : NULL;
+    const bool is_reportable = f->severity >= n->params.least && !f->part_of;
+    struct watched *w = is_reportable ? watch(n, id) : sorted_table_find(n->by_id, n->count, id);
 
-    if (found) {
-        x4_json_replace(&w->found, found);
-        w->is_open = true;
-        w->is_distress = f->is_distress;
-    }
+    json_object_set_new(n->open_faults, f->fault, json_true());
+    if (!w)
+        return;
+    x4_json_replace(&w->found, json_pack("{s:o, s:s, s:s*, s:s, s:I}", "matter",
+                                         notification_problem(id, f, since_ms), "fault", f->fault,
+                                         "duty", f->duty ? f->duty->dn : NULL, "node",
+                                         n->task.c->p.node, "newest", (json_int_t)f->newest));
+    w->is_reportable = is_reportable && w->found;
+    w->is_distress = f->is_distress;
 }
 
 static void free_watched(struct watched *w)
 {
     json_decref(w->found);
-    json_decref(w->told);
+    json_decref(w->sent);
     free(w);
-}
-
-static const char *object_of(const struct watched *w)
-{
-    return x4_json_text(json_object_get(w->found, "matter"), "object");
-}
-
-/* One outage can pass from rule to rule, as when a blocked gateway is then found stopped. So a new
- * entry goes on with the delay of one about the same object that has just ended untold. */
-static void follow_problems(struct notify *n)
-{
-    json_t *untold = json_object();
-    size_t kept = 0;
-
-    for (size_t i = 0; i < n->count; i++)
-        n->by_id[i]->is_open = false;
-    attention_each_open(n->task.c, note_open, n);
-    for (size_t i = 0; i < n->count; i++) {
-        const struct watched *w = n->by_id[i];
-
-        if (w->was_open && !w->is_open && !w->told)
-            json_object_set_new(untold, object_of(w), json_integer(w->changed_at));
-    }
-    for (size_t i = 0; i < n->count; i++) {
-        struct watched *w = n->by_id[i];
-        const json_t *since = json_object_get(untold, object_of(w));
-
-        if (w->is_open != w->was_open) {
-            w->changed_at =
-                w->is_open && since ? json_integer_value(since) : control_now(n->task.c);
-            w->closed_ms = mta_wall(n->task.c->p.mta);
-        }
-        if (w->is_open && !w->was_open)
-            json_object_del(json_object_get(w->told, "matter"), "dismissed-by");
-        w->was_open = w->is_open;
-        if (w->is_open || (w->told && is_ours(n->task.c, w->told)))
-            n->by_id[kept++] = w;
-        else
-            free_watched(w);
-    }
-    n->count = kept;
-    json_decref(untold);
 }
 
 static int severity_of(const json_t *record)
 {
     const json_t *problem = json_object_get(record, "matter");
-    int level = VERDICT_CRITICAL;
+    int level = ALERT_CRITICAL;
 
-    while (level > VERDICT_OK && !x4_json_text_is(problem, "severity", verdict_levels[level]))
+    while (level > ALERT_NOTICE && !x4_json_text_is(problem, "severity", verdict_levels[level]))
         level--;
     return level;
+}
+
+static const char *fault_of(const struct watched *w)
+{
+    return x4_json_text_or(w->found ? w->found : w->sent, "fault", w->id);
+}
+
+static void find_sent_severities(struct notify *n)
+{
+    json_t *by_fault = json_object();
+
+    for (size_t i = 0; i < n->count; i++) {
+        const struct watched *w = n->by_id[i];
+
+        if (w->sent && severity_of(w->sent) >= x4_json_int(by_fault, fault_of(w)))
+            json_object_set_new(by_fault, fault_of(w), json_integer(severity_of(w->sent)));
+    }
+    for (size_t i = 0; i < n->count; i++) {
+        const json_t *severity = json_object_get(by_fault, fault_of(n->by_id[i]));
+
+        n->by_id[i]->fault_severity = severity ? (int)json_integer_value(severity) : NOT_SENT;
+    }
+    json_decref(by_fault);
+}
+
+/* delays has the start of the delay for each fault whose previous row was never notified. The new
+ * row continues that delay. */
+static void note_changes(const struct notify *n, struct watched *w, const json_t *delays)
+{
+    const json_t *since = json_object_get(delays, fault_of(w));
+
+    w->is_open = json_object_get(n->open_faults, fault_of(w)) != NULL;
+    if (w->is_reportable && !w->was_reportable) {
+        w->changed_at = since ? json_integer_value(since) : control_now(n->task.c);
+        json_object_del(json_object_get(w->sent, "matter"), "dismissed-by");
+    } else if (w->was_open && !w->is_open) {
+        w->changed_at = control_now(n->task.c);
+        w->closed_ms = mta_wall(n->task.c->p.mta);
+    }
+    w->was_open = w->is_open;
+    w->was_reportable = w->is_reportable;
+}
+
+static void follow_problems(struct notify *n)
+{
+    json_t *delays = json_object();
+    size_t kept = 0;
+
+    json_object_clear(n->open_faults);
+    for (size_t i = 0; i < n->count; i++)
+        n->by_id[i]->is_reportable = false;
+    attention_each_open(n->task.c, note_open, n);
+    for (size_t i = 0; i < n->count; i++) {
+        const struct watched *w = n->by_id[i];
+
+        if (w->was_reportable && !w->is_reportable && !w->sent)
+            json_object_set_new(delays, fault_of(w), json_integer(w->changed_at));
+    }
+    for (size_t i = 0; i < n->count; i++) {
+        struct watched *w = n->by_id[i];
+
+        note_changes(n, w, delays);
+        if (w->is_reportable || (w->sent && is_ours(n->task.c, w->sent)))
+            n->by_id[kept++] = w;
+        else
+            free_watched(w);
+    }
+    n->count = kept;
+    json_decref(delays);
+    find_sent_severities(n);
 }
 
 /* Each new alarm of a control position replaces the problem of the one before, so in a series of
@@ -227,14 +264,14 @@ static bool is_immediate(const struct watched *w)
 }
 
 /* Distress that is no longer found may be open under another id: the alarm of a control position
- * takes the place of the event, and before our start release 0.3.0 may have told it. That release
- * has not stored the cases either, so only their gateway can say that they are closed. */
+ * takes the place of the event, and before our start release 0.3.0 may have notified it. That
+ * release has not stored the cases either, so only their gateway can say that they are closed. */
 static bool may_be_open_distress(const struct notify *n, const struct watched *w)
 {
-    const json_t *told = json_object_get(w->told, "matter");
+    const json_t *sent = json_object_get(w->sent, "matter");
 
     if (words_index(w->found ? "distress" : "distress|distress-waits|aftn-alarm",
-                    x4_json_text_or(told, "rule", "")) < 0)
+                    x4_json_text_or(sent, "rule", "")) < 0)
         return false;
     for (size_t i = 0; i < n->count; i++) {
         const struct watched *other = n->by_id[i];
@@ -243,20 +280,22 @@ static bool may_be_open_distress(const struct notify *n, const struct watched *w
             (!w->found || slice_has_prefix(slice_str(other->id), "aftn-alarm")))
             return true;
     }
-    return gateways_awaits_cases(n->task.c, x4_json_text(told, "object"));
+    return gateways_awaits_cases(n->task.c, x4_json_text(sent, "object"));
 }
 
-/* A problem that has been told is told again if it gets worse, as when a certificate ends. */
+/* An alert is notified again if it gets worse, as when a certificate expires. */
 static bool is_due(const struct notify *n, const struct watched *w)
 {
     const int64_t lasted = control_now(n->task.c) - w->changed_at;
 
     if (lasted < (is_immediate(w) ? 0 : n->params.delay_ms) + (w->is_settled ? 0 : READ_WAIT_MS))
         return false;
-    if (w->is_open)
-        return !w->told || severity_of(w->found) > severity_of(w->told) ||
-               x4_json_int(w->found, "newest") > x4_json_int(w->told, "newest");
-    return w->told && (w->found || lasted >= RETURN_MS) && !may_be_open_distress(n, w);
+    if (!w->is_open)
+        return w->sent && (w->found || lasted >= RETURN_MS) && !may_be_open_distress(n, w);
+    if (!w->is_reportable)
+        return false;
+    return severity_of(w->found) > w->fault_severity ||
+           x4_json_int(w->found, "newest") > x4_json_int(w->sent, "newest");
 }
 
 static bool is_distress_due(const struct notify *n)
@@ -270,15 +309,15 @@ static bool is_distress_due(const struct notify *n)
     return false;
 }
 
-/* Returns the problem as the notification has it, and counts it as told. */
-static json_t *tell(struct watched *w)
+/* Returns the problem as the notification has it, and counts it as notified. */
+static json_t *mark_as_sent(struct watched *w)
 {
-    json_t *problem = json_copy(json_object_get(w->is_open ? w->found : w->told, "matter"));
+    json_t *problem = json_copy(json_object_get(w->is_open ? w->found : w->sent, "matter"));
 
     json_object_set_new(problem, "state", json_string(w->is_open ? "open" : "ended"));
     if (!w->is_open)
         json_object_set_new(problem, "ended-ms", json_integer(w->closed_ms));
-    x4_json_replace(&w->told, w->is_open ? json_incref(w->found) : NULL);
+    x4_json_replace(&w->sent, w->is_open ? json_incref(w->found) : NULL);
     w->is_settled = true;
     return problem;
 }
@@ -289,13 +328,13 @@ static json_t *take_due(struct notify *n)
     struct store_txn *txn = NULL;
     json_t *problems = json_array();
 
-    for (int level = VERDICT_CRITICAL; level >= VERDICT_OK - 1; level--) {
+    for (int level = ALERT_CRITICAL; level >= ALERT_NOTICE - 1; level--) {
         for (size_t i = 0; i < n->count; i++) {
             struct watched *w = n->by_id[i];
 
-            if (!is_due(n, w) || (w->is_open ? severity_of(w->found) : VERDICT_OK - 1) != level)
+            if (!is_due(n, w) || (w->is_open ? severity_of(w->found) : ALERT_NOTICE - 1) != level)
                 continue;
-            json_array_append_new(problems, tell(w));
+            json_array_append_new(problems, mark_as_sent(w));
             txn = txn ? txn : store_begin(control_store(n->task.c));
             write_note(n, txn, w);
         }
@@ -335,16 +374,20 @@ void notify_review(struct notify *n)
     json_decref(problems);
 }
 
-void notify_dismissed(struct notify *n, const char *id, const char *user)
+void notify_dismissed(struct notify *n, const char *fault, const char *user)
 {
-    struct watched *w = n ? sorted_table_find(n->by_id, n->count, id) : NULL;
-    struct store_txn *txn = w && w->told ? store_begin(control_store(n->task.c)) : NULL;
+    for (size_t i = 0; n && i < n->count; i++) {
+        struct watched *w = n->by_id[i];
+        struct store_txn *txn;
 
-    if (!txn)
-        return;
-    json_object_set_new(json_object_get(w->told, "matter"), "dismissed-by", json_string(user));
-    write_note(n, txn, w);
-    store_commit(&txn, NULL, NULL);
+        if (!w->sent || strcmp(fault_of(w), fault) != 0)
+            continue;
+        json_object_set_new(json_object_get(w->sent, "matter"), "dismissed-by", json_string(user));
+        txn = store_begin(control_store(n->task.c));
+        write_note(n, txn, w);
+        if (txn)
+            store_commit(&txn, NULL, NULL);
+    }
 }
 
 /* ---- a test ---------------------------------------------------------------------------------- */
@@ -446,10 +489,11 @@ int notify_start(struct control *c, const struct notify_params *params)
     c->notify = n;
     n->params = *params;
     n->notes = task_keep(n, json_object());
+    n->open_faults = task_keep(n, json_object());
     for (size_t i = 0; i < NOTIFY_CHANNELS; i++) {
         if (params->channels[i].name && !(n->outboxes[i] = outbox_new(c, &params->channels[i])))
             return X4_ENOMEM;
     }
     task_wake_in(n, 0);
-    return n->notes ? X4_OK : X4_ENOMEM;
+    return n->notes && n->open_faults ? X4_OK : X4_ENOMEM;
 }

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Notifications tell somebody who is not watching that problems have arisen or ended.
+/* Notifications report that alerts have been raised or resolved.
  *
- * notify.c decides what is told, and remembers it in the store. notification.c puts it into words,
- * and outbox.c hands it to each channel, which is the operator's command or a webhook. The channels
- * themselves belong to the program (prog/x400d/notifier.h), so nothing here waits or does I/O. */
+ * notify.c decides what to send, and records it in the store. notification.c builds the text, and
+ * outbox.c passes it to each channel: the operator's command or a webhook. The channels belong to
+ * the program (prog/x400d/notifier.h), so nothing here blocks or does I/O. */
 #pragma once
 
 #include "management/attention/verdict.h"
@@ -20,8 +20,8 @@ struct notify_channel {
 };
 
 struct notify_params {
-    enum verdict_level least; /* Problems that make less of the verdict are not told. */
-    int64_t delay_ms;         /* for how long a problem must be there, or gone, before it is told */
+    enum alert_severity least; /* Less severe alerts are not notified. */
+    int64_t delay_ms;          /* how long an alert must be open, or resolved, first */
     struct notify_channel channels[NOTIFY_CHANNELS];
 };
 
@@ -33,7 +33,7 @@ void notify_sent(struct control *c, size_t channel, const char *error);
 /* These are for management/ itself. n may be NULL, if nobody is to be notified. */
 struct notify;
 void notify_review(struct notify *n); /* Call it when the rules have been tested. */
-/* The end of this entry is then told as the decision of a person, and not as a cure. */
-void notify_dismissed(struct notify *n, const char *id, const char *user);
+/* The alert will be reported as dismissed by this user, instead of resolved. */
+void notify_dismissed(struct notify *n, const char *fault, const char *user);
 void notify_stop(struct control *c); /* Notifications that still wait are dropped. */
 void notify_metrics(const struct notify *n, struct admin_metrics *out);

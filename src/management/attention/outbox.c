@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The notifications that wait for one channel. They go one at a time and in order, so that nobody
- * hears of the end of a problem before its beginning. One that fails is tried again, ever more
- * seldom, if the channel allows that. The queue is in memory and short: when it is full, the oldest
- * is dropped. */
+/* The queue of notifications for one channel. They are sent one at a time and in order, so that a
+ * resolution never arrives before its alert. A failed notification is retried at growing intervals
+ * if the channel allows it. The queue is short and in memory; when it is full, the oldest entry is
+ * dropped. */
 #include "management/attention/outbox.h"
 
 #include "base/units.h"

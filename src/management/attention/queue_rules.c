@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The rules about the mail that waits for a connector: it is stopped, late, held or about to
- * expire. */
+/* The rules about a connector's queued mail: it is stopped, late, held or about to expire. */
+#include "base/duration.h"
 #include "base/units.h"
 #include "base/words.h"
 #include "management/attention/rules.h"
@@ -10,8 +10,8 @@
 
 enum { HOUR_MIN = 60, DISTRESS_PATIENCE_MS = 10 * SECOND_MS };
 
-/* After a restart only the flow knows, until the next call has failed too. */
-static bool calls_fail(const struct subject *s)
+/* After a restart, only the stored flow shows the failure until the next attempt has failed. */
+static bool connections_fail(const struct subject *s)
 {
     const struct mta_flow *out = &s->queue->flows[MTA_WAY_OUT];
 
@@ -22,7 +22,7 @@ static bool is_stopped(const struct subject *s)
 {
     const struct connector_figures *c = &s->connector;
 
-    if (!calls_fail(s))
+    if (!connections_fail(s))
         return false;
     return c->activation == MTA_PAUSED
                ? c->sendable
@@ -40,6 +40,20 @@ void offer_items(const struct subject *s, struct finding *f, const char *terms, 
 const char *mail_is(const struct subject *s, const char *mail, const char *state)
 {
     return TEXT("%s %s%s %s", mail, strncmp(s->name, "to ", 3) == 0 ? "" : "for ", s->name, state);
+}
+
+const char *partner_name(const char *connector_name)
+{
+    const bool has_prefix = slice_has_prefix(slice_str(connector_name), "to ");
+
+    return has_prefix ? connector_name + strlen("to ") : connector_name;
+}
+
+bool has_ever_connected(const struct mta_queue *queue)
+{
+    const struct mta_flow *in = &queue->flows[MTA_WAY_IN], *out = &queue->flows[MTA_WAY_OUT];
+
+    return in->flow.succeeded_ms || out->flow.succeeded_ms;
 }
 
 bool connector_is_stopped(const struct subject *s, const char *dn)
@@ -61,22 +75,41 @@ const char *with_fix(const struct subject *s, const char *reason)
     return TEXT("%s", reason);
 }
 
+void describe_retries(const struct subject *s, struct finding *f)
+{
+    const struct flow *out = &s->queue->flows[MTA_WAY_OUT].flow;
+    const json_t *failure = s->connector.failure;
+
+    f->state = has_ever_connected(s->queue) ? "retrying" : "never-connected";
+    f->notice_headline = has_ever_connected(s->queue)
+                             ? TEXT("Retrying the connection to %s", partner_name(s->name))
+                             : TEXT("%s has never connected, retrying", partner_name(s->name));
+    f->failed_ms = out->failures ? out->failed_ms : 0;
+    f->needs_person = failure && !x4_json_flag(failure, "transient");
+    if (!x4_json_text_is(failure, "layer", "TCP"))
+        f->causes[0] = certificate_fault_of_connector(s);
+}
+
 bool cannot_open(const struct subject *s, struct finding *f)
 {
     const struct flow *out = &s->queue->flows[MTA_WAY_OUT].flow;
     const json_t *failure = s->connector.failure;
     const char *field = json_string_value(json_array_get(json_object_get(failure, "fields"), 0));
+    const bool has_known_fix = x4_json_text(failure, "fix") != NULL;
 
-    /* The end of the connector's hours is no cure. */
-    f->is_explained = s->connector.activation == MTA_LATER && calls_fail(s) && f->count;
+    /* The end of the connector's scheduled hours does not resolve the alert. */
+    f->is_explained = s->connector.activation == MTA_LATER && connections_fail(s) && f->count;
     if ((!is_stopped(s) && !f->is_explained) || gateway_explains_queue(s))
         return false;
     f->since_ms = out->failures ? out->failing_since_ms : s->connector.failing_since_ms;
     f->headline = mail_is(s, "Mail", "is stopped");
     f->text = with_fix(s, x4_json_text_or(failure, "summary", out->why));
+    describe_retries(s, f);
+    if (field && has_known_fix)
+        offer(f, "edit", TEXT("%s", field));
     if (s->connector.has_test)
         offer(f, "test", NULL);
-    if (field)
+    if (field && !has_known_fix)
         offer(f, "edit", TEXT("%s", field));
     offer(f, "reroute", connector_filter(s, s->name, "-state:held"));
     offer(f, "open", NULL);
@@ -91,38 +124,48 @@ bool cannot_collect(const struct subject *s, struct finding *f)
     f->since_ms = s->connector.not_collected_since_ms;
     f->headline = TEXT("Mail cannot be collected over %s", s->name);
     f->text = with_fix(s, s->connector.not_collected);
+    describe_retries(s, f);
+    f->needs_person |= s->connector.is_collection_refused;
     if (s->connector.has_test)
         offer(f, "test", NULL);
     return true;
 }
 
-/* The table has a rule "late-PRIORITY" for each priority, and all use this function. If the
- * connector is stopped or closed, another rule already says why mail waits, and only urgent mail is
- * worth a second entry. */
+/* All three rules "late-PRIORITY" use this function. If the connector is stopped or closed, that
+ * alert already explains the delay, and only urgent mail gets an entry of its own. */
 bool mail_is_late(const struct subject *s, struct finding *f)
 {
     const enum mta_rank rank =
-        (enum mta_rank)words_index(API_PRIORITIES, f->rule + strlen("late-"));
+        (enum mta_rank)words_index(API_PRIORITIES, f->rule->name + strlen("late-"));
     const struct mta_census *n = &s->queue->census;
     const long long minutes = n->late_ms[rank] / MINUTE_MS;
     const bool explained = is_stopped(s) || (s->connector.activation != MTA_ACTIVE &&
                                              s->connector.activation != MTA_WHEN_CALLED);
+    const int64_t age_ms = mta_wall(s->c->p.mta) - n->rank[rank].oldest_ms;
+    const bool partner_collects = s->connector.activation == MTA_WHEN_CALLED;
+    char age[DURATION_TEXT];
 
-    f->count = n->rank[rank].late;
-    f->urgent = rank == MTA_RANK_URGENT;
-    f->is_explained = explained && !f->urgent;
-    if (!f->count)
+    if (!n->rank[rank].old)
         return false;
-    f->since_ms = n->rank[rank].oldest_ms + n->late_ms[rank];
+    f->count = n->rank[rank].old;
+    f->urgent = rank == MTA_RANK_URGENT;
+    /* Mail that was late stays late when the next planned wait begins. */
+    f->is_explained = !n->rank[rank].late || (explained && !f->urgent);
+    f->since_ms = n->rank[rank].oldest_ms;
+    if (n->sendable_since_ms > f->since_ms && n->sendable_since_ms < mta_wall(s->c->p.mta))
+        f->since_ms = n->sendable_since_ms;
+    f->since_ms += n->late_ms[rank];
     f->headline = mail_is(s, f->urgent ? "Urgent mail" : "Mail", "is late");
-    f->text = TEXT("%zu %s message%s older than %lld min", f->count, control_rank_name(rank),
-                   plural(f->count), minutes);
+    f->text = TEXT("%zu %s message%s older than %lld min, oldest %s%s", f->count,
+                   control_rank_name(rank), plural(f->count), minutes, duration_text(age_ms, age),
+                   partner_collects ? ". The partner has not collected its mail" : "");
     offer_items(s, f, TEXT("priority:%s age>%lldm -state:held", control_rank_name(rank), minutes),
                 "reroute");
     return true;
 }
 
-/* A connector that may still send it is given a moment. A pause usually lets urgent mail pass. */
+/* A connector that may still send the message gets a few seconds. A pause usually lets urgent mail
+ * pass. */
 bool distress_waits(const struct subject *s, struct finding *f)
 {
     const struct mta_census *n = &s->queue->census;
@@ -170,10 +213,17 @@ bool has_backlog(const struct subject *s, struct finding *f)
         return false;
     f->is_explained = is_stopped(s);
     f->count = s->queue->count;
-    f->headline = mail_is(s, "Mail", "piles up");
+    f->headline = mail_is(s, "Mail", "is building up");
     f->text = TEXT("a backlog of %zu message%s", f->count, plural(f->count));
     offer_items(s, f, "", NULL);
     return true;
+}
+
+static const char *why_closed(const struct connector_figures *connector)
+{
+    if (!connector->enabled)
+        return "disabled";
+    return connector->paused ? "paused" : "out of schedule";
 }
 
 bool connector_is_closed(const struct subject *s, struct finding *f)
@@ -182,18 +232,22 @@ bool connector_is_closed(const struct subject *s, struct finding *f)
 
     if (!f->count || c->activation == MTA_ACTIVE || c->activation == MTA_WHEN_CALLED)
         return false;
-    f->headline = mail_is(s, "Mail", "waits");
-    f->text = TEXT("%s, with %zu message%s waiting",
-                   !c->enabled ? "disabled"
-                   : c->paused ? "paused"
-                               : "out of schedule",
-                   f->count, plural(f->count));
-    offer_items(s, f, "-state:held", NULL);
+    f->headline = mail_is(s, "Mail", "is queued");
+    f->text = TEXT("%s, with %zu message%s waiting", why_closed(c), f->count, plural(f->count));
     if (c->enabled && !c->paused)
         offer(f, "edit", "schedule");
     else
         offer(f, c->enabled ? "resume" : "enable", NULL);
+    offer_items(s, f, "-state:held", NULL);
     return true;
+}
+
+bool is_out_of_schedule(const struct subject *s, struct finding *f)
+{
+    const bool is_planned = s->queue->census.sendable_since_ms > mta_wall(s->c->p.mta);
+
+    f->state = "planned";
+    return is_planned && connector_is_closed(s, f);
 }
 
 bool held_long(const struct subject *s, struct finding *f)

@@ -1,18 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The types shared by the rules that decide what needs an operator. rules.c has the table of all
- * rules and most of their functions, event_rules.c has those about events, gateway_rules.c those
- * about gateways, flow_rules.c those about flows, queue_rules.c those about waiting mail, and
- * node_rules.c those about nodes. */
+/* What the rule functions share. A rule function establishes the facts, describes the fault and
+ * offers fixes. Its row in policy.c determines the severity. */
 #pragma once
 
-#include "management/attention/attention.h"
+#include "management/attention/policy.h"
 #include "management/events/alerts.h"
 
-/* One thing that has gone wrong, with the alerts (groups of events that nobody has acknowledged)
- * that it has caused. */
+/* One failure, with the groups of unacknowledged events that it caused. */
 struct incident {
     struct incident *next;
-    const struct control_alert *alerts; /* The first is the one that says most. */
+    const struct control_alert *alerts; /* The most specific is first. */
     size_t count;
 };
 
@@ -35,15 +32,24 @@ struct subject {
     const json_t *file;              /* EACH_FILE: a CertificateFile */
     const json_t *gateways;          /* every scope: all of them */
     const json_t *gateway;           /* EACH_GATEWAY: a Gateway */
-    const json_t *drop;              /* EACH_DROP: what an x400drop has last said */
+    const json_t *drop;              /* EACH_DROP: the last report of an x400drop */
     const json_t *node;              /* EACH_NODE: a ClusterNode */
-    const struct mta_flow *flow;     /* EACH_FLOW: one that has failed, and is no connector's */
+    const struct mta_flow *flow;     /* EACH_FLOW: a failed flow, except of connectors */
     const struct conf_object *object;
     enum mta_way way;
     size_t failing[MTA_WAYS]; /* such flows so far */
 };
 
 #define TEXT(...) arena_printf(s->arena, __VA_ARGS__)
+
+/* Values for finding.fault and finding.causes */
+#define STORE_FAULT  "store space"
+#define DAMAGE_FAULT "store damage"
+#define BACKUP_FAULT "backups"
+/* The key that an invalid certificate of the connector's stack has, or NULL without TLS. */
+const char *certificate_fault_of_connector(const struct subject *s);
+/* Returns NULL if there is no DN or no direction. */
+const char *fault_key(const struct subject *s, const char *dn, enum direction direction);
 
 static inline void offer(struct finding *f, const char *action, const char *with)
 {
@@ -68,9 +74,14 @@ static inline const char *plural(size_t count)
 
 /* Returns a filter that selects this connector, with further terms. */
 const char *connector_filter(const struct subject *s, const char *connector, const char *more);
-/* Makes "Mail to Paris is late" of a connector named "to Paris", and "Mail for NAME is late" of
- * others. */
+/* Returns "Mail to Paris is late" for a connector named "to Paris", and otherwise "Mail for NAME is
+ * late". */
 const char *mail_is(const struct subject *s, const char *mail, const char *state);
+/* The connector's name without a leading "to ". */
+const char *partner_name(const char *connector_name);
+bool has_ever_connected(const struct mta_queue *queue);
+/* Sets the facts that the policy needs about failed outbound connections. */
+void describe_retries(const struct subject *s, struct finding *f);
 /* Copies the reason for the connector's failure, and appends the fix if one is known. */
 const char *with_fix(const struct subject *s, const char *reason);
 /* Offers to show the items of the connector that match the terms, and to give them an order. */
@@ -79,29 +90,36 @@ void offer_items(const struct subject *s, struct finding *f, const char *terms, 
  * is not listed, offers to add that and returns a sentence about it; otherwise NULL. Only this
  * "add-host" may be the first offer. */
 const char *offer_proven_host(const struct subject *s, struct finding *f);
+/* Offers to edit the attribute for which the connector's partner was last refused, if known. */
+void offer_refused_attribute(const struct subject *s, struct finding *f);
 /* Returns a list in the arena, which is valid until the caller returns to the event loop. */
 const struct incident *incidents_of_alerts(const struct subject *s);
 
 /* The Gateway whose connector has the queue, or NULL. */
 const json_t *gateway_of_queue(const struct subject *s);
-/* Whether the queue is that of a gateway about which a rule says why it takes no mail. */
+const json_t *gateway_of_connector(const struct subject *s, const char *dn);
+/* Whether the queue belongs to a gateway that is stopped or blocked. */
 bool gateway_explains_queue(const struct subject *s);
 
 /* Whether the rule cannot-open has a problem for this connector. */
 bool connector_is_stopped(const struct subject *s, const char *dn);
 
-/* Fills in the finding, and returns whether the rule holds. */
-typedef bool rule_fn(const struct subject *s, struct finding *f);
-rule_fn backup_has_failed, backup_is_old, lost_by_restore, source_is_behind;
-rule_fn peer_refused, commits_lost, distress_arrived, not_acknowledged;
-rule_fn gateway_is_stopped, gateway_is_blocked, gateway_is_on_loopback, gateway_certificate_ends;
-rule_fn cannot_open, cannot_collect, mail_is_late, distress_waits, expires_soon, has_backlog,
-    connector_is_closed, held_long;
-rule_fn cannot_receive, cannot_send, transfers_fail, perhaps_discarded, partner_is_silent;
-rule_fn agent_is_refused, is_uncollected, distress_is_unconfirmed;
-rule_fn aftn_has_alarm, aftn_has_cases, gateway_is_silent, gateway_is_outdated;
-rule_fn drop_is_stopped, drop_needs_a_look;
-rule_fn node_is_not_ready, node_is_behind, node_is_gone;
-rule_fn calls_from_elsewhere, may_lose_order, password_changes;
+/* The rules, in the order of policy.c */
+rule_fn path_is_displaced, store_refuses, database_is_damaged, content_is_damaged, does_not_listen,
+    file_is_invalid, file_needs_renewal, disk_fills, backup_has_failed, backup_is_old,
+    source_is_behind, users_have_no_stack, users_near_limit;
+rule_fn distress_arrived, distress_is_unconfirmed, distress_waits, commits_lost, lost_by_restore,
+    perhaps_discarded, report_overdue, in_quarantine, dead_letters;
+rule_fn aftn_has_alarm, aftn_holds_distress, aftn_has_cases, gateway_is_stopped, gateway_is_blocked,
+    gateway_certificate_expired, gateway_certificate_is_due, gateway_is_on_loopback,
+    gateway_is_silent, gateway_is_outdated, drop_is_stopped, drop_needs_a_look;
+rule_fn cannot_open, cannot_collect, all_transfers_fail, some_transfers_fail, cannot_send,
+    is_out_of_schedule, connector_is_closed, mail_is_late, expires_soon, has_backlog, held_long;
+rule_fn awaits_partner_retry, cannot_receive, partner_is_silent, agent_is_refused, is_uncollected;
+rule_fn calls_from_elsewhere, may_lose_order, uses_new_password, old_password_expires;
+rule_fn no_node_is_ready, node_is_drained, node_is_not_ready, node_is_behind, node_is_gone,
+    console_is_silent, console_certificate_is_due, clocks_differ, standby_missing;
+rule_fn peer_refused, not_acknowledged;
+
 /* Whether the alarm of a control position stands for this alert about a distress message. */
 bool aftn_rings_for(const struct subject *s, const struct control_alert *alert);

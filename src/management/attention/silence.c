@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The alarm for a partner that sends nothing. For each connector with silence-alarm, a note (a
- * small value in the store) says since when it is silent. Any node that knows a later time raises
- * it, and its key outlasts a rename. Flows cannot tell this, because a mere call is a success. */
+/* The alert for a partner that sends nothing. For each connector with silence-alarm, a note (a
+ * small value in the store) records when the silence began. Any node that knows a later time
+ * updates the note, and its key survives a rename. Flows are no help here, because they count a
+ * connection without mail as a success. */
 #include "base/duration.h"
 #include "conf/directory/former_names.h"
 #include "management/attention/flows.h"
@@ -123,10 +124,8 @@ bool partner_is_silent(const struct subject *s, struct finding *f)
     f->since_ms = silent_since(w->mta, s->queue, json_object_get(w->notes, key));
     f->count = 1;
     f->urgent = false;
-    f->headline = TEXT("%s is silent",
-                       s->name + (slice_has_prefix(slice_str(s->name), "to ") ? strlen("to ") : 0));
-    f->text =
-        TEXT("Nothing has come in for %s", duration_text(mta_wall(w->mta) - f->since_ms, text));
+    f->headline = TEXT("%s is silent", partner_name(s->name));
+    f->text = TEXT("No inbound mail for %s", duration_text(mta_wall(w->mta) - f->since_ms, text));
     if (s->connector.has_test)
         offer(f, "test", NULL);
     offer(f, "edit", "silence-alarm");

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps how the last run of each source of people (x400ctl sync) went, and has the rule about that.
- * The outcomes are notes of the store, so a run at any node counts for all. */
+/* Records the result of the last run of each LDAP sync (x400ctl sync), and has the rule about it.
+ * The results are notes in the store, so a run on any node counts for all. */
 #include "base/units.h"
 #include "management/attention/rules.h"
 #include "management/common/context.h"

@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds the mailboxes that an agent should empty, and in which an unread entry has grown older than
- * collect-alarm. Its sender has a delivery report, so nobody else would look. The outgoing flow of
- * such a mailbox is marked as failing since the arrival of that entry. So is that of one which
- * is full, and returns new mail.
+/* Finds the mailboxes that a user agent should empty, and that are full or have an unread entry
+ * older than collect-alarm. The sender already has a delivery report, so nobody else would notice.
+ * The outbound flow of such a mailbox is marked as failing since that entry arrived.
  *
- * Rounds go through all mailboxes on a reading thread. The store is asked only about those in which
- * an entry could be too old by now, so an empty mailbox costs one read in each collect-alarm. */
+ * Each round visits all mailboxes on a reading thread. It queries the store only for those in which
+ * an entry could be too old by now, so an empty mailbox costs one read per collect-alarm. */
 #include "management/attention/flows.h"
 
 #include "base/units.h"
@@ -17,15 +16,16 @@
 
 enum {
     ROUND_MS = 5 * SECOND_MS,
-    PORTION = 4096, /* mailboxes and entries */
+    BATCH = 4096, /* mailboxes and entries */
     WORK_OF_A_READ = 512,
+    LONG_WEEKEND_MS = 3 * DAY_MS,
     /* In a cluster an entry may be committed after one with a higher id, but not this late. */
     SETTLED_MS = 10 * MINUTE_MS,
 };
 
 struct uncollected {
     struct task task;
-    /* During a portion the reading thread has all of the following. */
+    /* During a batch the reading thread has all of the following. */
     struct directory *directory;
     const struct conf_object *server, *mailbox; /* The second is the next; NULL: no round runs. */
     /* {DN: {after, oldest-ms}}: all entries up to that id are read, and none that is unread has
@@ -36,21 +36,24 @@ struct uncollected {
     int64_t counted_ms; /* the last round that has counted all mailboxes with a quota */
     int64_t now_ms, after, oldest_ms;
     size_t work;
-    bool is_cut; /* The portion has ended within a mailbox. */
+    bool is_cut; /* The batch has ended within a mailbox. */
 };
 
 static int64_t limit_ms(const struct conf_object *mailbox, const struct conf_object *server)
 {
     const int access = conf_enum(mailbox, "access");
+    const int64_t server_limit_ms = conf_int(server, "collect-alarm") * MINUTE_MS;
 
     if (!conf_bool(mailbox, "enabled"))
         return 0;
     if (conf_value(mailbox, "collect-alarm"))
         return conf_int(mailbox, "collect-alarm") * MINUTE_MS;
-    if (conf_bool(mailbox, "drop-folders") ||
-        (access != CONF_ACCESS_NONE && access != CONF_ACCESS_SUBMIT))
-        return conf_int(server, "collect-alarm") * MINUTE_MS;
-    return 0;
+    if (conf_bool(mailbox, "drop-folders") || access == CONF_ACCESS_P3)
+        return server_limit_ms;
+    if (access == CONF_ACCESS_NONE || access == CONF_ACCESS_SUBMIT)
+        return 0;
+    /* A mailbox with P7 access may be read by a person, so the default allows for days off. */
+    return server_limit_ms + (conf_is_set(server, "collect-alarm") ? 0 : LONG_WEEKEND_MS);
 }
 
 static bool pass_if_read(void *ctx, const struct store_delivery *entry)
@@ -63,7 +66,7 @@ static bool pass_if_read(void *ctx, const struct store_delivery *entry)
     }
     if (entry->delivered_ms < u->now_ms - SETTLED_MS) {
         u->after = entry->id;
-        u->is_cut = ++u->work >= PORTION;
+        u->is_cut = ++u->work >= BATCH;
     }
     return !u->is_cut;
 }
@@ -113,13 +116,13 @@ static int check_quota(struct uncollected *u, struct store *reader)
     return error;
 }
 
-static int read_portion(struct store *reader, void *ctx)
+static int read_batch(struct store *reader, void *ctx)
 {
     struct uncollected *u = ctx;
     int error = X4_OK;
 
     u->is_cut = false;
-    for (u->work = 0; u->mailbox && !error && u->work < PORTION; u->work++) {
+    for (u->work = 0; u->mailbox && !error && u->work < BATCH; u->work++) {
         error = check_mailbox(u, reader);
         error = error ? error : check_quota(u, reader);
         if (!u->is_cut)
@@ -148,8 +151,9 @@ static void note_results(struct uncollected *u)
 
         if (f && f->flow.failing_since_ms != json_integer_value(oldest)) {
             mta_flow_failed(mta, f, MTA_STAGE_TRANSFER,
-                            json_object_get(u->full, dn) ? "It returns new mail, and has been full"
-                                                         : "The oldest unread entry has waited");
+                            json_object_get(u->full, dn)
+                                ? "New mail bounces, because it has been full"
+                                : "The oldest unread entry has waited");
             f->flow.failing_since_ms = json_integer_value(oldest);
         }
     }
@@ -166,7 +170,7 @@ static void go_on(void *ctx, int result)
     struct uncollected *u = ctx;
 
     if (!result && u->mailbox) {
-        task_try_read(u, read_portion, go_on);
+        task_try_read(u, read_batch, go_on);
         return;
     }
     if (!result)

@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Sums up the problems of each node in a digest, and words the verdict from all digests.
+/* Sums up the problems of each node in a digest, and builds the verdict from all digests.
  *
- * A digest is {figures, worst}. The figures of nodes are added up; they count the problems by
- * level, the connectors that pass no mail, and the mail behind those that cannot be opened. "worst"
- * is the one problem that would give the verdict its words. */
+ * A digest is {figures, worst}. The figures of all nodes are added up. They count the problems, the
+ * connectors that pass no mail, and the mail queued for stopped connectors. "worst" is the problem
+ * that provides the headline. */
 #include "management/attention/verdict.h"
 
 #include "base/duration.h"
 #include "base/json_time.h"
+#include "management/attention/rules.h"
 #include "management/common/cluster_view.h"
 #include "management/common/context.h"
 #include "management/events/alerts.h"
@@ -15,16 +16,7 @@
 #include "mta/core/node.h"
 
 const char *const verdict_levels[] = {
-    [VERDICT_OK] = "ok", [VERDICT_WARNING] = "warning", [VERDICT_CRITICAL] = "critical"};
-
-/* Events say what has happened, and the other rules say what is so now. Anybody who can call us can
- * cause a warning, so events leave the verdict as it is, unless mail may have been lost. */
-enum verdict_level verdict_level_of(const struct finding *finding)
-{
-    if (finding->level == ATTENTION_STOPPED)
-        return VERDICT_CRITICAL;
-    return finding->event || finding->level == ATTENTION_SOLVED ? VERDICT_OK : VERDICT_WARNING;
-}
+    [ALERT_NOTICE] = "ok", [ALERT_WARNING] = "warning", [ALERT_CRITICAL] = "critical"};
 
 /* ---- the digest of this node ----------------------------------------------------------------- */
 
@@ -47,39 +39,57 @@ static bool passes_mail(const struct digesting *d, const struct mta_queue *queue
            !gateways_stop_mail(c, queue->dn);
 }
 
+/* A gateway reports its own state, so it needs no traffic to be known to work. */
+static bool is_untested(const struct control *c, const struct mta_queue *queue)
+{
+    return !has_ever_connected(queue) && !gateways_use_connector(c, queue->dn);
+}
+
 static json_t *digest_new(const struct digesting *d)
 {
     const struct control *c = d->c;
-    json_int_t not_passing = 0;
-    json_t *windows = json_object();
+    json_int_t not_passing = 0, untested_count = 0, scheduled = 0;
+    json_t *windows = json_object(), *untested = json_object();
 
     for (struct mta_queue *q = mta_next_queue(c->p.mta, NULL); q; q = mta_next_queue(c->p.mta, q)) {
         struct connector_figures connector;
 
         if (!mta_is_home(q) || !connector_figures(q, &connector))
             continue;
-        not_passing += !passes_mail(d, q);
+        if (!passes_mail(d, q))
+            not_passing++;
+        else if (is_untested(c, q) && untested_count++ == 0)
+            json_object_set_new(untested, partner_name(conf_dn_leaf(q->dn)), json_integer(1));
+        if (connector.activation == MTA_LATER && !connector.paused)
+            scheduled++;
         if (connector.maintenance_until_ms)
             json_object_set_new(windows, conf_dn_leaf(q->dn),
                                 time_json(connector.maintenance_until_ms));
     }
-    return json_pack("{s:{s:I, s:o}}", "figures", "not-passing", not_passing, "windows", windows);
+    return json_pack("{s:{s:I, s:o, s:I, s:o, s:I}}", "figures", "not-passing", not_passing,
+                     "windows", windows, "untested", untested_count, "first-untested", untested,
+                     "scheduled", scheduled);
 }
 
 enum { RANK_DISTRESS = -2, RANK_HALTED = -1 };
 
-/* The lower, the worse. After distress comes a node that does not work, because it tries nothing,
- * and so its connectors look well. */
+/* The lower, the worse. A halted node comes right after distress, because it attempts nothing and
+ * its connectors therefore look healthy. Ranks are compared with those of older releases in a
+ * cluster, so their values must stay. */
 static int rank_of(const struct finding *f)
 {
-    const bool halts = f->level == ATTENTION_STOPPED && strcmp(f->rule, "node-not-ready") == 0;
-    const int gravity = VERDICT_CRITICAL - (int)verdict_level_of(f);
+    const bool halts = f->level == ATTENTION_STOPPED && finding_is(f, "node-not-ready");
+    const int gravity = ALERT_CRITICAL - (int)f->severity;
+    /* Among notices, a current state says more than past events. */
+    const bool is_state_notice = f->severity == ALERT_NOTICE && !f->event;
+    const int level = is_state_notice ? 0 : (int)f->level;
 
     if (f->level == ATTENTION_STOPPED && f->is_distress)
         return RANK_DISTRESS;
-    return halts ? RANK_HALTED
-                 : (gravity * ATTENTION_SOLVED + (int)f->level) * 4 +
-                       2 * (f->event || f->is_explained) + !f->urgent;
+    if (halts)
+        return RANK_HALTED;
+    return (gravity * ATTENTION_SOLVED + level) * 4 + 2 * (f->event || f->is_explained) +
+           !f->urgent;
 }
 
 static void keep_if_worse(json_t *digest, json_t *problem)
@@ -104,19 +114,21 @@ static void add_problem(void *ctx, const char *id, const struct finding *f, int6
     const struct control *c = ((struct digesting *)ctx)->c;
     json_t *digest = ((struct digesting *)ctx)->digest;
     const struct mta_queue *queue = f->object ? mta_find_queue(c->p.mta, f->object) : NULL;
-    const bool is_stopped = strcmp(f->rule, "cannot-open") == 0;
-    json_t *figures = json_pack("{s:{s:i}, s:i, s:o*}", "matters", attention_levels[f->level], 1,
-                                "stopped-connectors", is_stopped, "stopped-mail",
-                                is_stopped ? mail_in(queue) : NULL);
-    json_t *problem =
-        json_pack("{s:i, s:I, s:i, s:s, s:b, s:s, s:s, s:b, s:o*}", "rank", rank_of(f), "since-ms",
-                  (json_int_t)since_ms, "verdict", (int)verdict_level_of(f), "rule", f->rule,
-                  "is-soon", f->level == ATTENTION_SOON, "headline", f->headline, "node", c->p.node,
-                  "passes-no-mail", queue && !passes_mail(ctx, queue), "mail", mail_in(queue));
+    const bool is_stopped = finding_is(f, "cannot-open") && f->severity == ALERT_CRITICAL;
+    json_t *figures =
+        json_pack("{s:{s:i}, s:{s:i}, s:i, s:o*}", "alerts", alert_severities[f->severity],
+                  !f->part_of, "matters", attention_levels[f->level], 1, "stopped-connectors",
+                  is_stopped, "stopped-mail", is_stopped ? mail_in(queue) : NULL);
+    json_t *problem = json_pack(
+        "{s:i, s:I, s:i, s:s, s:b, s:s, s:s, s:b, s:o*, s:s*}", "rank", rank_of(f), "since-ms",
+        (json_int_t)since_ms, "verdict", (int)f->severity, "rule", f->rule->name, "is-soon",
+        f->level == ATTENTION_SOON, "headline", f->headline, "node", c->p.node, "passes-no-mail",
+        queue && !passes_mail(ctx, queue), "mail", mail_in(queue), "state", f->state);
 
     (void)id;
     control_add_figures(json_object_get(digest, "figures"), figures);
-    keep_if_worse(digest, problem);
+    if (!f->part_of)
+        keep_if_worse(digest, problem);
     json_decref(figures);
     json_decref(problem);
 }
@@ -128,7 +140,7 @@ static void keep_worst_of_object(void *by_object, const char *id, const struct f
 
     (void)id;
     (void)since_ms;
-    if (!f->object || verdict_level_of(f) == VERDICT_OK)
+    if (!f->object || f->severity == ALERT_NOTICE)
         return;
     for (unsigned level = 0; level <= f->level; level++) {
         if (x4_json_text_is(kept, "level", attention_levels[level]))
@@ -208,27 +220,51 @@ static void count_connectors(const struct control *c, struct facts *f)
         f->passing = 0;
 }
 
+static const char *first_key(const struct facts *f, const char *figure)
+{
+    return json_object_iter_key(json_object_iter(json_object_get(f->figures, figure)));
+}
+
+static void say_working(struct buf *out, long long working, long long connectors)
+{
+    if (working < connectors)
+        buf_printf(out, "Mail flows on %lld of %lld connectors", working, connectors);
+    else if (connectors <= 2)
+        buf_text(out, connectors == 1 ? "Mail flows" : "Mail flows on both connectors");
+    else
+        buf_printf(out, "Mail flows on all %lld connectors", connectors);
+}
+
+/* Claims that mail flows only for connectors that have worked at least once. */
 static void say_flow(struct buf *out, const struct facts *f)
 {
-    json_t *windows = json_object_get(f->figures, "windows");
-    const char *first = json_object_iter_key(json_object_iter(windows));
-    const long long count = (long long)json_object_size(windows);
+    const json_t *windows = json_object_get(f->figures, "windows");
+    const char *window = first_key(f, "windows"), *partner = first_key(f, "first-untested");
+    const long long window_count = (long long)json_object_size(windows);
+    const long long untested = x4_json_int(f->figures, "untested");
+    const long long scheduled = x4_json_int(f->figures, "scheduled");
+    const size_t start = out->len;
 
     if (!f->connectors)
-        buf_text(out, "No connector leads to another MTA yet");
-    else if (!f->passing)
-        buf_text(out, count < f->connectors ? "No connector passes mail" : "");
-    else if (f->passing < f->connectors)
-        buf_printf(out, "Mail flows on %lld of %lld connectors", f->passing, f->connectors);
-    else if (f->connectors <= 2)
-        buf_text(out, f->connectors == 1 ? "Mail flows" : "Mail flows on both connectors");
-    else
-        buf_printf(out, "Mail flows on all %lld connectors", f->connectors);
-    if (first)
-        buf_printf(out, "%s%s is in maintenance until %s", count < f->connectors ? "; " : "", first,
-                   x4_json_text_or(windows, first, ""));
-    if (count > 1)
-        buf_printf(out, " (one of %lld windows)", count);
+        buf_text(out, "No connector is configured yet");
+    else if (f->passing > untested)
+        say_working(out, f->passing - untested, f->connectors);
+    else if (window_count + untested + scheduled < f->connectors)
+        buf_text(out, "No connector is fully working");
+    if (partner) {
+        buf_printf(out, "%s%s", out->len > start ? "; " : "", partner);
+        if (untested > 1)
+            buf_printf(out, " and %lld more", untested - 1);
+        buf_printf(out, " %s never connected", untested > 1 ? "have" : "has");
+    }
+    if (scheduled)
+        buf_printf(out, "%s%lld %s outside scheduled hours", out->len > start ? "; " : "",
+                   scheduled, scheduled == 1 ? "connector is" : "connectors are");
+    if (window)
+        buf_printf(out, "%s%s is in maintenance until %s", out->len > start ? "; " : "", window,
+                   x4_json_text_or(windows, window, ""));
+    if (window_count > 1)
+        buf_printf(out, " (one of %lld windows)", window_count);
 }
 
 static void say_waiting(struct buf *out, const struct facts *f, const json_t *mail)
@@ -237,19 +273,27 @@ static void say_waiting(struct buf *out, const struct facts *f, const json_t *ma
     char age[DURATION_TEXT];
 
     if (queued)
-        buf_printf(out, "%lld %s for %s.", queued,
-                   queued == 1 ? "message waits" : "messages wait, the oldest",
+        buf_printf(out, "%lld message%s queued, oldest %s.", queued, plural((size_t)queued),
                    duration_text(f->now_ms - x4_json_int(mail, "oldest-ms"), age));
 }
 
 static void say_nothing_is_wrong(struct buf *headline, struct buf *detail, const struct facts *f)
 {
+    const bool awaits_retry =
+        x4_json_text(f->worst, "state") && !x4_json_text_is(f->worst, "state", "planned");
+
+    if (awaits_retry) {
+        buf_text(headline, x4_json_text_or(f->worst, "headline", ""));
+        say_waiting(detail, f, json_object_get(f->worst, "mail"));
+        buf_printf(detail, "%sNo action is needed yet.", detail->len ? " " : "");
+        return;
+    }
     say_flow(headline, f);
     if (f->worst)
         buf_printf(detail, "%s.", x4_json_text_or(f->worst, "headline", ""));
     else
         buf_text(detail,
-                 f->connectors ? "Nothing needs you." : "Mail reaches only the mailboxes here.");
+                 f->connectors ? "No active alerts." : "Mail can reach only local mailboxes.");
 }
 
 static void say_what_is_wrong(struct buf *headline, struct buf *detail, const struct facts *f)
@@ -268,8 +312,8 @@ static void say_what_is_wrong(struct buf *headline, struct buf *detail, const st
         buf_printf(detail, "No mail flows on %s.", x4_json_text_or(worst, "node", ""));
     } else if (x4_json_text_is(worst, "rule", "store") ||
                x4_json_text_is(worst, "rule", "listener")) {
-        buf_text(detail, "Mail for this MTA may be waiting at its peers.");
-    } else if (x4_json_int(worst, "verdict") == VERDICT_CRITICAL && !mail && f->connectors &&
+        buf_text(detail, "Mail for this MTA may be queued at its partners.");
+    } else if (x4_json_int(worst, "verdict") == ALERT_CRITICAL && !mail && f->connectors &&
                f->passing == f->connectors) {
         buf_text(detail, "No connector has failed.");
     } else if (x4_json_flag(worst, "is-soon") || !mail) {
@@ -286,10 +330,22 @@ static void say_what_is_wrong(struct buf *headline, struct buf *detail, const st
     }
 }
 
+static json_t *counts_of(const struct facts *f, const char *figure, const char *const *names,
+                         int count)
+{
+    json_t *counts = json_object();
+
+    for (int i = 0; i < count; i++)
+        json_object_set_new(
+            counts, names[i],
+            json_integer(x4_json_int(json_object_get(f->figures, figure), names[i])));
+    return counts;
+}
+
 json_t *verdict_from(const struct control *c, json_t *digest)
 {
     struct facts f = {.figures = json_object_get(digest, "figures"), .now_ms = mta_wall(c->p.mta)};
-    json_t *problems = json_object(), *verdict;
+    json_t *verdict;
     struct buf headline, detail;
     int64_t level;
 
@@ -297,26 +353,24 @@ json_t *verdict_from(const struct control *c, json_t *digest)
     f.worst = json_object_get(digest, "worst");
     count_connectors(c, &f);
     level = x4_json_int(f.worst, "verdict");
-    level = level < VERDICT_OK || level > VERDICT_CRITICAL ? VERDICT_CRITICAL : level;
+    level = level < ALERT_NOTICE || level > ALERT_CRITICAL ? ALERT_CRITICAL : level;
     buf_init(&headline, CONF_DN_MAX + CONTROL_TEXT);
     buf_init(&detail, CONF_DN_MAX + CONTROL_TEXT);
-    if (level != VERDICT_OK) {
+    if (level != ALERT_NOTICE) {
         say_what_is_wrong(&headline, &detail, &f);
     } else if (control_first_count(c) != FIRST_COUNT_DONE || control_awaits_loss_alert(c)) {
-        level = VERDICT_WARNING;
-        buf_text(&headline, "The MTA has not read all its alarms since its start");
-        buf_text(&detail, "Ask again in a few seconds.");
+        level = ALERT_WARNING;
+        buf_text(&headline, "The MTA is still loading its alerts");
+        buf_text(&detail, "Try again in a few seconds.");
     } else {
         say_nothing_is_wrong(&headline, &detail, &f);
     }
-    for (int i = 0; i < ATTENTION_SOLVED; i++)
-        json_object_set_new(
-            problems, attention_levels[i],
-            json_integer(x4_json_int(json_object_get(f.figures, "matters"), attention_levels[i])));
     verdict =
-        json_pack("{s:s, s:o, s:o, s:o, s:{s:I, s:I}}", "level", verdict_levels[level], "text",
+        json_pack("{s:s, s:o, s:o, s:o, s:o, s:{s:I, s:I}}", "level", verdict_levels[level], "text",
                   control_string_of(&headline, ""), "detail", control_string_of(&detail, ""),
-                  "matters", problems, "connectors", "all", f.connectors, "passing", f.passing);
+                  "matters", counts_of(&f, "matters", attention_levels, ATTENTION_SOLVED), "alerts",
+                  counts_of(&f, "alerts", alert_severities, ALERT_CRITICAL + 1), "connectors",
+                  "all", f.connectors, "passing", f.passing);
     json_decref(digest);
     return verdict;
 }

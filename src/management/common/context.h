@@ -33,6 +33,7 @@ struct control {
         bool is_known; /* It was read from the store, or has changed since the start. */
         bool is_store_only;
         char reason[CONTROL_TEXT]; /* empty unless the last backup has failed */
+        char damage[CONTROL_TEXT]; /* empty unless a backup has found the database damaged */
     } backup_failure;
     int64_t saved_ms;                  /* like backup.last_ms, but the store alone counts too */
     struct task *source_watch;         /* attention/sources.c */

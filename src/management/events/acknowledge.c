@@ -249,7 +249,9 @@ static void stored(void *ctx)
         control_alert_changed(o->task.c, &change);
         log_action(o, row);
     }
-    task_answer(o, json_pack("{s:i}", "groups", (int)json_object_size(o->rows)));
+    if (!o->task.answer)
+        o->task.answer = json_pack("{s:i}", "groups", (int)json_object_size(o->rows));
+    task_finish(o, X4_OK);
 }
 
 static void act_on_events(void *ctx)
@@ -304,13 +306,15 @@ void control_event_show(void *ctx, const struct admin_query *query, struct admin
     task_read(o, read_events, show_event);
 }
 
-static void begin(struct control *c, enum action action, json_t *body, struct admin_reply *reply)
+static void begin(struct control *c, enum action action, json_t *body, json_t *answer,
+                  struct admin_reply *reply)
 {
     struct operator_action *o = action_new(c, reply);
 
     if (!o)
         return;
     o->action = action;
+    o->task.answer = json_incref(answer);
     o->rows = task_keep(o, json_object());
     o->quiet_s = -1;
     if (read_body(o, body))
@@ -319,12 +323,26 @@ static void begin(struct control *c, enum action action, json_t *body, struct ad
 
 void control_events_ack(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    begin(ctx, ACKNOWLEDGE, query->body, reply);
+    begin(ctx, ACKNOWLEDGE, query->body, NULL, reply);
 }
 
 void control_events_take(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    begin(ctx, TAKE, query->body, reply);
+    begin(ctx, TAKE, query->body, NULL, reply);
+}
+
+void events_acknowledge(struct control *c, json_t *events, const char *comment, json_t *answer,
+                        struct admin_reply *reply)
+{
+    json_t *body;
+
+    if (json_array_size(events) == 0) {
+        admin_reply_json(reply, json_incref(answer));
+        return;
+    }
+    body = json_pack("{s:O, s:s*}", "events", events, "comment", comment);
+    begin(c, ACKNOWLEDGE, body, answer, reply);
+    json_decref(body);
 }
 
 /* ---- distress that was confirmed elsewhere --------------------------------------------------- */

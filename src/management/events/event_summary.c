@@ -20,7 +20,8 @@ static const char *wording_of(const struct event_entry *entry)
         return "non-delivery report on {to} for {originator}: {detail|diagnostic|reason}";
     case EVENT_LIST_MEMBER_FAILED:
         return "member {to} of {list} was not reached: {diagnostic|reason}";
-    case EVENT_OPEN_FAILED: return "connection to {connector} could not be opened: {detail}";
+    case EVENT_OPEN_FAILED:
+        return "connection to {connector} could not be opened: {likely-cause|detail}";
     case EVENT_CONNECT_FAILED: return "connect to {peer} for {connector} failed: {detail}";
     case EVENT_LOCAL_OPEN_REFUSED: return "call over {connector} was refused: {detail}";
     case EVENT_NO_CONNECTOR:

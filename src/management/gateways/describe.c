@@ -253,6 +253,11 @@ bool gateways_is_exception(struct slice text)
     return slice_find(text, SLICE_LIT("receiving ability")) != NULL;
 }
 
+bool gateways_use_connector(const struct control *c, const char *connector)
+{
+    return c->gateways && behind(c->gateways->task.c, connector);
+}
+
 bool gateways_stop_mail(const struct control *c, const char *connector)
 {
     const struct known_gateway *k = c->gateways ? behind(c->gateways->task.c, connector) : NULL;

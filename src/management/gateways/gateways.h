@@ -31,6 +31,8 @@ json_t *gateways_list(struct control *c);
 void gateways_metrics(struct control *c, struct admin_metrics *out);
 /* Whether the connector leads to a gateway that is stopped or blocked. */
 bool gateways_stop_mail(const struct control *c, const char *connector);
+/* Whether the connector leads to a gateway. */
+bool gateways_use_connector(const struct control *c, const char *connector);
 /* If a Connector of the API leads to a gateway, adds the gateway's DN and its fault. P1 has only
  * codes for "busy" and "not now", so the texts for those are replaced by the gateway's own words.
  * state may be NULL. */

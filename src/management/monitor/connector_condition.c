@@ -15,6 +15,7 @@ struct condition {
 static struct condition condition_of(const json_t *c)
 {
     const char *failure = x4_json_text(json_object_get(c, "failure"), "summary");
+    const bool has_mail = x4_json_int(c, "queued") > x4_json_int(c, "held");
     const bool urgent_passes = x4_json_flag(json_object_get(c, "pause"), "urgent-passes");
 
     if (x4_json_text_is(c, "state", "disabled"))
@@ -35,7 +36,10 @@ static struct condition condition_of(const json_t *c)
         return (struct condition){"bad", "stopped", "is stopped. ",
                                   x4_json_text(c, "gateway-trouble")};
     /* A connector that fails stays so during its next attempt, so that nothing flickers. */
-    if (failure && x4_json_int(c, "queued") > x4_json_int(c, "held"))
+    if (failure && has_mail &&
+        !x4_json_text_is(json_object_get(c, "attention"), "level", "stopped"))
+        return (struct condition){"warn", "retrying", "is retrying: ", failure};
+    if (failure && has_mail)
         return (struct condition){"bad", "stopped", "is stopped: ", failure};
     if (failure)
         return (struct condition){"warn", "failed", "failed at its last call: ", failure};

@@ -5,6 +5,7 @@
 #include "management/queue/statistics.h"
 
 #include "base/units.h"
+#include "conf/directory/index/aftn.h"
 #include "management/common/task.h"
 #include "management/queue/queue.h"
 
@@ -32,12 +33,63 @@ static int64_t earlier(int64_t a, int64_t b)
     return a && (!b || a < b) ? a : b;
 }
 
+/* When a partner that collects its mail should have connected again. */
+static int64_t collection_due(const struct mta_queue *q, const struct conf_object *connector)
+{
+    const int64_t interval_ms = conf_int(connector, "collect-alarm") * MINUTE_MS;
+    int64_t since_ms = q->flows[MTA_WAY_IN].flow.succeeded_ms;
+
+    /* The partner may never have connected, or may connect without taking its mail. */
+    for (int rank = 0; rank < MTA_RANKS; rank++) {
+        if (!list_empty(&q->ready[rank]))
+            since_ms = earlier(
+                since_ms, LIST_ITEM(q->ready[rank].next, struct mta_item, in_place)->arrival_ms);
+    }
+    return interval_ms ? since_ms + interval_ms : INT64_MAX;
+}
+
+/* Mail does not become late while it waits as planned: for scheduled hours, for the end of a
+ * maintenance window, or for a partner that collects it. Air traffic messages cannot wait. */
+static void find_planned_wait(const struct queue_statistics *s, struct mta_queue *q,
+                              const struct conf_object *connector)
+{
+    struct mta_census *n = &q->counting;
+    struct connector_figures state;
+    bool is_closed;
+
+    n->sendable_since_ms = q->census.sendable_since_ms;
+    if (n->sendable_since_ms > s->began_ms)
+        n->sendable_since_ms = s->began_ms;
+    if (!connector_figures(q, &state))
+        return;
+    is_closed = state.maintenance_until_ms || state.activation == MTA_LATER;
+    if ((!is_closed && state.activation != MTA_WHEN_CALLED) ||
+        conf_aftn_is_air_traffic(connector->json))
+        return;
+    n->sendable_since_ms = is_closed ? INT64_MAX : collection_due(q, connector);
+    n->urgent_passes = state.activation == MTA_PAUSED && state.sendable;
+}
+
+static void count_if_late(const struct queue_statistics *s, const struct mta_item *item)
+{
+    struct mta_census *n = &item->queue->counting;
+    const int64_t late_before_ms = s->began_ms - n->late_ms[item->rank];
+    const bool may_leave = n->urgent_passes && item->rank == MTA_RANK_URGENT;
+
+    if (!n->late_ms[item->rank] || item->arrival_ms >= late_before_ms)
+        return;
+    n->rank[item->rank].old++;
+    n->rank[item->rank].late += may_leave || n->sendable_since_ms < late_before_ms;
+}
+
 static void read_limits(const struct queue_statistics *s, struct mta_queue *q)
 {
     const struct conf_object *connector = directory_find(mta_directory(s->mta), q->dn);
 
     for (int rank = 0; connector && rank < MTA_RANKS; rank++)
         q->counting.late_ms[rank] = conf_int(connector, limits[rank]) * MINUTE_MS;
+    if (connector)
+        find_planned_wait(s, q, connector);
     q->counting.has_limits = true;
 }
 
@@ -70,7 +122,7 @@ static void count_item(void *ctx, const struct mta_item *item)
     }
     n->failing += item->failures >= MTA_FAILURES_TO_TELL;
     n->rank[item->rank].count++;
-    n->rank[item->rank].late += n->late_ms[item->rank] && age > n->late_ms[item->rank];
+    count_if_late(s, item);
     n->rank[item->rank].oldest_ms = earlier(n->rank[item->rank].oldest_ms, item->arrival_ms);
 }
 
@@ -96,6 +148,8 @@ static void publish(struct queue_statistics *s)
     stop_scan(s);
     *total = (struct mta_census){.has_limits = false};
     for (struct mta_queue *q = mta_next_queue(s->mta, NULL); q; q = mta_next_queue(s->mta, q)) {
+        if (!q->counting.has_limits && q->flows[MTA_WAY_OUT].flow.failures)
+            read_limits(s, q); /* The alert for an empty queue depends on planned waits too. */
         q->census = q->counting;
         total->held_long += q->census.held_long;
         total->expiring += q->census.expiring;

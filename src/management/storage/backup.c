@@ -80,7 +80,8 @@ static void copy_as_ascii(char to[CONTROL_TEXT], const char *text)
 
 static json_t *failure_json(const struct backup_failure *failure)
 {
-    return json_pack("{s:s, s:b}", "reason", failure->reason, "store-only", failure->is_store_only);
+    return json_pack("{s:s, s:b, s:s*}", "reason", failure->reason, "store-only",
+                     failure->is_store_only, "damage", *failure->damage ? failure->damage : NULL);
 }
 
 /* The alert is raised from memory, because a damaged store may be unable to save the note. */
@@ -172,8 +173,10 @@ static void compacted(void *ctx, int result)
     if (result)
         copy_as_ascii(c->backup.problem, problem);
     c->backup.is_damaged = result == X4_EDAMAGED;
-    if (c->backup.is_damaged)
+    if (c->backup.is_damaged) {
+        copy_as_ascii(c->backup_failure.damage, problem);
         record_failure(c, problem, true);
+    }
     send_backup(b);
 }
 

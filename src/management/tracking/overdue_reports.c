@@ -7,6 +7,8 @@
 #include "management/tracking/overdue_reports.h"
 
 #include "base/error.h"
+#include "base/units.h"
+#include "conf/directory/index/aftn.h"
 #include "management/common/context.h"
 #include "management/tracking/tracking.h"
 #include "mta/core/notes.h"
@@ -29,7 +31,8 @@ struct overdue_watch {
     int64_t begun_ms;
     /* The note. "awaited" is {MTS identifier: since when it is overdue, or 0}. The records up to
      * "seen" have been read, and if "resume" is not 0, so have those from there to "newest". What
-     * was overdue at "dismissed-ms" does not count. */
+     * was overdue at "dismissed-ms" does not count. "connectors" is {MTS identifier: DN} for the
+     * overdue ones. */
     json_t *kept;
     struct round *round; /* NULL: none runs */
 };
@@ -57,6 +60,9 @@ static bool count_message(struct search *s, void *row)
         json_object_set_new(awaited, mts_id, json_integer(m->overdue_ms));
     else
         json_object_del(awaited, mts_id);
+    if (m->overdue_connector && json_object_get(awaited, mts_id))
+        json_object_set_new(json_object_get(r->kept, "connectors"), mts_id,
+                            json_string(m->overdue_connector));
     return true;
 }
 
@@ -86,6 +92,7 @@ static int read_note(struct store *reader, json_t **kept)
 
     if (!*kept)
         *kept = json_pack("{s:{}, s:i, s:i, s:i}", "awaited", "seen", 0, "resume", 0, "newest", 0);
+    json_object_update_missing_new(*kept, json_pack("{s:{}}", "connectors"));
     return error;
 }
 
@@ -129,6 +136,16 @@ static bool is_worth_saving(const struct overdue_watch *w, const json_t *next)
                x4_json_int(next, "seen") / UNSAVED_RECORDS;
 }
 
+static void prune_connectors(json_t *kept)
+{
+    const json_t *before = json_object_get(kept, "connectors");
+    json_t *after = json_object();
+
+    JSON_FOR_MEMBER(mts_id, since, json_object_get(kept, "awaited"))
+        json_object_set(after, mts_id, json_object_get(before, mts_id));
+    json_object_set_new(kept, "connectors", after);
+}
+
 /* After an error the last result stands, and the next round goes over the same records. */
 static void end_round(void *ctx, int error)
 {
@@ -147,6 +164,7 @@ static void end_round(void *ctx, int error)
     json_object_set_new(r->kept, "resume", json_integer(r->resume));
     if (!r->resume)
         json_object_set(r->kept, "seen", json_object_get(r->kept, "newest"));
+    prune_connectors(r->kept);
     saves = r->newest && is_worth_saving(w, r->kept);
     json_object_update(w->kept, r->kept);
     if (saves)
@@ -178,18 +196,40 @@ static void begin_round(struct control *c, struct overdue_watch *w)
     search_run(&r->tracking.search, end_round, w);
 }
 
+/* A partner that connects only occasionally may bring the report with its next connection. */
+static bool awaits_next_connection(const struct mta *mta, const char *dn, int64_t overdue_ms)
+{
+    const struct conf_object *connector = directory_find(mta_directory(mta), dn);
+    const struct mta_queue *queue = connector ? mta_find_queue(mta, dn) : NULL;
+
+    if (!queue || mta_queue_activation(queue) != MTA_WHEN_CALLED ||
+        conf_aftn_is_air_traffic(connector->json))
+        return false;
+    return mta_wall(mta) < overdue_ms + conf_int(connector, "collect-alarm") * MINUTE_MS;
+}
+
 struct overdue_reports overdue_reports(struct overdue_watch *w)
 {
     struct overdue_reports result = {.count = 0};
+    json_t *partners = json_object();
 
     if (!w->round && llabs(mta_wall(control_mta(w->task.c)) - w->begun_ms) >= ROUND_MS)
         begin_round(w->task.c, w);
     JSON_FOR_MEMBER(mts_id, since, json_object_get(w->kept, "awaited")) {
         const int64_t since_ms = json_integer_value(since);
+        const char *dn = x4_json_text_or(json_object_get(w->kept, "connectors"), mts_id, "unknown");
 
-        if (since_ms && (result.count++ == 0 || since_ms < result.since_ms))
+        if (!since_ms || awaits_next_connection(control_mta(w->task.c), dn, since_ms))
+            continue;
+        json_object_set_new(partners, dn, json_true());
+        if (result.count++ == 0 || since_ms < result.since_ms) {
             result.since_ms = since_ms;
+            result.oldest = mts_id;
+            result.connector = dn;
+        }
     }
+    result.partners = json_object_size(partners);
+    json_decref(partners);
     return result;
 }
 

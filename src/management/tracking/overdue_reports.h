@@ -6,8 +6,10 @@
 #include "management/common/common.h"
 
 struct overdue_reports {
-    size_t count;
+    size_t count, partners;
+    /* These describe the oldest, and are valid until the caller returns to the event loop. */
     int64_t since_ms;
+    const char *oldest, *connector;
 };
 
 /* It is a task, which task_free() ends. NULL: out of memory. */

@@ -267,8 +267,10 @@ void tracked_message_finish(struct tracked_message *m, const struct conf_object 
         if (rank < RANK_SENT || due_ms > now_ms)
             continue;
         json_object_set_new(r, "overdue-ms", json_integer(due_ms));
-        if (!m->overdue_ms || due_ms < m->overdue_ms)
+        if (!m->overdue_ms || due_ms < m->overdue_ms) {
             m->overdue_ms = due_ms;
+            m->overdue_connector = x4_json_text(r, "connector");
+        }
     }
 }
 

@@ -14,7 +14,8 @@ struct tracked_message {
     json_t *by_address;
     /* When it is finished: */
     bool awaits_report;
-    int64_t overdue_ms; /* since when a report is overdue; 0: none is */
+    int64_t overdue_ms;            /* since when a report is overdue; 0: none is */
+    const char *overdue_connector; /* over which that copy was sent, or NULL */
 };
 
 /* Returns X4_OK or X4_ENOMEM. The message has to be ended in either case. */

@@ -218,7 +218,8 @@ struct mta_prefetch {
  * background. */
 struct mta_census {
     struct {
-        size_t count, late;
+        size_t count;
+        size_t old, late; /* older than late_ms; those of them that could have left that long ago */
         int64_t oldest_ms;
     } rank[MTA_RANKS];   /* without held items */
     size_t distress;     /* items with is_distress, held or not */
@@ -230,6 +231,8 @@ struct mta_census {
     size_t expiring;
     int64_t expiring_by_ms;     /* when the last of those expires */
     int64_t late_ms[MTA_RANKS]; /* the ages that count as late; 0: none */
+    int64_t sendable_since_ms;  /* the end of the last or current planned wait, or 0 */
+    bool urgent_passes;         /* Urgent mail is exempt from that wait. */
     bool has_limits;            /* late_ms has been read */
 };
 

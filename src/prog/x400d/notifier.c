@@ -141,7 +141,7 @@ static void warn_if_writable(const struct daemon *d)
 int notifiers_connect(struct daemon *d)
 {
     struct notify_params params = {
-        .least = (enum verdict_level)conf_enum(&d->node, "notify-level"),
+        .least = (enum alert_severity)conf_enum(&d->node, "notify-level"),
         .delay_ms = conf_int(&d->node, "notify-delay") * INT64_C(1000),
     };
     bool has_any = false;

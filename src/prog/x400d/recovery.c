@@ -239,8 +239,9 @@ static int mark_as_restored(struct store *store, int64_t made_s)
         store_skip_numbers(txn, now);
         mta_note_put(txn, topic, SLICE_LIT(BACKUP_LOST_SPAN), INT64_MAX,
                      json_pack("{s:o, s:o}", "from", time_json(made_ms), "until", time_json(now)));
-        mta_note_put(txn, topic, SLICE_LIT(BACKUP_DUE_SINCE), INT64_MAX,
-                     json_pack("{s:I}", "time-ms", (json_int_t)made_ms));
+        mta_note_put(
+            txn, topic, SLICE_LIT(BACKUP_DUE_SINCE), INT64_MAX,
+            json_pack("{s:I, s:b}", "time-ms", (json_int_t)made_ms, "restored", made_ms < now));
         mta_note_put(txn, topic, SLICE_LIT(BACKUP_ALARM), INT64_MAX, json_object());
         store_delete_note(txn, topic, SLICE_LIT(BACKUP_FAILED));
         store_commit(&txn, note_result, &result);

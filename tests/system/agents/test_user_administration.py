@@ -51,7 +51,7 @@ def test_two_commands_admit_a_user(office):
     for line in 'x400d_users_bound{protocol="p3"} 1', 'x400d_user_binds_refused_total{cause="no-access"} 1':
         assert line in metrics(mta)
     mta.ctl('set', here.server, 'max-user-connections=1')
-    wait_for(lambda: '1 of their 1 connections' in attention(mta), 'the limit needs attention')
+    wait_for(lambda: '1 of 1 connections' in attention(mta), 'the limit needs attention')
 
     said(mta, 'user', 'password', 'ann', '--access', 'p7', text_input='xyzzy-the-second')
     with pytest.raises(Aborted):

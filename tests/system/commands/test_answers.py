@@ -88,8 +88,10 @@ def test_a_failure_says_why_and_what_to_do(world):
 
 def test_a_peer_that_is_down(world):
     london, paris = world.pair()
-    assert brief(london, 'status')[0] == 'Mail flows'
+    london.ctl('set', london.place.server, 'alert-grace=0')
+    assert brief(london, 'status')[0] == 'paris has never connected'
     assert brief(london, 'ping', 'paris')[0] == 'The test passed: paris accepts us'
+    assert brief(london, 'status')[0] == 'Mail flows'
     assert 'testing the connector “to paris”' in london.run('ping', 'PARIS')[2]
 
     with subprocess.Popen([X400CTL, '--socket', paris.socket, 'events', '--follow', '--limit', '1'],
@@ -126,10 +128,10 @@ def test_a_peer_that_is_down(world):
     london.ctl('ping', 'to-paris')
     london.wait_idle()
     told = brief(london, 'status')
-    assert re.search(r'over now: connection .* could not be opened.*at [-\d :]+\)', ' '.join(told))
+    assert re.search(r'resolved: connection .* could not be opened.*at [-\d :]+\)', ' '.join(told))
     assert not london.events(1294) and 'events ack' in ' '.join(told) and '/cn=' not in ' '.join(told)
     paste(london, [line for line in told if 'events --filter' not in line])
-    wait_for(lambda: 'over now' not in ' '.join(brief(london, 'status')), 'it is acknowledged')
+    wait_for(lambda: 'resolved:' not in ' '.join(brief(london, 'status')), 'it is acknowledged')
 
 
 @pytest.mark.parametrize('typed, hint', [('stauts', 'did you mean status?'), ('hold', 'mean queue hold?'),

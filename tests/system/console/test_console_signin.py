@@ -233,7 +233,7 @@ def test_a_new_certificate_is_used_and_a_broken_one_is_not(consoles, tmp_path):
     assert fingerprint(certificate) in console.mta.wait_event(CERTIFICATE_READ)[0]['text']
     assert Client(console).get('/session') and console.mta.events(CERTIFICATE_ENDS)
     [problem] = [m for m in console.person('vera').get('/api/v1/attention') if m['rule'] == 'certificate']
-    assert f'{certificate} ends within 2 days' in problem['text']
+    assert f'{certificate} expires within 2 days' in problem['text']
     earlier.close()
 
 

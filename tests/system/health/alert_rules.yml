@@ -9,42 +9,32 @@ tests:
       - {series: 'up{job="other", instance="other"}', values: '0x30'}
 
       - {series: 'up{job="x400d", instance="well"}', values: '1 0 1x30'}
-      - {series: 'x400d_attention_level{job="x400d", instance="well"}', values: '0x30'}
-      - {series: 'x400d_matters{job="x400d", instance="well", level="stopped"}', values: '0x30'}
-      - {series: 'x400d_matters{job="x400d", instance="well", level="late"}', values: '0x30'}
-      - {series: 'x400d_rule_matters{job="x400d", instance="well", rule="events"}', values: '3x30'}
-      - {series: 'x400d_connector_failing{instance="well", name="empty"}', values: '1x30'}
-      - {series: 'x400d_connector_waiting{instance="well", name="empty"}', values: '0x30'}
-      - {series: 'x400d_connector_failing{instance="well", name="busy"}', values: '0x30'}
-      - {series: 'x400d_connector_waiting{instance="well", name="busy"}', values: '500x30'}
+      # A failure within its grace period is only a notice.
+      - {series: 'x400d_rule_matters{instance="well", rule="cannot-open"}', values: '1x30'}
+      - {series: 'x400d_connector_failing{instance="well", name="to Oslo"}', values: '1x30'}
+      - {series: 'x400d_connector_waiting{instance="well", name="to Oslo"}', values: '40x30'}
       - {series: 'x400d_notification_failing{instance="well"}', values: '0 1 0x30'}
-      - {series: 'x400d_certificate_file_usable{instance="well"}', values: '1 0 1x30'}
-      - series: 'x400d_certificate_end_timestamp_seconds{instance="well", attribute="certificate"}'
-        values: '1900800x30'
-      - series: 'x400d_certificate_end_timestamp_seconds{instance="well", attribute="revocation-lists"}'
-        values: '172800x30'
 
-      - {series: 'x400d_attention_level{job="x400d", instance="peer"}', values: '2x30'}
-      - {series: 'x400d_matters{job="x400d", instance="peer", level="stopped"}', values: '1x30'}
-      - {series: 'x400d_rule_matters{job="x400d", instance="peer", rule="cannot-open"}', values: '1x30'}
-      - {series: 'x400d_connector_failing{instance="peer", name="to Oslo"}', values: '1x30'}
-      - {series: 'x400d_connector_waiting{instance="peer", name="to Oslo"}', values: '40x30'}
-
-      - {series: 'x400d_attention_level{job="x400d", instance="store"}', values: '2x30'}
-      - {series: 'x400d_matters{job="x400d", instance="store", level="stopped"}', values: '1x30'}
-      - {series: 'x400d_rule_matters{job="x400d", instance="store", rule="store"}', values: '1x30'}
-
-      - {series: 'x400d_matters{job="x400d", instance="late", level="late"}', values: '1x30'}
-      - {series: 'x400d_rule_matters{job="x400d", instance="disk", rule="disk"}', values: '1x30'}
-      - {series: 'x400d_notification_failing{instance="deaf"}', values: '1x30'}
+      - series: 'x400d_alert{instance="peer", severity="critical", rule="cannot-open", name="to Oslo"}'
+        values: '1x30'
+      - series: 'x400d_alert{instance="store", severity="critical", rule="store"}'
+        values: '1x30'
+      - series: 'x400d_alert{instance="late", severity="warning", rule="late-normal"}'
+        values: '1x30'
+      - series: 'x400d_alert{instance="disk", severity="warning", rule="disk"}'
+        values: '1x30'
+      - series: 'x400d_alert{instance="broken", severity="warning", rule="mta-certificate"}'
+        values: '1x30'
+      - series: 'x400d_alert{instance="old", severity="warning", rule="mta-certificate"}'
+        values: '1x30'
+      - series: 'x400d_alert{instance="expired", severity="critical", rule="mta-certificate"}'
+        values: '1x30'
       - {series: 'x400d_certificate_file_usable{instance="broken"}', values: '0x30'}
-      - series: 'x400d_certificate_end_timestamp_seconds{instance="old", attribute="certificate"}'
-        values: '1728000x30'
-      - series: 'x400d_certificate_end_timestamp_seconds{instance="stale", attribute="revocation-lists"}'
-        values: '80000x30'
+      - {series: 'x400d_certificate_file_usable{instance="old"}', values: '1x30'}
+      - {series: 'x400d_notification_failing{instance="deaf"}', values: '1x30'}
     promql_expr_test:
       - expr: ALERTS{alertstate="firing"}
-        eval_time: 1m
+        eval_time: 0m
         exp_samples: []
       - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
         eval_time: 20m
@@ -57,12 +47,12 @@ tests:
           - {labels: '{alertname="X400dCannotNotify", instance="deaf"}', value: 1}
           - {labels: '{alertname="X400dCertificateUnusable", instance="broken"}', value: 1}
           - {labels: '{alertname="X400dCertificateEnds", instance="old"}', value: 1}
-          - {labels: '{alertname="X400dCertificateEnds", instance="stale"}', value: 1}
+          - {labels: '{alertname="X400dStopped", instance="expired"}', value: 1}
     alert_rule_test:
       - eval_time: 3m
         alertname: X400dMailStopped
         exp_alerts:
-          - exp_labels: {severity: critical, instance: peer, name: to Oslo}
+          - exp_labels: {severity: critical, instance: peer, name: to Oslo, rule: cannot-open}
             exp_annotations:
-              summary: 'Mail waits for "to Oslo", which cannot be opened'
+              summary: 'Mail is stopped on connector "to Oslo"'
               description: "See the cause with: x400ctl connector show, and test it with: x400ctl ping"

@@ -3,6 +3,7 @@
 The daemons' calendar is moved on, so that no test waits for an age."""
 import contextlib
 import json
+import re
 import socket
 import sqlite3
 import ssl
@@ -22,7 +23,8 @@ from upgrade.clock import Calendar
 pytestmark = pytest.mark.unrecorded
 
 MINUTE, DAY = 60, 86400
-STOPPED, SHUT_OUT = 'Mail to paris is stopped', 'Mail from london cannot come in'
+GRACE, NOTIFY_DELAY = 15 * MINUTE, 30
+STOPPED, SHUT_OUT = 'Mail to paris is stopped', 'Inbound mail from london is failing'
 
 
 @pytest.fixture
@@ -44,19 +46,30 @@ def open_rules(mta):
     return {m['rule'] for m in Api(mta).get('/v1/attention') if m['level'] != 'solved' and 'event' not in m}
 
 
+def rows(mta):
+    return [m for m in Api(mta).get('/v1/attention') if m['level'] != 'solved' and 'part-of' not in m]
+
+
+def faults(mta):
+    return [row['headline'] for row in rows(mta) if row['severity'] != 'notice']
+
+
 class Pair:
     """london calls paris over TLS. Each fault is a context, whose end is the cure."""
 
-    def __init__(self, world, calendar):
+    def __init__(self, world, calendar, hook=None):
         self.here, self.there = Place('london'), Place('paris')
         self.ca = Certificate(world.directory, 'root', AUTHORITY)
         self.certificates = {p.name: self.ca.issue(p.name).attributes() for p in (self.here, self.there)}
         self.london, self.paris = (
             world.mta(own, site(own, [other], server={'bind-failures': 0}, tls='required',
                                 stack={'tls': 'optional', **self.certificates[own.name]}),
-                      prefix=calendar.prefix)
+                      prefix=[*calendar.prefix, *(['CLOCK_SHIFT_UPTIME=1'] if hook else [])])
             for own, other in ((self.here, self.there), (self.there, self.here)))
         self.out, self.back = self.here.connector(self.there), self.there.connector(self.here)
+        if hook:
+            notify_by(self.london, webhook=hook.url)
+            notify_by(self.paris, webhook=hook.url)
         self.london.start()
 
     @contextlib.contextmanager
@@ -72,6 +85,13 @@ class Pair:
         assign(mta, dn, **wrong)
         yield
         assign(mta, dn, **right)
+
+    @contextlib.contextmanager
+    def not_collecting(self):
+        assign(self.paris.start(), self.back, two_way_alternate='true')
+        assign(self.london, self.out, schedule='remote-initiated', two_way_alternate='true')
+        yield
+        assign(self.paris, self.back, collect='always')
 
     def setting(self, mta, dn, name, wrong, right):
         return self.changed(mta, dn, {name: wrong}, {name: right})
@@ -89,7 +109,7 @@ class Pair:
         self.paris.start()
         calendar.advance(3 * DAY)
         # The older alarm comes first, so the leap must be noticed before a call fails.
-        expect(self.london, 'A certificate of “TCP” has ended')
+        expect(self.london, 'A certificate of “TCP” has expired')
         yield
         assign(self.london, self.here.stack, **self.ca.issue('london').attributes())
 
@@ -100,7 +120,7 @@ BETWEEN_MTAS = {
     'killed': (lambda p, _: p.away('kill'), STOPPED, None),
     'never started': (lambda p, _: p.away(), STOPPED, None),
     'full disk': (lambda p, _: p.setting(p.paris, p.there.server, 'minimum-free-disk', 1000000, 1),
-                  'Mail to paris is not taken', 'The store takes no mail'),
+                  'Mail to paris is not being accepted', 'The store cannot accept mail'),
     'wrong port': (lambda p, _: p.setting(p.london, p.out, 'remote-port', free_port(p.there.address),
                                           p.there.port), STOPPED, None),
     'wrong password': (lambda p, _: p.setting(p.paris, p.back, 'remote-mta-password', 'x', p.here.password),
@@ -113,22 +133,53 @@ BETWEEN_MTAS = {
                    STOPPED, SHUT_OUT),
     'no TLS': (lambda p, _: p.setting(p.london, p.out, 'tls', 'off', 'required'), STOPPED, SHUT_OUT),
     'unexpected TLS': (lambda p, _: p.without_tls(), STOPPED, SHUT_OUT),
-    'expired certificate': (Pair.expired, 'A certificate of “TCP” has ended', SHUT_OUT),
+    'expired certificate': (Pair.expired, 'A certificate of “TCP” has expired', SHUT_OUT),
+    'missed collection': (lambda p, _: p.not_collecting(), 'Mail to paris is late', None),
 }
+# For how long the sender stays quiet. The other faults need a person, and have no grace period.
+QUIET_FOR = {'stopped': GRACE, 'killed': GRACE, 'never started': GRACE, 'wrong port': GRACE,
+             'unexpected TLS': GRACE, 'missed collection': DAY + 90 * MINUTE}
 
 
 @pytest.mark.parametrize('fault', BETWEEN_MTAS)
-def test_between_mtas(world, calendar, fault):
-    pair, (cause, sender_says, receiver_says) = Pair(world, calendar), BETWEEN_MTAS[fault]
-    with cause(pair, calendar):
-        pair.london.send(pair.here.user('ann'), [pair.there.user('bob')])
-        expect(pair.london, sender_says)
-        calendar.advance(MINUTE)
-        if receiver_says:
-            expect(pair.paris, receiver_says)
-    pair.paris.wait_messages('bob', 1)
-    expect(pair.london, None)
-    expect(pair.paris, None)
+def test_each_fault_is_one_row_and_one_notification(world, calendar, fault):
+    """With the default alert settings. tests/unit/management/test_notify.c checks the exact times."""
+    def sent_by(mta):
+        return [(one['state'], *(alert['headline'] for alert in one['matters']))
+                for one in hook.distinct() if one['mta-name'] == mta.place.name]
+
+    def expect_notifications(*states):
+        calendar.advance(NOTIFY_DELAY + 1)
+        for mta, words in expected.items():
+            wait_for(lambda m=mta: len(sent_by(m)) >= len(states), f'{mta.place.name} has sent {states}')
+            assert sent_by(mta) == [(state, words) for state in states]
+
+    with Webhook() as hook:
+        pair, (cause, sender_says, receiver_says) = Pair(world, calendar, hook), BETWEEN_MTAS[fault]
+        expected = {pair.london: sender_says, **({pair.paris: receiver_says} if receiver_says else {})}
+        with cause(pair, calendar):
+            pair.london.send(pair.here.user('ann'), [pair.there.user('bob')])
+            if QUIET_FOR.get(fault) == GRACE:
+                wait_for(lambda: 'cannot-open' in open_rules(pair.london), 'the notice')
+            if fault in QUIET_FOR:
+                calendar.advance(QUIET_FOR[fault] - 3 * MINUTE)
+                assert verdict(pair.london) is None
+                calendar.advance(3 * MINUTE)
+            expect(pair.london, sender_says)
+            if receiver_says:
+                wait_for(lambda: Api(pair.paris).get('/v1/connectors')[0]['flows']['in']['failures'],
+                         'paris has seen the failure')
+                calendar.advance(NOTIFY_DELAY)
+                expect(pair.paris, receiver_says)
+            expect_notifications('open')
+            calendar.advance(60 * MINUTE)  # The mail becomes late, which is the same fault.
+            for mta, words in expected.items():
+                wait_for(lambda m=mta, w=words: faults(m) == [w], f'{words} is the only row')
+            expect_notifications('open')
+        wait_for(lambda: calendar.advance(1) or pair.paris.entries('bob'), 'the mail arrives', every=0.2)
+        wait_for(lambda: not open_rules(pair.london) and not open_rules(pair.paris), 'all is resolved')
+        expect_notifications('open', 'ended')
+        assert len(hook.distinct()) == 2 * len(expected)
 
 
 def call_in_vain(office, name='paris', password='old', **options):
@@ -138,7 +189,7 @@ def call_in_vain(office, name='paris', password='old', **options):
 
 def test_a_partner_that_is_shut_out_is_seen_everywhere_until_it_gets_in(office, calendar):
     mta = office.start({office.here.stack: {'t-selector': 'EX1'}}, prefix=calendar.prefix).mta
-    words = 'Mail from paris cannot come in'
+    words = 'Inbound mail from paris is failing'
     mta.stop()
     with Webhook() as hook:
         notify_by(mta, webhook=hook.url, delay=0).start()
@@ -146,7 +197,7 @@ def test_a_partner_that_is_shut_out_is_seen_everywhere_until_it_gets_in(office, 
         calendar.advance(MINUTE)
         assert hook.wait(1)[0]['subject'] == f'london, warning: {words}'
         code, said, _ = mta.run('health')
-        assert code == 1 and said.startswith(f'X400 WARNING - {words}. No connector passes mail.')
+        assert code == 1 and said.startswith(f'X400 WARNING - {words}. No connector is fully working.')
         assert f'a call from {office.peer.place.address} is refused: it is for a selector' in said
         [row] = Api(mta).get('/v1/connectors')
         assert row['condition']['tone'] == 'bad' and words in row['condition']['text']
@@ -164,19 +215,62 @@ def test_a_partner_that_is_shut_out_is_seen_everywhere_until_it_gets_in(office, 
         assert verdict(mta) is None and hook.wait(2)[1]['state'] == 'ended'
 
 
+def test_a_refused_address_is_one_row_from_its_fix_to_the_retry(office):
+    mta, source, password = office.start().mta, fresh_address(), office.peer.place.password
+    api = Api(mta)
+    for _ in range(3):
+        call_in_vain(office, password=password, source=source)
+    [events] = wait_for(lambda: [m for m in api.get('/v1/attention') if 'event' in m and m['count'] == 3],
+                        'the events are counted')
+    [row] = rows(mta)
+    assert (row['rule'], row['severity'], events['part-of']) == ('cannot-receive', 'warning', row['id'])
+    assert row['offers'][0] == {'action': 'add-host', 'with': f'{source}/32'}
+    assert len(mta.run('health')[1].splitlines()) == 2
+    assert f'remote-hosts+={source}/32' in mta.run('--brief', 'status')[1]
+
+    assert mta.run('acknowledge', 'rome')[0] == 1
+    assert 'stays active' in mta.run('acknowledge', 'paris', '--comment', 'asking them')[1]
+    [row] = api.get('/v1/attention')
+    assert row['owner'] and (row['comment'], row['severity']) == ('asking them', 'warning')
+
+    mta.ctl('set', 'to paris', f'remote-hosts+={source}/32')
+    assert mta.run('health')[1].startswith('X400 OK - Fixed, waiting for paris to retry.')
+    assert [(m['id'], m['state']) for m in rows(mta)] == [(row['id'], 'fixed')]
+    with office.peer.client(source=source) as client:
+        client.bind('paris', password)
+        client.release()
+    assert not rows(mta)
+
+
+def test_an_acknowledged_notice_must_be_acknowledged_again_when_it_escalates(world, calendar):
+    pair = Pair(world, calendar)
+    london, api = pair.london, Api(pair.london)
+    london.send(pair.here.user('ann'), [pair.there.user('bob')])
+    wait_for(lambda: open_rules(london), 'the notice')
+    london.ctl('acknowledge', 'paris has never connected')
+    [row] = rows(london)
+    assert row['owner'] and not row['alarm'] and row['escalates-ms'] - row['since-ms'] == GRACE * 1000
+    assert api.get('/v1/connectors')[0]['condition']['word'] == 'retrying'
+    assert b'x400d_alert{' not in api.get('/metrics')
+    calendar.advance(GRACE)
+    [row] = rows(london)
+    assert row['alarm'] and 'owner' not in row
+    assert b'x400d_alert{severity="critical",rule="cannot-open",name="to paris"' in api.get('/metrics')
+
+
 def test_transfers_that_break_are_not_hidden_by_good_binds(office):
     mta = office.start().mta
     for _ in range(3):
         with office.peer.client(checkpoint=1) as client:
             client.bind('paris', office.peer.place.password)
             client.transfer(office.peer.message([office.user('ann')], content=bytes(9000)), segments=1)
-    expect(mta, 'Mail from paris cannot come in')
+    expect(mta, 'Inbound mail from paris is failing')
     call_in_vain(office)
     with office.peer.client() as client:
         client.bind('paris', office.peer.place.password)
         client.release()
     mta.ctl('rename', 'to paris', 'to France')
-    assert verdict(mta) == 'Mail from France cannot come in'
+    assert verdict(mta) == 'Inbound mail from France is failing'
     office.arrive('ann')
     assert verdict(mta) is None
 
@@ -210,6 +304,8 @@ def test_a_dead_peer_is_not_forgotten_with_its_mail(world, calendar):
     pair = Pair(world, calendar)
     london = pair.london
     london.send(pair.here.user('ann'), [pair.there.user('bob')])
+    wait_for(lambda: open_rules(london), 'the notice')
+    calendar.advance(GRACE)
     expect(london, STOPPED)
     assert london.run('dismiss', 'paris')[0] == 1
     london.stop()
@@ -217,7 +313,7 @@ def test_a_dead_peer_is_not_forgotten_with_its_mail(world, calendar):
         assert verdict(london.start()) == STOPPED
     london.ctl('queue', 'delete', london.queue()[0]['id'])
     calendar.advance(MINUTE)
-    expect(london, 'Mail to paris cannot go out')
+    expect(london, 'Outbound mail to paris is failing')
     pair.paris.start()
     wait_for(lambda: calendar.advance(1) or verdict(london) is None, 'london has called by itself')
 
@@ -226,7 +322,7 @@ def test_late_mail_is_not_solved_by_a_worse_fault(world, calendar):
     pair = Pair(world, calendar)
     assign(pair.london, pair.out, schedule='remote-initiated', two_way_alternate='true')
     pair.london.send(pair.here.user('ann'), [pair.there.user('bob')])
-    calendar.advance(31 * MINUTE)
+    calendar.advance(QUIET_FOR['missed collection'] + MINUTE)
     expect(pair.london, 'Mail to paris is late')
     assign(pair.london, pair.out, schedule='always')
     expect(pair.london, STOPPED)
@@ -236,15 +332,29 @@ def test_late_mail_is_not_solved_by_a_worse_fault(world, calendar):
 @pytest.mark.parametrize('protocol', ['p3', 'p7'])
 def test_an_agent_with_a_wrong_password(office, calendar, protocol):
     mta, bind = office.start(prefix=calendar.prefix).mta, getattr(office, protocol)
-    words = 'The agent of the mailbox ann is refused'
+    words = 'Login to mailbox ann failed'
     bind('ann').close()
     mta.restart()
     for cure in lambda: bind('ann'), lambda: mta.ctl('dismiss', 'mailbox ann'):
+        for _ in range(2):
+            refusal(bind, 'ann', password='old')
+            calendar.advance(GRACE)
+            assert verdict(mta) is None and open_rules(mta) == {'agent-refused'}
         refusal(bind, 'ann', password='old')
-        calendar.advance(MINUTE)
         assert verdict(mta) == words
         cure()
         assert verdict(mta) is None
+
+
+def test_a_delivery_clears_a_mistyped_password(office, calendar):
+    mta = office.start(prefix=calendar.prefix).mta
+    agent = office.p3('ann')
+    refusal(office.p7, 'ann', password='typo')
+    calendar.advance(MINUTE)
+    assert open_rules(mta) == {'agent-refused'}
+    office.peer.send([office.user('ann')])
+    agent.take()
+    wait_for(lambda: not open_rules(mta), 'the notice is cleared')
 
 
 def test_an_agent_that_tls_shuts_out(office, calendar, tmp_path):
@@ -253,10 +363,10 @@ def test_an_agent_that_tls_shuts_out(office, calendar, tmp_path):
     office.change(office.stack, {'tls': 'required', **ca.issue('london').attributes()})
     for _ in range(3):
         assert verdict(mta) is None
-        calendar.advance(15)
+        calendar.advance(GRACE)
         with pytest.raises((P1Error, OSError)):
             office.p7('ann')
-    expect(mta, 'The agent of the mailbox ann is refused')
+    expect(mta, 'Login to mailbox ann failed')
     office.p7('ann', tls=context(None, ca))
     assert verdict(mta) is None
 
@@ -264,7 +374,8 @@ def test_an_agent_that_tls_shuts_out(office, calendar, tmp_path):
 def test_nobody_collects(office, calendar):
     """To x400d an agent looks the same whether it is stopped, killed, never started, calls a wrong port or
     distrusts the certificate. One with a full disk binds, and takes nothing."""
-    users = {'never': {}, 'gone': {}, 'full': {}, 'quick': {'access': 'none', 'collect-alarm': 5},
+    users = {'never': {'access': 'p3'}, 'gone': {'access': 'p3'}, 'full': {},
+             'quick': {'access': 'none', 'collect-alarm': 5},
              'exempt': {'collect-alarm': 0}, 'person': {'access': 'none'}}
     mta = office.start({office.mailbox(u): a for u, a in users.items()}, users, prefix=calendar.prefix).mta
     office.p3('gone').close()
@@ -275,10 +386,12 @@ def test_nobody_collects(office, calendar):
         return {m['object'].rsplit('=', 1)[1] for m in Api(mta).get('/v1/attention') if m['level'] == 'late'}
 
     calendar.advance(6 * MINUTE)
-    expect(mta, 'Mail lies uncollected in the mailbox quick')
+    expect(mta, 'Mail in mailbox quick is not being collected')
     assert late() == {'quick'}
     calendar.advance(DAY)
-    wait_for(lambda: late() == {'never', 'gone', 'full', 'quick'}, 'a day is too long')
+    wait_for(lambda: late() == {'never', 'gone', 'quick'}, 'a day is too long for a program')
+    calendar.advance(3 * DAY)
+    wait_for(lambda: late() == {'never', 'gone', 'full', 'quick'}, 'four days are too long for a person')
     full.close()
     mta.restart()
     assert len(late()) == 4
@@ -295,8 +408,8 @@ def test_a_full_mailbox_of_an_agent(office, calendar):
     office.fill('bob', 1)
     office.fill('ann', 2)
     calendar.advance(MINUTE)
-    expect(mta, 'Mail lies uncollected in the mailbox ann')
-    assert 'It returns new mail, and has been full for' in mta.run('health')[1]
+    expect(mta, 'Mail in mailbox ann is not being collected')
+    assert 'New mail bounces, because it has been full for' in mta.run('health')[1]
     office.p3('ann').take()
     expect(mta, None)
 
@@ -313,13 +426,14 @@ def test_an_overdue_report_lasts_until_it_comes_or_is_dismissed(office, calendar
     first, _ = office.transferred()
     calendar.advance(2 * DAY)
     wait_for(lambda: overdue() == 2, 'both are overdue')
+    assert re.search('2 messages. The oldest is .*, sent over “to paris”', mta.run('health')[1])
     office.peer.report(first)
     wait_for(lambda: overdue() == 1, 'one has come')
     with office.stopped_store() as store:
         store.execute('DELETE FROM track')
     mta.start()
     assert [overdue() for _ in range(5)] == [1] * 5
-    mta.ctl('dismiss', 'reports are overdue', '--comment', 'paris has it')
+    mta.ctl('acknowledge', 'reports are overdue', '--comment', 'paris has it')
     mta.restart()
     assert [overdue() for _ in range(5)] == [0] * 5
     assert mta.events(20192)[0]['fields']['comment'] == 'paris has it'
@@ -365,6 +479,6 @@ def test_many_mailboxes_leave_room_in_the_list(office, calendar):
     users = [f'u{n}' for n in range(70)]
     mta = office.start(users=users, prefix=calendar.prefix).mta
     office.peer.send([office.user(user) for user in users])
-    calendar.advance(DAY + MINUTE)
+    calendar.advance(4 * DAY + MINUTE)
     wait_for(lambda: verdict(mta), 'they are late')
     assert Api(mta).get('/v1/status')['verdict']['matters']['late'] == 50

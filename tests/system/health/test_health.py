@@ -34,20 +34,21 @@ def metrics(mta):
 
 def test_a_night_with_the_peer_down(world, tmp_path):
     here, there = Place('london'), Place('paris')
-    objects = site(here, [there], **{'open-interval': 3600})['objects']
+    objects = site(here, [there], server={'alert-grace': 0}, **{'open-interval': 3600})['objects']
     dn = here.connector(there).replace('to paris', f'to {ODD}')
     objects[dn] = objects.pop(here.connector(there))
     london, paris = world.mta(here, {'objects': objects}), world.mta(there, site(there, [here]))
     command = script(tmp_path, f'env >{tmp_path}/env; cat >>{tmp_path}/input')
     with Webhook(statuses=[503]) as hook:
         notify_by(london, command=command, webhook=hook.url, delay=0).start()
-        assert london.run('health')[1].startswith('X400 OK - Mail flows. Nothing needs you. | queued=0;;;0 ')
+        assert re.match(r'X400 OK - .* has never connected\. No active alerts\. \| queued=0;;;0 ',
+                        london.run('health')[1])
 
         london.send(here.user('ann'), [there.user('bob')])
         wait_for(lambda: london.answers()['verdict']['level'] == 'critical', 'mail is stopped')
         code, said, _ = london.run('health')
         assert (code, said.count('|'), london.run('status', '--check')[0]) == (2, 1, 0)
-        assert re.match(r'X400 CRITICAL - Mail to .* is stopped\. 1 message waits for \d+ s\. \|'
+        assert re.match(r'X400 CRITICAL - Mail to .* is stopped\. 1 message queued, oldest \d+ s\. \|'
                         r'( \w+=\d+(MB)?;;;0(;\d+)?)+\nstopped: .*: paris cannot be reached\n', said)
         seen = {re.sub(r'{connector=.*name=.*\\"a\\""', '{', name): v for name, v in metrics(london).items()}
         assert (seen['x400d_attention_level'], seen['x400d_matters{level="stopped"}']) == (2, 1)
@@ -215,6 +216,7 @@ def test_prometheus_scrapes_x400d_and_fires(world, consoles, tmp_path):
     ca = Certificate(world.directory, 'root', AUTHORITY)
     own, monitor = ca.issue('london').attributes(), ca.issue('monitor').attributes()
     mta.ctl('set', mta.place.stack, 'tls=optional', *(f'{name}={value}' for name, value in own.items()))
+    mta.ctl('set', mta.place.server, 'alert-grace=0')
     notify_by(mta, command=script(tmp_path, '')).restart()
     console.account('monitor', certificates=fingerprint(pathlib.Path(monitor['certificate'])))
     mta.send(mta.place.user('ann'), [Place('berne', country='CH').user('bob')])
@@ -243,6 +245,6 @@ def test_prometheus_scrapes_x400d_and_fires(world, consoles, tmp_path):
                f'--web.listen-address={address}', '--log.level=warn']
     with subprocess.Popen(['prometheus', *options]) as server:
         try:
-            wait_for(lambda: 'Mail waits for "to berne", which cannot be opened' in firing(), 'an alert')
+            wait_for(lambda: 'Mail is stopped on connector "to berne"' in firing(), 'an alert')
         finally:
             server.terminate()

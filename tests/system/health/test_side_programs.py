@@ -372,7 +372,7 @@ def test_events_of_a_cured_fault_are_over(world):
         world.mtas.insert(0, s.program)
         s.start()
         check_cell(s, full_disk, 'inward', 'gateway-blocked')
-        assert "over now: the gateway's state.db" in s.mta.run('health')[1]
+        assert "resolved: the gateway's state.db" in s.mta.run('health')[1]
 
 
 def test_neither_an_upgrade_nor_a_dismissal_ends_distress(world):
@@ -468,10 +468,10 @@ def test_a_console_is_missed_once_there_are_accounts(world):
         Api(mta).call('PUT', f'/v1/objects{ACCOUNTS}ann',
                       {'role': 'administrator', 'password-hash': HASH})
         assert after_a_minute() == {'console-silent'} and hook.wait(1)
-        assert mta.restart().run('health')[1].startswith('X400 WARNING - The console does not run.')
+        assert mta.restart().run('health')[1].startswith('X400 WARNING - The console is not running.')
         Api(mta).post('/v1/observations', {'certificate': 'own.pem', 'ends-ms': 1 << 50, 'peers': []},
                       headers={'X400-As': 'name=x400-admin; role=console'})
-        assert 'solved after' in hook.wait(2)[1]['text']
+        assert 'resolved after' in hook.wait(2)[1]['text']
         assert after_a_minute() == {'console-silent'} and hook.wait(3)
         mta.ctl('dismiss', 'console')
         assert 'dismissed after' in hook.wait(4)[3]['text'] and hook.taken[3]['matters'][0]['dismissed-by']

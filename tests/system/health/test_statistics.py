@@ -156,7 +156,7 @@ def test_snmp_wraps_counters_caps_the_rest_and_orders_many_groups(tmp_path):
             return oid != 'NONE' and [oid, *(agent.stdout.readline().strip() for _ in range(2))]
         return wait_for(answer, lines)
 
-    metrics = f'x400d_received_total {2 ** 32 + 7}\nx400d_queue_length {2 ** 33}\nx400d_problems 1\n'
+    metrics = f'x400d_received_total {2 ** 32 + 7}\nx400d_queue_length {2 ** 33}\nx400d_attention_level 2\n'
     for i in range(1000):
         metrics += f'x400d_connector_oldest_age_seconds{{connector="/cn=\\"a\\" {i}"}} 1e9\n'
     with socket.create_server(str(tmp_path / 's'), family=socket.AF_UNIX) as server, \

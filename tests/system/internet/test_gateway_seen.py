@@ -203,7 +203,7 @@ def test_a_gateway_that_is_blocked_or_stopped_is_one_problem(x):
     x.gateway.stop()
     assert until(x, 'stopped')['why'] == 'it was stopped'
     assert list(problems(x)) == ['gateway-stopped']
-    assert '1 message waits' in problems(x)['gateway-stopped']['text']
+    assert '1 message is queued' in problems(x)['gateway-stopped']['text']
     assert f'x400d_gateway_up{{gateway="{gateway_dn(x.here)}"}} 0' in x.api.get('/metrics').decode()
     assert x.api.get('/v1/status')['verdict']['connectors']['passing'] == 0
     listed = x.mta.run('--brief', 'gateway', 'list')[1]
@@ -289,7 +289,7 @@ def test_a_gateway_cannot_forge_events_or_fill_the_store(x):
     ends = {'file': '/etc/gate.pem', 'ends-ms': int(time.time() + 3 * 86400) * 1000}
     assert post(observations(x, 4, certificate=ends)) == 200
     texts = {m['rule']: m['text'] for m in x.api.get('/v1/attention')}
-    assert '/etc/gate.pem ends within 3 days' in texts['gateway-certificate']
+    assert '/etc/gate.pem expires within 3 days' in texts['gateway-certificate']
     [listed] = Api(x.mta).get('/v1/certificates')
     assert (listed['file'], listed['state']) == ('/etc/gate.pem', 'ends-soon')
     assert 'it requires TLS, and its connector has tls: off' in texts['gateway-blocked']
@@ -301,7 +301,7 @@ def test_a_gateway_cannot_forge_events_or_fill_the_store(x):
 
     assert 'gateway-outdated' not in texts
     assert post(observations(x, 6, version='0.3.0')) == 200
-    assert 'release 0.3.0 does not keep the rules' in x.mta.run('health')[1]
+    assert 'release 0.3.0 does not enforce the restrictions' in x.mta.run('health')[1]
 
 
 def test_an_mta_of_release_0_2_0_gets_no_observations(x, world):

@@ -78,6 +78,8 @@ def test_a_maintenance_window(desk):
     assert 'resume it first' in desk.shell(PLAN, 1)
     assert 'a later end' in desk.london.run('connector', 'pause', 'Paris', '--from', '+1h')[2]
     desk.send()
+    assert 'notice: Mail for Paris is queued: paused' in desk.shell('x400ctl health')
+    desk.london.ctl('set', desk.london.place.server, 'alert-grace=0')
     assert 'WARNING' in desk.shell('x400ctl health', 1)
     end = time.strftime('%FT%TZ', time.gmtime(time.time() + 3600))
     assert f'OK - Paris is in maintenance until {end}.' in desk.shell(
@@ -116,7 +118,7 @@ def test_a_new_password(desk):
     desk.shell('x400ctl health')
     assert not desk.passes('wrong') and desk.passes('fresh')
     desk.london.restart()
-    assert 'uses its new password' in desk.shell('x400ctl health', 1)
+    assert 'uses its new password' in desk.shell('x400ctl health')
     assert 'Make the new password the' in str(desk.london.run('health', '--json'))
     assert 'uses its new' not in desk.shell('x400ctl connector list')
     assert len(desk.london.events(NEW_PASSWORD_USED)) == 1

@@ -136,6 +136,9 @@ def test_a_virtual_address_that_arrives_and_leaves(hosts):
     wait_for(lambda: f'This host does not have {PUBLIC}' in alert(hosts.london, 'cannot-open'), 'the alert')
     hosts.network.take_address('london', PUBLIC)
     hosts.paris.wait_messages('bob', 1)
+    [resolved] = wait_for(lambda: [line for line in hosts.london.run('health')[1].splitlines()
+                                   if 'resolved: ' in line], 'the failure is shown as resolved')
+    assert f'not our public address {PUBLIC}' in resolved and 'password' not in resolved
 
     hosts.network.drop_address('london', PUBLIC)
     wait_for(lambda: 'its address has left' in str(hosts.london.events()), 'the association is aborted')

@@ -113,7 +113,7 @@ def test_revocation(link):
     lists.write_bytes(link.ca.revocation_list() + middle.revocation_list(days=(-2, -1)))
     assert 'out of date' in link.reload(DOUBTFUL)['detail']
     link.fails('revocation-list', 'stack')
-    assert link.attention() == [('stopped', 'A revocation list of “TCP” has ended')]
+    assert link.attention() == [('stopped', 'A revocation list of “TCP” has expired')]
     assert f'revocation-lists {lists} has ended' in link.mta.run('status')[1]
     lists.write_bytes(link.ca.revocation_list() + middle.revocation_list())
     link.reload(READ)
@@ -188,7 +188,7 @@ def test_renewal_keeps_what_works(link):
         link.reload(READ)
         assert shown() == 'renewed'
         lasting.release()
-    assert link.attention() == [('soon', 'A certificate of “TCP” ends soon')]
+    assert link.attention() == [('soon', 'A certificate of “TCP” expires soon')]
 
 
 def test_start_without_a_usable_certificate(unstarted):

@@ -42,6 +42,8 @@ def test_backups_of_a_damaged_store_fail_and_the_good_one_stays(world, tmp_path,
     backup(mta, 'restore', nightly / 'site.incomplete', status=1)
     backup(mta, 'restore', good)
     assert len(mta.start().messages('bob')) == 1 and not list(tmp_path.glob('.x400-backup*'))
+    assert not holding(mta, 'store-damaged')
+    assert abs(mta.ctl('status')['last-backup-ms'] - counted) < 60_000
 
 
 def test_x400ctl_does_not_replace_a_good_backup_with_a_damaged_database(world, tmp_path):
@@ -57,6 +59,7 @@ def test_x400ctl_does_not_replace_a_good_backup_with_a_damaged_database(world, t
     assert mta.run('backup', file, '--complete')[0] != 0
     assert holding(mta, 'backup-failed') and mta.ctl('status')['last-backup-ms'] == counted
     assert Api(mta).get('/v1/backup/state')['attempt']['damage']
+    assert holding(mta, 'store-damaged')
     assert mta.tool('--verify', f'{file}.incomplete')[0] == DAMAGED
     mta.ctl('backup', tmp_path / 'rescue.tar', '--raw')
     assert holding(mta, 'backup-failed') and mta.ctl('status')['last-backup-ms'] == counted
@@ -73,6 +76,7 @@ def test_an_archive_that_the_disk_has_altered_does_not_count(world, tmp_path):
     backup(mta, 'restore', file, 'files')
     backup(mta, 'save', tmp_path / 'not mounted/site.tar', status=1)
     assert 'cannot write to' in holding(mta, 'backup-failed')[0]
+    assert mta.run('health')[1].splitlines()[1].count('The last backup') == 1
 
 
 def test_a_damaged_state_of_any_service_fails_the_backup(crossing, tmp_path):

@@ -307,7 +307,7 @@ static void test_a_matter_keeps_its_owner_when_its_node_is_drained(void **state)
     trio_advance(3000);
     assert_string_equal(column(get(2, "nodes"), "state"), "ready drained ready ");
     assert_text(row_with(get(1, "attention"), "id", id), "owner", "otto");
-    assert_text(row_with(get(1, "attention"), "id", id), "level", "stopped");
+    assert_text(row_with(get(1, "attention"), "id", id), "state", "never-connected");
     assert_text(row_with(get(0, "attention"), "rule", "node-not-ready"), "level", "look");
     ask(0, "POST /v1/node/drain", NULL, 200);
     ask(2, "POST /v1/node/drain", NULL, 200);

@@ -52,7 +52,7 @@ static void pass(int ms)
     }
 }
 
-static void run(enum verdict_level least, int delay_ms)
+static void run(enum alert_severity least, int delay_ms)
 {
     const struct notify_params params = {
         least,
@@ -71,8 +71,9 @@ static void run(enum verdict_level least, int delay_ms)
 static int begin(void **state)
 {
     (void)state;
-    p = pair_new(&(struct pair_options){
-        .a_connector = "enabled: false, late-normal: 0, open-interval: 10", .a_server = ""});
+    p = pair_new(
+        &(struct pair_options){.a_connector = "enabled: false, late-normal: 0, open-interval: 10",
+                               .a_server = "alert-grace: 0"});
     for (size_t i = 0; i < NOTIFY_CHANNELS; i++) {
         channels[i] = (struct channel){.attempts = 0};
         buf_init(&channels[i].told, 64 * 1024);
@@ -135,25 +136,25 @@ static void assert_verdict(const char *level, const char *text, const char *deta
 static void the_verdict_follows_the_mail_and_the_level_chooses_what_is_told(void **state)
 {
     (void)state;
-    run(VERDICT_CRITICAL, 0);
+    run(ALERT_CRITICAL, 0);
     pass(2 * MINUTE);
-    assert_verdict("warning", " waits", "1 message waits for 2 min.");
+    assert_verdict("warning", " is queued", "1 message queued, oldest 2 min.");
     assert_told("");
     site_send(&p->a, &(struct parcel){.octets = 10});
     site_change(&p->a, "{\"enabled\": true, \"remote-port\": 103}");
     pass(MINUTE);
-    assert_verdict("critical", " is stopped", "2 messages wait, the oldest for 3 min.");
+    assert_verdict("critical", " is stopped", "2 messages queued, oldest 3 min.");
     assert_told("open critical; ");
     site_change(&p->a, "{\"remote-port\": 102}");
     pass(MINUTE);
-    assert_verdict("ok", "Mail flows", "Nothing needs you.");
+    assert_verdict("ok", "Mail flows", "No active alerts.");
     assert_told("ended ok; ");
 }
 
 static void what_does_not_last_is_not_told(void **state)
 {
     (void)state;
-    run(VERDICT_WARNING, 30 * SECOND);
+    run(ALERT_WARNING, 30 * SECOND);
     pass(25 * SECOND);
     set_problem(false);
     pass(5 * SECOND);
@@ -176,7 +177,7 @@ static void an_outage_that_changes_its_rule_keeps_its_delay(void **state)
 {
     (void)state;
     site_change(&p->a, "{\"enabled\": true, \"remote-port\": 103}");
-    run(VERDICT_WARNING, 30 * SECOND);
+    run(ALERT_WARNING, 30 * SECOND);
     pass(20 * SECOND);
     site_change(&p->a, "{\"enabled\": false}");
     pass(15 * SECOND);
@@ -186,20 +187,20 @@ static void an_outage_that_changes_its_rule_keeps_its_delay(void **state)
 static void a_restart_repeats_nothing_and_forgets_no_end(void **state)
 {
     (void)state;
-    run(VERDICT_WARNING, 0);
+    run(ALERT_WARNING, 0);
     pass(5 * SECOND);
     assert_told("open warning; ");
-    run(VERDICT_WARNING, 0);
+    run(ALERT_WARNING, 0);
     pass(10 * MINUTE);
     assert_told("");
     control_free(&control);
     set_problem(false);
-    run(VERDICT_WARNING, 0);
+    run(ALERT_WARNING, 0);
     pass(2 * MINUTE);
     assert_told("");
     pass(2 * MINUTE);
     assert_told("ended ok; ");
-    run(VERDICT_WARNING, 0);
+    run(ALERT_WARNING, 0);
     pass(10 * MINUTE);
     assert_told("");
     set_problem(true);
@@ -212,7 +213,7 @@ static void a_problem_that_comes_and_goes_makes_no_storm(void **state)
     const struct buf *told = &channels[0].told;
 
     (void)state;
-    run(VERDICT_WARNING, 0);
+    run(ALERT_WARNING, 0);
     for (int i = 1; i <= 150; i++) {
         pass(4 * SECOND);
         set_problem(i % 2);
@@ -229,7 +230,7 @@ static void distress_does_not_wait_for_its_turn(void **state)
                              "\x01PRI: SS\r\nFT: 181030\r\n\x02SO")};
 
     (void)state;
-    run(VERDICT_WARNING, 0);
+    run(ALERT_WARNING, 0);
     for (int i = 0; i < 6; i++) {
         pass(4 * SECOND);
         set_problem(i % 2);
@@ -245,7 +246,7 @@ static void only_the_webhook_is_tried_again_and_in_order(void **state)
 {
     (void)state;
     channels[0].is_down = channels[1].is_down = true;
-    run(VERDICT_WARNING, 0);
+    run(ALERT_WARNING, 0);
     pass(MINUTE);
     set_problem(false);
     pass(MINUTE);
@@ -262,7 +263,7 @@ static void a_webhook_that_stays_down_is_given_up_and_its_queue_is_bounded(void 
 {
     (void)state;
     channels[1].is_down = true;
-    run(VERDICT_WARNING, 0);
+    run(ALERT_WARNING, 0);
     pass(HOUR + 10 * MINUTE);
     assert_int_equal(channels[1].attempts, 11);
     assert_int_equal(site_events(&p->a, EVENT_NOTIFY_FAILED), 2);
@@ -276,12 +277,103 @@ static void a_webhook_that_stays_down_is_given_up_and_its_queue_is_bounded(void 
     assert_int_equal(channels[1].attempts, 32);
 }
 
+/* ---- the policy, with the default settings --------------------------------------------------- */
+
+#define UNREACHABLE "{\"remote-port\": 103}"
+#define REACHABLE   "{\"remote-port\": 102}"
+
+static void start_at_midnight(const char *connector, const char *server)
+{
+    control_free(&control);
+    pair_free(&p);
+    p = pair_new(&(struct pair_options){
+        .a_connector = connector, .a_server = server, .wall_ms = INT64_C(1795046400000)});
+    run(ALERT_WARNING, 30 * SECOND);
+}
+
+static void each_outage_is_notified_once_and_in_time(void **state)
+{
+    static const struct {
+        const char *connector, *fault, *fix;
+        enum mts_priority priority;
+        int quiet_ms;
+        const char *sent;
+    } outages[] = {
+        {"", UNREACHABLE, REACHABLE, MTS_NORMAL, 15 * MINUTE, "open critical; "},
+        {"", UNREACHABLE, REACHABLE, MTS_URGENT, 5 * MINUTE, "open critical; "},
+        {"aftn-routes: [LF], keep-order: true", UNREACHABLE, REACHABLE, MTS_NORMAL, 0,
+         "open critical; "},
+        {"schedule: 'daily 01:00-18:00'", UNREACHABLE, REACHABLE, MTS_NORMAL, 75 * MINUTE,
+         "open critical; "},
+        {"schedule: 'daily 00:00-00:20'", UNREACHABLE,
+         "{\"remote-port\": 102, \"schedule\": \"always\"}", MTS_NORMAL, 15 * MINUTE,
+         "open critical; "},
+        {"", "{\"local-mta-name\": \"wrong\"}", "{\"local-mta-name\": null}", MTS_NORMAL, 0,
+         "open critical; "},
+        {"", "{\"enabled\": false}", "{\"enabled\": true}", MTS_NORMAL, 15 * MINUTE,
+         "open warning; "},
+        {"two-way-alternate: true, collect-alarm: 60", "{\"schedule\": \"remote-initiated\"}",
+         "{\"schedule\": \"always\"}", MTS_NORMAL, 90 * MINUTE, "open warning; "},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(outages) / sizeof(*outages); i++) {
+        print_message("%s %s\n", outages[i].connector, outages[i].fault);
+        start_at_midnight(outages[i].connector, "");
+        site_change(&p->a, outages[i].fault);
+        site_send(&p->a, &(struct parcel){.octets = 10, .priority = outages[i].priority});
+        pass(outages[i].quiet_ms + 25 * SECOND);
+        assert_told("");
+        pass(15 * SECOND);
+        assert_told(outages[i].sent);
+        pass(40 * MINUTE);
+        assert_told("");
+        site_change(&p->a, outages[i].fix);
+        pass(11 * MINUTE);
+        assert_told("ended ok; ");
+    }
+}
+
+static void expired_mail_does_not_resolve_an_outage(void **state)
+{
+    (void)state;
+    start_at_midnight("", "message-timeout-normal: 40");
+    site_change(&p->a, UNREACHABLE);
+    site_send(&p->a, &(struct parcel){.octets = 10});
+    pass(HOUR);
+    assert_int_equal(site_queued(&p->a), 0);
+    run(ALERT_WARNING, 30 * SECOND);
+    pass(10 * MINUTE);
+    assert_told("open critical; ");
+    site_change(&p->a, REACHABLE);
+    pass(11 * MINUTE);
+    assert_told("ended ok; ");
+}
+
+/* The regular retries are after 10 and 20 minutes. */
+static void a_partner_that_is_back_within_the_grace_period_pages_nobody(void **state)
+{
+    (void)state;
+    start_at_midnight("", "");
+    site_change(&p->b, "{\"enabled\": false}");
+    site_send(&p->a, &(struct parcel){.octets = 10});
+    pass(14 * MINUTE);
+    assert_verdict("ok", "retrying", "1 message queued, oldest 14 min. No action is needed yet.");
+    site_change(&p->b, "{\"enabled\": true}");
+    pass(10 * MINUTE);
+    assert_int_equal(site_messages(&p->b), 1);
+    assert_told("");
+}
+
 int main(void)
 {
 #define T(fn) cmocka_unit_test_setup_teardown(fn, begin, end)
     const struct CMUnitTest tests[] = {
         T(the_verdict_follows_the_mail_and_the_level_chooses_what_is_told),
         T(what_does_not_last_is_not_told),
+        T(each_outage_is_notified_once_and_in_time),
+        T(expired_mail_does_not_resolve_an_outage),
+        T(a_partner_that_is_back_within_the_grace_period_pages_nobody),
         T(an_outage_that_changes_its_rule_keeps_its_delay),
         T(a_restart_repeats_nothing_and_forgets_no_end),
         T(a_problem_that_comes_and_goes_makes_no_storm),
@@ -290,5 +382,6 @@ int main(void)
         T(a_webhook_that_stays_down_is_given_up_and_its_queue_is_bounded),
     };
 
+    setenv("TZ", "UTC", 1); /* for the schedules */
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

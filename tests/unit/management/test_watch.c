@@ -160,11 +160,19 @@ static void test_failing_transfers_outlast_their_mail_until_one_passes(void **st
     robot_free(&r);
 }
 
+static void miss_a_collection(void)
+{
+    site_send(&p->b, &(struct parcel){.octets = 10});
+    pair_advance(p, 10 * MINUTE);
+}
+
 static void test_mail_is_late_by_its_priority_and_fades_when_sent(void **state)
 {
     (void)state;
-    start("schedule: remote-initiated, two-way-alternate: true, late-non-urgent: 40",
+    start("schedule: remote-initiated, two-way-alternate: true, collect-alarm: 1, late-non-urgent: "
+          "40",
           "message-timeout-urgent: 50");
+    miss_a_collection();
     submit(2, MTS_URGENT);
     submit(3, MTS_NORMAL);
     submit(4, MTS_NON_URGENT);
@@ -216,7 +224,8 @@ static void test_held_mail_is_not_late_but_not_forgotten(void **state)
 static void test_asking_more_often_does_not_count_a_long_queue_faster(void **state)
 {
     (void)state;
-    start("schedule: remote-initiated, two-way-alternate: true", "");
+    start("schedule: remote-initiated, two-way-alternate: true, collect-alarm: 1", "");
+    miss_a_collection();
     submit(4200, MTS_URGENT);
     pair_advance(p, 5 * MINUTE + SECOND);
     steps = 0;
@@ -250,8 +259,9 @@ static void plan_maintenance(int from, int until)
 static void test_a_window_begins_and_ends_by_itself_and_is_quiet(void **state)
 {
     (void)state;
-    start("two-way-alternate: true, collect: always, late-normal: 5, late-urgent: 5", "");
+    start("two-way-alternate: true, late-normal: 5, late-urgent: 5", "");
     site_change(&p->b, "{\"two-way-alternate\": true}");
+    site_change(&p->a, "{\"collect\": \"always\"}");
     plan_maintenance(10 * MINUTE, 2 * HOUR);
     submit(1, MTS_NORMAL);
     pair_advance(p, 10 * MINUTE);
@@ -263,7 +273,7 @@ static void test_a_window_begins_and_ends_by_itself_and_is_quiet(void **state)
     assert_attention("");
     submit(1, MTS_URGENT);
     pair_advance(p, 49 * MINUTE);
-    assert_attention("late late-urgent 1");
+    assert_attention("");
     assert_int_equal(sim_calls(p->net), calls);
     assert_int_equal(site_messages(&p->b), 1);
     pair_advance(p, MINUTE + SECOND);

@@ -4,6 +4,9 @@ declare namespace Api {
   /** Worst first. What is solved stays in the list for a minute. */
   type AttentionLevel = 'stopped' | 'late' | 'refused' | 'look' | 'soon' | 'solved';
 
+  /** critical: act now. warning: act today. A notice leaves the health status ok. */
+  type AlertSeverity = 'critical' | 'warning' | 'notice';
+
   /** Something that an operator can do about it. */
   interface Offer {
     action:
@@ -36,6 +39,17 @@ declare namespace Api {
     id: string;
     rule: string;
     level: AttentionLevel;
+    /** Absent if it is resolved, or if a node of release 0.4.0 or older reports it. */
+    severity?: AlertSeverity;
+    /** The id of the entry whose symptom or events this is. Entries without it are the faults. */
+    'part-of'?: string;
+    direction?: 'in' | 'out';
+    /** fixed: the cause is gone, but the partner has not retried yet. */
+    state?: 'retrying' | 'never-connected' | 'fixed' | 'planned';
+    /** When the grace period of a notice ends. It escalates earlier if mail becomes late. */
+    'escalates-ms'?: Instant;
+    /** What ends it: a change of the current state, a later success, or acknowledging it. */
+    clears?: 'condition' | 'success' | 'acknowledgement';
     /** The connector, stack, mailbox or server concerned. */
     object?: Dn;
     /** A few words that can stand for the state of the MTA. */
@@ -66,9 +80,18 @@ declare namespace Api {
 
   interface Routes {
     'GET /v1/attention': { answer: Attention[] };
-    /** take: true makes the caller the owner, and false leaves it without one. dismiss: see the offers. */
+    /**
+     * acknowledge covers the alert's events too. It closes an alert that clears by acknowledgement, and
+     * makes the caller the owner of any other. take only sets or removes the owner. dismiss: see the offers.
+     */
     'POST /v1/attention': {
-      body: { id: string; take?: boolean; dismiss?: boolean; comment?: string };
+      body: {
+        id: string;
+        acknowledge?: boolean;
+        take?: boolean;
+        dismiss?: boolean;
+        comment?: string;
+      };
       answer: { id: string; owner?: string; comment?: string };
     };
   }

@@ -13,6 +13,8 @@ declare namespace Api {
     summary: string;
     /** For people: what to do. Present if our source address is the likely cause. */
     fix?: string;
+    /** An outage or restart of the partner would explain it, so its alert has a grace period. */
+    transient?: boolean;
     /** Attributes of our connector to check, the likeliest first. */
     fields: string[];
     /** The attributes of the peer that those in fields must agree with, if the peer is an x400d. */

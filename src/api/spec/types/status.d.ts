@@ -175,12 +175,14 @@ declare namespace Api {
 
   /** Does mail flow, and is an operator needed? In a cluster it is about all nodes. */
   interface Verdict {
-    /** critical: a problem has the level stopped. warning: another is open, and not about events. */
+    /** The highest severity of all alerts. Notices leave it ok. */
     level: 'ok' | 'warning' | 'critical';
     /** One sentence without its full stop, such as "Mail to Oslo is stopped". */
     text: string;
-    /** One or two more, such as "40 messages wait, the oldest for 9 min." */
+    /** One or two more, such as "40 messages queued, oldest 9 min." */
     detail: string;
+    /** The open faults by severity, except those at nodes of release 0.4.0 or older. */
+    alerts?: { critical: Integer; warning: Integer; notice: Integer };
     /** The open problems by level. */
     matters: { stopped: Integer; late: Integer; refused: Integer; look: Integer; soon: Integer };
     /** A connector passes mail unless it fails, or is disabled, paused or out of schedule. */
@@ -361,7 +363,9 @@ declare namespace Api {
     'POST /v1/certificates/reload': { answer: Certificate[] };
     'GET /v1/backup/state': { answer: BackupState };
     'POST /v1/backup/complete': { answer: { 'time-ms': Instant; user: string; octets: Integer } };
-    'POST /v1/backup/failed': { answer: { reason: string; 'store-only': boolean } };
+    'POST /v1/backup/failed': {
+      answer: { reason: string; 'store-only': boolean; damage?: string };
+    };
     'POST /v1/backup/prepare': { answer: { 'time-ms': Instant } };
     'GET /v1/cluster': { answer: Cluster };
     'GET /v1/nodes': { answer: ClusterNode[] };

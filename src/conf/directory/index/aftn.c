@@ -329,7 +329,7 @@ static bool is_amhs_space(const char *space)
     return is_amhs;
 }
 
-bool conf_aftn_lacks_order(const json_t *connector)
+bool conf_aftn_is_air_traffic(const json_t *connector)
 {
     const json_t *spaces = json_object_get(connector, "address-spaces");
     const char *admd = x4_json_text_or(json_object_get(connector, "remote-gdi"), "admd", "");
@@ -338,5 +338,10 @@ bool conf_aftn_lacks_order(const json_t *connector)
 
     for (size_t i = 0; i < json_array_size(spaces) && !is_amhs; i++)
         is_amhs = is_amhs_space(x4_json_text_or(json_array_get(spaces, i), "space", ""));
-    return is_amhs && !json_object_get(connector, "keep-order");
+    return is_amhs;
+}
+
+bool conf_aftn_lacks_order(const json_t *connector)
+{
+    return !json_object_get(connector, "keep-order") && conf_aftn_is_air_traffic(connector);
 }

@@ -50,5 +50,7 @@ extern const struct conf_aftn_minimum {
     const char *words;
 } conf_aftn_minimums[];
 
+/* Whether a connector with these attributes leads into A=ICAO or to an AFTN centre. */
+bool conf_aftn_is_air_traffic(const json_t *connector);
 /* Do these attributes of a connector lead into A=ICAO, and leave keep-order open? */
 bool conf_aftn_lacks_order(const json_t *connector);

@@ -223,6 +223,8 @@ static void on_result(struct user_assoc *a, struct port *p, const struct rose_ev
         return;
     }
     user_count(a, USER_DELIVERED, 1);
+    /* The agent is working, so an earlier failed login needs no alert. */
+    mta_flow_succeeded(a->mta, mta_flow_of(a->mta, a->mailbox->dn, MTA_WAY_IN), MTA_STAGE_BIND);
     p->taken = p->offer;
     p->offer = NULL;
     p->taken->step = OFFER_TAKEN;

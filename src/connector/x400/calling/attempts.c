@@ -204,10 +204,15 @@ void x400_connector_failed(struct x400_connector *c, const struct x400_assoc *a,
     if (failure.permanent && c->distress.due_at)
         c->distress.not_before = x400_now(c->x) + X400_DISTRESS_RESTRAINT_MS;
     if (x400_failure_is_new(c, failure.cause)) {
+        json_t *refusal = failure.mismatch ? x400_failure_json(&failure, p) : NULL;
+        /* A partner that does not know our source address reports a wrong name or password. */
+        const char *cause = x4_json_text(refusal, "fix") ? x4_json_text(refusal, "summary") : NULL;
+
         c->busy_told_until = failure.cause == X400_CAUSE_BUSY ? x400_now(c->x) + BUSY_TOLD_MS : 0;
         LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_OPEN_FAILED, EV_STR("connector", c->base.dn),
                   EV_STR("peer", peer), EV_STR("local", local), EV_INT("attempt", attempt),
-                  EV_INT("limit", limit), EV_STR("detail", text));
+                  EV_INT("limit", limit), EV_STR("detail", text), EV_STR("likely-cause", cause));
+        json_decref(refusal);
         LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_OPEN_RETRY, EV_STR("connector", c->base.dn),
                   EV_INT("seconds", delay / SECOND_MS), EV_INT("attempt", attempt + 1),
                   EV_INT("limit", limit));

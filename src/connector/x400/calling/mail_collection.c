@@ -162,6 +162,7 @@ static void fail(struct x400_connector *c, json_t *why)
     if (!k->failure)
         k->failing_since = x400_wall(c->x);
     x4_json_replace(&k->failure, why);
+    k->is_refused = false;
     k->with = NULL;
     k->commanded = false;
 }
@@ -175,6 +176,7 @@ void x400_collect_not_opened(struct x400_connector *c, const struct x400_failure
     refusal = x400_failure_json(failure, &c->profile);
     fail(c, json_incref(json_object_get(refusal, "summary")));
     json_decref(refusal);
+    c->collect.is_refused = failure->cause == X400_CAUSE_DIALOGUE;
     /* The retry timer does not run in this case, because we can still send in monologue. */
     if (failure->cause == X400_CAUSE_DIALOGUE)
         start_interval(c);

@@ -199,6 +199,26 @@ static bool may_be_due_to_source(enum x400_cause cause)
     }
 }
 
+/* Whether an outage or a restart of the partner would explain the failure. */
+static bool is_transient(const struct x400_failure *f)
+{
+    switch (f->cause) {
+    case X400_CAUSE_LOCAL:
+    case X400_CAUSE_NO_ADDRESS:
+    case X400_CAUSE_TCP:
+    case X400_CAUSE_TLS:
+    case X400_CAUSE_NO_ANSWER:
+    case X400_CAUSE_HANGS_UP:
+    case X400_CAUSE_BUSY: return true;
+    case X400_CAUSE_TRANSPORT:
+    case X400_CAUSE_SESSION:
+    case X400_CAUSE_PRESENTATION:
+    case X400_CAUSE_ACSE:
+    case X400_CAUSE_RTSE: return !f->permanent;
+    default: return false;
+    }
+}
+
 static void put_first(json_t *names, const char *name)
 {
     for (size_t i = 0; i < json_array_size(names); i++) {
@@ -232,5 +252,7 @@ json_t *x400_failure_json(const struct x400_failure *f, const struct x400_profil
 
     if (f->mismatch && may_be_due_to_source(f->cause))
         name_source_first(refusal, f->mismatch, p->remote_name);
+    else if (is_transient(f))
+        json_object_set_new(refusal, "transient", json_true());
     return refusal;
 }

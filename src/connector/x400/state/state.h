@@ -46,6 +46,7 @@ struct x400_collection {
     uint64_t last_count;
     json_t *failure;       /* a string; NULL: the last one was complete */
     int64_t failing_since; /* wall */
+    bool is_refused;       /* The failure is that the partner allows only monologue. */
 };
 
 /* The period in which short messages may overtake long ones: transfer/short_messages_first.c. */

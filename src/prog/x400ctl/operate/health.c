@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* "x400ctl health", which is a plugin for Nagios and the monitors that follow its conventions,
- * "x400ctl dismiss", which ends one of its lines, and "x400ctl notify test", which tries the
- * command and the webhook of the node file. */
+ * "x400ctl acknowledge" and "dismiss", which act on one of its lines, and "x400ctl notify test",
+ * which tries the command and the webhook of the node file. */
 #include "prog/x400ctl/operate/operate.h"
 
 #include "base/words.h"
@@ -39,6 +39,30 @@ static void print_figures(const json_t *status)
     printf("\n");
 }
 
+const char *alert_label(const json_t *alert)
+{
+    if (x4_json_text_is(alert, "level", "solved"))
+        return "resolved";
+    return x4_json_text_or(alert, "severity", x4_json_text_or(alert, "level", ""));
+}
+
+/* Scripts rely on these keywords, so warnings and critical alerts keep their level. */
+static const char *keyword_of(const json_t *alert)
+{
+    const json_t *event = json_object_get(alert, "event");
+
+    if (event)
+        return x4_json_text_or(event, "severity", "");
+    if (x4_json_text_is(alert, "severity", "notice"))
+        return "notice";
+    return x4_json_text_or(alert, "level", "");
+}
+
+static bool is_open_fault(const json_t *alert)
+{
+    return !x4_json_text_is(alert, "level", "solved") && !json_object_get(alert, "part-of");
+}
+
 static void print_report(int state, const json_t *status, const json_t *problems)
 {
     const json_t *verdict = json_object_get(status, "verdict");
@@ -51,10 +75,9 @@ static void print_report(int state, const json_t *status, const json_t *problems
     for (size_t i = 0; i < json_array_size(problems); i++) {
         const json_t *m = json_array_get(problems, i);
 
-        if (x4_json_text_is(m, "level", "solved"))
+        if (!is_open_fault(m))
             continue;
-        printf("%s: ", x4_json_text_or(json_object_get(m, "event"), "severity",
-                                       x4_json_text_or(m, "level", "")));
+        printf("%s: ", keyword_of(m));
         print_text(x4_json_text_or(m, "summary", x4_json_text_or(m, "text", "")));
         printf("\n");
     }
@@ -104,37 +127,63 @@ int cmd_health(struct ctl *ctl)
 static void show_dismissal(const json_t *answer)
 {
     (void)answer;
-    print_line(stdout, "The alarm is dismissed. New failures will bring it back.");
+    print_line(stdout, "The alert is dismissed. New failures will raise it again.");
+}
+
+static void show_acknowledgement(const json_t *answer)
+{
+    print_line(stdout, "The alert is acknowledged%s",
+               json_object_get(answer, "owner") ? ". It stays active until the fault is resolved."
+                                                : " and closed.");
+}
+
+static bool can_dismiss(const json_t *alert)
+{
+    return find_item(json_object_get(alert, "offers"), "action", "dismiss") != NULL;
+}
+
+/* Applies the action to the only eligible alert that matches the command's argument. */
+static int act_on_alert(struct ctl *ctl, const char *action, bool (*is_eligible)(const json_t *),
+                        void (*show)(const json_t *))
+{
+    const char *words = ctl->args.word[0], *id = NULL;
+    int status = EXIT_DONE;
+    json_t *all = get_answer(ctl, "/v1/attention", &status);
+    size_t count = 0;
+    struct request r;
+
+    if (!all)
+        return status;
+    JSON_FOR(alert, all) {
+        const bool matches = x4_json_text_is(alert, "id", words) ||
+                             strcasestr(x4_json_text_or(alert, "summary", ""), words);
+
+        if (matches && is_eligible(alert)) {
+            id = x4_json_text(alert, "id");
+            count++;
+        }
+    }
+    if (count == 0)
+        return complain(EXIT_REFUSED, "no alert that you can %s matches '%s'; see x400ctl health",
+                        action, words);
+    if (count > 1)
+        return complain(EXIT_REFUSED,
+                        "%zu alerts match '%s'; use more words from a line of x400ctl health",
+                        count, words);
+    r = request_begin(ctl, "POST", "/v1/attention");
+    request_set_json(&r, json_pack("{s:s, s:b, s:s*}", "id", id, action, true, "comment",
+                                   args_option(&ctl->args, "comment")));
+    return request_show(&r, show);
+}
+
+int cmd_acknowledge(struct ctl *ctl)
+{
+    return act_on_alert(ctl, "acknowledge", is_open_fault, show_acknowledgement);
 }
 
 int cmd_dismiss(struct ctl *ctl)
 {
-    const char *words = ctl->args.word[0], *id = NULL;
-    int status = EXIT_DONE;
-    json_t *all = get_answer(ctl, "/v1/attention", &status), *entry;
-    size_t i, count = 0;
-    struct request r;
-
-    json_array_foreach(all, i, entry)
-    {
-        if (find_item(json_object_get(entry, "offers"), "action", "dismiss") &&
-            (x4_json_text_is(entry, "id", words) ||
-             strcasestr(x4_json_text_or(entry, "summary", ""), words))) {
-            id = x4_json_text(entry, "id");
-            count++;
-        }
-    }
-    if (count == 1) {
-        r = request_begin(ctl, "POST", "/v1/attention");
-        request_set_json(&r, json_pack("{s:s, s:b, s:s*}", "id", id, "dismiss", true, "comment",
-                                       args_option(&ctl->args, "comment")));
-        status = request_show(&r, show_dismissal);
-    } else if (all) {
-        status =
-            complain(EXIT_REFUSED, "%s the words '%s'; see x400ctl health",
-                     count ? "several alarms have" : "no alarm that can be dismissed has", words);
-    }
-    return status;
+    return act_on_alert(ctl, "dismiss", can_dismiss, show_dismissal);
 }
 
 static void show_test(const json_t *results)

@@ -10,7 +10,7 @@ command_fn cmd_connector_list, cmd_connector_show, cmd_connector_action, cmd_ass
     cmd_route, cmd_ping;
 command_fn cmd_gateway_list, cmd_gateway_show;
 command_fn cmd_events, cmd_events_ack, cmd_events_explain;
-command_fn cmd_health, cmd_dismiss, cmd_notify_test;
+command_fn cmd_health, cmd_acknowledge, cmd_dismiss, cmd_notify_test;
 command_fn cmd_node_list, cmd_node_ready, cmd_node_forget, cmd_node_drain;
 command_fn cmd_queue_list, cmd_queue_show, cmd_queue_action;
 command_fn cmd_certificates, cmd_status, cmd_top;
@@ -24,3 +24,6 @@ void tell_refusal(const json_t *refusal);
 /* Starts the job that the command names, and waits for its end. done is the word for what has
  * happened to the items, such as "held". */
 int run_as_job(struct ctl *ctl, const char *done);
+
+/* The severity of an Attention of the API, for people. */
+const char *alert_label(const json_t *alert);

@@ -5,6 +5,7 @@
 #include "prog/x400ctl/operate/operate.h"
 
 #include "api/client/client.h"
+#include "base/alert_policy.h"
 #include "base/hash.h"
 #include "base/units.h"
 #include "base/words.h"
@@ -21,7 +22,7 @@
 #define GROUP(column) MIB_2 "28.2.1." #column ".1." /* The connector's index follows. */
 
 enum { FRESH_S = 5, METRICS_MAX = 64 * MIB, OID_TEXT = 2048, TICKS_PER_S = 100 };
-enum { STATUS_UP = 1, STATUS_DOWN, STATUS_HALTED };
+enum { STATUS_UP = 1, STATUS_DOWN, STATUS_HALTED, STATUS_CONGESTED };
 
 /* An object is the sum of all samples of its metrics. One without any sample is absent. */
 static const struct object {
@@ -98,15 +99,22 @@ static uint32_t group_of(json_t *values, const char *dn)
     }
 }
 
+/* RFC 2788 has no status for a warning, and "congested" is the closest. */
+static int status_of(double health)
+{
+    if (health >= ALERT_CRITICAL)
+        return STATUS_HALTED;
+    return health >= ALERT_WARNING ? STATUS_CONGESTED : STATUS_UP;
+}
+
 static void add_sample(json_t *values, const char *metric, const char *label, double value)
 {
     if (strcmp(metric, "build_info") == 0)
         json_object_set_new(values, APPL(4), json_pack("[s, s]", "string", label));
     if (strcmp(metric, "start_time_seconds") == 0)
         put_uptime(values, value);
-    if (strcmp(metric, "problems") == 0)
-        json_object_set_new(values, APPL(6),
-                            json_pack("[s, i]", "integer", value > 0 ? STATUS_HALTED : STATUS_UP));
+    if (strcmp(metric, "attention_level") == 0)
+        json_object_set_new(values, APPL(6), json_pack("[s, i]", "integer", status_of(value)));
     for (const struct object *o = objects; o < objects + sizeof(objects) / sizeof(*o); o++) {
         const bool is_of_group = o->oid[strlen(o->oid) - 1] == '.';
         struct phrase oid;

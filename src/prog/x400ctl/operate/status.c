@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* "x400ctl status": whether mail flows, what needs an operator, and the commands with which to
- * begin. The verdict and the problems are the daemon's, and the same as on the page Now. */
+ * begin. The verdict and the problems are the daemon's, and the same as in the console. */
 #include "prog/x400ctl/operate/operate.h"
 
 #include "base/duration.h"
@@ -131,6 +131,11 @@ static bool suggest_offer(const json_t *problem, const json_t *offer)
         print_advice(with);
         return true;
     }
+    if (dn && with && x4_json_text_is(offer, "action", "add-host")) {
+        suggest_command("accept this address", "set", conf_dn_leaf(dn),
+                        phrase_of("remote-hosts+=%s", with).text, NULL);
+        return true;
+    }
     if (with && x4_json_text_is(offer, "action", "events") && json_object_get(problem, "event")) {
         suggest_events(with, dn);
         return true;
@@ -156,7 +161,8 @@ static bool suggest_offer(const json_t *problem, const json_t *offer)
 
 static bool is_open(const json_t *problem)
 {
-    return !json_object_get(problem, "solved-ms") && !x4_json_text_is(problem, "rule", "more");
+    return !json_object_get(problem, "solved-ms") && !json_object_get(problem, "part-of") &&
+           !x4_json_text_is(problem, "rule", "more");
 }
 
 /* Suggests the first offer of each of the worst problems. */
@@ -204,9 +210,23 @@ static void tell_problem(const json_t *m)
         when = phrase_of(" (%lld times, first at %s)", x4_json_int(m, "count"), since.text);
     else if (json_object_get(m, "event"))
         when = phrase_of(" (at %s)", since.text);
-    print_fact(x4_json_text_or(m, "level", ""), "%s%s%s%s",
+    print_fact(alert_label(m), "%s%s%s%s",
                x4_json_text_or(m, "summary", x4_json_text_or(m, "text", "")), when.text,
-               *owner ? "; taken by " : "", owner);
+               *owner ? "; acknowledged by " : "", owner);
+}
+
+static void tell_fault(const json_t *row, const json_t *all)
+{
+    const char *id = x4_json_text_or(row, "id", "");
+
+    tell_problem(row);
+    JSON_FOR(part, all) {
+        const bool is_symptom =
+            !json_object_get(part, "event") && !json_object_get(part, "solved-ms");
+
+        if (is_symptom && x4_json_text_is(part, "part-of", id))
+            print_fact("", "%s", x4_json_text_or(part, "summary", ""));
+    }
 }
 
 static void tell_problems(const json_t *status)
@@ -219,7 +239,7 @@ static void tell_problems(const json_t *status)
         else if (is_open(m) && shown++ >= PROBLEMS_SHOWN)
             more++;
         else if (is_open(m))
-            tell_problem(m);
+            tell_fault(m, json_object_get(status, "matters"));
     }
     if (more)
         print_fact("", "and %lld more, which x400ctl top shows", more);

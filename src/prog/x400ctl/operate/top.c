@@ -101,9 +101,8 @@ static size_t rows_in(int lines, size_t count)
 
 /* Draws the list of what needs attention in at most so many lines, and returns how many it has
  * used. */
-static int draw_attention(const struct top *t, int lines)
+static int draw_alerts(const struct top *t, const json_t *list, int lines)
 {
-    const json_t *list = json_object_get(t->view, "attention");
     const size_t count = json_array_size(list), shown = rows_in(lines - 2, count);
     const json_t *last = json_array_get(list, count - 1);
     const size_t unlisted = strcmp(x4_json_text_or(last, "rule", ""), "more") == 0
@@ -113,20 +112,34 @@ static int draw_attention(const struct top *t, int lines)
 
     if (!shown)
         return 0;
-    screen_line(SCREEN_TITLES, "%-9s %7s  %s", "NEEDS YOU", "SINCE", "WHAT");
+    screen_line(SCREEN_TITLES, "%-9s %7s  %s", "ALERTS", "SINCE", "WHAT");
     for (size_t i = 0; i < shown; i++) {
         const json_t *m = json_array_get(list, i);
         const char *owner = x4_json_text_or(m, "owner", "");
 
         screen_line(x4_json_flag(m, "alarm") ? SCREEN_BOLD : SCREEN_PLAIN, "%-9s %7s  %s%s%s",
-                    x4_json_text_or(m, "level", ""), span(t, x4_json_int(m, "since-ms"), since),
+                    alert_label(m), span(t, x4_json_int(m, "since-ms"), since),
                     x4_json_text_or(m, "summary", x4_json_text_or(m, "text", "")),
-                    *owner ? "; taken by " : "", owner);
+                    *owner ? "; acknowledged by " : "", owner);
     }
     if (shown < count)
         screen_line(SCREEN_PLAIN, "and %zu more", count - shown + unlisted);
     screen_line(SCREEN_PLAIN, "%s", "");
     return (int)shown + 2 + (shown < count);
+}
+
+static int draw_attention(const struct top *t, int lines)
+{
+    json_t *faults = json_array();
+    int used;
+
+    JSON_FOR(alert, json_object_get(t->view, "attention")) {
+        if (!json_object_get(alert, "part-of"))
+            json_array_append(faults, alert);
+    }
+    used = draw_alerts(t, faults, lines);
+    json_decref(faults);
+    return used;
 }
 
 struct row {

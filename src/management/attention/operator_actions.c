@@ -1,0 +1,169 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Handles POST /v1/attention, with which an operator acknowledges, assigns, comments on or
+ * dismisses an alert. */
+#include "management/attention/notify.h"
+#include "management/attention/problems.h"
+#include "management/common/handlers.h"
+#include "management/common/sorted_table.h"
+#include "management/events/acknowledge.h"
+#include "management/gateways/gateways.h"
+#include "management/tracking/overdue_reports.h"
+#include "mta/core/notes.h"
+
+enum {
+    COMMENT_MAX = 500,
+    /* In a shared store notes expire, because the node that should delete one may have died. */
+    NOTE_MS = 14 * 24 * 3600 * 1000,
+};
+
+struct action {
+    const char *id, *user;
+    const char *comment; /* NULL: unchanged */
+    int take;            /* negative: unchanged */
+    int acknowledge, dismiss;
+};
+
+static void log_action(struct control *c, const struct problem *m, const struct action *action,
+                       const char *verb)
+{
+    CONTROL_EVENT(c, EVENT_ATTENTION_NOTED, EV_STR("user", action->user), EV_STR("action", verb),
+                  EV_STR("matter", m->finding.headline), EV_STR("comment", action->comment));
+}
+
+/* Returns the last event of each event group in the problem's row. */
+static json_t *events_in_row(const struct attention *a, const struct problem *row)
+{
+    json_t *events = json_array();
+
+    for (size_t i = 0; i < a->count; i++) {
+        const struct finding *f = &a->by_id[i]->finding;
+        const bool is_in_row =
+            a->by_id[i] == row || (f->part_of && strcmp(f->part_of, row->id) == 0);
+
+        for (size_t k = 0; is_in_row && k < f->event_groups; k++)
+            json_array_append_new(events, json_integer(f->last_events[k]));
+    }
+    return events;
+}
+
+/* Only past failures can be dismissed. A current condition would be found again at once. */
+static bool can_dismiss(const struct problem *m)
+{
+    const struct finding *f = &m->finding;
+
+    return m->found && (f->flow || f->is_of_silent_program || finding_is(f, "report-overdue"));
+}
+
+static void dismiss(struct control *c, const struct problem *m, const struct action *action)
+{
+    log_action(c, m, action, "dismissed");
+    notify_dismissed(c->notify, m->finding.fault, action->user);
+    mta_flow_forgive(c->p.mta, (struct mta_flow *)(uintptr_t)m->finding.flow);
+    if (m->finding.is_of_silent_program)
+        programs_dismiss(c, m->finding.object);
+    if (finding_is(&m->finding, "report-overdue"))
+        overdue_reports_dismiss(c->reports);
+}
+
+static void update_note(struct control *c, struct problem *m, const struct action *action)
+{
+    const char *owner = x4_json_text(m->note, "owner"), *verb = "commented on";
+    const char *comment =
+        action->comment ? action->comment : x4_json_text_or(m->note, "comment", "");
+
+    if (action->acknowledge || action->take > 0) {
+        owner = action->user;
+        verb = action->acknowledge ? "acknowledged" : "took";
+    } else if (action->take == 0) {
+        owner = NULL;
+        verb = "gave back";
+    }
+    log_action(c, m, action, verb);
+    m->noted_severity = m->finding.severity;
+    x4_json_replace(&m->note, json_pack("{s:s, s:s*, s:s*}", "id", m->id, "owner", owner, "comment",
+                                        *comment ? comment : NULL));
+}
+
+struct pending_action {
+    struct task task;
+    json_t *events, *comment;
+};
+
+static void acknowledge_events(void *ctx)
+{
+    struct pending_action *p = ctx;
+
+    events_acknowledge(p->task.c, p->events, json_string_value(p->comment), p->task.answer,
+                       p->task.reply);
+    task_free(p);
+}
+
+/* The note stays in memory even if the commit fails, because operators must be able to acknowledge
+ * a full disk, which makes commits fail. */
+static void commit_note(struct pending_action *p, const struct problem *m)
+{
+    const struct control *c = p->task.c;
+    const int64_t until_ms = c->cluster_view ? mta_wall(c->p.mta) + NOTE_MS : INT64_MAX;
+    struct store_txn *txn = task_begin(p);
+
+    if (!txn)
+        return;
+    p->task.answer = json_incref(m->note);
+    mta_note_put(txn, SLICE_LIT(PROBLEM_NOTES), slice_str(m->id), until_ms,
+                 json_pack("{s:I, s:i, s:O}", "since-ms", (json_int_t)m->since_ms, "severity",
+                           (int)m->noted_severity, "note", m->note));
+    task_commit(p, &txn, acknowledge_events);
+}
+
+static void perform(struct control *c, struct problem *m, const struct action *action,
+                    struct admin_reply *reply)
+{
+    const bool closes =
+        action->dismiss || (action->acknowledge && m->finding.rule->clears == BY_ACK);
+    struct pending_action *p = task_new(c, reply, sizeof(*p), NULL);
+
+    if (!p)
+        return;
+    if (action->acknowledge) {
+        p->events = task_keep(p, events_in_row(c->attention, m));
+        p->comment = task_keep(p, json_string(action->comment));
+    }
+    if (!closes) {
+        update_note(c, m, action);
+        commit_note(p, m);
+        return;
+    }
+    if (can_dismiss(m))
+        dismiss(c, m, action);
+    else if (m->found)
+        notify_dismissed(c->notify, m->finding.fault, action->user);
+    p->task.answer = json_pack("{s:s}", "id", m->id);
+    acknowledge_events(p);
+    attention_evaluate(c);
+}
+
+void control_attend(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    struct control *c = ctx;
+    struct action action = {.user = admin_reply_user(reply), .take = -1};
+    struct problem *m;
+
+    if (json_unpack(query->body, "{s:s, s?b, s?b, s?b, s?s !}", "id", &action.id, "acknowledge",
+                    &action.acknowledge, "take", &action.take, "dismiss", &action.dismiss,
+                    "comment", &action.comment) ||
+        (action.comment && strlen(action.comment) > COMMENT_MAX)) {
+        admin_reply_error(reply, X4_EINVAL,
+                          "expected id, and optionally acknowledge, take or dismiss (true or "
+                          "false) and a comment of up to %d bytes",
+                          COMMENT_MAX);
+        return;
+    }
+    m = sorted_table_find(c->attention->by_id, c->attention->count, action.id);
+    if (!m || !m->finding.text)
+        admin_reply_error(reply, X4_ENOTFOUND, "this alert is no longer active");
+    else if (action.dismiss && !can_dismiss(m))
+        admin_reply_error(reply, X4_ESTATE, "this alert clears only when its cause is fixed: %s",
+                          m->finding.text);
+    else
+        perform(c, m, &action, reply);
+}

@@ -1,0 +1,284 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The rules about the server itself: its store, listeners, certificates and consoles. */
+#include "base/duration.h"
+#include "base/units.h"
+#include "management/attention/certificates.h"
+#include "management/attention/rules.h"
+#include "management/common/context.h"
+#include "management/mailbox/dead_letters.h"
+#include "management/monitor/monitor.h"
+#include "management/tracking/overdue_reports.h"
+
+enum { CLOCK_TOLERANCE_S = 30 };
+
+/* ---- the MTA --------------------------------------------------------------------------------- */
+
+bool store_refuses(const struct subject *s, struct finding *f)
+{
+    const char *text = x4_json_text_or(s->fault, "text", "");
+
+    if (strcmp(x4_json_text_or(s->fault, "kind", ""), "store") != 0)
+        return false;
+    f->fault = STORE_FAULT;
+    f->headline = "The store cannot accept mail";
+    f->text = TEXT("Store %s: %s", x4_json_text_or(s->fault, "object", ""), text);
+    offer(f, "command", "journalctl -u x400d -n 50; df -h");
+    offer(f, "events", "severity:error since:-1h");
+    return true;
+}
+
+bool content_is_damaged(const struct subject *s, struct finding *f)
+{
+    if (!x4_json_text_is(s->fault, "kind", "content"))
+        return false;
+    f->fault = DAMAGE_FAULT;
+    f->headline = "Stored messages are damaged";
+    f->text = TEXT("Store %s %s", x4_json_text_or(s->fault, "object", ""),
+                   x4_json_text_or(s->fault, "text", ""));
+    offer(f, "events", "number:20101");
+    return true;
+}
+
+bool path_is_displaced(const struct subject *s, struct finding *f)
+{
+    const char *path = x4_json_text_or(s->fault, "object", "");
+
+    if (!x4_json_text_is(s->fault, "kind", "path"))
+        return false;
+    f->part = TEXT("%s", path);
+    f->headline = "A directory has been replaced or unmounted";
+    f->text = TEXT("%s %s", path, x4_json_text_or(s->fault, "text", ""));
+    offer(f, "command", "findmnt");
+    return true;
+}
+
+bool does_not_listen(const struct subject *s, struct finding *f)
+{
+    if (strcmp(x4_json_text_or(s->fault, "kind", ""), "listener") != 0)
+        return false;
+    f->object = TEXT("%s", x4_json_text_or(s->fault, "object", ""));
+    f->headline = control_is_fault_of_users(s->c, s->fault) ? "Users cannot connect"
+                                                            : "Partners cannot connect";
+    f->text = TEXT("Stack %s %s", conf_dn_leaf(x4_json_text_or(s->fault, "object", "")),
+                   x4_json_text_or(s->fault, "text", ""));
+    offer(f, "edit", "local-addresses");
+    offer(f, "command", "ip -brief address; ss -ltnp");
+    return true;
+}
+
+bool users_have_no_stack(const struct subject *s, struct finding *f)
+{
+    const struct directory *directory = mta_directory(s->c->p.mta);
+    const struct conf_object *stack = NULL;
+
+    f->count = connectors_count_users(s->c->p.connectors).mailboxes;
+    while (f->count && (stack = directory_next(directory, CONF_STACK, stack)) != NULL) {
+        if (conf_serves_users(stack))
+            return false;
+    }
+    f->headline = "Users cannot connect";
+    f->text = TEXT("%zu %s user agents, but no stack serves users", f->count,
+                   f->count == 1 ? "mailbox allows" : "mailboxes allow");
+    offer(f, "command", "x400ctl user listen");
+    return f->count > 0;
+}
+
+bool users_near_limit(const struct subject *s, struct finding *f)
+{
+    const struct conf_object *server = mta_server(s->c->p.mta);
+    const long long limit = conf_int(server, "max-user-connections");
+    const long long bound = connectors_count_users(s->c->p.connectors).bound;
+
+    f->object = server->dn;
+    f->headline = "User connections are near their limit";
+    f->text = TEXT("User agents are using %lld of %lld connections on node %s", bound, limit,
+                   s->c->p.node);
+    offer(f, "edit", "max-user-connections");
+    return bound * 10 >= limit * 9;
+}
+
+bool report_overdue(const struct subject *s, struct finding *f)
+{
+    const struct overdue_reports overdue = overdue_reports(s->c->reports);
+    const char *partners = overdue.partners > 1 ? TEXT(" to %zu partners", overdue.partners) : "";
+    char age[DURATION_TEXT];
+
+    if (!overdue.count || !partners)
+        return false;
+    f->count = overdue.count;
+    f->since_ms = overdue.since_ms;
+    f->newest = (int64_t)overdue.partners - 1; /* Another partner is another fault. */
+    f->headline = "Reports are overdue";
+    f->text = TEXT(
+        "No report yet for %zu message%s%s. The oldest is %s, sent over “%s” and overdue by %s",
+        f->count, plural(f->count), partners, overdue.oldest, conf_dn_leaf(overdue.connector),
+        duration_text(mta_wall(s->c->p.mta) - f->since_ms, age));
+    offer(f, "track", "overdue:yes");
+    offer(f, "dismiss", NULL);
+    return true;
+}
+
+bool in_quarantine(const struct subject *s, struct finding *f)
+{
+    f->count = mta_quarantine_count(s->c->p.mta);
+    f->headline = "Mail is in quarantine";
+    f->text = TEXT("%zu unreadable message%s in quarantine", f->count, plural(f->count));
+    offer(f, "queue", "kind:quarantine");
+    return f->count > 0;
+}
+
+bool dead_letters(const struct subject *s, struct finding *f)
+{
+    f->count = dead_letters_count(s->c->dead_letters);
+    if (!f->count)
+        return false;
+    f->object = TEXT("%s", conf_str(mta_server(s->c->p.mta), "dead-letter-mailbox"));
+    f->headline = "There are dead letters";
+    f->text = TEXT("%zu%s dead letter%s", f->count, f->count == DEAD_LETTERS_MAX ? " or more" : "",
+                   plural(f->count));
+    offer(f, "mailbox", NULL);
+    return true;
+}
+
+bool disk_fills(const struct subject *s, struct finding *f)
+{
+    const long long left = store_free_space(control_store(s->c)) / MIB;
+    const long long limit = conf_int(mta_server(s->c->p.mta), "minimum-free-disk");
+
+    f->object = TEXT("%s", mta_server(s->c->p.mta)->dn);
+    f->fault = STORE_FAULT;
+    f->headline = "The disk is filling up";
+    f->text = TEXT("%lld MiB of disk are free, and below %lld MiB mail is refused. Free some "
+                   "space, or reduce tracking-retention",
+                   left, limit);
+    offer(f, "edit", "tracking-retention");
+    return left >= limit && left < 2 * limit;
+}
+
+/* ---- certificates ---------------------------------------------------------------------------- */
+
+/* Names the connectors that are left without a certificate. This goes at the beginning of the
+ * finding's text, because a terminal cuts the end off. */
+static const char *who_lacks_it(const struct subject *s)
+{
+    const json_t *connectors = json_object_get(s->file, "connectors");
+    const char *first = json_string_value(json_array_get(connectors, 0));
+
+    if (!first)
+        return "";
+    if (json_array_size(connectors) == 1)
+        return TEXT("%s has no usable certificate for TLS: ", conf_dn_leaf(first));
+    return TEXT("%s and %zu more have no usable certificate for TLS: ", conf_dn_leaf(first),
+                json_array_size(connectors) - 1);
+}
+
+bool file_needs_renewal(const struct subject *s, struct finding *f)
+{
+    const char *attribute = x4_json_text_or(s->file, "attribute", ""),
+               *problem = x4_json_text_or(s->file, "problem", "");
+    const bool is_list = strcmp(attribute, "revocation-lists") == 0;
+    const int64_t days = certificate_days_left(s->c, s->file);
+    const char *what =
+        *problem ? TEXT("cannot be used: %s", problem) : certificate_ending(s->arena, days);
+    const char *who = who_lacks_it(s);
+    const char *expiry = days ? "expires soon" : "has expired";
+
+    if (!what || !who || (!*problem && !certificate_is_due(attribute, days)))
+        return false;
+
+    f->object = TEXT("%s", x4_json_text_or(s->file, "object", ""));
+    f->part = TEXT("%s", attribute);
+    f->headline = TEXT("A %s of “%s” %s", is_list ? "revocation list" : "certificate",
+                       conf_dn_leaf(x4_json_text_or(s->file, "object", "")),
+                       *problem ? "cannot be used" : expiry);
+    f->text = TEXT("%s%s (%s) %s. Replace the file; x400d needs no restart", who,
+                   x4_json_text_or(s->file, "file", ""), attribute, what);
+    offer(f, "certificates", TEXT("%s", x4_json_text_or(s->file, "file", "")));
+    return true;
+}
+
+static const char *certificate_fault(const struct subject *s, const char *dn)
+{
+    return TEXT("certificates %s", dn);
+}
+
+const char *certificate_fault_of_connector(const struct subject *s)
+{
+    const struct directory *directory = mta_directory(s->c->p.mta);
+    const struct conf_object *connector = directory_find(directory, s->queue->dn), *stack;
+
+    if (!connector || !conf_attribute_find(connector->class_, "tls") ||
+        !conf_enum(connector, "tls"))
+        return NULL;
+    stack = directory_follow(directory, connector, "stack");
+    return stack ? certificate_fault(s, stack->dn) : NULL;
+}
+
+bool file_is_invalid(const struct subject *s, struct finding *f)
+{
+    const bool is_valid =
+        x4_json_flag(s->file, "in-use") && certificate_days_left(s->c, s->file) > 0;
+
+    f->fault = certificate_fault(s, x4_json_text_or(s->file, "object", ""));
+    return !is_valid && file_needs_renewal(s, f);
+}
+
+/* ---- consoles and their peers ---------------------------------------------------------------- */
+
+bool console_is_silent(const struct subject *s, struct finding *f)
+{
+    f->headline = "The console is not running";
+    f->text = "x400-admin is not reporting to x400d. Start it, or dismiss this alert if you do not "
+              "use the console";
+    offer(f, "command", "systemctl status x400-admin");
+    return x4_json_flag(s->console, "missed");
+}
+
+bool console_certificate_is_due(const struct subject *s, struct finding *f)
+{
+    const int64_t days = certificate_days_left(s->c, s->console);
+    const char *when = certificate_ending(s->arena, days);
+
+    if (!certificate_is_due("certificate", days) || !when)
+        return false;
+    f->part = TEXT("%s", x4_json_text_or(s->console, "certificate", ""));
+    f->headline = TEXT("The console's certificate %s", days ? "expires soon" : when);
+    f->text = TEXT("The certificate %s %s. Replace it and its key; x400-admin needs no restart",
+                   x4_json_text_or(s->console, "certificate", ""), when);
+    offer(f, "certificates", f->part);
+    return true;
+}
+
+bool clocks_differ(const struct subject *s, struct finding *f)
+{
+    const double ahead = json_number_value(json_object_get(s->peer, "ahead-s"));
+    const double seconds = ahead < 0 ? -ahead : ahead, minutes = seconds / 60;
+    const char *name = x4_json_text_or(s->peer, "name", "");
+
+    f->part = TEXT("%s", name);
+    f->headline = "Clocks differ";
+    f->text = TEXT("The clock of %s is %.0f %s %s ours, so mail may expire early or late. Check "
+                   "the time service on both hosts",
+                   name, minutes < 2 ? seconds : minutes, minutes < 2 ? "s" : "min",
+                   ahead < 0 ? "behind" : "ahead of");
+    offer(f, "command", "timedatectl status");
+    return seconds > CLOCK_TOLERANCE_S;
+}
+
+/* All nodes may use the same list of peer consoles, which then names the active node as a standby
+ * too. So a peer with this node's own name is skipped. */
+bool standby_missing(const struct subject *s, struct finding *f)
+{
+    const char *name = x4_json_text_or(s->peer, "name", ""),
+               *why = x4_json_text_or(s->peer, "missing", "");
+
+    if (!*why || !x4_json_flag(s->peer, "standby") || strcmp(name, s->c->p.node) == 0)
+        return false;
+    f->part = TEXT("%s", name);
+    f->headline = "A standby node is missing";
+    f->text = TEXT("The console of %s does not answer (%s). Check that this node could take over",
+                   name, why);
+    offer(f, "cluster", NULL);
+    offer(f, "command", "crm_mon -1");
+    return true;
+}
