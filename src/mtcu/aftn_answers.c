@@ -48,15 +48,20 @@ static struct match find_recipient(struct subjects copies, struct slice letters)
 /* An origin has only minutes, so it may be that of several messages, and then none is chosen. But
  * one message may have come in several copies with different recipients. Returns false if the
  * input has been dealt with. addressees are those about whom it speaks. */
-static bool find_copies(struct conversion *c, struct slice addressees, struct subjects *copies)
+static bool find_copies(struct conversion *c, enum direction went, struct slice addressees,
+                        struct subjects *copies)
 {
+    const struct slice origin = slice_str(c->out->subject_origin);
     bool is_one;
 
-    *copies = mtcu_recall(c, TO_AFTN, slice_str(c->out->subject_origin));
+    *copies = mtcu_recall(c, went, origin);
     for (struct slice word; !c->out->missed_key && (word = aftn_take_word(&addressees)).len;) {
         if (!find_recipient(*copies, word).recipient)
-            mtcu_miss_subject(c, TO_AFTN, slice_str(c->out->subject_origin));
+            mtcu_miss_subject(c, went, origin);
     }
+    /* The subject may have another priority, or may have been stored by release 0.4 or earlier. */
+    if (went == DISTRESS_TO_AFTN && copies->count == 0)
+        *copies = mtcu_recall(c, TO_AFTN, origin);
     is_one = copies->count > 0 && copies->count < MTCU_RECALL_MAX;
     for (size_t i = 1; is_one && i < copies->count; i++)
         is_one = slice_eq(copies->items[i].this_ipm, copies->items[0].this_ipm) &&
@@ -150,7 +155,8 @@ void mtcu_convert_acknowledgement(struct conversion *c)
     struct subject_recipient recipient;
     struct subjects copies;
 
-    if (!find_copies(c, m->originator, &copies))
+    /* D4.4.3.1.1 counts only the distress messages with that origin. */
+    if (!find_copies(c, DISTRESS_TO_AFTN, m->originator, &copies))
         return;
     recipient = acknowledged_for(copies, m->originator);
     if (recipient.letters.len)
@@ -218,7 +224,7 @@ void mtcu_convert_unknown(struct conversion *c)
     struct buf others, text;
     bool any_reportable = false;
 
-    if (!find_copies(c, words, &copies))
+    if (!find_copies(c, TO_AFTN, words, &copies))
         return;
     c->out->action = "dropped: it has been reported before";
     for (size_t i = 0; i < copies.count; i++)

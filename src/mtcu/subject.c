@@ -37,13 +37,16 @@ static SET(ber_type_subject, "Subject", FIELD(subject, id, octet_string, 0, BER_
 
 static const char *key_of(struct conversion *c, enum direction went, struct slice name)
 {
-    return mtcu_text(c, "%s %.*s", went == TO_AFTN ? "origin" : "ipm", SLICE_ARG(name));
+    static const char *const prefixes[] = {
+        [TO_AFTN] = "origin", [TO_AMHS] = "ipm", [DISTRESS_TO_AFTN] = "distress"};
+
+    return mtcu_text(c, "%s %.*s", prefixes[went], SLICE_ARG(name));
 }
 
 void mtcu_remember(struct conversion *c, enum direction went, const struct subject *s)
 {
     const struct slice name =
-        went == TO_AFTN ? slice_str(mtcu_origin(c, s->filing_time, s->originator)) : s->id;
+        went == TO_AMHS ? s->id : slice_str(mtcu_origin(c, s->filing_time, s->originator));
     struct mtcu_memo memo = {.key = key_of(c, went, name),
                              .id = mtcu_text(c, "%.*s", SLICE_ARG(s->id)),
                              .expires_ms = c->now_ms + (int64_t)SUBJECT_DAYS * DAY_MS};

@@ -8,7 +8,9 @@
 
 struct conversion;
 
-enum direction { TO_AFTN, TO_AMHS };
+/* A distress message is remembered as TO_AFTN and also as DISTRESS_TO_AFTN, so that it can be found
+ * among any number of other messages with the same origin. */
+enum direction { TO_AFTN, TO_AMHS, DISTRESS_TO_AFTN };
 
 struct subject_recipient {
     struct slice raw;

@@ -302,6 +302,8 @@ static void convert_message(struct conversion *c, const struct ipm_opened *ipm,
         note_priority_ss(c, ipm->heading, &s);
     mtcu_ok(c, mts_encode(&ber_type_mts_apdu, &stored, c->arena, &s.stored));
     mtcu_remember(c, TO_AFTN, &s);
+    if (c->out->is_distress)
+        mtcu_remember(c, DISTRESS_TO_AFTN, &s);
     note_success(c, c->out->message_count == 1
                         ? "converted"
                         : mtcu_text(c, "split into %zu", c->out->message_count));

@@ -199,3 +199,18 @@ def test_a_split_text_goes_again_with_all_its_parts(circuit, code, compact):
         act(x, *cases(x, 'unacknowledged'), 'again')
         assert x.centre.take(6) == parts
     x.nothing_more()
+
+
+@pytest.mark.parametrize('answering', ['centre', 'second_centre'])
+def test_distress_gets_its_receipt_in_a_busy_minute(circuit, answering):
+    """All these messages have the same origin, and there are more than the gateway recalls at once."""
+    x = circuit(second=SPARE)
+    x.tester.file(outward('MAYDAY', 'SS'))
+    [distress] = x.centre.take()
+    others = [outward('R 181029 BAAAFTAA', 'SS'), *(outward(f'PLAN {n}', 'FF') for n in range(35))]
+    x.tester.transfer(*map(x.tester.ats, others))
+    x.centre.take(len(others))
+    getattr(x, answering).send(Message(f'R {distress.origin}', 'SS', filed='181031'))
+    [answer] = x.tester.wait()
+    assert answer.content[0] == 0xa1, 'it is an IPM, not a notification'
+    assert 'unmatched-service' not in [case['kind'] for case in x.mta.ctl('aftn', 'cases')]
