@@ -173,9 +173,9 @@ int ats_file_compose(struct drop *d, const json_t *submission, const struct ipm_
         return X4_EINVAL;
     }
     json_object_del(form->json, "priority");
-    /* A gateway shall rather return a message than replace a character, unless it is distress. */
+    /* Release 0.4 wrote this default, and a retry after an upgrade must have the same envelope. */
     json_object_set_new(json_object_get(form->json, "envelope"), "conversion-with-loss-prohibited",
-                        json_boolean(unfit_line(octets) && !aftn_is_distress(&m)));
+                        json_false());
     *form->parts =
         (struct ipm_new_part){IPM_PART_TEXT, m.text, .is_data = scan_has_any(m.text, "\r")};
     form->message.part_count = 1;

@@ -50,7 +50,7 @@ def test_both_ways_with_results_and_receipts(station):
     assert results(drop, 'some', 'member-failed') == {
         US: 'delivered', 'IUTANONE': 'not-delivered', 'QQQQQQQQ': 'not-delivered'}
     assert arrived(drop) == ['a; b'] and drop.names('fdp/warnings') and not drop.names('fdp/failed')
-    drop.put('fdp', 'none', file('A; B', to='BAAAFTAA IUTANONE'))
+    drop.put('fdp', 'none', file('A; B', to='QQQQQQQQ IUTANONE'))
     results(drop, 'none', 'not-delivered')
     assert drop.names('fdp/failed') == ['none']
 
@@ -76,6 +76,16 @@ def test_both_ways_with_results_and_receipts(station):
     x.mta.ctl(*send, US, '--text', 'no ATS message')
     x.mta.ctl(*send, 'control', '--ats', 'GG', '--text', 'no letters')
     assert arrived(drop.once()) == ['5°C'] and len(drop.take('unknown')) == 2
+
+
+def test_text_is_converted_as_for_x400ctl_send(station):
+    x, drop = station
+    text = 'CRANE 120 ft AGL `A` RMK AO2 $'
+    x.mta.ctl('send', '--from', US, '--to', 'BAAAFTAA', '--ats', 'GG', '--text', text)
+    drop.put('fdp', 'notam', file(text))
+    results(drop, 'notam', 'delivered')
+    assert x.centre.texts(2) == ['CRANE 120 FT AGL ?A? RMK AO2 ?'] * 2
+    assert drop.statuses('fdp', 'notam')[0]['unfit-line'] == 3
 
 
 def test_distress_passes_or_is_critical(station):
