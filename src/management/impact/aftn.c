@@ -237,10 +237,7 @@ void impact_check_control_positions(struct impact *h)
 void impact_check_aftn_duties(struct impact *h, const struct conf_object *before,
                               const struct conf_object *after)
 {
-    const struct directory *d = h->after->directory;
-
-    if (!before || after != h->after->server ||
-        !directory_next_within(d, directory_above(d, after, CONF_SITE), CONF_AFTN_GATEWAY, NULL))
+    if (!before || after != h->after->server || !conf_aftn_is_centre(h->after->directory, after))
         return;
     if (conf_bool(before, "archive") && !conf_bool(after, "archive"))
         impact_report(h, IMPACT_AFTN_DUTY, after,

@@ -266,6 +266,29 @@ def test_x400ua_takes_letters(centre, tmp_path):
     wait_for(lambda: 'AAAATWRX (' in x400ua(*receive).stdout, 'the letters are shown')
 
 
+def test_a_centre_without_a_gateway_keeps_copies(tmp_path):
+    mta = new_site(tmp_path / 'centre', 'P=IUTLAND; A=ICAO; C=XX')
+    try:
+        mta.start()
+        [server] = Api(mta).get('/v1/objects', **{'class': 'server'})['objects']
+        say(mta, 'set', server, 'archive-retention=90', 'tracking-retention=5', 'mta-password=kept')
+        before = attributes(mta, 'server', '')
+        assert 'archive is switched on' in say(mta, 'aftn', 'import', TABLES)
+        after = attributes(mta, 'server', '')
+        assert after.items() >= (before | {'tracking-retention': 30, 'archive': True}).items()
+        assert 'kept' in say(mta, 'export', '--secrets')
+        say(mta, 'add', 'mailbox', 'IUTAMHAA')
+        say(mta, 'send', '--from', 'IUTAMHAA', '--to', 'IUTAMHAA', '--ats', 'FF', '--text', 'PLAN')
+        wait_for(lambda: Api(mta).get('/v1/archive')['items'], 'the message is archived')
+
+        assert [harm['kind'] for harm in mta.ctl('set', server, 'archive=false')['harms']] == ['aftn-duty']
+        say(mta, 'aftn', 'import', '--at', '2090-01-01', TABLES)
+        assert not attributes(mta, 'server', '').get('archive')
+        mta.stop()
+    finally:
+        mta.kill()
+
+
 def test_what_setup_makes(centre):
     connector, server = attributes(centre, 'connector', 'to G1'), attributes(centre, 'server', '')
     pace = [connector[name] for name in ('open-interval', 'transfer-interval', 'max-associations')]

@@ -250,17 +250,6 @@ static void add_control_position(struct addition *a)
     free(dn);
 }
 
-static void raise_to_aftn_minimums(struct addition *a, const struct conf_object *server)
-{
-    json_t *attributes = conf_draft_of(a->objects, server);
-
-    json_object_set_new(attributes, "archive", json_true());
-    for (const struct conf_aftn_minimum *m = conf_aftn_minimums; m->attribute; m++) {
-        if (conf_int(server, m->attribute) < m->value)
-            json_object_set_new(attributes, m->attribute, json_integer(m->value));
-    }
-}
-
 /* The gateway refuses calls while its channel is down, so it is tried again soon, and a transfer
  * that breaks with the channel is no fault of its message. The change of a flight plan must not
  * overtake the plan. With the one for urgent mail there is an association for each priority. */
@@ -273,7 +262,8 @@ static void complete_aftn_gateway(struct addition *a, const json_t *connector)
     if (!is_given(a, "control-position"))
         add_control_position(a);
     if (stack && stack->class_->id == CONF_STACK)
-        raise_to_aftn_minimums(a, directory_above(a->from, stack, CONF_SERVER));
+        conf_aftn_raise_to_minimums(
+            conf_draft_of(a->objects, directory_above(a->from, stack, CONF_SERVER)));
     add_gateway_connector(a,
                           json_pack("{s:i, s:i, s:i, s:b, s:b}", "open-interval", RETRY_S,
                                     "transfer-interval", RETRY_S, "max-associations", 2,

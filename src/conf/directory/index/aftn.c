@@ -297,6 +297,27 @@ const struct conf_aftn_minimum conf_aftn_minimums[] = {
     {NULL},
 };
 
+int conf_aftn_raise_to_minimums(json_t *server)
+{
+    for (const struct conf_aftn_minimum *m = conf_aftn_minimums; m->attribute; m++) {
+        const char *by_default = conf_attribute_find(conf_class(CONF_SERVER), m->attribute)->def;
+        const json_t *given = json_object_get(server, m->attribute);
+        const int64_t value = given ? json_integer_value(given) : strtoll(by_default, NULL, 10);
+
+        if (value < m->value && json_object_set_new(server, m->attribute, json_integer(m->value)))
+            return X4_ENOMEM;
+    }
+    return json_object_set_new(server, "archive", json_true()) ? X4_ENOMEM : X4_OK;
+}
+
+bool conf_aftn_is_centre(const struct directory *directory, const struct conf_object *server)
+{
+    const struct conf_object *site = directory_above(directory, server, CONF_SITE);
+
+    return directory_next_within(directory, site, CONF_AFTN_TABLES, NULL) ||
+           directory_next_within(directory, site, CONF_AFTN_GATEWAY, NULL);
+}
+
 bool conf_aftn_is_extended(const struct conf_object *gateway, const char *letters)
 {
     const json_t *patterns = conf_value(gateway, "extended-recipients");

@@ -49,6 +49,10 @@ extern const struct conf_aftn_minimum {
     int value;
     const char *words;
 } conf_aftn_minimums[];
+/* Applies those minimums to the attributes of a server, and switches its archive on. */
+int conf_aftn_raise_to_minimums(json_t *server);
+/* Does the site of this server have AFTN address tables or an AFTN gateway? */
+bool conf_aftn_is_centre(const struct directory *directory, const struct conf_object *server);
 
 /* Whether a connector with these attributes leads into A=ICAO or to an AFTN centre. */
 bool conf_aftn_is_air_traffic(const json_t *connector);

@@ -6,6 +6,7 @@
 
 #include "base/units.h"
 #include "cli/mail/amc_files.h"
+#include "conf/directory/index/aftn.h"
 #include "conf/schema/dn.h"
 #include "conf/schema/schema.h"
 #include "conf/schema/values.h"
@@ -44,6 +45,23 @@ static int put_edition(struct import *im, const char *site, const json_t *base)
     return EXIT_DONE;
 }
 
+/* A site becomes a centre with its first tables, whether or not it ever gets a gateway. Later
+ * imports leave these settings to the operator. */
+static int raise_to_aftn_minimums(struct import *im, const char *site)
+{
+    struct request r = request_begin(im->ctl, "GET", "/v1/objects?class=server");
+    int status = EXIT_DONE;
+    json_t *servers = json_object_get(request_fetch(&r, &status), "objects");
+
+    JSON_FOR_MEMBER(dn, server, servers) {
+        if (!conf_dn_is_below(dn, site))
+            continue;
+        if (conf_aftn_raise_to_minimums(server) || json_object_set(im->objects, dn, server))
+            return complain(EXIT_TEMPORARY, "out of memory");
+    }
+    return status;
+}
+
 /* Editions that ended more than a day ago are removed; the revisions still have them. */
 static int make_document(struct import *im)
 {
@@ -76,6 +94,8 @@ static int make_document(struct import *im)
     json_object_del(im->base, "defaults");
     if (r.status == EXIT_DONE)
         r.status = put_edition(im, x4_json_text_or(r.json, "site", ""), base);
+    if (r.status == EXIT_DONE && json_array_size(editions) == 0)
+        r.status = raise_to_aftn_minimums(im, x4_json_text_or(r.json, "site", ""));
     return request_end(&r);
 }
 
@@ -104,6 +124,8 @@ static void show_import(const json_t *json)
     JSON_FOR(change, changes) {
         const char *from = json_string_value(new_value(change, "from"));
 
+        if (x4_json_text_is(change, "class", "server"))
+            continue;
         if (x4_json_text_is(change, "change", "removed"))
             print_change_verdict(json, "Removed", "remove", "the past edition '%s'",
                                  changed_name(change));
@@ -114,6 +136,7 @@ static void show_import(const json_t *json)
             print_change_verdict(json, "Imported", "import", "the tables as the edition '%s'",
                                  changed_name(change));
     }
+    show_raised_settings(json);
     show_consequences(json);
     suggest_revert(json);
 }

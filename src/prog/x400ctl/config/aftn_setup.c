@@ -12,15 +12,10 @@
 enum { GATEWAY_NAME_MAX = 8 };
 #define NAME_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-"
 
-static void show_gateway(const json_t *json)
+void show_raised_settings(const json_t *json)
 {
     json_t *raised = json_object_get(added_of(json, "server"), "attributes");
 
-    print_change_verdict(json, "Added", "add", "the AFTN gateway %s",
-                         changed_name(added_of(json, "aftn-gateway")));
-    print_fact("Address", "%s", added_text(json, "aftn-gateway", "aftn-address"));
-    print_fact("Connector", "%s", changed_name(added_of(json, "connector")));
-    print_fact("Cases go to", "%s", added_text(json, "aftn-gateway", "control-position"));
     JSON_FOR_MEMBER(name, change, raised) {
         const struct conf_attribute *a = conf_attribute_find(conf_class(CONF_SERVER), name);
 
@@ -30,6 +25,16 @@ static void show_gateway(const json_t *json)
             print_fact("Server", "%s is raised to %lld %s", name, x4_json_int(change, "to"),
                        a ? a->unit : "");
     }
+}
+
+static void show_gateway(const json_t *json)
+{
+    print_change_verdict(json, "Added", "add", "the AFTN gateway %s",
+                         changed_name(added_of(json, "aftn-gateway")));
+    print_fact("Address", "%s", added_text(json, "aftn-gateway", "aftn-address"));
+    print_fact("Connector", "%s", changed_name(added_of(json, "connector")));
+    print_fact("Cases go to", "%s", added_text(json, "aftn-gateway", "control-position"));
+    show_raised_settings(json);
     show_consequences(json);
 }
 

@@ -22,6 +22,8 @@ command_fn cmd_aftn_setup, cmd_aftn_import, cmd_aftn_map, cmd_aftn_tables, cmd_a
 
 /* Suggests how domains of the AFTN tables get a route over this connector, if some have none. */
 void offer_aftn_routes(struct ctl *ctl, const char *connector);
+/* Lists the server's settings that this change has raised to the minimums for air navigation. */
+void show_raised_settings(const json_t *json);
 
 /* The values of a mailbox's attribute access, and what each means: "P3 and P7". */
 #define ACCESS_WORDS "none|submit|p3|p7|both"
