@@ -121,8 +121,14 @@ static int test_or_run(struct gateway *g, const struct daemon_command *command, 
 
 int main(int argc, char **argv)
 {
-    static const struct channel_user user = {passage_own_address, passage_to_amhs, position_fault,
-                                             passage_is_withdrawn};
+    static const struct channel_user user = {.address = passage_own_address,
+                                             .convert = passage_to_amhs,
+                                             .fault = position_fault,
+                                             .is_withdrawn = passage_is_withdrawn,
+                                             .sent = passage_note_sent,
+                                             .case_state = position_case_state,
+                                             .move_case = position_move_case,
+                                             .resolve_case = position_resolve_case};
     struct daemon_command command = {
         .program = "x400aftn", .usage = usage, .config = DEFAULT_CONFIG};
     struct station station = {.user = &user, .converted = position_note};

@@ -20,14 +20,32 @@ int fdatasync(int fd)
 '''
 
 
-def test_our_ack_waits_for_the_flush_and_that_of_the_centre_does_not(circuit):
-    x = circuit('ack')
+def restart_with_gate(x):
     x.gateway.stop()
     gate, library = x.gateway.state / 'gate', x.directory / 'flush.so'
     subprocess.run(['cc', '-shared', '-fPIC', f'-DGATE="{gate}"', '-o', library, '-xc', '-'],
                    input=HELD_FLUSH, text=True, check=True)
     x.gateway.prefix = [word.replace('LD_PRELOAD=', f'LD_PRELOAD={library}:') for word in x.gateway.prefix]
     x.gateway.start()
+    return gate
+
+
+def test_an_idle_circuit_flushes_its_last_confirmation(circuit):
+    """Otherwise a power failure could repeat a message that was sent long before."""
+    x = circuit('ack')
+    gate = restart_with_gate(x)
+    x.centre.at['arrived'] = gate.touch
+    x.tester.file(outward('OUT'))
+    assert x.centre.texts() == ['OUT']
+    try:
+        wait_for(gate.read_bytes, 'the state is flushed')
+    finally:
+        gate.unlink()
+
+
+def test_our_ack_waits_for_the_flush_and_that_of_the_centre_does_not(circuit):
+    x = circuit('ack')
+    gate = restart_with_gate(x)
     x.nothing_more()
 
     def send_before_acknowledging():

@@ -64,6 +64,7 @@ int channel_open(const struct gateway *g, struct journal *journal, const struct 
                           .format = channel_text_rules(g).format,
                           .heading_digits = heading_digits(g),
                           .has_ack = conf_bool(&g->node, "ack"),
+                          .is_plain = medium == &tcp_medium && !conf_bool(&g->node, "ack"),
                           .patience_ms = conf_int(&g->node, "ack-timeout") * SECOND_MS,
                           .wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK),
                           .call = -1,
@@ -142,8 +143,11 @@ void channel_set_state(struct channel *c, const char *problem)
 
     pthread_mutex_lock(&c->lock);
     has_changed = strcmp(c->status.problem.text, problem ? problem : "") != 0;
+    if (problem)
+        channel_update_progress(c); /* for the last time, because the socket will be closed */
+    else
+        c->progress = (struct tcp_progress){.connection = c->progress.connection + 1};
     c->status.is_up = !problem;
-    c->openings += !problem;
     why_set(&c->status.problem, X4_OK, "%s", problem ? problem : "");
     pthread_cond_broadcast(&c->changed);
     pthread_mutex_unlock(&c->lock);
@@ -210,10 +214,13 @@ int channel_set_closed(struct channel *c, bool is_closed, struct why *why)
 {
     int error;
 
+    if (is_closed)
+        channel_finish_sending(c);
     journal_begin(c->journal)->is_closed = is_closed;
     error = journal_end_durably(c->journal, X4_OK) ? why_no_state(why) : X4_OK;
     if (!error && is_closed)
         channel_set_state(c, CHANNEL_IS_CLOSED);
+    c->is_closing = false;
     eventfd_write(c->wake, 1);
     return error;
 }

@@ -4,8 +4,8 @@
  * X.400: messages that arrive go to a struct channel_user.
  *
  * One thread reads (receive.c), one acknowledges, and one sends what is queued for the centre. That
- * one and the threads of the MTA's associations take turns at sending (send.c, unconfirmed.c). Any
- * thread may call these functions. */
+ * one and the threads of the MTA's associations take turns at sending (send.c, unconfirmed.c,
+ * in_flight.c). Any thread may call these functions. */
 #pragma once
 
 #include "aftn/text.h"
@@ -14,20 +14,24 @@
 struct channel;
 
 enum channel_fault {
-    CHANNEL_UNREADABLE,      /* an incomplete or unreadable message */
-    CHANNEL_STRANDED,        /* the same, if it has not passed and nobody is asked for it */
-    CHANNEL_CHARACTERS,      /* Some octets of a message were no characters. */
-    CHANNEL_UNCLEAR_REQUEST, /* The centre misses messages, and only a person can tell which. */
-    CHANNEL_FOR_OPERATOR,    /* a service message that only a person can deal with */
-    CHANNEL_NOT_IN_JOURNAL,  /* A repetition was asked for, and cannot be made. */
-    CHANNEL_REJECTED,        /* The centre cannot read a message of ours, however often it goes. */
-    CHANNEL_UNANSWERED,      /* The centre acknowledges nothing. */
-    CHANNEL_WITHDRAWN,       /* The MTA has given up a message that the centre may have. */
-    CHANNEL_NUMBERS,         /* Only the centre can say whether messages are missing. */
-    CHANNEL_SILENCE,         /* A channel check is missing. */
+    CHANNEL_UNREADABLE,       /* an incomplete or unreadable message */
+    CHANNEL_STRANDED,         /* the same, if it has not passed and nobody is asked for it */
+    CHANNEL_CHARACTERS,       /* Some octets of a message were no characters. */
+    CHANNEL_UNCLEAR_REQUEST,  /* The centre misses messages, and only a person can tell which. */
+    CHANNEL_FOR_OPERATOR,     /* a service message that only a person can deal with */
+    CHANNEL_NOT_IN_JOURNAL,   /* A repetition was asked for, and cannot be made. */
+    CHANNEL_REJECTED,         /* The centre cannot read a message of ours, however often it goes. */
+    CHANNEL_UNANSWERED,       /* The centre acknowledges nothing. */
+    CHANNEL_UNCONFIRMED,      /* The circuit has failed with this message in flight. */
+    CHANNEL_ALSO_UNCONFIRMED, /* the same for further messages, which share the first one's alarm */
+    CHANNEL_WITHDRAWN,        /* The MTA has given up a message that the centre may have. */
+    CHANNEL_NUMBERS,          /* Only the centre can say whether messages are missing. */
+    CHANNEL_SILENCE,          /* A channel check is missing. */
     CHANNEL_MTA_AWAY,
     CHANNEL_RESTORED, /* The state is a copy. */
 };
+
+enum channel_case { CHANNEL_CASE_NONE, CHANNEL_CASE_OPEN, CHANNEL_CASE_CLOSED };
 
 struct channel_user {
     /* Gives the gateway's own AFTN address. While it returns false, the centre is held back. */
@@ -40,6 +44,16 @@ struct channel_user {
                  const struct journal_entry *entry, const char *words);
     /* Has the MTA given up the message of this entry since? It may wait, and is false in doubt. */
     bool (*is_withdrawn)(const struct gateway *g, const struct journal_entry *entry);
+
+    /* The rest are for messages in flight, and are called within a transaction. This one reports
+     * that the centre has confirmed the message of the APDU with this digest. */
+    int (*sent)(const struct gateway *g, const struct journal_entry *entry, struct slice apdu,
+                struct arena *arena);
+    /* These look up the "unconfirmed" case of an entry, move it to the entry that repeats the
+     * message, and close it after the confirmation. An entry need not have such a case. */
+    enum channel_case (*case_state)(const struct gateway *g, int64_t serial);
+    int (*move_case)(const struct gateway *g, int64_t from, int64_t to);
+    int (*resolve_case)(const struct gateway *g, int64_t serial);
 };
 
 struct aftn_agreement channel_agreement(const struct gateway *g);
@@ -73,6 +87,12 @@ int channel_prepare(struct channel *c, struct journal_entry *entry, struct slice
 /* Outside of any transaction: flushes that entry, and returns X4_OK when the centre has taken the
  * message. */
 int channel_transmit(struct channel *c, struct journal_entry entry, struct why *why);
+/* In the transaction of channel_prepare(), for the only message of an APDU: makes the gateway
+ * responsible for the message, if the circuit is plain and busy. After true, channel_write_ahead()
+ * replaces channel_transmit(). It returns X4_OK once the message is durable, without waiting for
+ * the centre, and channel_user.sent() follows later. */
+bool channel_take_over(struct channel *c);
+int channel_write_ahead(struct channel *c, const struct journal_entry *entry, struct why *why);
 
 /* ---- for operators; the numbers are in journal_head() ---------------------------------------- */
 

@@ -74,7 +74,16 @@ static int answer(struct reception *r, const struct aftn_reaction *reaction, str
 
 /* ---- repetitions; X4_ENOTFOUND means that not all can be made -------------------------------- */
 
-/* A broken entry has gone again already, and an old check would say nothing. asker is who has asked
+/* Has the channel repeated this entry by itself after a broken connection, or is it about to? */
+static bool is_repeated_anyway(const struct channel *c, const struct journal_entry *entry)
+{
+    if (entry->state == JOURNAL_BROKEN)
+        return true;
+    return c->is_plain && entry->state == JOURNAL_OPEN &&
+           entry->serial <= c->last_before_connection;
+}
+
+/* An old check would say nothing. asker is who has asked
  * for it by its origin, or NULL. An addressee gets it alone, and a stranger not at all (X4_ESTATE).
  */
 static int repeat(struct reception *r, const struct journal_entry *entry, const struct slice *asker,
@@ -92,7 +101,7 @@ static int repeat(struct reception *r, const struct journal_entry *entry, const 
         m.addressees = asker;
         m.addressee_count = 1;
     }
-    if (entry->state == JOURNAL_BROKEN || !m.priority.len)
+    if (is_repeated_anyway(r->channel, entry) || !m.priority.len)
         return X4_OK;
     if (journal_aftn_backlog(r->head) > QUEUED_MAX)
         return X4_ENOTFOUND;

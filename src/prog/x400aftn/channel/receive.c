@@ -23,7 +23,7 @@ struct receiver {
     struct channel *channel;
     bool is_open, is_stopping;
     bool has_failed; /* The journal could not be written, or there are no settings. */
-    int64_t open_at, tick_at, read_ms;
+    int64_t open_at, tick_at, confirm_at, read_ms;
     struct aftn_framer framer;
     int64_t dropped_at_frame; /* what framer.dropped was then */
     struct buf waiting;       /* frames that are not in the journal yet */
@@ -203,6 +203,7 @@ static void close_link(struct receiver *v, const char *problem)
     for (int len; c->medium->drain && (len = c->medium->drain(c, v->piece)) > 0;)
         add_piece(v, len);
     c->medium->close(c);
+    channel_confirm_in_flight(c);
     add_frame(v, aftn_framer_end(&v->framer));
     if (c->has_ack || c->medium->release)
         buf_reset(&v->waiting);
@@ -217,18 +218,18 @@ static void open_link(struct receiver *v)
 {
     struct channel *c = v->channel;
     const struct aftn_procedure p = journal_head(c->journal).procedure;
-    const bool is_plain = !c->has_ack && !c->medium->release;
     struct why why;
 
     v->open_at = clock_ms() + SECOND_MS;
     v->is_open = c->medium->open(c, &why) == X4_OK;
-    if (v->is_open && is_plain) {
+    if (v->is_open && c->is_plain) {
+        c->last_before_connection = journal_head(c->journal).last;
         aftn_procedure_resume(&journal_begin(c->journal)->procedure);
         journal_end(c->journal, X4_OK);
     }
     channel_set_state(c, v->is_open ? NULL : why.text);
-    if (v->is_open && is_plain && p.agreed.check_interval_ms && p.agreed.digits && p.out.last_ms &&
-        !journal_head(c->journal).queues[journal_aftn_queue(c->journal)].length &&
+    if (v->is_open && c->is_plain && p.agreed.check_interval_ms && p.agreed.digits &&
+        p.out.last_ms && !journal_head(c->journal).queues[journal_aftn_queue(c->journal)].length &&
         !channel_enqueue(c, &(struct aftn_message){.text = SLICE_LIT("CH")}, 0, "channel check"))
         journal_flush(c->journal);
     journal_wake(c->journal);
@@ -278,6 +279,18 @@ static void attend(struct receiver *v)
         channel_wait(c, -1, 0, CHANNEL_TICK_MS);
 }
 
+/* is_polled is cleared first, so that a sender who adds a message meanwhile wakes this thread. */
+static void poll_acknowledgements(struct receiver *v)
+{
+    struct channel *c = v->channel;
+
+    v->confirm_at = clock_ms() + CHANNEL_POLL_MS;
+    channel_confirm_in_flight(c);
+    c->in_flight.is_polled = false;
+    if (channel_has_in_flight(c))
+        c->in_flight.is_polled = true;
+}
+
 bool channel_wait(struct channel *c, int fd, short events, int wait_ms)
 {
     struct pollfd fds[] = {{fd, events}, {c->wake, POLLIN}, {c->gateway->stop, POLLIN}};
@@ -300,11 +313,14 @@ void channel_keep_receiving(struct channel *c)
     acknowledger_start(&v.acknowledger, c);
     while (connection_is_quiet(c->gateway->stop, 0)) {
         attend(&v);
+        if (c->in_flight.is_polled && clock_ms() >= v.confirm_at)
+            poll_acknowledgements(&v);
         if (clock_ms() >= v.tick_at)
             tick(&v);
         if (!v.has_failed)
             take_waiting(&v);
     }
+    channel_finish_sending(c);
     if (v.is_open)
         close_link(&v, "the gateway stops");
     v.is_stopping = true;

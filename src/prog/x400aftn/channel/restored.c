@@ -59,6 +59,19 @@ static int withhold_oldest(struct channel *c, struct arena *arena)
     return journal_end(c->journal, X4_OK);
 }
 
+static int withhold_in_flight(struct channel *c, struct arena *arena)
+{
+    const struct journal_head *head = journal_begin(c->journal);
+    struct message_in_flight m;
+    const int error = channel_read_in_flight(c, head->queues[JOURNAL_IN_FLIGHT].first, arena, &m);
+
+    if (!error) {
+        withhold(c, m.entry);
+        channel_drop_in_flight(c, &m);
+    }
+    return journal_end(c->journal, error);
+}
+
 /* An unconfirmed part stays in its plan, so it goes if the MTA offers its APDU again. */
 static int close_with_alarm(struct channel *c, struct arena *arena)
 {
@@ -82,6 +95,8 @@ static int keep_from_circuit(struct channel *c, struct arena *arena)
 {
     int error = close_with_alarm(c, arena);
 
+    for (; !error && channel_has_in_flight(c); arena_reset(arena))
+        error = withhold_in_flight(c, arena);
     for (; !error; arena_reset(arena))
         error = withhold_oldest(c, arena);
     return error == X4_ENOTFOUND ? X4_OK : error;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Sends one message at a time: it is numbered and journalled, flushed, written, and confirmed.
- * unconfirmed.c deals with one whose confirmation has not come. */
+ * unconfirmed.c deals with one whose confirmation has not come, and in_flight.c with the
+ * exception for a busy plain circuit. */
 #include "prog/x400aftn/channel/internal.h"
 
 #include "gateway/state/digest.h"
@@ -45,6 +46,15 @@ int channel_number(struct channel *c, struct journal_entry *entry, struct arena 
     return journal_end(c->journal, error);
 }
 
+int channel_renumber(struct channel *c, struct journal_entry *entry, struct arena *arena)
+{
+    entry->state = JOURNAL_BROKEN;
+    journal_put(c->journal, entry);
+    entry->state = JOURNAL_OPEN;
+    entry->is_conversion = false;
+    return channel_number(c, entry, arena);
+}
+
 int channel_prepare(struct channel *c, struct journal_entry *entry, struct slice apdu,
                     struct arena *arena)
 {
@@ -69,7 +79,7 @@ void channel_note_acknowledgement(struct channel *c, struct aftn_id id)
     pthread_mutex_unlock(&c->lock);
 }
 
-static int give_up_link(struct channel *c, const struct why *why)
+int channel_give_up_link(struct channel *c, const struct why *why)
 {
     if (channel_status(c).is_up)
         channel_set_state(c, why->text);
@@ -83,14 +93,33 @@ int channel_write(struct channel *c, int64_t serial, struct slice octets, struct
 
     pthread_mutex_lock(&c->writing);
     error = channel_check_link(c, why);
+    /* On a new connection, this message would overtake those that have to be repeated. */
+    if (!error && c->is_plain && channel_progress(c).connection != c->turn_connection)
+        error = why_set(why, X4_ENET, "the connection to the centre was replaced");
     if (!error && c->medium->write(c, serial, octets, why))
-        error = give_up_link(c, why);
+        error = channel_give_up_link(c, why);
+    if (!error)
+        channel_count_written(c, octets.len);
     pthread_mutex_unlock(&c->writing);
     return error;
 }
 
+static int write_and_await_tcp(struct channel *c, const struct journal_entry *entry,
+                               struct why *why)
+{
+    const int error = channel_write(c, entry->serial, entry->octets, why);
+
+    if (error)
+        return error;
+    if (!channel_await_tcp(c))
+        return why_set(why, X4_ENET, "the circuit failed before the centre confirmed the message");
+    channel_confirm_in_flight(c);
+    return X4_OK;
+}
+
 /* A channel check, which alone has no origin, is not worth waiting for. */
-int channel_write_and_wait(struct channel *c, const struct journal_entry *entry, struct why *why)
+static int write_and_await_ack(struct channel *c, const struct journal_entry *entry,
+                               struct why *why)
 {
     const int64_t deadline = clock_ms() + c->patience_ms;
     char id[AFTN_ID_TEXT];
@@ -99,12 +128,12 @@ int channel_write_and_wait(struct channel *c, const struct journal_entry *entry,
 
     pthread_mutex_lock(&c->lock);
     c->awaited = entry->id;
-    opening = c->openings;
+    opening = c->progress.connection;
     pthread_mutex_unlock(&c->lock);
     error = channel_write(c, entry->serial, entry->octets, why);
     pthread_mutex_lock(&c->lock);
     while (!error && c->has_ack && entry->origin.len && c->awaited.digits) {
-        if (!c->status.is_up || c->openings != opening || clock_ms() >= deadline)
+        if (!c->status.is_up || c->progress.connection != opening || clock_ms() >= deadline)
             error = why_set(why, clock_ms() >= deadline ? X4_ETIMEOUT : X4_ESTATE,
                             "the centre has not acknowledged %s", aftn_id_print(entry->id, id));
         else
@@ -112,8 +141,13 @@ int channel_write_and_wait(struct channel *c, const struct journal_entry *entry,
     }
     pthread_mutex_unlock(&c->lock);
     if (error == X4_ETIMEOUT)
-        give_up_link(c, why);
+        channel_give_up_link(c, why);
     return error;
+}
+
+int channel_write_and_wait(struct channel *c, const struct journal_entry *entry, struct why *why)
+{
+    return c->is_plain ? write_and_await_tcp(c, entry, why) : write_and_await_ack(c, entry, why);
 }
 
 bool channel_sends_queued(const struct journal_head *head)
@@ -121,20 +155,28 @@ bool channel_sends_queued(const struct journal_head *head)
     return slice_eq(slice_make(head->unconfirmed_apdu, DIGEST_OCTETS), digest_view(&no_apdu));
 }
 
-/* This needs no flush: if it is lost, the message is unconfirmed again. */
-int channel_conclude(struct channel *c, struct journal_entry *entry)
+void channel_advance(struct channel *c, struct journal_head *head)
 {
-    struct journal_head *head = journal_begin(c->journal);
     const struct slice apdu = slice_make(head->unconfirmed_apdu, DIGEST_OCTETS);
 
-    assert(entry->serial == head->unconfirmed && entry->state != JOURNAL_OPEN);
     if (channel_sends_queued(head))
         journal_dequeue(c->journal, head->unconfirmed_destination);
     else
         state_run(c->gateway->state,
                   SQL("UPDATE plans SET done = done + 1 WHERE apdu = ?", SQL_BLOB(apdu)));
-    journal_put(c->journal, entry);
     head->unconfirmed = 0;
+}
+
+/* If a power failure undoes this, the message is only repeated. So the flush is left to the next
+ * message, or to channel_keep_sending() if there is none. */
+int channel_conclude(struct channel *c, struct journal_entry *entry)
+{
+    struct journal_head *head = journal_begin(c->journal);
+
+    assert(entry->serial == head->unconfirmed && entry->state != JOURNAL_OPEN);
+    channel_advance(c, head);
+    journal_put(c->journal, entry);
+    head->confirmations++;
     return journal_end(c->journal, X4_OK);
 }
 
@@ -168,6 +210,13 @@ static int take_turn(struct channel *c, bool even_if_stalled, struct why *why)
         pthread_cond_wait(&c->changed, &c->lock);
     pthread_mutex_unlock(&c->lock);
     error = even_if_stalled ? channel_check_link(c, why) : channel_check_up(c, why);
+    c->turn_connection = channel_progress(c).connection;
+    if (!error && c->is_closing)
+        error = why_set(why, X4_ENET, "the AFTN channel %s is being closed", c->name);
+    if (!error)
+        error = channel_repeat_in_flight(c, why);
+    if (error)
+        channel_list_in_flight(c);
     if (!error && journal_head(c->journal).unconfirmed)
         error = channel_settle(c, why);
     if (error)
@@ -189,6 +238,7 @@ static int send_queued(struct channel *c, struct why *why)
     const enum destination destination = journal_aftn_queue(c->journal);
     struct journal_entry entry = {.serial = 0};
     struct queue_entry queued;
+    bool is_taken_over = false;
     struct arena arena;
     int error;
 
@@ -209,20 +259,36 @@ static int send_queued(struct channel *c, struct why *why)
     entry.action = queued.action;
     if (!error) {
         journal_begin(c->journal)->unconfirmed_destination = destination;
-        error = journal_end(c->journal, channel_prepare(c, &entry, digest_view(&no_apdu), &arena));
+        error = channel_prepare(c, &entry, digest_view(&no_apdu), &arena);
+        /* A channel check, which has no origin, must not become a case. */
+        is_taken_over = !error && entry.origin.len && channel_take_over(c);
+        error = journal_end(c->journal, error);
     }
     if (!error)
-        error = channel_transmit(c, entry, why);
+        error =
+            is_taken_over ? channel_write_ahead(c, &entry, why) : channel_transmit(c, entry, why);
     arena_free(&arena);
     return error;
 }
 
+/* Without this, a power failure could repeat a message that was sent long before. */
+static void flush_confirmations(struct channel *c, int64_t *flushed)
+{
+    const int64_t confirmations = journal_head(c->journal).confirmations;
+
+    if (confirmations != *flushed && journal_flush(c->journal) == X4_OK)
+        *flushed = confirmations;
+}
+
 void channel_keep_sending(struct channel *c)
 {
+    int64_t flushed = 0;
     struct why why;
 
     for (int error = X4_OK;
          connection_is_quiet(c->gateway->stop, error ? clock_ms() + CHANNEL_TICK_MS : 0);) {
+        if (error || !journal_await_due(c->journal, JOURNAL_AFTN, 0))
+            flush_confirmations(c, &flushed);
         error = take_turn(c, true, &why);
         if (error)
             continue;

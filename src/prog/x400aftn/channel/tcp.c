@@ -5,6 +5,7 @@
 #include "base/throttle.h"
 #include "gateway/core/node.h"
 #include "io/server_socket.h"
+#include "net/dead_peer.h"
 
 #include <errno.h>
 #include <netinet/tcp.h>
@@ -13,8 +14,7 @@
 
 enum {
     CALL_MS = 5 * SECOND_MS,
-    KEEPALIVE_S = 30,
-    PROBES = 3,
+    DEAD_MS = 15 * SECOND_MS, /* without a TCP acknowledgement for pending output */
     /* What lies in the kernel can be lost with the connection, and no distress message can overtake
      * it. So it is kept to a few messages. */
     UNSENT = 2 * KIB,
@@ -24,6 +24,8 @@ enum {
 
 struct tcp_link {
     int fd;
+    struct net_watch watch;
+    int64_t check_at;
 };
 
 static int fd_of(const struct channel *c)
@@ -85,22 +87,43 @@ static int tcp_open(struct channel *c, struct why *why)
                              clock_ms() + CALL_MS, why);
     if (fd < 0)
         return X4_ENET;
-    io_socket_set(fd, IPPROTO_TCP, TCP_KEEPIDLE, KEEPALIVE_S);
-    io_socket_set(fd, IPPROTO_TCP, TCP_KEEPINTVL, KEEPALIVE_S / PROBES);
-    io_socket_set(fd, IPPROTO_TCP, TCP_KEEPCNT, PROBES);
     io_socket_set(fd, IPPROTO_TCP, TCP_NOTSENT_LOWAT, UNSENT);
     io_socket_set(fd, SOL_SOCKET, SO_RCVBUF, UNREAD);
-    ((struct tcp_link *)c->link)->fd = fd;
+    *(struct tcp_link *)c->link = (struct tcp_link){.fd = fd};
+    return X4_OK;
+}
+
+/* A centre that is alive but has stopped reading gets ack-timeout, as on a circuit with ACK. */
+static int check_output(struct channel *c, struct why *why)
+{
+    struct tcp_link *link = c->link;
+    const int64_t now = clock_ms();
+    struct tcp_progress progress;
+
+    if (now < link->check_at)
+        return X4_OK;
+    link->check_at = now + CHANNEL_TICK_MS;
+    if (net_peer_is_dead(&link->watch, link->fd, now, DEAD_MS)) {
+        net_discard_on_close(link->fd);
+        return why_set(why, X4_ENET, "the centre does not respond; packets are being lost");
+    }
+    progress = channel_progress(c);
+    if (c->is_plain && progress.acknowledged < progress.written &&
+        now - progress.pending_since_ms >= c->patience_ms)
+        return why_set(why, X4_ENET, "the centre takes nothing");
     return X4_OK;
 }
 
 static int tcp_read(struct channel *c, uint8_t to[PIECE], struct why *why)
 {
+    const int wait_ms = c->in_flight.is_polled ? CHANNEL_POLL_MS : CHANNEL_TICK_MS;
     ssize_t got;
 
     if (c->call >= 0)
         return why_set(why, X4_ENET, "the centre has called anew");
-    if (!channel_wait(c, fd_of(c), to ? POLLIN : POLLRDHUP, CHANNEL_TICK_MS))
+    if (check_output(c, why))
+        return X4_ENET;
+    if (!channel_wait(c, fd_of(c), to ? POLLIN : POLLRDHUP, wait_ms))
         return X4_EAGAIN;
     got = to ? read(fd_of(c), to, PIECE) : 0;
     if (got < 0)
@@ -127,6 +150,11 @@ static int tcp_write(struct channel *c, int64_t serial, struct slice octets, str
     return error;
 }
 
+static int64_t tcp_unacknowledged(const struct channel *c)
+{
+    return net_unacknowledged(fd_of(c));
+}
+
 /* The shutdown also ends a write that waits. */
 static int tcp_drain(struct channel *c, uint8_t to[PIECE])
 {
@@ -134,12 +162,23 @@ static int tcp_drain(struct channel *c, uint8_t to[PIECE])
     return (int)read(fd_of(c), to, PIECE);
 }
 
+/* Unconfirmed messages will be repeated or diverted, so the kernel must not deliver them later. */
 static void tcp_close(struct channel *c)
 {
+    struct tcp_progress progress;
+
     pthread_mutex_lock(&c->writing);
+    progress = channel_progress(c);
+    if (c->is_plain && progress.acknowledged < progress.written)
+        net_discard_on_close(fd_of(c));
     close(fd_of(c));
     pthread_mutex_unlock(&c->writing);
 }
 
-const struct medium tcp_medium = {sizeof(struct tcp_link), tcp_open,           tcp_read,
-                                  .write = tcp_write,      .drain = tcp_drain, .close = tcp_close};
+const struct medium tcp_medium = {.size = sizeof(struct tcp_link),
+                                  .open = tcp_open,
+                                  .read = tcp_read,
+                                  .write = tcp_write,
+                                  .unacknowledged = tcp_unacknowledged,
+                                  .drain = tcp_drain,
+                                  .close = tcp_close};

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Deals with a message that was not confirmed. It goes before any other, unless the MTA has given
  * it up. Where the centre acknowledges, it keeps its octets, by which the centre knows a
- * repetition. On a plain connection it gets a new number, and is the only message that can arrive
- * twice.
+ * repetition. On a plain connection it gets a new number, and can arrive twice.
  *
  * The link has no negative answer: a centre that dislikes a message is silent or hangs up, just
  * like one that is out of order. A test message of our own tells the two apart. If the centre takes
@@ -155,14 +154,11 @@ static int send_test(struct channel *c, const struct journal_entry *about, struc
 
 static int renumber(struct channel *c, struct journal_entry *entry, struct arena *arena)
 {
-    const struct journal_head head = *journal_begin(c->journal);
+    struct journal_head *head = journal_begin(c->journal);
+    const int error = channel_renumber(c, entry, arena);
 
-    entry->state = JOURNAL_BROKEN;
-    journal_put(c->journal, entry);
-    entry->is_conversion = false;
-    return journal_end(
-        c->journal,
-        channel_prepare(c, entry, slice_make(head.unconfirmed_apdu, DIGEST_OCTETS), arena));
+    head->unconfirmed = entry->serial;
+    return journal_end(c->journal, error);
 }
 
 static int repeat(struct channel *c, struct journal_entry *entry, struct arena *arena,

@@ -84,8 +84,8 @@ int journal_find(struct journal *j, enum journal_direction direction, unsigned n
                           arena, out);
 }
 
-static int get_queued(struct journal *j, enum destination to, int64_t position, struct arena *arena,
-                      struct queue_entry *out)
+int journal_get_queued(struct journal *j, enum destination to, int64_t position,
+                       struct arena *arena, struct queue_entry *out)
 {
     *out = (struct queue_entry){.serial = 0};
     return state_row(j->state,
@@ -98,7 +98,7 @@ static int get_queued(struct journal *j, enum destination to, int64_t position, 
 int journal_peek(struct journal *j, enum destination to, struct arena *arena,
                  struct queue_entry *out)
 {
-    return get_queued(j, to, journal_head(j).queues[to].first, arena, out);
+    return journal_get_queued(j, to, journal_head(j).queues[to].first, arena, out);
 }
 
 int journal_read_due(struct journal *j, int skipped, struct arena *arena, int64_t wait_ms,
@@ -113,7 +113,30 @@ int journal_read_due(struct journal *j, int skipped, struct arena *arena, int64_
         clock_wait(&j->is_mta_due, &j->lock, clock_ms() + wait_ms);
     is_due = position < j->flushed[JOURNAL_MTA];
     pthread_mutex_unlock(&j->lock);
-    return is_due ? get_queued(j, JOURNAL_MTA, position, arena, out) : X4_ENOTFOUND;
+    return is_due ? journal_get_queued(j, JOURNAL_MTA, position, arena, out) : X4_ENOTFOUND;
+}
+
+int64_t journal_oldest_unconfirmed(struct journal *j)
+{
+    const struct journal_head head = journal_head(j);
+    int64_t oldest = 0;
+
+    if (head.queues[JOURNAL_IN_FLIGHT].length)
+        state_row(
+            j->state,
+            SQL("SELECT min(serial) FROM queue WHERE destination = ?", SQL_INT(JOURNAL_IN_FLIGHT)),
+            NULL, SQL_INTO(SQL_VAR(oldest)));
+    if (!oldest || (head.unconfirmed && head.unconfirmed < oldest))
+        return head.unconfirmed;
+    return oldest;
+}
+
+int journal_find_in_flight(struct journal *j, struct slice apdu)
+{
+    return state_row(j->state,
+                     SQL("SELECT 1 FROM queue WHERE destination = ? AND octets = ?",
+                         SQL_INT(JOURNAL_IN_FLIGHT), SQL_BLOB(apdu)),
+                     NULL, NULL);
 }
 
 int64_t journal_aftn_backlog(const struct journal_head *head)
@@ -202,7 +225,7 @@ int journal_flush(struct journal *j)
     const int error = state_flush(j->state);
 
     pthread_mutex_lock(&j->lock);
-    for (enum destination i = 0; !error && i < JOURNAL_QUEUES; i++) {
+    for (enum destination i = 0; !error && i <= JOURNAL_AFTN_DISTRESS; i++) {
         if (j->flushed[i] < before.queues[i].first + before.queues[i].length) {
             j->flushed[i] = before.queues[i].first + before.queues[i].length;
             pthread_cond_broadcast(condition_of(j, i));
@@ -282,7 +305,7 @@ static int read_head(struct state *s, struct journal_head *h)
         error = state_row(
             s, SQL("SELECT min(position), count(*) FROM queue WHERE destination = ?", SQL_VAR(to)),
             NULL, SQL_INTO(SQL_VAR(h->queues[to].first), SQL_VAR(h->queues[to].length)));
-    return h->unconfirmed_destination < JOURNAL_QUEUES ? error : X4_EDAMAGED;
+    return h->unconfirmed_destination <= JOURNAL_AFTN_DISTRESS ? error : X4_EDAMAGED;
 }
 
 int journal_open(const struct gateway *g, const struct aftn_agreement *agreed, struct journal **out,

@@ -43,7 +43,15 @@ struct journal_entry {
 
 /* Each destination has a queue. The centre has two, so that an SS message does not wait behind a
  * long series of repetitions. */
-enum destination { JOURNAL_MTA, JOURNAL_AFTN, JOURNAL_AFTN_DISTRESS, JOURNAL_QUEUES };
+enum destination {
+    JOURNAL_MTA,
+    JOURNAL_AFTN,
+    JOURNAL_AFTN_DISTRESS,
+    /* Entries that the centre's TCP has yet to acknowledge (channel/in_flight.c). The octets of a
+     * queue entry are the digest of its APDU, or empty for a message of the gateway's own. */
+    JOURNAL_IN_FLIGHT,
+    JOURNAL_QUEUES
+};
 
 struct queue_entry {
     int64_t serial; /* of the entry that has caused it, or 0 */
@@ -68,6 +76,7 @@ struct journal_head {
     enum destination unconfirmed_destination;
     /* Of the incoming file with this mark, so many frames are journalled. */
     int64_t file_mark, file_frames;
+    int64_t confirmations; /* counts the messages that were concluded since the start; not stored */
 };
 
 enum {
@@ -97,6 +106,12 @@ int journal_find(struct journal *j, enum journal_direction direction, unsigned n
 /* Returns X4_ENOTFOUND if there is none. */
 int journal_peek(struct journal *j, enum destination to, struct arena *arena,
                  struct queue_entry *out);
+int journal_get_queued(struct journal *j, enum destination to, int64_t position,
+                       struct arena *arena, struct queue_entry *out);
+/* Returns the serial of the oldest entry that the centre has yet to confirm, or 0. */
+int64_t journal_oldest_unconfirmed(struct journal *j);
+/* Returns X4_OK if the message of the APDU with this digest is in flight, or X4_ENOTFOUND. */
+int journal_find_in_flight(struct journal *j, struct slice apdu);
 /* Reads the entry of the MTA's queue that has so many before it. Returns X4_ENOTFOUND unless it is
  * flushed within wait_ms. Only the thread that sends them may call it. */
 int journal_read_due(struct journal *j, int skipped, struct arena *arena, int64_t wait_ms,

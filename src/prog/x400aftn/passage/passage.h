@@ -9,11 +9,13 @@
 #include "gateway/p1/p1.h"
 #include "prog/x400aftn/channel/station.h"
 
-/* These three are for struct channel_user. */
+/* These four are for struct channel_user. */
 bool passage_own_address(const struct gateway *g, char out[AFTN_ADDRESS + 1]);
 int passage_to_amhs(const struct gateway *g, const struct aftn_message *m,
                     struct journal_entry *entry, struct arena *arena);
 bool passage_is_withdrawn(const struct gateway *g, const struct journal_entry *entry);
+int passage_note_sent(const struct gateway *g, const struct journal_entry *entry, struct slice apdu,
+                      struct arena *arena);
 /* Converts the oldest answer whose subject was not known here, after asking the siblings
  * (siblings.h). Returns X4_ENOTFOUND if none waits. Only one thread may call it. */
 int passage_resume_answer(const struct gateway *g);

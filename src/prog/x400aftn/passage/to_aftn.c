@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Takes an APDU from the MTA, and acknowledges it when the centre has all its messages and the
- * journal has its reports.
+ * journal has its reports. If the channel takes the message over (channel/in_flight.c), the APDU is
+ * acknowledged earlier, and its reports follow in passage_note_sent().
  *
  * The result of the conversion is stored under the APDU's digest as a plan: a row of "plans", and
  * the messages and reports in "parts". When the MTA repeats the APDU, the plan goes on after the
@@ -46,7 +47,7 @@ struct passage {
     struct journal_entry part;  /* the one that was numbered last */
     struct arena part_arena;
     struct plan plan;
-    bool has_turn, is_sent;
+    bool has_turn, is_sent, is_in_flight;
     struct slice rejected; /* the addressees of those that the channel has set aside */
     /* If something is lacking, nothing was done. It is fetched without the turn, for a second try.
      */
@@ -168,11 +169,9 @@ static int store_plan(struct passage *p)
 }
 
 /* Reads all but the parts, or returns X4_ENOTFOUND. */
-static int find_plan(const struct passage *p, struct plan *out)
+static int find_plan(struct state *s, struct slice apdu, struct plan *out)
 {
-    const struct slice apdu = digest_view(&p->digest);
-
-    return state_row(p->gateway->state,
+    return state_row(s,
                      SQL("SELECT id, (SELECT count(*) FROM parts WHERE plan = id), messages, done"
                          " FROM plans WHERE apdu = ?",
                          SQL_BLOB(apdu)),
@@ -246,21 +245,32 @@ static int report_rejection(struct passage *p)
     return error;
 }
 
-static int resume_plan(struct passage *p)
+static int read_parts(struct state *s, struct plan *plan, struct arena *arena)
 {
-    struct state *s = p->gateway->state;
-    struct plan *plan = &p->plan;
     int error;
 
     if (plan->done < 0 || plan->messages < 0 || plan->messages > plan->count)
         return X4_EDAMAGED;
-    plan->parts = arena_array(&p->arena, (size_t)plan->count + 1, sizeof(*plan->parts));
+    plan->parts = arena_array(arena, (size_t)plan->count + 1, sizeof(*plan->parts));
     error = plan->parts ? X4_OK : X4_ENOMEM;
     for (int64_t i = 0; !error && i < plan->count; i++)
         error = state_row(s,
                           SQL("SELECT octets FROM parts WHERE plan = ? AND position = ?",
                               SQL_VAR(plan->id), SQL_VAR(i)),
-                          &p->arena, SQL_INTO(SQL_BLOB(plan->parts[i])));
+                          arena, SQL_INTO(SQL_BLOB(plan->parts[i])));
+    return error;
+}
+
+static int resume_plan(struct passage *p)
+{
+    struct state *s = p->gateway->state;
+    struct plan *plan = &p->plan;
+    int error = journal_find_in_flight(p->station->journal, digest_view(&p->digest));
+
+    p->is_in_flight = error == X4_OK;
+    if (error != X4_ENOTFOUND)
+        return error;
+    error = read_parts(s, plan, &p->arena);
     if (!error && plan->messages)
         error = state_row(s,
                           SQL("SELECT rejected_addressees, time_ms, action, origin, mts_id, ipm_id,"
@@ -270,18 +280,29 @@ static int resume_plan(struct passage *p)
     return error || plan->done >= plan->messages ? error : prepare_next(p);
 }
 
-/* The plan is then empty, so that a repetition of the APDU does nothing. */
+static void enqueue_planned_reports(const struct gateway *g, const struct plan *plan)
+{
+    for (int64_t i = plan->messages; i < plan->count; i++)
+        journal_enqueue(station_of(g)->journal, JOURNAL_MTA,
+                        (struct queue_entry){.octets = plan->parts[i]});
+}
+
+/* A repetition of the APDU then does nothing. */
+static void empty_plan(struct state *s, const struct plan *plan)
+{
+    state_run(s, SQL("DELETE FROM parts WHERE plan = ?", SQL_VAR(plan->id)));
+    state_run(s, SQL("UPDATE plans SET messages = 0, expires_ms = ? WHERE id = ?",
+                     SQL_INT(clock_wall_ms() + STATE_DAYS(PLAN_DAYS)), SQL_VAR(plan->id)));
+}
+
 static int enqueue_reports(struct passage *p)
 {
     struct journal *journal = p->station->journal;
 
     journal_begin(journal);
-    for (int64_t i = p->plan.messages; !p->rejected.len && i < p->plan.count; i++)
-        journal_enqueue(journal, JOURNAL_MTA, (struct queue_entry){.octets = p->plan.parts[i]});
-    state_run(p->gateway->state, SQL("DELETE FROM parts WHERE plan = ?", SQL_VAR(p->plan.id)));
-    state_run(p->gateway->state,
-              SQL("UPDATE plans SET messages = 0, expires_ms = ? WHERE id = ?",
-                  SQL_INT(clock_wall_ms() + STATE_DAYS(PLAN_DAYS)), SQL_VAR(p->plan.id)));
+    if (!p->rejected.len)
+        enqueue_planned_reports(p->gateway, &p->plan);
+    empty_plan(p->gateway->state, &p->plan);
     if (journal_end_durably(journal, p->rejected.len ? report_rejection(p) : X4_OK))
         return why_no_state(&p->why);
     return X4_OK;
@@ -299,25 +320,43 @@ static int give_way(struct passage *p)
     channel_end_turn(channel);
     error = channel_take_turn(channel, &p->why);
     p->has_turn = !error;
-    if (!error && (find_plan(p, &now) || now.done != p->plan.done))
+    if (!error &&
+        (find_plan(p->gateway->state, digest_view(&p->digest), &now) || now.done != p->plan.done))
         return why_set(&p->why, X4_EBUSY, "the MTA has offered it again meanwhile");
     return error;
+}
+
+/* Distress must stay in the MTA until it is confirmed, so that it can take an alternate. And the
+ * report about refused recipients must not depend on a message that an operator may give up. */
+static bool may_write_ahead(const struct passage *p)
+{
+    const struct mtcu_result *result = &p->conversion.result;
+
+    return p->plan.messages == 1 && result->message_count == 1 && !result->is_refused &&
+           !aftn_is_distress(result->messages);
 }
 
 static int carry_out(struct passage *p)
 {
     struct journal *journal = p->station->journal;
     struct journal_head *head = journal_begin(journal);
-    int error = find_plan(p, &p->plan);
+    int error = find_plan(p->gateway->state, digest_view(&p->digest), &p->plan);
     struct aftn_message part;
-    bool gives_way;
+    bool gives_way, is_taken_over;
 
     if (!error)
         error = resume_plan(p);
     else if (error == X4_ENOTFOUND)
         error = begin_plan(p, head);
+    is_taken_over = !error && may_write_ahead(p) && channel_take_over(p->station->channel);
     if ((error = journal_end(journal, error)) != X4_OK)
         return why_set(&p->why, error, "it cannot be journalled: %s", x4_strerror(error));
+    if (is_taken_over) {
+        p->is_in_flight = true;
+        return channel_write_ahead(p->station->channel, &p->part, &p->why);
+    }
+    if (p->is_in_flight) /* The MTA has missed our acknowledgement, and repeats the APDU. */
+        return X4_OK;
     if (p->plan.done >= p->plan.messages)
         return enqueue_reports(p);
     gives_way = p->plan.messages > 1 &&
@@ -334,16 +373,45 @@ static int carry_out(struct passage *p)
                                                                            : error;
 }
 
-/* Without an error it is called within the turn, while the channel's last number is still this
- * message's. */
+static void log_sent(const struct gateway *g, const struct journal_entry *entry)
+{
+    char id[AFTN_ID_TEXT];
+    struct why words;
+
+    aftn_id_print(entry->id, id);
+    why_set(&words, X4_OK, "%.*s%s%s", SLICE_ARG(entry->action),
+            *id ? ", sent to the AFTN as " : "", id);
+    GATEWAY_EVENT(g, EVENT_AFTN_FROM_AMHS, EV_SLICE("mts-id", entry->mts_id),
+                  EV_STR("action", words.text));
+    observe_way(g, WAY_OUT, WAY_PASSED, NULL);
+    observe_reply(g, (struct observed_reply){entry->mts_id, REPLY_PASSED, words.text});
+}
+
+int passage_note_sent(const struct gateway *g, const struct journal_entry *entry, struct slice apdu,
+                      struct arena *arena)
+{
+    struct plan plan = {.id = 0};
+    int error = find_plan(g->state, apdu, &plan);
+
+    if (error && error != X4_ENOTFOUND) /* The plan expires if the circuit is down for weeks. */
+        return error;
+    if (plan.count > plan.messages) {
+        error = read_parts(g->state, &plan, arena);
+        if (error)
+            return error;
+        enqueue_planned_reports(g, &plan);
+        empty_plan(g->state, &plan);
+    }
+    log_sent(g, entry);
+    return X4_OK;
+}
+
 static void tell(const struct passage *p, int error)
 {
-    const struct aftn_procedure procedure = journal_head(p->station->journal).procedure;
     const struct gateway *g = p->gateway;
     const struct slice mts_id = p->entry.mts_id;
     const struct slice action =
         p->rejected.len ? SLICE_LIT("rejected by the centre") : p->entry.action;
-    char id[AFTN_ID_TEXT];
     struct why words;
 
     if (error) {
@@ -352,17 +420,17 @@ static void tell(const struct passage *p, int error)
         observe_reply(g, (struct observed_reply){mts_id, REPLY_DEFERRED, p->why.text});
         return;
     }
-    aftn_id_print(aftn_procedure_id_out(&procedure, procedure.out.last), id);
-    why_set(&words, X4_OK, "%.*s%s%s", SLICE_ARG(action),
-            p->is_sent && *id ? ", sent to the AFTN as " : "", p->is_sent ? id : "");
+    if (p->is_in_flight)
+        return;
+    if (p->is_sent) {
+        log_sent(g, &p->part);
+        return;
+    }
+    why_set(&words, X4_OK, "%.*s", SLICE_ARG(action));
     GATEWAY_EVENT(g, EVENT_AFTN_FROM_AMHS, EV_SLICE("mts-id", mts_id),
                   EV_STR("action", words.text));
-    if (p->is_sent)
-        observe_way(g, WAY_OUT, WAY_PASSED, NULL);
-    if (p->conversion.result.is_refused && !p->is_sent)
+    if (p->conversion.result.is_refused)
         observe_reply(g, (struct observed_reply){mts_id, REPLY_REFUSED, words.text});
-    else if (p->is_sent)
-        observe_reply(g, (struct observed_reply){mts_id, REPLY_PASSED, words.text});
 }
 
 /* P1 cannot take a message back, so the MTA is asked. */
@@ -448,7 +516,7 @@ static int on_apdu(const struct gateway *g, void *session, struct p1_in *apdu,
     if (p.lacks != LACKS_NOTHING)
         error = fetch_and_try_again(&p);
     /* Only what has no plan is sure not to reach the centre from here. */
-    if (error && find_plan(&p, &p.plan) != X4_ENOTFOUND)
+    if (error && find_plan(g->state, digest_view(&p.digest), &p.plan) != X4_ENOTFOUND)
         error = P1_IN_DOUBT;
     conversion_end(&p.conversion);
     arena_free(&p.part_arena);

@@ -32,6 +32,8 @@ static const struct case_kind kinds[] = {
     {"repetition-missing", "Repetition is not in the journal", OFFER_ASK_ORIGINATOR | OFFER_ANSWER},
     {"rejected", "The centre cannot read a message", SEND | OFFER_GIVE_UP},
     {"unanswered", "The centre acknowledges nothing"},
+    {"unconfirmed", "Message may not have reached the centre",
+     OFFER_CORRECT | OFFER_TELL_ORIGINATOR | OFFER_GIVE_UP},
     {"withdrawn", "Unconfirmed message was withdrawn", OFFER_AGAIN},
     {"numbers", "Messages may be missing"},
     {"silence", "No channel check"},

@@ -20,6 +20,11 @@ int position_note(const struct gateway *g, const struct journal_entry *entry,
 int position_fault(const struct gateway *g, enum channel_fault fault,
                    const struct journal_entry *entry, const char *words);
 
+/* For struct channel_user. */
+enum channel_case position_case_state(const struct gateway *g, int64_t serial);
+int position_move_case(const struct gateway *g, int64_t from, int64_t to);
+int position_resolve_case(const struct gateway *g, int64_t serial);
+
 /* Ends the wait for one distress message whose time is over, with a case if an acknowledgement is
  * missing. Returns X4_ENOTFOUND if there is none. It may wait for other gateways. */
 int position_watch_distress(const struct gateway *g);

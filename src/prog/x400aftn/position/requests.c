@@ -156,11 +156,11 @@ static json_t *circuit_json(const struct aftn_procedure *p, bool is_in)
     return circuit;
 }
 
-static json_t *oldest_open(const struct station *station, int64_t unconfirmed)
+static json_t *oldest_open(const struct station *station)
 {
     const int64_t untaken = channel_oldest_untaken(station->channel);
     struct journal *journal = station->journal;
-    int64_t serial = untaken ? untaken : unconfirmed;
+    int64_t serial = untaken ? untaken : journal_oldest_unconfirmed(journal);
     struct queue_entry queued;
     struct journal_entry e;
     json_t *oldest = NULL;
@@ -242,7 +242,7 @@ static json_t *describe_channel(const struct gateway *g, const struct aftn_setti
         "problem", spell_text(slice_str(problem_of(&status, &head))), "address",
         conf_str(s->object, "aftn-address"), "centre", conf_str(&g->node, "centre-address"), "in",
         circuit_json(&head.procedure, true), "out", circuit_json(&head.procedure, false),
-        "oldest-open", oldest_open(station_of(g), head.unconfirmed), "tables",
+        "oldest-open", oldest_open(station_of(g)), "tables",
         edition ? conf_dn_leaf(edition->dn) : NULL);
 
     json_object_set_new(channel, "own-waiting", json_integer(journal_aftn_backlog(&head)));

@@ -197,6 +197,7 @@ static int write_block(const struct gateway *g, const char *command, int64_t blo
 static int index_blocks(const struct gateway *g, int64_t unindexed, struct arena *arena)
 {
     const struct journal_head head = journal_head(station_of(g)->journal);
+    const int64_t unconfirmed = journal_oldest_unconfirmed(station_of(g)->journal);
     int64_t block = 0;
     int error = state_row(g->state,
                           SQL("SELECT serial / ? FROM journal WHERE serial >= ? ORDER BY serial",
@@ -204,7 +205,7 @@ static int index_blocks(const struct gateway *g, int64_t unindexed, struct arena
                           NULL, SQL_INTO(SQL_VAR(block)));
     const int64_t end = (block * BLOCK / BATCH + 1) * BATCH, deadline = clock_ms() + BATCH_MS;
 
-    if (error || end > (head.unconfirmed ? head.unconfirmed : head.last + 1))
+    if (error || end > (unconfirmed ? unconfirmed : head.last + 1))
         return X4_ENOTFOUND;
     state_begin(g->state);
     do

@@ -1,0 +1,269 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Lets a busy plain circuit carry several messages per round trip.
+ *
+ * Normally a message stays in the MTA until the centre's TCP has acknowledged it. While such
+ * acknowledgements keep arriving, the gateway takes the message over instead, so that the MTA can
+ * offer the next one. The message is then "in flight": it is stored in the queue JOURNAL_IN_FLIGHT
+ * before it is written, and counts as sent only when it is acknowledged.
+ *
+ * If the connection or the gateway ends first, the messages in flight are repeated on the next
+ * connection before anything else. All messages in the queue therefore belong to one connection.
+ * While they cannot be repeated, each has a case at the control position. */
+#include "prog/x400aftn/channel/internal.h"
+
+#include "gateway/core/observations.h"
+
+#include <sys/eventfd.h>
+
+enum {
+    BUSY_MS = SECOND_MS, /* A circuit counts as busy for this long after an acknowledgement. */
+    RECONNECT_MS = 3 * SECOND_MS, /* A circuit that returns within this time causes no cases. */
+};
+
+bool channel_has_in_flight(struct channel *c)
+{
+    return journal_head(c->journal).queues[JOURNAL_IN_FLIGHT].length > 0;
+}
+
+static _Atomic int64_t *end_of(struct channel *c, int64_t position)
+{
+    return &c->in_flight.ends[position % CHANNEL_IN_FLIGHT_MAX];
+}
+
+int channel_read_in_flight(struct channel *c, int64_t position, struct arena *arena,
+                           struct message_in_flight *out)
+{
+    struct queue_entry queued;
+    const int error = journal_get_queued(c->journal, JOURNAL_IN_FLIGHT, position, arena, &queued);
+
+    *out = (struct message_in_flight){.apdu = queued.octets};
+    return error ? error : journal_get(c->journal, queued.serial, arena, &out->entry);
+}
+
+/* ---- the end of the first message in flight, within a transaction ---------------------------- */
+
+static int mark_sent(struct channel *c, struct message_in_flight *m, struct arena *arena)
+{
+    m->entry.state = JOURNAL_DONE;
+    journal_put(c->journal, &m->entry);
+    journal_dequeue(c->journal, JOURNAL_IN_FLIGHT);
+    return m->apdu.len ? c->user->sent(c->gateway, &m->entry, m->apdu, arena) : X4_OK;
+}
+
+/* The plan no longer counts the message, so a repeated APDU cannot earn a false delivery report. */
+void channel_drop_in_flight(struct channel *c, const struct message_in_flight *m)
+{
+    state_run(c->gateway->state,
+              SQL("UPDATE plans SET done = 0 WHERE apdu = ?", SQL_BLOB(m->apdu)));
+    journal_dequeue(c->journal, JOURNAL_IN_FLIGHT);
+}
+
+/* ---- while the connection works -------------------------------------------------------------- */
+
+static bool is_first_acknowledged(struct channel *c, const struct journal_head *head,
+                                  const struct tcp_progress *progress)
+{
+    if (!head->queues[JOURNAL_IN_FLIGHT].length)
+        return false;
+    if (!progress->connection || progress->connection != c->in_flight.connection)
+        return false;
+    return *end_of(c, head->queues[JOURNAL_IN_FLIGHT].first) <= progress->acknowledged;
+}
+
+static int confirm(struct channel *c, struct journal_head *head,
+                   const struct tcp_progress *progress)
+{
+    struct message_in_flight m;
+    struct arena arena;
+    int error = X4_OK;
+
+    arena_init(&arena, JOURNAL_MEMORY);
+    while (!error && is_first_acknowledged(c, head, progress)) {
+        error = channel_read_in_flight(c, head->queues[JOURNAL_IN_FLIGHT].first, &arena, &m);
+        if (!error)
+            error = mark_sent(c, &m, &arena);
+        head->confirmations++;
+        arena_reset(&arena);
+    }
+    arena_free(&arena);
+    return error;
+}
+
+void channel_confirm_in_flight(struct channel *c)
+{
+    const struct journal_head committed = journal_head(c->journal);
+    const struct tcp_progress progress = channel_progress(c);
+    struct journal_head *head;
+    int64_t queued_for_mta;
+    int error;
+
+    if (!is_first_acknowledged(c, &committed, &progress))
+        return;
+    head = journal_begin(c->journal);
+    queued_for_mta = head->queues[JOURNAL_MTA].length;
+    error = confirm(c, head, &progress);
+    if (head->queues[JOURNAL_MTA].length > queued_for_mta)
+        journal_end_durably(c->journal, error); /* Reports leave only after a flush. */
+    else
+        journal_end(c->journal, error);
+}
+
+bool channel_take_over(struct channel *c)
+{
+    const struct tcp_progress progress = channel_progress(c);
+    const bool is_busy =
+        progress.acknowledged > 0 && clock_ms() - progress.acknowledged_ms < BUSY_MS;
+    struct queue_entry queued = {.octets = SLICE_LIT("")};
+    struct journal_head *head;
+    int error;
+
+    if (!is_busy)
+        return false;
+    head = journal_begin(c->journal);
+    error = confirm(c, head, &progress);
+    if (error || head->queues[JOURNAL_IN_FLIGHT].length >= CHANNEL_IN_FLIGHT_MAX) {
+        journal_end(c->journal, error);
+        return false;
+    }
+    c->in_flight.connection = c->turn_connection;
+    c->in_flight.newest =
+        head->queues[JOURNAL_IN_FLIGHT].first + head->queues[JOURNAL_IN_FLIGHT].length;
+    *end_of(c, c->in_flight.newest) = INT64_MAX; /* until it has been written */
+    queued.serial = head->unconfirmed;
+    if (!channel_sends_queued(head))
+        queued.octets = slice_make(head->unconfirmed_apdu, sizeof(head->unconfirmed_apdu));
+    journal_enqueue(c->journal, JOURNAL_IN_FLIGHT, queued);
+    channel_advance(c, head);
+    return journal_end(c->journal, X4_OK) == X4_OK;
+}
+
+/* Every failure ends the connection, so that the message is repeated like the others in flight. */
+int channel_write_ahead(struct channel *c, const struct journal_entry *entry, struct why *why)
+{
+    struct tcp_progress progress;
+
+    if (journal_flush(c->journal)) {
+        why_no_state(why);
+        return channel_give_up_link(c, why);
+    }
+    if (channel_write(c, entry->serial, entry->octets, why))
+        return X4_OK;
+    progress = channel_progress(c);
+    if (progress.connection == c->turn_connection)
+        *end_of(c, c->in_flight.newest) = progress.written;
+    if (!atomic_exchange(&c->in_flight.is_polled, true))
+        eventfd_write(c->wake, 1);
+    return X4_OK;
+}
+
+/* ---- after the connection has ended ---------------------------------------------------------- */
+
+static int abandon(struct channel *c, struct message_in_flight *m)
+{
+    m->entry.state = JOURNAL_SET_ASIDE;
+    journal_put(c->journal, &m->entry);
+    channel_drop_in_flight(c, m);
+    observe_reply(c->gateway, (struct observed_reply){m->entry.mts_id, REPLY_REFUSED,
+                                                      "the AFTN centre never confirmed it, and an "
+                                                      "operator has closed its case"});
+    return X4_OK;
+}
+
+static int renumber(struct channel *c, struct journal_entry *entry, struct arena *arena)
+{
+    const int64_t broken = entry->serial;
+    const int error = channel_renumber(c, entry, arena);
+
+    if (error)
+        return error;
+    state_run(c->gateway->state,
+              SQL("UPDATE queue SET serial = ? WHERE destination = ? AND serial = ?",
+                  SQL_VAR(entry->serial), SQL_INT(JOURNAL_IN_FLIGHT), SQL_INT(broken)));
+    return c->user->move_case(c->gateway, broken, entry->serial);
+}
+
+static int repeat_first(struct channel *c, struct arena *arena, struct why *why)
+{
+    const struct journal_head *head = journal_begin(c->journal);
+    struct message_in_flight m;
+    int error = channel_read_in_flight(c, head->queues[JOURNAL_IN_FLIGHT].first, arena, &m);
+    const bool is_abandoned =
+        !error && c->user->case_state(c->gateway, m.entry.serial) == CHANNEL_CASE_CLOSED;
+
+    if (!error)
+        error = is_abandoned ? abandon(c, &m) : renumber(c, &m.entry, arena);
+    if (journal_end_durably(c->journal, error))
+        return why_no_state(why);
+    if (is_abandoned)
+        return X4_OK;
+    error = channel_write_and_wait(c, &m.entry, why);
+    if (error)
+        return error;
+    journal_begin(c->journal);
+    error = c->user->resolve_case(c->gateway, m.entry.serial);
+    if (!error)
+        error = mark_sent(c, &m, arena);
+    return journal_end_durably(c->journal, error) ? why_no_state(why) : X4_OK;
+}
+
+int channel_repeat_in_flight(struct channel *c, struct why *why)
+{
+    struct arena arena;
+    int error = X4_OK;
+
+    if (c->in_flight.connection == c->turn_connection)
+        return X4_OK;
+    arena_init(&arena, JOURNAL_MEMORY);
+    for (; !error && channel_has_in_flight(c); arena_reset(&arena))
+        error = repeat_first(c, &arena, why);
+    arena_free(&arena);
+    if (!error)
+        c->in_flight.list_at = 0;
+    return error;
+}
+
+static int open_case(struct channel *c, const struct journal_entry *entry, bool is_first)
+{
+    if (c->user->case_state(c->gateway, entry->serial) != CHANNEL_CASE_NONE)
+        return X4_OK;
+    observe_reply(c->gateway,
+                  (struct observed_reply){entry->mts_id, REPLY_DEFERRED,
+                                          "the circuit failed before the AFTN centre confirmed it; "
+                                          "see x400ctl aftn cases"});
+    return c->user->fault(
+        c->gateway, is_first ? CHANNEL_UNCONFIRMED : CHANNEL_ALSO_UNCONFIRMED, entry,
+        "The circuit failed before the centre confirmed this message, so it may not have arrived. "
+        "The gateway repeats it when the circuit returns, unless you close this case. To send it "
+        "over an alternate route now, use the action correct with --into amhs.");
+}
+
+static int open_cases(struct channel *c, const struct journal_head *head)
+{
+    struct message_in_flight m;
+    struct arena arena;
+    int error = X4_OK;
+
+    arena_init(&arena, JOURNAL_MEMORY);
+    for (int64_t i = 0; !error && i < head->queues[JOURNAL_IN_FLIGHT].length; i++) {
+        error = channel_read_in_flight(c, head->queues[JOURNAL_IN_FLIGHT].first + i, &arena, &m);
+        if (!error)
+            error = open_case(c, &m.entry, i == 0);
+        arena_reset(&arena);
+    }
+    arena_free(&arena);
+    return error;
+}
+
+void channel_list_in_flight(struct channel *c)
+{
+    struct in_flight *f = &c->in_flight;
+
+    if (!channel_has_in_flight(c))
+        return;
+    if (!f->list_at)
+        f->list_at = clock_ms() + RECONNECT_MS;
+    if (clock_ms() < f->list_at)
+        return;
+    if (journal_end_durably(c->journal, open_cases(c, journal_begin(c->journal))) == X4_OK)
+        f->list_at = INT64_MAX;
+}

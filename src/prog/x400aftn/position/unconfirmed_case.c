@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Keeps a case of the kind "unconfirmed" in step with its message. Unlike other cases, it is about
+ * a message that the channel still tries to send (channel/in_flight.c). */
+#include "prog/x400aftn/position/position.h"
+
+#include "prog/x400aftn/position/cases.h"
+
+#define OF_ENTRY " WHERE kind = 'unconfirmed' AND serial = ?"
+
+static enum channel_case find_case(const struct gateway *g, int64_t serial, int64_t *id)
+{
+    bool is_open = false;
+
+    if (state_row(g->state, SQL("SELECT id, is_open FROM cases" OF_ENTRY, SQL_VAR(serial)), NULL,
+                  SQL_INTO(SQL_VAR(*id), SQL_VAR(is_open))))
+        return CHANNEL_CASE_NONE;
+    return is_open ? CHANNEL_CASE_OPEN : CHANNEL_CASE_CLOSED;
+}
+
+enum channel_case position_case_state(const struct gateway *g, int64_t serial)
+{
+    int64_t id = 0;
+
+    return find_case(g, serial, &id);
+}
+
+int position_move_case(const struct gateway *g, int64_t from, int64_t to)
+{
+    return state_run(g->state,
+                     SQL("UPDATE cases SET serial = ?" OF_ENTRY, SQL_VAR(to), SQL_VAR(from)));
+}
+
+int position_resolve_case(const struct gateway *g, int64_t serial)
+{
+    int64_t id = 0;
+
+    if (find_case(g, serial, &id) != CHANNEL_CASE_OPEN)
+        return X4_OK;
+    return case_close(g, id, "x400aftn", "repeated the message");
+}

@@ -1,0 +1,198 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A message counts as sent only when the centre has confirmed it. These circuits silently drop packets."""
+import concurrent.futures
+import shutil
+import time
+
+import pytest
+
+from aftn.test_aftn_answers import SPARE
+from harness.amhs import outward
+from harness.mta import wait_for
+from harness.packet_loss import Outage, private_loopback
+from harness.received import DELIVERED
+
+pytestmark = [pytest.mark.needs('namespaces'), pytest.mark.unrecorded('it has a network of its own')]
+
+CHANNEL_DOWN, FROM_AMHS = 20543, 20545
+IN_FLIGHT_MAX = 32
+
+
+@pytest.fixture(autouse=True)
+def network():
+    with private_loopback():
+        yield
+
+
+def journalled_plans(x):
+    return len(x.ask('/v1/aftn/journal', gateway='G1', filter='text:plan', limit=1000)['items'])
+
+
+class Traffic:
+    """Numbered flight plans, each of which asks for a delivery report."""
+
+    def __init__(self, x, direction='both'):
+        self.x, self.sent = x, []
+        self.outage = Outage(*x.centre.address, direction)
+        x.centre.recovers = True
+        x.mta.ctl('set', 'to G1', 'open-interval=1', 'transfer-interval=1')
+
+    def send(self, count=1):
+        texts = [f'PLAN {len(self.sent) + n:04}' for n in range(count)]
+        self.sent += texts
+        self.x.tester.transfer(*(self.x.tester.ats(outward(text, 'FF'), report=True) for text in texts))
+
+    def cut_while_busy(self, further):
+        """Returns the time of the cut. The traffic never pauses, so the gateway is writing ahead."""
+        while len(self.arrived()) < 3:
+            self.send()
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            cutting = pool.submit(self.outage.begin)
+            while not cutting.done():
+                self.send()
+        cutting.result()
+        cut_at = time.monotonic()
+        self.send(further)
+        return cut_at
+
+    def kill_with_messages_in_flight(self):
+        self.cut_while_busy(3)
+        wait_for(lambda: journalled_plans(self.x) >= len(self.arrived()) + 2, 'they are written')
+        self.x.gateway.kill()
+
+    def repair(self):
+        """The centre has no timeouts, so it is restarted to drop its dead connection."""
+        self.x.centre.close()
+        self.x.centre.open()
+        self.outage.end()
+
+    def arrived(self, centre=None):
+        return [message.text for message in (centre or self.x.centre).received]
+
+    def cases(self):
+        """The open cases, by the text of their messages."""
+        whole = [self.x.ask(f'/v1/aftn/cases/{case["case"]}', gateway='G1')
+                 for case in self.x.ask('/v1/aftn/cases', gateway='G1')['items']]
+        assert all(case['kind'] == 'unconfirmed' for case in whole)
+        return {next(text for text in self.sent if text in case['message']['octets']): case for case in whole}
+
+    def expect_reports(self, count):
+        assert [list(got.outcomes.values()) for got in self.x.tester.wait(count)] == [[DELIVERED]] * count
+
+    def expect_nothing_more(self):
+        self.x.mta.wait_idle()
+        assert not self.cases()
+        self.x.centre.received.clear()
+        self.x.nothing_more()
+
+
+def test_on_an_idle_circuit_the_message_stays_in_the_mta(circuit):
+    x = circuit('plain')
+    traffic = Traffic(x)
+    traffic.outage.begin()
+    traffic.send(2)
+    wait_for(lambda: any(end.unacknowledged for end in traffic.outage.sockets()), 'the first is written')
+    x.gateway.kill()
+    assert len(x.mta.queue()) == 2 and not x.tester.received and not x.gateway.events(FROM_AMHS)
+    traffic.repair()
+    x.gateway.start()
+    traffic.expect_reports(2)
+    assert x.centre.texts(2) == traffic.sent
+    traffic.expect_nothing_more()
+
+
+@pytest.mark.needs('minutes')
+@pytest.mark.parametrize('direction', ['both', 'to-server', 'to-client'])
+def test_on_a_busy_circuit_each_message_is_diverted_queued_or_listed(circuit, form, direction):
+    x = circuit('plain', second=SPARE)
+    traffic = Traffic(x, direction)
+    cut_at = traffic.cut_while_busy(IN_FLIGHT_MAX + 5)
+    wait_for(lambda: 'does not respond' in str(x.gateway.events(CHANNEL_DOWN)), 'the circuit is down', 60)
+    form.figure('detection of the dead circuit, s', time.monotonic() - cut_at, 20)
+    cases = wait_for(traffic.cases, 'the messages in flight are listed')
+    wait_for(lambda: traffic.sent[-1] in traffic.arrived(x.second_centre), 'the rest is diverted')
+
+    confirmed = traffic.sent[:len(x.gateway.events(FROM_AMHS))]
+    diverted = traffic.arrived(x.second_centre)
+    in_doubt = traffic.sent[len(confirmed) + len(cases):-len(diverted)]
+    assert len(in_doubt) == sum(item['connector'].endswith('G1') for item in x.mta.queue()) <= 1
+    assert [*confirmed, *sorted(cases), *in_doubt, *diverted] == traffic.sent
+    assert set(confirmed) <= set(traffic.arrived()) and len(cases) <= IN_FLIGHT_MAX
+    assert sum(case['alarm'] for case in cases.values()) == 1
+    traffic.expect_reports(len(confirmed) + len(diverted))
+    assert not x.tester.received
+
+    x.mta.ctl('connector', 'pause', 'to G2')
+    x.centre.received.clear()
+    traffic.repair()
+    assert x.centre.texts(len(cases) + len(in_doubt)) == [*sorted(cases), *in_doubt]
+    traffic.expect_reports(len(cases) + len(in_doubt))
+    assert not x.centre.received, 'the request for the missing numbers has caused second copies'
+    traffic.expect_nothing_more()
+
+
+def test_messages_in_flight_survive_kills_and_can_be_given_up(circuit):
+    x = circuit('plain')
+    traffic = Traffic(x)
+    traffic.kill_with_messages_in_flight()
+    x.gateway.start()
+    cases = wait_for(traffic.cases, 'the messages in flight are listed')
+    confirmed = traffic.sent.index(min(cases))
+    assert set(traffic.sent[:confirmed]) <= set(traffic.arrived())
+    traffic.expect_reports(confirmed)
+    assert not x.tester.received
+
+    given_up, *kept = traffic.sent[confirmed:]
+    x.mta.ctl('aftn', 'act', cases[given_up]['case'], 'give-up')
+    x.gateway.kill()
+    x.centre.received.clear()
+    traffic.repair()
+    x.gateway.start()
+    assert x.centre.texts(len(kept)) == kept
+    traffic.expect_reports(len(kept))
+    assert not x.centre.received
+    traffic.expect_nothing_more()
+
+
+def test_an_operator_can_divert_a_message_in_flight(circuit):
+    x = circuit('plain', second=SPARE)
+    traffic = Traffic(x)
+    traffic.kill_with_messages_in_flight()
+    x.gateway.start()
+    text, case = min(wait_for(traffic.cases, 'the messages in flight are listed').items())
+    x.mta.ctl('aftn', 'act', case['case'], 'correct', '--into', 'amhs', '--gateway', 'G1')
+    wait_for(lambda: outward(text, 'FF') in x.second_centre.received, 'it takes the spare circuit')
+    assert text not in traffic.cases()
+
+
+def test_a_restored_state_withholds_its_messages_in_flight(circuit):
+    x = circuit('plain')
+    traffic = Traffic(x)
+    traffic.kill_with_messages_in_flight()
+    shutil.copytree(x.gateway.state.rename(x.directory / 'original'), x.gateway.state)
+    x.gateway.start()
+    assert [case['kind'] for case in x.cases()] == ['restored']
+    assert len(x.journal('action:withheld')) >= 2
+
+
+def test_a_short_outage_repeats_nothing(circuit):
+    x = circuit('plain')
+    traffic = Traffic(x)
+    traffic.cut_while_busy(3)
+    traffic.outage.end()
+    traffic.expect_reports(len(traffic.sent))
+    assert x.centre.texts(len(traffic.sent)) == traffic.sent and not x.gateway.events(CHANNEL_DOWN)
+    traffic.expect_nothing_more()
+
+
+def test_a_restart_under_traffic_repeats_nothing(circuit):
+    x = circuit('plain')
+    traffic = Traffic(x)
+    x.mta.ctl('connector', 'pause', 'to G1')
+    traffic.send(100)
+    x.mta.ctl('connector', 'resume', 'to G1')
+    wait_for(lambda: len(traffic.arrived()) > 3, 'the circuit is busy', every=0.002)
+    x.gateway.stop()
+    x.gateway.start()
+    traffic.expect_reports(100)
+    assert x.centre.texts(100) == traffic.sent and not x.centre.received
