@@ -82,7 +82,7 @@ function Outage() {
 export function Banners() {
   const offset = clockOffset.value;
   return (
-    <section class="frame-banners" aria-label="Notices">
+    <section class="frame-banners" aria-label="Console status">
       <Outage />
       {Math.abs(offset) > CLOCK_TOLERANCE_MS && (
         <Notice tone="warn">

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What surrounds every page.
 import { computed, signal, useSignalEffect } from '@preact/signals';
+import { activeAlerts } from '../alerts';
 import { now } from '../clock';
 import { useKeys, type Keys } from '../keys';
 import { live, paused, stale } from '../live';
@@ -14,7 +15,7 @@ import { formatTime } from '../time';
 import { headTitle, Menu, State, Text, Toasts } from '../ui';
 import { Banners } from './banners';
 import { KeyList, OwnPassword, PreferencesDialog } from './dialogs';
-import { Navigation, unsolved } from './navigation';
+import { Navigation } from './navigation';
 import { Outlet } from './outlet';
 import { Palette } from './palette';
 import { signOut } from './sign-in';
@@ -111,7 +112,7 @@ export function Frame() {
   useKeys(KEYS);
   useSignalEffect(() => {
     const title = headTitle.value || PAGES.find(({ path }) => path === segments.value[0])?.title;
-    const mark = stale.value ? '!' : unsolved.value.length;
+    const mark = stale.value ? '!' : activeAlerts.value.length;
     document.title = visible(`${mark ? `(${mark}) ` : ''}${title ?? ''} · ${mtaName.value}`);
   });
   return (

@@ -1,21 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-import { computed } from '@preact/signals';
 import { Fragment } from 'preact';
 import { useEffect } from 'preact/hooks';
+import { toneOf } from '../alert-rows';
+import { activeAlerts } from '../alerts';
 import { useFeatures } from '../features';
 import { count } from '../format';
 import { live } from '../live';
 import { PAGES, UNDER_SETTINGS } from '../pages';
-import { needsYou, toneOf } from '../problems';
 import { segments } from '../router';
 import { State } from '../ui';
 
-/** Events have their own count. */
-export const unsolved = computed(() =>
-  needsYou.value.filter((problem) => problem.rule !== 'events'),
-);
-
-const anyBad = (problems: Api.Attention[]) => problems.some((problem) => toneOf(problem) === 'bad');
+const anyBad = (alerts: Api.Attention[]) => alerts.some((alert) => toneOf(alert) === 'bad');
 
 function Alarm({ n, bad }: { n: number; bad: boolean }) {
   return n ? <State tone={bad ? 'bad' : 'warn'}>{count(n)}</State> : null;
@@ -24,22 +19,20 @@ function Alarm({ n, bad }: { n: number; bad: boolean }) {
 function Count({ path }: { path: string }) {
   switch (path) {
     case 'now':
-      return <Alarm n={unsolved.value.length} bad={anyBad(unsolved.value)} />;
+      return <Alarm n={activeAlerts.value.length} bad={anyBad(activeAlerts.value)} />;
     case 'connectors': {
-      const problems = unsolved.value.filter(
+      const alerts = activeAlerts.value.filter(
         ({ object }) => object && live.connectorsByDn.value[object],
       );
-      return (
-        <Alarm n={new Set(problems.map(({ object }) => object)).size} bad={anyBad(problems)} />
-      );
+      return <Alarm n={new Set(alerts.map(({ object }) => object)).size} bad={anyBad(alerts)} />;
     }
     case 'gateways': {
-      const problems = unsolved.value.filter(({ rule }) => rule.startsWith('gateway-'));
-      return <Alarm n={problems.length} bad={anyBad(problems)} />;
+      const alerts = activeAlerts.value.filter(({ rule }) => rule.startsWith('gateway-'));
+      return <Alarm n={alerts.length} bad={anyBad(alerts)} />;
     }
     case 'aftn': {
-      const problems = unsolved.value.filter(({ rule }) => rule.startsWith('aftn-'));
-      return <Alarm n={problems.reduce((sum, m) => sum + m.count, 0)} bad={anyBad(problems)} />;
+      const alerts = activeAlerts.value.filter(({ rule }) => rule.startsWith('aftn-'));
+      return <Alarm n={alerts.reduce((sum, m) => sum + m.count, 0)} bad={anyBad(alerts)} />;
     }
     case 'queue': {
       const queued = live.status.value?.queued;

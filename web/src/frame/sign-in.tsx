@@ -111,7 +111,7 @@ export function SignInPage() {
       {command ? (
         <div class="sign-in stack">
           <h1>There is no account yet</h1>
-          <p>Make the first one in a shell on the machine of the MTA:</p>
+          <p>Create the first account in a shell on the MTA’s host:</p>
           <Command>{command}</Command>
           <p class="dim">This page then asks you to sign in.</p>
         </div>
@@ -123,7 +123,9 @@ export function SignInPage() {
           <Text>{mta}</Text>
         </strong>
         {flows != null && (
-          <State tone={flows ? 'ok' : 'warn'}>{flows ? 'Mail flows' : 'Mail waits'}</State>
+          <State tone={flows ? 'ok' : 'warn'}>
+            {flows ? 'No critical alerts' : 'Needs attention'}
+          </State>
         )}
         <div class="actions">
           <Menu kind="quiet" small label={`Theme: ${preferences.value.theme}`} items={themes} />

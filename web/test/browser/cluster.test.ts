@@ -48,7 +48,7 @@ test('nodes, switches and other MTAs', async (world) => {
   );
   await vera.sees(vera.row('Switched from node-a to node-b').getByText('no orderly stop'));
   await vera.sees(vera.row('Started on node-b').getByText('stopped for'));
-  await vera.sees(vera.row('PARIS').getByText('Mail flows'));
+  await vera.sees(vera.row('PARIS').getByText('London has never connected'));
   await vera.click(vera.button('Copy').first());
   await vera.sees('Copied');
   assert.equal(await vera.clipboard(), 'crm resource move mta-all node-a force');
@@ -81,7 +81,7 @@ test('a missing standby node needs attention', async (world) => {
   const otto = await world.signIn(await world.console(await london.start(), { nodes }), 'otto');
   await otto.sees(otto.role('heading', 'A standby node is missing'));
   await otto.check('now-standby');
-  await otto.click(otto.row('node-c').getByRole('link', { name: 'Show' }));
+  await otto.click(otto.row('node-c').getByRole('link', { name: 'Show cluster' }));
   await otto.sees(otto.role('region', 'Node node-b').getByText('standby'));
   await otto.sees(otto.role('region', 'Node node-c').getByText('Connection refused'));
   await otto.sees(otto.row('node-b').getByText('as ours'));

@@ -108,7 +108,7 @@ test('mail is collected on order, and a failure shows', async (world) => {
   await paris.connect(london).start();
   await london.connect(paris, { 'two-way-alternate': true, collect: 'always' }).start();
   const otto = await world.signIn(await world.console(london), 'otto', '/connectors/to-paris');
-  await otto.sees(/cannot be collected since.*refuses the dialogue mode.*Next call to collect/);
+  await otto.sees(/collection has been failing since.*refuses the dialogue mode.*Next collection/);
   await otto.check('collecting');
   await otto.click('More');
   await otto.click('Collect mail now');

@@ -219,10 +219,13 @@ test('job: print the report of a busy shift on one page', async (world) => {
     });
     await london.api(`PATCH /v1/objects${london.server}`, { 'queue-alarm': 100 + n });
   }
-  await until('the stop is in the event log', () => latest('number:20190'));
+  await until('the notice is logged', () => latest('number:20190'));
+  await london.ctl('set', london.server, 'alert-grace=0');
+  await until('its escalation too', () => latest('number:20190 stopped'));
   await until('the last comment too', () => latest('"call 40"'));
   const vera = await world.signIn(admin, 'vera', '/events/report');
-  await vera.sees(vera.row(/stopped.*Paris.*unresolved/));
+  await vera.sees(vera.row(/critical.*Paris.*unresolved/));
+  await vera.seesNo(vera.row(/Znotice/));
   await vera.sees(`call 40: ${HOSTILE_SHOWN}`);
   await vera.sees('more in the event log');
   await vera.check('events-report');

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // A partner that is shut out, in the banner and in the row of its connector.
+import assert from 'node:assert/strict';
 import { test } from '../harness';
 
-test('a refused partner shows until a person dismisses it', async (world) => {
+test('a refused partner stays listed when acknowledged, until an operator closes the alert', async (world) => {
   const { london, paris, admin } = await world.pair();
   await paris.start();
+  await london.ctl('ping', london.connector(paris));
   await london.ctl('set', london.connector(paris), 'remote-mta-password=other');
   for (let call = 0; call < 3; call++)
     await paris.ctl('ping', paris.connector(london)).catch(() => 'refused');
@@ -12,8 +14,18 @@ test('a refused partner shows until a person dismisses it', async (world) => {
   await ada.sees(ada.row(/to Parisrefused.*idle/));
   await ada.check('shut-out-connector');
   await ada.click(/^Overview/);
-  await ada.sees(ada.role('heading', 'Mail from Paris cannot come in'));
+  await ada.sees(ada.role('heading', 'Inbound mail from Paris is failing'));
   await ada.check('shut-out');
-  await ada.click('Dismiss');
+  await ada.click('Acknowledge');
+  await ada.type('Paris has been told');
+  await ada.check('acknowledge-alert');
+  await ada.click('Acknowledge');
+  await ada.sees(ada.row(/^warning.*Acknowledged by ada: Paris has been told/));
+  await ada.seesNo(ada.role('dialog'));
+  assert.deepEqual(await london.ctl('events', '--filter', 'number:48 acked:no'), []);
+  await ada.click('Acknowledged');
+  await ada.click('Update…');
+  await ada.click(ada.field(/^Close the alert now/));
+  await ada.click('Acknowledge');
   await ada.sees(ada.role('heading', 'Mail flows'));
 });

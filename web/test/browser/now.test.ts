@@ -25,19 +25,21 @@ task(2, async (world) => {
   const { london, paris, admin } = await world.pair();
   const vera = await world.signIn(admin, 'vera');
   const says = (headline: string) => vera.sees(vera.role('heading', headline));
-  await says('Mail flows');
-  await vera.sees('Nothing needs you.');
+  await says('Paris has never connected');
+  await vera.sees(vera.page.locator('.verdict[data-tone=off]', { hasText: 'No active alerts.' }));
+  await vera.sees(vera.row(/^to Parisnever connected/));
+  await london.ctl('set', london.server, 'alert-grace=0');
   await london.ctl('connector', 'pause', 'to-paris');
   await london.send(paris.user('bob'));
-  await says('Mail to Paris waits');
+  await says('Mail to Paris is queued');
   await london.ctl('connector', 'resume', 'to-paris');
   await says('Mail to Paris is stopped');
   await paris.start();
   await says('Mail flows');
-  await vera.sees(vera.role('table', 'Just solved').getByText(/cannot be reached/));
+  await vera.sees(vera.role('table', 'Recently cleared').getByText(/cannot be reached/));
   await vera.check('now-flows');
   await london.ctl('set', london.server, `minimum-free-disk=${64 * 1024 * 1024}`);
-  await says('The store takes no mail');
+  await says('The store cannot accept mail');
   await london.kill();
   await says('x400d does not answer');
   await vera.check('now-down');
@@ -47,9 +49,11 @@ task(3, async (world) => {
   const vera = await world.signIn((await troubled()).admin, 'vera');
   const first = vera.role('table').first().getByRole('row').nth(1);
   await vera.sees(
-    first.filter({ hasText: /stopped.*to Paris: PARIS refuses our name or password.*\d\d:\d\dZ/ }),
+    first.filter({
+      hasText: /^criticalMail to Paris is stoppedPARIS refuses our name or password.*\d\d:\d\dZ/,
+    }),
   );
-  for (const name of ['Test now', 'Reroute', 'Take it', 'Enable'])
+  for (const name of ['Test now', 'Reroute', 'Acknowledge', 'Enable'])
     assert.ok(await vera.button(name).first().isDisabled(), name);
 });
 
@@ -103,7 +107,7 @@ test('a password change is found from the card and from Overview', async (world)
   await ada.open('/now');
   await ada.sees(ada.link('Check passwords'));
   await ada.sees(ada.role('grid', 'Connectors').getByText('to Paris'));
-  await ada.seesNo(ada.role('grid', 'Connectors').getByText('soon'));
+  await ada.seesNo(ada.role('grid', 'Connectors').getByText(/soon|warning/));
 });
 
 task(11, async (world) => {
@@ -160,7 +164,7 @@ test('routes: the table, a wrong address, another source, no route', async (worl
   await ada.sees('1 unsaved change');
 });
 
-test('a stop rings until it is taken, and a comment stays text', async (world) => {
+test('a stop rings until it is acknowledged, and a comment stays text', async (world) => {
   const otto = await world.signIn((await troubled()).admin, 'otto');
   const { page } = otto;
   await page.clock.install();
@@ -169,16 +173,17 @@ test('a stop rings until it is taken, and a comment stays text', async (world) =
   await otto.click('Sound is off');
   await page.clock.fastForward(4000);
   await until('it rings again', () => page.evaluate('tones >= 4'));
-  await otto.click(otto.button('Take it').first());
-  await otto.click('Taken');
-  await otto.click('Comment…');
+  await otto.click(otto.button('Acknowledge').first());
   await otto.type(HOSTILE);
   await otto.press('Enter');
-  await otto.sees(`Taken by otto: ${HOSTILE_SHOWN}`);
+  await otto.sees(`Acknowledged by otto: ${HOSTILE_SHOWN}`);
   await otto.check('now');
   const before = await page.evaluate('tones');
   await page.clock.fastForward(4000);
   assert.equal(await page.evaluate('tones'), before);
+  await otto.click('Acknowledged');
+  await otto.click('Unacknowledge');
+  await until('it rings once more', async () => (await page.evaluate('tones')) !== before);
 });
 
 test('a refused source address is shown with its fix', async (world) => {
@@ -223,14 +228,22 @@ test('job: a night with the peer down', async (world) => {
   const { london, paris, admin } = await world.pair({ 'open-interval': 3600 });
   for (const subject of ['One', 'Two']) await london.send(paris.user('bob'), subject);
   const otto = await world.signIn(admin, 'otto');
+  await otto.sees(otto.row(/^noticeParis has never connected, retrying.*Escalates by/));
+  await otto.sees(otto.row(/^to Paris.*retrying/));
+  await otto.seesNo(otto.role('table', 'Active alerts'));
+  assert.doesNotMatch(await otto.page.title(), /\(1\)/);
+  await london.ctl('set', london.server, 'alert-grace=0');
   await otto.sees(otto.role('heading', 'Mail to Paris is stopped'));
-  await otto.sees(/^2 messages wait, the oldest for/);
+  await otto.sees(/^2 messages queued, oldest/);
+  await until('the title counts it', async () => (await otto.page.title()).includes('(1)'));
   await otto.click('Try now');
   const failures = async () =>
     (await london.ctl<unknown[]>('events', '--filter', 'number:289')).length;
   await until('it has tried again', async () => (await failures()) === 2);
   const calls = otto.row(/could not be opened.*2 times, event 289 and 1 more/);
-  await otto.seesNo(calls);
+  await otto.sees(calls.filter({ hasText: /^critical/ }));
+  assert.equal(await otto.page.locator('.alerts tbody tr').count(), 1);
+  await otto.click(otto.page.getByText('Related events'));
   await otto.check('now-stopped');
   await paris.start();
   await otto.click('Test now');
@@ -281,9 +294,9 @@ test('one row for an incident, errors first, and the tile agrees with Track', as
   const otto = await world.signIn(admin, 'otto');
   await otto.sees(
     otto
-      .role('table', 'Needs you')
+      .role('table', 'Notices')
       .getByRole('row')
-      .filter({ hasText: /^error.*none\.pem/ }),
+      .filter({ hasText: /none\.pem.*error event/ }),
   );
   const incident = otto.row(/Member nobody of “all” was not reached.*event 20303 and 3 more/);
   await otto.sees(incident);

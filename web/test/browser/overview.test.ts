@@ -86,34 +86,53 @@ test('each direction has its last success, and the tiles share a period', async 
 
 test('adding an address comes first only after the right name and password', async (world) => {
   const { london, paris, admin } = await site();
+  await london.ctl('ping', london.connector(paris));
   await london.ctl('set', london.connector(paris), `remote-hosts=${london.address}`);
   const call = (draft = {}) =>
     paris.api('POST /v1/ping', { connector: paris.connector(london), draft });
   const ada = await world.signIn(admin);
-  const primary = ada.page.locator('.problems .primary:first-child', {
+  const primary = ada.page.locator('.alerts .primary:first-child', {
     hasText: 'Add this address',
   });
   const banner = (tone: string, hasText: string) =>
     ada.sees(ada.page.locator(`.verdict[data-tone=${tone}]`, { hasText }));
   await call({ 'local-mta-password': 'guessed' });
   await ada.sees('Anybody can claim that name');
-  await ada.sees(ada.button('Add this address'));
-  assert.equal(await ada.page.locator('.problems .primary').count(), 0);
+  await ada.click('Add this address');
+  await ada.sees('The remote MTA was not authenticated');
+  await ada.click('Cancel');
+  assert.equal(await ada.page.locator('.alerts .primary').count(), 0);
   await banner('ok', 'Mail flows');
   await call();
-  await banner('bad', 'from Paris');
-  await ada.sees(`PARIS calls from ${paris.address}, which is not listed`);
+  await ada.sees(`PARIS connects from ${paris.address}, which is not listed`);
   await ada.sees(primary);
+  await ada.sees(ada.row(/^to Parisrefused/));
+  await ada.seesNo(ada.page.locator('.verdict[data-tone=ok]'));
+  await call();
+  await call();
+  await banner('warn', 'Inbound mail from Paris is failing');
+  await ada.sees(ada.role('table', 'Active alerts').getByRole('button').first().and(primary));
+  assert.deepEqual(await ada.page.locator('.alerts .button').allTextContents(), [
+    'Add this address',
+    'Acknowledge',
+  ]);
   await ada.seesNo('the address is not in remote-hosts');
-  await ada.check('unlisted');
-  await ada.click(ada.page.getByText('All that was compared'));
+  await ada.click(ada.page.getByText('Related events'));
   await ada.sees('the address is not in remote-hosts');
-  await call();
-  await call();
-  await banner('bad', 'Mail from Paris cannot come in');
-  await ada.sees(ada.role('table', 'Needs you').getByRole('button').and(primary));
+  await ada.check('unlisted');
   await ada.click(/^Connectors/);
-  await ada.sees('0 of 1 pass mail');
+  await ada.sees('0 of 1 working');
   await ada.sees(ada.row(/to Parisrefusednot yet(connected|idle)/));
   await ada.check('directions');
+
+  await ada.click(/^Overview/);
+  await ada.click(primary);
+  await ada.click('Apply');
+  await banner('off', 'Fixed, waiting for Paris to retry');
+  await ada.sees(ada.row(/^to Parisawaiting retry/));
+  await ada.seesNo('not in remote-hosts');
+  assert.equal(await ada.page.locator('.alerts tbody tr').count(), 1);
+  await ada.check('fixed');
+  await call();
+  await banner('ok', 'Mail flows');
 });

@@ -193,7 +193,7 @@ test('Overview leads to what is in quarantine, and to rerouting', async (world) 
   await otto.click('Reroute');
   await otto.click('Reroute 1 message');
   await otto.sees('0 messages rerouted. 1 left out: no other connector can take it.');
-  await otto.click(otto.row('quarantine').getByRole('link', { name: 'Show' }));
+  await otto.click(otto.row('quarantine').getByRole('link', { name: 'Show messages' }));
   await otto.click(otto.row('faulty').getByText('faulty'));
   await otto.sees('because it cannot be decoded');
   await otto.check('quarantine');

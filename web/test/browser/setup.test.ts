@@ -33,14 +33,14 @@ test('job: a stack, a mailbox and the first message from First steps', async (wo
   assert.deepEqual(made.addresses, [address, address.replace('Zoe', 'Zoë')]);
 
   await ada.open('/now');
-  await ada.sees('Zoë van Dyke has one.');
+  await ada.sees('Zoë van Dyke has a mailbox.');
   await ada.click('Send a test');
   await ada.click('Send');
   await until('the message and its report are there', async () => {
     return (await london.ctl<unknown[]>('mailbox', 'list', 'Zoë van Dyke')).length === 2;
   });
   await ada.open('/now');
-  await ada.sees('Track shows what became of it.');
+  await ada.sees('Track shows its delivery status.');
 });
 
 test('a connector from the sheet of a partner', async (world) => {

@@ -12,7 +12,7 @@ task(1, async (world) => {
   await ada.type('ada');
   await ada.type(PASSWORD, ada.field('Password'));
   await ada.press('Enter');
-  await ada.sees('Nothing needs you');
+  await ada.sees('No active alerts');
   await ada.sees(ada.row('to Paris'));
 });
 
@@ -93,7 +93,7 @@ test('only acts keep a session, choices wait for x400d, and the end rings', asyn
   const get = async <T>(path: string) => (await (await page.request.get(path)).json()) as T;
   const hasActed = async () =>
     (await get<Console.Sessions>('/sessions')).sessions.some((s) => s['used-ms'] > s['since-ms']);
-  await otto.sees('Nothing needs you');
+  await otto.sees('No active alerts');
   assert.equal(await hasActed(), false);
   await otto.click('Sound is off');
   await until('the click counts', hasActed);

@@ -24,8 +24,8 @@ test('a test names the field that keeps TLS from working', async (world) => {
   await london.ctl('connector', 'open', london.connector(paris));
   const tab = await ada.newTab('/connectors/to-paris/status');
   await tab.sees(tab.row(/1\.3ours/));
-  await tab.click(/^Overview/);
-  await tab.sees(/\(certificate\) ends within 5 days/);
+  await tab.open('/now');
+  await tab.sees(/\(certificate\) expires within 5 days/);
 });
 
 test('the shift report knows a renewal during which the file was unusable', async (world) => {
@@ -33,11 +33,12 @@ test('the shift report knows a renewal during which the file was unusable', asyn
   const file = await certify(london, 'LONDON');
   const vera = await world.signIn(admin, 'vera');
   const says = (headline: string) => vera.sees(vera.role('heading', headline));
-  await says('A certificate of “TCP” ends soon');
+  await says('A certificate of “TCP” expires soon');
   writeFileSync(file, 'half written');
   await says('A certificate of “TCP” cannot be used');
   await certify(london, 'LONDON', 365);
-  await says('Mail flows');
+  await says('Paris has never connected');
   await vera.click('Shift report');
-  await vera.sees(vera.row(/A certificate of “TCP” ends soon.*solved in/));
+  await vera.sees(vera.row(/A certificate of “TCP” expires soon.*lasted/));
+  await vera.seesNo('unresolved');
 });

@@ -110,8 +110,8 @@ test('job: make a backup that can be restored', async (world) => {
     await ada.click('Download a backup');
     await ada.confirmPassword();
   });
-  await ada.sees('was sent whole. No message in it is damaged');
-  await ada.sees(/The last whole backup was made at .* by ada/);
+  await ada.sees('was downloaded. It contains no damaged messages');
+  await ada.sees(/The last complete backup was made at .* by ada/);
   await ada.check('backup');
 
   const restored = await world.mta('London');
@@ -130,12 +130,31 @@ test('job: make a backup that can be restored', async (world) => {
   await london.start();
 });
 
+test('a failed backup is a warning with its reason and command, until one succeeds', async (world) => {
+  const { london, admin } = await site();
+  const reason = '/var/backups/x400d: No space left on device';
+  await london.api(`POST /v1/backup/failed?reason=${reason}&store-only=true`);
+  const ada = await world.signIn(admin);
+  await ada.sees(ada.role('heading', 'The last backup failed'));
+  const alert = ada.row(/^warning/).filter({ hasText: reason });
+  await ada.sees(alert.getByText('x400-backup save'));
+  await ada.check('backup-failed');
+  await ada.click(alert.getByRole('link', { name: 'The last backup failed' }));
+  await ada.sees(ada.role('heading', 'Backup'));
+  await ada.sees(reason);
+  await downloaded(ada, async () => {
+    await ada.click('Download a backup');
+    await ada.confirmPassword();
+  });
+  await ada.seesNo(reason);
+});
+
 test('job: renew a certificate that Overview warns of', async (world) => {
   const { london, admin } = await site();
   const file = await certify(london, 'LONDON', 5);
   const ada = await world.signIn(admin);
   await ada.click('Check certificate');
-  await ada.sees('It ends within 5 days');
+  await ada.sees('It expires within 5 days');
   await ada.sees('CN=LONDON');
   await ada.sees(`replace ${file}`);
   await ada.check('certificate');

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Making a backup of the store, when the last was made, and how to restore one.
 import { useState } from 'preact/hooks';
+import { isCleared, toneOf } from '../../alert-rows';
 import { apiUrl, call } from '../../api';
 import { now } from '../../clock';
 import { plural, size } from '../../format';
@@ -54,7 +55,7 @@ function Finished({ asked }: { asked: Asked }) {
   const { data: damaged, error } = useLoad(asked.file, countDamaged);
   const sent = (
     <>
-      <Text>{asked.file}</Text> was sent whole.
+      <Text>{asked.file}</Text> was downloaded.
     </>
   );
   if (error)
@@ -64,7 +65,7 @@ function Finished({ asked }: { asked: Asked }) {
       </Notice>
     );
   if (damaged === undefined) return <Notice tone="busy">{sent} Checking its messages…</Notice>;
-  if (!damaged) return <Notice tone="ok">{sent} No message in it is damaged.</Notice>;
+  if (!damaged) return <Notice tone="ok">{sent} It contains no damaged messages.</Notice>;
   return (
     <Notice tone="warn">
       {sent} But {plural(damaged, 'message is', 'messages are')} damaged in the store, and so in
@@ -80,7 +81,7 @@ function Attempt({ attempt, asked }: Pick<Api.BackupState, 'attempt'> & { asked?
       <Notice tone="busy">The backup is about to begin.</Notice>
     ) : (
       <Notice tone="bad">
-        No whole backup was sent. See the downloads of your browser, and try again.
+        The backup was not downloaded. Check your browser’s downloads, and try again.
       </Notice>
     );
   if (attempt?.damage)
@@ -100,7 +101,7 @@ function Attempt({ attempt, asked }: Pick<Api.BackupState, 'attempt'> & { asked?
     case 'broken':
       return (
         <Notice tone="bad">
-          The backup of <Time ms={attempt['time-ms']} /> broke off. Delete what there is of its
+          The backup of <Time ms={attempt['time-ms']} /> was interrupted. Delete the incomplete
           file: it cannot be restored. Either the download was stopped, or the MTA needed the disk
           space for mail.
         </Notice>
@@ -120,15 +121,31 @@ function Attempt({ attempt, asked }: Pick<Api.BackupState, 'attempt'> & { asked?
   }
 }
 
+/** x400-backup reports its failures as alerts; the state of the last download does not show them. */
+function BackupAlerts() {
+  const alerts = live.attention.value.filter(
+    (alert) => alert.rule.startsWith('backup') && !isCleared(alert),
+  );
+  return (
+    <>
+      {alerts.map((alert) => (
+        <Notice key={alert.id} tone={toneOf(alert)}>
+          <Text>{alert.summary ?? alert.text}</Text>
+        </Notice>
+      ))}
+    </>
+  );
+}
+
 function Last({ last }: Pick<Api.BackupState, 'last'>) {
   if (!last) return <Notice tone="warn">No backup of this store is on record.</Notice>;
   return (
     <p>
-      The last whole backup was made at{' '}
+      The last complete backup was made at{' '}
       <strong>
         <Time ms={last['time-ms']} precision="minute" age />
       </strong>{' '}
-      by <Text>{last.user}</Text>, and has {size(last.octets)}.
+      by <Text>{last.user}</Text>. Its size is {size(last.octets)}.
     </p>
   );
 }
@@ -146,29 +163,29 @@ function Commands({ lines }: { lines: string[] }) {
 function OfFiles({ file = 'x400d.tar' }: { file?: string }) {
   return (
     <div class="stack backup-text">
-      <Section title="What it has">
+      <Section title="Contents">
         <p>
           The configuration, accounts, queues, mailboxes, archive, tracking and events, as they are
-          at one moment. <strong>It has all passwords and messages unencrypted</strong>, so keep it
-          where only administrators can read it.
+          at one moment. <strong>It contains all passwords and messages unencrypted</strong>, so
+          keep it where only administrators can read it.
         </p>
         <p>
-          Node files, keys, gateways and drop folders are not in it.{' '}
-          <Command>x400-backup save</Command> on the machine saves the whole site.
+          Node files, keys, gateways and drop folders are not included.{' '}
+          <Command>x400-backup save</Command> on the host saves the whole site.
         </p>
         <p>
-          For that each night: <Command>systemctl enable --now x400-backup.timer</Command>
+          To run it every night: <Command>systemctl enable --now x400-backup.timer</Command>
         </p>
       </Section>
-      <Section title="To restore it">
+      <Section title="Restoring a backup">
         <p>
-          Copy the file to the machine, or to the active node of a pair, and run this as root. It
-          stops and starts the MTA. A file that is cut short or damaged is refused.
+          Copy the file to the host, or to the active node of a pair, and run this as root. It stops
+          and starts the MTA. A file that is truncated or damaged is refused.
         </p>
         <Commands lines={[`x400-backup restore ${file}`]} />
         <p>
-          Messages that were received since the backup are then missing, and those that waited in it
-          are sent again. To look into an old backup without that, see{' '}
+          Messages that were queued when the backup was taken are sent again. Messages accepted
+          after the backup are not restored. To inspect a backup without restoring it, see{' '}
           <a href="/help/x400d.8#BACKUP">the manual</a>.
         </p>
       </Section>
@@ -182,10 +199,10 @@ function OfDatabase() {
       <Notice tone="off">
         The store is a PostgreSQL database, so it is saved on a node, as root.
       </Notice>
-      <Section title="To save it">
+      <Section title="Creating a backup">
         <Commands lines={['x400-backup save site.tar']} />
       </Section>
-      <Section title="To restore it">
+      <Section title="Restoring a backup">
         <Commands
           lines={[
             'systemctl stop x400d                    # on all nodes',
@@ -214,6 +231,7 @@ export default function Backup() {
           </Button>
         )}
       </PageHead>
+      <BackupAlerts />
       <Loaded resource={state}>
         {({ possible, last, attempt }) =>
           possible ? (

@@ -38,7 +38,7 @@ const COLUMNS: Column<File>[] = [
   },
   { title: 'Subject', width: 120, grow: 2, cell: nameIn },
   { title: 'Purpose', width: 136, cell: purposeOf },
-  { title: 'Ends', width: 100, cell: (file) => iso(file['ends-ms'] ?? NaN).slice(0, 10) },
+  { title: 'Expires', width: 100, cell: (file) => iso(file['ends-ms'] ?? NaN).slice(0, 10) },
   {
     title: 'Used by',
     width: 120,

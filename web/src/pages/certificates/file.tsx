@@ -24,7 +24,7 @@ function Content({ content }: { content: Api.CertificateContent }) {
     Names: names,
     Issuer: issuer === subject ? 'itself (self-signed)' : issuer,
     Begins: content['begins-ms'] && <Time ms={content['begins-ms']} precision="minute" />,
-    Ends: content['ends-ms'] && <Time ms={content['ends-ms']} precision="minute" age />,
+    Expires: content['ends-ms'] && <Time ms={content['ends-ms']} precision="minute" age />,
     Revokes: revoked !== undefined && count(revoked),
     'SHA-256': fingerprint && <small>{fingerprint}</small>,
   };

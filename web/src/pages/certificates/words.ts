@@ -6,9 +6,9 @@ import type { Tone } from '../../ui';
 /** The worst comes first. */
 export const STATES: Record<Api.Certificate['state'], [Tone, string]> = {
   unusable: ['bad', 'unusable'],
-  ended: ['bad', 'ended'],
+  ended: ['bad', 'expired'],
   'held-back': ['warn', 'not taken'],
-  'ends-soon': ['warn', 'ends soon'],
+  'ends-soon': ['warn', 'expires soon'],
   doubtful: ['warn', 'doubtful'],
   ok: ['ok', 'in order'],
 };

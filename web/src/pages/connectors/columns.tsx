@@ -63,9 +63,23 @@ export const COLUMNS: Column<Api.Connector>[] = [
       </a>
     ),
   },
-  { title: 'Inbound', width: 108, sort: 'incoming', cell: (c) => stateOf(incoming(c)) },
+  {
+    title: 'Inbound',
+    width: 108,
+    grow: 1,
+    wraps: true,
+    sort: 'incoming',
+    cell: (c) => stateOf(incoming(c)),
+  },
   { title: 'Last in', width: 92, grow: 0.3, cell: (c) => lastSuccess(c.flows?.in) },
-  { title: 'Outbound', width: 108, sort: 'outgoing', cell: (c) => stateOf(outgoing(c)) },
+  {
+    title: 'Outbound',
+    width: 108,
+    grow: 1,
+    wraps: true,
+    sort: 'outgoing',
+    cell: (c) => stateOf(outgoing(c)),
+  },
   { title: 'Last out', width: 92, grow: 0.3, cell: (c) => lastSuccess(c.flows?.out) },
   {
     title: 'Queued',

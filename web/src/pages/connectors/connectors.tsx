@@ -66,7 +66,7 @@ function List() {
         title="Connectors"
         note={
           all.length > 0 &&
-          `${count(all.filter(passesMail).length)} of ${count(all.length)} pass mail`
+          `${count(all.filter(passesMail).length)} of ${count(all.length)} working`
         }
       >
         <Menu

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // How a connector is doing, as the MTA judges it, and the order that follows from that.
+import { isCleared, isNotice, severityOf, toneOf } from '../../alert-rows';
 import { live } from '../../live';
-import { needsYou } from '../../problems';
 import type { Tone } from '../../ui/state';
 
 export interface Health {
@@ -12,71 +12,108 @@ export interface Health {
 
 const IDLE: Health = { tone: 'idle', word: 'idle' };
 const CONNECTED: Health = { tone: 'ok', word: 'connected' };
-const REFUSED: Health = { tone: 'bad', word: 'refused' };
-/** The rules that are about mail from the partner. */
-const INCOMING: Record<string, Health> = {
-  'cannot-receive': REFUSED,
-  refused: REFUSED,
-  'cannot-collect': { tone: 'bad', word: 'stopped' },
-  'partner-silent': { tone: 'warn', word: 'silent' },
+const NEVER_CONNECTED: Health = { tone: 'off', word: 'never connected' };
+const RULE_WORDS: Record<string, string> = {
+  'cannot-receive': 'refused',
+  'cannot-send': 'failing',
+  'transfers-fail': 'failing',
+  'partner-silent': 'silent',
+  'bounces-in': 'bouncing',
+  'bounces-out': 'bouncing',
 };
 const BADNESS: Partial<Record<Tone, number>> = { bad: 3, warn: 2, off: 1 };
 export const gravity = ({ tone }: Health) => BADNESS[tone] ?? 0;
 
-const problemsOf = (c: Api.Connector) =>
-  needsYou.value.filter(({ object }) => object === c.connector);
-export const incomingProblem = (c: Api.Connector) =>
-  problemsOf(c).find(({ rule }) => rule in INCOMING);
+/** Most severe first. Past events and advance warnings do not describe the current state. */
+const alertsOf = (c: Api.Connector) =>
+  live.attention.value.filter(
+    (entry) =>
+      entry.object === c.connector && !isCleared(entry) && !entry.event && entry.level !== 'soon',
+  );
 
-/** With two-way alternate, an association also carries mail towards its caller. */
+/** Collecting uses an outbound connection for inbound mail. Release 0.4.0 reports no direction. */
+const isInbound = ({ direction, rule }: Api.Attention) =>
+  direction === 'in' || ['cannot-collect', 'cannot-receive', 'partner-silent'].includes(rule);
+
+export const inboundAlert = (c: Api.Connector) => alertsOf(c).find(isInbound);
+export const outboundAlert = (c: Api.Connector) =>
+  alertsOf(c).find((alert) => !isInbound(alert) && !isNotice(alert));
+
+function wordFor(alert: Api.Attention): string {
+  if (alert.state === 'fixed') return 'awaiting retry';
+  if (alert.level === 'stopped') return 'stopped';
+  const word = RULE_WORDS[alert.rule];
+  if (word) return word;
+  if (alert.level === 'late') return 'late';
+  return alert.state === 'retrying' ? 'retrying' : severityOf(alert);
+}
+
+const healthOf = (alert: Api.Attention): Health => ({
+  tone: toneOf(alert),
+  word: wordFor(alert),
+  text: alert.summary,
+});
+
+/** A gateway reports its own state, so it needs no traffic to be known to work. */
+export const hasNeverConnected = ({ flows, gateway }: Api.Connector): boolean =>
+  Boolean(flows && !gateway && !flows.in['succeeded-ms'] && !flows.out['succeeded-ms']);
+
+/** With two-way alternate, an association also carries mail towards its initiator. */
 function usage(c: Api.Connector, direction: Api.Association['direction']): Health {
   const counter = direction === 'outgoing' ? 'sent' : 'received';
-  return live.associations.value.some(
+  const isInUse = live.associations.value.some(
     (a) =>
       a.connector === c.connector &&
       a.state === 'open' &&
       (a.direction === direction || a[counter] > 0),
-  )
-    ? CONNECTED
-    : IDLE;
+  );
+  if (isInUse) return CONNECTED;
+  return hasNeverConnected(c) ? NEVER_CONNECTED : IDLE;
+}
+
+/** The first rejection of a partner is only an event. Its alert follows if no success does. */
+function wasJustRefused(c: Api.Connector): boolean {
+  if (!c.flows?.in.failures) return false;
+  return live.attention.value.some(
+    (entry) => entry.rule === 'refused' && entry.object === c.connector && !isCleared(entry),
+  );
 }
 
 export function incoming(c: Api.Connector): Health {
-  const problem = incomingProblem(c);
-  const fault = problem && INCOMING[problem.rule];
+  const alert = inboundAlert(c);
   if (!c.enabled || c.schedule === 'never')
     return { tone: 'off', word: c.enabled ? 'closed' : 'disabled' };
-  if (fault) return { ...fault, text: problem.summary };
+  if (alert) return healthOf(alert);
+  if (wasJustRefused(c)) return { tone: 'warn', word: 'refused', text: c.flows?.in.why };
   return c['gateway-trouble'] ? c.condition : usage(c, 'incoming');
 }
 
-/**
- * The MTA's condition is about sending, unless a problem of receiving, or one that is not due yet,
- * has taken its place.
- */
+/** Whether an operator or the schedule holds back outbound mail. */
+export const isClosed = (c: Api.Connector): boolean =>
+  ['disabled', 'paused', 'scheduled'].includes(c.state) || c.schedule === 'never';
+
+/** The connector's `condition` covers both directions, so it is used only where that cannot mislead. */
 export function outgoing(c: Api.Connector): Health {
   const { condition, failure, state } = c;
-  if (condition.word === 'connected') return usage(c, 'outgoing');
-  const problems = problemsOf(c).filter(({ event, level }) => !event && level !== 'soon');
-  if (
-    condition.word !== 'soon' &&
-    !problems.some(({ rule, level }) => rule in INCOMING && level === condition.word)
-  )
-    return condition;
-  if (state === 'paused' || state === 'scheduled') return { tone: 'off', word: state };
-  const other = problems.find(({ rule }) => !(rule in INCOMING));
-  if (other)
-    return {
-      tone: other.level === 'stopped' ? 'bad' : 'warn',
-      word: other.level,
-      text: other.summary,
-    };
-  return failure ? { tone: 'warn', word: 'failed', text: failure.summary } : usage(c, 'outgoing');
+  const alert = outboundAlert(c);
+  if (isClosed(c) && condition.tone === 'off') return condition;
+  if (c.home === null || c['gateway-trouble']) return condition;
+  if (alert) return healthOf(alert);
+  if (isClosed(c)) return { tone: 'off', word: state };
+  if (failure)
+    return { tone: 'warn', word: c.queued > c.held ? 'retrying' : 'failed', text: failure.summary };
+  if (state === 'retrying') return { tone: 'warn', word: state };
+  if (state === 'opening') return { tone: 'busy', word: state };
+  return usage(c, 'outgoing');
 }
 
 /** Both directions in one word. */
-export const health = (c: Api.Connector): Health =>
-  gravity(incoming(c)) > gravity(c.condition) ? incoming(c) : c.condition;
+export function health(c: Api.Connector): Health {
+  const [inbound, outbound] = [incoming(c), outgoing(c)];
+  const isUnused = outbound === IDLE || outbound === NEVER_CONNECTED;
+  return isUnused || gravity(inbound) > gravity(outbound) ? inbound : outbound;
+}
+
 export const badness = (connector: Api.Connector): number => gravity(health(connector));
 export const passesMail = (connector: Api.Connector): boolean => badness(connector) === 0;
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The Status tab of a connector.
+import { toneOf } from '../../alert-rows';
 import { count, nameOf, size, withQuery } from '../../format';
 import { live } from '../../live';
 import { useApi } from '../../resource';
@@ -19,7 +20,7 @@ import {
 } from '../../ui';
 import { Plot } from '../../ui/plot';
 import { RecentEvents } from '../events/recent';
-import { health, incoming, incomingProblem, outgoing } from './health';
+import { health, inboundAlert, isClosed, outboundAlert, outgoing } from './health';
 import { eventFilter, fieldHref, queueHref } from './links';
 import { chosenRange, rangeMs, RangePicker, stepText } from './range';
 import { RefusalFacts } from './refusal';
@@ -86,12 +87,21 @@ function Collecting({ state }: { state: Api.Collecting }) {
   );
 }
 
+function AlertNotice({ alert }: { alert?: Api.Attention }) {
+  if (!alert || alert.rule === 'cannot-collect') return null;
+  return (
+    <Notice tone={toneOf(alert)}>
+      <Text>{alert.summary ?? alert.text}</Text>
+    </Notice>
+  );
+}
+
 export function Situation({ connector: c }: Props) {
   const { tone } = outgoing(c);
-  const shutOut = incomingProblem(c);
+  const isExplained = isClosed(c) || c.failure || c['gateway-trouble'];
   return (
     <>
-      {tone === 'off' && (
+      {isClosed(c) && (
         <Notice tone="off">
           <Closed connector={c} />
         </Notice>
@@ -110,7 +120,7 @@ export function Situation({ connector: c }: Props) {
               <Text>{c.failure.summary}</Text>
             </strong>{' '}
             since <Time ms={c['failing-since-ms']} precision="minute" />.
-            {tone !== 'off' && c['next-open-ms'] > 0 && (
+            {!isClosed(c) && c['next-open-ms'] > 0 && (
               <>
                 {' '}
                 Next attempt <Time ms={c['next-open-ms']} precision="minute" age />.
@@ -135,11 +145,8 @@ export function Situation({ connector: c }: Props) {
         </p>
       )}
       {c.collecting && <Collecting state={c.collecting} />}
-      {shutOut && shutOut.rule !== 'cannot-collect' && (
-        <Notice tone={incoming(c).tone}>
-          <Text>{shutOut.summary ?? shutOut.text}</Text>
-        </Notice>
-      )}
+      {!isExplained && <AlertNotice alert={outboundAlert(c)} />}
+      <AlertNotice alert={inboundAlert(c)} />
     </>
   );
 }
@@ -263,9 +270,9 @@ export function Status({ dn }: { dn: Api.Dn }) {
   return (
     <div class="stack">
       <Situation connector={connector} />
-      {health(connector).word === 'idle' && connector.sent + connector.received === 0 && (
-        <Notice tone="idle" actions={<TestConnection dn={dn} />}>
-          Nothing has been sent or received since the last start or rename.
+      {health(connector).word === 'never connected' && (
+        <Notice tone="off" actions={<TestConnection dn={dn} />}>
+          There has been no successful connection with this partner yet.
         </Notice>
       )}
       <Figures connector={connector} />

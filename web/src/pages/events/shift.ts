@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What happened in a period, for the shift report.
+import { isCleared, isNotice, SEVERITY_TONES, severityOf, toneOf } from '../../alert-rows';
 import { call } from '../../api';
 import { count } from '../../format';
 import { live } from '../../live';
@@ -33,6 +34,12 @@ const ACTS = `user:* -${COMMENTS} -number:20035,20061,20070,20071,20072,20210,20
 
 export const minuteText = (ms: number) => iso(ms).slice(0, 16);
 
+/** Events of release 0.4.0 have only a level. */
+function loggedSeverity({ fields }: Api.Event): Api.AlertSeverity {
+  if (fields['alert-severity']) return fields['alert-severity'] as Api.AlertSeverity;
+  return fields.level === 'stopped' ? 'critical' : 'warning';
+}
+
 /** Each problem with how long it lasted. The events are given newest first. */
 function stops(events: readonly Api.Event[], fromMs: number, toMs: number): Line[] {
   const lines: Line[] = [];
@@ -40,31 +47,34 @@ function stops(events: readonly Api.Event[], fromMs: number, toMs: number): Line
   // the headline, which several problems can share.
   const open = new Map<unknown, Line[]>();
   for (const event of [...events].reverse()) {
-    const { level, detail, seconds } = event.fields;
+    const { detail, seconds } = event.fields;
     const headline = event.fields.matter;
     const key = event.fields['matter-id'] ?? headline;
     const ms = event['time-ms'];
     if (event.name === 'ATTENTION') {
-      const line: Line = {
-        ms,
-        tone: level === 'stopped' ? 'bad' : 'warn',
-        label: String(level),
+      const severity = loggedSeverity(event);
+      const facts = {
+        tone: SEVERITY_TONES[severity],
+        label: severity,
         text: `${headline}: ${detail}`,
-        note: 'unresolved',
       };
+      // An alert is logged again when it escalates.
+      const earlier = open.get(event.fields['matter-id'])?.at(-1);
+      if (earlier && earlier.label !== severity && earlier.label !== 'critical') {
+        Object.assign(earlier, facts);
+        continue;
+      }
+      const line: Line = { ...facts, ms, note: 'unresolved' };
       open.set(key, [...(open.get(key) ?? []), line]);
       lines.push(line);
     } else if (event.name === 'ATTENTION_SOLVED') {
       const lasted = Number(seconds) * 1000;
-      const begun = open.get(key)?.shift();
-      const line = begun ?? {
-        ms: ms - lasted,
-        label: 'earlier',
-        text: String(headline),
-        note: '',
-      };
-      line.note = `resolved in ${duration(lasted)}`;
-      if (!begun) lines.push(line);
+      const note = `lasted ${duration(lasted)}`;
+      // An alert has a line for each new case that it reports, and they all end together.
+      const begun = open.get(key)?.splice(0, event.fields['matter-id'] ? Infinity : 1) ?? [];
+      for (const line of begun) line.note = note;
+      if (!begun.length)
+        lines.push({ ms: ms - lasted, label: 'earlier', text: String(headline), note });
     } else {
       for (const line of [...open.values()].flat()) line.note = 'until the restart';
       open.clear();
@@ -72,15 +82,15 @@ function stops(events: readonly Api.Event[], fromMs: number, toMs: number): Line
     }
   }
   for (const problem of live.attention.peek()) {
-    const { id, level, summary, text, 'since-ms': ms, 'solved-ms': solvedMs } = problem;
+    const { id, summary, text, 'since-ms': ms, 'solved-ms': solvedMs } = problem;
     // The log says so only a minute later.
     const justSolved = solvedMs && solvedMs < toMs && open.get(id)?.at(-1);
-    if (justSolved) justSolved.note = `resolved in ${duration(solvedMs - ms)}`;
-    if (ms < fromMs && (level === 'stopped' || level === 'late'))
+    if (justSolved) justSolved.note = `lasted ${duration(solvedMs - ms)}`;
+    if (ms < fromMs && !isCleared(problem) && !isNotice(problem) && !problem['part-of'])
       lines.push({
         ms,
-        tone: 'bad',
-        label: level,
+        tone: toneOf(problem),
+        label: severityOf(problem),
         text: summary ?? text,
         note: 'unresolved',
       });
@@ -160,7 +170,7 @@ export async function loadShift(from: number, to: number, signal: AbortSignal) {
   }
   const [series, ...parts] = await Promise.all([
     call('GET /v1/series', { query: { from, to: to - 1, points: 1000 }, signal }),
-    part('Stops and delays', STOPS, (events) => stops(events, from, to)),
+    part('Alerts and restarts', STOPS, (events) => stops(events, from, to)),
     grave(),
     part('Operator actions', ACTS, acts),
     part('Comments', COMMENTS, comments),

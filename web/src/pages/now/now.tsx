@@ -1,19 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-// The start page: does mail flow, and what needs me?
+// The start page: the health status, alerts, activity and connectors.
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
+import { clearedAlertsIn } from '../../alert-rows';
+import { activeAlerts, notices } from '../../alerts';
 import { count } from '../../format';
 import { connectorHref, live, liveState, silentSince } from '../../live';
-import { isMereWarning, needsYou } from '../../problems';
 import { useLoad } from '../../resource';
 import { param } from '../../router';
 import { Grid, Loaded, Section, Shape, Text } from '../../ui';
 import { COLUMNS, sorted } from '../connectors/columns';
 import { passesMail } from '../connectors/health';
 import { Jobs } from '../queue/jobs';
+import { Alerts } from './alerts';
 import { banner } from './banner';
 import { Cards } from './cards';
-import { Problems } from './problems';
 import './now.css';
 import { SoundButton } from './sound';
 
@@ -54,7 +55,7 @@ function Connectors() {
         view={param('sort')}
       />
       {rows.length < all.length && (
-        <a href="/connectors">and {count(all.length - rows.length)} more that pass mail</a>
+        <a href="/connectors">and {count(all.length - rows.length)} more without a fault</a>
       )}
     </Section>
   );
@@ -69,31 +70,19 @@ function FirstSteps({ status }: { status: Api.Status }) {
 export default function Overview() {
   const [dialog, show] = useState<ComponentChildren>(null);
   const status = live.status.value;
-  const problems = live.attention.value;
+  const cleared = clearedAlertsIn(live.attention.value);
   return (
     <>
       <Verdict />
       <Jobs />
       {status && (
         <div class="stack">
-          <Problems title="Needs you" problems={needsYou.value} foldAt={8} show={show} />
-          <Problems
-            title="Just solved"
-            problems={problems.filter(
-              (problem) => problem.level === 'solved' && !isMereWarning(problem),
-            )}
-            foldAt={3}
-            show={show}
-          />
+          <Alerts title="Active alerts" alerts={activeAlerts.value} foldAt={8} show={show} />
+          <Alerts title="Notices" alerts={notices.value} foldAt={5} show={show} />
           {!live.connectors.value.length && <FirstSteps status={status} />}
           <Cards status={status} />
           {live.connectors.value.length > 0 && <Connectors />}
-          <Problems
-            title="Not acknowledged"
-            problems={problems.filter(isMereWarning)}
-            foldAt={5}
-            show={show}
-          />
+          <Alerts title="Recently cleared" alerts={cleared} foldAt={3} show={show} />
         </div>
       )}
       {dialog}

@@ -1,118 +1,121 @@
 // SPDX-License-Identifier: Apache-2.0
-// What can be done about a problem, as buttons and links.
+// The actions that x400d offers for an alert. The fix comes first.
 import type { ComponentChildren } from 'preact';
-import { call } from '../../api';
+import { isNotice } from '../../alert-rows';
 import { nameOf, withQuery } from '../../format';
-import { isMereWarning } from '../../problems';
-import { Button, copy } from '../../ui';
+import { Button, Command } from '../../ui';
 import { fieldHref } from '../connectors/links';
-import { Acknowledge } from '../events/acknowledge';
 import { OrderDialog } from '../queue/orders';
 
-/** Dialogs belong to the page, because their row may be solved while they are open. */
+/** Dialogs belong to the page, because their row may disappear while they are open. */
 export type ShowDialog = (dialog: ComponentChildren) => void;
 
 // These bring dialogs and drafts along, so they are fetched when a button needs them.
 const act = async (action: 'open' | 'enable' | 'resume', dns: Api.Dn[]) =>
   (await import('../connectors/actions')).act(action, dns);
 
-/** "local-mta-password" is checked as "password". */
+const SUBJECTS: Record<string, string> = {
+  'local-mta-name': 'our name',
+  'local-mta-password': 'our password',
+  'local-address': 'source address',
+  'old-password-until': 'passwords',
+  'two-way-alternate': 'dialogue mode',
+  tls: 'TLS',
+};
 const subjectOf = (attribute: string) =>
-  ({ 'two-way-alternate': 'dialogue mode', tls: 'TLS', 'old-password-until': 'passwords' })[
-    attribute
-  ] ?? attribute.replace(/^.*-/, '');
+  SUBJECTS[attribute] ?? attribute.replaceAll('-', ' ').replace('mta', 'MTA');
 
-const link = (label: string, href: string) => (
-  <a class="button small" href={href}>
-    {label}
-  </a>
-);
-const button = (label: string, run: () => unknown) => (
-  <Button small need="operate" onClick={run}>
-    {label}
-  </Button>
-);
+type Action =
+  { label: string; href: string } | { label: string; run: () => unknown; need?: 'configure' };
 
-interface OfferProps {
-  problem: Api.Attention;
-  offer: Api.Offer;
-  show: ShowDialog;
-}
-
-export function Offer({ problem, offer, show }: OfferProps) {
+function actionOf(alert: Api.Attention, offer: Api.Offer, show: ShowDialog): Action | undefined {
   const { action, with: text = '' } = offer;
-  const dn = problem.object ?? '';
+  const dn = alert.object ?? '';
+  const name = encodeURIComponent(nameOf(dn));
   const close = () => show(null);
+  async function test() {
+    const { TestDialog } = await import('../connectors/test');
+    show(<TestDialog dns={[dn]} onClose={close} />);
+  }
   async function addHost() {
     const { AddHostDialog } = await import('../connectors/add-host');
-    const authenticated = offer === problem.offers[0];
+    // x400d lists this offer first only if the partner's name and password were correct.
+    const authenticated = offer === alert.offers[0];
     show(<AddHostDialog {...{ dn, authenticated }} host={text} onClose={close} />);
   }
   switch (action) {
     case 'test':
-      return button('Test now', async () => {
-        const { TestDialog } = await import('../connectors/test');
-        show(<TestDialog dns={[dn]} onClose={close} />);
-      });
+      return { label: 'Test now', run: test };
     case 'open':
-      return button('Try now', () => act(action, [dn]));
+      return { label: 'Try now', run: () => act(action, [dn]) };
+    case 'enable':
+      return { label: 'Enable', run: () => act(action, [dn]) };
+    case 'resume':
+      return { label: 'Resume', run: () => act(action, [dn]) };
     case 'edit':
-      return link(`Check ${subjectOf(text)}`, fieldHref(dn, text));
+      return { label: `Check ${subjectOf(text)}`, href: fieldHref(dn, text) };
     case 'add-host':
-      // The MTA offers it first only if the caller's name and password were right. Once that partner
-      // has a problem of its own, the button stands there.
-      if (offer === problem.offers[0] && isMereWarning(problem)) return null;
-      return (
-        <Button
-          small
-          kind={offer === problem.offers[0] ? 'primary' : 'quiet'}
-          need="configure"
-          onClick={addHost}
-        >
-          Add this address
-        </Button>
-      );
+      return { label: 'Add this address', run: addHost, need: 'configure' };
     case 'queue':
-    case 'events':
     case 'track':
-      return link('Show', withQuery(`/${action}`, { q: text }));
+      return { label: 'Show messages', href: withQuery(`/${action}`, { q: text }) };
+    case 'events':
+      if (alert.event) return undefined; // Its description already links to the events.
+      return { label: 'Show events', href: withQuery('/events', { q: text }) };
     case 'certificates':
-      return link('Check certificate', withQuery('/certificates', { file: text }));
+      return { label: 'Check certificate', href: withQuery('/certificates', { file: text }) };
     case 'gateway':
-      return link('Show', `/gateways/${encodeURIComponent(nameOf(dn))}`);
+      return { label: 'Show gateway', href: `/gateways/${name}` };
     case 'aftn-channel':
     case 'aftn-cases':
-      return link('Show', `/aftn/${encodeURIComponent(nameOf(dn))}/cases/${text}`);
+      return { label: 'Open control position', href: `/aftn/${name}/cases/${text}` };
     case 'cluster':
-      return link('Show', '/cluster');
+      return { label: 'Show cluster', href: '/cluster' };
     case 'mailbox':
-      return link('Show', `/mailboxes/${encodeURIComponent(nameOf(dn))}`);
+      return { label: 'Show mailbox', href: `/mailboxes/${name}` };
     case 'reroute':
     case 'release':
-      return button(action === 'release' ? 'Release' : 'Reroute', () =>
-        show(<OrderDialog action={action} target={{ filter: text }} onClose={close} />),
-      );
-    case 'enable':
-      return button('Enable', () => act(action, [dn]));
-    case 'resume':
-      return button('Resume', () => act(action, [dn]));
-    case 'acknowledge':
-      return (
-        <Acknowledge
-          events={[Number(text), ...(problem.event?.related ?? [])]}
-          count={problem.event?.related ? undefined : problem.count}
-          text={problem.summary ?? problem.text}
-        />
-      );
-    case 'dismiss':
-      return button('Dismiss', () =>
-        call('POST /v1/attention', { body: { id: problem.id, dismiss: true } }),
-      );
+      return {
+        label: action === 'release' ? 'Release' : 'Reroute',
+        run: () => show(<OrderDialog action={action} target={{ filter: text }} onClose={close} />),
+      };
     case 'command':
-      return (
-        <Button small title={text} onClick={() => copy(text)}>
-          Copy command
-        </Button>
-      );
+    case 'acknowledge':
+    case 'dismiss':
+      return undefined;
   }
+}
+
+interface OffersProps {
+  alert: Api.Attention;
+  show: ShowDialog;
+}
+
+function Offer({ alert, offer, show }: OffersProps & { offer: Api.Offer }) {
+  if (offer.action === 'command') return <Command>{offer.with ?? ''}</Command>;
+  const action = actionOf(alert, offer, show);
+  if (!action) return null;
+  const isNeeded = !isNotice(alert) || offer.action === 'add-host';
+  const kind = offer === alert.offers[0] && isNeeded ? 'primary' : undefined;
+  if ('href' in action)
+    return (
+      <a class={`button small ${kind ?? ''}`} href={action.href}>
+        {action.label}
+      </a>
+    );
+  return (
+    <Button small kind={kind} need={action.need ?? 'operate'} onClick={action.run}>
+      {action.label}
+    </Button>
+  );
+}
+
+export function Offers({ alert, show }: OffersProps) {
+  return (
+    <div class="row alert-offers">
+      {alert.offers.map((offer) => (
+        <Offer key={`${offer.action} ${offer.with}`} {...{ alert, offer, show }} />
+      ))}
+    </div>
+  );
 }

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Two tones, repeated on every page while mail is stopped or urgent mail is late, until somebody
-// takes the problem.
+// acknowledges the alert.
 import { computed, effect, signal } from '@preact/signals';
 import { endedUnnoticed } from '../../activity';
-import { live, stale } from '../../live';
+import { soundsAlarm } from '../../alert-rows';
+import { openAlerts } from '../../alerts';
+import { stale } from '../../live';
 import { prefer, preferences } from '../../preferences';
 import { signedIn } from '../../session';
 import { Button } from '../../ui/button';
@@ -12,15 +14,14 @@ const REPEAT_MS = 4000;
 let audio: AudioContext | undefined;
 /** Browsers keep a page silent until it has been touched. */
 const blocked = signal(false);
-/** Nobody can take the loss of x400d, so that is silenced in this browser alone. */
+/** Nobody can acknowledge the loss of x400d, so that is silenced in this browser alone. */
 const lossSilenced = signal(false);
 
 const ringing = computed(() => {
   if (!preferences.value.sound) return false;
   if (!signedIn.value) return endedUnnoticed.value;
   if (stale.value) return !lossSilenced.value;
-  // An alarm of the control position rings until it is confirmed there.
-  return live.attention.value.some((m) => m.alarm && (!m.owner || m.rule === 'aftn-alarm'));
+  return openAlerts.value.some(soundsAlarm);
 });
 
 function ring(): void {
@@ -67,7 +68,7 @@ export function SoundButton() {
   return (
     <Button
       kind="quiet"
-      title="Rings while mail is stopped or urgent mail is late, until somebody takes it"
+      title="Sounds for critical alerts and urgent warnings until they are acknowledged"
       onClick={toggle}
     >
       Sound is {sound ? 'on' : 'off'}

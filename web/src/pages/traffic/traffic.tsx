@@ -11,7 +11,16 @@ import { Plot } from '../../ui/plot';
 import { DAY_MS } from '../../ui/plot-ticks';
 import './traffic.css';
 
-type Partner = Api.PartnerTraffic;
+interface Partner extends Api.PartnerTraffic {
+  /** Recipients of outbound mail that either side has bounced. */
+  'bounced-out': number;
+}
+
+/** Release 0.4.0 does not report `bounced`. */
+const withBounces = (p: Api.PartnerTraffic): Partner => ({
+  ...p,
+  'bounced-out': p.returned + (p.bounced || 0),
+});
 
 /** So many always lie within the 400 days that are kept. */
 const MONTHS = 13;
@@ -26,8 +35,8 @@ const FIGURES = [
   ['octets-out', 'Size out', size, 80],
   ['failures-in', 'Failed in', count, 80],
   ['failures-out', 'Failed out', count, 90],
-  ['rejected', 'Rejected', count, 85],
-  ['returned', 'Returned', count, 85],
+  ['rejected', 'Bounced in', count, 98],
+  ['bounced-out', 'Bounced out', count, 104],
   ['mean-delay-ms', 'Mean delay', delay, 100],
   ['longest-delay-ms', 'Longest', delay, 85],
 ] as const;
@@ -116,11 +125,15 @@ export default function Traffic() {
               <Chart title="Messages per day" traffic={data} hours={24} />
               <Chart title="Messages per hour" traffic={data} hours={1} />
             </div>
+            <p class="dim">
+              “Failed” counts connections and transfers. “Bounced” counts recipients: inbound that
+              we bounced, and outbound that we or the partner bounced.
+            </p>
             <Grid
               main
               label="Partners"
               columns={COLUMNS}
-              rows={sortRows(data.partners, param('sort'), ORDERS)}
+              rows={sortRows(data.partners.map(withBounces), param('sort'), ORDERS)}
               id={(p) => `${p.connector} ${p.removed}`}
               href={(p) => withParams({ connector: p.removed ? null : p.connector })}
               empty={<Empty title="There are no partners" />}

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+// Turns the flat list of /v1/attention into one alert for each fault. x400d decides the severities
+// and what belongs together.
+import type { Tone } from './ui/state';
+
+export interface Alert extends Api.Attention {
+  /** The events and symptoms of the fault. */
+  parts: Api.Attention[];
+}
+
+export const SEVERITY_TONES: Record<Api.AlertSeverity, Tone> = {
+  critical: 'bad',
+  warning: 'warn',
+  notice: 'off',
+};
+
+export const isCleared = (entry: Api.Attention): boolean => entry.level === 'solved';
+
+/** During a rolling upgrade, nodes of release 0.4.0 report only a level. */
+export function severityOf({ severity, level, event }: Api.Attention): Api.AlertSeverity {
+  if (severity) return severity;
+  if (level === 'stopped') return 'critical';
+  return event ? 'notice' : 'warning';
+}
+
+export const isNotice = (entry: Api.Attention): boolean => severityOf(entry) === 'notice';
+export const toneOf = (entry: Api.Attention): Tone => SEVERITY_TONES[severityOf(entry)];
+
+/** An open entry whose row is missing or has cleared gets its own row, so that it is never hidden. */
+export function openAlertsIn(entries: readonly Api.Attention[]): Alert[] {
+  const open = entries.filter((entry) => !isCleared(entry));
+  const rowIds = new Set(open.filter((entry) => !entry['part-of']).map(({ id }) => id));
+  const isPart = (entry: Api.Attention) => rowIds.has(entry['part-of'] ?? '');
+  const parts = open.filter(isPart);
+  return open
+    .filter((entry) => !isPart(entry))
+    .map((row) => ({ ...row, parts: parts.filter((part) => part['part-of'] === row.id) }));
+}
+
+/** Acknowledged events are left out: they remain in the event log. */
+export function clearedAlertsIn(entries: readonly Api.Attention[]): Alert[] {
+  return entries
+    .filter((entry) => isCleared(entry) && !entry['part-of'] && !entry.event)
+    .map((row) => ({ ...row, parts: [] }));
+}
+
+/** An alarm of the AFTN control position sounds until it is confirmed there. */
+export const soundsAlarm = (alert: Alert): boolean =>
+  [alert, ...alert.parts].some(
+    ({ alarm, rule }) => alarm && (!alert.owner || rule === 'aftn-alarm'),
+  );
