@@ -76,11 +76,23 @@ struct io_conn *blocking_io_init(struct blocking_io *b, int fd, int stop)
     return (void *)b;
 }
 
+/* An idle association waits in steps that are too short for connection_read() to detect a dead
+ * peer, so the peer is also watched across them. */
+static int read_input(struct blocking_io *b, uint8_t input[PIECE])
+{
+    const int64_t until = b->fire_at < b->deadline ? b->fire_at : b->deadline;
+    const int got = connection_read(b->fd, b->stop, input, until);
+
+    if (got != X4_ETIMEOUT || !net_peer_is_dead(&b->watch, b->fd, clock_ms(), NET_DEAD_MS))
+        return got;
+    net_discard_on_close(b->fd);
+    return X4_ENET;
+}
+
 int blocking_io_turn(struct blocking_io *b)
 {
     uint8_t input[PIECE];
-    const int got =
-        connection_read(b->fd, b->stop, input, b->fire_at < b->deadline ? b->fire_at : b->deadline);
+    const int got = read_input(b, input);
 
     if (got > 0) {
         b->callbacks->on_data(b->ctx, slice_make(input, (size_t)got));

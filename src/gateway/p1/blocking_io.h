@@ -10,6 +10,7 @@
 
 #include "gateway/core/connection.h"
 #include "io/io.h"
+#include "net/dead_peer.h"
 
 struct blocking_io {
     struct io io;     /* A pointer to this struct also serves as its timer and its connection. */
@@ -20,6 +21,7 @@ struct blocking_io {
     void (*fire)(void *ctx);
     void *ctx; /* of both the callbacks and the timer */
     int64_t fire_at;
+    struct net_watch watch;
 };
 
 /* Takes over a connected socket, and returns its handle for the operations of io.h. */

@@ -2,8 +2,8 @@
 /* The event loop closes the connections of dead peers, and no others. The test supplies the time
  * and the kernel's statistics; tests/system/test_dead_links.py uses a real network. */
 #include <linux/tcp.h>
-#define _NETINET_TCP_H 1 /* NOLINT: libuv would include the C library's shorter struct tcp_info.   \
-                          */
+/* Otherwise libuv would include the C library's shorter struct tcp_info. */
+#define _NETINET_TCP_H 1 /* NOLINT */
 
 #include "io/uv_internal.h"
 #include "loop.h"

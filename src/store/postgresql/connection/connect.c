@@ -39,8 +39,8 @@ struct opening {
 /* The settings of each session. Queues go from empty to long within seconds, so a query plan must
  * not depend on statistics: it is made once, and uses indexes. Parameters hold mail and passwords,
  * so they are kept out of the server's error messages. With the keepalives, the server notices a
- * dead node as soon as we notice a dead server. A setting that the server's version does not know
- * is skipped. */
+ * dead node as soon as we notice a dead server; tcp_user_timeout covers the time in which its
+ * output is unacknowledged. A setting that the server's version does not know is skipped. */
 static const struct pg_statement settings = {
     "bb",
     "SELECT set_config(name, value, FALSE) FROM (VALUES ('search_path', encode($1, 'escape')),"
@@ -53,7 +53,7 @@ static const struct pg_statement settings = {
     " ('statement_timeout', '0'), ('idle_session_timeout', '0'), ('transaction_timeout', '0'),"
     " ('idle_in_transaction_session_timeout', '10s'), ('client_connection_check_interval', '1s'),"
     " ('tcp_keepalives_idle', '2'), ('tcp_keepalives_interval', '1'),"
-    " ('tcp_keepalives_count', '3'),"
+    " ('tcp_keepalives_count', '3'), ('tcp_user_timeout', '5s'),"
     " ('synchronous_commit', CASE current_setting('synchronous_commit')"
     "  WHEN 'remote_apply' THEN 'remote_apply' ELSE 'on' END)) AS settings (name, value)"
     " WHERE name = '" PG_SESSION_SETTING "' OR current_setting(name, TRUE) IS NOT NULL"};
