@@ -25,9 +25,9 @@ bool mta_candidate_works(const struct mta_hop_candidate *c)
 
 /* Compares candidates with equally specific address spaces, as Exchange does: first by activation,
  * then whether the last open failed, then by cost, then letters before a space, then 1988 before
- * 1984 (R9.4), then by length of the queue. Before all that, a report avoids a next hop that it has
- * already passed, even if it must then wait: it would be dropped there as a loop, and nobody would
- * be told (R4.8d). */
+ * 1984 (R9.4), then by length of the queue. Before all that, an object avoids a next hop that it
+ * has already passed, even if it must then wait. It would be taken for a loop there: a message
+ * would bounce, and a report would be dropped (R4.8d). */
 static bool better(const struct mta_hop_candidate *a, const struct mta_hop_candidate *b)
 {
     if (a->passed != b->passed)
@@ -133,33 +133,47 @@ static struct mta_queue *queue_for(struct mta *mta, const struct mta_next_hop *h
                                                                                : query->stand_in;
 }
 
-/* ---- where a report has been ----------------------------------------------------------------- */
+/* ---- where an object has been ---------------------------------------------------------------- */
 
-/* The traces of a report. The internal one is decoded when it is first needed. */
+/* The traces of an object. The internal one is decoded when it is first needed. */
 struct traces {
-    const struct mts_report *report;
+    const struct ber_list *external, *extensions;
     struct arena *arena;
-    struct ber_list internal;
-    bool is_decoded;
+    struct mta_trace_memo *memo;
     struct mts_identity shown; /* the MTA that was found last; many connectors may lead to it */
 };
+
+/* The recipients of a message share one memo. own_memo and arena are for other queries. */
+static struct traces traces_of(const struct mta_route_query *query, struct mta_trace_memo *own_memo,
+                               struct arena *arena)
+{
+    const struct mts_report *report = query->report;
+
+    return (struct traces){
+        .external = report ? &report->envelope.trace : &query->envelope->trace,
+        .extensions = report ? &report->envelope.extensions : &query->envelope->extensions,
+        .arena = query->choices ? query->choices->arena : arena,
+        .memo = query->choices ? &query->choices->trace : own_memo,
+    };
+}
 
 /* An internal trace that cannot be read counts as empty. */
 static const struct ber_list *internal_trace(struct traces *t)
 {
+    struct mta_trace_memo *memo = t->memo;
     int error = X4_OK;
 
-    if (!t->is_decoded)
-        t->internal = mts_internal_trace(&t->report->envelope.extensions, t->arena, &error);
+    if (!memo->is_decoded)
+        memo->internal = mts_internal_trace(t->extensions, t->arena, &error);
     if (error)
-        t->internal.count = 0;
-    t->is_decoded = true;
-    return &t->internal;
+        memo->internal.count = 0;
+    memo->is_decoded = true;
+    return &memo->internal;
 }
 
-/* Do the report's traces show this next hop? One in our domain is recognized by its MTA name, and
+/* Do the traces show this next hop? One in our domain is recognized by its MTA name, and
  * any other by the domain that the operator has configured for it. */
-static bool has_passed(const struct mta *mta, struct traces *t, const struct mta_next_hop *hop)
+static bool traces_show(const struct mta *mta, struct traces *t, const struct mta_next_hop *hop)
 {
     const bool elsewhere = hop->trace == MTA_TRACE_EXTERNAL;
     struct mts_identity next = {.gdi = elsewhere ? hop->domain : mta->settings->identity.gdi};
@@ -173,18 +187,29 @@ static bool has_passed(const struct mta *mta, struct traces *t, const struct mta
         mts_gdi_equal(&next.gdi, &t->shown.gdi))
         return true;
     limits.reroutes = 0; /* other MTAs need not tolerate a second visit after rerouting */
-    loop = mts_loop_check(&next, &t->report->envelope.trace, elsewhere ? NULL : internal_trace(t),
-                          elsewhere, &limits);
+    loop = mts_loop_check(&next, t->external, elsewhere ? NULL : internal_trace(t), elsewhere,
+                          &limits);
     if (loop != MTS_LOOP_EXTERNAL && loop != MTS_LOOP_INTERNAL)
         return false;
     t->shown = next;
     return true;
 }
 
-bool mta_report_has_passed(const struct mta *mta, const struct mts_report *report,
-                           const struct mta_next_hop *hop, struct arena *arena)
+static bool has_passed(const struct mta *mta, struct traces *t, const struct mta_next_hop *hop)
 {
-    return has_passed(mta, &(struct traces){.report = report, .arena = arena}, hop);
+    if (t->memo->last_dn != hop->dn)
+        t->memo->has_passed_last = traces_show(mta, t, hop);
+    t->memo->last_dn = hop->dn;
+    return t->memo->has_passed_last;
+}
+
+bool mta_has_passed(const struct mta *mta, const struct mta_route_query *query,
+                    const struct mta_next_hop *hop, struct arena *arena)
+{
+    struct mta_trace_memo memo = {.is_decoded = false};
+    struct traces traces = traces_of(query, &memo, arena);
+
+    return has_passed(mta, &traces, hop);
 }
 
 /* ---- one address space ----------------------------------------------------------------------- */
@@ -194,7 +219,7 @@ struct search {
     struct mta *mta;
     const struct mta_route_query *query;
     const struct mts_recipient *redirect; /* see redirected() */
-    struct traces *traces; /* of a report for which more than one connector matches; else NULL */
+    struct traces *traces; /* set if next hops that the object has passed are avoided */
 };
 
 /* Keeps the better of two routes or, while there is none, the more telling reason for that. Returns
@@ -261,7 +286,7 @@ struct mta_choice {
     struct mta_choice *next;
     const struct route_candidate *rows;
     const char *exclude;
-    bool must_work, has_sender;
+    bool must_work, has_sender, avoids_passed;
     bool asks_for_1984, asks_for_redirections; /* true if any of its connectors needs that test */
     struct {
         struct mta_hop_candidate best; /* used if redirections are ignored */
@@ -280,7 +305,8 @@ static struct mta_choice *choice_for(const struct search *s, const struct route_
 
     for (c = *bucket; c; c = c->next) {
         if (c->rows == space->rows && c->exclude == query->exclude &&
-            c->must_work == query->must_work && c->has_sender == (query->sent_as != NULL))
+            c->must_work == query->must_work && c->has_sender == (query->sent_as != NULL) &&
+            c->avoids_passed == (s->traces != NULL))
             return c;
     }
     c = arena_alloc(query->choices->arena, sizeof(*c));
@@ -290,6 +316,7 @@ static struct mta_choice *choice_for(const struct search *s, const struct route_
                              .rows = space->rows,
                              .exclude = query->exclude,
                              .must_work = query->must_work,
+                             .avoids_passed = s->traces != NULL,
                              .has_sender = query->sent_as != NULL};
     for (size_t i = 0; i < space->count; i++) {
         const struct mta_next_hop *hop = &s->mta->settings->next_hops[space->rows[i].target];
@@ -323,6 +350,8 @@ static bool rank(const struct search *s, const struct route_match *space, struct
         candidates[i] = candidate_of(s, &space->rows[i], NULL);
         if (candidates[i].why == MTA_ROUTE_NOMEM)
             return false;
+        if (s->traces && candidates[i].queue)
+            candidates[i].passed = has_passed(s->mta, s->traces, candidates[i].hop);
     }
     qsort(candidates, space->count, sizeof(*candidates), compare_candidates);
     *out = (struct ranking){.candidates = candidates, .count = space->count};
@@ -409,13 +438,8 @@ static bool has_several_targets(const struct route_matches *all)
     return false;
 }
 
-struct mta_hop_candidate mta_best_candidate(struct mta *mta, const struct route_matches *all,
-                                            const struct mta_route_query *query,
-                                            struct arena *arena)
+static struct mta_hop_candidate best_of_all(const struct search *s, const struct route_matches *all)
 {
-    struct traces traces = {.report = query->report, .arena = arena};
-    const struct search s = {mta, query, redirected(query),
-                             query->report && has_several_targets(all) ? &traces : NULL};
     struct mta_hop_candidate best = {.why = MTA_ROUTE_UNKNOWN};
 
     for (size_t i = 0; i < all->count; i++) {
@@ -423,10 +447,51 @@ struct mta_hop_candidate mta_best_candidate(struct mta *mta, const struct route_
 
         if (best.queue && all->items[i].group != best.group)
             break; /* less specific */
-        c = recall_best(&s, &all->items[i]);
+        c = recall_best(s, &all->items[i]);
         c.group = all->items[i].group;
         if (!prefer(&best, &c))
             break;
     }
     return best;
+}
+
+static bool is_main_route(const struct route_matches *all, const struct mta_hop_candidate *c)
+{
+    for (size_t i = 0; i < all->count && all->items[i].group == c->group; i++) {
+        if (all->items[i].count && all->items[i].rows[0].cost < c->row->cost)
+            return false;
+    }
+    return c->group == all->items[0].group;
+}
+
+/* Some second visits are intended. A message has to enter its recipient's domain, which may have
+ * several sites. Within our domain, a gateway may get its own messages back on the main route. */
+static bool may_revisit(const struct route_matches *all, const struct mta_route_query *query,
+                        const struct mta_hop_candidate *c)
+{
+    if (query->report)
+        return false;
+    if (c->hop->trace == MTA_TRACE_EXTERNAL)
+        return c->hop->has_domain && mta_is_in_domain(query->to, &c->hop->domain);
+    return is_main_route(all, c);
+}
+
+/* The traces rarely matter, so they are first searched only for the winner. */
+struct mta_hop_candidate mta_best_candidate(struct mta *mta, const struct route_matches *all,
+                                            const struct mta_route_query *query,
+                                            struct arena *arena)
+{
+    struct search s = {mta, query, redirected(query), .traces = NULL};
+    const struct mta_hop_candidate best = best_of_all(&s, all);
+    const bool has_traces = query->report || query->envelope;
+    struct mta_trace_memo memo = {.is_decoded = false};
+    struct traces traces;
+
+    if (!best.queue || !has_traces || !has_several_targets(all) || may_revisit(all, query, &best))
+        return best;
+    traces = traces_of(query, &memo, arena);
+    if (!has_passed(mta, &traces, best.hop))
+        return best;
+    s.traces = &traces;
+    return best_of_all(&s, all);
 }

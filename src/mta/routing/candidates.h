@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Chooses among the connectors whose address spaces match a recipient (R2.11). It says why a
- * connector cannot take the recipient, tells whether a report has already passed a next hop, and
+ * connector cannot take the recipient, tells whether an object has already passed a next hop, and
  * picks the best of the usable ones. Only routes.c uses this. */
 #pragma once
 
@@ -15,7 +15,7 @@ struct mta_hop_candidate {
     unsigned group; /* of equally specific address spaces */
     const struct mta_next_hop *hop;
     enum mta_activation activation;
-    bool passed; /* the report has been there */
+    bool passed; /* the object has been there */
 };
 
 /* Does its connector send at present? */
@@ -25,9 +25,9 @@ enum mta_activation mta_candidate_activation(const struct mta_queue *queue,
 /* Says why this next hop cannot take the recipient, or MTA_ROUTE_FOUND if it can. */
 enum mta_no_route mta_candidate_obstacle(struct mta *mta, const struct mta_next_hop *hop,
                                          const struct mta_route_query *query);
-/* Do the traces of a report show this next hop? The arena is for the internal one. */
-bool mta_report_has_passed(const struct mta *mta, const struct mts_report *report,
-                           const struct mta_next_hop *hop, struct arena *arena);
+/* Do the traces of the query's object show this next hop? The arena is for the internal one. */
+bool mta_has_passed(const struct mta *mta, const struct mta_route_query *query,
+                    const struct mta_next_hop *hop, struct arena *arena);
 /* Returns the best candidate of the most specific address spaces that have a usable one. */
 struct mta_hop_candidate mta_best_candidate(struct mta *mta, const struct route_matches *all,
                                             const struct mta_route_query *query,

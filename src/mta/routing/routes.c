@@ -153,7 +153,7 @@ struct mta_route mta_find_route(struct mta *mta, const struct mta_route_query *q
     return route_of(&best);
 }
 
-/* A report that has no other way than to where it has been, such as a second site of a domain, may
+/* An object that has no other way than to where it has been, such as a second site of a domain, may
  * use any connector that leads there. */
 static bool waits_to_go_back(const struct mta *mta, const struct mta_route_query *query)
 {
@@ -163,7 +163,7 @@ static bool waits_to_go_back(const struct mta *mta, const struct mta_route_query
 
     arena_init(&arena, LOOKUP_ARENA);
     back = mta_describe_next_hop(mta, query->exclude, &hop) &&
-           mta_report_has_passed(mta, query->report, &hop, &arena);
+           mta_has_passed(mta, query, &hop, &arena);
     arena_free(&arena);
     return back;
 }

@@ -16,9 +16,9 @@ struct mta_route_query {
     const char *from;     /* DN of the connector it came from, which is never chosen; "" none */
     const char *exclude;  /* DN of another connector that cannot take it, "" none */
     uint64_t content_len; /* 0 for reports, which have no size limit (R4.8b) */
-    const struct mts_envelope *envelope; /* to see whether it has a 1984 form; NULL: a report */
-    const struct mts_envelope *sent_as;  /* for delivery restrictions; NULL: none apply */
-    unsigned borrowed;                   /* as in struct mta_senders */
+    const struct mts_envelope *envelope;       /* for its trace and its 1984 form; NULL: a report */
+    const struct mts_envelope *sent_as;        /* for delivery restrictions; NULL: none apply */
+    unsigned borrowed;                         /* as in struct mta_senders */
     const struct mta_redirectors *redirectors; /* also for restrictions; or NULL */
     const struct mts_report *report;           /* to see where it has been; NULL: not a report */
     uint32_t recipient;                        /* index in the envelope */

@@ -27,6 +27,14 @@ struct mta_group {
 
 enum { MTA_CHOICE_BUCKETS = 16 };
 
+/* What routing has found out about the traces of one object. */
+struct mta_trace_memo {
+    struct ber_list internal;
+    bool is_decoded;
+    const char *last_dn; /* of the connector that was looked for last */
+    bool has_passed_last;
+};
+
 /* Caches the choices that were made for one object among connectors that share an address space, so
  * that these are not compared again for each recipient. The choices depend on the settings and the
  * state of the queues, and so hold only until we return to the event loop. An empty cache is all
@@ -34,6 +42,7 @@ enum { MTA_CHOICE_BUCKETS = 16 };
 struct mta_choices {
     struct arena *arena;
     struct mta_choice *buckets[MTA_CHOICE_BUCKETS];
+    struct mta_trace_memo trace;
 };
 
 /* routing/: where the recipients go. */

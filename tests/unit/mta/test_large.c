@@ -818,6 +818,8 @@ static struct mta_item *queue_for_berlin(struct bench *b, size_t count, bool is_
     const struct ber_list *all = &apdu->message.envelope.recipients;
     struct or_name eva;
 
+    if (!is_from_paris) /* The message's trace must not show the domain of Paris either. */
+        bench_change(b, TO_PARIS, "{\"remote-gdi\": {\"country\": \"FR\", \"admd\": \"OTHER\"}}");
     assert_int_equal(or_name_parse(slice_str(EVA), &b->arena, &eva, NULL), X4_OK);
     for (size_t i = 0; i < count; i++)
         BER_ITEM(*all, struct mts_recipient, i)->name = eva;

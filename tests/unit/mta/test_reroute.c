@@ -281,6 +281,36 @@ static void a_relayed_message_is_not_rerouted_to_where_it_came_from(void **state
     assert_false(bench_has_event(b, EVENT_REROUTED));
 }
 
+/* The message comes from the domain of Paris, but through a third MTA. */
+static void receive_from_bistro(struct bench *b, const char *to)
+{
+    const struct letter letter = {.originator = BOB, .recipients = {to}};
+
+    assert_int_equal(bench_receive(b, "/cn=gone", bench_foreign(b, &letter, CONTENT)), X4_OK);
+}
+
+static void a_message_waits_rather_than_enter_a_domain_in_its_trace(void **state)
+{
+    struct bench *b = *state;
+
+    receive_from_bistro(b, EVA);
+    fail_open(b, TO_BERLIN);
+    receive_from_bistro(b, EVA);
+    assert_queued(b, 0, 2);
+    bench_change(b, TO_PARIS, IN_ACNE);
+    fail_open(b, TO_BERLIN);
+    assert_queued(b, 2, 0);
+}
+
+static void a_message_may_return_to_the_domain_of_its_recipient(void **state)
+{
+    struct bench *b = *state;
+
+    bench_change(b, TO_BERLIN, "{\"address-spaces\": [{\"space\": \"C=FR\", \"cost\": 90}]}");
+    receive_from_bistro(b, BOB);
+    assert_queued(b, 1, 0);
+}
+
 static void only_those_with_another_way_are_rerouted(void **state)
 {
     struct bench *b = *state;
@@ -815,6 +845,8 @@ int main(void)
         T(a_relayed_message_is_not_rerouted_to_where_it_came_from),
         T(only_those_with_another_way_are_rerouted),
         T(a_rerouted_copy_is_the_same_after_a_restart),
+        T(a_message_waits_rather_than_enter_a_domain_in_its_trace),
+        T(a_message_may_return_to_the_domain_of_its_recipient),
         T(no_retry_is_awaited_at_a_removed_connector),
         T(refusals_used_up_send_it_another_way),
         T(what_may_have_arrived_goes_nowhere_else),
