@@ -70,6 +70,9 @@ struct io_conn_cb {
     void (*on_data)(void *ctx, struct slice octets);
     void (*on_writable)(void *ctx);
     void (*on_closed)(void *ctx, int error, const char *text); /* X4_OK: peer's FIN or our close */
+    /* May be NULL. Comes just before on_closed() if the connection has failed and the last octet
+     * that was written has certainly not reached the peer. */
+    void (*on_unsent)(void *ctx);
 };
 
 struct io_connect_params {
@@ -131,6 +134,8 @@ struct io_ops {
     /* In on_data: the peer waits for our answer, which carries TCP's acknowledgement, too. So none
      * has to be sent separately. */
     void (*no_separate_ack)(struct io_conn *conn);
+    /* Has the peer's TCP acknowledged everything that was written? */
+    bool (*is_acknowledged)(struct io_conn *conn);
     /* Closes after the output is sent (graceful), or at once with a reset. No callback follows. */
     void (*close)(struct io_conn **conn, bool graceful);
     void (*conn_addrs)(const struct io_conn *conn, struct io_addr *local, struct io_addr *remote);

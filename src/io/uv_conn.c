@@ -93,6 +93,8 @@ void uv_conn_lost(struct io_conn *conn, int status)
 
     io_addr_print(&conn->remote, true, name);
     snprintf(text, sizeof(text), "connection with %s lost: %s", name, uv_reason_of(status));
+    if (conn->has_owner && conn->cb.on_unsent && net_has_unsent(uv_socket_fd(&conn->tcp)))
+        conn->cb.on_unsent(conn->ctx);
     conn_end(conn, uv_error_of(status), text);
 }
 

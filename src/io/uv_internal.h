@@ -137,6 +137,7 @@ int uv_op_connect(struct io *io, const struct io_connect_params *params,
                   const struct io_conn_cb *cb, void *ctx, struct io_conn **out);
 void uv_op_accept(struct io_conn *conn, const struct io_conn_cb *cb, void *ctx);
 void uv_op_pause(struct io_conn *conn, bool paused);
+bool uv_op_is_acknowledged(struct io_conn *conn);
 void uv_op_no_separate_ack(struct io_conn *conn);
 void uv_op_close(struct io_conn **conn, bool graceful);
 bool uv_op_source_for(struct io *io, const struct io_addr *remote, struct io_addr *local);

@@ -319,6 +319,7 @@ static const struct io_ops ops = {
     .write = uv_op_write,
     .no_collecting = uv_op_no_collecting,
     .pause = uv_op_pause,
+    .is_acknowledged = uv_op_is_acknowledged,
     .no_separate_ack = uv_op_no_separate_ack,
     .close = uv_op_close,
     .conn_addrs = uv_op_conn_addrs,

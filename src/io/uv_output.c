@@ -72,6 +72,12 @@ size_t uv_op_write(struct io_conn *conn, struct slice octets)
     return octets_waiting(conn);
 }
 
+/* If the kernel cannot tell, the answer is yes, so that nobody waits in vain. */
+bool uv_op_is_acknowledged(struct io_conn *conn)
+{
+    return octets_waiting(conn) == 0 && net_unacknowledged(uv_socket_fd(&conn->tcp)) <= 0;
+}
+
 /* ---- the end of output ----------------------------------------------------------------------- */
 
 static void on_shutdown(uv_shutdown_t *req, int status)

@@ -259,11 +259,19 @@ static void on_closed(void *ctx, int error, const char *text)
     work(l);
 }
 
+static void on_unsent(void *ctx)
+{
+    struct link *l = ctx;
+
+    l->has_unsent = true;
+}
+
 static const struct io_conn_cb callbacks = {
     .on_connected = on_connected,
     .on_data = on_data,
     .on_writable = on_writable,
     .on_closed = on_closed,
+    .on_unsent = on_unsent,
 };
 
 /* ---- life ------------------------------------------------------------------------------------ */
@@ -351,6 +359,11 @@ void link_no_collecting(struct link *l)
 {
     if (l->conn && l->io->ops->no_collecting)
         l->io->ops->no_collecting(l->conn);
+}
+
+bool link_is_acknowledged(struct link *l)
+{
+    return l->conn && l->driver->output(l).len == 0 && l->io->ops->is_acknowledged(l->conn);
 }
 
 bool link_local_addr(const struct link *l, struct io_addr *local)

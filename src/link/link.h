@@ -43,7 +43,7 @@ struct link_user {
     void (*ended)(void *ctx);
 };
 
-/* Users read stack, rose, tls, received, unheard and unread_since only. */
+/* Users read stack, rose, tls, received, unheard, has_unsent and unread_since only. */
 struct link {
     struct io *io;
     const struct link_user *user;
@@ -62,12 +62,13 @@ struct link {
     /* Since this time the peer has taken less than a KiB of our output. INT64_MAX: none is
      * waiting. */
     int64_t unread_since;
-    bool blocked;   /* TCP has enough for now */
-    bool unheard;   /* the peer does not read, so we do not read from it */
-    bool held;      /* the user has stopped reading */
-    bool deferring; /* the user takes no events for now */
-    bool behind;    /* events were deferred; new input would pile up until they are handled */
-    bool ungreeted; /* accepted, and nothing has come yet */
+    bool blocked;    /* TCP has enough for now */
+    bool unheard;    /* the peer does not read, so we do not read from it */
+    bool held;       /* the user has stopped reading */
+    bool deferring;  /* the user takes no events for now */
+    bool behind;     /* events were deferred; new input would pile up until they are handled */
+    bool ungreeted;  /* accepted, and nothing has come yet */
+    bool has_unsent; /* the connection has failed before the end of our output was transmitted */
     bool paused;
     bool due; /* work must be done once more */
     bool over;
@@ -114,5 +115,7 @@ void link_defer_events(struct link *l, bool deferring);
 void link_no_collecting(struct link *l);
 /* The peer is waiting for our reply: TCP need not send a separate acknowledgement. */
 void link_no_separate_ack(struct link *l);
+/* Has the peer's TCP acknowledged all output of the stack? */
+bool link_is_acknowledged(struct link *l);
 /* False: there is no connection any more. */
 bool link_local_addr(const struct link *l, struct io_addr *local);

@@ -738,6 +738,9 @@ EVENT(USER_BIND_OF_1994, 20852, WARNING, X400,
 EVENT(DISTRESS_ARRIVED, 20900, WARNING, X400,
       "{mts-id}: a distress message (SS) from {originator} has arrived for {mailbox}",
       "Make sure that its recipient acts on it and sends the receipt. Then acknowledge this event.")
+EVENT(IN_DOUBT_OVERTAKEN, 20901, WARNING, X400,
+      "{mts-id}: from {originator} to {to}: stays queued for {connector}, which may already have it; later messages overtake it through {alternate}",
+      "Ask the recipient whether the message has arrived. To divert it at the risk of a duplicate, use: x400ctl queue reroute --in-doubt")
 EVENT(AFTN_ORDER_DONE, 20920, INFO, ADMIN,
       "{user} at {gateway} has {done}", "")
 EVENT(AFTN_ORDER_REPEATED, 20921, INFO, ADMIN,

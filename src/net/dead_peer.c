@@ -115,6 +115,11 @@ int64_t net_unacknowledged(int fd)
     return ioctl(fd, SIOCOUTQ, &bytes) ? -1 : bytes;
 }
 
+bool net_has_unsent(int fd)
+{
+    return read_info(fd).tcpi_notsent_bytes > 0;
+}
+
 void net_discard_on_close(int fd)
 {
     const struct linger reset = {.l_onoff = 1, .l_linger = 0};

@@ -44,6 +44,8 @@ bool net_peer_is_dead(struct net_watch *watch, int fd, int64_t now_ms, int64_t l
  * unknown. It still works after the connection has failed. After shutdown(), the FIN counts as one
  * byte. Unacknowledged bytes may have arrived: perhaps only the acknowledgement was lost. */
 int64_t net_unacknowledged(int fd);
+/* Returns true if the last byte written has never been transmitted, and so cannot have arrived. */
+bool net_has_unsent(int fd);
 /* Makes close() reset the connection. Otherwise the kernel keeps retransmitting pending output, and
  * delivers it if the link returns. */
 void net_discard_on_close(int fd);

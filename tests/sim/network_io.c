@@ -262,6 +262,12 @@ static void op_no_separate_ack(struct io_conn *c)
     c->host->net->no_separate_ack++;
 }
 
+/* Acknowledgements take no time, as long as the other machine can be reached. */
+static bool op_is_acknowledged(struct io_conn *c)
+{
+    return !c->connection->silent && !net_is_severed(c->host->net, c->host, net_other(c)->host);
+}
+
 static void op_close(struct io_conn **handle, bool graceful)
 {
     struct io_conn *c = *handle;
@@ -439,6 +445,7 @@ const struct io_ops net_io_ops = {
     .accept = op_accept,
     .write = op_write,
     .pause = op_pause,
+    .is_acknowledged = op_is_acknowledged,
     .no_separate_ack = op_no_separate_ack,
     .close = op_close,
     .conn_addrs = op_conn_addrs,

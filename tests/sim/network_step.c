@@ -106,11 +106,11 @@ static bool step_end(struct sim_net *net, struct io_conn *c)
     if (c->host->paused)
         return false;
     if (c->open && !c->dead && is_lost(net, c)) {
-        net_end_closed(c, X4_ENET, "connection timed out");
+        net_end_closed(c, X4_ETIMEOUT, "connection timed out");
         return true;
     }
     if (c->open && !c->dead && net_is_severed(net, c->host, from->host))
-        return false;
+        return net_land(c, net->now); /* Octets in flight wait in the inbox until it is over. */
     if (c->open && (c->reset || (c->reset_late && !c->len))) {
         net_end_closed(c, X4_ENET, "connection reset");
         return true;

@@ -372,6 +372,7 @@ void x400_dispatch(struct connector *base)
     struct x400_connector *c = x400_connector_of(base);
 
     x400_follow_address(c);
+    x400_watch_distress(c);
     if (x400_await_checkpoints(c) || await_public_hosts(c))
         return;
     if (c->base.queue->open_retry && x400_has_open(c)) /* It has outlasted a pause. */

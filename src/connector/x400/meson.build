@@ -1,5 +1,5 @@
 kind_sources += files(
-  ['assoc.c', 'cluster_node.c', 'dispatch.c', 'ping.c', 'timeouts.c', 'view.c', 'x400.c',
+  ['assoc.c', 'cluster_node.c', 'dispatch.c', 'ping.c', 'stuck_distress.c', 'timeouts.c', 'view.c', 'x400.c',
    'bind/association_recovery.c', 'bind/bind.c', 'bind/established.c', 'bind/initiator.c',
    'calling/attempts.c', 'calling/backoff.c', 'calling/mail_collection.c', 'calling/remote_hosts.c',
    'calling/public_hosts.c', 'calling/public_source.c',

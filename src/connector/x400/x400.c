@@ -4,6 +4,7 @@
 #include "connector/x400/x400.h"
 
 #include "base/error.h"
+#include "mta/spool/row_fetch.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -175,6 +176,7 @@ static void release(struct connector *base)
     x400_hosts_cancel(c);
     list_remove(&c->link);
     x400_resume_points_free(c);
+    mta_request_cancel(&c->distress.fetch);
     json_decref(c->failure);
     json_decref(c->collect.failure);
 }

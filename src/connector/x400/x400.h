@@ -19,6 +19,8 @@ void x400_assoc_call(struct x400_connector *c, const struct io_addr *remote, boo
 int64_t x400_timeouts_next(const struct x400_assoc *a);
 /* Acts on a timeout that has expired. */
 void x400_timeouts_check(struct x400_assoc *a);
+/* Times the connector's distress messages, and diverts them when they are stuck. */
+void x400_watch_distress(struct x400_connector *c);
 int x400_node_init(struct x400 *x); /* X4_ENOMEM */
 void x400_node_free(struct x400 *x);
 /* Ends all tests that are under way. */

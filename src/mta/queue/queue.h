@@ -73,6 +73,7 @@ struct mta_item {
     bool too_long_at_start;   /* for the size limit of its connector */
     bool is_distress;         /* an ATS message with the priority SS */
     bool is_rerouted;         /* the commit that gives it another route has begun */
+    bool is_overtaken;        /* an event has said that it stays behind in a diversion */
     bool had_open_route;      /* its connector was in service when it was routed */
     bool is_announced;        /* it is being committed for another home */
     uint8_t form;             /* of the copy that it may have, see mta_peer_form(); 0: unknown */

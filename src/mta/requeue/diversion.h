@@ -19,3 +19,8 @@ void mta_diversion_seek_route(struct mta *mta, const struct mta_item *item);
  * then kicked by mta_diversion_advanced(), which is an mta_done_fn for the MTA. */
 bool mta_diversion_holds_back(const struct mta *mta, const struct mta_item *item);
 void mta_diversion_advanced(void *ctx, int result);
+
+/* These two are in reroute.c, and need a cached item. The first changes no route, so it may be
+ * called during the item's transfer. */
+bool mta_distress_has_alternate(struct mta *mta, struct mta_item *item);
+void mta_distress_divert(struct mta *mta, struct mta_item *item, const char *reason);

@@ -169,6 +169,82 @@ void mta_reroute_rejected(struct mta_work *w, const bool *cannot, const struct m
     mta_enqueue_groups(w);
 }
 
+/* ---- looking for an alternate without taking it ---------------------------------------------- */
+
+/* Returns another working connector for any of the item's recipients, or NULL. */
+static const struct mta_queue *find_alternate(struct mta_work *w)
+{
+    for (size_t i = 0; i < mta_work_item_count(w); i++) {
+        const struct mta_route_query query =
+            mta_route_query_for(w, w->recipients.index[i], w->replaced->queue->dn);
+        const struct mta_route route = mta_find_working_route(w->mta, &query);
+
+        if (route.queue)
+            return route.queue;
+    }
+    return NULL;
+}
+
+static bool was_rerouted_from(const struct mta_work *w, const struct mta_queue *q)
+{
+    struct mta_next_hop hop;
+
+    return slice_present(w->recipients.history.mta) && mta_describe_next_hop(w->mta, q->dn, &hop) &&
+           slice_eq(w->recipients.history.mta, slice_str(hop.mta_name));
+}
+
+/* The MTA from which the message was just diverted does not count. Otherwise two slow routes would
+ * keep interrupting each other's transfers. */
+bool mta_distress_has_alternate(struct mta *mta, struct mta_item *item)
+{
+    const struct mta_queue *alternate;
+    struct mta_work *w;
+    bool is_usable;
+
+    if (mta_work_load(mta, item, &w))
+        return false;
+    alternate = find_alternate(w);
+    is_usable = alternate && !was_rerouted_from(w, alternate) &&
+                w->recipients.history.reroutes < MTA_REROUTES;
+    mta_work_free(&w);
+    if (!alternate)
+        mta_diversion_seek_route(mta, item);
+    return is_usable;
+}
+
+void mta_distress_divert(struct mta *mta, struct mta_item *item, const char *reason)
+{
+    item->no_route = 0;
+    mta_item_reroute(mta, item, false, &(struct mta_failed){.text = reason}, false);
+}
+
+/* A message in doubt stays with its failed connector, while those behind it take the alternate. */
+static bool may_be_overtaken(const struct mta *mta, const struct mta_item *item)
+{
+    if (!item->in_doubt || item->is_overtaken || item->kind != STORE_MESSAGE)
+        return false;
+    return item->no_route != mta->route_changes && mta_queue_keeps_order(mta, item->queue);
+}
+
+static void log_if_overtaken(struct mta *mta, struct mta_item *item)
+{
+    const struct mta_queue *alternate;
+    struct mta_work *w;
+
+    if (!may_be_overtaken(mta, item) || mta_work_load(mta, item, &w))
+        return;
+    alternate = find_alternate(w);
+    item->is_overtaken = alternate != NULL;
+    if (alternate)
+        LOG_EVENT(mta->log, mta_wall(mta), EVENT_IN_DOUBT_OVERTAKEN, EV_STR("mts-id", w->mts_id),
+                  EV_STR("originator", mta_work_originator(w)),
+                  EV_STR("to", mta_work_recipients(w)), EV_STR("connector", item->queue->dn),
+                  EV_STR("alternate", alternate->dn));
+    else
+        item->no_route = mta->route_changes;
+    mta_work_free(&w);
+}
+
 /* ---- a connector fails ----------------------------------------------------------------------- */
 
 enum outcome { ITEM_STAYS, ITEM_LEFT, ITEM_NOT_READ };
@@ -183,12 +259,15 @@ static enum outcome after_open_failed(struct mta *mta, struct mta_item *item)
     const int attempts = mta_item_attempts(item);
     const bool last_resort = attempts > (max < MTA_DOUBT_OPENS ? max : MTA_DOUBT_OPENS);
     const bool give_up = attempts > max && item->kind != STORE_REPORT;
+    const bool needs_envelope =
+        give_up || may_reroute(mta, item, last_resort) || may_be_overtaken(mta, item);
 
-    if ((give_up || may_reroute(mta, item, last_resort)) && mta_batch_must_wait(mta, item, false))
+    if (needs_envelope && mta_batch_must_wait(mta, item, false))
         return ITEM_NOT_READ;
     if (mta_item_reroute(mta, item, last_resort, &why, give_up))
         return ITEM_LEFT;
     if (!give_up) {
+        log_if_overtaken(mta, item);
         mta_diversion_seek_route(mta, item);
         mta_item_end_lingering(item);
         return ITEM_STAYS;

@@ -98,7 +98,8 @@ bool x400_set_wake_up(struct x400_connector *c)
 {
     const int64_t usual =
         or_until(c, c->distress.due_at, or_until(c, c->refused_until, next_wake_up(c)));
-    const int64_t wait = sooner(usual, connector_pause_wait_ms(&c->base));
+    const int64_t wait =
+        or_until(c, c->distress.stuck_at, sooner(usual, connector_pause_wait_ms(&c->base)));
     const int64_t look = x400_collect_next_check(c);
 
     if (look != INT64_MAX && (wait == NO_WAKE_UP || look < x400_now(c->x) + wait))

@@ -90,6 +90,10 @@ struct x400_distress {
     int64_t due_at;     /* of the next one; 0: no such message waits */
     int64_t not_before; /* keeps them apart, also if the message is taken and comes back */
     bool is_extra;      /* The last call came before the retry that was planned. */
+    /* For stuck_distress.c: */
+    int64_t timed_item;
+    int64_t stuck_at; /* when that item counts as stuck; 0: none is timed */
+    struct mta_request *fetch;
 };
 
 struct x400_connector {
@@ -181,9 +185,10 @@ struct x400_assoc {
     int64_t out_limit_ms;
     int64_t out_long_at; /* when it becomes a long transfer; INT64_MAX: it is one */
     int64_t out_since;
-    bool out_in_turn;   /* it has overtaken nothing */
-    size_t put_off;     /* octets that the stack has asked for, and that wait for the store */
-    int64_t put_off_at; /* when they were last tried */
+    int64_t link_test_until; /* see needs_link_test() in transfer.c; 0: no test is running */
+    bool out_in_turn;        /* it has overtaken nothing */
+    size_t put_off;          /* octets that the stack has asked for, and that wait for the store */
+    int64_t put_off_at;      /* when they were last tried */
     /* receiving */
     bool is_receiving; /* The peer has begun a transfer, even if we could not take it. */
     struct mta_in *in;

@@ -173,6 +173,7 @@ static bool hold(struct x400_assoc *a, struct x400_resume_point *b, const char *
     const int64_t longest = a->connector->profile.recovery_ms;
     const struct mta_failed failed = {.what = MTA_FAIL_RETRY,
                                       .delay_ms = longest < HOLD_MS ? longest : HOLD_MS,
+                                      .not_kept = x400_send_cannot_have_arrived(a),
                                       .uncounted = true,
                                       .keeps_place = x400_send_keeps_place(a),
                                       .text = text};

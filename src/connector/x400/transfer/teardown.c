@@ -16,6 +16,21 @@ static void tell_connector(struct x400_connector *c)
     connector_kick(&c->base); /* opens another one if messages remain */
 }
 
+/* When the last association has timed out, the next connection attempt will probably hang for the
+ * whole open-timeout. Ordered traffic is diverted without waiting for that, and returns as soon as
+ * the peer answers. */
+static void divert_from_dead_link(struct x400_connector *c, const struct x400_assoc *a)
+{
+    const bool carried_our_mail = a->state == X400_OPEN && (a->initiator || a->two_way);
+
+    if (!carried_our_mail || c->base.removed || !c->profile.keeps_order)
+        return;
+    if (x400_has_open(c) || !mta_may_send(c->x->mta, c->base.queue))
+        return;
+    mta_queue_open_failed_early(c->x->mta, c->base.queue, c->profile.max_open_retries,
+                                "the connection has timed out");
+}
+
 void x400_assoc_free(struct x400_assoc *a)
 {
     struct x400_connector *c = a->connector;
@@ -45,6 +60,8 @@ void x400_assoc_free(struct x400_assoc *a)
     x400_room_leave(a);
     a->x->association_count--;
     a->x->joined_count -= c != NULL;
+    if (c && a->connection_failed)
+        divert_from_dead_link(c, a);
     if (c)
         tell_connector(c);
     if (full && c)

@@ -14,6 +14,8 @@ enum {
     RETRIES_IN_PLACE = 5,
     DISTRESS_RETRIES_IN_PLACE = 2, /* Another route or another distress message may be waiting. */
     AGAIN_TRIES = 10, /* after lost associations, with a delay that quadruples each time */
+    QUIET_MS = 500,   /* An association that has been idle for this long may have died unnoticed. */
+    LINK_TEST_MS = 2 * MINUTE_MS, /* longer than it takes to detect a dead peer */
 };
 
 /* ---- sending --------------------------------------------------------------------------------- */
@@ -49,6 +51,31 @@ static void fetched(void *ctx)
         link_wake(&a->tcp_link);
 }
 
+/* A message that is written to a dead link is in doubt, because perhaps only the replies are lost.
+ * It must then stay behind while later messages are diverted. So where order matters, a quiet link
+ * is tested first: the APDU is held back until the peer's TCP has acknowledged the ACTIVITY START.
+ * A distress message needs no test, because it is diverted even when in doubt. */
+static bool needs_link_test(const struct x400_assoc *a)
+{
+    const struct x400_profile *p = &a->connector->profile;
+
+    if (!p->keeps_order || mta_out_item(a->out)->is_distress)
+        return false;
+    if (p->reroutes_deferred && io_addr_is_loopback(&a->peer)) /* a gateway on this host */
+        return false;
+    return x400_now(a->x) - a->idle_since >= QUIET_MS;
+}
+
+static bool awaits_link_test(struct x400_assoc *a)
+{
+    if (!a->link_test_until)
+        return false;
+    if (x400_now(a->x) < a->link_test_until && !link_is_acknowledged(&a->tcp_link))
+        return true;
+    a->link_test_until = 0;
+    return false;
+}
+
 static void begin_transfer(struct x400_assoc *a, bool in_turn)
 {
     int error;
@@ -57,6 +84,7 @@ static void begin_transfer(struct x400_assoc *a, bool in_turn)
         a->connector->distress.due_at = 0;
     x400_overtaking_begin(a, in_turn);
     mta_out_watch(a->out, fetched, a);
+    a->link_test_until = needs_link_test(a) ? x400_now(a->x) + LINK_TEST_MS : 0;
     a->out_offset = 0;
     a->put_off = 0;
     if (a->x->ahead.of == a)
@@ -130,10 +158,20 @@ static bool is_there(const struct x400_assoc *a)
            a->out_offset - ahead->offset < ahead->len;
 }
 
+/* X4_EAGAIN: the next segment has to wait. */
+static int prepare_segment(struct x400_assoc *a, size_t want)
+{
+    if (!a->out)
+        return X4_ESTATE;
+    if (awaits_link_test(a))
+        return X4_EAGAIN;
+    return is_there(a) ? X4_OK : read_ahead(a, want);
+}
+
 void x400_send_segment(struct x400_assoc *a, size_t want)
 {
     const struct x400_ahead *ahead = &a->x->ahead;
-    const int error = !a->out ? X4_ESTATE : is_there(a) ? X4_OK : read_ahead(a, want);
+    const int error = prepare_segment(a, want);
     struct slice octets;
 
     a->put_off = 0;
@@ -189,9 +227,19 @@ int64_t x400_send_check(struct x400_assoc *a)
     return next_note_at < a->out_long_at ? next_note_at : a->out_long_at;
 }
 
+/* The kick lets stuck_distress.c time the next distress message. */
+static void stop_distress_clock(struct x400_connector *c, const struct mta_item *confirmed)
+{
+    if (confirmed->id != c->distress.timed_item)
+        return;
+    c->distress.stuck_at = 0;
+    connector_kick(&c->base);
+}
+
 void x400_send_done(struct x400_assoc *a)
 {
     if (a->out) {
+        stop_distress_clock(a->connector, mta_out_item(a->out));
         x400_overtaking_end(a, false);
         x400_resume_sent(a);
         mta_out_sent(&a->out);
@@ -259,6 +307,12 @@ bool x400_send_keeps_place(const struct x400_assoc *a)
            item->retries_in_place < RETRIES_IN_PLACE + (extras < EXTRAS_MAX ? extras : EXTRAS_MAX);
 }
 
+/* After an abort or a discard, the unsent octets may be only those of that request. */
+bool x400_send_cannot_have_arrived(const struct x400_assoc *a)
+{
+    return a->tcp_link.has_unsent && !a->abort_why && a->out_deadline != INT64_MAX;
+}
+
 void x400_send_lost(struct x400_assoc *a, enum x400_loss loss, const char *text)
 {
     struct x400_connector *c = a->connector;
@@ -283,7 +337,8 @@ void x400_send_lost(struct x400_assoc *a, enum x400_loss loss, const char *text)
     } else {
         failed.delay_ms = again_after(c, item);
     }
-    failed.not_kept = loss == X400_PUT_OFF && c->profile.reroutes_deferred;
+    failed.not_kept =
+        (loss == X400_PUT_OFF && c->profile.reroutes_deferred) || x400_send_cannot_have_arrived(a);
     failed.broke = loss != X400_PUT_OFF;
     failed.keeps_place = x400_send_keeps_place(a);
     /* Otherwise the others go on; a peer that wants none refuses the bind. */

@@ -37,6 +37,8 @@ void x400_send_done(struct x400_assoc *a);
 void x400_send_failed(struct x400_assoc *a, const struct stack_failure *failure);
 /* Says whether the item of a transfer that has failed stays ahead of the others (keep-order). */
 bool x400_send_keeps_place(const struct x400_assoc *a);
+/* Has the connection failed before the end of the transfer left this host? */
+bool x400_send_cannot_have_arrived(const struct x400_assoc *a);
 /* The association ended during a transfer. */
 void x400_send_lost(struct x400_assoc *a, enum x400_loss loss, const char *text);
 /* resumed: NULL for a new APDU. */
