@@ -20,8 +20,12 @@ import pytest
 from harness.circuit import AftnGateway
 from harness.kit import Kit
 from harness.mta import X400CTL, Daemon, Mta, wait_for
+from harness.packet_loss import Outage, private_loopback
 from harness.site import Place, fresh_address
 from harness.steps import shut
+
+pytestmark = [pytest.mark.needs('minutes'), pytest.mark.unrecorded('there is too much'),
+              pytest.mark.plain('x400ctl writes the node files')]
 
 # The second letter names the centre. I is its own domain, B lies behind its circuits, and A is its neighbour.
 FLOWS = {'BA': 'BB', 'BB': 'AC', 'BC': 'BA', 'AA': 'BC', 'AB': 'AA', 'AC': 'AB'}
@@ -189,9 +193,46 @@ def seconds_with_a_route(got, closed):
     return arrived - sent - sum(max(0, min(arrived, end) - max(sent, begin)) for begin, end in closed)
 
 
-@pytest.mark.needs('minutes')
-@pytest.mark.unrecorded('there is too much')
-@pytest.mark.plain('x400ctl writes the node files')
+def start_flows(cleanup, centres, each, rate):
+    return {sender: cleanup.enter_context(Kit(
+        *centres[sender[1]].station(sender[0]), '-O', f'{sender}AAZPZX', '-R', f'{to}AAZTZX', '-m', each,
+        '--rate', rate, '--hold', '1d')) for sender, to in FLOWS.items()}
+
+
+def check_arrivals(centres, kits, each, closed, form, distress_bound):
+    """Stops the flows, and checks that nothing was lost, doubled or reordered. Returns the counts."""
+    wait_for(lambda: not any(centre.mta.queue() for centre in centres.values()), 'no copy is left')
+    results = {name: kit.stop() for name, kit in kits.items()}
+    counts = collections.Counter()
+    disorder = []
+    for sender, to in FLOWS.items():
+        arrived, ats = results[to]['arrived'], results[to]['ats']
+        assert (arrived['recipients'], arrived['damaged'], ats['dupe']) == (each, 0, 0)
+        twice = [got for got in kits[to].arrivals if got['verdict'] == 'again']
+        assert [got['priority'] for got in twice] == ['SS'] * arrived['again']
+        counts['second copies of distress'] += len(twice)
+        assert results[to]['reports']['not-delivered'] == 0
+        counts['repetitions that the last link must drop'] += ats['repeated']
+        firsts = [got for got in kits[to].arrivals if got['verdict'] not in ('repeated', 'again')]
+        for (priority, circuit, *links), numbers in by_route(centres, firsts).items():
+            disorder += [(sender, priority, circuit, links, f'{a} before {b}')
+                         for a, b in itertools.pairwise(numbers) if a > b]
+            counts.update({'messages': len(numbers), 'on a spare circuit': len(numbers) * (circuit == 2),
+                           'through the third centre': len(numbers) * (len(links) > 1)})
+        for got in (got for got in firsts if got['priority'] == 'SS'):
+            passed = {sender, *''.join(links_of(centres, got))}
+            seconds = seconds_with_a_route(got, [span for place in passed for span in closed[place]])
+            form.figure('a distress message while it has a route, s', seconds, distress_bound)
+            if seconds > distress_bound:
+                print(time.strftime('%T', time.localtime(got['sent-us'] / 1e6)), 'slow from', sender, got)
+    for what, count in counts.items():
+        form.figure(what, count)
+    announced = sum(centre.mta.log.read_text().count('may now arrive twice') for centre in centres.values())
+    assert counts['second copies of distress'] <= announced
+    assert not disorder, '\n'.join(map(str, disorder))
+    return counts
+
+
 def test_three_centres_lose_double_and_reorder_nothing(same_day, centres, form):
     each = -(-int(os.environ.get('X400D_MESSAGES', form.pick(600, 100_000))) // len(FLOWS))
     rate = int(os.environ.get('X400D_RATE', form.pick(5, 25)))  # a second, of each flow
@@ -205,9 +246,7 @@ def test_three_centres_lose_double_and_reorder_nothing(same_day, centres, form):
 
     with contextlib.ExitStack() as cleanup:
         started = time.monotonic()
-        kits = {sender: cleanup.enter_context(Kit(
-            *centres[sender[1]].station(sender[0]), '-O', f'{sender}AAZPZX', '-R', f'{to}AAZTZX', '-m', each,
-            '--rate', rate, '--hold', '1d')) for sender, to in FLOWS.items()}
+        kits = start_flows(cleanup, centres, each, rate)
         wait_for(lambda: all(kit.numbers for kit in kits.values()), 'all flows arrive, two of them diverted')
         for _, end in diversions:
             end()
@@ -229,34 +268,49 @@ def test_three_centres_lose_double_and_reorder_nothing(same_day, centres, form):
             end()
             for place in places:
                 closed[place].append((began, time.time()))
-        wait_for(lambda: not any(centre.mta.queue() for centre in centres.values()), 'no copy is left')
-        results = {name: kit.stop() for name, kit in kits.items()}
+        counts += check_arrivals(centres, kits, each, closed, form, distress_bound=5)
 
-    disorder = []
-    for sender, to in FLOWS.items():
-        arrived, ats = results[to]['arrived'], results[to]['ats']
-        assert (arrived['recipients'], arrived['damaged'], ats['dupe']) == (each, 0, 0)
-        twice = [got for got in kits[to].arrivals if got['verdict'] == 'again']
-        assert [got['priority'] for got in twice] == ['SS'] * arrived['again']
-        counts['second copies of distress'] += len(twice)
-        assert results[to]['reports']['not-delivered'] == 0
-        counts['repetitions that the last link must drop'] += ats['repeated']
-        firsts = [got for got in kits[to].arrivals if got['verdict'] not in ('repeated', 'again')]
-        for (priority, circuit, *links), numbers in by_route(centres, firsts).items():
-            disorder += [(sender, priority, circuit, links, f'{a} before {b}')
-                         for a, b in itertools.pairwise(numbers) if a > b]
-            counts.update({'messages': len(numbers), 'on a spare circuit': len(numbers) * (circuit == 2),
-                           'through the third centre': len(numbers) * (len(links) > 1)})
-        for got in (got for got in firsts if got['priority'] == 'SS'):
-            passed = {sender, *''.join(links_of(centres, got))}
-            seconds = seconds_with_a_route(got, [span for place in passed for span in closed[place]])
-            form.figure('a distress message while it has a route, s', seconds, 5)
-            if seconds > 5:
-                print(time.strftime('%T', time.localtime(got['sent-us'] / 1e6)), 'slow from', sender, got)
-    for what, count in counts.items():
-        form.figure(what, count)
-    announced = sum(centre.mta.log.read_text().count('may now arrive twice') for centre in centres.values())
-    assert counts['second copies of distress'] <= announced
-    assert not disorder, '\n'.join(map(str, disorder))
+    form.figure('faults', counts['faults'])
     form.floor('faults for each 10,000 messages', counts['faults'] * 10_000 / counts['messages'], 5)
     assert counts['on a spare circuit'] and counts['through the third centre']
+
+
+@pytest.fixture
+def private_network():
+    with private_loopback():
+        yield
+
+
+@pytest.mark.needs('namespaces')
+def test_three_centres_divert_around_lines_that_drop_packets(same_day, private_network, centres, form):
+    """The link from A to C and B's main circuit fail at the same time, until the traffic has left both."""
+    each, rate = 500, 10
+    link, circuit = centres['A'].links['C'], centres['B'].circuits[0]
+    # The relay must not acknowledge for a dead line, so the packets are dropped on the side of our sender.
+    outages = Outage(link.host, link.port), Outage(circuit.host, circuit.target)
+    with contextlib.ExitStack() as cleanup:
+        kits = start_flows(cleanup, centres, each, rate)
+        wait_for(lambda: all(len(kit.numbers) > 20 for kit in kits.values()), 'all flows arrive')
+        for outage in outages:
+            outage.begin()
+        began = time.time()
+
+        def diverted(to, is_distress):
+            return [got for got in list(kits[to].arrivals)
+                    if got['sent-us'] / 1e6 > began and (got['priority'] == 'SS') == is_distress]
+
+        for name, to, bound in ('circuit', 'BB', 25), ('AMHS link', 'BC', 60):
+            first = wait_for(lambda: diverted(to, False), f'the traffic leaves the {name}', 70, every=0.5)[0]
+            form.figure(f'{name}: until ordinary traffic is diverted, s',
+                        (first['sent-us'] + first['took-us']) / 1e6 - began, bound)
+            for got in wait_for(lambda: diverted(to, True), 'a distress message is diverted'):
+                form.figure(f'{name}: a distress message, s', got['took-us'] / 1e6, 10)
+        for outage in outages:
+            outage.end()
+        # The relay has no timeouts of its own.
+        circuit.cut()
+        circuit.mend()
+        wait_for(lambda: all(len(kit.numbers) == each for kit in kits.values()), 'all arrives', 120)
+        # The AFTN centre behind B sends only on its main circuit.
+        closed = collections.defaultdict(list, BB=[(began, time.time())])
+        check_arrivals(centres, kits, each, closed, form, distress_bound=10)
