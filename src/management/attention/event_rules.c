@@ -46,7 +46,8 @@ static bool is_about_restore(const struct control_alert *a)
 static bool has_own_rule(const struct control_alert *a)
 {
     return a->entry->number == EVENT_DATABASE_FORGETFUL || is_about_restore(a) ||
-           a->entry->number == EVENT_DISTRESS_ARRIVED;
+           a->entry->number == EVENT_DISTRESS_ARRIVED ||
+           a->entry->number == EVENT_IN_DOUBT_OVERTAKEN;
 }
 
 static const char *about(const struct subject *s, const struct control_alert *a)
@@ -291,6 +292,15 @@ bool commits_lost(const struct subject *s, struct finding *f)
         return false;
     describe_alert(s, f);
     f->headline = "Accepted mail may be lost";
+    return true;
+}
+
+bool message_overtaken(const struct subject *s, struct finding *f)
+{
+    if (s->incident->alerts->entry->number != EVENT_IN_DOUBT_OVERTAKEN)
+        return false;
+    describe_alert(s, f);
+    f->headline = "A message may arrive out of order";
     return true;
 }
 

@@ -61,6 +61,8 @@ const struct rule policy_rules[] = {
         ALERT_CRITICAL, AT_ONCE,     BY_ACK,       UNDIRECTED, ATTENTION_STOPPED},
     {"perhaps-discarded", EACH_CONNECTOR, perhaps_discarded,
         ALERT_WARNING,  AT_ONCE,     BY_ACK,       UNDIRECTED, ATTENTION_LOOK, DESPITE_MAINTENANCE},
+    {"overtaken", EACH_INCIDENT, message_overtaken,
+        ALERT_WARNING,  AT_ONCE,     BY_ACK,       UNDIRECTED, ATTENTION_LOOK, DESPITE_MAINTENANCE},
     {"report-overdue", ONCE, report_overdue,
         ALERT_WARNING,  AT_ONCE,     BY_ACK,       UNDIRECTED, ATTENTION_LATE},
     {"quarantine", QUARANTINE, in_quarantine,
