@@ -19,6 +19,7 @@ import pytest
 
 from harness import postgresql
 from harness.amhs import outward
+from harness.api import Api
 from harness.circuit import circuits
 from harness.crossing import Crossing
 from harness.form import Form
@@ -174,7 +175,8 @@ class P7(P3):
                 self.receiver.send_signal(signal.SIGCONT)
                 wait_for(lambda: any(s.unread and s.is_server for s in self.outage.sockets()), 'a request')
                 self.receiver.send_signal(signal.SIGSTOP)
-            return wait_for(lambda: sum(s.unread for s in self.outage.sockets() if not s.is_server), 'a reply')
+            return wait_for(lambda: sum(s.unread for s in self.outage.sockets() if not s.is_server),
+                            'a reply')
         while advance() < 10_000:
             pass
         self.cut()
@@ -315,27 +317,41 @@ def divert_in_order(moment, scenario):
     """London reaches Paris directly, or through Berne."""
     london, berne, paris = Place('london'), Place('berne', country='CH'), Place('paris', country='FR')
     detour = berne, {'address-spaces': [{'space': paris.space, 'cost': 50}]}
+    neighbours = (london, [paris, detour]), (berne, [london, paris]), (paris, [london, berne])
     with STARTING:
-        near, _, far = (scenario.mta(here, site(here, others, **{'keep-order': True})).start() for here, others
-                        in ((london, [paris, detour]), (berne, [london, paris]), (paris, [london, berne])))
+        near, _, far = (scenario.mta(here, site(here, others, **{'keep-order': True})).start()
+                        for here, others in neighbours)
     sent = [send(near, far, 'first')]
     near.wait_idle()
-    outage = Outage(paris.address, paris.port, 'to-server', no_route=moment == 'without-a-route')
-    outage.rules = [f'from {london.address} {rule}' for rule in outage.rules]
+    no_route, in_doubt = moment == 'without-a-route', []
+    outage = Outage(paris.address, paris.port, 'to-server' if no_route else 'both', no_route, london.address)
+
+    def cut_during_first_of(*subjects):
+        far.process.send_signal(signal.SIGSTOP)
+        sent.extend(send(near, far, subject) for subject in subjects)
+        wait_for(lambda: any(s.unread > 200 for s in outage.sockets()), 'a message is in transfer')
+        outage.begin()
+
     if moment == 'on-a-quiet-link':
         outage.begin()
         time.sleep(1)  # The link has to be idle for this long.
-        sent += [send(near, far, subject) for subject in ('plan', 'cancellation')]
-    else:
+        sent.extend(send(near, far, subject) for subject in ('plan', 'cancellation'))
+    elif no_route:
         # The plan follows straight after a confirmation, so the link is not tested first.
-        with far.paused():
-            sent += [send(near, far, subject) for subject in ('confirmed', 'plan', 'cancellation')]
-            wait_for(lambda: any(s.unread > 200 for s in outage.sockets()), 'a message is in transfer')
-            outage.begin()
-    in_doubt = [sent.pop(-2)] if moment == 'on-a-busy-link' else []
+        cut_during_first_of('confirmed', 'plan', 'cancellation')
+        far.process.send_signal(signal.SIGCONT)
+    else:
+        # Paris loses the plan unread, which London cannot know.
+        cut_during_first_of('plan', 'cancellation')
+        far.kill()
+        far.start()
+        in_doubt.append(sent.pop(-2))
     far.wait_messages('bob', len(sent), 70)
     assert delivered(far) == sent
     assert [event['fields']['mts-id'] for event in near.events(OVERTAKEN)] == in_doubt
+    for mts_id in in_doubt:
+        wait_for(lambda: any(alert['rule'] == 'overtaken' and mts_id in str(alert)
+                             for alert in Api(near).get('/v1/attention')), 'an alert names it')
     outage.end()
     near.wait_idle(90)
     assert delivered(far) == sent + in_doubt

@@ -49,9 +49,10 @@ class Outage:
     """Affects the connections to one server inside private_loopback(). direction is 'both', 'to-server' or
     'to-client'. With no_route the sender's kernel knows that it cannot transmit."""
 
-    def __init__(self, host, port, direction='both', no_route=False):
+    def __init__(self, host, port, direction='both', no_route=False, client='all'):
         socket.if_nametoindex('void')  # fails outside the private network
-        selectors = {'to-server': f'to {host} dport {port}', 'to-client': f'from {host} sport {port}'}
+        selectors = {'to-server': f'from {client} to {host} dport {port}',
+                     'to-client': f'from {host} to {client} sport {port}'}
         action = 'unreachable' if no_route else 'lookup 5'
         self.rules = [f'pref 10 ipproto 6 {selector} {action}' for name, selector in selectors.items()
                       if direction in (name, 'both')]
