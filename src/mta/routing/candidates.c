@@ -476,7 +476,7 @@ static bool may_revisit(const struct route_matches *all, const struct mta_route_
     return is_main_route(all, c);
 }
 
-/* The traces rarely matter, so they are first searched only for the winner. */
+/* The traces rarely change the choice, so they are first searched only for the winner. */
 struct mta_hop_candidate mta_best_candidate(struct mta *mta, const struct route_matches *all,
                                             const struct mta_route_query *query,
                                             struct arena *arena)

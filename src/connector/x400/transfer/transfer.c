@@ -52,7 +52,7 @@ static void fetched(void *ctx)
 }
 
 /* A message that is written to a dead link is in doubt, because perhaps only the replies are lost.
- * It must then stay behind while later messages are diverted. So where order matters, a quiet link
+ * It must then stay behind while later messages are diverted. So with keep-order, a quiet link
  * is tested first: the APDU is held back until the peer's TCP has acknowledged the ACTIVITY START.
  * A distress message needs no test, because it is diverted even when in doubt. */
 static bool needs_link_test(const struct x400_assoc *a)
