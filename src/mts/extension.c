@@ -64,6 +64,8 @@ struct mts_extension_id mts_extension_id(const struct mts_extension *ext)
     if (type.constructed) {
         if (ber_single(type.value, &inner) != X4_OK || inner.constructed)
             return id;
+        if (tag == BER_CONTEXT(0) && inner.tag == BER_T_OID)
+            tag = BER_CONTEXT(3); /* PP puts both kinds of type inside [0]. */
         type = inner;
     }
     if (tag == BER_CONTEXT(0) && ber_integer_value(type.value, &id.standard) != X4_OK)
@@ -71,6 +73,16 @@ struct mts_extension_id mts_extension_id(const struct mts_extension *ext)
     if (tag == BER_CONTEXT(3) && type.value.len > 0)
         id.oid = type.value;
     return id;
+}
+
+void mts_put_standard_type(const struct ber_tlv *type, struct buf *out)
+{
+    struct ber_tlv inner;
+
+    if (type->constructed && ber_single(type->value, &inner) == X4_OK && !inner.constructed)
+        ber_put_tlv(out, inner.tag == BER_T_OID ? BER_CONTEXT(3) : type->tag, false, inner.value);
+    else
+        buf_slice(out, type->raw);
 }
 
 void mts_extension_print_id(const struct mts_extension *ext, struct buf *out)

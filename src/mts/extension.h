@@ -6,7 +6,7 @@
 #include "mts/common.h"
 
 /* type stays a TLV: the standard says [0] IMPLICIT INTEGER or [3] OBJECT IDENTIFIER, but systems of
- * 1991 send a0 03 02 01 nn, which is to be understood and relayed as it came (R1.7c). */
+ * 1991 send either of them inside an explicit [0], as in a0 03 02 01 nn (R1.7c). */
 struct mts_extension {
     struct slice raw;
     struct slice type;           /* TLV; see mts_extension_id() */
@@ -73,6 +73,8 @@ struct mts_extension_id {
     struct slice oid; /* contents, of a private extension; absent with standard -1: malformed */
 };
 struct mts_extension_id mts_extension_id(const struct mts_extension *ext);
+/* Appends the type of an extension as X.411 encodes it. A malformed type is copied unchanged. */
+void mts_put_standard_type(const struct ber_tlv *type, struct buf *out);
 /* Appends "latest-delivery-time", "standard 200", "1.2.3.4" or "malformed extension type". */
 void mts_extension_print_id(const struct mts_extension *ext, struct buf *out);
 

@@ -5,34 +5,31 @@
  * pass, after all other edits. */
 #include "p1/edit.h"
 
-/* Writes the type of an extension, [0] INTEGER or [3] OBJECT IDENTIFIER, with an explicit tag. */
+/* Writes the type of an extension in PP's form: the INTEGER of a standard extension and the OBJECT
+ * IDENTIFIER of a private one both go inside an explicit [0]. */
 static int put_explicit_type(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
     struct buf inner;
 
     (void)ctx;
     if (tlv->constructed) {
-        buf_slice(out, tlv->raw);
+        if (tlv->tag == BER_CONTEXT(0))
+            buf_slice(out, tlv->raw);
+        else
+            ber_put_tlv(out, BER_CONTEXT(0), true, tlv->value);
         return out->error;
     }
     buf_init(&inner, tlv->value.len + 16);
     ber_put_tlv(&inner, tlv->tag == BER_CONTEXT(0) ? BER_T_INTEGER : BER_T_OID, false, tlv->value);
-    ber_put_tlv(out, tlv->tag, true, buf_view(&inner));
+    ber_put_tlv(out, BER_CONTEXT(0), true, buf_view(&inner));
     buf_free(&inner);
     return out->error;
 }
 
-/* Turns an explicit tag on the type of an extension into the standard's implicit one. Anything else
- * is copied as it is. */
 int p1_put_standard_type(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 {
-    struct ber_tlv inner;
-
     (void)ctx;
-    if (tlv->constructed && ber_single(tlv->value, &inner) == X4_OK && !inner.constructed)
-        ber_put_tlv(out, tlv->tag, false, inner.value);
-    else
-        buf_slice(out, tlv->raw);
+    mts_put_standard_type(tlv, out);
     return out->error;
 }
 

@@ -2,6 +2,7 @@
 /* Makes delivery envelopes from stored transfer envelopes (R1.9, R1.10). */
 #include "p3/delivery.h"
 
+#include "mts/amend.h"
 #include "mts/report.h"
 #include "p1/p1_out.h"
 #include "p3/prefix.h"
@@ -31,6 +32,24 @@ static bool is_delivered(const struct mts_extension *extension, enum mts_extensi
     }
 }
 
+/* Mail from PP has explicit tags on the types of its extensions, which user agents cannot read. */
+static int standardize_type(struct mts_extension *extension, struct arena *arena)
+{
+    struct ber_tlv type;
+    struct buf standard;
+
+    if (ber_single(extension->type, &type) != X4_OK || !type.constructed)
+        return X4_OK;
+    buf_init(&standard, LIMIT_ENVELOPE);
+    mts_put_standard_type(&type, &standard);
+    extension->raw = SLICE_NONE;
+    extension->type = standard.error ? SLICE_NONE : arena_dup(arena, buf_view(&standard));
+    buf_free(&standard);
+    if (!slice_present(extension->type))
+        return X4_ENOMEM;
+    return mts_encode(&ber_type_extension_field, extension, arena, &extension->raw);
+}
+
 static int gather_extensions(const struct extension_source *sources, struct arena *arena,
                              struct ber_list *out)
 {
@@ -44,8 +63,11 @@ static int gather_extensions(const struct extension_source *sources, struct aren
         return X4_ENOMEM;
     for (const struct extension_source *s = sources; s->list; s++) {
         BER_FOR(const struct mts_extension, extension, *s->list) {
-            if (is_delivered(extension, s->place))
-                kept[count++] = *extension;
+            if (!is_delivered(extension, s->place))
+                continue;
+            kept[count] = *extension;
+            if (standardize_type(&kept[count++], arena))
+                return X4_ENOMEM;
         }
     }
     *out = (struct ber_list){count ? kept : NULL, count};
