@@ -95,6 +95,7 @@ enum { QUEUE_FILTERS(INDEX) QUEUE_FILTER_COUNT };
     X("pause", figures.paused ? json_incref(c->pause.json) : NULL, NULL, NULL)                     \
     X("planned-pause", figures.has_planned_pause ? json_incref(c->pause.json) : NULL, NULL, NULL)  \
     X("collecting", view.collecting, NULL, NULL)                                                   \
+    X("two-way-refused", view.two_way_refused, NULL, NULL)                                         \
     X("learned", mta_profile_json(&c->queue->profile), NULL, NULL)                                 \
     X("sent", JSON_NUMBER(c->sent), NULL, NULL)                                                    \
     X("received", JSON_NUMBER(c->received), NULL, NULL)                                            \

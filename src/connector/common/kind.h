@@ -52,7 +52,7 @@ struct connector_view {
     const char *schedule, *conformance, *remote_name, *last_error;
     int64_t next_open_ms;
     unsigned open_attempts;
-    json_t *collecting; /* the caller takes ownership */
+    json_t *collecting, *two_way_refused; /* the caller takes ownership */
 };
 
 /* Every member may be left out. Then nothing is done, unless its comment names another default. */

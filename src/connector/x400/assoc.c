@@ -31,15 +31,10 @@ static struct x400_assoc *assoc_new(struct x400 *x)
 
 /* ---- the connection -------------------------------------------------------------------------- */
 
-static bool offers_two_way(const struct x400_connector *c)
-{
-    return c->profile.two_way && !c->monologue_only;
-}
-
 static void connected(void *ctx)
 {
     struct x400_assoc *a = ctx;
-    struct x400_opening opening = {.number = a->number, .two_way = offers_two_way(a->connector)};
+    struct x400_opening opening = {.number = a->number, .two_way = x400_dialogue_propose(a)};
     struct io_addr local;
     int error;
 
@@ -207,11 +202,23 @@ static void no_bind(struct x400_assoc *a, enum event_number number, enum stack_l
         x400_call_failed(a);
 }
 
-/* The next attempt is made when the refused association is freed. */
-static void fall_back_to_monologue(struct x400_connector *c, struct x400_failure failure)
+static void our_open_refused(struct x400_assoc *a, const struct stack_refusal *r)
 {
-    c->monologue_only = true;
-    x400_collect_not_opened(c, &failure);
+    struct x400_connector *c = a->connector;
+    const struct x400_failure failure = x400_failure_of_refusal(r, a->tcp_link.tls);
+    const bool falls_back = r->bind_error == P1_BIND_UNACCEPTABLE_DIALOGUE_MODE &&
+                            c->profile.two_way && !a->is_fallback;
+    const bool is_repeated = falls_back && c->fallback.since_ms;
+
+    if (!is_repeated && x400_failure_is_new(c, failure.cause))
+        LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_LOCAL_OPEN_REFUSED,
+                  EV_STR("connector", c->base.dn), EV_STR("layer", x400_layer_name(r->layer)),
+                  EV_STR("peer", a->peer_text), EV_STR("local", a->local_text),
+                  EV_STR("detail", r->text));
+    if (falls_back)
+        x400_dialogue_refused(c, &failure);
+    else
+        x400_connector_failed(c, a, failure);
 }
 
 static void refused(struct x400_assoc *a, const struct stack_refusal *r)
@@ -225,17 +232,7 @@ static void refused(struct x400_assoc *a, const struct stack_refusal *r)
     } else if (a->resuming.recovering) {
         x400_recover_failed(a, r);
     } else if (a->initiator) {
-        const struct x400_failure failure = x400_failure_of_refusal(r, a->tcp_link.tls);
-
-        if (x400_failure_is_new(a->connector, failure.cause))
-            LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_LOCAL_OPEN_REFUSED,
-                      EV_STR("connector", a->connector->base.dn),
-                      EV_STR("layer", x400_layer_name(r->layer)), EV_STR("peer", a->peer_text),
-                      EV_STR("local", a->local_text), EV_STR("detail", r->text));
-        if (r->bind_error == P1_BIND_UNACCEPTABLE_DIALOGUE_MODE && offers_two_way(a->connector))
-            fall_back_to_monologue(a->connector, failure);
-        else
-            x400_connector_failed(a->connector, a, failure);
+        our_open_refused(a, r);
     } else {
         /* X.228 lets peers try to recover their old associations: this is no failed bind. */
         no_bind(a, EVENT_REMOTE_OPEN_REFUSED, r->layer, r->text, !(r->recover && a->ticket.known));
@@ -414,6 +411,8 @@ static void throttle(struct x400_assoc *a)
  * scheduled time is over. */
 static bool may_stay(const struct x400_assoc *a)
 {
+    if (a->is_fallback && x400_fallback_has_expired(a))
+        return false;
     return a->state != X400_OPEN || (!x400_must_end(a) && a->connector->profile.enabled &&
                                      a->connector->profile.schedule != CONF_NEVER &&
                                      !(a->initiator && x400_off_hours(a->connector)));

@@ -194,7 +194,7 @@ static void collect(struct x400_connector *c)
 {
     if (!x400_collect_if_due(c) || !may_attempt(c) || !has_room(c, false) || is_limited(c))
         return;
-    c->monologue_only = false; /* the peer may allow it by now */
+    c->fallback.until = 0; /* the peer may allow two-way alternate by now */
     x400_connector_call(c);
 }
 

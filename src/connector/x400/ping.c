@@ -84,6 +84,7 @@ static size_t end_waiting(const struct x400_ping *p)
         mta_flow_succeeded(p->x->mta, &c->base.queue->flows[MTA_WAY_OUT], MTA_STAGE_BIND);
     if (!c || !x400_may_open(c))
         return 0;
+    x400_dialogue_reset(c);
     if (c->collect.failure)
         x400_collect_now(&c->base);
     if (!c->failure)

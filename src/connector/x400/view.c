@@ -60,6 +60,7 @@ void x400_view(struct connector *base, struct connector_view *view)
         .next_open_ms = next_open(c),
         .open_attempts = c->open_attempts,
         .collecting = x400_collect_json(c),
+        .two_way_refused = x400_fallback_json(c),
     };
 }
 

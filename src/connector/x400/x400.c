@@ -135,7 +135,7 @@ static void configure(struct connector *base, bool credentials_changed)
     x400_profile_keep_addresses(&c->profile, &known);
     c->times = (struct schedule_cache){.open = false};
     if (credentials_changed || calls_differ(c, &known)) { /* may have solved the problem */
-        c->monologue_only = false;
+        x400_dialogue_reset(c);
         c->source = (struct x400_source_check){.due_at = 0};
         x400_connector_may_call(c);
     }

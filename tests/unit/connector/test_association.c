@@ -335,6 +335,36 @@ static void test_dialogue_mode(void **state)
     pair_free(&p);
 }
 
+static void send_each_minute(struct pair *p, int minutes)
+{
+    for (int i = 0; i < minutes; i++) {
+        site_send(&p->a, &quiet);
+        pair_advance(p, MINUTE);
+    }
+}
+
+/* The regular mail keeps each association from becoming idle. open-interval is ten minutes. */
+static void test_fallback_to_monologue_expires(void **state)
+{
+    struct pair *p = pair_of("two-way-alternate: true", "");
+
+    (void)state;
+    send_each_minute(p, 9);
+    assert_int_equal(sim_calls(p->net), 2);
+    send_each_minute(p, 6);
+    assert_int_equal(sim_calls(p->net), 4);
+    assert_int_equal(site_events(&p->a, 1290), 1);
+    site_change(&p->b, "{\"two-way-alternate\": true, \"schedule\": \"remote-initiated\"}");
+    site_send(&p->b, &quiet);
+    send_each_minute(p, 1);
+    assert_int_equal(site_messages(&p->a), 0);
+    send_each_minute(p, 29);
+    assert_int_equal(site_messages(&p->a), 1);
+    assert_int_equal(site_messages(&p->b), 45);
+    assert_int_equal(sim_calls(p->net), 5);
+    pair_free(&p);
+}
+
 static void test_limit_of_associations(void **state)
 {
     const struct parcel big = {.octets = 1000 * 1000};
@@ -865,6 +895,7 @@ int main(void)
         cmocka_unit_test(test_answer_without_a_name),
         cmocka_unit_test(test_wrong_name_of_the_answer),
         cmocka_unit_test(test_dialogue_mode),
+        cmocka_unit_test(test_fallback_to_monologue_expires),
         cmocka_unit_test(test_limit_of_associations),
         cmocka_unit_test(test_cut_anywhere),
         cmocka_unit_test(test_broken_transfer_begins_anew),

@@ -103,6 +103,8 @@ declare namespace Api {
     'planned-pause'?: Pause;
     collecting?: Collecting;
     learned?: Learned;
+    /** We have fallen back to monologue. Without retry-ms, the next association proposes two-way alternate again. */
+    'two-way-refused'?: { 'since-ms': Instant; 'retry-ms'?: Instant };
     /** The gateway that it leads to. */
     gateway?: Dn;
     /** The summary of that gateway, while it is stopped or blocked. */

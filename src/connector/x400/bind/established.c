@@ -18,6 +18,8 @@ void x400_bound(struct x400_assoc *a, const struct stack_open *open)
     }
     a->mode = open->mode;
     a->two_way = open->two_way_alternate;
+    if (a->initiator && a->two_way)
+        x400_dialogue_reset(a->connector);
     a->checkpoint_kib = stack_checkpoint_kib(a->stack);
     a->window = stack_window(a->stack);
     a->opened_ms = x400_wall(a->x);

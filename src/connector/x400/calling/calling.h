@@ -157,3 +157,16 @@ void x400_collect_not_opened(struct x400_connector *c, const struct x400_failure
 json_t *x400_collect_json(struct x400_connector *c);
 /* When the next collection begins at the earliest, wall; 0: none is planned. */
 int64_t x400_collect_next_ms(struct x400_connector *c);
+
+/* ---- dialogue_mode.c ------------------------------------------------------------------------- */
+
+/* Chooses the mode of an association that we are opening. Returns true for two-way alternate. */
+bool x400_dialogue_propose(struct x400_assoc *a);
+/* Starts the fallback. The next attempt is made when the refused association is freed. */
+void x400_dialogue_refused(struct x400_connector *c, const struct x400_failure *failure);
+/* Ends the fallback, because the peer has accepted the mode or the configuration has changed. */
+void x400_dialogue_reset(struct x400_connector *c);
+/* Must this fallback association be released? Regular mail would otherwise keep it open forever. */
+bool x400_fallback_has_expired(const struct x400_assoc *a);
+/* "two-way-refused" of the API, or NULL. */
+json_t *x400_fallback_json(const struct x400_connector *c);

@@ -96,6 +96,12 @@ struct x400_distress {
     struct mta_request *fetch;
 };
 
+/* The fallback to monologue after a refusal of two-way alternate: calling/dialogue_mode.c. */
+struct x400_fallback {
+    int64_t since_ms; /* wall: the first refusal; 0: there is no fallback */
+    int64_t until;    /* when the mode is proposed again; INT64_MAX until the next connection */
+};
+
 struct x400_connector {
     struct connector base;
     struct list link; /* of x400 */
@@ -116,7 +122,6 @@ struct x400_connector {
     unsigned host_tried;    /* addresses tried in this attempt */
     struct list lookups;    /* names being looked up: remote_hosts.c */
     int64_t names_at;       /* when the next one is to be looked up */
-    bool monologue_only;    /* the peer refused two-way alternate */
     bool hinted;            /* an early attempt was made because the peer connected to us */
     unsigned calls_back;    /* such attempts since the last success */
     int64_t call_back_at;   /* the earliest time for the next of them */
@@ -131,6 +136,7 @@ struct x400_connector {
         refused_until; /* So long an item that keeps its place after a refusal is not offered. */
     struct x400_distress distress;
     struct x400_collection collect;
+    struct x400_fallback fallback;
     struct x400_source_check source;
     bool lacked_public_source; /* x400_lacks_public_source() when the last attempt began */
     struct x400_overtaking overtaking;
@@ -166,6 +172,7 @@ struct x400_assoc {
     char peer_text[IO_ADDR_TEXT], local_text[IO_ADDR_TEXT];
     enum stack_mode mode;
     bool two_way;
+    bool is_fallback; /* initiator: we propose monologue only because of an earlier refusal */
     unsigned checkpoint_kib, window;
     int64_t opened_ms;  /* wall */
     int64_t bound_at;   /* the same, monotonic */

@@ -59,6 +59,20 @@ static void advise(const json_t *c)
         suggest_command("see what waits", "queue", "list", "--connector", name, NULL);
 }
 
+/* Shows where x400d treats the peer differently from what the attributes suggest. */
+static void tell_learned(const json_t *c)
+{
+    const json_t *refused = json_object_get(c, "two-way-refused");
+
+    if (refused) {
+        print_fact("Dialogue", "monologue, because the peer refused two-way alternate");
+        print_time_fact("Refused", x4_json_int(refused, "since-ms"));
+        print_time_fact("Retry from", x4_json_int(refused, "retry-ms"));
+    }
+    if (x4_json_text_is(json_object_get(c, "learned"), "extensions", "explicit"))
+        print_fact("Extensions", "the peer uses explicit tags, as PP does");
+}
+
 static void tell(const json_t *c)
 {
     const json_t *pause = json_object_get(c, "pause"), *failure = json_object_get(c, "failure");
@@ -86,6 +100,7 @@ static void tell(const json_t *c)
     if (*x4_json_text_or(c, "remote-mta-name", ""))
         print_fact("Peer", "%s, %s; %lld association%s open", x4_json_text(c, "remote-mta-name"),
                    x4_json_text_or(c, "conformance", "?"), open, plural_s(open));
+    tell_learned(c);
     print_member_fact("Sent from", c, "home");
     tell_queue(c);
     print_fact("Mail", "%lld sent, %lld received, %lld refused since the last start or rename",
