@@ -456,8 +456,7 @@ static const struct conf_attribute connector_attributes[] = {
       .label = "Remote domain"),
     CHOICE("internal-trace", ENUM, trace_values, "\"auto\"", NEXT, 0,
            "Send internal trace to the other MTA, or strip it; auto = another domain gets only "
-           "redirections and expansions; in X.410 mode without remote-gdi none goes until it has "
-           "sent"),
+           "redirections and expansions, and an MTA that has sent nothing yet may get none"),
     CHOICE("extensions", ENUM, extension_values, "\"auto\"", NEXT, 0,
            "Envelope extensions to send: all, all with an explicit tag on their type (for ISODE "
            "and PP), or only critical ones; auto = all, with explicit tags once the peer has "

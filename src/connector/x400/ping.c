@@ -106,6 +106,23 @@ static json_t *summary_of(const struct x400_ping *p, size_t sending)
                         sending, sending == 1 ? " goes" : "s go");
 }
 
+/* A bind does not show whether the peer is PP, and in X.410 mode no failed transfer will either. */
+static const char *warning_of(const struct x400_ping *p)
+{
+    const struct mta_peer *peer = &p->profile.peer;
+    const struct x400_connector *c = x400_find(p->x, p->profile.object->dn);
+    const bool is_same_peer =
+        c && !conf_differs(c->profile.object, p->profile.object, "remote-mta-name");
+
+    if (!p->ok || !peer->confirms_unread || !peer->adapt_extensions)
+        return NULL;
+    if (is_same_peer && c->base.queue->profile.reads != MTA_READS_UNKNOWN)
+        return NULL;
+    return "In X.410 mode, the MTA software PP silently discards mail with standard extensions. "
+           "Before you send mail, set extensions to explicit if the peer is PP, and to all if it "
+           "is not.";
+}
+
 static void finish(struct x400_ping *p)
 {
     const size_t sending = p->ok && p->is_in_force && !p->is_routine ? end_waiting(p) : 0;
@@ -114,6 +131,7 @@ static void finish(struct x400_ping *p)
                        : *p->host ? p->host
                                   : NULL; /* no host of the connector could be looked up */
     json_t *summary = summary_of(p, sending);
+    const char *warning = warning_of(p);
 
     if (!p->is_routine)
         LOG_EVENT(p->x->log, x400_wall(p->x), EVENT_PING,
@@ -125,9 +143,10 @@ static void finish(struct x400_ping *p)
     list_remove(&p->link);
     directory_unref(&p->directory);
     p->done(p->ctx,
-            json_pack("{s:b, s:o*, s:s, s:s, s:o, s:o*, s:o*}", "ok", p->ok, "summary", summary,
-                      "peer", p->peer, "local", p->local, "steps", p->steps, "refused", p->refused,
-                      "sending", sending ? json_integer((json_int_t)sending) : NULL));
+            json_pack("{s:b, s:o*, s:s, s:s, s:o, s:o*, s:o*, s:s*}", "ok", p->ok, "summary",
+                      summary, "peer", p->peer, "local", p->local, "steps", p->steps, "refused",
+                      p->refused, "sending", sending ? json_integer((json_int_t)sending) : NULL,
+                      "warning", warning));
     json_decref(p->tag);
     free(p);
 }

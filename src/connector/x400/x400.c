@@ -133,6 +133,9 @@ static void configure(struct connector *base, bool credentials_changed)
     x400_profile_load(&c->profile, mta_directory(mta), base->object, mta_server(mta),
                       mta_identity(mta));
     x400_profile_keep_addresses(&c->profile, &known);
+    if (known.object && (conf_differs(known.object, base->object, "extensions") ||
+                         conf_differs(known.object, base->object, "internal-trace")))
+        mta_profile_retry_failed(base->queue);
     c->times = (struct schedule_cache){.open = false};
     if (credentials_changed || calls_differ(c, &known)) { /* may have solved the problem */
         x400_dialogue_reset(c);
@@ -150,6 +153,8 @@ static void renamed(struct connector *c, struct connector *successor)
 {
     LIST_FOR_SAFE(struct x400_assoc, a, &x400_connector_of(c)->associations, in_connector)
         a->done_with = true;
+    mta_flow_inherit(c->all->mta, &successor->queue->flows[MTA_WAY_UNCONFIRMED],
+                     &c->queue->flows[MTA_WAY_UNCONFIRMED]);
     if (!conf_differs(c->object, successor->object, "extensions"))
         mta_profile_inherit(c->all->mta, successor->queue, c->queue);
 }

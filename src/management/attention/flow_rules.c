@@ -118,10 +118,11 @@ static void describe_failed_transfers(const struct subject *s, struct finding *f
 
     f->is_explained = connector_is_stopped(s, s->queue->dn) || gateway_explains_queue(s);
     f->state = "retrying";
-    f->text =
-        TEXT("%zu message%s queued, because transfers keep failing%s%s%s", f->count,
-             plural(f->count), *out->flow.why ? ": " : "", out->flow.why,
-             t->may_be_encoding ? ". If the peer is PP or ISODE, set extensions to explicit" : "");
+    f->text = TEXT("%zu message%s queued, because transfers keep failing%s%s%s", f->count,
+                   plural(f->count), *out->flow.why ? ": " : "", out->flow.why,
+                   t->may_be_encoding ? ". If the peer is PP or ISODE, set extensions to explicit; "
+                                        "for any other MTA, set it to all"
+                                      : "");
     if (!out->flow.failures && s->queue->profile.has_sent_explicit && !s->queue->profile.reads)
         f->text = "Mail with extensions waits, because " MTA_MAY_BE_PP;
     if (t->may_be_encoding)
@@ -159,16 +160,21 @@ bool perhaps_discarded(const struct subject *s, struct finding *f)
 {
     const struct mta_flow *unconfirmed = &s->queue->flows[MTA_WAY_UNCONFIRMED];
 
-    if (!unconfirmed->flow.failures || s->queue->profile.reads == MTA_READS_ALL)
+    if (!unconfirmed->flow.failures)
         return false;
+    if (unconfirmed->stage == MTA_STAGE_DISCARDED) {
+        describe(s, f, unconfirmed);
+        f->headline = mail_is(s, "Mail", "has been discarded");
+        f->text = "The peer has turned out to be PP, which confirms messages that it cannot read. "
+                  "Events 20123 name the lost messages. Have them sent again, then acknowledge "
+                  "this alert";
+        return true;
+    }
     offer(f, "edit", "extensions");
     describe(s, f, unconfirmed);
     f->headline = mail_is(s, "Mail", "may have been discarded");
-    f->text = s->queue->profile.reads == MTA_READS_EXPLICIT
-                  ? "The peer has turned out to be PP, which confirms what it cannot read. Have "
-                    "the messages of the events 20123 sent again"
-                  : "In X.410 mode PP confirms what it cannot read; events 20123 name the "
-                    "messages. Set extensions to explicit for PP, and to all for any other MTA";
+    f->text = "In X.410 mode PP confirms what it cannot read; events 20123 name the "
+              "messages. Set extensions to explicit for PP, and to all for any other MTA";
     return true;
 }
 

@@ -12,7 +12,8 @@
 enum { PEOPLE_NAMED = 3 };
 
 /* In a sentence, {member} stands for that member of the record's detail, and {form:member} for the
- * same in one of the forms below. A part in brackets is left out if its member is missing. */
+ * same in one of the forms below. A part in brackets is left out if its member is missing.
+ * The form "if" prints nothing, and so only makes its part conditional. */
 static const struct step {
     const char *action, *tone, *text;
     const char *of_report; /* instead of text for a report; may be NULL */
@@ -23,9 +24,13 @@ static const struct step {
     {"transfer-out", "idle",
      "Sent over {name:connector}[ for {people:recipients}][, converted to {converted}]"
      "[, with its security label only as text: {label-as-text}]"
-     "[, without its security label: {label-dropped}]",
+     "[, without its security label: {label-dropped}]"
+     "[; lost if that MTA is PP{if:unreadable-for-pp}]",
      "Report sent over {name:connector}"
-     "[, without any returned content and without its security label: {label-dropped}]"},
+     "[, without any returned content and without its security label: {label-dropped}]"
+     "[; lost if that MTA is PP{if:unreadable-for-pp}]"},
+    {"discarded", "bad", "Discarded by the MTA behind {name:connector}, which turned out to be PP",
+     "Report discarded by the MTA behind {name:connector}, which turned out to be PP"},
     {"delivered", "ok", "Delivered to mailbox {name:mailbox}"},
     {"handed-over", "ok", "Handed over by {protocol} to the user agent of mailbox {name:mailbox}",
      "Report handed over by {protocol} to the user agent of mailbox {name:mailbox}"},

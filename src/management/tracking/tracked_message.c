@@ -66,6 +66,7 @@ static const struct meaning {
     {"report-delivered", "delivered", RANK_FINAL, {"mailbox"}},
     {"report-absorbed", "delivered", RANK_FINAL, {NULL}},
     {"report-discarded", "not-delivered", RANK_FINAL, {"why"}},
+    {"discarded", "not-delivered", RANK_SPARED, {"connector"}},
     {"refused", "refused", RANK_FINAL, {"reply"}},
     /* A gateway's words come by another way than its reports, which say more if there are any. */
     {"gateway-deferred", "on-its-way", RANK_NONE, {NULL}},
@@ -130,7 +131,8 @@ static json_t *cause_at_gateway(const struct store_track *t, const json_t *detai
 static void note_outcome(json_t *known, const struct meaning *m, const struct store_track *t,
                          const json_t *detail)
 {
-    static const char *const copied[] = {"connector", "reason", "diagnostic", "report", "reply"};
+    static const char *const copied[] = {"connector", "reason", "diagnostic",
+                                         "report",    "reply",  "unreadable-for-pp"};
     json_t *recipient = json_array_get(known, 0), *rank = json_array_get(known, 1);
 
     for (size_t i = 0; i < sizeof(copied) / sizeof(copied[0]); i++)
@@ -204,6 +206,30 @@ static void add_outcome(struct tracked_message *m, const struct meaning *meaning
     } else {
         JSON_FOR_MEMBER(address, each, m->by_address)
             note_outcome(each, meaning, t, detail);
+    }
+}
+
+/* The record names no recipients. It applies to those whose copy PP could not read, unless a report
+ * has shown what became of them. */
+static void add_discard(struct tracked_message *m, const struct meaning *meaning,
+                        const struct store_track *t, const json_t *detail)
+{
+    const char *connector = x4_json_text_or(detail, "connector", "");
+
+    JSON_FOR_MEMBER(address, known, m->by_address) {
+        json_t *recipient = json_array_get(known, 0);
+
+        if (!x4_json_flag(recipient, "unreadable-for-pp") ||
+            !x4_json_text_is(recipient, "connector", connector) ||
+            !x4_json_text_is(recipient, "outcome", "sent"))
+            continue;
+        note_outcome(known, meaning, t, detail);
+        json_object_set_new(
+            recipient, "cause",
+            json_pack(
+                "{s:s, s:s}", "text",
+                "The next MTA is PP, which discarded it because it could not read its extensions",
+                "advice", "The sender got no report. Ask the sender to send the message again."));
     }
 }
 
@@ -282,7 +308,9 @@ void tracked_message_add(struct tracked_message *m, const struct store_track *t)
 
     if (track_is_arrival(t))
         add_arrival(m, t, detail);
-    if (meaning)
+    if (meaning && slice_eq(t->action, SLICE_LIT("discarded")))
+        add_discard(m, meaning, t, detail);
+    else if (meaning)
         add_outcome(m, meaning, t, detail);
     else if (is_report_made(t))
         add_report_made(m, t, detail);

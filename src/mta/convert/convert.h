@@ -27,6 +27,7 @@ struct mta_peer {
      * above; see queue/peer_profile.h. */
     bool adapt_extensions; /* extensions */
     bool adapt_domain;     /* same_domain, and with it internal_trace */
+    bool adapt_trace;      /* the internal trace is withheld until the peer has sent something */
     bool looks_foreign;    /* none of its address spaces can be in our domain */
     bool confirms_unread;  /* it may confirm what it cannot decode, as PP does in X.410 mode */
     /* The peer gets no internal trace, but may be in our domain. The external trace records this

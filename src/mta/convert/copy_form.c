@@ -7,7 +7,10 @@
 #include "mta/convert/extension_encoding.h"
 #include "mta/convert/rules.h"
 
-enum { TRAITS_OF_DOMAIN = MTA_TRAIT_ELSEWHERE | MTA_TRAIT_HEARD };
+enum {
+    TRAITS_OF_DOMAIN = MTA_TRAIT_ELSEWHERE | MTA_TRAIT_HEARD,
+    TRAITS_THAT_BIND = TRAITS_OF_DOMAIN | MTA_TRAIT_UNPROVED,
+};
 
 /* Bits of a form; the rest are enum p1_extensions and enum p1_internal_trace. */
 enum {
@@ -42,7 +45,8 @@ void mta_peer_forget(struct mta *mta, struct mta_queue *queue)
     queue->profile = (struct mta_peer_profile){
         .stored = mta->node.ops->shares_queues ? -1 : queue->profile.stored};
     mta_profile_save(mta, queue);
-    mta_flow_forgive(mta, &queue->flows[MTA_WAY_UNCONFIRMED]);
+    if (!mta_encoding_review(mta, queue))
+        mta_encoding_end_suspicion(mta, queue);
 }
 
 /* ---- traits ---------------------------------------------------------------------------------- */
@@ -52,34 +56,40 @@ static bool is_explicit(int64_t traits)
     return (traits & MTA_TRAIT_READS) == MTA_READS_EXPLICIT;
 }
 
-static bool records_actions(const struct ber_list *trace)
+/* Has neither the peer nor the operator shown which extensions the peer reads? */
+static bool is_unproved(const struct mta_peer *peer, int64_t traits)
 {
-    for (size_t i = 0; i < trace->count; i++) {
-        if (mts_has_actions(&BER_ITEM(*trace, struct mts_trace_element, i)->info.other_actions))
-            return true;
-    }
-    return false;
+    return peer->adapt_extensions && traits & MTA_TRAIT_UNPROVED;
 }
 
 /* The internal trace is the only extension of a plain message, and without it every peer can read
- * one. So a peer that has sent nothing yet gets none, if it seems to be in another domain, or if it
- * would not tell us that it cannot read it. */
+ * that message. So a peer that has sent nothing yet gets no internal trace if it might be unable to
+ * read it, or if it seems to be in another domain. */
+static bool withholds_trace(const struct mta_peer *peer, int64_t traits)
+{
+    if (peer->adapt_trace && is_unproved(peer, traits))
+        return true;
+    if (!peer->adapt_domain)
+        return false;
+    /* The second condition is for items of earlier releases, which lack MTA_TRAIT_UNPROVED. */
+    return peer->looks_foreign || (peer->confirms_unread && peer->adapt_extensions);
+}
+
 static struct mta_peer in_its_domain(const struct mta_peer *peer, const struct mta_work *w,
                                      int64_t traits)
 {
     const bool unheard = !(traits & TRAITS_OF_DOMAIN) && !peer->to_1984;
-    const bool is_risky = peer->looks_foreign || (peer->confirms_unread && peer->adapt_extensions);
     struct mta_peer fit = *peer;
 
     if (peer->adapt_domain && traits & MTA_TRAIT_ELSEWHERE) {
         fit.same_domain = false;
         fit.internal_trace = P1_INTERNAL_FLAGGED;
-    } else if (peer->adapt_domain && unheard && is_risky) {
+    } else if (unheard && withholds_trace(peer, traits)) {
         fit.same_domain = false;
         fit.internal_trace = P1_INTERNAL_NONE;
         fit.trace_withheld = true;
     } else if (unheard && peer->internal_trace == P1_INTERNAL_FLAGGED &&
-               records_actions(mts_apdu_trace(&w->apdu))) {
+               mta_trace_records_actions(w)) {
         fit.internal_trace = P1_INTERNAL_NONE;
     }
     return fit;
@@ -97,7 +107,7 @@ static int64_t traits_for(const struct mta_work *w)
 
     if (binding && !item->failures && is_explicit(stored))
         return stored;
-    return ((binding || item->in_doubt ? stored : today) & TRAITS_OF_DOMAIN) |
+    return ((binding || item->in_doubt ? stored : today) & TRAITS_THAT_BIND) |
            (today & MTA_TRAIT_READS);
 }
 
@@ -170,8 +180,9 @@ struct mta_peer mta_peer_for(const struct mta_peer *peer, const struct mta_work 
     }
     if (mta_rules_are_outdated(w))
         fit.to_p2 = mta_downgrades(mta_rules_unpack(mta_rules_of(w)).downgrade, peer->to_1984);
-    if (fit.extensions == P1_EXTENSIONS_ALL &&
-        mta_encoding_carries(w, P1_INTERNAL_NONE) & MTA_CARRIES_EXPLICIT)
+    if (w->kind == STORE_REPORT && is_unproved(peer, traits) && mta_is_own_plain_report(w, &fit))
+        fit.extensions = P1_EXTENSIONS_CRITICAL; /* This leaves out the reporting MTA's name. */
+    if (fit.extensions == P1_EXTENSIONS_ALL && mta_has_explicit_tags(w, fit.internal_trace))
         fit.extensions = P1_EXTENSIONS_STANDARD; /* the tags of PP are not passed on */
     if (fit.extensions == P1_EXTENSIONS_CRITICAL)
         fit.internal_trace = P1_INTERNAL_NONE; /* the internal trace is an extension too */

@@ -4,6 +4,7 @@
 #include "mta/convert/extension_encoding.h"
 
 #include "mta/config/identifiers.h"
+#include "mta/config/next_hop.h"
 #include "mta/work/work.h"
 
 /* ---- the extensions of an object ------------------------------------------------------------- */
@@ -28,11 +29,9 @@ static unsigned describe_all(const struct ber_list *extensions, bool with_trace)
     return carries;
 }
 
-static unsigned describe_report(const struct mts_apdu *apdu, bool with_trace)
+static unsigned describe_report_content(const struct mts_report_content *content)
 {
-    const struct mts_report_content *content = &apdu->report.content;
-    unsigned carries = describe_all(&apdu->report.envelope.extensions, with_trace) |
-                       describe_all(&content->extensions, true);
+    unsigned carries = describe_all(&content->extensions, true);
 
     for (size_t i = 0; i < content->recipients.count; i++)
         carries |= describe_all(
@@ -48,7 +47,8 @@ static unsigned describe_object(const struct mts_apdu *apdu, const struct mta_re
     unsigned carries;
 
     if (!env)
-        return describe_report(apdu, with_trace);
+        return describe_all(&apdu->report.envelope.extensions, with_trace) |
+               describe_report_content(&apdu->report.content);
     carries = describe_all(&env->extensions, with_trace);
     for (size_t i = 0; i < (only ? only->count : env->recipients.count); i++) {
         const size_t index = only ? only->index[i] : i;
@@ -60,45 +60,47 @@ static unsigned describe_object(const struct mts_apdu *apdu, const struct mta_re
     return carries;
 }
 
-unsigned mta_encoding_carries(const struct mta_work *w, enum p1_internal_trace trace)
+static unsigned describe_copy(const struct mta_work *w, bool with_trace)
 {
     const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
-    const struct ber_list *extensions = mts_apdu_extensions(&w->apdu);
-    const bool has_trace = mts_extension_find(extensions, MTS_EXT_INTERNAL_TRACE_INFORMATION);
-    const bool writes_trace = trace == P1_INTERNAL_ALL && (has_trace || *w->source != '\0');
 
     return describe_object(&w->apdu, env && p1_hides_others(env) ? &w->recipients : NULL,
-                           trace == P1_INTERNAL_ALL) |
-           (writes_trace ? MTA_CARRIES_STANDARD : 0);
+                           with_trace);
 }
 
-/* ---- what the peer confirms ------------------------------------------------------------------ */
-
-enum mta_encoding_risk mta_encoding_risk(const struct mta_work *w, const struct mta_peer *peer)
+bool mta_trace_records_actions(const struct mta_work *w)
 {
-    if (!peer->adapt_extensions || peer->to_1984 || peer->extensions == P1_EXTENSIONS_EXPLICIT ||
-        peer->extensions == P1_EXTENSIONS_CRITICAL ||
-        w->replaced->queue->profile.reads == MTA_READS_ALL ||
-        !mta_encoding_carries(w, peer->internal_trace))
-        return MTA_RISKS_NOTHING;
-    return peer->confirms_unread ? MTA_RISKS_DISCARD : MTA_RISKS_ABORT;
-}
+    const struct ber_list *trace = mts_apdu_trace(&w->apdu);
 
-void mta_encoding_taken(struct mta *mta, struct mta_queue *queue, enum mta_encoding_risk risk,
-                        const char *mts_id)
-{
-    if (risk == MTA_RISKS_DISCARD) {
-        queue->profile.may_have_discarded = true;
-        mta_flow_failed(mta, &queue->flows[MTA_WAY_UNCONFIRMED], MTA_STAGE_TRANSFER, mts_id);
-        LOG_EVENT(mta->log, mta_wall(mta), EVENT_PERHAPS_DISCARDED, EV_STR("connector", queue->dn),
-                  EV_STR("mts-id", mts_id));
-    } else if (risk == MTA_RISKS_ABORT && queue->profile.reads == MTA_READS_UNKNOWN) {
-        queue->profile.reads = MTA_READS_ALL;
-        mta_profile_save(mta, queue);
+    for (size_t i = 0; i < trace->count; i++) {
+        if (mts_has_actions(&BER_ITEM(*trace, struct mts_trace_element, i)->info.other_actions))
+            return true;
     }
+    return false;
 }
 
-/* ---- what the peer writes -------------------------------------------------------------------- */
+/* Do any elements of the object's internal trace go into the copy? */
+static bool passes_trace(const struct mta_work *w, enum p1_internal_trace trace)
+{
+    return trace == P1_INTERNAL_ALL ||
+           (trace == P1_INTERNAL_FLAGGED && mta_trace_records_actions(w));
+}
+
+unsigned mta_encoding_carries(const struct mta_work *w, enum p1_internal_trace trace)
+{
+    const bool writes_trace =
+        trace == P1_INTERNAL_ALL &&
+        (*w->source != '\0' ||
+         mts_extension_find(mts_apdu_extensions(&w->apdu), MTS_EXT_INTERNAL_TRACE_INFORMATION));
+
+    return describe_copy(w, passes_trace(w, trace)) | (writes_trace ? MTA_CARRIES_STANDARD : 0);
+}
+
+/* A complete internal trace does not count, because p1/p1_trace.c always rewrites its type. */
+bool mta_has_explicit_tags(const struct mta_work *w, enum p1_internal_trace trace)
+{
+    return describe_copy(w, trace == P1_INTERNAL_FLAGGED) & MTA_CARRIES_EXPLICIT;
+}
 
 static bool stayed_in(const struct ber_list *trace, const struct mts_gdi *domain)
 {
@@ -108,6 +110,103 @@ static bool stayed_in(const struct ber_list *trace, const struct mts_gdi *domain
     }
     return true;
 }
+
+bool mta_is_own_plain_report(const struct mta_work *w, const struct mta_peer *peer)
+{
+    const struct mts_report_envelope *envelope = &w->apdu.report.envelope;
+
+    if (passes_trace(w, peer->internal_trace) || describe_report_content(&w->apdu.report.content))
+        return false;
+    BER_FOR(const struct mts_extension, extension, envelope->extensions) {
+        const int64_t type = mts_extension_id(extension).standard;
+
+        if (type != MTS_EXT_REPORTING_MTA_NAME && type != MTS_EXT_INTERNAL_TRACE_INFORMATION)
+            return false;
+    }
+    return stayed_in(&envelope->trace, &mta_identity(w->mta)->gdi);
+}
+
+/* ---- what the peer confirms ------------------------------------------------------------------ */
+
+enum mta_encoding_risk mta_encoding_risk(const struct mta_work *w, const struct mta_peer *peer)
+{
+    const bool is_explicit = peer->extensions == P1_EXTENSIONS_EXPLICIT;
+    const bool may_be_pp =
+        peer->adapt_extensions && w->replaced->queue->profile.reads != MTA_READS_ALL;
+
+    if (peer->to_1984 || peer->extensions == P1_EXTENSIONS_CRITICAL)
+        return MTA_RISKS_NOTHING;
+    if (!(is_explicit || may_be_pp) || !mta_encoding_carries(w, peer->internal_trace))
+        return MTA_RISKS_NOTHING;
+    if (is_explicit)
+        return MTA_RISKS_REFUSAL;
+    return peer->confirms_unread ? MTA_RISKS_DISCARD : MTA_RISKS_ABORT;
+}
+
+void mta_encoding_taken(struct mta *mta, struct mta_queue *queue, enum mta_encoding_risk risk,
+                        const char *mts_id)
+{
+    if (risk == MTA_RISKS_DISCARD) {
+        struct mta_flow *flow = &queue->flows[MTA_WAY_UNCONFIRMED];
+
+        mta_flow_failed(mta, flow, flow->flow.failures ? flow->stage : MTA_STAGE_TRANSFER, mts_id);
+        LOG_EVENT(mta->log, mta_wall(mta), EVENT_PERHAPS_DISCARDED, EV_STR("connector", queue->dn),
+                  EV_STR("mts-id", mts_id));
+    } else if (risk == MTA_RISKS_ABORT && queue->profile.reads == MTA_READS_UNKNOWN) {
+        queue->profile.reads = MTA_READS_ALL;
+        mta_profile_save(mta, queue);
+    }
+}
+
+/* ---- whether confirmed copies were discarded ------------------------------------------------- */
+
+void mta_encoding_confirm_loss(struct mta *mta, struct mta_queue *queue)
+{
+    struct mta_flow *flow = &queue->flows[MTA_WAY_UNCONFIRMED];
+    const int64_t copies = flow->flow.failures;
+
+    if (flow->stage == MTA_STAGE_DISCARDED)
+        return;
+    mta_flow_failed(mta, flow, MTA_STAGE_DISCARDED, flow->flow.why);
+    if (copies)
+        flow->flow.failures = copies; /* They have been counted already. */
+    LOG_EVENT(mta->log, mta_wall(mta), EVENT_PERHAPS_UNREAD, EV_STR("connector", queue->dn));
+    mta_housekeeping_by(mta, mta_wall(mta)); /* That updates their tracking. */
+}
+
+static bool has_unproved_copies(const struct mta_flow *flow)
+{
+    return flow->flow.failures || flow->flow.failed_ms > flow->flow.succeeded_ms;
+}
+
+void mta_encoding_end_suspicion(struct mta *mta, struct mta_queue *queue)
+{
+    struct mta_flow *flow = &queue->flows[MTA_WAY_UNCONFIRMED];
+
+    if (has_unproved_copies(flow) && flow->stage != MTA_STAGE_DISCARDED)
+        mta_flow_succeeded(mta, flow, MTA_STAGE_TRANSFER);
+}
+
+bool mta_encoding_review(struct mta *mta, struct mta_queue *queue)
+{
+    const struct mta_flow *flow = &queue->flows[MTA_WAY_UNCONFIRMED];
+    enum mta_reads reads = queue->profile.reads;
+    struct mta_next_hop hop;
+
+    if (!has_unproved_copies(flow) || !mta_describe_next_hop(mta, queue->dn, &hop))
+        return false;
+    if (hop.extensions == CONF_EXTENSIONS_EXPLICIT)
+        reads = MTA_READS_EXPLICIT;
+    else if (hop.extensions == CONF_EXTENSIONS_ALL)
+        reads = MTA_READS_ALL;
+    if (reads == MTA_READS_ALL)
+        mta_encoding_end_suspicion(mta, queue);
+    if (reads == MTA_READS_EXPLICIT && flow->flow.failures)
+        mta_encoding_confirm_loss(mta, queue);
+    return reads == MTA_READS_EXPLICIT;
+}
+
+/* ---- what the peer writes -------------------------------------------------------------------- */
 
 /* Has the internal trace been written in the peer's domain alone? The peer has then written it
  * last. PP enters its own mail under several names, but so do several MTAs; is_strict asks for one.
@@ -154,15 +253,17 @@ static unsigned written_by_peer(const struct mta_work *w, enum mta_reads known)
 void mta_encoding_learn(const struct mta_work *w, struct mta_queue *queue)
 {
     struct mta_peer_profile *profile = &queue->profile;
-    const unsigned written = written_by_peer(w, profile->reads);
+    const enum mta_reads before = profile->reads;
+    const unsigned written = written_by_peer(w, before);
 
     if (!written)
         return;
     profile->reads = written & MTA_CARRIES_STANDARD ? MTA_READS_ALL : MTA_READS_EXPLICIT;
-    if (profile->may_have_discarded && profile->reads == MTA_READS_EXPLICIT)
-        LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_PERHAPS_UNREAD,
-                  EV_STR("connector", queue->dn));
-    profile->may_have_discarded = false;
+    if (profile->reads == before)
+        return;
+    (void)mta_encoding_review(w->mta, queue);
+    if (before == MTA_READS_EXPLICIT || profile->reads == MTA_READS_EXPLICIT)
+        mta_profile_retry_failed(queue);
 }
 
 /* ---- the probes of release 0.3 --------------------------------------------------------------- */

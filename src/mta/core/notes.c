@@ -50,6 +50,7 @@ void mta_note_delete(struct mta *mta, struct slice topic, struct slice key)
 
 struct scan {
     json_t *by_key;
+    size_t limit;
     bool lacks_memory;
 };
 
@@ -61,12 +62,13 @@ static bool add_note(void *ctx, const struct store_note *note)
 
     s->lacks_memory = json_object_set_new_nocheck(s->by_key, key, value ? value : json_null());
     free(key);
-    return !s->lacks_memory;
+    return !s->lacks_memory && json_object_size(s->by_key) != s->limit;
 }
 
-int mta_notes_scan(struct store *reader, struct store_note_range range, json_t **by_key)
+static int scan_up_to(struct store *reader, struct store_note_range range, size_t limit,
+                      json_t **by_key)
 {
-    struct scan s = {json_object(), false};
+    struct scan s = {json_object(), limit, false};
     const int result = s.by_key ? store_scan_notes(reader, &range, add_note, &s) : X4_ENOMEM;
     const int error = s.lacks_memory ? X4_ENOMEM : result == X4_ENOTFOUND ? X4_OK : result;
 
@@ -74,6 +76,11 @@ int mta_notes_scan(struct store *reader, struct store_note_range range, json_t *
         json_decref(s.by_key);
     *by_key = error ? NULL : s.by_key;
     return error;
+}
+
+int mta_notes_scan(struct store *reader, struct store_note_range range, json_t **by_key)
+{
+    return scan_up_to(reader, range, 0, by_key);
 }
 
 int mta_notes_read(struct store *reader, const char *topic, json_t *by_key)
@@ -120,6 +127,7 @@ struct mta_notes_fetch {
     struct mta_notes *owner; /* NULL: it is cancelled */
     /* These belong to the reading thread. */
     struct store_note_range range;
+    size_t limit;
     json_t *by_key;
     uint8_t texts[]; /* of the range */
 };
@@ -128,7 +136,7 @@ static int read_range(struct store *reader, void *ctx)
 {
     struct mta_notes_fetch *f = ctx;
 
-    return mta_notes_scan(reader, f->range, &f->by_key);
+    return scan_up_to(reader, f->range, f->limit, &f->by_key);
 }
 
 static void hand_over(void *ctx, int result)
@@ -157,11 +165,12 @@ int mta_notes_fetch(struct mta *mta, struct store_note_range range, mta_notes_fn
         malloc(sizeof(*f) + range.topic.len + range.first.len + range.last.len);
 
     assert(!notes->fetch);
-    *notes = (struct mta_notes){.fetch = f, .is_stale = !f};
+    notes->fetch = f;
+    notes->is_stale = !f;
     if (!f)
         return X4_ENOMEM;
     *f = (struct mta_notes_fetch){
-        {STORE_FETCH_MAIL, read_range, hand_over, f}, take, ctx, notes, range};
+        {STORE_FETCH_MAIL, read_range, hand_over, f}, take, ctx, notes, range, notes->limit};
     move_text(&f->range.topic, f->texts);
     move_text(&f->range.first, f->texts + range.topic.len);
     move_text(&f->range.last, f->texts + range.topic.len + range.first.len);

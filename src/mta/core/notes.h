@@ -35,6 +35,7 @@ typedef void mta_notes_fn(void *ctx, int result, json_t *by_key);
 /* It begins as zeros, and must stay where it is while a fetch is under way. */
 struct mta_notes {
     struct mta_notes_fetch *fetch; /* under way, or NULL */
+    size_t limit;                  /* A fetch reads at most this many notes; 0: all. */
     bool is_stale; /* The last fetch has failed, or the owner has heard of a change since it began.
                     */
 };

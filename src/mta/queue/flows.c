@@ -112,6 +112,14 @@ void mta_flow_forgive(struct mta *mta, struct mta_flow *f)
     f->failed_transfers = 0;
 }
 
+void mta_flow_inherit(struct mta *mta, struct mta_flow *successor, const struct mta_flow *f)
+{
+    if (!f->changed_ms)
+        return;
+    *successor = *f;
+    note_change(mta, successor, true);
+}
+
 void mta_flow_bound(struct mta *mta, struct mta_flow *f, const struct io_addr *caller)
 {
     if (f && !mta_flow_knows(f, caller)) {

@@ -30,7 +30,8 @@ enum mta_stage {
     MTA_STAGE_CONNECTION, /* It has not named itself yet. */
     MTA_STAGE_BIND,
     MTA_STAGE_ANSWER, /* We have accepted the bind, and the caller judges our credentials. */
-    MTA_STAGE_TRANSFER
+    MTA_STAGE_TRANSFER,
+    MTA_STAGE_DISCARDED /* The peer has confirmed the transfer, and is known to have lost it. */
 };
 
 struct mta_flow {
@@ -70,6 +71,8 @@ void mta_flow_failed(struct mta *mta, struct mta_flow *flow, enum mta_stage stag
 /* Whether a port scan would explain its failures. That is over in a moment; an MTA comes back. */
 bool mta_flow_may_be_scanned(const struct mta_flow *flow);
 void mta_flow_forgive(struct mta *mta, struct mta_flow *flow);
+/* Copies a flow to the new name of its object. */
+void mta_flow_inherit(struct mta *mta, struct mta_flow *successor, const struct mta_flow *flow);
 /* Notes the success of an incoming bind. Calls from that address are no longer a stranger's. */
 void mta_flow_bound(struct mta *mta, struct mta_flow *flow, const struct io_addr *caller);
 bool mta_flow_knows(const struct mta_flow *flow, const struct io_addr *caller);

@@ -20,13 +20,16 @@ enum { PACKED_SHOWN = 1 << 5 };
 
 int64_t mta_profile_traits(const struct mta_peer_profile *profile)
 {
-    return (int64_t)profile->reads | (profile->elsewhere ? MTA_TRAIT_ELSEWHERE : 0) |
+    const int64_t reads =
+        profile->reads == MTA_READS_UNKNOWN ? MTA_TRAIT_UNPROVED : (int64_t)profile->reads;
+
+    return reads | (profile->elsewhere ? MTA_TRAIT_ELSEWHERE : 0) |
            (profile->heard ? MTA_TRAIT_HEARD : 0);
 }
 
 int64_t mta_profile_pack(const struct mta_peer_profile *profile)
 {
-    const int64_t traits = mta_profile_traits(profile);
+    const int64_t traits = mta_profile_traits(profile) & ~MTA_TRAIT_UNPROVED;
 
     if (profile->reads == MTA_READS_UNKNOWN)
         return traits | (profile->has_sent_explicit ? PACKED_SHOWN | MTA_READS_EXPLICIT : 0);
@@ -127,6 +130,15 @@ void mta_profile_forget_domains(struct mta *mta)
         q->profile.heard = q->profile.elsewhere = false;
         mta_profile_save(mta, q);
     }
+}
+
+void mta_profile_retry_failed(struct mta_queue *queue)
+{
+    LIST_FOR_SAFE(struct mta_item, item, &queue->waiting, in_place) {
+        if (item->failures)
+            mta_queue_move(item, MTA_PLACE_READY);
+    }
+    mta_kick(queue);
 }
 
 /* ---- for the operator ------------------------------------------------------------------------ */

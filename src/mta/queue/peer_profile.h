@@ -27,8 +27,8 @@ struct mta_peer_profile {
     bool has_sent_explicit; /* says release 0.3, but it may only have relayed that */
 
     /* The rest is in memory only. */
-    int64_t stored;          /* mta_profile_pack() of the note; negative: its commit has failed */
-    bool may_have_discarded; /* it has confirmed a copy with MTA_RISKS_DISCARD */
+    int64_t stored; /* mta_profile_pack() of the note; negative: its commit has failed */
+    int64_t discards_tracked_ms; /* when send/discarded_copies.c last searched for this peer */
 };
 
 #define MTA_MAY_BE_PP "the peer may be PP; set extensions to explicit if it is, and to all if not"
@@ -39,6 +39,10 @@ enum {
     MTA_TRAIT_READS = 3, /* enum mta_reads */
     MTA_TRAIT_ELSEWHERE = 1 << 2,
     MTA_TRAIT_HEARD = 1 << 3,
+    /* The peer has not shown that it reads extensions in any form. Only items have this bit, and
+     * only since release 0.5, so an older item is repeated as its first copy was made. Release 0.3
+     * used bit 4. */
+    MTA_TRAIT_UNPROVED = 1 << 5,
 };
 int64_t mta_profile_traits(const struct mta_peer_profile *profile);
 
@@ -59,5 +63,8 @@ void mta_profile_inherit(struct mta *mta, struct mta_queue *successor,
                          const struct mta_queue *queue);
 /* Forgets for every peer whether it is in our domain, because our domain has changed. */
 void mta_profile_forget_domains(struct mta *mta);
+/* Ends the retry delay of items whose transfer has failed, because the peer now gets another form
+ * of extensions. */
+void mta_profile_retry_failed(struct mta_queue *queue);
 /* As the API shows it. */
 json_t *mta_profile_json(const struct mta_peer_profile *profile);

@@ -192,7 +192,7 @@ struct mta_failed_transfers {
     int64_t last_ms;      /* 0: none has failed since the start */
     int64_t object_id;    /* 0: they were of several objects */
     bool is_deferral;     /* the peer wants the last one later */
-    bool may_be_encoding; /* PP could not have read the last one */
+    bool may_be_encoding; /* the form of its extensions may explain the last failure */
 };
 
 /* How fast a queue sends, and which of its items are being cleared, see spool/send_clearance.c. */

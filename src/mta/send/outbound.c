@@ -407,13 +407,16 @@ static void track_sent(struct mta_out *o, struct store_txn *txn)
     const struct mta_tracked t = {
         .mts_id = o->mts_id, .action = "transfer-out", .recipients = o->recipients};
     const struct mts_marking *lost = o->content.dropped ? o->content.dropped : &o->lost;
+    json_t *detail = json_pack(
+        "{s:s, s:I, s:s*, s:s*}", "connector", o->item->queue->dn, "content-length",
+        (json_int_t)o->content.len, "converted", o->content.summary,
+        o->content.dropped ? "label-as-text" : "label-dropped", lost->rank ? lost->words : NULL);
 
-    mta_track_recipients(o->mta, txn, &t,
-                         json_pack("{s:s, s:I, s:s*, s:s*}", "connector", o->item->queue->dn,
-                                   "content-length", (json_int_t)o->content.len, "converted",
-                                   o->content.summary,
-                                   o->content.dropped ? "label-as-text" : "label-dropped",
-                                   lost->rank ? lost->words : NULL));
+    if (o->risk == MTA_RISKS_DISCARD) {
+        json_object_set_new(detail, "unreadable-for-pp", json_true());
+        mta_discards_note(o->mta, txn, o->item, o->mts_id);
+    }
+    mta_track_recipients(o->mta, txn, &t, detail);
 }
 
 /* The time for which the sender has deferred a message is no delay. */

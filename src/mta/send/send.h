@@ -39,6 +39,16 @@ int mta_peer_check(struct mta_work *w, const struct mta_peer *peer, struct mta_c
  * in the work's arena. */
 int mta_courtesy_copy_form(struct mta_work *w, struct slice *stored);
 
+/* ---- discarded_copies.c ---------------------------------------------------------------------- */
+
+/* Notes, in the transaction that deletes the item, that PP would have discarded its copy. */
+void mta_discards_note(struct mta *mta, struct store_txn *txn, const struct mta_item *item,
+                       const char *mts_id);
+/* Starts to record those copies as discarded, if the queue's peer has turned out to be PP. */
+void mta_discards_review(struct mta *mta, struct mta_queue *queue);
+/* For mta_free(). */
+void mta_discards_cancel(struct mta *mta);
+
 /* ---- kept_copies.c --------------------------------------------------------------------------- */
 
 extern const struct mta_sweep_ops mta_kept_copies;

@@ -17,7 +17,8 @@
 #include <limits.h>
 
 enum { INDEX_OCTETS = 4, SEAL_OCTETS = 4 };
-enum { CONTEXT_CLASS = 0x80, CHECKSUM = 3, FORM = 6, TERMS = 21, SEAL = 29 }; /* of tags */
+/* The class and the numbers of tags. */
+enum { CONTEXT_CLASS = 0x80, CHECKSUM = 3, FORM = 6, TERMS = 21, TRAITS = 22, SEAL = 29 };
 /* Separates indices and history; no index is that large. */
 #define END_OF_INDICES UINT32_C(0xffffffff)
 
@@ -52,7 +53,7 @@ static SEQUENCE(
     MEMBER("courtesy-copy", is_courtesy_copy, &ber_type_boolean, BER_CONTEXT(8), BER_DEFAULT),
     MEMBER("composed", composed, &ber_type_boolean, BER_CONTEXT(20), BER_DEFAULT),
     MEMBER("terms", rules, &ber_type_integer, BER_CONTEXT(TERMS), BER_DEFAULT),
-    MEMBER("traits", traits, &ber_type_integer, BER_CONTEXT(22), BER_DEFAULT),
+    MEMBER("traits", traits, &ber_type_integer, BER_CONTEXT(TRAITS), BER_DEFAULT),
     MEMBER("first-arrival", first_arrival_ms, &ber_type_integer, BER_CONTEXT(23), BER_DEFAULT),
     MEMBER("setbacks", setbacks, &setbacks_type, BER_CONTEXT(24), BER_OPTIONAL),
     MEMBER("entered", entered_ms, &ber_type_integer, BER_CONTEXT(25), BER_DEFAULT),
@@ -190,6 +191,7 @@ static bool read_plain_history(struct slice octets, size_t start, struct mta_his
 
         switch (octets.p[at] ^ CONTEXT_CLASS) {
         case CHECKSUM:
+        case TRAITS:
         case TERMS: break;
         case FORM: out->form = (int64_t)slice_big_endian(value); break;
         case SEAL:

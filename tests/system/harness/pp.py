@@ -26,11 +26,12 @@ def extension_tags(octets):
 class Pp(Tester):
     def __init__(self, place, neighbour, mode):
         self.unread = []
+        self.readable = {0xa0}  # the tags of types
         super().__init__(place, neighbour, mode, self.responder)
 
     def responder(self, connection, place, keep):
         def take(octets):
-            if not extension_tags(octets) & {0x80, 0x83}:
+            if extension_tags(octets) <= self.readable:
                 keep(octets)
                 return
             self.unread.append(octets)

@@ -8,16 +8,18 @@ import time
 import pytest
 from harness import apdu
 from harness.apdu import extension, extensions
-from harness.ber import ia5, integer, tlv
+from harness.api import Api
+from harness.ber import ia5, integer, oid, tlv
 from harness.mta import wait_for
 from harness.p1client import MODES, NORMAL, X410, X1984
 from harness.pp import Pp
 from harness.site import Place, site
 from harness.tester import Tester
 
-LABEL, CORRELATOR, HISTORY = 20, 23, 26
+LABEL, CORRELATOR, HISTORY, INTERNAL_TRACE, REPORTING_MTA = 20, 23, 26, 38, 39
 LABELLED = extensions(extension(LABEL, tlv(0x31, integer(4))), extension(CORRELATOR, ia5('mine')))
 LEFT_OUT, PERHAPS_UNREAD, PERHAPS_DISCARDED = 20140, 20141, 20123
+TRANSFER_FAILED = 20023
 
 pytestmark = pytest.mark.unrecorded('tshark cannot read extensions as PP encodes them')
 
@@ -47,6 +49,14 @@ class Link:
     def learned(self):
         return self.mta.ctl('connector', 'show', self.connector)['learned']
 
+    def outcomes(self, mts_id):
+        [message] = Api(self.mta).get('/v1/track/search', **{'mts-id': mts_id})['items']
+        return {one['address']: one['outcome'] for one in message['recipients']}
+
+    def discard_alerts(self):
+        return [one['summary'] for one in Api(self.mta).get('/v1/attention')
+                if one['rule'] == 'perhaps-discarded' and one['level'] != 'solved']
+
     def check_plain_mail(self):
         self.mta.send(self.here.user('ann'), [self.to])
         self.source.send([self.to])
@@ -71,9 +81,67 @@ def link(world):
         one.source.server.close()
 
 
-@pytest.mark.parametrize('mode, spaces', [*((mode, 'C=DE') for mode in MODES), (X410, '*')])
-def test_plain_mail_is_read_at_once(link, mode, spaces):
-    link(mode, **{'address-spaces': [spaces]}).check_plain_mail()
+OWN_DOMAIN = {'remote-gdi': {'country': 'GB', 'admd': ' ', 'prmd': 'LONDON'}}
+
+
+@pytest.mark.parametrize('mode', MODES)
+@pytest.mark.parametrize('spaces', [['C=DE'], ['*'], ['C=DE', 'O=Branch; P=LONDON; A= ; C=GB']])
+def test_plain_mail_and_reports_are_read_at_once(link, mode, spaces):
+    it = link(mode, **{'address-spaces': spaces})
+    it.check_plain_mail()
+    it.pp.send([it.here.user('nobody')])
+    [report] = it.arrived()
+    assert report.kind == apdu.REPORT and not it.mta.events(PERHAPS_DISCARDED)
+
+
+def test_reports_name_their_mta_once_the_peer_has_used_an_extension(link):
+    it = link(NORMAL)
+    it.pp.send([it.here.user('nobody')], it.pp.internal_trace())
+    assert [set(report.extensions) for report in it.arrived()] == [{REPORTING_MTA}]
+
+
+@pytest.mark.parametrize('mode, settings, expected', [
+    (NORMAL, OWN_DOMAIN, {INTERNAL_TRACE}), (X410, OWN_DOMAIN, set()),
+    (X410, OWN_DOMAIN | {'extensions': 'all'}, {INTERNAL_TRACE}),
+    (X410, {'internal-trace': 'send'}, {INTERNAL_TRACE})])
+def test_our_own_domain_gets_the_internal_trace_unless_that_risks_a_loss(link, mode, settings, expected):
+    it = link(NORMAL, mode)
+    Api(it.mta).call('PATCH', f'/v1/objects{it.here.connector(it.source.place)}', settings)
+    it.mta.send(it.here.user('ann'), [it.source.user('tess')])
+    it.mta.wait_idle()
+    assert [set(copy.extensions) for copy in it.source.take()] == [expected]
+
+
+# The only octet of the second identifier, read as a number, would mean the internal trace.
+@pytest.mark.parametrize('name', ['1.3.6.1.4.1.32473.1', '0.38'])
+def test_private_extensions_are_translated_in_both_directions(link, name):
+    it = link(X410, extensions='explicit')
+    standard, of_pp, in_tag_3 = (extensions(tlv(0x30, kind, tlv(0xa2, integer(1))))
+                                 for kind in (oid(name, 0x83), tlv(0xa0, oid(name)), tlv(0xa3, oid(name))))
+    for sender, receiver, sent, expected in ((it.source, it.pp, standard, of_pp),
+                                             (it.source, it.pp, in_tag_3, of_pp),
+                                             (it.pp, it.source, of_pp, standard)):
+        sender.send([apdu.To(receiver.user('otto'), [sent])], sent)
+        it.mta.wait_idle()
+        assert [copy.octets.count(expected) for copy in receiver.take()] == [2]
+
+
+def test_a_user_agent_gets_standard_extensions(office):
+    office.start().arrive('ann', extensions(tlv(0x30, tlv(0xa0, oid('2.999.1')), tlv(0xa2, integer(1)))))
+    assert list(office.p3('ann').take().extensions) == [oid('2.999.1')[2:]]
+
+
+def test_ping_warns_while_x410_mode_needs_the_setting(link):
+    it = link(X410)
+    assert 'set extensions to explicit' in it.mta.run('--brief', 'ping', it.connector)[1]
+    status, listing, warning = it.mta.run('ping', it.connector)
+    assert status == 0 and listing.endswith('ok\n') and 'set extensions to explicit' in warning
+    for request in ({'connector': it.here.connector(it.source.place)},
+                    {'connector': it.connector, 'draft': {'extensions': 'all'}}):
+        answer = Api(it.mta).call('POST', '/v1/ping', request)
+        assert answer['ok'] and 'warning' not in answer
+    it.pp_speaks()
+    assert 'warning' not in it.mta.ctl('ping', it.connector)
 
 
 @pytest.mark.parametrize('mode', MODES)
@@ -106,6 +174,71 @@ def test_aborts_change_nothing_and_health_names_the_setting(link, cure):
     assert HISTORY in copy.extensions
     it.check_mail_with_extensions()
     wait_for(lambda: it.mta.run('health')[0] == 0, 'all is well again')
+
+
+@pytest.mark.parametrize('fix', ['setting', 'evidence'])
+def test_another_form_ends_the_retry_delay(link, fix):
+    it = link(NORMAL, **{'transfer-interval': 3600, 'recovery-timeout': 1})
+    it.mta.send(it.here.user('ann'), [it.here.user('team')])
+    it.mta.wait_event(TRANSFER_FAILED, 2)
+    if fix == 'setting':
+        it.mta.ctl('set', it.connector, 'extensions=explicit')
+    else:
+        it.pp_speaks()
+    assert len(it.arrived()) == 1
+
+
+def test_health_names_the_setting_when_another_mta_has_replaced_pp(link):
+    it = link(NORMAL, **{'transfer-interval': 1, 'recovery-timeout': 1, 'open-interval': 1})
+    it.pp_speaks()
+    assert 'explicit tags' in it.mta.run('--brief', 'connector', 'show', it.connector)[1]
+    it.pp.readable = {0x80, 0x83}
+    it.mta.send(it.here.user('ann'), [it.here.user('team')])
+    wait_for(lambda: 'set it to all' in str(Api(it.mta).get('/v1/attention')), 'the setting is named')
+    it.mta.ctl('set', it.connector, 'extensions=all')
+    assert len(it.arrived()) == 1
+
+
+@pytest.mark.parametrize('meanwhile', ['restart', 'dismiss', 'rename'])
+def test_discarded_mail_is_tracked_and_keeps_its_alert(link, meanwhile):
+    it = link(X410)
+    direct, name = it.pp.user('paul'), it.connector
+    sent = it.mta.send(it.here.user('ann'), [it.here.user('team'), direct])
+    assert len(it.arrived()) == len(it.pp.unread) == 1
+    wait_for(lambda: 'lost if that MTA is PP' in it.mta.run('--brief', 'track', sent)[1], 'it is tracked')
+    if meanwhile == 'restart':
+        it.mta.restart()
+    elif meanwhile == 'dismiss':
+        it.mta.ctl('dismiss', 'discarded')
+    else:
+        it.mta.ctl('rename', it.connector, name := 'Old')
+    it.mta.ctl('set', name, 'extensions=explicit')
+    wait_for(lambda: it.outcomes(sent)[it.to] == 'not-delivered', 'the loss is tracked')
+    assert it.outcomes(sent)[direct] == 'sent'
+    it.mta.ctl('set', name, 'extensions=all')
+    it.mta.restart()
+    assert it.mta.run('--brief', 'track', sent)[1].count('Discarded by the MTA') == 1
+    [alert] = it.discard_alerts()
+    assert 'has been discarded' in alert
+    it.mta.ctl('dismiss', 'discarded')
+    it.mta.ctl('set', name, 'extensions=explicit')
+    assert not it.discard_alerts()
+
+
+def test_only_mail_that_went_to_pp_is_tracked_as_discarded(link):
+    it = link(X410, X410)
+    earlier = it.mta.send(it.here.user('ann'), [it.here.user('team')])
+    it.mta.wait_event(PERHAPS_DISCARDED)
+    it.mta.ctl('set', it.connector, 'extensions=all')
+    assert not it.discard_alerts()
+    it.mta.ctl('set', it.connector, 'extensions=auto')
+    elsewhere = it.mta.send(it.here.user('ann'), [it.source.user('tess')], 'x', 'x', '--no-lists')
+    count = 210  # more than one batch
+    it.source.transfer(*(it.source.message([it.to], LABELLED) for _ in range(count)))
+    last = it.mta.wait_event(PERHAPS_DISCARDED, count + 2)[-1]['fields']['mts-id']
+    it.pp_speaks()
+    wait_for(lambda: it.outcomes(last)[it.to] == 'not-delivered', 'the last loss is tracked')
+    assert it.outcomes(earlier)[it.to] == it.outcomes(elsewhere)[it.source.user('tess')] == 'sent'
 
 
 def test_what_pp_may_have_discarded_is_named_at_once_and_not_sent_twice(link):
@@ -195,14 +328,15 @@ def test_another_peer_is_unknown_again(link):
     assert (it.learned()['domain'], it.learned()['extensions']) == ('unknown', 'unknown')
 
 
-def test_a_ring_in_our_domain_that_looks_foreign_ends_with_a_report(world):
+@pytest.mark.parametrize('space', ['C=FR', '*'])
+def test_a_ring_in_our_domain_without_internal_trace_ends_with_a_report(world, space):
     """No MTA hears from its next hop, so none sends the internal trace. The slow part of the ring lets no
     copy return within its second."""
     ring = [Place(name) for name in ('one', 'two', 'three')]
     mtas = []
     for n, here in enumerate(ring):
         ahead, behind = ring[(n + 1) % 3], ring[n - 1]
-        objects = site(here, [(ahead, {'address-spaces': ['C=FR'], 'enabled': n != 1}),
+        objects = site(here, [(ahead, {'address-spaces': [space], 'enabled': n != 1}),
                               (behind, {'address-spaces': [ring[0].space]})], users=['ann'] if n == 0 else [])
         objects['objects'][here.base]['gdi']['prmd'] = ring[0].prmd
         mtas.append(world.mta(here, objects).start())

@@ -396,6 +396,28 @@ static void a_crash_changes_no_copy(void **state)
     assert_int_equal(encoding_of(assert_same_after_crash(b, &peer)), 'S');
 }
 
+/* The peer proves that it reads extensions between the two transfers of the first message. */
+static void a_copy_in_doubt_stays_without_internal_trace(void **state)
+{
+    struct mta_peer peer = neighbour;
+    struct bench *b = *state;
+    struct mta_out *out;
+    struct slice first;
+
+    peer.adapt_domain = peer.adapt_trace = true;
+    relay(b);
+    first = next(b, &peer, &out);
+    assert_int_equal(encoding_of(first), '-');
+    mta_out_failed(&out, &(struct mta_failed){.what = MTA_FAIL_ABANDON, .text = "crash"});
+    bench_restart(b);
+    mta_queue_of(b->mta, TO_PARIS)->profile.reads = MTA_READS_ALL;
+    assert_slice(next(b, &peer, &out), first);
+    mta_out_sent(&out);
+    relay(b);
+    assert_int_equal(encoding_of(next(b, &peer, &out)), 'S');
+    mta_out_sent(&out);
+}
+
 static void known_traits_cost_no_commit(void **state)
 {
     struct bench *b = *state;
@@ -582,6 +604,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(a_probe_of_release_0_3_is_not_sent, bench_setup,
                                         bench_teardown),
         cmocka_unit_test_setup_teardown(a_crash_changes_no_copy, bench_setup, bench_teardown),
+        cmocka_unit_test_setup_teardown(a_copy_in_doubt_stays_without_internal_trace, bench_setup,
+                                        bench_teardown),
         cmocka_unit_test_setup_teardown(known_traits_cost_no_commit, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(a_copy_of_1984_stays_one, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(refusals_do_not_end_the_extra_hour, bench_setup,

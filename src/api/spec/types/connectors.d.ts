@@ -189,6 +189,8 @@ declare namespace Api {
     refused?: OpenRefusal;
     /** So many items had waited for the next try, and go now that the connector has passed. */
     sending?: Integer;
+    /** The test has passed, but a setting should be checked before mail is sent. */
+    warning?: string;
   }
 
   interface PingProgress {

@@ -63,6 +63,8 @@ declare namespace Api {
     'security-label'?: string;
     'label-as-text'?: string;
     'label-dropped'?: string;
+    /** The copy is lost if the peer is PP. Once that is known, a record "discarded" follows. */
+    'unreadable-for-pp'?: boolean;
     /** Of an ATS message. */
     ats?: string;
     filed?: string;
@@ -142,6 +144,8 @@ declare namespace Api {
   interface TrackedRecipient {
     address: string;
     outcome: TrackOutcome;
+    /** As in TrackDetail. */
+    'unreadable-for-pp'?: boolean;
     'time-ms'?: Instant;
     /** The connector, mailbox, operator, new address, or reason/diagnostic. */
     detail?: string;

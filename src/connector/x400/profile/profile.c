@@ -53,6 +53,10 @@ static void load_peer(struct x400_profile *p, const struct conf_object *o,
         .looks_foreign = mta_has_only_foreign_spaces(o, &own->gdi),
         .confirms_unread = p->mode == STACK_X410_1988,
     };
+    /* A peer that is configured to be in our domain needs the internal trace to detect loops. It
+     * gets that from the start, except in X.410 mode, where PP would discard the message. */
+    p->peer.adapt_trace = trace == CONF_TRACE_AUTO && p->peer.same_domain &&
+                          (!p->remote_gdi_known || p->peer.confirms_unread);
     if (trace == CONF_TRACE_STRIP)
         p->peer.internal_trace = P1_INTERNAL_NONE;
     else if (trace == CONF_TRACE_AUTO && !p->peer.same_domain)

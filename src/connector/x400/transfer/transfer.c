@@ -38,6 +38,7 @@ static enum mta_out_outcome open_out(struct x400_assoc *a, struct mta_item *item
     struct mta_peer peer = a->connector->profile.peer;
 
     peer.to_1984 = a->mode == STACK_X410_1984;
+    peer.confirms_unread = a->mode == STACK_X410_1988;
     peer.to_p2 = mta_downgrades(downgrade, peer.to_1984);
     peer.association = a->number;
     return mta_out_open(a->x->mta, item, &peer, &a->out);

@@ -48,6 +48,8 @@ static void show_ping(const json_t *json)
     } else {
         printf("%s\n", x4_json_flag(json, "ok") ? "ok" : "failed");
     }
+    if (x4_json_text(json, "warning"))
+        complain(0, "warning: %s", x4_json_text(json, "warning"));
 }
 
 /* ---- the answer ------------------------------------------------------------------------------ */
@@ -107,6 +109,7 @@ static void tell(const json_t *ping)
 
     JSON_FOR(step, json_object_get(ping, "steps"))
         tell_step(step, refusal);
+    print_member_fact("Warning", ping, "warning");
     if (!refusal)
         return;
     begin_paragraph();
