@@ -93,6 +93,11 @@ int ua_put_label(json_t *out, struct mts_marking marking, const struct ber_list 
                : X4_OK;
 }
 
+void ua_put_signature(json_t *out)
+{
+    json_object_set_new(out, "signature", json_string("not checked"));
+}
+
 void ua_put_lists(json_t *out, const struct ber_list *extensions, bool of_report,
                   struct arena *arena, int64_t now)
 {

@@ -24,3 +24,5 @@ int ua_put_label(json_t *out, struct mts_marking marking, const struct ber_list 
 /* Adds the distribution lists that the object has passed. */
 void ua_put_lists(json_t *out, const struct ber_list *extensions, bool of_report,
                   struct arena *arena, int64_t now);
+/* Marks the description of a message as signed but not verified. */
+void ua_put_signature(json_t *out);

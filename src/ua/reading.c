@@ -281,7 +281,7 @@ void ua_put_military(json_t *out, const struct ipm_opened *c, int64_t now_ms, st
     if (json_object_size(all))
         json_object_set(out, "military", all);
     if (c->is_signed)
-        json_object_set_new(out, "signature", json_string("not checked"));
+        ua_put_signature(out);
     json_decref(all);
 }
 

@@ -7,6 +7,7 @@
 #include "ipm/open/open.h"
 #include "ipm/open/part.h"
 #include "mts/content_type.h"
+#include "mts/signature.h"
 #include "ua/json_text.h"
 
 enum { WORDS = 3 };
@@ -89,6 +90,8 @@ json_t *describe_object(const struct agent_object *object)
     else
         put_message(out, object->message);
     ua_put_lists(out, extensions, object->report != NULL, &arena, clock_wall_ms());
+    if (mts_has_signature(extensions))
+        ua_put_signature(out);
     if (ua_put_label(out, mts_marking_of(extensions), extensions, &arena))
         x4_json_replace(&out, NULL);
     arena_free(&arena);

@@ -211,6 +211,7 @@ static void show_for_reader(const json_t *entry, struct slice content)
     if (priority && strcmp(priority, "normal") != 0)
         show_line("Priority:", priority);
     show_receipt(json_object_get(entry, "receipt"));
+    show_line("Signature:", x4_json_text(entry, "signature"));
     show_line("Converted to:", x4_json_text(entry, "converted"));
 }
 

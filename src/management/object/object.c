@@ -7,6 +7,7 @@
 #include "ipm/convert/convert.h"
 #include "mta/spool/damage.h"
 #include "mts/content_type.h"
+#include "mts/signature.h"
 #include "ua/envelope_json.h"
 
 static json_t *gdi_json(const struct mts_gdi *gdi)
@@ -156,6 +157,8 @@ static json_t *message_json(const struct mts_envelope *env, struct arena *arena,
     json_object_set_new(
         out, "disclose-recipients",
         json_boolean(ber_bit(&env->indicators, MTS_DISCLOSURE_OF_OTHER_RECIPIENTS)));
+    if (mts_is_signed(env))
+        ua_put_signature(out);
     if (env->original_eits)
         json_object_set_new(out, "encoded-information-types",
                             information_types_json(env->original_eits));

@@ -25,6 +25,7 @@ static const struct step {
      "Sent over {name:connector}[ for {people:recipients}][, converted to {converted}]"
      "[, with its security label only as text: {label-as-text}]"
      "[, without its security label: {label-dropped}]"
+     "[; signature removed{if:signature-removed}]"
      "[; lost if that MTA is PP{if:unreadable-for-pp}]",
      "Report sent over {name:connector}"
      "[, without any returned content and without its security label: {label-dropped}]"
@@ -48,7 +49,9 @@ static const struct step {
     {"gateway-refused", "bad", "Not passed on by the gateway[ for {people:recipients}]: {reply}",
      "Report not passed on by the gateway: {reply}"},
     {"expanded", "ok", "Accepted by the list {name:list}"},
-    {"distributed", "idle", "Passed by the list {name:list} to {people:recipients}"},
+    {"distributed", "idle",
+     "Passed by the list {name:list} to {people:recipients}"
+     "[; signature removed{if:signature-removed}]"},
     {"already-served", "idle", "No second copy for {people:address}"},
     {"report-generated", "idle", "Report made: {id:report}"},
     {"report-made", "idle", "Report of {report-type} made for {people:destination}"},

@@ -6,6 +6,7 @@
 
 #include "ipm/convert/convert.h"
 #include "mta/convert/rules.h"
+#include "mts/signature.h"
 #include "store/fetch.h"
 
 #include <inttypes.h>
@@ -347,6 +348,20 @@ struct mts_marking mta_labels_lost(const struct mta_work *w, const struct mta_pe
         mts_marking_add_envelope(&lost, &mta_work_fields(w, w->recipients.index[i])->extensions,
                                  peer->to_1984);
     return lost;
+}
+
+bool mta_signature_is_lost(const struct mta_work *w, const struct mta_peer *peer)
+{
+    const bool drops_extensions =
+        peer->to_1984 || peer->is_gateway || peer->extensions == P1_EXTENSIONS_CRITICAL;
+
+    if (!drops_extensions || w->kind != STORE_MESSAGE)
+        return false;
+    for (size_t i = 0; i < w->recipients.count; i++) {
+        if (mts_has_optional_signature(&mta_work_fields(w, w->recipients.index[i])->extensions))
+            return true;
+    }
+    return mts_has_optional_signature(mts_apdu_extensions(&w->apdu));
 }
 
 /* Describes what the next hop accepts. Returns false if no conversion can be needed. Only

@@ -12,6 +12,8 @@
 
 /* The security labels that the envelope loses on its way to this peer. */
 struct mts_marking mta_labels_lost(const struct mta_work *w, const struct mta_peer *peer);
+/* Is a signature in the envelope removed from the copy, or by the gateway that receives it? */
+bool mta_signature_is_lost(const struct mta_work *w, const struct mta_peer *peer);
 
 /* Examines the content by the conversion rules of the work's item. With X4_OK and *out NULL it goes
  * as it is. X4_EUNSUPP: the conversion is prohibited or impossible, and *why says so. X4_EAGAIN: a

@@ -34,6 +34,7 @@ struct mta_peer {
      * MTA instead, so that a looping message ends with a report, and is not dropped as a duplicate.
      */
     bool trace_withheld;
+    bool is_gateway; /* it converts mail to another system, which has no signatures of X.411 */
     bool to_1984;
     bool to_p2;           /* it only knows contents of 1984: convert type 22 to 2 */
     uint64_t size_limit;  /* octets of content, 0: none */

@@ -56,10 +56,11 @@ static bool is_explicit(int64_t traits)
     return (traits & MTA_TRAIT_READS) == MTA_READS_EXPLICIT;
 }
 
-/* Has neither the peer nor the operator shown which extensions the peer reads? */
+/* Has neither the peer nor the operator shown which extensions the peer reads? Our own gateways
+ * read them all. */
 static bool is_unproved(const struct mta_peer *peer, int64_t traits)
 {
-    return peer->adapt_extensions && traits & MTA_TRAIT_UNPROVED;
+    return peer->adapt_extensions && !peer->is_gateway && traits & MTA_TRAIT_UNPROVED;
 }
 
 /* The internal trace is the only extension of a plain message, and without it every peer can read

@@ -186,6 +186,13 @@ static int make_pattern(struct mta_work *w, struct expansion *x)
     return error;
 }
 
+static bool is_token_removed(const struct mta_work *w, const struct expansion *x)
+{
+    return mts_extension_find(&mta_work_fields(w, x->recipient)->extensions,
+                              MTS_EXT_MESSAGE_TOKEN) &&
+           !mts_extension_find(&x->pattern.extensions, MTS_EXT_MESSAGE_TOKEN);
+}
+
 static int make_envelope(struct mta_work *w, struct expansion *x, struct ber_list history)
 {
     x->envelope = *mta_work_envelope(w);
@@ -224,7 +231,7 @@ static int copy_for_some(struct mta_work *w, struct expansion *x, struct arena *
     x->served += envelope.recipients.count;
     error = mta_decide_further(w, &envelope, MTS_DL_OPERATION, x->redirectors);
     if (!error)
-        mta_track_members(w, x->list->dn, &envelope.recipients, arena);
+        mta_track_members(w, x->list->dn, &envelope.recipients, is_token_removed(w, x), arena);
     return error;
 }
 

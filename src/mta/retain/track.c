@@ -330,7 +330,7 @@ void mta_track_deliverable(struct mta_work *w, uint32_t recipient, const char *d
 }
 
 void mta_track_members(struct mta_work *w, const char *list, const struct ber_list *recipients,
-                       struct arena *arena)
+                       bool is_signature_removed, struct arena *arena)
 {
     const struct mts_recipient *members = recipients->items;
     const struct mta_tracked t = {w->mts_id, "distributed", json_array()};
@@ -338,7 +338,9 @@ void mta_track_members(struct mta_work *w, const char *list, const struct ber_li
     for (size_t i = 0; i < recipients->count; i++)
         json_array_append_new(t.recipients,
                               json_string(mta_name_text(arena, &members[i].name, false)));
-    mta_track_recipients(w->mta, w->txn, &t, json_pack("{s:s}", "list", list));
+    mta_track_recipients(w->mta, w->txn, &t,
+                         json_pack("{s:s, s:o*}", "list", list, "signature-removed",
+                                   is_signature_removed ? json_true() : NULL));
     json_decref(t.recipients);
 }
 

@@ -39,7 +39,7 @@ void mta_track_deliverable(struct mta_work *work, uint32_t recipient, const char
 /* Records that a list was expanded to these recipients. The arena is needed only during the call.
  */
 void mta_track_members(struct mta_work *work, const char *list, const struct ber_list *recipients,
-                       struct arena *arena);
+                       bool is_signature_removed, struct arena *arena);
 void mta_track_failed(struct mta_work *work, const struct mts_outcome *outcome);
 /* Records an operator's command about the work's item. If user is NULL there was none, and nothing
  * is written. */

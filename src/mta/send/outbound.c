@@ -39,6 +39,7 @@ struct mta_out {
     enum mta_encoding_risk risk;
     uint32_t rules;
     uint8_t form;
+    bool loses_signature;
     bool damaged; /* a read has found that */
     int priority;
 };
@@ -147,6 +148,7 @@ static struct mta_out *out_new(struct mta_work *w, const struct mta_peer *peer,
     *converted = NULL;
     o->content = o->converted ? mta_content_info(o->converted)
                               : (struct mta_content_info){.len = w->content_len};
+    o->loses_signature = mta_signature_is_lost(w, peer);
     o->lost = mta_labels_lost(w, peer);
     if (o->lost.rank && w->kind == STORE_REPORT) /* What it returns must not go unlabelled. */
         o->content.len = 0;
@@ -412,6 +414,8 @@ static void track_sent(struct mta_out *o, struct store_txn *txn)
         (json_int_t)o->content.len, "converted", o->content.summary,
         o->content.dropped ? "label-as-text" : "label-dropped", lost->rank ? lost->words : NULL);
 
+    if (o->loses_signature)
+        json_object_set_new(detail, "signature-removed", json_true());
     if (o->risk == MTA_RISKS_DISCARD) {
         json_object_set_new(detail, "unreadable-for-pp", json_true());
         mta_discards_note(o->mta, txn, o->item, o->mts_id);

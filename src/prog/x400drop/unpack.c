@@ -116,8 +116,8 @@ static json_t *describe(const struct arrival *a, const char *partner, const stru
                         size_t i, const char *name)
 {
     static const char *const copied[] = {
-        "mts-id",         "content-type", "content-identifier", "priority",
-        "subject-mts-id", "results",      "security-label",     "originator-borrowed"};
+        "mts-id",  "content-type",   "content-identifier",  "priority", "subject-mts-id",
+        "results", "security-label", "originator-borrowed", "signature"};
     const struct piece *piece = &all->items[i];
     const struct ipm_heading *heading = a->opened.heading;
     json_t *about = json_pack(

@@ -150,10 +150,12 @@ static void put_text(struct arrival *a, const struct ipm_source *content, unsign
     json_object_set_new(a->entry, "text", x4_json_take_text(&text));
 }
 
-static void show(struct arrival *a, struct ipm_source content)
+static void show(struct arrival *a, struct ipm_source content, bool is_content_signed)
 {
     struct slice beginning;
 
+    if (is_content_signed && !a->shows_envelope) /* The text has that line already. */
+        json_object_del(a->entry, "signature");
     if (content.len)
         put_text(a, &content, IPM_SHOW_AS_MAIL | IPM_SHOW_BELOW_MARKING);
     if (ipm_source_run(&content, 0, content.len < HEADING_MAX ? content.len : HEADING_MAX,
@@ -200,6 +202,8 @@ static void tell_kept(const json_t *entry, const char *kind)
         print_line(stdout, "\"%s\" from %s %s in %s", subject, person.text, verb, folder);
     else
         print_line(stdout, "A %s from %s %s in %s", kind, person.text, verb, folder);
+    if (x4_json_text(entry, "signature"))
+        print_line(stdout, "Signature: %s", x4_json_text(entry, "signature"));
 }
 
 /* ---- keeping --------------------------------------------------------------------------------- */
@@ -343,7 +347,7 @@ bool arrival_finish(struct arrival *a)
     else if (a->folder && !a->shows_kept)
         tell_kept(a->entry, kind);
     else
-        show(a, content);
+        show(a, content, opened.is_signed);
     fflush(stdout);
     return true;
 }

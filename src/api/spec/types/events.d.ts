@@ -63,6 +63,8 @@ declare namespace Api {
     'security-label'?: string;
     'label-as-text'?: string;
     'label-dropped'?: string;
+    /** A signature in the envelope does not reach these recipients. */
+    'signature-removed'?: boolean;
     /** The copy is lost if the peer is PP. Once that is known, a record "discarded" follows. */
     'unreadable-for-pp'?: boolean;
     /** Of an ATS message. */

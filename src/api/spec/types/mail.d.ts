@@ -101,6 +101,8 @@ declare namespace Api {
     trace?: TraceElement[];
     'internal-trace'?: TraceElement[];
     extensions?: string[];
+    /** The envelope has a signature of X.411 (extension 16, 18 or 19). */
+    signature?: 'not checked';
     /** The ExtensionField of the label in base64, for a reply or a forward to repeat. */
     'security-label-field'?: string;
     /** Of that label: 1 (unmarked) to 6 (top secret), or 7 for any other. */

@@ -63,6 +63,19 @@ static void load_peer(struct x400_profile *p, const struct conf_object *o,
         p->peer.internal_trace = P1_INTERNAL_FLAGGED;
 }
 
+static bool leads_to_gateway(const struct directory *directory, const struct conf_object *connector)
+{
+    static const enum conf_class_id classes[] = {CONF_GATEWAY, CONF_AFTN_GATEWAY};
+
+    for (size_t i = 0; i < sizeof(classes) / sizeof(classes[0]); i++) {
+        for (const struct conf_object *o = NULL; (o = directory_next(directory, classes[i], o));) {
+            if (directory_follow(directory, o, "connector") == connector)
+                return true;
+        }
+    }
+    return false;
+}
+
 static void load_times(struct x400_profile *p, const struct conf_object *o)
 {
     const bool limited = conf_value(o, "max-open-retries") != NULL;
@@ -137,6 +150,7 @@ void x400_profile_load(struct x400_profile *p, const struct directory *directory
     load_times(p, o);
     p->own = (struct mts_identity){.gdi = own->gdi, .mta_name = slice_str(p->local_name)};
     load_peer(p, o, own);
+    p->peer.is_gateway = leads_to_gateway(directory, o);
 }
 
 void x400_profile_keep_addresses(struct x400_profile *p, const struct x400_profile *before)

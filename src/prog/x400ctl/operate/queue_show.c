@@ -86,6 +86,7 @@ static void tell(const json_t *item)
     const char *dn = x4_json_text_or(item, "connector", "");
 
     print_member_fact("Label", item, "security-label");
+    print_member_fact("Signature", item, "signature");
     print_member_fact("Why", item, "reason");
     if (!*x4_json_text_or(item, "reason", ""))
         print_member_fact("Why", item, "problem");

@@ -15,7 +15,7 @@ import {
   trackLink,
 } from '../message/envelope';
 import '../message/message.css';
-import { Label } from '../message/label';
+import { Label, Signature } from '../message/label';
 import { Octets } from '../message/octets';
 import { Download, Reading, useReading } from '../message/reading';
 
@@ -37,6 +37,7 @@ function Opened({ id, envelope }: Api.ArchivedEnvelope) {
   return (
     <>
       <Label of={envelope} />
+      <Signature of={envelope} />
       <Tabs label="Entry" tabs={tabs} current={tab} />
       {!tab && reportOn && (
         <>

@@ -71,6 +71,7 @@ function Result({
           <Text>{ping.summary ?? refused?.summary ?? `The test passed: ${peer} accepts us`}</Text>
         </strong>
       </Notice>
+      {ping.warning && <Notice tone="warn">{ping.warning}</Notice>}
       <Stages ping={ping} progress={progress} />
       {refused ? (
         <RefusalFacts refusal={refused} href={href} onFollow={onClose} peerEvent={peerEvent} />

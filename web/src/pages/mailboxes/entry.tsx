@@ -15,7 +15,7 @@ import {
   trackLink,
 } from '../message/envelope';
 import '../message/message.css';
-import { Label } from '../message/label';
+import { Label, Signature } from '../message/label';
 import { Octets, syntaxOf } from '../message/octets';
 import { Download, Reading, useReading } from '../message/reading';
 import { writeForward, writeReply } from './draft';
@@ -101,6 +101,7 @@ function Opened(props: Place & { entry: Api.Entry; reload: () => void }) {
       <Actions {...props} reading={reading.data} />
       {entry.receipt && <Receipt dn={dn} id={id} receipt={entry.receipt} onChange={props.reload} />}
       <Label of={entry} />
+      <Signature of={entry} />
       <Tabs label="Entry" tabs={tabs} current={tab} />
       <Redirections steps={entry['this-recipient']?.redirections} />
       {!tab && reportOn && (

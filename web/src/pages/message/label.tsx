@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Security labels, above a message and in the row of a list.
+// Security labels and signatures, above a message and in the row of a list.
 import { Text } from '../../ui';
 
 interface Props {
@@ -17,6 +17,11 @@ export function Label({ of, title = 'Security label' }: Props & { title?: string
       </strong>
     </div>
   );
+}
+
+/** A signature in the envelope. One in the content is shown with the heading. */
+export function Signature({ of }: { of: { signature?: string } }) {
+  return of.signature ? <p>Signature: {of.signature}</p> : null;
 }
 
 /** A row has room only for the highest label, without its policy. */

@@ -11,7 +11,7 @@ import { useSubject } from '../track/subject';
 import { TimeLine } from '../track/timeline';
 import { EnvelopeFacts, hasContent, Trace } from './envelope';
 import './message.css';
-import { Label } from './label';
+import { Label, Signature } from './label';
 import { Octets, syntaxOf } from './octets';
 import { Download, Reading, useReading } from './reading';
 import { Recipients } from './recipients';
@@ -151,6 +151,7 @@ export function Message({ id }: { id: Api.Id }) {
           {(data) => (
             <>
               <Label of={data} />
+              <Signature of={data} />
               <Tabs label="Message" tabs={tabs} current={tab.id} />
               <tab.View item={data} />
             </>
