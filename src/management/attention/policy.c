@@ -14,7 +14,7 @@
 const char *const alert_severities[] = {
     [ALERT_NOTICE] = "notice", [ALERT_WARNING] = "warning", [ALERT_CRITICAL] = "critical"};
 
-/* The order matters in two ways. Of several rows with the same name, the first that applies is
+/* The order has two effects. Of several rows with the same name, the first that applies is
  * used. And of a fault's most severe findings, the first provides the headline, so causes are
  * listed before their symptoms. */
 const struct rule policy_rules[] = {

@@ -7,11 +7,12 @@ import re
 import socket
 import sqlite3
 import ssl
+import subprocess
 
 import pytest
 
 from harness.api import Api
-from harness.mta import wait_for
+from harness.mta import HANGS, X400CTL, wait_for
 from harness.notified import Webhook, notify_by
 from harness.office import refusal
 from harness.p1client import P1Error
@@ -52,6 +53,12 @@ def rows(mta):
 
 def faults(mta):
     return [row['headline'] for row in rows(mta) if row['severity'] != 'notice']
+
+
+def snmp_status(mta):
+    answer = subprocess.check_output([X400CTL, '--socket', mta.socket, 'snmp'], text=True, timeout=HANGS,
+                                     input='get\n.1.3.6.1.2.1.27.1.1.6.1\n')
+    return {'1': 'up', '2': 'down', '3': 'halted', '4': 'congested'}[answer.split()[-1]]
 
 
 class Pair:
@@ -226,6 +233,7 @@ def test_a_refused_address_is_one_row_from_its_fix_to_the_retry(office):
     assert (row['rule'], row['severity'], events['part-of']) == ('cannot-receive', 'warning', row['id'])
     assert row['offers'][0] == {'action': 'add-host', 'with': f'{source}/32'}
     assert len(mta.run('health')[1].splitlines()) == 2
+    wait_for(lambda: snmp_status(mta) == 'congested', 'SNMP agrees')
     assert f'remote-hosts+={source}/32' in mta.run('--brief', 'status')[1]
 
     assert mta.run('acknowledge', 'rome')[0] == 1
@@ -252,9 +260,11 @@ def test_an_acknowledged_notice_must_be_acknowledged_again_when_it_escalates(wor
     assert row['owner'] and not row['alarm'] and row['escalates-ms'] - row['since-ms'] == GRACE * 1000
     assert api.get('/v1/connectors')[0]['condition']['word'] == 'retrying'
     assert b'x400d_alert{' not in api.get('/metrics')
+    wait_for(lambda: snmp_status(london) == 'up', 'SNMP agrees')
     calendar.advance(GRACE)
     [row] = rows(london)
     assert row['alarm'] and 'owner' not in row
+    wait_for(lambda: snmp_status(london) == 'halted', 'SNMP agrees')
     assert b'x400d_alert{severity="critical",rule="cannot-open",name="to paris"' in api.get('/metrics')
 
 

@@ -278,6 +278,9 @@ def check_cell(s, fault, way, rule):
     def is_named():
         return rule in open_rules(s.mta) and s.place in s.mta.run('health')[1].splitlines()[0]
 
+    def rows():
+        return [name for name, alert in open_rules(s.mta).items() if 'part-of' not in alert]
+
     cell = f'{fault.__name__}, {way}'
     for _ in fault(s):
         if way:
@@ -285,6 +288,7 @@ def check_cell(s, fault, way, rule):
         wait_for(is_named, f'{cell}: it is noticed', every=0.2)
         code, said, _ = s.mta.run('health')
         assert code in (1, 2) and s.place in said.splitlines()[0], cell
+        wait_for(lambda: rows() == [rule], f'{cell}: it is one row', every=0.2)
     wait_for(s.is_well, f'{cell}: it is OK after the cure', every=0.2)
 
 
@@ -299,6 +303,27 @@ def test_every_fault_is_named_and_ends_with_its_cure(world, kind, slow):
             if cell[0] is never_started or slow != (cell[0] in QUICK):
                 check_cell(s, *cell)
         both_ways_pass(s)
+
+
+@pytest.mark.needs('minutes')
+@pytest.mark.parametrize('kind', CELLS)
+def test_a_fault_is_notified_once_and_resolved_once(world, kind):
+    """Waits for the real notify-delay, because a clock jump would make the service look silent."""
+    with contextlib.ExitStack() as stack:
+        s, hook = kind(world, stack), stack.enter_context(Webhook())
+        world.mtas.insert(0, s.program)
+        stack.callback(s.program.stop)
+        check_cell(s, *CELLS[kind][0])
+        notify_by(s.mta, webhook=hook.url).restart()
+        both_ways_pass(s)
+        for fault in killed, full_disk:
+            hook.taken.clear()
+            for _ in fault(s):
+                s.outward()
+                wait_for(hook.distinct, 'the alert is notified', 120, every=0.5)
+            wait_for(lambda: len(hook.distinct()) > 1, 'its end is notified', 120, every=0.5)
+            assert [(one['state'], one['count']) for one in hook.distinct()] == [('open', 1), ('ended', 1)]
+            assert all(s.place in one['subject'] for one in hook.distinct())
 
 
 def test_strangers_cannot_turn_the_verdict(crossing):
