@@ -6,6 +6,7 @@ NOW=$(date -u +%Y%m%dT%H%M%SZ)
 TEMP=$(realpath -m -- "${TMPDIR:-/var/tmp}")
 WORK=''    # the private directory that holds the members of the archive
 FAILURE='' # the message with which the command has failed
+IS_STORE_DAMAGED=''
 
 warn() {
     echo "x400-backup: $*" >&2

@@ -24,7 +24,7 @@ mark_as_unverified() { # UNIT
 finish_save() { # EXIT-STATUS
     rm -rf "$WORK" "$SCRATCH" || :
     if [ "$1" != 0 ] && has_mta; then
-        ctl backup - --failed "${FAILURE:-x400-backup exited with status $1}" ||
+        ctl backup - --failed "${FAILURE:-x400-backup exited with status $1}" ${IS_STORE_DAMAGED:+--damaged} ||
             warn "the failure could not be reported to x400d"
     fi
 }
@@ -98,7 +98,7 @@ check_for_vanished_states() { # TARGET
 }
 
 save_store() {
-    local engine=sqlite
+    local engine=sqlite check_status=0 exit_damaged=4
     [ "${KIND[x400d]}" = store ] || engine=postgresql
     if "save_$engine" && "verify_$engine"; then
         return
@@ -107,6 +107,9 @@ save_store() {
     else
         discard_part x400d
     fi
+    # The copy may have failed for another reason, so only a check of the store itself proves damage.
+    x400d -c "$CONFIG" --check &>/dev/null || check_status=$?
+    [ "$check_status" != "$exit_damaged" ] || IS_STORE_DAMAGED=yes
     warn "to check the store for damage, run: x400d -c $CONFIG --check"
 }
 

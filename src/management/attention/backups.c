@@ -201,10 +201,10 @@ bool database_is_damaged(const struct subject *s, struct finding *f)
     if (!*damage)
         return false;
     f->fault = DAMAGE_FAULT;
-    f->headline = "The database is damaged";
-    f->text =
-        TEXT("The last backup found damage in %s (%s). Check the store, and restore a good backup",
-             s->c->p.store_path, damage);
+    f->headline = "The store is damaged";
+    f->text = TEXT("A backup found damage in %s (%s). Remove the damaged messages, or restore a "
+                   "good backup. The next good backup resolves this alert",
+                   s->c->p.store_path, damage);
     offer(f, "command", "x400d --check");
     return true;
 }

@@ -254,6 +254,8 @@ void control_fail_backup(void *ctx, const struct admin_query *query, struct admi
 {
     struct control *c = ctx;
 
+    if (admin_query_flag(query, "damaged"))
+        copy_as_ascii(c->backup_failure.damage, "x400d --check failed");
     record_failure(c, admin_query_text(query, "reason"), admin_query_flag(query, "store-only"));
     admin_reply_json(reply, failure_json(&c->backup_failure));
 }

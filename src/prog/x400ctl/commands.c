@@ -170,6 +170,7 @@ const struct command commands[] = {
       {"partial", NULL, "do not count it as the last backup yet"},
       {"complete", NULL, "write nothing: FILE now has all of the partial backup, so count that"},
       {"failed", "TEXT", "write nothing: raise an alert that the backup failed for this reason"},
+      {"damaged", NULL, "with --failed: the store itself is damaged, which is critical"},
       {"raw", NULL, "copy the store's files as they are, without checking or compacting them"}},
      .group = GROUP_MAINTENANCE},
     {"certificates", "", cmd_certificates, "Show all certificates: whose, until when, what is wrong",

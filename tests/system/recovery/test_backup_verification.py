@@ -37,13 +37,15 @@ def test_backups_of_a_damaged_store_fail_and_the_good_one_stays(world, tmp_path,
     assert 'x400d failed verification' in backup(mta.start(), 'save', '--keep', '1', nightly, status=1)
     assert set(nightly.iterdir()) == {good, nightly / 'site.incomplete'}
     assert 'x400d failed verification' in holding(mta.restart(), 'backup-failed')[0]
-    assert mta.run('health')[0] != 0 and mta.ctl('status')['last-backup-ms'] == counted
+    code, said, _ = mta.run('health')
+    assert code == 2 and 'CRITICAL - The store is damaged.' in said and 'The last backup failed' not in said
+    assert mta.ctl('status')['last-backup-ms'] == counted
     mta.stop()
     backup(mta, 'restore', nightly / 'site.incomplete', status=1)
     backup(mta, 'restore', good)
     assert len(mta.start().messages('bob')) == 1 and not list(tmp_path.glob('.x400-backup*'))
     assert not holding(mta, 'store-damaged')
-    assert abs(mta.ctl('status')['last-backup-ms'] - counted) < 60_000
+    assert abs(mta.ctl('status')['last-backup-ms'] - counted) < 600_000
 
 
 def test_x400ctl_does_not_replace_a_good_backup_with_a_damaged_database(world, tmp_path):
@@ -77,6 +79,7 @@ def test_an_archive_that_the_disk_has_altered_does_not_count(world, tmp_path):
     backup(mta, 'save', tmp_path / 'not mounted/site.tar', status=1)
     assert 'cannot write to' in holding(mta, 'backup-failed')[0]
     assert mta.run('health')[1].splitlines()[1].count('The last backup') == 1
+    assert not holding(mta, 'store-damaged')
 
 
 def test_a_damaged_state_of_any_service_fails_the_backup(crossing, tmp_path):

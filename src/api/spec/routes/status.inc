@@ -56,7 +56,8 @@ CALL(GET, "/v1/backup", EVERYTHING, NONE, OCTETS, backup, HERE(ALWAYS),
 CALL(POST, "/v1/backup/failed", EVERYTHING, NONE, JSON, fail_backup, HERE(ALWAYS),
      "Reports a failed backup, which raises an alert until the next good one",
      PARAMS({"reason", "string", "shown in the alert", .need = API_REQUIRED},
-            {"store-only", "boolean", "a good backup of the store alone resolves the alert"}))
+            {"store-only", "boolean", "a good backup of the store alone resolves the alert"},
+            {"damaged", "boolean", "the store itself is damaged, which is critical"}))
 CALL(POST, "/v1/backup/complete", EVERYTHING, NONE, JSON, complete_backup, HERE(ALWAYS),
      "Records the latest partial backup as the last one, now that the rest of the site is saved")
 CALL(POST, "/v1/backup/prepare", EVERYTHING, NONE, JSON, prepare_backup, HERE(ALWAYS),

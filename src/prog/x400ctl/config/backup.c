@@ -44,6 +44,7 @@ static int report_failure(struct ctl *ctl, const char *reason, bool is_store_onl
     r.may_be_unknown = true;
     request_add(&r, "reason", reason);
     request_add(&r, "store-only", is_store_only ? "1" : NULL);
+    request_add_option(&r, "damaged");
     request_send(&r);
     return request_end(&r);
 }
