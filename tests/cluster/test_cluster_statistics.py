@@ -28,3 +28,22 @@ def test_traffic_and_silence_outlast_a_rename(same_day, lab):
                  == [('Oslo is silent', before['since-ms'])], 'the alarm follows')
     peer.send(peer.place.user('ann'), [lab.place.user('ann')])
     wait_for(lambda: not any(map(silent, lab.nodes)), 'the alarm ends')
+
+
+def test_bounces_count_whichever_node_receives_the_reports(lab):
+    def alerts(node):
+        return [m['text'] for m in Api(node).get('/v1/attention') if m['rule'] == 'bounces-out']
+
+    def send(user, count):
+        for _ in range(count):
+            home.send(lab.place.user('ann'), [peer.place.user(user)])
+
+    peer, home = lab.peers[1], lab.home('peer2')  # local-address keeps this queue on one node.
+    elsewhere = lab.addresses_of(lab.others(home)[0])[0]
+    peer.ctl('set', 'to cluster', f'remote-hosts={elsewhere}', f'remote-hosts+={lab.addresses[-1]}')
+    send('ann', 5)
+    send('nobody', 6)
+    for node in lab.nodes:
+        [text] = wait_for(lambda: alerts(node), 'the alert')
+        assert text.startswith('6 of the last 11 deliveries failed')
+    assert b'\nx400d_received_total 0\n' in Api(home).get('/metrics')

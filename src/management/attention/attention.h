@@ -49,7 +49,7 @@ struct finding {
     const char *fault;
     /* Faults or rules that would explain this finding. It is shown inside the first that is open.
      */
-    const char *causes[2];
+    const char *causes[3];
     /* The finding opens no problem, but keeps an open one from being reported as resolved. */
     bool is_explained;
     /* In a cluster, only the node that serves this queue reports the finding, so that it is listed

@@ -138,20 +138,6 @@ static void raise_alert(struct bounce_watch *w, struct tally *t, const struct bo
 
 /* ---- counting -------------------------------------------------------------------------------- */
 
-/* A gateway whose other side rejects everything has an alert of its own. */
-static bool is_blocked_gateway(struct bounce_watch *w, const char *connector)
-{
-    json_t *gateways = gateways_list(w->task.c);
-    bool is_blocked = false;
-
-    JSON_FOR(gateway, gateways) {
-        if (x4_json_text_is(gateway, "connector", connector))
-            is_blocked |= x4_json_text_is(gateway, "state", "blocked");
-    }
-    json_decref(gateways);
-    return is_blocked;
-}
-
 /* Returns whether an alert about the destination covers this bounce. */
 static bool count_for_destination(struct bounce_watch *w, const char *dn,
                                   const struct mta_bounce *bounce)
@@ -170,13 +156,9 @@ static bool count_for_destination(struct bounce_watch *w, const char *dn,
     if (!bounce->is_remote) /* It was never sent, so the queue has not counted it. */
         bounce_history_add_mail(&t->history, now_ms, bounce->recipients);
     bounce_history_add_bounce(&t->history, now_ms, bounce);
-    if (!bounce_history_is_failing(&t->history, now_ms, &recent))
-        return t->had_alert;
-    if (!t->had_alert && t->queue && is_blocked_gateway(w, dn))
-        start_afresh(t);
-    else
+    if (bounce_history_is_failing(&t->history, now_ms, &recent))
         raise_alert(w, t, &recent);
-    return true;
+    return t->had_alert;
 }
 
 static void count_for_source(struct bounce_watch *w, const struct mta_bounce *bounce,
@@ -286,6 +268,20 @@ static void follow_alert(void *ctx, const char *dn, enum mta_way way, struct mta
         tally_of(ctx, dn, way);
 }
 
+/* A gateway whose other side rejects everything has an alert of its own. */
+static bool is_blocked_gateway(struct bounce_watch *w, const char *connector)
+{
+    json_t *gateways = gateways_list(w->task.c);
+    bool is_blocked = false;
+
+    JSON_FOR(gateway, gateways) {
+        if (x4_json_text_is(gateway, "connector", connector))
+            is_blocked |= x4_json_text_is(gateway, "state", "blocked");
+    }
+    json_decref(gateways);
+    return is_blocked;
+}
+
 /* Resolves the alert if mail passes again. Returns whether the tally is still needed. */
 static bool review(struct bounce_watch *w, struct tally *t)
 {
@@ -294,6 +290,8 @@ static bool review(struct bounce_watch *w, struct tally *t)
     catch_up(w, t);
     if (t->had_alert && bounce_history_has_recovered(&t->history, now_ms))
         mta_flow_succeeded(w->mta, t->flow, MTA_STAGE_TRANSFER);
+    if (t->had_alert && t->queue && t->way == MTA_WAY_BOUNCES_OUT && is_blocked_gateway(w, t->dn))
+        mta_flow_forgive(w->mta, t->flow);
     if (t->queue || t->had_alert)
         return true;
     return t->history.passed < BOUNCE_CAUSES && now_ms - t->history.bounced_ms < MAILBOX_KEPT_MS;

@@ -364,6 +364,16 @@ static void name_causes(const struct subject *s, struct finding *f)
     case EVENT_CONTENT_DAMAGED: f->causes[0] = DAMAGE_FAULT; break;
     case EVENT_STACK_LISTEN_FAILED: f->causes[0] = "listener"; break;
     case EVENT_SOURCE_FAILED: f->causes[0] = "source"; break;
+    case EVENT_DELIVERY_FAILED:
+    case EVENT_NON_DELIVERY:
+    case EVENT_ORIGINATOR_REFUSED:
+    case EVENT_SENDER_REFUSED:
+    case EVENT_LABEL_NOT_CARRIED:
+    case EVENT_UNROUTABLE:
+        f->causes[0] = "bounces-in";
+        f->causes[1] = "bounces-mailbox";
+        f->causes[2] = "bounces-out";
+        break;
     case EVENT_USER_REFUSED: f->causes[0] = "agent-refused"; break;
     default:
         f->causes[0] = fault_key(s, f->object, OUTBOUND);

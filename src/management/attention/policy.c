@@ -137,6 +137,14 @@ const struct rule policy_rules[] = {
     {"uncollected", EACH_FLOW, is_uncollected,
         ALERT_WARNING,  AT_ONCE,     BY_CONDITION, OUTBOUND,   ATTENTION_LATE},
 
+    /* Bounces. Those of a partner are a separate fault, which must not hide a failed connection. */
+    {"bounces-in", EACH_CONNECTOR, inbound_mail_bounces,
+        ALERT_WARNING,  AT_ONCE,     BY_SUCCESS,   UNDIRECTED, ATTENTION_LOOK, DESPITE_MAINTENANCE},
+    {"bounces-out", EACH_CONNECTOR, outbound_mail_bounces,
+        ALERT_WARNING,  AT_ONCE,     BY_SUCCESS,   UNDIRECTED, ATTENTION_LOOK, DESPITE_MAINTENANCE},
+    {"bounces-mailbox", EACH_FLOW, mailbox_bounces,
+        ALERT_WARNING,  AT_ONCE,     BY_SUCCESS,   OUTBOUND,   ATTENTION_LOOK},
+
     /* Connector settings */
     {"source-address", EACH_CONNECTOR, calls_from_elsewhere,
         ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK, DESPITE_MAINTENANCE},

@@ -117,6 +117,7 @@ rule_fn aftn_has_alarm, aftn_holds_distress, aftn_has_cases, gateway_is_stopped,
 rule_fn cannot_open, cannot_collect, all_transfers_fail, some_transfers_fail, cannot_send,
     is_out_of_schedule, connector_is_closed, mail_is_late, expires_soon, has_backlog, held_long;
 rule_fn awaits_partner_retry, cannot_receive, partner_is_silent, agent_is_refused, is_uncollected;
+rule_fn inbound_mail_bounces, outbound_mail_bounces, mailbox_bounces;
 rule_fn calls_from_elsewhere, may_lose_order, uses_new_password, old_password_expires;
 rule_fn no_node_is_ready, node_is_drained, node_is_not_ready, node_is_behind, node_is_gone,
     console_is_silent, console_certificate_is_due, clocks_differ, standby_missing;

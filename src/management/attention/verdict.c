@@ -32,6 +32,9 @@ static bool passes_mail(const struct digesting *d, const struct mta_queue *queue
     const json_t *worst = json_object_get(d->by_connector, queue->dn);
     struct connector_figures connector;
 
+    if (queue->flows[MTA_WAY_BOUNCES_IN].flow.failures ||
+        queue->flows[MTA_WAY_BOUNCES_OUT].flow.failures)
+        return false;
     return !x4_json_text_is(worst, "level", "stopped") &&
            !x4_json_text_is(worst, "level", "refused") && connector_figures(queue, &connector) &&
            !connector.failure && !connector.paused &&
@@ -313,6 +316,8 @@ static void say_what_is_wrong(struct buf *headline, struct buf *detail, const st
     } else if (x4_json_text_is(worst, "rule", "store") ||
                x4_json_text_is(worst, "rule", "listener")) {
         buf_text(detail, "Mail for this MTA may be queued at its partners.");
+    } else if (x4_json_text_is(worst, "rule", "bounces-mailbox")) {
+        buf_text(detail, "Senders get non-delivery reports.");
     } else if (x4_json_int(worst, "verdict") == ALERT_CRITICAL && !mail && f->connectors &&
                f->passing == f->connectors) {
         buf_text(detail, "No connector has failed.");

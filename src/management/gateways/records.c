@@ -12,7 +12,9 @@
 #include "base/units.h"
 #include "base/words.h"
 #include "mixer/address/message_id.h"
+#include "mta/config/lists.h"
 #include "mta/retain/track.h"
+#include "mta/work/work.h"
 
 #include <stdio.h>
 
@@ -261,6 +263,30 @@ static bool is_own_field(const char *name)
            words_index("gateway|connector|node|user|item|happened-ms|message-id", name) < 0;
 }
 
+/* x400gw rejects mail for a full mailbox before the MTA sees it, but that is a bounce all the same.
+ * Its reply is "550 5.2.2 TEXT: O/R ADDRESS". */
+static void count_if_mailbox_is_full(struct batch *b, const char *reply, const char *mts_id)
+{
+    const struct mta_bounce_observer *observer = &b->mta->works->bounce_observer;
+    const char *colon = strstr(reply, ": ");
+    struct mta_party party;
+    struct or_name name;
+
+    if (!observer->note || !colon || !slice_has_prefix(slice_str(reply), "550 5.2.2 "))
+        return;
+    if (or_name_parse(slice_str(colon + strlen(": ")), &b->arena, &name, NULL) ||
+        mta_party_of(mta_directory(b->mta), &name, &b->arena, &party))
+        return;
+    if (!party.object || party.object->class_->id != CONF_MAILBOX)
+        return;
+    observer->note(observer->ctx, &(struct mta_bounce){.mailbox = party.object->dn,
+                                                       .recipients = 1,
+                                                       .message = mta_hash(slice_str(mts_id)),
+                                                       .reason = MTS_UNABLE_TO_TRANSFER,
+                                                       .diagnostic = MTS_RECIPIENT_UNAVAILABLE,
+                                                       .detail = "the mailbox is full"});
+}
+
 static void take_event(struct batch *b, const json_t *event)
 {
     const int number = (int)x4_json_int(event, "number");
@@ -273,8 +299,12 @@ static void take_event(struct batch *b, const json_t *event)
         !allows(&b->k->allowance, number, x4_json_text(given, "sender"),
                 control_now(b->all->task.c)))
         return;
-    if (is_refusal)
-        fields[count++] = EV_STR("mts-id", track_refusal(b, event));
+    if (is_refusal) {
+        const char *mts_id = track_refusal(b, event);
+
+        fields[count++] = EV_STR("mts-id", mts_id);
+        count_if_mailbox_is_full(b, x4_json_text_or(given, "reply", ""), mts_id);
+    }
     JSON_FOR_MEMBER(name, value, given) {
         if (count == FIELDS_MOST || !is_own_field(name) ||
             (is_refusal && strcmp(name, "mts-id") == 0))

@@ -1,0 +1,207 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The bounce rows of the fault matrix. Each fault sends one notification that names the place and the
+reason, and one more when mail passes again. Typos and spam send none."""
+import contextlib
+import csv
+
+import pytest
+
+from harness import apdu
+from harness.api import Api
+from harness.crossing import letter
+from harness.mta import wait_for
+from harness.notified import Webhook, notify_by
+from harness.received import DELIVERED
+from harness.site import Place, connector
+from harness.tester import Tester
+from upgrade.clock import Calendar
+
+pytestmark = pytest.mark.unrecorded
+
+MINUTE, HOUR, DAY = 60, 3600, 86400
+NOTIFIED, NOTIFY_FAILED = 20193, 20194
+UNKNOWN_ADDRESS, TOO_LONG = (1, 0), (1, 7)
+
+
+def bounce_alerts(mta):
+    return [a for a in Api(mta).get('/v1/attention') if 'bounces' in a['rule'] and a['level'] != 'solved']
+
+
+class Site:
+    """london, with the partners paris and rome. paris bounces mail with self.outcome, if that is set."""
+
+    def __init__(self, office, hook, rome):
+        self.office, self.hook, self.paris, self.rome, here = office, hook, office.peer, rome, office.here
+        self.calendar = Calendar(office.world.directory / 'calendar')
+        objects = {here.connector(rome.place): connector(here, rome.place),
+                   office.mailbox('ann'): {'access': 'none'}}
+        self.mta = office.start(objects, prefix=[*self.calendar.prefix, 'CLOCK_SHIFT_UPTIME=1']).mta
+        self.mta.stop()
+        notify_by(self.mta, webhook=hook.url).start()
+        self.outcome = None
+        self.level, self.changes = 'ok', 0
+
+    def wait(self, seconds):
+        for step in 2, *[seconds / 4] * 4:
+            self.wait_notified()
+            self.calendar.advance(step)
+            self.mta.look('/v1/status')  # This wakes the event loop, which then runs its timers.
+            wait_for(lambda: all(a['state'] == 'open' for a in self.mta.look('/v1/associations')), 'rest')
+
+    def wait_notified(self):
+        """A long step of the clock would time out the request to the webhook."""
+        level = self.mta.look('/v1/status')['verdict']['level']
+        if level != self.level:
+            self.level, self.changes = level, self.changes + 1
+            wait_for(lambda: self.calendar.advance(3) or len(self.mta.events(NOTIFIED)) >= self.changes,
+                     'the notification')
+
+    def answer(self):
+        for mail in self.office.transferred():
+            if self.outcome and mail.kind == apdu.MESSAGE:
+                self.paris.report(mail, self.outcome)
+        self.mta.wait_idle()
+
+    def inbound(self, user='ann'):
+        self.office.arrive(user, content=bytes(2000))
+        self.answer()
+
+    def outbound(self):
+        self.mta.send(self.office.user('ann'), [self.paris.user('tess')], 'order', 'x' * 2000)
+        self.answer()
+
+    def relayed(self):
+        self.rome.send([self.paris.user('tess')])
+        self.answer()
+
+    def relayed_among_good_mail(self):
+        for _ in range(2):
+            self.mta.send(self.office.user('ann'), [self.paris.user('tess')])
+        self.office.transferred()
+        self.relayed()
+
+    @contextlib.contextmanager
+    def setting(self, name, attribute, value):
+        self.mta.ctl('set', name, f'{attribute}={value}')
+        yield
+        self.mta.ctl('set', name, f'{attribute}=')
+
+    @contextlib.contextmanager
+    def bouncing(self, outcome=UNKNOWN_ADDRESS):
+        self.outcome = outcome
+        yield
+        self.outcome = None
+
+
+@pytest.fixture
+def s(office):
+    rome = Tester(Place('rome'), office.here)
+    with Webhook() as hook, contextlib.closing(rome.server):
+        yield Site(office, hook, rome)
+
+
+# The mail, the fault, and the place and the reason that the notification must name.
+FAULTS = {
+    'typo in originators': (Site.inbound, lambda s: s.setting('to paris', 'originators', 'P=X; A= ; C=FR'),
+                            'from paris', 'in the name of this originator'),
+    'disabled mailbox': (Site.inbound, lambda s: s.setting('ann', 'enabled', 'false'),
+                         'from paris', 'the mailbox is disabled'),
+    'full mailbox': (Site.inbound, lambda s: s.setting('ann', 'quota', 1), 'mailbox ann', 'is full'),
+    'full mailbox of an agent': (lambda s: s.inbound('bob'), lambda s: s.setting('bob', 'quota', 1),
+                                 'mailbox bob', 'full'),
+    'size limit of a mailbox': (Site.inbound, lambda s: s.setting('ann', 'message-size-limit', 1),
+                                'mailbox ann', 'too large'),
+    'size limit of a connector': (Site.outbound, lambda s: s.setting('to paris', 'message-size-limit', 1),
+                                  'to paris', 'too large'),
+    'the partner bounces': (Site.outbound, Site.bouncing, 'to paris', 'address is unknown'),
+    'the partner bounces relayed mail': (Site.relayed, Site.bouncing, 'to paris', 'address is unknown'),
+    'the partner bounces one sender': (Site.relayed_among_good_mail, Site.bouncing,
+                                       'from rome', 'address is unknown'),
+}
+
+
+@pytest.mark.parametrize('fault', FAULTS)
+def test_a_fault_notifies_once(s, fault):
+    mail, cause, place, reason = FAULTS[fault]
+    s.relayed()
+    mail(s)
+    with cause(s):
+        for _ in range(5):
+            s.wait(HOUR)
+            mail(s)
+        fifth_ms = s.calendar.now() * 1000
+        s.wait(MINUTE)
+        [sent] = wait_for(s.hook.distinct, 'the notification')
+        assert (sent['severity'], sent['count']) == ('warning', 1) and sent['time-ms'] < fifth_ms + 120_000
+        assert place in sent['subject'] and reason in sent['text']
+        for _ in range(2):
+            mail(s)
+            s.wait(HOUR)
+        assert s.mta.run('health')[0] == 1
+        assert 'mailbox' in place or 'Mail flows on 1 of 2 connectors' in s.mta.run('health')[1]
+        s.mta.run('events', 'ack', NOTIFY_FAILED)  # On a slow host, even short steps cause a retry.
+        rows = [a for a in Api(s.mta).get('/v1/attention') if 'part-of' not in a and a['level'] != 'solved']
+        assert len(rows) == 1, [row['summary'] for row in rows]
+    s.wait(HOUR)
+    assert len(s.hook.distinct()) == 1  # Nothing shows yet that the fix works.
+    for _ in range(3):
+        mail(s)
+    s.wait(10 * MINUTE)
+    wait_for(lambda: s.wait(20) or s.hook.taken[-1]['state'] == 'ended', 'the resolution')
+    s.wait(HOUR)
+    assert len(s.hook.distinct()) == 2 and s.mta.run('health')[0] == 0
+
+
+def test_the_most_common_reason_and_the_statistics(same_day, s):
+    for outcome in DELIVERED, TOO_LONG, *[UNKNOWN_ADDRESS] * 3, TOO_LONG:
+        with s.bouncing(outcome):
+            s.outbound()
+    [alert] = bounce_alerts(s.mta)
+    assert alert['text'].startswith('5 of the last 6 ') and 'address is unknown' in alert['text']
+    assert s.mta.run('track', '--filter', alert['offers'][0]['with'])[0] == 0
+    assert b'name="to paris"} 5' in Api(s.mta).get('/metrics').split(b'TYPE x400d_connector_bounced')[1][:600]
+    s.inbound('nobody')
+    with s.setting('to paris', 'message-size-limit', 1):
+        s.outbound()
+    paris, _ = csv.DictReader(s.mta.restart().run('traffic', '--csv')[1].splitlines())
+    assert (paris['bounced'], paris['returned'], paris['rejected']) == ('5', '1', '1')
+
+
+def test_the_alert_survives_a_restart_and_a_rename_until_it_is_dismissed(s):
+    for _ in range(5):
+        s.inbound('nobody')
+    s.mta.ctl('rename', 'to paris', 'to France')
+    s.mta.restart()
+    s.wait(2 * DAY)
+    assert [a['headline'] for a in bounce_alerts(s.mta)] == ['Mail from France is bouncing']
+    for _ in range(5):
+        s.inbound('nobody')
+    s.mta.ctl('dismiss', 'is bouncing')
+    s.inbound('nobody')
+    assert not bounce_alerts(s.mta)
+
+
+def test_typos_and_an_outdated_circular_are_no_fault(s):
+    for user in ['ann', 'ann', 'anne'] * 6:
+        s.inbound(user)
+        s.wait(10 * MINUTE)
+    s.rome.send([s.office.user(f'left{n}') for n in range(20)])
+    outcomes = {s.paris.user(f'u{n}'): DELIVERED if n else UNKNOWN_ADDRESS for n in range(4)}
+    for _ in range(6):
+        s.mta.send(s.office.user('ann'), outcomes)
+        with s.bouncing(outcomes):
+            s.answer()
+    assert not bounce_alerts(s.mta) and not s.hook.taken
+
+
+def test_internet_spam_is_no_fault_but_a_full_mailbox_is(crossing):
+    x = crossing()
+    x.mta.ctl('set', 'ann', 'message-size-limit=1')
+    for n in range(6):
+        x.post(letter(f'spam {n}', b'buy now\r\n' * 300), ['ann', f'guess{n}'])
+    assert Api(x.mta).get('/v1/traffic')['partners'][0]['rejected'] >= 6 and not bounce_alerts(x.mta)
+    x.mta.ctl('set', 'bob', 'quota=1')
+    for n in range(4):
+        x.post(letter(f'order {n}'), ['bob'])
+    [alert] = wait_for(lambda: bounce_alerts(x.mta), 'the gateway reports its refusals')
+    assert alert['headline'] == 'Mail for the mailbox bob is bouncing'
