@@ -27,6 +27,14 @@ def paste(mta, lines):
                           text=True, timeout=HANGS, check=False).stdout
 
 
+def test_status_counts_a_message_in_one_direction(world):
+    london, paris = world.pair()
+    london.send(ANN, [BOB], 'Lunch', 'x')
+    wait_for(lambda: london.ctl('status')['sent'] and paris.ctl('status')['delivered'], 'the delivery')
+    assert '0 in, 1 out' in london.run('--brief', 'status')[1]
+    assert '1 in, 0 out' in paris.run('--brief', 'status')[1]
+
+
 def test_the_way_of_a_message_and_of_its_report(world):
     london, paris = world.pair()
     good = london.send(ANN, [BOB], 'Grüße', 'x', '--report', 'delivery')

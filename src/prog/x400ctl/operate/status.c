@@ -301,8 +301,7 @@ static void tell_figures(const json_t *status)
     buf_text(&text, text.len ? "" : "empty");
     print_fact("Queue", "%.*s", SLICE_ARG(buf_view(&text)));
     print_fact("Mail", "%lld in, %lld out, %lld not delivered since the start",
-               x4_json_int(status, "received") + x4_json_int(status, "submitted"),
-               x4_json_int(status, "sent") + x4_json_int(status, "delivered"),
+               x4_json_int(status, "received"), x4_json_int(status, "sent"),
                x4_json_int(status, "non-delivered"));
     buf_reset(&text);
     if (free_mib(status) != -1) {

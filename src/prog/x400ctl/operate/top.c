@@ -84,8 +84,7 @@ static void draw_head(const struct top *t)
                         : x4_json_text_or(json_object_get(status, "verdict"), "text", ""));
     screen_line(SCREEN_PLAIN, "%lld queued, %lld held; %lld in, %lld out, %lld not delivered%s",
                 status_int(t->view, "queued"), status_int(t->view, "held"),
-                status_int(t->view, "received") + status_int(t->view, "submitted"),
-                status_int(t->view, "sent") + status_int(t->view, "delivered"),
+                status_int(t->view, "received"), status_int(t->view, "sent"),
                 status_int(t->view, "non-delivered"), free_space);
     screen_line(SCREEN_PLAIN, "%s", "");
 }
