@@ -362,6 +362,7 @@ static void name_causes(const struct subject *s, struct finding *f)
     case EVENT_DISK_FULL:
     case EVENT_STORE_FULL: f->causes[0] = STORE_FAULT; break;
     case EVENT_CONTENT_DAMAGED: f->causes[0] = DAMAGE_FAULT; break;
+    case EVENT_TLS_FILE_UNUSABLE: f->causes[0] = "mta-certificate"; break;
     case EVENT_STACK_LISTEN_FAILED: f->causes[0] = "listener"; break;
     case EVENT_SOURCE_FAILED: f->causes[0] = "source"; break;
     case EVENT_DELIVERY_FAILED:

@@ -294,10 +294,11 @@ test('one row for an incident, errors first, and the tile agrees with Track', as
   const otto = await world.signIn(admin, 'otto');
   await otto.sees(
     otto
-      .role('table', 'Notices')
+      .role('table', 'Active alerts')
       .getByRole('row')
       .filter({ hasText: /none\.pem.*error event/ }),
   );
+  assert.equal(await otto.row(/none\.pem/).count(), 1);
   const incident = otto.row(/Member nobody of “all” was not reached.*event 20303 and 3 more/);
   await otto.sees(incident);
   await otto.sees(otto.link(/^Not delivered 2 in 10 min/));
