@@ -1,16 +1,22 @@
 # SPDX-License-Identifier: Apache-2.0
 """A message counts as sent only when the centre has confirmed it. These circuits silently drop packets."""
 import concurrent.futures
+import os
 import shutil
+import subprocess
+import threading
 import time
 
 import pytest
 
 from aftn.test_aftn_answers import SPARE
 from harness.amhs import outward
-from harness.mta import wait_for
-from harness.packet_loss import Outage, private_loopback
+from harness.line import Line, Quality
+from harness.mta import HANGS, wait_for
+from harness.netns import enter
+from harness.packet_loss import Outage, ip, private_loopback
 from harness.received import DELIVERED
+from harness.steps import hang_up
 
 pytestmark = [pytest.mark.needs('namespaces'), pytest.mark.unrecorded('it has a network of its own')]
 
@@ -185,6 +191,29 @@ def test_a_short_outage_repeats_nothing(circuit):
     traffic.expect_nothing_more()
 
 
+def test_a_message_in_flight_that_the_mta_repeats_gets_no_early_report(circuit):
+    x = circuit('plain', tapped=True)
+    traffic = Traffic(x)
+    traffic.cut_while_busy(1)
+    repeated = threading.Event()
+
+    def lose_acknowledgement():
+        x.to_gateway.at['acknowledgement'] = repeated.set
+        hang_up()
+
+    x.to_gateway.at['acknowledgement'] = lose_acknowledgement
+    traffic.send()
+    wait_for(repeated.is_set, 'the gateway acknowledges the repeated APDU')
+    x.mta.ctl('aftn', 'write', '--into', 'amhs', '--to', 'AAAAMHAA', '--text', 'BEHIND THE REPORTS')
+    [marker] = wait_for(lambda: [got for got in x.tester.received if b'BEHIND' in got], 'the marker arrives')
+    x.tester.received.remove(marker)
+    assert len(x.tester.received) <= len(traffic.arrived()) < len(traffic.sent)
+    traffic.outage.end()
+    traffic.expect_reports(len(traffic.sent))
+    assert x.centre.texts(len(traffic.sent)) == traffic.sent
+    traffic.expect_nothing_more()
+
+
 def test_a_restart_under_traffic_repeats_nothing(circuit):
     x = circuit('plain')
     traffic = Traffic(x)
@@ -196,3 +225,83 @@ def test_a_restart_under_traffic_repeats_nothing(circuit):
     x.gateway.start()
     traffic.expect_reports(100)
     assert x.centre.texts(100) == traffic.sent and not x.centre.received
+
+
+@pytest.mark.parametrize('kind, fault', [('plain', 'dead'), ('plain', 'dead-behind-a-plan'), ('ack', 'dead'),
+                                         ('ack', 'dead-behind-a-plan'), ('plain', 'stuck'), ('ack', 'stuck')])
+def test_distress_takes_the_spare_circuit(circuit, form, kind, fault):
+    """A centre that is stuck has stopped reading, but its TCP still answers."""
+    x, released = circuit(kind, second=SPARE), threading.Event()
+    x.nothing_more()
+    if fault == 'stuck':
+        x.centre.at['arrived'] = lambda: released.wait(3 * HANGS)
+        long_text = '\r\n'.join(['X' * 60] * 2000)
+        x.tester.transfer(*(x.tester.ats(outward(long_text, filed=f'18100{n}')) for n in range(4)))
+        wait_for(lambda: 'arrived' not in x.centre.at, 'the centre has stopped')
+        if kind == 'plain':
+            wait_for(lambda: is_window_closed(x), 'its buffer is full', every=0.1)
+    else:
+        Outage(*x.centre.address).begin()
+    if fault == 'dead-behind-a-plan':
+        x.tester.file(outward('PLAN', 'FF'))
+        wait_for(lambda: journalled_plans(x), 'the plan is written')
+    try:
+        with form.within(10, 'distress over the spare circuit'):
+            x.tester.file(outward('MAYDAY', 'SS'))
+            wait_for(lambda: outward('MAYDAY', 'SS') in x.second_centre.received, 'it has been diverted')
+        assert not x.gateway.events(CHANNEL_DOWN), 'it has waited until the circuit was given up'
+    finally:
+        released.set()
+
+
+def is_window_closed(x):
+    """The kernel runs its persist timer while it probes a closed window."""
+    sockets = subprocess.run(['ss', '-Htno', 'dst', '{}:{}'.format(*x.centre.address)], capture_output=True,
+                             text=True, check=True)
+    return 'persist' in sockets.stdout
+
+
+def test_a_centre_that_stops_reading_gets_ack_timeout_and_loses_nothing(circuit):
+    x, released = circuit('plain', node={'ack-timeout': 2}), threading.Event()
+    x.mta.ctl('set', 'to G1', 'open-interval=1', 'transfer-interval=1')
+    x.centre.at['arrived'] = lambda: released.wait(3 * HANGS)
+    texts = ['\r\n'.join([f'{n:060}'] * 25) for n in range(150)]
+    try:
+        x.tester.transfer(*(x.tester.ats(outward(text)) for text in texts))
+        assert 'takes nothing' in str(x.gateway.wait_event(CHANNEL_DOWN))
+    finally:
+        released.set()
+    assert x.centre.texts(len(texts)) == texts
+    x.nothing_more()
+
+
+def move_centre_behind(line, x):
+    x.gateway.stop()
+    x.centre.close()
+    subprocess.run([*line.on('near'), 'ip', 'link', 'set', 'eth0', 'netns', str(threading.get_native_id())],
+                   check=True)
+    ip(f'address add {line.near}/24 dev eth0', 'link set eth0 up')
+    host, port = x.centre.address
+    x.centre.address = line.far, port
+    with open('/proc/thread-self/ns/net') as near, open(f'/run/netns/{line.space["far"]}') as far:
+        enter(far)
+        x.centre.open()
+        enter(near)
+    x.gateway.config.write_text(x.gateway.config.read_text().replace(f'{host}:{port}', f'{line.far}:{port}'))
+    x.gateway.start()
+    x.wait_connected()
+
+
+@pytest.mark.needs('minutes')
+def test_a_slow_and_distant_circuit_stays_up_and_is_kept_busy(circuit, form):
+    x = circuit('plain')
+    texts = ['\r\n'.join([f'{n:060}'] * 8) for n in range(250)]
+    with Line(f'x4-{os.getpid()}-aftn') as line:
+        line.set(Quality(round_trip=600, rate=64, loss=10))
+        move_centre_behind(line, x)
+        began = time.monotonic()
+        x.tester.transfer(*(x.tester.ats(outward(text)) for text in texts))
+        assert [x.centre.texts()[0] for _ in texts] == texts
+        form.floor('messages per round trip', 0.6 * len(texts) / (time.monotonic() - began), 2)
+        x.gateway.wait_event(FROM_AMHS, len(texts))
+        assert not x.gateway.events(CHANNEL_DOWN) and not x.cases()
