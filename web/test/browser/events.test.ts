@@ -95,14 +95,15 @@ task(17, async (world) => {
   const alert = (who: Operator) =>
     who.page
       .locator('tr, li')
-      .filter({ hasText: 'No route to' })
+      .filter({ hasText: /Mail from Load is bouncing.*No route to/ })
       .filter({ hasText: /144 (times|events)|× ?144|144 ?×/ });
   await vera.sees(alert(vera));
   await otto.click(alert(otto).getByRole('button', { name: 'Acknowledge' }));
-  await otto.sees('Acknowledge these events');
+  await otto.sees('Acknowledge alert');
   await otto.type('The bank has been told');
   await otto.press('Enter');
-  await vera.seesNo(alert(vera).getByRole('button', { name: 'Acknowledge' }));
+  await vera.seesNo(alert(vera));
+  await vera.sees('Acknowledged by otto: The bank has been told');
   const [group] = await london.ctl<Api.EventGroup[]>(
     'events',
     '--groups',
