@@ -12,7 +12,7 @@ from harness.api import Api
 from harness.crossing import SENDER, letter
 from harness.gateway import DOMAIN, Gateway, gateway_address, gateway_objects
 from harness.lab import HOSTS, PORT
-from harness.mta import HANGS, wait_for
+from harness.mta import HANGS, CtlError, wait_for
 from harness.p1client import P1Client, P1Error
 from harness.p1server import P1Server, Responder
 from harness.pki import AUTHORITY, Certificate
@@ -22,6 +22,17 @@ from harness.strong import credentials, token
 from messages.test_stored_mail import tour
 
 STRONG_REFUSED = 20385
+
+
+def delete_between_attempts(node):
+    """Deletes the queued message, or returns False if it is being transferred."""
+    try:
+        node.ctl('queue', 'delete', node.queue()[0]['id'])
+    except CtlError as error:
+        if 'being transferred' not in str(error):
+            raise
+        return False
+    return True
 
 
 def insist(node, *request, **params):
@@ -152,7 +163,7 @@ def test_one_gateway_serves_all_nodes(lab):
     for node in lab.nodes:
         wait_for(lambda: [server.deferral in item['reason'] for item in node.queue()] == [True],
                  'every node has the words of the mail server', every=0.2)
-    lab.undisturbed(lambda: called.ctl('queue', 'delete', called.queue()[0]['id']))
+    lab.undisturbed(lambda: wait_for(lambda: delete_between_attempts(called), 'it is deleted', every=0.2))
     lab.end(called, signal.SIGTERM)
     lab.hand_over(called, heir)
     wait_for(post, 'its repetition reaches another node', every=0.2)

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """A message counts as sent only when the centre has confirmed it. These circuits silently drop packets."""
 import concurrent.futures
+import contextlib
 import os
 import shutil
 import subprocess
@@ -50,7 +51,8 @@ class Traffic:
 
     def cut_while_busy(self, further):
         """Returns the time of the cut. The traffic never pauses, so the gateway is writing ahead."""
-        while len(self.arrived()) < 3:
+        arrived_before = len(self.arrived())
+        while len(self.arrived()) < arrived_before + 3:
             self.send()
         with concurrent.futures.ThreadPoolExecutor() as pool:
             cutting = pool.submit(self.outage.begin)
@@ -61,8 +63,22 @@ class Traffic:
         self.send(further)
         return cut_at
 
+    def unconfirmed(self):
+        return journalled_plans(self.x) - len(self.x.gateway.events(FROM_AMHS))
+
+    def cut_with_messages_in_flight(self):
+        """If the machine stalls for a second at the cut, the circuit is no longer busy. Then we try again."""
+        for _ in range(5):
+            cut_at = self.cut_while_busy(3)
+            with contextlib.suppress(AssertionError):
+                wait_for(lambda: self.unconfirmed() >= 3, 'they are written', 3)
+                return cut_at
+            self.outage.end()
+            wait_for(lambda: self.arrived() == self.sent, 'the circuit has recovered')
+        raise AssertionError('the gateway does not write ahead')
+
     def kill_with_messages_in_flight(self):
-        self.cut_while_busy(3)
+        self.cut_with_messages_in_flight()
         wait_for(lambda: journalled_plans(self.x) >= len(self.arrived()) + 2, 'they are written')
         self.x.gateway.kill()
 
@@ -112,7 +128,8 @@ def test_on_an_idle_circuit_the_message_stays_in_the_mta(circuit):
 def test_on_a_busy_circuit_each_message_is_diverted_queued_or_listed(circuit, form, direction):
     x = circuit('plain', second=SPARE)
     traffic = Traffic(x, direction)
-    cut_at = traffic.cut_while_busy(IN_FLIGHT_MAX + 5)
+    cut_at = traffic.cut_with_messages_in_flight()
+    traffic.send(IN_FLIGHT_MAX + 2)
     wait_for(lambda: 'does not respond' in str(x.gateway.events(CHANNEL_DOWN)), 'the circuit is down', 60)
     form.figure('detection of the dead circuit, s', time.monotonic() - cut_at, 20)
     cases = wait_for(traffic.cases, 'the messages in flight are listed')
