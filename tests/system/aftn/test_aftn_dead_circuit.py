@@ -4,6 +4,7 @@ import concurrent.futures
 import contextlib
 import os
 import shutil
+import socket
 import subprocess
 import threading
 import time
@@ -33,6 +34,10 @@ def network():
 
 def journalled_plans(x):
     return len(x.ask('/v1/aftn/journal', gateway='G1', filter='text:plan', limit=1000)['items'])
+
+
+def tracking(x, case):
+    return ' '.join(x.mta.run('--brief', 'track', case['message']['mts-id'])[1].split())
 
 
 class Traffic:
@@ -173,6 +178,7 @@ def test_messages_in_flight_survive_kills_and_can_be_given_up(circuit):
     x.gateway.start()
     assert x.centre.texts(len(kept)) == kept
     traffic.expect_reports(len(kept))
+    wait_for(lambda: 'never confirmed it' in tracking(x, cases[given_up]), 'the loss is tracked')
     assert not x.centre.received
     traffic.expect_nothing_more()
 
@@ -186,6 +192,9 @@ def test_an_operator_can_divert_a_message_in_flight(circuit):
     x.mta.ctl('aftn', 'act', case['case'], 'correct', '--into', 'amhs', '--gateway', 'G1')
     wait_for(lambda: outward(text, 'FF') in x.second_centre.received, 'it takes the spare circuit')
     assert text not in traffic.cases()
+    traffic.repair()
+    wait_for(lambda: 'Passed on by the gateway: an operator has sent it again' in tracking(x, case),
+             'it is not tracked as lost')
 
 
 def test_a_restored_state_withholds_its_messages_in_flight(circuit):
@@ -286,9 +295,17 @@ def test_a_centre_that_stops_reading_gets_ack_timeout_and_loses_nothing(circuit)
     try:
         x.tester.transfer(*(x.tester.ats(outward(text)) for text in texts))
         assert 'takes nothing' in str(x.gateway.wait_event(CHANNEL_DOWN))
+        x.gateway.stop()
+        assert not x.centre.connection.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR), 'it was reset'
     finally:
         released.set()
-    assert x.centre.texts(len(texts)) == texts
+    x.gateway.start()
+    x.mta.wait_idle()
+    x.tester.file(outward('LAST'))
+    wait_for(lambda: outward('LAST') in x.centre.received, 'the last message arrives')
+    arrived = x.centre.texts(len(x.centre.received))
+    assert list(dict.fromkeys(arrived)) == [*texts, 'LAST']
+    assert len(arrived) <= len(texts) + 2 * IN_FLIGHT_MAX, 'only unconfirmed messages may arrive twice'
     x.nothing_more()
 
 

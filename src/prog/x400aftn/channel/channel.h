@@ -31,7 +31,12 @@ enum channel_fault {
     CHANNEL_RESTORED, /* The state is a copy. */
 };
 
-enum channel_case { CHANNEL_CASE_NONE, CHANNEL_CASE_OPEN, CHANNEL_CASE_CLOSED };
+enum channel_case {
+    CHANNEL_CASE_NONE,
+    CHANNEL_CASE_OPEN,
+    CHANNEL_CASE_CLOSED,
+    CHANNEL_CASE_RESENT, /* closed by an operator who has sent a copy of the message */
+};
 
 struct channel_user {
     /* Gives the gateway's own AFTN address. While it returns false, the centre is held back. */

@@ -151,6 +151,8 @@ int channel_write_ahead(struct channel *c, const struct journal_entry *entry, st
     progress = channel_progress(c);
     if (progress.connection == c->turn_connection)
         *end_of(c, c->in_flight.newest) = progress.written;
+    if (!channel_status(c).is_up) /* The receiving thread may have made its last check already. */
+        channel_confirm_in_flight(c);
     if (!atomic_exchange(&c->in_flight.is_polled, true))
         eventfd_write(c->wake, 1);
     return X4_OK;
@@ -158,14 +160,20 @@ int channel_write_ahead(struct channel *c, const struct journal_entry *entry, st
 
 /* ---- after the connection has ended ---------------------------------------------------------- */
 
-static int abandon(struct channel *c, struct message_in_flight *m)
+static int abandon(struct channel *c, struct message_in_flight *m, enum channel_case state)
 {
+    struct observed_reply reply = {
+        m->entry.mts_id, REPLY_REFUSED,
+        "the AFTN centre never confirmed it, and an operator has closed its case"};
+
+    if (state == CHANNEL_CASE_RESENT) {
+        reply.result = REPLY_PASSED;
+        reply.words = "an operator has sent it again as a new message";
+    }
     m->entry.state = JOURNAL_SET_ASIDE;
     journal_put(c->journal, &m->entry);
     channel_drop_in_flight(c, m);
-    observe_reply(c->gateway, (struct observed_reply){m->entry.mts_id, REPLY_REFUSED,
-                                                      "the AFTN centre never confirmed it, and an "
-                                                      "operator has closed its case"});
+    observe_reply(c->gateway, reply);
     return X4_OK;
 }
 
@@ -187,11 +195,12 @@ static int repeat_first(struct channel *c, struct arena *arena, struct why *why)
     const struct journal_head *head = journal_begin(c->journal);
     struct message_in_flight m;
     int error = channel_read_in_flight(c, head->queues[JOURNAL_IN_FLIGHT].first, arena, &m);
-    const bool is_abandoned =
-        !error && c->user->case_state(c->gateway, m.entry.serial) == CHANNEL_CASE_CLOSED;
+    const enum channel_case state =
+        error ? CHANNEL_CASE_NONE : c->user->case_state(c->gateway, m.entry.serial);
+    const bool is_abandoned = state == CHANNEL_CASE_CLOSED || state == CHANNEL_CASE_RESENT;
 
     if (!error)
-        error = is_abandoned ? abandon(c, &m) : renumber(c, &m.entry, arena);
+        error = is_abandoned ? abandon(c, &m, state) : renumber(c, &m.entry, arena);
     if (journal_end_durably(c->journal, error))
         return why_no_state(why);
     if (is_abandoned)

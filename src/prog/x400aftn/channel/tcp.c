@@ -162,15 +162,12 @@ static int tcp_drain(struct channel *c, uint8_t to[PIECE])
     return (int)read(fd_of(c), to, PIECE);
 }
 
-/* Unconfirmed messages will be repeated or diverted, so the kernel must not deliver them later. */
+/* Only check_output() asks for a reset, and only for a dead centre. A reset could make a live
+ * centre discard messages that its TCP has acknowledged, and that we have reported as delivered.
+ * Without a reset, the unconfirmed messages may arrive twice. */
 static void tcp_close(struct channel *c)
 {
-    struct tcp_progress progress;
-
     pthread_mutex_lock(&c->writing);
-    progress = channel_progress(c);
-    if (c->is_plain && progress.acknowledged < progress.written)
-        net_discard_on_close(fd_of(c));
     close(fd_of(c));
     pthread_mutex_unlock(&c->writing);
 }

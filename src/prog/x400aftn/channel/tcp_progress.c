@@ -8,18 +8,24 @@ enum { FINISH_MS = 2 * SECOND_MS };
 
 /* "written" grows only after a write has returned, so a write in progress can make the result too
  * small, but never too large. */
-void channel_update_progress(struct channel *c)
+static void read_progress(struct channel *c)
 {
     struct tcp_progress *p = &c->progress;
     int64_t pending;
 
-    if (!c->is_plain || !c->status.is_up || p->acknowledged == p->written)
+    if (!c->is_plain || p->acknowledged == p->written)
         return;
     pending = c->medium->unacknowledged(c);
     if (pending < 0 || p->written - pending <= p->acknowledged)
         return;
     p->acknowledged = p->written - pending;
     p->acknowledged_ms = p->pending_since_ms = clock_ms();
+}
+
+void channel_update_progress(struct channel *c)
+{
+    if (c->status.is_up)
+        read_progress(c);
 }
 
 struct tcp_progress channel_progress(struct channel *c)
@@ -39,6 +45,10 @@ void channel_count_written(struct channel *c, size_t bytes)
     if (c->progress.acknowledged == c->progress.written)
         c->progress.pending_since_ms = clock_ms();
     c->progress.written += (int64_t)bytes;
+    /* The centre may have read these bytes and closed the connection before they were counted. The
+     * socket is still open, because the caller holds c->writing. */
+    if (!c->status.is_up)
+        read_progress(c);
     pthread_mutex_unlock(&c->lock);
 }
 

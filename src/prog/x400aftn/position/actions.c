@@ -187,7 +187,7 @@ static const struct action actions[] = {
     {"again", "Send again", "sent again", SENDS_AGAIN, OFFER_AGAIN, again},
     {"again-alike", "Send all like it again", "sent again", SENDS_ALIKE, OFFER_AGAIN},
     {"pass-on", "Pass on into the AMHS", "passed on", SENDS_AGAIN, OFFER_PASS_ON, pass_on},
-    {"correct", "Correct and send", "corrected and sent", SENDS_CORRECTED, OFFER_CORRECT, correct},
+    {"correct", "Correct and send", CASE_CORRECTED, SENDS_CORRECTED, OFFER_CORRECT, correct},
     {"tell-originator", "Give up and tell the originator", "sent", SENDS_NEW, OFFER_TELL_ORIGINATOR,
      tell_originator},
     {"ask-originator", "Ask the originator", "sent", SENDS_NEW, OFFER_ASK_ORIGINATOR,

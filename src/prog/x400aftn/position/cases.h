@@ -23,6 +23,9 @@ struct position_case {
     struct case_answer answer;
 };
 
+/* After the action "correct", closed_how begins with these words. */
+#define CASE_CORRECTED "corrected and sent"
+
 /* What a case offers beside being closed; see actions.c. */
 enum case_offer {
     OFFER_ADD_USER = 1,

@@ -9,12 +9,17 @@
 
 static enum channel_case find_case(const struct gateway *g, int64_t serial, int64_t *id)
 {
-    bool is_open = false;
+    bool is_open = false, is_resent = false;
 
-    if (state_row(g->state, SQL("SELECT id, is_open FROM cases" OF_ENTRY, SQL_VAR(serial)), NULL,
-                  SQL_INTO(SQL_VAR(*id), SQL_VAR(is_open))))
+    if (state_row(g->state,
+                  SQL("SELECT id, is_open, closed_how LIKE '" CASE_CORRECTED
+                      "%' FROM cases" OF_ENTRY,
+                      SQL_VAR(serial)),
+                  NULL, SQL_INTO(SQL_VAR(*id), SQL_VAR(is_open), SQL_VAR(is_resent))))
         return CHANNEL_CASE_NONE;
-    return is_open ? CHANNEL_CASE_OPEN : CHANNEL_CASE_CLOSED;
+    if (is_open)
+        return CHANNEL_CASE_OPEN;
+    return is_resent ? CHANNEL_CASE_RESENT : CHANNEL_CASE_CLOSED;
 }
 
 enum channel_case position_case_state(const struct gateway *g, int64_t serial)
