@@ -17,21 +17,58 @@
 
 #include <stdio.h>
 
+/* A silently dead route still counts as working, so a distress message prefers any other route to
+ * the one that it has just left. Routes that are merely slow must not use up all its reroutes. */
+static bool avoids_previous_mta(const struct mta_work *w)
+{
+    return w->replaced->is_distress && slice_present(w->recipients.history.mta) &&
+           w->recipients.history.reroutes < MTA_REROUTES / 2;
+}
+
+static struct mta_route find_diversion(struct mta_work *w, uint32_t recipient)
+{
+    const struct mta_route_query query = mta_route_query_for(w, recipient, w->replaced->queue->dn);
+
+    if (avoids_previous_mta(w)) {
+        struct mta_route_query onward = query;
+        struct mta_route route;
+
+        onward.excluded_mta = w->recipients.history.mta;
+        route = mta_find_working_route(w->mta, &onward);
+        if (route.queue)
+            return route;
+    }
+    return mta_find_working_route(w->mta, &query);
+}
+
+/* The way back leads only to a better connector that has returned while the item was queued. */
+static struct mta_route find_way_back(struct mta_work *w, uint32_t recipient)
+{
+    const int64_t entered_ms = w->recipients.history.entered_ms;
+    const int64_t queued_ms = entered_ms ? entered_ms : w->arrival_ms;
+    const struct mta_route_query query = mta_route_query_for(w, recipient, "");
+    struct mta_route route = mta_find_working_route(w->mta, &query);
+
+    if (route.queue &&
+        (route.queue == w->replaced->queue || route.queue->alternate.back_ms < queued_ms))
+        route.queue = NULL;
+    return route;
+}
+
+static struct mta_route find_other_route(struct mta_work *w, uint32_t recipient, bool way_back)
+{
+    return way_back ? find_way_back(w, recipient) : find_diversion(w, recipient);
+}
+
 /* Moves one recipient to another connector with a working route, unless that would be a loop.
- * False: there is none. The way back is only to one that has returned while the item lay here. */
+ * False: there is none. */
 static bool take_working_route(struct mta_work *w, uint32_t recipient, bool way_back)
 {
-    const struct mta_queue *here = w->replaced->queue;
-    const int64_t entered_ms = w->recipients.history.entered_ms;
-    const struct mta_route_query query =
-        mta_route_query_for(w, recipient, way_back ? "" : here->dn);
-    const struct mta_route route = mta_find_working_route(w->mta, &query);
+    const struct mta_route route = find_other_route(w, recipient, way_back);
 
     if (!route.queue && route.why == MTA_ROUTE_NOMEM)
         w->error = X4_ENOMEM;
-    if (!route.queue || route.queue == here ||
-        (way_back && route.queue->alternate.back_ms < (entered_ms ? entered_ms : w->arrival_ms)) ||
-        mta_loop_is_found(w, recipient, &route))
+    if (!route.queue || mta_loop_is_found(w, recipient, &route))
         return false;
     route.queue->alternate.chosen_at = mta_now(w->mta);
     mta_enqueue_recipient(w, &route, recipient);
@@ -172,12 +209,10 @@ void mta_reroute_rejected(struct mta_work *w, const bool *cannot, const struct m
 /* ---- looking for an alternate without taking it ---------------------------------------------- */
 
 /* Returns another working connector for any of the item's recipients, or NULL. */
-static const struct mta_queue *find_alternate(struct mta_work *w)
+static const struct mta_queue *find_alternate(struct mta_work *w, bool way_back)
 {
     for (size_t i = 0; i < mta_work_item_count(w); i++) {
-        const struct mta_route_query query =
-            mta_route_query_for(w, w->recipients.index[i], w->replaced->queue->dn);
-        const struct mta_route route = mta_find_working_route(w->mta, &query);
+        const struct mta_route route = find_other_route(w, w->recipients.index[i], way_back);
 
         if (route.queue)
             return route.queue;
@@ -203,7 +238,7 @@ bool mta_distress_has_alternate(struct mta *mta, struct mta_item *item)
 
     if (mta_work_load(mta, item, &w))
         return false;
-    alternate = find_alternate(w);
+    alternate = find_alternate(w, false);
     is_usable = alternate && !was_rerouted_from(w, alternate) &&
                 w->recipients.history.reroutes < MTA_REROUTES;
     mta_work_free(&w);
@@ -218,7 +253,7 @@ void mta_distress_divert(struct mta *mta, struct mta_item *item, const char *rea
     mta_item_reroute(mta, item, false, &(struct mta_failed){.text = reason}, false);
 }
 
-/* A message in doubt stays with its failed connector, while those behind it take the alternate. */
+/* A message in doubt stays with its connector, while those behind it take another route. */
 static bool may_be_overtaken(const struct mta *mta, const struct mta_item *item)
 {
     if (!item->in_doubt || item->is_overtaken || item->kind != STORE_MESSAGE)
@@ -226,21 +261,21 @@ static bool may_be_overtaken(const struct mta *mta, const struct mta_item *item)
     return item->no_route != mta->route_changes && mta_queue_keeps_order(mta, item->queue);
 }
 
-static void log_if_overtaken(struct mta *mta, struct mta_item *item)
+static void log_if_overtaken(struct mta *mta, struct mta_item *item, bool way_back)
 {
     const struct mta_queue *alternate;
     struct mta_work *w;
 
     if (!may_be_overtaken(mta, item) || mta_work_load(mta, item, &w))
         return;
-    alternate = find_alternate(w);
+    alternate = find_alternate(w, way_back);
     item->is_overtaken = alternate != NULL;
     if (alternate)
         LOG_EVENT(mta->log, mta_wall(mta), EVENT_IN_DOUBT_OVERTAKEN, EV_STR("mts-id", w->mts_id),
                   EV_STR("originator", mta_work_originator(w)),
                   EV_STR("to", mta_work_recipients(w)), EV_STR("connector", item->queue->dn),
                   EV_STR("alternate", alternate->dn));
-    else
+    else if (!way_back)
         item->no_route = mta->route_changes;
     mta_work_free(&w);
 }
@@ -267,7 +302,7 @@ static enum outcome after_open_failed(struct mta *mta, struct mta_item *item)
     if (mta_item_reroute(mta, item, last_resort, &why, give_up))
         return ITEM_LEFT;
     if (!give_up) {
-        log_if_overtaken(mta, item);
+        log_if_overtaken(mta, item, false);
         mta_diversion_seek_route(mta, item);
         mta_item_end_lingering(item);
         return ITEM_STAYS;
@@ -283,8 +318,11 @@ static enum outcome offer_way_back(struct mta *mta, struct mta_item *item)
 
     if (mta_batch_must_wait(mta, item, false))
         return ITEM_NOT_READ;
-    return !item->in_doubt && mta_item_reroute(mta, item, false, &why, false) ? ITEM_LEFT
-                                                                              : ITEM_STAYS;
+    if (item->in_doubt) {
+        log_if_overtaken(mta, item, true);
+        return ITEM_STAYS;
+    }
+    return mta_item_reroute(mta, item, false, &why, false) ? ITEM_LEFT : ITEM_STAYS;
 }
 
 /* Walks the ready items to their end, or until MTA_REROUTE_BATCH in a row have found no other

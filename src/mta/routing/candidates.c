@@ -90,6 +90,8 @@ static enum mta_no_route obstacle(struct mta *mta, const struct mta_next_hop *ho
         permission = mta_permission_redirectors(mta, hop->restricted, query->redirectors);
     if (conf_dn_equal(hop->dn, query->exclude))
         return MTA_ROUTE_UNKNOWN;
+    if (query->excluded_mta.len && slice_eq(query->excluded_mta, slice_str(hop->mta_name)))
+        return MTA_ROUTE_UNKNOWN;
     if (conf_dn_equal(hop->dn, query->from))
         return MTA_ROUTE_BACK;
     if (permission != MTA_PERMITTED)
@@ -404,8 +406,9 @@ static struct mta_hop_candidate first_to_permit(const struct search *s, struct r
 static struct mta_hop_candidate recall_best(const struct search *s, const struct route_match *space)
 {
     const struct mta_route_query *query = s->query;
-    struct mta_choice *c =
-        query->choices && space->count >= MANY_CONNECTORS ? choice_for(s, space) : NULL;
+    const bool is_remembered =
+        query->choices && space->count >= MANY_CONNECTORS && !query->excluded_mta.len;
+    struct mta_choice *c = is_remembered ? choice_for(s, space) : NULL;
     enum p1_downgrade down = P1_DOWN_OK;
     bool kind;
 

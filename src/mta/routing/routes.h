@@ -25,6 +25,7 @@ struct mta_route_query {
     bool must_work;                            /* only routes that work at present are wanted */
     struct mta_queue *stand_in;                /* see mta_suppose_route(); else NULL */
     struct mta_choices *choices; /* shared with the object's other recipients, or NULL */
+    struct slice excluded_mta;   /* No connector to the MTA of this name is chosen; or absent. */
 };
 
 /* Why there is no route. Of several reasons the last one in this list is given. */

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Which messages leave a connector whose link or peer has silently stopped working, and when. */
+#include "mta/requeue/diversion.h"
 #include "pair.h"
 
 #include <setjmp.h>
@@ -34,15 +35,18 @@ static enum mta_activation always_active(void *ctx)
     return MTA_ACTIVE;
 }
 
-/* Makes the alternate count as working, and keep all that it gets. */
-static void freeze_alternate(const struct site *s)
+/* Makes a connector count as working, and keep all that it gets. */
+static struct mta_queue *freeze(const struct site *s, const char *name)
 {
     static const struct mta_queue_ops ops = {.kick = ignore_kick, .activation = always_active};
+    struct mta_queue *queue;
     char dn[160];
 
-    snprintf(dn, sizeof(dn), "%.*s/cn=spare", (int)(strrchr(s->connector, '/') - s->connector),
-             s->connector);
-    mta_find_queue(s->mta, dn)->ops = &ops;
+    snprintf(dn, sizeof(dn), "%.*s/cn=%s", (int)(strrchr(s->connector, '/') - s->connector),
+             s->connector, name);
+    queue = mta_find_queue(s->mta, dn);
+    queue->ops = &ops;
+    return queue;
 }
 
 /* The association with PARIS is open and idle. */
@@ -59,7 +63,7 @@ static struct pair *connected_pair(const char *settings, bool has_alternate)
     pair_advance(p, SECOND);
     assert_int_equal(site_messages(&p->b), 1);
     if (has_alternate)
-        freeze_alternate(&p->a);
+        freeze(&p->a, "spare");
     return p;
 }
 
@@ -154,6 +158,37 @@ static void a_message_in_doubt_is_named_once_if_it_is_overtaken(void **state)
     }
 }
 
+static void distress_passes_two_silent_routes(void **state)
+{
+    static const char alternates[] =
+        "  ou=Site/cn=Configuration/cn=Connections/cn=second:"
+        " {stack: ou=Site/cn=Configuration/cn=Servers/cn=S/cn=TCP, remote-mta-name: ROME,"
+        " remote-hosts: 10.0.0.9, address-spaces: [{space: C=FR, cost: 50}]}\n"
+        "  ou=Site/cn=Configuration/cn=Connections/cn=third:"
+        " {stack: ou=Site/cn=Configuration/cn=Servers/cn=S/cn=TCP, remote-mta-name: OSLO,"
+        " remote-hosts: 10.0.0.8, address-spaces: [{space: C=FR, cost: 60}]}\n";
+    struct pair *p = pair_new(&(struct pair_options){.a_connector = "", .a_more = alternates});
+    struct mta_queue *routes[3];
+
+    (void)state;
+    pair_advance(p, SECOND);
+    routes[0] = freeze(&p->a, "other");
+    routes[1] = freeze(&p->a, "second");
+    routes[2] = freeze(&p->a, "third");
+    send_distress(p);
+    pair_settle(p);
+    for (int i = 0; i < 2; i++) {
+        struct mta_item *item = mta_queue_first(routes[i], MTA_RANK_NON_URGENT);
+
+        assert_non_null(item);
+        assert_true(mta_distress_has_alternate(p->a.mta, item));
+        mta_distress_divert(p->a.mta, item, "stuck");
+        pair_settle(p);
+        assert_int_equal(routes[i + 1]->count, 1);
+    }
+    pair_free(&p);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -162,6 +197,7 @@ int main(void)
         cmocka_unit_test(a_long_burst_on_a_distant_link_is_not_diverted),
         cmocka_unit_test(a_message_filed_after_the_failure_is_diverted_with_the_others),
         cmocka_unit_test(a_message_in_doubt_is_named_once_if_it_is_overtaken),
+        cmocka_unit_test(distress_passes_two_silent_routes),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

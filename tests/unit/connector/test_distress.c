@@ -551,6 +551,23 @@ static void the_trace_names_no_attempt_on_the_way_back(void **state)
     }
 }
 
+static void a_message_in_doubt_is_named_when_others_take_the_way_back(void **state)
+{
+    struct pair *p = pair_with_dead_spare(true);
+
+    (void)state;
+    site_send(&p->a, &routine);
+    site_send(&p->a, &routine);
+    pair_advance(p, SECOND / 2);
+    mta_queue_first(spare_of(p), MTA_RANK_NON_URGENT)->in_doubt = true;
+    sim_host_refuse(p->b.io, false);
+    pair_advance(p, 2 * LIMIT);
+    assert_false(spare_of(p)->open_retry);
+    assert_int_equal(site_messages(&p->b), 1);
+    assert_int_equal(site_events(&p->a, EVENT_IN_DOUBT_OVERTAKEN), 1);
+    pair_free(&p);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -575,6 +592,7 @@ int main(void)
         cmocka_unit_test(one_that_answers_gets_it_at_once),
         cmocka_unit_test(a_planned_pause_does_not_keep_a_failed_route_out_of_use),
         cmocka_unit_test(the_trace_names_no_attempt_on_the_way_back),
+        cmocka_unit_test(a_message_in_doubt_is_named_when_others_take_the_way_back),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
