@@ -173,7 +173,8 @@ int ats_file_compose(struct drop *d, const json_t *submission, const struct ipm_
         return X4_EINVAL;
     }
     json_object_del(form->json, "priority");
-    /* Release 0.4 wrote this default, and a retry after an upgrade must have the same envelope. */
+    /* A retry after an upgrade needs the same envelope, and release 0.4 wrote this default. For a
+     * text that needs conversion it wrote true, so the retry of such a file becomes uncertain. */
     json_object_set_new(json_object_get(form->json, "envelope"), "conversion-with-loss-prohibited",
                         json_false());
     *form->parts =
