@@ -411,7 +411,7 @@ static void throttle(struct x400_assoc *a)
  * scheduled time is over. */
 static bool may_stay(const struct x400_assoc *a)
 {
-    if (a->is_fallback && x400_fallback_has_expired(a))
+    if (x400_fallback_has_expired(a))
         return false;
     return a->state != X400_OPEN || (!x400_must_end(a) && a->connector->profile.enabled &&
                                      a->connector->profile.schedule != CONF_NEVER &&

@@ -127,9 +127,10 @@ static void configure(struct connector *base, bool credentials_changed)
 
     if (!known.object)
         init_connector(c);
-    else if (conf_differs(known.object, base->object, "remote-mta-name") ||
-             conf_differs(known.object, base->object, "extensions"))
-        mta_peer_forget(mta, base->queue);
+    else if (conf_differs(known.object, base->object, "remote-mta-name"))
+        mta_peer_forget(mta, base->queue, true);
+    else if (conf_differs(known.object, base->object, "extensions"))
+        mta_peer_forget(mta, base->queue, false);
     x400_profile_load(&c->profile, mta_directory(mta), base->object, mta_server(mta),
                       mta_identity(mta));
     x400_profile_keep_addresses(&c->profile, &known);

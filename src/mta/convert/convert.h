@@ -44,8 +44,10 @@ struct mta_peer {
 /* Learns from the work's object, which a peer has sent, and updates that peer's profile. queue is
  * that of the peer's connector, or NULL. */
 void mta_peer_learn(const struct mta_work *w, struct mta_queue *queue);
-/* Forgets the profile, because the connector is gone or may lead to another MTA from now on. */
-void mta_peer_forget(struct mta *mta, struct mta_queue *queue);
+/* Forgets the profile, because the connector is gone or may lead to another MTA from now on.
+ * is_gone: the connector no longer leads to this peer, so its suspected losses are forgotten too.
+ */
+void mta_peer_forget(struct mta *mta, struct mta_queue *queue, bool is_gone);
 /* Gives the work's item what has been learnt about the peer (its traits) since the item was stored.
  * Returns true if that changes its copy; the item must then be stored before an octet is sent. */
 bool mta_peer_adapt(const struct mta_peer *peer, struct mta_work *w);

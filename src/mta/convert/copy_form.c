@@ -39,13 +39,13 @@ void mta_peer_learn(const struct mta_work *w, struct mta_queue *queue)
         w->mta->node.ops->announce_profile(w->txn, queue);
 }
 
-void mta_peer_forget(struct mta *mta, struct mta_queue *queue)
+void mta_peer_forget(struct mta *mta, struct mta_queue *queue, bool is_gone)
 {
     /* In a cluster another node may have written the note. */
     queue->profile = (struct mta_peer_profile){
         .stored = mta->node.ops->shares_queues ? -1 : queue->profile.stored};
     mta_profile_save(mta, queue);
-    if (!mta_encoding_review(mta, queue))
+    if (!mta_encoding_review(mta, queue) && is_gone)
         mta_encoding_end_suspicion(mta, queue);
 }
 

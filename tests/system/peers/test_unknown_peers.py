@@ -199,7 +199,7 @@ def test_health_names_the_setting_when_another_mta_has_replaced_pp(link):
     assert len(it.arrived()) == 1
 
 
-@pytest.mark.parametrize('meanwhile', ['restart', 'dismiss', 'rename'])
+@pytest.mark.parametrize('meanwhile', ['restart', 'dismiss', 'rename', 'critical'])
 def test_discarded_mail_is_tracked_and_keeps_its_alert(link, meanwhile):
     it = link(X410)
     direct, name = it.pp.user('paul'), it.connector
@@ -208,6 +208,9 @@ def test_discarded_mail_is_tracked_and_keeps_its_alert(link, meanwhile):
     wait_for(lambda: 'lost if that MTA is PP' in it.mta.run('--brief', 'track', sent)[1], 'it is tracked')
     if meanwhile == 'restart':
         it.mta.restart()
+    elif meanwhile == 'critical':
+        it.mta.ctl('set', name, 'extensions=critical')
+        assert it.discard_alerts()
     elif meanwhile == 'dismiss':
         it.mta.ctl('dismiss', 'discarded')
     else:

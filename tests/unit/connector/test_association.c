@@ -874,6 +874,23 @@ static void test_ping_outlives(void **state)
     assert_int_equal(a.count, 1); /* told, even so */
 }
 
+static void test_fallback_expires_under_a_backlog(void **state)
+{
+    enum { BACKLOG = 100 };
+    struct pair *p = pair_of("two-way-alternate: true, open-interval: 10, max-associations: 1", "");
+
+    (void)state;
+    sim_distance(p->net, 300);
+    for (int i = 0; i < BACKLOG; i++)
+        site_send(&p->a, &quiet);
+    pair_advance(p, MINUTE / 2);
+    assert_in_range(site_messages(&p->b), 1, BACKLOG - 1);
+    assert_in_range(sim_calls(p->net), 4, 6);
+    pair_advance(p, 5 * MINUTE);
+    assert_int_equal(site_messages(&p->b), BACKLOG);
+    pair_free(&p);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -916,6 +933,7 @@ int main(void)
         cmocka_unit_test(test_lookups_are_bounded_in_number_and_time),
         cmocka_unit_test(test_ping_checks_what_it_is_asked),
         cmocka_unit_test(test_ping_outlives),
+        cmocka_unit_test(test_fallback_expires_under_a_backlog),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -194,7 +194,7 @@ static void passing_trouble_changes_and_returns_nothing(void **state)
     struct bench *b = *state;
 
     for (int i = 0; i < 4; i++) {
-        mta_peer_forget(b->mta, mta_queue_of(b->mta, TO_PARIS));
+        mta_peer_forget(b->mta, mta_queue_of(b->mta, TO_PARIS), true);
         if (i < 2)
             relay(b);
         else
@@ -391,7 +391,7 @@ static void a_crash_changes_no_copy(void **state)
     relay(b); /* learnt while it waits */
     mta_queue_of(b->mta, TO_PARIS)->profile.elsewhere = true;
     assert_int_equal(encoding_of(assert_same_after_crash(b, &peer)), '-');
-    mta_peer_forget(b->mta, mta_queue_of(b->mta, TO_PARIS));
+    mta_peer_forget(b->mta, mta_queue_of(b->mta, TO_PARIS), true);
     relay_with(b, LABEL_EXPLICIT);
     assert_int_equal(encoding_of(assert_same_after_crash(b, &peer)), 'S');
 }

@@ -166,7 +166,5 @@ bool x400_dialogue_propose(struct x400_assoc *a);
 void x400_dialogue_refused(struct x400_connector *c, const struct x400_failure *failure);
 /* Ends the fallback, because the peer has accepted the mode or the configuration has changed. */
 void x400_dialogue_reset(struct x400_connector *c);
-/* Must this fallback association be released? Regular mail would otherwise keep it open forever. */
-bool x400_fallback_has_expired(const struct x400_assoc *a);
 /* "two-way-refused" of the API, or NULL. */
 json_t *x400_fallback_json(const struct x400_connector *c);

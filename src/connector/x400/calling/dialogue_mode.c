@@ -29,11 +29,6 @@ void x400_dialogue_reset(struct x400_connector *c)
     c->fallback = (struct x400_fallback){.since_ms = 0};
 }
 
-bool x400_fallback_has_expired(const struct x400_assoc *a)
-{
-    return a->sent > 0 && x400_now(a->x) >= a->connector->fallback.until;
-}
-
 json_t *x400_fallback_json(const struct x400_connector *c)
 {
     const struct x400_fallback *fallback = &c->fallback;

@@ -58,6 +58,11 @@ bool x400_must_end(const struct x400_assoc *a)
            (a->initiator && a->connector->home.leave_by);
 }
 
+bool x400_fallback_has_expired(const struct x400_assoc *a)
+{
+    return a->is_fallback && a->sent > 0 && x400_now(a->x) >= a->connector->fallback.until;
+}
+
 void x400_turn_please(struct x400_assoc *a, int64_t priority)
 {
     if (!a->peer_wants_turn)

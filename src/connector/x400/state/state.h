@@ -312,6 +312,8 @@ bool x400_assoc_can_send(const struct x400_assoc *a);
 bool x400_is_collecting(const struct x400_assoc *a);
 /* Is it to end as soon as it is idle, because the node drains or the queue moves away? */
 bool x400_must_end(const struct x400_assoc *a);
+/* Must this fallback association be released? Regular mail would otherwise keep it open forever. */
+bool x400_fallback_has_expired(const struct x400_assoc *a);
 /* Notes that the peer wants the turn, with the priority of RT-TURN-PLEASE. */
 void x400_turn_please(struct x400_assoc *a, int64_t priority);
 /* Ends an idle association: releases it, after asking for the turn if necessary; or aborts it if

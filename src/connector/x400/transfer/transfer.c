@@ -122,6 +122,8 @@ void x400_send_next(struct x400_assoc *a)
         !connector_sendable(&a->connector->base) ||
         (a->initiator && x400_off_hours(a->connector)) || x400_await_checkpoints(a->connector))
         return;
+    if (x400_fallback_has_expired(a))
+        return;
     while (x400_assoc_can_send(a) && x400_trust_holds(a) && !x400_peer_comes_first(a) &&
            others < OTHERS_AT_ONCE && (item = take(a, &in_turn)) != NULL) {
         if (open_out(a, item) == MTA_OUT_READY)
