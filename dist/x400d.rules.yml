@@ -3,7 +3,8 @@
 # "x400d". Scrape every node of a cluster.
 #
 # x400d_alert has one series for each warning or critical line of "x400ctl health". x400d has already
-# applied its grace period, so these rules only sort the alerts by name.
+# applied its grace period, so these rules only sort the alerts by name. Some take the labels of the
+# connector or the file from another metric.
 groups:
   - name: x400d
     rules:
@@ -16,7 +17,9 @@ groups:
           description: "Assume that no mail flows there. See: systemctl status x400d x400-admin"
 
       - alert: X400dMailStopped
-        expr: x400d_alert{severity="critical", rule="cannot-open"}
+        expr: >-
+          x400d_connector_waiting
+          and on (job, instance, name) x400d_alert{severity="critical", rule="cannot-open"}
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -53,22 +56,24 @@ groups:
 
       - alert: X400dCertificateEnds
         expr: >-
-          x400d_alert{severity="warning", rule="mta-certificate"}
-          unless on (job, instance) x400d_certificate_file_usable == 0
+          (x400d_certificate_end_timestamp_seconds{attribute!="revocation-lists"} - time() < 21 * 86400
+          or x400d_certificate_end_timestamp_seconds - time() < 86400)
+          and on (job, instance) x400d_alert{severity="warning", rule="mta-certificate"}
+          unless x400d_certificate_file_usable == 0
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: 'A certificate or revocation list of "{{ $labels.name }}" expires soon'
+          summary: '{{ $labels.file }} expires soon'
           description: "Replace the file; x400d needs no restart."
 
       - alert: X400dCertificateUnusable
         expr: >-
-          x400d_alert{severity="warning", rule="mta-certificate"}
-          and on (job, instance) x400d_certificate_file_usable == 0
+          x400d_certificate_file_usable == 0
+          and on (job, instance) x400d_alert{severity="warning", rule="mta-certificate"}
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: 'A certificate file on {{ $labels.instance }} cannot be used'
+          summary: '{{ $labels.file }} on {{ $labels.instance }} cannot be used'
           description: "See: x400ctl health"
 
       - alert: X400dCannotNotify

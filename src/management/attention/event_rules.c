@@ -354,6 +354,20 @@ static bool is_resolved(const struct subject *s, const struct control_alert *a)
     }
 }
 
+/* Events that name no connector are counted together for all partners and mailboxes. */
+static void name_bounce_causes(const struct subject *s, struct finding *f)
+{
+    if (!f->object) {
+        f->causes[0] = "bounces-in";
+        f->causes[1] = "bounces-mailbox";
+        f->causes[2] = "bounces-out";
+        return;
+    }
+    f->causes[0] = TEXT("bounces-in:%s", f->object);
+    f->causes[1] = gateway_of_connector(s, f->object) ? fault_key(s, f->object, OUTBOUND)
+                                                      : TEXT("bounces-out:%s", f->object);
+}
+
 static void name_causes(const struct subject *s, struct finding *f)
 {
     const struct control_alert *a = s->incident->alerts;
@@ -370,11 +384,7 @@ static void name_causes(const struct subject *s, struct finding *f)
     case EVENT_ORIGINATOR_REFUSED:
     case EVENT_SENDER_REFUSED:
     case EVENT_LABEL_NOT_CARRIED:
-    case EVENT_UNROUTABLE:
-        f->causes[0] = "bounces-in";
-        f->causes[1] = "bounces-mailbox";
-        f->causes[2] = "bounces-out";
-        break;
+    case EVENT_UNROUTABLE: name_bounce_causes(s, f); break;
     case EVENT_USER_REFUSED: f->causes[0] = "agent-refused"; break;
     default:
         f->causes[0] = fault_key(s, f->object, OUTBOUND);

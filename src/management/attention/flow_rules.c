@@ -92,7 +92,7 @@ bool cannot_send(const struct subject *s, struct finding *f)
     if (!keeps_failing(s, out) || s->connector.activation == MTA_NEVER || s->connector.paused ||
         gateway_of_queue(s))
         return false;
-    f->is_explained = f->count || s->connector.not_collected;
+    f->is_explained = (f->count && !awaits_first_attempt(s)) || s->connector.not_collected;
     f->headline = mail_is(s, "Outbound mail", "is failing");
     if (s->connector.has_test)
         offer(f, "test", NULL);

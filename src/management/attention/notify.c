@@ -8,6 +8,7 @@
  *
  * A fault can pass from rule to rule, as when the mail for an unreachable partner expires. It is
  * notified again only if it becomes more severe, and is resolved when none of its problems is open.
+ * An improvement that has lasted for the delay is not notified, but a relapse after it is.
  *
  * What was sent is kept in notes (small values in the store), so that a restart repeats nothing. In
  * a cluster each node notifies the problems that it reports. It first reads the notes again,
@@ -17,6 +18,7 @@
 
 #include "base/units.h"
 #include "base/words.h"
+#include "management/attention/policy.h"
 #include "management/common/handlers.h"
 #include "management/common/sorted_table.h"
 #include "management/common/task.h"
@@ -41,6 +43,9 @@ enum {
 #define TOPIC   "notified"
 #define NOTE_MS (INT64_C(365) * DAY_MS)
 
+/* How bad a fault is. Late urgent mail is a warning, but a worse one than the others. */
+enum weight { WEIGHT_NOTICE, WEIGHT_WARNING, WEIGHT_LATE_URGENT, WEIGHT_CRITICAL };
+
 /* A problem that is open, or has been notified as open. */
 struct watched {
     const char *id;     /* first, for sorted_table.h */
@@ -50,9 +55,10 @@ struct watched {
     int64_t closed_ms;
     bool is_open, was_open; /* Any problem of its fault is open. */
     bool is_distress;
-    bool is_reportable,
-        was_reportable; /* It is open, severe enough, and not part of another row. */
-    int fault_severity; /* the highest that has been sent for its fault, or NOT_SENT */
+    bool is_reportable, was_reportable; /* It is open, and may be notified on its own. */
+    bool is_part;                       /* of another problem's row */
+    int64_t lower_at; /* when a lower weight replaces the one in sent; monotonic */
+    int sent_weight;  /* the highest that has been sent for its fault, or NOT_SENT */
     bool is_settled; /* We know whether it was notified: its note has been read since we have it. */
 };
 
@@ -64,7 +70,7 @@ struct notify {
     json_t *notes;       /* by id, while they are being read */
     int64_t read_at;     /* when the last read began */
     bool has_read;
-    json_t *open_faults; /* a set, during a review */
+    json_t *open_faults; /* {fault: its weight}, during a review */
     struct task *test;   /* its answer has the results so far */
     size_t count;
     struct watched *by_id[WATCHED_MAX];
@@ -80,6 +86,7 @@ static struct watched *watch(struct notify *n, const char *id)
     if (w) {
         w->changed_at = control_now(n->task.c);
         w->closed_ms = mta_wall(n->task.c->p.mta);
+        w->lower_at = w->changed_at + RETURN_MS;
         w->is_settled = n->has_read && !n->task.c->cluster_view;
     }
     return w;
@@ -150,15 +157,34 @@ static void write_note(const struct notify *n, struct store_txn *txn, const stru
         store_delete_note(txn, slice_str(TOPIC), slice_str(w->id));
 }
 
+static void save_note(const struct notify *n, const struct watched *w)
+{
+    struct store_txn *txn = store_begin(control_store(n->task.c));
+
+    write_note(n, txn, w);
+    if (txn)
+        store_commit(&txn, NULL, NULL);
+}
+
 /* ---- what is due ----------------------------------------------------------------------------- */
+
+static int weigh(int severity, const char *rule)
+{
+    if (severity == ALERT_WARNING)
+        return strcmp(rule, "late-urgent") == 0 ? WEIGHT_LATE_URGENT : WEIGHT_WARNING;
+    return severity == ALERT_CRITICAL ? WEIGHT_CRITICAL : WEIGHT_NOTICE;
+}
 
 static void note_open(void *ctx, const char *id, const struct finding *f, int64_t since_ms)
 {
     struct notify *n = ctx;
-    const bool is_reportable = f->severity >= n->params.least && !f->part_of;
+    const int weight = weigh((int)f->severity, f->rule->name);
+    const bool is_reportable =
+        f->severity >= n->params.least && (!f->part_of || weight == WEIGHT_LATE_URGENT);
     struct watched *w = is_reportable ? watch(n, id) : sorted_table_find(n->by_id, n->count, id);
 
-    json_object_set_new(n->open_faults, f->fault, json_true());
+    if (weight >= x4_json_int(n->open_faults, f->fault))
+        json_object_set_new(n->open_faults, f->fault, json_integer(weight));
     if (!w)
         return;
     x4_json_replace(&w->found, json_pack("{s:o, s:s, s:s*, s:s, s:I}", "matter",
@@ -166,6 +192,7 @@ static void note_open(void *ctx, const char *id, const struct finding *f, int64_
                                          "duty", f->duty ? f->duty->dn : NULL, "node",
                                          n->task.c->p.node, "newest", (json_int_t)f->newest));
     w->is_reportable = is_reportable && w->found;
+    w->is_part = f->part_of != NULL;
     w->is_distress = f->is_distress;
 }
 
@@ -191,20 +218,48 @@ static const char *fault_of(const struct watched *w)
     return x4_json_text_or(w->found ? w->found : w->sent, "fault", w->id);
 }
 
-static void find_sent_severities(struct notify *n)
+/* A record that was sent has the weight of its whole fault, unless an older release wrote it. */
+static int weight_of(const json_t *record)
+{
+    if (json_object_get(record, "weight"))
+        return (int)x4_json_int(record, "weight");
+    return weigh(severity_of(record),
+                 x4_json_text_or(json_object_get(record, "matter"), "rule", ""));
+}
+
+static int current_weight(const struct notify *n, const struct watched *w)
+{
+    return (int)x4_json_int(n->open_faults, fault_of(w));
+}
+
+static void follow_improvement(const struct notify *n, struct watched *w)
+{
+    const int64_t now = control_now(n->task.c);
+
+    if (!w->sent || !w->is_open)
+        return;
+    if (current_weight(n, w) >= weight_of(w->sent)) {
+        w->lower_at = now + REVIEW_MS + n->params.delay_ms;
+    } else if (now >= w->lower_at) {
+        json_object_set_new(w->sent, "weight", json_integer(current_weight(n, w)));
+        save_note(n, w);
+    }
+}
+
+static void find_sent_weights(struct notify *n)
 {
     json_t *by_fault = json_object();
 
     for (size_t i = 0; i < n->count; i++) {
         const struct watched *w = n->by_id[i];
 
-        if (w->sent && severity_of(w->sent) >= x4_json_int(by_fault, fault_of(w)))
-            json_object_set_new(by_fault, fault_of(w), json_integer(severity_of(w->sent)));
+        if (w->sent && weight_of(w->sent) >= x4_json_int(by_fault, fault_of(w)))
+            json_object_set_new(by_fault, fault_of(w), json_integer(weight_of(w->sent)));
     }
     for (size_t i = 0; i < n->count; i++) {
-        const json_t *severity = json_object_get(by_fault, fault_of(n->by_id[i]));
+        const json_t *weight = json_object_get(by_fault, fault_of(n->by_id[i]));
 
-        n->by_id[i]->fault_severity = severity ? (int)json_integer_value(severity) : NOT_SENT;
+        n->by_id[i]->sent_weight = weight ? (int)json_integer_value(weight) : NOT_SENT;
     }
     json_decref(by_fault);
 }
@@ -253,7 +308,9 @@ static void follow_problems(struct notify *n)
     }
     n->count = kept;
     json_decref(delays);
-    find_sent_severities(n);
+    for (size_t i = 0; i < n->count; i++)
+        follow_improvement(n, n->by_id[i]);
+    find_sent_weights(n);
 }
 
 /* Each new alarm of a control position replaces the problem of the one before, so in a series of
@@ -294,7 +351,9 @@ static bool is_due(const struct notify *n, const struct watched *w)
         return w->sent && (w->found || lasted >= RETURN_MS) && !may_be_open_distress(n, w);
     if (!w->is_reportable)
         return false;
-    return severity_of(w->found) > w->fault_severity ||
+    if (w->is_part) /* In all other cases the notification of its row covers it. */
+        return w->sent_weight == WEIGHT_WARNING && current_weight(n, w) == WEIGHT_LATE_URGENT;
+    return weight_of(w->found) > w->sent_weight ||
            x4_json_int(w->found, "newest") > x4_json_int(w->sent, "newest");
 }
 
@@ -310,14 +369,17 @@ static bool is_distress_due(const struct notify *n)
 }
 
 /* Returns the problem as the notification has it, and counts it as notified. */
-static json_t *mark_as_sent(struct watched *w)
+static json_t *mark_as_sent(const struct notify *n, struct watched *w)
 {
     json_t *problem = json_copy(json_object_get(w->is_open ? w->found : w->sent, "matter"));
 
     json_object_set_new(problem, "state", json_string(w->is_open ? "open" : "ended"));
     if (!w->is_open)
         json_object_set_new(problem, "ended-ms", json_integer(w->closed_ms));
-    x4_json_replace(&w->sent, w->is_open ? json_incref(w->found) : NULL);
+    x4_json_replace(&w->sent, w->is_open ? json_copy(w->found) : NULL);
+    if (w->sent)
+        json_object_set_new(w->sent, "weight", json_integer(current_weight(n, w)));
+    follow_improvement(n, w);
     w->is_settled = true;
     return problem;
 }
@@ -334,7 +396,7 @@ static json_t *take_due(struct notify *n)
 
             if (!is_due(n, w) || (w->is_open ? severity_of(w->found) : ALERT_NOTICE - 1) != level)
                 continue;
-            json_array_append_new(problems, mark_as_sent(w));
+            json_array_append_new(problems, mark_as_sent(n, w));
             txn = txn ? txn : store_begin(control_store(n->task.c));
             write_note(n, txn, w);
         }
@@ -378,15 +440,11 @@ void notify_dismissed(struct notify *n, const char *fault, const char *user)
 {
     for (size_t i = 0; n && i < n->count; i++) {
         struct watched *w = n->by_id[i];
-        struct store_txn *txn;
 
         if (!w->sent || strcmp(fault_of(w), fault) != 0)
             continue;
         json_object_set_new(json_object_get(w->sent, "matter"), "dismissed-by", json_string(user));
-        txn = store_begin(control_store(n->task.c));
-        write_note(n, txn, w);
-        if (txn)
-            store_commit(&txn, NULL, NULL);
+        save_note(n, w);
     }
 }
 

@@ -90,17 +90,31 @@ void describe_retries(const struct subject *s, struct finding *f)
         f->causes[0] = certificate_fault_of_connector(s);
 }
 
+bool awaits_first_attempt(const struct subject *s)
+{
+    const struct mta_census *n = &s->queue->census;
+    const int64_t failed_ms = s->queue->flows[MTA_WAY_OUT].flow.failed_ms;
+
+    for (int rank = 0; rank < MTA_RANKS; rank++) {
+        if (n->rank[rank].count && n->rank[rank].oldest_ms <= failed_ms)
+            return false;
+    }
+    return s->connector.activation == MTA_LATER;
+}
+
 bool cannot_open(const struct subject *s, struct finding *f)
 {
     const struct flow *out = &s->queue->flows[MTA_WAY_OUT].flow;
     const json_t *failure = s->connector.failure;
     const char *field = json_string_value(json_array_get(json_object_get(failure, "fields"), 0));
     const bool has_known_fix = x4_json_text(failure, "fix") != NULL;
-
     /* The end of the connector's scheduled hours does not resolve the alert. */
-    f->is_explained = s->connector.activation == MTA_LATER && connections_fail(s) && f->count;
-    if ((!is_stopped(s) && !f->is_explained) || gateway_explains_queue(s))
+    const bool was_stopped =
+        s->connector.activation == MTA_LATER && connections_fail(s) && f->count;
+
+    if ((!is_stopped(s) && !was_stopped) || gateway_explains_queue(s))
         return false;
+    f->is_explained = awaits_first_attempt(s);
     f->since_ms = out->failures ? out->failing_since_ms : s->connector.failing_since_ms;
     f->headline = mail_is(s, "Mail", "is stopped");
     f->text = with_fix(s, x4_json_text_or(failure, "summary", out->why));

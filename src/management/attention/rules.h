@@ -80,6 +80,9 @@ const char *mail_is(const struct subject *s, const char *mail, const char *state
 /* The connector's name without a leading "to ". */
 const char *partner_name(const char *connector_name);
 bool has_ever_connected(const struct mta_queue *queue);
+/* Whether the connector is outside its scheduled hours, and no attempt to send the queued mail has
+ * failed yet. */
+bool awaits_first_attempt(const struct subject *s);
 /* Sets the facts that the policy needs about failed outbound connections. */
 void describe_retries(const struct subject *s, struct finding *f);
 /* Copies the reason for the connector's failure, and appends the fix if one is known. */

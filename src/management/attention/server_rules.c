@@ -107,7 +107,7 @@ bool report_overdue(const struct subject *s, struct finding *f)
         return false;
     f->count = overdue.count;
     f->since_ms = overdue.since_ms;
-    f->newest = (int64_t)overdue.partners - 1; /* Another partner is another fault. */
+    f->newest = overdue.newest_partner_ms; /* Another partner is another fault. */
     f->headline = "Reports are overdue";
     f->text = TEXT(
         "No report yet for %zu message%s%s. The oldest is %s, sent over “%s” and overdue by %s",

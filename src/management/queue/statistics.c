@@ -24,6 +24,9 @@ struct queue_statistics {
     int64_t began_ms, ended_ms;
     int64_t held_ms; /* age from which a held item counts; 0: none */
     struct mta_census total;
+    /* For each priority {connector: when the first planned wait of its oldest mail ended}. Later
+     * waits do not excuse that mail, or it would never be late if the scheduled hours are short. */
+    json_t *first_chances[MTA_RANKS];
 };
 
 static const char *const limits[MTA_RANKS] = {"late-urgent", "late-normal", "late-non-urgent"};
@@ -70,6 +73,31 @@ static void find_planned_wait(const struct queue_statistics *s, struct mta_queue
     n->urgent_passes = state.activation == MTA_PAUSED && state.sendable;
 }
 
+static void update_first_chances(struct queue_statistics *s, const struct mta_queue *q)
+{
+    const int64_t sendable_ms = q->census.sendable_since_ms;
+
+    for (int rank = 0; rank < MTA_RANKS; rank++) {
+        json_t *chances = s->first_chances[rank];
+        const int64_t oldest_ms = q->census.rank[rank].oldest_ms;
+
+        if (oldest_ms && oldest_ms <= x4_json_int(chances, q->dn))
+            continue;
+        if (oldest_ms && oldest_ms <= sendable_ms && sendable_ms <= s->began_ms)
+            json_object_set_new(chances, q->dn, json_integer(sendable_ms));
+        else
+            json_object_del(chances, q->dn);
+    }
+}
+
+static int64_t sendable_since(const struct queue_statistics *s, const struct mta_item *item)
+{
+    const int64_t first_ms = x4_json_int(s->first_chances[item->rank], item->queue->dn);
+    const int64_t last_ms = item->queue->counting.sendable_since_ms;
+
+    return item->arrival_ms <= first_ms && first_ms < last_ms ? first_ms : last_ms;
+}
+
 static void count_if_late(const struct queue_statistics *s, const struct mta_item *item)
 {
     struct mta_census *n = &item->queue->counting;
@@ -79,7 +107,7 @@ static void count_if_late(const struct queue_statistics *s, const struct mta_ite
     if (!n->late_ms[item->rank] || item->arrival_ms >= late_before_ms)
         return;
     n->rank[item->rank].old++;
-    n->rank[item->rank].late += may_leave || n->sendable_since_ms < late_before_ms;
+    n->rank[item->rank].late += may_leave || sendable_since(s, item) < late_before_ms;
 }
 
 static void read_limits(const struct queue_statistics *s, struct mta_queue *q)
@@ -151,6 +179,7 @@ static void publish(struct queue_statistics *s)
         if (!q->counting.has_limits && q->flows[MTA_WAY_OUT].flow.failures)
             read_limits(s, q); /* The alert for an empty queue depends on planned waits too. */
         q->census = q->counting;
+        update_first_chances(s, q);
         total->held_long += q->census.held_long;
         total->expiring += q->census.expiring;
         for (int i = 0; i < MTA_RANKS; i++) {
@@ -240,7 +269,10 @@ struct queue_statistics *queue_statistics_new(struct control *c)
 {
     struct queue_statistics *s = task_new_with_timer(c, NULL, sizeof(*s), NULL, count_portion);
 
-    if (s)
-        s->mta = control_mta(c);
+    if (!s)
+        return NULL;
+    s->mta = control_mta(c);
+    for (int rank = 0; rank < MTA_RANKS; rank++)
+        s->first_chances[rank] = task_keep(s, json_object());
     return s;
 }

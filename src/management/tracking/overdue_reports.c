@@ -32,7 +32,7 @@ struct overdue_watch {
     /* The note. "awaited" is {MTS identifier: since when it is overdue, or 0}. The records up to
      * "seen" have been read, and if "resume" is not 0, so have those from there to "newest". What
      * was overdue at "dismissed-ms" does not count. "connectors" is {MTS identifier: DN} for the
-     * overdue ones. */
+     * overdue ones, and "partners" is {DN: since when it has had any}. */
     json_t *kept;
     struct round *round; /* NULL: none runs */
 };
@@ -146,6 +146,20 @@ static void prune_connectors(json_t *kept)
     json_object_set_new(kept, "connectors", after);
 }
 
+static void update_partners(json_t *kept)
+{
+    json_t *partners = json_object();
+
+    JSON_FOR_MEMBER(mts_id, since, json_object_get(kept, "awaited")) {
+        const char *dn = x4_json_text(json_object_get(kept, "connectors"), mts_id);
+
+        if (dn && json_integer_value(since))
+            json_object_set(partners, dn, since);
+    }
+    json_object_update_existing(partners, json_object_get(kept, "partners"));
+    json_object_set_new(kept, "partners", partners);
+}
+
 /* After an error the last result stands, and the next round goes over the same records. */
 static void end_round(void *ctx, int error)
 {
@@ -165,6 +179,7 @@ static void end_round(void *ctx, int error)
     if (!r->resume)
         json_object_set(r->kept, "seen", json_object_get(r->kept, "newest"));
     prune_connectors(r->kept);
+    update_partners(r->kept);
     saves = r->newest && is_worth_saving(w, r->kept);
     json_object_update(w->kept, r->kept);
     if (saves)
@@ -197,15 +212,15 @@ static void begin_round(struct control *c, struct overdue_watch *w)
 }
 
 /* A partner that connects only occasionally may bring the report with its next connection. */
-static bool awaits_next_connection(const struct mta *mta, const char *dn, int64_t overdue_ms)
+static int64_t extra_wait_ms(const struct mta *mta, const char *dn)
 {
     const struct conf_object *connector = directory_find(mta_directory(mta), dn);
     const struct mta_queue *queue = connector ? mta_find_queue(mta, dn) : NULL;
 
     if (!queue || mta_queue_activation(queue) != MTA_WHEN_CALLED ||
         conf_aftn_is_air_traffic(connector->json))
-        return false;
-    return mta_wall(mta) < overdue_ms + conf_int(connector, "collect-alarm") * MINUTE_MS;
+        return 0;
+    return conf_int(connector, "collect-alarm") * MINUTE_MS;
 }
 
 struct overdue_reports overdue_reports(struct overdue_watch *w)
@@ -218,9 +233,13 @@ struct overdue_reports overdue_reports(struct overdue_watch *w)
     JSON_FOR_MEMBER(mts_id, since, json_object_get(w->kept, "awaited")) {
         const int64_t since_ms = json_integer_value(since);
         const char *dn = x4_json_text_or(json_object_get(w->kept, "connectors"), mts_id, "unknown");
+        const int64_t wait_ms = since_ms ? extra_wait_ms(control_mta(w->task.c), dn) : 0;
+        const int64_t partner_ms = x4_json_int(json_object_get(w->kept, "partners"), dn) + wait_ms;
 
-        if (!since_ms || awaits_next_connection(control_mta(w->task.c), dn, since_ms))
+        if (!since_ms || (wait_ms && mta_wall(control_mta(w->task.c)) < since_ms + wait_ms))
             continue;
+        if (partner_ms > result.newest_partner_ms)
+            result.newest_partner_ms = partner_ms;
         json_object_set_new(partners, dn, json_true());
         if (result.count++ == 0 || since_ms < result.since_ms) {
             result.since_ms = since_ms;
@@ -246,6 +265,7 @@ void overdue_reports_dismiss(struct overdue_watch *w)
         if (json_integer_value(since))
             json_object_del(awaited, mts_id);
     }
+    update_partners(w->kept);
     json_object_set_new(w->kept, "dismissed-ms", json_integer(w->begun_ms));
     w->begun_ms = mta_wall(control_mta(w->task.c));
     save(w);

@@ -7,6 +7,7 @@
 
 struct overdue_reports {
     size_t count, partners;
+    int64_t newest_partner_ms; /* when the last of the partners began to have overdue reports */
     /* These describe the oldest, and are valid until the caller returns to the event loop. */
     int64_t since_ms;
     const char *oldest, *connector;

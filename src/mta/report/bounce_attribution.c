@@ -4,22 +4,9 @@
 #include "mta/report/report.h"
 
 #include "mta/convert/extension_encoding.h"
+#include "mta/routing/internet_mail.h"
 #include "mta/routing/routing.h"
 #include "mta/work/decision.h"
-
-static bool is_internet_gateway(struct mta *mta, const struct mta_queue *queue)
-{
-    const struct directory *directory = mta_directory(mta);
-    const struct conf_object *gateway = NULL;
-
-    while (queue && (gateway = directory_next(directory, CONF_GATEWAY, gateway)) != NULL) {
-        const struct conf_object *connector = directory_follow(directory, gateway, "connector");
-
-        if (connector && conf_dn_equal(connector->dn, queue->dn))
-            return true;
-    }
-    return false;
-}
 
 /* Returns the connector that mail for the address normally takes, or NULL. */
 static struct mta_queue *usual_route(struct mta *mta, const struct or_address *to)
@@ -81,7 +68,7 @@ void mta_bounce_note_failure(struct mta_work *w, const struct mts_outcome *failu
 
     /* Anybody can send spam, so Internet mail counts only if the fault is certainly ours. */
     is_full_mailbox = bounce.mailbox && failure->diagnostic == MTS_RECIPIENT_UNAVAILABLE;
-    if (is_internet_gateway(w->mta, decision->came_over)) {
+    if (mta_is_internet_mail(w->root)) {
         if (!is_full_mailbox)
             return;
     } else if (w == w->root) { /* The sender has not addressed a list's members or a deputy. */
@@ -124,7 +111,7 @@ static void hold_reported(struct mta_work *w, const struct mts_reported_recipien
         bounce.from = NULL;
     if (!bounce.to)
         bounce.to = w->decision->came_over;
-    if (!is_internet_gateway(w->mta, bounce.from))
+    if (!mta_is_internet_gateway(w->mta, bounce.from))
         mta_decision_hold_bounce(w->decision, &bounce);
 }
 

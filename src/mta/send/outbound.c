@@ -9,6 +9,7 @@
 #include "mta/convert/content.h"
 #include "mta/convert/extension_encoding.h"
 #include "mta/requeue/item_decision.h"
+#include "mta/routing/internet_mail.h"
 #include "mta/routing/routing.h"
 #include "mta/send/early_retry.h"
 #include "mta/send/outbound.h"
@@ -40,6 +41,7 @@ struct mta_out {
     uint32_t rules;
     uint8_t form;
     bool loses_signature;
+    bool is_internet_mail;
     bool damaged; /* a read has found that */
     int priority;
 };
@@ -133,6 +135,7 @@ static struct mta_out *out_new(struct mta_work *w, const struct mta_peer *peer,
     if (!o)
         return NULL;
     o->mta = w->mta;
+    o->is_internet_mail = mta_is_internet_mail(w);
     o->item = w->replaced;
     o->rows = mta_rows_use(w->rows);
     o->mta->spool->rows.sent_at = mta_now(o->mta);
@@ -435,7 +438,7 @@ static void count_sent(const struct mta_out *o)
     o->mta->counters.sent++;
     o->mta->counters.octets_out += octets;
     t->sent++;
-    if (o->item->kind != STORE_REPORT)
+    if (o->item->kind != STORE_REPORT && !o->is_internet_mail)
         t->recipients_out += (int64_t)json_array_size(o->recipients);
     t->octets_out += (int64_t)octets;
     t->delay_ms += delay_ms > 0 ? delay_ms : 0;

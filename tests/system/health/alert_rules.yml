@@ -29,8 +29,14 @@ tests:
         values: '1x30'
       - series: 'x400d_alert{instance="expired", severity="critical", rule="mta-certificate"}'
         values: '1x30'
-      - {series: 'x400d_certificate_file_usable{instance="broken"}', values: '0x30'}
-      - {series: 'x400d_certificate_file_usable{instance="old"}', values: '1x30'}
+      - series: 'x400d_connector_waiting{instance="peer", connector="/cn=to Oslo", name="to Oslo"}'
+        values: '4x30'
+      - series: 'x400d_certificate_file_usable{instance="broken", file="a", attribute="certificate"}'
+        values: '0x30'
+      - series: 'x400d_certificate_file_usable{instance="old", file="b", attribute="certificate"}'
+        values: '1x30'
+      - series: 'x400d_certificate_end_timestamp_seconds{instance="old", file="b", attribute="certificate"}'
+        values: '900000x30'
       - {series: 'x400d_notification_failing{instance="deaf"}', values: '1x30'}
     promql_expr_test:
       - expr: ALERTS{alertstate="firing"}
@@ -48,11 +54,16 @@ tests:
           - {labels: '{alertname="X400dCertificateUnusable", instance="broken"}', value: 1}
           - {labels: '{alertname="X400dCertificateEnds", instance="old"}', value: 1}
           - {labels: '{alertname="X400dStopped", instance="expired"}', value: 1}
+      - expr: count by (alertname, file) (ALERTS{attribute="certificate"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="X400dCertificateUnusable", file="a"}', value: 1}
+          - {labels: '{alertname="X400dCertificateEnds", file="b"}', value: 1}
     alert_rule_test:
       - eval_time: 3m
         alertname: X400dMailStopped
         exp_alerts:
-          - exp_labels: {severity: critical, instance: peer, name: to Oslo, rule: cannot-open}
+          - exp_labels: {severity: critical, instance: peer, name: to Oslo, connector: /cn=to Oslo}
             exp_annotations:
               summary: 'Mail is stopped on connector "to Oslo"'
               description: "See the cause with: x400ctl connector show, and test it with: x400ctl ping"

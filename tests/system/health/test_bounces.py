@@ -3,12 +3,14 @@
 reason, and one more when mail passes again. Typos and spam send none."""
 import contextlib
 import csv
+import json
 
 import pytest
 
 from harness import apdu
 from harness.api import Api
 from harness.crossing import letter
+from harness.gateway import DOMAIN, gateway_address, gateway_dn
 from harness.mta import wait_for
 from harness.notified import Webhook, notify_by
 from harness.received import DELIVERED
@@ -205,3 +207,50 @@ def test_internet_spam_is_no_fault_but_a_full_mailbox_is(crossing):
         x.post(letter(f'order {n}'), ['bob'])
     [alert] = wait_for(lambda: bounce_alerts(x.mta), 'the gateway reports its refusals')
     assert alert['headline'] == 'Mail for the mailbox bob is bouncing'
+
+
+def test_events_of_one_partner_stay_out_of_the_alert_of_another(s):
+    for _ in range(5):
+        s.inbound('nobody')
+    with s.setting('to rome', 'originators', 'P=X; A= ; C=FR'):
+        s.relayed()
+    [events] = wait_for(lambda: [a for a in Api(s.mta).get('/v1/attention') if a['id'].endswith('to rome')],
+                        'the event is counted')
+    assert bounce_alerts(s.mta) and 'part-of' not in events
+
+
+def test_relayed_internet_mail_does_not_hide_bounces(same_day, s, tmp_path):
+    here = s.office.here
+    gateway = {'domain': DOMAIN, 'or-address': gateway_address(here),
+               'connector': here.connector(s.rome.place)}
+    (tmp_path / 'gateway.json').write_text(json.dumps({'objects': {gateway_dn(here): gateway}}))
+    s.mta.ctl('apply', tmp_path / 'gateway.json')
+    with s.bouncing():
+        for _ in range(6):
+            s.relayed()
+        assert Api(s.mta).get('/v1/traffic')['partners'][0]['bounced'] == 6 and not bounce_alerts(s.mta)
+        for _ in range(5):
+            s.outbound()
+    [alert] = bounce_alerts(s.mta)
+    assert alert['text'].startswith('5 of the last 5 ')
+
+
+def test_each_partner_with_overdue_reports_is_notified_once(s):
+    def send_to(partner):
+        s.mta.send(s.office.user('ann'), [partner.user('tess')], 'order', 'x', '--report', 'delivery')
+        s.mta.wait_idle()
+        return partner.take()[0]
+
+    def is_notified(name):
+        s.calendar.advance(3)
+        s.mta.look('/v1/status')
+        return any(name in sent['text'] for sent in s.hook.distinct())
+
+    first = send_to(s.paris)
+    s.calendar.advance(2 * DAY)
+    wait_for(lambda: is_notified('to paris'), 'the notification about paris')
+    send_to(s.rome)
+    s.paris.report(first)
+    s.calendar.advance(2 * DAY)
+    wait_for(lambda: is_notified('to rome'), 'the notification about rome')
+    assert [sent['state'] for sent in s.hook.distinct()].count('open') == 2

@@ -255,6 +255,9 @@ def test_an_acknowledged_notice_must_be_acknowledged_again_when_it_escalates(wor
     london, api = pair.london, Api(pair.london)
     london.send(pair.here.user('ann'), [pair.there.user('bob')])
     wait_for(lambda: open_rules(london), 'the notice')
+    assert '\nlook: paris has never' in london.run('health')[1]
+    assert re.search('look .* paris has never', london.run('top')[1])
+    assert re.search('notice +paris has never', london.run('--brief', 'status')[1])
     london.ctl('acknowledge', 'paris has never connected')
     [row] = rows(london)
     assert row['owner'] and not row['alarm'] and row['escalates-ms'] - row['since-ms'] == GRACE * 1000
@@ -424,7 +427,8 @@ def test_a_full_mailbox_of_an_agent(office, calendar):
     expect(mta, None)
 
 
-def test_an_overdue_report_lasts_until_it_comes_or_is_dismissed(office, calendar):
+@pytest.mark.parametrize('command', ['dismiss', 'acknowledge'])
+def test_an_overdue_report_lasts_until_it_comes_or_is_dismissed(office, calendar, command):
     mta = office.start({office.here.server: {'collect-alarm': 0}}, prefix=calendar.prefix).mta
 
     def overdue():
@@ -443,7 +447,7 @@ def test_an_overdue_report_lasts_until_it_comes_or_is_dismissed(office, calendar
         store.execute('DELETE FROM track')
     mta.start()
     assert [overdue() for _ in range(5)] == [1] * 5
-    mta.ctl('acknowledge', 'reports are overdue', '--comment', 'paris has it')
+    mta.ctl(command, 'reports are overdue', '--comment', 'paris has it')
     mta.restart()
     assert [overdue() for _ in range(5)] == [0] * 5
     assert mta.events(20192)[0]['fields']['comment'] == 'paris has it'

@@ -387,6 +387,7 @@ def test_a_mail_server_that_takes_nothing(crossing):
     x.mta.ctl('dismiss', 'relay denied')
     wait_for(lambda: not open_rules(x.mta), 'it is dismissed')
     assert refuse_three('554 5.7.1 relay denied', 6)['state'] == 'blocked'
+    wait_for(lambda: 'bounces-out' not in open_rules(x.mta), 'the blocked gateway explains the bounces')
     x.send(['fred'])
     wait_for(lambda: not open_rules(x.mta), 'a mail has passed')
 

@@ -365,6 +365,71 @@ static void a_partner_that_is_back_within_the_grace_period_pages_nobody(void **s
     assert_told("");
 }
 
+static void disable_for(int ms)
+{
+    site_change(&p->a, "{\"enabled\": false}");
+    pass(ms);
+    site_change(&p->a, "{\"enabled\": true}");
+    pass(MINUTE);
+}
+
+static void a_relapse_is_notified_if_the_improvement_has_lasted(void **state)
+{
+    /* A disabled connector is a warning without a grace period, and a notice with one. */
+    static const char *const servers[] = {"alert-grace: 0", ""};
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(servers) / sizeof(*servers); i++) {
+        start_at_midnight("local-mta-name: wrong", servers[i]);
+        site_send(&p->a, &(struct parcel){.octets = 10});
+        pass(MINUTE);
+        assert_told("open critical; ");
+        disable_for(10 * SECOND);
+        assert_told("");
+        disable_for(MINUTE);
+        assert_told("open critical; ");
+    }
+}
+
+static void late_urgent_mail_is_notified_after_another_warning(void **state)
+{
+    (void)state;
+    run(ALERT_WARNING, 30 * SECOND);
+    site_send(&p->a, &(struct parcel){.octets = 10, .priority = MTS_URGENT});
+    pass(5 * MINUTE);
+    assert_told("open warning; ");
+    pass(MINUTE);
+    assert_told("open warning; ");
+    run(ALERT_WARNING, 30 * SECOND);
+    pass(10 * MINUTE);
+    assert_told("");
+}
+
+static void mail_that_misses_a_short_window_becomes_late(void **state)
+{
+    (void)state;
+    start_at_midnight("schedule: 'daily 00:15-00:30'", "alert-grace: 600");
+    site_change(&p->a, UNREACHABLE);
+    site_send(&p->a, &(struct parcel){.octets = 10});
+    pass(45 * MINUTE);
+    assert_told("");
+    pass(MINUTE);
+    assert_told("open critical; ");
+}
+
+static void a_restart_outside_scheduled_hours_keeps_the_alert(void **state)
+{
+    (void)state;
+    start_at_midnight("schedule: 'daily 00:00-00:30'", "");
+    site_change(&p->a, UNREACHABLE);
+    site_send(&p->a, &(struct parcel){.octets = 10});
+    pass(40 * MINUTE);
+    run(ALERT_WARNING, 30 * SECOND);
+    pass(10 * MINUTE);
+    assert_verdict("critical", " is stopped", "1 message queued, oldest 50 min.");
+    assert_told("open critical; ");
+}
+
 int main(void)
 {
 #define T(fn) cmocka_unit_test_setup_teardown(fn, begin, end)
@@ -375,6 +440,10 @@ int main(void)
         T(expired_mail_does_not_resolve_an_outage),
         T(a_partner_that_is_back_within_the_grace_period_pages_nobody),
         T(an_outage_that_changes_its_rule_keeps_its_delay),
+        T(a_relapse_is_notified_if_the_improvement_has_lasted),
+        T(late_urgent_mail_is_notified_after_another_warning),
+        T(mail_that_misses_a_short_window_becomes_late),
+        T(a_restart_outside_scheduled_hours_keeps_the_alert),
         T(a_restart_repeats_nothing_and_forgets_no_end),
         T(a_problem_that_comes_and_goes_makes_no_storm),
         T(distress_does_not_wait_for_its_turn),

@@ -41,20 +41,20 @@ static void print_figures(const json_t *status)
 
 const char *alert_label(const json_t *alert)
 {
+    if (!output_is_for_people())
+        return x4_json_text_or(alert, "level", "");
     if (x4_json_text_is(alert, "level", "solved"))
         return "resolved";
     return x4_json_text_or(alert, "severity", x4_json_text_or(alert, "level", ""));
 }
 
-/* Scripts rely on these keywords, so warnings and critical alerts keep their level. */
+/* Scripts rely on these keywords, so alerts are shown with their level, not their severity. */
 static const char *keyword_of(const json_t *alert)
 {
     const json_t *event = json_object_get(alert, "event");
 
     if (event)
         return x4_json_text_or(event, "severity", "");
-    if (x4_json_text_is(alert, "severity", "notice"))
-        return "notice";
     return x4_json_text_or(alert, "level", "");
 }
 

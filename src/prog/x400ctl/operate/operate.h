@@ -25,5 +25,5 @@ void tell_refusal(const json_t *refusal);
  * happened to the items, such as "held". */
 int run_as_job(struct ctl *ctl, const char *done);
 
-/* The severity of an Attention of the API, for people. */
+/* The severity of an Attention of the API for people, or its level for scripts. */
 const char *alert_label(const json_t *alert);
