@@ -126,3 +126,10 @@ void net_discard_on_close(int fd)
 
     (void)setsockopt(fd, SOL_SOCKET, SO_LINGER, &reset, sizeof(reset));
 }
+
+void net_deliver_on_close(int fd)
+{
+    const struct linger orderly = {.l_onoff = 0};
+
+    (void)setsockopt(fd, SOL_SOCKET, SO_LINGER, &orderly, sizeof(orderly));
+}

@@ -49,3 +49,5 @@ bool net_has_unsent(int fd);
 /* Makes close() reset the connection. Otherwise the kernel keeps retransmitting pending output, and
  * delivers it if the link returns. */
 void net_discard_on_close(int fd);
+/* Reverts net_discard_on_close(). */
+void net_deliver_on_close(int fd);

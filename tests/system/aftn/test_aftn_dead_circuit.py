@@ -280,11 +280,23 @@ def test_distress_takes_the_spare_circuit(circuit, form, kind, fault):
         released.set()
 
 
+def sockets_to_centre(x):
+    return subprocess.check_output(['ss', '-Htnoi', 'dst', '{}:{}'.format(*x.centre.address)], text=True)
+
+
 def is_window_closed(x):
     """The kernel runs its persist timer while it probes a closed window."""
-    sockets = subprocess.run(['ss', '-Htno', 'dst', '{}:{}'.format(*x.centre.address)], capture_output=True,
-                             text=True, check=True)
-    return 'persist' in sockets.stdout
+    return 'persist' in sockets_to_centre(x)
+
+
+def test_a_killed_gateway_leaves_nothing_for_the_kernel_to_deliver_late(circuit):
+    x = circuit('plain')
+    traffic = Traffic(x)
+    traffic.outage.begin()
+    traffic.send()
+    wait_for(lambda: 'backoff:5' in sockets_to_centre(x), 'the kernel has retransmitted for 6 s', every=0.2)
+    x.gateway.kill()
+    assert not sockets_to_centre(x)
 
 
 def test_a_centre_that_stops_reading_gets_ack_timeout_and_loses_nothing(circuit):

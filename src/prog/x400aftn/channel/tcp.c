@@ -15,6 +15,7 @@
 enum {
     CALL_MS = 5 * SECOND_MS,
     DEAD_MS = 15 * SECOND_MS, /* without a TCP acknowledgement for pending output */
+    STALLED_MS = 2 * SECOND_MS,
     /* What lies in the kernel can be lost with the connection, and no distress message can overtake
      * it. So it is kept to a few messages. */
     UNSENT = 2 * KIB,
@@ -93,6 +94,17 @@ static int tcp_open(struct channel *c, struct why *why)
     return X4_OK;
 }
 
+/* If the gateway ends while packets are being lost, the kernel must not keep retransmitting. The
+ * old messages would arrive after their repetitions and after newer messages. A killed process
+ * cannot choose how to close, so the choice is made in advance. */
+static void choose_how_to_close(struct tcp_link *link, int64_t now)
+{
+    if (net_stalled_ms(&link->watch, link->fd, now) >= STALLED_MS)
+        net_discard_on_close(link->fd);
+    else
+        net_deliver_on_close(link->fd);
+}
+
 /* A centre that is alive but has stopped reading gets ack-timeout, as on a circuit with ACK. */
 static int check_output(struct channel *c, struct why *why)
 {
@@ -107,6 +119,7 @@ static int check_output(struct channel *c, struct why *why)
         net_discard_on_close(link->fd);
         return why_set(why, X4_ENET, "the centre does not respond; packets are being lost");
     }
+    choose_how_to_close(link, now);
     progress = channel_progress(c);
     if (c->is_plain && progress.acknowledged < progress.written &&
         now - progress.pending_since_ms >= c->patience_ms)
@@ -162,7 +175,7 @@ static int tcp_drain(struct channel *c, uint8_t to[PIECE])
     return (int)read(fd_of(c), to, PIECE);
 }
 
-/* Only check_output() asks for a reset, and only for a dead centre. A reset could make a live
+/* Only check_output() asks for a reset, and only for a silent centre. A reset could make a live
  * centre discard messages that its TCP has acknowledged, and that we have reported as delivered.
  * Without a reset, the unconfirmed messages may arrive twice. */
 static void tcp_close(struct channel *c)
