@@ -94,9 +94,13 @@ class Counted:
             self.ends[self.stack.enter_context(one)] = other
 
     def pass_portion(self, end: socket.socket) -> None:
-        if octets := end.recv(PORTION):
-            self.ends[end].sendall(octets)
-        else:
+        """A side that has already closed answers with a reset. That is passed on like a close, because
+        the exit status of x400load and the queue show whether all messages have passed."""
+        with contextlib.suppress(ConnectionError):
+            if octets := end.recv(PORTION):
+                self.ends[end].sendall(octets)
+                return
+        with contextlib.suppress(OSError):
             self.ends.pop(end).shutdown(socket.SHUT_WR)
 
     def pass_messages(self, size: int, messages: int, sink: int) -> None:
