@@ -23,7 +23,8 @@ EARNED_BY = {
     'unreachable': ['0 world nodes=2 patience=2', PAIR, '1 refuse node=2 on=1', '2 send node=1 to=200', END],
     'too-long': 'limit-lowered-while-waiting',
     'no-1984-form': ['0 world nodes=2', PAIR + ' mode=2', '2 send node=1 latest=900000 to=200'],
-    'detour': 'round-by-another-way',
+    'detour': ['0 world nodes=4 shared=1 alternates=1', *MESH_OF_1984, '1 refuse node=4 on=1',
+               '2 send node=1 size=9 report=1 to=400', END],
     'copy-like-a-loop': ['0 world nodes=3 shared=1 delay=20', PAIR, '0 link a=2 b=3 mode=2 back=2',
                          '1000 send node=1 size=9 report=1 to=300', IN_DOUBT, TO_1984, END],
     'no-mailbox-yet': ['0 world nodes=1', '2 send node=1 to=190', '1000 mailbox node=1 user=0'],
@@ -91,6 +92,12 @@ def test_an_excuse_can_be_earned(excuse, tmp_path):
     done = replay(EARNED_BY[excuse], tmp_path)
     assert done.returncode == 0, done.stdout + done.stderr
     assert excuse in excuses_in(done.stdout)
+
+
+def test_mail_makes_no_detour_through_an_mta_that_its_trace_shows(tmp_path):
+    done = replay('round-by-another-way', tmp_path)
+    assert done.returncode == 0, done.stdout + done.stderr
+    assert not excuses_in(done.stdout)
 
 
 def test_runs_count_each_excuse_and_the_manual_has_the_same_table():
