@@ -105,13 +105,15 @@ static void found(void *ctx, const struct finding *f)
     struct attention *a = ctx;
     struct mta *mta = a->task.c->p.mta;
     const bool own = a->task.c->cluster_view && !f->duty;
+    const char *node = own ? a->task.c->p.node : "";
+    const char *part = f->part ? f->part : "";
+    const char *object = f->object ? f->object : "";
     enum alert_severity severity_before;
     bool was_open;
     char id[ID_MAX];
     struct problem *m;
 
-    snprintf(id, sizeof(id), "%s%s%s:%s%s", f->rule->name, own ? "@" : "",
-             own ? a->task.c->p.node : "", f->part ? f->part : "", f->object ? f->object : "");
+    snprintf(id, sizeof(id), "%s%s%s:%s%s", f->rule->name, own ? "@" : "", node, part, object);
     m = f->is_explained ? sorted_table_find(a->by_id, a->count, id) : find_or_add(a, id);
     if (!m || m->found || (f->is_explained && m->solved_ms))
         return;

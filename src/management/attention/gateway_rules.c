@@ -53,9 +53,8 @@ static void describe(const struct subject *s, struct finding *f, const char *hea
                      const char *opening)
 {
     const size_t queued = (size_t)x4_json_int(s->gateway, "queued");
-    const char *waiting =
-        queued ? TEXT("%zu message%s for it. ", queued, queued == 1 ? " is queued" : "s are queued")
-               : "";
+    const char *messages_are = queued == 1 ? "message is" : "messages are";
+    const char *waiting = queued ? TEXT("%zu %s queued for it. ", queued, messages_are) : "";
 
     f->object = TEXT("%s", x4_json_text_or(s->gateway, "gateway", ""));
     f->since_ms = x4_json_int(s->gateway, "since-ms");

@@ -253,14 +253,17 @@ bool clocks_differ(const struct subject *s, struct finding *f)
 {
     const double ahead = json_number_value(json_object_get(s->peer, "ahead-s"));
     const double seconds = ahead < 0 ? -ahead : ahead, minutes = seconds / 60;
+    const bool in_seconds = minutes < 2;
+    const double amount = in_seconds ? seconds : minutes;
+    const char *unit = in_seconds ? "s" : "min";
+    const char *relation = ahead < 0 ? "behind" : "ahead of";
     const char *name = x4_json_text_or(s->peer, "name", "");
 
     f->part = TEXT("%s", name);
     f->headline = "Clocks differ";
     f->text = TEXT("The clock of %s is %.0f %s %s ours, so mail may expire early or late. Check "
                    "the time service on both hosts",
-                   name, minutes < 2 ? seconds : minutes, minutes < 2 ? "s" : "min",
-                   ahead < 0 ? "behind" : "ahead of");
+                   name, amount, unit, relation);
     offer(f, "command", "timedatectl status");
     return seconds > CLOCK_TOLERANCE_S;
 }

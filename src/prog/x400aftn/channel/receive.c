@@ -212,6 +212,16 @@ static void close_link(struct receiver *v, const char *problem)
     v->is_open = false;
 }
 
+static bool needs_check_after_connecting(struct channel *c, const struct aftn_procedure *p)
+{
+    const bool has_numbered_checks = p->agreed.check_interval_ms && p->agreed.digits;
+    const bool has_sent_before = p->out.last_ms != 0;
+
+    if (!c->is_plain || !has_numbered_checks || !has_sent_before)
+        return false;
+    return journal_head(c->journal).queues[journal_aftn_queue(c->journal)].length == 0;
+}
+
 /* Only our next number shows the centre that the end of a plain connection has swallowed something,
  * so a check goes at once. */
 static void open_link(struct receiver *v)
@@ -228,8 +238,7 @@ static void open_link(struct receiver *v)
         journal_end(c->journal, X4_OK);
     }
     channel_set_state(c, v->is_open ? NULL : why.text);
-    if (v->is_open && c->is_plain && p.agreed.check_interval_ms && p.agreed.digits &&
-        p.out.last_ms && !journal_head(c->journal).queues[journal_aftn_queue(c->journal)].length &&
+    if (v->is_open && needs_check_after_connecting(c, &p) &&
         !channel_enqueue(c, &(struct aftn_message){.text = SLICE_LIT("CH")}, 0, "channel check"))
         journal_flush(c->journal);
     journal_wake(c->journal);
