@@ -354,6 +354,79 @@ static void letters_of_the_user_table_are_shown_on_demand(void **state)
     assert_string_equal(person("/S=Ann/PRMD=D/ADMD=ICAO/C=XX/"), "Ann");
 }
 
+static void a_longer_row_for_the_same_domain_adds_no_letters(void **state)
+{
+    (void)state;
+    ADD(AMHS_DOMAINS, "B;XX;ICAO;LAND;XF");
+    ADD(AMHS_DOMAINS, "BAAA;XX;ICAO;LAND;XF");
+    ADD(AMHS_DOMAINS, "BC;XX;ICAO;ISLAND;XF");
+    ADD(AMHS_DOMAINS, "BCAA;XX;ICAO;LAND;XF");
+    amhs_tables_seal(tables);
+    assert_int_equal(amhs_domain_letters(tables, "BAAAFTAA"), 1);
+    assert_int_equal(amhs_domain_letters(tables, "BCBBFTAA"), 2);
+    assert_int_equal(amhs_domain_letters(tables, "BCAAFTAA"), 4);
+    assert_int_equal(amhs_domain_letters(tables, "CAAAFTAA"), 0);
+    assert_int_equal(amhs_domain_letters(NULL, "BAAAFTAA"), 0);
+}
+
+static int append_domain(void *ctx, struct amhs_domain domain)
+{
+    const char **list = ctx;
+
+    *list = TEXT("%s[%s/%s/%s]", *list, arena_str(&arena, domain.country),
+                 arena_str(&arena, domain.admd), arena_str(&arena, domain.prmd));
+    return X4_OK;
+}
+
+static int count_and_fail(void *ctx, struct amhs_domain domain)
+{
+    unsigned *calls = ctx;
+
+    (void)domain;
+    ++*calls;
+    return X4_ENOMEM;
+}
+
+static void each_domain_of_a_user_table_is_listed_once(void **state)
+{
+    const char *list = "";
+    unsigned calls = 0;
+
+    (void)state;
+    ADD(AMHS_DOMAINS, "B;XX;ICAO;UNUSED;XF");
+    ADD(AMHS_USERS, "DAAAANNX;S=Ann; P=D" ICAO);
+    ADD(AMHS_USERS, "DAAABOBX;S=Bob; O=Tower; P=D" ICAO);
+    ADD(AMHS_OWN_USERS, "EAAAEVEX;S=Eve; P=E" ICAO);
+    amhs_tables_seal(tables);
+    assert_int_equal(amhs_each_user_domain(tables, append_domain, &list), X4_OK);
+    assert_string_equal(list, "[XX/ICAO/D][XX/ICAO/E]");
+    assert_int_equal(amhs_each_user_domain(tables, count_and_fail, &calls), X4_ENOMEM);
+    assert_int_equal(calls, 1);
+}
+
+static void a_route_needs_a_prefix_and_distinct_centres(void **state)
+{
+    static const char *const invalid[][2] = {
+        {"ba;BAAA", "capital letters"},  {"BAAAFTAAX;BAAA", "capital letters"},
+        {"BA;;CAAA", "a main centre"},   {"BA;BAAA;CAAA;DAAA", "a main centre"},
+        {"BA;BAAA;baaa", "must differ"},
+    };
+    const struct amhs_route route = amhs_route_read(SLICE_LIT("BA; BAAA ;CAAA"));
+
+    (void)state;
+    assert_null(route.fault);
+    assert_string_equal(arena_str(&arena, route.letters), "BA");
+    assert_string_equal(arena_str(&arena, route.main), "BAAA");
+    assert_string_equal(arena_str(&arena, route.alternate), "CAAA");
+    assert_null(amhs_route_read(SLICE_LIT("BA;BAAA")).fault);
+    for (size_t i = 0; i < sizeof(invalid) / sizeof(*invalid); i++) {
+        const char *fault = amhs_route_read(slice_str(invalid[i][0])).fault;
+
+        if (!fault || !strstr(fault, invalid[i][1]))
+            fail_msg("%s: %s", invalid[i][0], fault ? fault : "accepted");
+    }
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
 
 int main(void)
@@ -369,6 +442,9 @@ int main(void)
         TEST(random_addresses_come_back_in_editions_that_outlive_their_lenders),
         TEST(a_beginning_maps_if_one_of_its_addresses_does),
         TEST(letters_of_the_user_table_are_shown_on_demand),
+        TEST(a_longer_row_for_the_same_domain_adds_no_letters),
+        TEST(each_domain_of_a_user_table_is_listed_once),
+        TEST(a_route_needs_a_prefix_and_distinct_centres),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -83,6 +83,8 @@ static void answered(void *ctx, const struct agent_answer *answer)
     (void)ctx;
     w.answer = *answer;
     w.answer.failure = arena_printf(&w.arena, "%s", answer->failure ? answer->failure : "");
+    if (answer->why_no_object)
+        w.answer.why_no_object = arena_printf(&w.arena, "%s", answer->why_no_object);
 }
 
 static bool delivered(void *ctx, const struct agent_object *object)
@@ -230,6 +232,51 @@ static void an_unreadable_answer_is_no_refusal(void **state)
     hang_up();
 }
 
+#define FETCH_RESULT(attributes) "31{ a0{ 30{ 02{01} 31{ " attributes " } } } }"
+#define CONTENT(values)          "30{ 06{56040301} 30{ " values " } } "
+#define EMPTY_MESSAGE_ENVELOPE   "30{ 06{56040312} 30{ 30{} } } "
+#define EMPTY_REPORT_ENVELOPE    "30{ 06{56040322} 30{ 31{} } } "
+
+/* The caller deletes an entry after it has saved the object, so a partial object would lose mail.
+ */
+static void an_incomplete_fetch_result_has_no_object(void **state)
+{
+    static const char *const cases[][2] = {
+        {"31{}", "has no entry-information"},
+        {FETCH_RESULT(CONTENT("04{'text'}")), "has neither message-delivery-envelope nor"},
+        {FETCH_RESULT(EMPTY_MESSAGE_ENVELOPE), "has no content attribute"},
+        {FETCH_RESULT(EMPTY_MESSAGE_ENVELOPE CONTENT("04{'text'}")),
+         "the message-delivery-envelope in the result of the fetch operation cannot be decoded"},
+        {FETCH_RESULT(EMPTY_REPORT_ENVELOPE),
+         "the report-delivery-envelope in the result of the fetch operation cannot be decoded"},
+    };
+
+    (void)state;
+    call(AGENT_P7, NULL);
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        settle(agent_fetch(w.agent, 1, NULL));
+        settle(rose_result(server(), w.heard.invocation, BER(cases[i][0])));
+        assert_null(w.end_text);
+        assert_null(w.answer.object);
+        expect_words(w.answer.why_no_object, cases[i][1]);
+    }
+    hang_up();
+}
+
+static void a_fetch_result_with_two_contents_aborts_the_association(void **state)
+{
+    (void)state;
+    call(AGENT_P7, NULL);
+    settle(agent_fetch(w.agent, 1, NULL));
+    settle(
+        rose_result(server(), w.heard.invocation, BER(FETCH_RESULT(CONTENT("04{'a'} 04{'b'}")))));
+    assert_null(w.answer.operation);
+    assert_int_equal(w.end, AGENT_LOST);
+    expect_words(w.end_text, "answer to the fetch operation cannot be decoded");
+    expect_words(w.end_text, "content");
+    hang_up();
+}
+
 static void a_general_reject_is_the_servers_and_leaves_doubt(void **state)
 {
     (void)state;
@@ -300,6 +347,8 @@ int main(void)
         cmocka_unit_test(the_two_protocols_number_their_refusals_differently),
         cmocka_unit_test(a_failure_says_whether_to_try_again),
         cmocka_unit_test(an_unreadable_answer_is_no_refusal),
+        cmocka_unit_test(an_incomplete_fetch_result_has_no_object),
+        cmocka_unit_test(a_fetch_result_with_two_contents_aborts_the_association),
         cmocka_unit_test(a_general_reject_is_the_servers_and_leaves_doubt),
         cmocka_unit_test(an_unreadable_delivery_is_rejected_alone),
         cmocka_unit_test(a_password_is_changed_where_it_was_checked),
