@@ -19,6 +19,10 @@ def passes(x, number=None):
     return sent
 
 
+def size_of_state(x):
+    return sum(file.stat().st_size for file in x.gateway.state.rglob('*'))
+
+
 def number_of_next(x):
     x.tester.file(outward('NEXT'))
     [got] = x.centre.take()
@@ -182,6 +186,9 @@ def test_noise_fills_nothing_and_messages_pass_within_it(circuit, form):
         x.centre.write(chance.randbytes(MIB))
         passes(x)
     assert x.gateway.memory_kib() < 30 * 1024
-    assert sum(file.stat().st_size for file in x.gateway.state.rglob('*')) < 20 * MIB
     assert len(x.cases()) < 100 and len(x.centre.received) < 100
     form.figure('memory of the gateway, MiB', x.gateway.memory_kib() / 1024)
+    # The valid messages fill the write-ahead log, which holds up to 32 MiB and is removed at shutdown.
+    assert size_of_state(x) < form.pick(4, 40) * MIB
+    x.gateway.stop()
+    assert size_of_state(x) < form.pick(1, 4) * MIB
