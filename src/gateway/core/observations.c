@@ -403,6 +403,8 @@ void observations_describe(struct observations *o, json_t *gateway)
 
         if (awaits_mail(w))
             json_object_set_new(flow, "awaits-mail", json_true());
+        if (w->blockage.failures)
+            json_object_set_new(flow, "link-fault", json_true());
         if (w->unblocked_ms)
             json_object_set_new(flow, "unblocked-ms", json_integer(w->unblocked_ms));
         json_object_set_new(flows, direction_names[i], flow);

@@ -54,14 +54,6 @@ static bool is_hidden_from_nodes(const struct control *c, const struct conf_obje
     return has_other_node && called && conf_is_local(called) && !(own && conf_is_local(own));
 }
 
-bool gateways_is_broker_fault(const json_t *gateway)
-{
-    const char *why = x4_json_text_or(gateway, "why", "");
-
-    return x4_json_text(gateway, "default-originator") &&
-           (strstr(why, ": target ") || strstr(why, ": source "));
-}
-
 /* remedy is the advice if the gateway and its connector do not fit each other, and else NULL. */
 static void add_words(json_t *row, const char *program, const char *remedy)
 {
@@ -83,7 +75,7 @@ static void add_words(json_t *row, const char *program, const char *remedy)
             advice = "Reopen the channel when it is ready to carry traffic";
         } else if (json_object_get(row, "channel") && !strstr(why, "keeps failing")) {
             advice = "Check the link, and contact the remote AFTN centre";
-        } else if (gateways_is_broker_fault(row)) {
+        } else if (x4_json_flag(row, "link-fault")) {
             advice = "The gateway keeps retrying. Check the broker, the gateway's targets and "
                      "sources, and the broker settings in its node configuration file";
             command = json_sprintf("journalctl -u %s -n 20", program);
@@ -207,8 +199,8 @@ static const char *find_blockage(struct control *c, const struct known_gateway *
 
 static json_t *row_of(struct control *c, const struct known_gateway *k)
 {
-    static const char *const observation_keys[] = {"state", "why",           "since-ms",   "source",
-                                                   "node",  "other-answers", "awaits-mail"};
+    static const char *const observation_keys[] = {
+        "state", "why", "since-ms", "source", "node", "other-answers", "awaits-mail", "link-fault"};
     static const char *const report_keys[] = {"program",    "version", "started-ms", "certificate",
                                               "other-side", "counts",  "channel",    "flows"};
     static const char *const persistent_keys[] = {"version", "certificate", "channel"};

@@ -32,9 +32,6 @@ void programs_dismiss(struct control *c, const char *gateway);
 /* Returns a JSON array with elements of the API type Gateway. */
 json_t *gateways_list(struct control *c);
 void gateways_metrics(struct control *c, struct admin_metrics *out);
-/* Returns true if this item of gateways_list() is a SWIM gateway with a failing target or source.
- */
-bool gateways_is_broker_fault(const json_t *gateway);
 /* Returns true if the connector leads to a gateway that is stopped or blocked. */
 bool gateways_stop_mail(const struct control *c, const char *connector);
 /* Returns true if the connector leads to a gateway. */

@@ -374,25 +374,31 @@ static json_t *observation_from_report(json_t *reported, int64_t now_ms)
     const json_t *other_side = json_object_get(reported, "other-side");
     const char *problem = x4_json_text(other_side, "problem");
     json_int_t since_ms = x4_json_int(other_side, "since-ms");
-    json_t *why, *awaits_mail = NULL;
+    const json_t *flows = json_object_get(reported, "flows");
+    json_t *why = NULL, *awaits_mail = NULL, *link_fault = NULL;
 
     if (x4_json_flag(reported, "stopping"))
         return json_pack("{s:s, s:s, s:s, s:O}", "source", "told", "state", "stopped", "why",
                          "it was stopped", "told", reported);
-    why = problem ? control_text(slice_str(problem)) : NULL;
+    if (problem) { /* The gateway accepts no mail from X.400. */
+        why = control_text(slice_str(problem));
+        link_fault = json_object_get(json_object_get(flows, "out"), "link-fault");
+    }
     for (const struct direction *w = directions; !why && w->name; w++) {
-        const json_t *given = json_object_get(json_object_get(reported, "flows"), w->name);
+        const json_t *given = json_object_get(flows, w->name);
         const struct flow flow = flow_from_json(given);
 
+        if (flow.failing_since_ms <= 0 || !flow_keeps_failing(&flow, now_ms))
+            continue;
         awaits_mail = json_object_get(given, "awaits-mail");
+        link_fault = json_object_get(given, "link-fault");
         since_ms = flow.failing_since_ms;
-        if (since_ms > 0 && flow_keeps_failing(&flow, now_ms))
-            why = json_sprintf("mail %s keeps failing: %s", w->words, flow.why);
+        why = json_sprintf("mail %s keeps failing: %s", w->words, flow.why);
     }
-    return json_pack("{s:s, s:s, s:o*, s:I, s:O, s:O*}", "source", "told", "state",
+    return json_pack("{s:s, s:s, s:o*, s:I, s:O, s:O*, s:O*}", "source", "told", "state",
                      why ? "blocked" : "running", "why", why, "since-ms",
                      why ? since_ms : x4_json_int(reported, "started-ms"), "told", reported,
-                     "awaits-mail", awaits_mail);
+                     "awaits-mail", awaits_mail, "link-fault", link_fault);
 }
 
 static void accept_report(struct gateways *all, struct known_gateway *k, json_t *reported,

@@ -38,6 +38,7 @@ def test_both_directions_wait_for_free_space(disk, swim, reserve):
     x.gateway.wait_event(DEFERRED)
     assert not x.tester.received
     wait_for(lambda: 'too full for the traffic log' in x.health(), 'the alert', every=0.2)
+    assert 'link-fault' not in x.mta.ctl('gateway', 'show', 'G1')
 
     filling.unlink()
     assert x.take()[0].body == 'OUT' and b'IN' in x.tester.wait()[0].content

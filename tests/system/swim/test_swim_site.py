@@ -108,6 +108,7 @@ def test_ping_shows_why_the_broker_is_not_reached(swim):
     x.wait_health('refused authentication')
     answer = shown(x.mta, '--brief', 'ping', x.connector)
     assert 'SWIM broker' in answer and 'refused authentication' in answer
+    assert 'Check the broker' in x.mta.ctl('gateway', 'show', 'G1')['advice']
 
 
 def test_a_failing_target_is_not_overstated(swim):

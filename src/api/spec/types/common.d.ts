@@ -28,6 +28,11 @@ declare namespace Api {
      */
     'awaits-mail'?: boolean;
     /**
+     * SWIM gateways only: the failure concerns a target or source at the broker. Mail may still
+     * pass on the gateway's other links.
+     */
+    'link-fault'?: boolean;
+    /**
      * Gateways only: when the non-X.400 system accepted a message again after rejecting several in
      * a row.
      */

@@ -115,6 +115,8 @@ declare namespace Api {
     silent?: boolean;
     /** The awaits-mail value of the Flow that is blocked. */
     'awaits-mail'?: boolean;
+    /** The link-fault value of the Flow that is blocked. */
+    'link-fault'?: boolean;
     /** With a shared store: the node that provided this status. */
     node?: string;
     /** This field and those that follow are present only if the gateway has reported them. */

@@ -115,7 +115,7 @@ bool gateway_is_blocked(const struct subject *s, struct finding *f)
 {
     if (!is_faulty(s, s->gateway, "blocked"))
         return false;
-    if (gateways_is_broker_fault(s->gateway)) /* Its other targets and sources may still work. */
+    if (x4_json_flag(s->gateway, "link-fault"))
         describe(s, f, "has a failing target or source", "is running, but");
     else
         describe(s, f, "is blocked", "is running, but");
