@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A P1 APDU or an AMQP message is converted by a SWIM gateway, and what comes of it is converted
- * back. The fixture checks that there is no error, and that all results can be decoded. */
+ * back. The fixture checks that there is no error, and that all results can be decoded. The
+ * input is then converted with too low a memory limit, which must not cause an error either. */
 /* needs: dep_mtcu_swim_fixture dep_mutate */
 /* slow: 20 */
+#include "base/hash.h"
 #include "mtcu/swim_fixture.h"
 #include "mutate.h"
 
@@ -54,6 +56,7 @@ static void from_amhs(const struct mtcu_swim *gateway, struct slice octets,
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     const struct slice input = slice_make(data, size);
+    const size_t low_limit = 1 + hash_octets(HASH_START, input) % 4096;
     struct mtcu_swim gateway;
     struct mts_apdu apdu;
 
@@ -61,10 +64,16 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     gateway = swim_gateway();
     gateway.level = (enum mtcu_swim_level)(size % (MTCU_SWIM_RECIPIENTS_BASED + 1));
     gateway.common.label_limit = (int)(size % 7);
-    if (mts_apdu_decode(input, &arena, &apdu, NULL) == X4_OK)
+    swim_memory_limit = 0;
+    if (mts_apdu_decode(input, &arena, &apdu, NULL) == X4_OK) {
         from_amhs(&gateway, input, &apdu);
-    else
+        swim_memory_limit = low_limit;
+        amhs_to_swim(&gateway, input, NULL);
+    } else {
         amhs_to_swim(&gateway, from_swim(&gateway, input), NULL);
+        swim_memory_limit = low_limit;
+        from_swim(&gateway, input);
+    }
     return 0;
 }
 

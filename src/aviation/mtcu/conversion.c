@@ -95,10 +95,21 @@ const char *mtcu_take_text(struct conversion *c, struct buf *b)
     return text;
 }
 
+/* The decoder lets a name exceed the bounds of X.411. Mapping or printing one of many MiB would
+ * fail with X4_ENOMEM at every attempt. */
+static bool is_oversized(const struct or_name *name)
+{
+    enum { NAME_OCTETS_MAX = 64 * 1024 };
+
+    return name->raw.len > NAME_OCTETS_MAX;
+}
+
 const char *mtcu_name_text(struct conversion *c, const struct or_name *name)
 {
     struct buf text;
 
+    if (is_oversized(name))
+        return "an oversized address";
     buf_init(&text, LIMIT_ORADDR_TEXT);
     amhs_show_user_letters(c->mtcu->tables);
     or_address_for_people(&name->address, &text);
@@ -193,10 +204,17 @@ const struct or_name *mtcu_name_of(struct conversion *c, struct slice letters)
     return mapped ? &mapped->name : NULL;
 }
 
+int mtcu_map_name(const struct conversion *c, const struct or_name *name, struct amhs_mapped *out)
+{
+    if (is_oversized(name))
+        return X4_ENOTFOUND;
+    return amhs_to_letters(c->mtcu->tables, &name->address, out);
+}
+
 const char *mtcu_letters_of(struct conversion *c, const struct or_name *name)
 {
     struct amhs_mapped mapped;
-    const int error = amhs_to_letters(c->mtcu->tables, &name->address, &mapped);
+    const int error = mtcu_map_name(c, name, &mapped);
     const struct or_name *back;
     const char *letters;
 

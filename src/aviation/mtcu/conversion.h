@@ -48,6 +48,7 @@ enum refusal {
     REFUSE_NO_TARGET,
     REFUSE_BROKER_LIMIT,
     REFUSE_GIVEN_UP,
+    REFUSE_FAILED,
     REFUSAL_COUNT,
 };
 
@@ -106,6 +107,8 @@ uint64_t mtcu_hash_copy(const struct conversion *c);
 struct mts_identifier mtcu_identifier(struct conversion *c, const char *id);
 struct slice mtcu_id_within(const struct mts_identifier *identifier);
 
+/* Like amhs_to_letters(), but an address that is too large to process counts as unmapped. */
+int mtcu_map_name(const struct conversion *c, const struct or_name *name, struct amhs_mapped *out);
 /* These return NULL if the address cannot be mapped. */
 const struct amhs_mapped *mtcu_map_letters(struct conversion *c, struct slice letters);
 const struct or_name *mtcu_name_of(struct conversion *c, struct slice letters);

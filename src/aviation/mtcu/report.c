@@ -70,6 +70,7 @@ static const struct {
     [REFUSE_BROKER_LIMIT] = {MTS_UNABLE_TO_TRANSFER, MTS_CONTENT_TOO_LONG,
                              DUE_TO("the content size")},
     [REFUSE_GIVEN_UP] = {MTS_UNABLE_TO_TRANSFER, MTS_MAXIMUM_TIME_EXPIRED},
+    [REFUSE_FAILED] = {MTS_CONVERSION_NOT_PERFORMED, MTS_CONVERSION_IMPRACTICAL},
 };
 
 void mtcu_take_responsibility(struct conversion *c)

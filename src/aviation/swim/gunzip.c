@@ -49,6 +49,10 @@ int swim_gunzip(struct slice compressed, size_t max, struct arena *arena, struct
     inflateEnd(&stream);
     if (!error)
         *out = arena_adopt(arena, &plain);
+    /* A copy needs less room. If it fails too, the arena records whether its limit was the cause.
+     */
+    if (!error && !slice_present(*out))
+        *out = arena_dup(arena, buf_view(&plain));
     buf_free(&plain);
     if (!error && !slice_present(*out))
         return X4_ENOMEM;

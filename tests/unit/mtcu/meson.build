@@ -12,9 +12,12 @@ dep_mtcu_swim_fixture = declare_dependency(
     dependencies: [dep_mtcu_fixture, dep_lib_mtcu_swim]),
   dependencies: [dep_mtcu_fixture, dep_lib_mtcu_swim])
 
+dep_failing_memory = declare_dependency(sources: 'failing_memory.c',
+  link_args: '-Wl,--wrap=malloc,--wrap=realloc')
+
 test('mtcu-to-swim', executable('test_mtcu_to_swim', ['test_to_swim.c', 'amhs_samples.c'],
-    dependencies: [dep_mtcu_swim_fixture, dep_cmocka]),
+    dependencies: [dep_mtcu_swim_fixture, dep_failing_memory, dep_cmocka]),
   suite: 'unit', timeout: 120)
 test('mtcu-from-swim', executable('test_mtcu_from_swim', 'test_from_swim.c',
-    dependencies: [dep_mtcu_swim_fixture, dep_cmocka]),
+    dependencies: [dep_mtcu_swim_fixture, dep_failing_memory, dep_cmocka]),
   suite: 'unit', timeout: 120)

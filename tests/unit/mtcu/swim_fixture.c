@@ -5,6 +5,7 @@
 #include "ipm/open/ats.h"
 
 static struct arena arenas[2];
+size_t swim_memory_limit;
 
 static const char *target_of(void *ctx, const char *letters)
 {
@@ -64,7 +65,7 @@ size_t swim_memory_used(void)
 static struct arena *fresh_arena(const struct mtcu_swim *gateway, size_t run)
 {
     arena_free(&arenas[run]);
-    arena_init(&arenas[run], mtcu_swim_memory(gateway));
+    arena_init(&arenas[run], swim_memory_limit ? swim_memory_limit : mtcu_swim_memory(gateway));
     return &arenas[run];
 }
 
@@ -116,7 +117,8 @@ static void check_apdu(struct slice octets, bool is_notice, const char *priority
         MUST(ats.priority && ats.priority == ats_priority_find(slice_str(priority)));
 }
 
-static struct mtcu_swim_result checked(const struct mtcu_swim_result r[2])
+static struct mtcu_swim_result checked(const struct mtcu_swim *gateway,
+                                       const struct mtcu_swim_result r[2])
 {
     const char *const texts[] = {r->action, r->priority, r->originator, r->mts_id, r->ipm_id};
 
@@ -131,6 +133,8 @@ static struct mtcu_swim_result checked(const struct mtcu_swim_result r[2])
     }
     for (size_t i = 0; i < r->copy_count; i++)
         check_copy(&r[0].copies[i], &r[1].copies[i]);
+    /* The refusal after a failure raises the limit. With enough memory, it would hide a bug. */
+    MUST(swim_memory_limit || arenas[0].max == mtcu_swim_memory(gateway));
     return r[0];
 }
 
@@ -144,7 +148,7 @@ struct mtcu_swim_result amhs_to_swim(const struct mtcu_swim *gateway, struct sli
     MUST(!mts_apdu_decode(apdu, &arena, &decoded, NULL));
     for (size_t i = 0; i < 2; i++)
         MUST(!mtcu_amhs_to_swim(gateway, &input, fresh_arena(gateway, i), &r[i]));
-    return checked(r);
+    return checked(gateway, r);
 }
 
 struct mtcu_swim_result swim_to_amhs(const struct mtcu_swim *gateway, struct mtcu_swim_input input)
@@ -155,8 +159,6 @@ struct mtcu_swim_result swim_to_amhs(const struct mtcu_swim *gateway, struct mtc
     input.arrival = (struct mtcu_arrival){.time_ms = NOW_MS, .label = "S7"};
     for (size_t i = 0; i < 2; i++)
         MUST(!mtcu_swim_to_amhs(gateway, &input, fresh_arena(gateway, i), &r[i]));
-    /* Only an envelope of many MiB may fail in the encoder. */
-    MUST(!slice_has_prefix(slice_str(r->action), "refused (it cannot be encoded"));
     MUST(r->apdu_count > 0 && r->copy_count == 0);
-    return checked(r);
+    return checked(gateway, r);
 }

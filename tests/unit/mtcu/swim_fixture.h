@@ -20,3 +20,5 @@ struct mtcu_swim_result amhs_to_swim(const struct mtcu_swim *gateway, struct sli
 struct mtcu_swim_result swim_to_amhs(const struct mtcu_swim *gateway, struct mtcu_swim_input input);
 /* Returns the octets of the arena that the last conversion has used. */
 size_t swim_memory_used(void);
+/* Unless it is 0, this replaces mtcu_swim_memory(), so that conversions fail permanently. */
+extern size_t swim_memory_limit;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The conversion from SWIM to the AMHS. Each row changes a healthy message, and lists the facts
  * that must result (swim_facts.h). */
+#include "failing_memory.h"
 #include "swim_facts.h"
 
 #include <setjmp.h>
@@ -440,6 +441,26 @@ static void many_long_recipients(void **state)
     assert_int_equal(strlen(result.recipients), m.properties[SWIM_RECIPIENTS].len);
 }
 
+/* The encoders have memory limits of their own, which the highest max-recipients must not reach. */
+static void most_recipients(void **state)
+{
+    const struct swim_message m = message_of(
+        &(struct row){.is_file = true,
+                      PRIORITY(6),
+                      .with[SWIM_RECIPIENTS] = many_addresses("AAAA", MTS_UB_RECIPIENTS)});
+    struct mtcu_swim gateway = swim_gateway();
+    const struct mtcu_swim_input input = {.message = &m, .arrival = {NOW_MS, "S7"}};
+    struct mtcu_swim_result result;
+    struct arena memory;
+
+    (void)state;
+    gateway.max_recipients = MTS_UB_RECIPIENTS;
+    arena_init(&memory, mtcu_swim_memory(&gateway));
+    assert_int_equal(mtcu_swim_to_amhs(&gateway, &input, &memory, &result), X4_OK);
+    assert_string_equal(result.action, "converted");
+    arena_free(&memory);
+}
+
 static void large_payloads(void **state)
 {
     const struct slice large = slice_str(repeated("0123456789ABCDEF", 4 * MIB / 16, ""));
@@ -504,27 +525,47 @@ static void lack_of_memory(void **state)
     const struct mtcu_swim_input input = {
         .message = &message, .original = ORIGINAL, .arrival = {NOW_MS, "S7"}};
     const struct mtcu_swim gateway = swim_gateway();
-    int error = X4_ELIMIT;
+    int error = X4_ENOMEM;
 
     (void)state;
-    for (size_t max = 0; error; max += 16) {
+    for (size_t count = 0; error; count++) {
         struct mtcu_swim_result result;
-        struct arena small;
+        struct arena memory;
 
-        arena_init(&small, max);
-        error = mtcu_swim_to_amhs(&gateway, &input, &small, &result);
+        arena_init(&memory, mtcu_swim_memory(&gateway));
+        allocations_left = count;
+        error = mtcu_swim_to_amhs(&gateway, &input, &memory, &result);
+        allocations_left = SIZE_MAX;
         if (error)
-            assert_true(error == X4_ELIMIT || error == X4_ENOMEM);
+            assert_int_equal(error, X4_ENOMEM);
         else
             assert_true(has_facts(&result, ORIGINAL, "file=FILE|attached=whole"));
-        arena_free(&small);
+        arena_free(&memory);
     }
+}
+
+/* A limit is reached again at every retry. Wherever that happens, the input must be refused. */
+static void permanent_failure(void **state)
+{
+    const struct row row = {GZIP, .octets = GZIP_FILE, PRIORITY(6), .with[SWIM_ORIGINATOR] = ""};
+    struct mtcu_swim_result result;
+
+    (void)state;
+    swim_memory_limit = 1;
+    while ((result = convert(&row, ORIGINAL)).is_refused) {
+        assert_true(
+            has_facts(&result, ORIGINAL, REFUSED "its conversion failed|notice-priority=SS"));
+        swim_memory_limit += 16;
+    }
+    assert_true(swim_memory_limit > 1);
+    assert_true(has_facts(&result, ORIGINAL, "file=FILE|notice~default originator"));
 }
 
 static int clear(void **state)
 {
     (void)state;
     fixture_clear();
+    swim_memory_limit = 0;
     return 0;
 }
 
@@ -546,11 +587,13 @@ int main(void)
         cmocka_unit_test_setup(notices, clear),
         cmocka_unit_test_setup(untrusted_text, clear),
         cmocka_unit_test_setup(many_long_recipients, clear),
+        cmocka_unit_test_setup(most_recipients, clear),
         cmocka_unit_test_setup(large_payloads, clear),
         cmocka_unit_test_setup(truncated_original, clear),
         cmocka_unit_test_setup(file_beyond_the_envelope_limit, clear),
         cmocka_unit_test_setup(invalid_control_position, clear),
         cmocka_unit_test_setup(lack_of_memory, clear),
+        cmocka_unit_test_setup(permanent_failure, clear),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -4,6 +4,7 @@
 #include "amhs_samples.h"
 #include "base/limits.h"
 #include "ber/strict.h"
+#include "failing_memory.h"
 #include "mts/report.h"
 #include "swim_facts.h"
 
@@ -616,6 +617,29 @@ static void most_recipients(void **state)
     arena_free(&memory);
 }
 
+/* The decoder lets an address exceed its bounds, and mapping this one needs more than 64 MiB. */
+static void excessive_address(void **state)
+{
+    struct mts_apdu apdu = decoded(apdu_of(&(struct row){.kind = MTS_PROBE}));
+    const struct slice name =
+        slice_str(repeated("\xa9\xa9\xa9\xa9\xa9\xa9\xa9\xa9", 15 * MIB / 8, ""));
+    const struct mtcu_amhs_input input = {&apdu, apdu.raw, NULL, {.time_ms = NOW_MS}};
+    const struct mtcu_swim gateway = swim_gateway();
+    struct mtcu_swim_result result;
+    struct buf encoded;
+
+    (void)state;
+    buf_init(&encoded, SIZE_MAX);
+    buf_slice(&encoded, SLICE_LIT("\x60\x80\x30\x80"));
+    ber_put_header(&encoded, BER_CONTEXT(3), false, name.len); /* the organization */
+    buf_slice(&encoded, name);
+    buf_slice(&encoded, SLICE_LIT("\0\0\0\0"));
+    MUST(!ber_decode(&ber_type_or_name, arena_keep(&arena, &encoded), &arena,
+                     &apdu.probe.originator, NULL, NULL));
+    assert_int_equal(mtcu_amhs_to_swim(&gateway, &input, &arena, &result), X4_OK);
+    assert_true(has_facts(&result, apdu.raw, REFUSED("1/11")));
+}
+
 /* A lack of memory must be an error, and never a refusal, because the message would bounce. */
 static void lack_of_memory(void **state)
 {
@@ -624,27 +648,54 @@ static void lack_of_memory(void **state)
     const struct mts_apdu apdu = decoded(apdu_of(&row));
     const struct mtcu_amhs_input input = {&apdu, apdu.raw, NULL, {.time_ms = NOW_MS}};
     const struct mtcu_swim gateway = swim_gateway();
-    int error = X4_ELIMIT;
+    int error = X4_ENOMEM;
 
     (void)state;
-    for (size_t max = 0; error; max += 16) {
+    for (size_t count = 0; error; count++) {
         struct mtcu_swim_result result;
-        struct arena small;
+        struct arena memory;
 
-        arena_init(&small, max);
-        error = mtcu_amhs_to_swim(&gateway, &input, &small, &result);
+        arena_init(&memory, mtcu_swim_memory(&gateway));
+        allocations_left = count;
+        error = mtcu_amhs_to_swim(&gateway, &input, &memory, &result);
+        allocations_left = SIZE_MAX;
         if (error)
-            assert_true(error == X4_ELIMIT || error == X4_ENOMEM);
+            assert_int_equal(error, X4_ENOMEM);
         else
             assert_true(has_facts(&result, apdu.raw, row.expected));
-        arena_free(&small);
+        arena_free(&memory);
     }
+}
+
+/* A limit is reached again at every retry. Wherever that happens, the input must be refused. */
+static void permanent_failure(void **state)
+{
+    const struct row row = {
+        .parts = "l", HEADER("SS") "T", .is_urgent = true, TWO_TARGETS, AFTER(PASSED, OPEN)};
+    const struct slice apdu = apdu_of(&row);
+    const struct mtcu_swim gateway = swim_gateway();
+    struct mtcu_swim_result result;
+
+    (void)state;
+    swim_memory_limit = 1;
+    assert_true(converts(&(struct row){REFUSED("2/8")}, apdu_of(&(struct row){.kind = MTS_PROBE})));
+    assert_true(converts(&(struct row){REFUSED("2/8") WITHHELD},
+                         apdu_of(&(struct row){.has_heading_label = true})));
+    assert_true(converts(&(struct row){ONLY_NOTICE}, report_on(apdu, false, SLICE_NONE)));
+    while ((result = amhs_to_swim(&gateway, apdu, row.outcomes)).is_refused) {
+        assert_true(has_facts(&result, apdu,
+                              "copies=0|delivered=1|failed=2 2/8|attached=whole|"
+                              "notice~its conversion failed|notice-priority=SS"));
+        swim_memory_limit += 16;
+    }
+    assert_true(has_facts(&result, apdu, "copies=1|text=T|delivered=2"));
 }
 
 static int clear(void **state)
 {
     (void)state;
     fixture_clear();
+    swim_memory_limit = 0;
     return 0;
 }
 
@@ -673,7 +724,9 @@ int main(void)
         cmocka_unit_test_setup(large_payloads, clear),
         cmocka_unit_test_setup(excessive_structure, clear),
         cmocka_unit_test_setup(most_recipients, clear),
+        cmocka_unit_test_setup(excessive_address, clear),
         cmocka_unit_test_setup(lack_of_memory, clear),
+        cmocka_unit_test_setup(permanent_failure, clear),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -14,6 +14,7 @@ static bool find_subject(struct swim_conversion *s, const char *mts_id, const ch
     if (!*(mts_id ? mts_id : ipm_id))
         return false;
     error = s->gateway->find_subject(c->mtcu->ctx, mts_id, ipm_id, c->arena, &subject);
+    s->has_lookup_failed = error && error != X4_ENOTFOUND;
     if (error == X4_ENOTFOUND || !mtcu_ok(c, error))
         return false;
     s->result.priority = ats_priorities[ats_priority_find(slice_str(subject.priority))].indicator;

@@ -39,8 +39,10 @@ bool mtcu_swim_log_recipient(struct swim_conversion *s, const char *address)
 
 static void keep_recipients(struct swim_conversion *s)
 {
-    const char *text = s->recipient_count ? arena_keep_str(s->common.arena, &s->recipients) : "";
+    const char *text;
 
+    mtcu_ok(&s->common, s->recipients.error);
+    text = s->recipient_count ? arena_keep_str(s->common.arena, &s->recipients) : "";
     if (mtcu_ok(&s->common, text ? X4_OK : X4_ENOMEM))
         s->out->recipients = text;
 }
@@ -56,6 +58,22 @@ int mtcu_swim_end(struct swim_conversion *s)
     s->out->ipm_id = s->result.ipm_id;
     s->out->is_refused = s->result.is_refused;
     return mtcu_end(&s->common);
+}
+
+/* Apart from the lookup, a conversion does no I/O, so its other errors depend only on the input. A
+ * full arena is among them, because mtcu_end() reports it as X4_ELIMIT. */
+bool mtcu_swim_begin_refusal(struct swim_conversion *s, int error)
+{
+    const bool is_temporary = error == X4_ENOMEM || error == X4_ECONFIG || s->has_lookup_failed;
+    struct arena *arena = s->common.arena;
+
+    if (!error || is_temporary)
+        return false;
+    arena->full = false;
+    arena->max += mtcu_swim_memory(s->gateway);
+    mtcu_swim_begin(s, s->gateway, s->common.now_ms, arena, s->out);
+    s->failure = error;
+    return true;
 }
 
 /* This is only a limit. An ordinary message needs the size of its payload and a few KiB. */
@@ -154,7 +172,7 @@ const char *mtcu_swim_quote(struct conversion *c, struct slice text)
 const char *mtcu_swim_address(struct conversion *c, const struct or_name *name)
 {
     struct amhs_mapped mapped;
-    const int error = amhs_to_letters(c->mtcu->tables, &name->address, &mapped);
+    const int error = mtcu_map_name(c, name, &mapped);
 
     if (error == X4_ENOMEM)
         mtcu_ok(c, error);

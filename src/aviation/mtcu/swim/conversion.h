@@ -15,6 +15,8 @@ struct swim_conversion {
     struct mtcu_swim_result *out;
     struct buf recipients; /* becomes out->recipients */
     size_t recipient_count;
+    bool has_lookup_failed; /* find_subject() has returned an error. */
+    int failure; /* the permanent error of the first pass, for which this pass refuses the input */
 
     /* For the notice. */
     const char *headline;   /* what happened, for the subject: "Message from SWIM refused" */
@@ -28,10 +30,14 @@ struct swim_conversion {
 void mtcu_swim_begin(struct swim_conversion *s, const struct mtcu_swim *gateway, int64_t now_ms,
                      struct arena *arena, struct mtcu_swim_result *out);
 int mtcu_swim_end(struct swim_conversion *s);
+/* Takes the result of mtcu_swim_end(). If it is an error that every retry would repeat, this begins
+ * the conversion again with s->failure set, and returns true. */
+bool mtcu_swim_begin_refusal(struct swim_conversion *s, int error);
 /* Adds a recipient for the traffic log. Returns false if the list is full, and the caller must then
  * add no more. */
 bool mtcu_swim_log_recipient(struct swim_conversion *s, const char *address);
 
+#define REPORT_FAILURE "Inform the sender, and report this failure as a bug in x400swim."
 #define RAISE_MAX_SIZE "If such messages are expected, raise max-size."
 
 /* AMQP's priority for each ATS priority (S4.4.3.2). */

@@ -11,8 +11,9 @@ static struct mts_marking all_labels(struct conversion *c, struct slice content)
 
     for (size_t i = 0; c->envelope && i < c->envelope->recipients.count; i++)
         mts_marking_add_envelope(&marking, &mtcu_recipient(c->envelope, i)->extensions, true);
-    if (content.len)
-        mtcu_ok(c, ipm_add_all_labels(&source, &marking));
+    /* Any other failure counts as an unreadable label, and must not prevent the notice. */
+    if (content.len && ipm_add_all_labels(&source, &marking) == X4_ENOMEM)
+        mtcu_ok(c, X4_ENOMEM);
     return marking;
 }
 

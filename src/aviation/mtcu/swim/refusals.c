@@ -51,6 +51,7 @@ static const struct {
                              "Raise the broker's limit, or lower max-size."},
     [REFUSE_GIVEN_UP] = {"the broker did not accept it within partial-timeout",
                          "Run x400ctl health to find out which target is failing."},
+    [REFUSE_FAILED] = {"its conversion failed", REPORT_FAILURE},
 };
 
 static void explain(struct swim_conversion *s, const char *object, enum refusal why)

@@ -110,9 +110,11 @@ struct mtcu_swim_input {
 };
 
 /* These functions allocate the result in the arena, and the result points into the input. Input
- * that cannot be converted produces a report or a notice, never an error. The only errors are
- * X4_ENOMEM, X4_ELIMIT, X4_ECONFIG for an invalid control position, and those of find_subject(). An
- * arena of mtcu_swim_memory() octets is large enough for any input. */
+ * that cannot be converted produces a report or a notice, never an error. All errors are temporary:
+ * X4_ENOMEM, X4_ECONFIG for an invalid control position, and those of find_subject().
+ *
+ * An arena of mtcu_swim_memory() octets should be large enough for any input. If the arena fills up
+ * nevertheless, its limit is raised by that amount, and the input is refused. */
 int mtcu_amhs_to_swim(const struct mtcu_swim *gateway, const struct mtcu_amhs_input *input,
                       struct arena *arena, struct mtcu_swim_result *out);
 int mtcu_swim_to_amhs(const struct mtcu_swim *gateway, const struct mtcu_swim_input *input,

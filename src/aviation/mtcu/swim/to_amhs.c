@@ -269,7 +269,6 @@ static bool convert(struct swim_conversion *s, const struct swim_message *m,
     struct ipm_message message = {.ats = &ats, .parts = &part, .part_count = 1};
     const struct or_name *from;
     struct addressees to;
-    int error;
 
     if (!check_fields(s, m) || !map_recipients(s, m->properties[SWIM_RECIPIENTS], &to) ||
         !mtcu_swim_read_payload(s, m, &part))
@@ -283,12 +282,7 @@ static bool convert(struct swim_conversion *s, const struct swim_message *m,
     set_filing_time(m, &ats);
     ats.optional_data = read_optional_data(s, m, priority);
     message.subject = read_subject(c, m);
-    error = c->error ? c->error : submit(c, from, &to, message);
-    /* Thousands of very long addresses can exceed the size limit of an envelope. */
-    if (error && error != X4_ENOMEM)
-        return mtcu_swim_refuse(
-            s, mtcu_text(c, "it cannot be encoded for the AMHS: %s", x4_strerror(error)), NULL);
-    return mtcu_ok(c, error);
+    return !c->error && mtcu_ok(c, submit(c, from, &to, message));
 }
 
 static void refuse_oversized(struct swim_conversion *s, uint64_t size)
@@ -299,36 +293,50 @@ static void refuse_oversized(struct swim_conversion *s, uint64_t size)
                      RAISE_MAX_SIZE);
 }
 
+static int take_input(struct swim_conversion *s, const struct mtcu_swim_input *input)
+{
+    const struct swim_message *m = input->message;
+    struct conversion *c = &s->common;
+    enum ats_priority priority;
+
+    c->id = mtcu_id(c, input->arrival.label);
+    s->source = mtcu_swim_quote(c, slice_str(input->source));
+    s->message_id = mtcu_swim_quote(c, m->id);
+    s->out->originator = mtcu_swim_quote(c, mtcu_swim_property(m, SWIM_ORIGINATOR));
+    if (!s->failure) /* The list may have caused the failure. */
+        log_recipients(s, m->properties[SWIM_RECIPIENTS]);
+    priority = read_priority(s, m);
+    s->result.priority = ats_priorities[priority].indicator;
+    s->result.is_distress = priority == ATS_SS;
+    if (input->original_size) {
+        refuse_oversized(s, input->original_size);
+    } else if (input->fault) {
+        mtcu_swim_refuse(s, mtcu_text(c, "%s", input->fault), NULL);
+    } else if (s->failure) {
+        mtcu_swim_refuse(s, mtcu_text(c, "its conversion failed: %s", x4_strerror(s->failure)),
+                         REPORT_FAILURE);
+    } else if (convert(s, m, priority)) {
+        s->result.ipm_id = c->id;
+        s->result.action =
+            s->result.is_refused ? "converted for the known recipients only" : "converted";
+        s->headline = "Message from SWIM sent to the AMHS with changes";
+    }
+    if (mtcu_swim_needs_notice(s))
+        mtcu_swim_send_notice(s, (struct attachment){.octets = input->original,
+                                                     .whole_size = input->original_size,
+                                                     .name = "message.amqp"});
+    return mtcu_swim_end(s);
+}
+
 int mtcu_swim_to_amhs(const struct mtcu_swim *gateway, const struct mtcu_swim_input *input,
                       struct arena *arena, struct mtcu_swim_result *out)
 {
-    const struct swim_message *m = input->message;
     struct swim_conversion s;
-    struct conversion *c = &s.common;
-    enum ats_priority priority;
+    int error;
 
     mtcu_swim_begin(&s, gateway, input->arrival.time_ms, arena, out);
-    c->id = mtcu_id(c, input->arrival.label);
-    s.source = mtcu_swim_quote(c, slice_str(input->source));
-    s.message_id = mtcu_swim_quote(c, m->id);
-    out->originator = mtcu_swim_quote(c, mtcu_swim_property(m, SWIM_ORIGINATOR));
-    log_recipients(&s, m->properties[SWIM_RECIPIENTS]);
-    priority = read_priority(&s, m);
-    s.result.priority = ats_priorities[priority].indicator;
-    s.result.is_distress = priority == ATS_SS;
-    if (input->original_size) {
-        refuse_oversized(&s, input->original_size);
-    } else if (input->fault) {
-        mtcu_swim_refuse(&s, mtcu_text(c, "%s", input->fault), NULL);
-    } else if (convert(&s, m, priority)) {
-        s.result.ipm_id = c->id;
-        s.result.action =
-            s.result.is_refused ? "converted for the known recipients only" : "converted";
-        s.headline = "Message from SWIM sent to the AMHS with changes";
-    }
-    if (mtcu_swim_needs_notice(&s))
-        mtcu_swim_send_notice(&s, (struct attachment){.octets = input->original,
-                                                      .whole_size = input->original_size,
-                                                      .name = "message.amqp"});
-    return mtcu_swim_end(&s);
+    error = take_input(&s, input);
+    if (mtcu_swim_begin_refusal(&s, error))
+        error = take_input(&s, input);
+    return error;
 }

@@ -315,6 +315,8 @@ static const char *convert_content(struct swim_conversion *s, struct slice conte
         mtcu_ok(&s->common, error);
     else
         refuse_unread(s, error == X4_ELIMIT ? REFUSE_CONTENT_SIZE : REFUSE_MALFORMED);
+    if (scratch.full && s->common.error == X4_ENOMEM)
+        s->common.error = X4_ELIMIT;
     arena_free(&scratch);
     return object;
 }
@@ -370,7 +372,8 @@ static void send_report(struct swim_conversion *s)
 static void convert_envelope(struct swim_conversion *s, const enum mtcu_swim_outcome *outcomes)
 {
     struct conversion *c = &s->common;
-    const char *object = "probe";
+    const bool is_probe = mts_apdu_kind(c->apdu) == MTS_PROBE;
+    const char *object = is_probe ? "probe" : "message";
 
     s->out->originator = mtcu_swim_address(c, &c->envelope->originator);
     mtcu_take_responsibility(c);
@@ -380,7 +383,9 @@ static void convert_envelope(struct swim_conversion *s, const enum mtcu_swim_out
         s->result.action = "ignored, because the gateway is not responsible for any recipient";
         return;
     }
-    if (mts_apdu_kind(c->apdu) == MTS_PROBE)
+    if (s->failure)
+        refuse_unread(s, REFUSE_FAILED);
+    else if (is_probe)
         answer_probe(s);
     else
         object = convert_content(s, c->apdu->message.content);
@@ -392,37 +397,47 @@ static void convert_envelope(struct swim_conversion *s, const enum mtcu_swim_out
                       has_accepted_recipient(c) ? "refused for some recipients" : "refused");
 }
 
-int mtcu_amhs_to_swim(const struct mtcu_swim *gateway, const struct mtcu_amhs_input *input,
-                      struct arena *arena, struct mtcu_swim_result *out)
+static int take_input(struct swim_conversion *s, const struct mtcu_amhs_input *input)
 {
     const struct mts_apdu *apdu = input->apdu;
     const bool is_report = mts_apdu_kind(apdu) == MTS_REPORT;
     const struct mts_identifier *id =
         is_report ? &apdu->report.content.subject : mts_apdu_identifier(apdu);
-    struct swim_conversion s;
-    struct conversion *c = &s.common;
+    struct conversion *c = &s->common;
 
-    mtcu_swim_begin(&s, gateway, input->arrival.time_ms, arena, out);
     c->apdu = apdu;
     c->envelope = mts_apdu_envelope(apdu);
-    s.result.mts_id = mtcu_identifier_text(c, id);
-    s.concerns_notice = mtcu_swim_is_notice(id->local);
+    s->result.mts_id = mtcu_identifier_text(c, id);
+    s->concerns_notice = mtcu_swim_is_notice(id->local);
     if (is_report) {
         const char *report_id = mtcu_identifier_text(c, mts_apdu_identifier(apdu));
 
         c->id = mtcu_id_of_hash(c, hash_octets(HASH_START, slice_str(report_id)));
-        out->originator = mtcu_swim_address(c, &apdu->report.envelope.destination);
-        mtcu_swim_take_report(&s);
+        s->out->originator = mtcu_swim_address(c, &apdu->report.envelope.destination);
+        mtcu_swim_take_report(s);
     } else {
-        convert_envelope(&s, input->outcomes);
+        convert_envelope(s, input->outcomes);
     }
-    if (!mtcu_swim_needs_notice(&s))
-        return mtcu_swim_end(&s);
+    if (!mtcu_swim_needs_notice(s))
+        return mtcu_swim_end(s);
     /* If notices are routed back to the gateway, each one would otherwise cause the next. */
-    if (s.concerns_notice)
-        s.result.action = mtcu_text(
-            c, "%s; no notice was sent, because it concerns an earlier notice", s.result.action);
+    if (s->concerns_notice)
+        s->result.action = mtcu_text(
+            c, "%s; no notice was sent, because it concerns an earlier notice", s->result.action);
     else
-        mtcu_swim_send_notice(&s, mtcu_swim_attachment(c, input->original));
-    return mtcu_swim_end(&s);
+        mtcu_swim_send_notice(s, mtcu_swim_attachment(c, input->original));
+    return mtcu_swim_end(s);
+}
+
+int mtcu_amhs_to_swim(const struct mtcu_swim *gateway, const struct mtcu_amhs_input *input,
+                      struct arena *arena, struct mtcu_swim_result *out)
+{
+    struct swim_conversion s;
+    int error;
+
+    mtcu_swim_begin(&s, gateway, input->arrival.time_ms, arena, out);
+    error = take_input(&s, input);
+    if (mtcu_swim_begin_refusal(&s, error))
+        error = take_input(&s, input);
+    return error;
 }

@@ -309,7 +309,9 @@ static int identify(struct passage *p)
 
     buf_init(&text, LIMIT_ORADDR_TEXT);
     mts_identifier_print(mts_apdu_identifier(&p->apdu), &text);
-    mts_id = arena_keep_str(&p->conversion.arena, &text);
+    /* The text is only for events, so an overlong identifier is cut. */
+    mts_id = arena_str(&p->conversion.arena, buf_view(&text));
+    buf_free(&text);
     if (!mts_id)
         return why_no_memory(&p->conversion.why);
     p->mts_id = mts_id;
