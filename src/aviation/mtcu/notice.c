@@ -25,8 +25,7 @@ static int write_content(const struct mtcu_notice *n, struct arena *arena, struc
     return ipm_write(&message, arena, out);
 }
 
-/* The mailbox is also the originator, and no report is requested. A report that came back to the
- * gateway would cause the next notice, and so on for ever. */
+/* The mailbox is also the originator. */
 int mtcu_notice_encode(const struct mtcu_notice *notice, struct arena *arena, struct slice *apdu)
 {
     struct or_name name = {.raw = SLICE_NONE};
@@ -35,7 +34,10 @@ int mtcu_notice_encode(const struct mtcu_notice *notice, struct arena *arena, st
         .identifier = {.gdi = notice->own->gdi, .local = slice_str(notice->id)},
         .now_ms = notice->time_ms,
         .originator = &name,
-        .recipients = &(struct mts_submit_recipient){.name = &name, .report = MTS_NO_REPORT},
+        .recipients = &(struct mts_submit_recipient){.name = &name,
+                                                     .report = notice->requests_report
+                                                                   ? MTS_NON_DELIVERY_REPORT
+                                                                   : MTS_NO_REPORT},
         .recipient_count = 1,
         .priority = notice->is_alarm ? MTS_URGENT : MTS_NORMAL};
     struct ipm_written written;

@@ -20,6 +20,9 @@ struct mtcu_notice {
     /* The notice is an ATS message with priority SS, so x400d raises a distress alert when it is
      * delivered. */
     bool is_distress;
+    /* If the notice bounces, the mailbox gets a non-delivery report. A wrong route can bring that
+     * report to the gateway, which must then recognise it and not send the next notice. */
+    bool requests_report;
 };
 
 /* Encodes the complete APDU in the arena. Returns X4_ECONFIG if the mailbox is not a valid O/R

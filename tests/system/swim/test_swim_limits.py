@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Oversized and damaged input is refused with little memory, and the next message passes."""
 import gzip
+import itertools
 import random
 
 import pytest
@@ -8,9 +9,10 @@ import pytest
 from harness import amqp, sanitizers
 from harness.amhs import outward
 from harness.mock_broker import MockBroker
+from harness.secured import assign
 from harness.swim import BROKER_HOST, FIRST, SOURCE, inward
 from swim.exchanges import (FILE_TYPES, TOO_LONG, bounces, check_refused, extended_ats, file_part, is_refused,
-                            to_amhs, to_swim)
+                            to_amhs, to_swim, transfer_to_gateway)
 
 MIB = 1 << 20
 MEMORY_KIB = 40 * 1024
@@ -59,6 +61,34 @@ def test_the_limit_that_the_broker_announces(swim):
         bounces(x, x.tester.ats(outward('A' * 4096)), TOO_LONG)
         assert broker.transfers[FIRST] == 1
         x.nothing_more()
+
+
+def test_a_notice_fits_into_the_size_limit_of_the_mta(swim):
+    x, message = swim(), inward(bytes(MIB), to=())
+    assign(x.mta, x.here.server, message_size_limit=64)
+    entry = is_refused(x, message, 'amhs_recipients')
+    assert 'x400swim --log' in x.read_notice(entry['delivered'])
+    assert x.gateway.octets(entry, 'amqp') == message.encode()
+    x.nothing_more()
+
+
+@pytest.mark.parametrize('limited', ['server', 'mailbox'])
+def test_the_control_position_gets_the_report_for_a_notice_that_bounces(swim, limited):
+    x = swim()
+    assign(x.mta, x.here.server if limited == 'server' else x.here.mailbox('control'), message_size_limit=1)
+    x.publish(inward(bytes(2048), to=()))
+    [report] = x.mta.wait_reports('control', 1)
+    assert 'too long' in x.read_notice(report).replace('-', ' ')
+    x.nothing_more()
+
+
+@pytest.mark.unrecorded('the identifier exceeds its upper bound')
+def test_an_overlong_mts_identifier(swim):
+    x = swim()
+    x.tester.local_ids = itertools.chain(['A' * 5000] * 2, x.tester.local_ids)
+    transfer_to_gateway(x, x.tester.ats(outward('TEST')))
+    assert x.take()[0].body == 'TEST'
+    x.nothing_more()
 
 
 def test_octets_that_are_no_message(swim):

@@ -89,7 +89,7 @@ static void describe_notice(const struct mts_message *m, const struct ipm_opened
     MUST(!or_address_parse(SLICE_LIT(CONTROL_POSITION), &arena, &position, NULL));
     MUST(m->envelope.recipients.count == 1 && or_address_equal(&to->name.address, &position));
     MUST(or_address_equal(&m->envelope.originator.address, &position));
-    MUST(!mts_report_rule(&to->indicators)->user_failure);
+    MUST(mts_report_rule(&to->indicators)->user_failure);
     MUST(ats_is_distress(&ats) == (m->envelope.priority == MTS_URGENT));
     fact("notice-subject", "%s", ipm->subject);
     fact("notice-priority", "%s", ats_is_distress(&ats) ? "SS" : "none");

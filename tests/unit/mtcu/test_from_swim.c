@@ -475,9 +475,9 @@ static void large_payloads(void **state)
         assert_in_range(swim_memory_used(), large.len, large.len + MIB / 4);
     }
     result = convert(&(struct row){.octets = large}, large);
-    assert_true(has_facts(&result, large, "attached=1048576|notice-text~Only its first MiB"));
-    result = convert(&(struct row){.octets = large}, slice_sub(large, 0, MIB));
-    assert_true(has_facts(&result, slice_sub(large, 0, MIB), "attached=whole|!notice-text~MiB"));
+    assert_true(has_facts(&result, large, "attached=32768|notice-text~its first 32768 bytes"));
+    result = convert(&(struct row){.octets = large}, slice_sub(large, 0, 32768));
+    assert_true(has_facts(&result, slice_sub(large, 0, 32768), "attached=whole|!notice-text~Only"));
 }
 
 static void truncated_original(void **state)

@@ -562,7 +562,7 @@ static void large_payloads(void **state)
     const struct row rows[] = {{CLEAN, "i", large, .extended = ATS_FF, .max_size = (size_t)4 * MIB},
                                {"copies=2", "f", .file = large, .extended = ATS_FF,
                                 .max_size = (size_t)4 * MIB, .to = "IUTAFPLA,IUTBFPLB"}};
-    const struct row refused = {REFUSED("1/7") "attached=1048576|notice-text~Only its first MiB",
+    const struct row refused = {REFUSED("1/7") "attached=32768|notice-text~its first 32768 bytes",
                                 "f", .file = large, .extended = ATS_FF};
 
     (void)state;
@@ -571,7 +571,7 @@ static void large_payloads(void **state)
         assert_in_range(swim_memory_used(), 4 * MIB, 4 * MIB + MIB / 4);
     }
     check_rows(&refused, 1);
-    assert_in_range(swim_memory_used(), MIB, MIB + MIB / 4);
+    assert_in_range(swim_memory_used(), 1, MIB / 4);
 }
 
 /* Opening a text of a million segments needs more memory than any content is allowed. */

@@ -9,7 +9,9 @@
 #include "base/scan.h"
 
 enum {
-    ATTACHED_MAX = 1024 * 1024,
+    /* The gateway does not know the size limits of the MTA and the mailbox, so a notice must be
+       small. */
+    ATTACHED_MAX = 32 * 1024,
     TEXT_MAX = 1024 * 1024,
     NAME_MAX_CHARACTERS = 64,
     MAPPINGS_SHOWN = 3,
@@ -101,13 +103,11 @@ static void put_original(struct attachment original, struct buf *out)
     if (size == len && len <= ATTACHED_MAX)
         buf_printf(out, "The %s is attached as %s.\n", original.remark ? "envelope" : "original",
                    original.name);
-    else if (len >= ATTACHED_MAX)
-        buf_printf(out, "The original has %llu bytes. Only its first MiB is attached, as %s.\n",
-                   size, original.name);
     else
         buf_printf(out,
-                   "The original has %llu bytes. Only its first %zu bytes are attached, as %s.\n",
-                   size, len, original.name);
+                   "The original has %llu bytes. Only its first %zu bytes are attached, as %s.\n"
+                   "To find it in the traffic log, run: x400swim --log\n",
+                   size, len < ATTACHED_MAX ? len : ATTACHED_MAX, original.name);
 }
 
 static struct slice text_of(struct swim_conversion *s, struct attachment original)
@@ -156,7 +156,8 @@ void mtcu_swim_send_notice(struct swim_conversion *s, struct attachment original
         .original = slice_sub(original.octets, 0, ATTACHED_MAX),
         .original_name = original.name,
         .is_alarm = is_distress,
-        .is_distress = is_distress};
+        .is_distress = is_distress,
+        .requests_report = true};
     struct slice apdu;
 
     if (c->error || !mtcu_ok(c, mtcu_notice_encode(&notice, c->arena, &apdu)))
