@@ -11,7 +11,7 @@ from proton import Delivery, Endpoint, symbol
 
 from .amqp import SASL_HEADER, SASL_INIT, SASL_MECHANISMS, SASL_OUTCOME, Peer
 from .pki import AUTHORITY, Certificate
-from .steps import Stepped, shut
+from .steps import Stepped, hang_up, shut
 
 # What the broker does with the messages for a queue. It stores them only with ACCEPT and NEVER_SETTLE.
 ACCEPT, RELEASE, REJECT, NEVER_SETTLE, NO_CREDIT, MISSING = (
@@ -41,6 +41,7 @@ class MockBroker(contextlib.AbstractContextManager):
         self.queues = collections.defaultdict(collections.deque)  # of octets
         self.behaviours = collections.defaultdict(lambda: ACCEPT)
         self.rejected_text = None  # Messages that contain these octets are rejected, whatever their queue.
+        self.fatal_text = None  # A message that contains these octets makes the broker drop the connection.
         self.transfers = collections.Counter()  # from senders, by queue, whatever their outcome
         self.deliveries = collections.Counter()  # to receivers, by queue
         self.clients, self.lock = set(), threading.RLock()
@@ -192,6 +193,8 @@ class ServedClient(Peer):
             if self.broker.rejected_text and self.broker.rejected_text in octets:
                 behaviour = REJECT
             self.broker.transfers[name] += 1
+            if self.broker.fatal_text and self.broker.fatal_text in octets:
+                hang_up()
             if behaviour in (ACCEPT, NEVER_SETTLE):
                 self.broker.put(name, octets)
                 self.broker.reach('stored')

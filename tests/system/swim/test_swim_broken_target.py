@@ -10,6 +10,7 @@ from harness.circuit import AFTNLANDS
 from harness.mock_broker import ACCEPT, MISSING, REJECT
 from harness.mta import wait_for
 from harness.swim import FIRST, LINK_DOWN, SECOND
+from swim.exchanges import local_id
 
 pytestmark = [pytest.mark.threads, pytest.mark.unrecorded('transfers are deferred')]
 
@@ -25,10 +26,14 @@ def wait_deferrals(x, count):
     wait_for(lambda: deferrals(x) >= count, f'{count} deferrals')
 
 
-def test_a_large_backlog_does_not_hold_up_the_other_targets(swim):
+@pytest.mark.parametrize('fault', ['missing queue', 'dropped connections'])
+def test_a_large_backlog_does_not_hold_up_the_other_targets(swim, fault):
     """Trying many messages takes longer than the retry interval, and older messages go first."""
     x = swim()
-    x.broker.behave(SECOND, MISSING)
+    if fault == 'missing queue':
+        x.broker.behave(SECOND, MISSING)
+    else:
+        x.broker.fatal_text = b'WAITS'
     x.gateway.restart()
     with x.gateway.paused():
         x.tester.transfer(*(x.tester.ats(outward('WAITS', to=[AT_SECOND])) for _ in range(1500)))
@@ -45,6 +50,18 @@ def test_a_rejected_message_does_not_block_its_target(swim):
             x.tester.file(outward(text))
     assert x.take()[0].body == 'NEXT'
     assert 'rejected a message' in str(x.gateway.events(LINK_DOWN))
+
+
+def test_messages_that_break_the_connection_do_not_block_their_target(swim):
+    x = swim()
+    x.broker.fatal_text = b'POISON'
+    with x.gateway.paused():
+        for text in 'POISON 1', 'POISON 2', 'NEXT':
+            sent = x.tester.file(outward(text))
+    assert x.take()[0].body == 'NEXT'
+    assert local_id(sent) not in str(x.gateway.events(DEFERRED_TO_MTA))
+    x.broker.fatal_text = None
+    assert {message.body for message in x.take(2)} == {'POISON 1', 'POISON 2'}
 
 
 def test_a_replaced_target_gets_the_remaining_recipients_under_a_new_id(swim):

@@ -21,6 +21,8 @@ enum {
     /* Only an accepted message proves that a queue has room again. But if the MTA has not retried
      * for this long, the refused messages have expired or have been deleted. */
     REFUSAL_MS = 30 * MINUTE_MS,
+    /* How much of a pause is waived for a target that has had no recent failures. */
+    WAIVED_PAUSE_MS = 6 * SECOND_MS,
 };
 
 struct links {
@@ -146,16 +148,13 @@ void swim_link_fail(struct swim_link *link, const struct why *why)
     note_connection(link, why);
 }
 
-/* A send that times out occupies one of the MTA's associations. Staying disconnected for twice as
- * long makes further messages for this target fail at once, and leaves time for the others. */
-void swim_link_note_refusal(struct swim_link *link, int64_t elapsed_ms, const struct why *why)
+void swim_link_note_refusal(struct swim_link *link, const struct why *why)
 {
     struct links *links = links_of(link->gateway);
 
     pthread_mutex_lock(&links->lock);
     set_problem(link, &link->refusal, why->text);
     link->refused_at = clock_ms();
-    link->retry_at = clock_ms() + 2 * elapsed_ms;
     pthread_mutex_unlock(&links->lock);
 }
 
@@ -236,6 +235,38 @@ bool swim_link_connect(struct swim_link *link)
     note_connection(link, NULL);
     pthread_mutex_unlock(&link->turn);
     return true;
+}
+
+/* Failed sends and reconnections occupy one of the MTA's associations. The target therefore pauses
+ * for twice as long, so that its further messages fail at once and leave time for other targets. */
+static void add_pause(struct swim_link *link, int64_t started_at)
+{
+    struct links *links = links_of(link->gateway);
+    const int64_t elapsed_ms = clock_ms() - started_at;
+    const int64_t pause_ms = 2 * elapsed_ms;
+
+    pthread_mutex_lock(&links->lock);
+    if (link->retry_at < started_at - WAIVED_PAUSE_MS)
+        link->retry_at = started_at - WAIVED_PAUSE_MS;
+    link->retry_at += elapsed_ms + pause_ms;
+    pthread_mutex_unlock(&links->lock);
+}
+
+void swim_link_reconnect(struct swim_link *link, int64_t started_at)
+{
+    struct broker *broker = context_of(link->gateway)->broker;
+    int64_t closed_at;
+    struct why why;
+
+    broker_link_close(&link->connection);
+    add_pause(link, started_at);
+    if (!swim_link_is_attempt_due(link))
+        return;
+    closed_at = clock_ms();
+    if (broker_link_open(broker, link->role, link->address, &link->connection, &why))
+        note_connection(link, &why);
+    else
+        add_pause(link, closed_at);
 }
 
 static void *run_link(void *ctx)

@@ -48,8 +48,11 @@ void swim_link_fail(struct swim_link *link, const struct why *why);
 
 /* ---- for sending ----------------------------------------------------------------------------- */
 
-/* Records that the broker has not accepted a message, which took elapsed_ms. */
-void swim_link_note_refusal(struct swim_link *link, int64_t elapsed_ms, const struct why *why);
+/* Closes the connection after a failed send that began at started_at. Opens a new one at once,
+ * unless the target's failures have recently taken too much time. */
+void swim_link_reconnect(struct swim_link *link, int64_t started_at);
+/* Records that the broker has not accepted a message. */
+void swim_link_note_refusal(struct swim_link *link, const struct why *why);
 void swim_link_note_acceptance(struct swim_link *link);
 /* Returns the link to this target, once its first connection attempt has ended. Returns NULL if the
  * address is no longer a target. Call swim_link_release() afterwards. */

@@ -33,11 +33,11 @@ static int send_in_turn(struct swim_link *link, struct slice message, struct why
         swim_link_note_acceptance(link);
     if (!error || error == X4_ELIMIT)
         return error;
-    /* After a rejection the connection stays open. The broker may object to this message alone, and
-     * the next message, which is always retried right behind it, would never find a connection. */
+    swim_link_note_refusal(link, why);
+    /* The broker may object to this message alone. The next message is always retried right behind
+     * it, and must find a connection. After a rejection, the old one is still usable. */
     if (error != X4_EAGAIN)
-        broker_link_close(&link->connection);
-    swim_link_note_refusal(link, clock_ms() - started_at, why);
+        swim_link_reconnect(link, started_at);
     return error;
 }
 
