@@ -5,6 +5,7 @@ import contextlib
 import os
 import ssl
 import threading
+import time
 
 import proton
 from proton import Delivery, Endpoint, symbol
@@ -44,6 +45,7 @@ class MockBroker(contextlib.AbstractContextManager):
         self.fatal_text = None  # A message that contains these octets makes the broker drop the connection.
         self.transfers = collections.Counter()  # from senders, by queue, whatever their outcome
         self.deliveries = collections.Counter()  # to receivers, by queue
+        self.refused_links = []  # the time.monotonic() of each attempt to attach to a MISSING queue
         self.clients, self.lock = set(), threading.RLock()
         self.ca = self.tls = None
         if directory:
@@ -164,6 +166,7 @@ class ServedClient(Peer):
         while link := self.connection.link_head(Endpoint.LOCAL_UNINIT):
             name = (link.remote_source if link.is_sender else link.remote_target).address.removeprefix(PREFIX)
             if self.broker.behaviours[name] == MISSING:
+                self.broker.refused_links.append(time.monotonic())
                 link.condition = proton.Condition('amqp:not-found', f'no queue {name}')
                 link.open()
                 link.close()

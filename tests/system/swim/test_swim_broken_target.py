@@ -9,6 +9,7 @@ from harness.api import Api
 from harness.circuit import AFTNLANDS
 from harness.mock_broker import ACCEPT, MISSING, REJECT
 from harness.mta import wait_for
+from harness.steps import shut
 from harness.swim import FIRST, LINK_DOWN, SECOND
 from swim.exchanges import local_id
 
@@ -74,6 +75,21 @@ def test_a_replaced_target_gets_the_remaining_recipients_under_a_new_id(swim):
     first, second = x.take(2)
     assert [copy.properties['amhs_recipients'] for copy in (first, second)] == [AT_FIRST, AT_SECOND]
     assert first.id != second.id
+
+
+def test_failed_links_retry_as_soon_as_one_recovers(swim):
+    """After its fifth failure, a link would otherwise wait for 8 s."""
+    x = swim()
+    x.gateway.stop()
+    x.broker.behave(SECOND, MISSING)
+    x.gateway.start()
+    attempts = x.broker.refused_links
+    wait_for(lambda: len(attempts) >= 5, 'five attempts')
+    with x.broker.lock:
+        shut(*(client.socket for client in x.broker.clients if FIRST in client.targets.values()))
+    wait_for(lambda: len(attempts) >= 6, 'the sixth attempt')
+    assert attempts[4] - attempts[3] > 3.9, 'the delay applies while no link recovers'
+    assert attempts[5] - attempts[4] < 7.9
 
 
 def add_backup_route(x):

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """x400swim's AMQP client: its settings, TLS and SASL, and brokers that are slow, silent or faulty."""
+import socket
 import ssl
 import struct
 import threading
@@ -121,6 +122,27 @@ def test_a_host_name_is_resolved_and_verified(swim, tmp_path):
         broker.tls.sni_callback = lambda _socket, name, _context: requested_names.append(name)
         passes_both_ways(swim(broker, {'broker': f'amqps://localhost:{broker.listener.address[1]}'}))
         assert 'localhost' in requested_names
+
+
+@pytest.mark.needs('namespaces')
+@pytest.mark.parametrize('alive, dead', [(BROKER_HOST, '127.0.0.1'), ('127.0.0.1', BROKER_HOST)],
+                         ids=['first', 'second'])
+def test_each_address_of_the_broker_is_tried(swim, tmp_path, alive, dead):
+    """The resolver sorts the addresses, so either case may be the one that needs the second address."""
+    hosts = tmp_path / 'hosts'
+    hosts.write_text(f'{BROKER_HOST} broker.test\n127.0.0.1 broker.test\n')
+    with_hosts = ['unshare', '-m', 'sh', '-ec', 'mount --bind "$0" /etc/hosts; exec "$@"', hosts,
+                  'env', 'RESOLV_MULTI=on']
+    with MockBroker(tmp_path, alive) as broker, socket.socket() as not_listening:
+        port = broker.listener.address[1]
+        not_listening.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        not_listening.bind((dead, port))
+        own = broker.ca.issue('broker', f'subjectAltName=IP:{alive},DNS:broker.test')
+        broker.tls.load_cert_chain(own.path, own.key)
+        site = swim(broker, {'broker': f'amqps://broker.test:{port}'}, with_hosts)
+        wait_for(lambda: site.gateway.events(LINK_UP) or site.gateway.events(LINK_DOWN), 'the first attempt')
+        assert not site.gateway.events(LINK_DOWN)
+        passes_both_ways(site)
 
 
 @pytest.mark.parametrize('host, days, words', [

@@ -11,6 +11,7 @@ from conformance.test_aftn import PLAN
 from harness import amqp
 from harness.amhs import address, outward
 from harness.mta import wait_for
+from harness.received import DELIVERED
 from harness.swim import FIRST, NOTICE, SECOND, SOURCE, inward
 from swim.exchanges import (BAD_CONTENT_TYPE, FILE_TYPES, UNKNOWN_NAME, Ipm, bounces, check_notice,
                             check_report, extended_ats, file_part, is_refused, take_converted, to_amhs,
@@ -86,6 +87,27 @@ def test_the_command_in_a_distress_notice_acknowledges_the_message(swim):
     assert answer.originator == address('BAAAFTAA')
     assert answer.requests <= {'', '000'}, 'a receipt would bounce at the gateway'
     x.nothing_more()
+
+
+def test_the_log_says_whether_a_report_or_a_notice_was_sent(swim):
+    x = swim()
+    for priority, report, action in (
+            ('GG', True, 'report sent to the originator'),
+            ('SS', False, 'notice sent to the control position'),
+            ('SS', True, 'report sent to the originator, and notice to the control position')):
+        sent = x.tester.file(outward('TEST', priority), report=report)
+        entries = x.logged(2)
+        assert [entry['action'] for entry in entries] == ['converted', action]
+        take_converted(x, sent, entries, notice='distress' if priority == 'SS' else None)
+        if report:
+            check_report(x, sent, DELIVERED)
+    x.nothing_more()
+
+
+def test_properties_may_be_lists_and_numbers(swim):
+    x, to = swim(), ['AAAAMHAA', 'AAAAMHAB']
+    got = to_amhs(x, inward(b'FILE', properties={'amhs_recipients': to, 'amhs_ftbp_object_size': 4}))
+    assert (got.to, got.file_attributes()) == (list(map(address, to)), (None, 4, None))
 
 
 def test_unread_notices_are_listed_and_marked_as_in_the_guide(swim):

@@ -146,6 +146,9 @@ static void content_type_and_body(void **state)
         {REFUSED "its content-type", .content_type = "text/plain; charset=\"utf-16\""},
         {REFUSED "its content-type", .content_type = "text/plain"},
         {REFUSED "its content-type application/xml", .content_type = "application/xml"},
+        /* A SIGMET from an ordinary weather feed. */
+        {REFUSED "it has no amhs_recipients", .content_type = "application/xml", PRIORITY(7),
+         .with[SWIM_RECIPIENTS] = ""},
         {REFUSED "its content-type is text", .body_kind = SWIM_DATA_BODY},
         {REFUSED "its content-type is text", .body_kind = SWIM_OTHER_BODY},
         {REFUSED "its content-type is binary", .is_file = true, .body_kind = SWIM_TEXT_BODY},
@@ -245,6 +248,9 @@ static void subjects(void **state)
          .subject = repeated("S", 129, "")},
         {arena_printf(&arena, CLEAN "subject=%s", repeated("Ж", 128, "")),
          .subject = repeated("Ж", 200, "")},
+        {arena_printf(&arena, CLEAN "subject=%s", repeated("S", 128, "")),
+         .with[SWIM_SUBJECT] = repeated("S", 129, "")},
+        {CLEAN "subject=é€Ж😀", .subject = "é€Ж😀"},
         {CLEAN "subject=A??B", .subject = "A\xff\nB"},
     };
 
@@ -297,6 +303,18 @@ static void files(void **state)
                   [SWIM_FILE_MODIFIED] = "20261217093000Z",
                   [SWIM_REGISTERED_IDENTIFIER] = "1.3.27.8.1.2",
                   [SWIM_USER_VISIBLE_STRING] = "IWXXM"}},
+        {CLEAN "!file-name|!file-size|!file-date|!description|!ohi|"
+               "application=2.16.840.1.113694.2.2.1.1",
+         .is_file = true,
+         .with = {[SWIM_BODY_PART_TYPE] = "",
+                  [SWIM_FILE_NAME] = "",
+                  [SWIM_FILE_SIZE] = "",
+                  [SWIM_FILE_MODIFIED] = "",
+                  [SWIM_REGISTERED_IDENTIFIER] = "",
+                  [SWIM_USER_VISIBLE_STRING] = "",
+                  [SWIM_ATS_OPTIONAL_DATA] = ""}},
+        {CLEAN "file-name=é€Ж😀|description=é€Ж😀", .is_file = true,
+         .with = {[SWIM_FILE_NAME] = "é€Ж😀", [SWIM_USER_VISIBLE_STRING] = "é€Ж😀"}},
         {CLEAN "application=My tool", .is_file = true,
          .with[SWIM_REGISTERED_IDENTIFIER] = "My tool"},
         {CLEAN "file-name=Zürich?.xml", .is_file = true, .with[SWIM_FILE_NAME] = "Zürich\n.xml"},

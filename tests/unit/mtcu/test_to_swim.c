@@ -114,6 +114,9 @@ static void body_parts(void **state)
         {CLEAN "amhs_bodypart_type=ia5-text-body-part|amhs_content_encoding=IA5|text=TEXT", "x"},
         {CLEAN "text=TEXT", "2"},
         {CLEAN GENERAL_TEXT "ISO-646|text=TEXT", "g"},
+        /* Set 2 is the older registration of ISO 646. */
+        {CLEAN GENERAL_TEXT "ISO-646|text=TEXT", "g",
+         .patch = {SLICE_LIT("\2\1\1\2\1\6"), SLICE_LIT("\2\1\1\2\1\2")}},
         {CLEAN GENERAL_TEXT "ISO-8859-1|text=Zürich", "l", HEADER("FF") "Zürich"},
         {CLEAN "data=FILE|content-type=application/octet-stream|!amhs_content_encoding|"
                "amhs_bodypart_type=file-transfer-body-part|amhs_ftbp_file_name=a.xml|"
@@ -254,12 +257,17 @@ static void order_of_checks(void **state)
     const struct row rows[] = {
         {REFUSED("1/15"), .content_type = 2, .extended_types = SET(3)},
         {REFUSED("1/6"), "iii", .extended_types = SET(3)},
+        {REFUSED("1/12") DUE_TO "multiple body parts", "ttt", "TEXT"},
         {REFUSED("1/12") "supplementary~body part type", "t", "TEXT"},
         {BAD_HEADER, .text = repeated("A", 5000, "")},
         {REFUSED("1/7"), .text = text_of_size(5000), .to = too_many},
         {REFUSED("1/16"), .to = too_many, .latest_ms = NOW_MS - 2000},
         {REFUSED("1/5"), .latest_ms = NOW_MS - 2000, .from = STRANGER},
         {REFUSED("1/11"), .from = STRANGER, .to = STRANGER},
+        {REFUSED("1/15"), .kind = MTS_PROBE, .content_type = 2, .extended_types = SET(3)},
+        {REFUSED("1/6"), .kind = MTS_PROBE, .extended_types = SET(3), .probe_length = 5000},
+        {REFUSED("1/16"), .kind = MTS_PROBE, .to = too_many, .extension = CRITICAL},
+        {REFUSED("1/18"), .kind = MTS_PROBE, .extension = CRITICAL, .from = STRANGER},
     };
 
     (void)state;
@@ -470,6 +478,9 @@ static void notifications(void **state)
          .notification = IPM_NOTIFY_RECEIPT, .ipm_id = "OTHER"},
         {ONLY_NOTICE "action=non-receipt notification|notice-priority=SS|notice~discarded",
          .notification = IPM_NOTIFY_NON_RECEIPT, .ipm_id = "SS1"},
+        /* This one has other-notification-type-fields. */
+        {ONLY_NOTICE "action=notification|notice~amqp-ss",
+         .content = SLICE_LIT("\xa1\x0b\x6b\x05\x13\x03SS1\xa0\x02\xa2\x00")},
         {ONLY_NOTICE "notice~no record", .notification = IPM_NOTIFY_NON_RECEIPT, .ipm_id = "OTHER"},
         {REFUSED("1/15"), .notification = IPM_NOTIFY_RECEIPT, .ipm_id = "SS1", .content_type = 2},
     };
