@@ -107,6 +107,7 @@ connects to x400d over P1, and to an AFTN centre over TCP or by file exchange.
 %package -n x400swim
 Summary:        Gateway between X.400 (AMHS) and SWIM
 Requires:       %{name}%{?_isa} >= %{version}-%{release}
+Recommends:     ca-certificates
 
 %description -n x400swim
 x400swim converts aeronautical messages according to ICAO EUR Doc 047. It
@@ -190,6 +191,9 @@ systemd-tmpfiles --create %{_tmpfilesdir}/x400drop.conf || :
 
 %preun -n x400aftn
 %systemd_preun x400aftn.service
+if [ "$1" -eq 0 ] && [ -d /run/systemd/system ]; then
+    systemctl stop 'x400aftn@*.service' || :
+fi
 
 %postun -n x400aftn
 %systemd_postun_with_restart x400aftn.service
@@ -202,6 +206,9 @@ fi
 
 %preun -n x400swim
 %systemd_preun x400swim.service
+if [ "$1" -eq 0 ] && [ -d /run/systemd/system ]; then
+    systemctl stop 'x400swim@*.service' || :
+fi
 
 %postun -n x400swim
 %systemd_postun_with_restart x400swim.service
