@@ -221,7 +221,8 @@ def release() -> Plan:
     for debian in '12', '13':
         lane += [
             fresh_debian(f'fresh-{debian}', debian, 'demo', 'test', 'unprivileged', 'test-root'),
-            fresh_debian(f'packages-{debian}', debian, 'clone', 'package', 'guide', 'gateway', 'cluster')]
+            fresh_debian(f'packages-{debian}', debian,
+                         'clone', 'package', 'guide', 'gateway', 'cluster', 'upgrade')]
     lane += [fresh_debian(f'portable-{proof}', '13', proof)
              for proof in ('install', 'minimal', 'rpm', 'container', 'clang')]
     plan.phases.append([lane])
