@@ -43,7 +43,7 @@ bool connector_is_in_maintenance(const struct connector *c)
 
 size_t connector_sendable(const struct connector *c)
 {
-    if (!mta_may_send(c->all->mta, c->queue))
+    if (c->all->draining || !mta_may_send(c->all->mta, c->queue))
         return 0;
     if (!connector_is_paused(c))
         return c->queue->ready_count;

@@ -32,7 +32,7 @@ static int64_t ending_until(const struct x400_assoc *a)
 
     if (a->state != X400_CLOSING)
         return INT64_MAX;
-    if ((a->x->all->draining || (a->connector && x400_must_end(a))) &&
+    if (a->connector && x400_must_end(a) &&
         timeout > X400_STOP_TIMEOUT_MS) /* nothing is lost by an abort */
         timeout = X400_STOP_TIMEOUT_MS;
     return a->idle_since + timeout;

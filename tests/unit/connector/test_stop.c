@@ -188,6 +188,53 @@ static void the_peer_goes_on(void **state)
     tear_down(&s);
 }
 
+enum { STOPPING_POINTS = 20 };
+
+static void step(struct pair *p)
+{
+    assert_true(store_dispatch(p->a.store) || store_dispatch(p->b.store) || sim_step(p->net));
+}
+
+/* Stops LONDON while one association carries a backlog, and checks that the rest stays queued. */
+static void stop_during_backlog(bool is_outbound, int further_steps)
+{
+    enum { BACKLOG = 20 };
+    /* A small window makes each transfer take several round trips. */
+    const char *settings = "max-associations: 1, checkpoint-size: 1, window-size: 1";
+    struct scene s = {.pair = pair_of(settings, settings)};
+    struct site *sender = is_outbound ? &s.pair->a : &s.pair->b;
+    struct site *receiver = is_outbound ? &s.pair->b : &s.pair->a;
+    size_t delivered;
+
+    for (int i = 0; i < BACKLOG; i++)
+        site_send(sender, &(struct parcel){.octets = 4000});
+    while (site_messages(receiver) == 0)
+        step(s.pair);
+    for (int i = 0; i < further_steps; i++)
+        step(s.pair);
+    delivered = site_messages(receiver);
+    assert_in_range(delivered, 1, BACKLOG / 2);
+    assert_int_equal(stop(&s), 0);
+    assert_in_range(site_messages(receiver), delivered, delivered + 1);
+    assert_int_equal(site_queued(sender), BACKLOG - site_messages(receiver));
+    assert_int_equal(site_events(&s.pair->a, OVERDUE), 0);
+    pair_free(&s.pair);
+}
+
+static void no_further_message_is_sent(void **state)
+{
+    (void)state;
+    for (int i = 0; i < STOPPING_POINTS; i++)
+        stop_during_backlog(true, i);
+}
+
+static void no_further_message_is_received(void **state)
+{
+    (void)state;
+    for (int i = 0; i < STOPPING_POINTS; i++)
+        stop_during_backlog(false, i);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -197,6 +244,8 @@ int main(void)
         cmocka_unit_test(the_peer_does_not_acknowledge),
         cmocka_unit_test(the_peer_does_not_read),
         cmocka_unit_test(the_peer_goes_on),
+        cmocka_unit_test(no_further_message_is_sent),
+        cmocka_unit_test(no_further_message_is_received),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -54,8 +54,11 @@ bool x400_is_collecting(const struct x400_assoc *a)
 
 bool x400_must_end(const struct x400_assoc *a)
 {
-    return a->x->node.state == MTA_NODE_DRAINING || a->x->node.state == MTA_NODE_WRONG_CLOCK ||
-           (a->initiator && a->connector->home.leave_by);
+    if (a->x->all->draining)
+        return true;
+    if (a->x->node.state == MTA_NODE_DRAINING || a->x->node.state == MTA_NODE_WRONG_CLOCK)
+        return true;
+    return a->initiator && a->connector->home.leave_by;
 }
 
 bool x400_fallback_has_expired(const struct x400_assoc *a)

@@ -313,7 +313,8 @@ void x400_kick_limited(struct x400 *x);
 /* Is it open and idle, and may we send? */
 bool x400_assoc_can_send(const struct x400_assoc *a);
 bool x400_is_collecting(const struct x400_assoc *a);
-/* Is it to end as soon as it is idle, because the node drains or the queue moves away? */
+/* Returns true if the association must end as soon as it is idle, because the node is stopping or
+ * draining, or the queue is moving to another node. */
 bool x400_must_end(const struct x400_assoc *a);
 /* Must this fallback association be released? Regular mail would otherwise keep it open forever. */
 bool x400_fallback_has_expired(const struct x400_assoc *a);
