@@ -2,7 +2,10 @@
 """What an active/passive and an active/active cluster both promise."""
 import signal
 
-from harness.lab import GONE, NOT_READY
+import pytest
+
+from harness.lab import GONE, NOT_READY, PORT
+from harness.p1client import P1Client, P1Error
 from harness.traffic import BUSY, Mailbox
 
 UNKNOWN_CALLER = 9301
@@ -43,5 +46,22 @@ def test_drain_and_resume(either):
             node.run('node', 'resume')
         assert node.run('node', 'ready')[0] == 0
         assert either.knock(node) == 'accepted'
+    node = either.nodes[0]
+    either.undisturbed(steps)
+
+
+def test_a_connection_without_a_bind_does_not_delay_draining(either):
+    """Load balancers and port scanners make such connections, and a moved address leaves some behind."""
+    def steps():
+        with either.network.inside('caller'):
+            client = P1Client(either.addresses_of(node)[0], PORT)
+        try:
+            with client:
+                assert node.ctl('node', 'drain')['state'] == 'drained'
+                with pytest.raises(P1Error) as refusal:
+                    client.bind(either.caller.name, either.caller.password)
+                assert str(refusal.value) == BUSY
+        finally:
+            node.run('node', 'resume')
     node = either.nodes[0]
     either.undisturbed(steps)

@@ -100,6 +100,9 @@ struct connector_users connectors_count_users(const struct connectors *all);
 json_t *connectors_users(const struct connectors *all, const char *mailbox);
 /* Returns the total number of connections with MTAs and user agents. */
 unsigned connectors_connection_count(const struct connectors *all);
+/* Returns true if any connection may carry mail. Inbound connections without a bind do not count.
+ */
+bool connectors_have_bound_connections(const struct connectors *all);
 
 /* Makes the connector connect now, ignoring its retry timer. Returns X4_ESTATE if the connector is
  * disabled or outside its schedule, and X4_EBUSY if it has reached its association limit. */

@@ -102,6 +102,14 @@ unsigned connectors_connection_count(const struct connectors *all)
     return connectors_association_count(all) + connectors_count_users(all).connections;
 }
 
+bool connectors_have_bound_connections(const struct connectors *all)
+{
+    struct guard_counters inbound;
+
+    connectors_count_calls(all, &inbound);
+    return connectors_connection_count(all) > inbound.unbound;
+}
+
 int connectors_open(struct connectors *all, const char *dn)
 {
     struct connector *c = connector_find(all, dn);

@@ -79,7 +79,7 @@ static const char *own_state(const struct control *c, bool has_fault)
     const enum mta_node_state state = mta_node_state(c->p.mta);
 
     if (state == MTA_NODE_DRAINING && mta_node_ops(c->p.mta)->has_handed_over(c->p.mta) &&
-        !connectors_connection_count(c->p.connectors))
+        !connectors_have_bound_connections(c->p.connectors))
         return "drained";
     if (state == MTA_NODE_READY && !has_fault && control_awaits_loss_alert(c))
         /* An operator who waits for "ready" must find the alarm about lost commits afterwards. */
