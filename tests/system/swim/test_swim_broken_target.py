@@ -7,7 +7,7 @@ import pytest
 from harness.amhs import outward
 from harness.api import Api
 from harness.circuit import AFTNLANDS
-from harness.mock_broker import ACCEPT, MISSING, REJECT
+from harness.mock_broker import ACCEPT, MISSING, NO_CREDIT, REJECT
 from harness.mta import wait_for
 from harness.steps import shut
 from harness.swim import FIRST, LINK_DOWN, SECOND
@@ -63,6 +63,20 @@ def test_messages_that_break_the_connection_do_not_block_their_target(swim):
     assert local_id(sent) not in str(x.gateway.events(DEFERRED_TO_MTA))
     x.broker.fatal_text = None
     assert {message.body for message in x.take(2)} == {'POISON 1', 'POISON 2'}
+
+
+def test_a_reconnection_without_credit_does_not_hold_up_the_other_targets(swim):
+    x = swim(node={'broker-timeout': 3600})
+    x.tester.file(outward('CONNECTED', to=[AT_SECOND]))
+    x.take(queue=SECOND)
+    x.broker.fatal_text = b'WAITS'
+    x.broker.behave(SECOND, NO_CREDIT)  # The current link keeps the credit that it has.
+    x.tester.file(outward('WAITS', to=[AT_SECOND]))
+    x.tester.file(outward('PASSES'))
+    assert x.take()[0].body == 'PASSES'
+    x.broker.fatal_text = None
+    x.broker.behave(SECOND, ACCEPT)
+    assert x.take(queue=SECOND)[0].body == 'WAITS'
 
 
 def test_a_replaced_target_gets_the_remaining_recipients_under_a_new_id(swim):

@@ -21,13 +21,14 @@ enum {
     /* Only an accepted message proves that a queue has room again. But if the MTA has not retried
      * for this long, the refused messages have expired or have been deleted. */
     REFUSAL_MS = 30 * MINUTE_MS,
-    /* How much of a pause is waived for a target that has had no recent failures. */
-    WAIVED_PAUSE_MS = 6 * SECOND_MS,
+    /* How long a failing target may keep messages waiting before they are deferred at once. */
+    TOLERATED_DELAY_MS = 3 * SECOND_MS,
+    PAUSE_FACTOR = 2, /* see add_pause() */
 };
 
 struct links {
     pthread_mutex_t lock;   /* Nothing that may block is done while it is held. */
-    pthread_cond_t changed; /* signalled when a link has been tried, or may be freed */
+    pthread_cond_t changed; /* signalled when a link has been tried, must act, or may be freed */
     struct list all;
     struct digest version; /* of the settings to which the list corresponds */
     bool is_stopping;
@@ -119,7 +120,7 @@ static void retry_others_now(struct links *links)
 {
     LIST_FOR(struct swim_link, link, &links->all, entry) {
         if (*link->fault.text)
-            link->retry_at = 0;
+            link->retry_at = link->pause_ends_at = 0;
     }
 }
 
@@ -138,6 +139,7 @@ static void note_connection(struct swim_link *link, const struct why *fault)
     else
         link->retry_delay_ms = 0;
     link->is_tried = true;
+    link->awaited_until = 0;
     pthread_cond_broadcast(&links->changed);
     pthread_mutex_unlock(&links->lock);
 }
@@ -178,6 +180,30 @@ int swim_link_explain(struct swim_link *link, struct why *why)
     return X4_EBUSY;
 }
 
+/* ---- pauses after failed sends; the caller holds the lock ------------------------------------ */
+
+/* A failed send, or the wait for a reconnection, has occupied one of the MTA's associations since
+ * started_at. The target makes up for that with a longer pause, during which its messages fail at
+ * once and leave time for other targets. */
+static void add_pause(struct swim_link *link, int64_t started_at)
+{
+    const int64_t now = clock_ms();
+    const int64_t left_ms = link->pause_ends_at > started_at ? link->pause_ends_at - started_at : 0;
+
+    link->pause_ends_at = now + left_ms + PAUSE_FACTOR * (now - started_at);
+}
+
+/* Short pauses only accumulate, so that a few bad messages do not block their target. */
+static bool is_paused(const struct swim_link *link)
+{
+    return link->pause_ends_at - clock_ms() > (int64_t)PAUSE_FACTOR * TOLERATED_DELAY_MS;
+}
+
+static bool is_awaited(const struct swim_link *link)
+{
+    return clock_ms() < link->awaited_until;
+}
+
 /* ---- a link's thread ------------------------------------------------------------------------- */
 
 bool swim_link_pause(struct swim_link *link, int64_t until)
@@ -185,12 +211,12 @@ bool swim_link_pause(struct swim_link *link, int64_t until)
     struct links *links = links_of(link->gateway);
     bool is_retired;
 
-    if (!connection_is_quiet(link->gateway->stop, until))
-        return false;
     pthread_mutex_lock(&links->lock);
+    while (!links->is_stopping && !is_awaited(link) && clock_ms() < until)
+        clock_wait(&links->changed, &links->lock, until);
     is_retired = link->is_retired;
     pthread_mutex_unlock(&links->lock);
-    return !is_retired;
+    return !is_retired && !gateway_is_stopping(link->gateway);
 }
 
 bool swim_link_is_attempt_due(struct swim_link *link)
@@ -199,7 +225,7 @@ bool swim_link_is_attempt_due(struct swim_link *link)
     bool is_due;
 
     pthread_mutex_lock(&links->lock);
-    is_due = clock_ms() >= link->retry_at;
+    is_due = is_awaited(link) || (clock_ms() >= link->retry_at && !is_paused(link));
     pthread_mutex_unlock(&links->lock);
     return is_due;
 }
@@ -237,38 +263,6 @@ bool swim_link_connect(struct swim_link *link)
     return true;
 }
 
-/* Failed sends and reconnections occupy one of the MTA's associations. The target therefore pauses
- * for twice as long, so that its further messages fail at once and leave time for other targets. */
-static void add_pause(struct swim_link *link, int64_t started_at)
-{
-    struct links *links = links_of(link->gateway);
-    const int64_t elapsed_ms = clock_ms() - started_at;
-    const int64_t pause_ms = 2 * elapsed_ms;
-
-    pthread_mutex_lock(&links->lock);
-    if (link->retry_at < started_at - WAIVED_PAUSE_MS)
-        link->retry_at = started_at - WAIVED_PAUSE_MS;
-    link->retry_at += elapsed_ms + pause_ms;
-    pthread_mutex_unlock(&links->lock);
-}
-
-void swim_link_reconnect(struct swim_link *link, int64_t started_at)
-{
-    struct broker *broker = context_of(link->gateway)->broker;
-    int64_t closed_at;
-    struct why why;
-
-    broker_link_close(&link->connection);
-    add_pause(link, started_at);
-    if (!swim_link_is_attempt_due(link))
-        return;
-    closed_at = clock_ms();
-    if (broker_link_open(broker, link->role, link->address, &link->connection, &why))
-        note_connection(link, &why);
-    else
-        add_pause(link, closed_at);
-}
-
 static void *run_link(void *ctx)
 {
     struct swim_link *link = ctx;
@@ -283,6 +277,7 @@ static void *run_link(void *ctx)
     pthread_mutex_unlock(&link->turn);
     pthread_mutex_lock(&links->lock);
     link->has_ended = link->is_tried = true;
+    link->awaited_until = 0;
     pthread_cond_broadcast(&links->changed);
     pthread_mutex_unlock(&links->lock);
     return NULL;
@@ -398,6 +393,7 @@ void passage_supervise(const struct gateway *g)
 
     pthread_mutex_lock(&links->lock);
     links->is_stopping = true;
+    pthread_cond_broadcast(&links->changed);
     for (tidy_up(links); !list_empty(&links->all); tidy_up(links))
         pthread_cond_wait(&links->changed, &links->lock);
     pthread_mutex_unlock(&links->lock);
@@ -423,6 +419,16 @@ void passage_close(struct swim_context *context)
 
 /* ---- for the associations' threads ----------------------------------------------------------- */
 
+/* The caller holds the lock. */
+static void await_reconnection(struct links *links, struct swim_link *link)
+{
+    const int64_t started_at = clock_ms();
+
+    while (is_awaited(link))
+        clock_wait(&links->changed, &links->lock, link->awaited_until);
+    add_pause(link, started_at);
+}
+
 struct swim_link *swim_link_acquire(const struct gateway *g, const char *address)
 {
     const int64_t deadline = clock_ms() + FIRST_ATTEMPT_MS;
@@ -436,6 +442,8 @@ struct swim_link *swim_link_acquire(const struct gateway *g, const char *address
         link->users++;
     while (link && !link->is_tried && clock_ms() < deadline)
         clock_wait(&links->changed, &links->lock, deadline);
+    if (link && is_awaited(link))
+        await_reconnection(links, link);
     pthread_mutex_unlock(&links->lock);
     return link;
 }
@@ -448,6 +456,20 @@ void swim_link_release(struct swim_link *link)
     link->users--;
     if (link->has_ended)
         pthread_cond_broadcast(&links->changed);
+    pthread_mutex_unlock(&links->lock);
+}
+
+void swim_link_reconnect(struct swim_link *link, int64_t started_at)
+{
+    struct links *links = links_of(link->gateway);
+
+    broker_link_close(&link->connection);
+    pthread_mutex_lock(&links->lock);
+    add_pause(link, started_at);
+    if (!is_paused(link)) {
+        link->awaited_until = clock_ms() + TOLERATED_DELAY_MS;
+        pthread_cond_broadcast(&links->changed);
+    }
     pthread_mutex_unlock(&links->lock);
 }
 

@@ -29,6 +29,8 @@ struct swim_link {
     struct why refusal; /* why the broker did not accept the last message, or empty */
     int64_t refused_at; /* the time of that refusal */
     int64_t retry_at, retry_delay_ms;
+    int64_t pause_ends_at; /* the end of the pauses that failed sends have accumulated */
+    int64_t awaited_until; /* Until then, senders wait for the reconnection that is under way. */
 };
 
 /* The functions that the threads of targets and sources run, in targets.c and to_amhs.c. */
@@ -37,7 +39,8 @@ void source_serve(struct swim_link *link);
 
 /* ---- for a link's own thread ----------------------------------------------------------------- */
 
-/* Waits until the clock_ms() value `until`. Returns false if the thread must end instead. */
+/* Waits until the clock_ms() value `until`, or until a sender requests a reconnection. Returns
+ * false if the thread must end instead. */
 bool swim_link_pause(struct swim_link *link, int64_t until);
 /* Returns false during the delay that follows a failure. */
 bool swim_link_is_attempt_due(struct swim_link *link);
@@ -48,14 +51,15 @@ void swim_link_fail(struct swim_link *link, const struct why *why);
 
 /* ---- for sending ----------------------------------------------------------------------------- */
 
-/* Closes the connection after a failed send that began at started_at. Opens a new one at once,
- * unless the target's failures have recently taken too much time. */
+/* Closes the connection after a failed send that began at started_at. The link's own thread opens
+ * a new one at once, unless the target's failures have recently taken too much time. */
 void swim_link_reconnect(struct swim_link *link, int64_t started_at);
 /* Records that the broker has not accepted a message. */
 void swim_link_note_refusal(struct swim_link *link, const struct why *why);
 void swim_link_note_acceptance(struct swim_link *link);
-/* Returns the link to this target, once its first connection attempt has ended. Returns NULL if the
- * address is no longer a target. Call swim_link_release() afterwards. */
+/* Returns the link to this target, once its first connection attempt has ended. Also waits
+ * briefly for a reconnection. Returns NULL if the address is no longer a target. Call
+ * swim_link_release() afterwards. */
 struct swim_link *swim_link_acquire(const struct gateway *g, const char *address);
 void swim_link_release(struct swim_link *link);
 /* Explains why a link has no connection, and returns X4_EBUSY. */
