@@ -2,19 +2,29 @@
 /* See failing_memory.h. */
 #include "failing_memory.h"
 
-#include <stdint.h>
-
 void *__real_realloc(void *memory, size_t size);
 void *__wrap_realloc(void *memory, size_t size);
 void *__wrap_malloc(size_t size);
 
-size_t allocations_left = SIZE_MAX;
+static size_t countdown; /* 0 if no failure is pending */
+
+void failing_memory_begin(size_t nth)
+{
+    countdown = nth;
+}
+
+bool failing_memory_end(void)
+{
+    const bool has_failed = countdown == 0;
+
+    countdown = 0;
+    return has_failed;
+}
 
 void *__wrap_realloc(void *memory, size_t size)
 {
-    if (allocations_left == 0)
+    if (countdown > 0 && --countdown == 0)
         return NULL;
-    allocations_left--;
     return __real_realloc(memory, size);
 }
 

@@ -2,7 +2,11 @@
 /* Simulates a host that runs out of memory, by wrapping malloc() and realloc(). */
 #pragma once
 
+#include <stdbool.h>
 #include <stddef.h>
 
-/* All allocations fail after this many have succeeded. It is initially SIZE_MAX. */
-extern size_t allocations_left;
+/* Makes the nth allocation from now fail, counting from 1. Later allocations succeed, because their
+ * failures would hide code that ignores the first one. */
+void failing_memory_begin(size_t nth);
+/* Returns true if that allocation was reached. */
+bool failing_memory_end(void);

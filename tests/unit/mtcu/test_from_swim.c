@@ -543,19 +543,20 @@ static void lack_of_memory(void **state)
     const struct mtcu_swim_input input = {
         .message = &message, .original = ORIGINAL, .arrival = {NOW_MS, "S7"}};
     const struct mtcu_swim gateway = swim_gateway();
-    int error = X4_ENOMEM;
+    bool has_failed = true;
 
     (void)state;
-    for (size_t count = 0; error; count++) {
+    for (size_t nth = 1; has_failed; nth++) {
         struct mtcu_swim_result result;
         struct arena memory;
+        int error;
 
         arena_init(&memory, mtcu_swim_memory(&gateway));
-        allocations_left = count;
+        failing_memory_begin(nth);
         error = mtcu_swim_to_amhs(&gateway, &input, &memory, &result);
-        allocations_left = SIZE_MAX;
+        has_failed = failing_memory_end();
         if (error)
-            assert_int_equal(error, X4_ENOMEM);
+            assert_int_equal(error, has_failed ? X4_ENOMEM : X4_OK);
         else
             assert_true(has_facts(&result, ORIGINAL, "file=FILE|attached=whole"));
         arena_free(&memory);

@@ -652,30 +652,51 @@ static void excessive_address(void **state)
 }
 
 /* A lack of memory must be an error, and never a refusal, because the message would bounce. */
+static void check_lack_of_memory(struct slice octets, const char *expected)
+{
+    const struct mts_apdu apdu = decoded(octets);
+    const struct mtcu_amhs_input input = {&apdu, apdu.raw, NULL, {.time_ms = NOW_MS}};
+    const struct mtcu_swim gateway = swim_gateway();
+    bool has_failed = true;
+
+    for (size_t nth = 1; has_failed; nth++) {
+        struct mtcu_swim_result result;
+        struct arena memory;
+        int error;
+
+        arena_init(&memory, mtcu_swim_memory(&gateway));
+        failing_memory_begin(nth);
+        error = mtcu_amhs_to_swim(&gateway, &input, &memory, &result);
+        has_failed = failing_memory_end();
+        if (error)
+            assert_int_equal(error, has_failed ? X4_ENOMEM : X4_OK);
+        else
+            assert_true(has_facts(&result, apdu.raw, expected));
+        arena_free(&memory);
+    }
+}
+
+static struct slice forwarded_notice(int depth)
+{
+    const struct slice notice = nth_apdu(&(struct row){.to = STRANGER}, 1);
+    struct row row = {
+        .parts = "m", .forwarded = decoded(notice).message.content, .is_auto_forwarded = true};
+
+    for (int i = 1; i < depth; i++)
+        row.forwarded = content_of(&row);
+    return apdu_of(&row);
+}
+
 static void lack_of_memory(void **state)
 {
     const struct row row = {"text=T|failed=2 1/0|reported=1|attached=whole", "l", HEADER("SS") "T",
                             .to = "IUTAFPLA," STRANGER};
-    const struct mts_apdu apdu = decoded(apdu_of(&row));
-    const struct mtcu_amhs_input input = {&apdu, apdu.raw, NULL, {.time_ms = NOW_MS}};
-    const struct mtcu_swim gateway = swim_gateway();
-    int error = X4_ENOMEM;
 
     (void)state;
-    for (size_t count = 0; error; count++) {
-        struct mtcu_swim_result result;
-        struct arena memory;
-
-        arena_init(&memory, mtcu_swim_memory(&gateway));
-        allocations_left = count;
-        error = mtcu_amhs_to_swim(&gateway, &input, &memory, &result);
-        allocations_left = SIZE_MAX;
-        if (error)
-            assert_int_equal(error, X4_ENOMEM);
-        else
-            assert_true(has_facts(&result, apdu.raw, row.expected));
-        arena_free(&memory);
-    }
+    check_lack_of_memory(apdu_of(&row), row.expected);
+    check_lack_of_memory(report_on(apdu_of(&row), false, SLICE_NONE),
+                         "notice~was not delivered to IUTAFPLA");
+    check_lack_of_memory(forwarded_notice(6), NO_NOTICE);
 }
 
 /* A limit is reached again at every retry. Wherever that happens, the input must be refused. */
@@ -692,7 +713,8 @@ static void permanent_failure(void **state)
     assert_true(converts(&(struct row){REFUSED("2/8")}, apdu_of(&(struct row){.kind = MTS_PROBE})));
     assert_true(converts(&(struct row){REFUSED("2/8") WITHHELD},
                          apdu_of(&(struct row){.has_heading_label = true})));
-    assert_true(converts(&(struct row){ONLY_NOTICE}, report_on(apdu, false, SLICE_NONE)));
+    assert_true(converts(&(struct row){ONLY_NOTICE "notice~its conversion failed"},
+                         report_on(apdu, false, SLICE_NONE)));
     while ((result = amhs_to_swim(&gateway, apdu, row.outcomes)).is_refused) {
         assert_true(has_facts(&result, apdu,
                               "copies=0|delivered=1|failed=2 2/8|attached=whole|"
@@ -700,6 +722,17 @@ static void permanent_failure(void **state)
         swim_memory_limit += 16;
     }
     assert_true(has_facts(&result, apdu, "copies=1|text=T|delivered=2"));
+}
+
+/* The second pass does not read the content, which alone shows that this is a notice. */
+static void permanent_failure_of_a_notice(void **state)
+{
+    const struct slice apdu = forwarded_notice(1);
+
+    (void)state;
+    assert_true(converts(&(struct row){NO_NOTICE "|failed=1 1/12"}, apdu));
+    swim_memory_limit = swim_memory_used() - 32;
+    assert_true(converts(&(struct row){NO_NOTICE "|failed=1 2/8"}, apdu));
 }
 
 static int clear(void **state)
@@ -738,6 +771,7 @@ int main(void)
         cmocka_unit_test_setup(excessive_address, clear),
         cmocka_unit_test_setup(lack_of_memory, clear),
         cmocka_unit_test_setup(permanent_failure, clear),
+        cmocka_unit_test_setup(permanent_failure_of_a_notice, clear),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

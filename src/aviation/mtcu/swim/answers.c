@@ -93,6 +93,16 @@ static const char *describe_failure(struct conversion *c, const struct mts_repor
     return mtcu_text(c, "%s (%s)", mtcu_swim_address(c, &r->actual), mtcu_why_failed(r));
 }
 
+static void tell_of_failed_conversion(struct swim_conversion *s, const char *subject)
+{
+    s->result.action = "report whose conversion failed";
+    s->headline = "Report for a message from SWIM";
+    MTCU_SWIM_TELL(s,
+                   "The AMHS has sent a report for %s, but its conversion failed: %s. The message "
+                   "may not have been delivered. " REPORT_FAILURE,
+                   subject, x4_strerror(s->failure));
+}
+
 void mtcu_swim_take_report(struct swim_conversion *s)
 {
     struct conversion *c = &s->common;
@@ -100,6 +110,10 @@ void mtcu_swim_take_report(struct swim_conversion *s)
     const char *subject = describe_subject(s, find_subject(s, s->result.mts_id, NULL));
     struct address_list failed = {.count = 0}, delivered = {.count = 0};
 
+    if (s->failure) {
+        tell_of_failed_conversion(s, subject);
+        return;
+    }
     BER_FOR(const struct mts_reported_recipient, r, report->recipients) {
         if (!mtcu_swim_log_recipient(s, mtcu_swim_address(c, &r->actual)))
             break;

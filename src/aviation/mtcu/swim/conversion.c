@@ -65,6 +65,7 @@ int mtcu_swim_end(struct swim_conversion *s)
 bool mtcu_swim_begin_refusal(struct swim_conversion *s, int error)
 {
     const bool is_temporary = error == X4_ENOMEM || error == X4_ECONFIG || s->has_lookup_failed;
+    const bool concerns_notice = s->concerns_notice;
     struct arena *arena = s->common.arena;
 
     if (!error || is_temporary)
@@ -72,6 +73,7 @@ bool mtcu_swim_begin_refusal(struct swim_conversion *s, int error)
     arena->full = false;
     arena->max += mtcu_swim_memory(s->gateway);
     mtcu_swim_begin(s, s->gateway, s->common.now_ms, arena, s->out);
+    s->concerns_notice = concerns_notice; /* The second pass does not read the content. */
     s->failure = error;
     return true;
 }

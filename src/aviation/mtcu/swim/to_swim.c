@@ -237,17 +237,22 @@ static void convert_message(struct swim_conversion *s, const struct ats_message 
 }
 
 /* A mailbox may forward a notice automatically to an address that is routed to the gateway. */
-static bool forwards_notice(const struct ipm_opened *ipm, struct arena *scratch)
+static bool forwards_notice(struct conversion *c, const struct ipm_opened *ipm,
+                            struct arena *scratch)
 {
     struct ipm_opened inner = *ipm;
 
     for (int depth = 0; depth < FORWARDINGS_SEARCHED && inner.heading->auto_forwarded; depth++) {
         const struct ipm_opened_part *last =
             inner.part_count ? &inner.parts[inner.part_count - 1] : NULL;
+        int error;
 
         if (!last || last->about.kind != IPM_PART_MESSAGE)
             return false;
-        if (ipm_open_interpersonal(&last->data, scratch, &inner) || !inner.heading)
+        error = ipm_open_interpersonal(&last->data, scratch, &inner);
+        if (error == X4_ENOMEM)
+            mtcu_ok(c, error);
+        if (error || !inner.heading)
             return false;
         if (mtcu_swim_is_notice(inner.heading->this_ipm.user_relative_identifier))
             return true;
@@ -275,7 +280,7 @@ static const char *convert_opened(struct swim_conversion *s, const struct ipm_op
         ats_priorities[m.ats.is_malformed_distress ? ATS_SS : m.ats.priority].indicator;
     if (!c->error)
         convert_message(s, &m);
-    s->concerns_notice |= forwards_notice(ipm, scratch);
+    s->concerns_notice |= forwards_notice(c, ipm, scratch);
     return "message";
 }
 
@@ -408,7 +413,7 @@ static int take_input(struct swim_conversion *s, const struct mtcu_amhs_input *i
     c->apdu = apdu;
     c->envelope = mts_apdu_envelope(apdu);
     s->result.mts_id = mtcu_identifier_text(c, id);
-    s->concerns_notice = mtcu_swim_is_notice(id->local);
+    s->concerns_notice |= mtcu_swim_is_notice(id->local);
     if (is_report) {
         const char *report_id = mtcu_identifier_text(c, mts_apdu_identifier(apdu));
 
