@@ -5,6 +5,7 @@
 #include "prog/x400d/preflight.h"
 
 #include "base/error.h"
+#include "conf/node/paths.h"
 #include "daemon/daemon.h"
 
 #include <errno.h>
@@ -81,30 +82,18 @@ static const char *why_no_socket(const struct daemon *d, const char *path)
 
 /* ---- the test -------------------------------------------------------------------------------- */
 
-static bool is_below_any(const char *path, const char *const *directories)
-{
-    for (; *directories; directories++) {
-        const size_t len = strlen(*directories);
-
-        if (strncmp(path, *directories, len) == 0 && (!path[len] || path[len] == '/'))
-            return true;
-    }
-    return false;
-}
-
 /* The test runs outside the systemd unit, and cannot know whether the unit will be used. So it only
  * remarks on a directory that the unit would not let x400d write. */
 static void tell_of_unit(const char *directory)
 {
     static const char *const writable[] = {"/var/lib/x400d", "/var/log/x400d", "/run/x400d",
                                            "/var/run/x400d", "/dev",           NULL};
-    static const char *const hidden[] = {"/home", "/root", "/run/user", "/tmp", "/var/tmp", NULL};
 
-    if (is_below_any(directory, hidden))
+    if (conf_path_is_hidden(directory))
         printf("%s: the systemd unit hides this directory, even with ReadWritePaths; to run "
                "under systemd, use a directory below /var/lib/x400d\n",
                directory);
-    else if (!is_below_any(directory, writable))
+    else if (!conf_path_is_below_any(directory, writable))
         printf("%s: under systemd, this directory must exist and the unit needs ReadWritePaths=%s "
                "(systemctl edit x400d)\n",
                directory, directory);

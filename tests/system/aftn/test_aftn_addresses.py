@@ -361,6 +361,13 @@ def test_a_node_file_of_the_system_names_the_socket_that_was_used(centre, tmp_pa
     assert f'control: {centre.socket}' in (tmp_path / 'x400d/aftn-S.yaml').read_text().replace('"', '')
 
 
+def test_setup_warns_of_a_password_that_the_connector_does_not_get(centre, tmp_path):
+    setup = 'aftn', 'setup', 'IUTAYFYP', '--name', 'P', '--directory', tmp_path, *CIRCUIT
+    assert 'warning' not in centre.run(*setup, '--dry-run')[2]
+    status, _, error = centre.run(*setup, '--dry-run', 'password=secret')
+    assert status == 0 and 'warning: password' in error
+
+
 def test_setup_minds_the_ports_and_folders_of_the_machine(centre, tmp_path):
     def setup(name, *more):
         return 'aftn', 'setup', f'IUTAYFY{name}', '--name', name, '--directory', tmp_path, *CIRCUIT[1:], *more

@@ -105,6 +105,11 @@ def test_a_second_broker(centre):
     ([BROKER, '--target', '/queues/fpl'], USAGE, 'is not PREFIX=QUEUE'),
     ([BROKER, '--target', 'lfpy=/queues/fpl'], CONFIG, 'one to eight uppercase letters'),
     ([BROKER, 'sources=/queues/in'], USAGE, '--source'),
+    ([BROKER, 'password=secret'], USAGE, '--password-file'),
+    ([BROKER, 'remote-password=secret'], USAGE, '--password-file'),
+    ([BROKER, 'mta-name=OTHER'], USAGE, '--name'),
+    ([BROKER, 'gateway=OTHER'], USAGE, '--name'),
+    ([BROKER, 'remote-mta-name=OTHER'], USAGE, 'broker=URL'),
     ([BROKER, '--port', '10120'], CONFIG, 'swim.yaml'),
 ])
 def test_mistakes_in_setup(centre, arguments, code, message):
@@ -166,3 +171,21 @@ def test_setup_warns_of_missing_files_and_of_a_directory_that_is_not_backed_up(c
     anchors.touch()
     output, error = set_up('B', centre.config.parent)
     assert 'x400-backup' not in output and error == ''
+
+
+@pytest.mark.needs('namespaces')
+@pytest.mark.parametrize(('file', 'is_hidden'), [
+    ('/root/ca.pem', True), ('/home/jo/ca.pem', True), ('/etc/x400d/ca.pem', True),
+    ('/etc/x400d/swim-ca.pem', True), ('/etc/x400d/swim/link.pem', True),
+    ('/etc/x400d/swim/ca.pem', False), ('/etc/ssl/ca.pem', False), ('/homes/ca.pem', False)])
+def test_setup_warns_of_files_that_the_unit_hides(centre, tmp_path, monkeypatch, file, is_hidden):
+    (tmp_path / 'group').write_text('x400swim:x:990:\n')
+    (tmp_path / 'x400d/swim').mkdir(parents=True)
+    (tmp_path / 'x400d/ca.pem').touch()
+    (tmp_path / 'x400d/swim/link.pem').symlink_to('../ca.pem')
+    monkeypatch.setattr(centre, 'prefix',
+                        ['unshare', '--mount', 'sh', '-c', 'mount --bind "$0" /etc && exec "$@"', tmp_path])
+    status, _, error = centre.run('swim', 'setup', 'BFAASWIM', BROKER, '--name', 'NEW', '--dry-run',
+                                  f'broker-trust-anchors={file}')
+    assert status == 0, error
+    assert ('the systemd unit hides' in ' '.join(error.split())) == is_hidden

@@ -40,8 +40,37 @@ static int choose_names(struct gateway_plan *p, const struct gateway_kind *kind)
     return request_end(&r);
 }
 
+/* These keys of the node file must match the connector or the gateway's object, which a setting on
+ * the command line does not change. */
+static int check_generated_key(const struct gateway_kind *kind, const char *key)
+{
+    static const struct {
+        const char *key, *advice;
+    } generated[] = {
+        {"password", "for the broker's password, use --password-file"},
+        {"remote-password", "for the broker's password, use --password-file"},
+        {"mta-name", "to name the gateway, use --name"},
+        {"gateway", "to name the gateway, use --name"},
+        {"remote-mta-name", "to specify the broker, use broker=URL"},
+    };
+
+    for (size_t i = 0; i < sizeof(generated) / sizeof(generated[0]); i++) {
+        if (strcmp(key, generated[i].key) != 0)
+            continue;
+        if (kind->rejects_generated_keys)
+            return complain(EXIT_USAGE, "%s is set automatically for the connection to x400d; %s",
+                            key, generated[i].advice);
+        complain(0,
+                 "warning: %s is normally set automatically. Your value goes only into the node "
+                 "configuration file, and the gateway fails unless x400d's configuration matches",
+                 key);
+    }
+    return EXIT_DONE;
+}
+
 /* A setting is either an attribute of the gateway's object or a key of its node file. */
-static int take_settings(struct gateway_plan *p, json_t *attributes)
+static int take_settings(struct gateway_plan *p, const struct gateway_kind *kind,
+                         json_t *attributes)
 {
     const struct args *args = &p->ctl->args;
 
@@ -49,7 +78,10 @@ static int take_settings(struct gateway_plan *p, json_t *attributes)
         struct slice value = slice_str(args->word[i]);
         const char *key = arena_str(&p->ctl->names, slice_take_until(&value, '='));
         const bool is_attribute = key && conf_attribute_find(conf_class_find(p->class_name), key);
+        const int status = key ? check_generated_key(kind, key) : EXIT_DONE;
 
+        if (status != EXIT_DONE)
+            return status;
         if (json_object_set_new(is_attribute ? attributes : p->node, key,
                                 json_string((const char *)value.p)))
             return complain(EXIT_USAGE, "invalid argument %s: expected KEY=VALUE", args->word[i]);
@@ -70,7 +102,7 @@ int setup_begin(struct gateway_plan *p, const struct gateway_kind *kind, json_t 
     json_object_set_new(p->node, "mta-name", json_string(p->mta_name));
     if (!place_is_private(&p->place) && is_instance(p))
         json_object_set_new(p->node, "state", json_sprintf("/var/lib/%s-%s", p->program, p->name));
-    return take_settings(p, attributes);
+    return take_settings(p, kind, attributes);
 }
 
 int setup_check(const struct gateway_plan *p, const struct gateway_kind *kind)

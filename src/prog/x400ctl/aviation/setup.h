@@ -17,6 +17,8 @@ struct gateway_kind {
     const struct conf_class *node_keys;
     /* Returns an error message if the node configuration is inconsistent, or NULL. */
     const char *(*check_node)(const struct conf_object *node);
+    /* Makes it an error instead of a warning to set a key that must match the new objects. */
+    bool rejects_generated_keys;
 };
 
 /* Completes the plan, and divides the command's settings between `attributes` and p->node. Nothing

@@ -3,10 +3,12 @@
  * routes for the targets, the mailbox of the control position, and the node file of x400swim. */
 #include "cli/output/answer.h"
 #include "conf/directory/index/swim.h"
+#include "conf/node/paths.h"
 #include "conf/node/swim.h"
 #include "prog/x400ctl/aviation/setup.h"
 
 #include <errno.h>
+#include <stdlib.h>
 #include <unistd.h>
 
 static void show_gateway(const json_t *json)
@@ -45,16 +47,43 @@ static void print_next_steps(const struct gateway_plan *p, const json_t *json)
     setup_suggest_start(p);
 }
 
-/* A missing file is not an error, because the operator may install it after the setup. */
+static bool is_hidden_path(const struct place *place, const char *path)
+{
+    if (conf_path_is_below(path, place->directory))
+        return !conf_path_is_below(path + strlen(place->directory), "/swim");
+    return conf_path_is_hidden(path);
+}
+
+/* The gateway must be able to see both a symbolic link and its target. */
+static bool is_hidden_by_unit(const struct place *place, const char *file)
+{
+    char resolved[PATH_MAX];
+
+    if (place_is_private(place))
+        return false;
+    if (is_hidden_path(place, file))
+        return true;
+    return realpath(file, resolved) && is_hidden_path(place, resolved);
+}
+
+/* These are not errors, because the operator may install a file or change the unit afterwards. */
 static void warn_of_missing_files(const struct gateway_plan *p)
 {
-    static const char *const keys[] = {"broker-trust-anchors", "broker-certificate",
-                                       "broker-private-key"};
+    static const char *const keys[] = {
+        "broker-trust-anchors", "broker-certificate", "broker-private-key", "trust-anchors",
+        "certificate",          "private-key",        "passphrase-file",    "remote-certificates"};
 
     for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
         const char *file = x4_json_text(p->node, keys[i]);
 
-        if (file && access(file, F_OK) != 0 && errno == ENOENT)
+        if (!file)
+            continue;
+        if (is_hidden_by_unit(&p->place, file))
+            complain(0,
+                     "warning: %s: the systemd unit hides %s from the gateway; copy the file to "
+                     "%s/swim/, and change the path in %s",
+                     keys[i], file, p->place.directory, p->file);
+        else if (access(file, F_OK) != 0 && errno == ENOENT)
             complain(0, "warning: %s: %s does not exist; install it before you start the gateway",
                      keys[i], file);
     }
@@ -139,7 +168,8 @@ int cmd_swim_setup(struct ctl *ctl)
                                              .name = "SWIM",
                                              .address_attribute = "default-originator",
                                              .node_keys = &conf_swim_node_keys,
-                                             .check_node = conf_swim_node_check};
+                                             .check_node = conf_swim_node_check,
+                                             .rejects_generated_keys = true};
     struct gateway_plan p = {.ctl = ctl,
                              .program = "x400swim",
                              .class_name = "swim-gateway",
