@@ -82,6 +82,7 @@ struct observations {
 
     bool is_tried, has_changed; /* These and the rest are about the other side. */
     struct why problem;         /* empty if it could be reached */
+    bool is_link_fault;         /* The problem is caused by the outbound blockage. */
     bool has_refused;           /* a call of the MTA, for this problem */
     int64_t since_ms, check_at;
 };
@@ -275,9 +276,10 @@ void observe_not_accepted(const struct gateway *g, struct slice mts_id, const ch
     pthread_mutex_unlock(&g->observations->lock);
 }
 
-void observe_other_side(const struct gateway *g, const char *problem)
+void observe_other_side(const struct gateway *g, int error, const struct why *why)
 {
     struct observations *o = g->observations;
+    const char *problem = error ? why->text : NULL;
     const bool has_problem = problem != NULL;
     bool had_problem;
 
@@ -296,6 +298,7 @@ void observe_other_side(const struct gateway *g, const char *problem)
     if (!problem || strcmp(problem, o->problem.text) != 0)
         o->has_refused = false;
     why_set(&o->problem, X4_OK, "%s", problem ? problem : "");
+    o->is_link_fault = error == X4_ENET && o->directions[GATEWAY_OUTBOUND].blockage.failures;
     o->check_at = clock_ms() + (problem ? CHECK_SOON_MS : CHECK_MS);
     pthread_mutex_unlock(&o->lock);
 }
@@ -411,8 +414,9 @@ void observations_describe(struct observations *o, json_t *gateway)
     }
     if (o->is_tried)
         json_object_set_new(gateway, "other-side",
-                            json_pack("{s:I, s:o*}", "since-ms", (json_int_t)o->since_ms, "problem",
-                                      *o->problem.text ? escaped(o->problem.text) : NULL));
+                            json_pack("{s:I, s:o*, s:o*}", "since-ms", (json_int_t)o->since_ms,
+                                      "problem", *o->problem.text ? escaped(o->problem.text) : NULL,
+                                      "link-fault", o->is_link_fault ? json_true() : NULL));
     o->has_changed = false;
     pthread_mutex_unlock(&o->lock);
     json_object_set_new(gateway, "counts", counts);

@@ -29,8 +29,9 @@ struct observed_reply {
  * them. */
 bool observations_are_wanted(const struct gateway *g);
 void observe_reply(const struct gateway *g, struct observed_reply reply);
-/* Records the result of an attempt to reach the non-X.400 side. `problem` is NULL on success. */
-void observe_other_side(const struct gateway *g, const char *problem);
+/* Records the result of an attempt to reach the non-X.400 side. `why` explains an error. X4_ENET
+ * during an outbound blockage is reported as a fault of the links. */
+void observe_other_side(const struct gateway *g, int error, const struct why *why);
 /* Records that a bind from the MTA was rejected because the non-X.400 side is unreachable. Returns
  * false if a bind has already been rejected for the same reason. */
 bool observe_refusal(const struct gateway *g);

@@ -27,7 +27,7 @@ static int get_ready(const struct gateway *g, void *session, struct why *why)
 {
     const int error = g->program->receiver->ready(g, session, why);
 
-    observe_other_side(g, error ? why->text : NULL);
+    observe_other_side(g, error, why);
     return error;
 }
 

@@ -382,7 +382,7 @@ static json_t *observation_from_report(json_t *reported, int64_t now_ms)
                          "it was stopped", "told", reported);
     if (problem) { /* The gateway accepts no mail from X.400. */
         why = control_text(slice_str(problem));
-        link_fault = json_object_get(json_object_get(flows, "out"), "link-fault");
+        link_fault = json_object_get(other_side, "link-fault");
     }
     for (const struct direction *w = directions; !why && w->name; w++) {
         const json_t *given = json_object_get(flows, w->name);

@@ -46,6 +46,19 @@ def test_both_directions_wait_for_free_space(disk, swim, reserve):
     x.nothing_more()
 
 
+def test_a_full_disk_is_not_blamed_on_a_failing_broker(disk, swim):
+    def status_with(problem):
+        status = x.mta.ctl('gateway', 'show', 'G1')
+        return problem in status.get('other-side', {}).get('problem', '') and status
+
+    x = start(swim, disk)
+    x.broker.kill()
+    x.tester.file(outward('OUT'))
+    assert wait_for(lambda: status_with('the broker'), 'the broker is reported', every=0.2)['link-fault']
+    disk.fill()
+    assert 'link-fault' not in wait_for(lambda: status_with('too full'), 'the disk is reported', every=0.2)
+
+
 def test_a_large_message_waits_for_enough_space(disk, swim):
     x, text = start(swim, disk), 'A' * (2 * MIB)
     filling = disk.fill()

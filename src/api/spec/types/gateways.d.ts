@@ -51,7 +51,7 @@ declare namespace Api {
      * The status of the non-X.400 system, which is reachable unless `problem` is set. Absent before
      * the first connection attempt.
      */
-    'other-side'?: { 'since-ms': Instant; problem?: string };
+    'other-side'?: { 'since-ms': Instant; problem?: string; 'link-fault'?: boolean };
     counts: GatewayCounts;
     flows?: ProgramFlows;
   }
@@ -115,7 +115,7 @@ declare namespace Api {
     silent?: boolean;
     /** The awaits-mail value of the Flow that is blocked. */
     'awaits-mail'?: boolean;
-    /** The link-fault value of the Flow that is blocked. */
+    /** True if `why` describes a failing target or source of a SWIM gateway. */
     'link-fault'?: boolean;
     /** With a shared store: the node that provided this status. */
     node?: string;
@@ -124,7 +124,7 @@ declare namespace Api {
     version?: string;
     'started-ms'?: Instant;
     certificate?: GatewayCertificate;
-    'other-side'?: { 'since-ms': Instant; problem?: string };
+    'other-side'?: { 'since-ms': Instant; problem?: string; 'link-fault'?: boolean };
     counts?: GatewayCounts;
     flows?: ProgramFlows;
     /** The AFTN channel status. Unless source is `told`, this is the last known status. */

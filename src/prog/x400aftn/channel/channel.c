@@ -133,7 +133,7 @@ void channel_set_stalled(struct channel *c, bool is_stalled)
     c->status.is_stalled = is_stalled;
     pthread_mutex_unlock(&c->lock);
     if (has_changed)
-        observe_other_side(c->gateway, channel_check_up(c, &why) ? why.text : NULL);
+        observe_other_side(c->gateway, channel_check_up(c, &why), &why);
 }
 
 void channel_set_state(struct channel *c, const char *problem)
@@ -154,7 +154,7 @@ void channel_set_state(struct channel *c, const char *problem)
     pthread_mutex_unlock(&c->lock);
     if (!has_changed || !connection_is_quiet(g->stop, 0))
         return;
-    observe_other_side(g, channel_check_up(c, &why) ? why.text : NULL);
+    observe_other_side(g, channel_check_up(c, &why), &why);
     if (problem)
         GATEWAY_EVENT(g, EVENT_AFTN_CHANNEL_DOWN, EV_STR("circuit", c->name),
                       EV_STR("detail", problem));

@@ -369,7 +369,9 @@ static int on_bind(const struct gateway *g, void *session, struct why *why)
     if (!settings)
         return X4_ECONFIG;
     settings_unref(&settings);
-    return check_log(g, why) ? X4_EIO : swim_links_check_targets(g, why);
+    if (check_log(g, why))
+        return X4_EIO;
+    return swim_links_check_targets(g, why) ? X4_ENET : X4_OK;
 }
 
 /* A message is deferred even if the broker may have it. P1_IN_DOUBT would abort the association,
