@@ -12,6 +12,11 @@ static struct ua_ats_fault fault(const char *field, const char *why)
     return (struct ua_ats_fault){field, why};
 }
 
+static struct ua_ats_fault basic_service_fault(const char *field, const char *why)
+{
+    return (struct ua_ats_fault){field, why, .needs_extended = true};
+}
+
 static struct ua_ats_fault check_fields(const struct ua_ats_request *r, const struct ats *ats)
 {
     if (!ats->priority)
@@ -33,12 +38,12 @@ static struct ua_ats_fault check_body(const struct ipm_message *m, bool is_exten
     if (!m->part_count)
         return fault("text", "an ATS message cannot be empty");
     if (!is_extended && (m->part_count > 1 || m->parts[0].kind != IPM_PART_TEXT))
-        return fault(
+        return basic_service_fault(
             "ats",
             "the basic ATS service allows only one text body part; use the extended heading");
     if (!is_extended && !text_is_ascii(m->parts[0].data))
-        return fault("text",
-                     "the basic ATS service allows only ASCII text; use the extended heading");
+        return basic_service_fault(
+            "text", "the basic ATS service allows only ASCII text; use the extended heading");
     return fault(NULL, NULL);
 }
 

@@ -21,6 +21,7 @@ struct ua_ats_fault {
     /* "ats", "filing-time", "optional-data", "priority" or "text"; NULL if there is no error */
     const char *field;
     const char *why;
+    bool needs_extended; /* The extended heading would allow this body. */
 };
 
 /* Validates a request against the message, whose body must be complete. If an ATS message is

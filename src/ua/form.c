@@ -115,6 +115,7 @@ static bool prepare_ats(struct ua_form *f)
                                            .now_ms = f->now_ms};
     const struct ua_ats_fault fault = ua_make_ats(&request, &f->message, &f->ats);
 
+    f->needs_extended = fault.needs_extended;
     if (fault.field)
         return refuse(f, fault.field, "%s", fault.why);
     return true;

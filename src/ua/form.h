@@ -32,6 +32,7 @@ struct ua_form {
     /* After an error: the name of the invalid field, and the error message. */
     const char *field;
     char why[512];
+    bool needs_extended; /* Setting the field "extended" would fix the error. */
 
     struct ipm_message message;
     struct ats ats;

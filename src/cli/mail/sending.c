@@ -112,7 +112,8 @@ static int compose(const struct submitter *submitter, struct draft *draft)
         return complain(EXIT_USAGE, "--bulletin: the file must be the message's only body part");
     draft->form.now_ms = clock_wall_ms();
     if (!ua_form_prepare(&draft->form))
-        return complain(EXIT_USAGE, "--%s: %s", draft->form.field, draft->form.why);
+        return complain(EXIT_USAGE, "--%s: %s%s", draft->form.field, draft->form.why,
+                        draft->form.needs_extended ? " (add --extended)" : "");
     if (!ua_subject_fits(m->subject))
         complain(0, "--subject: truncated to %d characters", UA_SUBJECT_MAX);
     if (!slice_present(m->quoted_subject) && !ua_subject_is_teletex(m->subject))

@@ -81,10 +81,12 @@ def test_written_shown_and_tracked(office, bob, tmp_path):
                          (['--ats', 'FF', '--filing-time', '321030'], '--filing-time'),
                          (['--ats', 'SS', '--optional-data', 'X' * 49], '--optional-data'),
                          (['--ats', 'SS', '--priority', 'normal'], '--priority'),
-                         (['--ats', 'GG', '--attach', __file__], 'extended'),
+                         (['--ats', 'GG', '--attach', __file__], '(add --extended)'),
                          (['--bulletin', __file__], 'only')):
         status, _, complaint = mta.run(*send, '--text', 'A', *wrong)
         assert status == 2 and named in complaint
+        assert ('add --extended' in complaint) == ('--attach' in wrong)
+    assert '(add --extended)' in mta.run(*send, '--ats', 'GG', '--text', '5 \u00b0C')[2]
 
 
 def test_distress_is_an_alarm_though_a_terminal_takes_and_acknowledges_it(office, bob):
