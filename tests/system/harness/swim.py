@@ -53,12 +53,15 @@ def without_none(mapping):
 class SwimGateway(Gateway):
     program, started = X400SWIM, STARTED
 
-    def output(self, *arguments):
-        """What another x400swim with the same node configuration file writes, as bytes. It must succeed."""
+    def inspect(self, *arguments):
+        """Runs another x400swim with the same node configuration file. It must succeed."""
         done = subprocess.run([*self.prefix, sanitizers.program(self.program), '-c', self.config,
                                *map(str, arguments)], capture_output=True, timeout=HANGS, check=False)
         assert done.returncode == 0, done.stderr
-        return done.stdout
+        return done
+
+    def output(self, *arguments):
+        return self.inspect(*arguments).stdout
 
     def traffic(self, *options):
         """The entries of the traffic log."""

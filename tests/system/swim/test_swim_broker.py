@@ -263,7 +263,7 @@ def test_an_oversized_message_is_discarded_as_it_arrives(swim, broker):
     before = site.gateway.memory_kib()
     broker.put(SOURCE, inward(bytes(48 * MIB), id='huge').encode())
     notice = site.read_notice(site.notices()[0])
-    assert 'huge' in notice and 'the limit of 65536 bytes' in notice and 'raise max-size' in notice
+    assert 'huge' in notice and 'max-size, which is 64 KiB' in notice and 'raise max-size' in notice
     assert site.gateway.memory_kib() - before < 16 * 1024
 
 

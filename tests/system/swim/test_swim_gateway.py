@@ -169,7 +169,7 @@ def test_options_of_the_traffic_log(swim, tmp_path):
     first, second = x.gateway.traffic('--since', '-3d')
     assert first == old.entry and second['message-id'] == message.id
     assert set(first) == {'entry', 'time', 'direction', 'address', 'message-id', 'mts-id', 'ipm-id',
-                          'originator', 'recipients', 'priority', 'action', 'notice'}
+                          'originator', 'recipients', 'priority', 'action', 'notice', 'missing-bytes'}
     assert abs(datetime.datetime.fromisoformat(second['time']).timestamp() - calendar.now()) < 600
     assert numbers() == [second['entry']], 'the last 24 hours'
     assert numbers('--since', '-3d', '--until', '-1d') == [first['entry']]

@@ -3,6 +3,7 @@
 import gzip
 import itertools
 import random
+import shlex
 
 import pytest
 
@@ -21,6 +22,58 @@ GZIP = {'swim_compression': 'gzip'}
 
 def check_memory(x):
     assert sanitizers.active or x.gateway.memory_kib() < MEMORY_KIB
+
+
+def follow_notice(x, notice):
+    """Returns the log entries that the command at the end of a notice finds."""
+    return x.gateway.traffic(*shlex.split(notice.rsplit('x400swim --log', 1)[1])[:2])
+
+
+def check_logged_copy(x, notice, side, is_complete):
+    """Returns the size of the original according to the log."""
+    [entry] = follow_notice(x, notice)
+    extraction = x.gateway.inspect('--log-entry', entry['entry'], '--octets', side)
+    shown = x.gateway.output('--log-entry', entry['entry']).decode()
+    kept = len(extraction.stdout)
+    size = kept + entry['missing-bytes']
+    if is_complete:
+        assert size == kept and not extraction.stderr and 'incomplete' not in notice + shown
+    else:
+        warning = f'incomplete: only the first {kept} of {size} bytes were kept'
+        assert warning in ' '.join(shown.split()) and warning in extraction.stderr.decode()
+        assert 'traffic log is incomplete' in notice and 'Ask the sender to send it again' in notice
+    return size
+
+
+@pytest.mark.unrecorded('tshark takes too long for messages of this size')
+def test_an_incomplete_copy_in_the_log_is_marked(swim):
+    x = swim(max_size=64)
+    for size, is_complete in (MIB, True), (2 * MIB, False):
+        message = inward(bytes(size), to=('AAAAMHAA', 'AAAAMHAB'))
+        notice = x.read_notice(is_refused(x, message, 'max-size, which is 64 KiB')['delivered'])
+        assert 'Recipients: AAAAMHAA,AAAAMHAB Priority' in notice
+        assert check_logged_copy(x, notice, 'amqp', is_complete) == len(message.encode())
+
+        report = bounces(x, extended_ats(x, outward(''), [file_part(bytes(size))], FILE_TYPES), TOO_LONG)
+        assert size < check_logged_copy(x, x.read_notice(report.notice), 'amhs', is_complete) < size + 4096
+
+
+def test_the_command_in_a_notice_finds_the_message(swim):
+    x = swim()
+    for message_id, wanted in (('urn:uuid:12-34', 'urn:uuid:12-34'), ('--two words', '--two words'),
+                               ("quoted'$(id)`id`!", 'quoted'), ('a\\backslash', 'backslash'),
+                               ('Z\u00fcrich\n1', 'rich'), ('x' * 600, 'x' * 128), (None, 'BAAAFTAA')):
+        x.publish(inward('TEST', to=(), id=message_id))
+        entry = check_refused(x, '')
+        notice = x.read_notice(entry.pop('delivered'))
+        assert f"x400swim --log --find '{wanted}'" in notice
+        assert follow_notice(x, notice) == ([entry] if message_id else x.gateway.traffic())
+
+
+def test_a_notice_lists_the_first_recipients(swim):
+    x = swim()
+    entry = is_refused(x, inward('TEST', to=['AAAAMHAA'] * 21, id=None), 'message-id')
+    assert 'Recipients: ' + 'AAAAMHAA,' * 20 + '... Priority' in x.read_notice(entry['delivered'])
 
 
 def test_an_oversized_amqp_message(swim):

@@ -103,6 +103,7 @@ struct attachment {
     uint64_t whole_size; /* if the octets are only the beginning, or else 0 */
     const char *name;
     const char *remark; /* a sentence that says why the octets are incomplete or absent, or NULL */
+    bool is_truncated;  /* The gateway has discarded the end, so the traffic log lacks it too. */
 };
 /* Decides how much of an APDU from the AMHS may be attached (original.c). */
 struct attachment mtcu_swim_attachment(struct conversion *c, struct slice original);

@@ -15,6 +15,7 @@ enum {
     TEXT_MAX = 1024 * 1024,
     NAME_MAX_CHARACTERS = 64,
     MAPPINGS_SHOWN = 3,
+    RECIPIENTS_MAX_CHARACTERS = ADDRESSES_SHOWN * (AMHS_LETTERS + 1),
 };
 
 /* ---- lists ----------------------------------------------------------------------------------- */
@@ -91,6 +92,17 @@ static void put_field(struct buf *out, const char *name, const char *value)
         buf_printf(out, "%-17s%s\n", name, value);
 }
 
+/* A long list is cut, because the traffic log has all of it. */
+static const char *recipients_of(struct swim_conversion *s)
+{
+    const struct slice all = buf_view(&s->recipients);
+    const struct slice shown = slice_sub(all, 0, RECIPIENTS_MAX_CHARACTERS);
+
+    if (!all.len)
+        return "";
+    return mtcu_text(&s->common, "%.*s%s", SLICE_ARG(shown), shown.len < all.len ? "..." : "");
+}
+
 static void put_original(struct attachment original, struct buf *out)
 {
     const size_t len = original.octets.len;
@@ -105,9 +117,51 @@ static void put_original(struct attachment original, struct buf *out)
                    original.name);
     else
         buf_printf(out,
-                   "The original has %llu bytes. Only its first %zu bytes are attached, as %s.\n"
-                   "To find it in the traffic log, run: x400swim --log\n",
+                   "The original has %llu bytes. Only its first %zu bytes are attached, as %s.\n",
                    size, len < ATTACHED_MAX ? len : ATTACHED_MAX, original.name);
+}
+
+/* Returns the longest part of an untrusted identifier that can stand between single quotes in a
+ * shell, and that the traffic log spells in the same way. A part is enough for --find. The log
+ * escapes backslashes, and does not have the "?" and "..." that mtcu_swim_quote() adds. */
+static struct slice searchable_part(const char *id)
+{
+    static const char usable[] = SCAN_ALNUM " _-+.,:;/@=#[]{}";
+    struct slice rest = slice_str(id), longest = SLICE_NONE;
+
+    while (rest.len && rest.p[rest.len - 1] == '.')
+        rest.len--;
+    while (rest.len) {
+        const size_t len = scan_span(rest, usable);
+
+        if (len > longest.len)
+            longest = slice_sub(rest, 0, len);
+        rest = slice_from(rest, len ? len : 1);
+    }
+    return longest;
+}
+
+static void put_log_command(const struct swim_conversion *s, struct buf *out)
+{
+    struct slice wanted = searchable_part(s->message_id);
+
+    if (!wanted.len)
+        wanted = searchable_part(s->result.mts_id);
+    if (!wanted.len)
+        wanted = searchable_part(s->out->originator);
+    buf_text(out, "To find it in the traffic log, run:\n  x400swim --log");
+    if (wanted.len)
+        buf_printf(out, " --find '%.*s'", SLICE_ARG(wanted));
+    buf_text(out, "\n");
+}
+
+static void put_truncation(const struct swim_conversion *s, struct buf *out)
+{
+    buf_text(out,
+             "The copy in the traffic log is incomplete, because the original is too large.\n");
+    if (s->result.is_refused)
+        buf_text(out,
+                 "Ask the sender to send it again, either smaller or after you raise max-size.\n");
 }
 
 static struct slice text_of(struct swim_conversion *s, struct attachment original)
@@ -125,10 +179,14 @@ static struct slice text_of(struct swim_conversion *s, struct attachment origina
     put_field(&text, "MTS identifier:", s->result.mts_id);
     put_field(&text, "IPM identifier:", s->result.ipm_id);
     put_field(&text, "Originator:", s->out->originator);
+    put_field(&text, "Recipients:", recipients_of(s));
     put_field(&text, "Priority:", s->result.priority);
     put_field(&text, "Action:", s->result.action);
     buf_text(&text, "\n");
     put_original(original, &text);
+    if (original.is_truncated)
+        put_truncation(s, &text);
+    put_log_command(s, &text);
     return mtcu_keep(&s->common, &text);
 }
 

@@ -23,16 +23,20 @@ struct attachment mtcu_swim_attachment(struct conversion *c, struct slice origin
     const struct slice content =
         kind == MTS_REPORT ? c->apdu->report.content.returned_content : c->apdu->message.content;
     const struct mts_marking marking = all_labels(c, content);
-    struct attachment attachment = {.octets = original, .name = "apdu.ber"};
+    const bool lacks_content = kind != MTS_PROBE && !slice_present(content);
+    const bool had_content = kind == MTS_MESSAGE || c->apdu->raw.len < original.len;
+    struct attachment attachment = {
+        .octets = original, .name = "apdu.ber", .is_truncated = lacks_content && had_content};
 
     if (!mts_may_drop(&marking, c->mtcu->label_limit))
         return (struct attachment){
-            .remark = "The original is not attached, because it has a security label."};
-    if (kind == MTS_PROBE || slice_present(content))
+            .remark = "The original is not attached, because it has a security label.",
+            .is_truncated = attachment.is_truncated};
+    if (!lacks_content)
         return attachment;
     /* The original may have a content that the conversion has not seen, with a label in it. */
     attachment.octets = c->apdu->raw;
-    if (kind == MTS_MESSAGE || attachment.octets.len < original.len)
+    if (attachment.is_truncated)
         attachment.remark = "The content of the original is too large to be attached.";
     return attachment;
 }

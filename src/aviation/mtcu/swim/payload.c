@@ -4,6 +4,7 @@
 #include "aviation/mtcu/swim/conversion.h"
 
 #include "base/scan.h"
+#include "base/units.h"
 #include "text/ascii_text.h"
 
 #define DEFAULT_APPLICATION "2.16.840.1.113694.2.2.1.1"
@@ -58,8 +59,9 @@ static bool check_body(struct swim_conversion *s, const struct swim_message *m)
 static bool refuse_size(struct swim_conversion *s, const char *object)
 {
     return mtcu_swim_refuse(s,
-                            mtcu_text(&s->common, "its %s is larger than the limit of %zu bytes",
-                                      object, s->gateway->max_size),
+                            mtcu_text(&s->common,
+                                      "its %s is larger than max-size, which is %zu KiB", object,
+                                      s->gateway->max_size / KIB),
                             RAISE_MAX_SIZE);
 }
 

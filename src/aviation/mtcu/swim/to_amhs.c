@@ -3,6 +3,7 @@
  * cannot be converted only causes a notice. payload.c converts the body. */
 #include "aviation/mtcu/swim/conversion.h"
 
+#include "base/units.h"
 #include "text/ascii_text.h"
 
 #define USE_COMMAS                                                                                 \
@@ -287,10 +288,11 @@ static bool convert(struct swim_conversion *s, const struct swim_message *m,
 
 static void refuse_oversized(struct swim_conversion *s, uint64_t size)
 {
-    mtcu_swim_refuse(s,
-                     mtcu_text(&s->common, "its size of %llu bytes exceeds the limit of %zu bytes",
-                               (unsigned long long)size, s->gateway->max_size),
-                     RAISE_MAX_SIZE);
+    mtcu_swim_refuse(
+        s,
+        mtcu_text(&s->common, "its size of %llu KiB exceeds max-size, which is %zu KiB",
+                  (unsigned long long)((size + KIB - 1) / KIB), s->gateway->max_size / KIB),
+        RAISE_MAX_SIZE);
 }
 
 static int take_input(struct swim_conversion *s, const struct mtcu_swim_input *input)
@@ -324,7 +326,8 @@ static int take_input(struct swim_conversion *s, const struct mtcu_swim_input *i
     if (mtcu_swim_needs_notice(s))
         mtcu_swim_send_notice(s, (struct attachment){.octets = input->original,
                                                      .whole_size = input->original_size,
-                                                     .name = "message.amqp"});
+                                                     .name = "message.amqp",
+                                                     .is_truncated = input->original_size > 0});
     return mtcu_swim_end(s);
 }
 

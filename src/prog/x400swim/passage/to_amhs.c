@@ -69,6 +69,7 @@ static int describe(struct relay *r)
     r->entry.address = r->link->address;
     r->entry.message_id = conversion_printable(c, r->message.id);
     r->entry.amqp = r->delivery.octets;
+    r->entry.missing_octets = (int64_t)(r->delivery.size - r->delivery.octets.len);
     if (message_count)
         r->entry.amhs = c->result.apdus[0];
     return conversion_add_answers(c, message_count, &r->entry);

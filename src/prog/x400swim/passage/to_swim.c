@@ -24,7 +24,8 @@ struct passage {
     const struct gateway *gateway;
     struct conversion conversion;
     struct mts_apdu apdu;
-    struct slice original; /* the APDU as received; its content is truncated if it is too long */
+    struct slice original;  /* the APDU as received; its content is truncated if it is too long */
+    int64_t missing_octets; /* how much was cut from the original */
     const char *mts_id;
     struct progress progress;
     bool has_new_refusals;
@@ -45,6 +46,8 @@ static int read_octets(struct passage *p, const struct p1_in_result *received,
     struct buf octets;
     size_t head_len;
 
+    if (is_too_long)
+        p->missing_octets = (int64_t)(received->content_len - rest.len);
     buf_init(&octets, PACKED_MAX + (size_t)rest.len);
     if (received->has_content)
         buf_fail(&octets, p1_unedited_prefix(received->stored, received->content_len, &octets));
@@ -252,10 +255,12 @@ static int answer(struct passage *p)
     error = conversion_add_answers(c, 0, &entry);
     if (error)
         return error;
-    if (c->result.is_refused || !has_copies)
+    if (c->result.is_refused || !has_copies) {
         entry.amhs = p->original;
-    else /* An earlier entry has the conversion and its octets. */
+        entry.missing_octets = p->missing_octets;
+    } else { /* An earlier entry has the conversion and its octets. */
         entry.action = describe_answers(&c->result);
+    }
     error = traffic_add(state, &entry, digest_view(&p->progress.apdu));
     if (error || state_flush(state)) {
         context_of(p->gateway)->is_log_failing = true;

@@ -108,12 +108,12 @@ static void print_as_json(const struct traffic_entry *e)
 
     if (gmtime_r(&(time_t){e->time_ms / SECOND_MS}, &utc))
         strftime(time, sizeof(time), "%FT%TZ", &utc);
-    json =
-        json_pack("{s:I, s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:s}", "entry",
-                  (json_int_t)e->number, "time", time, "direction", direction_names[e->direction],
-                  "address", e->address, "message-id", e->message_id, "mts-id", e->mts_id, "ipm-id",
-                  e->ipm_id, "originator", e->originator, "recipients", e->recipients, "priority",
-                  e->priority, "action", e->action, "notice", e->notice);
+    json = json_pack(
+        "{s:I, s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:I}", "entry",
+        (json_int_t)e->number, "time", time, "direction", direction_names[e->direction], "address",
+        e->address, "message-id", e->message_id, "mts-id", e->mts_id, "ipm-id", e->ipm_id,
+        "originator", e->originator, "recipients", e->recipients, "priority", e->priority, "action",
+        e->action, "notice", e->notice, "missing-bytes", (json_int_t)e->missing_octets);
     json_dumpf(json, stdout, 0);
     putchar('\n');
     json_decref(json);
@@ -167,6 +167,14 @@ static void print_size(const char *label, const char *side, const struct traffic
                         .text);
 }
 
+static struct phrase describe_truncation(const struct traffic_entry *e)
+{
+    const struct slice input = e->direction == TRAFFIC_TO_AMHS ? e->amqp : e->amhs;
+
+    return phrase_of("the copy is incomplete: only the first %zu of %lld bytes were kept",
+                     input.len, (long long)input.len + e->missing_octets);
+}
+
 static void print_in_full(const struct traffic_entry *e)
 {
     print_field("entry", phrase_of("%lld", (long long)e->number).text);
@@ -182,6 +190,8 @@ static void print_in_full(const struct traffic_entry *e)
     print_field("action", e->action);
     print_size("AMQP", "amqp", e, e->amqp);
     print_size("AMHS", "amhs", e, e->amhs);
+    if (e->missing_octets)
+        print_field("warning", describe_truncation(e).text);
     if (*e->notice)
         printf("\n%s\n", e->notice);
 }
@@ -193,6 +203,8 @@ static int write_octets(const struct traffic_entry *e, const char *side, struct 
     if (!octets.len)
         return why_set(why, X4_ENOTFOUND, "entry %lld has no %s message", (long long)e->number,
                        side);
+    if (e->missing_octets) /* Such an input is never converted, so the entry has no other side. */
+        complain(EXIT_DONE, "warning: %s", describe_truncation(e).text);
     terminal_expect_data();
     fwrite(octets.p, 1, octets.len, stdout);
     return X4_OK;

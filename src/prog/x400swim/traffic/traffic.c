@@ -15,6 +15,7 @@ static const char tables[] = EDITIONS_SCHEMA
     " address TEXT NOT NULL, message_id TEXT NOT NULL, mts_id TEXT NOT NULL,\n"
     " ipm_id TEXT NOT NULL, originator TEXT NOT NULL, recipients TEXT NOT NULL,\n"
     " priority TEXT NOT NULL, action TEXT NOT NULL, notice TEXT NOT NULL, digest BLOB,\n"
+    " missing_octets INT NOT NULL,\n"
     " answers BLOB NOT NULL, amqp BLOB NOT NULL, amhs BLOB NOT NULL);"
     "CREATE INDEX traffic_time ON traffic (time_ms);"
     "CREATE INDEX traffic_digest ON traffic (digest) WHERE digest NOTNULL;"
@@ -24,12 +25,12 @@ static const char tables[] = EDITIONS_SCHEMA
 
 #define SUMMARY_COLUMNS                                                                            \
     "number, time_ms, direction, address, message_id, mts_id, ipm_id, originator, priority,"       \
-    " recipients, action, notice"
+    " recipients, action, notice, missing_octets"
 #define SUMMARY_MEMBERS(e)                                                                         \
     SQL_VAR((e)->number), SQL_VAR((e)->time_ms), SQL_VAR((e)->direction), SQL_VAR((e)->address),   \
         SQL_VAR((e)->message_id), SQL_VAR((e)->mts_id), SQL_VAR((e)->ipm_id),                      \
         SQL_VAR((e)->originator), SQL_VAR((e)->priority), SQL_VAR((e)->recipients),                \
-        SQL_VAR((e)->action), SQL_VAR((e)->notice)
+        SQL_VAR((e)->action), SQL_VAR((e)->notice), SQL_VAR((e)->missing_octets)
 #define ALL_COLUMNS SUMMARY_COLUMNS ", answers, amqp, amhs"
 #define ALL_MEMBERS(e)                                                                             \
     SUMMARY_MEMBERS(e), SQL_BLOB((e)->answers), SQL_BLOB((e)->amqp), SQL_BLOB((e)->amhs)
@@ -60,7 +61,7 @@ void traffic_delete_expired(const struct gateway *g)
 int traffic_add(struct state *s, const struct traffic_entry *entry, struct slice digest)
 {
     return state_run(s, SQL("INSERT INTO traffic (" ALL_COLUMNS ", digest) VALUES"
-                            " (nullif(?, 0), ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?,"
+                            " (nullif(?, 0), ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?,"
                             " nullif(?, x''))",
                             ALL_MEMBERS(entry), SQL_BLOB(digest)));
 }
@@ -169,7 +170,7 @@ int traffic_list_lost(const struct gateway *g, struct time_span span, struct buf
 {
     struct state *reader = state_reader(g->state);
     struct traffic_search search = {{earliest_held(reader, span.from_ms), span.until_ms}};
-    struct traffic_entry entry;
+    struct traffic_entry entry = {.number = 0};
     struct arena arena;
     int error;
 

@@ -22,6 +22,7 @@ struct traffic_entry {
     const char *message_id; /* of the AMQP message, or the subject of a report or notification */
     const char *recipients; /* separated by commas */
     const char *mts_id, *ipm_id, *originator, *priority, *action, *notice;
+    int64_t missing_octets; /* how much of the end of an oversized input was discarded */
 
     /* The searches for a listing or a subject do not read the remaining members. */
     struct slice amqp, amhs; /* the octets of each side; empty if there was no such message */
