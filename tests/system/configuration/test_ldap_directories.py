@@ -182,6 +182,7 @@ def test_each_tls_failure_has_its_own_cause(world, slapd, tmp_path):
             assert cause in mta.events(20970)[-1]['fields']['detail']
 
 
+@pytest.mark.needs('slapd')
 def test_the_log_has_the_reason_for_a_refused_sign_in(consoles, tmp_path):
     def refused(console, name, password, status, reason):
         assert Client(console).sign_in(name, password).status == status

@@ -4,7 +4,6 @@ import shlex
 from pathlib import Path
 
 import pytest
-import yaml
 from harness.api import Api
 from configuration.test_setup import new_site, say
 
@@ -67,9 +66,10 @@ def test_what_setup_creates(centre):
     assert 'to SWIM' not in centre.run('route', 'IUTAMHAA')[1]
 
     file = centre.config.parent / 'swim.yaml'
-    node = yaml.safe_load(file.read_text())
-    assert (node['broker-user'], node['broker-password']) == ('amhs', PASSWORD)
-    assert node['p1-listen'] == f'127.0.0.1:{connector["remote-port"]}'
+    lines = file.read_text().splitlines()
+    assert 'broker-user: amhs' in lines
+    assert r'broker-password: "correct: \"horse\" # battery"' in lines
+    assert f'p1-listen: "127.0.0.1:{connector["remote-port"]}"' in lines
     assert file.stat().st_mode & 0o077 == 0
     assert f'x400swim -c {file}' in centre.answer and 'horse' not in centre.answer
 
