@@ -42,6 +42,7 @@ class MockBroker(contextlib.AbstractContextManager):
         self.queues = collections.defaultdict(collections.deque)  # of octets
         self.behaviours = collections.defaultdict(lambda: ACCEPT)
         self.rejected_text = None  # Messages that contain these octets are rejected, whatever their queue.
+        self.rejection_seconds = 0  # how long the broker takes to reject such a message
         self.fatal_text = None  # A message that contains these octets makes the broker drop the connection.
         self.transfers = collections.Counter()  # from senders, by queue, whatever their outcome
         self.deliveries = collections.Counter()  # to receivers, by queue
@@ -194,6 +195,7 @@ class ServedClient(Peer):
             delivery, octets = arrival
             behaviour = self.broker.behaviours[name]
             if self.broker.rejected_text and self.broker.rejected_text in octets:
+                time.sleep(self.broker.rejection_seconds)
                 behaviour = REJECT
             self.broker.transfers[name] += 1
             if self.broker.fatal_text and self.broker.fatal_text in octets:

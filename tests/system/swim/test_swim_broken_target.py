@@ -27,6 +27,19 @@ def wait_deferrals(x, count):
     wait_for(lambda: deferrals(x) >= count, f'{count} deferrals')
 
 
+def assert_passes_backlog(x, size):
+    """The time limit applies to each tenth of the backlog, because a slow host needs minutes for it all."""
+    def tried():
+        return len({event['fields']['mts-id'] for event in x.gateway.events(DEFERRED_TO_MTA)})
+
+    with x.gateway.paused():
+        x.tester.transfer(*(x.tester.ats(outward('WAITS', to=[AT_SECOND])) for _ in range(size)))
+        x.tester.file(outward('PASSES'))
+    for goal in range(0, size, size // 10):
+        wait_for(lambda goal=goal: tried() > goal, f'more than {goal} messages have been tried', every=0.5)
+    assert x.take()[0].body == 'PASSES'
+
+
 @pytest.mark.parametrize('fault', ['missing queue', 'dropped connections'])
 def test_a_large_backlog_does_not_hold_up_the_other_targets(swim, fault):
     """Trying many messages takes longer than the retry interval, and older messages go first."""
@@ -36,10 +49,14 @@ def test_a_large_backlog_does_not_hold_up_the_other_targets(swim, fault):
     else:
         x.broker.fatal_text = b'WAITS'
     x.gateway.restart()
-    with x.gateway.paused():
-        x.tester.transfer(*(x.tester.ats(outward('WAITS', to=[AT_SECOND])) for _ in range(1500)))
-        x.tester.file(outward('PASSES'))
-    assert x.take()[0].body == 'PASSES'
+    assert_passes_backlog(x, 1500)
+
+
+def test_slow_rejections_do_not_hold_up_the_other_targets(swim):
+    """At the minimum spacing of the retries, one of the rejected messages would always be due."""
+    x = swim()
+    x.broker.rejected_text, x.broker.rejection_seconds = b'WAITS', 0.2
+    assert_passes_backlog(x, 50)
 
 
 def test_a_rejected_message_does_not_block_its_target(swim):
