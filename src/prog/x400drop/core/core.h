@@ -23,6 +23,7 @@
 #include "oraddr/oraddr.h"
 #include "os/clock/clock.h"
 #include "prog/x400drop/core/context.h"
+#include "prog/x400drop/core/watched_files.h"
 
 enum {
     DROP_RETRY_MS = 5000, /* the first pause after a failure */
@@ -45,7 +46,7 @@ struct partner {
     json_t *configured_addresses;      /* as in the configuration; may be AFTN addresses */
     const char *unmapped_aftn_address; /* set to the first address if x400d cannot map it */
 
-    json_t *watched; /* the state of each file in "out"; see pick.c */
+    struct watched_files watched; /* the state of each file in "out"; see pick.c */
     /* The number of files in "out" that are held because of their name, marker or content. */
     size_t held_count;
     int64_t retry_ms, pause_ms; /* when to send again after a failure, and the current back-off */

@@ -87,21 +87,22 @@ bool ats_file_is_bulletin(const struct drop *d, const char *name)
     return conf_count(&d->station->settings, "bulletin-to") > 0 && has_bulletin_name(name);
 }
 
-int ats_file_peek(struct drop *d, const char *name, json_t *notes)
+int ats_file_peek(struct drop *d, struct watched_file *file)
 {
     struct slice octets;
-    const int error = load(d, name, &octets);
+    const int error = load(d, file->name, &octets);
 
     if (error)
         return error;
-    if (ats_file_is_bulletin(d, name)) {
+    file->is_peeked = true;
+    if (ats_file_is_bulletin(d, file->name)) {
         /* A bulletin has no end signal to wait for. */
-        json_object_set_new(notes, "has-end", json_boolean(octets.len > 0));
-        json_object_set_new(notes, "priority", json_integer(ATS_GG));
+        file->has_end = octets.len > 0;
+        file->priority = ATS_GG;
         return X4_OK;
     }
-    json_object_set_new(notes, "has-end", json_boolean(strip_ending(&octets)));
-    json_object_set_new(notes, "priority", json_integer(priority_of(octets)));
+    file->has_end = strip_ending(&octets);
+    file->priority = priority_of(octets);
     return X4_OK;
 }
 

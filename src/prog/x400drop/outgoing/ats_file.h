@@ -10,8 +10,8 @@
 /* Returns true if the file is a weather bulletin (IWXXM) instead of an AFTN message. It is sent
  * unchanged to the addressees in the setting bulletin-to. */
 bool ats_file_is_bulletin(const struct drop *d, const char *name);
-/* Reads a file in "out", and stores its "priority" (enum ats_priority) and "has-end" in notes. */
-int ats_file_peek(struct drop *d, const char *name, json_t *notes);
+/* Reads a file in "out", and records its priority and whether it has an end-of-message signal. */
+int ats_file_peek(struct drop *d, struct watched_file *file);
 /* Adds "ats" and the mapped "addressees" to the new record of a file in "out", so that a retry does
  * not depend on the address tables. If the file cannot be sent, the reason is stored as "refusal"
  * in "own". */

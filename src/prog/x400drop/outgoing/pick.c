@@ -26,7 +26,7 @@
 enum { WATCHED_MAX = 100000 };
 
 struct candidate {
-    const char *name; /* a key of partner.watched */
+    struct watched_file *seen; /* an entry of partner.watched */
     struct timespec modified;
     enum ats_priority priority;
     bool must_wait, is_new;
@@ -36,7 +36,7 @@ struct listing {
     int64_t now_ms; /* shared by all files, so that those written together settle together */
     struct partner *partner;
     pick_fn *take;
-    json_t *watched; /* becomes partner.watched; see update_observation() */
+    struct watched_files watched; /* becomes partner.watched; see update_observation() */
     struct buf candidates;
     unsigned held;          /* a bit for each ATS priority that is held back */
     struct failure problem; /* why the first unsendable file cannot be sent */
@@ -135,46 +135,65 @@ static void note_problem(struct listing *s, const char *name, const char *what)
     s->partner->is_held_only_for_name = false;
 }
 
-static void note_problem_if_old(struct drop *d, struct listing *s, const char *name,
+static void note_problem_if_old(struct drop *d, struct listing *s, const struct watched_file *seen,
                                 const char *what)
 {
-    const int64_t arrived_ms = x4_json_int(json_object_get(s->watched, name), "came-ms");
-
-    if (s->now_ms - arrived_ms >= conf_int(&d->settings, "out-alarm") * SECOND_MS)
-        note_problem(s, name, what);
+    if (s->now_ms - seen->arrived_ms >= conf_int(&d->settings, "out-alarm") * SECOND_MS)
+        note_problem(s, seen->name, what);
 }
 
-static bool has_settled(struct drop *d, struct listing *s, const char *name, const char *setting)
+static bool has_settled(struct drop *d, struct listing *s, const struct watched_file *seen,
+                        const char *setting)
 {
-    const json_t *seen = json_object_get(s->watched, name);
-
-    if (s->now_ms >= x4_json_int(seen, "since-ms") + conf_int(&d->settings, setting) * SECOND_MS)
+    if (s->now_ms >= seen->since_ms + conf_int(&d->settings, setting) * SECOND_MS)
         return true;
-    if (x4_json_flag(seen, "has-changed"))
-        note_problem_if_old(d, s, name, "the file is still being written");
+    if (seen->has_changed)
+        note_problem_if_old(d, s, seen, "the file is still being written");
     d->has_pending_files = true;
     return false;
 }
 
-/* Returns the cached state of a file. When the file changes, that state is reset, except for the
- * file's age. The age counts from the inode's change time, so that a restart does not reset it. */
-static json_t *update_observation(struct listing *s, const char *name, const struct stat *about)
+/* A changed file keeps only the age from its `earlier` entry. The age of a new file counts from the
+ * inode's change time, so that a restart does not reset it. */
+static struct watched_file *new_observation(const struct listing *s, const char *name,
+                                            const struct stat *about,
+                                            const struct watched_file *earlier)
 {
-    json_t *seen = json_object_get(s->partner->watched, name);
+    struct watched_file *seen = watched_file_new(name, state_of(about).text);
     const int64_t age_ms = clock_wall_ms() - about->st_ctime * SECOND_MS;
-    json_int_t arrived_ms = s->now_ms;
 
-    if (json_object_size(seen))
-        arrived_ms = x4_json_int(seen, "came-ms");
+    if (!seen)
+        return NULL;
+    seen->since_ms = seen->arrived_ms = s->now_ms;
+    seen->has_changed = earlier != NULL;
+    if (earlier)
+        seen->arrived_ms = earlier->arrived_ms;
     else if (age_ms > 0)
-        arrived_ms -= age_ms;
-    if (x4_json_text_is(seen, "state", state_of(about).text))
-        json_incref(seen);
-    else
-        seen =
-            json_pack("{s:I, s:s, s:I, s:b}", "came-ms", arrived_ms, "state", state_of(about).text,
-                      "since-ms", (json_int_t)s->now_ms, "has-changed", json_object_size(seen) > 0);
-    if (json_object_set_new_nocheck(s->watched, name, seen))
+        seen->arrived_ms -= age_ms;
+    return seen;
+}
+
+static bool is_unchanged(const struct watched_file *seen, const struct stat *about)
+{
+    return strcmp(seen->state, state_of(about).text) == 0;
+}
+
+/* Moves a file's entry from the previous listing to this one, or creates it. Returns NULL if there
+ * is no memory. */
+static struct watched_file *update_observation(struct listing *s, const char *name,
+                                               const struct stat *about)
+{
+    struct watched_file *seen = watched_files_remove(&s->partner->watched, name);
+
+    if (seen && seen->is_taken)
+        watched_file_free(&seen);
+    if (!seen || !is_unchanged(seen, about)) {
+        struct watched_file *earlier = seen;
+
+        seen = new_observation(s, name, about, earlier);
+        watched_file_free(&earlier);
+    }
+    if (!seen || !watched_files_add(&s->watched, seen))
         return NULL;
     return seen;
 }
@@ -182,24 +201,23 @@ static json_t *update_observation(struct listing *s, const char *name, const str
 /* An ATS file becomes a candidate even if it is not ready, so that it keeps its place in the order.
  * No file is sent in the round in which it is first seen, because that listing may have missed an
  * earlier file. A file without an end-of-message signal is eventually picked up and rejected. */
-static int examine_ats_file(struct drop *d, struct listing *s, const char *name, bool is_unmarked)
+static int examine_ats_file(struct drop *d, struct listing *s, struct watched_file *seen,
+                            bool is_unmarked)
 {
-    json_t *seen = json_object_get(s->watched, name);
-    struct candidate c = {json_object_iter_key(json_object_iter_at(s->watched, name)),
-                          .is_new = !json_object_get(seen, "priority")};
-    const int error = c.is_new ? ats_file_peek(d, name, seen) : X4_OK;
-    const bool has_end = x4_json_flag(seen, "has-end");
+    struct candidate c = {seen, .is_new = !seen->is_peeked};
+    const int error = c.is_new ? ats_file_peek(d, seen) : X4_OK;
+    const bool has_end = seen->has_end;
     const bool is_truncated = !has_end && conf_enum(&s->partner->settings, "check");
 
     if (error && error != X4_ENOTFOUND)
-        note_problem(s, name, "the file cannot be read");
-    c.priority = (enum ats_priority)x4_json_int(seen, "priority");
+        note_problem(s, seen->name, "the file cannot be read");
+    c.priority = seen->priority;
     c.must_wait = c.is_new || is_unmarked;
     if (c.priority != ATS_SS || !has_end) {
-        if (!has_settled(d, s, name, is_truncated ? "settle-unseen" : "settle"))
+        if (!has_settled(d, s, seen, is_truncated ? "settle-unseen" : "settle"))
             c.must_wait = true;
     }
-    if (c.priority == ATS_SS && is_truncated && has_settled(d, s, name, "settle"))
+    if (c.priority == ATS_SS && is_truncated && has_settled(d, s, seen, "settle"))
         s->partner->has_truncated_distress = true;
     if (c.is_new && has_end)
         d->has_more = true;
@@ -218,10 +236,12 @@ static int examine_file(struct drop *d, int folder, const char *name, void *list
     const char *hold_reason = name_hold_reason(d, name);
     /* Files with unsendable names may fill only half of the table. */
     const size_t watched_limit = hold_reason ? WATCHED_MAX / 2 : WATCHED_MAX;
-    const json_t *seen;
+    struct watched_file *seen;
     struct stat about;
 
-    if (json_object_size(s->watched) >= watched_limit)
+    if (s->watched.count >= watched_limit)
+        return X4_OK;
+    if (watched_files_find(&s->watched, name)) /* A file that was replaced can be listed twice. */
         return X4_OK;
     if (matches_any(d, "ignore", name) || marks_a_file(d, folder, name))
         return X4_OK;
@@ -231,23 +251,23 @@ static int examine_file(struct drop *d, int folder, const char *name, void *list
     if (!seen)
         return drop_fail(d, X4_ENOMEM, "out of memory");
     if (hold_reason && !failure_is_set(&s->problem)) {
-        note_problem_if_old(d, s, name, hold_reason);
+        note_problem_if_old(d, s, seen, hold_reason);
         s->partner->is_held_only_for_name = true;
     }
     if (hold_reason) {
         s->partner->held_count++;
         return X4_OK;
     }
-    hold_reason = x4_json_text(seen, "objection");
+    hold_reason = seen->objection;
     if (!hold_reason && S_ISREG(about.st_mode) && lacks_marker(d, folder, name, &about))
         hold_reason = "the marker file is missing";
     if (hold_reason) {
         s->partner->held_count++;
-        note_problem_if_old(d, s, name, hold_reason);
+        note_problem_if_old(d, s, seen, hold_reason);
     }
     if (d->station && S_ISREG(about.st_mode) && about.st_nlink == 1)
-        return examine_ats_file(d, s, name, hold_reason != NULL);
-    if (hold_reason || !has_settled(d, s, name, "settle"))
+        return examine_ats_file(d, s, seen, hold_reason != NULL);
+    if (hold_reason || !has_settled(d, s, seen, "settle"))
         return X4_OK;
     if (!S_ISREG(about.st_mode)) {
         note_problem(s, name,
@@ -255,28 +275,27 @@ static int examine_file(struct drop *d, int folder, const char *name, void *list
     } else if (about.st_nlink > 1) {
         note_problem(s, name, "the file has more than one hard link");
     } else {
-        const struct candidate candidate = {
-            json_object_iter_key(json_object_iter_at(s->watched, name)), about.st_mtim};
+        const struct candidate candidate = {seen, about.st_mtim};
 
         buf_append(&s->candidates, &candidate, sizeof(candidate));
     }
     return X4_OK;
 }
 
-static bool is_complete(struct drop *d, struct listing *s, const char *name, int fd)
+static bool is_complete(struct drop *d, struct listing *s, const struct watched_file *seen, int fd)
 {
     const enum writers writers = writers_of(fd);
 
     if (writers == SOME_WRITER)
-        note_problem_if_old(d, s, name, "another program has the file open for writing");
-    if (writers != WRITERS_UNSEEN || x4_json_flag(json_object_get(s->watched, name), "has-end"))
+        note_problem_if_old(d, s, seen, "another program has the file open for writing");
+    if (writers != WRITERS_UNSEEN || seen->has_end)
         return writers != SOME_WRITER;
     if (!d->has_warned_of_unseen_writers)
         LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_WRITERS_UNSEEN,
-                  EV_STR("partner", s->partner->name), EV_STR("file", name),
+                  EV_STR("partner", s->partner->name), EV_STR("file", seen->name),
                   EV_INT("seconds", conf_int(&d->settings, "settle-unseen")));
     d->has_warned_of_unseen_writers = true;
-    return has_settled(d, s, name, "settle-unseen");
+    return has_settled(d, s, seen, "settle-unseen");
 }
 
 /* A large file remains in "out" until the worker has sent the previous one. */
@@ -292,31 +311,38 @@ static bool waits_for_worker(struct drop *d, const struct listing *s, int fd)
     return true;
 }
 
-/* Checks the file's content. A large file is scanned over several turns; the scanner owns no
- * memory, so its state is saved in between as a byte string. The reason for holding a file is saved
- * too, so that the file is read only once. */
-static bool passes_scan(struct drop *d, struct listing *s, const char *name, int fd,
+/* The scanner owns no memory, so it can be copied. Without a copy, the next turn starts again. */
+static void save_scan(struct watched_file *seen, const struct edi_scan *scan)
+{
+    if (!seen->scan)
+        seen->scan = malloc(sizeof(*scan));
+    if (seen->scan)
+        *seen->scan = *scan;
+}
+
+/* Checks the file's content. A large file is scanned over several turns. The reason for holding a
+ * file is saved, so that the file is read only once. */
+static bool passes_scan(struct drop *d, struct listing *s, struct watched_file *seen, int fd,
                         struct edi_scan *scan)
 {
-    json_t *seen = json_object_get(s->watched, name);
-    const char *saved_scan = json_string_value(json_object_get(seen, "scan"));
+    const char *name = seen->name;
     const struct ipm_source file = descriptor_source(&fd, (uint64_t)lseek(fd, 0, SEEK_END));
     const char *hold_reason;
     int error;
 
-    if (saved_scan)
-        memcpy(scan, saved_scan, sizeof(*scan));
+    if (seen->scan)
+        *scan = *seen->scan;
     error = edi_scan_source(scan, &file, d->overtake ? DROP_LARGE_FILE : file.len);
     if (error == X4_EAGAIN)
-        json_object_set_new(seen, "scan", json_stringn_nocheck((const char *)scan, sizeof(*scan)));
+        save_scan(seen, scan);
     if (!error)
         error = envelope_check(d, s->partner, scan);
     if (!error && edi_scan_verdict(scan) == EDI_OTHER)
         error = envelope_check_vda(d, s->partner, &file);
-    if (!error && edi_scan_verdict(scan) == EDI_OTHER && !x4_json_flag(seen, "has-passed"))
-        error = envelope_check_xml(d, s->partner, name, &file, x4_json_text_or(seen, "state", ""));
+    if (!error && edi_scan_verdict(scan) == EDI_OTHER && !seen->has_passed)
+        error = envelope_check_xml(d, s->partner, name, &file, seen->state);
     if (!error) {
-        json_object_set_new(seen, "has-passed", json_true());
+        seen->has_passed = true;
         return true;
     }
     if (error == X4_EAGAIN) {
@@ -331,17 +357,18 @@ static bool passes_scan(struct drop *d, struct listing *s, const char *name, int
     hold_reason = d->context->failure.reason;
     LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_HELD, EV_STR("partner", s->partner->name),
               EV_STR("file", name), EV_STR("detail", hold_reason));
-    json_object_set_new(seen, "objection", json_string(hold_reason));
+    seen->objection = strdup(hold_reason);
     s->partner->held_count++;
-    note_problem_if_old(d, s, name, hold_reason);
+    note_problem_if_old(d, s, seen, hold_reason);
     return false;
 }
 
 /* Starts the submission of a file. A file in unknown/out is instead moved to its recipient's "out"
  * folder, and is sent in that partner's turn. */
-static int take_or_forward(struct drop *d, struct listing *s, const char *name,
+static int take_or_forward(struct drop *d, struct listing *s, struct watched_file *seen,
                            const struct stat *about, const struct edi_scan *scan)
 {
+    const char *name = seen->name;
     const struct path path = path_of("%s/out/%s", s->partner->name, name);
     const struct partner *recipient = envelope_recipient(d, &scan->first);
     const char *marker = conf_str(&d->settings, "out-marker");
@@ -358,10 +385,10 @@ static int take_or_forward(struct drop *d, struct listing *s, const char *name,
         if (!error)
             d->has_more = true;
         if (error == X4_EEXIST)
-            note_problem_if_old(d, s, name,
+            note_problem_if_old(d, s, seen,
                                 "a file with the same name is already in the partner's out folder");
         else
-            json_object_clear(json_object_get(s->watched, name));
+            seen->is_taken = true;
         return error == X4_EEXIST ? X4_OK : error;
     }
     error = s->take(d, s->partner, name, about, edi_scan_verdict(scan));
@@ -372,31 +399,32 @@ static int take_or_forward(struct drop *d, struct listing *s, const char *name,
     if (edi_scan_verdict(scan) == EDI_MISCOUNTED && conf_enum(&s->partner->settings, "check"))
         LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_MISCOUNTED,
                   EV_STR("partner", s->partner->name), EV_STR("file", name));
-    json_object_clear(json_object_get(s->watched, name));
+    seen->is_taken = true;
     return error;
 }
 
 /* On success, *about has the current attributes of the file. */
-static bool is_ready_to_send(struct drop *d, struct listing *s, const char *name, int fd,
+static bool is_ready_to_send(struct drop *d, struct listing *s, struct watched_file *seen, int fd,
                              struct edi_scan *scan, struct stat *about)
 {
-    const bool is_aftn_message = d->station && !ats_file_is_bulletin(d, name);
+    const bool is_aftn_message = d->station && !ats_file_is_bulletin(d, seen->name);
 
-    if (!is_complete(d, s, name, fd) || waits_for_worker(d, s, fd))
+    if (!is_complete(d, s, seen, fd) || waits_for_worker(d, s, fd))
         return false;
-    if (!is_aftn_message && !passes_scan(d, s, name, fd, scan))
+    if (!is_aftn_message && !passes_scan(d, s, seen, fd, scan))
         return false;
     /* The writer may not have flushed the file, and a retry after a power failure needs all data.
      */
     if (!durable_flush(fd) || fstat(fd, about)) {
-        note_problem(s, name, strerror(errno));
+        note_problem(s, seen->name, strerror(errno));
         return false;
     }
     return true;
 }
 
-static int take_if_ready(struct drop *d, struct listing *s, const char *name)
+static int take_if_ready(struct drop *d, struct listing *s, struct watched_file *seen)
 {
+    const char *name = seen->name;
     const int fd = file_open(d->context, path_of("%s/out/%s", s->partner->name, name), O_RDONLY);
     struct edi_scan scan = {.offset = 0};
     struct stat about;
@@ -409,12 +437,11 @@ static int take_if_ready(struct drop *d, struct listing *s, const char *name)
                                           : d->context->failure.reason);
         return X4_OK;
     }
-    is_ready = is_ready_to_send(d, s, name, fd, &scan, &about);
+    is_ready = is_ready_to_send(d, s, seen, fd, &scan, &about);
     close(fd);
-    if (!is_ready ||
-        !x4_json_text_is(json_object_get(s->watched, name), "state", state_of(&about).text))
+    if (!is_ready || !is_unchanged(seen, &about))
         return X4_OK;
-    return take_or_forward(d, s, name, &about, &scan);
+    return take_or_forward(d, s, seen, &about, &scan);
 }
 
 /* An ATS message that cannot be sent yet holds back later messages of its priority, or of all
@@ -424,18 +451,16 @@ static int take_in_order(struct drop *d, struct listing *s, const struct candida
 {
     const bool is_priority_held = s->held & 1u << c->priority;
     const bool can_block_others = c->priority != ATS_SS || c->is_new;
-    bool is_still_in_folder;
     int error = X4_OK;
 
     if (!c->must_wait && !is_priority_held)
-        error = take_if_ready(d, s, c->name);
+        error = take_if_ready(d, s, c->seen);
     if (!d->station)
         return error;
     /* A truncated bulletin is held indefinitely, so later files must be able to pass it. */
-    if (x4_json_text(json_object_get(s->watched, c->name), "objection"))
+    if (c->seen->objection)
         return error;
-    is_still_in_folder = json_object_size(json_object_get(s->watched, c->name)) > 0;
-    if (is_still_in_folder && can_block_others)
+    if (!c->seen->is_taken && can_block_others)
         s->held |= c->priority ? 1u << c->priority : ~0u;
     return error;
 }
@@ -452,7 +477,7 @@ static int oldest_first(const void *x, const void *y)
         return a->modified.tv_sec < b->modified.tv_sec ? -1 : 1;
     if (a->modified.tv_nsec != b->modified.tv_nsec)
         return a->modified.tv_nsec < b->modified.tv_nsec ? -1 : 1;
-    return strverscmp(a->name, b->name);
+    return strverscmp(a->seen->name, b->seen->name);
 }
 
 int pick_fail_if_misplaced(struct drop *d, int folder, const char *name, void *place)
@@ -470,8 +495,7 @@ int pick_fail_if_misplaced(struct drop *d, int folder, const char *name, void *p
 
 int pick_files(struct drop *d, struct partner *partner, pick_fn *take)
 {
-    struct listing s = {
-        .now_ms = clock_ms(), .partner = partner, .take = take, .watched = json_object()};
+    struct listing s = {.now_ms = clock_ms(), .partner = partner, .take = take};
     struct candidate *candidates;
     size_t count;
     int64_t until_ms;
@@ -480,7 +504,7 @@ int pick_files(struct drop *d, struct partner *partner, pick_fn *take)
     partner->held_count = 0;
     buf_init(&s.candidates, WATCHED_MAX * sizeof(*candidates));
     error = folder_each(d, path_of("%s/out", partner->name), examine_file, &s);
-    json_decref(partner->watched);
+    watched_files_clear(&partner->watched);
     partner->watched = s.watched;
     candidates = (void *)s.candidates.p;
     count = s.candidates.len / sizeof(*candidates);

@@ -360,7 +360,7 @@ void settings_free(struct drop *d)
     for (size_t i = 0; i < d->partner_count; i++) {
         conf_node_free(&d->partners[i].settings);
         json_decref(d->partners[i].configured_addresses);
-        json_decref(d->partners[i].watched);
+        watched_files_clear(&d->partners[i].watched);
         arena_free(&d->partners[i].xml_memory);
     }
     conf_node_free(&d->provider.settings);
