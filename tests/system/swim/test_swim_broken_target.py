@@ -36,7 +36,7 @@ def assert_passes_backlog(x, size):
         x.tester.transfer(*(x.tester.ats(outward('WAITS', to=[AT_SECOND])) for _ in range(size)))
         x.tester.file(outward('PASSES'))
     for goal in range(0, size, size // 10):
-        wait_for(lambda goal=goal: tried() > goal, f'more than {goal} messages have been tried', every=0.5)
+        wait_for(lambda goal=goal: tried() > goal, f'more than {goal} messages are tried', 60, every=0.5)
     assert x.take()[0].body == 'PASSES'
 
 
@@ -52,11 +52,12 @@ def test_a_large_backlog_does_not_hold_up_the_other_targets(swim, fault):
     assert_passes_backlog(x, 1500)
 
 
-def test_slow_rejections_do_not_hold_up_the_other_targets(swim):
+@pytest.mark.parametrize(('seconds', 'size'), [(0.2, 50), (2, 10)])
+def test_slow_rejections_do_not_hold_up_the_other_targets(swim, seconds, size):
     """At the minimum spacing of the retries, one of the rejected messages would always be due."""
     x = swim()
-    x.broker.rejected_text, x.broker.rejection_seconds = b'WAITS', 0.2
-    assert_passes_backlog(x, 50)
+    x.broker.rejected_text, x.broker.rejection_seconds = b'WAITS', seconds
+    assert_passes_backlog(x, size)
 
 
 def test_a_rejected_message_does_not_block_its_target(swim):

@@ -313,18 +313,19 @@ bool x400_send_keeps_place(const struct x400_assoc *a)
            item->retries_in_place < RETRIES_IN_PLACE + (extras < EXTRAS_MAX ? extras : EXTRAS_MAX);
 }
 
-/* A gateway defers a message by aborting the association, so each retry includes a new bind. Long
- * samples are capped, because one timeout at the broker must not postpone a whole backlog. */
+/* A gateway defers a message by aborting the association, so each retry includes a new bind.
+ * Outliers are capped, because one timeout at the broker must not postpone a whole backlog. */
 static void measure_deferral(const struct x400_assoc *a)
 {
-    enum { LONGEST_SAMPLE_MS = 500, SAMPLES_AVERAGED = 8 };
+    enum { TOLERANCE_MS = 500, SAMPLES_AVERAGED = 8 };
     struct x400_connector *c = a->connector;
+    const int64_t longest_ms = c->deferral_ms + TOLERANCE_MS;
     int64_t sample_ms = x400_now(c->x) - c->called_at;
 
     if (a->sent > 0) /* The time includes other messages. */
         return;
-    if (sample_ms > LONGEST_SAMPLE_MS)
-        sample_ms = LONGEST_SAMPLE_MS;
+    if (sample_ms > longest_ms)
+        sample_ms = longest_ms;
     c->deferral_ms += (sample_ms - c->deferral_ms) / SAMPLES_AVERAGED;
 }
 
@@ -333,7 +334,7 @@ static void measure_deferral(const struct x400_assoc *a)
  * mail. The retries are therefore spaced so that they take at most a third of the time. */
 static int64_t retry_delay_for_target(const struct x400_connector *c)
 {
-    const int64_t backlog = (int64_t)c->base.queue->waiting_count;
+    const int64_t backlog = (int64_t)c->base.queue->waiting_count + 1; /* with this message */
     int64_t spacing_ms = 3 * c->deferral_ms;
 
     if (spacing_ms < TARGET_RETRY_SPACING_MS)
