@@ -229,6 +229,7 @@ class Client:
     def drain(self, queue):
         """Removes and returns all that the queue holds now. A marker of the lowest priority shows the end."""
         marker = str(uuid.uuid4())
-        self.send(queue, proton.Message(id=marker, body='marker', priority=0, durable=True))
+        # A durable marker would reappear if the broker were killed before it has stored the settlement.
+        self.send(queue, proton.Message(id=marker, body='marker', priority=0, durable=False))
         with self.link(queue, sends=False) as link:
             return list(itertools.takewhile(lambda message: message.id != marker, iter(link.receive, None)))
