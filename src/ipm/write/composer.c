@@ -22,8 +22,10 @@ void composer_free(struct composer *c)
 
 void composer_fail(struct composer *c, int error)
 {
-    if (!c->error)
-        c->error = error;
+    if (c->error)
+        return;
+    /* Callers retry after a lack of memory, but the arena would reach its limit again. */
+    c->error = error == X4_ENOMEM ? arena_error(&c->arena) : error;
 }
 
 void *composer_alloc(struct composer *c, size_t count, size_t size)

@@ -19,7 +19,7 @@ struct ipm_written {
     uint64_t replaced;         /* number of characters missing from the chosen character sets */
 };
 
-/* Errors: as for ipm_compose(), X4_ELIMIT, and read errors from the sources. */
+/* Errors: as for ipm_compose(), and read errors from the sources. */
 int ipm_write(const struct ipm_message *message, struct arena *arena, struct ipm_written *out);
 /* Encodes an EDI message (X.435) from the identifier, the originator and the first recipient, using
  * the first part as the interchange. If any notification is requested, all kinds are requested.
@@ -45,7 +45,8 @@ int ipm_check_part(const struct ipm_source *tlv);
 
 /* Appends the content (the TLV of InformationObject) to out. Errors: X4_EINVAL if a field cannot be
  * written as its type demands, X4_EBOUNDS, X4_EMISSING if this_ipm is missing, X4_ESYNTAX if an
- * address cannot be read, X4_ENOMEM. After an error out holds what it held before. */
+ * address cannot be read, X4_ELIMIT if the heading is too large, X4_ENOMEM. After an error out
+ * holds what it held before. */
 int ipm_compose(const struct ipm_message *message, struct buf *out);
 
 /* Returns P22 if the message uses features that P2 lacks (extended body parts or extensions). O/R

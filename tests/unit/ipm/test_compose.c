@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Writing contents, and reading back what was written. */
 #include "base/error.h"
+#include "base/limits.h"
 #include "ipm/open/open.h"
 #include "ipm/write/write.h"
 #include "text/charset.h"
@@ -526,6 +527,24 @@ static void too_little_room(void **state)
     }
 }
 
+/* Gateways retry after X4_ENOMEM, so a message that can never fit needs a different error. */
+static void a_heading_beyond_the_memory_limit(void **state)
+{
+    struct fixture *f = *state;
+    const size_t count = LIMIT_ENVELOPE_ARENA / sizeof(struct or_name) + 1;
+    struct ipm_person *people = test_calloc(count, sizeof(*people));
+    struct ipm_message message = whole;
+    struct ipm_written written;
+
+    for (size_t i = 0; i < count; i++)
+        people[i].address = ADDRESS;
+    message.to = (struct ipm_people){people, count};
+    assert_int_equal(ipm_write(&message, &f->arena, &written), X4_ELIMIT);
+    message.to.count = LIMIT_RECIPIENTS;
+    assert_int_equal(ipm_write(&message, &f->arena, &written), X4_OK);
+    test_free(people);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int main(void)
@@ -546,6 +565,7 @@ int main(void)
         TEST(refuses_what_cannot_be_written),
         TEST(refuses_bad_notifications),
         TEST(too_little_room),
+        TEST(a_heading_beyond_the_memory_limit),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
