@@ -369,6 +369,21 @@ static void carry_over_faults(json_t *reported, const json_t *last)
                             "other-side", x4_json_text(other_side, "problem") ? other_side : NULL));
 }
 
+/* Appends the fault of a further direction to the text `why`, which is consumed. */
+static json_t *add_fault(json_t *why, const struct direction *direction, const char *reason)
+{
+    json_t *both;
+
+    if (strstr(json_string_value(why), reason)) /* for example, a full disk */
+        return why;
+    both = json_sprintf("%s. Mail %s also keeps failing: %s", json_string_value(why),
+                        direction->words, reason);
+    if (!both)
+        return why;
+    json_decref(why);
+    return both;
+}
+
 static json_t *observation_from_report(json_t *reported, int64_t now_ms)
 {
     const json_t *other_side = json_object_get(reported, "other-side");
@@ -384,12 +399,16 @@ static json_t *observation_from_report(json_t *reported, int64_t now_ms)
         why = control_text(slice_str(problem));
         link_fault = json_object_get(other_side, "link-fault");
     }
-    for (const struct direction *w = directions; !why && w->name; w++) {
+    for (const struct direction *w = directions; !problem && w->name; w++) {
         const json_t *given = json_object_get(flows, w->name);
         const struct flow flow = flow_from_json(given);
 
         if (flow.failing_since_ms <= 0 || !flow_keeps_failing(&flow, now_ms))
             continue;
+        if (why) {
+            why = add_fault(why, w, flow.why);
+            continue;
+        }
         awaits_mail = json_object_get(given, "awaits-mail");
         link_fault = json_object_get(given, "link-fault");
         since_ms = flow.failing_since_ms;

@@ -91,6 +91,21 @@ def test_health_names_a_broken_target_until_it_works_again(swim):
     assert x.health().startswith('X400 OK')
 
 
+def test_the_alert_names_the_faults_of_both_directions(swim):
+    def missing_queues():
+        text = str(alerts(x, 'gateway-blocked'))
+        return {queue for queue in (FIRST, SECOND, SOURCE) if f'no queue {queue}' in text}
+
+    x = swim()
+    x.broker.behave(SECOND, MISSING)
+    x.broker.behave(SOURCE, MISSING)
+    x.broker.kill()
+    x.broker.start()
+    wait_for(lambda: missing_queues() == {SECOND, SOURCE}, 'both faults', every=0.2)
+    x.broker.behave(SOURCE, ACCEPT)
+    wait_for(lambda: missing_queues() == {SECOND}, 'only the remaining fault', every=0.2)
+
+
 def test_tracking_points_to_the_traffic_log(swim):
     x = swim()
     message = x.publish(inward('NO RECIPIENT', []))
