@@ -194,6 +194,17 @@ def test_tls_and_plain_ports_are_told_apart(swim):
         wait_fault(site, 'TLS with the broker', "the broker's TLS port")
 
 
+def test_a_broker_that_closes_without_an_answer_may_be_stopping(swim):
+    with socket.create_server((BROKER_HOST, 0)) as server:
+        server.settimeout(HANGS)
+        site = swim(node={'broker': f'amqp://{BROKER_HOST}:{server.getsockname()[1]}',
+                          'broker-trust-anchors': None})
+        connection, _ = server.accept()
+        with connection:
+            assert connection.recv(MIB).startswith(b'AMQP')
+        wait_fault(site, 'unless it is stopping or starting', 'AMQP 1.0 is enabled')
+
+
 def test_a_mechanism_that_the_broker_lacks_is_named(swim):
     site = swim(node={'broker-user': None, 'broker-password': None})
     wait_fault(site, 'does not offer authentication with SASL ANONYMOUS', 'set broker-user')

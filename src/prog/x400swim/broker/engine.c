@@ -87,8 +87,8 @@ static int fail_in_sasl(struct engine *e, pn_sasl_t *sasl)
         return engine_fail(e, "does not offer authentication with SASL %s; %s", b->mechanism,
                            credentials_advice(b));
     return engine_fail(e,
-                       "did not answer with AMQP 1.0 and SASL; check that AMQP 1.0 is enabled "
-                       "on this port, and %s",
+                       "did not answer with AMQP 1.0 and SASL; unless it is stopping or starting, "
+                       "check that AMQP 1.0 is enabled on this port, and %s",
                        b->has_tls ? "whether the broker requires a client certificate"
                                   : "use amqps:// if the port requires TLS");
 }
