@@ -107,6 +107,19 @@ def test_an_oversized_amhs_message(swim):
     check_memory(x)
 
 
+@pytest.mark.needs('minutes')
+@pytest.mark.unrecorded('tshark takes too long for messages of this size')
+def test_a_file_of_the_largest_max_size_passes(swim):
+    file = bytes(64 * MIB)
+    with MockBroker(host=BROKER_HOST) as broker:
+        x = swim(broker, max_size=len(file) // 1024)
+        assign(x.mta, x.here.server, message_size_limit=2 * len(file) // 1024)
+        for passed in (to_amhs(x, inward(gzip.compress(file), properties=GZIP)),
+                       to_swim(x, extended_ats(x, outward(''), [file_part(file)], FILE_TYPES))):
+            assert len(passed.body) == passed.body.count(0) == len(file)
+        x.nothing_more()
+
+
 def test_the_limit_that_the_broker_announces(swim):
     with MockBroker(host=BROKER_HOST, max_message_size=4096) as broker:
         x = swim(broker)
