@@ -13,8 +13,6 @@ enum {
     OTHERS_AT_ONCE = 100,
     RETRIES_IN_PLACE = 5,
     DISTRESS_RETRIES_IN_PLACE = 2, /* Another route or another distress message may be waiting. */
-    TARGET_RETRIES_IN_PLACE = 3,   /* Messages for other SWIM targets may be waiting. */
-    TARGET_RETRY_SPACING_MS = 50,  /* the minimum */
     AGAIN_TRIES = 10, /* after lost associations, with a delay that quadruples each time */
     QUIET_MS = 500,   /* An association that has been idle for this long may have died unnoticed. */
     LINK_TEST_MS = 2 * MINUTE_MS, /* longer than it takes to detect a dead peer */
@@ -313,49 +311,6 @@ bool x400_send_keeps_place(const struct x400_assoc *a)
            item->retries_in_place < RETRIES_IN_PLACE + (extras < EXTRAS_MAX ? extras : EXTRAS_MAX);
 }
 
-/* A gateway defers a message by aborting the association, so each retry includes a new bind.
- * Outliers are capped, because one timeout at the broker must not postpone a whole backlog. */
-static void measure_deferral(const struct x400_assoc *a)
-{
-    enum { TOLERANCE_MS = 500, SAMPLES_AVERAGED = 8 };
-    struct x400_connector *c = a->connector;
-    const int64_t longest_ms = c->deferral_ms + TOLERANCE_MS;
-    int64_t sample_ms = x400_now(c->x) - c->called_at;
-
-    if (a->sent > 0) /* The time includes other messages. */
-        return;
-    if (sample_ms > longest_ms)
-        sample_ms = longest_ms;
-    c->deferral_ms += (sample_ms - c->deferral_ms) / SAMPLES_AVERAGED;
-}
-
-/* A retried message goes before all newer ones. If a large backlog for a failing SWIM target were
- * retried at the usual interval, some of it would always be due, and no other target would get
- * mail. The retries are therefore spaced so that they take at most a third of the time. */
-static int64_t retry_delay_for_target(const struct x400_connector *c)
-{
-    const int64_t backlog = (int64_t)c->base.queue->waiting_count + 1; /* with this message */
-    int64_t spacing_ms = 3 * c->deferral_ms;
-
-    if (spacing_ms < TARGET_RETRY_SPACING_MS)
-        spacing_ms = TARGET_RETRY_SPACING_MS;
-    return c->profile.transfer_interval_ms + backlog * spacing_ms;
-}
-
-/* A SWIM gateway defers a message if one of its targets fails, and refuses the bind if all do. The
- * message keeps its place long enough for the gateway to reconnect to its broker. If the fault
- * lasts, deferred messages step aside at once, or each would delay the other targets in turn. */
-static bool keeps_place_for_target(struct x400_connector *c, const struct mta_item *item)
-{
-    const int64_t now = x400_now(c->x);
-
-    if (now >= c->target_fails_until && item->retries_in_place < TARGET_RETRIES_IN_PLACE)
-        return true;
-    /* While the fault lasts, this message is deferred again within that time. */
-    c->target_fails_until = now + 2 * retry_delay_for_target(c) + SECOND_MS;
-    return false;
-}
-
 /* After an abort or a discard, the unsent octets may be only those of that request. */
 bool x400_send_cannot_have_arrived(const struct x400_assoc *a)
 {
@@ -391,11 +346,8 @@ void x400_send_lost(struct x400_assoc *a, enum x400_loss loss, const char *text)
     failed.not_kept = is_deferred_by_gateway || x400_send_cannot_have_arrived(a);
     failed.broke = loss != X400_PUT_OFF;
     failed.keeps_place = x400_send_keeps_place(a);
-    if (loss == X400_PUT_OFF && c->profile.defers_by_target) {
-        measure_deferral(a);
-        failed.delay_ms = retry_delay_for_target(c);
-        failed.keeps_place = failed.keeps_place && keeps_place_for_target(c, item);
-    }
+    if (loss == X400_PUT_OFF && c->profile.defers_by_target)
+        x400_schedule_swim_retry(a, &failed);
     /* Otherwise the others go on; a peer that wants none refuses the bind. */
     if (failed.broke || failed.keeps_place)
         x400_connector_broke(c);

@@ -64,6 +64,11 @@ void x400_receive_shed(struct x400_assoc *a);
 /* Counts octets of any kind that have been received since the last call. */
 void x400_receive_octets(struct x400_assoc *a);
 
+/* ---- swim_retries.c -------------------------------------------------------------------------- */
+
+/* Adjusts the delay and the place in the queue for a->out, which a SWIM gateway has deferred. */
+void x400_schedule_swim_retry(const struct x400_assoc *a, struct mta_failed *failed);
+
 /* ---- turn.c ---------------------------------------------------------------------------------- */
 
 /* The lowest rank that may be sent over the association; some are for urgent mail only. */
