@@ -220,7 +220,7 @@ def release() -> Plan:
     lane = [old, mixed, system, cluster, analyzer]
     for debian in '12', '13':
         lane += [
-            fresh_debian(f'fresh-{debian}', debian, 'demo', 'test', 'unprivileged', 'test-root'),
+            fresh_debian(f'fresh-{debian}', debian, 'demo', 'test', 'unprivileged', 'test-root', 'swim'),
             fresh_debian(f'packages-{debian}', debian,
                          'clone', 'package', 'guide', 'gateway', 'cluster', 'upgrade')]
     lane += [fresh_debian(f'portable-{proof}', '13', proof)
