@@ -24,7 +24,7 @@ static int64_t own_priority(const struct x400_assoc *a)
         mta_out_is_blocked(a->x->mta, a->connector->base.queue, x400_worst_rank(a)) ||
         (!a->out && x400_keeps_one_free(a->connector, x400_worst_rank(a))))
         return INT64_MAX;
-    for (int rank = 0; rank <= (int)x400_worst_rank(a); rank++) {
+    for (int rank = 0; rank < MTA_RANKS && rank <= (int)x400_worst_rank(a); rank++) {
         if (!list_empty(&a->connector->base.queue->ready[rank]))
             return priority[rank];
     }
