@@ -157,10 +157,10 @@ static struct state *open_reader(const struct gateway *g, const char *path)
     if (!s)
         return NULL;
     result = sqlite3_open_v2(path, &s->db, SQLITE_OPEN_READONLY | SQLITE_OPEN_NOMUTEX, NULL);
+    if (!result) /* The pragmas read the database, so they may already meet a lock. */
+        result = sqlite3_busy_timeout(s->db, STATE_BUSY_MS);
     if (!result)
         result = sqlite3_exec(s->db, pragmas, NULL, NULL, NULL);
-    if (!result)
-        result = sqlite3_busy_timeout(s->db, STATE_BUSY_MS);
     if (result)
         state_close(&s);
     return s;

@@ -1,9 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """x400swim from end to end, with the mock broker: both directions, the traffic log and changed settings."""
+import concurrent.futures
+import contextlib
 import datetime
 import json
 import re
 import shlex
+import sqlite3
 
 import pytest
 
@@ -108,6 +111,20 @@ def test_properties_may_be_lists_and_numbers(swim):
     x, to = swim(), ['AAAAMHAA', 'AAAAMHAB']
     got = to_amhs(x, inward(b'FILE', properties={'amhs_recipients': to, 'amhs_ftbp_object_size': 4}))
     assert (got.to, got.file_attributes()) == (list(map(address, to)), (None, 4, None))
+
+
+def test_listing_the_log_waits_for_a_locked_state(swim):
+    """A gateway holds such a lock while it recovers its database after a crash."""
+    x = swim()
+    entry = to_amhs(x, inward('TEST')).entry
+    x.gateway.stop()
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        with contextlib.closing(sqlite3.connect(x.gateway.state / 'state.db')) as database:
+            database.executescript('PRAGMA locking_mode = EXCLUSIVE; BEGIN EXCLUSIVE')
+            listing = pool.submit(x.gateway.traffic)
+            with pytest.raises(concurrent.futures.TimeoutError):
+                listing.result(timeout=1)
+        assert listing.result() == [entry]
 
 
 def test_unread_notices_are_listed_and_marked_as_in_the_guide(swim):
