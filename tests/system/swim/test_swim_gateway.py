@@ -7,6 +7,7 @@ import json
 import re
 import shlex
 import sqlite3
+import string
 
 import pytest
 
@@ -90,6 +91,12 @@ def test_the_command_in_a_distress_notice_acknowledges_the_message(swim):
     assert answer.originator == address('BAAAFTAA')
     assert answer.requests <= {'', '000'}, 'a receipt would bounce at the gateway'
     x.nothing_more()
+
+
+def test_a_distress_notice_counts_the_recipients_that_get_no_command(swim):
+    x, recipients = swim(), [f'BAAAFTA{letter}' for letter in string.ascii_uppercase[:21]]
+    got = to_swim(x, x.tester.ats(outward('MAYDAY', 'SS', to=recipients)), notice='1 remaining recipient')
+    assert re.findall(r'x400ctl send --from (\w+)', x.read_notice(got.notice)) == recipients[:20]
 
 
 def test_the_log_says_whether_a_report_or_a_notice_was_sent(swim):

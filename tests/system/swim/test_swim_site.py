@@ -162,6 +162,8 @@ def test_distress_for_swim_raises_an_alert(swim):
     send(x, 'MAYDAY', priority='SS')
     assert [message.body for message in x.take()] == ['MAYDAY']
     wait_for(lambda: holding(x.mta, 'distress'), 'the alert')
+    x.mta.ctl('events', 'ack', '20900')
+    wait_for(lambda: not holding(x.mta, 'distress'), 'the alert is cleared as in the guide')
 
 
 def test_only_permitted_senders_reach_swim(swim):

@@ -87,7 +87,9 @@ static void distress(void **state)
          "notice~A distress message (SS) from AAAAMHAA|notice-subject~Distress|attached=whole",
          .text = HEADER("SS") "MAYDAY"},
         {"notice~for IUTAFPLA (target /queues/a), IUTBFPLB (target /queues/b). SWIM|"
-         "notice~x400ctl send --from IUTAFPLA --to AAAAMHAA --ats SS --text 'R ",
+         "notice~x400ctl send --from IUTAFPLA --to AAAAMHAA --ats SS --text 'R |"
+         "notice~x400ctl send --from IUTBFPLB --to AAAAMHAA --ats SS --text 'R |"
+         "!notice~--from IUTCFPLA|!notice~remaining",
          .text = HEADER("SS") "MAYDAY", .to = "IUTCFPLA,IUTAFPLA,IUTBFPLB"},
         {"notice~was sent to SWIM|!notice~acknowledge", .text = HEADER("SS") "R 181030 IUTAFPLA"},
         {REFUSED("1/15") "notice~send an ATS message (content type 22)", .content_type = 2},

@@ -162,32 +162,42 @@ static bool is_aftn_address(const char *text)
     return strlen(text) == LETTERS && strspn(text, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") == LETTERS;
 }
 
-/* An operator will paste the command into a shell, so it must not contain an O/R address. */
-static void tell_how_to_acknowledge(struct swim_conversion *s, const struct ats *ats,
-                                    const char *recipient)
+/* An operator will paste the commands into a shell, so they must not contain an O/R address. */
+static void tell_how_to_acknowledge(struct swim_conversion *s, const struct ats *ats)
 {
+    struct conversion *c = &s->common;
     const char *originator = s->out->originator;
+    size_t shown = 0, remaining = 0;
 
-    if (!*ats->filing_time || !is_aftn_address(originator) || !is_aftn_address(recipient)) {
+    if (!*ats->filing_time || !is_aftn_address(originator)) {
         MTCU_SWIM_TELL(s, "Then acknowledge the message to its originator.");
         return;
     }
     MTCU_SWIM_TELL(s, "Then acknowledge the message on behalf of each recipient, as follows:");
-    MTCU_SWIM_TELL(s, "x400ctl send --from %s --to %s --ats SS --text 'R %s %s'", recipient,
-                   originator, ats->filing_time, originator);
+    for (size_t i = 0; i < c->outcome_count; i++) {
+        if (!c->outcomes[i].delivered)
+            continue;
+        if (shown == ADDRESSES_SHOWN || !is_aftn_address(recipient_at(c, i))) {
+            remaining++;
+            continue;
+        }
+        MTCU_SWIM_TELL(s, "x400ctl send --from %s --to %s --ats SS --text 'R %s %s'",
+                       recipient_at(c, i), originator, ats->filing_time, originator);
+        shown++;
+    }
+    if (remaining)
+        MTCU_SWIM_TELL(s, "Send an acknowledgement for the %zu remaining recipient%s too.",
+                       remaining, remaining == 1 ? "" : "s");
 }
 
 static void tell_of_distress(struct swim_conversion *s, const struct ats *ats)
 {
     struct conversion *c = &s->common;
     struct address_list recipients = {.count = 0};
-    const char *first = "";
 
     for (size_t i = 0; i < c->outcome_count; i++) {
         if (!c->outcomes[i].delivered)
             continue;
-        if (!recipients.count)
-            first = recipient_at(c, i);
         mtcu_swim_list_add(&recipients, address_list_has_room(&recipients)
                                             ? with_target(s, recipient_at(c, i))
                                             : NULL);
@@ -197,7 +207,7 @@ static void tell_of_distress(struct swim_conversion *s, const struct ats *ats)
                    "so make sure that the recipients have seen the message.",
                    s->out->originator, mtcu_swim_list_text(c, &recipients));
     if (!ats->is_acknowledgement)
-        tell_how_to_acknowledge(s, ats, first);
+        tell_how_to_acknowledge(s, ats);
 }
 
 /* ---- messages and probes --------------------------------------------------------------------- */
