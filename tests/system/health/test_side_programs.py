@@ -36,6 +36,10 @@ def open_rules(mta):
             if m['level'] != 'solved' and 'event' not in m}
 
 
+def open_rows(mta):
+    return [name for name, alert in open_rules(mta).items() if 'part-of' not in alert]
+
+
 class Watched:
     """x400d and one side program, which does not run yet. Both share a calendar."""
 
@@ -316,9 +320,6 @@ def check_cell(s, fault, way, rule):
     def is_named():
         return rule in open_rules(s.mta) and s.place in s.mta.run('health')[1].splitlines()[0]
 
-    def rows():
-        return [name for name, alert in open_rules(s.mta).items() if 'part-of' not in alert]
-
     cell = f'{fault.__name__}, {way}'
     for _ in fault(s):
         if way:
@@ -326,7 +327,7 @@ def check_cell(s, fault, way, rule):
         wait_for(is_named, f'{cell}: it is noticed', every=0.2)
         code, said, _ = s.mta.run('health')
         assert code in (1, 2) and s.place in said.splitlines()[0], cell
-        wait_for(lambda: rows() == [rule], f'{cell}: it is one row', every=0.2)
+        wait_for(lambda: open_rows(s.mta) == [rule], f'{cell}: it is one row', every=0.2)
     wait_for(s.is_well, f'{cell}: it is OK after the cure', every=0.2)
 
 
@@ -343,15 +344,56 @@ def test_every_fault_is_named_and_ends_with_its_cure(world, kind, slow):
         both_ways_pass(s)
 
 
+@pytest.fixture
+def started(world):
+    with contextlib.ExitStack() as stack:
+        def start(kind):
+            s = kind(world, stack)
+            world.mtas.insert(0, s.program)
+            stack.callback(s.program.stop)
+            check_cell(s, *CELLS[kind][0])
+            return s
+
+        yield start
+
+
+@pytest.mark.needs('minutes')
+@pytest.mark.parametrize('way', ['inward', 'outward'])
+@pytest.mark.parametrize('kind', [Internet, Aftn, Swim])
+def test_an_expired_certificate_is_the_cause_of_a_blocked_gateway(started, kind, way):
+    s = started(kind)
+    for _ in expired_certificate(s):
+        s.mta.restart()  # An open association would not need the certificate.
+        getattr(s, way)()
+        wait_for(lambda: 'gateway-blocked' in open_rules(s.mta), 'mail fails', every=0.2)
+        wait_for(lambda: open_rows(s.mta) == ['gateway-certificate'], 'it is one row', every=0.2)
+        assert 'certificate of the gateway' in s.mta.run('health')[1].splitlines()[0]
+    wait_for(s.is_well, 'it is OK after the renewal', every=0.2)
+
+
+def test_an_expired_certificate_of_the_mta_is_the_cause_of_a_blocked_gateway(started):
+    s = started(Swim)
+    assign(s.mta, s.here.stack, **s.ca.issue(s.here.name, days=(-1, 2)).attributes())
+    s.calendar.advance(3 * DAY)
+    s.program.restart()
+    wait_for(lambda: 'gateway-blocked' in open_rules(s.mta), 'the gateway cannot bind', every=0.2)
+    wait_for(lambda: open_rows(s.mta) == ['mta-certificate'], 'it is one row', every=0.2)
+
+
+def test_a_certificate_that_expires_soon_is_not_the_cause_of_a_blocked_gateway(started):
+    s = started(Swim)
+    s.calendar.advance(20 * DAY)
+    s.broker.kill()
+    wait_for(lambda: set(open_rows(s.mta)) == {'gateway-blocked', 'gateway-certificate'}, 'two rows',
+             every=0.2)
+
+
 @pytest.mark.needs('minutes')
 @pytest.mark.parametrize('kind', CELLS)
-def test_a_fault_is_notified_once_and_resolved_once(world, kind):
+def test_a_fault_is_notified_once_and_resolved_once(started, kind):
     """Waits for the real notify-delay, because a clock jump would make the service look silent."""
-    with contextlib.ExitStack() as stack:
-        s, hook = kind(world, stack), stack.enter_context(Webhook())
-        world.mtas.insert(0, s.program)
-        stack.callback(s.program.stop)
-        check_cell(s, *CELLS[kind][0])
+    s = started(kind)
+    with Webhook() as hook:
         notify_by(s.mta, webhook=hook.url).restart()
         both_ways_pass(s)
         for fault in killed, full_disk:

@@ -60,7 +60,8 @@ bool cannot_receive(const struct subject *s, struct finding *f)
         return false;
     f->is_explained = gateway_explains_queue(s);
     f->headline = TEXT("Inbound mail from %s is failing", partner_name(s->name));
-    f->causes[0] = in->stage == MTA_STAGE_TRANSFER ? "store" : certificate_fault_of_connector(s);
+    f->causes[0] =
+        in->stage == MTA_STAGE_TRANSFER ? "store" : certificate_fault_of_connector(s, s->queue->dn);
     unlisted = offer_proven_host(s, f);
     if (!unlisted && in->stage <= MTA_STAGE_BIND)
         offer_refused_attribute(s, f);

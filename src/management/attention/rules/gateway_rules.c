@@ -57,6 +57,11 @@ static const char *fault_of_gateway(const struct subject *s)
     return fault_key(s, x4_json_text(s->gateway, "connector"), OUTBOUND);
 }
 
+static const char *fault_of_certificate(const struct subject *s)
+{
+    return TEXT("gateway-certificate:%s", x4_json_text_or(s->gateway, "gateway", ""));
+}
+
 static const char *queued_sentence(const struct subject *s, size_t queued)
 {
     if (!queued)
@@ -119,6 +124,8 @@ bool gateway_is_blocked(const struct subject *s, struct finding *f)
         describe(s, f, "has a failing target or source", "is running, but");
     else
         describe(s, f, "is blocked", "is running, but");
+    f->causes[0] = fault_of_certificate(s);
+    f->causes[1] = certificate_fault_of_connector(s, x4_json_text(s->gateway, "connector"));
     return true;
 }
 
@@ -183,8 +190,10 @@ bool gateway_certificate_is_due(const struct subject *s, struct finding *f)
 
 bool gateway_certificate_expired(const struct subject *s, struct finding *f)
 {
-    return certificate_days_left(s->c, json_object_get(s->gateway, "certificate")) == 0 &&
-           gateway_certificate_is_due(s, f);
+    if (certificate_days_left(s->c, json_object_get(s->gateway, "certificate")) != 0)
+        return false;
+    f->fault = fault_of_certificate(s);
+    return gateway_certificate_is_due(s, f);
 }
 
 /* ---- the control position of an AFTN gateway ------------------------------------------------- */

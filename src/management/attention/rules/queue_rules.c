@@ -103,7 +103,7 @@ void describe_retries(const struct subject *s, struct finding *f)
     f->failed_ms = out->failures ? out->failed_ms : 0;
     f->needs_operator = failure && !x4_json_flag(failure, "transient");
     if (!x4_json_text_is(failure, "layer", "TCP"))
-        f->causes[0] = certificate_fault_of_connector(s);
+        f->causes[0] = certificate_fault_of_connector(s, s->queue->dn);
 }
 
 bool awaits_first_attempt(const struct subject *s)

@@ -58,8 +58,8 @@ enum { AFTERMATH_MS = MINUTE_MS };
 #define DAMAGE_FAULT "store damage"
 #define BACKUP_FAULT "backups"
 /* Returns the fault key that an invalid certificate of the connector's stack would have, or NULL if
- * the connector does not use TLS. */
-const char *certificate_fault_of_connector(const struct subject *s);
+ * dn is NULL or the connector does not use TLS. */
+const char *certificate_fault_of_connector(const struct subject *s, const char *dn);
 /* Returns the key that groups all findings about one object and direction. Returns NULL if there is
  * no DN or no direction. */
 const char *fault_key(const struct subject *s, const char *dn, enum direction direction);

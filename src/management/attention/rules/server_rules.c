@@ -229,10 +229,10 @@ static const char *certificate_fault(const struct subject *s, const char *dn)
     return TEXT("certificates %s", dn);
 }
 
-const char *certificate_fault_of_connector(const struct subject *s)
+const char *certificate_fault_of_connector(const struct subject *s, const char *dn)
 {
     const struct directory *directory = mta_directory(s->c->p.mta);
-    const struct conf_object *connector = directory_find(directory, s->queue->dn), *stack;
+    const struct conf_object *connector = dn ? directory_find(directory, dn) : NULL, *stack;
 
     if (!connector || !conf_attribute_find(connector->class_, "tls") ||
         !conf_enum(connector, "tls"))
