@@ -372,9 +372,11 @@ static void carry_over_faults(json_t *reported, const json_t *last)
 /* Appends the fault of a further direction to the text `why`, which is consumed. */
 static json_t *add_fault(json_t *why, const struct direction *direction, const char *reason)
 {
+    const char *after_subject = strstr(reason, ": ");
     json_t *both;
 
-    if (strstr(json_string_value(why), reason)) /* for example, a full disk */
+    /* One cause is not repeated, as in "target A: CAUSE" and "source B: CAUSE". */
+    if (strstr(json_string_value(why), after_subject ? after_subject : reason))
         return why;
     both = json_sprintf("%s. Mail %s also keeps failing: %s", json_string_value(why),
                         direction->words, reason);
@@ -399,11 +401,13 @@ static json_t *observation_from_report(json_t *reported, int64_t now_ms)
         why = control_text(slice_str(problem));
         link_fault = json_object_get(other_side, "link-fault");
     }
-    for (const struct direction *w = directions; !problem && w->name; w++) {
+    for (const struct direction *w = directions; w->name; w++) {
         const json_t *given = json_object_get(flows, w->name);
         const struct flow flow = flow_from_json(given);
 
         if (flow.failing_since_ms <= 0 || !flow_keeps_failing(&flow, now_ms))
+            continue;
+        if (problem && strcmp(w->name, "out") == 0) /* The problem explains this direction. */
             continue;
         if (why) {
             why = add_fault(why, w, flow.why);

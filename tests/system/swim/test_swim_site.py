@@ -45,6 +45,10 @@ def alerts(x, rule):
             if alert['rule'] == rule}
 
 
+def has_no_target(x):
+    return 'problem' in x.mta.ctl('gateway', 'show', 'G1').get('other-side', {})
+
+
 def put_beside_mta(x):
     """x400-backup and the support bundle look for swim.yaml next to x400d's node configuration file."""
     shutil.copy(x.gateway.config, x.mta.directory / 'swim.yaml')
@@ -91,19 +95,30 @@ def test_health_names_a_broken_target_until_it_works_again(swim):
     assert x.health().startswith('X400 OK')
 
 
-def test_the_alert_names_the_faults_of_both_directions(swim):
+@pytest.mark.parametrize('targets', [[SECOND], [FIRST, SECOND]], ids=['one target', 'all targets'])
+def test_the_alert_names_the_faults_of_both_directions(swim, targets):
     def missing_queues():
         text = str(alerts(x, 'gateway-blocked'))
         return {queue for queue in (FIRST, SECOND, SOURCE) if f'no queue {queue}' in text}
 
     x = swim()
-    x.broker.behave(SECOND, MISSING)
-    x.broker.behave(SOURCE, MISSING)
+    for queue in *targets, SOURCE:
+        x.broker.behave(queue, MISSING)
     x.broker.kill()
     x.broker.start()
-    wait_for(lambda: missing_queues() == {SECOND, SOURCE}, 'both faults', every=0.2)
+    wait_for(lambda: missing_queues() == {targets[0], SOURCE}, 'both faults', every=0.2)
+    x.mta.run('ping', x.connector)  # The gateway then knows whether any target works.
+    wait_for(lambda: has_no_target(x) == (FIRST in targets), 'the status report', every=0.2)
+    assert missing_queues() == {targets[0], SOURCE}
     x.broker.behave(SOURCE, ACCEPT)
-    wait_for(lambda: missing_queues() == {SECOND}, 'only the remaining fault', every=0.2)
+    wait_for(lambda: missing_queues() == {targets[0]}, 'only the remaining fault', every=0.2)
+
+
+def test_the_alert_names_a_fault_of_the_whole_broker_once(swim):
+    x = swim(node={'broker-password': 'wrong'})
+    wait_for(lambda: has_no_target(x) and x.mta.ctl('gateway', 'show', 'G1')['flows']['in']['failures'],
+             'both directions fail', every=0.2)
+    assert str(alerts(x, 'gateway-blocked')).count('refused authentication') == 1
 
 
 def test_tracking_points_to_the_traffic_log(swim):
