@@ -380,12 +380,20 @@ def test_an_expired_certificate_of_the_mta_is_the_cause_of_a_blocked_gateway(sta
     wait_for(lambda: open_rows(s.mta) == ['mta-certificate'], 'it is one row', every=0.2)
 
 
-def test_a_certificate_that_expires_soon_is_not_the_cause_of_a_blocked_gateway(started):
+@pytest.mark.needs('minutes')
+@pytest.mark.parametrize('fault, words', [(broker_is_down, 'the broker'), (full_disk, 'state')])
+def test_an_expired_certificate_does_not_hide_another_fault_of_the_gateway(started, fault, words):
+    def is_named():
+        return words in open_rules(s.mta).get('gateway-blocked', {}).get('text', '')
+
     s = started(Swim)
-    s.calendar.advance(20 * DAY)
-    s.broker.kill()
-    wait_for(lambda: set(open_rows(s.mta)) == {'gateway-blocked', 'gateway-certificate'}, 'two rows',
-             every=0.2)
+    both_ways_pass(s)
+    s.calendar.advance(31 * DAY)
+    for _ in fault(s):
+        if fault is full_disk:
+            s.inward()
+        wait_for(is_named, 'the fault is noticed', every=0.2)
+        assert {'gateway-blocked', 'gateway-certificate'} <= set(open_rows(s.mta))
 
 
 @pytest.mark.needs('minutes')

@@ -116,6 +116,22 @@ bool gateway_is_stopped(const struct subject *s, struct finding *f)
     return true;
 }
 
+/* Open associations can outlast a certificate. An alert that is grouped under the certificate is
+ * not notified, so a failed circuit, broker or disk must keep its own row. */
+static bool is_blocked_only_by_tls(const json_t *gateway)
+{
+    const json_t *outbound = json_object_get(json_object_get(gateway, "flows"), "out");
+    const char *why = x4_json_text_or(gateway, "why", "");
+
+    if (x4_json_text(json_object_get(gateway, "other-side"), "problem"))
+        return false;
+    if (x4_json_flag(gateway, "link-fault") || x4_json_int(outbound, "failures"))
+        return false;
+    if (strstr(why, "its connector cannot connect"))
+        return strstr(why, "TLS") || strstr(why, "certificate");
+    return strstr(why, "TLS failed") != NULL; /* from the gateway, which reports only a text */
+}
+
 bool gateway_is_blocked(const struct subject *s, struct finding *f)
 {
     if (!is_faulty(s, s->gateway, "blocked"))
@@ -124,8 +140,10 @@ bool gateway_is_blocked(const struct subject *s, struct finding *f)
         describe(s, f, "has a failing target or source", "is running, but");
     else
         describe(s, f, "is blocked", "is running, but");
-    f->causes[0] = fault_of_certificate(s);
-    f->causes[1] = certificate_fault_of_connector(s, x4_json_text(s->gateway, "connector"));
+    if (is_blocked_only_by_tls(s->gateway)) {
+        f->causes[0] = fault_of_certificate(s);
+        f->causes[1] = certificate_fault_of_connector(s, x4_json_text(s->gateway, "connector"));
+    }
     return true;
 }
 
