@@ -286,7 +286,9 @@ static ssize_t count_gaps(void *ctx, const char *data, size_t len)
     struct gaps *g = ctx;
 
     for (size_t i = 0; i < len; i++) {
-        g->matched = data[i] && data[i] == mark[g->matched] ? g->matched + 1 : data[i] == '\n';
+        const bool continues_mark = g->matched < strlen(mark) && data[i] == mark[g->matched];
+
+        g->matched = continues_mark ? g->matched + 1 : data[i] == '\n';
         g->count += g->matched == strlen(mark);
     }
     return (ssize_t)fwrite(data, 1, len, g->to);
