@@ -335,17 +335,25 @@ def test_rabbitmq_confirms_every_kind_of_queue(swim, rabbit):
 
 
 @pytest.mark.needs('rabbitmq')
-def test_rabbitmq_is_asked_again_whether_a_queue_exists(swim, rabbit):
+def test_rabbitmq_with_a_queue_that_is_deleted_later(swim, rabbit):
+    """Version 3 discards messages until the gateway asks for the queue again. Version 4 loses none."""
     def sends_until_noticed():
-        site.tester.file(outward('FOR THE DELETED QUEUE'))
+        texts.append(f'NUMBER {len(texts)}')
+        site.tester.file(outward(texts[-1]))
         return site.gateway.events(LINK_DOWN)
 
+    texts = []
     rabbit.add_queue('doomed')
     site = swim(rabbit, targets=[f'BA;{rabbit.address("doomed")}'], sources=[])
     site.gateway.wait_event(LINK_UP)
     rabbit.ctl('delete_queue', 'doomed')
     wait_for(sends_until_noticed, 'the gateway notices that the queue is gone', HANGS)
-    wait_fault(site, 'amqp:not-found', 'doomed')
+    if rabbitmq.major_version() == 3:
+        wait_fault(site, 'amqp:not-found', 'doomed')
+        return
+    wait_fault(site, 'released a message', 'leads to a queue')
+    rabbit.add_queue('doomed')
+    assert {message.body for message in site.take(len(texts), 'doomed')} == set(texts)
 
 
 @pytest.mark.needs('rabbitmq')

@@ -93,6 +93,18 @@ static int fail_in_sasl(struct engine *e, pn_sasl_t *sasl)
                                   : "use amqps:// if the port requires TLS");
 }
 
+/* RabbitMQ 4 closes the connection without a reason if it denies access to the virtual host.
+ * RabbitMQ 3 lets SASL ANONYMOUS succeed even if it admits no anonymous users. */
+static int fail_before_open(struct engine *e)
+{
+    const struct broker *b = e->broker;
+    const char *advice = "check broker-virtual-host, and the user's permissions for that host";
+
+    if (strcmp(b->mechanism, "ANONYMOUS") == 0)
+        advice = credentials_advice(b);
+    return engine_fail(e, "did not open the connection after SASL %s; %s", b->mechanism, advice);
+}
+
 /* Either the stream has ended, or Proton has found an error. */
 static int fail_in_transport(struct engine *e)
 {
@@ -105,10 +117,8 @@ static int fail_in_transport(struct engine *e)
     if (description && strstr(description, "local-idle-timeout"))
         return engine_fail(e, "has sent no heartbeat for %u s; check the broker and the network",
                            pn_transport_get_idle_timeout(e->driver.transport) / SECOND_MS);
-    /* RabbitMQ 3 lets SASL ANONYMOUS succeed even if it admits no anonymous users. */
     if (pn_connection_state(e->driver.connection) & PN_REMOTE_UNINIT)
-        return engine_fail(e, "did not open the connection after SASL %s; %s", e->broker->mechanism,
-                           credentials_advice(e->broker));
+        return fail_before_open(e);
     if (pn_condition_is_set(condition))
         return engine_fail_with(e, "violated the AMQP protocol", condition,
                                 "check the broker's log");
