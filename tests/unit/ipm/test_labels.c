@@ -137,7 +137,7 @@ static void an_empty_extension_moves_no_labelled_part(void **state)
     const struct slice text = ber_text(&arena, TEXT);
     struct ipm_target target = {.to_1984 = false};
     struct ipm_converted made;
-    struct slice octets;
+    struct slice octets = SLICE_NONE;
 
     (void)state;
     mts_marking_add(&target.dropped, ber_text(&arena, "31{ 02{04} }"), MTS_LABEL_PLAIN);
