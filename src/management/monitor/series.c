@@ -46,6 +46,7 @@ struct subject {
     struct mta_queue *queue; /* NULL for the series of the whole MTA */
     struct series_row last;  /* the counters and levels of the last sample */
     int64_t last_s;          /* time of the last sample */
+    int64_t counted_ms;      /* The next sample counts the activity after this time. */
     /* configuration revision at which the name history was last read, or 0 */
     int64_t revision;
     int64_t reassigned_ms; /* when the name was last reused for another connector */
@@ -292,6 +293,21 @@ static void remember(struct subject *subject, int64_t at_s, const struct series_
         series_row_add(&(*b)->row[at_s / SAMPLE_S % SERIES_ROWS], row);
 }
 
+/* Readers credit a block to the connector that had the name when the block was opened. The name
+ * may just have changed hands without our knowledge, so a block is dated to the beginning of the
+ * activity that its first sample counts. */
+static int64_t opening_time(const struct series *s, const struct subject *subject)
+{
+    const int64_t now_ms = mta_wall(s->mta);
+    int64_t after_ms = subject->counted_ms;
+
+    if (subject->closing_ms)
+        return subject->closing_ms;
+    if (after_ms < subject->reassigned_ms) /* by a node whose clock is slightly ahead */
+        after_ms = subject->reassigned_ms;
+    return after_ms < now_ms ? after_ms + 1 : now_ms;
+}
+
 static void record(struct series *s, struct subject *subject, int64_t at_s,
                    const struct series_row *row)
 {
@@ -308,7 +324,7 @@ static void record(struct series *s, struct subject *subject, int64_t at_s,
         if (row && !*b && (*b = calloc(1, sizeof(**b))) != NULL) {
             (*b)->number = number;
             series_key(i, subject->queue ? subject->queue->dn : "", number,
-                       subject->closing_ms ? subject->closing_ms : mta_wall(s->mta), (*b)->key);
+                       opening_time(s, subject), (*b)->key);
             if (s->task.c->cluster_view)
                 snprintf(strchr((*b)->key, '\0'), SERIES_KEY - strlen((*b)->key), "/%" PRId64,
                          store_epoch(mta_store(s->mta)));
@@ -333,6 +349,7 @@ static void sample(struct series *s, struct subject *subject)
         return;
     record(s, subject, at_s, measure(s, subject, &row) ? &row : NULL);
     subject->last_s = now_s;
+    subject->counted_ms = mta_wall(s->mta);
     if (now_s / HOUR_S != at_s / HOUR_S ||
         (subject->changed && (s->task.c->cluster_view || now_s / MINUTE_S != at_s / MINUTE_S)))
         save(s, subject);
@@ -349,6 +366,7 @@ static void follow_queues(struct series *s)
             return;
         s->tail = s->tail->next;
         s->tail->queue = q;
+        s->tail->counted_ms = mta_wall(s->mta);
     }
 }
 
@@ -484,6 +502,7 @@ struct series *series_new(struct control *c)
         return NULL;
     s->mta = control_mta(c);
     s->started_ms = mta_wall(s->mta);
+    s->whole.counted_ms = s->started_ms;
     s->tail = &s->whole;
     s->histories = task_keep(s, json_object());
     task_wake_in(s, 0);

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Traffic by partner and month, the queries of the Grafana dashboard, and SNMP."""
+import concurrent.futures
 import contextlib
 import csv
 import json
@@ -8,6 +9,7 @@ import pathlib
 import re
 import signal
 import socket
+import sqlite3
 import subprocess
 import threading
 import time
@@ -107,6 +109,21 @@ def test_figures_follow_the_connector_and_not_its_name(two):
     expected = [('to paris', False, 0), ('to paris', True, 3)]
     wait_for(lambda: figures(london, 'name', 'removed', 'sent') == expected, 'the old figures are stored')
     assert figures(london.restart(), 'name', 'removed', 'sent') == expected
+
+
+def test_figures_that_are_first_sampled_during_a_removal_stay_with_the_old_connector(two):
+    london, paris = two
+    send(london, paris)
+    london.wait_idle()
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        with contextlib.closing(sqlite3.connect(london.directory / 'store/store.db', HANGS)) as store:
+            store.execute('BEGIN IMMEDIATE')  # This delays the commit, as a slow disk would.
+            removal = pool.submit(london.ctl, 'delete', 'to paris')
+            assert not concurrent.futures.wait([removal], timeout=0.5).done
+            assert figures(london, 'sent') == [(1,)]
+        removal.result()
+    london.ctl('apply', london.seed)
+    assert figures(london.restart(), 'removed', 'sent') == [(False, 0), (True, 1)]
 
 
 @pytest.mark.needs('prometheus')
