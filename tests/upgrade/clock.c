@@ -18,6 +18,18 @@ static long fixed_shift_s, first_shift_s;
 static bool shifts_uptime;
 static const volatile long *shift_s = &fixed_shift_s;
 
+/* x400d forks the processes that deliver notifications. A test cannot see when a delivery is in
+ * progress, so a jump of their monotonic clock would cause a timeout at random. */
+static void use_true_uptime(void)
+{
+    shifts_uptime = false;
+}
+
+__attribute__((constructor)) static void exempt_forked_processes(void)
+{
+    pthread_atfork(NULL, NULL, use_true_uptime);
+}
+
 /* Constructors of other libraries may ask for the time before this one has run. */
 __attribute__((constructor)) static void prepare(void)
 {

@@ -52,10 +52,6 @@ class Webhook(http.server.HTTPServer):
         self.url = f'{self.origin}/hooks/{self.SECRET}'
         threading.Thread(target=self.serve_forever, args=(0.02,), daemon=True).start()
 
-    def distinct(self):
-        """Without the repetitions of requests that timed out because the test moved the clock."""
-        return list({json.dumps(one): one for one in list(self.taken)}.values())
-
     def wait(self, count):
         wait_for(lambda: len(self.taken) >= count, f'{count} notifications')
         assert set(self.paths) == {f'/hooks/{self.SECRET}'}

@@ -47,9 +47,9 @@ def symptoms(mta):
 
 
 def expect_notifications(hook, *states):
-    wait_for(lambda: len(hook.distinct()) >= len(states), f'the notifications {states}', 60, every=0.2)
-    assert [(sent['state'], sent['count']) for sent in hook.distinct()] == [(state, 1) for state in states], \
-        [sent['text'] for sent in hook.distinct()]
+    wait_for(lambda: len(hook.taken) >= len(states), f'the notifications {states}', 60, every=0.2)
+    assert [(sent['state'], sent['count']) for sent in hook.taken] == [(state, 1) for state in states], \
+        [sent['text'] for sent in hook.taken]
 
 
 @pytest.mark.needs('namespaces')
@@ -91,7 +91,7 @@ def test_a_silent_circuit_fails_again_before_its_alarm_is_confirmed(hook, circui
         x.nothing_more()
         states.append('ended')
         expect_notifications(hook, *states)
-        assert hook.distinct()[-1]['matters'][0]['ended-ms'] >= recovery_ms
+        assert hook.taken[-1]['matters'][0]['ended-ms'] >= recovery_ms
         assert faults(x.mta) == ['aftn-alarm']
 
 
@@ -107,7 +107,7 @@ def test_a_gateway_crashes_during_its_acknowledged_alert(hook, circuit):
     expect_notifications(hook, 'open', 'open')
     [row] = [alert for alert in open_alerts(x.mta) if alert['severity'] != 'notice']
     assert row['rule'] == 'gateway-stopped' and 'owner' not in row
-    assert hook.distinct()[1]['matters'][0]['id'] == row['id']
+    assert hook.taken[1]['matters'][0]['id'] == row['id']
 
 
 def test_an_amhs_link_fails_during_a_transfer(world, hook):

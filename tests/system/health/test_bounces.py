@@ -21,7 +21,7 @@ from upgrade.clock import Calendar
 pytestmark = pytest.mark.unrecorded
 
 MINUTE, HOUR, DAY = 60, 3600, 86400
-NOTIFIED, NOTIFY_FAILED = 20193, 20194
+NOTIFIED = 20193
 UNKNOWN_ADDRESS, TOO_LONG = (1, 0), (1, 7)
 
 
@@ -51,7 +51,7 @@ class Site:
             wait_for(lambda: all(a['state'] == 'open' for a in self.mta.look('/v1/associations')), 'rest')
 
     def wait_notified(self):
-        """A long step of the clock would time out the request to the webhook."""
+        """After a change of health, the clock moves in short steps until the change has been notified."""
         level = self.mta.look('/v1/status')['verdict']['level']
         if level != self.level:
             self.level, self.changes = level, self.changes + 1
@@ -133,7 +133,7 @@ def test_a_fault_notifies_once(s, fault):
             mail(s)
         fifth_ms = s.calendar.now() * 1000
         s.wait(MINUTE)
-        [sent] = wait_for(s.hook.distinct, 'the notification')
+        [sent] = s.hook.wait(1)
         assert (sent['severity'], sent['count']) == ('warning', 1) and sent['time-ms'] < fifth_ms + 120_000
         assert place in sent['subject'] and reason in sent['text']
         for _ in range(2):
@@ -141,17 +141,16 @@ def test_a_fault_notifies_once(s, fault):
             s.wait(HOUR)
         assert s.mta.run('health')[0] == 1
         assert 'mailbox' in place or 'Mail is flowing on 1 of 2 connectors' in s.mta.run('health')[1]
-        s.mta.run('events', 'ack', NOTIFY_FAILED)  # On a slow host, even short steps cause a retry.
         rows = [a for a in Api(s.mta).get('/v1/attention') if 'part-of' not in a and a['level'] != 'solved']
         assert len(rows) == 1, [row['summary'] for row in rows]
     s.wait(HOUR)
-    assert len(s.hook.distinct()) == 1  # Nothing shows yet that the fix works.
+    assert len(s.hook.taken) == 1  # Nothing shows yet that the fix works.
     for _ in range(3):
         mail(s)
     s.wait(10 * MINUTE)
     wait_for(lambda: s.wait(20) or s.hook.taken[-1]['state'] == 'ended', 'the resolution')
     s.wait(HOUR)
-    assert len(s.hook.distinct()) == 2 and s.mta.run('health')[0] == 0
+    assert len(s.hook.taken) == 2 and s.mta.run('health')[0] == 0
 
 
 def test_the_most_common_reason_and_the_statistics(same_day, s):
@@ -261,7 +260,7 @@ def test_each_partner_with_overdue_reports_is_notified_once(s):
     def is_notified(name):
         s.calendar.advance(3)
         s.mta.look('/v1/status')
-        return any(name in sent['text'] for sent in s.hook.distinct())
+        return any(name in sent['text'] for sent in s.hook.taken)
 
     first = send_to(s.paris)
     s.calendar.advance(2 * DAY)
@@ -270,4 +269,4 @@ def test_each_partner_with_overdue_reports_is_notified_once(s):
     s.paris.report(first)
     s.calendar.advance(2 * DAY)
     wait_for(lambda: is_notified('to rome'), 'the notification about rome')
-    assert [sent['state'] for sent in s.hook.distinct()].count('open') == 2
+    assert [sent['state'] for sent in s.hook.taken].count('open') == 2

@@ -165,7 +165,7 @@ def test_each_fault_is_one_row_and_one_notification(world, calendar, fault):
     """With the default alert settings. tests/unit/management/test_notify.c checks the exact times."""
     def sent_by(mta):
         return [(one['state'], *(alert['headline'] for alert in one['matters']))
-                for one in hook.distinct() if one['mta-name'] == mta.place.name]
+                for one in hook.taken if one['mta-name'] == mta.place.name]
 
     def expect_notifications(*states):
         calendar.advance(NOTIFY_DELAY + 1)
@@ -198,7 +198,7 @@ def test_each_fault_is_one_row_and_one_notification(world, calendar, fault):
         wait_for(lambda: calendar.advance(1) or pair.paris.entries('bob'), 'the mail arrives', every=0.2)
         wait_for(lambda: not open_rules(pair.london) and not open_rules(pair.paris), 'all is resolved')
         expect_notifications('open', 'ended')
-        assert len(hook.distinct()) == 2 * len(expected)
+        assert len(hook.taken) == 2 * len(expected)
 
 
 @pytest.mark.parametrize('tls', ['required', 'off'])
@@ -446,7 +446,7 @@ def test_a_pause_does_not_resolve_an_outage(world, calendar, pause):
     def states():
         calendar.advance(3)
         verdict(london)
-        return [sent['state'] for sent in hook.distinct()]
+        return [sent['state'] for sent in hook.taken]
 
     with Webhook() as hook:
         pair = Pair(world, calendar, hook)
@@ -469,7 +469,7 @@ def test_a_pause_does_not_resolve_an_outage(world, calendar, pause):
         recovery_ms = calendar.now() * 1000
         london.ctl('connector', 'resume', 'to paris')
         wait_for(lambda: states() == ['open', 'ended'], 'the resolution')
-        assert hook.distinct()[1]['matters'][0]['ended-ms'] >= recovery_ms
+        assert hook.taken[1]['matters'][0]['ended-ms'] >= recovery_ms
 
 
 def test_late_mail_is_not_solved_by_a_worse_fault(world, calendar):

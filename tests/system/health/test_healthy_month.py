@@ -7,7 +7,9 @@ import heapq
 import itertools
 import json
 import socket
+import threading
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
@@ -29,6 +31,7 @@ MONDAY, TUESDAY, WEDNESDAY, THURSDAY, FRIDAY, SATURDAY, SUNDAY = EVERY_DAY = ran
 WORKDAYS = range(5)
 DEFAULT_TIMERS = dict.fromkeys(QUICK)
 UNKNOWN_ADDRESS = (1, 0)
+NOTIFY_TIMEOUT = 20
 DIARY = []
 
 
@@ -137,7 +140,7 @@ class Site:
 
     def notifications(self):
         return [f'{time.strftime("%a %H:%M", time.gmtime(n["time-ms"] / 1000))} {n["text"]}'
-                for n in self.hook.distinct()]
+                for n in self.hook.taken]
 
 
 # ---- the daily routine --------------------------------------------------------------------------
@@ -252,16 +255,18 @@ def check_healthy(office, form, days):
         s.live(days)
         form.figure('messages sent', s.sent)
         form.figure('health checks', s.samples)
-        assert not hook.taken, '\n'.join([f'{len(hook.distinct())} notifications', *s.notifications()])
+        assert not hook.taken, '\n'.join([f'{len(hook.taken)} notifications', *s.notifications()])
         assert not s.not_ok
         last_day = [item for item in s.mta.queue() if item['arrival-ms'] > (s.calendar.now() - DAY) * 1000]
         assert s.arrived + len(s.oslo.messages('bob')) + len(last_day) == s.sent
 
-        # The silence counts only if a real fault would still have been notified.
+        # The silence counts only if a real fault would still have been notified. Notifications
+        # arrive in order, so this also finds an earlier one that was still being delivered.
+        fault_ms = s.calendar.now() * 1000
         s.berne.place.password = 'changed'
         s.send('ann', s.berne.user('tess'))
         wait_for(lambda: s.step(MINUTE) or hook.taken, 'a notification')
-        assert 'berne' in hook.taken[0]['subject']
+        assert 'berne' in hook.taken[0]['subject'] and hook.taken[0]['time-ms'] > fault_ms
 
 
 def test_a_long_weekend(office, form):
@@ -277,4 +282,19 @@ def test_a_month(office, form):
 def test_without_a_grace_period_the_first_night_notifies(office):
     with Webhook() as hook, Site(office, hook, {'alert-grace': 0}) as s:
         s.live(1)
-        assert any(text.startswith('Thu 03:0') and 'berne' in text for text in s.notifications())
+        hook.wait(1)  # The delivery takes real time, and may outlast the simulated day.
+        first = s.notifications()[0]
+        assert first.startswith('Thu 03:0') and 'berne' in first
+
+
+def test_moving_the_clock_does_not_time_out_a_notification(office):
+    """Otherwise the tests above could miss a notification on a slow host."""
+    may_answer = threading.Event()
+    with Webhook(may_answer=may_answer) as hook, Site(office, hook, {}) as s, ThreadPoolExecutor() as pool:
+        outcome = pool.submit(s.api.post, '/v1/notifications/test')
+        try:
+            hook.wait(1)
+            s.calendar.advance(NOTIFY_TIMEOUT + 1)
+        finally:
+            may_answer.set()
+        assert [channel.get('error') for channel in outcome.result()] == [None]

@@ -408,10 +408,10 @@ def test_a_fault_is_notified_once_and_resolved_once(started, kind):
             hook.taken.clear()
             for _ in fault(s):
                 s.outward()
-                wait_for(hook.distinct, 'the alert is notified', 120, every=0.5)
-            wait_for(lambda: len(hook.distinct()) > 1, 'its end is notified', 120, every=0.5)
-            assert [(one['state'], one['count']) for one in hook.distinct()] == [('open', 1), ('ended', 1)]
-            assert all(s.place in one['subject'] for one in hook.distinct())
+                wait_for(lambda: hook.taken, 'the alert is notified', 120, every=0.5)
+            wait_for(lambda: len(hook.taken) > 1, 'its end is notified', 120, every=0.5)
+            assert [(one['state'], one['count']) for one in hook.taken] == [('open', 1), ('ended', 1)]
+            assert all(s.place in one['subject'] for one in hook.taken)
 
 
 def test_strangers_cannot_turn_the_verdict(crossing):
@@ -506,8 +506,8 @@ def test_drop_folders_that_are_stuck_are_notified_again_when_they_crash(world):
         s.mta.ctl('acknowledge', 'drop folders of ann are stopped')
         next(killed(s))
         assert 'owner' not in open_rules(s.mta)['folders-stopped']
-        wait_for(lambda: any('cannot reach x400d' in sent['text'] for sent in hook.distinct()), 'the crash')
-        assert [sent['state'] for sent in hook.distinct()] == ['open', 'open']
+        wait_for(lambda: any('cannot reach x400d' in sent['text'] for sent in hook.taken), 'the crash')
+        assert [sent['state'] for sent in hook.taken] == ['open', 'open']
 
 
 def test_events_of_a_cured_fault_are_over(world):
