@@ -10,7 +10,7 @@ import pytest
 
 from harness import rabbitmq
 from harness.amhs import outward
-from harness.amqp import described
+from harness.amqp import SASL_HEADER, SASL_INIT, SASL_MECHANISMS, SASL_OUTCOME, described
 from harness.mock_broker import MockBroker, ServedClient
 from harness.mta import HANGS, wait_for
 from harness.pki import AUTHORITY, Certificate, put
@@ -208,6 +208,24 @@ def test_a_broker_that_closes_without_an_answer_may_be_stopping(swim):
 def test_a_mechanism_that_the_broker_lacks_is_named(swim):
     site = swim(node={'broker-user': None, 'broker-password': None})
     wait_fault(site, 'does not offer authentication with SASL ANONYMOUS', 'set broker-user')
+
+
+@pytest.mark.parametrize(('mechanism', 'node', 'advice'), [
+    ('PLAIN', {}, 'check broker-virtual-host'),
+    ('ANONYMOUS', {'broker-user': None, 'broker-password': None}, 'set broker-user'),
+], ids=['with a user', 'anonymous'])
+def test_a_broker_that_hangs_up_after_authentication(swim, monkeypatch, mechanism, node, advice):
+    def authenticate_and_hang_up(client):
+        client.socket.sendall(SASL_HEADER)
+        client.read_exactly(len(SASL_HEADER))
+        offered = proton.Array(proton.UNDESCRIBED, proton.Data.SYMBOL, proton.symbol(mechanism))
+        client.write_sasl(SASL_MECHANISMS, offered)
+        client.read_sasl(SASL_INIT)
+        client.write_sasl(SASL_OUTCOME, proton.ubyte(0))
+        client.socket.recv(MIB)
+
+    monkeypatch.setattr(ServedClient, 'run', authenticate_and_hang_up)
+    wait_fault(swim(node=node), f'did not open the connection after SASL {mechanism}', advice)
 
 
 # ---- faulty brokers ----------------------------------------------------------------------------------------
