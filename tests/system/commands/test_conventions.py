@@ -28,6 +28,7 @@ def start(world, prefix=()):
     for recipient in [mta.remote_user, here.user('bob')] * 3:
         send(mta, recipient)
     mta.wait_messages('bob', 3)
+    wait_for(lambda: mta.ctl('events'), 'the first events are stored')
     return mta
 
 

@@ -68,7 +68,7 @@ def test_a_bundle_describes_the_site_without_secrets_or_mail(mta, tmp_path):
     mta.wait_reports('ann', 1)
     assert mta.run('track', '--subject', MARK)[0] == 0
     assert mta.run('queue', 'hold', '--subject', MARK)[0] == 0
-    wait_for(lambda: mta.ctl('events', '--severity', 'warning'), 'the bounce is stored')
+    wait_for(lambda: 'nobody' in str(mta.ctl('events', '--severity', 'warning')), 'the bounce is stored')
 
     files, result = bundle(mta, tmp_path / 'bundle.tar')
 

@@ -48,6 +48,7 @@ class MockBroker(contextlib.AbstractContextManager):
         self.deliveries = collections.Counter()  # to receivers, by queue
         self.refused_links = []  # the time.monotonic() of each attempt to attach to a MISSING queue
         self.clients, self.lock = set(), threading.RLock()
+        self.is_down = False
         self.ca = self.tls = None
         if directory:
             self.ca = Certificate(directory, 'broker CA', AUTHORITY)
@@ -75,9 +76,11 @@ class MockBroker(contextlib.AbstractContextManager):
         """Closes all connections. The queues keep their messages, and start() makes them available again."""
         self.listener.close()
         with self.lock:
+            self.is_down = True
             shut(*(client.socket for client in self.clients))
 
     def start(self):
+        self.is_down = False
         self.listener.open()
         return self
 
@@ -109,8 +112,10 @@ class MockBroker(contextlib.AbstractContextManager):
 
     def serve(self, connection):
         with self.tls.wrap_socket(connection, server_side=True) if self.tls else connection as connected:
-            client = ServedClient(self, connected)
             with self.lock:
+                if self.is_down:  # kill() was called during the TLS handshake.
+                    return
+                client = ServedClient(self, connected)
                 self.clients.add(client)
             try:
                 client.run()

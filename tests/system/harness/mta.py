@@ -99,9 +99,10 @@ class Daemon:
 
     def kill(self):
         """As a power failure would."""
+        process = self.process  # Another thread may start the next process as soon as this one ends.
         if self.running:
-            self.process.send_signal(signal.SIGKILL)
-            self.process.wait()
+            process.send_signal(signal.SIGKILL)
+            process.wait()
 
     def stop(self):
         """In order. The exit status must be 0, and not come from a kill."""

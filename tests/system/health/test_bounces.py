@@ -195,7 +195,7 @@ def test_typos_and_an_outdated_circular_are_no_fault(s):
     assert not bounce_alerts(s.mta) and not s.hook.taken
 
 
-def test_internet_spam_is_no_fault_but_a_full_mailbox_is(crossing):
+def test_internet_spam_is_no_fault_but_a_full_mailbox_is(same_day, crossing):
     x = crossing()
     x.mta.ctl('set', 'ann', 'message-size-limit=1')
     for n in range(6):

@@ -12,6 +12,7 @@ from harness import site
 from harness.api import Api
 from harness.mta import X400CTL, wait_for
 from commands.test_queue import on_terminal
+from upgrade.clock import Calendar
 
 pytestmark = pytest.mark.unrecorded('only the API matters')
 PARIS, ROME = '/o=Test/cn=to Paris', '/o=Test/cn=to "Rome"'
@@ -198,8 +199,9 @@ def test_a_message_with_many_records_is_one_row(mta):
 
 def test_a_report_is_overdue_until_it_comes(world):
     here, there, far = (site.Place(name) for name in ('london', 'paris', 'rome'))
+    calendar = Calendar(world.directory / 'calendar')
     london = world.mta(here, site.site(here, [(there, {'address-spaces': [far.space]})],
-                                       server={'report-overdue-urgent': 1})).start()
+                                       server={'report-overdue-urgent': 1}), prefix=calendar.prefix).start()
     paris = world.mta(there, site.site(there, [here, (far, {'schedule': 'never'})])).start()
     api = Api(london)
     for priority, report in [('normal', 'delivery'), ('urgent', 'non-delivery'), ('urgent', 'delivery')]:
@@ -207,6 +209,8 @@ def test_a_report_is_overdue_until_it_comes(world):
                            '--report', report)
     wait_for(lambda: late in tracked(api, 'overdue:yes'), 'the limit')
     assert tracked(api, 'overdue:yes') == [late] and tracked(Api(paris), 'overdue:yes') == []
+    london.wait_idle()
+    calendar.advance(30)  # The alert rule searches for overdue reports at this interval.
     [problem] = wait_for(lambda: [m for m in api.get('/v1/attention') if m['rule'] == 'report-overdue'],
                          'attention')
     assert problem['count'] == 1

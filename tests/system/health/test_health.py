@@ -105,6 +105,11 @@ def test_a_test_notification_says_what_goes_wrong(world, tmp_path):
         script(tmp_path, lines)
         return {one['channel']: one.get('error') for one in Api(mta).post('/v1/notifications/test')}
 
+    def child_of_slow_command():
+        pid_file = tmp_path / 'child'
+        assert tried(f'sleep {HANGS} & echo $! >{pid_file}; wait') == {'command': 'timed out after 1 s'}
+        return pid_file.exists() and pid_file.read_text()
+
     place = Place('london')
     mta = world.mta(place, site(place))
     with Webhook(statuses=[404, 302]) as hook:
@@ -124,9 +129,8 @@ def test_a_test_notification_says_what_goes_wrong(world, tmp_path):
     wait_for(lambda: not is_running(notifier), 'the notifier ends with x400d')
 
     notify_by(mta, webhook=None, timeout=1).start()
-    slow = f'sleep {HANGS} & echo $! >{tmp_path}/child; wait'
-    assert tried(slow) == {'command': 'timed out after 1 s'}
-    wait_for(lambda: not is_running(int((tmp_path / 'child').read_text())), 'what it has started ends too')
+    child = int(wait_for(child_of_slow_command, 'the command starts its child before it times out'))
+    wait_for(lambda: not is_running(child), 'what it has started ends too')
 
 
 def test_a_webhook_is_not_called_without_a_trusted_certificate_and_may_need_a_proxy(world):

@@ -388,6 +388,8 @@ def test_an_expired_certificate_does_not_hide_another_fault_of_the_gateway(start
 
     s = started(Swim)
     both_ways_pass(s)
+    s.program.wait_event(swim.TO_AMHS)  # The clock must not jump before both transfers are acknowledged.
+    s.mta.wait_idle()
     s.calendar.advance(31 * DAY)
     for _ in fault(s):
         if fault is full_disk:

@@ -15,7 +15,7 @@ from harness.mock_broker import ACCEPT, MISSING, REJECT
 from harness.mta import HANGS, X400CTL, wait_for
 from harness.secured import assign
 from harness.steps import hang_up
-from harness.swim import FIRST, SECOND, SOURCE, SwimGateway, inward
+from harness.swim import FIRST, FROM_AMHS, SECOND, SOURCE, SwimGateway, inward
 from upgrade.clock import Calendar
 
 pytestmark = pytest.mark.unrecorded('the daemons are stopped and replaced')
@@ -54,7 +54,7 @@ def put_beside_mta(x):
     shutil.copy(x.gateway.config, x.mta.directory / 'swim.yaml')
 
 
-def test_tracking_and_statistics_show_both_directions(swim):
+def test_tracking_and_statistics_show_both_directions(same_day, swim):
     x = swim()
     mts_id = send(x, 'PLAN')
     [message] = x.take()
@@ -78,6 +78,7 @@ def test_tracking_and_statistics_show_both_directions(swim):
     assert 'during the conversion' in shown(x.mta, 'track', refused['mts-id'])
     metrics = Api(x.mta).ask('GET', '/metrics').body.decode()
     assert f'x400d_gateway_to_x400_total{{gateway="{x.dn}"}} 1' in metrics
+    x.mta.wait_idle()  # The gateway acknowledges a refused message only after it has sent the report.
     [row] = csv.DictReader(x.mta.run('traffic', x.connector, '--csv')[1].splitlines())
     assert (row['sent'], row['received']) == ('2', '4')  # including the report and the notices
 
@@ -85,8 +86,7 @@ def test_tracking_and_statistics_show_both_directions(swim):
 def test_health_names_a_broken_target_until_it_works_again(swim):
     x = swim()
     x.broker.behave(SECOND, MISSING)
-    x.broker.kill()
-    x.broker.start()
+    x.gateway.restart()  # A restart of the broker would make the other links log a fault as well.
     wait_for(lambda: f'no queue {SECOND}' in x.health(), 'the alert', every=0.2)
     assert f'target {x.broker.address(SECOND)}' in x.health()
     assert 'Check the broker' in x.mta.ctl('gateway', 'show', 'G1')['advice']
@@ -283,6 +283,7 @@ def test_the_support_bundle_has_the_settings_but_no_password_or_mail(swim, tmp_p
     x.publish(inward('XYZZY', [], {'amhs_subject': 'XYZZY'}))
     x.take()
     x.notices()
+    x.gateway.wait_event(FROM_AMHS)
     x.mta.ctl('support-bundle', file)
     with tarfile.open(file) as archive:
         files = {member.name.split('/', 1)[1]: archive.extractfile(member).read().decode()

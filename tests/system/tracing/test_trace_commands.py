@@ -130,6 +130,7 @@ def test_a_trace_leaves_the_rest_of_the_disk_to_the_mail(world, tmp_path):
         paris = world.mta(there, site(there, [here])).start()
         london.ctl('trace', 'start', 'to paris', '--name', 'first')
         send(london, paris)
+        wait_for(lambda: '1 messages' in traces.save(london, 'first').dump(status=None), 'it is written')
         (disk.path / 'filling').write_bytes(bytes(40 * MIB))
         send(london, paris)
         assert traces.wait_end(london, 'first')['state'] == 'disk-full'
