@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """One target of x400swim fails, while the others work."""
+import re
 import socket
 
 import pytest
@@ -9,13 +10,14 @@ from harness.api import Api
 from harness.circuit import AFTNLANDS
 from harness.mock_broker import ACCEPT, MISSING, NO_CREDIT, REJECT
 from harness.mta import wait_for
+from harness.received import DELIVERED
 from harness.steps import shut
-from harness.swim import FIRST, LINK_DOWN, SECOND
+from harness.swim import FIRST, LINK_DOWN, NOTICE, SECOND
 from swim.exchanges import local_id
 
 pytestmark = [pytest.mark.threads, pytest.mark.unrecorded('transfers are deferred')]
 
-BIND_REFUSED, DEFERRED_TO_MTA = 1290, 20522
+BIND_REFUSED, DEFERRED_TO_MTA, DISTRESS_ARRIVED = 1290, 20522, 20900
 AT_FIRST, AT_SECOND = 'BAAAFTAA', 'BCAAFTAA'
 
 
@@ -178,3 +180,70 @@ def test_no_message_is_tried_before_the_first_connection(swim):
         send(x, 'DIVERTED', AT_FIRST)
         wait_for(lambda: x.tester.received or deferrals(x), 'the message is diverted or deferred')
     assert not deferrals(x)
+
+
+def acknowledged_for(notice):
+    return re.findall(r'x400ctl send --from (\w+)', notice)
+
+
+def test_a_distress_notice_does_not_wait_for_a_broken_target(swim):
+    x = swim()
+    x.broker.behave(SECOND, REJECT)
+    x.tester.file(outward('MAYDAY', 'SS', to=[AT_FIRST, AT_SECOND]), report=True)
+    notice = x.read_notice(*x.notices())
+    assert acknowledged_for(notice) == [AT_FIRST] and f'NOT accepted the message for {AT_SECOND}' in notice
+    assert x.take()[0].body == 'MAYDAY'
+    x.mta.wait_event(DISTRESS_ARRIVED)
+
+    wait_deferrals(x, 1)
+    x.gateway.restart()
+    wait_deferrals(x, deferrals(x) + 1)
+    assert len(x.mta.messages('control')) == 1 and not x.tester.received
+
+    x.broker.behave(SECOND, ACCEPT)
+    assert x.take(1, SECOND)[0].body == 'MAYDAY'
+    notice = x.read_notice(*x.notices())
+    assert acknowledged_for(notice) == [AT_FIRST, AT_SECOND] and 'NOT accepted' not in notice
+    [report] = x.tester.wait()
+    assert list(report.outcomes.values()) == [DELIVERED, DELIVERED]
+    x.nothing_more()
+
+
+def test_each_target_that_recovers_causes_a_distress_notice(swim):
+    x, at_third, without_target = swim(), 'BCAAFTAB', 'BCAAFTAC'
+    x.set(targets=x.targets(BA=FIRST, BCAAFTAA=SECOND, BCAAFTAB='third'))
+    for queue in SECOND, 'third':
+        x.broker.behave(queue, REJECT)
+    x.tester.file(outward('MAYDAY', 'SS', to=[AT_FIRST, AT_SECOND, at_third, without_target]))
+    assert f'CANNOT send the message to {without_target},' in x.read_notice(*x.notices())
+    x.broker.behave(SECOND, ACCEPT)
+    notice = x.read_notice(*x.notices())
+    assert acknowledged_for(notice) == [AT_FIRST, AT_SECOND]
+    assert f'NOT accepted the message for {at_third}' in notice and not x.tester.received
+
+
+def test_a_distress_notice_that_cannot_reach_the_mta_is_logged_and_repeated(swim):
+    x = swim()
+    x.broker.behave(SECOND, REJECT)
+    mta_address = x.gateway.node['mta']
+    x.gateway.configure({'mta': f'{x.here.address}:1'})
+    x.gateway.restart()
+    x.tester.file(outward('MAYDAY', 'SS', to=[AT_FIRST, AT_SECOND]))
+    x.gateway.wait_event(NOTICE)
+    wait_deferrals(x, deferrals(x) + 1)
+    assert acknowledged_for(x.gateway.events(NOTICE)[0]['fields']['detail']) == [AT_FIRST]
+    assert 'rejected a message' in x.gateway.events(DEFERRED_TO_MTA)[-1]['fields']['detail']
+    assert not x.mta.messages('control')
+    x.gateway.configure({'mta': mta_address})
+    x.gateway.restart()
+    assert acknowledged_for(x.read_notice(*x.notices())) == [AT_FIRST]
+
+
+@pytest.mark.parametrize(('priority', 'to'), [('FF', [AT_FIRST, AT_SECOND]), ('SS', [AT_SECOND])],
+                         ids=['no distress', 'nobody has it'])
+def test_other_deferrals_cause_no_notice(swim, priority, to):
+    x = swim()
+    x.broker.behave(SECOND, REJECT)
+    x.tester.file(outward('WAITS', priority, to=to))
+    wait_deferrals(x, 2)
+    assert not x.mta.messages('control')

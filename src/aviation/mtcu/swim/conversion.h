@@ -23,6 +23,7 @@ struct swim_conversion {
     const char *message_id; /* of the AMQP message concerned, or empty */
     const char *source;     /* the AMQP address that the input came from, or empty */
     bool concerns_notice;   /* The input is a notice, or a response to one. */
+    bool is_deferred;       /* as in struct mtcu_amhs_input */
 };
 
 /* ---- conversion.c ---------------------------------------------------------------------------- */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Writes the one notice that an input may cause (S4.4.9, S4.5.5). The conversion has collected its
+/* Writes the notice about an input (S4.4.9, S4.5.5). The conversion has collected its
  * paragraphs. This file adds the identifiers of the message and the original. */
 #include "aviation/mtcu/notice.h"
 

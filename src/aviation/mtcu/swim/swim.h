@@ -59,8 +59,8 @@ struct mtcu_swim_result {
     /* Complete APDUs, in this order: the converted message, a report, and the notice. */
     struct slice *apdus;
     size_t copy_count, apdu_count;
-    /* What the control position must know about the input, as whole sentences, or NULL. One input
-     * causes at most one notice, and its APDU is the last one. */
+    /* What the control position must know about the input, as whole sentences, or NULL. A result
+     * has at most one notice, and its APDU is the last one. */
     const char *notice;
 
     /* For the traffic log (S4.3.1). Strings that do not apply are empty. */
@@ -95,6 +95,9 @@ struct mtcu_amhs_input {
      * copies. */
     const enum mtcu_swim_outcome *outcomes;
     struct mtcu_arrival arrival; /* Only time_ms is used. */
+    /* The open recipients stay queued in the MTA. The result then has no copies and no report, but
+     * only a notice about the recipients that have passed. */
+    bool is_deferred;
 };
 
 struct mtcu_swim_input {

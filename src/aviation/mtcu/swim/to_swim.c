@@ -144,6 +144,13 @@ static void log_recipients(struct swim_conversion *s)
 
 /* ---- distress -------------------------------------------------------------------------------- */
 
+static bool is_sent(const struct swim_conversion *s, const struct mts_outcome *outcome)
+{
+    if (s->is_deferred)
+        return s->common.states[outcome->recipient].has_passed;
+    return outcome->delivered;
+}
+
 /* A recipient that passed in an earlier attempt may have lost its target since. */
 static const char *with_target(struct swim_conversion *s, const char *recipient)
 {
@@ -153,6 +160,13 @@ static const char *with_target(struct swim_conversion *s, const char *recipient)
     if (!target)
         return recipient;
     return mtcu_text(c, "%s (target %s)", recipient, mtcu_swim_quote(c, slice_str(target)));
+}
+
+static void list_recipient(struct swim_conversion *s, size_t outcome, struct address_list *list)
+{
+    const bool is_shown = address_list_has_room(list);
+
+    mtcu_swim_list_add(list, is_shown ? with_target(s, recipient_at(&s->common, outcome)) : NULL);
 }
 
 static bool is_aftn_address(const char *text)
@@ -173,9 +187,10 @@ static void tell_how_to_acknowledge(struct swim_conversion *s, const struct ats 
         MTCU_SWIM_TELL(s, "Then acknowledge the message to its originator.");
         return;
     }
-    MTCU_SWIM_TELL(s, "Then acknowledge the message on behalf of each recipient, as follows:");
+    MTCU_SWIM_TELL(s, "Then acknowledge the message on behalf of each recipient, unless that has "
+                      "already been done, as follows:");
     for (size_t i = 0; i < c->outcome_count; i++) {
-        if (!c->outcomes[i].delivered)
+        if (!is_sent(s, &c->outcomes[i]))
             continue;
         if (shown == ADDRESSES_SHOWN || !is_aftn_address(recipient_at(c, i))) {
             remaining++;
@@ -196,11 +211,8 @@ static void tell_of_distress(struct swim_conversion *s, const struct ats *ats)
     struct address_list recipients = {.count = 0};
 
     for (size_t i = 0; i < c->outcome_count; i++) {
-        if (!c->outcomes[i].delivered)
-            continue;
-        mtcu_swim_list_add(&recipients, address_list_has_room(&recipients)
-                                            ? with_target(s, recipient_at(c, i))
-                                            : NULL);
+        if (is_sent(s, &c->outcomes[i]))
+            list_recipient(s, i, &recipients);
     }
     MTCU_SWIM_TELL(s,
                    "A distress message (SS) from %s was sent to SWIM for %s. SWIM has no receipts, "
@@ -239,7 +251,7 @@ static void convert_message(struct swim_conversion *s, const struct ats_message 
     if (mtcu_check_content_type(c) && mtcu_check_information_types(c) && check_body(c, m) &&
         check_limits(s, m->payload.len) && mtcu_check_envelope(c) && check_losses(c, m))
         destinations = map_addresses(s);
-    if (destinations.count)
+    if (destinations.count && !s->is_deferred)
         mtcu_swim_make_copies(s, m, destinations.items, destinations.count);
     /* Recipients may have passed in an earlier attempt, even if a check has failed now. */
     if (has_accepted_recipient(c))
@@ -384,6 +396,41 @@ static void send_report(struct swim_conversion *s)
                        x4_strerror(error));
 }
 
+static void tell_of_unsent_recipients(struct swim_conversion *s)
+{
+    struct conversion *c = &s->common;
+    struct address_list queued = {.count = 0}, refused = {.count = 0};
+
+    for (size_t i = 0; i < c->outcome_count; i++) {
+        if (!is_sent(s, &c->outcomes[i]))
+            list_recipient(s, i, c->outcomes[i].delivered ? &queued : &refused);
+    }
+    if (queued.count)
+        MTCU_SWIM_TELL(s,
+                       "The broker has NOT accepted the message for %s. x400d will retry or use a "
+                       "backup route. Meanwhile, inform these recipients by other means.",
+                       mtcu_swim_list_text(c, &queued));
+    if (refused.count)
+        MTCU_SWIM_TELL(s,
+                       "The gateway CANNOT send the message to %s, and the originator has no "
+                       "report yet. Inform these recipients by other means.",
+                       mtcu_swim_list_text(c, &refused));
+}
+
+/* The notice needs an identifier of its own, because the next one may follow within a second. */
+static void note_deferral(struct swim_conversion *s)
+{
+    struct conversion *c = &s->common;
+    uint64_t hash = hash_octets(HASH_START, slice_str(c->id));
+
+    for (size_t i = 0; i < c->outcome_count; i++)
+        hash = hash_unit(hash, is_sent(s, &c->outcomes[i]));
+    c->id = mtcu_id_of_hash(c, hash);
+    s->headline = "Message from the AMHS sent to only some SWIM targets";
+    s->result.action = "deferred for some recipients";
+    tell_of_unsent_recipients(s);
+}
+
 static void convert_envelope(struct swim_conversion *s, const enum mtcu_swim_outcome *outcomes)
 {
     struct conversion *c = &s->common;
@@ -404,6 +451,10 @@ static void convert_envelope(struct swim_conversion *s, const enum mtcu_swim_out
         answer_probe(s);
     else
         object = convert_content(s, c->apdu->message.content);
+    if (s->is_deferred) {
+        note_deferral(s);
+        return;
+    }
     mtcu_swim_explain_refusals(s, object);
     send_report(s);
     if (s->result.is_refused)
@@ -422,6 +473,7 @@ static int take_input(struct swim_conversion *s, const struct mtcu_amhs_input *i
 
     c->apdu = apdu;
     c->envelope = mts_apdu_envelope(apdu);
+    s->is_deferred = input->is_deferred;
     s->result.mts_id = mtcu_identifier_text(c, id);
     s->concerns_notice |= mtcu_swim_is_notice(id->local);
     if (is_report) {

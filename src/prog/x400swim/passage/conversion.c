@@ -87,8 +87,8 @@ static int apply_settings(struct conversion *c)
 
 int conversion_begin(struct conversion *c, const struct gateway *g)
 {
-    /* An input may be converted three times: again with newer settings, and again for a report.
-     * The arena also holds the input itself, and a stored entry. */
+    /* An input may be converted three times: again with newer settings, and again for a report or
+     * a notice. The arena also holds the input itself, and a stored entry. */
     enum { CONVERSIONS = 3, OTHER_MEMORY = 512 * MIB };
     int error;
 

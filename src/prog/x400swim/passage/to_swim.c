@@ -29,6 +29,7 @@ struct passage {
     const char *mts_id;
     struct progress progress;
     bool has_new_refusals;
+    bool is_deferred; /* A target has failed, so the MTA will send the APDU again. */
 };
 
 /* ---- reading and converting the APDU --------------------------------------------------------- */
@@ -79,7 +80,7 @@ static int convert(struct passage *p)
 {
     struct conversion *c = &p->conversion;
     const struct mtcu_amhs_input input = {
-        &p->apdu, p->original, p->progress.outcomes, {c->time_ms}};
+        &p->apdu, p->original, p->progress.outcomes, {c->time_ms}, p->is_deferred};
     const int error = mtcu_amhs_to_swim(&c->mtcu, &input, &c->arena, &c->result);
 
     return error ? conversion_explain(c, error) : X4_OK;
@@ -213,7 +214,8 @@ static int send_copies(struct passage *p)
     }
     if (!deferral)
         return X4_OK;
-    if (!progress_is_last_chance(&p->progress, mts_apdu_envelope(&p->apdu)))
+    p->is_deferred = !progress_is_last_chance(&p->progress, mts_apdu_envelope(&p->apdu));
+    if (p->is_deferred)
         return deferral;
     for (size_t i = 0; i < c->result.copy_count; i++)
         settle(p, &c->result.copies[i], MTCU_SWIM_EXPIRED);
@@ -273,6 +275,60 @@ static int answer(struct passage *p)
     return conversion_send_answers(c, &entry);
 }
 
+static size_t count_passed(const struct passage *p)
+{
+    const enum mtcu_swim_outcome *outcomes = p->progress.outcomes;
+    size_t count = 0;
+
+    for (size_t i = 0; i < p->progress.count; i++) {
+        if (outcomes[i] == MTCU_SWIM_PASSED)
+            count++;
+    }
+    return count;
+}
+
+/* Sends a notice about the recipients that have passed, unless the log has an entry for `key`. The
+ * entry is written last, so after a failure or a crash the MTA's next attempt sends it again. */
+static void send_interim_notice(struct passage *p, struct slice key)
+{
+    struct conversion *c = &p->conversion;
+    struct state *state = p->gateway->state;
+    struct traffic_entry entry;
+
+    if (traffic_find_repeated(state, key, &c->arena, &entry) == X4_OK)
+        return;
+    if (convert(p) || !c->result.notice)
+        return;
+    entry = conversion_entry(c, TRAFFIC_TO_SWIM);
+    if (conversion_add_answers(c, 0, &entry) || conversion_send_answers(c, &entry)) {
+        /* There may be no next attempt, so the operator must at least get the warning. */
+        GATEWAY_EVENT(p->gateway, EVENT_SWIM_NOTICE, EV_STR("detail", c->result.notice));
+        return;
+    }
+    if (traffic_add(state, &entry, key) || state_flush(state))
+        context_of(p->gateway)->is_log_failing = true;
+}
+
+/* An operator must acknowledge a distress message for the recipients that have it. That notice
+ * cannot wait for a failed target, and the MTA may even reroute the APDU instead of sending it
+ * again. A further notice is sent only when more recipients have passed. */
+static void announce_deferred_distress(struct passage *p)
+{
+    const size_t passed = count_passed(p);
+    const struct why deferral = p->conversion.why;
+    struct buf key;
+
+    if (passed == 0 || strcmp(p->conversion.result.priority, "SS") != 0)
+        return;
+    buf_init(&key, PACKED_MAX);
+    buf_slice(&key, digest_view(&p->progress.apdu));
+    pack_number(&key, (int64_t)passed);
+    if (!key.error)
+        send_interim_notice(p, buf_view(&key));
+    buf_free(&key);
+    p->conversion.why = deferral;
+}
+
 /* ---- an APDU --------------------------------------------------------------------------------- */
 
 static int convert_and_send(struct passage *p)
@@ -291,6 +347,8 @@ static int convert_and_send(struct passage *p)
         error = convert(p);
     if (!error)
         error = send_copies(p);
+    if (p->is_deferred)
+        announce_deferred_distress(p);
     if (!error && p->has_new_refusals)
         error = convert(p);
     return error ? error : answer(p);
@@ -406,7 +464,7 @@ static void on_idle(void *session)
     (void)session;
 }
 
-/* The MTA does not reroute a message that the gateway has deferred. So while no target can be
- * reached, it must not be able to send one. */
+/* The MTA does not reroute an ordinary message that the gateway has deferred. So while no target
+ * can be reached, it must not be able to send one. */
 const struct p1_receiver passage_to_swim = {1, on_bind, on_apdu, on_idle,
                                             .aborts_unless_ready = true};
