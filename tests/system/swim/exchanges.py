@@ -132,7 +132,8 @@ def check_notice(x, entry, words=''):
     """The control position has the notice of that log entry. Returns its entry in the mailbox."""
     [notice] = x.notices()
     assert entry['notice'] and words in entry['notice']
-    assert ' '.join(entry['notice'].split()) in x.read_notice(notice)
+    paragraphs = re.sub("(--text '[^']*');", r'\1', entry['notice'])  # The log has a ";" between commands.
+    assert ' '.join(paragraphs.split()) in x.read_notice(notice)
     return notice
 
 

@@ -97,6 +97,8 @@ def test_a_distress_notice_counts_the_recipients_that_get_no_command(swim):
     x, recipients = swim(), [f'BAAAFTA{letter}' for letter in string.ascii_uppercase[:21]]
     got = to_swim(x, x.tester.ats(outward('MAYDAY', 'SS', to=recipients)), notice='1 remaining recipient')
     assert re.findall(r'x400ctl send --from (\w+)', x.read_notice(got.notice)) == recipients[:20]
+    one_line = x.gateway.traffic()[-1]['notice']
+    assert 'as follows: x400ctl send' in one_line and one_line.count("'; x400ctl send") == 19
 
 
 def test_the_log_says_whether_a_report_or_a_notice_was_sent(swim):

@@ -67,18 +67,30 @@ bool mtcu_swim_is_notice(struct slice local_id)
 
 /* ---- text ------------------------------------------------------------------------------------ */
 
+enum layout { AS_PARAGRAPHS, AS_ONE_LINE };
+
+/* A paragraph that is a command has no final punctuation, and must not run into the next one. */
+static const char *separator_after(const struct buf *text, enum layout layout)
+{
+    if (text->len == 0)
+        return "";
+    if (layout == AS_PARAGRAPHS)
+        return "\n\n";
+    return strchr(".:", text->p[text->len - 1]) ? " " : "; ";
+}
+
 /* Each recipient can have an asymmetric mapping, so only the first few of those are shown. */
-static void put_paragraphs(const struct mtcu_result *result, const char *separator, struct buf *out)
+static void put_paragraphs(const struct mtcu_result *result, enum layout layout, struct buf *out)
 {
     size_t mappings = 0;
 
     for (size_t i = 0; i < result->case_count; i++) {
         if (result->cases[i].kind != MTCU_ASYMMETRIC_MAPPING)
-            buf_printf(out, "%s%s", out->len ? separator : "", result->cases[i].text);
+            buf_printf(out, "%s%s", separator_after(out, layout), result->cases[i].text);
     }
     for (size_t i = 0; i < result->case_count; i++) {
         if (result->cases[i].kind == MTCU_ASYMMETRIC_MAPPING && ++mappings <= MAPPINGS_SHOWN)
-            buf_printf(out, "%s%s", out->len ? separator : "", result->cases[i].text);
+            buf_printf(out, "%s%s", separator_after(out, layout), result->cases[i].text);
     }
     if (mappings > MAPPINGS_SHOWN)
         buf_printf(out, " The same applies to %zu more.", mappings - MAPPINGS_SHOWN);
@@ -171,7 +183,7 @@ static struct slice text_of(struct swim_conversion *s, struct attachment origina
 
     mts_time_print_iso(s->common.now_ms, time);
     buf_init(&text, TEXT_MAX);
-    put_paragraphs(&s->result, "\n\n", &text);
+    put_paragraphs(&s->result, AS_PARAGRAPHS, &text);
     buf_text(&text, "\n\n");
     put_field(&text, "Received:", time);
     put_field(&text, "AMQP source:", s->source);
@@ -195,7 +207,7 @@ static const char *summary_of(struct swim_conversion *s)
     struct buf text;
 
     buf_init(&text, TEXT_MAX);
-    put_paragraphs(&s->result, " ", &text);
+    put_paragraphs(&s->result, AS_ONE_LINE, &text);
     return mtcu_take_text(&s->common, &text);
 }
 
