@@ -74,7 +74,10 @@ void daemon_test_listener(const char *program, const struct daemon_listener *l)
                           ? io_uv_try_address(&params, why, sizeof(why))
                           : try_path(l->at, why);
 
-    if (error)
-        printf("%s: %s; %s cannot start until %s\n", name, why, program,
-               error == X4_EBUSY ? "the other process exits" : "this is fixed");
+    if (error == X4_EBUSY)
+        printf("%s: %s; %s cannot start until the other process exits (ignore this if %s is "
+               "already running)\n",
+               name, why, program, program);
+    else if (error)
+        printf("%s: %s; %s cannot start until this is fixed\n", name, why, program);
 }

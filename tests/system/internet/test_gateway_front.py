@@ -272,6 +272,7 @@ def test_mistakes_in_the_node_file_are_named(crossing):
     assert status == 0 and gateway.lmtp.stat().st_mode & 0o777 == 0o660
     assert f'{gateway.lmtp}: another process is listening on this socket; x400gw cannot start until' in said
     assert f'{good["p1-listen"]}: address and port already in use' in said
+    assert 'ignore this if x400gw is already running' in said
     assert gateway.run() == (1, f'x400gw: {gateway.state}/state.db is in use by another process\n')
     for change, text in (({'lmtp': '0.0.0.0:24'}, 'loopback'),
                          ({'mta': '/x'}, 'mta: must be an address and port'),
