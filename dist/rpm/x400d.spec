@@ -12,7 +12,7 @@
 %global units x400d.service x400-admin.service x400drop.service x400drop-remote.service x400-backup.timer x400-sync.timer
 
 Name:           x400d
-Version:        0.5.0~dev
+Version:        0.5.0
 Release:        1%{?dist}
 Summary:        X.400 message transfer agent for TCP/IP networks and clusters
 # The page of the web console includes Preact.
@@ -308,7 +308,7 @@ fi
 %doc %{_datadir}/doc/x400d/docs/
 
 %changelog
-* Wed Dec 30 2026 x400d maintainers <maintainers@x400d.invalid> - 0.5.0~dev-1
+* Thu Dec 31 2026 x400d maintainers <maintainers@x400d.invalid> - 0.5.0-1
 - See NEWS.md for the changes and the upgrade steps.
 
 * Mon Dec 28 2026 x400d maintainers <maintainers@x400d.invalid> - 0.4.0-1
