@@ -12,7 +12,7 @@
 %global units x400d.service x400-admin.service x400drop.service x400drop-remote.service x400-backup.timer x400-sync.timer
 
 Name:           x400d
-Version:        0.5.0
+Version:        0.6.0~dev
 Release:        1%{?dist}
 Summary:        X.400 message transfer agent for TCP/IP networks and clusters
 # The page of the web console includes Preact.
@@ -308,6 +308,9 @@ fi
 %doc %{_datadir}/doc/x400d/docs/
 
 %changelog
+* Thu Dec 31 2026 x400d maintainers <maintainers@x400d.invalid> - 0.6.0~dev-1
+- Development version.
+
 * Thu Dec 31 2026 x400d maintainers <maintainers@x400d.invalid> - 0.5.0-1
 - See NEWS.md for the changes and the upgrade steps.
 
