@@ -104,12 +104,14 @@ def test_status_counts_held_files_and_tells_of_one_beside_out(mta):
 
 def test_files_in_the_top_folder_are_a_warning(mta):
     drop = Drop(mta, 'ann', {'a': mta.place.user('bob')}, ignore=['README'], out_alarm=1)
-    for name in 'README', 'order':
+    for name in 'README', 'backups.txt', 'order':  # x400-backup writes the second.
         (drop.folders / name).write_bytes(order())
     strays = {'top folder instead': drop.folders / 'order', 'top-level out folder': drop.put('.', 'order')}
     for place, path in strays.items():
-        warning = f'WARNING - a file cannot be sent because it is in the {place}'
+        warning = f'WARNING - cannot send order: it is in the {place}'
         wait_for(lambda: warning in drop.once().run('status')[1], 'the warning')
+        # Not everybody who sees alerts may read file names, which become subjects.
+        wait_for(lambda: f'cannot send a file: it is in the {place}' in mta.run('health')[1], 'the alert')
         path.unlink()
     assert drop.once().run('status')[0] == 0
 

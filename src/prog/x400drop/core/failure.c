@@ -68,6 +68,8 @@ struct failure_text failure_text_without_name(const struct failure *failure)
     const char *first_slash = strchr(path, '/');
     const char *second_slash = first_slash ? strchr(first_slash + 1, '/') : NULL;
 
+    if (failure->is_file_name)
+        return format_with_path(failure, "a file");
     if (!second_slash)
         return failure_text(failure);
     return format_with_path(failure, path_of("%.*s/...", (int)(second_slash - path), path).text);

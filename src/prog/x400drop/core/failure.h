@@ -16,6 +16,7 @@ struct failure {
     char summary[FAILURE_SUMMARY_SIZE]; /* what failed, such as "cannot open" */
     struct path path;                   /* relative to the top folder */
     char reason[FAILURE_TEXT_SIZE];
+    bool is_file_name; /* The path is only the name of a user's file, without our folders. */
     bool is_transient; /* The provider was unreachable or busy, which may clear by itself. */
 };
 

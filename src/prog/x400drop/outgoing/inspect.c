@@ -8,6 +8,7 @@
 
 #include <fcntl.h>
 #include <stdlib.h>
+#include <string.h>
 
 enum { AGE_CHECK_EVERY_MS = 20 * SECOND_MS, DESCRIPTIONS_READ_MAX = 20 };
 
@@ -58,10 +59,21 @@ static bool has_misplaced_file(struct drop *d, const char *folder, struct path p
     return folder_each(d, path_of("%s", folder), pick_fail_if_misplaced, place.text) == X4_EEXIST;
 }
 
+/* x400-backup lists its backups in the top folder, and a later restore depends on that list. */
+static int fail_if_in_top_folder(struct drop *d, int folder, const char *name, void *ctx)
+{
+    char place[] = "in the top folder instead of PARTNER/out";
+
+    (void)ctx;
+    if (strcmp(name, "backups.txt") == 0)
+        return X4_OK;
+    return pick_fail_if_misplaced(d, folder, name, place);
+}
+
 static bool has_file_without_partner(struct drop *d, struct path *folder)
 {
     return folder_each(d, path_of("."), fail_if_without_partner, folder) == X4_EEXIST ||
-           has_misplaced_file(d, ".", path_of("in the top folder instead of PARTNER/out")) ||
+           folder_each(d, path_of("."), fail_if_in_top_folder, NULL) == X4_EEXIST ||
            has_misplaced_file(d, "out",
                               path_of("in the top-level out folder instead of PARTNER/out"));
 }

@@ -490,7 +490,10 @@ int pick_fail_if_misplaced(struct drop *d, int folder, const char *name, void *p
         return X4_OK;
     if (clock_wall_ms() / SECOND_MS - about.st_ctime < conf_int(&d->settings, "out-alarm"))
         return X4_OK;
-    return drop_fail(d, X4_EEXIST, "a file cannot be sent because it is %s", (char *)place);
+    d->context->failure = failure_at("cannot send", path_of("%s", name),
+                                     path_of("it is %s", (const char *)place).text);
+    d->context->failure.is_file_name = true;
+    return X4_EEXIST;
 }
 
 int pick_files(struct drop *d, struct partner *partner, pick_fn *take)
