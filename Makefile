@@ -12,8 +12,10 @@ SIM_FROM ?= 1
 SIMULATOR = X400_STRICT_BER=1 X400_STRICT_READS=1 build-optimised/tests/sim/x400sim
 # Files for "make lint"; none: all.
 FILES ?=
-# Stages for "make release-check"; none: all. STAGE=list lists them.
+# Stages for "make release-check"; none: all. STAGE=list lists them, and STAGE=status shows their results.
 STAGE ?=
+# AGAIN=yes makes "make release-check" repeat stages that have passed.
+AGAIN ?=
 TEST_PACKAGES = build test-all page npm browser mail lint fresh
 # The release of Debian for "make fresh": 12, 13 or testing.
 DEBIAN ?= 13
@@ -31,8 +33,9 @@ help:
 	@echo "make test           build and run the quick tests (any user, about five minutes)"
 	@echo "make test-all       run the short version of every test"
 	@echo "                    (as root; installs many packages)"
-	@echo "make release-check  run every check (takes hours);"
-	@echo "                    STAGE=NAME runs one stage, and STAGE=list lists the stages"
+	@echo "make release-check  run every check that has not passed on this commit (hours);"
+	@echo "                    STAGE=NAME runs one stage, and AGAIN=yes repeats it;"
+	@echo "                    STAGE=list lists the stages, and STAGE=status their results"
 	@echo "make test-cluster   run the full cluster tests and report their measurements"
 	@echo "                    (as root, on an idle host)"
 	@echo "make build          build into build/"
@@ -106,14 +109,14 @@ test-all:
 	@tools/run-tests all
 
 release-check:
-ifneq ($(STAGE),list)
+ifeq ($(filter list status,$(STAGE)),)
 	@tools/deps $(TEST_PACKAGES)
 endif
-	@WERROR=yes tools/run-tests release $(STAGE)
+	@tools/run-tests $(if $(filter yes,$(AGAIN)),--again) release $(STAGE)
 
 test-cluster:
 	@tools/deps build test-all mail
-	@tools/run-tests release bounds-cluster
+	@tools/run-tests --no-save release bounds-cluster
 
 asan:
 	@tools/deps build test-all
@@ -180,6 +183,7 @@ fresh:
 deps:
 	tools/deps build test-all fresh lint fuzz page npm browser mail
 
+# build-results is kept, because the release check takes hours to repeat.
 clean:
 	rm -rf build build-asan build-clang build-coverage build-deb build-fresh build-fuzz build-last-release \
 		build-optimised build-release build-tsan

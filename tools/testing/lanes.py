@@ -40,6 +40,7 @@ class Run:
             stage: concurrent.futures.Future() for phase in phases for lane in phase for stage in lane}
         self.results: list[Result] = []
         self.interrupted = False
+        self.is_stopping = False  # no further stage may start
         self.screen = threading.Lock()
         self.in_place = sys.stdout.isatty()
 
@@ -72,13 +73,16 @@ class Run:
             lines += [f'The full output of this stage is in {stage.log}{files}.', '']
         self.say('\n'.join(lines))
 
+    def results_of(self, stage: Stage) -> list[Result]:
+        return [dataclasses.replace(result, stage=stage.name) for result in stage.run()]
+
     def run_stage(self, stage: Stage) -> bool:
-        if not all(self.good[needed].result() for needed in stage.needed) or self.interrupted:
+        if not all(self.good[needed].result() for needed in stage.needed) or self.is_stopping:
             return False  # the build has failed, and said so
         began = time.monotonic()
         stage.log.unlink(missing_ok=True)
         self.running.append(stage)
-        results = [dataclasses.replace(result, stage=stage.name) for result in stage.run()]
+        results = self.results_of(stage)
         self.running.remove(stage)
         self.results += results
         is_good = all(result.verdict != Verdict.FAILED for result in results)
@@ -104,7 +108,7 @@ class Run:
                 while concurrent.futures.wait(lanes, 1 if self.in_place else SECONDS_BETWEEN_LINES).not_done:
                     self.show_progress()
             except KeyboardInterrupt:  # the terminal has interrupted the commands too
-                self.interrupted = True
+                self.interrupted = self.is_stopping = True
                 self.say('Interrupted; waiting for the tests to end their processes.')
                 raise
         for lane in lanes:

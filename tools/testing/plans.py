@@ -12,7 +12,7 @@ from collections.abc import Callable, Sequence
 
 from .catalogue import MesonTest, meson_targets, meson_tests, web_tests
 from .lanes import Phase
-from .stages import Build, Checks, Inventory, Meson, MesonBuild, Page, Pytest, Stage
+from .stages import Build, Checks, FullForms, Inventory, Meson, MesonBuild, Page, Pytest, Stage
 from .tiers import Tiers, up_to
 
 TIERS = Tiers()
@@ -43,15 +43,19 @@ class Plan:
     build: str  # the directory with the programs for the system tests
     phases: list[Phase]
     allows_any_skip: bool = False
+    # These stages have limits that depend on the host, so the release check reports them separately.
+    bounds: list[Stage] = dataclasses.field(default_factory=list)
 
     def stages(self) -> list[Stage]:
         return [stage for phase in self.phases for lane in phase for stage in lane]
 
+    def tests(self) -> list[Stage]:
+        return [stage for stage in self.stages() if not isinstance(stage, Build)]
+
     def stage(self, name: str) -> Stage:
         return next(stage for stage in self.stages() if stage.name == name)
 
-    def only(self, names: Sequence[str]) -> list[Phase]:
-        """The named stages, and the stages that they need."""
+    def named(self, names: Sequence[str]) -> list[Stage]:
         chosen: list[Stage] = []
         for name in names:
             found = [stage for stage in self.stages() if f'{stage.name}-'.startswith(f'{name}-')]
@@ -59,6 +63,11 @@ class Plan:
                 known = ', '.join(stage.name for stage in self.stages())
                 sys.exit(f'run-tests: there is no stage "{name}". The stages are: {known}')
             chosen += found
+        return chosen
+
+    def phases_for(self, stages: Sequence[Stage]) -> list[Phase]:
+        """These stages, and the stages that they need."""
+        chosen = list(stages)
         for stage in chosen:  # The list grows, so this also follows indirect needs.
             chosen += [needed for needed in stage.needed if needed not in chosen]
         return [[[stage for stage in lane if stage in chosen] for lane in phase] for phase in self.phases]
@@ -187,7 +196,7 @@ def all_tests(last_expected_tier: str = 'ci') -> Plan:
 
     planted = Checks('planted', ['tests/planted/run', '--read-only']).in_memory()
     planted.described('the tests find faults that are planted in the source')
-    slow = Pytest('system-slow', [*rest, *SYSTEM]).in_idle_time()
+    slow = Pytest('system-slow', [*rest, *SYSTEM]).in_idle_time().within(minutes=120)
     slow.described('the system tests that take too long for CI, such as 2,000 simulated networks')
     far = Pytest('cluster-far', [*rest, 'tests/cluster'], DISTANT_DATABASE)
     far.described('the remaining cluster tests, with the database 20 ms away')
@@ -210,22 +219,27 @@ def release() -> Plan:
 
     mixed = Pytest('mixed-versions', ['-m', 'mixed_versions', 'tests'], {**full, 'X400D_OLD': LAST_RELEASE})
     mixed.needing(optimised, old).described('clusters with nodes of the last release; needs a quiet machine')
-    system = Pytest('bounds-system', ['--part=full-form', *SYSTEM], full).needing(optimised)
+    system = Pytest('bounds-system', ['--part=full-form', *SYSTEM], full)
+    system.needing(optimised).within(minutes=420)
     system.described('system tests at full size, with bounds on times and rates; needs a quiet machine')
-    cluster = Pytest('bounds-cluster', ['--part=full-form', 'tests/cluster'], full).needing(optimised)
+    cluster = Pytest('bounds-cluster', ['--part=full-form', 'tests/cluster'], full)
+    cluster.needing(optimised).within(minutes=180)
     cluster.described('cluster tests at full size, with bounds on times and rates; needs a quiet machine')
     analyzer = Checks('analyzer', ['sh', '-c', 'tools/setup build-clang && exec tools/lint build-clang'])
-    analyzer.described('all linters and clang\'s static analyzer, on every file')
+    analyzer.within(minutes=240).described('all linters and clang\'s static analyzer, on every file')
 
-    lane = [old, mixed, system, cluster, analyzer]
+    full_forms = FullForms('full-forms').described('lists the tests that the bounds stages must run')
+
+    lane = [full_forms, old, mixed, analyzer]
     for debian in '12', '13':
-        lane += [
-            fresh_debian(f'fresh-{debian}', debian, 'demo', 'test', 'unprivileged', 'test-root', 'swim'),
-            fresh_debian(f'packages-{debian}', debian,
-                         'clone', 'package', 'guide', 'gateway', 'cluster', 'upgrade')]
+        fresh = fresh_debian(f'fresh-{debian}', debian, 'demo', 'test', 'unprivileged', 'test-root', 'swim')
+        packages = fresh_debian(f'packages-{debian}', debian,
+                                'clone', 'package', 'guide', 'gateway', 'cluster', 'upgrade')
+        lane += [fresh.within(minutes=180), packages.within(minutes=180)]
     lane += [fresh_debian(f'portable-{proof}', '13', proof)
              for proof in ('install', 'minimal', 'rpm', 'container', 'clang')]
-    plan.phases.append([lane])
+    plan.bounds = [system, cluster]
+    plan.phases += [[lane], [plan.bounds]]  # The bounds come last, so that the verdict is known earlier.
     return plan
 
 

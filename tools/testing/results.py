@@ -7,6 +7,8 @@ import fnmatch
 import pathlib
 from collections.abc import Iterable
 
+ALLOWED_SKIPS = pathlib.Path('tests/skips.tsv')
+
 
 class Verdict(enum.IntEnum):
     """If a test has run several times, the highest value counts."""
@@ -34,7 +36,7 @@ class AllowedSkip:
         return fnmatch.fnmatchcase(result.test, self.tests) and result.detail.startswith(self.lack)
 
 
-def read_allowed_skips(path: pathlib.Path) -> list[AllowedSkip]:
+def read_allowed_skips(path: pathlib.Path = ALLOWED_SKIPS) -> list[AllowedSkip]:
     lines = path.read_text().splitlines()
     return [AllowedSkip(*line.split('\t')) for line in lines if line and not line.startswith('#')]
 
@@ -57,11 +59,13 @@ class Results:
             if not any(row.covers(result) for row in allowed):
                 self.add([Result(result.test, Verdict.FAILED, stage=f'skipped: {result.detail}')])
 
-    def fail_missing(self, expected: Iterable[str]) -> None:
+    def missing(self, expected: Iterable[str]) -> list[str]:
         """A program with several cases has run if there is a result named "PROGRAM: CASE"."""
         ran = set(self.by_test) | {name.partition(': ')[0] for name in self.by_test}
-        self.add(Result(test, Verdict.FAILED, stage='no stage ran it')
-                 for test in expected if test not in ran)
+        return [test for test in expected if test not in ran]
+
+    def fail_missing(self, expected: Iterable[str]) -> None:
+        self.add(Result(test, Verdict.FAILED, stage='no stage ran it') for test in self.missing(expected))
 
     def counted_by_reason(self, verdict: Verdict) -> list[str]:
         reasons = collections.Counter(result.detail or 'no reason given' for result in self.having(verdict))
@@ -76,3 +80,7 @@ class Results:
         failed = self.having(Verdict.FAILED)
         return [*(f'FAILED {result.test} ({result.stage})' for result in failed),
                 f'{len(self.having(Verdict.PASSED))} passed, {len(failed)} failed']
+
+    def report(self) -> list[str]:
+        skipped = self.counted_by_reason(Verdict.SKIPPED)
+        return ['Skipped:', *skipped, '', *self.sum_up()] if skipped else self.sum_up()

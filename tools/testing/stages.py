@@ -5,9 +5,12 @@ import os
 import pathlib
 import re
 import shutil
+import signal
 import subprocess
 import sys
 import tempfile
+import threading
+import time
 import xml.etree.ElementTree
 from collections.abc import Callable, Iterator, Sequence
 
@@ -17,9 +20,12 @@ from .tiers import Tiers
 
 LOGS = pathlib.Path('build/test-logs')
 MEMORY = '/dev/shm'
+# A deadline only ends a stage that hangs. It is at least three times the stage's duration on two busy cores.
+DEFAULT_DEADLINE_MINUTES = 90
 SUPERVISE = pathlib.Path(__file__).resolve().parents[1] / 'supervise'
 # Debian's pytest-3 runs on Debian's Python, whichever Python comes first in PATH.
 PYTEST = [shutil.which('pytest-3') or 'pytest', '-p', 'no:cacheprovider', '--rootdir=.']
+COLLECT = [*PYTEST, '--collect-only', '--quiet', '--disable-warnings', 'tests']
 # gcc runs briefly, thousands of times, and spends a tenth of that time on growing its heap.
 COMPILER_TUNING = {'GLIBC_TUNABLES': ':'.join(
     f'glibc.malloc.{setting}' for setting in ('hugetlb=1', 'tcache_count=4000', 'top_pad=4194304'))}
@@ -30,6 +36,17 @@ def has_room_in_memory() -> bool:
         return False
     found = os.statvfs(MEMORY)
     return found.f_bavail * found.f_frsize > 8 << 30 and not found.f_flag & os.ST_NOEXEC
+
+
+def terminate_at(pid: int, deadline: float) -> None:
+    """Waits until the child has ended. It is not reaped, so its ID cannot pass to another process."""
+    timer = threading.Timer(deadline - time.monotonic(), os.kill, (pid, signal.SIGTERM))
+    timer.start()
+    try:
+        os.waitid(os.P_PID, pid, os.WEXITED | os.WNOWAIT)
+    finally:
+        timer.cancel()
+        timer.join()
 
 
 class Stage:
@@ -43,6 +60,7 @@ class Stage:
         self.log = LOGS / (re.sub(r'\W+', '-', name.lower()).strip('-') + '.log')
         self.description = ''
         self.needed: list[Stage] = []
+        self.deadline_minutes: float = DEFAULT_DEADLINE_MINUTES
         self.processor_seconds = 0.0
         self.scratch_parent: str | None = None
         self.scratch: pathlib.Path  # made by run()
@@ -53,6 +71,10 @@ class Stage:
 
     def needing(self, *builds: 'Stage') -> 'Stage':
         self.needed += builds
+        return self
+
+    def within(self, minutes: float) -> 'Stage':
+        self.deadline_minutes = minutes
         return self
 
     def in_memory(self) -> 'Stage':
@@ -69,13 +91,14 @@ class Stage:
         """Each command is requested only after the previous one has succeeded."""
         yield self.command
 
-    def execute(self) -> int:
+    def execute(self, deadline: float) -> int:
         """Returns the status of the first command that fails or leaves a process running, or else 0."""
         env = {**os.environ, 'TMPDIR': str(self.scratch), **self.env}
         with open(self.log, 'wb') as log:
             for command in self.commands():
                 process = subprocess.Popen([sys.executable, str(SUPERVISE), *command], env=env,
                                            stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+                terminate_at(process.pid, deadline)  # The supervisor then kills all processes of the stage.
                 _, status, usage = os.wait4(process.pid, 0)
                 self.processor_seconds += usage.ru_utime + usage.ru_stime
                 if status != 0:
@@ -86,7 +109,11 @@ class Stage:
         """Its temporary files stay in self.scratch."""
         self.scratch = pathlib.Path(tempfile.mkdtemp(prefix='x400-', dir=self.scratch_parent))
         self.scratch.chmod(0o1777)  # some tests start programs as other users
-        status = self.execute()
+        deadline = time.monotonic() + 60 * self.deadline_minutes
+        status = self.execute(deadline)
+        if status != 0 and time.monotonic() >= deadline:  # Its reports may be half written.
+            cause = f'The stage was killed at its deadline of {self.deadline_minutes:g} minutes.'
+            return [Result(self.name, Verdict.FAILED, f'{cause} Its output:\n{self.complaint()}')]
         results = list(self.read())
         if status != 0 and all(result.verdict != Verdict.FAILED for result in results):
             results.append(Result(self.name, Verdict.FAILED, self.complaint()))
@@ -105,6 +132,10 @@ class Stage:
 
     def read(self) -> Iterator[Result]:
         yield Result(self.name, Verdict.PASSED)
+
+    def listed_tests(self) -> list[str]:
+        """The tests that this stage has found, and that other stages must run."""
+        return []
 
     def percent(self) -> int | None:
         shares = list(self.PROGRESS.finditer(self.said())) if self.log.exists() else []
@@ -248,20 +279,33 @@ class Page(Stage):
                 yield Result(task, Verdict.FAILED, 'no test of this task has run')
 
 
+def collected_tests(output: str) -> list[str]:
+    return re.findall(r'^tests/\S+\.py::.*', output, re.M)
+
+
+class FullForms(Stage):
+    """Lists the tests of the bounds stages, so that the verdict of the release check need not await them."""
+
+    def __init__(self, name: str) -> None:
+        super().__init__(name, [*COLLECT, '--part=full-form'])
+
+    def listed_tests(self) -> list[str]:
+        return collected_tests(self.said())
+
+
 class Inventory(Stage):
     """Lists all tests in the tree, and checks them against tests/tiers.txt."""
 
     def __init__(self, name: str, build: str, expected_tiers: Sequence[str]) -> None:
-        super().__init__(name, [*PYTEST, '--collect-only', '--quiet', '--disable-warnings', 'tests'])
+        super().__init__(name, COLLECT)
         self.build, self.expected_tiers, self.tiers = build, expected_tiers, Tiers()
 
     def tests(self) -> dict[str, str]:
         """Maps the name of each test in tests/tiers.txt to its name in the results."""
-        collected = re.findall(r'^tests/\S+\.py::.*', self.said(), re.M)
-        names = {name: name for name in collected + catalogue.web_tests()}
+        names = {name: name for name in collected_tests(self.said()) + catalogue.web_tests()}
         return names | {test.full_name: test.name for test in catalogue.meson_tests(self.build)}
 
-    def expected_tests(self) -> list[str]:
+    def listed_tests(self) -> list[str]:
         return [result_name for name, result_name in self.tests().items()
                 if self.tiers.tier_of(name) in self.expected_tiers]
 

@@ -117,11 +117,12 @@ def test_a_test_without_a_tier_and_a_row_without_a_test_are_errors(tiers):
 
 
 def test_a_single_stage_runs_with_everything_that_it_needs():
-    phases = plans.release().only(['asan-coverage'])
+    plan = plans.release()
+    phases = plan.phases_for(plan.named(['asan-coverage']))
     assert {stage.name for phase in phases for lane in phase for stage in lane} == {
         'build-optimised', 'build-asan', 'reset-coverage', 'asan-unit', 'asan-system', 'asan-coverage'}
     with pytest.raises(SystemExit, match='there is no stage "asa"'):
-        plans.release().only(['asa'])
+        plan.named(['asa'])
 
 
 def test_a_stage_that_leaves_a_daemon_running_fails_and_the_daemon_is_killed():

@@ -1,0 +1,298 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The release check continues where it stopped, and saves a pass only for a stage that passed on the commit.
+
+The tests run the real tools/run-tests with the plan of small_plan.py, in a temporary git repository."""
+import contextlib
+import os
+import pathlib
+import shutil
+import signal
+import subprocess
+import sys
+
+import pytest
+from harness.mta import HANGS, wait_for
+from testing import plans
+
+pytestmark = pytest.mark.needs('git')
+
+HERE = pathlib.Path(__file__).resolve().parent
+ROOT = HERE.parents[2]
+REQUIRED = ['tiers', 'full-forms', 'unit', 'system', 'asan', 'coverage', 'lint']
+EVERYTHING = ['build', 'tiers', 'full-forms', 'unit', 'system', 'reset', 'asan', 'coverage', 'lint', 'bounds']
+FILES = {
+    '.gitignore': '/build*/\n', 'source.c': 'int a;\n', 'tests/tiers.txt': 'quick tests/*\n',
+    'tests/skips.tsv': '*\tneeds IPv6\tSome machines have none.\n', 'meson/compile_commands.json': '[]',
+    'meson/meson-info/intro-targets.json': '[]', 'meson/meson-info/intro-tests.json': '[]'}
+SCRIPTS = {
+    'build': 'true',
+    'tiers': 'printf "tests/a.py::%s\\n" unit system asan coverage lint bounds',
+    'full-forms': 'echo tests/a.py::bounds',
+    'reset': ': >../control/counts',
+    'asan': 'echo counted >>../control/counts; echo PASSED asan',
+    'coverage': 'grep -q counted ../control/counts && echo PASSED coverage',
+    **{name: f'echo PASSED {name}' for name in ('unit', 'system', 'lint', 'bounds')}}
+# A stage that reports a pass and then hangs with a daemon. On Ctrl-C it cleans up, and exits with status 0.
+HANGING = f'''echo PASSED system
+setsid sleep {HANGS} & daemon=$!
+trap 'kill $daemon; exit 0' INT
+echo $daemon >../control/daemon.new && mv ../control/daemon.new ../control/daemon
+wait'''
+GIT = 'git -c user.name=test -c user.email=test@example.org -c commit.gpgSign=false'
+EMPTY_COMMIT = f'{GIT} commit -q --allow-empty -m next'
+
+
+class Outcome:
+    def __init__(self, status, output, ran):
+        self.status, self.output, self.ran = status, output, ran
+        self.last_line = output.splitlines()[-1]
+
+
+class Repository:
+    def __init__(self, directory):
+        self.tree, self.control = directory / 'tree', directory / 'control'
+        self.env = {name: value for name, value in os.environ.items()
+                    if not name.startswith(('X400D_', 'PYTEST_', 'GIT_'))}
+        self.env['TMPDIR'] = str(directory)
+        self.control.mkdir()
+        self.repair()
+        self.copy_tools()
+        for name, text in FILES.items():
+            (self.tree / name).parent.mkdir(parents=True, exist_ok=True)
+            (self.tree / name).write_text(text)
+        self.shell(f'git init -q && git add . && {GIT} commit -q -m first')
+
+    def copy_tools(self):
+        tools = self.tree / 'tools'
+        shutil.copytree(ROOT / 'tools/testing', tools / 'testing')
+        for file in ROOT / 'tools/run-tests', ROOT / 'tools/supervise', HERE / 'small_plan.py':
+            shutil.copy(file, tools)
+        (tools / 'testing/__init__.py').write_text('import small_plan\n')
+
+    def shell(self, command):
+        return subprocess.check_output(command, shell=True, cwd=self.tree, env=self.env, text=True).strip()
+
+    def script(self, stage, text):
+        (self.control / stage).write_text(text)
+
+    def repair(self):
+        for stage, text in SCRIPTS.items():
+            self.script(stage, text)
+
+    def saved(self, stage):
+        return self.tree / 'build-results' / self.shell('git rev-parse HEAD') / f'{stage}.json'
+
+    @contextlib.contextmanager
+    def started(self, *arguments):
+        (self.control / 'ran').write_text('')
+        # A shell starts its background jobs with SIGINT ignored, and the runner would inherit that.
+        command = ['env', '--default-signal=INT', sys.executable, 'tools/run-tests', *arguments]
+        with subprocess.Popen(command, cwd=self.tree, env=self.env, text=True, start_new_session=True,
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as runner:
+            try:
+                yield runner
+            finally:
+                runner.kill()
+
+    def outcome(self, runner):
+        output = runner.communicate(timeout=HANGS)[0]
+        return Outcome(runner.returncode, output, (self.control / 'ran').read_text().split())
+
+    def run(self, *arguments):
+        with self.started(*arguments) as runner:
+            return self.outcome(runner)
+
+    def check(self, *arguments):
+        return self.run('release', *arguments)
+
+    def wait_for_daemon(self):
+        """Returns the directory in /proc of the daemon that HANGING starts."""
+        wait_for((self.control / 'daemon').exists, 'the hanging stage')
+        return pathlib.Path('/proc', (self.control / 'daemon').read_text().strip())
+
+
+@pytest.fixture
+def repository(tmp_path):
+    return Repository(tmp_path)
+
+
+def test_a_passed_check_is_not_repeated_until_the_commit_changes(repository):
+    first = repository.check()
+    assert (first.status, first.ran) == (0, EVERYTHING), first.output
+    assert first.output.splitlines()[-2:] == [
+        '7 passed, 0 failed',
+        f'Release check of {repository.shell("git rev-parse HEAD")[:9]}: PASSED. '
+        f'Stages passed: {", ".join(REQUIRED)}; remaining: none. '
+        'Bounds (not part of the verdict) passed: bounds; remaining: none.']
+    for arguments in [], ['status']:
+        second = repository.check(*arguments)
+        assert (second.status, second.ran, second.last_line) == (0, [], first.last_line)
+    repository.shell(EMPTY_COMMIT)
+    assert repository.check('status').status == 1
+    assert repository.check().ran == EVERYTHING
+
+
+def test_ctrl_c_is_not_a_pass_and_the_check_continues_there(repository):
+    repository.script('system', HANGING)
+    with repository.started('release') as runner:
+        repository.wait_for_daemon()
+        os.killpg(runner.pid, signal.SIGINT)
+        interrupted = repository.outcome(runner)
+    assert interrupted.status == 130
+    assert ('INCOMPLETE. Stages passed: tiers, full-forms, unit; remaining: system, asan, coverage, lint.'
+            in interrupted.last_line)
+    repository.repair()
+    resumed = repository.check()
+    assert (resumed.status, resumed.ran) == (0, ['build', *EVERYTHING[4:]])
+
+
+@pytest.mark.parametrize('ending', [signal.SIGKILL, signal.SIGTERM], ids=['SIGKILL', 'SIGTERM'])
+def test_a_killed_check_leaves_no_process_and_continues_there(repository, ending):
+    repository.script('system', HANGING)
+    with repository.started('release') as runner:
+        daemon = repository.wait_for_daemon()
+        runner.send_signal(ending)
+        assert repository.outcome(runner).status == -ending
+    wait_for(lambda: not daemon.exists(), 'the end of the daemon')
+    repository.repair()
+    resumed = repository.check()
+    assert (resumed.status, resumed.ran) == (0, ['build', *EVERYTHING[4:]])
+
+
+def test_a_stage_is_killed_at_its_deadline_and_the_others_run(repository):
+    repository.script('system', HANGING)
+    repository.script('short-deadline', '')
+    late = repository.check()
+    assert (late.status, late.ran) == (1, EVERYTHING)
+    assert 'The stage was killed at its deadline of 0.05 minutes.' in late.output
+    assert ': FAILED.' in late.last_line and 'remaining: system (failed).' in late.last_line
+    assert not repository.wait_for_daemon().exists()
+
+
+def test_separate_runs_add_up_and_build_only_what_they_need(repository):
+    lint = repository.check('lint')
+    assert (lint.status, lint.ran) == (0, ['lint']) and 'INCOMPLETE. Stages passed: lint;' in lint.last_line
+    assert repository.check('unit', 'system', 'lint').ran == ['build', 'unit', 'system']
+    last = repository.check('tiers', 'full-forms', 'coverage', 'unit')
+    assert (last.status, last.ran) == (0, ['tiers', 'full-forms', 'reset', 'asan', 'coverage'])
+    assert ': PASSED.' in last.last_line and last.last_line.endswith('passed: none; remaining: bounds.')
+
+
+def test_a_test_that_none_of_the_runs_has_run_fails_the_check(repository):
+    repository.script('tiers', SCRIPTS['tiers'] + ' forgotten')
+    assert repository.check(*REQUIRED[:-1]).status == 0
+    last = repository.check('lint')
+    assert last.status == 1 and ': FAILED.' in last.last_line
+    assert 'FAILED tests/a.py::forgotten (no stage ran it)\n7 passed, 1 failed' in last.output
+
+
+def test_a_full_form_that_the_bounds_have_omitted_fails_the_check(repository):
+    repository.script('bounds', 'echo PASSED another')
+    done = repository.check()
+    assert done.status == 1 and 'FAILED tests/a.py::bounds (no stage ran it)' in done.output
+
+
+@pytest.mark.parametrize('lack, status, repeated', [('IPv6', 0, []), ('root', 1, ['lint'])])
+def test_a_stage_with_an_unlisted_skip_remains(repository, lack, status, repeated):
+    repository.script('lint', f'echo PASSED other; echo SKIPPED lint needs {lack}')
+    assert repository.check().status == repository.check('status').status == status
+    repository.repair()
+    resumed = repository.check()
+    assert (resumed.status, resumed.ran) == (0, repeated)
+
+
+def test_failed_bounds_are_reported_but_do_not_change_the_verdict(repository):
+    repository.script('bounds', 'echo PASSED bounds; echo FAILED system too slow')
+    done = repository.check()
+    assert done.status == 0 and ': PASSED.' in done.last_line
+    assert done.last_line.endswith('passed: none; remaining: bounds (failed).')
+    assert '    FAILED tests/a.py::system (bounds)\n    1 passed, 1 failed\n\n7 passed, 0' in done.output
+    named = repository.check('bounds')
+    assert (named.status, named.ran) == (1, ['build', 'bounds'])
+
+
+def test_coverage_is_never_measured_from_the_counts_of_an_earlier_run(repository):
+    assert repository.check('asan').status == 0
+    (repository.control / 'counts').unlink()
+    resumed = repository.check('coverage')
+    assert (resumed.status, resumed.ran) == (0, ['reset', 'asan', 'coverage'])
+
+
+def test_a_failed_build_fails_the_run_and_its_stages_remain(repository):
+    repository.script('build', 'false')
+    broken = repository.check()
+    assert broken.status == 1 and 'FAILED build (build)' in broken.output
+    assert 'remaining: unit, system.' in broken.last_line
+
+
+@pytest.mark.parametrize('stage', ['unit', 'build'])
+def test_a_repeated_stage_loses_its_pass_if_it_or_its_build_fails(repository, stage):
+    assert repository.check().status == 0
+    repository.script(stage, 'false')
+    assert repository.check('unit').status == 0
+    assert repository.check('unit', '--again').status == 1
+    repository.repair()
+    assert repository.check().ran == ['build', 'unit']
+
+
+def test_a_damaged_result_makes_the_stage_run_again(repository):
+    assert repository.check('lint').status == 0
+    saved = repository.saved('lint')
+    whole = saved.read_bytes()
+    for damaged in (b'', whole[:-9], b'\xff\0', b'[]', b'{"results": [], "listed_tests": []}',
+                    whole.replace(b'PASSED', b'PAUSED')):
+        saved.write_bytes(damaged)
+        resumed = repository.check('lint')
+        assert (resumed.status, resumed.ran) == (0, ['lint']) and 'lint.json is damaged' in resumed.output
+
+
+@pytest.mark.parametrize('change, cause', [
+    ('echo >>source.c', ' M source.c'), ('touch new.c', '?? new.c'), ('git rm -q source.c', 'D  source.c'),
+    ('rm -rf .git', 'not a git repository')])
+def test_only_the_release_check_refuses_a_tree_that_is_not_a_commit(repository, change, cause):
+    repository.shell(change)
+    refused = repository.check()
+    assert (refused.status, refused.ran) == (1, []) and cause in refused.output
+    for arguments in ['ci'], ['--no-save', 'release']:
+        done = repository.run(*arguments)
+        assert (done.status, done.last_line) == (0, '8 passed, 0 failed')
+    assert not (repository.tree / 'build-results').exists()
+
+
+@pytest.mark.parametrize('stage', ['build', 'unit'])
+@pytest.mark.parametrize('change, cause', [
+    ('echo >>source.c', ' M source.c'), ('touch new.c', '?? new.c'), (EMPTY_COMMIT, 'HEAD has moved'),
+    ('echo >>source.c; git checkout -q source.c', 'source.c was written')],
+    ids=['edit', 'new-file', 'commit', 'undone-edit'])
+def test_a_change_during_a_stage_stops_the_check_and_saves_no_pass(repository, stage, change, cause):
+    repository.script(stage, f'{change}; {SCRIPTS[stage]}')
+    stopped = repository.check()
+    assert (stopped.status, stopped.ran[-1]) == (1, stage) and cause in stopped.output
+    assert not list(repository.tree.glob('build-results/*/unit.json'))
+
+
+def test_the_temporary_files_of_tests_are_not_a_change(repository):
+    repository.script('lint', 'mkdir -p web/test/tmpx; touch build/a web/test/tmpx/a.ts; echo PASSED lint')
+    assert repository.check('lint').status == 0
+
+
+def test_a_variable_that_shortens_tests_is_refused(repository):
+    repository.env['X400D_SECONDS'] = '1'
+    refused = repository.check()
+    assert (refused.status, refused.ran) == (1, []) and 'X400D_SECONDS changes the tests' in refused.output
+
+
+def test_a_second_check_in_the_same_directory_is_refused(repository):
+    repository.script('system', HANGING)
+    with repository.started('release'):
+        daemon = repository.wait_for_daemon()
+        second = repository.check('lint')
+    assert second.status == 1 and 'another release check is running' in second.output
+    wait_for(lambda: not daemon.exists(), 'the end of the daemon')
+
+
+def test_the_real_plan_ends_with_the_bounds_and_has_one_file_for_each_stage():
+    plan = plans.release()
+    names = [stage.name for stage in plan.stages()]
+    assert len(set(names)) == len(names)
+    assert [stage.name for stage in plan.bounds] == names[-2:] == ['bounds-system', 'bounds-cluster']

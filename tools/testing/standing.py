@@ -1,0 +1,61 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Derives the state and the verdict of the release check from the saved results of one commit."""
+from collections.abc import Sequence
+
+from .plans import Plan
+from .records import Records
+from .results import Results, Verdict, read_allowed_skips
+from .stages import FullForms, Inventory, Stage
+
+
+class Standing:
+    def __init__(self, plan: Plan, records: Records) -> None:
+        self.bounds = plan.bounds
+        self.required = [stage for stage in plan.tests() if stage not in plan.bounds]
+        self.saved = {stage: record for stage in plan.tests() if (record := records.load(stage))}
+        self.allowed_skips = read_allowed_skips()
+
+    def results_of(self, stages: Sequence[Stage]) -> Results:
+        results = Results(result for stage in stages if stage in self.saved
+                          for result in self.saved[stage].results)
+        results.fail_unlisted_skips(self.allowed_skips)
+        return results
+
+    def has_passed(self, stage: Stage) -> bool:
+        return stage in self.saved and not self.results_of([stage]).having(Verdict.FAILED)
+
+    def remaining(self, stages: Sequence[Stage]) -> list[Stage]:
+        return [stage for stage in stages if not self.has_passed(stage)]
+
+    def listed_by(self, kind: type[Stage]) -> set[str]:
+        return {test for stage, record in self.saved.items() if isinstance(stage, kind)
+                for test in record.listed_tests}
+
+    def missing_tests(self) -> list[str]:
+        """The tests that no stage has run, and that no remaining stage could still run."""
+        if self.remaining(self.required):
+            return []
+        expected = self.listed_by(Inventory)
+        if self.remaining(self.bounds):
+            expected -= self.listed_by(FullForms)
+        return self.results_of(self.required + self.bounds).missing(expected)
+
+    def required_results(self) -> Results:
+        results = self.results_of(self.required)
+        results.fail_missing(self.missing_tests())
+        return results
+
+    def verdict(self) -> str:
+        if self.required_results().having(Verdict.FAILED):
+            return 'FAILED'
+        return 'INCOMPLETE' if self.remaining(self.required) else 'PASSED'
+
+    def progress(self, stages: Sequence[Stage]) -> str:
+        passed = [stage.name for stage in stages if self.has_passed(stage)]
+        remaining = [f'{stage.name} (failed)' if stage in self.saved else stage.name
+                     for stage in self.remaining(stages)]
+        return f'passed: {", ".join(passed) or "none"}; remaining: {", ".join(remaining) or "none"}'
+
+    def last_line(self, commit: str) -> str:
+        return (f'Release check of {commit[:9]}: {self.verdict()}. Stages {self.progress(self.required)}. '
+                f'Bounds (not part of the verdict) {self.progress(self.bounds)}.')
