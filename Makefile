@@ -16,6 +16,8 @@ FILES ?=
 STAGE ?=
 # AGAIN=yes makes "make release-check" repeat stages that have passed.
 AGAIN ?=
+# CHECK=yes makes "make deb" run the tests of debian/rules.
+CHECK ?=
 TEST_PACKAGES = build test-all page npm browser mail lint fresh
 # The release of Debian for "make fresh": 12, 13 or testing.
 DEBIAN ?= 13
@@ -51,7 +53,7 @@ help:
 	@echo "make install        install the programs, man pages, systemd units and OCF agent"
 	@echo "                    (PREFIX=$(PREFIX) DESTDIR=)"
 	@echo "make uninstall      remove the installed files; keep the configuration and store"
-	@echo "make deb            build Debian packages in build-deb/"
+	@echo "make deb            build Debian packages in build-deb/ (CHECK=yes: with tests)"
 	@echo "make dist           create a source archive in build/ that builds without npm"
 	@echo "make fresh          test the packages, installation and demos on a clean Debian"
 	@echo "                    system (DEBIAN=$(DEBIAN))"
@@ -169,7 +171,7 @@ uninstall:
 
 deb:
 	tools/deps build deb page
-	tools/build-deb build-deb
+	tools/build-deb $(if $(filter yes,$(CHECK)),--check) build-deb
 
 dist:
 	tools/deps build page
@@ -186,4 +188,4 @@ deps:
 # build-results is kept, because the release check takes hours to repeat.
 clean:
 	rm -rf build build-asan build-clang build-coverage build-deb build-fresh build-fuzz build-last-release \
-		build-optimised build-release build-tsan
+		build-optimised build-package build-release build-tsan

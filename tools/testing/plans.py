@@ -10,7 +10,7 @@ import subprocess
 import sys
 from collections.abc import Callable, Sequence
 
-from .catalogue import MesonTest, meson_targets, meson_tests, web_tests
+from .catalogue import MesonTest, Selection, meson_targets, meson_tests, web_tests
 from .lanes import Phase
 from .stages import Build, Checks, FullForms, Inventory, Meson, MesonBuild, Page, Pytest, Stage
 from .tiers import Tiers, up_to
@@ -20,6 +20,7 @@ CORES = len(os.sched_getaffinity(0))
 WORKERS = f'--numprocesses={min(3 * CORES, 16)}'  # A system test spends most of its time waiting.
 
 OPTIMISED = 'build-optimised'
+PACKAGE = 'build-package'  # debian/rules builds here.
 LAST_RELEASE = 'build-last-release/build'
 SYSTEM = ['tests', '--ignore=tests/cluster']
 CLUSTER_FAILURES = ['tests/cluster/test_failures.py', 'tests/cluster/test_both_kinds.py']
@@ -114,21 +115,31 @@ def fresh_debian(name: str, release: str, *proofs: str) -> Stage:
     return stage.described(f'in a fresh Debian {release}: {", ".join(proofs)}')
 
 
-def plan_for_any_user(build: Stage, unit: Stage, selection: list[str]) -> Plan:
-    system = Pytest('system', ['--part=unprivileged', '--record=no', WORKERS, *selection])
-    return Plan('build', allows_any_skip=True, phases=[
+def plan_for_any_user(directory: str, build: Stage, c_tests: Selection, python_tests: list[str]) -> Plan:
+    unit = Meson('unit', directory, c_tests)
+    system = Pytest('system', ['--part=unprivileged', '--record=no', WORKERS, *python_tests])
+    return Plan(directory, allows_any_skip=True, phases=[
         [[build]],
         [[unit.needing(build).in_memory().described('the tests in C')],
          [system.needing(build).in_memory().described('the programs, end to end')]]])
 
 
+def quick_python_tests() -> list[str]:
+    return ['--tier=quick', *TIERS.pytest_files('quick')]
+
+
 def quick() -> Plan:
-    return plan_for_any_user(MesonBuild('build', 'build', quick_targets), Meson('unit', 'build', is_quick),
-                             ['--tier=quick', *TIERS.pytest_files('quick')])
+    build = MesonBuild('build', 'build', quick_targets)
+    return plan_for_any_user('build', build, is_quick, quick_python_tests())
+
+
+def package() -> Plan:
+    build = Build('build', ['ninja', '-C', PACKAGE])  # tools/setup would replace Debian's compiler options.
+    return plan_for_any_user(PACKAGE, build, is_quick, quick_python_tests())
 
 
 def unprivileged() -> Plan:
-    return plan_for_any_user(MesonBuild('build', 'build'), Meson('unit', 'build', is_unprivileged), ['tests'])
+    return plan_for_any_user('build', MesonBuild('build', 'build'), is_unprivileged, ['tests'])
 
 
 def ci(last_expected_tier: str = 'ci') -> Plan:
@@ -228,7 +239,8 @@ def release() -> Plan:
     analyzer = Checks('analyzer', ['sh', '-c', 'tools/setup build-clang && exec tools/lint build-clang'])
     analyzer.within(minutes=240).described('all linters and clang\'s static analyzer, on every file')
 
-    full_forms = FullForms('full-forms').described('lists the tests that the bounds stages must run')
+    full_forms = FullForms('full-forms').needing(optimised)  # Some tests take their cases from a program.
+    full_forms.described('lists the tests that the bounds stages must run')
 
     lane = [full_forms, old, mixed, analyzer]
     for debian in '12', '13':
@@ -244,4 +256,5 @@ def release() -> Plan:
 
 
 PLANS: dict[str, Callable[[], Plan]] = {
-    'quick': quick, 'unprivileged': unprivileged, 'ci': ci, 'all': all_tests, 'release': release}
+    'quick': quick, 'package': package, 'unprivileged': unprivileged, 'ci': ci, 'all': all_tests,
+    'release': release}
