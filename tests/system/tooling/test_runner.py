@@ -144,3 +144,12 @@ def test_a_terminated_stage_leaves_no_daemon():
         supervisor.terminate()
     assert supervisor.returncode == 128 + signal.SIGTERM
     assert not pathlib.Path('/proc', pid).exists()
+
+
+def test_an_interrupted_stage_fails_even_if_its_command_succeeds():
+    command = [stages.SUPERVISE, 'sh', '-c', 'echo started; read line']
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as supervisor:
+        supervisor.stdout.readline()
+        supervisor.send_signal(signal.SIGINT)
+        supervisor.communicate('go on\n')
+    assert supervisor.returncode == 128 + signal.SIGINT
