@@ -13,6 +13,7 @@ from concurrent.futures import ProcessPoolExecutor
 from typing import Any
 
 import measure
+import x400
 from access import Figure, summary
 
 sys.path.insert(0, str(pathlib.Path(__file__).parent.parent / 'system'))
@@ -79,7 +80,7 @@ def both_ways(x: Circuit, kind: str, count: int) -> Iterator[Figure]:
     took_outward = time.monotonic() - began
     wait_passed(x, centre, count, count)
     took = time.monotonic() - began
-    yield Figure(RATE, (count - max(before)) / took, least=500)
+    yield Figure(RATE, (count - max(before)) / took)
     yield Figure('messages a second towards the AFTN', (count - before[0]) / took_outward)
     yield Figure('time taken away by the host, %', 100 * (stolen_seconds() - stolen) / took)
     for what, total in costs(*pids).items():
@@ -121,8 +122,10 @@ def one_round(arguments: argparse.Namespace, scratch: pathlib.Path) -> Iterator[
     scratch.mkdir()
     yield Figure('flushes a second of this disk', measure.flush_rate(scratch))
     for kind in (kind for kind in ('ack', 'plain') if arguments.only in kind):
+        baseline = x400.baseline(arguments.build, scratch / f'{kind}-baseline')
         ours = run_build(arguments.build, scratch / kind, kind, count)
         yield from (f._replace(what=f'{kind}: {f.what}') for f in ours)
+        yield Figure(f'{kind}: rate, relative to relaying', rate_of(ours) / baseline.rate, least=0.2)
         if arguments.against:
             theirs = run_build(arguments.against, scratch / f'{kind}-other', kind, count)
             yield from (Figure(f'{kind}, the other build: {f.what}', f.value) for f in theirs)

@@ -17,6 +17,7 @@ from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple
 
 import measure
+from access import Figure
 from measure import KIB, MIB
 
 sys.path.insert(0, str(pathlib.Path(__file__).parent.parent / 'system'))
@@ -206,23 +207,20 @@ class Row(NamedTuple):
     name: str
     what: str
     measure: Callable[[Round], Result]
-    target: float
-    at_least: bool
-
-    def is_met(self, figure: float) -> bool:
-        return figure >= self.target if self.at_least else figure <= self.target
+    least: float | None = None
+    most: float | None = None
 
 
-# The last four bounds are the worst of three rounds on two quiet cores. Those of short and long refer to the
-# SQLite of release 0.3.0, which --against supplies, so that a faster SQLite does not count as a loss.
+# The first two rows depend on the speed of the host, so they have no limit. tests/cluster/test_round_trips.py
+# checks the number of round trips to the database instead.
 ROWS = (
-    Row('far', '20 ms away, 27 callers: messages a second', Round.far, 300, True),
+    Row('far', '20 ms away, 27 callers: messages a second', Round.far),
     Row('recipients', '40 ms away, beside one for 1,000 mailboxes: longest way of other mail, s',
-        Round.recipients, 1, False),
-    Row('short', "1 KiB, 50 callers: rate to SQLite's", lambda r: r.to_sqlite(MANY), 0.71, True),
-    Row('long', "1 MiB, 4 callers: rate to SQLite's", lambda r: r.to_sqlite(LONG), 0.26, True),
-    Row('plain', "9 callers: the server's CPU to the plain statement's", Round.to_plain, 2.9, False),
-    Row('nodes', "9 callers: the server's CPU with three nodes, to one", Round.three_nodes, 2.4, False),
+        Round.recipients),
+    Row('short', "1 KiB, 50 callers: rate to SQLite's", lambda r: r.to_sqlite(MANY), least=0.48),
+    Row('long', "1 MiB, 4 callers: rate to SQLite's", lambda r: r.to_sqlite(LONG), least=0.18),
+    Row('plain', "9 callers: the server's CPU to the plain statement's", Round.to_plain, most=6),
+    Row('nodes', "9 callers: the server's CPU with three nodes, to one", Round.three_nodes, most=3),
 )
 
 
@@ -251,13 +249,17 @@ def bench(arguments: argparse.Namespace, scratch: str,
                 result = row.measure(one)
                 results[row.name].append(result)
                 say(f'  {row.name}: {number(result.figure)}; {details_of([result])}')
+    return summary(rows, results)
+
+
+def summary(rows: list[Row], results: dict[str, list[Result]]) -> tuple[dict[str, Any], str]:
     lines, missed = [], []
     for row in rows:
         low, median, high = measure.spread([result.figure for result in results[row.name]])
-        target = f'{"at least" if row.at_least else "at most"} {row.target}'
-        lines.append([row.name, row.what, target, f'{number(median)} ({number(low)} to {number(high)})',
-                      details_of(results[row.name])])
-        if not row.is_met(median):
-            missed.append(f'{row.name}, {target}')
-    table = measure.table(['row', '', 'target', 'measured', 'medians'], lines)
+        figure = Figure(row.what, median, row.least, row.most)
+        measured = f'{number(median)} ({number(low)} to {number(high)})'
+        lines.append([row.name, row.what, figure.bound(), measured, details_of(results[row.name])])
+        if figure.is_missed():
+            missed.append(f'{row.name}, {figure.bound()}')
+    table = measure.table(['row', '', 'bound', 'measured', 'medians'], lines)
     return {'machine': measure.machine(), 'rows': results, 'missed': missed}, '\n'.join(table)

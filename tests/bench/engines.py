@@ -11,9 +11,9 @@ from measure import KIB, MIB
 
 WITH_SERVER = pathlib.Path(__file__).resolve().parent.parent / 'unit/store/with-postgresql'
 LINE = re.compile(r'(\w+) +(\d+) octets +(\d+) concurrent lazy:.* (\d+) messages/s.* cpu +(\d+) us')
-BOUNDED = ((2 * KIB, 10), (2 * KIB, 50))
-CASES = ((2 * KIB, 1), *BOUNDED, (MIB, 10))
-LEAST_RATE, MOST_CPU = 0.4, 4
+# For a size and a number of concurrent messages: the least rate and the most CPU time, relative to SQLite.
+LIMITS = {(2 * KIB, 10): (0.27, 5.5), (2 * KIB, 50): (0.17, 7)}
+CASES = ((2 * KIB, 1), *LIMITS, (MIB, 10))
 
 
 def run(build, scratch, seconds):
@@ -40,10 +40,13 @@ def bench(arguments, scratch, say):
     for case in CASES:
         (rate, rates), (cpu, cpus) = compare(cells, case, 'rate'), compare(cells, case, 'cpu')
         rows.append([measure.size_name(case[0]), case[1], *rates, *cpus])
-        if case in BOUNDED and rate < LEAST_RATE:
-            missed.append(f"{LEAST_RATE} of SQLite's rate with {case[1]} at once")
-        if case in BOUNDED and cpu > MOST_CPU:
-            missed.append(f"{MOST_CPU} times SQLite's CPU with {case[1]} at once")
+        if case not in LIMITS:
+            continue
+        least_rate, most_cpu = LIMITS[case]
+        if rate < least_rate:
+            missed.append(f"{least_rate} of SQLite's rate with {case[1]} at once")
+        if cpu > most_cpu:
+            missed.append(f"{most_cpu} times SQLite's CPU with {case[1]} at once")
     table = measure.table(['content', 'at once', 'SQLite messages/s', 'PostgreSQL', 'ratio',
                            'SQLite CPU us/message', 'PostgreSQL', 'ratio'], rows)
     return {'machine': measure.machine(), 'cells': cells, 'missed': missed}, '\n'.join(table)

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """x400drop: many orders over a distant mailbox, and small files beside a large one with both back ends."""
 import argparse
+import contextlib
 import os
 import pathlib
 import time
@@ -10,6 +11,19 @@ from typing import Any
 from access import ROUND_TRIP_MS, Figure, Office, summary
 
 LARGE, PATIENCE = 100_000_000, 600
+# Sending an order needs one round trip, and receiving shares round trips among many orders. One more round
+# trip for each order exceeds either limit.
+MOST_ROUND_TRIPS = {'sent, with their reports': 1.7, 'received': 0.7}
+
+
+@contextlib.contextmanager
+def office_behind(build: pathlib.Path, directory: pathlib.Path,
+                  delay_ms: int) -> Iterator[tuple[Office, str]]:
+    """An office with two mailboxes, and the address at which it answers with that round-trip time."""
+    with Office(build, directory, 2) as office:
+        from harness.wire import Wire  # Office has told the harness which build it is.
+        with Wire(office.here.address, office.port, delay_ms / 1000) as wire:
+            yield office, wire.at
 
 
 def pair(office: Office, server: str | None) -> list[Any]:
@@ -19,20 +33,36 @@ def pair(office: Office, server: str | None) -> list[Any]:
     return [RemoteDrop(office.mta, *end, server) if server else Drop(office.mta, *end) for end in ends]
 
 
-def orders(arguments: argparse.Namespace, office: Office, server: str) -> Iterator[Figure]:
-    from harness.drop import X400DROP
+def time_orders(build: pathlib.Path, directory: pathlib.Path, count: int, delay_ms: int) -> list[float]:
+    """The seconds for sending the orders, and for receiving them."""
+    seconds = []
+    with office_behind(build, directory, delay_ms) as (office, server):
+        from harness.drop import X400DROP
+        sender, recipient = pair(office, server)
+        for n in range(count):
+            sender.put('p', str(n))
+        for drop in sender, recipient:
+            start = time.monotonic()
+            drop.spawn(X400DROP, ['--once'])
+            drop.process.wait(PATIENCE)
+            seconds.append(time.monotonic() - start)
+        if sender.states('p') != ['delivered'] * count or len(recipient.take('p')) != count:
+            raise RuntimeError('not all orders have arrived')
+    return seconds
+
+
+def orders(arguments: argparse.Namespace, directory: pathlib.Path) -> Iterator[Figure]:
+    """The time for flushes and computing depends on the host. A run without a delay measures that time, and
+    the limit applies to the rest."""
     count = 200 if arguments.quick else 1000
-    sender, recipient = pair(office, server)
-    for n in range(count):
-        sender.put('p', str(n))
-    for drop, what in (sender, 'sent, with their reports'), (recipient, 'received'):
-        start = time.monotonic()
-        drop.spawn(X400DROP, ['--once'])
-        drop.process.wait(PATIENCE)
+    near = time_orders(arguments.build, directory / 'near', count, 0)
+    far = time_orders(arguments.build, directory / 'far', count, ROUND_TRIP_MS)
+    one_round_trip_each = count * ROUND_TRIP_MS / 1000
+    for (what, most), near_seconds, far_seconds in zip(MOST_ROUND_TRIPS.items(), near, far):
         yield Figure(f'{count:,} orders over {ROUND_TRIP_MS} ms {what}: round trips each',
-                     (time.monotonic() - start) * 1000 / ROUND_TRIP_MS / count, most=2)
-    if sender.states('p') != ['delivered'] * count or len(recipient.take('p')) != count:
-        raise RuntimeError('not all orders have arrived')
+                     far_seconds / one_round_trip_each)
+        yield Figure(f'{what}: round trips each, less the time without a delay',
+                     (far_seconds - near_seconds) / one_round_trip_each, most=most)
 
 
 def race(drop: Any, what: str, event: int) -> Iterator[Figure]:
@@ -73,9 +103,10 @@ def bench(arguments: argparse.Namespace, scratch: str,
     figures: list[Figure] = []
     for part in (name for name in ('orders', 'large-remote', 'large-local') if arguments.only in name):
         say(part)
-        with Office(arguments.build, pathlib.Path(scratch, part), 2) as office:
-            from harness.wire import Wire  # Office has told the harness which build it is.
-            with Wire(office.here.address, office.port, ROUND_TRIP_MS / 1000) as wire:
-                figures += (orders(arguments, office, wire.at) if part == 'orders' else
-                            large_file(office, wire.at if part == 'large-remote' else None))
+        directory = pathlib.Path(scratch, part)
+        if part == 'orders':
+            figures += orders(arguments, directory)
+            continue
+        with office_behind(arguments.build, directory, ROUND_TRIP_MS) as (office, server):
+            figures += large_file(office, server if part == 'large-remote' else None)
     return summary(figures)

@@ -12,8 +12,11 @@ import time
 import configuration_changes
 import measure
 import sizes
+import x400
 
-BOUND_MS = 30
+# The limit of a step, as the number of messages that x400d relays with the same CPU time. It is generous,
+# because a single maximum can differ by a factor of two between runs.
+MOST_MESSAGES = 150
 ZERO = bytes(16)
 SUBMISSION = 'application/vnd.x400d.submission'
 
@@ -113,8 +116,8 @@ def recipient_orders(relay, quick):
 
 
 PARTS = {'configuration and lists': configuration_orders, 'recipients': recipient_orders}
-# Steps with thousands of connectors exceed BOUND_MS, and would hide the others in the comparison of
-# two builds. This part therefore runs only with --only.
+# Steps with thousands of connectors are much longer, and would hide the others in the comparison of
+# two builds. This part therefore runs only with --only, and has no limit.
 OPTIONAL_PARTS = {'connectors': connector_orders}
 
 
@@ -122,7 +125,7 @@ def longest_steps(arguments, scratch, measured, parts, say):
     relay, file = start(arguments.build, scratch, measured)
     mta, rows = relay.mta, []
     try:
-        for what, order in (each for part in parts for each in part(relay, arguments.quick)):
+        for part, what, order in ((part, *each) for part in parts for each in part(relay, arguments.quick)):
             with open(file, 'r+b') as steps:  # x400d has it mapped: it must not become shorter
                 steps.write(ZERO)
             order()
@@ -131,7 +134,8 @@ def longest_steps(arguments, scratch, measured, parts, say):
             cpu, wall = struct.unpack('QQ', file.read_bytes())
             if not cpu:
                 raise RuntimeError('no step was measured: is tests/bench/libsteps.so built?')
-            rows.append({'what': what, 'cpu-ms': cpu / 1e6, 'ms': wall / 1e6})
+            rows.append({'what': what, 'cpu-ms': cpu / 1e6, 'ms': wall / 1e6,
+                         'has-limit': part in PARTS.values()})
             say(f'  {rows[-1]}')
     finally:
         mta.kill()
@@ -145,9 +149,12 @@ def bench(arguments, scratch, say):
         raise SystemExit(f'--only: the parts are {", ".join(map(repr, offered))}')
     result = {'bench': 'steps', 'machine': measure.machine()}
     rows = result['rows'] = longest_steps(arguments, scratch, arguments.build, parts, say)
-    result['missed'] = [f'{row["what"]}: {row["cpu-ms"]:.1f} ms, over {BOUND_MS}'
-                        for row in rows if row['cpu-ms'] > BOUND_MS]
-    lines = [sizes.text(result)]
+    message_ms = x400.baseline(arguments.build, pathlib.Path(scratch, 'baseline')).cpu_ms
+    limit_ms = result['limit-ms'] = MOST_MESSAGES * message_ms
+    result['missed'] = [f'{row["what"]}: {row["cpu-ms"]:.1f} ms, over {limit_ms:.1f}'
+                        for row in rows if row['has-limit'] and row['cpu-ms'] > limit_ms]
+    lines = [sizes.text(result), '',
+             f'Relaying {MOST_MESSAGES} messages takes {limit_ms:.1f} ms of CPU time.']
     if arguments.against:
         result['against'] = longest_steps(arguments, scratch, arguments.against, parts, say)
         ours, theirs = (max(row['cpu-ms'] for row in result[key]) for key in ('rows', 'against'))

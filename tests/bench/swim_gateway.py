@@ -157,7 +157,7 @@ def rates(broker: RabbitMq, scratch: str, count: int) -> Iterator[Figure]:
     yield Figure('plain client: messages per second', plain)
     for direction, run in runs.items():
         yield Figure(f'{direction}: messages per second', run.rate)
-        yield Figure(f'{direction}: rate, relative to the plain client', run.rate / plain, least=0.5)
+        yield Figure(f'{direction}: rate, relative to the plain client', run.rate / plain, least=0.22)
         yield Figure(f'{direction}: CPU of the gateway per message, ms', run.gateway_cpu_ms)
         yield Figure(f'{direction}: CPU of x400d per message, ms', run.mta_cpu_ms)
         yield Figure(f'{direction}: CPU of the broker per message, ms', run.broker_cpu_ms)

@@ -6,6 +6,7 @@ import os
 import pathlib
 import subprocess
 import sys
+from typing import NamedTuple
 
 import measure
 
@@ -13,6 +14,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).parent.parent / 'system'))
 
 FAR_PORT = 1024 + 102
 TIMEOUT = 900  # seconds that any one measurement may take
+BASELINE_MESSAGES = 2000
 
 
 class Relay:
@@ -100,3 +102,17 @@ class Relay:
                 'cpu': measure.cpu_seconds(self.pid) - before, 'load-cpu': result['cpu-seconds'],
                 'p50': latency['p50'], 'p99': latency['p99'], 'max': latency['max'],
                 'memory': measure.memory_kib(self.pid, 'VmHWM')}
+
+
+class Baseline(NamedTuple):
+    """Relaying messages of 1 KiB, one at a time. A benchmark that has no closer comparison divides by these
+    figures, so that its limits do not depend on the speed of the host. Such a ratio still depends on the
+    disk, so its limit needs a wide margin."""
+    rate: float
+    cpu_ms: float  # of x400d, for each message
+
+
+def baseline(build: pathlib.Path, directory: pathlib.Path) -> Baseline:
+    with Relay(build, directory, 1) as relay:
+        run = relay.measure(measure.KIB, 1, BASELINE_MESSAGES)
+    return Baseline(BASELINE_MESSAGES / run['seconds'], 1000 * run['cpu'] / BASELINE_MESSAGES)

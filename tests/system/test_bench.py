@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The benchmark runs and draws; what it measures here means nothing."""
+"""The benchmarks run and draw; what they measure here means nothing. Their limits are tested with given
+figures."""
 import argparse
 import json
 import multiprocessing
@@ -17,14 +18,21 @@ from harness.mta import BUILD, HANGS
 BENCH = pathlib.Path(__file__).resolve().parent.parent / 'bench'
 sys.path.insert(0, str(BENCH))
 
+import access  # noqa: E402
 import chart  # noqa: E402
+import circuit  # noqa: E402
 import configuration_changes  # noqa: E402
+import database  # noqa: E402
+import engines  # noqa: E402
+import folders  # noqa: E402
 import links  # noqa: E402
+import measure  # noqa: E402
 import postfix  # noqa: E402
 import relay  # noqa: E402
 import secured  # noqa: E402
 import sheets  # noqa: E402
 import sizes  # noqa: E402
+import steps  # noqa: E402
 import swim_gateway  # noqa: E402
 import x400  # noqa: E402
 from measure import KIB, MIB  # noqa: E402
@@ -124,6 +132,13 @@ def test_swim_beside_a_plain_client(monkeypatch):
     assert all(value > 0 for what, value in result['figures'].items() if 'CPU' not in what)
 
 
+def test_the_baseline_is_per_message(monkeypatch, tmp_path):
+    run = x400.Relay.measure
+    monkeypatch.setattr(x400, 'BASELINE_MESSAGES', 4)
+    monkeypatch.setattr(x400.Relay, 'measure', lambda *load: run(*load) | {'seconds': 2, 'cpu': 1})
+    assert x400.baseline(BUILD, tmp_path) == x400.Baseline(rate=2, cpu_ms=250)
+
+
 def test_a_message_that_goes_astray_fails_the_run(tmp_path):
     with x400.Relay(BUILD, tmp_path) as node:
         nowhere = ['--recipient', node.mta.place.user('nobody')]
@@ -158,3 +173,124 @@ def test_links_between_namespaces(monkeypatch, tmp_path):
     assert [c['messages'] for c in result['cells']] == [5, 1]
     assert all(c['x400d'] > 0.12 for c in result['cells'])  # three round trips to open
     assert links.text(result).count('\n| ') == 3
+
+
+# ---- limits -------------------------------------------------------------------------------------
+
+
+class Host:
+    """Replaces the measurements of a benchmark with the figures of docs/reference/performance.md. All work
+    takes `slowness` times as long, and the work named by `regression` takes `factor` times as long again.
+    Each benchmark's method returns the limits that were missed."""
+
+    def __init__(self, monkeypatch, scratch, slowness, regression=None, factor=1):
+        self.patch, self.scratch = monkeypatch.setattr, scratch
+        self.slowness, self.regression, self.factor = slowness, regression, factor
+        self.baseline = x400.Baseline(960 / slowness, 0.67 * slowness)
+        self.patch(x400, 'baseline', lambda *_: self.baseline)
+        self.patch(measure, 'flush_rate', lambda *_: 5000 / slowness)
+
+    def time(self, documented, work=None):
+        return documented * self.slowness * (self.factor if work and work == self.regression else 1)
+
+    def rate(self, documented, work=None):
+        return documented / self.time(1, work)
+
+    def missed(self, benchmark, only=''):
+        arguments = argparse.Namespace(build=BUILD, against=None, quick=False, rounds=1, only=only)
+        return benchmark.bench(arguments, self.scratch, heard([]))[0]['missed']
+
+    def access(self):
+        figures = list(access.polling_figures(1000, self.time(0.06, 'poll'), self.baseline))
+        for sessions, rate, ratio in (1, 1000, 0.79), (10, 3000, 0.86):
+            p1 = access.Run(self.rate(rate / ratio), self.time(1))
+            p3 = access.Run(self.rate(rate, f'P3 {sessions}'), self.time(1))
+            figures += access.submission_figures(sessions, [(p1, p3)])
+        return access.summary(figures)[0]['missed']
+
+    def aftn(self):
+        self.patch(circuit, 'run_build',
+                   lambda build, scratch, kind, count: [access.Figure(circuit.RATE, self.rate(400, kind))])
+        return self.missed(circuit)
+
+    def database(self):
+        def cost(_, load, shared=True, distance_ms=0, nodes=1):
+            if load == database.FEW:
+                return database.Cost(1, self.time(308, 'server') if nodes == 1 else self.time(491, 'nodes'))
+            rate, ratio = documented[load]
+            return database.Cost(self.rate(rate, load) if shared else self.rate(rate / ratio))
+
+        documented = {database.FAR: (550, 1), database.MANY: (3000, 0.72), database.LONG: (69, 0.28)}
+        self.patch(database.Round, 'cost', cost)
+        self.patch(database.Round, 'plain_us', lambda *_: self.time(77))
+        one = database.Round(BUILD, self.scratch, self.scratch, False, None)
+        results = {row.name: [row.measure(one)] for row in database.ROWS if row.name != 'recipients'}
+        results['recipients'] = [database.Result(self.time(0.4), {})]
+        return database.summary(database.ROWS, results)[0]['missed']
+
+    def engines(self):
+        documented = {(2 * KIB, 1): (2623, 208, 1340, 611), (2 * KIB, 10): (9789, 60, 3997, 218),
+                      (2 * KIB, 50): (18570, 39, 4909, 185), (MIB, 10): (298, 1315, 53, 18920)}
+        cells = []
+        for case, (sqlite_rate, sqlite_cpu, rate, cpu) in documented.items():
+            cells += [{'engine': 'sqlite', 'case': case, 'rate': self.rate(sqlite_rate),
+                       'cpu': self.time(sqlite_cpu)},
+                      {'engine': 'postgresql', 'case': case, 'rate': self.rate(rate, f'rate {case[1]}'),
+                       'cpu': self.time(cpu, f'CPU {case[1]}')}]
+        self.patch(engines, 'run', lambda *_: cells)
+        return self.missed(engines)
+
+    def folders(self):
+        """The delay of the network is the same on every host. A regression adds one round trip."""
+        def time_orders(build, directory, count, delay_ms):
+            return [count * (self.time(work_ms) + delay_ms * (round_trips + (way == self.regression))) / 1000
+                    for way, work_ms, round_trips in (('sent', 24, 1), ('received', 10, 0.08))]
+
+        self.patch(folders, 'time_orders', time_orders)
+        return self.missed(folders, 'orders')
+
+    def steps(self):
+        rows = [{'what': 'a message', 'cpu-ms': self.time(24, 'step'), 'ms': 0, 'has-limit': True},
+                {'what': 'connectors', 'cpu-ms': self.time(1000), 'ms': 0, 'has-limit': False}]
+        self.patch(steps, 'longest_steps', lambda *_: rows)
+        return self.missed(steps)
+
+    def swim(self):
+        def run_gateway(broker, scratch, direction, count):
+            rate = self.rate({'to SWIM': 320, 'to the AMHS': 372}[direction], direction)
+            return swim_gateway.Run(rate, self.time(1), self.time(1), self.time(1), 17)
+
+        self.patch(swim_gateway, 'run_gateway', run_gateway)
+        self.patch(swim_gateway, 'send_to_broker', lambda *_: self.rate(1110))
+        self.patch(swim_gateway, 'check_and_purge', lambda *_: None)
+        return access.summary(list(swim_gateway.rates(None, self.scratch, 1)))[0]['missed']
+
+
+# The benchmark, the work that has become slower, and a part of the name of the limit that detects it.
+REGRESSIONS = [
+    ('access', 'poll', 'CPU of a poll'), ('access', 'P3 1', ' 1 at once'), ('access', 'P3 10', '10 at once'),
+    ('aftn', 'ack', 'ack: rate'), ('aftn', 'plain', 'plain: rate'),
+    ('database', database.MANY, 'short'), ('database', database.LONG, 'long'),
+    ('database', 'server', 'plain'), ('database', 'nodes', 'nodes'),
+    ('engines', 'rate 10', 'rate with 10'), ('engines', 'CPU 10', 'CPU with 10'),
+    ('engines', 'rate 50', 'rate with 50'), ('engines', 'CPU 50', 'CPU with 50'),
+    ('folders', 'sent', 'sent'), ('folders', 'received', 'received'),
+    ('steps', 'step', 'a message'),
+    ('swim', 'to SWIM', 'to SWIM: rate'), ('swim', 'to the AMHS', 'to the AMHS: rate')]
+# Twice the time is detected, except by the limits that are relative to x400.baseline().
+FACTORS = {'poll': 3, 'ack': 2.5, 'plain': 2.5, 'step': 5}
+SLOWNESS = 1 / 3, 1, 3
+
+
+@pytest.mark.parametrize('slowness', SLOWNESS)
+@pytest.mark.parametrize('benchmark', sorted({benchmark for benchmark, *_ in REGRESSIONS}))
+def test_the_speed_of_the_host_misses_no_limit(monkeypatch, tmp_path, benchmark, slowness):
+    assert getattr(Host(monkeypatch, tmp_path, slowness), benchmark)() == []
+
+
+@pytest.mark.parametrize('slowness', SLOWNESS)
+@pytest.mark.parametrize('benchmark, regression, limit', REGRESSIONS)
+def test_a_regression_misses_its_limit(monkeypatch, tmp_path, benchmark, regression, limit, slowness):
+    host = Host(monkeypatch, tmp_path, slowness, regression, FACTORS.get(regression, 2))
+    [missed] = getattr(host, benchmark)()
+    assert limit in missed
