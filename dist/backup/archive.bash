@@ -2,7 +2,7 @@
 # Writes, verifies and unpacks the archive. It is a plain tar file with these members:
 #
 #   site           the inventory (site.bash)
-#   enabled        the units that systemd starts at boot
+#   enabled        the units that were enabled or running; up to release 0.5.0, only the enabled ones
 #   stamp          a unique name for this backup, which is also appended to backups.txt in each state
 #   files.tar      configuration files, keys and certificates, all as regular files
 #   links          those of them that were symbolic links: pairs of path and target, each ending in NUL;

@@ -37,7 +37,7 @@ roll_back() {
     if [ -z "$WAS_INTERRUPTED" ]; then
         undo_files
         warn "the store and the files are unchanged"
-        start_programs
+        start_programs "${units[@]}"
     fi
     exit 1
 }
@@ -161,7 +161,7 @@ restore_units() {
         [ "$unit" = x400d ] || restore_companion "$unit"
     done
     ! is_wanted files || enable_saved_units
-    start_programs
+    start_programs "${units[@]}"
 }
 
 restore() { # FILE [PART...]

@@ -137,7 +137,7 @@ save_parts() { # COMPANION...
     for unit; do
         [ "${KIND[$unit]}" != database ] || save_gateway "$unit" || discard_part "$unit"
     done
-    print_enabled_units x400d "$@" x400-backup.timer x400-sync.timer >"$WORK/enabled"
+    print_units_in_service "$@" x400-backup.timer x400-sync.timer >"$WORK/enabled"
 }
 
 # ---- the command -------------------------------------------------------------------------------------

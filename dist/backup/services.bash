@@ -37,7 +37,7 @@ stop_programs() { # UNIT...
     done
 }
 
-start_programs() {
+start_programs() { # UNIT...
     local unit remembered
     remembered=$(sort -u "$MARKER")
     rm "$MARKER"
@@ -49,7 +49,7 @@ start_programs() {
     elif is_clustered; then
         hand_back_to_cluster "$remembered"
     elif [ -n "$NO_START" ] || ! has_systemd; then
-        echo 'Start the programs manually'
+        echo "Start the programs manually: $*"
         return
     fi
     for unit in $remembered; do
@@ -57,16 +57,22 @@ start_programs() {
             systemctl start "$unit" || note_shortfall "$unit could not be started: see systemctl status $unit"
         fi
     done
+    list_stopped_units "$@"
     ! is_clustered || require_clustered_mta_running
 }
 
 # ---- units that start at boot ------------------------------------------------------------------------
 
-print_enabled_units() { # UNIT...
+# Under Pacemaker no unit is enabled, and x400d does not even run as a unit. So the units that are running
+# count too, and x400d counts whenever this host has an MTA.
+print_units_in_service() { # UNIT...
     local unit
     has_systemd || return 0
+    ! has_mta || echo x400d
     for unit; do
-        ! systemctl -q is-enabled "$unit" || echo "$unit"
+        if systemctl -q is-enabled "$unit" || systemctl -q is-active "$unit"; then
+            echo "$unit"
+        fi
     done
 }
 
@@ -79,7 +85,19 @@ enable_saved_units() {
     while read -r unit; do
         remember_to_resume "$unit"
     done <"$WORK/enabled"
-    xargs -r systemctl -q enable <"$WORK/enabled"
+    [ -s "$WORK/enabled" ] || return 0
+    xargs systemctl -q enable <"$WORK/enabled"
+    echo "Enabled at boot: $(paste -sd ' ' "$WORK/enabled")"
+}
+
+# A unit remains stopped if it was stopped before the restore, or if the backup does not list it.
+list_stopped_units() { # UNIT...
+    local unit stopped=()
+    for unit; do
+        is_cluster_resource "$unit" || systemctl -q is-active "$unit" || stopped+=("$unit")
+    done
+    [ ${#stopped[@]} = 0 ] || echo "These services are not running. To start them now and at boot, run:" \
+        "systemctl enable --now ${stopped[*]}"
 }
 
 # ---- finding programs that still run -----------------------------------------------------------------
