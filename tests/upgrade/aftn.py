@@ -45,16 +45,16 @@ WRITTEN = {'SVC OWED TO THE LINE': {}, 'URGENT FOR THE LINE': {'priority': 'SS'}
 
 
 class TwoCircuits(Circuit):
-    """Nothing runs yet. The calendar is just after that instant."""
+    """Nothing runs yet. The calendar is just after that instant. line is the kind of G1's circuit."""
 
-    def __init__(self, world, instant_ms):
+    def __init__(self, world, instant_ms, line='ack'):
         super().__init__(world.directory, Land('iutland'))
         self.calendar.advance(instant_ms / 1000 - self.calendar.now())
         other = Place('G2')
         self.objects = self.site()['objects'] | self.objects_of(other, 'IUTAYFYH', ['C=XX; A=ICAO; P=FAR'])
         self.mta = world.mta(self.here, {'objects': self.objects}, prefix=self.calendar.prefix, debug=False)
         trust(self.mta)
-        self.centre, self.gateway = self.attach(self.gate, 'ack', {'ack-timeout': 3600})
+        self.centre, self.gateway = self.attach(self.gate, line, {'ack-timeout': 3600})
         self.second_centre, self.second = self.attach(other, 'files', {}, letters=('CIA', 'ICA'))
         self.centres = {'G1': self.centre, 'G2': self.second_centre}
         self.states = {'store': self.mta.store, 'G1': self.gateway.state, 'G2': self.second.state}

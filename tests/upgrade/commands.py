@@ -11,17 +11,18 @@ from harness.gateway import X400GW, gateway_objects
 from harness.mta import HANGS, X400CTL, X400D, X400DUMP, X400LOAD, wait_for
 from harness.p1server import P1Server
 from harness.site import Place, connector
+from harness.swim import X400SWIM
 from agents.test_x400ua import X400UA
 from upgrade import recording
 from upgrade.compare import fields
 
 PROGRAMS = {path.name: path for path in (X400D, X400CTL, X400DUMP, X400LOAD, X400GW, X400ADMIN, X400UA,
-                                         X400DROP, AftnGateway.program)}
+                                         X400DROP, AftnGateway.program, X400SWIM)}
 CARL = Place('paris', port=1, country='FR').user('carl')
 # The first shows a screen, two write octets, and the last needs a damaged store.
 UNTOURED = ('top', 'mailbox export', 'remains export', 'archive delete')
 # These speak snmpd's protocol, need an LDAP server, and need an alert that takes minutes to appear.
-UNTOURED += ('snmp', 'sync', 'dismiss', 'acknowledge')
+UNTOURED += ('snmp', 'sync', 'dismiss')
 # The help does not list the former names. The tours use them, as scripts for a release do.
 FORMER_NAMES = {f'orphans {verb}': f'remains {verb}' for verb in ('list', 'export', 'give', 'delete')}
 UNTOURED += tuple(FORMER_NAMES)
@@ -43,7 +44,7 @@ def options(program, *words):
 
 def command_names(program):
     overview = run(program, '--help').stdout.split('commands:')[1].split('options of every command')[0]
-    return re.findall(r'^  ([a-z]+(?: [a-z]+)*)', overview, re.M)
+    return re.findall(r'^  ([a-z][a-z-]*(?: [a-z][a-z-]*)*)', overview, re.M)
 
 
 def usage():
@@ -81,7 +82,7 @@ def statuses(mta, was):
         **{f'{name} --version': [program, '--version'] for name, program in PROGRAMS.items()},
         **{f'{name} with an unknown option': [program, '--no-such'] for name, program in PROGRAMS.items()},
         **{f'{name} with a wrong setting': [PROGRAMS[name], '-t', '-c', here / 'wrong.yaml']
-           for name in ('x400d', 'x400gw', 'x400-admin', 'x400aftn', 'x400drop')},
+           for name in ('x400d', 'x400gw', 'x400-admin', 'x400aftn', 'x400swim', 'x400drop')},
         'x400d on a store that is in use': [X400D, '-c', mta.config],
         'x400gw without a place for its state': [X400GW, '-c', here / 'gateway.yaml'],
         'x400-admin without x400d': [X400ADMIN, '-c', here / 'console.yaml', '--remove-totp', 'ada'],
@@ -171,6 +172,7 @@ class Tour:
         self.ctl('queue reroute', ready, '--to', 'to berne')
         self.ctl('queue return', item[self.was['sent']['held']])
         self.ctl('queue delete', large)
+        self.ctl('acknowledge', 'quarantine', '--comment', 'seen')
         self.ctl('events ack', '--filter', 'severity:warning')
         for action in 'pause', 'resume', 'open', 'close', 'disable', 'enable':
             self.ctl(f'connector {action}', 'to paris')

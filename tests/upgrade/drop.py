@@ -11,12 +11,14 @@ import re
 import shutil
 
 from harness import apdu
-from harness.drop import FAULTY, ORDER, Drop
+from harness.drop import ORDER, Drop
 from harness.mta import wait_for
 from harness.p1client import P1Client
 from harness.site import site
 from upgrade import clock, recording, store
 
+# The build of a release has no tests, so the library that kills x400drop comes from this tree's build.
+FAULTY = recording.ROOT / 'build/tests/system/faulty-steps.so'
 LONDON, PARIS, _ = store.places()
 PARTNERS = {'bob': {'addresses': [LONDON.user('bob')], 'receipt': True, 'send-as': 'file'},
             'quiet': {'addresses': [LONDON.user('cy')], 'report': 'non-delivery', 'send-as': 'binary'},
@@ -131,6 +133,7 @@ def crash_everywhere(mta, drop_of):
         drop = drop_of(mailbox).once()
         put(drop, 'self', 'order', content(mailbox))
         if not killed(drop, KILL_AT=str(step)):
+            assert stages, f'x400drop was not killed; is {FAULTY} built?'
             return stages
         if (found := stage(mta, drop, mailbox)) in stages.values():
             mta.ctl('leave', mailbox, '--delete-mail')

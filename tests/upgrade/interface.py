@@ -5,7 +5,7 @@ import json
 import re
 
 from harness.api import Api
-from upgrade import aftn, commands, console, openapi, recording, settings, store, tours
+from upgrade import aftn, commands, console, openapi, recording, settings, store, swim, tours
 from upgrade.compare import LOWER_BOUNDS, UPPER_BOUNDS
 
 OF_ATTRIBUTES = ('type', 'x-type', 'x-unit', 'x-reload', 'enum', 'default', *LOWER_BOUNDS, *UPPER_BOUNDS)
@@ -90,11 +90,18 @@ def of_a_database(world, mta):
     return {'metrics': metrics(mta), 'json': commands.forget_a_node(mta, other)}
 
 
+def gateway_metrics(mta):
+    return {name: about for name, about in metrics(mta).items()
+            if name.startswith(('x400d_aftn', 'x400d_gateway'))}
+
+
 def of_the_aftn(x):
     """What only an MTA with a running gateway has. The tour starts that."""
-    answers = tours.of_the_position(x)
-    return {'json': answers, 'metrics': {name: about for name, about in metrics(x.mta).items()
-                                         if name.startswith(('x400d_aftn', 'x400d_gateway'))}}
+    return {'json': tours.of_the_position(x), 'metrics': gateway_metrics(x.mta)}
+
+
+def of_swim(x):
+    return {'json': tours.of_the_swim_gateway(x), 'metrics': gateway_metrics(x.mta)}
 
 
 def of_the_manuals(manuals):
@@ -112,7 +119,7 @@ def common(one, other):
 
 
 def record(world, out, checkout):
-    """Needs the recorded store, dump and AFTN states."""
+    """Needs the recorded store, dump and the states of x400aftn and x400swim."""
     base, toured = world.directory, None
     for n in range(TOURS):
         world.directory = base / str(n)
@@ -125,14 +132,17 @@ def record(world, out, checkout):
         seen['json-of-a-site'] = tours.of_a_site(world)
         with aftn.opened(world, out) as (x, _):
             seen['aftn'] = of_the_aftn(x)
+        world.directory = base / f'{n}-swim'
+        with swim.opened(world, out) as (x, _):
+            seen['swim'] = of_swim(x)
         toured = common(toured or seen, seen)
     with store.opened(world, out / 'database.dump.xz') as (mta, _):
         promised['database'] = of_a_database(world, mta)
     usage = commands.usage()
     gaps = [*settings.unsampled(checkout / 'man'), *settings.refused(settings.SAMPLES, world),
             *set(usage['commands']).difference(toured['json'], toured['json-of-a-site'],
-                                               toured['aftn']['json'], promised['database']['json'],
-                                               commands.UNTOURED)]
+                                               toured['aftn']['json'], toured['swim']['json'],
+                                               promised['database']['json'], commands.UNTOURED)]
     assert not gaps, f'the recording would lack these: {gaps}'
     recording.write(out / 'openapi.json', document)
     recording.write(out / 'interface.json', {

@@ -1,19 +1,22 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A store with over a day of history: statistics, alerts that must survive a restart, and planned changes."""
+"""A store with over a day of history: statistics, alerts that must survive a restart, planned changes, and a
+protocol trace."""
 import contextlib
+import hashlib
 
 from harness import apdu
 from harness.api import Api
 from harness.mta import wait_for
 from harness.p1client import P1Client, P1Error
-from harness.p1server import P1Server
 from harness.site import Place, site
+from harness.tester import Tester
 from upgrade import clock, recording, store
 
 LONDON, PARIS, ROME = store.places()
 BERNE = Place('berne', '127.4.0.4', recording.NOWHERE, 'CH')
 ANN, CARL, GINA = LONDON.user('ann'), PARIS.user('carl'), ROME.user('gina')
 NEW_PASSWORD = 'the next one'
+UNKNOWN_NAME = (1, 0)
 MINUTE, DAY = 60, 86400
 RULES = {'partner-silent', 'report-overdue', 'distress-waits', 'cannot-receive', 'source'}
 
@@ -60,24 +63,39 @@ def traffic(mta):
     return paris
 
 
+def traces(mta):
+    """The stored protocol traces, of which only the capture files outlast a restart."""
+    def digest(name):
+        return hashlib.sha256(mta.run('trace', 'save', name, '-', binary=True)[1]).hexdigest()
+
+    return {trace['name']: {'size': trace['size'], 'sha256': digest(trace['name'])}
+            for trace in mta.ctl('trace', 'list')}
+
+
 def stored_state(mta):
     api = Api(mta)
-    return {'traffic': traffic(mta), 'sources': api.get('/v1/sources'),
+    return {'traffic': traffic(mta), 'sources': api.get('/v1/sources'), 'traces': traces(mta),
             'backup': api.get('/v1/backup/state')['last'],
             'window': mta.ctl('connector', 'show', 'to berne')['planned-pause'],
             'export': mta.ctl('export', '--secrets')}
 
 
 def exchange_mail(mta, calendar):
-    """Paris never sends the delivery report."""
-    paris = Place(PARIS.name, PARIS.address)
-    with contextlib.closing(P1Server(paris, lambda _: None)):
-        mta.ctl('set', 'to paris', f'remote-port={paris.port}', 'silence-alarm=1d')
+    """Paris bounces the second message, and never sends the delivery report for the first."""
+    paris = Tester(Place(PARIS.name, PARIS.address, country=PARIS.country),
+                   Place(LONDON.name, LONDON.address, mta.listening_port()))
+    with contextlib.closing(paris.server):
+        mta.ctl('set', 'to paris', f'remote-port={paris.place.port}', 'silence-alarm=1d')
         mta.send(ANN, [CARL], 'order', 'x', '--report', 'delivery')
         mta.wait_idle()
+        mta.send(ANN, [PARIS.user('nobody')], 'to nobody')
+        mta.wait_idle()
+        paris.report(paris.take()[-1], UNKNOWN_NAME)
         mta.ctl('connector', 'close', 'to paris')
         mta.ctl('set', 'to paris', f'remote-port={recording.NOWHERE}')
+    mta.ctl('trace', 'start', 'to paris', '--name', 'invoice')
     receive_from_paris(mta, calendar, CARL, ANN, 'invoice')
+    mta.ctl('trace', 'stop', 'invoice')
 
 
 def administer(mta):

@@ -6,11 +6,11 @@ x400drop was killed."""
 import contextlib
 import shutil
 
-from harness import edim
+from harness import edim, p7client as p7
 from harness.api import Api
 from harness.drop import RemoteDrop
 from harness.mta import wait_for
-from harness.office import ADMITTED
+from harness.office import ADMITTED, Terminals
 from harness.site import site
 from harness.wire import Wire
 from upgrade import clock, drop, recording, users
@@ -19,7 +19,7 @@ from upgrade.drop import LONDON, PARIS, content, put
 PARTNERS = {'bob': {'addresses': [LONDON.user('bob')], 'receipt': True, 'send-as': 'file'},
             'x435': {'addresses': [LONDON.user('buyer')], 'receipt': True, 'send-as': 'x435'},
             'carl': PARIS.user('carl'), 'gone': LONDON.user('nobody')}
-SCENARIOS = ('edi', 'doubt', 'denied')
+SCENARIOS = ('edi', 'doubt', 'denied', 'inherited')
 
 
 @contextlib.contextmanager
@@ -64,6 +64,25 @@ def use_a_wrong_password(folders):
     assert folders.run('--once')[0] == 1
 
 
+def deliver_and_fetch(mta, wire, text):
+    """Leaves an entry that is marked as fetched, as another client or an interrupted fetch does."""
+    mta.send(LONDON.user('bob'), [LONDON.user('inherited')], 'order', text)
+    with Terminals(LONDON, *wire.target) as terminals:
+        client = terminals.p7('inherited')
+        client.fetch(client.numbers()[-1], p7.ENVELOPE, p7.CONTENT)
+        client.release()
+
+
+def inherit_a_mailbox(mta, wire, folders):
+    """x400drop notes at its first login which entry another client has fetched, and then loses the
+    connection. Only that note distinguishes the entry from the later one."""
+    deliver_and_fetch(mta, wire, 'of the other client')
+    wire.cuts = lambda data: b'of the other client' in data
+    assert folders.run('--once')[0] == 1
+    wire.cut_at(None)
+    deliver_and_fetch(mta, wire, 'interrupted')
+
+
 def record(world, out):
     mta = world.mta(LONDON, site(LONDON, [PARIS], ('bob', 'buyer', *SCENARIOS), stack={'port': 0},
                                  **{'open-interval': 600})).start()
@@ -72,6 +91,7 @@ def record(world, out):
         exchange_files(mta, drop_of('edi'))
         break_a_submission(wire, drop_of('doubt'))
         use_a_wrong_password(drop_of('denied'))
+        inherit_a_mailbox(mta, wire, drop_of('inherited'))
     mta.stop()
     kept = world.directory / 'provider'
     shutil.copytree(mta.store, kept / 'store')

@@ -11,15 +11,18 @@ import re
 import string
 import subprocess
 
+from harness.amc import TABLES
+from harness.amhs import address
 from harness.circuit import AftnGateway
 from harness.console import X400ADMIN
 from harness.drop import X400DROP
 from harness.gateway import X400GW, gateway_objects
 from harness.mta import HANGS, X400CTL, X400D
 from harness.site import Place, site
+from harness.swim import X400SWIM
 
 PROGRAMS = {'x400d': X400D, 'x400-admin': X400ADMIN, 'x400gw': X400GW, 'x400aftn': AftnGateway.program,
-            'x400drop': X400DROP}
+            'x400swim': X400SWIM, 'x400drop': X400DROP}
 LOG = [{'to': 'stderr', 'level': 'debug'}, {'to': 'system', 'level': 'warning'}, {'to': 'stderr'},
        {'to': '$here/events.jsonl', 'level': 'error'}, {'to': '$here/more.jsonl', 'level': 'info'}]
 NODE = {'store': '$here/store', 'socket': '$here/control', 'seed': '$here/site.yaml'}
@@ -28,6 +31,7 @@ GATEWAY = {**CONSOLE, 'remote-mta-name': 'L', 'remote-password': 'p'}
 TLS = {'tls': 'required', 'certificate': '$here/certificate.pem', 'private-key': '$here/key.pem',
        'passphrase-file': '$here/secret'}
 AFTN = {**GATEWAY, 'circuit-in': 'BIA', 'circuit-out': 'IBA', 'centre-address': 'BAAAYFYX'}
+STATION = 'IUTAYMYX'
 PARTNER = {'addresses': ['S=EDI; P=BISTRO; A= ; C=FR']}
 DROP = {'mailbox': 'ann', 'folders': '$here', 'control': '$here/running/control', 'partners': {'p': PARTNER}}
 REMOTE_DROP = {**DROP, 'mailbox': 'S=EDI; P=ACME; A= ; C=GB'}
@@ -51,7 +55,8 @@ SAMPLES = {
          'socket-group': '$group', 'admin-user': '$user', 'gateway-user': 'nobody', 'user': '$user',
          'aftn-user': 'daemon', 'drop-user': 'bin', 'notify-command': '/bin/cat', 'notify-level': 'critical',
          'notify-webhook': 'https://127.0.0.1:1/hook', 'notify-proxy': 'http://127.0.0.1:1',
-         'notify-delay': 86400, 'notify-timeout': 300, 'monitor-user': 'sys'}],
+         'notify-delay': 86400, 'notify-timeout': 300, 'monitor-user': 'sys', 'swim-user': 'games',
+         'trace-directory': '$here/traces'}],
     'x400-admin': [
         CONSOLE,
         {**CONSOLE, 'listen': ['127.0.0.1:0', '$here/http'], 'tls': False, 'public-status': False,
@@ -95,6 +100,18 @@ SAMPLES = {
          'check-tolerance': 3600, 'mta-alarm': 86400, 'request-diversion': True, 'journal-retention': 3650,
          'mta': '[::1]:1', 'p1-listen': '[::1]:10103', 'mta-t-selector': 'x' * 32, 'gateway': 'G1',
          'max-message-size': 2000000, 'timeout': 3600, 'seccomp': 'on', 'log': LOG}],
+    'x400swim': [
+        {**GATEWAY, 'broker': 'amqp://127.0.0.1'},
+        {**GATEWAY, 'broker': 'amqp://[::1]:1/', 'broker-user': 'u', 'broker-password': 'p',
+         'broker-virtual-host': 'v', 'broker-timeout': 1, 'partial-timeout': 1, 'log-retention': 30,
+         'mta-name': 'G', 'password': '', 'max-message-size': 1, 'minimum-free-disk': 0, 'timeout': 1,
+         'seccomp': 'off', 'log': [], 'tls': 'off'},
+        {**GATEWAY, **TLS, 'trust-anchors': '$here/certificate.pem', 'broker': 'amqps://localhost:65535',
+         'broker-trust-anchors': '$here/certificate.pem', 'broker-certificate': '$here/certificate.pem',
+         'broker-private-key': '$here/key.pem', 'broker-user': 'u' * 255, 'broker-password': 'p' * 255,
+         'broker-virtual-host': 'v' * 255, 'broker-timeout': 3600, 'partial-timeout': 604800,
+         'log-retention': 3650, 'mta': '[::1]:1', 'p1-listen': '[::1]:10104', 'mta-t-selector': 'x' * 32,
+         'gateway': 'SWIM', 'max-message-size': 2000000, 'timeout': 3600, 'seccomp': 'on', 'log': LOG}],
     'x400drop': [
         {**DROP, 'settle': 0, 'settle-unseen': 0, 'size-limit': 1, 'keep': 1, 'silence-alarm': 2,
          'seccomp': False, 'log': [], 'overtake': 'none', 'collect-alarm': 0, 'out-alarm': 1, 'ignore': []},
@@ -104,10 +121,14 @@ SAMPLES = {
              check: {'addresses': [f'S={check}; A= ; C=FR'], 'check': check, 'send-as': 'x435',
                      'edi-ids': [f'{check}:14'], 'in-name': '{id}-{name}'}
              for check in ('none', 'end', 'edi', 'counts')}},
-        {**REMOTE_DROP, 'report-alarm': 0, 'provider': {
+        {**DROP, 'mailbox': STATION, 'notification-alarm': 0, 'partners': {
+            'met': {'addresses': [STATION], 'send-as': 'ats', 'bulletin-to': ['BAAAYMYX', 'BCAAYMYX']}}},
+        {**DROP, 'notification-alarm': 525600, 'partners': {
+            name: {**PARTNER, 'edi-ids': [f'{name}:14']} for name in ('first', 'second')}},
+        {**REMOTE_DROP, 'report-alarm': 0, 'alert-grace': 0, 'provider': {
             **PROVIDER, 'poll': 1, 'timeout': 1, 'receipts': False, 'tls': 'off', 't-selector': 'MS',
             's-selector': '0x01', 'p-selector': 'P7'}},
-        {**REMOTE_DROP, 'report-alarm': 525600, 'provider': {
+        {**REMOTE_DROP, 'report-alarm': 525600, 'alert-grace': 1440, 'provider': {
             **PROVIDER, 'poll': 86400, 'timeout': 3600, 'receipts': True, 'tls': 'required',
             'trust-anchors': '$here/certificate.pem', 'certificate-name': 'mta.example.org',
             'certificate': '$here/certificate.pem', 'private-key': '$here/key.pem'}},
@@ -120,6 +141,8 @@ SAMPLES = {
                  ('ia5', 1, {'report': 'non-delivery', 'receipt': False, 'priority': 'normal'}),
                  ('file', 1, {'priority': 'urgent'}), ('binary', 1, {'priority': 'non-urgent'}))}}],
 }
+# The word after "default" is the value, unless it is one of those that continue a sentence.
+DEFAULT = re.compile(r'\b[Dd]efault\s(?:\.Pa )?(?!none|standard|(?:the|for|with|port)\b)(\S*[^\s.,;:])')
 
 
 def documented(manuals):
@@ -135,7 +158,7 @@ def documented(manuals):
                 key = None
                 outer.pop()
             elif named := re.match(r'\.It Ic (\S+(?: , \S+)*)(?: Pq (.*))?\n', part):
-                default = re.search(r'\b[Dd]efault\s(?:\.Pa )?(?!none|standard|the\b)(\S*[^\s.,;:])', part)
+                default = DEFAULT.search(part)
                 for key in named[1].split(' , '):
                     keys['.'.join([*outer[1:], key])] = named[2] or default and default[1]
     return found
@@ -172,7 +195,10 @@ def refused(samples, world):
     here, london = world.directory, Place('london', port=1)
     file = site(london, stack={'port': 0})
     if 'x400drop' in samples:  # It asks x400d about its mailbox.
-        world.mta(london, file, 'running').start().ctl('set', 'ann', 'drop-folders=true')
+        mta = world.mta(london, file, 'running').start()
+        mta.ctl('set', 'ann', 'drop-folders=true')
+        mta.ctl('aftn', 'import', TABLES)
+        mta.ctl('add', 'mailbox', STATION, f'addresses={address(STATION)}', 'drop-folders=true')
     (here / 'site.yaml').write_text(json.dumps(file))
     file['objects'].update(gateway_objects(london, Place('gate', port=1)))
     (here / 'gateway.yaml').write_text(json.dumps(file))

@@ -13,7 +13,7 @@ from harness.mta import BUILD, wait_for
 from upgrade import clock, recording
 
 ENGINES = ('sqlite', 'postgresql')
-UNITS = 'x400d x400-admin x400gw x400aftn x400drop x400drop-remote'
+UNITS = 'x400d x400-admin x400gw x400aftn x400swim x400drop x400drop-remote'
 ARCHIVE = '/var/backups/site.tar'
 BOOT = """
 systemd-tmpfiles --create x400d.conf
@@ -35,18 +35,26 @@ USE_DATABASE = """
 sed -i /^store:/d /etc/x400d/node.yaml
 echo 'store: postgresql://x400d@/x400d?host=/run/db' >>/etc/x400d/node.yaml
 """
-# Neither the mail server nor the provider answers, so their mail stays queued.
+# Neither the mail server nor the provider answers, so their mail stays queued. There is no broker either.
+# x400swim has no target, so it refuses the message that it gets, which adds an entry to its traffic log.
 SET_UP = f"""
 cd /run
 systemctl enable --now x400d
 mkdir amc
-printf '%s\\n' 'IU;XX;ICAO;IUTLAND;CAAS' 'BA;XX;ICAO;AFTNLAND;XF' >amc/AmhsMdRegister.csv
+printf '%s\\n' 'IU;XX;ICAO;IUTLAND;CAAS' 'BA;XX;ICAO;AFTNLAND;XF' 'BAAAX;XX;ICAO;ENCLAVE;XF' \\
+    >amc/AmhsMdRegister.csv
 echo 'XX;ICAO;IUTLAND;IUT-REGION;IU**' >amc/AmhsCaasTables.csv
 x400ctl aftn import amc
 x400ctl aftn setup IUTAYFYG files-in=/var/spool/x400aftn/in files-out=/var/spool/x400aftn/out \\
     format=ita-2 digits=3 circuit-in=BIA circuit-out=IBA centre-address=BAAAYFYX --host 127.0.0.1
 x400ctl aftn route 'to G1' BA
 x400ctl add mailbox IUTAZTZX
+
+install -d /etc/x400d/swim
+openssl req -x509 -newkey ed25519 -nodes -subj /CN=broker -keyout broker.key -out /etc/x400d/swim/ca.pem
+echo secret >broker-password
+x400ctl swim setup IUTBSWIM --source /queues/to-amhs broker=amqps://127.0.0.1:1 broker-user=amhs \\
+    broker-trust-anchors=/etc/x400d/swim/ca.pem --password-file broker-password --host 127.0.0.1
 
 x400ctl add gateway x400.example.com --host 127.0.0.1
 sed -i -E '/^(lmtp|smtp|socket-group):/d' /etc/x400d/gateway.yaml
@@ -66,6 +74,7 @@ echo 'correct horse battery' | x400-admin --first-account ada
 """
 TRAFFIC = """
 x400ctl send --from IUTAZTZX --to BAAAZPZX --ats FF --text '(ARR-TST101-BAAA-IUTA1330)'
+x400ctl send --from IUTAZTZX --to IUTBSWIM --ats FF --text 'NO TARGET'
 x400ctl send --from Ann --to EDI --text invoice
 x400ctl send --from Ann --to eve@example.org --text queued
 echo order >/var/spool/x400drop/ann/out/order
@@ -73,8 +82,10 @@ echo 'remote order' >/var/log/x400drop/remote/p/out/order
 """
 HAS_PASSED = """
 grep -q TST101 /var/spool/x400aftn/out/* && grep -q invoice /var/spool/x400drop/ann/in/* &&
+    x400swim --log | grep -q IUTAZTZX &&
     grep -q '"state": "delivered"' /var/spool/x400drop/ann/status/* && echo yes || true
 """
+SWIM_LOG = 'test ! -e /etc/x400d/swim.yaml || x400swim --log --json'  # Release 0.4.0 has no x400swim.
 # The files that a restore must bring back unchanged, with their owners and modes.
 FILES = """
 find /etc/x400d /etc/x400drop /var/lib/x400-admin/*.pem /var/spool/x400drop/ann/status -type f \\
@@ -116,7 +127,8 @@ def contents(shell):
 
     return {'files': sorted(shell(FILES).splitlines()), 'export': ctl('export --secrets'),
             'queue': [item['mts-id'] for item in ctl('queue list')['items']],
-            'mailbox': [entry['mts-id'] for entry in ctl('mailbox list Ann')]}
+            'mailbox': [entry['mts-id'] for entry in ctl('mailbox list Ann')],
+            'swim-log': list(map(json.loads, shell(SWIM_LOG).splitlines()))}
 
 
 def record(world, out):

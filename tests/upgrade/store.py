@@ -58,14 +58,18 @@ def database(log, parent=None):
 def new_mta(world, name):
     london, paris, rome = places()
     berne = Place('berne', '127.4.0.4', NOWHERE, 'CH')
-    file = site(london, [paris, (rome, {'resume-transfers': False}), berne],
-                users=('ann', 'bob', 'cy', 'dan'), server={'archive': True}, stack={'port': 0},
+    file = site(london, [paris, (rome, {'resume-transfers': False}), (berne, {'collect-alarm': 120})],
+                users=('ann', 'bob', 'cy', 'dan'), server={'archive': True, 'alert-grace': 20},
+                stack={'port': 0, 'connect-from': 'public-address'},
                 **{'open-interval': 600, 'transfer-interval': 600})
     objects = file['objects']
     objects[london.mailbox('cy')]['deputy'] = 'dan'
     objects[f'{london.base}/cn=Distribution Lists/cn=team'] = {
         'addresses': [london.user('team')], 'owner': 'ann', 'members': ['dan', paris.user('dora')]}
-    objects[ACCOUNTS + 'ada'] = {'role': 'administrator', 'contents': True, 'password-hash': HASH}
+    objects[f'{london.base}/cn=Distribution Lists/cn=former team'] = {
+        'addresses': [london.user('former-team')], 'members': ['dan'], 'enabled': False}
+    objects[ACCOUNTS + 'ada'] = {'role': 'administrator', 'contents': True, 'password-hash': HASH,
+                                 'logins': ['alovelace']}
     return trust(world.mta(london, file, name))
 
 

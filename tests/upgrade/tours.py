@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The fields of --json of the commands that need more than the recorded store: those that set a site up and
-look after its people, those of the control position, and x400ua's."""
+look after its people, those of the AFTN and SWIM gateways, and x400ua's."""
 import json
 
 from harness.amc import TABLES
@@ -11,6 +11,7 @@ from harness.site import Place, free_port, site
 from agents.test_x400ua import Person
 from upgrade.aftn import OUTWARD
 from upgrade.commands import CARL, Tour
+from upgrade.recording import NOWHERE
 from upgrade.settings import make_certificate
 
 
@@ -58,6 +59,17 @@ def operate(tour):
     tour.ctl('traffic')
 
 
+def troubleshoot(tour):
+    here = tour.mta.directory
+    tour.ctl('trace start', 'Paris', '--name', 'paris')
+    tour.ctl('trace list')
+    tour.ctl('trace stop', 'paris')
+    tour.ctl('trace list')
+    tour.ctl('trace save', 'paris', here / 'paris.pcapng')
+    tour.ctl('trace delete', 'paris')
+    tour.ctl('support-bundle', here / 'bundle.tar')
+
+
 def user_agent(tour, ann):
     def ua(command, *arguments, **options):
         return tour.note(f'x400ua {command}', ann(command, *arguments, '--json', **options))
@@ -99,7 +111,7 @@ def of_a_site(world):
     mta = world.mta(place, site(place, server={'archive': True}), 'site')
     mta.config.write_text(json.dumps({**json.loads(mta.config.read_text()), 'notify-command': '/bin/cat'}))
     tour = Tour(mta.start(), {})
-    for part in set_up, people, users, operate:
+    for part in set_up, people, users, operate, troubleshoot:
         part(tour)
     return tour.seen
 
@@ -136,5 +148,28 @@ def of_the_position(x):
     tour.ctl('aftn route', 'to G2', 'AFTNLAND-2', '--cost', 50)
     tour.ctl('aftn setup', 'IUTAYFYI', f'call={x.here.address}:1', 'centre-address=BAAAYFYX',
              'circuit-in=DIA', 'circuit-out=IDA', '--name', 'G3', '--directory', x.mta.directory,
+             '--host', x.here.address)
+    return tour.seen
+
+
+def of_the_swim_gateway(x):
+    """Over the recorded state. The gateway first passes one message in each direction, and refuses one."""
+    tour = Tour(x.mta, {})
+    x.gateway.start()
+    x.produce('passes', 'PASSES')
+    x.produce('is refused', 'NO RECIPIENT', to=[])
+
+    def has_reported_its_traffic():
+        gateway = x.mta.ctl('gateway', 'show', 'G1')
+        has_counts = all(gateway.get('counts', {}).get(name) for name in ('from-x400', 'to-x400', 'refused'))
+        return gateway['state'] == 'running' and has_counts and gateway['refusals']
+
+    wait_for(has_reported_its_traffic, 'G1 reports its traffic')
+    tour.ctl('gateway list')
+    tour.ctl('gateway show', 'G1')
+    tour.note('x400swim --log', x.gateway.output('--log', '--json').decode())
+    tour.note('x400swim --log-entry', x.gateway.output('--log-entry', 1, '--json').decode())
+    tour.ctl('swim setup', 'IUTBSWIM', f'broker=amqp://127.0.0.1:{NOWHERE}', '--target', 'IUTB=/queues/out',
+             '--source', '/queues/in', '--name', 'G2', '--directory', x.mta.directory,
              '--host', x.here.address)
     return tour.seen

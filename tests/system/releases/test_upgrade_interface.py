@@ -6,7 +6,7 @@ import re
 import pytest
 
 from harness.mta import wait_for
-from upgrade import aftn, commands, console, interface, openapi, recording, settings, store, tours
+from upgrade import aftn, commands, console, interface, openapi, recording, settings, store, swim, tours
 from upgrade.compare import fields, narrowed
 
 FIRST = recording.HERE / '0.1.0'  # its recording has no description, and a part of the rest
@@ -22,7 +22,7 @@ CORRECTED = ('/max-transfer-retries/default is gone', '.learned.tried-again-ms n
              *(f'/aftn setup: .changes[].attributes.max-transfer-retries{part} is gone'
                for part in (' object', '.from null', '.to number', '.reload string')))
 # This setting has two defaults. The recording of 0.4.0 took the word after "the default" for its value.
-MISREAD = ('/documented-settings/x400drop/overtake: for instead of beside',)
+MISREAD = ('/documented-settings/x400drop/overtake: None instead of beside',)
 
 
 def check(release, today):
@@ -110,6 +110,12 @@ def test_the_fields_of_json_output_about_people_users_and_the_aftn(world, releas
     check(release, {'json-of-a-site': tours.of_a_site(world)})
     with aftn.opened(world, release) as (x, _):
         check(release, {'aftn': interface.of_the_aftn(x)})
+
+
+@pytest.mark.parametrize('release', recording.releases('swim.json'), ids=lambda path: path.name)
+def test_the_fields_of_json_output_and_the_metrics_of_a_swim_gateway(world, release):
+    with swim.opened(world, release) as (x, _):
+        check(release, {'swim': interface.of_swim(x)})
 
 
 @each_release

@@ -20,7 +20,8 @@ def test_the_state_is_complete_and_the_statistics_continue(upgraded):
     mta, calendar, was = upgraded
     assert not missing(was['state'], monitoring.stored_state(mta))
     monitoring.receive_from_paris(mta, calendar, CARL, ANN, 'after the upgrade')
-    wait_for(lambda: monitoring.traffic(mta)['received'] == 2, 'the new message is added to the old one')
+    received = was['state']['traffic']['received'] + 1
+    wait_for(lambda: monitoring.traffic(mta)['received'] == received, 'the statistics continue')
     harms = mta.ctl('revision', 'revert', was['erased'], '--dry-run')['harms']
     assert 'erased-returns' in [harm['kind'] for harm in harms]
 

@@ -64,6 +64,17 @@ def test_a_rejected_password_is_reported_until_it_is_replaced(upgraded):
     assert drop.once().run('status')[0] == 0
 
 
+@pytest.mark.parametrize('upgraded', recording.releases('provider.json')[1:], indirect=True,
+                         ids=lambda path: path.name)
+def test_only_the_mail_that_another_client_has_fetched_is_kept_apart(upgraded):
+    """The first recording, that of 0.4.0, has no such folders."""
+    _, drop_of, _ = upgraded
+    drop = drop_of('inherited').once()
+    assert [octets.strip() for octets, _ in drop.take('bob')] == [b'interrupted']
+    kept_apart = [path for path in drop.folders.glob('bob/previously-fetched/*') if path.suffix != '.json']
+    assert [path.read_bytes().strip() for path in kept_apart] == [b'of the other client']
+
+
 def test_a_file_arrives_once_or_is_handed_back_wherever_the_release_was_killed(upgraded):
     """P7 has no idempotency key, so a file may end as uncertain if the kill came just before it was sent."""
     mta, drop_of, was = upgraded
