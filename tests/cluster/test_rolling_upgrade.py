@@ -14,11 +14,14 @@ from harness.amhs import address
 from harness.circuit import TABLES, AftnGateway
 from harness.lab import FROZEN, GONE, HOSTS, Passive
 from harness.mta import BUILD, X400D, CtlError, wait_for
+from upgrade import interface
 
 CANNOT_START, NOT_FOLLOWED = 20059, 20651
 PROGRAM, MODULE = X400D.relative_to(BUILD), 'src/store/postgresql/x400d-postgresql.so'
-# An object, and a setting that the last release lacks: see src/management/common/new_attributes.c.
-NEW_ATTRIBUTE = 'TCP', 'connect-from=public-address'
+# Each is an object and a setting from src/management/common/new_attributes.c. The last release introduced
+# RELEASED_ATTRIBUTE, and lacks NEW_ATTRIBUTE, which is None until a class gets its first new attribute.
+RELEASED_ATTRIBUTE = 'TCP', 'connect-from=public-address'
+NEW_ATTRIBUTE = None
 
 
 @pytest.fixture(params=['next schema', pytest.param('last release', marks=pytest.mark.mixed_versions)])
@@ -86,17 +89,23 @@ def test_upgrade_of_active_nodes(replicated, releases, form):
         with lab.without(first, signal.SIGTERM):
             first.spawn(old)
             assert first.wait_end() == 1
-        wordings = (f'has schema version {after}, but this program supports up to {before}',
-                    f'has schema {after}, this program knows {before}')  # release 0.4.0
-        assert any(wording in str(first.events(CANNOT_START)) for wording in wordings)
+        refusal = f'has schema version {after}, but this program supports up to {before}'
+        assert refusal in str(first.events(CANNOT_START))
     traffic.flows()
     form.floor('messages a second', traffic.rate(), 196)
     form.figure('deliveries', traffic.finish())
     form.figure('takeovers, and nodes that froze', len(lab.events(GONE, FROZEN)), 0)
 
 
+def added_attributes(old_node, new_node):
+    """The names of the attributes that only the new node has, in the classes that both have."""
+    old, new = (interface.classes(interface.description(node)) for node in (old_node, new_node))
+    return {attribute for name in old
+            for attribute in new[name]['attributes'].keys() - old[name]['attributes'].keys()}
+
+
 @pytest.mark.mixed_versions
-def test_a_new_attribute_is_refused_until_the_last_node_is_upgraded(last_release, cold):
+def test_only_new_attributes_are_refused_until_the_last_node_is_upgraded(last_release, cold):
     lab, (first, *_, last) = cold, cold.nodes
     last.program = last_release
     traffic = lab.open().traffic()
@@ -106,8 +115,13 @@ def test_a_new_attribute_is_refused_until_the_last_node_is_upgraded(last_release
         return old_version in [node.get('version') for node in first.ask('node', 'list')]
 
     wait_for(sees_old_node, 'the old node publishes its version', every=0.2)
-    with pytest.raises(CtlError, match=f'node {last.name} runs an older release'):
-        first.ask('set', *NEW_ATTRIBUTE)
+    if NEW_ATTRIBUTE:
+        with pytest.raises(CtlError, match=f'node {last.name} runs an older release'):
+            first.ask('set', *NEW_ATTRIBUTE)
+    else:
+        assert not added_attributes(last, first), 'set NEW_ATTRIBUTE to one of these attributes'
+    revision = first.ask('set', *RELEASED_ATTRIBUTE)['revision']
+    wait_for(lambda: last.ask('status')['revision'] == revision, 'the old node applies the setting')
     for writer, reader in (first, last), (last, first):
         name = f'Added on {writer.name}'
         writer.ask('add', 'mailbox', name)
@@ -115,7 +129,8 @@ def test_a_new_attribute_is_refused_until_the_last_node_is_upgraded(last_release
 
     install(lab, traffic, last, X400D)
     wait_for(lambda: not sees_old_node(), 'the node publishes its new version', every=0.2)
-    first.ask('set', *NEW_ATTRIBUTE)
+    if NEW_ATTRIBUTE:
+        first.ask('set', *NEW_ATTRIBUTE)
     traffic.finish()
     assert not lab.events(NOT_FOLLOWED)
 
