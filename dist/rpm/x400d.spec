@@ -9,7 +9,9 @@
 %{!?_unitdir:%global _unitdir %{_prefix}/lib/systemd/system}
 %{!?_sysusersdir:%global _sysusersdir %{_prefix}/lib/sysusers.d}
 %{!?_tmpfilesdir:%global _tmpfilesdir %{_prefix}/lib/tmpfiles.d}
-%global units x400d.service x400-admin.service x400drop.service x400drop-remote.service x400-backup.timer x400-sync.timer
+%global units x400d.service x400-admin.service x400drop.service x400drop-remote.service
+# An upgrade does not restart these, because systemd may then run the job at once, while x400d is restarting.
+%global timers x400-backup.timer x400-sync.timer
 
 Name:           x400d
 Version:        0.6.0~dev
@@ -158,10 +160,10 @@ examples/demo/run build
 # No packaged file belongs to these users, so they need not exist before the installation.
 systemd-sysusers %{_sysusersdir}/x400d.conf || :
 systemd-tmpfiles --create %{_tmpfilesdir}/x400d.conf || :
-%systemd_post %{units}
+%systemd_post %{units} %{timers}
 
 %preun
-%systemd_preun %{units}
+%systemd_preun %{units} %{timers}
 
 %postun
 %systemd_postun_with_restart %{units}
