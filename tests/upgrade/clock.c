@@ -3,10 +3,13 @@
  * the file CLOCK_SHIFT_FILE, which may change while the process runs; see clock.py. With
  * CLOCK_SHIFT_UPTIME set, such a change also moves the monotonic clock of x400d. */
 #include <dlfcn.h>
+#include <errno.h>
 #include <fcntl.h>
 #include <pthread.h>
 #include <stdbool.h>
 #include <stdlib.h>
+#include <string.h>
+#include <sys/epoll.h>
 #include <sys/mman.h>
 #include <sys/time.h>
 #include <time.h>
@@ -14,9 +17,10 @@
 
 static int (*true_clock)(clockid_t, struct timespec *);
 static __typeof__(pthread_cond_clockwait) *true_clockwait;
-static long fixed_shift_s, first_shift_s;
+static __typeof__(epoll_pwait) *true_epoll_pwait;
+static long fixed_shift_s, first_shift_s, adopted_shift_s;
 static bool shifts_uptime;
-static const volatile long *shift_s = &fixed_shift_s;
+static const volatile long *shift_s = &fixed_shift_s, *latest_shift_s;
 
 /* x400d forks the processes that deliver notifications. A test cannot see when a delivery is in
  * progress, so a jump of their monotonic clock would cause a timeout at random. */
@@ -42,10 +46,32 @@ __attribute__((constructor)) static void prepare(void)
         shift_s = mmap(NULL, sizeof *shift_s, PROT_READ, MAP_SHARED, file, 0);
         close(file);
     }
+    latest_shift_s = shift_s;
     first_shift_s = *shift_s;
     shifts_uptime = getenv("CLOCK_SHIFT_UPTIME") != NULL;
     *(void **)&true_clockwait = dlsym(RTLD_NEXT, "pthread_cond_clockwait");
+    *(void **)&true_epoll_pwait = dlsym(RTLD_NEXT, "epoll_pwait");
     *(void **)&true_clock = dlsym(RTLD_NEXT, "clock_gettime");
+}
+
+/* The event loop of x400d reads the monotonic clock once per iteration, but the calendar whenever
+ * it needs it. After a jump within an iteration the two would disagree, and a new alert would seem
+ * to be old. */
+int epoll_pwait(int epfd, struct epoll_event *events, int maxevents, int timeout,
+                const sigset_t *ss)
+{
+    const int count = true_epoll_pwait(epfd, events, maxevents, timeout, ss);
+
+    if (shifts_uptime && strcmp(program_invocation_short_name, "x400d") == 0) {
+        adopted_shift_s = *latest_shift_s;
+        shift_s = &adopted_shift_s;
+    }
+    return count;
+}
+
+int epoll_wait(int epfd, struct epoll_event *events, int maxevents, int timeout)
+{
+    return epoll_pwait(epfd, events, maxevents, timeout, NULL);
 }
 
 static long shift_of(clockid_t clock)

@@ -22,7 +22,8 @@ WORKERS = f'--numprocesses={min(3 * CORES, 16)}'  # A system test spends most of
 OPTIMISED = 'build-optimised'
 PACKAGE = 'build-package'  # debian/rules builds here.
 LAST_RELEASE = 'build-last-release/build'
-SYSTEM = ['tests', '--ignore=tests/cluster']
+SITE = 'tests/complete_site'
+SYSTEM = ['tests', '--ignore=tests/cluster', f'--ignore={SITE}']
 CLUSTER_FAILURES = ['tests/cluster/test_failures.py', 'tests/cluster/test_both_kinds.py']
 DISTANT_DATABASE = {'X400D_FAR': '20'}
 # The ninja targets below tests/ that system tests of the quick tier use.
@@ -164,6 +165,8 @@ def ci(last_expected_tier: str = 'ci') -> Plan:
     services.needing(optimised).described('system tests that need root, other servers or more time')
     cluster = Pytest('sample-cluster', [*tiers, '--part=demanding', 'tests/cluster'], DISTANT_DATABASE)
     cluster.needing(optimised).described('a sample of the cluster tests')
+    site = Pytest('sample-site', [*tiers, '--part=demanding', SITE])
+    site.needing(optimised).described('the complete site on one host, for two simulated days')
     browser = Page('sample-browser', [file for file in web_tests() if TIERS.tier_of(file) == 'ci'])
     browser.needing(optimised).described('a sample of the web console\'s tests')
     ratchet = Stage('ratchet', ['tests/bench/run', 'ratchet', OPTIMISED, '--against', LAST_RELEASE])
@@ -172,7 +175,7 @@ def ci(last_expected_tier: str = 'ci') -> Plan:
 
     return Plan(OPTIMISED, [
         [[optimised, inventory, asan, old_daemon], [lint]],
-        [[system, unit, decoders], [services], [cluster, browser, ratchet]],
+        [[system, unit, decoders], [services], [site, cluster, browser, ratchet]],
         [[fresh_debian('readme', '13', 'demo', 'test')]]])
 
 
@@ -228,12 +231,14 @@ def release() -> Plan:
     old = Build('build-last-release', ['tools/build-last-release'])
     full = {'X400D_FULL': '1'}
 
+    site = Pytest('site', ['--tier=release', SITE]).needing(optimised).within(minutes=240)
+    site.described('the complete site in all three forms: a healthy month, failures, and a restore')
     mixed = Pytest('mixed-versions', ['-m', 'mixed_versions', 'tests'], {**full, 'X400D_OLD': LAST_RELEASE})
     mixed.needing(optimised, old).described('clusters with nodes of the last release; needs a quiet machine')
     system = Pytest('bounds-system', ['--part=full-form', *SYSTEM], full)
     system.needing(optimised).within(minutes=420)
     system.described('system tests at full size, with bounds on times and rates; needs a quiet machine')
-    cluster = Pytest('bounds-cluster', ['--part=full-form', 'tests/cluster'], full)
+    cluster = Pytest('bounds-cluster', ['--part=full-form', 'tests/cluster', SITE], full)
     cluster.needing(optimised).within(minutes=180)
     cluster.described('cluster tests at full size, with bounds on times and rates; needs a quiet machine')
     analyzer = Checks('analyzer', ['sh', '-c', 'tools/setup build-clang && exec tools/lint build-clang'])
@@ -242,7 +247,7 @@ def release() -> Plan:
     full_forms = FullForms('full-forms').needing(optimised)  # Some tests take their cases from a program.
     full_forms.described('lists the tests that the bounds stages must run')
 
-    lane = [full_forms, old, mixed, analyzer]
+    lane = [full_forms, site, old, mixed, analyzer]
     for debian in '12', '13':
         fresh = fresh_debian(f'fresh-{debian}', debian, 'demo', 'test', 'unprivileged', 'test-root', 'swim')
         packages = fresh_debian(f'packages-{debian}', debian,

@@ -93,6 +93,7 @@ class Centre:
         self.sent = {}  # by number
         self.waiting = collections.deque()  # (identification or None, octets) that the gateway has not taken
         self.received, self.checks, self.faults = [], [], []
+        self.repeated = []  # the messages that were sent again on request
         self.at, self.recovers, self.closed = {}, False, False
         self.changed = threading.Condition()
 
@@ -156,6 +157,7 @@ class Centre:
         asked = re.fullmatch(rf'SVC QTA (?:MIS|RPT) {self.our_letters}(\d+)(?:-(\d+))?', message.text)
         for number in range(int(asked[1]), int(asked[2] or asked[1]) + 1) if asked else ():
             if number in self.sent:  # A request that comes twice is served once.
+                self.repeated.append(self.sent[number])
                 self.send(self.sent.pop(number))
         return bool(asked)
 
@@ -171,10 +173,10 @@ class TcpCentre(Centre):
     """It listens at its address, or calls the gateway there. With ack it has one message under way, which it
     repeats on the next connection."""
 
-    def __init__(self, ack=False, calls=False, **options):
+    def __init__(self, ack=False, calls=False, address=None, **options):
         super().__init__(**options)
         self.ack, self.calls = ack, calls
-        self.address = LINE_ADDRESS, free_port(LINE_ADDRESS)
+        self.address = address or (LINE_ADDRESS, free_port(LINE_ADDRESS))
         self.connection = self.listener = self.confirmed = None
         self.writing = threading.Lock()
         self.open()

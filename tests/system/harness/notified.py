@@ -42,13 +42,13 @@ class Webhook(http.server.HTTPServer):
     may_answer, if there is one."""
     SECRET = 'T0ken-of-the-chat'
 
-    def __init__(self, statuses=(), tls=None, may_answer=None):
-        super().__init__(('127.0.0.1', 0), Handler)
+    def __init__(self, statuses=(), tls=None, may_answer=None, host='127.0.0.1'):
+        super().__init__((host, 0), Handler)
         if tls:
             self.socket = tls.wrap_socket(self.socket, server_side=True)
         self.statuses, self.taken, self.paths = list(statuses), [], []
         self.may_answer = may_answer
-        self.origin = f'{"https" if tls else "http"}://127.0.0.1:{self.server_port}'
+        self.origin = f'{"https" if tls else "http"}://{host}:{self.server_port}'
         self.url = f'{self.origin}/hooks/{self.SECRET}'
         threading.Thread(target=self.serve_forever, args=(0.02,), daemon=True).start()
 

@@ -21,6 +21,8 @@ from .mta import HANGS, wait_for
 HERE = pathlib.Path(__file__).parent
 ROOT = HERE.parents[2]
 CONFIG = ROOT / 'pacemaker/config'
+MOUNT_POINTS = {device: directory for file in sorted(CONFIG.glob('*.crm'))
+                for device, directory in re.findall(r'device=(\S+) directory=(\S+)', file.read_text())}
 PATIENCE = 60  # seconds of a quiet machine for a cluster to settle; 2 to 15 are usual
 
 # The addresses in the shipped files. One power switch serves both nodes.
@@ -171,7 +173,7 @@ class Cluster:
     def write_files(self):
         (self.directory / 'hosts').write_text(ETC_HOSTS)
         (self.directory / 'authkey').write_bytes(os.urandom(256))
-        # Creating certificates is slow. pacemaker_site.py does it, and keeps TLS on.
+        # Creating certificates is slow. The complete site does it, and keeps TLS on.
         corosync = edited((CONFIG / 'corosync.conf').read_text(),
                           {'tls: required': 'tls: off', 'to_syslog: yes': 'to_syslog: no'})
         (self.directory / 'corosync.conf').write_text(corosync + COROSYNC_IN_NAMESPACE)

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """A private RabbitMQ broker (version 3.10 or 4) for the tests, the benchmark and the demo of x400swim.
 
-It runs as the current user, keeps all its files in one directory, and listens only on loopback. It shares
-nothing with a broker that the system may run.
+It runs as the current user, keeps all its files in one directory, and listens only on loopback or in a
+test's own network. It shares nothing with a broker that the system may run.
 
 A shell script starts it with
 
@@ -103,7 +103,7 @@ class RabbitMq(contextlib.AbstractContextManager):
     user, password = USER, PASSWORD
 
     def __init__(self, directory, queues, host='127.0.0.1', more=''):
-        assert host.startswith('127.'), 'the broker must stay on loopback'
+        assert host.startswith(('127.', '192.0.2.')), 'the broker must stay on loopback or in a test network'
         self.directory = pathlib.Path(directory).resolve()
         self.directory.mkdir(parents=True, exist_ok=True)
         self.log = self.directory / 'broker.out'

@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Reads the P1 APDUs that a tester gets (X.411, Figure 4), with none of x400d's code."""
-import calendar
-import time
+import datetime
 
 from .apdu import MESSAGE, PROBE, REPORT
 from .ber import decode
@@ -23,7 +22,7 @@ def flags(element):
 
 
 def seconds(element):
-    return element and calendar.timegm(time.strptime(text(element), '%y%m%d%H%M%SZ'))
+    return element and int(datetime.datetime.strptime(text(element), '%y%m%d%H%M%S%z').timestamp())
 
 
 def address(name):

@@ -54,17 +54,18 @@ def group(cn, *members, **more):
 
 
 class Slapd(contextlib.AbstractContextManager):
-    """days: the validity of its certificate. more: further lines for its database."""
+    """days: the validity of its certificate. more: further lines for its database. host: the address
+    of its TLS port."""
 
-    def __init__(self, home, days=(-1, 90), more=''):
+    def __init__(self, home, days=(-1, 90), more='', host='127.0.0.1'):
         home.mkdir()
         self.ca = Certificate(home, 'authority', 'basicConstraints=critical,CA:true')
-        own = self.ca.issue('ldap', 'subjectAltName=IP:127.0.0.1', days=days)
+        own = self.ca.issue('ldap', f'subjectAltName=IP:{host}', days=days)
         self.config = home / 'slapd.conf'
         self.config.write_text(CONFIG.format(own=own, home=home, more=more))
         with socket.create_server(('127.0.0.1', 0)) as one, socket.create_server(('127.0.0.1', 0)) as two:
             self.port, secure = one.getsockname()[1], two.getsockname()[1]
-        self.plain, self.url = f'ldap://127.0.0.1:{self.port}', f'ldaps://127.0.0.1:{secure}'
+        self.plain, self.url = f'ldap://127.0.0.1:{self.port}', f'ldaps://{host}:{secure}'
         self.misnamed = f'ldaps://127.0.0.2:{secure}'
         self.process = subprocess.Popen(['/usr/sbin/slapd', '-d0', '-f', self.config,
                                          '-h', f'{self.plain} {self.url} {self.misnamed}'])

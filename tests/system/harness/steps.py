@@ -60,12 +60,12 @@ class MailServer(Stepped):
     """Steps: each command, whose action may give the reply; "dot" before the mail is kept, and "queued"
     after it. Recipients that begin with "unknown" are refused, and those in deferred get deferral."""
 
-    def __init__(self, host):
+    def __init__(self, host, port=0):
         self.mails = []
         self.deferred = set()
         self.deferral = '450 4.1.2 no such domain now'
         self.offers = ['PIPELINING', 'DSN']
-        super().__init__((host, 0))
+        super().__init__((host, port))
 
     def serve(self, connection):
         connection.sendall(b'220 mail.example.org\r\n')

@@ -21,12 +21,14 @@ def cgroups():
 
 class Machine:
     """Runs while it is a context manager. tree is laid over the files below root. It has no network,
-    unless host is the Network.on() of one. With a block device as disk, it keeps its files between runs."""
+    unless host is the Network.on() of one. With a block device as disk, it keeps its files between runs.
+    It can read the directory shared as /srv/test."""
 
-    def __init__(self, tree, log, root='/', host=(), disk=''):
+    def __init__(self, tree, log, root='/', host=(), disk='', shared=''):
         if not cgroups():
             pytest.skip('this machine has no control groups of version 2')
         self.tree, self.log, self.root, self.host, self.disk = tree, log, root, host, disk
+        self.shared = shared
         self.group = cgroups() / f'x400-{os.getpid()}-{id(self)}'
         self.process = self.first = None
 
@@ -37,10 +39,10 @@ class Machine:
             pytest.skip(f'this machine lets nobody make control groups: {error}')
         unshare = ' '.join([*self.host, 'unshare']) if self.host else 'unshare -n'
         enter = f'echo $$ >"$1/cgroup.procs" && exec {unshare} -m -u -i -p -f -C --kill-child=KILL ' \
-                '--propagation private "$2" "$3" "$4" "$5"'
+                '--propagation private "$2" "$3" "$4" "$5" "$6"'
         with open(self.log, 'wb') as log:
             self.process = subprocess.Popen(['sh', '-c', enter, 'sh', self.group, HERE / 'systemd-machine',
-                                             self.tree, self.root, self.disk],
+                                             self.tree, self.root, self.disk, self.shared],
                                             stdin=subprocess.DEVNULL, stdout=log, stderr=log)
         try:
             wait_for(self.is_up, 'systemd answers')

@@ -6,9 +6,9 @@ import subprocess
 
 import pytest
 
-from harness.pacemaker import CONFIG, ROOT, Disk
-from harness.pacemaker_site import GUIDE, MOUNT_POINTS
+from harness.pacemaker import CONFIG, MOUNT_POINTS, ROOT, Disk
 
+GUIDE = (ROOT / 'docs/guide/cluster.md').read_text()
 LOCK = ROOT / 'pacemaker/lock-mount-point'
 
 

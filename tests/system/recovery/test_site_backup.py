@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """x400-backup, and what the programs make of a restored MTA. test_user_guide.py runs it under systemd,
-and tests/cluster/test_pacemaker_site.py under Pacemaker."""
+and tests/complete_site on a whole site."""
 import contextlib
 import fcntl
 import os

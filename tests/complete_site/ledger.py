@@ -1,0 +1,175 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Accounts for every message on the site, whichever way it enters.
+
+A message that its sender was told had been accepted must arrive once and in the promised order, stay queued,
+or be reported to the sender as undeliverable. Each message carries a token, by which it is recognised in any
+format. The ledger does no I/O: the endpoints tell it what they have sent and seen."""
+import collections
+import contextlib
+import dataclasses
+import enum
+import re
+import threading
+import time
+
+TOKEN = re.compile(r'MAIL-\d{6}')
+# A message that arrived this shortly before a crash may not have been recorded as sent yet.
+CONFIRMATION_SECONDS = 10
+
+# Messages on an ordered path must arrive in the order in which they were submitted.
+Path = collections.namedtuple('Path', 'source destination is_ordered', defaults=[False])
+# Copies of a message have the same identity if their receiver can tell that they are the same message.
+Arrival = collections.namedtuple('Arrival', 'place identity position time')
+Problem = collections.namedtuple('Problem', 'kind token path')
+
+
+class Answer(enum.Enum):
+    """What the sender was told when it submitted the message."""
+    NONE = enum.auto()  # The message may arrive, but not twice.
+    ACCEPTED = enum.auto()
+    REFUSED = enum.auto()
+
+
+class Kind(enum.Enum):
+    LOST = 'accepted, but neither delivered, queued nor reported'
+    DUPLICATE = 'arrived more than once'
+    OVERTAKEN = 'arrived after a later message'
+    MISDELIVERED = 'arrived at the wrong place'
+    FALSE_DELIVERY_REPORT = 'reported as delivered, but did not arrive'
+    FALSE_BOUNCE = 'refused or reported as undeliverable, but arrived'
+
+    def __repr__(self):
+        return self.value
+
+
+class Exemption(enum.Enum):
+    """The only reasons for which a message may arrive twice or out of order. Each names the page of the
+    manual that documents it, and words from that page."""
+    DISTRESS = 'docs/reference/conformance.md', 'are deliberately resent'
+    CRASH = 'docs/reference/conformance.md', 'if x400d crashes before recording that confirmation'
+    RESTORE = 'docs/guide/backup.md', 'Messages that were queued when the backup was taken are sent again'
+    # These two affect only the order.
+    HELD_BY_BROKER = 'docs/guide/swim.md', 'until the broker times out that connection'
+    REPEATED_ON_REQUEST = 'docs/reference/conformance.md', 'later messages can overtake it'
+
+
+@dataclasses.dataclass
+class Entry:
+    token: str
+    path: Path
+    answer: Answer = Answer.NONE
+    arrivals: list = dataclasses.field(default_factory=list)
+    is_confirmed: bool = False  # by a delivery report
+    has_bounced: bool = False
+    exemptions: set = dataclasses.field(default_factory=set)
+
+    @property
+    def is_outstanding(self):
+        return self.answer is Answer.ACCEPTED and not self.arrivals and not self.has_bounced
+
+    @property
+    def must_keep_order(self):
+        may_be_overtaken = {Exemption.DISTRESS, Exemption.HELD_BY_BROKER, Exemption.REPEATED_ON_REQUEST}
+        return self.path.is_ordered and not self.exemptions & may_be_overtaken
+
+    def has_forbidden_copies(self):
+        if len(self.arrivals) < 2:
+            return False
+        if self.exemptions & {Exemption.DISTRESS, Exemption.RESTORE}:
+            return False
+        are_identical = len({arrival.identity for arrival in self.arrivals}) == 1
+        return not (Exemption.CRASH in self.exemptions and are_identical)
+
+    def faults(self, is_queued):
+        if self.is_outstanding and not is_queued:
+            yield Kind.LOST
+        if self.has_forbidden_copies():
+            yield Kind.DUPLICATE
+        if any(arrival.place != self.path.destination for arrival in self.arrivals):
+            yield Kind.MISDELIVERED
+        if self.is_confirmed and not self.arrivals:
+            yield Kind.FALSE_DELIVERY_REPORT
+        if self.arrivals and (self.has_bounced or self.answer is Answer.REFUSED):
+            yield Kind.FALSE_BOUNCE
+
+
+def tokens_in(data):
+    text = data if isinstance(data, str) else bytes(data).decode('latin-1')
+    return set(TOKEN.findall(text))
+
+
+class Ledger:
+    """Any thread may use it."""
+
+    def __init__(self):
+        self.entries = {}  # by token, in the order of submission
+        self.arrival_count = 0
+        self.lock = threading.Lock()
+
+    def all(self):
+        with self.lock:
+            return list(self.entries.values())
+
+    def submit(self, path):
+        """Call this before sending, because the message may arrive before its sender has an answer."""
+        with self.lock:
+            entry = Entry(f'MAIL-{len(self.entries) + 1:06}', path)
+            self.entries[entry.token] = entry
+        return entry
+
+    def record_arrival(self, token, place, identity=None):
+        with self.lock:
+            self.arrival_count += 1
+            self.entries[token].arrivals.append(Arrival(place, identity, self.arrival_count, time.time()))
+
+    def record_report(self, token, is_delivered):
+        entry = self.entries[token]
+        if is_delivered:
+            entry.is_confirmed = True
+        else:
+            entry.has_bounced = True
+
+    @contextlib.contextmanager
+    def crash(self, places, brokers=()):
+        """Messages that are under way meanwhile may arrive at the places again, as identical copies. Each of
+        the brokers may hold back one message, which has been overtaken by now or is still outstanding."""
+        earliest = time.time() - CONFIRMATION_SECONDS
+        yield
+        for entry in self.all():
+            was_under_way = not entry.arrivals or entry.arrivals[0].time >= earliest
+            if was_under_way and entry.path.destination in places:
+                entry.exemptions.add(Exemption.CRASH)
+        for broker in brokers:
+            overtaken = [entry for entry in self.overtaken() if entry.path.source == broker]
+            waiting = [entry for entry in self.outstanding() if entry.path.source == broker]
+            for entry in (overtaken or waiting)[:1]:
+                entry.exemptions.add(Exemption.HELD_BY_BROKER)
+
+    def outstanding(self):
+        return [entry for entry in self.all() if entry.is_outstanding]
+
+    def bounced(self):
+        return [entry for entry in self.all() if entry.has_bounced]
+
+    def overtaken(self):
+        earliest_later = {}  # for each path, the first arrival among the messages that were submitted later
+        for entry in reversed(self.all()):
+            if not entry.must_keep_order or not entry.arrivals:
+                continue
+            position = entry.arrivals[0].position
+            if position > earliest_later.get(entry.path, position):
+                yield entry
+            else:
+                earliest_later[entry.path] = position
+
+    def problems(self, queued=()):
+        """queued has the tokens that are in any queue. Call this while no mail is moving."""
+        found = [Problem(kind, entry.token, entry.path)
+                 for entry in self.all() for kind in entry.faults(entry.token in queued)]
+        return found + [Problem(Kind.OVERTAKEN, entry.token, entry.path) for entry in self.overtaken()]
+
+    def longest_pause(self, path, since):
+        """The longest time in seconds without an arrival on the path, from since until now."""
+        times = [entry.arrivals[0].time for entry in self.all() if entry.path == path and entry.arrivals]
+        times = [since, *sorted(moment for moment in times if moment > since), time.time()]
+        return max(later - earlier for earlier, later in zip(times, times[1:]))

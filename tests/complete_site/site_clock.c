@@ -1,0 +1,164 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Makes a jump of the clock look like time that has passed. It is preloaded together with
+ * upgrade/clock.c, which moves the clocks, and adds what a whole site needs:
+ *
+ *   - A wait ends when a jump has passed its deadline.
+ *   - A file has the time that the site's clock showed when the file was written. The file
+ *     CLOCK_JUMPS_FILE lists all jumps for this purpose; see site_clock.py.
+ *   - AMQP heartbeats stay in real time, because the broker does. */
+#include <dlfcn.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <pthread.h>
+#include <signal.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <time.h>
+#include <unistd.h>
+
+enum { SLICE_MS = 40 }; /* how soon a waiting thread notices a jump */
+
+struct jumps {
+    int64_t count;
+    struct {
+        int64_t true_ns; /* when the jump was made */
+        int64_t shift_s; /* the total shift from then on */
+    } list[];
+};
+
+static const volatile struct jumps *jumps;
+static __typeof__(poll) *true_poll;
+static __typeof__(sigtimedwait) *true_sigtimedwait;
+static __typeof__(pthread_cond_clockwait) *true_clockwait;
+static __typeof__(fstat64) *true_fstat;
+static __typeof__(fstatat64) *true_fstatat;
+static int64_t (*true_tick)(void *, int64_t);
+
+int64_t pn_transport_tick(void *transport, int64_t now_ms);
+
+__attribute__((constructor)) static void prepare(void)
+{
+    const int file = open(getenv("CLOCK_JUMPS_FILE"), O_RDONLY | O_CLOEXEC);
+
+    jumps = mmap(NULL, (size_t)lseek(file, 0, SEEK_END), PROT_READ, MAP_SHARED, file, 0);
+    close(file);
+    *(void **)&true_poll = dlsym(RTLD_NEXT, "poll");
+    *(void **)&true_sigtimedwait = dlsym(RTLD_NEXT, "sigtimedwait");
+    *(void **)&true_clockwait = dlsym(RTLD_NEXT, "pthread_cond_clockwait");
+    *(void **)&true_fstat = dlsym(RTLD_NEXT, "fstat64");
+    *(void **)&true_fstatat = dlsym(RTLD_NEXT, "fstatat64");
+    *(void **)&true_tick = dlsym(RTLD_NEXT, "pn_transport_tick");
+}
+
+/* ---- waiting --------------------------------------------------------------------------------- */
+
+static int64_t in_ms(struct timespec time)
+{
+    return (int64_t)time.tv_sec * 1000 + time.tv_nsec / 1000000;
+}
+
+static struct timespec from_ms(int64_t ms)
+{
+    return (struct timespec){ms / 1000, ms % 1000 * 1000000};
+}
+
+static int64_t now_ms(clockid_t clock)
+{
+    struct timespec now;
+
+    clock_gettime(clock, &now);
+    return in_ms(now);
+}
+
+int poll(struct pollfd *fds, nfds_t nfds, int timeout)
+{
+    const int64_t deadline = now_ms(CLOCK_MONOTONIC) + timeout;
+    int64_t left_ms = timeout;
+
+    while (left_ms > SLICE_MS) {
+        const int ready = true_poll(fds, nfds, SLICE_MS);
+
+        if (ready != 0)
+            return ready;
+        left_ms = deadline - now_ms(CLOCK_MONOTONIC);
+        if (left_ms < 0)
+            left_ms = 0;
+    }
+    return true_poll(fds, nfds, (int)left_ms);
+}
+
+int sigtimedwait(const sigset_t *restrict set, siginfo_t *restrict info,
+                 const struct timespec *restrict timeout)
+{
+    const struct timespec slice = from_ms(SLICE_MS);
+    int64_t deadline;
+    int signum;
+
+    if (!timeout || in_ms(*timeout) <= SLICE_MS)
+        return true_sigtimedwait(set, info, timeout);
+    deadline = now_ms(CLOCK_MONOTONIC) + in_ms(*timeout);
+    do
+        signum = true_sigtimedwait(set, info, &slice);
+    while (signum < 0 && errno == EAGAIN && now_ms(CLOCK_MONOTONIC) < deadline);
+    return signum;
+}
+
+/* A second wait could miss a signal, so the end of a slice is returned as a spurious wakeup. */
+int pthread_cond_clockwait(pthread_cond_t *restrict cond, pthread_mutex_t *restrict mutex,
+                           clockid_t clock_id, const struct timespec *restrict abstime)
+{
+    const struct timespec end_of_slice = from_ms(now_ms(clock_id) + SLICE_MS);
+
+    if (in_ms(*abstime) <= in_ms(end_of_slice))
+        return true_clockwait(cond, mutex, clock_id, abstime);
+    true_clockwait(cond, mutex, clock_id, &end_of_slice);
+    return 0;
+}
+
+/* ---- the times of files ---------------------------------------------------------------------- */
+
+static void shift_file_time(struct timespec *time)
+{
+    const int64_t true_ns = (int64_t)time->tv_sec * 1000000000 + time->tv_nsec;
+    int64_t last = jumps->count - 1;
+
+    while (last > 0 && jumps->list[last].true_ns > true_ns)
+        last--;
+    time->tv_sec += jumps->list[last].shift_s;
+}
+
+static int shift_file_times(int result, struct stat64 *about)
+{
+    if (result == 0) {
+        shift_file_time(&about->st_mtim);
+        shift_file_time(&about->st_ctim);
+    }
+    return result;
+}
+
+int fstat64(int fd, struct stat64 *buf)
+{
+    return shift_file_times(true_fstat(fd, buf), buf);
+}
+
+int fstatat64(int fd, const char *restrict file, struct stat64 *restrict buf, int flag)
+{
+    return shift_file_times(true_fstatat(fd, file, buf, flag), buf);
+}
+
+/* ---- AMQP ------------------------------------------------------------------------------------ */
+
+/* Returns the time of the next heartbeat on the caller's clock, or 0 if there is none. */
+int64_t pn_transport_tick(void *transport, int64_t now_ms)
+{
+    struct timespec true_now;
+    int64_t next_ms;
+
+    syscall(SYS_clock_gettime, CLOCK_MONOTONIC, &true_now);
+    next_ms = true_tick(transport, in_ms(true_now));
+    return next_ms ? next_ms - in_ms(true_now) + now_ms : 0;
+}

@@ -1,0 +1,50 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The clock of the whole site, which a test can advance. All our programs follow it. systemd, Postfix and the
+servers outside stay in real time."""
+import pathlib
+import shutil
+import struct
+import subprocess
+import time
+
+from upgrade import clock
+
+from .hosts import SHARED
+
+JUMPS_MAX = 100_000
+JUMP = struct.Struct('qq')  # see struct jumps in site_clock.c
+CALENDAR = [f'CLOCK_SHIFT_FILE={SHARED}/calendar', 'TZ=UTC']
+FOR_COMMANDS = [*CALENDAR, f'LD_PRELOAD={SHARED}/clock.so']
+FOR_DAEMONS = [*CALENDAR, f'LD_PRELOAD={SHARED}/site_clock.so:{SHARED}/clock.so', 'CLOCK_SHIFT_UPTIME=1',
+               f'CLOCK_JUMPS_FILE={SHARED}/jumps']
+
+
+class SiteClock(clock.Calendar):
+    """Create it before the site's first host."""
+
+    def __init__(self, site):
+        shared = site.software.shared
+        self.jumps_file, self.jump_count = shared / 'jumps', 0
+        self.jumps_file.write_bytes(bytes(JUMPS_MAX * JUMP.size))
+        super().__init__(shared / 'calendar')
+        shutil.copy(f'{clock.library().name}/clock.so', shared)
+        subprocess.run(['cc', '-D_GNU_SOURCE', '-shared', '-fPIC', '-o', shared / 'site_clock.so',
+                        pathlib.Path(__file__).with_suffix('.c')], check=True)
+        for file in shared.iterdir():
+            file.chmod(0o755)
+        for unit in list(site.software.tree.rglob('systemd/system/x400*.service')):
+            variables = FOR_DAEMONS if 'Type=notify' in unit.read_text() else FOR_COMMANDS
+            unit.with_suffix('.service.d').mkdir()
+            # In real time, the periodic jobs start so often that systemd would refuse them.
+            (unit.with_suffix('.service.d') / 'clock.conf').write_text(
+                f'[Unit]\nStartLimitIntervalSec=0\n[Service]\nEnvironment={" ".join(variables)}\n')
+        site.environment, site.now = FOR_COMMANDS, self.now
+
+    def advance(self, seconds):
+        super().advance(seconds)
+        with open(self.jumps_file, 'r+b', buffering=0) as file:
+            file.seek(8 + self.jump_count * JUMP.size)
+            file.write(JUMP.pack(time.time_ns(), self.shift))
+            self.jump_count += 1
+            file.seek(0)
+            file.write(struct.pack('q', self.jump_count))

@@ -1,0 +1,101 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The ledger's rules, without a site. test_site.py plants faults in real mail."""
+import pytest
+
+from . import guide
+from .ledger import CONFIRMATION_SECONDS, Answer, Exemption, Kind, Ledger, Path
+
+PATH = Path('ann', 'bob')
+
+
+def kinds(ledger, queued=()):
+    return [problem.kind for problem in ledger.problems(queued)]
+
+
+def accept(ledger, path=PATH):
+    entry = ledger.submit(path)
+    entry.answer = Answer.ACCEPTED
+    return entry
+
+
+@pytest.mark.parametrize('answer, places, report, is_queued, expected', [
+    (Answer.ACCEPTED, ['bob'], None, False, []),
+    (Answer.ACCEPTED, ['bob'], True, False, []),
+    (Answer.ACCEPTED, [], None, True, []),
+    (Answer.ACCEPTED, [], False, False, []),
+    (Answer.NONE, [], None, False, []),
+    (Answer.NONE, ['bob'], None, False, []),
+    (Answer.REFUSED, [], None, False, []),
+    (Answer.ACCEPTED, [], None, False, [Kind.LOST]),
+    (Answer.ACCEPTED, ['bob', 'bob'], None, False, [Kind.DUPLICATE]),
+    (Answer.NONE, ['bob', 'bob'], None, False, [Kind.DUPLICATE]),
+    (Answer.ACCEPTED, ['eve'], None, False, [Kind.MISDELIVERED]),
+    (Answer.ACCEPTED, [], True, True, [Kind.FALSE_DELIVERY_REPORT]),
+    (Answer.ACCEPTED, ['bob'], False, False, [Kind.FALSE_BOUNCE]),
+    (Answer.REFUSED, ['bob'], None, False, [Kind.FALSE_BOUNCE])])
+def test_the_fate_of_one_message(answer, places, report, is_queued, expected):
+    ledger = Ledger()
+    entry = ledger.submit(PATH)
+    entry.answer = answer
+    for place in places:
+        ledger.record_arrival(entry.token, place)
+    if report is not None:
+        ledger.record_report(entry.token, report)
+    assert kinds(ledger, [entry.token] if is_queued else []) == expected
+
+
+@pytest.mark.parametrize('is_ordered, arrivals, overtaken', [
+    (True, [0, 1, 2], []), (True, [0, 2, 1], [1]), (True, [2, 0, 1], [1, 0]), (False, [2, 1, 0], [])])
+def test_order_counts_only_where_it_is_promised(is_ordered, arrivals, overtaken):
+    ledger = Ledger()
+    entries = [accept(ledger, Path('ann', 'bob', is_ordered)) for _ in arrivals]
+    other = accept(ledger, Path('eve', 'bob', is_ordered))
+    for entry in other, *(entries[number] for number in arrivals):
+        ledger.record_arrival(entry.token, 'bob')
+    assert ledger.problems() == [(Kind.OVERTAKEN, entries[n].token, entries[n].path) for n in overtaken]
+
+
+def test_a_crash_excuses_only_identical_copies_of_mail_that_was_under_way():
+    ledger = Ledger()
+    old, repeated, changed = (accept(ledger) for _ in range(3))
+    elsewhere = accept(ledger, Path('ann', 'eve'))
+    ledger.record_arrival(old.token, 'bob')
+    old.arrivals[0] = old.arrivals[0]._replace(time=old.arrivals[0].time - 2 * CONFIRMATION_SECONDS)
+    with ledger.crash({'bob'}):
+        ledger.record_arrival(changed.token, 'bob', 'other octets')
+    later = accept(ledger)
+    for entry in old, changed, *2 * [repeated, elsewhere, later]:
+        ledger.record_arrival(entry.token, entry.path.destination)
+    assert ledger.problems() == [(Kind.DUPLICATE, entry.token, entry.path)
+                                 for entry in (old, changed, elsewhere, later)]
+
+
+@pytest.mark.parametrize('exemption', Exemption)
+def test_an_exemption_is_in_the_manual_and_never_excuses_a_loss(exemption):
+    page, words = exemption.value
+    assert words in ' '.join(guide.page(page).split())
+    ledger = Ledger()
+    entry = accept(ledger)
+    entry.exemptions.add(exemption)
+    assert kinds(ledger) == [Kind.LOST]
+
+
+@pytest.mark.parametrize('exemption, expected', [
+    (Exemption.DISTRESS, []), (Exemption.CRASH, [Kind.OVERTAKEN]), (Exemption.RESTORE, [Kind.OVERTAKEN]),
+    (Exemption.HELD_BY_BROKER, [Kind.DUPLICATE]), (Exemption.REPEATED_ON_REQUEST, [Kind.DUPLICATE])])
+def test_an_exemption_excuses_only_its_own_fault(exemption, expected):
+    ledger = Ledger()
+    first, second = (accept(ledger, Path('ann', 'bob', is_ordered=True)) for _ in range(2))
+    first.exemptions.add(exemption)
+    for entry in second, first, first:
+        ledger.record_arrival(entry.token, 'bob')
+    assert kinds(ledger) == expected
+
+
+def test_a_broker_may_hold_back_only_one_message():
+    ledger = Ledger()
+    with ledger.crash(set(), brokers={'ann'}):
+        entries = [accept(ledger, Path('ann', 'bob', is_ordered=True)) for _ in range(3)]
+    for number in 2, 0, 1:
+        ledger.record_arrival(entries[number].token, 'bob')
+    assert ledger.problems() == [(Kind.OVERTAKEN, entries[1].token, entries[1].path)]

@@ -1,0 +1,149 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The complete site under Pacemaker survives the failure of each host, and can be restored in place."""
+import contextlib
+import functools
+import re
+import time
+
+import pytest
+
+from harness.mta import wait_for
+from harness.pacemaker import PATIENCE, VIP
+
+from . import guide
+from .conftest import needs_site
+from .forms import Pacemaker
+from .ledger import Path
+
+pytestmark = needs_site('pacemaker')
+
+MEASURED_PATHS = {'P1': Path('berne', 'paris'), 'Internet': Path('internet', 'paris'),
+                  'drop': Path('folders', 'paris')}
+QUICK_POSTFIX = 'postconf minimal_backoff_time=1s maximal_backoff_time=2s queue_run_delay=1s'
+
+
+@pytest.fixture(name='site')
+def site_fixture(tmp_path):
+    with Pacemaker(tmp_path) as site:
+        yield site
+        assert site.traffic['paris'].sources | site.traffic['berne'].sources == {VIP}
+
+
+def exchange(site):
+    entries = site.traffic.send_round()
+    site.traffic.check()
+    assert [entry.path for entry in entries if not entry.arrivals] == []
+
+
+@contextlib.contextmanager
+def interruption(form, site, cause, bound):
+    """Measures how long Paris receives nothing, for each kind of mail."""
+    site.traffic.wait_flowing()
+    began = time.time()
+    yield
+    site.traffic.wait_flowing()
+    for kind, path in MEASURED_PATHS.items():
+        pause = site.ledger.longest_pause(path, began)
+        form.figure(f'{cause}: longest pause in {kind} mail, s', pause, bound)
+
+
+def fail_node(site, node):
+    expected = [*site.fenced, node.name]
+    node.power_off()
+    wait_for(lambda: site.fenced == expected, f'{node.name} is fenced', PATIENCE)
+
+
+def rejoin(site, host):
+    before = site.roles()
+    host.power_on()
+    site.wait_complete()
+    assert site.roles() == before
+
+
+def fail_each_node(site, measured):
+    for _ in site.nodes:
+        active, standby = site.roles()
+        with site.traffic.crash(), measured('the active node loses power', 60):
+            fail_node(site, active)
+        assert site.roles() == (standby, active)
+        rejoin(site, active)
+    _, standby = site.roles()
+    with measured('the standby node loses power', 5):
+        fail_node(site, standby)
+    rejoin(site, standby)
+
+
+def fail_witness(site, measured):
+    """Restarts and moves must work without it."""
+    active, standby = site.roles()
+    with measured('the witness loses power', 5):
+        site.witness.power_off()
+        site.wait_votes(2)
+    with site.traffic.crash(), measured('x400d is killed', 60):
+        active.shell('kill -KILL $(cat /run/x400d-mta.pid)')
+        active.wait_until('crm_mon -1 | grep mta.monitor')
+        assert site.roles() == (active, standby)
+    with measured('a planned move', 60):
+        site.move()
+    rejoin(site, site.witness)
+
+
+def test_each_host_fails_in_turn(site, form):
+    for node in site.nodes:
+        node.shell(QUICK_POSTFIX)
+    site.service_host().shell('postfix reload')
+    measured = functools.partial(interruption, form, site)
+    with site.traffic.flowing({name: 0.5 for path in MEASURED_PATHS.values() for name in path[:2]}):
+        fail_each_node(site, measured)
+        fail_witness(site, measured)
+    site.traffic.check()
+    assert len(site.fenced) == 3
+    for kind, path in MEASURED_PATHS.items():
+        form.floor(f'{kind} messages delivered', sum(entry.path == path and bool(entry.arrivals)
+                                                     for entry in site.ledger.all()), 100)
+
+
+def ruin_and_restore(active, standby):
+    """The store, the console's key and a gateway's state are lost, and Pacemaker gives the MTA up."""
+    assert not standby.shell('systemctl start x400-backup; find /var/backups -name "site*"')
+    active.shell('x400-backup save /var/backups/site.tar; x400ctl add mailbox Later')
+    saved = active.shell('cat /var/backups/site.tar', b'')
+    assert b'run the restore on that node' in standby.shell('! x400-backup restore - 2>&1', saved)
+    active.shell(f'crm resource ban mta-all {standby.name};'
+                 'mv /etc/x400d/admin.yaml /root; rm -r /var/lib/x400-admin/* /var/lib/x400gw/*;'
+                 'cd /var/lib/x400d; rm store.db*; echo ruined >store.db;'
+                 'kill -9 $(cat /run/x400d-mta.pid)')
+    active.wait_until('crm_mon -1 | grep mta.start')
+    active.shell('crm_resource --wait; ! mountpoint /var/lib/x400gw')
+    said = active.shell(guide.block('backup', 'Restore'))
+    assert dict(re.findall(r'^(x400\S+): (\w+)', said, re.M)) == {
+        'x400d': 'restored', 'x400-admin': 'restored', 'x400gw': 'restored', 'x400aftn': 'kept',
+        'x400drop': 'kept', 'x400swim': 'kept'}
+    assert 'systemctl' not in said and active.run('systemctl is-enabled x400d x400gw').returncode != 0
+    assert 'Later' not in active.shell('x400ctl export')
+    active.wait_until('x400ctl health | grep "the store was restored"')
+    assert 'Failed' not in active.shell('crm_mon -1')
+    standby.shell('x400-backup restore - files; crm resource clear mta-all', saved)
+
+
+def test_a_site_survives_a_move_a_restore_and_a_network_split(site):
+    first, second = site.roles()
+    assert 'submit-users' in second.shell('! sendmail Ann@x400.example.com 2>&1', 'Subject: refused\n')
+    second.shell('systemd-tmpfiles --create x400d.conf')  # as an upgrade of the package does
+    assert 'not permitted' in second.shell('! timeout 60 x400d -c /etc/x400d/node.yaml 2>&1')
+    site.traffic.send_round()
+    site.move()
+    exchange(site)
+    ruin_and_restore(second, first)
+    exchange(site)
+
+    second.shell('echo typo >>/etc/x400d/aftn.yaml; systemctl kill -s KILL x400aftn')
+    wait_for(lambda: re.search(r'x400aftn\):\s+Stopped.*aftn.start', second.shell('crm_mon -1r'), re.S),
+             'the gateway is given up', PATIENCE, every=1)
+    second.shell('crm_resource --wait; x400ctl node ready; systemctl is-active x400drop')
+
+    with site.traffic.crash():
+        site.network.unplug(second.name)
+        wait_for(lambda: site.fenced == [second.name], 'the isolated node is fenced', PATIENCE)
+        assert site.roles() == (first, second)
+        exchange(site)

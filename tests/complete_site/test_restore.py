@@ -1,0 +1,81 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The whole site is lost, and is restored on a bare host as docs/guide/backup.md describes."""
+from harness.mta import wait_for
+
+from . import guide, services
+from .forms import ActiveActive
+from .ledger import Exemption
+
+ARCHIVE = '/var/backups/site.tar'
+
+
+def back_up_with_mail_in_the_store(site):
+    """Returns the archive. It has queued mail for a partner that is down, and unread mail."""
+    traffic = site.traffic
+    with traffic.flowing():
+        traffic.wait_flowing()
+    traffic.check()
+    traffic['berne'].close()
+    traffic.send('console', 'berne')
+    traffic.check(unreachable=['Berne'])
+
+    # Whoever reads these two messages before the loss gets them again afterwards.
+    for source, destination in ('aftn', 'tower'), ('paris', 'ann'):
+        entry = traffic.send(source, destination)
+        entry.exemptions.add(Exemption.RESTORE)
+    wait_for(lambda: site.ctl('mailbox list IUTAZTZX'), 'the mail is in the mailbox')
+    host = site.service_host()
+    host.shell(guide.block('backup', 'Backup'))
+    return host.shell(f'cat {ARCHIVE}', b'')
+
+
+def restore(site, archive):
+    spare = site.add_bare_host()
+    spare.write(ARCHIVE, archive)
+    said = spare.shell(guide.block('backup', 'Restore'))
+    print(said)
+    assert 'not running' not in said
+    spare.shell(f'systemctl enable --now postfix\n{services.JOIN_POSTFIX}')
+    return spare
+
+
+def open_aftn_channels(site, spare):
+    """Each centre is asked for its sequence numbers."""
+    for gateway, name in site.aftn_gateways().items():
+        centre = site.traffic[name].centre
+        next_in = int(centre.waiting[0][0][3:]) if centre.waiting else centre.next_number
+        commands = guide.block('backup', 'Gateways', number=1, changes={
+            '816': str(next_in), '791': str(centre.expected), '\n': f' --gateway {gateway}\n'})
+        spare.wait_until(f'{commands}echo open')
+
+
+def test_the_site_is_lost_and_restored(site_class, tmp_path):
+    with site_class(tmp_path) as site:
+        traffic = site.traffic
+        archive = back_up_with_mail_in_the_store(site)
+        units = site.service_host().shell("systemctl list-units --plain --no-legend --state=active "
+                                          "'x400*.service' 'x400*.timer' | cut -d ' ' -f 1").split()
+        for path in traffic.paths:
+            if path.destination != 'berne':
+                traffic.send(path.source, path.destination)
+        traffic.check(unreachable=['Berne'])
+
+        lost_nodes = site.nodes
+        with traffic.crash():
+            site.lose_all_hosts()
+            for source, destination in ('paris', 'ann'), ('swim', 'weather'), ('branch', 'folders'):
+                traffic.send(source, destination)  # These wait on the sender's side.
+            spare = restore(site, archive)
+        for unit in 'x400d', *units:
+            spare.shell(f'systemctl is-enabled {unit}; systemctl is-active {unit}')
+        spare.wait_until('x400ctl health | grep CRITICAL')
+        open_aftn_channels(site, spare)
+
+        traffic['berne'].reopen()
+        with traffic.flowing():
+            traffic.wait_flowing()
+        traffic.check()
+        for node in lost_nodes[1:] if isinstance(site, ActiveActive) else ():
+            spare.shell(f'x400ctl node forget {node.name}')
+        spare.shell('x400ctl events ack --filter acked:no; systemctl start x400-backup x400-sync')
+        site.wait_healthy()

@@ -1,0 +1,102 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The site is complete in each form, and the ledger notices what goes wrong on it."""
+import pytest
+
+from harness.mta import wait_for
+
+from . import guide
+from .conftest import needs_site
+from .forms import SingleHost
+from .ledger import Kind
+
+# The AFTN and SWIM have no delivery reports.
+SOURCES_WITHOUT_REPORTS = {'aftn', 'aftn-ack', 'swim', 'swim-met'}
+
+
+def shipped_units(site):
+    """Both lists are read, so that a build without one of the gateways fails too."""
+    in_source = {path.name.removesuffix('.in') for pattern in ('*.service.in', '*.timer')
+                 for path in (guide.ROOT / 'dist').glob(pattern)}
+    installed = {path.name for path in site.software.tree.rglob('systemd/system/*')}
+    return {unit for unit in in_source | installed if site.has_second_gateways or '@' not in unit}
+
+
+def units_in_use(site):
+    """The units that are running, and the jobs that run successfully when their timer's command is given."""
+    found = {'x400d.service'} if site.answering_host() else set()  # Pacemaker does not use its unit.
+    for host in site.hosts.values():
+        for unit in host.shell("systemctl list-units --plain --no-legend --state=active 'x400*' "
+                               "| cut -d ' ' -f 1").split():
+            name, _, kind = unit.rpartition('.')
+            found.add(f'{name.partition("@")[0]}@.{kind}' if '@' in name else unit)
+            if kind == 'timer':
+                host.shell(f'systemctl start {name}')
+                found.add(f'{name}.service')
+    return found
+
+
+def check_all_paths_work(site):
+    entries = site.traffic.send_round()
+    site.traffic.check()
+    assert [entry.path for entry in entries if not entry.arrivals] == []
+
+    def unconfirmed():
+        site.traffic.collect()
+        return [entry.path for entry in entries
+                if not entry.is_confirmed and entry.path.source not in SOURCES_WITHOUT_REPORTS]
+
+    site.traffic.wait(lambda: not unconfirmed(), 'the delivery reports arrive')
+
+
+def test_every_shipped_unit_runs_and_every_path_works(site_class, tmp_path):
+    with site_class(tmp_path) as site:
+        check_all_paths_work(site)
+        assert shipped_units(site) <= units_in_use(site)
+        assert any(host.run('ls /var/backups/x400d/site-*').stdout for host in site.nodes)
+        site.wait_healthy()
+        site.branch.shell('x400drop status')
+
+
+def faults(site):
+    return [(problem.kind, problem.token) for problem in site.traffic.problems()]
+
+
+def plant_loss(site):
+    """The message is accounted for while it is queued, and lost once an operator has deleted it."""
+    site.shell('x400ctl connector pause Paris')
+    entry = site.traffic.send('ann', 'paris')
+    assert site.traffic.queued() == {entry.token: 'Paris'} and faults(site) == []
+    [item] = site.ctl('queue list')['items']
+    site.shell(f'x400ctl queue delete --yes {item["id"]}; x400ctl connector resume Paris')
+    return [(Kind.LOST, entry.token)]
+
+
+def plant_duplicate(site):
+    """The application puts a file into "out" again."""
+    entry = site.traffic.send('folders', 'paris')
+    wait_for(lambda: site.traffic.collect() or entry.arrivals, 'the file arrives')
+    site.traffic['folders'].send(entry, site.traffic['paris'])
+    wait_for(lambda: site.traffic.collect() or entry.arrivals[1:], 'the copy arrives')
+    return [(Kind.DUPLICATE, entry.token)]
+
+
+def plant_false_report(site):
+    """The partner reports a delivery, but discards the message."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(site.traffic['berne'], 'record', lambda *_: None)
+        entry = site.traffic.send('ann', 'berne')
+        wait_for(lambda: site.traffic.collect() or entry.is_confirmed, 'the report arrives')
+    return [(Kind.LOST, entry.token), (Kind.FALSE_DELIVERY_REPORT, entry.token)]
+
+
+@needs_site()
+def test_the_ledger_finds_planted_faults(tmp_path):
+    with SingleHost(tmp_path) as site:
+        expected = []
+        for plant in plant_loss, plant_duplicate, plant_false_report:
+            expected += plant(site)
+            assert faults(site) == expected
+
+        site.main_host.shell('systemctl stop x400swim@MET x400-sync.timer')
+        missing = shipped_units(site) - units_in_use(site)
+        assert missing == {'x400swim@.service', 'x400-sync.timer', 'x400-sync.service'}
