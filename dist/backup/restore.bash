@@ -37,7 +37,7 @@ roll_back() {
     if [ -z "$WAS_INTERRUPTED" ]; then
         undo_files
         warn "the store and the files are unchanged"
-        start_programs "${units[@]}"
+        start_programs
     fi
     exit 1
 }
@@ -160,8 +160,9 @@ restore_units() {
     for unit in "${units[@]}"; do
         [ "$unit" = x400d ] || restore_companion "$unit"
     done
-    ! is_wanted files || enable_saved_units
-    start_programs "${units[@]}"
+    ! is_wanted files || enable_saved_units "${units[@]}"
+    start_programs
+    list_units_out_of_service "${units[@]}"
 }
 
 restore() { # FILE [PART...]

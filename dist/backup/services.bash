@@ -37,7 +37,7 @@ stop_programs() { # UNIT...
     done
 }
 
-start_programs() { # UNIT...
+start_programs() {
     local unit remembered
     remembered=$(sort -u "$MARKER")
     rm "$MARKER"
@@ -49,7 +49,7 @@ start_programs() { # UNIT...
     elif is_clustered; then
         hand_back_to_cluster "$remembered"
     elif [ -n "$NO_START" ] || ! has_systemd; then
-        echo "Start the programs manually: $*"
+        echo 'Start the programs manually'
         return
     fi
     for unit in $remembered; do
@@ -57,7 +57,6 @@ start_programs() { # UNIT...
             systemctl start "$unit" || note_shortfall "$unit could not be started: see systemctl status $unit"
         fi
     done
-    list_stopped_units "$@"
     ! is_clustered || require_clustered_mta_running
 }
 
@@ -76,28 +75,45 @@ print_units_in_service() { # UNIT...
     done
 }
 
-# A new host, on which x400d is not enabled yet, gets the units that the old one had.
-enable_saved_units() {
+# Prints the units that were in service on the old host, as far as this restore concerns them. Archives
+# of Pacemaker clusters up to release 0.5.0 list only the timers, but an MTA is always meant to run.
+print_saved_units() { # RESTORED-UNIT...
     local unit
-    if is_clustered || [ -n "$NO_START" ] || ! has_systemd || systemctl -q is-enabled x400d; then
-        return
-    fi
-    while read -r unit; do
-        remember_to_resume "$unit"
-    done <"$WORK/enabled"
-    [ -s "$WORK/enabled" ] || return 0
-    xargs systemctl -q enable <"$WORK/enabled"
-    echo "Enabled at boot: $(paste -sd ' ' "$WORK/enabled")"
+    for unit; do
+        if [ "$unit" = x400d ] || grep -qsxF "$unit" "$WORK/enabled"; then
+            echo "$unit"
+        fi
+    done
+    ! is_wanted files || grep -s '\.timer$' "$WORK/enabled" || :
 }
 
-# A unit remains stopped if it was stopped before the restore, or if the backup does not list it.
-list_stopped_units() { # UNIT...
-    local unit stopped=()
-    for unit; do
-        is_cluster_resource "$unit" || systemctl -q is-active "$unit" || stopped+=("$unit")
+# A new host, on which none of the restored units is enabled yet, gets the units that the old one had.
+enable_saved_units() { # RESTORED-UNIT...
+    local unit saved
+    if is_clustered || [ -n "$NO_START" ] || ! has_systemd || systemctl -q is-enabled "$@"; then
+        return
+    fi
+    mapfile -t saved < <(print_saved_units "$@")
+    [ ${#saved[@]} != 0 ] || return 0
+    for unit in "${saved[@]}"; do
+        remember_to_resume "$unit"
     done
-    [ ${#stopped[@]} = 0 ] || echo "These services are not running. To start them now and at boot, run:" \
-        "systemctl enable --now ${stopped[*]}"
+    systemctl -q enable "${saved[@]}"
+    echo "Enabled at boot: ${saved[*]}"
+}
+
+# Lists what the operator may still have to start: for example, a unit that was stopped before the restore.
+list_units_out_of_service() { # RESTORED-UNIT...
+    local unit listed=()
+    has_systemd || return 0
+    for unit in $({ printf '%s\n' "$@" && print_saved_units; } | sort -u); do
+        ! is_cluster_resource "$unit" || continue
+        if ! systemctl -q is-active "$unit" || ! systemctl -q is-enabled "$unit"; then
+            listed+=("$unit")
+        fi
+    done
+    [ ${#listed[@]} = 0 ] || echo "Some services are not running, or will not start at boot. If you need them," \
+        "run: systemctl enable --now ${listed[*]}"
 }
 
 # ---- finding programs that still run -----------------------------------------------------------------

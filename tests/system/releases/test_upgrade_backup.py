@@ -33,3 +33,38 @@ def test_a_whole_site_is_restored_on_a_new_host(tmp_path, release, engine):
         set_aside = re.search(r'/\S+\.aftn', said)[0]
         assert 'TST101' in shell(f'cat {set_aside}') and not shell('ls /var/spool/x400aftn/out')
         shell('x400-backup save /var/backups/next.tar')
+
+
+# Under Pacemaker only the timers are enabled, and release 0.5.0 recorded nothing else.
+AS_IF_FROM_PACEMAKER = f"""
+mkdir /root/members; cd /root/members; tar -xf {ARCHIVE}
+echo x400-backup.timer >enabled
+rm SHA256SUMS; sums=$(sha256sum -- *); echo "$sums" >SHA256SUMS; tar -cf {ARCHIVE} -- *
+"""
+
+
+@pytest.mark.needs('systemd', 'namespaces')
+def test_services_that_an_old_backup_does_not_list_are_left_to_the_operator(tmp_path):
+    [release] = [path for path in recording.releases('site-sqlite.json') if path.name == '0.5.0']
+    was = recording.read(release / 'site-sqlite.json')
+    with clock.set_to(was['made-ms']), new_host(tmp_path, 'sqlite', release / 'site-sqlite.tar.xz') as shell:
+        said = shell(f'{AS_IF_FROM_PACEMAKER} x400-backup restore {ARCHIVE}')
+        assert 'Enabled at boot: x400d x400-backup.timer\n' in said
+        command, listed = re.search('run: (systemctl enable --now (.*))', said).groups()
+        assert set(listed.split()) == set(was['units']) - {'x400d'}
+        shell(command)
+
+        # On the same host, a unit that was disabled on purpose stays disabled.
+        said = shell(f'systemctl disable --now x400gw; x400-backup restore {ARCHIVE}')
+        assert 'Enabled' not in said and said.endswith('systemctl enable --now x400gw\n')
+        assert shell('systemctl is-active x400gw || true') == 'inactive\n'
+
+
+@pytest.mark.needs('systemd', 'namespaces')
+def test_restoring_some_parts_starts_no_other_service(tmp_path):
+    release = recording.releases('site-sqlite.json')[-1]
+    was = recording.read(release / 'site-sqlite.json')
+    with clock.set_to(was['made-ms']), new_host(tmp_path, 'sqlite', release / 'site-sqlite.tar.xz') as shell:
+        shell(f'x400-backup restore {ARCHIVE} files x400d')
+        states = shell('systemctl is-active x400d x400gw x400drop').split()
+        assert states == ['active', 'inactive', 'inactive']
