@@ -29,8 +29,10 @@ UNKNOWN_ADDRESS = (1, 0)
 
 
 class Endpoint:
-    """A sender addresses an endpoint by whichever of address, letters and internet its network uses."""
+    """A sender addresses an endpoint by whichever of address, letters and internet its network uses. The
+    token is only in the body of a message, so that a message without its body does not count."""
     address = letters = internet = None
+    asks_for_reports = True
     # It gets its mail over a protocol in which the last message before a crash may be sent again.
     may_see_repeats = False
 
@@ -79,7 +81,7 @@ class Mailbox(Endpoint):
         if not host:
             return Answer.REFUSED
         done = host.run(f"x400ctl --json send --from '{self.mailbox}' --to '{to.address}' "
-                        f'--subject {entry.token} --text {entry.token} --report delivery')
+                        f'--subject Test --text {entry.token} --report delivery')
         if done.returncode != 0:
             return Answer.NONE
         self.submitted[json.loads(done.stdout)['mts-id']] = entry.token
@@ -126,7 +128,7 @@ class Console(Mailbox):
         self.cookie = headers.get('Set-Cookie', '').split(';')[0]
 
     def compose(self, entry, to):
-        form = {'from': self.dn, 'to': [to.address], 'subject': entry.token, 'text': entry.token,
+        form = {'from': self.dn, 'to': [to.address], 'subject': 'Test', 'text': entry.token,
                 'report': 'delivery'}
         return self.post('/compose', json.dumps(form) + '\n', 'application/octet-stream')
 
@@ -211,12 +213,12 @@ class Folders(Endpoint):
     def send(self, entry, to):
         """The worst kind of application: it runs as root, whether or not its host is the active node, creates
         the folder if it is missing, and flushes nothing."""
-        out, name = f'{self.SPOOL}/{self.partners[to.name]}/out', entry.token
+        out, name = f'{self.SPOOL}/{self.partners[to.name]}/out', entry.token.lower()
         self.attempts += 1
         for host in self.hosts()[::-1] if self.attempts % 2 else self.hosts():
             if not host.is_on:
                 continue
-            done = host.run(f'mkdir -p {out}; echo {name} >{out}/{name}.tmp; mv {out}/{name}{{.tmp,}}')
+            done = host.run(f'mkdir -p {out}; echo {entry.token} >{out}/{name}.tmp; mv {out}/{name}{{.tmp,}}')
             if not host.is_on:
                 return Answer.NONE
             if done.returncode == 0:
@@ -233,10 +235,11 @@ class Folders(Endpoint):
             self.record_status(path, json.loads(data))
 
     def record_status(self, path, status):
+        token = status['file'].upper()
         if status['state'] == 'uncertain':
-            self.ledger.entries[status['file']].answer = Answer.NONE
+            self.ledger.entries[token].exemptions.add(Exemption.IN_DOUBT)
         elif status['state'] in self.CONFIRMED | self.BOUNCED:
-            self.ledger.record_report(status['file'], status['state'] in self.CONFIRMED)
+            self.ledger.record_report(token, status['state'] in self.CONFIRMED)
             self.finished.add(path.name)
 
     def unsent(self):
@@ -244,8 +247,8 @@ class Folders(Endpoint):
         return [path for path, data in statuses if json.loads(data)['state'] == 'waiting']
 
     def queued(self):
-        in_out = [path for path, _ in self.files('*/out/MAIL-??????')]
-        return tokens_in(' '.join(path.name for path in in_out + self.unsent()))
+        in_out = [path for path, _ in self.files('*/out/mail-??????')]
+        return tokens_in(' '.join(path.name.upper() for path in in_out + self.unsent()))
 
 
 class RemoteFolders(Folders):
@@ -268,8 +271,8 @@ class Internet(Endpoint):
 
     def send(self, entry, to):
         recipient = to.internet or to.address.replace('/ADMD= ', '') + '@x400.example.com'
-        text = (f'From: {self.internet}\r\nSubject: {entry.token}\r\n'
-                f'Message-ID: <{entry.token}@example.org>\r\n'
+        text = (f'From: {self.internet}\r\nSubject: Test\r\n'
+                f'Message-ID: <{entry.token.lower()}@example.org>\r\n'
                 f'Date: {email.utils.formatdate(self.site.now())}\r\n\r\n{entry.token}\r\n')
         try:
             smtp = smtplib.SMTP(self.site.service_address, 25, 'example.org', TIMEOUT)
@@ -313,7 +316,7 @@ class Internet(Endpoint):
 
 class AftnCentre(Endpoint):
     """The far end of an AFTN circuit, with one station. It repeats the messages that the gateway asks for."""
-    may_see_repeats = True
+    asks_for_reports, may_see_repeats = False, True
 
     def __init__(self, site, name, station, domain, port, **circuit):
         super().__init__(site, name)
@@ -362,7 +365,7 @@ class AftnCentre(Endpoint):
 
 
 class SwimApplication(Endpoint):
-    may_see_repeats = True
+    asks_for_reports, may_see_repeats = False, True
 
     def __init__(self, site, name, letters, queues):
         super().__init__(site, name)
@@ -415,7 +418,8 @@ class Partner(Endpoint):
             client.release()
 
     def message(self, entry, to, padding=0):
-        content = apdu.ipm(self.address, [to.address], entry.token, entry.token.encode() + b' ' * padding)
+        body = entry.token.encode() + b' ' * padding
+        content = apdu.ipm(self.address, [to.address], entry.token.lower(), body)
         return apdu.message(self.address, [to.address], entry.token, content, report=True,
                             when=self.site.now())
 

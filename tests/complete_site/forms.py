@@ -19,6 +19,8 @@ from .traffic import Traffic
 PACKAGES = 'x400d', 'x400d-doc', 'x400d-postgresql', 'x400gw', 'x400aftn', 'x400swim'
 COMMON_HOSTS = {'outside': outside.ADDRESS, 'branch': '192.0.2.8', 'spare': '192.0.2.9'}
 INSTALL_NEW_PACKAGES = f'cd {hosts.SHARED}/packages\n'
+# systemd restarts a program that has crashed, so nothing else would notice.
+CRASHED = re.compile(r'refused system call.*|x400\S+: Main process exited, .*/(?:SEGV|ABRT|BUS|FPE|ILL|SYS)')
 
 
 class Site:
@@ -29,6 +31,7 @@ class Site:
     service_address = VIP  # of the console, Postfix and the AFTN circuits
     gateway_option = ''  # for the commands that create a gateway
     has_second_gateways = True
+    moves_addresses_under_traffic = False
     mount_points = {}  # by the device of each shared disk
 
     def __init__(self, directory, packages=None):
@@ -52,8 +55,14 @@ class Site:
 
     def __exit__(self, failure, *_):
         with self.cleanup:
-            journals = [self.save_journal(host, failure) for host in self.hosts.values() if host.is_on]
-        assert failure or not any(b'refused system call' in journal for journal in journals)
+            for host in self.hosts.values():
+                if host.is_on:
+                    host.save_journal()
+                if host.is_on and failure:
+                    state = host.run('set +e; crm_mon -1r; x400ctl health; x400ctl queue list; mailq').stdout
+                    print(f'---- {host.name} (journal in {self.directory})\n{state}')
+        for journal in () if failure else self.directory.glob('*.journal'):
+            assert not CRASHED.findall(journal.read_text(errors='replace')), journal
 
     def build(self):
         self.network = self.cleanup.enter_context(netns.Network(**COMMON_HOSTS, **self.own_hosts))
@@ -90,14 +99,6 @@ class Site:
         if has_x400d:
             host.shell(self.software.install_command(*PACKAGES))
         return host
-
-    def save_journal(self, host, is_shown):
-        journal = host.run('journalctl', b'').stdout
-        (self.directory / f'{host.name}.journal').write_bytes(journal)
-        if is_shown:
-            state = host.run('set +e; crm_mon -1r; x400ctl health; x400ctl queue list; mailq').stdout
-            print(f'---- {host.name} (journal in {self.directory})\n{state}')
-        return journal
 
     @property
     def main_host(self):
@@ -160,8 +161,9 @@ class Site:
     def alerts(self):
         """The open warnings and critical alerts."""
         host = wait_for(self.answering_host, 'x400d answers', PATIENCE)
-        return [alert for alert in host.get('/v1/attention') or ()
-                if alert.get('severity') in ('warning', 'critical')]
+        alerts = host.get('/v1/attention')
+        assert alerts is not None, 'x400d does not list its alerts'
+        return [alert for alert in alerts if alert.get('severity') in ('warning', 'critical')]
 
     def wait_healthy(self):
         with contextlib.suppress(AssertionError):  # The command below shows the alerts.
@@ -303,6 +305,7 @@ class ActiveActive(Site):
     address = '192.0.2.11'
     service_address = own_hosts['ex1']
     gateway_option = f'--host {service_address}'
+    moves_addresses_under_traffic = True  # keepalived does not wait for a transfer to end.
     database = 'db1'
 
     def etc_hosts(self):

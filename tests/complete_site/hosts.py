@@ -109,6 +109,11 @@ class Host:
     def copy_to(self, other, *paths):
         other.shell('tar -C / -xp', self.shell(f'tar -c {" ".join(paths)}', b''))
 
+    def save_journal(self):
+        """Appends it to the journal of earlier boots."""
+        with open(self.site.directory / f'{self.name}.journal', 'ab') as file:
+            file.write(self.run('journalctl', b'').stdout)
+
     def path(self, path):
         """The name under which this process sees a file of the host."""
         return pathlib.Path(f'/proc/{self.machine.first}/root{path}')
@@ -137,11 +142,11 @@ class Host:
         self.ip('address', 'add', f'{self.address}/24', 'dev', 'eth0')
         self.network.plug(self.name)
         self.machine.__enter__()
+        self.is_on = True
         self.shell(f'hostname {self.name}; mkdir /dev/mapper; cat >/etc/hosts', self.site.etc_hosts())
         for path, disk in self.site.shared_disks.items():
             number = os.stat(disk.device).st_rdev
             self.shell(f'mknod {path} b {os.major(number)} {os.minor(number)}')
-        self.is_on = True
         self.shell(BOOT)
 
     def connections(self):
@@ -156,16 +161,19 @@ class Host:
             if not self.is_on:
                 return
             self.is_on = False
-            (self.machine.group / 'system.slice/cgroup.freeze').write_text('1')
-            self.network.unplug(self.name)
-            self.site.dead_connections += self.connections()
-            for path, disk in self.site.shared_disks.items():
-                with contextlib.suppress(FileNotFoundError):
-                    disk.lose_power(self.path(self.site.mount_points[path]))
-            self.machine.__exit__()
+            try:
+                (self.machine.group / 'system.slice/cgroup.freeze').write_text('1')
+                self.network.unplug(self.name)
+                self.site.dead_connections += self.connections()
+                for path, disk in self.site.shared_disks.items():
+                    with contextlib.suppress(FileNotFoundError):
+                        disk.lose_power(self.path(self.site.mount_points[path]))
+            finally:
+                self.machine.__exit__()
 
     def shut_down(self):
         """systemd stops all units in their order."""
         self.shell('systemctl isolate nothing.target')
         wait_for(lambda: not self.shell('systemctl list-jobs --no-legend'), f'{self.name} has stopped')
+        self.save_journal()
         self.power_off()

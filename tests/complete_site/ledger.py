@@ -13,7 +13,7 @@ import threading
 import time
 
 TOKEN = re.compile(r'MAIL-\d{6}')
-# A message that arrived this shortly before a crash may not have been recorded as sent yet.
+# A message that was under way this close to a crash may not have been recorded as sent yet.
 CONFIRMATION_SECONDS = 10
 
 # Messages on an ordered path must arrive in the order in which they were submitted.
@@ -36,6 +36,8 @@ class Kind(enum.Enum):
     OVERTAKEN = 'arrived after a later message'
     MISDELIVERED = 'arrived at the wrong place'
     FALSE_DELIVERY_REPORT = 'reported as delivered, but did not arrive'
+    REPORT_LOST = 'arrived, but the delivery report that was requested did not'
+    REPORT_DUPLICATE = 'reported more than once'
     FALSE_BOUNCE = 'refused or reported as undeliverable, but arrived'
 
     def __repr__(self):
@@ -43,11 +45,13 @@ class Kind(enum.Enum):
 
 
 class Exemption(enum.Enum):
-    """The only reasons for which a message may arrive twice or out of order. Each names the page of the
-    manual that documents it, and words from that page."""
+    """The only exceptions to the rules. Each names the page of the manual that documents it, and words from
+    that page."""
     DISTRESS = 'docs/reference/conformance.md', 'are deliberately resent'
     CRASH = 'docs/reference/conformance.md', 'if x400d crashes before recording that confirmation'
     RESTORE = 'docs/guide/backup.md', 'Messages that were queued when the backup was taken are sent again'
+    # The sender is told that the message may or may not have been accepted.
+    IN_DOUBT = 'docs/guide/provider.md', 'P7 offers no way to find out whether the provider accepted it'
     # These two affect only the order.
     HELD_BY_BROKER = 'docs/guide/swim.md', 'until the broker times out that connection'
     REPEATED_ON_REQUEST = 'docs/reference/conformance.md', 'later messages can overtake it'
@@ -59,13 +63,28 @@ class Entry:
     path: Path
     answer: Answer = Answer.NONE
     arrivals: list = dataclasses.field(default_factory=list)
-    is_confirmed: bool = False  # by a delivery report
-    has_bounced: bool = False
+    wants_report: bool = False
+    may_be_reported_twice: bool = False  # The report is a message too, which a crash can repeat.
+    reports: list = dataclasses.field(default_factory=list)  # True for a delivery, and False for a bounce
+    submitted: float = dataclasses.field(default_factory=time.time)
     exemptions: set = dataclasses.field(default_factory=set)
 
     @property
+    def is_confirmed(self):
+        return True in self.reports
+
+    @property
+    def has_bounced(self):
+        return False in self.reports
+
+    @property
     def is_outstanding(self):
-        return self.answer is Answer.ACCEPTED and not self.arrivals and not self.has_bounced
+        is_accepted = self.answer is Answer.ACCEPTED and Exemption.IN_DOUBT not in self.exemptions
+        return is_accepted and not self.arrivals and not self.has_bounced
+
+    @property
+    def awaits_report(self):
+        return self.wants_report and self.answer is Answer.ACCEPTED and self.arrivals and not self.reports
 
     @property
     def must_keep_order(self):
@@ -77,12 +96,17 @@ class Entry:
             return False
         if self.exemptions & {Exemption.DISTRESS, Exemption.RESTORE}:
             return False
-        are_identical = len({arrival.identity for arrival in self.arrivals}) == 1
-        return not (Exemption.CRASH in self.exemptions and are_identical)
+        first, second, *further = self.arrivals
+        is_one_identical_copy = first.identity == second.identity and not further
+        return not (Exemption.CRASH in self.exemptions and is_one_identical_copy)
 
-    def faults(self, is_queued):
+    def faults(self, is_queued, can_be_reported):
         if self.is_outstanding and not is_queued:
             yield Kind.LOST
+        if self.awaits_report and can_be_reported and Exemption.IN_DOUBT not in self.exemptions:
+            yield Kind.REPORT_LOST
+        if len(self.reports) > 1 and not self.exemptions and not self.may_be_reported_twice:
+            yield Kind.REPORT_DUPLICATE
         if self.has_forbidden_copies():
             yield Kind.DUPLICATE
         if any(arrival.place != self.path.destination for arrival in self.arrivals):
@@ -123,22 +147,24 @@ class Ledger:
             self.entries[token].arrivals.append(Arrival(place, identity, self.arrival_count, time.time()))
 
     def record_report(self, token, is_delivered):
-        entry = self.entries[token]
-        if is_delivered:
-            entry.is_confirmed = True
-        else:
-            entry.has_bounced = True
+        self.entries[token].reports.append(is_delivered)
 
     @contextlib.contextmanager
     def crash(self, places, brokers=()):
-        """Messages that are under way meanwhile may arrive at the places again, as identical copies. Each of
-        the brokers may hold back one message, which has been overtaken by now or is still outstanding."""
-        earliest = time.time() - CONFIRMATION_SECONDS
+        """The crash happens at the beginning of this context. The places may get one identical copy of the
+        messages and reports that were under way then. Each of the brokers may hold back one message, which
+        has been overtaken by the end of the context or is still outstanding."""
+        crashed = time.time()
         yield
         for entry in self.all():
-            was_under_way = not entry.arrivals or entry.arrivals[0].time >= earliest
-            if was_under_way and entry.path.destination in places:
+            had_left = entry.submitted <= crashed + CONFIRMATION_SECONDS
+            had_arrived = entry.arrivals and entry.arrivals[0].time < crashed - CONFIRMATION_SECONDS
+            if not had_left or had_arrived:
+                continue
+            if entry.path.destination in places:
                 entry.exemptions.add(Exemption.CRASH)
+            if entry.path.source in places:
+                entry.may_be_reported_twice = True
         for broker in brokers:
             overtaken = [entry for entry in self.overtaken() if entry.path.source == broker]
             waiting = [entry for entry in self.outstanding() if entry.path.source == broker]
@@ -162,10 +188,14 @@ class Ledger:
             else:
                 earliest_later[entry.path] = position
 
-    def problems(self, queued=()):
-        """queued has the tokens that are in any queue. Call this while no mail is moving."""
-        found = [Problem(kind, entry.token, entry.path)
-                 for entry in self.all() for kind in entry.faults(entry.token in queued)]
+    def problems(self, queued=(), unreachable=()):
+        """queued has the tokens that are in any queue. Reports from or to the unreachable places may still be
+        on their way. Call this while no other mail is moving."""
+        found = []
+        for entry in self.all():
+            can_be_reported = not {entry.path.source, entry.path.destination} & set(unreachable)
+            found += [Problem(kind, entry.token, entry.path)
+                      for kind in entry.faults(entry.token in queued, can_be_reported)]
         return found + [Problem(Kind.OVERTAKEN, entry.token, entry.path) for entry in self.overtaken()]
 
     def longest_pause(self, path, since):

@@ -269,7 +269,10 @@ def addresses_are_mistyped_or_outdated(site):
     site.traffic.send('ann', 'paris', address=services.PARIS.user('unknown'))
     site.traffic.send('paris', 'ann', address=site.traffic['ann'].address.replace('Ann', 'Anne'))
     readers = (services.BERNE.user(f'{"unknown" if n < 6 else "reader"}{n}') for n in range(30))
-    site.shell('x400ctl send --from Desk --text Circular ' + ' '.join(f"--to '{one}'" for one in readers))
+    circular = site.ledger.submit(Path('console', 'berne'))
+    recipients = ' '.join(f"--to '{reader}'" for reader in readers)
+    site.shell(f'x400ctl send --from Desk --text {circular.token} {recipients}')
+    circular.answer = Answer.ACCEPTED
 
 
 @at([FRIDAY], '16:00')

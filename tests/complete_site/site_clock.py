@@ -38,6 +38,11 @@ class SiteClock(clock.Calendar):
             # In real time, the periodic jobs start so often that systemd would refuse them.
             (unit.with_suffix('.service.d') / 'clock.conf').write_text(
                 f'[Unit]\nStartLimitIntervalSec=0\n[Service]\nEnvironment={" ".join(variables)}\n')
+        for timer in list(site.software.tree.rglob('systemd/system/x400*.timer')):
+            # The timers must not fire in real time, in the middle of a jump or a reboot.
+            timer.with_suffix('.timer.d').mkdir()
+            (timer.with_suffix('.timer.d') / 'clock.conf').write_text(
+                '[Timer]\nOnCalendar=\nOnCalendar=2199-01-01\n')
         site.environment, site.now = FOR_COMMANDS, self.now
 
     def advance(self, seconds):

@@ -53,6 +53,7 @@ def check_healthy(site, days):
     print(f'{len(site.ledger.all())} messages, {site.health_checks} health checks')
     assert {(day, name) for day, name in site.unhealthy if day not in FALSE_ALARMS.get(name, ())} == set()
     site.traffic.check(unreachable=['Rome', 'Oslo'])
+    assert all(item['arrival-ms'] > (site.now() - DAY) * 1000 for item in site.ctl('queue list')['items'])
 
     # The silence counts only if a real fault would still have been notified.
     site.shell('echo mistyped | x400ctl set Berne remote-mta-password')
@@ -60,6 +61,7 @@ def check_healthy(site, days):
     site.traffic['berne'].reopen()
     site.traffic.send('ann', 'berne')
     wait_for_notification(site, 'Berne')
+    assert 'Berne' in map(subject_of, site.alerts())
     *false_alarms, _ = raised(site)
     assert sorted(false_alarms) == sorted((day, name) for day in range(first_day, first_day + days)
                                           for name, weekdays in FALSE_ALARMS.items()

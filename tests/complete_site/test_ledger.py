@@ -44,6 +44,18 @@ def test_the_fate_of_one_message(answer, places, report, is_queued, expected):
     assert kinds(ledger, [entry.token] if is_queued else []) == expected
 
 
+@pytest.mark.parametrize('count, unreachable, expected', [
+    (1, [], []), (0, ['ann'], []), (0, [], [Kind.REPORT_LOST]), (2, [], [Kind.REPORT_DUPLICATE])])
+def test_a_requested_report_arrives_once(count, unreachable, expected):
+    ledger = Ledger()
+    entry = accept(ledger)
+    entry.wants_report = True
+    ledger.record_arrival(entry.token, 'bob')
+    for _ in range(count):
+        ledger.record_report(entry.token, True)
+    assert [problem.kind for problem in ledger.problems(unreachable=unreachable)] == expected
+
+
 @pytest.mark.parametrize('is_ordered, arrivals, overtaken', [
     (True, [0, 1, 2], []), (True, [0, 2, 1], [1]), (True, [2, 0, 1], [1, 0]), (False, [2, 1, 0], [])])
 def test_order_counts_only_where_it_is_promised(is_ordered, arrivals, overtaken):
@@ -57,23 +69,28 @@ def test_order_counts_only_where_it_is_promised(is_ordered, arrivals, overtaken)
 
 def test_a_crash_excuses_only_identical_copies_of_mail_that_was_under_way():
     ledger = Ledger()
-    old, repeated, changed = (accept(ledger) for _ in range(3))
+    old, repeated, changed, replayed = (accept(ledger) for _ in range(4))
     elsewhere = accept(ledger, Path('ann', 'eve'))
     ledger.record_arrival(old.token, 'bob')
     old.arrivals[0] = old.arrivals[0]._replace(time=old.arrivals[0].time - 2 * CONFIRMATION_SECONDS)
     with ledger.crash({'bob'}):
         ledger.record_arrival(changed.token, 'bob', 'other octets')
-    later = accept(ledger)
-    for entry in old, changed, *2 * [repeated, elsewhere, later]:
+        later = accept(ledger)
+        later.submitted += 2 * CONFIRMATION_SECONDS
+    for entry in old, changed, *2 * [repeated, elsewhere, later], *3 * [replayed]:
         ledger.record_arrival(entry.token, entry.path.destination)
     assert ledger.problems() == [(Kind.DUPLICATE, entry.token, entry.path)
-                                 for entry in (old, changed, elsewhere, later)]
+                                 for entry in (old, changed, replayed, elsewhere, later)]
 
 
 @pytest.mark.parametrize('exemption', Exemption)
-def test_an_exemption_is_in_the_manual_and_never_excuses_a_loss(exemption):
+def test_an_exemption_is_in_the_manual(exemption):
     page, words = exemption.value
     assert words in ' '.join(guide.page(page).split())
+
+
+@pytest.mark.parametrize('exemption', [one for one in Exemption if one is not Exemption.IN_DOUBT])
+def test_a_loss_is_excused_only_if_the_sender_was_told(exemption):
     ledger = Ledger()
     entry = accept(ledger)
     entry.exemptions.add(exemption)

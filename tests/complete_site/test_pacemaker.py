@@ -36,15 +36,17 @@ def exchange(site):
 
 
 @contextlib.contextmanager
-def interruption(form, site, cause, bound):
+def interruption(form, site, cause, bound, is_crash=False):
     """Measures how long Paris receives nothing, for each kind of mail."""
     site.traffic.wait_flowing()
     began = time.time()
-    yield
-    site.traffic.wait_flowing()
-    for kind, path in MEASURED_PATHS.items():
-        pause = site.ledger.longest_pause(path, began)
-        form.figure(f'{cause}: longest pause in {kind} mail, s', pause, bound)
+    with site.traffic.crash() if is_crash else contextlib.nullcontext():
+        yield
+        site.traffic.wait_flowing(MEASURED_PATHS.values(), is_unaided=True)
+        for kind, path in MEASURED_PATHS.items():
+            pause = site.ledger.longest_pause(path, began)
+            form.figure(f'{cause}: longest pause in {kind} mail, s', pause, bound)
+        site.traffic.wait_flowing()
 
 
 def fail_node(site, node):
@@ -63,7 +65,8 @@ def rejoin(site, host):
 def fail_each_node(site, measured):
     for _ in site.nodes:
         active, standby = site.roles()
-        with site.traffic.crash(), measured('the active node loses power', 60):
+        with measured('the active node loses power', 60, is_crash=True):
+            site.traffic.send('tower', 'aftn', is_distress=True)
             fail_node(site, active)
         assert site.roles() == (standby, active)
         rejoin(site, active)
@@ -79,7 +82,7 @@ def fail_witness(site, measured):
     with measured('the witness loses power', 5):
         site.witness.power_off()
         site.wait_votes(2)
-    with site.traffic.crash(), measured('x400d is killed', 60):
+    with measured('x400d is killed', 60, is_crash=True):
         active.shell('kill -KILL $(cat /run/x400d-mta.pid)')
         active.wait_until('crm_mon -1 | grep mta.monitor')
         assert site.roles() == (active, standby)
@@ -137,7 +140,8 @@ def test_a_site_survives_a_move_a_restore_and_a_network_split(site):
     ruin_and_restore(second, first)
     exchange(site)
 
-    second.shell('echo typo >>/etc/x400d/aftn.yaml; systemctl kill -s KILL x400aftn')
+    with site.traffic.crash():
+        second.shell('echo typo >>/etc/x400d/aftn.yaml; systemctl kill -s KILL x400aftn')
     wait_for(lambda: re.search(r'x400aftn\):\s+Stopped.*aftn.start', second.shell('crm_mon -1r'), re.S),
              'the gateway is given up', PATIENCE, every=1)
     second.shell('crm_resource --wait; x400ctl node ready; systemctl is-active x400drop')
@@ -146,4 +150,5 @@ def test_a_site_survives_a_move_a_restore_and_a_network_split(site):
         site.network.unplug(second.name)
         wait_for(lambda: site.fenced == [second.name], 'the isolated node is fenced', PATIENCE)
         assert site.roles() == (first, second)
-        exchange(site)
+        site.expire_dead_connections()
+    exchange(site)

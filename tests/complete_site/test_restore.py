@@ -34,7 +34,7 @@ def restore(site, archive):
     spare.write(ARCHIVE, archive)
     said = spare.shell(guide.block('backup', 'Restore'))
     print(said)
-    assert 'not running' not in said
+    assert 'systemctl' not in said
     spare.shell(f'systemctl enable --now postfix\n{services.JOIN_POSTFIX}')
     return spare
 
@@ -49,14 +49,14 @@ def open_aftn_channels(site, spare):
         spare.wait_until(f'{commands}echo open')
 
 
-def test_the_site_is_lost_and_restored(site_class, tmp_path):
+def test_the_site_is_lost_and_restored(site_class, tmp_path, same_day):
     with site_class(tmp_path) as site:
         traffic = site.traffic
         archive = back_up_with_mail_in_the_store(site)
         units = site.service_host().shell("systemctl list-units --plain --no-legend --state=active "
                                           "'x400*.service' 'x400*.timer' | cut -d ' ' -f 1").split()
         for path in traffic.paths:
-            if path.destination != 'berne':
+            if 'berne' not in path:
                 traffic.send(path.source, path.destination)
         traffic.check(unreachable=['Berne'])
 
@@ -72,6 +72,7 @@ def test_the_site_is_lost_and_restored(site_class, tmp_path):
         open_aftn_channels(site, spare)
 
         traffic['berne'].reopen()
+        site.retry_queues()
         with traffic.flowing():
             traffic.wait_flowing()
         traffic.check()

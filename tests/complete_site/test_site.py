@@ -9,9 +9,6 @@ from .conftest import needs_site
 from .forms import SingleHost
 from .ledger import Kind
 
-# The AFTN and SWIM have no delivery reports.
-SOURCES_WITHOUT_REPORTS = {'aftn', 'aftn-ack', 'swim', 'swim-met'}
-
 
 def shipped_units(site):
     """Both lists are read, so that a build without one of the gateways fails too."""
@@ -40,15 +37,8 @@ def check_all_paths_work(site):
     site.traffic.check()
     assert [entry.path for entry in entries if not entry.arrivals] == []
 
-    def unconfirmed():
-        site.traffic.collect()
-        return [entry.path for entry in entries
-                if not entry.is_confirmed and entry.path.source not in SOURCES_WITHOUT_REPORTS]
 
-    site.traffic.wait(lambda: not unconfirmed(), 'the delivery reports arrive')
-
-
-def test_every_shipped_unit_runs_and_every_path_works(site_class, tmp_path):
+def test_every_shipped_unit_runs_and_every_path_works(site_class, tmp_path, same_day):
     with site_class(tmp_path) as site:
         check_all_paths_work(site)
         assert shipped_units(site) <= units_in_use(site)
@@ -74,10 +64,10 @@ def plant_loss(site):
 def plant_duplicate(site):
     """The application puts a file into "out" again."""
     entry = site.traffic.send('folders', 'paris')
-    wait_for(lambda: site.traffic.collect() or entry.arrivals, 'the file arrives')
+    wait_for(lambda: site.traffic.collect() or entry.reports, 'the file arrives')
     site.traffic['folders'].send(entry, site.traffic['paris'])
-    wait_for(lambda: site.traffic.collect() or entry.arrivals[1:], 'the copy arrives')
-    return [(Kind.DUPLICATE, entry.token)]
+    wait_for(lambda: site.traffic.collect() or entry.reports[1:], 'the copy arrives')
+    return [(Kind.REPORT_DUPLICATE, entry.token), (Kind.DUPLICATE, entry.token)]
 
 
 def plant_false_report(site):

@@ -42,6 +42,7 @@ def check_version(hosts, packages):
             running = host.run(f'/proc/{pid}/exe --version').stdout  # A converter may have ended meanwhile.
             assert not running or running.split()[1].partition('+')[0] == version, f'{host.name}: {running}'
         assert not host.shell('dpkg --audit')
+        assert set(host.shell("systemctl show --value -p NRestarts 'x400*.service'").split()) <= {'0'}
         # A sync fails if its time happens to come while x400d is restarting.
         assert not host.shell("systemctl --failed --no-legend list-units 'x400*' | sed /x400-sync/d")
 
@@ -82,6 +83,8 @@ def upgrade(site):
     def upgrade_all_hosts(after_each_step):
         site.upgrade(after_each_step)
         site.branch.shell(f'{INSTALL_NEW_PACKAGES}apt install --only-upgrade --no-remove ./*.deb')
+        check_version([site.branch], NEW)
+        site.branch.shell('systemctl is-active x400drop-remote')
         after_each_step()
 
     site.nodes[0].shell('sed -i "s/rotate [0-9]*/rotate 400/" /etc/logrotate.d/x400d')
@@ -89,7 +92,6 @@ def upgrade(site):
     before = timer_starts(site)
     change_under_traffic(site, upgrade_all_hosts, NEW)
     assert timer_starts(site) == before
-    check_version([site.branch], NEW)
 
 
 def test_upgrade(site_class, packages, tmp_path):
@@ -98,7 +100,8 @@ def test_upgrade(site_class, packages, tmp_path):
         upgrade(site)
         host = site.service_host()
         host.shell('systemctl start x400-backup x400-sync')
-        members = set(host.shell('tar -tf /var/backups/x400d/site-* | cut -d . -f 1').split())
+        latest = host.shell('ls /var/backups/x400d/site-*').split()[-1]
+        members = set(host.shell(f'tar -tf {latest} | cut -d . -f 1').split())
         assert {'x400d', 'x400-admin', 'x400drop', 'x400gw', 'x400aftn', 'x400swim'} <= members
 
 

@@ -10,7 +10,7 @@ from harness import aftn
 from harness.mta import spared, wait_for
 
 from . import endpoints
-from .ledger import Exemption, Path, tokens_in
+from .ledger import Exemption, Kind, Path, tokens_in
 from .services import BERNE, PARIS
 
 INTERVAL = 2  # seconds between the rounds of one endpoint
@@ -62,6 +62,7 @@ class Traffic:
         self.endpoints = {}
         self.locks = {}  # One thread at a time uses an endpoint.
         self.expected_bounces = set()  # tokens
+        self.may_cut_submissions = site.moves_addresses_under_traffic
         for endpoint in make_endpoints(site):
             self.add(endpoint)
 
@@ -87,6 +88,7 @@ class Traffic:
                 self.expected_bounces.add(entry.token)
             if is_distress:
                 entry.exemptions.add(Exemption.DISTRESS)
+            entry.wants_report = self[source].asks_for_reports
             entry.answer = self[source].send(entry, to)
         return entry
 
@@ -123,41 +125,47 @@ class Traffic:
 
     def crash(self):
         """A context in which a host or a program of the site fails, and is replaced."""
+        self.may_cut_submissions = True
         places = {name for name in self.endpoints if self[name].may_see_repeats}
         return self.ledger.crash(places, brokers={'swim', 'swim-met'})
 
     # ---- waiting --------------------------------------------------------------------------------
 
-    def hurry(self):
+    def hurry_counterparts(self):
         for name, endpoint in self.endpoints.items():
             with self.locks[name]:
                 endpoint.hurry()
         self.site.expire_dead_connections()
+
+    def hurry_all(self):
+        self.hurry_counterparts()
         self.site.retry_queues()
 
-    def wait(self, condition, what):
-        """The site has the default retry intervals, which are too long for a test, so this shortens them."""
+    def wait(self, condition, what, hurry):
+        """The default retry intervals are too long for a test, so hurry() is called now and then."""
         def is_met():
             nonlocal hurried
             if condition():
                 return True
             if time.monotonic() > hurried + HURRY_EVERY / spared():
-                self.hurry()
+                hurry()
                 hurried = time.monotonic()
             return False
 
         hurried = time.monotonic() - HURRY_EVERY / 2
         wait_for(is_met, what, PATIENCE, every=0.3)
 
-    def wait_flowing(self, paths=None):
-        """While mail is flowing, waits until a message that is sent from now on arrives on each path."""
+    def wait_flowing(self, paths=None, is_unaided=False):
+        """While mail is flowing, waits until a message that is sent from now on arrives on each path. x400d
+        must resume by itself. If is_unaided is set, so must its counterparts."""
         def silent_paths():
             return set(paths or self.paths) - {entry.path for entry in self.ledger.all()[first:]
                                                if entry.arrivals}
 
         first = len(self.ledger.all())
         with contextlib.suppress(AssertionError):  # The assertion below names the paths.
-            self.wait(lambda: not silent_paths(), 'mail flows')
+            self.wait(lambda: not silent_paths(), 'mail flows',
+                      (lambda: None) if is_unaided else self.hurry_counterparts)
         assert not silent_paths()
 
     # ---- the check ------------------------------------------------------------------------------
@@ -179,9 +187,9 @@ class Traffic:
         found = {token: name for name, endpoint in self.endpoints.items() for token in endpoint.queued()}
         return found | self.queued_in_mta()
 
-    def problems(self):
+    def problems(self, unreachable=()):
         self.collect()
-        return self.ledger.problems(self.queued())
+        return self.ledger.problems(self.queued(), [name.lower() for name in unreachable])
 
     def check(self, unreachable=()):
         """Waits until no mail is moving, and then checks the ledger. Only the mail for the unreachable
@@ -189,13 +197,16 @@ class Traffic:
         def has_settled():
             self.collect()
             queued = self.queued()
-            outstanding = {entry.token for entry in self.ledger.outstanding()}
-            return outstanding <= queued.keys() and set(queued.values()) <= set(unreachable)
+            problems = self.ledger.problems(queued, [name.lower() for name in unreachable])
+            is_expecting_mail = any(problem.kind in (Kind.LOST, Kind.REPORT_LOST) for problem in problems)
+            return not is_expecting_mail and set(queued.values()) <= set(unreachable)
 
         with contextlib.suppress(AssertionError):  # The assertions below name the messages.
-            self.wait(has_settled, 'all mail has arrived')
-        problems = self.problems()
+            self.wait(has_settled, 'all mail has arrived', self.hurry_all)
+        problems = self.problems(unreachable)
         assert not problems, problems
         stuck = {token: place for token, place in self.queued().items() if place not in unreachable}
         assert not stuck, f'still queued: {stuck}'
         assert {entry.token for entry in self.ledger.bounced()} == self.expected_bounces
+        in_doubt = [entry for entry in self.ledger.all() if Exemption.IN_DOUBT in entry.exemptions]
+        assert self.may_cut_submissions or not in_doubt
