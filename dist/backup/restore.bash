@@ -58,6 +58,9 @@ choose_units() {
         if [ "$EUID" = 0 ] && has_link_of_user "${STATE[$unit]}"; then
             fail "nothing was restored: a symbolic link in the path ${STATE[$unit]} is not owned by root"
         fi
+        if [[ $unit == x400d && ! -e $CONFIG ]] && has_part files && ! is_wanted files; then
+            fail "nothing was restored: $CONFIG does not exist; specify the part \"files\" too"
+        fi
         units+=("$unit")
     done
 }

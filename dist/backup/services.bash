@@ -8,6 +8,7 @@
 
 MARKER=''          # its path, for as long as this run holds it
 WAS_INTERRUPTED='' # An earlier run has left the marker behind.
+was_running=''     # This run has stopped a unit.
 
 # The descriptor, and with it the lock, stays open until the script exits.
 create_marker() {
@@ -31,6 +32,7 @@ stop_programs() { # UNIT...
         if is_clustered && [ "$unit" = x400d ]; then
             stop_clustered_mta
         elif has_systemd && [ "$(systemctl is-active "$unit")" != inactive ]; then
+            was_running=yes
             remember_to_resume "$unit"
             systemctl stop "$unit"
         fi
@@ -87,10 +89,14 @@ print_saved_units() { # RESTORED-UNIT...
     ! is_wanted files || grep -s '\.timer$' "$WORK/enabled" || :
 }
 
-# A new host, on which none of the restored units is enabled yet, gets the units that the old one had.
+is_new_host() { # RESTORED-UNIT...
+    has_systemd && ! is_clustered && [ -z "$was_running" ] && ! systemctl -q is-enabled "$@"
+}
+
+# A new host gets the units that the old one had. On any other host, the administrator's choices stay.
 enable_saved_units() { # RESTORED-UNIT...
     local unit saved
-    if is_clustered || [ -n "$NO_START" ] || ! has_systemd || systemctl -q is-enabled "$@"; then
+    if [ -n "$NO_START" ] || ! is_new_host "$@"; then
         return
     fi
     mapfile -t saved < <(print_saved_units "$@")
@@ -99,7 +105,7 @@ enable_saved_units() { # RESTORED-UNIT...
         remember_to_resume "$unit"
     done
     systemctl -q enable "${saved[@]}"
-    echo "Enabled at boot: ${saved[*]}"
+    echo "Enabling and starting: ${saved[*]}"
 }
 
 # Lists what the operator may still have to start: for example, a unit that was stopped before the restore.

@@ -49,15 +49,17 @@ def test_services_that_an_old_backup_does_not_list_are_left_to_the_operator(tmp_
     was = recording.read(release / 'site-sqlite.json')
     with clock.set_to(was['made-ms']), new_host(tmp_path, 'sqlite', release / 'site-sqlite.tar.xz') as shell:
         said = shell(f'{AS_IF_FROM_PACEMAKER} x400-backup restore {ARCHIVE}')
-        assert 'Enabled at boot: x400d x400-backup.timer\n' in said
+        assert 'Enabling and starting: x400d x400-backup.timer\n' in said
         command, listed = re.search('run: (systemctl enable --now (.*))', said).groups()
         assert set(listed.split()) == set(was['units']) - {'x400d'}
         shell(command)
 
         # On the same host, a unit that was disabled on purpose stays disabled.
         said = shell(f'systemctl disable --now x400gw; x400-backup restore {ARCHIVE}')
-        assert 'Enabled' not in said and said.endswith('systemctl enable --now x400gw\n')
+        assert 'Enabling' not in said and said.endswith('systemctl enable --now x400gw\n')
         assert shell('systemctl is-active x400gw || true') == 'inactive\n'
+        said = shell(f'systemctl disable {" ".join(was["units"])}; x400-backup restore {ARCHIVE}')
+        assert 'Enabling' not in said and shell('systemctl is-enabled x400d || true') == 'disabled\n'
 
 
 @pytest.mark.needs('systemd', 'namespaces')
@@ -65,6 +67,9 @@ def test_restoring_some_parts_starts_no_other_service(tmp_path):
     release = recording.releases('site-sqlite.json')[-1]
     was = recording.read(release / 'site-sqlite.json')
     with clock.set_to(was['made-ms']), new_host(tmp_path, 'sqlite', release / 'site-sqlite.tar.xz') as shell:
+        assert 'specify the part "files" too' in shell(f'! x400-backup restore {ARCHIVE} x400d 2>&1')
+        said = shell(f'x400-backup restore --no-start {ARCHIVE} files x400d')
+        assert re.search('systemctl enable --now .*x400-backup.timer.* x400d$', said, re.M)
         shell(f'x400-backup restore {ARCHIVE} files x400d')
         states = shell('systemctl is-active x400d x400gw x400drop').split()
         assert states == ['active', 'inactive', 'inactive']
