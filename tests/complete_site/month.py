@@ -135,14 +135,17 @@ class Month(SingleHost):
         return (not has_unsent_files and not self.is_postfix_busy() and not self.is_transferring() and
                 self.have_gateways_reported())
 
-    def have_all_services_reported(self, since):
-        """x400d takes them for silent until they have noticed the jump."""
-        for host in self.main_host, self.branch:
-            status = json.loads(host.path('/var/spool/x400drop/.health').read_text())
-            if status['time-ms'] < since * 1000:
-                return False
-        silent = [alert for alert in self.alerts() if alert['rule'] in ('console-silent', 'folders-stopped')]
-        return not silent and self.have_gateways_reported()
+    def wait_for_reports(self, since):
+        """x400d takes the services for silent until they have noticed the jump."""
+        def have_folders_reported():
+            statuses = [host.path('/var/spool/x400drop/.health') for host in (self.main_host, self.branch)]
+            return all(json.loads(status.read_text())['time-ms'] >= since * 1000 for status in statuses)
+
+        def is_none_silent():
+            return not {'console-silent', 'folders-stopped'} & {alert['rule'] for alert in self.alerts()}
+
+        for condition in have_folders_reported, self.have_gateways_reported, is_none_silent:
+            wait_for(condition, condition.__name__, every=0.01)
 
     def step(self, seconds):
         wait_for(self.is_at_rest, 'the transfers end', every=0.005)
@@ -159,8 +162,7 @@ class Month(SingleHost):
             self.traffic['aftn'].send_check()
         if has_passed(self.sync_every):
             self.main_host.shell('systemctl start x400-sync')
-        since = before + seconds - SHORTEST_REPORT_INTERVAL
-        wait_for(lambda: self.have_all_services_reported(since), 'the services report', every=0.005)
+        self.wait_for_reports(before + seconds - SHORTEST_REPORT_INTERVAL)
 
     def advance_to(self, instant):
         steps = itertools.chain(FIRST_STEPS, itertools.repeat(CHANNEL_CHECK_EVERY))

@@ -33,7 +33,7 @@ class SiteClock(clock.Calendar):
         for file in shared.iterdir():
             file.chmod(0o755)
         for unit in list(site.software.tree.rglob('systemd/system/x400*.service')):
-            variables = FOR_DAEMONS if 'Type=notify' in unit.read_text() else FOR_COMMANDS
+            variables = FOR_COMMANDS if 'Type=oneshot' in unit.read_text() else FOR_DAEMONS
             unit.with_suffix('.service.d').mkdir()
             # In real time, the periodic jobs start so often that systemd would refuse them.
             (unit.with_suffix('.service.d') / 'clock.conf').write_text(

@@ -84,7 +84,7 @@ def fail_witness(site, measured):
         site.wait_votes(2)
     with measured('x400d is killed', 60, is_crash=True):
         active.shell('kill -KILL $(cat /run/x400d-mta.pid)')
-        active.wait_until('crm_mon -1 | grep mta.monitor')
+        active.wait_until('crm_failcount --query -r mta | grep -v value=0')
         assert site.roles() == (active, standby)
     with measured('a planned move', 60):
         site.move()
