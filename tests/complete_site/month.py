@@ -2,6 +2,7 @@
 """Ordinary life on the site on one host: a diary of habits, through which the site's clock is moved. All
 alert and retry settings have their defaults."""
 import collections
+import contextlib
 import heapq
 import itertools
 import json
@@ -28,6 +29,7 @@ FIRST_DAY = THURSDAY
 FIRST_STEPS = 25, 40, 115, 300
 CHANNEL_CHECK_EVERY = 20 * MINUTE  # the default of x400aftn, and therefore the longest step
 SHORTEST_REPORT_INTERVAL = 21  # x400drop renews its status after this many seconds
+BRIEF_ALERT_SECONDS = 10  # of a quiet machine; a third of the delay before a notification
 
 ROME = Place('rome', '192.0.2.82', 102, 'IT')  # has office hours
 OSLO = Place('oslo', '192.0.2.83', 102, 'NO')  # connects only to collect its mail
@@ -82,6 +84,7 @@ class Month(SingleHost):
         self.sync_every = int(schedule_of('x400-sync.timer').rpartition('/')[2]) * MINUTE
         self.is_postfix_stopped = False
         self.health_checks = 0
+        self.open_alerts = {}  # their subjects, by ID
         self.unhealthy = collections.Counter()  # how often each (weekday, subject) was not OK
         self.newcomers = itertools.count(1)
 
@@ -147,10 +150,24 @@ class Month(SingleHost):
         for condition in have_folders_reported, self.have_gateways_reported, is_none_silent:
             wait_for(condition, condition.__name__, every=0.01)
 
+    def check_health(self):
+        """A new alert counts only if it lasts for some seconds. The services need a moment to start after a
+        reboot, and a jump that hits one of their periodic requests looks like a timeout."""
+        def has_no_new_alert():
+            nonlocal alerts
+            alerts = {alert['id']: subject_of(alert) for alert in self.alerts()}
+            return alerts.keys() <= self.open_alerts.keys()
+
+        alerts = {}
+        with contextlib.suppress(AssertionError):
+            wait_for(has_no_new_alert, 'new alerts clear', BRIEF_ALERT_SECONDS)
+        self.open_alerts = alerts
+        self.health_checks += 1
+        self.unhealthy.update((self.weekday(), subject) for subject in alerts.values())
+
     def step(self, seconds):
         wait_for(self.is_at_rest, 'the transfers end', every=0.005)
-        self.health_checks += 1
-        self.unhealthy.update((self.weekday(), subject_of(alert)) for alert in self.alerts())
+        self.check_health()
 
         before = self.now()
         self.clock.advance(seconds)
