@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Alert rules for Prometheus. Name this file under rule_files, and call the job that scrapes x400d
-# "x400d". Scrape every node of a cluster.
+# "x400d". Scrape the virtual address of an active/passive cluster, and every node of an active/active one.
 #
 # x400d_alert has one series for each warning or critical line of "x400ctl health". x400d has already
 # applied its grace period, so these rules only sort the alerts by name. Some take the labels of the

@@ -13,7 +13,7 @@ objects:
     local-addresses: [192.0.2.11, 192.0.2.12, 192.0.2.13]
     freebind: true
 
-  # This remote MTA accepts all three addresses, so any node can connect to it.
+  # This remote MTA sees the first of the three addresses, which is the default for local-address.
   cn=Configuration/cn=Connections/cn=to Peer:
     stack: cn=Configuration/cn=Servers/cn=LONDON/cn=TCP
     remote-mta-name: PEER
@@ -21,7 +21,7 @@ objects:
     open-interval: 30
     address-spaces: C=GB; A= ; P=PEER
 
-  # This remote MTA accepts only one address, so only the node with that address connects to it.
+  # This remote MTA sees another address, so another node sends its mail.
   cn=Configuration/cn=Connections/cn=to Old:
     stack: cn=Configuration/cn=Servers/cn=LONDON/cn=TCP
     local-address: 192.0.2.13

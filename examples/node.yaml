@@ -1,6 +1,6 @@
 # Node configuration file: the x400d settings that are specific to this host; see x400d.conf(5).
 # x400ctl init creates a similar file. Start with: x400d -c /etc/x400d/node.yaml
-node-name: ex1
+# node-name defaults to the host name, and must differ between the nodes of a cluster.
 store: /var/lib/x400d
 socket: /run/x400d/control
 socket-mode: 0660

@@ -649,6 +649,9 @@ EVENT(CLOCKS_AGREE, 20630, INFO, X400,
       "this node's clock is in sync with the database again (difference: {ms} ms)", "")
 EVENT(NODE_BUSY, 20631, INFO, X400,
       "bind from {peer} for {connector} refused as busy; node state: {detail}", "")
+EVENT(UNCLEAN_STOP, 20632, INFO, X400,
+      "the previous run of x400d, on {name}, ended without an orderly stop",
+      "No accepted mail is lost. Look for a crash, a lack of memory or a power failure in the logs of that host.")
 EVENT(CONFIG_FOLLOWED, 20650, INFO, CONFIG,
       "configuration revision {revision} is active on node {node}", "")
 EVENT(CONFIG_NOT_FOLLOWED, 20651, ERROR, CONFIG,

@@ -7,6 +7,7 @@
 
 #include "base/error.h"
 #include "management/attention/health/verdict.h"
+#include "management/attention/watch/watch.h"
 #include "management/common/cluster_view.h"
 #include "management/common/context.h"
 #include "management/common/task.h"
@@ -35,8 +36,14 @@ static void polled(void *ctx, const struct store_poll *poll)
     if (!poll)
         return;
     for (size_t i = 0; i < poll->node_count; i++) {
-        if (poll->nodes[i].dead && cluster_live_node(c, poll->nodes[i].epoch))
-            control_alerts_invalidate(c); /* The node's last notifications may be lost. */
+        const struct store_node *row = &poll->nodes[i];
+        const struct cluster_node *ended = row->dead ? cluster_live_node(c, row->epoch) : NULL;
+
+        if (!ended)
+            continue;
+        control_alerts_invalidate(c); /* The node's last notifications may be lost. */
+        if (row->state.flags && !mta_node_has_stopped_in_order(row->state.flags))
+            failures_add_crash(c, ended->name);
     }
     cluster_view_update(c->cluster_view, poll);
     reload_follow(c->reload, poll->directory);
@@ -55,6 +62,8 @@ static void notified(void *ctx, const struct store_notification *notification, s
     for (const struct store_notification *n = notification; n < notification + count; n++) {
         if (n->kind == STORE_NOTIFY_DIRECTORY)
             reload_follow(c->reload, n->id);
+        if (n->kind == STORE_NOTIFY_NOTE && n->about == FLOW_NOTIFICATION)
+            flow_watch_read(c->flow_watch);
         if (n->kind == STORE_NOTIFY_MISSED ||
             (n->kind == STORE_NOTIFY_NOTE && n->about == ALERT_NOTIFICATION)) {
             control_alerts_invalidate(c);

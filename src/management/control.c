@@ -70,6 +70,10 @@ int control_watch(struct control *c)
 {
     int error;
 
+    if (c->p.crashed_node) {
+        CONTROL_EVENT(c, EVENT_UNCLEAN_STOP, EV_STR("name", c->p.crashed_node));
+        failures_add_crash(c, c->p.crashed_node);
+    }
     c->gateways = gateways_new(c);
     c->attention = attention_new(c);
     c->series = series_new(c);
@@ -120,6 +124,7 @@ void control_free(struct control **handle)
         control_end_change(c);
     notify_stop(c);
     json_decref(c->path_faults);
+    failures_free(&c->failures);
     task_free(c->recorder);
     task_free(c->alerts);
     task_free(c->reports);

@@ -62,7 +62,7 @@ def follow(machine, examples):
     machine.write('/tmp/node-lines', re.search(r'```yaml\n(.*?)```', GUIDE, re.S)[1])
     for step in BEFORE, database + 'cp db-ca.pem /tmp', nodes, addresses:
         shell(step)
-    wait_for(lambda: 'VRRP_Script(ready) succeeded' in shell('journalctl -u keepalived'), 'the check',
+    wait_for(lambda: 'VRRP_Script(claim_1) succeeded' in shell('journalctl -u keepalived'), 'the check',
              every=0.5)
     wait_for(lambda: '192.0.2.13' in shell('ip -brief address'), 'the node has its addresses', every=0.5)
 

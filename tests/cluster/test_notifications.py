@@ -69,3 +69,47 @@ def test_a_refusal_outlasts_its_node_and_ends_at_another(cold):
     wait_until_all_say(True)
     call(second, peer.password)
     wait_until_all_say(False)
+
+
+def test_each_crash_is_told_once_and_a_restart_never(cold, tmp_path):
+    def told():
+        lines = (tmp_path / 'told').read_text().split('\n')[:-1]
+        return [problem['id'] for note in map(json.loads, lines) for problem in note['matters']
+                if problem['state'] == 'open' and problem['rule'] in ('crashed', 'node-gone')]
+
+    def crash(node, is_back_at_once):
+        before = told()
+        cold.end(node, signal.SIGKILL)
+        if not is_back_at_once:
+            wait_for(lambda: told() == [*before, f'node-gone:{node.name}'], 'the dead node is told')
+        cold.start(node)
+        wait_for(lambda: f'x400d has failed on {node.name}' in node.run('health')[1], 'the crash is shown')
+        wait_for(lambda: len(told()) > len(before), 'the crash is told')
+
+    (tmp_path / 'told').touch()
+    for node in cold.nodes:
+        node.configure(notify_command=script(tmp_path, f'cat >>{tmp_path}/told'), notify_delay=3)
+    lab = cold.open()
+    upkeep = wait_for(lambda: [node for node in lab.nodes if '(upkeep)' in node.ask('node', 'ready')['queues']],
+                      'a node does the upkeep')[0]
+    first, second = lab.others(upkeep)
+    assert lab.end(first, signal.SIGTERM) == 0
+    lab.start(first)
+    crash(second, is_back_at_once=False)
+    crash(first, is_back_at_once=True)
+    assert [name.partition(':')[2] for name in told()] == [second.name, first.name]
+
+
+def test_two_nodes_with_one_name_are_reported(lab):
+    def has_alert():
+        return 'Two nodes are named ex1' in lab.nodes[1].run('health')[1]
+
+    first, _, third = lab.nodes
+    lab.end(first, signal.SIGKILL)
+    lab.start(first)
+    assert not has_alert()
+    for name, expected in ('ex1', True), ('ex3', False):
+        lab.end(third, signal.SIGTERM)
+        third.configure(node_name=name)
+        lab.start(third)
+        wait_for(lambda: has_alert() == expected, 'the alert follows the name')

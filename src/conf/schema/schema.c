@@ -373,7 +373,8 @@ static const struct conf_attribute connector_attributes[] = {
       .page = "Stack", .example = "mta.example.net"),
     A("remote-port", INT, 1, 65535, "102", "", NEXT, 0, "TCP port to connect to"),
     A("local-address", ADDRESS, 0, 0, NULL, "", NEXT, CONF_PARTNERS,
-      "Source address of outbound connections; if unset, the stack's connect-from setting applies",
+      "Source address of outbound connections; if unset, the stack's connect-from setting applies; "
+      "a new connector of an active/active cluster gets the first virtual address",
       .example = "192.0.2.10"),
     A("outgoing-t-selector", SELECTOR, 0, 32, NULL, "octets", NEXT, 0,
       "Called transport selector of the remote MTA", .group = "Outbound associations",

@@ -47,11 +47,12 @@ struct connector_figures {
     uint64_t sent;
     unsigned associations, incoming; /* the total, and the number opened by the peer */
     enum mta_activation activation;
-    /* Our source address, if it is missing from the connection details that we give to the
-     * partner. */
-    const char *other_source;
-    const char *public_source;    /* with other_source: the address that we advertise */
-    const char *source_fix;       /* with other_source: what the operator should do */
+    const char *other_source;  /* our source address, if it is not a public one */
+    const char *public_source; /* with other_source: the address that we advertise */
+    const char *source_fix;    /* with other_source: what the operator should do */
+    /* NULL unless the source address depends on which node of a cluster has the queue. Then it is a
+     * suitable local-address, or "" if the cluster has no virtual address. */
+    const char *suggested_source;
     int64_t maintenance_until_ms; /* 0 outside a maintenance window */
     bool enabled, paused, has_planned_pause;
     bool is_in_use;        /* An association is open, or being opened. */
@@ -115,10 +116,26 @@ int connectors_close(struct connectors *all, const char *dn);
 int connectors_collect(struct connectors *all, const char *dn);
 /* Lists the host names that the connector uses (API type HostName). */
 json_t *connectors_host_names(const struct connectors *all, const char *dn);
+/* Returns the hosts for the connector's connection details, as conf_own_facts.partner_hosts
+ * describes them, or NULL if the source addresses are unknown. */
+json_t *connectors_partner_hosts(const struct connectors *all, const char *dn);
 /* Returns true if the connector is configured for the MTA with this name, but does not accept
  * connections from this address. */
 bool connectors_lacks_address(const struct connectors *all, const char *dn,
                               const struct io_addr *caller, struct slice mta_name);
+
+/* Whether this node claims a virtual address (virtual_addresses.h), and why. */
+enum connector_claim {
+    CLAIM_HELD, /* claimed: this node has the address, and is keeping it */
+    CLAIM_FREE, /* claimed: no other node is keeping the address */
+    CLAIM_NOT_READY,
+    CLAIM_RELEASED,
+    CLAIM_ELSEWHERE,
+    CLAIM_TOO_MANY
+};
+/* Answers keepalived's question about an address. is_own: this node normally has the address. */
+enum connector_claim connectors_claim_address(struct connectors *all, const struct io_addr *address,
+                                              bool is_own, bool is_node_broken);
 
 /* The callback for the answer to a request. It takes ownership of result, and is not called if the
  * request has returned an error. */

@@ -9,6 +9,7 @@
 #include "connector/common/guard_blocks.h"
 #include "connector/common/pause.h"
 #include "connector/common/stack.h"
+#include "connector/common/virtual_addresses.h"
 #include "mta/active/active.h"
 
 struct connector_running_kind {
@@ -49,6 +50,7 @@ struct connectors {
     struct mta_notes pauses;
     /* Incremented whenever the revocation lists in the store may have changed. */
     unsigned list_changes;
+    struct virtual_addresses virtual_addresses;
 
     bool draining;
     struct io_timer *drain_timer;

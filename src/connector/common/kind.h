@@ -99,6 +99,10 @@ struct connector_kind {
                      const struct io_addr *remote, const struct io_addr *local);
     /* The stack is about to be freed. */
     void (*stack_removed)(void *state, const struct connector_stack *stack);
+    /* Returns true if moving this local address to another node could interrupt a transfer. */
+    bool (*uses_address)(const void *state, const struct io_addr *address);
+    /* Ends the idle associations at a local address that is about to move. */
+    void (*leave_address)(void *state, const struct io_addr *address);
     /* Called when certificates or revocation lists have been renewed, which may change which
      * peers are trusted. If gradually is set, checking a peer is slow, so the checks should be
      * spread over several turns of the event loop. */
@@ -148,6 +152,7 @@ struct connector_kind {
     void (*close)(struct connector *c);
     int (*collect)(struct connector *c);
     void (*list_host_names)(const struct connector *c, json_t *list);
+    json_t *(*partner_hosts)(struct connector *c);
     bool (*lacks_address)(const struct connector *c, const struct io_addr *caller,
                           struct slice mta_name);
 };

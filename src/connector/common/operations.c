@@ -150,6 +150,13 @@ json_t *connectors_host_names(const struct connectors *all, const char *dn)
     return list;
 }
 
+json_t *connectors_partner_hosts(const struct connectors *all, const char *dn)
+{
+    struct connector *c = connector_find(all, dn);
+
+    return c && c->kind->partner_hosts ? c->kind->partner_hosts(c) : NULL;
+}
+
 bool connectors_lacks_address(const struct connectors *all, const char *dn,
                               const struct io_addr *caller, struct slice mta_name)
 {

@@ -36,6 +36,7 @@ static void polled(void *ctx, const struct store_poll *poll)
     }
     pause_refresh(all);
     guard_blocks_refresh(all);
+    virtual_addresses_review(all, poll);
     all->membership = membership(poll);
 }
 

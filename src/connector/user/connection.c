@@ -319,6 +319,7 @@ void user_connection_accept(struct users *users, const struct connector_stack *s
     list_init(&c->in_open_mailbox);
     list_init(&c->base.in_mailbox);
     io_addr_print(remote, true, c->base.peer_text);
+    c->local = *local;
     io_addr_print(local, true, c->local_text);
     guard_take(all->guard, &call, &verdict, &c->ticket);
     c->ticket.evict = evict;

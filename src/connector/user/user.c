@@ -163,6 +163,17 @@ static void node_changed(void *state)
     each_connection(users, follow_node, users);
 }
 
+/* A terminal may stay bound for days, and would have to log in again. Its address therefore moves
+ * only when the node drains, which ends the connection. */
+static bool uses_address(const void *state, const struct io_addr *address)
+{
+    LIST_FOR(const struct user_connection, c, &users_of(state)->connections, in_users) {
+        if (c->is_bound && io_addr_same_host(&c->local, address))
+            return true;
+    }
+    return false;
+}
+
 static void cut(struct user_connection *c, const void *ctx)
 {
     (void)ctx;
@@ -255,4 +266,5 @@ const struct connector_kind user_kind = {
     .list[CONNECTOR_METRICS] = list_metrics,
     .incoming = incoming,
     .stack_removed = stack_removed,
+    .uses_address = uses_address,
 };

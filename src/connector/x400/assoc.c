@@ -163,7 +163,7 @@ void x400_assoc_call(struct x400_connector *c, const struct io_addr *remote, boo
     a->state = X400_CONNECTING;
     x400_assoc_join(a, c);
     io_addr_print(remote, true, a->peer_text);
-    a->source = x400_choose_source(x, &c->profile, remote);
+    a->source = x400_next_source(x, &c->profile, remote);
     c->lacked_public_source = !a->source.is_public && x400_lacks_public_source(c);
     if (a->source.is_bound) {
         params.local = &a->source.address;

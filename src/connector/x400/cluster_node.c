@@ -68,6 +68,47 @@ static bool wind_down(struct x400_assoc *a)
     return true;
 }
 
+static bool is_at_address(const struct x400_assoc *a, const struct io_addr *address)
+{
+    struct io_addr local;
+
+    if (a->initiator)
+        return io_addr_same_host(&a->source.address, address);
+    return link_local_addr(&a->tcp_link, &local) && io_addr_same_host(&local, address);
+}
+
+/* A transfer is likely to follow a bind or another transfer at once. An inbound connection without
+ * a bind does not count, because its bind is rejected if the address has been released. */
+static bool may_transfer(const struct x400_assoc *a)
+{
+    if (a->state != X400_OPEN)
+        return a->initiator && a->state < X400_OPEN;
+    if (a->out || a->pending || !stack_is_idle(a->stack) || stack_is_unfinished(a->stack))
+        return true;
+    return x400_now(a->x) - a->idle_since < VIRTUAL_ADDRESS_IDLE_MS;
+}
+
+bool x400_uses_address(const void *state, const struct io_addr *address)
+{
+    const struct x400 *x = state;
+
+    LIST_FOR(const struct x400_assoc, a, &x->associations, link) {
+        if (is_at_address(a, address) && may_transfer(a))
+            return true;
+    }
+    return false;
+}
+
+void x400_leave_address(void *state, const struct io_addr *address)
+{
+    struct x400 *x = state;
+
+    LIST_FOR(struct x400_assoc, a, &x->associations, link) {
+        if (is_at_address(a, address))
+            x400_assoc_finish(a);
+    }
+}
+
 /* When the queue has left, what the connector knows of its peer would be out of date by the time
  * that the queue comes back. */
 static void forget_attempts(struct x400_connector *c)
@@ -141,6 +182,8 @@ static void polled(void *ctx, const struct store_poll *polled_state)
     struct x400 *x = ctx;
 
     x400_sources_update(x);
+    if (polled_state)
+        x400_read_kernel_sources(x, polled_state);
     mta_diversion_look_for_routes(x->mta);
     if (!polled_state || x400_now(x) < x->node.round_at || !mta_has_lease(x->mta))
         return;

@@ -1,9 +1,10 @@
 kind_sources += files(
-  ['assoc.c', 'cluster_node.c', 'dispatch.c', 'ping.c', 'stuck_distress.c', 'timeouts.c', 'view.c', 'x400.c',
+  ['assoc.c', 'cluster_node.c', 'dispatch.c', 'ping.c', 'ping_report.c', 'stuck_distress.c', 'timeouts.c', 'view.c', 'x400.c',
    'bind/association_recovery.c', 'bind/bind.c', 'bind/established.c', 'bind/initiator.c',
    'calling/attempts.c', 'calling/backoff.c', 'calling/mail_collection.c', 'calling/remote_hosts.c',
    'calling/dialogue_mode.c', 'calling/public_hosts.c', 'calling/public_source.c',
-   'calling/source_address.c', 'calling/source_check.c',
+   'calling/source_address.c', 'calling/source_check.c', 'calling/source_choice.c',
+   'calling/connection_details.c',
    'profile/identify.c', 'profile/next_hop.c', 'profile/open_failure.c', 'profile/profile.c',
    'security/certificate_recheck.c', 'security/strong_bind.c', 'security/tls_policy.c',
    'state/association.c', 'state/failed_calls.c',

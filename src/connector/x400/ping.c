@@ -3,7 +3,7 @@
  * association, and returns what both sides sent. The association is not one of the connector's, so
  * it counts against no limit, and its failure has no effect. If the connector in force passes,
  * though, it stops waiting for its next try. */
-#include "connector/x400/x400.h"
+#include "connector/x400/ping.h"
 
 #include "base/error.h"
 #include "base/units.h"
@@ -15,38 +15,8 @@
 enum {
     PING_TIMEOUT_MS = 30 * 1000, /* for name resolution, and for each address */
     PING_CONNECT_MS = 10 * 1000, /* for the TCP connection */
-    PING_TARGETS = 16,
-    PING_TEXT = 1024,
     PING_PORT = 102,
     PING_PORT_MAX = 65535,
-};
-
-struct x400_ping {
-    struct list link; /* in x400.pings */
-    struct x400 *x;
-    struct directory *directory; /* holds the strings of profile */
-    struct x400_profile profile; /* supplies selectors, MTA name and password */
-    char host[256];              /* host to test; "": those of the connector */
-    struct io_lookup *lookup;    /* under way, or NULL */
-    struct io_addr target[PING_TARGETS];
-    unsigned count, at;
-    bool draft, is_routine;
-    bool is_in_force;   /* The test is of a connector as it is, not of a draft or another host. */
-    unsigned next_host; /* of profile */
-    char unresolved[PING_TEXT]; /* why the last name has no address */
-    struct link tcp_link;
-    struct x400_source source; /* of the connection to target[at] */
-    bool awaits_public_hosts;
-    struct x400_spending spending; /* of the responder's token */
-    int64_t began, deadline;       /* monotonic */
-    char failed[PING_TEXT];        /* the addresses that did not answer, and why */
-    char peer[IO_ADDR_TEXT], local[IO_ADDR_TEXT];
-    json_t *tag; /* of the request, or NULL */
-    json_t *steps;
-    json_t *refused;
-    bool secured, opened, ok, over;
-    connector_answer_fn *done;
-    void *ctx;
 };
 
 static void step(struct x400_ping *p, const char *layer, json_t *detail, const char *result)
@@ -81,9 +51,12 @@ static size_t end_waiting(const struct x400_ping *p)
 {
     struct x400_connector *c = x400_find(p->x, p->profile.object->dn);
 
-    if (c && !c->base.queue->flows[MTA_WAY_OUT].flow.failures)
+    if (!c)
+        return 0;
+    mta_flow_set_caller(p->x->mta, &c->base.queue->flows[MTA_WAY_SOURCE], &p->source.address);
+    if (!c->base.queue->flows[MTA_WAY_OUT].flow.failures)
         mta_flow_succeeded(p->x->mta, &c->base.queue->flows[MTA_WAY_OUT], MTA_STAGE_BIND);
-    if (!c || !x400_may_open(c))
+    if (!x400_may_open(c))
         return 0;
     x400_dialogue_reset(c);
     if (c->collect.failure)
@@ -95,36 +68,6 @@ static size_t end_waiting(const struct x400_ping *p)
     return connector_sendable(&c->base);
 }
 
-static json_t *summary_of(const struct x400_ping *p, size_t sending)
-{
-    const char *name = conf_str(p->profile.object, "remote-mta-name");
-
-    if (p->refused)
-        return json_incref(json_object_get(p->refused, "summary"));
-    if (!sending)
-        return json_sprintf("The test passed: %s accepted the connection", name);
-    return json_sprintf(
-        "The test passed: %s accepted the connection; sending %zu queued message%s now", name,
-        sending, sending == 1 ? "" : "s");
-}
-
-/* A bind does not show whether the peer is PP, and in X.410 mode no failed transfer will either. */
-static const char *warning_of(const struct x400_ping *p)
-{
-    const struct mta_peer *peer = &p->profile.peer;
-    const struct x400_connector *c = x400_find(p->x, p->profile.object->dn);
-    const bool is_same_peer =
-        c && !conf_differs(c->profile.object, p->profile.object, "remote-mta-name");
-
-    if (!p->ok || !peer->confirms_unread || !peer->adapt_extensions)
-        return NULL;
-    if (is_same_peer && c->base.queue->profile.reads != MTA_READS_UNKNOWN)
-        return NULL;
-    return "In X.410 mode, the MTA software PP silently discards mail with standard extensions. "
-           "Before you send mail, set extensions to explicit if the peer is PP, and to all if it "
-           "is not.";
-}
-
 static void finish(struct x400_ping *p)
 {
     const size_t sending = p->ok && p->is_in_force && !p->is_routine ? end_waiting(p) : 0;
@@ -132,8 +75,8 @@ static void finish(struct x400_ping *p)
     const char *peer = *p->peer   ? p->peer
                        : *p->host ? p->host
                                   : NULL; /* no host of the connector could be looked up */
-    json_t *summary = summary_of(p, sending);
-    const char *warning = warning_of(p);
+    json_t *summary = x400_ping_summary(p, sending);
+    const char *warning = x400_ping_warning(p);
 
     if (!p->is_routine)
         LOG_EVENT(p->x->log, x400_wall(p->x), EVENT_PING,
@@ -350,7 +293,7 @@ static void call_next(struct x400_ping *p)
         struct io_connect_params params = {.remote = *remote, .timeout_ms = PING_CONNECT_MS};
         int error;
 
-        p->source = x400_choose_source(p->x, &p->profile, remote);
+        p->source = x400_next_source(p->x, &p->profile, remote);
         params.local = p->source.is_bound ? &p->source.address : NULL;
         io_addr_print(remote, true, p->peer);
         p->deadline = x400_now(p->x) + PING_TIMEOUT_MS;
@@ -538,6 +481,7 @@ static int ping_draft(struct x400 *x, const struct connector_ping *request)
     p->draft = true;
     x400_profile_load(&p->profile, draft, o, directory_above(draft, stack, CONF_SERVER),
                       mta_identity(x->mta));
+    p->lacks_source = x400_drop_absent_source(x, &p->profile);
     gather(p);
     return X4_OK;
 }
@@ -565,30 +509,4 @@ int x400_ping(void *state, const struct connector_ping *request)
         link_end(&p->tcp_link);
     }
     return X4_OK;
-}
-
-/* ---- progress -------------------------------------------------------------------------------- */
-
-/* The layers from session to MTA ask in one PDU, and are answered in one. */
-static const char *awaited(const struct x400_ping *p)
-{
-    if (p->opened)
-        return "release";
-    if (link_is_shaking(&p->tcp_link))
-        return "TLS";
-    if (p->tcp_link.stack)
-        return stack_has_transport(p->tcp_link.stack) ? "bind" : "transport";
-    return p->lookup || p->awaits_public_hosts ? "names" : "TCP";
-}
-
-void x400_list_pings(const void *state, json_t *list)
-{
-    const struct x400 *x = state;
-
-    LIST_FOR(const struct x400_ping, p, &x->pings, link) {
-        json_array_append_new(list, json_pack("{s:s, s:O*, s:s, s:s, s:o, s:O*}", "connector",
-                                              p->profile.object->dn, "tag", p->tag, "waits-for",
-                                              awaited(p), "peer", p->lookup ? p->host : p->peer,
-                                              "steps", json_copy(p->steps), "refused", p->refused));
-    }
 }

@@ -67,13 +67,14 @@ void x400_view(struct connector *base, struct connector_view *view)
 void x400_figures(struct connector *base, struct connector_figures *f)
 {
     const struct x400_connector *c = x400_connector_of(base);
-    const struct x400_source_mismatch *mismatch = x400_check_source(x400_connector_of(base));
+    const struct x400_source_check *source = x400_check_source(x400_connector_of(base));
 
-    if (mismatch) {
-        f->other_source = mismatch->used;
-        f->public_source = mismatch->advertised;
-        f->source_fix = mismatch->fix;
+    if (source->differs) {
+        f->other_source = source->mismatch.used;
+        f->public_source = source->mismatch.expected;
+        f->source_fix = source->mismatch.fix;
     }
+    f->suggested_source = source->varies ? source->suggested : NULL;
     f->associations = open_count(c);
     LIST_FOR(struct x400_assoc, a, &c->associations, in_connector)
         f->incoming += a->state >= X400_OPEN && !a->initiator;

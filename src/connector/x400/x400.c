@@ -217,6 +217,8 @@ const struct connector_kind x400_kind = {
 
     .incoming = x400_assoc_incoming,
     .stack_removed = stack_removed,
+    .uses_address = x400_uses_address,
+    .leave_address = x400_leave_address,
     .trust_renewed = x400_trust_renewed,
 
     .connector_size = sizeof(struct x400_connector),
@@ -235,5 +237,6 @@ const struct connector_kind x400_kind = {
     .close = close_all,
     .collect = x400_collect_now,
     .list_host_names = x400_list_host_names,
+    .partner_hosts = x400_partner_hosts,
     .lacks_address = lacks_address,
 };

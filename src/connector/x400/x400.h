@@ -37,6 +37,8 @@ enum mta_activation x400_connector_activation(struct connector *base);
 int x400_open_now(struct connector *base);
 /* cluster_node.c */
 void x400_node_changed(void *state);
+bool x400_uses_address(const void *state, const struct io_addr *address);
+void x400_leave_address(void *state, const struct io_addr *address);
 enum mta_associations x400_open_associations(void *connector);
 /* ping.c */
 int x400_ping(void *state, const struct connector_ping *request);

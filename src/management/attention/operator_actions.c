@@ -48,7 +48,8 @@ static bool can_dismiss(const struct problem *m)
 
     if (!m->found)
         return false;
-    return f->flow || f->is_of_silent_program || finding_is(f, "report-overdue");
+    return f->flow || f->is_of_silent_program || finding_is(f, "report-overdue") ||
+           finding_is(f, "crashed");
 }
 
 static void dismiss(struct control *c, const struct problem *m, const struct action *action)
@@ -60,6 +61,8 @@ static void dismiss(struct control *c, const struct problem *m, const struct act
         programs_dismiss(c, m->finding.object);
     if (finding_is(&m->finding, "report-overdue"))
         overdue_reports_dismiss(c->reports);
+    if (finding_is(&m->finding, "crashed"))
+        failures_forget_crash(c, m->finding.part);
 }
 
 static void update_note(struct control *c, struct problem *m, const struct action *action)

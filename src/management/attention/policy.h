@@ -20,7 +20,9 @@ enum scope {
     EACH_GATEWAY,
     EACH_DROP,
     THIS_NODE,
-    EACH_NODE
+    EACH_NODE,
+    EACH_CRASH,
+    EACH_MISSING_HOST
 };
 
 /* When a finding escalates from a notice to the rule's severity. The grace period is the server's

@@ -44,6 +44,8 @@ struct control_params {
     const char *store_path;
     int64_t started_ms;
     const char *trace_directory; /* NULL: protocol traces are not available */
+    /* The node that last used this SQLite store, if it did not stop in order; otherwise NULL. */
+    const char *crashed_node;
 };
 
 struct mta *control_mta(const struct control *c);

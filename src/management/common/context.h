@@ -4,6 +4,7 @@
 #pragma once
 
 #include "management/common/common.h"
+#include "management/common/failures.h"
 
 struct control {
     struct control_params p;
@@ -18,6 +19,7 @@ struct control {
 
     /* an error message for each replaced or unmounted path, set by monitor/; may be NULL */
     json_t *path_faults;
+    struct failures failures;
     struct overdue_watch *reports;     /* owned by tracking/ */
     struct dead_letters *dead_letters; /* owned by mailbox/ */
     struct disk_usage *disk_usage;     /* owned by storage/ */

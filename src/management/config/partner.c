@@ -2,7 +2,7 @@
 /* Implements GET /v1/partner, which returns the connection details that a partner needs to reach
  * this MTA. Most details come from the configuration (conf/directory/edit/partner_sheet.h). This
  * file adds those that are only known at run time: the host name, a dynamically assigned port, the
- * names in the certificate, and the source address. */
+ * names in the certificate, and the source addresses. */
 #include "base/error.h"
 #include "conf/directory/edit/partner_sheet.h"
 #include "management/common/context.h"
@@ -60,18 +60,6 @@ static const char *certificate_names(const json_t *files, const struct conf_obje
     return NULL;
 }
 
-/* Returns the connector's source address if the connection details do not already list it, or
- * NULL. */
-static const char *other_source(struct mta *mta, const struct conf_object *connector)
-{
-    const struct mta_queue *queue = connector ? mta_find_queue(mta, connector->dn) : NULL;
-    struct connector_figures figures;
-
-    if (!queue || !connector_figures(queue, &figures))
-        return NULL;
-    return figures.other_source;
-}
-
 void control_partner(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     const struct control *c = ctx;
@@ -88,7 +76,8 @@ void control_partner(void *ctx, const struct admin_query *query, struct admin_re
     facts.host_name = uname(&machine) == 0 ? machine.nodename : c->p.node;
     facts.port = port_of(c, facts.stack);
     facts.certificate_names = certificate_names(files, facts.stack);
-    facts.other_source = other_source(c->p.mta, facts.connector);
+    if (facts.connector)
+        facts.partner_hosts = connectors_partner_hosts(c->p.connectors, facts.connector->dn);
     buf_init(&sheet, CONTROL_ARENA);
     if (!conf_partner_sheet_print(directory, &facts, &sheet))
         remark = json_sprintf("%s is the local host name; if partners connect to a different name, "
@@ -103,5 +92,6 @@ void control_partner(void *ctx, const struct admin_query *query, struct admin_re
                                       "has-password", conf_own_password(directory, &facts) != NULL,
                                       "password", password, "remark", remark));
     buf_free(&sheet);
+    json_decref(facts.partner_hosts);
     json_decref(files);
 }

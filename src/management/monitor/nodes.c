@@ -127,12 +127,11 @@ static json_t *this_node(const struct control *c)
 }
 
 /* Returns the state of another node as we see it, or NULL if the state that it has published itself
- * is to be shown. A dead node was stopped on purpose if its row says "draining", and has failed
- * otherwise. */
+ * is to be shown. */
 static const char *seen_state(const struct control *c, const struct cluster_node *n)
 {
     if (n->dead)
-        return mta_node_state_of(n->flags) == MTA_NODE_DRAINING ? "stopped" : "gone";
+        return mta_node_has_stopped_in_order(n->flags) ? "stopped" : "gone";
     if (mta_node_state(c->p.mta) >= MTA_NODE_FROZEN)
         return "unknown";
     return !n->figures.len ? "starting" : cluster_node_is_silent(c, n) ? "silent" : NULL;
@@ -296,6 +295,61 @@ void control_resume_node(void *ctx, const struct admin_query *query, struct admi
     drain(ctx, query, false, reply);
 }
 
+void control_claim_address(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    static const char *const reasons[] = {
+        [CLAIM_HELD] = "this node has the address",
+        [CLAIM_FREE] = "no other node is keeping the address",
+        [CLAIM_NOT_READY] = "this node is not ready",
+        [CLAIM_RELEASED] = "this node is returning the address to its owner",
+        [CLAIM_ELSEWHERE] = "another node has the address, or is taking it",
+        [CLAIM_TOO_MANY] = "there are too many virtual addresses",
+    };
+    struct control *c = ctx;
+    const char *text = admin_query_text(query, "address");
+    const char *owner = admin_query_text(query, "owner");
+    enum connector_claim claim;
+    struct io_addr address;
+    json_t *faults;
+
+    if (io_addr_parse(text, 0, &address) != X4_OK) {
+        admin_reply_error(reply, X4_EINVAL, "'%s' is not an IP address", text);
+        return;
+    }
+    faults = control_faults(c);
+    claim = connectors_claim_address(c->p.connectors, &address, strcmp(owner, c->p.node) == 0,
+                                     !control_why_not_ready(c->p.mta) && why_broken(c, faults));
+    json_decref(faults);
+    admin_reply_json(reply,
+                     json_pack("{s:s, s:b, s:s}", "node", c->p.node, "claims",
+                               claim == CLAIM_HELD || claim == CLAIM_FREE, "why", reasons[claim]));
+}
+
+static bool is_list_of_host_names(const json_t *hosts)
+{
+    enum { HOSTS_MAX = 32, HOST_NAME_LENGTH = 255 };
+
+    if (!json_is_array(hosts) || json_array_size(hosts) > HOSTS_MAX)
+        return false;
+    JSON_FOR(host, hosts) {
+        if (json_string_length(host) == 0 || json_string_length(host) > HOST_NAME_LENGTH)
+            return false;
+    }
+    return true;
+}
+
+void control_missing_hosts(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    json_t *hosts = json_object_get(query->body, "hosts");
+
+    if (!is_list_of_host_names(hosts)) {
+        admin_reply_error(reply, X4_EINVAL, "hosts must be a list of at most 32 host names");
+        return;
+    }
+    failures_set_missing(ctx, hosts);
+    admin_reply_json(reply, json_pack("{s:O}", "hosts", hosts));
+}
+
 /* Checks that the named node is known and is not running. Returns false after an error reply. */
 static bool has_ended(const struct control *c, const char *name, struct admin_reply *reply)
 {
@@ -338,5 +392,6 @@ void control_forget_node(void *ctx, const struct admin_query *query, struct admi
      * this notification makes it do so. */
     store_notify(txn, STORE_NOTIFY_MISSED, 0, 0);
     log_command(c, name, "leave the list", reply);
+    failures_forget_crash(ctx, name);
     task_commit(t, &txn, NULL);
 }

@@ -38,6 +38,10 @@ int mta_node_set_addresses(struct mta *mta, struct slice addresses);
 
 /* Converts the flags of a node's row to a state. A starting node counts as frozen. */
 enum mta_node_state mta_node_state_of(int flags);
+/* Returns true if these flags of a dead node show that it was stopped or drained on purpose. */
+bool mta_node_has_stopped_in_order(int flags);
+/* Returns true if a node that started before this one is running under the same name. */
+bool mta_node_has_namesake(const struct mta *mta);
 /* Returns how long another node's heartbeat has not advanced. */
 int64_t mta_node_silence_ms(const struct mta *mta, int64_t epoch);
 /* Returns true if every node that has not been declared dead is known to have been alive at this

@@ -70,7 +70,8 @@ struct mta_cluster {
     int64_t newest_epoch; /* highest epoch seen in any poll */
     /* our own flags at the last poll, which is the state that other nodes see */
     int flags_seen;
-    bool taking; /* a commit that declares a node dead is in progress */
+    bool has_namesake; /* see mta_node_has_namesake() */
+    bool taking;       /* a commit that declares a node dead is in progress */
 
     /* Published state (published_state.c) and queue placement (placement.c). */
     struct buf addresses, json;

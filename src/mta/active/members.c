@@ -71,6 +71,11 @@ bool mta_all_nodes_lived_at(const struct mta *mta, int64_t time)
     return true;
 }
 
+bool mta_node_has_namesake(const struct mta *mta)
+{
+    return mta->cluster->has_namesake;
+}
+
 static void count_silence_from(struct mta_member *m, int64_t time)
 {
     if (m->still_since < time)
@@ -204,6 +209,19 @@ static struct mta_member watch(const struct mta *mta, const struct store_node *n
     return m;
 }
 
+/* After a crash our own previous row is not dead yet, but its heartbeat does not advance. */
+static bool finds_namesake(const struct mta *mta, const struct store_poll *poll,
+                           const struct store_node *own)
+{
+    for (const struct store_node *node = poll->nodes; own && node < own; node++) {
+        const struct mta_member *m = mta_member(mta, node->epoch);
+
+        if (m && m->lived_at && slice_eq(node->name, own->name))
+            return true;
+    }
+    return false;
+}
+
 int mta_members_review(struct mta *mta, const struct store_poll *poll, bool is_continuous)
 {
     struct mta_cluster *c = mta->cluster;
@@ -234,6 +252,7 @@ int mta_members_review(struct mta *mta, const struct store_poll *poll, bool is_c
     c->members = members;
     c->member_count = count;
     c->newest_epoch = newest;
+    c->has_namesake = finds_namesake(mta, poll, own);
     /* A node that was started for an inquiry sends nothing, so it leaves the queues to any node
      * that joins later. */
     if (mta->inquiry && !mta->node.is_draining && newest > c->epoch)

@@ -191,9 +191,12 @@ void mta_placement_wanted(struct mta *mta, struct mta_queue *q, int64_t by)
 /* ---- at each poll ---------------------------------------------------------------------------- */
 
 /* Only a queue that passes this test is moved to even out the load. Moving any other would lose its
- * retry timer, or be undone by the peer's next call. */
-static bool is_easy_to_move(const struct mta_queue *q)
+ * retry timer, or be undone by the peer's next call. The upkeep stays too, because a node that has
+ * just started does not know of the recent crashes that it would have to report. */
+static bool is_easy_to_move(const struct mta *mta, const struct mta_queue *q)
 {
+    if (q == mta->cluster->upkeep)
+        return false;
     return mta_queue_is_loaded(q) && associations_of(q) == MTA_NO_ASSOCIATION &&
            list_empty(&q->taken) && !q->open_retry && mta_queue_activation(q) != MTA_WHEN_CALLED;
 }
@@ -218,7 +221,7 @@ static void review(struct mta *mta, struct mta_queue *q, struct mta_member *self
             mta_queue_activation(q) != MTA_WHEN_CALLED)
             leave(mta, q, best);
     } else if (self->queues > best->queues + 1 && c->answered_at >= c->balance_at &&
-               is_easy_to_move(q)) {
+               is_easy_to_move(mta, q)) {
         c->balance_at = c->answered_at + BALANCE_MS;
         leave(mta, q, best);
     }

@@ -24,6 +24,11 @@ enum mta_node_state mta_node_state_of(int flags)
                                                  : MTA_NODE_FROZEN;
 }
 
+bool mta_node_has_stopped_in_order(int flags)
+{
+    return mta_node_state_of(flags) == MTA_NODE_DRAINING;
+}
+
 void mta_node_set_directory(struct mta *mta, int64_t version)
 {
     mta->node.directory = version;

@@ -135,12 +135,17 @@ void mta_flow_inherit(struct mta *mta, struct mta_flow *successor, const struct 
     note_change(mta, successor, true);
 }
 
+void mta_flow_set_caller(struct mta *mta, struct mta_flow *f, const struct io_addr *caller)
+{
+    if (!f || mta_flow_is_known_client(f, caller))
+        return;
+    io_addr_print(caller, false, f->caller);
+    note_change(mta, f, true);
+}
+
 void mta_flow_bound(struct mta *mta, struct mta_flow *f, const struct io_addr *caller)
 {
-    if (f && !mta_flow_is_known_client(f, caller)) {
-        io_addr_print(caller, false, f->caller);
-        note_change(mta, f, true);
-    }
+    mta_flow_set_caller(mta, f, caller);
     mta_flow_succeeded(mta, f, MTA_STAGE_BIND);
 }
 

@@ -22,6 +22,9 @@ enum mta_way {
     /* These fail while most mail from a partner bounces, or most mail to a partner or mailbox. */
     MTA_WAY_BOUNCES_IN,
     MTA_WAY_BOUNCES_OUT,
+    /* Never fails. `caller` is our own source address, from which the partner last accepted a bind.
+     * It has a flow of its own so that another node's failure cannot overwrite it. */
+    MTA_WAY_SOURCE,
     MTA_WAYS
 };
 
@@ -40,7 +43,7 @@ struct mta_flow {
     struct flow flow;
     enum mta_stage stage;      /* stage of the last failure */
     int64_t failed_transfers;  /* number of failures at MTA_STAGE_TRANSFER */
-    char caller[IO_ADDR_TEXT]; /* the address, without a port, of the last bind that we accepted */
+    char caller[IO_ADDR_TEXT]; /* the source address, without a port, of the last accepted bind */
     int64_t changed_ms;
     int64_t saved_ms;
     bool is_unsaved;
@@ -77,6 +80,7 @@ bool mta_flow_may_be_scanned(const struct mta_flow *flow);
 void mta_flow_clear_failures(struct mta *mta, struct mta_flow *flow);
 /* Copies a flow to the new name of its object. */
 void mta_flow_inherit(struct mta *mta, struct mta_flow *successor, const struct mta_flow *flow);
+void mta_flow_set_caller(struct mta *mta, struct mta_flow *flow, const struct io_addr *caller);
 /* Records a successful inbound bind, and remembers the client's address as known. */
 void mta_flow_bound(struct mta *mta, struct mta_flow *flow, const struct io_addr *caller);
 bool mta_flow_is_known_client(const struct mta_flow *flow, const struct io_addr *caller);

@@ -123,6 +123,7 @@ static int make_parts(struct daemon *d)
         .store_path = d->storage.name,
         .started_ms = wall(d),
         .trace_directory = choose_trace_directory(d),
+        .crashed_node = d->follows_crash ? d->crashed_node : NULL,
     };
     int error = mta_new(&mta, &d->mta);
 
@@ -328,6 +329,8 @@ static int start(struct daemon *d)
     struct directory *directory = NULL;
     int error = daemon_blame_configuration(check_socket(d));
 
+    if (d->storage.engine == &engine_sqlite && !d->inquiry)
+        d->follows_crash = lock_was_abandoned(d->storage.name, d->crashed_node);
     if (!error)
         error = daemon_blame_configuration(storage_open(d));
     if (!error)

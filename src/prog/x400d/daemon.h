@@ -9,6 +9,7 @@
 #include "prog/x400d/notifier.h"
 #include "prog/x400d/storage.h"
 #include "prog/x400d/watched_paths.h"
+#include "store/disk/lock.h"
 
 #include <sys/types.h>
 
@@ -34,6 +35,8 @@ struct daemon {
     struct notifier notifiers[NOTIFY_CHANNELS];
     struct io_timer *admin_timer;
     struct io_timer *memory_timer;
+    bool follows_crash; /* The last x400d on this SQLite store did not stop in order. */
+    char crashed_node[LOCK_TEXT];
     bool inquiry;  /* see struct mta_params */
     bool seeded;   /* the configuration comes from the site file, and is not in the store yet */
     bool impaired; /* preflight_run(): it would start, but a certificate file cannot be used */

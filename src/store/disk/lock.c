@@ -10,6 +10,7 @@
 #include <time.h>
 
 enum { HOLDER_TEXT = 200 };
+#define AFTER_NAME ", process "
 
 /* "mta1, process 1234, since 2026-11-22T16:54:00Z" */
 static struct slice describe(const struct lock *lock, const struct lock_owner *owner,
@@ -21,7 +22,7 @@ static struct slice describe(const struct lock *lock, const struct lock_owner *o
 
     if (gmtime_r(&seconds, &tm))
         strftime(when, sizeof(when), "%Y-%m-%dT%H:%M:%SZ", &tm);
-    snprintf(text, HOLDER_TEXT, "%.*s, process %ld, since %s\n", HOLDER_TEXT / 2,
+    snprintf(text, HOLDER_TEXT, "%.*s" AFTER_NAME "%ld, since %s\n", HOLDER_TEXT / 2,
              owner->name ? owner->name : "?", lock->files->process(lock->files->ctx), when);
     return slice_str(text);
 }
@@ -89,25 +90,50 @@ void lock_release(struct lock *lock)
 {
     if (lock->file < 0)
         return;
-    /* A name in a free lock would mislead, but the lock is free even if this fails. */
-    (void)lock->files->truncate(lock->files->ctx, lock->file, 0);
+    /* A name in a free lock would be taken for a crash, but the lock is free even if this fails. */
+    if (lock->files->truncate(lock->files->ctx, lock->file, 0) >= 0)
+        (void)lock->files->sync(lock->files->ctx, lock->file);
     let_go(lock);
 }
 
-bool lock_is_held(const char *directory, char *holder)
+enum lock_state { LOCK_FREE, LOCK_HELD, LOCK_ABANDONED };
+
+/* Sets holder unless the lock is free. */
+static enum lock_state inspect(const char *directory, char *holder)
 {
     struct flock wanted = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
     struct lock lock = {.files = &files_system};
+    enum lock_state state = LOCK_FREE;
     char path[PATH_MAX];
-    bool held;
+    char first;
 
     snprintf(path, sizeof(path), "%s/lock", directory);
     lock.file = lock.files->open(lock.files->ctx, path, false);
     if (lock.file < 0)
-        return false;
-    held = fcntl(lock.file, F_OFD_GETLK, &wanted) == 0 && wanted.l_type != F_UNLCK;
-    if (held)
+        return LOCK_FREE;
+    if (fcntl(lock.file, F_OFD_GETLK, &wanted) == 0 && wanted.l_type != F_UNLCK)
+        state = LOCK_HELD;
+    else if (lock.files->read(lock.files->ctx, lock.file, &first, 1, 0) == 1)
+        state = LOCK_ABANDONED;
+    if (state != LOCK_FREE)
         read_holder(&lock, holder);
     let_go(&lock);
-    return held;
+    return state;
+}
+
+bool lock_is_held(const char *directory, char *holder)
+{
+    return inspect(directory, holder) == LOCK_HELD;
+}
+
+bool lock_was_abandoned(const char *directory, char *owner)
+{
+    char *end;
+
+    if (inspect(directory, owner) != LOCK_ABANDONED)
+        return false;
+    end = strstr(owner, AFTER_NAME);
+    if (end)
+        *end = '\0';
+    return true;
 }

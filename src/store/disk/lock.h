@@ -28,3 +28,6 @@ void lock_release(struct lock *lock);
 /* Does a process hold the lock of a real directory? Only looks, so a start at the same moment gets
  * it. holder (LOCK_TEXT octets) says who has it. */
 bool lock_is_held(const char *directory, char *holder);
+/* Returns true if the last holder ended without releasing the lock, as in a crash or a power
+ * failure. owner (LOCK_TEXT octets) gets its name. */
+bool lock_was_abandoned(const char *directory, char *owner);

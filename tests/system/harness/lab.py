@@ -78,6 +78,8 @@ class Lab(contextlib.ExitStack):
         caller = (self.caller, {'max-associations': 100})
         ours = site(self.place, [peer1, (peer2, {'local-address': self.addresses[-1]}), caller, self.sink],
                     stack={'local-addresses': self.addresses, 'freebind': True})
+        for neighbour in peer1, self.caller, self.sink:  # Any node may connect to these.
+            ours['objects'][self.place.connector(neighbour)]['local-address'] = None
         self.nodes = [Host(self, name, self.place, ours) for name in self.names]
         self.peers = [Host(self, peer.name, peer,
                            site(peer, [(self.place, {'remote-hosts': known}), caller], **PEERS))

@@ -292,6 +292,8 @@ static void ask_about_nodes(void)
 {
     ask("DELETE /v1/node?node=ex7", NULL, 404);
     ask("POST /v1/notifications/test", NULL, 409);
+    post("/v1/node/claim?address=192.0.2.11&owner=ex0", NULL);
+    post("/v1/node/missing", "{\"hosts\": []}");
     post("/v1/node/drain", NULL);
     post("/v1/node/resume", NULL);
 }

@@ -16,6 +16,13 @@ CALL(POST, "/v1/node/drain", OPERATE, NONE, JSON, drain_node, AT(NAMED_NODE, fir
      "Drain a node: refuse connections, close associations and move its queues", PARAMS(WHICH_NODE))
 CALL(POST, "/v1/node/resume", OPERATE, NONE, JSON, resume_node, AT(NAMED_NODE, first, ALWAYS),
      "Return a drained node to service", PARAMS(WHICH_NODE))
+CALL(POST, "/v1/node/claim", OPERATE, NONE, JSON, claim_address, HERE(ALWAYS),
+     "Decide whether this node should have a virtual address now",
+     PARAMS({"address", "string", "the virtual IP address", .need = API_REQUIRED},
+            {"owner", "string", "name of the node that normally has the address",
+             .need = API_REQUIRED}))
+CALL(POST, "/v1/node/missing", OPERATE, JSON, JSON, missing_hosts, HERE(ALWAYS),
+     "Used by the resource agent: report the hosts that an active/passive cluster lacks")
 CALL(DELETE, "/v1/node", OPERATE, NONE, JSON, forget_node, HERE(STORE),
      "Remove a failed or stopped node from the node list", PARAMS({"node", "string", "node name"}))
 CALL(GET, "/v1/attention", VIEW, NONE, JSON, attention, AT(AVAILABLE_NODES, attention, ALWAYS),

@@ -11,10 +11,12 @@
 struct run {
     struct builder b;
     char *base; /* NULL: none */
-                /* The snapshot whose gateways map Internet addresses; see directory_apply(). */
-    const struct directory *mapping;
+    /* The result of the first run, or NULL during that run; see directory_apply(). */
+    const struct directory *first_result;
     bool *has_addresses_to_map;
-    json_t *draft; /* gets the normal forms, so that no object is in memory twice; or NULL */
+    /* Gets the normal forms, so that no object is in memory twice; or NULL. Connectors are few, and
+     * remain as written for the second run. */
+    json_t *draft;
     enum directory_mode mode;
 };
 
@@ -107,12 +109,12 @@ static json_t *normal_object(struct run *run, const struct conf_spot *spot,
 {
     json_t *mapped = run->b.is_loading
                          ? json_incref(object)
-                         : conf_map_parties(run->b.from, run->mapping, spot, class_, object);
+                         : conf_map_parties(run->b.from, run->first_result, spot, class_, object);
     json_t *json = mapped ? conf_normal_object(spot, class_, mapped, old, run->base) : NULL;
 
     if (mapped != object)
         *run->has_addresses_to_map = true;
-    else if (run->draft && json && !spot->errors->count)
+    else if (run->draft && json && !spot->errors->count && class_->id != CONF_CONNECTOR)
         json_object_iter_set(run->draft, json_object_iter_at(run->draft, spot->dn), json);
     json_decref(mapped);
     return json;
@@ -158,11 +160,30 @@ static bool inherits_public_source(const struct run *run, const json_t *stack,
 }
 
 /* Normalizing again puts the attribute in its place, so exports have a stable order. */
-static void add_public_source(const struct conf_spot *spot, json_t **stack)
+static void add_attribute(const struct conf_spot *spot, const struct conf_class *class_,
+                          json_t **object, const char *name, const char *value)
 {
-    if (json_object_set_new(*stack, "connect-from", json_string("public-address")) == 0)
-        x4_json_replace(stack,
-                        conf_normal_object(spot, conf_class(CONF_STACK), *stack, *stack, NULL));
+    if (value && json_object_set_new(*object, name, json_string(value)) == 0)
+        x4_json_replace(object, conf_normal_object(spot, class_, *object, *object, NULL));
+}
+
+/* Stores the values that new objects get, but that are not the defaults of existing objects.
+ * `given` is the object as written, in which a local-address of null declines the default. */
+static void add_values_for_new_objects(const struct run *run, const struct conf_spot *spot,
+                                       const struct conf_class *class_, const json_t *given,
+                                       json_t **object)
+{
+    const struct conf_object *old = directory_find(run->b.from, spot->dn);
+
+    if (class_ == conf_class(CONF_STACK) && inherits_public_source(run, *object, old))
+        add_attribute(spot, class_, object, "connect-from", "public-address");
+    if (class_ != conf_class(CONF_CONNECTOR))
+        return;
+    keep_order_in_amhs(*object, old);
+    if (run->first_result && !json_object_get(given, "local-address"))
+        add_attribute(
+            spot, class_, object, "local-address",
+            conf_default_local_address(run->b.from, run->first_result, spot->dn, run->mode));
 }
 
 static void put_object(struct run *run, const struct conf_spot *spot, json_t *object)
@@ -195,10 +216,8 @@ static void put_object(struct run *run, const struct conf_spot *spot, json_t *ob
         return;
     }
     json = normal_object(run, spot, class_, object, old && !known ? old->json : known);
-    if (!known && class_ == conf_class(CONF_CONNECTOR))
-        keep_order_in_amhs(json, old);
-    if (!known && class_ == conf_class(CONF_STACK) && inherits_public_source(run, json, old))
-        add_public_source(spot, &json);
+    if (!known)
+        add_values_for_new_objects(run, spot, class_, object, &json);
     if (old && json_equal(old->json, json) &&
         (!known || old->revision == revision)) { /* nothing changes */
         add_entry(&run->b, conf_entry_of(old), BUILT_SAME, spot->where);
@@ -297,9 +316,18 @@ static int apply(struct run run, const struct conf_document *document, struct di
     return b->failed ? X4_ENOMEM : X4_ECONFIG;
 }
 
-/* A document may have Internet or AFTN addresses as members or deputies, and also what maps
- * them. So it is first applied without those addresses, and then again with the gateways of that
- * result. */
+static bool lacks_local_addresses(const struct run *run, const struct directory *after)
+{
+    for (const struct conf_object *o = NULL; (o = directory_next(after, CONF_CONNECTOR, o));) {
+        if (conf_default_local_address(run->b.from, after, o->dn, run->mode))
+            return true;
+    }
+    return false;
+}
+
+/* Some values depend on other objects of the same document: Internet and AFTN addresses are mapped
+ * by its gateways, and a new connector's local-address comes from its stack. Such a document is
+ * first applied without those values, and then again with the help of that result. */
 int directory_apply(const struct directory *from, const struct conf_document *document,
                     enum directory_mode mode, struct directory **out, struct conf_errors *errors)
 {
@@ -312,9 +340,9 @@ int directory_apply(const struct directory *from, const struct conf_document *do
     struct directory *without;
     int result = apply(run, document, out);
 
-    if (result != X4_OK || !again)
+    if (result != X4_OK || (!again && !lacks_local_addresses(&run, *out)))
         return result;
-    run.mapping = without = *out;
+    run.first_result = without = *out;
     result = apply(run, document, out);
     directory_unref(&without);
     return result;

@@ -130,17 +130,40 @@ json_t *conf_public_hosts(const struct directory *directory, const struct conf_o
     return hosts;
 }
 
-/* Completes the list of public hosts. Returns false if the list was empty, in which case the local
- * host name is used. */
-static bool list_hosts(const struct conf_own_facts *f, json_t *hosts)
+/* Fills in the hosts of the details. Returns false if the local host name had to stand in for a
+ * public host. */
+static bool list_hosts(const struct directory *directory, const struct conf_own_facts *f,
+                       json_t *hosts)
 {
-    const bool is_known = json_array_size(hosts) > 0;
+    const bool needs_public_hosts = !x4_json_flag(f->partner_hosts, "suffices");
+    bool lacks_public_host;
 
-    if (!is_known)
+    if (needs_public_hosts) {
+        json_t *public_hosts = conf_public_hosts(directory, f->stack);
+
+        json_array_extend(hosts, public_hosts);
+        json_decref(public_hosts);
+    }
+    lacks_public_host = needs_public_hosts && json_array_size(hosts) == 0;
+    if (lacks_public_host)
         add_host(hosts, f->host_name);
-    if (f->connector && !conf_bool(f->stack, "behind-nat"))
+    JSON_FOR(host, json_object_get(f->partner_hosts, "hosts"))
+        add_host(hosts, json_string_value(host));
+    /* The connector may belong to another server, and then only its configuration is known. */
+    if (f->connector && !f->partner_hosts && !conf_bool(f->stack, "behind-nat"))
         add_host(hosts, conf_str(f->connector, "local-address"));
-    return is_known;
+    return !lacks_public_host;
+}
+
+/* This is a comment, because released versions reject connection details with unknown keys. */
+static void print_note(struct buf *out, const char *text, const json_t *hosts)
+{
+    if (json_array_size(hosts) == 0)
+        return;
+    buf_printf(out, "# Note: %s", text);
+    JSON_FOR_AT(i, host, hosts)
+        buf_printf(out, "%s %s", i ? "," : "", json_string_value(host));
+    buf_printf(out, ".\n");
 }
 
 /* A peer expects the MTA name in a certificate unless it is told another, so that one is best. */
@@ -193,11 +216,10 @@ bool conf_partner_sheet_print(const struct directory *directory, const struct co
 {
     const char *name = overridden(directory, f, "local-mta-name", "mta-name");
     json_t *domain = conf_domain_text(own_domain(directory, f->stack));
-    json_t *facts =
-        json_pack("{s:s, s:b, s:O, s:[O], s:o}", "mta-name", name, "password",
-                  conf_own_password(directory, f) != NULL, "domain", domain, "address-spaces",
-                  domain, "hosts", conf_public_hosts(directory, f->stack));
-    const bool knows_hosts = list_hosts(f, json_object_get(facts, "hosts"));
+    json_t *facts = json_pack("{s:s, s:b, s:O, s:[O], s:[]}", "mta-name", name, "password",
+                              conf_own_password(directory, f) != NULL, "domain", domain,
+                              "address-spaces", domain, "hosts");
+    const bool knows_hosts = list_hosts(directory, f, json_object_get(facts, "hosts"));
     struct conf_naming naming;
 
     conf_naming_init(&naming, directory, f->stack->dn, NULL);
@@ -214,9 +236,11 @@ bool conf_partner_sheet_print(const struct directory *directory, const struct co
     for (size_t i = 0; i < KEYS; i++)
         if (json_object_get(facts, keys[i].name))
             print_key(&keys[i], json_object_get(facts, keys[i].name), out);
-    if (f->other_source)
-        buf_printf(out, "# Note: we currently connect from %s, which is not listed in hosts.\n",
-                   f->other_source);
+    if (x4_json_flag(f->partner_hosts, "suffices"))
+        print_note(out, "we also accept connections at",
+                   json_object_get(f->partner_hosts, "others"));
+    else
+        print_note(out, "we currently connect from", json_object_get(f->partner_hosts, "sources"));
     if (!facts)
         buf_fail(out, X4_ENOMEM);
     json_decref(facts);

@@ -14,7 +14,12 @@ struct conf_own_facts {
     const char *host_name;               /* the local host name */
     int port;                            /* the port on which the stack listens */
     const char *certificate_names;       /* separated by ", "; NULL if there are none */
-    const char *other_source;            /* our source address if not among the hosts, or NULL */
+    /* NULL if the connector's source addresses are unknown. Otherwise it has these members:
+     *   sources   the addresses from which we can connect to the partner
+     *   hosts     the same, with a public host in place of the addresses that it stands for
+     *   others    the remaining public hosts
+     *   suffices  true if the partner can also connect to all sources */
+    json_t *partner_hosts;
 };
 
 /* Returns the stack that provides the server's public name: the first P1 stack with public-hosts,

@@ -24,6 +24,12 @@ json_t *conf_map_parties(const struct directory *before, const struct directory 
                          const struct conf_spot *spot, const struct conf_class *class_,
                          json_t *object);
 
+/* Returns the local-address that a change gives to the connector `dn`, or NULL. `after` is the
+ * result of the change without such addresses. */
+const char *conf_default_local_address(const struct directory *before,
+                                       const struct directory *after, const char *dn,
+                                       enum directory_mode mode);
+
 /* The objects of a document, from which a snapshot is made. */
 struct builder {
     const struct directory *from;

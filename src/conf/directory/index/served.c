@@ -26,6 +26,18 @@ const struct conf_object *conf_next_served(const struct directory *directory,
     return directory_next_of(directory, CONF_MARK_SERVED, after);
 }
 
+const struct conf_object *conf_gateway_behind(const struct directory *directory,
+                                              const struct conf_object *connector)
+{
+    const unsigned classes = 1u << CONF_GATEWAY | CONF_AIR_GATEWAY_CLASSES;
+
+    for (const struct conf_object *o = NULL; (o = directory_next_of(directory, classes, o));) {
+        if (directory_follow(directory, o, "connector") == connector)
+            return o;
+    }
+    return NULL;
+}
+
 static bool connects_to(const struct conf_object *connector, const char *mta_name)
 {
     return slice_eq_nocase(slice_str(x4_json_text(connector->json, "remote-mta-name")),

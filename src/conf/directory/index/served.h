@@ -27,6 +27,9 @@ static inline bool conf_is_gateway(const struct conf_class *class_)
  * position, and serves stations that are known by their AFTN addresses. */
 enum { CONF_AIR_GATEWAY_CLASSES = 1u << CONF_AFTN_GATEWAY | 1u << CONF_SWIM_GATEWAY };
 
+/* Returns the gateway to which the connector leads, or NULL. */
+const struct conf_object *conf_gateway_behind(const struct directory *directory,
+                                              const struct conf_object *connector);
 /* Returns true if this server reaches the gateway only through another MTA in the configuration. */
 bool conf_gateway_is_elsewhere(const struct directory *directory, const struct conf_object *gateway,
                                const struct conf_object *server);

@@ -231,6 +231,8 @@ int64_t user_bind_continue(struct user_connection *c)
         binding_refuse(
             c, USER_UNAVAILABLE,
             arena_printf(&b->arena, "state of this node: %s", mta_node_state_name(node)));
+    if (b->step < BINDING_REFUSING && virtual_address_is_released(all, &c->local))
+        binding_refuse(c, USER_UNAVAILABLE, "the address is moving to another node");
     if (b->step < BINDING_REFUSING && connectors_now(all) >= give_up_at)
         binding_refuse(c, USER_UNAVAILABLE, "the bind could not be verified within open-timeout");
     for (enum binding_step taken = BINDING_ACCEPTED; taken != b->step && steps[b->step];) {

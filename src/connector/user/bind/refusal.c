@@ -101,6 +101,8 @@ static void record_bind_failure(const struct user_connection *c, const char *why
     /* A node that is not ready has its own alert. */
     if (a->all->draining || mta_node_state(a->mta) != MTA_NODE_READY)
         return;
+    if (virtual_address_is_released(a->all, &c->local))
+        return;
     in = mta_flow_of(a->mta, a->mailbox->dn, MTA_WAY_IN);
     if (c->binding->fits || mta_flow_is_known_client(in, &c->peer))
         mta_flow_failed(a->mta, in, MTA_STAGE_BIND, why);

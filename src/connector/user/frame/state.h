@@ -81,7 +81,7 @@ struct user_connection {
     unsigned references;
     const struct connector_stack *stack; /* invalid once the connection has ended */
     struct guard_ticket ticket;
-    struct io_addr peer;
+    struct io_addr peer, local;
     char local_text[IO_ADDR_TEXT];
 
     struct binding *binding; /* the bind in progress or rejected; NULL once accepted */

@@ -251,14 +251,14 @@ static int answer(struct x400_assoc *a, enum p1_credentials kind, bool roomy)
 
 static void tell_busy(const struct x400_assoc *a, const struct x400_connector *c, int error)
 {
+    const char *state = error == X4_ESTATE ? x400_why_binds_are_refused(a) : NULL;
+
     if (error == X4_EBUSY)
         tell_limit(c);
     else
         LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_NODE_BUSY, EV_STR("peer", a->peer_text),
                   EV_STR("connector", c->base.dn),
-                  EV_STR("detail", error == X4_ESTATE
-                                       ? mta_node_state_name(mta_node_state(a->x->mta))
-                                       : x4_strerror(error)));
+                  EV_STR("detail", state ? state : x4_strerror(error)));
 }
 
 static void refuse_proof(struct x400_assoc *a, const struct p1_bind *bind,
@@ -283,8 +283,10 @@ void x400_answer_bind(struct x400_assoc *a, const struct x400_caller *caller, in
         return;
     }
     if (error) {
+        const bool is_intended = error == X4_EBUSY || x400_why_binds_are_refused(a);
+
         tell_busy(a, c, error);
-        refuse_bind(a, NULL, P1_BIND_BUSY, error == X4_EBUSY ? NULL : x4_strerror(error));
+        refuse_bind(a, NULL, P1_BIND_BUSY, is_intended ? NULL : x4_strerror(error));
         return;
     }
     stack_choose_checkpoint(a->stack, c->profile.checkpoint_kib);
@@ -319,7 +321,7 @@ static void admit(struct x400_assoc *a, struct x400_connector *c, const struct x
                         ? "the peer requested two-way alternate mode, which is not allowed"
                     : incoming(c) ? NULL
                                   : "the server has reached its max-associations limit");
-    else if (mta_node_state(a->x->mta) != MTA_NODE_READY)
+    else if (x400_why_binds_are_refused(a))
         x400_answer_bind(a, caller, X4_ESTATE);
     else if (!mta_node_ops(a->x->mta)->settles_in_store)
         x400_answer_bind(a, caller, X4_OK);

@@ -110,6 +110,8 @@ void x400_connector_opened(struct x400_connector *c, struct x400_assoc *a)
     c->hinted = c->hinted && c->breaks;
     *c->last_error = '\0';
     x4_json_replace(&c->failure, NULL);
+    if (a->initiator)
+        mta_flow_set_caller(c->x->mta, &c->base.queue->flows[MTA_WAY_SOURCE], &a->source.address);
     mta_flow_succeeded(c->x->mta, &c->base.queue->flows[MTA_WAY_OUT], MTA_STAGE_BIND);
     mta_queue_end_open_retry(c->base.queue);
     if (c->base.queue->wanted)

@@ -83,9 +83,17 @@ unsigned x400_call_expected(struct x400 *x, const struct io_addr *remote);
 
 /* ---- source_address.c ------------------------------------------------------------------------ */
 
-/* The connector's local-address, else the stack's address of that family, else NULL. */
-const struct io_addr *x400_configured_source(const struct x400 *x, const struct x400_profile *p,
-                                             const struct io_addr *remote);
+/* Sets *out to the connector's local-address, or else to the stack's local-addresses. Returns their
+ * number. */
+unsigned x400_configured_sources(const struct x400 *x, const struct x400_profile *p,
+                                 const struct io_addr **out);
+/* Returns true if this node of a cluster has one of those addresses, and is keeping it. */
+bool x400_node_has_address(const struct x400 *x, const struct io_addr *address);
+/* Removes local-address from the profile of a draft, and returns true, if this node of a cluster
+ * lacks that address. A draft has no queue that would lead its test to the right node. */
+bool x400_drop_absent_source(struct x400 *x, struct x400_profile *p);
+/* Reads the source addresses that the kernels of all nodes choose. */
+void x400_read_kernel_sources(struct x400 *x, const struct store_poll *poll);
 /* Determines which of the configured source addresses this node has now, and notifies the other
  * nodes. */
 void x400_sources_update(struct x400 *x);
@@ -108,6 +116,8 @@ struct x400_public_hosts {
  * addresses apply only to a loopback peer, and other addresses only to other peers. */
 void x400_public_hosts(struct x400 *x, const struct x400_profile *p, const struct io_addr *remote,
                        struct x400_public_hosts *out);
+/* Adds the addresses of one public host, which may be a name. */
+void x400_add_public_host(struct x400 *x, const char *host, struct x400_public_hosts *hosts);
 bool x400_is_public(const struct x400_public_hosts *hosts, const struct io_addr *address);
 /* Returns true if a connection should wait until our own host name is resolved. Call again after
  * X400_PUBLIC_HOSTS_POLL_MS. The wait times out after a few seconds. */
@@ -117,10 +127,6 @@ enum { X400_PUBLIC_HOSTS_POLL_MS = 20 };
 
 /* ---- public_source.c ------------------------------------------------------------------------- */
 
-/* Chooses the source address of a connection: the connector's local-address, else the public
- * address if the stack prefers it, else one of the stack's local-addresses, else none. */
-struct x400_source x400_choose_source(struct x400 *x, const struct x400_profile *p,
-                                      const struct io_addr *remote);
 /* Finds a public address that this host has, on the network that leads to remote. */
 bool x400_find_public_source(struct x400 *x, const struct x400_public_hosts *hosts,
                              const struct io_addr *remote, struct io_addr *out);
@@ -130,15 +136,38 @@ bool x400_lacks_public_source(struct x400_connector *c);
 /* The callback of x400.own_addresses.timer, which it restarts while any connector needs it. */
 void x400_watch_public_source(void *state);
 
+/* ---- source_choice.c ------------------------------------------------------------------------- */
+
+/* Chooses the source address of a connection: the connector's local-address, else the public
+ * address if the stack prefers it, else one of the stack's local-addresses, else the kernel's
+ * choice. */
+void x400_choose_source(struct x400 *x, const struct x400_profile *p, const struct io_addr *remote,
+                        struct x400_sources *out);
+/* Returns only the member `next` of that choice. */
+struct x400_source x400_next_source(struct x400 *x, const struct x400_profile *p,
+                                    const struct io_addr *remote);
+/* Sets out->possible to the choices of all nodes, for all addresses of the partner. */
+void x400_list_sources(struct x400_connector *c, struct x400_sources *out);
+bool x400_is_source(const struct x400_sources *sources, const struct io_addr *address);
+void x400_note_kernel_source(struct x400 *x, const struct io_addr *address);
+
+/* ---- connection_details.c -------------------------------------------------------------------- */
+
+/* Implements connectors_partner_hosts(). */
+json_t *x400_partner_hosts(struct connector *base);
+
 /* ---- source_check.c -------------------------------------------------------------------------- */
 
-/* Returns true, and fills *out, if source is certainly not an address that we advertise. */
+/* Returns false if the connector's schedule leaves all connecting to the partner. */
+bool x400_connects_itself(const struct x400_profile *p);
+/* Returns true, and fills *out, if the partner may not know the source address of a connection: it
+ * last accepted another one, or the address is certainly not one that we advertise. */
 bool x400_find_source_mismatch(struct x400 *x, const struct x400_profile *p,
                                const struct io_addr *source, const struct io_addr *remote,
                                struct x400_source_mismatch *out);
-/* Checks the source address of the connector's next connection. Returns NULL if there is no
- * mismatch. The result is cached for a few seconds. */
-const struct x400_source_mismatch *x400_check_source(struct x400_connector *c);
+/* Checks the source address of the connector's next connection. The result is cached for a few
+ * seconds. */
+const struct x400_source_check *x400_check_source(struct x400_connector *c);
 
 /* ---- mail_collection.c ----------------------------------------------------------------------- */
 

@@ -79,6 +79,16 @@ static void add_name(struct x400 *x, struct x400_public_hosts *hosts, const char
         hosts->is_pending = true;
 }
 
+void x400_add_public_host(struct x400 *x, const char *host, struct x400_public_hosts *hosts)
+{
+    struct io_prefix address;
+
+    if (io_prefix_parse(host, &address) == X4_OK)
+        add_address(hosts, &address);
+    else
+        add_name(x, hosts, host);
+}
+
 void x400_public_hosts(struct x400 *x, const struct x400_profile *p, const struct io_addr *remote,
                        struct x400_public_hosts *out)
 {
@@ -93,12 +103,11 @@ void x400_public_hosts(struct x400 *x, const struct x400_profile *p, const struc
     JSON_FOR(item, hosts) {
         const char *host = json_string_value(item);
         struct io_prefix address;
-        const bool is_name = io_prefix_parse(host, &address) != X4_OK;
+        const bool is_on_loopback =
+            io_prefix_parse(host, &address) == X4_OK && io_addr_is_loopback(&address.addr);
 
-        if (is_name && !is_loopback)
-            add_name(x, out, host);
-        else if (!is_name && io_addr_is_loopback(&address.addr) == is_loopback)
-            add_address(out, &address);
+        if (is_on_loopback == is_loopback)
+            x400_add_public_host(x, host, out);
     }
     json_decref(hosts);
 }

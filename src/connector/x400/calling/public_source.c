@@ -102,25 +102,6 @@ bool x400_find_public_source(struct x400 *x, const struct x400_public_hosts *hos
     return false;
 }
 
-struct x400_source x400_choose_source(struct x400 *x, const struct x400_profile *p,
-                                      const struct io_addr *remote)
-{
-    const struct io_addr *configured = x400_configured_source(x, p, remote);
-    struct x400_source source = {.is_bound = configured != NULL};
-    struct x400_public_hosts hosts;
-
-    if (configured)
-        source.address = *configured;
-    if (!p->prefers_public_source)
-        return source;
-    x400_public_hosts(x, p, remote, &hosts);
-    if (configured && x400_is_public(&hosts, configured))
-        source.is_public = x400_host_has_address(x, configured);
-    else if (x400_find_public_source(x, &hosts, remote, &source.address))
-        source.is_bound = source.is_public = true;
-    return source;
-}
-
 /* ---- a virtual address that arrives or leaves ------------------------------------------------ */
 
 bool x400_lacks_public_source(struct x400_connector *c)
@@ -128,7 +109,7 @@ bool x400_lacks_public_source(struct x400_connector *c)
     const struct io_addr *remote;
 
     for (unsigned i = 0; (remote = x400_address_at(&c->profile, i)) != NULL; i++) {
-        if (x400_choose_source(c->x, &c->profile, remote).is_public)
+        if (x400_next_source(c->x, &c->profile, remote).is_public)
             return false;
     }
     return true;

@@ -9,21 +9,8 @@
 
 enum { MOVE_MS = 15 * 1000 }; /* how long a queue waits for an address that no node has */
 
-static bool is_among(const struct io_addr *address, struct slice list)
-{
-    char text[IO_ADDR_TEXT];
-
-    io_addr_print(address, false, text);
-    while (list.len) {
-        if (slice_eq(slice_take_until(&list, ' '), slice_str(text)))
-            return true;
-    }
-    return false;
-}
-
-/* The addresses that a connector may call from. Returns how many; with none the system chooses. */
-static unsigned sources_of(const struct x400 *x, const struct x400_profile *p,
-                           const struct io_addr **out)
+unsigned x400_configured_sources(const struct x400 *x, const struct x400_profile *p,
+                                 const struct io_addr **out)
 {
     const struct connector_stack *s =
         p->has_local_address ? NULL : connector_stack_find(x->all, p->stack_dn);
@@ -32,30 +19,29 @@ static unsigned sources_of(const struct x400 *x, const struct x400_profile *p,
     return s ? s->profile.source_count : p->has_local_address;
 }
 
-const struct io_addr *x400_configured_source(const struct x400 *x, const struct x400_profile *p,
-                                             const struct io_addr *remote)
+static bool is_among(const struct io_addr *address, struct slice list)
 {
-    const struct io_addr *source, *first = NULL;
-    const unsigned count = sources_of(x, p, &source);
+    return address_list_has(list, ADDRESS_HELD, address);
+}
 
-    if (p->has_local_address)
-        return source;
-    for (unsigned i = 0; i < count; i++) {
-        if (source[i].u.any.sa_family != remote->u.any.sa_family)
-            continue;
-        if (!mta_node_ops(x->mta)->shares_queues ||
-            is_among(&source[i], buf_view(&x->node.addresses)))
-            return &source[i];
-        first = first ? first : &source[i];
-    }
-    return first;
+bool x400_node_has_address(const struct x400 *x, const struct io_addr *address)
+{
+    return is_among(address, buf_view(&x->node.addresses));
+}
+
+bool x400_drop_absent_source(struct x400 *x, struct x400_profile *p)
+{
+    if (!p->has_local_address || !mta_node_ops(x->mta)->shares_queues)
+        return false;
+    p->has_local_address = connector_has_address(x->io, &p->local_address, false);
+    return !p->has_local_address;
 }
 
 bool x400_can_call_from(void *connector, struct slice addresses)
 {
     const struct x400_connector *c = connector;
     const struct io_addr *source;
-    const unsigned count = sources_of(c->x, &c->profile, &source);
+    const unsigned count = x400_configured_sources(c->x, &c->profile, &source);
 
     for (unsigned i = 0; i < count; i++) {
         if (is_among(&source[i], addresses))
@@ -72,14 +58,17 @@ struct address_check {
 
 static void try_address(struct x400 *x, struct address_check *s, const struct io_addr *address)
 {
-    const bool before = is_among(address, buf_view(&x->node.addresses));
-    char text[IO_ADDR_TEXT];
-
-    if (is_among(address, buf_view(&s->here)) || is_among(address, buf_view(&s->elsewhere)))
+    if (virtual_address_is_released(x->all, address))
         return;
-    io_addr_print(address, false, text);
-    buf_printf(connector_has_address(x->io, address, before) ? &s->here : &s->elsewhere, "%s ",
-               text);
+    if (connector_has_address(x->io, address, x400_node_has_address(x, address)))
+        address_list_add(&s->here, ADDRESS_HELD, address);
+    else
+        address_list_add(&s->elsewhere, ADDRESS_HELD, address);
+}
+
+static bool is_tried(const struct address_check *s, const struct io_addr *address)
+{
+    return is_among(address, buf_view(&s->here)) || is_among(address, buf_view(&s->elsewhere));
 }
 
 static void try_all(struct x400 *x, struct address_check *s)
@@ -87,12 +76,35 @@ static void try_all(struct x400 *x, struct address_check *s)
     LIST_FOR(struct connector_stack, stack, &x->all->stacks, link) {
         const struct connector_stack_profile *p = &stack->profile;
 
-        for (unsigned i = 0; i < p->source_count; i++)
-            try_address(x, s, &p->source[i]);
+        for (unsigned i = 0; i < p->source_count; i++) {
+            if (!is_tried(s, &p->source[i]))
+                try_address(x, s, &p->source[i]);
+        }
     }
-    LIST_FOR(const struct x400_connector, c, &x->connectors, link) {
-        if (!c->base.removed && c->profile.has_local_address)
+    LIST_FOR(struct x400_connector, c, &x->connectors, link) {
+        const struct io_addr *of_kernel = &c->source.of_kernel;
+
+        if (c->base.removed)
+            continue;
+        if (c->profile.has_local_address && !is_tried(s, &c->profile.local_address))
             try_address(x, s, &c->profile.local_address);
+        x400_check_source(c);
+        if (of_kernel->u.any.sa_family != AF_UNSPEC && !io_addr_is_loopback(of_kernel))
+            address_list_add(&s->here, ADDRESS_OF_KERNEL, of_kernel);
+    }
+    virtual_addresses_publish(x->all, &s->here);
+}
+
+/* The rows of stopped nodes count too, so that a restart does not change the connection details. */
+void x400_read_kernel_sources(struct x400 *x, const struct store_poll *poll)
+{
+    x->node.kernel_sources.count = 0;
+    for (size_t i = 0; i < poll->node_count; i++) {
+        struct slice list = poll->nodes[i].state.addresses;
+        struct io_addr address;
+
+        while (address_list_next(&list, ADDRESS_OF_KERNEL, &address))
+            x400_note_kernel_source(x, &address);
     }
 }
 

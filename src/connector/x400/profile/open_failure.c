@@ -243,10 +243,12 @@ static void put_first(json_t *names, const char *name)
 static void name_source_first(json_t *refusal, const struct x400_source_mismatch *mismatch,
                               const char *partner)
 {
-    json_object_set_new(
-        refusal, "summary",
-        json_sprintf("%s rejected our connection from %s, which is not our public address %s",
-                     partner, mismatch->used, mismatch->advertised));
+    const char *relation = mismatch->is_public_expected ? ", which is not our public address"
+                                                        : "; it last accepted us from";
+
+    json_object_set_new(refusal, "summary",
+                        json_sprintf("%s rejected our connection from %s%s %s", partner,
+                                     mismatch->used, relation, mismatch->expected));
     json_object_set_new(refusal, "fix", json_string(mismatch->fix));
     put_first(json_object_get(refusal, "fields"), "local-address");
     put_first(json_object_get(refusal, "peer-fields"), "remote-hosts");
@@ -260,10 +262,12 @@ json_t *x400_failure_json(const struct x400_failure *f, const struct x400_profil
         cause->side, "summary", p->remote_name, " ", cause->summary, "fields",
         names_json(cause->fields), "peer-fields", names_json(cause->peer_fields), "expected",
         f->got ? p->remote_name : NULL, "got", f->got, "text", f->text ? f->text : "-");
+    const bool suspects_source = f->mismatch && may_be_due_to_source(f->cause);
 
-    if (f->mismatch && may_be_due_to_source(f->cause))
+    if (suspects_source)
         name_source_first(refusal, f->mismatch, p->remote_name);
-    else if (is_transient(f))
+    /* A partner that accepts all addresses of a cluster may just be restarting. */
+    if (is_transient(f) && !(suspects_source && f->mismatch->is_public_expected))
         json_object_set_new(refusal, "transient", json_true());
     return refusal;
 }

@@ -48,9 +48,12 @@ enum x400_cause {
 
 enum { X400_FIX_TEXT = 384 };
 
-/* Our source address is not one that we advertise to partners. */
+/* The partner may not know our source address. */
 struct x400_source_mismatch {
-    char used[IO_ADDR_TEXT], advertised[IO_ADDR_TEXT];
+    char used[IO_ADDR_TEXT], expected[IO_ADDR_TEXT];
+    /* `expected` is our public address. Otherwise it is the address that the partner last
+     * accepted. */
+    bool is_public_expected;
     char fix[X400_FIX_TEXT]; /* what the operator should do */
 };
 
@@ -61,7 +64,7 @@ struct x400_failure {
     bool is_tls_mismatch; /* The peer's answer shows that the TLS settings do not match. */
     const char *layer;    /* the reporting protocol layer; NULL selects the cause's default */
     const char *got;      /* X400_CAUSE_THEIR_NAME: the name that the peer sent */
-    const struct x400_source_mismatch *mismatch; /* set if we used an unadvertised source address */
+    const struct x400_source_mismatch *mismatch; /* NULL unless the source address is suspect */
 };
 
 struct x400_failure x400_failure(enum x400_cause cause, const char *text);

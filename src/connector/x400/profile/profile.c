@@ -2,6 +2,7 @@
 #include "connector/x400/profile/profile.h"
 
 #include "base/units.h"
+#include "conf/directory/index/served.h"
 
 #include <stdio.h>
 
@@ -65,21 +66,6 @@ static void load_peer(struct x400_profile *p, const struct conf_object *o,
 }
 
 /* Returns NULL if the connector does not lead to a gateway. */
-static const struct conf_object *gateway_behind(const struct directory *directory,
-                                                const struct conf_object *connector)
-{
-    static const enum conf_class_id classes[] = {CONF_GATEWAY, CONF_AFTN_GATEWAY,
-                                                 CONF_SWIM_GATEWAY};
-
-    for (size_t i = 0; i < sizeof(classes) / sizeof(classes[0]); i++) {
-        for (const struct conf_object *o = NULL; (o = directory_next(directory, classes[i], o));) {
-            if (directory_follow(directory, o, "connector") == connector)
-                return o;
-        }
-    }
-    return NULL;
-}
-
 static void load_times(struct x400_profile *p, const struct conf_object *o)
 {
     const bool limited = conf_value(o, "max-open-retries") != NULL;
@@ -155,7 +141,7 @@ void x400_profile_load(struct x400_profile *p, const struct directory *directory
     p->own = (struct mts_identity){.gdi = own->gdi, .mta_name = slice_str(p->local_name)};
     load_peer(p, o, own);
 
-    const struct conf_object *gateway = gateway_behind(directory, o);
+    const struct conf_object *gateway = conf_gateway_behind(directory, o);
 
     p->peer.is_gateway = gateway != NULL;
     p->defers_by_target = gateway && gateway->class_->id == CONF_SWIM_GATEWAY;

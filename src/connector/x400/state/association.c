@@ -52,6 +52,17 @@ bool x400_is_collecting(const struct x400_assoc *a)
     return a->connector && a->connector->collect.with == a;
 }
 
+const char *x400_why_binds_are_refused(const struct x400_assoc *a)
+{
+    struct io_addr local;
+
+    if (mta_node_state(a->x->mta) != MTA_NODE_READY)
+        return mta_node_state_name(mta_node_state(a->x->mta));
+    if (link_local_addr(&a->tcp_link, &local) && virtual_address_is_released(a->x->all, &local))
+        return "the address is moving to another node";
+    return NULL;
+}
+
 bool x400_must_end(const struct x400_assoc *a)
 {
     if (a->x->all->draining)

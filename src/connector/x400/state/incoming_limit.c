@@ -171,7 +171,7 @@ const struct x400_caller *x400_reservation_poll(struct x400_assoc *a, int *error
 
     if (s->step == RESERVATION_DONE || a->abort_why || a->refused_here)
         return NULL;
-    if (mta_node_state(a->x->mta) != MTA_NODE_READY) {
+    if (x400_why_binds_are_refused(a)) {
         *error = X4_ESTATE;
         return &s->caller;
     }

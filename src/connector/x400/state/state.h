@@ -21,6 +21,7 @@ enum {
     X400_AHEAD = STACK_OUTPUT_HIGH, /* maximum that is read from the store at once */
     X400_CONGESTION_POLL_MS = 20,   /* polling interval while a receiver waits for the disk */
     X400_EARLY_OPENS = 8,
+    X400_SOURCES_MAX = 2 * CONNECTOR_STACK_ADDRESSES,
     X400_LONG_TRANSFER_MS = 3 * 1000,    /* after so long, what waits gets another association */
     X400_RATE_WINDOW_MS = 5 * 60 * 1000, /* period over which a peer's rate is measured */
     X400_STOP_TIMEOUT_MS = 2 * 1000,     /* for the response to a release during a stop */
@@ -63,19 +64,31 @@ struct x400_queue_home {
     int64_t address_until; /* so long calls wait for their source address; 0: it is here */
 };
 
-/* Whether our calls leave from where the partner expects them: calling/source_check.c. */
+/* Whether the partner knows our source address: calling/source_check.c. */
 struct x400_source_check {
     struct io_addr remote; /* of the last connection since a change, or AF_UNSPEC */
     int64_t due_at;
-    bool differs;
+    struct io_addr of_kernel; /* as in struct x400_sources */
+    bool differs;             /* The source address is not a public one; see mismatch. */
     struct x400_source_mismatch mismatch;
+    bool varies;                  /* The source address depends on which node has the queue. */
+    char suggested[IO_ADDR_TEXT]; /* with varies: a value for local-address, or "" */
 };
 
 /* The source address of an outbound connection. */
 struct x400_source {
-    struct io_addr address; /* Unless is_bound, it is AF_UNSPEC until TCP has connected. */
+    struct io_addr address; /* AF_UNSPEC if the kernel chooses, and has no route yet */
     bool is_bound;          /* false: the kernel chooses */
     bool is_public;         /* chosen as a public address that this host has */
+};
+
+/* The result of x400_choose_source(). */
+struct x400_sources {
+    struct x400_source next; /* for a connection from this node now */
+    /* The kernel's choice on this node, or AF_UNSPEC if the configuration leaves it no choice. */
+    struct io_addr of_kernel;
+    struct io_addr possible[X400_SOURCES_MAX]; /* includes those of other nodes */
+    unsigned count;
 };
 
 /* The addresses of this host: calling/public_source.c. */
@@ -237,8 +250,9 @@ struct x400_node {
     struct io_timer *timer;
     enum mta_node_state state;
     int64_t state_since;
-    int64_t round_at;     /* when the work that is done once a second is next due */
-    struct buf addresses; /* those that we can call from, each followed by a space */
+    int64_t round_at;                   /* when the work that is done once a second is next due */
+    struct buf addresses;               /* as published; see connector/common/address_list.h */
+    struct x400_sources kernel_sources; /* of_kernel of all connectors on all nodes */
 };
 
 /* The state of the kind. */
@@ -314,6 +328,8 @@ void x400_kick_limited(struct x400 *x);
 /* Is it open and idle, and may we send? */
 bool x400_assoc_can_send(const struct x400_assoc *a);
 bool x400_is_collecting(const struct x400_assoc *a);
+/* Returns the reason why this node cannot accept the association now, or NULL. */
+const char *x400_why_binds_are_refused(const struct x400_assoc *a);
 /* Returns true if the association must end as soon as it is idle, because the node is stopping or
  * draining, or the queue is moving to another node. */
 bool x400_must_end(const struct x400_assoc *a);

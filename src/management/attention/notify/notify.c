@@ -353,8 +353,9 @@ static bool is_due(const struct notify *n, const struct watched *w)
     /* A grouped alert is notified separately only when urgent mail becomes late after a warning. */
     if (w->is_part)
         return w->sent_weight == WEIGHT_WARNING && current_weight(n, w) == WEIGHT_LATE_URGENT;
-    return weight_of(w->found) > w->sent_weight ||
-           x4_json_int(w->found, "newest") > x4_json_int(w->sent, "newest");
+    if (weight_of(w->found) > w->sent_weight)
+        return true;
+    return w->sent && x4_json_int(w->found, "newest") > x4_json_int(w->sent, "newest");
 }
 
 static bool is_distress_due(const struct notify *n)

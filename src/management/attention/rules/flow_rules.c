@@ -232,6 +232,25 @@ bool uses_other_source_address(const struct subject *s, struct finding *f)
     return true;
 }
 
+bool source_address_varies(const struct subject *s, struct finding *f)
+{
+    const char *suggested = s->connector.suggested_source;
+    const char *fix = "List the cluster's virtual addresses in local-addresses of the stack, and "
+                      "set local-address on the connector to one of them";
+
+    if (!suggested)
+        return false;
+    if (*suggested)
+        fix = TEXT("Set local-address=%s on the connector", suggested);
+    f->count = 1;
+    f->headline = mail_headline(s, "Mail", "is sent from changing addresses");
+    f->text = TEXT("The source address depends on which node has the queue, so a partner that "
+                   "knows only one address will reject us after a restart. %s",
+                   fix);
+    offer(f, "edit", "local-address");
+    return true;
+}
+
 bool uses_new_password(const struct subject *s, struct finding *f)
 {
     const struct conf_object *o = directory_find(mta_directory(s->c->p.mta), s->queue->dn);

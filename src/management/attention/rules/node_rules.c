@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The rules about nodes: this node is not ready or has an outdated configuration, or another node
- * has failed. A failed node is reported only by the node that does the cluster's housekeeping (the
- * "upkeep"), so that it is listed once. */
+/* The rules about nodes: this node is not ready, has an outdated configuration or a duplicate name,
+ * or a host has failed. A failed node is reported only by the node that does the cluster's
+ * housekeeping (the "upkeep"), so that it is listed once. */
 #include "management/attention/rules/rules.h"
 #include "management/common/cluster_view.h"
 #include "management/common/context.h"
@@ -62,13 +62,63 @@ bool node_is_behind(const struct subject *s, struct finding *f)
     return why != NULL;
 }
 
+bool node_has_namesake(const struct subject *s, struct finding *f)
+{
+    if (!s->c->cluster_view || !mta_node_has_namesake(s->c->p.mta))
+        return false;
+    f->headline = TEXT("Two nodes are named %s", s->c->p.node);
+    f->text =
+        "Only one of them is listed and can be managed by name. Set a unique node-name in the "
+        "node configuration file of each host, and restart x400d where you changed it";
+    offer(f, "cluster", NULL);
+    return true;
+}
+
+/* A crash and the absence of the same host are one fault, and so cause one notification. The key is
+ * the alert ID of node-gone, under which earlier releases have recorded their notifications. */
+static void describe_failed_host(const struct subject *s, struct finding *f, const char *host)
+{
+    f->part = TEXT("%s", host);
+    f->fault = TEXT("node-gone:%s", host);
+}
+
+bool host_is_missing(const struct subject *s, struct finding *f)
+{
+    describe_failed_host(s, f, s->name);
+    f->since_ms = x4_json_int(s->failure, "since-ms");
+    f->headline = TEXT("The cluster has lost its redundancy: %s is down", s->name);
+    f->text = "Mail will stop if another host fails. Check the cluster with crm_mon -1 and "
+              "corosync-quorumtool, and start the missing host";
+    return true;
+}
+
+bool node_has_crashed(const struct subject *s, struct finding *f)
+{
+    const bool is_failover = !s->c->cluster_view && strcmp(s->name, s->c->p.node) != 0;
+
+    describe_failed_host(s, f, s->name);
+    f->since_ms = f->newest = x4_json_int(s->failure, "since-ms");
+    /* Without another node, the next crash could come before the usual delay has passed. */
+    f->is_immediate = !s->c->cluster_view;
+    if (is_failover)
+        f->headline = TEXT("x400d has failed on %s, and %s has taken over", s->name, s->c->p.node);
+    else
+        f->headline = TEXT("x400d has failed on %s", s->name);
+    f->text =
+        TEXT("No accepted mail is lost. Look for a crash, a lack of memory or a power failure "
+             "in the logs of %s",
+             s->name);
+    offer(f, "dismiss", NULL);
+    return true;
+}
+
 bool node_is_gone(const struct subject *s, struct finding *f)
 {
     const char *name = x4_json_text(s->node, "node");
 
     if (!name || !x4_json_text_is(s->node, "state", "gone"))
         return false;
-    f->part = TEXT("%s", name);
+    describe_failed_host(s, f, name);
     f->headline = TEXT("Node %s is down", name);
     f->text = TEXT("%s has failed, and the other nodes have taken over. Start it again", name);
     f->offers[0].action = "cluster";

@@ -106,6 +106,15 @@ static void test_flow(void *ctx, const char *dn, enum mta_way way, struct mta_fl
     test_rules(s, EACH_FLOW);
 }
 
+static void test_failures(struct subject s, const json_t *failures, enum scope scope)
+{
+    JSON_FOR_MEMBER(host, failure, failures) {
+        s.name = host;
+        s.failure = failure;
+        test_rules(&s, scope);
+    }
+}
+
 void attention_find(struct control *c, struct arena *arena, finding_fn *found, void *ctx)
 {
     struct subject s = {.c = c, .arena = arena, .found = found, .ctx = ctx};
@@ -156,6 +165,9 @@ void attention_find(struct control *c, struct arena *arena, finding_fn *found, v
     for (size_t i = 0; (s.node = json_array_get(nodes, i)) != NULL; i++)
         test_rules(&s, EACH_NODE);
     json_decref(nodes);
+    failures_expire(c);
+    test_failures(s, c->failures.crashed, EACH_CRASH);
+    test_failures(s, c->failures.missing, EACH_MISSING_HOST);
     s.duty = NULL;
     test_rules(&s, THIS_NODE);
     json_decref(gateways);

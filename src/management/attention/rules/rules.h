@@ -41,7 +41,8 @@ struct subject {
     const json_t *gateway;           /* EACH_GATEWAY: a value of the API type Gateway */
     const json_t *drop;              /* EACH_DROP: the last report of an x400drop */
     const json_t *node;              /* EACH_NODE: a value of the API type ClusterNode */
-    const struct mta_flow *flow;     /* EACH_FLOW: a failing flow that is not a connector's */
+    const json_t *failure;       /* EACH_CRASH, EACH_MISSING_HOST: the entry of the host `name` */
+    const struct mta_flow *flow; /* EACH_FLOW: a failing flow that is not a connector's */
     const struct conf_object *object;
     enum mta_way way;
     size_t failing[MTA_WAYS]; /* EACH_FLOW: number of failing flows visited so far, by kind */
@@ -147,9 +148,11 @@ rule_fn cannot_open, cannot_collect, all_transfers_fail, some_transfers_fail, ca
     has_backlog, message_overtaken, held_long;
 rule_fn awaits_partner_retry, cannot_receive, partner_is_silent, agent_is_refused, is_uncollected;
 rule_fn inbound_mail_bounces, outbound_mail_bounces, mailbox_bounces;
-rule_fn uses_other_source_address, may_lose_order, uses_new_password, old_password_expires;
+rule_fn uses_other_source_address, source_address_varies, may_lose_order, uses_new_password,
+    old_password_expires;
 rule_fn no_node_is_ready, node_is_drained, node_is_not_ready, node_is_behind, node_is_gone,
-    console_is_silent, console_certificate_is_due, clocks_differ, standby_missing;
+    host_is_missing, node_has_crashed, node_has_namesake, console_is_silent,
+    console_certificate_is_due, clocks_differ, standby_missing;
 rule_fn peer_refused, not_acknowledged;
 
 /* Returns true if an alarm at an AFTN control position already covers this distress event. */

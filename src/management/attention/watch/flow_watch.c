@@ -10,6 +10,7 @@
 #include "management/common/context.h"
 #include "management/common/task.h"
 #include "mta/core/notes.h"
+#include "store/shared.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -78,6 +79,12 @@ static int read_notes(struct store *reader, void *ctx)
     return mta_notes_read(reader, TOPIC, ((struct flow_watch *)ctx)->notes);
 }
 
+void flow_watch_read(struct flow_watch *w)
+{
+    if (w && !w->task.is_reading)
+        task_try_read(w, read_notes, adopt_notes);
+}
+
 /* ---- saving ---------------------------------------------------------------------------------- */
 
 /* A change between working and failing is saved at once. Other changes, such as the time of the
@@ -123,6 +130,9 @@ static void save_if_due(void *ctx, const char *dn, enum mta_way way, struct mta_
                            flow_json(&f->flow), "stage", (int)f->stage, "caller", f->caller,
                            "changed-ms", (json_int_t)f->changed_ms, "transfers",
                            (json_int_t)f->failed_transfers));
+    /* The queue may move before the other nodes would next read the notes. */
+    if (way == MTA_WAY_SOURCE)
+        store_notify(w->txn, STORE_NOTIFY_NOTE, 0, FLOW_NOTIFICATION);
     f->saved_ms = w->saving_ms;
     f->is_unsaved = f->has_state_changed = false;
 }
@@ -216,8 +226,8 @@ static void tick(void *ctx)
     const struct control *c = w->task.c;
 
     flow_watch_save(w, false);
-    if (c->cluster_view && !w->task.is_reading && control_now(c) >= w->read_at)
-        task_try_read(w, read_notes, adopt_notes);
+    if (c->cluster_view && control_now(c) >= w->read_at)
+        flow_watch_read(w);
     for (struct mta_queue *q = NULL; (q = mta_next_queue(c->p.mta, q)) != NULL;) {
         retry_if_due(c, q);
         if (is_failed_message_gone(q))

@@ -8,6 +8,10 @@
 
 /* flow_watch.c: keeps the flows in the store, and makes failing connectors retry. */
 struct flow_watch *flow_watch_new(struct control *c);
+/* Reads the flows that other nodes have saved. They announce an urgent change with this value of
+ * store_notification.about. */
+void flow_watch_read(struct flow_watch *watch);
+enum { FLOW_NOTIFICATION = 3 };
 /* Saves the flows that have started or stopped failing. If all_of_them is true, saves every flow
  * that has changed. */
 void flow_watch_save(struct flow_watch *watch, bool all_of_them);

@@ -62,6 +62,9 @@ static void print_partner(const json_t *added)
                tls && strcmp(tls, "off") != 0 ? "over TLS" : "without TLS");
     print_values("Host", new_value(added, "remote-hosts"));
     print_fact("Port", "%lld", port ? json_integer_value(port) : 102);
+    if (new_value(added, "local-address"))
+        print_fact("Source", "%s, which the partner must accept",
+                   json_string_value(new_value(added, "local-address")));
     print_values("Mail for", new_value(added, "address-spaces"));
 }
 

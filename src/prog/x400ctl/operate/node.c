@@ -98,6 +98,47 @@ int cmd_node_ready(struct ctl *ctl)
     return request_end(&r);
 }
 
+static void show_claim(const json_t *claim)
+{
+    print_labelled("", claim, "node");
+    print_labelled(x4_json_flag(claim, "claims") ? ": claimed: " : ": not claimed: ", claim, "why");
+    printf("\n");
+}
+
+int cmd_node_claim(struct ctl *ctl)
+{
+    struct request r = request_begin(ctl, "POST", "/v1/node/claim");
+
+    request_add(&r, "address", ctl->args.word[0]);
+    request_add(&r, "owner", ctl->args.word[1]);
+    if (request_print(&r, show_claim) && !x4_json_flag(r.json, "claims"))
+        r.status = EXIT_PROBLEMS;
+    return request_end(&r);
+}
+
+static void show_missing(const json_t *answer)
+{
+    const json_t *hosts = json_object_get(answer, "hosts");
+
+    if (json_array_size(hosts) == 0)
+        puts("No host is missing");
+    JSON_FOR(host, hosts)
+        print_fact("Missing", "%s", json_string_value(host));
+}
+
+int cmd_node_missing(struct ctl *ctl)
+{
+    struct request r = request_begin(ctl, "POST", "/v1/node/missing");
+    json_t *hosts = json_array();
+
+    for (size_t i = 0; i < (size_t)ctl->args.word_count; i++) {
+        if (json_array_append_new(hosts, json_string(ctl->args.word[i])) != 0)
+            json_array_append_new(hosts, json_null()); /* x400d rejects the whole list. */
+    }
+    request_set_json(&r, json_pack("{s:o}", "hosts", hosts));
+    return request_show(&r, show_missing);
+}
+
 int cmd_node_forget(struct ctl *ctl)
 {
     struct request r = node_request(ctl, "DELETE", "");

@@ -11,7 +11,8 @@ command_fn cmd_connector_list, cmd_connector_show, cmd_connector_action, cmd_ass
 command_fn cmd_gateway_list, cmd_gateway_show;
 command_fn cmd_events, cmd_events_ack, cmd_events_explain;
 command_fn cmd_health, cmd_acknowledge, cmd_dismiss, cmd_notify_test;
-command_fn cmd_node_list, cmd_node_ready, cmd_node_forget, cmd_node_drain;
+command_fn cmd_node_list, cmd_node_ready, cmd_node_claim, cmd_node_missing, cmd_node_forget,
+    cmd_node_drain;
 command_fn cmd_queue_list, cmd_queue_show, cmd_queue_action;
 command_fn cmd_certificates, cmd_status, cmd_top;
 command_fn cmd_track, cmd_traffic, cmd_snmp;

@@ -1,0 +1,134 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Decides from which address a connector connects. Connections, tests, the connection details for
+ * the partner and the alerts all use this decision, so they cannot disagree. */
+#include "connector/x400/calling/calling.h"
+
+#include "base/error.h"
+
+static bool is_same_family(const struct io_addr *a, const struct io_addr *b)
+{
+    return a->u.any.sa_family == b->u.any.sa_family;
+}
+
+bool x400_is_source(const struct x400_sources *sources, const struct io_addr *address)
+{
+    for (unsigned i = 0; i < sources->count; i++) {
+        if (io_addr_same_host(&sources->possible[i], address))
+            return true;
+    }
+    return false;
+}
+
+static void add_possible(struct x400_sources *sources, const struct io_addr *address)
+{
+    if (sources->count < X400_SOURCES_MAX && !x400_is_source(sources, address))
+        sources->possible[sources->count++] = *address;
+}
+
+/* A single node uses the first configured address. In a cluster each node uses the first one that
+ * it has, so all of them are possible. */
+static void choose_configured(struct x400 *x, const struct x400_profile *p,
+                              const struct io_addr *remote, struct x400_sources *out)
+{
+    const bool is_cluster = mta_node_ops(x->mta)->shares_queues;
+    const struct io_addr *configured;
+    const unsigned count = x400_configured_sources(x, p, &configured);
+    bool is_settled = false;
+
+    for (const struct io_addr *address = configured; address < configured + count; address++) {
+        if (!p->has_local_address && !is_same_family(address, remote))
+            continue;
+        if (is_cluster && !connector_is_every_address(address))
+            add_possible(out, address);
+        if (is_settled)
+            continue;
+        is_settled = !is_cluster || x400_node_has_address(x, address);
+        if (is_settled || !out->next.is_bound)
+            out->next = (struct x400_source){.address = *address, .is_bound = true};
+    }
+}
+
+static void prefer_public(struct x400 *x, const struct x400_profile *p,
+                          const struct io_addr *remote, struct x400_sources *out)
+{
+    struct x400_source *next = &out->next;
+    struct x400_public_hosts hosts;
+
+    x400_public_hosts(x, p, remote, &hosts);
+    if (next->is_bound && x400_is_public(&hosts, &next->address))
+        next->is_public = x400_host_has_address(x, &next->address);
+    else if (x400_find_public_source(x, &hosts, remote, &next->address))
+        next->is_bound = next->is_public = true;
+    if (!mta_node_ops(x->mta)->shares_queues)
+        return;
+    /* Another node may have one of the other public addresses. */
+    for (unsigned i = 0; i < hosts.count; i++) {
+        if (is_same_family(&hosts.address[i].addr, remote))
+            add_possible(out, &hosts.address[i].addr);
+    }
+}
+
+void x400_choose_source(struct x400 *x, const struct x400_profile *p, const struct io_addr *remote,
+                        struct x400_sources *out)
+{
+    struct x400_source *next = &out->next;
+
+    *out = (struct x400_sources){.count = 0};
+    choose_configured(x, p, remote, out);
+    if (!next->is_bound || connector_is_every_address(&next->address)) {
+        /* Without a route the address remains unknown. */
+        if (x->io->ops->source_for(x->io, remote, &out->of_kernel))
+            next->address = out->of_kernel;
+        next->is_bound = false;
+    }
+    if (p->prefers_public_source)
+        prefer_public(x, p, remote, out);
+    if (next->address.u.any.sa_family == remote->u.any.sa_family)
+        add_possible(out, &next->address);
+}
+
+/* The kernel of each node chooses that node's own address. */
+static void add_addresses_of_nodes(const struct x400 *x, struct x400_sources *sources,
+                                   const struct io_addr *remote)
+{
+    const struct x400_sources *known = &x->node.kernel_sources;
+
+    for (unsigned i = 0; i < known->count && !io_addr_is_loopback(remote); i++) {
+        if (is_same_family(&known->possible[i], remote))
+            add_possible(sources, &known->possible[i]);
+    }
+}
+
+void x400_note_kernel_source(struct x400 *x, const struct io_addr *address)
+{
+    add_possible(&x->node.kernel_sources, address);
+}
+
+void x400_list_sources(struct x400_connector *c, struct x400_sources *out)
+{
+    const struct io_addr *remote;
+
+    *out = (struct x400_sources){.count = 0};
+    if (c->profile.has_local_address && !connector_is_every_address(&c->profile.local_address)) {
+        add_possible(out, &c->profile.local_address);
+        return;
+    }
+    for (unsigned i = 0; (remote = x400_address_at(&c->profile, i)) != NULL; i++) {
+        struct x400_sources one;
+
+        x400_choose_source(c->x, &c->profile, remote, &one);
+        for (unsigned k = 0; k < one.count; k++)
+            add_possible(out, &one.possible[k]);
+        if (one.of_kernel.u.any.sa_family != AF_UNSPEC)
+            add_addresses_of_nodes(c->x, out, remote);
+    }
+}
+
+struct x400_source x400_next_source(struct x400 *x, const struct x400_profile *p,
+                                    const struct io_addr *remote)
+{
+    struct x400_sources sources;
+
+    x400_choose_source(x, p, remote, &sources);
+    return sources.next;
+}

@@ -1,0 +1,91 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The connection details of an active/active cluster name the addresses from which it connects."""
+import json
+import re
+import signal
+
+from harness.api import Api
+from harness.lab import HOSTS
+from harness.mta import wait_for
+from harness.site import Place, connector
+
+
+def hosts_in_details(node, name):
+    sheet = node.ask('partner', name)['sheet']
+    return re.findall(r'192\.0\.2\.\d+', re.search(r'(?ms)^hosts:.*?(?=^port)', sheet)[0])
+
+
+def alerts(lab, rule):
+    return {alert['object'].rpartition('=')[2]: alert for alert in Api(lab.up[0]).get('/v1/attention')
+            if alert['rule'] == rule and alert['level'] != 'solved'}
+
+
+def test_a_new_connector_keeps_one_address(lab):
+    first, rome = lab.addresses[0], Place('rome', '192.0.2.83', 102)
+    file = lab.directory / 'rome.yaml'
+    file.write_text(json.dumps({'objects': {lab.place.connector(rome): connector(lab.place, rome)}}))
+    lab.ask('apply', file)
+    assert lab.ask('show', 'to rome')['local-address'] == first
+    assert lab.ask('apply', file)['changes'] == []
+    for node in lab.nodes:
+        wait_for(lambda: node.run('show', 'to rome')[0] == 0, f'{node.name} has the connector')
+        assert hosts_in_details(node, 'to rome') == [first]
+        assert hosts_in_details(node, 'to peer2') == lab.addresses[-1:]
+    wait_for(lambda: lab.home('rome') is lab.nodes[0], 'the queue is where its address is')
+
+    for name, options, expected in ('Oslo', [], first), ('Bonn', ['local-address='], None):
+        lab.ask('add', 'connector', name, '--host', '192.0.2.84', '--mta-name', name, *options)
+        assert lab.ask('show', name).get('local-address') == expected
+    lab.ask('rename', 'Bonn', 'Berlin')
+    lab.ask('set', 'Berlin', 'open-interval=60')
+    assert 'local-address' not in lab.ask('show', 'Berlin')
+
+
+def test_an_existing_connector_gets_a_notice_and_a_rejection_names_both_addresses(lab):
+    peer, home = lab.peers[0], lab.home('peer1')
+    assert hosts_in_details(home, 'to peer1') == lab.addresses
+    lab.ask('send', '--from', 'ann', '--to', peer.place.user('ann'), '--text', 'first')
+    lab.wait_idle()
+    [known] = {e['fields']['peer'].split(':')[0] for e in peer.events(20020)}
+    peer.ctl('set', 'to cluster', f'remote-hosts={known}')
+    wait_for(lambda: f'local-address={known} ' in alerts(lab, 'source-varies')['to peer1']['text'],
+             'the notice suggests the address that works')
+    assert alerts(lab, 'source-varies')['to peer1']['severity'] == 'notice'
+    assert 'to peer2' not in alerts(lab, 'source-varies')
+
+    home = lab.holders[known]
+    assert lab.end(home, signal.SIGTERM) == 0
+    [used] = lab.addresses_of(lab.home('peer1'))
+    both = f'peer1 rejected our connection from {used}; it last accepted us from {known}'
+    lab.ask('send', '--from', 'ann', '--to', peer.place.user('ann'), '--text', 'second')
+    assert both in wait_for(lambda: alerts(lab, 'cannot-open'), 'the alert')['to peer1']['text']
+    assert both in lab.up[0].run('ping', 'to peer1')[1].splitlines()[0]
+
+    lab.start(home)
+    assert not lab.ask('set', 'to peer1', f'local-address={known}').get('warnings')
+    lab.wait_idle()
+    wait_for(lambda: 'to peer1' not in alerts(lab, 'source-varies'), 'the notice ends')
+
+    # From the address that has worked, a rejection is blamed on the credentials.
+    peer.ctl('set', 'to cluster', 'remote-mta-password=other')
+    assert 'rejected our name or password' in lab.up[0].run('ping', 'to peer1')[1]
+
+
+def test_without_virtual_addresses_the_details_name_every_node(lab):
+    own = [HOSTS[name] for name in lab.names]
+    lab.ask('set', lab.place.stack, 'local-addresses=')
+    for node in lab.nodes:
+        wait_for(lambda: sorted(hosts_in_details(node, 'to peer1')) == own, f'{node.name} lists all nodes')
+    assert 'local-addresses of the stack' in alerts(lab, 'source-varies')['to peer1']['text']
+    assert lab.end(lab.nodes[-1], signal.SIGTERM) == 0
+    wait_for(lambda: lab.ask('node', 'list')[-1]['state'] == 'stopped', 'the node has stopped')
+    assert sorted(hosts_in_details(lab.nodes[0], 'to peer1')) == own
+
+
+def test_a_draft_is_tested_on_a_node_without_its_address(lab):
+    peer = lab.peers[0].place
+    draft = {**connector(lab.place, peer), 'local-address': lab.addresses[0]}
+    results = [Api(node).post('/v1/ping', {'connector': lab.place.connector(peer), 'draft': draft})
+               for node in lab.nodes]
+    assert all(result['ok'] for result in results)
+    assert all(('warning' in result) != result['local'].startswith(lab.addresses[0]) for result in results)
