@@ -31,7 +31,6 @@ class Site:
     service_address = VIP  # of the console, Postfix and the AFTN circuits
     gateway_option = ''  # for the commands that create a gateway
     has_second_gateways = True
-    moves_addresses_under_traffic = False
     mount_points = {}  # by the device of each shared disk
 
     def __init__(self, directory, packages=None):
@@ -164,6 +163,16 @@ class Site:
         alerts = host.get('/v1/attention')
         assert alerts is not None, 'x400d does not list its alerts'
         return [alert for alert in alerts if alert.get('severity') in ('warning', 'critical')]
+
+    def hosts_in_details(self, connector):
+        details = self.shell(f'x400ctl partner {connector}')
+        return re.findall(r'- "(.+)"', re.search(r'^hosts:.*?^port:', details, re.S | re.M)[0])
+
+    def notified_hosts(self):
+        """The host of each notification about a failed host."""
+        return [alert['id'].partition(':')[2] for notification in self.outside.webhook.taken
+                for alert in notification['matters']
+                if alert['state'] == 'open' and alert['rule'] in ('crashed', 'node-gone', 'host-missing')]
 
     def wait_healthy(self):
         with contextlib.suppress(AssertionError):  # The command below shows the alerts.
@@ -305,7 +314,6 @@ class ActiveActive(Site):
     address = '192.0.2.11'
     service_address = own_hosts['ex1']
     gateway_option = f'--host {service_address}'
-    moves_addresses_under_traffic = True  # keepalived does not wait for a transfer to end.
     database = 'db1'
 
     def etc_hosts(self):
@@ -325,7 +333,7 @@ class ActiveActive(Site):
         node.write('db-ca.pem', certificate)
         settings = guide.block('cluster-active', '2. The nodes', {'ex1': name})
         edits = {
-            'node.yaml': lambda path: node.edit(path, {'node-name: .*\nstore: .*\n': settings}),
+            'node.yaml': lambda path: node.edit(path, {'(?m)^(node-name: .*\n)?store: .*\n': settings}),
             'pgpass': lambda path: node.write(path, f'*:*:x400d:x400d:{postgresql.PASSWORD}\n'),
             'site.yaml': lambda path: node.edit(path, {
                 'country: GB, admd: " ", prmd: ACME': 'country: XX, admd: ICAO, prmd: IUTLAND',

@@ -14,6 +14,7 @@ from . import guide
 from .conftest import needs_site
 from .forms import Pacemaker
 from .ledger import Path
+from .prometheus import Prometheus
 
 pytestmark = needs_site('pacemaker')
 
@@ -26,6 +27,7 @@ QUICK_POSTFIX = 'postconf minimal_backoff_time=1s maximal_backoff_time=2s queue_
 def site_fixture(tmp_path):
     with Pacemaker(tmp_path) as site:
         yield site
+        assert site.hosts_in_details('Paris') == [VIP]
         assert site.traffic['paris'].sources | site.traffic['berne'].sources == {VIP}
 
 
@@ -104,6 +106,42 @@ def test_each_host_fails_in_turn(site, form):
     for kind, path in MEASURED_PATHS.items():
         form.floor(f'{kind} messages delivered', sum(entry.path == path and bool(entry.arrivals)
                                                      for entry in site.ledger.all()), 100)
+
+
+@contextlib.contextmanager
+def notification(site, host):
+    expected = [*site.notified_hosts(), host]
+    yield
+    wait_for(lambda: site.notified_hosts() == expected, f'{host} is notified', 2 * PATIENCE)
+
+
+@pytest.mark.needs('prometheus')
+def test_failures_are_notified_once_and_planned_work_is_not(site):
+    prometheus = Prometheus(site, {VIP: site.service_host()})
+    with site.traffic.flowing():
+        site.shell('x400ctl node drain; x400ctl node resume; crm resource restart mta')
+        site.traffic.wait_flowing()
+        site.move()
+        site.traffic.wait_flowing()
+    site.traffic.check()
+    prometheus.wait_quiet()
+
+    active, standby = site.roles()
+    with notification(site, 'witness'):
+        site.witness.power_off()
+        prometheus.wait_firing('host-missing')
+    rejoin(site, site.witness)
+    with notification(site, standby.name):
+        fail_node(site, standby)
+    rejoin(site, standby)
+    with notification(site, active.name), site.traffic.crash():
+        fail_node(site, active)
+    standby.wait_until(f'x400ctl health | grep "{active.name} is down"')
+    rejoin(site, active)
+    with notification(site, standby.name), site.traffic.crash():
+        standby.shell('kill -KILL $(cat /run/x400d-mta.pid)')
+    exchange(site)
+    assert site.notified_hosts() == ['witness', standby.name, active.name, standby.name]
 
 
 def ruin_and_restore(active, standby):

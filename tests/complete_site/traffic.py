@@ -62,7 +62,7 @@ class Traffic:
         self.endpoints = {}
         self.locks = {}  # One thread at a time uses an endpoint.
         self.expected_bounces = set()  # tokens
-        self.may_cut_submissions = site.moves_addresses_under_traffic
+        self.may_cut_submissions = False
         for endpoint in make_endpoints(site):
             self.add(endpoint)
 
