@@ -43,7 +43,7 @@ static void polled(void *ctx, const struct store_poll *poll)
             continue;
         control_alerts_invalidate(c); /* The node's last notifications may be lost. */
         if (row->state.flags && !mta_node_has_stopped_in_order(row->state.flags))
-            failures_add_crash(c, ended->name);
+            failures_add_crash(c, ended->name, ended->epoch);
     }
     cluster_view_update(c->cluster_view, poll);
     reload_follow(c->reload, poll->directory);

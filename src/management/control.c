@@ -72,7 +72,7 @@ int control_watch(struct control *c)
 
     if (c->p.crashed_node) {
         CONTROL_EVENT(c, EVENT_UNCLEAN_STOP, EV_STR("name", c->p.crashed_node));
-        failures_add_crash(c, c->p.crashed_node);
+        failures_add_crash(c, c->p.crashed_node, c->p.started_ms);
     }
     c->gateways = gateways_new(c);
     c->attention = attention_new(c);

@@ -5,7 +5,7 @@ import signal
 
 import pytest
 
-from harness.lab import PORT
+from harness.lab import GONE, PORT
 from harness.mta import wait_for
 from harness.notified import script
 from harness.p1client import P1Client, P1Error
@@ -97,7 +97,8 @@ def test_each_crash_is_told_once_and_a_restart_never(cold, tmp_path):
     lab.start(first)
     crash(second, is_back_at_once=False)
     crash(first, is_back_at_once=True)
-    assert [name.partition(':')[2] for name in told()] == [second.name, first.name]
+    crash(second, is_back_at_once=True)
+    assert [name.partition(':')[2] for name in told()] == [second.name, first.name, second.name]
 
 
 def test_two_nodes_with_one_name_are_reported(lab):
@@ -107,7 +108,8 @@ def test_two_nodes_with_one_name_are_reported(lab):
     first, _, third = lab.nodes
     lab.end(first, signal.SIGKILL)
     lab.start(first)
-    assert not has_alert()
+    wait_for(lambda: lab.events(GONE), 'the previous run is declared dead')
+    assert not [event for event in first.events() if 'Two nodes' in event['text']]
     for name, expected in ('ex1', True), ('ex3', False):
         lab.end(third, signal.SIGTERM)
         third.configure(node_name=name)

@@ -32,6 +32,8 @@ def test_a_new_connector_keeps_one_address(lab):
         assert hosts_in_details(node, 'to rome') == [first]
         assert hosts_in_details(node, 'to peer2') == lab.addresses[-1:]
     wait_for(lambda: lab.home('rome') is lab.nodes[0], 'the queue is where its address is')
+    lab.ask('set', 'to rome', f'local-address={lab.addresses[1]}')
+    assert lab.ask('apply', file)['changes'] == []
 
     for name, options, expected in ('Oslo', [], first), ('Bonn', ['local-address='], None):
         lab.ask('add', 'connector', name, '--host', '192.0.2.84', '--mta-name', name, *options)

@@ -10,6 +10,7 @@ import time
 import pytest
 
 from harness import apdu
+from harness.api import Api
 from harness.mta import X400CTL, wait_for
 
 pytestmark = pytest.mark.needs('keepalived')
@@ -17,6 +18,7 @@ pytestmark = pytest.mark.needs('keepalived')
 EXAMPLE = pathlib.Path(__file__).parents[2] / 'examples/keepalived.conf'
 # keepalived moves a free address after one question and a few advertisements.
 QUESTIONS_TO_MOVE = 5
+OPENED = 20020
 
 
 class Keepalived:
@@ -121,6 +123,28 @@ def test_planned_moves_wait_for_a_transfer(lab):
         node.keepalived.wait_for_chance_to_move(address)
         assert holders(lab, address) == [heir]
     wait_at_owners(lab)
+
+
+def test_outbound_mail_does_not_use_a_released_address(lab):
+    """Messages are submitted from the moment of the release, and none of their transfers may be cut."""
+    address, owner, peer = lab.addresses[-1], lab.nodes[-1], lab.peers[1]
+    owner.ask('node', 'drain')
+    heir = wait_moved(lab, address, owner)
+    wait_for(lambda: lab.home('peer2') is heir, 'the queue follows the address')
+    owner.ask('node', 'resume')
+
+    def is_released():
+        answer = Api(heir).post('/v1/node/claim', address=address, owner=owner.name)
+        return not answer['claims']
+
+    def send_until_moved():
+        heir.send(lab.place.user('ann'), [peer.place.user('ann')])
+        return holders(lab, address) == [owner]
+
+    wait_for(is_released, 'the address is released', every=0.005)
+    wait_for(send_until_moved, 'the address returns')
+    lab.wait_idle()
+    assert not heir.events(OPENED) and owner.events(OPENED)
 
 
 def test_a_database_outage_moves_no_address(lab):

@@ -319,8 +319,6 @@ static void put_connector(const struct sim_plan *plan, int node, int peer, struc
     if (sim_site_pinned(plan, node, peer) >= 0) {
         buf_text(out, ", local-address: ");
         put_hosts(plan, node, peer, out);
-    } else {
-        buf_text(out, ", local-address: null"); /* Any member of a cluster may connect. */
     }
     buf_text(out, ",\n");
     put_protocol(plan, link, mode, out);

@@ -61,6 +61,7 @@ struct conf_index {
 struct directory {
     atomic_uint refs;
     int64_t revision;
+    bool is_of_cluster;                  /* see directory_set_cluster() */
     struct sorted objects;               /* struct entry, by DN */
     struct conf_index *indexes[INDEXES]; /* NULL: it would be empty */
     json_t *fallback; /* the defaults of each class by its name; shared by all snapshots */

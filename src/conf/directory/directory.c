@@ -88,6 +88,7 @@ struct directory *conf_directory_after(const struct directory *from)
     if (directory)
         *directory = (struct directory){.refs = 1,
                                         .revision = from->revision + 1,
+                                        .is_of_cluster = from->is_of_cluster,
                                         .objects.kind = &entries,
                                         .fallback = json_incref(from->fallback),
                                         .names = json_incref(from->names)};

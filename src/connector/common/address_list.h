@@ -7,14 +7,20 @@
 #include "base/buf.h"
 #include "io/io.h"
 
-enum address_role {
-    ADDRESS_HELD,     /* The node has the address, and is keeping it. */
-    ADDRESS_WANTED,   /* The node normally has this virtual address, and asks for it back. */
-    ADDRESS_OF_KERNEL /* The node's kernel chooses it as the source address of a connector. */
-};
+#include <inttypes.h>
+
+/* The node has the address, and is keeping it. */
+#define ADDRESS_HELD ""
+/* The node normally has this virtual address, and asks for it back. */
+#define ADDRESS_WANTED "wanted="
+/* The node would use the address, which is not a configured one, as the source address of the
+ * connector whose queue has this hash. */
+#define ADDRESS_SOURCE_FORMAT "source-%" PRId64 "="
+
+enum { ADDRESS_PREFIX_SIZE = 32 };
 
 /* Does nothing if the list has that entry. */
-void address_list_add(struct buf *list, enum address_role role, const struct io_addr *address);
-bool address_list_has(struct slice list, enum address_role role, const struct io_addr *address);
-/* Consumes the list up to the next entry with this role. Returns false at the end. */
-bool address_list_next(struct slice *list, enum address_role role, struct io_addr *out);
+void address_list_add(struct buf *list, const char *prefix, const struct io_addr *address);
+bool address_list_has(struct slice list, const char *prefix, const struct io_addr *address);
+/* Consumes the list up to the next entry with this prefix. Returns false at the end. */
+bool address_list_next(struct slice *list, const char *prefix, struct io_addr *out);

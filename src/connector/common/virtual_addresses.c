@@ -69,7 +69,8 @@ static bool is_in_use(const struct connectors *all, const struct io_addr *addres
 
 static void release_if_idle(struct connectors *all, struct virtual_address *v)
 {
-    v->is_released = should_release(all, v) && !is_in_use(all, &v->address);
+    /* Another node may already be taking a released address, so later use must not revoke that. */
+    v->is_released = should_release(all, v) && (v->is_released || !is_in_use(all, &v->address));
     if (!v->is_released)
         return;
     CONNECTORS_EACH_KIND(k, all) {
@@ -126,6 +127,13 @@ bool virtual_address_is_released(const struct connectors *all, const struct io_a
     const int i = index_of(&all->virtual_addresses, address);
 
     return i >= 0 && all->virtual_addresses.item[i].is_released;
+}
+
+bool virtual_address_is_held_elsewhere(const struct connectors *all, const struct io_addr *address)
+{
+    const int i = index_of(&all->virtual_addresses, address);
+
+    return i >= 0 && all->virtual_addresses.item[i].is_held_elsewhere;
 }
 
 /* ---- keepalived's question ------------------------------------------------------------------- */

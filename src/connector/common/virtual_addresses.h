@@ -43,3 +43,4 @@ void virtual_addresses_review(struct connectors *all, const struct store_poll *p
 /* Adds the addresses that this node holds or wants to the list that it publishes. */
 void virtual_addresses_publish(const struct connectors *all, struct buf *list);
 bool virtual_address_is_released(const struct connectors *all, const struct io_addr *address);
+bool virtual_address_is_held_elsewhere(const struct connectors *all, const struct io_addr *address);

@@ -171,7 +171,8 @@ void x400_assoc_call(struct x400_connector *c, const struct io_addr *remote, boo
     }
     error = link_connect(&a->tcp_link, &params);
     if (error) {
-        x400_connector_failed(c, a, x400_failure(X400_CAUSE_TCP, x4_strerror(error)));
+        x400_connector_failed(
+            c, a, x400_failure(X400_CAUSE_TCP, x400_why_not_connected(&a->source, remote, error)));
         x400_assoc_free(a);
     }
 }

@@ -107,6 +107,7 @@ void x400_leave_address(void *state, const struct io_addr *address)
         if (is_at_address(a, address))
             x400_assoc_finish(a);
     }
+    x400_sources_update(x); /* No new connection may use the address either. */
 }
 
 /* When the queue has left, what the connector knows of its peer would be out of date by the time
@@ -183,7 +184,7 @@ static void polled(void *ctx, const struct store_poll *polled_state)
 
     x400_sources_update(x);
     if (polled_state)
-        x400_read_kernel_sources(x, polled_state);
+        x400_keep_published_addresses(x, polled_state);
     mta_diversion_look_for_routes(x->mta);
     if (!polled_state || x400_now(x) < x->node.round_at || !mta_has_lease(x->mta))
         return;
@@ -224,6 +225,7 @@ int x400_node_init(struct x400 *x)
     n->listener = (struct store_listener){.polled = polled, .notified = notified, .ctx = x};
     n->timer = x->io->ops->timer_new(x->io, follow, x);
     buf_init(&n->addresses, ADDRESSES_MAX);
+    buf_init(&n->all_addresses, ADDRESSES_MAX);
     if (!n->timer)
         return X4_ENOMEM;
     store_listen(mta_store(x->mta), &n->listener);
@@ -235,4 +237,5 @@ void x400_node_free(struct x400 *x)
     store_unlisten(mta_store(x->mta), &x->node.listener);
     x->io->ops->timer_free(&x->node.timer);
     buf_free(&x->node.addresses);
+    buf_free(&x->node.all_addresses);
 }

@@ -300,7 +300,7 @@ static void call_next(struct x400_ping *p)
         error = link_connect(&p->tcp_link, &params);
         if (!error)
             return;
-        not_connected(p, x4_strerror(error));
+        not_connected(p, x400_why_not_connected(&p->source, remote, error));
     }
     conclude(p, x400_failure(X400_CAUSE_TCP, p->failed));
     link_end(&p->tcp_link);

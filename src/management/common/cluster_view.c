@@ -28,6 +28,17 @@ const struct cluster_node *cluster_live_node(const struct control *c, int64_t ep
     return NULL;
 }
 
+bool cluster_node_is_running(const struct control *c, const char *name)
+{
+    const struct cluster_snapshot *view = cluster_snapshot(c);
+
+    for (size_t i = 0; i < view->node_count; i++) {
+        if (!view->nodes[i].dead && strcmp(view->nodes[i].name, name) == 0)
+            return true;
+    }
+    return false;
+}
+
 bool control_commits_wait(const struct control *c)
 {
     enum { PATIENCE_MS = STORE_SLOW_COMMIT_MS }; /* while no cause is known */

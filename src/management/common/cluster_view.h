@@ -40,5 +40,7 @@ const struct cluster_snapshot *cluster_snapshot(const struct control *c);
 bool control_commits_wait(const struct control *c);
 /* Returns NULL if the node that was started with this epoch is dead or unknown. */
 const struct cluster_node *cluster_live_node(const struct control *c, int64_t epoch);
+/* Returns true if a node of this name has not been declared dead. */
+bool cluster_node_is_running(const struct control *c, const char *name);
 /* Returns true if the node is a remote node whose last heartbeat is older than the lease period. */
 bool cluster_node_is_silent(const struct control *c, const struct cluster_node *node);

@@ -19,11 +19,14 @@ static json_t *new_entry(const struct control *c, int64_t since_ms, int64_t life
                      (json_int_t)(control_now(c) + lifetime_ms));
 }
 
-void failures_add_crash(struct control *c, const char *host)
+void failures_add_crash(struct control *c, const char *host, int64_t serial)
 {
+    json_t *entry = new_entry(c, mta_wall(c->p.mta), CRASH_MS);
+
+    json_object_set_new(entry, "serial", json_integer(serial));
     if (!c->failures.crashed)
         c->failures.crashed = json_object();
-    json_object_set_new(c->failures.crashed, host, new_entry(c, mta_wall(c->p.mta), CRASH_MS));
+    json_object_set_new(c->failures.crashed, host, entry);
 }
 
 void failures_forget_crash(struct control *c, const char *host)

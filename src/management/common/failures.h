@@ -4,8 +4,8 @@
  *  - hosts on which x400d has recently crashed or lost power
  *  - hosts that the resource agent of an active/passive cluster reports as missing
  *
- * Each list is a JSON object that maps a host's name to {since-ms, until}. `until` is the monotonic
- * time at which the entry expires. */
+ * Each list is a JSON object that maps a host's name to {since-ms, until}, and for a crash also
+ * `serial`. `until` is the monotonic time at which the entry expires. */
 #pragma once
 
 #include "management/common/common.h"
@@ -14,8 +14,9 @@ struct failures {
     json_t *crashed, *missing; /* may be NULL */
 };
 
-/* Records that x400d on this host has ended without an orderly stop. */
-void failures_add_crash(struct control *c, const char *host);
+/* Records that x400d on this host has ended without an orderly stop. serial is higher for each
+ * later crash, and the same on all nodes of a cluster. */
+void failures_add_crash(struct control *c, const char *host, int64_t serial);
 void failures_forget_crash(struct control *c, const char *host);
 /* Replaces the missing hosts with an array of names. */
 void failures_set_missing(struct control *c, const json_t *hosts);

@@ -310,6 +310,7 @@ void control_claim_address(void *ctx, const struct admin_query *query, struct ad
     const char *owner = admin_query_text(query, "owner");
     enum connector_claim claim;
     struct io_addr address;
+    bool is_owner_running;
     json_t *faults;
 
     if (io_addr_parse(text, 0, &address) != X4_OK) {
@@ -320,9 +321,11 @@ void control_claim_address(void *ctx, const struct admin_query *query, struct ad
     claim = connectors_claim_address(c->p.connectors, &address, strcmp(owner, c->p.node) == 0,
                                      !control_why_not_ready(c->p.mta) && why_broken(c, faults));
     json_decref(faults);
+    is_owner_running = strcmp(owner, c->p.node) == 0 || cluster_node_is_running(c, owner);
     admin_reply_json(reply,
-                     json_pack("{s:s, s:b, s:s}", "node", c->p.node, "claims",
-                               claim == CLAIM_HELD || claim == CLAIM_FREE, "why", reasons[claim]));
+                     json_pack("{s:s, s:b, s:s+}", "node", c->p.node, "claims",
+                               claim == CLAIM_HELD || claim == CLAIM_FREE, "why", reasons[claim],
+                               is_owner_running ? "" : "; no running node has the owner's name"));
 }
 
 static bool is_list_of_host_names(const json_t *hosts)

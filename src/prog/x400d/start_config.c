@@ -38,6 +38,12 @@ int start_config_apply_seed(const struct daemon *d, const struct directory *from
     return error == X4_ENOMEM || !error ? error : X4_ECONFIG;
 }
 
+static void note_kind_of_store(const struct daemon *d, struct directory *directory)
+{
+    if (d->storage.engine != &engine_sqlite)
+        directory_set_cluster(directory);
+}
+
 int start_config_read_seed(struct daemon *d, struct directory **out)
 {
     struct directory *empty = directory_empty();
@@ -47,6 +53,7 @@ int start_config_read_seed(struct daemon *d, struct directory **out)
     *out = NULL;
     if (!empty)
         return X4_ENOMEM;
+    note_kind_of_store(d, empty);
     error = start_config_apply_seed(d, empty, out, &errors);
     tell_errors(d, &errors);
     directory_unref(&empty);
@@ -68,6 +75,8 @@ int start_config_read_stored(struct daemon *d, struct store *store, struct direc
     if (error && error != X4_ENOTFOUND)
         snprintf(d->why, sizeof(d->why), "the configuration in the store cannot be read: %s",
                  x4_strerror(error));
+    if (!error)
+        note_kind_of_store(d, *out);
     if (error || directory_next(*out, CONF_SERVER, NULL))
         return error;
     directory_unref(out);

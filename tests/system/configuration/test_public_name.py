@@ -60,3 +60,16 @@ def test_calls_that_would_leave_from_another_address(world):
     mta.ctl('set', here.connector(paris), 'local-address=127.0.0.1')
     assert '127.0.0.1' in sheet() and 'currently connect from' not in sheet()
     wait_for(lambda: mta.run('health')[0] == 0, 'the end of the warning')
+
+
+def test_a_single_host_with_several_addresses_names_only_the_one_in_use(world):
+    here, other, paris = Place('london'), Place('other'), Place('paris')
+    stack = {'local-addresses': [here.address, other.address], 'freebind': True}
+    mta = world.mta(here, site(here, [paris], stack=stack)).start()
+    assert 'local-address' not in mta.ctl('show', 'to paris')
+    details, _, note = Api(mta).get('/v1/partner', connector=here.connector(paris))['sheet'].partition('# Note')
+    assert f'"{here.address}"' in details and other.address not in details
+    assert note == f': we also accept connections at {other.address}.\n'
+
+    mta.ctl('set', 'to paris', f'local-address={here.address}', 'remote-hosts=::1')
+    assert 'not in the same family' in mta.run('ping', 'to paris')[1]

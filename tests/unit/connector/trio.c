@@ -6,9 +6,7 @@
 #include "store/fetch.h"
 
 #include <assert.h>
-#include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #define WALL_START INT64_C(1795000000000)
 
@@ -20,20 +18,13 @@ static int64_t wall(void *net)
 struct trio *trio_of(const char *london, const char *paris)
 {
     static const char *const addresses[NODES] = {"10.0.1.1", "10.0.1.2", "10.0.1.3"};
-    char connector[400];
-    const struct pair_options options = {.a_connector = connector,
+    const struct pair_options options = {.a_connector = london,
                                          .b_connector = paris,
                                          .a_stack = "freebind: true",
                                          .a_addresses = "10.0.1.1, 10.0.1.2, 10.0.1.3, " VIRTUAL};
     struct trio *t = calloc(1, sizeof(*t));
 
     assert(t);
-    /* Unless the test gives the connector an address, any node may connect. */
-    if (strstr(london, "local-address"))
-        snprintf(connector, sizeof(connector), "%s", london);
-    else
-        snprintf(connector, sizeof(connector), "local-address: null%s%s", *london ? ", " : "",
-                 london);
     t->net = sim_net_new(WALL_START);
     t->db = memory_database_new();
     memory_database_hook(t->db, &(struct memory_hooks){.clock_ms = wall, .ctx = t->net});

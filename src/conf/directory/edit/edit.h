@@ -7,6 +7,10 @@
 
 #include "conf/directory/directory.h"
 
+/* Marks a first snapshot, and so all later ones, as the configuration of an active/active cluster,
+ * in which new connectors get a default local-address. */
+void directory_set_cluster(struct directory *directory);
+
 /* How a document changes a directory. */
 enum directory_mode {
     DIRECTORY_MERGE,   /* Replaces the objects in the document and keeps all others. */

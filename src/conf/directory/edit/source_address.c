@@ -7,6 +7,11 @@
 #include "conf/directory/index/served.h"
 #include "conf/schema/values.h"
 
+void directory_set_cluster(struct directory *directory)
+{
+    directory->is_of_cluster = true;
+}
+
 static bool is_ipv6(const char *host)
 {
     return strchr(host, ':') != NULL;
@@ -22,10 +27,10 @@ static bool has_only_ipv6_hosts(const struct conf_object *connector)
     return true;
 }
 
-static bool is_public_host(const struct conf_object *stack, const char *address)
+static bool lists(const struct conf_object *stack, const char *attribute, const char *address)
 {
-    for (size_t i = 0; i < conf_count(stack, "public-hosts"); i++) {
-        if (strcmp(conf_item(stack, "public-hosts", i), address) == 0)
+    for (size_t i = 0; i < conf_count(stack, attribute); i++) {
+        if (strcmp(conf_item(stack, attribute, i), address) == 0)
             return true;
     }
     return false;
@@ -40,8 +45,6 @@ static const char *first_virtual_address(const struct conf_object *stack,
     const char *first = NULL, *first_public = NULL;
     size_t count = 0;
 
-    if (!stack || !conf_bool(stack, "freebind"))
-        return NULL;
     for (size_t i = 0; i < conf_count(stack, "local-addresses"); i++) {
         const char *address = conf_item(stack, "local-addresses", i);
 
@@ -50,7 +53,7 @@ static const char *first_virtual_address(const struct conf_object *stack,
         count++;
         if (!first)
             first = address;
-        if (!first_public && is_public_host(stack, address))
+        if (!first_public && lists(stack, "public-hosts", address))
             first_public = address;
     }
     if (count < 2)
@@ -82,22 +85,23 @@ const char *conf_default_local_address(const struct directory *before,
 {
     const bool is_site_file = mode == DIRECTORY_MERGE || mode == DIRECTORY_REPLACE;
     const struct conf_object *connector = directory_find(after, dn);
-    const struct conf_object *old;
-    const char *address;
+    const struct conf_object *stack, *old;
+    const char *old_address;
 
+    if (!before->is_of_cluster || mode == DIRECTORY_REVERT)
+        return NULL;
     if (!connector || connector->class_ != conf_class(CONF_CONNECTOR))
         return NULL;
-    if (conf_value(connector, "local-address") || mode == DIRECTORY_REVERT)
-        return NULL;
-    address = first_virtual_address(directory_follow(after, connector, "stack"), connector);
+    stack = directory_follow(after, connector, "stack");
     /* Our own gateways accept every address, so their mail need not wait for one to move. */
-    if (!address || conf_gateway_behind(after, connector))
+    if (!stack || conf_value(connector, "local-address") || conf_gateway_behind(after, connector))
         return NULL;
     old = find_predecessor(before, after, connector);
     if (!old)
-        return address;
+        return first_virtual_address(stack, connector);
     /* Applying the file that created the connector again must not change its source address. */
-    if (is_site_file && x4_json_text_is(old->json, "local-address", address))
-        return address;
+    old_address = x4_json_text(old->json, "local-address");
+    if (is_site_file && old_address && lists(stack, "local-addresses", old_address))
+        return old_address;
     return NULL;
 }

@@ -92,8 +92,6 @@ bool x400_node_has_address(const struct x400 *x, const struct io_addr *address);
 /* Removes local-address from the profile of a draft, and returns true, if this node of a cluster
  * lacks that address. A draft has no queue that would lead its test to the right node. */
 bool x400_drop_absent_source(struct x400 *x, struct x400_profile *p);
-/* Reads the source addresses that the kernels of all nodes choose. */
-void x400_read_kernel_sources(struct x400 *x, const struct store_poll *poll);
 /* Determines which of the configured source addresses this node has now, and notifies the other
  * nodes. */
 void x400_sources_update(struct x400 *x);
@@ -149,7 +147,12 @@ struct x400_source x400_next_source(struct x400 *x, const struct x400_profile *p
 /* Sets out->possible to the choices of all nodes, for all addresses of the partner. */
 void x400_list_sources(struct x400_connector *c, struct x400_sources *out);
 bool x400_is_source(const struct x400_sources *sources, const struct io_addr *address);
-void x400_note_kernel_source(struct x400 *x, const struct io_addr *address);
+/* Explains why a connection from this source could not even be started. */
+const char *x400_why_not_connected(const struct x400_source *source, const struct io_addr *remote,
+                                   int error);
+/* These exchange the choices that the other nodes cannot derive from the configuration. */
+void x400_publish_sources(struct x400_connector *c, struct buf *list);
+void x400_keep_published_addresses(struct x400 *x, const struct store_poll *poll);
 
 /* ---- connection_details.c -------------------------------------------------------------------- */
 

@@ -93,6 +93,8 @@ bool x400_find_public_source(struct x400 *x, const struct x400_public_hosts *hos
 
         if (!candidate || address->u.any.sa_family != remote->u.any.sa_family)
             continue;
+        if (virtual_address_is_released(x->all, address))
+            continue;
         /* With source-based routing there may be no route until the socket is bound. */
         if (!routed || is_on_partners_network(candidate, routed, remote)) {
             *out = *address;

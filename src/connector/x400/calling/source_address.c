@@ -82,30 +82,13 @@ static void try_all(struct x400 *x, struct address_check *s)
         }
     }
     LIST_FOR(struct x400_connector, c, &x->connectors, link) {
-        const struct io_addr *of_kernel = &c->source.of_kernel;
-
         if (c->base.removed)
             continue;
         if (c->profile.has_local_address && !is_tried(s, &c->profile.local_address))
             try_address(x, s, &c->profile.local_address);
-        x400_check_source(c);
-        if (of_kernel->u.any.sa_family != AF_UNSPEC && !io_addr_is_loopback(of_kernel))
-            address_list_add(&s->here, ADDRESS_OF_KERNEL, of_kernel);
+        x400_publish_sources(c, &s->here);
     }
     virtual_addresses_publish(x->all, &s->here);
-}
-
-/* The rows of stopped nodes count too, so that a restart does not change the connection details. */
-void x400_read_kernel_sources(struct x400 *x, const struct store_poll *poll)
-{
-    x->node.kernel_sources.count = 0;
-    for (size_t i = 0; i < poll->node_count; i++) {
-        struct slice list = poll->nodes[i].state.addresses;
-        struct io_addr address;
-
-        while (address_list_next(&list, ADDRESS_OF_KERNEL, &address))
-            x400_note_kernel_source(x, &address);
-    }
 }
 
 /* Aborts the associations whose address has left this machine. TCP would notice only after minutes,
@@ -121,6 +104,16 @@ static void abort_stranded(struct x400 *x, struct slice elsewhere)
     }
 }
 
+/* A node that is draining keeps its address until its transfers have ended. */
+static int64_t patience_for_address(const struct x400_connector *c)
+{
+    const struct x400_profile *p = &c->profile;
+
+    if (p->has_local_address && virtual_address_is_held_elsewhere(c->x->all, &p->local_address))
+        return MOVE_MS + connectors_stop_timeout_ms(c->x->all);
+    return MOVE_MS;
+}
+
 void x400_follow_address(struct x400_connector *c)
 {
     struct x400_queue_home *r = &c->home;
@@ -129,7 +122,7 @@ void x400_follow_address(struct x400_connector *c)
         r->address_until = 0;
     } else if (!x400_can_call_from(c, buf_view(&c->x->node.addresses))) {
         if (!r->address_until)
-            r->address_until = x400_now(c->x) + MOVE_MS;
+            r->address_until = x400_now(c->x) + patience_for_address(c);
     } else if (r->address_until) {
         r->address_until = 0;
         x400_connector_may_call(c);

@@ -134,8 +134,11 @@ bool x400_find_source_mismatch(struct x400 *x, const struct x400_profile *p,
     out->is_public_expected = false;
     io_addr_print(source, false, out->used);
     snprintf(out->expected, sizeof(out->expected), "%s", last_accepted(x, p));
-    SET_FIX(out, "Set local-address=%s on the connector, or ask the partner to accept %s",
-            out->expected, out->used);
+    if (conf_bool(p->stack, "behind-nat")) /* The partner sees neither address. */
+        SET_FIX(out, "Set local-address=%s on the connector", out->expected);
+    else
+        SET_FIX(out, "Set local-address=%s on the connector, or ask the partner to accept %s",
+                out->expected, out->used);
     return true;
 }
 
@@ -157,6 +160,18 @@ static void suggest_fixed_source(struct x400_connector *c, const struct x400_sou
         io_addr_print(&chosen, false, check->suggested);
 }
 
+static bool is_configured(const struct x400_connector *c, const struct io_addr *address)
+{
+    const struct io_addr *configured;
+    const unsigned count = x400_configured_sources(c->x, &c->profile, &configured);
+
+    for (unsigned i = 0; i < count; i++) {
+        if (io_addr_same_host(&configured[i], address))
+            return true;
+    }
+    return false;
+}
+
 static void check_next_connection(struct x400_connector *c)
 {
     const struct x400_profile *p = &c->profile;
@@ -173,6 +188,8 @@ static void check_next_connection(struct x400_connector *c)
         remote = &check->remote;
     x400_choose_source(c->x, p, remote, &sources);
     check->of_kernel = sources.of_kernel;
+    if (sources.next.is_public && !is_configured(c, &sources.next.address))
+        check->of_public_hosts = sources.next.address;
     /* The operator chose that address, and the connector's connection details list it. */
     if (p->has_local_address)
         return;

@@ -5,6 +5,8 @@
 
 #include "base/error.h"
 
+#include <stdio.h>
+
 static bool is_same_family(const struct io_addr *a, const struct io_addr *b)
 {
     return a->u.any.sa_family == b->u.any.sa_family;
@@ -59,13 +61,6 @@ static void prefer_public(struct x400 *x, const struct x400_profile *p,
         next->is_public = x400_host_has_address(x, &next->address);
     else if (x400_find_public_source(x, &hosts, remote, &next->address))
         next->is_bound = next->is_public = true;
-    if (!mta_node_ops(x->mta)->shares_queues)
-        return;
-    /* Another node may have one of the other public addresses. */
-    for (unsigned i = 0; i < hosts.count; i++) {
-        if (is_same_family(&hosts.address[i].addr, remote))
-            add_possible(out, &hosts.address[i].addr);
-    }
 }
 
 void x400_choose_source(struct x400 *x, const struct x400_profile *p, const struct io_addr *remote,
@@ -87,21 +82,62 @@ void x400_choose_source(struct x400 *x, const struct x400_profile *p, const stru
         add_possible(out, &next->address);
 }
 
-/* The kernel of each node chooses that node's own address. */
-static void add_addresses_of_nodes(const struct x400 *x, struct x400_sources *sources,
-                                   const struct io_addr *remote)
+struct x400_source x400_next_source(struct x400 *x, const struct x400_profile *p,
+                                    const struct io_addr *remote)
 {
-    const struct x400_sources *known = &x->node.kernel_sources;
+    struct x400_sources sources;
 
-    for (unsigned i = 0; i < known->count && !io_addr_is_loopback(remote); i++) {
-        if (is_same_family(&known->possible[i], remote))
-            add_possible(sources, &known->possible[i]);
+    x400_choose_source(x, p, remote, &sources);
+    return sources.next;
+}
+
+const char *x400_why_not_connected(const struct x400_source *source, const struct io_addr *remote,
+                                   int error)
+{
+    if (source->is_bound && !is_same_family(&source->address, remote))
+        return "local-address is not in the same family (IPv4 or IPv6) as this remote host";
+    return x4_strerror(error);
+}
+
+/* ---- the choices of the other nodes of a cluster --------------------------------------------- */
+
+static void print_prefix(const struct x400_connector *c, char prefix[ADDRESS_PREFIX_SIZE])
+{
+    snprintf(prefix, ADDRESS_PREFIX_SIZE, ADDRESS_SOURCE_FORMAT,
+             (int64_t)(mta_hash(slice_str(c->base.queue->dn)) & INT32_MAX));
+}
+
+void x400_publish_sources(struct x400_connector *c, struct buf *list)
+{
+    const struct x400_source_check *check = x400_check_source(c);
+    const struct io_addr *const choices[] = {&check->of_kernel, &check->of_public_hosts};
+    char prefix[ADDRESS_PREFIX_SIZE];
+
+    for (size_t i = 0; i < sizeof(choices) / sizeof(choices[0]); i++) {
+        if (choices[i]->u.any.sa_family == AF_UNSPEC)
+            continue;
+        print_prefix(c, prefix);
+        address_list_add(list, prefix, choices[i]);
     }
 }
 
-void x400_note_kernel_source(struct x400 *x, const struct io_addr *address)
+/* The rows of stopped nodes count too, so that a restart does not change the connection details. */
+void x400_keep_published_addresses(struct x400 *x, const struct store_poll *poll)
 {
-    add_possible(&x->node.kernel_sources, address);
+    buf_reset(&x->node.all_addresses);
+    for (size_t i = 0; i < poll->node_count; i++)
+        buf_slice(&x->node.all_addresses, poll->nodes[i].state.addresses);
+}
+
+static void add_published_sources(const struct x400_connector *c, struct x400_sources *sources)
+{
+    struct slice list = buf_view(&c->x->node.all_addresses);
+    char prefix[ADDRESS_PREFIX_SIZE];
+    struct io_addr address;
+
+    print_prefix(c, prefix);
+    while (address_list_next(&list, prefix, &address))
+        add_possible(sources, &address);
 }
 
 void x400_list_sources(struct x400_connector *c, struct x400_sources *out)
@@ -119,16 +155,6 @@ void x400_list_sources(struct x400_connector *c, struct x400_sources *out)
         x400_choose_source(c->x, &c->profile, remote, &one);
         for (unsigned k = 0; k < one.count; k++)
             add_possible(out, &one.possible[k]);
-        if (one.of_kernel.u.any.sa_family != AF_UNSPEC)
-            add_addresses_of_nodes(c->x, out, remote);
     }
-}
-
-struct x400_source x400_next_source(struct x400 *x, const struct x400_profile *p,
-                                    const struct io_addr *remote)
-{
-    struct x400_sources sources;
-
-    x400_choose_source(x, p, remote, &sources);
-    return sources.next;
+    add_published_sources(c, out);
 }

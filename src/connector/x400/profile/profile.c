@@ -65,7 +65,6 @@ static void load_peer(struct x400_profile *p, const struct conf_object *o,
         p->peer.internal_trace = P1_INTERNAL_FLAGGED;
 }
 
-/* Returns NULL if the connector does not lead to a gateway. */
 static void load_times(struct x400_profile *p, const struct conf_object *o)
 {
     const bool limited = conf_value(o, "max-open-retries") != NULL;

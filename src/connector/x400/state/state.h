@@ -68,8 +68,10 @@ struct x400_queue_home {
 struct x400_source_check {
     struct io_addr remote; /* of the last connection since a change, or AF_UNSPEC */
     int64_t due_at;
-    struct io_addr of_kernel; /* as in struct x400_sources */
-    bool differs;             /* The source address is not a public one; see mismatch. */
+    /* This node's choices, if they do not come from local-address or local-addresses. Otherwise
+     * they are AF_UNSPEC. */
+    struct io_addr of_kernel, of_public_hosts;
+    bool differs; /* The source address is not a public one; see mismatch. */
     struct x400_source_mismatch mismatch;
     bool varies;                  /* The source address depends on which node has the queue. */
     char suggested[IO_ADDR_TEXT]; /* with varies: a value for local-address, or "" */
@@ -250,9 +252,9 @@ struct x400_node {
     struct io_timer *timer;
     enum mta_node_state state;
     int64_t state_since;
-    int64_t round_at;                   /* when the work that is done once a second is next due */
-    struct buf addresses;               /* as published; see connector/common/address_list.h */
-    struct x400_sources kernel_sources; /* of_kernel of all connectors on all nodes */
+    int64_t round_at;         /* when the work that is done once a second is next due */
+    struct buf addresses;     /* as published; see connector/common/address_list.h */
+    struct buf all_addresses; /* the lists of all nodes, as of the last poll */
 };
 
 /* The state of the kind. */

@@ -61,8 +61,9 @@ struct watched {
     bool is_distress;
     bool is_reportable, was_reportable; /* The alert is open and qualifies for a notification. */
     bool is_part;                       /* The alert is grouped under another alert. */
-    int64_t lower_at; /* monotonic time at which the weight in `sent` may be lowered */
-    int sent_weight;  /* highest weight notified for the same fault, or NOT_SENT */
+    int64_t lower_at;    /* monotonic time at which the weight in `sent` may be lowered */
+    int sent_weight;     /* highest weight notified for the same fault, or NOT_SENT */
+    int64_t sent_newest; /* likewise, the highest value of finding.newest */
     /* The alert's stored note has been read, so we know whether it has already been notified. */
     bool is_settled;
 };
@@ -239,22 +240,33 @@ static void lower_weight_after_delay(const struct notify *n, struct watched *w)
     }
 }
 
-static void find_sent_weights(struct notify *n)
+static void raise_to(json_t *by_fault, const char *fault, int64_t value)
 {
-    json_t *by_fault = json_object();
+    if (value >= x4_json_int(by_fault, fault))
+        json_object_set_new(by_fault, fault, json_integer(value));
+}
+
+static void find_what_was_sent(struct notify *n)
+{
+    json_t *weights = json_object(), *newest = json_object();
 
     for (size_t i = 0; i < n->count; i++) {
         const struct watched *w = n->by_id[i];
 
-        if (w->sent && weight_of(w->sent) >= x4_json_int(by_fault, fault_of(w)))
-            json_object_set_new(by_fault, fault_of(w), json_integer(weight_of(w->sent)));
+        if (!w->sent)
+            continue;
+        raise_to(weights, fault_of(w), weight_of(w->sent));
+        raise_to(newest, fault_of(w), x4_json_int(w->sent, "newest"));
     }
     for (size_t i = 0; i < n->count; i++) {
-        const json_t *weight = json_object_get(by_fault, fault_of(n->by_id[i]));
+        struct watched *w = n->by_id[i];
+        const json_t *weight = json_object_get(weights, fault_of(w));
 
-        n->by_id[i]->sent_weight = weight ? (int)json_integer_value(weight) : NOT_SENT;
+        w->sent_weight = weight ? (int)json_integer_value(weight) : NOT_SENT;
+        w->sent_newest = x4_json_int(newest, fault_of(w));
     }
-    json_decref(by_fault);
+    json_decref(weights);
+    json_decref(newest);
 }
 
 /* Records when an alert opens or closes. If it replaces an alert of the same fault that was still
@@ -305,7 +317,7 @@ static void update_watched_alerts(struct notify *n)
     json_decref(delays);
     for (size_t i = 0; i < n->count; i++)
         lower_weight_after_delay(n, n->by_id[i]);
-    find_sent_weights(n);
+    find_what_was_sent(n);
 }
 
 static bool is_immediate(const struct notify *n, const struct watched *w)
@@ -353,9 +365,7 @@ static bool is_due(const struct notify *n, const struct watched *w)
     /* A grouped alert is notified separately only when urgent mail becomes late after a warning. */
     if (w->is_part)
         return w->sent_weight == WEIGHT_WARNING && current_weight(n, w) == WEIGHT_LATE_URGENT;
-    if (weight_of(w->found) > w->sent_weight)
-        return true;
-    return w->sent && x4_json_int(w->found, "newest") > x4_json_int(w->sent, "newest");
+    return weight_of(w->found) > w->sent_weight || x4_json_int(w->found, "newest") > w->sent_newest;
 }
 
 static bool is_distress_due(const struct notify *n)

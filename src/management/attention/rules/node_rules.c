@@ -80,6 +80,7 @@ static void describe_failed_host(const struct subject *s, struct finding *f, con
 {
     f->part = TEXT("%s", host);
     f->fault = TEXT("node-gone:%s", host);
+    f->newest = x4_json_int(json_object_get(s->c->failures.crashed, host), "serial");
 }
 
 bool host_is_missing(const struct subject *s, struct finding *f)
@@ -97,9 +98,10 @@ bool node_has_crashed(const struct subject *s, struct finding *f)
     const bool is_failover = !s->c->cluster_view && strcmp(s->name, s->c->p.node) != 0;
 
     describe_failed_host(s, f, s->name);
-    f->since_ms = f->newest = x4_json_int(s->failure, "since-ms");
-    /* Without another node, the next crash could come before the usual delay has passed. */
-    f->is_immediate = !s->c->cluster_view;
+    f->since_ms = x4_json_int(s->failure, "since-ms");
+    /* This alert may end, or x400d may crash again, before the usual delay has passed. A node of a
+     * cluster that stays down is notified by node-gone, with the delay. */
+    f->is_immediate = !s->c->cluster_view || cluster_node_is_running(s->c, s->name);
     if (is_failover)
         f->headline = TEXT("x400d has failed on %s, and %s has taken over", s->name, s->c->p.node);
     else
