@@ -184,11 +184,16 @@ static void log_reading(const struct waiter *w, const json_t *entry)
                       EV_STR("where", w->dn), EV_STR("entry", x4_json_text(entry, "entry")));
 }
 
-/* Returns the MTS identifier of the nth distress message that a command has confirmed, or NULL. */
+/* Returns the MTS identifier of the nth alarm notice or distress message that a command has
+ * confirmed, or NULL. */
 static const char *confirmed_id(const json_t *answer, size_t n)
 {
     const json_t *all = json_object_get(answer, "confirmed-alike");
+    const json_t *notices = json_object_get(answer, "confirmed-notices");
 
+    if (n < json_array_size(notices))
+        return json_string_value(json_array_get(notices, n));
+    n -= json_array_size(notices);
     if (all)
         return json_string_value(json_array_get(all, n));
     return n == 0 ? x4_json_text(answer, "confirmed") : NULL;

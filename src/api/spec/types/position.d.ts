@@ -52,6 +52,11 @@ declare namespace Api {
       'time-ms': Instant;
       /** For a distress alarm only: the newest open distress cases, by MTS identifier. */
       distress?: Record<string, Id>;
+      /**
+       * True if every open alarm has already raised the alert `distress` with an alarm notice,
+       * because x400d was down on the gateway's host.
+       */
+      announced?: boolean;
     };
   }
 
@@ -189,6 +194,8 @@ declare namespace Api {
     confirmed?: string;
     /** The same for each message of the action confirm-alike. */
     'confirmed-alike'?: string[];
+    /** The MTS identifiers of the alarm notices whose alerts this command cleared. */
+    'confirmed-notices'?: string[];
   }
 
   /** A draft message from a mailbox. */

@@ -4,6 +4,7 @@
  * fails for the list. The operator should read and acknowledge that once. Event groups whose last
  * events concern the same message, association or failed connection are therefore joined into one
  * incident, and the rules examine incidents. */
+#include "api/spec/alarm_notice.h"
 #include "connector/common/unlisted_caller.h"
 #include "management/attention/rules/rules.h"
 #include "management/attention/watch/watch.h"
@@ -49,8 +50,28 @@ static bool has_own_rule(const struct control_alert *a)
            a->entry->number == EVENT_IN_DOUBT_OVERTAKEN;
 }
 
+/* Returns the subject of an AFTN gateway's alarm notice, or NULL for any other message. */
+static const char *subject_of_notice(const struct control_alert *a)
+{
+    const char *local = a->mts_id ? strstr(a->mts_id, ";" ALARM_NOTICE_PREFIX) : NULL;
+
+    return local ? local + strlen(";" ALARM_NOTICE_PREFIX) : NULL;
+}
+
+/* A distress message and the alarm notice about it are one incident. */
+static const char *about_distress(const struct subject *s, const struct control_alert *a)
+{
+    const char *subject = subject_of_notice(a);
+
+    if (subject)
+        return TEXT("distress %.*s", ALARM_SUBJECT_DIGITS, subject);
+    return TEXT("distress %016llx", alarm_subject_of_message(slice_str(a->mts_id)));
+}
+
 static const char *about(const struct subject *s, const struct control_alert *a)
 {
+    if (a->entry->number == EVENT_DISTRESS_ARRIVED && a->mts_id)
+        return about_distress(s, a);
     if (control_alert_refusal(a) || has_own_rule(a))
         return ""; /* These have rules of their own. */
     if (a->connector &&
@@ -102,7 +123,12 @@ static int by_incident(const void *x, const void *y)
 
     if (!order)
         order = vagueness(&a->alert) - vagueness(&b->alert);
-    return order ? order : a->alert.entry->number - b->alert.entry->number;
+    if (!order)
+        order = a->alert.entry->number - b->alert.entry->number;
+    /* The first alert identifies the incident, so a later one must not take its place. */
+    if (!order && a->alert.last_seq != b->alert.last_seq)
+        order = a->alert.last_seq < b->alert.last_seq ? -1 : 1;
+    return order;
 }
 
 const struct incident *incidents_of_alerts(const struct subject *s)
@@ -368,13 +394,21 @@ bool distress_arrived(const struct subject *s, struct finding *f)
 {
     const struct control_alert *a = s->incident->alerts;
 
-    if (a->entry->number != EVENT_DISTRESS_ARRIVED || aftn_alarm_covers(s, a))
+    if (a->entry->number != EVENT_DISTRESS_ARRIVED)
+        return false;
+    if (!subject_of_notice(a) && aftn_alarm_covers(s, a))
         return false;
     describe_alert(s, f);
     f->part = TEXT("%lld", (long long)a->last_seq);
     f->owner = f->comment = NULL;
     f->urgent = f->is_distress = true;
     f->headline = "A distress message has arrived";
+    if (subject_of_notice(a)) {
+        f->headline = "An AFTN gateway has a distress alarm";
+        f->text = f->summary = TEXT("An AFTN gateway has a distress alarm, but cannot reach the "
+                                    "x400d on its host. Read the alarm in the mailbox %s: %s",
+                                    conf_dn_leaf(a->mailbox ? a->mailbox : ""), a->mts_id);
+    }
     return true;
 }
 

@@ -276,6 +276,7 @@ bool aftn_has_alarm(const struct subject *s, struct finding *f)
     f->urgent = true;
     f->is_immediate = true;
     f->is_distress = json_object_get(alarm, "distress") != NULL;
+    f->is_aftermath = x4_json_flag(alarm, "announced"); /* Its notice has been notified. */
     f->headline =
         TEXT("%s (gateway %s)%s%s", x4_json_text_or(alarm, "title", ""),
              x4_json_text_or(s->gateway, "name", ""), origin ? ": " : "", origin ? origin : "");

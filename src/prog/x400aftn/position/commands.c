@@ -4,6 +4,7 @@
  * response. A client that got no response can therefore repeat the command, which is executed
  * exactly once. */
 #include "prog/x400aftn/position/request.h"
+#include "prog/x400aftn/position/unreported.h"
 
 #include "aviation/mtcu/mtcu.h"
 #include "conf/directory/index/aftn.h"
@@ -305,9 +306,14 @@ static int settle_case(struct request *r, const struct action *a, const struct p
                                     is_silencing ? STAYS_OPEN : ""));
 }
 
-/* The MTA needs the identifier to clear its own alert for a distress message. */
+/* The MTA needs the identifiers to clear its own alerts for a distress message and for an alarm
+ * notice. */
 static void name_confirmed_message(struct request *r, const struct topic *t)
 {
+    const char *notice = t->c.id ? announcement_of(r->g, &t->c, &r->arena) : NULL;
+
+    if (notice)
+        json_object_set_new(r->answer, "confirmed-notices", json_pack("[s]", notice));
     if (t->c.id && strcmp(t->c.kind, "distress") == 0)
         json_object_set_new(r->answer, "confirmed", position_text_json(t->entry.kept.mts_id));
 }
@@ -375,7 +381,7 @@ static int settle_alike(struct request *r, const struct action *a, const struct 
     const char *rest = "";
     size_t done = 0;
     bool is_beyond_batch;
-    json_auto_t *confirmed = json_array();
+    json_auto_t *confirmed = json_array(), *notices = json_array();
 
     if (error)
         return error;
@@ -396,8 +402,10 @@ static int settle_alike(struct request *r, const struct action *a, const struct 
         else if (!error)
             error = why_set(&r->why, result, "case %lld: %s", (long long)alike.ids[i],
                             *one.why.text ? one.why.text : x4_strerror(result));
-        if (result == X4_OK)
+        if (result == X4_OK) {
             json_array_append(confirmed, json_object_get(one.answer, "confirmed"));
+            json_array_extend(notices, json_object_get(one.answer, "confirmed-notices"));
+        }
         json_decref(one.answer);
         arena_free(&one.arena);
     }
@@ -411,6 +419,8 @@ static int settle_alike(struct request *r, const struct action *a, const struct 
                                      (long long)c->id, case_kind_of(c)->title, rest ? rest : ""));
     if (!error && a->effect == CONFIRMS_ALIKE)
         json_object_set(r->answer, "confirmed-alike", confirmed);
+    if (!error && json_array_size(notices))
+        json_object_set(r->answer, "confirmed-notices", notices);
     return error;
 }
 
@@ -456,8 +466,10 @@ static int remember_answer(struct request *r, const struct digest *digest)
     int error;
 
     buf_init(&row, POSITION_ARENA);
-    x4_json_print_new(json_pack("{s:O, s:O*, s:I}", "done", json_object_get(r->answer, "done"),
-                                "confirmed", json_object_get(r->answer, "confirmed"), "already-ms",
+    x4_json_print_new(json_pack("{s:O, s:O*, s:O*, s:I}", "done",
+                                json_object_get(r->answer, "done"), "confirmed",
+                                json_object_get(r->answer, "confirmed"), "confirmed-notices",
+                                json_object_get(r->answer, "confirmed-notices"), "already-ms",
                                 (json_int_t)clock_wall_ms()),
                       &row);
     error =

@@ -5,6 +5,7 @@
  * down. */
 #include "prog/x400aftn/position/position.h"
 
+#include "api/spec/alarm_notice.h"
 #include "aviation/mtcu/mtcu.h"
 #include "aviation/mtcu/notice.h"
 #include "base/hash.h"
@@ -12,6 +13,7 @@
 #include "gateway/settings/in_force.h"
 #include "prog/x400aftn/position/awaited.h"
 #include "prog/x400aftn/position/cases.h"
+#include "prog/x400aftn/position/unreported.h"
 
 #include <stdio.h>
 
@@ -25,6 +27,7 @@ struct copy {
     /* One message may have hundreds of cases, so only the first has its octets. */
     bool is_first;
     struct arena *arena;
+    bool is_alarm_notice; /* This second copy has the priority SS; see unreported.h. */
 };
 
 static struct slice text_of(const struct copy *copy)
@@ -34,6 +37,10 @@ static struct slice text_of(const struct copy *copy)
     struct buf text;
 
     buf_init(&text, POSITION_ARENA);
+    if (copy->is_alarm_notice)
+        buf_text(&text,
+                 "The gateway cannot report this alarm to the x400d on its host. The control "
+                 "position is unavailable until that x400d is running again.\n\n");
     buf_printf(&text, "%s\n\n", x4_json_text_or(shown, "text", ""));
     if (entry)
         entry_print(entry, &text);
@@ -46,6 +53,25 @@ static struct slice text_of(const struct copy *copy)
     return arena_keep(copy->arena, &text);
 }
 
+static const char *local_id_of(const struct copy *copy, const struct settings *settings,
+                               char id[MTS_UB_LOCAL_ID + 1])
+{
+    const struct position_case *c = copy->c;
+    const unsigned long long unique =
+        hash_octets(HASH_START, slice_str(settings->object)) + (uint64_t)c->time_ms;
+    /* Several cases can be opened in the same millisecond. */
+    unsigned long long subject = hash_unit(hash_unit(HASH_START, unique), (uint64_t)c->id);
+
+    if (strcmp(c->kind, "distress") == 0 && copy->e && copy->e->kept.mts_id.len)
+        subject = alarm_subject_of_message(copy->e->kept.mts_id);
+    if (copy->is_alarm_notice)
+        snprintf(id, MTS_UB_LOCAL_ID + 1, ALARM_NOTICE_ID, subject,
+                 (unsigned)c->id % ALARM_NOTICE_CASES);
+    else
+        snprintf(id, MTS_UB_LOCAL_ID + 1, "case.%u.%016llx", (unsigned)c->id, unique);
+    return id;
+}
+
 static int apdu_of(const struct copy *copy, const struct settings *settings, struct slice *out)
 {
     const struct amhs_settings *s = settings->derived;
@@ -54,7 +80,7 @@ static int apdu_of(const struct copy *copy, const struct settings *settings, str
     const struct mtcu_notice notice = {
         .own = &s->own,
         .time_ms = copy->c->time_ms,
-        .id = id,
+        .id = local_id_of(copy, settings, id),
         .mailbox = conf_str(s->object, "control-position"),
         .gateway = settings->name,
         .subject = arena_printf(copy->arena, "Case %lld: %s", (long long)copy->c->id,
@@ -62,12 +88,41 @@ static int apdu_of(const struct copy *copy, const struct settings *settings, str
         .text = text_of(copy),
         .original = copy->e && copy->is_first ? copy->e->kept.octets : SLICE_NONE,
         .original_name = is_apdu ? "apdu.ber" : "message.aftn",
-        .is_alarm = copy->c->is_alarm};
+        .is_alarm = copy->c->is_alarm,
+        .is_distress = copy->is_alarm_notice};
 
-    snprintf(id, sizeof(id), "case.%u.%016llx", (unsigned)copy->c->id,
-             (unsigned long long)hash_octets(HASH_START, slice_str(settings->object)) +
-                 (uint64_t)copy->c->time_ms);
     return mtcu_notice_encode(&notice, copy->arena, out);
+}
+
+static const char *mts_id_of(const struct copy *copy, const struct settings *settings)
+{
+    const struct amhs_settings *s = settings->derived;
+    char id[MTS_UB_LOCAL_ID + 1];
+    const struct mts_identifier identifier = {.gdi = s->own.gdi,
+                                              .local = slice_str(local_id_of(copy, settings, id))};
+    struct buf text;
+
+    buf_init(&text, LIMIT_ORADDR_TEXT);
+    mts_identifier_print(&identifier, &text);
+    return arena_str(copy->arena, arena_keep(copy->arena, &text));
+}
+
+int position_encode_alarm_notice(const struct gateway *g, const struct position_case *c,
+                                 struct arena *arena, struct slice *apdu, const char **mts_id)
+{
+    struct entry e;
+    const bool has_entry = case_get_entry(g, c, arena, &e) == X4_OK;
+    const struct copy copy = {c, has_entry ? &e : NULL, true, arena, .is_alarm_notice = true};
+    struct why why;
+    struct settings *settings = in_force_get(g, &why);
+    int error = settings ? apdu_of(&copy, settings, apdu) : X4_ECONFIG;
+
+    if (!error) {
+        *mts_id = mts_id_of(&copy, settings);
+        error = *mts_id ? X4_OK : X4_ENOMEM;
+    }
+    settings_unref(&settings);
+    return error;
 }
 
 /* Mails a copy of a case. A failure is only logged and does not stop the channel, because the case
@@ -101,6 +156,8 @@ static int notice(const struct gateway *g, struct position_case c,
     c.is_alarm |= c.is_distress;
     if (!error)
         error = case_open(g, &c, entry);
+    if (!error && case_is_critical(&c))
+        error = unreported_add(g, &c);
     if (!error) {
         mail_case(g, (struct copy){&c, entry ? &e : NULL, is_first, &arena});
         GATEWAY_EVENT(g, EVENT_AFTN_CASE_OPENED, EV_INT("case", c.id),

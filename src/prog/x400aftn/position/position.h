@@ -11,6 +11,7 @@
 #include "prog/x400aftn/channel/channel.h"
 
 struct mtcu_result;
+struct position_case;
 
 /* Both functions are called within the entry's journal transaction, after its serial has been
  * assigned. position_note() must be called for every conversion in either direction, even without
@@ -20,6 +21,11 @@ int position_note(const struct gateway *g, const struct journal_entry *entry,
                   const struct mtcu_result *r);
 int position_fault(const struct gateway *g, enum channel_fault fault,
                    const struct journal_entry *entry, const char *words);
+
+/* Encodes the alarm notice for a case (unreported.h). A repeated call gives the same octets, so the
+ * MTA recognizes a repeated transfer. */
+int position_encode_alarm_notice(const struct gateway *g, const struct position_case *c,
+                                 struct arena *arena, struct slice *apdu, const char **mts_id);
 
 /* Callbacks of struct channel_user. */
 enum channel_case position_case_state(const struct gateway *g, int64_t serial);

@@ -9,6 +9,7 @@
 #include "gateway/settings/in_force.h"
 #include "prog/x400aftn/passage/siblings.h"
 #include "prog/x400aftn/position/request.h"
+#include "prog/x400aftn/position/unreported.h"
 
 enum { ALARMS_TOLD = 16 };
 enum { PATIENCE_S = 5, RETRY_MS = 500, CASE_ROWS = 100, HTTP_OK = 200, HTTP_FORBIDDEN = 403 };
@@ -191,7 +192,8 @@ static json_t *oldest_open(const struct station *station)
 }
 
 /* With this x400d knows which of its own alarms a case stands for. Returns NULL if no alarm is
- * about distress. */
+ * about distress. An announced case stands for none, because the alert that it has raised already
+ * must stay. */
 static json_t *distress_cases(const struct gateway *g, const struct case_page *first)
 {
     json_t *by_message = NULL;
@@ -203,6 +205,8 @@ static json_t *distress_cases(const struct gateway *g, const struct case_page *f
     for (size_t i = 0;
          i < first->count && !case_get(g, first->ids[i], &arena, &c) && case_is_critical(&c); i++) {
         by_message = by_message ? by_message : json_object();
+        if (announcement_of(g, &c, &arena))
+            continue;
         if (strcmp(c.kind, "distress") == 0 && !case_get_entry(g, &c, &arena, &e) &&
             e.kept.mts_id.len)
             json_object_set_new(by_message, arena_str(&arena, e.kept.mts_id),
@@ -217,12 +221,15 @@ static void describe_cases(const struct gateway *g, json_t *channel)
     struct case_page first = {.limit = ALARMS_TOLD};
     struct case_counts counts;
     json_t *c = NULL;
+    int64_t unannounced = 0;
     int error = cases_count(g, &counts);
 
     if (!error && counts.alarms)
         error = cases_list(g, false, &first);
-    if (!error && first.count)
-        c = listed_case(g, first.ids[0]);
+    if (!error && first.count) {
+        unannounced = first_unannounced_alarm(g);
+        c = listed_case(g, unannounced ? unannounced : first.ids[0]);
+    }
     json_object_set_new(channel, "cases", json_integer(counts.open));
     json_object_set_new(channel, "alarms", json_integer(counts.alarms));
     json_object_set_new(channel, "held-distress", json_integer(counts.held));
@@ -237,6 +244,8 @@ static void describe_cases(const struct gateway *g, json_t *channel)
                       json_object_get(c, "title"), "time-ms", json_object_get(c, "time-ms"),
                       "origin", json_object_get(json_object_get(c, "message"), "origin"),
                       "distress", distress_cases(g, &first)));
+    if (c && !unannounced)
+        json_object_set_new(json_object_get(channel, "alarm"), "announced", json_true());
     json_decref(c);
 }
 
@@ -305,13 +314,24 @@ void position_keep_answering(const struct gateway *g)
     struct api_connection *connection = g->api ? api_connection_new() : NULL;
     json_t *answer = NULL;
     int64_t next_at = 0;
+    bool was_heard = false;
 
     while (connection && connection_is_quiet(g->stop, next_at)) {
         struct why why;
         struct settings *s = in_force_get(g, &why);
-        const unsigned status = s ? poll_once(g, connection, s, &answer) : 0;
+        struct unreported alarms;
+        unsigned status;
 
+        unreported_find(g, &alarms);
+        status = s ? poll_once(g, connection, s, &answer) : 0;
         settings_unref(&s);
+        if (status == HTTP_OK)
+            unreported_forget(g, &alarms);
+        else
+            unreported_announce(g, &alarms);
+        if (status == HTTP_OK && !was_heard)
+            announcements_verify(g);
+        was_heard = status == HTTP_OK;
         next_at =
             status == HTTP_OK ? 0 : clock_ms() + (status == HTTP_FORBIDDEN ? MINUTE_MS : RETRY_MS);
     }
