@@ -24,6 +24,8 @@ COPY dist/container/entrypoint /usr/local/sbin/x400-entrypoint
 
 USER 10102:10102
 ENV X400_SOCKET=/var/lib/x400d/control
+# With a read-only root, the volume is the only place for the temporary files of a backup or a restore.
+ENV TMPDIR=/var/lib/x400d
 VOLUME /var/lib/x400d
 EXPOSE 10102 8443
 # An unhealthy container may be restarted, so check only the MTA itself, and not its partners.
