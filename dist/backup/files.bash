@@ -2,6 +2,7 @@
 # Saves and restores configuration files, keys, certificates and systemd drop-ins.
 
 declare -A former_files=() # for each restored path, the name that its predecessor was given
+declare -A own_files=()    # the paths that come with a companion service, even without the part "files"
 
 # ---- saving ------------------------------------------------------------------------------------------
 
@@ -41,7 +42,7 @@ print_link_target() { # PATH
 # a program uses for its state or for mail in transit.
 print_configuration_directories() {
     local path roots=("$CONFIG_DIR")
-    local skipped=(-name '.x400-backup.*' -o -name '*.log' -o -name '*.log.*'
+    local skipped=(-name '.x400-backup.*' -o -name 'unfinished-restore*' -o -name '*.log' -o -name '*.log.*'
         -o -name '*.tar' -o -name '*.tar.gz' -o -name '*.incomplete')
     for path in "${STATE[@]}" "${PATHS[@]}"; do
         skipped+=(-o -path "${path%/}")
@@ -103,6 +104,71 @@ is_node_file() { # PATH
     return 1
 }
 
+add_own_file() { # PATH
+    local path
+    path=$(plain_path "$1")
+    [ -f "$WORK/files$path" ] || return 0
+    while [ -n "$path" ]; do
+        own_files[$path]=yes
+        path=${path%/*}
+    done
+}
+
+# A service cannot be restored without its node file and the files that it refers to. A service that is
+# new on this host also gets its drop-ins.
+find_own_files() { # UNIT...
+    local unit file path units_directory=$WORK/files/etc/systemd/system
+    for unit; do
+        [ "$unit" != x400d ] || continue
+        file=${NODE_FILE[$unit]}
+        if [ ! -e "$file" ]; then
+            add_own_file "$file"
+            for path in "$units_directory"/{"$unit","${unit/@*/@}"}.service{,.d/*}; do
+                add_own_file "${path#"$WORK/files"}"
+            done
+            file=$WORK/files$file
+        fi
+        [ -e "$file" ] || continue
+        while IFS= read -r path; do
+            add_own_file "$path"
+        done < <(describe_companion "$unit" "$file" 2>/dev/null | values_of path)
+    done
+}
+
+# The other node's drop-ins could keep our x400d from starting, and a node file without its state would
+# make our backups fail.
+is_only_for_other_node() { # PATH
+    local file
+    [ -z "${own_files[$1]:-}" ] || return 1
+    [[ $1 != /etc/systemd/system/x400d.service* ]] || return 0
+    for file in "${NODE_FILE[@]}"; do
+        [ "$1" != "$file" ] || return 0
+    done
+    return 1
+}
+
+# Returns true if the saved copy differs from what this host has, and is within the parts to restore.
+is_candidate() { # PATH
+    local path=$1 saved=$WORK/files$1
+    [[ -e $saved && ! -d $path ]] || return 1
+    [[ ${path##*/} != unfinished-restore* ]] || return 1 # Releases up to 0.5.0 saved this file.
+    if ! is_wanted files; then
+        [[ -n ${own_files[$path]:-} && ! -e $path ]]
+    elif [ -e "$path" ]; then
+        [[ ! -f $path || ! -f $saved ]] || ! cmp -s "$saved" "$path"
+    else
+        ! is_backup_of_other_node || ! is_only_for_other_node "$path"
+    fi
+}
+
+may_replace() { # EXISTING-PATH
+    ! is_backup_of_other_node && { is_node_file "$1" || is_named files; }
+}
+
+will_be_written() { # PATH
+    is_candidate "$1" && { [ ! -e "$1" ] || may_replace "$1"; }
+}
+
 # Writes the saved copy under a temporary name, and renames it. An existing file becomes PATH.~N~.
 put_back() { # WRITER PATH
     local writer=$1 path=$2 number=1
@@ -135,11 +201,11 @@ prepare_link() { # PATH TARGET
 
 restore_path() { # PATH [LINK-TARGET]
     local path=$1 saved=$WORK/files$1 writer
-    [ ! -d "$path" ] || return 0
-    if [ -f "$path" ] && cmp -s "$saved" "$path"; then
+    is_candidate "$path" || return 0
+    if [ -e "$path" ] && is_backup_of_other_node; then
+        echo "$path: kept; this is the node $OWN_NODE, and the backup is of $(setting x400d node)"
         return
-    fi
-    if [ -e "$path" ] && ! is_node_file "$path" && ! is_named files; then
+    elif [ -e "$path" ] && ! may_replace "$path"; then
         echo "$path: kept; it has changed since the backup"
         return
     fi

@@ -22,13 +22,26 @@ uri_parameters() {
     [[ $uri != *\?* ]] || tr '&' '\n' <<<"${uri#*\?}"
 }
 
-# Adds the password file and the certificates in the URI to the files that are saved.
-add_database_files() {
+# Prints the password file and the certificates in the URI, one per line.
+database_files() {
     local name value
     while IFS='=' read -r name value; do
         value=$(percent_decode "$value")
-        [[ $name == host || $value != /* ]] || REQUIRED_FILES+=("$value")
+        [[ $name == host || $value != /* ]] || echo "$value"
     done < <(uri_parameters)
+}
+
+add_database_files() {
+    mapfile -t -O ${#REQUIRED_FILES[@]} REQUIRED_FILES < <(database_files)
+}
+
+# Returns false if the restore has yet to write a file that is needed to connect.
+has_database_files() {
+    local path
+    ! will_be_written "$CONFIG" || return 1
+    while IFS= read -r path; do
+        ! will_be_written "$(plain_path "$path")" || return 1
+    done < <(database_files)
 }
 
 # Runs a client program with the same user and connection settings as x400d. The password is moved to the
@@ -71,6 +84,10 @@ dump_database() {
 
 # Part of a dump is of no use, so it is not kept.
 save_postgresql() {
+    if ! use_pg_dump; then
+        resume_drop
+        return 1
+    fi
     dump_database | resume_drop_at_first_byte >"$WORK/x400d.backup" && return
     rm -f "$WORK/x400d.backup"
     return 1
@@ -79,23 +96,41 @@ save_postgresql() {
 # A trial restore would need a second database. Instead pg_restore reads the whole dump, and the check
 # that follows a restore is run on the live database.
 verify_postgresql() {
+    use_pg_restore "$WORK/x400d.backup" || return
     pg_restore -f - <"$WORK/x400d.backup" >/dev/null && quietly x400d -c "$CONFIG" --check
 }
 
 # ---- restoring ---------------------------------------------------------------------------------------
 
 # The server may need a moment to notice that a node has stopped.
-await_unused_database() {
+await_unused_database() { # NODE-THAT-MAY-STILL-RUN, or an empty string
     local name nodes
     name=x400d/$(schema_name)
     for _ in {1..6}; do
         nodes=$(sql -c "SELECT string_agg(DISTINCT split_part(application_name, ' ', 3), ', ') FROM pg_stat_activity
-            WHERE datname = current_database() AND application_name ~ '^${name%/x400} (writer|watcher) '") || return
+            WHERE datname = current_database() AND application_name ~ '^${name%/x400} (writer|watcher) '
+            AND split_part(application_name, ' ', 3) <> '${1//\'/\'\'}'") || return
         [ -n "$nodes" ] || return 0
         sleep 0.5
     done
-    warn "the database is in use: stop x400d on $nodes first"
-    return 1
+    report_obstacle "the database is in use: stop x400d on $nodes first"
+}
+
+is_database_kept() { # ITS-SIZE-IN-KIB
+    [ -n "$1" ] && ! is_named x400d
+}
+
+can_restore_database() { # NODE-THAT-MAY-STILL-RUN
+    local size
+    use_psql || report_obstacle "$CLIENT_PROBLEM" || return
+    size=$(database_kib) || report_obstacle "cannot connect to the database; fix the error above" || return
+    ! is_database_kept "$size" || return 0
+    use_pg_restore "$WORK/x400d.backup" || report_obstacle "$CLIENT_PROBLEM" || return
+    if [ -n "$size" ] && ! use_pg_dump && [ -z "$FORCE" ]; then
+        report_obstacle "the existing database must be dumped first, but $CLIENT_PROBLEM, or use --force"
+        return
+    fi
+    await_unused_database "$1"
 }
 
 # Prints a single transaction, so that a failure at any point changes nothing.
@@ -146,12 +181,12 @@ keep_database() {
 # The database outlives any one node, so restoring a node does not replace it unless that is requested.
 restore_postgresql() {
     local size aside=''
+    can_restore_database '' || roll_back
     size=$(database_kib) || roll_back
-    if [ -n "$size" ] && ! is_named x400d; then
+    if is_database_kept "$size"; then
         keep_database
         return
     fi
-    await_unused_database || roll_back
     if [ -n "$size" ] && ! aside=$(save_former_database "$size"); then
         warn "cannot back up the existing database; use --force to replace it anyway"
         [ -n "$FORCE" ] || roll_back

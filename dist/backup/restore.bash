@@ -1,13 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
-# "x400-backup restore". It verifies the archive, stops the programs, decides which states can be kept,
-# and checks the free space. Only then does it change any data. Nothing is deleted, and every step can be
-# repeated after an interruption.
+# "x400-backup restore". It verifies the archive, checks this host (checks.bash), stops the programs, decides
+# which states can be kept, and checks the free space. Only then does it change any data. Nothing is
+# deleted, and every step can be repeated after an interruption.
 
 named_parts=()     # from the command line
 units=()           # the units to restore, with x400d last
 declare -A kept=() # the units whose live state is kept
 has_shortfall=''
-headroom_kib=8192 # what a database needs beyond its own size, for its log
+HEADROOM_KIB=8192 # what a database needs beyond its own size, for its log
 
 is_named() { # PART
     [[ " ${named_parts[*]} " == *" $1 "* || " ${named_parts[*]} " == *" all "* ]]
@@ -29,7 +29,9 @@ note_shortfall() { # TEXT...
 
 finish_restore() {
     rm -rf "$WORK"
-    [ -z "$MARKER" ] || warn "the restore is unfinished; the programs will not start until you run it again"
+    local programs='the programs'
+    [ ! -e "$MARKER.spares-x400d" ] || programs='the companion services'
+    [ -z "$MARKER" ] || warn "the restore is unfinished; $programs will not start until you run it again"
 }
 
 # Gives up while the store is unchanged. After an interrupted run there is no whole site to go back to.
@@ -65,12 +67,14 @@ choose_units() {
     done
 }
 
+may_be_kept() { # UNIT
+    [ "$1" != x400d ] && ! is_named "$1" && ! is_empty "${STATE[$1]}"
+}
+
 choose_states_to_keep() {
     local unit reason
     for unit in "${units[@]}"; do
-        if [ "$unit" = x400d ] || is_named "$unit" || is_empty "${STATE[$unit]}"; then
-            continue
-        fi
+        may_be_kept "$unit" || continue
         reason=$(why_not_intact "$unit")
         if [ -z "$reason" ]; then
             kept[$unit]=yes
@@ -90,7 +94,7 @@ print_space_needed() { # UNIT...
             [ "${PROGRAM[$unit]}" != x400drop ] || echo "$(lost_drop_folders_kib "$unit") ${STATE[$unit]}"
         elif [ "${KIND[$unit]}" != postgresql ]; then
             [ ! -e "$WORK/$unit.tar" ] || echo "$(extracted_kib "$WORK/$unit.tar") ${STATE[$unit]}"
-            [ ! -e "$WORK/$unit.backup" ] || echo "$(($(size_kib "$WORK/$unit.backup") + headroom_kib)) ${STATE[$unit]}"
+            [ ! -e "$WORK/$unit.backup" ] || echo "$(($(size_kib "$WORK/$unit.backup") + HEADROOM_KIB)) ${STATE[$unit]}"
         fi
         for channel in "$WORK/$unit".files-*; do
             echo "$(extracted_kib "$channel") $TEMP"
@@ -118,12 +122,34 @@ has_space_to_restore() { # UNIT...
 
 # These checks need no outage. The others need stopped programs and, in a cluster, mounted disks.
 check_before_stopping() {
+    local unit replaced=()
+    can_write_in '' "$CONFIG_DIR" || exit 1
+    if is_wanted x400d && [ "${KIND[x400d]}" = postgresql ] && has_database_files; then
+        can_restore_database "$OWN_NODE" || exit 1
+    fi
     if is_clustered; then
         require_local_disks "${units[@]}"
         return
     fi
-    ! is_wanted x400d || has_space_to_restore x400d || exit 1
-    has_systemd || require_stopped "${units[@]}"
+    for unit in "${units[@]}"; do
+        may_be_kept "$unit" || replaced+=("$unit")
+    done
+    can_write_states "${replaced[@]}" && has_space_to_restore "${replaced[@]}" || exit 1
+    has_systemd || are_stopped "${units[@]}" || exit 1
+}
+
+# A program may also have been started by hand. That does no harm to a state that is kept.
+check_after_stopping() {
+    local unit
+    for unit in "${units[@]}"; do
+        is_kept "$unit" || are_stopped "$unit" || return
+    done
+    can_write_states "${units[@]}" && has_space_to_restore "${units[@]}"
+}
+
+# Files are only added, unless the part "files" comes from this node's own backup.
+is_mta_affected() {
+    is_wanted x400d || { is_wanted files && ! is_backup_of_other_node; }
 }
 
 # ---- the command -------------------------------------------------------------------------------------
@@ -152,13 +178,14 @@ restore_units() {
     find_cluster
     check_before_stopping
     [ -d "$CONFIG_DIR" ] || restore_directories # The marker goes there.
+    mkdir -p "$CONFIG_DIR"
     create_marker
     stop_programs "${units[@]}"
     choose_states_to_keep
-    has_space_to_restore "${units[@]}" || roll_back
+    check_after_stopping || roll_back
 
     # x400d needs its node file, and may still refuse the store. Up to that point we can roll back.
-    ! is_wanted files || restore_files
+    ! has_part files || restore_files
     ! is_wanted x400d || restore_store
     for unit in "${units[@]}"; do
         [ "$unit" = x400d ] || restore_companion "$unit"
@@ -170,11 +197,16 @@ restore_units() {
 
 restore() { # FILE [PART...]
     named_parts=("${@:2}")
-    WORK=$(make_temporary_directory "$TEMP")
+    WORK=$(make_temporary_directory "$TEMP") || refuse "cannot write to $TEMP; set TMPDIR to another directory"
     trap finish_restore EXIT
     unpack_archive "$1"
     choose_units
-    ! has_part files || unpack_files
+    find_own_node
+    if has_part files; then
+        unpack_files
+        find_own_files "${units[@]}"
+    fi
+    require_restorable_site "${units[@]}"
     if [ ${#units[@]} = 0 ]; then
         has_space_to_restore || exit 1
         restore_files

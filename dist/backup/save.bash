@@ -107,6 +107,10 @@ save_store() {
     else
         discard_part x400d
     fi
+    if [ -n "$CLIENT_PROBLEM" ]; then
+        problems+=": $CLIENT_PROBLEM"
+        return
+    fi
     # The copy may have failed for another reason, so only a check of the store itself proves damage.
     x400d -c "$CONFIG" --check &>/dev/null || check_status=$?
     [ "$check_status" != "$exit_damaged" ] || IS_STORE_DAMAGED=yes
@@ -170,7 +174,7 @@ require_store_in_use() {
 }
 
 save() { # [TARGET]
-    local target=${1:-/var/backups/x400d/} inventory directory file unit in_use=()
+    local target=${1:-/var/backups/x400d/} inventory directory file unit in_use=() advice=''
     inventory=$(x400d -c "$CONFIG" --inventory) || {
         local status=$?
         [ -n "$inventory" ] || exit $status
@@ -188,7 +192,7 @@ save() { # [TARGET]
     trap 'fail "x400-backup was terminated"' TERM # as by the timeout of its unit
     [[ $target != */ ]] || mkdir -p "$target" || fail "no backup was made: cannot create $target"
     if [ "$target" = - ]; then
-        directory=$TEMP file=-
+        directory=$TEMP file=- advice='; set TMPDIR to another directory'
     elif [ -d "$target" ]; then
         directory=$target file=${target%/}/site-$NOW.tar
     else
@@ -196,7 +200,7 @@ save() { # [TARGET]
         directory=$(dirname -- "$target") file=$target
     fi
     WORK=$(make_temporary_directory "$(realpath -m "$directory")") ||
-        fail "no backup was made: cannot write to $directory"
+        fail "no backup was made: cannot write to $directory$advice"
     [ "${KIND[x400d]}" != store ] || make_scratch_directory
     require_space_to_save "${in_use[@]}"
 

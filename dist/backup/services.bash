@@ -3,7 +3,8 @@
 #
 # While a restore is in progress, the marker file "unfinished-restore" keeps x400d and the units from
 # starting on half a site. It lists what has to be resumed at the end, so that a second run can do that
-# if the first is interrupted.
+# if the first is interrupted. If only companion services are being restored, a second file with the suffix
+# ".spares-x400d" lets x400d start, so that a failed move of a gateway cannot disable a cluster node.
 # shellcheck disable=SC2034  # Other modules use these variables.
 
 MARKER=''          # its path, for as long as this run holds it
@@ -14,8 +15,10 @@ was_running=''     # This run has stopped a unit.
 create_marker() {
     local path=$CONFIG_DIR/unfinished-restore lock
     [ ! -e "$path" ] || WAS_INTERRUPTED=yes
+    [ -n "$WAS_INTERRUPTED" ] || is_mta_affected || touch "$path.spares-x400d"
     exec {lock}>>"$path"
     flock -n "$lock" || fail "another restore is in progress"
+    ! is_mta_affected || rm -f "$path.spares-x400d"
     MARKER=$path
     sync "$MARKER" "$CONFIG_DIR"
 }
@@ -42,7 +45,7 @@ stop_programs() { # UNIT...
 start_programs() {
     local unit remembered
     remembered=$(sort -u "$MARKER")
-    rm "$MARKER"
+    rm -f "$MARKER" "$MARKER.spares-x400d"
     sync "$CONFIG_DIR"
     MARKER=''
     if is_clustered && [ -n "$NO_START" ]; then
@@ -90,7 +93,8 @@ print_saved_units() { # RESTORED-UNIT...
 }
 
 is_new_host() { # RESTORED-UNIT...
-    has_systemd && ! is_clustered && [ -z "$was_running" ] && ! systemctl -q is-enabled "$@"
+    has_systemd && ! is_clustered && ! is_backup_of_other_node && [ -z "$was_running" ] &&
+        ! systemctl -q is-enabled "$@"
 }
 
 # A new host gets the units that the old one had. On any other host, the administrator's choices stay.
@@ -104,7 +108,7 @@ enable_saved_units() { # RESTORED-UNIT...
     for unit in "${saved[@]}"; do
         remember_to_resume "$unit"
     done
-    systemctl -q enable "${saved[@]}"
+    systemctl -q enable "${saved[@]}" || note_shortfall "some units could not be enabled"
     echo "Enabling and starting: ${saved[*]}"
 }
 
@@ -160,7 +164,7 @@ store_holder() {
     done < <(x400d -c "$CONFIG" --list-site 2>/dev/null)
 }
 
-require_stopped() { # UNIT...
+are_stopped() { # UNIT...
     local unit users
     for unit; do
         if [ "$unit" = x400d ]; then
@@ -169,6 +173,6 @@ require_stopped() { # UNIT...
             users=$(processes_in "$(realpath -m "${STATE[$unit]}")" | paste -sd ' ')
             users=${users:+process $users}
         fi
-        [ -z "$users" ] || fail "${STATE[$unit]} is in use by $users: stop $unit first"
+        [ -z "$users" ] || report_obstacle "${STATE[$unit]} is in use by $users: stop $unit first" || return
     done
 }

@@ -10,6 +10,7 @@ COMPANIONS=()     # all units except x400d
 PATHS=()          # every path in the configuration, including directories and sockets
 REQUIRED_FILES=() # the paths that must exist as files
 DROP_MAILBOXES=0  # the number of mailboxes that have drop folders on any host
+OWN_NODE=''       # during a restore, the name of the active/active node that is set up on this host
 
 declare -A GATEWAY_HOSTS=() # the host of each gateway of the site, indexed by its MTA name
 declare -A settings=()
@@ -42,6 +43,41 @@ read_inventory() { # reads standard input
 setting() { # UNIT KEY
     echo "${settings[$1 $2]:-}"
 }
+
+# ---- node files other than those in the inventory ----------------------------------------------------
+
+values_of() { # KEY; reads a description
+    sed -n "s/^$1\t//p"
+}
+
+# Prints the inventory lines of x400d alone, or nothing if x400d cannot use the file.
+describe_mta() { # NODE-FILE
+    { x400d -c "$1" --list-site || :; } | sed -n '/^\(database\|folder\)\t/,$!p'
+}
+
+# Prints the inventory lines of a site that has only this file, and a line "state" with the directory.
+describe_companion() ( # UNIT NODE-FILE
+    local site link
+    site=$(mktemp -d "$WORK/.site.XXX") link=$site/${NODE_FILE[$1]##*/}
+    ln -s "$2" "$link"
+    x400d -c "$site/node.yaml" --inventory >"$site/inventory" || return
+    cat "$site/inventory"
+    { grep -F $'\t'"$link"$'\t' "$site/inventory" || :; } | sed 's/.*\t/state\t/'
+)
+
+# Each node of an active/active cluster has its own name and files, and may restore from another's backup.
+find_own_node() {
+    local description
+    [[ ${KIND[x400d]} == postgresql && -e $CONFIG ]] || return 0
+    description=$(describe_mta "$CONFIG" 2>/dev/null)
+    [ -z "$(values_of postgresql <<<"$description")" ] || OWN_NODE=$(values_of node <<<"$description")
+}
+
+is_backup_of_other_node() {
+    [[ -n $OWN_NODE && $OWN_NODE != "$(setting x400d node)" ]]
+}
+
+# ---- the site ----------------------------------------------------------------------------------------
 
 has_mta() {
     [ "${KIND[x400d]}" != elsewhere ]

@@ -16,12 +16,16 @@ verify_sqlite() {
     TMPDIR=$SCRATCH quietly x400d -c "$CONFIG" --verify - <"$WORK/x400d.backup"
 }
 
+store_writer() {
+    local writer
+    writer=$(setting x400d user)
+    [[ -n $writer || ! -e ${STATE[x400d]} ]] || writer=$(stat -Lc %U "${STATE[x400d]}")
+    echo "$writer"
+}
+
 restore_sqlite() {
     local store=${STATE[x400d]} writer aside
-    require_stopped x400d
-    writer=$(setting x400d user)
-    [[ -n $writer || ! -e $store ]] || writer=$(stat -Lc %U "$store")
-    [[ $EUID != 0 || -z $writer ]] || is_user "$writer" || fail "the owner of $store is not a user of this host"
+    writer=$(store_writer)
     aside=$(set_aside "$writer" "$store" "$store"/store.db* "$store/contents")
     if quietly x400d -c "$CONFIG" --restore - ${FORCE:+--force} <"$WORK/x400d.backup"; then
         echo "x400d: restored${aside:+; the previous store is in $aside}"

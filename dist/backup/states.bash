@@ -98,11 +98,12 @@ keep_state() { # UNIT
 # ---- replacing a state -------------------------------------------------------------------------------
 
 restore_gateway_database() { # WRITER UNIT
-    local writer=$1 unit=$2
+    local writer=$1 unit=$2 settings_file=${NODE_FILE[$2]}
+    [ -e "$settings_file" ] || settings_file=$WORK/files$settings_file # It was not safe to put it back.
     # The writer may have no access to the directories of these two files, so it gets them already open.
     chmod a+r "$WORK/$unit.backup"
     run_as "$writer" "${PROGRAM[$unit]}" -c /dev/fd/3 --restore /dev/fd/4 \
-        3<"${NODE_FILE[$unit]}" 4<"$WORK/$unit.backup" >/dev/null
+        3<"$settings_file" 4<"$WORK/$unit.backup" >/dev/null
     [ -z "$writer" ] || return 0
     # The database gets the owner of the saved directory. tar maps that name to this host's user ID.
     mkdir "$WORK/$unit"
@@ -113,7 +114,6 @@ restore_gateway_database() { # WRITER UNIT
 # backups.txt is moved away first and written last, so that half a state never counts as intact.
 replace_state() { # UNIT
     local unit=$1 directory=${STATE[$1]} archive=$WORK/$1.tar writer aside
-    require_stopped "$unit"
     writer=$(writer_for_directory "$directory" "$archive")
     close_directory "$writer" "$directory"
     aside=$(set_aside "$writer" "$directory" "$directory/backups.txt" "$directory"/{*,.[!.]*,..?*})

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """x400-backup with a store in PostgreSQL."""
+import json
 import re
 import time
 
@@ -79,3 +80,53 @@ def test_a_bad_dump_or_a_damaged_database_does_not_count(database, world, tmp_pa
     node.stop()
     assert 'fails its check' in backup(node, 'restore', file, status=1)
     assert 'x400d: restored' in backup(node, 'restore', file, 'x400d')
+
+
+def test_the_backup_of_another_node_changes_none_of_this_nodes_files(database, world, tmp_path):
+    london, file = Place('london'), tmp_path / 'site.tar'
+    store = f'postgresql://postgres@/x400d?host={database.data}'
+    node = world.mta(london, site(london, []), 'node', store=store).start()
+    key, note, console = (node.directory / name for name in ('key.pem', 'note', 'admin.yaml'))
+    for path in key, note, console:
+        path.write_text(f'state: {tmp_path}/console')
+    backup(node, 'save', file)
+    node.stop()
+    settings = json.dumps({**json.loads(node.config.read_text()), 'node-name': 'survivor'})
+    node.config.write_text(settings)
+    key.write_text('its own')
+    note.unlink()
+    console.unlink()
+    for parts in ('files',), (), ('all',):
+        assert 'this is the node survivor' in backup(node, 'restore', file, *parts)
+        assert node.config.read_text() == settings and key.read_text() == 'its own'
+        assert note.exists() and not console.exists()
+    node.start()
+
+
+def test_a_suitable_client_is_chosen_or_asked_for(database, world, tmp_path):
+    london, file = Place('london'), tmp_path / 'site.tar'
+    store = f'postgresql://postgres@/x400d?host={database.data}'
+    node = world.mta(london, site(london, []), 'node', store=store).start()
+    too_old = 'echo "${0##*/} (PostgreSQL) 9.6.24"; [ "$1" = --version ]'
+    newer_server = path_with(tmp_path, 'psql', 'case $* in *server_version_num*) echo 990001 ;; '
+                                               '*) exec $real "$@" ;; esac')
+    advice = 'too old to back up PostgreSQL 99; install the client programs of PostgreSQL 99'
+    assert advice in backup(node, 'save', file, status=1, path=newer_server)
+    assert advice in str(holding(node, 'backup-failed'))
+    assert backup(node, 'save', file, path=path_with(tmp_path, 'pg_dump', too_old)) == ''
+
+    node.stop()
+    said = backup(node, 'restore', file, 'x400d', status=1, path=newer_server)
+    assert 'nothing was restored' in said and advice in said
+    assert 'x400d: restored' in backup(node, 'restore', file, 'x400d',
+                                       path=path_with(tmp_path, 'pg_restore', too_old))
+
+    # The dump gets the format and the program version of a future release.
+    postgresql.run('tar', '-C', tmp_path, '--one-top-level=parts', '-xf', file)
+    dump = tmp_path / 'parts/x400d.backup'
+    header, rest = dump.read_bytes()[:256], dump.read_bytes()[256:]
+    dump.write_bytes(b'PGDMP\x01\x63' + re.sub(rb'\0\d\d\.', b'\x0099.', header[7:]) + rest)
+    postgresql.run('sh', '-c', f'cd {dump.parent}; rm SHA256SUMS; sha256sum * >SHA256SUMS; tar -cf {file} *')
+    said = backup(node, 'restore', file, 'x400d', status=1)
+    assert 'nothing was restored' in said and 'too old to read a dump of pg_dump 99' in said
+    node.start()

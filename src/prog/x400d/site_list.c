@@ -278,10 +278,13 @@ int site_inventory(struct daemon *d, const char *config)
 
 int site_check_whole(const struct daemon *d)
 {
-    char path[PATH_MAX];
+    char path[PATH_MAX], exemption[PATH_MAX];
 
     snprintf(path, sizeof(path), "%.*sunfinished-restore", folder_length(d), d->config);
-    if (access(path, F_OK))
+    /* This file shows that the restore changes nothing of x400d's (dist/backup/services.bash). */
+    snprintf(exemption, sizeof(exemption), "%.*sunfinished-restore.spares-x400d", folder_length(d),
+             d->config);
+    if (access(path, F_OK) || access(exemption, F_OK) == 0)
         return X4_OK;
     return recovery_fail(X4_ECONFIG, path, "run x400-backup restore again, or remove this file");
 }
