@@ -198,10 +198,11 @@ def test_every_page_is_listed_and_followed():
     assert set(re.findall(r'\]\(([\w-]+)\.md', (GUIDE / 'README.md').read_text())) == pages
     assert pages - set(PAGES) == {'ideas', 'cluster', 'cluster-active', 'cluster-maintenance', 'gateway',
                                   'aftn', 'aftn-routes', 'container', 'ldap', 'stored-mail', 'provider',
-                                  'statistics', 'partner-changes', 'ansible', 'troubleshooting', 'swim'}
+                                  'statistics', 'partner-changes', 'ansible', 'troubleshooting', 'swim',
+                                  'gateway-move'}
 
 
-@pytest.mark.parametrize('page', ['cluster', 'cluster-active', 'gateway', 'tls', 'exchange'])
+@pytest.mark.parametrize('page', ['cluster', 'cluster-active', 'gateway', 'gateway-move', 'tls', 'exchange'])
 def test_each_step_has_a_check(page):
     sections = re.split(r'^##+ ', (GUIDE / f'{page}.md').read_text(), flags=re.M)
     steps = [section for section in sections if section[0].isdigit()]
