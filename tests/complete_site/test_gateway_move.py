@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The gateways of an active/active cluster raise their distress alarms while x400d is down on their host. They
-are then moved as docs/guide/gateway-move.md describes: first as planned work, and then from a dead host."""
+"""The gateways of an active/active cluster raise their distress alarms while x400d is down on their host.
+They are then moved as docs/guide/gateway-move.md describes: as planned work, and from a dead host."""
 import re
 
 from harness import aftn
@@ -70,14 +70,14 @@ def critical(site, rule):
 
 
 def raise_distress_without_x400d(site, host):
-    def send_distress(filed):
-        site.traffic['aftn'].transmit(aftn.Message('MAYDAY', 'SS', ('IUTAZZZX',), 'BAAAZPZX', filed))
+    def send_distress(addressee, filed):
+        site.traffic['aftn'].transmit(aftn.Message('MAYDAY', 'SS', (addressee,), 'BAAAZPZX', filed))
 
     def wait_notified(rule, count):
         wait_for(lambda: len(notified(site, rule)) >= count, f'{count} notifications of {rule}', PATIENCE)
 
     host.shell('x400ctl node drain; systemctl stop x400d')
-    send_distress('010101')  # It has two alarms: its arrival, and its unknown addressee.
+    send_distress('IUTAZZZX', '010101')  # It has two alarms: its arrival, and its unknown addressee.
     wait_notified('distress', 2)
     site.traffic.send('tower', 'swim', is_distress=True)
     wait_notified('distress', 3)
@@ -85,7 +85,8 @@ def raise_distress_without_x400d(site, host):
 
     host.shell('systemctl start x400d')
     wait_for(lambda: critical(site, 'aftn-alarm'), 'the gateway reports its cases', PATIENCE, every=1)
-    send_distress('020202')  # A repeated notification would come before the one for this message.
+    # A repeated notification would come before the one for this message.
+    send_distress('IUTAZTZX', '020202')
     wait_notified('aftn-alarm', 1)
     assert not [problem for problem in notified(site, 'aftn-alarm') if '020202' not in str(problem)]
     assert len(notified(site, 'distress')) == 3
@@ -93,7 +94,7 @@ def raise_distress_without_x400d(site, host):
     def cases():
         return (site.nodes[-1].get('/v1/aftn/cases', gateway='G1') or {'items': []})['items']
 
-    wait_for(lambda: len(cases()) == 4, 'another node shows all cases', PATIENCE, every=1)
+    wait_for(lambda: len(cases()) == 3, 'another node shows all cases', PATIENCE, every=1)
     for case in cases():
         host.shell(f'x400ctl aftn act {case["case"]} confirm --gateway G1')
     wait_for(lambda: len(critical(site, 'distress')) == 1, "only SWIM's alarm is left", PATIENCE, every=1)

@@ -45,9 +45,9 @@ def in_container(volume, script, variables=(), data=b''):
                    'PATH': f'{BUILD}/dist:{PATH}', 'VOLUME': volume, 'X400_HOST': '127.0.0.1',
                    'ENTRYPOINT': ROOT / 'dist/container/entrypoint',
                    'X400_DOMAIN': 'O=London; P=ACME; A= ; C=GB', **dict(variables)}
-    done = subprocess.run(['unshare', '--mount', '--net', '--pid', '--kill-child', '--mount-proc', 'sh', '-ec',
-                           CONTAINER + script], env=environment, input=data, stdout=subprocess.PIPE,
-                          timeout=HANGS, check=True)
+    unshare = 'unshare', '--mount', '--net', '--pid', '--kill-child', '--mount-proc'
+    done = subprocess.run([*unshare, 'sh', '-ec', CONTAINER + script], env=environment, input=data,
+                          stdout=subprocess.PIPE, timeout=HANGS, check=True)
     return done.stdout
 
 
