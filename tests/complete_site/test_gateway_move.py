@@ -11,7 +11,6 @@ from . import guide, services
 from .conftest import needs_site
 from .forms import ActiveActive
 from .ledger import Answer, Path
-from .test_restore import open_aftn_channels
 
 PAGE, ARCHIVE = 'gateway-move', '/var/backups/gateway.tar'
 EXAMPLE = 'x400aftn', 'aftn.yaml', 'to G1'
@@ -122,11 +121,16 @@ def move_from_dead_host(site, old, new):
     old.shell('systemctl start x400-backup')
     archive = old.shell('cat /var/backups/x400d/site-*.tar', b'')
     check_gateways(site)  # The backup lacks this mail.
+    centres = {gateway: site.traffic[name].centre for gateway, name in site.aftn_gateways().items()}
+    first_unreceived = {gateway: centre.next_number for gateway, centre in centres.items()}
     with site.traffic.crash():
         old.power_off()
         site.traffic.send_round()
         restore_on(site, old, new, archive)
-    open_aftn_channels(site, new)
+    for gateway, centre in centres.items():
+        numbers = {'816': str(first_unreceived[gateway]), '791': str(centre.expected)}
+        commands = guide.block('backup', 'Gateways', {**numbers, '\n': f' --gateway {gateway}\n'}, number=1)
+        new.wait_until(f'{commands}echo open')
     check_gateways(site)
 
     new.shell(f'x400-backup restore {ARCHIVE} files; systemctl restart x400d')
