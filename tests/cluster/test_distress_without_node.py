@@ -90,9 +90,9 @@ def test_each_alarm_is_notified_once(centre, how):
     centre.wait_notices(7)
 
     newest = max((case['case'] for case in x.cases() if case['kind'] == 'distress'), key=int)
-    Api(centre.other).post('/v1/aftn/orders', {'case': newest, 'action': 'confirm-alike'})
+    Api(centre.own).post('/v1/aftn/orders', {'case': newest, 'action': 'confirm-alike'})
     for case in x.cases():
-        Api(centre.other).post('/v1/aftn/orders', {'case': case['case'], 'action': 'confirm'})
+        Api(centre.own).post('/v1/aftn/orders', {'case': case['case'], 'action': 'confirm'})
     wait_for(lambda: not centre.critical('distress'), 'confirming the cases clears the alerts', every=0.2)
 
 
