@@ -46,7 +46,7 @@ static inline void flow_failed(struct flow *flow, int64_t now_ms, const char *wh
     memmove(flow->why, why, len);
     flow->why[len] = '\0';
     flow->failed_ms = now_ms;
-    if (flow->failures == 0)
+    if (flow->failures == 0 || flow->failing_since_ms > now_ms) /* The clock may have been ahead. */
         flow->failing_since_ms = now_ms;
     flow->failures++;
 }

@@ -643,8 +643,8 @@ EVENT(CLOCKS_APART, 20628, WARNING, X400,
       "this node's clock differs from the database's by {ms} ms",
       "Run NTP on all nodes and database servers.")
 EVENT(CLOCK_WRONG, 20629, ERROR, X400,
-      "this node's clock differs from the database's by {ms} ms: refusing binds and handing over its queues",
-      "Correct the clock on the node or the database server. The node resumes automatically.")
+      "this node's clock disagrees with the other nodes, and differs from the database's by {ms} ms: refusing binds and handing over its queues",
+      "Correct the clock of this node. The node resumes automatically.")
 EVENT(CLOCKS_AGREE, 20630, INFO, X400,
       "this node's clock is in sync with the database again (difference: {ms} ms)", "")
 EVENT(NODE_BUSY, 20631, INFO, X400,
@@ -652,6 +652,10 @@ EVENT(NODE_BUSY, 20631, INFO, X400,
 EVENT(UNCLEAN_STOP, 20632, INFO, X400,
       "the previous run of x400d, on {name}, ended without an orderly stop",
       "No accepted mail is lost. Look for a crash, a lack of memory or a power failure in the logs of that host.")
+EVENT(CLOCK_JUMPED, 20640, INFO, X400,
+      "{detail}; timeouts and automatic deletion are suspended for an hour", "")
+EVENT(CLOCK_ACCEPTED, 20641, INFO, X400,
+      "the clock has been steady for an hour; timeouts and automatic deletion have resumed", "")
 EVENT(CONFIG_FOLLOWED, 20650, INFO, CONFIG,
       "configuration revision {revision} is active on node {node}", "")
 EVENT(CONFIG_NOT_FOLLOWED, 20651, ERROR, CONFIG,
