@@ -7,6 +7,7 @@
 #include "mta/housekeeping.h"
 #include "base/units.h"
 #include "mta/accept/accept.h"
+#include "mta/core/clock.h"
 #include "mta/receipt/receipt.h"
 #include "mta/requeue/batch.h"
 #include "mta/routing/loop_cache.h"
@@ -16,15 +17,38 @@
 
 enum { CLEAN_UP_MS = 3600 * 1000 };
 
-/* Records that are removed for their age are gone for good. The store may be an old backup, or the
- * clock wrong, and the operator can change a retention period only in a running MTA. So nothing is
- * removed in the first hour after a start. */
-static void clean_up(struct mta *mta, int64_t now)
+/* Records that are removed for their age are gone for good. The store may be an old backup, and the
+ * operator can change a retention period only in a running MTA. So nothing is removed in the first
+ * hour after a start, nor after a jump of the clock. Returns the time that is left of both. */
+static int64_t grace_left_ms(const struct mta *mta)
 {
-    const int64_t grace_ms = mta->started_ms + CLEAN_UP_MS - mta_now(mta);
-    struct store_txn *txn;
+    const int64_t after_start_ms = mta->started_ms + CLEAN_UP_MS - mta_now(mta);
+    const int64_t after_jump_ms = mta_clock(mta)->wait_left_ms;
 
-    mta->next_expire_ms = now + (grace_ms > 0 ? grace_ms : CLEAN_UP_MS);
+    return after_start_ms > after_jump_ms ? after_start_ms : after_jump_ms;
+}
+
+static void expire_rows(struct mta *mta)
+{
+    const struct clock_guard *clock = mta_clock(mta);
+    const struct mta_settings *s = mta->settings;
+    /* Digests and notes have various lifetimes. Those that affect mail are no longer than this. */
+    const int64_t longest_ms = s->duplicate_ms > s->track_ms ? s->duplicate_ms : s->track_ms;
+    struct store_txn *txn = store_begin(mta->store);
+
+    if (!txn)
+        return;
+    store_expire(txn, clock_guard_expiry_time(clock, s->track_ms) - s->track_ms,
+                 clock_guard_expiry_time(clock, s->events_ms) - s->events_ms,
+                 clock_guard_expiry_time(clock, longest_ms));
+    store_commit(&txn, NULL, NULL);
+}
+
+static void clean_up(struct mta *mta)
+{
+    const int64_t grace_ms = grace_left_ms(mta);
+
+    mta->clean_up_at = mta_now(mta) + (grace_ms > 0 ? grace_ms : CLEAN_UP_MS);
     mta_receipts_catch_up(mta->receipts);
     mta_sweep_start(mta->kept_copies);
     if (grace_ms > 0)
@@ -32,11 +56,23 @@ static void clean_up(struct mta *mta, int64_t now)
     mta_sweep_start(mta->archive_expiry);
     mta_sweep_start(mta->mailbox_expiry);
     mta_sweep_start(mta->pin_expiry);
-    txn = store_begin(mta->store);
-    if (!txn)
-        return;
-    store_expire(txn, now - mta->settings->track_ms, now - mta->settings->events_ms, now);
-    store_commit(&txn, NULL, NULL);
+    expire_rows(mta);
+}
+
+/* Retries and detours are scheduled by the wall clock, so they would last until the clock has
+ * caught up again. A deferred delivery time is the originator's, and stays. */
+static void reschedule_after_jump_back(struct mta *mta, int64_t now)
+{
+    mta->clock->has_gone_back = false;
+    mta->send->retry_deletes_at = 0;
+    LIST_FOR(struct mta_queue, q, &mta->queues->all, link) {
+        if (q->alternate.stuck_ms > now)
+            q->alternate.stuck_ms = now;
+        if (q->alternate.back_ms > now)
+            q->alternate.back_ms = now;
+        if (q != mta->deferred && mta_queue_wake(q, INT64_MAX - 1))
+            mta_kick(q);
+    }
 }
 
 /* A long queue is reported once, and again only after it has shrunk to half of the alarm. So a
@@ -69,6 +105,9 @@ void mta_housekeeping(void *ctx)
     int64_t next = now + MTA_HOUSEKEEPING_MS;
 
     mta->housekeeping_at = 0;
+    mta_clock_save_if_due(mta);
+    if (mta->clock->has_gone_back)
+        reschedule_after_jump_back(mta, now);
     complete_failed(mta);
     mta_retry_deletes(mta);
     mta_damage_review(mta, MTA_NO_CALLBACK);
@@ -89,7 +128,7 @@ void mta_housekeeping(void *ctx)
     check_queues(mta);
     mta_divert_paused(mta);
     mta_run_batch(mta); /* also reroutes items of removed connectors */
-    if (now >= mta->next_expire_ms && mta_does_upkeep(mta) && !mta_is_halted(mta))
-        clean_up(mta, now);
+    if (mta_now(mta) >= mta->clean_up_at && mta_does_upkeep(mta) && !mta_is_halted(mta))
+        clean_up(mta);
     mta_housekeeping_by(mta, next);
 }

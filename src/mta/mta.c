@@ -5,6 +5,7 @@
 #include "mta/accept/accept.h"
 #include "mta/accept/partials.h"
 #include "mta/config/identifiers.h"
+#include "mta/core/clock.h"
 #include "mta/housekeeping.h"
 #include "mta/mta.h"
 #include "mta/receipt/receipt.h"
@@ -27,6 +28,7 @@
 /* One allocation holds the MTA and the state of its rooms. */
 struct rooms {
     struct mta mta;
+    struct mta_clock clock;
     struct mta_queues queues;
     struct mta_spool spool;
     struct mta_works works;
@@ -47,6 +49,7 @@ static struct mta *allocate(const struct mta_params *params)
                           .log = params->log,
                           .inquiry = params->inquiry,
                           .route_changes = 1,
+                          .clock = &r->clock,
                           .queues = &r->queues,
                           .spool = &r->spool,
                           .works = &r->works,
@@ -68,6 +71,7 @@ int mta_new(const struct mta_params *params, struct mta **out)
         return X4_ENOMEM;
     mta->node.ops = &mta_single_node;
     mta->started_ms = mta_now(mta);
+    mta->clock->guard.last = (struct clock_reading){mta_wall(mta), mta->started_ms};
     list_init(&mta->works->deciding);
     mta_serializer_init(&mta->works->serializer);
     list_init(&mta->works->redeciding);
@@ -224,6 +228,7 @@ int mta_load(struct mta *mta)
 {
     int error = mta_identifiers_load(mta);
 
+    mta_clock_load(mta);
     if (!error)
         error = mta->cluster ? mta_cluster_start(mta) : load_all(mta);
     mta_damage_load(mta);

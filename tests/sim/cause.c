@@ -2,6 +2,7 @@
 #include "cause.h"
 
 #include "mts/report.h"
+#include "zone.h"
 
 enum {
     SECOND = 1000,
@@ -169,19 +170,24 @@ bool sim_is_nobodys_code(const struct sim_world *w, int address, const struct si
     return g->reason == MTS_UNABLE_TO_TRANSFER && g->diagnostic == MTS_UNRECOGNISED_OR_NAME;
 }
 
-/* When the object of a note expires at its node, at the earliest. letter: NULL for a report. Times
- * in an envelope are whole seconds. */
+/* When the object of a note expires at its node, at the earliest, by the clock that the note shows.
+ * A latest delivery time applies by any clock. letter: NULL for a report. Times in an envelope are
+ * whole seconds. */
 static int64_t expiry_of(const struct sim_world *w, const struct sim_letter *l,
                          const struct sim_note *n)
 {
-    const int64_t minutes = sim_site_timeout(w->plan);
+    const int64_t error = n->wall_ms - sim_zone_without_years(w->plan, n->wall_ms);
+    const int64_t lifetime = sim_site_timeout(w->plan) * MINUTE;
     const int64_t latest = l ? sim_get(l->entry, "latest") : 0;
     int64_t end = INT64_MAX;
 
     SIM_NOTES(came, w) /* a clock may have been set back between two copies */
     {
-        if (is_arrival(came, n->id, n->node) && came->wall_ms + minutes * MINUTE < end)
-            end = came->wall_ms + minutes * MINUTE;
+        const int64_t end_of_copy =
+            sim_zone_without_years(w->plan, came->wall_ms) + error + lifetime;
+
+        if (is_arrival(came, n->id, n->node) && end_of_copy < end)
+            end = end_of_copy;
     }
     if (latest && (l->written_ms + latest) / SECOND * SECOND < end)
         end = (l->written_ms + latest) / SECOND * SECOND;

@@ -370,8 +370,20 @@ static void make_stop(struct making *m, int64_t at)
     *sim_arg(at_node(m, at, "stop"), "down") = any_while(m);
 }
 
+/* A clock that is wrong by a year is always corrected well within the hour for which the MTA waits.
+ */
 static void make_clock(struct making *m, int64_t at)
 {
+    if (percent(m, 30)) {
+        const struct sim_entry wrong = *at_node(m, at, "clock");
+        struct sim_entry *correction;
+
+        *sim_arg(&m->plan->entry[m->plan->count - 1], "ahead") =
+            percent(m, 50) ? SIM_YEAR : -SIM_YEAR;
+        correction = sim_plan_add(m->plan, at + any_while(m), "clock");
+        *sim_arg(correction, "node") = sim_get(&wrong, "node");
+        return;
+    }
     *sim_arg(at_node(m, at, "clock"), "ahead") =
         percent(m, 50) ? between(m, -1, 1) * HOUR : between(m, -2 * MINUTE, 2 * MINUTE);
 }

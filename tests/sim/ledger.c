@@ -5,6 +5,7 @@
 #include "convert.h"
 #include "deputies.h"
 #include "world.h"
+#include "zone.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -132,6 +133,15 @@ static void answered(void *ctx, int error, json_t *body, const char *text)
     free(s);
 }
 
+/* An MTA honours any deferred delivery time, so no user takes one from a clock that is a year
+ * ahead. */
+static int64_t deferred_from(const struct sim_world *w, const struct sim_letter *l)
+{
+    const int64_t true_ms = sim_zone_without_years(w->plan, l->written_ms);
+
+    return true_ms < l->written_ms ? true_ms : l->written_ms;
+}
+
 json_t *sim_ledger_envelope(const struct sim_world *w, const struct sim_letter *l)
 {
     static const char *const priorities[] = {"normal", "non-urgent", "urgent"};
@@ -160,7 +170,7 @@ json_t *sim_ledger_envelope(const struct sim_world *w, const struct sim_letter *
         json_object_set_new(out, "disclose-recipients", json_true());
     if (sim_get(e, "defer"))
         json_object_set_new(out, "deferred-until-ms",
-                            json_integer(l->written_ms + sim_get(e, "defer")));
+                            json_integer(deferred_from(w, l) + sim_get(e, "defer")));
     if (sim_get(e, "latest"))
         json_object_set_new(out, "latest-delivery-ms",
                             json_integer(l->written_ms + sim_get(e, "latest")));

@@ -6,6 +6,7 @@
 #include "chance.h"
 #include "in_doubt.h"
 #include "memory.h"
+#include "mta/core/clock.h"
 #include "mta/core/state.h"
 #include "operate.h"
 
@@ -443,10 +444,19 @@ static unsigned nodes_that_delete(struct sim_world *w)
         const struct sim_node *n = &w->node[i];
 
         if (n->running && !sim_collect_concerns(w, n) &&
-            n->mta->next_expire_ms <= mta_wall(n->mta) + IDLE_MS + PUT_AWAY_MS)
+            n->mta->clean_up_at <= mta_now(n->mta) + IDLE_MS + PUT_AWAY_MS)
             nodes |= 1u << i;
     }
     return nodes;
+}
+
+/* An idle MTA still saves the time now and then, which would hide any other growth of its disk. */
+static void postpone_saving_the_time(struct sim_world *w)
+{
+    for (unsigned i = 1; i <= w->nodes; i++) {
+        if (w->node[i].running)
+            w->node[i].mta->clock->guard.save_at += IDLE_MS + 2 * PUT_AWAY_MS;
+    }
 }
 
 /* All blocks but those of the disks that have a reason to be written. */
@@ -470,6 +480,7 @@ static void idle(struct sim_world *w)
     run_until(w, sim_now(w) + (w->terminals.count ? HAND_OVER_MS : PUT_AWAY_MS), NULL);
     run_until(w, sim_now(w) + PUT_AWAY_MS, sim_is_quiet);
     sim_check_idle(w);
+    postpone_saving_the_time(w);
     deleting = nodes_that_delete(w);
     before = blocks_in_use(w, deleting);
     run_until(w, sim_now(w) + IDLE_MS, NULL);

@@ -62,3 +62,12 @@ bool sim_zone_is_on(const struct conf_week *week, int64_t wall_ms)
     return conf_week_has(week, (unsigned)((tm.tm_wday + DAYS - 1) % DAYS * CONF_DAY_MINUTES +
                                           tm.tm_hour * MINUTES + tm.tm_min));
 }
+
+int64_t sim_zone_without_years(const struct sim_plan *plan, int64_t wall_ms)
+{
+    const int64_t since_start = wall_ms - sim_zone_start(plan);
+
+    if (since_start > SIM_YEAR / 2)
+        return wall_ms - SIM_YEAR;
+    return since_start < -SIM_YEAR / 2 ? wall_ms + SIM_YEAR : wall_ms;
+}

@@ -18,6 +18,7 @@
 #include "management/common/task.h"
 #include "management/mailbox/dead_letters.h"
 #include "management/storage/disk_usage.h"
+#include "mta/core/clock.h"
 #include "mta/core/node.h"
 #include "mta/core/notes.h"
 
@@ -133,10 +134,22 @@ static void log_if_new(const struct attention *a, struct problem *m)
     m->is_unlogged = false;
 }
 
+/* Times from a clock that was ahead would extend a grace period until they have passed. */
+static void correct_future_times(const struct mta *mta, struct problem *m)
+{
+    if (mta_clock_is_far_ahead(mta, m->since_ms))
+        m->since_ms = mta_wall(mta);
+    if (mta_clock_is_far_ahead(mta, m->raised_ms))
+        m->raised_ms = mta_wall(mta);
+    if (mta_clock_is_far_ahead(mta, m->history.caused_ms))
+        m->history.caused_ms = mta_wall(mta);
+}
+
 static void update_finding(struct attention *a, struct problem *m, const struct finding *latest)
 {
     struct finding *f = &m->finding;
 
+    correct_future_times(a->task.c->p.mta, m);
     if (m->solved_ms) /* A fault that recurs gets a new grace period. */
         m->history = (struct policy_history){.has_escalated = false};
     *f = *latest;

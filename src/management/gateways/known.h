@@ -75,7 +75,7 @@ struct gateways {
     /* {hash of deferral key and recipients: reason in the last tracking record} */
     json_t *tracked;
     json_t *heard[HEARD_KINDS], *fetched[HEARD_KINDS];
-    int64_t started_ms, refresh_at;
+    int64_t refresh_at;
     struct list waiters; /* pending requests in relay.c, oldest first */
 };
 

@@ -15,6 +15,7 @@
 #include "conf/directory/index/typed_address.h"
 #include "conf/node/console.h"
 #include "management/common/handlers.h"
+#include "mta/core/clock.h"
 #include "mta/core/notes.h"
 
 #include <stdio.h>
@@ -75,17 +76,27 @@ void observations_update(struct gateways *all, enum heard_kind kind, const char 
     json_object_set_new(all->heard[kind], key, report);
 }
 
-static bool is_newer(const json_t *report, const json_t *than)
+/* A report that was received while the clock was ahead counts as the oldest, or it would hide all
+ * later reports. */
+static int64_t time_heard(const struct gateways *all, const json_t *report)
 {
-    return !than || x4_json_int(report, "heard-ms") > x4_json_int(than, "heard-ms");
+    const int64_t heard_ms = x4_json_int(report, "heard-ms");
+
+    return mta_clock_is_far_ahead(control_mta(all->task.c), heard_ms) ? 0 : heard_ms;
+}
+
+static bool is_newer(const struct gateways *all, const json_t *report, const json_t *than)
+{
+    return !than || time_heard(all, report) > time_heard(all, than);
 }
 
 /* Returns true if the next report is overdue. This node's downtime is excluded, because no report
- * could reach it then. */
+ * could reach it then, and so is a jump of the clock. */
 static bool is_silent(const struct gateways *all, const json_t *report)
 {
-    const int64_t heard_ms = x4_json_int(report, "heard-ms") + x4_json_int(report, "expected-ms");
-    const int64_t since_ms = heard_ms > all->started_ms ? heard_ms : all->started_ms;
+    const int64_t heard_ms = time_heard(all, report) + x4_json_int(report, "expected-ms");
+    const int64_t steady_ms = mta_clock_steady_since(control_mta(all->task.c));
+    const int64_t since_ms = heard_ms > steady_ms ? heard_ms : steady_ms;
 
     return x4_json_flag(report, "missed") ||
            wall_ms(all) >= since_ms + x4_json_int(report, "valid-s") * SECOND_MS;
@@ -117,7 +128,7 @@ static void adopt_notes(void *ctx, int result)
 
     for (size_t i = 0; i < HEARD_SHARED; i++) {
         JSON_FOR_MEMBER(key, report, all->fetched[i]) {
-            if (!result && is_newer(report, json_object_get(all->heard[i], key)))
+            if (!result && is_newer(all, report, json_object_get(all->heard[i], key)))
                 json_object_set(all->heard[i], key, report);
         }
         json_object_clear(all->fetched[i]);
@@ -135,7 +146,6 @@ static void observations_refresh(struct gateways *all)
 
 void observations_load(struct gateways *all)
 {
-    all->started_ms = wall_ms(all);
     for (size_t i = 0; i < HEARD_KINDS; i++) {
         all->heard[i] = json_object();
         all->fetched[i] = json_object();
@@ -162,7 +172,7 @@ static json_t *by_mailbox(struct gateways *all)
                 conf_recipient_at(directory, x4_json_text(report, "address"));
             const char *dn = o && conf_served_by(o) ? o->dn : NULL;
 
-            if (dn && is_newer(report, json_object_get(last, dn)))
+            if (dn && is_newer(all, report, json_object_get(last, dn)))
                 json_object_set(last, dn, report);
             else if (pass && json_object_get(last, dn) != report)
                 observations_set(all, HEARD_AGENTS, key, NULL);

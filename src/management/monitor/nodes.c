@@ -21,7 +21,7 @@ const char *control_why_not_ready(const struct mta *mta)
         [MTA_NODE_DRAINING] =
             "connections are refused and no mail is sent until the node is resumed",
         [MTA_NODE_WRONG_CLOCK] =
-            "connections are refused: the clock is out of sync with the database server",
+            "connections are refused: the clock is out of sync with the other nodes",
         [MTA_NODE_FROZEN] = "connections are refused: the database is not responding",
         [MTA_NODE_FENCED] =
             "the node is exiting: it was declared dead, or the database has lost its commits",
@@ -144,6 +144,7 @@ static json_t *other_node(const struct control *c, const struct cluster_node *n)
     json_t *published = x4_json_parse(n->figures);
 
     json_object_del(published, "digest");
+    json_object_del(published, MTA_SKEW_MEMBER);
     json_object_del(published, "gateways"); /* That is for management/gateways. */
     if (seen_state(c, n)) {
         json_object_del(published, "why");

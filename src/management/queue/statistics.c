@@ -8,6 +8,7 @@
 #include "conf/directory/index/aftn.h"
 #include "management/common/task.h"
 #include "management/queue/queue.h"
+#include "mta/core/clock.h"
 
 enum {
     FEW_ITEMS = 2048,
@@ -124,6 +125,15 @@ static void read_limits(const struct queue_statistics *s, struct mta_queue *q)
     q->counting.has_limits = true;
 }
 
+/* An item that arrived while the clock was behind expires later than its row says. */
+static int64_t expiry_of(const struct queue_statistics *s, const struct mta_item *item)
+{
+    if (item->expires_ms > s->began_ms)
+        return item->expires_ms;
+    return item->expires_ms - item->arrival_ms +
+           clock_guard_corrected(mta_clock(s->mta), item->arrival_ms);
+}
+
 static void count_item(void *ctx, const struct mta_item *item)
 {
     const struct queue_statistics *s = ctx;
@@ -135,10 +145,10 @@ static void count_item(void *ctx, const struct mta_item *item)
     n = &item->queue->counting;
     if (!n->has_limits)
         read_limits(s, item->queue);
-    if (item->expires_ms - s->began_ms < (item->expires_ms - item->arrival_ms) / LAST_PART) {
+    if (expiry_of(s, item) - s->began_ms < (item->expires_ms - item->arrival_ms) / LAST_PART) {
         n->expiring++;
-        if (item->expires_ms > n->expiring_by_ms)
-            n->expiring_by_ms = item->expires_ms;
+        if (expiry_of(s, item) > n->expiring_by_ms)
+            n->expiring_by_ms = expiry_of(s, item);
     }
     if (item->is_distress) {
         n->distress++;

@@ -5,6 +5,7 @@
 
 #include "api/server/server.h"
 #include "base/units.h"
+#include "mta/core/clock.h"
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -176,14 +177,14 @@ static void expire(struct traces *traces, struct kept_trace *trace)
 static void check_traces(void *ctx)
 {
     struct traces *traces = ctx;
-    const int64_t now = mta_wall(traces->task.c->p.mta);
+    const struct clock_guard *clock = mta_clock(traces->task.c->p.mta);
     bool is_any_running = false;
 
     traces_refresh(traces);
     LIST_FOR_SAFE(struct kept_trace, trace, &traces->all, link) {
         if (trace->selector.file)
             is_any_running = true;
-        else if (now >= expiry_of(trace))
+        else if (clock_guard_has_expired(clock, trace->ended_ms, (int64_t)KEPT_DAYS * DAY_MS))
             expire(traces, trace);
     }
     if (!list_empty(&traces->all))

@@ -3,6 +3,7 @@
  * transaction writes the object and everything that follows from it. */
 #include "conf/directory/former_names.h"
 #include "mta/accept/reception.h"
+#include "mta/core/clock.h"
 #include "mta/dedup/resend.h"
 #include "mta/retain/archive.h"
 #include "mta/retain/track.h"
@@ -438,6 +439,8 @@ static int begin_decision(struct mta_in *in, struct mta_work *w)
 {
     w->source = in->source;
     w->from_other_md = in->from_other_md;
+    /* If the clock has just gone back, that must be on disk no later than this message is. */
+    mta_clock_save_if_due(in->mta);
     w->arrival_ms = mta_wall(in->mta);
     w->content_len = in->content_len;
     in->taken = false;

@@ -8,6 +8,7 @@
 
 #include "base/cursor.h"
 #include "mta/accept/partials.h"
+#include "mta/core/clock.h"
 
 #include <stdlib.h>
 
@@ -352,7 +353,7 @@ static void give_up(struct mta *mta, struct mta_partial *k, const char *why)
  * busy peer do not push out what another peer has left unfinished. */
 int64_t mta_partials_trim(struct mta *mta, int64_t lacking)
 {
-    const int64_t oldest_ms = mta_is_halted(mta) ? 0 : mta_wall(mta) - MTA_PARTIAL_MS;
+    const struct clock_guard *clock = mta_clock(mta);
     unsigned count[MTA_PARTIAL_COMPLETE + 1] = {0};
     int64_t chunks = 0;
     int64_t freed = 0;
@@ -368,7 +369,7 @@ int64_t mta_partials_trim(struct mta *mta, int64_t lacking)
         const char *why = NULL;
 
         it = it->prev;
-        if (k->state.time_ms < oldest_ms)
+        if (!mta_is_halted(mta) && clock_guard_has_expired(clock, k->state.time_ms, MTA_PARTIAL_MS))
             why = "the transfer was not resumed within a day";
         else if (count[k->state.kind] > MTA_PARTIAL_COUNT)
             why = "too many interrupted transfers are waiting to be resumed";

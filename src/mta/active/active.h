@@ -47,6 +47,8 @@ int64_t mta_node_silence_ms(const struct mta *mta, int64_t epoch);
 /* Returns true if every node that has not been declared dead is known to have been alive at this
  * monotonic time. */
 bool mta_all_nodes_lived_at(const struct mta *mta, int64_t time);
+/* The member of a node's published JSON that holds its skew. It is not meant for operators. */
+#define MTA_SKEW_MEMBER "skew-ms"
 /* Returns a lower bound on how far this node's clock is ahead of the store's clock; negative if it
  * is behind. */
 int64_t mta_node_skew_ms(const struct mta *mta);

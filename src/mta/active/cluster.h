@@ -50,9 +50,15 @@ struct mta_cluster {
     int64_t unserved_since; /* start of the store outage, while the node is frozen */
     bool is_freeze_logged;
     bool fenced;
-    int64_t skew_ms;
-    int64_t wall_lead_ms; /* wall clock minus monotonic clock, when the skew was measured */
+
+    /* This node's clock (clocks.c). */
+    int64_t skew_ms;           /* how far it is ahead of the store's */
+    int64_t published_skew_ms; /* follows skew_ms, without its noise */
+    int64_t agreed_at;         /* when it last agreed with the other nodes */
+    bool has_agreed;
+    bool is_clock_wrong;
     bool is_skew_logged;
+    struct buf json_with_skew;
 
     /* Polls, and the test fetch that detects when reads work again (node.c). */
     uint64_t polls;
@@ -107,6 +113,13 @@ int64_t mta_lease_end(const struct mta *mta);
 void mta_poll_soon(struct mta *mta);
 /* Records that the store has this version of the directory. */
 void mta_note_directory(struct mta *mta, int64_t version);
+
+/* ---- clocks.c: whose clock is wrong ---------------------------------------------------------- */
+
+/* Updates skew_ms and is_clock_wrong. The store has read its clock within the last span_ms. */
+void mta_clocks_compare(struct mta *mta, const struct store_poll *poll, int64_t span_ms);
+/* Returns the JSON for this node's row, with the skew added. It is valid until the next call. */
+struct slice mta_clocks_add_skew(struct mta_cluster *cluster);
 
 /* ---- members.c: membership ------------------------------------------------------------------- */
 

@@ -30,7 +30,7 @@ void mta_queue_adopt(struct mta *mta, struct mta_queue *q)
     if (q != mta->cluster->upkeep)
         return;
     set_upkeep(mta, true);
-    mta->next_expire_ms = 0;
+    mta->clean_up_at = 0;
     mta_receipts_expect(mta->receipts);
 }
 

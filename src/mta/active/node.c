@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Runs this node as a member of a cluster. A timer sends the heartbeats that keep its lease, and
  * polls the store for the state of the other nodes. From the answers this file works out the node's
- * state (ready, frozen, and so on), compares our clock with the store's, and pauses work on items
+ * state (ready, frozen, and so on), and pauses work on items
  * while reads fail. It passes polls and notifications on to the other files of this folder. The
  * table of operations by which a member differs from a single node is at the end. */
 #include "mta/active/cluster.h"
@@ -19,9 +19,6 @@
 #include <stdlib.h>
 
 enum {
-    SKEW_LOGGED_MS = 500,
-    SKEW_WRONG_MS = 5000,
-    SKEW_RIGHT_MS = 4000, /* a clock that was wrong counts as right again below this */
     /* If two answers to polls are so far apart, the store counts as having been away. */
     GAP_MS = 1000,
     TURNS_MIN = 3, /* so that one or two nodes are as patient with a slow commit as three */
@@ -43,13 +40,6 @@ int64_t mta_fresh_now(const struct mta *mta)
 static bool has_lease(const struct mta *mta)
 {
     return mta_fresh_now(mta) < store_lease(mta->store);
-}
-
-/* After a jump the wall clock is not trusted until the next poll has compared it with the
- * store's. */
-static bool trusts_clock(const struct mta *mta)
-{
-    return llabs(mta_wall(mta) - mta_fresh_now(mta) - mta->cluster->wall_lead_ms) <= SKEW_WRONG_MS;
 }
 
 /* A missing row counts as an outage if we have no lease: while this node was paused, another may
@@ -122,8 +112,7 @@ static enum mta_node_state present_state(const struct mta *mta)
     if ((!commits_work(mta) || cannot_read(c)) &&
         mta_fresh_now(mta) >= c->started_at + STORE_LEASE_MS)
         return MTA_NODE_FROZEN;
-    if (llabs(c->skew_ms) >
-        (mta->node.state == MTA_NODE_WRONG_CLOCK ? SKEW_RIGHT_MS : SKEW_WRONG_MS))
+    if (c->is_clock_wrong)
         return MTA_NODE_WRONG_CLOCK;
     return mta->node.is_draining ? MTA_NODE_DRAINING : MTA_NODE_READY;
 }
@@ -188,31 +177,6 @@ void mta_note_directory(struct mta *mta, int64_t version)
         mta->node.newest_directory = version;
 }
 
-/* ---- clocks ---------------------------------------------------------------------------------- */
-
-int64_t mta_node_skew_ms(const struct mta *mta)
-{
-    return mta->cluster->skew_ms;
-}
-
-/* The store has read its clock at some moment of the last span_ms, so only a lead beyond that span
- * proves that ours is ahead. */
-static void compare_clocks(struct mta *mta, int64_t theirs, int64_t span_ms)
-{
-    struct mta_cluster *c = mta->cluster;
-    const int64_t ahead = mta_wall(mta) - theirs;
-    bool apart;
-
-    c->wall_lead_ms = mta_wall(mta) - c->answered_at;
-    c->skew_ms = ahead < 0 ? ahead : ahead > span_ms ? ahead - span_ms : 0;
-    apart =
-        c->is_skew_logged ? llabs(ahead) > SKEW_LOGGED_MS / 2 : llabs(c->skew_ms) > SKEW_LOGGED_MS;
-    if (apart != c->is_skew_logged)
-        LOG_EVENT(mta->log, mta_wall(mta), apart ? EVENT_CLOCKS_APART : EVENT_CLOCKS_AGREE,
-                  EV_INT("ms", c->skew_ms));
-    c->is_skew_logged = apart;
-}
-
 /* ---- polls and notifications ----------------------------------------------------------------- */
 
 void mta_poll_soon(struct mta *mta)
@@ -232,7 +196,7 @@ static void use_poll(struct mta *mta, const struct store_poll *poll)
     mta_note_directory(mta, poll->directory);
     c->is_shown_alive = gap < GAP_MS && mta_own_row(mta, poll) != NULL;
     if (gap < GAP_MS)
-        compare_clocks(mta, poll->clock_ms, gap);
+        mta_clocks_compare(mta, poll, gap);
     review_state(mta);
     is_continuous = gap < GAP_MS && mta->node.state != MTA_NODE_FROZEN;
     if (mta_members_review(mta, poll, is_continuous))
@@ -386,7 +350,6 @@ static void tick(void *ctx)
 
 static const struct mta_node_ops member_ops = {
     .has_lease = has_lease,
-    .trusts_clock = trusts_clock,
     .is_outage = is_outage,
     .follow_drain = follow_drain,
     .assign_queue = mta_queue_forget_home,
@@ -423,6 +386,7 @@ int mta_cluster_new(struct mta *mta)
         .polled = polled, .notified = notified, .fenced = fenced, .ctx = mta};
     buf_init(&c->addresses, TEXT_MAX);
     buf_init(&c->json, TEXT_MAX);
+    buf_init(&c->json_with_skew, 2 * (size_t)TEXT_MAX);
     buf_init(&c->notified, NOTIFIED_IDS_MAX);
     buf_init(&c->audit.lengths, POLL_MEMORY);
     c->tick = mta->io->ops->timer_new(mta->io, tick, mta);
@@ -469,6 +433,7 @@ void mta_cluster_free(struct mta *mta)
     mta->io->ops->timer_free(&c->reader);
     buf_free(&c->addresses);
     buf_free(&c->json);
+    buf_free(&c->json_with_skew);
     buf_free(&c->notified);
     buf_free(&c->audit.lengths);
     mta_table_free(&c->unsettled);

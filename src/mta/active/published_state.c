@@ -246,7 +246,7 @@ static struct store_node_state node_row(const struct mta *mta, enum mta_node_sta
     return (struct store_node_state){.directory = mta->node.directory,
                                      .flags = (int)state + 1,
                                      .addresses = buf_view(&mta->cluster->addresses),
-                                     .json = buf_view(&mta->cluster->json)};
+                                     .json = mta_clocks_add_skew(mta->cluster)};
 }
 
 void mta_published_leave(struct mta *mta)

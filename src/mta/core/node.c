@@ -51,7 +51,7 @@ bool mta_is_halted(const struct mta *mta)
 {
     if (mta->inquiry || mta->node.is_stalled || mta->node.is_suspended)
         return true;
-    return mta->node.state > MTA_NODE_DRAINING || !mta->node.ops->trusts_clock(mta);
+    return mta->node.state > MTA_NODE_DRAINING;
 }
 
 bool mta_does_upkeep(const struct mta *mta)
@@ -108,7 +108,6 @@ static enum mta_maker maker_of(const struct mta *mta, int64_t id)
 
 const struct mta_node_ops mta_single_node = {
     .has_lease = always,
-    .trusts_clock = always,
     .follow_drain = follow_drain,
     .maker_of = maker_of,
     .hand_over = nothing,

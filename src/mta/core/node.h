@@ -21,7 +21,7 @@ struct mta_queue;
 enum mta_node_state {
     MTA_NODE_READY,
     MTA_NODE_DRAINING,    /* on command: rejects binds, closes associations, hands over queues */
-    MTA_NODE_WRONG_CLOCK, /* like draining, because its clock differs too much from the store's */
+    MTA_NODE_WRONG_CLOCK, /* like draining, because its clock disagrees with the other nodes */
     MTA_NODE_FROZEN,      /* the store is unreachable: rejects binds and sends nothing */
     MTA_NODE_FENCED,      /* declared dead by the other nodes; the process must exit */
 };
@@ -34,9 +34,6 @@ struct mta_node_ops {
 
     /* Returns true if it is currently certain that no other node has taken over our queues. */
     bool (*has_lease)(const struct mta *mta);
-    /* Returns true if the wall clock may be used for expiry. Returns false if the clock has been
-     * set and not verified since. */
-    bool (*trusts_clock)(const struct mta *mta);
     /* Returns true if this read error is a temporary store outage. If the callback is NULL, no
      * error counts as an outage. */
     bool (*is_outage)(const struct mta *mta, int result);

@@ -26,7 +26,10 @@ struct mta {
     /* housekeeping.c */
     struct io_timer *housekeeping;
     int64_t housekeeping_at; /* wall clock time of the next run, 0: not set */
-    int64_t next_expire_ms;  /* next clean-up of tracking, events, digests */
+    int64_t clean_up_at;     /* monotonic time of the next removal of old records */
+
+    /* core/clock.h */
+    struct mta_clock *clock;
 
     /* config/ */
     struct mta_settings *settings; /* NULL: not configured yet */

@@ -61,9 +61,13 @@ void mta_flows_free(struct mta *mta)
     }
 }
 
+/* Of two copies of a flow, the one with the later changed_ms is kept. That time must therefore
+ * advance even if the clock has gone back. */
 static void note_change(struct mta *mta, struct mta_flow *f, bool changes_state)
 {
-    f->changed_ms = mta_wall(mta);
+    const int64_t now_ms = mta_wall(mta);
+
+    f->changed_ms = now_ms >= f->changed_ms ? now_ms : f->changed_ms + 1;
     f->is_unsaved = true;
     f->has_state_changed |= changes_state;
 }
@@ -82,7 +86,7 @@ void mta_flow_succeeded(struct mta *mta, struct mta_flow *f, enum mta_stage stag
         f->stage = MTA_STAGE_TRANSFER;
         return;
     }
-    flow_succeeded(&f->flow, f->changed_ms);
+    flow_succeeded(&f->flow, mta_wall(mta));
     f->failed_transfers = 0;
 }
 
@@ -96,10 +100,10 @@ bool mta_flow_may_be_scanned(const struct mta_flow *f)
 
 /* A port scan must not be counted together with an earlier scan or with a failed transfer, or
  * occasional scans would eventually raise an alert. */
-static bool restarts_failure_count(const struct mta_flow *f, enum mta_stage stage)
+static bool restarts_failure_count(const struct mta_flow *f, enum mta_stage stage, int64_t now_ms)
 {
     if (mta_flow_may_be_scanned(f))
-        return f->changed_ms - f->flow.failed_ms > BETWEEN_SCANS_MS;
+        return now_ms - f->flow.failed_ms > BETWEEN_SCANS_MS;
     return stage == MTA_STAGE_GREETING && f->stage == MTA_STAGE_TRANSFER;
 }
 
@@ -108,11 +112,11 @@ void mta_flow_failed(struct mta *mta, struct mta_flow *f, enum mta_stage stage, 
     if (!f)
         return;
     note_change(mta, f, true);
-    if (restarts_failure_count(f, stage)) {
+    if (restarts_failure_count(f, stage, mta_wall(mta))) {
         f->flow.failures = f->failed_transfers;
-        f->flow.failing_since_ms = f->changed_ms;
+        f->flow.failing_since_ms = mta_wall(mta);
     }
-    flow_failed(&f->flow, f->changed_ms, why ? why : "");
+    flow_failed(&f->flow, mta_wall(mta), why ? why : "");
     f->stage = stage;
     if (stage == MTA_STAGE_TRANSFER)
         f->failed_transfers++;

@@ -69,6 +69,7 @@ struct mta_item {
     uint8_t early_retries; /* that came before the interval, and did not count */
     uint8_t retries_in_place; /* see mta_failed.keeps_place */
     bool interrupted;         /* a transfer that could be resumed has broken before */
+    bool lacks_latest_time;   /* its envelope is known to have no latest delivery time */
     bool is_damage_logged;    /* an event has said why it cannot expire */
     bool too_long_at_start;   /* for the size limit of its connector */
     bool is_distress;         /* an ATS message with the priority SS */

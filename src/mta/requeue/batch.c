@@ -5,10 +5,13 @@
 #include "mta/requeue/batch.h"
 
 #include "conf/directory/former_names.h"
+#include "mta/core/clock.h"
 #include "mta/requeue/diversion.h"
 #include "mta/requeue/item_decision.h"
 
 enum { ORPHANS_REST_MS = 60 * 1000, DOUBT_AFTER_START_MS = 10 * 60 * 1000 };
+
+enum { SPARED_MS = 30 * 1000 }; /* between checks of an item that the clock guard protects */
 
 enum { FOR_A_BATCH = 4 * MTA_BATCH }; /* items whose rows are fetched at once */
 
@@ -88,6 +91,41 @@ static int64_t end_of(const struct mta *mta, const struct mta_item *item)
                                                          : after_start;
 }
 
+/* The lifetime counts from the item's arrival. It is limited to the longest timeout, because the
+ * arrival and the expiry time may have been taken from different settings of the clock. */
+bool mta_item_is_spared(const struct mta *mta, const struct mta_item *item)
+{
+    const int64_t *timeouts = mta->settings->ages.by_priority_ms;
+    int64_t longest_ms = 0, lifetime_ms = item->expires_ms - item->arrival_ms;
+
+    for (int priority = MTS_NORMAL; priority <= MTS_URGENT; priority++) {
+        if (timeouts[priority] > longest_ms)
+            longest_ms = timeouts[priority];
+    }
+    if (lifetime_ms > longest_ms)
+        lifetime_ms = longest_ms;
+    return !clock_guard_has_expired(mta_clock(mta), item->arrival_ms, lifetime_ms - 1);
+}
+
+/* A latest delivery time applies even while the clock is in doubt, because the originator has asked
+ * for the message not to be delivered later. The item must be cached. */
+static bool has_missed_latest_time(struct mta *mta, struct mta_item *item)
+{
+    const struct mts_envelope *envelope;
+    int64_t latest = MTS_NO_TIME;
+    struct mta_work *w;
+
+    /* A damaged item is reported when its lifetime is over. */
+    if (mta_work_load(mta, item, &w) == X4_OK) {
+        envelope = mts_apdu_envelope(&w->apdu);
+        if (envelope)
+            latest = mts_latest_delivery_time(envelope, item->arrival_ms);
+        mta_work_free(&w);
+    }
+    item->lacks_latest_time = latest == MTS_NO_TIME;
+    return latest != MTS_NO_TIME && latest <= mta_wall(mta);
+}
+
 /* Sends up to most expired items back to their originators. The result is their number, or most if
  * there may be more to do. */
 static size_t expire_some(struct mta *mta, size_t most)
@@ -97,6 +135,8 @@ static size_t expire_some(struct mta *mta, size_t most)
     size_t returned = 0;
 
     for (size_t i = 0; i < MTA_BATCH_AGES && returned < most && !mta_batch_is_full(mta); i++) {
+        bool is_spared;
+
         item = mta_ages_next(&mta->queues->ages, now);
         if (!item)
             return returned;
@@ -104,8 +144,17 @@ static size_t expire_some(struct mta *mta, size_t most)
             mta_ages_put(&mta->queues->ages, item, end_of(mta, item));
             continue;
         }
+        is_spared = mta_item_is_spared(mta, item);
+        if (is_spared && (item->lacks_latest_time || item->place == MTA_PLACE_TAKEN)) {
+            mta_ages_put(&mta->queues->ages, item, now + SPARED_MS);
+            continue;
+        }
         if (item->place != MTA_PLACE_TAKEN && mta_batch_must_wait(mta, item, true))
             break;
+        if (is_spared && !has_missed_latest_time(mta, item)) {
+            mta_ages_put(&mta->queues->ages, item, now + SPARED_MS);
+            continue;
+        }
         mta_ages_put(&mta->queues->ages, item, now + MTA_HOUSEKEEPING_MS); /* in case it stays */
         if (item->place != MTA_PLACE_TAKEN && !item->queue->ownership.leaving) {
             expire(mta, item);

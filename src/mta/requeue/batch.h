@@ -23,3 +23,6 @@ bool mta_batch_must_wait(struct mta *mta, struct mta_item *item, bool expired);
 /* Returns true if the batch must stop, because it has reached its read limit or is waiting for
  * items. */
 bool mta_batch_is_full(const struct mta *mta);
+/* For an item whose expiry time has passed: returns true if that may only be due to a wrong clock.
+ */
+bool mta_item_is_spared(const struct mta *mta, const struct mta_item *item);

@@ -2,6 +2,7 @@
 /* Routes queued items anew: those whose connector fails, cannot take them or was removed, and
  * deferred ones whose time has come. It also counts a connector's failures to open an association,
  * and returns items to their originators when they have had too many attempts. */
+#include "mta/requeue/batch.h"
 #include "mta/retain/track.h"
 #include "mta/spool/send_clearance.h"
 
@@ -129,12 +130,16 @@ static bool reroute(struct mta_work *w, bool way_back)
     return true;
 }
 
+static bool is_too_old(const struct mta *mta, const struct mta_item *item)
+{
+    return item->expires_ms <= mta_wall(mta) && !mta_item_is_spared(mta, item);
+}
+
 /* An item in doubt is not rerouted once it has expired: the other MTA would only return it,
  * although the first may have got it in time. Distress had better come twice than late. */
 static bool may_reroute(const struct mta *mta, const struct mta_item *item, bool last_resort)
 {
-    return (!item->in_doubt ||
-            ((last_resort || item->is_distress) && item->expires_ms > mta_wall(mta))) &&
+    return (!item->in_doubt || ((last_resort || item->is_distress) && !is_too_old(mta, item))) &&
            item->no_route != mta->route_changes;
 }
 

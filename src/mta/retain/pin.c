@@ -4,6 +4,7 @@
 #include "mta/retain/pin.h"
 
 #include "base/units.h"
+#include "mta/core/clock.h"
 #include "store/fetch.h"
 
 #include <stdlib.h>
@@ -68,8 +69,14 @@ void mta_unpin(struct mta *mta, int64_t *pin)
 
 static enum mta_swept expire(struct mta *mta, const struct mta_sweep_portion *portion, size_t n)
 {
-    return llabs(mta_wall(mta) - portion->rows[n].delivered_ms) > DAY_MS ? MTA_SWEPT_REMOVE
-                                                                         : MTA_SWEPT_KEEP;
+    const struct clock_guard *clock = mta_clock(mta);
+    const int64_t pinned_ms = portion->rows[n].delivered_ms;
+    const bool is_from_fast_clock =
+        pinned_ms > clock->last.wall_ms + DAY_MS && !clock_guard_is_waiting(clock);
+
+    if (is_from_fast_clock || clock_guard_has_expired(clock, pinned_ms, DAY_MS))
+        return MTA_SWEPT_REMOVE;
+    return MTA_SWEPT_KEEP;
 }
 
 const struct mta_sweep_ops mta_pin_expiry = {.mailbox = MTA_PINNED, .portion = 256, .each = expire};

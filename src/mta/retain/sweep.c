@@ -3,6 +3,7 @@
 #include "mta/retain/sweep.h"
 
 #include "base/json.h"
+#include "mta/core/clock.h"
 #include "mta/work/work.h"
 #include "store/deliver.h"
 #include "store/fetch.h"
@@ -113,11 +114,15 @@ void mta_sweep_done(void *sweep, int result)
 
 enum mta_swept mta_sweep_by_age(struct mta *mta, const struct store_delivery *row, int64_t keep_ms)
 {
-    const int64_t age = mta_wall(mta) - row->delivered_ms;
+    const struct clock_guard *clock = mta_clock(mta);
+    const int64_t age_ms = clock->last.wall_ms - row->delivered_ms;
 
-    if (age < 0) /* the clock was ahead when it was written, so older entries may follow */
-        return MTA_SWEPT_KEEP;
-    return age > keep_ms ? MTA_SWEPT_REMOVE : MTA_SWEPT_END;
+    if (clock_guard_has_expired(clock, row->delivered_ms, keep_ms))
+        return MTA_SWEPT_REMOVE;
+    if (clock_guard_is_waiting(clock))
+        return MTA_SWEPT_END;
+    /* If the clock was wrong when the entry was written, expired entries may still follow. */
+    return age_ms < 0 || age_ms > keep_ms ? MTA_SWEPT_KEEP : MTA_SWEPT_END;
 }
 
 /* False: the portion ends here. */

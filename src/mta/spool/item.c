@@ -2,6 +2,7 @@
 /* The life of a queue item in memory: how it is made from its row in the store, enters its queue,
  * is put back for a later try after a temporary error, and is dropped and freed. */
 #include "mta/config/next_hop.h"
+#include "mta/core/clock.h"
 #include "mta/core/state.h"
 #include "mta/spool/spool.h"
 
@@ -32,6 +33,9 @@ struct mta_item *mta_item_load(struct mta *mta, struct mta_queue *queue,
         return NULL;
     item->arrival_ms = row->object.arrival_ms;
     item->next_ms = row->item.next_ms;
+    /* Such a retry was probably scheduled while the clock was ahead. */
+    if (queue != mta->deferred && item->next_ms && mta_clock_is_far_ahead(mta, item->next_ms))
+        item->next_ms = mta_wall(mta);
     item->expires_ms = row->item.expires_ms;
     item->content_len = row->object.content_len;
     item->attempts = row->item.attempts;

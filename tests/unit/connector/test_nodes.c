@@ -379,6 +379,43 @@ static void a_wrong_clock_expires_nothing(void **state)
     trio_free(&t);
 }
 
+static void set_clocks(struct trio *t, const int64_t ahead_ms[NODES])
+{
+    for (int i = 0; i < NODES; i++)
+        sim_host_clock(t->node[i].io, ahead_ms[i]);
+    trio_advance(t, 5000);
+}
+
+/* The database keeps the true time, so nodes that are ahead see a database that is behind. */
+static void only_a_node_that_disagrees_with_the_others_stops(void **state)
+{
+    const int64_t year = INT64_C(365) * 24 * 3600 * 1000;
+    struct trio *t = trio_of("schedule: remote-initiated, two-way-alternate: true", CALLS(VIRTUAL));
+
+    (void)state;
+    site_send(&t->node[0], &letter);
+    set_clocks(t, (int64_t[]){-6000, -7000, -6000});
+    set_clocks(t, (int64_t[]){year, year, year});
+    set_clocks(t, (int64_t[]){0, 0, 0});
+    assert_int_equal(trio_events(t, EVENT_CLOCK_WRONG), 0);
+    assert_int_equal(site_queued(&t->node[0]), 1);
+
+    set_clocks(t, (int64_t[]){0, 60000, 60000});
+    assert_int_equal(mta_node_state(t->node[0].mta), MTA_NODE_WRONG_CLOCK);
+    assert_int_equal(trio_events(t, EVENT_CLOCK_WRONG), 1);
+
+    set_clocks(t, (int64_t[]){-20000, 60000, 30000}); /* The database breaks the tie. */
+    trio_advance(t, 5000);
+    assert_int_equal(mta_node_state(t->node[0].mta), MTA_NODE_READY);
+    assert_int_equal(mta_node_state(t->node[1].mta), MTA_NODE_WRONG_CLOCK);
+    assert_int_equal(mta_node_state(t->node[2].mta), MTA_NODE_WRONG_CLOCK);
+
+    set_clocks(t, (int64_t[]){-year, -year, -year});
+    for (int i = 0; i < NODES; i++)
+        assert_int_equal(mta_node_state(t->node[i].mta), MTA_NODE_READY);
+    trio_free(&t);
+}
+
 static void a_pause_holds_on_all_nodes(void **state)
 {
     struct trio *t = trio_of("", CALLS(VIRTUAL));
@@ -606,6 +643,7 @@ int main(void)
         cmocka_unit_test(a_node_drains_and_resumes),
         cmocka_unit_test(a_single_node_drains_too),
         cmocka_unit_test(a_wrong_clock_expires_nothing),
+        cmocka_unit_test(only_a_node_that_disagrees_with_the_others_stops),
         cmocka_unit_test(a_pause_holds_on_all_nodes),
         cmocka_unit_test(a_pause_follows_a_rename_on_all_nodes),
         cmocka_unit_test(what_was_fetched_before_undoes_neither_a_pause_nor_its_end),

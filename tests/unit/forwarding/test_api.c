@@ -718,7 +718,8 @@ static void test_metrics_add_up_and_show_a_dead_node_until_it_is_forgotten(void 
                 "Node ex2 is down");
     ask(1, "DELETE /v1/node?node=ex2", NULL, 404);
 
-    sim_host_clock(nodes[1].io, 60000);
+    ask(1, "POST /v1/node/drain?node=ex1", NULL, 200);
+    trio_advance(1000);
     kill_node(0);
     trio_advance(5000);
     assert_int_equal(metric("queues_without_home"), QUEUES);

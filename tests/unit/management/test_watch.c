@@ -22,6 +22,8 @@ static struct control *control;
 static json_t *answer;
 static unsigned notes, steps;
 
+static unsigned clock_notes; /* The time is saved regularly, even if nothing happens. */
+
 void __real_store_put_note(struct store_txn *txn, const struct store_note *note);
 void __wrap_store_put_note(struct store_txn *txn, const struct store_note *note);
 bool __real_mta_item_scan_step(const struct mta *mta, struct mta_item_scan *walk);
@@ -29,7 +31,10 @@ bool __wrap_mta_item_scan_step(const struct mta *mta, struct mta_item_scan *walk
 
 void __wrap_store_put_note(struct store_txn *txn, const struct store_note *note)
 {
-    notes++;
+    if (slice_eq(note->topic, SLICE_LIT("clock")))
+        clock_notes++;
+    else
+        notes++;
     __real_store_put_note(txn, note);
 }
 
@@ -533,9 +538,10 @@ static void test_nothing_is_written_while_nothing_happens(void **state)
     start("enabled: false", "");
     pair_advance(p, HOUR);
     assert_int_equal(notes, 1); /* since when a new store has had no backup */
-    notes = 0;
+    notes = clock_notes = 0;
     pair_advance(p, 2 * HOUR);
     assert_int_equal(notes, 0);
+    assert_int_equal(clock_notes, 2 * 2 * 6); /* two MTAs, every ten minutes */
     submit(1, MTS_NORMAL);
     pair_advance(p, 59 * MINUTE);
     /* The minutes and hours of the MTA and of the connector, and that the alert has escalated */

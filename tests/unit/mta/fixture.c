@@ -56,6 +56,7 @@ struct virtual_io {
     struct io io;
     struct list timers;
     int64_t now;
+    int64_t wall_ahead_ms;
 };
 
 enum { START_MS = 1000 };
@@ -73,7 +74,7 @@ static int64_t now(struct io *io)
 
 static int64_t wall(struct io *io)
 {
-    return WALL_START + vio_of(io)->now;
+    return WALL_START + vio_of(io)->now + vio_of(io)->wall_ahead_ms;
 }
 
 static struct io_timer *timer_new(struct io *io, void (*fire)(void *ctx), void *ctx)
@@ -168,9 +169,14 @@ void bench_skip(struct bench *b, int64_t ms)
     b->vio->now += ms;
 }
 
+void bench_jump_clock(struct bench *b, int64_t ms)
+{
+    b->vio->wall_ahead_ms += ms;
+}
+
 int64_t bench_now(const struct bench *b)
 {
-    return WALL_START + b->vio->now;
+    return wall(&b->vio->io);
 }
 
 /* ---- the bench ------------------------------------------------------------------------------- */

@@ -59,6 +59,8 @@ bool bench_step(struct bench *b);
 void bench_advance(struct bench *b, int64_t ms);
 /* Time passes, and nothing happens yet. */
 void bench_skip(struct bench *b, int64_t ms);
+/* Sets the wall clock, while no time passes. */
+void bench_jump_clock(struct bench *b, int64_t ms);
 int64_t bench_now(const struct bench *b);
 /* Drops the MTA and makes it anew from the store, as after a crash. */
 void bench_restart(struct bench *b);

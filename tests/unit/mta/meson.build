@@ -15,7 +15,7 @@ wrapped = {'resume': '-Wl,--wrap=store_free_space', 'hidden_loops': '-Wl,--wrap=
            'orphans': '-Wl,--wrap=store_get_item',
            'decision': '-Wl,--wrap=store_find_digests,--wrap=store_fetch,--wrap=store_commit'}
 foreach name : ['alternates', 'borrowed_names',
-                'circles', 'compact_json', 'convert', 'dead_letters', 'decision', 'dedup',
+                'circles', 'clock', 'compact_json', 'convert', 'dead_letters', 'decision', 'dedup',
                 'deputies', 'digest', 'expand',
                 'hidden_loops', 'large', 'loop_cache', 'loops', 'many_recipients', 'mta',
                 'order', 'orphans', 'peers', 'portions', 'quarantine', 'races', 'receipt',

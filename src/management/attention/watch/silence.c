@@ -10,6 +10,7 @@
 #include "management/common/cluster_view.h"
 #include "management/common/context.h"
 #include "management/common/task.h"
+#include "mta/core/clock.h"
 #include "mta/core/notes.h"
 
 #define TOPIC "silence"
@@ -49,10 +50,11 @@ static bool is_paused_or_disabled(const struct mta_queue *q)
 static int64_t silent_since(const struct mta *mta, const struct mta_queue *q, const json_t *note)
 {
     const int64_t noted_ms = x4_json_int(note, "since-ms");
+    const int64_t latest_ms = q->traffic.received_ms > noted_ms ? q->traffic.received_ms : noted_ms;
 
     if (!noted_ms || is_paused_or_disabled(q))
         return mta_wall(mta);
-    return q->traffic.received_ms > noted_ms ? q->traffic.received_ms : noted_ms;
+    return mta_clock_is_far_ahead(mta, latest_ms) ? mta_clock_steady_since(mta) : latest_ms;
 }
 
 void silence_watch_save(struct silence_watch *w)

@@ -1,0 +1,91 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Supplies the clock guard with readings, logs its changes, and saves its state (clock.h). */
+#include "mta/core/clock.h"
+
+#include "mta/core/state.h"
+
+#include <stdio.h>
+
+#define TOPIC SLICE_LIT("clock")
+#define KEY   SLICE_LIT("guard")
+
+static struct clock_reading read_clocks(const struct mta *mta)
+{
+    return (struct clock_reading){.wall_ms = mta_wall(mta), .running_ms = mta_now(mta)};
+}
+
+static void handle_change(const struct mta *mta, enum clock_change change)
+{
+    struct mta_clock *clock = mta->clock;
+    char text[CLOCK_GUARD_TEXT];
+
+    if (change == CLOCK_WAIT_ENDED)
+        LOG_EVENT(mta->log, mta_wall(mta), EVENT_CLOCK_ACCEPTED,
+                  EV_INT("ms", clock->guard.jump_ms));
+    if (change != CLOCK_JUMPED)
+        return;
+    clock->steady_since_ms = clock->guard.last.wall_ms;
+    clock->has_gone_back |= clock->guard.jump_ms < 0;
+    LOG_EVENT(mta->log, mta_wall(mta), EVENT_CLOCK_JUMPED, EV_INT("ms", clock->guard.jump_ms),
+              EV_STR("detail", clock_guard_describe(&clock->guard, text)));
+}
+
+const struct clock_guard *mta_clock(const struct mta *mta)
+{
+    struct clock_guard *guard = &mta->clock->guard;
+    struct clock_reading now = read_clocks(mta);
+
+    /* The event loop caches the monotonic time, so a suspended process would see a jump. */
+    if (clock_guard_sees_jump(guard, now) && mta->io->ops->update_now) {
+        mta->io->ops->update_now(mta->io);
+        now = read_clocks(mta);
+    }
+    handle_change(mta, clock_guard_update(guard, now));
+    return guard;
+}
+
+int64_t mta_clock_steady_since(const struct mta *mta)
+{
+    mta_clock(mta);
+    return mta->clock->steady_since_ms;
+}
+
+bool mta_clock_is_far_ahead(const struct mta *mta, int64_t wall_ms)
+{
+    return wall_ms > mta_wall(mta) + CLOCK_LARGE_JUMP_MS;
+}
+
+static bool copy_note(void *text, const struct store_note *note)
+{
+    snprintf(text, CLOCK_GUARD_TEXT, "%.*s", SLICE_ARG(note->json));
+    return false;
+}
+
+void mta_clock_load(struct mta *mta)
+{
+    const struct store_note_range range = {.topic = TOPIC, .first = KEY, .last = KEY};
+    char saved[CLOCK_GUARD_TEXT] = "";
+
+    /* If the note cannot be read, the guard starts as it does on a new store. */
+    (void)store_scan_notes(mta->store, &range, copy_note, saved);
+    mta->clock->steady_since_ms = mta_wall(mta);
+    handle_change(mta,
+                  clock_guard_start(&mta->clock->guard, slice_str(saved), read_clocks(mta), 0));
+}
+
+/* All nodes of a cluster write the same note. A node that disagrees with the others about the time
+ * is halted, and so does not pass its error on. */
+void mta_clock_save_if_due(struct mta *mta)
+{
+    char text[CLOCK_GUARD_TEXT];
+    struct store_txn *txn;
+
+    if (!clock_guard_needs_saving(mta_clock(mta)) || mta_is_halted(mta))
+        return;
+    txn = store_begin(mta->store);
+    if (!txn)
+        return;
+    store_put_note(txn, &(struct store_note){TOPIC, KEY, INT64_MAX,
+                                             clock_guard_save(&mta->clock->guard, text)});
+    store_commit(&txn, NULL, NULL);
+}
