@@ -36,6 +36,7 @@ static struct tls_bundle *read_bundle(struct certificate_file *f)
     assert(f->source.path);
     f->seen = f->read = stamp_of(&f->source);
     f->blamed = f->source.path;
+    f->tried_ms = clock_wall_ms();
     f->due_ms = INT64_MAX;
     why = tls_texts_read(&f->source, &texts, &f->blamed);
     if (!why)
@@ -108,7 +109,8 @@ void certificate_file_renew(struct certificate_keeper *keeper, struct certificat
     before = *f;
     f->seen = stamp;
     is_new = when == RENEW_ALWAYS || stamp != f->read;
-    is_due = is_new || clock_wall_ms() >= f->due_ms;
+    /* If the clock has gone back, the file was judged by the wrong date. */
+    is_due = is_new || clock_wall_ms() >= f->due_ms || clock_wall_ms() < f->tried_ms;
     is_settled = when != RENEW_IF_SETTLED || stamp == before.seen;
     if (f->source.path && is_due && is_settled) {
         const bool is_loaded = certificate_file_load(keeper, f);

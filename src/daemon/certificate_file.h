@@ -13,6 +13,7 @@ struct certificate_file {
     struct tls_source source;  /* source.path is NULL if no file is configured */
     struct tls_bundle *in_use; /* NULL if the file has never been loaded successfully */
     uint64_t seen, read;       /* io_file_stamp() at the last check and at the last read */
+    int64_t tried_ms;          /* when the file was last read */
     int64_t due_ms;            /* when to retry a file that was rejected */
     const char *blamed;        /* the path of the file that caused the error */
     char problem[TLS_TEXT];    /* the last error found in the file, or "" */

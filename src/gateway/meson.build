@@ -6,7 +6,8 @@ lib_gateway = static_library('gateway',
    'core/connection.c', 'core/core.c', 'core/node.c', 'core/observations.c',
    'p1/association.c', 'p1/blocking_io.c', 'p1/credentials.c', 'p1/pool.c', 'p1/responder.c',
    'settings/api.c', 'settings/in_force.c', 'settings/settings.c',
-   'state/backup.c', 'state/digest.c', 'state/key_value.c', 'state/pack.c', 'state/progress.c',
+   'state/backup.c', 'state/digest.c', 'state/expiry_clock.c',
+   'state/key_value.c', 'state/pack.c', 'state/progress.c',
    'state/quarantine.c', 'state/spool.c', 'state/state.c'],
   c_args: seldom_run, dependencies: gateway_deps)
 dep_lib_gateway = declare_dependency(link_with: lib_gateway, dependencies: gateway_deps)

@@ -13,6 +13,7 @@
 #include "gateway/p1/credentials.h"
 #include "gateway/p1/p1.h"
 #include "gateway/settings/in_force.h"
+#include "gateway/state/expiry_clock.h"
 #include "gateway/state/state.h"
 
 #include <assert.h>
@@ -87,9 +88,11 @@ static void *keep_house(void *ctx)
     struct server *s = ctx;
     const struct gateway *g = s->gateway;
 
+    expiry_clock_keep(g);
     while (connection_is_quiet(g->stop, clock_ms() + SECOND_MS)) {
         const bool reload = atomic_exchange(&s->reload, false);
 
+        expiry_clock_keep(g);
         if (g->program->keep_house)
             g->program->keep_house(g);
         credentials_renew(g, reload);

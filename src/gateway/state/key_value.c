@@ -3,19 +3,46 @@
  * "kept", whose column "kind" holds the name of their struct state_table. */
 #include "gateway/state/sql.h"
 
+#include "gateway/state/expiry_clock.h"
 #include "gateway/state/pack.h"
+
+#include <assert.h>
+
+/* The longest retention period of any table whose rows expire at all. */
+#define LONGEST_KEEP_MS STATE_DAYS(180)
+
+/* A table whose rows last less than an hour holds timers, such as rate limits. Mail waits for
+ * these, so they follow the wall clock, and the clock guard does not apply. */
+static bool holds_timers(const struct state_table *table)
+{
+    return table->keep_ms < HOUR_MS;
+}
+
+static int64_t expiry_time(const struct state_table *table)
+{
+    assert(table->keep_ms <= LONGEST_KEEP_MS || table->keep_ms == STATE_FOREVER);
+    return holds_timers(table) ? clock_wall_ms() : expiry_clock_now(table->keep_ms);
+}
+
+/* A timer that ends later than this was set while the clock was ahead, and is ignored. */
+static int64_t latest_end(const struct state_table *table)
+{
+    return holds_timers(table) ? clock_wall_ms() + HOUR_MS : INT64_MAX;
+}
 
 /* The parameters ?1 to ?4: the kind, the key, the current time, and the expiry time of a new
  * row. */
 #define KEPT(table, key)                                                                           \
-    SQL_VAR((table)->name), SQL_BLOB(key), SQL_NOW, SQL_INT(clock_wall_ms() + (table)->keep_ms)
+    SQL_VAR((table)->name), SQL_BLOB(key), SQL_INT(expiry_time(table)),                            \
+        SQL_INT(clock_wall_ms() + (table)->keep_ms)
 
 int state_get(struct state *s, const struct state_table *table, struct slice key,
               struct arena *arena, struct slice *value)
 {
     return state_row(s,
-                     SQL("SELECT value FROM kept WHERE kind = ?1 AND key = ?2 AND expires_ms > ?3",
-                         KEPT(table, key)),
+                     SQL("SELECT value FROM kept WHERE kind = ?1 AND key = ?2"
+                         " AND expires_ms > ?3 AND expires_ms <= ?5",
+                         KEPT(table, key), SQL_INT(latest_end(table))),
                      arena, SQL_INTO(SQL_BLOB(*value)));
 }
 
@@ -97,9 +124,9 @@ int64_t state_add(struct state *s, const struct state_table *table, struct slice
 
     state_begin(s);
     state_run(s, SQL("INSERT INTO kept VALUES (?1, ?2, ?4, ?5) ON CONFLICT (kind, key) DO UPDATE"
-                     " SET value = iif(expires_ms > ?3, value, 0) + ?5,"
-                     " expires_ms = iif(expires_ms > ?3, expires_ms, ?4)",
-                     KEPT(table, key), SQL_VAR(amount)));
+                     " SET value = iif(expires_ms > ?3 AND expires_ms <= ?6, value, 0) + ?5,"
+                     " expires_ms = iif(expires_ms > ?3 AND expires_ms <= ?6, expires_ms, ?4)",
+                     KEPT(table, key), SQL_VAR(amount), SQL_INT(latest_end(table))));
     state_row(s, SQL("SELECT value FROM kept WHERE kind = ?1 AND key = ?2", KEPT(table, key)), NULL,
               SQL_INTO(SQL_VAR(sum)));
     return state_end(s, X4_OK) ? X4_EIO : sum;
@@ -109,5 +136,5 @@ void state_sweep(struct state *s)
 {
     state_run(s, SQL("DELETE FROM kept WHERE rowid IN"
                      " (SELECT rowid FROM kept WHERE expires_ms <= ? LIMIT 2000)",
-                     SQL_NOW));
+                     SQL_INT(expiry_clock_now(LONGEST_KEEP_MS))));
 }

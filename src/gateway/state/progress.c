@@ -4,6 +4,7 @@
  * while its first copy is still being passed on. */
 #include "gateway/state/progress.h"
 
+#include "gateway/state/expiry_clock.h"
 #include "gateway/state/pack.h"
 #include "gateway/state/state.h"
 
@@ -116,7 +117,8 @@ bool progress_is_last_chance(const struct progress *p, const struct mts_envelope
         return true;
     if (latest != MTS_NO_TIME && latest - now < LAST_CHANCE_MS)
         return true;
-    return now - p->since_ms >= conf_int(&p->gateway->node, "partial-timeout") * SECOND_MS;
+    return expiry_clock_has_expired(p->since_ms,
+                                    conf_int(&p->gateway->node, "partial-timeout") * SECOND_MS - 1);
 }
 
 void progress_end(struct progress *p)

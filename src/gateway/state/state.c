@@ -4,6 +4,7 @@
 #include "gateway/state/sql.h"
 
 #include "gateway/core/observations.h"
+#include "gateway/state/expiry_clock.h"
 #include "os/flush/flush.h"
 #include "os/path_watch/path_watch.h"
 #include "store/sqlite/btrfs.h"
@@ -267,6 +268,7 @@ int state_open(struct gateway *g, struct why *why)
     s->wal = open(sqlite3_filename_wal(sqlite3_db_filename(s->db, "main")), O_RDONLY | O_CLOEXEC);
     if (s->wal < 0)
         return why_errno(why, path);
+    expiry_clock_start(g);
     if (!g->program->migrate)
         return X4_OK;
     error = g->program->migrate(g, version, why);

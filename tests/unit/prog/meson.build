@@ -8,7 +8,7 @@ test('wipe', executable('test_wipe', 'test_wipe.c', link_args: '-Wl,--wrap=free'
     dependencies: [dep_lib_base, dep_cmocka]), suite: 'unit')
 test('console', executable('test_console', 'test_console.c',
     dependencies: [dep_lib_console, dep_cmocka]), suite: 'unit')
-test('gateway', executable('test_gateway', 'test_gateway.c', link_args: '-Wl,--wrap=clock_wall_ms',
+test('gateway', executable('test_gateway', 'test_gateway.c', link_args: '-Wl,--wrap=clock_wall_ms,--wrap=clock_ms',
     c_args: dep_seccomp.found() and get_option('b_sanitize') == 'none' ? ['-DFILTERS_CALLS'] : [],
     dependencies: [dep_lib_x400gw, dep_cmocka]), suite: 'unit')
 test('converter', executable('test_converter', 'test_converter.c',

@@ -2,6 +2,7 @@
 /* The state of x400gw under a clock of the test, and its front against converters that lie. */
 #include "conf/node/keys.h"
 #include "gateway/core/node.h"
+#include "gateway/state/expiry_clock.h"
 #include "gateway/state/state.h"
 #include "os/file/durable.h"
 #include "prog/x400gw/converter/converter.h"
@@ -47,6 +48,21 @@ int64_t __wrap_clock_wall_ms(void);
 int64_t __wrap_clock_wall_ms(void)
 {
     return now;
+}
+
+static int64_t elapsed_ms; /* moves the monotonic clock */
+
+int64_t __real_clock_ms(void);
+int64_t __wrap_clock_ms(void);
+int64_t __wrap_clock_ms(void)
+{
+    return __real_clock_ms() + elapsed_ms;
+}
+
+static void let_time_pass(int64_t ms)
+{
+    now += ms;
+    elapsed_ms += ms;
 }
 
 static const char *file_named(const char *name)
@@ -116,11 +132,17 @@ static void rows_expire_by_their_table(void **unused)
     for (unsigned table = 0; table < MIXER_TABLES; table++)
         assert_int_equal(
             state_put(gateway.state, &mapping_tables[table], SLICE_LIT("key"), SLICE_NONE), X4_OK);
-    now += (int64_t)MIXER_SENT_DAYS * DAY_MS;
+    let_time_pass((int64_t)MIXER_SENT_DAYS * DAY_MS);
     assert_true(!has_row(&mapping_tables[MIXER_SENT]) && has_row(&mapping_tables[MIXER_IDS]));
-    now += (int64_t)36500 * DAY_MS;
+    now += (int64_t)36500 * DAY_MS; /* a jump, after which expiry waits for an hour */
     state_sweep(gateway.state);
-    now = start; /* what was only hidden would be back */
+    assert_true(has_row(&mapping_tables[MIXER_IDS]));
+    let_time_pass(HOUR_MS);
+    state_sweep(gateway.state);
+    elapsed_ms = 0;
+    now = start;
+    expiry_clock_start(&gateway);
+    /* What was only hidden would be back. */
     assert_true(!has_row(&mapping_tables[MIXER_SENT]) && !has_row(&mapping_tables[MIXER_IDS]) &&
                 has_row(&mapping_tables[MIXER_ALIASES]));
 }

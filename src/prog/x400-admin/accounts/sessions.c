@@ -120,9 +120,10 @@ const char *sessions_end_reason(const struct sessions *s, const json_t *session,
         return account_has_wall_screen(account, x4_json_text_or(session, "from", ""))
                    ? NULL
                    : "the client address is no longer listed in wall-screens";
-    if (x4_json_int(session, "since-ms") <= now_ms - s->longest_ms)
+    /* A session from a clock that was ahead must end too. */
+    if (llabs(now_ms - x4_json_int(session, "since-ms")) >= s->longest_ms)
         return "maximum session lifetime reached";
-    return x4_json_int(session, "used-ms") <= now_ms - s->idle_ms ? "idle timeout" : NULL;
+    return llabs(now_ms - x4_json_int(session, "used-ms")) >= s->idle_ms ? "idle timeout" : NULL;
 }
 
 void sessions_forget_removed(struct sessions *s, const json_t *accounts)

@@ -2,6 +2,8 @@
 /* Keeps the entries in the table "journal", the queues in "queue", and the head in "channel". */
 #include "prog/x400aftn/journal/journal.h"
 
+#include "gateway/state/expiry_clock.h"
+
 #include <assert.h>
 #include <stdlib.h>
 
@@ -70,21 +72,27 @@ struct journal_head journal_head(struct journal *j)
     return head;
 }
 
+int64_t journal_expiry_time(const struct gateway *g)
+{
+    return expiry_clock_now(STATE_DAYS(conf_int(&g->node, "journal-retention")));
+}
+
 int journal_get(struct journal *j, int64_t serial, struct arena *arena, struct journal_entry *out)
 {
-    return journal_select(
-        j->state, SQL(JOURNAL_SELECT JOURNAL_LIVE " AND serial = ?", SQL_NOW, SQL_VAR(serial)),
-        arena, out);
+    return journal_select(j->state,
+                          SQL(JOURNAL_SELECT JOURNAL_LIVE " AND serial = ?",
+                              SQL_INT(expiry_clock_now(j->keep_ms)), SQL_VAR(serial)),
+                          arena, out);
 }
 
 int journal_find(struct journal *j, enum journal_direction direction, unsigned number,
                  struct arena *arena, struct journal_entry *out)
 {
-    return journal_select(j->state,
-                          SQL(JOURNAL_SELECT JOURNAL_LIVE
-                              " AND direction = ? AND number = ? ORDER BY serial DESC",
-                              SQL_NOW, SQL_VAR(direction), SQL_VAR(number)),
-                          arena, out);
+    return journal_select(
+        j->state,
+        SQL(JOURNAL_SELECT JOURNAL_LIVE " AND direction = ? AND number = ? ORDER BY serial DESC",
+            SQL_INT(expiry_clock_now(j->keep_ms)), SQL_VAR(direction), SQL_VAR(number)),
+        arena, out);
 }
 
 int journal_get_queued(struct journal *j, enum destination to, int64_t position,

@@ -96,11 +96,15 @@ void journal_close(struct journal **journal);
 /* ---- reading --------------------------------------------------------------------------------- */
 
 /* Reads the first result of a query that begins with JOURNAL_SELECT. Expired entries remain in the
- * table for a while. The condition JOURNAL_LIVE excludes them, and requires the current time as
+ * table for a while. The condition JOURNAL_LIVE excludes them, and requires JOURNAL_NOW() as
  * parameter ?1. */
 int journal_select(struct state *s, struct sql sql, struct arena *arena, struct journal_entry *out);
 #define JOURNAL_SELECT "SELECT * FROM journal WHERE "
 #define JOURNAL_LIVE   "ifnull(expires_ms > ?1, true)"
+#define JOURNAL_NOW(g) SQL_INT(journal_expiry_time(g))
+/* Returns the current time for expiring entries, cases, plans and memos. It differs from the wall
+ * clock after that has jumped. */
+int64_t journal_expiry_time(const struct gateway *g);
 
 struct journal_head journal_head(struct journal *j);
 /* Returns X4_ENOTFOUND if the entry has expired, so a backward scan can stop at that point. */

@@ -4,6 +4,7 @@
 #include "prog/x400aftn/journal/schema.h"
 
 #include "gateway/amhs/editions.h"
+#include "prog/x400aftn/journal/journal.h"
 
 #include <stdio.h>
 
@@ -97,7 +98,7 @@ int schema_migrate(const struct gateway *g, int found, struct why *why)
 /* Expired journal entries are deleted together with their text index, in position/text_index.c. */
 void schema_sweep(const struct gateway *g)
 {
-    state_run(g->state, SQL(SWEEP("memos"), SQL_NOW));
-    state_run(g->state, SQL(SWEEP("plans"), SQL_NOW));
-    state_run(g->state, SQL(SWEEP("cases"), SQL_NOW));
+    state_run(g->state, SQL(SWEEP("memos"), JOURNAL_NOW(g)));
+    state_run(g->state, SQL(SWEEP("plans"), JOURNAL_NOW(g)));
+    state_run(g->state, SQL(SWEEP("cases"), JOURNAL_NOW(g)));
 }

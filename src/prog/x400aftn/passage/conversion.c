@@ -3,6 +3,9 @@
 #include "prog/x400aftn/passage/conversion.h"
 
 #include "conf/directory/index/aftn.h"
+#include "gateway/state/expiry_clock.h"
+
+enum { MEMO_DAYS_MAX = 7 }; /* the longest time for which the converter keeps a memo */
 
 int conversion_recall(struct state *state, const char *key, struct arena *arena,
                       struct slice data[MTCU_RECALL_MAX])
@@ -10,7 +13,7 @@ int conversion_recall(struct state *state, const char *key, struct arena *arena,
     struct query q =
         state_query(state, SQL("SELECT data FROM memos WHERE key = ? AND expires_ms > ?"
                                " ORDER BY expires_ms DESC, id DESC",
-                               SQL_VAR(key), SQL_NOW));
+                               SQL_VAR(key), SQL_INT(expiry_clock_now(STATE_DAYS(MEMO_DAYS_MAX)))));
     int count = 0;
     int error;
 

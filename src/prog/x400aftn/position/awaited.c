@@ -4,6 +4,7 @@
  * attributed to another message with the same origin. */
 #include "prog/x400aftn/position/awaited.h"
 
+#include "base/clock_guard.h"
 #include "prog/x400aftn/passage/conversion.h"
 
 /* Records which acknowledgements from other gateways have already been counted here. */
@@ -133,15 +134,17 @@ int awaited_ask_siblings(const struct gateway *g, const struct awaited *a, struc
 
 /* ---- expired deadlines ----------------------------------------------------------------------- */
 
+/* These deadlines raise alarms, so they do not wait after a jump of the clock. A deadline that is
+ * far in the future was set before the clock went back, and counts as due. */
 int awaited_find_due(const struct gateway *g, struct arena *arena, struct awaited *out)
 {
-    return state_row(
-        g->state,
-        SQL("SELECT rowid, origin, direction, serial, awaited FROM distress WHERE due_ms <= ?",
-            SQL_NOW),
-        arena,
-        SQL_INTO(SQL_VAR(out->row), SQL_VAR(out->origin), SQL_VAR(out->went), SQL_VAR(out->serial),
-                 SQL_VAR(out->missing)));
+    return state_row(g->state,
+                     SQL("SELECT rowid, origin, direction, serial, awaited FROM distress"
+                         " WHERE due_ms <= ?1 OR due_ms > ?1 + ?2",
+                         SQL_NOW, SQL_INT(CLOCK_LARGE_JUMP_MS)),
+                     arena,
+                     SQL_INTO(SQL_VAR(out->row), SQL_VAR(out->origin), SQL_VAR(out->went),
+                              SQL_VAR(out->serial), SQL_VAR(out->missing)));
 }
 
 int awaited_take(const struct gateway *g, struct arena *arena, struct awaited *a)

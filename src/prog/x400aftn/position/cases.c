@@ -98,8 +98,8 @@ int case_get(const struct gateway *g, int64_t id, struct arena *arena, struct po
 {
     return state_row(
         g->state,
-        SQL("SELECT * FROM cases WHERE " JOURNAL_LIVE " AND id = ?", SQL_NOW, SQL_VAR(id)), arena,
-        SQL_INTO(CASE_COLUMNS(out)));
+        SQL("SELECT * FROM cases WHERE " JOURNAL_LIVE " AND id = ?", JOURNAL_NOW(g), SQL_VAR(id)),
+        arena, SQL_INTO(CASE_COLUMNS(out)));
 }
 
 int case_get_entry(const struct gateway *g, const struct position_case *c, struct arena *arena,
@@ -108,7 +108,7 @@ int case_get_entry(const struct gateway *g, const struct position_case *c, struc
     return entry_select(g,
                         SQL(JOURNAL_SELECT "(" JOURNAL_LIVE " OR " ENTRY_HAS_OPEN_CASE
                                            ") AND serial = ?",
-                            SQL_NOW, SQL_VAR(c->serial)),
+                            JOURNAL_NOW(g), SQL_VAR(c->serial)),
                         arena, out);
 }
 
@@ -116,7 +116,7 @@ int cases_list(const struct gateway *g, bool closed, struct case_page *page)
 {
     struct query q = state_query(g->state, SQL("SELECT id, rank FROM cases WHERE " JOURNAL_LIVE
                                                " AND is_open = ? AND rank < ? ORDER BY rank DESC",
-                                               SQL_NOW, SQL_INT(!closed),
+                                               JOURNAL_NOW(g), SQL_INT(!closed),
                                                SQL_INT(page->cursor ? page->cursor : INT64_MAX)));
     const size_t limit = page->limit < CASE_IDS ? page->limit : CASE_IDS;
 
@@ -150,7 +150,7 @@ json_t *cases_of_entry(const struct gateway *g, int64_t serial)
 {
     struct query q = state_query(g->state, SQL("SELECT * FROM cases WHERE " JOURNAL_LIVE
                                                " AND serial = ? ORDER BY id LIMIT ?",
-                                               SQL_NOW, SQL_VAR(serial), SQL_INT(CASE_IDS)));
+                                               JOURNAL_NOW(g), SQL_VAR(serial), SQL_INT(CASE_IDS)));
     json_t *all = json_array();
 
     for (struct position_case c = {.kind = ""}; query_next(&q, NULL, SQL_INTO(CASE_COLUMNS(&c)));)

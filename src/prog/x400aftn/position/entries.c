@@ -94,8 +94,8 @@ int entry_read(const struct journal_entry *kept, struct arena *arena, struct ent
 int entry_get(const struct gateway *g, int64_t serial, struct arena *arena, struct entry *out)
 {
     return entry_select(
-        g, SQL(JOURNAL_SELECT JOURNAL_LIVE " AND serial = ?", SQL_NOW, SQL_VAR(serial)), arena,
-        out);
+        g, SQL(JOURNAL_SELECT JOURNAL_LIVE " AND serial = ?", JOURNAL_NOW(g), SQL_VAR(serial)),
+        arena, out);
 }
 
 int entry_select(const struct gateway *g, struct sql sql, struct arena *arena, struct entry *out)
@@ -227,8 +227,8 @@ int entry_get_subject(const struct gateway *g, const struct entry *e, struct are
         SQL(JOURNAL_SELECT "(" JOURNAL_LIVE " OR " ENTRY_HAS_OPEN_CASE ")"
                            " AND origin = ? AND serial < ? AND is_conversion"
                            " AND ? IN ('', mts_id) AND (direction = ?) = ? ORDER BY serial DESC",
-            SQL_NOW, SQL_VAR(k->subject_origin), SQL_VAR(k->serial), SQL_VAR(k->subject_mts_id),
-            SQL_INT(JOURNAL_IN), SQL_INT(k->direction != JOURNAL_IN)),
+            JOURNAL_NOW(g), SQL_VAR(k->subject_origin), SQL_VAR(k->serial),
+            SQL_VAR(k->subject_mts_id), SQL_INT(JOURNAL_IN), SQL_INT(k->direction != JOURNAL_IN)),
         arena, out);
 }
 

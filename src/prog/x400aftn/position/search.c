@@ -73,8 +73,8 @@ static int begin_walk(struct walk *w)
 static struct query query_rest(const struct walk *w)
 {
     return state_query(state_reader(w->r->g->state),
-                       SQL(w->step > 0 ? ROWS " ORDER BY 1" : ROWS " ORDER BY 1 DESC", SQL_NOW,
-                           SQL_VAR(w->first), SQL_VAR(w->last)));
+                       SQL(w->step > 0 ? ROWS " ORDER BY 1" : ROWS " ORDER BY 1 DESC",
+                           JOURNAL_NOW(w->r->g), SQL_VAR(w->first), SQL_VAR(w->last)));
 }
 
 /* Text terms are tested on the raw octets first, which is much faster than parsing the message. */

@@ -240,7 +240,7 @@ static int index_blocks(const struct gateway *g, int64_t unindexed, struct arena
  * blocks. Returns X4_ENOTFOUND if no entry has expired. */
 static int sweep_blocks(const struct gateway *g, int64_t unindexed, struct arena *arena)
 {
-    const int64_t now = clock_wall_ms();
+    const int64_t now = journal_expiry_time(g);
     const int64_t deadline = clock_ms() + BATCH_MS;
     int64_t first = 0;
     int64_t last = 0;

@@ -17,6 +17,7 @@
 
 #include "agent/client/account.h"
 #include "base/alert_policy.h"
+#include "base/clock_guard.h"
 #include "base/flow.h"
 #include "base/json.h"
 #include "log/event.h"
@@ -92,6 +93,7 @@ struct drop {
     struct worker *sending, *fetching;
     struct log *log;
     struct arena permanent;
+    struct clock_guard clock; /* see expiry_clock.h */
 
     /* The configuration. */
     bool once; /* the option --once */
@@ -136,6 +138,7 @@ struct drop {
     struct fault overdue_fault;      /* A delivery report from the provider is overdue. */
     struct fault notification_fault; /* A requested EDI notification is overdue. */
     struct fault restart_fault;      /* The configuration file has changed since the start. */
+    struct fault clock_fault;        /* The wall clock has jumped within the last hour. */
     bool faults_changed;             /* x400d has not been informed of the current faults. */
     bool has_checked_everything;     /* Each operation has been tried since the start. */
     struct flow in, out;             /* health records for mail into X.400, and out of X.400 */

@@ -73,6 +73,7 @@ static void add_all(struct fault_summary *s, const struct drop *d, bool is_in_gr
     add_fault(s, &d->displaced_fault, ALERT_CRITICAL, is_in_grace);
     /* Report a pending restart first, because the new configuration may fix the other warnings. */
     add_fault(s, &d->restart_fault, ALERT_WARNING, is_in_grace);
+    add_fault(s, &d->clock_fault, ALERT_WARNING, is_in_grace);
     for (const struct partner *p = d->partners; p < end; p++) {
         add_fault(s, &p->distress_fault, ALERT_CRITICAL, is_in_grace);
         add_fault(s, &p->send_fault, ALERT_CRITICAL, is_in_grace);

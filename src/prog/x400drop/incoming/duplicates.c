@@ -4,6 +4,7 @@
 
 #include "base/hash.h"
 #include "ipm/source/filter.h"
+#include "prog/x400drop/core/expiry_clock.h"
 
 static size_t hash_block(void *state, struct slice in, bool more, struct buf *out)
 {
@@ -45,16 +46,17 @@ int duplicate_remember(struct drop *d, const char *fingerprint)
     return *fingerprint ? file_save(d->context, path_of(SEEN "/%s", fingerprint), &nothing) : X4_OK;
 }
 
-static int expire(struct drop *d, int folder, const char *name, void *before_s)
+static int expire(struct drop *d, int folder, const char *name, void *unused)
 {
     struct stat about;
 
-    if (fstatat(folder, name, &about, 0) || about.st_mtime >= *(const int64_t *)before_s)
+    (void)unused;
+    if (fstatat(folder, name, &about, 0) || !expiry_clock_is_too_old(d, about.st_mtime))
         return X4_OK;
     return file_remove(d->context, path_of(SEEN "/%s", name));
 }
 
-int duplicates_expire(struct drop *d, int64_t before_s)
+int duplicates_expire(struct drop *d)
 {
-    return folder_each(d, path_of(SEEN), expire, &before_s);
+    return folder_each(d, path_of(SEEN), expire, NULL);
 }

@@ -9,4 +9,4 @@
 /* Sets the fingerprint of the arrival, and looks it up. */
 int duplicate_check(struct drop *d, struct arrival *a, bool *is_duplicate);
 int duplicate_remember(struct drop *d, const char *fingerprint);
-int duplicates_expire(struct drop *d, int64_t before_s);
+int duplicates_expire(struct drop *d);

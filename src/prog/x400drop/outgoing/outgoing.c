@@ -7,6 +7,7 @@
  * is never repeated, and waits for a delivery report instead. */
 #include "prog/x400drop/outgoing/outgoing.h"
 
+#include "prog/x400drop/core/expiry_clock.h"
 #include "prog/x400drop/core/fault.h"
 #include "prog/x400drop/mailbox/worker.h"
 #include "prog/x400drop/outgoing/ats_file.h"
@@ -190,7 +191,8 @@ static int await_report(struct drop *d, json_t *submission)
     const struct path request = path_of("%s/status/%s.give-up", partner->name, id);
     json_t *own = json_object_get(submission, "own");
     const bool is_given_up = x4_json_flag(own, "given-up");
-    const bool has_timed_out = clock_wall_ms() - submission_doubt_ms(submission) > HOUR_MS;
+    const bool has_timed_out =
+        clock_guard_has_expired(expiry_clock(d), submission_doubt_ms(submission), HOUR_MS);
     const bool should_stop_waiting = is_given_up || has_timed_out;
 
     if (d->reading.is_complete && should_stop_waiting) {
@@ -237,6 +239,7 @@ static int resume(struct drop *d, json_t *submission)
         return error;
     if (doubt_ms && !is_retry_safe)
         return await_report(d, submission);
+    /* The clock guard must not extend this limit, or a retry could send the file twice. */
     if (doubt_ms && clock_wall_ms() - doubt_ms > KEY_LIFETIME_MS)
         return return_as_uncertain(
             d, submission,

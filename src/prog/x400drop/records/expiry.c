@@ -2,6 +2,8 @@
 /* Finds submissions whose reports are overdue, and removes the records of old submissions. */
 #include "prog/x400drop/records/internal.h"
 
+#include "prog/x400drop/core/expiry_clock.h"
+
 #include <fcntl.h>
 
 static int remove_submission(struct drop *d, const json_t *submission)
@@ -137,13 +139,14 @@ int submissions_check_notifications(struct drop *d)
     return X4_OK;
 }
 
-static int expire(struct drop *d, int folder, const char *id, void *before_s)
+static int expire(struct drop *d, int folder, const char *id, void *unused)
 {
     struct stat about;
     json_t *submission;
     int error;
 
-    if (fstatat(folder, id, &about, 0) || about.st_mtime >= *(const int64_t *)before_s)
+    (void)unused;
+    if (fstatat(folder, id, &about, 0) || !expiry_clock_is_too_old(d, about.st_mtime))
         return X4_OK;
     if (file_stat(d->context, path_of(DUE "/%s", id), &about) != X4_ENOTFOUND)
         return X4_OK;
@@ -159,7 +162,7 @@ static int expire(struct drop *d, int folder, const char *id, void *before_s)
     return error;
 }
 
-int submissions_expire(struct drop *d, int64_t before_s)
+int submissions_expire(struct drop *d)
 {
-    return folder_each(d, path_of(FOLLOWED), expire, &before_s);
+    return folder_each(d, path_of(FOLLOWED), expire, NULL);
 }

@@ -75,5 +75,5 @@ bool submissions_await_recent_report(struct drop *d, int64_t limit_ms, int64_t *
 int submissions_check_reports(struct drop *d);
 /* Returns X4_ETIMEOUT if requested EDI notifications (X.435) are overdue. */
 int submissions_check_notifications(struct drop *d);
-/* Removes the records that have not changed since this time. */
-int submissions_expire(struct drop *d, int64_t before_s);
+/* Removes the records that have not changed for the time that "keep" specifies. */
+int submissions_expire(struct drop *d);

@@ -3,6 +3,7 @@
 #include "prog/x400drop/service/service.h"
 
 #include "daemon/daemon.h"
+#include "prog/x400drop/core/expiry_clock.h"
 #include "prog/x400drop/core/fault.h"
 #include "prog/x400drop/incoming/duplicates.h"
 #include "prog/x400drop/incoming/incoming.h"
@@ -23,7 +24,6 @@ enum {
     OBSERVE_EVERY_MS = 30 * SECOND_MS,
     OVERDUE_CHECK_EVERY_MS = 10 * MINUTE_MS,
     EXPIRE_EVERY_MS = HOUR_MS,
-    DAY_SECONDS = 24 * 3600,
 };
 
 struct schedule {
@@ -90,17 +90,16 @@ static void check_configuration_file(struct drop *d)
 
 static void clean_up(struct drop *d, struct schedule *s)
 {
-    const int64_t before_s =
-        clock_wall_ms() / SECOND_MS - conf_int(&d->settings, "keep") * DAY_SECONDS;
+    const int64_t wait_left_ms = expiry_clock(d)->wait_left_ms;
     int error = backup_return_lost_files(d);
 
     if (!error && clock_ms() < s->expire_ms)
         return;
     if (!error) {
-        error = duplicates_expire(d, before_s);
+        error = duplicates_expire(d);
         if (!error)
-            error = submissions_expire(d, before_s);
-        s->expire_ms = clock_ms() + EXPIRE_EVERY_MS;
+            error = submissions_expire(d);
+        s->expire_ms = clock_ms() + (wait_left_ms ? wait_left_ms : EXPIRE_EVERY_MS);
     }
     fault_set(d, &d->cleanup_fault, error);
 }
@@ -116,6 +115,8 @@ static void do_round(struct drop *d, struct schedule *s)
     client->retries_at_once = false;
     s->is_paused = !backup_allows_round(d) || folders_check_in_place(d) != X4_OK;
     check_configuration_file(d);
+    if (!s->is_paused)
+        expiry_clock_keep(d);
     observe_if_due(d, s);
     outgoing_collect(d);
     if (s->is_paused)
@@ -269,6 +270,7 @@ int service_run(struct drop *d)
     LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_STARTED, EV_STR("version", X400D_VERSION),
               EV_STR("mailbox", conf_str(&d->settings, "mailbox")),
               EV_STR("path", conf_str(&d->settings, "folders")));
+    expiry_clock_start(d);
     daemon_notify_ready();
     start_health_reports(d);
     error = run_rounds(d);

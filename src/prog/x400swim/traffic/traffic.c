@@ -4,6 +4,7 @@
 
 #include "gateway/amhs/editions.h"
 #include "gateway/settings/api.h"
+#include "gateway/state/expiry_clock.h"
 #include "gateway/state/sql.h"
 
 #include <sys/statvfs.h>
@@ -48,7 +49,8 @@ int traffic_create_tables(const struct gateway *g, int found, struct why *why)
 void traffic_delete_expired(const struct gateway *g)
 {
     enum { SWEEP_ENTRIES = 5000, SWEEP_OCTETS = 64 * MIB };
-    const int64_t before = clock_wall_ms() - STATE_DAYS(conf_int(&g->node, "log-retention"));
+    const int64_t keep_ms = STATE_DAYS(conf_int(&g->node, "log-retention"));
+    const int64_t before = expiry_clock_now(keep_ms) - keep_ms;
 
     state_run(g->state,
               SQL("DELETE FROM traffic WHERE number IN (SELECT number FROM"
