@@ -38,6 +38,10 @@ class SiteClock(clock.Calendar):
             # In real time, the periodic jobs start so often that systemd would refuse them.
             (unit.with_suffix('.service.d') / 'clock.conf').write_text(
                 f'[Unit]\nStartLimitIntervalSec=0\n[Service]\nEnvironment={" ".join(variables)}\n')
+        for agent in site.software.tree.rglob('resource.d/x400d/x400d'):  # It starts x400d without systemd.
+            script = agent.read_text()
+            assert script.count(' setsid ') == 1
+            agent.write_text(script.replace(' setsid ', f' setsid env {" ".join(FOR_DAEMONS)} '))
         for timer in list(site.software.tree.rglob('systemd/system/x400*.timer')):
             # The timers must not fire in real time, in the middle of a jump or a reboot.
             timer.with_suffix('.timer.d').mkdir()
@@ -45,8 +49,8 @@ class SiteClock(clock.Calendar):
                 '[Timer]\nOnCalendar=\nOnCalendar=2199-01-01\n')
         site.environment, site.now = FOR_COMMANDS, self.now
 
-    def advance(self, seconds):
-        super().advance(seconds)
+    def move(self, part, seconds):
+        super().move(part, seconds)
         with open(self.jumps_file, 'r+b', buffering=0) as file:
             file.seek(8 + self.jump_count * JUMP.size)
             file.write(JUMP.pack(time.time_ns(), self.shift))

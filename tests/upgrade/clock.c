@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Preloaded, this moves the calendar of a process by CLOCK_SHIFT_S seconds, or by the number in
  * the file CLOCK_SHIFT_FILE, which may change while the process runs; see clock.py. With
- * CLOCK_SHIFT_UPTIME set, such a change also moves the monotonic clock of x400d. */
+ * CLOCK_SHIFT_UPTIME set, such a change also moves the monotonic clock of x400d. The file has two
+ * more numbers: one always moves both clocks, and one always moves only the calendar. */
 #include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -19,7 +20,11 @@ static int (*true_clock)(clockid_t, struct timespec *);
 static __typeof__(pthread_cond_clockwait) *true_clockwait;
 static __typeof__(epoll_pwait) *true_epoll_pwait;
 static long fixed_shift_s, first_shift_s, adopted_shift_s;
-static bool shifts_uptime;
+static bool shifts_uptime, is_forked;
+static const long no_shifts_s[3];
+enum { ELAPSED = 1, JUMPED = 2 };
+static const volatile long *file_s = no_shifts_s;
+static long first_elapsed_s;
 static const volatile long *shift_s = &fixed_shift_s, *latest_shift_s;
 
 /* x400d forks the processes that deliver notifications. A test cannot see when a delivery is in
@@ -27,6 +32,7 @@ static const volatile long *shift_s = &fixed_shift_s, *latest_shift_s;
 static void use_true_uptime(void)
 {
     shifts_uptime = false;
+    is_forked = true;
 }
 
 __attribute__((constructor)) static void exempt_forked_processes(void)
@@ -43,11 +49,12 @@ __attribute__((constructor)) static void prepare(void)
 
     fixed_shift_s = text ? strtol(text, NULL, 10) : 0;
     if (file >= 0) {
-        shift_s = mmap(NULL, sizeof *shift_s, PROT_READ, MAP_SHARED, file, 0);
+        shift_s = file_s = mmap(NULL, sizeof no_shifts_s, PROT_READ, MAP_SHARED, file, 0);
         close(file);
     }
     latest_shift_s = shift_s;
     first_shift_s = *shift_s;
+    first_elapsed_s = file_s[ELAPSED];
     shifts_uptime = getenv("CLOCK_SHIFT_UPTIME") != NULL;
     *(void **)&true_clockwait = dlsym(RTLD_NEXT, "pthread_cond_clockwait");
     *(void **)&true_epoll_pwait = dlsym(RTLD_NEXT, "epoll_pwait");
@@ -77,8 +84,11 @@ int epoll_wait(int epfd, struct epoll_event *events, int maxevents, int timeout)
 static long shift_of(clockid_t clock)
 {
     if (clock == CLOCK_MONOTONIC || clock == CLOCK_MONOTONIC_COARSE)
-        return shifts_uptime ? *shift_s - first_shift_s : 0;
-    return clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE ? *shift_s : 0;
+        return (shifts_uptime ? *shift_s - first_shift_s : 0) +
+               (is_forked ? 0 : file_s[ELAPSED] - first_elapsed_s);
+    if (clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE)
+        return *shift_s + file_s[ELAPSED] + file_s[JUMPED];
+    return 0;
 }
 
 int clock_gettime(clockid_t clock, struct timespec *now)
@@ -119,7 +129,8 @@ static struct timespec unshifted(const struct timespec *deadline)
 {
     const bool is_of_calendar = deadline->tv_sec > 1000000000;
 
-    return (struct timespec){deadline->tv_sec - (is_of_calendar ? *shift_s : 0), deadline->tv_nsec};
+    return (struct timespec){deadline->tv_sec - (is_of_calendar ? shift_of(CLOCK_REALTIME) : 0),
+                             deadline->tv_nsec};
 }
 
 int pthread_cond_timedwait(pthread_cond_t *restrict cond, pthread_mutex_t *restrict mutex,

@@ -37,16 +37,31 @@ class Calendar:
         self.file = file
         self.prefix = ['env', f'CLOCK_SHIFT_FILE={file}', *map('='.join, preloading().items())]
         self.shift = 0
+        self.parts = [0, 0, 0]  # of the shift; see clock.c
         file.touch()
         self.advance(0)
 
     def now(self):
         return time.time() + self.shift
 
-    def advance(self, seconds):
-        self.shift += math.ceil(seconds)
+    def move(self, part, seconds):
+        self.parts[part] += math.ceil(seconds)
+        self.shift = sum(self.parts)
         with open(self.file, 'r+b') as file:
-            file.write(struct.pack('l', self.shift))
+            file.write(struct.pack('3l', *self.parts))
+
+    def advance(self, seconds):
+        """The monotonic clock follows only in processes that have CLOCK_SHIFT_UPTIME. The others see a jump
+        of the clock, and suspend expiry if it is large."""
+        self.move(0, seconds)
+
+    def elapse(self, seconds):
+        """This much running time passes for all running processes."""
+        self.move(1, seconds)
+
+    def jump(self, seconds):
+        """Sets the wall clock, while no time passes."""
+        self.move(2, seconds)
 
     def advance_to(self, hour, minute):
         self.advance((hour * 3600 + minute * 60 - self.now()) % 86400)

@@ -69,7 +69,7 @@ def find_all_after_30_days(x):
     def messages():
         return [case['message'] for case in x.ask('/v1/aftn/cases', closed=1)['items']]
     wait_for(lambda: not any(entry['open'] for entry in messages()), 'all have been passed on')
-    x.calendar.advance(30 * DAY - 3600)
+    x.calendar.elapse(30 * DAY - 3600)
     entries = messages()
     assert entries
     for entry in entries:
@@ -143,7 +143,7 @@ def test_a_held_message_is_given_up_only_by_an_action_that_says_so(circuit):
     wait_for(lambda: not alarms(x), 'the bell stops')
     assert 'abandoned the message' in shell(x, 'act', garbled['case'], 'close')
 
-    x.calendar.advance(31 * DAY)
+    x.calendar.elapse(31 * DAY)
     wait_for(lambda: journal.rows(x.gateway, 'journal WHERE expires_ms = 0') == 3, 'the sweep')
     act(x, 'not-delivered', 'again')
     assert x.tester.messages() == [Message('TOO LATE')]
@@ -401,7 +401,7 @@ def test_search_and_export_after_30_days(circuit, tmp_path):
     x.centre.take()
     x.nothing_more()
     assert re.search(r'(?s)<STX>INWARD.*In the AMHS: Delivered', shell(x, 'find', 'BIA0002'))
-    x.calendar.advance(30 * DAY - 600)
+    x.calendar.elapse(30 * DAY - 600)
     for origin, to, number in [('020202 BAAAFTAA', 'IUTAMHAA', 'BIA0002'),
                                ('030303 AAAAMHAA', 'BAAAFTAB', 'IBA0001')]:
         [entry] = x.journal(number)
@@ -429,7 +429,7 @@ def test_search_and_export_after_30_days(circuit, tmp_path):
     assert 'exists' in shell(x, 'export', '--directory', tmp_path / 'all', status=1)
     assert logged(x, EXPORTED)[0]['count'] > 0
 
-    x.calendar.advance(DAY)
+    x.calendar.elapse(DAY)
     assert not x.journal('010101')
     assert '<STX>HI <1B>' in shell(x, 'case', seen(x, 'unknown-originator')['case'])
 

@@ -83,7 +83,7 @@ def test_a_long_text_is_found_without_being_indexed(circuit):
         assert serials(x, words) == [20, 100], words
     assert journal.rows(x.gateway, "search('text: (rar are)')") == 1
     assert journal.rows(x.gateway, "search('BIG')") == 1
-    x.calendar.advance(10 * DAY)
+    x.calendar.elapse(10 * DAY)
     wait_for(lambda: not journal.rows(x.gateway, "search('BIG')"), 'the sweep')
 
 
@@ -92,14 +92,14 @@ def test_what_has_expired_leaves_the_file_and_the_index_unless_a_case_keeps_it(c
     x.centre.send(Message('KEPT', originator='QQAAFTAA'))
     [case] = wait_for(x.cases, 'the case')
     indexed_journal(x, 600, {1: 'KEPT', 20: 'RARE', 290: 'RARE', 303: 'RARE', 590: 'RARE'})
-    x.calendar.advance(15.52 * DAY)
+    x.calendar.elapse(15.52 * DAY)
     assert serials(x, 'text:rare,kept') == [303, 590]
     wait_for(lambda: journal.rows(x.gateway, 'journal WHERE serial <= 300') == 1, 'the sweep')
     assert serials(x, 'text:rare,kept') == [303, 590]
     assert journal.rows(x.gateway, "search('text: (rar are)')") == 1
     assert 'KEPT' in x.ask(f'/v1/aftn/cases/{case["case"]}')['message']['octets']
     Api(x.mta).post('/v1/aftn/orders', {'case': case['case'], 'action': 'give-up'})
-    x.calendar.advance(31 * DAY)
+    x.calendar.elapse(31 * DAY)
     old = ['journal WHERE serial <= 600', "search('met OR kep')", 'cases WHERE id = 1', 'memos', 'parts']
     wait_for(lambda: not any(journal.rows(x.gateway, rows) for rows in old), 'the last sweep')
 
@@ -186,6 +186,6 @@ def test_a_month_of_traffic(circuit, tmp_path, form):
         'aftn', 'export', 'since:-15d', 'until:-14d', '--directory', tmp_path / 'day'))
     assert abs(day['entries'] - MONTH / 29) < 1 + MONTH / 10000
     before = journal.rows(x.gateway, 'journal')
-    x.calendar.advance(2 * DAY)
+    x.calendar.elapse(2 * DAY)
     assert x.mta.run('aftn', 'show', 1)[0] == 1
     until(lambda: journal.rows(x.gateway, 'journal'), lambda count: count < before - MONTH / 32)

@@ -418,7 +418,7 @@ def test_strangers_and_scans_leave_a_busy_site_ok(office, calendar):
         refusal(office.p3, 'bob', password='guess', source=stranger)
     calendar.advance(MINUTE)
     assert verdict(mta) is None
-    calendar.advance(13 * 60 * MINUTE)
+    calendar.elapse(13 * 60 * MINUTE)
     call_in_vain(office, tls=ssl._create_unverified_context())
     assert verdict(mta) is None
 
@@ -476,7 +476,7 @@ def test_late_mail_is_not_solved_by_a_worse_fault(world, calendar):
     pair = Pair(world, calendar)
     assign(pair.london, pair.out, schedule='remote-initiated', two_way_alternate='true')
     pair.london.send(pair.here.user('ann'), [pair.there.user('bob')])
-    calendar.advance(QUIET_FOR['missed collection'] + MINUTE)
+    calendar.elapse(QUIET_FOR['missed collection'] + MINUTE)
     expect(pair.london, 'Mail to paris is delayed')
     assign(pair.london, pair.out, schedule='always')
     expect(pair.london, STOPPED)
@@ -542,9 +542,9 @@ def test_nobody_collects(office, calendar):
     calendar.advance(6 * MINUTE)
     expect(mta, 'Mail in mailbox quick is not being collected')
     assert late() == {'quick'}
-    calendar.advance(DAY)
+    calendar.elapse(DAY)
     wait_for(lambda: late() == {'never', 'gone', 'quick'}, 'a day is too long for a program')
-    calendar.advance(3 * DAY)
+    calendar.elapse(3 * DAY)
     wait_for(lambda: late() == {'never', 'gone', 'full', 'quick'}, 'four days are too long for a person')
     full.close()
     mta.restart()
@@ -662,6 +662,6 @@ def test_many_mailboxes_leave_room_in_the_list(office, calendar):
     users = [f'u{n}' for n in range(70)]
     mta = office.start(users=users, prefix=calendar.prefix).mta
     office.peer.send([office.user(user) for user in users])
-    calendar.advance(4 * DAY + MINUTE)
+    calendar.elapse(4 * DAY + MINUTE)
     wait_for(lambda: verdict(mta), 'they are late')
     assert Api(mta).get('/v1/status')['verdict']['matters']['late'] == 50

@@ -23,6 +23,7 @@ from swim.exchanges import (BAD_CONTENT_TYPE, FILE_TYPES, UNKNOWN_NAME, Ipm, bou
 from upgrade.clock import Calendar
 
 DAY = 86400
+CLOCK_JUMPED = 20640
 WEATHER = b'<iwxxm:METAR/>\xff\x00' * 20_000  # several AMQP frames
 
 
@@ -243,5 +244,8 @@ def test_the_traffic_log_is_kept_for_thirty_days(swim, tmp_path):
     [new] = x.take()
     assert x.gateway.traffic('--find', old.id)
     restart_after(DAY + 3600)
+    x.gateway.wait_event(CLOCK_JUMPED, 2)
+    assert x.gateway.traffic('--find', old.id), 'deletion waits for an hour after a long downtime'
+    calendar.elapse(3600)
     wait_for(lambda: not x.gateway.traffic('--find', old.id), 'the old entry is deleted')
     assert x.gateway.traffic('--find', new.id)
