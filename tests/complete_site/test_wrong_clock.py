@@ -17,7 +17,8 @@ class Records:
         self.site, self.tokens, self.archived = site, set(), []
 
     def queued_for_berne(self):
-        return {token for token, connector in self.site.traffic.queued_in_mta().items() if connector == 'Berne'}
+        queued = self.site.traffic.queued_in_mta()
+        return {token for token, connector in queued.items() if connector == 'Berne'}
 
     def take_sample(self):
         token = self.site.traffic.send('paris', 'berne').token
@@ -64,7 +65,8 @@ def test_the_clock_is_a_year_ahead_and_a_year_behind(site_class, tmp_path, same_
         # In a cluster, an hour that passes at once would end the leases.
         if isinstance(site, SingleHost):
             clock.advance(HOUR)
-            wait_for(lambda: all(alert['rule'] != 'clock-jump' for alert in site.alerts()), 'the alert clears')
+            wait_for(lambda: all(alert['rule'] != 'clock-jump' for alert in site.alerts()),
+                     'the alert clears')
             records.check()
         traffic['berne'].reopen()
         site.retry_queues()

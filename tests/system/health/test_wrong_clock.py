@@ -121,7 +121,8 @@ def test_mail_from_a_clock_that_was_behind_gets_its_whole_lifetime(london, calen
 def receive_from_aftn(x, filed):
     x.centre.send(Message('INWARD', to=('IUTAMHAA',), filed=filed))
     x.centre.wait_taken()
-    wait_for(lambda: [entry['open'] for entry in x.journal(f'{filed} BAAAFTAA')] == [False], 'it is passed on')
+    wait_for(lambda: [entry['open'] for entry in x.journal(f'{filed} BAAAFTAA')] == [False],
+             'it is passed on')
 
 
 def test_the_aftn_journal_waits_and_then_expires(circuit):
