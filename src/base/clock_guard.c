@@ -90,6 +90,8 @@ static void note_jump(struct clock_guard *g, struct clock_reading now)
 
 enum clock_change clock_guard_update(struct clock_guard *g, struct clock_reading now)
 {
+    /* Small steps must be saved too, or they would add up to a jump at the next start. */
+    const bool has_stepped = llabs(now.wall_ms - expected_wall_ms(g, now)) > SAVE_EVERY_MS;
     enum clock_change change = CLOCK_STEADY;
 
     if (clock_guard_sees_jump(g, now)) {
@@ -103,7 +105,7 @@ enum clock_change clock_guard_update(struct clock_guard *g, struct clock_reading
     g->last = now;
     if (g->behind_ms)
         g->behind_from_ms = earlier(g->behind_from_ms, now.wall_ms);
-    if (change != CLOCK_STEADY)
+    if (has_stepped || change != CLOCK_STEADY)
         g->save_at = now.running_ms;
     return change;
 }

@@ -2,7 +2,6 @@
 /* Routes queued items anew: those whose connector fails, cannot take them or was removed, and
  * deferred ones whose time has come. It also counts a connector's failures to open an association,
  * and returns items to their originators when they have had too many attempts. */
-#include "mta/requeue/batch.h"
 #include "mta/retain/track.h"
 #include "mta/spool/send_clearance.h"
 

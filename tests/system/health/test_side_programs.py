@@ -587,7 +587,7 @@ def test_a_console_that_has_stopped_keeps_its_alarm(world):
     def observe(file, days):
         body = {'certificate': file, 'ends-ms': int(calendar.now() + days * DAY) * 1000, 'peers': []}
         Api(mta).post('/v1/observations', body, headers={'X400-As': 'name=x400-admin; role=console'})
-        calendar.advance(3600)
+        calendar.elapse(3600)
 
     here, calendar = Place('london'), Calendar(world.directory / 'calendar')
     mta = trust(world.mta(here, site(here), prefix=calendar.prefix)).start()

@@ -181,6 +181,9 @@ static void saving_is_due_regularly_and_after_a_jump(void **state)
     run(9 * (int64_t)MINUTE_MS);
     assert_true(clock_guard_needs_saving(&guard));
     clock_guard_save(&guard, text);
+    jump(HOUR_MS);
+    assert_true(clock_guard_needs_saving(&guard));
+    clock_guard_save(&guard, text);
     jump(-YEAR);
     assert_true(clock_guard_needs_saving(&guard));
 }
