@@ -140,7 +140,9 @@ def test_failures_are_notified_once_and_planned_work_is_not(site):
     rejoin(site, active)
     with notification(site, standby.name), site.traffic.crash():
         standby.shell('kill -KILL $(cat /run/x400d-mta.pid)')
-    exchange(site)
+    with site.traffic.crash(), site.traffic.flowing():
+        site.traffic.wait_flowing()
+    site.traffic.check()
     assert site.notified_hosts() == ['witness', standby.name, active.name, standby.name]
 
 

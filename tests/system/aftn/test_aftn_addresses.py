@@ -296,7 +296,8 @@ def test_a_centre_without_a_gateway_keeps_copies(tmp_path):
 
 def test_the_first_import_lists_the_server_apart_and_an_older_centre_is_told(tmp_path):
     def notices():
-        return [alert for alert in Api(mta).get('/v1/attention') if alert['rule'] == 'aftn-archive']
+        return [alert for alert in Api(mta).get('/v1/attention')
+                if alert['rule'] == 'aftn-archive' and alert['level'] != 'solved']
 
     mta = new_site(tmp_path / 'centre', 'P=IUTLAND; A=ICAO; C=XX')
     try:

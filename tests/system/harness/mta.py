@@ -231,6 +231,11 @@ class Mta(Daemon):
                 return answer.body
         return self.ctl(*arguments)
 
+    def kill_unnoticed(self):
+        """As kill(), for a test of other alerts: the next start does not report the crash."""
+        self.kill()
+        (self.store / 'lock').write_text('')
+
     def wait_logged(self):
         """Until the logs have all events so far; a thread writes them a moment later. It does not wait for
         an MTA that does not answer, nor for a log that is blocked."""

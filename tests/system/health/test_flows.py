@@ -135,7 +135,7 @@ class Pair:
 # The fault, what the sender says, and what the receiver says. A call that never arrives, it cannot see.
 BETWEEN_MTAS = {
     'stopped': (lambda p, _: p.away('stop'), STOPPED, None),
-    'killed': (lambda p, _: p.away('kill'), STOPPED, None),
+    'killed': (lambda p, _: p.away('kill_unnoticed'), STOPPED, None),
     'never started': (lambda p, _: p.away(), STOPPED, None),
     'full disk': (lambda p, _: p.setting(p.paris, p.there.server, 'minimum-free-disk', 1000000, 1),
                   'Mail to paris is not being accepted', 'The store cannot accept mail'),
@@ -240,7 +240,7 @@ def test_a_partner_that_is_shut_out_is_seen_everywhere_until_it_gets_in(office, 
         assert b'x400d_rule_matters{rule="cannot-receive"} 1' in Api(mta).get('/metrics')
 
         mta.ctl('events', 'ack', '4293')
-        mta.kill()
+        mta.kill_unnoticed()
         calendar.advance(2 * DAY)
         assert verdict(mta.start()) == words
         with office.peer.client(tsel=b'EX1') as client:
