@@ -90,8 +90,8 @@ def test_each_crash_is_told_once_and_a_restart_never(cold, tmp_path):
     for node in cold.nodes:
         node.configure(notify_command=script(tmp_path, f'cat >>{tmp_path}/told'), notify_delay=3)
     lab = cold.open()
-    upkeep = wait_for(lambda: [node for node in lab.nodes if '(upkeep)' in node.ask('node', 'ready')['queues']],
-                      'a node does the upkeep')[0]
+    [upkeep] = wait_for(lambda: [n for n in lab.nodes if '(upkeep)' in n.ask('node', 'ready')['queues']],
+                        'a node does the upkeep')
     first, second = lab.others(upkeep)
     assert lab.end(first, signal.SIGTERM) == 0
     lab.start(first)

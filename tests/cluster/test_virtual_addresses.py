@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""With the shipped keepalived.conf, an address moves only after a failure, or when no transfer is using it."""
+"""With our keepalived.conf, an address moves only after a failure, or when no transfer is using it."""
 import contextlib
 import pathlib
 import signal

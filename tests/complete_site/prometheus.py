@@ -16,7 +16,7 @@ RULES = guide.ROOT / 'dist/x400d.rules.yml'
 
 
 class Prometheus:
-    """consoles is {address: host}. Only the intervals are shorter than in the manual and the shipped rules."""
+    """consoles is {address: host}. Only the intervals are shorter than in the manual and the rules."""
 
     def __init__(self, site, consoles):
         directory, host = site.directory / 'prometheus', site.service_host()
@@ -32,7 +32,8 @@ class Prometheus:
         job = guide.block('docs/reference/attention.md', 'Monitors', number=-1, changes={
             '/usr/share/x400d/prometheus/x400d.rules.yml': 'rules.yml',
             r"\['ex1.example.org:8443'\]": json.dumps(self.targets)})
-        (directory / 'prometheus.yml').write_text('global: {scrape_interval: 2s, evaluation_interval: 2s}\n' + job)
+        intervals = 'global: {scrape_interval: 2s, evaluation_interval: 2s}\n'
+        (directory / 'prometheus.yml').write_text(intervals + job)
         server = site.cleanup.enter_context(subprocess.Popen(
             ['prometheus', '--config.file=prometheus.yml', '--storage.tsdb.path=data',
              f'--web.listen-address={ADDRESS}', '--log.level=warn'], cwd=directory))

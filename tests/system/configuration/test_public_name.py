@@ -67,7 +67,8 @@ def test_a_single_host_with_several_addresses_names_only_the_one_in_use(world):
     stack = {'local-addresses': [here.address, other.address], 'freebind': True}
     mta = world.mta(here, site(here, [paris], stack=stack)).start()
     assert 'local-address' not in mta.ctl('show', 'to paris')
-    details, _, note = Api(mta).get('/v1/partner', connector=here.connector(paris))['sheet'].partition('# Note')
+    sheet = Api(mta).get('/v1/partner', connector=here.connector(paris))['sheet']
+    details, _, note = sheet.partition('# Note')
     assert f'"{here.address}"' in details and other.address not in details
     assert note == f': we also accept connections at {other.address}.\n'
 
