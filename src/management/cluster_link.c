@@ -25,7 +25,6 @@ struct cluster_link {
     struct store_listener listener;
     struct cluster_snapshot view;
     int64_t last_event;
-    json_t *published;
 };
 
 static void polled(void *ctx, const struct store_poll *poll)
@@ -82,9 +81,12 @@ static void publish(void *ctx)
     node = control_own_node(l->task.c);
     json_object_set_new(node, "digest", attention_digest(l->task.c));
     json_object_set_new(node, "gateways", gateways_published(l->task.c));
-    text = json_equal(node, l->published) ? NULL : json_dumps(node, JSON_COMPACT);
-    if (text && mta_node_set_json(l->task.c->p.mta, slice_str(text)) == X4_OK)
-        x4_json_replace(&l->published, json_incref(node));
+    /* The MTA compares the text with its row. Comparing with the previous JSON would miss changes,
+     * because it shares values with the modules that update them, such as a gateway's alarms. */
+    text = json_dumps(node, JSON_COMPACT);
+    if (text)
+        (void)mta_node_set_json(l->task.c->p.mta,
+                                slice_str(text)); /* The next heartbeat retries. */
     conf_json_text_free(text);
     json_decref(node);
     task_wake_in(l, STORE_HEARTBEAT_MS);
@@ -106,7 +108,6 @@ static void clear(void *ctx)
 {
     struct cluster_link *l = ctx;
 
-    json_decref(l->published);
     arena_free(&l->view.arena);
 }
 

@@ -122,3 +122,8 @@ def test_an_alarm_whose_notice_has_bounced_is_notified_when_the_node_returns(cen
                  every=0.2)
     centre.wait_notified('aftn-alarm', 1)
     assert not centre.notified('distress')
+
+    # Confirming changes nothing but the gateway's alarms, and every node must learn of that too.
+    Api(centre.own).post('/v1/aftn/orders', {'case': '1', 'action': 'confirm'})
+    for node in centre.lab.nodes:
+        wait_for(lambda: not Api(node).get('/v1/gateways')[0]['channel']['alarms'], f'{node.name} knows')
