@@ -296,6 +296,22 @@ bool api_has_given_up(struct api *api, const char *connector, struct slice mts_i
     return found && has_left_queue(api, connector, mts_id);
 }
 
+bool api_has_delivered(struct api *api, struct slice mts_id)
+{
+    json_t *records = NULL;
+    bool found = false;
+    struct why why;
+
+    get_track(api, mts_id, &records, &why);
+    JSON_FOR(record, records) {
+        if (x4_json_text_is(record, "action", "delivered") &&
+            slice_eq(slice_str(x4_json_text(record, "mts-id")), mts_id))
+            found = true;
+    }
+    json_decref(records);
+    return found;
+}
+
 int api_find_arrival(struct api *api, struct slice id, json_t *arrivals, struct why *why)
 {
     json_t *records = NULL;

@@ -45,6 +45,8 @@ int api_is_local(struct api *api, const struct or_address *address, bool *is_loc
 /* Checks whether x400d has accepted a message with this MTS identifier or local identifier. Appends
  * the tracking records of its arrivals to the array, or returns X4_ENOTFOUND. */
 int api_find_arrival(struct api *api, struct slice id, json_t *arrivals, struct why *why);
+/* Returns true if x400d has delivered this message to a mailbox. Returns false after an error. */
+bool api_has_delivered(struct api *api, struct slice mts_id);
 /* Returns true if x400d has bounced or deleted this message since since_ms, and has no copy queued
  * for the connector (NULL means any connector). Returns false after an error. */
 bool api_has_given_up(struct api *api, const char *connector, struct slice mts_id,

@@ -182,7 +182,7 @@ void announcements_verify(const struct gateway *g)
     while (walk_next(g, &w) && case_is_critical(&w.c)) {
         const char *notice = announcement_of(g, &w.c, &w.arena);
 
-        if (notice && api_has_given_up(g->api, NULL, slice_str(notice), 0))
+        if (notice && !api_has_delivered(g->api, slice_str(notice)))
             delete_row(g, &w.c);
     }
     arena_free(&w.arena);

@@ -29,6 +29,6 @@ const char *announcement_of(const struct gateway *g, const struct position_case 
                             struct arena *arena);
 /* Returns the most urgent alarm that has not been announced, or 0. */
 int64_t first_unannounced_alarm(const struct gateway *g);
-/* A notice that has bounced has alerted nobody, so its alarm no longer counts as announced. Call
- * this when x400d answers again. */
+/* Only a notice that was delivered has raised an alert, so any other alarm no longer counts as
+ * announced. Call this when x400d answers again. */
 void announcements_verify(const struct gateway *g);
