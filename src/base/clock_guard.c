@@ -32,7 +32,7 @@ static void note_backward_jump(struct clock_guard *g, int64_t to_ms, int64_t dis
 {
     const bool undoes_forward_jump = llabs(distance_ms - g->ahead_ms) <= CLOCK_LARGE_JUMP_MS;
 
-    g->ahead_ms = 0;
+    g->ahead_ms = g->doubted_from_ms = 0;
     g->slow.corrected_ms = earlier(g->slow.corrected_ms, to_ms);
     if (undoes_forward_jump)
         return;
@@ -62,6 +62,16 @@ static void note_forward_jump(struct clock_guard *g, int64_t from_ms, int64_t di
         note_correction(g, from_ms, distance_ms);
 }
 
+/* Nobody has undone the forward jump, so it is the time since the start that was wrong. */
+static void accept_forward_jump(struct clock_guard *g)
+{
+    if (!g->doubted_from_ms)
+        return;
+    g->behind_from_ms = g->doubted_from_ms;
+    note_correction(g, g->held_ms, g->ahead_ms);
+    g->doubted_from_ms = 0;
+}
+
 static int64_t expected_wall_ms(const struct clock_guard *g, struct clock_reading now)
 {
     return g->last.wall_ms + (now.running_ms - g->last.running_ms);
@@ -82,8 +92,10 @@ static void note_jump(struct clock_guard *g, struct clock_reading now)
         note_backward_jump(g, now.wall_ms, -g->jump_ms);
     else
         note_forward_jump(g, from_ms, g->jump_ms);
-    if (!clock_guard_is_waiting(g))
+    if (!clock_guard_is_waiting(g)) {
         g->held_ms = g->last.wall_ms;
+        g->doubted_from_ms = g->ahead_ms ? g->restarted_ms : 0;
+    }
     g->held_ms = earlier(g->held_ms, now.wall_ms);
     g->wait_left_ms = CLOCK_WAIT_MS;
 }
@@ -99,8 +111,10 @@ enum clock_change clock_guard_update(struct clock_guard *g, struct clock_reading
         change = CLOCK_JUMPED;
     } else if (clock_guard_is_waiting(g)) {
         g->wait_left_ms = later(0, g->wait_left_ms - (now.running_ms - g->last.running_ms));
-        if (!clock_guard_is_waiting(g))
+        if (!clock_guard_is_waiting(g)) {
+            accept_forward_jump(g);
             change = CLOCK_WAIT_ENDED;
+        }
     }
     g->last = now;
     if (g->behind_ms)
@@ -126,6 +140,7 @@ enum {
     SLOW_UNTIL,
     SLOW_ERROR,
     SLOW_CORRECTED,
+    DOUBTED_FROM,
     SAVED_COUNT
 };
 
@@ -149,6 +164,7 @@ struct slice clock_guard_save(struct clock_guard *g, char text[CLOCK_GUARD_TEXT]
         [SLOW_UNTIL] = g->slow.until_ms,
         [SLOW_ERROR] = g->slow.error_ms,
         [SLOW_CORRECTED] = g->slow.corrected_ms,
+        [DOUBTED_FROM] = g->doubted_from_ms,
     };
     size_t len = 0;
 
@@ -204,13 +220,18 @@ enum clock_change clock_guard_start(struct clock_guard *g, struct slice saved,
     g->slow.until_ms = values[SLOW_UNTIL];
     g->slow.error_ms = values[SLOW_ERROR];
     g->slow.corrected_ms = values[SLOW_CORRECTED];
+    g->doubted_from_ms = values[DOUBTED_FROM];
 
     downtime_ms = now.wall_ms - g->last.wall_ms;
+    /* If a timer's pauses are always too long, every second run must still expire things. */
+    if (pause_ms && clock_guard_is_waiting(g) && g->is_downtime && g->jump_ms > 0)
+        pause_ms = later(pause_ms, g->jump_ms + CLOCK_LARGE_JUMP_MS);
     if (downtime_ms > 0 && downtime_ms <= pause_ms)
         g->last.running_ms -= downtime_ms;
     change = clock_guard_update(g, now);
     if (change == CLOCK_JUMPED)
         g->is_downtime = true;
+    g->restarted_ms = now.wall_ms;
     return change;
 }
 

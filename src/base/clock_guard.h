@@ -48,6 +48,12 @@ struct clock_guard {
     int64_t ahead_ms, behind_ms;
     int64_t behind_from_ms; /* the earliest reading of the clock that is behind */
 
+    /* The clock's reading at the start of this run, or 0 in the very first run. A host without a
+     * working hardware clock boots with the time of its last shutdown, which looks right. */
+    int64_t restarted_ms;
+    /* The value of restarted_ms at a forward jump that may have corrected such a clock, or 0. */
+    int64_t doubted_from_ms;
+
     /* The timestamps that were written by a clock that was behind, and has been corrected. */
     struct {
         int64_t from_ms, until_ms;

@@ -11,11 +11,11 @@
 /* The longest retention period of any table whose rows expire at all. */
 #define LONGEST_KEEP_MS STATE_DAYS(180)
 
-/* A table whose rows last less than an hour holds timers, such as rate limits. Mail waits for
+/* A table whose rows last at most an hour holds timers, such as rate limits. Mail waits for
  * these, so they follow the wall clock, and the clock guard does not apply. */
 static bool holds_timers(const struct state_table *table)
 {
-    return table->keep_ms < HOUR_MS;
+    return table->keep_ms <= HOUR_MS;
 }
 
 static int64_t expiry_time(const struct state_table *table)

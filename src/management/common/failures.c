@@ -15,8 +15,9 @@ enum {
 
 static json_t *new_entry(const struct control *c, int64_t since_ms, int64_t lifetime_ms)
 {
-    return json_pack("{s:I, s:I}", "since-ms", (json_int_t)since_ms, "until",
-                     (json_int_t)(control_now(c) + lifetime_ms));
+    const json_int_t until = control_now(c) + lifetime_ms;
+
+    return json_pack("{s:I, s:I}", "since-ms", (json_int_t)since_ms, "until", until);
 }
 
 void failures_add_crash(struct control *c, const char *host, int64_t serial)

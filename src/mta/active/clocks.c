@@ -19,7 +19,6 @@
 
 enum {
     SKEW_LOGGED_MS = 500,
-    SKEW_WRONG_MS = 5000,
     SKEW_RIGHT_MS = 4000, /* a clock that was wrong counts as right again below this */
     /* When the store's clock is set, the nodes need this long to publish their new skews. */
     DISAGREEMENT_MS = 2000,
@@ -101,7 +100,8 @@ static size_t count_agreeing(const struct mta_cluster *c, const struct store_pol
     int64_t skew_ms;
 
     for (size_t i = 0; i < poll->node_count; i++) {
-        if (skew_of(c, &poll->nodes[i], &skew_ms) && llabs(skew_ms - with_skew_ms) <= SKEW_WRONG_MS)
+        if (skew_of(c, &poll->nodes[i], &skew_ms) &&
+            llabs(skew_ms - with_skew_ms) <= MTA_CLOCK_TOLERANCE_MS)
             count++;
     }
     return count;
@@ -142,14 +142,27 @@ static bool may_await_other_nodes(const struct mta *mta)
 void mta_clocks_compare(struct mta *mta, const struct store_poll *poll, int64_t span_ms)
 {
     struct mta_cluster *c = mta->cluster;
-    const int64_t tolerance_ms = c->is_clock_wrong ? SKEW_RIGHT_MS : SKEW_WRONG_MS;
+    const int64_t tolerance_ms = c->is_clock_wrong ? SKEW_RIGHT_MS : MTA_CLOCK_TOLERANCE_MS;
+    int64_t others_ahead_ms;
 
     measure_skew(mta, poll->clock_ms, span_ms);
-    if (llabs(c->skew_ms - reference_skew(c, poll)) <= tolerance_ms) {
+    others_ahead_ms = reference_skew(c, poll) - c->skew_ms;
+    if (llabs(others_ahead_ms) <= tolerance_ms) {
         c->is_clock_wrong = false;
         c->has_agreed = true;
         c->agreed_at = c->answered_at;
+        mta->clock->agreed_lead_ms = mta_wall(mta) - c->answered_at;
     } else if (!may_await_other_nodes(mta)) {
         c->is_clock_wrong = true;
     }
+    if (!c->is_clock_wrong || llabs(others_ahead_ms) <= CLOCK_LARGE_JUMP_MS)
+        others_ahead_ms = 0;
+    mta->clock->others_ahead_ms = others_ahead_ms;
+    mta_clock(mta);
+}
+
+/* The store may have come back with another clock, and nobody could publish a skew meanwhile. */
+void mta_clocks_allow_for_outage(struct mta_cluster *c)
+{
+    c->agreed_at = c->answered_at;
 }

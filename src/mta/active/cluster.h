@@ -118,6 +118,8 @@ void mta_note_directory(struct mta *mta, int64_t version);
 
 /* Updates skew_ms and is_clock_wrong. The store has read its clock within the last span_ms. */
 void mta_clocks_compare(struct mta *mta, const struct store_poll *poll, int64_t span_ms);
+/* Call this instead for the first poll after an outage of the store. */
+void mta_clocks_allow_for_outage(struct mta_cluster *cluster);
 /* Returns the JSON for this node's row, with the skew added. It is valid until the next call. */
 struct slice mta_clocks_add_skew(struct mta_cluster *cluster);
 

@@ -197,6 +197,8 @@ static void use_poll(struct mta *mta, const struct store_poll *poll)
     c->is_shown_alive = gap < GAP_MS && mta_own_row(mta, poll) != NULL;
     if (gap < GAP_MS)
         mta_clocks_compare(mta, poll, gap);
+    else
+        mta_clocks_allow_for_outage(c);
     review_state(mta);
     is_continuous = gap < GAP_MS && mta->node.state != MTA_NODE_FROZEN;
     if (mta_members_review(mta, poll, is_continuous))

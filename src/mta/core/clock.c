@@ -5,13 +5,15 @@
 #include "mta/core/state.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 #define TOPIC SLICE_LIT("clock")
 #define KEY   SLICE_LIT("guard")
 
 static struct clock_reading read_clocks(const struct mta *mta)
 {
-    return (struct clock_reading){.wall_ms = mta_wall(mta), .running_ms = mta_now(mta)};
+    return (struct clock_reading){.wall_ms = mta_wall(mta) + mta->clock->others_ahead_ms,
+                                  .running_ms = mta_now(mta)};
 }
 
 static void handle_change(const struct mta *mta, enum clock_change change)
@@ -42,6 +44,14 @@ const struct clock_guard *mta_clock(const struct mta *mta)
     }
     handle_change(mta, clock_guard_update(guard, now));
     return guard;
+}
+
+bool mta_clock_is_agreed(const struct mta *mta)
+{
+    if (!mta->node.ops->shares_queues)
+        return true;
+    return llabs(mta_wall(mta) - mta_now(mta) - mta->clock->agreed_lead_ms) <=
+           MTA_CLOCK_TOLERANCE_MS;
 }
 
 int64_t mta_clock_steady_since(const struct mta *mta)

@@ -5,6 +5,7 @@
  * cluster member is in mta/active/node.c. */
 #include "mta/core/node.h"
 
+#include "mta/core/clock.h"
 #include "mta/core/state.h"
 
 const struct mta_node_ops *mta_node_ops(const struct mta *mta)
@@ -51,7 +52,7 @@ bool mta_is_halted(const struct mta *mta)
 {
     if (mta->inquiry || mta->node.is_stalled || mta->node.is_suspended)
         return true;
-    return mta->node.state > MTA_NODE_DRAINING;
+    return mta->node.state > MTA_NODE_DRAINING || !mta_clock_is_agreed(mta);
 }
 
 bool mta_does_upkeep(const struct mta *mta)

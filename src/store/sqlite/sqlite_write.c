@@ -133,13 +133,21 @@ static int put_event(struct conn *c, int64_t seq, const struct store_event *even
 
 /* ---- expiry ---------------------------------------------------------------------------------- */
 
-static int expire_table(struct engine_sqlite *e, enum sql_id id, int64_t before)
+static int expire_table(struct engine_sqlite *e, struct query deletion)
 {
-    int rc = query_run(QUERY(&e->writer, id, AS_INT(before), AS_INT(EXPIRE_PORTION)));
+    int rc = query_run(deletion);
 
     if (!rc && conn_changes(&e->writer) == EXPIRE_PORTION)
         e->expiring = true;
     return rc;
+}
+
+static int expire_oldest(struct engine_sqlite *e, enum sql_id id, int64_t before_ms)
+{
+    const int64_t future_ms = e->expire.now_ms > before_ms ? e->expire.now_ms : before_ms;
+
+    return expire_table(
+        e, QUERY(&e->writer, id, AS_INT(before_ms), AS_INT(future_ms), AS_INT(EXPIRE_PORTION)));
 }
 
 /* Digests are random, so those that expire lie on most pages, and a pass over all costs little more
@@ -168,13 +176,14 @@ int sqlite_expire_portion(struct engine_sqlite *e)
     int rc;
 
     e->expiring = false;
-    rc = expire_table(e, SQL_EXPIRE_TRACK, e->expire.track_before_ms);
+    rc = expire_oldest(e, SQL_EXPIRE_TRACK, e->expire.track_before_ms);
     if (!rc)
-        rc = expire_table(e, SQL_EXPIRE_EVENTS, e->expire.events_before_ms);
+        rc = expire_oldest(e, SQL_EXPIRE_EVENTS, e->expire.events_before_ms);
     if (!rc)
         rc = expire_digests(e);
     if (!rc)
-        rc = expire_table(e, SQL_EXPIRE_NOTES, e->expire.now_ms);
+        rc = expire_table(e, QUERY(&e->writer, SQL_EXPIRE_NOTES, AS_INT(e->expire.now_ms),
+                                   AS_INT(EXPIRE_PORTION)));
     if (!e->expiring)
         buf_free(&e->swept);
     return rc;

@@ -171,13 +171,14 @@ STATEMENT(SQL_PUT_NOTE, "INSERT INTO notes (topic, name, {note}) VALUES ($1, $2,
 STATEMENT(SQL_DELETE_NOTE, "DELETE FROM notes WHERE topic = $1 AND name = $2")
 STATEMENT(SQL_EXPIRE_NOTES, "DELETE FROM notes WHERE (topic, name) IN"
     " (SELECT topic, name FROM notes WHERE until_ms < $1 LIMIT $2)")
-/* The newest record stays, so that the numbers continue after it. */
+/* The newest record stays, so that the numbers continue after it. Records from $2 on were written
+ * while the clock was ahead. They are passed over, or they would hold up all later ones. */
 STATEMENT(SQL_EXPIRE_TRACK,
     "DELETE FROM track WHERE time_ms < $1 AND id < (SELECT MAX(id) FROM track)"
-    " AND id IN (SELECT id FROM track ORDER BY id LIMIT $2)")
+    " AND id IN (SELECT id FROM track WHERE time_ms < $2 ORDER BY id LIMIT $3)")
 STATEMENT(SQL_EXPIRE_EVENTS,
     "DELETE FROM events WHERE time_ms < $1 AND seq < (SELECT MAX(seq) FROM events)"
-    " AND seq IN (SELECT seq FROM events ORDER BY seq LIMIT $2)")
+    " AND seq IN (SELECT seq FROM events WHERE time_ms < $2 ORDER BY seq LIMIT $3)")
 STATEMENT(SQL_PORTION_OF_DIGESTS, "SELECT MAX(digest), COUNT(*) FROM"
     " (SELECT digest FROM digests WHERE digest > $1 ORDER BY digest LIMIT $2)")
 STATEMENT(SQL_EXPIRE_DIGESTS,

@@ -86,7 +86,7 @@ static void a_clock_that_was_ahead_leaves_no_trace(void **state)
     assert_int_equal(restart_after(MINUTE_MS - YEAR, 0), CLOCK_JUMPED);
     run(HOUR_MS);
     assert_expired(START, false);
-    jump(YEAR); /* This is not the correction of a clock that was behind. */
+    restart_after(YEAR, 0); /* This is not the correction of a clock that was behind. */
     run(HOUR_MS);
     assert_expired(START + HOUR_MS, true);
 }
@@ -129,6 +129,41 @@ static void what_a_slow_clock_wrote_is_kept_for_its_period(void **state)
     assert_true(clock_guard_has_expired(&guard, START - KEEP, KEEP));
     restart_after(0, 0);
     assert_kept_for_its_period(written_ms);
+}
+
+static void a_host_may_boot_with_the_time_of_its_shutdown(void **state)
+{
+    int64_t written_ms;
+
+    (void)state;
+    run(HOUR_MS);
+    assert_int_equal(restart_after(0, 0), CLOCK_STEADY);
+    run(MINUTE_MS);
+    written_ms = now.wall_ms;
+    jump(DAYS(40));
+    restart_after(0, 0);
+    assert_int_equal(run(HOUR_MS), CLOCK_WAIT_ENDED);
+    assert_true(clock_guard_has_expired(&guard, START, KEEP));
+    assert_kept_for_its_period(written_ms);
+}
+
+static void a_forward_jump_that_is_undone_delays_nothing(void **state)
+{
+    (void)state;
+    restart_after(0, 0);
+    jump(YEAR);
+    run(MINUTE_MS);
+    jump(-YEAR);
+    run(KEEP);
+    assert_expired(START, true);
+}
+
+static void a_timer_with_long_pauses_still_expires_things(void **state)
+{
+    (void)state;
+    assert_int_equal(restart_after(DAYS(31), DAYS(5)), CLOCK_JUMPED);
+    assert_int_equal(restart_after(DAYS(30), DAYS(5)), CLOCK_WAIT_ENDED);
+    assert_expired(START, true);
 }
 
 static void a_clock_may_fall_behind_repeatedly(void **state)
@@ -190,13 +225,13 @@ static void saving_is_due_regularly_and_after_a_jump(void **state)
 
 static void damaged_text_is_ignored_and_longer_text_is_read(void **state)
 {
-    static const char *const damaged[] = {"[", "[1,2]", "{}", "[1,0,0,0,0,0,0,0,0,0,0,x]",
-                                          "[-99999999999999999999,0,0,0,0,0,0,0,0,0,0,0]"};
+    static const char *const damaged[] = {"[", "[1,2]", "{}", "[1,0,0,0,0,0,0,0,0,0,0,0,x]",
+                                          "[-99999999999999999999,0,0,0,0,0,0,0,0,0,0,0,0]"};
 
     (void)state;
     for (size_t i = 0; i < sizeof(damaged) / sizeof(*damaged); i++)
         assert_int_equal(clock_guard_start(&guard, slice_str(damaged[i]), now, 0), CLOCK_STEADY);
-    assert_int_equal(clock_guard_start(&guard, SLICE_LIT("[1,0,0,0,0,0,0,0,0,0,0,0,5]"), now, 0),
+    assert_int_equal(clock_guard_start(&guard, SLICE_LIT("[1,0,0,0,0,0,0,0,0,0,0,0,0,5]"), now, 0),
                      CLOCK_JUMPED);
 }
 
@@ -208,6 +243,9 @@ int main(void)
         cmocka_unit_test_setup(a_clock_that_was_ahead_leaves_no_trace, start),
         cmocka_unit_test_setup(a_weekend_is_not_suspected_but_waits, start),
         cmocka_unit_test_setup(what_a_slow_clock_wrote_is_kept_for_its_period, start),
+        cmocka_unit_test_setup(a_host_may_boot_with_the_time_of_its_shutdown, start),
+        cmocka_unit_test_setup(a_forward_jump_that_is_undone_delays_nothing, start),
+        cmocka_unit_test_setup(a_timer_with_long_pauses_still_expires_things, start),
         cmocka_unit_test_setup(a_clock_may_fall_behind_repeatedly, start),
         cmocka_unit_test_setup(a_correction_may_take_several_steps, start),
         cmocka_unit_test_setup(pauses_between_timer_runs_count_as_running_time, start),

@@ -416,6 +416,24 @@ static void only_a_node_that_disagrees_with_the_others_stops(void **state)
     trio_free(&t);
 }
 
+/* The node with the right time is outvoted, and serves the queue after the correction. */
+static void mail_that_slow_nodes_accepted_does_not_expire_on_another(void **state)
+{
+    const int64_t year = INT64_C(365) * 24 * 3600 * 1000;
+    struct trio *t = trio_of("schedule: remote-initiated, two-way-alternate: true", CALLS(VIRTUAL));
+
+    (void)state;
+    set_clocks(t, (int64_t[]){0, -year, -year});
+    assert_int_equal(mta_node_state(t->node[0].mta), MTA_NODE_WRONG_CLOCK);
+    site_send(&t->node[1], &letter);
+    set_clocks(t, (int64_t[]){0, 0, 0});
+    trio_give(t, 0);
+    trio_advance(t, 65 * 60 * 1000);
+    assert_int_equal(trio_home(t), 0);
+    assert_int_equal(site_queued(&t->node[0]), 1);
+    trio_free(&t);
+}
+
 static void a_pause_holds_on_all_nodes(void **state)
 {
     struct trio *t = trio_of("", CALLS(VIRTUAL));
@@ -644,6 +662,7 @@ int main(void)
         cmocka_unit_test(a_single_node_drains_too),
         cmocka_unit_test(a_wrong_clock_expires_nothing),
         cmocka_unit_test(only_a_node_that_disagrees_with_the_others_stops),
+        cmocka_unit_test(mail_that_slow_nodes_accepted_does_not_expire_on_another),
         cmocka_unit_test(a_pause_holds_on_all_nodes),
         cmocka_unit_test(a_pause_follows_a_rename_on_all_nodes),
         cmocka_unit_test(what_was_fetched_before_undoes_neither_a_pause_nor_its_end),

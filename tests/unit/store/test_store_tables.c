@@ -67,6 +67,25 @@ static void tracking_tells_one_messages_story_in_order(void **state)
     assert_string_equal(seen.text, "30:transfer-in:{} 20:delivered:{} "); /* the newest stays */
 }
 
+static void records_of_a_clock_that_was_ahead_hold_up_no_others(void **state)
+{
+    enum { MORE_THAN_A_BATCH = 2500 };
+    const struct store_track ahead = {.time_ms = 1000,
+                                      .mts_id = SLICE_LIT("ahead"),
+                                      .action = SLICE_LIT("transfer-in"),
+                                      .detail = SLICE_LIT("{}")};
+    struct fixture *f = *state;
+    struct seen seen = {.stop_after = 0};
+
+    COMMIT_OK(f, for (int i = 0; i < MORE_THAN_A_BATCH; i++) store_put_track(txn, &ahead));
+    put_track(f, "old", 10, "transfer-in");
+    put_track(f, "new", 30, "transfer-in");
+    COMMIT_OK(f, store_expire(txn, 25, 0, 40));
+    assert_int_equal(store_scan_track_after(f->store, SLICE_LIT("old"), 0, see_track, &seen),
+                     X4_OK);
+    assert_string_equal(seen.text, "");
+}
+
 /* Whoever asks has the last part of an identifier, or it as a partner writes it. */
 static void tracking_is_found_by_the_local_part_of_an_identifier(void **state)
 {
@@ -308,6 +327,7 @@ int main(void)
         CASE(digest_is_remembered_until_its_time),
         CASE(claimed_digest_stops_a_duplicate_that_is_pending),
         CASE(tracking_tells_one_messages_story_in_order),
+        CASE(records_of_a_clock_that_was_ahead_hold_up_no_others),
         CASE(tracking_is_found_by_the_local_part_of_an_identifier),
         CASE(tracking_is_read_back_from_a_number_or_a_time),
         CASE(events_are_numbered_and_found_by_number),

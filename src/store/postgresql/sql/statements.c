@@ -36,11 +36,12 @@ enum { CHUNKS_AT_ONCE = 4 };
     "(SELECT COALESCE((CASE WHEN $5 > 0 THEN current_setting('x400.expired') END::BIGINT[])[" n "],"\
     " -9223372036854775807))"
 #define LAST_KEY(gone) "(SELECT COALESCE(MAX(key), 9223372036854775807) FROM " gone ")"
-/* The newest row stays, so that the numbers continue after it. */
+/* The newest row stays, so that the numbers continue after it. Rows that were written while the
+ * clock was ahead are passed over, or they would hold up all later ones. */
 #define EXPIRE_OLDEST(n, table, key, before)                                                       \
     "(DELETE FROM " table " WHERE time_ms < " before " AND " key " = ANY (ARRAY(SELECT " key       \
     " FROM " table " WHERE " key " >= " EXPIRED_TO(n) " AND " key " < (SELECT MAX(" key ") FROM " table ")" \
-    " ORDER BY 1 LIMIT $4)) RETURNING " key " AS key)"
+    " AND time_ms < GREATEST($3, " before ") ORDER BY 1 LIMIT $4)) RETURNING " key " AS key)"
 #define EXPIRE_DUE(n, table)                                                                       \
     "(DELETE FROM " table " WHERE ctid = ANY (ARRAY(SELECT ctid FROM " table                       \
     " WHERE until_ms >= " EXPIRED_TO(n) " AND until_ms < $3 ORDER BY until_ms LIMIT $4"            \
