@@ -282,7 +282,7 @@ def test_answers_name_their_subjects_for_seven_days(circuit):
     x.mta.wait_idle()
 
     def unknown(letters, days_later):
-        x.calendar.advance(days_later * 86400)
+        x.calendar.elapse(days_later * 86400)
         x.centre.send(Message(f'SVC ADS 181030 AAAAMHAA\r\nGG BAAAFTZZ BAAAFTZY\r\nUNKNOWN {letters}',
                               originator=CENTRE), 1)
         return x.tester.wait()[0]
@@ -294,7 +294,7 @@ def test_answers_name_their_subjects_for_seven_days(circuit):
     assert REDIRECTION_HISTORY in result.extensions
     assert b'AFTN service information' in unknown('BAAAFTZY', 2).content
 
-    x.calendar.advance(31 * 86400)
+    x.calendar.elapse(31 * 86400)
     for subject in sent, inward:
         local = subject.envelope.child(0x64).child(0x16).value.decode()
         *_, answer = (entry for entry in x.journal(local)
