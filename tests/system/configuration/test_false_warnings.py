@@ -23,7 +23,7 @@ CHANGE = re.compile(r'^x400ctl (?:add|apply|delete|import|leave|member|rename|se
 # The pages of each site, in the order in which a reader follows them.
 OFFICE = ('first-mailbox', 'first-partner', 'routing', 'lists', 'missing', 'statistics', 'folders',
           'exchange', 'partner-changes', 'gateway', 'tls', 'terminals', 'stored-mail', 'cluster-maintenance')
-CENTRE = ('aftn', 'aftn-routes')
+CENTRE = ('aftn', 'aftn-routes', 'gateway-move')
 SWIM_CENTRE = ('swim',)
 # With these two commands somebody does lose something, and the guide goes on to deal with that.
 TRUE_WARNINGS = {'user listen --certificate': 'user agents rely on its',
@@ -56,7 +56,7 @@ def warnings_of(mta, line, home):
         words += ['--directory', str(home)]
     if words == ['user', 'listen']:
         words += ['port=0', f'public-hosts={HOST}']  # A stack on loopback does not pass on its name.
-    if 'freebind=true' in words or '--certificate' in words:  # These would listen beyond loopback.
+    if {'freebind=true', '--certificate', 'remote-hosts=192.0.2.2'} & set(words):  # These leave loopback.
         words += ['--dry-run']
     done = subprocess.run([X400CTL, '--socket', mta.socket, '--json', *words], cwd=home, text=True,
                           input=(home / typed).read_text() if typed else 'correct horse battery\n',
