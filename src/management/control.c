@@ -125,6 +125,7 @@ void control_free(struct control **handle)
     notify_stop(c);
     json_decref(c->path_faults);
     failures_free(&c->failures);
+    json_decref(c->misplaced_addresses);
     task_free(c->recorder);
     task_free(c->alerts);
     task_free(c->reports);

@@ -32,7 +32,9 @@ def test_a_new_connector_keeps_one_address(lab):
         assert hosts_in_details(node, 'to rome') == [first]
         assert hosts_in_details(node, 'to peer2') == lab.addresses[-1:]
     wait_for(lambda: lab.home('rome') is lab.nodes[0], 'the queue is where its address is')
-    lab.ask('set', 'to rome', f'local-address={lab.addresses[1]}')
+    assert 'connection details' in str(lab.ask('set', 'to rome', 'local-address=', '--dry-run')['harms'])
+    changed = lab.ask('set', 'to rome', f'local-address={lab.addresses[1]}')
+    assert 'connection details' in str(changed['harms'])
     assert lab.ask('apply', file)['changes'] == []
 
     for name, options, expected in ('Oslo', [], first), ('Bonn', ['local-address='], None):
@@ -64,7 +66,7 @@ def test_an_existing_connector_gets_a_notice_and_a_rejection_names_both_addresse
     assert both in lab.up[0].run('ping', 'to peer1')[1].splitlines()[0]
 
     lab.start(home)
-    assert not lab.ask('set', 'to peer1', f'local-address={known}').get('warnings')
+    assert not lab.ask('set', 'to peer1', f'local-address={known}').get('harms')
     lab.wait_idle()
     wait_for(lambda: 'to peer1' not in alerts(lab, 'source-varies'), 'the notice ends')
 
@@ -91,3 +93,23 @@ def test_a_draft_is_tested_on_a_node_without_its_address(lab):
                for node in lab.nodes]
     assert all(result['ok'] for result in results)
     assert all(('warning' in result) != result['local'].startswith(lab.addresses[0]) for result in results)
+
+
+def test_a_misplaced_address_raises_an_alert(lab):
+    def wait_alert(headline, severity):
+        def listed():
+            return [(alert['headline'], alert['severity']) for alert in Api(lab.up[0]).get('/v1/attention')
+                    if alert['rule'] == 'virtual-address' and alert['level'] != 'solved']
+        wait_for(lambda: listed() == ([(headline, severity)] if headline else []), headline, every=0.5)
+
+    first, second, third = lab.addresses
+    lab.network.drop_address('ex3', third)
+    wait_alert(f'No node serves the address {third}', 'notice')
+    lab.network.take_address('ex3', third)
+    wait_alert(None, None)
+    lab.network.take_address('ex1', second)
+    wait_alert(f'Several nodes have the address {second}', 'warning')
+    lab.network.drop_address('ex1', second)
+    for address, node in zip(lab.addresses, lab.names):
+        lab.network.drop_address(node, address)
+    wait_alert(f'No node serves the address {first}', 'warning')

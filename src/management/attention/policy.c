@@ -183,6 +183,8 @@ const struct rule policy_rules[] = {
         ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK, SOUNDS},
     {"crashed", EACH_CRASH, node_has_crashed,
         ALERT_WARNING,  AT_ONCE,     BY_ACK,       UNDIRECTED, ATTENTION_LOOK},
+    {"virtual-address", ONCE, address_is_misplaced,
+        ALERT_WARNING,  AFTER_GRACE, BY_CONDITION, UNDIRECTED, ATTENTION_LOOK, SOUNDS},
     {"node-name", THIS_NODE, node_has_namesake,
         ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK},
     {"console-silent", EACH_CONSOLE, console_is_silent,

@@ -75,7 +75,8 @@ static bool copy_poll(struct cluster_snapshot *view, const struct store_poll *po
                                                .flags = n->state.flags,
                                                .speaks = n->speaks,
                                                .version = n->state.directory,
-                                               .figures = arena_dup(arena, n->state.json)};
+                                               .figures = arena_dup(arena, n->state.json),
+                                               .addresses = arena_dup(arena, n->state.addresses)};
         if (!view->nodes[i].name)
             return false;
     }

@@ -17,6 +17,7 @@ struct cluster_node {
     /* JSON text: the node's result of control_own_node(), plus a "digest" of its alerts. Empty
      * while the node is starting. */
     struct slice figures;
+    struct slice addresses; /* see connector/common/address_list.h */
 };
 
 /* A snapshot is valid only until the caller returns to the event loop, because the next poll

@@ -20,6 +20,7 @@ struct control {
     /* an error message for each replaced or unmounted path, set by monitor/; may be NULL */
     json_t *path_faults;
     struct failures failures;
+    json_t *misplaced_addresses;       /* owned by attention/rules/address_rules.c; may be NULL */
     struct overdue_watch *reports;     /* owned by tracking/ */
     struct dead_letters *dead_letters; /* owned by mailbox/ */
     struct disk_usage *disk_usage;     /* owned by storage/ */

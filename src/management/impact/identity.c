@@ -45,6 +45,9 @@ static void print_connection_details(struct impact *h, const struct mta_settings
     facts.port = (int)conf_int(facts.stack, "port");
     conf_partner_sheet_print(s->directory, &facts, out);
     buf_slice(out, slice_str(conf_own_password(s->directory, &facts)));
+    /* At run time the details list only this address, even if it is one of several public ones. */
+    if (connector && !conf_bool(facts.stack, "behind-nat"))
+        buf_slice(out, slice_str(conf_str(connector, "local-address")));
 }
 
 static bool connection_details_differ(struct impact *h, const struct conf_object *before,
@@ -213,6 +216,21 @@ static bool tls_suits_partners(const struct conf_object *before, const struct co
     return conf_enum(before, "tls") != CONF_TLS_OFF && conf_enum(after, "tls") != CONF_TLS_OFF;
 }
 
+/* The connection details of a connector with a local-address have named no other address. */
+static bool keeps_known_source(const struct impact *h, const struct conf_object *before,
+                               const struct conf_object *after)
+{
+    const char *old_address = conf_str(before, "local-address");
+    const char *new_address = conf_str(after, "local-address");
+    const struct conf_object *stack = directory_follow(h->after->directory, after, "stack");
+
+    if (!old_address)
+        return may_be_public(h, after, new_address);
+    if (new_address || (stack && conf_count(stack, "local-addresses") > 1))
+        return false;
+    return may_be_public(h, after, old_address);
+}
+
 /* Returns true if partners can keep using their current connection details after this attribute has
  * changed. */
 static bool suits_partners(const struct impact *h, const struct conf_object *before,
@@ -226,7 +244,7 @@ static bool suits_partners(const struct impact *h, const struct conf_object *bef
     if (strcmp(name, "two-way-alternate") == 0)
         return conf_bool(after, name);
     if (strcmp(name, "local-address") == 0)
-        return may_be_public(h, after, conf_str(conf_value(after, name) ? after : before, name));
+        return keeps_known_source(h, before, after);
     if (strcmp(name, "public-hosts") == 0)
         return !conf_count(before, name) || only_widens(before, after, name);
     if (strcmp(name, "local-addresses") == 0)

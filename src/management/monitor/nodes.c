@@ -302,7 +302,7 @@ void control_claim_address(void *ctx, const struct admin_query *query, struct ad
         [CLAIM_HELD] = "this node has the address",
         [CLAIM_FREE] = "no other node is keeping the address",
         [CLAIM_NOT_READY] = "this node is not ready",
-        [CLAIM_RELEASED] = "this node is returning the address to its owner",
+        [CLAIM_RELEASED] = "this node is returning the address to the node that normally has it",
         [CLAIM_ELSEWHERE] = "another node has the address, or is taking it",
         [CLAIM_TOO_MANY] = "there are too many virtual addresses",
     };
@@ -311,8 +311,7 @@ void control_claim_address(void *ctx, const struct admin_query *query, struct ad
     const char *owner = admin_query_text(query, "owner");
     enum connector_claim claim;
     struct io_addr address;
-    bool is_owner_running;
-    json_t *faults;
+    json_t *faults, *why;
 
     if (io_addr_parse(text, 0, &address) != X4_OK) {
         admin_reply_error(reply, X4_EINVAL, "'%s' is not an IP address", text);
@@ -322,11 +321,12 @@ void control_claim_address(void *ctx, const struct admin_query *query, struct ad
     claim = connectors_claim_address(c->p.connectors, &address, strcmp(owner, c->p.node) == 0,
                                      !control_why_not_ready(c->p.mta) && why_broken(c, faults));
     json_decref(faults);
-    is_owner_running = strcmp(owner, c->p.node) == 0 || cluster_node_is_running(c, owner);
-    admin_reply_json(reply,
-                     json_pack("{s:s, s:b, s:s+}", "node", c->p.node, "claims",
-                               claim == CLAIM_HELD || claim == CLAIM_FREE, "why", reasons[claim],
-                               is_owner_running ? "" : "; no running node has the owner's name"));
+    if (strcmp(owner, c->p.node) == 0 || cluster_node_is_running(c, owner))
+        why = json_string(reasons[claim]);
+    else
+        why = json_sprintf("%s; no node named %s is running", reasons[claim], owner);
+    admin_reply_json(reply, json_pack("{s:s, s:b, s:o}", "node", c->p.node, "claims",
+                                      claim == CLAIM_HELD || claim == CLAIM_FREE, "why", why));
 }
 
 static bool is_list_of_host_names(const json_t *hosts)

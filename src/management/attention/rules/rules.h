@@ -152,7 +152,7 @@ rule_fn inbound_mail_bounces, outbound_mail_bounces, mailbox_bounces;
 rule_fn uses_other_source_address, source_address_varies, may_lose_order, uses_new_password,
     old_password_expires;
 rule_fn no_node_is_ready, node_is_drained, node_is_not_ready, node_is_behind, node_is_gone,
-    host_is_missing, node_has_crashed, node_has_namesake, console_is_silent,
+    host_is_missing, node_has_crashed, node_has_namesake, address_is_misplaced, console_is_silent,
     console_certificate_is_due, clocks_differ, standby_missing;
 rule_fn peer_refused, not_acknowledged;
 
