@@ -71,6 +71,10 @@ class Round:
         later = []
         if step.place == 'to_mta' and not step.is_inward:
             self.apdus, later = self.apdus[:1], self.apdus[1:]
+        # If the kill is late, TCP has confirmed what the centre then drops. Only the number of a further
+        # message shows that gap.
+        if step.place == 'centre' and not step.is_inward:
+            self.apdus, later = self.apdus[:-1], self.apdus[-1:]
         getattr(self.x, step.place).at[step.name] = strike
         self.send(step.is_inward)
         sent.set()
