@@ -10,7 +10,8 @@ static const struct {
     const char *earned_by;
 } excuses[SIM_EXCUSES] = {
     [SIM_X_EXPIRED] = {"expired",
-                       "the letter's time had run out, by the clock of the MTA that gave it up"},
+                       "the letter's time had run out, by the clock of the MTA that gave it up; "
+                       "an error of a year counts only for a latest delivery time"},
     [SIM_X_RETRIES_USED_UP] = {"retries-used-up",
                                "more transfers of the letter had failed than the connector allows"},
     [SIM_X_UNREACHABLE] =

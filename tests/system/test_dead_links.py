@@ -337,6 +337,8 @@ class Database(Link):
     def check_arrival(self):
         wait_for(lambda: not self.send('AGAIN').exception(), 'mail is accepted', 90, every=1)
         accepted = {done.result() for done in self.submissions if not done.exception()}
+        # The readers reconnect separately from the writer.
+        wait_for(lambda: self.mta.run('mailbox', 'list', 'bob')[0] == 0, 'the mailbox can be read', every=1)
         arrived = delivered(self.mta)
         assert accepted <= set(arrived) and len(arrived) == len(set(arrived))
 

@@ -65,8 +65,9 @@ EARNED_BY = {
     'server-full': ['0 world nodes=2 most=1', PAIR + ' twa=1', '0 collect node=1 peer=2 every=60',
                     '0 robot robot=1 a=2', '2000 send node=2 size=9 to=100',
                     *[f'{2000 + i * 10000} send node=2 size=9 to=5100' for i in range(40)]],
+    # The first commit after the start saves the time, so the second one must fail too.
     'disk-failed': ['0 world nodes=2 delay=20', PAIR, '1 refuse node=2 on=1', '2 send node=1 size=9 to=200',
-                    '1000 stop node=1 down=100', '1101 fails node=1 calls=1 times=1',
+                    '1000 stop node=1 down=100', '1101 fails node=1 calls=1 times=2',
                     '2000 refuse node=2', END],
 }
 
