@@ -185,13 +185,15 @@ def test_an_owner_without_keepalived_does_not_block_its_address(lab):
 
 def test_keepalived_moves_the_only_address_that_a_peer_knows(lab, form):
     address, node = lab.addresses[-1], lab.nodes[-1]
+    traffic = lab.traffic()
     for _ in range(form.pick(1, 5)):
-        traffic = lab.traffic()
         began = time.time()
         lab.end(node, signal.SIGKILL)
         form.figure('until mail reaches that peer again, s', traffic.silence('peer2', began))
+        heir = wait_moved(lab, address, node)
         lab.start(node)
-        form.figure('deliveries', traffic.finish())
-        wait_at_owners(lab)
+        node = heir  # The address is busy, so it stays there.
+    form.figure('deliveries', traffic.finish())
+    wait_at_owners(lab)
     assert {e['fields']['peer'].split(':')[0] for e in lab.peers[1].events(20020, 9301)} == {
         address, lab.caller.address}
