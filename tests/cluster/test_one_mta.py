@@ -9,6 +9,7 @@ import threading
 import time
 
 from harness.api import Api
+from harness.lab import BROKEN
 from harness.mta import wait_for
 from harness.p1client import P1Error
 from harness.traffic import BUSY
@@ -55,7 +56,7 @@ def test_limit_of_outgoing_associations(lab, form):
     """By the peer's count, while the queue changes its home."""
     def empty_a_queue():
         lab.backlog(form.pick(300, 10_000))
-        home, old = lab.home('peer1'), len(peer.events(OPENED, CLOSED))
+        home, old = lab.home('peer1'), len(counts())
         home.ctl('connector', 'resume', 'to peer1')
         wait_for(lambda: counts()[old:], 'it has begun')
         try:
@@ -69,8 +70,13 @@ def test_limit_of_outgoing_associations(lab, form):
         form.floor('nodes that called', len(callers), 2)
 
     def counts():
-        return list(itertools.accumulate(1 if e['number'] == OPENED else -1
-                                         for e in peer.events(OPENED, CLOSED)))
+        """A node that drains drops the associations that it is still opening, so not all are closed."""
+        numbers, found = set(), []
+        for event in peer.events(OPENED, CLOSED, BROKEN):
+            change = numbers.add if event['number'] == OPENED else numbers.discard
+            change(event['fields']['association'])
+            found.append(len(numbers))
+        return found
 
     peer = lab.peers[0]
     peer.ctl('set', 'to cluster', 'max-associations=100')
