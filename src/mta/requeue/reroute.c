@@ -138,8 +138,13 @@ static bool is_too_old(const struct mta *mta, const struct mta_item *item)
  * although the first may have got it in time. Distress had better come twice than late. */
 static bool may_reroute(const struct mta *mta, const struct mta_item *item, bool last_resort)
 {
-    return (!item->in_doubt || ((last_resort || item->is_distress) && !is_too_old(mta, item))) &&
-           item->no_route != mta->route_changes;
+    if (item->no_route == mta->route_changes)
+        return false;
+    if (!item->in_doubt)
+        return true;
+    if (is_too_old(mta, item))
+        return false;
+    return last_resort || item->is_distress;
 }
 
 /* If nothing can be moved and that is known at once, the caller of mta_item_reroute() returns the
