@@ -64,14 +64,6 @@ static bool connection_details_differ(struct impact *h, const struct conf_object
            !slice_eq(slice_sub(buf_view(&h->key), 0, len), slice_from(buf_view(&h->key), len));
 }
 
-static bool leads_to_gateway(const struct directory *d, const struct conf_object *connector)
-{
-    for (const struct conf_object *o = NULL; (o = conf_next_served(d, o));)
-        if (conf_is_gateway(o->class_) && directory_follow(d, o, "connector") == connector)
-            return true;
-    return false;
-}
-
 /* Describes the partners (or gateways) that a change to the object affects. Returns NULL if there
  * are none. */
 static const char *describe_affected(struct impact *h, const struct conf_object *before,
@@ -83,8 +75,9 @@ static const char *describe_affected(struct impact *h, const struct conf_object 
 
     for (const struct conf_object *old = NULL; (old = directory_next(d, CONF_CONNECTOR, old));) {
         const struct conf_object *now = directory_find(h->after->directory, old->dn);
+        const bool leads_to_gateway = conf_gateway_behind(d, old) != NULL;
 
-        if (!now || leads_to_gateway(d, old) != gateways)
+        if (!now || leads_to_gateway != gateways)
             continue;
         known++;
         if (before->class_->id == CONF_CONNECTOR && before != old)
