@@ -53,7 +53,11 @@ class Postfix:
 
     def start(self):
         self.master = subprocess.Popen([MASTER, '-c', self.aged()], start_new_session=True)
-        wait_for(lambda: listens(self.port), 'Postfix listens')
+        wait_for(lambda: listens(self.port) or self.master.poll() is not None, 'Postfix listens')
+        if status := self.master.poll():
+            self.master = None
+            log = self.log.read_text() if self.log.exists() else ''
+            raise AssertionError(f'Postfix has exited with status {status}\n{log}')
 
     def kill(self):
         if self.master:

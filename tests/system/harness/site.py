@@ -38,9 +38,25 @@ def family(address):
 
 recent_ports = collections.deque(maxlen=64)
 
+# All tests use these addresses, so the kernel could give a free port to another test's server or client
+# before we have bound it. Each test process therefore has its own ports, below the kernel's range.
+SHARED_ADDRESSES = '127.0.0.1', '0.0.0.0', '::1'
+SHARED_PORTS = 80
+_first_shared_port = 12000 + int(_NETWORK.split('.')[1]) * SHARED_PORTS
+_shared_ports = itertools.cycle(range(_first_shared_port, _first_shared_port + SHARED_PORTS))
+
+
+def _free_shared_port(address):
+    for port in itertools.islice(_shared_ports, SHARED_PORTS):
+        with contextlib.suppress(OSError), socket.create_server((address, port), family=family(address)):
+            return port
+    raise AssertionError(f'no port of this test process is free on {address}')
+
 
 def free_port(address):
     """A port that is free on that address. The kernel may offer a port twice before a test has bound it."""
+    if address in SHARED_ADDRESSES:
+        return _free_shared_port(address)
     while True:
         with socket.socket(family(address)) as s:
             s.bind((address, 0))
