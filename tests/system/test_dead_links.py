@@ -9,12 +9,10 @@ import functools
 import itertools
 import json
 import os
-import re
 import signal
 import subprocess
 import threading
 import time
-import traceback
 
 import pytest
 
@@ -26,10 +24,11 @@ from harness.console import Console, frames, trust
 from harness.crossing import Crossing
 from harness.form import Form
 from harness.line import Line, Quality
-from harness.mta import BUILD, HANGS, X400CTL, Mta, wait_for
+from harness.mta import BUILD, HANGS, X400CTL, wait_for
 from harness.notified import Webhook, notify_by
 from harness.office import PASSWORD, Office
-from harness.packet_loss import Outage, private_loopback
+from harness.packet_loss import Outage
+from harness.scenarios import STARTING, run_all
 from harness.site import Place, site
 from harness.slapd import Slapd, person
 
@@ -38,21 +37,6 @@ pytestmark = [pytest.mark.needs('namespaces', 'minutes'),
 
 ABORTED, OVERTAKEN = 1294, 20901
 LONGER_THAN_DETECTION = 55  # seconds
-STARTING = threading.Semaphore(2)  # Starting everything at once would starve the scenarios that already run.
-
-
-class Scenario(contextlib.ExitStack):
-    """Stands in for the fixture "world", which cannot be shared between threads."""
-
-    def __init__(self, directory):
-        super().__init__()
-        self.directory, self.mtas, self.figures = directory, [], []
-        self.enter_context(private_loopback())
-        self.callback(lambda: [daemon.kill() for daemon in self.mtas])
-
-    def mta(self, place, site_file, **options):
-        self.mtas.append(Mta(place, self.directory / place.name, site_file, **options))
-        return self.mtas[-1]
 
 
 def send(mta, to, subject, *more):
@@ -596,31 +580,6 @@ SCENARIOS = {
     **{f'keep-order-{moment}': functools.partial(divert_in_order, moment)
        for moment in ('on-a-quiet-link', 'on-a-busy-link', 'without-a-route')},
     **dropping_packets(Form.pick(SAMPLE, TABLE))}
-
-
-def run(play, directory, template):
-    with Scenario(directory) as scenario:
-        scenario.template = template
-        play(scenario)
-    assert not [daemon.log for daemon in scenario.mtas if 'refused system call' in daemon.log.read_text()]
-    return scenario.figures
-
-
-def run_all(scenarios, tmp_path_factory, form, template=None):
-    """X400D_SCENARIOS selects scenarios by a regular expression."""
-    names = [name for name in scenarios if re.search(os.environ.get('X400D_SCENARIOS', ''), name)]
-    directories = {name: tmp_path_factory.mktemp('link') for name in names}
-    with concurrent.futures.ThreadPoolExecutor(len(scenarios)) as pool:
-        results = {name: pool.submit(run, scenarios[name], directories[name], template) for name in names}
-    failed = [name for name in names if results[name].exception()]
-    for name, result in results.items():
-        if name in failed:
-            print(f'---- {name}, with logs in {directories[name]}')
-            print(*traceback.format_exception(result.exception()))
-            continue
-        for what, *figure in result.result():
-            form.figure(f'{name}: {what}', *figure)
-    assert not failed
 
 
 @pytest.mark.needs('postgresql')

@@ -54,6 +54,7 @@ NEEDS = {
                                                      'mkfs.ext4', 'losetup', 'fuser', 'corosync-qdevice',
                                                      'corosync-qnetd')),
     'keepalived': Need('keepalived', lambda: installed('keepalived')),
+    'half-working links': Need('nftables and stunnel', lambda: installed('nft', 'stunnel4')),
     'patroni': Need('Patroni and etcd', lambda: installed('patroni', 'etcd')),
     'systemd': Need('systemd and logrotate', lambda: installed('systemd-analyze', 'logrotate')),
     'libsystemd': Need('a build with libsystemd', lambda: b'libsystemd.so' in X400D.read_bytes()),
