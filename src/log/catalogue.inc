@@ -779,6 +779,8 @@ EVENT(DISTRESS_ARRIVED, 20900, WARNING, X400,
 EVENT(IN_DOUBT_OVERTAKEN, 20901, WARNING, X400,
       "{mts-id}: from {originator} to {to}: remains queued for {connector}, which may already have received it; later messages are sent via {alternate} and may arrive first",
       "Ask the recipient whether the message has arrived. To divert it at the risk of a duplicate, use: x400ctl queue reroute --in-doubt")
+EVENT(CONNECTOR_ON_PROBATION, 20915, INFO, X400,
+      "{connector} is on probation, because its associations keep failing: {detail}; working backup routes are preferred until the link has recovered", "")
 EVENT(AFTN_ORDER_DONE, 20920, INFO, ADMIN,
       "{user} at {gateway} has {done}", "")
 EVENT(AFTN_ORDER_REPEATED, 20921, INFO, ADMIN,

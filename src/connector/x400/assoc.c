@@ -159,6 +159,7 @@ void x400_assoc_call(struct x400_connector *c, const struct io_addr *remote, boo
     }
     a->initiator = true;
     a->urgent = urgent;
+    a->host_at = c->host_at;
     a->peer = *remote;
     a->state = X400_CONNECTING;
     x400_assoc_join(a, c);
@@ -327,6 +328,8 @@ static void aborted(struct x400_assoc *a, const struct stack_abort *ab)
                   EV_STR("detail", a->abort_why ? a->abort_why : ab->text));
     if (a->state == X400_OPENING && a->initiator)
         x400_connector_failed(a->connector, a, x400_failure_of_abort(ab));
+    if (a->state >= X400_OPEN && !a->out)
+        x400_idle_association_lost(a, a->abort_why || ab->layer != STACK_LAYER_TRANSPORT, ab->text);
     if (a->out)
         x400_overtaking_end(a, true);
     if (a->out && (loss_by(a, ab) == X400_COMPLETED || !x400_resume_lost(a, ab, ab->text)))
@@ -409,6 +412,8 @@ static void handle(void *ctx, const struct stack_event *ev)
             a->connector->base.queue->flows[MTA_WAY_IN].stage == MTA_STAGE_ANSWER)
             mta_flow_succeeded(a->x->mta, &a->connector->base.queue->flows[MTA_WAY_IN],
                                MTA_STAGE_ANSWER);
+        if (a->connector)
+            x400_association_has_lasted(a);
         tell_closed(a, a->state == X400_CLOSING ? "released by this MTA" : "released by the peer");
         break;
     case STACK_EV_ABORTED: aborted(a, &ev->u.abort); break;

@@ -5,7 +5,6 @@
 #include "connector/x400/x400.h"
 
 #include "base/error.h"
-#include "mta/requeue/diversion.h"
 #include "mta/spool/row_fetch.h"
 
 enum {
@@ -270,21 +269,28 @@ static void give_turns_back(struct x400_connector *c)
  * as usable, because otherwise messages with another route would never try it. But while two peers
  * that stand in for each other are both down, a message would use up its reroutes between them, and
  * newer ones would pass it on the one that returns. So a gateway, or a peer with keep-order, is
- * called until it accepts. */
+ * called until it accepts. A link on probation needs an association to prove itself. */
 static void reconsider_peer(struct x400_connector *c)
 {
-    const bool needs_proof = (c->profile.is_air_gateway || c->profile.keeps_order) &&
-                             c->base.queue->open_retry && !x400_has_open(c);
+    const bool is_down = mta_queue_link_state(c->base.queue) == MTA_LINK_DOWN;
+    const bool must_accept = is_down && (c->profile.may_stay_busy || c->profile.keeps_order);
 
-    if (needs_proof && first_is_opening(c))
-        return;
-    if (!needs_proof || !may_attempt(c) || x400_connector_call(c) != X4_OK)
-        mta_queue_end_open_retry(c->base.queue);
-    if (c->base.queue->wanted)
-        mta_diversion_look_for_routes(c->x->mta);
+    if ((must_accept || x400_needs_idle_test(c)) && !x400_has_open(c)) {
+        if (first_is_opening(c))
+            return;
+        if (may_attempt(c) && x400_connector_call(c) == X4_OK)
+            return;
+    }
+    if (is_down || !x400_is_on_probation(c))
+        x400_link_is_reachable(c);
 }
 
 /* ---- distress -------------------------------------------------------------------------------- */
+
+static bool has_room_for_distress(const struct x400_connector *c)
+{
+    return has_room(c, usable(c, false) >= c->profile.max_associations);
+}
 
 /* Would another association help a distress message, in this queue or in one that fails too? */
 static bool distress_needs_call(const struct x400_connector *c)
@@ -294,8 +300,15 @@ static bool distress_needs_call(const struct x400_connector *c)
 
     if (item)
         return connector_sendable(&c->base) && !x400_is_one_too_many(c, item);
-    return q->open_retry && x400_now(c->x) < q->alternate.needed_until &&
+    return mta_queue_link_state(q) == MTA_LINK_DOWN && x400_now(c->x) < q->alternate.needed_until &&
            !connector_is_paused(&c->base);
+}
+
+static bool blocks_next_address(const struct x400_connector *c, const struct x400_assoc *opening)
+{
+    const bool is_silent = x400_now(c->x) - opening->tcp_link.heard_at >= MTA_DISTRESS_RETRY_MS / 2;
+
+    return is_silent && !has_room_for_distress(c) && x400_distress_may_skip_address(c);
 }
 
 /* Calls that hang count as failed for routing, and the next goes to another address. The oldest
@@ -314,11 +327,17 @@ static bool pass_hanging_calls(struct x400_connector *c)
             count++;
         }
     }
-    if (count > 1 && (newest->state == X400_CONNECTING || !has_room(c, false)))
-        x400_assoc_free(newest);
-    if (!count || x400_has_open(c))
+    if (!count)
         return true;
     c->host_at++;
+    if (count > 1 && (newest->state == X400_CONNECTING || !has_room(c, false))) {
+        x400_assoc_free(newest);
+    } else if (blocks_next_address(c, newest)) {
+        x400_distress_skip_address(c, newest);
+        x400_assoc_free(newest);
+    }
+    if (x400_has_open(c))
+        return true;
     mta_queue_open_failed_early(
         c->x->mta, c->base.queue, c->profile.max_open_retries,
         "the remote MTA is not responding, and a distress message is queued");
@@ -347,6 +366,8 @@ static void call_for_distress(struct x400_connector *c)
     d->due_at = now + MTA_DISTRESS_RETRY_MS;
     if (!pass_hanging_calls(c))
         return;
+    if (!has_room_for_distress(c))
+        x400_distress_make_room(c);
     if (!c->planned_at)
         c->planned_at = c->retry_at;
     if (!is_limited(c))
@@ -377,8 +398,7 @@ void x400_dispatch(struct connector *base)
     x400_watch_distress(c);
     if (x400_await_checkpoints(c) || await_public_hosts(c))
         return;
-    if (c->base.queue->open_retry && x400_has_open(c)) /* It has outlasted a pause. */
-        reconsider_peer(c);
+    x400_follow_probation(c);
     if (c->recovery.calls_due)
         call_to_recover(c);
     call_for_distress(c);

@@ -5,7 +5,7 @@
  * because its link may only be slow.
  *
  * The connector times one distress message at a time. If that one is stuck, so are those behind it,
- * and all are diverted together. */
+ * and all are diverted together. Until then, it tries the peer's other addresses. */
 #include "connector/x400/x400.h"
 
 #include "mta/requeue/diversion.h"
@@ -18,6 +18,66 @@ enum {
 };
 
 static const char reason[] = "a distress message was not confirmed in time";
+
+/* ---- other paths to the same peer ------------------------------------------------------------ */
+
+int64_t x400_stall_ms(const struct x400_connector *c)
+{
+    return X400_LONG_TRANSFER_MS + 4 * c->round_trip_ms;
+}
+
+/* Each address is skipped at most once for a message, because all of them may only be slow. */
+bool x400_distress_may_skip_address(const struct x400_connector *c)
+{
+    const unsigned count = x400_address_count(&c->profile);
+
+    return count > 1 && c->distress.addresses_skipped < count;
+}
+
+void x400_distress_skip_address(struct x400_connector *c, const struct x400_assoc *unresponsive)
+{
+    c->distress.addresses_skipped++;
+    x400_prefer_next_address(c, unresponsive);
+}
+
+static bool is_sending_distress(const struct x400_connector *c)
+{
+    LIST_FOR(const struct x400_assoc, a, &c->associations, in_connector) {
+        if (a->out && mta_out_item(a->out)->is_distress)
+            return true;
+    }
+    return false;
+}
+
+static int64_t occupied_since(const struct x400_assoc *a)
+{
+    if (a->out)
+        return a->out_since;
+    return a->asked_turn ? a->asked_at : a->idle_since;
+}
+
+/* The interrupted transfer is resumed or repeated later. A gateway is not interrupted, because its
+ * circuit would still be busy. */
+void x400_distress_make_room(struct x400_connector *c)
+{
+    const int64_t stalled_since = x400_now(c->x) - x400_stall_ms(c);
+
+    if (c->profile.is_air_gateway || !mta_queue_distress(c->base.queue) || is_sending_distress(c))
+        return;
+    LIST_FOR(struct x400_assoc, a, &c->associations, in_connector) {
+        const bool is_ours_to_use = a->state >= X400_OPEN && (a->initiator || a->two_way);
+
+        if (!is_ours_to_use || x400_assoc_can_send(a) || occupied_since(a) > stalled_since)
+            continue;
+        if (a->tcp_link.heard_at <= stalled_since)
+            x400_prefer_next_address(c, a);
+        link_reset(&a->tcp_link);
+        x400_assoc_cut(a, "a distress message needs the association");
+        return;
+    }
+}
+
+/* ---- other routes ---------------------------------------------------------------------------- */
 
 /* Lists the distress messages in transfer, and then those that are ready. */
 static size_t list_distress(const struct x400_connector *c, int64_t *ids, size_t max)
@@ -130,11 +190,14 @@ static void start_clock(struct x400_connector *c)
 void x400_watch_distress(struct x400_connector *c)
 {
     struct x400_distress *d = &c->distress;
+    const int64_t timed_before = d->timed_item;
 
     if (!list_distress(c, &d->timed_item, 1)) {
         d->stuck_at = 0;
         return;
     }
+    if (d->timed_item != timed_before)
+        d->addresses_skipped = 0;
     if (d->stuck_at)
         d->stuck_at = stuck_at(c);
     if (d->stuck_at && x400_now(c->x) >= d->stuck_at) {

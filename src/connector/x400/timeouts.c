@@ -13,15 +13,36 @@
  * association-lifetime would mean one call after another. */
 enum { CONVERSION_WAIT_MS = 30 * 1000 };
 
+static bool is_idle(const struct x400_assoc *a)
+{
+    return a->state == X400_OPEN && !a->claim && stack_is_idle(a->stack) && !x400_is_collecting(a);
+}
+
+/* On probation, an association is a test of the link. It passes the test when the peer answers its
+ * release, because a path may have stopped carrying data without closing the connection. */
 static int64_t idle_until(const struct x400_assoc *a)
 {
-    if (a->state != X400_OPEN || !a->initiator || a->claim || !stack_is_idle(a->stack) ||
-        x400_is_collecting(a))
+    if (!a->initiator || !is_idle(a))
         return INT64_MAX;
+    if (x400_is_on_probation(a->connector))
+        return a->bound_at + PROBATION_MS;
     if (a->connector->profile.lifetime_ms < CONVERSION_WAIT_MS &&
         mta_out_is_preparing(a->connector->base.queue))
         return a->idle_since + CONVERSION_WAIT_MS;
     return a->idle_since + a->connector->profile.lifetime_ms;
+}
+
+/* We cannot release an association that the peer has opened, so it only has to stay open. */
+static int64_t probation_until(const struct x400_assoc *a)
+{
+    if (a->initiator || !a->two_way || !is_idle(a) || !x400_needs_idle_test(a->connector))
+        return INT64_MAX;
+    return a->bound_at + PROBATION_MS;
+}
+
+static void pass_probation(struct x400_assoc *a)
+{
+    x400_association_has_lasted(a);
 }
 
 /* ---- it ends, and the peer does not hand the turn over, or does not answer ------------------- */
@@ -123,23 +144,33 @@ static void discard_transfer(struct x400_assoc *a)
 /* ---- a distress message is not confirmed ----------------------------------------------------- */
 
 /* An association that is older than the message may have died unnoticed. A newer one gets the usual
- * time, and so does a gateway, which confirms only when its slow circuit has taken the message. */
+ * time, unless the peer has another address to try. A gateway gets the usual time too, because it
+ * confirms only when its slow circuit has taken the message. */
 static int64_t distress_until(const struct x400_assoc *a)
 {
     const struct mta_item *item = a->out ? mta_out_item(a->out) : NULL;
+    struct x400_connector *c = a->connector;
 
-    if (!item || !item->is_distress || a->opened_ms >= item->arrival_ms || !a->initiator ||
-        a->put_off || a->abort_why || a->connector->profile.is_air_gateway)
+    if (!item || !item->is_distress || a->put_off || a->abort_why)
         return INT64_MAX;
-    return (a->idle_since > a->out_since ? a->idle_since : a->out_since) + X400_LONG_TRANSFER_MS +
-           4 * a->connector->round_trip_ms;
+    if (c->profile.is_air_gateway || !x400_may_open(c))
+        return INT64_MAX;
+    if (a->opened_ms >= item->arrival_ms && !x400_distress_may_skip_address(c))
+        return INT64_MAX;
+    return (a->idle_since > a->out_since ? a->idle_since : a->out_since) + x400_stall_ms(c);
 }
 
-/* The idle ones have probably died with it, and each would be tried in turn. */
+/* Idle associations with the same address have probably died too, and each would be tried in turn.
+ */
 static void seems_dead(struct x400_assoc *a)
 {
+    a->is_skipped = x400_distress_may_skip_address(a->connector);
+    x400_distress_skip_address(a->connector, a);
     LIST_FOR(struct x400_assoc, other, &a->connector->associations, in_connector) {
-        if (other == a || (other->initiator && x400_assoc_can_send(other)))
+        const bool is_idle_on_same_path = other->initiator && x400_assoc_can_send(other) &&
+                                          io_addr_same_host(&other->peer, &a->peer);
+
+        if (other == a || is_idle_on_same_path)
             x400_assoc_abort(other, "the peer is not responding, and a distress message is queued");
     }
 }
@@ -158,6 +189,7 @@ static const struct timeout {
     {transfer_until, discard_transfer},
     {distress_until, seems_dead},
     {ending_until, does_not_end},
+    {probation_until, pass_probation},
     {idle_until, x400_assoc_finish},
 };
 

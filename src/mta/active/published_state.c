@@ -132,6 +132,13 @@ static void read_profile(struct mta_queue *q, const struct store_queue *row)
         mta_queue_learn_profile(q, traits);
 }
 
+/* Reads what routing needs to know about a link, in addition to the column open_retry. */
+static void read_failures(struct mta_queue *q, const struct store_queue *row)
+{
+    q->on_probation = number_in(row, "probation", 0);
+    q->alternate.stuck_ms = number_in(row, "stuck", 0);
+}
+
 /* Notifications can be lost, so every node also reads the peer's profile from the queue's row. A
  * node that has updated the profile repeats its notification until the queue's owner has stored the
  * update. */
@@ -143,6 +150,8 @@ static void follow_profile(struct mta_queue *q, const struct store_queue *row)
     if (hash != t->row_hash) {
         t->row_hash = hash;
         t->row_profile = number_in(row, "traits", 0);
+        if (t->holding == MTA_AWAY)
+            read_failures(q, row);
         if (t->holding == MTA_AWAY && q->profile.reads == MTA_READS_UNKNOWN && t->row_profile)
             mta_queue_learn_profile(q, t->row_profile);
     }
@@ -287,7 +296,8 @@ static void write_queue(struct writing *w, const struct store_queue *row)
 
     if (!q || !mta_is_home(q))
         return;
-    snprintf(json, sizeof(json), "{\"traits\":%" PRId64 "}", packed_profile(q));
+    snprintf(json, sizeof(json), "{\"traits\":%" PRId64 ",\"probation\":%d,\"stuck\":%" PRId64 "}",
+             packed_profile(q), q->on_probation, q->alternate.stuck_ms);
     state = state_of(q, json);
     if ((state.activation != seen->activation || state.open_retry != seen->open_retry ||
          (w->with_lengths && state.length != seen->length) || !slice_eq(state.json, seen->json)) &&

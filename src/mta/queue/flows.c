@@ -88,6 +88,8 @@ void mta_flow_succeeded(struct mta *mta, struct mta_flow *f, enum mta_stage stag
     }
     flow_succeeded(&f->flow, mta_wall(mta));
     f->failed_transfers = 0;
+    if (stage >= MTA_STAGE_TRANSFER)
+        probation_end(&f->probation);
 }
 
 bool mta_flow_may_be_scanned(const struct mta_flow *f)
@@ -129,6 +131,13 @@ void mta_flow_clear_failures(struct mta *mta, struct mta_flow *f)
     note_change(mta, f, true);
     flow_clear_failures(&f->flow);
     f->failed_transfers = 0;
+    probation_end(&f->probation);
+}
+
+void mta_flow_end_probation(struct mta *mta, struct mta_flow *f)
+{
+    note_change(mta, f, true);
+    probation_end(&f->probation);
 }
 
 void mta_flow_inherit(struct mta *mta, struct mta_flow *successor, const struct mta_flow *f)

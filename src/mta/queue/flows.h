@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The health records (flows, see base/flow.h) of connectors and mailboxes. A connector's flows are
- * part of its queue, so that a transfer needs no lookup. Flows are used only for monitoring:
- * management/ evaluates them, stores them, and shares them with other nodes. */
+ * part of its queue, so that a transfer needs no lookup. management/ evaluates flows, stores them,
+ * and shares them with other nodes. Only a flow's probation affects the mail. */
 #pragma once
 
 #include "base/flow.h"
+#include "base/probation.h"
 #include "mta/core/core.h"
 
 enum { MTA_FLOW_BUCKETS = 256 };
@@ -41,9 +42,10 @@ enum mta_stage {
 
 struct mta_flow {
     struct flow flow;
-    enum mta_stage stage;      /* stage of the last failure */
-    int64_t failed_transfers;  /* number of failures at MTA_STAGE_TRANSFER */
-    char caller[IO_ADDR_TEXT]; /* the source address, without a port, of the last accepted bind */
+    enum mta_stage stage;       /* stage of the last failure */
+    int64_t failed_transfers;   /* number of failures at MTA_STAGE_TRANSFER */
+    char caller[IO_ADDR_TEXT];  /* the source address, without a port, of the last accepted bind */
+    struct probation probation; /* only in the outbound flow of a connector */
     int64_t changed_ms;
     int64_t saved_ms;
     bool is_unsaved;
@@ -78,6 +80,8 @@ void mta_flow_failed(struct mta *mta, struct mta_flow *flow, enum mta_stage stag
  * retrying. */
 bool mta_flow_may_be_scanned(const struct mta_flow *flow);
 void mta_flow_clear_failures(struct mta *mta, struct mta_flow *flow);
+/* Ends the probation, but keeps the failures for the alerts. */
+void mta_flow_end_probation(struct mta *mta, struct mta_flow *flow);
 /* Copies a flow to the new name of its object. */
 void mta_flow_inherit(struct mta *mta, struct mta_flow *successor, const struct mta_flow *flow);
 void mta_flow_set_caller(struct mta *mta, struct mta_flow *flow, const struct io_addr *caller);

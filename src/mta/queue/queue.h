@@ -171,6 +171,9 @@ struct mta_rerouting {
     bool is_way_back;       /* The queue works, and gives items to a better route that is back. */
 };
 
+/* The states of a connector's link, from the best to the worst (base/probation.h). */
+enum mta_link_state { MTA_LINK_WORKING, MTA_LINK_ON_PROBATION, MTA_LINK_DOWN };
+
 /* A queue as the alternate route of others, see requeue/diversion.c. The times are monotonic. */
 struct mta_alternate {
     int64_t chosen_at;    /* when an item was last rerouted to it */
@@ -179,6 +182,7 @@ struct mta_alternate {
     int64_t stuck_ms;     /* when it last lost a stuck distress message, by the wall clock */
     bool awaits_older;    /* Its next item waits for older ones that are being rerouted. */
     bool was_paused;      /* It was diverted by hand at the last look for routes. */
+    enum mta_link_state link_state; /* at the last look for routes. */
 };
 
 /* How long the suspect items of a queue let others pass, see send/suspect_items.c. */
@@ -282,11 +286,19 @@ struct mta_queue {
     struct mta_peer_profile profile;
     struct mta_capabilities capabilities; /* see rules.c */
     uint32_t capabilities_read;           /* mta.route_changes then */
-    bool wanted;     /* items in other queues could take this route if it worked */
-    bool open_retry; /* the last open failed: prefer other routes */
+    bool wanted;       /* items in other queues could take this route if it worked */
+    bool open_retry;   /* The link is down or on probation, so other routes are preferred. */
+    bool on_probation; /* with open_retry: the peer accepts connections */
     struct mta_census census, counting; /* the last whole one, and the one in progress */
     struct mta_ownership ownership;
 };
+
+static inline enum mta_link_state mta_queue_link_state(const struct mta_queue *q)
+{
+    if (!q->open_retry)
+        return MTA_LINK_WORKING;
+    return q->on_probation ? MTA_LINK_ON_PROBATION : MTA_LINK_DOWN;
+}
 
 void mta_queue_init(struct mta_queue *q);
 /* Adds an item that is in no queue. */

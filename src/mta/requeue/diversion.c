@@ -123,6 +123,18 @@ static bool needs_immediate_rescan(const struct mta *mta, struct mta_queue *q)
     return mta_queue_distress(q) || mta_queue_keeps_order(mta, q);
 }
 
+/* A link on probation is better than one that is down, so an item without a route may have one
+ * when a link changes between these states. */
+static void note_link_state(struct mta *mta, struct mta_queue *q)
+{
+    const enum mta_link_state state = mta_queue_link_state(q);
+    const enum mta_link_state former = q->alternate.link_state;
+
+    q->alternate.link_state = state;
+    if (state != former && state != MTA_LINK_WORKING && former != MTA_LINK_WORKING)
+        mta->route_changes++;
+}
+
 /* An item without another route is re-examined only when a route may have appeared: after a
  * configuration change, or when a connector that the item would have used recovers. Even then, most
  * items wait for the next failure of their own connector. */
@@ -130,6 +142,7 @@ void mta_diversion_look_for_routes(struct mta *mta)
 {
     LIST_FOR(struct mta_queue, q, &mta->queues->all, link) {
         assume_failed_after_pause(mta, q);
+        note_link_state(mta, q);
         /* New mail may have bypassed this queue, which is not recorded anywhere. */
         if (!q->wanted)
             q->wanted = mta_queue_is_diverted(mta, q) && mta_queue_keeps_order(mta, q);
@@ -200,7 +213,7 @@ static bool may_divert_older(const struct mta_queue *q, const struct mta_item *t
         q->rerouting.next ? q->rerouting.next : mta_queue_first(q, MTA_RANK_NON_URGENT);
 
     LIST_FOR(const struct mta_item, item, &q->taken, in_place) {
-        const bool is_moving = q->open_retry || item->is_rerouted;
+        const bool is_moving = mta_queue_link_state(q) == MTA_LINK_DOWN || item->is_rerouted;
 
         if (is_moving && goes_before(item, than))
             return true;

@@ -5,7 +5,7 @@
 #include "mta/queue/queue.h"
 
 bool mta_queue_keeps_order(const struct mta *mta, const struct mta_queue *q);
-/* Returns true if the last connection attempt failed, or if the connector is paused and has AFTN
+/* Returns true if the link is down or on probation, or if the connector is paused and has AFTN
  * routes. */
 bool mta_queue_is_diverted(const struct mta *mta, const struct mta_queue *q);
 /* Starts a scan by mta_queue_reroute() of the ready items of a failing connector. */

@@ -55,6 +55,10 @@ void mta_queue_open_failed_early(struct mta *mta, struct mta_queue *queue, int m
 /* Makes the connector available for routing again, because an association is open or the retry
  * delay has ended. */
 void mta_queue_end_open_retry(struct mta_queue *queue);
+/* Diverts the queue's mail to working routes, as after a failed open. Unlike a link that is down,
+ * this link still gets the mail whose other routes are down. */
+void mta_queue_begin_probation(struct mta *mta, struct mta_queue *queue, int max_attempts,
+                               const char *text);
 /* Moves mail from paused connectors with AFTN routes to working alternate routes. Call this when a
  * pause begins, and periodically. */
 void mta_divert_paused(struct mta *mta);

@@ -17,31 +17,56 @@
 
 #include <stdio.h>
 
+/* A neighbour may have several lines, and its name does not say which of them was tried. */
+static bool names_one_connector(const struct mta *mta, struct slice mta_name)
+{
+    unsigned count = 0;
+
+    for (size_t i = 0; i < mta->settings->next_hop_count; i++)
+        count += slice_eq(mta_name, slice_str(mta->settings->next_hops[i].mta_name));
+    return count == 1;
+}
+
+/* Flapping links must not use up the reroutes that a message needs to reach a working route. */
+static bool has_spare_reroutes(const struct mta_work *w)
+{
+    return w->recipients.history.reroutes < MTA_REROUTES / 2;
+}
+
 /* A silently dead route still counts as working, so a distress message looks for one that it has
  * not tried yet. The stored name of the last MTA also survives a restart or a move to another node.
  */
-static struct mta_route find_untried_route(struct mta_work *w, uint32_t recipient)
+static struct mta_route find_untried_route(struct mta_work *w, uint32_t recipient,
+                                           bool accepts_probation)
 {
     const bool is_first_route = w->recipients.history.reroutes == 0;
-    const struct mta_tried tried = {.mta_name = w->recipients.history.mta,
-                                    .since_ms =
-                                        is_first_route ? INT64_MAX : w->replaced->arrival_ms};
+    struct mta_tried tried = {.since_ms = is_first_route ? INT64_MAX : w->replaced->arrival_ms};
     struct mta_route_query query = mta_route_query_for(w, recipient, w->replaced->queue->dn);
 
+    if (names_one_connector(w->mta, w->recipients.history.mta))
+        tried.mta_name = w->recipients.history.mta;
     query.tried = &tried;
+    query.accepts_probation = accepts_probation && has_spare_reroutes(w);
     return mta_find_working_route(w->mta, &query);
 }
 
 static struct mta_route find_diversion(struct mta_work *w, uint32_t recipient)
 {
-    const struct mta_route_query query = mta_route_query_for(w, recipient, w->replaced->queue->dn);
+    const struct mta_queue *queue = w->replaced->queue;
+    const bool cannot_send =
+        mta_queue_link_state(queue) == MTA_LINK_DOWN || mta_queue_activation(queue) == MTA_PAUSED;
+    struct mta_route_query query = mta_route_query_for(w, recipient, queue->dn);
 
     if (w->replaced->is_distress) {
-        const struct mta_route untried = find_untried_route(w, recipient);
+        const bool has_failed_here =
+            w->replaced->failures || queue->alternate.stuck_ms >= w->replaced->arrival_ms;
+        const struct mta_route untried =
+            find_untried_route(w, recipient, cannot_send || has_failed_here);
 
         if (untried.queue)
             return untried;
     }
+    query.accepts_probation = cannot_send && has_spare_reroutes(w);
     return mta_find_working_route(w->mta, &query);
 }
 
@@ -236,7 +261,7 @@ static const struct mta_queue *find_alternate(struct mta_work *w, bool way_back)
 static bool has_untried_route(struct mta_work *w)
 {
     for (size_t i = 0; i < mta_work_item_count(w); i++) {
-        if (find_untried_route(w, w->recipients.index[i]).queue)
+        if (find_untried_route(w, w->recipients.index[i], true).queue)
             return true;
     }
     return false;
@@ -373,8 +398,7 @@ bool mta_item_reroute_refused(struct mta *mta, struct mta_item *item, const stru
     return false;
 }
 
-void mta_queue_open_failed_early(struct mta *mta, struct mta_queue *q, int max_attempts,
-                                 const char *text)
+static void divert_queue(struct mta *mta, struct mta_queue *q, int max_attempts, const char *text)
 {
     q->open_retry = true;
     q->rerouting.max_attempts = max_attempts;
@@ -382,6 +406,22 @@ void mta_queue_open_failed_early(struct mta *mta, struct mta_queue *q, int max_a
     mta_diversion_look_for_routes(mta);
     mta_diversion_begin(mta, q);
     mta_run_batch(mta);
+}
+
+void mta_queue_begin_probation(struct mta *mta, struct mta_queue *q, int max_attempts,
+                               const char *text)
+{
+    if (!mta_may_send(mta, q))
+        return;
+    q->on_probation = true;
+    divert_queue(mta, q, max_attempts, text);
+}
+
+void mta_queue_open_failed_early(struct mta *mta, struct mta_queue *q, int max_attempts,
+                                 const char *text)
+{
+    q->on_probation = false;
+    divert_queue(mta, q, max_attempts, text);
     mta_clearance_withdraw(mta, q);
 }
 
@@ -395,7 +435,7 @@ void mta_queue_open_failed(struct mta *mta, struct mta_queue *q, int max_attempt
 void mta_queue_end_open_retry(struct mta_queue *q)
 {
     if (mta_is_home(q))
-        q->open_retry = false;
+        q->open_retry = q->on_probation = false;
 }
 
 /* ---- the connector is gone, or a deferred object's time has come ----------------------------- */

@@ -26,7 +26,7 @@ bool mta_candidate_works(const struct mta_hop_candidate *c)
 }
 
 /* Compares candidates with equally specific address spaces, as Exchange does: by activation, then
- * by whether the last connection attempt failed, then by cost, then AFTN routes before address
+ * by the state of the link, then by cost, then AFTN routes before address
  * spaces, then 1988 before 1984 (R9.4). Above all, an object avoids a next hop that it has already
  * visited, even if it must then wait. That hop would detect a loop, and bounce a message or drop a
  * report (R4.8d). */
@@ -36,8 +36,8 @@ int mta_compare_candidates(const struct mta_hop_candidate *a, const struct mta_h
         return COMPARE(a->passed, b->passed);
     if (a->activation != b->activation)
         return COMPARE(a->activation, b->activation);
-    if (a->queue->open_retry != b->queue->open_retry)
-        return COMPARE(a->queue->open_retry, b->queue->open_retry);
+    if (mta_queue_link_state(a->queue) != mta_queue_link_state(b->queue))
+        return COMPARE(mta_queue_link_state(a->queue), mta_queue_link_state(b->queue));
     if (a->row->cost != b->row->cost)
         return COMPARE(a->row->cost, b->row->cost);
     if (mta_is_by_letters(a->row) != mta_is_by_letters(b->row))

@@ -211,16 +211,24 @@ static bool waits_to_go_back(const struct mta *mta, const struct mta_route_query
     return back;
 }
 
+static bool is_on_probation(const struct mta_hop_candidate *c)
+{
+    return c->queue && c->activation == MTA_ACTIVE &&
+           mta_queue_link_state(c->queue) == MTA_LINK_ON_PROBATION;
+}
+
 struct mta_route mta_find_working_route(struct mta *mta, const struct mta_route_query *query)
 {
     struct mta_route_query working = *query;
     struct mta_hop_candidate best;
     struct mta_route route;
+    bool is_usable;
 
     working.must_work = true;
     best = best_route(mta, working);
     route = route_of(&best);
-    if (!mta_candidate_works(&best) || (best.passed && !waits_to_go_back(mta, query)))
+    is_usable = mta_candidate_works(&best) || (query->accepts_probation && is_on_probation(&best));
+    if (!is_usable || (best.passed && !waits_to_go_back(mta, query)))
         route.queue = NULL;
     return route;
 }
@@ -344,6 +352,8 @@ static const char *explain_state(const struct mta_hop_candidate *c, int64_t now_
 
     if (mta_candidate_works(c) && c->hop->keeps_order && age)
         return ms ? age : "; not tried yet";
+    if (is_on_probation(c))
+        return "; on probation after repeated failures";
     return c->activation == MTA_ACTIVE && c->queue->open_retry
                ? "; waiting to retry after a connection failure"
                : states[c->activation];
@@ -368,7 +378,8 @@ static const char *explain_loss(const struct mta_hop_candidate *c,
 {
     if (c->row->group != best->group)
         return "less specific";
-    if (c->activation != best->activation || c->queue->open_retry != best->queue->open_retry)
+    if (c->activation != best->activation ||
+        mta_queue_link_state(c->queue) != mta_queue_link_state(best->queue))
         return "not currently sending";
     if (c->row->cost != best->row->cost)
         return "higher cost";

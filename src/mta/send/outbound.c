@@ -501,6 +501,8 @@ static void retry(struct mta *mta, struct mta_item *item, const struct mta_faile
     bool patient = item->kind == STORE_REPORT && !f->refused && !f->dropped; /* R4.8c */
     const bool seeks_route =
         item->is_distress ? !f->uncounted : f->max_attempts < 0 && tries >= MTA_FAILURES_TO_TELL;
+    const bool is_link_at_fault =
+        f->broke && probation_applies(&item->queue->flows[MTA_WAY_OUT].probation);
 
     if (f->max_attempts >= 0 && tries > f->max_attempts && !patient) {
         give_up(mta, item, f->text);
@@ -508,7 +510,7 @@ static void retry(struct mta *mta, struct mta_item *item, const struct mta_faile
     }
     if (f->broke)
         mta_suspects_note_break(mta, item);
-    if (seeks_route && mta_item_reroute_refused(mta, item, f))
+    if ((seeks_route || is_link_at_fault) && mta_item_reroute_refused(mta, item, f))
         return;
     item->next_ms = mta_wall(mta) + (early_ms ? early_ms : usual_ms);
     mta_queue_move(item, MTA_PLACE_WAITING);

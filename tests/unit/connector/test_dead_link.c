@@ -9,10 +9,11 @@
 
 #include <cmocka.h>
 
-enum { SECOND = 1000, STUCK = 5 * SECOND };
+enum { SECOND = 1000, STUCK = 5 * SECOND, TEXT = 256 };
 
 #define ORDERED "keep-order: true"
-#define GATEWAY ORDERED ", reroute-deferred: true"
+#define DEFERS  ORDERED ", reroute-deferred: true"
+#define GATEWAY DEFERS ", note: gateway"
 #define SINGLE  "max-associations: 1, urgent-associations: 0"
 
 static const struct parcel routine = {.octets = 100};
@@ -49,6 +50,15 @@ static struct mta_queue *freeze(const struct site *s, const char *name)
     return queue;
 }
 
+static void append_gateway(char *objects, const char *connector, char letter)
+{
+    snprintf(objects + strlen(objects), TEXT,
+             "  ou=Site/cn=Configuration/cn=AFTN Gateways/cn=%c: {aftn-address: EGGGYFY%c,"
+             " control-position: '" ANN "',"
+             " connector: ou=Site/cn=Configuration/cn=Connections/cn=%.8s}\n",
+             letter, letter, connector);
+}
+
 /* The association with PARIS is open and idle. */
 static struct pair *connected_pair(const char *settings, bool has_alternate)
 {
@@ -56,9 +66,13 @@ static struct pair *connected_pair(const char *settings, bool has_alternate)
         "  ou=Site/cn=Configuration/cn=Connections/cn=spare:"
         " {stack: ou=Site/cn=Configuration/cn=Servers/cn=S/cn=TCP, remote-mta-name: ROME,"
         " remote-hosts: 10.0.0.9, address-spaces: [{space: C=FR, cost: 50}]}\n";
-    struct pair *p = pair_new(
-        &(struct pair_options){.a_connector = settings, .a_more = has_alternate ? alternate : ""});
+    char objects[2 * TEXT];
+    struct pair *p;
 
+    snprintf(objects, TEXT, "%s", has_alternate ? alternate : "");
+    if (strstr(settings, GATEWAY))
+        append_gateway(objects, "other", 'A');
+    p = pair_new(&(struct pair_options){.a_connector = settings, .a_more = objects});
     site_send(&p->a, &routine);
     pair_advance(p, SECOND);
     assert_int_equal(site_messages(&p->b), 1);
@@ -160,9 +174,9 @@ static void a_message_in_doubt_is_named_once_if_it_is_overtaken(void **state)
 
 /* ---- several silent routes ------------------------------------------------------------------- */
 
-enum { SILENT_MAX = 5, TEXT = 256, DEADLINE = 10 * SECOND };
+enum { SILENT_MAX = 5, DEADLINE = 10 * SECOND };
 
-enum silence { DROPS_PACKETS, NEVER_CONFIRMS, DEAD_CIRCUIT, SILENCES };
+enum silence { DROPS_PACKETS, NEVER_CONFIRMS, DEAD_CIRCUIT, LINES_TO_PARIS, SILENCES };
 
 struct silent_routes {
     struct pair *pair;
@@ -174,14 +188,21 @@ struct silent_routes {
 /* The silent routes have the costs 2, 4, 6 and so on. PARIS, which works, has the given one. */
 static void open_routes(struct silent_routes *r, int count, enum silence silence, int cost_of_paris)
 {
-    char objects[SILENT_MAX * TEXT] = "", text[TEXT];
+    char objects[2 * SILENT_MAX * TEXT] = "", text[TEXT];
 
     for (int i = 0; i < count; i++) {
+        if (silence == LINES_TO_PARIS)
+            snprintf(r->names[i], TEXT, "PARIS");
+        else
+            snprintf(r->names[i], TEXT, "S%d", i);
+        snprintf(text, TEXT, "silent%d", i);
+        if (silence == DEAD_CIRCUIT)
+            append_gateway(objects, text, (char)('A' + i));
         snprintf(objects + strlen(objects), TEXT,
                  "  ou=Site/cn=Configuration/cn=Connections/cn=silent%d:"
-                 " {stack: ou=Site/cn=Configuration/cn=Servers/cn=S/cn=TCP, remote-mta-name: S%d,"
+                 " {stack: ou=Site/cn=Configuration/cn=Servers/cn=S/cn=TCP, remote-mta-name: %.8s,"
                  " remote-hosts: 10.0.2.%d, address-spaces: [{space: C=FR, cost: %d}], %s}\n",
-                 i, i, i + 1, 2 * (i + 1), silence == DEAD_CIRCUIT ? GATEWAY : ORDERED);
+                 i, r->names[i], i + 1, 2 * (i + 1), silence == DEAD_CIRCUIT ? DEFERS : ORDERED);
     }
     r->pair = pair_new(&(struct pair_options){.a_connector = "", .a_more = objects});
     r->count = count;
@@ -189,7 +210,6 @@ static void open_routes(struct silent_routes *r, int count, enum silence silence
              cost_of_paris);
     site_change(&r->pair->a, text);
     for (int i = 0; i < count; i++) {
-        snprintf(r->names[i], TEXT, "S%d", i);
         snprintf(text, TEXT, "10.0.2.%d", i + 1);
         robot_init(&r->peers[i], r->pair->net, text, r->names[i]);
         r->peers[i].waits = true;
@@ -253,6 +273,90 @@ static void slow_routes_are_each_tried_once(void **state)
     close_routes(&r);
 }
 
+/* ---- several addresses of one neighbour ------------------------------------------------------ */
+
+enum ahead { NO_ASSOCIATION, IDLE_ASSOCIATION, STUCK_PLAN, STUCK_URGENT_MAIL, AHEADS };
+
+/* Returns the time that a distress message needs to reach PARIS at its last address. */
+static int time_to_last_address(const char *settings, int silent_count, enum silence silence,
+                                enum ahead ahead)
+{
+    static const char *const addresses[] = {"10.0.2.1", "10.0.2.2"};
+    struct robot lines[2];
+    char connector[TEXT];
+    struct pair *p;
+    int ms = 0;
+
+    snprintf(connector, TEXT, "remote-hosts: [10.0.2.1, %s 10.0.0.2], %s",
+             silent_count > 1 ? "10.0.2.2," : "", settings);
+    p = pair_of(connector, "two-way-alternate: true");
+    for (int i = 0; i < silent_count; i++)
+        robot_init(&lines[i], p->net, addresses[i], "PARIS");
+    if (ahead >= IDLE_ASSOCIATION)
+        site_send(&p->a, &routine);
+    pair_advance(p, SECOND);
+    for (int i = 0; i < silent_count; i++) {
+        lines[i].waits = true;
+        sim_sever(p->a.io, lines[i].io, silence == DROPS_PACKETS);
+    }
+    if (ahead >= STUCK_PLAN)
+        site_send(&p->a, &routine);
+    pair_advance(p, SECOND);
+    if (ahead >= STUCK_URGENT_MAIL)
+        site_send(&p->a, &(struct parcel){.octets = 100, .priority = MTS_URGENT});
+    pair_advance(p, SECOND / 10);
+    send_distress(p);
+    snprintf(connector, TEXT, "\"content-length\":%zu", distress_parcel().content.len);
+    for (; ms < 6 * DEADLINE && !strstr(p->b.events, connector); ms += SECOND / 10)
+        pair_advance(p, SECOND / 10);
+    for (int i = 0; i < silent_count; i++)
+        robot_free(&lines[i]);
+    pair_free(&p);
+    return ms;
+}
+
+static void distress_reaches_the_last_address_within_ten_seconds(void **state)
+{
+    static const char *const settings[] = {"keep-order: false",
+                                           ORDERED,
+                                           DEFERS,
+                                           SINGLE,
+                                           ORDERED ", " SINGLE,
+                                           "max-associations: 1",
+                                           "two-way-alternate: true",
+                                           "open-interval: 600, transfer-interval: 600"};
+    int late = 0;
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(settings) / sizeof(settings[0]); i++) {
+        for (int variant = 0; variant < 4 * AHEADS; variant++) {
+            const enum silence silence = variant & 2 ? NEVER_CONFIRMS : DROPS_PACKETS;
+            const int ms = time_to_last_address(settings[i], 1 + variant % 2, silence,
+                                                (enum ahead)(variant / 4));
+
+            if (ms >= DEADLINE)
+                print_message("variant %d with {%s} takes %d ms\n", variant, settings[i], ms);
+            late += ms >= DEADLINE;
+        }
+    }
+    assert_int_equal(late, 0);
+}
+
+static void a_slow_peer_with_two_addresses_gets_it_once(void **state)
+{
+    struct pair *p = pair_of("remote-hosts: [10.0.0.2, paris.test], " SINGLE, "");
+
+    (void)state;
+    sim_name(p->net, "paris.test", "10.0.0.2");
+    pair_advance(p, DEADLINE);
+    sim_distance(p->net, 2 * SECOND);
+    send_distress(p);
+    pair_advance(p, 4 * DEADLINE);
+    assert_int_equal(site_messages(&p->b), 1);
+    assert_int_equal(site_queued(&p->a), 0);
+    pair_free(&p);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -264,6 +368,8 @@ int main(void)
         cmocka_unit_test(distress_passes_all_silent_routes_within_ten_seconds),
         cmocka_unit_test(a_distant_route_that_answers_is_not_passed_over),
         cmocka_unit_test(slow_routes_are_each_tried_once),
+        cmocka_unit_test(distress_reaches_the_last_address_within_ten_seconds),
+        cmocka_unit_test(a_slow_peer_with_two_addresses_gets_it_once),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

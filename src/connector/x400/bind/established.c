@@ -1,11 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Does what follows a successful bind, in either role. The association is marked as open and
- * logged. If we can send over it, its connector forgets its earlier failures. If the peer has
- * called only to send, we take that as a sign that it is up, and may call it before our retry
+ * logged. If we can send over it, its connector forgets its failed connection attempts. If the peer
+ * has called only to send, we take that as a sign that it is up, and may call it before our retry
  * time. */
 #include "connector/x400/bind/bind.h"
-
-#include "mta/requeue/diversion.h"
 
 void x400_bound(struct x400_assoc *a, const struct stack_open *open)
 {
@@ -113,8 +111,6 @@ void x400_connector_opened(struct x400_connector *c, struct x400_assoc *a)
     if (a->initiator)
         mta_flow_set_caller(c->x->mta, &c->base.queue->flows[MTA_WAY_SOURCE], &a->source.address);
     mta_flow_succeeded(c->x->mta, &c->base.queue->flows[MTA_WAY_OUT], MTA_STAGE_BIND);
-    mta_queue_end_open_retry(c->base.queue);
-    if (c->base.queue->wanted)
-        mta_diversion_look_for_routes(c->x->mta);
+    x400_link_is_reachable(c);
     connector_kick(&c->base);
 }

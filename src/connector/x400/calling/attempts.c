@@ -35,6 +35,13 @@ unsigned x400_address_count(const struct x400_profile *p)
     return n;
 }
 
+/* Several associations to one address may fail, and must not skip the following addresses. */
+void x400_prefer_next_address(struct x400_connector *c, const struct x400_assoc *a)
+{
+    if (a->initiator && a->host_at == c->host_at)
+        c->host_at++;
+}
+
 bool x400_has_open(const struct x400_connector *c)
 {
     LIST_FOR(const struct x400_assoc, a, &c->associations, in_connector) {
@@ -195,7 +202,7 @@ bool x400_failure_is_new(const struct x400_connector *c, enum x400_cause cause)
 {
     if (c->distress.is_extra && c->failure)
         return false;
-    if (!c->profile.is_air_gateway || cause != X400_CAUSE_BUSY)
+    if (!c->profile.may_stay_busy || cause != X400_CAUSE_BUSY)
         return true;
     return !c->failure || x400_now(c->x) >= c->busy_told_until;
 }
@@ -229,7 +236,8 @@ void x400_connector_failed(struct x400_connector *c, const struct x400_assoc *a,
         failure = x400_failure_unanswered(failure);
     failure.is_tls_mismatch = a && link_has_tls_mismatch(&a->tcp_link);
     snprintf(c->last_error, sizeof(c->last_error), "%s: %s", peer, text ? text : "-");
-    c->host_at++;
+    if (a)
+        x400_prefer_next_address(c, a);
     c->host_tried++;
     if (c->host_tried < count) { /* try the other addresses first */
         connector_kick(&c->base);

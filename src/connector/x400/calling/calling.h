@@ -43,6 +43,27 @@ void x400_connector_failed(struct x400_connector *c, const struct x400_assoc *a,
  * this counts as a failed connection for the alerts. */
 void x400_link_has_died(const struct x400_assoc *a);
 
+/* Makes the next connection go to another of the peer's addresses than this association's. */
+void x400_prefer_next_address(struct x400_connector *c, const struct x400_assoc *a);
+
+/* ---- probation.c ----------------------------------------------------------------------------- */
+
+bool x400_is_on_probation(const struct x400_connector *c);
+/* Informs routing that the peer accepts connections. The link then counts as working, unless it is
+ * on probation. */
+void x400_link_is_reachable(struct x400_connector *c);
+/* Informs routing if a probation has begun or ended. */
+void x400_follow_probation(struct x400_connector *c);
+/* Counts an association that was lost during an outbound transfer without progress. */
+void x400_count_lost_association(const struct x400_assoc *a, const char *why);
+/* Handles the abort of a bound association that was not sending. is_orderly means that one of the
+ * two MTAs ended it on purpose. */
+void x400_idle_association_lost(const struct x400_assoc *a, bool is_orderly, const char *why);
+/* Returns true if an association that lasts for PROBATION_MS would end a probation. */
+bool x400_needs_idle_test(const struct x400_connector *c);
+/* Ends the probation if this association has passed that test. */
+void x400_association_has_lasted(const struct x400_assoc *a);
+
 /* ---- backoff.c ------------------------------------------------------------------------------- */
 
 /* The time between the failed attempts that count towards max-open-retries. It is longer if the

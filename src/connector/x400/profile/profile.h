@@ -51,9 +51,10 @@ struct x400_profile {
     bool enabled, two_way;
     bool reroutes_deferred, keeps_order;
     bool defers_by_target; /* The peer is a SWIM gateway, whose targets fail independently. */
-    /* The peer is a SWIM gateway, or has reroute-deferred like an AFTN gateway. It responds even
+    /* The peer is an AFTN or SWIM gateway. It responds even
      * while it cannot relay, and confirms a message only after its other side has accepted it. */
     bool is_air_gateway;
+    bool may_stay_busy; /* The peer rejects binds as busy for as long as it cannot relay. */
     bool opens_early, retries_early; /* before the built-in intervals are over */
     bool strong;                     /* binds are signed, and have no passwords */
     unsigned checkpoint_kib, window;

@@ -102,9 +102,10 @@ struct x400_own_addresses {
 
 /* The calls that are made for a distress message, whatever the retry timers say: dispatch.c. */
 struct x400_distress {
-    int64_t due_at;     /* of the next one; 0: no such message waits */
-    int64_t not_before; /* keeps them apart, also if the message is taken and comes back */
-    bool is_extra;      /* The last call came before the retry that was planned. */
+    int64_t due_at;             /* of the next one; 0: no such message waits */
+    int64_t not_before;         /* keeps them apart, also if the message is taken and comes back */
+    bool is_extra;              /* The last call came before the retry that was planned. */
+    unsigned addresses_skipped; /* unresponsive addresses given up early for the present message */
     /* For stuck_distress.c: */
     int64_t timed_item;
     int64_t timed_since, wait_ms;
@@ -184,10 +185,12 @@ struct x400_assoc {
     bool refused_here;      /* refused by us, and the reason is in the log */
     bool done_with;         /* Its abort is no fault: we are an idle responder, or were renamed. */
     bool connection_failed; /* TCP timed out; neither side ended it */
-    const char *abort_why;  /* why we abort it, for the log; NULL: we do not */
+    bool is_skipped; /* We abort it so that its distress message tries the peer's next address. */
+    const char *abort_why; /* why we abort it, for the log; NULL: we do not */
     enum x400_state state;
     struct io_addr peer;
     struct x400_source source; /* initiator */
+    unsigned host_at;          /* initiator: the connector's host_at when it connected */
     char peer_text[IO_ADDR_TEXT], local_text[IO_ADDR_TEXT];
     enum stack_mode mode;
     bool two_way;

@@ -38,6 +38,14 @@ static bool is_long(const struct x400_assoc *a)
 
 /* ---- the choice ------------------------------------------------------------------------------ */
 
+/* A message that was moved behind the others must not hold them up again whenever it is retried. */
+static bool has_lost_its_place(const struct x400_assoc *a)
+{
+    const bool has_stalled = a->out_long_at == INT64_MAX;
+
+    return has_stalled && mta_out_item(a->out)->breaks && !a->connector->profile.is_air_gateway;
+}
+
 static bool could_overtake_a_transfer(const struct x400_connector *c, const struct mta_item *item)
 {
     LIST_FOR(const struct x400_assoc, a, &c->associations, in_connector) {
@@ -46,6 +54,8 @@ static bool could_overtake_a_transfer(const struct x400_connector *c, const stru
         if (!sent)
             continue;
         if (item->is_distress && !sent->is_distress)
+            continue;
+        if (has_lost_its_place(a) && !item->breaks)
             continue;
         if (sent->rank <= item->rank)
             return true;

@@ -16,6 +16,8 @@ enum {
     AGAIN_TRIES = 10, /* after lost associations, with a delay that quadruples each time */
     QUIET_MS = 500,   /* An association that has been idle for this long may have died unnoticed. */
     LINK_TEST_MS = 2 * MINUTE_MS, /* longer than it takes to detect a dead peer */
+    STALLED_MS = 30 * SECOND_MS,  /* shorter than it takes to detect a dead peer */
+    FULL_PACKET = 1024,           /* A shorter APDU fits into one packet on any usual path. */
 };
 
 /* ---- sending --------------------------------------------------------------------------------- */
@@ -253,6 +255,8 @@ void x400_send_done(struct x400_assoc *a)
     a->sent++;
     a->connector->base.sent++;
     x400_connector_got_through(a->connector);
+    if (a->connector->base.queue->open_retry) /* The transfer has ended a probation. */
+        connector_kick(&a->connector->base);
     a->connector->hinted = false;
     x400_send_next(a);
 }
@@ -296,6 +300,14 @@ static int64_t again_after(const struct x400_connector *c, const struct mta_item
     return delay < longest ? delay : longest;
 }
 
+/* A path with a wrong MTU lets binds and short messages pass, and silently drops full packets. */
+static bool may_be_too_long_for_path(const struct x400_assoc *a)
+{
+    const bool has_stalled = x400_now(a->x) - a->tcp_link.heard_at >= STALLED_MS;
+
+    return has_stalled && mta_out_len(a->out) >= FULL_PACKET && x400_is_on_probation(a->connector);
+}
+
 /* After so many failures the item itself is probably at fault, and must not block its queue. A
  * long one is allowed more, because it meets more breaks by chance. An AFTN gateway gets on with a
  * text part by part although each transfer breaks or times out, and P1 does not show that. */
@@ -305,6 +317,10 @@ bool x400_send_keeps_place(const struct x400_assoc *a)
     const struct mta_item *item = mta_out_item(a->out);
     const uint64_t extras = item->content_len / OCTETS_PER_EXTRA;
 
+    if (a->is_skipped)
+        return true;
+    if (item->breaks || may_be_too_long_for_path(a))
+        return false;
     if (item->is_distress && item->retries_in_place >= DISTRESS_RETRIES_IN_PLACE)
         return false;
     return a->connector->profile.keeps_order &&
@@ -345,6 +361,8 @@ void x400_send_lost(struct x400_assoc *a, enum x400_loss loss, const char *text)
 
     failed.not_kept = is_deferred_by_gateway || x400_send_cannot_have_arrived(a);
     failed.broke = loss != X400_PUT_OFF;
+    if (failed.broke)
+        x400_count_lost_association(a, text);
     failed.keeps_place = x400_send_keeps_place(a);
     if (loss == X400_PUT_OFF && c->profile.defers_by_target)
         x400_schedule_swim_retry(a, &failed);

@@ -24,7 +24,7 @@ enum {
  * or abort is therefore ignored. */
 static bool keeps_failing(const struct subject *s, const struct mta_flow *f)
 {
-    if (f->failed_transfers >= FLOW_FAILURES)
+    if (f->failed_transfers >= FLOW_FAILURES || probation_applies(&f->probation))
         return true;
     if (f->stage == MTA_STAGE_GREETING)
         return !mta_flow_may_be_scanned(f);
@@ -99,6 +99,16 @@ static bool is_air_traffic_link_down(const struct subject *s)
            policy_is_air_traffic(s->c, s->queue);
 }
 
+/* The rules about queued mail apply only after more failures than a probation needs. */
+static void describe_probation(const struct subject *s, struct finding *f)
+{
+    f->is_explained = f->is_explained && s->queue->census.failing;
+    f->needs_operator = true;
+    f->text = TEXT("Connections are accepted, but keep failing: %s. Mail takes a backup route if "
+                   "one works. Check any tunnel or firewall on the path, and the path's MTU",
+                   f->text);
+}
+
 /* While mail is queued, other rules are more specific. This rule continues the alert after the mail
  * has expired or been rerouted. Gateways have their own rules. */
 bool cannot_send(const struct subject *s, struct finding *f)
@@ -119,6 +129,8 @@ bool cannot_send(const struct subject *s, struct finding *f)
     describe_retries(s, f);
     f->needs_operator |= out->stage == MTA_STAGE_TRANSFER;
     f->text = with_fix(s, out->flow.why);
+    if (probation_applies(&out->probation) && f->text)
+        describe_probation(s, f);
     return true;
 }
 

@@ -57,6 +57,7 @@ static void adopt_notes(void *ctx, int result)
             *f = (struct mta_flow){.flow = flow_from_json(json_object_get(note, "flow")),
                                    .stage = (enum mta_stage)x4_json_int(note, "stage"),
                                    .failed_transfers = x4_json_int(note, "transfers"),
+                                   .probation.failures = (unsigned)x4_json_int(note, "lost"),
                                    .changed_ms = x4_json_int(note, "changed-ms"),
                                    .saved_ms = x4_json_int(note, "changed-ms")};
             snprintf(f->caller, sizeof(f->caller), "%s", x4_json_text_or(note, "caller", ""));
@@ -126,10 +127,10 @@ static void save_if_due(void *ctx, const char *dn, enum mta_way way, struct mta_
         return;
     }
     mta_note_put(w->txn, SLICE_LIT(TOPIC), whole_key, INT64_MAX,
-                 json_pack("{s:s, s:o, s:i, s:s, s:I, s:I}", "object", dn, "flow",
+                 json_pack("{s:s, s:o, s:i, s:s, s:I, s:I, s:i}", "object", dn, "flow",
                            flow_json(&f->flow), "stage", (int)f->stage, "caller", f->caller,
                            "changed-ms", (json_int_t)f->changed_ms, "transfers",
-                           (json_int_t)f->failed_transfers));
+                           (json_int_t)f->failed_transfers, "lost", (int)f->probation.failures));
     /* The queue may move before the other nodes would next read the notes. */
     if (way == MTA_WAY_SOURCE)
         store_notify(w->txn, STORE_NOTIFY_NOTE, 0, FLOW_NOTIFICATION);
@@ -212,10 +213,13 @@ static void retry_if_due(const struct control *c, const struct mta_queue *queue)
 }
 
 /* Returns true if all failed transfers were of one message, and the queue is now empty. The message
- * itself was then the likely cause, so the failures can be cleared. */
+ * itself was then the likely cause, so the failures can be cleared. On probation, the message
+ * may only have been diverted. */
 static bool is_failed_message_gone(const struct mta_queue *queue)
 {
     if (queue->count || !queue->failed_transfers.object_id)
+        return false;
+    if (probation_applies(&queue->flows[MTA_WAY_OUT].probation))
         return false;
     return mta_is_home(queue) && queue->flows[MTA_WAY_OUT].stage == MTA_STAGE_TRANSFER;
 }
@@ -230,6 +234,9 @@ static void tick(void *ctx)
         flow_watch_read(w);
     for (struct mta_queue *q = NULL; (q = mta_next_queue(c->p.mta, q)) != NULL;) {
         retry_if_due(c, q);
+        /* An acknowledgement on any node ends a probation. */
+        if (q->on_probation && !q->flows[MTA_WAY_OUT].flow.failures)
+            mta_kick(q);
         if (is_failed_message_gone(q))
             mta_flow_clear_failures(c->p.mta, &q->flows[MTA_WAY_OUT]);
     }

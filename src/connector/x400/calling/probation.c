@@ -1,0 +1,114 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Applies the rule of base/probation.h to a connector. The failures are counted in the connector's
+ * outbound flow, so a probation survives a restart or a move to another node, and ends when an
+ * operator acknowledges the alert. Gateways are exempt, because a gateway judges its own link. */
+#include "connector/x400/calling/calling.h"
+
+#include "mta/requeue/diversion.h"
+
+static struct mta_flow *outbound_flow(const struct x400_connector *c)
+{
+    return &c->base.queue->flows[MTA_WAY_OUT];
+}
+
+bool x400_is_on_probation(const struct x400_connector *c)
+{
+    return probation_applies(&outbound_flow(c)->probation);
+}
+
+void x400_link_is_reachable(struct x400_connector *c)
+{
+    struct mta_queue *queue = c->base.queue;
+
+    if (x400_is_on_probation(c)) {
+        mta_queue_begin_probation(c->x->mta, queue, c->profile.max_open_retries,
+                                  "connections are accepted, but keep failing");
+        return;
+    }
+    mta_queue_end_open_retry(queue);
+    if (queue->wanted)
+        mta_diversion_look_for_routes(c->x->mta);
+}
+
+void x400_follow_probation(struct x400_connector *c)
+{
+    const enum mta_link_state state = mta_queue_link_state(c->base.queue);
+    const bool has_begun = state == MTA_LINK_WORKING && x400_is_on_probation(c);
+    const bool has_ended = state == MTA_LINK_ON_PROBATION && !x400_is_on_probation(c);
+    /* A connector is assumed to be down after a pause, which an association may have outlasted. */
+    const bool is_connected_again = state == MTA_LINK_DOWN && x400_has_open(c);
+
+    if (has_begun || has_ended || is_connected_again)
+        x400_link_is_reachable(c);
+}
+
+/* ---- failures -------------------------------------------------------------------------------- */
+
+void x400_count_lost_association(const struct x400_assoc *a, const char *why)
+{
+    struct x400_connector *c = a->connector;
+    const bool was_on_probation = x400_is_on_probation(c);
+
+    if (c->base.removed || c->profile.peer.is_gateway || x400_must_end(a))
+        return;
+    if (!probation_count_failure(&outbound_flow(c)->probation, a->bound_at, x400_now(c->x)))
+        return;
+    if (!x400_is_on_probation(c))
+        return;
+    x400_prefer_next_address(c, a);
+    if (!was_on_probation)
+        LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_CONNECTOR_ON_PROBATION,
+                  EV_STR("connector", c->base.dn), EV_STR("detail", why));
+}
+
+/* Many peers and firewalls end an idle association without a release. That shows a fault only if we
+ * have just opened the association, and it has carried nothing. */
+void x400_idle_association_lost(const struct x400_assoc *a, bool is_orderly, const char *why)
+{
+    struct x400_connector *c = a->connector;
+    const bool is_new = x400_now(c->x) - a->bound_at < PROBATION_MS;
+    const bool is_unused = !a->sent && !a->received && !a->is_receiving && !x400_is_collecting(a);
+
+    if (!a->initiator || c->base.removed)
+        return;
+    if (a->state == X400_OPEN && is_new && is_unused && !is_orderly)
+        x400_count_lost_association(a, why);
+    if (!x400_is_on_probation(c))
+        return;
+    mta_flow_failed(c->x->mta, outbound_flow(c), MTA_STAGE_TRANSFER, why);
+    x400_connector_broke(c);
+}
+
+/* ---- staying connected ----------------------------------------------------------------------- */
+
+static bool has_mail(const struct mta_queue *queue)
+{
+    return queue->count > queue->held_count;
+}
+
+/* If the transfers of several messages have failed, the queued messages are a better test than an
+ * idle association. A single message may itself be at fault, and must not keep the link unused. */
+bool x400_needs_idle_test(const struct x400_connector *c)
+{
+    const struct mta_queue *queue = c->base.queue;
+
+    if (!x400_is_on_probation(c) || !mta_is_home(queue) || !list_empty(&queue->taken))
+        return false;
+    return !has_mail(queue) || queue->failed_transfers.object_id;
+}
+
+void x400_association_has_lasted(const struct x400_assoc *a)
+{
+    struct x400_connector *c = a->connector;
+
+    if (!a->initiator && !a->two_way)
+        return;
+    if (!x400_needs_idle_test(c) || x400_now(c->x) - a->bound_at < PROBATION_MS)
+        return;
+    /* While the failed message is queued, its alert remains. */
+    if (has_mail(c->base.queue))
+        mta_flow_end_probation(c->x->mta, outbound_flow(c));
+    else
+        mta_flow_succeeded(c->x->mta, outbound_flow(c), MTA_STAGE_TRANSFER);
+    connector_kick(&c->base);
+}
