@@ -210,14 +210,16 @@ static json_t *reasons_of(struct import *im, json_t *by_row)
 
 static json_t *report_of(struct import *im)
 {
+    const json_int_t relinked = (json_int_t)json_object_size(im->new_keys);
     json_t *sentences = json_array();
 
     JSON_FOR_MEMBER(beginning, things, im->not_taken)
         append_sentences(im, sentences, beginning, things);
-    return json_pack("{s:s, s:I, s:o, s:o, s:o*, s:o*}", "site", im->naming.site->dn, "rows",
+    return json_pack("{s:s, s:I, s:o, s:o, s:o*, s:o*, s:o*}", "site", im->naming.site->dn, "rows",
                      (json_int_t)im->count, "not-taken", sentences, "remarks", remarks_of(im),
                      "left-out", reasons_of(im, im->left_out), "withheld",
-                     reasons_of(im, im->withheld));
+                     reasons_of(im, im->withheld), "relinked",
+                     relinked ? json_integer(relinked) : NULL);
 }
 
 static struct slice take_word(struct slice *text)
@@ -434,13 +436,22 @@ static bool run_step(struct import *im, void (*step)(struct import *im, struct r
 
 static void make_objects_of_source(struct import *im)
 {
+    /* Single entries are withheld only after an import that has found no new keys. */
+    const bool are_keys_settled = im->withheld || json_object_size(im->new_keys);
+
     run_step(im, read_values);
+    if (!are_keys_settled && source_find_new_keys(im)) {
+        json_object_clear(im->left_out);
+        im->must_repeat = true;
+        return;
+    }
     source_retire(im);
     im->must_repeat |= run_step(im, source_claim_addresses);
     im->must_repeat |= run_step(im, generate_missing_addresses);
     im->must_repeat |= run_step(im, put_stated_aliases);
     im->must_repeat |= run_step(im, put_fallback_aliases);
     im->must_repeat |= run_step(im, put_parties);
+    source_store_new_keys(im);
 }
 
 static int apply_objects(struct import *im, struct sheet_import *import)
@@ -496,9 +507,9 @@ static void import_free(struct import *im)
 }
 
 /* Runs the import once. Returns X4_EAGAIN if more rows were added to `left_out`, in which case a
- * retry without those rows may succeed. */
+ * retry without those rows may succeed, or if `new_keys` was filled. */
 static int attempt(const struct directory *from, struct sheet_import *import, json_t *left_out,
-                   struct conf_errors *errors)
+                   json_t *new_keys, struct conf_errors *errors)
 {
     struct import im = {.from = from,
                         .by_name = json_object(),
@@ -513,6 +524,7 @@ static int attempt(const struct directory *from, struct sheet_import *import, js
                         .copies = json_object(),
                         .mapped = json_object(),
                         .left_out = left_out,
+                        .new_keys = new_keys,
                         .withheld = import->withheld,
                         .by_login = json_object(),
                         .names_all = import->names_all,
@@ -551,14 +563,16 @@ int sheet_import(const struct directory *from, struct sheet_import *import,
                  struct conf_errors *errors)
 {
     json_t *left_out = json_object();
-    int error = attempt(from, import, left_out, errors);
+    json_t *new_keys = json_object();
+    int error = attempt(from, import, left_out, new_keys, errors);
 
     for (int n = 1; error == X4_EAGAIN && n < ATTEMPTS; n++) {
         json_decref(import->report);
         conf_errors_free(errors);
-        error = attempt(from, import, left_out, errors);
+        error = attempt(from, import, left_out, new_keys, errors);
     }
     json_decref(left_out);
+    json_decref(new_keys);
     return error == X4_EAGAIN ? X4_ECONFIG : error;
 }
 

@@ -11,6 +11,11 @@
 #include "conf/sheet/columns.h"
 #include "conf/sheet/sheet.h"
 
+/* The classes of object that a sync manages. */
+enum {
+    SOURCE_CLASSES = 1u << CONF_MAILBOX | 1u << CONF_LIST | 1u << CONF_ALIAS | 1u << CONF_ACCOUNT
+};
+
 enum row_action {
     ROW_PUT,      /* creates or modifies the recipient */
     ROW_DELETE,   /* removes the recipient */
@@ -65,6 +70,7 @@ struct import {
     json_t *mapped;     /* {key of an O/R address: DN of the alias that maps it to the Internet} */
     json_t *left_out;   /* skipped rows, kept across retries: {class and source: reason} */
     json_t *withheld;   /* entries to leave unchanged: {withheld_label(): reason}; may be NULL */
+    json_t *new_keys;   /* kept across retries: {old value of "source": new value} */
     json_t *by_login;   /* set of the rows whose address is derived from their login name */
     unsigned keyless;   /* bitmask of the classes that have a row without a unique key */
     bool must_repeat;   /* A row was skipped after other rows may have referred to it. */
@@ -111,6 +117,9 @@ bool source_party_may_be_keyless(struct import *im, const struct conf_object *ho
 bool source_owns(const struct import *im, const struct conf_object *o);
 /* Returns true if the object, which may be NULL, still exists after the import. */
 bool source_keeps(const struct import *im, const struct conf_object *o);
+/* Returns true if no row has the key of a synced object that no earlier sync has disabled. */
+bool source_key_has_vanished(struct import *im, const struct conf_object *o);
+bool source_has_local_settings(const struct conf_object *o);
 /* Returns the O/R address of the row's existing aliases, or NULL. */
 const char *source_alias_address(struct import *im, const struct row *row);
 /* Removes an account's "logins" attribute if every login matches the account name. */
@@ -121,6 +130,11 @@ json_t *source_party(struct import *im, const char *key, bool may_be_list);
 void source_skip_row(struct import *im, struct row *row, const char *why);
 /* During a sync, if there are errors, skips the row, clears the errors and returns true. */
 bool source_skip_row_on_error(struct import *im, struct row *row);
+
+/* new_keys.c: fills im->new_keys and returns true if the source was reloaded with new keys. */
+bool source_find_new_keys(struct import *im);
+/* Stores the new keys in the objects that no row has rewritten, and reports doubtful pairs. */
+void source_store_new_keys(struct import *im);
 
 /* source_addresses.c: assigns the O/R addresses that a row has, or generates them. */
 void source_claim_addresses(struct import *im, struct row *row);

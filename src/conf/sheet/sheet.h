@@ -38,10 +38,17 @@ int sheet_import(const struct directory *from, struct sheet_import *import,
                  struct conf_errors *errors);
 /* Appends a summary of a diff, such as "200 mailboxes and 1 list added; 2 lists changed". */
 void sheet_summary(const struct conf_diff *diff, struct buf *out);
-/* Detects a diff that removes or disables more than ten objects of a class and more than 10% of
- * that class. If so, returns one affected object and sets *lost and *all. Otherwise returns
- * NULL. */
-const struct conf_object *sheet_mass_loss(const struct conf_diff *diff, size_t *lost, size_t *all);
+
+struct sheet_loss {
+    size_t lost, all;
+    const char *effect;               /* text that follows "12 of 40" */
+    const struct conf_object *object; /* the first affected object */
+    const char *example;              /* its lost address, or its name */
+};
+/* Detects a diff after which more than ten addresses of one kind, and more than 10% of that kind,
+ * stop working. The same limits apply to lost accounts, mailboxes and contacts. `lost` is 0 if no
+ * limit is exceeded. The result points into the diff. */
+struct sheet_loss sheet_mass_loss(const struct conf_diff *diff);
 /* Adds the entry that causes one item of a sync's difference to the JSON object `withheld`, with
  * the reason for the report. Returns false if the entry was withheld already. */
 bool sheet_withhold(json_t *withheld, const struct conf_diff_item *item, const char *why);

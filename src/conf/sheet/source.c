@@ -5,7 +5,8 @@
  * Synced objects have the attribute source, "NAME:KEY", and no other objects are modified. Rows are
  * matched by key, so a new entry with the same name inherits nothing. An object without a row is
  * removed, or only disabled if it is a mailbox or has local settings. An invalid or withheld row is
- * skipped, and its objects are left unchanged. */
+ * skipped, and its objects are left unchanged. new_keys.c handles a source whose keys have changed.
+ */
 #include "conf/sheet/import.h"
 
 #include "base/json.h"
@@ -16,8 +17,6 @@
 #include "conf/schema/values.h"
 
 #include <stdlib.h>
-
-enum { CLASSES = 1u << CONF_MAILBOX | 1u << CONF_LIST | 1u << CONF_ALIAS | 1u << CONF_ACCOUNT };
 
 /* ---- keys ------------------------------------------------------------------------------------ */
 
@@ -32,7 +31,8 @@ static const char *label(struct import *im, enum conf_class_id id, struct slice 
  * source. */
 static struct slice key_of(const struct import *im, const struct conf_object *o)
 {
-    struct slice rest = slice_str(o ? x4_json_text(o->json, "source") : NULL);
+    const char *stored = o ? x4_json_text(o->json, "source") : NULL;
+    struct slice rest = slice_str(x4_json_text_or(im->new_keys, stored, stored));
 
     if (!slice_eq(slice_take_until(&rest, ':'), slice_str(im->source)))
         return SLICE_NONE;
@@ -96,7 +96,7 @@ void source_begin(struct import *im)
     if (!*im->source || strpbrk(im->source, ": ") || !slice_is_visible(slice_str(im->source)))
         conf_error_at(im->errors, 0, 0, "source: must be a single ASCII word without a colon");
     for (const struct conf_object *o = NULL;
-         !im->errors->count && (o = directory_next_of(im->from, CLASSES, o));) {
+         !im->errors->count && (o = directory_next_of(im->from, SOURCE_CLASSES, o));) {
         if (!key_of(im, o).len)
             continue;
         import_set(im, im->copies, label(im, o->class_->id, key_of(im, o)), json_string(o->dn));
@@ -233,7 +233,7 @@ void source_identify(struct import *im, struct row *row)
     row->name = row_text(im, row, SHEET_NAME);
     row->class_ = conf_class_find(class_name ? class_name : "mailbox");
     id = row->class_ ? row->class_->id : CONF_NODE;
-    if (!(CLASSES & 1u << id)) {
+    if (!(SOURCE_CLASSES & 1u << id)) {
         import_refuse(im, row, NULL, "the class must be mailbox, alias, list or account");
         return;
     }
@@ -349,9 +349,16 @@ static bool is_marked_gone(const struct conf_object *o)
     return strstr(conf_str(o, "source"), SHEET_GONE) != NULL;
 }
 
+bool source_key_has_vanished(struct import *im, const struct conf_object *o)
+{
+    if (!source_owns(im, o) || is_marked_gone(o))
+        return false;
+    return !row_at(im, CONF_ALIAS, key_of(im, o)) && !row_at(im, CONF_ACCOUNT, key_of(im, o));
+}
+
 /* Objects with local settings are never removed. If the entry reappeared in the source, the
  * recreated object would have lost its restrictions or its two-factor secret. */
-static bool has_local_settings(const struct conf_object *o)
+bool source_has_local_settings(const struct conf_object *o)
 {
     static const char copied[] = "source|display-name|addresses|members|owner|role|ldap-dn|logins|"
                                  "internet-address|or-address|direction";
@@ -420,7 +427,7 @@ static void retire(struct import *im, const struct conf_object *o)
                               "These lists are no longer in the source, but are kept because other "
                               "objects refer to them",
                               conf_dn_leaf(o->dn));
-    else if (o->class_->id != CONF_MAILBOX && !has_local_settings(o))
+    else if (o->class_->id != CONF_MAILBOX && !source_has_local_settings(o))
         import_set(im, im->objects, o->dn, json_null());
     else if (conf_bool(o, "enabled"))
         disable(im, o);
@@ -435,7 +442,7 @@ static void retire_alias(struct import *im, const struct conf_object *o)
 {
     if (source_keeps(im, conf_recipient_at(im->from, conf_str(o, "or-address"))))
         return;
-    if (has_local_settings(o))
+    if (source_has_local_settings(o))
         import_report_ignored(im,
                               "These aliases are no longer in the source, but are kept to preserve "
                               "their local settings",
@@ -477,7 +484,7 @@ void source_retire(struct import *im)
 
     if (im->keyless && !json_object_size(im->by_key))
         conf_error_at(im->errors, 0, 0, "no entry has a valid key (a single ASCII word)");
-    while ((o = directory_next_of(im->from, CLASSES & ~(1u << CONF_ALIAS), o))) {
+    while ((o = directory_next_of(im->from, SOURCE_CLASSES & ~(1u << CONF_ALIAS), o))) {
         if (is_gone(im, o))
             retire(im, o);
         else if (may_have_keyless_row(im, o) && !is_marked_gone(o))

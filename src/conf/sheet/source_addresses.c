@@ -61,7 +61,17 @@ void source_refuse_taken(struct import *im, const struct row *row, const char *a
     const json_t *planned = json_object_get(im->objects, holder->dn);
     const bool is_disabled =
         json_is_false(json_object_get(planned ? planned : holder->json, "enabled"));
+    const bool may_be_recreated = !row->old && holder->class_ == row->class_ &&
+                                  source_owns(im, holder) && !source_row_of(im, holder);
 
+    if (is_disabled && may_be_recreated) {
+        import_refuse(im, row, NULL,
+                      "%s already belongs to %s, which is disabled. To keep it for this entry, run "
+                      "x400ctl set \"%s\" source=%s enabled= (for a different person, free the "
+                      "address with x400ctl leave)",
+                      address, conf_dn_leaf(holder->dn), conf_dn_leaf(holder->dn), row->source);
+        return;
+    }
     import_refuse(im, row, NULL, "%s already belongs to %s%s", address, conf_dn_leaf(holder->dn),
                   is_disabled ? ", which is disabled; run x400ctl leave to free the address" : "");
 }

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Relates the changes of a sync to the directory entries that cause them, so that an entry can be
- * withheld as a whole: a mailbox together with its aliases, for example. It also detects the loss
- * of many objects at once, for which the whole sync is withheld. */
+ * withheld as a whole: a mailbox together with its aliases, for example. */
 #include "conf/sheet/import.h"
 
 #include "base/json.h"
@@ -71,30 +70,4 @@ json_t *sheet_changed_entries(const struct conf_diff *diff)
     }
     json_decref(seen);
     return entries;
-}
-
-const struct conf_object *sheet_mass_loss(const struct conf_diff *diff, size_t *lost, size_t *all)
-{
-    enum { FEW = 10, SHARE = 10 };
-    const struct conf_object *example[CONF_CLASS_COUNT] = {NULL};
-    size_t counts[CONF_CLASS_COUNT] = {0};
-
-    for (const struct conf_diff_item *i = diff->items; i != diff->items + diff->count; i++) {
-        if (!is_loss(i))
-            continue;
-        counts[i->class_->id]++;
-        if (counts[i->class_->id] > FEW)
-            example[i->class_->id] = i->before;
-    }
-    for (enum conf_class_id id = 0; id < CONF_CLASS_COUNT; id++) {
-        *lost = counts[id];
-        *all = 0;
-        if (!example[id])
-            continue;
-        for (const struct conf_object *o = NULL; (o = directory_next(diff->before, id, o));)
-            ++*all;
-        if (*lost * SHARE > *all)
-            return example[id];
-    }
-    return NULL;
 }

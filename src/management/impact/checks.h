@@ -10,6 +10,7 @@
 /* The kinds of warning in display order, with the most serious first. */
 enum impact_kind {
     IMPACT_MANY_GO,
+    IMPACT_RELINKED,
     IMPACT_ADDRESSES_CLAIMED,
     IMPACT_ROUTE_LOST,
     IMPACT_ROUTE_MOVED,

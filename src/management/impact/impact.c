@@ -43,7 +43,8 @@ static const struct {
                             impact_check_archive},
     [IMPACT_MAILBOX_CUT] = {"mailbox-cut", "mailboxes have their retention reduced", OF(MAILBOX),
                             impact_check_retention},
-    [IMPACT_MANY_GO] = {"many-go", "object classes have many objects removed or disabled"},
+    [IMPACT_MANY_GO] = {"many-go", "kinds of address are lost in large numbers"},
+    [IMPACT_RELINKED] = {"relinked", "directories have new identifiers"},
     [IMPACT_COPY_CHANGED] = {"copy-changed", "changes will be undone by the next sync"},
     [IMPACT_ERASED_RETURNS] = {"erased-returns", "erased people are recreated"},
     [IMPACT_UNDONE] = {"later-change-undone", "later changes are undone by the file"},
@@ -295,18 +296,37 @@ static void check_removed_synced_object(struct impact *h, const struct conf_obje
                       (int)strcspn(source, ":"), source);
 }
 
+static void check_mass_loss(struct impact *h, const struct conf_diff *diff)
+{
+    const struct sheet_loss loss = sheet_mass_loss(diff);
+
+    if (loss.lost)
+        impact_report(h, IMPACT_MANY_GO, loss.object, "%zu of %zu %s, beginning with %s", loss.lost,
+                      loss.all, loss.effect, loss.example);
+}
+
+static void check_relinked(struct impact *h, const struct admin_change *change)
+{
+    const long long count = x4_json_int(change->sheet, "relinked");
+    const struct conf_object *site =
+        directory_find(h->after->directory, x4_json_text(change->sheet, "site"));
+
+    if (count)
+        impact_report(h, IMPACT_RELINKED, site,
+                      "%lld entries have new identifiers, as after a reload of the directory. "
+                      "Confirming the sync links them to their existing mailboxes, lists and "
+                      "accounts, which keep their mail and settings",
+                      count);
+}
+
 static void check_imports(struct impact *h, const struct admin_change *change)
 {
-    size_t lost = 0;
-    size_t all = 0;
-    const struct conf_object *example =
-        change->sheet ? sheet_mass_loss(change->diff, &lost, &all) : NULL;
     const bool is_sync = json_object_get(change->sheet, "left-out") != NULL;
 
-    if (example)
-        impact_report(h, IMPACT_MANY_GO, example,
-                      "this change removes or disables %zu of %zu objects of this class", lost,
-                      all);
+    if (change->sheet)
+        check_mass_loss(h, change->diff);
+    if (is_sync)
+        check_relinked(h, change);
     if (is_sync || h->renamed)
         return;
     for (size_t i = 0; i < change->diff->count; i++) {

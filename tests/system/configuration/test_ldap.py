@@ -229,10 +229,10 @@ def test_a_directory_that_is_down_empty_or_half_read_changes_nothing(world, slap
     assert 'did you mean filter' in site.run_with({'filter': 'fitler'})[2]
     slapd.delete(*(f'uid=u{n}' for n in range(52)))
     status, shown, said = site.run_with({})
-    assert status == REFUSED and 'removes or disables 52 of 512' in shown + said
+    assert status == REFUSED and '52 of 512 primary O/R addresses of mailboxes' in shown + said
     assert mta.ctl('export') == before and not called
     mta.restart()
-    wait_for(lambda: 'overdue: too many objects would be removed' in site.attention(), 'the alarm')
+    wait_for(lambda: 'overdue: too many addresses' in site.attention(), 'the alarm')
     assert site.sync('--force')['summary'] == '52 mailboxes changed'
     assert mta.ctl('sync', '--forget', site.file) == Api(mta).get('/v1/sources') == {}
     sheet = 'name,mode\n' + ''.join(f'u{n},delete\n' for n in range(52))

@@ -52,7 +52,7 @@ struct proposal {
     bool is_sheet;                        /* the body is a spreadsheet */
     const char *site, *encoding, *source; /* for that */
     bool is_unattended;                   /* a sync whose warnings nobody has confirmed */
-    bool has_mass_loss;                   /* of such a sync, which is then withheld as a whole */
+    bool is_sweeping;                     /* Such a sync is withheld as a whole. */
     json_t *withheld;                     /* see struct sheet_import */
     struct admin_change change;
     struct conf_errors errors;
@@ -112,6 +112,11 @@ static void point_to_import(struct proposal *p)
                   "on the People page");
 }
 
+static bool is_sweeping(const struct admin_change *sync)
+{
+    return x4_json_int(sync->sheet, "relinked") || sheet_mass_loss(sync->diff).lost;
+}
+
 static int make_directory(struct proposal *p)
 {
     struct admin_change *change = &p->change;
@@ -143,9 +148,8 @@ static void work_out_change(void *ctx)
     if (p->request->body.len > LARGE_BODY)
         heap_trim(); /* The transaction cannot use the small gaps that reading has left. */
     p->change.diff = conf_diff_new(p->change.before, p->change.after);
-    p->has_mass_loss = p->is_unattended && p->change.diff && p->change.diff->count &&
-                       sheet_mass_loss(p->change.diff, &(size_t){0}, &(size_t){0});
-    if (p->has_mass_loss && !p->change.dry_run)
+    p->is_sweeping = p->is_unattended && p->change.diff && is_sweeping(&p->change);
+    if (p->is_sweeping && !p->change.dry_run)
         p->change.dry_run = p->change.is_withheld = true;
     if (!p->change.diff || (p->change.sheet && !add_summary(&p->change)))
         p->result = X4_ENOMEM;
@@ -177,7 +181,7 @@ static void work_out_sheet(void *ctx)
     struct proposal *p = ctx;
 
     work_out_change(p);
-    if (p->result != X4_OK || !p->is_unattended || p->has_mass_loss || p->change.if_no_impact)
+    if (p->result != X4_OK || !p->is_unattended || p->is_sweeping || p->change.if_no_impact)
         return;
     p->withheld = json_object();
     if (!withhold_until_harmless(

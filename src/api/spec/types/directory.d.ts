@@ -181,6 +181,8 @@ declare namespace Api {
      * confirmation.
      */
     withheld?: string[];
+    /** The number of entries with a new key that are linked to their existing objects, if any. */
+    relinked?: Integer;
   }
 
   interface SourceRun {

@@ -46,11 +46,19 @@ static bool read_directory(const struct ldap_source *source, struct ldap_session
     return !error;
 }
 
+static const char *why_withheld(const json_t *answer)
+{
+    const json_t *worst = json_array_get(json_object_get(answer, "harms"), 0);
+
+    if (x4_json_text_is(worst, "kind", "relinked"))
+        return "the entries have new identifiers; to link them to their mailboxes, use --force";
+    return "too many addresses or accounts would stop working; if this is intended, use --force";
+}
+
 /* Sends the CSV data to x400d. Returns NULL if it was applied, or the reason why not. */
 static const char *post_sheet(struct request *r, const struct conf_object *top, struct slice sheet)
 {
-    const char *const withheld =
-        "too many objects would be removed or disabled; if this is intended, use --force";
+    const char *withheld;
 
     request_add(r, "source", conf_str(top, "source"));
     request_add(r, "site", conf_str(top, "site"));
@@ -60,6 +68,7 @@ static const char *post_sheet(struct request *r, const struct conf_object *top, 
         return x4_json_text_or(r->json, "message", "x400d did not accept the directory data");
     if (!x4_json_flag(r->json, "withheld"))
         return NULL;
+    withheld = why_withheld(r->json);
     r->status = complain(EXIT_REFUSED, "nothing was changed: %s", withheld);
     return withheld;
 }
