@@ -126,6 +126,7 @@ void control_free(struct control **handle)
     json_decref(c->path_faults);
     failures_free(&c->failures);
     json_decref(c->misplaced_addresses);
+    json_decref(c->overlaps.example);
     task_free(c->recorder);
     task_free(c->alerts);
     task_free(c->reports);

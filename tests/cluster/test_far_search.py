@@ -39,6 +39,7 @@ def test_lists_of_a_hundred_rows(cold, form):
 def test_an_older_node_tracks_a_message_without_showing_its_subject(last_release, cold):
     new, old = cold.nodes[:2]
     old.program = last_release
+    cold.create_site_on(old)
     here = cold.open().place
     sent = new.send(here.user('ann'), [here.user('bob')], 'Needle')
     assert Api(new).get('/v1/track/search', filter='subject:needle')['items']

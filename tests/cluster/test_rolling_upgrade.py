@@ -21,7 +21,7 @@ PROGRAM, MODULE = X400D.relative_to(BUILD), 'src/store/postgresql/x400d-postgres
 # Each is an object and a setting from src/management/common/new_attributes.c. The last release introduced
 # RELEASED_ATTRIBUTE, and lacks NEW_ATTRIBUTE, which is None until a class gets its first new attribute.
 RELEASED_ATTRIBUTE = 'TCP', 'connect-from=public-address'
-NEW_ATTRIBUTE = None
+NEW_ATTRIBUTE = '--class', 'server', 'cluster', 'backup-routes=equally-specific'
 
 
 @pytest.fixture(params=['next schema', pytest.param('last release', marks=pytest.mark.mixed_versions)])
@@ -108,6 +108,7 @@ def added_attributes(old_node, new_node):
 def test_only_new_attributes_are_refused_until_the_last_node_is_upgraded(last_release, cold):
     lab, (first, *_, last) = cold, cold.nodes
     last.program = last_release
+    lab.create_site_on(last)
     traffic = lab.open().traffic()
     old_version = last.ask('status')['version']
 

@@ -602,6 +602,15 @@ static void make_extensions(struct making *m)
     }
 }
 
+/* Half of the worlds with alternates give them less specific address spaces. */
+static void make_backup_routes(struct making *m)
+{
+    struct sim_entry *world = &m->plan->entry[0];
+
+    *sim_arg(world, "wide") = sim_get(world, "alternates") && percent(m, 50);
+    *sim_arg(world, "fallback") = percent(m, 50);
+}
+
 void sim_generate(uint64_t seed, const struct sim_choice *choice, struct sim_plan *plan)
 {
     struct making m = {.plan = plan, .rng = sim_rng_make(seed, 2), .dense = choice->dense};
@@ -618,6 +627,7 @@ void sim_generate(uint64_t seed, const struct sim_choice *choice, struct sim_pla
     make_manners(&m, span + span / 4);
     make_extensions(&m);
     make_habits(&m);
+    make_backup_routes(&m);
     if (!m.dense) {
         sim_collect_generate(plan);
         sim_pki_generate(plan, span, sim_is_chosen(choice, "certificate"));

@@ -508,8 +508,22 @@ static void judge_passages(struct sim_world *w, const struct sim_passed *p)
                      p->times, recipients, w->nodes);
 }
 
+/* An event names only the first recipient of a copy, or the destination of a report. */
+static void judge_routes(struct sim_world *w)
+{
+    SIM_NOTES(n, w)
+    {
+        if (n->seen == SIM_SENT && n->address &&
+            !sim_site_leads(w->plan, n->node, n->peer, n->address / 100))
+            sim_violated(w, "chosen-route", 0,
+                         "N%d sends mail for %d to N%d, which is not a route for it", n->node,
+                         n->address, n->peer);
+    }
+}
+
 void sim_ledger_judge(struct sim_world *w)
 {
+    judge_routes(w);
     for (size_t i = 0; i < w->ledger.passed_count; i++)
         judge_passages(w, &w->ledger.passed[i]);
     for (size_t i = 0; i < w->ledger.count; i++)

@@ -151,11 +151,18 @@ const char *sim_pki_stack(const struct sim_plan *plan)
     return "";
 }
 
-const char *sim_pki_connector(const struct sim_plan *plan, int node, int peer)
+int sim_pki_strictness(const struct sim_plan *plan, int node, int peer)
 {
     if (!calls_with_tls(plan, node, peer))
-        return "";
-    return calls_with_tls(plan, peer, node) ? "    tls: required,\n" : "    tls: outgoing,\n";
+        return 0;
+    return calls_with_tls(plan, peer, node) ? 2 : 1;
+}
+
+const char *sim_pki_connector(const struct sim_plan *plan, int node, int peer)
+{
+    static const char *const lines[] = {"", "    tls: outgoing,\n", "    tls: required,\n"};
+
+    return lines[sim_pki_strictness(plan, node, peer)];
 }
 
 /* ---- the invariants -------------------------------------------------------------------------- */

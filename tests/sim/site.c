@@ -165,6 +165,23 @@ int sim_site_hops(const struct sim_plan *plan, int from, int to)
     return node >= 1 && node <= sim_site_nodes(plan) ? hops[node] : FAR;
 }
 
+/* A less specific alternate needs backup-routes=all-matching, and a TLS policy that is as strict as
+ * that of every main route. */
+static bool may_fall_back(const struct sim_plan *plan, int node, int neighbour, int target)
+{
+    if (!sim_get(sim_site_world(plan), "fallback"))
+        return false;
+    for (int other = 1; other <= (int)sim_site_nodes(plan); other++) {
+        const bool is_main = sim_site_link(plan, node, other) &&
+                             sim_site_hops(plan, other, target) < sim_site_hops(plan, node, target);
+
+        if (is_main &&
+            sim_pki_strictness(plan, node, other) > sim_pki_strictness(plan, node, neighbour))
+            return false;
+    }
+    return true;
+}
+
 bool sim_site_leads(const struct sim_plan *plan, int node, int neighbour, int target)
 {
     const struct sim_entry *world = sim_site_world(plan);
@@ -175,19 +192,24 @@ bool sim_site_leads(const struct sim_plan *plan, int node, int neighbour, int ta
     if (target == SIM_NOWHERE)
         return sim_get(world, "loops") != 0;
     further = sim_site_hops(plan, neighbour, target) - sim_site_hops(plan, node, target);
-    return further < 0 || (further == 0 && sim_get(world, "alternates"));
+    if (further != 0 || !sim_get(world, "alternates"))
+        return further < 0;
+    return !sim_get(world, "wide") || may_fall_back(plan, node, neighbour, target);
 }
 
-static void put_space(const struct sim_plan *plan, int target, int64_t cost, struct buf *out)
+/* A wide space matches the same addresses, but is less specific. */
+static void put_space(const struct sim_plan *plan, int target, int64_t cost, bool is_wide,
+                      struct buf *out)
 {
+    const char *country = is_wide ? "*" : "GB";
     const bool shared = sim_get(sim_site_world(plan), "shared") != 0;
 
     if (target > SIM_ROBOT_NODE && target <= SIM_ROBOT_NODE + SIM_ROBOTS)
-        buf_printf(out, "{space: 'C=GB; A= ; P=R%d', cost: %" PRId64 "}, ", target - SIM_ROBOT_NODE,
-                   cost);
+        buf_printf(out, "{space: 'C=%s; A= ; P=R%d', cost: %" PRId64 "}, ", country,
+                   target - SIM_ROBOT_NODE, cost);
     else
-        buf_printf(out, "{space: 'C=GB; A= ; P=P%s%d', cost: %" PRId64 "}, ", shared ? "; O=N" : "",
-                   target, cost);
+        buf_printf(out, "{space: 'C=%s; A= ; P=P%s%d', cost: %" PRId64 "}, ", country,
+                   shared ? "; O=N" : "", target, cost);
 }
 
 /* A neighbour gets what it is nearer to than we are; with alternates also what it is as near to, if
@@ -203,21 +225,22 @@ static void put_spaces(const struct sim_plan *plan, int node, int neighbour, str
     distances(plan, neighbour, theirs);
     for (int target = 1; target <= nodes; target++) {
         const int further = theirs[target] - own[target];
+        const bool is_wide = further == 0 && sim_get(world, "wide");
         const int64_t cost = 1 + sim_get(sim_site_link(plan, node, neighbour), "cost") +
                              theirs[target] + (further ? 0 : WORSE);
 
         if (target == node || theirs[target] >= FAR ||
             (further >= 0 && (further > 0 || !sim_get(world, "alternates"))))
             continue;
-        put_space(plan, target, cost, out);
+        put_space(plan, target, cost, is_wide, out);
         for (int robot = 1; robot <= SIM_ROBOTS; robot++) {
             if (sim_site_robot(plan, robot) && sim_get(sim_site_robot(plan, robot), "a") == target)
-                put_space(plan, SIM_ROBOT_NODE + robot, cost, out);
+                put_space(plan, SIM_ROBOT_NODE + robot, cost, is_wide, out);
         }
     }
     /* What is nowhere goes round in circles, or there is no way to it. */
     if (sim_get(world, "loops"))
-        put_space(plan, SIM_NOWHERE, 1, out);
+        put_space(plan, SIM_NOWHERE, 1, false, out);
 }
 
 /* ---- the text -------------------------------------------------------------------------------- */
@@ -351,7 +374,7 @@ static void put_robot(const struct sim_plan *plan, int node, int robot, struct b
     put_times(e, out);
     buf_printf(out, "    remote-gdi: {country: GB, admd: ' ', prmd: R%d}, address-spaces: [",
                robot);
-    put_space(plan, SIM_ROBOT_NODE + robot, 1, out);
+    put_space(plan, SIM_ROBOT_NODE + robot, 1, false, out);
     buf_text(out, "]}\n");
 }
 
@@ -375,6 +398,8 @@ char *sim_site_text(const struct sim_plan *plan, int node)
     buf_printf(&out, "base: /o=S/ou=S\nobjects:\n  /o=S: {}\n  /o=S/ou=S: {gdi: ");
     put_gdi(plan, node, &out);
     buf_printf(&out, "}\n  cn=Configuration/cn=Servers/cn=N%d: {", node);
+    if (sim_get(world, "fallback"))
+        buf_text(&out, "backup-routes: all-matching, ");
     sim_deputies_put_server(plan, node, &out);
     buf_printf(&out,
                "mta-name: N%d, minimum-free-disk: 0,\n"

@@ -15,6 +15,7 @@ enum {
 };
 
 static const char *const authentication_values[] = {"simple", "strong", NULL};
+static const char *const backup_route_values[] = {"all-matching", "equally-specific", NULL};
 static const char *const collect_values[] = {"always", "never", NULL};
 static const char *const conformance_values[] = {"1988-normal", "1988-x410", "1984", NULL};
 static const char *const schedule_values[] = {"always", "never", "remote-initiated", NULL};
@@ -179,6 +180,11 @@ static const struct conf_attribute server_attributes[] = {
       "Whether other MTAs have recipients in the same domain, organization and units as local "
       "mailboxes; true = mail for unknown addresses in that space is routed onward, false = it "
       "bounces"),
+    CHOICE("backup-routes", ENUM, backup_route_values, "\"all-matching\"", LIVE, 0,
+           "Routes that may take mail if its connector cannot; equally-specific (set for new "
+           "sites) = only routes with an equally specific address space or AFTN prefix; "
+           "all-matching = also less specific routes, such as the default route, unless their TLS "
+           "policy is weaker"),
     A("default-recipients", ASSIGNMENTS, 0, 1000, "[]", "", LIVE, 0,
       "Catch-all recipients for unknown addresses in each address space, used if the originator "
       "allows an alternate recipient; the most specific address space applies",

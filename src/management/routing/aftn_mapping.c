@@ -9,8 +9,10 @@
 #include "conf/directory/index/aftn.h"
 #include "management/common/handlers.h"
 #include "management/routing/routing.h"
-#include "mta/config/letter_routes.h"
-#include "mta/routing/routes.h"
+#include "mta/requeue/diversion.h"
+#include "mta/routing/fallback.h"
+#include "mta/routing/route_use.h"
+#include "mta/routing/stations.h"
 
 /* ---- one address ----------------------------------------------------------------------------- */
 
@@ -219,44 +221,55 @@ static json_t *edition_json(struct conf_aftn_edition e, int64_t now_ms)
         "users", (int)conf_count(e.object, "users"), "routes", (int)conf_count(e.object, "routes"));
 }
 
-/* Returns the distinct connectors of these routes, in order of increasing cost. */
-static json_t *connectors_json(const struct mta_settings *settings,
-                               const struct route_matches *routes)
+/* Appends the distinct connectors that have this role, in order of increasing cost. */
+static void add_connectors(json_t *list, const struct mta_settings *settings,
+                           const struct route_matches *routes, enum mta_route_role role)
 {
-    json_t *list = json_array();
+    const struct route_match *end = routes->items + routes->count;
+    const unsigned group = role == MTA_ROLE_FALLBACK ? end[-1].group : routes->items[0].group;
     json_t *seen = json_object();
 
     for (unsigned cost = ROUTE_COST_MIN; cost <= ROUTE_COST_MAX; cost++) {
-        for (const struct route_match *m = routes->items; m < routes->items + routes->count; m++) {
-            for (size_t i = 0; i < m->count; i++) {
-                const char *dn = settings->next_hops[m->rows[i].target].dn;
+        for (const struct route_match *m = routes->items; m < end; m++) {
+            for (size_t i = 0; m->group == group && i < m->count; i++) {
+                const struct mta_next_hop *hop = &settings->next_hops[m->rows[i].target];
 
-                if (m->rows[i].cost != cost || json_object_get(seen, dn))
+                if (m->rows[i].cost != cost || json_object_get(seen, hop->dn))
                     continue;
-                if (json_object_set(seen, dn, json_true()) == 0)
-                    json_array_append_new(list, json_string(dn));
+                if (mta_route_role(settings, routes, hop) != role)
+                    continue;
+                if (json_object_set(seen, hop->dn, json_true()) == 0)
+                    json_array_append_new(list, json_string(hop->dn));
             }
         }
     }
     json_decref(seen);
-    return list;
 }
 
-/* The routes of an AFTN address prefix include any address spaces that are equally specific. */
+/* Returns the connector that sends the mail at present, or NULL if the mail remains queued. */
+static const struct mta_queue *queue_in_use(const struct mta *mta, const struct mta_route_use *use)
+{
+    if (use->is_sending)
+        return use->chosen;
+    return use->backup && mta_queue_is_diverted(mta, use->chosen) ? use->backup : NULL;
+}
+
+/* The routes of an AFTN address prefix include any address spaces that are equally specific, and
+ * the less specific routes to which its mail would fall back. */
 static json_t *route_json(struct mta *mta, const struct mta_matches *m,
                           const struct conf_object *edition)
 {
-    struct route_matches equal = {m->all.items + (m->longest - m->all.items), 1};
-    const struct mta_queue *used;
-    json_t *alternates, *first;
+    const size_t start = (size_t)(m->longest - m->all.items);
+    const struct route_matches routes = {m->all.items + start, m->all.count - start};
+    const struct mta_route_use use = mta_route_use(mta, &routes);
+    const struct mta_queue *used = queue_in_use(mta, &use);
+    json_t *alternates = json_array();
+    json_t *first;
 
-    while (equal.items + equal.count < m->all.items + m->all.count &&
-           equal.items[equal.count].group == equal.items->group)
-        equal.count++;
-    alternates = connectors_json(mta_settings_in_force(mta), &equal);
+    add_connectors(alternates, mta_settings_in_force(mta), &use.routes, MTA_ROLE_MOST_SPECIFIC);
+    add_connectors(alternates, mta_settings_in_force(mta), &use.routes, MTA_ROLE_FALLBACK);
     first = json_incref(json_array_get(alternates, 0));
     json_array_remove(alternates, 0);
-    used = mta_queue_in_use(mta, &equal);
     return json_pack("{s:s, s:o, s:o, s:s*, s:I, s:s*}", "letters", m->letters, "main", first,
                      "alternates", alternates, "in-use", used ? used->dn : NULL, "worked-ms",
                      (json_int_t)(used ? used->flows[MTA_WAY_OUT].flow.succeeded_ms : 0), "edition",
@@ -274,7 +287,7 @@ static json_t *routes_json(struct mta *mta, int64_t now_ms)
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
     for (size_t i = 0; i < table->count; i += m.longest->count) {
         arena_reset(&arena);
-        if (mta_match_letters(settings, now_ms, table->rows[i].space, &arena, &m) ||
+        if (mta_match_prefix(mta, now_ms, table->rows[i].space, &arena, &m) ||
             json_array_append_new(routes, route_json(mta, &m, table->edition))) {
             x4_json_replace(&routes, NULL);
             break;

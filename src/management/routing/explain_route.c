@@ -4,6 +4,7 @@
 #include "base/error.h"
 #include "management/common/handlers.h"
 #include "management/routing/routing.h"
+#include "mta/requeue/diversion.h"
 #include "mta/routing/resolve.h"
 
 static json_t *explained_json(const struct mta_route_explained *e)
@@ -14,13 +15,53 @@ static json_t *explained_json(const struct mta_route_explained *e)
         const struct mta_candidate *c = &e->candidate[i];
 
         json_array_append_new(
-            list, json_pack("{s:s, s:s, s:i, s:b, s:b, s:s*, s:s, s:s*, s:s*}", "connector",
+            list, json_pack("{s:s, s:s, s:i, s:b, s:b, s:s*, s:s, s:s*, s:s*, s:o*}", "connector",
                             c->connector, "space", c->space ? c->space : "", "cost", c->cost,
                             "matched", c->matched, "usable", c->usable, "attribute",
                             *c->attribute ? c->attribute : NULL, "why", c->why ? c->why : "",
-                            "passed-over", c->passed_over, "routed-by", c->routed_by));
+                            "passed-over", c->passed_over, "routed-by", c->routed_by, "backup",
+                            c->is_backup ? json_true() : NULL));
     }
     return list;
+}
+
+/* Mail that falls back to a less specific route is first queued for the chosen connector. Returns
+ * the DN of the connector to which it would then move, or NULL. */
+static const char *find_diversion(struct mta *mta, const struct mta_route_explained *e)
+{
+    const struct mta_queue *queue;
+
+    if (e->chosen < 0 || !e->working_backup)
+        return NULL;
+    queue = mta_find_queue(mta, e->candidate[e->chosen].connector);
+    return queue && mta_queue_is_diverted(mta, queue) ? e->working_backup : NULL;
+}
+
+/* Says what happens to the mail if the chosen connector fails. Returns NULL if none was chosen. */
+static json_t *outage_json(const struct mta_route_explained *e, const char *diverted_to)
+{
+    const char *chosen;
+    struct buf backups;
+    json_t *text = NULL;
+
+    if (e->no_route || e->list || e->chosen < 0 || !e->has_backups_marked)
+        return NULL;
+    chosen = conf_dn_leaf(e->candidate[e->chosen].connector);
+    if (diverted_to)
+        return json_sprintf("The connector %s is not sending, so mail is diverted through %s",
+                            chosen, conf_dn_leaf(diverted_to));
+    buf_init(&backups, (size_t)MTA_CANDIDATES * CONF_DN_MAX);
+    for (const struct mta_candidate *c = e->candidate; c < e->candidate + e->count; c++) {
+        if (c->is_backup)
+            buf_printf(&backups, "%s%s", backups.len ? " or " : "", conf_dn_leaf(c->connector));
+    }
+    if (backups.len && buf_cstr(&backups))
+        text = json_sprintf("If the connector %s fails, mail is diverted through %s", chosen,
+                            buf_cstr(&backups));
+    else if (!backups.error)
+        text = json_sprintf("If the connector %s fails, mail remains queued", chosen);
+    buf_free(&backups);
+    return text;
 }
 
 /* Returns NULL if there are none. */
@@ -35,7 +76,7 @@ static json_t *redirections_json(const struct mta_route_resolved *f)
     return list;
 }
 
-static json_t *answer_json(const char *address, const struct or_address *parsed,
+static json_t *answer_json(struct mta *mta, const char *address, const struct or_address *parsed,
                            const struct mta_route_resolved *f)
 {
     static const char *const obstacles[] = {[MTA_OBSTACLE_RESTRICTED] = "restricted",
@@ -46,14 +87,16 @@ static json_t *answer_json(const char *address, const struct or_address *parsed,
     const struct mta_route_explained *e = &f->route;
     const char *local = e->list ? e->list : e->mailbox;
     const char *chosen = e->chosen >= 0 ? e->candidate[e->chosen].connector : local;
+    const char *diverted_to = find_diversion(mta, e);
 
-    return json_pack("{s:s, s:o, s:o, s:s?, s:s*, s:s*, s:s*, s:o*, s:s*, s:o*, s:s*, s:s*}",
-                     "address", address, "normal-form", control_address(parsed), "candidates",
-                     explained_json(e), "chosen", e->no_route ? NULL : chosen, "mailbox",
-                     e->mailbox, "list", e->list, "no-route", e->no_route, "redirections",
-                     redirections_json(f), "default-recipient", f->default_recipient, "unknown",
-                     e->is_unknown ? json_true() : NULL, "obstacle", obstacles[f->obstacle],
-                     "copy-to", f->copy_to);
+    return json_pack(
+        "{s:s, s:o, s:o, s:s?, s:s*, s:s*, s:s*, s:o*, s:s*, s:o*, s:s*, s:s*, s:o*, s:s*}",
+        "address", address, "normal-form", control_address(parsed), "candidates", explained_json(e),
+        "chosen", e->no_route ? NULL : chosen, "mailbox", e->mailbox, "list", e->list, "no-route",
+        e->no_route, "redirections", redirections_json(f), "default-recipient",
+        f->default_recipient, "unknown", e->is_unknown ? json_true() : NULL, "obstacle",
+        obstacles[f->obstacle], "copy-to", f->copy_to, "outage", outage_json(e, diverted_to),
+        "diverted-to", diverted_to);
 }
 
 static bool is_connector(struct mta *mta, const char *dn)
@@ -92,7 +135,7 @@ static void answer(void *route_request, int error)
     } else if (mta_lookups_are_incomplete(&q->lookups)) {
         mta_lookups_fetch(&q->lookups, answer, q);
     } else {
-        task_answer(q, answer_json(q->address, &q->parsed.address, &followed));
+        task_answer(q, answer_json(q->lookups.mta, q->address, &q->parsed.address, &followed));
     }
 }
 

@@ -266,20 +266,24 @@ int mta_match_letters(const struct mta_settings *s, int64_t at_ms, struct slice 
 {
     const struct amhs_tables *tables = conf_aftn_edition(s->directory, at_ms).tables;
     char sample[] = "XXXXXXXX";
-    struct amhs_mapped mapped;
+    struct amhs_mapped *mapped = arena_alloc(arena, sizeof(*mapped));
     int error;
 
     *out = (struct mta_matches){.longest = NULL};
+    if (!mapped)
+        return X4_ENOMEM;
     memcpy(out->letters, letters.p, letters.len);
     memcpy(sample, letters.p, letters.len);
-    error = amhs_to_or(tables, slice_str(sample), arena, &mapped);
+    error = amhs_to_or(tables, slice_str(sample), arena, mapped);
     if (error == X4_ENOTFOUND) /* A CAAS table need not have the location of the sample. */
-        error = amhs_domain_address(&mapped, arena);
+        error = amhs_domain_address(mapped, arena);
     if (!error)
-        error = route_match(s->routes, &mapped.name.address, arena, &out->all);
+        error = route_match(s->routes, &mapped->name.address, arena, &out->all);
     if (error)
         return error;
-    if (is_among_mailboxes(s, &mapped.name.address)) {
+    out->sample = &mapped->name.address;
+    out->is_among_mailboxes = is_among_mailboxes(s, out->sample);
+    if (out->is_among_mailboxes) {
         for (size_t i = out->all.count; i-- > 0;) {
             if (mta_is_wide_space(&out->all.items[i]))
                 mta_matches_remove(out, i);

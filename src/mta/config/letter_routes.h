@@ -39,6 +39,9 @@ struct mta_matches {
     char letters[AMHS_LETTERS + 1];    /* the AFTN address; valid if `longest` is set */
     size_t domain_letters;             /* see amhs_domain_letters(); valid if `longest` is set */
     bool is_narrowed;                  /* some matching routes have been removed */
+    /* Only mta_match_letters() sets these. They describe a sample address with the prefix. */
+    const struct or_address *sample;
+    bool is_among_mailboxes;
 };
 
 /* Finds the routes for an O/R address. Returns X4_OK or X4_ENOMEM. */

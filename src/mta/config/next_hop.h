@@ -25,6 +25,7 @@ struct mta_next_hop {
     bool to_1984;                     /* outbound connections use 1984 P1 */
     bool closed; /* nothing is sent: the connector is disabled, or its schedule is "never" */
     bool keeps_order;
+    enum conf_tls tls; /* a higher value is a stricter policy */
     enum mta_trace_visibility trace;
     struct mta_capabilities capabilities;
     int extensions;       /* CONF_EXTENSIONS_... */

@@ -10,6 +10,7 @@
 #include "mta/config/restrictions.h"
 #include "mta/config/settings.h"
 #include "mta/core/state.h"
+#include "mta/routing/fallback.h"
 #include "mta/routing/name_owner.h"
 #include "mta/routing/visited_hops.h"
 #include "mts/label.h"
@@ -169,6 +170,7 @@ struct search {
     unsigned main_cost;        /* set with `traces`; routes that cost more are backup routes */
     /* the current address space is less specific, so all its routes are backup routes */
     bool is_less_specific;
+    enum conf_tls least_tls; /* for the current address space; see mta_fallback_tls() */
 };
 
 /* Returns true if the object has already visited the candidate. A guessed visit counts only for
@@ -199,9 +201,10 @@ static struct mta_hop_candidate candidate_of(const struct search *s,
                                              const struct mts_recipient *redirect)
 {
     const struct mta_next_hop *hop = &s->mta->settings->next_hops[row->target];
-    struct mta_hop_candidate c = {
-        .row = row, .hop = hop, .why = obstacle(s->mta, hop, s->query, redirect)};
+    struct mta_hop_candidate c = {.row = row, .hop = hop, .why = MTA_ROUTE_UNKNOWN};
 
+    if (hop->tls >= s->least_tls)
+        c.why = obstacle(s->mta, hop, s->query, redirect);
     if (c.why == MTA_ROUTE_FOUND) {
         c.queue = queue_for(s->mta, hop, s->query);
         c.why = c.queue ? MTA_ROUTE_FOUND : MTA_ROUTE_NOMEM;
@@ -250,6 +253,7 @@ struct mta_choice {
     const struct route_candidate *rows;
     const char *exclude;
     bool must_work, has_sender, is_less_specific;
+    enum conf_tls least_tls;
     unsigned main_cost; /* as in struct search; 0 if the traces were not searched */
     /* whether any of the connectors needs these checks */
     bool asks_for_1984, asks_for_redirections;
@@ -268,7 +272,7 @@ static bool was_made_for(const struct mta_choice *c, const struct search *s)
         return false;
     if (c->main_cost != s->main_cost || c->is_less_specific != s->is_less_specific)
         return false;
-    return c->has_sender == (query->sent_as != NULL);
+    return c->least_tls == s->least_tls && c->has_sender == (query->sent_as != NULL);
 }
 
 /* Finds or adds what is remembered of an address space. NULL means that memory is short, and then
@@ -292,6 +296,7 @@ static struct mta_choice *choice_for(const struct search *s, const struct route_
                              .must_work = query->must_work,
                              .main_cost = s->main_cost,
                              .is_less_specific = s->is_less_specific,
+                             .least_tls = s->least_tls,
                              .has_sender = query->sent_as != NULL};
     for (size_t i = 0; i < space->count; i++) {
         const struct mta_next_hop *hop = &s->mta->settings->next_hops[space->rows[i].target];
@@ -424,6 +429,9 @@ static struct mta_hop_candidate best_of_all(const struct search *s, const struct
         if (best.queue && all->items[i].group != best.group)
             break; /* The remaining address spaces are less specific. */
         in_space.is_less_specific = all->items[i].group != all->items[0].group;
+        if (in_space.is_less_specific && !mta_allows_fallback(s->mta->settings))
+            break;
+        in_space.least_tls = mta_fallback_tls(s->mta->settings, all, all->items[i].group);
         c = recall_best(&in_space, &all->items[i]);
         c.group = all->items[i].group;
         if (!prefer(&best, &c))
@@ -483,5 +491,18 @@ struct mta_hop_candidate mta_best_candidate(struct mta *mta, const struct route_
     s.is_less_specific = best.group != all->items[0].group;
     if (!has_passed(&s, &best, query->report ? NULL : query->to))
         return best;
+    return best_of_all(&s, all);
+}
+
+struct mta_hop_candidate mta_best_backup(struct mta *mta, const struct route_matches *all,
+                                         const struct mta_route_query *query,
+                                         const struct mta_hop_candidate *failed)
+{
+    struct mta_route_query diverted = *query;
+    const struct search s = {mta, &diverted, redirected(query), .traces = NULL};
+
+    if (!failed->queue)
+        return *failed;
+    diverted.exclude = failed->hop->dn;
     return best_of_all(&s, all);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Chooses among the connectors whose address spaces match a recipient (R2.11). It says why a
- * connector cannot take the recipient, and picks the best of the usable ones. Only routes.c and
- * offline.c use this. */
+ * connector cannot take the recipient, and picks the best of the usable ones. It is used only
+ * within this module. */
 #pragma once
 
 #include "mta/routing/routes.h"
@@ -31,7 +31,12 @@ enum mta_no_route mta_candidate_obstacle(struct mta *mta, const struct mta_next_
                                          const struct mta_route_query *query);
 /* Returns true if the matching address spaces belong to more than one connector. */
 bool mta_has_several_routes(const struct route_matches *all);
-/* Returns the best candidate of the most specific address spaces that have a usable one. */
+/* Returns the best candidate of the most specific address spaces that have a usable one, as far as
+ * fallback.h allows. */
 struct mta_hop_candidate mta_best_candidate(struct mta *mta, const struct route_matches *all,
                                             const struct mta_route_query *query,
                                             struct arena *arena);
+/* Returns the candidate that would replace a failed one. The traces are ignored. */
+struct mta_hop_candidate mta_best_backup(struct mta *mta, const struct route_matches *all,
+                                         const struct mta_route_query *query,
+                                         const struct mta_hop_candidate *failed);

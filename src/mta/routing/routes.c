@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds the route of a recipient (R2.11), and explains it. */
 #include "mta/routing/candidates.h"
+#include "mta/routing/fallback.h"
 #include "mta/routing/former_holder.h"
 #include "mta/routing/synced_aliases.h"
 #include "mta/routing/visited_hops.h"
@@ -150,6 +151,17 @@ static struct mta_hop_candidate choose(struct mta *mta, const struct mta_route_q
     return best;
 }
 
+static bool has_route_over(const struct mta *mta, const struct route_matches *all, const char *dn)
+{
+    for (size_t i = 0; i < all->count; i++) {
+        for (size_t k = 0; k < all->items[i].count; k++) {
+            if (conf_dn_equal(mta->settings->next_hops[all->items[i].rows[k].target].dn, dn))
+                return true;
+        }
+    }
+    return false;
+}
+
 static struct mta_hop_candidate best_route(struct mta *mta, struct mta_route_query query)
 {
     struct mta_hop_candidate best = {.why = MTA_ROUTE_UNKNOWN};
@@ -165,18 +177,13 @@ static struct mta_hop_candidate best_route(struct mta *mta, struct mta_route_que
         best.why = MTA_ROUTE_NOMEM;
     else if (!error)
         best = choose(mta, &query, unassigned, &matches, &arena);
-    arena_reset(&arena);
-    mta_route_by_synced_alias(mta, &query, &arena, &best);
+    /* An alias serves addresses that have no route. It is not a backup for a failed route. */
+    if (!best.queue && (error || !has_route_over(mta, &matches.all, query.exclude))) {
+        arena_reset(&arena);
+        mta_route_by_synced_alias(mta, &query, &arena, &best);
+    }
     arena_free(&arena);
     return best;
-}
-
-const struct mta_queue *mta_queue_in_use(struct mta *mta, const struct route_matches *routes)
-{
-    const struct mta_route_query anything = {.from = "", .exclude = ""};
-    const struct mta_hop_candidate best = mta_best_candidate(mta, routes, &anything, NULL);
-
-    return mta_candidate_works(&best) ? best.queue : NULL;
 }
 
 static struct mta_route route_of(const struct mta_hop_candidate *c)
@@ -396,9 +403,29 @@ struct explaining {
     struct mta *mta;
     struct arena *arena;
     struct mta_route_query query;
+    const struct route_matches *matches;
     struct mta_hop_candidate best;
+    struct mta_hop_candidate backup; /* would replace `best` in an outage */
     bool unassigned;
 };
+
+/* Returns why mail may not fall back to this connector, or NULL if it may use the connector. */
+static const char *explain_role(const struct explaining *e, const struct mta_next_hop *hop)
+{
+    switch (mta_route_role(e->mta->settings, e->matches, hop)) {
+    case MTA_ROLE_NONE: return "less specific, so it is not a backup route";
+    case MTA_ROLE_WEAKER_TLS:
+        return "less specific and has a weaker TLS policy, so it is not a backup route";
+    default: return NULL;
+    }
+}
+
+static bool is_backup(const struct explaining *e, const struct mta_hop_candidate *c)
+{
+    if (!e->backup.queue || c->hop == e->best.hop || c->hop->closed)
+        return false;
+    return c->row->group == e->backup.group;
+}
 
 static const char *explain_no_route(const struct explaining *e, enum mta_no_route why)
 {
@@ -413,6 +440,7 @@ static void explain_row(const struct explaining *e, const struct route_reason *r
     struct mta_hop_candidate c = {.row = &r->row,
                                   .hop = &e->mta->settings->next_hops[r->row.target]};
     struct mta_candidate *shown = &out->candidate[out->count++];
+    const char *forbidden = explain_role(e, c.hop);
 
     c.queue = mta_find_queue(e->mta, c.hop->dn);
     c.why = e->unassigned ? MTA_ROUTE_NOT_SHARED : mta_candidate_obstacle(e->mta, c.hop, &e->query);
@@ -427,6 +455,10 @@ static void explain_row(const struct explaining *e, const struct route_reason *r
     };
     if (shown->matched && c.why != MTA_ROUTE_FOUND)
         shown->why = explain_no_route(e, c.why);
+    if (shown->usable && forbidden && !e->best.queue) {
+        shown->usable = false;
+        shown->why = forbidden;
+    }
     if (!shown->usable || !c.queue || !e->best.queue)
         return;
     c.activation = mta_candidate_activation(c.queue, c.hop);
@@ -437,7 +469,8 @@ static void explain_row(const struct explaining *e, const struct route_reason *r
     else if (c.queue == e->best.queue)
         out->chosen = (int)out->count - 1;
     else
-        shown->passed_over = explain_loss(&c, &e->best);
+        shown->passed_over = forbidden ? forbidden : explain_loss(&c, &e->best);
+    shown->is_backup = !forbidden && is_backup(e, &c);
 }
 
 /* Of more rows than there is room for, the chosen one takes the last place. */
@@ -508,6 +541,14 @@ static int explain_synced_alias(const struct explaining *e, struct mta_route_exp
     return out->candidate[0].space ? X4_OK : X4_ENOMEM;
 }
 
+static void explain_outage(struct explaining *e, struct mta_route_explained *out)
+{
+    e->backup = mta_best_backup(e->mta, e->matches, &e->query, &e->best);
+    out->has_backups_marked = true;
+    if (mta_candidate_works(&e->backup))
+        out->working_backup = e->backup.hop->dn;
+}
+
 int mta_route_explain(struct mta *mta, const struct mta_route_question *q, struct arena *arena,
                       struct mta_route_explained *out)
 {
@@ -542,6 +583,9 @@ int mta_route_explain(struct mta *mta, const struct mta_route_question *q, struc
     out->is_unknown = out->no_route && e.best.why <= MTA_ROUTE_BACK;
     if (e.best.why == MTA_ROUTE_NOMEM)
         return X4_ENOMEM;
+    e.matches = &matching.all;
+    if (!q->is_brief && e.best.queue && !mailbox)
+        explain_outage(&e, out);
     if (!q->is_brief && (e.unassigned || (!matching.longest && !matching.is_narrowed)))
         return explain_rows(&e, out);
     for (size_t i = 0; !q->is_brief && i < matching.all.count; i++)

@@ -9,7 +9,6 @@
 #include "mta/work/parts.h"
 
 struct mta_redirectors;
-struct route_matches;
 
 /* The routes on which a distress message has already failed, although they still count as
  * working. */
@@ -74,8 +73,6 @@ struct mta_route mta_find_route(struct mta *mta, const struct mta_route_query *q
 struct mta_route mta_find_working_route(struct mta *mta, const struct mta_route_query *query);
 /* Returns true if the address has a backup route, and one of its routes was recently unusable. */
 bool mta_may_have_diverted(struct mta *mta, const struct or_address *to);
-/* The queue of the best connector among these routes, or NULL if none of them sends at present. */
-const struct mta_queue *mta_queue_in_use(struct mta *mta, const struct route_matches *routes);
 /* Returns the DN of the best connector, or NULL, under settings that have not been applied to the
  * connectors yet. A connector that is new, or closed only under the current settings, counts as
  * working; no queue is created for it. */
@@ -105,6 +102,7 @@ struct mta_candidate {
     const char *space;     /* the matching address space */
     int cost;
     bool matched, usable;
+    bool is_backup;          /* can take over if the chosen connector fails */
     const char *routed_by;   /* for an AFTN route: DN of the connector or edition that defines it */
     const char *attribute;   /* the attribute that determined the match, or "" */
     const char *why;         /* human-readable explanation */
@@ -118,9 +116,11 @@ struct mta_route_explained {
     const char *list;    /* DN, if it is a list; set by mta_route_resolve() */
     struct mta_candidate candidate[MTA_CANDIDATES];
     size_t count;
-    int chosen;           /* index, -1: none */
-    const char *no_route; /* why there is neither mailbox nor connector; else NULL */
-    bool is_unknown;      /* the failure is due to the address alone */
+    int chosen;                 /* index, -1: none */
+    const char *no_route;       /* why there is neither mailbox nor connector; else NULL */
+    bool is_unknown;            /* the failure is due to the address alone */
+    bool has_backups_marked;    /* is_backup of the candidates is valid */
+    const char *working_backup; /* DN of the best backup if it can send now, or NULL */
 };
 
 struct mta_route_question {

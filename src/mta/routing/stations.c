@@ -35,19 +35,26 @@ static bool is_regional(const struct mta_settings *s, const struct route_match *
     return hop->trace == MTA_TRACE_EXTERNAL && !is_air_gateway(s, hop);
 }
 
+static void remove_regional_routes(const struct mta_settings *s, const struct or_address *to,
+                                   struct mta_matches *m)
+{
+    if (!m->longest || !mta_is_in_domain(to, &s->identity.gdi))
+        return;
+    for (size_t i = m->all.count; i-- > 0;) {
+        if (is_regional(s, &m->all.items[i], m->domain_letters))
+            mta_matches_remove(m, i);
+    }
+}
+
 int mta_match_recipient(const struct mta *mta, const struct or_address *to, struct arena *arena,
                         struct mta_matches *out)
 {
     const struct mta_settings *s = mta->settings;
     const int error = mta_match_address(s, s->letter_tables ? mta_wall(mta) : 0, to, arena, out);
 
-    if (error || !out->longest || !mta_is_in_domain(to, &s->identity.gdi))
-        return error;
-    for (size_t i = out->all.count; i-- > 0;) {
-        if (is_regional(s, &out->all.items[i], out->domain_letters))
-            mta_matches_remove(out, i);
-    }
-    return X4_OK;
+    if (!error)
+        remove_regional_routes(s, to, out);
+    return error;
 }
 
 /* If the station's location has a route, only location routes apply. Otherwise any route for its
@@ -83,4 +90,18 @@ int mta_match_unassigned(const struct mta *mta, const struct or_address *to, str
     if (result == X4_OK)
         keep_explicit_routes(out);
     return result;
+}
+
+int mta_match_prefix(const struct mta *mta, int64_t at_ms, struct slice prefix, struct arena *arena,
+                     struct mta_matches *out)
+{
+    const int error = mta_match_letters(mta->settings, at_ms, prefix, arena, out);
+
+    /* A prefix that is shorter than that of the sample's domain covers other domains too. */
+    if (error || prefix.len < out->domain_letters)
+        return error;
+    remove_regional_routes(mta->settings, out->sample, out);
+    if (out->is_among_mailboxes)
+        keep_explicit_routes(out);
+    return X4_OK;
 }

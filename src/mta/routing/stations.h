@@ -19,3 +19,7 @@ int mta_match_recipient(const struct mta *mta, const struct or_address *to, stru
  * X4_ENOMEM. */
 int mta_match_unassigned(const struct mta *mta, const struct or_address *to, struct arena *arena,
                          struct mta_matches *out);
+/* Like mta_match_letters(), but with the exceptions for our own stations. A route for the prefix
+ * itself is never removed. */
+int mta_match_prefix(const struct mta *mta, int64_t at_ms, struct slice prefix, struct arena *arena,
+                     struct mta_matches *out);

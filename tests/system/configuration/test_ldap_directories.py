@@ -128,6 +128,15 @@ def test_mail_from_the_default_route_reaches_an_alias_in_a_unit_without_mailboxe
     wait_for(lambda: [item['mts-id'] for item in london.queue()] == [sent], 'it is queued for the gateway')
     assert 'paris' not in london.queue()[0]['connector'] and not paris.reports('ann')
 
+    # The gateway is not a backup for the default route.
+    rerouted, open_failed = 287, 289
+    paris.stop()
+    london.ctl('queue', 'delete', london.queue()[0]['id'])
+    london.restart()
+    london.send(here.user('ann'), [far])
+    wait_for(lambda: sum('to paris' in e['text'] for e in london.events(open_failed)) >= 2, 'two failures')
+    assert 'paris' in london.queue()[0]['connector'] and not london.events(rerouted)
+
 
 def test_the_forms_of_a_login_name(consoles, slapd):
     def who(name, password=SECRET):

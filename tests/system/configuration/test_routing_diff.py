@@ -23,6 +23,7 @@ def backup(space):
 
 
 PROVIDER = {TO_BERNE: spaces(BERNE.space, '*')}
+FALLBACK = {HERE.server: {'backup-routes': 'all-matching'}}
 BACKUP = {TO_BERNE: spaces(BERNE.space, backup(PARIS.space))}
 ONLY_ANN = {TO_PARIS: {'accept-from': ['ann']}}
 CARRIER = {TO_PARIS: spaces('C=FR; A=ONE; P=PARIS')}
@@ -108,16 +109,18 @@ CHANGES = {
                  [f'{HERE.user("bob")}: was mailbox bob, now bounced']),
     'a restriction': ({}, ONLY_ANN, None,
                       [f'{PARIS.space} from senders that are not in accept-from: was to paris, now bounced']),
-    'the same beside a provider': (PROVIDER, {TO_PARIS: {'reject-from': ['bob']}}, 'restriction-bypassed',
-                                   [f'{PARIS.space} from bob: was to paris, now to berne']),
+    'the same beside a provider': (
+        {**PROVIDER, **FALLBACK}, {TO_PARIS: {'reject-from': ['bob']}}, 'restriction-bypassed',
+        [f'{PARIS.space} from bob: was to paris, now to berne']),
     'a limit beside a backup': (BACKUP, {TO_PARIS: {'message-size-limit': 1024}}, 'restriction-bypassed',
                                 [f'{PARIS.space} larger than 1024 KiB: was to paris, now to berne']),
     'a provider beside a restriction': (
-        ONLY_ANN, PROVIDER, 'restriction-bypassed',
+        {**ONLY_ANN, **FALLBACK}, PROVIDER, 'restriction-bypassed',
         ['P=PARIS; A= ; C=FR from senders that are not in accept-from: was bounced, now to berne',
          'all other addresses (*): was bounced, now to berne']),
-    'a bypass that was there': ({**PROVIDER, **ONLY_ANN}, {TO_PARIS: {'accept-from': ['ann', 'bob']}}, None,
-                                [f'{PARIS.space} from bob: was to berne, now to paris']),
+    'a bypass that was there': (
+        {**PROVIDER, **ONLY_ANN, **FALLBACK}, {TO_PARIS: {'accept-from': ['ann', 'bob']}}, None,
+        [f'{PARIS.space} from bob: was to berne, now to paris']),
     'no route is concerned': ({}, {TO_PARIS: {'threshold': 7}, HERE.mailbox('ann'): {'quota': 9}}, None, []),
 }
 

@@ -131,6 +131,11 @@ class Lab(contextlib.ExitStack):
         self.spawn(*nodes)
         self.wait_ready(*nodes)
 
+    def create_site_on(self, node):
+        """An older release cannot read the settings that a newer one gives a new site."""
+        self.start(node)
+        self.end(node, signal.SIGTERM)
+
     def end(self, node, how):
         """By that signal. Gives the exit status."""
         with self.lock:

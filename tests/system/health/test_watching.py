@@ -310,7 +310,7 @@ def test_routes_by_source_and_size(world):
         return answer, [(c['matched'], c['usable'], c['attribute'], c.get('passed-over'))
                         for c in answer['candidates']]
 
-    assert route()[1] == [(True, True, 'P', None), (True, True, 'C', 'less specific'),
+    assert route()[1] == [(True, True, 'P', None), (True, True, 'C', 'less specific, so it is not a backup route'),
                           (False, False, 'C', None)]
     for params in ({'size': 1025}, {'source': here.connector(paris)}):
         answer, candidates = route(**params)

@@ -21,7 +21,8 @@ class Ring:
             if names_own_space:
                 spaces.append(following.space)
             neighbours = [rome, previous, (following, {'address-spaces': spaces})]
-            self.sites.append(world.mta(here, site(here, neighbours)).start())
+            server = {'backup-routes': 'all-matching'} if by_default_route else None
+            self.sites.append(world.mta(here, site(here, neighbours, server=server)).start())
         self.london = self.sites[0]
 
     def send(self):

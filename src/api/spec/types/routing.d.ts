@@ -18,6 +18,8 @@ declare namespace Api {
     why: string;
     /** Why this route was not chosen although it is usable. */
     'passed-over'?: string;
+    /** True if this route can take over when the chosen connector fails. */
+    backup?: boolean;
     /**
      * If `space` is an AFTN address prefix: the connector or table edition that defines the route.
      */
@@ -36,6 +38,10 @@ declare namespace Api {
     chosen: Dn | null;
     list?: Dn;
     mailbox?: Dn;
+    /** What happens to the mail if the chosen connector fails, as a sentence. */
+    outage?: string;
+    /** The less specific route that takes the mail, because the chosen connector cannot send. */
+    'diverted-to'?: Dn;
     /** Why no route was chosen. */
     'no-route'?: string;
     /**

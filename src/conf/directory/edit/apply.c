@@ -128,6 +128,11 @@ static void keep_order_in_amhs(json_t *connector, const struct conf_object *old)
         json_object_set_new(connector, "keep-order", json_true());
 }
 
+static bool applies_site_file(const struct run *run)
+{
+    return run->mode == DIRECTORY_MERGE || run->mode == DIRECTORY_REPLACE;
+}
+
 /* Also true for a new site, which has no stack yet. */
 static bool all_stacks_connect_from_public_address(const struct directory *site)
 {
@@ -144,19 +149,37 @@ static bool all_stacks_connect_from_public_address(const struct directory *site)
 static bool inherits_public_source(const struct run *run, const json_t *stack,
                                    const struct conf_object *old)
 {
-    const bool is_site_file = run->mode == DIRECTORY_MERGE || run->mode == DIRECTORY_REPLACE;
-
     if (run->mode == DIRECTORY_REVERT || json_object_get(stack, "connect-from") ||
         x4_json_text_is(stack, "serves", "users"))
         return false;
     /* Applying a file that never had the attribute must not change the source address. */
     if (old)
-        return is_site_file && x4_json_text_is(old->json, "connect-from", "public-address");
+        return applies_site_file(run) &&
+               x4_json_text_is(old->json, "connect-from", "public-address");
     /* Such a stack advertises its local-addresses, and connects from them anyway. */
     if (json_array_size(json_object_get(stack, "local-addresses")) &&
         !json_array_size(json_object_get(stack, "public-hosts")))
         return false;
     return all_stacks_connect_from_public_address(run->b.from);
+}
+
+/* The default of backup-routes is "all-matching", so that an upgrade removes no backup route. New
+ * sites therefore store "equally-specific". Returns the value to add to a server, or NULL. */
+static const char *inherited_backup_routes(const struct run *run, const json_t *server,
+                                           const struct conf_object *old)
+{
+    const struct conf_object *other = NULL;
+
+    if (run->mode == DIRECTORY_REVERT || json_object_get(server, "backup-routes"))
+        return NULL;
+    /* Applying a file that never had the attribute must not change the routes. */
+    if (old)
+        return applies_site_file(run) ? x4_json_text(old->json, "backup-routes") : NULL;
+    while ((other = directory_next(run->b.from, CONF_SERVER, other))) {
+        if (!x4_json_text_is(other->json, "backup-routes", "equally-specific"))
+            return NULL;
+    }
+    return "equally-specific";
 }
 
 /* Normalizing again puts the attribute in its place, so exports have a stable order. */
@@ -177,6 +200,9 @@ static void add_values_for_new_objects(const struct run *run, const struct conf_
 
     if (class_ == conf_class(CONF_STACK) && inherits_public_source(run, *object, old))
         add_attribute(spot, class_, object, "connect-from", "public-address");
+    if (class_ == conf_class(CONF_SERVER))
+        add_attribute(spot, class_, object, "backup-routes",
+                      inherited_backup_routes(run, *object, old));
     if (class_ != conf_class(CONF_CONNECTOR))
         return;
     keep_order_in_amhs(*object, old);

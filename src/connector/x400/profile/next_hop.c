@@ -52,6 +52,7 @@ void x400_describe_next_hop(const struct directory *directory, const struct conf
     out->server = stack ? directory_above(directory, stack, CONF_SERVER) : NULL;
     out->to_1984 = conf_enum(o, "conformance") == CONF_1984;
     out->closed = out->closed || conf_schedule(o, "schedule", &week) == CONF_NEVER;
+    out->tls = (enum conf_tls)conf_enum(o, "tls");
     out->capabilities = x400_capabilities(o);
     out->extensions = conf_enum(o, "extensions");
     out->label_limit = conf_enum(o, "drop-labels-up-to");

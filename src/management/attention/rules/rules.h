@@ -137,7 +137,7 @@ bool connector_is_stopped(const struct subject *s, const char *dn);
 /* The rules, in the order of policy.c */
 rule_fn path_is_displaced, store_refuses, database_is_damaged, content_is_damaged, does_not_listen,
     file_is_invalid, file_needs_renewal, disk_fills, backup_has_failed, backup_is_old,
-    source_is_behind, users_have_no_stack, centre_has_no_archive, users_near_limit;
+    source_is_behind, users_have_no_stack, centre_has_no_archive, routes_overlap, users_near_limit;
 rule_fn clock_has_jumped, clock_shows_downtime, database_clock_differs;
 rule_fn distress_arrived, distress_is_unconfirmed, distress_waits, commits_lost, lost_by_restore,
     perhaps_discarded, report_overdue, in_quarantine, dead_letters;

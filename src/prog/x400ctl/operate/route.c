@@ -14,6 +14,13 @@ static void show_fact(const char *label, const char *text, const char *remark)
         print_line(stdout, "%-12s %s%s%s", label, text, remark ? ": " : "", remark ? remark : "");
 }
 
+static const char *backup_remark(const json_t *route, const json_t *candidate)
+{
+    if (!x4_json_text(route, "outage") || !x4_json_text(candidate, "passed-over"))
+        return "";
+    return x4_json_flag(candidate, "backup") ? "; backup route" : "; not used in an outage";
+}
+
 static void show_route(const json_t *json)
 {
     const char *chosen = x4_json_text(json, "chosen");
@@ -35,7 +42,7 @@ static void show_route(const json_t *json)
         table_add_member(&table, c, "space");
         table_add_member(&table, c, "cost");
         table_add_member(&table, c, "usable");
-        table_add_member(&table, c, "why");
+        table_add_format(&table, "%s%s", x4_json_text_or(c, "why", ""), backup_remark(json, c));
     }
     table_end(&table, "no connector is a candidate");
     printf("\n");
@@ -67,11 +74,13 @@ static void summarize(const json_t *route, struct verdict *v)
                     x4_json_text_or(route, "no-route", "there is no route"));
 }
 
-static const char *candidate_label(const char *dn, const char *chosen, bool is_usable)
+static const char *candidate_label(const json_t *candidate, const char *chosen)
 {
-    if (!is_usable)
+    if (!x4_json_flag(candidate, "usable"))
         return "Excluded";
-    return strcmp(dn, chosen) == 0 ? "Selected" : "Candidate";
+    if (x4_json_text_is(candidate, "connector", chosen))
+        return "Selected";
+    return x4_json_flag(candidate, "backup") ? "Backup" : "Not used";
 }
 
 /* Connectors that do not match the address are listed only if no connector was chosen. */
@@ -85,8 +94,8 @@ static void print_candidates(const json_t *route)
 
         if (*chosen && !x4_json_flag(c, "matched"))
             continue;
-        print_fact(candidate_label(dn, chosen, is_usable), "%s, for %s at cost %lld",
-                   conf_dn_leaf(dn), x4_json_text_or(c, "space", ""), x4_json_int(c, "cost"));
+        print_fact(candidate_label(c, chosen), "%s, for %s at cost %lld", conf_dn_leaf(dn),
+                   x4_json_text_or(c, "space", ""), x4_json_int(c, "cost"));
         if (is_usable && x4_json_text(c, "routed-by"))
             print_member_fact("", c, "why");
         print_fact("", "%s", x4_json_text_or(c, is_usable ? "passed-over" : "why", ""));
@@ -104,6 +113,7 @@ static void print_details(const json_t *route)
         print_fact("Fallback", "%s, the default recipient, if the originator allows it",
                    x4_json_text(route, "default-recipient"));
     print_candidates(route);
+    print_member_fact("Outage", route, "outage");
     if (x4_json_text(route, "list"))
         suggest_command("show the list's recipients", "list",
                         conf_dn_leaf(x4_json_text(route, "list")), NULL);

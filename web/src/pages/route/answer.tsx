@@ -107,7 +107,12 @@ function Sentence({ answer }: Props) {
         .
       </p>
       <Deputies answer={answer} />
-      {waits && (
+      {answer.outage && (
+        <p>
+          <Text>{answer.outage}</Text>.
+        </p>
+      )}
+      {waits && !answer['diverted-to'] && (
         <p>
           The message would remain queued ({health(connector).word})
           {connector['next-open-ms'] > 0 && (
@@ -133,11 +138,8 @@ function Outcome({ candidate, answer }: Props & { candidate: Api.RouteCandidate 
       </span>
     );
   if (!candidate.usable) return <State tone="off">excluded</State>;
-  return candidate.connector === answer.chosen ? (
-    <State tone="ok">chosen</State>
-  ) : (
-    <State tone="idle">eligible</State>
-  );
+  if (candidate.connector === answer.chosen) return <State tone="ok">chosen</State>;
+  return candidate.backup ? <State tone="idle">backup</State> : <State tone="off">not used</State>;
 }
 
 export function Answer({ answer }: Props) {
