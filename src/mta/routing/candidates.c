@@ -418,6 +418,20 @@ bool mta_has_several_routes(const struct route_matches *all)
     return false;
 }
 
+/* Sets s->least_tls for a less specific address space. Returns false if it must not be used. */
+static bool apply_fallback_rules(struct search *s, const struct route_matches *all,
+                                 const struct route_match *space)
+{
+    const struct mta_settings *settings = s->mta->settings;
+    const struct route_matches onward = mta_onward_routes(settings, all, s->query->from);
+    const bool is_fallback = space > onward.items && space->group != onward.items->group;
+
+    if (!is_fallback)
+        return true;
+    s->least_tls = mta_fallback_tls(settings, &onward, space->group);
+    return mta_allows_fallback(settings);
+}
+
 static struct mta_hop_candidate best_of_all(const struct search *s, const struct route_matches *all)
 {
     struct mta_hop_candidate best = {.why = MTA_ROUTE_UNKNOWN};
@@ -429,9 +443,8 @@ static struct mta_hop_candidate best_of_all(const struct search *s, const struct
         if (best.queue && all->items[i].group != best.group)
             break; /* The remaining address spaces are less specific. */
         in_space.is_less_specific = all->items[i].group != all->items[0].group;
-        if (in_space.is_less_specific && !mta_allows_fallback(s->mta->settings))
+        if (in_space.is_less_specific && !apply_fallback_rules(&in_space, all, &all->items[i]))
             break;
-        in_space.least_tls = mta_fallback_tls(s->mta->settings, all, all->items[i].group);
         c = recall_best(&in_space, &all->items[i]);
         c.group = all->items[i].group;
         if (!prefer(&best, &c))

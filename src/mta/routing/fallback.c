@@ -2,6 +2,22 @@
 /* The rules for falling back to a less specific route (fallback.h). */
 #include "mta/routing/fallback.h"
 
+struct route_matches mta_onward_routes(const struct mta_settings *s,
+                                       const struct route_matches *all, const char *from)
+{
+    struct route_matches onward = *all;
+
+    for (size_t i = 0; i < all->count; i++) {
+        if (all->items[i].group != onward.items->group)
+            onward = (struct route_matches){all->items + i, all->count - i};
+        for (size_t k = 0; k < all->items[i].count; k++) {
+            if (!conf_dn_equal(s->next_hops[all->items[i].rows[k].target].dn, from))
+                return onward;
+        }
+    }
+    return onward;
+}
+
 bool mta_allows_fallback(const struct mta_settings *s)
 {
     return strcmp(conf_enum_name(s->server, "backup-routes"), "all-matching") == 0;

@@ -15,6 +15,11 @@ enum mta_route_role {
     MTA_ROLE_WEAKER_TLS, /* not a fallback, because a more specific route has stricter TLS */
 };
 
+/* Returns the routes without the most specific ones that lead only back to the inbound connector
+ * `from`. That MTA has passed the mail on to us, so the next routes are its main routes, and not a
+ * fallback. This lets several MTAs that share an address space form a chain. */
+struct route_matches mta_onward_routes(const struct mta_settings *s,
+                                       const struct route_matches *all, const char *from);
 bool mta_allows_fallback(const struct mta_settings *s);
 /* Returns the TLS policy that a connector of this group of routes needs at least, which is the
  * strictest policy among the more specific routes. */

@@ -403,7 +403,7 @@ struct explaining {
     struct mta *mta;
     struct arena *arena;
     struct mta_route_query query;
-    const struct route_matches *matches;
+    struct route_matches onward; /* see mta_onward_routes() */
     struct mta_hop_candidate best;
     struct mta_hop_candidate backup; /* would replace `best` in an outage */
     bool unassigned;
@@ -412,7 +412,7 @@ struct explaining {
 /* Returns why mail may not fall back to this connector, or NULL if it may use the connector. */
 static const char *explain_role(const struct explaining *e, const struct mta_next_hop *hop)
 {
-    switch (mta_route_role(e->mta->settings, e->matches, hop)) {
+    switch (mta_route_role(e->mta->settings, &e->onward, hop)) {
     case MTA_ROLE_NONE: return "less specific, so it is not a backup route";
     case MTA_ROLE_WEAKER_TLS:
         return "less specific and has a weaker TLS policy, so it is not a backup route";
@@ -543,7 +543,7 @@ static int explain_synced_alias(const struct explaining *e, struct mta_route_exp
 
 static void explain_outage(struct explaining *e, struct mta_route_explained *out)
 {
-    e->backup = mta_best_backup(e->mta, e->matches, &e->query, &e->best);
+    e->backup = mta_best_backup(e->mta, &e->onward, &e->query, &e->best);
     out->has_backups_marked = true;
     if (mta_candidate_works(&e->backup))
         out->working_backup = e->backup.hop->dn;
@@ -583,7 +583,7 @@ int mta_route_explain(struct mta *mta, const struct mta_route_question *q, struc
     out->is_unknown = out->no_route && e.best.why <= MTA_ROUTE_BACK;
     if (e.best.why == MTA_ROUTE_NOMEM)
         return X4_ENOMEM;
-    e.matches = &matching.all;
+    e.onward = mta_onward_routes(mta->settings, &matching.all, e.query.from);
     if (!q->is_brief && e.best.queue && !mailbox)
         explain_outage(&e, out);
     if (!q->is_brief && (e.unassigned || (!matching.longest && !matching.is_narrowed)))

@@ -6,6 +6,7 @@ import pytest
 from configuration.test_setup import new_site
 from harness.api import Api
 from harness.mta import wait_for
+from harness.pki import Certificate
 from harness.site import Place, site
 
 REROUTED, OPEN_FAILED = 287, 289
@@ -60,7 +61,8 @@ def test_queued_mail_takes_a_backup_route_once_there_is_one(sites, value):
     sites.london.wait_event(OPEN_FAILED)
     sites.choose(value)
     if value:
-        sites.london.ctl('set', 'to berne', f'address-spaces+={{space: "{sites.paris.place.space}", cost: 50}}')
+        backup = f'{{space: "{sites.paris.place.space}", cost: 50}}'
+        sites.london.ctl('set', 'to berne', f'address-spaces+={backup}')
     sites.london.wait_reports('ann', 1)
     route = sites.route()
     assert route['chosen' if value else 'diverted-to'].endswith('to berne')
@@ -82,15 +84,28 @@ def test_only_an_operator_who_names_the_provider_moves_held_mail_there(sites, st
 
 def test_route_explains_why_the_default_route_is_not_used(sites):
     sites.london.ctl('set', 'to paris', 'message-size-limit=1')
-    for question in {'size': 5000}, {'source': sites.london.place.connector(sites.paris.place)}:
-        sites.choose('equally-specific')
-        route = sites.route(**question)
-        assert not route['chosen'] and [c['usable'] for c in route['candidates']] == [False, False]
-        assert 'not a backup route' in route['candidates'][1]['why'] and 'outage' not in route
-        sites.choose('all-matching')
-        assert sites.route(**question)['chosen'].endswith('to berne')
+    route = sites.route(size=5000)
+    assert not route['chosen'] and [c['usable'] for c in route['candidates']] == [False, False]
+    assert 'not a backup route' in route['candidates'][1]['why'] and 'outage' not in route
+    sites.choose('all-matching')
+    assert sites.route(size=5000)['chosen'].endswith('to berne')
     assert [c.get('backup') for c in sites.route()['candidates']] == [None, True]
     assert 'Backup      to berne' in sites.london.run('--brief', 'route', sites.bob)[1]
+
+
+def test_route_shows_that_an_existing_site_does_not_drop_tls(sites, tmp_path):
+    london, own = sites.london, Certificate(tmp_path, 'london')
+    sites.choose('')
+    london.ctl('set', 'TCP', 'tls=optional', f'certificate={own.path}', f'private-key={own.key}',
+               f'trust-anchors={own.path}')
+    london.ctl('set', 'to paris', 'tls=required')
+    sites.paris.start()  # It does not offer TLS.
+    sites.send()
+    london.wait_event(OPEN_FAILED, 2)
+    sites.assert_queued_for_paris()
+    route = sites.route()
+    assert route['outage'].endswith('remains queued')
+    assert 'weaker TLS' in route['candidates'][1]['passed-over']
 
 
 def test_an_existing_site_has_a_notice_while_its_routes_overlap_and_it_has_not_chosen(sites):

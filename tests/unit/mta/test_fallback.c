@@ -186,6 +186,20 @@ static void every_reason_follows_the_policy(void **state)
     }
 }
 
+static void mail_that_the_partner_passes_on_is_not_a_fallback(void **state)
+{
+    const struct letter letter = {.originator = MAX, .recipients = {EVA}};
+
+    (void)state;
+    for (size_t p = 0; p < sizeof(policies) / sizeof(policies[0]); p++) {
+        struct bench *b = site_with(&policies[p]);
+
+        assert_int_equal(bench_receive(b, TO_BERLIN, bench_foreign(b, &letter, CONTENT)), X4_OK);
+        assert_int_equal(bench_queued(b, TO_PARIS), 1);
+        bench_free(&b);
+    }
+}
+
 /* The default route has enough connectors for its ranking to be cached between recipients. */
 static void recipients_of_one_message_keep_their_own_tls_policy(void **state)
 {
@@ -216,6 +230,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(every_reason_follows_the_policy),
+        cmocka_unit_test(mail_that_the_partner_passes_on_is_not_a_fallback),
         cmocka_unit_test(recipients_of_one_message_keep_their_own_tls_policy),
     };
 

@@ -138,6 +138,7 @@ task(12, async (world) => {
   await otto.type(paris.user('bob'));
   await otto.press('Enter');
   await otto.sees('The message would be sent via the connector to Paris.');
+  await otto.sees('If the connector to Paris fails, mail remains queued.');
   await otto.sees(otto.row(/not used.*to Berne.*less specific/));
   await otto.sees(otto.row(/C differs.*to Oslo/));
   await otto.check('route');

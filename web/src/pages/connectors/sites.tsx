@@ -99,7 +99,7 @@ function Way({ answer, here }: Row) {
         )}
       </>
     );
-  const other = candidates.find((c) => c.usable && c.connector !== chosen);
+  const other = candidates.find((c) => c.backup);
   return (
     <>
       <State tone="ok">this connector</State>
