@@ -126,8 +126,10 @@ static void test_failing_transfers_are_told_and_return_nothing(void **state)
     robot_init(&r, p->net, "10.0.0.9", "PARIS");
     r.longest = 2000;
     site_send(&p->a, &(struct parcel){.octets = 5000});
-    pair_advance(p, 2 * SECOND);
+    pair_advance(p, SECOND / 2);
     assert_attention("");
+    pair_advance(p, 2 * SECOND);
+    assert_attention("look cannot-send 2");
     pair_advance(p, MINUTE);
     submit(1, MTS_NORMAL);
     pair_advance(p, 10 * SECOND);

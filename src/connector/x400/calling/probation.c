@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Applies the rule of base/probation.h to a connector. The failures are counted in the connector's
  * outbound flow, so a probation survives a restart or a move to another node, and ends when an
- * operator acknowledges the alert. Gateways are exempt, because a gateway judges its own link. */
+ * operator dismisses the alert. Gateways are exempt, because a gateway judges its own link. */
 #include "connector/x400/calling/calling.h"
 
 #include "mta/requeue/diversion.h"
@@ -61,17 +61,19 @@ void x400_count_lost_association(const struct x400_assoc *a, const char *why)
                   EV_STR("connector", c->base.dn), EV_STR("detail", why));
 }
 
-/* Many peers and firewalls end an idle association without a release. That shows a fault only if we
- * have just opened the association, and it has carried nothing. */
+/* Many peers and firewalls end an idle association without a release. That shows a fault only if
+ * the association has carried nothing, and we have just opened it or our mail was waiting for it.
+ */
 void x400_idle_association_lost(const struct x400_assoc *a, bool is_orderly, const char *why)
 {
     struct x400_connector *c = a->connector;
-    const bool is_new = x400_now(c->x) - a->bound_at < PROBATION_MS;
+    const bool is_new = a->initiator && x400_now(c->x) - a->bound_at < PROBATION_MS;
     const bool is_unused = !a->sent && !a->received && !a->is_receiving && !x400_is_collecting(a);
+    const bool was_awaited = a->two_way && connector_sendable(&c->base);
 
-    if (!a->initiator || c->base.removed)
+    if (c->base.removed || (!a->initiator && !was_awaited))
         return;
-    if (a->state == X400_OPEN && is_new && is_unused && !is_orderly)
+    if (a->state == X400_OPEN && (is_new || was_awaited) && is_unused && !is_orderly)
         x400_count_lost_association(a, why);
     if (!x400_is_on_probation(c))
         return;
@@ -105,8 +107,8 @@ void x400_association_has_lasted(const struct x400_assoc *a)
         return;
     if (!x400_needs_idle_test(c) || x400_now(c->x) - a->bound_at < PROBATION_MS)
         return;
-    /* While the failed message is queued, its alert remains. */
-    if (has_mail(c->base.queue))
+    /* An idle association does not show that transfers work again, so their alert remains. */
+    if (c->base.queue->failed_transfers.last_ms >= outbound_flow(c)->flow.failing_since_ms)
         mta_flow_end_probation(c->x->mta, outbound_flow(c));
     else
         mta_flow_succeeded(c->x->mta, outbound_flow(c), MTA_STAGE_TRANSFER);

@@ -234,7 +234,7 @@ static void tick(void *ctx)
         flow_watch_read(w);
     for (struct mta_queue *q = NULL; (q = mta_next_queue(c->p.mta, q)) != NULL;) {
         retry_if_due(c, q);
-        /* An acknowledgement on any node ends a probation. */
+        /* Dismissing the alert, on any node, ends a probation. */
         if (q->on_probation && !q->flows[MTA_WAY_OUT].flow.failures)
             mta_kick(q);
         if (is_failed_message_gone(q))
