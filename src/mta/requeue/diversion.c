@@ -105,7 +105,7 @@ static void assume_failed_after_pause(struct mta *mta, struct mta_queue *q)
         begin_full_scan(mta, q, false);
         snprintf(q->rerouting.why, sizeof(q->rerouting.why),
                  "no response since the connector was paused");
-        mta_kick(q);
+        mta_diversion_wake_connector(q);
     }
     q->alternate.was_paused = is_diverted_by_pause(mta, q);
 }
@@ -184,10 +184,16 @@ void mta_divert_paused(struct mta *mta)
     }
 }
 
+void mta_diversion_wake_connector(struct mta_queue *q)
+{
+    if (q->ops)
+        q->ops->kick(q->ctx);
+}
+
 void mta_diversion_retry_peer(const struct mta *mta, struct mta_queue *q)
 {
     q->alternate.needed_until = mta_now(mta) + (int64_t)2 * MTA_DISTRESS_RETRY_MS;
-    mta_kick(q);
+    mta_diversion_wake_connector(q);
 }
 
 void mta_diversion_seek_route(struct mta *mta, const struct mta_item *item)

@@ -12,6 +12,9 @@ bool mta_queue_is_diverted(const struct mta *mta, const struct mta_queue *q);
 void mta_diversion_begin(struct mta *mta, struct mta_queue *q);
 /* Finds out whether a connector that items would have taken works again. */
 void mta_diversion_look_for_routes(struct mta *mta);
+/* Lets a connector act on the state of its link. Unlike mta_kick(), this also works if all its mail
+ * has been diverted. */
+void mta_diversion_wake_connector(struct mta_queue *q);
 /* Requests connection attempts to the peer of a failed queue for a few seconds, even if the queue
  * is empty. */
 void mta_diversion_retry_peer(const struct mta *mta, struct mta_queue *q);

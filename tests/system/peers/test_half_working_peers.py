@@ -163,7 +163,7 @@ def restart_and_dismiss(scenario):
     wait_for(deletes_all, 'the queue is empty')
     [alert] = wait_for(lambda: [alert for alert in Api(x.london).get('/v1/attention')
                                 if alert['rule'] == 'cannot-send'], 'the alert remains')
-    assert 'Connections are accepted, but keep failing' in alert['text']
+    assert 'The link is on probation' in alert['text']
     x.london.ctl('dismiss', alert['headline'])
     wait_for(lambda: 'on probation' not in x.route(), 'the probation ends')
 

@@ -166,6 +166,21 @@ static void an_alternate_is_called_while_it_waits_for_its_own_retry(void **state
     }
 }
 
+static void an_alternate_is_called_although_its_queue_is_empty(void **state)
+{
+    struct pair *p = pair_with_spare(false);
+
+    (void)state;
+    sim_host_refuse(p->b.io, true);
+    connectors_open(p->a.connectors, spare_of(p)->dn);
+    pair_advance(p, OUTAGE);
+    sim_host_refuse(p->b.io, false);
+    send_distress(&p->a);
+    pair_advance(p, LIMIT);
+    assert_int_equal(site_messages(&p->b), 1);
+    pair_free(&p);
+}
+
 static void in_doubt_it_alone_takes_the_alternate(void **state)
 {
     (void)state;
@@ -578,6 +593,7 @@ int main(void)
         cmocka_unit_test(a_silent_address_or_route_is_passed),
         cmocka_unit_test(a_very_slow_line_still_carries_it_once),
         cmocka_unit_test(an_alternate_is_called_while_it_waits_for_its_own_retry),
+        cmocka_unit_test(an_alternate_is_called_although_its_queue_is_empty),
         cmocka_unit_test(in_doubt_it_alone_takes_the_alternate),
         cmocka_unit_test(a_peer_that_refuses_us_is_not_flooded),
         cmocka_unit_test(a_closed_connector_makes_no_call),

@@ -129,7 +129,7 @@ static void test_failing_transfers_are_told_and_return_nothing(void **state)
     pair_advance(p, SECOND / 2);
     assert_attention("");
     pair_advance(p, 2 * SECOND);
-    assert_attention("look cannot-send 2");
+    assert_attention("late transfers-fail 1");
     pair_advance(p, MINUTE);
     submit(1, MTS_NORMAL);
     pair_advance(p, 10 * SECOND);

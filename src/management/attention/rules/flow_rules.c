@@ -99,13 +99,18 @@ static bool is_air_traffic_link_down(const struct subject *s)
            policy_is_air_traffic(s->c, s->queue);
 }
 
-/* The rules about queued mail apply only after more failures than a probation needs. */
+static bool is_on_probation(const struct subject *s)
+{
+    return probation_applies(&s->queue->flows[MTA_WAY_OUT].probation);
+}
+
 static void describe_probation(const struct subject *s, struct finding *f)
 {
-    f->is_explained = f->is_explained && s->queue->census.failing;
+    if (!is_on_probation(s) || !f->text)
+        return;
     f->needs_operator = true;
-    f->text = TEXT("Connections are accepted, but keep failing: %s. Mail takes a backup route if "
-                   "one works. Check any tunnel or firewall on the path, and the path's MTU",
+    f->text = TEXT("%s. The link is on probation, so mail takes a backup route if one works. Check "
+                   "any tunnel or firewall on the path, and the path's MTU",
                    f->text);
 }
 
@@ -129,8 +134,7 @@ bool cannot_send(const struct subject *s, struct finding *f)
     describe_retries(s, f);
     f->needs_operator |= out->stage == MTA_STAGE_TRANSFER;
     f->text = with_fix(s, out->flow.why);
-    if (probation_applies(&out->probation) && f->text)
-        describe_probation(s, f);
+    describe_probation(s, f);
     return true;
 }
 
@@ -175,6 +179,7 @@ static void describe_failed_transfers(const struct subject *s, struct finding *f
                                       : "");
     if (!out->flow.failures && s->queue->profile.has_sent_explicit && !s->queue->profile.reads)
         f->text = "Mail with extensions remains queued, because " MTA_MAY_BE_PP;
+    describe_probation(s, f);
     if (t->may_be_encoding)
         offer(f, "edit", "extensions");
     offer_items(s, f, "-state:held", "reroute");
@@ -199,9 +204,13 @@ bool all_transfers_fail(const struct subject *s, struct finding *f)
 
 bool some_transfers_fail(const struct subject *s, struct finding *f)
 {
-    if (!f->count || !s->queue->census.failing || is_deferred_by_gateway(s))
+    if (!f->count || is_deferred_by_gateway(s))
         return false;
-    f->count = s->queue->census.failing;
+    /* A probation begins before any one message has failed often enough to count as failing. */
+    if (s->queue->census.failing)
+        f->count = s->queue->census.failing;
+    else if (!is_on_probation(s))
+        return false;
     f->headline = mail_headline(s, "Mail", "is not being accepted");
     describe_failed_transfers(s, f);
     return true;

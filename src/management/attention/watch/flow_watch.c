@@ -10,6 +10,7 @@
 #include "management/common/context.h"
 #include "management/common/task.h"
 #include "mta/core/notes.h"
+#include "mta/requeue/diversion.h"
 #include "store/shared.h"
 
 #include <stdio.h>
@@ -236,7 +237,7 @@ static void tick(void *ctx)
         retry_if_due(c, q);
         /* Dismissing the alert, on any node, ends a probation. */
         if (q->on_probation && !q->flows[MTA_WAY_OUT].flow.failures)
-            mta_kick(q);
+            mta_diversion_wake_connector(q);
         if (is_failed_message_gone(q))
             mta_flow_clear_failures(c->p.mta, &q->flows[MTA_WAY_OUT]);
     }
