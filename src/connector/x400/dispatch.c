@@ -329,11 +329,11 @@ static bool pass_hanging_calls(struct x400_connector *c)
     }
     if (!count)
         return true;
-    c->host_at++;
+    x400_prefer_next_address(c, newest);
     if (count > 1 && (newest->state == X400_CONNECTING || !has_room(c, false))) {
         x400_assoc_free(newest);
     } else if (blocks_next_address(c, newest)) {
-        x400_distress_skip_address(c, newest);
+        c->distress.addresses_skipped++;
         x400_assoc_free(newest);
     }
     if (x400_has_open(c))

@@ -26,18 +26,10 @@ int64_t x400_stall_ms(const struct x400_connector *c)
     return X400_LONG_TRANSFER_MS + 4 * c->round_trip_ms;
 }
 
-/* Each address is skipped at most once for a message, because all of them may only be slow. */
+/* The last address gets the usual time, because all of them may only be slow. */
 bool x400_distress_may_skip_address(const struct x400_connector *c)
 {
-    const unsigned count = x400_address_count(&c->profile);
-
-    return count > 1 && c->distress.addresses_skipped < count;
-}
-
-void x400_distress_skip_address(struct x400_connector *c, const struct x400_assoc *unresponsive)
-{
-    c->distress.addresses_skipped++;
-    x400_prefer_next_address(c, unresponsive);
+    return c->distress.addresses_skipped + 1 < x400_address_count(&c->profile);
 }
 
 static bool is_sending_distress(const struct x400_connector *c)
@@ -190,14 +182,12 @@ static void start_clock(struct x400_connector *c)
 void x400_watch_distress(struct x400_connector *c)
 {
     struct x400_distress *d = &c->distress;
-    const int64_t timed_before = d->timed_item;
 
     if (!list_distress(c, &d->timed_item, 1)) {
         d->stuck_at = 0;
+        d->addresses_skipped = 0;
         return;
     }
-    if (d->timed_item != timed_before)
-        d->addresses_skipped = 0;
     if (d->stuck_at)
         d->stuck_at = stuck_at(c);
     if (d->stuck_at && x400_now(c->x) >= d->stuck_at) {

@@ -25,7 +25,7 @@ static int64_t idle_until(const struct x400_assoc *a)
     if (!a->initiator || !is_idle(a))
         return INT64_MAX;
     if (x400_is_on_probation(a->connector))
-        return a->bound_at + PROBATION_MS;
+        return x400_idle_test_end(a);
     if (a->connector->profile.lifetime_ms < CONVERSION_WAIT_MS &&
         mta_out_is_preparing(a->connector->base.queue))
         return a->idle_since + CONVERSION_WAIT_MS;
@@ -37,7 +37,7 @@ static int64_t probation_until(const struct x400_assoc *a)
 {
     if (a->initiator || !a->two_way || !is_idle(a) || !x400_needs_idle_test(a->connector))
         return INT64_MAX;
-    return a->bound_at + PROBATION_MS;
+    return x400_idle_test_end(a);
 }
 
 static void pass_probation(struct x400_assoc *a)
@@ -165,7 +165,10 @@ static int64_t distress_until(const struct x400_assoc *a)
 static void seems_dead(struct x400_assoc *a)
 {
     a->is_skipped = x400_distress_may_skip_address(a->connector);
-    x400_distress_skip_address(a->connector, a);
+    /* The address of a stale association may still work, so it does not count as tried. */
+    if (a->opened_ms >= mta_out_item(a->out)->arrival_ms)
+        a->connector->distress.addresses_skipped++;
+    x400_prefer_next_address(a->connector, a);
     LIST_FOR(struct x400_assoc, other, &a->connector->associations, in_connector) {
         const bool is_idle_on_same_path = other->initiator && x400_assoc_can_send(other) &&
                                           io_addr_same_host(&other->peer, &a->peer);

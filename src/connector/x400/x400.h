@@ -25,7 +25,6 @@ void x400_watch_distress(struct x400_connector *c);
 int64_t x400_stall_ms(const struct x400_connector *c);
 /* Returns true if an unresponsive association may be given up early, to try another address. */
 bool x400_distress_may_skip_address(const struct x400_connector *c);
-void x400_distress_skip_address(struct x400_connector *c, const struct x400_assoc *unresponsive);
 /* Ends an association that prevents a distress message from getting one of its own. */
 void x400_distress_make_room(struct x400_connector *c);
 int x400_node_init(struct x400 *x); /* X4_ENOMEM */

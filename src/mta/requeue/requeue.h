@@ -57,8 +57,7 @@ void mta_queue_open_failed_early(struct mta *mta, struct mta_queue *queue, int m
 void mta_queue_end_open_retry(struct mta_queue *queue);
 /* Diverts the queue's mail to working routes, as after a failed open. Unlike a link that is down,
  * this link still gets the mail whose other routes are down. */
-void mta_queue_begin_probation(struct mta *mta, struct mta_queue *queue, int max_attempts,
-                               const char *text);
+void mta_queue_begin_probation(struct mta *mta, struct mta_queue *queue);
 /* Moves mail from paused connectors with AFTN routes to working alternate routes. Call this when a
  * pause begins, and periodically. */
 void mta_divert_paused(struct mta *mta);

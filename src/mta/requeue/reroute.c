@@ -67,6 +67,9 @@ static struct mta_route find_diversion(struct mta_work *w, uint32_t recipient)
             return untried;
     }
     query.accepts_probation = cannot_send && has_spare_reroutes(w);
+    /* One bad message can cause a probation, and must not send the others to a default route. */
+    query.forbids_fallback =
+        !cannot_send && probation_applies(&queue->flows[MTA_WAY_OUT].probation);
     return mta_find_working_route(w->mta, &query);
 }
 
@@ -408,13 +411,12 @@ static void divert_queue(struct mta *mta, struct mta_queue *q, int max_attempts,
     mta_run_batch(mta);
 }
 
-void mta_queue_begin_probation(struct mta *mta, struct mta_queue *q, int max_attempts,
-                               const char *text)
+void mta_queue_begin_probation(struct mta *mta, struct mta_queue *q)
 {
     if (!mta_may_send(mta, q))
         return;
     q->on_probation = true;
-    divert_queue(mta, q, max_attempts, text);
+    divert_queue(mta, q, MTA_OPENS_UNLIMITED, "connections are accepted, but keep failing");
 }
 
 void mta_queue_open_failed_early(struct mta *mta, struct mta_queue *q, int max_attempts,

@@ -429,7 +429,7 @@ static bool apply_fallback_rules(struct search *s, const struct route_matches *a
     if (!is_fallback)
         return true;
     s->least_tls = mta_fallback_tls(settings, &onward, space->group);
-    return mta_allows_fallback(settings);
+    return mta_allows_fallback(settings) && !s->query->forbids_fallback;
 }
 
 static struct mta_hop_candidate best_of_all(const struct search *s, const struct route_matches *all)

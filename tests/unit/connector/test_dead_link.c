@@ -357,6 +357,40 @@ static void a_slow_peer_with_two_addresses_gets_it_once(void **state)
     pair_free(&p);
 }
 
+static void distress_passes_a_silent_and_a_refusing_address(void **state)
+{
+    struct pair *p = pair_of("remote-hosts: [10.0.2.1, 10.0.2.2, 10.0.0.2]", "");
+
+    (void)state;
+    sim_host_down(sim_host(p->net, "10.0.2.1"), true);
+    sim_host(p->net, "10.0.2.2");
+    send_distress(p);
+    pair_advance(p, STUCK);
+    assert_int_equal(site_messages(&p->b), 1);
+    pair_free(&p);
+}
+
+/* PARIS binds at once, but commits nothing while only LONDON's store is dispatched. */
+static void two_messages_do_not_keep_interrupting_a_peer_that_confirms_slowly(void **state)
+{
+    struct pair *p = pair_of("remote-hosts: [10.0.0.2, paris.test]", "");
+    int64_t until;
+
+    (void)state;
+    sim_name(p->net, "paris.test", "10.0.0.2");
+    pair_advance(p, DEADLINE);
+    send_distress(p);
+    send_distress(p);
+    for (until = sim_time(p->net) + 3 * DEADLINE; sim_time(p->net) < until;) {
+        if (!store_dispatch(p->a.store) && !sim_step(p->net))
+            sim_set_time(p->net, sim_next(p->net));
+    }
+    assert_int_equal(site_events(&p->a, EVENT_TRANSFER_FAILED), 1);
+    pair_advance(p, DEADLINE);
+    assert_int_equal(site_messages(&p->b), 2);
+    pair_free(&p);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -370,6 +404,8 @@ int main(void)
         cmocka_unit_test(slow_routes_are_each_tried_once),
         cmocka_unit_test(distress_reaches_the_last_address_within_ten_seconds),
         cmocka_unit_test(a_slow_peer_with_two_addresses_gets_it_once),
+        cmocka_unit_test(distress_passes_a_silent_and_a_refusing_address),
+        cmocka_unit_test(two_messages_do_not_keep_interrupting_a_peer_that_confirms_slowly),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -209,6 +209,24 @@ static void one_bad_message_does_not_keep_the_link_unused(void **state)
     robot_shut(&r.main, &r.pair);
 }
 
+static void it_sends_nothing_to_the_default_route(void **state)
+{
+    struct routes r;
+
+    (void)state;
+    open_routes(&r, settings[0]);
+    site_change_object(&r.pair->a, mta_server(r.pair->a.mta)->dn,
+                       "{\"backup-routes\": \"all-matching\"}");
+    site_change(&r.pair->a, "{\"address-spaces\": [\"C=FR; A= ; P=BISTRO\"]}");
+    r.main.longest = LONGEST;
+    send_and_wait(&r, &too_long, 2 * SECOND);
+    assert_state(&r, MTA_LINK_ON_PROBATION);
+    send_and_wait(&r, &routine, 5 * SECOND);
+    assert_int_equal(r.main.received, 1);
+    assert_int_equal(site_events(&r.pair->a, EVENT_REROUTED), 0);
+    robot_shut(&r.main, &r.pair);
+}
+
 static void the_next_address_is_tried(void **state)
 {
     struct pair *p = pair_of("remote-hosts: [10.0.0.9, 10.0.0.2], " ORDERED, "");
@@ -275,6 +293,7 @@ int main(void)
         cmocka_unit_test(a_peer_that_stops_reading_after_the_bind_does_not_pass),
         cmocka_unit_test(a_connection_from_the_peer_is_no_recovery_either),
         cmocka_unit_test(one_bad_message_does_not_keep_the_link_unused),
+        cmocka_unit_test(it_sends_nothing_to_the_default_route),
         cmocka_unit_test(the_next_address_is_tried),
         cmocka_unit_test(restarts_of_a_healthy_peer_cause_none),
         cmocka_unit_test(other_nodes_learn_of_it),

@@ -160,6 +160,7 @@ static void test_failing_transfers_outlast_their_mail_until_one_passes(void **st
     assert_attention("stopped transfers-fail 2");
     pair_advance(p, 2 * HOUR);
     assert_attention("look cannot-send 21");
+    assert_false(mta_find_queue(p->a.mta, p->a.connector)->on_probation);
     r.longest = 0;
     submit(1, MTS_NORMAL);
     pair_advance(p, 2 * SECOND);

@@ -61,6 +61,8 @@ void x400_count_lost_association(const struct x400_assoc *a, const char *why);
 void x400_idle_association_lost(const struct x400_assoc *a, bool is_orderly, const char *why);
 /* Returns true if an association that lasts for PROBATION_MS would end a probation. */
 bool x400_needs_idle_test(const struct x400_connector *c);
+/* Returns the time until which this association has to last. */
+int64_t x400_idle_test_end(const struct x400_assoc *a);
 /* Ends the probation if this association has passed that test. */
 void x400_association_has_lasted(const struct x400_assoc *a);
 

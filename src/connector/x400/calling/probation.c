@@ -21,8 +21,7 @@ void x400_link_is_reachable(struct x400_connector *c)
     struct mta_queue *queue = c->base.queue;
 
     if (x400_is_on_probation(c)) {
-        mta_queue_begin_probation(c->x->mta, queue, c->profile.max_open_retries,
-                                  "connections are accepted, but keep failing");
+        mta_queue_begin_probation(c->x->mta, queue);
         return;
     }
     mta_queue_end_open_retry(queue);
@@ -49,7 +48,7 @@ void x400_count_lost_association(const struct x400_assoc *a, const char *why)
     struct x400_connector *c = a->connector;
     const bool was_on_probation = x400_is_on_probation(c);
 
-    if (c->base.removed || c->profile.peer.is_gateway || x400_must_end(a))
+    if (c->base.removed || c->profile.is_local_gateway || a->is_skipped || x400_must_end(a))
         return;
     if (!probation_count_failure(&outbound_flow(c)->probation, a->bound_at, x400_now(c->x)))
         return;
@@ -83,9 +82,11 @@ void x400_idle_association_lost(const struct x400_assoc *a, bool is_orderly, con
 
 /* ---- staying connected ----------------------------------------------------------------------- */
 
-static bool has_mail(const struct mta_queue *queue)
+int64_t x400_idle_test_end(const struct x400_assoc *a)
 {
-    return queue->count > queue->held_count;
+    const int64_t failed_at = outbound_flow(a->connector)->probation.failed_at;
+
+    return (a->bound_at > failed_at ? a->bound_at : failed_at) + PROBATION_MS;
 }
 
 /* If the transfers of several messages have failed, the queued messages are a better test than an
@@ -96,7 +97,7 @@ bool x400_needs_idle_test(const struct x400_connector *c)
 
     if (!x400_is_on_probation(c) || !mta_is_home(queue) || !list_empty(&queue->taken))
         return false;
-    return !has_mail(queue) || queue->failed_transfers.object_id;
+    return queue->count - queue->held_count <= 1 || queue->failed_transfers.object_id;
 }
 
 void x400_association_has_lasted(const struct x400_assoc *a)
@@ -105,9 +106,9 @@ void x400_association_has_lasted(const struct x400_assoc *a)
 
     if (!a->initiator && !a->two_way)
         return;
-    if (!x400_needs_idle_test(c) || x400_now(c->x) - a->bound_at < PROBATION_MS)
+    if (!x400_needs_idle_test(c) || x400_now(c->x) < x400_idle_test_end(a))
         return;
-    /* An idle association does not show that transfers work again, so their alert remains. */
+    /* An idle association does not show that transfers work again, so their failures remain. */
     if (c->base.queue->failed_transfers.last_ms >= outbound_flow(c)->flow.failing_since_ms)
         mta_flow_end_probation(c->x->mta, outbound_flow(c));
     else

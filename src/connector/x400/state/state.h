@@ -105,7 +105,7 @@ struct x400_distress {
     int64_t due_at;             /* of the next one; 0: no such message waits */
     int64_t not_before;         /* keeps them apart, also if the message is taken and comes back */
     bool is_extra;              /* The last call came before the retry that was planned. */
-    unsigned addresses_skipped; /* unresponsive addresses given up early for the present message */
+    unsigned addresses_skipped; /* unresponsive addresses given up early for the queued messages */
     /* For stuck_distress.c: */
     int64_t timed_item;
     int64_t timed_since, wait_ms;

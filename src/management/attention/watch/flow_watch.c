@@ -235,8 +235,8 @@ static void tick(void *ctx)
         flow_watch_read(w);
     for (struct mta_queue *q = NULL; (q = mta_next_queue(c->p.mta, q)) != NULL;) {
         retry_if_due(c, q);
-        /* Dismissing the alert, on any node, ends a probation. */
-        if (q->on_probation && !q->flows[MTA_WAY_OUT].flow.failures)
+        /* The alert may have been dismissed on any node, or the failing mail may be gone. */
+        if (q->on_probation || probation_applies(&q->flows[MTA_WAY_OUT].probation))
             mta_diversion_wake_connector(q);
         if (is_failed_message_gone(q))
             mta_flow_clear_failures(c->p.mta, &q->flows[MTA_WAY_OUT]);
