@@ -15,6 +15,7 @@ from .site import free_port
 
 PIECE = 1 << 16
 POLL_SECONDS = 0.05
+DATA_TPDU, CONNECT_SPDU = 0xf0, 13
 
 
 def reset(connection):
@@ -22,8 +23,14 @@ def reset(connection):
     connection.close()
 
 
+def follows_bind(piece):
+    """For starts_at of a Relay that carries P1."""
+    return piece[5] == DATA_TPDU and piece[7] != CONNECT_SPDU
+
+
 class Relay(contextlib.AbstractContextManager):
-    """Listens at self.address, and connects to the server from the client's own IP address. The faults are:
+    """Listens at self.address, and connects to the server from source, or else from the client's IP address.
+    The faults are:
 
     'resets'       The connection is reset when the client sends something.
     'never-reads'  The connection stays open, but nothing more is read from the client.
@@ -32,11 +39,12 @@ class Relay(contextlib.AbstractContextManager):
     A fault begins with the first piece of the client's data for which starts_at(piece) is true, so that a
     login can succeed. The server never gets that piece."""
 
-    def __init__(self, server, fault, starts_at=lambda piece: True, address=None, flap_seconds=2):
+    def __init__(self, server, fault, starts_at=lambda piece: True, address=None, flap_seconds=2,
+                 source=None):
         assert fault in ('resets', 'never-reads', 'flaps')
         self.server, self.fault, self.starts_at, self.flap_seconds = server, fault, starts_at, flap_seconds
         self.listener = socket.create_server(address or (server[0], free_port(server[0])))
-        self.address = self.listener.getsockname()
+        self.address, self.source = self.listener.getsockname(), source
         self.is_faulty = self.is_closed = False
         self.accepted = self.failed = 0  # numbers of connections
         threading.Thread(target=self.accept, daemon=True).start()
@@ -62,7 +70,7 @@ class Relay(contextlib.AbstractContextManager):
     def serve(self, client, source):
         accepted_at = time.monotonic()
         with client, contextlib.suppress(OSError), \
-                socket.create_connection(self.server, source_address=(source, 0)) as server:
+                socket.create_connection(self.server, source_address=(self.source or source, 0)) as server:
             if not self.relay_until_fault(client, server, accepted_at):
                 return
             self.failed += 1

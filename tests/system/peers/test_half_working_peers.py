@@ -9,7 +9,7 @@ import pytest
 
 from harness.api import Api
 from harness.form import Form
-from harness.half_working import NarrowPath, Relay, Stunnel
+from harness.half_working import NarrowPath, Relay, Stunnel, follows_bind
 from harness.mta import wait_for
 from harness.scenarios import STARTING, run_all
 from harness.site import Place, site
@@ -18,13 +18,8 @@ pytestmark = [pytest.mark.needs('namespaces', 'half-working links', 'minutes'),
               pytest.mark.plain('too many daemons run at once')]
 
 OPEN_FAILED, TRANSFER_FAILED, OVERTAKEN, ON_PROBATION = 289, 20023, 20901, 20915
-DATA_TPDU, CONNECT_SPDU = 0xf0, 13
 LONG = 'A line of a long flight plan.\r\n' * 100
 TWO_TIMEOUTS = 150  # seconds
-
-
-def follows_bind(piece):
-    return piece[5] == DATA_TPDU and piece[7] != CONNECT_SPDU
 
 
 class Network:
