@@ -203,18 +203,6 @@ void alias_sample_changes(struct route_diff *d, const struct conf_diff *diff)
     check_new_aliases(d, diff);
 }
 
-/* If the address's organizational unit gains its first local recipient or loses its last, returns
- * that recipient. Otherwise returns NULL. */
-static const struct conf_object *find_unit_change(const struct impact *h, const char *key)
-{
-    const struct conf_object *was = directory_find_unit(h->before->directory, key);
-    const struct conf_object *is = directory_find_unit(h->after->directory, key);
-
-    if (was && is)
-        return NULL;
-    return was ? was : is;
-}
-
 void alias_sample_units(struct route_diff *d, const struct conf_object *cause)
 {
     struct impact *h = d->impact;
@@ -228,7 +216,7 @@ void alias_sample_units(struct route_diff *d, const struct conf_object *cause)
         if (!read_alias(h, h->after, alias, &a) ||
             directory_find(h->before->directory, alias->dn) != alias)
             continue;
-        recipient = find_unit_change(h, a.key);
+        recipient = impact_find_unit_change(h, a.key);
         if (!recipient && !cause)
             continue;
         if (!find_gateway(d, h->before, &a.address) && !find_gateway(d, h->after, &a.address))

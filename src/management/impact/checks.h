@@ -13,7 +13,9 @@ enum impact_kind {
     IMPACT_RELINKED,
     IMPACT_ADDRESSES_CLAIMED,
     IMPACT_ROUTE_LOST,
+    IMPACT_STATION_CUT_OFF,
     IMPACT_ROUTE_MOVED,
+    IMPACT_BACKUP_LOST,
     IMPACT_RESTRICTION_BYPASSED,
     IMPACT_SECURITY_LOWERED,
     IMPACT_WRONG_DIRECTION,
@@ -117,6 +119,20 @@ const char *impact_show_unit(const struct or_address *address, enum or_attr last
 unsigned impact_domain_distance(const struct impact *h, const struct or_address *address);
 /* Returns true if a local recipient had an address in this domain before the change. */
 bool impact_had_domain(struct impact *h, const struct or_address *address);
+/* Returns a local recipient in the organizational unit of the address, or NULL. */
+const struct conf_object *impact_find_unit(struct impact *h, const struct mta_settings *settings,
+                                           const struct or_address *address);
+/* If the address's organizational unit gains its first local recipient or loses its last, returns
+ * that recipient. Otherwise returns NULL. */
+const struct conf_object *impact_find_unit_change(const struct impact *h, const char *key);
+
+/* stations.c */
+/* Returns the kind of warning for a recipient that has the address of an AFTN station after the
+ * change, or IMPACT_KINDS if there is no warning. */
+enum impact_kind impact_judge_station(struct impact *h, const struct conf_object *recipient,
+                                      const struct or_address *address);
+/* Returns true if the address has an AFTN address before or after the change. */
+bool impact_is_station(struct impact *h, const struct or_address *address);
 
 /* A check is called for each object that differs; before or after is NULL if it is added or
  * removed. */
@@ -133,6 +149,7 @@ impact_check_fn impact_check_identity;                              /* identity.
 impact_check_fn impact_check_spelling;                              /* spelling.c */
 impact_check_fn impact_check_aftn_tables, impact_check_aftn_duties; /* aftn.c */
 impact_check_fn impact_check_swim_targets;                          /* aftn.c */
+impact_check_fn impact_check_stations;                              /* stations.c */
 /* These checks are called once, after all changed objects have been checked. */
 void impact_check_lost_addresses(struct impact *h);
 void impact_check_control_positions(struct impact *h);

@@ -25,7 +25,11 @@ static const struct {
                                   "address spaces are no longer routed to their connectors",
                                   OF(CONNECTOR), impact_check_claims},
     [IMPACT_ROUTE_LOST] = {"route-lost", "address spaces lose their last route"},
-    [IMPACT_ROUTE_MOVED] = {"route-moved", "address spaces move to another partner"},
+    [IMPACT_STATION_CUT_OFF] = {"station-cut-off", "stations are cut off by lists", RECIPIENTS,
+                                impact_check_stations},
+    [IMPACT_ROUTE_MOVED] = {"route-moved",
+                            "address spaces move to another partner or a higher cost"},
+    [IMPACT_BACKUP_LOST] = {"backup-lost", "address spaces lose their last backup route"},
     [IMPACT_RESTRICTION_BYPASSED] = {"restriction-bypassed",
                                      "restrictions are bypassed by another route"},
     [IMPACT_SECURITY_LOWERED] = {"security-lowered", "security settings are weakened", ~0u,
@@ -258,6 +262,8 @@ static void check_object(struct impact *h, const struct conf_diff_item *item)
         impact_check_spelling(h, h->renamed, after);
     if (h->renamed && !before && id == CONF_MAILBOX)
         impact_check_identity(h, h->renamed, after);
+    if (h->renamed && !before && conf_is_recipient(after))
+        impact_check_stations(h, h->renamed, after);
     if (h->renamed)
         return;
     for (int kind = 0; kind < IMPACT_KINDS; kind++) {

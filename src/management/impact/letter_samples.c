@@ -9,7 +9,7 @@
 #include <ctype.h>
 #include <stdlib.h>
 
-enum { LOCATION_LETTERS = AMHS_LETTERS / 2, OCTET_MASK = 0xff, OCTET_BITS = 8 };
+enum { STATE_MASK = 0xffff, OCTET_MASK = 0xff, OCTET_BITS = 8 };
 
 /* An AFTN address pattern of up to eight letters, any of which may be a wildcard. Each letter is
  * one byte of an integer, so that thousands of rows can be compared quickly. */
@@ -78,11 +78,20 @@ static struct table_row read_row(enum amhs_table table, const char *text)
     const char *last_field = strrchr(text, ';');
     const char *domain = strstr(text, "P=");
 
+    if (!domain) /* The AMC's files have the form /CN=.../O=.../PRMD=.../ADMD=.../C=.../. */
+        domain = strstr(text, "/O=");
     if (table == AMHS_LOCATIONS && last_field)
         return (struct table_row){read_pattern(slice_str(last_field + 1)),
                                   slice_make(text, (size_t)(last_field - text))};
     return (struct table_row){read_pattern(slice_str(text)),
                               slice_str(table == AMHS_USERS && domain ? domain : text)};
+}
+
+/* States that share an organization are kept apart, because a line may name the State. */
+static bool is_same_group(const struct table_row *a, const struct table_row *b)
+{
+    return ((a->pattern.letters ^ b->pattern.letters) & STATE_MASK) == 0 &&
+           slice_eq(a->group, b->group);
 }
 
 static const json_t *rows_of(const struct conf_object *edition, enum amhs_table table)
@@ -177,6 +186,41 @@ static struct route_findings sample_one(struct route_diff *d, struct pattern pat
     return route_diff_compare(d, &(struct route_sample){SCOPE_LETTERS, label, example, cause});
 }
 
+/* If the address's domain has an address space of its own, returns the length of the domain's
+ * prefix, and otherwise 0. That address space takes precedence over shorter prefixes. */
+static size_t routed_domain_letters(struct route_diff *d, const char *letters)
+{
+    const struct mta_settings *const sides[] = {d->impact->after, d->impact->before};
+
+    for (size_t n = 0; n < 2; n++) {
+        const struct amhs_tables *tables = conf_aftn_edition(sides[n]->directory, d->at_ms).tables;
+        struct route_matches spaces;
+        struct amhs_mapped mapped;
+        int error = amhs_to_or(tables, slice_str(letters), &d->arena, &mapped);
+
+        if (!error)
+            error = route_match(sides[n]->routes, &mapped.name.address, &d->arena, &spaces);
+        d->impact->is_out_of_memory |= error == X4_ENOMEM;
+        if (!error && spaces.count && spaces.items->extent != ROUTE_WIDE)
+            return amhs_domain_letters(tables, letters);
+    }
+    return 0;
+}
+
+/* A domain with a route of its own is not typical of its region, so its line names the domain's
+ * prefix. */
+static void sample_part(struct route_diff *d, struct pattern pattern, struct route_sample part)
+{
+    const size_t len = routed_domain_letters(d, part.example);
+    char label[AMHS_LETTERS + 1];
+
+    if (len > strlen(part.addresses)) {
+        format_pattern(pattern, '*', len, label);
+        part.addresses = label;
+    }
+    route_diff_compare(d, &part);
+}
+
 /* Samples one address in each organization and domain that the pattern covers. */
 static void sample_area(struct route_diff *d, struct pattern area, const struct conf_object *cause)
 {
@@ -184,7 +228,7 @@ static void sample_area(struct route_diff *d, struct pattern area, const struct 
     const size_t len = pattern_length(area);
     const struct letter_rows *rows;
     struct route_findings findings;
-    struct slice last_group = SLICE_NONE;
+    const struct table_row *last = NULL;
 
     format_pattern(area, '*', len, label);
     arena_reset(&d->texts);
@@ -201,13 +245,13 @@ static void sample_area(struct route_diff *d, struct pattern area, const struct 
 
         if (!patterns_overlap(area, row->pattern) || both.mask == area.mask)
             continue;
-        if (slice_eq(row->group, last_group) || !find_example(d, both, len, example))
+        if ((last && is_same_group(row, last)) || !find_example(d, both, len, example))
             continue;
-        last_group = row->group;
-        group = arena_printf(&d->texts, "group %lld %s %.*s", (long long)d->at_ms, label,
-                             SLICE_ARG(row->group));
+        last = row;
+        group = arena_printf(&d->texts, "group %lld %s %.2s %.*s", (long long)d->at_ms, label,
+                             example, SLICE_ARG(row->group));
         if (route_diff_is_new(d, group))
-            route_diff_compare(d, &part);
+            sample_part(d, both, part);
     }
 }
 
@@ -238,21 +282,27 @@ void letter_sample_routes(struct route_diff *d, bool only_refusing, const struct
     }
 }
 
-void letter_sample_location(struct route_diff *d, const struct or_address *local,
-                            const struct conf_object *cause, struct route_findings *out)
+struct route_findings letter_sample_address(struct route_diff *d, const char *letters,
+                                            const struct conf_object *cause)
 {
-    const struct amhs_tables *tables =
-        conf_aftn_edition(d->impact->after->directory, d->at_ms).tables;
-    struct amhs_mapped mapped;
-
-    if (tables && amhs_to_letters(tables, local, &mapped) == X4_OK && mapped.rule == AMHS_BY_CAAS)
-        *out = sample_one(d, read_pattern(slice_make(mapped.letters, LOCATION_LETTERS)), cause);
+    return sample_one(d, read_pattern(slice_str(letters)), cause);
 }
 
-void letter_sample_address(struct route_diff *d, const char *letters,
-                           const struct conf_object *cause)
+void letter_each_example(struct route_diff *d,
+                         void (*each)(struct route_diff *d, const char *letters))
 {
-    sample_one(d, read_pattern(slice_str(letters)), cause);
+    const struct letter_rows *rows = table_rows(d);
+    char example[AMHS_LETTERS + 1];
+
+    for (size_t i = 0; rows && i < rows->count; i++) {
+        const struct table_row *row = &rows->items[i];
+        const size_t len = pattern_length(row->pattern);
+
+        if (len == AMHS_LETTERS && i > 0 && is_same_group(row, row - 1))
+            continue;
+        find_example(d, row->pattern, 0, example);
+        each(d, example);
+    }
 }
 
 /* ---- changed address tables ------------------------------------------------------------------ */
@@ -279,6 +329,28 @@ static void sample_other_rows(struct route_diff *d, enum amhs_table table, const
     json_decref(kept);
 }
 
+/* A local recipient gets the mail for an AFTN address only while the tables map that address to it.
+ */
+static void sample_recipients(struct route_diff *d, const struct conf_object *cause)
+{
+    const unsigned classes = 1u << CONF_MAILBOX | 1u << CONF_LIST | 1u << CONF_CONTACT;
+    const struct directory *directory = d->impact->before->directory;
+    const struct amhs_tables *tables = conf_aftn_edition(directory, d->at_ms).tables;
+    const struct conf_object *recipient = NULL;
+
+    while ((recipient = directory_next_of(directory, classes, recipient))) {
+        for (size_t i = 0; i < conf_count(recipient, "addresses"); i++) {
+            struct impact_address a;
+            struct amhs_mapped mapped;
+
+            arena_reset(&d->impact->arena);
+            if (impact_read_address(d->impact, conf_item(recipient, "addresses", i), &a) &&
+                amhs_to_letters(tables, &a.address, &mapped) == X4_OK)
+                letter_sample_address(d, mapped.letters, cause);
+        }
+    }
+}
+
 void letter_sample_edition(struct route_diff *d, const struct conf_object *cause, int64_t at_ms)
 {
     const struct conf_object *before, *after;
@@ -299,5 +371,6 @@ void letter_sample_edition(struct route_diff *d, const struct conf_object *cause
         sample_other_rows(d, table, old_rows, new_rows, cause);
         sample_other_rows(d, table, new_rows, old_rows, cause);
     }
+    sample_recipients(d, cause);
     d->at_ms = d->impact->now_ms;
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Routes a sample address before and after the change, and adds a line to the routing diff for each
- * kind of message whose route differs (route_diff.h). */
+ * kind of message whose route or backup route differs (route_diff.h). */
 #include "management/impact/route_diff.h"
 
 #include "base/hash.h"
@@ -10,12 +10,7 @@
 
 #include <stdlib.h>
 
-enum {
-    LINES_LISTED = 100,
-    CONNECTORS_LISTED = 10, /* maximum connectors in the JSON for one sample */
-    CONNECTORS_NAMED = 3,   /* maximum connectors named in a sentence */
-    ARENA_MAX = 256 * MIB,
-};
+enum { ARENA_MAX = 256 * MIB };
 
 /* A dummy address that represents all senders not listed in accept-from or reject-from. */
 static const char unlisted_sender[] = "S=zz; A=zz; C=zz";
@@ -31,46 +26,24 @@ struct route_diff *route_diff_new(struct impact *h, const struct mta *mta)
                              .before = mta_offline_router_new(mta, h->before),
                              .after = mta_offline_router_new(mta, h->after),
                              .at_ms = h->now_ms,
-                             .seen = json_object(),
-                             .warned = json_array(),
-                             .lines = json_array()};
+                             .seen = json_object()};
     arena_init(&d->texts, ARENA_MAX);
     arena_init(&d->arena, ARENA_MAX);
-    if (!d->before || !d->after || !d->seen || !d->warned || !d->lines)
+    if (!d->before || !d->after || !d->seen)
         route_diff_finish(&d);
     return d;
-}
-
-/* The lines with warnings come first. */
-static json_t *diff_json(struct route_diff *d)
-{
-    json_t *result;
-
-    if (!json_array_size(d->warned) && !json_array_size(d->lines) && !d->is_incomplete)
-        return NULL;
-    JSON_FOR(line, d->lines) {
-        if (json_array_size(d->warned) == LINES_LISTED)
-            d->unlisted++;
-        else
-            d->impact->is_out_of_memory |= json_array_append(d->warned, line) != 0;
-    }
-    result = json_pack("{s:O, s:I, s:b}", "changes", d->warned, "not-listed",
-                       (json_int_t)d->unlisted, "complete", !d->is_incomplete);
-    d->impact->is_out_of_memory |= !result;
-    return result;
 }
 
 json_t *route_diff_finish(struct route_diff **diff)
 {
     struct route_diff *d = *diff;
-    json_t *result = diff_json(d);
+    json_t *result = route_lines_finish(d);
 
     *diff = NULL;
     mta_offline_router_free(&d->before);
     mta_offline_router_free(&d->after);
     json_decref(d->seen);
-    json_decref(d->warned);
-    json_decref(d->lines);
+    station_cache_free(&d->stations);
     arena_free(&d->texts);
     arena_free(&d->arena);
     free(d->letter_rows);
@@ -125,6 +98,16 @@ const struct mta_offline_candidate *route_diff_find_chosen(const struct route_di
                    sizeof(*after->chosen.items), compare_dn);
 }
 
+static bool has_same_connectors(const struct route_diff *d, const struct mta_offline_route *before,
+                                const struct mta_offline_route *after)
+{
+    for (size_t i = 0; i < before->chosen.count; i++) {
+        if (!route_diff_find_chosen(d, after, before->chosen.items[i].hop->dn))
+            return false;
+    }
+    return before->chosen.count == after->chosen.count;
+}
+
 bool route_diff_is_same_route(const struct route_diff *d, const struct route_outcome *o)
 {
     const struct conf_object *was = o->before.recipient;
@@ -132,11 +115,7 @@ bool route_diff_is_same_route(const struct route_diff *d, const struct route_out
 
     if (was || is)
         return was && is && route_diff_is_same_object(d, was->dn, is->dn);
-    for (size_t i = 0; i < o->before.chosen.count; i++) {
-        if (!route_diff_find_chosen(d, &o->after, o->before.chosen.items[i].hop->dn))
-            return false;
-    }
-    return o->before.chosen.count == o->after.chosen.count;
+    return has_same_connectors(d, &o->before, &o->after);
 }
 
 static uint64_t hash_route(uint64_t hash, const struct mta_offline_route *route)
@@ -153,9 +132,23 @@ static uint64_t hash_destinations(const struct route_outcome *o)
     return hash_route(hash_route(HASH_START, &o->before), &o->after);
 }
 
-static uint64_t hash_outcome(const struct route_outcome *o)
+static uint64_t hash_backups(const struct route_outcome *o)
 {
-    return hash_unit(hash_octets(hash_destinations(o), slice_str(o->sender)), o->size);
+    const uint64_t hash = hash_route(HASH_START, &o->after);
+
+    return hash_route(hash_route(hash, &o->backup_before), &o->backup_after);
+}
+
+static uint64_t hash_condition(uint64_t hash, const struct route_outcome *o)
+{
+    return hash_unit(hash_octets(hash, slice_str(o->sender)), o->size);
+}
+
+/* A part of an address space may move between the same connectors as the rest, and be alone in
+ * needing a warning about the cost. */
+static uint64_t hash_outcome(const struct route_diff *d, const struct route_outcome *o)
+{
+    return hash_unit(hash_condition(hash_destinations(o), o), route_costs_more(d, o));
 }
 
 static bool has_found(const struct route_findings *findings, uint64_t outcome)
@@ -167,116 +160,14 @@ static bool has_found(const struct route_findings *findings, uint64_t outcome)
     return false;
 }
 
-/* ---- lines ----------------------------------------------------------------------------------- */
-
-/* Records an allocation failure and substitutes "", so that callers can build texts without
- * checking each step. */
-static const char *text_or_empty(struct route_diff *d, const char *text)
+/* Suppresses duplicates, because a wider sample or another changed object may have produced the
+ * same line. */
+static bool is_new_line(struct route_diff *d, const struct route_sample *sample, uint64_t outcome)
 {
-    d->impact->is_out_of_memory |= !text;
-    return text ? text : "";
-}
-
-#define TEXT(d, ...) text_or_empty(d, arena_printf(&(d)->arena, __VA_ARGS__))
-
-static const char *describe_destination(struct route_diff *d, const struct mta_offline_route *route)
-{
-    const struct mta_offline_candidates *chosen = &route->chosen;
-    const char *names;
-
-    if (route->recipient)
-        return TEXT(d, "%s %s", route->recipient->class_->name, conf_dn_leaf(route->recipient->dn));
-    if (chosen->count == 0)
-        return "bounced";
-    names = conf_dn_leaf(chosen->items[0].hop->dn);
-    for (size_t i = 1; i < chosen->count && i < CONNECTORS_NAMED; i++)
-        names = TEXT(d, "%s or %s", names, conf_dn_leaf(chosen->items[i].hop->dn));
-    if (chosen->count > CONNECTORS_NAMED)
-        return TEXT(d, "%s or one of %zu others", names, chosen->count - CONNECTORS_NAMED);
-    return names;
-}
-
-static const char *describe_addresses(struct route_diff *d, const struct route_sample *sample)
-{
-    if (sample->scope == SCOPE_UNIT)
-        return TEXT(d, "other addresses in %s", sample->addresses);
-    if (sample->scope == SCOPE_LETTERS && strcmp(sample->addresses, sample->example) != 0)
-        return TEXT(d, "%s addresses such as %s", sample->addresses, sample->example);
-    if (strcmp(sample->addresses, "*") == 0 || !*sample->addresses)
-        return "all other addresses (*)";
-    return sample->addresses;
-}
-
-static const char *describe_condition(struct route_diff *d, const struct route_outcome *o)
-{
-    if (o->size)
-        return TEXT(d, " larger than %llu KiB", (unsigned long long)(o->size / KIB));
-    if (o->is_unlisted)
-        return " from senders that are not in accept-from";
-    if (!o->sender)
-        return "";
-    return TEXT(d, " from %s", *o->sender == '/' ? conf_dn_leaf(o->sender) : o->sender);
-}
-
-const char *route_diff_describe_mail(struct route_diff *d, const struct route_outcome *o)
-{
-    const bool is_later = d->at_ms > d->impact->now_ms;
-
-    return TEXT(d, "%s%s%s", describe_addresses(d, o->sample), describe_condition(d, o),
-                is_later ? " (once the new AFTN tables take effect)" : "");
-}
-
-const char *route_diff_describe(struct route_diff *d, const struct route_outcome *o)
-{
-    return TEXT(d, "%s: was %s, now %s", route_diff_describe_mail(d, o),
-                describe_destination(d, &o->before), describe_destination(d, &o->after));
-}
-
-static json_t *destinations_json(const struct mta_offline_route *route)
-{
-    json_t *list = json_array();
-    int error = 0;
-
-    if (route->recipient)
-        error = json_array_append_new(list, json_string(route->recipient->dn));
-    for (size_t i = 0; i < route->chosen.count && i < CONNECTORS_LISTED; i++)
-        error |= json_array_append_new(list, json_string(route->chosen.items[i].hop->dn));
-    if (!error)
-        return list;
-    json_decref(list);
-    return NULL;
-}
-
-/* sender is the O/R address that was tried, or NULL. */
-static void add_line(struct route_diff *d, const struct route_outcome *o, const char *sender,
-                     enum impact_kind warning)
-{
-    static const char *const scopes[] = {[SCOPE_ADDRESS] = "address",
-                                         [SCOPE_UNIT] = "unit",
-                                         [SCOPE_SPACE] = "space",
-                                         [SCOPE_LETTERS] = "letters"};
-    const struct route_sample *sample = o->sample;
-    json_t *list = warning == IMPACT_KINDS ? d->lines : d->warned;
-    json_t *line;
-
-    if (json_array_size(list) == LINES_LISTED) {
-        d->unlisted++;
-        return;
-    }
-    line = json_pack(
-        "{s:s, s:s, s:s, s:s*, s:o*, s:o, s:o, s:s, s:s*, s:o}", "scope", scopes[sample->scope],
-        "addresses", sample->addresses, "example", sample->example, "sender", sender, "size",
-        o->size ? json_integer((json_int_t)o->size) : NULL, "before", destinations_json(&o->before),
-        "after", destinations_json(&o->after), "object", sample->cause->dn, "warning",
-        impact_kind_name(warning), "text", json_sprintf("Mail for %s", route_diff_describe(d, o)));
-    d->impact->is_out_of_memory |= json_array_append_new(list, line) != 0;
-}
-
-/* Suppresses duplicates, because several changed objects may produce the same line. */
-static bool is_new_line(struct route_diff *d, const struct route_outcome *o)
-{
-    return route_diff_is_new(d, arena_printf(&d->arena, "line %s %llx", o->sample->addresses,
-                                             (unsigned long long)hash_outcome(o)));
+    if (has_found(sample->wider, outcome))
+        return false;
+    return route_diff_is_new(d, arena_printf(&d->arena, "line %s %llx", route_sample_key(sample),
+                                             (unsigned long long)outcome));
 }
 
 /* ---- the kinds of message that are tried ----------------------------------------------------- */
@@ -385,6 +276,52 @@ static bool query_router(struct route_diff *d, struct mta_offline_router *router
     return true;
 }
 
+/* Returns the connector whose failure shows the backup route before the change. If several
+ * connectors shared the mail, it is the one that is now the main route. If none of them is, the
+ * result is NULL, and they all count as backup routes. */
+static const struct mta_next_hop *old_main_hop(const struct route_diff *d,
+                                               const struct route_outcome *o)
+{
+    const struct mta_offline_candidates *chosen = &o->before.chosen;
+
+    if (chosen->count == 1)
+        return chosen->items->hop;
+    for (size_t i = 0; i < chosen->count; i++) {
+        if (route_diff_is_same_object(d, chosen->items[i].hop->dn, o->main->dn))
+            return chosen->items[i].hop;
+    }
+    return NULL;
+}
+
+/* A disabled connector keeps its mail without ever failing. */
+static bool can_fail(const struct mta_offline_route *route)
+{
+    return route->chosen.count && !route->chosen.items->hop->closed;
+}
+
+/* Routes the message again in both configurations, with its main connector down. That is not needed
+ * if several connectors now share the mail, because they are backup routes for each other. */
+static bool query_backups(struct comparison *c, struct mta_offline_message before,
+                          struct mta_offline_message after, struct route_outcome *o)
+{
+    struct route_diff *d = c->diff;
+
+    o->main = NULL;
+    o->backup_before = o->backup_after = (struct mta_offline_route){.why = MTA_ROUTE_UNKNOWN};
+    if (!can_fail(&o->after) || o->after.chosen.count > 1)
+        return true;
+    o->main = after.failed = o->after.chosen.items->hop;
+    before.failed = old_main_hop(d, o);
+    if (can_fail(&o->before) && !query_router(d, d->before, &before, &o->backup_before))
+        return false;
+    if (!query_router(d, d->after, &after, &o->backup_after))
+        return false;
+    add_conditions(c, d->impact->after, d->impact->before, &o->backup_after);
+    add_conditions(c, d->impact->before, d->impact->after, &o->backup_before);
+    c->findings.outcomes[c->findings.count++] = hash_condition(hash_backups(o), o);
+    return true;
+}
+
 /* Routes the message in both configurations. Any sender or size restrictions of the matching
  * connectors are added to the conditions to try. */
 static bool query_both_routers(struct comparison *c, const struct or_address *sender,
@@ -399,8 +336,24 @@ static bool query_both_routers(struct comparison *c, const struct or_address *se
         return false;
     add_conditions(c, d->impact->after, d->impact->before, &o->after);
     add_conditions(c, d->impact->before, d->impact->after, &o->before);
-    c->findings.outcomes[c->findings.count++] = hash_outcome(o);
-    return true;
+    c->findings.outcomes[c->findings.count++] = hash_outcome(d, o);
+    return query_backups(c, before, after, o);
+}
+
+/* A restriction is meant to keep mail off a connector, so only unrestricted mail gets a warning. A
+ * part of an address space may need that warning even if the rest does not. */
+static void compare_backups(struct comparison *c, const struct route_outcome *o)
+{
+    struct route_diff *d = c->diff;
+    enum impact_kind warning = IMPACT_KINDS;
+
+    if (has_same_connectors(d, &o->backup_before, &o->backup_after))
+        return;
+    if (o == &c->plain && !c->findings.has_warned_of_backup)
+        warning = route_warn_of_backup(d, o);
+    c->findings.has_warned_of_backup |= warning != IMPACT_KINDS;
+    if (is_new_line(d, o->sample, hash_condition(hash_backups(o), o)))
+        route_lines_add_backup(d, o, warning);
 }
 
 static void compare_plain(struct comparison *c)
@@ -408,14 +361,14 @@ static void compare_plain(struct comparison *c)
     const struct route_outcome *o = &c->plain;
     enum impact_kind warning = IMPACT_KINDS;
 
-    if (route_diff_is_same_route(c->diff, o) || has_found(o->sample->wider, hash_outcome(o)))
+    if (route_diff_is_same_route(c->diff, o))
         return;
-    if (!is_new_line(c->diff, o))
+    if (!is_new_line(c->diff, o->sample, hash_outcome(c->diff, o)))
         return;
     if (!c->findings.has_warned)
         warning = route_warn_of_change(c->diff, o);
     c->findings.has_warned |= warning != IMPACT_KINDS;
-    add_line(c->diff, o, NULL, warning);
+    route_lines_add_change(c->diff, o, warning);
 }
 
 /* Returns a sender address that matches an entry of accept-from or reject-from. The entry is either
@@ -443,18 +396,21 @@ static void compare_restricted(struct comparison *c, const struct condition *con
 
     o.is_unlisted = condition->sender == unlisted_sender;
     o.sender = o.is_unlisted ? unlisted_sender : condition->item;
+    o.sender_address = sender;
     o.size = condition->size;
     if (condition->sender && !from)
         return;
     if (!query_both_routers(c, from, &o))
         return;
+    if (hash_backups(&o) != hash_backups(&c->plain))
+        compare_backups(c, &o);
     if (hash_destinations(&o) == hash_destinations(&c->plain))
         return;
     warning = route_warn_of_bypass(d, &c->plain, &o);
-    if (route_diff_is_same_route(d, &o) || has_found(o.sample->wider, hash_outcome(&o)))
+    if (route_diff_is_same_route(d, &o))
         return;
-    if (is_new_line(d, &o))
-        add_line(d, &o, sender, warning);
+    if (is_new_line(d, o.sample, hash_outcome(d, &o)))
+        route_lines_add_change(d, &o, warning);
 }
 
 /* Maps the sample's AFTN address to an O/R address. Returns NULL if it cannot be mapped. */
@@ -479,12 +435,7 @@ static void note_remapping(struct comparison *c, const struct amhs_mapped *was,
     if (c->to_after && or_address_equal(c->to_before, c->to_after))
         return;
     c->plain.domain = was->rows[AMHS_DOMAINS];
-    if (c->to_after)
-        c->plain.remapped =
-            TEXT(d, "%s becomes %s, which has no route; see x400ctl aftn route", is->letters,
-                 text_or_empty(d, or_address_text(c->to_after, OR_TEXT_A, &d->arena)));
-    else
-        c->plain.remapped = TEXT(d, "%s can no longer be mapped: %s", was->letters, is->why);
+    c->plain.remapped = route_diff_describe_remapping(d, is);
 }
 
 struct route_findings route_diff_compare(struct route_diff *d, const struct route_sample *sample)
@@ -494,7 +445,8 @@ struct route_findings route_diff_compare(struct route_diff *d, const struct rout
 
     arena_reset(&d->arena);
     c.findings.has_warned = sample->wider && sample->wider->has_warned;
-    if (sample->scope == SCOPE_LETTERS) {
+    c.findings.has_warned_of_backup = sample->wider && sample->wider->has_warned_of_backup;
+    if (sample->scope == SCOPE_LETTERS || amhs_is_aftn_address(slice_str(sample->example))) {
         c.to_before = map_letters(&c, d->impact->before, &was);
         c.to_after = map_letters(&c, d->impact->after, &is);
         note_remapping(&c, &was, &is);
@@ -507,6 +459,7 @@ struct route_findings route_diff_compare(struct route_diff *d, const struct rout
     c.findings.is_local =
         c.plain.before.why == MTA_ROUTE_NOT_SHARED || c.plain.after.why == MTA_ROUTE_NOT_SHARED;
     compare_plain(&c);
+    compare_backups(&c, &c.plain);
     for (size_t i = 0; i < c.condition_count; i++)
         compare_restricted(&c, &c.conditions[i]);
     return c.findings;

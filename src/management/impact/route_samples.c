@@ -7,6 +7,7 @@
 
 #include "conf/directory/index/address_index.h"
 #include "conf/schema/dn.h"
+#include "mta/routing/fallback.h"
 #include "mta/routing/routes.h"
 #include "route/samples.h"
 
@@ -29,14 +30,23 @@ bool route_hop_can_refuse(const struct mta_next_hop *hop)
 /* ---- one address space ----------------------------------------------------------------------- */
 
 /* Besides an ordinary address of the space, this tries two forms that are routed by other rules: a
- * blank ADMD, and an address outside the unit of a local recipient. */
+ * blank ADMD, and an address outside the unit of a local recipient. AFTN addresses have neither
+ * form. */
 static struct route_findings sample_forms(struct route_diff *d, struct route_sample sample)
 {
     const struct slice space = slice_str(sample.addresses);
     struct route_findings findings = {.count = 0};
+    const char *letters = NULL;
+    bool is_aftn_space;
 
     if (!route_diff_is_ok(d, route_space_example(space, &d->texts, &sample.example)))
         return findings;
+    is_aftn_space = sample.scope == SCOPE_SPACE &&
+                    station_find_example(d, sample.addresses, sample.example, &letters);
+    if (letters)
+        sample.example = letters;
+    if (is_aftn_space)
+        return letters ? route_diff_compare(d, &sample) : findings;
     findings = route_diff_compare(d, &sample);
     sample.wider = &findings;
     if (!route_diff_is_ok(d, route_space_with_blank_admd(space, &d->texts, &sample.addresses)))
@@ -58,23 +68,42 @@ struct overlap_search {
     struct route_findings findings;      /* results for the whole address space */
     const struct mta_settings *settings; /* the configuration whose routing table is searched */
     size_t count;
-    bool has_warned; /* At least one overlap has caused a warning. */
+    size_t backup_count; /* counted apart, so that backup routes cannot crowd out main routes */
+    bool has_warned;     /* At least one overlap has caused a warning. */
 };
 
-/* Returns true if an overlap needs to be sampled. A more specific address space takes precedence
- * over the changed one, so it is unaffected unless all its connectors have restrictions. A change
- * in the unit of a local recipient affects every overlapping space. */
+/* A more specific address space takes precedence over the changed one, so its main route is
+ * unaffected unless all its connectors have restrictions. A change in the unit of a local recipient
+ * affects every overlapping space. */
+static bool keeps_main_route(const struct overlap_search *search,
+                             const struct route_overlap *overlap)
+{
+    if (!overlap->is_more_specific || search->whole->scope != SCOPE_SPACE)
+        return false;
+    for (size_t i = 0; i < overlap->other.count; i++) {
+        if (!route_hop_can_refuse(&search->settings->next_hops[overlap->other.rows[i].target]))
+            return true;
+    }
+    return false;
+}
+
+/* Returns true if an overlap needs to be sampled, and counts it. */
 static bool is_affected(void *ctx, const struct route_overlap *overlap)
 {
     struct overlap_search *search = ctx;
-    const bool may_hide = overlap->is_more_specific && search->whole->scope == SCOPE_SPACE;
+    const struct impact *h = search->diff->impact;
+    const bool is_only_backup = keeps_main_route(search, overlap);
+    size_t *count = is_only_backup ? &search->backup_count : &search->count;
 
-    for (size_t i = 0; may_hide && i < overlap->other.count; i++) {
-        if (!route_hop_can_refuse(&search->settings->next_hops[overlap->other.rows[i].target]))
-            return false;
+    /* If backup-routes itself changes, sample_all_connectors() covers the more specific space. */
+    if (is_only_backup && !(mta_allows_fallback(h->before) && mta_allows_fallback(h->after)))
+        return false;
+    if (*count == OVERLAPS_SAMPLED) {
+        search->diff->is_incomplete = true;
+        return false;
     }
-    search->diff->is_incomplete |= search->count == OVERLAPS_SAMPLED;
-    return search->count < OVERLAPS_SAMPLED;
+    (*count)++;
+    return true;
 }
 
 static void sample_overlap(void *ctx, const char *common)
@@ -83,7 +112,6 @@ static void sample_overlap(void *ctx, const char *common)
     const struct route_sample part = {SCOPE_SPACE, common, .cause = search->whole->cause,
                                       .wider = &search->findings};
 
-    search->count++;
     search->has_warned |= sample_forms(search->diff, part).has_warned;
 }
 
@@ -188,7 +216,7 @@ static void sample_spaces(struct connector_search *search, const struct conf_obj
 static bool hops_differ(const struct mta_next_hop *a, const struct mta_next_hop *b)
 {
     if (a->closed != b->closed || a->size_limit != b->size_limit || a->to_1984 != b->to_1984 ||
-        a->keeps_order != b->keeps_order)
+        a->keeps_order != b->keeps_order || a->tls != b->tls)
         return true;
     if (a->by_letters && (a->trace != b->trace || a->own_domain_beyond != b->own_domain_beyond))
         return true;
@@ -274,6 +302,20 @@ static void sample_connectors(struct connector_search *search)
     }
 }
 
+/* The server's backup-routes affects every route that overlaps a less specific one. */
+static void sample_all_connectors(struct connector_search *search)
+{
+    const struct mta_settings *after = search->diff->impact->after;
+
+    for (size_t i = 0; i < after->next_hop_count; i++) {
+        const struct mta_next_hop *hop = &after->next_hops[i];
+
+        sample_spaces(search, directory_find(after->directory, hop->dn), NULL, after->server,
+                      IN_BOTH_TABLES);
+        sample_letters(search, after, hop, after->server);
+    }
+}
+
 /* ---- local recipients ------------------------------------------------------------------------ */
 
 static const char *address_text(struct directory_address local)
@@ -287,7 +329,7 @@ static bool sample_unit(struct route_diff *d, struct directory_address local,
                         const struct conf_object *cause)
 {
     struct route_findings stations = {.count = 0};
-    struct route_sample unit = {SCOPE_UNIT, .cause = cause, .wider = &stations};
+    struct route_sample unit = {SCOPE_UNIT, .cause = cause};
     struct or_address address;
     int error;
 
@@ -295,7 +337,8 @@ static bool sample_unit(struct route_diff *d, struct directory_address local,
     error = or_address_parse(slice_str(address_text(local)), &d->texts, &address, NULL);
     if (!route_diff_is_ok(d, error) || !address.standard.country_name.which)
         return false;
-    letter_sample_location(d, &address, cause, &stations);
+    if (station_sample_unit(d, &address, cause, &stations))
+        return stations.has_warned;
     unit.addresses = impact_show_unit(&address, OR_OU, &d->texts);
     if (!route_diff_is_ok(d, unit.addresses ? X4_OK : X4_ENOMEM))
         return false;
@@ -324,11 +367,12 @@ static void sample_all_locations(struct route_diff *d, const struct conf_object 
     for (int n = 0; n < UNITS_SAMPLED && directory_next_unit(directory, &local); n++) {
         arena_reset(&d->texts);
         if (or_address_parse(slice_str(address_text(local)), &d->texts, &address, NULL) == X4_OK)
-            letter_sample_location(d, &address, cause, &stations);
+            station_sample_unit(d, &address, cause, &stations);
     }
 }
 
-/* Samples a local address once more, written with a blank ADMD, if our domain has an ADMD. */
+/* Samples a local address once more, written with a blank ADMD, if our domain has an ADMD. The
+ * address tables never produce such an address for an AFTN station. */
 static void sample_with_blank_admd(struct route_diff *d, struct route_sample sample)
 {
     const struct mts_gdi *own = &d->impact->after->identity.gdi;
@@ -339,7 +383,7 @@ static void sample_with_blank_admd(struct route_diff *d, struct route_sample sam
     arena_reset(&d->texts);
     if (or_address_parse(slice_str(sample.example), &d->texts, &address, NULL) != X4_OK)
         return;
-    if (!mta_is_in_domain(&address, own))
+    if (!mta_is_in_domain(&address, own) || impact_is_station(d->impact, &address))
         return;
     address.standard.administration_domain_name = or_domain_name_make(SLICE_LIT(" "));
     sample.addresses = sample.example = or_address_text(&address, OR_TEXT_A, &d->texts);
@@ -400,7 +444,7 @@ static void sample_address(void *ctx, struct directory_address before,
     }
     search->count++;
     if (search->count > ADDRESSES_SAMPLED) {
-        d->unlisted++;
+        d->changes.unlisted++;
         return;
     }
     sample_recipient(d, local);
@@ -453,6 +497,8 @@ void route_sample_change(struct route_diff *d, const struct conf_diff *diff)
     const struct conf_object *alias_cause = first_changed(diff, 1u << CONF_GATEWAY);
 
     sample_connectors(&connectors);
+    if (mta_allows_fallback(before) != mta_allows_fallback(after))
+        sample_all_connectors(&connectors);
     /* Address spaces and AFTN routes can match the same addresses, so a change to either affects
      * both. */
     if (connectors.changed_spaces) {
@@ -460,7 +506,7 @@ void route_sample_change(struct route_diff *d, const struct conf_diff *diff)
         sample_all_locations(d, connectors.changed_spaces);
         alias_cause = connectors.changed_spaces;
     } else if (connectors.changed_letters) {
-        letter_sample_routes(d, true, connectors.changed_letters);
+        letter_sample_routes(d, !mta_allows_fallback(after), connectors.changed_letters);
         sample_all_locations(d, connectors.changed_letters);
         alias_cause = connectors.changed_letters;
     }
@@ -481,4 +527,6 @@ void route_sample_change(struct route_diff *d, const struct conf_diff *diff)
     if (alias_cause || addresses.units_differ)
         alias_sample_units(d, alias_cause);
     alias_sample_changes(d, diff);
+    if (d->has_aftn_space)
+        station_sample_named_addresses(d, alias_cause);
 }

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Decides which routing differences need a warning (route_diff.h). There are three cases: mail that
- * a connector relayed now bounces, a partner's mail goes to another partner, or mail that a
- * connector rejects is sent by another route. Operators normally intend all other differences. */
+/* Decides which routing differences need a warning (route_diff.h). There are four cases: mail that
+ * a connector relayed now bounces, mail moves to another partner or to a higher cost, mail loses
+ * its last backup route, or mail that a connector rejects is sent by another route. Operators
+ * normally intend all other differences. */
 #include "management/impact/route_diff.h"
 
 #include "base/words.h"
 #include "conf/schema/dn.h"
+#include "mta/routing/fallback.h"
 #include "route/samples.h"
 
 enum { STATE_LETTERS = 2 }; /* An AFTN prefix shorter than this covers a whole region. */
@@ -63,7 +65,7 @@ static bool claims_deliverable_mail(struct route_diff *d, const struct route_out
 {
     struct impact *h = d->impact;
     const bool may_have_users =
-        o->sample->scope == SCOPE_LETTERS || impact_space_is_shared(h->before);
+        amhs_is_aftn_address(slice_str(o->sample->example)) || impact_space_is_shared(h->before);
 
     if (had_specific_route(d, o))
         return true;
@@ -111,7 +113,7 @@ static enum impact_kind warn_of_bounce(struct route_diff *d, const struct route_
     return IMPACT_ADDRESSES_CLAIMED;
 }
 
-/* ---- mail that goes to another partner ------------------------------------------------------- */
+/* ---- mail that goes to another partner, or at a higher cost ---------------------------------- */
 
 /* Returns a connector that gets the mail now, and leads to a partner that did not get it before. */
 static const struct mta_offline_candidate *find_new_partner(struct route_diff *d,
@@ -185,12 +187,83 @@ static bool has_same_space(const struct route_outcome *o,
     return old && slice_eq_nocase(old->row->space, newcomer->row->space);
 }
 
+/* Returns a connector that gets the mail now and did not get it before, or NULL. */
+static const struct mta_offline_candidate *find_new_connector(const struct route_diff *d,
+                                                              const struct route_outcome *o)
+{
+    for (size_t n = 0; n < o->after.chosen.count; n++) {
+        const struct mta_offline_candidate *candidate = &o->after.chosen.items[n];
+        bool is_known = false;
+
+        for (size_t i = 0; i < o->before.chosen.count && !is_known; i++)
+            is_known =
+                route_diff_is_same_object(d, o->before.chosen.items[i].hop->dn, candidate->hop->dn);
+        if (!is_known)
+            return candidate;
+    }
+    return NULL;
+}
+
+bool route_costs_more(const struct route_diff *d, const struct route_outcome *o)
+{
+    const struct mta_offline_candidate *newcomer;
+    const struct route_candidate *old;
+
+    if (o->before.chosen.count == 0 || o->after.chosen.count == 0)
+        return false;
+    old = o->before.chosen.items->row;
+    if (old->space.len == 0 || slice_eq(old->space, SLICE_LIT("*")))
+        return false;
+    if (o->after.chosen.items->row->cost <= old->cost)
+        return false;
+    newcomer = find_new_connector(d, o);
+    return newcomer && !is_failover(o, newcomer);
+}
+
+/* Returns true if the old connector still has a route for the mail, but a less specific one than
+ * the new connector. */
+static bool is_outranked(struct route_diff *d, const struct route_outcome *o)
+{
+    const struct mta_settings *after = d->impact->after;
+    const char *old = o->before.chosen.items->hop->dn;
+    struct mta_matches matches;
+
+    if (o->remapped || find_considered(&o->after, old))
+        return false;
+    if (!route_diff_is_ok(d, mta_match_address(after, d->at_ms, o->to, &d->arena, &matches)))
+        return false;
+    for (size_t i = 0; i < matches.all.count; i++) {
+        const struct route_match *match = &matches.all.items[i];
+
+        for (size_t n = 0; n < match->count; n++) {
+            if (conf_dn_equal(after->next_hops[match->rows[n].target].dn, old))
+                return true;
+        }
+    }
+    return false;
+}
+
+static enum impact_kind warn_of_cost(struct route_diff *d, const struct route_outcome *o)
+{
+    static const char advice[] =
+        ". The most specific route is used whatever its cost. For a backup route, give both "
+        "connectors the same address space or prefix";
+
+    impact_report(d->impact, IMPACT_ROUTE_MOVED, o->sample->cause,
+                  "mail for %s, at cost %u instead of %u%s", route_diff_describe(d, o),
+                  o->after.chosen.items->row->cost, o->before.chosen.items->row->cost,
+                  is_outranked(d, o) ? advice : "");
+    return IMPACT_ROUTE_MOVED;
+}
+
 static enum impact_kind warn_of_move(struct route_diff *d, const struct route_outcome *o)
 {
     const struct mta_offline_candidate *old = o->before.chosen.items;
     const struct mta_offline_candidate *newcomer;
     bool is_still_routed;
 
+    if (route_costs_more(d, o))
+        return warn_of_cost(d, o);
     newcomer = find_new_partner(d, o);
     if (!newcomer || is_failover(o, newcomer) || is_carved_out(d, old->row, newcomer->row))
         return IMPACT_KINDS;
@@ -221,12 +294,72 @@ enum impact_kind route_warn_of_change(struct route_diff *d, const struct route_o
                       route_diff_describe(d, o));
         return IMPACT_ROUTE_MOVED;
     }
-    /* No warning is needed if the mail was not relayed before, is now delivered locally, or is
-     * affected only by a changed alias. */
-    if (o->before.chosen.count == 0 || o->after.recipient ||
-        o->sample->cause->class_->id == CONF_ALIAS)
+    /* No warning is needed if the mail was not relayed before, or is affected only by a changed
+     * alias. */
+    if (o->before.chosen.count == 0 || o->sample->cause->class_->id == CONF_ALIAS)
         return IMPACT_KINDS;
+    /* Not all recipients are sampled, so impact_check_stations() reports this warning. */
+    if (o->after.recipient)
+        return o->remapped ? IMPACT_KINDS
+                           : impact_judge_station(d->impact, o->after.recipient, o->to);
     return o->after.chosen.count ? warn_of_move(d, o) : warn_of_bounce(d, o);
+}
+
+/* ---- mail that loses its last backup route --------------------------------------------------- */
+
+/* Returns true if the mail now uses its backup route because its connector has been disabled. */
+static bool has_failed_over(const struct route_outcome *o)
+{
+    for (size_t i = 0; i < o->after.considered.count; i++) {
+        const struct mta_next_hop *hop = o->after.considered.items[i].hop;
+
+        for (size_t n = 0; hop->closed && n < o->before.chosen.count; n++) {
+            if (conf_dn_equal(o->before.chosen.items[n].hop->dn, hop->dn))
+                return true;
+        }
+    }
+    return false;
+}
+
+/* Returns true if a new partner or gateway takes its mail from a wider address space, whose backup
+ * route was not chosen for that mail. */
+static bool gets_first_own_route(struct route_diff *d, const struct route_outcome *o)
+{
+    const struct route_candidate *old = o->before.chosen.items->row;
+    const struct route_candidate *new = o->after.chosen.items->row;
+
+    if (mta_is_by_letters(old) || !is_outranked(d, o))
+        return false;
+    return !had_specific_route(d, o) || traits_of(d, new).is_foreign;
+}
+
+/* Returns true if the backup was a less specific route, and the change sets backup-routes or a
+ * stricter TLS policy. Keeping mail off such routes is the purpose of both. */
+static bool forbids_fallback(const struct route_diff *d, const struct route_outcome *o)
+{
+    if (find_considered(&o->before, o->backup_before.chosen.items->hop->dn))
+        return false;
+    return !mta_allows_fallback(d->impact->after) ||
+           o->main->tls > o->before.chosen.items->hop->tls;
+}
+
+enum impact_kind route_warn_of_backup(struct route_diff *d, const struct route_outcome *o)
+{
+    const char *key;
+
+    if (o->backup_after.chosen.count)
+        return IMPACT_KINDS;
+    if (has_failed_over(o) || gets_first_own_route(d, o) || forbids_fallback(d, o))
+        return IMPACT_KINDS;
+    key = arena_printf(&d->arena, "backup %s %s", route_sample_key(o->sample), o->main->dn);
+    if (route_diff_is_new(d, key))
+        impact_report(d->impact, IMPACT_BACKUP_LOST, o->sample->cause,
+                      "mail for %s loses its last backup route (%s), and will stay queued while "
+                      "the connector %s is down",
+                      route_diff_describe_mail(d, o),
+                      route_diff_name_connectors(d, &o->backup_before.chosen),
+                      conf_dn_leaf(o->main->dn));
+    return IMPACT_BACKUP_LOST;
 }
 
 /* ---- restrictions that are bypassed ---------------------------------------------------------- */

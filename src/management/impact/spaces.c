@@ -126,6 +126,25 @@ bool impact_had_domain(struct impact *h, const struct or_address *address)
            directory_find_within(h->before->directory, buf_cstr(&h->key), DIRECTORY_LEVEL_PRMD);
 }
 
+const struct conf_object *impact_find_unit(struct impact *h, const struct mta_settings *settings,
+                                           const struct or_address *address)
+{
+    buf_reset(&h->key);
+    if (or_address_key(address, &h->key) != X4_OK || !buf_cstr(&h->key))
+        return NULL;
+    return directory_find_unit(settings->directory, buf_cstr(&h->key));
+}
+
+const struct conf_object *impact_find_unit_change(const struct impact *h, const char *key)
+{
+    const struct conf_object *was = directory_find_unit(h->before->directory, key);
+    const struct conf_object *is = directory_find_unit(h->after->directory, key);
+
+    if (was && is)
+        return NULL;
+    return was ? was : is;
+}
+
 /* ---- a new local address --------------------------------------------------------------------- */
 
 static void report_domain(struct impact *h, const struct conf_object *o,

@@ -137,15 +137,17 @@ int mta_offline_route(struct mta_offline_router *router, const struct mta_offlin
     struct mts_envelope envelope = {.recipients.count = 0};
     struct mta_route_query query = {.to = message->to,
                                     .from = "",
-                                    .exclude = "",
+                                    .exclude = message->failed ? message->failed->dn : "",
                                     .content_len = message->size,
                                     .stand_in = &router->idle,
                                     .considered = &router->considered};
-    int error;
+    struct mta_route route;
+    int error = X4_OK;
 
     *out = (struct mta_offline_route){.why = MTA_ROUTE_FOUND};
     router->at_ms = message->at_ms;
-    error = find_recipient(&router->mta, message->to, arena, &out->recipient);
+    if (!message->ignores_recipients)
+        error = find_recipient(&router->mta, message->to, arena, &out->recipient);
     if (error || out->recipient)
         return error;
     if (message->sender) {
@@ -153,8 +155,16 @@ int mta_offline_route(struct mta_offline_router *router, const struct mta_offlin
         query.sent_as = &envelope;
     }
     buf_reset(&router->considered);
-    out->why = mta_find_route(&router->mta, &query).why;
+    /* A failed connector's queue is diverted with the same query (requeue/reroute.c). */
+    if (message->failed)
+        route = mta_find_working_route(&router->mta, &query);
+    else
+        route = mta_find_route(&router->mta, &query);
+    out->why = route.why;
     if (out->why == MTA_ROUTE_NOMEM || router->considered.error)
         return X4_ENOMEM;
-    return list_candidates(&router->considered, arena, out);
+    error = list_candidates(&router->considered, arena, out);
+    if (!route.queue)
+        out->chosen.count = 0;
+    return error;
 }

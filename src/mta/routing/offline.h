@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Runs the router on any settings and on any thread, to find out what a configuration does with an
  * address. It is the code that routes real messages, but in an MTA without queues, so the answers
- * depend only on the configuration: every enabled connector counts as working and idle. */
+ * depend only on the configuration: every enabled connector counts as working and idle, except
+ * for one that the caller declares as failed. */
 #pragma once
 
 #include "mta/routing/routes.h"
@@ -22,6 +23,10 @@ struct mta_offline_message {
     const struct or_address *sender; /* NULL: delivery restrictions do not apply */
     uint64_t size;                   /* content size in octets */
     int64_t at_ms;                   /* selects the edition of the AFTN tables */
+    /* The connector in whose queue the message is when that connector fails, or NULL. If no other
+     * connector is chosen, the message stays queued. */
+    const struct mta_next_hop *failed;
+    bool ignores_recipients; /* route the address even if a mailbox, list or contact has it */
 };
 
 struct mta_offline_candidate {

@@ -122,10 +122,9 @@ def test_short_routes_and_equal_costs(mta):
 def test_a_new_mailbox_leaves_the_other_stations_their_route(mta, route):
     say(mta, 'set', 'N1', route)
     say(mta, 'set', 'N2', 'address-spaces=*')
-    warnings = [harm['text'] for harm in mta.ctl('add', 'mailbox', 'IUTBZTZX').get('harms', [])]
-    # Addresses that are not stations bounce now. That is a loss only if N1 serves this very organization.
-    assert len(warnings) == ('O=IUT-REGION' in route)
-    assert all('mail for other addresses in O=IUT-REGION; OU1=IUTB' in text for text in warnings)
+    added = mta.ctl('add', 'mailbox', 'IUTBZTZX')
+    [line] = added['routing']['changes']
+    assert line['text'].endswith('was N1, now mailbox IUTBZTZX') and 'harms' not in added
     person = 'S=Nobody; OU1=IUTB; O=IUT-REGION; P=IUTLAND; A=ICAO; C=XX'
     assert ways(mta, 'IUTBZTZX', 'IUTBYMYX', person) == ['IUTBZTZX', 'N1', None]
     assert [leaf(c['connector']) for c in mta.ctl('route', 'IUTBYMYX')['candidates']] == ['N1']

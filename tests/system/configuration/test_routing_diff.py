@@ -1,10 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """The routing diff of a change: its lines, and which of them are warnings."""
 import pytest
-from configuration.test_setup import new_site, say
-from harness.amc import TABLES
 from harness.api import Api
 from harness.mta import Mta
+from harness.pki import Certificate
 from harness.site import Place, connector, site
 
 HERE, PARIS, BERNE, ZUG = Place('london'), Place('paris', country='FR'), Place('berne'), Place('zug')
@@ -136,6 +135,87 @@ def test_the_lines_and_the_warning_of_a_change(mta, name):
         assert answer['harms'][0]['causes'] == [answer['harms'][0]['object']] == list(change)
 
 
+def backup_lines(answer):
+    return [line['text'] for line in answer.get('routing', {}).get('backups', [])]
+
+
+def of_paris(change, main='paris', space=PARIS.space):
+    return f'Backup route for {space}: {change} (main route: to {main})'
+
+
+STRICT = {HERE.server: {'backup-routes': 'equally-specific'}}
+THIRD_ROUTE = {TO_ZUG: connector(HERE, ZUG, **spaces({'space': PARIS.space, 'cost': 70}))}
+NO_BACKUP = {TO_BERNE: spaces(BERNE.space)}
+OVERLAP = 'P=PARIS; A= ; C=FR'  # The diff spells an overlap of two address spaces in this order.
+ADDED, REMOVED = 'was none, now to berne', 'was to berne, now none'
+# What is there at the start, the change, the kinds of its warnings, and all lines about backup routes.
+BACKUP_CHANGES = {
+    'added': ({}, BACKUP, [], [of_paris(ADDED)]),
+    'removed': (BACKUP, NO_BACKUP, ['backup-lost'], [of_paris(REMOVED)]),
+    'disabled': (BACKUP, {TO_BERNE: {'enabled': False}}, ['backup-lost'], [of_paris(REMOVED)]),
+    'another remains': ({**BACKUP, **THIRD_ROUTE}, NO_BACKUP, [], [of_paris('was to berne, now to zug')]),
+    'a third route': (BACKUP, THIRD_ROUTE, [], []),
+    'in use': (BACKUP, {TO_PARIS: {'enabled': False}}, [], [of_paris(REMOVED, 'berne')]),
+    'the main route goes': (BACKUP, {TO_PARIS: None}, ['route-moved', 'backup-lost'],
+                            [of_paris(REMOVED, 'berne')]),
+    'one of two lines goes': ({TO_ZUG: connector(HERE, PARIS)}, {TO_ZUG: None}, ['backup-lost'],
+                              [of_paris('was to zug, now none')]),
+    'a narrower route hides it': (BACKUP, {TO_PARIS: spaces(PARIS.space, THEIRS)}, ['backup-lost'],
+                                  [of_paris(REMOVED, space=THEIRS)]),
+    'restricted': (BACKUP, {TO_BERNE: {'reject-from': ['bob']}}, [],
+                   [of_paris(REMOVED, space=f'{PARIS.space} from bob')]),
+    'a new partner beside two providers': (
+        {TO_PARIS: spaces('*'), TO_BERNE: spaces(backup('*'))}, {TO_ZUG: connector(HERE, ZUG)}, [],
+        [of_paris(REMOVED, 'zug', ZUG.space)]),
+    'a default route': ({}, PROVIDER, [], []),
+    'a default route with fallback': (FALLBACK, PROVIDER, [], [of_paris(ADDED, space=OVERLAP)]),
+    'that default route is disabled': ({**FALLBACK, **PROVIDER}, {TO_BERNE: {'enabled': False}},
+                                       ['backup-lost'], [of_paris(REMOVED, space=OVERLAP)]),
+    'fallback is allowed': (PROVIDER, FALLBACK, [], [of_paris(ADDED)]),
+    'fallback is forbidden': ({**FALLBACK, **PROVIDER}, STRICT, [], [of_paris(REMOVED)]),
+    'and a chosen backup goes too': ({**FALLBACK, **BACKUP}, {**STRICT, **NO_BACKUP}, ['backup-lost'],
+                                     [of_paris(REMOVED)]),
+}
+
+
+@pytest.mark.parametrize('name', BACKUP_CHANGES)
+def test_the_backup_routes_of_a_change(mta, name):
+    start, change, warnings, expected = BACKUP_CHANGES[name]
+    answer = plan(mta, {**STRICT, **start}, change)
+    assert (backup_lines(answer), kinds(answer)) == (expected, warnings)
+    for line in answer.get('routing', {}).get('backups', []):
+        assert ('warning' in line) == ('backup-lost' in warnings) and line['object'] in change
+
+
+def test_requiring_tls_ends_the_fallback_to_a_provider(mta, tmp_path):
+    made = Certificate(tmp_path, 'london')
+    files = {'certificate': str(made.path), 'private-key': str(made.key), 'trust-anchors': str(made.path)}
+    start = {**FALLBACK, **PROVIDER, HERE.stack: {'tls': 'optional', **files}}
+    answer = plan(mta, start, {TO_PARIS: {'tls': 'required'}})
+    assert backup_lines(answer) == [of_paris(REMOVED)] and 'backup-lost' not in kinds(answer)
+
+
+def test_backup_routes_are_listed_and_counted_apart_from_other_changes(mta):
+    many = [f'C=DE; A= ; P=P{n}' for n in range(150)]
+    start = {**STRICT, TO_PARIS: spaces(*many), TO_BERNE: spaces(*map(backup, many))}
+    routing = plan(mta, start, {TO_BERNE: None})['routing']
+    assert (routing['changes'], routing['not-listed']) == ([], 0)
+    assert (len(routing['backups']), routing['backups-not-listed']) == (100, 50)
+    _, listing, errors = mta.run('delete', TO_BERNE, '--dry-run')
+    assert errors.count('routing: Backup route for') == 20 and '(130 not shown)' in errors
+    assert 'Backup route' not in listing
+    assert 'routing' not in mta.ctl('rename', TO_BERNE, 'Alpha', '--dry-run')
+
+
+@pytest.mark.parametrize('old, cost, warns', [('C=FR', 50, True), ('C=FR', 1, False), ('*', 50, False)])
+def test_a_narrower_route_warns_if_it_costs_more(mta, old, cost, warns):
+    answer = plan(mta, {TO_PARIS: spaces(old), TO_BERNE: spaces()},
+                  {TO_BERNE: spaces({'space': PARIS.space, 'cost': cost})})
+    assert lines(answer) == [f'Mail for {PARIS.space}: was to paris, now to berne']
+    assert kinds(answer) == (['route-moved'] if warns else [])
+    assert ('at cost 50 instead of 1. The most specific' in str(answer['warnings'])) == warns
+
+
 def test_the_end_of_sharing_warns_of_another_domain_behind_the_default_route(mta):
     shared = {**PROVIDER, HERE.server: {'share-address-space': True}}
     guest = {NEW: {'addresses': ['S=new; O=Sales; P=ROMA; A= ; C=IT']}}
@@ -205,27 +285,3 @@ def test_each_source_of_change_has_the_diff(mta, tmp_path):
                            (('delete', TO_PARIS), 'was to paris, now bounced')):
         assert words in dry_run(*command), command
     assert 'routing' not in mta.ctl('rename', TO_PARIS, 'Alpha', '--dry-run')
-
-
-def test_aftn_addresses(tmp_path):
-    mta = new_site(tmp_path / 'centre', 'P=IUTLAND; A=ICAO; C=XX').start()
-    try:
-        say(mta, 'aftn', 'import', TABLES)
-        for n in '12':
-            say(mta, 'add', 'connector', f'G{n}', '--host', '127.0.0.1', '--port', n, '--mta-name', f'G{n}',
-                'remote-mta-password=secret-of-theirs')
-        say(mta, 'set', 'G1', 'aftn-routes+={space: IUTB, cost: 9}')
-        for command, kind, line in (
-                (('set', 'G2', 'aftn-routes=IUTBYM'), [],
-                 'IUTBYM addresses such as IUTBYMXX: was G1, now G2'),
-                (('set', 'G2', 'aftn-routes=IUTB'), ['route-moved'],
-                 'IUTB addresses such as IUTBXXXX: was G1, now G2'),
-                (('set', 'G1', 'aftn-routes='), ['route-lost'],
-                 'IUTB addresses such as IUTBXXXX: was G1, now bounced'),
-                (('add', 'mailbox', 'IUTBZTZX'), [], 'was G1, now mailbox IUTBZTZX')):
-            answer = mta.ctl(*command, '--dry-run')
-            [only] = [text for text in lines(answer) if 'A= ;' not in text]  # without a blank ADMD
-            assert only.endswith(line) and kinds(answer) == kind, answer
-        mta.stop()
-    finally:
-        mta.kill()

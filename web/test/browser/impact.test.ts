@@ -70,3 +70,21 @@ test('the review warns of the impact, and looking at a message sends no receipt'
   await ada.sees(ada.button('Mark unread'));
   await until('the receipt is sent', async () => (await entry()).receipt?.['sent-ms']);
 });
+
+test('the review shows a lost backup route', async (world) => {
+  const { london, paris, admin } = await world.pair();
+  const space = paris.user('ola');
+  await london.ctl('set', 'to Paris', `address-spaces+=${space}`);
+  const added = await london.ctl<{ changes: Api.ObjectChange[] }>(
+    ...['add', 'connector', 'Spare', '--host', '127.0.0.1', '--port', '1', '--mta-name', 'SPARE'],
+    ...['remote-mta-password=secret', `address-spaces={space: "${space}", cost: 50}`],
+  );
+  const ada = await world.signIn(admin, 'ada', `/directory${added.changes[0]?.object}`);
+  await ada.click(ada.field('Enabled'));
+  await ada.click('Review and save');
+  await ada.sees(ada.role('alert').getByText(/loses its last backup route/));
+  await ada.sees(ada.role('heading', 'Backup route changes'));
+  await ada.sees(/^Backup route for .*: was Spare, now none/);
+  assert.equal(await ada.role('heading', 'Routing changes').count(), 0);
+  await ada.check('backup');
+});

@@ -67,11 +67,25 @@ declare namespace Api {
     text: string;
   }
 
+  /**
+   * Mail whose backup route is different after a change. `before` and `after` are the connectors
+   * that get the mail while its main connector is down. An empty list means that there is no backup
+   * route, so that the mail stays queued.
+   */
+  interface BackupChange extends RoutingChange {
+    /** The main connector after the change. */
+    main: Dn;
+  }
+
   interface RoutingDiff {
     /** Up to 100 routing changes. Changes with a warning are listed first. */
     changes: RoutingChange[];
     /** The number of changes omitted from the list. */
     'not-listed': Integer;
+    /** Up to 100 added, removed or changed backup routes. Absent if there are none. */
+    backups?: BackupChange[];
+    /** The number of changes omitted from `backups`. */
+    'backups-not-listed'?: Integer;
     /** False if the change is too large for all address space overlaps to be examined. */
     complete: boolean;
   }

@@ -243,23 +243,28 @@ static void show_routing_line(const char *text)
     print_line(stderr, "routing: %s", text);
 }
 
-static void show_routing(const json_t *routing)
+static void show_routing_lines(const json_t *changes, long long not_listed, const char *noun)
 {
-    const json_t *changes = json_object_get(routing, "changes");
     const size_t listed = json_array_size(changes);
     const long long only_in_json = listed > ROUTING_LINES ? (long long)(listed - ROUTING_LINES) : 0;
-    const long long more = only_in_json + x4_json_int(routing, "not-listed");
+    const long long more = only_in_json + not_listed;
 
     JSON_FOR_AT(i, change, changes) {
         if (i < ROUTING_LINES)
             show_routing_line(x4_json_text_or(change, "text", ""));
     }
     if (only_in_json)
-        report_truncation(more, "routing changes",
-                          phrase_of("--json lists %lld of them", only_in_json).text);
+        report_truncation(more, noun, phrase_of("--json lists %lld of them", only_in_json).text);
     else if (more)
-        report_truncation(more, "routing changes",
-                          "to check an address, run x400ctl route after the change");
+        report_truncation(more, noun, "to check an address, run x400ctl route after the change");
+}
+
+static void show_routing(const json_t *routing)
+{
+    show_routing_lines(json_object_get(routing, "changes"), x4_json_int(routing, "not-listed"),
+                       "routing changes");
+    show_routing_lines(json_object_get(routing, "backups"),
+                       x4_json_int(routing, "backups-not-listed"), "backup route changes");
     if (routing && !x4_json_flag(routing, "complete"))
         show_routing_line("The change is too large to examine all overlapping address spaces");
 }

@@ -77,20 +77,39 @@ export function Impact({ plan }: { plan: Api.ChangeResult }) {
   );
 }
 
-/** Shows the routing diff: all mail whose route will change. */
-export function Routing({ routing }: { routing?: Api.RoutingDiff }) {
-  if (!routing) return null;
-  const shown = routing.changes.slice(0, ROUTING_CHANGES_SHOWN);
-  const more = routing.changes.length - shown.length + routing['not-listed'];
+function RoutingLines(props: { title: string; lines?: Api.RoutingChange[]; notListed?: number }) {
+  const { title, lines = [], notListed = 0 } = props;
+  const shown = lines.slice(0, ROUTING_CHANGES_SHOWN);
+  const more = lines.length - shown.length + notListed;
+  if (shown.length + more === 0) return null;
   return (
-    <div class="card stack">
-      <h3>Routing changes</h3>
+    <>
+      <h3>{title}</h3>
       {shown.map(({ text, warning }) => (
         <p key={text} class={warning && 'bad'}>
           <Text>{text}</Text>
         </p>
       ))}
       {more > 0 && <small>and {count(more)} more</small>}
+    </>
+  );
+}
+
+/** Shows the routing diff: all mail whose route or backup route will change. */
+export function Routing({ routing }: { routing?: Api.RoutingDiff }) {
+  if (!routing) return null;
+  return (
+    <div class="card stack">
+      <RoutingLines
+        title="Routing changes"
+        lines={routing.changes}
+        notListed={routing['not-listed']}
+      />
+      <RoutingLines
+        title="Backup route changes"
+        lines={routing.backups}
+        notListed={routing['backups-not-listed']}
+      />
       {!routing.complete && (
         <small>The change is too large to examine all overlapping address spaces.</small>
       )}
