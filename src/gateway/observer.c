@@ -46,7 +46,7 @@ static unsigned call_api(struct observer *o, const char *target, json_t *body)
     struct api_result result;
     json_t *answer = api_json(&request, &result);
 
-    observations_adopt_flows(o->gateway->observations, answer);
+    observations_apply_answer(o->gateway->observations, answer);
     json_decref(answer);
     return result.status;
 }

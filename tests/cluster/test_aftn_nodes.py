@@ -13,9 +13,10 @@ from harness import circuit_kills
 from harness.aftn import Message
 from harness.amhs import Land, address as or_address
 from harness.api import Api
-from harness.circuit import TABLES, AftnGateway, Circuit
+from harness.circuit import AFTNLANDS, CHANNEL_UP, TABLES, AftnGateway, Circuit
 from harness.lab import HOSTS, PORT
 from harness.mta import CtlError, wait_for
+from harness.site import Place
 
 
 def test_nothing_is_lost_or_doubled_when_the_node_at_work_is_killed(cold, form):
@@ -44,6 +45,39 @@ def test_nothing_is_lost_or_doubled_when_the_node_at_work_is_killed(cold, form):
             mail = circuit_kills.Round(x, form.pick(2, math.ceil(1000 / len(steps))))
             assert mail.run(step, lambda: lab.end(victim, signal.SIGKILL), revive) == 0, step
         x.nothing_more()
+
+
+def test_all_nodes_avoid_a_circuit_on_probation(cold):
+    lab, here = cold, Land('iutland', cold.addresses[0], PORT)
+    with lab.network.inside('caller'), Circuit(lab.directory, here, address=HOSTS['caller']) as x:
+        spare = Place('G2', address=HOSTS['caller'])
+        ours = x.site(stack={'local-addresses': lab.addresses, 'freebind': True})
+        ours['objects'] |= x.objects_of(spare, 'IUTAYFYH', [{'space': AFTNLANDS[0], 'cost': 50}])
+        for node, address in zip(lab.nodes, lab.addresses):
+            node.place = here
+            node.write_site(ours)
+            lab.move(address, node)
+        lab.start(*lab.nodes)
+        x.mta = lab.others(lab.home('G1'))[0]  # The gateway does not report to the owner of its queue.
+        x.centre, x.gateway = x.attach(x.gate, 'ack', {})
+        spare_centre, spare_gateway = x.attach(spare, 'ack', {}, letters=('CIA', 'ICA'))
+        spare_gateway.start().wait_event(CHANNEL_UP)
+        x.gateway.start()
+        for count in (1, 2):
+            x.gateway.wait_event(CHANNEL_UP, count)
+            wait_for(lambda: x.centre.connection, 'the centre is connected').shutdown(socket.SHUT_RDWR)
+
+        def expect_route(centre, is_on_probation):
+            for node in lab.nodes:
+                wait_for(lambda: ('probation' in str(node.ask('route', 'BAAAZPZX'))) == is_on_probation,
+                         'the node knows the state of the circuit', every=0.5)
+                node.ask('send', '--from', 'IUTAMHAA', '--to', 'BAAAZPZX', '--ats', 'FF', '--text', 'PLAN')
+                assert centre.texts() == ['PLAN']
+
+        expect_route(spare_centre, True)
+        x.mta.ask('aftn', 'write', '--text', 'SVC TEST', '--gateway', 'G1')
+        assert x.centre.texts() == ['SVC TEST']
+        expect_route(x.centre, False)
 
 
 def set_up(lab, folder, *options):

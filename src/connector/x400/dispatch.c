@@ -281,7 +281,7 @@ static void reconsider_peer(struct x400_connector *c)
         if (may_attempt(c) && x400_connector_call(c) == X4_OK)
             return;
     }
-    if (is_down || !x400_is_on_probation(c))
+    if (mta_queue_link_state(c->base.queue) != MTA_LINK_ON_PROBATION)
         x400_link_is_reachable(c);
 }
 

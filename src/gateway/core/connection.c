@@ -134,12 +134,12 @@ int connection_read(int fd, int stop, uint8_t to[PIECE], int64_t deadline)
     }
 }
 
-int connection_write(int fd, struct slice octets, int64_t deadline)
+static int send_all(int fd, struct slice octets, int flags, int64_t deadline)
 {
     int error = X4_OK;
 
     while (!error && octets.len > 0) {
-        const ssize_t sent = send(fd, octets.p, octets.len, MSG_NOSIGNAL);
+        const ssize_t sent = send(fd, octets.p, octets.len, MSG_NOSIGNAL | flags);
 
         if (sent >= 0)
             octets = slice_from(octets, (size_t)sent);
@@ -147,6 +147,16 @@ int connection_write(int fd, struct slice octets, int64_t deadline)
             error = errno == EAGAIN ? wait_for(fd, POLLOUT, CONNECTION_NO_STOP, deadline) : X4_ENET;
     }
     return error;
+}
+
+int connection_write(int fd, struct slice octets, int64_t deadline)
+{
+    return send_all(fd, octets, 0, deadline);
+}
+
+int connection_end_segment(int fd, struct slice octets, int64_t deadline)
+{
+    return send_all(fd, octets, MSG_EOR, deadline);
 }
 
 int connection_flush(int fd, struct buf *output, int64_t deadline)

@@ -20,6 +20,8 @@ int connection_open(struct conf_listener to, const char *from, int stop, int64_t
 int connection_read(int fd, int stop, uint8_t to[PIECE], int64_t deadline);
 /* Writes all the octets, or returns X4_ENET or X4_ETIMEOUT. */
 int connection_write(int fd, struct slice octets, int64_t deadline);
+/* Like connection_write(), but later output does not share a TCP segment with these octets. */
+int connection_end_segment(int fd, struct slice octets, int64_t deadline);
 /* Writes the buffer like connection_write(), and empties it. */
 int connection_flush(int fd, struct buf *output, int64_t deadline);
 /* Returns true if neither data nor the end of the connection has arrived by the deadline. With a

@@ -74,6 +74,7 @@ struct direction_health {
 struct observations {
     pthread_mutex_t lock; /* Nothing that may wait is done while it is held. */
     _Atomic enum mta_availability availability;
+    atomic_bool mta_heeds_probation;
     json_t *events, *replies;         /* the oldest first */
     unsigned waiting[GATEWAY_EVENTS]; /* events of each number */
     size_t reply_weight;
@@ -82,6 +83,7 @@ struct observations {
 
     bool is_tried, has_changed; /* These and the rest are about the other side. */
     struct why problem;         /* empty if it could be reached */
+    struct why probation;       /* empty unless the link is on probation */
     bool is_link_fault;         /* The problem is caused by the outbound blockage. */
     bool has_refused;           /* a call of the MTA, for this problem */
     int64_t since_ms, check_at;
@@ -276,16 +278,35 @@ void observe_not_accepted(const struct gateway *g, struct slice mts_id, const ch
     pthread_mutex_unlock(&g->observations->lock);
 }
 
-void observe_other_side(const struct gateway *g, int error, const struct why *why)
+void observe_probation(const struct gateway *g, const char *why)
 {
     struct observations *o = g->observations;
-    const char *problem = error ? why->text : NULL;
-    const bool has_problem = problem != NULL;
-    bool had_problem;
 
     if (!o)
         return;
     pthread_mutex_lock(&o->lock);
+    why_set(&o->probation, X4_OK, "%s", why ? why : "");
+    o->has_changed = true;
+    pthread_mutex_unlock(&o->lock);
+}
+
+bool observations_steer_routing(const struct gateway *g)
+{
+    return g->observations && g->observations->mta_heeds_probation;
+}
+
+void observe_other_side(const struct gateway *g, int error, const struct why *why)
+{
+    struct observations *o = g->observations;
+    const char *problem = error ? why->text : NULL;
+    bool has_problem, had_problem;
+
+    if (!o)
+        return;
+    pthread_mutex_lock(&o->lock);
+    if (!problem && *o->probation.text)
+        problem = o->probation.text;
+    has_problem = problem != NULL;
     had_problem = *o->problem.text != '\0';
     if (!o->is_tried || has_problem != had_problem) {
         o->since_ms = clock_wall_ms();
@@ -356,8 +377,9 @@ static bool awaits_mail(const struct direction_health *w)
     return w->untaken.failures >= FLOW_FAILURES || w->unexplained >= FLOW_FAILURES;
 }
 
-void observations_adopt_flows(struct observations *o, const json_t *answer)
+void observations_apply_answer(struct observations *o, const json_t *answer)
 {
+    o->mta_heeds_probation = x4_json_flag(answer, "heeds-probation");
     pthread_mutex_lock(&o->lock);
     for (size_t i = 0; i < GATEWAY_DIRECTIONS; i++) {
         const json_t *given = json_object_get(json_object_get(answer, "flows"), direction_names[i]);
@@ -414,9 +436,11 @@ void observations_describe(struct observations *o, json_t *gateway)
     }
     if (o->is_tried)
         json_object_set_new(gateway, "other-side",
-                            json_pack("{s:I, s:o*, s:o*}", "since-ms", (json_int_t)o->since_ms,
-                                      "problem", *o->problem.text ? escaped(o->problem.text) : NULL,
-                                      "link-fault", o->is_link_fault ? json_true() : NULL));
+                            json_pack("{s:I, s:o*, s:o*, s:o*}", "since-ms",
+                                      (json_int_t)o->since_ms, "problem",
+                                      *o->problem.text ? escaped(o->problem.text) : NULL,
+                                      "link-fault", o->is_link_fault ? json_true() : NULL,
+                                      "probation", *o->probation.text ? json_true() : NULL));
     o->has_changed = false;
     pthread_mutex_unlock(&o->lock);
     json_object_set_new(gateway, "counts", counts);

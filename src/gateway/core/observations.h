@@ -32,6 +32,12 @@ void observe_reply(const struct gateway *g, struct observed_reply reply);
 /* Records the result of an attempt to reach the non-X.400 side. `why` explains an error. X4_ENET
  * during an outbound blockage is reported as a fault of the links. */
 void observe_other_side(const struct gateway *g, int error, const struct why *why);
+/* Sets the explanation of why the link to the non-X.400 side is on probation (base/probation.h), or
+ * NULL. From the next observe_other_side() on, it is reported whenever there is no other problem.
+ */
+void observe_probation(const struct gateway *g, const char *why);
+/* Returns true if x400d receives our reports, and prefers other routes during a probation. */
+bool observations_steer_routing(const struct gateway *g);
 /* Records that a bind from the MTA was rejected because the non-X.400 side is unreachable. Returns
  * false if a bind has already been rejected for the same reason. */
 bool observe_refusal(const struct gateway *g);
@@ -73,7 +79,7 @@ bool observations_need_check(struct observations *o);
 bool observations_need_test(struct observations *o, enum gateway_direction direction);
 /* Applies x400d's response, which has the failures from before the gateway started, and the time at
  * which an operator dismissed the alert. */
-void observations_adopt_flows(struct observations *o, const json_t *answer);
+void observations_apply_answer(struct observations *o, const json_t *answer);
 /* Returns true if there are changes to report before the next heartbeat. */
 bool observations_have_changed(struct observations *o);
 /* Adds the members "counts", "flows" and "other-side" of the API's type ObservedGateway. */

@@ -8,8 +8,8 @@
  * generates the status texts. relay.c forwards the control position's requests to an AFTN gateway.
  *
  * Everything runs on the event loop. In a cluster, each node publishes its information about
- * gateways, so any node can answer for all of them. This module does not affect how mail is
- * handled. */
+ * gateways, so any node can answer for all of them. The module's only effect on mail is that
+ * routing avoids a gateway which reports a link on probation. */
 #pragma once
 
 #include "management/common/common.h"

@@ -264,6 +264,37 @@ void gateway_save_report(struct gateways *all, const struct known_gateway *k)
                       (json_int_t)x4_json_int(channel, "cases")));
 }
 
+static bool reports_probation(const struct known_gateway *k)
+{
+    return x4_json_flag(json_object_get(json_object_get(k->best, "told"), "other-side"),
+                        "probation");
+}
+
+/* P1 has no way to accept mail and also ask for other routes to be preferred. All queues are
+ * visited, because a gateway may have been removed or given another connector. */
+static void steer_routing(const struct gateways *all)
+{
+    struct mta *mta = all->task.c->p.mta;
+    const struct mta_queue *avoided[KNOWN_GATEWAYS_MAX];
+    size_t count = 0;
+
+    for (size_t i = 0; i < all->count; i++) {
+        if (reports_probation(all->known[i]))
+            avoided[count++] = gateway_queue(all->task.c, all->known[i]);
+    }
+    for (struct mta_queue *q = mta_next_queue(mta, NULL); q; q = mta_next_queue(mta, q)) {
+        bool is_avoided = false;
+
+        for (size_t i = 0; i < count; i++)
+            is_avoided |= avoided[i] == q;
+        if (is_avoided == q->is_gateway_on_probation)
+            continue;
+        q->is_gateway_on_probation = is_avoided;
+        if (q->ops) /* mta_kick() would skip an empty queue. */
+            q->ops->kick(q->ctx);
+    }
+}
+
 static void tick(void *ctx)
 {
     struct gateways *all = ctx;
@@ -293,6 +324,7 @@ static void tick(void *ctx)
         gateway_test_if_due(all, all->known[i]);
         records_log_suppressed(all, all->known[i]);
     }
+    steer_routing(all);
     if (all->count)
         task_wake_in(all, TICK_MS);
 }
@@ -436,6 +468,7 @@ static void accept_report(struct gateways *all, struct known_gateway *k, json_t 
     gateway_set_observation(all, k,
                             observation_from_report(reported, mta_wall(all->task.c->p.mta)));
     gateway_save_report(all, k);
+    steer_routing(all);
     k->heard_at = control_now(all->task.c);
     k->test_at = k->heard_at + SILENCE_MS;
     if (started_ms != k->started_ms || serial != k->serial)
@@ -468,10 +501,11 @@ void gateway_receive_report(struct gateways *all, const json_t *body, struct adm
     } else {
         accept_report(all, k, reported, body);
         admin_reply_json(
-            reply, json_pack("{s:i, s:O*, s:O*}", "valid-s", SILENCE_MS / SECOND_MS, "flows",
-                             json_object_get(reported, "flows"), "dismissed-ms",
-                             json_object_get(json_object_get(all->heard[HEARD_DISMISSALS], k->dn),
-                                             "heard-ms")));
+            reply,
+            json_pack(
+                "{s:i, s:b, s:O*, s:O*}", "valid-s", SILENCE_MS / SECOND_MS, "heeds-probation",
+                true, "flows", json_object_get(reported, "flows"), "dismissed-ms",
+                json_object_get(json_object_get(all->heard[HEARD_DISMISSALS], k->dn), "heard-ms")));
     }
     json_decref(reported);
 }

@@ -289,6 +289,8 @@ struct mta_queue {
     bool wanted;       /* items in other queues could take this route if it worked */
     bool open_retry;   /* The link is down or on probation, so other routes are preferred. */
     bool on_probation; /* with open_retry: the peer accepts connections */
+    /* The connector leads to a gateway, which reports that its own link is on probation. */
+    bool is_gateway_on_probation;
     struct mta_census census, counting; /* the last whole one, and the one in progress */
     struct mta_ownership ownership;
 };

@@ -51,7 +51,13 @@ declare namespace Api {
      * The status of the non-X.400 system, which is reachable unless `problem` is set. Absent before
      * the first connection attempt.
      */
-    'other-side'?: { 'since-ms': Instant; problem?: string; 'link-fault'?: boolean };
+    'other-side'?: {
+      'since-ms': Instant;
+      problem?: string;
+      'link-fault'?: boolean;
+      /** True if the link has failed repeatedly, and has not yet proved stable. */
+      probation?: boolean;
+    };
     counts: GatewayCounts;
     flows?: ProgramFlows;
   }
@@ -124,7 +130,13 @@ declare namespace Api {
     version?: string;
     'started-ms'?: Instant;
     certificate?: GatewayCertificate;
-    'other-side'?: { 'since-ms': Instant; problem?: string; 'link-fault'?: boolean };
+    'other-side'?: {
+      'since-ms': Instant;
+      problem?: string;
+      'link-fault'?: boolean;
+      /** True if the link has failed repeatedly, and has not yet proved stable. */
+      probation?: boolean;
+    };
     counts?: GatewayCounts;
     flows?: ProgramFlows;
     /** The AFTN channel status. Unless source is `told`, this is the last known status. */

@@ -314,6 +314,8 @@ declare namespace Api {
         flows?: ProgramFlows;
         /** When an operator last dismissed the alert about these flows. */
         'dismissed-ms'?: Instant;
+        /** True if routing prefers other connectors while a gateway reports `probation`. */
+        'heeds-probation'?: boolean;
         'lost-span'?: LostSpan;
       };
     };

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Applies the rule of base/probation.h to a connector. The failures are counted in the connector's
  * outbound flow, so a probation survives a restart or a move to another node, and ends when an
- * operator dismisses the alert. Gateways are exempt, because a gateway judges its own link. */
+ * operator dismisses the alert. A gateway judges its own link, and reports the result. */
 #include "connector/x400/calling/calling.h"
 
 #include "mta/requeue/diversion.h"
@@ -16,11 +16,16 @@ bool x400_is_on_probation(const struct x400_connector *c)
     return probation_applies(&outbound_flow(c)->probation);
 }
 
+static bool is_route_on_probation(const struct x400_connector *c)
+{
+    return x400_is_on_probation(c) || c->base.queue->is_gateway_on_probation;
+}
+
 void x400_link_is_reachable(struct x400_connector *c)
 {
     struct mta_queue *queue = c->base.queue;
 
-    if (x400_is_on_probation(c)) {
+    if (is_route_on_probation(c)) {
         mta_queue_begin_probation(c->x->mta, queue);
         return;
     }
@@ -32,8 +37,8 @@ void x400_link_is_reachable(struct x400_connector *c)
 void x400_follow_probation(struct x400_connector *c)
 {
     const enum mta_link_state state = mta_queue_link_state(c->base.queue);
-    const bool has_begun = state == MTA_LINK_WORKING && x400_is_on_probation(c);
-    const bool has_ended = state == MTA_LINK_ON_PROBATION && !x400_is_on_probation(c);
+    const bool has_begun = state == MTA_LINK_WORKING && is_route_on_probation(c);
+    const bool has_ended = state == MTA_LINK_ON_PROBATION && !is_route_on_probation(c);
     /* A connector is assumed to be down after a pause, which an association may have outlasted. */
     const bool is_connected_again = state == MTA_LINK_DOWN && x400_has_open(c);
 

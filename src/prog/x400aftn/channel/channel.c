@@ -75,7 +75,10 @@ int channel_open(const struct gateway *g, struct journal *journal, const struct 
                           .status = {.problem = {"the channel is opening"}}};
     snprintf(c->name, sizeof(c->name), "%s/%s", conf_str(&g->node, "circuit-in"),
              conf_str(&g->node, "circuit-out"));
-    return c->link && c->wake >= 0 ? channel_check_seal(c, why) : why_no_memory(why);
+    if (!c->link || c->wake < 0)
+        return why_no_memory(why);
+    channel_load_probation(c);
+    return channel_check_seal(c, why);
 }
 
 void channel_close(struct channel **channel)
@@ -101,6 +104,7 @@ struct channel_status channel_status(struct channel *c)
 
     pthread_mutex_lock(&c->lock);
     status = c->status;
+    status.is_on_probation = probation_applies(&c->probation);
     pthread_mutex_unlock(&c->lock);
     return status;
 }
@@ -147,7 +151,8 @@ void channel_set_state(struct channel *c, const char *problem)
     if (problem)
         channel_update_progress(c); /* Read the final byte counts before the socket is closed. */
     else
-        c->progress = (struct tcp_progress){.connection = c->progress.connection + 1};
+        c->progress = (struct tcp_progress){.connection = c->progress.connection + 1,
+                                            .connected_ms = clock_ms()};
     c->status.is_up = !problem;
     why_set(&c->status.problem, X4_OK, "%s", problem ? problem : "");
     pthread_cond_broadcast(&c->changed);

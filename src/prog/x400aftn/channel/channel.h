@@ -6,7 +6,8 @@
  *
  * One thread reads (receive.c), one acknowledges, and one sends the messages that are queued for
  * the centre. The sending thread and the threads of the MTA's associations take turns at sending
- * (send.c, unconfirmed.c, in_flight.c). Any thread may call these functions. */
+ * (send.c, unconfirmed.c, in_flight.c). probation.c handles a circuit that keeps failing. Any
+ * thread may call these functions. */
 #pragma once
 
 #include "aviation/aftn/text.h"
@@ -93,6 +94,12 @@ void channel_note_transfer(struct channel *c, bool is_taken);
 /* ---- messages from the MTA ------------------------------------------------------------------- */
 
 int channel_check_up(struct channel *c, struct why *why);
+/* Fails if the circuit is on probation, and must not be given further messages at present. */
+int channel_check_probation(struct channel *c, struct why *why);
+/* Returns true if the connection is still too new to be worth a repetition. */
+bool channel_delays_repetitions(struct channel *c);
+/* Waits until that delay is over, and fails if the connection ends first. */
+int channel_await_repetitions(struct channel *c, struct why *why);
 /* Writes a message without its sequence number into an empty buffer. The queues and
  * channel_prepare() use this format. */
 void channel_print(const struct channel *c, const struct aftn_message *m, struct buf *out);
@@ -108,22 +115,30 @@ void channel_end_turn(struct channel *c);
 int channel_prepare(struct channel *c, struct journal_entry *entry, struct slice apdu,
                     struct arena *arena);
 /* Flushes and sends a prepared entry, and returns X4_OK once the centre has accepted it. Call it
- * outside any transaction. */
+ * outside any transaction. On a plain circuit on probation, the message may still be in flight
+ * afterwards. If the connection then fails, the APDU's count in "plans" is reset. */
 int channel_transmit(struct channel *c, struct journal_entry entry, struct why *why);
-/* Makes the gateway responsible for an APDU's only message, if the circuit is plain TCP and busy.
- * Call it in the same transaction as channel_prepare(). If it returns true, call
- * channel_write_ahead() instead of channel_transmit(). That function returns X4_OK once the message
- * is durable, without waiting for the centre; channel_user.sent() is called later. The envelope is
- * kept for a non-delivery report, and is empty for the gateway's own messages. */
+/* Waits until no message of this APDU is in flight, or the circuit fails. The caller must not hold
+ * the turn. */
+int channel_await_confirmation(struct channel *c, struct slice apdu, struct why *why);
+/* On a file channel, waits until the centre has collected this entry's file, or the deadline. */
+void channel_await_collection(const struct channel *c, int64_t serial, int64_t deadline);
+/* Makes the gateway responsible for an APDU's only message, if the circuit is plain TCP, and is
+ * busy or on probation. Call it in the same transaction as channel_prepare(). If it returns true,
+ * call channel_write_ahead() instead of channel_transmit(). That function returns X4_OK once the
+ * message is durable, without waiting for the centre; channel_user.sent() is called later. The
+ * envelope is kept for a non-delivery report, and is empty for the gateway's own messages. */
 bool channel_take_over(struct channel *c, struct slice envelope);
 int channel_write_ahead(struct channel *c, const struct journal_entry *entry, struct why *why);
 
 /* ---- operator commands; journal_head() has the sequence numbers ------------------------------ */
 
-#define CHANNEL_IS_STALLED "the centre is not acknowledging messages"
+#define CHANNEL_IS_STALLED      "the centre is not acknowledging messages"
+#define CHANNEL_IS_ON_PROBATION "on probation after repeated failures"
 
 struct channel_status {
     bool is_up;
+    bool is_on_probation;
     bool is_stalled;    /* No new message can be sent, even if the circuit is up. */
     struct why problem; /* why the circuit is down */
 };

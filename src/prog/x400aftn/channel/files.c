@@ -105,6 +105,16 @@ static int check_taken(const struct channel *c, int64_t serial, struct why *why)
     return why_set(why, X4_EBUSY, "the centre has not collected %s", path);
 }
 
+void channel_await_collection(const struct channel *c, int64_t serial, int64_t deadline)
+{
+    struct why why;
+
+    while (out_folder(c) && check_taken(c, serial, &why) && clock_ms() < deadline) {
+        if (!connection_is_quiet(c->gateway->stop, clock_ms() + LOOK_MS))
+            return;
+    }
+}
+
 int64_t channel_oldest_untaken(const struct channel *c)
 {
     DIR *folder = out_folder(c) ? opendir(out_folder(c)) : NULL;
@@ -192,7 +202,10 @@ static int files_write(struct channel *c, int64_t serial, struct slice octets, s
         return why_errno(why, to);
     f->written[f->oldest] = serial;
     f->oldest = (f->oldest + 1) % UNTAKEN;
-    return flush_names(c, why);
+    if (flush_names(c, why))
+        return X4_EIO;
+    channel_end_probation(c);
+    return X4_OK;
 }
 
 /* ---- reading --------------------------------------------------------------------------------- */

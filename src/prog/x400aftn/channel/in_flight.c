@@ -6,6 +6,10 @@
  * offer the next one. The message is then "in flight": it is stored in the queue JOURNAL_IN_FLIGHT
  * before it is written, and counts as sent only when it is acknowledged.
  *
+ * On probation (probation.c), every message stays in flight until the probation ends. This includes
+ * messages that the gateway must not take over, such as distress. The MTA keeps those, and is the
+ * one to repeat them.
+ *
  * If the connection or the gateway ends first, the messages in flight are repeated on the next
  * connection before anything else. All messages in the queue therefore belong to one connection.
  * While they cannot be repeated, each has a case at the control position. */
@@ -58,6 +62,17 @@ int channel_read_in_flight(struct channel *c, int64_t position, struct arena *ar
     return X4_OK;
 }
 
+static bool is_kept_by_mta(const struct message_in_flight *m)
+{
+    return m->apdu.len && !m->envelope.len;
+}
+
+static void start_polling(struct channel *c)
+{
+    if (!atomic_exchange(&c->in_flight.is_polled, true))
+        eventfd_write(c->wake, 1);
+}
+
 /* ---- removing the first message in flight, within a transaction ------------------------------ */
 
 static int mark_sent(struct channel *c, struct message_in_flight *m, struct arena *arena)
@@ -65,7 +80,7 @@ static int mark_sent(struct channel *c, struct message_in_flight *m, struct aren
     m->entry.state = JOURNAL_DONE;
     journal_put(c->journal, &m->entry);
     journal_dequeue(c->journal, JOURNAL_IN_FLIGHT);
-    return m->apdu.len ? c->user->sent(c->gateway, &m->entry, m->apdu, arena) : X4_OK;
+    return m->envelope.len ? c->user->sent(c->gateway, &m->entry, m->apdu, arena) : X4_OK;
 }
 
 /* Resets the APDU's count of sent messages, so that a resent APDU gets no false delivery report. */
@@ -85,6 +100,8 @@ static bool is_first_acknowledged(struct channel *c, const struct journal_head *
         return false;
     if (!progress->connection || progress->connection != c->in_flight.connection)
         return false;
+    if (channel_delays_confirmations(c))
+        return false;
     return *end_offset_of(c, head->queues[JOURNAL_IN_FLIGHT].first) <= progress->acknowledged;
 }
 
@@ -97,7 +114,11 @@ static int confirm(struct channel *c, struct journal_head *head,
 
     arena_init(&arena, JOURNAL_MEMORY);
     while (!error && is_first_acknowledged(c, head, progress)) {
-        error = channel_read_in_flight(c, head->queues[JOURNAL_IN_FLIGHT].first, &arena, &m);
+        const int64_t first = head->queues[JOURNAL_IN_FLIGHT].first;
+
+        error = channel_read_in_flight(c, first, &arena, &m);
+        if (!error && first < c->in_flight.repeated_until)
+            error = c->user->resolve_case(c->gateway, m.entry.serial);
         if (!error)
             error = mark_sent(c, &m, &arena);
         head->confirmations++;
@@ -127,8 +148,8 @@ void channel_confirm_in_flight(struct channel *c)
 }
 
 /* The row of a message from the MTA holds the digest of its APDU, followed by the envelope. */
-static void enqueue_unconfirmed(struct channel *c, const struct journal_head *head,
-                                struct slice envelope)
+static void enqueue_unconfirmed(struct channel *c, struct journal_head *head, struct slice envelope,
+                                int64_t end_offset)
 {
     uint8_t octets[DIGEST_OCTETS + ENVELOPE_MAX];
     struct queue_entry queued = {.serial = head->unconfirmed, .octets = SLICE_LIT("")};
@@ -138,7 +159,23 @@ static void enqueue_unconfirmed(struct channel *c, const struct journal_head *he
         memcpy(octets + DIGEST_OCTETS, envelope.p, envelope.len);
         queued.octets = slice_make(octets, DIGEST_OCTETS + envelope.len);
     }
+    c->in_flight.connection = c->turn_connection;
+    c->in_flight.newest =
+        head->queues[JOURNAL_IN_FLIGHT].first + head->queues[JOURNAL_IN_FLIGHT].length;
+    *end_offset_of(c, c->in_flight.newest) = end_offset;
     journal_enqueue(c->journal, JOURNAL_IN_FLIGHT, queued);
+    channel_advance(c, head);
+}
+
+int channel_leave_in_flight(struct channel *c)
+{
+    const int64_t written = channel_progress(c).written;
+    int error;
+
+    enqueue_unconfirmed(c, journal_begin(c->journal), SLICE_LIT(""), written);
+    error = journal_end(c->journal, X4_OK);
+    start_polling(c);
+    return error;
 }
 
 bool channel_take_over(struct channel *c, struct slice envelope)
@@ -149,7 +186,9 @@ bool channel_take_over(struct channel *c, struct slice envelope)
     struct journal_head *head;
     int error;
 
-    if (!is_busy || envelope.len > ENVELOPE_MAX)
+    if (!is_busy && !channel_delays_confirmations(c))
+        return false;
+    if (envelope.len > ENVELOPE_MAX)
         return false;
     head = journal_begin(c->journal);
     error = confirm(c, head, &progress);
@@ -157,13 +196,8 @@ bool channel_take_over(struct channel *c, struct slice envelope)
         journal_end(c->journal, error);
         return false;
     }
-    c->in_flight.connection = c->turn_connection;
-    c->in_flight.newest =
-        head->queues[JOURNAL_IN_FLIGHT].first + head->queues[JOURNAL_IN_FLIGHT].length;
     /* The offset is unknown until the message is written. */
-    *end_offset_of(c, c->in_flight.newest) = INT64_MAX;
-    enqueue_unconfirmed(c, head, envelope);
-    channel_advance(c, head);
+    enqueue_unconfirmed(c, head, envelope, INT64_MAX);
     return journal_end(c->journal, X4_OK) == X4_OK;
 }
 
@@ -183,8 +217,7 @@ int channel_write_ahead(struct channel *c, const struct journal_entry *entry, st
         *end_offset_of(c, c->in_flight.newest) = progress.written;
     if (!channel_status(c).is_up) /* The receiving thread may have made its last check already. */
         channel_confirm_in_flight(c);
-    if (!atomic_exchange(&c->in_flight.is_polled, true))
-        eventfd_write(c->wake, 1);
+    start_polling(c);
     return X4_OK;
 }
 
@@ -234,36 +267,92 @@ static int renumber(struct channel *c, struct journal_entry *entry, struct arena
     return c->user->move_case(c->gateway, broken, entry->serial);
 }
 
-/* Within a transaction: gives the first message a new number, or drops it if it is abandoned. */
-static int prepare_first(struct channel *c, const struct journal_head *head,
-                         struct message_in_flight *m, struct arena *arena)
+static int move_first_to_end(struct channel *c, int64_t first, struct arena *arena)
 {
-    int error = channel_read_in_flight(c, head->queues[JOURNAL_IN_FLIGHT].first, arena, m);
+    struct queue_entry queued;
+    const int error = journal_get_queued(c->journal, JOURNAL_IN_FLIGHT, first, arena, &queued);
+
+    if (error)
+        return error;
+    journal_enqueue(c->journal, JOURNAL_IN_FLIGHT, queued);
+    journal_dequeue(c->journal, JOURNAL_IN_FLIGHT);
+    return X4_OK;
+}
+
+/* The APDU starts again with its first part, so a later part must not be repeated on its own. */
+static int leave_to_mta(struct channel *c, struct message_in_flight *m, struct arena *arena)
+{
+    struct journal_head *head = journal_begin(c->journal);
+    struct journal_entry later;
+    int error;
+
+    m->entry.state = JOURNAL_BROKEN;
+    journal_put(c->journal, &m->entry);
+    if (!head->unconfirmed || !slice_eq(m->apdu, slice_make(head->unconfirmed_apdu, DIGEST_OCTETS)))
+        return journal_end(c->journal, X4_OK);
+    error = journal_get(c->journal, head->unconfirmed, arena, &later);
+    if (!error) {
+        later.state = JOURNAL_BROKEN;
+        journal_put(c->journal, &later);
+        head->unconfirmed = 0;
+    }
+    return journal_end(c->journal, error);
+}
+
+static int drop_or_requeue_first(struct channel *c, int64_t first, struct arena *arena)
+{
+    struct message_in_flight m;
+    int error = channel_read_in_flight(c, first, arena, &m);
     enum channel_case state;
 
     if (error)
         return error;
-    state = c->user->case_state(c->gateway, m->entry.serial);
-    if (!is_closed(state) && m->entry.state != JOURNAL_SET_ASIDE)
-        return renumber(c, &m->entry, arena);
-    error = abandon(c, m, state, arena);
+    state = c->user->case_state(c->gateway, m.entry.serial);
+    if (is_closed(state) || m.entry.state == JOURNAL_SET_ASIDE) {
+        error = abandon(c, &m, state, arena);
+    } else if (is_kept_by_mta(&m)) {
+        error = leave_to_mta(c, &m, arena);
+    } else {
+        return move_first_to_end(c, first, arena);
+    }
     if (!error)
-        channel_drop_in_flight(c, m);
+        channel_drop_in_flight(c, &m);
     return error;
 }
 
-static int repeat_first(struct channel *c, struct arena *arena, struct why *why)
+/* Drops the messages that are abandoned, or that the MTA will offer again. Only the first row of a
+ * queue can be removed, so the whole queue is rotated once. */
+static int drop_unwanted(struct channel *c, struct arena *arena)
+{
+    const struct journal_head *head = journal_begin(c->journal);
+    int error = X4_OK;
+
+    for (int64_t left = head->queues[JOURNAL_IN_FLIGHT].length; !error && left > 0; left--) {
+        error = drop_or_requeue_first(c, head->queues[JOURNAL_IN_FLIGHT].first, arena);
+        arena_reset(arena);
+    }
+    return journal_end_durably(c->journal, error);
+}
+
+static int repeat_one(struct channel *c, int64_t position, bool stays_in_flight,
+                      struct arena *arena, struct why *why)
 {
     struct message_in_flight m;
-    int error = prepare_first(c, journal_begin(c->journal), &m, arena);
+    int error;
 
+    journal_begin(c->journal);
+    error = channel_read_in_flight(c, position, arena, &m);
+    if (!error)
+        error = renumber(c, &m.entry, arena);
     if (journal_end_durably(c->journal, error))
         return why_no_state(why);
-    if (m.entry.state == JOURNAL_SET_ASIDE)
-        return X4_OK;
     error = channel_write_and_wait(c, &m.entry, why);
     if (error)
         return error;
+    if (stays_in_flight) {
+        *end_offset_of(c, position) = channel_progress(c).written;
+        return X4_OK;
+    }
     journal_begin(c->journal);
     error = c->user->resolve_case(c->gateway, m.entry.serial);
     if (!error)
@@ -271,18 +360,39 @@ static int repeat_first(struct channel *c, struct arena *arena, struct why *why)
     return journal_end_durably(c->journal, error) ? why_no_state(why) : X4_OK;
 }
 
+static int repeat_all(struct channel *c, struct arena *arena, struct why *why)
+{
+    const bool stay_in_flight = channel_delays_confirmations(c);
+    const struct journal_head head = journal_head(c->journal);
+    const int64_t first = head.queues[JOURNAL_IN_FLIGHT].first;
+    const int64_t end = first + head.queues[JOURNAL_IN_FLIGHT].length;
+
+    for (int64_t position = first; position < end; position++) {
+        const int error = repeat_one(c, position, stay_in_flight, arena, why);
+
+        if (error)
+            return error;
+        arena_reset(arena);
+    }
+    if (stay_in_flight) {
+        c->in_flight.repeated_until = end;
+        c->in_flight.connection = c->turn_connection;
+        start_polling(c);
+    }
+    return X4_OK;
+}
+
 int channel_repeat_in_flight(struct channel *c, struct why *why)
 {
     struct arena arena;
     int error = X4_OK;
 
-    if (c->in_flight.connection == c->turn_connection)
-        return X4_OK;
-    arena_init(&arena, JOURNAL_MEMORY);
-    for (; !error && channel_has_in_flight(c); arena_reset(&arena))
-        error = repeat_first(c, &arena, why);
-    arena_free(&arena);
-    if (!error)
+    if (c->in_flight.connection != c->turn_connection && channel_has_in_flight(c)) {
+        arena_init(&arena, JOURNAL_MEMORY);
+        error = drop_unwanted(c, &arena) ? why_no_state(why) : repeat_all(c, &arena, why);
+        arena_free(&arena);
+    }
+    if (!error && !channel_delays_confirmations(c))
         c->in_flight.list_at = 0;
     return error;
 }
@@ -318,14 +428,17 @@ static void review_cases(struct channel *c)
     const struct journal_head *head = journal_begin(c->journal);
     struct message_in_flight m;
     bool has_changed = false;
+    bool is_first = true;
     struct arena arena;
     int error = X4_OK;
 
     arena_init(&arena, JOURNAL_MEMORY);
     for (int64_t i = 0; !error && i < head->queues[JOURNAL_IN_FLIGHT].length; i++) {
         error = channel_read_in_flight(c, head->queues[JOURNAL_IN_FLIGHT].first + i, &arena, &m);
-        if (!error)
-            error = review_case(c, &m, i == 0, &arena, &has_changed);
+        if (!error && !is_kept_by_mta(&m)) {
+            error = review_case(c, &m, is_first, &arena, &has_changed);
+            is_first = false;
+        }
         arena_reset(&arena);
     }
     arena_free(&arena);

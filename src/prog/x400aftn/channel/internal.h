@@ -3,6 +3,7 @@
 #pragma once
 
 #include "aviation/aftn/framer.h"
+#include "base/probation.h"
 #include "gateway/core/connection.h"
 #include "prog/x400aftn/channel/channel.h"
 
@@ -14,8 +15,9 @@ enum {
     CHANNEL_POLL_MS = 20, /* the interval between checks for a TCP acknowledgement */
     CHANNEL_IN_FLIGHT_MAX = 32,
 };
-#define CHANNEL_IS_CLOSED "closed until an operator opens it"
-#define CHANNEL_REPEATED  "repeated on request"
+#define CHANNEL_IS_CLOSED          "closed until an operator opens it"
+#define CHANNEL_REPEATED           "repeated on request"
+#define CHANNEL_FAILED_UNCONFIRMED "the circuit failed before the centre confirmed the message"
 
 /* The operations of a channel's transport, which is TCP or files. All except stage(), write() and
  * unacknowledged() are called by the receiving thread. */
@@ -34,6 +36,8 @@ struct medium {
     int (*write)(struct channel *c, int64_t serial, struct slice octets, struct why *why);
     /* TCP only. Returns the number of written bytes that the centre has not acknowledged, or -1. */
     int64_t (*unacknowledged)(const struct channel *c);
+    /* TCP only. Returns true if the centre has closed the connection without a reset. */
+    bool (*is_closed_by_centre)(const struct channel *c);
     /* Optional. Reads pending input that close() would discard. Called until no input is left. */
     int (*drain)(struct channel *c, uint8_t to[PIECE]);
     void (*close)(struct channel *c);
@@ -56,15 +60,26 @@ struct tcp_progress {
     int64_t written, acknowledged; /* in bytes */
     int64_t acknowledged_ms;       /* when "acknowledged" last grew */
     int64_t pending_since_ms;      /* the time since which pending output has made no progress */
+    int64_t connected_ms, first_written_ms;
+};
+
+/* The state of probation.c, apart from the count of failures. */
+struct stability {
+    _Atomic int64_t probation_since; /* when the probation was reported to x400d, or 0 */
+    _Atomic int64_t repeat_delay_ms; /* the age that a connection needs for repetitions */
+    atomic_bool has_failed_write;
+    bool has_heard_centre; /* on this connection; only used by the receiving thread */
 };
 
 /* The in-memory state of the queue JOURNAL_IN_FLIGHT. */
 struct in_flight {
     /* the connection on which the messages were written; 0 after a restart */
     atomic_uint connection;
-    /* The end offset of each message in that connection's output, indexed by queue position. */
+    /* The end offset of each message in that connection's output, indexed by queue position.
+     * On probation the queue can be longer. Messages then share the offset of the latest one. */
     _Atomic int64_t ends[CHANNEL_IN_FLIGHT_MAX];
-    atomic_bool is_polled; /* The receiving thread checks for acknowledgements. */
+    _Atomic int64_t repeated_until; /* Messages before this position may have a case. */
+    atomic_bool is_polled;          /* The receiving thread checks for acknowledgements. */
     /* Only the thread that holds the turn to send may use the remaining members. */
     int64_t newest; /* the queue position of the most recently added message */
     /* the time of the next review of the messages' cases; 0 while the circuit works */
@@ -73,7 +88,8 @@ struct in_flight {
 
 struct message_in_flight {
     struct journal_entry entry;
-    /* The APDU's digest and envelope. Both are empty for a message of the gateway's own. */
+    /* The APDU's digest and envelope. Both are empty for a message of the gateway's own. Only
+     * the envelope is empty if the MTA is still responsible for the message. */
     struct slice apdu, envelope;
 };
 
@@ -98,6 +114,7 @@ struct channel {
     unsigned turn_connection;       /* the connection on which the current turn to send began */
     int64_t last_before_connection; /* the newest entry when the circuit last came up */
     struct in_flight in_flight;
+    struct stability stability;
     atomic_bool is_closing; /* The channel is closing, so no thread may start to send. */
 
     int wake;        /* an eventfd that wakes the receiving thread */
@@ -109,7 +126,8 @@ struct channel {
 
     pthread_mutex_t lock; /* guards the remaining members */
     pthread_cond_t changed;
-    struct channel_status status;
+    struct channel_status status; /* channel_status() fills in is_on_probation. */
+    struct probation probation;
     struct tcp_progress progress;
     unsigned tickets, turn; /* a ticket lock, so that senders are served in order of arrival */
     struct aftn_id awaited; /* the message whose ACK is awaited; cleared when the ACK arrives */
@@ -144,12 +162,24 @@ bool channel_await_tcp(struct channel *c);
  * acknowledgements, so that no message has to be repeated. */
 void channel_finish_sending(struct channel *c);
 
+/* probation.c: call channel_load_probation() before any thread starts. The receiving thread calls
+ * channel_review_probation() regularly, and channel_count_failure() before it closes a failed
+ * medium. */
+void channel_load_probation(struct channel *c);
+void channel_review_probation(struct channel *c);
+void channel_count_failure(struct channel *c);
+void channel_end_probation(struct channel *c);
+/* Returns true if a TCP acknowledgement does not confirm a message at present. */
+bool channel_delays_confirmations(struct channel *c);
+
 /* in_flight.c */
 bool channel_has_in_flight(struct channel *c);
 int channel_read_in_flight(struct channel *c, int64_t position, struct arena *arena,
                            struct message_in_flight *out);
 /* Within a transaction: removes the first message in flight without counting it as sent. */
 void channel_drop_in_flight(struct channel *c, const struct message_in_flight *m);
+/* Moves the unconfirmed message, which TCP has acknowledged on probation, to those in flight. */
+int channel_leave_in_flight(struct channel *c);
 /* Marks acknowledged messages as sent. If that fails, they stay in flight for the next call. */
 void channel_confirm_in_flight(struct channel *c);
 /* Repeats the messages that an earlier connection has left in flight. The caller must hold the turn

@@ -416,6 +416,8 @@ int channel_react(struct reception *r, struct slice frame, bool is_file, struct 
 
     if (form < 0)
         return form;
+    if (form == AFTN_WHOLE || form == AFTN_CHECK)
+        c->stability.has_heard_centre = true;
     a.is_third_party =
         !slice_eq(m.originator, centre_address(r)) || !is_addressed_to(&m, slice_str(r->own));
     arena_init(&memory.arena, JOURNAL_MEMORY);

@@ -178,6 +178,7 @@ static void tick(struct receiver *v)
     const bool is_held = v->waiting.len && clock_ms() - c->taken_ms >= SECOND_MS;
 
     v->tick_at = clock_ms() + CHANNEL_TICK_MS;
+    channel_review_probation(c);
     if (v->waiting.len)
         v->read_ms = clock_ms();
     else if (clock_ms() - v->read_ms > STALLED_MS)
@@ -207,10 +208,13 @@ static void forget_file(struct receiver *v)
 static void close_link(struct receiver *v, const char *problem)
 {
     struct channel *c = v->channel;
+    const bool is_deliberate = c->is_closing || journal_head(c->journal).is_closed;
 
     acknowledger_wait(&v->acknowledger);
     if (problem)
         channel_set_state(c, problem);
+    if (!is_deliberate)
+        channel_count_failure(c);
     while (c->medium->drain) {
         const int len = c->medium->drain(c, v->piece);
 
@@ -226,6 +230,10 @@ static void close_link(struct receiver *v, const char *problem)
     v->waiting.error = X4_OK;
     forget_file(v);
     v->is_open = false;
+    /* A centre that stops may close its listener just after the connection. Reconnecting in between
+     * would count one restart as two failures. */
+    if (conf_str(&c->gateway->node, "call"))
+        connection_is_quiet(c->gateway->stop, clock_ms() + CHANNEL_POLL_MS);
 }
 
 static bool needs_check_after_connecting(struct channel *c, const struct aftn_procedure *p)
@@ -247,6 +255,7 @@ static void open_link(struct receiver *v)
     struct why why;
 
     v->open_at = clock_ms() + SECOND_MS;
+    c->stability.has_heard_centre = false;
     v->is_open = c->medium->open(c, &why) == X4_OK;
     if (v->is_open && c->is_plain) {
         c->last_before_connection = journal_head(c->journal).last;

@@ -39,6 +39,7 @@ int channel_number(struct channel *c, struct journal_entry *entry, struct arena 
     if (!error && !entry->octets.p)
         error = X4_ENOMEM;
     if (!error && c->medium->stage && c->medium->stage(c, entry->octets, &why)) {
+        c->stability.has_failed_write = true;
         channel_set_state(c, why.text);
         error = X4_EIO;
     }
@@ -74,6 +75,7 @@ void channel_note_acknowledgement(struct channel *c, struct aftn_id id)
     pthread_mutex_lock(&c->lock);
     if (id.number == c->awaited.number && strcmp(id.circuit, c->awaited.circuit) == 0) {
         c->awaited.digits = 0;
+        probation_end(&c->probation);
         pthread_cond_broadcast(&c->changed);
     }
     pthread_mutex_unlock(&c->lock);
@@ -96,8 +98,10 @@ int channel_write(struct channel *c, int64_t serial, struct slice octets, struct
     /* On a new connection, this message would overtake those that have to be repeated. */
     if (!error && c->is_plain && channel_progress(c).connection != c->turn_connection)
         error = why_set(why, X4_ENET, "the connection to the centre was replaced");
-    if (!error && c->medium->write(c, serial, octets, why))
+    if (!error && c->medium->write(c, serial, octets, why)) {
+        c->stability.has_failed_write = true;
         error = channel_give_up_link(c, why);
+    }
     if (!error)
         channel_count_written(c, octets.len);
     pthread_mutex_unlock(&c->writing);
@@ -112,7 +116,7 @@ static int write_and_await_tcp(struct channel *c, const struct journal_entry *en
     if (error)
         return error;
     if (!channel_await_tcp(c))
-        return why_set(why, X4_ENET, "the circuit failed before the centre confirmed the message");
+        return why_set(why, X4_ENET, CHANNEL_FAILED_UNCONFIRMED);
     channel_confirm_in_flight(c);
     return X4_OK;
 }
@@ -194,10 +198,15 @@ int channel_transmit(struct channel *c, struct journal_entry entry, struct why *
     else
         error = channel_write_and_wait(c, &entry, why);
     channel_note_attempt(c, error);
+    if (error)
+        return error;
     entry.state = JOURNAL_DONE;
-    if (!error && channel_conclude(c, &entry))
-        error = why_no_state(why);
-    return error;
+    /* A channel check, which has no origin, is not worth a repetition or a case. */
+    if (entry.origin.len && channel_delays_confirmations(c))
+        error = channel_leave_in_flight(c);
+    else
+        error = channel_conclude(c, &entry);
+    return error ? why_no_state(why) : X4_OK;
 }
 
 void channel_end_turn(struct channel *c)
@@ -209,7 +218,17 @@ void channel_end_turn(struct channel *c)
     pthread_mutex_unlock(&c->lock);
 }
 
-static int take_turn(struct channel *c, bool even_if_stalled, struct why *why)
+/* The channel's own thread also sends on a stalled circuit, in order to test it. */
+static int check_own_turn(struct channel *c, struct why *why)
+{
+    const bool has_distress = journal_aftn_queue(c->journal) == JOURNAL_AFTN_DISTRESS;
+
+    if (!has_distress && channel_delays_repetitions(c))
+        return why_set(why, X4_EBUSY, CHANNEL_IS_ON_PROBATION);
+    return channel_check_link(c, why);
+}
+
+static int take_turn(struct channel *c, bool is_own_thread, struct why *why)
 {
     unsigned ticket;
     int error;
@@ -219,7 +238,7 @@ static int take_turn(struct channel *c, bool even_if_stalled, struct why *why)
     while (c->turn != ticket)
         pthread_cond_wait(&c->changed, &c->lock);
     pthread_mutex_unlock(&c->lock);
-    error = even_if_stalled ? channel_check_link(c, why) : channel_check_up(c, why);
+    error = is_own_thread ? check_own_turn(c, why) : channel_check_up(c, why);
     c->turn_connection = channel_progress(c).connection;
     if (!error && c->is_closing)
         error = why_set(why, X4_ENET, "the AFTN channel %s is being closed", c->name);

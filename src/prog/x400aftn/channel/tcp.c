@@ -22,12 +22,19 @@ enum {
     UNSENT = 2 * KIB,
     UNREAD = 64 * KIB,
     REFUSALS_LOGGED = 5,
+    /* A path with a wrong MTU silently drops long packets, so one long message would block the
+     * circuit. Segments of these sizes fit the minimum MTU of IPv6 (1280) and of IPv4 (576). */
+    SEGMENT = 1200,
+    SMALL_SEGMENT = 512,
 };
 
 struct tcp_link {
     int fd;
     struct net_watch watch;
     int64_t check_at;
+    size_t segment_max;
+    size_t segment_len; /* bytes that may share a segment with the next write */
+    bool has_lost_packets;
 };
 
 static int fd_of(const struct channel *c)
@@ -101,6 +108,8 @@ static int tcp_open(struct channel *c, struct why *why)
     const struct gateway *g = c->gateway;
     int fd = atomic_exchange(&c->call, -1);
     const bool was_accepted = fd >= 0;
+    struct tcp_link *link = c->link;
+    const bool may_be_narrow = link->has_lost_packets || channel_status(c).is_on_probation;
 
     why_set(why, X4_ENET, "the centre has not connected");
     if (fd < 0 && conf_str(&g->node, "call"))
@@ -114,7 +123,7 @@ static int tcp_open(struct channel *c, struct why *why)
     }
     io_socket_set(fd, IPPROTO_TCP, TCP_NOTSENT_LOWAT, UNSENT);
     io_socket_set(fd, SOL_SOCKET, SO_RCVBUF, UNREAD);
-    *(struct tcp_link *)c->link = (struct tcp_link){.fd = fd};
+    *link = (struct tcp_link){.fd = fd, .segment_max = may_be_narrow ? SMALL_SEGMENT : SEGMENT};
     return X4_OK;
 }
 
@@ -141,6 +150,7 @@ static int check_output(struct channel *c, struct why *why)
         return X4_OK;
     link->check_at = now + CHANNEL_TICK_MS;
     if (net_peer_is_dead(&link->watch, link->fd, now, NET_CIRCUIT_DEAD_MS)) {
+        link->has_lost_packets = true;
         net_discard_on_close(link->fd);
         return why_set(why, X4_ENET, "the centre is not responding; packets are being lost");
     }
@@ -172,6 +182,25 @@ static int tcp_read(struct channel *c, uint8_t to[PIECE], struct why *why)
     return (int)got;
 }
 
+/* TCP_MAXSEG has no effect on a connection that is already established, so the segments are ended
+ * explicitly. Short messages can still share one, which matters on a link that loses packets. */
+static int write_segments(struct tcp_link *link, struct slice octets, int64_t deadline)
+{
+    if (link->segment_len + octets.len >= link->segment_max && net_unacknowledged(link->fd) == 0)
+        link->segment_len = 0;
+    while (link->segment_len + octets.len >= link->segment_max) {
+        const size_t room = link->segment_max - link->segment_len;
+        const int error = connection_end_segment(link->fd, slice_sub(octets, 0, room), deadline);
+
+        if (error)
+            return error;
+        octets = slice_from(octets, room);
+        link->segment_len = 0;
+    }
+    link->segment_len += octets.len;
+    return connection_write(link->fd, octets, deadline);
+}
+
 /* Polls before writing. Otherwise the kernel would accept data for a connection that the centre has
  * closed, and would buffer more than UNSENT bytes. */
 static int tcp_write(struct channel *c, int64_t serial, struct slice octets, struct why *why)
@@ -182,7 +211,7 @@ static int tcp_write(struct channel *c, int64_t serial, struct slice octets, str
     (void)serial;
     if (poll(&link, 1, (int)c->patience_ms) > 0) {
         if (link.revents == POLLOUT)
-            error = connection_write(link.fd, octets, clock_ms() + c->patience_ms);
+            error = write_segments(c->link, octets, clock_ms() + c->patience_ms);
         else
             error = X4_ENET;
     }
@@ -196,6 +225,13 @@ static int tcp_write(struct channel *c, int64_t serial, struct slice octets, str
 static int64_t tcp_unacknowledged(const struct channel *c)
 {
     return net_unacknowledged(fd_of(c));
+}
+
+static bool tcp_is_closed_by_centre(const struct channel *c)
+{
+    struct pollfd link = {fd_of(c), POLLRDHUP};
+
+    return poll(&link, 1, 0) > 0 && link.revents == POLLRDHUP;
 }
 
 /* The shutdown also ends a write that waits. */
@@ -220,5 +256,6 @@ const struct medium tcp_medium = {.size = sizeof(struct tcp_link),
                                   .read = tcp_read,
                                   .write = tcp_write,
                                   .unacknowledged = tcp_unacknowledged,
+                                  .is_closed_by_centre = tcp_is_closed_by_centre,
                                   .drain = tcp_drain,
                                   .close = tcp_close};

@@ -44,6 +44,8 @@ void channel_count_written(struct channel *c, size_t bytes)
     pthread_mutex_lock(&c->lock);
     if (c->progress.acknowledged == c->progress.written)
         c->progress.pending_since_ms = clock_ms();
+    if (!c->progress.written)
+        c->progress.first_written_ms = clock_ms();
     c->progress.written += (int64_t)bytes;
     /* The centre may have read these bytes and closed the connection before they were counted. The
      * socket is still open, because the caller holds c->writing. */

@@ -152,6 +152,16 @@ int journal_find_in_flight(struct journal *j, struct slice apdu)
                      NULL, NULL);
 }
 
+/* In such a row, the envelope follows the digest. */
+int journal_find_taken_over(struct journal *j, struct slice apdu)
+{
+    return state_row(j->state,
+                     SQL("SELECT 1 FROM queue WHERE destination = ?1 AND substr(octets, 1, ?2) = ?3"
+                         " AND length(octets) > ?2",
+                         SQL_INT(JOURNAL_IN_FLIGHT), SQL_INT((int64_t)apdu.len), SQL_BLOB(apdu)),
+                     NULL, NULL);
+}
+
 int64_t journal_aftn_backlog(const struct journal_head *head)
 {
     return head->queues[JOURNAL_AFTN].length + head->queues[JOURNAL_AFTN_DISTRESS].length;

@@ -119,8 +119,10 @@ int journal_get_queued(struct journal *j, enum destination to, int64_t position,
                        struct arena *arena, struct queue_entry *out);
 /* Returns the serial of the oldest entry that the centre has yet to confirm, or 0. */
 int64_t journal_oldest_unconfirmed(struct journal *j);
-/* Returns X4_OK if the message of the APDU with this digest is in flight, or X4_ENOTFOUND. */
+/* Returns X4_OK if a message of the APDU with this digest is in flight, or X4_ENOTFOUND. */
 int journal_find_in_flight(struct journal *j, struct slice apdu);
+/* Like journal_find_in_flight(), for a message that the gateway has taken over from the MTA. */
+int journal_find_taken_over(struct journal *j, struct slice apdu);
 /* Reads an entry of the MTA's queue, skipping the first `skipped` entries. Returns X4_ENOTFOUND
  * unless that entry is flushed within wait_ms. Only the thread that sends to the MTA may call
  * this. */

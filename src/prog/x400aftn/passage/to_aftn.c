@@ -11,17 +11,18 @@
 #include "prog/x400aftn/passage/conversion.h"
 
 #include "gateway/core/observations.h"
-#include "gateway/settings/api.h"
 #include "gateway/state/pack.h"
 #include "gateway/state/quarantine.h"
 #include "p1/p1_unedited.h"
-#include "prog/x400aftn/passage/plan.h"
+#include "prog/x400aftn/passage/outcome.h"
 
 #include <assert.h>
 
 enum {
     CONTENT_MAX = 256 * KIB, /* A longer text would not fit into 99 parts. */
     QUEUED_MAX = 1000,       /* New APDUs are deferred while this many are queued for the MTA. */
+    /* The MTA diverts a distress message that is unconfirmed for 5 s, if it has an alternate. */
+    COLLECTION_MS = 6 * SECOND_MS,
 };
 
 struct passage {
@@ -197,20 +198,6 @@ static void add_addressees(struct slice octets, struct slice except, struct buf 
     arena_free(&arena);
 }
 
-/* Queues a non-delivery report for the addressees whose messages the centre has not accepted. */
-static int enqueue_rejection(struct conversion *c, const struct mts_apdu *apdu,
-                             struct mtcu_rejection rejection, struct arena *arena)
-{
-    int error = mtcu_report_rejection(&c->mtcu, apdu, rejection, arena, &c->result);
-
-    for (size_t i = 0; !error && i < c->result.memo_count; i++)
-        error = conversion_remember(c->gateway->state, &c->result.memos[i]);
-    for (size_t i = 0; !error && i < c->result.apdu_count; i++)
-        journal_enqueue(station_of(c->gateway)->journal, JOURNAL_MTA,
-                        (struct queue_entry){.octets = c->result.apdus[i]});
-    return error;
-}
-
 /* Queues new reports instead of the planned ones, which assume that the centre accepted every
  * message. */
 static int report_rejection(struct passage *p)
@@ -226,7 +213,7 @@ static int report_rejection(struct passage *p)
         const struct mtcu_rejection rejection = {p->entry.time_ms, p->entry.origin,
                                                  buf_view(&taken)};
 
-        error = enqueue_rejection(&p->conversion, &p->apdu, rejection, &p->arena);
+        error = outcome_report_rejection(&p->conversion, &p->apdu, rejection, &p->arena);
     }
     buf_free(&taken);
     return error;
@@ -236,7 +223,7 @@ static int resume_plan(struct passage *p)
 {
     struct state *s = p->gateway->state;
     struct plan *plan = &p->plan;
-    int error = journal_find_in_flight(p->station->journal, digest_view(&p->digest));
+    int error = journal_find_taken_over(p->station->journal, digest_view(&p->digest));
 
     p->is_in_flight = error == X4_OK;
     if (error != X4_ENOTFOUND)
@@ -249,13 +236,6 @@ static int resume_plan(struct passage *p)
     return plan->done < plan->messages ? prepare_next(p) : X4_OK;
 }
 
-static void enqueue_planned_reports(const struct gateway *g, const struct plan *plan)
-{
-    for (int64_t i = plan->messages; i < plan->count; i++)
-        journal_enqueue(station_of(g)->journal, JOURNAL_MTA,
-                        (struct queue_entry){.octets = plan->parts[i]});
-}
-
 static int enqueue_reports(struct passage *p)
 {
     struct journal *journal = p->station->journal;
@@ -263,7 +243,7 @@ static int enqueue_reports(struct passage *p)
 
     journal_begin(journal);
     if (!p->rejected.len)
-        enqueue_planned_reports(p->gateway, &p->plan);
+        outcome_report_as_planned(p->gateway, &p->plan);
     plan_empty(p->gateway->state, &p->plan);
     if (p->rejected.len)
         error = report_rejection(p);
@@ -272,24 +252,56 @@ static int enqueue_reports(struct passage *p)
     return X4_OK;
 }
 
-/* Lets other senders use the channel between two parts, because a long text takes minutes on a slow
- * circuit. The other sender may be the channel itself, or a more urgent APDU on another
- * association. It may also be a resent copy of this APDU, which then continues the plan. */
-static int yield_turn(struct passage *p)
+static void end_turn(struct passage *p)
+{
+    channel_end_turn(p->station->channel);
+    p->has_turn = false;
+}
+
+/* Fails if the plan has changed since end_turn(). A resent copy of this APDU may have continued it,
+ * or a connection on probation may have lost its messages. */
+static int retake_turn(struct passage *p)
 {
     struct channel *channel = p->station->channel;
     struct plan now = {.id = 0};
     int error;
 
-    channel_end_turn(channel);
     error = channel_take_turn(channel, &p->why);
     p->has_turn = !error;
     if (error)
         return error;
-    if (plan_find(p->gateway->state, digest_view(&p->digest), &now) || now.done != p->plan.done)
-        return why_set(&p->why, X4_EBUSY,
-                       "the MTA has already started another transfer of this message");
+    if (plan_find(p->gateway->state, digest_view(&p->digest), &now) || now.done != p->plan.done ||
+        now.count != p->plan.count)
+        return why_set(
+            &p->why, X4_EBUSY,
+            "the circuit has failed, or the MTA has started another transfer of this message");
     return X4_OK;
+}
+
+static bool is_urgent(struct passage *p)
+{
+    return decode(p) == X4_OK && p->received.kind == MTS_MESSAGE &&
+           p->apdu.message.envelope.priority == MTS_URGENT;
+}
+
+/* On probation, messages are still in flight after their transmission. The MTA offers one distress
+ * message at a time, so its transfer fails instead of waiting. The MTA retries every few seconds,
+ * which does not send the message again. */
+static int await_confirmation(struct passage *p)
+{
+    const struct slice apdu = digest_view(&p->digest);
+    int error;
+
+    while ((error = journal_find_in_flight(p->station->journal, apdu)) == X4_OK) {
+        if (is_urgent(p))
+            return why_set(
+                &p->why, X4_EBUSY,
+                "sent but not confirmed, because the circuit is " CHANNEL_IS_ON_PROBATION);
+        end_turn(p);
+        if (channel_await_confirmation(p->station->channel, apdu, &p->why) || retake_turn(p))
+            return X4_ENET;
+    }
+    return error == X4_ENOTFOUND ? X4_OK : why_no_state(&p->why);
 }
 
 /* A distress message must remain in the MTA until it is confirmed, so that it can take an alternate
@@ -328,8 +340,10 @@ static int transmit_parts(struct passage *p)
         p->plan.done++;
         if (p->plan.done >= p->plan.messages)
             return X4_OK;
-        if (is_interruptible)
-            error = yield_turn(p);
+        if (is_interruptible) { /* A long text takes minutes on a slow circuit. */
+            end_turn(p);
+            error = retake_turn(p);
+        }
         if (error)
             return error;
         if (prepare_next(p))
@@ -343,7 +357,7 @@ static int execute_plan(struct passage *p)
     struct journal_head *head = journal_begin(journal);
     int error = plan_find(p->gateway->state, digest_view(&p->digest), &p->plan);
     bool is_taken_over = false;
-    bool has_reports;
+    bool has_reports, has_parts;
 
     if (!error)
         error = resume_plan(p);
@@ -361,63 +375,18 @@ static int execute_plan(struct passage *p)
     }
     if (p->is_in_flight) /* The MTA has missed our acknowledgement, and repeats the APDU. */
         return X4_OK;
-    if (p->plan.done >= p->plan.messages)
-        return enqueue_reports(p);
-    error = transmit_parts(p);
+    has_parts = p->plan.done < p->plan.messages;
+    if (has_parts)
+        error = transmit_parts(p);
+    if (!error)
+        error = await_confirmation(p);
     if (error)
         return error;
+    if (!has_parts)
+        return enqueue_reports(p);
     p->is_sent = !p->rejected.len;
     has_reports = p->rejected.len || p->plan.count > p->plan.messages;
     return has_reports ? enqueue_reports(p) : X4_OK;
-}
-
-static void log_sent(const struct gateway *g, const struct journal_entry *entry)
-{
-    char id[AFTN_ID_TEXT];
-    struct why words;
-
-    aftn_id_print(entry->id, id);
-    why_set(&words, X4_OK, "%.*s%s%s", SLICE_ARG(entry->action),
-            *id ? ", sent to the AFTN as " : "", id);
-    GATEWAY_EVENT(g, EVENT_AFTN_FROM_AMHS, EV_SLICE("mts-id", entry->mts_id),
-                  EV_STR("action", words.text));
-    observe_flow(g, GATEWAY_OUTBOUND, OBSERVED_SUCCESS, NULL);
-    observe_reply(g, (struct observed_reply){entry->mts_id, REPLY_PASSED, words.text});
-}
-
-int passage_note_sent(const struct gateway *g, const struct journal_entry *entry, struct slice apdu,
-                      struct arena *arena)
-{
-    struct plan plan = {.id = 0};
-    int error = plan_find(g->state, apdu, &plan);
-
-    if (error && error != X4_ENOTFOUND) /* The plan expires if the circuit is down for weeks. */
-        return error;
-    if (plan.count > plan.messages) {
-        error = plan_read_parts(g->state, &plan, arena);
-        if (error)
-            return error;
-        enqueue_planned_reports(g, &plan);
-        plan_empty(g->state, &plan);
-    }
-    log_sent(g, entry);
-    return X4_OK;
-}
-
-int passage_note_given_up(const struct gateway *g, const struct journal_entry *entry,
-                          struct slice envelope, struct arena *arena)
-{
-    const struct mtcu_rejection rejection = {entry->time_ms, entry->origin, SLICE_LIT("")};
-    struct conversion conversion;
-    struct mts_apdu apdu;
-    int error = conversion_begin(&conversion, g, entry->time_ms);
-
-    if (!error)
-        error = mts_apdu_decode(envelope, arena, &apdu, NULL);
-    if (!error)
-        error = enqueue_rejection(&conversion, &apdu, rejection, arena);
-    conversion_end(&conversion);
-    return error;
 }
 
 static void log_outcome(const struct passage *p, int error)
@@ -437,7 +406,7 @@ static void log_outcome(const struct passage *p, int error)
     if (p->is_in_flight)
         return;
     if (p->is_sent) {
-        log_sent(g, &p->part);
+        outcome_log_sent(g, &p->part);
         return;
     }
     why_set(&words, X4_OK, "%.*s", SLICE_ARG(action));
@@ -445,18 +414,6 @@ static void log_outcome(const struct passage *p, int error)
                   EV_STR("action", words.text));
     if (p->conversion.result.is_refused)
         observe_reply(g, (struct observed_reply){mts_id, REPLY_REFUSED, words.text});
-}
-
-/* P1 cannot take a message back, so the MTA is asked. */
-bool passage_is_withdrawn(const struct gateway *g, const struct journal_entry *entry)
-{
-    struct why why;
-    struct settings *s = in_force_get(g, &why);
-    const bool is_withdrawn = s && g->api && entry->mts_id.len &&
-                              api_has_given_up(g->api, s->connector, entry->mts_id, entry->time_ms);
-
-    settings_unref(&s);
-    return is_withdrawn;
 }
 
 static int pass_in_turn(struct passage *p)
@@ -470,8 +427,23 @@ static int pass_in_turn(struct passage *p)
     if (p->lacks == LACKS_NOTHING)
         log_outcome(p, error);
     if (p->has_turn)
-        channel_end_turn(p->station->channel);
+        end_turn(p);
+    if (!error && p->is_sent && p->conversion.result.message_count &&
+        aftn_is_distress(p->conversion.result.messages))
+        channel_await_collection(p->station->channel, p->part.serial, clock_ms() + COLLECTION_MS);
     return error;
+}
+
+/* A retry by the MTA must not cause repetitions earlier than the channel itself would. */
+static int delay_retry(struct passage *p)
+{
+    struct channel *channel = p->station->channel;
+    struct plan plan = {.id = 0};
+
+    if (!channel_delays_repetitions(channel) || is_urgent(p) ||
+        plan_find(p->gateway->state, digest_view(&p->digest), &plan))
+        return X4_OK;
+    return channel_await_repetitions(channel, &p->why);
 }
 
 /* x400d makes addresses by changed tables at once, and we follow some seconds later. So nobody is
@@ -505,7 +477,9 @@ static int on_bind(const struct gateway *g, void *session, struct why *why)
     settings_unref(&settings);
     if (journal_head(station_of(g)->journal).queues[JOURNAL_MTA].length > QUEUED_MAX)
         return why_set(why, X4_EBUSY, "the MTA has not yet accepted the gateway's pending reports");
-    return channel_check_up(station_of(g)->channel, why);
+    if (channel_check_up(station_of(g)->channel, why))
+        return X4_ENET;
+    return channel_check_probation(station_of(g)->channel, why);
 }
 
 static int on_apdu(const struct gateway *g, void *session, struct p1_in *apdu,
@@ -525,6 +499,8 @@ static int on_apdu(const struct gateway *g, void *session, struct p1_in *apdu,
     }
     if (!error)
         error = on_bind(g, session, &p.why);
+    if (!error)
+        error = delay_retry(&p);
     if (!error)
         error = pass_in_turn(&p);
     if (p.lacks != LACKS_NOTHING)

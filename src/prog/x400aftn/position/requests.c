@@ -257,6 +257,8 @@ static const char *problem_of(const struct channel_status *status, const struct 
         return status->problem.text;
     if (status->is_stalled)
         return CHANNEL_IS_STALLED;
+    if (status->is_on_probation)
+        return CHANNEL_IS_ON_PROBATION;
     return head->procedure.is_silent ? "no channel checks are being received" : "";
 }
 

@@ -1,0 +1,360 @@
+# SPDX-License-Identifier: Apache-2.0
+"""AFTN circuits whose counterpart accepts connections, but does not carry the traffic.
+
+The scenarios wait for a real probation, so they run at the same time. The short form runs a sample."""
+import collections
+import contextlib
+import functools
+import itertools
+import json
+import socket
+import time
+
+import pytest
+
+from aftn.test_aftn_answers import SPARE
+from aftn.test_aftn_dead_circuit import IN_FLIGHT_MAX
+from harness.aftn import LINE_ADDRESS, Message
+from harness.amhs import outward
+from harness.circuit import AFTNLANDS, CHANNEL_UP, circuits
+from harness.form import Form
+from harness.half_working import NarrowPath, Relay, Stunnel
+from harness.mta import wait_for
+from harness.received import DELIVERED, Received
+from harness.scenarios import STARTING, run_all
+from harness.site import free_port
+
+PROBATION, ACK_TIMEOUT = 30, 5  # seconds
+PATIENCE = 4 * PROBATION
+LONGEST = 27  # lines of filler that fit into one AFTN message
+
+
+class CallingRelay(Relay):
+    """Connects to a listening gateway, and treats it as the client."""
+
+    def __init__(self, server, fault, gateway):
+        self.gateway = gateway
+        super().__init__(server, fault)
+
+    def accept(self):
+        while not self.is_closed:
+            with contextlib.suppress(OSError), socket.socket() as client:
+                shrink_buffer(client)
+                client.connect(self.gateway)
+                self.serve(client, self.server[0])
+            time.sleep(0.2)  # the interval between its attempts
+
+    def must_flap(self, accepted_at):
+        """Behind a full buffer it cannot see that the gateway has closed, so it needs a timeout."""
+        has_timed_out = self.is_faulty and time.monotonic() > accepted_at + 2 * ACK_TIMEOUT
+        return has_timed_out or super().must_flap(accepted_at)
+
+
+def shrink_buffer(end):
+    """Without ACK, a counterpart that does not read looks healthy until its buffer is full."""
+    end.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1)
+
+
+class Site:
+    """A circuit, and a ledger of its messages, each of which asks for a delivery report."""
+
+    def __init__(self, x):
+        self.x, self.names = x, {}
+        x.mta.ctl('set', 'to G1', 'open-interval=1', 'transfer-interval=1')
+
+    def send(self, priority='FF', lines=0):
+        name = f'PLAN {len(self.names):04}'
+        apdu = self.x.tester.ats(outward('\r\n'.join([name, *['X' * 60] * lines]), priority), report=True)
+        self.names[Received(apdu).identifier] = name
+        self.x.tester.transfer(apdu)
+        return name
+
+    def arrived(self, centre=None):
+        return [got.text[:9] for got in (centre or self.x.centre).received if got.text.startswith('PLAN')]
+
+    def reported(self):
+        reports = [Received(octets) for octets in set(self.x.tester.received) if b'INWARD' not in octets]
+        assert all(list(report.outcomes.values()) == [DELIVERED] for report in reports)
+        return collections.Counter(self.names[report.subject] for report in reports)
+
+    def wait_arrival(self, name, centre=None):
+        """Returns the seconds that it took."""
+        began = time.monotonic()
+        wait_for(lambda: name in self.arrived(centre), f'{name} arrives', PATIENCE)
+        return time.monotonic() - began
+
+    def wait_reports(self):
+        wait_for(lambda: len(self.reported()) == len(self.names), 'all are reported', PATIENCE, 0.5)
+        assert set(self.reported().values()) == {1}
+
+    def status(self):
+        return next(gateway for gateway in self.x.ask('/v1/gateways') if gateway['name'] == 'G1')
+
+    def is_on_probation(self):
+        return self.status().get('other-side', {}).get('probation', False)
+
+    def connections(self):
+        return len(self.x.gateway.events(CHANNEL_UP))
+
+    def wait_connection(self, number):
+        self.x.gateway.wait_event(CHANNEL_UP, number)
+
+    def reconfigure(self, node):
+        number = self.connections() + 1
+        self.x.gateway.configure(node)
+        self.x.gateway.restart()
+        self.wait_connection(number)
+
+    def drop_connection(self):
+        number = self.connections() + 1
+        wait_for(lambda: self.x.centre.connection, 'the centre is connected').shutdown(socket.SHUT_RDWR)
+        self.wait_connection(number)
+
+    def begin_probation(self):
+        self.drop_connection()
+        self.drop_connection()
+        wait_for(self.is_on_probation, 'the probation begins', every=0.2)
+
+    def expect_failing_health(self, connections):
+        last = self.connections() + connections
+
+        def has_failed_again():
+            assert self.status()['state'] == 'blocked'
+            return self.connections() >= last
+        wait_for(has_failed_again, 'the circuit is retried', PATIENCE, 0.3)
+        self.x.wait_attention('gateway-blocked')
+
+    def wait_recovery(self):
+        wait_for(lambda: self.status()['state'] == 'running', 'the gateway is healthy', PATIENCE, 0.5)
+
+
+def start(scenario, kind, **options):
+    with STARTING:
+        return Site(scenario.enter_context(contextlib.contextmanager(circuits)(scenario))(kind, **options))
+
+
+def insert_counterpart(scenario, site, role, fault):
+    centre, enter = site.x.centre.address, scenario.enter_context
+    if role == 'call':
+        is_tunnel = fault == 'stunnel'
+        counterpart = enter(Stunnel(centre, scenario.directory) if is_tunnel else Relay(centre, fault))
+        if fault == 'never-reads':
+            shrink_buffer(counterpart.listener)
+        address = counterpart.address
+    else:
+        address = LINE_ADDRESS, free_port(LINE_ADDRESS)
+        site.x.gateway.configure({'call': None})
+        if fault == 'stunnel':
+            tunnel = enter(Stunnel(address, scenario.directory))
+            counterpart = enter(CallingRelay(centre, 'flaps', tunnel.address))
+        else:
+            counterpart = enter(CallingRelay(centre, fault, address))
+    site.reconfigure({role: '{}:{}'.format(*address)})
+    site.wait_arrival(site.send())
+    site.wait_reports()
+    return counterpart
+
+
+def fail_twice(site, counterpart, lines=0):
+    """Some faults only show under traffic."""
+    third = site.connections() + 2
+    counterpart.begin()
+
+    def send_one_more():
+        site.send(lines=lines)
+        return site.connections() >= third
+    wait_for(send_one_more, 'two connections have failed', PATIENCE, 1)
+    wait_for(site.is_on_probation, 'the probation begins', every=0.2)
+
+
+def diverts(kind, role, fault, scenario):
+    site = start(scenario, kind, second=SPARE, node={'ack-timeout': ACK_TIMEOUT})
+    x, counterpart = site.x, insert_counterpart(scenario, site, role, fault)
+    fail_twice(site, counterpart, LONGEST if fault == 'never-reads' else 0)
+    before_probation = set(list(site.names.values())[:-1])
+    for _ in range(3):
+        site.wait_arrival(site.send(), x.second_centre)
+        # A counterpart that resets only under traffic may have none left to react to.
+        site.expect_failing_health(0 if (kind, fault) == ('plain', 'resets') else 1)
+    scenario.figures.append(('distress, s', site.wait_arrival(site.send('SS'), x.second_centre), 10))
+    swallowed = before_probation & set(site.reported()) if kind == 'plain' else set()
+
+    counterpart.end()
+    site.wait_recovery()
+    site.wait_reports()
+    assert set(site.names.values()) == {*site.arrived(), *site.arrived(x.second_centre), *swallowed}
+    before = set(site.names.values())
+    wait_for(lambda: site.send() and set(site.arrived()) - before, 'mail returns to the circuit', every=1)
+
+
+def keeps_mail_without_an_alternate(kind, role, fault, scenario):
+    site = start(scenario, kind)
+    x, counterpart = site.x, insert_counterpart(scenario, site, role, fault)
+    fail_twice(site, counterpart)
+    plans = [site.send(), site.send(), site.send(lines=2 * LONGEST), site.send()]
+    site.expect_failing_health(3)
+    x.gateway.kill()
+    x.gateway.start()
+    site.expect_failing_health(2)
+    assert not set(plans) & set(site.reported())
+
+    counterpart.end()
+    site.wait_reports()
+    assert set(plans) <= set(site.arrived())
+    assert sum(got.text.count('X' * 60) for got in x.centre.received) >= 2 * LONGEST
+    site.wait_recovery()
+    assert 'unconfirmed' not in [case['kind'] for case in x.cases()]
+
+
+def delays_only_confirmations(scenario):
+    site = start(scenario, 'plain')
+    site.begin_probation()
+    plans = [site.send(), site.send(), site.send(lines=2 * LONGEST)]
+    site.wait_arrival(plans[-1])
+    site.drop_connection()
+    connected_at = time.monotonic()
+    wait_for(lambda: site.arrived() == plans * 2, 'the unconfirmed messages are repeated in order')
+    distress = [site.send('SS'), site.send('SS')]
+    scenario.figures.append(('two distress messages, s', sum(map(site.wait_arrival, distress)), 10))
+    wait_for(site.reported, 'the first report', PATIENCE, 0.5)
+    assert time.monotonic() - connected_at > PROBATION * 2 / 3
+    site.wait_reports()
+    assert site.arrived() == plans * 2 + distress
+    site.wait_recovery()
+    assert {case['kind'] for case in site.x.cases()} == {'distress'}
+
+
+def limits_the_messages_in_flight(scenario):
+    site = start(scenario, 'plain')
+    site.begin_probation()
+    plans = [site.send() for _ in range(IN_FLIGHT_MAX + 3)]
+    site.wait_arrival(plans[IN_FLIGHT_MAX])
+    site.drop_connection()
+    site.wait_reports()
+    site.wait_arrival(plans[-1])
+    assert site.arrived() == plans[:IN_FLIGHT_MAX + 1] + plans
+
+
+def repeats_a_broken_text_from_its_first_part(scenario):
+    site, lines = start(scenario, 'plain', node={'ack-timeout': ACK_TIMEOUT}), 50 * LONGEST
+    relay = insert_counterpart(scenario, site, 'call', 'never-reads')
+    relay.listener.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 16384)  # room for the first few parts
+    site.begin_probation()
+    relay.begin()
+    site.send(lines=lines)
+    wait_for(lambda: 'not accepting data' in str(site.x.gateway.events()), 'the text is stuck', every=0.2)
+    relay.end()
+    site.wait_reports()
+    parts = {got.text for got in site.x.centre.received}
+    assert site.arrived()[-1] == 'PLAN 0001' and sum(part.count('X' * 60) for part in parts) == lines
+
+
+def passes_a_narrow_path(kind, role, mtu, scenario):
+    site = start(scenario, kind, calls=role == 'listen')
+    NarrowPath(site.x.centre.address, mtu).begin()
+    plans = [site.send(lines=lines) for lines in (0, LONGEST, *[5] * 20)]
+    site.wait_reports()
+    assert list(dict.fromkeys(site.arrived())) == plans
+    assert site.connections() == (1 if mtu >= 1280 else 2)
+    site.wait_recovery()
+
+
+def diverts_from_an_uncollected_folder(scenario):
+    site = start(scenario, 'files', second=SPARE)
+    site.wait_arrival(site.send('SS'))
+    site.wait_reports()
+    site.x.centre.close()
+    site.send()
+    site.wait_reports()
+    distress = site.send('SS')
+    scenario.figures.append(('distress, s', site.wait_arrival(distress, site.x.second_centre), 10))
+    assert site.arrived(site.x.second_centre) == [distress]
+
+
+def rows(play, sample, *columns):
+    return {'-'.join([play.__name__, *map(str, row)]): functools.partial(play, *row)
+            for row in Form.pick(sample, itertools.product(('plain', 'ack'), ('call', 'listen'), *columns))}
+
+
+SCENARIOS = {
+    **rows(diverts, [('plain', 'call', 'stunnel'), ('plain', 'listen', 'flaps'), ('ack', 'call', 'resets')],
+           ('resets', 'never-reads', 'flaps', 'stunnel')),
+    **rows(keeps_mail_without_an_alternate, [('plain', 'call', 'flaps')], ('flaps', 'stunnel')),
+    **rows(passes_a_narrow_path, [('plain', 'call', 1280), ('ack', 'listen', 576)], (1280, 576)),
+    **{play.__name__: play for play in (
+        delays_only_confirmations, limits_the_messages_in_flight, repeats_a_broken_text_from_its_first_part,
+        diverts_from_an_uncollected_folder)}}
+
+
+@pytest.mark.needs('namespaces', 'half-working links', 'minutes')
+@pytest.mark.plain('too many daemons run at once')
+def test_a_connection_is_not_a_recovery(tmp_path_factory, form):
+    run_all(SCENARIOS, tmp_path_factory, form)
+
+
+@pytest.mark.parametrize('calls', [False, True], ids=['call', 'listen'])
+def test_one_restart_of_the_centre_causes_no_probation(circuit, form, calls):
+    site = Site(circuit('plain', calls=calls))
+    site.x.centre.close()
+    wait_for(lambda: site.status()['state'] == 'blocked', 'the circuit is down')
+    site.x.centre.open()
+    with form.within(5, 'from the restart to the report'):
+        site.wait_arrival(site.send())
+        assert not site.is_on_probation()
+        site.wait_reports()
+
+
+def test_an_ack_ends_the_probation(circuit):
+    site = Site(circuit('ack'))
+    site.begin_probation()
+    wait_for(lambda: 'probation' in site.x.mta.run('--brief', 'aftn', 'status')[1], 'the operator sees why')
+    site.wait_arrival(site.send())
+    wait_for(lambda: not site.is_on_probation(), 'the probation ends', PROBATION / 2)
+
+
+def test_an_alternate_on_probation_is_better_than_a_circuit_that_is_down(circuit, form):
+    site = Site(circuit('plain', second=[{'space': AFTNLANDS[0], 'cost': 1}]))
+    site.x.mta.ctl('set', 'to G1', f'address-spaces={json.dumps(SPARE)}')
+    site.wait_arrival(site.send(), site.x.second_centre)
+    site.wait_reports()
+    site.begin_probation()
+    site.x.second.stop()
+    form.figure('distress, s', site.wait_arrival(site.send('SS')), 10)
+    assert site.is_on_probation()
+
+
+def test_a_centre_may_disconnect_after_each_exchange(circuit):
+    site = Site(circuit('plain', calls=True))
+    site.begin_probation()
+    for number in range(3):
+        site.wait_arrival(site.send())
+        site.x.centre.send(Message(f'INWARD {number}'))
+        wait_for(lambda: f'INWARD {number}' in str(site.x.tester.received), 'the message is relayed')
+        site.drop_connection()
+    site.wait_reports()
+    assert site.arrived() == list(site.names.values())
+
+
+def test_an_mta_that_gets_no_status_reports_diverts_all_but_one_message(circuit):
+    site = Site(circuit('plain', second=SPARE))
+    site.wait_arrival(site.send())
+    site.wait_reports()
+    site.reconfigure({'control': str(site.x.directory / 'missing')})
+    site.drop_connection()
+    site.drop_connection()
+    wait_for(lambda: site.send() and len(site.arrived()) > 1, 'the circuit is used again', every=0.5)
+    for _ in range(3):
+        site.wait_arrival(site.send(), site.x.second_centre)
+    assert len(site.arrived()) == 2 and site.arrived()[1] not in site.reported()
+
+
+def test_a_folder_that_opens_but_takes_no_file_is_on_probation(circuit):
+    site = Site(circuit('files'))
+    obstacle = site.x.centre.from_gateway / '.BIA.tmp'
+    obstacle.mkdir()
+    plan = site.send()
+    wait_for(site.is_on_probation, 'the probation begins', every=0.2)
+    site.expect_failing_health(1)
+    obstacle.rmdir()
+    site.wait_arrival(plan)
+    wait_for(lambda: not site.is_on_probation(), 'the probation ends', PROBATION / 2)
