@@ -122,7 +122,8 @@ def test_the_guide_for_an_air_traffic_centre(tmp_path, pages, domain):
 PUBLIC, OTHER = '192.0.2.10', '192.0.2.11'
 # For each attribute that an alert, event or warning recommends: the object, and the fix.
 FIXES = {
-    'access': ('ann', 'submit'), 'receipts': ('ann', 'manual'), 'backup-routes': ('server', 'equally-specific'),
+    'access': ('ann', 'submit'), 'receipts': ('ann', 'manual'),
+    'backup-routes': ('server', 'equally-specific'),
     'backup-alarm': ('server', '48h'), 'behind-nat': ('stack', 'true'), 'collect-alarm': ('ann', '4h'),
     'connect-from': ('stack', 'public-address'), 'extensions': ('connector', 'explicit'),
     'keep-order': ('connector', 'true'), 'local-address': ('connector', PUBLIC),
