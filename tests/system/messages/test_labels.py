@@ -247,7 +247,7 @@ def test_another_route_is_taken(office):
     here, other = office.here, Tester(Place('rome', country='IT'), office.here)
     mta = office.start({here.connector(office.peer.place): {'conformance': '1984'},
                         here.connector(other.place): connector(here, other.place)
-                        | {'address-spaces': ['C=FR']}}).mta
+                        | {'address-spaces': [{'space': office.peer.place.space, 'cost': 50}]}}).mta
     for labelled, content in (None, None), (field(SECRET), None), (None, ipm(heading=heading(SECRET))):
         submit(mta, office.peer.user('tess'), labelled, content)
     assert (len(office.transferred()), len(other.take())) == (1, 2)
