@@ -26,6 +26,12 @@ bool mta_candidate_works(const struct mta_hop_candidate *c)
     return c->queue && c->activation == MTA_ACTIVE && !c->queue->open_retry;
 }
 
+bool mta_candidate_is_on_probation(const struct mta_hop_candidate *c)
+{
+    return c->queue && c->activation == MTA_ACTIVE &&
+           mta_queue_link_state(c->queue) == MTA_LINK_ON_PROBATION;
+}
+
 /* Compares candidates with equally specific address spaces, as Exchange does: by activation, then
  * by the state of the link, then by cost, then AFTN routes before address
  * spaces, then 1988 before 1984 (R9.4). Above all, an object avoids a next hop that it has already

@@ -23,6 +23,7 @@ struct mta_hop_candidate {
 int mta_compare_candidates(const struct mta_hop_candidate *a, const struct mta_hop_candidate *b);
 /* Returns true if the candidate's connector is currently able to send. */
 bool mta_candidate_works(const struct mta_hop_candidate *way);
+bool mta_candidate_is_on_probation(const struct mta_hop_candidate *c);
 enum mta_activation mta_candidate_activation(const struct mta_queue *queue,
                                              const struct mta_next_hop *hop);
 /* Returns the reason why this next hop cannot be used for the recipient, or MTA_ROUTE_FOUND if it

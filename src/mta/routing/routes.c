@@ -218,12 +218,6 @@ static bool waits_to_go_back(const struct mta *mta, const struct mta_route_query
     return back;
 }
 
-static bool is_on_probation(const struct mta_hop_candidate *c)
-{
-    return c->queue && c->activation == MTA_ACTIVE &&
-           mta_queue_link_state(c->queue) == MTA_LINK_ON_PROBATION;
-}
-
 struct mta_route mta_find_working_route(struct mta *mta, const struct mta_route_query *query)
 {
     struct mta_route_query working = *query;
@@ -234,7 +228,8 @@ struct mta_route mta_find_working_route(struct mta *mta, const struct mta_route_
     working.must_work = true;
     best = best_route(mta, working);
     route = route_of(&best);
-    is_usable = mta_candidate_works(&best) || (query->accepts_probation && is_on_probation(&best));
+    is_usable = mta_candidate_works(&best) ||
+                (query->accepts_probation && mta_candidate_is_on_probation(&best));
     if (!is_usable || (best.passed && !waits_to_go_back(mta, query)))
         route.queue = NULL;
     return route;
@@ -359,7 +354,7 @@ static const char *explain_state(const struct mta_hop_candidate *c, int64_t now_
 
     if (mta_candidate_works(c) && c->hop->keeps_order && age)
         return ms ? age : "; not tried yet";
-    if (is_on_probation(c))
+    if (mta_candidate_is_on_probation(c))
         return "; on probation after repeated failures";
     return c->activation == MTA_ACTIVE && c->queue->open_retry
                ? "; waiting to retry after a connection failure"
