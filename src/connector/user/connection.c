@@ -209,7 +209,10 @@ static void handle(void *ctx, const struct rose_event *event)
     switch (event->type) {
     case ROSE_EV_BIND: user_bind_begin(c, event->value); break;
     case ROSE_EV_INVOKE: invoked(c, event); break;
-    case ROSE_EV_UNBIND: a->is_leaving = c->awaits_release = true; break;
+    case ROSE_EV_UNBIND:
+        a->is_leaving = c->awaits_release = true;
+        a->has_left_output = !link_is_acknowledged(&a->link);
+        break;
     case ROSE_EV_RELEASED: end_association(c, "released by the user agent"); break;
     case ROSE_EV_REFUSED:
     case ROSE_EV_ABORTED:

@@ -6,6 +6,7 @@
 #include "base/flow.h"
 #include "base/hash.h"
 #include "base/json.h"
+#include "base/probation.h"
 
 #include <stdatomic.h>
 #include <stdlib.h>
@@ -17,6 +18,9 @@ enum {
     /* The first check waits, because at a boot the other side may start later than the gateway. */
     CHECK_SOON_MS = 5 * SECOND_MS,
     CHECK_MS = MINUTE_MS,
+    /* If no transfer has broken for this long, the messages that failed are no longer queued, and
+     * only new mail can test the link. */
+    BROKEN_TRANSFER_MS = 30 * MINUTE_MS,
     TEST_SOON_MS = SECOND_MS,
     ABSENCE_NOTICED_MS = 3 * SECOND_MS, /* until x400d counts as absent */
 };
@@ -64,7 +68,8 @@ struct direction_health {
     struct flow untaken; /* see observe_not_accepted(); tests have no effect on it */
     /* a ring buffer of message hashes, so that retries are not counted again */
     uint64_t untaken_ids[FLOW_FAILURES];
-    struct flow blockage; /* see observe_blockage() */
+    struct probation probation; /* see observe_broken_transfer() */
+    struct flow blockage;       /* see observe_blockage() */
     /* the time of the next self-test, or 0 if none is needed */
     int64_t test_at;
     /* the last time that a message was accepted after a series of rejections */
@@ -181,6 +186,7 @@ static void record_success(struct observations *o, struct direction_health *w)
         o->has_changed = true;
     }
     w->untaken = w->flow;
+    probation_end(&w->probation);
     w->blockage.succeeded_ms = w->flow.succeeded_ms;
     w->unexplained = 0;
 }
@@ -278,6 +284,33 @@ void observe_not_accepted(const struct gateway *g, struct slice mts_id, const ch
     pthread_mutex_unlock(&g->observations->lock);
 }
 
+void observe_broken_transfer(const struct gateway *g, int64_t started_at, const char *why)
+{
+    struct observations *o = g->observations;
+    struct direction_health *w = o ? &o->directions[GATEWAY_OUTBOUND] : NULL;
+
+    if (!w)
+        return;
+    pthread_mutex_lock(&o->lock);
+    probation_count_failure(&w->probation, started_at, clock_ms());
+    if (probation_applies(&w->probation)) {
+        flow_failed(&w->untaken, clock_wall_ms(), why);
+        if (w->untaken.failures < FLOW_FAILURES)
+            w->untaken.failures = FLOW_FAILURES;
+        o->has_changed = true;
+    }
+    pthread_mutex_unlock(&o->lock);
+}
+
+static bool is_on_probation(const struct observations *o)
+{
+    const struct probation *transfers = &o->directions[GATEWAY_OUTBOUND].probation;
+
+    if (*o->probation.text)
+        return true;
+    return probation_applies(transfers) && clock_ms() - transfers->failed_at < BROKEN_TRANSFER_MS;
+}
+
 void observe_probation(const struct gateway *g, const char *why)
 {
     struct observations *o = g->observations;
@@ -319,7 +352,8 @@ void observe_other_side(const struct gateway *g, int error, const struct why *wh
     if (!problem || strcmp(problem, o->problem.text) != 0)
         o->has_refused = false;
     why_set(&o->problem, X4_OK, "%s", problem ? problem : "");
-    o->is_link_fault = error == X4_ENET && o->directions[GATEWAY_OUTBOUND].blockage.failures;
+    o->is_link_fault = (error == X4_ENET || problem == o->probation.text) &&
+                       o->directions[GATEWAY_OUTBOUND].blockage.failures;
     o->check_at = clock_ms() + (problem ? CHECK_SOON_MS : CHECK_MS);
     pthread_mutex_unlock(&o->lock);
 }
@@ -440,7 +474,7 @@ void observations_describe(struct observations *o, json_t *gateway)
                                       (json_int_t)o->since_ms, "problem",
                                       *o->problem.text ? escaped(o->problem.text) : NULL,
                                       "link-fault", o->is_link_fault ? json_true() : NULL,
-                                      "probation", *o->probation.text ? json_true() : NULL));
+                                      "probation", is_on_probation(o) ? json_true() : NULL));
     o->has_changed = false;
     pthread_mutex_unlock(&o->lock);
     json_object_set_new(gateway, "counts", counts);

@@ -68,6 +68,10 @@ void observe_blockage(const struct gateway *g, enum gateway_direction direction,
  * or its recipients. A self-test cannot detect this, so it is reported after several consecutive
  * messages. */
 void observe_not_accepted(const struct gateway *g, struct slice mts_id, const char *why);
+/* Records that the connection to the non-X.400 side failed during a transfer that began at the
+ * clock_ms() value started_at. If that is repeated, even with the same message, the link is on
+ * probation until a message succeeds. This is for gateways that keep no connection open. */
+void observe_broken_transfer(const struct gateway *g, int64_t started_at, const char *why);
 
 /* ---- for the observer ------------------------------------------------------------------------ */
 

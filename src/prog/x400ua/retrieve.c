@@ -252,8 +252,9 @@ int cmd_delete(struct ctl *ctl)
 struct fetching {
     struct arrival arrivals[AHEAD]; /* Entry i of a page is at index i % AHEAD. */
     bool has_overlapped;            /* Concurrent fetches were used on this association. */
+    unsigned rebinds;
     int64_t count;
-    bool has_skipped;               /* An entry was skipped because its fetch failed. */
+    int skip_status;                /* the exit status for skipped entries, or EXIT_DONE */
     int64_t saved[DELETED_AT_ONCE]; /* the entries that are on disk, and still to be deleted */
     size_t saved_count;
 };
@@ -295,6 +296,22 @@ static bool drain_or_rebind(struct session *s, struct fetching *f)
         arrival_clear(&f->arrivals[i]);
     f->has_overlapped = false;
     s->is_serial = true;
+    f->rebinds++;
+    return session_rebind(s);
+}
+
+/* An entry that also breaks the second association may be too long for the network path. It would
+ * be the first in every run, so we bind again for the entries behind it. As above, that is safe
+ * only while nothing has been saved. */
+static bool rebind_for_next_entry(struct session *s, struct fetching *f)
+{
+    enum { REBINDS_MAX = 4 };
+
+    if (!s->has_ended || s->is_interrupted || f->count)
+        return false;
+    if (f->rebinds == 0 || f->rebinds == REBINDS_MAX)
+        return false;
+    f->rebinds++;
     return session_rebind(s);
 }
 
@@ -357,6 +374,9 @@ static int fetch_entry(struct ctl *ctl, const json_t *entries, size_t i, void *c
     const json_int_t number = number_at(entries, i);
     struct fetching *f = ctx;
     struct arrival *a = &f->arrivals[i % AHEAD];
+    /* A user who gives entry numbers can leave out the one that fails. */
+    const bool is_from_listing = args_option(&ctl->args, "new") || args_option(&ctl->args, "all");
+    const bool holds_up_others = is_from_listing && i + 1 < json_array_size(entries);
     /* A run that fetches and deletes entries regardless of their status needs no marks. */
     const bool needs_marks = args_option(&ctl->args, "new") || !args_option(&ctl->args, "delete");
     int status;
@@ -375,8 +395,9 @@ static int fetch_entry(struct ctl *ctl, const json_t *entries, size_t i, void *c
             status = EXIT_TEMPORARY;
     }
     arrival_clear(a);
-    if (status == EXIT_REFUSED) { /* One bad entry must not block the following entries. */
-        f->has_skipped = true;
+    /* One bad entry must not block the following entries. */
+    if (status == EXIT_REFUSED || (holds_up_others && rebind_for_next_entry(&ctl->session, f))) {
+        f->skip_status = status;
         return EXIT_DONE;
     }
     if (status != EXIT_DONE)
@@ -431,8 +452,8 @@ int cmd_fetch(struct ctl *ctl)
         delete_saved(ctl, &f);
     for (size_t i = 0; i < AHEAD; i++)
         arrival_clear(&f.arrivals[i]);
-    if (status == EXIT_DONE && f.has_skipped)
-        return EXIT_REFUSED;
+    if (status == EXIT_DONE && f.skip_status != EXIT_DONE)
+        return f.skip_status;
     if (status == EXIT_DONE && !f.count && !ctl->json)
         puts(nothing_selected(ctl));
     return status;

@@ -558,7 +558,7 @@ static void close_port(struct user_assoc *a, void *state)
         LOG_EVENT(mta_log(a->mta), mta_wall(a->mta), EVENT_USER_DELIVERY_IN_DOUBT,
                   EV_STR("mts-id", p->offer->mts_id), EV_INT("association", a->number),
                   EV_STR("mailbox", a->mailbox->dn));
-    if (p->offer && p->offer->step == OFFER_INVOKED && !a->is_leaving)
+    if (p->offer && offer_is_broken_off(p->offer))
         fail_offer(a, 1, "the association was lost repeatedly during delivery");
     offer_drop(&p->offer);
     if (p->taken && p->taken->step == OFFER_TAKEN && offer_delete(p->taken, entry_deleted))

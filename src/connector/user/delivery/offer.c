@@ -178,7 +178,21 @@ int offer_invoke(struct offer *o)
         o->length, o);
     if (!error)
         o->step = OFFER_INVOKED;
+    o->invoked_at = mta_now(o->a->mta);
     return error;
+}
+
+/* An agent that only submits may ignore a delivery and unbind, which is no failure. But on a path
+ * that drops long packets, an agent unbinds because the delivery has never reached it. */
+bool offer_is_broken_off(const struct offer *o)
+{
+    enum { CROSSING_MS = 1000 }; /* An earlier release may simply have crossed the delivery. */
+
+    if (o->step != OFFER_INVOKED)
+        return false;
+    if (!o->a->is_leaving)
+        return true;
+    return o->a->has_left_output && mta_now(o->a->mta) - o->invoked_at >= CROSSING_MS;
 }
 
 int offer_send(struct offer *o)

@@ -20,6 +20,7 @@ enum offer_step {
 struct offer {
     struct user_assoc *a;
     enum offer_step step;
+    int64_t invoked_at; /* monotonic */
     /* The result of loading or deleting: X4_ENOTFOUND if the entry no longer exists, X4_EDAMAGED if
      * it cannot be read. */
     int error;
@@ -48,6 +49,8 @@ int offer_invoke(struct offer *o);
 /* Sends more data if ROSE is ready and data is available. Returns the errors of
  * store_stream_read(). */
 int offer_send(struct offer *o);
+/* Call this when the association has ended. Returns true if that counts as a failed delivery. */
+bool offer_is_broken_off(const struct offer *o);
 /* Commits the deletion of the entry. deleted() is called even if the association has ended; the
  * step is then OFFER_DELETED, or OFFER_TAKEN after a failure. Errors: X4_ENOMEM. */
 int offer_delete(struct offer *o, void (*deleted)(struct user_assoc *a));

@@ -48,6 +48,8 @@ struct user_assoc {
     /* The user is unbinding, or the node is draining. Ports should finish current operations and
      * invoke no new ones. The framework rejects further invocations. */
     bool is_leaving;
+    /* When the user asked to unbind, its TCP had not acknowledged all our output. */
+    bool has_left_output;
     bool has_ended; /* ROSE and all its invocations have been freed. Set before close(). */
     struct link link;
     char peer_text[IO_ADDR_TEXT];

@@ -174,17 +174,16 @@ static bool is_message_specific_failure(const struct smtp_reply *r)
     }
 }
 
-/* Reports to x400d that the mail server did not accept a message. Reports, receipts, and Internet
+/* Returns true if a failure of this message indicates a fault. Reports, receipts, and Internet
  * mail redistributed by a list are excluded, because untrusted senders control their destination or
  * content. Retries of a partly completed message are excluded too. */
-static void report_not_accepted(const struct passage *p, const struct product *t, const char *why)
+static bool counts_for_health(const struct passage *p, const struct product *t)
 {
     const struct ber_list *list = &p->apdu.message.envelope.originator.address.ddas;
 
     if (!*t->envelope.reverse_path || mts_apdu_kind(&p->apdu) != MTS_MESSAGE || p->is_resumed)
-        return;
-    if (!list->count || !or_dda_is_internet(((const struct or_dda *)list->items)->type))
-        observe_not_accepted(p->gateway, buf_view(&p->id), why);
+        return false;
+    return !list->count || !or_dda_is_internet(((const struct or_dda *)list->items)->type);
 }
 
 /* Returns X4_EBUSY if some recipients have to wait. */
@@ -221,8 +220,8 @@ static int read_replies(struct passage *p, const struct product *t)
     }
     if (taken)
         observe_flow(p->gateway, GATEWAY_OUTBOUND, OBSERVED_SUCCESS, NULL);
-    else if (*refusal.text)
-        report_not_accepted(p, t, refusal.text);
+    else if (*refusal.text && counts_for_health(p, t))
+        observe_not_accepted(p->gateway, buf_view(&p->id), refusal.text);
     progress_flush(&p->progress);
     if (observations_are_wanted(p->gateway))
         tell_replies(p, t);
@@ -239,6 +238,7 @@ static int read_replies(struct passage *p, const struct product *t)
  * a duplicate delivery. */
 static int transact(struct passage *p, const struct product *t)
 {
+    const int64_t started_at = clock_ms();
     int error;
 
     p->smtp->deadline = gateway_deadline(p->gateway);
@@ -246,11 +246,11 @@ static int transact(struct passage *p, const struct product *t)
     if (error)
         return error;
     error = smtp_connection_send(p->smtp, &t->envelope, t->octets, &p->c.why);
-    if (error) {
-        report_not_accepted(p, t, p->c.why.text);
-        return error;
-    }
-    return read_replies(p, t);
+    if (!error)
+        return read_replies(p, t);
+    if (counts_for_health(p, t))
+        observe_broken_transfer(p->gateway, started_at, p->c.why.text);
+    return error;
 }
 
 /* Takes the next recipients that are not settled off the start of rest. */

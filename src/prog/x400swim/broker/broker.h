@@ -37,6 +37,8 @@ int broker_link_open(struct broker *broker, enum broker_role role, const char *a
                      struct broker_link **out, struct why *why);
 /* A received message that has not been accepted returns to the broker. *link may be NULL. */
 void broker_link_close(struct broker_link **link);
+/* Returns the clock_ms() value at which the broker last sent anything, such as a heartbeat. */
+int64_t broker_link_heard_at(const struct broker_link *link);
 /* Returns a sentence if this broker is known to lose messages, and otherwise NULL. */
 const char *broker_link_warning(const struct broker_link *link);
 /* Exchanges heartbeats until the clock_ms() value `until`; with 0 it does not wait. Call it every

@@ -257,6 +257,8 @@ int engine_exchange(struct engine *e, int stop, int64_t until)
     result = read_input(e, stop, is_timer_first ? e->next_timer_ms : until);
     if (result == X4_ESTATE)
         return result;
+    if (result == X4_OK)
+        e->heard_at = clock_ms();
     if (!e->error)
         e->next_timer_ms = pn_transport_tick(e->driver.transport, clock_ms());
     return engine_flush(e);

@@ -16,6 +16,7 @@ struct engine {
      * sender gives each of its deliveries a context, to tell them from those of the broker. */
     pn_link_t *link;
     int64_t next_timer_ms; /* when Proton has to send or expects a heartbeat; 0 if unknown */
+    int64_t heard_at;      /* when the broker last sent anything */
     /* The first failure. It is permanent, and nothing is read or written afterwards. */
     int error;
     struct why why;

@@ -184,6 +184,11 @@ void broker_link_close(struct broker_link **link)
     free(l);
 }
 
+int64_t broker_link_heard_at(const struct broker_link *link)
+{
+    return link->engine.heard_at;
+}
+
 const char *broker_link_warning(const struct broker_link *link)
 {
     return rabbitmq_warning(&link->engine);

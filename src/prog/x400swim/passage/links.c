@@ -49,7 +49,22 @@ static const char *role_name(enum broker_role role)
 
 static const char *problem_of(const struct swim_link *link)
 {
-    return *link->fault.text ? link->fault.text : link->refusal.text;
+    if (*link->fault.text)
+        return link->fault.text;
+    return *link->refusal.text ? link->refusal.text : link->instability.text;
+}
+
+/* x400d routes by gateway and not by target, so one unstable target makes it prefer a backup route
+ * for all of them. */
+static void report_probation(const struct gateway *g)
+{
+    struct why why = {""};
+
+    LIST_FOR(const struct swim_link, link, &links_of(g)->all, entry) {
+        if (link->role == BROKER_SENDER && !link->is_retired && *link->instability.text)
+            why_set(&why, X4_OK, "target %s: %s", link->address, problem_of(link));
+    }
+    observe_probation(g, *why.text ? why.text : NULL);
 }
 
 /* Messages on a working link must not hide a broken one, so the health of a direction is derived
@@ -81,8 +96,8 @@ static void report_health(const struct gateway *g, enum broker_role role)
     observe_blockage(g, direction, why.text);
 }
 
-/* Sets the link's fault or refusal, which `text` may clear. A problem that persists is logged only
- * once. The caller holds the lock. */
+/* Sets the link's fault, refusal or instability, which `text` may clear. A problem that persists is
+ * logged only once. The caller holds the lock. */
 static void set_problem(struct swim_link *link, struct why *problem, const char *text)
 {
     const struct gateway *g = link->gateway;
@@ -90,6 +105,7 @@ static void set_problem(struct swim_link *link, struct why *problem, const char 
 
     why_set(&before, X4_OK, "%s", problem_of(link));
     why_set(problem, X4_OK, "%s", text);
+    report_probation(g);
     if (link->is_tried && strcmp(before.text, problem_of(link)) == 0)
         return;
     if (*problem_of(link))
@@ -134,20 +150,56 @@ static void note_connection(struct swim_link *link, const struct why *fault)
         retry_others_now(links);
     if (!gateway_is_stopping(link->gateway))
         set_problem(link, &link->fault, fault ? fault->text : "");
-    if (fault)
+    if (fault) {
         delay_retry(link);
-    else
+    } else {
         link->retry_delay_ms = 0;
+        link->connected_at = clock_ms();
+    }
     link->is_tried = true;
     link->awaited_until = 0;
     pthread_cond_broadcast(&links->changed);
     pthread_mutex_unlock(&links->lock);
 }
 
+/* The caller holds the lock. */
+static void count_lost_connection(struct swim_link *link, const struct why *why)
+{
+    probation_count_failure(&link->probation, link->connected_at, clock_ms());
+    if (probation_applies(&link->probation) && !gateway_is_stopping(link->gateway))
+        set_problem(link, &link->instability, why->text);
+}
+
+/* The caller holds the lock. */
+static void end_probation(struct swim_link *link)
+{
+    probation_end(&link->probation);
+    if (*link->instability.text)
+        set_problem(link, &link->instability, "");
+}
+
+/* A dead connection may stay open for longer than a probation, so the broker must have been heard.
+ * While a refused message is being retried, that message is the better test. */
+void swim_link_note_idle(struct swim_link *link)
+{
+    struct links *links = links_of(link->gateway);
+    const int64_t heard_at = broker_link_heard_at(link->connection);
+
+    pthread_mutex_lock(&links->lock);
+    if (heard_at - link->connected_at >= PROBATION_MS && !*link->refusal.text)
+        end_probation(link);
+    pthread_mutex_unlock(&links->lock);
+}
+
 void swim_link_fail(struct swim_link *link, const struct why *why)
 {
+    struct links *links = links_of(link->gateway);
+
     broker_link_close(&link->connection);
     note_connection(link, why);
+    pthread_mutex_lock(&links->lock);
+    count_lost_connection(link, why);
+    pthread_mutex_unlock(&links->lock);
 }
 
 void swim_link_note_refusal(struct swim_link *link, const struct why *why)
@@ -160,11 +212,12 @@ void swim_link_note_refusal(struct swim_link *link, const struct why *why)
     pthread_mutex_unlock(&links->lock);
 }
 
-void swim_link_note_acceptance(struct swim_link *link)
+void swim_link_note_transfer(struct swim_link *link)
 {
     struct links *links = links_of(link->gateway);
 
     pthread_mutex_lock(&links->lock);
+    end_probation(link);
     if (*link->refusal.text)
         set_problem(link, &link->refusal, "");
     pthread_mutex_unlock(&links->lock);
@@ -172,10 +225,12 @@ void swim_link_note_acceptance(struct swim_link *link)
 
 int swim_link_explain(struct swim_link *link, struct why *why)
 {
+    const char *reason =
+        link->connection ? "long messages have recently failed" : "it is not connected yet";
     struct links *links = links_of(link->gateway);
 
     pthread_mutex_lock(&links->lock);
-    why_set(why, X4_EBUSY, "%s", *problem_of(link) ? problem_of(link) : "it is not connected yet");
+    why_set(why, X4_EBUSY, "%s", *problem_of(link) ? problem_of(link) : reason);
     pthread_mutex_unlock(&links->lock);
     return X4_EBUSY;
 }
@@ -225,7 +280,7 @@ bool swim_link_is_attempt_due(struct swim_link *link)
     bool is_due;
 
     pthread_mutex_lock(&links->lock);
-    is_due = is_awaited(link) || (clock_ms() >= link->retry_at && !is_paused(link));
+    is_due = is_awaited(link) || clock_ms() >= link->retry_at;
     pthread_mutex_unlock(&links->lock);
     return is_due;
 }
@@ -349,6 +404,7 @@ static int adjust_links(const struct gateway *g, const struct conf_object *objec
             error = start_link(g, role, address);
     }
     report_health(g, role);
+    report_probation(g);
     return error;
 }
 
@@ -459,12 +515,26 @@ void swim_link_release(struct swim_link *link)
     pthread_mutex_unlock(&links->lock);
 }
 
-void swim_link_reconnect(struct swim_link *link, int64_t started_at)
+bool swim_link_is_paused_for(struct swim_link *link, size_t size)
+{
+    struct links *links = links_of(link->gateway);
+    bool must_wait;
+
+    pthread_mutex_lock(&links->lock);
+    must_wait = is_paused(link) && size >= link->paused_size;
+    pthread_mutex_unlock(&links->lock);
+    return must_wait;
+}
+
+void swim_link_reconnect(struct swim_link *link, int64_t started_at, size_t size)
 {
     struct links *links = links_of(link->gateway);
 
     broker_link_close(&link->connection);
     pthread_mutex_lock(&links->lock);
+    count_lost_connection(link, &link->refusal);
+    /* A path may drop only long packets, so clearly shorter messages are still tried. */
+    link->paused_size = size - size / 4;
     add_pause(link, started_at);
     if (!is_paused(link)) {
         link->awaited_until = clock_ms() + TOLERATED_DELAY_MS;

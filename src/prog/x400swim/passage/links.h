@@ -5,6 +5,7 @@
 #pragma once
 
 #include "base/list.h"
+#include "base/probation.h"
 #include "prog/x400swim/broker/broker.h"
 
 #include <stdatomic.h>
@@ -28,8 +29,12 @@ struct swim_link {
     struct why fault;   /* why there is no connection, or empty */
     struct why refusal; /* why the broker did not accept the last message, or empty */
     int64_t refused_at; /* the time of that refusal */
+    struct probation probation;
+    struct why instability; /* why the last connection failed, if the link is on probation */
+    int64_t connected_at;
     int64_t retry_at, retry_delay_ms;
     int64_t pause_ends_at; /* the end of the pauses that failed sends have accumulated */
+    size_t paused_size;    /* The pause does not apply to shorter messages. */
     int64_t awaited_until; /* Until then, senders wait for the reconnection that is under way. */
 };
 
@@ -48,21 +53,27 @@ bool swim_link_is_attempt_due(struct swim_link *link);
 bool swim_link_connect(struct swim_link *link);
 /* Closes a connection that has failed. The caller of this and the next functions has the turn. */
 void swim_link_fail(struct swim_link *link, const struct why *why);
+/* Records that a message has passed over the link, which ends a refusal and a probation. */
+void swim_link_note_transfer(struct swim_link *link);
+/* Ends a probation if the connection has lasted. Call this while the link is connected and idle. */
+void swim_link_note_idle(struct swim_link *link);
 
 /* ---- for sending ----------------------------------------------------------------------------- */
 
 /* Closes the connection after a failed send that began at started_at. The link's own thread opens
- * a new one at once, unless the target's failures have recently taken too much time. */
-void swim_link_reconnect(struct swim_link *link, int64_t started_at);
+ * a new one. `size` is that of the message. */
+void swim_link_reconnect(struct swim_link *link, int64_t started_at, size_t size);
 /* Records that the broker has not accepted a message. */
 void swim_link_note_refusal(struct swim_link *link, const struct why *why);
-void swim_link_note_acceptance(struct swim_link *link);
+/* Returns true if a message of this size must be deferred, because the target's failures have
+ * recently taken too much time. */
+bool swim_link_is_paused_for(struct swim_link *link, size_t size);
 /* Returns the link to this target, once its first connection attempt has ended. Also waits
  * briefly for a reconnection. Returns NULL if the address is no longer a target. Call
  * swim_link_release() afterwards. */
 struct swim_link *swim_link_acquire(const struct gateway *g, const char *address);
 void swim_link_release(struct swim_link *link);
-/* Explains why a link has no connection, and returns X4_EBUSY. */
+/* Explains why a link has no connection or is paused, and returns X4_EBUSY. */
 int swim_link_explain(struct swim_link *link, struct why *why);
 /* Fails if there are targets, but none of them can be reached. After a start, this waits for the
  * first connection attempts. */

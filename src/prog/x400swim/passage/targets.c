@@ -17,6 +17,8 @@ void target_serve(struct swim_link *link)
         pthread_mutex_lock(&link->turn);
         if (link->connection && broker_link_idle(link->connection, 0, &why))
             swim_link_fail(link, &why);
+        if (link->connection)
+            swim_link_note_idle(link);
         pthread_mutex_unlock(&link->turn);
     } while (swim_link_pause(link, clock_ms() + HEARTBEAT_CHECK_MS));
 }
@@ -26,18 +28,18 @@ static int send_in_turn(struct swim_link *link, struct slice message, struct why
     const int64_t started_at = clock_ms();
     int error;
 
-    if (!link->connection)
+    if (!link->connection || swim_link_is_paused_for(link, message.len))
         return swim_link_explain(link, why);
     error = broker_link_send(link->connection, message, why);
     if (!error)
-        swim_link_note_acceptance(link);
+        swim_link_note_transfer(link);
     if (!error || error == X4_ELIMIT)
         return error;
     swim_link_note_refusal(link, why);
     /* The broker may object to this message alone. The next message is always retried right behind
      * it, and must find a connection. After a rejection, the old one is still usable. */
     if (error != X4_EAGAIN)
-        swim_link_reconnect(link, started_at);
+        swim_link_reconnect(link, started_at, message.len);
     return error;
 }
 

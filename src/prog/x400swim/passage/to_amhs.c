@@ -186,6 +186,10 @@ static int relay(struct swim_link *link, struct broker_delivery delivery, struct
     }
     if (!error)
         log_outcome(&r);
+    /* If our acceptances get lost, the broker delivers one message again and again. A repetition of
+     * a refused message is not recognized, so that proves nothing either. */
+    if (!error && !r.is_repeated && r.entry.amhs.len)
+        swim_link_note_transfer(link);
     conversion_end(&r.conversion);
     if (error)
         return X4_ESTATE;
@@ -232,8 +236,10 @@ static void receive_until_failure(struct swim_link *link)
         int error = broker_link_receive(link->connection, size_limit(link->gateway),
                                         clock_ms() + SECOND_MS, &delivery, &why);
 
-        if (error == X4_ETIMEOUT)
+        if (error == X4_ETIMEOUT) {
+            swim_link_note_idle(link);
             continue;
+        }
         if (!error)
             error = relay(link, delivery, &why);
         if (error == X4_ESTATE)

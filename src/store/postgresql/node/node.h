@@ -10,6 +10,7 @@
  * atomic or protected by the lock in struct pg_exchange. Read failover.c first. */
 #pragma once
 
+#include "base/probation.h"
 #include "store/database.h"
 #include "store/fetch.h"
 #include "store/postgresql/node/lost_commits.h"
@@ -50,6 +51,7 @@ struct pg_writer {
     int64_t session;
     _Atomic int64_t heartbeat; /* the value written by the last confirmed group commit */
     int64_t numbered_ms;
+    struct probation probation;
     int64_t locked_ms;    /* when the writer became blocked by a lock, or 0 */
     bool waits_for_nodes; /* since locked_ms, only other nodes' commits have held locks */
     union pg_value expire[PG_VALUES_MAX];

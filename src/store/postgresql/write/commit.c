@@ -71,6 +71,7 @@ static void note_stored(struct engine_pg *e)
 {
     e->base.heartbeat = (struct heartbeat){e->writer.session, e->writer.heartbeat};
     e->writer.heartbeat++;
+    probation_end(&e->writer.probation);
     e->writer.expiring |= e->writer.expires;
     pg_notify(e, &e->writer.notifications);
 }
@@ -164,6 +165,15 @@ static int run_group_waiting_for_locks(struct pg_writer *w, int64_t epoch)
     return rc;
 }
 
+/* Each reconnection ends DATABASE_UNREACHABLE, even if no commit ever gets through. */
+static void note_broken_commit(struct engine_pg *e, int64_t began_ms)
+{
+    probation_count_failure(&e->writer.probation, began_ms, clock_ms());
+    if (probation_applies(&e->writer.probation))
+        pg_set_condition(e, DATABASE_FAILING,
+                         "connections are accepted, but keep failing during commits");
+}
+
 /* A lock that stays is treated like a lost connection: the group waits and the writer reconnects.
  * Each reconnection changes the node's row, which shows the other nodes that it is alive. */
 int pg_commit_group(struct engine *engine)
@@ -189,6 +199,8 @@ int pg_commit_group(struct engine *engine)
     if (rc == X4_ETIMEOUT)
         return pg_fail(&w->conn, w->takes_node ? X4_EBUSY : X4_ELOST,
                        "another session holds a lock");
+    if (rc == X4_ELOST)
+        note_broken_commit(e, began_ms);
     if (rc == X4_EFULL) /* deletions and heartbeats must not fail because events find no space */
         w->numbered_ms = clock_ms() + STORE_LEASE_MS;
     if (rc)
