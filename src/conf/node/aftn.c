@@ -27,6 +27,7 @@ static const struct conf_attribute keys[] = {
      .values = (const char *const[]){"ia-5", "ita-2", NULL}},
     KEY("ack", BOOL, 0, 0, "false", ""),
     KEY("ack-timeout", INT, 1, 3600, "30", "s"),
+    KEY("centre-disconnects", BOOL, 0, 0, "false", ""),
     {.name = "heading-time",
      .type = CONF_ENUM,
      .def = "\"none\"",

@@ -7,6 +7,7 @@
 #include "base/units.h"
 #include "management/common/cluster_view.h"
 #include "management/common/context.h"
+#include "mta/requeue/diversion.h"
 #include "store/shared.h"
 
 #include <stdio.h>
@@ -290,8 +291,7 @@ static void steer_routing(const struct gateways *all)
         if (is_avoided == q->is_gateway_on_probation)
             continue;
         q->is_gateway_on_probation = is_avoided;
-        if (q->ops) /* mta_kick() would skip an empty queue. */
-            q->ops->kick(q->ctx);
+        mta_diversion_wake_connector(q);
     }
 }
 

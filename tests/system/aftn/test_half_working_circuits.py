@@ -323,16 +323,27 @@ def test_an_alternate_on_probation_is_better_than_a_circuit_that_is_down(circuit
     assert site.is_on_probation()
 
 
-def test_a_centre_may_disconnect_after_each_exchange(circuit):
+def test_a_centre_may_disconnect_after_each_message_if_configured(circuit):
+    site = Site(circuit('plain', calls=True, node={'centre-disconnects': True}))
+    for _ in range(4):
+        site.wait_arrival(site.send())
+        site.wait_reports()
+        site.drop_connection()
+        assert not site.is_on_probation()
+    assert site.arrived() == list(site.names.values())
+
+
+def test_a_message_from_the_centre_does_not_confirm_ours(circuit):
+    """A tunnel may lose its far end after that message, and then close the connection normally."""
     site = Site(circuit('plain', calls=True))
     site.begin_probation()
-    for number in range(3):
-        site.wait_arrival(site.send())
-        site.x.centre.send(Message(f'INWARD {number}'))
-        wait_for(lambda: f'INWARD {number}' in str(site.x.tester.received), 'the message is relayed')
-        site.drop_connection()
-    site.wait_reports()
-    assert site.arrived() == list(site.names.values())
+    site.x.centre.send(Message('INWARD'))
+    wait_for(lambda: 'INWARD' in str(site.x.tester.received), 'the message is relayed')
+    plan = site.send()
+    site.wait_arrival(plan)
+    site.drop_connection()
+    wait_for(lambda: site.arrived() == [plan, plan], 'the plan is repeated')
+    assert not site.reported()
 
 
 def test_an_mta_that_gets_no_status_reports_diverts_all_but_one_message(circuit):

@@ -96,16 +96,18 @@ void channel_review_probation(struct channel *c)
     publish_probation(c);
 }
 
-/* Some centres disconnect after each exchange, and could never outlast a probation. A message from
- * the centre shows that the connection has reached it, and closing a socket with unread input would
- * have caused a reset. */
+/* Some centres disconnect after each exchange, and could never outlast a probation. Without ACK,
+ * they look like a tunnel that closes after it has lost our messages, so the operator must say
+ * which it is. */
 static bool is_completed_exchange(struct channel *c)
 {
-    if (!c->stability.has_heard_centre || !c->medium->is_closed_by_centre)
+    if (!c->medium->is_closed_by_centre || !c->medium->is_closed_by_centre(c))
         return false;
     if (c->has_ack && has_unconfirmed(c))
         return false;
-    return c->medium->is_closed_by_centre(c);
+    if (c->has_ack && c->stability.has_heard_centre)
+        return true;
+    return conf_bool(&c->gateway->node, "centre-disconnects");
 }
 
 /* A dead tunnel resets each connection after about the same time. Repeating all messages on each of
