@@ -168,6 +168,8 @@ static int run_group_waiting_for_locks(struct pg_writer *w, int64_t epoch)
 /* Each reconnection ends DATABASE_UNREACHABLE, even if no commit ever gets through. */
 static void note_broken_commit(struct engine_pg *e, int64_t began_ms)
 {
+    if (e->writer.conn.unfit || e->writer.conn.lost_session) /* These have their own conditions. */
+        return;
     probation_count_failure(&e->writer.probation, began_ms, clock_ms());
     if (probation_applies(&e->writer.probation))
         pg_set_condition(e, DATABASE_FAILING,
