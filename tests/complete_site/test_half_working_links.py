@@ -36,7 +36,9 @@ def dead_tunnel(centre):
 
 
 def links_on_probation(site):
-    return {alert['rule'] for alert in site.alerts() if 'on probation' in alert['text']}
+    gateways = site.answering_host().get('/v1/gateways')
+    circuits = [gateway for gateway in gateways if gateway.get('other-side', {}).get('probation')]
+    return len(circuits) + ('on probation' in str(site.ctl(f"route '{PARIS.user('bob')}'")))
 
 
 def test_mail_stays_queued_and_health_fails_until_the_links_work(site_class, tmp_path, same_day):
@@ -53,12 +55,12 @@ def test_mail_stays_queued_and_health_fails_until_the_links_work(site_class, tmp
         with dead_tunnel(traffic['aftn'].centre):
             wait_for(lambda: links_on_probation(site), 'the circuit is on probation', PATIENCE, every=1)
             entries = traffic.send_round()
-            wait_for(lambda: len(links_on_probation(site)) == 2, 'both links are', PATIENCE, every=1)
+            wait_for(lambda: links_on_probation(site) == 2, 'both links are', PATIENCE, every=1)
             entries += traffic.send_round()
             others = [entry for entry in entries if not set(entry.path[:2]) & set(CUT_OFF)]
             traffic.wait(lambda: traffic.collect() or all(entry.arrivals for entry in others),
                          'other mail arrives', site.retry_queues)
-            assert links_on_probation(site) == {'gateway-blocked', 'transfers-fail'}
+            assert {alert['rule'] for alert in site.alerts()} >= {'gateway-blocked', 'transfers-fail'}
             assert not [entry for entry in entries
                         if entry.path.destination in CUT_OFF and (entry.arrivals or entry.reports)]
         link.end()

@@ -432,8 +432,8 @@ def idle_broker_links(scenario):
     for count in 1, 2:
         wait_links(swim.LINK_UP, count, PROBATION - 5)
         link.broker.kill()
+        began = time.monotonic()
         link.broker.start()
-    began = time.monotonic()
     wait_links(swim.LINK_UP, 3)
     assert time.monotonic() - began >= PROBATION - 1
     eventually(lambda: not link.is_failing(), 'health is OK without any mail')
