@@ -214,8 +214,9 @@ def delays_only_confirmations(scenario):
     site.drop_connection()
     connected_at = time.monotonic()
     wait_for(lambda: site.arrived() == plans * 2, 'the unconfirmed messages are repeated in order')
-    distress = [site.send('SS'), site.send('SS')]
-    scenario.figures.append(('two distress messages, s', sum(map(site.wait_arrival, distress)), 10))
+    distress = [site.send('SS') for _ in range(8)]
+    scenario.figures.append(('eight distress messages, s', sum(map(site.wait_arrival, distress)), 10))
+    assert not site.reported(), 'they have not waited for the end of the probation'
     wait_for(site.reported, 'the first report', PATIENCE, 0.5)
     assert time.monotonic() - connected_at > PROBATION * 2 / 3
     site.wait_reports()

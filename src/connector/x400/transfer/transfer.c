@@ -308,6 +308,16 @@ static bool may_be_too_long_for_path(const struct x400_assoc *a)
     return has_stalled && mta_out_len(a->out) >= FULL_PACKET && x400_is_on_probation(a->connector);
 }
 
+/* An AFTN gateway on probation sends a distress message at once, but aborts its transfers until it
+ * can confirm the message. These aborts must not delay the next distress message. */
+static bool awaits_end_of_probation(const struct x400_assoc *a)
+{
+    const struct x400_connector *c = a->connector;
+
+    return mta_out_item(a->out)->is_distress && c->base.queue->is_gateway_on_probation &&
+           c->profile.reroutes_deferred;
+}
+
 /* After so many failures the item itself is probably at fault, and must not block its queue. A
  * long one is allowed more, because it meets more breaks by chance. An AFTN gateway gets on with a
  * text part by part although each transfer breaks or times out, and P1 does not show that. */
@@ -319,7 +329,7 @@ bool x400_send_keeps_place(const struct x400_assoc *a)
 
     if (a->is_skipped)
         return true;
-    if (item->breaks || may_be_too_long_for_path(a))
+    if (item->breaks || may_be_too_long_for_path(a) || awaits_end_of_probation(a))
         return false;
     if (item->is_distress && item->retries_in_place >= DISTRESS_RETRIES_IN_PLACE)
         return false;
@@ -367,7 +377,7 @@ void x400_send_lost(struct x400_assoc *a, enum x400_loss loss, const char *text)
     if (loss == X400_PUT_OFF && c->profile.defers_by_target)
         x400_schedule_swim_retry(a, &failed);
     /* Otherwise the others go on; a peer that wants none refuses the bind. */
-    if (failed.broke || failed.keeps_place)
+    if ((failed.broke || failed.keeps_place) && !awaits_end_of_probation(a))
         x400_connector_broke(c);
     mta_out_failed(&a->out, &failed);
 }
