@@ -34,6 +34,8 @@ static const char *find_diversion(struct mta *mta, const struct mta_route_explai
     if (e->chosen < 0 || !e->working_backup)
         return NULL;
     queue = mta_find_queue(mta, e->candidate[e->chosen].connector);
+    if (queue && queue->on_probation) /* Its mail does not fall back. */
+        return NULL;
     return queue && mta_queue_is_diverted(mta, queue) ? e->working_backup : NULL;
 }
 
@@ -56,8 +58,9 @@ static json_t *outage_json(const struct mta_route_explained *e, const char *dive
             buf_printf(&backups, "%s%s", backups.len ? " or " : "", conf_dn_leaf(c->connector));
     }
     if (backups.len && buf_cstr(&backups))
-        text = json_sprintf("If the connector %s fails, mail is diverted through %s", chosen,
-                            buf_cstr(&backups));
+        text = json_sprintf("If the connector %s fails, mail is diverted through %s%s", chosen,
+                            buf_cstr(&backups),
+                            e->working_backup ? "" : " once that route works again");
     else if (!backups.error)
         text = json_sprintf("If the connector %s fails, mail remains queued", chosen);
     buf_free(&backups);

@@ -66,6 +66,9 @@ def test_queued_mail_takes_a_backup_route_once_there_is_one(sites, value):
     sites.london.wait_reports('ann', 1)
     route = sites.route()
     assert route['chosen' if value else 'diverted-to'].endswith('to berne')
+    if value:
+        sites.london.ctl('connector', 'pause', 'to paris')
+        assert sites.route()['outage'].endswith('through to paris once that route works again')
 
 
 @pytest.mark.parametrize('value', ['', 'equally-specific'])
