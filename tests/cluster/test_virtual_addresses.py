@@ -125,6 +125,13 @@ def test_planned_moves_wait_for_a_transfer(lab):
     wait_at_owners(lab)
 
 
+def test_a_node_stops_only_when_its_address_has_left(lab):
+    """Otherwise the address would leave just after a quick restart, and cut the first transfers."""
+    address, node = lab.addresses[-1], lab.nodes[-1]
+    assert lab.end(node, signal.SIGTERM) == 0
+    assert node not in holders(lab, address)
+
+
 def test_outbound_mail_does_not_use_a_released_address(lab):
     """Messages are submitted from the moment of the release, and none of their transfers may be cut."""
     address, owner, peer = lab.addresses[-1], lab.nodes[-1], lab.peers[1]

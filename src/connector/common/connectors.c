@@ -253,10 +253,11 @@ static void drain_kinds(struct connectors *all, bool overdue)
     }
 }
 
-static bool has_queues_to_give(const struct connectors *all)
+static bool is_handing_over(const struct connectors *all)
 {
-    return !mta_node_ops(all->mta)->has_handed_over(all->mta) &&
-           mta_node_state(all->mta) < MTA_NODE_FROZEN && connectors_now(all) < all->drain_until;
+    if (mta_node_state(all->mta) >= MTA_NODE_FROZEN || connectors_now(all) >= all->drain_until)
+        return false;
+    return !mta_node_ops(all->mta)->has_handed_over(all->mta) || virtual_addresses_are_leaving(all);
 }
 
 static void drain_step(void *ctx)
@@ -270,7 +271,7 @@ static void drain_step(void *ctx)
                   EV_INT("seconds", connectors_stop_timeout_ms(all) / SECOND_MS));
         drain_kinds(all, true);
     }
-    if (connectors_connection_count(all) || has_queues_to_give(all))
+    if (connectors_connection_count(all) || is_handing_over(all))
         all->io->ops->timer_set(all->drain_timer, DRAIN_MS);
     else if (all->drained)
         all->drained(all->drained_ctx);

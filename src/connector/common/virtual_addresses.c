@@ -33,11 +33,13 @@ static bool is_ready(const struct connectors *all, const struct virtual_address 
 static void read_other_nodes(const struct connectors *all, struct virtual_address *v,
                              const struct store_poll *poll)
 {
-    v->is_held_elsewhere = v->is_wanted_elsewhere = false;
+    v->is_held_elsewhere = v->is_wanted_elsewhere = v->has_successor = false;
     for (const struct store_node *node = poll->nodes; node < poll->nodes + poll->node_count;
          node++) {
         if (node->dead || node->epoch == store_epoch(mta_store(all->mta)))
             continue;
+        if (mta_node_state_of(node->state.flags) == MTA_NODE_READY)
+            v->has_successor = true;
         if (address_list_has(node->state.addresses, ADDRESS_HELD, &v->address))
             v->is_held_elsewhere = true;
         if (address_list_has(node->state.addresses, ADDRESS_WANTED, &v->address))
@@ -69,6 +71,8 @@ static bool is_in_use(const struct connectors *all, const struct io_addr *addres
 
 static void release_if_idle(struct connectors *all, struct virtual_address *v)
 {
+    if (!v->is_released)
+        v->kept_at = connectors_now(all);
     /* Another node may already be taking a released address, so later use must not revoke that. */
     v->is_released = should_release(all, v) && (v->is_released || !is_in_use(all, &v->address));
     if (!v->is_released)
@@ -120,6 +124,17 @@ void virtual_addresses_publish(const struct connectors *all, struct buf *publish
         if (v->is_wanted)
             address_list_add(published, ADDRESS_WANTED, &v->address);
     }
+}
+
+bool virtual_addresses_are_leaving(const struct connectors *all)
+{
+    const struct virtual_addresses *list = &all->virtual_addresses;
+
+    for (const struct virtual_address *v = list->item; v < list->item + list->count; v++) {
+        if (v->is_here && v->has_successor && connectors_now(all) < v->kept_at + MOVE_MS)
+            return true;
+    }
+    return false;
 }
 
 bool virtual_address_is_released(const struct connectors *all, const struct io_addr *address)

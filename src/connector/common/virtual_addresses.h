@@ -28,7 +28,9 @@ struct virtual_address {
     bool is_node_broken;
     /* From the last poll. */
     bool is_here, is_held_elsewhere, is_wanted_elsewhere;
+    bool has_successor; /* Another node is ready, and could take the address. */
     bool is_released, is_wanted;
+    int64_t kept_at;    /* the last poll at which the address was not released */
     int64_t free_since; /* since when we could have taken the wanted address; 0: it is held */
     int64_t rest_until; /* we do not ask for the address again before this time */
 };
@@ -42,5 +44,9 @@ struct virtual_addresses {
 void virtual_addresses_review(struct connectors *all, const struct store_poll *poll);
 /* Adds the addresses that this node holds or wants to the list that it publishes. */
 void virtual_addresses_publish(const struct connectors *all, struct buf *list);
+/* Returns true if a node that is stopping still has an address that another node will soon take.
+ * The node must wait for that, or after a quick restart it would accept transfers just as the
+ * address leaves. */
+bool virtual_addresses_are_leaving(const struct connectors *all);
 bool virtual_address_is_released(const struct connectors *all, const struct io_addr *address);
 bool virtual_address_is_held_elsewhere(const struct connectors *all, const struct io_addr *address);
