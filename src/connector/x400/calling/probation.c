@@ -65,19 +65,33 @@ void x400_count_lost_association(const struct x400_assoc *a, const char *why)
                   EV_STR("connector", c->base.dn), EV_STR("detail", why));
 }
 
+static bool was_awaited_by_mail(const struct x400_assoc *a)
+{
+    return a->two_way && connector_sendable(&a->connector->base);
+}
+
 /* Many peers and firewalls end an idle association without a release. That shows a fault only if
  * the association has carried nothing, and we have just opened it or our mail was waiting for it.
  */
+static bool loss_shows_fault(const struct x400_assoc *a)
+{
+    const bool is_new = a->initiator && x400_now(a->x) - a->bound_at < PROBATION_MS;
+    const bool was_used = a->sent || a->received || a->is_receiving || x400_is_collecting(a);
+
+    if (a->state != X400_OPEN || was_used)
+        return false;
+    return is_new || was_awaited_by_mail(a);
+}
+
 void x400_idle_association_lost(const struct x400_assoc *a, bool is_orderly, const char *why)
 {
     struct x400_connector *c = a->connector;
-    const bool is_new = a->initiator && x400_now(c->x) - a->bound_at < PROBATION_MS;
-    const bool is_unused = !a->sent && !a->received && !a->is_receiving && !x400_is_collecting(a);
-    const bool was_awaited = a->two_way && connector_sendable(&c->base);
 
-    if (c->base.removed || (!a->initiator && !was_awaited))
+    if (c->base.removed)
         return;
-    if (a->state == X400_OPEN && (is_new || was_awaited) && is_unused && !is_orderly)
+    if (!a->initiator && !was_awaited_by_mail(a))
+        return;
+    if (!is_orderly && loss_shows_fault(a))
         x400_count_lost_association(a, why);
     if (!x400_is_on_probation(c))
         return;
