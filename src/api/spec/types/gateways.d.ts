@@ -30,6 +30,19 @@ declare namespace Api {
     out: Flow;
   }
 
+  /** A fault of a companion service. The cause and the object identify it. */
+  interface ServiceFault {
+    /** One of the causes in docs/reference/attention.md. Later releases may add others. */
+    cause: string;
+    /** The affected mail: to X.400 (in) or from X.400 (out). Absent if it is both or neither. */
+    direction?: 'in' | 'out';
+    /** The affected part, such as a SWIM target. Absent if it is the whole service. */
+    object?: string;
+    /** An explanation for people. */
+    text: string;
+    'since-ms'?: Instant;
+  }
+
   /** The status that a gateway reports. */
   interface ObservedGateway {
     program: string;

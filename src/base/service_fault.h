@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The faults of companion services, such as the gateways and x400drop. A service reports a list of
+ * them, and x400d raises one alert for each. Every decision is based on a fault's cause, which is a
+ * row of fault_causes.inc. The text is only displayed. */
+#pragma once
+
+#include "base/json.h"
+
+/* Selects the row of the alert policy (management/attention/policy.c). The most serious is first.
+ */
+enum fault_effect {
+    EFFECT_NOT_RUNNING, /* The service is not running. */
+    EFFECT_STOPS_MAIL,  /* Mail is stopped until an operator acts. */
+    EFFECT_MAY_CLEAR,   /* Mail is stopped, but retrying may help, so the grace period applies. */
+    EFFECT_NEEDS_REVIEW /* Mail flows, but an operator should act today. */
+};
+
+enum fault_cause {
+#define CAUSE(id, ...) FAULT_##id,
+#include "base/fault_causes.inc"
+#undef CAUSE
+    FAULT_CAUSES
+};
+
+struct fault_kind {
+    const char *name; /* the value of "cause" in the API */
+    enum fault_effect effect;
+    const char *headline; /* continues "The gateway NAME" or "The drop folders of NAME" */
+    const char *advice;   /* or NULL if the fault's text includes the fix */
+    /* A shell command, or NULL. If it ends in a space, the service's unit is appended. */
+    const char *command;
+};
+extern const struct fault_kind fault_kinds[FAULT_CAUSES];
+
+/* Inbound mail enters X.400 through the service, and outbound mail leaves X.400. */
+enum fault_direction { FAULT_INBOUND, FAULT_OUTBOUND, FAULT_UNDIRECTED };
+
+/* The cause and the object identify a fault. The strings are borrowed. */
+struct service_fault {
+    enum fault_cause cause;
+    enum fault_direction direction;
+    const char *object; /* such as a target or a partner's folder; NULL for the whole service */
+    const char *text;
+    int64_t since_ms; /* 0 if unknown */
+};
+
+/* These convert to and from the API type ServiceFault. A cause that a later release has added is
+ * read as FAULT_OTHER. */
+json_t *service_fault_json(const struct service_fault *fault);
+struct service_fault service_fault_from_json(const json_t *json);
+/* Returns the element of a list of ServiceFault that has the same cause and object, or NULL. */
+json_t *service_faults_find(const json_t *list, const struct service_fault *fault);
+/* Returns the command of the cause as a JSON string, or NULL if the cause has none. */
+json_t *fault_command(enum fault_cause cause, const char *unit);
