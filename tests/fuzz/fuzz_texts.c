@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* needs: dep_lib_conf dep_lib_mts dep_lib_oraddr dep_lib_x400load */
-/* words: src/conf/schema/week.c src/oraddr/psap.c */
+/* words: src/base/working_days.c src/conf/schema/week.c src/oraddr/psap.c */
 /* Small text formats, selected by the first octet: schedules, selectors, UTCTimes, MTS-identifiers,
  * OIDs, presentation addresses and the messages of x400load. A parsed value must survive printing
  * and parsing again. */

@@ -270,6 +270,10 @@ static const struct conf_attribute server_attributes[] = {
       "Age at which mail not yet fetched by a user agent or x400drop raises an alert; if unset, "
       "mailboxes with P7 access are allowed 3 extra days; 0 = never",
       .usual = {1, AGE_MAX}),
+    A("working-days", IA5, 1, 64, NULL, "", LIVE, 0,
+      "Days of the week, in the host's time zone, that count towards collect-alarm and "
+      "silence-alarm, except for air traffic; if unset, every day counts",
+      .example = "mon-fri"),
     A("open-timeout", INT, 1, 3600, "60", "s", NEXT, 0,
       "Timeout for opening an association, from the TCP connection to the bind", .page = "Timers"),
     A("answer-timeout", INT, 1, 3600, "120", "s", NEXT, 0,

@@ -1,50 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "conf/schema/week.h"
 
-#include "base/slice.h"
+#include "base/working_days.h"
 
 #include <stdio.h>
 #include <string.h>
 
-enum { DAYS = 7, HOUR = 60, PART_MAX = 40, NAME_LEN = 3 };
-
-static const char *const day_names[DAYS] = {"mon", "tue", "wed", "thu", "fri", "sat", "sun"};
-
-/* Reads the name of a day: 0..6, or -1. */
-static int take_day(const char **text)
-{
-    for (int i = 0; i < DAYS; i++) {
-        if (slice_starts_with_nocase(slice_str(*text), slice_make(day_names[i], NAME_LEN))) {
-            *text += NAME_LEN;
-            return i;
-        }
-    }
-    return -1;
-}
-
-/* Reads "mon", "mon-fri" or "daily": the first day, and the number of days. */
-static bool take_days(const char **text, unsigned *first, unsigned *count)
-{
-    static const char daily[] = "daily";
-    int from, to;
-
-    if (strncasecmp(*text, daily, sizeof(daily) - 1) == 0) {
-        *text += sizeof(daily) - 1;
-        *first = 0;
-        *count = DAYS;
-        return true;
-    }
-    from = to = take_day(text);
-    if (from >= 0 && **text == '-') {
-        ++*text;
-        to = take_day(text);
-    }
-    if (from < 0 || to < 0)
-        return false;
-    *first = (unsigned)from;
-    *count = (unsigned)(to - from + DAYS) % DAYS + 1;
-    return true;
-}
+enum { DAYS = 7, HOUR = 60, PART_MAX = 40 };
 
 /* Reads up to two digits; -1: there are fewer than least. */
 static int take_digits(const char **text, int least)
@@ -111,7 +73,7 @@ static bool take_part(const char **text, struct conf_week *out)
     unsigned first, count, from, to;
 
     skip_spaces(text);
-    if (!take_days(text, &first, &count) || !take_span(text, &from, &to))
+    if (!weekdays_take_range(text, &first, &count) || !take_span(text, &from, &to))
         return false;
     if (**text != '\0' && **text != ',')
         return false;

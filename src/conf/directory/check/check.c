@@ -3,6 +3,7 @@
  * have changed and those that may depend on them, because checking all would make every change to a
  * large directory slow. */
 #include "conf/directory/check/check.h"
+#include "base/working_days.h"
 #include "conf/directory/index/index.h"
 #include "conf/directory/index/typed_address.h"
 #include "conf/schema/values.h"
@@ -202,7 +203,11 @@ static void check_server(const struct conf_check *c, const struct conf_object *o
 {
     const struct conf_object *site = directory_above(c->directory, o, CONF_SITE);
     struct conf_gdi gdi;
+    struct working_days days;
 
+    if (!working_days_parse(conf_str(o, "working-days"), &days))
+        WRONG(c, o, "working-days", "'%s' is not allowed: " WORKING_DAYS_EXPECTED,
+              conf_str(o, "working-days"));
     if (!conf_gdi(o, "gdi", &gdi) && !(site && conf_gdi(site, "gdi", &gdi)))
         WRONG(c, o, "gdi", "must be set on the server or on its site");
 }
