@@ -99,9 +99,11 @@ const struct rule policy_rules[] = {
         ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK},
     {"gateway-outdated", EACH_GATEWAY, gateway_is_outdated,
         ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK},
-    {"folders-stopped", EACH_DROP, drop_is_stopped,
+    {"folders-stopped", EACH_DROP, drop_is_silent,
         ALERT_CRITICAL, AT_ONCE,     BY_CONDITION, OUTBOUND,   ATTENTION_STOPPED},
-    {"folders", EACH_DROP, drop_has_warning,
+    {"folders-stopped", EACH_DROP_FAULT, drop_is_stopped,
+        ALERT_CRITICAL, AT_ONCE,     BY_CONDITION, OUTBOUND,   ATTENTION_STOPPED},
+    {"folders", EACH_DROP_FAULT, drop_has_warning,
         ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK},
 
     /* Outbound mail */

@@ -19,6 +19,7 @@ enum scope {
     EACH_FILE,
     EACH_GATEWAY,
     EACH_DROP,
+    EACH_DROP_FAULT,
     THIS_NODE,
     EACH_NODE,
     EACH_CRASH,

@@ -9,6 +9,7 @@
 
 #include "api/spec/rights.h"
 #include "base/limits.h"
+#include "base/service_fault.h"
 #include "base/units.h"
 #include "conf/directory/index/drop_mailbox.h"
 #include "conf/directory/index/parties.h"
@@ -27,7 +28,8 @@ enum {
     CONSOLES_MAX = 64,
     REFRESH_MS = 5 * SECOND_MS,
     FOLDERS_MAX = 64, /* maximum length of the "folders" member, in octets */
-    AGENT_OBSERVATION_MAX = 8 * KIB,
+    AGENT_FAULTS_MAX = 256,
+    AGENT_OBSERVATION_MAX = 256 * KIB,
     OBSERVATION_MAX = 64 * KIB,
 };
 
@@ -183,6 +185,28 @@ static json_t *by_mailbox(struct gateways *all)
     return last;
 }
 
+/* Returns a report's list of faults. Up to release 0.5, x400drop sends two texts instead, in
+ * members that have the names of these causes. */
+static json_t *agent_faults(const json_t *report)
+{
+    static const enum fault_cause causes[] = {FAULT_STUCK, FAULT_LOOK};
+    json_t *faults = json_object_get(report, "faults");
+
+    if (faults)
+        return json_incref(faults);
+    faults = json_array();
+    for (size_t i = 0; i < sizeof(causes) / sizeof(*causes); i++) {
+        const struct service_fault fault = {.cause = causes[i],
+                                            .direction = FAULT_UNDIRECTED,
+                                            .text =
+                                                x4_json_text(report, fault_kinds[causes[i]].name)};
+
+        if (fault.text)
+            json_array_append_new(faults, service_fault_json(&fault));
+    }
+    return faults;
+}
+
 json_t *programs_agents(struct control *c)
 {
     const struct directory *directory = mta_directory(c->p.mta);
@@ -203,6 +227,7 @@ json_t *programs_agents(struct control *c)
         json_object_update_new(row,
                                json_pack("{s:s, s:s, s:s}", "object", o->dn, "program",
                                          conf_served_by(o)->name, "unit", conf_served_by(o)->unit));
+        json_object_set_new(row, "faults", agent_faults(row));
         json_array_append_new(list, row);
     }
     json_decref(last);
@@ -237,9 +262,27 @@ static const struct conf_object *find_mailbox(struct gateways *all, const char *
     return NULL;
 }
 
+/* A starting agent has not detected all its faults yet. Nodes of release 0.5 read the two texts. */
+static void keep_previous_faults(json_t *report, const json_t *last)
+{
+    json_t *faults = json_object_get(report, "faults");
+    json_t *previous = agent_faults(last);
+
+    JSON_FOR(json, previous) {
+        const struct service_fault fault = service_fault_from_json(json);
+
+        if (json_array_size(faults) < AGENT_FAULTS_MAX && !service_faults_find(faults, &fault))
+            json_array_append(faults, json);
+    }
+    json_decref(previous);
+    json_object_update_missing_new(report,
+                                   json_pack("{s:s*, s:s*}", "stuck", x4_json_text(last, "stuck"),
+                                             "look", x4_json_text(last, "look")));
+}
+
 /* Records an agent's report. If another agent serves the mailbox with different folders, sends an
  * error reply and returns false, because mail would be split between the agents and partly
- * duplicated. A starting agent has not detected its faults yet, so the previous faults are kept. */
+ * duplicated. */
 static bool accept_agent_report(struct gateways *all, const struct conf_object *mailbox,
                                 json_t *report, struct admin_reply *reply)
 {
@@ -251,9 +294,7 @@ static bool accept_agent_report(struct gateways *all, const struct conf_object *
 
     json_object_set_new(report, "address", json_string(conf_recipient_address(mailbox)));
     if (x4_json_flag(report, "starting"))
-        json_object_update_missing_new(report, json_pack("{s:s*, s:s*}", "stuck",
-                                                         x4_json_text(last, "stuck"), "look",
-                                                         x4_json_text(last, "look")));
+        keep_previous_faults(report, last);
     if (is_free)
         observations_update(all, HEARD_AGENTS, folders, json_deep_copy(report), NULL);
     else
@@ -267,12 +308,15 @@ static bool accept_agent_report(struct gateways *all, const struct conf_object *
 static bool parse_agent_report(json_t *body, const char **mailbox, const char **folders,
                                json_int_t *valid_s)
 {
+    const json_t *faults = json_object_get(body, "faults");
     const char *stuck, *look;
 
     if (json_unpack(body, "{s:s, s?s, s?I, s?s, s?s}", "drop-mailbox", mailbox, "folders", folders,
                     "valid-s", valid_s, "stuck", &stuck, "look", &look))
         return false;
     if (json_object_get(body, "expected-ms")) /* This member is reserved for x400d. */
+        return false;
+    if (faults && (!json_is_array(faults) || json_array_size(faults) > AGENT_FAULTS_MAX))
         return false;
     if (*valid_s < 0 || *valid_s > VALID_MAX_S)
         return false;
@@ -296,7 +340,7 @@ static void receive_agent_report(struct gateways *all, json_t *body, struct admi
     if (!parse_agent_report(body, &name, &folders, &valid_s)) {
         admin_reply_error(
             reply, X4_EINVAL,
-            "invalid request: expected drop-mailbox, folders, valid-s, stuck and look");
+            "invalid request: expected drop-mailbox, folders, valid-s, faults, stuck and look");
         return;
     }
     mailbox = find_mailbox(all, name, reply);

@@ -103,7 +103,8 @@ def test_what_cannot_be_sent_comes_back(mta):
         drop.put('gone', name, octets)
     assert drop.once().states('gone') == ['refused'] * 4 + ['not-delivered']
     assert {p.name: p.read_bytes() for p in drop.folders.glob('gone/failed/*')} == files
-    assert problems(mta)['folders'].endswith('gone/failed'), 'the name of a file is its subject'
+    assert 'gone/failed. ' in problems(mta)['folders']
+    assert not any(name in problems(mta)['folders'] for name in files), 'the name of a file is its subject'
     drop.put('gone', 'order.edi', b'second')
     first, second = drop.once().statuses('gone', 'order.edi')
     assert (first['reason-code'], first['diagnostic-code']) == (1, 0)

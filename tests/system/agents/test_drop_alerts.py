@@ -47,7 +47,7 @@ def test_a_dropped_connection_is_one_notice(drop, wire):
         wire.cuts = lambda data: b'secret' in data
         wait_for(lambda: 'nothing has failed' not in drop.run('status')[1], 'the failure')
         code, said = drop.run('status')
-        assert code == 0 and said.startswith('X400DROP OK - retrying since') and 'more in the log' not in said
+        assert code == 0 and said.startswith('X400DROP OK - retrying since') and 'also:' not in said
         wire.cut_at(None)
         wait_for(lambda: 'nothing has failed' in drop.run('status')[1], 'the next poll')
     assert len(drop.events(TROUBLE)) == 1

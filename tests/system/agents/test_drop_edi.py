@@ -136,8 +136,8 @@ def test_a_name_hides_no_other_warning_and_can_be_ignored(mta):
     half = drop.put('b', 'half', order()[:-1])
     for partner in 'ab':
         drop.put(partner, '.keep')
-    wait_for(lambda: drop.run('--once')[1].count('cannot send') == 2, 'both warnings')
-    assert re.search('has no trailer.*and 1 more', status())
+    wait_for(lambda: drop.run('--once')[1].count('cannot send') == 3, 'all warnings')
+    assert re.search('has no trailer.*also: .*a/out/.keep.*also: .*b/out/.keep', status())
     failed = half.rename(drop.folders / 'b/failed/half')
     assert 'b/failed' in status()
     failed.unlink()

@@ -257,13 +257,14 @@ declare namespace Api {
     folders?: string;
     /** The maximum number of seconds until the next status report, or 0 if x400drop is stopping. */
     'valid-s'?: Integer;
+    /** The current faults. If this is present, `stuck` and `look` are ignored. */
+    faults?: ServiceFault[];
     /** Why files or mail cannot be transferred. */
     stuck?: string;
     /** Any other problem that requires an operator's attention. */
     look?: string;
     /**
-     * True if x400drop has not tried all operations yet. Its previous `stuck` and `look` values
-     * still apply.
+     * True if x400drop has not tried all operations yet. Its previous faults still apply.
      */
     starting?: boolean;
     flows?: ProgramFlows;

@@ -362,6 +362,7 @@ bool is_uncollected(const struct subject *s, struct finding *f)
     f->since_ms = s->flow->flow.failing_since_ms;
     f->is_explained = s->failing[s->way] > MAILBOXES_LISTED;
     f->causes[0] = fault_key(s, f->object, INBOUND);
+    f->causes[1] = drop_fault_of_mailbox(s, f->object);
     duration_text(mta_wall(control_mta(s->c)) - f->since_ms, age);
     if (is_swim_control_position(s)) {
         f->headline = TEXT("Mailbox %s has unread notices from a SWIM gateway", s->name);

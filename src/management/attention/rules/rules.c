@@ -106,6 +106,18 @@ static void test_flow(void *ctx, const char *dn, enum mta_way way, struct mta_fl
     test_rules(s, EACH_FLOW);
 }
 
+static void test_drops(struct subject s)
+{
+    JSON_FOR(drop, s.drops) {
+        s.drop = drop;
+        test_rules(&s, EACH_DROP);
+        JSON_FOR(fault, json_object_get(drop, "faults")) {
+            s.drop_fault = fault;
+            test_rules(&s, EACH_DROP_FAULT);
+        }
+    }
+}
+
 static void test_failures(struct subject s, const json_t *failures, enum scope scope)
 {
     JSON_FOR_MEMBER(host, failure, failures) {
@@ -126,6 +138,7 @@ void attention_find(struct control *c, struct arena *arena, finding_fn *found, v
     json_t *nodes = c->cluster_view && mta_does_upkeep(c->p.mta) ? control_all_nodes(c) : NULL;
 
     s.gateways = gateways;
+    s.drops = agents;
     s.has_faults = json_array_size(faults) > 0;
     queue_statistics_refresh(c->statistics);
     for (size_t i = 0; (s.fault = json_array_get(faults, i)) != NULL; i++)
@@ -159,8 +172,7 @@ void attention_find(struct control *c, struct arena *arena, finding_fn *found, v
     mta_each_flow(c->p.mta, test_flow, &s);
     for (size_t i = 0; (s.gateway = json_array_get(gateways, i)) != NULL; i++)
         test_rules(&s, EACH_GATEWAY);
-    for (size_t i = 0; (s.drop = json_array_get(agents, i)) != NULL; i++)
-        test_rules(&s, EACH_DROP);
+    test_drops(s);
     test_incidents(s);
     for (size_t i = 0; (s.node = json_array_get(nodes, i)) != NULL; i++)
         test_rules(&s, EACH_NODE);

@@ -40,6 +40,8 @@ struct subject {
     const json_t *gateways;          /* every scope: the list of all gateways */
     const json_t *gateway;           /* EACH_GATEWAY: a value of the API type Gateway */
     const json_t *drop;              /* EACH_DROP: the last report of an x400drop */
+    const json_t *drops;             /* every scope: the list of these reports */
+    const json_t *drop_fault;        /* EACH_DROP_FAULT: a ServiceFault of `drop` */
     const json_t *node;              /* EACH_NODE: a value of the API type ClusterNode */
     const json_t *failure;       /* EACH_CRASH, EACH_MISSING_HOST: the entry of the host `name` */
     const struct mta_flow *flow; /* EACH_FLOW: a failing flow that is not a connector's */
@@ -134,6 +136,9 @@ bool gateway_explains_queue(const struct subject *s);
 /* Returns true if mail for this connector is stopped by failing connections (rule cannot-open). */
 bool connector_is_stopped(const struct subject *s, const char *dn);
 
+/* Returns the key of a fault that keeps x400drop from emptying the mailbox, or NULL. */
+const char *drop_fault_of_mailbox(const struct subject *s, const char *dn);
+
 /* The rules, in the order of policy.c */
 rule_fn path_is_displaced, store_refuses, database_is_damaged, content_is_damaged, does_not_listen,
     file_is_invalid, file_needs_renewal, disk_fills, backup_has_failed, backup_is_old,
@@ -143,7 +148,7 @@ rule_fn distress_arrived, distress_is_unconfirmed, distress_waits, commits_lost,
     perhaps_discarded, report_overdue, in_quarantine, dead_letters;
 rule_fn gateway_is_stopped, gateway_is_blocked, aftn_has_alarm, aftn_holds_distress, aftn_has_cases,
     gateway_certificate_expired, gateway_certificate_is_due, gateway_is_on_loopback,
-    gateway_is_silent, gateway_is_outdated, drop_is_stopped, drop_has_warning;
+    gateway_is_silent, gateway_is_outdated, drop_is_silent, drop_is_stopped, drop_has_warning;
 rule_fn cannot_open, cannot_collect, all_transfers_fail, some_transfers_fail, cannot_send,
     is_out_of_schedule, connector_is_closed, is_paused_after_failure, mail_is_late, expires_soon,
     has_backlog, message_overtaken, held_long;

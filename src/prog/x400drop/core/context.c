@@ -8,7 +8,7 @@
 
 int context_fail(struct context *context, int error, const char *format, ...)
 {
-    struct failure failure = {.is_transient = false};
+    struct failure failure = {.common_cause = FAULT_OTHER};
 
     FORMAT_ARGUMENTS(failure.reason, sizeof(failure.reason), format);
     return context_fail_with(context, error, failure);

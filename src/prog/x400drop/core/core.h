@@ -32,13 +32,6 @@ enum {
     DROP_LARGE_FILE = 4 * MIB,
 };
 
-/* An error condition that remains active until it is cleared. */
-struct fault {
-    bool is_active;
-    struct failure cause;
-    struct path folder; /* If this is set, "x400drop status" counts the files in it. */
-};
-
 struct partner {
     const char *name; /* also the name of its folder */
     struct conf_object settings;
@@ -65,16 +58,6 @@ struct partner {
     bool waits_for_worker;       /* A large file has not been sent yet. */
     bool has_doubt;              /* The outcome of a submission is unknown. */
     bool has_truncated_distress; /* A distress (SS) file lacks its end-of-message signal. */
-
-    struct fault send_fault;      /* Nothing can be sent to this partner. */
-    struct fault doubt_fault;     /* A submission is in doubt, and waits for a report. */
-    struct fault distress_fault;  /* A distress file has failed or is truncated. */
-    struct fault review_fault;    /* Files in a folder such as "failed" need manual review. */
-    struct fault old_files_fault; /* Files are not collected from "in", or are in a wrong folder. */
-    struct fault held_fault;      /* A file in "out" cannot be sent. */
-    /* The file in held_fault is held only because of its name. That can last for years, so other
-     * faults are reported first. */
-    bool is_held_only_for_name;
 };
 
 /* The configuration of a provider. It does not change after the start. */
@@ -130,18 +113,11 @@ struct drop {
     bool folders_record_first_listing; /* False if release 0.4 or earlier has created them. */
     json_t *previously_fetched;        /* see incoming/previously_fetched.h */
 
-    struct fault displaced_fault;    /* A watched folder was replaced, so no files are moved. */
-    struct fault login_fault;        /* The server is unreachable, or refuses access. */
-    struct fault receive_fault;      /* Mail cannot be moved out of the mailbox. */
-    struct fault large_fetch_fault;  /* A worker cannot fetch a large entry. */
-    struct fault cleanup_fault;      /* Expired records cannot be removed. */
-    struct fault overdue_fault;      /* A delivery report from the provider is overdue. */
-    struct fault notification_fault; /* A requested EDI notification is overdue. */
-    struct fault restart_fault;      /* The configuration file has changed since the start. */
-    struct fault clock_fault;        /* The wall clock has jumped within the last hour. */
-    bool faults_changed;             /* x400d has not been informed of the current faults. */
-    bool has_checked_everything;     /* Each operation has been tried since the start. */
-    struct flow in, out;             /* health records for mail into X.400, and out of X.400 */
+    struct fault **faults; /* the active faults, sorted by check and object; see fault.h */
+    size_t fault_count;
+    bool faults_changed;         /* x400d has not been informed of the current faults. */
+    bool has_checked_everything; /* Each operation has been tried since the start. */
+    struct flow in, out;         /* health records for mail into X.400, and out of X.400 */
 
     /* The current pass through the mailbox, which may take several rounds. */
     struct {
@@ -149,7 +125,6 @@ struct drop {
         int64_t retry_ms; /* when skipped entries are tried again; 0: there are none */
         int64_t searched; /* All distress messages up to this entry have been fetched. */
         bool is_held[2];  /* A station's normal [0] or non-urgent [1] message was skipped. */
-        bool has_failed;
         bool is_complete;
     } reading;
     int64_t broken_entry; /* the entry at which the connection was last lost */
@@ -158,6 +133,7 @@ struct drop {
         int64_t valid_s;          /* Monitors raise an alert if there is no update for this long. */
         int64_t renew_ms;         /* when the health file must be written again */
         int64_t failing_since_ms; /* the start of the current transient faults; 0: there are none */
+        bool is_grace_over;       /* The transient faults are critical. */
         uint64_t hash;            /* hash of the health status that was last written */
     } health;
 

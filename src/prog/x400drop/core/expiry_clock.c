@@ -84,5 +84,5 @@ void expiry_clock_keep(struct drop *d)
     if (needs_warning)
         drop_fail(d, X4_ESTATE, "%s; if the time is wrong, correct it within an hour",
                   clock_guard_describe(clock, text));
-    fault_set(d, &d->clock_fault, needs_warning);
+    fault_set(d, FAULT_CLOCK_JUMP, "", needs_warning);
 }

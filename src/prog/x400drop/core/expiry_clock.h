@@ -6,7 +6,7 @@
 #include "prog/x400drop/core/core.h"
 
 void expiry_clock_start(struct drop *d);
-/* Saves the guard's state when that is due, and updates clock_fault. Call this in each round. */
+/* Saves the guard's state when that is due, and reports a jump. Call this in each round. */
 void expiry_clock_keep(struct drop *d);
 /* Returns the guard, which has just read the clocks. */
 const struct clock_guard *expiry_clock(struct drop *d);

@@ -6,6 +6,7 @@
  * of the message, and not everybody who may see alerts may read subjects. */
 #pragma once
 
+#include "base/service_fault.h"
 #include "prog/x400drop/core/path.h"
 
 enum { FAILURE_TEXT_SIZE = 700, FAILURE_SUMMARY_SIZE = 300 };
@@ -17,7 +18,8 @@ struct failure {
     struct path path;                   /* relative to the top folder */
     char reason[FAILURE_TEXT_SIZE];
     bool is_file_name; /* The path is only the name of a user's file, without our folders. */
-    bool is_transient; /* The provider was unreachable or busy, which may clear by itself. */
+    /* A cause that can affect any partner and operation, such as a full disk; or FAULT_OTHER. */
+    enum fault_cause common_cause;
 };
 
 struct failure_text {

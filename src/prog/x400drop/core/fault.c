@@ -1,38 +1,131 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Activates and clears faults, and ranks them by severity. */
+/* Activates and clears faults, and lists them for x400d and for "x400drop status". */
 #include "prog/x400drop/core/fault.h"
 
-static bool has_cause(const struct fault *fault, const struct failure *cause)
+#include "ua/json_text.h"
+
+#include <stdlib.h>
+
+enum { LISTED_PER_CAUSE = 10 };
+
+static enum fault_cause cause_of(const struct fault *fault)
 {
-    return fault->is_active &&
-           strcmp(failure_text(&fault->cause).text, failure_text(cause).text) == 0;
+    return fault->failure.common_cause == FAULT_OTHER ? fault->check : fault->failure.common_cause;
 }
 
-/* A lost connection makes both reading the mailbox and the next login fail. Returns true if the
- * fault is such a login failure, which should not be reported separately. */
-static bool repeats_receive_fault(const struct drop *d, const struct fault *fault)
+static int compare(const struct fault *fault, enum fault_cause check, const char *object)
 {
-    return fault == &d->login_fault && has_cause(&d->receive_fault, &fault->cause);
+    return fault->check == check ? strcmp(fault->object.text, object)
+                                 : (int)fault->check - (int)check;
 }
 
-void fault_set(struct drop *d, struct fault *fault, bool is_active)
+/* Returns the index at which the fault is, or would be inserted. */
+static size_t position_of(const struct drop *d, enum fault_cause check, const char *object)
 {
-    const bool has_changed = is_active ? !has_cause(fault, &d->context->failure) : fault->is_active;
+    size_t low = 0, high = d->fault_count;
 
-    fault->is_active = is_active;
-    if (is_active)
-        fault->cause = d->context->failure;
-    if (!has_changed)
-        return;
+    while (low < high) {
+        const size_t middle = (low + high) / 2;
+
+        if (compare(d->faults[middle], check, object) < 0)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
+struct fault *fault_find(const struct drop *d, enum fault_cause check, const char *object)
+{
+    const size_t at = position_of(d, check, object);
+
+    return at < d->fault_count && compare(d->faults[at], check, object) == 0 ? d->faults[at] : NULL;
+}
+
+/* A new fault never displaces a listed one, whose alert would then appear to be resolved. */
+static struct fault *add_fault(struct drop *d, enum fault_cause check, const char *object)
+{
+    const size_t at = position_of(d, check, object);
+    struct fault **all = reallocarray(d->faults, d->fault_count + 1, sizeof(struct fault *));
+    struct fault *fault;
+    size_t listed = 0;
+
+    if (!all)
+        return NULL;
+    d->faults = all;
+    fault = malloc(sizeof(*fault));
+    if (!fault)
+        return NULL;
+    for (size_t i = 0; i < d->fault_count && listed < LISTED_PER_CAUSE; i++) {
+        if (cause_of(all[i]) == check && !all[i]->is_excess)
+            listed++;
+    }
+    *fault = (struct fault){check, path_of("%s", object), .is_excess = listed == LISTED_PER_CAUSE};
+    memmove(all + at + 1, all + at, (d->fault_count++ - at) * sizeof(struct fault *));
+    all[at] = fault;
+    return fault;
+}
+
+static void note_change(struct drop *d, const struct fault *fault, bool is_active)
+{
+    const struct fault *reading = fault_find(d, FAULT_READING, "");
+
     d->faults_changed = true;
-    if (repeats_receive_fault(d, fault))
+    /* A lost connection makes both reading the mailbox and the next login fail. */
+    if (fault->check == FAULT_NO_MAILBOX && reading && cause_of(reading) == cause_of(fault))
         return;
-    if (is_active)
-        LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_TROUBLE,
-                  EV_STR("detail", failure_text(&fault->cause).text));
-    else
-        LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_TROUBLE_OVER,
-                  EV_STR("detail", failure_text(&fault->cause).text));
+    LOG_EVENT(d->log, clock_wall_ms(), is_active ? EVENT_DROP_TROUBLE : EVENT_DROP_TROUBLE_OVER,
+              EV_STR("detail", failure_text(&fault->failure).text));
+}
+
+static void remove_fault(struct drop *d, size_t at)
+{
+    note_change(d, d->faults[at], false);
+    free(d->faults[at]);
+    memmove(d->faults + at, d->faults + at + 1, (--d->fault_count - at) * sizeof(struct fault *));
+}
+
+struct fault *fault_set(struct drop *d, enum fault_cause check, const char *object, bool is_active)
+{
+    const struct failure *failure = &d->context->failure;
+    struct fault *fault = fault_find(d, check, object);
+    bool is_logged;
+
+    if (fault && !is_active)
+        remove_fault(d, position_of(d, check, object));
+    if (!fault && is_active)
+        fault = add_fault(d, check, object);
+    if (!is_active || !fault)
+        return NULL;
+    is_logged = strcmp(failure_text(&fault->failure).text, failure_text(failure).text) == 0;
+    fault->failure = *failure;
+    fault->is_stale = false;
+    if (!is_logged)
+        note_change(d, fault, true);
+    return fault;
+}
+
+void faults_mark_stale(struct drop *d, enum fault_cause check)
+{
+    for (size_t i = 0; i < d->fault_count; i++) {
+        if (d->faults[i]->check == check)
+            d->faults[i]->is_stale = true;
+    }
+}
+
+void faults_clear_stale(struct drop *d, enum fault_cause check)
+{
+    for (size_t i = d->fault_count; i-- > 0;) {
+        if (d->faults[i]->check == check && d->faults[i]->is_stale)
+            fault_set(d, check, d->faults[i]->object.text, false);
+    }
+}
+
+void faults_free(struct drop *d)
+{
+    while (d->fault_count)
+        free(d->faults[--d->fault_count]);
+    free(d->faults);
 }
 
 /* The pause eventually exceeds the back-off of the connection. Otherwise a file that breaks the
@@ -46,73 +139,105 @@ int64_t fault_retry_at(const struct drop *d, int64_t *pause_ms)
     return clock_ms() + *pause_ms;
 }
 
-/* ---- severities ------------------------------------------------------------------------------ */
+/* ---- reporting ------------------------------------------------------------------------------- */
 
-static void add_fault(struct fault_summary *s, const struct fault *fault,
-                      enum alert_severity severity, bool is_in_grace)
+enum alert_severity fault_severity(const struct drop *d, enum fault_cause cause)
 {
-    const struct fault **first = severity == ALERT_CRITICAL ? &s->critical : &s->warning;
+    if (fault_kinds[cause].effect == EFFECT_MAY_CLEAR && !d->health.is_grace_over)
+        return ALERT_NOTICE;
+    return fault_kinds[cause].effect == EFFECT_NEEDS_REVIEW ? ALERT_WARNING : ALERT_CRITICAL;
+}
 
-    if (!fault->is_active)
+const struct fault *fault_first(const struct drop *d)
+{
+    return d->fault_count ? d->faults[0] : NULL;
+}
+
+bool faults_have_cause(const struct drop *d, enum fault_cause cause)
+{
+    for (size_t i = 0; i < d->fault_count; i++) {
+        if (cause_of(d->faults[i]) == cause)
+            return true;
+    }
+    return false;
+}
+
+static enum fault_direction direction_of(enum fault_cause cause)
+{
+    switch (cause) {
+    case FAULT_DISTRESS_FILE:
+    case FAULT_DISTRESS_CUT:
+    case FAULT_SENDING:
+    case FAULT_HELD_FILE:
+    case FAULT_FAILED_FILES: return FAULT_INBOUND;
+    case FAULT_LARGE_FETCH:
+    case FAULT_FETCHING:
+    case FAULT_READING:
+    case FAULT_UNCOLLECTED: return FAULT_OUTBOUND;
+    default: return FAULT_UNDIRECTED;
+    }
+}
+
+static json_t *fault_json(const struct fault *fault, enum fault_reader reader)
+{
+    const enum fault_cause cause = cause_of(fault);
+    const bool has_object = cause == fault->check && *fault->object.text;
+    json_t *object = has_object ? ua_text(slice_str(fault->object.text)) : NULL;
+    char text[FAILURE_TEXT_SIZE + sizeof(fault->files)];
+    json_t *json = service_fault_json(&(struct service_fault){.cause = cause,
+                                                              .direction = direction_of(cause),
+                                                              .object = json_string_value(object),
+                                                              .text = ""});
+
+    if (reader == FOR_STATUS)
+        snprintf(text, sizeof(text), "%s%s", failure_text(&fault->failure).text, fault->files.text);
+    else
+        snprintf(text, sizeof(text), "%s", failure_text_without_name(&fault->failure).text);
+    json_object_set_new(json, "text", ua_text(slice_str(text))); /* Names need not be UTF-8. */
+    json_decref(object);
+    return json;
+}
+
+static void list_cause(const struct drop *d, enum fault_cause cause, enum fault_reader reader,
+                       json_t *list)
+{
+    struct service_fault rest = {
+        .cause = cause, .direction = direction_of(cause), .object = "other folders"};
+    size_t listed = 0, unlisted = 0;
+    struct path text;
+
+    for (size_t i = 0; i < d->fault_count; i++) {
+        const struct fault *fault = d->faults[i];
+
+        if (cause_of(fault) != cause || (reader == FOR_X400D && fault->check == FAULT_NO_MAILBOX))
+            continue;
+        if (fault->failure.common_cause == cause) {
+            if (listed++ == 0)
+                json_array_append_new(list, fault_json(fault, reader));
+        } else if (!fault->is_excess && listed++ < LISTED_PER_CAUSE) {
+            json_array_append_new(list, fault_json(fault, reader));
+        } else {
+            unlisted++;
+        }
+    }
+    if (!unlisted)
         return;
-    if (fault->cause.is_transient && is_in_grace)
-        first = &s->notice;
-    if (!*first)
-        *first = fault;
-    if (!fault->cause.is_transient || !s->has_transient)
-        s->count++;
-    if (fault->cause.is_transient)
-        s->has_transient = true;
+    text = path_of("other folders that %s: %zu, named in the log", fault_kinds[cause].headline,
+                   unlisted);
+    rest.text = text.text;
+    json_array_append_new(list, service_fault_json(&rest));
 }
 
-/* Adds all faults except a failed login. Within a severity, the most important comes first. */
-static void add_all(struct fault_summary *s, const struct drop *d, bool is_in_grace)
+json_t *faults_list(const struct drop *d, enum fault_reader reader)
 {
-    const struct partner *end = d->partners + d->partner_count;
+    const int least = reader == FOR_STATUS ? ALERT_NOTICE : ALERT_WARNING;
+    json_t *list = json_array();
 
-    add_fault(s, &d->displaced_fault, ALERT_CRITICAL, is_in_grace);
-    /* Report a pending restart first, because the new configuration may fix the other warnings. */
-    add_fault(s, &d->restart_fault, ALERT_WARNING, is_in_grace);
-    add_fault(s, &d->clock_fault, ALERT_WARNING, is_in_grace);
-    for (const struct partner *p = d->partners; p < end; p++) {
-        add_fault(s, &p->distress_fault, ALERT_CRITICAL, is_in_grace);
-        add_fault(s, &p->send_fault, ALERT_CRITICAL, is_in_grace);
-        add_fault(s, &p->doubt_fault, ALERT_WARNING, is_in_grace);
-        if (!p->is_held_only_for_name)
-            add_fault(s, &p->held_fault, ALERT_WARNING, is_in_grace);
-        add_fault(s, &p->review_fault, ALERT_WARNING, is_in_grace);
-        add_fault(s, &p->old_files_fault, ALERT_WARNING, is_in_grace);
+    for (int severity = ALERT_CRITICAL; severity >= least; severity--) {
+        for (enum fault_cause cause = 0; cause < FAULT_CAUSES; cause++) {
+            if ((int)fault_severity(d, cause) == severity)
+                list_cause(d, cause, reader, list);
+        }
     }
-    add_fault(s, &d->large_fetch_fault, ALERT_CRITICAL, is_in_grace);
-    add_fault(s, &d->receive_fault, ALERT_CRITICAL, is_in_grace);
-    add_fault(s, &d->overdue_fault, ALERT_WARNING, is_in_grace);
-    add_fault(s, &d->notification_fault, ALERT_WARNING, is_in_grace);
-    add_fault(s, &d->cleanup_fault, ALERT_WARNING, is_in_grace);
-    for (const struct partner *p = d->partners; p < end; p++) {
-        if (p->is_held_only_for_name)
-            add_fault(s, &p->held_fault, ALERT_WARNING, is_in_grace);
-    }
-}
-
-struct fault_summary fault_summarize(const struct drop *d, bool is_in_grace)
-{
-    struct fault_summary s = {.count = 0};
-
-    if (!repeats_receive_fault(d, &d->login_fault))
-        add_fault(&s, &d->login_fault, ALERT_CRITICAL, is_in_grace);
-    add_all(&s, d, is_in_grace);
-    return s;
-}
-
-const struct fault *fault_first_critical(const struct drop *d)
-{
-    struct fault_summary s = {.count = 0};
-
-    add_all(&s, d, false);
-    return s.critical;
-}
-
-const struct fault *fault_first_warning(const struct drop *d)
-{
-    return fault_summarize(d, false).warning;
+    return list;
 }

@@ -17,6 +17,8 @@ int file_fail(struct context *context, const char *action, struct path path)
     const int cause = errno;
 
     context->failure = failure_at(path_of("cannot %s", action).text, path, strerror(cause));
+    if (cause == ENOSPC || cause == EDQUOT || cause == EFBIG || cause == EROFS)
+        context->failure.common_cause = FAULT_FOLDERS_FULL;
     /* A symbolic link in place of a folder causes ENOTDIR, which must not be mistaken for a missing
      * file. */
     if (cause == ENOENT)

@@ -69,8 +69,6 @@ int folder_remove(struct drop *d, struct path path)
     return folder_remove_empty(d->context, path);
 }
 
-/* The error omits the file name, because file names become message subjects, and the error is shown
- * to people who may not read subjects. */
 static int fail_for_any_file(struct drop *d, int folder, const char *name, void *path)
 {
     (void)folder;
@@ -81,6 +79,37 @@ static int fail_for_any_file(struct drop *d, int folder, const char *name, void 
 int folder_check_empty(struct drop *d, struct path path)
 {
     return folder_each(d, path, fail_for_any_file, path.text);
+}
+
+static int count_file(struct drop *d, int folder, const char *name, void *ctx)
+{
+    struct file_count *files = ctx;
+    const bool is_auxiliary =
+        name_ends_in(name, ".json") || name_ends_in(name, conf_str(&d->settings, "in-marker"));
+    struct stat about;
+    int64_t put_ms;
+
+    if (*name == '.' || (files->is_of_received_mail && is_auxiliary))
+        return X4_OK;
+    if (fstatat(folder, name, &about, AT_SYMLINK_NOFOLLOW) || S_ISDIR(about.st_mode))
+        return X4_OK;
+    if (files->filter && !files->filter(d, &about))
+        return X4_OK;
+    put_ms = (int64_t)about.st_ctim.tv_sec * SECOND_MS + about.st_ctim.tv_nsec / 1000000;
+    if (!files->count || put_ms < files->oldest_ms) {
+        files->oldest_ms = put_ms;
+        files->oldest = path_of("%s", name);
+    }
+    files->count++;
+    return X4_OK;
+}
+
+int folder_count(struct drop *d, struct path path, struct file_count *files)
+{
+    files->is_of_received_mail = name_ends_in(path.text, "/in") ||
+                                 name_ends_in(path.text, "/restored-in") ||
+                                 name_ends_in(path.text, "/" PREVIOUSLY_FETCHED);
+    return folder_each(d, path, count_file, files);
 }
 
 int folders_make_for(struct drop *d, const char *partner, bool sends)
@@ -180,10 +209,10 @@ int folders_check_in_place(struct drop *d)
         drop_fail(d, X4_EIO,
                   "%s %s; restore the original, or restart x400drop to use the new folder",
                   path_watch_path(d->watches[i]), path_state_text(state));
-        fault_set(d, &d->displaced_fault, true);
+        fault_set(d, FAULT_DISPLACED, "", true);
         return X4_EIO;
     }
-    fault_set(d, &d->displaced_fault, false);
+    fault_set(d, FAULT_DISPLACED, "", false);
     return X4_OK;
 }
 

@@ -29,3 +29,13 @@ typedef int folder_visit_fn(struct drop *d, int folder, const char *name, void *
 int folder_each(struct drop *d, struct path path, folder_visit_fn *visit, void *ctx);
 /* Returns X4_EEXIST if there is any file in the folder. */
 int folder_check_empty(struct drop *d, struct path path);
+
+/* Statistics of the files in a folder, excluding hidden files, descriptions and markers. */
+struct file_count {
+    bool (*filter)(const struct drop *d, const struct stat *about); /* may be NULL */
+    bool is_of_received_mail;
+    size_t count;
+    int64_t oldest_ms; /* when the oldest file was put into the folder */
+    struct path oldest;
+};
+int folder_count(struct drop *d, struct path path, struct file_count *files);

@@ -253,17 +253,20 @@ static int finish_orphan(struct drop *d, int folder, const char *key, void *ctx)
     return error ? error : folder_remove(d, path_of(ARRIVED "/%s", key));
 }
 
-/* A failing entry must not hold up the others, so it is skipped until the next pass. */
+/* A failing entry must not hold up the others, so it is skipped until the next pass. The first
+ * failure in each partner's folders is a separate fault. */
 static void skip_entry(struct drop *d, int error)
 {
+    const char *path = d->context->failure.path.text;
+    const struct path partner = path_of("%.*s", *path == '.' ? 0 : (int)strcspn(path, "/"), path);
+    const struct fault *known = fault_find(d, FAULT_FETCHING, partner.text);
+
     if (!d->reading.retry_ms)
         d->reading.retry_ms = clock_ms() + d->pause_ms;
-    if (error != X4_EAGAIN && !d->reading.has_failed) {
-        fault_set(d, &d->receive_fault, true);
-        flow_failed(&d->out, clock_wall_ms(),
-                    failure_text_without_name(&d->receive_fault.cause).text);
-        d->reading.has_failed = true;
-    }
+    if (error == X4_EAGAIN || (known && !known->is_stale))
+        return;
+    fault_set(d, FAULT_FETCHING, partner.text, true);
+    flow_failed(&d->out, clock_wall_ms(), failure_text_without_name(&d->context->failure).text);
 }
 
 static void fetch_in_worker(struct worker *worker)
@@ -286,7 +289,7 @@ void incoming_collect(struct drop *d)
         if (!f->error)
             fetch_set_error(d->context, f, folder_make(d->context, folder_of(f->listed), 0700));
         report_fetch_failure(d, f);
-        fault_set(d, &d->large_fetch_fault, f->error && f->error != X4_EAGAIN);
+        fault_set(d, FAULT_LARGE_FETCH, "", f->error && f->error != X4_EAGAIN);
     }
     if (f->error) {
         worker->retry_ms = fault_retry_at(d, &worker->pause_ms);
@@ -392,7 +395,7 @@ static void process_batch(struct drop *d, struct fetch *all, size_t count)
         if (is_held && has_retryable_error(f) && !will_retry_batch)
             *is_held = true;
         if (error && will_retry_batch)
-            fault_set(d, &d->receive_fault, true);
+            fault_set(d, FAULT_READING, "", true);
         else if (error)
             skip_entry(d, error);
         else
@@ -473,6 +476,8 @@ void incoming_turn(struct drop *d)
         memset(&d->reading, 0, sizeof(d->reading));
     for (size_t i = 0; !d->reading.after && i < d->partner_count; i++)
         d->partners[i].large_entry = 0;
+    if (!d->reading.after)
+        faults_mark_stale(d, FAULT_FETCHING);
     if (d->station)
         fetch_distress_messages(d);
     error = d->client->backend->list(d->client, d->reading.after, &page, &has_more);
@@ -483,7 +488,7 @@ void incoming_turn(struct drop *d)
     if (!error && !d->reading.after && !json_array_size(page))
         error = folder_each(d, path_of(ARRIVED), finish_orphan, NULL);
     if (error)
-        fault_set(d, &d->receive_fault, true);
+        fault_set(d, FAULT_READING, "", true);
     while (done < json_array_size(page) && d->client->is_online) {
         struct fetch batch[BACKEND_BATCH];
         const size_t count = begin_batch(d, page, done, batch);
@@ -498,9 +503,11 @@ void incoming_turn(struct drop *d)
     if (can_continue && !d->reading.is_complete)
         d->has_more = true;
     schedule_next_poll(d);
-    if (!error && d->reading.is_complete && !d->reading.has_failed)
-        fault_set(d, &d->receive_fault, false);
+    if (!error && d->reading.is_complete) {
+        fault_set(d, FAULT_READING, "", false);
+        faults_clear_stale(d, FAULT_FETCHING);
+    }
     if (d->reading.is_complete && !d->reading.retry_ms)
-        fault_set(d, &d->large_fetch_fault, false);
+        fault_set(d, FAULT_LARGE_FETCH, "", false);
     json_decref(page);
 }

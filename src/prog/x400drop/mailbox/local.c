@@ -7,7 +7,6 @@
 #include "conf/directory/index/typed_address.h"
 #include "prog/x400drop/core/fault.h"
 #include "prog/x400drop/settings/settings.h"
-#include "ua/json_text.h"
 #include "ua/submission.h"
 
 enum { TIMEOUT_S = 60, BLOCK = 64 * KIB };
@@ -33,6 +32,15 @@ static int error_of(const struct api_result *result)
     }
 }
 
+static enum fault_cause common_cause_of(const struct api_result *result)
+{
+    switch (result->status) {
+    case 0: return FAULT_NO_MAILBOX;
+    case 507: return FAULT_MAILBOX_STORE;
+    default: return FAULT_OTHER;
+    }
+}
+
 /* Waits for the answer and closes the request. answer may be NULL. */
 static int call_finish(struct client *client, struct api_call **call, json_t **answer)
 {
@@ -44,37 +52,59 @@ static int call_finish(struct client *client, struct api_call **call, json_t **a
     json_decref(body);
     if (result.status / 100 == 2)
         return X4_OK;
-    if (result.status)
-        return context_fail(client->context, error_of(&result), "x400d replied: %s",
-                            *result.why ? result.why : "request failed");
-    client->is_online = false; /* All work stops until observe() succeeds again. */
-    return context_fail(client->context, error_of(&result), "x400d is not responding on %s: %s",
-                        conf_str(client->context->settings, "control"), result.why);
+    if (result.status) {
+        context_fail(client->context, X4_EBUSY, "x400d replied: %s",
+                     *result.why ? result.why : "request failed");
+    } else {
+        client->is_online = false; /* All work stops until observe() succeeds again. */
+        context_fail(client->context, X4_EBUSY, "x400d is not responding on %s: %s",
+                     conf_str(client->context->settings, "control"), result.why);
+    }
+    client->context->failure.common_cause = common_cause_of(&result);
+    return error_of(&result);
 }
 
-/* Returns NULL if there is no fault. */
-static json_t *fault_json(const struct fault *fault)
+static const char *first_text(const struct drop *d, const json_t *faults,
+                              enum alert_severity severity)
 {
-    return fault ? ua_text(slice_str(failure_text_without_name(&fault->cause).text)) : NULL;
+    JSON_FOR(json, faults) {
+        if (fault_severity(d, service_fault_from_json(json).cause) == severity)
+            return x4_json_text(json, "text");
+    }
+    return NULL;
 }
 
+static int send_report(struct client *client, json_t *report)
+{
+    struct api_call *call = open_call(
+        client, (struct api_request){"POST", "/v1/observations", .json = json_incref(report)});
+
+    json_decref(client->mailbox);
+    return call_finish(client, &call, &client->mailbox);
+}
+
+/* Release 0.5 of x400d reads "stuck" and "look" instead of "faults", and rejects a long report. */
 static int observe_as(struct drop *d, const char *name, int64_t valid_s)
 {
-    struct api_call *call;
-    json_t *body;
+    json_t *faults = faults_list(d, FOR_X400D);
+    const char *stuck = first_text(d, faults, ALERT_CRITICAL);
+    json_t *report;
+    int error;
 
-    if (!fault_first_critical(d)) {
+    if (!stuck) {
         flow_clear_failures(&d->in);
         flow_clear_failures(&d->out);
     }
-    body = json_pack("{s:s, s:s*, s:I, s:o*, s:o*, s:b, s:{s:o, s:o}}", "drop-mailbox", name,
-                     "folders", d->folders_id, "valid-s", (json_int_t)valid_s, "stuck",
-                     fault_json(fault_first_critical(d)), "look",
-                     fault_json(fault_first_warning(d)), "starting", !d->has_checked_everything,
-                     "flows", "in", flow_json(&d->in), "out", flow_json(&d->out));
-    call = open_call(d->client, (struct api_request){"POST", "/v1/observations", .json = body});
-    json_decref(d->client->mailbox);
-    return call_finish(d->client, &call, &d->client->mailbox);
+    report = json_pack("{s:s, s:s*, s:I, s:s*, s:s*, s:o, s:b, s:{s:o, s:o}}", "drop-mailbox", name,
+                       "folders", d->folders_id, "valid-s", (json_int_t)valid_s, "stuck", stuck,
+                       "look", first_text(d, faults, ALERT_WARNING), "faults", faults, "starting",
+                       !d->has_checked_everything, "flows", "in", flow_json(&d->in), "out",
+                       flow_json(&d->out));
+    error = send_report(d->client, report);
+    if (error == X4_EINVAL && json_object_del(report, "faults") == 0)
+        error = send_report(d->client, report);
+    json_decref(report);
+    return error;
 }
 
 int local_map_aftn_address(struct client *client, const char *aftn_address, json_t **address)

@@ -83,15 +83,11 @@ static void disconnect(struct client *client)
     client->remote.association = NULL;
 }
 
-static bool is_transient(int status)
-{
-    return status == SESSION_UNREACHABLE || status == SESSION_TEMPORARY;
-}
-
 static int fail_with_status(struct client *client, int error, const char *reason, int status)
 {
     context_fail(client->context, error, "%s", reason);
-    client->context->failure.is_transient = is_transient(status);
+    if (status == SESSION_UNREACHABLE || status == SESSION_TEMPORARY)
+        client->context->failure.common_cause = FAULT_MAILBOX_BUSY;
     return error;
 }
 
@@ -103,6 +99,8 @@ static int disconnect_and_back_off(struct client *client, int error)
     client->remote.pause_ms = clamp(DROP_RETRY_MS, 2 * client->remote.pause_ms, poll_ms(client));
     client->remote.retry_ms = clock_ms() + client->remote.pause_ms;
     failure_add_prefix(&client->context->failure, client->provider->account.server);
+    if (client->context->failure.common_cause == FAULT_OTHER)
+        client->context->failure.common_cause = FAULT_NO_MAILBOX;
     client->remote.offline_cause = client->context->failure;
     disconnect(client);
     return error;
@@ -131,7 +129,7 @@ static int log_in(struct client *client, struct session *s)
     }
     fail_with_status(client, X4_EBUSY, s->failure, status);
     if (s->agent && agent_is_handshake_interrupted(s->agent))
-        client->context->failure.is_transient = true;
+        client->context->failure.common_cause = FAULT_MAILBOX_BUSY;
     return X4_EBUSY;
 }
 

@@ -6,104 +6,18 @@
 #include "prog/x400drop/outgoing/pick.h"
 #include "prog/x400drop/settings/settings.h"
 
-#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
 
-enum { AGE_CHECK_EVERY_MS = 20 * SECOND_MS, DESCRIPTIONS_READ_MAX = 20 };
+enum {
+    AGE_CHECK_EVERY_MS = 20 * SECOND_MS,
+    DESCRIPTIONS_READ_MAX = 20,
+    COUNTED_PER_MS = 10, /* limits the time that is spent on recounting a large folder */
+};
 
-/* JSON description files are ignored, because an application does not have to remove them. */
-static int fail_if_uncollected(struct drop *d, int folder, const char *name, void *path)
-{
-    const long long minutes = conf_int(&d->settings, "collect-alarm");
-    struct stat about;
-
-    if (!minutes || name_ends_in(name, ".json"))
-        return X4_OK;
-    if (fstatat(folder, name, &about, AT_SYMLINK_NOFOLLOW) || S_ISDIR(about.st_mode))
-        return X4_OK;
-    if (about.st_mtime > (clock_wall_ms() - minutes * MINUTE_MS) / SECOND_MS)
-        return X4_OK;
-    return drop_fail(d, X4_EEXIST, "a file has been waiting in %s for more than %lld min",
-                     (const char *)path, minutes);
-}
-
-/* Checks a folder that belongs to no configured partner. A file that was sent to a removed partner
- * can still bounce, and then returns to the old folder. */
-static int fail_if_without_partner(struct drop *d, int folder, const char *name, void *found)
-{
-    static const char *const watched[] = {"failed", WARNINGS, "out"};
-    const struct partner *partner = partner_named(d, name);
-
-    (void)folder;
-    if (partner->address_count)
-        return X4_OK;
-    /* With edi-ids, the pseudo partner "unknown" has an "out" folder too. */
-    if (d->edi_ids && strcmp(partner->name, name) == 0)
-        return X4_OK;
-    for (size_t i = 0; i < sizeof(watched) / sizeof(*watched); i++) {
-        const struct path path = path_of("%s/%s", name, watched[i]);
-
-        if (folder_check_empty(d, path) == X4_EEXIST) {
-            *(struct path *)found = path;
-            return drop_fail(d, X4_EEXIST,
-                             "there are files in %s, which does not belong to a configured partner",
-                             path.text);
-        }
-    }
-    return X4_OK;
-}
-
-static bool has_misplaced_file(struct drop *d, const char *folder, struct path place)
-{
-    return folder_each(d, path_of("%s", folder), pick_fail_if_misplaced, place.text) == X4_EEXIST;
-}
-
-/* x400-backup lists its backups in the top folder, and a later restore depends on that list. */
-static int fail_if_in_top_folder(struct drop *d, int folder, const char *name, void *ctx)
-{
-    char place[] = "in the top folder instead of PARTNER/out";
-
-    (void)ctx;
-    if (strcmp(name, "backups.txt") == 0)
-        return X4_OK;
-    return pick_fail_if_misplaced(d, folder, name, place);
-}
-
-static bool has_file_without_partner(struct drop *d, struct path *folder)
-{
-    return folder_each(d, path_of("."), fail_if_without_partner, folder) == X4_EEXIST ||
-           folder_each(d, path_of("."), fail_if_in_top_folder, NULL) == X4_EEXIST ||
-           has_misplaced_file(d, "out",
-                              path_of("in the top-level out folder instead of PARTNER/out"));
-}
-
-static void set_folder_fault(struct drop *d, struct fault *fault, bool has_files,
-                             const struct path *folder)
-{
-    fault_set(d, fault, has_files);
-    fault->folder = *folder;
-}
-
-static void check_old_files(struct drop *d, struct partner *partner)
-{
-    struct path folder = path_of("%s/in", partner->name);
-    const int interval_ms = partner->old_files_fault.is_active ? SECOND_MS : AGE_CHECK_EVERY_MS;
-    bool has_old;
-
-    if (llabs(clock_wall_ms() - partner->age_checked_ms) < interval_ms)
-        return;
-    partner->age_checked_ms = clock_wall_ms();
-    has_old = folder_each(d, folder, fail_if_uncollected, folder.text) == X4_EEXIST;
-    if (!has_old) {
-        folder = (struct path){""};
-        has_old = has_misplaced_file(
-            d, partner->name, path_of("in the partner's folder instead of %s/out", partner->name));
-    }
-    if (!has_old && !partner->address_count)
-        has_old = has_file_without_partner(d, &folder);
-    set_folder_fault(d, &partner->old_files_fault, has_old, &folder);
-}
+/* These folders of a partner are created on demand, and any file in them needs a review. */
+static const char *const review_folders[] = {WARNINGS, PREVIOUSLY_FETCHED, "restored-in",
+                                             "restored-out", NULL};
 
 /* Stops at the first file in unknown/in whose description says how to accept its sender. */
 static int fail_with_advice(struct drop *d, int folder, const char *name, void *budget)
@@ -127,41 +41,137 @@ static int fail_with_advice(struct drop *d, int folder, const char *name, void *
     return result;
 }
 
-/* Adds the reason to the failure "there are files in FOLDER", where the folder's name is not
- * enough. */
-static void explain_files_in(struct drop *d, struct path folder)
+static void describe_folder(struct drop *d, enum fault_cause check, struct path folder)
 {
-    const struct failure plain = d->context->failure;
+    const char *remark = "";
     int files_left = DESCRIPTIONS_READ_MAX;
 
-    if (name_ends_in(folder.text, "/" PREVIOUSLY_FETCHED))
-        drop_fail(d, X4_EEXIST,
-                  "there are files in %s, which another client may have processed already: delete "
-                  "them, or move them to the 'in' folder",
-                  folder.text);
-    else if (strcmp(folder.text, UNKNOWN_PARTNER "/in") == 0 &&
-             folder_each(d, folder, fail_with_advice, &files_left) != X4_EEXIST)
-        d->context->failure = plain;
+    if (check == FAULT_UNCOLLECTED) {
+        drop_fail(d, X4_EEXIST, "a file has been waiting in %s for more than %lld min", folder.text,
+                  (long long)conf_int(&d->settings, "collect-alarm"));
+        return;
+    }
+    if (check == FAULT_UNKNOWN_SENDER &&
+        folder_each(d, folder, fail_with_advice, &files_left) == X4_EEXIST)
+        return;
+    if (check == FAULT_NO_PARTNER)
+        remark = ", which does not belong to a configured partner";
+    else if (name_ends_in(folder.text, "/" PREVIOUSLY_FETCHED))
+        remark = ", which another client may have processed already: delete them, or move them to "
+                 "the 'in' folder";
+    drop_fail(d, X4_EEXIST, "there are files in %s%s", folder.text, remark);
 }
 
-static void check_failed_files(struct drop *d, struct partner *partner)
+static bool is_uncollected(const struct drop *d, const struct stat *about)
 {
-    static const char *const optional[] = {WARNINGS, PREVIOUSLY_FETCHED, "restored-in",
-                                           "restored-out"};
-    struct path folder = path_of("%s/%s", partner->name, partner->address_count ? "failed" : "in");
-    bool has_files = folder_check_empty(d, folder) != X4_OK;
+    const int64_t limit_ms = conf_int(&d->settings, "collect-alarm") * MINUTE_MS;
 
-    for (size_t i = 0; !has_files && i < sizeof(optional) / sizeof(*optional); i++) {
-        folder = path_of("%s/%s", partner->name, optional[i]);
-        has_files = folder_check_empty(d, folder) == X4_EEXIST;
+    return about->st_mtime <= (clock_wall_ms() - limit_ms) / SECOND_MS;
+}
+
+/* Raises the fault while the folder has files. Every partner must have a readable folder "failed",
+ * or "in" in the case of "unknown". */
+static void check_folder(struct drop *d, enum fault_cause check, const char *partner,
+                         const char *name)
+{
+    const struct path folder = path_of("%s/%s", partner, name);
+    const bool is_required = check == FAULT_FAILED_FILES || check == FAULT_UNKNOWN_SENDER;
+    struct file_count files = {.filter = check == FAULT_UNCOLLECTED ? is_uncollected : NULL};
+    struct fault *fault = fault_find(d, check, folder.text);
+    int error;
+
+    if (fault && clock_ms() < fault->recount_ms) {
+        fault->is_stale = false;
+        return;
     }
-    if (has_files)
-        explain_files_in(d, folder);
-    set_folder_fault(d, &partner->review_fault, has_files, &folder);
+    error = folder_count(d, folder, &files);
+    if (error == X4_ENOTFOUND && is_required)
+        error = folders_make_for(d, partner, check == FAULT_FAILED_FILES);
+    if (files.count)
+        describe_folder(d, check, folder);
+    fault = fault_set(d, check, folder.text, files.count || (error && is_required));
+    if (!fault || !files.count)
+        return;
+    fault->files = path_of("; %zu %s %s", files.count,
+                           files.count > 1 ? "files, the oldest is" : "file:", files.oldest.text);
+    fault->recount_ms = clock_ms() + (int64_t)files.count / COUNTED_PER_MS;
+}
+
+/* Checks a folder that belongs to no configured partner. A file that was sent to a removed partner
+ * can still bounce, and then returns to the old folder. */
+static int check_if_without_partner(struct drop *d, int folder, const char *name, void *ctx)
+{
+    const bool is_unknown = strcmp(name, UNKNOWN_PARTNER) == 0;
+
+    (void)folder, (void)ctx;
+    if (partner_named(d, name)->address_count)
+        return X4_OK;
+    check_folder(d, FAULT_NO_PARTNER, name, "failed");
+    if (!is_unknown || !d->edi_ids) /* With edi-ids, unknown/out is in use. */
+        check_folder(d, FAULT_NO_PARTNER, name, "out");
+    if (is_unknown)
+        return X4_OK;
+    for (const char *const *review = review_folders; *review; review++)
+        check_folder(d, FAULT_NO_PARTNER, name, *review);
+    return X4_OK;
+}
+
+/* x400-backup lists its backups in the top folder, and a later restore depends on that list. */
+static int fail_if_in_top_folder(struct drop *d, int folder, const char *name, void *place)
+{
+    return strcmp(name, "backups.txt") == 0 ? X4_OK
+                                            : pick_fail_if_misplaced(d, folder, name, place);
+}
+
+/* The name of the top folder is empty. */
+static void check_misplaced(struct drop *d, const char *folder, struct path place)
+{
+    folder_visit_fn *visit = *folder ? pick_fail_if_misplaced : fail_if_in_top_folder;
+
+    fault_set(d, FAULT_MISPLACED, folder,
+              folder_each(d, path_of("%s", *folder ? folder : "."), visit, place.text) ==
+                  X4_EEXIST);
+}
+
+static bool has_old_files(const struct drop *d, const struct partner *partner)
+{
+    if (!partner->address_count)
+        return faults_have_cause(d, FAULT_NO_PARTNER) || faults_have_cause(d, FAULT_MISPLACED);
+    return fault_find(d, FAULT_UNCOLLECTED, path_of("%s/in", partner->name).text) ||
+           fault_find(d, FAULT_MISPLACED, partner->name);
+}
+
+static void check_old_files(struct drop *d, struct partner *partner)
+{
+    const int interval_ms = has_old_files(d, partner) ? SECOND_MS : AGE_CHECK_EVERY_MS;
+
+    if (llabs(clock_wall_ms() - partner->age_checked_ms) < interval_ms)
+        return;
+    partner->age_checked_ms = clock_wall_ms();
+    check_misplaced(d, partner->name,
+                    path_of("in the partner's folder instead of %s/out", partner->name));
+    if (partner->address_count) {
+        if (conf_int(&d->settings, "collect-alarm"))
+            check_folder(d, FAULT_UNCOLLECTED, partner->name, "in");
+        return;
+    }
+    check_misplaced(d, "", path_of("in the top folder instead of PARTNER/out"));
+    if (!partner_named(d, "out")->address_count)
+        check_misplaced(d, "out", path_of("in the top-level out folder instead of PARTNER/out"));
+    faults_mark_stale(d, FAULT_NO_PARTNER);
+    if (folder_each(d, path_of("."), check_if_without_partner, NULL) == X4_OK)
+        faults_clear_stale(d, FAULT_NO_PARTNER);
 }
 
 void outgoing_inspect(struct drop *d, struct partner *partner)
 {
-    check_failed_files(d, partner);
+    if (partner == d->station)
+        check_folder(d, FAULT_DISTRESS_FILE, partner->name, "failed-distress");
+    if (partner->address_count)
+        check_folder(d, FAULT_FAILED_FILES, partner->name, "failed");
+    else
+        check_folder(d, FAULT_UNKNOWN_SENDER, partner->name, "in");
+    for (const char *const *review = review_folders; *review; review++)
+        check_folder(d, FAULT_REVIEW_FILES, partner->name, *review);
     check_old_files(d, partner);
 }

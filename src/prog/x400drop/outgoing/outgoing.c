@@ -72,7 +72,7 @@ static int record_result(struct drop *d, json_t *submission, int result, bool wa
         return context_fail_with(d->context, result, cause);
     d->context->failure = failure_at("sending is deferred for", original_path(submission),
                                      failure_text_without_name(&cause).text);
-    d->context->failure.is_transient = cause.is_transient;
+    d->context->failure.common_cause = cause.common_cause;
     return result;
 }
 
@@ -102,14 +102,13 @@ static int attempt_submission(struct drop *d, json_t *submission, bool was_in_do
 
 static void update_send_fault(struct drop *d, struct partner *partner, int error)
 {
-    fault_set(d, &partner->send_fault, error);
+    fault_set(d, FAULT_SENDING, partner->name, error);
     if (!error) {
         partner->pause_ms = 0;
         partner->retry_ms = 0;
         return;
     }
-    flow_failed(&d->in, clock_wall_ms(),
-                failure_text_without_name(&partner->send_fault.cause).text);
+    flow_failed(&d->in, clock_wall_ms(), failure_text_without_name(&d->context->failure).text);
     partner->retry_ms = fault_retry_at(d, &partner->pause_ms);
 }
 
@@ -151,6 +150,7 @@ static int start_submission(struct drop *d, const struct partner *partner, const
         error =
             drop_fail(d, X4_EBUSY,
                       "sending is paused because two consecutive submissions received no response");
+        d->context->failure.common_cause = FAULT_UNANSWERED;
         partner_of(d, submission)->pause_ms = 0; /* Checking again needs no login. */
     }
     if (!error && starts_in_doubt)
@@ -214,7 +214,7 @@ static int await_report(struct drop *d, json_t *submission)
                            request.text)
                        .text);
     if (!partner->has_doubt)
-        fault_set(d, &partner->doubt_fault, true);
+        fault_set(d, FAULT_IN_DOUBT, partner->name, true);
     partner->has_doubt = true;
     if (x4_json_text_is(submission, "reason", reason))
         return X4_OK;
@@ -278,15 +278,6 @@ static int resume_if_for_partner(struct drop *d, int folder, const char *id, voi
     return error;
 }
 
-static bool has_failed_distress(struct drop *d, const struct partner *station)
-{
-    if (!station->has_truncated_distress)
-        return folder_check_empty(d, path_of("%s/failed-distress", station->name)) == X4_EEXIST;
-    drop_fail(d, X4_EINVAL, "a distress file (SS) in %s/out does not end with NNNN or ETX",
-              station->name);
-    return true;
-}
-
 void outgoing_turn(struct drop *d, struct partner *partner)
 {
     const bool sends = partner->address_count > 0;
@@ -296,7 +287,7 @@ void outgoing_turn(struct drop *d, struct partner *partner)
     if (clock_ms() < partner->retry_ms)
         return;
     /* The fault may be caused by a missing folder, so create the folders again. */
-    if (partner->send_fault.is_active || partner->review_fault.is_active)
+    if (fault_find(d, FAULT_SENDING, partner->name))
         error = folders_make_for(d, partner->name, sends);
     partner->has_doubt = false;
     partner->has_truncated_distress = false;
@@ -305,14 +296,15 @@ void outgoing_turn(struct drop *d, struct partner *partner)
     if (!error)
         error = folder_each(d, path_of(DUE), resume_if_for_partner, partner);
     if (!error && !partner->has_doubt)
-        fault_set(d, &partner->doubt_fault, false);
+        fault_set(d, FAULT_IN_DOUBT, partner->name, false);
     if (!error)
         error = partner_check_address(d, partner);
     if (!error && has_out_folder)
         error = pick_files(d, partner, start_submission);
     if (error || !partner->waits_for_worker)
         update_send_fault(d, partner, error);
-    if (d->station == partner)
-        fault_set(d, &partner->distress_fault, has_failed_distress(d, partner));
-    outgoing_inspect(d, partner);
+    if (partner->has_truncated_distress)
+        drop_fail(d, X4_EINVAL, "a distress file (SS) in %s/out does not end with NNNN or ETX",
+                  partner->name);
+    fault_set(d, FAULT_DISTRESS_CUT, partner->name, partner->has_truncated_distress);
 }

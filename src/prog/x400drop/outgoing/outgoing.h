@@ -10,5 +10,5 @@
 void outgoing_turn(struct drop *d, struct partner *partner);
 /* Processes the result of the worker's submission, if it has finished. */
 void outgoing_collect(struct drop *d);
-/* The part of a turn that needs no server: checks for failed, uncollected and misplaced files. */
+/* Checks for failed, uncollected and misplaced files. This needs no server. */
 void outgoing_inspect(struct drop *d, struct partner *partner);

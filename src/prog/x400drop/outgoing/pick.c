@@ -40,6 +40,7 @@ struct listing {
     struct buf candidates;
     unsigned held;          /* a bit for each ATS priority that is held back */
     struct failure problem; /* why the first unsendable file cannot be sent */
+    struct failure skipped; /* likewise, for the files that are held because of their names */
 };
 
 /* The kernel grants a read lease only while nobody has the file open for writing. This does not
@@ -128,17 +129,27 @@ static struct path state_of(const struct stat *about)
                    (long long)about->st_ctim.tv_sec, about->st_ctim.tv_nsec);
 }
 
+static void note_in(struct failure *first, const struct listing *s, const char *name,
+                    const char *what)
+{
+    if (!failure_is_set(first))
+        *first = failure_at("cannot send", path_of("%s/out/%s", s->partner->name, name), what);
+}
+
 static void note_problem(struct listing *s, const char *name, const char *what)
 {
-    if (!failure_is_set(&s->problem) || s->partner->is_held_only_for_name)
-        s->problem = failure_at("cannot send", path_of("%s/out/%s", s->partner->name, name), what);
-    s->partner->is_held_only_for_name = false;
+    note_in(&s->problem, s, name, what);
+}
+
+static bool is_old(const struct drop *d, const struct listing *s, const struct watched_file *seen)
+{
+    return s->now_ms - seen->arrived_ms >= conf_int(&d->settings, "out-alarm") * SECOND_MS;
 }
 
 static void note_problem_if_old(struct drop *d, struct listing *s, const struct watched_file *seen,
                                 const char *what)
 {
-    if (s->now_ms - seen->arrived_ms >= conf_int(&d->settings, "out-alarm") * SECOND_MS)
+    if (is_old(d, s, seen))
         note_problem(s, seen->name, what);
 }
 
@@ -250,10 +261,8 @@ static int examine_file(struct drop *d, int folder, const char *name, void *list
     seen = update_observation(s, name, &about);
     if (!seen)
         return drop_fail(d, X4_ENOMEM, "out of memory");
-    if (hold_reason && !failure_is_set(&s->problem)) {
-        note_problem_if_old(d, s, seen, hold_reason);
-        s->partner->is_held_only_for_name = true;
-    }
+    if (hold_reason && is_old(d, s, seen))
+        note_in(&s->skipped, s, name, hold_reason);
     if (hold_reason) {
         s->partner->held_count++;
         return X4_OK;
@@ -527,6 +536,8 @@ int pick_files(struct drop *d, struct partner *partner, pick_fn *take)
     if (error)
         return error;
     d->context->failure = s.problem;
-    fault_set(d, &partner->held_fault, failure_is_set(&s.problem));
+    fault_set(d, FAULT_HELD_FILE, partner->name, failure_is_set(&s.problem));
+    d->context->failure = s.skipped;
+    fault_set(d, FAULT_SKIPPED_FILE, partner->name, failure_is_set(&s.skipped));
     return X4_OK;
 }

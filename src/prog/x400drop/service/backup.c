@@ -18,16 +18,17 @@
 bool backup_allows_round(struct drop *d)
 {
     struct stat about;
-    bool is_backup_running;
+    bool is_backup_running, is_overdue;
     int fd;
 
     flock(d->work, LOCK_SH | LOCK_NB);
     fd = openat(d->work, "backup", O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
     is_backup_running = fd >= 0 && flock(fd, LOCK_SH | LOCK_NB) && errno == EWOULDBLOCK;
-    if (is_backup_running && !fstat(fd, &about) &&
-        about.st_mtime < (clock_wall_ms() - HOUR_MS) / SECOND_MS)
-        fault_set(d, &d->receive_fault,
-                  drop_fail(d, X4_EBUSY, "a backup has been running for over an hour"));
+    is_overdue = is_backup_running && !fstat(fd, &about) &&
+                 about.st_mtime < (clock_wall_ms() - HOUR_MS) / SECOND_MS;
+    if (is_overdue)
+        drop_fail(d, X4_EBUSY, "a backup has been running for over an hour");
+    fault_set(d, FAULT_LONG_BACKUP, "", is_overdue);
     if (fd >= 0)
         close(fd);
     return !is_backup_running;

@@ -32,9 +32,13 @@ struct schedule {
     bool is_paused; /* A backup is running or the folders are displaced, so no file may be moved. */
 };
 
-static const struct fault *blocking_fault(const struct drop *d)
+static int fail_if_stopped(struct drop *d)
 {
-    return d->login_fault.is_active ? &d->login_fault : fault_first_critical(d);
+    const struct fault *fault = fault_first(d);
+
+    if (!fault || fault_kinds[fault->check].effect == EFFECT_NEEDS_REVIEW)
+        return X4_OK;
+    return context_fail_with(d->context, X4_EBUSY, fault->failure);
 }
 
 static void observe_if_due(struct drop *d, struct schedule *s)
@@ -43,13 +47,11 @@ static void observe_if_due(struct drop *d, struct schedule *s)
 
     if (d->client->is_online && !d->faults_changed && clock_ms() < s->observe_ms)
         return;
-    fault_set(d, &d->login_fault, d->client->backend->observe(d, d->health.valid_s));
+    fault_set(d, FAULT_NO_MAILBOX, "", d->client->backend->observe(d, d->health.valid_s));
     d->faults_changed = false;
     s->observe_ms = clock_ms() + OBSERVE_EVERY_MS;
-    fault = blocking_fault(d);
-    if (!fault)
-        fault = fault_first_warning(d);
-    daemon_notify_status(fault ? failure_text_without_name(&fault->cause).text
+    fault = fault_first(d);
+    daemon_notify_status(fault ? failure_text_without_name(&fault->failure).text
                                : "running normally");
 }
 
@@ -69,9 +71,9 @@ static void check_overdue_if_due(struct drop *d, struct schedule *s)
 
     if (clock_ms() < s->overdue_ms)
         return;
-    fault_set(d, &d->overdue_fault, submissions_check_reports(d));
-    fault_set(d, &d->notification_fault, submissions_check_notifications(d));
-    has_overdue = d->overdue_fault.is_active || d->notification_fault.is_active;
+    fault_set(d, FAULT_NO_REPORT, "", submissions_check_reports(d));
+    fault_set(d, FAULT_NO_NOTIFICATION, "", submissions_check_notifications(d));
+    has_overdue = fault_find(d, FAULT_NO_REPORT, "") || fault_find(d, FAULT_NO_NOTIFICATION, "");
     s->overdue_ms = clock_ms() + (has_overdue ? OBSERVE_EVERY_MS : OVERDUE_CHECK_EVERY_MS);
 }
 
@@ -85,7 +87,7 @@ static void check_configuration_file(struct drop *d)
                   "%s has changed since x400drop started: check it with x400drop -t, and restart "
                   "x400drop to apply it",
                   d->settings_file.path);
-    fault_set(d, &d->restart_fault, has_changed);
+    fault_set(d, FAULT_NEEDS_RESTART, "", has_changed);
 }
 
 static void clean_up(struct drop *d, struct schedule *s)
@@ -101,7 +103,7 @@ static void clean_up(struct drop *d, struct schedule *s)
             error = submissions_expire(d);
         s->expire_ms = clock_ms() + (wait_left_ms ? wait_left_ms : EXPIRE_EVERY_MS);
     }
-    fault_set(d, &d->cleanup_fault, error);
+    fault_set(d, FAULT_CLEANUP, "", error);
 }
 
 /* The mailbox is read first, because its reports may resolve submissions that are in doubt. */
@@ -126,15 +128,17 @@ static void do_round(struct drop *d, struct schedule *s)
         incoming_turn(d);
     for (size_t i = 0; client->is_online && !s->is_stopping && i < d->partner_count; i++) {
         outgoing_turn(d, &d->partners[i]);
-        observe_if_due(d, s);
+        outgoing_inspect(d, &d->partners[i]);
+        /* Changed faults are reported at the end of the round, and not once for each partner. */
+        if (!client->is_online || clock_ms() >= s->observe_ms)
+            observe_if_due(d, s);
         await_signal(d, s, 0);
     }
     if (client->retries_at_once)
         d->has_more = true;
 
-    /* An outage starts as a notice, so keep checking the folders. Otherwise the warnings of an
-     * earlier run would disappear. */
-    is_outage = !client->is_online && client->remote.offline_cause.is_transient;
+    /* An outage must not hide the faults in the folders. A local x400d has a copy of them. */
+    is_outage = !client->is_online && drop_has_provider(d);
     for (size_t i = 0; is_outage && i < d->partner_count; i++)
         outgoing_inspect(d, &d->partners[i]);
     if (d->reading.is_complete || is_outage)
@@ -145,9 +149,11 @@ static void do_round(struct drop *d, struct schedule *s)
 
 static void end_round(struct drop *d, struct schedule *s)
 {
-    if (!d->client->is_online && !d->login_fault.is_active)
+    if (!d->client->is_online && !fault_find(d, FAULT_NO_MAILBOX, ""))
         observe_if_due(d, s);
     health_write(d);
+    if (d->client->is_online)
+        observe_if_due(d, s);
     if (!d->has_more && drop_has_provider(d))
         d->client->backend->disconnect(d->client);
     if (!d->sending->is_busy) /* A backup must not see half of a submission. */
@@ -197,11 +203,8 @@ static int run_rounds(struct drop *d)
         end_startup(d, &s, is_past_settle_limit);
         /* --once does not report a stop to x400d, which expects another run within silence-alarm.
          */
-        if (d->once && is_idle(d, &s, is_past_settle_limit)) {
-            const struct fault *fault = blocking_fault(d);
-
-            return fault ? context_fail_with(d->context, X4_EBUSY, fault->cause) : X4_OK;
-        }
+        if (d->once && is_idle(d, &s, is_past_settle_limit))
+            return fail_if_stopped(d);
         if (d->sending->is_done)
             d->has_more = true;
         if (d->fetching->is_done && !s.is_paused)
@@ -275,6 +278,7 @@ int service_run(struct drop *d)
     start_health_reports(d);
     error = run_rounds(d);
     stop_workers(d);
+    faults_free(d);
     x4_json_replace(&d->previously_fetched, NULL);
     x4_json_replace(&d->awaited_reports, NULL);
     LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_STOPPED, EV_STR("version", X400D_VERSION));
