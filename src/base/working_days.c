@@ -100,7 +100,7 @@ int64_t working_days_deadline(struct working_days days, int64_t from_ms, int64_t
     const bool has_date = from_ms >= 0 && from_ms / SECOND_MS <= UINT32_MAX;
 
     assert(days.days_off < ALL_DAYS);
-    if (!days.days_off || limit_ms <= 0 || !has_date)
+    if (!days.days_off || limit_ms < 0 || !has_date)
         return from_ms + limit_ms;
     for (;;) {
         const struct tm today = local_time(from_ms / SECOND_MS);

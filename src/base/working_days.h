@@ -19,7 +19,8 @@ struct working_days {
 bool working_days_parse(const char *text, struct working_days *out);
 
 /* Returns the wall-clock time at which limit_ms of working time have passed since from_ms. The
- * result does not depend on the current time, so a missed deadline stays missed on a day off. */
+ * result does not depend on the current time, so a missed deadline stays missed on a day off. The
+ * result is never on a day off, even if limit_ms is 0. */
 int64_t working_days_deadline(struct working_days days, int64_t from_ms, int64_t limit_ms);
 
 /* Reads "mon", "mon-fri", "sat-mon" or "daily", and advances *text. Stores the first day, where

@@ -7,6 +7,7 @@
 #include "base/units.h"
 #include "conf/directory/index/aftn.h"
 #include "management/common/task.h"
+#include "management/common/working_time.h"
 #include "management/queue/queue.h"
 #include "mta/core/clock.h"
 
@@ -38,19 +39,39 @@ static int64_t earlier(int64_t a, int64_t b)
     return a && (!b || a < b) ? a : b;
 }
 
-/* Returns the time by which a partner that collects its mail should connect again. */
-static int64_t collection_due(const struct mta_queue *q, const struct conf_object *connector)
+/* Returns the arrival of the oldest item that is ready to be sent, or 0. */
+static int64_t oldest_ready(const struct mta_queue *q)
 {
-    const int64_t interval_ms = conf_int(connector, "collect-alarm") * MINUTE_MS;
-    int64_t since_ms = q->flows[MTA_WAY_IN].flow.succeeded_ms;
+    int64_t oldest_ms = 0;
 
-    /* The partner may never have connected, or may connect without taking its mail. */
     for (int rank = 0; rank < MTA_RANKS; rank++) {
         if (!list_empty(&q->ready[rank]))
-            since_ms = earlier(
-                since_ms, LIST_ITEM(q->ready[rank].next, struct mta_item, in_place)->arrival_ms);
+            oldest_ms = earlier(
+                oldest_ms, LIST_ITEM(q->ready[rank].next, struct mta_item, in_place)->arrival_ms);
     }
-    return interval_ms ? since_ms + interval_ms : INT64_MAX;
+    return oldest_ms;
+}
+
+/* Returns the time by which a partner that collects its mail should connect again. */
+static int64_t collection_due(const struct mta *mta, const struct mta_queue *q,
+                              const struct conf_object *connector)
+{
+    const int64_t interval_ms = conf_int(connector, "collect-alarm") * MINUTE_MS;
+    const struct working_days days =
+        control_working_days(mta_directory(mta), mta_server(mta), connector);
+    const int64_t oldest_ms = oldest_ready(q);
+    /* The partner may never have connected, or may connect without taking its mail. */
+    const int64_t since_ms = earlier(q->flows[MTA_WAY_IN].flow.succeeded_ms, oldest_ms);
+    const int64_t due_ms = working_days_deadline(days, since_ms, interval_ms);
+    const int64_t work_resumes_ms = working_days_deadline(days, oldest_ms, 0);
+    const bool arrived_on_day_off = work_resumes_ms > oldest_ms;
+
+    if (!interval_ms)
+        return INT64_MAX;
+    /* The partner may have skipped a working day on which there was nothing to collect. */
+    if (arrived_on_day_off && work_resumes_ms > due_ms)
+        return work_resumes_ms;
+    return due_ms;
 }
 
 /* Mail does not become late while it waits as planned: for scheduled hours, for the end of a
@@ -72,7 +93,7 @@ static void find_planned_wait(const struct queue_statistics *s, struct mta_queue
         return;
     if (conf_aftn_is_air_traffic(connector->json))
         return;
-    n->sendable_since_ms = is_closed ? INT64_MAX : collection_due(q, connector);
+    n->sendable_since_ms = is_closed ? INT64_MAX : collection_due(s->mta, q, connector);
     n->urgent_passes = state.activation == MTA_PAUSED && state.sendable;
 }
 

@@ -11,6 +11,7 @@
 #include "conf/directory/index/aftn.h"
 #include "connector/common/schedule.h"
 #include "management/common/context.h"
+#include "management/common/working_time.h"
 #include "management/tracking/tracking.h"
 #include "mta/core/notes.h"
 
@@ -259,8 +260,13 @@ static int64_t alert_time(const struct mta *mta, const char *dn, int64_t due_ms)
 
     if (!queue || conf_aftn_is_air_traffic(connector->json))
         return due_ms;
-    if (mta_queue_activation(queue) == MTA_WHEN_CALLED)
-        return due_ms + conf_int(connector, "collect-alarm") * MINUTE_MS;
+    if (mta_queue_activation(queue) == MTA_WHEN_CALLED) {
+        const struct working_days days =
+            control_working_days(mta_directory(mta), mta_server(mta), connector);
+
+        return working_days_deadline(days, due_ms,
+                                     conf_int(connector, "collect-alarm") * MINUTE_MS);
+    }
     if (!polls_for_mail(connector))
         return due_ms;
     poll_ms = due_ms + conf_int(connector, "collect-interval") * SECOND_MS;

@@ -5,6 +5,7 @@ import shlex
 import shutil
 import subprocess
 import tarfile
+import time
 
 import pytest
 
@@ -149,6 +150,21 @@ def test_a_failing_target_is_not_overstated(swim):
     assert shown(x.mta, 'queue', 'list').count('rejected a message') == 1
     assert list(wait_for(lambda: alerts(x, 'gateway-blocked'), 'the alert')) == [
         'The gateway G1 has a failing target or source']
+
+
+def test_a_control_position_has_no_days_off(swim, tmp_path):
+    calendar = Calendar(tmp_path / 'calendar')
+    x = swim(prefix=calendar.prefix)
+    in_three_days = time.strftime('%a', time.localtime(time.time() + 3 * 86400))
+    x.mta.ctl('set', x.mta.place.server, f'working-days={in_three_days}')
+    for mailbox in 'control', TOWER:
+        x.mta.ctl('set', '--class', 'mailbox', mailbox, 'collect-alarm=10')
+    publish(x, 'METAR')
+    x.publish(inward('NO RECIPIENT', []))
+    x.notices()
+    calendar.advance(11 * 60)
+    assert list(wait_for(lambda: alerts(x, 'uncollected'), 'the alert')) == [
+        'Mailbox control has unread notices from a SWIM gateway']
 
 
 def test_the_alert_for_unread_notices_says_how_to_read_them(swim, tmp_path):

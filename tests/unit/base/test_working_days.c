@@ -65,6 +65,7 @@ static void deadlines_skip_the_days_off(void **state)
         {"from Friday", BERLIN, "mon-fri", "2026-01-02 06:00", 25, "2026-01-05 07:00"},
         {"from Saturday", BERLIN, "mon-fri", "2026-01-03 10:00", 24, "2026-01-06 00:00"},
         {"not on Saturday", BERLIN, "mon-fri", "2026-01-02 23:00", 1, "2026-01-05 00:00"},
+        {"no limit", BERLIN, "mon-fri", "2026-01-03 10:00", 0, "2026-01-05 00:00"},
         {"several weeks", BERLIN, "thu", "2026-01-01 12:00", 72, "2026-01-22 12:00"},
         {"short day off", BERLIN, "mon-fri", "2026-03-27 06:00", 25, "2026-03-30 07:00"},
         {"long day off", BERLIN, "mon-fri", "2026-10-23 06:00", 25, "2026-10-26 07:00"},

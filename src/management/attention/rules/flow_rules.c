@@ -4,13 +4,10 @@
 #include "base/duration.h"
 #include "base/units.h"
 #include "conf/directory/index/aftn.h"
-#include "conf/directory/index/parties.h"
-#include "conf/schema/values.h"
 #include "connector/common/unlisted_caller.h"
 #include "management/attention/rules/rules.h"
 #include "management/common/context.h"
-
-#include <stdlib.h>
+#include "management/common/working_time.h"
 
 enum {
     PASSWORD_NOTICE_MS = 72 * HOUR_MS,
@@ -336,22 +333,6 @@ bool agent_is_refused(const struct subject *s, struct finding *f)
     return true;
 }
 
-static bool is_swim_control_position(const struct subject *s)
-{
-    const struct directory *d = mta_directory(control_mta(s->c));
-    const struct conf_object *gateway = NULL;
-
-    while ((gateway = directory_next_of(d, 1u << CONF_SWIM_GATEWAY, gateway))) {
-        char *key = conf_oraddr_key(conf_str(gateway, "control-position"));
-        const struct conf_object *holder = key ? directory_find_address(d, key) : NULL;
-
-        free(key);
-        if (holder == s->object)
-            return true;
-    }
-    return false;
-}
-
 bool is_uncollected(const struct subject *s, struct finding *f)
 {
     char age[DURATION_TEXT];
@@ -364,7 +345,7 @@ bool is_uncollected(const struct subject *s, struct finding *f)
     f->causes[0] = fault_key(s, f->object, INBOUND);
     f->causes[1] = drop_fault_of_mailbox(s, f->object);
     duration_text(mta_wall(control_mta(s->c)) - f->since_ms, age);
-    if (is_swim_control_position(s)) {
+    if (control_is_position(mta_directory(s->c->p.mta), s->object, 1u << CONF_SWIM_GATEWAY)) {
         f->headline = TEXT("Mailbox %s has unread notices from a SWIM gateway", s->name);
         f->text = TEXT("%s for %s. Read each notice with: x400ctl mailbox read '%s' ENTRY --mark",
                        s->flow->flow.why, age, s->name);

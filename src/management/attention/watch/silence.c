@@ -10,6 +10,7 @@
 #include "management/common/cluster_view.h"
 #include "management/common/context.h"
 #include "management/common/task.h"
+#include "management/common/working_time.h"
 #include "mta/core/clock.h"
 #include "mta/core/notes.h"
 
@@ -123,6 +124,15 @@ struct silence_watch *silence_watch_new(struct control *c)
     return w;
 }
 
+static int64_t alert_time(const struct mta *mta, const struct conf_object *connector,
+                          int64_t since_ms)
+{
+    const struct working_days days =
+        control_working_days(mta_directory(mta), mta_server(mta), connector);
+
+    return working_days_deadline(days, since_ms, conf_int(connector, "silence-alarm") * MINUTE_MS);
+}
+
 bool partner_is_silent(const struct subject *s, struct finding *f)
 {
     const struct silence_watch *w = s->c->silence_watch;
@@ -140,5 +150,5 @@ bool partner_is_silent(const struct subject *s, struct finding *f)
     if (s->connector.has_test)
         offer(f, "test", NULL);
     offer(f, "edit", "silence-alarm");
-    return mta_wall(w->mta) - f->since_ms >= conf_int(connector, "silence-alarm") * MINUTE_MS;
+    return mta_wall(w->mta) >= alert_time(w->mta, connector, f->since_ms);
 }

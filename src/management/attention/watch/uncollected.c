@@ -10,6 +10,7 @@
 #include "base/units.h"
 #include "management/common/context.h"
 #include "management/common/task.h"
+#include "management/common/working_time.h"
 #include "store/batch.h"
 
 #include <stdlib.h>
@@ -74,6 +75,16 @@ static bool skip_if_read(void *ctx, const struct store_delivery *entry)
     return !u->is_cut;
 }
 
+static bool is_oldest_late(const struct uncollected *u, int64_t limit)
+{
+    struct working_days days;
+
+    if (u->now_ms - u->oldest_ms < limit)
+        return false;
+    days = control_working_days(u->directory, u->server, u->mailbox);
+    return u->now_ms >= working_days_deadline(days, u->oldest_ms, limit);
+}
+
 static int check_mailbox(struct uncollected *u, struct store *reader)
 {
     const char *dn = u->mailbox->dn;
@@ -90,7 +101,7 @@ static int check_mailbox(struct uncollected *u, struct store *reader)
     json_object_set_new(u->known, dn,
                         json_pack("{s:I, s:I}", "after", (json_int_t)u->after, "oldest-ms",
                                   (json_int_t)(error || u->is_cut ? 0 : u->oldest_ms)));
-    if (u->now_ms - u->oldest_ms >= limit)
+    if (is_oldest_late(u, limit))
         json_object_set_new(u->late, dn, json_integer(u->oldest_ms));
     return error;
 }
