@@ -14,6 +14,7 @@ sys.path[:0] = [str(pathlib.Path(__file__).parent / 'system'), str(pathlib.Path(
 sys.path.append(str(pathlib.Path(__file__).parents[1] / 'tools'))
 os.environ['X400_STRICT_BER'] = '1'  # all programs refuse to encode a value outside its constraints
 os.environ['X400_STRICT_READS'] = '1'  # x400d aborts if its event loop reads the store
+os.environ['X400_IGNORE_DISK_SIZE'] = '1'  # health does not depend on how full this host's disk is
 os.environ.pop('COLUMNS', None)  # x400ctl would break its sentences there
 
 from differential.asn1ct import oracle  # noqa: E402,F401

@@ -4,6 +4,7 @@
 add_test_setup('strict', is_default: true, timeout_multiplier: 6, env: {
   'X400_STRICT_BER': '1',
   'X400_STRICT_READS': '1',
+  'X400_IGNORE_DISK_SIZE': '1',
   'ASAN_OPTIONS': 'detect_stack_use_after_return=1:quarantine_size_mb=64:malloc_context_size=6:'
                   + 'allocator_release_to_os_interval_ms=-1',
   'UBSAN_OPTIONS': 'halt_on_error=1:abort_on_error=1:print_stacktrace=1',

@@ -17,6 +17,7 @@ else
     x400load=x400load
     build=
 fi
+export X400_IGNORE_DISK_SIZE=1 # A demo needs little space, so a nearly full disk is no fault.
 here=$(cd "$(dirname "$0")" && pwd)
 scratch=$(mktemp -d "${TMPDIR:-/tmp}/x400-demo.XXXXXX")
 port=$(shuf -i 20000-29999 -n 1)

@@ -335,5 +335,6 @@ struct engine_ops {
     int (*tally_deliveries)(struct engine *engine, struct slice mailbox, struct store_tally *out);
     int (*check)(struct engine *engine, char *text, size_t size);
     int64_t (*free_space)(struct engine *engine); /* octets, INT64_MAX: not limited */
+    int64_t (*capacity)(struct engine *engine);   /* may be NULL */
     int64_t (*used_space)(struct engine *engine); /* may be NULL */
 };

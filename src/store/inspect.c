@@ -73,6 +73,13 @@ int store_scan_all_deliveries(struct store *store, store_delivery_fn *each, void
     return rc ? rc : w.error;
 }
 
+int64_t store_capacity(struct store *store)
+{
+    const struct engine_ops *ops = store->engine->ops;
+
+    return ops->capacity ? ops->capacity(store->engine) : 0;
+}
+
 int64_t store_used_space(struct store *store)
 {
     const struct engine_ops *ops = store->engine->ops;

@@ -31,6 +31,8 @@ int store_scan_mailboxes(struct store *store, struct slice after, unsigned limit
 int store_scan_all_deliveries(struct store *store, store_delivery_fn *each, void *ctx);
 /* Octets that are in use in the store's files; 0: unknown. */
 int64_t store_used_space(struct store *store);
+/* The total of which store_free_space() is a share, in octets; 0: unknown or unlimited. */
+int64_t store_capacity(struct store *store);
 
 /* Reads, and thereby verifies, the chunks that hold the octets of a content between from and end.
  * The result is that of store_read_content(). */

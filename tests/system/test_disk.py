@@ -42,6 +42,29 @@ def test_seed_that_does_not_fit(world, disk):
     assert not mta.events(20002)
 
 
+def disk_alert(mta):
+    return [a['text'] for a in Api(mta).get('/v1/attention') if (a['rule'], a['level']) == ('disk', 'soon')]
+
+
+def test_the_warning_is_a_share_of_the_disk_and_does_not_flap(world, disk, monkeypatch):
+    def warns_with(free_percent):
+        stat = os.statvfs(own.path)
+        used = (stat.f_blocks - stat.f_bfree) * stat.f_frsize
+        own.shell(f'mount -o remount,size={used * 100 // (100 - free_percent)} "$0"')
+        return bool(disk_alert(mta))
+
+    monkeypatch.delenv('X400_IGNORE_DISK_SIZE')
+    london, own = Place('london'), disk('london', size=200 * MIB)
+    own.shell('fallocate -l 150M "$0/ballast"')
+    mta = world.mta(london, site(london, server={'minimum-free-disk': 1}), prefix=own.prefix).start()
+    for free_percent, warns in (50, False), (11, False), (9, True), (11, True), (13, False), (11, False):
+        assert warns_with(free_percent) == warns, free_percent
+    mta.ctl('set', london.server, 'disk-alarm=30%')
+    assert warns_with(25)
+    mta.ctl('set', london.server, 'disk-alarm=0')
+    assert not warns_with(5)
+
+
 def test_what_was_not_done_is_not_told(world, disk):
     """An order that the store cannot keep changes nothing, the log does not say that it did, and
     the reason given is the system's."""

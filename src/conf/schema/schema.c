@@ -257,6 +257,9 @@ static const struct conf_attribute server_attributes[] = {
       .usual = {1, 1000}),
     A("minimum-free-disk", INT, 0, KIB_MAX, "10", "MiB", LIVE, 0,
       "Free disk space below which no new messages are accepted", .usual = {1, 200 * 1024}),
+    A("disk-alarm", INT, 0, 50, "10", "%", LIVE, 0,
+      "Raise an alert if less than this share of the store's disk or database-limit is free; if "
+      "unset, 50 GiB are always enough; 0 = alert only below twice minimum-free-disk"),
     A("alert-grace", INT, 0, 1440, "15", "min", LIVE, 0,
       "Grace period during which a possibly temporary failure is reported only as a notice, unless "
       "mail becomes late; 0 = alert immediately"),

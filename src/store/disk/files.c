@@ -65,6 +65,17 @@ static int64_t free_space(void *ctx, int file)
     return (int64_t)(vfs.f_bavail * vfs.f_frsize);
 }
 
+/* As in the percentage that df shows, the blocks that are reserved for root do not count. */
+static int64_t capacity(void *ctx, int file)
+{
+    struct statvfs vfs;
+
+    (void)ctx;
+    if (fstatvfs(file, &vfs) != 0 || vfs.f_bfree > vfs.f_blocks)
+        return 0;
+    return (int64_t)((vfs.f_blocks - vfs.f_bfree + vfs.f_bavail) * vfs.f_frsize);
+}
+
 static int open_file(void *ctx, const char *path, bool for_writing)
 {
     const int flags = for_writing ? O_RDWR | O_CREAT : O_RDONLY;
@@ -161,6 +172,7 @@ const struct store_files files_system = {
     .sync_directory = sync_directory,
     .exists = exists,
     .free_space = free_space,
+    .capacity = capacity,
     .open = open_file,
     .close = close_file,
     .lock = lock_file,

@@ -17,6 +17,8 @@ struct store_files {
     int (*exists)(void *ctx, const char *path); /* 0, or -ENOENT */
     /* Free octets of the file system of an open file; INT64_MAX: unknown. */
     int64_t (*free_space)(void *ctx, int file);
+    /* Used plus free octets of that file system; 0: unknown. May be NULL. */
+    int64_t (*capacity)(void *ctx, int file);
     /* for_writing: created if missing, and always with mode 0600. Symbolic links are not
      * followed. */
     int (*open)(void *ctx, const char *path, bool for_writing);

@@ -317,6 +317,7 @@ static const struct engine_ops ops = {
     .count_numbered = pg_count_numbered,
     .check = pg_check,
     .free_space = pg_free_space,
+    .capacity = pg_capacity,
     .used_space = used_space,
 };
 

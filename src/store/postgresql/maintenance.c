@@ -31,11 +31,18 @@ static bool is_tight(const struct engine_pg *e)
 
 /* The last tenth of the limit is kept for sending what is queued, and for VACUUM, which needs free
  * space even to delete rows. */
+int64_t pg_capacity(struct engine *engine)
+{
+    const int64_t limit = pg_of(engine)->node->params.limit;
+
+    return limit - limit / 10;
+}
+
 int64_t pg_free_space(struct engine *engine)
 {
     const struct engine_pg *e = pg_of(engine)->node;
     const int64_t limit = e->params.limit;
-    const int64_t left = limit - limit / 10 - e->size + e->reusable;
+    const int64_t left = pg_capacity(engine) - e->size + e->reusable;
 
     if (limit == 0)
         return INT64_MAX;

@@ -21,3 +21,4 @@ void pg_deliver_results(struct engine *engine, const struct store_listener *to);
 /* ---- maintenance.c ---- */
 void *pg_maintenance_main(void *engine);
 int64_t pg_free_space(struct engine *engine);
+int64_t pg_capacity(struct engine *engine);

@@ -22,11 +22,16 @@ enum {
     LOG_SHARE = 8, /* the log may grow by this fraction of the free space before it is moved */
 };
 
-/* Uses a descriptor rather than a path, because the event loop calls this function and a path
+/* The disk is measured through a descriptor, because the event loop measures it and a path
  * lookup could block on a hung mount. */
+static int file_on_disk(const struct engine_sqlite *e)
+{
+    return e->file >= 0 ? e->file : e->contents.file;
+}
+
 static int64_t free_on_disk(const struct engine_sqlite *e)
 {
-    return e->files->free_space(e->files->ctx, e->file >= 0 ? e->file : e->contents.file);
+    return e->files->free_space(e->files->ctx, file_on_disk(e));
 }
 
 /* ---- the database ---------------------------------------------------------------------------- */
@@ -270,4 +275,11 @@ int64_t sqlite_free_space(struct engine *engine)
     const int64_t on_disk = free_on_disk(e);
 
     return on_disk > INT64_MAX / 2 ? on_disk : on_disk + (int64_t)e->free_inside;
+}
+
+int64_t sqlite_capacity(struct engine *engine)
+{
+    const struct engine_sqlite *e = sqlite_of(engine);
+
+    return e->files->capacity ? e->files->capacity(e->files->ctx, file_on_disk(e)) : 0;
 }

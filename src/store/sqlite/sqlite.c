@@ -562,5 +562,6 @@ const struct engine_ops engine_sqlite = {
     .count_numbered = sqlite_count_numbered,
     .check = sqlite_check,
     .free_space = sqlite_free_space,
+    .capacity = sqlite_capacity,
     .used_space = sqlite_used_space,
 };

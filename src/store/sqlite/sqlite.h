@@ -207,4 +207,5 @@ void sqlite_read_together(struct engine *engine, void (*read)(void *ctx), void *
 int sqlite_tally_deliveries(struct engine *engine, struct slice mailbox, struct store_tally *out);
 int sqlite_check(struct engine *engine, char *text, size_t size);
 int64_t sqlite_free_space(struct engine *engine);
+int64_t sqlite_capacity(struct engine *engine);
 int64_t sqlite_used_space(struct engine *engine);

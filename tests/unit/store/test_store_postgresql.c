@@ -6,6 +6,7 @@
 #include "server.h"
 #include "shared_cases.h"
 #include "store/deliver.h"
+#include "store/inspect.h"
 #include "store/state.h"
 
 #include <stdio.h>
@@ -361,6 +362,7 @@ static void space_comes_back_although_the_files_stay_long(void **state)
 
     (void)state;
     assert_true(store_free_space(a->store) == INT64_MAX);
+    assert_int_equal(store_capacity(a->store), 0);
     put_large(a, 1, 1, 6 * MIB);
     put_large(a, 2, 2, 2 * LIMIT_CHUNK);
     database.limit = server_sql("SELECT SUM(pg_total_relation_size(oid)) + 8 * 1024 * 1024"
@@ -369,6 +371,7 @@ static void space_comes_back_although_the_files_stay_long(void **state)
                      92 * 100;
     fixture_reopen(a);
     assert_int_equal(store_free_space(a->store), 0);
+    assert_int_equal(store_capacity(a->store), database.limit / 10 * 9);
     COMMIT_OK(a, store_end_item(txn, 1, 1));
     AWAIT((pg_wake_thread(&engine_of(a)->maintenance), store_free_space(a->store) > 4 * MIB));
     AWAIT((pg_wake_thread(&engine_of(a)->maintenance), server_sql(vacuums) > before));

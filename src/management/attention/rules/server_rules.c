@@ -9,8 +9,15 @@
 #include "management/mailbox/dead_letters.h"
 #include "management/monitor/monitor.h"
 #include "management/tracking/overdue_reports.h"
+#include "store/inspect.h"
 
-enum { CLOCK_TOLERANCE_S = 30 };
+#include <stdlib.h>
+
+enum {
+    CLOCK_TOLERANCE_S = 30,
+    AMPLE_DISK_MIB = 50 * 1024,  /* A tenth of a huge disk would last for months. */
+    DISK_RESOLVED_PERCENT = 120, /* of the warning's limit, so that the alert does not flap */
+};
 
 /* ---- the MTA --------------------------------------------------------------------------------- */
 
@@ -164,19 +171,42 @@ bool dead_letters(const struct subject *s, struct finding *f)
     return true;
 }
 
+static int64_t disk_alarm_mib(const struct conf_object *server, int64_t capacity_mib)
+{
+    const int64_t share_mib = capacity_mib * conf_int(server, "disk-alarm") / 100;
+
+    if (conf_is_set(server, "disk-alarm"))
+        return share_mib;
+    /* Tests and demos must not depend on how full the developer's disk is. */
+    if (getenv("X400_IGNORE_DISK_SIZE"))
+        return 0;
+    return share_mib < AMPLE_DISK_MIB ? share_mib : AMPLE_DISK_MIB;
+}
+
 bool disk_fills(const struct subject *s, struct finding *f)
 {
-    const long long left = store_free_space(control_store(s->c)) / MIB;
-    const long long limit = conf_int(mta_server(s->c->p.mta), "minimum-free-disk");
+    const struct conf_object *server = mta_server(s->c->p.mta);
+    struct store *store = control_store(s->c);
+    const long long free_mib = store_free_space(store) / MIB;
+    const long long minimum_mib = conf_int(server, "minimum-free-disk");
+    const long long alarm_mib = disk_alarm_mib(server, store_capacity(store) / MIB);
+    const long long warning_mib = alarm_mib > 2 * minimum_mib ? alarm_mib : 2 * minimum_mib;
+    const long long resolved_mib = warning_mib * DISK_RESOLVED_PERCENT / 100;
+    const bool is_database = s->c->cluster_view != NULL;
 
-    f->object = TEXT("%s", mta_server(s->c->p.mta)->dn);
+    if (free_mib < minimum_mib || free_mib >= resolved_mib)
+        return false;
+    f->is_explained = free_mib >= warning_mib;
+    f->object = TEXT("%s", server->dn);
     f->fault = STORE_FAULT;
-    f->headline = "The disk is filling up";
-    f->text = TEXT("%lld MiB of disk space left; new mail is refused below %lld MiB. Free some "
-                   "space, or reduce tracking-retention",
-                   left, limit);
+    f->headline = is_database ? "The database is filling up" : "The disk is filling up";
+    f->text = TEXT("%lld MiB left; new mail is refused below %lld MiB. %s, or reduce "
+                   "tracking-retention, until %lld MiB are free",
+                   free_mib, minimum_mib, is_database ? "Raise database-limit" : "Free some space",
+                   resolved_mib);
     offer(f, "edit", "tracking-retention");
-    return left >= limit && left < 2 * limit;
+    offer(f, "edit", "disk-alarm");
+    return true;
 }
 
 /* ---- certificates ---------------------------------------------------------------------------- */
