@@ -79,6 +79,7 @@ int control_watch(struct control *c)
     c->series = series_new(c);
     c->flow_watch = flow_watch_new(c);
     c->silence_watch = silence_watch_new(c);
+    c->route_watch = route_watch_new(c);
     c->bounce_watch = bounce_watch_new(c);
     c->uncollected = uncollected_new(c);
     c->reports = overdue_watch_new(c);
@@ -87,7 +88,7 @@ int control_watch(struct control *c)
     c->traces = traces_new(c);
     if (!c->gateways || !c->attention || !c->series || !c->flow_watch || !c->uncollected ||
         !c->reports || !c->backup_watch || !c->silence_watch || !c->source_watch ||
-        !c->bounce_watch || !c->traces)
+        !c->route_watch || !c->bounce_watch || !c->traces)
         return X4_ENOMEM;
     queue_statistics_refresh(c->statistics);
     disk_usage_keep_fresh(c->disk_usage);
@@ -109,6 +110,7 @@ void control_save_figures(struct control *c)
     if (c->series)
         series_flush(c->series);
     silence_watch_save(c->silence_watch);
+    route_watch_save(c->route_watch);
     flow_watch_save(c->flow_watch, true);
 }
 
@@ -135,6 +137,7 @@ void control_free(struct control **handle)
     task_free(c->series);
     task_free(c->silence_watch);
     task_free(c->bounce_watch);
+    task_free(c->route_watch);
     task_free(c->flow_watch);
     task_free(c->uncollected);
     task_free(c->backup_watch);

@@ -47,3 +47,15 @@ def test_bounces_count_whichever_node_receives_the_reports(lab):
         [text] = wait_for(lambda: alerts(node), 'the alert')
         assert text.startswith('6 of the last 11 deliveries failed')
     assert b'\nx400d_received_total 0\n' in Api(home).get('/metrics')
+
+
+def test_mail_without_a_route_is_counted_on_all_nodes_together(lab):
+    def alerts(node):
+        return [m for m in Api(node).get('/v1/attention') if (m['rule'], m['level']) == ('no-route', 'look')]
+
+    for node in lab.nodes:
+        for _ in range(4):
+            node.send(lab.place.user('ann'), ['S=x; P=KOBE; A= ; C=JP'])
+    wait_for(lambda: all(len(alerts(node)) == 1 for node in lab.nodes), 'the alert', every=1)
+    lab.ask('set', 'to peer1', 'address-spaces+=C=JP')
+    wait_for(lambda: not any(map(alerts, lab.nodes)), 'the resolution', every=1)

@@ -3,6 +3,7 @@
  * dismisses an alert. */
 #include "management/attention/notify/notify.h"
 #include "management/attention/problems.h"
+#include "management/attention/watch/watch.h"
 #include "management/common/handlers.h"
 #include "management/common/sorted_table.h"
 #include "management/events/acknowledge.h"
@@ -49,7 +50,7 @@ static bool can_dismiss(const struct problem *m)
     if (!m->found)
         return false;
     return f->flow || f->is_of_silent_program || finding_is(f, "report-overdue") ||
-           finding_is(f, "crashed");
+           finding_is(f, "crashed") || finding_is(f, "no-route");
 }
 
 static void dismiss(struct control *c, const struct problem *m, const struct action *action)
@@ -61,6 +62,8 @@ static void dismiss(struct control *c, const struct problem *m, const struct act
         programs_dismiss(c, m->finding.object);
     if (finding_is(&m->finding, "report-overdue"))
         overdue_reports_dismiss(c->reports);
+    if (finding_is(&m->finding, "no-route"))
+        route_watch_dismiss(c->route_watch, m->finding.part);
     if (finding_is(&m->finding, "crashed"))
         failures_forget_crash(c, m->finding.part);
 }

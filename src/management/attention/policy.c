@@ -159,6 +159,8 @@ const struct rule policy_rules[] = {
         ALERT_WARNING,  AT_ONCE,     BY_SUCCESS,   UNDIRECTED, ATTENTION_LOOK, DESPITE_MAINTENANCE},
     {"bounces-mailbox", EACH_FLOW, mailbox_bounces,
         ALERT_WARNING,  AT_ONCE,     BY_SUCCESS,   OUTBOUND,   ATTENTION_LOOK},
+    {"no-route", EACH_UNROUTED, has_no_route,
+        ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK},
 
     /* Connector settings */
     {"source-address", EACH_CONNECTOR, uses_other_source_address,

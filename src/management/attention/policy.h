@@ -13,6 +13,7 @@ enum scope {
     EACH_CONNECTOR,
     EACH_QUEUE,
     EACH_FLOW,
+    EACH_UNROUTED,
     EACH_INCIDENT,
     EACH_CONSOLE,
     EACH_PEER,

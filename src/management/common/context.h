@@ -70,6 +70,7 @@ struct control {
     struct flow_watch *flow_watch;
     struct silence_watch *silence_watch;
     struct task *bounce_watch;
+    struct route_watch *route_watch;
     struct uncollected *uncollected;
     /* Evaluates the alert rules, and returns {DN: {level, summary}} with the most severe finding
      * for each connector. This is a function pointer because attention/ depends on the calling

@@ -6,6 +6,7 @@
 #include "mta/convert/extension_encoding.h"
 #include "mta/routing/internet_mail.h"
 #include "mta/routing/routing.h"
+#include "mta/routing/unrouted.h"
 #include "mta/work/decision.h"
 
 /* Returns the connector that mail for the address normally takes, or NULL. */
@@ -34,8 +35,13 @@ static void find_destination(struct mta_work *w, const struct mts_outcome *failu
     const struct or_address *address = &recipient->name.address;
     const struct conf_object *mailbox;
 
-    if (w->decide.refusal || recipient->unread || failure->diagnostic == MTS_UNRECOGNISED_OR_NAME)
+    if (w->decide.refusal || recipient->unread)
         return;
+    if (failure->diagnostic == MTS_UNRECOGNISED_OR_NAME) {
+        if (mta_lacks_route(w->mta, address))
+            bounce->unrouted = mta_destination_text(w->mta, address, w->arena);
+        return;
+    }
     mailbox = mta_work_mailbox(w, address);
     /* A disabled mailbox is meant to bounce its mail. */
     if (mailbox && conf_bool(mailbox, "enabled"))

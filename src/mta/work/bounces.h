@@ -14,6 +14,7 @@ struct mta_bounce {
     struct mta_queue *from; /* queue of the inbound connector, or NULL */
     struct mta_queue *to;   /* queue of the outbound connector, or NULL */
     const char *mailbox;    /* DN of the destination mailbox, or NULL */
+    const char *unrouted;   /* the destination, if it has no route; else NULL */
     int64_t recipients;     /* number bounced; 0 means a successful delivery to the mailbox */
     uint64_t message;       /* hash of the message's MTS identifier */
     bool is_remote;         /* Another MTA bounced the message, and sent us the report. */

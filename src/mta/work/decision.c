@@ -158,6 +158,8 @@ static bool can_merge_bounces(const struct mta_bounce *a, const struct mta_bounc
 {
     if (a->mailbox || b->mailbox)
         return false;
+    if (!slice_eq(slice_str(a->unrouted), slice_str(b->unrouted)))
+        return false;
     return a->from == b->from && a->to == b->to;
 }
 
@@ -177,6 +179,7 @@ void mta_decision_hold_bounce(struct mta_decision *d, const struct mta_bounce *b
         return;
     *copy = *bounce;
     copy->mailbox = bounce->mailbox ? arena_str(arena, slice_str(bounce->mailbox)) : NULL;
+    copy->unrouted = bounce->unrouted ? arena_str(arena, slice_str(bounce->unrouted)) : NULL;
     copy->detail = arena_str(arena, slice_str(bounce->detail));
     copy->address = arena_str(arena, slice_str(bounce->address));
     copy->next = last;

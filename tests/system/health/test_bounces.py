@@ -153,6 +153,60 @@ def test_a_fault_notifies_once(s, fault):
     assert len(s.hook.taken) == 2 and s.mta.run('health')[0] == 0
 
 
+def missing_routes(mta):
+    return [a['headline'] for a in Api(mta).get('/v1/attention')
+            if a['rule'] == 'no-route' and a['level'] != 'solved']
+
+
+@pytest.mark.parametrize('mail', [Site.outbound, Site.relayed])
+def test_a_mistyped_address_space_notifies_once(s, mail):
+    [space] = s.mta.ctl('show', 'to paris')['address-spaces']
+    s.mta.ctl('set', 'to paris', 'address-spaces=P=TYPO; A= ; C=FR')
+    for n in range(12):
+        assert len(missing_routes(s.mta)) == (n >= 5)
+        mail(s)
+        s.wait(HOUR)
+        if n in (2, 8):
+            s.mta.restart()
+    [sent] = s.hook.wait(1)
+    assert (sent['severity'], sent['count']) == ('warning', 1)
+    assert 'PARIS' in sent['subject'].upper() and '5 messages had no route' in sent['text']
+    rows = [a for a in Api(s.mta).get('/v1/attention') if a.get('severity') == 'warning']
+    assert [(row['rule'], row['count']) for row in rows] == [('no-route', 12)]
+    s.mta.ctl('set', 'to paris', f'address-spaces={space["space"]}')
+    wait_for(lambda: s.wait(20) or s.hook.taken[-1]['state'] == 'ended', 'the resolution')
+    s.wait(HOUR)
+    assert len(s.hook.taken) == 2 and s.mta.run('health')[0] == 0
+
+
+def test_each_destination_without_a_route_has_its_own_alert(s):
+    def send():
+        s.rome.send([f'/S=x/PRMD={domain}/ADMD= /C=JP/' for domain in ('KOBE', 'NARA', 'kobe')])
+        s.mta.wait_idle()
+
+    for _ in range(5):
+        send()
+    assert len(missing_routes(s.mta)) == 2
+    s.mta.ctl('dismiss', 'Mail for P=NARA')
+    s.mta.restart()
+    send()
+    assert [h.upper() for h in missing_routes(s.mta)] == ['MAIL FOR P=KOBE; A= ; C=JP IS BOUNCING']
+
+
+def test_typos_are_no_missing_route(s):
+    def send(*recipients):
+        s.mta.send(s.office.user('ann'), recipients)
+
+    s.mta.ctl('set', s.office.here.server, 'share-address-space=true')
+    send(*(f'S=u{n}; P=GONE{n % 2}; A= ; C=JP' for n in range(20)))
+    for n in range(6):
+        send(s.office.user('nobody'), f'S=x; P=TYPO{n}; A= ; C=JP')
+    for _ in range(6):
+        send('S=x; P=HABIT; A= ; C=JP')
+        s.wait(DAY)
+    assert not missing_routes(s.mta) and not s.hook.taken
+
+
 def test_the_most_common_reason_and_the_statistics(same_day, s):
     for outcome in DELIVERED, TOO_LONG, *[UNKNOWN_ADDRESS] * 3, TOO_LONG:
         with s.bouncing(outcome):

@@ -2,6 +2,7 @@
 /* Runs each rule of policy.c for every subject in its scope, such as every connector. This happens
  * every second while the console is open. */
 #include "management/attention/rules/rules.h"
+#include "management/attention/watch/watch.h"
 #include "management/common/context.h"
 #include "management/gateways/gateways.h"
 #include "management/monitor/monitor.h"
@@ -177,6 +178,7 @@ void attention_find(struct control *c, struct arena *arena, finding_fn *found, v
     for (size_t i = 0; (s.node = json_array_get(nodes, i)) != NULL; i++)
         test_rules(&s, EACH_NODE);
     json_decref(nodes);
+    test_failures(s, route_watch_destinations(c->route_watch), EACH_UNROUTED);
     failures_expire(c);
     test_failures(s, c->failures.crashed, EACH_CRASH);
     test_failures(s, c->failures.missing, EACH_MISSING_HOST);

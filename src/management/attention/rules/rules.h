@@ -43,7 +43,7 @@ struct subject {
     const json_t *drops;             /* every scope: the list of these reports */
     const json_t *drop_fault;        /* EACH_DROP_FAULT: a ServiceFault of `drop` */
     const json_t *node;              /* EACH_NODE: a value of the API type ClusterNode */
-    const json_t *failure;       /* EACH_CRASH, EACH_MISSING_HOST: the entry of the host `name` */
+    const json_t *failure;       /* EACH_CRASH, EACH_MISSING_HOST, EACH_UNROUTED: entry `name` */
     const struct mta_flow *flow; /* EACH_FLOW: a failing flow that is not a connector's */
     const struct conf_object *object;
     enum mta_way way;
@@ -153,7 +153,7 @@ rule_fn cannot_open, cannot_collect, all_transfers_fail, some_transfers_fail, ca
     is_out_of_schedule, connector_is_closed, is_paused_after_failure, mail_is_late, expires_soon,
     has_backlog, message_overtaken, held_long;
 rule_fn awaits_partner_retry, cannot_receive, partner_is_silent, agent_is_refused, is_uncollected;
-rule_fn inbound_mail_bounces, outbound_mail_bounces, mailbox_bounces;
+rule_fn inbound_mail_bounces, outbound_mail_bounces, mailbox_bounces, has_no_route;
 rule_fn uses_other_source_address, source_address_varies, may_lose_order, uses_new_password,
     old_password_expires;
 rule_fn no_node_is_ready, node_is_drained, node_is_not_ready, node_is_behind, node_is_gone,

@@ -217,6 +217,8 @@ static void record_bounce(void *ctx, const struct mta_bounce *bounce)
     }
     if (destination)
         is_covered = count_for_destination(w, destination, bounce);
+    else if (bounce->unrouted)
+        is_covered = route_watch_count(w->task.c->route_watch, bounce);
     if (bounce->from && !is_remote_in_cluster)
         count_for_source(w, bounce, is_covered);
 }

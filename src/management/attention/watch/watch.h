@@ -22,6 +22,17 @@ struct task *bounce_watch_new(struct control *c);
  * bounces, or NULL. way is MTA_WAY_BOUNCES_IN or _OUT. */
 const char *bounce_watch_find(const struct task *watch, const char *mts_id, enum mta_way way);
 
+/* route_watch.c: finds the destinations whose mail keeps bouncing because they have no route. */
+struct mta_bounce;
+struct route_watch *route_watch_new(struct control *c);
+/* Counts a bounce for bounce->unrouted. Returns true if that destination now has an alert. */
+bool route_watch_count(struct route_watch *watch, const struct mta_bounce *bounce);
+/* Returns the subjects of the scope EACH_UNROUTED, by finding.part. */
+const json_t *route_watch_destinations(const struct route_watch *watch);
+void route_watch_save(struct route_watch *watch);
+/* Closes the alert with this finding.part, and resets its count. */
+void route_watch_dismiss(struct route_watch *watch, const char *part);
+
 /* silence.c: records when mail last arrived from each partner that has silence-alarm set. */
 struct silence_watch *silence_watch_new(struct control *c);
 void silence_watch_save(struct silence_watch *watch);
