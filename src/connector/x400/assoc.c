@@ -276,7 +276,7 @@ static bool is_farewell(const struct x400_assoc *a, const struct stack_abort *ab
            ab->layer == STACK_LAYER_RTSE && ab->reason == RT_ABORT_TEMPORARY_PROBLEM;
 }
 
-/* A caller that does not accept our answer to its bind can only abort. */
+/* Most MTAs abort if they do not accept our bind result. For the others, see first_transfer.c. */
 static bool rejects_our_answer(const struct x400_assoc *a, const struct stack_abort *ab)
 {
     return !a->initiator && a->state == X400_OPEN && !a->sent && !a->received && !a->out &&
@@ -307,6 +307,15 @@ static void note_abort_in_flow(struct x400_assoc *a, const struct stack_abort *a
     /* A transfer that gets on from break to break is slow, but does not fail. */
     if (a->is_receiving && (a->abort_why || !(a->resuming.resumed && a->resuming.advanced)))
         note_broken_transfer(a, a->abort_why ? a->abort_why : ab->text);
+}
+
+static void note_release_in_flow(struct x400_assoc *a)
+{
+    struct mta_flow *in = &a->connector->base.queue->flows[MTA_WAY_IN];
+
+    if (in->stage == MTA_STAGE_ANSWER)
+        mta_flow_succeeded(a->x->mta, in, MTA_STAGE_ANSWER);
+    x400_first_transfer_note_release(a);
 }
 
 static void aborted(struct x400_assoc *a, const struct stack_abort *ab)
@@ -408,10 +417,8 @@ static void handle(void *ctx, const struct stack_event *ev)
         x400_receive_dropped(a);
         break;
     case STACK_EV_CLOSED:
-        if (!a->initiator && a->connector &&
-            a->connector->base.queue->flows[MTA_WAY_IN].stage == MTA_STAGE_ANSWER)
-            mta_flow_succeeded(a->x->mta, &a->connector->base.queue->flows[MTA_WAY_IN],
-                               MTA_STAGE_ANSWER);
+        if (!a->initiator && a->connector)
+            note_release_in_flow(a);
         if (a->connector)
             x400_association_has_lasted(a);
         tell_closed(a, a->state == X400_CLOSING ? "released by this MTA" : "released by the peer");

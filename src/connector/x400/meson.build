@@ -8,7 +8,7 @@ kind_sources += files(
    'calling/connection_details.c',
    'profile/identify.c', 'profile/next_hop.c', 'profile/open_failure.c', 'profile/profile.c',
    'security/certificate_recheck.c', 'security/strong_bind.c', 'security/tls_policy.c',
-   'state/association.c', 'state/failed_calls.c',
+   'state/association.c', 'state/failed_calls.c', 'state/first_transfer.c',
    'state/incoming_limit.c', 'state/postponed_open.c', 'state/used_tokens.c',
    'transfer/broken_transfers.c', 'transfer/checkpoint_notes.c', 'transfer/receive_memory.c',
    'transfer/resume_receiving.c', 'transfer/resume_sending.c', 'transfer/short_messages_first.c',

@@ -144,6 +144,8 @@ const struct rule policy_rules[] = {
         ALERT_NOTICE,   AT_ONCE,     BY_SUCCESS,   INBOUND,    ATTENTION_LOOK},
     {"cannot-receive", EACH_CONNECTOR, cannot_receive,
         ALERT_WARNING,  AT_ONCE,     BY_SUCCESS,   INBOUND,    ATTENTION_REFUSED, SOUNDS},
+    {"cannot-receive", EACH_CONNECTOR, connects_without_mail,
+        ALERT_WARNING,  AT_ONCE,     BY_SUCCESS,   INBOUND,    ATTENTION_REFUSED},
     {"partner-silent", EACH_CONNECTOR, partner_is_silent,
         ALERT_WARNING,  AT_ONCE,     BY_SUCCESS,   INBOUND,    ATTENTION_LOOK, SOUNDS},
     {"agent-refused", EACH_FLOW, agent_is_refused,

@@ -8,7 +8,10 @@
 #include "base/probation.h"
 #include "mta/core/core.h"
 
-enum { MTA_FLOW_BUCKETS = 256 };
+enum {
+    MTA_FLOW_BUCKETS = 256,
+    MTA_EMPTY_CONNECTIONS = 8 /* This many failures of MTA_WAY_FIRST_TRANSFER raise an alert. */
+};
 
 enum mta_way {
     MTA_WAY_IN,
@@ -26,6 +29,8 @@ enum mta_way {
     /* Never fails. `caller` is our own source address, from which the partner last accepted a bind.
      * It has a flow of its own so that another node's failure cannot overwrite it. */
     MTA_WAY_SOURCE,
+    /* Counts a new partner's connections without a transfer, until the partner's first transfer. */
+    MTA_WAY_FIRST_TRANSFER,
     MTA_WAYS
 };
 

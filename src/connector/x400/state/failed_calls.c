@@ -107,6 +107,7 @@ static bool may_have_caused_failure(const struct x400_assoc *a, const struct x40
  * too. */
 void x400_bind_accepted(struct x400_assoc *a)
 {
+    x400_first_transfer_note_bind(a);
     mta_flow_bound(a->x->mta, incoming_flow(a->connector), &a->peer);
     LIST_FOR(struct x400_connector, c, &a->x->connectors, link) {
         struct mta_flow *in = incoming_flow(c);

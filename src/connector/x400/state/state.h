@@ -362,6 +362,14 @@ void x400_unnamed_call_refused(struct x400 *x, const struct io_addr *caller, enu
 void x400_bind_refused(struct x400_assoc *a, const struct p1_bind *bind, const char *why);
 void x400_bind_accepted(struct x400_assoc *a);
 
+/* ---- first_transfer.c ------------------------------------------------------------------------ */
+
+/* Call this for an inbound bind, before it is recorded in the inbound flow. */
+void x400_first_transfer_note_bind(const struct x400_assoc *a);
+void x400_first_transfer_note_mail(const struct x400_assoc *a);
+/* Call this when the partner has released an association that it had opened. */
+void x400_first_transfer_note_release(const struct x400_assoc *a);
+
 /* ---- postponed_open.c ------------------------------------------------------------------------ */
 
 /* These return true if the open has been postponed, and will be judged again. Otherwise *result is

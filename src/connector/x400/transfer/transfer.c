@@ -543,6 +543,7 @@ static void secured(void *ctx, int result)
         a->is_receiving = false;
         mta_flow_succeeded(a->x->mta, &a->connector->base.queue->flows[MTA_WAY_IN],
                            MTA_STAGE_TRANSFER);
+        x400_first_transfer_note_mail(a);
         /* The end confirms all checkpoints, but not every sender knows that. */
         stack_checkpoint_secured(a->stack, a->checkpoint, x400_now(a->x));
         stack_receive_secured(a->stack, x400_now(a->x));

@@ -68,6 +68,22 @@ bool cannot_receive(const struct subject *s, struct finding *f)
     return true;
 }
 
+/* Gateways are exempt, because their self-tests are connections without a transfer. */
+bool connects_without_mail(const struct subject *s, struct finding *f)
+{
+    const struct mta_flow *first = &s->queue->flows[MTA_WAY_FIRST_TRANSFER];
+
+    if (first->flow.failures < MTA_EMPTY_CONNECTIONS)
+        return false;
+    if (s->connector.activation == MTA_NEVER || gateway_of_queue(s))
+        return false;
+    describe(s, f, first);
+    f->headline = TEXT("%s keeps connecting, but has never sent mail", partner_name(s->name));
+    f->text = "It may expect a different name or password from this MTA. Ask the partner to check "
+              "its log. If these connections are only monitoring probes, dismiss this alert";
+    return true;
+}
+
 /* Applies if the partner was rejected because of its address, and that address has since been added
  * to remote-hosts. */
 bool awaits_partner_retry(const struct subject *s, struct finding *f)

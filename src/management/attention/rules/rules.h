@@ -152,7 +152,8 @@ rule_fn gateway_is_stopped, gateway_is_blocked, aftn_has_alarm, aftn_holds_distr
 rule_fn cannot_open, cannot_collect, all_transfers_fail, some_transfers_fail, cannot_send,
     is_out_of_schedule, connector_is_closed, is_paused_after_failure, mail_is_late, expires_soon,
     has_backlog, message_overtaken, held_long;
-rule_fn awaits_partner_retry, cannot_receive, partner_is_silent, agent_is_refused, is_uncollected;
+rule_fn awaits_partner_retry, cannot_receive, connects_without_mail, partner_is_silent,
+    agent_is_refused, is_uncollected;
 rule_fn inbound_mail_bounces, outbound_mail_bounces, mailbox_bounces, has_no_route;
 rule_fn uses_other_source_address, source_address_varies, may_lose_order, uses_new_password,
     old_password_expires;
