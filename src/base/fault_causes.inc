@@ -3,11 +3,94 @@
  * the members of struct fault_kind (service_fault.h). Released names must not change. */
 #define SHOW_LOG "journalctl -n 20 -u "
 
-CAUSE(OTHER, "other", EFFECT_STOPS_MAIL, "cannot pass mail", "See its log for details", SHOW_LOG)
+CAUSE(OTHER, "other", EFFECT_STOPS_MAIL, "cannot pass mail", "See its log for details", SHOW_LOG,
+      "gateway", FAULT_UNDIRECTED)
 CAUSE(NOT_RUNNING, "not-running", EFFECT_NOT_RUNNING, "is not running", "Start it",
-      "systemctl start ")
+      "systemctl start ", FAULT_OF_PROCESS, FAULT_UNDIRECTED)
 
 /* ---- gateways -------------------------------------------------------------------------------- */
+
+#define AWAIT_MAIL "The next successful delivery resolves this alert, or you can dismiss it"
+#define RESTORE_CONTROL                                                                            \
+    "Start x400d on the gateway's host, or correct the control setting in the gateway's node "     \
+    "configuration file"
+
+CAUSE(NO_CONNECTOR, "no-connector", EFFECT_NOT_RUNNING, "is not running",
+      "Set the gateway's connector attribute, then start the gateway", "systemctl start ",
+      FAULT_OF_PROCESS, FAULT_UNDIRECTED)
+CAUSE(OTHER_ANSWERS, "other-answers", EFFECT_NOT_RUNNING, "is not responding",
+      "Assign the gateway a dedicated port, using p1-listen in its node configuration file and "
+      "remote-port on its connector. If it already has one, see its log for why it rejects the "
+      "connection", SHOW_LOG, FAULT_OF_PROCESS, FAULT_UNDIRECTED)
+CAUSE(SILENT, "silent", EFFECT_NEEDS_REVIEW, "is not reporting to x400d", RESTORE_CONTROL, NULL,
+      "control", FAULT_INBOUND, FAULT_IS_SILENCE)
+CAUSE(CONTROL_LOST, "control-lost", EFFECT_MAY_CLEAR, "is not reporting to x400d", RESTORE_CONTROL,
+      NULL, "control", FAULT_INBOUND, FAULT_IS_SILENCE)
+CAUSE(NO_SETTINGS, "no-settings", EFFECT_STOPS_MAIL, "has no settings",
+      "Correct the gateway's configuration object", SHOW_LOG, "control", FAULT_UNDIRECTED)
+CAUSE(STORAGE, "storage", EFFECT_STOPS_MAIL, "cannot write its state",
+      "Check the free space and the permissions of its state directory", SHOW_LOG, "state",
+      FAULT_UNDIRECTED)
+CAUSE(TLS_MISMATCH, "tls-mismatch", EFFECT_STOPS_MAIL, "cannot be reached by x400d",
+      "Use the same TLS setting at both ends", NULL, FAULT_OF_P1, FAULT_UNDIRECTED)
+CAUSE(LOOPBACK, "loopback", EFFECT_STOPS_MAIL, "cannot be reached by x400d",
+      "Use the address of the gateway's host for p1-listen in its node configuration file and for "
+      "remote-hosts on its connector, then restart the gateway", NULL, FAULT_OF_P1, FAULT_OUTBOUND)
+CAUSE(UNREACHED, "unreached", EFFECT_STOPS_MAIL, "cannot be reached by x400d",
+      "Check that p1-listen in the gateway's node configuration file matches remote-hosts and "
+      "remote-port on its connector, and that the MTA names and passwords match", NULL,
+      FAULT_OF_P1, FAULT_UNDIRECTED)
+CAUSE(MTA_UNAVAILABLE, "mta-unavailable", EFFECT_MAY_CLEAR, "cannot pass mail to x400d",
+      "The gateway keeps retrying. Check mta in its node configuration file", SHOW_LOG,
+      FAULT_OF_P1, FAULT_INBOUND)
+CAUSE(MTA_CREDENTIALS, "mta-credentials", EFFECT_STOPS_MAIL, "cannot pass mail to x400d",
+      "Check that the MTA names, passwords and certificates in the gateway's node configuration "
+      "file match its connector", SHOW_LOG, FAULT_OF_P1, FAULT_INBOUND)
+CAUSE(BUSY, "busy", EFFECT_MAY_CLEAR, "is blocked", "See its log for the cause", SHOW_LOG,
+      FAULT_OF_OTHER_SIDE, FAULT_OUTBOUND)
+CAUSE(INBOUND_FAILS, "inbound-fails", EFFECT_MAY_CLEAR, "cannot pass mail to X.400", AWAIT_MAIL,
+      NULL, "inbound mail", FAULT_INBOUND, FAULT_AWAITS_MAIL)
+CAUSE(OUTBOUND_FAILS, "outbound-fails", EFFECT_MAY_CLEAR, "cannot pass on mail from X.400",
+      AWAIT_MAIL, NULL, "outbound mail", FAULT_OUTBOUND, FAULT_AWAITS_MAIL)
+
+/* x400gw */
+CAUSE(MAIL_SERVER_DOWN, "mail-server-down", EFFECT_MAY_CLEAR, "cannot reach the mail server",
+      "Check smtp in the gateway's node configuration file, and start the mail server, such as "
+      "Postfix", "systemctl start postfix", FAULT_OF_OTHER_SIDE, FAULT_OUTBOUND)
+CAUSE(MAIL_SERVER_DENIED, "mail-server-denied", EFFECT_STOPS_MAIL, "cannot reach the mail server",
+      "Add the gateway's user to the group that has access to the socket (with Postfix: usermod "
+      "-aG postdrop x400gw), and restart the gateway", "systemctl restart ", FAULT_OF_OTHER_SIDE,
+      FAULT_OUTBOUND)
+CAUSE(TRANSFERS_BREAK, "transfers-break", EFFECT_MAY_CLEAR, "keeps losing its SMTP connections",
+      AWAIT_MAIL, NULL, FAULT_OF_OTHER_SIDE, FAULT_OUTBOUND, FAULT_AWAITS_MAIL)
+CAUSE(MAIL_DEFERRED, "mail-deferred", EFFECT_MAY_CLEAR, "cannot hand over its mail", AWAIT_MAIL,
+      NULL, "outbound mail", FAULT_OUTBOUND, FAULT_AWAITS_MAIL)
+CAUSE(MAIL_REJECTED, "mail-rejected", EFFECT_STOPS_MAIL, "cannot hand over its mail", AWAIT_MAIL,
+      NULL, "outbound mail", FAULT_OUTBOUND, FAULT_AWAITS_MAIL)
+CAUSE(SOCKETS, "sockets", EFFECT_STOPS_MAIL, "cannot be reached by the mail server",
+      "Restart the gateway", "systemctl restart ", "sockets", FAULT_INBOUND)
+
+/* x400aftn */
+CAUSE(CIRCUIT, "circuit", EFFECT_MAY_CLEAR, "has a failing circuit",
+      "Check the link, and contact the remote AFTN centre", NULL, FAULT_OF_OTHER_SIDE,
+      FAULT_OUTBOUND)
+CAUSE(CHANNEL_CLOSED, "channel-closed", EFFECT_STOPS_MAIL, "has a closed channel",
+      "Reopen the channel when it is ready to carry traffic", NULL, FAULT_OF_OTHER_SIDE,
+      FAULT_OUTBOUND)
+CAUSE(OLD_MAIL, "old-mail", EFFECT_STOPS_MAIL, "holds uncollected mail",
+      "Run x400ctl aftn status to identify the message. Ask the AFTN centre whether it is "
+      "collecting its mail", NULL, FAULT_OF_OTHER_SIDE, FAULT_OUTBOUND)
+
+/* x400swim, which names the target or source in the object */
+CAUSE(BROKER, "broker", EFFECT_MAY_CLEAR, "has a failing connection to the broker",
+      "The gateway keeps retrying. Check the broker, and the broker settings in the gateway's node "
+      "configuration file", SHOW_LOG, FAULT_OF_OTHER_SIDE, FAULT_UNDIRECTED, FAULT_AT_BROKER)
+CAUSE(TARGET, "target", EFFECT_MAY_CLEAR, "has a failing target",
+      "The gateway keeps retrying. Check the broker's queue, and the gateway's targets", SHOW_LOG,
+      "other targets", FAULT_OUTBOUND, FAULT_AT_BROKER)
+CAUSE(SOURCE, "source", EFFECT_MAY_CLEAR, "has a failing source",
+      "The gateway keeps retrying. Check the broker's queue, and the gateway's sources", SHOW_LOG,
+      "other sources", FAULT_INBOUND, FAULT_AT_BROKER)
 
 /* ---- x400drop -------------------------------------------------------------------------------- */
 

@@ -56,3 +56,40 @@ json_t *fault_command(enum fault_cause cause, const char *unit)
         return NULL;
     return json_sprintf("%s%s", command, command[strlen(command) - 1] == ' ' ? unit : "");
 }
+
+json_t *service_faults_first(const json_t *list, enum fault_direction direction)
+{
+    JSON_FOR(json, list) {
+        if (fault_affects(service_fault_from_json(json).direction, direction))
+            return json;
+    }
+    return NULL;
+}
+
+struct service_fault gateway_fault(enum fault_cause cause, const char *text, int64_t since_ms)
+{
+    return (struct service_fault){.cause = cause,
+                                  .direction = fault_kinds[cause].direction,
+                                  .object = fault_kinds[cause].object,
+                                  .text = text,
+                                  .since_ms = since_ms};
+}
+
+void gateway_faults_add(json_t *list, struct service_fault fault)
+{
+    if (!fault.object)
+        fault.object = fault_kinds[FAULT_OTHER].object;
+    JSON_FOR(json, list) {
+        if (x4_json_text_is(json, "object", fault.object))
+            return;
+    }
+    json_array_append_new(list, service_fault_json(&fault));
+}
+
+void gateway_fault_add_flags(json_t *json, enum fault_cause cause)
+{
+    if (fault_kinds[cause].flags & FAULT_AWAITS_MAIL)
+        json_object_set_new(json, "awaits-mail", json_true());
+    if (fault_kinds[cause].flags & FAULT_AT_BROKER)
+        json_object_set_new(json, "link-fault", json_true());
+}

@@ -22,6 +22,20 @@ enum fault_cause {
     FAULT_CAUSES
 };
 
+/* Inbound mail enters X.400 through the service, and outbound mail leaves X.400. */
+enum fault_direction { FAULT_INBOUND, FAULT_OUTBOUND, FAULT_UNDIRECTED };
+
+/* The objects of a gateway's faults that x400d refers to. */
+#define FAULT_OF_PROCESS    "process"
+#define FAULT_OF_OTHER_SIDE "other side"
+#define FAULT_OF_P1         "P1"
+
+enum fault_flag {
+    FAULT_AWAITS_MAIL = 1, /* Only a successful message or an operator can end the fault. */
+    FAULT_AT_BROKER = 2,
+    FAULT_IS_SILENCE = 4 /* An operator may declare that no status reports are expected. */
+};
+
 struct fault_kind {
     const char *name; /* the value of "cause" in the API */
     enum fault_effect effect;
@@ -29,11 +43,13 @@ struct fault_kind {
     const char *advice;   /* or NULL if the fault's text includes the fix */
     /* A shell command, or NULL. If it ends in a space, the service's unit is appended. */
     const char *command;
+    /* The remaining members are only for gateways. Causes that are forms of the same outage have
+     * the same object, and therefore share one alert. */
+    const char *object;
+    enum fault_direction direction;
+    unsigned flags;
 };
 extern const struct fault_kind fault_kinds[FAULT_CAUSES];
-
-/* Inbound mail enters X.400 through the service, and outbound mail leaves X.400. */
-enum fault_direction { FAULT_INBOUND, FAULT_OUTBOUND, FAULT_UNDIRECTED };
 
 /* The cause and the object identify a fault. The strings are borrowed. */
 struct service_fault {
@@ -52,3 +68,17 @@ struct service_fault service_fault_from_json(const json_t *json);
 json_t *service_faults_find(const json_t *list, const struct service_fault *fault);
 /* Returns the command of the cause as a JSON string, or NULL if the cause has none. */
 json_t *fault_command(enum fault_cause cause, const char *unit);
+/* Returns the first element of a list of ServiceFault that affects the direction, or NULL. */
+json_t *service_faults_first(const json_t *list, enum fault_direction direction);
+
+static inline bool fault_affects(enum fault_direction of_fault, enum fault_direction direction)
+{
+    return of_fault == FAULT_UNDIRECTED || of_fault == direction;
+}
+
+/* Returns a gateway's fault with the object and the direction of its cause. */
+struct service_fault gateway_fault(enum fault_cause cause, const char *text, int64_t since_ms);
+/* Appends a gateway's fault to a list of ServiceFault, unless its object already has a fault. */
+void gateway_faults_add(json_t *list, struct service_fault fault);
+/* Sets the released members "awaits-mail" and "link-fault" if they apply to the cause. */
+void gateway_fault_add_flags(json_t *json, enum fault_cause cause);

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The two threads by which operators see a gateway in x400d. One posts its state and observations
- * to /v1/observations, as soon as something is new and at least every two seconds. The other tries
- * the gateway's other side when no message has done so for a while, and tests a direction on which
- * mail has failed, both of which may take long.
+ * to /v1/observations, as soon as something is new and at least every two seconds. The other runs
+ * the checks of core/health.h, which may take long.
  *
  * They have a connection to x400d of their own, and share no lock with a thread that passes mail
  * while they wait. */
@@ -25,7 +24,6 @@ enum {
     REST_MS = 100, /* between two posts, so that under load each carries many observations */
     HEARTBEAT_MS = 2 * SECOND_MS,
     RETRY_MS = SECOND_MS,
-    INLET_SOON_MS = 5 * SECOND_MS,
     PATIENCE_S = 5,
     LAST_PATIENCE_S = 1,
     LAST_POSTS = 10,
@@ -46,7 +44,8 @@ static unsigned call_api(struct observer *o, const char *target, json_t *body)
     struct api_result result;
     json_t *answer = api_json(&request, &result);
 
-    observations_apply_answer(o->gateway->observations, answer);
+    if (body && result.status == HTTP_OK)
+        health_apply_answer(o->gateway->health, answer);
     json_decref(answer);
     return result.status;
 }
@@ -171,58 +170,48 @@ static int check_sockets(const struct observer *o, struct why *why)
     for (size_t i = 0; i < sizeof(o->sockets) / sizeof(o->sockets[0]); i++) {
         const enum path_state state = path_watch_state(o->sockets[i]);
 
-        if (state != PATH_IN_PLACE)
-            return why_set(why, X4_ENET, "the socket %s %s; restart the gateway",
-                           path_watch_path(o->sockets[i]), path_state_text(state));
+        if (state == PATH_IN_PLACE)
+            continue;
+        why_set(why, X4_ENET, "the socket %s %s", path_watch_path(o->sockets[i]),
+                path_state_text(state));
+        return why_blame(why, X4_ENET, FAULT_SOCKETS);
     }
     return X4_OK;
 }
 
-/* Runs a self-test of one direction, which checks each resource that a message would need. */
-static void test_direction(const struct observer *o, enum gateway_direction direction)
+static int run_check(const struct observer *o, enum gateway_check check, struct why *why)
 {
     const struct gateway *g = o->gateway;
-    struct why why;
-    int error;
 
-    if (direction == GATEWAY_OUTBOUND && p1_check_other_side(g))
-        return; /* p1_check_other_side() has already recorded the failure. */
-    error = state_test_write(g->state, &why);
-    if (!error && direction == GATEWAY_INBOUND)
-        error = check_sockets(o, &why);
-    if (!error && g->program->test)
-        error = g->program->test(g, &why);
-    if (!error && direction == GATEWAY_INBOUND && g->program->test_inbound)
-        error = g->program->test_inbound(g, &why);
-    if (!error && direction == GATEWAY_INBOUND)
-        error = p1_pool_try(g->pool, clock_ms() + (int64_t)PATIENCE_S * SECOND_MS, &why);
-    observe_flow(g, direction, error ? OBSERVED_TEST_FAILED : OBSERVED_TEST_PASSED, why.text);
+    switch (check) {
+    case CHECK_OTHER_SIDE: return p1_check_other_side(g, why);
+    case CHECK_RESOURCES:
+        if (state_test_write(g->state, why))
+            return X4_EIO;
+        return g->program->test ? g->program->test(g, why) : X4_OK;
+    case CHECK_SOCKETS:
+        if (check_sockets(o, why))
+            return X4_ENET;
+        return g->program->test_inbound ? g->program->test_inbound(g, why) : X4_OK;
+    default: return p1_pool_try(g->pool, clock_ms() + (int64_t)PATIENCE_S * SECOND_MS, why);
+    }
 }
 
 void *observer_check_thread(void *ctx)
 {
     const struct observer *o = ctx;
     const struct gateway *g = o->gateway;
-    int64_t inlet_at = clock_ms() + INLET_SOON_MS;
-    struct why why;
+    struct why why = {""};
 
     while (connection_is_quiet(g->stop, clock_ms() + SECOND_MS)) {
-        if (state_check_directory(g->state, &why) || check_sockets(o, &why))
-            observe_flow(g, GATEWAY_INBOUND, OBSERVED_TEST_FAILED, why.text);
-        if (g->program->test_inbound && clock_ms() >= inlet_at) {
-            const int error = g->program->test_inbound(g, &why);
-
-            inlet_at = clock_ms() + (error ? INLET_SOON_MS : MINUTE_MS);
-            if (error)
-                observe_flow(g, GATEWAY_INBOUND, OBSERVED_TEST_FAILED, why.text);
+        if (state_check_directory(g->state, &why))
+            observe_check(g, CHECK_RESOURCES, X4_EIO, &why);
+        if (check_sockets(o, &why))
+            observe_check(g, CHECK_SOCKETS, X4_ENET, &why);
+        for (enum gateway_check check = 0; check < GATEWAY_CHECKS; check++) {
+            if (health_is_check_due(g->health, check))
+                observe_check(g, check, run_check(o, check, &why), &why);
         }
-        for (enum gateway_direction direction = GATEWAY_INBOUND; direction < GATEWAY_DIRECTIONS;
-             direction++) {
-            if (observations_need_test(g->observations, direction))
-                test_direction(o, direction);
-        }
-        if (observations_need_check(g->observations))
-            p1_check_other_side(g);
     }
     return NULL;
 }

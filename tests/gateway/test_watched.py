@@ -45,6 +45,7 @@ def test_x400d_has_the_words_of_postfix_and_the_refusals(office):
     [refused] = wait_for(lambda: recipients(f'from:{CAROL} outcome:refused'), 'the refusal is tracked')
     assert refused['address'] == f'nobody@{MAPPED}' and refused['reply'].startswith('550 5.1.1')
 
+    office.mta.ctl('set', office.mta.place.server, 'alert-grace=0')
     office.postfix.kill()
     office.mta.run('ping', 'to gate')
     assert 'the mail server is not available' in until(office, 'blocked', 'told')['why']

@@ -14,8 +14,24 @@ int why_set(struct why *why, int error, const char *format, ...)
     va_start(arguments, format);
     vsnprintf(made.text, sizeof(made.text), format, arguments);
     va_end(arguments);
+    made.cause = FAULT_OTHER;
     *why = made;
     return error;
+}
+
+int why_blame(struct why *why, int error, enum fault_cause cause)
+{
+    why->cause = cause;
+    return error;
+}
+
+json_t *gateway_escaped(const char *text)
+{
+    struct buf escaped;
+
+    buf_init(&escaped, LIMIT_EVENT_TEXT);
+    event_escape(&escaped, slice_str(text));
+    return x4_json_take_text(&escaped);
 }
 
 int why_errno(struct why *why, const char *subject)

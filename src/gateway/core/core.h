@@ -8,6 +8,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "base/service_fault.h"
 #include "base/units.h"
 #include "conf/directory/directory.h"
 #include "log/event.h"
@@ -28,12 +29,14 @@ struct gateway {
     struct credentials *credentials; /* for TLS with the MTA; NULL if P1 is in the clear */
     struct p1_pool *pool;
     struct observations *observations; /* pending status reports for x400d; NULL if `api` is NULL */
+    struct gateway_health *health;     /* likewise */
     int stop; /* This descriptor becomes readable when the gateway is to stop. */
 };
 
 /* A human-readable error message, for the log or for a sender. */
 struct why {
     char text[400];
+    enum fault_cause cause; /* for the errors that are reported to x400d as faults */
 };
 
 struct settings;
@@ -93,6 +96,10 @@ int why_set(struct why *why, int error, const char *format, ...)
 /* Sets the text to `subject`, a colon, and the description of errno. */
 int why_errno(struct why *why, const char *subject);
 int why_no_memory(struct why *why);
+/* Sets why->cause, which the functions above reset to FAULT_OTHER, and returns the error code. */
+int why_blame(struct why *why, int error, enum fault_cause cause);
+/* Returns a text that may come from outside as a JSON string, with control characters escaped. */
+json_t *gateway_escaped(const char *text);
 
 /* Returns the deadline for an operation that starts now. All deadlines are clock_ms() values. */
 int64_t gateway_deadline(const struct gateway *g);

@@ -27,6 +27,8 @@ static void explain_refusal(struct p1_association *a, const struct stack_refusal
         why_set(&a->why, X4_ENET,
                 "the MTA rejected the gateway's certificate, name or password; see the MTA's log "
                 "for details");
+    if (refusal->bind_error == P1_BIND_AUTHENTICATION_ERROR)
+        a->why.cause = FAULT_MTA_CREDENTIALS;
 }
 
 static void on_event(void *ctx, const struct stack_event *event)

@@ -57,5 +57,5 @@ struct p1_receiver {
 
 /* Handles one connection from the MTA, and then closes it. */
 void p1_respond(const struct gateway *g, int fd);
-/* Checks that the non-X.400 side is ready, as during a bind, and records the result for x400d. */
-int p1_check_other_side(const struct gateway *g);
+/* Checks that the non-X.400 side is ready, as during a bind. */
+int p1_check_other_side(const struct gateway *g, struct why *why);

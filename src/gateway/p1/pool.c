@@ -41,14 +41,18 @@ static struct p1_association *call(const struct gateway *g, int64_t deadline, st
     const int fd =
         connection_open(node_address(g, "mta"), own.address, CONNECTION_NO_STOP, deadline, why);
     struct p1_association *a = fd >= 0 ? p1_association_new(g, fd, true) : NULL;
+    int error;
 
     if (fd >= 0 && !a)
         why_no_memory(why);
     if (!a)
         return NULL;
     a->io.deadline = deadline;
-    if (p1_association_run(a, on_opening, a)) {
+    error = p1_association_run(a, on_opening, a);
+    if (error) {
         *why = a->why;
+        if (error == X4_EDENIED || a->verdict.failed)
+            why->cause = FAULT_MTA_CREDENTIALS;
         p1_association_free(&a);
     }
     return a;
@@ -182,26 +186,36 @@ static struct slot *take_open(struct p1_pool *pool, int64_t deadline, struct why
     return slot;
 }
 
+static int fail_at_mta(struct why *why, int error)
+{
+    const enum fault_cause cause = why->cause == FAULT_OTHER ? FAULT_MTA_UNAVAILABLE : why->cause;
+
+    why_set(why, error, "the X.400 MTA is not available: %s", why->text);
+    return why_blame(why, error, cause);
+}
+
 int p1_pool_send(struct p1_pool *pool, struct slice head, struct run rest, int64_t deadline,
                  struct why *why)
 {
-    struct why cause;
-    struct slot *slot = take_open(pool, deadline, &cause);
+    struct why failure;
+    struct slot *slot = take_open(pool, deadline, &failure);
     int error = X4_EBUSY;
 
     if (slot) {
-        error = transfer((struct transfer){slot->association, head, rest}, deadline, &cause);
+        error = transfer((struct transfer){slot->association, head, rest}, deadline, &failure);
         if (error || !stack_is_open(slot->association->link.stack))
             p1_association_free(&slot->association);
         give_back(pool, slot);
     }
+    if (error) {
+        fail_at_mta(&failure, error);
+        *why = failure;
+    }
+    observe_check(pool->gateway, CHECK_MTA, slot ? X4_OK : error, why);
     if (error)
-        why_set(why, error, "the X.400 MTA is not available: %s", cause.text);
-    if (!slot) /* A self-test would have failed to open an association in the same way. */
-        observe_flow(pool->gateway, GATEWAY_INBOUND, OBSERVED_TEST_FAILED, why->text);
+        observe_failure(pool->gateway, FAULT_INBOUND, why->text);
     else
-        observe_flow(pool->gateway, GATEWAY_INBOUND, error ? OBSERVED_FAILURE : OBSERVED_SUCCESS,
-                     why->text);
+        observe_success(pool->gateway, FAULT_INBOUND);
     return error;
 }
 
@@ -210,7 +224,7 @@ int p1_pool_try(struct p1_pool *pool, int64_t deadline, struct why *why)
     struct slot *slot = take_open(pool, deadline, why);
 
     if (!slot)
-        return why_set(why, X4_EBUSY, "the X.400 MTA is not available: %s", why->text);
+        return fail_at_mta(why, X4_EBUSY);
     give_back(pool, slot);
     return X4_OK;
 }

@@ -27,19 +27,18 @@ static int get_ready(const struct gateway *g, void *session, struct why *why)
 {
     const int error = g->program->receiver->ready(g, session, why);
 
-    observe_other_side(g, error, why);
+    observe_check(g, CHECK_OTHER_SIDE, error, why);
     return error;
 }
 
-int p1_check_other_side(const struct gateway *g)
+int p1_check_other_side(const struct gateway *g, struct why *why)
 {
     void *session = calloc(1, g->program->receiver->session_size);
-    struct why why;
     int error;
 
     if (!session)
-        return X4_ENOMEM;
-    error = get_ready(g, session, &why);
+        return why_no_memory(why);
+    error = g->program->receiver->ready(g, session, why);
     g->program->receiver->idle(session);
     free(session);
     return error;
@@ -102,7 +101,7 @@ static int on_end(struct responder *r, struct stack *stack)
     /* The program records successes itself, because pass() also returns X4_OK for a bounced
      * message. */
     if (error)
-        observe_flow(r->gateway, GATEWAY_OUTBOUND, OBSERVED_SUSPECT, NULL);
+        observe_suspicion(r->gateway, FAULT_OUTBOUND);
     if (error == P1_IN_DOUBT)
         return X4_ENET;
     if (error)

@@ -34,9 +34,9 @@ struct settings *in_force_get(const struct gateway *g, struct why *why)
         s->refs++;
     pthread_mutex_unlock(&g->in_force->lock);
     if (!s)
-        why_set(why, X4_ECONFIG,
-                "the gateway has not received its settings from x400d; see the gateway's log for "
-                "details");
+        *why = (struct why){"the gateway has not received its settings from x400d; see the "
+                            "gateway's log for details",
+                            FAULT_NO_SETTINGS};
     return s;
 }
 

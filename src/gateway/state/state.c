@@ -214,8 +214,9 @@ int state_check_directory(const struct state *s, struct why *why)
 
     if (found == PATH_IN_PLACE)
         return X4_OK;
-    return why_set(why, X4_EIO, "%s %s; restore the original before restarting the gateway",
-                   path_watch_path(s->directory), path_state_text(found));
+    why_set(why, X4_EIO, "%s %s; restore the original before restarting the gateway",
+            path_watch_path(s->directory), path_state_text(found));
+    return why_blame(why, X4_EIO, FAULT_STORAGE);
 }
 
 int state_open(struct gateway *g, struct why *why)
@@ -342,7 +343,7 @@ static int check(struct state *s, int result)
         s->silent_until = clock_ms() + (int64_t)60 * SECOND_MS;
     }
     s->failure = X4_EIO;
-    observe_flow(s->gateway, GATEWAY_INBOUND, OBSERVED_SUSPECT, NULL);
+    observe_suspicion(s->gateway, FAULT_INBOUND);
     return X4_EIO;
 }
 
@@ -518,13 +519,16 @@ int state_test_write(struct state *s, struct why *why)
     if (state_check_directory(s, why))
         return X4_EIO;
     if (state_put(s, &no_table, SLICE_NONE, slice_make(filling, sizeof(filling))) ||
-        state_delete(s, &no_table, SLICE_NONE) || state_flush(s))
-        return why_set(why, X4_EIO, "it cannot write to %s; the disk may be full",
-                       conf_str(&s->gateway->node, "state"));
+        state_delete(s, &no_table, SLICE_NONE) || state_flush(s)) {
+        why_set(why, X4_EIO, "it cannot write to %s; the disk may be full",
+                conf_str(&s->gateway->node, "state"));
+        return why_blame(why, X4_EIO, FAULT_STORAGE);
+    }
     return X4_OK;
 }
 
 int why_no_state(struct why *why)
 {
-    return why_set(why, X4_EIO, "the gateway's state cannot be used");
+    why_set(why, X4_EIO, "the gateway's state cannot be used");
+    return why_blame(why, X4_EIO, FAULT_STORAGE);
 }

@@ -79,10 +79,10 @@ const struct rule policy_rules[] = {
         ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK},
 
     /* Gateways and drop folders */
-    {"gateway-stopped", EACH_GATEWAY, gateway_is_stopped,
+    {"gateway-stopped", EACH_GATEWAY_FAULT, gateway_is_stopped,
         ALERT_CRITICAL, AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_STOPPED},
-    {"gateway-blocked", EACH_GATEWAY, gateway_is_blocked,
-        ALERT_CRITICAL, AT_ONCE,     BY_SUCCESS,   UNDIRECTED, ATTENTION_STOPPED},
+    {"gateway-blocked", EACH_GATEWAY_FAULT, gateway_is_blocked,
+        ALERT_CRITICAL, AFTER_GRACE, BY_SUCCESS,   UNDIRECTED, ATTENTION_STOPPED},
     {"aftn-alarm", EACH_GATEWAY, aftn_has_alarm,
         ALERT_CRITICAL, AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_STOPPED},
     {"aftn-cases", EACH_GATEWAY, aftn_holds_distress,
@@ -95,7 +95,7 @@ const struct rule policy_rules[] = {
         ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_SOON},
     {"gateway-loopback", EACH_GATEWAY, gateway_is_on_loopback,
         ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK},
-    {"gateway-silent", EACH_GATEWAY, gateway_is_silent,
+    {"gateway-silent", EACH_GATEWAY_FAULT, gateway_is_silent,
         ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK},
     {"gateway-outdated", EACH_GATEWAY, gateway_is_outdated,
         ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK},

@@ -19,6 +19,7 @@ enum scope {
     EACH_PEER,
     EACH_FILE,
     EACH_GATEWAY,
+    EACH_GATEWAY_FAULT,
     EACH_DROP,
     EACH_DROP_FAULT,
     THIS_NODE,

@@ -4,14 +4,16 @@
  *
  * The services send status reports (observations) with POST /v1/observations. watch.c, which should
  * be read first, stores them. state.c derives a gateway's state from its reports and from
- * connection tests. records.c converts the reports to events and tracking records, and describe.c
- * generates the status texts. relay.c forwards the control position's requests to an AFTN gateway.
+ * connection tests, and faults.c lists its faults. records.c converts the reports to events and
+ * tracking records, and describe.c generates the status texts. relay.c forwards the control
+ * position's requests to an AFTN gateway.
  *
  * Everything runs on the event loop. In a cluster, each node publishes its information about
  * gateways, so any node can answer for all of them. The module's only effect on mail is that
  * routing avoids a gateway which reports a link on probation. */
 #pragma once
 
+#include "base/service_fault.h"
 #include "management/common/common.h"
 
 /* Returns NULL if out of memory. Free the result with task_free(). */
@@ -31,6 +33,8 @@ void programs_dismiss(struct control *c, const char *gateway);
 
 /* Returns a JSON array with elements of the API type Gateway. */
 json_t *gateways_list(struct control *c);
+/* Returns a JSON string with a sentence about the fault of the named gateway. */
+json_t *gateways_fault_summary(const char *name, const struct service_fault *fault);
 void gateways_metrics(struct control *c, struct admin_metrics *out);
 /* Returns true if the connector leads to a gateway that is stopped or blocked. */
 bool gateways_stop_mail(const struct control *c, const char *connector);
@@ -40,13 +44,13 @@ bool gateways_use_connector(const struct control *c, const char *connector);
  * Connector; may be NULL). P1 has only generic codes for "busy" and "try later", so their texts are
  * replaced by the reason that the gateway reported. */
 void gateways_explain_connector(struct control *c, json_t *state);
-/* Returns the gateway's own explanation of why a message is still queued for this connector, or
- * NULL if there is no better text than reason. mts_id may be NULL. */
-json_t *gateways_explain_item(struct control *c, const char *connector, const char *mts_id,
-                              struct slice reason);
-/* Returns true if the MTA's error text describes an RTSE exception, which gateways use to defer a
- * message. */
-bool gateways_is_exception(struct slice text);
+/* Returns the gateway's own explanation of why the last transfer of an item failed, or NULL if the
+ * item was not deferred by a gateway. mts_id may be NULL. */
+json_t *gateways_explain_item(struct control *c, const struct mta_item *item, const char *mts_id);
+/* Returns the object of the gateway's fault that explains symptoms at its connector, such as late
+ * mail. Symptoms outlast their cause, so that fault may have ended. */
+const char *gateways_blamed_object(struct control *c, const char *connector,
+                                   enum fault_direction direction);
 
 /* Returns the name of the node that an AFTN gateway last reported to, or "". name is the gateway's
  * name or DN, and may be NULL if there is only one such gateway. */

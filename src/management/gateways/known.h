@@ -15,7 +15,7 @@ enum { KNOWN_GATEWAYS_MAX = 64, RECENT_SENDERS = 32, SILENCE_MS = 8 * SECOND_MS 
  *
  *   source     "told" while heartbeats arrive, and after the gateway has announced its shutdown;
  *              "tested" after a test; absent if reports have stopped and the test is still pending
- *   state, why, since-ms, other-answers, awaits-mail, link-fault
+ *   state, why, since-ms, other-answers
  *              as in the API type Gateway
  *   as-of-ms   the time of the observation; not updated by each heartbeat
  *   told       the gateway's last report (ObservedGateway), unless another process has replaced it
@@ -47,6 +47,9 @@ struct known_gateway {
     int64_t reachability_test_at; /* earliest monotonic time for the next reachability test */
     int64_t started_ms, serial;   /* identify the last recorded report, to detect duplicates */
     json_t *last_deferral;        /* the reason for the most recent deferral, or NULL */
+    /* for each direction, the first fault that affects it or, if there is none, the last that did
+     */
+    json_t *blamed[FAULT_UNDIRECTED];
     struct allowance allowance;
     enum conf_class_id class_id;
     /* channel state (AftnChannel) from the gateway's last poll of this node; copied into "told" */
@@ -103,6 +106,14 @@ void gateway_receive_report(struct gateways *all, const json_t *body, struct adm
 /* Saves the gateway's current report, so that it is still available if the gateway stops
  * reporting. */
 void gateway_save_report(struct gateways *all, const struct known_gateway *k);
+
+/* ---- faults.c -------------------------------------------------------------------------------- */
+
+/* These return a new reference to a list of ServiceFault. `told` is an ObservedGateway, or NULL. */
+json_t *gateway_faults(const struct control *c, const struct known_gateway *k);
+json_t *gateway_reported_faults(const struct known_gateway *k, const json_t *told, int64_t now_ms);
+/* Returns true if the connector uses a loopback address although the cluster has other hosts. */
+bool gateway_is_hidden_from_nodes(const struct control *c, const struct conf_object *connector);
 
 /* ---- watch.c --------------------------------------------------------------------------------- */
 

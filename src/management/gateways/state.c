@@ -15,7 +15,7 @@
 
 enum {
     TICK_MS = SECOND_MS,
-    DESCRIPTION_MAX = 16 * KIB,
+    DESCRIPTION_MAX = 64 * KIB,
 };
 
 struct known_gateway *gateway_find(const struct gateways *all, const char *dn)
@@ -54,13 +54,21 @@ const struct mta_queue *gateway_queue(const struct control *c, const struct know
     return dn ? mta_find_queue(c->p.mta, dn) : NULL;
 }
 
+static json_t *faults_of(const json_t *observation)
+{
+    return json_object_get(json_object_get(observation, "told"), "faults");
+}
+
 /* Stores the gateway's fault. Otherwise, after a restart of x400d, a stopped gateway would appear
  * healthy until its first test. */
 static void remember_fault(struct gateways *all, const char *dn, json_t *observation)
 {
     const json_t *last = json_object_get(all->heard[HEARD_FAULTS], dn);
     const char *why = x4_json_text(observation, "why");
-    const bool has_changed = why ? !x4_json_text_is(last, "why", why) : last != NULL;
+    const bool has_same_faults =
+        json_array_size(faults_of(last)) == json_array_size(faults_of(observation));
+    const bool has_changed =
+        why ? !x4_json_text_is(last, "why", why) || !has_same_faults : last != NULL;
 
     if (has_changed)
         observations_set(all, HEARD_FAULTS, dn, why ? observation : NULL);
@@ -101,6 +109,8 @@ static void free_known(struct known_gateway *k)
     json_decref(k->last_deferral);
     json_decref(k->unreached);
     json_decref(k->channel);
+    json_decref(k->blamed[FAULT_INBOUND]);
+    json_decref(k->blamed[FAULT_OUTBOUND]);
     free(k);
 }
 
@@ -259,9 +269,10 @@ void gateway_save_report(struct gateways *all, const struct known_gateway *k)
             all, HEARD_GATEWAYS, k->dn,
             json_pack("{s:s*, s:O, s:O*}", "node", x4_json_text(k->best, "node"), "told", reported,
                       "unreached", k->unreached),
-            json_pack("[O?, s?, s?, O?, O?, I, I]", k->unreached, x4_json_text(k->best, "why"),
-                      x4_json_text(reported, "version"), json_object_get(reported, "certificate"),
-                      json_object_get(channel, "alarm"), (json_int_t)x4_json_int(channel, "alarms"),
+            json_pack("[O?, O?, s?, O?, O?, I, I]", k->unreached,
+                      json_object_get(reported, "faults"), x4_json_text(reported, "version"),
+                      json_object_get(reported, "certificate"), json_object_get(channel, "alarm"),
+                      (json_int_t)x4_json_int(channel, "alarms"),
                       (json_int_t)x4_json_int(channel, "cases")));
 }
 
@@ -337,17 +348,17 @@ static json_t *read_description(json_t *given)
 {
     static const char *const names[] = {"program",    "version",  "mta-name", "connector",
                                         "started-ms", "stopping", "counts",   "certificate",
-                                        "other-side", "port",     "flows"};
+                                        "other-side", "port",     "flows",    "faults"};
     json_t *reported;
 
     if (json_dumpb(given, NULL, 0, JSON_COMPACT) > DESCRIPTION_MAX ||
         json_unpack_ex(given, NULL, JSON_VALIDATE_ONLY,
                        "{s:s, s:s, s:s, s?s, s?s, s:I, s:b, s:{s:I, s:I, s:I, s:I, s:I}, "
-                       "s?{s:s, s:I}, s?{s:I, s?s}, s?I}",
+                       "s?{s:s, s:I}, s?{s:I, s?s}, s?I, s?[]}",
                        "program", "version", "mta-name", "object", "connector", "started-ms",
                        "stopping", "counts", "to-x400", "from-x400", "refused", "returned",
                        "deferred", "certificate", "file", "ends-ms", "other-side", "since-ms",
-                       "problem", "port"))
+                       "problem", "port", "faults"))
         return NULL;
     reported = json_object();
     for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++)
@@ -375,85 +386,42 @@ static struct known_gateway *find_reporting_gateway(struct gateways *all, const 
     return NULL;
 }
 
-static const struct direction {
-    const char *name, *words;
-} directions[] = {{"in", "to X.400"}, {"out", "from X.400"}, {NULL}};
-
 /* A restarted gateway has not detected its faults yet, so the previous faults remain until it has
- * retried. The response returns the failure records ("flows") to the gateway, which triggers the
- * retry. */
-static void carry_over_faults(json_t *reported, const json_t *last)
+ * repeated its checks. A fault keeps its start time even if its cause changes, so that its grace
+ * period ends. */
+static void continue_faults(const struct known_gateway *k, json_t *reported, const json_t *last,
+                            bool is_starting, int64_t now_ms)
 {
-    json_t *flows = json_object_get(reported, "flows");
-    json_t *other_side = json_object_get(last, "other-side");
+    json_t *previous = gateway_reported_faults(k, last, now_ms);
+    json_t *faults = gateway_reported_faults(k, reported, now_ms);
 
-    for (const struct direction *w = directions; w->name; w++) {
-        const struct flow current = flow_from_json(json_object_get(flows, w->name));
-        json_t *previous = json_object_get(json_object_get(last, "flows"), w->name);
-        const bool failures_were_reset = current.failed_ms && !current.failures;
-        const bool is_resolved = current.succeeded_ms || failures_were_reset;
-
-        if (!is_resolved && x4_json_int(previous, "failures") > current.failures)
-            json_object_set(flows, w->name, previous);
+    JSON_FOR(old, previous) {
+        if (is_starting) {
+            gateway_faults_add(faults, service_fault_from_json(old));
+            json_object_set(reported, "flows", json_object_get(last, "flows"));
+        }
+        JSON_FOR(fault, faults) {
+            if (json_equal(json_object_get(fault, "object"), json_object_get(old, "object")) &&
+                x4_json_int(old, "since-ms") <= now_ms)
+                json_object_set(fault, "since-ms", json_object_get(old, "since-ms"));
+        }
     }
-    json_object_update_missing_new(
-        reported, json_pack("{s:O*, s:O*}", "channel", json_object_get(last, "channel"),
-                            "other-side", x4_json_text(other_side, "problem") ? other_side : NULL));
+    json_object_set_new(reported, "faults", faults);
+    json_decref(previous);
 }
 
-/* Appends the fault of a further direction to the text `why`, which is consumed. */
-static json_t *add_fault(json_t *why, const struct direction *direction, const char *reason)
+static json_t *observation_from_report(json_t *reported)
 {
-    const char *after_subject = strstr(reason, ": ");
-    json_t *both;
-
-    /* One cause is not repeated, as in "target A: CAUSE" and "source B: CAUSE". */
-    if (strstr(json_string_value(why), after_subject ? after_subject : reason))
-        return why;
-    both = json_sprintf("%s. Mail %s also keeps failing: %s", json_string_value(why),
-                        direction->words, reason);
-    if (!both)
-        return why;
-    json_decref(why);
-    return both;
-}
-
-static json_t *observation_from_report(json_t *reported, int64_t now_ms)
-{
-    const json_t *other_side = json_object_get(reported, "other-side");
-    const char *problem = x4_json_text(other_side, "problem");
-    json_int_t since_ms = x4_json_int(other_side, "since-ms");
-    const json_t *flows = json_object_get(reported, "flows");
-    json_t *why = NULL, *awaits_mail = NULL, *link_fault = NULL;
+    const json_t *first = json_array_get(json_object_get(reported, "faults"), 0);
 
     if (x4_json_flag(reported, "stopping"))
         return json_pack("{s:s, s:s, s:s, s:O}", "source", "told", "state", "stopped", "why",
                          "it was stopped", "told", reported);
-    if (problem) { /* The gateway accepts no mail from X.400. */
-        why = control_text(slice_str(problem));
-        link_fault = json_object_get(other_side, "link-fault");
-    }
-    for (const struct direction *w = directions; w->name; w++) {
-        const json_t *given = json_object_get(flows, w->name);
-        const struct flow flow = flow_from_json(given);
-
-        if (flow.failing_since_ms <= 0 || !flow_keeps_failing(&flow, now_ms))
-            continue;
-        if (problem && strcmp(w->name, "out") == 0) /* The problem explains this direction. */
-            continue;
-        if (why) {
-            why = add_fault(why, w, flow.why);
-            continue;
-        }
-        awaits_mail = json_object_get(given, "awaits-mail");
-        link_fault = json_object_get(given, "link-fault");
-        since_ms = flow.failing_since_ms;
-        why = json_sprintf("mail %s keeps failing: %s", w->words, flow.why);
-    }
-    return json_pack("{s:s, s:s, s:o*, s:I, s:O, s:O*, s:O*}", "source", "told", "state",
-                     why ? "blocked" : "running", "why", why, "since-ms",
-                     why ? since_ms : x4_json_int(reported, "started-ms"), "told", reported,
-                     "awaits-mail", awaits_mail, "link-fault", link_fault);
+    return json_pack("{s:s, s:s, s:s*, s:O*, s:O}", "source", "told", "state",
+                     first ? "blocked" : "running", "why", x4_json_text(first, "text"), "since-ms",
+                     first ? json_object_get(first, "since-ms")
+                           : json_object_get(reported, "started-ms"),
+                     "told", reported);
 }
 
 static void accept_report(struct gateways *all, struct known_gateway *k, json_t *reported,
@@ -461,12 +429,14 @@ static void accept_report(struct gateways *all, struct known_gateway *k, json_t 
 {
     const int64_t started_ms = x4_json_int(reported, "started-ms");
     const int64_t serial = x4_json_int(body, "serial");
+    const bool is_starting = x4_json_flag(json_object_get(body, "gateway"), "starting");
+    const json_t *last =
+        json_object_get(json_object_get(all->heard[HEARD_GATEWAYS], k->dn), "told");
 
-    json_object_set(reported, "channel", k->channel);
-    carry_over_faults(reported,
-                      json_object_get(json_object_get(all->heard[HEARD_GATEWAYS], k->dn), "told"));
-    gateway_set_observation(all, k,
-                            observation_from_report(reported, mta_wall(all->task.c->p.mta)));
+    json_object_set(reported, "channel",
+                    k->channel ? k->channel : json_object_get(last, "channel"));
+    continue_faults(k, reported, last, is_starting, mta_wall(all->task.c->p.mta));
+    gateway_set_observation(all, k, observation_from_report(reported));
     gateway_save_report(all, k);
     steer_routing(all);
     k->heard_at = control_now(all->task.c);
@@ -501,11 +471,11 @@ void gateway_receive_report(struct gateways *all, const json_t *body, struct adm
     } else {
         accept_report(all, k, reported, body);
         admin_reply_json(
-            reply,
-            json_pack(
-                "{s:i, s:b, s:O*, s:O*}", "valid-s", SILENCE_MS / SECOND_MS, "heeds-probation",
-                true, "flows", json_object_get(reported, "flows"), "dismissed-ms",
-                json_object_get(json_object_get(all->heard[HEARD_DISMISSALS], k->dn), "heard-ms")));
+            reply, json_pack("{s:i, s:b, s:O*, s:O*, s:O*}", "valid-s", SILENCE_MS / SECOND_MS,
+                             "heeds-probation", true, "faults", json_object_get(reported, "faults"),
+                             "flows", json_object_get(reported, "flows"), "dismissed-ms",
+                             json_object_get(json_object_get(all->heard[HEARD_DISMISSALS], k->dn),
+                                             "heard-ms")));
     }
     json_decref(reported);
 }

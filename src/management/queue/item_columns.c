@@ -180,8 +180,8 @@ static void put_columns(struct shown *q, json_t *out)
 
     gateways_explain_connector(q->c, connector);
     explain_wait(q->item, connector, &q->waits);
-    q->words = gateways_explain_item(q->c, q->item->queue->dn, x4_json_text(q->envelope, "mts-id"),
-                                     q->row->reason);
+    if (q->row->reason.len)
+        q->words = gateways_explain_item(q->c, q->item, x4_json_text(q->envelope, "mts-id"));
     if (q->words && q->item->place == MTA_PLACE_WAITING)
         snprintf(q->waits.text, sizeof(q->waits.text), "%s", json_string_value(q->words));
     if (mta_is_inquiry(control_mta(q->c)) && q->item->place != MTA_PLACE_HELD)

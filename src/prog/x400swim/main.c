@@ -78,6 +78,11 @@ static int64_t certificate_expiry(const struct gateway *g, const char **file)
     return broker_certificate_expiry(context_of(g)->broker, file);
 }
 
+static int test_disk_space(const struct gateway *g, struct why *why)
+{
+    return traffic_check_room(g, 0, why);
+}
+
 static const struct gateway_program program = {
     .name = "x400swim",
     .version = X400D_VERSION,
@@ -91,6 +96,7 @@ static const struct gateway_program program = {
     .keep_house = traffic_delete_expired,
     .certificate_expiry = certificate_expiry,
     .open = passage_open,
+    .test = test_disk_space,
     .state_version = TRAFFIC_SCHEMA_VERSION,
     .migrate = traffic_create_tables,
     .threads = {passage_supervise, lost_mail_thread},

@@ -105,7 +105,8 @@ def test_a_gateway_crashes_during_its_acknowledged_alert(hook, circuit):
 
     x.gateway.kill()
     expect_notifications(hook, 'open', 'open')
-    [row] = [alert for alert in open_alerts(x.mta) if alert['severity'] != 'notice']
+    [row] = [alert for alert in open_alerts(x.mta) if alert['rule'] in faults(x.mta)]
+    assert symptoms(x.mta)['gateway-blocked']['part-of'] == row['id']
     assert row['rule'] == 'gateway-stopped' and 'owner' not in row
     assert hook.taken[1]['matters'][0]['id'] == row['id']
 

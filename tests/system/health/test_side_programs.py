@@ -42,13 +42,14 @@ def open_rows(mta):
 
 class Watched:
     """x400d and one side program, which does not run yet. Both share a calendar."""
+    grace = 15
 
     def start_mta(self, world, objects):
         self.prefix = ['sh', '-c', 'trap "" XFSZ; exec "$@"', 'sh', *self.calendar.prefix]
         self.mta = world.mta(self.here, objects, debug=False,
                              prefix=[*self.calendar.prefix, 'CLOCK_SHIFT_UPTIME=1']).start()
         self.api = Api(self.mta)
-        assign(self.mta, self.here.server, **{'backup-alarm': 0})
+        assign(self.mta, self.here.server, **{'backup-alarm': 0, 'alert-grace': self.grace})
 
     def secure(self):
         self.ca = Certificate(self.mta.directory, 'root', AUTHORITY, days=(-1, 900))
@@ -71,6 +72,7 @@ class Watched:
 
 class Internet(Watched, Crossing):
     place = 'gateway Internet'
+    grace = 0  # test_gateway_faults.py tests its grace period. The other gateways must have none.
 
     def __init__(self, world, stack):
         self.here, self.gate = Place('london'), Place('gate', password='of-the-gate')
@@ -384,7 +386,8 @@ def test_an_expired_certificate_of_the_mta_is_the_cause_of_a_blocked_gateway(sta
 @pytest.mark.parametrize('fault, words', [(broker_is_down, 'the broker'), (full_disk, 'state')])
 def test_an_expired_certificate_does_not_hide_another_fault_of_the_gateway(started, fault, words):
     def is_named():
-        return words in open_rules(s.mta).get('gateway-blocked', {}).get('text', '')
+        return [alert for alert in s.api.get('/v1/attention')
+                if alert['rule'] == 'gateway-blocked' and words in alert['text']]
 
     s = started(Swim)
     both_ways_pass(s)
@@ -394,8 +397,8 @@ def test_an_expired_certificate_does_not_hide_another_fault_of_the_gateway(start
     for _ in fault(s):
         if fault is full_disk:
             s.inward()
-        wait_for(is_named, 'the fault is noticed', every=0.2)
-        assert {'gateway-blocked', 'gateway-certificate'} <= set(open_rows(s.mta))
+        [alert] = wait_for(is_named, 'the fault is noticed', every=0.2)
+        assert 'part-of' not in alert and 'gateway-certificate' in open_rows(s.mta)
 
 
 @pytest.mark.needs('minutes')
@@ -437,7 +440,8 @@ def test_no_restart_ends_the_alarm_about_a_flow(crossing):
     x.gateway.restart()
     [gateway] = wait_for(lambda: [g for g in Api(x.mta).get('/v1/gateways') if g['state'] != 'stopped'],
                          'it is heard again')
-    assert 'mail to X.400 keeps failing' in gateway['why']
+    assert [(fault['cause'], fault['direction']) for fault in gateway['faults']] == [
+        ('mta-credentials', 'in')]
     metric = f'x400d_flow_failing_seconds{{object="{gateway["gateway"]}",name="Internet",direction="in"}} '
     _, value = Api(x.mta).get('/metrics').decode().split(metric)
     assert float(value.split()[0]) > 0

@@ -188,12 +188,13 @@ def test_the_words_of_the_mail_server_are_in_queue_tracking_and_connector(x):
 
 
 def problems(x):
-    return {m['rule']: m for m in x.api.get('/v1/attention') if m['level'] == 'stopped'}
+    return {m['rule']: m for m in x.api.get('/v1/attention') if m['level'] == 'stopped' and 'part-of' not in m}
 
 
 def test_a_gateway_that_is_blocked_or_stopped_is_one_problem(x):
     gateway = until(x, 'running')
     assert (gateway['domain'], gateway['program'], gateway['source']) == (DOMAIN, 'x400gw', 'told')
+    x.mta.ctl('set', x.here.server, 'alert-grace=0')
     x.server.close()
     x.send(['eve'])
     assert 'the mail server is not available' in until(x, 'blocked')['summary']
@@ -295,8 +296,8 @@ def test_a_gateway_cannot_forge_events_or_fill_the_store(x):
     assert (listed['file'], listed['state']) == ('/etc/gate.pem', 'ends-soon')
     assert 'it requires TLS, which is disabled on its connector' in texts['gateway-blocked']
 
-    denied = {'since-ms': 1, 'problem': 'the mail server is not available: /in: Permission denied'}
-    assert post(observations(x, 5, **{'other-side': denied})) == 200
+    denied = {'cause': 'mail-server-denied', 'object': 'other side', 'text': 'any text'}
+    assert post(observations(x, 5, faults=[denied])) == 200
     advice = until(x, 'blocked')['advice']
     assert 'postdrop' in advice and 'start the mail server' not in advice
 

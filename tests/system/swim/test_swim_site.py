@@ -99,7 +99,8 @@ def test_health_names_a_broken_target_until_it_works_again(swim):
 @pytest.mark.parametrize('targets', [[SECOND], [FIRST, SECOND]], ids=['one target', 'all targets'])
 def test_the_alert_names_the_faults_of_both_directions(swim, targets):
     def missing_queues():
-        text = str(alerts(x, 'gateway-blocked'))
+        text = str([alert['text'] for alert in Api(x.mta).get('/v1/attention')
+                    if alert['rule'] == 'gateway-blocked' and alert['level'] != 'solved'])
         return {queue for queue in (FIRST, SECOND, SOURCE) if f'no queue {queue}' in text}
 
     x = swim()
@@ -107,12 +108,12 @@ def test_the_alert_names_the_faults_of_both_directions(swim, targets):
         x.broker.behave(queue, MISSING)
     x.broker.kill()
     x.broker.start()
-    wait_for(lambda: missing_queues() == {targets[0], SOURCE}, 'both faults', every=0.2)
+    wait_for(lambda: missing_queues() == {*targets, SOURCE}, 'both faults', every=0.2)
     x.mta.run('ping', x.connector)  # The gateway then knows whether any target works.
     wait_for(lambda: has_no_target(x) == (FIRST in targets), 'the status report', every=0.2)
-    assert missing_queues() == {targets[0], SOURCE}
+    assert missing_queues() == {*targets, SOURCE}
     x.broker.behave(SOURCE, ACCEPT)
-    wait_for(lambda: missing_queues() == {targets[0]}, 'only the remaining fault', every=0.2)
+    wait_for(lambda: missing_queues() == {*targets}, 'only the remaining fault', every=0.2)
 
 
 def test_the_alert_names_a_fault_of_the_whole_broker_once(swim):
@@ -149,7 +150,7 @@ def test_a_failing_target_is_not_overstated(swim):
     wait_for(lambda: 'rejected a message' in shown(x.mta, 'queue', 'list'), 'the reason', every=0.2)
     assert shown(x.mta, 'queue', 'list').count('rejected a message') == 1
     assert list(wait_for(lambda: alerts(x, 'gateway-blocked'), 'the alert')) == [
-        'The gateway G1 has a failing target or source']
+        'The gateway G1 has a failing target']
 
 
 def test_a_control_position_has_no_days_off(swim, tmp_path):

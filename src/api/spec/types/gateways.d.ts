@@ -72,6 +72,10 @@ declare namespace Api {
       probation?: boolean;
     };
     counts: GatewayCounts;
+    /** At most one for each object. Gateways up to release 0.5 send only flows and other-side. */
+    faults?: ServiceFault[];
+    /** True until a restarted gateway has checked whether its previous faults still exist. */
+    starting?: boolean;
     flows?: ProgramFlows;
   }
 
@@ -114,6 +118,8 @@ declare namespace Api {
      * `blocked` means that the gateway is running, but mail is failing in one or both directions.
      */
     state: 'running' | 'blocked' | 'stopped' | 'unknown';
+    /** All faults. state, summary, why, advice and the flags below describe the first. */
+    faults?: ServiceFault[];
     /** The state and its reason as a sentence. */
     summary: string;
     why?: string;

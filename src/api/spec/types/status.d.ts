@@ -313,6 +313,8 @@ declare namespace Api {
         mailbox?: Dn;
         address?: string;
         flows?: ProgramFlows;
+        /** The gateway's faults, including those from before its restart. */
+        faults?: ServiceFault[];
         /** When an operator last dismissed the alert about these flows. */
         'dismissed-ms'?: Instant;
         /** True if routing prefers other connectors while a gateway reports `probation`. */

@@ -68,14 +68,21 @@ static const char *about_distress(const struct subject *s, const struct control_
     return TEXT("distress %016llx", alarm_subject_of_message(slice_str(a->mts_id)));
 }
 
+/* A gateway defers a message by failing its transfer, which also aborts the association. */
+static bool may_report_deferral(const struct control_alert *a)
+{
+    return a->entry->number == EVENT_GATEWAY_DEFERRED ||
+           a->entry->number == EVENT_TRANSFER_FAILED ||
+           a->entry->number == EVENT_ASSOCIATION_ABORTED;
+}
+
 static const char *about(const struct subject *s, const struct control_alert *a)
 {
     if (a->entry->number == EVENT_DISTRESS_ARRIVED && a->mts_id)
         return about_distress(s, a);
     if (control_alert_refusal(a) || has_own_rule(a))
         return ""; /* These have rules of their own. */
-    if (a->connector &&
-        (a->entry->number == EVENT_GATEWAY_DEFERRED || gateways_is_exception(slice_str(a->text))))
+    if (a->connector && gateway_of_connector(s, a->connector) && may_report_deferral(a))
         return TEXT("put off %s", a->connector);
     if (a->association && a->connector)
         return TEXT("association %lld %s", (long long)a->association, a->connector);

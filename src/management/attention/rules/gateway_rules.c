@@ -3,6 +3,7 @@
  * raises an alert even if nothing is queued, because mail from its other side is then queued where
  * the MTA cannot see it. */
 #include "base/units.h"
+#include "conf/directory/index/served.h"
 #include "management/attention/rules/rules.h"
 #include "management/attention/watch/certificates.h"
 #include "management/common/context.h"
@@ -52,9 +53,30 @@ bool gateway_explains_queue(const struct subject *s)
     return is_faulty(s, gateway, "stopped") || is_faulty(s, gateway, "blocked");
 }
 
-static const char *fault_of_gateway(const struct subject *s)
+/* AFTN and SWIM gateways are air traffic links, whatever their connectors' address spaces. */
+bool gateway_has_grace(const json_t *gateway)
 {
-    return fault_key(s, x4_json_text(s->gateway, "connector"), OUTBOUND);
+    return !x4_json_text(gateway, "aftn-address") && !x4_json_text(gateway, "default-originator");
+}
+
+/* Up to release 0.5, all faults of a gateway had the key that its other side has now. */
+const char *gateway_fault_key(const struct subject *s, const char *connector, const char *object)
+{
+    if (!connector)
+        return NULL;
+    if (strcmp(object, FAULT_OF_OTHER_SIDE) == 0)
+        return TEXT("gateway %s", connector);
+    return TEXT("gateway %s %s", object, connector);
+}
+
+/* While a gateway is stopped, its other faults are shown under that alert. */
+static void attribute_to(const struct subject *s, struct finding *f, const char *object)
+{
+    const char *connector = x4_json_text(s->gateway, "connector");
+
+    f->fault = gateway_fault_key(s, connector, object);
+    if (strcmp(object, FAULT_OF_PROCESS) != 0)
+        f->causes[0] = gateway_fault_key(s, connector, FAULT_OF_PROCESS);
 }
 
 static const char *fault_of_certificate(const struct subject *s)
@@ -62,99 +84,91 @@ static const char *fault_of_certificate(const struct subject *s)
     return TEXT("gateway-certificate:%s", x4_json_text_or(s->gateway, "gateway", ""));
 }
 
-static const char *queued_sentence(const struct subject *s, size_t queued)
+/* The queue's length says nothing about inbound mail, or about a single target. */
+static size_t queued_by_fault(const struct subject *s)
 {
-    if (!queued)
-        return "";
-    return TEXT("%zu %s queued for it. ", queued, queued == 1 ? "message is" : "messages are");
+    if (s->gateway_fault.direction == FAULT_INBOUND || s->gateway_fault.cause == FAULT_TARGET)
+        return 0;
+    return (size_t)x4_json_int(s->gateway, "queued");
 }
 
-static void describe(const struct subject *s, struct finding *f, const char *headline,
-                     const char *opening)
+/* Describes the subject's fault if it has this effect. */
+static bool describe(const struct subject *s, struct finding *f, enum fault_effect effect)
 {
-    const size_t queued = (size_t)x4_json_int(s->gateway, "queued");
-    const char *waiting = queued_sentence(s, queued);
-    const char *advice = x4_json_text_or(s->gateway, "advice", "");
+    const struct service_fault *fault = &s->gateway_fault;
+    const struct fault_kind *kind = &fault_kinds[fault->cause];
+    const struct conf_object *gateway = directory_find(mta_directory(control_mta(s->c)),
+                                                       x4_json_text_or(s->gateway, "gateway", ""));
+    const size_t queued = queued_by_fault(s);
+    json_t *summary, *command;
 
-    if (!waiting)
-        return;
-    f->object = TEXT("%s", x4_json_text_or(s->gateway, "gateway", ""));
-    f->since_ms = x4_json_int(s->gateway, "since-ms");
+    if (kind->effect != effect || !gateway || is_disabled(s, s->gateway))
+        return false;
+    summary = gateways_fault_summary(conf_dn_leaf(gateway->dn), fault);
+    command = fault_command(fault->cause, conf_served_by(gateway)->unit);
+    f->object = TEXT("%s", gateway->dn);
+    f->since_ms = fault->since_ms;
     f->count = queued ? queued : 1;
-    f->fault = fault_of_gateway(s);
-    f->headline = TEXT("The gateway %s %s", x4_json_text_or(s->gateway, "name", ""), headline);
-    f->text = TEXT("The gateway %s %s. %s%s", opening, x4_json_text_or(s->gateway, "why", ""),
-                   waiting, advice);
-    f->summary = TEXT("%s. %s%s", x4_json_text_or(s->gateway, "summary", ""), waiting, advice);
+    f->headline = TEXT("The gateway %s %s", conf_dn_leaf(gateway->dn), kind->headline);
+    f->text = summary ? TEXT("%s", json_string_value(summary)) : NULL;
+    if (f->text && queued)
+        f->text = TEXT("%s. %zu %s queued for it", f->text, queued,
+                       queued == 1 ? "message is" : "messages are");
+    if (f->text && kind->advice)
+        f->text = TEXT("%s. %s", f->text, kind->advice);
+    f->summary = f->text;
+    attribute_to(s, f, fault->object);
     offer(f, x4_json_text(s->gateway, "aftn-address") ? "aftn-channel" : "gateway", NULL);
-    if (x4_json_text(s->gateway, "command"))
-        offer(f, "command", TEXT("%s", x4_json_text_or(s->gateway, "command", "")));
-    if (x4_json_flag(s->gateway, "silent") || x4_json_flag(s->gateway, "awaits-mail"))
+    if (command)
+        offer(f, "command", TEXT("%s", json_string_value(command)));
+    if (kind->flags & (FAULT_AWAITS_MAIL | FAULT_IS_SILENCE))
         offer_to_dismiss_program(f);
-}
-
-static bool may_be_restarting(const struct subject *s)
-{
-    const int64_t stopped_ms = mta_wall(control_mta(s->c)) - x4_json_int(s->gateway, "since-ms");
-    const json_t *flows = json_object_get(s->gateway, "flows");
-    const bool was_healthy = !x4_json_int(json_object_get(flows, "in"), "failures") &&
-                             !x4_json_int(json_object_get(flows, "out"), "failures");
-    const bool has_just_stopped = stopped_ms >= 0 && stopped_ms < RESTART_MS;
-
-    return was_healthy && has_just_stopped && !x4_json_int(s->gateway, "queued");
+    json_decref(summary);
+    json_decref(command);
+    return true;
 }
 
 bool gateway_is_stopped(const struct subject *s, struct finding *f)
 {
-    if (!is_faulty(s, s->gateway, "stopped") || may_be_restarting(s))
-        return false;
-    f->is_worse = true; /* Unlike a blocked gateway, a stopped gateway cannot recover by itself. */
-    if (x4_json_flag(s->gateway, "other-answers"))
-        describe(s, f, "is not responding", "is not responding:");
-    else
-        describe(s, f, "is not running", "is not running:");
-    return true;
-}
+    const int64_t stopped_ms = mta_wall(control_mta(s->c)) - s->gateway_fault.since_ms;
+    const bool was_healthy = json_array_size(json_object_get(s->gateway, "faults")) == 1;
+    const bool may_be_restarting = was_healthy && stopped_ms >= 0 && stopped_ms < RESTART_MS;
 
-/* Open associations can outlast a certificate. An alert that is grouped under the certificate is
- * not notified, so a failed circuit, broker or disk must keep its own row. */
-static bool is_blocked_only_by_tls(const json_t *gateway)
-{
-    const json_t *outbound = json_object_get(json_object_get(gateway, "flows"), "out");
-    const char *why = x4_json_text_or(gateway, "why", "");
-
-    if (x4_json_text(json_object_get(gateway, "other-side"), "problem"))
+    if (may_be_restarting && !x4_json_int(s->gateway, "queued"))
         return false;
-    if (x4_json_flag(gateway, "link-fault") || x4_json_int(outbound, "failures"))
-        return false;
-    if (strstr(why, "its connector cannot connect"))
-        return strstr(why, "TLS") || strstr(why, "certificate");
-    return strstr(why, "TLS failed") != NULL; /* from the gateway, which reports only a text */
+    return describe(s, f, EFFECT_NOT_RUNNING);
 }
 
 bool gateway_is_blocked(const struct subject *s, struct finding *f)
 {
-    if (!is_faulty(s, s->gateway, "blocked"))
+    const struct service_fault *fault = &s->gateway_fault;
+    const char *connector = x4_json_text(s->gateway, "connector");
+    const struct mta_queue *queue = connector ? mta_find_queue(control_mta(s->c), connector) : NULL;
+    const char *certificate_of_mta = certificate_fault_of_connector(s, connector);
+    const bool may_clear = describe(s, f, EFFECT_MAY_CLEAR);
+
+    if (!may_clear && !describe(s, f, EFFECT_STOPS_MAIL))
         return false;
-    if (x4_json_flag(s->gateway, "link-fault"))
-        describe(s, f, "has a failing target or source", "is running, but");
-    else
-        describe(s, f, "is blocked", "is running, but");
-    if (is_blocked_only_by_tls(s->gateway)) {
-        f->causes[0] = fault_of_certificate(s);
-        f->causes[1] = certificate_fault_of_connector(s, x4_json_text(s->gateway, "connector"));
+    if (strcmp(fault->object, FAULT_OF_OTHER_SIDE) != 0)
+        f->part = TEXT("%s", fault->object);
+    f->needs_operator = !may_clear || !gateway_has_grace(s->gateway);
+    if (!f->needs_operator)
+        f->state = "retrying";
+    if (queue && mta_is_home(queue) && fault->direction == FAULT_OUTBOUND)
+        f->queue = queue;
+    if (fault->cause == FAULT_MTA_UNAVAILABLE || fault->cause == FAULT_INBOUND_FAILS) {
+        f->causes[1] = STORE_FAULT;
+        f->causes[2] = certificate_of_mta;
+    } else if (certificate_of_mta && strcmp(fault->object, FAULT_OF_P1) == 0) {
+        f->causes[1] = fault_of_certificate(s);
+        f->causes[2] = certificate_of_mta;
     }
     return true;
 }
 
 bool gateway_is_silent(const struct subject *s, struct finding *f)
 {
-    if (!x4_json_flag(s->gateway, "silent") || !is_faulty(s, s->gateway, "running"))
-        return false;
-    describe(s, f, "is not reporting to x400d", "");
-    f->text = f->summary;
-    f->fault = NULL; /* Mail still flows, so do not group late mail under this alert. */
-    return true;
+    return describe(s, f, EFFECT_NEEDS_REVIEW);
 }
 
 bool gateway_is_outdated(const struct subject *s, struct finding *f)
@@ -239,12 +253,22 @@ bool aftn_alarm_covers(const struct subject *s, const struct control_alert *aler
     return false;
 }
 
+static bool has_circuit_fault(const struct subject *s)
+{
+    JSON_FOR(fault, json_object_get(s->gateway, "faults")) {
+        if (x4_json_text_is(fault, "object", FAULT_OF_OTHER_SIDE))
+            return true;
+    }
+    return false;
+}
+
 /* Groups the alarms caused by a failed AFTN circuit with the alert for the blocked gateway. Some
  * alarms remain open after the circuit has recovered, until an operator confirms them. */
 static void attribute_to_circuit(const struct subject *s, struct finding *f)
 {
     const bool is_recent = mta_wall(control_mta(s->c)) - f->since_ms < AFTERMATH_MS;
-    const bool is_working = x4_json_text_is(s->gateway, "state", "running") &&
+    const bool is_working = !x4_json_text_is(s->gateway, "state", "unknown") &&
+                            !has_circuit_fault(s) &&
                             !x4_json_text(json_object_get(s->gateway, "channel"), "problem");
     const bool has_recovered = is_working && !is_recent;
 
@@ -256,7 +280,7 @@ static void attribute_to_circuit(const struct subject *s, struct finding *f)
     f->is_immediate = is_recent;
     f->is_aftermath = has_recovered;
     if (!has_recovered)
-        f->fault = fault_of_gateway(s);
+        attribute_to(s, f, FAULT_OF_OTHER_SIDE);
 }
 
 /* Reports all alarms of a gateway as one finding, so that the alert is not resolved until the last
@@ -306,7 +330,7 @@ bool aftn_has_cases(const struct subject *s, struct finding *f)
     offer(f, "aftn-cases", NULL);
     if (x4_json_flag(channel, "only-circuit-cases")) {
         f->part = "circuit";
-        f->fault = fault_of_gateway(s);
+        attribute_to(s, f, FAULT_OF_OTHER_SIDE);
     }
     return true;
 }

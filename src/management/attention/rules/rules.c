@@ -28,8 +28,11 @@ const char *fault_key(const struct subject *s, const char *dn, enum direction di
 {
     if (!dn || direction == UNDIRECTED)
         return NULL;
-    if (gateway_of_connector(s, dn)) /* A gateway usually fails in both directions. */
-        return TEXT("gateway %s", dn);
+    if (gateway_of_connector(s, dn))
+        return gateway_fault_key(
+            s, dn,
+            gateways_blamed_object(s->c, dn,
+                                   direction == INBOUND ? FAULT_INBOUND : FAULT_OUTBOUND));
     return TEXT("%s %s", direction == INBOUND ? "in" : "out", dn);
 }
 
@@ -53,6 +56,21 @@ static struct finding default_finding(const struct subject *s, const struct rule
     return f;
 }
 
+/* In a cluster, the node that reports a gateway's faults may not have its queue, so their symptoms
+ * cannot be grouped under them. That node cannot see late urgent mail, which must be notified even
+ * during a grace period. */
+static bool is_reported_with_gateway(const struct subject *s, const struct finding *f)
+{
+    const json_t *gateway = s->queue ? gateway_of_queue(s) : NULL;
+
+    if (f->rule->direction != OUTBOUND || mta_does_upkeep(s->c->p.mta))
+        return false;
+    if (f->urgent && gateway_has_grace(gateway))
+        return false;
+    return service_faults_first(json_object_get(gateway, "faults"), FAULT_OUTBOUND) &&
+           gateway_explains_queue(s);
+}
+
 static void test_rules(const struct subject *s, enum scope scope)
 {
     const bool is_about_console = scope == EACH_CONSOLE || scope == EACH_PEER;
@@ -71,7 +89,7 @@ static void test_rules(const struct subject *s, enum scope scope)
             offer_to_dismiss_program(&f);
         if (!f.fault)
             f.fault = fault_key(s, f.object, rule->direction);
-        f.is_explained |= f.is_in_maintenance;
+        f.is_explained |= f.is_in_maintenance || is_reported_with_gateway(s, &f);
         s->found(s->ctx, &f);
     }
 }
@@ -117,6 +135,15 @@ static void test_drops(struct subject s)
             test_rules(&s, EACH_DROP_FAULT);
         }
     }
+}
+
+static void test_gateway(struct subject s)
+{
+    JSON_FOR(fault, json_object_get(s.gateway, "faults")) {
+        s.gateway_fault = service_fault_from_json(fault);
+        test_rules(&s, EACH_GATEWAY_FAULT);
+    }
+    test_rules(&s, EACH_GATEWAY);
 }
 
 static void test_failures(struct subject s, const json_t *failures, enum scope scope)
@@ -172,7 +199,7 @@ void attention_find(struct control *c, struct arena *arena, finding_fn *found, v
     test_rules(&s, ONCE);
     mta_each_flow(c->p.mta, test_flow, &s);
     for (size_t i = 0; (s.gateway = json_array_get(gateways, i)) != NULL; i++)
-        test_rules(&s, EACH_GATEWAY);
+        test_gateway(s);
     test_drops(s);
     test_incidents(s);
     for (size_t i = 0; (s.node = json_array_get(nodes, i)) != NULL; i++)

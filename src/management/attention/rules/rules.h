@@ -3,6 +3,7 @@
  * fault and suggests fixes. Its entry in policy.c determines the severity. */
 #pragma once
 
+#include "base/service_fault.h"
 #include "base/units.h"
 #include "management/attention/policy.h"
 #include "management/events/alerts.h"
@@ -33,16 +34,17 @@ struct subject {
     const struct mta_queue *duty;
     const char *name;
     struct connector_figures connector;
-    const struct incident *incident; /* EACH_INCIDENT: the related groups of events */
-    const json_t *console;           /* EACH_CONSOLE: the console's last status report */
-    const json_t *peer;              /* EACH_PEER: one of the console's peer consoles */
-    const json_t *file;              /* EACH_FILE: a value of the API type CertificateFile */
-    const json_t *gateways;          /* every scope: the list of all gateways */
-    const json_t *gateway;           /* EACH_GATEWAY: a value of the API type Gateway */
-    const json_t *drop;              /* EACH_DROP: the last report of an x400drop */
-    const json_t *drops;             /* every scope: the list of these reports */
-    const json_t *drop_fault;        /* EACH_DROP_FAULT: a ServiceFault of `drop` */
-    const json_t *node;              /* EACH_NODE: a value of the API type ClusterNode */
+    const struct incident *incident;    /* EACH_INCIDENT: the related groups of events */
+    const json_t *console;              /* EACH_CONSOLE: the console's last status report */
+    const json_t *peer;                 /* EACH_PEER: one of the console's peer consoles */
+    const json_t *file;                 /* EACH_FILE: a value of the API type CertificateFile */
+    const json_t *gateways;             /* every scope: the list of all gateways */
+    const json_t *gateway;              /* EACH_GATEWAY: a value of the API type Gateway */
+    struct service_fault gateway_fault; /* EACH_GATEWAY_FAULT: one fault of `gateway` */
+    const json_t *drop;                 /* EACH_DROP: the last report of an x400drop */
+    const json_t *drops;                /* every scope: the list of these reports */
+    const json_t *drop_fault;           /* EACH_DROP_FAULT: a ServiceFault of `drop` */
+    const json_t *node;                 /* EACH_NODE: a value of the API type ClusterNode */
     const json_t *failure;       /* EACH_CRASH, EACH_MISSING_HOST, EACH_UNROUTED: entry `name` */
     const struct mta_flow *flow; /* EACH_FLOW: a failing flow that is not a connector's */
     const struct conf_object *object;
@@ -130,6 +132,9 @@ const struct incident *incidents_of_alerts(const struct subject *s);
 /* Returns the gateway that uses this queue's connector, or NULL. */
 const json_t *gateway_of_queue(const struct subject *s);
 const json_t *gateway_of_connector(const struct subject *s, const char *dn);
+bool gateway_has_grace(const json_t *gateway);
+/* Returns the fault key for an object of the gateway that uses this connector. */
+const char *gateway_fault_key(const struct subject *s, const char *connector, const char *object);
 /* Returns true if the queue belongs to a gateway that is stopped or blocked. */
 bool gateway_explains_queue(const struct subject *s);
 

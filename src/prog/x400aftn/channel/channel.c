@@ -115,7 +115,9 @@ int channel_check_link(struct channel *c, struct why *why)
 
     if (status.is_up)
         return X4_OK;
-    return why_set(why, X4_ENET, "the AFTN channel %s is down: %s", c->name, status.problem.text);
+    why_set(why, X4_ENET, "the AFTN channel %s is down: %s", c->name, status.problem.text);
+    return why_blame(why, X4_ENET,
+                     status.problem.cause == FAULT_OTHER ? FAULT_CIRCUIT : status.problem.cause);
 }
 
 int channel_check_up(struct channel *c, struct why *why)
@@ -124,7 +126,8 @@ int channel_check_up(struct channel *c, struct why *why)
 
     if (error || !channel_status(c).is_stalled)
         return error;
-    return why_set(why, X4_ENET, "the AFTN channel %s is down: " CHANNEL_IS_STALLED, c->name);
+    why_set(why, X4_ENET, "the AFTN channel %s is down: " CHANNEL_IS_STALLED, c->name);
+    return why_blame(why, X4_ENET, FAULT_CIRCUIT);
 }
 
 void channel_set_stalled(struct channel *c, bool is_stalled)
@@ -137,32 +140,32 @@ void channel_set_stalled(struct channel *c, bool is_stalled)
     c->status.is_stalled = is_stalled;
     pthread_mutex_unlock(&c->lock);
     if (has_changed)
-        observe_other_side(c->gateway, channel_check_up(c, &why), &why);
+        observe_check(c->gateway, CHECK_OTHER_SIDE, channel_check_up(c, &why), &why);
 }
 
-void channel_set_state(struct channel *c, const char *problem)
+void channel_set_state(struct channel *c, const struct why *problem)
 {
     const struct gateway *g = c->gateway;
     struct why why;
     bool has_changed;
 
     pthread_mutex_lock(&c->lock);
-    has_changed = strcmp(c->status.problem.text, problem ? problem : "") != 0;
+    has_changed = strcmp(c->status.problem.text, problem ? problem->text : "") != 0;
     if (problem)
         channel_update_progress(c); /* Read the final byte counts before the socket is closed. */
     else
         c->progress = (struct tcp_progress){.connection = c->progress.connection + 1,
                                             .connected_ms = clock_ms()};
     c->status.is_up = !problem;
-    why_set(&c->status.problem, X4_OK, "%s", problem ? problem : "");
+    c->status.problem = problem ? *problem : (struct why){""};
     pthread_cond_broadcast(&c->changed);
     pthread_mutex_unlock(&c->lock);
     if (!has_changed || !connection_is_quiet(g->stop, 0))
         return;
-    observe_other_side(g, channel_check_up(c, &why), &why);
+    observe_check(g, CHECK_OTHER_SIDE, channel_check_up(c, &why), &why);
     if (problem)
         GATEWAY_EVENT(g, EVENT_AFTN_CHANNEL_DOWN, EV_STR("circuit", c->name),
-                      EV_STR("detail", problem));
+                      EV_STR("detail", problem->text));
     else
         GATEWAY_EVENT(g, EVENT_AFTN_CHANNEL_UP, EV_STR("circuit", c->name));
 }

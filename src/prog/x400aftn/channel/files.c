@@ -142,9 +142,10 @@ int channel_test_disk_space(const struct gateway *g, struct why *why)
 
     if (!folder || statvfs(folder, &disk) != 0)
         return X4_OK;
-    if (disk.f_blocks && !disk.f_bavail)
-        return why_set(why, X4_EFULL, "%s: %s", folder, strerror(ENOSPC));
-    return X4_OK;
+    if (!disk.f_blocks || disk.f_bavail)
+        return X4_OK;
+    why_set(why, X4_EFULL, "%s: %s", folder, strerror(ENOSPC));
+    return why_blame(why, X4_EFULL, FAULT_CIRCUIT);
 }
 
 static int flush_names(const struct channel *c, struct why *why)

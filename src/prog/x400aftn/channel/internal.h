@@ -15,7 +15,8 @@ enum {
     CHANNEL_POLL_MS = 20, /* the interval between checks for a TCP acknowledgement */
     CHANNEL_IN_FLIGHT_MAX = 32,
 };
-#define CHANNEL_IS_CLOSED          "closed until an operator opens it"
+#define CHANNEL_IS_CLOSED                                                                          \
+    (&(const struct why){"closed until an operator opens it", FAULT_CHANNEL_CLOSED})
 #define CHANNEL_REPEATED           "repeated on request"
 #define CHANNEL_FAILED_UNCONFIRMED "the circuit failed before the centre confirmed the message"
 
@@ -136,7 +137,7 @@ struct channel {
 };
 
 /* channel.c: problem is NULL when the circuit has come up. */
-void channel_set_state(struct channel *c, const char *problem);
+void channel_set_state(struct channel *c, const struct why *problem);
 void channel_set_stalled(struct channel *c, bool is_stalled);
 /* Like channel_check_up(), but also succeeds if the channel is stalled. */
 int channel_check_link(struct channel *c, struct why *why);

@@ -47,6 +47,7 @@ static void publish_probation(struct channel *c)
 {
     const bool is_on_probation = channel_status(c).is_on_probation;
     const bool was_on_probation = c->stability.probation_since != 0;
+    json_t *faults;
     struct why why;
 
     if (is_on_probation == was_on_probation)
@@ -54,8 +55,11 @@ static void publish_probation(struct channel *c)
     c->stability.probation_since = is_on_probation ? clock_ms() : 0;
     c->stability.repeat_delay_ms = 0;
     why_set(&why, X4_OK, "the AFTN channel %s is " CHANNEL_IS_ON_PROBATION, c->name);
-    observe_probation(c->gateway, is_on_probation ? why.text : NULL);
-    observe_other_side(c->gateway, channel_check_up(c, &why), &why);
+    faults = json_array();
+    if (is_on_probation)
+        gateway_faults_add(faults, gateway_fault(FAULT_CIRCUIT, why.text, 0));
+    observe_links(c->gateway, faults, is_on_probation);
+    observe_check(c->gateway, CHECK_OTHER_SIDE, channel_check_up(c, &why), &why);
     if (is_on_probation)
         state_put(c->gateway->state, &probation_table, SLICE_NONE, SLICE_LIT("yes"));
     else
@@ -166,10 +170,10 @@ int channel_check_probation(struct channel *c, struct why *why)
 {
     if (!channel_delays_confirmations(c) || !channel_has_in_flight(c))
         return X4_OK;
-    if (observations_steer_routing(c->gateway) &&
-        clock_ms() >= c->stability.probation_since + SPREAD_MS)
+    if (health_steers_routing(c->gateway) && clock_ms() >= c->stability.probation_since + SPREAD_MS)
         return X4_OK;
-    return why_set(why, X4_ENET, "the AFTN channel %s is " CHANNEL_IS_ON_PROBATION, c->name);
+    why_set(why, X4_ENET, "the AFTN channel %s is " CHANNEL_IS_ON_PROBATION, c->name);
+    return why_blame(why, X4_ENET, FAULT_CIRCUIT);
 }
 
 int channel_await_confirmation(struct channel *c, struct slice apdu, struct why *why)

@@ -205,7 +205,7 @@ static void forget_file(struct receiver *v)
 
 /* Unprocessed frames are discarded, because they will arrive again. The exception is plain TCP,
  * which has no ACKs. */
-static void close_link(struct receiver *v, const char *problem)
+static void close_link(struct receiver *v, const struct why *problem)
 {
     struct channel *c = v->channel;
     const bool is_deliberate = c->is_closing || journal_head(c->journal).is_closed;
@@ -262,7 +262,7 @@ static void open_link(struct receiver *v)
         aftn_procedure_resume(&journal_begin(c->journal)->procedure);
         journal_end(c->journal, X4_OK);
     }
-    channel_set_state(c, v->is_open ? NULL : why.text);
+    channel_set_state(c, v->is_open ? NULL : &why);
     if (v->is_open && needs_check_after_connecting(c, &p)) {
         const struct aftn_message check = {.text = SLICE_LIT("CH")};
 
@@ -308,7 +308,7 @@ static void poll_link(struct receiver *v)
     if (v->is_open && !channel_status(c).is_up)
         close_link(v, NULL);
     else if (v->is_open && read_link(v, &why))
-        close_link(v, why.text);
+        close_link(v, &why);
     if (v->is_open)
         return;
     is_open_due = c->call >= 0 || clock_ms() >= v->open_at;
@@ -361,7 +361,7 @@ void channel_keep_receiving(struct channel *c)
     }
     channel_finish_sending(c);
     if (v.is_open)
-        close_link(&v, "the gateway is stopping");
+        close_link(&v, &(const struct why){"the gateway is stopping"});
     v.is_stopping = true;
     take_waiting(&v);
     acknowledger_stop(&v.acknowledger);

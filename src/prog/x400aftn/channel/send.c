@@ -40,7 +40,7 @@ int channel_number(struct channel *c, struct journal_entry *entry, struct arena 
         error = X4_ENOMEM;
     if (!error && c->medium->stage && c->medium->stage(c, entry->octets, &why)) {
         c->stability.has_failed_write = true;
-        channel_set_state(c, why.text);
+        channel_set_state(c, &why);
         error = X4_EIO;
     }
     journal_put(c->journal, entry);
@@ -84,7 +84,7 @@ void channel_note_acknowledgement(struct channel *c, struct aftn_id id)
 int channel_give_up_link(struct channel *c, const struct why *why)
 {
     if (channel_status(c).is_up)
-        channel_set_state(c, why->text);
+        channel_set_state(c, why);
     eventfd_write(c->wake, 1);
     return X4_ENET;
 }

@@ -96,7 +96,7 @@ static int await_old_output(struct channel *c, int fd, bool was_accepted, struct
     while (is_first_connection && clock_ms() < deadline &&
            net_has_orphaned_output(fd, was_accepted)) {
         why_set(why, X4_ENET, "the connection of the previous gateway process is still closing");
-        channel_set_state(c, why->text);
+        channel_set_state(c, why);
         if (!connection_is_quiet(c->gateway->stop, clock_ms() + CHANNEL_TICK_MS))
             return X4_ENET;
     }

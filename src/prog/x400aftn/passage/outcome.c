@@ -36,7 +36,7 @@ void outcome_log_sent(const struct gateway *g, const struct journal_entry *entry
             *id ? ", sent to the AFTN as " : "", id);
     GATEWAY_EVENT(g, EVENT_AFTN_FROM_AMHS, EV_SLICE("mts-id", entry->mts_id),
                   EV_STR("action", words.text));
-    observe_flow(g, GATEWAY_OUTBOUND, OBSERVED_SUCCESS, NULL);
+    observe_success(g, FAULT_OUTBOUND);
     observe_reply(g, (struct observed_reply){entry->mts_id, REPLY_PASSED, words.text});
 }
 

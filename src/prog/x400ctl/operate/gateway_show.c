@@ -24,12 +24,15 @@ static void advise(const json_t *gateway)
 {
     const char *advice = x4_json_text_or(gateway, "advice", x4_json_text(gateway, "warning")),
                *command = x4_json_text(gateway, "command");
+    const json_t *faults = json_object_get(gateway, "faults");
     char text[PATH_MAX_LEN];
 
     if (!advice)
         return;
     snprintf(text, sizeof(text), "%s%s%s", advice, command ? ": " : ".", command ? command : "");
     print_advice(text);
+    for (size_t i = 1; i < json_array_size(faults); i++)
+        print_member_fact("Also", json_array_get(faults, i), "text");
 }
 
 /* ---- all gateways ---------------------------------------------------------------------------- */

@@ -179,6 +179,7 @@ static int act_on_alert(struct ctl *ctl, const char *action, bool (*is_eligible)
         return status;
     JSON_FOR(alert, all) {
         const bool matches = x4_json_text_is(alert, "id", words) ||
+                             strcasestr(x4_json_text_or(alert, "headline", ""), words) ||
                              strcasestr(x4_json_text_or(alert, "summary", ""), words);
 
         if (matches && is_eligible(alert)) {

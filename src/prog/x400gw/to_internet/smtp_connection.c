@@ -18,7 +18,9 @@ static void hang_up(struct smtp_connection *c)
 static int lost(struct smtp_connection *c, struct why *why)
 {
     hang_up(c);
-    return why_set(why, X4_ENET, "the mail server is not available: %s", why->text);
+    why_set(why, X4_ENET, "the mail server is not available: %s", why->text);
+    return why_blame(why, X4_ENET,
+                     c->fd == X4_EDENIED ? FAULT_MAIL_SERVER_DENIED : FAULT_MAIL_SERVER_DOWN);
 }
 
 static int stop_of(const struct smtp_connection *c)

@@ -201,8 +201,10 @@ static int read_replies(struct passage *p, const struct product *t)
         const struct smtp_reply *r = smtp_client_result(client, i);
         struct mixer_outcome *outcome = &p->outcomes[t->covers[i]];
 
-        if (!smtp_reply_positive(r) && !is_message_specific_failure(r))
+        if (!smtp_reply_positive(r) && !is_message_specific_failure(r)) {
             why_set(&refusal, X4_OK, "the mail server says %u %s", r->code, r->text);
+            refusal.cause = smtp_reply_permanent(r) ? FAULT_MAIL_REJECTED : FAULT_MAIL_DEFERRED;
+        }
         p->overfull |= settled && is_one_too_many(client, i);
         if (smtp_reply_permanent(r) && !is_one_too_many(client, i)) {
             mixer_outcome_of_reply(r, outcome);
@@ -219,9 +221,9 @@ static int read_replies(struct passage *p, const struct product *t)
         settled++;
     }
     if (taken)
-        observe_flow(p->gateway, GATEWAY_OUTBOUND, OBSERVED_SUCCESS, NULL);
+        observe_success(p->gateway, FAULT_OUTBOUND);
     else if (*refusal.text && counts_for_health(p, t))
-        observe_not_accepted(p->gateway, buf_view(&p->id), refusal.text);
+        observe_not_accepted(p->gateway, buf_view(&p->id), &refusal);
     progress_flush(&p->progress);
     if (observations_are_wanted(p->gateway))
         tell_replies(p, t);
@@ -552,7 +554,7 @@ static int on_apdu(const struct gateway *g, void *session, struct p1_in *apdu,
         observe_reply(
             g, (struct observed_reply){slice_make(p.id.p, p.id.len), REPLY_DEFERRED, p.c.why.text});
     if (error == X4_EFULL)
-        observe_flow(g, GATEWAY_OUTBOUND, OBSERVED_FAILURE, p.c.why.text);
+        observe_failure(g, FAULT_OUTBOUND, p.c.why.text);
     settings_unref(&p.settings);
     buf_free(&p.originator);
     buf_free(&p.id);

@@ -34,7 +34,7 @@ static void log_refusal(const struct session *s, bool permanent, const char *rec
     const struct slice id = s->guard ? mime_guard_message_id(s->guard) : SLICE_NONE;
 
     if (!permanent)
-        observe_flow(s->gateway, GATEWAY_INBOUND, OBSERVED_SUSPECT, NULL);
+        observe_suspicion(s->gateway, FAULT_INBOUND);
     GATEWAY_EVENT(s->gateway, permanent ? EVENT_GATEWAY_MAIL_REFUSED : EVENT_GATEWAY_MAIL_DEFERRED,
                   EV_STR("sender", smtp_server_envelope(s->server)->reverse_path),
                   EV_STR("recipient", recipient), EV_SLICE("reply", reply),

@@ -196,8 +196,8 @@ int test_policy_socket(const struct gateway *g, struct why *why)
     close(fd);
     if (got <= 0 || !slice_find(slice_make(greeting, (size_t)got), SLICE_LIT("x400gw is away")))
         return X4_OK;
-    return why_set(
-        why, X4_ENET,
-        "Postfix cannot open the gateway's sockets. Add the postfix user to the sockets' group "
-        "(usermod -aG x400gw postfix), and restart Postfix and the gateway");
+    why_set(why, X4_ENET,
+            "Postfix cannot open the gateway's sockets. Add the postfix user to the sockets' group "
+            "(usermod -aG x400gw postfix), and restart Postfix");
+    return why_blame(why, X4_ENET, FAULT_SOCKETS);
 }

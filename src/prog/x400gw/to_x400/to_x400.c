@@ -248,8 +248,9 @@ void to_x400_pass(const struct gateway *g, const struct smtp_envelope *envelope,
         if (!verdicts[i].code)
             verdicts[i] = reply_to(error, &p.why);
     }
-    if (error && error != X4_ENET) /* The pool records network errors itself. */
-        observe_flow(g, GATEWAY_INBOUND, p.is_unconverted ? OBSERVED_SUSPECT : OBSERVED_FAILURE,
-                     p.why.text);
+    if (error && p.is_unconverted)
+        observe_suspicion(g, FAULT_INBOUND);
+    else if (error && error != X4_ENET) /* The pool records network errors itself. */
+        observe_failure(g, FAULT_INBOUND, p.why.text);
     attempts_close(&p.attempts);
 }

@@ -33,6 +33,7 @@ int engine_fail(struct engine *e, const char *format, ...)
             *c = ' ';
     }
     e->error = why_set(&e->why, X4_ENET, "the broker %s %s", e->broker->name, rest.text);
+    e->why.cause = e->is_open ? FAULT_TARGET : FAULT_BROKER;
     return e->error;
 }
 
@@ -112,6 +113,7 @@ static int fail_in_transport(struct engine *e)
     pn_condition_t *condition = pn_transport_condition(e->driver.transport);
     const char *description = pn_condition_get_description(condition);
 
+    e->is_open = false;
     if (pn_sasl_outcome(sasl) != PN_SASL_OK)
         return fail_in_sasl(e, sasl);
     if (description && strstr(description, "local-idle-timeout"))
@@ -182,6 +184,7 @@ static void handle_events(struct engine *e)
             engine_fail(e, "violated the AMQP protocol: it sent a message without credit, or "
                            "opened a session or link of its own; check the broker's log");
     }
+    e->is_open = pn_connection_state(connection) & PN_REMOTE_ACTIVE;
     if (pn_connection_state(connection) & PN_REMOTE_CLOSED)
         engine_fail_with(e, "closed the connection", pn_connection_remote_condition(connection),
                          "check the broker's log");

@@ -20,6 +20,9 @@ struct engine {
     /* The first failure. It is permanent, and nothing is read or written afterwards. */
     int error;
     struct why why;
+    /* While the connection is open, a failure concerns only the address. Its cause is then
+     * FAULT_TARGET, for a source too. */
+    bool is_open;
 };
 
 /* These three return e->error. Call engine_close() even if engine_open() has failed. */

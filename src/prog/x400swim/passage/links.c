@@ -23,7 +23,8 @@ enum {
     REFUSAL_MS = 30 * MINUTE_MS,
     /* How long a failing target may keep messages waiting before they are deferred at once. */
     TOLERATED_DELAY_MS = 3 * SECOND_MS,
-    PAUSE_FACTOR = 2, /* see add_pause() */
+    LISTED_FAULTS_MAX = 16, /* x400d 0.5 accepts status reports of only 16 KiB. */
+    PAUSE_FACTOR = 2,       /* see add_pause() */
 };
 
 struct links {
@@ -54,58 +55,55 @@ static const char *problem_of(const struct swim_link *link)
     return *link->refusal.text ? link->refusal.text : link->instability.text;
 }
 
+/* An outage of the broker is one fault, however many links it affects. */
+static void list_problem(json_t *faults, const struct swim_link *link, const struct why *problem)
+{
+    struct service_fault fault = gateway_fault(FAULT_BROKER, NULL, 0);
+    struct why object, text;
+
+    why_set(&object, X4_OK, "%s %s", role_name(link->role), link->address);
+    why_set(&text, X4_OK, "%s: %s", object.text, problem->text);
+    if (problem->cause == FAULT_TARGET) {
+        fault = gateway_fault(link->role == BROKER_SENDER ? FAULT_TARGET : FAULT_SOURCE, NULL, 0);
+        if (json_array_size(faults) < LISTED_FAULTS_MAX)
+            fault.object = object.text;
+    }
+    fault.text = text.text;
+    if (*problem->text)
+        gateway_faults_add(faults, fault);
+}
+
 /* x400d routes by gateway and not by target, so one unstable target makes it prefer a backup route
  * for all of them. */
-static void report_probation(const struct gateway *g)
+static void report_health(const struct gateway *g)
 {
-    struct why why = {""};
+    json_t *faults = json_array();
+    bool is_on_probation = false;
 
     LIST_FOR(const struct swim_link, link, &links_of(g)->all, entry) {
-        if (link->role == BROKER_SENDER && !link->is_retired && *link->instability.text)
-            why_set(&why, X4_OK, "target %s: %s", link->address, problem_of(link));
-    }
-    observe_probation(g, *why.text ? why.text : NULL);
-}
-
-/* Messages on a working link must not hide a broken one, so the health of a direction is derived
- * from all its links. */
-static void report_health(const struct gateway *g, enum broker_role role)
-{
-    const enum gateway_direction direction =
-        role == BROKER_SENDER ? GATEWAY_OUTBOUND : GATEWAY_INBOUND;
-    const struct swim_link *first = NULL;
-    unsigned count = 0;
-    struct why why;
-
-    LIST_FOR(const struct swim_link, link, &links_of(g)->all, entry) {
-        if (link->role != role || link->is_retired || !*problem_of(link))
+        if (link->is_retired)
             continue;
-        if (!first)
-            first = link;
-        count++;
+        list_problem(faults, link, &link->fault);
+        list_problem(faults, link, &link->address_fault);
+        list_problem(faults, link, &link->refusal);
+        list_problem(faults, link, &link->instability);
+        is_on_probation |= link->role == BROKER_SENDER && *link->instability.text;
     }
-    if (!first) {
-        observe_blockage(g, direction, NULL);
-        return;
-    }
-    if (count == 1)
-        why_set(&why, X4_OK, "%s %s: %s", role_name(role), first->address, problem_of(first));
-    else
-        why_set(&why, X4_OK, "%s %s (and %u more): %s", role_name(role), first->address, count - 1,
-                problem_of(first));
-    observe_blockage(g, direction, why.text);
+    observe_links(g, faults, is_on_probation);
 }
 
-/* Sets the link's fault, refusal or instability, which `text` may clear. A problem that persists is
+/* Sets the link's fault, refusal or instability, which NULL clears. A problem that persists is
  * logged only once. The caller holds the lock. */
-static void set_problem(struct swim_link *link, struct why *problem, const char *text)
+static void set_problem(struct swim_link *link, struct why *problem, const struct why *why)
 {
     const struct gateway *g = link->gateway;
     struct why before;
 
     why_set(&before, X4_OK, "%s", problem_of(link));
-    why_set(problem, X4_OK, "%s", text);
-    report_probation(g);
+    *problem = why ? *why : (struct why){""};
+    if (!*link->fault.text || link->fault.cause == FAULT_TARGET)
+        link->address_fault = link->fault;
+    report_health(g);
     if (link->is_tried && strcmp(before.text, problem_of(link)) == 0)
         return;
     if (*problem_of(link))
@@ -114,7 +112,6 @@ static void set_problem(struct swim_link *link, struct why *problem, const char 
     else
         GATEWAY_EVENT(g, EVENT_SWIM_LINK_UP, EV_STR("role", role_name(link->role)),
                       EV_STR("address", link->address));
-    report_health(g, link->role);
 }
 
 static void delay_retry(struct swim_link *link)
@@ -149,7 +146,7 @@ static void note_connection(struct swim_link *link, const struct why *fault)
     if (!fault && *link->fault.text)
         retry_others_now(links);
     if (!gateway_is_stopping(link->gateway))
-        set_problem(link, &link->fault, fault ? fault->text : "");
+        set_problem(link, &link->fault, fault);
     if (fault) {
         delay_retry(link);
     } else {
@@ -167,7 +164,7 @@ static void count_lost_connection(struct swim_link *link, const struct why *why)
 {
     probation_count_failure(&link->probation, link->connected_at, clock_ms());
     if (probation_applies(&link->probation) && !gateway_is_stopping(link->gateway))
-        set_problem(link, &link->instability, why->text);
+        set_problem(link, &link->instability, why);
 }
 
 /* The caller holds the lock. */
@@ -175,7 +172,7 @@ static void end_probation(struct swim_link *link)
 {
     probation_end(&link->probation);
     if (*link->instability.text)
-        set_problem(link, &link->instability, "");
+        set_problem(link, &link->instability, NULL);
 }
 
 /* A dead connection may stay open for longer than a probation, so the broker must have been heard.
@@ -207,7 +204,7 @@ void swim_link_note_refusal(struct swim_link *link, const struct why *why)
     struct links *links = links_of(link->gateway);
 
     pthread_mutex_lock(&links->lock);
-    set_problem(link, &link->refusal, why->text);
+    set_problem(link, &link->refusal, why);
     link->refused_at = clock_ms();
     pthread_mutex_unlock(&links->lock);
 }
@@ -219,7 +216,7 @@ void swim_link_note_transfer(struct swim_link *link)
     pthread_mutex_lock(&links->lock);
     end_probation(link);
     if (*link->refusal.text)
-        set_problem(link, &link->refusal, "");
+        set_problem(link, &link->refusal, NULL);
     pthread_mutex_unlock(&links->lock);
 }
 
@@ -403,8 +400,7 @@ static int adjust_links(const struct gateway *g, const struct conf_object *objec
         if (!find_link(links, role, address))
             error = start_link(g, role, address);
     }
-    report_health(g, role);
-    report_probation(g);
+    report_health(g);
     return error;
 }
 
@@ -431,7 +427,7 @@ static void tidy_up(struct links *links)
             list_remove(&link->entry);
             free(link);
         } else if (*link->refusal.text && clock_ms() - link->refused_at >= REFUSAL_MS) {
-            set_problem(link, &link->refusal, "");
+            set_problem(link, &link->refusal, NULL);
         }
     }
 }
@@ -558,11 +554,14 @@ static int find_reachable_target(const struct links *links, struct why *why)
         else if (!failed)
             failed = link;
     }
-    if (untried)
-        return why_set(why, X4_EAGAIN, "target %s is not connected yet", untried->address);
-    if (failed)
-        return why_set(why, X4_ENET, "target %s: %s", failed->address, failed->fault.text);
-    return X4_OK;
+    if (untried) {
+        why_set(why, X4_EAGAIN, "target %s is not connected yet", untried->address);
+        return why_blame(why, X4_EAGAIN, FAULT_BROKER);
+    }
+    if (!failed)
+        return X4_OK;
+    why_set(why, X4_ENET, "target %s: %s", failed->address, failed->fault.text);
+    return why_blame(why, X4_ENET, FAULT_TARGET);
 }
 
 int swim_links_check_targets(const struct gateway *g, struct why *why)

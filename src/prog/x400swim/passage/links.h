@@ -25,8 +25,10 @@ struct swim_link {
     pthread_t thread;
     unsigned users;
     bool is_retired, has_ended;
-    bool is_tried;      /* The first connection attempt has ended. */
-    struct why fault;   /* why there is no connection, or empty */
+    bool is_tried;    /* The first connection attempt has ended. */
+    struct why fault; /* why there is no connection, or empty */
+    /* the last fault of the address itself, which an outage of the whole broker does not resolve */
+    struct why address_fault;
     struct why refusal; /* why the broker did not accept the last message, or empty */
     int64_t refused_at; /* the time of that refusal */
     struct probation probation;

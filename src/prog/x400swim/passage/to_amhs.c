@@ -111,7 +111,7 @@ static int convert_and_store(struct relay *r)
     if (!error)
         error = store(r, &digest);
     if (error)
-        observe_flow(r->link->gateway, GATEWAY_INBOUND, OBSERVED_FAILURE, r->conversion.why.text);
+        observe_failure(r->link->gateway, FAULT_INBOUND, r->conversion.why.text);
     return error;
 }
 
@@ -207,7 +207,7 @@ static bool wait_until_able_to_relay(struct swim_link *link)
 
     while (traffic_check_room(g, 0, &why) || state_test_write(g->state, &why) ||
            p1_pool_try(g->pool, clock_ms() + BIND_MS, &why)) {
-        observe_flow(g, GATEWAY_INBOUND, OBSERVED_TEST_FAILED, why.text);
+        observe_suspicion(g, FAULT_INBOUND);
         if (!is_logged)
             log_deferral(link, &why);
         is_logged = true;

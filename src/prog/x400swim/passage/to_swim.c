@@ -170,7 +170,7 @@ static void record_copy(struct passage *p, const struct mtcu_swim_copy *copy, co
                   EV_STR("address", copy->target), EV_STR("message-id", id));
     why_set(&words, X4_OK, "%s; the broker has accepted it for %s with the message-id %s",
             entry.action, copy->target, id);
-    observe_flow(g, GATEWAY_OUTBOUND, OBSERVED_SUCCESS, NULL);
+    observe_success(g, FAULT_OUTBOUND);
     observe_reply(g, (struct observed_reply){slice_str(p->mts_id), REPLY_PASSED, words.text});
 }
 

@@ -78,10 +78,11 @@ int traffic_check_room(const struct gateway *g, uint64_t octets, struct why *why
 
     if (statvfs(directory, &disk) || (uint64_t)disk.f_bavail * disk.f_frsize >= needed)
         return X4_OK;
-    return why_set(why, X4_EIO,
-                   "the disk with %s is too full for the traffic log; free some space, or lower "
-                   "minimum-free-disk",
-                   directory);
+    why_set(why, X4_EIO,
+            "the disk with %s is too full for the traffic log; free some space, or lower "
+            "minimum-free-disk",
+            directory);
+    return why_blame(why, X4_EIO, FAULT_STORAGE);
 }
 
 int traffic_get(struct state *s, int64_t number, struct arena *arena, struct traffic_entry *out)

@@ -61,6 +61,11 @@ function Verdict({ gateway: g }: Props) {
           )}
         </p>
       )}
+      {g.faults?.slice(1).map((fault) => (
+        <p key={fault.object}>
+          Also: <Text>{fault.text}</Text>
+        </p>
+      ))}
     </Notice>
   );
 }

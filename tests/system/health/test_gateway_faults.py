@@ -1,0 +1,137 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A gateway reports a list of faults. Each has its own alert, and its cause decides the severity."""
+import contextlib
+import os
+import pathlib
+import re
+
+import pytest
+
+from harness.api import Api
+from harness.mock_broker import ACCEPT, MISSING
+from harness.mta import wait_for
+from harness.notified import Webhook, notify_by
+from harness.swim import FIRST, SECOND, SOURCE, swim_sites
+from health.test_side_programs import Internet
+from internet.test_gateway_seen import observations
+
+pytestmark = pytest.mark.unrecorded('links fail on purpose')
+MINUTE = 60
+ROOT = pathlib.Path(__file__).parents[3]
+
+
+def faults(mta):
+    [gateway] = Api(mta).get('/v1/gateways')
+    return {fault['object']: fault['cause'] for fault in gateway['faults']}
+
+
+def wait_faults(mta, expected):
+    wait_for(lambda: faults(mta) == expected, f'the faults {expected}', every=0.1)
+
+
+def alerts(mta):
+    return [alert for alert in Api(mta).get('/v1/attention')
+            if alert['rule'].startswith('gateway-') and alert['level'] != 'solved']
+
+
+@pytest.fixture
+def swim(world):
+    yield from swim_sites(world)
+
+
+@pytest.fixture
+def internet(world):
+    with contextlib.ExitStack() as stack:
+        s = Internet(world, stack)
+        world.mtas.insert(0, s.program)
+        s.mta.ctl('set', s.here.server, 'alert-grace=15')
+        s.start()
+        yield s
+
+
+def test_the_mail_server_has_a_grace_period_that_a_restart_does_not_extend(internet):
+    def severity():
+        return [alert['severity'] for alert in alerts(s.mta)]
+
+    s = internet
+    s.server.close()
+    s.outward()
+    wait_faults(s.mta, {'other side': 'mail-server-down'})
+    assert severity() == ['notice'] and s.mta.run('health')[0] == 0
+    s.calendar.advance(10 * MINUTE)
+    s.program.restart()
+    wait_for(lambda: severity() == ['notice'], 'the gateway reports again')
+    s.calendar.advance(6 * MINUTE)
+    wait_for(lambda: severity() == ['critical'], 'the grace period ends')
+
+
+def test_an_acknowledged_fault_does_not_hide_the_next(crossing, world):
+    def notified():
+        return [(alert['state'], alert['headline'].removeprefix('The gateway Internet '))
+                for notification in hook.taken for alert in notification['matters']]
+
+    def expect(state, headline):
+        expected.append((state, headline))
+        wait_for(lambda: len(notified()) >= len(expected), f'{state}: {headline}', every=0.1)
+        assert notified() == expected
+
+    x, expected = crossing({'policy': str(world.directory / 'policy')}), []
+    x.mta.ctl('set', x.here.server, 'alert-grace=0')
+    with Webhook() as hook:
+        notify_by(x.mta, webhook=hook.url, delay=0).restart()
+        x.server.close()
+        x.mta.run('ping', 'to gate')
+        expect('open', 'cannot reach the mail server')
+        x.mta.ctl('acknowledge', 'cannot reach the mail server')
+        os.rename(world.directory / 'policy', world.directory / 'moved')
+        expect('open', 'cannot be reached by the mail server')
+        assert ['owner' in alert for alert in alerts(x.mta)] == [True, False]
+        assert 'policy' in x.mta.run('--brief', 'gateway', 'show', 'Internet')[1]
+        os.rename(world.directory / 'moved', world.directory / 'policy')
+        expect('ended', 'cannot be reached by the mail server')
+        x.gateway.stop()
+        expect('open', 'is not running')
+        x.gateway.start()
+        expect('ended', 'is not running')
+        assert ['owner' in alert for alert in alerts(x.mta)] == [True]
+
+
+def test_each_swim_address_has_an_alert_and_the_broker_has_one(swim):
+    x = swim()
+    missing = {f'target {x.broker.address(SECOND)}': 'target', f'source {x.broker.address(SOURCE)}': 'source'}
+    for queue in SECOND, SOURCE:
+        x.broker.behave(queue, MISSING)
+    x.gateway.restart()
+    wait_faults(x.mta, missing)
+    x.broker.kill()
+    wait_faults(x.mta, missing | {'other side': 'broker'})
+    assert [(alert['severity'], 'part-of' in alert) for alert in alerts(x.mta)] == [('critical', False)] * 3
+    for queue in FIRST, SECOND, SOURCE:
+        x.broker.behave(queue, ACCEPT)
+    x.broker.start()
+    wait_faults(x.mta, {})
+
+
+def test_reports_of_older_and_newer_gateways(crossing):
+    def report(members):
+        assert Api(x.mta).ask('POST', '/v1/observations', observations(x, 1, **members)).status == 200
+        return faults(x.mta)
+
+    x = crossing()
+    x.gateway.stop()
+    failing = {'succeeded-ms': 0, 'failed-ms': 2, 'failures': 3, 'failing-since-ms': 1, 'why': 'any text'}
+    working = failing | {'failures': 0}
+    down = {'other-side': {'since-ms': 1, 'problem': 'any text'}}
+    assert report(down | {'flows': {'in': working, 'out': failing}}) == {'other side': 'mail-server-down'}
+    assert len(report(down | {'flows': {'in': failing, 'out': failing}})) == 2
+    assert report({'flows': {'in': working, 'out': failing | {'awaits-mail': True}}})
+    assert Api(x.mta).get('/v1/gateways')[0]['awaits-mail']
+    assert report({'flows': {'in': working, 'out': working}}) == {}
+    assert report({'faults': [{'cause': 'new', 'object': 'new', 'text': 'any text'}]}) == {'new': 'other'}
+    assert [alert['severity'] for alert in alerts(x.mta)] == ['critical']
+
+
+def test_the_manual_lists_every_cause():
+    causes = re.findall(r'^CAUSE\(\w+,\s+"(.*?)"', (ROOT / 'src/base/fault_causes.inc').read_text(), re.M)
+    manual = (ROOT / 'docs/reference/attention.md').read_text()
+    assert causes and [cause for cause in causes if f'`{cause}`' not in manual] == []
