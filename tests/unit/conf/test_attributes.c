@@ -99,8 +99,8 @@ static unsigned vary(const struct directory *d, const char *dn, const struct con
                      bool *is_on_sheet)
 {
     json_t *values =
-        json_pack("[I, I, b, b, s, s, s, s, s, s, s, [{s:s, s:s}]]", (json_int_t)a->min + 1,
-                  (json_int_t)a->max, 0, 1, "192.0.2.77", "/other", "2031-01-31", "IUTB",
+        json_pack("[I, I, b, b, s, s, s, s, s, s, s, s, [{s:s, s:s}]]", (json_int_t)a->min + 1,
+                  (json_int_t)a->max, 0, 1, "192.0.2.77", "/other", "2031-01-31", "IUTB", "mon-fri",
                   "C=DE; A= ; P=WERK", STACK, ANN, "space", "C=GB", "to", "ann");
     json_t *before = sheets(d), *value;
     unsigned tried = 0;
