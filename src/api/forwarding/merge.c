@@ -10,7 +10,6 @@
 #include "base/json.h"
 #include "base/words.h"
 #include "management/attention/attention.h"
-#include "management/monitor/connector_condition.h"
 #include "management/queue/queue.h"
 
 #include <assert.h>
@@ -224,7 +223,13 @@ json_t *merge_connector(json_t *answers, const json_t *request)
         json_object_set(home, added[i], json_object_get(sum, added[i]));
     if (x4_json_int(home, "associations") && x4_json_text_is(home, "state", "idle"))
         json_object_set_new(home, "state", json_string("connected"));
-    connector_add_condition(home);
+    JSON_FOR_MEMBER(node, row, answers) {
+        json_t *own = json_object_get(home, "condition"),
+               *other = json_object_get(row, "condition");
+
+        if (x4_json_text_is(own, "tone", "idle") && x4_json_text_is(other, "tone", "ok"))
+            json_object_update(own, other);
+    }
     json_decref(sum);
     return json_incref(home);
 }

@@ -46,8 +46,10 @@ enum clearing {
 enum direction { UNDIRECTED, INBOUND, OUTBOUND };
 
 enum rule_flag {
-    SOUNDS = 1,             /* The console may sound an alarm. Critical alerts always do. */
-    DESPITE_MAINTENANCE = 2 /* The rule also applies during a connector's maintenance window. */
+    SOUNDS = 1,              /* The console may sound an alarm. Critical alerts always do. */
+    DESPITE_MAINTENANCE = 2, /* The rule also applies during a connector's maintenance window. */
+    STOPS_MAIL = 4,          /* The connector counts as not working, as with any critical alert. */
+    AFFECTS_INBOUND = 8,     /* The alert is about inbound mail, whatever its direction. */
 };
 
 struct subject;
@@ -62,8 +64,9 @@ struct rule {
     enum grace grace;
     enum clearing clears;
     enum direction direction;
-    enum attention_level level;
+    enum attention_level level; /* only for output */
     unsigned flags;
+    const char *word; /* the connector's condition while the alert is open, or NULL */
 };
 
 extern const struct rule policy_rules[]; /* terminated by an entry whose name is NULL */

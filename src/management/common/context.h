@@ -72,9 +72,8 @@ struct control {
     struct task *bounce_watch;
     struct route_watch *route_watch;
     struct uncollected *uncollected;
-    /* Evaluates the alert rules, and returns {DN: {level, summary}} with the most severe finding
-     * for each connector. This is a function pointer because attention/ depends on the calling
-     * modules. */
+    /* See attention/health/verdict.h. This is a pointer because attention/ depends on its callers.
+     */
     json_t *(*attention_by_connector)(struct control *c);
     struct notify *notify;     /* NULL unless alert notifications are configured */
     struct change *changing;   /* the configuration change in progress, or NULL */

@@ -23,7 +23,6 @@ static json_t *state_of(struct control *c, const char *dn, const json_t *attenti
 
     if (!state)
         return NULL;
-    json_object_set(state, "attention", json_object_get(attention, q->dn));
     json_object_set_new(state, "flows",
                         json_pack("{s:o, s:o}", "in", flow_json(&q->flows[MTA_WAY_IN].flow), "out",
                                   flow_json(&q->flows[MTA_WAY_OUT].flow)));
@@ -36,7 +35,7 @@ static json_t *state_of(struct control *c, const char *dn, const json_t *attenti
         json_object_set_new(state, "home", home ? json_string(home->name) : json_null());
         json_object_set_new(state, "queued", json_integer((json_int_t)mta_queue_length(q)));
     }
-    connector_add_condition(state);
+    connector_add_condition(c, q, attention, state);
     return state;
 }
 

@@ -141,6 +141,10 @@ def test_a_fault_notifies_once(s, fault):
             s.wait(HOUR)
         assert s.mta.run('health')[0] == 1
         assert 'mailbox' in place or 'Mail is flowing on 1 of 2 connectors' in s.mta.run('health')[1]
+        bouncing = [word for c in Api(s.mta).get('/v1/connectors')
+                    for direction, word in (('in', 'from'), ('out', 'to'))
+                    if c['condition'][direction]['word'] == 'bouncing']
+        assert bouncing == [word for word in ('from', 'to') if f'Mail {word} ' in sent['subject']]
         rows = [a for a in Api(s.mta).get('/v1/attention') if 'part-of' not in a and a['level'] != 'solved']
         assert len(rows) == 1, [row['summary'] for row in rows]
     s.wait(HOUR)

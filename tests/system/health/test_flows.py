@@ -235,6 +235,8 @@ def test_a_partner_that_is_shut_out_is_seen_everywhere_until_it_gets_in(office, 
         assert reason in said
         [row] = Api(mta).get('/v1/connectors')
         assert row['condition']['tone'] == 'bad' and words in row['condition']['text']
+        assert [row['condition'][direction]['word'] for direction in ('in', 'out')] == ['refused', 'idle']
+        assert not row['condition']['passes-mail']
         assert row['flows']['in']['failures'] == 1
         assert words in mta.run('connector', 'list')[1]
         assert b'x400d_rule_matters{rule="cannot-receive"} 1' in Api(mta).get('/metrics')

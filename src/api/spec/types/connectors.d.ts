@@ -93,12 +93,28 @@ declare namespace Api {
   /** A status category for display. `off` means intentionally inactive. */
   type Tone = 'ok' | 'idle' | 'busy' | 'warn' | 'bad' | 'off';
 
+  /** The human-readable status, as a single word such as "stopped" and as a sentence. */
+  interface Condition {
+    tone: Tone;
+    word: string;
+    text: string;
+  }
+
   interface Connector {
     connector: Dn;
     name: string;
     state: ConnectorState;
-    /** The human-readable status, as a single word such as "stopped" and as a sentence. */
-    condition: { tone: Tone; word: string; text: string };
+    /** The overall Condition. Releases before 0.6.0 omit the optional members. */
+    condition: {
+      tone: Tone;
+      word: string;
+      text: string;
+      in?: Condition;
+      out?: Condition;
+      'passes-mail'?: boolean;
+      /** No connection has ever succeeded. */
+      untested?: boolean;
+    };
     /** With a shared store: the node that sends this connector's mail, or null if there is none. */
     home?: string | null;
     schedule: string;

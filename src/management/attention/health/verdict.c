@@ -12,7 +12,7 @@
 #include "management/common/cluster_view.h"
 #include "management/common/context.h"
 #include "management/events/alerts.h"
-#include "management/gateways/gateways.h"
+#include "management/monitor/connector_condition.h"
 #include "mta/core/node.h"
 
 const char *const verdict_levels[] = {
@@ -25,37 +25,6 @@ struct digest_builder {
     json_t *digest;
     json_t *by_connector; /* most severe finding of each connector, by DN */
 };
-
-static bool passes_mail(const struct digest_builder *d, const struct mta_queue *queue)
-{
-    const json_t *worst = json_object_get(d->by_connector, queue->dn);
-    const struct mta_flow *out = &queue->flows[MTA_WAY_OUT];
-    struct connector_figures connector;
-
-    if (!connector_figures(queue, &connector) || connector.paused)
-        return false;
-    if (connector.activation != MTA_ACTIVE && connector.activation != MTA_WHEN_CALLED)
-        return false;
-    if (x4_json_text_is(worst, "level", "stopped") || x4_json_text_is(worst, "level", "refused"))
-        return false;
-    if (queue->flows[MTA_WAY_BOUNCES_IN].flow.failures ||
-        queue->flows[MTA_WAY_BOUNCES_OUT].flow.failures)
-        return false;
-    if (connector.failure)
-        return false;
-    if (gateways_use_connector(d->c, queue->dn))
-        return !gateways_stop_mail(d->c, queue->dn);
-    /* connector.failure is lost in a restart, so also check the stored outbound flow. */
-    if (out->flow.failures && out->stage == MTA_STAGE_BIND)
-        return false;
-    return out->failed_transfers < FLOW_FAILURES;
-}
-
-/* A gateway reports its own state, so it needs no traffic to be known to work. */
-static bool is_untested(const struct control *c, const struct mta_queue *queue)
-{
-    return !has_ever_connected(queue) && !gateways_use_connector(c, queue->dn);
-}
 
 static json_t *digest_new(const struct digest_builder *d)
 {
@@ -71,9 +40,9 @@ static json_t *digest_new(const struct digest_builder *d)
 
         if (!mta_is_home(q) || !connector_figures(q, &connector))
             continue;
-        if (!passes_mail(d, q)) {
+        if (!connector_passes_mail(c, q, d->by_connector)) {
             not_passing++;
-        } else if (is_untested(c, q)) {
+        } else if (connector_is_untested(c, q)) {
             if (untested_count == 0)
                 json_object_set_new(untested, partner_name(conf_dn_leaf(q->dn)), json_integer(1));
             untested_count++;
@@ -96,7 +65,7 @@ enum { RANK_DISTRESS = -2, RANK_HALTED = -1 };
  * not change, because they are compared with ranks from older releases in a cluster. */
 static int rank_of(const struct finding *f)
 {
-    const bool halts = f->level == ATTENTION_STOPPED && finding_is(f, "node-not-ready");
+    const bool halts = f->severity == ALERT_CRITICAL && finding_is(f, "node-not-ready");
     const int severity_rank = ALERT_CRITICAL - (int)f->severity;
     /* Among notices, a current condition ranks ahead of past events. */
     const bool is_state_notice = f->severity == ALERT_NOTICE && !f->event;
@@ -104,7 +73,7 @@ static int rank_of(const struct finding *f)
     const bool is_secondary = f->event || f->is_explained;
     int rank;
 
-    if (f->level == ATTENTION_STOPPED && f->is_distress)
+    if (f->severity == ALERT_CRITICAL && f->is_distress)
         return RANK_DISTRESS;
     if (halts)
         return RANK_HALTED;
@@ -121,14 +90,14 @@ static bool is_worse(const json_t *problem, const json_t *other)
     return x4_json_int(problem, "since-ms") < x4_json_int(other, "since-ms");
 }
 
-static void keep_if_worse(json_t *digest, json_t *problem)
+static void keep_if_worse(json_t *holder, const char *key, json_t *problem)
 {
-    const json_t *worst = json_object_get(digest, "worst");
+    const json_t *worst = json_object_get(holder, key);
 
     if (!problem)
         return;
     if (!worst || is_worse(problem, worst))
-        json_object_set(digest, "worst", problem);
+        json_object_set(holder, key, problem);
 }
 
 static json_t *queued_mail_json(const struct mta_queue *queue)
@@ -141,8 +110,8 @@ static json_t *queued_mail_json(const struct mta_queue *queue)
 
 static void add_problem(void *ctx, const char *id, const struct finding *f, int64_t since_ms)
 {
-    const struct control *c = ((struct digest_builder *)ctx)->c;
-    json_t *digest = ((struct digest_builder *)ctx)->digest;
+    const struct digest_builder *d = ctx;
+    const struct control *c = d->c;
     const struct mta_queue *queue = f->object ? mta_find_queue(c->p.mta, f->object) : NULL;
     const bool is_stopped = finding_is(f, "cannot-open") && f->severity == ALERT_CRITICAL;
     json_t *figures =
@@ -153,12 +122,13 @@ static void add_problem(void *ctx, const char *id, const struct finding *f, int6
         "{s:i, s:I, s:i, s:s, s:b, s:s, s:s, s:b, s:o*, s:s*}", "rank", rank_of(f), "since-ms",
         (json_int_t)since_ms, "verdict", (int)f->severity, "rule", f->rule->name, "is-soon",
         f->level == ATTENTION_SOON, "headline", f->headline, "node", c->p.node, "passes-no-mail",
-        queue && !passes_mail(ctx, queue), "mail", queued_mail_json(queue), "state", f->state);
+        queue && !connector_passes_mail(c, queue, d->by_connector), "mail", queued_mail_json(queue),
+        "state", f->state);
 
     (void)id;
-    control_add_figures(json_object_get(digest, "figures"), figures);
+    control_add_figures(json_object_get(d->digest, "figures"), figures);
     if (!f->part_of)
-        keep_if_worse(digest, problem);
+        keep_if_worse(d->digest, "worst", problem);
     json_decref(figures);
     json_decref(problem);
 }
@@ -166,19 +136,28 @@ static void add_problem(void *ctx, const char *id, const struct finding *f, int6
 static void keep_worst_of_object(void *by_object, const char *id, const struct finding *f,
                                  int64_t since_ms)
 {
-    const json_t *kept = f->object ? json_object_get(by_object, f->object) : NULL;
+    const bool is_notice = f->severity == ALERT_NOTICE;
+    const bool is_critical = f->severity == ALERT_CRITICAL;
+    const bool is_inbound = f->rule->direction == INBOUND || (f->rule->flags & AFFECTS_INBOUND);
+    const bool stops_mail = is_critical || (!is_notice && (f->rule->flags & STOPS_MAIL));
+    const char *word = is_critical ? "stopped" : f->rule->word;
+    json_t *alert;
 
     (void)id;
-    (void)since_ms;
-    if (!f->object || f->severity == ALERT_NOTICE)
+    if (!f->object)
         return;
-    for (unsigned level = 0; level <= f->level; level++) {
-        if (x4_json_text_is(kept, "level", attention_levels[level]))
-            return;
-    }
-    json_object_set_new(by_object, f->object,
-                        json_pack("{s:s, s:o}", "level", attention_levels[f->level], "summary",
-                                  finding_summary(f)));
+    if (!json_object_get(by_object, f->object))
+        json_object_set_new(by_object, f->object, json_object());
+    alert =
+        json_pack("{s:i, s:I, s:s, s:s, s:o, s:b}", "rank", rank_of(f), "since-ms",
+                  (json_int_t)since_ms, "level", attention_levels[f->level], "word",
+                  word ? word : "warning", "summary", finding_summary(f), "stops-mail", stops_mail);
+    if (!is_notice)
+        keep_if_worse(json_object_get(by_object, f->object), "any", alert);
+    /* A past event does not show whether mail is flowing now. */
+    if (word && !f->event)
+        keep_if_worse(json_object_get(by_object, f->object), is_inbound ? "in" : "out", alert);
+    json_decref(alert);
 }
 
 json_t *attention_by_connector(struct control *c)
@@ -190,21 +169,10 @@ json_t *attention_by_connector(struct control *c)
     return by_object;
 }
 
-/* Skips findings about past events, such as mail lost in a restore, because they do not show
- * whether mail is flowing now. */
-static void keep_worst_state(void *by_object, const char *id, const struct finding *f,
-                             int64_t since_ms)
-{
-    if (!f->event)
-        keep_worst_of_object(by_object, id, f, since_ms);
-}
-
 json_t *attention_digest(struct control *c)
 {
-    struct digest_builder d = {c, NULL, json_object()};
+    struct digest_builder d = {c, NULL, attention_by_connector(c)};
 
-    attention_evaluate(c);
-    attention_each_open(c, keep_worst_state, d.by_connector);
     d.digest = digest_new(&d);
     attention_each_open(c, add_problem, &d);
     json_decref(d.by_connector);
@@ -227,7 +195,7 @@ static void add_other_nodes(const struct control *c, json_t *digest)
         published = x4_json_parse(n->figures);
         other = json_object_get(published, "digest");
         control_add_figures(json_object_get(digest, "figures"), json_object_get(other, "figures"));
-        keep_if_worse(digest, json_object_get(other, "worst"));
+        keep_if_worse(digest, "worst", json_object_get(other, "worst"));
         json_decref(published);
     }
 }

@@ -19,7 +19,8 @@ json_t *verdict_from(const struct control *c, json_t *digest);
 /* Runs all rules, and returns a summary (the digest) of this node's alerts. */
 json_t *attention_digest(struct control *c);
 
-/* Runs all rules, and returns {DN: {level, summary}} with each connector's most severe finding. */
+/* Runs all rules, and returns {DN: {in, out, any}} with each connector's most serious alert for
+ * each direction and overall. An alert is {rank, level, word, summary, stops-mail}. */
 json_t *attention_by_connector(struct control *c);
 
 /* The metrics callback of struct admin_backend. Writes all management metrics. ctx is the struct

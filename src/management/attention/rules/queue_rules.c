@@ -5,6 +5,7 @@
 #include "base/words.h"
 #include "management/attention/rules/rules.h"
 #include "management/common/context.h"
+#include "management/monitor/connector_condition.h"
 #include "management/queue/queue.h"
 #include "management/queue/statistics.h"
 
@@ -60,14 +61,6 @@ const char *partner_name(const char *connector_name)
     return has_prefix ? connector_name + strlen("to ") : connector_name;
 }
 
-bool has_ever_connected(const struct mta_queue *queue)
-{
-    const struct mta_flow *in = &queue->flows[MTA_WAY_IN];
-    const struct mta_flow *out = &queue->flows[MTA_WAY_OUT];
-
-    return in->flow.succeeded_ms || out->flow.succeeded_ms;
-}
-
 bool connector_is_stopped(const struct subject *s, const char *dn)
 {
     struct subject other = *s;
@@ -93,7 +86,7 @@ void describe_retries(const struct subject *s, struct finding *f)
     const struct flow *out = &s->queue->flows[MTA_WAY_OUT].flow;
     const json_t *failure = s->connector.failure;
 
-    if (has_ever_connected(s->queue)) {
+    if (!connector_is_untested(s->c, s->queue)) {
         f->state = "retrying";
         f->notice_headline = TEXT("Retrying the connection to %s", partner_name(s->name));
     } else {

@@ -99,7 +99,6 @@ const char *mail_headline(const struct subject *s, const char *mail, const char 
 const char *age_text(const struct subject *s, int64_t since_ms);
 /* Returns the connector's name without a leading "to ". */
 const char *partner_name(const char *connector_name);
-bool has_ever_connected(const struct mta_queue *queue);
 /* Returns true if the connector's last outbound connection failed. */
 bool connections_fail(const struct subject *s);
 /* Returns true if the connector is outside its scheduled hours, and no attempt to send the queued

@@ -5,15 +5,6 @@ import { connectorHref } from '../../live';
 import { Age, sortRows, State, Text, Time, type Column } from '../../ui';
 import { roundTop } from '../../ui/plot-scale';
 import { Lines } from '../../ui/sparkline';
-import {
-  badness,
-  severityRank,
-  health,
-  incoming,
-  outgoing,
-  worstFirst,
-  type Health,
-} from './health';
 import { queueHref } from './links';
 import { HOUR_MS, useSeries } from './series';
 
@@ -21,13 +12,16 @@ interface Props {
   connector: Api.Connector;
 }
 
-const stateOf = ({ tone, word, text }: Health) => (
-  <span title={text}>
-    <State tone={tone}>{word}</State>
-  </span>
-);
-
-export const ConnectorState = ({ connector }: Props) => stateOf(health(connector));
+export function ConnectorState({ connector, direction }: Props & { direction?: 'in' | 'out' }) {
+  const { condition } = connector;
+  const { tone, word, text } = (direction && condition[direction]) ?? condition;
+  if (tone === 'idle' && condition.untested) return <State tone="off">never connected</State>;
+  return (
+    <span title={text}>
+      <State tone={tone}>{word}</State>
+    </span>
+  );
+}
 
 const lastSuccess = (flow?: Api.Flow) =>
   flow?.['succeeded-ms'] ? <Age ms={flow['succeeded-ms']} /> : <span class="dim">not yet</span>;
@@ -77,7 +71,7 @@ export const COLUMNS: Column<Api.Connector>[] = [
     grow: 1,
     wraps: true,
     sort: 'incoming',
-    cell: (c) => stateOf(incoming(c)),
+    cell: (c) => <ConnectorState connector={c} direction="in" />,
   },
   { title: 'Last in', width: 92, grow: 0.3, cell: (c) => lastSuccess(c.flows?.in) },
   {
@@ -86,7 +80,7 @@ export const COLUMNS: Column<Api.Connector>[] = [
     grow: 1,
     wraps: true,
     sort: 'outgoing',
-    cell: (c) => stateOf(outgoing(c)),
+    cell: (c) => <ConnectorState connector={c} direction="out" />,
   },
   { title: 'Last out', width: 92, grow: 0.3, cell: (c) => lastSuccess(c.flows?.out) },
   {
@@ -164,11 +158,21 @@ export const COLUMNS_WITH_HOME: Column<Api.Connector>[] = [
   ...ALL_COLUMNS.slice(1),
 ];
 
+const BADNESS: Partial<Record<Api.Tone, number>> = { bad: 3, warn: 2, off: 1 };
+export const badness = (condition?: Api.Condition) => BADNESS[condition?.tone ?? 'idle'] ?? 0;
+export const isWorking = ({ condition }: Api.Connector) =>
+  !condition.untested && (condition['passes-mail'] ?? !badness(condition));
+const byName = new Intl.Collator('en', { numeric: true });
+
+/** Healthy connectors are sorted by name, because their queues change too fast to sort by. */
 export function sorted(connectors: readonly Api.Connector[], sort: string) {
-  return sortRows(worstFirst(connectors), sort, {
-    state: (c) => -badness(c),
-    incoming: (c) => -severityRank(incoming(c)),
-    outgoing: (c) => -severityRank(outgoing(c)),
+  const worstFirst = [...connectors].sort(
+    (a, b) => badness(b.condition) - badness(a.condition) || byName.compare(a.name, b.name),
+  );
+  return sortRows(worstFirst, sort, {
+    state: (c) => -badness(c.condition),
+    incoming: (c) => -badness(c.condition.in),
+    outgoing: (c) => -badness(c.condition.out),
     name: (c) => c.name,
     queued: (c) => c.queued,
     oldest: (c) => -(c['oldest-ms'] || Number.MAX_SAFE_INTEGER),

@@ -18,9 +18,8 @@ import {
 import { NewObject } from '../directory/new-object';
 import { Jobs } from '../queue/jobs';
 import { ConnectorActions } from './actions';
-import { ALL_COLUMNS, COLUMNS_WITH_HOME, sorted } from './columns';
+import { ALL_COLUMNS, COLUMNS_WITH_HOME, isWorking, sorted } from './columns';
 import { Connector } from './connector';
-import { health, incoming, outgoing, passesMail } from './health';
 import { FromSheet, OwnSheet } from './partner';
 import { TestDialog } from './test';
 
@@ -28,9 +27,10 @@ function matches(connector: Api.Connector, filter: string): boolean {
   const text = [
     connector.name,
     connector['remote-mta-name'],
-    health(connector).word,
-    incoming(connector).word,
-    outgoing(connector).word,
+    connector.condition.word,
+    connector.condition.in?.word,
+    connector.condition.out?.word,
+    connector.condition.untested ? 'never connected' : '',
     connector.failure?.summary,
   ]
     .join(' ')
@@ -65,8 +65,7 @@ function List() {
       <PageHead
         title="Connectors"
         note={
-          all.length > 0 &&
-          `${count(all.filter(passesMail).length)} of ${count(all.length)} working`
+          all.length > 0 && `${count(all.filter(isWorking).length)} of ${count(all.length)} working`
         }
       >
         <Menu

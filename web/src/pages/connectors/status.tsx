@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // The Status tab of a connector.
-import { toneOf } from '../../alert-rows';
 import { count, nameOf, size, withQuery } from '../../format';
 import { live } from '../../live';
 import { useApi } from '../../resource';
@@ -20,7 +19,6 @@ import {
 } from '../../ui';
 import { Plot } from '../../ui/plot';
 import { RecentEvents } from '../events/recent';
-import { health, inboundAlert, isClosed, outboundAlert, outgoing } from './health';
 import { eventFilter, fieldHref, queueHref } from './links';
 import { chosenRange, rangeMs, RangePicker, stepText } from './range';
 import { RefusalFacts } from './refusal';
@@ -89,21 +87,23 @@ function Collecting({ state }: { state: Api.Collecting }) {
   );
 }
 
-function AlertNotice({ alert }: { alert?: Api.Attention }) {
-  if (!alert || alert.rule === 'cannot-collect') return null;
+function ConditionNotice({ condition }: { condition?: Api.Condition }) {
+  if (condition?.tone !== 'warn' && condition?.tone !== 'bad') return null;
   return (
-    <Notice tone={toneOf(alert)}>
-      <Text>{alert.summary ?? alert.text}</Text>
+    <Notice tone={condition.tone}>
+      <Text>{condition.text}</Text>
     </Notice>
   );
 }
 
 export function Situation({ connector: c }: Props) {
-  const { tone } = outgoing(c);
-  const isExplained = isClosed(c) || c.failure || c['gateway-trouble'];
+  const { in: inbound, out: outbound = c.condition } = c.condition;
+  const isClosed = ['disabled', 'paused', 'scheduled'].includes(c.state) || c.schedule === 'never';
+  // The overall condition also covers alerts that have no direction.
+  const isAboutOneDirection = [inbound?.text, outbound.text].includes(c.condition.text);
   return (
     <>
-      {isClosed(c) && (
+      {isClosed && (
         <Notice tone="off">
           <Closed connector={c} />
         </Notice>
@@ -116,13 +116,13 @@ export function Situation({ connector: c }: Props) {
         </Notice>
       )}
       {c.failure && (
-        <div class="connector-failure" data-tone={tone}>
+        <div class="connector-failure" data-tone={outbound.tone}>
           <p>
             <strong>
               <Text>{c.failure.summary}</Text>
             </strong>{' '}
             since <Time ms={c['failing-since-ms']} precision="minute" />.
-            {!isClosed(c) && c['next-open-ms'] > 0 && (
+            {!isClosed && c['next-open-ms'] > 0 && (
               <>
                 {' '}
                 Next attempt <Time ms={c['next-open-ms']} precision="minute" age />.
@@ -132,11 +132,7 @@ export function Situation({ connector: c }: Props) {
           <RefusalFacts refusal={c.failure} href={(field) => fieldHref(c.connector, field)} />
         </div>
       )}
-      {c['gateway-trouble'] && !c.failure && (
-        <Notice tone="bad">
-          <Text>{c['gateway-trouble']}</Text>
-        </Notice>
-      )}
+      {!c.failure && <ConditionNotice condition={outbound} />}
       {c.gateway && (
         <p>
           This connector sends mail to the gateway{' '}
@@ -147,8 +143,8 @@ export function Situation({ connector: c }: Props) {
         </p>
       )}
       {c.collecting && <Collecting state={c.collecting} />}
-      {!isExplained && <AlertNotice alert={outboundAlert(c)} />}
-      <AlertNotice alert={inboundAlert(c)} />
+      {inbound?.text !== outbound.text && <ConditionNotice condition={inbound} />}
+      {!isAboutOneDirection && <ConditionNotice condition={c.condition} />}
     </>
   );
 }
@@ -272,7 +268,7 @@ export function Status({ dn }: { dn: Api.Dn }) {
   return (
     <div class="stack">
       <Situation connector={connector} />
-      {health(connector).word === 'never connected' && (
+      {connector.condition.untested && connector.condition.tone === 'idle' && (
         <Notice tone="off" actions={<TestConnection dn={dn} />}>
           There has been no successful connection with this partner yet.
         </Notice>

@@ -9,8 +9,7 @@ import { connectorHref, live, liveState, silentSince } from '../../live';
 import { useLoad } from '../../resource';
 import { param } from '../../router';
 import { Grid, Loaded, Section, Shape, Text } from '../../ui';
-import { COLUMNS, sorted } from '../connectors/columns';
-import { passesMail } from '../connectors/health';
+import { badness, COLUMNS, sorted } from '../connectors/columns';
 import { Jobs } from '../queue/jobs';
 import { Alerts } from './alerts';
 import { banner } from './banner';
@@ -43,7 +42,7 @@ function Verdict() {
 
 function Connectors() {
   const all = sorted(live.connectors.value, param('sort'));
-  const rows = all.filter((connector, i) => i < FOLD_AT || !passesMail(connector));
+  const rows = all.filter((connector, i) => i < FOLD_AT || badness(connector.condition) > 0);
   return (
     <Section title="Connectors">
       <Grid

@@ -6,7 +6,7 @@ import { connectorHref, live } from '../../live';
 import { navigate } from '../../router';
 import { visible } from '../../text';
 import { Button, Menu, Notice, Section, State, Text, Time } from '../../ui';
-import { health, passesMail } from '../connectors/health';
+import { badness } from '../connectors/columns';
 import { fieldHref, objectHref } from '../connectors/links';
 import { proposeItem } from '../connectors/propose';
 import { domainOf } from '../directory/widgets/address';
@@ -88,7 +88,8 @@ function Sentence({ answer }: Props) {
   const { chosen, mailbox, 'normal-form': to } = answer;
   if (!chosen) return <NoRoute answer={answer} />;
   const connector = live.connectorsByDn.value[chosen];
-  const waits = connector && !passesMail(connector);
+  const outbound = connector?.condition.out ?? connector?.condition;
+  const waits = connector && badness(outbound) > 0;
   const way = mailbox
     ? 'The message would be delivered to the mailbox'
     : 'The message would be sent via the connector';
@@ -114,7 +115,7 @@ function Sentence({ answer }: Props) {
       )}
       {waits && !answer['diverted-to'] && (
         <p>
-          The message would remain queued ({health(connector).word})
+          The message would remain queued ({outbound?.word})
           {connector['next-open-ms'] > 0 && (
             <>
               , at least until <Time ms={connector['next-open-ms']} precision="minute" />
