@@ -345,7 +345,7 @@ EVENT(CONFIG_REVERTED, 20180, INFO, CONFIG,
 EVENT(ATTENTION, 20190, INFO, ADMIN,
       "alert raised (category {level}): {matter}: {detail}", "")
 EVENT(ATTENTION_SOLVED, 20191, INFO, ADMIN,
-      "alert resolved after {seconds} s: {matter}", "")
+      "alert ended after {seconds} s: {matter}: {outcome}", "")
 EVENT(ATTENTION_NOTED, 20192, INFO, ADMIN,
       "{user} {action} alert: {matter} (comment: {comment})", "")
 EVENT(NOTIFIED, 20193, INFO, ADMIN, "notification sent via {channel}: {detail}", "")

@@ -214,6 +214,7 @@ static void found(void *ctx, const struct finding *f)
             arena_printf(&a->arenas[a->evaluations % 2], "On %s: %s", a->task.c->p.node, f->text);
     m->found = true;
     m->solved_ms = 0;
+    m->closed = NULL;
 }
 
 static const char *copy(struct arena *arena, const char *text)
@@ -238,6 +239,8 @@ static bool keep_as_solved(struct attention *a, struct problem *m, struct arena 
     if (last.text && !m->solved_ms) {
         m->solved_ms = mta_wall(a->task.c->p.mta);
         m->forget_at = now + SOLVED_SHOWN_MS;
+        if (!m->closed)
+            m->closed = attention_why_closed(a->task.c, last.object);
     }
     m->finding = (struct finding){
         .rule = last.rule,
@@ -263,7 +266,8 @@ static void remove_problem(struct attention *a, struct problem *m)
     if (m->solved_ms)
         CONTROL_EVENT(a->task.c, EVENT_ATTENTION_SOLVED, EV_STR("matter", m->finding.headline),
                       EV_INT("seconds", (m->solved_ms - m->since_ms) / 1000),
-                      EV_STR("matter-id", m->id));
+                      EV_STR("matter-id", m->id),
+                      EV_STR("outcome", m->closed ? m->closed : "resolved"));
     if (txn) {
         store_delete_note(txn, SLICE_LIT(PROBLEM_NOTES), slice_str(m->id));
         store_commit(&txn, NULL, NULL);
@@ -346,10 +350,10 @@ static json_t *policy_json(const struct problem *m)
         [BY_CONDITION] = "condition", [BY_SUCCESS] = "success", [BY_ACK] = "acknowledgement"};
     const struct finding *f = &m->finding;
 
-    return json_pack("{s:s*, s:s, s:s*, s:s*, s:s*, s:o*}", "severity",
+    return json_pack("{s:s*, s:s, s:s*, s:s*, s:s*, s:s*, s:o*}", "severity",
                      m->found ? alert_severities[f->severity] : NULL, "clears",
                      clearings[f->rule->clears], "direction", directions[f->rule->direction],
-                     "state", f->state, "part-of", f->part_of, "escalates-ms",
+                     "state", f->state, "part-of", f->part_of, "closed", m->closed, "escalates-ms",
                      f->escalates_ms ? json_integer(f->escalates_ms) : NULL);
 }
 

@@ -100,6 +100,10 @@ struct finding {
 /* Returns the summary of a finding as a JSON string. */
 json_t *finding_summary(const struct finding *finding);
 
+/* Returns "disabled" or "deleted" if the object is out of use, so that the end of its alerts does
+ * not show a recovery. Otherwise returns NULL. dn may be NULL. */
+const char *attention_why_closed(const struct control *c, const char *dn);
+
 /* Runs all rules now. */
 void attention_evaluate(struct control *c);
 /* Callback for each alert that the last evaluation found to be open. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Handles POST /v1/attention, with which an operator acknowledges, assigns, comments on or
- * dismisses an alert. */
+ * dismisses an alert, and recognizes the alerts that an operator has ended by other means. */
 #include "management/attention/notify/notify.h"
 #include "management/attention/problems.h"
 #include "management/attention/watch/watch.h"
@@ -42,6 +42,23 @@ static json_t *events_in_row(const struct attention *a, const struct problem *ro
     return events;
 }
 
+const char *attention_why_closed(const struct control *c, const char *dn)
+{
+    const struct directory *directory = mta_directory(control_mta(c));
+    const struct conf_object *o;
+
+    if (!dn || *dn != '/')
+        return NULL;
+    o = directory_find(directory, dn);
+    if (o && x4_json_text(o->json, "connector")) /* A gateway is disabled through its connector. */
+        o = directory_follow(directory, o, "connector");
+    if (!o)
+        return "deleted";
+    if (json_is_false(json_object_get(o->json, "enabled")))
+        return "disabled";
+    return x4_json_text_is(o->json, "schedule", "never") ? "disabled" : NULL;
+}
+
 /* Only past failures can be dismissed. A current condition would be found again at once. */
 static bool can_dismiss(const struct problem *m)
 {
@@ -53,9 +70,10 @@ static bool can_dismiss(const struct problem *m)
            finding_is(f, "crashed") || finding_is(f, "no-route");
 }
 
-static void dismiss(struct control *c, const struct problem *m, const struct action *action)
+static void dismiss(struct control *c, struct problem *m, const struct action *action)
 {
     log_action(c, m, action, "dismissed");
+    m->closed = "dismissed";
     notify_dismissed(c->notify, m->finding.fault, action->user);
     mta_flow_clear_failures(c->p.mta, (struct mta_flow *)(uintptr_t)m->finding.flow);
     if (m->finding.is_of_silent_program)
@@ -135,7 +153,7 @@ static void perform(struct control *c, struct problem *m, const struct action *a
     }
     if (can_dismiss(m))
         dismiss(c, m, action);
-    else if (m->found)
+    else if (m->found && !m->finding.part_of)
         notify_dismissed(c->notify, m->finding.fault, action->user);
     p->task.answer = json_pack("{s:s}", "id", m->id);
     acknowledge_events(p);

@@ -16,8 +16,9 @@ struct problem {
     struct policy_history history;
     bool found; /* The last evaluation found this alert. */
     int64_t since_ms, solved_ms;
-    int64_t forget_at; /* monotonic time at which the alert is removed unless found again */
-    json_t *note;      /* {id, owner, comment}, or NULL */
+    const char *closed; /* why the alert has ended without a recovery (Attention.closed), or NULL */
+    int64_t forget_at;  /* monotonic time at which the alert is removed unless found again */
+    json_t *note;       /* {id, owner, comment}, or NULL */
     enum alert_severity noted_severity; /* the severity when an operator last changed the note */
     /* When a connector's alert became a warning or critical, or 0. This is stored, because the
      * reasons for the escalation, such as the kind of the last failure, do not survive a

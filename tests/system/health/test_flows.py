@@ -198,7 +198,7 @@ def test_each_fault_is_one_row_and_one_notification(world, calendar, fault):
         wait_for(lambda: calendar.advance(1) or pair.paris.entries('bob'), 'the mail arrives', every=0.2)
         wait_for(lambda: not open_rules(pair.london) and not open_rules(pair.paris), 'all is resolved')
         expect_notifications('open', 'ended')
-        assert len(hook.taken) == 2 * len(expected)
+        assert len(hook.taken) == 2 * len(expected) and 'resolved after' in hook.taken[-1]['text']
 
 
 @pytest.mark.parametrize('tls', ['required', 'off'])
@@ -249,6 +249,25 @@ def test_a_partner_that_is_shut_out_is_seen_everywhere_until_it_gets_in(office, 
             client.bind('paris', office.peer.place.password)
             client.release()
         assert verdict(mta) is None and hook.wait(2)[1]['state'] == 'ended'
+
+
+@pytest.mark.parametrize('command, closed', [('connector disable', 'disabled'), ('delete', 'deleted')])
+def test_taking_a_failing_connector_out_of_use_is_no_recovery(office, calendar, command, closed):
+    mta = office.start(prefix=[*calendar.prefix, 'CLOCK_SHIFT_UPTIME=1']).mta
+    with Webhook() as hook:
+        notify_by(mta, webhook=hook.url, delay=0).restart()
+        call_in_vain(office)
+        calendar.advance(MINUTE)
+        expect(mta, 'Inbound mail from paris is failing')
+        hook.wait(1)
+        mta.ctl(*command.split(), 'to paris')
+        assert [m['closed'] for m in Api(mta).get('/v1/attention') if m['level'] == 'solved'] == [closed]
+        ended = hook.wait(2)[1]
+    assert (ended['state'], ended['matters'][0]['closed']) == ('ended', closed)
+    assert f'“to paris” was {closed}' in ended['text'] and 'resolved' not in ended['text']
+    calendar.advance(2 * MINUTE)
+    assert verdict(mta) is None
+    assert mta.wait_event(20191)[0]['fields']['outcome'] == closed
 
 
 def test_a_refused_address_is_one_row_from_its_fix_to_the_retry(office):

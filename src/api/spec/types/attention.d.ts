@@ -71,6 +71,8 @@ declare namespace Api {
     summary?: string;
     'since-ms': Instant;
     'solved-ms'?: Instant;
+    /** Why the alert has ended without a recovery. A renamed object counts as deleted. */
+    closed?: 'dismissed' | 'disabled' | 'deleted';
     /** The number of affected items or events. */
     count: Integer;
     /** True if the web console may sound an alarm until the alert is assigned to someone. */

@@ -63,11 +63,19 @@ static bool has_ended(const json_t *problem)
 
 static void put_ending(struct buf *out, const json_t *problem)
 {
-    const char *how = x4_json_text(problem, "dismissed-by") ? "dismissed" : "resolved";
+    const char *name = conf_dn_leaf(x4_json_text_or(problem, "object", ""));
+    const bool is_deleted = x4_json_text_is(problem, "closed", "deleted");
     const int64_t lasted_ms = x4_json_int(problem, "ended-ms") - x4_json_int(problem, "since-ms");
     char lasted[DURATION_TEXT];
 
-    buf_printf(out, ", %s after %s: ", how, duration_text(lasted_ms, lasted));
+    duration_text(lasted_ms, lasted);
+    if (is_deleted || x4_json_text_is(problem, "closed", "disabled")) {
+        buf_printf(out, ", closed after %s (“", lasted);
+        put_without_markup(out, name);
+        buf_printf(out, "” was %s): ", is_deleted ? "deleted or renamed" : "disabled");
+    } else {
+        buf_printf(out, ", %s after %s: ", x4_json_text_or(problem, "closed", "resolved"), lasted);
+    }
 }
 
 static void put_line(struct buf *out, const char *mta_name, const json_t *problem, bool in_full)

@@ -388,6 +388,12 @@ static json_t *mark_as_sent(const struct notify *n, struct watched *w)
         json_object_set_new(problem, "state", json_string("open"));
         x4_json_replace(&w->sent, json_copy(w->found));
     } else {
+        const char *closed = attention_why_closed(n->task.c, x4_json_text(problem, "object"));
+
+        if (x4_json_text(problem, "dismissed-by"))
+            closed = "dismissed";
+        if (closed)
+            json_object_set_new(problem, "closed", json_string(closed));
         json_object_set_new(problem, "state", json_string("ended"));
         json_object_set_new(problem, "ended-ms", json_integer(w->closed_ms));
         x4_json_replace(&w->sent, NULL);

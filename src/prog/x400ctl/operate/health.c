@@ -50,7 +50,7 @@ const char *alert_label(const json_t *alert)
     if (!output_is_for_people())
         return x4_json_text_or(alert, "level", "");
     if (x4_json_text_is(alert, "level", "solved"))
-        return "resolved";
+        return x4_json_text(alert, "closed") ? "closed" : "resolved";
     if (x4_json_text(alert, "severity"))
         return x4_json_text(alert, "severity");
     /* An older x400d reports only the level. */

@@ -120,7 +120,7 @@ export function AlertRow({ alert, show, gone }: AlertRowProps) {
         {isOpen ? (
           <State tone={toneOf(alert)}>{severityOf(alert)}</State>
         ) : (
-          <State tone="ok">cleared</State>
+          <State tone={alert.closed ? 'off' : 'ok'}>{alert.closed ?? 'cleared'}</State>
         )}
       </td>
       <td>
