@@ -476,6 +476,18 @@ void control_each_alert(struct control *c,
     }
 }
 
+bool control_alert_is_bounce(const struct control_alert *alert)
+{
+    switch (alert->entry->number) {
+    case EVENT_CONTENT_TOO_LONG:
+    case EVENT_DELIVERY_FAILED:
+    case EVENT_LIST_REFUSED:
+    case EVENT_NON_DELIVERY:
+    case EVENT_UNROUTABLE: return true;
+    default: return false;
+    }
+}
+
 static void add_up(void *sums, const struct control_alert *alert)
 {
     if (alert->entry->severity >= SEVERITY_WARNING)
@@ -483,6 +495,8 @@ static void add_up(void *sums, const struct control_alert *alert)
                       (size_t)alert->count);
     if (alert->entry->number == EVENT_CONFIG_REJECTED)
         control_count(sums, "rejected-changes", (size_t)alert->count);
+    if (control_alert_is_bounce(alert))
+        control_count(sums, "bounces", (size_t)alert->count);
 }
 
 json_t *control_unacknowledged(struct control *c)

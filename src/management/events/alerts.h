@@ -25,7 +25,10 @@ struct control_alert {
  * returns to the event loop. */
 void control_each_alert(struct control *c,
                         void (*each)(void *ctx, const struct control_alert *alert), void *ctx);
-/* Returns {errors, warnings, rejected-changes}, the numbers of events in all alerts. */
+/* Returns true for ordinary bounces. They need no acknowledgement, because the sender gets a
+ * report, and frequent bounces have their own alert rules. */
+bool control_alert_is_bounce(const struct control_alert *alert);
+/* Returns {errors, warnings, rejected-changes, bounces}, the numbers of events in all alerts. */
 json_t *control_unacknowledged(struct control *c);
 /* Alerts may be missing until the initial count after startup is done. A failed count is
  * retried. */

@@ -276,21 +276,11 @@ def test_events_of_one_partner_stay_out_of_the_alert_of_another(s):
     assert bounce_alerts(s.mta) and 'part-of' not in events
 
 
-def test_non_delivery_events_join_only_the_alert_that_counts_their_message(s):
-    def row_of_events(recipient):
-        [events] = wait_for(lambda: [a for a in Api(s.mta).get('/v1/attention')
-                                     if 'event' in a and recipient in a['text']], 'the event is counted')
-        return events.get('part-of', '').split(':')[0]
-
-    for _ in range(5):
-        s.inbound('nobody')
-    assert row_of_events('S=nobody') == 'bounces-in'
-    with s.setting('ann', 'message-size-limit', 1):
-        for _ in range(5):
-            s.mta.send(s.office.user('bob'), [s.office.user('ann')], 'order', 'x' * 2000)
-    assert row_of_events('to /S=ann') == 'bounces-mailbox'
+def test_ordinary_bounces_need_no_acknowledgement(s):
+    s.inbound('nobody')
     s.rome.send([s.office.user('typo')])
-    assert row_of_events('S=typo') == '' and len(bounce_alerts(s.mta)) == 2
+    wait_for(lambda: s.mta.ctl('status')['unacknowledged'].get('bounces') == 6, 'the events are counted')
+    assert not Api(s.mta).get('/v1/attention')
 
 
 def test_relayed_internet_mail_does_not_hide_bounces(same_day, s, tmp_path):

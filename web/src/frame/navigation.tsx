@@ -39,10 +39,10 @@ function Count({ path }: { path: string }) {
       return queued ? <span class="dim">{count(queued)}</span> : null;
     }
     case 'events': {
-      const { errors = 0, warnings = 0 } = live.status.value?.unacknowledged ?? {};
+      const { errors = 0, warnings = 0, bounces = 0 } = live.status.value?.unacknowledged ?? {};
       // Rejected changes are not counted: they had no effect, and their author saw the error.
       const rejected = live.status.value?.unacknowledged?.['rejected-changes'] ?? 0;
-      return <Alarm n={errors + warnings - rejected} bad={errors > 0} />;
+      return <Alarm n={errors + warnings - rejected - bounces} bad={errors > 0} />;
     }
     default:
       return null;

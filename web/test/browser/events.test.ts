@@ -93,28 +93,17 @@ task(17, async (world) => {
   await london.fill({ to: NOWHERE, count: 144 });
   const [vera, otto] = [await world.signIn(admin, 'vera'), await world.signIn(admin, 'otto')];
   const alert = (who: Operator) =>
-    who.page
-      .locator('tr, li')
-      .filter({ hasText: /Mail from Load is bouncing.*No route to/ })
-      .filter({ hasText: /144 (times|events)|× ?144|144 ?×/ });
+    who.page.locator('tr, li').filter({ hasText: /Mail from Load is bouncing/ });
   await vera.sees(alert(vera));
   await otto.click(alert(otto).getByRole('button', { name: 'Acknowledge' }));
   await otto.sees('Acknowledge alert');
   await otto.type('The bank has been told');
   await otto.press('Enter');
-  await vera.seesNo(alert(vera));
   await vera.sees('Acknowledged by otto: The bank has been told');
-  const [group] = await london.ctl<Api.EventGroup[]>(
-    'events',
-    '--groups',
-    '--filter',
-    'number:142 acked:yes',
-  );
-  assert.deepEqual(
-    [group?.count, group?.last.acknowledged?.user, group?.last.acknowledged?.comment],
-    [144, 'otto', 'The bank has been told'],
-  );
-  assert.deepEqual(await london.ctl('events', '--filter', 'number:62,142,290 acked:no'), []);
+  await vera.seesNo(vera.row(/event 142/));
+  const alerts = await london.api<Api.Attention[]>('GET /v1/attention');
+  const bounces = alerts.find(({ rule }) => rule === 'bounces-in');
+  assert.deepEqual([bounces?.owner, bounces?.comment], ['otto', 'The bank has been told']);
 });
 
 task(18, async (world) => {

@@ -241,7 +241,7 @@ test('job: a night with the peer down', async (world) => {
   const failures = async () =>
     (await london.ctl<unknown[]>('events', '--filter', 'number:289')).length;
   await until('it has tried again', async () => (await failures()) === 2);
-  const calls = otto.row(/[Cc]annot connect to.*2 times, event 289 and 1 more/);
+  const calls = otto.row(/[Cc]annot connect to.*latest of 2 similar, event 289 and 1 more/);
   await otto.sees(calls.filter({ hasText: /^critical/ }));
   assert.equal(await otto.page.locator('.alerts tbody tr').count(), 1);
   await otto.click(otto.page.getByText('Related events'));
@@ -258,10 +258,14 @@ test('job: a night with the peer down', async (world) => {
 
 test('job: read an alarm on a phone', async (world) => {
   const { london, admin } = await troubled();
-  await london.send('G=Somebody; S=Far Away; P=NOWHERE; A= ; C=NZ');
+  await london.api(
+    `PUT /v1/objects${london.mailbox('all').replace('Recipients', 'Distribution Lists')}`,
+    { addresses: [london.user('all')], members: [london.user('nobody')] },
+  );
+  await london.send(london.user('all'));
   const otto = await world.signIn(admin, 'otto');
   await otto.resize({ width: 360, height: 740 });
-  for (const text of ['PARIS rejected our name or password', /^No route to Somebody/]) {
+  for (const text of ['PARIS rejected our name or password', /^Delivery to member nobody/]) {
     const cell = otto
       .role('cell')
       .filter({ has: otto.page.getByText(text) })

@@ -156,6 +156,8 @@ declare namespace Api {
       warnings: Integer;
       /** The number of warnings that only report a rejected configuration change (event 20001). */
       'rejected-changes'?: Integer;
+      /** The number of warnings about ordinary bounces, which need no acknowledgement. */
+      bounces?: Integer;
     };
     problems: Problem[];
     /** Database problems that do not stop mail flow. */

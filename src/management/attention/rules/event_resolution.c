@@ -3,9 +3,11 @@
  * evidence, such as a later successful connection. Events about a single message, such as a bounce,
  * are never resolved. */
 #include "management/attention/rules/rules.h"
+#include "management/common/cluster_view.h"
 #include "management/common/context.h"
 #include "management/gateways/gateways.h"
 #include "mta/core/node.h"
+#include "store/database.h"
 
 #include <stdio.h>
 
@@ -89,14 +91,45 @@ static bool has_connector_recovered(const struct subject *s, const struct contro
     }
 }
 
+/* Any node may have logged an event about the database, so all running nodes must be working. */
+static bool is_database_working(const struct control *c)
+{
+    const struct cluster_snapshot *view = cluster_snapshot(c);
+
+    for (size_t i = 0; i < view->node_count; i++) {
+        const struct cluster_node *n = &view->nodes[i];
+
+        if (!n->dead && cluster_node_is_silent(c, n))
+            return false;
+    }
+    return mta_node_state(c->p.mta) < MTA_NODE_FROZEN && !store_has_problem(control_store(c));
+}
+
+static bool has_ended(const struct control *c, enum database_condition condition)
+{
+    return is_database_working(c) && !store_has_condition(control_store(c), condition, NULL, 0);
+}
+
 bool events_are_resolved(const struct subject *s, const struct control_alert *a)
 {
     /* In a cluster, another node may have logged the event about its own disk or files. */
     const bool is_single_node = !s->c->cluster_view;
 
     switch (a->entry->number) {
+    case EVENT_DATABASE_UNREACHABLE:
+    case EVENT_DATABASE_WRONG_SERVER:
+    case EVENT_DATABASE_POOLED:
+    case EVENT_DATABASE_LOCKED:
+    case EVENT_DATABASE_AWAITS_STANDBY:
+    case EVENT_DATABASE_UNFIT:
+    case EVENT_NODE_FROZEN: return is_database_working(s->c);
+    case EVENT_DATABASE_SLOW: return has_ended(s->c, DATABASE_SLOW);
+    case EVENT_DATABASE_UNSAFE: return has_ended(s->c, DATABASE_UNSAFE);
+    case EVENT_DATABASE_OLD_SNAPSHOT: return has_ended(s->c, DATABASE_OLD_SNAPSHOT);
+    case EVENT_DATABASE_UNKEPT: return has_ended(s->c, DATABASE_UNKEPT);
+    case EVENT_STORE_FULL: return is_database_working(s->c) && !s->has_faults;
     case EVENT_DISK_FULL:
-    case EVENT_STORE_FULL:
+    case EVENT_PATH_DISPLACED:
     case EVENT_STACK_LISTEN_FAILED: return is_single_node && !s->has_faults;
     case EVENT_TLS_FILE_UNUSABLE: return is_single_node && !s->has_unusable_file;
     case EVENT_GATEWAY_STATE_FAILED:

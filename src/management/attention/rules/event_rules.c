@@ -7,7 +7,6 @@
 #include "api/spec/alarm_notice.h"
 #include "connector/common/unlisted_caller.h"
 #include "management/attention/rules/rules.h"
-#include "management/attention/watch/watch.h"
 #include "management/common/context.h"
 #include "management/gateways/gateways.h"
 
@@ -116,6 +115,8 @@ static int vagueness(const struct control_alert *a)
     case EVENT_DELIVERY_FAILED:
     case EVENT_ASSOCIATION_ABORTED:
     case EVENT_CONNECT_FAILED: return 3;
+    case EVENT_CONTENT_TOO_LONG:
+    case EVENT_LIST_REFUSED:
     case EVENT_UNROUTABLE:
     case EVENT_OPEN_FAILED: return 2;
     case EVENT_GATEWAY_DEFERRED: return 0;
@@ -419,27 +420,12 @@ bool distress_arrived(const struct subject *s, struct finding *f)
     return true;
 }
 
-/* Links bounce events to the matching bounce alerts. Events without a connector are counted
- * together for all partners and mailboxes, so the message in the last event determines the
- * alert. */
 static void set_bounce_causes(const struct subject *s, struct finding *f)
 {
-    const char *mts_id = s->incident->alerts->mts_id;
-    const char *source = f->object;
-    const char *destination = f->object;
-
-    if (!f->object && mts_id) {
-        source = bounce_watch_find(s->c->bounce_watch, mts_id, MTA_WAY_BOUNCES_IN);
-        destination = bounce_watch_find(s->c->bounce_watch, mts_id, MTA_WAY_BOUNCES_OUT);
-    }
-    if (source)
-        f->causes[0] = TEXT("bounces-in:%s", source);
-    if (!destination)
+    if (!f->object)
         return;
-    if (mta_find_queue(s->c->p.mta, destination) && !gateway_of_connector(s, destination))
-        f->causes[1] = TEXT("bounces-out:%s", destination);
-    else
-        f->causes[1] = fault_key(s, destination, OUTBOUND);
+    f->causes[0] = TEXT("bounces-in:%s", f->object);
+    f->causes[1] = TEXT("bounces-out:%s", f->object);
 }
 
 static void set_causes(const struct subject *s, struct finding *f)
@@ -447,19 +433,17 @@ static void set_causes(const struct subject *s, struct finding *f)
     const struct control_alert *a = s->incident->alerts;
 
     switch (a->entry->number) {
+    case EVENT_DATABASE_UNREACHABLE:
     case EVENT_DISK_FULL:
     case EVENT_STORE_FULL: f->causes[0] = STORE_FAULT; break;
     case EVENT_CONTENT_DAMAGED: f->causes[0] = DAMAGE_FAULT; break;
     case EVENT_TLS_FILE_UNUSABLE: f->causes[0] = "mta-certificate"; break;
     case EVENT_STACK_LISTEN_FAILED: f->causes[0] = "listener"; break;
     case EVENT_SOURCE_FAILED: f->causes[0] = "source"; break;
-    case EVENT_DELIVERY_FAILED:
-    case EVENT_NON_DELIVERY:
     case EVENT_ORIGINATOR_REFUSED:
     case EVENT_SENDER_REFUSED:
-    case EVENT_LABEL_NOT_CARRIED:
-    case EVENT_UNROUTABLE: set_bounce_causes(s, f); break;
-    case EVENT_USER_REFUSED: f->causes[0] = "agent-refused"; break;
+    case EVENT_LABEL_NOT_CARRIED: set_bounce_causes(s, f); break;
+    case EVENT_USER_REFUSED: f->causes[0] = fault_key(s, a->mailbox, INBOUND); break;
     default:
         f->causes[0] = fault_key(s, f->object, OUTBOUND);
         if (!is_failed_connection(a))
@@ -474,6 +458,8 @@ bool not_acknowledged(const struct subject *s, struct finding *f)
     const struct control_alert *a = s->incident->alerts;
 
     if (lasting_refusal(s) || has_own_rule(a) || a->entry->number == EVENT_CONFIG_REJECTED)
+        return false;
+    if (control_alert_is_bounce(a)) /* Any other event about the message would come first. */
         return false;
     describe_alert(s, f);
     f->headline = "Some events are not acknowledged";

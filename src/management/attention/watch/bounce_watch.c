@@ -223,20 +223,6 @@ static void record_bounce(void *ctx, const struct mta_bounce *bounce)
         count_for_source(w, bounce, is_covered);
 }
 
-const char *bounce_watch_find(const struct task *watch, const char *mts_id, enum mta_way way)
-{
-    const struct bounce_watch *w = (const struct bounce_watch *)watch;
-    const uint64_t message = mta_hash(slice_str(mts_id));
-
-    for (size_t i = 0; w && i < BUCKETS; i++) {
-        for (const struct tally *t = w->buckets[i]; t; t = t->next) {
-            if (t->way == way && t->had_alert && bounce_history_has_message(&t->history, message))
-                return t->dn;
-        }
-    }
-    return NULL;
-}
-
 /* ---- between the nodes of a cluster ---------------------------------------------------------- */
 
 static void count_forwarded(struct bounce_watch *w, const char *connector, const json_t *bounces)

@@ -18,9 +18,6 @@ void flow_watch_save(struct flow_watch *watch, bool all_of_them);
 
 /* bounce_watch.c: marks the flows of partners and mailboxes whose mail mostly bounces. */
 struct task *bounce_watch_new(struct control *c);
-/* Returns the DN of the partner or mailbox whose open alert counts this message among its last
- * bounces, or NULL. way is MTA_WAY_BOUNCES_IN or _OUT. */
-const char *bounce_watch_find(const struct task *watch, const char *mts_id, enum mta_way way);
 
 /* route_watch.c: finds the destinations whose mail keeps bouncing because they have no route. */
 struct mta_bounce;

@@ -229,7 +229,8 @@ static void print_alert(const json_t *m)
     struct phrase when = {""};
 
     if (json_object_get(m, "event") && x4_json_int(m, "count") > 1)
-        when = phrase_of(" (%lld times, first at %s)", x4_json_int(m, "count"), since.text);
+        when = phrase_of(" (latest of %lld similar events, first at %s)", x4_json_int(m, "count"),
+                         since.text);
     else if (json_object_get(m, "event"))
         when = phrase_of(" (at %s)", since.text);
     print_fact(alert_label(m), "%s%s%s%s",

@@ -20,7 +20,7 @@ function Summary({ entry }: { entry: Api.Attention }) {
       <Text>{asSentence(entry.summary ?? entry.text)}</Text>{' '}
       {event && (
         <span class="dim alert-event">
-          ({times > 1 && `${count(times)} times, `}
+          ({times > 1 && `latest of ${count(times)} similar, `}
           <a href={withQuery('/events', { q: filter })}>
             {event.severity === 'error' && 'error '}event {event.number}
             {event.related && ` and ${event.related.length} more`}
