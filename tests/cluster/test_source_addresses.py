@@ -20,6 +20,14 @@ def alerts(lab, rule):
             if alert['rule'] == rule and alert['level'] != 'solved'}
 
 
+def notice(lab):
+    """The text of the one notice about changing source addresses."""
+    found = [alert for alert in Api(lab.up[0]).get('/v1/attention')
+             if alert['rule'] == 'source-varies' and alert.get('severity') == 'notice']
+    assert len(found) <= 1
+    return found[0]['text'] if found else ''
+
+
 def test_a_new_connector_keeps_one_address(lab):
     first, rome = lab.addresses[0], Place('rome', '192.0.2.83', 102)
     file = lab.directory / 'rome.yaml'
@@ -43,6 +51,7 @@ def test_a_new_connector_keeps_one_address(lab):
     lab.ask('rename', 'Bonn', 'Berlin')
     lab.ask('set', 'Berlin', 'open-interval=60')
     assert 'local-address' not in lab.ask('show', 'Berlin')
+    wait_for(lambda: '“Berlin”' in notice(lab) and '“to peer1”' in notice(lab), 'one notice names both')
 
 
 def test_an_existing_connector_gets_a_notice_and_a_rejection_names_both_addresses(lab):
@@ -52,10 +61,9 @@ def test_an_existing_connector_gets_a_notice_and_a_rejection_names_both_addresse
     lab.wait_idle()
     [known] = {e['fields']['peer'].split(':')[0] for e in peer.events(20020)}
     peer.ctl('set', 'to cluster', f'remote-hosts={known}')
-    wait_for(lambda: f'local-address={known} ' in alerts(lab, 'source-varies')['to peer1']['text'],
+    wait_for(lambda: f'local-address={known} on “to peer1”' in notice(lab),
              'the notice suggests the address that works')
-    assert alerts(lab, 'source-varies')['to peer1']['severity'] == 'notice'
-    assert 'to peer2' not in alerts(lab, 'source-varies')
+    assert 'to peer2' not in notice(lab)
 
     home = lab.holders[known]
     assert lab.end(home, signal.SIGTERM) == 0
@@ -68,7 +76,7 @@ def test_an_existing_connector_gets_a_notice_and_a_rejection_names_both_addresse
     lab.start(home)
     assert not lab.ask('set', 'to peer1', f'local-address={known}').get('harms')
     lab.wait_idle()
-    wait_for(lambda: 'to peer1' not in alerts(lab, 'source-varies'), 'the notice ends')
+    wait_for(lambda: 'to peer1' not in notice(lab), 'the notice ends')
 
     # From the address that has worked, a rejection is blamed on the credentials.
     peer.ctl('set', 'to cluster', 'remote-mta-password=other')
@@ -80,7 +88,7 @@ def test_without_virtual_addresses_the_details_name_every_node(lab):
     lab.ask('set', lab.place.stack, 'local-addresses=')
     for node in lab.nodes:
         wait_for(lambda: sorted(hosts_in_details(node, 'to peer1')) == own, f'{node.name} lists all nodes')
-    assert 'local-addresses of the stack' in alerts(lab, 'source-varies')['to peer1']['text']
+    assert 'local-addresses of the stack' in notice(lab)
     assert lab.end(lab.nodes[-1], signal.SIGTERM) == 0
     wait_for(lambda: lab.ask('node', 'list')[-1]['state'] == 'stopped', 'the node has stopped')
     assert sorted(hosts_in_details(lab.nodes[0], 'to peer1')) == own
@@ -96,20 +104,20 @@ def test_a_draft_is_tested_on_a_node_without_its_address(lab):
 
 
 def test_a_misplaced_address_raises_an_alert(lab):
-    def wait_alert(headline, severity):
+    def wait_alerts(severity, *headlines):
         def listed():
             return [(alert['headline'], alert['severity']) for alert in Api(lab.up[0]).get('/v1/attention')
                     if alert['rule'] == 'virtual-address' and alert['level'] != 'solved']
-        wait_for(lambda: listed() == ([(headline, severity)] if headline else []), headline, every=0.5)
+        wait_for(lambda: sorted(listed()) == [(h, severity) for h in headlines], str(headlines), every=0.5)
 
     first, second, third = lab.addresses
     lab.network.drop_address('ex3', third)
-    wait_alert(f'No node serves the address {third}', 'notice')
+    wait_alerts('notice', f'No node serves the address {third}')
     lab.network.take_address('ex3', third)
-    wait_alert(None, None)
+    wait_alerts(None)
     lab.network.take_address('ex1', second)
-    wait_alert(f'Several nodes have the address {second}', 'warning')
+    wait_alerts('warning', f'Several nodes have the address {second}')
     lab.network.drop_address('ex1', second)
     for address, node in zip(lab.addresses, lab.names):
         lab.network.drop_address(node, address)
-    wait_alert(f'No node serves the address {first}', 'warning')
+    wait_alerts('warning', *(f'No node serves the address {address}' for address in (first, second, third)))

@@ -397,7 +397,8 @@ static void add_problem(json_t *problems, const struct connector_stack *s,
         return;
     io_addr_print(wanted, true, address);
     json_array_append_new(problems,
-                          json_pack("{s:s, s:s, s:o}", "kind", "listener", "object", s->dn, "text",
+                          json_pack("{s:s, s:s, s:s, s:o}", "kind", "listener", "object", s->dn,
+                                    "part", address, "text",
                                     json_sprintf("cannot listen on %s: %s; retrying every second",
                                                  address, l ? l->why : x4_strerror(X4_ENOMEM))));
 }

@@ -183,17 +183,33 @@ static struct problem *problem_for(struct attention *a, const struct finding *f,
     return m && !m->solved_ms ? m : NULL;
 }
 
+/* Returns the value for finding.newest. Further messages count as a new cause only after an
+ * acknowledgement, so that a stream of them causes one notification. */
+static int64_t newest_cause(const struct attention *a, const struct problem *m,
+                            const struct finding *f)
+{
+    const bool has_grown = m->finding.text && f->count > m->finding.count;
+
+    if (!(f->rule->flags & COUNTS_MAIL))
+        return f->newest;
+    if (has_grown && x4_json_text(m->note, "owner"))
+        return mta_wall(a->task.c->p.mta);
+    return m->finding.newest;
+}
+
 static void found(void *ctx, const struct finding *f)
 {
     struct attention *a = ctx;
     const bool is_of_node = a->task.c->cluster_view && !f->duty;
     struct problem *m = problem_for(a, f, is_of_node);
     enum alert_severity severity_before;
+    int64_t newest;
     bool was_open;
 
     if (!m || m->found)
         return;
-    if (m->finding.text && f->newest > m->finding.newest) {
+    newest = newest_cause(a, m, f);
+    if (m->finding.text && newest > m->finding.newest) {
         json_object_del(m->note, "owner");
         m->is_unlogged = !f->event;
     }
@@ -205,6 +221,7 @@ static void found(void *ctx, const struct finding *f)
     was_open = m->finding.text && !m->solved_ms;
     severity_before = m->finding.severity;
     update_finding(a, m, f);
+    m->finding.newest = newest;
     if (was_open && m->finding.severity > severity_before)
         m->is_unlogged = true;
     if (!m->unread_since)

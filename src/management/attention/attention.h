@@ -66,6 +66,7 @@ struct finding {
     /* Fault keys or rule names of possible root causes. The finding is displayed under the first of
      * these causes that has an open alert. */
     const char *causes[3];
+    const char *cause_key; /* a further key by which `causes` can refer to this finding, or NULL */
     /* If set, the finding raises no new alert, but keeps an existing alert open. */
     bool is_explained;
     /* In a cluster, only the node that serves this queue reports the finding, so that it is listed

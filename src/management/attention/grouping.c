@@ -28,6 +28,8 @@ static void propose_row(const struct attention *a, json_t *rows, const char *key
 {
     const struct problem *row = row_for(a, rows, key);
 
+    if (!key)
+        return;
     if (!row || outranks(&a->by_id[index]->finding, &row->finding))
         json_object_set_new(rows, key, json_integer((json_int_t)index));
 }
@@ -73,6 +75,7 @@ void problems_group(struct attention *a, struct arena *arena)
         if (a->by_id[i]->found) {
             propose_row(a, rows, a->by_id[i]->finding.fault, i);
             propose_row(a, rows, a->by_id[i]->finding.rule->name, i);
+            propose_row(a, rows, a->by_id[i]->finding.cause_key, i);
         }
     }
     for (size_t i = 0; i < a->count; i++) {

@@ -26,7 +26,8 @@ static void log_action(struct control *c, const struct problem *m, const struct 
                   EV_STR("matter", m->finding.headline), EV_STR("comment", action->comment));
 }
 
-/* Returns the last event of each event group of this alert and of the alerts grouped under it. */
+/* Returns the last event of each event group of this alert and of the notices grouped under it. A
+ * warning about an event has to be acknowledged separately. */
 static json_t *events_in_row(const struct attention *a, const struct problem *row)
 {
     json_t *events = json_array();
@@ -34,7 +35,7 @@ static json_t *events_in_row(const struct attention *a, const struct problem *ro
     for (size_t i = 0; i < a->count; i++) {
         const struct finding *f = &a->by_id[i]->finding;
         const bool is_part = f->part_of && strcmp(f->part_of, row->id) == 0;
-        const bool is_in_row = a->by_id[i] == row || is_part;
+        const bool is_in_row = a->by_id[i] == row || (is_part && f->severity == ALERT_NOTICE);
 
         for (size_t k = 0; is_in_row && k < f->event_groups; k++)
             json_array_append_new(events, json_integer(f->last_events[k]));

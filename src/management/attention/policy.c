@@ -74,9 +74,9 @@ const struct rule policy_rules[] = {
     {"report-overdue", ONCE, report_overdue,
         ALERT_WARNING,  AT_ONCE,     BY_ACK,       UNDIRECTED, ATTENTION_LATE},
     {"quarantine", QUARANTINE, in_quarantine,
-        ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK},
+        ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK, COUNTS_MAIL},
     {"dead-letters", ONCE, dead_letters,
-        ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK},
+        ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK, COUNTS_MAIL},
 
     /* Gateways and drop folders */
     {"gateway-stopped", EACH_GATEWAY_FAULT, gateway_is_stopped,
@@ -155,6 +155,8 @@ const struct rule policy_rules[] = {
         ALERT_WARNING,  AT_ONCE,     BY_SUCCESS,   INBOUND,    ATTENTION_LOOK, SOUNDS, "silent"},
     {"agent-refused", EACH_FLOW, agent_is_refused,
         ALERT_WARNING,  IF_REPEATED, BY_SUCCESS,   INBOUND,    ATTENTION_REFUSED},
+    {"uncollected", EACH_FLOW, mailbox_is_full,
+        ALERT_WARNING,  AT_ONCE,     BY_CONDITION, OUTBOUND,   ATTENTION_LATE},
     {"uncollected", EACH_FLOW, is_uncollected,
         ALERT_WARNING,  AT_ONCE,     BY_CONDITION, OUTBOUND,   ATTENTION_LATE},
 
@@ -174,8 +176,8 @@ const struct rule policy_rules[] = {
     /* Connector settings */
     {"source-address", EACH_CONNECTOR, uses_other_source_address,
         ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK, DESPITE_MAINTENANCE},
-    {"source-varies", EACH_CONNECTOR, source_address_varies,
-        ALERT_NOTICE,   AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_SOON, DESPITE_MAINTENANCE},
+    {"source-varies", ONCE, source_address_varies,
+        ALERT_NOTICE,   AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_SOON},
     {"keep-order", EACH_CONNECTOR, may_lose_order,
         ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK, DESPITE_MAINTENANCE},
     {"password", EACH_CONNECTOR, uses_new_password,

@@ -50,10 +50,12 @@ enum rule_flag {
     DESPITE_MAINTENANCE = 2, /* The rule also applies during a connector's maintenance window. */
     STOPS_MAIL = 4,          /* The connector counts as not working, as with any critical alert. */
     AFFECTS_INBOUND = 8,     /* The alert is about inbound mail, whatever its direction. */
+    COUNTS_MAIL = 16,        /* An acknowledgement does not cover messages that are added later. */
 };
 
 struct subject;
-/* Fills in the finding, and returns whether the rule applies. */
+/* Fills in the finding, and returns whether the rule applies. A rule with several findings for one
+ * subject passes each to subject.found() instead, and returns false. */
 typedef bool rule_fn(const struct subject *s, struct finding *f);
 
 struct rule {

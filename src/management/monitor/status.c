@@ -95,10 +95,13 @@ static void add_store_faults(const struct control *c, json_t *list)
             json_string(
                 "was opened with --inquiry: no mail is received, sent, delivered or expired"));
     if (audit && audit->has_copy && log_audit_has_copy(audit->files, audit->database))
-        add_store_fault(c, list,
-                        json_sprintf("has lost commits because its write-ahead log was damaged: "
-                                     "see event 20104, then %s",
-                                     log_audit_advice(audit->files, audit->database)));
+        json_array_append_new(
+            list,
+            json_pack("{s:s, s:s, s:s, s:o}", "kind", "store", "object", c->p.store_path, "part",
+                      "log", "text",
+                      json_sprintf("has lost commits because its write-ahead log was damaged: "
+                                   "see event 20104, then %s",
+                                   log_audit_advice(audit->files, audit->database))));
     if (mta_has_damage(c->p.mta))
         control_add_fault(
             list, "content", c->p.store_path,

@@ -137,7 +137,9 @@ def test_an_amhs_link_fails_during_a_transfer(world, hook):
     assert plan in overtaken['summary'] and '--in-doubt' in overtaken['summary']
     assert '--in-doubt' in near.run('--brief', 'status')[1]
     expect_notifications(hook, 'open')
-    assert hook.taken[0]['subject'] == 'london, critical: Mail to paris is stopped'
+    assert hook.taken[0]['subject'] == ('london, critical: The link to paris is down, '
+                                        'and new mail takes a backup route')
+    near.ctl('acknowledge', 'The link to paris is down')
 
     far.start()
     near.wait_idle()

@@ -276,6 +276,20 @@ def test_events_of_one_partner_stay_out_of_the_alert_of_another(s):
     assert bounce_alerts(s.mta) and 'part-of' not in events
 
 
+@pytest.mark.parametrize('limit', ['quota', 'message-size-limit'])
+def test_acknowledged_unread_mail_does_not_hide_bounces(s, limit):
+    s.mta.ctl('set', 'bob', 'collect-alarm=10')
+    s.inbound('bob')
+    wait_for(lambda: s.wait(HOUR / 4) or s.hook.taken, 'the unread mail is notified')
+    s.mta.ctl('acknowledge', 'not being collected')
+    with s.setting('bob', limit, 1):
+        for _ in range(5):
+            s.mta.send(s.office.user('ann'), [s.office.user('bob')], 'order', 'x' * 2000)
+        s.wait(HOUR)
+        _, second = s.hook.wait(2)
+    assert second['state'] == 'open' and 'bouncing' in second['text']
+
+
 def test_ordinary_bounces_need_no_acknowledgement(s):
     s.inbound('nobody')
     s.rome.send([s.office.user('typo')])

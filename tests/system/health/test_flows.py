@@ -270,6 +270,60 @@ def test_taking_a_failing_connector_out_of_use_is_no_recovery(office, calendar, 
     assert mta.wait_event(20191)[0]['fields']['outcome'] == closed
 
 
+def notified_rules(hook):
+    return [alert['rule'] for sent in hook.taken for alert in sent['matters'] if alert['state'] == 'open']
+
+
+def acknowledge(mta, rule):
+    [row] = wait_for(lambda: [m for m in rows(mta) if m['rule'] == rule], f'the alert {rule}')
+    Api(mta).post('/v1/attention', {'id': row['id'], 'acknowledge': True})
+
+
+def test_acknowledged_silence_does_not_hide_a_rejection(office, calendar):
+    mta = office.start({office.here.connector(office.peer.place): {'silence-alarm': 30}},
+                       prefix=[*calendar.prefix, 'CLOCK_SHIFT_UPTIME=1']).mta
+    with Webhook() as hook:
+        notify_by(mta, webhook=hook.url, delay=0).restart()
+        wait_for(lambda: calendar.advance(10 * MINUTE) or verdict(mta), 'the silence is noticed')
+        acknowledge(mta, 'partner-silent')
+        hook.wait(1)
+        for _ in range(3):
+            call_in_vain(office)
+        expect(mta, 'Inbound mail from paris is failing')
+        hook.wait(2)
+        assert notified_rules(hook) == ['partner-silent', 'cannot-receive']
+
+
+def test_an_acknowledged_quarantine_does_not_hide_later_messages(office):
+    def send_unreadable(number):
+        with office.peer.client() as client:
+            client.bind('paris', office.peer.place.password)
+            client.transfer(bytes([0xa0, 3, 2, 1, number]))
+            client.release()
+        return wait_for(lambda: [m for m in rows(mta) if (m['rule'], m['count']) == ('quarantine', number)],
+                        'it is counted')[0]
+
+    mta = office.start().mta
+    with Webhook() as hook:
+        notify_by(mta, webhook=hook.url, delay=0).restart()
+        send_unreadable(1)
+        hook.wait(1)
+        send_unreadable(2)
+        acknowledge(mta, 'quarantine')
+        assert 'owner' not in send_unreadable(3)
+        assert '3 unreadable messages' in hook.wait(2)[1]['text']
+
+
+def test_each_fault_of_each_ldap_source_has_its_own_alert(office, calendar):
+    mta = office.start(prefix=calendar.prefix).mta
+    Api(mta).post('/v1/sources', source='corp', alarm=60, **{'left-out': 1})
+    Api(mta).post('/v1/sources', source='branch', alarm=60)
+    acknowledge(mta, 'source')
+    calendar.advance(2 * MINUTE)
+    assert {m['id']: 'owner' in m for m in rows(mta)} == {
+        'source:skipped:corp': True, 'source:corp': False, 'source:branch': False}
+
+
 def test_a_refused_address_is_one_row_from_its_fix_to_the_retry(office):
     mta, source, password = office.start().mta, fresh_address(), office.peer.place.password
     api = Api(mta)

@@ -6,6 +6,8 @@ declare namespace Api {
     kind: 'store' | 'listener' | 'node' | 'content' | 'database' | 'path';
     /** The path of the store, the DN of a stack, or the name of this node. */
     object: string;
+    /** Distinguishes independent faults of one object, such as the addresses of a stack. */
+    part?: string;
     text: string;
   }
 

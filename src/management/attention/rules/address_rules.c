@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The rule about the virtual addresses of an active/active cluster, each of which must be on
+/* The rules about the virtual addresses of an active/active cluster, each of which must be on
  * exactly one node. x400d listens on an address whether or not its host has it, so nothing else
  * would notice that keepalived has stopped, or that its nodes cannot hear each other. */
 #include "base/error.h"
@@ -14,9 +14,8 @@ enum { MOVE_MS = 20 * SECOND_MS };
 
 struct survey {
     const struct control *c;
-    json_t *misplaced;      /* {address: monotonic time at which it was first found misplaced} */
-    const char *absent;     /* an address that has been on no node for longer than a move takes */
-    const char *duplicated; /* likewise, on several nodes */
+    json_t *misplaced; /* {address: monotonic time at which it was first found misplaced} */
+    json_t *overdue;   /* {address: number of nodes}, if misplaced for longer than a move takes */
     bool has_working_address;
 };
 
@@ -48,12 +47,8 @@ static void survey_address(struct survey *survey, const char *text)
     if (holders == 1)
         return;
     json_object_set_new(survey->misplaced, text, json_integer(since));
-    if (control_now(survey->c) - since < MOVE_MS)
-        return;
-    if (holders == 0 && !survey->absent)
-        survey->absent = text;
-    if (holders > 1 && !survey->duplicated)
-        survey->duplicated = text;
+    if (control_now(survey->c) - since >= MOVE_MS)
+        json_object_set_new(survey->overdue, text, json_integer((json_int_t)holders));
 }
 
 static void survey_addresses(struct survey *survey)
@@ -74,6 +69,29 @@ static void survey_addresses(struct survey *survey)
     }
 }
 
+static void report_address(const struct subject *s, struct finding f, const struct survey *survey,
+                           const char *address)
+{
+    if (x4_json_int(survey->overdue, address) > 1) {
+        f.part = TEXT("duplicate %s", address);
+        f.fault = "duplicate addresses";
+        f.needs_operator = true;
+        f.headline = TEXT("Several nodes have the address %s", address);
+        f.text = "Connections at this address will fail. Allow VRRP (IP protocol 112) between the "
+                 "nodes, and turn net.ipv4.ip_nonlocal_bind off";
+    } else {
+        f.part = TEXT("absent %s", address);
+        /* A single absent address may belong to a node that is being set up or repaired. */
+        f.needs_operator = !survey->has_working_address;
+        f.headline = TEXT("No node serves the address %s", address);
+        f.text =
+            "Partners cannot connect to this address, and connectors cannot use it. Check that "
+            "keepalived runs on every node, and that its configuration has this address";
+    }
+    if (f.headline)
+        s->found(s->ctx, &f);
+}
+
 bool address_is_misplaced(const struct subject *s, struct finding *f)
 {
     struct survey survey = {.c = s->c};
@@ -84,21 +102,50 @@ bool address_is_misplaced(const struct subject *s, struct finding *f)
         return false;
     }
     survey.misplaced = json_object();
+    survey.overdue = json_object();
     survey_addresses(&survey);
     x4_json_replace(&s->c->misplaced_addresses, survey.misplaced);
-    f->count = json_object_size(survey.misplaced);
-    /* A single absent address may belong to a node that is being set up or repaired. */
-    f->needs_operator = survey.duplicated || !survey.has_working_address;
     offer(f, "cluster", NULL);
-    if (survey.duplicated) {
-        f->headline = TEXT("Several nodes have the address %s", survey.duplicated);
-        f->text = "Connections at this address will fail. Allow VRRP (IP protocol 112) between the "
-                  "nodes, and turn net.ipv4.ip_nonlocal_bind off";
-    } else if (survey.absent) {
-        f->headline = TEXT("No node serves the address %s", survey.absent);
-        f->text =
-            "Partners cannot connect to this address, and connectors cannot use it. Check that "
-            "keepalived runs on every node, and that its configuration has this address";
+    JSON_FOR_MEMBER(address, holders, survey.overdue)
+        report_address(s, *f, &survey, address);
+    json_decref(survey.overdue);
+    return false;
+}
+
+static const char *source_fix(const struct subject *s, const char *dn, const char *suggested)
+{
+    if (*suggested)
+        return TEXT("Set local-address=%s on “%s”", suggested, conf_dn_leaf(dn));
+    return TEXT("List the cluster's virtual addresses in local-addresses of the stack, and set "
+                "local-address on “%s” to one of them",
+                conf_dn_leaf(dn));
+}
+
+/* All connectors of an upgraded cluster have this problem, so they share one notice. */
+bool source_address_varies(const struct subject *s, struct finding *f)
+{
+    enum { FIXES_LISTED = 3 };
+
+    if (!s->c->cluster_view)
+        return false;
+    f->count = 0;
+    f->text = "The source address depends on which node has the queue, so a partner that knows "
+              "only one address will reject us after a restart";
+    for (struct mta_queue *q = NULL; (q = mta_next_queue(s->c->p.mta, q)) != NULL;) {
+        struct connector_figures connector;
+        const char *fix;
+
+        if (!connector_figures(q, &connector) || !connector.suggested_source)
+            continue;
+        if (++f->count > FIXES_LISTED)
+            continue;
+        fix = source_fix(s, q->dn, connector.suggested_source);
+        if (fix && f->text)
+            f->text = TEXT("%s. %s", f->text, fix);
     }
-    return f->headline != NULL;
+    if (f->text && f->count > FIXES_LISTED)
+        f->text = TEXT("%s. This notice then lists the next connectors", f->text);
+    f->headline =
+        TEXT("Mail is sent from changing addresses on %zu connector%s", f->count, plural(f->count));
+    return f->count > 0;
 }

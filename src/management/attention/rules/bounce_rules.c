@@ -48,6 +48,7 @@ bool mailbox_bounces(const struct subject *s, struct finding *f)
         return false;
     f->object = TEXT("%s", s->object->dn);
     f->is_explained = s->failing[s->way] > MAILBOXES_LISTED;
+    f->fault = TEXT("bounces-mailbox:%s", s->object->dn);
     f->headline = TEXT("Mail for the mailbox %s is bouncing", s->name);
     offer(f, "mailbox", NULL);
     describe(s, f, s->flow);

@@ -55,7 +55,7 @@ bool database_clock_differs(const struct subject *s, struct finding *f)
     skew_ms = mta_node_skew_ms(mta);
     if (llabs(skew_ms) <= DATABASE_TOLERANCE_MS)
         return false;
-    f->fault = CLOCK_FAULT;
+    f->causes[0] = CLOCK_FAULT;
     f->headline = "The database server's clock is out of sync";
     f->text = TEXT("The clock of the database server is %s %s this node's. Check the time service "
                    "on both hosts",

@@ -6,6 +6,7 @@
 #include "conf/directory/index/aftn.h"
 #include "connector/common/unlisted_caller.h"
 #include "management/attention/rules/rules.h"
+#include "management/attention/watch/watch.h"
 #include "management/common/context.h"
 #include "management/common/working_time.h"
 
@@ -210,7 +211,7 @@ bool all_transfers_fail(const struct subject *s, struct finding *f)
     if (!several_messages_fail || lasted_ms < MIN_FAILURE_DURATION_MS)
         return false;
     f->since_ms = out->flow.failing_since_ms;
-    f->headline = mail_headline(s, "Mail", "is stopped");
+    f->headline = outage_headline(s);
     describe_failed_transfers(s, f);
     return true;
 }
@@ -262,25 +263,6 @@ bool uses_other_source_address(const struct subject *s, struct finding *f)
                    s->connector.other_source, s->connector.public_source, s->connector.source_fix);
     if (x4_json_text(s->connector.failure, "fix"))
         f->causes[0] = fault_key(s, f->object, OUTBOUND);
-    offer(f, "edit", "local-address");
-    return true;
-}
-
-bool source_address_varies(const struct subject *s, struct finding *f)
-{
-    const char *suggested = s->connector.suggested_source;
-    const char *fix = "List the cluster's virtual addresses in local-addresses of the stack, and "
-                      "set local-address on the connector to one of them";
-
-    if (!suggested)
-        return false;
-    if (*suggested)
-        fix = TEXT("Set local-address=%s on the connector", suggested);
-    f->count = 1;
-    f->headline = mail_headline(s, "Mail", "is sent from changing addresses");
-    f->text = TEXT("The source address depends on which node has the queue, so a partner that "
-                   "knows only one address will reject us after a restart. %s",
-                   fix);
     offer(f, "edit", "local-address");
     return true;
 }
@@ -349,7 +331,7 @@ bool agent_is_refused(const struct subject *s, struct finding *f)
     return true;
 }
 
-bool is_uncollected(const struct subject *s, struct finding *f)
+static bool describe_uncollected(const struct subject *s, struct finding *f)
 {
     char age[DURATION_TEXT];
 
@@ -371,6 +353,26 @@ bool is_uncollected(const struct subject *s, struct finding *f)
     }
     offer(f, "mailbox", NULL);
     offer(f, "edit", "collect-alarm");
+    return true;
+}
+
+/* A full mailbox is the same fault as its bounces. It is a different fault from unread mail, which
+ * may have been acknowledged long ago. */
+bool mailbox_is_full(const struct subject *s, struct finding *f)
+{
+    f->part = "full";
+    f->fault = TEXT("bounces-mailbox:%s", s->object->dn);
+    return s->flow->stage == MAILBOX_FULL_STAGE && describe_uncollected(s, f);
+}
+
+bool is_uncollected(const struct subject *s, struct finding *f)
+{
+    if (!describe_uncollected(s, f))
+        return false;
+    if (s->flow->stage == MAILBOX_FULL_STAGE) {
+        f->is_explained = true;
+        f->causes[2] = TEXT("bounces-mailbox:%s", s->object->dn);
+    }
     return true;
 }
 

@@ -127,7 +127,7 @@ bool cannot_open(const struct subject *s, struct finding *f)
         return false;
     f->is_explained = awaits_first_attempt(s);
     f->since_ms = out->failures ? out->failing_since_ms : s->connector.failing_since_ms;
-    f->headline = mail_headline(s, "Mail", "is stopped");
+    f->headline = outage_headline(s);
     f->text = with_fix(s, x4_json_text_or(failure, "summary", out->why));
     describe_retries(s, f);
     if (field && has_known_fix)
@@ -151,6 +151,9 @@ bool cannot_collect(const struct subject *s, struct finding *f)
     f->text = with_fix(s, s->connector.not_collected);
     describe_retries(s, f);
     f->needs_operator |= s->connector.is_collection_refused;
+    if (s->connector
+            .is_collection_refused) /* Outbound mail still works, and can fail separately. */
+        f->fault = TEXT("cannot-collect:%s", s->queue->dn);
     if (s->connector.has_test)
         offer(f, "test", NULL);
     return true;

@@ -95,6 +95,8 @@ const char *connector_filter(const struct subject *s, const char *connector, con
 /* Returns "Mail to Paris is late" for a connector named "to Paris", and otherwise "Mail for NAME is
  * late". */
 const char *mail_headline(const struct subject *s, const char *mail, const char *state);
+/* Returns "Mail to Paris is stopped", unless a backup route carries the new mail. */
+const char *outage_headline(const struct subject *s);
 /* Returns the time elapsed since since_ms as text, such as "19 min". */
 const char *age_text(const struct subject *s, int64_t since_ms);
 /* Returns the connector's name without a leading "to ". */
@@ -157,7 +159,7 @@ rule_fn cannot_open, cannot_collect, all_transfers_fail, some_transfers_fail, ca
     is_out_of_schedule, connector_is_closed, is_paused_after_failure, mail_is_late, expires_soon,
     has_backlog, message_overtaken, held_long;
 rule_fn awaits_partner_retry, cannot_receive, connects_without_mail, partner_is_silent,
-    agent_is_refused, is_uncollected;
+    agent_is_refused, mailbox_is_full, is_uncollected;
 rule_fn inbound_mail_bounces, outbound_mail_bounces, mailbox_bounces, has_no_route;
 rule_fn uses_other_source_address, source_address_varies, may_lose_order, uses_new_password,
     old_password_expires;

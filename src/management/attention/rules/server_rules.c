@@ -27,7 +27,9 @@ bool store_refuses(const struct subject *s, struct finding *f)
 
     if (strcmp(x4_json_text_or(s->fault, "kind", ""), "store") != 0)
         return false;
-    f->fault = STORE_FAULT;
+    f->part = TEXT("%s", x4_json_text_or(s->fault, "part", ""));
+    if (!x4_json_text(s->fault, "part"))
+        f->fault = STORE_FAULT;
     f->headline = "The store cannot accept mail";
     f->text = TEXT("Store %s: %s", x4_json_text_or(s->fault, "object", ""), text);
     offer(f, "command", "journalctl -u x400d -n 50; df -h");
@@ -65,6 +67,7 @@ bool does_not_listen(const struct subject *s, struct finding *f)
     if (strcmp(x4_json_text_or(s->fault, "kind", ""), "listener") != 0)
         return false;
     f->object = TEXT("%s", x4_json_text_or(s->fault, "object", ""));
+    f->part = TEXT("%s", x4_json_text_or(s->fault, "part", ""));
     f->headline = control_is_user_listener_fault(s->c, s->fault) ? "Users cannot connect"
                                                                  : "Partners cannot connect";
     f->text = TEXT("Stack %s %s", conf_dn_leaf(x4_json_text_or(s->fault, "object", "")),
@@ -276,7 +279,8 @@ bool file_is_invalid(const struct subject *s, struct finding *f)
     const bool is_valid =
         x4_json_flag(s->file, "in-use") && certificate_days_left(s->c, s->file) > 0;
 
-    f->fault = certificate_fault(s, x4_json_text_or(s->file, "object", ""));
+    f->cause_key = certificate_fault(s, x4_json_text_or(s->file, "object", ""));
+    f->fault = TEXT("certificate file %s", x4_json_text_or(s->file, "file", ""));
     return !is_valid && file_needs_renewal(s, f);
 }
 

@@ -145,6 +145,9 @@ bool partner_is_silent(const struct subject *s, struct finding *f)
     f->since_ms = silent_since(w->mta, s->queue, json_object_get(w->notes, key));
     f->count = 1;
     f->urgent = false;
+    /* A rejection explains silence, but earlier silence must not hide a rejection. */
+    f->fault = TEXT("partner-silent:%s", s->queue->dn);
+    f->causes[0] = fault_key(s, s->queue->dn, INBOUND);
     f->headline = TEXT("No recent mail from %s", partner_name(s->name));
     f->text = TEXT("No inbound mail for %s", duration_text(mta_wall(w->mta) - f->since_ms, text));
     if (s->connector.has_test)

@@ -129,23 +129,40 @@ void control_sources(void *ctx, const struct admin_query *query, struct admin_re
         task_read(t, read_runs, answer);
 }
 
-static const char *describe_run(const struct subject *s, const char *name, const json_t *run)
+static void report_unapplied_run(const struct subject *s, struct finding f, const char *name,
+                                 const json_t *run)
 {
     const size_t withheld = (size_t)x4_json_int(run, "withheld");
-    const size_t left_out = (size_t)x4_json_int(run, "left-out");
-    const char *detail = x4_json_text_or(run, "detail", "see its output");
 
-    if (mta_wall(s->c->p.mta) > x4_json_int(run, "due-ms"))
-        return TEXT("The sync of %s is overdue: %s", name,
-                    x4_json_text_or(run, "failure", "it has not been run"));
-    if (withheld)
-        return TEXT("The sync of %s did not apply %zu change%s. Correct the directory, or confirm "
-                    "with x400ctl sync --force. First change: %s",
-                    name, withheld, plural(withheld), detail);
-    if (left_out)
-        return TEXT("The sync of %s skipped %zu row%s. First row: %s", name, left_out,
-                    plural(left_out), detail);
-    return NULL;
+    if (mta_wall(s->c->p.mta) > x4_json_int(run, "due-ms")) {
+        f.text = TEXT("The sync of %s is overdue: %s", name,
+                      x4_json_text_or(run, "failure", "it has not been run"));
+        if (withheld) /* An acknowledgement of withheld changes must not hide a stopped sync. */
+            f.newest = x4_json_int(run, "due-ms");
+    } else if (withheld) {
+        f.text = TEXT(
+            "The sync of %s did not apply %zu change%s. Correct the directory, or confirm "
+            "with x400ctl sync --force. First change: %s",
+            name, withheld, plural(withheld), x4_json_text_or(run, "detail", "see its output"));
+    }
+    /* A site with one source keeps the alert id that earlier releases have stored. */
+    if (json_object_size(s->c->sources) > 1)
+        f.part = TEXT("%s", name);
+    if (f.text)
+        s->found(s->ctx, &f);
+}
+
+static void report_skipped_rows(const struct subject *s, struct finding f, const char *name,
+                                const json_t *run)
+{
+    const size_t left_out = (size_t)x4_json_int(run, "left-out");
+    const char *first_row = x4_json_int(run, "withheld") ? NULL : x4_json_text(run, "detail");
+
+    f.part = TEXT("skipped:%s", name);
+    f.text = TEXT("The sync of %s skipped %zu row%s. First row: %s", name, left_out,
+                  plural(left_out), first_row ? first_row : "see its output");
+    if (left_out && f.text)
+        s->found(s->ctx, &f);
 }
 
 bool source_is_behind(const struct subject *s, struct finding *f)
@@ -153,10 +170,8 @@ bool source_is_behind(const struct subject *s, struct finding *f)
     f->headline = "Recipients imported from LDAP are out of date";
     offer(f, "command", "journalctl -u x400-sync");
     JSON_FOR_MEMBER(name, run, s->c->sources) {
-        const char *text = describe_run(s, name, run);
-
-        if (text)
-            f->text = f->text ? TEXT("%s. %s", f->text, text) : text;
+        report_unapplied_run(s, *f, name, run);
+        report_skipped_rows(s, *f, name, run);
     }
-    return f->text != NULL;
+    return false;
 }

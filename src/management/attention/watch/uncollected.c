@@ -171,12 +171,12 @@ static void update_flows(struct uncollected *u)
     mta_each_flow(mta, end_alarm_if_collected, u);
     JSON_FOR_MEMBER(dn, oldest, u->late) {
         struct mta_flow *f = mta_flow_of(mta, dn, MTA_WAY_OUT);
+        const bool is_full = json_object_get(u->full, dn) != NULL;
 
         if (f && f->flow.failing_since_ms != json_integer_value(oldest)) {
-            mta_flow_failed(mta, f, MTA_STAGE_TRANSFER,
-                            json_object_get(u->full, dn)
-                                ? "New mail is bouncing, because the mailbox has been full"
-                                : "The oldest entry has been unread");
+            mta_flow_failed(mta, f, is_full ? MAILBOX_FULL_STAGE : MTA_STAGE_TRANSFER,
+                            is_full ? "New mail is bouncing, because the mailbox has been full"
+                                    : "The oldest entry has been unread");
             f->flow.failing_since_ms = json_integer_value(oldest);
         }
     }
