@@ -46,6 +46,7 @@ def test_mail_stays_queued_and_health_fails_until_the_links_work(site_class, tmp
             Relay((PARIS.address, PARIS.port), 'resets', follows_bind, source=outside.ADDRESS) as link:
         traffic = site.traffic
         site.shell(f'x400ctl set Paris remote-port={link.address[1]}')
+        site.shell('x400ctl set --class server IUT-REGION alert-grace=0')
         # The ledger would find any mail for Paris that took this default route.
         site.shell(f"""x400ctl set Berne 'address-spaces=["{BERNE.space}", "*"]'""")
         traffic.send_round()

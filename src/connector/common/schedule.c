@@ -66,3 +66,15 @@ bool schedule_is_open(struct schedule_cache *times, const struct conf_week *week
     };
     return times->open;
 }
+
+int64_t schedule_open_since(const struct conf_week *week, int64_t wall_ms)
+{
+    struct schedule_cache times = {.open = false};
+    int64_t since_ms = 0;
+
+    for (int64_t ms = wall_ms - (int64_t)DAYS * DAY_MS; ms <= wall_ms; ms = times.until) {
+        if (!schedule_is_open(&times, week, ms))
+            since_ms = times.until;
+    }
+    return since_ms;
+}

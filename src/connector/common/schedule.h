@@ -15,3 +15,5 @@ struct schedule_cache {
 /* Is wall_ms within the times? times->until becomes the moment at which to look again: no later
  * than the next change. */
 bool schedule_is_open(struct schedule_cache *times, const struct conf_week *week, int64_t wall_ms);
+/* Returns when the times that include wall_ms began, or 0 if they have no gap. */
+int64_t schedule_open_since(const struct conf_week *week, int64_t wall_ms);

@@ -192,7 +192,7 @@ void gateways_explain_connector(struct control *c, json_t *state)
     if (!k)
         return;
     json_object_set_new(state, "gateway", json_string(k->dn));
-    if (queue && queue->failed_transfers.is_deferral) {
+    if (queue && queue->failed_transfers.last_outcome == MTA_TRANSFER_DEFERRED) {
         if (!failure && *x4_json_text_or(state, "last-error", ""))
             json_object_set(state, "last-error", k->last_deferral);
         if (queue->flows[MTA_WAY_OUT].stage == MTA_STAGE_TRANSFER)
@@ -217,7 +217,7 @@ void gateways_explain_connector(struct control *c, json_t *state)
 json_t *gateways_explain_item(struct control *c, const struct mta_item *item, const char *mts_id)
 {
     const struct mta_failed_transfers *failed = &item->queue->failed_transfers;
-    const bool may_be_deferred = failed->is_deferral || !failed->last_ms;
+    const bool may_be_deferred = failed->last_outcome == MTA_TRANSFER_DEFERRED || !failed->last_ms;
     const struct known_gateway *k = may_be_deferred ? behind(c, item->queue->dn) : NULL;
     char key[DEFERRAL_KEY_SIZE];
     json_t *words;

@@ -6,6 +6,7 @@
 
 #include "base/units.h"
 #include "conf/directory/index/aftn.h"
+#include "connector/common/schedule.h"
 #include "management/common/task.h"
 #include "management/common/working_time.h"
 #include "management/queue/queue.h"
@@ -74,6 +75,20 @@ static int64_t collection_due(const struct mta *mta, const struct mta_queue *q,
     return due_ms;
 }
 
+/* Returns the start of the connector's current scheduled hours, or 0 if it has none. */
+static int64_t scheduled_since(const struct conf_object *connector, int64_t now_ms)
+{
+    struct conf_week week;
+    int64_t since_ms;
+
+    if (!x4_json_text(connector->json, "schedule") || conf_aftn_is_air_traffic(connector->json))
+        return 0;
+    if (conf_schedule(connector, "schedule", &week) != CONF_TIMES)
+        return 0;
+    since_ms = schedule_open_since(&week, now_ms);
+    return since_ms <= now_ms ? since_ms : 0;
+}
+
 /* Mail does not become late while it waits as planned: for scheduled hours, for the end of a
  * maintenance window, or for a partner that collects it. Air traffic messages cannot wait. */
 static void find_planned_wait(const struct queue_statistics *s, struct mta_queue *q,
@@ -84,6 +99,8 @@ static void find_planned_wait(const struct queue_statistics *s, struct mta_queue
     bool is_closed;
 
     n->sendable_since_ms = q->census.sendable_since_ms;
+    if (!n->sendable_since_ms) /* The wait may have ended before this node had the queue. */
+        n->sendable_since_ms = scheduled_since(connector, s->began_ms);
     if (n->sendable_since_ms > s->began_ms)
         n->sendable_since_ms = s->began_ms;
     if (!connector_figures(q, &state))

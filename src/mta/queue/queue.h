@@ -195,9 +195,9 @@ struct mta_suspects {
 
 /* What the outgoing flow of a queue does not say about the transfers that have failed in a row. */
 struct mta_failed_transfers {
-    int64_t last_ms;      /* 0: none has failed since the start */
-    int64_t object_id;    /* 0: they were of several objects */
-    bool is_deferral;     /* the peer wants the last one later */
+    int64_t last_ms;   /* 0: none has failed since the start */
+    int64_t object_id; /* 0: they were of several objects */
+    enum { MTA_TRANSFER_BROKE, MTA_TRANSFER_DEFERRED, MTA_TRANSFER_REJECTED } last_outcome;
     bool may_be_encoding; /* the form of its extensions may explain the last failure */
 };
 

@@ -14,8 +14,11 @@ void mta_count_failed_transfer(struct mta *mta, struct mta_item *item, const str
         item->failures++;
     t->last_ms = mta_wall(mta);
     t->object_id = !out->failed_transfers || t->object_id == item->object_id ? item->object_id : 0;
-    t->is_deferral = !f->refused && !f->broke;
-    t->may_be_encoding = risk != MTA_RISKS_NOTHING && !t->is_deferral;
+    if (f->refused)
+        t->last_outcome = MTA_TRANSFER_REJECTED;
+    else
+        t->last_outcome = f->broke ? MTA_TRANSFER_BROKE : MTA_TRANSFER_DEFERRED;
+    t->may_be_encoding = risk != MTA_RISKS_NOTHING && t->last_outcome != MTA_TRANSFER_DEFERRED;
     item->queue->traffic.failures_out++;
     if (!is_same_outage)
         mta_flow_failed(mta, out, MTA_STAGE_TRANSFER, f->text);

@@ -240,6 +240,7 @@ def test_a_wrong_clock_and_a_missing_standby_need_attention(consoles):
         [clock] = wait_for(lambda: soon('clock'), 'the clock is noticed')
     assert 'ROME is 10 min behind ours' in clock['text'] and not soon('standby') + soon('certificate')
     standby.stop()
+    london.mta.ctl('set', london.mta.place.server, 'alert-grace=0')
     london.stop()
     otto = london.start().person('otto', 'operator')  # sooner than its next round
     [missing] = wait_for(lambda: soon('standby'), 'the node is missed')

@@ -157,7 +157,7 @@ BETWEEN_MTAS = {
 }
 # For how long the sender stays quiet. The other faults need a person, and have no grace period.
 QUIET_FOR = {'stopped': GRACE, 'killed': GRACE, 'never started': GRACE, 'wrong port': GRACE,
-             'missed collection': DAY + 90 * MINUTE}
+             'full disk': GRACE, 'missed collection': DAY + 90 * MINUTE}
 
 
 @pytest.mark.parametrize('fault', BETWEEN_MTAS)
@@ -179,7 +179,7 @@ def test_each_fault_is_one_row_and_one_notification(world, calendar, fault):
         with cause(pair, calendar):
             pair.london.send(pair.here.user('ann'), [pair.there.user('bob')])
             if QUIET_FOR.get(fault) == GRACE:
-                wait_for(lambda: 'cannot-open' in open_rules(pair.london), 'the notice')
+                wait_for(lambda: {'cannot-open', 'transfers-fail'} & open_rules(pair.london), 'the notice')
             if fault in QUIET_FOR:
                 calendar.advance(QUIET_FOR[fault] - 3 * MINUTE)
                 assert verdict(pair.london) is None
@@ -374,7 +374,7 @@ def test_an_acknowledged_notice_must_be_acknowledged_again_when_it_escalates(wor
 
 
 def test_transfers_that_break_are_not_hidden_by_good_binds(office):
-    mta = office.start().mta
+    mta = office.start({office.here.server: {'alert-grace': 0}}).mta
     for _ in range(3):
         with office.peer.client(checkpoint=1) as client:
             client.bind('paris', office.peer.place.password)
@@ -405,8 +405,10 @@ def test_inbound_transfers_that_break_together_are_one_failure(office, calendar)
 
     for _ in range(2):
         break_three_transfers()
-        assert verdict(mta) is None
+        assert not open_rules(mta)
     break_three_transfers()
+    assert verdict(mta) is None and open_rules(mta) == {'cannot-receive'}
+    calendar.advance(GRACE)
     assert verdict(mta) == 'Inbound mail from paris is failing'
 
 
@@ -442,7 +444,7 @@ def test_outbound_transfers_that_break_together_are_one_failure(office, calendar
              (calendar.now() - MINUTE) * 1000, 'another attempt has failed')
     arrived, may_confirm = listen(lambda: None)
     wait_for(lambda: arrived, 'the transfers are repeated')
-    assert verdict(mta) is None
+    assert verdict(mta) is None and 'transfers-fail' not in open_rules(mta)
     may_confirm.set()
     mta.wait_idle()
 

@@ -32,9 +32,9 @@ class Network:
             to_london = {**to_paris, 'two-way-alternate': True, 'collect': 'always'}
             to_paris = {'two-way-alternate': True, 'schedule': 'remote-initiated'}
         backup = [(berne, {'address-spaces': [{'space': paris.space, 'cost': 50}]})] * has_backup
-        settings = {'alert-grace': 0} if fault == 'stunnel' else {}
+        settings = {'alert-grace': 0}
         if fault == 'never-reads':
-            settings = {'answer-timeout': 10}
+            settings['answer-timeout'] = 10
         with STARTING:
             self.london = scenario.mta(london, site(london, [(paris, to_paris), *backup], server=settings,
                                                     **{'keep-order': keeps_order})).start()

@@ -527,6 +527,20 @@ static void an_air_traffic_link_without_queued_mail_has_no_grace_either(void **s
     assert_told("open warning; ");
 }
 
+static void a_restart_as_scheduled_hours_begin_keeps_the_grace_period(void **state)
+{
+    (void)state;
+    start_at_midnight("schedule: 'daily 01:00-18:00'", "");
+    site_change(&p->a, UNREACHABLE);
+    site_send(&p->a, &(struct parcel){.octets = 10});
+    pass(HOUR + 10 * SECOND);
+    restart();
+    pass(14 * MINUTE);
+    assert_told("");
+    pass(2 * MINUTE);
+    assert_told("open critical; ");
+}
+
 int main(void)
 {
 #define T(fn) cmocka_unit_test_setup_teardown(fn, begin, end)
@@ -546,6 +560,7 @@ int main(void)
         T(a_dead_idle_air_traffic_link_is_notified_once_it_is_detected),
         T(a_lost_association_alone_pages_nobody),
         T(an_air_traffic_link_without_queued_mail_has_no_grace_either),
+        T(a_restart_as_scheduled_hours_begin_keeps_the_grace_period),
         T(a_restart_repeats_nothing_and_forgets_no_end),
         T(a_problem_that_comes_and_goes_makes_no_storm),
         T(distress_does_not_wait_for_its_turn),

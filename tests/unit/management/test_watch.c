@@ -129,8 +129,8 @@ static void test_failing_transfers_are_told_and_return_nothing(void **state)
     pair_advance(p, SECOND / 2);
     assert_attention("");
     pair_advance(p, 2 * SECOND);
-    assert_attention("late transfers-fail 1");
-    pair_advance(p, MINUTE);
+    assert_attention("look transfers-fail 1");
+    pair_advance(p, 15 * MINUTE);
     submit(1, MTS_NORMAL);
     pair_advance(p, 10 * SECOND);
     assert_int_equal(r.received, 1);
@@ -500,7 +500,7 @@ static void test_what_consoles_observe_does_not_end_by_time(void **state)
     observe("two", INT64_MAX,
             "[{\"name\": \"PARIS\", \"standby\": false, \"ahead-s\": -31},"
             " {\"name\": \"b\", \"standby\": true, \"missing\": \"refused\"}]");
-    assert_attention("soon certificate 1, soon clock 1, soon standby 1");
+    assert_attention("soon certificate 1, soon clock 1, look standby 1");
     observe("one", INT64_MIN, "[]");
     observe("two", INT64_MAX, "[]");
     assert_attention("soon certificate 1, solved clock 1, solved standby 1");

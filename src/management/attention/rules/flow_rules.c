@@ -60,6 +60,7 @@ bool cannot_receive(const struct subject *s, struct finding *f)
     f->headline = TEXT("Inbound mail from %s is failing", partner_name(s->name));
     f->causes[0] =
         in->stage == MTA_STAGE_TRANSFER ? "store" : certificate_fault_of_connector(s, s->queue->dn);
+    f->needs_operator = in->stage != MTA_STAGE_TRANSFER; /* One side has rejected the other. */
     unlisted = offer_proven_host(s, f);
     if (!unlisted && in->stage <= MTA_STAGE_BIND)
         offer_refused_attribute(s, f);
@@ -118,11 +119,19 @@ static bool is_on_probation(const struct subject *s)
     return probation_applies(&s->queue->flows[MTA_WAY_OUT].probation);
 }
 
+/* A peer's shortage of space and broken connections may clear by themselves. A rejection does not.
+ */
+static bool are_transfers_rejected(const struct subject *s)
+{
+    const struct mta_failed_transfers *failed = &s->queue->failed_transfers;
+
+    return failed->last_outcome == MTA_TRANSFER_REJECTED || failed->may_be_encoding;
+}
+
 static void describe_probation(const struct subject *s, struct finding *f)
 {
     if (!is_on_probation(s) || !f->text)
         return;
-    f->needs_operator = true;
     f->text = TEXT("%s. The link is on probation, so mail takes a backup route if one works. Check "
                    "any tunnel or firewall on the path, and the path's MTU",
                    f->text);
@@ -146,7 +155,7 @@ bool cannot_send(const struct subject *s, struct finding *f)
         offer(f, "test", NULL);
     describe(s, f, out);
     describe_retries(s, f);
-    f->needs_operator |= out->stage == MTA_STAGE_TRANSFER;
+    f->needs_operator |= out->stage == MTA_STAGE_TRANSFER && are_transfers_rejected(s);
     f->text = with_fix(s, out->flow.why);
     describe_probation(s, f);
     return true;
@@ -174,7 +183,7 @@ bool is_paused_after_failure(const struct subject *s, struct finding *f)
 static bool is_deferred_by_gateway(const struct subject *s)
 {
     const struct mta_failed_transfers *failed = &s->queue->failed_transfers;
-    const bool may_be_deferral = failed->is_deferral || !failed->last_ms;
+    const bool may_be_deferral = failed->last_outcome == MTA_TRANSFER_DEFERRED || !failed->last_ms;
 
     return may_be_deferral && gateway_of_queue(s);
 }
@@ -186,13 +195,17 @@ static void describe_failed_transfers(const struct subject *s, struct finding *f
 
     f->is_explained = connector_is_stopped(s, s->queue->dn) || gateway_explains_queue(s);
     f->state = "retrying";
+    f->notice_headline = TEXT("Retrying transfers to %s", partner_name(s->name));
+    f->needs_operator = are_transfers_rejected(s);
     f->text = TEXT("%zu message%s queued, because transfers keep failing%s%s%s", f->count,
                    plural(f->count), *out->flow.why ? ": " : "", out->flow.why,
                    t->may_be_encoding ? ". If the peer is PP or ISODE, set extensions to explicit; "
                                         "for any other MTA, set it to all"
                                       : "");
-    if (!out->flow.failures && s->queue->profile.has_sent_explicit && !s->queue->profile.reads)
+    if (!out->flow.failures && s->queue->profile.has_sent_explicit && !s->queue->profile.reads) {
+        f->needs_operator = true;
         f->text = "Mail with extensions remains queued, because " MTA_MAY_BE_PP;
+    }
     describe_probation(s, f);
     if (t->may_be_encoding)
         offer(f, "edit", "extensions");
