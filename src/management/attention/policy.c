@@ -212,6 +212,8 @@ const struct rule policy_rules[] = {
         ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_SOON},
     {"standby", EACH_PEER, standby_missing,
         ALERT_WARNING,  AFTER_GRACE, BY_CONDITION, UNDIRECTED, ATTENTION_SOON},
+    {"notifications", THIS_NODE, notifications_fail,
+        ALERT_WARNING,  AFTER_GRACE, BY_SUCCESS,   UNDIRECTED, ATTENTION_LOOK, SOUNDS},
 
     /* Any client can cause a warning event, so events alone are only notices. */
     {"refused", EACH_INCIDENT, peer_refused,

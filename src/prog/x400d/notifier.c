@@ -34,16 +34,24 @@ static bool is_url(const char *text)
     return scheme && text[scheme] && text[scheme] != '/' && !strchr(text, ' ');
 }
 
+static const char *why_not_runnable(const char *command)
+{
+    struct stat file;
+
+    if (access(command, X_OK) || stat(command, &file))
+        return strerror(errno);
+    return S_ISREG(file.st_mode) ? NULL : "not a regular file";
+}
+
 /* The texts do not quote a URL, which may contain a secret. */
 int notifiers_check(struct daemon *d)
 {
     static const char *const urls[] = {"notify-webhook", "notify-proxy"};
     const char *command = conf_str(&d->node, "notify-command");
-    struct stat file;
+    const char *problem = command ? why_not_runnable(command) : NULL;
 
-    if (command && (access(command, X_OK) || stat(command, &file) || !S_ISREG(file.st_mode))) {
-        snprintf(d->why, sizeof(d->why), "notify-command: cannot run %.300s: %s", command,
-                 access(command, X_OK) ? strerror(errno) : "not a regular file");
+    if (problem) {
+        snprintf(d->why, sizeof(d->why), "notify-command: cannot run %.300s: %s", command, problem);
         return X4_ECONFIG;
     }
     for (size_t i = 0; i < sizeof(urls) / sizeof(*urls); i++) {
@@ -104,6 +112,17 @@ static const char *pass_on(void *ctx, struct slice notification)
     return NULL;
 }
 
+static const char *check_channel(void *ctx)
+{
+    const struct notifier *n = ctx;
+
+    if (!n->is_polled)
+        return GONE;
+    if (n != &n->d->notifiers[NOTIFIER_COMMAND])
+        return NULL;
+    return why_not_runnable(conf_str(&n->d->node, "notify-command"));
+}
+
 static void stop_polling(struct notifier *n)
 {
     if (n->is_polled)
@@ -156,7 +175,7 @@ int notifiers_connect(struct daemon *d)
             return X4_ENOMEM;
         n->is_polled = has_any = true;
         params.channels[i] =
-            (struct notify_channel){kinds[i].name, kinds[i].is_retried, pass_on, n};
+            (struct notify_channel){kinds[i].name, kinds[i].is_retried, pass_on, n, check_channel};
     }
     warn_if_writable(d);
     /* An MTA that was started for an inquiry runs on a copy, so it sends no notifications. */

@@ -40,7 +40,7 @@ def test_a_night_with_the_peer_down(world, tmp_path):
     london, paris = world.mta(here, {'objects': objects}), world.mta(there, site(there, [here]))
     command = script(tmp_path, f'env >{tmp_path}/env; cat >>{tmp_path}/input')
     with Webhook(statuses=[503]) as hook:
-        notify_by(london, command=command, webhook=hook.url, delay=0).start()
+        notify_by(london, command=command, webhook=hook.url, delay=0, level='critical').start()
         assert re.match(r'X400 OK - .* has never connected\. No active alerts\. \| queued=0;;;0 ',
                         london.run('health')[1])
 
@@ -131,6 +131,23 @@ def test_a_test_notification_says_what_goes_wrong(world, tmp_path):
     notify_by(mta, webhook=None, timeout=1).start()
     child = int(wait_for(child_of_slow_command, 'the command starts its child before it times out'))
     wait_for(lambda: not is_running(child), 'what it has started ends too')
+
+
+@pytest.mark.parametrize('damage, reason', [(pathlib.Path.unlink, 'No such file'),
+                                            (lambda file: file.chmod(0o644), 'Permission denied')],
+                         ids=['removed', 'not executable'])
+def test_a_command_that_can_no_longer_run_raises_a_warning(world, tmp_path, damage, reason):
+    place = Place('london')
+    command = script(tmp_path, '')
+    with Webhook() as hook:
+        mta = notify_by(world.mta(place, site(place)), command=command, webhook=hook.url, delay=0).start()
+        assert mta.run('health')[0] == 0
+        damage(pathlib.Path(command))
+        assert mta.run('health')[0] == 1
+        assert f'The notification command cannot be used: {reason}' in hook.wait(1)[0]['text']
+        mta.wait_event(NOTIFY_FAILED)
+        script(tmp_path, '')
+        assert mta.run('health')[0] == 0 and hook.wait(2)[1]['state'] == 'ended'
 
 
 def test_a_webhook_is_not_called_without_a_trusted_certificate_and_may_need_a_proxy(world):

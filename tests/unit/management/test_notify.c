@@ -242,13 +242,27 @@ static void distress_does_not_wait_for_its_turn(void **state)
     assert_told_by(0, "open critical; ");
 }
 
+/* A critical fault, for tests in which the warning about a failing channel is not to be notified.
+ */
+static void set_outage(bool is_open)
+{
+    site_change(&p->a,
+                is_open ? "{\"enabled\": true, \"remote-port\": 103}" : "{\"remote-port\": 102}");
+    if (!is_open)
+        return;
+    connectors_close(p->a.connectors, p->a.connector);
+    pair_settle(p);
+    site_send(&p->a, &(struct parcel){.octets = 10});
+}
+
 static void only_the_webhook_is_tried_again_and_in_order(void **state)
 {
     (void)state;
     channels[0].is_down = channels[1].is_down = true;
-    run(ALERT_WARNING, 0);
+    run(ALERT_CRITICAL, 0);
+    set_outage(true);
     pass(MINUTE);
-    set_problem(false);
+    set_outage(false);
     pass(MINUTE);
     assert_int_equal(channels[0].attempts, 2);
     assert_int_equal(channels[1].attempts, 5);
@@ -256,19 +270,20 @@ static void only_the_webhook_is_tried_again_and_in_order(void **state)
     channels[0].is_down = channels[1].is_down = false;
     pass(3 * MINUTE);
     assert_told_by(0, "");
-    assert_told_by(1, "open warning; ended ok; ");
+    assert_told_by(1, "open critical; ended ok; ");
 }
 
 static void a_webhook_that_stays_down_is_given_up_and_its_queue_is_bounded(void **state)
 {
     (void)state;
     channels[1].is_down = true;
-    run(ALERT_WARNING, 0);
+    run(ALERT_CRITICAL, 0);
+    set_outage(true);
     pass(HOUR + 10 * MINUTE);
     assert_int_equal(channels[1].attempts, 11);
     assert_int_equal(site_events(&p->a, EVENT_NOTIFY_FAILED), 2);
     for (int i = 0; i < 41; i++) {
-        set_problem(i % 2);
+        set_outage(i % 2);
         pass(MINUTE);
     }
     channels[1].is_down = false;
@@ -541,6 +556,21 @@ static void a_restart_as_scheduled_hours_begin_keeps_the_grace_period(void **sta
     assert_told("open critical; ");
 }
 
+static void a_channel_that_keeps_failing_is_reported_on_the_other(void **state)
+{
+    (void)state;
+    start_at_midnight("local-mta-name: wrong", "");
+    channels[1].is_down = true;
+    site_send(&p->a, &(struct parcel){.octets = 10});
+    pass(15 * MINUTE);
+    assert_told_by(0, "open critical; ");
+    pass(2 * MINUTE);
+    assert_told_by(0, "open warning; ");
+    channels[1].is_down = false;
+    pass(20 * MINUTE);
+    assert_told_by(0, "ended ok; ");
+}
+
 int main(void)
 {
 #define T(fn) cmocka_unit_test_setup_teardown(fn, begin, end)
@@ -561,6 +591,7 @@ int main(void)
         T(a_lost_association_alone_pages_nobody),
         T(an_air_traffic_link_without_queued_mail_has_no_grace_either),
         T(a_restart_as_scheduled_hours_begin_keeps_the_grace_period),
+        T(a_channel_that_keeps_failing_is_reported_on_the_other),
         T(a_restart_repeats_nothing_and_forgets_no_end),
         T(a_problem_that_comes_and_goes_makes_no_storm),
         T(distress_does_not_wait_for_its_turn),

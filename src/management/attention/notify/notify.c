@@ -531,6 +531,11 @@ void notify_sent(struct control *c, size_t channel, const char *error)
         outbox_sent(c->notify->outboxes[channel], error);
 }
 
+const struct outbox *notify_outbox(const struct notify *n, size_t channel)
+{
+    return n ? n->outboxes[channel] : NULL;
+}
+
 void notify_metrics(const struct notify *n, struct admin_metrics *out)
 {
     admin_metric(out, ADMIN_GAUGE, "x400d_notification_failing",

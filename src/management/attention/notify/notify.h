@@ -18,6 +18,8 @@ struct notify_channel {
      * again until then. */
     const char *(*send)(void *ctx, struct slice notification);
     void *ctx;
+    /* Returns why the channel cannot work at all, or NULL. The function is optional. */
+    const char *(*check)(void *ctx);
 };
 
 struct notify_params {

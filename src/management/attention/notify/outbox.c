@@ -6,6 +6,8 @@
 #include "management/attention/notify/outbox.h"
 
 #include "base/units.h"
+#include "management/attention/rules/rules.h"
+#include "management/common/context.h"
 #include "management/common/task.h"
 
 enum { QUEUED_MAX = 32 };
@@ -20,8 +22,8 @@ struct outbox {
     enum { SENDING_NOTHING, SENDING_QUEUED, SENDING_TEST } sending;
     size_t failures;  /* of the first in the queue */
     int64_t retry_at; /* monotonic */
-    bool is_failing;
-    json_t *test; /* until it has been tried */
+    struct flow flow; /* the attempts that were made while the channel passed its check */
+    json_t *test;     /* until it has been tried */
     outbox_done_fn *test_done;
     void *test_ctx;
 };
@@ -57,6 +59,11 @@ static void end_attempt(struct outbox *o, const char *error)
     o->failures = 0;
 }
 
+static const char *why_unusable(const struct outbox *o)
+{
+    return o->channel.check ? o->channel.check(o->channel.ctx) : NULL;
+}
+
 void outbox_sent(struct outbox *o, const char *error)
 {
     const bool was_test = o->sending == SENDING_TEST;
@@ -64,7 +71,10 @@ void outbox_sent(struct outbox *o, const char *error)
     if (o->sending == SENDING_NOTHING)
         return;
     o->sending = SENDING_NOTHING;
-    o->is_failing = error != NULL;
+    if (!error)
+        flow_succeeded(&o->flow, mta_wall(control_mta(o->task.c)));
+    else if (!why_unusable(o))
+        flow_failed(&o->flow, mta_wall(control_mta(o->task.c)), error);
     (was_test ? end_test : end_attempt)(o, error);
     task_wake_in(o, 0);
 }
@@ -117,7 +127,44 @@ const char *outbox_name(const struct outbox *o)
 
 bool outbox_is_failing(const struct outbox *o)
 {
-    return o->is_failing;
+    return o->flow.failures || why_unusable(o);
+}
+
+static bool describe_fault(const struct outbox *o, const struct subject *s, struct finding *f)
+{
+    const char *unusable = why_unusable(o);
+    const bool keeps_losing = !o->channel.is_retried && o->flow.failures >= FLOW_FAILURES;
+    json_t *reason;
+
+    if (!unusable && !o->flow.failures)
+        return false;
+    /* A command's error output need not be valid UTF-8. */
+    reason = control_text(slice_str(unusable ? unusable : o->flow.why));
+    if (!reason)
+        return false;
+    f->part = o->channel.name;
+    f->since_ms = o->flow.failing_since_ms;
+    f->needs_operator = unusable || keeps_losing;
+    f->headline =
+        TEXT("The notification %s %s", o->channel.name, unusable ? "cannot be used" : "is failing");
+    f->text = TEXT("%s. Alerts may go unnoticed. Check notify-%s in the node configuration file, "
+                   "then send a test notification",
+                   json_string_value(reason), o->channel.name);
+    offer(f, "command", "x400ctl notify test");
+    json_decref(reason);
+    return f->headline && f->text;
+}
+
+bool notifications_fail(const struct subject *s, struct finding *f)
+{
+    for (size_t i = 0; i < NOTIFY_CHANNELS; i++) {
+        const struct outbox *outbox = notify_outbox(s->c->notify, i);
+        struct finding of_channel = *f;
+
+        if (outbox && describe_fault(outbox, s, &of_channel))
+            s->found(s->ctx, &of_channel);
+    }
+    return false;
 }
 
 static void clear(void *ctx)

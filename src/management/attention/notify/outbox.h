@@ -23,5 +23,7 @@ typedef void outbox_done_fn(void *ctx, const char *channel, const char *error);
 void outbox_test(struct outbox *o, json_t *notification, outbox_done_fn *done, void *ctx);
 void outbox_sent(struct outbox *o, const char *error);
 const char *outbox_name(const struct outbox *o);
-/* Returns true if the last delivery attempt failed. */
+/* Returns true if the last delivery attempt failed, or the channel cannot work at all. */
 bool outbox_is_failing(const struct outbox *o);
+/* Returns the send queue of a channel, or NULL if the channel is not configured. */
+const struct outbox *notify_outbox(const struct notify *n, size_t channel);

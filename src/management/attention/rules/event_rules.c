@@ -439,6 +439,7 @@ static void set_causes(const struct subject *s, struct finding *f)
     case EVENT_CONTENT_DAMAGED: f->causes[0] = DAMAGE_FAULT; break;
     case EVENT_TLS_FILE_UNUSABLE: f->causes[0] = "mta-certificate"; break;
     case EVENT_STACK_LISTEN_FAILED: f->causes[0] = "listener"; break;
+    case EVENT_NOTIFY_FAILED: f->causes[0] = "notifications"; break;
     case EVENT_SOURCE_FAILED: f->causes[0] = "source"; break;
     case EVENT_ORIGINATOR_REFUSED:
     case EVENT_SENDER_REFUSED:

@@ -166,6 +166,7 @@ rule_fn uses_other_source_address, source_address_varies, may_lose_order, uses_n
 rule_fn no_node_is_ready, node_is_drained, node_is_not_ready, node_is_behind, node_is_gone,
     host_is_missing, node_has_crashed, node_has_namesake, address_is_misplaced, console_is_silent,
     console_certificate_is_due, clocks_differ, standby_missing;
+rule_fn notifications_fail;
 rule_fn peer_refused, not_acknowledged;
 
 /* Returns true if an alarm at an AFTN control position already covers this distress event. */
