@@ -47,6 +47,8 @@ struct finding {
     bool urgent;                /* Urgent mail is affected. */
     bool is_distress;           /* Distress alerts are listed first and notified without delay. */
     const char *file;           /* the certificate file concerned, or NULL */
+    /* For a gateway's fault: the connector's DN, in each direction that is affected, or NULL. */
+    const char *inbound_connector, *outbound_connector;
 
     /* Inputs for notifications */
     /* Time of the latest cause. If this value increases, the alert is notified again. */

@@ -45,9 +45,6 @@ static struct condition outbound_state(const struct control *c, const struct mta
         return (struct condition){STOPS, OFF, "closed", "connects only on operator request"};
     if (json_is_null(json_object_get(row, "home")))
         return (struct condition){STOPS, BAD, "no home", "is stopped: ", "no node owns its queue"};
-    if (gateways_stop_mail(c, queue->dn))
-        return (struct condition){STOPS, BAD, "stopped", "is stopped. ",
-                                  x4_json_text_or(row, "gateway-trouble", "Check its gateway")};
     /* A failing connector is still shown as failing during a retry, so that its status does not
      * flicker. */
     if (cannot_connect && queue->count > queue->held_count)
@@ -69,7 +66,7 @@ static struct condition inbound_state(const struct mta_queue *queue,
 {
     const struct mta_flow *in = &queue->flows[MTA_WAY_IN];
 
-    if (f->activation == MTA_NEVER || outbound.tone == BAD)
+    if (f->activation == MTA_NEVER)
         return outbound;
     /* One rejection is shown, but does not count as an outage until it raises an alert. */
     if (in->flow.failures && in->stage == MTA_STAGE_BIND)
@@ -108,7 +105,8 @@ static struct conditions conditions_of(const struct control *c, const struct mta
     out = outbound_state(c, queue, &figures, row);
     in = with_alert(inbound_state(queue, &figures, out), json_object_get(own_alerts, "in"));
     out = with_alert(out, json_object_get(own_alerts, "out"));
-    return (struct conditions){in, out, in.mail == PASSES && out.mail == PASSES};
+    return (struct conditions){
+        in, out, in.mail == PASSES && out.mail == PASSES && !gateways_stop_mail(c, queue->dn)};
 }
 
 bool connector_passes_mail(const struct control *c, const struct mta_queue *queue,

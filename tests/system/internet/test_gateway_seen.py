@@ -191,19 +191,27 @@ def problems(x):
     return {m['rule']: m for m in x.api.get('/v1/attention') if m['level'] == 'stopped' and 'part-of' not in m}
 
 
+def failing_directions(x):
+    condition = x.mta.ctl('connector', 'show', 'to gate')['condition']
+    return {d: condition[d]['word'] for d in ('in', 'out') if condition[d]['tone'] in ('warn', 'bad')}
+
+
 def test_a_gateway_that_is_blocked_or_stopped_is_one_problem(x):
     gateway = until(x, 'running')
     assert (gateway['domain'], gateway['program'], gateway['source']) == (DOMAIN, 'x400gw', 'told')
-    x.mta.ctl('set', x.here.server, 'alert-grace=0')
     x.server.close()
     x.send(['eve'])
     assert 'the mail server is not available' in until(x, 'blocked')['summary']
+    assert failing_directions(x) == {'out': 'retrying'}
+    x.mta.ctl('set', x.here.server, 'alert-grace=0')
+    assert failing_directions(x) == {'out': 'stopped'}
     assert until(x, 'blocked')['command'] == 'systemctl start postfix'
     assert list(problems(x)) == ['gateway-blocked']
     wait_for(lambda: 'mail server is not available' in x.mta.queue()[0]['reason'], 'the queue says it too')
     x.gateway.stop()
     assert until(x, 'stopped')['why'] == 'it was stopped'
     assert list(problems(x)) == ['gateway-stopped']
+    assert failing_directions(x) == {'in': 'stopped', 'out': 'stopped'}
     assert '1 message is queued' in problems(x)['gateway-stopped']['text']
     assert f'x400d_gateway_up{{gateway="{gateway_dn(x.here)}"}} 0' in x.api.get('/metrics').decode()
     assert x.api.get('/v1/status')['verdict']['connectors']['passing'] == 0

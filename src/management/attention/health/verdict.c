@@ -133,6 +133,15 @@ static void add_problem(void *ctx, const char *id, const struct finding *f, int6
     json_decref(problem);
 }
 
+static void keep_for(json_t *by_object, const char *dn, const char *key, json_t *alert)
+{
+    if (!dn)
+        return;
+    if (!json_object_get(by_object, dn))
+        json_object_set_new(by_object, dn, json_object());
+    keep_if_worse(json_object_get(by_object, dn), key, alert);
+}
+
 static void keep_worst_of_object(void *by_object, const char *id, const struct finding *f,
                                  int64_t since_ms)
 {
@@ -144,20 +153,28 @@ static void keep_worst_of_object(void *by_object, const char *id, const struct f
     json_t *alert;
 
     (void)id;
-    if (!f->object)
-        return;
-    if (!json_object_get(by_object, f->object))
-        json_object_set_new(by_object, f->object, json_object());
     alert =
         json_pack("{s:i, s:I, s:s, s:s, s:o, s:b}", "rank", rank_of(f), "since-ms",
                   (json_int_t)since_ms, "level", attention_levels[f->level], "word",
                   word ? word : "warning", "summary", finding_summary(f), "stops-mail", stops_mail);
     if (!is_notice)
-        keep_if_worse(json_object_get(by_object, f->object), "any", alert);
+        keep_for(by_object, f->object, "any", alert);
     /* A past event does not show whether mail is flowing now. */
-    if (word && !f->event)
-        keep_if_worse(json_object_get(by_object, f->object), is_inbound ? "in" : "out", alert);
+    if (word && !f->event) {
+        keep_for(by_object, f->object, is_inbound ? "in" : "out", alert);
+        keep_for(by_object, f->inbound_connector, "in", alert);
+        keep_for(by_object, f->outbound_connector, "out", alert);
+    }
     json_decref(alert);
+}
+
+static void keep_finding_of_other_node(void *ctx, const struct finding *found)
+{
+    const struct digest_builder *d = ctx;
+    struct finding f = *found;
+
+    policy_apply(d->c, &f, &(struct policy_history){.has_escalated = false});
+    keep_worst_of_object(d->by_connector, NULL, &f, f.since_ms);
 }
 
 json_t *attention_by_connector(struct control *c)
@@ -166,6 +183,10 @@ json_t *attention_by_connector(struct control *c)
 
     attention_evaluate(c);
     attention_each_open(c, keep_worst_of_object, by_object);
+    if (!mta_does_upkeep(
+            c->p.mta)) /* Another node has the alerts about our connectors' gateways. */
+        attention_find_of_gateways(c, keep_finding_of_other_node,
+                                   &(struct digest_builder){c, NULL, by_object});
     return by_object;
 }
 

@@ -107,6 +107,10 @@ static bool describe(const struct subject *s, struct finding *f, enum fault_effe
     summary = gateways_fault_summary(conf_dn_leaf(gateway->dn), fault);
     command = fault_command(fault->cause, conf_served_by(gateway)->unit);
     f->object = TEXT("%s", gateway->dn);
+    if (fault_affects(fault->direction, FAULT_INBOUND))
+        f->inbound_connector = TEXT("%s", x4_json_text_or(s->gateway, "connector", ""));
+    if (fault_affects(fault->direction, FAULT_OUTBOUND))
+        f->outbound_connector = TEXT("%s", x4_json_text_or(s->gateway, "connector", ""));
     f->since_ms = fault->since_ms;
     f->count = queued ? queued : 1;
     f->headline = TEXT("The gateway %s %s", conf_dn_leaf(gateway->dn), kind->headline);

@@ -146,6 +146,19 @@ static void test_gateway(struct subject s)
     test_rules(&s, EACH_GATEWAY);
 }
 
+void attention_find_of_gateways(struct control *c, finding_fn *found, void *ctx)
+{
+    json_t *gateways = gateways_list(c);
+    struct arena arena;
+    struct subject s = {.c = c, .arena = &arena, .found = found, .ctx = ctx, .gateways = gateways};
+
+    arena_init(&arena, CONTROL_ARENA);
+    for (size_t i = 0; (s.gateway = json_array_get(gateways, i)) != NULL; i++)
+        test_gateway(s);
+    arena_free(&arena);
+    json_decref(gateways);
+}
+
 static void test_failures(struct subject s, const json_t *failures, enum scope scope)
 {
     JSON_FOR_MEMBER(host, failure, failures) {

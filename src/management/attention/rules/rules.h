@@ -12,6 +12,8 @@
  * the arena. */
 typedef void finding_fn(void *ctx, const struct finding *finding);
 void attention_find(struct control *c, struct arena *arena, finding_fn *found, void *ctx);
+/* Runs only the rules about gateways, whichever node reports their alerts. */
+void attention_find_of_gateways(struct control *c, finding_fn *found, void *ctx);
 
 /* One failure, with the groups of unacknowledged events that it caused. */
 struct incident {
