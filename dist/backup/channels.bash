@@ -13,14 +13,16 @@ save_channel() { # UNIT KEY
 # Saved files that are no longer in the directory have probably been processed. They are extracted
 # elsewhere, for a person to decide.
 set_aside_channel_files() { # DIRECTORY ARCHIVE
-    local directory=$1 archive=$2 aside file
-    aside=$(mktemp -d "$TEMP/${archive##*/}-$NOW.XXX")
-    extract '' "$aside" "$archive"
-    for file in "$aside"/*; do
+    local directory=$1 archive=$2 unpacked aside file
+    unpacked=$(mktemp -d "$WORK/.channel.XXX")
+    extract '' "$unpacked" "$archive"
+    for file in "$unpacked"/*; do
         if [[ -f $file && -f $directory/${file##*/} ]] && cmp -s "$file" "$directory/${file##*/}"; then
             rm "$file"
         fi
     done
+    aside=$(mktemp -d "$TEMP/${archive##*/}-$NOW.XXX")
+    mv -T "$unpacked" "$aside"
     list_doubtful_files "$aside" -mindepth 1
     rmdir --ignore-fail-on-non-empty "$aside"
 }

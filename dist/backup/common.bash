@@ -7,6 +7,7 @@ TEMP=$(realpath -m -- "${TMPDIR:-/var/tmp}")
 WORK=''    # the private directory that holds the members of the archive
 FAILURE='' # the message with which the command has failed
 IS_STORE_DAMAGED=''
+REMOVER='' REMOVER_PIPE=''
 
 warn() {
     echo "x400-backup: $*" >&2
@@ -18,12 +19,33 @@ fail() {
     exit 1
 }
 
-# Prints the name of a new private directory. First removes those that runs left behind when they were
-# killed, unless they are recent enough to belong to a run that is still going. Our own directory is
+# Prints the name of a new private directory. First removes those that runs left behind when the host
+# failed, unless they are recent enough to belong to a run that is still going. Our own directory is
 # exempt, because a file server with a wrong clock can make it look old.
 make_temporary_directory() { # PARENT
     find -H "$1" -maxdepth 1 -name '.x400-backup.*' ! -path "$WORK" -uid "$EUID" -mmin +1200 -exec rm -rf {} + || :
     mktemp -d "$1/.x400-backup.XXXXXX"
+}
+
+# Temporary directories contain mail, and no trap runs after SIGKILL. A process in a session of its own
+# therefore collects their names, and removes them when it reads an empty name or the pipe is closed.
+remove_at_exit() { # DIRECTORY
+    if [ -z "$REMOVER" ]; then
+        # shellcheck disable=SC2016  # The new shell expands the variables.
+        exec {REMOVER_PIPE}> >(
+            trap '' HUP INT TERM
+            exec setsid "$BASH" -c 'while IFS= read -rd "" path && [ -n "$path" ]; do set -- "$@" "$path"; done
+                rm -rf -- "$@"' >/dev/null
+        )
+        REMOVER=$!
+    fi
+    printf '%s\0' "$1" >&"$REMOVER_PIPE"
+}
+
+stop_remover() {
+    [ -n "$REMOVER" ] || return 0
+    printf '\0' >&"$REMOVER_PIPE"
+    wait "$REMOVER" 2>/dev/null || :
 }
 
 # Unlike "test -e", this is also true for a dangling symbolic link.

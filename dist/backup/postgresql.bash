@@ -161,8 +161,9 @@ save_former_database() { # ITS-SIZE-IN-KIB
         warn "$(describe_shortage "$TEMP" "$1"); set TMPDIR to another directory"
         return 1
     fi
+    dump_database >"$WORK/.former" || return
     file=$(mktemp "$TEMP/x400d-before-restore-$NOW.XXX") || return
-    if ! dump_database >"$file" || ! sync "$file" "$TEMP"; then
+    if ! chmod 600 "$WORK/.former" || ! mv "$WORK/.former" "$file" || ! sync "$file" "$TEMP"; then
         rm "$file"
         return 1
     fi

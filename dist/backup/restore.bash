@@ -28,7 +28,8 @@ note_shortfall() { # TEXT...
 }
 
 finish_restore() {
-    rm -rf "$WORK"
+    rm -rf "$WORK" || :
+    stop_remover
     local programs='the programs'
     [ ! -e "$MARKER.spares-x400d" ] || programs='the companion services'
     [ -z "$MARKER" ] || warn "the restore is unfinished; $programs will not start until you run it again"
@@ -198,6 +199,7 @@ restore_units() {
 restore() { # FILE [PART...]
     named_parts=("${@:2}")
     WORK=$(make_temporary_directory "$TEMP") || refuse "cannot write to $TEMP; set TMPDIR to another directory"
+    remove_at_exit "$WORK"
     trap finish_restore EXIT
     unpack_archive "$1"
     choose_units

@@ -23,6 +23,7 @@ mark_as_unverified() { # UNIT
 
 finish_save() { # EXIT-STATUS
     rm -rf "$WORK" "$SCRATCH" || :
+    stop_remover
     if [ "$1" != 0 ] && has_mta; then
         ctl backup - --failed "${FAILURE:-x400-backup exited with status $1}" ${IS_STORE_DAMAGED:+--damaged} ||
             warn "the failure could not be reported to x400d"
@@ -38,6 +39,7 @@ make_scratch_directory() {
     has_space "$TEMP" $(($(size_kib "$store") + $(size_kib "$store/store.db") + spare_kib)) &&
         [ -w "$TEMP" ] || parent=$WORK
     SCRATCH=$(make_temporary_directory "$parent")
+    remove_at_exit "$SCRATCH"
 }
 
 # The members and the finished archive exist side by side for a moment. The scratch directory is empty by
@@ -201,6 +203,7 @@ save() { # [TARGET]
     fi
     WORK=$(make_temporary_directory "$(realpath -m "$directory")") ||
         fail "no backup was made: cannot write to $directory$advice"
+    remove_at_exit "$WORK"
     [ "${KIND[x400d]}" != store ] || make_scratch_directory
     require_space_to_save "${in_use[@]}"
 

@@ -13,6 +13,7 @@
 #include "gateway/state/state.h"
 #include "os/file/durable.h"
 #include "os/file/source.h"
+#include "os/file/temporary.h"
 #include "store/sqlite/vacuum.h"
 
 #include <dirent.h>
@@ -287,17 +288,19 @@ static int check_target(const struct gateway *g, const char *path, struct why *w
 int state_backup(const struct gateway *g, const char *path, struct why *why)
 {
     struct part part = {.fd = -1};
+    struct temporary temporary = {0};
     int error = check_target(g, path, why);
 
     snprintf(part.path, sizeof(part.path), "%s.part", path);
     if (!error)
         error = create_part(&part, why);
+    if (!error && !temporary_begin(&temporary, part.path))
+        error = why_errno(why, part.path);
     if (!error) {
         error = copy_in_child(g, &part, why);
         if (!error && !(append_trailer(g, part.fd) && durable_rename(part.path, path)))
             error = why_errno(why, path);
-        if (error)
-            unlink(part.path);
+        temporary_end(&temporary);
     }
     if (part.fd >= 0)
         close(part.fd);
@@ -347,9 +350,23 @@ static int check_empty(const char *folder, struct why *why)
     return error;
 }
 
+static bool write_temporary(struct temporary *temporary, const char *path,
+                            const struct ipm_source *octets)
+{
+    const int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+
+    if (fd < 0)
+        return false;
+    if (temporary_begin(temporary, path))
+        return durable_fill(fd, octets);
+    close(fd);
+    return false;
+}
+
 static int put_back(const char *folder, const struct ipm_source *database, struct why *why)
 {
     char part[PATH_MAX], path[PATH_MAX];
+    struct temporary temporary = {0};
     int error =
         durable_make_folder(folder, 0700) ? become_owner(folder, why) : why_errno(why, folder);
 
@@ -361,11 +378,10 @@ static int put_back(const char *folder, const struct ipm_source *database, struc
     snprintf(path, sizeof(path), "%s/state.db", folder);
     unlink(part);
     /* Unlike rename(), link() fails if a gateway has started meanwhile and made a state. */
-    if (!durable_write(part, database, 0600) || link(part, path) || unlink(part) ||
+    if (!write_temporary(&temporary, part, database) || link(part, path) || unlink(part) ||
         !durable_flush_folder(folder))
         error = why_errno(why, path);
-    if (error)
-        unlink(part);
+    temporary_end(&temporary);
     return error;
 }
 

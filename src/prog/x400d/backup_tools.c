@@ -8,6 +8,7 @@
 #include "base/units.h"
 #include "confine/privileges.h"
 #include "os/clock/clock.h"
+#include "os/file/temporary.h"
 #include "os/terminal/terminal.h"
 #include "prog/x400d/recovery.h"
 #include "store/backup/backup.h"
@@ -58,7 +59,6 @@ static int unpack_here(struct daemon *d, FILE *backup, const char *name, unpacke
     else
         error = use(d, &restore, name);
     store_restore_end(&restore);
-    unlink("lock");
     return error;
 }
 
@@ -68,19 +68,20 @@ static int with_unpacked(struct daemon *d, const char *path, unpacked_fn *use)
     const char *parent = getenv("TMPDIR");
     FILE *backup = is_piped ? stdin : fopen(path, "rbe");
     char directory[PATH_MAX];
+    struct temporary temporary;
     int error;
 
     if (!backup)
         return recovery_fail(X4_ENOTFOUND, path, strerror(errno));
-    /* The unpacked mail must be removed even if the output pipe is closed early. */
+    /* An output pipe that is closed early is reported as an error. */
     signal(SIGPIPE, SIG_IGN);
     snprintf(directory, sizeof(directory), "%s/x400d-backup.XXXXXX",
              parent && *parent ? parent : "/var/tmp");
-    if (mkdtemp(directory)) {
+    if (mkdtemp(directory) && temporary_begin(&temporary, directory)) {
         error = enter_as_user(d, directory);
         if (!error)
             error = unpack_here(d, backup, is_piped ? "the backup" : path, use);
-        rmdir(directory);
+        temporary_end(&temporary);
     } else {
         error = recovery_fail(X4_EIO, directory, strerror(errno));
     }

@@ -6,6 +6,6 @@ x400d = executable('x400d', ['backup_tools.c', 'daemon.c',
   c_args: [x400d_args, seldom_run,
     '-DSYSCONFDIR="@0@"'.format(get_option('prefix') / get_option('sysconfdir'))],
   dependencies: [dep_lib_cluster, dep_lib_connector, dep_lib_database, dep_lib_daemon,
-    dep_lib_api_client, dep_version],
+    dep_lib_api_client, dep_lib_file, dep_version],
   link_depends: module_postgresql,
   install: true, install_dir: get_option('sbindir'))

@@ -14,6 +14,7 @@
 #include "mta/core/notes.h"
 #include "mta/spool/damage.h"
 #include "os/clock/clock.h"
+#include "os/file/temporary.h"
 #include "store/backup/backup.h"
 #include "store/backup/restore.h"
 #include "store/batch.h"
@@ -368,15 +369,19 @@ int recovery_check_unpacked(struct daemon *d, struct store_restore *restore, con
 
 static int restore_from(struct daemon *d, FILE *backup, const char *path, bool force)
 {
+    struct temporary unpacked = {0};
     struct store_restore r;
     int error = store_restore_begin(&r, d->storage.name, d->name);
 
     if (error)
         recovery_fail(error, "nothing was restored", r.text);
+    else if (!temporary_begin(&unpacked, r.unpacked))
+        error = recovery_fail(X4_EIO, "nothing was restored", strerror(errno));
     else
         error = unpack_and_check(d, &r, backup, path, force);
     if (!error && (error = store_restore_take(&r)))
         recovery_fail(error, "nothing was restored", r.text);
+    temporary_end(&unpacked);
     store_restore_end(&r);
     if (!error)
         printf("%s: restored from %s\n", d->storage.name, path);

@@ -16,7 +16,6 @@
 
 #include <assert.h>
 #include <ctype.h>
-#include <dirent.h>
 #include <errno.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -56,7 +55,8 @@ static bool make_hidden(struct arrival *a)
 
     umask(mask);
     a->hidden = pattern ? mkdtemp(pattern) : NULL;
-    return a->hidden && chmod(a->hidden, 0777 & ~mask) == 0;
+    return a->hidden && temporary_begin(&a->temporary, a->hidden) &&
+           chmod(a->hidden, 0777 & ~mask) == 0;
 }
 
 static bool begin(struct arrival *a)
@@ -121,16 +121,9 @@ void arrival_on_prefetched(void *unused, void *arrival, const struct agent_answe
 
 void arrival_clear(struct arrival *a)
 {
-    DIR *hidden = a->hidden ? opendir(a->hidden) : NULL;
-
     if (a->content)
         fclose(a->content);
-    if (hidden) {
-        for (const struct dirent *file; (file = readdir(hidden)) != NULL;)
-            unlinkat(dirfd(hidden), file->d_name, 0);
-        closedir(hidden);
-        rmdir(a->hidden);
-    }
+    temporary_end(&a->temporary);
     json_decref(a->entry);
     arena_free(&a->arena);
     *a = (struct arrival){a->folder, a->json, a->shows_envelope, .shows_saved = a->shows_saved};

@@ -6,6 +6,7 @@
 
 #include "cli/output/answer.h"
 #include "os/file/durable.h"
+#include "os/file/temporary.h"
 #include "os/terminal/terminal.h"
 #include "prog/x400ctl/request/paging.h"
 
@@ -89,11 +90,15 @@ static int put_in_place(struct ctl *ctl, const char *part, const char *path)
 static int write_backup(struct ctl *ctl, const char *part, const char *path)
 {
     FILE *file = create_private(part);
+    struct temporary temporary;
     int status;
 
     if (!file)
         return complain(EXIT_USAGE, "%s: %s", part, strerror(errno));
-    status = download(ctl, file);
+    if (temporary_begin(&temporary, part))
+        status = download(ctl, file);
+    else
+        status = complain(EXIT_REFUSED, "%s: %s", part, strerror(errno));
     if (status != EXIT_DONE) {
         fclose(file);
     } else if (durable_close(file)) {
@@ -102,8 +107,7 @@ static int write_backup(struct ctl *ctl, const char *part, const char *path)
         status = complain(EXIT_REFUSED, "%s: %s", path, strerror(errno));
         report_failure(ctl, "the backup file could not be written", true);
     }
-    if (status != EXIT_DONE)
-        unlink(part);
+    temporary_end(&temporary);
     return status;
 }
 

@@ -9,6 +9,7 @@
 #include "base/units.h"
 #include "conf/directory/directory.h"
 #include "os/file/durable.h"
+#include "os/file/temporary.h"
 #include "os/terminal/terminal.h"
 #include "text/transfer.h"
 
@@ -279,6 +280,7 @@ static int download_all(struct ctl *ctl, const json_t *entries, FILE *to, const 
 static int save(struct ctl *ctl, const json_t *entries, const char *path)
 {
     char part[PATH_MAX_LEN];
+    struct temporary temporary;
     struct stat old;
     FILE *file;
     int fd, status;
@@ -289,11 +291,11 @@ static int save(struct ctl *ctl, const json_t *entries, const char *path)
     fd = mkostemp(part, O_CLOEXEC);
     if (fd < 0)
         return complain(EXIT_USAGE, "%s: %s", path, strerror(errno));
-    file = fdopen(fd, "wb");
+    file = temporary_begin(&temporary, part) ? fdopen(fd, "wb") : NULL;
     if (!file) {
         status = complain(EXIT_USAGE, "%s: %s", path, strerror(errno));
         close(fd);
-        unlink(part);
+        temporary_end(&temporary);
         return status;
     }
     status = download_all(ctl, entries, file, path);
@@ -301,8 +303,7 @@ static int save(struct ctl *ctl, const json_t *entries, const char *path)
         fclose(file);
     else if (!durable_close(file) || !durable_rename(part, path))
         status = complain(EXIT_REFUSED, "%s: %s", path, strerror(errno));
-    if (status != EXIT_DONE)
-        unlink(part);
+    temporary_end(&temporary);
     return status;
 }
 
