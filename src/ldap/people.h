@@ -3,6 +3,7 @@
  * them as CSV for a sync (conf/sheet/source.c). */
 #pragma once
 
+#include "conf/node/files.h"
 #include "conf/node/node.h"
 #include "ldap/session.h"
 
@@ -28,3 +29,6 @@ void ldap_source_free(struct ldap_source *source);
  * account. After an error the CSV must not be used, and s->why contains the reason. */
 int ldap_source_read(const struct ldap_source *source, struct ldap_session *s, struct buf *sheet,
                      json_t *skipped);
+
+/* The keys of a source's settings file. */
+extern const struct conf_file ldap_source_file;

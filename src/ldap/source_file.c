@@ -41,7 +41,7 @@ static const struct conf_attribute top_keys[] = {
     NESTED("roles"),
     NESTED("attributes"),
     NEEDED("source", IA5, 32, "a short name for this directory"),
-    NEEDED("servers", TEXTS, 8, "server URLs, such as ldaps://dc1.example.com"),
+    NEEDED_ENDPOINT("servers", TEXTS, 8, "server URLs, such as ldaps://dc1.example.com"),
     {.name = "schema", .type = CONF_ENUM, .values = schema_names, .def = "\"openldap\""},
     PATH("trust-anchors", NULL),
     KEY("bind-dn", TEXT, 1, 1024, NULL, ""),
@@ -64,6 +64,11 @@ static const struct conf_class search_class = CLASS("search", search_keys);
 static const struct conf_class role_class = CLASS("roles", role_keys);
 static const struct conf_class schema_classes[] = {CLASS("attributes", schemas[0]),
                                                    CLASS("attributes", schemas[1])};
+static const struct conf_section sections[] = {
+    {"mailboxes", &search_class}, {"aliases", &search_class},         {"lists", &search_class},
+    {"roles", &role_class},       {"attributes", &schema_classes[0]}, {NULL},
+};
+const struct conf_file ldap_source_file = {&top_class, sections};
 
 bool ldap_source_load(struct ldap_source *source, struct conf_errors *errors)
 {

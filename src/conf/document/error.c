@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "conf/document/error.h"
 
+#include "conf/document/misplaced_secret.h"
 #include "text/control.h"
 #include "text/utf8.h"
 
@@ -85,33 +86,11 @@ static char *printable(const char *text)
     return copy;
 }
 
-/* Finds a setting such as "password:x", "password = x" or {"password":"x"} in a text, and returns
- * where its value begins, or NULL. */
-static const char *find_secret(const char *text)
-{
-    static const char *const key_endings[] = {"password", "secret", "notify-webhook",
-                                              "notify-proxy"};
-
-    for (; *text; text++) {
-        for (size_t i = 0; i < sizeof(key_endings) / sizeof(*key_endings); i++) {
-            const size_t length = strlen(key_endings[i]);
-            const char *sign;
-
-            if (strncasecmp(text, key_endings[i], length) != 0)
-                continue;
-            sign = text + length + strspn(text + length, "\" ");
-            if (*sign == ':' || *sign == '=')
-                return sign + 1;
-        }
-    }
-    return NULL;
-}
-
 /* A missing space or a wrong indentation makes a password part of a key, or of another attribute's
  * value. Errors quote those, and errors go into logs and support bundles. */
 static char *printable_key(const char *key)
 {
-    const char *secret = key ? find_secret(key) : NULL;
+    const char *secret = key ? conf_find_secret(key) : NULL;
     char masked[CONF_ERROR_TEXT];
 
     if (!secret)
@@ -125,7 +104,7 @@ static char *printable_key(const char *key)
 static char *printable_message(const char *message)
 {
     const char *quotation = strpbrk(message, "'{");
-    const char *secret = quotation ? find_secret(quotation) : NULL;
+    const char *secret = quotation ? conf_find_secret(quotation) : NULL;
     const char *rest;
     char masked[CONF_ERROR_TEXT];
 

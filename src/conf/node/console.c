@@ -9,7 +9,7 @@
 #include "conf/schema/values.h"
 
 static const struct conf_attribute top_keys[] = {
-    NESTED("listen"),
+    {.name = "listen", .type = CONF_TYPE_COUNT, .flags = CONF_ENDPOINT}, /* see read_listeners() */
     KEY("names", HOSTS, 0, 32, NULL, ""),
     KEY("tls", BOOL, 0, 0, "true", ""),
     PATH("certificate", NULL),
@@ -23,7 +23,7 @@ static const struct conf_attribute top_keys[] = {
     KEY("request-timeout", INT, 1, 120, "20", "s"),
     KEY("seccomp", BOOL, 0, 0, "true", ""),
     KEY("log", SINKS, 0, 6, "[{\"to\":\"stderr\",\"level\":\"info\"}]", ""),
-    KEY("ldap-servers", TEXTS, 0, 8, NULL, ""),
+    ENDPOINT("ldap-servers", TEXTS, 0, 8, NULL),
     PATH("ldap-trust-anchors", NULL),
     KEY("ldap-key", TEXT, 1, 64, NULL, ""),
     NESTED("session"),
@@ -41,14 +41,21 @@ static const struct conf_attribute proxy_keys[] = {
 };
 static const struct conf_attribute peer_keys[] = {
     NEEDED("name", TEXT, 64, "the name of the peer's MTA or node"),
-    NEEDED("url", IA5, 300, "the URL of the peer's web console, such as https://mta.example:8443"),
+    NEEDED_ENDPOINT("url", IA5, 300,
+                    "the URL of the peer's web console, such as https://mta.example:8443"),
     PATH("certificate", NULL),
     KEY("standby", BOOL, 0, 0, "false", ""),
 };
-static const struct conf_class top_class = CLASS("x400-admin", top_keys);
+const struct conf_class conf_console_keys = CLASS("x400-admin", top_keys);
 static const struct conf_class session_class = CLASS("session", session_keys);
 static const struct conf_class proxy_class = CLASS("proxy", proxy_keys);
 static const struct conf_class peer_class = CLASS("peer", peer_keys);
+const struct conf_section conf_console_sections[] = {
+    {"session", &session_class},
+    {"proxy", &proxy_class},
+    {"peers", &peer_class, .is_repeated = true},
+    {NULL},
+};
 
 static struct conf_spot at_item(struct conf_spot spot, size_t index)
 {
@@ -138,7 +145,7 @@ int conf_console_read(const struct conf_document *document, struct conf_console 
     const struct conf_spot spot = {errors, document->where, NULL, NULL};
     json_t *root = document->root;
 
-    *out = (struct conf_console){.top = conf_read_mapping(spot, &top_class, root)};
+    *out = (struct conf_console){.top = conf_read_mapping(spot, &conf_console_keys, root)};
     out->session = conf_read_mapping(conf_at_key(spot, "session"), &session_class,
                                      json_object_get(root, "session"));
     out->proxy =

@@ -4,9 +4,13 @@
 #pragma once
 
 #include "conf/document/document.h"
+#include "conf/node/files.h"
 #include "conf/node/node.h"
 
 enum { CONF_LISTENERS = 8, CONF_PEERS = 64 };
+
+extern const struct conf_class conf_console_keys;
+extern const struct conf_section conf_console_sections[];
 
 struct conf_console {
     struct conf_object top, session, proxy, peers[CONF_PEERS];

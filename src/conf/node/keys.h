@@ -12,8 +12,21 @@
         .name = (n), .type = CONF_##t, .min = (lo), .max = (hi), .def = (d), .unit = (u)           \
     }
 #define PATH(n, d) KEY(n, PATH, 1, 4000, d, "")
+/* An addition to enum conf_flag: the text is a socket path, HOST:PORT or the URL of a server. The
+ * program checks the details itself. */
+enum { CONF_ENDPOINT = 1 << 16 };
+#define ENDPOINT(n, t, lo, hi, d)                                                                  \
+    {                                                                                              \
+        .name = (n), .type = CONF_##t, .min = (lo), .max = (hi), .def = (d), .unit = "",           \
+        .flags = CONF_ENDPOINT                                                                     \
+    }
+#define NEEDED_ENDPOINT(n, t, hi, text)                                                            \
+    {                                                                                              \
+        .name = (n), .type = CONF_##t, .min = 1, .max = (hi),                                      \
+        .flags = CONF_REQUIRED | CONF_ENDPOINT, .doc = (text)                                      \
+    }
 /* An IP address with a port, or the path of a Unix socket. */
-#define NODE_SOCKET(n, d) KEY(n, IA5, 1, 107, d, "")
+#define NODE_SOCKET(n, d) ENDPOINT(n, IA5, 1, 107, d)
 #define NEEDED(n, t, hi, text)                                                                     \
     {                                                                                              \
         .name = (n), .type = CONF_##t, .min = 1, .max = (hi), .flags = CONF_REQUIRED,              \

@@ -15,7 +15,7 @@ enum { AMQP_PORT = 5672, AMQPS_PORT = 5671 };
 #define NODE_STATE     "\"/var/lib/x400swim\""
 #define NODE_P1_LISTEN "\"127.0.0.1:10104\""
 static const struct conf_attribute keys[] = {
-    NEEDED("broker", IA5, 300, "the broker's URL, such as amqps://broker.example"),
+    NEEDED_ENDPOINT("broker", IA5, 300, "the broker's URL, such as amqps://broker.example"),
     KEY("broker-user", TEXT, 1, 255, NULL, ""),
     {.name = "broker-password", .type = CONF_TEXT, .min = 1, .max = 255, .flags = CONF_SECRET},
     PATH("broker-certificate", NULL),

@@ -3,7 +3,7 @@
  * processes and runs the general gateway code of gateway/ with what is particular to x400gw: the
  * keys of its configuration file, its listeners for the mail server, and the handlers for both
  * directions. */
-#include "conf/node/keys.h"
+#include "conf/node/mail_gateway.h"
 #include "confine/privileges.h"
 #include "daemon/daemon.h"
 #include "gateway/core/node.h"
@@ -40,22 +40,6 @@ static const char usage[] =
     "and reloads the gateway object and certificates.\n"
     "Exit status: 0 success, 1 failure, 2 usage error, 78 configuration error.\n";
 
-#define NODE_MTA_NAME "\"X400GW\""
-#define NODE_STATE    "\"/var/lib/x400gw\""
-static const struct conf_attribute keys[] = {
-    NODE_SOCKET("lmtp", "\"/run/x400gw/lmtp\""),
-    KEY("socket-mode", MODE, 0, 0, "\"0660\"", ""),
-    KEY("socket-group", TEXT, 1, 64, NULL, ""),
-    NODE_SOCKET("smtp", "\"/var/spool/postfix/public/x400in\""),
-    KEY("policy", PATH, 1, 107, NULL, ""),
-    KEY("recipient-delimiter", TEXT, 0, 8, "\"+\"", ""),
-    KEY("rate-limit", INT, 0, 1000000, "0", "recipients/min"),
-    KEY("partial-timeout", INT, 1, 604800, "86400", "s"),
-    KEY("messages-per-converter", INT, 1, 10000, "100", "messages"),
-#include "conf/node/gateway_keys.inc"
-};
-static const struct conf_class node_keys = CLASS("x400gw", keys);
-
 static void log_started(const struct gateway *g)
 {
     GATEWAY_EVENT(g, EVENT_GATEWAY_STARTED, EV_STR("version", X400D_VERSION),
@@ -83,7 +67,7 @@ static void keep_house(const struct gateway *g)
 static const struct gateway_program program = {
     .name = "x400gw",
     .version = X400D_VERSION,
-    .node_keys = &node_keys,
+    .node_keys = &conf_mail_gateway_keys,
     .sockets = (const struct node_socket[]){{"lmtp", NODE_LOCAL_SOCKET},
                                             {"smtp", NODE_ANY_SOCKET},
                                             {NULL}},

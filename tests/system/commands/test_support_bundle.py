@@ -120,10 +120,37 @@ def test_every_secret_attribute_of_the_schema_is_masked_in_files(mta, tmp_path):
     f'store: host=db password = {MARK}', f'store: postgresql://db/x400?sslpassword={MARK}',
     f'partners: [{{name: a, password: {MARK}}}]'])
 def test_a_secret_in_an_unusual_place_is_masked(mta, tmp_path, line):
-    harmless = 'password-file: /etc/x400d/login\nremote-mta-name: PASSAU\n'
+    harmless = 'passphrase-file: /etc/x400d/login\nremote-mta-name: PASSAU\n'
     (mta.directory / 'aftn-second.yaml').write_text(f'{harmless}{line}\n')
     files, _ = bundle(mta, tmp_path / 'bundle.tar')
     assert files['files/aftn-second.yaml'].startswith(harmless)
+
+
+def test_only_values_that_the_schema_accepts_are_shown(mta, tmp_path):
+    settings = {
+        'drop': {'provider': {'server': 'shown.example:102', 'password-file': MARK}, MARK: None},
+        'drop-b': {'partners': {'a': {'subject': 'shown', 'report': MARK}}, 'provider': MARK},
+        'swim': {'broker': f'amhs:{MARK}@127.0.0.1:1', 'broker-user': 'shown', 'mta': MARK},
+        'gateway': {'smtp': '/shown', 'log': [{'to': MARK}], 'login': MARK},
+        'admin': {'peers': [{'name': 'shown', 'url': f'https://a.example/{MARK}'}], 'listen': [MARK]},
+        'admin-b': {'listen': ['[::1]:8443', '/shown'], 'ldap-servers': [f'ldaps://a:{MARK}@b']}}
+    for name, keys in settings.items():
+        (mta.directory / f'{name}.yaml').write_text(json.dumps(keys))
+    files, _ = bundle(mta, tmp_path / 'bundle.tar')
+    for name in settings:
+        assert 'shown' in files[f'files/{name}.yaml'] and '(invalid value)' in files[f'files/{name}.yaml']
+    assert '*** (' not in files['configuration.yaml'] + files['files/node.yaml']
+
+
+def test_logs_do_not_quote_a_value_that_was_rejected_earlier(mta, tmp_path):
+    log = tmp_path / 'old.log'
+    log.write_text(f"x400gw[7]: /etc/x400d/gateway.yaml:3: tls: '{MARK}' is not allowed\n"
+                   f"x400d[8]: configuration rejected: tls: '{MARK}' is not allowed\nuser 'ann' logged in\n")
+    (mta.directory / 'gateway.yaml').write_text(json.dumps({'log': [{'to': str(log)}]}))
+    assert MARK in mta.run('set', mta.place.connector(mta.paris), f'tls={MARK}')[2]
+    wait_for(lambda: MARK in str(mta.ctl('events', '--severity', 'warning')), 'the event is stored')
+    files, _ = bundle(mta, tmp_path / 'bundle.tar')
+    assert "'***' is not allowed" in files['warnings.json'] and "'ann'" in files['logs/gateway-1.jsonl']
 
 
 def test_a_file_that_is_not_yaml_is_named_and_left_out(mta, tmp_path):
@@ -179,12 +206,14 @@ def test_a_password_that_looks_like_yaml_syntax_is_not_quoted(tmp_path, first):
 
 
 @pytest.mark.parametrize(('lines', 'said'), [
-    (f"seccomp: on\n  mta-password:it's-{MARK}", "'on mta-password:***' is not allowed: must be on or off"),
-    (f'seccomp:\n  mta-password: {MARK}', '{"mta-password":***} is not'),
-    (f'log: [{{to: stderr, password:{MARK}}}]', "unknown key 'password:***': must be"),
+    (f"seccomp: on\n  mta-password:it's-{MARK}", "'***' is not allowed: must be on or off"),
+    (f'seccomp:\n  mta-password: {MARK}', '{***} is not'),
+    (f'log: [{{to: stderr, password:{MARK}}}]', "unknown key '***': must be"),
     (f'notify-webhook:http://127.0.0.1:1/{MARK}: 1', 'notify-webhook:***: unknown attribute'),
-    ('seccomp: password', "'password' is not allowed: must be on or off")],
-    ids=['continued', 'indented', 'no-space', 'key', 'harmless'])
+    (f'notify-command: curl http://127.0.0.1:1/{MARK}', "notify-command: '***' is not an absolute file"),
+    (f'notify-command: /bin/curl http://127.0.0.1:1/{MARK}', '***'),
+    (f'seccomp: {MARK}', "seccomp: '***' is not allowed: must be on or off")],
+    ids=['continued', 'indented', 'no-space', 'key', 'command', 'arguments', 'value'])
 def test_a_misplaced_secret_is_not_quoted(tmp_path, lines, said):
     assert said in start_check(tmp_path, lines)
 

@@ -43,9 +43,18 @@ void bundle_add(struct bundle *bundle, struct bundle_part part, struct slice con
                           json_pack("{ss,ss}", "name", part.name, "description", part.description));
 }
 
-void bundle_add_configuration(struct bundle *bundle, struct bundle_part part, json_t *tree)
+void bundle_add_log(struct bundle *bundle, struct bundle_part part, struct slice text)
 {
-    json_t *masked = redact(tree);
+    struct buf masked;
+
+    buf_init(&masked, SIZE_MAX);
+    quotes_mask_lines(bundle, text, &masked);
+    bundle_add(bundle, part, buf_view(&masked));
+    buf_free(&masked);
+}
+
+void bundle_add_configuration(struct bundle *bundle, struct bundle_part part, const json_t *masked)
+{
     char *yaml = masked ? conf_yaml_print(masked) : NULL;
 
     if (yaml)
@@ -53,7 +62,6 @@ void bundle_add_configuration(struct bundle *bundle, struct bundle_part part, js
     else
         bundle_note_missing(bundle, part.name, "out of memory");
     free(yaml);
-    json_decref(masked);
 }
 
 void bundle_note_missing(struct bundle *bundle, const char *name, const char *format, ...)
@@ -78,6 +86,7 @@ void bundle_finish(struct bundle *bundle)
     buf_printf(&text, "%s\nContents:\n", introduction);
     list_parts(&text, bundle->members, "description");
     if (json_array_size(bundle->missing) > 0) {
+        quotes_mask_json(bundle, bundle->missing);
         buf_text(&text, "\nCould not be collected:\n");
         list_parts(&text, bundle->missing, "reason");
     }

@@ -56,9 +56,11 @@ static bool fill(struct bundle *bundle, const struct ctl *ctl)
     find_node_file(ctl, node_file);
     find_socket(ctl, socket);
     site.is_system_wide = strcmp(node_file, SYSTEM_NODE_FILE) == 0;
+    collect_settings(bundle, &site);
     site.is_daemon_up = collect_from_daemon(bundle, socket);
     collect_from_host(bundle, &site);
     bundle_finish(bundle);
+    json_decref(site.settings);
     return site.is_daemon_up;
 }
 
@@ -125,8 +127,14 @@ int cmd_support_bundle(struct ctl *ctl)
     snprintf(default_path, sizeof(default_path), "%s.tar", folder);
     bundle.members = json_array();
     bundle.missing = json_array();
+    bundle.files = json_array();
+    bundle.rejected = json_object();
+    bundle.logs = json_object();
     status = write_bundle(ctl, &bundle, ctl->args.word_count ? ctl->args.word[0] : default_path);
     json_decref(bundle.members);
     json_decref(bundle.missing);
+    json_decref(bundle.files);
+    json_decref(bundle.rejected);
+    json_decref(bundle.logs);
     return status;
 }

@@ -62,8 +62,12 @@ static void add_answer(struct bundle *bundle, const struct source *source, unsig
     } else if (!json) {
         bundle_note_missing(bundle, source->part.name, "the response from x400d is not valid JSON");
     } else if (source->format == FORMAT_CONFIGURATION) {
-        bundle_add_configuration(bundle, source->part, json);
+        json_t *masked = redact_site(bundle, json);
+
+        bundle_add_configuration(bundle, source->part, masked);
+        json_decref(masked);
     } else {
+        quotes_mask_json(bundle, json);
         add_indented(bundle, source->part, json);
     }
     json_decref(json);

@@ -8,6 +8,7 @@
 #include "base/units.h"
 #include "base/version.h"
 #include "conf/document/document.h"
+#include "ldap/people.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -43,7 +44,7 @@ static void add_transcript(struct bundle *bundle, struct bundle_part part, const
 
     buf_init(&text, OUTPUT_MAX);
     append_transcript(&text, argv);
-    bundle_add(bundle, part, buf_view(&text));
+    bundle_add_log(bundle, part, buf_view(&text));
     buf_free(&text);
 }
 
@@ -151,7 +152,8 @@ static void add_log_file(struct bundle *bundle, const char *name, const char *pa
 
     buf_init(&tail, OUTPUT_MAX);
     if (fd >= 0 && read_tail(fd, &tail))
-        bundle_add(bundle, (struct bundle_part){name, "the end of a log file"}, buf_view(&tail));
+        bundle_add_log(bundle, (struct bundle_part){name, "the end of a log file"},
+                       buf_view(&tail));
     else
         bundle_note_missing(bundle, name, "%s: %s", path, strerror(errno));
     if (fd >= 0)
@@ -159,8 +161,8 @@ static void add_log_file(struct bundle *bundle, const char *name, const char *pa
     buf_free(&tail);
 }
 
-/* Adds the log files that a configuration file names. "node.yaml" gives "logs/node-1.jsonl". */
-static void add_log_files(struct bundle *bundle, const char *file_name, const json_t *settings)
+/* Records the log files that a configuration file names. "node.yaml" gives "logs/node-1.jsonl". */
+static void note_log_files(struct bundle *bundle, const char *file_name, const json_t *settings)
 {
     int number = 0;
 
@@ -173,7 +175,7 @@ static void add_log_files(struct bundle *bundle, const char *file_name, const js
         number++;
         snprintf(name, sizeof(name), "logs/%.*s-%d.jsonl", (int)strcspn(file_name, "."), file_name,
                  number);
-        add_log_file(bundle, name, destination);
+        json_object_set_new(bundle->logs, name, json_string(destination));
     }
 }
 
@@ -182,19 +184,27 @@ static void add_log_files(struct bundle *bundle, const char *file_name, const js
 struct settings_file {
     const char *folder; /* directory within the bundle */
     const char *description;
+    const struct conf_file *keys; /* NULL for the objects of a site */
     bool with_logs;
 };
 
-/* Returns the unmasked settings, or NULL. A file that is not valid YAML is left out, because its
+static void note_file(struct bundle *bundle, const char *path)
+{
+    if (path && *basename(path))
+        json_array_append_new(bundle->files, json_string_nocheck(basename(path)));
+}
+
+/* Returns the masked settings, or NULL. A file that is not valid YAML is left out, because its
  * secrets cannot be found. The parser's message is left out too, because it may quote the file. */
 static json_t *add_settings(struct bundle *bundle, const char *path, struct settings_file kind)
 {
     struct conf_document document = {0};
     struct conf_errors errors;
     char name[NAME_SIZE];
-    json_t *settings;
+    json_t *settings = NULL;
 
     snprintf(name, sizeof(name), "%s/%s", kind.folder, basename(path));
+    note_file(bundle, path);
     conf_errors_init(&errors, path);
     if (access(path, R_OK) != 0) {
         bundle_note_missing(bundle, name, "%s: %s", path, strerror(errno));
@@ -204,12 +214,12 @@ static json_t *add_settings(struct bundle *bundle, const char *path, struct sett
     } else if (!json_is_object(document.root)) {
         bundle_note_missing(bundle, name, "%s contains no settings", path);
     } else {
-        bundle_add_configuration(bundle, (struct bundle_part){name, kind.description},
-                                 document.root);
+        settings = kind.keys ? redact_settings(bundle, kind.keys, document.root)
+                             : redact_site(bundle, document.root);
+        bundle_add_configuration(bundle, (struct bundle_part){name, kind.description}, settings);
     }
     if (kind.with_logs)
-        add_log_files(bundle, basename(path), document.root);
-    settings = json_incref(document.root);
+        note_log_files(bundle, basename(path), settings);
     conf_document_free(&document);
     conf_errors_free(&errors);
     return settings;
@@ -237,47 +247,62 @@ static void add_beside(struct bundle *bundle, const char *node_file, const char 
     add_matching(bundle, pattern, kind);
 }
 
-static void add_mta(struct bundle *bundle, const struct host_site *site)
-{
-    const struct settings_file node = {"files", "the settings of x400d", .with_logs = true};
-    const struct settings_file seed = {"files", "the initial configuration; it may be outdated"};
-    json_t *settings = add_settings(bundle, site->node_file, node);
-
-    if (site->is_system_wide)
-        add_journal(bundle, "x400d");
-    if (!site->is_daemon_up && x4_json_text(settings, "seed"))
-        json_decref(add_settings(bundle, x4_json_text(settings, "seed"), seed));
-    if (!site->is_daemon_up && settings) {
-        add_transcript(bundle, (struct bundle_part){"start-check.txt", "whether x400d could start"},
-                       (const char *[]){"x400d", "-t", "-c", site->node_file, NULL});
-    }
-    json_decref(settings);
-}
-
 static void add_companion(struct bundle *bundle, const struct host_site *site,
                           const struct side_program *program)
 {
-    const bool with_logs = !logs_subjects(program);
     char description[NAME_SIZE];
+    const struct settings_file kind = {"files", description, conf_file_of(program->name),
+                                       .with_logs = !logs_subjects(program)};
 
     snprintf(description, sizeof(description), "the settings of %s", program->name);
-    add_beside(bundle, site->node_file, program->config,
-               (struct settings_file){"files", description, with_logs});
-    if (site->is_system_wide && with_logs)
-        add_journal(bundle, program->unit);
+    if (kind.keys)
+        add_beside(bundle, site->node_file, program->config, kind);
+}
+
+void collect_settings(struct bundle *bundle, struct host_site *site)
+{
+    const struct conf_file node_keys = {conf_class(CONF_NODE)};
+    const struct settings_file node = {"files", "the settings of x400d", &node_keys,
+                                       .with_logs = true};
+    const struct settings_file provider = {"files/x400drop", "x400drop's settings for a provider",
+                                           conf_file_of("x400drop")};
+
+    site->settings = add_settings(bundle, site->node_file, node);
+    note_file(bundle, x4_json_text(site->settings, "seed"));
+    for (size_t i = 0; i < side_program_count; i++)
+        add_companion(bundle, site, &side_programs[i]);
+#if WITH_LDAP
+    add_beside(bundle, site->node_file, "sync",
+               (struct settings_file){"files", "the settings of x400ctl sync", &ldap_source_file});
+#endif
+    if (site->is_system_wide)
+        add_matching(bundle, PROVIDER_FILES, provider);
+}
+
+static void add_start_check(struct bundle *bundle, const struct host_site *site)
+{
+    const struct settings_file seed = {"files", "the initial configuration; it may be outdated"};
+    const char *seed_file = x4_json_text_or(site->settings, "seed", MASK);
+
+    if (*seed_file == '/')
+        json_decref(add_settings(bundle, seed_file, seed));
+    add_transcript(bundle, (struct bundle_part){"start-check.txt", "whether x400d could start"},
+                   (const char *[]){"x400d", "-t", "-c", site->node_file, NULL});
 }
 
 void collect_from_host(struct bundle *bundle, const struct host_site *site)
 {
-    const struct settings_file sync = {"files", "the settings of x400ctl sync"};
-    const struct settings_file provider = {"files/x400drop", "x400drop's settings for a provider"};
-
     add_versions(bundle);
     add_platform(bundle, site);
-    add_mta(bundle, site);
-    for (size_t i = 0; i < side_program_count; i++)
-        add_companion(bundle, site, &side_programs[i]);
-    add_beside(bundle, site->node_file, "sync", sync);
-    if (site->is_system_wide)
-        add_matching(bundle, PROVIDER_FILES, provider);
+    if (!site->is_daemon_up && site->settings)
+        add_start_check(bundle, site);
+    JSON_FOR_MEMBER(name, path, bundle->logs)
+        add_log_file(bundle, name, json_string_value(path));
+    if (!site->is_system_wide)
+        return;
+    add_journal(bundle, "x400d");
+    for (size_t i = 0; i < side_program_count; i++) {
+        if (!logs_subjects(&side_programs[i]))
+            add_journal(bundle, side_programs[i].unit);
+    }
 }

@@ -1,140 +1,248 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Masks the secrets in a configuration. The schema alone cannot decide what is secret: a bundle is
- * often written because a file is wrong, for example because "password" is misspelt or is not a
- * valid key there. So these rules go by how a key or value looks, and prefer to mask too much. */
+/* Masks a configuration. A bundle is often written because a file is wrong, and a wrong value may
+ * be a secret in the wrong place. A value is therefore shown only if the schema accepts it and does
+ * not mark it as secret. */
 #include "prog/x400ctl/support/support.h"
 
-#include "base/words.h"
+#include "base/json.h"
+#include "base/scan.h"
+#include "conf/document/misplaced_secret.h"
+#include "conf/node/keys.h"
+#include "conf/schema/normal_form.h"
 
-#include <string.h>
+#include <stdlib.h>
+#include <unistd.h>
 
-#define MASK "***"
+#define INVALID MASK " (invalid value)"
+#define UNKNOWN MASK " (unknown key)"
 
-enum { LETTERS_PER_TYPING_ERROR = 4 };
+enum { PORT_DIGITS = 5 };
 
-/* A webhook's URL usually contains its token. */
-static const char *const secret_words[] = {"password", "passphrase", "secret", "webhook"};
-/* These are too short to allow for typing errors. */
-static const char *const short_secret_words[] = {"pass", "pw", "token"};
+struct redaction {
+    struct bundle *bundle;
+    char *base; /* for relative DNs, or NULL */
+};
 
-static bool resembles_secret_word(struct slice word)
+/* ---- values ---------------------------------------------------------------------------------- */
+
+/* Accepts a socket path, HOST:PORT and SCHEME://HOST[:PORT], which have no room for a login. */
+static bool is_endpoint(const char *text)
 {
-    for (size_t i = 0; i < sizeof(secret_words) / sizeof(*secret_words); i++) {
-        const struct slice secret_word = slice_str(secret_words[i]);
+    struct slice rest = slice_str(text);
+    struct slice after_scheme = slice_from(rest, scan_span(rest, SCAN_ALNUM));
+    const bool has_scheme = scan_skip(&after_scheme, "://");
+    uint64_t port;
 
-        if (words_distance(word, secret_word) <= secret_word.len / LETTERS_PER_TYPING_ERROR)
-            return true;
+    if (*text == '/')
+        return true;
+    if (has_scheme)
+        rest = after_scheme;
+    if (scan_skip(&rest, "[")) {
+        rest = slice_from(rest, scan_span(rest, "0123456789abcdefABCDEF.:"));
+        scan_skip(&rest, "]");
+    } else {
+        rest = slice_from(rest, scan_span(rest, SCAN_ALNUM ".-"));
     }
-    return false;
-}
-
-static bool mentions_secret(const char *text)
-{
-    for (size_t i = 0; i < sizeof(short_secret_words) / sizeof(*short_secret_words); i++) {
-        if (strcasestr(text, short_secret_words[i]))
-            return true;
-    }
-    while (*text) {
-        const size_t length = strcspn(text, "-_ :=");
-
-        if (resembles_secret_word(slice_make(text, length)))
-            return true;
-        text += length;
-        if (*text)
-            text++;
-    }
-    return false;
-}
-
-static bool is_secret_key(const char *key)
-{
-    const char *last_word = strrchr(key, '-');
-
-    if (*key == '/') /* the DN of an object */
+    if (scan_skip(&rest, ":") ? !scan_number(&rest, PORT_DIGITS, &port) : !has_scheme)
         return false;
-    if (last_word && words_index("file|until", last_word + 1) >= 0) /* a file name or a time */
+    scan_skip(&rest, "/");
+    return rest.len == 0;
+}
+
+/* Applies the rules that a text's type does not express. */
+static bool is_valid_text(const struct conf_attribute *attribute, const char *text)
+{
+    if (conf_find_secret(text))
         return false;
-    return strcmp(key, "notify-proxy") == 0 || mentions_secret(key);
-}
-
-/* Finds "password=x" in a database address, and "password:x", which YAML reads as plain text when
- * the space after the colon is missing. */
-static bool assigns_secret(const char *text)
-{
-    for (const char *sign = strpbrk(text, ":="); sign; sign = strpbrk(sign + 1, ":=")) {
-        const char *start = sign;
-        char key[64];
-
-        while (start > text && start[-1] == ' ')
-            start--;
-        while (start > text && !strchr(" /;,?&:=", start[-1]))
-            start--;
-        snprintf(key, sizeof(key), "%.*s", (int)(sign - start), start);
-        if (mentions_secret(key))
-            return true;
-    }
-    return false;
-}
-
-static bool is_url_with_login(const char *text)
-{
-    const char *authority = strstr(text, "://");
-
-    return authority && strchr(authority, '@');
-}
-
-static bool contains_secret(const char *text)
-{
-    return assigns_secret(text) || is_url_with_login(text);
+    if (attribute->flags & CONF_ENDPOINT)
+        return is_endpoint(text);
+    /* A command with arguments has the form of a path, but names no file. */
+    if (attribute->type == CONF_PATH && strchr(text, ' '))
+        return access(text, F_OK) == 0;
+    return true;
 }
 
 /* The parsers of YAML and JSON limit the depth. NOLINTBEGIN(misc-no-recursion) */
-static int copy_member(json_t *copy, const char *key, json_t *value)
+static bool has_valid_texts(const struct conf_attribute *attribute, const json_t *value)
 {
-    if (contains_secret(key))
-        return json_object_set_new(copy, MASK, json_string(MASK));
-    if (is_secret_key(key) && !json_is_null(value))
-        return json_object_set_new(copy, key, json_string(MASK));
-    return json_object_set_new(copy, key, redact(value));
-}
-
-static json_t *redact_object(json_t *object)
-{
-    json_t *copy = json_object();
-    json_t *value;
-    const char *key;
-
-    json_object_foreach(object, key, value)
-    {
-        if (copy_member(copy, key, value) != 0) {
-            json_decref(copy);
-            return NULL;
-        }
+    if (json_is_string(value))
+        return is_valid_text(attribute, json_string_value(value));
+    JSON_FOR(item, value) {
+        if (!has_valid_texts(attribute, item))
+            return false;
     }
-    return copy;
-}
-
-static json_t *redact_array(const json_t *array)
-{
-    json_t *copy = json_array();
-
-    for (size_t i = 0; i < json_array_size(array); i++) {
-        if (json_array_append_new(copy, redact(json_array_get(array, i))) != 0) {
-            json_decref(copy);
-            return NULL;
-        }
+    JSON_FOR_MEMBER(key, member, value) {
+        if (attribute->flags & CONF_ENDPOINT || !has_valid_texts(attribute, member))
+            return false;
     }
-    return copy;
+    return true;
 }
 
-json_t *redact(json_t *tree)
+static bool is_accepted(const struct redaction *r, const struct conf_attribute *attribute,
+                        const json_t *value)
 {
-    if (json_is_object(tree))
-        return redact_object(tree);
-    if (json_is_array(tree))
-        return redact_array(tree);
-    if (json_is_string(tree) && contains_secret(json_string_value(tree)))
+    struct conf_errors errors;
+    json_t *normal;
+    bool is_valid;
+
+    if (attribute->type == CONF_TYPE_COUNT) /* The program parses this value itself. */
+        return attribute->flags & CONF_ENDPOINT && has_valid_texts(attribute, value);
+    conf_errors_init(&errors, NULL);
+    normal = conf_normal_value(&(struct conf_spot){&errors}, attribute, value, NULL, r->base);
+    is_valid = normal && has_valid_texts(attribute, normal);
+    json_decref(normal);
+    conf_errors_free(&errors);
+    return is_valid;
+}
+
+static json_t *redact_value(const struct redaction *r, const struct conf_attribute *attribute,
+                            const json_t *value)
+{
+    const char *text = json_string_value(value);
+    /* The login and the parameters of a database URI may contain passwords. */
+    const bool may_have_login = attribute->type == CONF_STORE && text && strpbrk(text, "@?");
+
+    if (json_is_null(value))
+        return json_null();
+    if (attribute->flags & CONF_SECRET || may_have_login)
         return json_string(MASK);
-    return json_incref(tree);
+    if (is_accepted(r, attribute, value))
+        return json_deep_copy(value);
+    quotes_forbid(r->bundle, text);
+    return json_string(INVALID);
+}
+
+/* ---- mappings -------------------------------------------------------------------------------- */
+
+/* A misspelt key is worth showing. But YAML also reads a stray value as a key. */
+static void put_unknown(const struct redaction *r, json_t *copy, const char *key,
+                        const json_t *value)
+{
+    const bool is_name = !key[strspn(key, "abcdefghijklmnopqrstuvwxyz-_")] && !json_is_null(value);
+
+    if (!is_name)
+        quotes_forbid(r->bundle, key);
+    json_object_set_new(copy, is_name ? key : MASK, json_string(UNKNOWN));
+}
+
+static const struct conf_section *find_section(const struct conf_file *file, const char *key)
+{
+    for (const struct conf_section *section = file->sections; section && section->key; section++) {
+        if (strcmp(section->key, key) == 0)
+            return section;
+    }
+    return NULL;
+}
+
+static json_t *redact_mapping(const struct redaction *r, const struct conf_file *file,
+                              const json_t *mapping);
+
+static json_t *redact_section(const struct redaction *r, const struct conf_section *section,
+                              const json_t *value)
+{
+    const struct conf_file inner = {section->keys};
+    const bool is_collection = json_is_array(value) || json_is_object(value);
+    json_t *copy;
+
+    if (!section->is_repeated || !is_collection)
+        return redact_mapping(r, &inner, value);
+    copy = json_is_array(value) ? json_array() : json_object();
+    JSON_FOR(item, value)
+        json_array_append_new(copy, redact_mapping(r, &inner, item));
+    JSON_FOR_MEMBER(name, member, value) {
+        if (json_is_object(member) && !conf_find_secret(name))
+            json_object_set_new(copy, name, redact_mapping(r, &inner, member));
+        else
+            put_unknown(r, copy, name, member);
+    }
+    return copy;
+}
+
+static json_t *redact_mapping(const struct redaction *r, const struct conf_file *file,
+                              const json_t *mapping)
+{
+    json_t *copy;
+
+    if (!json_is_object(mapping))
+        return json_is_null(mapping) ? json_null() : json_string(INVALID);
+    copy = json_object();
+    JSON_FOR_MEMBER(key, value, mapping) {
+        const struct conf_section *section = find_section(file, key);
+        const struct conf_attribute *attribute = conf_attribute_find(file->keys, key);
+
+        if (section)
+            json_object_set_new(copy, key, redact_section(r, section, value));
+        else if (attribute)
+            json_object_set_new(copy, key, redact_value(r, attribute, value));
+        else if (strcmp(key, "class") == 0 && conf_class_find(x4_json_text_or(mapping, key, "")))
+            json_object_set_new(copy, key, json_deep_copy(value));
+        else
+            put_unknown(r, copy, key, value);
+    }
+    return copy;
 }
 /* NOLINTEND(misc-no-recursion) */
+
+json_t *redact_settings(struct bundle *bundle, const struct conf_file *file, const json_t *tree)
+{
+    return redact_mapping(&(struct redaction){bundle}, file, tree);
+}
+
+/* ---- the objects of a site ------------------------------------------------------------------- */
+
+/* Returns NULL if the text is not a DN. The caller frees the result. */
+static char *normal_dn(const char *base, const char *text)
+{
+    struct conf_errors errors;
+    char *dn;
+
+    if (!text || conf_find_secret(text))
+        return NULL;
+    conf_errors_init(&errors, NULL);
+    dn = conf_dn_normal(&(struct conf_spot){&errors}, base, text);
+    conf_errors_free(&errors);
+    return dn;
+}
+
+static const struct conf_class *class_of(const struct redaction *r, const char *name)
+{
+    char *dn = normal_dn(r->base, name);
+    const struct conf_class *class_ = dn ? conf_next_class(NULL) : NULL;
+
+    while (class_ && !conf_dn_has_shape(dn, class_->shape))
+        class_ = conf_next_class(class_);
+    free(dn);
+    return class_;
+}
+
+static json_t *redact_objects(const struct redaction *r, const json_t *objects)
+{
+    json_t *copy = json_object();
+
+    JSON_FOR_MEMBER(name, object, objects) {
+        const struct conf_file file = {class_of(r, name)};
+
+        if (file.keys)
+            json_object_set_new(copy, name, redact_mapping(r, &file, object));
+        else
+            put_unknown(r, copy, name, object);
+    }
+    return copy;
+}
+
+json_t *redact_site(struct bundle *bundle, const json_t *tree)
+{
+    const struct redaction r = {bundle, normal_dn(NULL, x4_json_text(tree, "base"))};
+    json_t *copy = json_object();
+
+    JSON_FOR_MEMBER(key, value, tree) {
+        if (strcmp(key, "base") == 0)
+            json_object_set_new(copy, key, json_string(r.base ? r.base : INVALID));
+        else if (strcmp(key, "objects") == 0)
+            json_object_set_new(copy, key, redact_objects(&r, value));
+        else
+            put_unknown(&r, copy, key, value);
+    }
+    free(r.base);
+    return copy;
+}

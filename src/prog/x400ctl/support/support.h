@@ -5,9 +5,11 @@
  * error: it is listed, with the reason, in the bundle's README.txt.
  *
  * command.c runs the collectors: from_daemon.c asks the API, and from_host.c reads files and runs
- * programs. Every configuration passes through redact.c. */
+ * programs. Every configuration passes through redact.c, and all logs and events through quotes.c.
+ */
 #pragma once
 
+#include "conf/node/files.h"
 #include "prog/x400ctl/options/options.h"
 
 #include <stdio.h>
@@ -21,6 +23,9 @@ struct bundle {
     const char *folder; /* the folder into which the archive unpacks */
     json_t *members;    /* [{name, description}] */
     json_t *missing;    /* [{name, reason}] */
+    json_t *files;      /* the base names of the configuration files */
+    json_t *rejected;   /* its keys are the invalid values in those files */
+    json_t *logs;       /* {name in the bundle: path} of the log files that they name */
 };
 
 struct bundle_part {
@@ -29,8 +34,10 @@ struct bundle_part {
 };
 
 void bundle_add(struct bundle *bundle, struct bundle_part part, struct slice content);
-/* Masks the secrets in a configuration, and adds it as YAML. */
-void bundle_add_configuration(struct bundle *bundle, struct bundle_part part, json_t *tree);
+/* Adds a log or the output of a program, without the rejected values that it quotes. */
+void bundle_add_log(struct bundle *bundle, struct bundle_part part, struct slice text);
+/* Adds a masked configuration as YAML. NULL stands for a lack of memory. */
+void bundle_add_configuration(struct bundle *bundle, struct bundle_part part, const json_t *masked);
 void bundle_note_missing(struct bundle *bundle, const char *name, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 /* Adds README.txt and the end of the archive. */
@@ -45,14 +52,25 @@ struct host_site {
     const char *node_file;
     bool is_system_wide; /* The site runs under systemd, not from a user's directory. */
     bool is_daemon_up;
+    json_t *settings; /* the masked node file, or NULL; the caller of collect_settings() frees it */
 };
+/* Must run before the other collectors, because it finds the values that they have to mask. */
+void collect_settings(struct bundle *bundle, struct host_site *site);
 void collect_from_host(struct bundle *bundle, const struct host_site *site);
 
 /* ---- helpers --------------------------------------------------------------------------------- */
 
-/* Returns a copy of a configuration tree in which "***" replaces everything that may be a secret,
- * or NULL if memory is exhausted. */
-json_t *redact(json_t *tree);
+#define MASK "***"
+
+/* These return a masked copy of a program's file or of a site's objects, or NULL if memory is
+ * exhausted. */
+json_t *redact_settings(struct bundle *bundle, const struct conf_file *file, const json_t *tree);
+json_t *redact_site(struct bundle *bundle, const json_t *tree);
+
+/* Records a rejected value, which the next two functions then mask. The text may be NULL. */
+void quotes_forbid(struct bundle *bundle, const char *text);
+void quotes_mask_json(const struct bundle *bundle, json_t *json);
+void quotes_mask_lines(const struct bundle *bundle, struct slice text, struct buf *out);
 
 /* Runs a program from PATH or from our sbin directory, and appends its standard output and standard
  * error. A program that hangs is killed after a few seconds. Returns 0, or the errno of a failure

@@ -2,6 +2,7 @@
 /* Chooses the names of arriving files, and moves the files into "in" under those names. */
 #include "prog/x400drop/incoming/in_names.h"
 
+#include "conf/node/drop.h"
 #include "ipm/open/edi_scan.h"
 #include "prog/x400drop/settings/name_pattern.h"
 

@@ -5,8 +5,6 @@
 
 #include "prog/x400drop/core/path.h"
 
-#define DEFAULT_NAME_PATTERN "{id}-{name}"
-
 /* The fields from FIELD_TYPE on come from the header of an interchange. */
 enum name_field {
     FIELD_ID,

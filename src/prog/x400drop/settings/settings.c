@@ -2,6 +2,7 @@
 /* Reads and validates the configuration file, x400drop.conf(5). */
 #include "prog/x400drop/settings/settings.h"
 #include "conf/directory/index/typed_address.h"
+#include "conf/node/drop.h"
 #include "conf/node/keys.h"
 #include "conf/schema/values.h"
 #include "io/file.h"
@@ -10,81 +11,7 @@
 #include <assert.h>
 #include <stdio.h>
 
-#define ONE_OF(key, words, preset)                                                                 \
-    {                                                                                              \
-        .name = (key), .type = CONF_ENUM, .values = (words), .def = "\"" preset "\"", .unit = ""   \
-    }
-
 enum { PARTNERS_MAX = 10000, PARTNER_NAME_MAX = 64, TURN_MS = 2000, STATION_TURN_MS = 500 };
-
-static const char *const forms[] = {"text", "ia5", "file", "binary", "x435", "ats", NULL};
-static const char *const reports[] = {"delivery", "non-delivery", NULL};
-static const char *const checks[] = {"none", "end", "edi", "counts", NULL};
-static const char *const overtake_modes[] = {"none", "others", "all", NULL};
-static const char *const priorities[] = {"normal", "urgent", "non-urgent", NULL};
-
-static const struct conf_attribute top_keys[] = {
-    NEEDED("mailbox", TEXT, 1000,
-           "the name of a mailbox with drop-folders enabled, or the O/R address of a mailbox at a "
-           "provider"),
-    PATH("folders", "\"/var/spool/x400drop\""),
-    KEY("control", PATH, 1, 107, "\"/run/x400d/control\"", ""),
-    KEY("settle", INT, 0, 3600, "2", "s"),
-    KEY("settle-unseen", INT, 0, 86400, "60", "s"),
-    KEY("size-limit", INT, 1, 2000, "1024", "MiB"),
-    ONE_OF("overtake", overtake_modes, "others"),
-    KEY("keep", INT, 1, 3650, "30", "days"),
-    KEY("silence-alarm", INT, 2, 10080, "3", "min"),
-    KEY("collect-alarm", INT, 0, 525600, "1440", "min"),
-    KEY("out-alarm", INT, 1, 31536000, "600", "s"),
-    KEY("take", TEXTS, 1, 100, "[\"*\"]", ""),
-    KEY("ignore", TEXTS, 0, 100, NULL, ""),
-    KEY("out-marker", IA5, 2, 16, NULL, ""),
-    KEY("in-marker", IA5, 2, 16, NULL, ""),
-    KEY("in-name", IA5, 1, 128, "\"" DEFAULT_NAME_PATTERN "\"", ""),
-    KEY("descriptions-apart", BOOL, 0, 0, "false", ""),
-    KEY("seccomp", BOOL, 0, 0, "true", ""),
-    KEY("log", SINKS, 0, 6, "[{\"to\":\"stderr\",\"level\":\"info\"}]", ""),
-    KEY("alert-grace", INT, 0, 1440, "15", "min"),
-    KEY("report-alarm", INT, 0, 525600, "240", "min"),
-    KEY("notification-alarm", INT, 0, 525600, "1440", "min"),
-    NESTED("provider"),
-    NESTED("partners"),
-};
-static const char *const tls_modes[] = {"required", "off", NULL};
-static const struct conf_attribute provider_keys[] = {
-    NEEDED("server", TEXT, 300, "HOST:PORT of the message store"),
-    NEEDED("password-file", PATH, 4000, "the file that contains the password"),
-    KEY("poll", INT, 1, 86400, "300", "s"),
-    KEY("timeout", INT, 1, 3600, "60", "s"),
-    KEY("receipts", BOOL, 0, 0, "true", ""),
-    KEY("t-selector", TEXT, 1, 100, NULL, ""),
-    KEY("s-selector", TEXT, 1, 100, NULL, ""),
-    KEY("p-selector", TEXT, 1, 100, NULL, ""),
-    ONE_OF("tls", tls_modes, "required"),
-    /* The keys from here on apply only with TLS. */
-    PATH("trust-anchors", NULL),
-    PATH("pinned-certificates", NULL),
-    KEY("certificate-name", TEXT, 1, 255, NULL, ""),
-    PATH("certificate", NULL),
-    PATH("private-key", NULL),
-};
-static const struct conf_class provider_class = CLASS("provider", provider_keys);
-static const struct conf_attribute partner_keys[] = {
-    NEEDED("addresses", ORADDRS, 32,
-           "the partner's O/R addresses; files are sent to the first one"),
-    ONE_OF("send-as", forms, "text"),
-    KEY("bulletin-to", TEXTS, 0, 512, NULL, ""),
-    ONE_OF("report", reports, "delivery"),
-    KEY("receipt", BOOL, 0, 0, "false", ""),
-    ONE_OF("priority", priorities, "normal"),
-    ONE_OF("check", checks, "end"),
-    KEY("edi-ids", TEXTS, 0, 10000, NULL, ""),
-    KEY("in-name", IA5, 1, 128, NULL, ""),
-    KEY("subject", TEXT, 1, 128, NULL, ""),
-};
-static const struct conf_class top_class = CLASS("x400drop", top_keys);
-static const struct conf_class partner_class = CLASS("partner", partner_keys);
 
 /* Partners may share the address of a clearing centre if their edi-ids distinguish their mail. One
  * of them may omit edi-ids, and then receives all other mail from that address. */
@@ -207,7 +134,7 @@ static void read_partner(struct drop *d, struct conf_spot spot, const char *name
                 &spot,
                 "with send-as: ats, 'addresses' must contain only the mailbox's own AFTN address");
     }
-    partner->settings = conf_read_mapping(spot, &partner_class, value);
+    partner->settings = conf_read_mapping(spot, &conf_drop_partner_keys, value);
     if (!partner->name || strlen(name) > PARTNER_NAME_MAX ||
         strcmp(safe_name(name).text, name) != 0)
         conf_error_add(&spot,
@@ -226,7 +153,7 @@ static void read_provider(struct drop *d, struct conf_spot spot, json_t *value)
 {
     struct provider *p = &d->provider;
 
-    p->settings = conf_read_mapping(spot, &provider_class, value);
+    p->settings = conf_read_mapping(spot, &conf_drop_provider_keys, value);
     if (spot.errors->count)
         return;
     p->account =
@@ -237,10 +164,11 @@ static void read_provider(struct drop *d, struct conf_spot spot, json_t *value)
         conf_error_add(&spot, "%s", p->account.why);
     else if (strpbrk(p->account.server, "/@? "))
         conf_error_add(&spot, "server: expected HOST or HOST:PORT, without a scheme, user or path");
-    for (size_t i = provider_class.count - 1; provider_keys[i].values != tls_modes; i--) {
-        if (x4_json_text_is(p->settings.json, "tls", "off") &&
-            json_object_get(value, provider_keys[i].name))
-            conf_error_add(&spot, "%s has no effect while tls is off", provider_keys[i].name);
+    for (const struct conf_attribute *key =
+             &conf_drop_provider_keys.attributes[conf_drop_provider_keys.count - 1];
+         strcmp(key->name, "tls") != 0; key--) {
+        if (x4_json_text_is(p->settings.json, "tls", "off") && json_object_get(value, key->name))
+            conf_error_add(&spot, "%s has no effect while tls is off", key->name);
     }
 }
 
@@ -254,7 +182,7 @@ static int read_document(struct drop *d, const struct conf_document *document,
     const size_t count = json_object_size(partners);
     const char *name;
 
-    d->settings = conf_read_mapping(top, &top_class, document->root);
+    d->settings = conf_read_mapping(top, &conf_drop_keys, document->root);
     if (json_object_get(document->root, "provider"))
         read_provider(d, conf_at_key(top, "provider"), json_object_get(document->root, "provider"));
     check_text(top, &d->settings, "in-name", name_pattern_check);
