@@ -118,6 +118,8 @@ static void on_last_event(struct agent *a, const struct rose_event *event)
         text = verdict.text;
     } else if (event->type == ROSE_EV_REFUSED && event->value.len) {
         text = agent_explain_refusal(a->params.protocol, event->value, &a->arena, &end);
+        if (text)
+            text = arena_printf(&a->arena, "%s%s", text, rose_remark(a->link.rose));
     } else if (event->type == ROSE_EV_REFUSED && event->end.transient) {
         end = AGENT_BUSY;
     } else if (!a->link.received && !event->end.timed_out) {

@@ -30,6 +30,8 @@ static int invoke_encoded(struct agent *a, const struct rose_operation *operatio
 
     if (!error && !is_ready(a) && !may_overlap)
         error = X4_ESTATE;
+    if (!error && (operation == &p3_change_credentials || operation == &ms_register))
+        rose_note_passwords(a->link.rose, buf_view(argument));
     if (!error)
         error = record_invocation(a, operation,
                                   rose_invoke(a->link.rose, operation, buf_view(argument), tag));

@@ -156,8 +156,12 @@ static void explain(struct tls_session *s)
                  s->peer ? "" : "; it may not accept TLS");
         break;
     case SSL_R_SSLV3_ALERT_HANDSHAKE_FAILURE: explain_handshake_failure(s); break;
-    case SSL_R_NO_SHARED_CIPHER:
     case SSL_R_TLSV1_ALERT_INSUFFICIENT_SECURITY:
+        tls_fail(
+            v, TLS_CHECK_HANDSHAKE,
+            "the peer reports insufficient security, so there is no common cipher; " OUR_CIPHERS);
+        break;
+    case SSL_R_NO_SHARED_CIPHER:
         tls_fail(v, TLS_CHECK_HANDSHAKE, "there is no common cipher; " OUR_CIPHERS);
         break;
     case SSL_R_NO_SHARED_GROUPS:

@@ -82,11 +82,6 @@ static const struct layout user_bind = {
     },
     .required = TAG(2)};
 
-/* The bind error of P7 (1994) has a problem and a text. */
-static const struct layout qualified_error = {{{TAG(1), KEEP, .max = TEXT_MAX}},
-                                              .required = TAG(0)};
-static const struct layout bind_error = {{{BER_T_SET, ENTER, &qualified_error}}};
-
 static const struct layout rtse_user_data = {{
     {TAG(1), ENTER, &mta_bind},
     {BER_T_SET, ENTER, &user_bind},
@@ -113,8 +108,7 @@ static const struct layout open_pdu = {{
     {BER_T_SET, ENTER, &user_bind},
 }};
 
-static const struct layout bind_pdus = {
-    {{TAG(16), ENTER, &open_pdu}, {TAG(17), ENTER, &open_pdu}, {TAG(18), ENTER, &bind_error}}};
+static const struct layout bind_pdus = {{{TAG(16), ENTER, &open_pdu}, {TAG(17), ENTER, &open_pdu}}};
 static const struct layout external = {
     {{TAG(0), ENTER, &bind_pdus}, {TAG(1), ENTER_OCTETS, &bind_pdus}}};
 static const struct layout user_information = {{{BER_T_EXTERNAL, ENTER, &external}}};

@@ -47,7 +47,8 @@ struct direction {
 
 struct mask {
     enum mask_protocol protocol;
-    bool is_accepted; /* The responder has accepted the bind. */
+    bool has_carried_data; /* Until then, there is no password that a peer could quote. */
+    bool is_accepted;      /* The responder has accepted the bind. */
     struct direction directions[TRACE_SIDES];
     mask_output_fn *output;
     void *ctx;
@@ -196,6 +197,7 @@ static void handle_data_tpdu(struct direction *d, const struct tpdu *tpdu)
 
     buf_slice(&d->held, buf_view(&d->tpkt));
     buf_slice(&d->tsdu, tpdu->data);
+    d->mask->has_carried_data = true;
     d->held_count++;
     if (may_become_data)
         user_data = recognize_data(d);
@@ -238,6 +240,8 @@ static void handle_tpkt(struct direction *d)
     const unsigned code = octets.p[1] & 0xf0;
     const bool has_connect_code = code == TPDU_CR || code == TPDU_CC;
     const bool is_connect = !d->has_begun && has_connect_code;
+    const bool is_refusal =
+        d->side == TRACE_RESPONDER && !d->has_begun && !d->mask->has_carried_data;
     struct tpdu_fault fault;
     struct tpdu tpdu;
     const bool is_valid = tpdu_parse(octets, &tpdu, &fault) == X4_OK;
@@ -248,7 +252,7 @@ static void handle_tpkt(struct direction *d)
     else if (is_connect && header_len >= TPKT_MIN - TPKT_HEADER && header_len <= octets.len)
         emit_tpdu_header(d, octets, header_len);
     else if (is_valid && code == TPDU_DR)
-        emit_tpdu_header(d, octets, DR_FIXED_PART);
+        emit_tpdu_header(d, octets, is_refusal ? octets.len : DR_FIXED_PART);
     else if (is_valid && code == TPDU_ER)
         emit_tpdu_header(d, octets, ER_FIXED_PART);
     else

@@ -154,10 +154,29 @@ static void on_closed(struct link *link, bool is_by_us, const char *error_text)
     record_end(tap, side_of(tap, is_by_us), error_text);
 }
 
+/* The mask hides all free text in refusals and aborts, because it might quote a password. The OSI
+ * stack has a version that is safe, but may not have read it when the connection closes. */
+static void record_remark(struct tap *tap)
+{
+    const struct link *link = tap->link;
+    const char *remark = "";
+    char comment[COMMENT_SIZE];
+
+    if (link->rose)
+        remark = rose_remark(link->rose);
+    else if (link->stack)
+        remark = stack_remark(link->stack);
+    if (!*remark)
+        return;
+    snprintf(comment, sizeof(comment), "The connection has ended%s.", remark);
+    record_control(tap, side_of(tap, false), PCAPNG_ACK, comment);
+}
+
 static void on_freed(struct link *link)
 {
     struct tap *tap = tap_of(link);
 
+    record_remark(tap);
     while (tap->file_count)
         remove_file(tap, 0);
     settle(tap);

@@ -497,7 +497,7 @@ static const struct conf_attribute connector_attributes[] = {
            "redirections and list expansions, and an MTA that has not yet sent any mail may "
            "receive none"),
     CHOICE("extensions", ENUM, extension_values, "\"auto\"", NEXT, 0,
-           "Envelope extensions to send: all, all with explicitly tagged types (for ISODE and PP), "
+           "Envelope extensions to send: all, all with explicitly tagged types (only for PP 6.0), "
            "or only critical ones; auto = all, switching to explicit tags once the remote MTA has "
            "used them. Set explicit for PP: with any other encoding it aborts or, in X.410 mode, "
            "confirms the message and then discards it"),

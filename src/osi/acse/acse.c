@@ -280,3 +280,12 @@ struct slice acse_unwrap_bind(enum acse_bind_tag tag, struct slice tlv)
         return SLICE_NONE;
     return inner.raw;
 }
+
+int acse_refusal_code(const struct acse_associate *aare)
+{
+    if (aare->diagnostic.which == ACSE_SERVICE_USER)
+        return (int)aare->diagnostic.user;
+    return aare->diagnostic.provider == (ACSE_NO_COMMON_VERSION & UINT8_MAX)
+               ? ACSE_NO_COMMON_VERSION
+               : -1;
+}

@@ -43,6 +43,12 @@ struct acse_associate {
     struct ber_list user_information;                    /* of struct ber_external */
 };
 
+/* The only diagnostic of the service provider that says anything, numbered apart from the user's.
+ */
+enum { ACSE_NO_COMMON_VERSION = 0x102 };
+/* Returns the diagnostic of an AARE, or -1 if there is none. */
+int acse_refusal_code(const struct acse_associate *aare);
+
 /* RLRQ and RLRE */
 struct acse_release {
     struct slice raw;

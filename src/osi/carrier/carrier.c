@@ -51,6 +51,15 @@ static void keep_data(struct carrier *c, struct gather *data)
 
 /* ---- up -------------------------------------------------------------------------------------- */
 
+static const struct slice *keep_remarks(struct carrier *c, const struct slice *remarks)
+{
+    struct slice *copy = arena_array(&c->inbox, T_REMARKS, sizeof(*copy));
+
+    for (size_t i = 0; copy && i < T_REMARKS; i++)
+        copy[i] = carrier_copy_to_inbox(c, remarks[i]);
+    return copy;
+}
+
 static void transport_up(void *ctx, const struct t_prim *prim)
 {
     struct carrier *c = ctx;
@@ -61,6 +70,8 @@ static void transport_up(void *ctx, const struct t_prim *prim)
         return;
     }
     q->prim = *prim;
+    if (prim->remarks)
+        q->prim.remarks = keep_remarks(c, prim->remarks);
     q->prim.calling_tsel = carrier_copy_to_inbox(c, prim->calling_tsel);
     q->prim.called_tsel = carrier_copy_to_inbox(c, prim->called_tsel);
     if (prim->data.len < BORROW_MIN)
@@ -89,6 +100,16 @@ static void keep_activity(struct carrier *c, struct s_activity *a)
     a->additional_ref = carrier_copy_to_inbox(c, a->additional_ref);
 }
 
+static void look_for_remark(struct carrier *c, const struct s_prim *prim)
+{
+    const bool is_refusal = prim->service == S_CONNECT && prim->u.connect.result != S_ACCEPTED;
+
+    if (is_refusal || prim->service == S_U_ABORT)
+        remark_add_user_data(&c->remark, s_user_data(prim));
+    else if (prim->service == S_CONNECT)
+        remark_note_passwords(&c->remark, s_user_data(prim));
+}
+
 /* Borrowed S-DATA, which may be long, is passed on at once and needs no copy. All other data is
  * copied, because it may wait, or appear in an event that outlives the octets. */
 static void session_up(void *ctx, const struct s_prim *prim)
@@ -101,6 +122,7 @@ static void session_up(void *ctx, const struct s_prim *prim)
         return;
     }
     q->prim = *prim;
+    look_for_remark(c, prim);
     if (prim->service == S_CONNECT)
         keep_connect(c, &q->prim.u.connect);
     if (prim->service == S_ACTIVITY_START || prim->service == S_ACTIVITY_RESUME)
@@ -302,6 +324,8 @@ static enum carrier_step deliver_transport(struct carrier *c, const struct t_pri
     if (prim->service == T_DISCONNECT_INDICATION) {
         c->disconnect_reason = (int)prim->reason;
         c->disconnect_text = prim->text;
+        for (size_t i = 0; prim->remarks && i < T_REMARKS; i++)
+            remark_add_text(&c->remark, prim->remarks[i]);
         if (prim->reason == T_REASON_NEGOTIATION_FAILED && !c->params.initiator && !c->is_called)
             return CARRIER_CR_REFUSED;
     }

@@ -12,6 +12,7 @@
 #include "base/arena.h"
 #include "base/buf.h"
 #include "base/list.h"
+#include "osi/carrier/remark.h"
 #include "osi/carrier/terms.h"
 #include "osi/session/session.h"
 #include "osi/transport/transport.h"
@@ -51,6 +52,7 @@ struct carrier {
     int64_t session_deadline;
     int disconnect_reason;       /* from the T-DISCONNECT indication, or -1 */
     const char *disconnect_text; /* a static string */
+    struct remark remark;        /* The owner notes the passwords that it sends. */
     int failure;                 /* enum x4_error; the owner has to end the association */
     bool is_past_secrets;        /* Set by the owner when buffers no longer need wiping. */
     bool is_called;              /* The transport has accepted a CR. */

@@ -6,6 +6,8 @@
 #include "osi/presentation/ppdu.h"
 #include "osi/session/session.h"
 
+#include <stdio.h>
+
 static const struct stack_reason session_refusals[] = {
     {0, "no reason given"},
     {S_REFUSED_CONGESTION, "temporary congestion"},
@@ -36,9 +38,40 @@ static const struct stack_reason acse_refusals[] = {
     {ACSE_NO_REASON_GIVEN, "no reason given"},
     {ACSE_CONTEXT_NAME_NOT_SUPPORTED, "the proposed application context is not supported"},
     {3, "the calling AP title is not recognized"},
+    {4, "the calling AP invocation identifier is not recognized"},
     {5, "the calling AE qualifier is not recognized"},
+    {6, "the calling AE invocation identifier is not recognized"},
     {7, "the called AP title is not recognized"},
+    {8, "the called AP invocation identifier is not recognized"},
     {9, "the called AE qualifier is not recognized"},
+    {10, "the called AE invocation identifier is not recognized"},
+    {11, "the authentication mechanism is not recognized"},
+    {12, "an authentication mechanism is required"},
+    {13, "authentication failed"},
+    {14, "authentication is required"},
+    {ACSE_NO_COMMON_VERSION, "there is no common ACSE version"},
+    {-1, NULL},
+};
+
+static const struct stack_reason presentation_aborts[] = {
+    {P_ABORT_NOT_SPECIFIED, "no reason given"},
+    {P_ABORT_UNRECOGNIZED_PPDU, "unrecognized PDU"},
+    {P_ABORT_UNEXPECTED_PPDU, "unexpected PDU"},
+    {P_ABORT_UNEXPECTED_SESSION_PRIMITIVE, "unexpected session primitive"},
+    {P_ABORT_UNRECOGNIZED_PARAMETER, "unrecognized parameter"},
+    {P_ABORT_UNEXPECTED_PARAMETER, "unexpected parameter"},
+    {P_ABORT_INVALID_PARAMETER, "invalid parameter value"},
+    {-1, NULL},
+};
+
+/* ABRT-diagnostic of X.227 */
+static const struct stack_reason acse_aborts[] = {
+    {1, "no reason given"},
+    {2, "protocol error"},
+    {3, "the authentication mechanism is not recognized"},
+    {4, "an authentication mechanism is required"},
+    {5, "authentication failed"},
+    {6, "authentication is required"},
     {-1, NULL},
 };
 
@@ -77,7 +110,29 @@ const char *stack_reason_text(const struct stack_reason *table, int code)
     return "unknown reason";
 }
 
-const char *stack_refusal_text(enum stack_layer layer, int code)
+static struct stack_phrase describe(const struct stack_reason *table, int code)
+{
+    struct stack_phrase phrase = {"no reason given"};
+
+    if (code < 0 || !table)
+        return phrase;
+    while (table->text && table->code != code)
+        table++;
+    if (table->text)
+        snprintf(phrase.text, sizeof(phrase.text), "%s", table->text);
+    else
+        snprintf(phrase.text, sizeof(phrase.text), "unknown reason (%d)", code);
+    return phrase;
+}
+
+struct stack_phrase stack_abort_text(enum stack_layer layer, int code)
+{
+    if (layer == STACK_LAYER_PRESENTATION)
+        return describe(presentation_aborts, code);
+    return describe(layer == STACK_LAYER_ACSE ? acse_aborts : NULL, code);
+}
+
+struct stack_phrase stack_refusal_text(enum stack_layer layer, int code)
 {
     static const struct stack_reason *const tables[] = {
         [STACK_LAYER_SESSION] = session_refusals,
@@ -86,5 +141,5 @@ const char *stack_refusal_text(enum stack_layer layer, int code)
         [STACK_LAYER_LOCAL] = NULL,
     };
 
-    return code >= 0 && tables[layer] ? stack_reason_text(tables[layer], code) : "no reason given";
+    return describe(tables[layer], code);
 }

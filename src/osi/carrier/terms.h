@@ -38,9 +38,16 @@ struct stack_reason {
 };
 
 const char *stack_reason_text(const struct stack_reason *table, int code);
+
+struct stack_phrase {
+    char text[80];
+};
+
 /* Describes a refusal by the peer's session, presentation or ACSE layer. code is -1 if the peer
  * sent no reason. */
-const char *stack_refusal_text(enum stack_layer layer, int code);
+struct stack_phrase stack_refusal_text(enum stack_layer layer, int code);
+/* The same for an abort by its presentation or ACSE layer. */
+struct stack_phrase stack_abort_text(enum stack_layer layer, int code);
 
 /* Returns true if the called S- or P-selector matches ours. An omitted selector always matches. */
 static inline bool stack_selector_matches(struct slice own, struct slice called)

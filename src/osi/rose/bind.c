@@ -89,6 +89,7 @@ static int request_session(struct rose *r, enum s_refusal result, struct slice p
         prim.u.connect.calling_ssel = c->params.calling.ssel;
         prim.u.connect.called_ssel = c->params.called.ssel;
     }
+    remark_note_passwords(&r->carrier.remark, s_user_data(&prim));
     return session_request(c->session, &prim);
 }
 
@@ -379,7 +380,7 @@ static void end_refused(struct rose *r, enum stack_layer layer, int code, bool t
     ro_end(r, ROSE_EV_REFUSED,
            (struct rose_end){.layer = layer, .by_peer = true, .transient = transient},
            "the peer's %s layer refused the association: %s%s", stack_layer_name(layer),
-           stack_refusal_text(layer, code),
+           stack_refusal_text(layer, code).text,
            lacks_duplex ? "; this address may accept only MTA connections" : "");
 }
 
@@ -393,9 +394,7 @@ static void take_rejection(struct rose *r, const struct acse_associate *aare)
     if (slice_present(bind_error))
         ro_end(r, ROSE_EV_REFUSED, end, "the peer refused the bind");
     else
-        end_refused(r, STACK_LAYER_ACSE,
-                    aare->diagnostic.which == ACSE_SERVICE_USER ? (int)aare->diagnostic.user : -1,
-                    end.transient);
+        end_refused(r, STACK_LAYER_ACSE, acse_refusal_code(aare), end.transient);
     r->event.value = bind_error;
 }
 

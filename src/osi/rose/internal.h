@@ -27,7 +27,7 @@ enum ro_state {
  * start at RO_FIRST_SYNTAX. */
 enum { RO_ACSE, RO_BIND, RO_FIRST_SYNTAX, RO_SYNTAXES = RO_FIRST_SYNTAX + ROSE_CONTEXT_SYNTAXES };
 
-enum { RO_TEXT = 320 };
+enum { RO_TEXT = 400 };
 
 /* The sending state of our PDU for an invocation: our invoke, or our answer to the peer's
  * invoke. */

@@ -208,6 +208,10 @@ size_t rose_memory(const struct rose *r);
 /* Writes a readable description of the state, such as "ROSE bound, session STA 713 data
  * transfer". */
 void rose_describe(const struct rose *r, char *text, size_t size);
+/* Returns the peer's own words about a refusal or abort (osi/carrier/remark.h), or "". */
+const char *rose_remark(const struct rose *r);
+/* Keeps the passwords in an argument out of those words. Binds need no such call. */
+void rose_note_passwords(struct rose *r, struct slice argument);
 
 /* ---- octets and time, for the link ----------------------------------------------------------- */
 

@@ -14,6 +14,7 @@ enum { PPDU_MAX = 1024 }; /* of a release or an abort */
 void ro_end(struct rose *r, enum rose_event_type type, struct rose_end end, const char *format, ...)
 {
     FORMAT_ARGUMENTS(r->text, sizeof(r->text), format);
+    remark_append_to(&r->carrier.remark, r->text, sizeof(r->text));
     end.text = r->text;
     r->event = (struct rose_event){.type = type, .end = end};
     ro_enter(r, RO_OVER);
@@ -63,16 +64,26 @@ void rose_abort(struct rose *r, const char *why)
 static void take_user_abort(struct rose *r, const struct s_prim *prim)
 {
     struct rose_end end = {.layer = STACK_LAYER_ACSE, .by_peer = true};
+    struct arena *inbox = &r->carrier.inbox;
+    struct ber_optint reason = {.present = false};
+    struct acse_abort abrt;
     struct p_abort ppdu;
+    const bool is_decoded =
+        presentation_take_abort(&r->presentation, s_user_data(prim), inbox, &ppdu) == X4_OK;
 
-    if (presentation_take_abort(&r->presentation, s_user_data(prim), &r->carrier.inbox, &ppdu) !=
-            X4_OK ||
-        ppdu.kind != P_ABORT_PROVIDER) {
-        ro_end(r, ROSE_EV_ABORTED, end, "the peer aborted the association");
-        return;
+    if (is_decoded && ppdu.kind == P_ABORT_PROVIDER) {
+        end.layer = STACK_LAYER_PRESENTATION;
+        reason = ppdu.reason;
+    } else if (is_decoded && ppdu.value.tlv.len &&
+               acse_take_abrt(ppdu.value.tlv, inbox, &abrt) == X4_OK) {
+        reason = abrt.diagnostic;
     }
-    end.layer = STACK_LAYER_PRESENTATION;
-    ro_end(r, ROSE_EV_ABORTED, end, "the peer's presentation layer aborted the association");
+    if (reason.present || end.layer == STACK_LAYER_PRESENTATION)
+        ro_end(r, ROSE_EV_ABORTED, end, "the peer's %s layer aborted the association: %s",
+               stack_layer_name(end.layer),
+               stack_abort_text(end.layer, reason.present ? (int)reason.value : -1).text);
+    else
+        ro_end(r, ROSE_EV_ABORTED, end, "the peer aborted the association");
 }
 
 static void take_provider_abort(struct rose *r, const struct s_prim *prim)
@@ -210,4 +221,14 @@ void rose_describe(const struct rose *r, char *text, size_t size)
 {
     snprintf(text, size, "ROSE %s, session %s", states[r->state].name,
              session_state_name(r->carrier.session));
+}
+
+const char *rose_remark(const struct rose *r)
+{
+    return r->carrier.remark.clause;
+}
+
+void rose_note_passwords(struct rose *r, struct slice argument)
+{
+    remark_note_passwords(&r->carrier.remark, argument);
 }

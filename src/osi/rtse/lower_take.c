@@ -86,9 +86,7 @@ static int take_cpr_normal(struct rt_lower *l, struct slice data, struct rl_prim
     error = acse_take_aare(info.value.tlv, l->arena, &aare);
     if (error)
         return error;
-    lower_refused(out, STACK_LAYER_ACSE,
-                  aare.diagnostic.which == ACSE_SERVICE_USER ? (int)aare.diagnostic.user : -1,
-                  NULL);
+    lower_refused(out, STACK_LAYER_ACSE, acse_refusal_code(&aare), NULL);
     refusal->transient = aare.result == ACSE_REJECTED_TRANSIENT;
     if (acse_user_information(&aare.user_information, &value) == X4_OK &&
         rtse_take(&rtse_type_rtorj, rtse_type_rtorj.tag, value.tlv, l->arena, &rj) == X4_OK)
@@ -151,12 +149,17 @@ static void take_aru(struct rt_lower *l, const struct p_abort *ppdu, struct rl_a
 
     out->layer = STACK_LAYER_ACSE;
     if (!slice_present(ppdu->value.tlv) ||
-        acse_take_abrt(ppdu->value.tlv, l->arena, &abrt) != X4_OK ||
-        acse_user_information(&abrt.user_information, &value) != X4_OK)
+        acse_take_abrt(ppdu->value.tlv, l->arena, &abrt) != X4_OK)
+        return;
+    if (abrt.diagnostic.present)
+        out->code = (int)abrt.diagnostic.value;
+    if (acse_user_information(&abrt.user_information, &value) != X4_OK)
         return;
     out->has_rtab = take_rtab(l, value.tlv, &out->rtab);
-    if (out->has_rtab)
+    if (out->has_rtab) {
         out->layer = STACK_LAYER_RTSE;
+        out->code = -1;
+    }
 }
 
 /* Nothing in an abort can be refused: what cannot be read is an abort without a reason. */

@@ -109,6 +109,8 @@ static void on_result(struct stack *st, struct stack_event *event)
         stack_explain_abort(&event->u.abort, st->text);
     else if (event->type == STACK_EV_NOT_SENT)
         stack_explain_failure(&event->u.failure, &st->carrier.inbox);
+    if (stack_event_is_last(event->type))
+        remark_append_to(&st->carrier.remark, st->text, sizeof(st->text));
     stack_tell(st, event);
 }
 

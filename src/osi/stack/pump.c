@@ -31,6 +31,8 @@ static void rtpm_down(void *ctx, const struct rl_prim *prim)
     struct s_prim request;
     int error = st->has_lower ? rt_lower_put(&st->lower, prim, &request) : X4_ESTATE;
 
+    if (!error && prim->service == S_CONNECT)
+        remark_note_passwords(&st->carrier.remark, s_user_data(&request));
     if (!error)
         error = session_request(st->carrier.session, &request);
     if (prim->service == S_CONNECT)

@@ -351,3 +351,8 @@ void stack_describe(const struct stack *st, char *text, size_t size)
     snprintf(text, size, "RTSE %s, session %s, %s mode", rtpm_state_name(&st->rtpm),
              session_state_name(st->carrier.session), st->dialect->name);
 }
+
+const char *stack_remark(const struct stack *st)
+{
+    return st->carrier.remark.clause;
+}

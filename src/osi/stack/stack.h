@@ -153,3 +153,5 @@ size_t stack_memory(const struct stack *st);
 bool stack_is_unfinished(const struct stack *st);
 /* "RTSE READY+, session 713", for people. */
 void stack_describe(const struct stack *st, char *text, size_t size);
+/* Returns the peer's own words about a refusal or abort (osi/carrier/remark.h), or "". */
+const char *stack_remark(const struct stack *st);

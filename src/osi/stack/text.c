@@ -44,13 +44,13 @@ static const struct stack_reason exception_reasons[] = {
     {-1, NULL},
 };
 
-static const char *refusal_reason(const struct stack_refusal *from)
+static const char *refusal_reason(const struct stack_refusal *from, const char *general)
 {
     if (from->layer == STACK_LAYER_RTSE && from->code >= 0)
         return stack_reason_text(rtse_refusals, from->code);
     if (from->layer == STACK_LAYER_ACSE && from->code == ACSE_CONTEXT_NAME_NOT_SUPPORTED)
         return "the application context mts-transfer is not supported";
-    return stack_refusal_text(from->layer, from->code);
+    return general;
 }
 
 /* What a lower layer says is no sentence yet. */
@@ -84,13 +84,16 @@ void stack_explain_refusal(struct stack_refusal *r, char text[STACK_TEXT])
     } else if (r->text) {
         put_text(r->layer, r->text, text);
     } else if (r->aborted) {
+        const struct stack_phrase below = stack_abort_text(r->layer, r->code);
+
         snprintf(text, STACK_TEXT, "the peer aborted the association while it was being opened: %s",
                  r->layer == STACK_LAYER_RTSE && r->code >= 0
                      ? stack_reason_text(abort_reasons, r->code)
-                     : "no reason given");
+                     : below.text);
     } else {
         snprintf(text, STACK_TEXT, "the peer's %s layer refused the association: %s",
-                 stack_layer_name(r->layer), refusal_reason(r));
+                 stack_layer_name(r->layer),
+                 refusal_reason(r, stack_refusal_text(r->layer, r->code).text));
     }
     r->text = text;
 }
@@ -106,8 +109,9 @@ void stack_explain_abort(struct stack_abort *a, char text[STACK_TEXT])
         snprintf(text, STACK_TEXT, "the peer aborted the association: %s (%d)",
                  stack_reason_text(abort_reasons, a->reason), a->reason);
     else
-        snprintf(text, STACK_TEXT, "the peer's %s layer aborted the association%s",
-                 stack_layer_name(a->layer), a->reason < 0 ? ", no reason given" : "");
+        snprintf(text, STACK_TEXT, "the peer's %s layer aborted the association%s %s",
+                 stack_layer_name(a->layer), a->reason < 0 ? "," : ":",
+                 stack_abort_text(a->layer, a->reason).text);
     a->text = text;
 }
 

@@ -5,7 +5,7 @@
 #include "base/arena.h"
 #include "osi/rtse/event.h"
 
-enum { STACK_TEXT = 256 };
+enum { STACK_TEXT = 400 };
 
 /* These complete what the RTPM reports. text is used as long as the event. */
 void stack_explain_refusal(struct stack_refusal *r, char text[STACK_TEXT]);

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "osi/transport/tpdu.h"
 #include "osi/transport/transport.h"
 
 const char *t_reason_text(unsigned reason)
@@ -19,5 +20,17 @@ const char *t_reason_text(unsigned reason)
     case T_REASON_LENGTH: return "header or parameter length invalid";
     case T_REASON_TCP_CLOSED: return "TCP connection closed";
     default: return "unknown reason";
+    }
+}
+
+#define REJECTED "the peer rejected our TPDU with an error (ER) TPDU"
+
+const char *t_rejection_text(unsigned cause)
+{
+    switch (cause) {
+    case TPDU_CAUSE_PARAMETER_CODE: return REJECTED ": invalid parameter code";
+    case TPDU_CAUSE_TPDU_TYPE: return REJECTED ": invalid TPDU type";
+    case TPDU_CAUSE_PARAMETER_VALUE: return REJECTED ": invalid parameter value";
+    default: return REJECTED;
     }
 }

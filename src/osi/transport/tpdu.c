@@ -14,6 +14,7 @@ enum {
     PARAM_CALLING = 0xc1, /* in ER: the rejected TPDU */
     PARAM_CALLED = 0xc2,
     PARAM_ALTERNATIVES = 0xc7,
+    PARAM_INFORMATION = 0xe0,
 };
 
 const char *tpdu_name(enum tpdu_code code)
@@ -69,6 +70,8 @@ static int take_param(struct tpdu *t, unsigned code, struct slice value, size_t 
     if (!connect) {
         if (t->code == TPDU_ER && code == PARAM_CALLING)
             t->rejected = value;
+        if (t->code == TPDU_DR && code == PARAM_INFORMATION)
+            t->information = value;
         return X4_OK;
     }
     switch (code) {
@@ -162,6 +165,8 @@ int tpdu_parse(struct slice octets, struct tpdu *out, struct tpdu_fault *fault)
             return fault_set(fault, TPDU_CAUSE_UNSPECIFIED, 0, "TPDU header too long");
         return X4_OK;
     }
+    if (out->code == TPDU_DR)
+        out->data = slice_from(octets, li + 1);
     return parse_variable_part(out, &c, fault);
 }
 

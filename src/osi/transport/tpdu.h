@@ -47,7 +47,8 @@ struct tpdu {
     struct slice called_tsel;  /* CR CC: C2, in CC the responding TSAP-ID */
     struct slice alternatives; /* CR: C7, alternative classes */
     struct slice rejected;     /* ER: C1, the TPDU up to the octet in error */
-    struct slice data;         /* DT ED: user data */
+    struct slice information;  /* DR: E0, additional information */
+    struct slice data;         /* DT ED DR: user data */
 };
 
 /* What is wrong with a TPDU, as ER reports it. */

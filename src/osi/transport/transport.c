@@ -146,10 +146,11 @@ unsigned transport_tpdu_size(const struct transport *t)
 
 /* ---- the end of a connection -------------------------------------------------------------- */
 
-static void disconnect_indication(struct transport *t, unsigned reason, const char *text)
+static void disconnect_indication(struct transport *t, unsigned reason, const char *text,
+                                  const struct slice *remarks)
 {
-    struct t_prim prim = {
-        .service = T_DISCONNECT_INDICATION, .reason = (enum t_reason)reason, .text = text};
+    struct t_prim prim = {T_DISCONNECT_INDICATION, .reason = (enum t_reason)reason, .text = text,
+                          .remarks = remarks};
 
     t->state = T_CLOSED;
     t->sink->up(t->sink->ctx, &prim);
@@ -174,7 +175,7 @@ static void protocol_error(struct transport *t, struct slice octets, const struc
 
     if (t->state == T_OPEN)
         tpdu_build(&er, t->sink->output);
-    disconnect_indication(t, T_REASON_PROTOCOL_ERROR, fault->text);
+    disconnect_indication(t, T_REASON_PROTOCOL_ERROR, fault->text, NULL);
     t->sink->close(t->sink->ctx);
 }
 
@@ -219,7 +220,8 @@ static void on_cr(struct transport *t, const struct tpdu *cr)
     t->peer_ref = cr->src_ref;
     if (!class_0_possible(cr)) {
         send_dr(t, T_REASON_NEGOTIATION_FAILED);
-        disconnect_indication(t, T_REASON_NEGOTIATION_FAILED, "the peer does not offer class 0");
+        disconnect_indication(t, T_REASON_NEGOTIATION_FAILED, "the peer does not offer class 0",
+                              NULL);
         t->sink->close(t->sink->ctx);
         return;
     }
@@ -267,15 +269,14 @@ static void on_cc(struct transport *t, const struct tpdu *cc)
  * one. */
 static void on_dr(struct transport *t, const struct tpdu *dr)
 {
-    disconnect_indication(t, dr->reason, t_reason_text(dr->reason));
+    disconnect_indication(t, dr->reason, t_reason_text(dr->reason),
+                          (const struct slice[T_REMARKS]){dr->information, dr->data});
     t->sink->close(t->sink->ctx);
 }
 
 static void on_er(struct transport *t, const struct tpdu *er)
 {
-    (void)er;
-    disconnect_indication(t, T_REASON_PROTOCOL_ERROR,
-                          "the peer rejected our TPDU with an error (ER) TPDU");
+    disconnect_indication(t, T_REASON_PROTOCOL_ERROR, t_rejection_text(er->reason), NULL);
     t->sink->close(t->sink->ctx);
 }
 
@@ -339,7 +340,7 @@ static void on_dt(struct transport *t, const struct tpdu *dt)
     }
     if (assemble(t, dt->data) != X4_OK) {
         send_dr(t, T_REASON_CONGESTION);
-        disconnect_indication(t, T_REASON_CONGESTION, "TSDU too large");
+        disconnect_indication(t, T_REASON_CONGESTION, "TSDU too large", NULL);
         t->sink->close(t->sink->ctx);
         return;
     }
@@ -388,13 +389,13 @@ static void on_tpdu(struct transport *t, struct slice octets)
 static void bad_tpkt(struct transport *t)
 {
     disconnect_indication(t, T_REASON_PROTOCOL_ERROR,
-                          "the received data is not a valid TPKT (RFC 1006)");
+                          "the received data is not a valid TPKT (RFC 1006)", NULL);
     t->sink->close(t->sink->ctx);
 }
 
 static void out_of_memory(struct transport *t)
 {
-    disconnect_indication(t, T_REASON_CONGESTION, "out of memory");
+    disconnect_indication(t, T_REASON_CONGESTION, "out of memory", NULL);
     t->sink->close(t->sink->ctx);
 }
 
@@ -466,7 +467,7 @@ void transport_closed(struct transport *t)
     bool known = t->state == T_WAIT_CC || t->state == T_WAIT_RESPONSE || t->state == T_OPEN;
 
     if (known)
-        disconnect_indication(t, T_REASON_TCP_CLOSED, t_reason_text(T_REASON_TCP_CLOSED));
+        disconnect_indication(t, T_REASON_TCP_CLOSED, t_reason_text(T_REASON_TCP_CLOSED), NULL);
     t->state = T_CLOSED;
 }
 

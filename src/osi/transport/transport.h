@@ -44,6 +44,10 @@ enum t_reason {
 
 /* What a reason means, in words: "address unknown". Never NULL. */
 const char *t_reason_text(unsigned reason);
+/* The same for the reject cause of an ER, as a whole sentence. */
+const char *t_rejection_text(unsigned cause);
+
+enum { T_REMARKS = 2 }; /* the additional information and the user data of a DR */
 
 struct t_prim {
     enum t_service service;
@@ -52,8 +56,9 @@ struct t_prim {
     enum data_part part; /* T-DATA */
     struct slice calling_tsel;
     struct slice called_tsel;
-    enum t_reason reason; /* T-DISCONNECT */
-    const char *text;     /* T-DISCONNECT indication: what was wrong (static) */
+    enum t_reason reason;        /* T-DISCONNECT */
+    const char *text;            /* T-DISCONNECT indication: what was wrong (static) */
+    const struct slice *remarks; /* of a DR: T_REMARKS slices, valid during the call; or NULL */
 };
 
 struct transport_sink {

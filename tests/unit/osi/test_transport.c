@@ -279,8 +279,8 @@ static void test_is_refused(void **state)
         {"0300000e 09800001 000002 e00100",
          "disconnect-ind 2 no session entity attached to the TSAP\n"},
         {"0300000b 06800001 0000fe", "disconnect-ind 254 unknown reason\n"},
-        {"03000009 04700001 01",
-         "disconnect-ind 133 the peer rejected our TPDU with an error (ER) TPDU\n"},
+        {"03000009 04700001 01", "disconnect-ind 133 the peer rejected our TPDU with an error (ER) "
+                                 "TPDU: invalid parameter code\n"},
         {"0300000b 06d00002 020900",
          "disconnect-ind 133 CC TPDU has the wrong destination reference\n"},
         {"0300000b 06d00001 020920", "disconnect-ind 133 CC TPDU selects a class other than 0\n"},

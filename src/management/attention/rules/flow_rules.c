@@ -197,11 +197,12 @@ static void describe_failed_transfers(const struct subject *s, struct finding *f
     f->state = "retrying";
     f->notice_headline = TEXT("Retrying transfers to %s", partner_name(s->name));
     f->needs_operator = are_transfers_rejected(s);
-    f->text = TEXT("%zu message%s queued, because transfers keep failing%s%s%s", f->count,
-                   plural(f->count), *out->flow.why ? ": " : "", out->flow.why,
-                   t->may_be_encoding ? ". If the peer is PP or ISODE, set extensions to explicit; "
-                                        "for any other MTA, set it to all"
-                                      : "");
+    f->text =
+        TEXT("%zu message%s queued, because transfers keep failing%s%s%s", f->count,
+             plural(f->count), *out->flow.why ? ": " : "", out->flow.why,
+             t->may_be_encoding ? ". If the peer is PP 6.0 (1991), set extensions to explicit; "
+                                  "for any other MTA, set it to all"
+                                : "");
     if (!out->flow.failures && s->queue->profile.has_sent_explicit && !s->queue->profile.reads) {
         f->needs_operator = true;
         f->text = "Mail with extensions remains queued, because " MTA_MAY_BE_PP;
