@@ -85,10 +85,26 @@ static bool prepare_recipients(struct ua_form *f, const char *field, struct ipm_
     return true;
 }
 
-static struct ipm_id id_of(const json_t *id)
+struct slice ua_encoded_identifier(const char *base64, struct arena *arena)
+{
+    const struct slice digits = slice_str(base64);
+    uint8_t *octets = digits.len ? arena_alloc(arena, digits.len) : NULL;
+    struct base64_reader reader = {0, 0};
+    struct ipm_identifier id;
+    struct slice tlv;
+
+    if (!octets)
+        return SLICE_NONE;
+    tlv = slice_make(octets, base64_read(&reader, digits, octets));
+    octets[0] = 0x6b; /* [APPLICATION 11], which some heading fields replace with their own tag */
+    return ber_decode(&ipm_type_identifier, tlv, arena, &id, NULL, NULL) ? SLICE_NONE : tlv;
+}
+
+static struct ipm_id id_of(struct ua_form *f, const json_t *id)
 {
     return (struct ipm_id){.address = x4_json_text(id, "address"),
-                           .local = x4_json_text(id, "local")};
+                           .local = x4_json_text(id, "local"),
+                           .tlv = ua_encoded_identifier(x4_json_text(id, "encoded"), f->arena)};
 }
 
 static bool prepare_ids(struct ua_form *f, const char *field, struct ipm_ids *out)
@@ -100,7 +116,7 @@ static bool prepare_ids(struct ua_form *f, const char *field, struct ipm_ids *ou
     if (!items)
         return refuse(f, field, "out of memory");
     for (size_t i = 0; i < out->count; i++)
-        items[i] = id_of(json_array_get(list, i));
+        items[i] = id_of(f, json_array_get(list, i));
     return true;
 }
 
@@ -133,7 +149,7 @@ bool ua_form_prepare(struct ua_form *f)
     f->from.address = f->originator;
     m->originator = &f->from;
     m->this_ipm = (struct ipm_id){.address = f->originator, .local = f->identifier};
-    m->in_reply_to = id_of(json_object_get(f->json, "in-reply-to"));
+    m->in_reply_to = id_of(f, json_object_get(f->json, "in-reply-to"));
     m->subject = x4_json_text(f->json, "subject");
     m->importance = (enum ipm_importance)importance;
     m->sensitivity = (enum ipm_sensitivity)sensitivity;
@@ -223,7 +239,7 @@ static bool read_heading(struct ua_form *f)
         return refuse(f, "subject", "must be at most %d characters", UA_SUBJECT_MAX);
     if (!replied)
         return true;
-    if (!id_of(replied).local || !ua_is_identifier(id_of(replied).local))
+    if (!x4_json_text(replied, "local") || !ua_is_identifier(x4_json_text(replied, "local")))
         return refuse(f, "in-reply-to", "not an IPM identifier");
     return true;
 }

@@ -67,3 +67,7 @@ int ua_form_content(const struct ua_form *form, size_t copy, json_t *envelope, s
                     struct ipm_source *content);
 /* Appends the body of POST /v1/messages, or of POST /v1/probes. */
 int ua_form_write(const struct ua_form *form, size_t copy, struct buf *out);
+
+/* Decodes the member "encoded" of an identifier, which takes precedence over its other members.
+ * The result is absent unless the text is an IPMIdentifier in base64. */
+struct slice ua_encoded_identifier(const char *base64, struct arena *arena);

@@ -167,12 +167,13 @@ static void put_mail(struct reader *r, const struct ipm_opened *c, json_t *out)
 static void put_heading(struct reader *r, const struct ipm_opened *c, json_t *out)
 {
     const struct ipm_heading *h = c->heading;
+    const bool has_user = h->this_ipm.user && !or_address_absent(&h->this_ipm.user->address);
 
     json_object_set_new(
         out, "id",
         json_pack("{s:o, s:o*, s:o*}", "local",
                   ua_text(slice_sub(h->this_ipm.user_relative_identifier, 0, LIMIT_ORADDR_TEXT)),
-                  "address", ua_address(h->this_ipm.user), "subject-octets",
+                  "address", has_user ? ua_address(h->this_ipm.user) : NULL, "subject-octets",
                   subject_octets_json(h->subject)));
     take_names(r, c, "From");
     json_object_set_new(out, "authorized-by", people_json(r, h->authorizing_users));

@@ -3,6 +3,7 @@
  * message. */
 #include "cli/mail/draft.h"
 
+#include "base/limits.h"
 #include "base/words.h"
 #include "ipm/source/elements.h"
 #include "os/clock/clock.h"
@@ -24,13 +25,28 @@ static const char envelope_options[] =
     "deferred=deferred-until-ms|latest=latest-delivery-ms|content-id=content-identifier|"
     "length=content-length|[]information-type=encoded-information-types";
 
-/* Parses "LOCAL" or "LOCAL of ADDRESS". On failure, prints an error and returns NULL. Both LOCAL
+static bool is_encoded_id(const char *base64)
+{
+    struct arena arena;
+    bool is_valid;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    is_valid = slice_present(ua_encoded_identifier(base64, &arena));
+    arena_free(&arena);
+    return is_valid;
+}
+
+/* Parses "LOCAL", "LOCAL of ADDRESS" or "... #BASE64". On failure, prints an error and returns
+ * NULL. Both LOCAL
  * ("page 1 of 3") and the address (O=Bank of Scotland) can themselves contain " of ". */
 static json_t *read_id(const char *option, const char *text)
 {
     const char *of = strstr(text, " of ");
     char local[4 * UA_IDENTIFIER_MAX];
+    const char *mark = strrchr(text, '#');
 
+    if (mark && is_encoded_id(mark + 1))
+        return json_pack("{s:s, s:s}", "local", "", "encoded", mark + 1);
     while (of && !value_is_address(of + 4))
         of = strstr(of + 1, " of ");
     snprintf(local, sizeof(local), "%.*s", of ? (int)(of - text) : (int)strlen(text), text);

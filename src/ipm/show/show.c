@@ -4,6 +4,7 @@
 #include "ipm/open/part.h"
 #include "ipm/show/doubtful_strings.h"
 #include "ipm/show/extract.h"
+#include "ipm/show/identifier.h"
 #include "ipm/show/internet_mail.h"
 
 #include "base/ascii.h"
@@ -110,11 +111,7 @@ static void show_recipients(struct show *s, const char *name, const struct ber_l
 static void show_id(struct show *s, const char *name, const struct ipm_identifier *id)
 {
     label(s, name);
-    put_text(s, id->user_relative_identifier);
-    if (id->user) {
-        buf_text(s->out, " of ");
-        put_address(s, &id->user->address);
-    }
+    ipm_show_identifier(id, s->indent + LABEL_WIDTH, s->out);
     buf_u8(s->out, '\n');
 }
 
