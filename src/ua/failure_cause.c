@@ -2,6 +2,8 @@
 /* The table of what each diagnostic of X.411 means to an operator, and how it is mended. */
 #include "ua/failure_cause.h"
 
+#include "aviation/amhs/refusal/refusal.h"
+
 #include <ctype.h>
 #include <stdio.h>
 #include <string.h>
@@ -66,17 +68,25 @@ static const struct cause {
     {"protocol-violation", "The envelope does not conform to X.411", tell_sender},
 };
 
-/* Causes that are recognised by a report's supplementary text, which is more specific than its
- * diagnostic. AFTN gateways use texts that ICAO Doc 9880 prescribes, and a rejection because of a
- * security label has such a text too. */
-static const struct cause supplementary_causes[] = {
-    {"drop-labels-up-to", "The route to the recipient cannot carry the message's security label",
-     "Use an X.400 (1988) connector, or check drop-labels-up-to on the connector or gateway."},
-    {"AFTN due to unrecognized originator", "The sender has no AFTN address",
-     "Send the message from a mailbox that has an AFTN address."},
-    {"AFTN due to ATS-Message-Header", "The message is not a valid ATS message",
-     "Send it with an ATS priority (--ats)."},
-};
+/* A report's supplementary text is more specific than its diagnostic. ICAO prescribes the texts of
+ * gateways, and our rejection of a security label names the attribute that caused it. */
+static const struct cause *supplementary_cause(const char *text)
+{
+    static const struct cause label = {
+        "drop-labels-up-to", "The route to the recipient cannot carry the message's security label",
+        "Use an X.400 (1988) connector, or check drop-labels-up-to on the connector or gateway."};
+    static const struct cause originator = {
+        NULL, "The sender has no AFTN address",
+        "Send the message from a mailbox that has an AFTN address."};
+    static const struct cause header = {NULL, "The message is not a valid ATS message",
+                                        "Send it with an ATS priority (--ats)."};
+
+    if (amhs_reports_refusal(text, REFUSE_ORIGINATOR))
+        return &originator;
+    if (amhs_reports_refusal(text, REFUSE_HEADER))
+        return &header;
+    return strstr(text, label.name) ? &label : NULL;
+}
 
 static json_t *cause_json(const struct cause *c)
 {
@@ -86,15 +96,13 @@ static json_t *cause_json(const struct cause *c)
 json_t *ua_failure_cause(const char *reason, const char *diagnostic, const char *supplementary)
 {
     const char *name = diagnostic ? diagnostic : reason;
+    const struct cause *specific = supplementary ? supplementary_cause(supplementary) : NULL;
     char words[80];
 
     if (!name)
         name = "no reason was given";
-    for (size_t i = 0;
-         supplementary && i < sizeof(supplementary_causes) / sizeof(supplementary_causes[0]); i++) {
-        if (strstr(supplementary, supplementary_causes[i].name))
-            return cause_json(&supplementary_causes[i]);
-    }
+    if (specific)
+        return cause_json(specific);
     for (size_t i = 0; i < sizeof(causes) / sizeof(causes[0]); i++) {
         if (strcmp(causes[i].name, name) == 0)
             return cause_json(&causes[i]);

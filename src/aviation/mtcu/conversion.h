@@ -7,50 +7,12 @@
 #include "aviation/aftn/service.h"
 #include "aviation/aftn/text.h"
 #include "aviation/amhs/address/address.h"
+#include "aviation/amhs/refusal/refusal.h"
 #include "aviation/mtcu/mtcu.h"
 #include "aviation/mtcu/subject.h"
 #include "ipm/open/ats.h"
 #include "ipm/write/write.h"
 #include "mts/submit.h"
-
-/* The network on the other side of the gateway. */
-enum mtcu_network { MTCU_AFTN, MTCU_SWIM, MTCU_NETWORK_COUNT };
-
-/* The reasons to reject a recipient. report.c has their codes and texts. */
-enum refusal {
-    REFUSE_CONTENT_TYPE,
-    REFUSE_CRITICAL,
-    REFUSE_LABEL,
-    REFUSE_PHYSICAL,
-    REFUSE_TOO_LATE,
-    REFUSE_MALFORMED,
-    REFUSE_INFORMATION_TYPES,
-    REFUSE_CONVERSION,
-    REFUSE_SEVERAL_PARTS,
-    REFUSE_PART_TYPE,
-    REFUSE_HEADER,
-    REFUSE_LONG_LINE,
-    REFUSE_SIGN,
-    REFUSE_LETTER,
-    REFUSE_SEVERAL_LOSSES,
-    REFUSE_TEXT_LENGTH,
-    REFUSE_PROBE_LENGTH,
-    REFUSE_RECIPIENT_COUNT,
-    REFUSE_ORIGINATOR,
-    REFUSE_RECIPIENT,
-    REFUSE_MISROUTED,
-    REFUSE_LOOP,
-    REFUSE_NOT_TAKEN,
-    /* These apply only to SWIM. */
-    REFUSE_PART_COMBINATION,
-    REFUSE_LOSS,
-    REFUSE_CONTENT_SIZE,
-    REFUSE_NO_TARGET,
-    REFUSE_BROKER_LIMIT,
-    REFUSE_GIVEN_UP,
-    REFUSE_FAILED,
-    REFUSAL_COUNT,
-};
 
 struct recipient_state {
     bool has_passed;      /* The recipient has the message already, and cannot be rejected. */

@@ -72,9 +72,14 @@ static void the_most_exact_cause_of_a_failure_is_told(void **state)
     (void)state;
     expect_json(ua_failure_cause("unable-to-transfer", "unrecognised-OR-name", "x"),
                 "{'text':'The address is unknown','place':'route'}");
-    expect_json(ua_failure_cause("unable-to-transfer", "invalid-arguments",
-                                 "unable to convert to AFTN due to unrecognized originator"),
-                "{'text':'The sender has no AFTN address'}");
+    expect_json(
+        ua_failure_cause("unable-to-transfer", "invalid-arguments",
+                         "unable to convert to AFTN due to unrecognized originator O/R address"),
+        "{'text':'The sender has no AFTN address'}");
+    expect_json(
+        ua_failure_cause("unable-to-transfer", "invalid-arguments",
+                         "unable to convert to AMQP due to unrecognized originator O/R address"),
+        "{'text':'The sender has no AFTN address'}");
     expect_json(ua_failure_cause("unable-to-transfer", NULL, NULL),
                 "{'text':'Unable to transfer'}");
     expect_json(ua_failure_cause(NULL, NULL, NULL), "{'text':'No reason was given','place':null}");
