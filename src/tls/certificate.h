@@ -25,8 +25,9 @@ struct tls_bundle;
  * Whatever in them does not belong to the requested tls_content is skipped. */
 struct tls_files {
     struct slice text;
-    struct slice key;       /* an identity's private key; absent if it is included in text */
-    const char *passphrase; /* NULL: none */
+    struct slice key;         /* an identity's private key; absent if it is included in text */
+    const char *passphrase;   /* NULL: none */
+    const char *if_encrypted; /* the error if a passphrase is missing; NULL for the usual one */
 };
 
 /* Returns NULL after a failure, with the reason in why. */

@@ -18,6 +18,7 @@ enum { DER_SEQUENCE = 0x30, ASCII_END = 0x80 };
 struct reader {
     struct tls_bundle *bundle;
     const char *passphrase;
+    const char *if_encrypted;
     const char *wrong; /* the first fault, or NULL */
 };
 
@@ -29,8 +30,7 @@ static void fail(struct reader *r, const char *wrong)
 
 static void fail_to_decrypt(struct reader *r)
 {
-    fail(r, r->passphrase ? "the passphrase is wrong"
-                          : "the file is encrypted, but passphrase-file is not set");
+    fail(r, r->passphrase ? "the passphrase is wrong" : r->if_encrypted);
 }
 
 /* ---- keeping what the bundle is for ---------------------------------------------------------- */
@@ -356,6 +356,8 @@ struct tls_bundle *tls_bundle_parse(enum tls_content content, const struct tls_f
 {
     struct reader r = {.bundle = tls_bundle_new(content), .passphrase = files->passphrase};
 
+    r.if_encrypted = files->if_encrypted ? files->if_encrypted
+                                         : "the file is encrypted, but passphrase-file is not set";
     if (!r.bundle)
         fail(&r, x4_strerror(X4_ENOMEM));
     read_file(&r, files->text);

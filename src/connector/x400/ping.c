@@ -26,6 +26,13 @@ static void step(struct x400_ping *p, const char *layer, json_t *detail, const c
                                               (double)(x400_now(p->x) - p->began) / SECOND_MS));
 }
 
+static void failed_step(struct x400_ping *p, const char *layer, json_t *detail, const char *why)
+{
+    step(p, layer, detail, why);
+    json_object_set_new(json_array_get(p->steps, json_array_size(p->steps) - 1), "failed",
+                        json_true());
+}
+
 static void conclude(struct x400_ping *p, struct x400_failure failure)
 {
     struct x400_source_mismatch mismatch;
@@ -40,7 +47,7 @@ static void conclude(struct x400_ping *p, struct x400_failure failure)
 
 static void refuse_ping(struct x400_ping *p, struct x400_failure failure)
 {
-    step(p, x400_failure_layer(&failure), NULL, failure.text);
+    failed_step(p, x400_failure_layer(&failure), NULL, failure.text);
     conclude(p, failure);
 }
 
@@ -276,7 +283,7 @@ static void not_connected(struct x400_ping *p, const char *why)
 {
     size_t len = strlen(p->failed);
 
-    step(p, "TCP", json_pack("{s:s}", "remote", p->peer), why);
+    failed_step(p, "TCP", json_pack("{s:s}", "remote", p->peer), why);
     if (len)
         len += (size_t)snprintf(p->failed + len, sizeof(p->failed) - len, "; ");
     else if (!strstr(p->peer, p->host)) /* host is a name, no address */

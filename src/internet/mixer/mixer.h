@@ -62,6 +62,7 @@ struct mixer_apdu {
      * the i-th P1 recipient. */
     const size_t *covers;
     size_t cover_count;
+    const char *left_out; /* the items that the conversion omitted, or NULL */
 };
 
 struct mixer_apdu_sink {
@@ -148,7 +149,3 @@ void mixer_outcome_of_reply(const struct smtp_reply *reply, struct mixer_outcome
  * function does not read. The stored tables are not used. */
 int mixer_report(const struct mixer *m, const struct mixer_object *object,
                  const struct mixer_outcome *outcomes, const struct mixer_apdu_sink *sink);
-
-/* In the text of a positive SMTP reply, introduces the list of items that the conversion
- * omitted. */
-#define MIXER_LEFT_OUT "; left out: "

@@ -36,6 +36,7 @@ struct change {
     int64_t wait_until;
     struct conf_diff *changes; /* removed objects come first */
     json_t *warnings;          /* array of strings */
+    json_t *left_behind;       /* the warnings about entries of removed mailboxes */
     json_t *impact;
     struct later_edits later_edits;
     json_t *stranded;            /* names of removed connectors that have a queue */
@@ -137,6 +138,8 @@ static void answer(struct change *ch)
     ch->rest =
         task_keep(ch, json_pack("{s:I, s:O*, s:O*, s:o*}", "revision", revision_in_force(ch),
                                 "harms", impact, "queued", ch->queued, "withheld", withheld));
+    if (json_array_size(ch->left_behind))
+        json_object_set(ch->rest, "left-behind", ch->left_behind);
     if (routing)
         json_object_set_new(ch->rest, "routing", routing);
     if (ch->sheet)
@@ -313,12 +316,13 @@ static void warn_of_entries(void *ctx)
 
         if (entries)
             json_array_append_new(
-                ch->warnings,
+                ch->left_behind,
                 json_sprintf("%.*s: %lld %s will be left behind: see x400ctl orphans list, "
                              "or Mailboxes in the console",
                              SLICE_ARG(ch->removed.mailbox[i]), entries,
                              entries == 1 ? "entry" : "entries"));
     }
+    json_array_extend(ch->warnings, ch->left_behind);
     ch->removed = (struct entry_counts){.count = 0};
     continue_change(ch);
 }
@@ -486,10 +490,11 @@ void control_change(void *ctx, const struct admin_change *request, struct admin_
     ch->changes->refs++;
     if (request->sheet)
         ch->sheet = task_keep(ch, json_incref(request->sheet));
+    ch->left_behind = task_keep(ch, json_array());
     ch->stranded = task_keep(ch, json_array());
     c->changing = ch;
     later_edits_init(&ch->later_edits, c, &prepared, ch->prepared->impact);
-    if (ch->warnings && ch->stranded)
+    if (ch->warnings && ch->left_behind && ch->stranded)
         warn_of_impact(ch);
     else
         refuse_change(ch, X4_ENOMEM);

@@ -315,8 +315,12 @@ static bool is_repair(const struct mta *mta, const char *dn, const char *names)
     if (!queue || !connector_figures(queue, &connector))
         return false;
     JSON_FOR(field, json_object_get(connector.failure, "fields")) {
-        if (strstr(names, json_string_value(field)))
-            return true;
+        for (struct slice rest = slice_str(names); rest.len;) {
+            const struct slice name = slice_trim(slice_take_until(&rest, ','), " ");
+
+            if (slice_eq(name, slice_str(json_string_value(field))))
+                return true;
+        }
     }
     return false;
 }

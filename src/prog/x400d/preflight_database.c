@@ -69,10 +69,8 @@ static const char *why_unfit(enum tls_content content, const struct tls_files *f
     const struct tls_trial trial = {.now_ms = clock_wall_ms()};
     struct tls_bundle *offered = tls_bundle_parse(content, files, outcome->text), *taken;
 
-    if (!offered) /* Advice about passphrase-file would not apply to libpq. */
-        return strstr(outcome->text, "passphrase-file")
-                   ? "the private key is encrypted and requires sslpassword"
-                   : outcome->text;
+    if (!offered)
+        return outcome->text;
     taken = tls_renew(offered, NULL, &trial, outcome);
     tls_bundle_free(&taken);
     tls_bundle_free(&offered);
@@ -95,6 +93,7 @@ static void test_file(struct daemon *d, const char *keyword, enum tls_content co
         return;
     buf_init(&text, FILE_MAX);
     why = io_file_read(path, &text);
+    files.if_encrypted = "the private key is encrypted and requires sslpassword";
     files.text = buf_view(&text);
     if (!why)
         why = why_unfit(content, &files, &outcome);

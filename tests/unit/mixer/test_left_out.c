@@ -12,10 +12,10 @@ static bool carries(struct rig *rig, const char *mail, const char *words)
 
 static void expect_left_out(struct rig *rig, const char *what)
 {
-    const char *named = strstr(rig->verdicts->text, MIXER_LEFT_OUT);
+    const char *named = strstr(rig->verdicts->text, "; left out: ");
 
     assert_non_null(named);
-    assert_string_equal(named + strlen(MIXER_LEFT_OUT), what);
+    assert_string_equal(named + strlen("; left out: "), what);
 }
 
 static void a_preamble_with_words_of_its_own_is_kept(void **state)
@@ -93,7 +93,7 @@ static void the_properties_of_outlook_are_named_or_kept(void **state)
     expect_left_out(rig, "Outlook's properties in winmail.dat");
     assert_true(carries(rig, WINMAIL("IPM.Task"), "IPM.Task"));
     assert_true(carries(rig, WINMAIL("IPM.Task"), "more than could be unpacked"));
-    assert_null(strstr(rig->verdicts->text, MIXER_LEFT_OUT));
+    assert_null(strstr(rig->verdicts->text, "; left out: "));
 }
 
 static void a_notice_names_its_text_and_keeps_further_parts(void **state)

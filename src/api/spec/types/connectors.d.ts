@@ -225,6 +225,8 @@ declare namespace Api {
   interface PingStep {
     layer: string;
     result: string;
+    /** Present if the step failed; `result` is then the reason. */
+    failed?: true;
     /** Seconds since the test started. */
     'after-s': number;
     detail?: Record<string, string | Integer>;

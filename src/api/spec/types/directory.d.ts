@@ -217,6 +217,8 @@ declare namespace Api {
     changes: ObjectChange[];
     /** The texts of the impact warnings, followed by any other notes. */
     warnings: string[];
+    /** Those `warnings` that concern the entries of removed mailboxes. Absent if there are none. */
+    'left-behind'?: string[];
     /** The impact warnings. Absent if there are none. */
     harms?: Harm[];
     /** The routing changes. Absent if routing is unaffected. */

@@ -252,8 +252,8 @@ int mixer_dsn_to_x400(const struct mixer *m, const struct mixer_notice *notice,
     if (error || r.unreportable > 0)
         return error;
     if (r.findings.reports > 0)
-        *verdict = smtp_reply_make(
-            250, "2.0.0", "converted to a report" MIXER_LEFT_OUT "the human-readable part");
+        *verdict =
+            smtp_reply_make(250, "2.0.0", "converted to a report; left out: " NOTICE_LEFT_OUT);
     else if (r.outdated > 0)
         *verdict = smtp_reply_make(250, "2.0.0", "the result has already been reported");
     else if (r.delayed > 0)

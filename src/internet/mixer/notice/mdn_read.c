@@ -149,8 +149,8 @@ static int submit(const struct mixer *m, const struct mixer_notice *notice,
     if (!error)
         error = mts_submit(&s, &stored);
     if (!error)
-        error = sink->take(sink->ctx,
-                           &(struct mixer_apdu){buf_view(&stored), &source, &only_recipient, 1});
+        error = sink->take(sink->ctx, &(struct mixer_apdu){buf_view(&stored), &source,
+                                                           &only_recipient, 1, NOTICE_LEFT_OUT});
     buf_free(&stored);
     return error;
 }
@@ -184,8 +184,8 @@ int mixer_mdn_to_x400(const struct mixer *m, const struct mixer_notice *notice,
     buf_init(&content, LIMIT_ENVELOPE);
     error = ipm_compose_notification(&ipn, &content);
     if (!error) {
-        *verdict = smtp_reply_make(
-            250, "2.0.0", "converted to a notification" MIXER_LEFT_OUT "the human-readable part");
+        *verdict = smtp_reply_make(250, "2.0.0",
+                                   "converted to a notification; left out: " NOTICE_LEFT_OUT);
         error = submit(m, notice, &sender.x400, buf_view(&content), sink);
     } else if (error != X4_ENOMEM) {
         error = X4_OK;

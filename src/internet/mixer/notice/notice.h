@@ -55,3 +55,6 @@ struct mixer_findings {
     size_t reports; /* output: the number of reports that were required */
 };
 int mixer_report_findings(const struct mixer *m, struct mixer_findings *findings);
+
+/* Reports and notifications have no place for this part of a DSN or MDN. */
+#define NOTICE_LEFT_OUT "the human-readable part"

@@ -85,7 +85,9 @@ static int report_class(const struct mixer *m, struct mixer_findings *findings,
 {
     static const size_t only_recipient = 0;
     const struct ipm_source *content = findings->subject.content;
-    struct mixer_apdu apdu = {.covers = &only_recipient, .cover_count = findings->of_dsn};
+    struct mixer_apdu apdu = {.covers = &only_recipient,
+                              .cover_count = findings->of_dsn,
+                              .left_out = findings->of_dsn ? NOTICE_LEFT_OUT : NULL};
     struct mts_report_params rest = p;
     struct buf stored;
     bool fits;

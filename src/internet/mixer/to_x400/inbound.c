@@ -94,10 +94,10 @@ bool inbound_is_bulk(const struct inbound *in)
 
 void inbound_leave_out(struct inbound *in, const char *what)
 {
-    enum { RESERVE = 64 }; /* space for the rest of the SMTP reply and for "and N more" */
+    enum { RESERVE = 76 }; /* space for the rest of the SMTP reply and for "and N more" */
     char *end = in->left_out + in->named_len;
     const size_t room = sizeof(in->left_out) - in->named_len;
-    const char *before = in->named_len ? ", " : MIXER_LEFT_OUT;
+    const char *before = in->named_len ? ", " : "";
 
     if (in->unnamed || strlen(what) + RESERVE > room) {
         in->unnamed++;

@@ -201,9 +201,11 @@ static struct smtp_reply write_copy(struct posting *p, struct inbound *in,
     apdu.stored = inbound_envelope(in, copy);
     if (in->error)
         return refusal_at_limit(in);
+    apdu.left_out = *in->left_out ? in->left_out : NULL;
     if (inbound_ok(in, mixer_note_mail(p->in.m, in->mail, &apdu)))
         inbound_ok(in, p->sink->take(p->sink->ctx, &apdu));
-    return smtp_reply_make(250, "2.0.0", "passed to X.400%s", in->left_out);
+    return smtp_reply_make(250, "2.0.0", "passed to X.400%s%s", apdu.left_out ? "; left out: " : "",
+                           in->left_out);
 }
 
 /* Each copy has an arena of its own. */

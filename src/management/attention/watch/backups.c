@@ -26,8 +26,9 @@ struct backup_watch {
     int64_t read_at; /* monotonic time of the next read; 0 until the first has succeeded */
 };
 
-/* Each cluster node stores the period of its lost commits as a sentence. This parses the sentence,
- * and widens BACKUP_LOST_SPAN so that it covers all unacknowledged losses. */
+/* Adapter for a released format: a node stores the period of its lost commits as a fixed sentence,
+ * which nodes of 0.5 also read. This parses the sentence, and widens BACKUP_LOST_SPAN so that it
+ * covers all unacknowledged losses. */
 static bool add_lost_commits(void *notes, const struct store_note *note)
 {
     const json_t *span = json_object_get(notes, BACKUP_LOST_SPAN);

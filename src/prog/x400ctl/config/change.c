@@ -110,8 +110,11 @@ static bool send_once(struct request *r)
         args_option(&r->ctl->args, "delete-mail") ? json_object_get(r->json, "warnings") : NULL;
 
     for (size_t i = json_array_size(warnings); i-- > 0;)
-        if (strstr(json_string_value(json_array_get(warnings, i)), " will be left behind"))
+        if (find_item(json_object_get(r->json, "left-behind"), NULL,
+                      json_string_value(json_array_get(warnings, i))))
             json_array_remove(warnings, i);
+    if (warnings)
+        json_object_del(r->json, "left-behind");
     return is_sent;
 }
 

@@ -83,7 +83,8 @@ static void print_step(const json_t *step, const json_t *refusal)
 
     if (strcmp(layer, "association") == 0) /* The word is as wide as the column of labels. */
         layer = x4_json_text_is(step, "result", "released") ? "Unbind" : "Bind";
-    if (strstr(x4_json_text_or(refusal, "text", ""), result)) /* It is told below. */
+    if (x4_json_flag(step, "failed") &&
+        x4_json_text_is(refusal, "layer", layer)) /* The reason follows below. */
         result = "failed";
     if (x4_json_text(detail, "local"))
         print_fact(layer, "%s from %s to %s", result, x4_json_text(detail, "local"),

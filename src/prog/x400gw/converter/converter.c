@@ -171,6 +171,8 @@ static int on_begin(struct exchange *x)
         unpack_envelope(&in, &c->product_memory, &p.envelope);
         if (p.envelope.recipient_count != p.cover_count)
             return malformed(x);
+    } else if (cursor_left(&in)) {
+        p.left_out = unpack_text(&in);
     }
     *x->product = p;
     list_push_back(&c->products, &x->product->link);

@@ -21,6 +21,7 @@ struct product {
     size_t *covers; /* the product's recipients, as indices into the verdicts or outcomes */
     size_t cover_count;
     struct smtp_envelope envelope; /* for SMTP only; recipients are in the same order as covers */
+    const char *left_out;          /* for APDUs only: the omitted items, or NULL */
     struct run octets;
 };
 

@@ -23,7 +23,7 @@ enum frame_kind {
     FRAME_GET_SETTINGS, /* the version of the requested settings */
     FRAME_GET,          /* table, key */
     FRAME_PUT,          /* table, key, value; no reply is sent */
-    FRAME_BEGIN,        /* a product's identifier and recipients, and for SMTP its envelope */
+    FRAME_BEGIN,        /* a product's identifier and recipients, then SMTP envelope or omissions */
     FRAME_DATA,         /* data of the current product */
     FRAME_CANCEL,       /* discard the current product */
     FRAME_RESULT,       /* a verdict or an outcome for each recipient */

@@ -151,6 +151,8 @@ static int begin_apdu(struct converter *c, const struct mixer_apdu *apdu)
         return error;
     mts_identifier_print(mts_apdu_identifier(&decoded), &c->data);
     put_head(c, buf_cstr(&c->data), apdu->covers, apdu->cover_count);
+    if (apdu->left_out)
+        pack_text(&c->body, apdu->left_out);
     buf_reset(&c->data);
     return queue_frame(c, FRAME_BEGIN, &c->body);
 }

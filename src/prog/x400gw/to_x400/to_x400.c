@@ -37,8 +37,6 @@ static int hand_over(struct passage *in, struct conversion *c, const struct smtp
     LIST_FOR(const struct product, p, &c->products, link) {
         const int error =
             p1_pool_send(c->gateway->pool, SLICE_NONE, p->octets, in->deadline, &c->why);
-        const char *left_out =
-            p->cover_count ? strstr(verdicts[p->covers[0]].text, MIXER_LEFT_OUT) : NULL;
 
         in->offered |= error != X4_EBUSY;
         if (error)
@@ -46,9 +44,9 @@ static int hand_over(struct passage *in, struct conversion *c, const struct smtp
         GATEWAY_EVENT(c->gateway, EVENT_GATEWAY_TO_X400, EV_STR("mts-id", p->id),
                       EV_STR("sender", envelope->reverse_path),
                       EV_INT("recipients", p->cover_count), EV_INT("size", p->octets.len));
-        if (left_out)
+        if (p->left_out)
             GATEWAY_EVENT(c->gateway, EVENT_GATEWAY_LEFT_OUT, EV_STR("mts-id", p->id),
-                          EV_STR("detail", left_out + strlen(MIXER_LEFT_OUT)));
+                          EV_STR("detail", p->left_out));
         for (size_t i = 0; i < p->cover_count; i++) {
             covered[p->covers[i]] = true;
             verdicts[p->covers[i]] = smtp_reply_make(250, "2.0.0", "transferred as %s", p->id);

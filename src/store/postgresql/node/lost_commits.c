@@ -124,10 +124,11 @@ static void print_time(int64_t ms, char text[TIME_TEXT])
         snprintf(text, TIME_TEXT, "the beginning");
 }
 
-/* Describes the lost time span. The text is later searched for in the JSON of events, so it must
- * not contain characters that JSON escapes. The span starts slightly early, because a message in
- * transit has an earlier time in the sender's records. It ends slightly after the last sample,
- * because a killed node may have committed after that sample. */
+/* Describes the lost time span, in a stored format that must not be reworded (DATABASE_LOSSES). The
+ * text is later searched for in the JSON of events, so it must not contain characters that JSON
+ * escapes. The span starts slightly early, because a message in transit has an earlier time in the
+ * sender's records. It ends slightly after the last sample, because a killed node may have
+ * committed after that sample. */
 static void describe(const struct engine_pg *e, const struct pg_history *h, int64_t from_ms,
                      char text[ENGINE_TEXT])
 {

@@ -61,7 +61,8 @@ async function leave(dn: Api.Dn, { fate, target, forward }: Choices, query: Quer
   if (fate !== 'delete') return result;
   if (!query['dry-run']) void attempt(() => deleteMail(dn, result.revision));
   // Drop x400d's warning about the entries left in the mailbox, because we delete them.
-  return { ...result, warnings: result.warnings.filter((text) => !text.startsWith(`${dn}: `)) };
+  const obsolete = result['left-behind'] ?? [];
+  return { ...result, warnings: result.warnings.filter((text) => !obsolete.includes(text)) };
 }
 
 interface FormProps {
