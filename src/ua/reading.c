@@ -322,6 +322,10 @@ static json_t *content_json(struct reader *r, struct slice content, const char *
     ua_put_military(out, &c, r->now_ms, &r->arena);
     if (c.heading)
         put_heading(r, &c, out);
+    else if (c.ipn->choice.which == IPM_NOTIFY_RECEIPT)
+        json_object_set_new(out, "received", json_true());
+    else if (c.ipn->choice.which == IPM_NOTIFY_NON_RECEIPT)
+        json_object_set_new(out, "received", json_false());
     return out;
 }
 

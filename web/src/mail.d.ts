@@ -53,6 +53,8 @@ declare namespace Console {
 
   interface Reading {
     kind: 'message' | 'notification' | 'other';
+    /** True for a receipt notification, false for a non-receipt notification, otherwise absent. */
+    received?: boolean;
     /** Something is left out, because the content is long or its end is malformed. */
     shortened?: boolean;
     /** The labels as text. The outermost content also lists those of nested contents. */

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Records that a remote MTA presented the correct name and password from an address that is not in
  * remote-hosts. The only record is a fixed failure text in the connector's inbound health record
- * (flow), which survives a restart and is shared with the other nodes. */
+ * (flow), which survives a restart and is shared with the other nodes. Released versions store and
+ * read this text, so it must not be reworded. */
 #pragma once
 
 #include "mta/queue/flows.h"

@@ -12,15 +12,15 @@ const SHOWN_MOST = 20;
 async function findReceipts(dn: Api.Dn, ipm: string, signal: AbortSignal) {
   const query = { filter: `message-id:${quoteValue(ipm)}`, limit: SHOWN_MOST };
   const { items } = await call('GET /v1/mailboxes{dn}/entries', { path: { dn }, query, signal });
-  if (!items.length) return [];
-  const subjects = await call('GET /decode/subjects', {
-    query: { of: `/v1/mailboxes${dn}/heads`, ids: items.map(({ id }) => id).join() },
-    signal,
-  });
-  // Who writes to themselves finds the message as well.
+  const readings = await Promise.all(
+    items.map(({ id }) =>
+      call('GET /decode/reading', { query: { of: `/v1/mailboxes${dn}/${id}/content` }, signal }),
+    ),
+  );
+  // The search may also find the message itself.
   return items
-    .filter(({ id }) => /^(Non-r|R)eceipt notification$/.test(subjects[id] ?? ''))
-    .map((entry) => ({ ...entry, isRead: subjects[entry.id] === 'Receipt notification' }));
+    .map((entry, index) => ({ ...entry, isRead: readings[index]?.received }))
+    .filter(({ isRead }) => isRead !== undefined);
 }
 
 /** `from` is the name of the mailbox that has sent it, and `ipm` the message's identifier. */

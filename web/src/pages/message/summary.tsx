@@ -17,7 +17,7 @@ function Situation({ item }: { item: Api.QueueEntry }) {
   if (!connector.startsWith('/')) return <>Deferred until {until}</>;
   const link = connectorLink(connector);
   if (state === 'sending') return <>Being sent via {link}</>;
-  if (!waits.startsWith(`${nameOf(connector)} `))
+  if (state === 'deferred')
     return (
       <>
         Transfer via {link} failed and will be retried at {until}
@@ -25,7 +25,7 @@ function Situation({ item }: { item: Api.QueueEntry }) {
     );
   return (
     <>
-      Queued since {since} for {link}, which {waits.slice(nameOf(connector).length + 1)}
+      Queued since {since} for {link}, {waits.replace(`${nameOf(connector)} `, 'which ')}
     </>
   );
 }
