@@ -32,20 +32,20 @@ CAUSE(STORAGE, "storage", EFFECT_STOPS_MAIL, "cannot write its state",
       "Check the free space and the permissions of its state directory", SHOW_LOG, "state",
       FAULT_UNDIRECTED)
 CAUSE(TLS_MISMATCH, "tls-mismatch", EFFECT_STOPS_MAIL, "cannot be reached by x400d",
-      "Use the same TLS setting at both ends", NULL, FAULT_OF_P1, FAULT_UNDIRECTED)
+      "Use the same TLS setting at both ends", NULL, "outbound P1", FAULT_UNDIRECTED)
 CAUSE(LOOPBACK, "loopback", EFFECT_STOPS_MAIL, "cannot be reached by x400d",
       "Use the address of the gateway's host for p1-listen in its node configuration file and for "
-      "remote-hosts on its connector, then restart the gateway", NULL, FAULT_OF_P1, FAULT_OUTBOUND)
+      "remote-hosts on its connector, then restart the gateway", NULL, "outbound P1", FAULT_OUTBOUND)
 CAUSE(UNREACHED, "unreached", EFFECT_STOPS_MAIL, "cannot be reached by x400d",
       "Check that p1-listen in the gateway's node configuration file matches remote-hosts and "
       "remote-port on its connector, and that the MTA names and passwords match", NULL,
-      FAULT_OF_P1, FAULT_UNDIRECTED)
+      "outbound P1", FAULT_UNDIRECTED)
 CAUSE(MTA_UNAVAILABLE, "mta-unavailable", EFFECT_MAY_CLEAR, "cannot pass mail to x400d",
       "The gateway keeps retrying. Check mta in its node configuration file", SHOW_LOG,
-      FAULT_OF_P1, FAULT_INBOUND)
+      "inbound P1", FAULT_INBOUND)
 CAUSE(MTA_CREDENTIALS, "mta-credentials", EFFECT_STOPS_MAIL, "cannot pass mail to x400d",
       "Check that the MTA names, passwords and certificates in the gateway's node configuration "
-      "file match its connector", SHOW_LOG, FAULT_OF_P1, FAULT_INBOUND)
+      "file match its connector", SHOW_LOG, "inbound P1", FAULT_INBOUND)
 CAUSE(BUSY, "busy", EFFECT_MAY_CLEAR, "is blocked", "See its log for the cause", SHOW_LOG,
       FAULT_OF_OTHER_SIDE, FAULT_OUTBOUND)
 CAUSE(INBOUND_FAILS, "inbound-fails", EFFECT_MAY_CLEAR, "cannot pass mail to X.400", AWAIT_MAIL,

@@ -28,7 +28,6 @@ enum fault_direction { FAULT_INBOUND, FAULT_OUTBOUND, FAULT_UNDIRECTED };
 /* The objects of a gateway's faults that x400d refers to. */
 #define FAULT_OF_PROCESS    "process"
 #define FAULT_OF_OTHER_SIDE "other side"
-#define FAULT_OF_P1         "P1"
 
 enum fault_flag {
     FAULT_AWAITS_MAIL = 1, /* Only a successful message or an operator can end the fault. */

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """x400aftn beside three active nodes. It calls a virtual address, and any node may call it."""
 import math
+import re
 import select
 import signal
 import socket
@@ -138,7 +139,8 @@ def test_what_setup_makes_outlives_its_node(cold, tmp_path):
         wait_sent(tmp_path, 'MEANWHILE')
         arrive(Message('INWARD', to=('IUTAZTZX',)), 'BIA0002')
         second.wait_messages('IUTAZTZX', 1)
-        wait_for(lambda: f'is not reporting to node {first.name}; an ALARM' in told('aftn', 'status'),
+        wait_for(lambda: re.search(f'not reporting to node {first.name},.*; an ALARM',
+                                   told('aftn', 'status')),
                  'the alarm outlasts the node', every=0.2)
         assert 'Unknown originator (gateway G1)' in told('status')
     send(first, 'AFTERWARDS')

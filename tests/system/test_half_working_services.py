@@ -178,6 +178,7 @@ class ToMailServer(Gateway):
         self.mta, self.tester = self.x.mta, Tester(Place('paris', country='FR'), self.x.here)
         self.scenario.callback(self.tester.server.close)
         self.mta.ctl('set', self.x.here.connector(self.x.gate), 'max-transfer-retries=1000')
+        self.mta.ctl('set', self.x.here.server, 'alert-grace=0')
 
     def send(self, text):
         self.mta.send(self.x.here.user('ann'), [self.x.x400('eve')], 'test', text)

@@ -18,6 +18,9 @@ enum {
     BROKEN_TRANSFER_MS = 30 * MINUTE_MS,
     ABSENCE_NOTICED_MS = 3 * SECOND_MS, /* until x400d counts as absent */
     DIRECTIONS = FAULT_UNDIRECTED,
+    /* Failed mail has a record for each direction, and one for broken outbound transfers. */
+    BROKEN_TRANSFERS = DIRECTIONS,
+    MAIL_RECORDS,
 };
 
 static const struct {
@@ -39,7 +42,7 @@ struct gateway_health {
     pthread_mutex_t lock; /* Nothing that may wait is done while it is held. */
     atomic_bool has_changed, has_refused_bind, mta_heeds_probation;
     bool is_mta_down, has_answer;
-    struct record checks[GATEWAY_CHECKS], mail[DIRECTIONS];
+    struct record checks[GATEWAY_CHECKS], mail[MAIL_RECORDS];
     int64_t due_at[GATEWAY_CHECKS];
     /* After a restart with faults, a bit for each check that has not been repeated yet. */
     unsigned pending_checks;
@@ -50,7 +53,7 @@ struct gateway_health {
     bool has_link_on_probation;
     int64_t other_side_since_ms;   /* when the result of its check last changed, or 0 */
     int64_t unblocked_ms;          /* when a message was last accepted after a series of refusals */
-    struct flow flows[DIRECTIONS]; /* as last reported */
+    struct flow flows[DIRECTIONS]; /* all results of each direction together */
 };
 
 /* ---- recording results ----------------------------------------------------------------------- */
@@ -75,6 +78,10 @@ static void fail(struct gateway_health *h, struct record *r, enum fault_cause ca
 
     r->cause = cause;
     flow_failed(&r->flow, clock_wall_ms(), text);
+    for (enum fault_direction direction = 0; direction < FAULT_UNDIRECTED; direction++) {
+        if (fault_affects(fault_kinds[cause].direction, direction))
+            flow_failed(&h->flows[direction], clock_wall_ms(), text);
+    }
     if (is_certain && !is_fault(r))
         r->flow.failures = FLOW_FAILURES;
     if (is_fault(r) && !was_reported)
@@ -118,9 +125,12 @@ static void fail_check(struct gateway_health *h, enum gateway_check check, const
     fail(h, r, why->cause, why->text, is_certain);
     h->due_at[check] = clock_ms() + (is_fault(r) ? RECHECK_MS : CONFIRM_MS);
     for (enum fault_direction direction = 0; direction < FAULT_UNDIRECTED; direction++) {
-        if (fault_affects(check_kinds[check].direction, direction) &&
-            h->mail[direction].cause == unexplained_cause(direction))
-            clear(h, &h->mail[direction]);
+        struct record *mail = &h->mail[direction];
+        const bool is_explained = fault_affects(check_kinds[check].direction, direction) &&
+                                  mail->cause == unexplained_cause(direction);
+
+        if (is_explained && (is_fault(r) || !is_fault(mail)))
+            clear(h, mail);
     }
 }
 
@@ -168,6 +178,7 @@ void observe_success(const struct gateway *g, enum fault_direction direction)
         if (is_fault(&h->mail[direction]))
             h->unblocked_ms = clock_wall_ms();
         probation_end(&h->transfers);
+        clear(h, &h->mail[BROKEN_TRANSFERS]);
     }
     clear(h, &h->mail[direction]);
     pthread_mutex_unlock(&h->lock);
@@ -219,7 +230,7 @@ void observe_broken_transfer(const struct gateway *g, int64_t started_at, const 
         return;
     probation_count_failure(&h->transfers, started_at, clock_ms());
     if (probation_applies(&h->transfers))
-        fail(h, &h->mail[FAULT_OUTBOUND], FAULT_TRANSFERS_BREAK, text, true);
+        fail(h, &h->mail[BROKEN_TRANSFERS], FAULT_TRANSFERS_BREAK, text, true);
     pthread_mutex_unlock(&h->lock);
 }
 
@@ -270,13 +281,14 @@ static json_t *describe_flow(struct gateway_health *h, const json_t *faults,
     struct flow *flow = &h->flows[direction];
     json_t *json;
 
-    if (first) {
-        flow_failed(flow, clock_wall_ms(), fault.text);
-        flow->failures = FLOW_FAILURES;
-    } else {
+    if (!first && !h->pending_checks)
         flow_clear_failures(flow);
-    }
+    while (first && flow->failures < FLOW_FAILURES)
+        flow_failed(flow, clock_wall_ms(), fault.text);
     json = flow_json(flow);
+    if (*flow->why)
+        json_object_set_new(json, "why",
+                            first ? json_string(fault.text) : gateway_escaped(flow->why));
     gateway_fault_add_flags(json, fault.cause);
     if (direction == FAULT_OUTBOUND && h->unblocked_ms)
         json_object_set_new(json, "unblocked-ms", json_integer(h->unblocked_ms));
@@ -309,8 +321,8 @@ void health_describe(struct gateway_health *h, json_t *gateway)
         list_record(faults, &h->checks[check]);
     JSON_FOR(fault, h->link_faults)
         list_fault(faults, service_fault_from_json(fault));
-    list_record(faults, &h->mail[FAULT_INBOUND]);
-    list_record(faults, &h->mail[FAULT_OUTBOUND]);
+    for (size_t i = 0; i < MAIL_RECORDS; i++)
+        list_record(faults, &h->mail[i]);
     json_object_update_new(gateway,
                            json_pack("{s:O, s:b, s:{s:o, s:o}}", "faults", faults, "starting",
                                      !h->has_answer || h->pending_checks, "flows", "in",
@@ -336,16 +348,24 @@ static void resume_faults(struct gateway_health *h, const json_t *answer)
     JSON_FOR(json, json_object_get(answer, "faults")) {
         const struct service_fault fault = service_fault_from_json(json);
         const struct fault_kind *kind = &fault_kinds[fault.cause];
+        const size_t record =
+            fault.cause == FAULT_TRANSFERS_BREAK ? BROKEN_TRANSFERS : (size_t)kind->direction;
 
         if ((kind->flags & FAULT_AWAITS_MAIL) && !h->flows[kind->direction].succeeded_ms)
-            fail(h, &h->mail[kind->direction], fault.cause, fault.text, true);
-        h->pending_checks = (1U << GATEWAY_CHECKS) - 1;
+            fail(h, &h->mail[record], fault.cause, fault.text, true);
     }
-    /* x400d 0.5 keeps a flow's old failures until a report has a failure time with a count of 0. */
-    JSON_FOR_MEMBER(name, flow, json_object_get(answer, "flows")) {
-        const enum fault_direction direction = strcmp(name, "in") ? FAULT_OUTBOUND : FAULT_INBOUND;
+    JSON_FOR_MEMBER(name, json, json_object_get(answer, "flows")) {
+        const enum fault_direction direction =
+            strcmp(name, "in") == 0 ? FAULT_INBOUND : FAULT_OUTBOUND;
+        const struct flow flow = flow_from_json(json);
+        const bool is_from_old_mta = !json_object_get(answer, "faults");
 
-        h->flows[direction].failed_ms = x4_json_int(flow, "failed-ms");
+        if (!flow.failures || h->flows[direction].succeeded_ms)
+            continue;
+        if (is_from_old_mta && x4_json_flag(json, "awaits-mail"))
+            fail(h, &h->mail[direction], unexplained_cause(direction), flow.why, true);
+        h->flows[direction] = flow;
+        h->pending_checks = (1U << GATEWAY_CHECKS) - 1;
     }
     h->has_answer = h->has_changed = true;
 }
@@ -356,8 +376,12 @@ void health_apply_answer(struct gateway_health *h, const json_t *answer)
     pthread_mutex_lock(&h->lock);
     if (!h->has_answer)
         resume_faults(h, answer);
-    for (struct record *r = h->mail; r < h->mail + DIRECTIONS; r++) {
-        if (is_fault(r) && r->flow.failing_since_ms < x4_json_int(answer, "dismissed-ms")) {
+    for (struct record *r = h->mail; r < h->mail + MAIL_RECORDS; r++) {
+        const char *object = fault_kinds[r->cause].object;
+        const bool is_meant = strcmp(x4_json_text_or(answer, "dismissed", object), object) == 0;
+
+        if (is_meant && is_fault(r) &&
+            r->flow.failing_since_ms < x4_json_int(answer, "dismissed-ms")) {
             clear(h, r);
             probation_end(&h->transfers);
         }

@@ -78,7 +78,7 @@ static void dismiss(struct control *c, struct problem *m, const struct action *a
     notify_dismissed(c->notify, m->finding.fault, action->user);
     mta_flow_clear_failures(c->p.mta, (struct mta_flow *)(uintptr_t)m->finding.flow);
     if (m->finding.is_of_silent_program)
-        programs_dismiss(c, m->finding.object);
+        programs_dismiss(c, m->finding.object, m->finding.part);
     if (finding_is(&m->finding, "report-overdue"))
         overdue_reports_dismiss(c->reports);
     if (finding_is(&m->finding, "no-route"))

@@ -164,8 +164,9 @@ static void test_if_due(struct gateways *all, struct known_gateway *k)
 {
     const struct control *c = all->task.c;
 
-    /* Just after startup there is no observation yet, so keep the stored reachability error. */
-    if (k->best)
+    /* Stopping the gateway does not make it reachable. */
+    if (x4_json_text_is(k->best, "source", "tested") &&
+        !x4_json_text_is(k->best, "state", "stopped"))
         x4_json_replace(&k->unreached, NULL);
     k->reachability_test_at = 0;
     if (control_now(c) < k->test_at || k->is_being_tested || k->is_elsewhere)

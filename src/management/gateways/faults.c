@@ -15,20 +15,22 @@ static void add(json_t *faults, enum fault_cause cause, const char *text, int64_
 
 /* ---- gateways up to release 0.5, which report no causes -------------------------------------- */
 
-static enum fault_cause other_side_cause(const struct known_gateway *k)
+static enum fault_cause cause_of_flow(const json_t *flow, bool is_inbound)
+{
+    if (x4_json_flag(flow, "link-fault"))
+        return FAULT_BROKER;
+    if (x4_json_flag(flow, "awaits-mail"))
+        return is_inbound ? FAULT_INBOUND_FAILS : FAULT_MAIL_REJECTED;
+    return is_inbound ? FAULT_OTHER : FAULT_BUSY;
+}
+
+static enum fault_cause other_side_cause(const struct known_gateway *k, const json_t *other_side)
 {
     switch (k->class_id) {
     case CONF_GATEWAY: return FAULT_MAIL_SERVER_DOWN;
     case CONF_AFTN_GATEWAY: return FAULT_CIRCUIT;
-    default: return FAULT_OTHER;
+    default: return cause_of_flow(other_side, false);
     }
-}
-
-static enum fault_cause cause_by_flags(const json_t *flags, enum fault_cause otherwise)
-{
-    if (x4_json_flag(flags, "link-fault"))
-        return FAULT_BROKER;
-    return x4_json_flag(flags, "awaits-mail") ? FAULT_MAIL_REJECTED : otherwise;
 }
 
 json_t *gateway_reported_faults(const struct known_gateway *k, const json_t *told, int64_t now_ms)
@@ -40,14 +42,13 @@ json_t *gateway_reported_faults(const struct known_gateway *k, const json_t *tol
     if (faults)
         return json_incref(faults);
     faults = json_array();
-    add(faults, cause_by_flags(other_side, other_side_cause(k)), problem,
-        x4_json_int(other_side, "since-ms"));
+    add(faults, other_side_cause(k, other_side), problem, x4_json_int(other_side, "since-ms"));
     JSON_FOR_MEMBER(direction, given, json_object_get(told, "flows")) {
         const struct flow flow = flow_from_json(given);
-        const bool is_explained = problem && strcmp(direction, "out") == 0;
+        const bool is_inbound = strcmp(direction, "in") == 0;
 
-        if (!is_explained && flow.failing_since_ms > 0 && flow_keeps_failing(&flow, now_ms))
-            add(faults, cause_by_flags(given, FAULT_OTHER), flow.why, flow.failing_since_ms);
+        if (flow.failing_since_ms > 0 && flow_keeps_failing(&flow, now_ms))
+            add(faults, cause_of_flow(given, is_inbound), flow.why, flow.failing_since_ms);
     }
     return faults;
 }
@@ -118,9 +119,9 @@ static const char *effect_of_silence(const struct known_gateway *k, const json_t
     return "it defers all mail to X.400";
 }
 
-/* A connection test only proves that the gateway accepts mail from X.400. An Internet mail gateway
- * that has lost the control socket cannot check recipients. The last report has "dismissed" if an
- * operator has confirmed that no reports are expected. */
+/* A connection test only proves that the gateway accepts mail from X.400, so its other faults
+ * remain. An Internet mail gateway that has lost the control socket cannot check recipients. The
+ * last report has "dismissed" if an operator has confirmed that no reports are expected. */
 static void add_silence(json_t *faults, const struct control *c, const struct known_gateway *k)
 {
     const json_t *last = json_object_get(c->gateways->heard[HEARD_GATEWAYS], k->dn);
@@ -132,6 +133,10 @@ static void add_silence(json_t *faults, const struct control *c, const struct kn
     if (!x4_json_flag(last, "dismissed"))
         add(faults, defers_mail ? FAULT_CONTROL_LOST : FAULT_SILENT, json_string_value(text), 0);
     json_decref(text);
+    JSON_FOR(fault, json_object_get(json_object_get(last, "told"), "faults")) {
+        if (!x4_json_text_is(fault, "object", FAULT_OF_OTHER_SIDE))
+            gateway_faults_add(faults, service_fault_from_json(fault));
+    }
 }
 
 static enum fault_cause cause_of_stop(const json_t *observation, bool has_connector)
@@ -157,9 +162,9 @@ json_t *gateway_faults(const struct control *c, const struct known_gateway *k)
         add(faults, FAULT_BUSY, why, since_ms);
     else if (is_tested)
         add_silence(faults, c, k);
-    else if (connector)
-        add_connector_faults(faults, c, k, connector);
     /* Stopping the gateway does not fix its faults. */
+    if (connector)
+        add_connector_faults(faults, c, k, connector);
     JSON_FOR(fault, reported)
         gateway_faults_add(faults, service_fault_from_json(fault));
     if (connector && holds_old_mail(c, connector, told))

@@ -26,10 +26,10 @@ json_t *programs_agents(struct control *c);
  * console has stopped reporting. */
 json_t *programs_consoles(struct control *c);
 /* Lets an operator dismiss the alert about a gateway's failed mail or missing reports. gateway is a
- * DN, or NULL to declare that the web consoles have been removed. Previously reported faults are
- * then ignored unless they are reported again, but the cases of an AFTN control position remain
- * open. */
-void programs_dismiss(struct control *c, const char *gateway);
+ * DN, or NULL to declare that the web consoles have been removed. object is that of the fault, or
+ * NULL for the other side. Previously reported faults are then ignored unless they are reported
+ * again, but the cases of an AFTN control position remain open. */
+void programs_dismiss(struct control *c, const char *gateway, const char *object);
 
 /* Returns a JSON array with elements of the API type Gateway. */
 json_t *gateways_list(struct control *c);

@@ -15,7 +15,7 @@ enum { KNOWN_GATEWAYS_MAX = 64, RECENT_SENDERS = 32, SILENCE_MS = 8 * SECOND_MS 
  *
  *   source     "told" while heartbeats arrive, and after the gateway has announced its shutdown;
  *              "tested" after a test; absent if reports have stopped and the test is still pending
- *   state, why, since-ms, other-answers
+ *   state, why, since-ms, other-answers, awaits-mail, link-fault
  *              as in the API type Gateway
  *   as-of-ms   the time of the observation; not updated by each heartbeat
  *   told       the gateway's last report (ObservedGateway), unless another process has replaced it

@@ -413,15 +413,19 @@ static void continue_faults(const struct known_gateway *k, json_t *reported, con
 static json_t *observation_from_report(json_t *reported)
 {
     const json_t *first = json_array_get(json_object_get(reported, "faults"), 0);
+    json_t *blocked;
 
     if (x4_json_flag(reported, "stopping"))
         return json_pack("{s:s, s:s, s:s, s:O}", "source", "told", "state", "stopped", "why",
                          "it was stopped", "told", reported);
-    return json_pack("{s:s, s:s, s:s*, s:O*, s:O}", "source", "told", "state",
-                     first ? "blocked" : "running", "why", x4_json_text(first, "text"), "since-ms",
-                     first ? json_object_get(first, "since-ms")
-                           : json_object_get(reported, "started-ms"),
-                     "told", reported);
+    if (!first)
+        return json_pack("{s:s, s:s, s:O, s:O}", "source", "told", "state", "running", "since-ms",
+                         json_object_get(reported, "started-ms"), "told", reported);
+    blocked = json_pack("{s:s, s:s, s:s*, s:O*, s:O}", "source", "told", "state", "blocked", "why",
+                        x4_json_text(first, "text"), "since-ms", json_object_get(first, "since-ms"),
+                        "told", reported);
+    gateway_fault_add_flags(blocked, service_fault_from_json(first).cause);
+    return blocked;
 }
 
 static void accept_report(struct gateways *all, struct known_gateway *k, json_t *reported,
@@ -429,9 +433,10 @@ static void accept_report(struct gateways *all, struct known_gateway *k, json_t 
 {
     const int64_t started_ms = x4_json_int(reported, "started-ms");
     const int64_t serial = x4_json_int(body, "serial");
-    const bool is_starting = x4_json_flag(json_object_get(body, "gateway"), "starting");
     const json_t *last =
         json_object_get(json_object_get(all->heard[HEARD_GATEWAYS], k->dn), "told");
+    const bool is_starting = x4_json_flag(json_object_get(body, "gateway"), "starting") ||
+                             started_ms != x4_json_int(last, "started-ms");
 
     json_object_set(reported, "channel",
                     k->channel ? k->channel : json_object_get(last, "channel"));
@@ -469,13 +474,15 @@ void gateway_receive_report(struct gateways *all, const json_t *body, struct adm
         /* The gateway buffers a limited number of records and sends them again. */
         admin_reply_error(reply, X4_EAGAIN, "the database is not responding");
     } else {
+        const json_t *dismissal = json_object_get(all->heard[HEARD_DISMISSALS], k->dn);
+
         accept_report(all, k, reported, body);
-        admin_reply_json(
-            reply, json_pack("{s:i, s:b, s:O*, s:O*, s:O*}", "valid-s", SILENCE_MS / SECOND_MS,
-                             "heeds-probation", true, "faults", json_object_get(reported, "faults"),
-                             "flows", json_object_get(reported, "flows"), "dismissed-ms",
-                             json_object_get(json_object_get(all->heard[HEARD_DISMISSALS], k->dn),
-                                             "heard-ms")));
+        admin_reply_json(reply, json_pack("{s:i, s:b, s:O*, s:O*, s:O*, s:O*}", "valid-s",
+                                          SILENCE_MS / SECOND_MS, "heeds-probation", true, "faults",
+                                          json_object_get(reported, "faults"), "flows",
+                                          json_object_get(reported, "flows"), "dismissed-ms",
+                                          json_object_get(dismissal, "heard-ms"), "dismissed",
+                                          json_object_get(dismissal, "object")));
     }
     json_decref(reported);
 }

@@ -483,12 +483,14 @@ bool gateways_awaits_cases(struct control *c, const char *dn)
     return k && !last_channel(c->gateways, k);
 }
 
-void programs_dismiss(struct control *c, const char *gateway)
+void programs_dismiss(struct control *c, const char *gateway, const char *object)
 {
     const struct known_gateway *k = gateway_find(c->gateways, gateway);
 
     if (k && is_reporting(k->best))
-        observations_update(c->gateways, HEARD_DISMISSALS, k->dn, json_object(), NULL);
+        observations_update(c->gateways, HEARD_DISMISSALS, k->dn,
+                            json_pack("{s:s}", "object", object ? object : FAULT_OF_OTHER_SIDE),
+                            NULL);
     else if (k)
         observations_update(c->gateways, HEARD_GATEWAYS, k->dn,
                             json_pack("{s:b, s:{s:O*}}", "dismissed", true, "told", "channel",

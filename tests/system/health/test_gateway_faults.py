@@ -103,12 +103,25 @@ def test_each_swim_address_has_an_alert_and_the_broker_has_one(swim):
         x.broker.behave(queue, MISSING)
     x.gateway.restart()
     wait_faults(x.mta, missing)
+    assert [(alert['severity'], 'part-of' in alert) for alert in alerts(x.mta)] == [('critical', False)] * 2
     x.broker.kill()
     wait_faults(x.mta, missing | {'other side': 'broker'})
-    assert [(alert['severity'], 'part-of' in alert) for alert in alerts(x.mta)] == [('critical', False)] * 3
+    [row] = [alert for alert in alerts(x.mta) if 'part-of' not in alert]
+    assert row['severity'] == 'critical' and 'the broker' in row['headline']
     for queue in FIRST, SECOND, SOURCE:
         x.broker.behave(queue, ACCEPT)
     x.broker.start()
+    wait_faults(x.mta, {})
+
+
+def test_stopping_a_gateway_does_not_make_it_reachable(crossing):
+    x = crossing()
+    x.mta.ctl('set', 'to gate', f'remote-port={x.gate.port + 1}')
+    wait_faults(x.mta, {'outbound P1': 'unreached'})
+    x.gateway.stop()
+    assert faults(x.mta) == {'process': 'not-running', 'outbound P1': 'unreached'}
+    x.mta.ctl('set', 'to gate', f'remote-port={x.gate.port}')
+    x.gateway.start()
     wait_faults(x.mta, {})
 
 
@@ -126,7 +139,9 @@ def test_reports_of_older_and_newer_gateways(crossing):
     assert len(report(down | {'flows': {'in': failing, 'out': failing}})) == 2
     assert report({'flows': {'in': working, 'out': failing | {'awaits-mail': True}}})
     assert Api(x.mta).get('/v1/gateways')[0]['awaits-mail']
-    assert report({'flows': {'in': working, 'out': working}}) == {}
+    restarted = {'started-ms': 2, 'flows': {'in': working, 'out': working}}
+    assert report(restarted) == {'outbound mail': 'mail-rejected'}
+    assert report(restarted) == {}
     assert report({'faults': [{'cause': 'new', 'object': 'new', 'text': 'any text'}]}) == {'new': 'other'}
     assert [alert['severity'] for alert in alerts(x.mta)] == ['critical']
 

@@ -37,7 +37,8 @@ def open_rules(mta):
 
 
 def open_rows(mta):
-    return [name for name, alert in open_rules(mta).items() if 'part-of' not in alert]
+    return [alert['rule'] for alert in Api(mta).get('/v1/attention')
+            if alert['level'] != 'solved' and 'event' not in alert and 'part-of' not in alert]
 
 
 class Watched:

@@ -321,6 +321,8 @@ declare namespace Api {
         faults?: ServiceFault[];
         /** When an operator last dismissed the alert about these flows. */
         'dismissed-ms'?: Instant;
+        /** The object of the dismissed fault. */
+        dismissed?: string;
         /** True if routing prefers other connectors while a gateway reports `probation`. */
         'heeds-probation'?: boolean;
         'lost-span'?: LostSpan;

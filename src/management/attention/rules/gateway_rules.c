@@ -75,7 +75,7 @@ static void attribute_to(const struct subject *s, struct finding *f, const char 
     const char *connector = x4_json_text(s->gateway, "connector");
 
     f->fault = gateway_fault_key(s, connector, object);
-    if (strcmp(object, FAULT_OF_PROCESS) != 0)
+    if (x4_json_text_is(s->gateway, "state", "stopped") && strcmp(object, FAULT_OF_PROCESS) != 0)
         f->causes[0] = gateway_fault_key(s, connector, FAULT_OF_PROCESS);
 }
 
@@ -125,7 +125,8 @@ static bool describe(const struct subject *s, struct finding *f, enum fault_effe
     offer(f, x4_json_text(s->gateway, "aftn-address") ? "aftn-channel" : "gateway", NULL);
     if (command)
         offer(f, "command", TEXT("%s", json_string_value(command)));
-    if (kind->flags & (FAULT_AWAITS_MAIL | FAULT_IS_SILENCE))
+    if ((kind->flags & (FAULT_AWAITS_MAIL | FAULT_IS_SILENCE)) &&
+        !x4_json_text_is(s->gateway, "state", "stopped"))
         offer_to_dismiss_program(f);
     json_decref(summary);
     json_decref(command);
@@ -140,7 +141,41 @@ bool gateway_is_stopped(const struct subject *s, struct finding *f)
 
     if (may_be_restarting && !x4_json_int(s->gateway, "queued"))
         return false;
+    f->is_worse = true; /* Notify the stop even if one of its symptoms has been notified. */
     return describe(s, f, EFFECT_NOT_RUNNING);
+}
+
+/* Returns the key of the gateway's fault with this cause, or NULL if it has no such fault. */
+static const char *key_of_cause(const struct subject *s, enum fault_cause cause)
+{
+    const struct service_fault fault = gateway_fault(cause, "", 0);
+
+    if (!service_faults_find(json_object_get(s->gateway, "faults"), &fault))
+        return NULL;
+    return gateway_fault_key(s, x4_json_text(s->gateway, "connector"), fault.object);
+}
+
+static void add_root_causes(const struct subject *s, struct finding *f, const char *connector)
+{
+    const char *certificate_of_mta = certificate_fault_of_connector(s, connector);
+
+    switch (s->gateway_fault.cause) {
+    case FAULT_TARGET:
+    case FAULT_SOURCE: f->causes[0] = key_of_cause(s, FAULT_BROKER); break;
+    case FAULT_INBOUND_FAILS: f->causes[0] = STORE_FAULT; break;
+    case FAULT_UNREACHED:
+    case FAULT_MTA_CREDENTIALS:
+        f->causes[0] = certificate_of_mta ? fault_of_certificate(s) : NULL;
+        f->causes[1] = certificate_of_mta;
+        f->causes[2] = key_of_cause(s, FAULT_TLS_MISMATCH);
+        break;
+    case FAULT_MTA_UNAVAILABLE:
+        f->causes[0] = STORE_FAULT;
+        f->causes[1] = certificate_of_mta;
+        f->causes[2] = key_of_cause(s, FAULT_TLS_MISMATCH);
+        break;
+    default: break;
+    }
 }
 
 bool gateway_is_blocked(const struct subject *s, struct finding *f)
@@ -148,25 +183,23 @@ bool gateway_is_blocked(const struct subject *s, struct finding *f)
     const struct service_fault *fault = &s->gateway_fault;
     const char *connector = x4_json_text(s->gateway, "connector");
     const struct mta_queue *queue = connector ? mta_find_queue(control_mta(s->c), connector) : NULL;
-    const char *certificate_of_mta = certificate_fault_of_connector(s, connector);
+    const bool is_air_traffic =
+        !gateway_has_grace(s->gateway) || (queue && policy_is_air_traffic(s->c, queue));
     const bool may_clear = describe(s, f, EFFECT_MAY_CLEAR);
 
     if (!may_clear && !describe(s, f, EFFECT_STOPS_MAIL))
         return false;
     if (strcmp(fault->object, FAULT_OF_OTHER_SIDE) != 0)
         f->part = TEXT("%s", fault->object);
-    f->needs_operator = !may_clear || !gateway_has_grace(s->gateway);
+    if (fault->cause == FAULT_CHANNEL_CLOSED) /* Acknowledging it does not cover a dead circuit. */
+        f->part = "closed";
+    f->needs_operator = !may_clear || is_air_traffic;
     if (!f->needs_operator)
         f->state = "retrying";
     if (queue && mta_is_home(queue) && fault->direction == FAULT_OUTBOUND)
         f->queue = queue;
-    if (fault->cause == FAULT_MTA_UNAVAILABLE || fault->cause == FAULT_INBOUND_FAILS) {
-        f->causes[1] = STORE_FAULT;
-        f->causes[2] = certificate_of_mta;
-    } else if (certificate_of_mta && strcmp(fault->object, FAULT_OF_P1) == 0) {
-        f->causes[1] = fault_of_certificate(s);
-        f->causes[2] = certificate_of_mta;
-    }
+    if (!f->causes[0])
+        add_root_causes(s, f, connector);
     return true;
 }
 

@@ -475,12 +475,12 @@ static int on_bind(const struct gateway *g, void *session, struct why *why)
     if (!settings)
         return X4_ECONFIG;
     settings_unref(&settings);
+    if (channel_check_up(station_of(g)->channel, why))
+        return X4_ENET;
     if (journal_head(station_of(g)->journal).queues[JOURNAL_MTA].length > QUEUED_MAX) {
         why_set(why, X4_EBUSY, "the MTA has not yet accepted the gateway's pending reports");
         return why_blame(why, X4_EBUSY, FAULT_MTA_UNAVAILABLE);
     }
-    if (channel_check_up(station_of(g)->channel, why))
-        return X4_ENET;
     return channel_check_probation(station_of(g)->channel, why);
 }
 

@@ -367,6 +367,8 @@ int convert_test(const struct gateway *g, struct why *why)
     request = mail_request(&c, digest_view(&s->version), &envelope, &verdict);
     error = ask_converter(&c, &request, true, &was_used);
     *why = c.why;
+    if (error == X4_EFULL)
+        why->cause = FAULT_STORAGE;
     buf_free(&request.body);
     conversion_free(&c);
     spool_close(&mail);

@@ -63,7 +63,8 @@ static void list_problem(json_t *faults, const struct swim_link *link, const str
 
     why_set(&object, X4_OK, "%s %s", role_name(link->role), link->address);
     why_set(&text, X4_OK, "%s: %s", object.text, problem->text);
-    if (problem->cause == FAULT_TARGET) {
+    /* A full queue can refuse a message by dropping the connection. */
+    if (problem->cause == FAULT_TARGET || problem == &link->refusal) {
         fault = gateway_fault(link->role == BROKER_SENDER ? FAULT_TARGET : FAULT_SOURCE, NULL, 0);
         if (json_array_size(faults) < LISTED_FAULTS_MAX)
             fault.object = object.text;
@@ -85,8 +86,7 @@ static void report_health(const struct gateway *g)
             continue;
         list_problem(faults, link, &link->fault);
         list_problem(faults, link, &link->address_fault);
-        list_problem(faults, link, &link->refusal);
-        list_problem(faults, link, &link->instability);
+        list_problem(faults, link, *link->refusal.text ? &link->refusal : &link->instability);
         is_on_probation |= link->role == BROKER_SENDER && *link->instability.text;
     }
     observe_links(g, faults, is_on_probation);
