@@ -175,7 +175,7 @@ def test_a_mistyped_address_space_notifies_once(s, mail):
     [sent] = s.hook.wait(1)
     assert (sent['severity'], sent['count']) == ('warning', 1)
     assert 'PARIS' in sent['subject'].upper() and '5 messages had no route' in sent['text']
-    rows = [a for a in Api(s.mta).get('/v1/attention') if a.get('severity') == 'warning']
+    rows = [a for a in Api(s.mta).get('/v1/attention') if 'part-of' not in a and a['level'] != 'solved']
     assert [(row['rule'], row['count']) for row in rows] == [('no-route', 12)]
     s.mta.ctl('set', 'to paris', f'address-spaces={space["space"]}')
     wait_for(lambda: s.wait(20) or s.hook.taken[-1]['state'] == 'ended', 'the resolution')
