@@ -69,6 +69,9 @@ def an_awaited_report(s):
 
 
 def a_limit_for_silence(s):
+    """A background task records when the silence began. The first alert shows that it has done so."""
+    s.mta.ctl('set', 'to paris', 'silence-alarm=1')
+    wait_for(lambda: s.calendar.elapse(2) or s.rules(), 'the silence has begun')
     s.mta.ctl('set', 'to paris', 'silence-alarm=24h')
 
 
@@ -80,7 +83,7 @@ WAITS = {'uncollected': mail_for_a_mailbox, 'late-normal': mail_for_a_partner,
 def test_the_weekend_does_not_count(s, rule):
     s.expect(FRIDAY, 9)
     WAITS[rule](s)
-    for day, hour in (FRIDAY, 9.1), (SATURDAY, 15), (SUNDAY, 23), (MONDAY, 8):
+    for day, hour in (FRIDAY, 12), (SATURDAY, 15), (SUNDAY, 23), (MONDAY, 8):
         s.expect(day, hour)
     s.expect(MONDAY, 11, rule)
 
@@ -111,9 +114,9 @@ def test_expiry_does_not_wait_for_monday(s):
 
 def test_an_air_traffic_link_has_no_weekend(s):
     s.expect(SATURDAY, 1)
-    s.mta.ctl('set', 'to paris', 'address-spaces+=A=ICAO; C=XX', 'silence-alarm=2h')
-    s.expect(SATURDAY, 2)
-    s.expect(SATURDAY, 5, 'partner-silent')
+    s.mta.ctl('set', 'to paris', 'address-spaces+=A=ICAO; C=XX')
+    a_limit_for_silence(s)
+    s.expect(SUNDAY, 12, 'partner-silent')
 
 
 def test_times_of_day_are_rejected(s):

@@ -466,6 +466,25 @@ static void test_a_silent_partner_is_missed_unless_it_is_closed(void **state)
     assert_attention("solved partner-silent 1");
 }
 
+static void test_a_missing_note_does_not_restart_the_silence(void **state)
+{
+    json_t *stored = json_object();
+
+    (void)state;
+    start("silence-alarm: 10", "");
+    pair_advance(p, 9 * MINUTE);
+    assert_int_equal(mta_notes_read(p->a.store, "silence", stored), X4_OK);
+    assert_int_equal(json_object_size(stored), 1);
+    JSON_FOR_MEMBER(key, note, stored)
+        mta_note_delete(p->a.mta, SLICE_LIT("silence"), slice_str(key));
+    json_decref(stored);
+    pair_advance(p, 2 * MINUTE);
+    assert_attention("look partner-silent 1");
+    control_free(&control);
+    watch();
+    assert_attention("look partner-silent 1");
+}
+
 static void test_silence_counts_from_the_end_of_a_maintenance_window(void **state)
 {
     (void)state;
@@ -616,6 +635,7 @@ int main(void)
                                   end),
         cmocka_unit_test_teardown(test_traffic_is_summed_by_month, end),
         cmocka_unit_test_teardown(test_a_silent_partner_is_missed_unless_it_is_closed, end),
+        cmocka_unit_test_teardown(test_a_missing_note_does_not_restart_the_silence, end),
         cmocka_unit_test_teardown(test_silence_counts_from_the_end_of_a_maintenance_window, end),
         cmocka_unit_test_teardown(test_what_consoles_observe_does_not_end_by_time, end),
         cmocka_unit_test_teardown(test_a_new_store_needs_a_backup_after_a_week, end),

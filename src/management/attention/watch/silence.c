@@ -58,11 +58,16 @@ static int64_t silent_since(const struct mta *mta, const struct mta_queue *q, co
     return mta_clock_is_far_ahead(mta, latest_ms) ? mta_clock_steady_since(mta) : latest_ms;
 }
 
+static bool may_save(const struct silence_watch *w)
+{
+    return !control_commits_wait(w->task.c) && !mta_is_inquiry(w->mta);
+}
+
 void silence_watch_save(struct silence_watch *w)
 {
     json_t *unused;
 
-    if (!w || !w->notes || control_commits_wait(w->task.c) || mta_is_inquiry(w->mta))
+    if (!w || !w->notes || !may_save(w))
         return;
     unused = json_copy(w->notes);
     for (const struct mta_queue *q = NULL; (q = mta_next_queue(w->mta, q)) != NULL;) {
@@ -79,8 +84,10 @@ void silence_watch_save(struct silence_watch *w)
         json_object_set(w->notes, key, note);
         mta_note_save(w->mta, SLICE_LIT(TOPIC), slice_str(key), INT64_MAX, note);
     }
-    JSON_FOR_MEMBER(key, note, unused)
+    JSON_FOR_MEMBER(key, note, unused) {
         mta_note_delete(w->mta, SLICE_LIT(TOPIC), slice_str(key));
+        json_object_del(w->notes, key);
+    }
     json_decref(unused);
 }
 
@@ -90,7 +97,15 @@ static void notes_fetched(void *ctx, int result, json_t *notes)
 
     if (result)
         return;
-    x4_json_replace(&w->notes, json_copy(notes));
+    /* A note may be missing because its commit is slow or has failed. The silence must not start
+     * again, so the note is saved once more. */
+    JSON_FOR_MEMBER(key, note, w->notes) {
+        if (!json_object_get(notes, key) && may_save(w))
+            mta_note_save(w->mta, SLICE_LIT(TOPIC), slice_str(key), INT64_MAX, json_incref(note));
+    }
+    if (!w->notes)
+        w->notes = json_object();
+    json_object_update(w->notes, notes);
     silence_watch_save(w);
 }
 
