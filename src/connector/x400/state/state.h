@@ -13,6 +13,7 @@
 #include "connector/common/schedule.h"
 #include "connector/x400/profile/identify.h"
 #include "connector/x400/profile/open_failure.h"
+#include "connector/x400/state/first_transfer.h"
 #include "connector/x400/state/recovery.h"
 #include "connector/x400/state/used_tokens.h"
 #include "link/link.h"
@@ -361,14 +362,6 @@ void x400_unnamed_call_refused(struct x400 *x, const struct io_addr *caller, enu
                                const char *why);
 void x400_bind_refused(struct x400_assoc *a, const struct p1_bind *bind, const char *why);
 void x400_bind_accepted(struct x400_assoc *a);
-
-/* ---- first_transfer.c ------------------------------------------------------------------------ */
-
-/* Call this for an inbound bind, before it is recorded in the inbound flow. */
-void x400_first_transfer_note_bind(const struct x400_assoc *a);
-void x400_first_transfer_note_mail(const struct x400_assoc *a);
-/* Call this when the partner has released an association that it had opened. */
-void x400_first_transfer_note_release(const struct x400_assoc *a);
 
 /* ---- postponed_open.c ------------------------------------------------------------------------ */
 
