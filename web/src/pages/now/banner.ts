@@ -2,7 +2,7 @@
 // The text of the Overview banner: x400d's health status, or the reason why it is unavailable.
 import { live, type LiveState } from '../../live';
 import type { Tone } from '../../ui/state';
-import { isWorking } from '../connectors/columns';
+import { badness } from '../connectors/columns';
 
 export interface Banner {
   tone: Tone;
@@ -31,6 +31,8 @@ export function banner({ link, status }: LiveState, silent: boolean): Banner {
     };
   const { level, text, detail } = status.verdict;
   // Green would be misleading while a connector is being retried or has never connected.
-  const isUncertain = level === 'ok' && !live.connectors.value.every(isWorking);
+  const isUncertain =
+    level === 'ok' &&
+    live.connectors.value.some(({ condition }) => badness(condition) > 0 || condition.untested);
   return { tone: isUncertain ? 'off' : TONES[level], headline: text, detail };
 }
