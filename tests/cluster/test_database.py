@@ -141,6 +141,19 @@ def test_trouble_is_told_once_and_heals(lab, form, trouble):
     wait_for(lambda: not shown(node, 'PROBLEM'), 'the status is clear', every=0.1)
 
 
+def test_events_about_a_past_outage_are_marked_as_resolved(lab):
+    def summaries():
+        return [alert['summary'] for alert in lab.nodes[0].look('/v1/attention')
+                if alert.get('event', {}).get('number') in (number, node_frozen)]
+
+    node_frozen = 20622
+    with read_only(lab) as (number, words):
+        node = wait_told(lab, number, words)
+        wait_for(lambda: not node.is_ready(), 'it is frozen')
+    lab.wait_ready()
+    wait_for(lambda: {text.split(':')[0] for text in summaries()} == {'resolved'}, 'the notices', every=0.5)
+
+
 def slowed(lab):
     """Each commit takes more than half of a lease."""
     return triggered(lab, 'UPDATE OF beat ON x400.nodes', 'PERFORM pg_sleep(0.7)')

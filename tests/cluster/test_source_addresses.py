@@ -51,7 +51,7 @@ def test_a_new_connector_keeps_one_address(lab):
     lab.ask('rename', 'Bonn', 'Berlin')
     lab.ask('set', 'Berlin', 'open-interval=60')
     assert 'local-address' not in lab.ask('show', 'Berlin')
-    wait_for(lambda: '“Berlin”' in notice(lab) and '“to peer1”' in notice(lab), 'one notice names both')
+    wait_for(lambda: 'the next connectors' in notice(lab), 'one notice covers four connectors')
 
 
 def test_an_existing_connector_gets_a_notice_and_a_rejection_names_both_addresses(lab):

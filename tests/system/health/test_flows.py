@@ -500,6 +500,21 @@ def test_strangers_and_scans_leave_a_busy_site_ok(office, calendar):
     assert verdict(mta) is None
 
 
+def test_mail_is_called_stopped_only_without_a_backup_route(world):
+    def crash(_):
+        server.close()
+        raise P1Error('the partner has crashed before confirming the message')
+
+    london, paris, berne = Place('london'), Place('paris', country='FR'), Place('berne', country='CH')
+    backup = berne, {'address-spaces': [{'space': paris.space, 'cost': 50}]}
+    mta = world.mta(london, site(london, [paris, backup], server={'alert-grace': 0})).start()
+    server = P1Server(paris, crash)
+    mta.send(london.user('ann'), [paris.user('bob')])
+    expect(mta, 'The link to paris is down, and new mail takes a backup route')
+    mta.ctl('connector', 'disable', 'to berne')
+    expect(mta, STOPPED)
+
+
 def test_a_dead_peer_is_not_forgotten_with_its_mail(world, calendar):
     pair = Pair(world, calendar)
     london = pair.london

@@ -93,7 +93,7 @@ task(17, async (world) => {
   await london.fill({ to: NOWHERE, count: 144 });
   const [vera, otto] = [await world.signIn(admin, 'vera'), await world.signIn(admin, 'otto')];
   const alert = (who: Operator) =>
-    who.page.locator('tr, li').filter({ hasText: /Mail from Load is bouncing/ });
+    who.page.locator('tr, li').filter({ hasText: /Mail for O=Bank.* is bouncing.*144 messages/ });
   await vera.sees(alert(vera));
   await otto.click(alert(otto).getByRole('button', { name: 'Acknowledge' }));
   await otto.sees('Acknowledge alert');
@@ -102,7 +102,7 @@ task(17, async (world) => {
   await vera.sees('Acknowledged by otto: The bank has been told');
   await vera.seesNo(vera.row(/event 142/));
   const alerts = await london.api<Api.Attention[]>('GET /v1/attention');
-  const bounces = alerts.find(({ rule }) => rule === 'bounces-in');
+  const bounces = alerts.find(({ rule }) => rule === 'no-route');
   assert.deepEqual([bounces?.owner, bounces?.comment], ['otto', 'The bank has been told']);
 });
 
