@@ -151,7 +151,7 @@ void mta_clocks_compare(struct mta *mta, const struct store_poll *poll, int64_t 
         c->is_clock_wrong = false;
         c->has_agreed = true;
         c->agreed_at = c->answered_at;
-        mta->clock->agreed_lead_ms = mta_wall(mta) - c->answered_at;
+        mta->clock->agreed_lead_ms = mta_wall(mta) - mta_now(mta);
     } else if (!may_await_other_nodes(mta)) {
         c->is_clock_wrong = true;
     }
