@@ -198,7 +198,7 @@ const struct rule policy_rules[] = {
     {"node-gone", EACH_NODE, node_is_gone,
         ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK, SOUNDS},
     {"host-missing", EACH_MISSING_HOST, host_is_missing,
-        ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK, SOUNDS},
+        ALERT_WARNING,  AFTER_GRACE, BY_CONDITION, UNDIRECTED, ATTENTION_LOOK, SOUNDS},
     {"crashed", EACH_CRASH, node_has_crashed,
         ALERT_WARNING,  AT_ONCE,     BY_ACK,       UNDIRECTED, ATTENTION_LOOK},
     {"virtual-address", ONCE, address_is_misplaced,

@@ -35,17 +35,26 @@ void failures_forget_crash(struct control *c, const char *host)
     json_object_del(c->failures.crashed, host);
 }
 
-void failures_set_missing(struct control *c, const json_t *hosts)
+static void add_missing(const struct control *c, json_t *missing, const json_t *hosts,
+                        bool is_planned)
 {
-    json_t *missing = json_object();
-
     JSON_FOR(item, hosts) {
         const char *host = json_string_value(item);
         const json_t *known = json_object_get(c->failures.missing, host);
         const int64_t since_ms = known ? x4_json_int(known, "since-ms") : mta_wall(c->p.mta);
+        json_t *entry = new_entry(c, since_ms, MISSING_MS);
 
-        json_object_set_new(missing, host, new_entry(c, since_ms, MISSING_MS));
+        json_object_set_new(entry, "planned", json_boolean(is_planned));
+        json_object_set_new(missing, host, entry);
     }
+}
+
+void failures_set_missing(struct control *c, const json_t *hosts, const json_t *planned)
+{
+    json_t *missing = json_object();
+
+    add_missing(c, missing, planned, true);
+    add_missing(c, missing, hosts, false);
     x4_json_replace(&c->failures.missing, missing);
 }
 

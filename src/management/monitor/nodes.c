@@ -345,13 +345,15 @@ static bool is_list_of_host_names(const json_t *hosts)
 void control_missing_hosts(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     json_t *hosts = json_object_get(query->body, "hosts");
+    json_t *planned = json_object_get(query->body, "planned");
 
-    if (!is_list_of_host_names(hosts)) {
-        admin_reply_error(reply, X4_EINVAL, "hosts must be a list of at most 32 host names");
+    if (!is_list_of_host_names(hosts) || (planned && !is_list_of_host_names(planned))) {
+        admin_reply_error(reply, X4_EINVAL,
+                          "hosts and planned must be lists of at most 32 host names");
         return;
     }
-    failures_set_missing(ctx, hosts);
-    admin_reply_json(reply, json_pack("{s:O}", "hosts", hosts));
+    failures_set_missing(ctx, hosts, planned);
+    admin_reply_json(reply, json_pack("{s:O, s:O*}", "hosts", hosts, "planned", planned));
 }
 
 /* Checks that the named node is known and is not running. Returns false after an error reply. */

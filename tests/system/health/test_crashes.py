@@ -59,7 +59,15 @@ def test_a_failover_is_one_fault_and_the_witness_another(mta, hook):
     assert notified(hook, 3)[2:] == [('host-missing:witness', 'ended')]
 
 
+def test_a_planned_reboot_has_the_grace_period(mta, hook):
+    mta.ctl('node', 'missing', '--planned', 'node-b', 'witness')
+    assert notified(hook, 1) == [('host-missing:witness', 'open')]
+    mta.ctl('set', '--class', 'server', 'london', 'alert-grace=0')
+    assert notified(hook, 2)[1:] == [('host-missing:node-b', 'open')]
+
+
 @pytest.mark.parametrize('hosts', [None, 'node-a', [''], [1], ['x' * 256], 33 * ['a']])
 def test_a_bad_list_of_hosts_is_rejected(mta, hosts):
-    assert Api(mta).exchange('POST', '/v1/node/missing', {'hosts': hosts}, {}, {}).status == 400
+    for body in {'hosts': hosts}, {'hosts': [], 'planned': hosts}:
+        assert Api(mta).exchange('POST', '/v1/node/missing', body, {}, {}).status == 400
     assert mta.run('health')[0] == 0

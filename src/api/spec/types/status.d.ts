@@ -288,7 +288,10 @@ declare namespace Api {
     'POST /v1/node/drain': { answer: ClusterNode };
     'POST /v1/node/resume': { answer: ClusterNode };
     'POST /v1/node/claim': { answer: { node: string; claims: boolean; why: string } };
-    'POST /v1/node/missing': { body: { hosts: string[] }; answer: { hosts: string[] } };
+    'POST /v1/node/missing': {
+      body: { hosts: string[]; planned?: string[] };
+      answer: { hosts: string[]; planned?: string[] };
+    };
     'DELETE /v1/node': { answer: { node: string; state: 'forgotten' } };
     /**
      * The first form of the body requires the console role. Each web console is identified by its

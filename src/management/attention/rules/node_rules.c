@@ -87,6 +87,7 @@ bool host_is_missing(const struct subject *s, struct finding *f)
 {
     describe_failed_host(s, f, s->name);
     f->since_ms = x4_json_int(s->failure, "since-ms");
+    f->needs_operator = !x4_json_flag(s->failure, "planned");
     f->headline = TEXT("The cluster has lost its redundancy: %s is down", s->name);
     f->text = "Mail will stop if another host fails. Check the cluster with crm_mon -1 and "
               "corosync-quorumtool, and start the missing host";

@@ -119,23 +119,33 @@ int cmd_node_claim(struct ctl *ctl)
 static void show_missing(const json_t *answer)
 {
     const json_t *hosts = json_object_get(answer, "hosts");
+    const json_t *planned = json_object_get(answer, "planned");
 
-    if (json_array_size(hosts) == 0)
+    if (json_array_size(hosts) + json_array_size(planned) == 0)
         puts("No host is missing");
     JSON_FOR(host, hosts)
         print_fact("Missing", "%s", json_string_value(host));
+    JSON_FOR(host, planned)
+        print_fact("Missing", "%s (planned)", json_string_value(host));
+}
+
+static void add_host(json_t *hosts, const char *name)
+{
+    if (json_array_append_new(hosts, json_string(name)) != 0)
+        json_array_append_new(hosts, json_null()); /* x400d rejects the whole list. */
 }
 
 int cmd_node_missing(struct ctl *ctl)
 {
     struct request r = request_begin(ctl, "POST", "/v1/node/missing");
     json_t *hosts = json_array();
+    json_t *planned = json_array();
 
-    for (size_t i = 0; i < (size_t)ctl->args.word_count; i++) {
-        if (json_array_append_new(hosts, json_string(ctl->args.word[i])) != 0)
-            json_array_append_new(hosts, json_null()); /* x400d rejects the whole list. */
-    }
-    request_set_json(&r, json_pack("{s:o}", "hosts", hosts));
+    for (size_t i = 0; i < (size_t)ctl->args.word_count; i++)
+        add_host(hosts, ctl->args.word[i]);
+    for (size_t i = 0; args_each(&ctl->args, "planned", i); i++)
+        add_host(planned, args_each(&ctl->args, "planned", i));
+    request_set_json(&r, json_pack("{s:o, s:o}", "hosts", hosts, "planned", planned));
     return request_show(&r, show_missing);
 }
 
