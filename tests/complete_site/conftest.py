@@ -16,7 +16,10 @@ def needs_site(kind='single-host'):
     return pytest.mark.needs(*NEEDS, *NEEDS_OF_FORM[kind])
 
 
-@pytest.fixture(params=[pytest.param(kind, marks=needs_site(kind)) for kind in FORMS])
+EACH_FORM = [pytest.param(kind, marks=needs_site(kind)) for kind in FORMS]
+
+
+@pytest.fixture(params=EACH_FORM)
 def site_class(request):
     return FORMS[request.param]
 

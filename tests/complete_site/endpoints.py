@@ -5,8 +5,10 @@ import collections
 import contextlib
 import email
 import email.utils
+import glob
 import http.client
 import json
+import os
 import smtplib
 import ssl
 import time
@@ -53,6 +55,9 @@ class Endpoint:
 
     def hurry(self):
         """Does now what a timer would do within minutes."""
+
+    def notice_time(self):
+        """Is called after each step of the site's clock."""
 
     def close(self):
         pass
@@ -197,18 +202,21 @@ class Folders(Endpoint):
         super().__init__(site, name)
         self.address, self.partners = f'/S={mailbox}/{LOCAL}', partners
         self.finished = set()  # the names of the status files that will not change again
+        self.sent = set()  # and of those whose file is no longer waiting
         self.attempts = 0
 
     def hosts(self):
         return self.site.drop_hosts
 
-    def files(self, pattern):
+    def files(self, pattern, skipped=()):
         """Yields the files and their contents. A host cannot lose power while one of them is being used."""
         for host in self.hosts():
             with host.power, contextlib.suppress(OSError):
-                for path in sorted(host.path(self.SPOOL).glob(pattern)) if host.is_on else ():
-                    if path.name not in self.finished:
-                        yield path, path.read_bytes()
+                spool = host.path(self.SPOOL)
+                names = glob.glob(pattern, root_dir=spool, include_hidden=True) if host.is_on else ()
+                for name in sorted(names):
+                    if os.path.basename(name) not in skipped:
+                        yield spool / name, (spool / name).read_bytes()
 
     def send(self, entry, to):
         """The worst kind of application: it runs as root, whether or not its host is the active node, creates
@@ -231,7 +239,7 @@ class Folders(Endpoint):
                 path.unlink()
                 if path.suffix != '.json':
                     self.record(data)
-        for path, data in self.files('*/status/*.json'):
+        for path, data in self.files('*/status/*.json', self.finished):
             self.record_status(path, json.loads(data))
 
     def record_status(self, path, status):
@@ -243,8 +251,9 @@ class Folders(Endpoint):
             self.finished.add(path.name)
 
     def unsent(self):
-        statuses = self.files('*/status/*.json')
-        return [path for path, data in statuses if json.loads(data)['state'] == 'waiting']
+        states = {path: json.loads(data)['state'] for path, data in self.files('*/status/*.json', self.sent)}
+        self.sent |= {path.name for path, state in states.items() if state != 'waiting'}
+        return [path for path, state in states.items() if state == 'waiting']
 
     def queued(self):
         in_out = [path for path, _ in self.files('*/out/mail-??????')]
@@ -337,9 +346,11 @@ class AftnCentre(Endpoint):
     def send_check(self):
         self.transmit(aftn.CHECK)
 
+    def filing_time(self):
+        return time.strftime('%d%H%M', time.gmtime(self.site.now()))
+
     def send(self, entry, to):
-        filed = time.strftime('%d%H%M', time.gmtime(self.site.now()))
-        self.transmit(aftn.Message(entry.token, 'FF', (to.letters,), self.letters, filed))
+        self.transmit(aftn.Message(entry.token, 'FF', (to.letters,), self.letters, self.filing_time()))
         return Answer.ACCEPTED
 
     def collect(self):

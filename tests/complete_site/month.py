@@ -1,11 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Ordinary life on the site on one host: a diary of habits, through which the site's clock is moved. All
-alert and retry settings have their defaults."""
-import collections
+"""Ordinary life on the site: a diary of habits, through which the site's clock is moved. The site states its
+working days, and all other alert and retry settings have their defaults."""
 import contextlib
 import heapq
 import itertools
-import json
 import math
 import re
 import socket
@@ -17,20 +15,11 @@ from harness.mta import Mta, wait_for
 from harness.site import Place, site as site_file
 
 from . import endpoints, guide, services
-from .forms import SingleHost
 from .ledger import Answer, Path
-from .site_clock import SiteClock
+from .time_lapse import (DAY, EVERY_DAY, FORMS, FRIDAY, HOUR, MINUTE, MONDAY, SATURDAY, SUNDAY, TUESDAY,
+                         time_of_day)
 
-MINUTE, HOUR, DAY = 60, 3600, 86400
-MONDAY, TUESDAY, WEDNESDAY, THURSDAY, FRIDAY, SATURDAY, SUNDAY = EVERY_DAY = range(7)
 WORKDAYS = range(5)
-FIRST_DAY = THURSDAY
-# The steps are short after each action, so that a brief alert has time to notify.
-FIRST_STEPS = 25, 40, 115, 300
-CHANNEL_CHECK_EVERY = 20 * MINUTE  # the default of x400aftn, and therefore the longest step
-SHORTEST_REPORT_INTERVAL = 21  # x400drop renews its status after this many seconds
-BRIEF_ALERT_SECONDS = 10  # of a quiet machine; a third of the delay before a notification
-
 ROME = Place('rome', '192.0.2.82', 102, 'IT')  # has office hours
 OSLO = Place('oslo', '192.0.2.83', 102, 'NO')  # connects only to collect its mail
 DIARY = []
@@ -49,11 +38,6 @@ def schedule_of(timer):
     return re.search('^OnCalendar=(.*)', (guide.ROOT / 'dist' / timer).read_text(), re.M)[1]
 
 
-def subject_of(alert):
-    """The name of the partner, gateway or mailbox, or else the rule. A gateway's connector has its name."""
-    return alert.get('object', alert['rule']).rpartition('=')[2].removeprefix('to ')
-
-
 class CollectingPartner(endpoints.Mailbox):
     """Another x400d, because the tester cannot collect mail. It also keeps its reports until it connects."""
 
@@ -70,154 +54,61 @@ class CollectingPartner(endpoints.Mailbox):
     def get(self, path, **query):
         return Api(self.mta).exchange('GET', f'/v1/mailboxes{self.dn}{path}', None, {}, query).body
 
+    def notice_time(self):
+        self.mta.look('/v1/associations')
+
     def close(self):
         self.mta.kill()
 
 
-class Month(SingleHost):
-    def __init__(self, directory):
-        super().__init__(directory)
-        self.more_drop_partners = {place.name: place.user('bob') for place in (ROME, OSLO)}
-        self.clock = SiteClock(self)
-        self.clock.advance_to(0, 0)
-        self.clock.advance((FIRST_DAY - time.gmtime(self.now()).tm_wday) % 7 * DAY)
-        self.sync_every = int(schedule_of('x400-sync.timer').rpartition('/')[2]) * MINUTE
-        self.is_postfix_stopped = False
-        self.health_checks = 0
-        self.open_alerts = {}  # their subjects, by ID
-        self.unhealthy = collections.Counter()  # how often each (weekday, subject) was not OK
-        self.newcomers = itertools.count(1)
-
-    def build(self):
-        super().build()
+@contextlib.contextmanager
+def ordinary_site(kind, directory):
+    site = FORMS[kind](directory)
+    site.more_drop_partners = {place.name: place.user('bob') for place in (ROME, OSLO)}
+    with site:
+        site.shell('x400ctl set --class server IUT-REGION working-days=Mon-Fri')
         for place in ROME, OSLO:
-            self.network.take_address('outside', place.address)
-        services.add_partner(self, ROME, "schedule='mon-fri 08:00-18:00'")
-        services.add_partner(self, OSLO, 'schedule=remote-initiated two-way-alternate=true')
-        self.traffic.add(endpoints.Partner(self, ROME))
-        self.traffic.add(CollectingPartner(self, self.clock))
-        self.oslo = self.traffic['oslo'].mta
-        self.wait_healthy()
-        self.began = self.now()
+            site.network.take_address('outside', place.address)
+        services.add_partner(site.service_host(), ROME, "schedule='mon-fri 08:00-18:00'")
+        services.add_partner(site.service_host(), OSLO, 'schedule=remote-initiated two-way-alternate=true')
+        site.traffic.add(endpoints.Partner(site, ROME))
+        site.traffic.add(CollectingPartner(site, site.clock))
+        yield site
 
-    def weekday(self, seconds=None):
-        return time.gmtime(seconds or self.now()).tm_wday
 
-    def notifications(self):
-        """Without those about gateways whose other side was not connected yet during the set-up."""
-        return [notification for notification in self.outside.webhook.taken
-                if any(alert['since-ms'] > self.began * 1000 for alert in notification['matters'])]
+def live(site, days):
+    def run(habit):
+        yield from habit(site) or ()
 
-    # ---- moving the clock -----------------------------------------------------------------------
+    midnight, order = site.now() // DAY * DAY, itertools.count()
+    due = sorted((midnight + day * DAY + second, next(order), run(habit))
+                 for day in range(math.ceil(days))
+                 for weekday, second, habit in DIARY if weekday == time.gmtime(midnight + day * DAY).tm_wday)
+    while due and due[0][0] < midnight + days * DAY:
+        instant, _, action = heapq.heappop(due)
+        site.advance_to(instant)
+        if pause := next(action, None):
+            heapq.heappush(due, (site.now() + pause, next(order), action))
 
-    def is_transferring(self):
-        self.oslo.look('/v1/associations')
-        self.main_host.get('/v1/associations')  # A request wakes the event loop, which then runs its timers.
-        queued = {c['connector'] for c in self.main_host.get('/v1/connectors') if c['queued']}
-        return any(a['state'] != 'open' or a['connector'] in queued
-                   for a in self.main_host.get('/v1/associations'))
 
-    def is_postfix_busy(self):
-        spool = self.main_host.path('/var/spool/postfix')
-        queues = ('incoming', 'active', 'maildrop')
-        return not self.is_postfix_stopped and any(any((spool / queue).iterdir()) for queue in queues)
+def send_and_wait(site, paths):
+    """The branch gets its mail at its next poll."""
+    entries = [site.traffic.send(path.source, path.destination) for path in paths]
+    assert {entry.answer for entry in entries} == {Answer.ACCEPTED}
 
-    def have_gateways_reported(self):
-        """An AFTN gateway must also have received everything that its centre has sent."""
-        gateways = self.main_host.get('/v1/gateways')
-        if any(gateway.get('source') != 'told' for gateway in gateways):
-            return False
-        channels = [gateway['channel'] for gateway in gateways if 'channel' in gateway]
-        received = {channel['in'].get('last') for channel in channels if channel['state'] == 'up'}
-        return received == {self.traffic[name].last_sent for name in self.aftn_gateways().values()}
+    def have_arrived():
+        missing = {entry.path.destination for entry in entries if entry.is_outstanding} - {'branch'}
+        return site.traffic.collect(*missing) if missing else True
 
-    def is_at_rest(self):
-        """A jump of the clock in the middle of an exchange would look like a timeout."""
-        self.traffic.collect('paris', 'berne', 'rome')
-        has_unsent_files = self.traffic['folders'].queued() or self.traffic['branch'].queued()
-        return (not has_unsent_files and not self.is_postfix_busy() and not self.is_transferring() and
-                self.have_gateways_reported())
-
-    def wait_for_reports(self, since):
-        """x400d takes the services for silent until they have noticed the jump."""
-        def have_folders_reported():
-            statuses = [host.path('/var/spool/x400drop/.health') for host in (self.main_host, self.branch)]
-            return all(json.loads(status.read_text())['time-ms'] >= since * 1000 for status in statuses)
-
-        def is_none_silent():
-            return not {'console-silent', 'folders-stopped'} & {alert['rule'] for alert in self.alerts()}
-
-        for condition in have_folders_reported, self.have_gateways_reported, is_none_silent:
-            wait_for(condition, condition.__name__, every=0.01)
-
-    def check_health(self):
-        """A new alert counts only if it lasts for some seconds. The services need a moment to start after a
-        reboot, and a jump that hits one of their periodic requests looks like a timeout."""
-        def has_no_new_alert():
-            nonlocal alerts
-            alerts = {alert['id']: subject_of(alert) for alert in self.alerts()}
-            return alerts.keys() <= self.open_alerts.keys()
-
-        alerts = {}
-        with contextlib.suppress(AssertionError):
-            wait_for(has_no_new_alert, 'new alerts clear', BRIEF_ALERT_SECONDS)
-        self.open_alerts = alerts
-        self.health_checks += 1
-        self.unhealthy.update((self.weekday(), subject) for subject in alerts.values())
-
-    def step(self, seconds):
-        wait_for(self.is_at_rest, 'the transfers end', every=0.005)
-        self.check_health()
-
-        before = self.now()
-        self.clock.advance(seconds)
-
-        def has_passed(interval):
-            return self.now() // interval > before // interval
-
-        if has_passed(CHANNEL_CHECK_EVERY):
-            self.traffic['aftn'].send_check()
-        if has_passed(self.sync_every):
-            self.main_host.shell('systemctl start x400-sync')
-        self.wait_for_reports(before + seconds - SHORTEST_REPORT_INTERVAL)
-
-    def advance_to(self, instant):
-        steps = itertools.chain(FIRST_STEPS, itertools.repeat(CHANNEL_CHECK_EVERY))
-        while (left := instant - self.now()) > 0:
-            until_check = CHANNEL_CHECK_EVERY - self.now() % CHANNEL_CHECK_EVERY
-            self.step(min(left, until_check, next(steps)))
-
-    def live(self, days):
-        def run(habit):
-            yield from habit(self) or ()
-
-        midnight, order = self.now() // DAY * DAY, itertools.count()
-        due = sorted((midnight + day * DAY + second, next(order), run(habit))
-                     for day in range(math.ceil(days))
-                     for weekday, second, habit in DIARY if weekday == self.weekday(midnight + day * DAY))
-        while due and due[0][0] < midnight + days * DAY:
-            instant, _, action = heapq.heappop(due)
-            self.advance_to(instant)
-            if pause := next(action, None):
-                heapq.heappush(due, (self.now() + pause, next(order), action))
-
-    def send_and_wait(self, paths):
-        """The branch gets its mail at its next poll."""
-        entries = [self.traffic.send(path.source, path.destination) for path in paths]
-        assert {entry.answer for entry in entries} == {Answer.ACCEPTED}
-
-        def have_arrived():
-            missing = {entry.path.destination for entry in entries if entry.is_outstanding} - {'branch'}
-            return self.traffic.collect(*missing) if missing else True
-
-        wait_for(have_arrived, 'the mail arrives', every=0.2)
+    wait_for(have_arrived, 'the mail arrives', every=0.2)
 
 
 # ---- the daily routine --------------------------------------------------------------------------
 
 @at(EVERY_DAY, schedule_of('x400-backup.timer'))
 def the_nightly_backup_runs(site):
-    site.main_host.shell('systemctl start x400-backup')
+    for node in site.nodes:
+        node.shell('systemctl start x400-backup')
 
 
 @at(WORKDAYS, '06:00', '22:00')
@@ -227,7 +118,7 @@ def the_applications_collect_their_files(site):
 
 @at(WORKDAYS, '09:00', '16:00')
 def office_work(site):
-    site.send_and_wait(site.traffic.paths)
+    send_and_wait(site, site.traffic.paths)
     site.traffic.send('ann', 'rome')
     site.traffic.send('rome', 'ann')
     site.traffic.collect()
@@ -236,7 +127,8 @@ def office_work(site):
 @at(EVERY_DAY, '23:40')
 def air_traffic_and_the_internet_never_sleep(site):
     always_open = {'aftn', 'aftn-ack', 'swim', 'swim-met', 'internet', 'paris'}
-    site.send_and_wait([path for path in site.traffic.paths if set(path[:2]) <= always_open])
+    send_and_wait(site, [path for path in site.traffic.paths if set(path[:2]) <= always_open])
+    print(f'{time_of_day(site.now())} {site.steps} steps, {len(site.ledger.all())} messages', flush=True)
 
 
 # ---- the habits ---------------------------------------------------------------------------------
@@ -244,11 +136,13 @@ def air_traffic_and_the_internet_never_sleep(site):
 @at(WORKDAYS, '06:00')
 def a_partner_collects_once_a_day(site):
     def has_collected():
-        return not any(c['queued'] for c in site.main_host.get('/v1/connectors') if 'Oslo' in c['connector'])
+        connectors = site.service_host().get('/v1/connectors')
+        return not any(c['queued'] for c in connectors if 'Oslo' in c['connector'])
 
-    site.oslo.ctl('connector', 'open', 'to IUT-REGION')
+    oslo = site.traffic['oslo'].mta
+    oslo.ctl('connector', 'open', 'to IUT-REGION')
     wait_for(has_collected, 'Oslo collects')
-    site.oslo.wait_idle()
+    oslo.wait_idle()
     yield 3 * HOUR
     site.traffic.send('ann', 'oslo')
 
@@ -305,27 +199,24 @@ def a_partner_announces_maintenance(site):
 
 
 @at([FRIDAY, SUNDAY], '04:00')
-def the_server_is_patched_and_rebooted(site):
-    site.main_host.shut_down()
-    site.clock.advance(5 * MINUTE)
-    site.main_host.power_on()
-    site.traffic['aftn'].send_check()
+def a_server_is_patched_and_rebooted(site):
+    site.wait_at_rest()
+    site.patch_and_reboot()
 
 
 @at([FRIDAY], '06:20')
 def postfix_is_upgraded(site):
-    """The package stops Postfix for about a minute."""
-    site.main_host.shell('systemctl stop postfix postfix@-')
-    site.is_postfix_stopped = True
-    site.traffic.send('ann', 'internet')
-    yield 70
-    site.main_host.shell('systemctl start postfix')
-    site.is_postfix_stopped = False
+    """Postfix is stopped for about a minute."""
+    with site.without('postfix'):
+        site.stop_service('postfix')
+        site.traffic.send('ann', 'internet')
+        yield 70
+        site.start_service('postfix')
 
 
 @at([MONDAY], '10:00')
 def somebody_joins_and_leaves_again(site):
-    name = f'newcomer{next(site.newcomers)}'
+    name = f'newcomer{site.now() // DAY:.0f}'
     site.outside.ldap.add(slapd.person(name))
     yield HOUR
     assert site.ctl(f'show {name}')['class'] == 'mailbox'
@@ -336,14 +227,19 @@ def somebody_joins_and_leaves_again(site):
 
 @at([MONDAY], '22:00')
 def an_invoice_run_waits_for_the_morning(site):
+    out = site.service_host().path(endpoints.Folders.SPOOL) / 'rome/out'
     for _ in range(1100):
-        site.traffic.send('folders', 'rome')
+        invoice = site.ledger.submit(Path('folders', 'rome'))
+        (out / 'invoice.tmp').write_text(invoice.token)
+        (out / 'invoice.tmp').rename(out / invoice.token.lower())
+        invoice.answer, invoice.wants_report = Answer.ACCEPTED, True
 
 
 @at([SATURDAY, TUESDAY], '20:00')
 def the_network_is_scanned_and_drops_a_transfer(site):
-    for port in 102, 3001, 8443, 25:
-        with socket.create_connection((site.address, port)) as scan:
+    mta, other = site.address, site.service_address
+    for listener in (mta, 102), (mta, 3001), (other, 8443), (other, 25):
+        with socket.create_connection(listener) as scan:
             scan.sendall(b'GET / HTTP/1.0\r\n\r\n')
     paris = site.traffic['paris']
     entry = site.ledger.submit(Path('paris', 'ann'))

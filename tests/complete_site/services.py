@@ -20,8 +20,8 @@ SECOND_AFTN_DOMAIN = 'BB;XX;ICAO;FARLAND;XF'
 JOIN_POSTFIX = guide.block('gateway', '2. Connect it')
 
 
-def add_partner(site, place, attributes=''):
-    host, name = site.main_host, place.name.title()
+def add_partner(host, place, attributes=''):
+    name = place.name.title()
     host.write('berne.password', place.password)
     host.shell(guide.block('first-partner', 'Adding the connector', number=1, changes={
         'Berne': name, r'192\.0\.2\.20': place.address, 'BERNE1': place.name,
@@ -120,7 +120,7 @@ def set_up(site):
     add_notifications(site)
     site.main_host.shell("x400ctl add mailbox 'Ann Smith'; x400ctl add mailbox Desk")
     for place in PARIS, BERNE:
-        add_partner(site, place)
+        add_partner(site.main_host, place)
     for add in (add_console, add_aftn_gateways, add_swim_gateways, add_internet_gateway, add_terminals,
                 add_drop_folders, add_ldap_sync):
         add(site)

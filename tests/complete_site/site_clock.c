@@ -5,25 +5,38 @@
  *   - A wait ends when a jump has passed its deadline.
  *   - A file has the time that the site's clock showed when the file was written. The file
  *     CLOCK_JUMPS_FILE lists all jumps for this purpose; see site_clock.py.
- *   - AMQP heartbeats stay in real time, because the broker does. */
+ *   - AMQP heartbeats stay in real time, because the broker does.
+ *   - So do the leases of a cluster, and the timeouts of database and API requests, because
+ *     nobody could send a heartbeat or an answer during a jump.
+ *   - x400d runs the timers that a jump has made due only when the companion services have caught
+ *     up. It would otherwise find all of them silent. */
 #include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <link.h>
 #include <poll.h>
 #include <pthread.h>
 #include <signal.h>
+#include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <time.h>
 #include <unistd.h>
+#include <uv.h>
 
-enum { SLICE_MS = 40 }; /* how soon a waiting thread notices a jump */
+enum {
+    SLICE_MS = 40,         /* how soon a waiting thread notices a jump */
+    CLUSTER_POLL_MS = 200, /* Timers of x400d up to this length stay in real time. */
+    POSTPONED_MS = 1000,   /* see SiteClock.advancing() */
+};
 
 struct jumps {
     int64_t count;
+    int64_t are_services_behind;
     struct {
         int64_t true_ns; /* when the jump was made */
         int64_t shift_s; /* the total shift from then on */
@@ -37,6 +50,10 @@ static __typeof__(pthread_cond_clockwait) *true_clockwait;
 static __typeof__(fstat64) *true_fstat;
 static __typeof__(fstatat64) *true_fstatat;
 static int64_t (*true_tick)(void *, int64_t);
+static __typeof__(uv_now) *true_uv_now;
+static __typeof__(uv_update_time) *true_update_time;
+static __typeof__(uv_timer_start) *true_timer_start;
+static bool is_x400d;
 
 int64_t pn_transport_tick(void *transport, int64_t now_ms);
 
@@ -52,6 +69,21 @@ __attribute__((constructor)) static void prepare(void)
     *(void **)&true_fstat = dlsym(RTLD_NEXT, "fstat64");
     *(void **)&true_fstatat = dlsym(RTLD_NEXT, "fstatat64");
     *(void **)&true_tick = dlsym(RTLD_NEXT, "pn_transport_tick");
+    *(void **)&true_uv_now = dlsym(RTLD_NEXT, "uv_now");
+    *(void **)&true_update_time = dlsym(RTLD_NEXT, "uv_update_time");
+    *(void **)&true_timer_start = dlsym(RTLD_NEXT, "uv_timer_start");
+    is_x400d = strcmp(program_invocation_short_name, "x400d") == 0;
+}
+
+/* These libraries use the monotonic clock to time requests, of which some are always under way. */
+static bool stays_in_real_time(void *code)
+{
+    struct dl_find_object found;
+
+    if (_dl_find_object(code, &found) != 0)
+        return false;
+    return strstr(found.dlfo_link_map->l_name, "x400d-postgresql") ||
+           strstr(found.dlfo_link_map->l_name, "libcurl");
 }
 
 /* ---- waiting --------------------------------------------------------------------------------- */
@@ -74,11 +106,21 @@ static int64_t now_ms(clockid_t clock)
     return in_ms(now);
 }
 
+static int64_t true_uptime_ms(void)
+{
+    struct timespec now;
+
+    syscall(SYS_clock_gettime, CLOCK_MONOTONIC, &now);
+    return in_ms(now);
+}
+
 int poll(struct pollfd *fds, nfds_t nfds, int timeout)
 {
     const int64_t deadline = now_ms(CLOCK_MONOTONIC) + timeout;
     int64_t left_ms = timeout;
 
+    if (stays_in_real_time(__builtin_return_address(0)))
+        return true_poll(fds, nfds, timeout);
     while (left_ms > SLICE_MS) {
         const int ready = true_poll(fds, nfds, SLICE_MS);
 
@@ -155,10 +197,76 @@ int fstatat64(int fd, const char *restrict file, struct stat64 *restrict buf, in
 /* Returns the time of the next heartbeat on the caller's clock, or 0 if there is none. */
 int64_t pn_transport_tick(void *transport, int64_t now_ms)
 {
-    struct timespec true_now;
-    int64_t next_ms;
+    const int64_t true_ms = true_uptime_ms();
+    const int64_t next_ms = true_tick(transport, true_ms);
 
-    syscall(SYS_clock_gettime, CLOCK_MONOTONIC, &true_now);
-    next_ms = true_tick(transport, in_ms(true_now));
-    return next_ms ? next_ms - in_ms(true_now) + now_ms : 0;
+    return next_ms ? next_ms - true_ms + now_ms : 0;
+}
+
+/* ---- leases ---------------------------------------------------------------------------------- */
+
+int clock_gettime(clockid_t clock, struct timespec *now)
+{
+    static __typeof__(clock_gettime) *shifted_clock;
+
+    if (clock == CLOCK_MONOTONIC && stays_in_real_time(__builtin_return_address(0)))
+        return (int)syscall(SYS_clock_gettime, clock, now);
+    if (!shifted_clock) /* Other constructors may run before ours. */
+        *(void **)&shifted_clock = dlsym(RTLD_NEXT, "clock_gettime");
+    return shifted_clock(clock, now);
+}
+
+/* Most of x400d uses the time that the event loop has cached. The code for leases cannot, and is
+ * recognized by updating that time just before reading it (mta_fresh_now()). */
+static bool is_time_fresh;
+
+void uv_update_time(uv_loop_t *loop)
+{
+    true_update_time(loop);
+    is_time_fresh = is_x400d;
+}
+
+uint64_t uv_now(const uv_loop_t *loop)
+{
+    if (!is_time_fresh)
+        return true_uv_now(loop);
+    is_time_fresh = false;
+    return (uint64_t)true_uptime_ms();
+}
+
+/* ---- the timers of x400d --------------------------------------------------------------------- */
+
+/* This is kept in a part of the timer that libuv has reserved, and does not use. */
+struct timer_details {
+    uv_timer_cb callback;
+    int64_t true_deadline_ms; /* 0 if the timer follows the site's clock */
+};
+
+static void run_or_postpone(uv_timer_t *timer)
+{
+    struct timer_details details;
+    int64_t left_ms = 0;
+
+    memcpy(&details, timer->u.reserved, sizeof(details));
+    if (details.true_deadline_ms)
+        left_ms = details.true_deadline_ms - true_uptime_ms();
+    else if (jumps->are_services_behind)
+        left_ms = POSTPONED_MS;
+    if (left_ms > 0)
+        true_timer_start(timer, run_or_postpone, (uint64_t)left_ms, 0);
+    else
+        details.callback(timer);
+}
+
+int uv_timer_start(uv_timer_t *handle, uv_timer_cb cb, uint64_t timeout, uint64_t repeat)
+{
+    struct timer_details details = {.callback = cb};
+
+    is_time_fresh = false;
+    if (!is_x400d || repeat)
+        return true_timer_start(handle, cb, timeout, repeat);
+    if (timeout <= CLUSTER_POLL_MS)
+        details.true_deadline_ms = true_uptime_ms() + (int64_t)timeout;
+    memcpy(handle->u.reserved, &details, sizeof(details));
+    return true_timer_start(handle, run_or_postpone, timeout, 0);
 }

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The clock of the whole site, which a test can advance. All our programs follow it. systemd, Postfix and the
 servers outside stay in real time."""
+import contextlib
 import pathlib
 import shutil
 import struct
@@ -12,7 +13,8 @@ from upgrade import clock
 from .hosts import SHARED
 
 JUMPS_MAX = 100_000
-JUMP = struct.Struct('qq')  # see struct jumps in site_clock.c
+HEADER = JUMP = struct.Struct('qq')  # see struct jumps in site_clock.c
+SLICE = 0.04  # SLICE_MS in site_clock.c
 CALENDAR = [f'CLOCK_SHIFT_FILE={SHARED}/calendar', 'TZ=UTC']
 FOR_COMMANDS = [*CALENDAR, f'LD_PRELOAD={SHARED}/clock.so']
 FOR_DAEMONS = [*CALENDAR, f'LD_PRELOAD={SHARED}/site_clock.so:{SHARED}/clock.so', 'CLOCK_SHIFT_UPTIME=1',
@@ -25,6 +27,7 @@ class SiteClock(clock.Calendar):
     def __init__(self, site):
         shared = site.software.shared
         self.jumps_file, self.jump_count = shared / 'jumps', 0
+        self.are_services_behind = False
         self.jumps_file.write_bytes(bytes(JUMPS_MAX * JUMP.size))
         super().__init__(shared / 'calendar')
         shutil.copy(f'{clock.library().name}/clock.so', shared)
@@ -49,11 +52,31 @@ class SiteClock(clock.Calendar):
                 '[Timer]\nOnCalendar=\nOnCalendar=2199-01-01\n')
         site.environment, site.now = FOR_COMMANDS, self.now
 
+    def write(self, offset, data):
+        with open(self.jumps_file, 'r+b', buffering=0) as file:
+            file.seek(offset)
+            file.write(data)
+
+    def write_header(self):
+        self.write(0, HEADER.pack(self.jump_count, self.are_services_behind))
+
     def move(self, part, seconds):
         super().move(part, seconds)
-        with open(self.jumps_file, 'r+b', buffering=0) as file:
-            file.seek(8 + self.jump_count * JUMP.size)
-            file.write(JUMP.pack(time.time_ns(), self.shift))
-            self.jump_count += 1
-            file.seek(0)
-            file.write(struct.pack('q', self.jump_count))
+        self.write(HEADER.size + self.jump_count * JUMP.size, JUMP.pack(time.time_ns(), self.shift))
+        self.jump_count += 1
+        self.write_header()
+        self.moved = self.now()
+
+    @contextlib.contextmanager
+    def advancing(self, seconds):
+        """Within this context, x400d answers requests at the new time, but keeps postponing its timers by a
+        second. That last second passes at the end."""
+        self.are_services_behind = True
+        self.write_header()
+        self.advance(seconds - 1)
+        try:
+            yield
+        finally:
+            self.are_services_behind = False
+            self.write_header()
+            self.advance(1)

@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A healthy site with ordinary habits loses no mail and sends no notification, except for the false alarms
-that are listed here. month.py has the diary."""
+"""A healthy site with ordinary habits loses no mail and sends no notification. month.py has the diary."""
+import os
 import threading
-import time
 from concurrent.futures import ThreadPoolExecutor
+
+import pytest
 
 from harness.api import Api
 from harness.mta import wait_for
@@ -11,29 +12,11 @@ from harness.notified import Webhook, notify_by
 from harness.site import Place, site as site_file
 from upgrade.clock import Calendar
 
-from .conftest import needs_site
-from .month import DAY, FRIDAY, MINUTE, MONDAY, SATURDAY, SUNDAY, Month, subject_of
+from .conftest import EACH_FORM, needs_site
+from .month import live, ordinary_site
+from .time_lapse import DAY, MINUTE, describe
 
 NOTIFY_TIMEOUT = 20
-# The subject of each false alarm that x400d still raises, and the weekdays on which it is open. The first of
-# them has the notification. A row must be removed when its alarm has been fixed.
-FALSE_ALARMS = {
-    'Internet': [FRIDAY],  # Postfix is stopped for a minute.
-    'Oslo': [SATURDAY, SUNDAY, MONDAY],  # It does not collect its mail at weekends.
-    'EDI': [SUNDAY, MONDAY],  # Saturday's invoice is collected on Monday.
-}
-
-
-def describe(notifications):
-    return '\n'.join(f'{time.strftime("%a %d %H:%M", time.gmtime(n["time-ms"] / 1000))} {n["text"]}'
-                     for n in notifications)
-
-
-def raised(site):
-    """The day and the subject of each alert that was notified."""
-    return [(notification['time-ms'] // 1000 // DAY, subject_of(alert))
-            for notification in site.notifications()
-            for alert in notification['matters'] if alert['state'] == 'open']
 
 
 def wait_for_notification(site, connector):
@@ -47,47 +30,43 @@ def wait_for_notification(site, connector):
 
 
 def check_healthy(site, days):
-    first_day = int(site.now() // DAY)
-    site.live(days)
-    print(describe(site.notifications()))
-    print(f'{len(site.ledger.all())} messages, {site.health_checks} health checks')
-    assert {(day, name) for day, name in site.unhealthy if day not in FALSE_ALARMS.get(name, ())} == set()
+    live(site, days)
+    false_alerts = list(site.raised_alerts)
     site.traffic.check(unreachable=['Rome', 'Oslo'])
     assert all(item['arrival-ms'] > (site.now() - DAY) * 1000 for item in site.ctl('queue list')['items'])
 
-    # The silence counts only if a real fault would still have been notified.
+    print('The silence counts only if a real fault is still notified:')
+    site.expected_rules.add('cannot-open')
     site.shell('echo mistyped | x400ctl set Berne remote-mta-password')
     site.traffic['berne'].close()
     site.traffic['berne'].reopen()
     site.traffic.send('ann', 'berne')
-    wait_for_notification(site, 'Berne')
-    assert 'Berne' in map(subject_of, site.alerts())
-    *false_alarms, _ = raised(site)
-    assert sorted(false_alarms) == sorted((day, name) for day in range(first_day, first_day + days)
-                                          for name, weekdays in FALSE_ALARMS.items()
-                                          if site.weekday(day * DAY) == weekdays[0])
+    planted = wait_for_notification(site, 'Berne')
+    site.check_health()
+    assert any('Berne' in alert for alert in site.open_alerts)
+    assert false_alerts + [describe(n) for n in site.notifications() if n is not planted] == []
+    assert planted['count'] == 1
 
 
 @needs_site()
 def test_two_days(tmp_path):
     """Thursday and Friday have backups, syncs, a reboot and an upgrade of Postfix."""
-    with Month(tmp_path) as site:
+    with ordinary_site('single-host', tmp_path) as site:
         check_healthy(site, 2)
 
 
-@needs_site()
-def test_a_month(tmp_path):
-    with Month(tmp_path) as site:
-        check_healthy(site, 30)
+@pytest.mark.parametrize('kind', EACH_FORM)
+def test_a_month(kind, tmp_path):
+    with ordinary_site(kind, tmp_path) as site:
+        check_healthy(site, int(os.environ.get('X400D_DAYS', 30)))
 
 
 @needs_site()
 def test_without_a_grace_period_the_first_night_notifies(tmp_path):
-    with Month(tmp_path) as site:
+    with ordinary_site('single-host', tmp_path) as site:
         site.shell('x400ctl set --class server IUT-REGION alert-grace=0')
-        site.live(4 / 24)
-        wait_for(site.notifications, 'the delivery, which takes real time')
-        first = describe(site.notifications()[:1])
+        live(site, 4 / 24)
+        first = describe(wait_for(site.notifications, 'the delivery, which takes real time')[0])
         assert ' 03:0' in first and 'Berne' in first
 
 

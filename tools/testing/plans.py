@@ -23,6 +23,8 @@ OPTIMISED = 'build-optimised'
 PACKAGE = 'build-package'  # debian/rules builds here.
 LAST_RELEASE = 'build-last-release/build'
 SITE = 'tests/complete_site'
+SITE_FORMS = 'single-host', 'pacemaker', 'active-active'
+MONTH, FAULT_MATRIX = f'{SITE}/test_healthy_month.py::test_a_month', f'{SITE}/test_fault_matrix.py'
 SYSTEM = ['tests', '--ignore=tests/cluster', f'--ignore={SITE}']
 CLUSTER_FAILURES = ['tests/cluster/test_failures.py', 'tests/cluster/test_both_kinds.py']
 DISTANT_DATABASE = {'X400D_FAR': '20'}
@@ -225,14 +227,25 @@ def all_tests(last_expected_tier: str = 'ci') -> Plan:
     return plan
 
 
+def time_lapse_lane(form: str, optimised: Stage) -> list[Stage]:
+    """These tests spend most of their time waiting, so the forms run side by side."""
+    month = Pytest(f'site-month-{form}', [MONTH, '-k', form, '--capture=tee-sys'])
+    month.described('a healthy month on the complete site sends no notification')
+    faults = Pytest(f'site-faults-{form}', [FAULT_MATRIX, '-k', form])
+    faults.described('each fault on the complete site is notified once')
+    return [stage.needing(optimised).in_memory().within(minutes=150) for stage in (month, faults)]
+
+
 def release() -> Plan:
     plan = all_tests('release')
     optimised = plan.stage('build-optimised')
     old = Build('build-last-release', ['tools/build-last-release'])
     full = {'X400D_FULL': '1'}
 
-    site = Pytest('site', ['--tier=release', SITE]).needing(optimised).within(minutes=240)
-    site.described('the complete site in all three forms: a healthy month, failures, and a restore')
+    site = Pytest('site-stories', ['--tier=release', SITE, f'--deselect={MONTH}', f'--ignore={FAULT_MATRIX}'])
+    site.needing(optimised).within(minutes=180)
+    site.described('the complete site in all three forms: failures of hosts and links, and a restore')
+    time_lapses = [time_lapse_lane(form, optimised) for form in SITE_FORMS]
     mixed = Pytest('mixed-versions', ['-m', 'mixed_versions', 'tests'], {**full, 'X400D_OLD': LAST_RELEASE})
     mixed.needing(optimised, old).described('clusters with nodes of the last release; needs a quiet machine')
     system = Pytest('bounds-system', ['--part=full-form', *SYSTEM], full)
@@ -256,7 +269,8 @@ def release() -> Plan:
     lane += [fresh_debian(f'portable-{proof}', '13', proof)
              for proof in ('install', 'minimal', 'rpm', 'container', 'clang')]
     plan.bounds = [system, cluster]
-    plan.phases += [[lane], [plan.bounds]]  # The bounds come last, so that the verdict is known earlier.
+    # The bounds come last, so that the verdict is known earlier.
+    plan.phases += [time_lapses, [lane], [plan.bounds]]
     return plan
 
 
