@@ -6,6 +6,7 @@
 
 #include "base/units.h"
 #include "conf/directory/index/aftn.h"
+#include "conf/directory/index/served.h"
 #include "management/attention/rules/rules.h"
 #include "management/common/context.h"
 
@@ -241,9 +242,15 @@ static bool has_late_mail(const struct mta_queue *queue)
 
 bool policy_is_air_traffic(const struct control *c, const struct mta_queue *queue)
 {
-    const struct conf_object *connector = directory_find(mta_directory(c->p.mta), queue->dn);
+    const struct directory *directory = mta_directory(c->p.mta);
+    const struct conf_object *connector = directory_find(directory, queue->dn);
+    const struct conf_object *gateway;
 
-    return connector && conf_aftn_is_air_traffic(connector->json);
+    if (!connector || !conf_aftn_is_air_traffic(connector->json))
+        return false;
+    /* The address of an Internet gateway is in the site's own domain, which may have A=ICAO. */
+    gateway = conf_gateway_behind(directory, connector);
+    return !gateway || gateway->class_->id != CONF_GATEWAY;
 }
 
 static int64_t grace_for(const struct control *c, const struct finding *f)
