@@ -46,6 +46,7 @@ def site_for_faults(kind, directory):
         services.add_partner(site.service_host(), OSLO, 'two-way-alternate=true')
         site.traffic.add(CollectingPartner(site, site.clock))
         site.traffic.send_round()
+        site.advance_to(site.now() + HOUR)
         site.traffic.check()
         yield site
 
@@ -169,7 +170,7 @@ def x400gw_postfix_is_away(site):
 def x400gw_socket_is_removed(site):
     site.service_host().shell('mv /run/x400gw/lmtp{,.moved}')
     yield
-    site.service_host().shell('mv /run/x400gw/lmtp{.moved,}')
+    site.service_host().shell('mv /run/x400gw/lmtp{.moved,}; postqueue -f || true')
 
 
 @row('gateway-stopped', 'Internet', beside='x400gw_postfix_is_away')

@@ -42,6 +42,7 @@ class TimeLapse(forms.Site):
         self.clock.advance_to(0, 0)
         self.clock.advance((FIRST_DAY - time.gmtime(self.now()).tm_wday) % 7 * DAY)
         self.synced = self.now()
+        self.checked_period = self.now() // CHANNEL_CHECK_EVERY
         self.out_of_order = []  # see without()
         self.expected_rules = set()  # Steps do not wait for the alerts of these rules to clear.
         self.open_alerts = set()  # their IDs
@@ -177,17 +178,21 @@ class TimeLapse(forms.Site):
 
     # ---- moving the clock -----------------------------------------------------------------------
 
+    def send_channel_check_if_due(self):
+        period = (self.now() + 1) // CHANNEL_CHECK_EVERY  # The last second of the step is still to come.
+        if period > self.checked_period and 'G1' not in self.out_of_order:
+            self.traffic['aftn'].send_check()
+        self.checked_period = period
+
     def step(self, seconds):
+        self.send_channel_check_if_due()  # Real time passes too.
         self.wait_at_rest()
         self.check_health()
 
-        before = self.now()
         with self.clock.advancing(seconds):
             noticed = time.monotonic() + SLICE
             self.repeat_periodic_requests()
-            is_check_due = (before + seconds) // CHANNEL_CHECK_EVERY > before // CHANNEL_CHECK_EVERY
-            if is_check_due and 'G1' not in self.out_of_order:
-                self.traffic['aftn'].send_check()
+            self.send_channel_check_if_due()
             time.sleep(max(0, noticed - time.monotonic()))
             daemon_threads.wait_asleep([self.service_host()], self.outside.broker.process)
         self.ask_nodes('/v1/queue/fields')  # A request wakes the event loop, which then runs its timers.
