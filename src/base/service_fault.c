@@ -13,10 +13,11 @@ static const char *const direction_names[] = {
 
 json_t *service_fault_json(const struct service_fault *fault)
 {
-    return json_pack("{s:s, s:s*, s:s*, s:s, s:o*}", "cause", fault_kinds[fault->cause].name,
+    return json_pack("{s:s, s:s*, s:s*, s:s, s:o*, s:o*}", "cause", fault_kinds[fault->cause].name,
                      "direction", direction_names[fault->direction], "object", fault->object,
                      "text", fault->text, "since-ms",
-                     fault->since_ms ? json_integer(fault->since_ms) : NULL);
+                     fault->since_ms ? json_integer(fault->since_ms) : NULL, "newest-ms",
+                     fault->newest_ms ? json_integer(fault->newest_ms) : NULL);
 }
 
 struct service_fault service_fault_from_json(const json_t *json)
@@ -25,7 +26,8 @@ struct service_fault service_fault_from_json(const json_t *json)
                                   .direction = FAULT_UNDIRECTED,
                                   .object = x4_json_text(json, "object"),
                                   .text = x4_json_text_or(json, "text", ""),
-                                  .since_ms = x4_json_int(json, "since-ms")};
+                                  .since_ms = x4_json_int(json, "since-ms"),
+                                  .newest_ms = x4_json_int(json, "newest-ms")};
 
     for (enum fault_cause cause = 0; cause < FAULT_CAUSES; cause++) {
         if (x4_json_text_is(json, "cause", fault_kinds[cause].name))

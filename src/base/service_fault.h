@@ -57,6 +57,8 @@ struct service_fault {
     const char *object; /* such as a target or a partner's folder; NULL for the whole service */
     const char *text;
     int64_t since_ms; /* 0 if unknown */
+    /* For a fault that accumulates, such as failed files: when it last grew. Otherwise 0. */
+    int64_t newest_ms;
 };
 
 /* These convert to and from the API type ServiceFault. A cause that a later release has added is

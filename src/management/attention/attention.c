@@ -63,9 +63,10 @@ void problem_put_note(const struct control *c, struct store_txn *txn, const stru
         return;
     }
     mta_note_put(txn, SLICE_LIT(PROBLEM_NOTES), slice_str(m->id), until_ms,
-                 json_pack("{s:I, s:I, s:i, s:O*}", "since-ms", (json_int_t)m->since_ms,
+                 json_pack("{s:I, s:I, s:i, s:I, s:O*}", "since-ms", (json_int_t)m->since_ms,
                            "raised-ms", (json_int_t)m->raised_ms, "severity",
-                           (int)m->noted_severity, "note", m->note));
+                           (int)m->noted_severity, "grown-ms", (json_int_t)m->noted_grown_ms,
+                           "note", m->note));
 }
 
 static void save_note(const struct control *c, const struct problem *m)
@@ -96,6 +97,7 @@ static void adopt_note(struct problem *m, const json_t *stored)
     m->note = json_incref(json_object_get(stored, "note"));
     m->since_ms = x4_json_int(stored, "since-ms");
     m->raised_ms = x4_json_int(stored, "raised-ms");
+    m->noted_grown_ms = x4_json_int(stored, "grown-ms");
     m->noted_severity = json_object_get(stored, "severity")
                             ? (enum alert_severity)x4_json_int(stored, "severity")
                             : ALERT_CRITICAL;
@@ -162,6 +164,11 @@ static void update_finding(struct attention *a, struct problem *m, const struct 
     policy_apply(a->task.c, f, &m->history);
     if (f->severity > m->noted_severity) /* An escalated alert must be acknowledged again. */
         json_object_del(m->note, "owner");
+    if (m->noted_grown_ms && f->grown_ms > m->noted_grown_ms) {
+        f->newest = m->noted_grown_ms; /* This value lasts until the next acknowledgement. */
+        if (json_object_del(m->note, "owner") == 0)
+            m->is_unlogged = true;
+    }
     if (f->severity == ALERT_NOTICE && f->notice_headline)
         f->headline = f->notice_headline;
 }

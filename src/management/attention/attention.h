@@ -53,6 +53,8 @@ struct finding {
     /* Inputs for notifications */
     /* Time of the latest cause. If this value increases, the alert is notified again. */
     int64_t newest;
+    /* Like `newest`, but only the first increase after each acknowledgement is notified. */
+    int64_t grown_ms;
     bool is_immediate; /* Send the notification for this fault without the usual delay. */
     /* Send a notification even if the fault has already been notified with the same severity. */
     bool is_worse;

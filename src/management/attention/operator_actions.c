@@ -96,6 +96,7 @@ static void update_note(struct control *c, struct problem *m, const struct actio
 
     if (action->acknowledge || action->take > 0) {
         owner = action->user;
+        m->noted_grown_ms = m->finding.grown_ms;
         verb = action->acknowledge ? "acknowledged" : "took";
     } else if (action->take == 0) {
         owner = NULL;

@@ -41,6 +41,8 @@ declare namespace Api {
     /** An explanation for people. */
     text: string;
     'since-ms'?: Instant;
+    /** When the fault last grew, as when another file failed. This ends an acknowledgement. */
+    'newest-ms'?: Instant;
   }
 
   /** The status that a gateway reports. */

@@ -25,6 +25,7 @@ static bool describe(const struct subject *s, struct finding *f)
 
     f->object = TEXT("%s", dn);
     f->fault = key_of(s, dn, &fault);
+    f->grown_ms = fault.newest_ms;
     if (fault.object) {
         f->part = TEXT("%s:%s:", kind->name, fault.object);
         f->headline =

@@ -20,6 +20,7 @@ struct failure {
     bool is_file_name; /* The path is only the name of a user's file, without our folders. */
     /* A cause that can affect any partner and operation, such as a full disk; or FAULT_OTHER. */
     enum fault_cause common_cause;
+    int64_t newest_ms; /* If several files can have this failure: the time of the newest. */
 };
 
 struct failure_text {

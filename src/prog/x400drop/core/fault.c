@@ -61,6 +61,7 @@ static struct fault *add_fault(struct drop *d, enum fault_cause check, const cha
             listed++;
     }
     *fault = (struct fault){check, path_of("%s", object), .is_excess = listed == LISTED_PER_CAUSE};
+    fault->found_ms = d->has_checked_everything ? clock_wall_ms() : 1;
     memmove(all + at + 1, all + at, (d->fault_count++ - at) * sizeof(struct fault *));
     all[at] = fault;
     return fault;
@@ -98,6 +99,8 @@ struct fault *fault_set(struct drop *d, enum fault_cause check, const char *obje
     if (!is_active || !fault)
         return NULL;
     is_logged = strcmp(failure_text(&fault->failure).text, failure_text(failure).text) == 0;
+    if (failure->newest_ms > fault->failure.newest_ms)
+        d->faults_changed = true;
     fault->failure = *failure;
     fault->is_stale = false;
     if (!is_logged)
@@ -184,10 +187,12 @@ static json_t *fault_json(const struct fault *fault, enum fault_reader reader)
     const bool has_object = cause == fault->check && *fault->object.text;
     json_t *object = has_object ? ua_text(slice_str(fault->object.text)) : NULL;
     char text[FAILURE_TEXT_SIZE + sizeof(fault->files)];
-    json_t *json = service_fault_json(&(struct service_fault){.cause = cause,
-                                                              .direction = direction_of(cause),
-                                                              .object = json_string_value(object),
-                                                              .text = ""});
+    json_t *json =
+        service_fault_json(&(struct service_fault){.cause = cause,
+                                                   .direction = direction_of(cause),
+                                                   .object = json_string_value(object),
+                                                   .text = "",
+                                                   .newest_ms = fault->failure.newest_ms});
 
     if (reader == FOR_STATUS)
         snprintf(text, sizeof(text), "%s%s", failure_text(&fault->failure).text, fault->files.text);
@@ -217,6 +222,11 @@ static void list_cause(const struct drop *d, enum fault_cause cause, enum fault_
         } else if (!fault->is_excess && listed++ < LISTED_PER_CAUSE) {
             json_array_append_new(list, fault_json(fault, reader));
         } else {
+            const int64_t newest_ms =
+                fault->failure.newest_ms ? fault->failure.newest_ms : fault->found_ms;
+
+            if (newest_ms > rest.newest_ms)
+                rest.newest_ms = newest_ms;
             unlisted++;
         }
     }

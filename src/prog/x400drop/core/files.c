@@ -190,6 +190,11 @@ struct path file_version(const struct stat *about)
                    about->st_mtim.tv_nsec);
 }
 
+int64_t file_changed_ms(const struct stat *about)
+{
+    return (int64_t)about->st_ctim.tv_sec * SECOND_MS + about->st_ctim.tv_nsec / 1000000;
+}
+
 int file_append(struct context *context, int fd, struct slice octets)
 {
     while (octets.len > 0) {

@@ -29,6 +29,8 @@ int file_open(struct context *context, struct path path, int flags);
 int file_stat(struct context *context, struct path path, struct stat *out);
 /* Returns a text that changes when the file is written to, but not when it is moved. */
 struct path file_version(const struct stat *about);
+/* Returns when the file was last written to or moved. */
+int64_t file_changed_ms(const struct stat *about);
 int file_append(struct context *context, int fd, struct slice octets);
 /* These create or replace a file atomically. */
 int file_save(struct context *context, struct path path, const struct ipm_source *octets);

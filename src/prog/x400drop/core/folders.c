@@ -95,7 +95,9 @@ static int count_file(struct drop *d, int folder, const char *name, void *ctx)
         return X4_OK;
     if (files->filter && !files->filter(d, &about))
         return X4_OK;
-    put_ms = (int64_t)about.st_ctim.tv_sec * SECOND_MS + about.st_ctim.tv_nsec / 1000000;
+    put_ms = file_changed_ms(&about);
+    if (put_ms > files->newest_ms)
+        files->newest_ms = put_ms;
     if (!files->count || put_ms < files->oldest_ms) {
         files->oldest_ms = put_ms;
         files->oldest = path_of("%s", name);

@@ -35,7 +35,7 @@ struct file_count {
     bool (*filter)(const struct drop *d, const struct stat *about); /* may be NULL */
     bool is_of_received_mail;
     size_t count;
-    int64_t oldest_ms; /* when the oldest file was put into the folder */
+    int64_t oldest_ms, newest_ms; /* when these files were put into the folder */
     struct path oldest;
 };
 int folder_count(struct drop *d, struct path path, struct file_count *files);

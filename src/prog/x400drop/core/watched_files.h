@@ -11,6 +11,7 @@ struct watched_file {
     char *name;
     char *state;        /* identifies the version */
     int64_t arrived_ms; /* the clock_ms() value when the first version appeared */
+    int64_t put_ms;     /* the change time of the first version */
     int64_t since_ms;   /* the clock_ms() value when this version was first seen */
     bool has_changed;   /* An earlier version was seen. */
     bool is_taken;      /* The file has left the folder, so another one with its name is new. */

@@ -89,6 +89,8 @@ static void check_folder(struct drop *d, enum fault_cause check, const char *par
         error = folders_make_for(d, partner, check == FAULT_FAILED_FILES);
     if (files.count)
         describe_folder(d, check, folder);
+    if (check != FAULT_UNCOLLECTED) /* More files are no news while the application is down. */
+        d->context->failure.newest_ms = files.newest_ms;
     fault = fault_set(d, check, folder.text, files.count || (error && is_required));
     if (!fault || !files.count)
         return;

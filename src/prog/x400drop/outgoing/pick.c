@@ -132,8 +132,12 @@ static struct path state_of(const struct stat *about)
 static void note_in(struct failure *first, const struct listing *s, const char *name,
                     const char *what)
 {
+    const struct watched_file *seen = watched_files_find(&s->watched, name);
+
     if (!failure_is_set(first))
         *first = failure_at("cannot send", path_of("%s/out/%s", s->partner->name, name), what);
+    if (seen && seen->put_ms > first->newest_ms)
+        first->newest_ms = seen->put_ms;
 }
 
 static void note_problem(struct listing *s, const char *name, const char *what)
@@ -176,6 +180,7 @@ static struct watched_file *new_observation(const struct listing *s, const char 
     if (!seen)
         return NULL;
     seen->since_ms = seen->arrived_ms = s->now_ms;
+    seen->put_ms = earlier ? earlier->put_ms : file_changed_ms(about);
     seen->has_changed = earlier != NULL;
     if (earlier)
         seen->arrived_ms = earlier->arrived_ms;

@@ -60,7 +60,8 @@ struct answer_kind {
 
 struct overdue {
     const struct answer_kind *kind;
-    struct utc_text sent_before;
+    int64_t limit_ms;
+    int64_t newest_ms;
     size_t count;
     json_t *oldest;
     bool has_several_partners;
@@ -74,18 +75,28 @@ static const char *time_sent(const json_t *submission)
     return x4_json_text_or(times, "sent", member(times, "taken"));
 }
 
+static int64_t time_sent_ms(const json_t *submission)
+{
+    struct tm tm = {.tm_isdst = 0};
+
+    return strptime(time_sent(submission), "%FT%TZ", &tm) ? (int64_t)timegm(&tm) * SECOND_MS : 0;
+}
+
 static int count_if_overdue(struct drop *d, int folder, const char *id, void *ctx)
 {
     struct overdue *overdue = ctx;
     json_t *submission;
+    int64_t sent_ms;
 
     (void)folder;
     submission_load(d, id, &submission);
-    if (strcmp(time_sent(submission), overdue->sent_before.text) < 0 &&
-        overdue->kind->is_awaited(d, submission)) {
+    sent_ms = time_sent_ms(submission);
+    if (clock_wall_ms() > sent_ms + overdue->limit_ms && overdue->kind->is_awaited(d, submission)) {
         const json_t *oldest = overdue->oldest;
 
         overdue->count++;
+        if (sent_ms > overdue->newest_ms)
+            overdue->newest_ms = sent_ms;
         if (oldest && !x4_json_text_is(oldest, "partner", member(submission, "partner")))
             overdue->has_several_partners = true;
         if (!oldest || strcmp(time_sent(submission), time_sent(oldest)) < 0)
@@ -98,7 +109,7 @@ static int count_if_overdue(struct drop *d, int folder, const char *id, void *ct
 static int check_overdue(struct drop *d, const struct answer_kind *kind)
 {
     const int64_t alarm_ms = conf_int(&d->settings, kind->alarm_setting) * MINUTE_MS;
-    struct overdue overdue = {kind, utc_text(clock_wall_ms() - alarm_ms)};
+    struct overdue overdue = {kind, alarm_ms};
     struct path summary;
     int error;
 
@@ -113,6 +124,7 @@ static int check_overdue(struct drop *d, const struct answer_kind *kind)
                 overdue.has_several_partners ? " and others" : "", time_sent(overdue.oldest));
     d->context->failure = failure_at(summary.text, submission_status_path(overdue.oldest, "status"),
                                      "check with the partner, then delete the status file");
+    d->context->failure.newest_ms = overdue.newest_ms;
     json_decref(overdue.oldest);
     return X4_ETIMEOUT;
 }
