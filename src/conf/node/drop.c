@@ -28,6 +28,7 @@ static const struct conf_attribute top_keys[] = {
     KEY("keep", INT, 1, 3650, "30", "days"),
     KEY("silence-alarm", INT, 2, 10080, "3", "min"),
     KEY("collect-alarm", INT, 0, 525600, "1440", "min"),
+    KEY("working-days", IA5, 1, 64, NULL, ""),
     KEY("out-alarm", INT, 1, 31536000, "600", "s"),
     KEY("take", TEXTS, 1, 100, "[\"*\"]", ""),
     KEY("ignore", TEXTS, 0, 100, NULL, ""),

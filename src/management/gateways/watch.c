@@ -348,9 +348,11 @@ static void receive_agent_report(struct gateways *all, json_t *body, struct admi
         return;
     if (folders && !accept_agent_report(all, mailbox, body, reply))
         return;
-    admin_reply_json(reply, json_pack("{s:I, s:s, s:s, s:O*}", "valid-s", valid_s, "mailbox",
-                                      mailbox->dn, "address", conf_recipient_address(mailbox),
-                                      "lost-span", all->task.c->lost_span));
+    admin_reply_json(reply,
+                     json_pack("{s:I, s:s, s:s, s:O*, s:s*}", "valid-s", valid_s, "mailbox",
+                               mailbox->dn, "address", conf_recipient_address(mailbox), "lost-span",
+                               all->task.c->lost_span, "working-days",
+                               conf_str(mta_server(control_mta(all->task.c)), "working-days")));
 }
 
 /* ---- consoles -------------------------------------------------------------------------------- */

@@ -319,6 +319,8 @@ declare namespace Api {
         'valid-s': Integer;
         mailbox?: Dn;
         address?: string;
+        /** The days that count towards the mailbox's alarms. Absent if every day counts. */
+        'working-days'?: string;
         flows?: ProgramFlows;
         /** The gateway's faults, including those from before its restart. */
         faults?: ServiceFault[];

@@ -20,6 +20,7 @@
 #include "base/clock_guard.h"
 #include "base/flow.h"
 #include "base/json.h"
+#include "base/working_days.h"
 #include "log/event.h"
 #include "oraddr/oraddr.h"
 #include "os/clock/clock.h"
@@ -94,6 +95,7 @@ struct drop {
     struct partner *station;     /* the only partner if it has "send-as: ats", otherwise NULL */
     const char *station_address; /* the station's AFTN address */
     enum overtake overtake;
+    struct working_days working_days; /* from x400d, or from the settings with a provider */
     int turn_ms;  /* how long one partner, or the mailbox, may keep the others waiting */
     int pause_ms; /* how long a partner or the mailbox is skipped after its first failure */
 

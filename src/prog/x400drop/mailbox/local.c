@@ -179,6 +179,8 @@ static int observe(struct drop *d, int64_t valid_s)
     json_decref(known);
     for (size_t i = 0; !error && i < d->partner_count; i++)
         error = map_aftn_addresses(d, &d->partners[i]);
+    if (!error && !d->station) /* Air traffic has no days off. */
+        working_days_parse(x4_json_text(d->client->mailbox, "working-days"), &d->working_days);
     d->client->is_online = !error;
     d->client->local.acknowledges_distress = d->station != NULL;
     return error;

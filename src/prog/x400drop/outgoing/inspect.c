@@ -65,8 +65,14 @@ static void describe_folder(struct drop *d, enum fault_cause check, struct path 
 static bool is_uncollected(const struct drop *d, const struct stat *about)
 {
     const int64_t limit_ms = conf_int(&d->settings, "collect-alarm") * MINUTE_MS;
+    const int64_t now_ms = clock_wall_ms();
 
-    return about->st_mtime <= (clock_wall_ms() - limit_ms) / SECOND_MS;
+    if (about->st_mtime > (now_ms - limit_ms) / SECOND_MS)
+        return false;
+    if (about->st_mtime <= 0) /* An application can set any time. */
+        return true;
+    return now_ms >=
+           working_days_deadline(d->working_days, (int64_t)about->st_mtime * SECOND_MS, limit_ms);
 }
 
 /* Raises the fault while the folder has files. Every partner must have a readable folder "failed",
@@ -113,6 +119,8 @@ static int check_if_without_partner(struct drop *d, int folder, const char *name
         check_folder(d, FAULT_NO_PARTNER, name, "out");
     if (is_unknown)
         return X4_OK;
+    check_folder(d, FAULT_NO_PARTNER, name, "in");
+    check_folder(d, FAULT_NO_PARTNER, name, "failed-distress");
     for (const char *const *review = review_folders; *review; review++)
         check_folder(d, FAULT_NO_PARTNER, name, *review);
     return X4_OK;

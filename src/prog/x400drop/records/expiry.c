@@ -56,11 +56,13 @@ struct answer_kind {
     const char *alarm_setting;
     const char *folder; /* has a file for each submission that may be awaiting this answer */
     bool (*is_awaited)(struct drop *d, const json_t *submission);
+    bool needs_working_day; /* The answer comes from an application, and not from an MTA. */
 };
 
 struct overdue {
     const struct answer_kind *kind;
     int64_t limit_ms;
+    struct working_days days;
     int64_t newest_ms;
     size_t count;
     json_t *oldest;
@@ -91,7 +93,8 @@ static int count_if_overdue(struct drop *d, int folder, const char *id, void *ct
     (void)folder;
     submission_load(d, id, &submission);
     sent_ms = time_sent_ms(submission);
-    if (clock_wall_ms() > sent_ms + overdue->limit_ms && overdue->kind->is_awaited(d, submission)) {
+    if (overdue->kind->is_awaited(d, submission) &&
+        clock_wall_ms() > working_days_deadline(overdue->days, sent_ms, overdue->limit_ms)) {
         const json_t *oldest = overdue->oldest;
 
         overdue->count++;
@@ -115,6 +118,8 @@ static int check_overdue(struct drop *d, const struct answer_kind *kind)
 
     if (alarm_ms == 0)
         return X4_OK;
+    if (kind->needs_working_day)
+        overdue.days = d->working_days;
     error = folder_each(d, path_of("%s", kind->folder), count_if_overdue, &overdue);
     if (!overdue.oldest)
         return error;
@@ -141,7 +146,7 @@ int submissions_check_reports(struct drop *d)
 int submissions_check_notifications(struct drop *d)
 {
     static const struct answer_kind notification = {"EDI notification", "notification-alarm",
-                                                    FOLLOWED, awaits_notification};
+                                                    FOLLOWED, awaits_notification, true};
 
     for (const struct partner *p = d->partners; p->address_count; p++) {
         if (conf_bool(&p->settings, "receipt") &&

@@ -172,6 +172,18 @@ static void read_provider(struct drop *d, struct conf_spot spot, json_t *value)
     }
 }
 
+static void read_working_days(struct drop *d, struct conf_spot spot)
+{
+    const char *text = spot.errors->count ? NULL : conf_str(&d->settings, "working-days");
+
+    if (text && !drop_has_provider(d))
+        conf_error_add(
+            &spot,
+            "this setting requires a provider; set working-days on the server in x400d instead");
+    else if (!working_days_parse(text, &d->working_days))
+        conf_error_add(&spot, WORKING_DAYS_EXPECTED);
+}
+
 static int read_document(struct drop *d, const struct conf_document *document,
                          struct conf_errors *errors)
 {
@@ -185,6 +197,7 @@ static int read_document(struct drop *d, const struct conf_document *document,
     d->settings = conf_read_mapping(top, &conf_drop_keys, document->root);
     if (json_object_get(document->root, "provider"))
         read_provider(d, conf_at_key(top, "provider"), json_object_get(document->root, "provider"));
+    read_working_days(d, conf_at_key(top, "working-days"));
     check_text(top, &d->settings, "in-name", name_pattern_check);
     check_text(top, &d->settings, "in-marker", marker_check);
     check_text(top, &d->settings, "out-marker", marker_check);
