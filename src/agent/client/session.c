@@ -12,6 +12,14 @@
 #include <stdio.h>
 #include <unistd.h>
 
+enum {
+    TICK_MS = 250,
+    /* After a request to stop, a responsive server can still finish in an orderly way. */
+    STOP_WAIT_MS = 2000,
+    /* Without its answer a submission would be in doubt, so that answer gets more time. */
+    SUBMISSION_STOP_WAIT_MS = 10000,
+};
+
 /* ---- callbacks ------------------------------------------------------------------------------- */
 
 static int set_outcome(struct session *s, int status, const char *failure)
@@ -112,11 +120,30 @@ static void on_timer(void *ctx)
     io_uv_stop(s->io);
 }
 
+static void on_tick(void *ctx)
+{
+    struct session *s = ctx;
+    const bool is_in_doubt = s->is_submitting && agent_is_in_doubt(s->agent);
+    const bool is_wanted = !s->keep_waiting || s->keep_waiting(s->ctx);
+
+    s->io->ops->timer_set(s->tick, TICK_MS);
+    if (s->has_ended || (is_wanted && !s->is_interrupted))
+        return;
+    s->unwanted_ms += TICK_MS;
+    if (s->unwanted_ms < (is_in_doubt ? SUBMISSION_STOP_WAIT_MS : STOP_WAIT_MS))
+        return;
+    s->is_interrupted = true;
+    if (s->agent)
+        agent_abort(s->agent, "interrupted");
+    on_ended(s, AGENT_LOST, "interrupted"); /* A silent server does not react to the abort. */
+}
+
 static void on_signal(void *ctx, int number)
 {
     struct session *s = ctx;
 
     (void)number;
+    s->io->ops->timer_set(s->tick, TICK_MS);
     s->is_interrupted = true;
     if (!s->is_idling && s->agent && !s->has_ended)
         agent_abort(s->agent, "interrupted");
@@ -166,14 +193,17 @@ int session_submit(struct session *s, const struct mts_envelope *envelope,
                    const struct ipm_source *content, json_t **submitted)
 {
     struct buf prefix;
-    int error;
+    int error, status;
 
     buf_init(&prefix, LIMIT_ENVELOPE);
     error = p3_submission_prefix(envelope, content->len, &prefix);
     if (!error)
         error = agent_submit(s->agent, buf_view(&prefix), content);
     buf_free(&prefix);
-    return session_await(s, error, describe_submitted, submitted);
+    s->is_submitting = true;
+    status = session_await(s, error, describe_submitted, submitted);
+    s->is_submitting = false;
+    return status;
 }
 
 static bool should_keep_idling(const struct session *s)
@@ -334,8 +364,11 @@ int session_open(struct session *s, enum agent_protocol protocol)
 
     s->io = io_uv_new();
     s->timer = s->io ? s->io->ops->timer_new(s->io, on_timer, s) : NULL;
-    if (!s->timer)
+    s->tick = s->timer ? s->io->ops->timer_new(s->io, on_tick, s) : NULL;
+    if (!s->tick)
         return set_outcome(s, SESSION_TEMPORARY, "out of memory");
+    if (s->keep_waiting)
+        s->io->ops->timer_set(s->tick, TICK_MS);
     status = find_server(s);
     if (status != SESSION_DONE)
         return status;

@@ -30,6 +30,9 @@ struct session {
     /* Set before session_open() to get deliveries; see struct agent_user. */
     bool (*delivered)(void *ctx, const struct agent_object *object);
     void (*discarded)(void *ctx, const char *why);
+    /* Optional. Called several times a second while a function waits. Returning false aborts the
+     * association. */
+    bool (*keep_waiting)(void *ctx);
     void *ctx;
     bool handles_signals;
     bool is_denied; /* The server has rejected the bind permanently. */
@@ -46,7 +49,8 @@ struct session {
 
     /* The rest is private to session.c. */
     struct io *io;
-    struct io_timer *timer;
+    struct io_timer *timer, *tick;
+    int64_t unwanted_ms; /* how long the session has been waiting since it was asked to stop */
     struct io_addr addresses[SESSION_ADDRESSES];
     unsigned address_count, addresses_tried;
     struct tls_bundle *trusted, *identity;
@@ -55,7 +59,7 @@ struct session {
     struct agent_user user;
     session_result_fn *take;
     void *take_ctx;
-    bool is_answered, is_notified, is_late, is_idling, is_receiving;
+    bool is_answered, is_notified, is_late, is_idling, is_receiving, is_submitting;
     int status, end_status;
 };
 

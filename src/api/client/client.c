@@ -93,6 +93,7 @@ struct api_call {
     CURL *easy;
     struct curl_slist *headers;
     const atomic_bool *stopping;
+    bool (*keep_waiting)(void *ctx);
     void (*closed)(void *ctx);
     void *ctx;
     int64_t patience_ms, moved_ms;
@@ -179,6 +180,13 @@ static void finish(struct api_call *call)
         fail(call, curl.easy_strerror(code));
 }
 
+static bool is_stopping(const struct api_call *call)
+{
+    if (call->stopping && *call->stopping)
+        return true;
+    return call->keep_waiting && !call->keep_waiting(call->ctx);
+}
+
 static void run_until(struct api_call *call, bool (*enough)(const struct api_call *))
 {
     call->moved_ms = clock_ms();
@@ -193,7 +201,7 @@ static void run_until(struct api_call *call, bool (*enough)(const struct api_cal
             finish(call);
         else if (enough(call))
             break;
-        else if (call->stopping && *call->stopping)
+        else if (is_stopping(call))
             fail(call, "the program is stopping");
         else if (call->patience_ms && clock_ms() - call->moved_ms > call->patience_ms)
             fail(call, "timed out waiting for a response");
@@ -342,6 +350,7 @@ struct api_call *api_call_open(const struct api_request *request)
             (struct api_call){.own_connection = request->connection ? NULL : api_connection_new(),
                               .easy = curl.easy_init(),
                               .stopping = request->stopping,
+                              .keep_waiting = request->keep_waiting,
                               .closed = request->closed,
                               .ctx = request->ctx,
                               .patience_ms = (int64_t)request->patience_s * SECOND_MS,

@@ -66,7 +66,9 @@ struct api_request {
     int patience_s;              /* inactivity timeout; 0: no timeout */
     const atomic_bool *stopping; /* aborts the call when it becomes true; may be NULL */
     const char *problem;         /* not NULL: nothing is sent, and the call fails with this text */
-    void (*closed)(void *ctx);   /* called by api_call_close(); may be NULL */
+    /* Called repeatedly while the call waits; returning false aborts it. May be NULL. */
+    bool (*keep_waiting)(void *ctx);
+    void (*closed)(void *ctx); /* called by api_call_close(); may be NULL */
     void *ctx;
 };
 

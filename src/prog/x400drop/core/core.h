@@ -135,6 +135,7 @@ struct drop {
         int64_t valid_s;          /* Monitors raise an alert if there is no update for this long. */
         int64_t renew_ms;         /* when the health file must be written again */
         int64_t failing_since_ms; /* the start of the current transient faults; 0: there are none */
+        bool is_known;            /* The first round has ended. */
         bool is_grace_over;       /* The transient faults are critical. */
         uint64_t hash;            /* hash of the health status that was last written */
     } health;
@@ -143,6 +144,7 @@ struct drop {
     unsigned unanswered_count; /* submissions with an unknown outcome since the last success */
     bool has_more;             /* The round has made progress, so the next one follows at once. */
     bool has_pending_files;    /* A file may still be changing, or the round ran out of time. */
+    int64_t cancel_ms;         /* After SIGTERM: when requests are cancelled. Otherwise 0. */
     bool has_warned_of_unseen_writers;
 };
 
@@ -152,4 +154,9 @@ struct drop {
 static inline bool drop_has_provider(const struct drop *d)
 {
     return d->provider.settings.json != NULL;
+}
+
+static inline bool drop_is_stopping(const struct drop *d)
+{
+    return d->cancel_ms != 0;
 }

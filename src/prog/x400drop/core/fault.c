@@ -92,6 +92,8 @@ struct fault *fault_set(struct drop *d, enum fault_cause check, const char *obje
     struct fault *fault = fault_find(d, check, object);
     bool is_logged;
 
+    if (drop_is_stopping(d)) /* A cancelled request is no fault. */
+        return NULL;
     if (fault && !is_active)
         remove_fault(d, position_of(d, check, object));
     if (!fault && is_active)

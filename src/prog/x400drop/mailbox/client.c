@@ -39,9 +39,16 @@ bool listed_is_unfetched(const json_t *listed)
     return x4_json_text_is(listed, "status", "new") || x4_json_text_is(listed, "status", "listed");
 }
 
+bool client_keeps_waiting(void *client)
+{
+    const struct client *c = client;
+
+    return !c->on_progress || c->on_progress(c->owner);
+}
+
 static int report_progress(struct client *client)
 {
-    if (client->on_progress && !client->on_progress(client->owner))
+    if (!client_keeps_waiting(client))
         return context_fail(client->context, X4_EBUSY, "x400drop was stopped");
     return X4_OK;
 }

@@ -15,6 +15,8 @@ static struct api_call *open_call(struct client *client, struct api_request requ
 {
     request.socket = conf_str(client->context->settings, "control");
     request.patience_s = TIMEOUT_S;
+    request.keep_waiting = client_keeps_waiting;
+    request.ctx = client;
     return api_call_open(&request);
 }
 
@@ -36,6 +38,7 @@ static enum fault_cause common_cause_of(const struct api_result *result)
 {
     switch (result->status) {
     case 0: return FAULT_NO_MAILBOX;
+    case 503: return FAULT_MAILBOX_BUSY;
     case 507: return FAULT_MAILBOX_STORE;
     default: return FAULT_OTHER;
     }
@@ -91,7 +94,7 @@ static int observe_as(struct drop *d, const char *name, int64_t valid_s)
     json_t *report;
     int error;
 
-    if (!stuck) {
+    if (!stuck && !faults_have_cause(d, FAULT_MAILBOX_BUSY)) {
         flow_clear_failures(&d->in);
         flow_clear_failures(&d->out);
     }

@@ -22,7 +22,7 @@ struct client {
     const struct backend *backend;
     struct context *context;
     const struct provider *provider;
-    /* Optional. Called repeatedly during a transfer; returning false cancels the transfer. */
+    /* Optional. Called repeatedly while a request waits or transfers; false cancels it. */
     bool (*on_progress)(void *owner);
     void *owner;
 
@@ -93,6 +93,8 @@ extern const struct backend local_backend, remote_backend;
 /* Chooses the back end. It does not connect yet. */
 void client_init(struct client *client, struct context *context, const struct provider *provider);
 void client_free(struct client *client);
+/* Calls on_progress(). Returns false if the request should be cancelled. */
+bool client_keeps_waiting(void *client);
 /* The caller frees the JSON members of the message. */
 int client_submit(struct client *client, struct outgoing_message *message);
 

@@ -34,6 +34,14 @@ static int64_t poll_ms(const struct client *client)
 
 /* ---- the association ------------------------------------------------------------------------- */
 
+static int fail_with_status(struct client *client, int error, const char *reason, int status)
+{
+    context_fail(client->context, error, "%s", reason);
+    if (status == SESSION_UNREACHABLE || status == SESSION_TEMPORARY)
+        client->context->failure.common_cause = FAULT_MAILBOX_BUSY;
+    return error;
+}
+
 static bool on_content(void *ctx, void *fetch, struct slice octets)
 {
     struct client *client = ctx;
@@ -55,11 +63,11 @@ static void on_fetched(void *ctx, void *fetch, const struct agent_answer *answer
                                           client->remote.association->session.is_serial &&
                                           answer->failure;
         const char *reason = answer->failure ? answer->failure : answer->why_no_object;
+        const int status = answer->is_temporary ? SESSION_TEMPORARY : SESSION_REFUSED;
 
         /* A fetch that was rejected only because it overlapped another one is repeated later. */
         if (!was_overlap_rejected)
-            fetch_set_error(client->context, f,
-                            context_fail(client->context, X4_EBUSY, "%s", reason));
+            fetch_set_error(client->context, f, fail_with_status(client, X4_EBUSY, reason, status));
         return;
     }
     f->entry = describe_object(answer->object);
@@ -81,14 +89,6 @@ static void disconnect(struct client *client)
     explicit_bzero(&client->remote.association->login, sizeof(struct login));
     free(client->remote.association);
     client->remote.association = NULL;
-}
-
-static int fail_with_status(struct client *client, int error, const char *reason, int status)
-{
-    context_fail(client->context, error, "%s", reason);
-    if (status == SESSION_UNREACHABLE || status == SESSION_TEMPORARY)
-        client->context->failure.common_cause = FAULT_MAILBOX_BUSY;
-    return error;
 }
 
 /* Call this after a failure that ends the association. The pause before the next bind doubles until
@@ -181,8 +181,9 @@ static int open_association(struct client *client)
     if (!association)
         return context_fail(client->context, X4_ENOMEM, "out of memory");
     association->login = (struct login){.account = client->provider->account};
-    association->session = (struct session){&association->login.account, .content = on_content,
-                                            .fetched = on_fetched, .ctx = client};
+    association->session =
+        (struct session){&association->login.account, .content = on_content, .fetched = on_fetched,
+                         .keep_waiting = client_keeps_waiting, .ctx = client};
     return log_in_unless_denied(client, &association->session);
 }
 

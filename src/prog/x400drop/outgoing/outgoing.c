@@ -174,8 +174,11 @@ static int start_submission(struct drop *d, const struct partner *partner, const
  * The whole mailbox must be read first, since it may contain a report on this submission. */
 static int return_as_uncertain(struct drop *d, json_t *submission, const char *reason)
 {
-    if (!d->reading.is_complete)
-        return drop_fail(d, X4_EBUSY, "a file is waiting until all reports have been fetched");
+    if (!d->reading.is_complete) {
+        drop_fail(d, X4_EBUSY, "a file is waiting until all reports have been fetched");
+        d->context->failure.common_cause = FAULT_MAILBOX_BUSY;
+        return X4_EBUSY;
+    }
     submission_advance(submission, SUBMISSION_UNCERTAIN, reason);
     return submission_settle(d, submission);
 }

@@ -10,6 +10,7 @@
 
 #include <fcntl.h>
 #include <stdio.h>
+#include <sys/vfs.h>
 
 #define HEALTH ".health"
 
@@ -45,7 +46,7 @@ static bool has_late_file(struct drop *d, const struct partner *partner)
 static bool update_grace(struct drop *d)
 {
     const int64_t now_ms = clock_wall_ms();
-    const int64_t grace_ms = conf_int(&d->settings, "alert-grace") * MINUTE_MS;
+    const int64_t grace_ms = d->station ? 0 : conf_int(&d->settings, "alert-grace") * MINUTE_MS;
     int64_t *since_ms = &d->health.failing_since_ms;
 
     if (!faults_have_cause(d, FAULT_MAILBOX_BUSY)) {
@@ -143,6 +144,7 @@ void health_write(struct drop *d)
     struct buf text;
     enum level level;
 
+    d->health.is_known = true;
     d->health.is_grace_over = update_grace(d);
     if (d->health.is_grace_over != was_grace_over)
         d->faults_changed = true;
@@ -150,6 +152,34 @@ void health_write(struct drop *d)
     level = describe_faults(d, &text);
     save_status(d, level, buf_cstr(&text));
     buf_free(&text);
+}
+
+/* Until the first round has ended, the status of the previous run still applies. */
+void health_renew(struct drop *d)
+{
+    const struct failure failure = d->context->failure;
+    json_t *previous;
+
+    if (d->health.is_known) {
+        health_write(d);
+    } else {
+        file_load_json(d->context, path_of(HEALTH), &previous);
+        save_status(d, (enum level)x4_json_int(previous, "level"),
+                    x4_json_text_or(previous, "text", "x400drop is starting"));
+        json_decref(previous);
+    }
+    d->context->failure = failure;
+}
+
+/* Removing the health file has freed a little space, so the disk need not be entirely full. */
+static bool is_disk_full(const struct drop *d)
+{
+    enum { FEW = 16 };
+    struct statfs disk;
+
+    if (fstatfs(d->context->root, &disk))
+        return false;
+    return (disk.f_blocks && disk.f_bavail < FEW) || (disk.f_files && disk.f_ffree < FEW);
 }
 
 /* Returns OK if the health file is current. Otherwise the failure describes the status. */
@@ -162,10 +192,13 @@ static int read_health(struct drop *d, json_t **health)
     if (folders_open_top(d))
         return UNKNOWN;
     error = file_load_json(d->context, path_of(HEALTH), health);
+    if (error == X4_ENOTFOUND && is_disk_full(d))
+        return drop_fail(d, CRITICAL, "the disk that holds %s is full",
+                         conf_str(&d->settings, "folders"));
     if (error == X4_ENOTFOUND)
         return drop_fail(d, CRITICAL,
                          "no status is available: x400drop has never run, or its folders are not "
-                         "writable, or they have been replaced or unmounted");
+                         "writable or over quota, or they have been replaced or unmounted");
     if (error)
         return UNKNOWN;
     if (x4_json_flag(*health, "locked") && !fcntl(d->context->root, F_OFD_GETLK, &lock) &&

@@ -20,6 +20,8 @@ enum {
     /* The default of silence-alarm is meant for runs from a timer. A service that runs continuously
      * uses this shorter timeout. */
     SERVICE_VALID_S = 110,
+    STOP_WAIT_MS = 2 * SECOND_MS, /* for a request that is in progress at SIGTERM */
+    FIRST_STATUS_MS = 2 * SECOND_MS,
     OPEN_FILES = 256,
     OBSERVE_EVERY_MS = 30 * SECOND_MS,
     OVERDUE_CHECK_EVERY_MS = 10 * MINUTE_MS,
@@ -28,7 +30,6 @@ enum {
 
 struct schedule {
     int64_t observe_ms, expire_ms, overdue_ms; /* when each periodic task is next due */
-    bool is_stopping;
     bool is_paused; /* A backup is running or the folders are displaced, so no file may be moved. */
 };
 
@@ -45,6 +46,8 @@ static void observe_if_due(struct drop *d, struct schedule *s)
 {
     const struct fault *fault;
 
+    if (drop_is_stopping(d))
+        return;
     if (d->client->is_online && !d->faults_changed && clock_ms() < s->observe_ms)
         return;
     fault_set(d, FAULT_NO_MAILBOX, "", d->client->backend->observe(d, d->health.valid_s));
@@ -55,14 +58,14 @@ static void observe_if_due(struct drop *d, struct schedule *s)
                                : "running normally");
 }
 
-static void await_signal(struct drop *d, struct schedule *s, int seconds)
+static void await_signal(struct drop *d, int seconds)
 {
     const int signal_number = daemon_wait_signal(seconds);
 
     if (signal_number == SIGHUP)
         log_reopen(d->log);
-    if (signal_number == SIGTERM)
-        s->is_stopping = true;
+    if (signal_number == SIGTERM && !drop_is_stopping(d))
+        d->cancel_ms = clock_ms() + STOP_WAIT_MS;
 }
 
 static void check_overdue_if_due(struct drop *d, struct schedule *s)
@@ -126,13 +129,13 @@ static void do_round(struct drop *d, struct schedule *s)
     incoming_collect(d);
     if (client->is_online)
         incoming_turn(d);
-    for (size_t i = 0; client->is_online && !s->is_stopping && i < d->partner_count; i++) {
+    for (size_t i = 0; client->is_online && !drop_is_stopping(d) && i < d->partner_count; i++) {
         outgoing_turn(d, &d->partners[i]);
         outgoing_inspect(d, &d->partners[i]);
         /* Changed faults are reported at the end of the round, and not once for each partner. */
         if (!client->is_online || clock_ms() >= s->observe_ms)
             observe_if_due(d, s);
-        await_signal(d, s, 0);
+        await_signal(d, 0);
     }
     if (client->retries_at_once)
         d->has_more = true;
@@ -151,7 +154,8 @@ static void end_round(struct drop *d, struct schedule *s)
 {
     if (!d->client->is_online && !fault_find(d, FAULT_NO_MAILBOX, ""))
         observe_if_due(d, s);
-    health_write(d);
+    if (!drop_is_stopping(d))
+        health_write(d);
     if (d->client->is_online)
         observe_if_due(d, s);
     if (!d->has_more && drop_has_provider(d))
@@ -165,7 +169,7 @@ static void end_startup(struct drop *d, struct schedule *s, bool is_past_settle_
 {
     const bool has_work = d->has_pending_files || d->has_more;
 
-    if (d->has_checked_everything || !d->client->is_online || s->is_stopping || s->is_paused)
+    if (d->has_checked_everything || !d->client->is_online || drop_is_stopping(d) || s->is_paused)
         return;
     if (has_work && !is_past_settle_limit)
         return;
@@ -191,7 +195,7 @@ static int run_rounds(struct drop *d)
     struct schedule s = {.observe_ms = 0};
     int64_t settle_limit_ms = 0;
 
-    while (!s.is_stopping) {
+    while (!drop_is_stopping(d)) {
         const bool is_past_settle_limit = settle_limit_ms && clock_ms() >= settle_limit_ms;
 
         do_round(d, &s);
@@ -209,22 +213,24 @@ static int run_rounds(struct drop *d)
             d->has_more = true;
         if (d->fetching->is_done && !s.is_paused)
             d->has_more = true;
-        await_signal(d, &s, d->has_more || s.is_stopping ? 0 : 1);
+        await_signal(d, d->has_more || drop_is_stopping(d) ? 0 : 1);
     }
     daemon_notify_stopping();
+    d->cancel_ms = clock_ms() + STOP_WAIT_MS;
     if (d->client->is_online)
         d->client->backend->observe(d, 0);
     return X4_OK;
 }
 
-/* Refreshes the health file during a long transfer, so that x400drop does not appear hung. */
-static bool on_transfer_progress(void *drop)
+/* A long login or transfer must not make x400drop appear hung, or delay its stop. */
+static bool on_request_progress(void *drop)
 {
     struct drop *d = drop;
 
     if (clock_ms() >= d->health.renew_ms)
-        health_write(d);
-    return true;
+        health_renew(d);
+    await_signal(d, 0);
+    return !drop_is_stopping(d) || clock_ms() < d->cancel_ms;
 }
 
 static void start_health_reports(struct drop *d)
@@ -233,9 +239,9 @@ static void start_health_reports(struct drop *d)
 
     d->health.valid_s =
         uses_silence_alarm ? conf_int(&d->settings, "silence-alarm") * 60 : SERVICE_VALID_S;
-    d->health.renew_ms = clock_ms() + OBSERVE_EVERY_MS;
+    d->health.renew_ms = clock_ms() + FIRST_STATUS_MS;
     health_resume(d);
-    d->client->on_progress = on_transfer_progress;
+    d->client->on_progress = on_request_progress;
     d->client->owner = d;
 }
 
@@ -278,6 +284,7 @@ int service_run(struct drop *d)
     start_health_reports(d);
     error = run_rounds(d);
     stop_workers(d);
+    d->client->backend->disconnect(d->client); /* on_request_progress() needs the log. */
     faults_free(d);
     x4_json_replace(&d->previously_fetched, NULL);
     x4_json_replace(&d->awaited_reports, NULL);

@@ -13,5 +13,7 @@ int service_run(struct drop *d);
 void health_resume(struct drop *d);
 /* Writes the health file if the status has changed or the file is getting old. */
 void health_write(struct drop *d);
+/* Shows that x400drop is alive in the middle of a request. Keeps the context's failure. */
+void health_renew(struct drop *d);
 /* The command "status". Prints one line, and returns the exit status for a monitor. */
 int health_show(struct drop *d, bool has_settings);
