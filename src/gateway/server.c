@@ -28,6 +28,7 @@ enum {
     CONNECTIONS = 100, /* for each listener; further ones wait to be accepted */
     FULL_MS = 50,      /* A listener that has all its connections is tried again after this time. */
     ASSOCIATION_IDLE_MS = 10 * SECOND_MS,
+    CANCEL_S = 3,
     STOP_S = 30,
 };
 
@@ -176,18 +177,19 @@ static int accept_connections(struct server *s)
     }
 }
 
-static bool join_all(struct server *s)
+static bool join_all(struct server *s, int seconds)
 {
-    const struct timespec until = {.tv_sec = clock_wall_ms() / SECOND_MS + STOP_S};
+    const struct timespec until = {.tv_sec = clock_wall_ms() / SECOND_MS + seconds};
 
-    for (const struct listener *l = s->listeners; l < s->listeners + s->count; l++) {
-        for (const struct worker *w = l->workers; w < l->workers + CONNECTIONS; w++) {
+    for (struct listener *l = s->listeners; l < s->listeners + s->count; l++) {
+        for (struct worker *w = l->workers; w < l->workers + CONNECTIONS; w++) {
             if (w->serve && pthread_timedjoin_np(w->thread, NULL, &until))
                 return false;
+            w->serve = NULL;
         }
     }
-    for (size_t i = 0; i < s->thread_count; i++) {
-        if (pthread_timedjoin_np(s->threads[i], NULL, &until))
+    for (; s->thread_count > 0; s->thread_count--) {
+        if (pthread_timedjoin_np(s->threads[s->thread_count - 1], NULL, &until))
             return false;
     }
     return true;
@@ -248,10 +250,11 @@ static int start(struct server *s, struct why *why)
 
     s->fds[s->count] = (struct pollfd){daemon_signal_fd(), POLLIN};
     g->stop = eventfd(0, EFD_CLOEXEC);
+    g->cancel = eventfd(0, EFD_CLOEXEC);
     daemon_confine(&(struct daemon_confinement){.program = g->program->name,
                                                 .filter_calls = conf_bool(&g->node, "seccomp"),
                                                 .log = g->log});
-    if (s->fds[s->count].fd < 0 || g->stop < 0)
+    if (s->fds[s->count].fd < 0 || g->stop < 0 || g->cancel < 0)
         return why_no_memory(why);
     if (g->program->started)
         g->program->started(g);
@@ -268,7 +271,9 @@ static void stop(struct server *s, int error)
     daemon_notify_stopping();
     eventfd_write(g->stop, 1);
     s->observer.interrupted = true;
-    if (!join_all(s)) {
+    if (!join_all(s, CANCEL_S))
+        eventfd_write(g->cancel, 1);
+    if (!join_all(s, STOP_S - CANCEL_S)) {
         fprintf(stderr,
                 "%s: stopped with transfers in progress; the sending servers will retry them\n",
                 g->program->name);

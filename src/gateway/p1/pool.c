@@ -38,8 +38,7 @@ static int on_opening(void *association, const struct stack_event *event)
 static struct p1_association *call(const struct gateway *g, int64_t deadline, struct why *why)
 {
     const struct conf_listener own = node_address(g, "p1-listen");
-    const int fd =
-        connection_open(node_address(g, "mta"), own.address, CONNECTION_NO_STOP, deadline, why);
+    const int fd = connection_open(node_address(g, "mta"), own.address, g->cancel, deadline, why);
     struct p1_association *a = fd >= 0 ? p1_association_new(g, fd, true) : NULL;
     int error;
 
@@ -48,13 +47,16 @@ static struct p1_association *call(const struct gateway *g, int64_t deadline, st
     if (!a)
         return NULL;
     a->io.deadline = deadline;
+    a->io.stop = g->cancel;
     error = p1_association_run(a, on_opening, a);
     if (error) {
         *why = a->why;
         if (error == X4_EDENIED || a->verdict.failed)
             why->cause = FAULT_MTA_CREDENTIALS;
         p1_association_free(&a);
+        return NULL;
     }
+    a->io.stop = CONNECTION_NO_STOP;
     return a;
 }
 

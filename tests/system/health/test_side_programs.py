@@ -7,6 +7,7 @@ import resource
 import signal
 import socket
 import sqlite3
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
@@ -19,7 +20,7 @@ from harness.crossing import Crossing, letter
 from harness.drop import Drop
 from harness.gateway import Gateway, gateway_objects
 from harness.mock_broker import MockBroker
-from harness.mta import wait_for
+from harness.mta import HANGS, wait_for
 from harness.notified import Webhook, notify_by
 from harness.pki import AUTHORITY, Certificate, put
 from harness.secured import assign
@@ -499,6 +500,21 @@ def test_a_gateway_that_was_blocked_for_a_moment_leaves_no_bounce_alert(crossing
     x.wait_mails(1)
     x.mta.wait_reports('ann', 6)
     wait_for(lambda: not open_rules(x.mta), 'the last mail has resolved the fault')
+
+
+@pytest.mark.parametrize('kind', [Internet, Aftn, Swim])
+def test_a_waiting_login_does_not_delay_the_stop_of_a_gateway(started, kind):
+    s = started(kind)
+    with socket.create_server((s.here.address, 0)) as silent, ThreadPoolExecutor() as background:
+        silent.settimeout(HANGS)
+        s.program.stop()
+        s.configure({'mta': '{}:{}'.format(*silent.getsockname())})
+        s.start()
+        background.submit(s.inward)
+        with silent.accept()[0]:
+            s.program.process.terminate()
+            wait_for(lambda: not s.program.running, 'the gateway stops', seconds=15)
+    assert s.program.process.returncode == 0
 
 
 def test_drop_folders_that_are_stuck_are_notified_again_when_they_crash(world):

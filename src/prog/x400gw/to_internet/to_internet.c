@@ -244,7 +244,9 @@ static int transact(struct passage *p, const struct product *t)
     int error;
 
     p->smtp->deadline = gateway_deadline(p->gateway);
+    p->smtp->stop = &p->gateway->cancel;
     error = smtp_connection_open(p->smtp, p->gateway, p->settings->name, &p->c.why);
+    p->smtp->stop = NULL;
     if (error)
         return error;
     error = smtp_connection_send(p->smtp, &t->envelope, t->octets, &p->c.why);

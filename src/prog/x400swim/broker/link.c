@@ -273,6 +273,7 @@ static int judge_outcome(struct engine *e, pn_delivery_t *delivery, bool is_comp
 int broker_link_send(struct broker_link *l, struct slice message, struct why *why)
 {
     const uint64_t max = pn_link_remote_max_message_size(l->link);
+    const int cancel = l->engine.broker->g->cancel;
     pn_delivery_t *delivery;
     int error;
 
@@ -283,8 +284,8 @@ int broker_link_send(struct broker_link *l, struct slice message, struct why *wh
     /* If the connection has ended in the meantime, it is better to know before sending. */
     error = exchange(l, CONNECTION_NO_STOP, 0);
     if (!error && clock_ms() - l->queue_checked_ms >= QUEUE_CHECK_MS)
-        error = check_queue(l, CONNECTION_NO_STOP);
-    if (error || await_credit(l, CONNECTION_NO_STOP))
+        error = check_queue(l, cancel);
+    if (error || await_credit(l, cancel))
         return report(l, X4_EBUSY, why);
     l->last_tag++;
     delivery = pn_delivery(l->link, pn_dtag((const char *)&l->last_tag, sizeof(l->last_tag)));
