@@ -2,6 +2,8 @@
 """ATS messages in drop folders, to and from the AFTN."""
 import gzip
 import itertools
+import os
+import time
 
 import pytest
 from agents.test_drop_crash import strike
@@ -37,6 +39,16 @@ def deliver(x, *messages):
 def station(circuit):
     x = circuit()
     return x, Drop(x.mta, US, {'fdp': STATION}, settle_unseen=0).once()
+
+
+def test_a_station_has_no_days_off(station):
+    x, drop = station
+    in_three_days = time.strftime('%a', time.localtime(time.time() + 3 * 86400))
+    x.mta.ctl('set', x.mta.place.server, f'working-days={in_three_days}')
+    path = drop.folders / 'fdp/in/plan'
+    path.touch()
+    os.utime(path, (time.time() - 25 * 3600,) * 2)
+    assert 'has been waiting in fdp/in' in drop.once().run('status')[1]
 
 
 def test_both_ways_with_results_and_receipts(station):

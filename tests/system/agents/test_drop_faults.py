@@ -1,0 +1,182 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Each fault of x400drop has its own alert in x400d, and a common cause has only one."""
+import os
+import resource
+import time
+
+import pytest
+
+from harness.api import Api
+from harness.drop import ORDER, Drop, RemoteDrop
+from harness.mta import wait_for
+from harness.notified import Webhook, notify_by
+from upgrade.clock import Calendar
+
+HOUR, DAY = 3600, 86400
+SATURDAY = 5
+
+
+@pytest.fixture
+def mta(world):
+    return world.single()
+
+
+def alerts(mta):
+    """By the part of the ID that precedes the mailbox."""
+    return {a['id'].partition('/o=')[0].rstrip(':'): a for a in Api(mta).get('/v1/attention')
+            if a['rule'].startswith('folders') and a['level'] != 'solved'}
+
+
+def acknowledge(mta, name):
+    Api(mta).post('/v1/attention', {'id': alerts(mta)[name]['id'], 'acknowledge': True})
+
+
+def plant(drop, path):
+    path = drop.folders / path
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_bytes(ORDER)
+    return path
+
+
+def test_each_fault_is_notified_and_resolved_beside_an_acknowledged_one(mta):
+    drop = Drop(mta, 'ann', {'a': mta.place.user('bob'), 'b': mta.place.user('cy')}).once()
+    causes = {'a/failed': 'files-failed', 'b/failed': 'files-failed', 'a/warnings': 'files-to-review',
+              'a/in': 'files-uncollected', 'former/in': 'former-partner', 'former/out': 'former-partner'}
+
+    def notified(state):
+        return sorted(m['id'] for sent in hook.taken for m in sent['matters'] if m['state'] == state)
+
+    with Webhook() as hook:
+        notify_by(mta, webhook=hook.url, delay=0).restart()
+        plant(drop, 'former/in/left-over.json')
+        os.utime(plant(drop, 'unknown/in/secret'), (1, 1))
+        drop.once()
+        [stranger] = alerts(mta)
+        acknowledge(mta, stranger)
+        files = [plant(drop, f'{folder}/secret') for folder in causes]
+        os.utime(drop.folders / 'a/in/secret', (1, 1))
+        said = drop.once().run('status')[1]
+        found = alerts(mta)
+        assert set(found) == {stranger, *(f'folders:{cause}:{folder}' for folder, cause in causes.items())}
+        assert [name for name, alert in found.items() if 'owner' in alert] == [stranger]
+        assert 'secret' not in str(found) and said.count('1 file: secret') == len(found)
+        wait_for(lambda: notified('open') == sorted(a['id'] for a in found.values()), 'the notifications')
+        for file in files:
+            file.unlink()
+        drop.once()
+        del found[stranger]
+        wait_for(lambda: notified('ended') == sorted(a['id'] for a in found.values()), 'the resolutions')
+
+
+def test_further_bounces_are_notified_once_after_each_acknowledgement(mta):
+    drop = Drop(mta, 'ann', {'a': mta.place.user('nobody')}).once()
+    name = 'folders:files-failed:a/failed'
+
+    def bounce(*files):
+        for file in files:
+            drop.put('a', file)
+            drop.once()
+            assert 'owner' not in alerts(mta)[name]
+
+    def states():
+        return [m['state'] for sent in hook.taken for m in sent['matters'] if m['rule'] == 'folders']
+
+    with Webhook() as hook:
+        notify_by(mta, webhook=hook.url, delay=0).restart()
+        bounce('1', '2')
+        wait_for(states, 'the first notification')
+        acknowledge(mta, name)
+        mta.restart()
+        drop.once()
+        assert 'owner' in alerts(mta)[name]
+        bounce('3', '4', '5')
+        for file in '345':
+            (drop.folders / 'a/failed' / file).unlink()
+        drop.once()
+        acknowledge(mta, name)
+        bounce('6')
+        for file in '126':
+            (drop.folders / 'a/failed' / file).unlink()
+        drop.once()
+        wait_for(lambda: 'ended' in states(), 'the resolution')
+        assert states() == ['open'] * 3 + ['ended']
+
+
+def test_many_partners_hide_no_kind_of_fault(mta):
+    names = [f'p{n:03}' for n in range(200)]
+    drop = Drop(mta, 'ann', {name: mta.place.user(name) for name in names})
+    rest = 'folders:files-failed:other folders'
+    for name in names[1:]:
+        plant(drop, f'{name}/failed/order')
+    plant(drop, 'p199/warnings/order')
+    with drop:
+        before = wait_for(lambda: alerts(mta), 'the first round')
+        assert len(before) == 12 and 'folders:files-to-review:p199/warnings' in before
+        assert ': 189,' in before[rest]['text']
+        acknowledge(mta, rest)
+        plant(drop, 'p000/failed/order')
+        wait_for(lambda: ': 190,' in alerts(mta)[rest]['text'], 'the next partner')
+        assert alerts(mta).keys() == before.keys() and 'owner' not in alerts(mta)[rest]
+
+
+def test_a_full_disk_is_one_alert(mta):
+    drop = Drop(mta, 'ann', {name: mta.place.user(name) for name in ('bob', 'cy', 'di')})
+    with drop:
+        resource.prlimit(drop.process.pid, resource.RLIMIT_FSIZE, (0, resource.RLIM_INFINITY))
+        mta.send('bob', ['ann'])
+        with drop.paused():
+            for name in drop.settings['partners']:
+                drop.put(name, 'order')
+            plant(drop, 'di/failed/order')
+        expected = {'folders-stopped:folders-full', 'folders:files-failed:di/failed'}
+        wait_for(lambda: alerts(mta).keys() >= expected, 'a whole round')
+        assert alerts(mta).keys() == expected
+
+
+def test_two_broken_folders_are_two_alerts(mta, tmp_path):
+    drop = Drop(mta, 'ann', {name: mta.place.user(name) for name in ('bob', 'cy')}).once()
+    for name in 'bob', 'cy':
+        (drop.folders / name / 'in').rmdir()
+        (drop.folders / name / 'in').symlink_to(tmp_path)
+        mta.send(mta.place.user(name), ['ann'])
+    with drop:
+        wait_for(lambda: len(alerts(mta)) == 2, 'both alerts')
+        (drop.folders / 'bob/in').unlink()
+        wait_for(lambda: list(alerts(mta)) == ['folders-stopped:fetch-fails:cy'], 'the first is resolved')
+
+
+def test_reports_of_other_releases(mta):
+    def report(**members):
+        Api(mta).post('/v1/observations', {'drop-mailbox': 'ann', 'folders': 'one', 'valid-s': 60, **members})
+        return {name: alert['level'] for name, alert in alerts(mta).items()}
+
+    mta.ctl('set', 'ann', 'drop-folders=true')
+    released = {'folders-stopped:stuck': 'stopped', 'folders': 'look'}
+    assert report(stuck='a', look='b') == report(faults=[], starting=True) == released
+    assert report(faults=[{'cause': 'new', 'text': 'a'}], stuck='a') == {'folders-stopped:other': 'stopped'}
+    assert report(faults=[], starting=True) and not report(faults=[])
+
+
+@pytest.mark.parametrize('has_provider', [False, True])
+def test_an_invoice_may_wait_over_the_weekend(office, tmp_path, has_provider):
+    mta, partners = office.start().mta, {'a': office.user('bob')}
+    if has_provider:
+        drop = RemoteDrop(mta, 'ann', partners, f'{office.address}:{office.port}')
+        drop.configure(working_days='weekdays')
+        assert 'such as mon-fri' in drop.run('-t')[1]
+        drop.configure(working_days='mon-fri')
+    else:
+        drop = Drop(mta, 'ann', partners, working_days='mon-fri')
+        assert 'on the server' in drop.run('-t')[1]
+        del drop.settings['working-days']
+        drop.configure()
+        mta.ctl('set', mta.place.server, 'working-days=mon-fri')
+    calendar = Calendar(tmp_path / 'calendar')
+    drop.prefix = [*calendar.prefix, 'TZ=UTC', *drop.prefix]
+    calendar.advance_to(10, 0)
+    calendar.advance((SATURDAY - time.gmtime(calendar.now()).tm_wday) % 7 * DAY)
+    os.utime(plant(drop, 'a/in/invoice'), (calendar.now(),) * 2)
+    calendar.advance(2 * DAY + 13 * HOUR)
+    assert drop.once().run('status')[0] == 0
+    calendar.advance(2 * HOUR)
+    assert 'WARNING - a file has been waiting in a/in' in drop.once().run('status')[1]
