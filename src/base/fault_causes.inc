@@ -96,53 +96,64 @@ CAUSE(SOURCE, "source", EFFECT_MAY_CLEAR, "has a failing source",
 
 /* The most important is first, and warnings are last. Only x400drop's log has file names. */
 CAUSE(NO_MAILBOX, "mailbox-inaccessible", EFFECT_STOPS_MAIL, "cannot access the mailbox", NULL,
-      SHOW_LOG)
-CAUSE(DISPLACED, "folders-replaced", EFFECT_STOPS_MAIL, "have been replaced", NULL, SHOW_LOG)
+      SHOW_LOG, NULL, FAULT_UNDIRECTED)
+CAUSE(DISPLACED, "folders-replaced", EFFECT_STOPS_MAIL, "have been replaced", NULL, SHOW_LOG, NULL,
+      FAULT_UNDIRECTED)
 CAUSE(FOLDERS_FULL, "folders-full", EFFECT_STOPS_MAIL, "are stopped by a full or read-only disk",
-      "Check the file system and its quotas", SHOW_LOG)
+      "Check the file system and its quotas", SHOW_LOG, NULL, FAULT_UNDIRECTED)
 CAUSE(MAILBOX_STORE, "mailbox-store-full", EFFECT_STOPS_MAIL, "are stopped by the store of x400d",
-      NULL, "x400ctl status")
+      NULL, "x400ctl status", NULL, FAULT_UNDIRECTED)
 CAUSE(LONG_BACKUP, "backup-unfinished", EFFECT_STOPS_MAIL, "are stopped by a backup",
-      "Check whether it is hung", "systemctl status x400-backup")
+      "Check whether it is hung", "systemctl status x400-backup", NULL, FAULT_UNDIRECTED)
 CAUSE(DISTRESS_FILE, "distress-failed", EFFECT_STOPS_MAIL, "have an undelivered distress message",
-      "Pass it on by other means, then delete the files", SHOW_LOG)
+      "Pass it on by other means, then delete the files", SHOW_LOG, NULL, FAULT_INBOUND)
 CAUSE(DISTRESS_CUT, "distress-truncated", EFFECT_STOPS_MAIL, "have a truncated distress message",
-      "Complete the file", SHOW_LOG)
-CAUSE(UNANSWERED, "submissions-unanswered", EFFECT_STOPS_MAIL, "have paused sending", NULL, SHOW_LOG)
-CAUSE(SENDING, "sending-fails", EFFECT_STOPS_MAIL, "cannot send files", NULL, SHOW_LOG)
+      "Complete the file", SHOW_LOG, NULL, FAULT_INBOUND)
+CAUSE(UNANSWERED, "submissions-unanswered", EFFECT_STOPS_MAIL, "have paused sending", NULL,
+      SHOW_LOG, NULL, FAULT_INBOUND)
+CAUSE(SENDING, "sending-fails", EFFECT_STOPS_MAIL, "cannot send files", NULL, SHOW_LOG, NULL,
+      FAULT_INBOUND)
 CAUSE(LARGE_FETCH, "large-fetch-fails", EFFECT_STOPS_MAIL, "cannot receive a large message", NULL,
-      SHOW_LOG)
-CAUSE(FETCHING, "fetch-fails", EFFECT_STOPS_MAIL, "cannot receive mail", NULL, SHOW_LOG)
-CAUSE(READING, "reading-fails", EFFECT_STOPS_MAIL, "cannot read the mailbox", NULL, SHOW_LOG)
+      SHOW_LOG, NULL, FAULT_OUTBOUND)
+CAUSE(FETCHING, "fetch-fails", EFFECT_STOPS_MAIL, "cannot receive mail", NULL, SHOW_LOG, NULL,
+      FAULT_OUTBOUND)
+CAUSE(READING, "reading-fails", EFFECT_STOPS_MAIL, "cannot read the mailbox", NULL, SHOW_LOG, NULL,
+      FAULT_OUTBOUND)
 CAUSE(MAILBOX_BUSY, "mailbox-unavailable", EFFECT_MAY_CLEAR, "are waiting for the mailbox", NULL,
-      SHOW_LOG)
+      SHOW_LOG, NULL, FAULT_UNDIRECTED)
 CAUSE(NEEDS_RESTART, "restart-needed", EFFECT_NEEDS_REVIEW, "use outdated settings", NULL,
-      "systemctl restart ")
-CAUSE(CLOCK_JUMP, "clock-jump", EFFECT_NEEDS_REVIEW, "may have the wrong time", NULL, "timedatectl")
+      "systemctl restart ", NULL, FAULT_UNDIRECTED)
+CAUSE(CLOCK_JUMP, "clock-jump", EFFECT_NEEDS_REVIEW, "may have the wrong time", NULL, "timedatectl",
+      NULL, FAULT_UNDIRECTED)
 CAUSE(IN_DOUBT, "submission-in-doubt", EFFECT_NEEDS_REVIEW, "have a submission in doubt", NULL,
-      SHOW_LOG)
+      SHOW_LOG, NULL, FAULT_INBOUND)
 CAUSE(HELD_FILE, "file-held", EFFECT_NEEDS_REVIEW, "have a file that cannot be sent",
-      "Correct or remove the file", SHOW_LOG)
+      "Correct or remove the file", SHOW_LOG, NULL, FAULT_INBOUND)
 CAUSE(FAILED_FILES, "files-failed", EFFECT_NEEDS_REVIEW, "have failed files",
-      "Read their status files, then move them to the 'out' folder or delete them", SHOW_LOG)
+      "Read their status files, then move them to the 'out' folder or delete them", SHOW_LOG, NULL,
+      FAULT_INBOUND)
 CAUSE(UNKNOWN_SENDER, "unknown-sender", EFFECT_NEEDS_REVIEW, "have mail from an unknown sender",
-      "Move the files to a partner's 'in' folder, or delete them", SHOW_LOG)
-CAUSE(REVIEW_FILES, "files-to-review", EFFECT_NEEDS_REVIEW, "have files to review", NULL, SHOW_LOG)
+      "Move the files to a partner's 'in' folder, or delete them", SHOW_LOG, NULL, FAULT_OUTBOUND)
+CAUSE(REVIEW_FILES, "files-to-review", EFFECT_NEEDS_REVIEW, "have files to review", NULL, SHOW_LOG,
+      NULL, FAULT_UNDIRECTED)
 CAUSE(UNCOLLECTED, "files-uncollected", EFFECT_NEEDS_REVIEW, "have uncollected files",
-      "Check the application that collects them", SHOW_LOG)
+      "Check the application that collects them", SHOW_LOG, NULL, FAULT_OUTBOUND)
 CAUSE(NO_PARTNER, "former-partner", EFFECT_NEEDS_REVIEW, "have files without a partner",
-      "Move the files to a partner's folder, or delete them", SHOW_LOG)
+      "Move the files to a partner's folder, or delete them", SHOW_LOG, NULL, FAULT_UNDIRECTED)
 CAUSE(MISPLACED, "file-misplaced", EFFECT_NEEDS_REVIEW, "have a misplaced file",
-      "Move it, or add it to the 'ignore' setting", SHOW_LOG)
+      "Move it, or add it to the 'ignore' setting", SHOW_LOG, NULL, FAULT_INBOUND)
 CAUSE(NO_REPORT, "report-overdue", EFFECT_NEEDS_REVIEW, "are missing delivery reports", NULL,
-      SHOW_LOG)
+      SHOW_LOG, NULL, FAULT_INBOUND)
 CAUSE(NO_NOTIFICATION, "notification-overdue", EFFECT_NEEDS_REVIEW, "are missing EDI notifications",
-      NULL, SHOW_LOG)
-CAUSE(CLEANUP, "cleanup-fails", EFFECT_NEEDS_REVIEW, "cannot remove old records", NULL, SHOW_LOG)
+      NULL, SHOW_LOG, NULL, FAULT_INBOUND)
+CAUSE(CLEANUP, "cleanup-fails", EFFECT_NEEDS_REVIEW, "cannot remove old records", NULL, SHOW_LOG,
+      NULL, FAULT_UNDIRECTED)
 CAUSE(SKIPPED_FILE, "file-skipped", EFFECT_NEEDS_REVIEW, "skip a file because of its name",
-      "Rename it, or add it to the 'ignore' setting", SHOW_LOG)
+      "Rename it, or add it to the 'ignore' setting", SHOW_LOG, NULL, FAULT_INBOUND)
 /* Up to release 0.5, x400drop reports only one text for each of these. */
-CAUSE(STUCK, "stuck", EFFECT_STOPS_MAIL, "are stopped", NULL, "systemctl status ")
-CAUSE(LOOK, "look", EFFECT_NEEDS_REVIEW, "need attention", NULL, "systemctl status ")
+CAUSE(STUCK, "stuck", EFFECT_STOPS_MAIL, "are stopped", NULL, "systemctl status ", NULL,
+      FAULT_UNDIRECTED)
+CAUSE(LOOK, "look", EFFECT_NEEDS_REVIEW, "need attention", NULL, "systemctl status ", NULL,
+      FAULT_UNDIRECTED)
 
 #undef SHOW_LOG

@@ -42,7 +42,7 @@ struct fault_kind {
     const char *advice;   /* or NULL if the fault's text includes the fix */
     /* A shell command, or NULL. If it ends in a space, the service's unit is appended. */
     const char *command;
-    /* The remaining members are only for gateways. Causes that are forms of the same outage have
+    /* Only for gateways. Causes that are forms of the same outage have
      * the same object, and therefore share one alert. */
     const char *object;
     enum fault_direction direction;

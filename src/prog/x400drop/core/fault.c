@@ -167,22 +167,6 @@ bool faults_have_cause(const struct drop *d, enum fault_cause cause)
     return false;
 }
 
-static enum fault_direction direction_of(enum fault_cause cause)
-{
-    switch (cause) {
-    case FAULT_DISTRESS_FILE:
-    case FAULT_DISTRESS_CUT:
-    case FAULT_SENDING:
-    case FAULT_HELD_FILE:
-    case FAULT_FAILED_FILES: return FAULT_INBOUND;
-    case FAULT_LARGE_FETCH:
-    case FAULT_FETCHING:
-    case FAULT_READING:
-    case FAULT_UNCOLLECTED: return FAULT_OUTBOUND;
-    default: return FAULT_UNDIRECTED;
-    }
-}
-
 static json_t *fault_json(const struct fault *fault, enum fault_reader reader)
 {
     const enum fault_cause cause = cause_of(fault);
@@ -191,7 +175,7 @@ static json_t *fault_json(const struct fault *fault, enum fault_reader reader)
     char text[FAILURE_TEXT_SIZE + sizeof(fault->files)];
     json_t *json =
         service_fault_json(&(struct service_fault){.cause = cause,
-                                                   .direction = direction_of(cause),
+                                                   .direction = fault_kinds[cause].direction,
                                                    .object = json_string_value(object),
                                                    .text = "",
                                                    .newest_ms = fault->failure.newest_ms});
@@ -209,7 +193,7 @@ static void list_cause(const struct drop *d, enum fault_cause cause, enum fault_
                        json_t *list)
 {
     struct service_fault rest = {
-        .cause = cause, .direction = direction_of(cause), .object = "other folders"};
+        .cause = cause, .direction = fault_kinds[cause].direction, .object = "other folders"};
     size_t listed = 0, unlisted = 0;
     struct path text;
 
