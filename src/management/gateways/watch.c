@@ -16,6 +16,7 @@
 #include "conf/directory/index/typed_address.h"
 #include "conf/node/console.h"
 #include "management/common/handlers.h"
+#include "management/common/working_time.h"
 #include "mta/core/clock.h"
 #include "mta/core/notes.h"
 
@@ -325,6 +326,14 @@ static bool parse_agent_report(json_t *body, const char **mailbox, const char **
     return json_dumpb(body, NULL, 0, JSON_COMPACT) <= AGENT_OBSERVATION_MAX;
 }
 
+/* Returns NULL if every day counts for this mailbox. */
+static const char *working_days_of(const struct mta *mta, const struct conf_object *mailbox)
+{
+    if (!control_working_days(mta_directory(mta), mta_server(mta), mailbox).days_off)
+        return NULL;
+    return conf_str(mta_server(mta), "working-days");
+}
+
 static void receive_agent_report(struct gateways *all, json_t *body, struct admin_reply *reply)
 {
     const char *name;
@@ -348,11 +357,10 @@ static void receive_agent_report(struct gateways *all, json_t *body, struct admi
         return;
     if (folders && !accept_agent_report(all, mailbox, body, reply))
         return;
-    admin_reply_json(reply,
-                     json_pack("{s:I, s:s, s:s, s:O*, s:s*}", "valid-s", valid_s, "mailbox",
-                               mailbox->dn, "address", conf_recipient_address(mailbox), "lost-span",
-                               all->task.c->lost_span, "working-days",
-                               conf_str(mta_server(control_mta(all->task.c)), "working-days")));
+    admin_reply_json(reply, json_pack("{s:I, s:s, s:s, s:O*, s:s*}", "valid-s", valid_s, "mailbox",
+                                      mailbox->dn, "address", conf_recipient_address(mailbox),
+                                      "lost-span", all->task.c->lost_span, "working-days",
+                                      working_days_of(control_mta(all->task.c), mailbox)));
 }
 
 /* ---- consoles -------------------------------------------------------------------------------- */
