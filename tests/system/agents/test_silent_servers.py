@@ -13,7 +13,7 @@ from harness.wire import Wire
 from upgrade.clock import Calendar
 
 pytestmark = pytest.mark.unrecorded('connections stall')
-TROUBLE = 20805
+LOGGED_IN, TROUBLE = 20700, 20805
 
 
 @pytest.fixture
@@ -87,15 +87,15 @@ def test_a_frozen_x400d(world):
     assert not drop.events(TROUBLE)
 
 
-@pytest.mark.parametrize('stage', ['login', 'release'])
+@pytest.mark.parametrize('stage', ['login', 'idle'])
 def test_x400ua_can_be_interrupted(office, wire, tmp_path, stage):
-    if stage == 'release':
+    if stage == 'idle':
         wire.stalls_at = b'not before the login'
     command = [BUILD / 'src/prog/x400ua/x400ua', '--profile', tmp_path / 'none', '--server', wire.at,
                '--user', office.user('ann'), '--timeout', '3600', 'wait']
     with subprocess.Popen(command, env={**os.environ, 'X400UA_PASSWORD': 'secret'}) as client:
         try:
-            wait_for(lambda: wire.has_stalled or office.mta.events(20701), 'the login')
+            wait_for(lambda: wire.has_stalled or office.mta.events(LOGGED_IN), 'the login')
             wire.stalls_at = b''
             client.terminate()
             wait_for(lambda: client.poll() is not None, 'x400ua ends')
