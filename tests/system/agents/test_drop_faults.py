@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Each fault of x400drop has its own alert in x400d, and a common cause has only one."""
+import contextlib
 import os
 import resource
 import time
@@ -7,6 +8,7 @@ import time
 import pytest
 
 from harness.api import Api
+from harness.disk import MIB, Disk
 from harness.drop import ORDER, Drop, RemoteDrop
 from harness.mta import wait_for
 from harness.notified import Webhook, notify_by
@@ -131,6 +133,19 @@ def test_a_full_disk_is_one_alert(mta):
         expected = {'folders-stopped:folders-full', 'folders:files-failed:di/failed'}
         wait_for(lambda: alerts(mta).keys() >= expected, 'a whole round')
         assert alerts(mta).keys() == expected
+
+
+@pytest.mark.needs('namespaces')
+def test_the_status_names_a_full_disk(mta, tmp_path):
+    with contextlib.closing(Disk(tmp_path / 'small', 'tmpfs', MIB)) as disk:
+        drop = Drop(mta, 'ann', {'bob': mta.place.user('bob')}, folders=str(disk.directory))
+        drop.prefix = disk.prefix
+        assert 'has never run' in drop.run('status')[1]
+        drop.once()
+        (disk.path / '.health').unlink()  # x400drop does this when it cannot replace the file.
+        disk.fill()
+        code, said = drop.once().run('status')
+        assert code == 2 and f'the disk that holds {disk.directory} is full' in said
 
 
 def test_two_broken_folders_are_two_alerts(mta, tmp_path):
