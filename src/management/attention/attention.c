@@ -63,10 +63,9 @@ void problem_put_note(const struct control *c, struct store_txn *txn, const stru
         return;
     }
     mta_note_put(txn, SLICE_LIT(PROBLEM_NOTES), slice_str(m->id), until_ms,
-                 json_pack("{s:I, s:I, s:i, s:I, s:O*}", "since-ms", (json_int_t)m->since_ms,
+                 json_pack("{s:I, s:I, s:i, s:O*}", "since-ms", (json_int_t)m->since_ms,
                            "raised-ms", (json_int_t)m->raised_ms, "severity",
-                           (int)m->noted_severity, "grown-ms", (json_int_t)m->noted_grown_ms,
-                           "note", m->note));
+                           (int)m->noted_severity, "note", m->note));
 }
 
 static void save_note(const struct control *c, const struct problem *m)
@@ -97,7 +96,6 @@ static void adopt_note(struct problem *m, const json_t *stored)
     m->note = json_incref(json_object_get(stored, "note"));
     m->since_ms = x4_json_int(stored, "since-ms");
     m->raised_ms = x4_json_int(stored, "raised-ms");
-    m->noted_grown_ms = x4_json_int(stored, "grown-ms");
     m->noted_severity = json_object_get(stored, "severity")
                             ? (enum alert_severity)x4_json_int(stored, "severity")
                             : ALERT_CRITICAL;
@@ -164,11 +162,6 @@ static void update_finding(struct attention *a, struct problem *m, const struct 
     policy_apply(a->task.c, f, &m->history);
     if (f->severity > m->noted_severity) /* An escalated alert must be acknowledged again. */
         json_object_del(m->note, "owner");
-    if (m->noted_grown_ms && f->grown_ms > m->noted_grown_ms) {
-        f->newest = m->noted_grown_ms; /* This value lasts until the next acknowledgement. */
-        if (json_object_del(m->note, "owner") == 0)
-            m->is_unlogged = true;
-    }
     if (f->severity == ALERT_NOTICE && f->notice_headline)
         f->headline = f->notice_headline;
 }
@@ -195,13 +188,21 @@ static struct problem *problem_for(struct attention *a, const struct finding *f,
 static int64_t newest_cause(const struct attention *a, const struct problem *m,
                             const struct finding *f)
 {
-    const bool has_grown = m->finding.text && f->count > m->finding.count;
+    const bool has_grown = f->count > m->finding.count || f->grown_ms > m->finding.grown_ms;
 
-    if (!(f->rule->flags & COUNTS_MAIL))
+    if (!(f->rule->flags & COUNTS_MAIL) && !f->grown_ms)
         return f->newest;
-    if (has_grown && x4_json_text(m->note, "owner"))
+    if (m->finding.text && has_grown && x4_json_text(m->note, "owner"))
         return mta_wall(a->task.c->p.mta);
     return m->finding.newest;
+}
+
+static void end_acknowledgement(const struct control *c, struct problem *m)
+{
+    const bool was_acknowledged = json_object_del(m->note, "owner") == 0;
+
+    if (was_acknowledged && !control_commits_wait(c) && !mta_is_inquiry(c->p.mta))
+        save_note(c, m);
 }
 
 static void found(void *ctx, const struct finding *f)
@@ -217,7 +218,7 @@ static void found(void *ctx, const struct finding *f)
         return;
     newest = newest_cause(a, m, f);
     if (m->finding.text && newest > m->finding.newest) {
-        json_object_del(m->note, "owner");
+        end_acknowledgement(a->task.c, m);
         m->is_unlogged = !f->event;
     }
     if (!m->since_ms) {

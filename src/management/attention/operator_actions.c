@@ -87,16 +87,6 @@ static void dismiss(struct control *c, struct problem *m, const struct action *a
         failures_forget_crash(c, m->finding.part);
 }
 
-/* Each acknowledgement needs a higher value, even if the fault has shrunk, or its next growth would
- * count as already notified. */
-static void note_growth(struct problem *m)
-{
-    if (m->finding.grown_ms > m->noted_grown_ms)
-        m->noted_grown_ms = m->finding.grown_ms;
-    else if (m->noted_grown_ms)
-        m->noted_grown_ms++;
-}
-
 static void update_note(struct control *c, struct problem *m, const struct action *action)
 {
     const char *owner = x4_json_text(m->note, "owner");
@@ -106,7 +96,6 @@ static void update_note(struct control *c, struct problem *m, const struct actio
 
     if (action->acknowledge || action->take > 0) {
         owner = action->user;
-        note_growth(m);
         verb = action->acknowledge ? "acknowledged" : "took";
     } else if (action->take == 0) {
         owner = NULL;

@@ -20,7 +20,6 @@ struct problem {
     int64_t forget_at;  /* monotonic time at which the alert is removed unless found again */
     json_t *note;       /* {id, owner, comment}, or NULL */
     enum alert_severity noted_severity; /* the severity when an operator last changed the note */
-    int64_t noted_grown_ms;             /* finding.grown_ms at the last acknowledgement, or 0 */
     /* When a connector's alert became a warning or critical, or 0. This is stored, because the
      * reasons for the escalation, such as the kind of the last failure, do not survive a
      * restart. */

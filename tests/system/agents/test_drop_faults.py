@@ -97,6 +97,8 @@ def test_further_bounces_are_notified_once_after_each_acknowledgement(mta):
         drop.once()
         acknowledge(mta, name)
         bounce('6')
+        wait_for(lambda: len(states()) >= 3, 'the third notification')
+        assert 'owner' not in alerts(mta.restart())[name]
         for file in '126':
             (drop.folders / 'a/failed' / file).unlink()
         drop.once()
