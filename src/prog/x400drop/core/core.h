@@ -117,7 +117,8 @@ struct drop {
 
     struct fault **faults; /* the active faults, sorted by check and object; see fault.h */
     size_t fault_count;
-    bool faults_changed;         /* x400d has not been informed of the current faults. */
+    int64_t outage_seen_at; /* the last failure while the mailbox could not be accessed at all */
+    bool faults_changed;    /* x400d has not been informed of the current faults. */
     bool has_checked_everything; /* Each operation has been tried since the start. */
     struct flow in, out;         /* health records for mail into X.400, and out of X.400 */
 

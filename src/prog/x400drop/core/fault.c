@@ -105,6 +105,9 @@ struct fault *fault_set(struct drop *d, enum fault_cause check, const char *obje
         d->faults_changed = true;
     fault->failure = *failure;
     fault->is_stale = false;
+    fault->failed_at = clock_ms();
+    if (fault_find(d, FAULT_NO_MAILBOX, ""))
+        d->outage_seen_at = fault->failed_at;
     if (!is_logged)
         note_change(d, fault, true);
     return fault;
@@ -189,6 +192,15 @@ static json_t *fault_json(const struct fault *fault, enum fault_reader reader)
     return json;
 }
 
+/* If x400d receives the report, its own outage is over, although the work that failed during the
+ * outage may not have been retried yet. */
+static bool is_due_to_outage(const struct drop *d, const struct fault *fault)
+{
+    if (fault->check == FAULT_NO_MAILBOX)
+        return true;
+    return cause_of(fault) == FAULT_NO_MAILBOX && fault->failed_at <= d->outage_seen_at;
+}
+
 static void list_cause(const struct drop *d, enum fault_cause cause, enum fault_reader reader,
                        json_t *list)
 {
@@ -200,7 +212,7 @@ static void list_cause(const struct drop *d, enum fault_cause cause, enum fault_
     for (size_t i = 0; i < d->fault_count; i++) {
         const struct fault *fault = d->faults[i];
 
-        if (cause_of(fault) != cause || (reader == FOR_X400D && fault->check == FAULT_NO_MAILBOX))
+        if (cause_of(fault) != cause || (reader == FOR_X400D && is_due_to_outage(d, fault)))
             continue;
         if (fault->failure.common_cause == cause) {
             if (listed++ == 0)

@@ -13,6 +13,7 @@ struct fault {
     struct path files;  /* the number of files and the oldest name, for "x400drop status" */
     int64_t recount_ms; /* The files are not counted again before this time. */
     int64_t found_ms;   /* 1 if it was found at startup, and so may be old */
+    int64_t failed_at;  /* the clock_ms() value of the last failure */
     bool is_stale;      /* It has not been found again since faults_mark_stale(). */
     bool is_excess;     /* Too many faults have this cause, so this one is only counted. */
 };

@@ -309,5 +309,6 @@ void outgoing_turn(struct drop *d, struct partner *partner)
     if (partner->has_truncated_distress)
         drop_fail(d, X4_EINVAL, "a distress file (SS) in %s/out does not end with NNNN or ETX",
                   partner->name);
-    fault_set(d, FAULT_DISTRESS_CUT, partner->name, partner->has_truncated_distress);
+    if (!error || partner->has_truncated_distress) /* An error may have ended the scan early. */
+        fault_set(d, FAULT_DISTRESS_CUT, partner->name, partner->has_truncated_distress);
 }
