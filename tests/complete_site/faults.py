@@ -128,7 +128,7 @@ def x400d_partner_binds_and_leaves(site):
     site.traffic.send(place.name, 'ann')
 
 
-@row('backup-failed', beside='x400d_disk_fills')
+@row('backup-failed', beside='x400d_ldap_sync_fails')
 def x400d_backup_fails(site):
     host = site.service_host()
     host.shell('mount -m -t tmpfs -o size=16k full /var/backups/x400d; ! systemctl start x400-backup')
@@ -136,7 +136,7 @@ def x400d_backup_fails(site):
     host.shell('umount /var/backups/x400d; systemctl start x400-backup')
 
 
-@row('disk', beside='x400d_ldap_sync_fails')
+@row('disk', beside='x400d_backup_fails')
 def x400d_disk_fills(site):
     if isinstance(site, ActiveActive):  # The guide's database-limit of 50 GB is too much to fill.
         site.shell('x400ctl set --class server IUT-REGION minimum-free-disk=30000')
@@ -248,6 +248,7 @@ def x400swim_broker_is_down(site):
 @row('gateway-blocked', 'SWIM', beside='x400swim_source_is_missing')
 def x400swim_target_is_missing(site):
     for _ in missing_queue(site, 'from-amhs'):
+        site.step(2 * MINUTE)  # RabbitMQ 3 discards messages until the gateway checks the queue again.
         site.traffic.send('weather', 'swim')
         yield
 

@@ -175,8 +175,13 @@ class Site:
                 if alert['state'] == 'open' and alert['rule'] in ('crashed', 'node-gone', 'host-missing')]
 
     def wait_healthy(self):
+        def is_healthy():
+            """The health status of another node can be a second behind the alerts."""
+            statuses = filter(None, (node.get('/v1/status') for node in self.nodes if node.is_on))
+            return not self.alerts() and all(status['verdict']['level'] == 'ok' for status in statuses)
+
         with contextlib.suppress(AssertionError):  # The command below shows the alerts.
-            wait_for(lambda: not self.alerts(), 'health is OK', 2 * PATIENCE, every=1)
+            wait_for(is_healthy, 'health is OK', 2 * PATIENCE, every=1)
         self.shell('x400ctl health')
 
     # ---- replacing the site ---------------------------------------------------------------------

@@ -29,7 +29,7 @@ def healthy_site(shared_site):
     if site.now() % DAY > 20 * HOUR:  # An AFTN outage over midnight opens a case, which is a second fault.
         site.advance_to((site.now() // DAY + 1) * DAY + MINUTE)
     site.expected_rules.clear()
-    site.wait_healthy()
+    assert site.alerts() == [], 'an earlier row has left a fault behind'
     yield site
     site.traffic.check()
 

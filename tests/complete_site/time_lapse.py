@@ -52,6 +52,7 @@ class TimeLapse(forms.Site):
     def build(self):
         super().build()
         self.wait_in_service()
+        self.wait_at_rest()
         self.wait_healthy()
         self.began = self.now()
 
