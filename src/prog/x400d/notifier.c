@@ -15,6 +15,8 @@
 
 #define GONE "the notification process has exited; restart x400d"
 
+enum { PATH_SHOWN_MAX = 300 };
+
 static const struct {
     const char *name, *attribute;
     /* A command that fails may have done half of its work, such as sending a text message. */
@@ -43,7 +45,7 @@ static const char *why_not_runnable(const char *command)
     return S_ISREG(file.st_mode) ? NULL : "not a regular file";
 }
 
-/* The texts do not quote a URL, which may contain a secret. */
+/* The texts do not quote a URL or a command's arguments, which may contain a secret. */
 int notifiers_check(struct daemon *d)
 {
     static const char *const urls[] = {"notify-webhook", "notify-proxy"};
@@ -51,7 +53,13 @@ int notifiers_check(struct daemon *d)
     const char *problem = command ? why_not_runnable(command) : NULL;
 
     if (problem) {
-        snprintf(d->why, sizeof(d->why), "notify-command: cannot run %.300s: %s", command, problem);
+        const int program_length = (int)strcspn(command, " \t\r\n");
+        const bool has_arguments = command[program_length] != '\0';
+
+        snprintf(d->why, sizeof(d->why), "notify-command: cannot run %.*s%s: %s%s",
+                 program_length < PATH_SHOWN_MAX ? program_length : PATH_SHOWN_MAX, command,
+                 has_arguments ? "..." : "", problem,
+                 has_arguments ? "; to pass arguments, use a script" : "");
         return X4_ECONFIG;
     }
     for (size_t i = 0; i < sizeof(urls) / sizeof(*urls); i++) {

@@ -182,6 +182,7 @@ def test_wrong_settings_are_refused_without_showing_the_secret(world, tmp_path):
     mta = world.mta(place, site(place))
     for settings, text in (({'command': str(tmp_path)}, f'cannot run {tmp_path}: not a regular file'),
                            ({'command': str(tmp_path / 'none')}, f'cannot run {tmp_path}/none: No such file'),
+                           ({'command': '/bin/echo hidden'}, 'to pass arguments, use a script'),
                            ({'command': None, 'webhook': 'chat.example/hidden'}, 'must be an https://'),
                            ({'webhook': 'https://chat.example/hidden\u00e4'}, 'notify-webhook')):
         for options in (['-t'], []):
