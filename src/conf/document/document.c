@@ -44,7 +44,7 @@ struct reader {
     unsigned nodes;
     size_t cost;
     bool has_stand_ins; /* every STAR in the text is one */
-    json_t *root, *where;
+    json_t *root, *where, *multiline;
     bool stumbled; /* the parser has failed, which is not reported yet */
     int result;
 };
@@ -222,6 +222,14 @@ static bool is_prose_next(const struct reader *r)
     return key && (strcmp(key, "note") == 0 || strcmp(key, "display-name") == 0);
 }
 
+static void note_multiline(struct reader *r, const char *text)
+{
+    if (!r->multiline)
+        r->multiline = json_object();
+    if (json_object_set_new(r->multiline, text, json_true()))
+        r->result = X4_ENOMEM;
+}
+
 static void take_scalar(struct reader *r, const yaml_event_t *event)
 {
     const char *text = (const char *)event->data.scalar.value;
@@ -242,6 +250,8 @@ static void take_scalar(struct reader *r, const yaml_event_t *event)
         take_key(r, event);
         return;
     }
+    if (len > 0 && event->start_mark.line != event->end_mark.line)
+        note_multiline(r, text);
     if (is_null(event)) /* notes how it was written, for conf_where_null() */
         attach(r, json_null(), position_with(r, event->start_mark, json_string(text)));
     else
@@ -483,10 +493,11 @@ int conf_document_parse(struct slice text, struct conf_document *out, struct con
     while (read_text(&r, &held)) {
         json_decref(r.root);
         json_decref(r.where);
+        json_decref(r.multiline);
         r = (struct reader){.text = buf_view(&held), .errors = errors, .has_stand_ins = true};
     }
     buf_free(&held);
-    *out = (struct conf_document){.root = r.root, .where = r.where};
+    *out = (struct conf_document){.root = r.root, .where = r.where, .multiline = r.multiline};
     if (r.result == X4_ENOMEM)
         conf_error_at(errors, 0, 0, "out of memory");
     if (r.result != X4_OK)
@@ -528,6 +539,7 @@ void conf_document_free(struct conf_document *document)
 {
     json_decref(document->root);
     json_decref(document->where);
+    json_decref(document->multiline);
     *document = (struct conf_document){.root = NULL};
 }
 

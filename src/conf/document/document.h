@@ -24,6 +24,8 @@ enum {
 struct conf_document {
     json_t *root;
     json_t *where;
+    json_t
+        *multiline; /* Its keys are the values that span several lines. NULL if there are none. */
 };
 
 /* Reads a text. Scalars become strings (null, ~ and nothing become null): what is a number and

@@ -46,7 +46,12 @@ static const struct conf_attribute top_keys[] = {
 };
 static const char *const tls_modes[] = {"required", "off", NULL};
 static const struct conf_attribute provider_keys[] = {
-    NEEDED_ENDPOINT("server", TEXT, 300, "HOST:PORT of the message store"),
+    {.name = "server",
+     .type = CONF_TEXT,
+     .min = 1,
+     .max = 300,
+     .flags = CONF_REQUIRED | CONF_ENDPOINT | CONF_PORT_OPTIONAL,
+     .doc = "HOST:PORT of the message store"},
     NEEDED("password-file", PATH, 4000, "the file that contains the password"),
     KEY("poll", INT, 1, 86400, "300", "s"),
     KEY("timeout", INT, 1, 3600, "60", "s"),

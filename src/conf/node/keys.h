@@ -15,6 +15,7 @@
 /* An addition to enum conf_flag: the text is a socket path, HOST:PORT or the URL of a server. The
  * program checks the details itself. */
 enum { CONF_ENDPOINT = 1 << 16 };
+enum { CONF_PORT_OPTIONAL = 1 << 17 }; /* The endpoint may also be a host alone. */
 #define ENDPOINT(n, t, lo, hi, d)                                                                  \
     {                                                                                              \
         .name = (n), .type = CONF_##t, .min = (lo), .max = (hi), .def = (d), .unit = "",           \

@@ -51,6 +51,17 @@ def bundle(mta, path):
     return files, result
 
 
+def bundle_of_files(folder, node='seccomp: on\n', **others):
+    """Returns the bundle of a site that is not running."""
+    for name, text in {'node': f'socket: {folder}/none\n{node}', **others}.items():
+        (folder / f'{name}.yaml').write_text(text)
+    subprocess.run([X400CTL, '--socket', folder / 'none', 'support-bundle', folder / 'bundle.tar'],
+                   capture_output=True, timeout=HANGS, check=True)
+    files = unpack(folder / 'bundle.tar')
+    assert [name for name, text in files.items() if MARK in text] == []
+    return files
+
+
 def change_node_file(mta, **settings):
     mta.config.write_text(json.dumps(json.loads(mta.config.read_text()) | settings))
 
@@ -104,21 +115,48 @@ def test_an_alert_about_a_drop_folder_does_not_reveal_the_file_name(mta, tmp_pat
 
 
 def test_every_secret_attribute_of_the_schema_is_masked_in_files(mta, tmp_path):
-    secret = {name for class_ in Api(mta).get('/v1/schema').values()
+    place, schema = mta.place, Api(mta).get('/v1/schema')
+    secret = {name for class_ in schema.values()
               for name, attribute in class_['properties'].items() if attribute.get('format') == 'password'}
     assert {'mta-password', 'totp-secret'} <= secret
-    secret |= {'notify-webhook', 'notify-proxy', 'password', 'remote-password'}
-    (mta.directory / 'gateway.yaml').write_text(json.dumps(dict.fromkeys(secret, MARK)))
+    # Each attribute is known in at least one of these objects.
+    names = [place.server, place.connector(mta.paris), '/o=Test/cn=Administrators/cn=ada']
+    objects = dict.fromkeys(names, dict.fromkeys(secret, MARK))
+    mta.stop()  # Only then does the bundle include the site file.
+    (mta.directory / 'site.yaml').write_text(json.dumps({'objects': objects}))
     files, _ = bundle(mta, tmp_path / 'bundle.tar')
-    assert all(name in files['files/gateway.yaml'] for name in secret)
+    assert [name for name in secret if f' {name}: "***"\n' not in files['files/site.yaml']] == []
+
+
+@pytest.mark.parametrize(('file', 'key', 'value'), [
+    ('node', 'store', f'postgresql://x400d:{MARK}@127.0.0.1:1/x400'),
+    ('node', 'store', f'postgresql://127.0.0.1:1/x400?oauth_token={MARK}'),
+    ('node', 'store', f'postgresql://127.0.0.1:1/x400?sslpassword={MARK}'),
+    ('node', 'notify-webhook', f'http://127.0.0.1:1/{MARK}'),
+    ('node', 'notify-proxy', f'http://127.0.0.1:1/{MARK}'),
+    ('gateway', 'password', MARK), ('gateway', 'remote-password', MARK), ('swim', 'broker-password', MARK),
+    ('swim', 'broker-user', f'amhs\n  passwd:{MARK}'), ('swim', 'broker-user', f'>-\n  amhs\n  {MARK}'),
+    ('swim', 'broker-virtual-host', f'amqps://u:{MARK}@host'), ('drop', 'take', f'\n- a\n  {MARK}')])
+def test_a_secret_in_an_accepted_value_is_masked(tmp_path, file, key, value):
+    files = bundle_of_files(tmp_path, **{file: f'{key}: {value}\n'})
+    assert f'{key}: "***"\n' in files[f'files/{file}.yaml']
+
+
+def test_a_secret_is_masked_in_an_invalid_store_and_in_a_partner(tmp_path):
+    files = bundle_of_files(tmp_path, node=f'store: host=127.0.0.1 port=1 password = {MARK}\n',
+                            drop=f'partners: {{a: {{subject: two words, password: {MARK}}}}}\n')
+    assert 'invalid value' in files['files/node.yaml'] and 'two words' in files['files/drop.yaml']
+
+
+def test_a_provider_needs_no_port(tmp_path):
+    files = bundle_of_files(tmp_path, drop='provider: {server: ms.example}\n')
+    assert 'ms.example' in files['files/drop.yaml']
 
 
 @pytest.mark.parametrize('line', [
     f'pasword: {MARK}', f'Remote_Passwd: {MARK}', f'psasword: {MARK}', f'bind-pw: {MARK}',
     f'password: [{MARK}]', f'password: {{{MARK}}}', f'provider: {{password:{MARK}}}',
-    f'mta-name: GW\n  password:{MARK}', f'store: postgresql://x400d:{MARK}@db/x400', f'# was {MARK}',
-    f'store: host=db password = {MARK}', f'store: postgresql://db/x400?sslpassword={MARK}',
-    f'partners: [{{name: a, password: {MARK}}}]'])
+    f'mta-name: GW\n  password:{MARK}', f'# was {MARK}'])
 def test_a_secret_in_an_unusual_place_is_masked(mta, tmp_path, line):
     harmless = 'passphrase-file: /etc/x400d/login\nremote-mta-name: PASSAU\n'
     (mta.directory / 'aftn-second.yaml').write_text(f'{harmless}{line}\n')
@@ -151,6 +189,17 @@ def test_logs_do_not_quote_a_value_that_was_rejected_earlier(mta, tmp_path):
     wait_for(lambda: MARK in str(mta.ctl('events', '--severity', 'warning')), 'the event is stored')
     files, _ = bundle(mta, tmp_path / 'bundle.tar')
     assert "'***' is not allowed" in files['warnings.json'] and "'ann'" in files['logs/gateway-1.jsonl']
+
+
+def test_old_errors_in_a_log_are_masked(tmp_path):
+    rejected, command = 'configuration rejected: cn=Acme [', 'x400d: notify-command: cannot run /bin/curl'
+    lines = {f"{rejected}test]: tls: '{MARK}' is not allowed": f"{rejected}***' is not allowed",
+             f"{rejected}test]: tls: 'a]{MARK}": f'{rejected}***',
+             f'{command} -H Key: {MARK}: No such file': f'{command} ***',
+             f'{command}: No such file': f'{command}: No such file'}
+    (tmp_path / 'old.log').write_text('\n'.join(lines) + '\n')
+    files = bundle_of_files(tmp_path, gateway=f'log: [{{to: {tmp_path}/old.log}}]\n')
+    assert files['logs/gateway-1.jsonl'].splitlines() == list(lines.values())
 
 
 def test_a_file_that_is_not_yaml_is_named_and_left_out(mta, tmp_path):
@@ -191,12 +240,7 @@ def test_a_stopped_daemon_gives_files_logs_and_the_reason(mta, tmp_path):
 
 def start_check(folder, node_lines):
     """Returns what x400d -t has said in the bundle of a site that cannot start."""
-    (folder / 'node.yaml').write_text(f'socket: {folder}/none\nstore: {folder}\n{node_lines}\n')
-    subprocess.run([X400CTL, '--socket', folder / 'none', 'support-bundle', folder / 'bundle.tar'],
-                   capture_output=True, timeout=HANGS, check=True)
-    files = unpack(folder / 'bundle.tar')
-    assert [name for name, text in files.items() if MARK in text] == []
-    return files['start-check.txt']
+    return bundle_of_files(folder, node=f'store: {folder}\n{node_lines}\n')['start-check.txt']
 
 
 @pytest.mark.parametrize('first', '*&!')
@@ -211,7 +255,7 @@ def test_a_password_that_looks_like_yaml_syntax_is_not_quoted(tmp_path, first):
     (f'log: [{{to: stderr, password:{MARK}}}]', "unknown key '***': must be"),
     (f'notify-webhook:http://127.0.0.1:1/{MARK}: 1', 'notify-webhook:***: unknown attribute'),
     (f'notify-command: curl http://127.0.0.1:1/{MARK}', "notify-command: '***' is not an absolute file"),
-    (f'notify-command: /bin/curl http://127.0.0.1:1/{MARK}', '***'),
+    (f'notify-command: /bin/curl http://127.0.0.1:1/{MARK}', 'cannot run /bin/curl...: No such file'),
     (f'seccomp: {MARK}', "seccomp: '***' is not allowed: must be on or off")],
     ids=['continued', 'indented', 'no-space', 'key', 'command', 'arguments', 'value'])
 def test_a_misplaced_secret_is_not_quoted(tmp_path, lines, said):

@@ -128,12 +128,14 @@ int cmd_support_bundle(struct ctl *ctl)
     bundle.members = json_array();
     bundle.missing = json_array();
     bundle.files = json_array();
+    bundle.multiline = json_object();
     bundle.rejected = json_object();
     bundle.logs = json_object();
     status = write_bundle(ctl, &bundle, ctl->args.word_count ? ctl->args.word[0] : default_path);
     json_decref(bundle.members);
     json_decref(bundle.missing);
     json_decref(bundle.files);
+    json_decref(bundle.multiline);
     json_decref(bundle.rejected);
     json_decref(bundle.logs);
     return status;

@@ -214,6 +214,7 @@ static json_t *add_settings(struct bundle *bundle, const char *path, struct sett
     } else if (!json_is_object(document.root)) {
         bundle_note_missing(bundle, name, "%s contains no settings", path);
     } else {
+        json_object_update(bundle->multiline, document.multiline);
         settings = kind.keys ? redact_settings(bundle, kind.keys, document.root)
                              : redact_site(bundle, document.root);
         bundle_add_configuration(bundle, (struct bundle_part){name, kind.description}, settings);

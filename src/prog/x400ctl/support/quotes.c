@@ -53,27 +53,57 @@ static size_t find_file_error(const struct bundle *bundle, struct slice text)
     return text.len;
 }
 
-/* Masks from the first quotation mark or bracket after `from` to the last one, because a value may
- * contain these characters itself. */
-static void put_masked(const struct bundle *bundle, struct slice text, size_t from, struct buf *out)
+/* Masks from the first quotation mark or bracket after `from` to the last one of any kind, because
+ * a value may contain these characters itself. An unclosed quotation extends to the end. */
+static void put_without_quotations(const struct bundle *bundle, struct slice text, size_t from,
+                                   struct buf *out)
 {
     static const char opening[] = "'{[", closing[] = "'}]";
+    size_t start = text.len, end = 0;
 
-    for (size_t i = from; i < text.len; i++) {
-        const char *mark = memchr(opening, text.p[i], strlen(opening));
-        const struct slice rest = slice_from(text, i + 1);
-        const uint8_t *end;
+    for (size_t kind = 0; opening[kind] && from < text.len; kind++) {
+        const uint8_t *first = memchr(text.p + from, opening[kind], text.len - from);
+        const uint8_t *last = memrchr(text.p, closing[kind], text.len);
 
-        if (!mark)
+        if (!first)
             continue;
-        end = memrchr(rest.p, closing[mark - opening], rest.len);
-        put_without_rejected(bundle, slice_sub(text, 0, i + 1), out);
-        buf_text(out, MASK);
-        if (end)
-            put_without_rejected(bundle, slice_from(rest, (size_t)(end - rest.p)), out);
-        return;
+        if (!last || last <= first)
+            last = text.p + text.len;
+        if (first < text.p + start)
+            start = (size_t)(first - text.p);
+        if (last > text.p + end)
+            end = (size_t)(last - text.p);
     }
-    put_without_rejected(bundle, text, out);
+    put_without_rejected(bundle, slice_sub(text, 0, start + 1), out);
+    if (start == text.len)
+        return;
+    buf_text(out, MASK);
+    put_without_rejected(bundle, slice_from(text, end), out);
+}
+
+/* Release 0.5.0 logged a notify-command with its arguments, and without quotation marks. Returns
+ * the offset of the arguments, or the length of the text. */
+static size_t find_command_arguments(struct slice text)
+{
+    const struct slice lead = SLICE_LIT("notify-command: cannot run ");
+    const uint8_t *found = slice_find(text, lead);
+
+    if (!found)
+        return text.len;
+    for (size_t i = (size_t)(found - text.p) + lead.len; i < text.len; i++) {
+        if (text.p[i] <= ' ')
+            return text.p[i - 1] == ':' ? text.len : i + 1;
+    }
+    return text.len;
+}
+
+static void put_masked(const struct bundle *bundle, struct slice text, size_t from, struct buf *out)
+{
+    const size_t arguments = find_command_arguments(text);
+
+    put_without_quotations(bundle, slice_sub(text, 0, arguments), from, out);
+    if (arguments < text.len)
+        buf_text(out, MASK);
 }
 
 static void mask_string(const struct bundle *bundle, json_t *string, bool is_error)

@@ -26,11 +26,12 @@ struct redaction {
 /* ---- values ---------------------------------------------------------------------------------- */
 
 /* Accepts a socket path, HOST:PORT and SCHEME://HOST[:PORT], which have no room for a login. */
-static bool is_endpoint(const char *text)
+static bool is_endpoint(const char *text, bool is_port_optional)
 {
     struct slice rest = slice_str(text);
     struct slice after_scheme = slice_from(rest, scan_span(rest, SCAN_ALNUM));
     const bool has_scheme = scan_skip(&after_scheme, "://");
+    const bool needs_port = !has_scheme && !is_port_optional;
     uint64_t port;
 
     if (*text == '/')
@@ -43,10 +44,17 @@ static bool is_endpoint(const char *text)
     } else {
         rest = slice_from(rest, scan_span(rest, SCAN_ALNUM ".-"));
     }
-    if (scan_skip(&rest, ":") ? !scan_number(&rest, PORT_DIGITS, &port) : !has_scheme)
+    if (scan_skip(&rest, ":") ? !scan_number(&rest, PORT_DIGITS, &port) : needs_port)
         return false;
     scan_skip(&rest, "/");
     return rest.len == 0;
+}
+
+static bool is_url_with_login(const char *text)
+{
+    const char *authority = strstr(text, "://");
+
+    return authority && strchr(authority, '@');
 }
 
 /* Applies the rules that a text's type does not express. */
@@ -55,7 +63,7 @@ static bool is_valid_text(const struct conf_attribute *attribute, const char *te
     if (conf_find_secret(text))
         return false;
     if (attribute->flags & CONF_ENDPOINT)
-        return is_endpoint(text);
+        return is_endpoint(text, attribute->flags & CONF_PORT_OPTIONAL);
     /* A command with arguments has the form of a path, but names no file. */
     if (attribute->type == CONF_PATH && strchr(text, ' '))
         return access(text, F_OK) == 0;
@@ -76,6 +84,25 @@ static bool has_valid_texts(const struct conf_attribute *attribute, const json_t
             return false;
     }
     return true;
+}
+
+/* The schema accepts almost any free text, including a URL with a login, and a wrongly indented
+ * setting that YAML has joined to the value above it. Such texts are masked in the logs too. */
+static bool forbid_suspect_texts(struct bundle *bundle, const json_t *value)
+{
+    const char *text = json_string_value(value);
+    bool has_any = false;
+
+    if (text && (is_url_with_login(text) || strchr(text, '\n') ||
+                 json_object_get(bundle->multiline, text))) {
+        quotes_forbid(bundle, text);
+        return true;
+    }
+    JSON_FOR(item, value)
+        has_any |= forbid_suspect_texts(bundle, item);
+    JSON_FOR_MEMBER(key, member, value)
+        has_any |= forbid_suspect_texts(bundle, member);
+    return has_any;
 }
 
 static bool is_accepted(const struct redaction *r, const struct conf_attribute *attribute,
@@ -107,7 +134,7 @@ static json_t *redact_value(const struct redaction *r, const struct conf_attribu
     if (attribute->flags & CONF_SECRET || may_have_login)
         return json_string(MASK);
     if (is_accepted(r, attribute, value))
-        return json_deep_copy(value);
+        return forbid_suspect_texts(r->bundle, value) ? json_string(MASK) : json_deep_copy(value);
     quotes_forbid(r->bundle, text);
     return json_string(INVALID);
 }
@@ -232,7 +259,9 @@ static json_t *redact_objects(const struct redaction *r, const json_t *objects)
 
 json_t *redact_site(struct bundle *bundle, const json_t *tree)
 {
-    const struct redaction r = {bundle, normal_dn(NULL, x4_json_text(tree, "base"))};
+    const bool is_suspect = forbid_suspect_texts(bundle, json_object_get(tree, "base"));
+    const struct redaction r = {bundle,
+                                is_suspect ? NULL : normal_dn(NULL, x4_json_text(tree, "base"))};
     json_t *copy = json_object();
 
     JSON_FOR_MEMBER(key, value, tree) {

@@ -25,6 +25,7 @@ struct bundle {
     json_t *missing;    /* [{name, reason}] */
     json_t *files;      /* the base names of the configuration files */
     json_t *rejected;   /* its keys are the invalid values in those files */
+    json_t *multiline;  /* its keys are the values that span several lines in those files */
     json_t *logs;       /* {name in the bundle: path} of the log files that they name */
 };
 
