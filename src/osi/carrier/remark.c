@@ -13,41 +13,71 @@
 #define MASK      "********"
 #define TRUNCATED "...\""
 
-enum { HASHED_CHARACTERS = 5, DEPTH_MAX = 24 };
+enum { HASHED_CHARACTERS = 5, HASHED_AFTER_WORD = 2, DEPTH_MAX = 24 };
+enum { SECRET_AFTER_WORD_MIN = 4 }; /* With fewer characters, the word itself is the secret. */
 
 /* ---- passwords ------------------------------------------------------------------------------- */
 
-static uint16_t hash_of_start(struct slice text)
+static uint16_t hash_of_start(struct slice text, size_t length)
 {
-    uint8_t start[HASHED_CHARACTERS] = {0};
-
-    for (size_t i = 0; i < sizeof(start) && i < text.len; i++)
-        start[i] = ascii_lower(text.p[i]);
-    return (uint16_t)hash32(slice_make(start, sizeof(start)));
+    return (uint16_t)hash_caseless(HASH_START, slice_sub(text, 0, length));
 }
 
-/* Returns the length of the password with which the text begins, or 0. */
+static size_t leading_letters(struct slice text)
+{
+    size_t count = 0;
+
+    while (count < text.len && ascii_is_alpha(text.p[count]))
+        count++;
+    return count;
+}
+
+static bool shares_only_a_word(const struct remark_password *password, struct slice text)
+{
+    if (!password->word_length || leading_letters(text) < password->word_length)
+        return false;
+    return password->word_hash != hash_of_start(text, password->word_length + HASHED_AFTER_WORD);
+}
+
+/* Returns the length of the whole or truncated password with which the text begins, or 0. */
+static size_t quotation_length(const struct remark_password *password, struct slice text)
+{
+    text = slice_sub(text, 0, password->length);
+    if (password->hash != hash_of_start(text, HASHED_CHARACTERS))
+        return 0;
+    if (shares_only_a_word(password, text))
+        return 0;
+    return password->has_space ? text.len : slice_take_until(&text, ' ').len;
+}
+
 static size_t password_at(const struct remark *remark, struct slice text)
 {
     size_t longest = 0;
 
     for (size_t i = 0; i < remark->password_count; i++) {
-        const struct remark_password *password = &remark->passwords[i];
+        const size_t length = quotation_length(&remark->passwords[i], text);
 
-        if (password->length > longest &&
-            password->hash == hash_of_start(slice_sub(text, 0, password->length)))
-            longest = password->length;
+        if (length > longest)
+            longest = length;
     }
     return longest;
 }
 
 static void note_password(struct remark *remark, struct slice password)
 {
+    const size_t letters = leading_letters(password);
+    const size_t word_length = letters + SECRET_AFTER_WORD_MIN <= password.len ? letters : 0;
+
     if (!slice_trim(password, " ").len) /* Some MTAs send a space instead of no password. */
         return;
     if (remark->password_count < REMARK_PASSWORDS)
-        remark->passwords[remark->password_count] =
-            (struct remark_password){hash_of_start(password), (uint16_t)password.len};
+        remark->passwords[remark->password_count] = (struct remark_password){
+            .hash = hash_of_start(password, HASHED_CHARACTERS),
+            .length = (uint16_t)password.len,
+            .word_length = (uint16_t)word_length,
+            .word_hash = hash_of_start(password, word_length + HASHED_AFTER_WORD),
+            .has_space = memchr(password.p, ' ', password.len) != NULL,
+        };
     remark->password_count++;
 }
 
@@ -105,12 +135,18 @@ static void append_escaped(struct remark *remark, uint8_t octet)
     append(remark, text);
 }
 
+static struct slice without_line_end(struct slice text)
+{
+    while (text.len && strchr(" \r\n", text.p[text.len - 1])) /* This also matches a NUL. */
+        text.len--;
+    return text;
+}
+
 void remark_add_text(struct remark *remark, struct slice text)
 {
-    size_t shown = text.len, masked_until = 0, at;
+    const size_t shown = without_line_end(text).len;
+    size_t masked_until = 0, at;
 
-    while (shown && strchr(" \r\n", text.p[shown - 1])) /* This also matches a NUL. */
-        shown--;
     if (!shown || !has_room(remark) || remark->password_count > REMARK_PASSWORDS)
         return;
     append(remark, *remark->clause ? ", \"" : LEAD);
@@ -149,7 +185,7 @@ static bool is_text(const struct ber_tlv *tlv)
     case BER_UNIVERSAL(GRAPHIC_STRING):
     case BER_UNIVERSAL(VISIBLE_STRING):
     case BER_UNIVERSAL(GENERAL_STRING): return true;
-    case BER_T_OCTET_STRING: return is_mostly_text(tlv->value);
+    case BER_T_OCTET_STRING: return is_mostly_text(without_line_end(tlv->value));
     default: return false;
     }
 }
@@ -197,8 +233,11 @@ void remark_add_user_data(struct remark *remark, struct slice data)
      * may contain the peer's password. */
     static const uint8_t ppdu_tags[] = {0x30, 0x31, 0xa0};
     const bool is_ppdu = data.len && memchr(ppdu_tags, data.p[0], sizeof(ppdu_tags));
+    const struct slice text = without_line_end(data);
+    /* An empty SEQUENCE or SET looks like one digit and a NUL. */
+    const bool is_plain_text = text.len > 1 && slice_is_visible(text);
 
-    if (slice_is_visible(data) || (!is_ppdu && is_mostly_text(data)))
+    if (is_plain_text || (!is_ppdu && is_mostly_text(text)))
         remark_add_text(remark, data);
     else
         find_texts(remark, data, 0);

@@ -17,6 +17,10 @@ struct remark {
     struct remark_password {
         uint16_t hash;
         uint16_t length;
+        /* A password may begin with an ordinary word, such as the name of the MTA. */
+        uint16_t word_length; /* 0 if it does not */
+        uint16_t word_hash;   /* of the word and the characters that follow it */
+        bool has_space;
     } passwords[REMARK_PASSWORDS];
     size_t password_count; /* If it exceeds REMARK_PASSWORDS, no remark is safe to show. */
 };

@@ -58,6 +58,9 @@ REFUSALS = [
     ([CONFIRM, disconnect(unit(0xe0, WORDS))], SHOWN),
     ([bytes.fromhex('0470000103')], 'invalid parameter value'),
     (refuse(WORDS), SHOWN),
+    (refuse(b'105 account locked\r\n'), 'the peer said "105 account locked"'),
+    (refuse(b'busy\r\n'), 'the peer said "busy"'),
+    (abort(tlv(0x30)), 'aborted'),
     (refuse(tlv(0x31, integer(2, 0x80), tlv(0xa1, OWN_CREDENTIALS))), 'refused'),
     (abort(WORDS), SHOWN),
     (abort(tlv(0x30, integer(4, 0x80))), 'unrecognized parameter'),
@@ -101,6 +104,26 @@ def test_a_partner_refuses(world, tmp_path):
         paris.port = listener.getsockname()[1]
         mta = world.mta(london, site(london, [(paris, {})])).start()
         check_refusals(listener, lambda path: mta.run('ping', 'to paris', '--trace', path)[1], tmp_path)
+
+
+def ping(world, tpdus, password=PASSWORD):
+    london, paris = Place('london', password=password), Place('paris', country='FR')
+    with socket.create_server((paris.address, 0)) as listener, \
+            concurrent.futures.ThreadPoolExecutor() as pool:
+        listener.settimeout(HANGS)
+        paris.port = listener.getsockname()[1]
+        mta = world.mta(london, site(london, [(paris, {})])).start()
+        pool.submit(answer, listener, tpdus)
+        return mta.run('ping', 'to paris')[1]
+
+
+@pytest.mark.parametrize(('password', 'said', 'shown'), [
+    ('London-2026-x', 'LONDON is not known; "London-2026-x", LONDON-20 or Londo is wrong',
+     r'LONDON is not known; \"********\", ******** or ******** is wrong'),
+    ('open the door', 'open failed: open the door is wrong', 'open failed: ******** is wrong'),
+    ('Xkqzvbnm7', 'Xkqzvbnm is wrong', '******** is wrong')])
+def test_only_the_password_is_masked(world, password, said, shown):
+    assert f'the peer said "{shown}"' in ping(world, refuse(said.encode()), password)
 
 
 def test_a_provider_refuses(tmp_path):
