@@ -262,8 +262,7 @@ static enum x400_loss loss_by(const struct x400_assoc *a, const struct stack_abo
         return X400_COMPLETED;
     if (ab->put_off)
         return X400_PUT_OFF;
-    if (a->abort_why || !ab->by_peer || a->connection_failed ||
-        ab->reason == RT_ABORT_TEMPORARY_PROBLEM)
+    if (a->abort_why || !ab->by_peer || a->connection_failed || stack_abort_is_temporary(ab))
         return X400_LOST;
     return ab->unconfirmed ? X400_DROPPED : ab->at_end ? X400_HUNG_UP : X400_LOST;
 }
@@ -273,7 +272,7 @@ static enum x400_loss loss_by(const struct x400_assoc *a, const struct stack_abo
 static bool is_farewell(const struct x400_assoc *a, const struct stack_abort *ab)
 {
     return a->state == X400_OPEN && !a->out && !a->in && !a->abort_why && ab->by_peer &&
-           ab->layer == STACK_LAYER_RTSE && ab->reason == RT_ABORT_TEMPORARY_PROBLEM;
+           stack_abort_is_temporary(ab);
 }
 
 /* Most MTAs abort if they do not accept our bind result. For the others, see first_transfer.c. */

@@ -106,6 +106,12 @@ struct stack_abort {
     bool put_off;     /* we had sent the whole APDU, and the peer said it cannot take it now */
 };
 
+/* Each layer numbers its reasons differently. */
+static inline bool stack_abort_is_temporary(const struct stack_abort *abort)
+{
+    return abort->layer == STACK_LAYER_RTSE && abort->reason == RT_ABORT_TEMPORARY_PROBLEM;
+}
+
 struct stack_failure {
     int reason;       /* enum s_reason of the peer's exception report, or -1: our own discard */
     bool completed;   /* sequence error: the peer already has the APDU */

@@ -242,12 +242,26 @@ static void aborts_read_well(void **state)
     }
 }
 
+static void only_rtse_reports_a_temporary_problem(void **state)
+{
+    struct stack_abort abort = {.layer = STACK_LAYER_RTSE, .reason = RT_ABORT_TEMPORARY_PROBLEM};
+
+    (void)state;
+    assert_true(stack_abort_is_temporary(&abort));
+    abort.layer = STACK_LAYER_ACSE;
+    assert_false(stack_abort_is_temporary(&abort));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(strips_at_every_split), cmocka_unit_test(refuses_what_is_no_external),
-        cmocka_unit_test(references_are_few),    cmocka_unit_test(writes_what_it_strips),
-        cmocka_unit_test(refusals_read_well),    cmocka_unit_test(aborts_read_well),
+        cmocka_unit_test(only_rtse_reports_a_temporary_problem),
+        cmocka_unit_test(strips_at_every_split),
+        cmocka_unit_test(refuses_what_is_no_external),
+        cmocka_unit_test(references_are_few),
+        cmocka_unit_test(writes_what_it_strips),
+        cmocka_unit_test(refusals_read_well),
+        cmocka_unit_test(aborts_read_well),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

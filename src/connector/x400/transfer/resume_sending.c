@@ -238,8 +238,7 @@ static bool is_refusal(const struct x400_assoc *a, const struct x400_resume_poin
 {
     if (!abort || a->abort_why)
         return false;
-    if (abort->by_peer && abort->layer != STACK_LAYER_TRANSPORT &&
-        abort->reason != RT_ABORT_TEMPORARY_PROBLEM)
+    if (abort->by_peer && abort->layer != STACK_LAYER_TRANSPORT && !stack_abort_is_temporary(abort))
         return true;
     if (a->connector->recovery.history[X400_RESUME].granted)
         return b->fruitless >= FRUITLESS_MAX_GRANTED;
