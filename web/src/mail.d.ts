@@ -150,6 +150,8 @@ declare namespace Console {
     'GET /decode/reading': { answer: Reading };
     /** of=/v1/mailboxes{dn}/heads, with ids. */
     'GET /decode/subjects': { answer: Record<Api.Id, string | null> };
+    /** The same query. True for a receipt, false for a non-receipt, and otherwise null. */
+    'GET /decode/receipts': { answer: Record<Api.Id, boolean | null> };
     'POST /compose': { body: Blob; answer: Composed };
   }
 }

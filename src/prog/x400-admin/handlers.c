@@ -26,6 +26,7 @@ const struct handler console_handlers[] = {
     {"GET", "/decode/reading", API_CONTENTS, 0, decode_reading},
     {"GET", "/decode/part", API_CONTENTS, 0, decode_part},
     {"GET", "/decode/subjects", API_CONTENTS, 0, decode_subjects},
+    {"GET", "/decode/receipts", API_CONTENTS, 0, decode_receipts},
     {"GET", "/export/archive", API_CONTENTS, 0, archive_export},
     {"POST", "/compose", API_OPERATE, COMPOSE_BODY_MAX, compose_and_submit},
     {NULL, "/api/", API_VIEW, UINT64_MAX, proxy_end, proxy_begin, proxy_take},

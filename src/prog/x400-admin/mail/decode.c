@@ -22,7 +22,7 @@ static bool is_source(const char *path, enum job_kind kind)
     bool other_method;
     const struct api_route *route = api_route_find("GET", path, &match, &other_method);
 
-    if (kind == JOB_SUBJECTS)
+    if (kind == JOB_SUBJECTS || kind == JOB_RECEIPTS)
         return route == API_ROUTE(entry_heads);
     return route == API_ROUTE(mailbox_content) || route == API_ROUTE(item_content) ||
            route == API_ROUTE(item_envelope) || route == API_ROUTE(archive_content) ||
@@ -121,4 +121,11 @@ void decode_subjects(struct request *request)
     const char *ids = request_parameter(request, "ids");
 
     decode(request, JOB_SUBJECTS, NULL, ids ? ids : "");
+}
+
+void decode_receipts(struct request *request)
+{
+    const char *ids = request_parameter(request, "ids");
+
+    decode(request, JOB_RECEIPTS, NULL, ids ? ids : "");
 }

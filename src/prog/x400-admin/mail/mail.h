@@ -16,6 +16,7 @@ void decode_tree(struct request *request);
 void decode_reading(struct request *request);
 void decode_part(struct request *request);
 void decode_subjects(struct request *request);
+void decode_receipts(struct request *request);
 void compose_and_submit(struct request *request);
 
 void archive_export(struct request *request);

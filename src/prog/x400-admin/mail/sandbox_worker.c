@@ -45,7 +45,17 @@ static json_t *tree_json(const struct job *job, struct slice in)
                      "length", (json_int_t)job->length, "decoded", (json_int_t)in.len);
 }
 
-static json_t *subjects_json(struct slice in)
+/* Returns true for a receipt, false for a non-receipt, and null for any other content. */
+static json_t *received_json(struct slice head)
+{
+    json_t *reading = ua_reading(head, 0);
+    json_t *received = json_incref(json_object_get(reading, "received"));
+
+    json_decref(reading);
+    return received ? received : json_null();
+}
+
+static json_t *describe_heads(struct slice in, json_t *(*describe)(struct slice head))
 {
     json_t *heads = x4_json_parse(in);
     struct buf octets;
@@ -58,7 +68,7 @@ static json_t *subjects_json(struct slice in)
         for (size_t i = 0; i + 1 < hex.len; i += 2)
             buf_u8(&octets,
                    (uint8_t)(ascii_hex_value(hex.p[i]) * 16 + ascii_hex_value(hex.p[i + 1])));
-        json_object_set_new(heads, id, ua_subject(buf_view(&octets)));
+        json_object_set_new(heads, id, describe(buf_view(&octets)));
     }
     buf_free(&octets);
     return heads;
@@ -157,7 +167,8 @@ void job_serve(int fd)
         switch (job.kind) {
         case JOB_TREE: send_json(fd, tree_json(&job, buf_view(&in))); break;
         case JOB_READING: send_json(fd, ua_reading(buf_view(&in), job.now_ms)); break;
-        case JOB_SUBJECTS: send_json(fd, subjects_json(buf_view(&in))); break;
+        case JOB_SUBJECTS: send_json(fd, describe_heads(buf_view(&in), ua_subject)); break;
+        case JOB_RECEIPTS: send_json(fd, describe_heads(buf_view(&in), received_json)); break;
         case JOB_PART: send_part(fd, &job, buf_view(&in)); break;
         case JOB_COMPOSE: compose(fd, &job, buf_view(&in)); break;
         }

@@ -12,15 +12,15 @@ const SHOWN_MOST = 20;
 async function findReceipts(dn: Api.Dn, ipm: string, signal: AbortSignal) {
   const query = { filter: `message-id:${quoteValue(ipm)}`, limit: SHOWN_MOST };
   const { items } = await call('GET /v1/mailboxes{dn}/entries', { path: { dn }, query, signal });
-  const readings = await Promise.all(
-    items.map(({ id }) =>
-      call('GET /decode/reading', { query: { of: `/v1/mailboxes${dn}/${id}/content` }, signal }),
-    ),
-  );
+  if (!items.length) return [];
+  const received = await call('GET /decode/receipts', {
+    query: { of: `/v1/mailboxes${dn}/heads`, ids: items.map(({ id }) => id).join() },
+    signal,
+  });
   // The search may also find the message itself.
   return items
-    .map((entry, index) => ({ ...entry, isRead: readings[index]?.received }))
-    .filter(({ isRead }) => isRead !== undefined);
+    .map((entry) => ({ ...entry, isRead: received[entry.id] }))
+    .filter(({ isRead }) => typeof isRead === 'boolean');
 }
 
 /** `from` is the name of the mailbox that has sent it, and `ipm` the message's identifier. */
