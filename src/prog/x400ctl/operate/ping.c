@@ -80,11 +80,12 @@ static void print_step(const json_t *step, const json_t *refusal)
     const json_t *detail = json_object_get(step, "detail");
     const char *layer = x4_json_text_or(step, "layer", "?");
     const char *result = x4_json_text_or(step, "result", "?");
+    const bool reason_follows =
+        x4_json_flag(step, "failed") && x4_json_text_is(refusal, "layer", layer);
 
     if (strcmp(layer, "association") == 0) /* The word is as wide as the column of labels. */
         layer = x4_json_text_is(step, "result", "released") ? "Unbind" : "Bind";
-    if (x4_json_flag(step, "failed") &&
-        x4_json_text_is(refusal, "layer", layer)) /* The reason follows below. */
+    if (reason_follows)
         result = "failed";
     if (x4_json_text(detail, "local"))
         print_fact(layer, "%s from %s to %s", result, x4_json_text(detail, "local"),
