@@ -35,6 +35,11 @@ static void remove_tree(int parent, const char *name, unsigned depth)
     unlinkat(parent, name, AT_REMOVEDIR);
 }
 
+void temporary_remove(const char *path)
+{
+    remove_tree(AT_FDCWD, path, 0);
+}
+
 /* The next run of the command may already have created another file of the same name. */
 static bool is_same_file(int fd, const char *path)
 {
@@ -54,7 +59,7 @@ _Noreturn static void run_remover(const char *path, int file, int pipe_end)
     dup2(pipe_end, STDOUT_FILENO);
     closefrom(STDERR_FILENO + 1);
     if (read(STDOUT_FILENO, &unused, 1) == 0 && is_same_file(STDIN_FILENO, path))
-        remove_tree(AT_FDCWD, path, 0);
+        temporary_remove(path);
     _exit(0);
 }
 

@@ -18,3 +18,5 @@ struct temporary {
 bool temporary_begin(struct temporary *temporary, const char *path);
 /* Removes the file or directory now, unless it has been renamed. */
 void temporary_end(struct temporary *temporary);
+/* Removes a file or directory inside a temporary directory that is still in use. */
+void temporary_remove(const char *path);

@@ -9,6 +9,7 @@
 #include "mts/identifier_text.h"
 #include "os/clock/clock.h"
 #include "os/file/durable.h"
+#include "os/file/temporary.h"
 #include "ua/ats.h"
 #include "ua/envelope_json.h"
 #include "ua/json_text.h"
@@ -17,6 +18,7 @@
 #include <assert.h>
 #include <ctype.h>
 #include <errno.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -48,15 +50,41 @@ static const char *path_in(struct arrival *a, const char *folder, const char *na
 
 /* ---- while it comes -------------------------------------------------------------------------- */
 
+/* All messages of a command are assembled below one temporary folder, because each temporary folder
+ * costs a process. */
+static struct {
+    char path[PATH_MAX];
+    struct temporary temporary;
+} staging;
+
+static void remove_staging(void)
+{
+    temporary_end(&staging.temporary);
+}
+
+static bool make_staging(const char *folder)
+{
+    if (access(staging.path, F_OK) ==
+        0) /* A user may remove it while the command waits for mail. */
+        return true;
+    if (!*staging.path)
+        atexit(remove_staging);
+    remove_staging();
+    snprintf(staging.path, sizeof(staging.path), "%s/.arriving-XXXXXX", folder);
+    return mkdtemp(staging.path) && temporary_begin(&staging.temporary, staging.path);
+}
+
 static bool make_hidden(struct arrival *a)
 {
-    char *pattern = arena_printf(&a->arena, "%s/.arriving-XXXXXX", a->folder);
     const mode_t mask = umask(0);
+    char *pattern;
 
     umask(mask);
+    if (!make_staging(a->folder))
+        return false;
+    pattern = arena_printf(&a->arena, "%s/XXXXXX", staging.path);
     a->hidden = pattern ? mkdtemp(pattern) : NULL;
-    return a->hidden && temporary_begin(&a->temporary, a->hidden) &&
-           chmod(a->hidden, 0777 & ~mask) == 0;
+    return a->hidden && chmod(a->hidden, 0777 & ~mask) == 0;
 }
 
 static bool begin(struct arrival *a)
@@ -123,7 +151,8 @@ void arrival_clear(struct arrival *a)
 {
     if (a->content)
         fclose(a->content);
-    temporary_end(&a->temporary);
+    if (a->hidden)
+        temporary_remove(a->hidden);
     json_decref(a->entry);
     arena_free(&a->arena);
     *a = (struct arrival){a->folder, a->json, a->shows_envelope, .shows_saved = a->shows_saved};

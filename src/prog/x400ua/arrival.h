@@ -8,7 +8,6 @@
 #pragma once
 
 #include "agent/agent.h"
-#include "os/file/temporary.h"
 
 #include <jansson.h>
 
@@ -20,9 +19,8 @@ struct arrival {
     bool json, shows_envelope;
     bool shows_saved; /* Display a saved message in full, instead of a summary line. */
     struct arena arena;
-    char *hidden;               /* the folder that is being filled, or NULL */
-    struct temporary temporary; /* removes `hidden` */
-    FILE *content;              /* NULL until the first data arrives */
+    char *hidden;  /* the folder that is being filled, or NULL */
+    FILE *content; /* NULL until the first data arrives */
     struct slice envelope;
     json_t *entry;    /* the JSON description; NULL until the envelope has arrived */
     int64_t returned; /* the child entry that has a report's returned content; 0: none */

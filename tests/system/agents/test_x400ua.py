@@ -159,6 +159,7 @@ def see_taken(server, alice, numbers):
     assert [one['number'] for one in told] == numbers
     assert [int((alice.home / one['folder'] / 'content.ber').read_text()) for one in told] == numbers
     assert len(list(alice.home.glob('in/message-*'))) == len(numbers)
+    assert list(alice.home.glob('in/.arriving-*')) == []
 
 
 TAKE = '--into', 'in', '--delete', '--json'
