@@ -5,9 +5,8 @@
 #include "management/attention/policy.h"
 
 #include "base/units.h"
-#include "conf/directory/index/aftn.h"
-#include "conf/directory/index/served.h"
 #include "management/attention/rules/rules.h"
+#include "management/common/air_traffic.h"
 #include "management/common/context.h"
 
 #include <stdlib.h>
@@ -240,24 +239,18 @@ static bool has_late_mail(const struct mta_queue *queue)
     return false;
 }
 
-bool policy_is_air_traffic(const struct control *c, const struct mta_queue *queue)
+bool policy_is_air_traffic(const struct control *c, const char *dn)
 {
     const struct directory *directory = mta_directory(c->p.mta);
-    const struct conf_object *connector = directory_find(directory, queue->dn);
-    const struct conf_object *gateway;
 
-    if (!connector || !conf_aftn_is_air_traffic(connector->json))
-        return false;
-    /* The address of an Internet gateway is in the site's own domain, which may have A=ICAO. */
-    gateway = conf_gateway_behind(directory, connector);
-    return !gateway || gateway->class_->id != CONF_GATEWAY;
+    return control_is_air_traffic(directory, directory_find(directory, dn));
 }
 
 static int64_t grace_for(const struct control *c, const struct finding *f)
 {
     if (f->needs_operator)
         return 0;
-    if (f->queue && (has_late_mail(f->queue) || policy_is_air_traffic(c, f->queue)))
+    if (f->queue && (has_late_mail(f->queue) || policy_is_air_traffic(c, f->queue->dn)))
         return 0;
     return policy_grace_ms(c);
 }

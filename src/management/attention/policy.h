@@ -85,8 +85,8 @@ struct policy_history {
 };
 
 int64_t policy_grace_ms(const struct control *c);
-/* Returns true if the queue belongs to an air traffic link. Such links have no grace period. */
-bool policy_is_air_traffic(const struct control *c, const struct mta_queue *queue);
+/* Returns true if the connector or gateway is an air traffic link, which has no grace period. */
+bool policy_is_air_traffic(const struct control *c, const char *dn);
 /* Sets the severity, the level and escalates_ms of a finding whose since_ms is set. */
 void policy_apply(const struct control *c, struct finding *f, struct policy_history *history);
 bool policy_sounds_alarm(const struct finding *f);

@@ -10,8 +10,3 @@
 struct working_days control_working_days(const struct directory *directory,
                                          const struct conf_object *server,
                                          const struct conf_object *object);
-
-/* Returns true if the mailbox is the control position of a gateway. gateway_classes is a set, as
- * for directory_next_of(). */
-bool control_is_position(const struct directory *directory, const struct conf_object *mailbox,
-                         unsigned gateway_classes);

@@ -7,8 +7,8 @@
 #include "connector/common/unlisted_caller.h"
 #include "management/attention/rules/rules.h"
 #include "management/attention/watch/watch.h"
+#include "management/common/air_traffic.h"
 #include "management/common/context.h"
-#include "management/common/working_time.h"
 
 enum {
     PASSWORD_NOTICE_MS = 72 * HOUR_MS,
@@ -111,7 +111,7 @@ bool awaits_partner_retry(const struct subject *s, struct finding *f)
 static bool is_air_traffic_link_down(const struct subject *s)
 {
     return connections_fail(s) && s->queue->flows[MTA_WAY_OUT].flow.failures &&
-           policy_is_air_traffic(s->c, s->queue);
+           policy_is_air_traffic(s->c, s->queue->dn);
 }
 
 static bool is_on_probation(const struct subject *s)

@@ -53,12 +53,6 @@ bool gateway_explains_queue(const struct subject *s)
     return is_faulty(s, gateway, "stopped") || is_faulty(s, gateway, "blocked");
 }
 
-/* AFTN and SWIM gateways are air traffic links, whatever their connectors' address spaces. */
-bool gateway_has_grace(const json_t *gateway)
-{
-    return !x4_json_text(gateway, "aftn-address") && !x4_json_text(gateway, "default-originator");
-}
-
 /* Up to release 0.5, all faults of a gateway had the key that its other side has now. */
 const char *gateway_fault_key(const struct subject *s, const char *connector, const char *object)
 {
@@ -184,7 +178,7 @@ bool gateway_is_blocked(const struct subject *s, struct finding *f)
     const char *connector = x4_json_text(s->gateway, "connector");
     const struct mta_queue *queue = connector ? mta_find_queue(control_mta(s->c), connector) : NULL;
     const bool is_air_traffic =
-        !gateway_has_grace(s->gateway) || (queue && policy_is_air_traffic(s->c, queue));
+        policy_is_air_traffic(s->c, x4_json_text_or(s->gateway, "gateway", ""));
     const bool may_clear = describe(s, f, EFFECT_MAY_CLEAR);
 
     if (!may_clear && !describe(s, f, EFFECT_STOPS_MAIL))

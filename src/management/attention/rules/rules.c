@@ -63,9 +63,9 @@ static bool is_reported_with_gateway(const struct subject *s, const struct findi
 {
     const json_t *gateway = s->queue ? gateway_of_queue(s) : NULL;
 
-    if (f->rule->direction != OUTBOUND || mta_does_upkeep(s->c->p.mta))
+    if (!gateway || f->rule->direction != OUTBOUND || mta_does_upkeep(s->c->p.mta))
         return false;
-    if (f->urgent && gateway_has_grace(gateway))
+    if (f->urgent && !policy_is_air_traffic(s->c, s->queue->dn))
         return false;
     return service_faults_first(json_object_get(gateway, "faults"), FAULT_OUTBOUND) &&
            gateway_explains_queue(s);

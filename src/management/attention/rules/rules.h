@@ -135,7 +135,6 @@ const struct incident *incidents_of_alerts(const struct subject *s);
 /* Returns the gateway that uses this queue's connector, or NULL. */
 const json_t *gateway_of_queue(const struct subject *s);
 const json_t *gateway_of_connector(const struct subject *s, const char *dn);
-bool gateway_has_grace(const json_t *gateway);
 /* Returns the fault key for an object of the gateway that uses this connector. */
 const char *gateway_fault_key(const struct subject *s, const char *connector, const char *object);
 /* Returns true if the queue belongs to a gateway that is stopped or blocked. */
