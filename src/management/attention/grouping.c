@@ -34,15 +34,15 @@ static void propose_row(const struct attention *a, json_t *rows, const char *key
         json_object_set_new(rows, key, json_integer((json_int_t)index));
 }
 
-/* Returns the first open alert that is a possible cause of the finding, or NULL. Less severe causes
- * are skipped, because grouping must not hide a serious alert under a minor one. */
+/* Returns the first open alert that is a possible cause of the finding, or NULL. Causes below
+ * `least` are skipped, because grouping must not hide a serious alert under a minor one. */
 static struct problem *open_cause(const struct attention *a, const json_t *rows,
-                                  const struct finding *f)
+                                  const struct finding *f, enum alert_severity least)
 {
     for (size_t i = 0; i < sizeof(f->causes) / sizeof(*f->causes); i++) {
         struct problem *cause = row_for(a, rows, f->causes[i]);
 
-        if (cause && cause->finding.severity >= f->severity)
+        if (cause && cause->finding.severity >= least)
             return cause;
     }
     return NULL;
@@ -60,11 +60,24 @@ static const struct problem *root_of(const struct attention *a, const json_t *ro
 
         if (!row)
             break;
-        m = open_cause(a, rows, &row->finding);
+        m = open_cause(a, rows, &row->finding, row->finding.severity);
         if (!m)
             return row;
     }
     return m;
+}
+
+static void record_cause(const struct attention *a, const json_t *rows, struct problem *m)
+{
+    const struct finding *f = &m->finding;
+    /* A notice may stay open forever, so it must not extend a symptom's grace period. */
+    const enum alert_severity least =
+        f->rule->flags & OUTLASTS_CAUSE ? f->rule->severity : f->severity;
+
+    if (open_cause(a, rows, f, least))
+        m->history.caused_ms = mta_wall(a->task.c->p.mta);
+    else if (f->severity != ALERT_NOTICE)
+        m->history.is_independent = true;
 }
 
 void problems_group(struct attention *a, struct arena *arena)
@@ -87,8 +100,8 @@ void problems_group(struct attention *a, struct arena *arena)
             f->part_of = arena_str(arena, slice_str(root->id));
         else if (f->part_of && !sorted_table_find(a->by_id, a->count, f->part_of))
             f->part_of = NULL; /* The parent of this resolved alert has been removed. */
-        if (open_cause(a, rows, f))
-            m->history.caused_ms = mta_wall(a->task.c->p.mta);
+        if (m->found)
+            record_cause(a, rows, m);
     }
     json_decref(rows);
 }

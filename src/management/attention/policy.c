@@ -153,13 +153,14 @@ const struct rule policy_rules[] = {
         ALERT_WARNING,  AT_ONCE,     BY_SUCCESS,   INBOUND,    ATTENTION_REFUSED,
         STOPS_MAIL, "failing"},
     {"partner-silent", EACH_CONNECTOR, partner_is_silent,
-        ALERT_WARNING,  AT_ONCE,     BY_SUCCESS,   INBOUND,    ATTENTION_LOOK, SOUNDS, "silent"},
+        ALERT_WARNING,  AT_ONCE,     BY_SUCCESS,   INBOUND,    ATTENTION_LOOK,
+        SOUNDS | OUTLASTS_CAUSE, "silent"},
     {"agent-refused", EACH_FLOW, agent_is_refused,
         ALERT_WARNING,  IF_REPEATED, BY_SUCCESS,   INBOUND,    ATTENTION_REFUSED},
     {"uncollected", EACH_FLOW, mailbox_is_full,
         ALERT_WARNING,  AT_ONCE,     BY_CONDITION, OUTBOUND,   ATTENTION_LATE},
     {"uncollected", EACH_FLOW, is_uncollected,
-        ALERT_WARNING,  AT_ONCE,     BY_CONDITION, OUTBOUND,   ATTENTION_LATE},
+        ALERT_WARNING,  AT_ONCE,     BY_CONDITION, OUTBOUND,   ATTENTION_LATE, OUTLASTS_CAUSE},
 
     /* Bounces. A partner's bounces count as a separate fault, so that they cannot hide a failed
      * connection. */
@@ -287,13 +288,15 @@ void policy_apply(const struct control *c, struct finding *f, struct policy_hist
     const int64_t now_ms = mta_wall(c->p.mta);
     /* When a cause such as a full disk has been fixed, the partner needs time to retry. */
     const bool failed_due_to_cause = f->failed_ms && f->failed_ms <= history->caused_ms;
+    const bool is_only_symptom =
+        (f->rule->flags & OUTLASTS_CAUSE) && history->caused_ms && !history->is_independent;
 
     f->severity = f->rule->severity;
     if (f->is_in_maintenance) {
         f->severity = ALERT_NOTICE;
         f->state = "planned";
         history->has_escalated = false;
-    } else if (failed_due_to_cause) {
+    } else if (failed_due_to_cause || is_only_symptom) {
         apply_grace(c, f, now_ms - history->caused_ms);
     } else if (f->rule->grace != AT_ONCE && !history->has_escalated) {
         apply_grace(c, f, known_duration(f, now_ms));

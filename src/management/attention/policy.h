@@ -51,6 +51,7 @@ enum rule_flag {
     STOPS_MAIL = 4,          /* The connector counts as not working, as with any critical alert. */
     AFFECTS_INBOUND = 8,     /* The alert is about inbound mail, whatever its direction. */
     COUNTS_MAIL = 16,        /* An acknowledgement does not cover messages that are added later. */
+    OUTLASTS_CAUSE = 32,     /* As a symptom, it gets a grace period once its cause is fixed. */
 };
 
 struct subject;
@@ -80,8 +81,9 @@ static inline bool finding_is(const struct finding *f, const char *rule)
 
 /* The state that the policy keeps for an open alert between evaluations. */
 struct policy_history {
-    bool has_escalated; /* The grace period has ended, and does not begin again. */
-    int64_t caused_ms;  /* when one of the finding's causes was last open, or 0 */
+    bool has_escalated;  /* The grace period has ended, and does not begin again. */
+    int64_t caused_ms;   /* when one of the finding's causes was last open, or 0 */
+    bool is_independent; /* The alert has been raised while none of its causes was open. */
 };
 
 int64_t policy_grace_ms(const struct control *c);

@@ -5,6 +5,7 @@ import pytest
 from harness.api import Api
 from harness.mta import wait_for
 from harness.site import Place, site
+from health.test_flows import call_in_vain, rows
 from upgrade.clock import Calendar
 
 pytestmark = pytest.mark.unrecorded
@@ -45,6 +46,15 @@ def test_the_alert_lasts_until_the_first_transfer(office, connect):
     assert connect(1, every=DAY) == ALERT
     office.arrive('ann')
     assert not alerts(office.mta)
+
+
+def test_an_acknowledgement_does_not_hide_a_rejection(office, connect):
+    assert connect(8) == ALERT
+    office.mta.ctl('acknowledge', 'keeps connecting')
+    for _ in range(3):
+        call_in_vain(office)
+    expected = {ALERT[0]: True, 'Inbound mail from paris is failing': False}
+    wait_for(lambda: {row['headline']: 'owner' in row for row in rows(office.mta)} == expected, 'two rows')
 
 
 def test_connection_tests_are_no_fault(connect):

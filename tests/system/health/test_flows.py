@@ -292,6 +292,40 @@ def test_acknowledged_silence_does_not_hide_a_rejection(office, calendar):
         expect(mta, 'Inbound mail from paris is failing')
         hook.wait(2)
         assert notified_rules(hook) == ['partner-silent', 'cannot-receive']
+        assert severities(mta, 'partner-silent') == ['warning']
+
+
+def severities(mta, rule):
+    return [m.get('severity') for m in Api(mta).get('/v1/attention') if m['rule'] == rule]
+
+
+def test_silence_caused_by_a_rejection_has_a_grace_period_after_the_fix(office, calendar):
+    mta = office.start({office.here.connector(office.peer.place): {'silence-alarm': 30},
+                        office.here.server: {'alert-grace': 15}},
+                       prefix=[*calendar.prefix, 'CLOCK_SHIFT_UPTIME=1']).mta
+    for _ in range(3):
+        call_in_vain(office)
+    expect(mta, 'Inbound mail from paris is failing')
+    wait_for(lambda: calendar.advance(10 * MINUTE) or severities(mta, 'partner-silent'), 'the silence')
+    with office.peer.client() as client:
+        client.bind('paris', office.peer.place.password)
+        client.release()
+    calendar.advance(10 * MINUTE)
+    assert severities(mta, 'partner-silent') == ['notice']
+    calendar.advance(6 * MINUTE)
+    assert severities(mta, 'partner-silent') == ['warning']
+
+
+def test_the_disk_warning_does_not_delay_the_resolution_of_an_outage(office):
+    mta = office.start().mta
+    free = Api(mta).get('/v1/status')['disk']['free-mib']
+    steps = [(free * 2 // 3, 'disk', 'open'), (free * 3 // 2, 'store', 'open'),
+             (free * 2 // 3, 'store', 'ended'), (1, 'disk', 'ended')]
+    with Webhook() as hook:
+        notify_by(mta, webhook=hook.url, delay=0).restart()
+        for count, (minimum, rule, state) in enumerate(steps, 1):
+            mta.ctl('set', office.here.server, f'minimum-free-disk={minimum}')
+            assert [(m['rule'], m['state']) for m in hook.wait(count)[-1]['matters']] == [(rule, state)]
 
 
 def test_an_acknowledged_quarantine_does_not_hide_later_messages(office):

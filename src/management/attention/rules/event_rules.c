@@ -433,9 +433,12 @@ static void set_causes(const struct subject *s, struct finding *f)
     const struct control_alert *a = s->incident->alerts;
 
     switch (a->entry->number) {
-    case EVENT_DATABASE_UNREACHABLE:
+    case EVENT_DATABASE_UNREACHABLE: f->causes[0] = STORE_FAULT; break;
     case EVENT_DISK_FULL:
-    case EVENT_STORE_FULL: f->causes[0] = STORE_FAULT; break;
+    case EVENT_STORE_FULL:
+        f->causes[0] = STORE_FAULT;
+        f->causes[1] = "disk";
+        break;
     case EVENT_CONTENT_DAMAGED: f->causes[0] = DAMAGE_FAULT; break;
     case EVENT_TLS_FILE_UNUSABLE: f->causes[0] = "mta-certificate"; break;
     case EVENT_STACK_LISTEN_FAILED: f->causes[0] = "listener"; break;

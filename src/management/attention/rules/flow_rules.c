@@ -80,6 +80,10 @@ bool connects_without_mail(const struct subject *s, struct finding *f)
     if (s->connector.activation == MTA_NEVER || gateway_of_queue(s))
         return false;
     describe(s, f, first);
+    /* This fault explains the partner's silence and events, but must not hide a later rejection. */
+    f->part = "empty";
+    f->fault = TEXT("empty connections %s", s->queue->dn);
+    f->cause_key = fault_key(s, s->queue->dn, INBOUND);
     f->headline = TEXT("%s keeps connecting, but has never sent mail", partner_name(s->name));
     f->text = "It may expect a different name or password from this MTA. Ask the partner to check "
               "its log. If these connections are only monitoring probes, dismiss this alert";

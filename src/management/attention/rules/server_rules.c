@@ -197,11 +197,15 @@ bool disk_fills(const struct subject *s, struct finding *f)
     const long long resolved_mib = warning_mib * DISK_RESOLVED_PERCENT / 100;
     const bool is_database = s->c->cluster_view != NULL;
 
-    if (free_mib < minimum_mib || free_mib >= resolved_mib)
+    if (free_mib >= resolved_mib)
         return false;
     f->is_explained = free_mib >= warning_mib;
+    /* A full disk has its own alert, but must not resolve this warning. */
+    if (free_mib < minimum_mib) {
+        f->is_explained = true;
+        f->causes[0] = STORE_FAULT;
+    }
     f->object = TEXT("%s", server->dn);
-    f->fault = STORE_FAULT;
     f->headline = is_database ? "The database is filling up" : "The disk is filling up";
     f->text = TEXT("%lld MiB left; new mail is refused below %lld MiB. %s, or reduce "
                    "tracking-retention, until %lld MiB are free",
