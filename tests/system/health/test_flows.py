@@ -355,7 +355,19 @@ def test_each_fault_of_each_ldap_source_has_its_own_alert(office, calendar):
     acknowledge(mta, 'source')
     calendar.advance(2 * MINUTE)
     assert {m['id']: 'owner' in m for m in rows(mta)} == {
-        'source:skipped:corp': True, 'source:corp': False, 'source:branch': False}
+        'source:skipped:corp': True, 'source:': False, 'source:branch': False}
+
+
+def test_other_ldap_sources_do_not_rename_an_alert(office):
+    def sync(source, alarm=3600):
+        Api(mta).post('/v1/sources', source=source, alarm=alarm, withheld=1)
+        return {m['id']: 'owner' in m for m in rows(mta) if m['level'] != 'solved'}
+
+    mta = office.start().mta
+    sync('corp')
+    acknowledge(mta, 'source')
+    assert sync('branch') == sync('corp') == {'source:': True, 'source:branch': False}
+    assert sync('corp', alarm=0) == sync('branch') == {'source:branch': False}
 
 
 def test_a_refused_address_is_one_row_from_its_fix_to_the_retry(office):

@@ -3,6 +3,7 @@
 #include "../connector/pair.h"
 #include "management/attention/notify/notify.h"
 #include "management/control.h"
+#include "mta/core/notes.h"
 #include "reply.h"
 
 #include <setjmp.h>
@@ -206,6 +207,33 @@ static void a_restart_repeats_nothing_and_forgets_no_end(void **state)
     set_problem(true);
     pass(5 * SECOND);
     assert_told("open warning; ");
+}
+
+static void start_with_notified_alert(const char *version)
+{
+    mta_note_save(p->a.mta, SLICE_LIT("notified"), SLICE_LIT("closed:other"), INT64_MAX,
+                  json_pack("{s:s*, s:{s:s, s:s, s:s}}", "version", version, "matter", "rule",
+                            "closed", "object", p->a.connector, "severity", "warning"));
+    pair_settle(p);
+    run(ALERT_WARNING, 0);
+    pass(10 * MINUTE);
+}
+
+static void an_id_that_an_upgrade_has_changed_ends_with_its_fault(void **state)
+{
+    (void)state;
+    start_with_notified_alert(NULL);
+    assert_told("open warning; ");
+    set_problem(false);
+    pass(10 * MINUTE);
+    assert_told("ended ok; ");
+}
+
+static void another_id_of_the_same_release_ends_on_its_own(void **state)
+{
+    (void)state;
+    start_with_notified_alert("1");
+    assert_told("open warning; ended ok; ");
 }
 
 static void a_problem_that_comes_and_goes_makes_no_storm(void **state)
@@ -593,6 +621,8 @@ int main(void)
         T(a_restart_as_scheduled_hours_begin_keeps_the_grace_period),
         T(a_channel_that_keeps_failing_is_reported_on_the_other),
         T(a_restart_repeats_nothing_and_forgets_no_end),
+        T(an_id_that_an_upgrade_has_changed_ends_with_its_fault),
+        T(another_id_of_the_same_release_ends_on_its_own),
         T(a_problem_that_comes_and_goes_makes_no_storm),
         T(distress_does_not_wait_for_its_turn),
         T(only_the_webhook_is_tried_again_and_in_order),

@@ -186,6 +186,8 @@ declare namespace Api {
   }
 
   interface SourceRun {
+    /** Another source existed first, so the id of this source's alert includes its name. */
+    additional?: boolean;
     'time-ms': Instant;
     /** An alert is raised if no synchronisation has succeeded by this time. */
     'due-ms': Instant;

@@ -21,6 +21,7 @@
 
 #include "base/units.h"
 #include "base/words.h"
+#include "management/attention/notify/successor.h"
 #include "management/attention/notify/weight.h"
 #include "management/attention/policy.h"
 #include "management/common/handlers.h"
@@ -199,11 +200,11 @@ static void record_open_alert(void *ctx, const char *id, const struct finding *f
     w = is_reportable ? watch(n, id) : sorted_table_find(n->by_id, n->count, id);
     if (!w)
         return;
-    x4_json_replace(&w->found,
-                    json_pack("{s:o, s:s, s:s*, s:s, s:I, s:i}", "matter",
-                              notification_problem(id, f, since_ms), "fault", f->fault, "duty",
-                              f->duty ? f->duty->dn : NULL, "node", n->task.c->p.node, "newest",
-                              (json_int_t)f->newest, "weight", weight));
+    x4_json_replace(&w->found, json_pack("{s:o, s:s, s:s*, s:s, s:I, s:i, s:s}", "matter",
+                                         notification_problem(id, f, since_ms), "fault", f->fault,
+                                         "duty", f->duty ? f->duty->dn : NULL, "node",
+                                         n->task.c->p.node, "newest", (json_int_t)f->newest,
+                                         "weight", weight, "version", n->task.c->p.version));
     w->is_reportable = is_reportable && w->found;
     w->is_part = f->part_of != NULL;
     w->is_distress = f->is_distress;
@@ -325,16 +326,18 @@ static bool is_immediate(const struct notify *n, const struct watched *w)
     return json_object_get(n->immediate, fault_of(w)) != NULL;
 }
 
-/* Returns true if a distress alert that is no longer found may still be open under another id. The
+/* Returns true if an alert that is no longer found may still be open under another id. A distress
  * id changes when an alarm of the AFTN control position replaces the event, or after an upgrade
  * from release 0.3.0. That release did not store AFTN cases either, so only the gateway can confirm
  * that they are closed. */
-static bool may_be_open_distress(const struct notify *n, const struct watched *w)
+static bool may_have_other_id(const struct notify *n, const struct watched *w)
 {
     const json_t *sent = json_object_get(w->sent, "matter");
     const bool is_from_this_run = w->found != NULL;
     const char *rules = is_from_this_run ? "distress" : "distress|distress-waits|aftn-alarm";
 
+    if (!is_from_this_run && notified_alert_has_successor(n->task.c, w->sent))
+        return true;
     if (words_index(rules, x4_json_text_or(sent, "rule", "")) < 0)
         return false;
     for (size_t i = 0; i < n->count; i++) {
@@ -359,7 +362,7 @@ static bool is_due(const struct notify *n, const struct watched *w)
     if (lasted < delay_ms + read_wait_ms)
         return false;
     if (!w->is_open)
-        return w->sent && !may_still_return && !may_be_open_distress(n, w);
+        return w->sent && !may_still_return && !may_have_other_id(n, w);
     if (!w->is_reportable)
         return false;
     /* A grouped alert is notified separately only when urgent mail becomes late after a warning. */
@@ -445,7 +448,7 @@ void notify_review(struct notify *n)
     now = control_now(n->task.c);
     update_watched_alerts(n);
     for (size_t i = 0; i < n->count; i++) {
-        if (!n->by_id[i]->is_open && may_be_open_distress(n, n->by_id[i]))
+        if (!n->by_id[i]->is_open && may_have_other_id(n, n->by_id[i]))
             n->by_id[i]->closed_ms = mta_wall(n->task.c->p.mta);
     }
     read_notes_if_needed(n);

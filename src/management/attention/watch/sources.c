@@ -83,6 +83,8 @@ static void store_run(void *task)
     const char *failure = x4_json_text(t->params, "failure");
     const json_t *last = json_object_get(t->task.answer, name);
     const bool exceeds_limit = !last && json_object_size(t->task.answer) >= SOURCES_MAX;
+    const bool is_additional =
+        last ? x4_json_flag(last, "additional") : json_object_size(t->task.answer) > 0;
     struct store_txn *txn;
 
     if (!*name || exceeds_limit) {
@@ -100,6 +102,8 @@ static void store_run(void *task)
     if (x4_json_int(t->params, "alarm")) {
         json_t *run = record_of(t->params, last, mta_wall(control_mta(t->task.c)));
 
+        if (is_additional)
+            json_object_set_new(run, "additional", json_true());
         json_object_set_new(t->task.answer, name, json_deep_copy(run));
         mta_note_put(txn, SLICE_LIT(TOPIC), slice_str(name), INT64_MAX, run);
     } else {
@@ -129,6 +133,15 @@ void control_sources(void *ctx, const struct admin_query *query, struct admin_re
         task_read(t, read_runs, answer);
 }
 
+static const json_t *first_source(const struct control *c)
+{
+    JSON_FOR_MEMBER(name, run, c->sources) {
+        if (!x4_json_flag(run, "additional"))
+            return run;
+    }
+    return NULL;
+}
+
 static void report_unapplied_run(const struct subject *s, struct finding f, const char *name,
                                  const json_t *run)
 {
@@ -145,8 +158,8 @@ static void report_unapplied_run(const struct subject *s, struct finding f, cons
             "with x400ctl sync --force. First change: %s",
             name, withheld, plural(withheld), x4_json_text_or(run, "detail", "see its output"));
     }
-    /* A site with one source keeps the alert id that earlier releases have stored. */
-    if (json_object_size(s->c->sources) > 1)
+    /* The first source keeps the alert id that earlier releases have stored. */
+    if (run != first_source(s->c))
         f.part = TEXT("%s", name);
     if (f.text)
         s->found(s->ctx, &f);
