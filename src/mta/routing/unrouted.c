@@ -25,11 +25,14 @@ const char *mta_destination_text(const struct mta *mta, const struct or_address 
     struct or_address destination = {
         .standard = {.country_name = s->country_name,
                      .administration_domain_name = s->administration_domain_name,
-                     .private_domain_name = s->private_domain_name,
-                     .organization_name = s->organization_name}};
+                     .private_domain_name = s->private_domain_name}};
+    const bool is_own_domain = mta_is_in_domain(to, &mta->settings->identity.gdi);
     struct buf text;
 
-    if (mta_is_in_domain(to, &mta->settings->identity.gdi))
+    /* One route normally serves all organizations of another private domain. */
+    if (is_own_domain || !s->private_domain_name.which)
+        destination.standard.organization_name = s->organization_name;
+    if (is_own_domain)
         destination.standard.organizational_unit_names = s->organizational_unit_names;
     buf_init(&text, LIMIT_EVENT_TEXT);
     or_address_print(s->country_name.which ? &destination : to, OR_TEXT_A, &text);

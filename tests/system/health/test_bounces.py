@@ -197,6 +197,30 @@ def test_each_destination_without_a_route_has_its_own_alert(s):
     assert [h.upper() for h in missing_routes(s.mta)] == ['MAIL FOR P=KOBE; A= ; C=JP IS BOUNCING']
 
 
+def rules_of_rows(mta):
+    return sorted(a['rule'] for a in Api(mta).get('/v1/attention')
+                  if 'part-of' not in a and a['level'] != 'solved')
+
+
+@pytest.mark.parametrize('destination, rule', [('O=o{}/PRMD=KOBE', 'no-route'), ('PRMD=P{}', 'bounces-in')])
+def test_a_missing_route_to_several_organizations_is_one_fault(s, destination, rule):
+    for n in range(18):
+        s.rome.send([f'/S=x/{destination.format(n % 3)}/ADMD= /C=JP/'])
+        s.mta.wait_idle()
+    s.wait(HOUR)
+    assert missing_routes(s.mta) and rules_of_rows(s.mta) == [rule]
+    assert [sent['count'] for sent in s.hook.wait(1)] == [1]
+
+
+@pytest.mark.parametrize('is_route_first', [True, False])
+def test_a_missing_route_and_other_bounces_do_not_hide_each_other(s, is_route_first):
+    unrouted, unknown = '/S=x/PRMD=KOBE/ADMD= /C=JP/', s.office.user('nobody')
+    for recipient in [unrouted if is_route_first else unknown] * 5 + [unrouted, unknown] * 6:
+        s.rome.send([recipient])
+        s.mta.wait_idle()
+    assert rules_of_rows(s.mta) == ['bounces-in', 'no-route']
+
+
 def test_typos_are_no_missing_route(s):
     def send(*recipients):
         s.mta.send(s.office.user('ann'), recipients)

@@ -48,6 +48,14 @@ void bounce_history_add_mail(struct bounce_history *h, int64_t now_ms, int64_t r
         h->passed_ms = now_ms;
 }
 
+void bounce_history_remove_mail(struct bounce_history *h, int64_t recipients)
+{
+    struct bounce_totals *totals = &h->periods[0].totals;
+
+    if (totals->recipients - recipients >= totals->bounced)
+        totals->recipients -= recipients;
+}
+
 void bounce_history_adopt(struct bounce_history *h, int64_t bounced_ms, bool is_remote)
 {
     h->bounced_ms = bounced_ms;

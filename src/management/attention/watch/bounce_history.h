@@ -38,6 +38,8 @@ struct bounce_history {
 
 /* Counts recipients. Call this for every recipient, even if it is then also added as a bounce. */
 void bounce_history_add_mail(struct bounce_history *history, int64_t now_ms, int64_t recipients);
+/* Takes recipients that have just been counted out of the bounce rate. */
+void bounce_history_remove_mail(struct bounce_history *history, int64_t recipients);
 void bounce_history_add_bounce(struct bounce_history *history, int64_t now_ms,
                                const struct mta_bounce *bounce);
 /* Records a bounce that occurred on another node or before a restart. Only its time is known. */

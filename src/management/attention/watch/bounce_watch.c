@@ -38,7 +38,9 @@ struct tally {
     struct mta_flow *flow;
     int64_t counted; /* the queue's recipient counter when the history was last updated */
     bool had_alert;
-    bool is_gateway_blocked;
+    bool lacks_routes;  /* The alert was raised by mail that had no route. */
+    int64_t blocked_ms; /* since when the connector's gateway has been blocked, or 0 */
+    int64_t covered_ms; /* start of the latest destination alert that has reset this history */
     struct bounce_history history;
     char dn[];
 };
@@ -150,31 +152,53 @@ static void raise_alert(struct bounce_watch *w, struct tally *t, const struct bo
 
 /* ---- counting -------------------------------------------------------------------------------- */
 
-/* Returns whether an alert about the destination covers this bounce. */
-static bool count_for_destination(struct bounce_watch *w, const char *dn,
-                                  const struct mta_bounce *bounce)
+/* Returns the start of the destination's alert that covers this bounce, or 0. */
+static int64_t count_for_destination(struct bounce_watch *w, const char *dn,
+                                     const struct mta_bounce *bounce)
 {
     struct tally *t = tally_of(w, dn, MTA_WAY_BOUNCES_OUT);
     const int64_t now_ms = mta_wall(w->mta);
     struct bounce_totals recent;
 
     if (!t)
-        return false;
+        return 0;
     catch_up(w, t);
     if (!bounce->recipients) {
         bounce_history_add_mail(&t->history, now_ms, 1);
-        return false;
+        return 0;
     }
     if (!bounce->is_remote) /* The queue has not counted mail that bounced before being sent. */
         bounce_history_add_mail(&t->history, now_ms, bounce->recipients);
     bounce_history_add_bounce(&t->history, now_ms, bounce);
     if (bounce_history_is_failing(&t->history, now_ms, &recent))
         raise_alert(w, t, &recent);
-    return t->had_alert || t->is_gateway_blocked;
+    return t->had_alert ? t->flow->flow.failing_since_ms : t->blocked_ms;
+}
+
+/* Avoids a second alert for the same bounces. Those that led up to the destination's alert are
+ * already in the history, so it is reset, but only once, because the sender may have other bounces
+ * too. */
+static void discount_covered(struct tally *t, const struct mta_bounce *bounce, int64_t covered_ms)
+{
+    if (covered_ms > t->covered_ms) {
+        t->covered_ms = covered_ms;
+        reset_history(t);
+    } else if (!bounce->is_remote) {
+        bounce_history_remove_mail(&t->history, bounce->recipients);
+    }
+}
+
+/* The loss of a route to many destinations raises the sender's alert first. Returns the sender's DN
+ * in that case, and otherwise NULL. */
+static const char *sender_without_routes(struct bounce_watch *w, const struct mta_queue *from)
+{
+    const struct tally *t = from ? *find_slot(w, from->dn, MTA_WAY_BOUNCES_IN) : NULL;
+
+    return t && t->had_alert && t->lacks_routes ? t->dn : NULL;
 }
 
 static void count_for_source(struct bounce_watch *w, const struct mta_bounce *bounce,
-                             bool is_covered)
+                             int64_t covered_ms)
 {
     struct tally *t = tally_of(w, bounce->from->dn, MTA_WAY_BOUNCES_IN);
     struct bounce_totals recent;
@@ -182,10 +206,12 @@ static void count_for_source(struct bounce_watch *w, const struct mta_bounce *bo
     if (!t)
         return;
     catch_up(w, t);
-    if (is_covered && !t->had_alert) { /* Avoid a second alert for the same bounces. */
-        reset_history(t);
+    if (covered_ms && !t->had_alert) {
+        discount_covered(t, bounce, covered_ms);
         return;
     }
+    if (!t->had_alert)
+        t->lacks_routes = bounce->unrouted != NULL;
     bounce_history_add_bounce(&t->history, mta_wall(w->mta), bounce);
     if (bounce_history_is_failing(&t->history, mta_wall(w->mta), &recent))
         raise_alert(w, t, &recent);
@@ -209,18 +235,19 @@ static void record_bounce(void *ctx, const struct mta_bounce *bounce)
     /* In a cluster, other nodes may have received the sender's successful mail, so counting remote
      * bounces here would overstate the sender's bounce rate. */
     const bool is_remote_in_cluster = bounce->is_remote && w->task.c->cluster_view;
-    bool is_covered = false;
+    int64_t covered_ms = 0;
 
     if (bounce->to && !mta_is_home(bounce->to)) {
         forward(w, bounce);
         return;
     }
     if (destination)
-        is_covered = count_for_destination(w, destination, bounce);
+        covered_ms = count_for_destination(w, destination, bounce);
     else if (bounce->unrouted)
-        is_covered = route_watch_count(w->task.c->route_watch, bounce);
+        covered_ms = route_watch_count(w->task.c->route_watch, bounce,
+                                       sender_without_routes(w, bounce->from));
     if (bounce->from && !is_remote_in_cluster)
-        count_for_source(w, bounce, is_covered);
+        count_for_source(w, bounce, covered_ms);
 }
 
 /* ---- between the nodes of a cluster ---------------------------------------------------------- */
@@ -292,20 +319,24 @@ static void discount_blocked_gateway(struct bounce_watch *w, struct tally *t)
 {
     json_t *gateways = gateways_list(w->task.c);
     int64_t unblocked_ms = 0;
+    bool is_blocked = false;
 
-    t->is_gateway_blocked = false;
     JSON_FOR(gateway, gateways) {
         const json_t *out = json_object_get(json_object_get(gateway, "flows"), "out");
 
         if (!x4_json_text_is(gateway, "connector", t->dn))
             continue;
-        t->is_gateway_blocked = x4_json_text_is(gateway, "state", "blocked");
+        is_blocked = x4_json_text_is(gateway, "state", "blocked");
         unblocked_ms = x4_json_int(out, "unblocked-ms");
     }
     json_decref(gateways);
+    if (!is_blocked)
+        t->blocked_ms = 0;
+    else if (!t->blocked_ms)
+        t->blocked_ms = mta_wall(w->mta);
     if (!t->history.bounced_ms)
         return;
-    if (t->is_gateway_blocked || t->history.bounced_ms < unblocked_ms + REPORT_LAG_MS) {
+    if (is_blocked || t->history.bounced_ms < unblocked_ms + REPORT_LAG_MS) {
         mta_flow_clear_failures(w->mta, t->flow);
         reset_history(t);
     }

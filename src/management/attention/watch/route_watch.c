@@ -10,6 +10,8 @@
  *   destination, address  the destination, and the last recipient that bounced
  *   recent                the last bounced messages as [{message, time-ms}], oldest first
  *   count, since-ms       the bounced messages and the time of the first; absent without an alert
+ *   raised-ms             when the alert was raised
+ *   sender                the connector under whose bounce alert this alert is shown, if any
  */
 #include "management/attention/rules/rules.h"
 #include "management/attention/watch/watch.h"
@@ -40,7 +42,7 @@ struct route_watch {
     struct task task;
     struct mta *mta;
     json_t *notes;   /* by the hash of the destination; includes the unsaved bounces */
-    json_t *unsaved; /* [{key, destination, address, message, time-ms}] */
+    json_t *unsaved; /* [{key, destination, address, message, time-ms, sender}] */
     json_t *stored;  /* the notes as they were last read or saved */
     struct mta_notes fetch;
 };
@@ -109,6 +111,7 @@ static void raise_alert_if_frequent(const struct route_watch *w, json_t *note)
         return;
     json_object_set_new(note, "count", json_integer(MIN_MESSAGES));
     json_object_set_new(note, "since-ms", json_integer(first_ms));
+    json_object_set_new(note, "raised-ms", json_integer(last_bounce_ms(note)));
 }
 
 static void add_bounce(struct route_watch *w, const json_t *bounce)
@@ -122,6 +125,8 @@ static void add_bounce(struct route_watch *w, const json_t *bounce)
             return;
     }
     json_object_set(note, "address", json_object_get(bounce, "address"));
+    if (x4_json_text(bounce, "sender"))
+        json_object_set(note, "sender", json_object_get(bounce, "sender"));
     json_array_append_new(recent, json_pack("{s:O, s:O}", "message", message, "time-ms",
                                             json_object_get(bounce, "time-ms")));
     if (json_array_size(recent) > MIN_MESSAGES)
@@ -132,21 +137,22 @@ static void add_bounce(struct route_watch *w, const json_t *bounce)
         raise_alert_if_frequent(w, note);
 }
 
-bool route_watch_count(struct route_watch *w, const struct mta_bounce *bounce)
+int64_t route_watch_count(struct route_watch *w, const struct mta_bounce *bounce,
+                          const char *sender)
 {
     char key[sizeof("0123456789abcdef")];
 
     snprintf(key, sizeof(key), "%016" PRIx64, mta_hash(slice_str(bounce->unrouted)));
     if (json_array_size(w->unsaved) < MAX_UNSAVED) {
-        json_t *json =
-            json_pack("{s:s, s:s, s:s, s:I, s:I}", "key", key, "destination", bounce->unrouted,
-                      "address", bounce->address, "message", (json_int_t)bounce->message, "time-ms",
-                      (json_int_t)mta_wall(w->mta));
+        json_t *json = json_pack("{s:s, s:s, s:s, s:I, s:I, s:s*}", "key", key, "destination",
+                                 bounce->unrouted, "address", bounce->address, "message",
+                                 (json_int_t)bounce->message, "time-ms",
+                                 (json_int_t)mta_wall(w->mta), "sender", sender);
 
         if (json_array_append_new(w->unsaved, json) == 0)
             add_bounce(w, json);
     }
-    return has_alert(json_object_get(w->notes, key));
+    return x4_json_int(json_object_get(w->notes, key), "raised-ms");
 }
 
 /* ---- saving and resolving -------------------------------------------------------------------- */
@@ -266,6 +272,8 @@ bool has_no_route(const struct subject *s, struct finding *f)
     if (!has_alert(note) || is_obsolete(s->c->p.mta, note))
         return false;
     f->part = TEXT("%s", s->name);
+    if (x4_json_text(note, "sender"))
+        f->causes[0] = TEXT("bounces-in:%s", x4_json_text(note, "sender"));
     f->count = (size_t)x4_json_int(note, "count");
     f->since_ms = x4_json_int(note, "since-ms");
     f->headline = TEXT("Mail for %s is bouncing", x4_json_text_or(note, "destination", ""));

@@ -22,8 +22,11 @@ struct task *bounce_watch_new(struct control *c);
 /* route_watch.c: finds the destinations whose mail keeps bouncing because they have no route. */
 struct mta_bounce;
 struct route_watch *route_watch_new(struct control *c);
-/* Counts a bounce for bounce->unrouted. Returns true if that destination now has an alert. */
-bool route_watch_count(struct route_watch *watch, const struct mta_bounce *bounce);
+/* Counts a bounce for bounce->unrouted. `sender` is the DN of the connector whose bounce alert
+ * already reports the missing route, or NULL. Returns when the destination's alert was raised, or 0
+ * if it has none. */
+int64_t route_watch_count(struct route_watch *watch, const struct mta_bounce *bounce,
+                          const char *sender);
 /* Returns the subjects of the scope EACH_UNROUTED, by finding.part. */
 const json_t *route_watch_destinations(const struct route_watch *watch);
 void route_watch_save(struct route_watch *watch);
