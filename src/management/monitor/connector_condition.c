@@ -91,6 +91,7 @@ static struct condition with_alert(struct condition own, const json_t *alert)
 
 struct conditions {
     struct condition in, out;
+    struct condition without_alerts; /* the outbound state */
     bool pass_mail;
 };
 
@@ -99,14 +100,14 @@ static struct conditions conditions_of(const struct control *c, const struct mta
 {
     const json_t *own_alerts = json_object_get(alerts, queue->dn);
     struct connector_figures figures = {.enabled = false};
-    struct condition in, out;
+    struct condition own, in, out;
 
     connector_figures(queue, &figures);
-    out = outbound_state(c, queue, &figures, row);
-    in = with_alert(inbound_state(queue, &figures, out), json_object_get(own_alerts, "in"));
-    out = with_alert(out, json_object_get(own_alerts, "out"));
+    own = outbound_state(c, queue, &figures, row);
+    in = with_alert(inbound_state(queue, &figures, own), json_object_get(own_alerts, "in"));
+    out = with_alert(own, json_object_get(own_alerts, "out"));
     return (struct conditions){
-        in, out, in.mail == PASSES && out.mail == PASSES && !gateways_stop_mail(c, queue->dn)};
+        in, out, own, in.mail == PASSES && out.mail == PASSES && !gateways_stop_mail(c, queue->dn)};
 }
 
 bool connector_passes_mail(const struct control *c, const struct mta_queue *queue,
@@ -130,13 +131,36 @@ static json_t *condition_json(const struct mta_queue *queue, struct condition c)
         json_sprintf("“%s” %s%s", conf_dn_leaf(queue->dn), c.text, c.detail ? c.detail : ""));
 }
 
+static bool has_level(const json_t *alerts, const char *key, const char *level)
+{
+    return x4_json_text_is(json_object_get(alerts, key), "level", level);
+}
+
+/* Released clients expect a warning's level as the word, and the tone "bad" only for a refusal. */
+static struct condition overall_condition(const struct conditions *both, const json_t *alerts)
+{
+    const json_t *worst = json_object_get(alerts, "any");
+    const struct condition worse = both->in.tone > both->out.tone ? both->in : both->out;
+    const bool is_refused = has_level(alerts, "any", "refused");
+    const bool is_critical = has_level(alerts, "any", "stopped") ||
+                             has_level(alerts, "in", "stopped") ||
+                             has_level(alerts, "out", "stopped");
+
+    if (!worst || is_critical)
+        return with_alert(worse, worst);
+    if (both->without_alerts.tone == BAD || (both->without_alerts.tone == OFF && !is_refused))
+        return both->without_alerts;
+    return (struct condition){worse.mail, is_refused ? BAD : WARN, x4_json_text(worst, "level"),
+                              "needs attention. ", x4_json_text(worst, "summary")};
+}
+
 void connector_add_condition(const struct control *c, const struct mta_queue *queue,
                              const json_t *alerts, json_t *row)
 {
     const json_t *worst_alert = json_object_get(json_object_get(alerts, queue->dn), "any");
     const struct conditions both = conditions_of(c, queue, alerts, row);
-    const struct condition worse = both.in.tone > both.out.tone ? both.in : both.out;
-    json_t *condition = condition_json(queue, with_alert(worse, worst_alert));
+    json_t *condition =
+        condition_json(queue, overall_condition(&both, json_object_get(alerts, queue->dn)));
 
     json_object_update_new(condition,
                            json_pack("{s:o, s:o, s:b, s:b}", "in", condition_json(queue, both.in),

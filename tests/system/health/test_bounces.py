@@ -257,6 +257,8 @@ def test_the_alert_survives_a_restart_and_a_rename_until_it_is_dismissed(s):
     s.mta.restart()
     s.wait(2 * DAY)
     assert [a['headline'] for a in bounce_alerts(s.mta)] == ['Mail from France is bouncing']
+    condition = s.mta.ctl('connector', 'show', 'to France')['condition']
+    assert (condition['tone'], condition['word'], condition['in']['word']) == ('warn', 'look', 'bouncing')
     for _ in range(5):
         s.inbound('nobody')
     s.mta.ctl('dismiss', 'is bouncing')

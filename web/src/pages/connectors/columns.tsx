@@ -18,7 +18,7 @@ export function ConnectorState({ connector, direction }: Props & { direction?: '
   if (tone === 'idle' && condition.untested) return <State tone="off">never connected</State>;
   return (
     <span title={text}>
-      <State tone={tone}>{word}</State>
+      <State tone={tone}>{['look', 'soon'].includes(word) ? 'warning' : word}</State>
     </span>
   );
 }
