@@ -21,7 +21,11 @@ static enum fault_cause cause_of_flow(const json_t *flow, bool is_inbound)
         return FAULT_BROKER;
     if (x4_json_flag(flow, "awaits-mail"))
         return is_inbound ? FAULT_INBOUND_FAILS : FAULT_MAIL_REJECTED;
-    return is_inbound ? FAULT_OTHER : FAULT_BUSY;
+    if (!is_inbound)
+        return FAULT_BUSY;
+    /* The wording of a released program cannot change. */
+    return strstr(x4_json_text_or(flow, "why", ""), "TLS failed") ? FAULT_MTA_CREDENTIALS
+                                                                  : FAULT_OTHER;
 }
 
 static enum fault_cause other_side_cause(const struct known_gateway *k, const json_t *other_side)

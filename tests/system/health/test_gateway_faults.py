@@ -137,6 +137,9 @@ def test_reports_of_older_and_newer_gateways(crossing):
     down = {'other-side': {'since-ms': 1, 'problem': 'any text'}}
     assert report(down | {'flows': {'in': working, 'out': failing}}) == {'other side': 'mail-server-down'}
     assert len(report(down | {'flows': {'in': failing, 'out': failing}})) == 2
+    assert report({'flows': {'in': failing, 'out': working}}) == {'gateway': 'other'}
+    no_tls = failing | {'why': "TLS failed; see the gateway's log for details"}
+    assert report({'flows': {'in': no_tls, 'out': working}}) == {'inbound P1': 'mta-credentials'}
     assert report({'flows': {'in': working, 'out': failing | {'awaits-mail': True}}})
     assert Api(x.mta).get('/v1/gateways')[0]['awaits-mail']
     restarted = {'started-ms': 2, 'flows': {'in': working, 'out': working}}
