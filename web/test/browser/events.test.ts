@@ -119,6 +119,23 @@ task(18, async (world) => {
   await otto.check('events-number');
 });
 
+test('acknowledging an alert records the user and the comment on its events', async (world) => {
+  const { london, admin } = await world.pair();
+  const unknown = await (await world.mta('Rome')).connect(london).start();
+  await assert.rejects(unknown.ctl('ping', 'to London'));
+  const otto = await world.signIn(admin, 'otto');
+  const alert = otto.page.locator('tr, li').filter({ hasText: unknown.address });
+  await otto.click(alert.getByRole('button', { name: 'Acknowledge' }));
+  await otto.type('Rome has been told');
+  await otto.press('Enter');
+  await otto.seesNo(alert);
+  const filter = ['--filter', 'number:9301 acked:yes'];
+  const [group] = await london.ctl<Api.EventGroup[]>('events', '--groups', ...filter);
+  const { user, comment } = group?.last.acknowledged ?? {};
+  assert.deepEqual([user, comment], ['otto', 'Rome has been told']);
+  assert.deepEqual(await london.ctl('events', '--filter', 'number:9301 acked:no'), []);
+});
+
 test('tracking is exported and copied, and shown while a peer is down', async (world) => {
   const { admin, paris, mtsId } = await offices();
   const otto = await world.signIn(admin, 'otto', '/track?q=overdue:yes');
