@@ -8,6 +8,7 @@ import typing
 from harness import aftn, rabbitmq
 from harness.mta import wait_for
 from harness.p1client import P1Error
+from harness.pacemaker import PATIENCE
 from harness.site import Place
 
 from . import endpoints, services
@@ -84,7 +85,7 @@ def x400d_sends_wrong_password(site):
     site.shell('echo mistyped | x400ctl set Oslo local-mta-password')
     site.traffic.send('ann', 'oslo')
     yield
-    site.shell('x400ctl partner --password | x400ctl set Oslo local-mta-password')
+    site.shell('x400ctl set Oslo "local-mta-password=$(x400ctl partner --password)"')
 
 
 @row('cannot-receive', 'Berne', beside='x400d_partner_is_down')
@@ -255,7 +256,13 @@ def x400swim_target_is_missing(site):
 
 @row('gateway-blocked', 'SWIM', beside='x400swim_target_is_missing')
 def x400swim_source_is_missing(site):
-    yield from missing_queue(site, 'to-amhs')
+    def is_noticed():
+        gateways = site.service_host().get('/v1/gateways')
+        return any(fault['cause'] == 'source' for gateway in gateways for fault in gateway.get('faults', ()))
+
+    for _ in missing_queue(site, 'to-amhs'):
+        wait_for(is_noticed, 'the broker, which stays in real time, ends the link', PATIENCE, every=0.5)
+        yield
 
 
 @row('gateway-stopped', 'SWIM', beside='x400swim_source_is_missing')

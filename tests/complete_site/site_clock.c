@@ -46,7 +46,7 @@ struct jumps {
 static const volatile struct jumps *jumps;
 static __typeof__(poll) *true_poll;
 static __typeof__(sigtimedwait) *true_sigtimedwait;
-static __typeof__(pthread_cond_clockwait) *true_clockwait;
+static __typeof__(pthread_cond_clockwait) *true_clockwait, *unshifted_clockwait;
 static __typeof__(fstat64) *true_fstat;
 static __typeof__(fstatat64) *true_fstatat;
 static int64_t (*true_tick)(void *, int64_t);
@@ -66,6 +66,8 @@ __attribute__((constructor)) static void prepare(void)
     *(void **)&true_poll = dlsym(RTLD_NEXT, "poll");
     *(void **)&true_sigtimedwait = dlsym(RTLD_NEXT, "sigtimedwait");
     *(void **)&true_clockwait = dlsym(RTLD_NEXT, "pthread_cond_clockwait");
+    *(void **)&unshifted_clockwait =
+        dlsym(dlopen("libc.so.6", RTLD_LAZY), "pthread_cond_clockwait");
     *(void **)&true_fstat = dlsym(RTLD_NEXT, "fstat64");
     *(void **)&true_fstatat = dlsym(RTLD_NEXT, "fstatat64");
     *(void **)&true_tick = dlsym(RTLD_NEXT, "pn_transport_tick");
@@ -75,15 +77,18 @@ __attribute__((constructor)) static void prepare(void)
     is_x400d = strcmp(program_invocation_short_name, "x400d") == 0;
 }
 
-/* These libraries use the monotonic clock to time requests, of which some are always under way. */
-static bool stays_in_real_time(void *code)
+static bool is_in_library(void *code, const char *name)
 {
     struct dl_find_object found;
 
-    if (_dl_find_object(code, &found) != 0)
-        return false;
-    return strstr(found.dlfo_link_map->l_name, "x400d-postgresql") ||
-           strstr(found.dlfo_link_map->l_name, "libcurl");
+    return _dl_find_object(code, &found) == 0 && strstr(found.dlfo_link_map->l_name, name) != NULL;
+}
+
+/* Some database and API requests are always under way. x400d times them with the monotonic clock,
+ * and everything else with its event loop. */
+static bool stays_in_real_time(void *code)
+{
+    return is_x400d ? !is_in_library(code, "libuv") : is_in_library(code, "libcurl");
 }
 
 /* ---- waiting --------------------------------------------------------------------------------- */
@@ -155,6 +160,8 @@ int pthread_cond_clockwait(pthread_cond_t *restrict cond, pthread_mutex_t *restr
 {
     const struct timespec end_of_slice = from_ms(now_ms(clock_id) + SLICE_MS);
 
+    if (is_x400d && clock_id == CLOCK_MONOTONIC)
+        return unshifted_clockwait(cond, mutex, clock_id, abstime);
     if (in_ms(*abstime) <= in_ms(end_of_slice))
         return true_clockwait(cond, mutex, clock_id, abstime);
     true_clockwait(cond, mutex, clock_id, &end_of_slice);
