@@ -62,7 +62,7 @@ def test_the_clock_is_a_year_ahead_and_a_year_behind(site_class, tmp_path, same_
                     records.check()
         traffic.check(unreachable=['Berne'])
 
-        # In a cluster, an hour that passes at once would end the leases.
+        # In a cluster, passing time needs the further measures of time_lapse.py.
         if isinstance(site, SingleHost):
             clock.advance(HOUR)
             wait_for(lambda: all(alert['rule'] != 'clock-jump' for alert in site.alerts()),
