@@ -122,8 +122,8 @@ def x400d_partner_binds_and_leaves(site):
     site.network.take_address('outside', place.address)
     services.add_partner(site.service_host(), place)
     site.traffic.add(endpoints.Partner(site, place))
-    for _ in range(9):
-        site.step(20 * MINUTE)
+    for _ in range(8):
+        site.advance_to(site.now() + 20 * MINUTE)
         connect(site.traffic[place.name], place.password)
     yield
     site.traffic.send(place.name, 'ann')
@@ -249,7 +249,7 @@ def x400swim_broker_is_down(site):
 @row('gateway-blocked', 'SWIM', beside='x400swim_source_is_missing')
 def x400swim_target_is_missing(site):
     for _ in missing_queue(site, 'from-amhs'):
-        site.step(2 * MINUTE)  # RabbitMQ 3 discards messages until the gateway checks the queue again.
+        site.step(15)  # RabbitMQ 3 discards messages until the gateway checks the queue again.
         site.traffic.send('weather', 'swim')
         yield
 
