@@ -18,6 +18,7 @@ from . import endpoints, guide, services
 from .ledger import Answer, Path
 from .time_lapse import (DAY, EVERY_DAY, FORMS, FRIDAY, HOUR, MINUTE, MONDAY, SATURDAY, SUNDAY, TUESDAY,
                          time_of_day)
+from .traffic import PATIENCE
 
 WORKDAYS = range(5)
 ROME = Place('rome', '192.0.2.82', 102, 'IT')  # has office hours
@@ -227,12 +228,19 @@ def somebody_joins_and_leaves_again(site):
 
 @at([MONDAY], '22:00')
 def an_invoice_run_waits_for_the_morning(site):
+    def are_confirmed():
+        site.traffic.collect('rome', 'folders')
+        return all(invoice.reports for invoice in invoices)
+
     out = site.service_host().path(endpoints.Folders.SPOOL) / 'rome/out'
-    for _ in range(1100):
-        invoice = site.ledger.submit(Path('folders', 'rome'))
+    invoices = [site.ledger.submit(Path('folders', 'rome')) for _ in range(1100)]
+    for invoice in invoices:
         (out / 'invoice.tmp').write_text(invoice.token)
         (out / 'invoice.tmp').rename(out / invoice.token.lower())
         invoice.answer, invoice.wants_report = Answer.ACCEPTED, True
+    yield (8 * HOUR - site.now()) % DAY  # until Rome opens
+    # While x400drop is fetching the reports, a step would make its current request time out.
+    wait_for(are_confirmed, 'the invoices are confirmed', PATIENCE, every=1)
 
 
 @at([SATURDAY, TUESDAY], '20:00')
