@@ -4,8 +4,8 @@
  * Each destination is counted separately, so that unrelated typos do not add up.
  *
  * Each destination has a note (a small value in the store), to which all nodes of a cluster add
- * their bounces. If two nodes write at the same moment, the count is too low, which can only delay
- * the alert. A note has these members:
+ * their bounces. Two nodes may write at the same moment, so a node adds its bounces again until it
+ * has read them back. A note has these members:
  *
  *   destination, address  the destination, and the last recipient that bounced
  *   recent                the last bounced messages as [{message, time-ms}], oldest first
@@ -114,16 +114,23 @@ static void raise_alert_if_frequent(const struct route_watch *w, json_t *note)
     json_object_set_new(note, "raised-ms", json_integer(last_bounce_ms(note)));
 }
 
+static bool includes(const json_t *note, const json_t *bounce)
+{
+    JSON_FOR(earlier, json_object_get(note, "recent")) {
+        if (x4_json_int(earlier, "message") == x4_json_int(bounce, "message"))
+            return true;
+    }
+    return false;
+}
+
 static void add_bounce(struct route_watch *w, const json_t *bounce)
 {
     json_t *note = note_for(w, bounce);
     json_t *recent = json_object_get(note, "recent");
     json_t *message = json_object_get(bounce, "message");
 
-    JSON_FOR(earlier, recent) {
-        if (json_equal(json_object_get(earlier, "message"), message))
-            return;
-    }
+    if (includes(note, bounce))
+        return;
     json_object_set(note, "address", json_object_get(bounce, "address"));
     if (x4_json_text(bounce, "sender"))
         json_object_set(note, "sender", json_object_get(bounce, "sender"));
@@ -171,7 +178,10 @@ void route_watch_save(struct route_watch *w)
             mta_note_delete(w->mta, SLICE_LIT(TOPIC), slice_str(key));
     }
     x4_json_replace(&w->stored, json_deep_copy(w->notes));
-    json_array_clear(w->unsaved);
+    if (!w->task.c->cluster_view)
+        json_array_clear(w->unsaved);
+    JSON_FOR(bounce, w->unsaved)
+        json_object_set_new(bounce, "written", json_true());
 }
 
 void route_watch_dismiss(struct route_watch *w, const char *part)
@@ -208,6 +218,19 @@ static void review(struct route_watch *w)
     route_watch_save(w);
 }
 
+/* An overwritten bounce matters only if it could still raise the alert. */
+static void forget_stored_bounces(struct route_watch *w)
+{
+    for (size_t i = json_array_size(w->unsaved); i-- > 0;) {
+        const json_t *bounce = json_array_get(w->unsaved, i);
+        const json_t *note = json_object_get(w->stored, x4_json_text(bounce, "key"));
+        const bool may_raise_alert = note && !has_alert(note) && count_alerts(w) < MAX_ALERTS;
+
+        if (x4_json_flag(bounce, "written") && (!may_raise_alert || includes(note, bounce)))
+            json_array_remove(w->unsaved, i);
+    }
+}
+
 static void notes_fetched(void *ctx, int result, json_t *notes)
 {
     struct route_watch *w = ctx;
@@ -217,6 +240,7 @@ static void notes_fetched(void *ctx, int result, json_t *notes)
     x4_json_replace(&w->stored, json_incref(notes));
     json_object_clear(w->notes);
     json_object_update_new(w->notes, json_deep_copy(notes));
+    forget_stored_bounces(w);
     JSON_FOR(bounce, w->unsaved)
         add_bounce(w, bounce);
     review(w);
