@@ -83,6 +83,23 @@ static struct slice with_marking(struct conversion *c, struct slice text)
     return mtcu_keep(c, &marked);
 }
 
+/* Applications, such as those in SWIM, often end all lines with LF alone. In a text that has any
+ * CR, a bare LF may be intended, and AFTN traffic in transit must not change. */
+static struct slice with_carriage_returns(struct conversion *c, struct slice text)
+{
+    struct buf aligned;
+
+    if (slice_find(text, SLICE_LIT("\r")) || !slice_find(text, SLICE_LIT("\n")))
+        return text;
+    buf_init(&aligned, c->arena->max);
+    while (text.p) {
+        buf_slice(&aligned, slice_take_until(&text, '\n'));
+        if (text.p)
+            buf_text(&aligned, "\r\n");
+    }
+    return mtcu_keep(c, &aligned);
+}
+
 /* D4.5.2.2.9. Folding makes a text longer, so it is measured afterwards. */
 static bool convert_text(struct conversion *c, const struct ipm_opened *ipm, const struct ats *ats,
                          struct slice *text)
@@ -98,6 +115,7 @@ static bool convert_text(struct conversion *c, const struct ipm_opened *ipm, con
     if (!mtcu_ok(c, ipm_source_load(&source, SIZE_MAX, c->arena, text)))
         return false;
     *text = to_ia5(c, without_last_line_end(c, ipm, *text), &losses);
+    *text = with_carriage_returns(c, *text);
     buf_init(&fitted, c->arena->max);
     losses |= aftn_text_fit(with_marking(c, *text), &c->mtcu->rules, &fitted);
     *text = mtcu_keep(c, &fitted);

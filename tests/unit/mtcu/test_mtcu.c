@@ -242,6 +242,22 @@ static void assert_mta_sees(struct slice apdu, struct slice priority, struct sli
     assert_memory_equal(ats.filing_time, filing_time.p, ATS_TIME);
 }
 
+static void a_text_without_any_carriage_return_gets_them(void **state)
+{
+    struct aftn_message m;
+    struct mtcu_result r;
+
+    (void)state;
+    seed = 0;
+    m = random_message();
+    m.text = SLICE_LIT("ONE\n\nTWO\nTHREE");
+    r = from_line(fixture_new(), written(m, 1));
+    r = to_aftn(fixture_new(), r.apdus[0]);
+    assert_int_equal(r.message_count, 1);
+    assert_true(slice_eq(r.messages[0].text, SLICE_LIT("ONE\r\n\r\nTWO\r\nTHREE")));
+    fixture_clear();
+}
+
 static void a_message_through_two_gateways_is_unchanged(void **state)
 {
     (void)state;
@@ -400,6 +416,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_vectors_hold),
         cmocka_unit_test(the_rules_behind_them_hold),
+        cmocka_unit_test(a_text_without_any_carriage_return_gets_them),
         cmocka_unit_test(a_message_through_two_gateways_is_unchanged),
         cmocka_unit_test(the_mta_sees_a_header_in_general_text),
         cmocka_unit_test(only_a_loop_is_stopped),
