@@ -11,6 +11,8 @@
 #define CHECK_TABLES "Check that the address tables are up to date, and inform the sender."
 /* 2100-01-01. Readers of an extended heading reject much later times as errors. */
 #define CREATION_MS_MAX INT64_C(4102444800000)
+/* 1971-01-01. Any time that was given in seconds instead of milliseconds is earlier. */
+#define PLAUSIBLE_CREATION_MS INT64_C(31536000000)
 
 enum { HIGHEST_PRIORITY = 9 };
 
@@ -195,16 +197,27 @@ static struct slice read_optional_data(struct swim_conversion *s, const struct s
     return data;
 }
 
+static int64_t read_creation_time(struct swim_conversion *s, const struct swim_message *m)
+{
+    if (m->creation_ms >= PLAUSIBLE_CREATION_MS)
+        return m->creation_ms;
+    MTCU_SWIM_TELL(s,
+                   "The time of arrival was used in place of the creation-time %lld, which is in "
+                   "1970. Ask the sender to state it in milliseconds, not seconds.",
+                   (long long)m->creation_ms);
+    return s->common.now_ms;
+}
+
 /* S4.5.2.10 */
-static void set_filing_time(const struct swim_message *m, struct ats *ats)
+static void set_filing_time(const struct swim_message *m, int64_t creation_ms, struct ats *ats)
 {
     const struct slice stated = mtcu_swim_property(m, SWIM_ATS_FILING_TIME);
 
     if (!ats_is_filing_time(stated)) {
-        ats_file_at(ats, m->creation_ms);
+        ats_file_at(ats, creation_ms);
         return;
     }
-    ats_file_at(ats, ats_filing_moment(stated, m->creation_ms));
+    ats_file_at(ats, ats_filing_moment(stated, creation_ms));
     /* The basic header can repeat the time 2400, which the extended heading cannot express. */
     memcpy(ats->filing_time, stated.p, ATS_TIME);
 }
@@ -280,7 +293,7 @@ static bool convert(struct swim_conversion *s, const struct swim_message *m,
     from = map_originator(s, mtcu_swim_property(m, SWIM_ORIGINATOR));
     if (!from)
         return false;
-    set_filing_time(m, &ats);
+    set_filing_time(m, read_creation_time(s, m), &ats);
     ats.optional_data = read_optional_data(s, m, priority);
     message.subject = read_subject(c, m);
     return !c->error && mtcu_ok(c, submit(c, from, &to, message));
@@ -295,6 +308,19 @@ static void refuse_oversized(struct swim_conversion *s, uint64_t size)
         RAISE_MAX_SIZE);
 }
 
+/* Other SWIM services have their own priorities. For example, a weather feed sends a SIGMET with
+ * priority 7, and its refusal must not raise the distress alarm. */
+static bool may_be_meant_for_amhs(const struct mtcu_swim_input *input)
+{
+    if (input->fault && !input->original_size) /* The properties may be unreadable. */
+        return true;
+    for (enum swim_property property = 0; property < SWIM_PROPERTY_COUNT; property++) {
+        if (property != SWIM_COMPRESSION && input->message->properties[property].len)
+            return true;
+    }
+    return false;
+}
+
 static int take_input(struct swim_conversion *s, const struct mtcu_swim_input *input)
 {
     const struct swim_message *m = input->message;
@@ -307,7 +333,7 @@ static int take_input(struct swim_conversion *s, const struct mtcu_swim_input *i
     s->out->originator = mtcu_swim_quote(c, mtcu_swim_property(m, SWIM_ORIGINATOR));
     if (!s->failure) /* The list may have caused the failure. */
         log_recipients(s, m->properties[SWIM_RECIPIENTS]);
-    priority = read_priority(s, m);
+    priority = may_be_meant_for_amhs(input) ? read_priority(s, m) : ATS_NONE;
     s->result.priority = ats_priorities[priority].indicator;
     s->result.is_distress = priority == ATS_SS;
     if (input->original_size) {
