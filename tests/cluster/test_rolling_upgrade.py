@@ -188,7 +188,7 @@ def test_a_swim_gateway_is_set_up_only_after_the_last_node_is_new(cold, tmp_path
     setup = ('swim', 'setup', 'IUTASWIM', 'broker=amqp://127.0.0.1', '--host', HOSTS[first.name],
              '--directory', tmp_path)
     disguise(cold, last, '0.4.0')
-    with pytest.raises(CtlError, match=f'node {last.name} runs an older release.* swim-gateway'):
+    with pytest.raises(CtlError, match=f'node {last.name} runs an older release.* default-kind'):
         first.ask(*setup)
     assert not (tmp_path / 'swim.yaml').exists()
     cold.database.sql('DROP TRIGGER older ON x400.nodes')

@@ -39,7 +39,7 @@ static void from_amhs(const struct mtcu_swim *gateway, struct slice octets,
     struct buf copy;
 
     for (size_t i = 0; i < count; i++)
-        outcomes[i] = (enum mtcu_swim_outcome)((octets.len + i) % (MTCU_SWIM_EXPIRED + 1));
+        outcomes[i] = (enum mtcu_swim_outcome)((octets.len + i) % (MTCU_SWIM_REJECTED + 1));
     amhs_to_swim(gateway, octets, outcomes);
     result = amhs_to_swim(gateway, octets, NULL);
     answer = first_apdu(result);

@@ -33,7 +33,7 @@ class Site(SwimSite):
     def __init__(self, world):
         super().__init__(world.directory, MockBroker(host=BROKER_HOST))
         self.enter_context(self.broker)
-        self.objects = self.site({})['objects']
+        self.objects = self.site({'default-kind': None})['objects']
         self.mta = world.mta(self.here, {'objects': self.objects}, debug=False)
         self.gateway = SwimGateway(self.gate, world.directory / self.gate.name, self.mta,
                                    {'lmtp': None, **self.broker.node_keys()})

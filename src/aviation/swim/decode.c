@@ -184,17 +184,37 @@ static int64_t read_time(struct decoder *d, struct swim_value value)
     return 0;
 }
 
-static struct slice read_property(struct decoder *d, struct swim_value value, const char *fault)
+/* The conversion validates these properties, and can do without them (ICAO EUR Doc 047, 4.5.2). */
+static bool has_fallback(enum swim_property property)
+{
+    switch (property) {
+    case SWIM_ORIGINATOR:
+    case SWIM_ATS_PRIORITY:
+    case SWIM_ATS_FILING_TIME:
+    case SWIM_FILE_SIZE:
+    case SWIM_FILE_MODIFIED: return true;
+    default: return false;
+    }
+}
+
+static struct slice read_property(struct decoder *d, struct swim_value value,
+                                  enum swim_property property)
 {
     const bool is_list = value.kind == SWIM_VALUE_LIST || value.kind == SWIM_VALUE_ARRAY;
     struct buf text;
 
-    if (!is_list && value.kind != SWIM_VALUE_FIXED)
-        return read_text(d, value, fault);
+    if (value.kind == SWIM_VALUE_NULL)
+        return SLICE_NONE;
+    if (is_text(value))
+        return value.content;
     buf_init(&text, d->text_left);
-    if (!(is_list ? print_list(value, &text) : print_integer(atom_of(d, value), &text)))
-        reject(d, fault);
-    return keep_text(d, &text);
+    if (is_list ? print_list(value, &text) : print_integer(atom_of(d, value), &text))
+        return keep_text(d, &text);
+    buf_free(&text);
+    if (has_fallback(property))
+        return SLICE_LIT("(not a string)");
+    reject(d, known_properties[property].type_fault);
+    return SLICE_NONE;
 }
 
 /* ---- sections -------------------------------------------------------------------------------- */
@@ -269,8 +289,7 @@ static bool read_application_properties(struct decoder *d, struct swim_value sec
         if (is_seen[property])
             reject(d, known_properties[property].duplicate_fault);
         else
-            d->message->properties[property] =
-                read_property(d, value, known_properties[property].type_fault);
+            d->message->properties[property] = read_property(d, value, property);
         is_seen[property] = true;
     }
     return !map.in.error;
@@ -388,4 +407,17 @@ int swim_message_decode(struct slice octets, struct arena *arena, struct swim_me
     pn_data_free(d.scratch);
     *fault = d.fault;
     return d.error;
+}
+
+bool swim_message_is_same(const struct swim_message *a, const struct swim_message *b)
+{
+    if (!slice_eq(a->id, b->id) || a->creation_ms != b->creation_ms)
+        return false;
+    if (!slice_eq(a->subject, b->subject) || !slice_eq(a->content_type, b->content_type))
+        return false;
+    for (enum swim_property property = 0; property < SWIM_PROPERTY_COUNT; property++) {
+        if (!slice_eq(a->properties[property], b->properties[property]))
+            return false;
+    }
+    return a->body_kind == b->body_kind && slice_eq(a->body, b->body);
 }

@@ -47,12 +47,13 @@ struct swim_message {
     struct slice id;
     struct slice to, subject, content_type;
     int64_t creation_ms; /* 0 if absent */
-    /* Always text. The decoder writes a number in decimal, and joins a list with commas. */
+    /* Always text. The decoder writes a number in decimal, and joins a list with commas. If
+     * the conversion can replace an invalid value, any other type becomes "(not a string)". */
     struct slice properties[SWIM_PROPERTY_COUNT];
     enum swim_body body_kind;
     struct slice body; /* for SWIM_TEXT_BODY and SWIM_DATA_BODY */
     /* Set by the decoder: the octets of the bare message, which is the part that a broker must not
-     * change. They identify a message that is delivered again. */
+     * change. Some brokers nevertheless encode its values again. */
     struct slice bare;
 };
 
@@ -66,6 +67,8 @@ enum { SWIM_DECODED_TEXT_MAX = 512 * 1024 };
  * end of the input. */
 int swim_message_decode(struct slice octets, struct arena *arena, struct swim_message *out,
                         const char **fault);
+/* Compares the values of two messages, except for the priority and `to`, which a broker may set. */
+bool swim_message_is_same(const struct swim_message *a, const struct swim_message *b);
 /* Appends the message, marked as durable. */
 int swim_message_encode(const struct swim_message *message, struct buf *out);
 

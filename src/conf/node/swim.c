@@ -15,7 +15,8 @@ enum { AMQP_PORT = 5672, AMQPS_PORT = 5671 };
 #define NODE_STATE     "\"/var/lib/x400swim\""
 #define NODE_P1_LISTEN "\"127.0.0.1:10104\""
 static const struct conf_attribute keys[] = {
-    NEEDED_ENDPOINT("broker", IA5, 300, "the broker's URL, such as amqps://broker.example"),
+    NEEDED_ENDPOINT("broker", TEXTS, CONF_BROKERS_MAX,
+                    "the broker's URL, such as amqps://broker.example"),
     KEY("broker-user", TEXT, 1, 255, NULL, ""),
     {.name = "broker-password", .type = CONF_TEXT, .min = 1, .max = 255, .flags = CONF_SECRET},
     PATH("broker-certificate", NULL),
@@ -62,13 +63,13 @@ static bool is_loopback(const char *host)
     return conf_is_address(host) ? conf_is_local(host) : scan_is(slice_str(host), "localhost");
 }
 
-const char *conf_swim_node_check(const struct conf_object *node)
+static const char *check_url(const struct conf_object *node, const char *text)
 {
     const bool has_certificate = conf_str(node, "broker-certificate") != NULL;
     struct conf_broker_url url;
 
     /* The URL is not quoted, because it might contain a password. */
-    if (!conf_swim_parse_broker(conf_str(node, "broker"), &url))
+    if (!conf_swim_parse_broker(text, &url))
         return "broker must be a URL such as amqps://broker.example or amqps://192.0.2.1:5671, "
                "without a user name or a path";
     if (!url.has_tls && !is_loopback(url.host))
@@ -76,9 +77,20 @@ const char *conf_swim_node_check(const struct conf_object *node)
                "amqps://";
     if (!url.has_tls && (has_certificate || conf_str(node, "broker-trust-anchors")))
         return "broker-certificate and broker-trust-anchors require TLS; use amqps:// in broker";
+    return NULL;
+}
+
+const char *conf_swim_node_check(const struct conf_object *node)
+{
+    for (size_t i = 0; i < conf_count(node, "broker"); i++) {
+        const char *problem = check_url(node, conf_item(node, "broker", i));
+
+        if (problem)
+            return problem;
+    }
     if (!conf_str(node, "broker-user") != !conf_str(node, "broker-password"))
         return "specify both broker-user and broker-password, or neither";
-    if (conf_str(node, "broker-private-key") && !has_certificate)
+    if (conf_str(node, "broker-private-key") && !conf_str(node, "broker-certificate"))
         return "broker-private-key requires broker-certificate";
     return NULL;
 }

@@ -6,7 +6,9 @@
 
 extern const struct conf_class conf_swim_node_keys;
 
-/* The value of the key "broker". */
+enum { CONF_BROKERS_MAX = 8 };
+
+/* One item of the key "broker". */
 struct conf_broker_url {
     bool has_tls;
     char host[256]; /* a name, or an IP address without brackets */

@@ -6,6 +6,9 @@
 static const char *const service_level_values[] = {"content-based", "basic", "extended",
                                                    "recipients-based", NULL};
 
+/* The order is that of enum conf_swim_kind. */
+static const char *const default_kind_values[] = {"unspecified", "queue", NULL};
+
 static const struct conf_attribute swim_gateway_attributes[] = {
     A("targets", TEXTS, 0, 1000, "[]", "", LIVE, 0,
       "Where messages to SWIM are sent; each row has an AFTN address prefix (* matches all) and an "
@@ -13,6 +16,16 @@ static const struct conf_attribute swim_gateway_attributes[] = {
       .example = "LFPYZ;/queues/fpl"),
     A("sources", TEXTS, 0, 32, "[]", "", LIVE, 0,
       "AMQP addresses from which messages to the AMHS are received", .example = "/queues/to-amhs"),
+    A("topics", TEXTS, 0, 64, "[]", "", LIVE, 0,
+      "AMQP addresses among the targets and sources that are topics", .example = "met.reports"),
+    CHOICE("default-kind", ENUM, default_kind_values, "\"unspecified\"", LIVE, 0,
+           "Kind of the addresses that are not in topics; queue = request a queue, unless the "
+           "address begins with topic:// or dsub://; unspecified = let the broker choose, which "
+           "can lose messages"),
+    A("subscription-name", IA5, 1, 64, NULL, "", LIVE, 0,
+      "Prefix of the names of the durable subscriptions to topics; must be unique on the broker; "
+      "after a change, unread messages remain in the old subscriptions",
+      .example = "x400swim-IUTASWIM"),
     A("default-originator", IA5, 8, 8, NULL, "", LIVE, CONF_REQUIRED,
       "AFTN address used as the originator of a message from SWIM whose own originator is missing "
       "or cannot be mapped",

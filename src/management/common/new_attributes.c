@@ -24,6 +24,9 @@ static const struct new_attribute new_attributes[] = {
     {"0.6", "server", "backup-routes"},
     {"0.6", "server", "disk-alarm"},
     {"0.6", "server", "working-days"},
+    {"0.6", "swim-gateway", "default-kind"},
+    {"0.6", "swim-gateway", "subscription-name"},
+    {"0.6", "swim-gateway", "topics"},
     {"0.5", "swim-gateway"},
     {"0.5", "account", "logins"},
     {"0.5", "connector", "collect-alarm"},
@@ -96,6 +99,18 @@ static void find_newest_in_item(const struct conf_diff_item *item,
             !has(item->before, &new_attributes[i]))
             *found = &new_attributes[i];
     }
+}
+
+const struct new_attribute *new_attribute_find_in_class(const struct conf_diff *diff,
+                                                        enum conf_class_id class_id)
+{
+    const struct new_attribute *found = NULL;
+
+    for (size_t i = 0; i < diff->count; i++) {
+        if (diff->items[i].after && diff->items[i].after->class_->id == class_id)
+            find_newest_in_item(&diff->items[i], &found);
+    }
+    return found;
 }
 
 const struct new_attribute *new_attribute_find(const struct conf_diff *diff)

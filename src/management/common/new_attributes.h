@@ -16,6 +16,9 @@ struct new_attribute {
 /* Returns the newest class or attribute that the change starts to use, or NULL. This is too slow to
  * run on the event loop. */
 const struct new_attribute *new_attribute_find(const struct conf_diff *diff);
+/* The same for the objects of one class. */
+const struct new_attribute *new_attribute_find_in_class(const struct conf_diff *diff,
+                                                        enum conf_class_id class_id);
 /* Returns X4_ESTATE, with the reason in text, if a running node does not support new_attribute
  * (which may be NULL). */
 int new_attribute_check_nodes(const struct control *c, const struct new_attribute *new_attribute,

@@ -14,6 +14,7 @@
 #include "management/config/later_edits.h"
 #include "management/config/prepare.h"
 #include "management/config/reload.h"
+#include "management/gateways/releases.h"
 #include "management/mailbox/entry_counts.h"
 #include "management/monitor/monitor.h"
 #include "management/routing/routing.h"
@@ -467,6 +468,9 @@ void control_change(void *ctx, const struct admin_change *request, struct admin_
     if (!error)
         error = new_attribute_check_nodes(c, ((struct prepared *)prepared.prepared)->new_attribute,
                                           text, sizeof(text));
+    if (!error)
+        error = gateways_check_swim_releases(
+            c, ((struct prepared *)prepared.prepared)->new_swim_attribute, text, sizeof(text));
     if (error)
         admin_reply_error(reply, error, "%s", *text ? text : x4_strerror(error));
     else

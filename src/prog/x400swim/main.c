@@ -64,7 +64,7 @@ static const struct settings_type settings_type = {classes, derive_settings, amh
 static void log_started(const struct gateway *g)
 {
     GATEWAY_EVENT(g, EVENT_SWIM_STARTED, EV_STR("version", X400D_VERSION),
-                  EV_STR("broker", conf_str(&g->node, "broker")),
+                  EV_STR("broker", conf_item(&g->node, "broker", 0)),
                   EV_STR("local", conf_str(&g->node, "p1-listen")));
 }
 

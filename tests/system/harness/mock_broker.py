@@ -36,6 +36,7 @@ class MockBroker(contextlib.AbstractContextManager):
     written to a receiver, and "accepted" before the broker deletes a message that a receiver has accepted. An
     action may be hang_up()."""
     user, password = 'gateway', 'open sesame'
+    product = 'mock'
 
     def __init__(self, directory=None, host='127.0.0.1', max_message_size=0):
         self.max_message_size = max_message_size
@@ -43,6 +44,8 @@ class MockBroker(contextlib.AbstractContextManager):
         self.behaviours = collections.defaultdict(lambda: ACCEPT)
         self.rejected_text = None  # Messages that contain these octets are rejected, whatever their queue.
         self.rejection_seconds = 0  # how long the broker takes to reject such a message
+        self.rejection = None  # the name of the error condition of a rejection
+        self.rejects_by_detaching = False
         self.fatal_text = None  # A message that contains these octets makes the broker drop the connection.
         self.transfers = collections.Counter()  # from senders, by queue, whatever their outcome
         self.deliveries = collections.Counter()  # to receivers, by queue
@@ -64,6 +67,20 @@ class MockBroker(contextlib.AbstractContextManager):
     @staticmethod
     def address(queue):
         return PREFIX + queue
+
+    def attach(self, link, terminus):
+        """Returns the name of the link's queue, or a proton.Condition that refuses the link. The terminus is
+        the client's request, and becomes the reply."""
+        name = terminus.address.removeprefix(PREFIX)
+        if self.behaviours[name] == MISSING:
+            return proton.Condition('amqp:not-found', f'no queue {name}')
+        return name
+
+    def detach(self, queue, is_closed):
+        """Called when a receiver has closed its link, or when its connection has ended."""
+
+    def redelivered(self, octets):
+        return octets
 
     def node_keys(self):
         keys = {'broker': f'amqp://{self.listener}', 'broker-user': self.user,
@@ -123,6 +140,8 @@ class MockBroker(contextlib.AbstractContextManager):
                 with self.lock:
                     self.clients.remove(client)
                     client.requeue()
+                    for queue in client.sources.values():
+                        self.detach(queue, is_closed=False)
                 os.close(client.waker)
 
 
@@ -150,6 +169,7 @@ class ServedClient(Peer):
     def run(self):
         if not self.authenticate():
             return
+        self.connection.properties = {symbol('product'): self.broker.product}
         self.connection.open()
         while not self.connection.state & Endpoint.REMOTE_CLOSED:
             self.read(1, self.waker)
@@ -170,10 +190,10 @@ class ServedClient(Peer):
         while session := self.connection.session_head(Endpoint.LOCAL_UNINIT):
             session.open()
         while link := self.connection.link_head(Endpoint.LOCAL_UNINIT):
-            name = (link.remote_source if link.is_sender else link.remote_target).address.removeprefix(PREFIX)
-            if self.broker.behaviours[name] == MISSING:
+            name = self.broker.attach(link, link.remote_source if link.is_sender else link.remote_target)
+            if isinstance(name, proton.Condition):
                 self.broker.refused_links.append(time.monotonic())
-                link.condition = proton.Condition('amqp:not-found', f'no queue {name}')
+                link.condition = name
                 link.open()
                 link.close()
                 continue
@@ -190,8 +210,10 @@ class ServedClient(Peer):
         while link := self.connection.link_head(closed_by_client):
             link.close()
             with self.broker.lock:
-                (self.sources if link.is_sender else self.targets).pop(link)
+                name = (self.sources if link.is_sender else self.targets).pop(link)
                 self.requeue()
+                if link.is_sender:
+                    self.broker.detach(name, is_closed=True)
         while session := self.connection.session_head(closed_by_client):
             session.close()
 
@@ -205,6 +227,12 @@ class ServedClient(Peer):
             self.broker.transfers[name] += 1
             if self.broker.fatal_text and self.broker.fatal_text in octets:
                 hang_up()
+            if behaviour == REJECT and self.broker.rejects_by_detaching:
+                link.condition = proton.Condition(self.broker.rejection)
+                link.close()
+                return
+            if behaviour == REJECT and self.broker.rejection:
+                delivery.local.condition = proton.Condition(self.broker.rejection)
             if behaviour in (ACCEPT, NEVER_SETTLE):
                 self.broker.put(name, octets)
                 self.broker.reach('stored')
@@ -242,5 +270,5 @@ class ServedClient(Peer):
         """The caller holds the broker's lock."""
         while self.unsettled:
             _, name, octets = self.unsettled.pop()
-            self.broker.queues[name].appendleft(octets)
+            self.broker.queues[name].appendleft(self.broker.redelivered(octets))
         self.broker.wake()

@@ -62,6 +62,8 @@ NEEDS = {
     'snmp': Need('snmpd and snmpwalk', lambda: installed('snmpd', 'snmpwalk')),
     'slapd': Need("OpenLDAP's server", lambda: installed('/usr/sbin/slapd', 'ldapmodify')),
     'rabbitmq': Need('RabbitMQ (tools/deps swim)', rabbitmq.SERVER.exists),
+    'rhea': Need('Node.js and rhea (tools/deps npm)',
+                 lambda: installed('node') and (ROOT / 'web/node_modules/rhea').exists()),
     'samba': Need("Samba's domain controller", lambda: installed('/usr/sbin/samba', 'samba-tool')),
     'ansible': Need('Ansible', lambda: installed('ansible-playbook')),
     'shells': Need('zsh and fish', lambda: installed('zsh', 'fish')),

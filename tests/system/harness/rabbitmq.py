@@ -27,7 +27,8 @@ from .mta import HANGS, WAIT, wait_for
 from .pki import AUTHORITY, Certificate, put
 from .site import free_port
 
-SCRIPTS = pathlib.Path('/usr/lib/rabbitmq/bin')  # The scripts in /usr/sbin switch to the system's broker.
+# The scripts in /usr/sbin switch to the system's broker.
+SCRIPTS = pathlib.Path(os.environ.get('X400D_RABBITMQ', '/usr/lib/rabbitmq/bin'))
 SERVER = SCRIPTS / 'rabbitmq-server'
 USER, PASSWORD = 'gateway', 'open sesame'
 CERTIFIED_USER = 'certified'  # has no password, and authenticates with SASL EXTERNAL
@@ -35,6 +36,7 @@ CERTIFIED_USER = 'certified'  # has no password, and authenticates with SASL EXT
 # The arguments of the kinds of queue. All queues are durable.
 CLASSIC = {}
 QUORUM = {'x-queue-type': 'quorum'}
+STREAM = {'x-queue-type': 'stream'}
 PRIORITY = {'x-max-priority': 9}
 
 CONFIG = """
@@ -67,8 +69,9 @@ def limited(length):
 
 
 def major_version():
-    """The scripts are links into a directory such as rabbitmq_server-3.10.8."""
-    return int(SERVER.resolve().parents[1].name.split('-')[1].split('.')[0])
+    """The installation has a directory such as plugins/rabbit-3.10.8."""
+    [core] = SERVER.resolve().parents[1].glob('plugins/rabbit-*')
+    return int(core.name.split('-')[1].split('.')[0])
 
 
 def password_hash(password):

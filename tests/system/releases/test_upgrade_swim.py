@@ -4,6 +4,7 @@ tests/upgrade/swim.py describes the state."""
 import pytest
 
 from harness import amqp
+from harness.mock_activemq import encoded_differently
 from harness.received import DELIVERED, REPORT, Received
 from harness.swim import SECOND
 from swim.exchanges import UNKNOWN_NAME, Ipm, answer, check_notice, local_id, transfer_to_gateway
@@ -66,12 +67,13 @@ def test_a_partly_passed_message_goes_only_to_the_remaining_target_and_keeps_its
 
 
 @each_form
-def test_redelivered_messages_reach_the_amhs_once(upgraded):
+@pytest.mark.parametrize('encode', [bytes, encoded_differently])
+def test_redelivered_messages_reach_the_amhs_once(upgraded, encode):
     """x400d has all of them already, except for the message that the gateway was holding."""
     x, was = upgraded
     finish_the_partly_passed_message(x)
-    x.publish(*(bytes.fromhex(message['amqp']) for message in was['to-amhs'].values()),
-              bytes.fromhex(was['held']))
+    x.publish(*(encode(bytes.fromhex(message['amqp'])) for message in was['to-amhs'].values()),
+              encode(bytes.fromhex(was['held'])))
     [held] = x.tester.wait()
     [entry] = x.gateway.traffic('--find', 'held')
     assert Ipm(held).body == 'HELD' and local_id(held) in entry['mts-id']

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """x400swim's AMQP client: its settings, TLS and SASL, and brokers that are slow, silent or faulty."""
+import json
 import socket
 import ssl
 import struct
@@ -94,6 +95,8 @@ def test_invalid_broker_settings_are_explained(swim):
             ({**plain, 'broker': 'amqp://192.0.2.1'}, 'only for a loopback address'),
             ({**plain, 'broker': 'amqp://127.example'}, 'only for a loopback address'),
             ({'broker': 'amqp://127.0.0.1'}, 'require TLS'),
+            ({**plain, 'broker': ['amqp://127.0.0.1', 'amqp://192.0.2.1']}, 'only for a loopback address'),
+            ({'broker': []}, 'broker'),
             ({'broker-password': None}, 'both broker-user and broker-password'),
             ({'broker-private-key': '/key'}, 'requires broker-certificate'),
             ({'broker-certificate': str(gateway.directory / 'absent')}, 'broker-certificate cannot be used'),
@@ -302,7 +305,7 @@ def test_an_oversized_message_is_discarded_as_it_arrives(swim, broker):
 @pytest.fixture(scope='module')
 def rabbit(tmp_path_factory):
     with rabbitmq.RabbitMq(tmp_path_factory.mktemp('rabbitmq'), dict.fromkeys(QUEUES, rabbitmq.CLASSIC),
-                           BROKER_HOST) as started:
+                           BROKER_HOST, 'max_message_size = 50000') as started:
         yield started
 
 
@@ -344,7 +347,7 @@ def test_rabbitmq_gets_no_mail_for_a_queue_that_cannot_be_checked(swim, rabbit):
 
 @pytest.mark.needs('rabbitmq')
 def test_rabbitmq_confirms_every_kind_of_queue(swim, rabbit):
-    kinds = {'BA': rabbitmq.QUORUM, 'BB': rabbitmq.PRIORITY, 'BC': {'x-queue-type': 'stream'}}
+    kinds = {'BA': rabbitmq.QUORUM, 'BB': rabbitmq.PRIORITY, 'BC': rabbitmq.STREAM}
     for name, arguments in kinds.items():
         rabbit.add_queue(name, arguments)
     site = swim(rabbit, targets=[f'{name};{rabbit.address(name)}' for name in kinds], sources=[])
@@ -382,3 +385,36 @@ def test_rabbitmq_refuses_a_user_or_a_virtual_host(swim, rabbit):
     site.gateway.configure({'broker-virtual-host': None, 'broker-password': 'wrong'})
     site.gateway.start()
     wait_fault(site, 'refused authentication with SASL PLAIN', 'broker-password')
+
+
+@pytest.mark.needs('rabbitmq')
+def test_rabbitmq_has_no_source_that_would_lose_messages(swim, rabbit):
+    rabbit.add_queue('stream', rabbitmq.STREAM)
+    site = swim(rabbit, sources=[rabbit.address('stream'), '/exchange/amq.topic/met', rabbit.address(SOURCE)])
+    site.wait_health('has a stream at this address', 'has no durable subscriptions')
+    passes_both_ways(site)
+
+
+@pytest.mark.needs('rabbitmq')
+def test_rabbitmq_gets_no_mail_for_an_exchange_without_a_route(swim, rabbit, tmp_path):
+    is_old = rabbitmq.major_version() == 3
+    exchange = '/exchange/amq.topic/a' if is_old else '/exchanges/amq.topic/a'
+    site = swim(rabbit, targets=[f'BA;{exchange}'])
+    site.tester.file(outward('KEPT'))
+    site.wait_health('an exchange cannot route' if is_old else 'released a message')
+    binding = {'vhost': '/', 'source': 'amq.topic', 'routing_key': 'a', 'destination': FIRST,
+               'destination_type': 'queue', 'arguments': {}}
+    definitions = put(tmp_path / 'binding.json', json.dumps({'bindings': [binding]}).encode())
+    rabbit.ctl('import_definitions', definitions)
+    wait_for(lambda: 'amq.topic' in rabbit.ctl('list_bindings'), 'the broker has the binding')
+    site.set(topics=[exchange])
+    assert site.take()[0].body == 'KEPT'
+
+
+@pytest.mark.needs('rabbitmq')
+def test_rabbitmq_bounces_a_message_that_is_too_large(swim, rabbit):
+    site = swim(rabbit)
+    site.tester.file(outward('X' * 60000))
+    assert list(site.tester.wait()[0].outcomes.values()) == [(1, 7)]
+    passes_both_ways(site)
+    assert not site.gateway.events(LINK_DOWN)

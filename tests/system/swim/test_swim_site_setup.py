@@ -57,6 +57,7 @@ def test_what_setup_creates(centre):
     mailbox = attributes(centre, 'mailbox', 'SWIM control')
     assert gateway['targets'] == ['IUTAZ;/queues/fpl', 'BA;/queues/a=b']
     assert (gateway['sources'], gateway['max-size']) == (['/queues/in'], 1024)
+    assert (gateway['default-kind'], gateway['subscription-name']) == ('queue', 'x400swim-IUTASWIM')
     assert [gateway['control-position']] == mailbox['addresses']
     assert mailbox['collect-alarm'] == 10 and 'retention' not in mailbox
     assert connector['keep-order'] and connector['transfer-interval'] == 5
@@ -81,9 +82,11 @@ def test_repeating_setup_changes_nothing(centre):
 
 def test_a_second_broker(centre):
     answer = say(centre, 'swim', 'setup', 'BCAASWIM', '--directory', centre.config.parent, '--name', 'MET',
-                 'broker=amqp://[::1]:5673', '--target', '*=/queues/all', '--target', 'BCAA=/queues/met')
+                 'broker=amqp://[::1]:5673,amqp://[::1]:5674', '--source', 'met', '--topic', 'met',
+                 '--target', '*=/queues/all', '--target', 'BCAA=/queues/met')
     assert "aftn route 'to MET' PREFIX" in answer
     first, second = (attributes(centre, 'swim-gateway', name) for name in ('SWIM', 'MET'))
+    assert second['topics'] == ['met']
     assert first['control-position'] == second['control-position']
     assert [route['space'] for route in attributes(centre, 'connector', 'to MET')['aftn-routes']] == ['BCAA']
     assert 'X400SWIM-MET' in (centre.config.parent / 'swim-MET.yaml').read_text()
@@ -126,6 +129,7 @@ def test_mistakes_in_setup(centre, arguments, code, message):
     ('targets=BA;/queues/a,BA;/queues/b', 'duplicate row for BA'),
     ('targets=' + ','.join(f'B{"AB"[n // 26]}{chr(65 + n % 26)};/queues/{n}' for n in range(33)),
      'has 33 different AMQP addresses'),
+    ('topics=absent', 'neither a target nor a source'),
     ('sources=/queues/fpl', 'is also a target'),
     ('sources=/queues/a,/queues/a', 'twice'),
     ('default-originator=iutaswim', 'eight uppercase letters'),

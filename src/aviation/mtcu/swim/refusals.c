@@ -50,6 +50,8 @@ static const struct {
     [REFUSE_BROKER_LIMIT] = {"it exceeds the broker's limit on the size of a message",
                              "Raise the broker's limit (max_message_size in RabbitMQ), or lower "
                              "max-size."},
+    [REFUSE_BROKER_REJECTION] = {"the broker rejected it as invalid",
+                                 "See the broker's log for the reason."},
     [REFUSE_GIVEN_UP] = {"the broker did not accept it within partial-timeout",
                          "Run x400ctl health to find out which target is failing."},
     [REFUSE_FAILED] = {"its conversion failed", REPORT_FAILURE},

@@ -366,6 +366,9 @@ static void answer_probe(struct swim_conversion *s)
  * contents need different identifiers, so the failures are part of that id. */
 static void apply_outcomes(struct conversion *c, const enum mtcu_swim_outcome *outcomes)
 {
+    static const enum refusal refusals[] = {[MTCU_SWIM_TOO_LARGE] = REFUSE_BROKER_LIMIT,
+                                            [MTCU_SWIM_EXPIRED] = REFUSE_GIVEN_UP,
+                                            [MTCU_SWIM_REJECTED] = REFUSE_BROKER_REJECTION};
     uint64_t hash = mtcu_hash_copy(c);
 
     for (size_t i = 0; outcomes && i < c->outcome_count; i++) {
@@ -375,8 +378,7 @@ static void apply_outcomes(struct conversion *c, const enum mtcu_swim_outcome *o
         c->states[recipient].has_passed = outcome == MTCU_SWIM_PASSED;
         if (outcome == MTCU_SWIM_OPEN || outcome == MTCU_SWIM_PASSED)
             continue;
-        mtcu_refuse(c, &c->outcomes[i],
-                    outcome == MTCU_SWIM_TOO_LARGE ? REFUSE_BROKER_LIMIT : REFUSE_GIVEN_UP);
+        mtcu_refuse(c, &c->outcomes[i], refusals[outcome]);
         hash = hash_unit(hash_unit(hash, recipient), outcome);
     }
     c->id = mtcu_id_of_hash(c, hash);

@@ -138,10 +138,8 @@ static void check_targets(const struct conf_check *c, const struct conf_object *
 }
 
 static void check_sources(const struct conf_check *c, const struct conf_object *o,
-                          const json_t *targets)
+                          const json_t *targets, json_t *sources)
 {
-    json_t *sources = json_object();
-
     for (size_t i = 0; i < conf_count(o, "sources"); i++) {
         const char *address = conf_item(o, "sources", i);
 
@@ -152,17 +150,29 @@ static void check_sources(const struct conf_check *c, const struct conf_object *
         else if (json_object_get(targets, address))
             WRONG(c, o, "sources",
                   "%.64s is also a target, so the gateway would receive its own messages", address);
+        if (conf_swim_kind(o, address) == CONF_SWIM_TOPIC && !conf_str(o, "subscription-name"))
+            WRONG(
+                c, o, "subscription-name",
+                "is required, because the source %.64s is a topic; use a name such as x400swim-%s",
+                address, conf_str(o, "default-originator"));
         json_object_set(sources, address, json_true());
     }
-    json_decref(sources);
 }
 
 void conf_check_swim_gateway(const struct conf_check *c, const struct conf_object *o)
 {
     json_t *targets = json_object();
+    json_t *sources = json_object();
 
     check_gateway(c, o, "default-originator");
     check_targets(c, o, targets);
-    check_sources(c, o, targets);
+    check_sources(c, o, targets, sources);
+    for (size_t i = 0; i < conf_count(o, "topics"); i++) {
+        const char *address = conf_item(o, "topics", i);
+
+        if (!json_object_get(targets, address) && !json_object_get(sources, address))
+            WRONG(c, o, "topics", "%.64s is neither a target nor a source", address);
+    }
+    json_decref(sources);
     json_decref(targets);
 }

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads the targets of a SWIM gateway (swim.h). */
+/* Reads the targets and sources of a SWIM gateway (swim.h). */
 #include "conf/directory/index/swim.h"
 
 #include <string.h>
+#include <strings.h>
 
 struct slice conf_swim_target_prefix(const char *row)
 {
@@ -34,4 +35,22 @@ const char *conf_swim_target(const struct conf_object *gateway, const char *lett
         }
     }
     return best ? conf_swim_target_address(best) : NULL;
+}
+
+/* ActiveMQ Classic and Solace mark topics in this way. Solace ignores case. */
+static bool has_topic_prefix(const char *address)
+{
+    return strncasecmp(address, "topic://", strlen("topic://")) == 0 ||
+           strncasecmp(address, "dsub://", strlen("dsub://")) == 0;
+}
+
+enum conf_swim_kind conf_swim_kind(const struct conf_object *gateway, const char *address)
+{
+    for (size_t i = 0; i < conf_count(gateway, "topics"); i++) {
+        if (strcmp(conf_item(gateway, "topics", i), address) == 0)
+            return CONF_SWIM_TOPIC;
+    }
+    if (conf_enum(gateway, "default-kind") == CONF_SWIM_UNSPECIFIED)
+        return CONF_SWIM_UNSPECIFIED;
+    return has_topic_prefix(address) ? CONF_SWIM_TOPIC : CONF_SWIM_QUEUE;
 }

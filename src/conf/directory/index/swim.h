@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads the attribute "targets" of a SWIM gateway. A row is PREFIX;ADDRESS, such as
+/* Reads the AMQP addresses of a SWIM gateway. A row of "targets" is PREFIX;ADDRESS, such as
  * LFPYZ;/queues/fpl. The results point into the row. */
 #pragma once
 
@@ -15,3 +15,9 @@ const char *conf_swim_target(const struct conf_object *gateway, const char *lett
 const char *conf_swim_target_address(const char *row);
 /* Returns the AFTN address prefix of a row, which may be "*". */
 struct slice conf_swim_target_prefix(const char *row);
+
+/* Addresses that were configured with release 0.5 have no kind. */
+enum conf_swim_kind { CONF_SWIM_UNSPECIFIED, CONF_SWIM_QUEUE, CONF_SWIM_TOPIC };
+
+/* Returns the kind of a target's or source's AMQP address. */
+enum conf_swim_kind conf_swim_kind(const struct conf_object *gateway, const char *address);

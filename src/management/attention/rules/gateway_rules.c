@@ -217,6 +217,31 @@ bool gateway_is_outdated(const struct subject *s, struct finding *f)
     return true;
 }
 
+bool swim_lacks_address_kinds(const struct subject *s, struct finding *f)
+{
+    const struct conf_object *gateway = directory_find(mta_directory(control_mta(s->c)),
+                                                       x4_json_text_or(s->gateway, "gateway", ""));
+    const char *subscription = "";
+
+    if (!gateway || gateway->class_->id != CONF_SWIM_GATEWAY || is_disabled(s, s->gateway))
+        return false;
+    if (conf_is_set(gateway, "default-kind"))
+        return false;
+    if (!conf_is_set(gateway, "subscription-name"))
+        subscription =
+            TEXT(" subscription-name=x400swim-%s", conf_str(gateway, "default-originator"));
+    f->object = TEXT("%s", gateway->dn);
+    f->headline = TEXT("The addresses of the gateway %s are not marked as queues or topics",
+                       conf_dn_leaf(gateway->dn));
+    f->text = "The broker may discard mail for a mistyped target, and messages that are published "
+              "to a topic while the gateway is stopped. Set default-kind=queue on the gateway. In "
+              "the same command, add topics+=ADDRESS for each target or source that is a topic";
+    if (subscription)
+        offer(f, "command",
+              TEXT("x400ctl set '%s' default-kind=queue%s", gateway->dn, subscription));
+    return true;
+}
+
 bool gateway_is_on_loopback(const struct subject *s, struct finding *f)
 {
     const char *warning = x4_json_text(s->gateway, "warning");

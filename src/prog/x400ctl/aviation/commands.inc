@@ -12,6 +12,7 @@
  {{"target", "TEXT", "PREFIX=QUEUE: send mail for this AFTN address prefix to this AMQP address; "
                      "may be repeated"},
   {"source", "TEXT", "AMQP address to receive messages from; may be repeated"},
+  {"topic", "TEXT", "this target or source is a topic, not a queue; may be repeated"},
   {"password-file", "FILE", "file with the password of broker-user (default: prompt)"},
   {"name", "TEXT", "gateway name (SWIM)"},
   GATEWAY_PLACE,

@@ -25,6 +25,8 @@ static void show_gateway(const json_t *json)
     }
     JSON_FOR(source, new_value(gateway, "sources"))
         print_fact("Source", "%s", json_string_value(source));
+    JSON_FOR(topic, new_value(gateway, "topics"))
+        print_fact("Topic", "%s", json_string_value(topic));
     print_fact("Connector", "%s", changed_name(added_of(json, "connector")));
     print_fact("Notices to", "%s", added_text(json, "swim-gateway", "control-position"));
     show_raised_settings(json);
@@ -107,15 +109,30 @@ static int take_targets(struct ctl *ctl, json_t *rows)
     return EXIT_DONE;
 }
 
-static int take_sources(struct ctl *ctl, json_t *addresses)
+static int take_list(struct ctl *ctl, const char *option, json_t *addresses)
 {
-    const char *source;
+    const char *address;
 
-    for (size_t i = 0; (source = args_each(&ctl->args, "source", i)) != NULL; i++) {
-        if (json_array_append_new(addresses, json_string(source)))
-            return complain(EXIT_USAGE, "--source is not valid UTF-8");
+    for (size_t i = 0; (address = args_each(&ctl->args, option, i)) != NULL; i++) {
+        if (json_array_append_new(addresses, json_string(address)))
+            return complain(EXIT_USAGE, "--%s is not valid UTF-8", option);
     }
     return EXIT_DONE;
+}
+
+/* The subscriptions' name is stored, so that it survives a change of the originator. */
+static int take_kinds(struct ctl *ctl, json_t *attributes)
+{
+    json_t *topics = keep(ctl, json_array());
+    json_t *defaults = keep(ctl, json_pack("{s:s, s:s+}", "default-kind", "queue",
+                                           "subscription-name", "x400swim-", ctl->args.word[0]));
+
+    if (json_object_get(attributes, "topics"))
+        return complain(EXIT_USAGE, "specify topics with --topic");
+    json_object_update_missing(attributes, defaults);
+    if (args_option(&ctl->args, "topic"))
+        json_object_set(attributes, "topics", topics);
+    return take_list(ctl, "topic", topics);
 }
 
 static int take_addresses(struct ctl *ctl, json_t *attributes)
@@ -125,7 +142,7 @@ static int take_addresses(struct ctl *ctl, json_t *attributes)
     int status = take_targets(ctl, targets);
 
     if (status == EXIT_DONE)
-        status = take_sources(ctl, sources);
+        status = take_list(ctl, "source", sources);
     if (status != EXIT_DONE)
         return status;
     if (json_object_get(attributes, "targets") || json_object_get(attributes, "sources"))
@@ -134,7 +151,7 @@ static int take_addresses(struct ctl *ctl, json_t *attributes)
         json_object_set(attributes, "targets", targets);
     if (json_array_size(sources))
         json_object_set(attributes, "sources", sources);
-    return EXIT_DONE;
+    return take_kinds(ctl, attributes);
 }
 
 static int take_password(const struct gateway_plan *p)

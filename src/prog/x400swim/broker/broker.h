@@ -10,8 +10,9 @@
  * broker and say what to check, because operators read them in alerts.
  *
  * From the bottom up: settings.c has the URL and the certificates, stream.c has TCP and TLS,
- * engine.c runs Proton and SASL on that stream, and link.c transfers the messages. rabbitmq.c
- * rejects the addresses for which RabbitMQ would discard messages. */
+ * engine.c runs Proton and SASL on that stream, failover.c chooses between the primary and the
+ * standby brokers, and link.c transfers the messages. terminus.c asks for a queue or a topic. That
+ * file and rabbitmq.c reject the addresses at which messages would be lost. */
 #pragma once
 
 #include "gateway/core/core.h"
@@ -37,6 +38,9 @@ int broker_link_open(struct broker *broker, enum broker_role role, const char *a
                      struct broker_link **out, struct why *why);
 /* A received message that has not been accepted returns to the broker. *link may be NULL. */
 void broker_link_close(struct broker_link **link);
+/* Returns true if the address's kind or subscription in the settings has changed since the link was
+ * opened. */
+bool broker_link_is_outdated(const struct broker_link *link);
 /* Returns the clock_ms() value at which the broker last sent anything, such as a heartbeat. */
 int64_t broker_link_heard_at(const struct broker_link *link);
 /* Returns a sentence if this broker is known to lose messages, and otherwise NULL. */
@@ -49,11 +53,18 @@ int broker_link_idle(struct broker_link *link, int64_t until, struct why *why);
 /* Sends an encoded message and waits for its outcome. It does not end early for g->stop. Returns:
  *
  *   X4_OK      The broker has accepted the message, and is responsible for it.
- *   X4_ELIMIT  The message exceeds the size that the broker announced. The link remains usable.
+ *   X4_ELIMIT  The message exceeds the broker's size limit. The link remains usable.
+ *   X4_ESYNTAX The broker has rejected the message as invalid. The link remains usable.
  *   X4_EAGAIN  The broker has rejected or released the message. The link remains usable.
  *   X4_EBUSY   The broker certainly does not have the message. Close the link.
  *   otherwise  The broker may or may not have the message. Close the link. */
 int broker_link_send(struct broker_link *link, struct slice message, struct why *why);
+
+/* Returns true if no retry can change this result of broker_link_send(). */
+static inline bool broker_is_permanent(int error)
+{
+    return error == X4_ELIMIT || error == X4_ESYNTAX;
+}
 
 struct broker_delivery {
     struct slice octets; /* valid until broker_link_accept() or broker_link_close() */

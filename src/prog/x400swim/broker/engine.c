@@ -32,7 +32,7 @@ int engine_fail(struct engine *e, const char *format, ...)
         if (*c < ' ' || *c > '~')
             *c = ' ';
     }
-    e->error = why_set(&e->why, X4_ENET, "the broker %s %s", e->broker->name, rest.text);
+    e->error = why_set(&e->why, X4_ENET, "the broker %s %s", e->stream.server->name, rest.text);
     e->why.cause = e->is_open ? FAULT_TARGET : FAULT_BROKER;
     return e->error;
 }
@@ -90,8 +90,8 @@ static int fail_in_sasl(struct engine *e, pn_sasl_t *sasl)
     return engine_fail(e,
                        "did not answer with AMQP 1.0 and SASL; unless it is stopping or starting, "
                        "check that AMQP 1.0 is enabled on this port, and %s",
-                       b->has_tls ? "whether the broker requires a client certificate"
-                                  : "use amqps:// if the port requires TLS");
+                       e->stream.tls ? "whether the broker requires a client certificate"
+                                     : "use amqps:// if the port requires TLS");
 }
 
 /* RabbitMQ 4 closes the connection without a reason if it denies access to the virtual host.
@@ -177,9 +177,13 @@ static void handle_events(struct engine *e)
     for (pn_event_t *event; (event = pn_connection_driver_next_event(&e->driver));) {
         pn_condition_t *reason = link_end_in(e, event);
 
-        if (reason)
-            engine_fail_with(e, engine_is_attached(e) ? "closed the link" : "refused the address",
-                             reason, "check the address and the broker's log");
+        if (reason && engine_is_attached(e))
+            engine_fail_with(e, "closed the link", reason,
+                             "check the address and the broker's log");
+        else if (reason)
+            engine_fail_with(e, "refused the address", reason,
+                             "check the address and the broker's log, and list it in the gateway's "
+                             "topics if it is a topic");
         else if (is_unsolicited(event))
             engine_fail(e, "violated the AMQP protocol: it sent a message without credit, or "
                            "opened a session or link of its own; check the broker's log");
@@ -270,7 +274,7 @@ int engine_exchange(struct engine *e, int stop, int64_t until)
 /* ---- opening and closing --------------------------------------------------------------------- */
 
 /* Some brokers refuse a second connection with the same container-id. */
-static void set_container(struct engine *e)
+static void set_random_container(struct engine *e)
 {
     unsigned long long number;
     char id[64];
@@ -281,7 +285,7 @@ static void set_container(struct engine *e)
     pn_connection_set_container(e->driver.connection, id);
 }
 
-static void configure(struct engine *e)
+static void configure(struct engine *e, const char *container)
 {
     const struct broker *b = e->broker;
     const char *virtual_host = conf_str(&b->g->node, "broker-virtual-host");
@@ -290,8 +294,12 @@ static void configure(struct engine *e)
     pn_connection_t *connection = e->driver.connection;
     pn_transport_t *transport = e->driver.transport;
 
-    set_container(e);
-    pn_connection_set_hostname(connection, virtual_host ? virtual_host : b->host);
+    if (*container)
+        pn_connection_set_container(connection, container);
+    else
+        set_random_container(e);
+    pn_connection_set_hostname(connection,
+                               virtual_host ? virtual_host : e->stream.server->url.host);
     if (conf_str(&b->g->node, "broker-user")) {
         pn_connection_set_user(connection, conf_str(&b->g->node, "broker-user"));
         pn_connection_set_password(connection, conf_str(&b->g->node, "broker-password"));
@@ -304,17 +312,18 @@ static void configure(struct engine *e)
     pn_transport_set_idle_timeout(transport, (pn_millis_t)(2 * heartbeat_ms));
 }
 
-int engine_open(struct engine *e, struct broker *broker)
+int engine_open(struct engine *e, struct endpoint endpoint, const char *container)
 {
+    struct broker *broker = endpoint.server->broker;
     int64_t deadline;
 
     *e = (struct engine){.broker = broker};
-    e->error = stream_open(&e->stream, broker, &e->why);
+    e->error = stream_open(&e->stream, endpoint, &e->why);
     if (!e->error && pn_connection_driver_init(&e->driver, NULL, NULL) != 0)
         e->error = why_no_memory(&e->why);
     if (e->error)
         return e->error;
-    configure(e);
+    configure(e, container);
     pn_connection_open(e->driver.connection);
     handle_events(e); /* The driver binds the transport after the first event. */
     deadline = clock_ms() + broker->timeout_ms;
@@ -330,7 +339,8 @@ int engine_open(struct engine *e, struct broker *broker)
 }
 
 /* If the socket simply closes, a broker may discard a settlement that it has not yet processed, and
- * deliver that message again. The broker's reply is recorded as a failure, and ends the wait. */
+ * deliver that message again. The broker's reply is recorded as a failure, and ends the wait.
+ * The link is never closed, because that would delete a durable subscription. */
 void engine_close(struct engine *e)
 {
     const int64_t deadline = clock_ms() + CLOSE_MS;

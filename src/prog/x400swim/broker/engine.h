@@ -23,10 +23,12 @@ struct engine {
     /* While the connection is open, a failure concerns only the address. Its cause is then
      * FAULT_TARGET, for a source too. */
     bool is_open;
+    bool is_unresponsive; /* The user sets this if the broker has left a request unanswered. */
 };
 
-/* These three return e->error. Call engine_close() even if engine_open() has failed. */
-int engine_open(struct engine *e, struct broker *broker);
+/* These three return e->error. Call engine_close() even if engine_open() has failed. If the
+ * container-id is empty, a random one is used. */
+int engine_open(struct engine *e, struct endpoint endpoint, const char *container);
 /* Writes what Proton has to send. */
 int engine_flush(struct engine *e);
 /* Flushes, waits until `until` for input, processes at most PIECE octets of it, and attends to the

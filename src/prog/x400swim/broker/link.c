@@ -2,6 +2,7 @@
 /* Attaches a link, and sends or receives one message at a time on it. A message passes through
  * Proton in pieces, so that Proton never holds a copy of all of it. */
 #include "gateway/core/connection.h"
+#include "prog/x400swim/broker/failover.h"
 #include "prog/x400swim/broker/rabbitmq.h"
 
 #include <assert.h>
@@ -14,7 +15,8 @@ enum { QUEUE_CHECK_MS = 10 * SECOND_MS };
 struct broker_link {
     struct engine engine;
     pn_link_t *link;
-    char *address;
+    struct terminus terminus;
+    bool has_carried_message;
     /* for a sender */
     uint64_t last_tag;
     int64_t queue_checked_ms;
@@ -84,7 +86,7 @@ static int exchange(struct broker_link *l, int stop, int64_t until)
     struct engine *e = &l->engine;
     const int error = engine_exchange(e, stop, until);
 
-    if (pn_link_is_receiver(l->link))
+    if (l->terminus.role == BROKER_RECEIVER)
         collect_message(l);
     return error ? error : e->error;
 }
@@ -110,14 +112,14 @@ static int await_credit(struct broker_link *l, int stop)
 static int check_queue(struct broker_link *l, int stop)
 {
     l->queue_checked_ms = clock_ms();
-    return rabbitmq_check_queue(&l->engine, l->address, stop);
+    return rabbitmq_check_queue(&l->engine, &l->terminus, stop);
 }
 
-static int attach(struct broker_link *l, enum broker_role role, int stop)
+static int attach(struct broker_link *l, int stop)
 {
     struct engine *e = &l->engine;
     const int64_t deadline = deadline_of(l);
-    const bool is_sender = role == BROKER_SENDER;
+    const bool is_sender = l->terminus.role == BROKER_SENDER;
     const char *name = pn_connection_get_container(e->driver.connection);
     pn_session_t *session = pn_session(e->driver.connection);
     int error = X4_OK;
@@ -127,45 +129,66 @@ static int attach(struct broker_link *l, enum broker_role role, int stop)
     if (!l->link)
         return e->error = why_no_memory(&e->why);
     e->link = l->link;
-    pn_terminus_set_address(is_sender ? pn_link_target(l->link) : pn_link_source(l->link),
-                            l->address);
+    terminus_request(&l->terminus, l->link);
     pn_link_set_snd_settle_mode(l->link, PN_SND_UNSETTLED);
     pn_session_open(session);
     pn_link_open(l->link);
     while (!error && !engine_is_attached(e)) {
-        if (clock_ms() >= deadline)
+        e->is_unresponsive = clock_ms() >= deadline;
+        if (e->is_unresponsive)
             return engine_fail(e, "did not attach the address within %d s; check the broker's log",
                                timeout_s(l));
         error = exchange(l, stop, deadline);
     }
-    if (!error && !is_sender && pn_link_remote_snd_settle_mode(l->link) == PN_SND_SETTLED)
-        return engine_fail(e, "would delete messages before the gateway has accepted them; use the "
-                              "address of a durable queue");
-    return error;
+    return error ? error : terminus_check_reply(&l->terminus, e);
+}
+
+static void disconnect(struct broker_link *l)
+{
+    if (l->engine.broker)
+        engine_close(&l->engine);
+    l->link = NULL;
+    forget_message(l);
+}
+
+static const struct engine *connect_to(void *ctx, struct endpoint endpoint)
+{
+    struct broker_link *l = ctx;
+    struct engine *e = &l->engine;
+    const int stop = endpoint.server->broker->g->stop;
+    int error;
+
+    disconnect(l);
+    error = engine_open(e, endpoint, l->terminus.subscription);
+    if (!error)
+        error = rabbitmq_check_address(e, &l->terminus);
+    if (!error)
+        error = terminus_check_address(&l->terminus, e);
+    if (!error)
+        error = attach(l, stop);
+    if (!error)
+        error = check_queue(l, stop);
+    if (!error && l->terminus.role == BROKER_SENDER)
+        error = await_credit(l, stop);
+    e->error = report(l, error, &e->why);
+    return e;
 }
 
 int broker_link_open(struct broker *broker, enum broker_role role, const char *address,
                      struct broker_link **out, struct why *why)
 {
-    const int stop = broker->g->stop;
     struct broker_link *l = calloc(1, sizeof(*l));
     int error;
 
     *out = NULL;
-    if (!l || !(l->address = strdup(address))) {
-        free(l);
+    if (!l)
         return why_no_memory(why);
-    }
-    error = engine_open(&l->engine, broker);
+    l->terminus.role = role;
+    snprintf(l->terminus.address, sizeof(l->terminus.address), "%s", address);
+    error = terminus_read_settings(&l->terminus, broker->g, why);
     if (!error)
-        error = rabbitmq_check_address(&l->engine, address);
-    if (!error)
-        error = attach(l, role, stop);
-    if (!error && role == BROKER_SENDER)
-        error = check_queue(l, stop);
-    if (!error && role == BROKER_SENDER)
-        error = await_credit(l, stop);
-    if (report(l, error, why))
+        error = failover_connect(broker, connect_to, l, why);
+    if (error)
         broker_link_close(&l);
     *out = l;
     return error;
@@ -178,10 +201,22 @@ void broker_link_close(struct broker_link **link)
     *link = NULL;
     if (!l)
         return;
-    engine_close(&l->engine);
+    if (!l->has_carried_message)
+        failover_note_unproven(&l->engine);
+    disconnect(l);
     buf_free(&l->octets);
-    free(l->address);
     free(l);
+}
+
+bool broker_link_is_outdated(const struct broker_link *link)
+{
+    struct terminus wanted = link->terminus;
+    struct why why;
+
+    if (terminus_read_settings(&wanted, link->engine.broker->g, &why))
+        return false;
+    return wanted.kind != link->terminus.kind ||
+           strcmp(wanted.subscription, link->terminus.subscription) != 0;
 }
 
 int64_t broker_link_heard_at(const struct broker_link *link)
@@ -236,6 +271,7 @@ static bool transfer(struct broker_link *l, pn_delivery_t *delivery, struct slic
         } else if (clock_ms() < deadline) {
             exchange(l, CONNECTION_NO_STOP, deadline);
         } else {
+            e->is_unresponsive = true;
             engine_fail(e,
                         "has not accepted a message within %d s; check whether the broker is short "
                         "of memory or disk space",
@@ -245,12 +281,37 @@ static bool transfer(struct broker_link *l, pn_delivery_t *delivery, struct slic
     return is_complete;
 }
 
+static bool is_named(pn_condition_t *condition, const char *name)
+{
+    return slice_eq(slice_str(pn_condition_get_name(condition)), slice_str(name));
+}
+
+/* Returns X4_ELIMIT or X4_ESYNTAX if the broker objects to the message itself, and otherwise X4_OK.
+ * Brokers use all other conditions for faults that an administrator can fix. */
+static int find_permanent_rejection(const struct engine *e, pn_delivery_t *delivery)
+{
+    pn_condition_t *rejection = pn_disposition_condition(pn_delivery_remote(delivery));
+    pn_condition_t *reasons[] = {rejection, pn_link_remote_condition(e->link),
+                                 pn_session_remote_condition(pn_link_session(e->link)),
+                                 pn_connection_remote_condition(e->driver.connection)};
+
+    for (size_t i = 0; i < sizeof(reasons) / sizeof(reasons[0]); i++) {
+        if (is_named(reasons[i], "amqp:link:message-size-exceeded") ||
+            rabbitmq_is_size_error(e, reasons[i]))
+            return X4_ELIMIT;
+    }
+    if (is_named(rejection, "amqp:decode-error") || is_named(rejection, "amqp:invalid-field"))
+        return X4_ESYNTAX;
+    return X4_OK;
+}
+
 /* An outcome counts even if the connection failed right after it. */
 static int judge_outcome(struct engine *e, pn_delivery_t *delivery, bool is_complete)
 {
     const uint64_t outcome = pn_delivery_remote_state(delivery);
     const bool is_refused = outcome == PN_REJECTED || outcome == PN_RELEASED;
     const bool is_usable = is_complete && !e->error;
+    const int permanent = find_permanent_rejection(e, delivery);
 
     if (outcome == PN_ACCEPTED && is_complete)
         return X4_OK;
@@ -265,22 +326,27 @@ static int judge_outcome(struct engine *e, pn_delivery_t *delivery, bool is_comp
         engine_fail(e, "settled a message without accepting it; check the broker's log");
     if (is_refused && is_usable) {
         e->error = X4_OK; /* Only this message has failed. e->why keeps the reason. */
-        return X4_EAGAIN;
+        return permanent ? permanent : X4_EAGAIN;
     }
+    if (permanent)
+        return permanent;
     return is_refused || !is_complete ? X4_EBUSY : e->error;
 }
 
 int broker_link_send(struct broker_link *l, struct slice message, struct why *why)
 {
-    const uint64_t max = pn_link_remote_max_message_size(l->link);
     const int cancel = l->engine.broker->g->cancel;
     pn_delivery_t *delivery;
+    uint64_t max;
     int error;
 
+    if (l->engine.error)
+        return report(l, X4_EBUSY, why);
+    max = pn_link_remote_max_message_size(l->link);
     if (max > 0 && message.len > max)
         return why_set(why, X4_ELIMIT,
                        "the message has %zu bytes, but the broker %s accepts at most %" PRIu64,
-                       message.len, l->engine.broker->name, max);
+                       message.len, l->engine.stream.server->name, max);
     /* If the connection has ended in the meantime, it is better to know before sending. */
     error = exchange(l, CONNECTION_NO_STOP, 0);
     if (!error && clock_ms() - l->queue_checked_ms >= QUEUE_CHECK_MS)
@@ -295,7 +361,13 @@ int broker_link_send(struct broker_link *l, struct slice message, struct why *wh
     error = judge_outcome(&l->engine, delivery, transfer(l, delivery, message));
     pn_delivery_settle(delivery);
     engine_flush(&l->engine);
-    return report(l, error, why);
+    report(l, error, why);
+    l->has_carried_message |= !error;
+    /* A broker may end the link because of one message, which is no fault of the target. If the new
+     * connection fails, the next call reports that. */
+    if (broker_is_permanent(error) && l->engine.error)
+        failover_connect(l->engine.broker, connect_to, l, &(struct why){""});
+    return error;
 }
 
 /* ---- receiving ------------------------------------------------------------------------------- */
@@ -342,6 +414,7 @@ int broker_link_accept(struct broker_link *l, struct why *why)
     pn_delivery_t *delivery = pn_link_current(l->link);
 
     assert(has_message(l));
+    l->has_carried_message = true;
     pn_delivery_update(delivery, PN_ACCEPTED);
     pn_delivery_settle(delivery);
     forget_message(l);

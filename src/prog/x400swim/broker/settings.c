@@ -3,7 +3,6 @@
  * certificate files current, and verifies the broker's certificate. */
 #include "prog/x400swim/broker/settings.h"
 
-#include "conf/node/swim.h"
 #include "daemon/daemon.h"
 #include "gateway/p1/credentials.h"
 #include "io/file.h"
@@ -11,21 +10,28 @@
 
 #include <stdlib.h>
 
+static void add_server(struct broker *b, const char *url)
+{
+    struct broker_server *server = &b->servers[b->server_count++];
+
+    server->broker = b;
+    conf_swim_parse_broker(url, &server->url);
+    snprintf(server->name, sizeof(server->name),
+             strchr(server->url.host, ':') ? "[%.100s]:%d" : "%.100s:%d", server->url.host,
+             server->url.port);
+    b->has_tls |= server->url.has_tls;
+}
+
 /* Returns NULL if the keys fit together, and otherwise an error message. */
 static const char *read_keys(struct broker *b)
 {
     const struct conf_object *node = &b->g->node;
     const char *wrong = conf_swim_node_check(node);
-    struct conf_broker_url url;
 
     if (wrong)
         return wrong;
-    conf_swim_parse_broker(conf_str(node, "broker"), &url);
-    b->has_tls = url.has_tls;
-    b->port = (uint16_t)url.port;
-    snprintf(b->host, sizeof(b->host), "%s", url.host);
-    snprintf(b->name, sizeof(b->name), strchr(b->host, ':') ? "[%.100s]:%u" : "%.100s:%u", b->host,
-             b->port);
+    for (size_t i = 0; i < conf_count(node, "broker"); i++)
+        add_server(b, conf_item(node, "broker", i));
     b->mechanism = conf_str(node, "broker-certificate") ? "EXTERNAL" : "ANONYMOUS";
     if (conf_str(node, "broker-user"))
         b->mechanism = "PLAIN";
@@ -88,9 +94,12 @@ int64_t broker_certificate_expiry(struct broker *b, const char **file)
 
 static bool verify_broker(void *ctx, const struct tls_bundle *shown, struct tls_verdict *verdict)
 {
-    struct broker *b = ctx;
-    struct tls_expected expected = {
-        .name = b->host, .allows_wildcard = true, .role = TLS_SERVER, .now_ms = clock_wall_ms()};
+    const struct broker_server *server = ctx;
+    struct broker *b = server->broker;
+    struct tls_expected expected = {.name = server->url.host,
+                                    .allows_wildcard = true,
+                                    .role = TLS_SERVER,
+                                    .now_ms = clock_wall_ms()};
     bool passes;
 
     pthread_mutex_lock(&b->keeper.lock);
@@ -100,15 +109,16 @@ static bool verify_broker(void *ctx, const struct tls_bundle *shown, struct tls_
     return passes;
 }
 
-int broker_start_tls(struct broker *b, struct tls_session **out, struct why *why)
+int broker_start_tls(struct broker_server *server, struct tls_session **out, struct why *why)
 {
+    struct broker *b = server->broker;
     char server_name[TLS_TEXT];
     struct tls_params params = {
         .role = TLS_CLIENT,
-        .server_name = tls_host_name(b->host, server_name) ? server_name : NULL,
+        .server_name = tls_host_name(server->url.host, server_name) ? server_name : NULL,
         .anonymous_client = true,
         .check = verify_broker,
-        .ctx = b,
+        .ctx = server,
     };
     struct tls_verdict verdict;
     bool is_valid;
@@ -124,7 +134,7 @@ int broker_start_tls(struct broker *b, struct tls_session **out, struct why *why
     if (!is_valid)
         return why_set(why, X4_EDENIED,
                        "cannot authenticate to the broker %s: %s; renew broker-certificate (%s)",
-                       b->name, verdict.text, b->own.source.path);
+                       server->name, verdict.text, b->own.source.path);
     return *out ? X4_OK : why_no_memory(why);
 }
 

@@ -2,17 +2,29 @@
 /* The settings that all connections to the broker share. Only the files of broker/ include this. */
 #pragma once
 
+#include "conf/node/swim.h"
 #include "daemon/certificate_file.h"
 #include "prog/x400swim/broker/broker.h"
 #include "tls/session.h"
 
-/* Only the certificate files change after broker_new(), and the keeper's lock protects them. */
+#include <stdatomic.h>
+
+/* One URL of the key "broker": the primary or a standby. */
+struct broker_server {
+    struct broker *broker;
+    struct conf_broker_url url;
+    char name[128]; /* "HOST:PORT", for error messages */
+    /* for failover.c */
+    _Atomic int64_t avoided_until;
+    atomic_bool is_failure_logged;
+};
+
+/* The keeper's lock protects the certificate files. The settings never change. */
 struct broker {
     const struct gateway *g;
-    char host[TLS_TEXT]; /* a name, or an IP address without brackets */
-    uint16_t port;
-    char name[128]; /* "HOST:PORT", for error messages */
-    bool has_tls;
+    struct broker_server servers[CONF_BROKERS_MAX];
+    size_t server_count;
+    bool has_tls;          /* for any server */
     const char *mechanism; /* of SASL */
     int64_t timeout_ms;
     struct certificate_keeper keeper;
@@ -20,4 +32,4 @@ struct broker {
 };
 
 /* Begins a TLS session with the current contents of the certificate files. */
-int broker_start_tls(struct broker *broker, struct tls_session **out, struct why *why);
+int broker_start_tls(struct broker_server *server, struct tls_session **out, struct why *why);

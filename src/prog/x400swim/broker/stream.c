@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Resolves the broker's name, connects to it, and passes octets through TLS. */
+/* Connects to the broker, and passes octets through TLS. */
 #include "prog/x400swim/broker/stream.h"
 
 #include "gateway/core/connection.h"
 #include "io/io.h"
 
-#include <netdb.h>
 #include <unistd.h>
 
 /* ---- reading and writing --------------------------------------------------------------------- */
@@ -26,7 +25,7 @@ static int explain_tls(const struct stream *s, struct why *why)
 {
     const struct tls_verdict *failure = tls_failure(s->tls);
 
-    return why_set(why, X4_ENET, "TLS with the broker %s failed: %s; %s", s->broker->name,
+    return why_set(why, X4_ENET, "TLS with the broker %s failed: %s; %s", s->server->name,
                    failure->text, tls_advice(failure->failed));
 }
 
@@ -39,7 +38,7 @@ static int write_to_socket(const struct stream *s, struct slice octets, struct w
     return why_set(why, X4_ENET,
                    "the broker %s has not read any data for %d s; check the network, and whether "
                    "the broker is short of memory or disk space",
-                   s->broker->name, (int)(s->broker->timeout_ms / SECOND_MS));
+                   s->server->name, (int)(s->broker->timeout_ms / SECOND_MS));
 }
 
 static int flush_tls(const struct stream *s, struct why *why)
@@ -91,7 +90,7 @@ static int check_peer(struct stream *s, struct why *why)
     return why_set(why, X4_ENET,
                    "the broker %s no longer acknowledges TCP packets; check its host and the "
                    "network",
-                   s->broker->name);
+                   s->server->name);
 }
 
 int stream_read(struct stream *s, int stop, int64_t until, struct why *why)
@@ -119,47 +118,33 @@ int stream_read(struct stream *s, int stop, int64_t until, struct why *why)
 
 /* ---- connecting ------------------------------------------------------------------------------ */
 
-static int connect_to_address(const struct broker *b, const struct addrinfo *address,
+static int connect_to_address(const struct stream *s, const struct addrinfo *address,
                               struct why *why)
 {
-    struct conf_listener to = {.port = b->port};
+    const struct broker *b = s->broker;
+    struct conf_listener to = {.port = (uint16_t)s->server->url.port};
     struct io_addr parsed;
 
     if (getnameinfo(address->ai_addr, address->ai_addrlen, to.address, sizeof(to.address), NULL, 0,
                     NI_NUMERICHOST) != 0 ||
         io_addr_parse(to.address, to.port, &parsed) != X4_OK)
         return why_set(why, X4_ENET, "its address is not supported");
-    if (!b->has_tls && !io_addr_is_loopback(&parsed))
+    if (!s->tls && !io_addr_is_loopback(&parsed))
         return why_set(why, X4_ENET, "%s is not a loopback address, and so requires TLS",
                        to.address);
     return connection_open(to, NULL, b->g->stop, clock_ms() + b->timeout_ms, why);
 }
 
-static int connect_to_host(struct stream *s, struct why *why)
+static int connect_socket(struct stream *s, const struct addrinfo *address, struct why *why)
 {
-    static const struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
-    const struct broker *b = s->broker;
-    struct addrinfo *addresses;
-    const int status = getaddrinfo(b->host, NULL, &hints, &addresses);
-    bool is_stopping = false;
-
-    if (status != 0)
-        return why_set(why, X4_ENET,
-                       "cannot resolve the name of the broker %s: %s; check the URL in broker, and "
-                       "DNS",
-                       b->name, gai_strerror(status));
-    for (const struct addrinfo *a = addresses; a && s->fd < 0 && !is_stopping; a = a->ai_next) {
-        s->fd = connect_to_address(b, a, why);
-        is_stopping = !connection_is_quiet(b->g->stop, 0);
-    }
-    freeaddrinfo(addresses);
-    if (is_stopping)
+    s->fd = connect_to_address(s, address, why);
+    if (!connection_is_quiet(s->broker->g->stop, 0))
         return X4_ESTATE;
     if (s->fd >= 0)
         return X4_OK;
     /* The reason begins with the IP address, which may be all that the URL specifies. */
-    if (!slice_has_prefix(slice_str(why->text), b->name))
-        why_set(why, X4_ENET, "%s: %s", b->name, why->text);
+    if (!slice_has_prefix(slice_str(why->text), s->server->name))
+        why_set(why, X4_ENET, "%s: %s", s->server->name, why->text);
     return why_set(why, X4_ENET,
                    "cannot connect to the broker %s; check that it is running and reachable",
                    why->text);
@@ -176,21 +161,21 @@ static int handshake(struct stream *s, struct why *why)
     if (error != X4_ELOST && error != X4_ETIMEOUT)
         return error;
     return why_set(why, X4_ENET, "TLS with the broker %s failed: the broker %s; %s",
-                   s->broker->name,
+                   s->server->name,
                    error == X4_ELOST ? "closed the connection" : "did not answer in time",
                    tls_advice(TLS_CHECK_HANDSHAKE));
 }
 
-int stream_open(struct stream *s, struct broker *broker, struct why *why)
+int stream_open(struct stream *s, struct endpoint endpoint, struct why *why)
 {
     int error = X4_OK;
 
-    *s = (struct stream){.broker = broker, .fd = -1};
+    *s = (struct stream){.broker = endpoint.server->broker, .server = endpoint.server, .fd = -1};
     buf_init(&s->input, 2 * (size_t)PIECE); /* TLS needs room beyond the octets that were read. */
-    if (broker->has_tls)
-        error = broker_start_tls(broker, &s->tls, why);
+    if (s->server->url.has_tls)
+        error = broker_start_tls(s->server, &s->tls, why);
     if (!error)
-        error = connect_to_host(s, why);
+        error = connect_socket(s, endpoint.address, why);
     return error || !s->tls ? error : handshake(s, why);
 }
 

@@ -5,8 +5,17 @@
 #include "os/net/dead_peer.h"
 #include "prog/x400swim/broker/settings.h"
 
+#include <netdb.h>
+
+/* A server, and one of the IP addresses of its host. */
+struct endpoint {
+    struct broker_server *server;
+    const struct addrinfo *address;
+};
+
 struct stream {
     struct broker *broker;
+    struct broker_server *server;
     int fd;                  /* negative if there is no connection */
     struct tls_session *tls; /* NULL without TLS */
     struct net_watch watch;
@@ -14,7 +23,7 @@ struct stream {
 };
 
 /* Returns X4_ESTATE if the gateway is to stop. Call stream_close() even after an error. */
-int stream_open(struct stream *s, struct broker *broker, struct why *why);
+int stream_open(struct stream *s, struct endpoint endpoint, struct why *why);
 void stream_close(struct stream *s);
 
 /* Replaces s->input with the next octets, of which there may be none. If `until` has passed, it

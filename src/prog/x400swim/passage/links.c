@@ -298,6 +298,8 @@ bool swim_link_connect(struct swim_link *link)
     bool is_connected;
 
     pthread_mutex_lock(&link->turn);
+    if (link->connection && broker_link_is_outdated(link->connection))
+        broker_link_close(&link->connection);
     is_connected = link->connection != NULL;
     pthread_mutex_unlock(&link->turn);
     if (is_connected || !swim_link_is_attempt_due(link))

@@ -33,7 +33,7 @@ static int send_in_turn(struct swim_link *link, struct slice message, struct why
     error = broker_link_send(link->connection, message, why);
     if (!error)
         swim_link_note_transfer(link);
-    if (!error || error == X4_ELIMIT)
+    if (!error || broker_is_permanent(error))
         return error;
     swim_link_note_refusal(link, why);
     /* The broker may object to this message alone. The next message is always retried right behind

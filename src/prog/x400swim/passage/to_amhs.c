@@ -75,6 +75,35 @@ static int describe(struct relay *r)
     return conversion_add_answers(c, message_count, &r->entry);
 }
 
+/* ActiveMQ Classic encodes a message again when it redelivers it, so that only its values identify
+ * it. The search is limited, because a faulty producer may give all its messages the same id. */
+static int find_by_values(struct relay *r)
+{
+    enum { CANDIDATES_MAX = 16 };
+    struct conversion *c = &r->conversion;
+    struct state *state = c->gateway->state;
+    struct traffic_entry candidate = {.number = INT64_MAX};
+    bool is_same = false;
+
+    for (int i = 0; i < CANDIDATES_MAX && !is_same; i++) {
+        struct swim_message logged;
+        const char *fault;
+        struct arena arena;
+        int error;
+
+        arena_init(&arena, c->arena.max);
+        error =
+            traffic_find_previous(state, r->entry.message_id, candidate.number, &arena, &candidate);
+        if (!error)
+            error = swim_message_decode(candidate.amqp, &arena, &logged, &fault);
+        is_same = !error && swim_message_is_same(&logged, &r->message);
+        arena_free(&arena);
+        if (error && error != X4_ESYNTAX)
+            return error;
+    }
+    return is_same ? traffic_get(state, candidate.number, &c->arena, &r->entry) : X4_ENOTFOUND;
+}
+
 /* Adds the entry to the log, or replaces it with that of an earlier delivery. One transaction does
  * both, because two sources may deliver the same message at once. A refused message is logged
  * without its digest, so that it can be published again after the cause has been fixed. */
@@ -89,6 +118,8 @@ static int store(struct relay *r, const struct digest *digest)
         return error;
     state_begin(state);
     error = traffic_find_repeated(state, digest_view(digest), &c->arena, &r->entry);
+    if (error == X4_ENOTFOUND)
+        error = find_by_values(r);
     r->is_repeated = error == X4_OK;
     if (error == X4_ENOTFOUND)
         error = traffic_add(state, &r->entry, r->entry.amhs.len ? digest_view(digest) : SLICE_NONE);
@@ -230,7 +261,7 @@ static size_t size_limit(const struct gateway *g)
 
 static void receive_until_failure(struct swim_link *link)
 {
-    while (swim_link_pause(link, 0)) {
+    while (swim_link_pause(link, 0) && swim_link_connect(link)) {
         struct broker_delivery delivery;
         struct why why;
         int error = broker_link_receive(link->connection, size_limit(link->gateway),
@@ -254,8 +285,7 @@ static void receive_until_failure(struct swim_link *link)
 void source_serve(struct swim_link *link)
 {
     do {
-        if (swim_link_is_attempt_due(link) && wait_until_able_to_relay(link) &&
-            swim_link_connect(link))
+        if (swim_link_is_attempt_due(link) && wait_until_able_to_relay(link))
             receive_until_failure(link);
     } while (swim_link_pause(link, clock_ms() + CONNECT_CHECK_MS));
 }

@@ -96,7 +96,7 @@ static void pack_outcome(struct buf *out, const void *outcome)
 static void unpack_outcome(struct cursor *in, void *outcome)
 {
     *(enum mtcu_swim_outcome *)outcome =
-        (enum mtcu_swim_outcome)unpack_number(in, MTCU_SWIM_PASSED, MTCU_SWIM_EXPIRED);
+        (enum mtcu_swim_outcome)unpack_number(in, MTCU_SWIM_PASSED, MTCU_SWIM_REJECTED);
 }
 
 static const struct outcome_type outcome_type = {sizeof(enum mtcu_swim_outcome), pack_outcome,
@@ -193,9 +193,9 @@ static int send_copy(struct passage *p, const struct mtcu_swim_copy *copy, struc
     if (!error)
         record_copy(p, copy, id, buf_view(&octets));
     buf_free(&octets);
-    if (error != X4_ELIMIT)
+    if (!broker_is_permanent(error))
         return error;
-    settle(p, copy, MTCU_SWIM_TOO_LARGE);
+    settle(p, copy, error == X4_ELIMIT ? MTCU_SWIM_TOO_LARGE : MTCU_SWIM_REJECTED);
     return X4_OK;
 }
 

@@ -24,6 +24,11 @@ static const char tables[] = EDITIONS_SCHEMA
     "CREATE INDEX traffic_ipm_id ON traffic (ipm_id) WHERE direction = 1;"
     "PRAGMA user_version = 2";
 
+/* Release 0.5 did not create this index, but can use a log that has it. */
+static const char message_id_index[] =
+    "CREATE INDEX IF NOT EXISTS traffic_message_id ON traffic (message_id)"
+    " WHERE direction = 1 AND digest NOTNULL";
+
 #define SUMMARY_COLUMNS                                                                            \
     "number, time_ms, direction, address, message_id, mts_id, ipm_id, originator, priority,"       \
     " recipients, action, notice, missing_octets"
@@ -38,7 +43,9 @@ static const char tables[] = EDITIONS_SCHEMA
 
 int traffic_create_tables(const struct gateway *g, int found, struct why *why)
 {
-    if (found == TRAFFIC_SCHEMA_VERSION || state_script(g->state, tables) == X4_OK)
+    const int error = found == TRAFFIC_SCHEMA_VERSION ? X4_OK : state_script(g->state, tables);
+
+    if (!error && state_script(g->state, message_id_index) == X4_OK)
         return X4_OK;
     return why_set(why, X4_EIO, "cannot create the traffic log in %s; the disk may be full",
                    conf_str(&g->node, "state"));
@@ -98,6 +105,16 @@ int traffic_find_repeated(struct state *s, struct slice digest, struct arena *ar
     return state_row(s,
                      SQL("SELECT " ALL_COLUMNS " FROM traffic WHERE digest = ?", SQL_BLOB(digest)),
                      arena, SQL_INTO(ALL_MEMBERS(out)));
+}
+
+int traffic_find_previous(struct state *s, const char *message_id, int64_t before,
+                          struct arena *arena, struct traffic_entry *out)
+{
+    return state_row(s,
+                     SQL("SELECT number, amqp FROM traffic WHERE direction = 1 AND digest NOTNULL"
+                         " AND message_id = ? AND number < ? ORDER BY number DESC LIMIT 1",
+                         SQL_VAR(message_id), SQL_VAR(before)),
+                     arena, SQL_INTO(SQL_VAR(out->number), SQL_BLOB(out->amqp)));
 }
 
 int traffic_find_subject(struct state *s, const char *mts_id, const char *ipm_id,

@@ -46,6 +46,10 @@ int traffic_get(struct state *s, int64_t number, struct arena *arena, struct tra
 /* Reads the whole entry that was added with this digest. */
 int traffic_find_repeated(struct state *s, struct slice digest, struct arena *arena,
                           struct traffic_entry *out);
+/* Reads only `number` and `amqp` of the last converted message to the AMHS that has this
+ * message-id, and a number below `before`. */
+int traffic_find_previous(struct state *s, const char *message_id, int64_t before,
+                          struct arena *arena, struct traffic_entry *out);
 /* Finds a message to the AMHS by one of its identifiers. The other identifier is NULL. */
 int traffic_find_subject(struct state *s, const char *mts_id, const char *ipm_id,
                          struct arena *arena, struct traffic_entry *out);

@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Each x400swim reads the objects of all SWIM gateways. If any of them has an unknown attribute, it
+ * keeps its previous settings, and so misses later changes to its targets and address tables. */
+#include "management/gateways/releases.h"
+
+#include "base/error.h"
+#include "base/json.h"
+#include "management/gateways/gateways.h"
+
+#include <stdio.h>
+
+int gateways_check_swim_releases(struct control *c, const struct new_attribute *added, char *text,
+                                 size_t size)
+{
+    json_t *gateways;
+    int error = X4_OK;
+
+    if (!added || !added->attribute)
+        return X4_OK;
+    gateways = gateways_list(c);
+    JSON_FOR(gateway, gateways) {
+        const char *version = x4_json_text(gateway, "version");
+        const bool is_swim = x4_json_text(gateway, "default-originator") != NULL;
+        const bool is_older = version && strverscmp(version, added->release) < 0;
+
+        if (!is_swim || !is_older || x4_json_text_is(gateway, "state", "stopped"))
+            continue;
+        snprintf(text, size,
+                 "the gateway %s runs release %s, which does not support the attribute %s; upgrade "
+                 "and restart it first. Nothing was changed",
+                 x4_json_text_or(gateway, "name", ""), version, added->attribute);
+        error = X4_ESTATE;
+    }
+    json_decref(gateways);
+    return error;
+}

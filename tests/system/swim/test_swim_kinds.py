@@ -1,0 +1,176 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Queues, topics, redeliveries and rejections with brokers that behave like ActiveMQ."""
+import hashlib
+import shlex
+
+import proton
+import pytest
+
+from harness.amhs import address, outward
+from harness.api import Api
+from harness.mock_activemq import Artemis, Classic
+from harness.mock_broker import MockBroker
+from harness.mta import wait_for
+from harness.steps import hang_up
+from harness.swim import BROKER_HOST, FIRST, LINK_DOWN, QUEUES, SOURCE, inward
+from swim.exchanges import check_notice
+
+pytestmark = pytest.mark.unrecorded('transfers are deferred or cut off')
+
+
+@pytest.fixture
+def artemis():
+    with Artemis(BROKER_HOST, QUEUES) as broker:
+        broker.topics['met'] = {}
+        yield broker
+
+
+@pytest.fixture
+def classic():
+    with Classic(BROKER_HOST) as broker:
+        yield broker
+
+
+def kind_notices(x):
+    return [alert for alert in Api(x.mta).get('/v1/attention')
+            if alert['rule'] == 'swim-address-kinds' and alert['level'] != 'solved']
+
+
+def check_subscription_survives(x, topic):
+    wait_for(lambda: list(x.broker.topics.get(topic, {}).values()) == [True], 'a durable subscription')
+    for end in x.gateway.stop, x.gateway.kill:
+        end()
+        wait_for(lambda: not x.broker.clients, 'the broker has seen the gateway leave')
+        x.client.send(topic, inward('MEANWHILE'))
+        x.gateway.start()
+        assert b'MEANWHILE' in x.tester.wait()[0].content
+    x.nothing_more()
+
+
+def test_mail_for_a_mistyped_target_is_kept(swim, artemis):
+    x = swim(artemis)
+    x.set(targets=['BA;frist'])
+    x.tester.file(outward('KEPT'))
+    x.mta.wait_idle()
+    assert x.take(queue='frist')[0].body == 'KEPT'
+    assert not kind_notices(x)
+
+
+def test_a_target_may_be_a_topic(swim, artemis):
+    artemis.topics['met'] = {FIRST: True}
+    x = swim(artemis, targets=['BA;met'], topics=['met'])
+    x.nothing_more()
+
+
+def test_an_unmarked_topic_is_refused_until_it_is_marked(swim, artemis):
+    x = swim(artemis, sources=[SOURCE, 'met'], subscription_name='centre')
+    x.wait_health('source met', "list it in the gateway's topics")
+    assert not artemis.topics['met']
+    x.set(topics=['met'])
+    check_subscription_survives(x, 'met')
+
+
+def test_each_topic_has_a_subscription_with_a_fixed_name(swim, classic):
+    topics = ['topic://met', 'topic://notam']
+    x = swim(classic, sources=[SOURCE, *topics], subscription_name='centre')
+    for topic in topics:
+        check_subscription_survives(x, topic)
+        name = f'centre-{hashlib.sha256(topic.encode()).hexdigest()[:16]}'
+        assert list(classic.topics[topic]) == [f'{name}.{name}']
+
+
+def test_sources_that_would_lose_messages_are_refused(swim, classic):
+    classic.grants_durability = False
+    x = swim(classic, sources=[SOURCE, 'topic://met', 'notam', 'temp-queue://a'], topics=['notam'],
+             subscription_name='centre')
+    x.wait_health('did not grant a durable subscription', 'topic://NAME', 'temporary address')
+    x.nothing_more()
+
+
+def test_a_broker_that_grants_a_topic_in_place_of_a_queue(swim):
+    class Broker(MockBroker):
+        def attach(self, link, terminus):
+            if terminus.address == 'met':
+                terminus.capabilities.clear()
+                terminus.capabilities.put_object(
+                    proton.Array(proton.UNDESCRIBED, proton.Data.SYMBOL, proton.symbol('topic')))
+            return super().attach(link, terminus)
+
+    with Broker(host=BROKER_HOST) as broker:
+        x = swim(broker, targets=['BA;met'])
+        x.tester.file(outward('WAITS'))
+        x.wait_health('target met', 'has a topic at this address')
+        assert x.mta.queue() and not broker.transfers
+
+
+def test_addresses_without_a_kind_work_as_before_until_the_fix_is_applied(swim, artemis):
+    x = swim(artemis, sources=[SOURCE, 'met'], default_kind=None)
+    wait_for(lambda: list(artemis.topics['met'].values()) == [False], 'a temporary subscription')
+    x.client.send('met', inward('AS BEFORE'))
+    assert b'AS BEFORE' in x.tester.wait()[0].content
+    [notice] = wait_for(lambda: kind_notices(x), 'the notice')
+    assert notice['severity'] == 'notice'
+    x.mta.ctl(*shlex.split(notice['offers'][0]['with'])[1:], 'topics+=met')
+    wait_for(lambda: not kind_notices(x), 'the notice ends')
+    check_subscription_survives(x, 'met')
+    assert not x.gateway.events(LINK_DOWN)
+
+
+def test_a_gateway_of_the_last_release_gets_no_settings_that_it_cannot_read(swim):
+    x = swim(default_kind=None)
+    x.gateway.stop()
+    counts = dict.fromkeys(['to-x400', 'from-x400', 'refused', 'returned', 'deferred'], 0)
+    old = {'program': 'x400swim', 'version': '0.5.0', 'mta-name': x.gate.name, 'started-ms': 1,
+           'stopping': False, 'counts': counts}
+    Api(x.mta).call('POST', '/v1/observations',
+                    {'gateway': old, 'serial': 1, 'events': [], 'replies': [], 'lost': 0})
+    status, _, error = x.mta.run('set', x.dn, 'default-kind=queue')
+    assert status and 'runs release 0.5.0' in ' '.join(error.split())
+    x.mta.ctl('set', x.dn, 'max-recipients=9')
+    x.gateway.start()
+    wait_for(lambda: x.mta.run('set', x.dn, 'default-kind=queue')[0] == 0, 'the new gateway has reported')
+
+
+def test_a_redelivery_in_another_encoding_is_recognised(swim, classic):
+    x = swim(classic)
+    classic.at['accepted'] = hang_up
+    x.publish(inward('ONCE'))
+    assert b'ONCE' in x.tester.wait()[0].content
+    wait_for(lambda: not classic.depths()[SOURCE], 'the second delivery is settled')
+    assert classic.deliveries[SOURCE] == 2
+    x.nothing_more()
+
+
+def test_messages_that_differ_in_one_value_are_no_redeliveries(swim):
+    x = swim()
+    changes = [{}, {'to': ['AAAAMHAB']}, {'subject': 'other'}, {'creation_time': 1797589801},
+               {'properties': {'amhs_ats_pri': 'GG'}}]
+    x.publish(*(inward('TEXT', id='same', **change) for change in changes))
+    x.tester.wait(len(changes))
+    x.nothing_more()
+
+
+@pytest.mark.parametrize('condition, detaches, codes', [
+    ('amqp:link:message-size-exceeded', False, (1, 7)),
+    ('amqp:link:message-size-exceeded', True, (1, 7)),
+    ('amqp:invalid-field', False, (1, 11))], ids=['too large', 'link closed', 'invalid'])
+def test_a_permanent_rejection_bounces_the_message(swim, condition, detaches, codes):
+    x = swim()
+    x.broker.rejected_text, x.broker.rejection, x.broker.rejects_by_detaching = b'BAD', condition, detaches
+    x.tester.file(outward('BAD'))
+    assert x.tester.wait()[0].outcomes == {address('BAAAFTAA'): codes}
+    check_notice(x, x.logged()[0], 'broker')
+    assert x.broker.transfers[FIRST] == 1
+    x.nothing_more()
+    assert not x.gateway.events(LINK_DOWN)
+
+
+@pytest.mark.parametrize('condition', ['amqp:resource-limit-exceeded', 'amqp:unauthorized-access'])
+def test_any_other_rejection_is_retried(swim, condition):
+    x = swim()
+    x.broker.rejected_text, x.broker.rejection = b'LATER', condition
+    x.tester.file(outward('LATER'))
+    x.wait_health(condition)
+    x.broker.rejected_text = None
+    assert x.take()[0].body == 'LATER'
+    x.nothing_more()
