@@ -16,6 +16,7 @@
 #include "mta/retain/mailbox_expiry.h"
 #include "mta/retain/pin.h"
 #include "mta/routing/loop_cache.h"
+#include "mta/send/lane_sorter.h"
 #include "mta/send/send.h"
 #include "store/read_ahead.h"
 
@@ -162,6 +163,7 @@ void mta_adopt(struct mta *mta, struct mta_settings **settings)
     mta->settings = *settings;
     *settings = before;
     mta_identifiers_follow(mta, before);
+    mta_lanes_configure(mta, before ? before->directory : NULL);
     if (before && !mts_gdi_equal(&before->identity.gdi, &mta->settings->identity.gdi))
         mta_profile_forget_domains(mta);
     mta->route_changes++;

@@ -87,11 +87,11 @@ FAULTS = {
     'some reports are not made': [
         ('src/mta/report/report.c', 'if (!mts_report_due(', 'if (w->report.count > 3 || !mts_report_due(')],
     'one association too many': [
-        ('src/connector/x400/dispatch.c', 'return n > p->max_associations ? p->max_associations :',
-         'return n > p->max_associations ? p->max_associations + p->urgent_associations + 1 :'),
+        ('src/connector/x400/dispatch.c', 'return n > association_limit(c) ? association_limit(c) :',
+         'return n > association_limit(c) ? association_limit(c) + c->profile.urgent_associations + 1 :'),
         ('src/connector/x400/dispatch.c',
-         'have_urgent < p->max_associations + p->urgent_associations &&',
-         'have_urgent < p->max_associations + p->urgent_associations + 1 &&')],
+         'have_urgent < association_limit(c) + p->urgent_associations &&',
+         'have_urgent < association_limit(c) + p->urgent_associations + 1 &&')],
     'a failed open is never tried again': [
         ('src/connector/x400/calling/attempts.c', 'c->retry_at = x400_now(c->x) + delay;',
          'c->retry_at = INT64_MAX / 2;')],

@@ -117,6 +117,9 @@ class Swim(Gateway):
 
 
 class ToBroker(Swim):
+    """A target keeps its order, so a long message does hold up those behind it."""
+    lets_short_mail_pass = False
+
     def send(self, text):
         if 'DIVERTED' in text:  # Mail is never routed back to the MTA that it came from.
             self.mta.ctl('send', '--from', 'IUTAMHAA', '--to', 'BAAAFTAA', '--ats', 'GG', '--text', text)

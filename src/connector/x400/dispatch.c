@@ -5,6 +5,7 @@
 #include "connector/x400/x400.h"
 
 #include "base/error.h"
+#include "mta/send/lane_sorter.h"
 #include "mta/spool/row_fetch.h"
 
 enum {
@@ -58,20 +59,26 @@ static void call(struct x400_connector *c, bool urgent)
     x400_assoc_call(c, addr, urgent);
 }
 
+/* Each lane may have an association, or targets that hang could occupy all of them. */
+static unsigned association_limit(const struct x400_connector *c)
+{
+    return c->base.queue->lanes ? MTA_LANES : c->profile.max_associations;
+}
+
 /* Checks the total, too: after a limit was lowered, there may be too many of one kind. */
 static bool has_room(const struct x400_connector *c, bool urgent)
 {
     const struct x400_profile *p = &c->profile;
     const unsigned have_urgent = usable(c, true);
 
-    return usable(c, false) + have_urgent < p->max_associations + p->urgent_associations &&
+    return usable(c, false) + have_urgent < association_limit(c) + p->urgent_associations &&
            (!urgent || have_urgent < p->urgent_associations);
 }
 
 /* Opens one more association now. X4_EBUSY: the limit is reached. */
 static int x400_connector_call(struct x400_connector *c)
 {
-    const bool urgent = usable(c, false) >= c->profile.max_associations;
+    const bool urgent = usable(c, false) >= association_limit(c);
 
     if (x400_is_full(c->x) || !has_room(c, urgent))
         return X4_EBUSY;
@@ -99,13 +106,14 @@ static size_t messages_for_each(const struct x400_connector *c)
 }
 
 /* If every association is taken up by a long transfer, their number; else 0. With keep-order any
- * transfer counts, because only what is more urgent gets a further association. */
+ * transfer counts, because only what is more urgent, or is in another lane, gets a further
+ * association. */
 static unsigned all_taken_up(const struct x400_connector *c)
 {
     unsigned n = 0;
 
     LIST_FOR(const struct x400_assoc, a, &c->associations, in_connector)
-        n += !a->urgent && a->out && (a->out_long_at == INT64_MAX || c->profile.keeps_order);
+        n += !a->urgent && a->out && (a->out_long_at == INT64_MAX || x400_sends_in_order(c));
     return n && n >= usable(c, false) ? n : 0;
 }
 
@@ -114,15 +122,14 @@ static unsigned all_taken_up(const struct x400_connector *c)
  * others. */
 static unsigned wanted(const struct x400_connector *c)
 {
-    const struct x400_profile *p = &c->profile;
     size_t ready = connector_sendable(&c->base);
-    size_t n = 1 + ready / messages_for_each(c);
+    size_t n = c->base.queue->lanes ? 1 : 1 + ready / messages_for_each(c);
 
     if (ready == 0)
         return 0;
     if (n <= all_taken_up(c))
         n = all_taken_up(c) + 1;
-    return n > p->max_associations ? p->max_associations : (unsigned)n;
+    return n > association_limit(c) ? association_limit(c) : (unsigned)n;
 }
 
 static bool urgent_waits(const struct x400_connector *c)
@@ -214,7 +221,7 @@ static void open_more(struct x400_connector *c)
 
     if (!may_attempt(c) || first_is_opening(c) || (have && waits_for_store(c)))
         return;
-    urgent = have >= c->profile.max_associations && urgent_waits(c);
+    urgent = have >= association_limit(c) && urgent_waits(c);
     needed = urgent || (c->open_attempts ? connector_sendable(&c->base) > 0 : have < wanted(c));
     if (!needed || !has_room(c, urgent) || x400_keeps_one_free(c, MTA_RANK_NON_URGENT) ||
         is_limited(c))
@@ -230,8 +237,7 @@ static void call_to_recover(struct x400_connector *c)
     if (!x400_may_open(c) || connector_is_paused(&c->base))
         c->recovery.calls_due = 0;
     while (c->recovery.calls_due && x400_now(c->x) >= x400_next_attempt(c) &&
-           usable(c, false) < c->profile.max_associations && has_room(c, false) &&
-           !x400_is_full(c->x)) {
+           usable(c, false) < association_limit(c) && has_room(c, false) && !x400_is_full(c->x)) {
         c->recovery.calls_due--;
         call(c, false);
     }
@@ -289,7 +295,7 @@ static void reconsider_peer(struct x400_connector *c)
 
 static bool has_room_for_distress(const struct x400_connector *c)
 {
-    return has_room(c, usable(c, false) >= c->profile.max_associations);
+    return has_room(c, usable(c, false) >= association_limit(c));
 }
 
 /* Would another association help a distress message, in this queue or in one that fails too? */
@@ -298,6 +304,11 @@ static bool distress_needs_call(const struct x400_connector *c)
     const struct mta_queue *q = c->base.queue;
     const struct mta_item *item = mta_queue_distress(q);
 
+    if (item && q->lanes) { /* The first distress message may be for a failing target. */
+        item = mta_lanes_next(q, MTA_RANK_NON_URGENT);
+        if (!item || !item->is_distress)
+            return false;
+    }
     if (item)
         return connector_sendable(&c->base) && !x400_is_one_too_many(c, item);
     return mta_queue_link_state(q) == MTA_LINK_DOWN && x400_now(c->x) < q->alternate.needed_until &&
@@ -395,6 +406,8 @@ void x400_dispatch(struct connector *base)
     struct x400_connector *c = x400_connector_of(base);
 
     x400_follow_address(c);
+    if (base->queue->lanes)
+        mta_lanes_sort(base->queue);
     x400_watch_distress(c);
     if (x400_await_checkpoints(c) || await_public_hosts(c))
         return;

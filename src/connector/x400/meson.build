@@ -12,4 +12,4 @@ kind_sources += files(
    'state/incoming_limit.c', 'state/postponed_open.c', 'state/used_tokens.c',
    'transfer/broken_transfers.c', 'transfer/checkpoint_notes.c', 'transfer/receive_memory.c',
    'transfer/resume_receiving.c', 'transfer/resume_sending.c', 'transfer/short_messages_first.c',
-   'transfer/swim_retries.c', 'transfer/teardown.c', 'transfer/transfer.c', 'transfer/turn.c'])
+   'transfer/teardown.c', 'transfer/transfer.c', 'transfer/turn.c'])

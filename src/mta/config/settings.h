@@ -37,7 +37,8 @@ struct mta_settings {
     char token[9]; /* prefix of local identifiers, derived from the MTA name */
     struct route_table *routes;
     const struct mta_letter_table *letter_tables; /* NULL if there are no AFTN routes */
-    struct mta_next_hop *next_hops;               /* indexed by route target */
+    bool has_swim_gateway;
+    struct mta_next_hop *next_hops; /* indexed by route target */
     size_t next_hop_count;
     struct slice *own_names; /* per-connector names of this MTA; see mta_has_own_name() */
     size_t own_name_count;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mta/queue/queue.h"
 
+#include "mta/queue/lanes.h"
 #include "mta/queue/oldest.h"
 #include "mta/queue/ready.h"
 
@@ -55,6 +56,8 @@ static void place(struct mta_queue *q, struct mta_item *item, enum mta_place whe
     case MTA_PLACE_NONE: break;
     }
     mta_oldest_add(item);
+    if (q->lanes)
+        mta_lanes_add(item);
 }
 
 struct mta_item *mta_queue_after(const struct mta_item *item)
@@ -72,6 +75,8 @@ struct mta_item *mta_queue_after(const struct mta_item *item)
 
 static void unplace(struct mta_item *item)
 {
+    if (item->queue->lanes)
+        mta_lanes_remove(item);
     if (item->queue->rerouting.next == item)
         item->queue->rerouting.next = mta_queue_after(item);
     if (count_of(item->queue, item->place))
@@ -88,6 +93,7 @@ void mta_queue_put(struct mta_queue *q, struct mta_item *item, enum mta_place wh
 {
     assert(item->place == MTA_PLACE_NONE && !item->unsorted_slot);
     item->queue = q;
+    item->lane = MTA_LANE_UNSORTED;
     item->open_base = q->open_failures;
     q->count++;
     q->octets += item->content_len;

@@ -58,6 +58,7 @@ struct mta_item {
     uint8_t kind;           /* enum store_kind */
     uint8_t rank;           /* enum mta_rank */
     uint8_t place;          /* enum mta_place */
+    uint8_t lane;           /* see lanes.h; 0 in a queue without lanes */
     uint8_t taken_from;     /* enum mta_place: before it was taken */
     bool ranked;            /* by an operator */
     bool rewritten;         /* its row has changed since it was made or loaded */
@@ -95,8 +96,7 @@ enum { MTA_DISTRESS_RETRY_MS = 2000 };
  * configuration all the same, because that may be the cure. */
 enum { MTA_CONCLUSIVE_DENIALS = 2 };
 
-/* After so many failed transfers the operator is told, and a refused item may take another route.
- */
+/* After so many failed transfers the operator is told, and a refused item may be rerouted. */
 enum { MTA_FAILURES_TO_TELL = 3 };
 
 /* One broken association is mostly the network's fault. After so many within its transfers, an item
@@ -130,8 +130,7 @@ struct mta_failed {
     bool expired;   /* it has expired */
     bool ordered;   /* by an operator */
     bool way_back;  /* nothing has failed, see mta_rerouting.is_way_back */
-    /* RETRY: it stays ready ahead of the others, and is not counted. Any pause is the connector's.
-     */
+    /* RETRY: it stays ready ahead of the others, and is not counted. The connector may pause. */
     bool keeps_place;
 };
 
@@ -260,6 +259,7 @@ struct mta_queue {
     struct list taken;
     size_t count; /* all items */
     size_t ready_count;
+    struct mta_lanes *lanes; /* NULL unless the connector leads to a SWIM gateway */
     struct mta_suspects suspects;
     struct mta_flow flows[MTA_WAYS];
     struct mta_traffic traffic;

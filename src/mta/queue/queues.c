@@ -47,6 +47,7 @@ void mta_queues_free(struct mta *mta)
             buf_free(&q->marks[i]);
         buf_free(&q->unsorted);
         mta_failed_opens_free(&q->failed_opens);
+        free(q->lanes);
         free(q->dn);
         free(q);
     }

@@ -16,13 +16,6 @@ static bool is_mark(const struct mta_item *item)
     return (uint64_t)item->id * UINT64_C(0x9e3779b97f4a7c15) >> (64 - MARK_BITS) == 0;
 }
 
-static bool precedes(const struct mta_item *a, const struct mta_item *b)
-{
-    if (a->turn_ms != b->turn_ms)
-        return a->turn_ms < b->turn_ms;
-    return a->object_id != b->object_id ? a->object_id < b->object_id : a->id < b->id;
-}
-
 static struct mta_item *item_at(struct list *node)
 {
     return LIST_ITEM(node, struct mta_item, in_place);
@@ -47,7 +40,7 @@ static size_t find_mark(const struct buf *marks, const struct mta_item *item)
         const size_t middle = low + (high - low) / 2;
         const struct mta_item *mark = mark_at(marks, middle * MARK_SIZE);
 
-        if (mark && precedes(mark, item))
+        if (mark && mta_ready_precedes(mark, item))
             low = middle + 1;
         else
             high = middle;
@@ -88,16 +81,17 @@ void mta_ready_add(struct mta_item *item)
     item->turn_ms = waits ? item->next_ms : item->arrival_ms;
     if (item->is_distress && !waits)
         item->turn_ms -= DISTRESS_LEAD_MS;
-    if (before != head && precedes(item, item_at(before))) {
+    if (before != head && mta_ready_precedes(item, item_at(before))) {
         const struct mta_item *mark = mark_at(marks, find_mark(marks, item));
 
-        /* Put a previously failed item last, so that it does not block the others again. */
-        if (may_go_last && has_failed_before(item))
+        /* Put a previously failed item last, so that it does not block the others again. In a lane,
+         * the others must wait for it. */
+        if (may_go_last && has_failed_before(item) && !item->queue->lanes)
             item->turn_ms = item_at(before)->turn_ms + 1;
         else if (mark)
             before = mark->in_place.prev;
     }
-    while (before != head && precedes(item, item_at(before)))
+    while (before != head && mta_ready_precedes(item, item_at(before)))
         before = before->prev;
     list_push_front(before, &item->in_place);
     if (is_mark(item))

@@ -7,6 +7,7 @@
 #include "mta/routing/hidden_loops.h"
 #include "mta/routing/resubmission_loops.h"
 #include "mta/routing/routing.h"
+#include "mta/routing/swim_targets.h"
 #include "mta/spool/send_clearance.h"
 
 #include <assert.h>
@@ -210,16 +211,49 @@ static void enqueue_part(struct mta_work *w, const struct mta_group *g, size_t f
         item->unoffered = recipients.history.form == MTA_FORM_UNOFFERED;
 }
 
+/* P1 can only defer a transfer as a whole, so each lane needs an item of its own. But a copy that
+ * the gateway may already have must keep its recipients, or it would not be recognized. */
+static bool is_split_by_lane(const struct mta_work *w, const struct mta_group *g)
+{
+    if (!g->queue->lanes || g->count < 2)
+        return false;
+    return !stays_in(w, g->queue) || !w->replaced->in_doubt;
+}
+
+static void enqueue_by_lane(struct mta_work *w, const struct mta_group *g)
+{
+    const uint8_t *lane_of = mta_lanes_of_recipients(w, g->queue->lanes, g->recipients, g->count);
+    struct mta_group part = *g;
+
+    part.recipients = mta_work_array(w, g->count, sizeof(*part.recipients));
+    if (!lane_of || !part.recipients)
+        return;
+    for (unsigned lane = 0; lane < MTA_LANES; lane++) {
+        part.count = 0;
+        for (size_t i = 0; i < g->count; i++) {
+            if (lane_of[i] == lane)
+                part.recipients[part.count++] = g->recipients[i];
+        }
+        if (part.count)
+            enqueue_part(w, &part, 0, part.count);
+    }
+}
+
 /* Each courtesy copy is an item of its own, because it leaves with the name of its own mailbox in
  * the envelope (send/courtesy_copy.c). */
 void mta_enqueue_groups(struct mta_work *w)
 {
     for (size_t i = 0; i < w->routing.group_count; i++) {
         const struct mta_group *g = &w->routing.groups[i];
-        const size_t count = w->next_history.is_courtesy_copy ? 1 : g->count;
 
-        for (size_t first = 0; first < g->count; first += count)
-            enqueue_part(w, g, first, count);
+        if (w->next_history.is_courtesy_copy) {
+            for (size_t first = 0; first < g->count; first++)
+                enqueue_part(w, g, first, 1);
+        } else if (is_split_by_lane(w, g)) {
+            enqueue_by_lane(w, g);
+        } else if (g->count) {
+            enqueue_part(w, g, 0, g->count);
+        }
         mta_resubmission_note_exit(w, g->queue);
     }
 }

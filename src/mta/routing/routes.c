@@ -10,6 +10,7 @@
 #include "base/units.h"
 #include "mta/config/blank_admd.h"
 #include "mta/routing/routes.h"
+#include "mta/routing/send_back.h"
 #include "mta/routing/stations.h"
 
 enum {
@@ -86,40 +87,22 @@ const char *mta_explain_unassigned(struct mta *mta, const struct or_address *to,
     return text ? text : reason;
 }
 
-/* Several stations may share a circuit, and write to each other. Only a gateway gets mail back,
- * because it has a guard against loops, and only as the main route: a neighbour that is merely the
- * alternate would hand the message to us again. */
-static bool may_send_back(const struct mta_settings *s, const struct route_match *letters,
-                          const struct mta_route_query *query)
-{
-    const struct conf_object *o = NULL;
-    bool is_main = false;
-
-    for (size_t i = 0; i < letters->count && letters->rows[i].cost == letters->rows->cost; i++)
-        is_main |= conf_dn_equal(s->next_hops[letters->rows[i].target].dn, query->from);
-    while (is_main && (o = directory_next(s->directory, CONF_AFTN_GATEWAY, o))) {
-        const char *connector = conf_str(o, "connector"), *whom = conf_enum_name(o, "send-back");
-
-        if (connector && conf_dn_equal(connector, query->from))
-            return strcmp(whom, "all") == 0 ||
-                   (strcmp(whom, "own-stations") == 0 && mta_names_location(letters->rows) &&
-                    mta_is_in_domain(query->to, &s->identity.gdi));
-    }
-    return false;
-}
-
 /* Finds the routes that fit the recipient. An address that has one no longer counts as unassigned,
- * and a route by letters may allow the message to go back. */
+ * and a route to a gateway may allow the message to go back. */
 static int match(struct mta *mta, struct mta_route_query *query, bool *unassigned,
                  struct arena *arena, struct mta_matches *out)
 {
     const int error = *unassigned ? mta_match_unassigned(mta, query->to, arena, out)
                                   : mta_match_recipient(mta, query->to, arena, out);
+    int may_go_back;
 
     if (error || out->all.count == 0)
         return error;
     *unassigned = false;
-    if (out->longest && may_send_back(mta->settings, out->longest, query)) {
+    may_go_back = mta_may_send_back(mta, out, query);
+    if (may_go_back < 0)
+        return may_go_back;
+    if (may_go_back) {
         query->from = "";
         query->choices = NULL;
     }

@@ -17,7 +17,7 @@ void mta_enqueue_recipient(struct mta_work *work, const struct mta_route *route,
                            uint32_t recipient);
 /* Keeps the recipient in the queue of the item being processed. */
 void mta_enqueue_staying(struct mta_work *work, uint32_t recipient);
-/* Creates one item for each group of recipients. */
+/* Creates one item for each group of recipients, or for each of its lanes. */
 void mta_enqueue_groups(struct mta_work *work);
 /* Replaces the item by a new item with the same recipients and the updated history. */
 void mta_enqueue_again(struct mta_work *w);

@@ -5,6 +5,7 @@
  * keeps little in memory. */
 #include "base/units.h"
 #include "mta/convert/content.h"
+#include "mta/queue/lanes.h"
 #include "mta/send/send.h"
 #include "mta/spool/send_clearance.h"
 
@@ -52,8 +53,7 @@ static void prefetch(struct mta *mta, struct mta_item *item)
 
     if (q->prefetch.request || q->prefetch.has_failed)
         return;
-    for (size_t n = 0; item && n < ahead && n < MTA_REQUEST_MAX;
-         n++, item = mta_queue_after(item)) {
+    for (size_t n = 0; item && n < ahead && n < MTA_REQUEST_MAX; n++, item = mta_lane_after(item)) {
         if (!mta_item_is_cached(item))
             ids[wanted.count++] = item->id;
     }
@@ -106,6 +106,8 @@ bool mta_out_is_preparing(const struct mta_queue *queue)
 {
     const struct mta_item *item = mta_queue_first(queue, MTA_RANK_NON_URGENT);
 
+    if (queue->lanes && queue->lanes->request)
+        return true;
     return queue->awaits_adapted || queue->clearance.clearing || queue->prefetch.request ||
            (item && mta_content_is_busy(item->content));
 }

@@ -9,6 +9,8 @@
  * is tried once if the peer may merely be unable to decode extensions. */
 #include "mta/send/suspect_items.h"
 
+#include "mta/queue/lanes.h"
+
 enum {
     WAIT_MS = 10 * 1000,   /* how long suspects wait after another item has got through */
     PEER_FAULT_BREAKS = 6, /* consecutive broken transfers that indicate a faulty peer */
@@ -77,6 +79,8 @@ struct mta_item *mta_out_next(const struct mta *mta, const struct mta_queue *q, 
     struct mta_item *item = suspects_wait(mta, q) ? first_other(q, worst, UINT64_MAX) : NULL;
     struct mta_item *promising;
 
+    if (q->lanes) /* A suspect holds up only its own lane. */
+        return mta_lanes_next(q, worst);
     if (!item)
         return mta_queue_first(q, worst);
     if (item->is_distress)
@@ -89,6 +93,8 @@ void mta_suspects_step_aside(struct mta *mta, const struct mta_item *item)
 {
     struct mta_item *first;
 
+    if (item->queue->lanes)
+        return;
     while ((first = mta_queue_first(item->queue, MTA_RANK_NON_URGENT))->rank < item->rank) {
         first->next_ms = mta_wall(mta) + ASIDE_MS;
         mta_queue_move(first, MTA_PLACE_WAITING);

@@ -11,6 +11,7 @@
 
 #include "base/units.h"
 #include "mta/core/state.h"
+#include "mta/queue/lanes.h"
 #include "mta/spool/spool.h"
 #include "store/database.h"
 
@@ -194,7 +195,7 @@ static void clear_behind(struct mta *mta, struct mta_item *item)
 {
     const unsigned most = mta_clearance_pace(mta, item->queue);
 
-    for (unsigned n = 0; n < most && n < AHEAD && (item = mta_queue_after(item)) != NULL; n++) {
+    for (unsigned n = 0; n < most && n < AHEAD && (item = mta_lane_after(item)) != NULL; n++) {
         if (item->unoffered && (!mta_item_is_cached(item) || clear(mta, item)))
             return;
     }

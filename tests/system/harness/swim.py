@@ -19,13 +19,13 @@ from .amqp import Client
 from .api import Api
 from .circuit import AFTNLANDS, centre_objects
 from .gateway import CONFIGURED, Gateway
-from .mock_broker import MockBroker
+from .mock_broker import REJECT, MockBroker
 from .mta import BUILD, HANGS, Mta, wait_for
 from .site import Place, connector
 
 X400SWIM = BUILD / 'src/prog/x400swim/x400swim'
 STARTED, STOPPED, LINK_UP, LINK_DOWN, TO_AMHS, FROM_AMHS, NOTICE, BROKER_UNSAFE = range(20560, 20568)
-DEFERRED = 20568
+DEFERRED, DEFERRED_TO_MTA = 20568, 20522
 
 FIRST, SECOND, SOURCE = QUEUES = 'first', 'second', 'to-amhs'
 DEFAULT_ORIGINATOR = 'BAAASWIM'
@@ -125,6 +125,16 @@ class SwimSite(contextlib.ExitStack):
         changes = {name.replace('_', '-'): value for name, value in attributes.items()}
         Api(self.mta).call('PATCH', f'/v1/objects{self.dn}', changes)
         self.gateway.wait_event(CONFIGURED, count + 1)
+
+    def file_unsplit(self, message, targets=None, **options):
+        """Makes x400d send a message for several targets as one APDU, as release 0.5 always does. The message
+        is first tried while all its recipients have the same target."""
+        self.broker.behave('common', REJECT)
+        self.set(targets=self.targets(B='common'))
+        sent = self.tester.file(message, **options)
+        self.gateway.wait_event(DEFERRED_TO_MTA)
+        self.set(targets=targets or self.targets(BA=FIRST, BC=SECOND))
+        return sent
 
     def publish(self, *messages):
         self.client.send(SOURCE, *messages)

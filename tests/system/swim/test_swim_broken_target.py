@@ -8,12 +8,10 @@ import pytest
 from harness.amhs import outward
 from harness.api import Api
 from harness.circuit import AFTNLANDS
-from harness.mock_broker import ACCEPT, MISSING, NO_CREDIT, REJECT
+from harness.mock_broker import ACCEPT, NO_CREDIT, REJECT
 from harness.mta import wait_for
 from harness.received import DELIVERED
-from harness.steps import shut
-from harness.swim import FIRST, LINK_DOWN, NOTICE, SECOND
-from swim.exchanges import local_id
+from harness.swim import FIRST, NOTICE, SECOND
 
 pytestmark = [pytest.mark.threads, pytest.mark.unrecorded('transfers are deferred')]
 
@@ -27,62 +25,6 @@ def deferrals(x):
 
 def wait_deferrals(x, count):
     wait_for(lambda: deferrals(x) >= count, f'{count} deferrals')
-
-
-def assert_passes_backlog(x, size):
-    """The time limit applies to each tenth of the backlog, because a slow host needs minutes for it all."""
-    def tried():
-        return len({event['fields']['mts-id'] for event in x.gateway.events(DEFERRED_TO_MTA)})
-
-    with x.gateway.paused():
-        x.tester.transfer(*(x.tester.ats(outward('WAITS', to=[AT_SECOND])) for _ in range(size)))
-        x.tester.file(outward('PASSES'))
-    for goal in range(0, size, size // 10):
-        wait_for(lambda goal=goal: tried() > goal, f'more than {goal} messages are tried', 60, every=0.5)
-    assert x.take()[0].body == 'PASSES'
-
-
-@pytest.mark.parametrize('fault', ['missing queue', 'dropped connections'])
-def test_a_large_backlog_does_not_hold_up_the_other_targets(swim, fault):
-    """Trying many messages takes longer than the retry interval, and older messages go first."""
-    x = swim()
-    if fault == 'missing queue':
-        x.broker.behave(SECOND, MISSING)
-    else:
-        x.broker.fatal_text = b'WAITS'
-    x.gateway.restart()
-    assert_passes_backlog(x, 1500)
-
-
-@pytest.mark.parametrize(('seconds', 'size'), [(0.2, 50), (2, 10)])
-def test_slow_rejections_do_not_hold_up_the_other_targets(swim, seconds, size):
-    """At the minimum spacing of the retries, one of the rejected messages would always be due."""
-    x = swim()
-    x.broker.rejected_text, x.broker.rejection_seconds = b'WAITS', seconds
-    assert_passes_backlog(x, size)
-
-
-def test_a_rejected_message_does_not_block_its_target(swim):
-    """The retries of both messages are always due at the same time."""
-    x = swim()
-    x.broker.rejected_text = b'POISON'
-    with x.gateway.paused():
-        for text in 'POISON', 'NEXT':
-            x.tester.file(outward(text))
-    assert x.take()[0].body == 'NEXT'
-    assert 'rejected a message' in str(x.gateway.events(LINK_DOWN))
-
-
-def test_messages_that_break_the_connection_do_not_block_their_target(swim):
-    x = swim()
-    x.broker.fatal_text = b'POISON'
-    with x.gateway.paused():
-        for text in 'POISON 1', 'POISON 2', 'NEXT':
-            sent = x.tester.file(outward(text))
-    assert x.take()[0].body == 'NEXT'
-    assert local_id(sent) not in str(x.gateway.events(DEFERRED_TO_MTA))
-    x.broker.fatal_text = None
-    assert {message.body for message in x.take(2)} == {'POISON 1', 'POISON 2'}
 
 
 def test_a_reconnection_without_credit_does_not_hold_up_the_other_targets(swim):
@@ -103,27 +45,12 @@ def test_a_replaced_target_gets_the_remaining_recipients_under_a_new_id(swim):
     """A consumer would discard a second message with the same message-id."""
     x = swim()
     x.broker.behave(SECOND, REJECT)
-    x.tester.file(outward('TEST', to=[AT_FIRST, AT_SECOND]))
-    wait_deferrals(x, 1)
+    x.file_unsplit(outward('TEST', to=[AT_FIRST, AT_SECOND]))
+    wait_for(lambda: x.broker.transfers[SECOND], 'the second target rejects the message')
     x.set(targets=x.targets(BA=FIRST, BC=FIRST))
     first, second = x.take(2)
     assert [copy.properties['amhs_recipients'] for copy in (first, second)] == [AT_FIRST, AT_SECOND]
     assert first.id != second.id
-
-
-def test_failed_links_retry_as_soon_as_one_recovers(swim):
-    """After its fifth failure, a link would otherwise wait for 8 s."""
-    x = swim()
-    x.gateway.stop()
-    x.broker.behave(SECOND, MISSING)
-    x.gateway.start()
-    attempts = x.broker.refused_links
-    wait_for(lambda: len(attempts) >= 5, 'five attempts')
-    with x.broker.lock:
-        shut(*(client.socket for client in x.broker.clients if FIRST in client.targets.values()))
-    wait_for(lambda: len(attempts) >= 6, 'the sixth attempt')
-    assert attempts[4] - attempts[3] > 3.9, 'the delay applies while no link recovers'
-    assert attempts[5] - attempts[4] < 7.9
 
 
 def add_backup_route(x):
@@ -138,7 +65,7 @@ def send(x, text, *recipients):
 
 
 def test_only_untried_messages_take_the_backup_route(swim):
-    """x400d does not know which recipients of a deferred message already have it."""
+    """x400d does not know whether the broker has a message that the gateway has deferred."""
     x = swim()
     add_backup_route(x)
     x.broker.behave(SECOND, REJECT)
@@ -186,10 +113,19 @@ def acknowledged_for(notice):
     return re.findall(r'x400ctl send --from (\w+)', notice)
 
 
+def test_each_target_of_a_distress_message_has_its_own_notice(swim):
+    x = swim()
+    x.broker.behave(SECOND, REJECT)
+    x.tester.file(outward('MAYDAY', 'SS', to=[AT_FIRST, AT_SECOND]))
+    assert acknowledged_for(x.read_notice(*x.notices())) == [AT_FIRST]
+    x.broker.behave(SECOND, ACCEPT)
+    assert acknowledged_for(x.read_notice(*x.notices())) == [AT_SECOND]
+
+
 def test_a_distress_notice_does_not_wait_for_a_broken_target(swim):
     x = swim()
     x.broker.behave(SECOND, REJECT)
-    x.tester.file(outward('MAYDAY', 'SS', to=[AT_FIRST, AT_SECOND]), report=True)
+    x.file_unsplit(outward('MAYDAY', 'SS', to=[AT_FIRST, AT_SECOND]), report=True)
     notice = x.read_notice(*x.notices())
     assert acknowledged_for(notice) == [AT_FIRST] and f'NOT accepted the message for {AT_SECOND}' in notice
     assert x.take()[0].body == 'MAYDAY'
@@ -211,10 +147,10 @@ def test_a_distress_notice_does_not_wait_for_a_broken_target(swim):
 
 def test_each_target_that_recovers_causes_a_distress_notice(swim):
     x, at_third, without_target = swim(), 'BCAAFTAB', 'BCAAFTAC'
-    x.set(targets=x.targets(BA=FIRST, BCAAFTAA=SECOND, BCAAFTAB='third'))
     for queue in SECOND, 'third':
         x.broker.behave(queue, REJECT)
-    x.tester.file(outward('MAYDAY', 'SS', to=[AT_FIRST, AT_SECOND, at_third, without_target]))
+    x.file_unsplit(outward('MAYDAY', 'SS', to=[AT_FIRST, AT_SECOND, at_third, without_target]),
+                   x.targets(BA=FIRST, BCAAFTAA=SECOND, BCAAFTAB='third'))
     assert f'CANNOT send the message to {without_target},' in x.read_notice(*x.notices())
     x.broker.behave(SECOND, ACCEPT)
     notice = x.read_notice(*x.notices())
@@ -228,7 +164,7 @@ def test_a_distress_notice_that_cannot_reach_the_mta_is_logged_and_repeated(swim
     mta_address = x.gateway.node['mta']
     x.gateway.configure({'mta': f'{x.here.address}:1'})
     x.gateway.restart()
-    x.tester.file(outward('MAYDAY', 'SS', to=[AT_FIRST, AT_SECOND]))
+    x.file_unsplit(outward('MAYDAY', 'SS', to=[AT_FIRST, AT_SECOND]))
     x.gateway.wait_event(NOTICE)
     wait_deferrals(x, deferrals(x) + 1)
     assert acknowledged_for(x.gateway.events(NOTICE)[0]['fields']['detail']) == [AT_FIRST]
@@ -244,6 +180,6 @@ def test_a_distress_notice_that_cannot_reach_the_mta_is_logged_and_repeated(swim
 def test_other_deferrals_cause_no_notice(swim, priority, to):
     x = swim()
     x.broker.behave(SECOND, REJECT)
-    x.tester.file(outward('WAITS', priority, to=to))
-    wait_deferrals(x, 2)
+    x.file_unsplit(outward('WAITS', priority, to=to))
+    wait_deferrals(x, deferrals(x) + 2)
     assert not x.mta.messages('control')

@@ -154,7 +154,7 @@ def test_a_missing_queue_does_not_hold_up_the_others(site, rabbitmq):
     x.wait_health('G1', rabbitmq.address('new-target'))
     wait_for(lambda: len(x.mta.queue()) == len(waiting), 'only the messages for the missing queue wait')
     rabbitmq.add_queue('new-target')
-    assert sorted(message.body for message in x.take(len(waiting), 'new-target')) == sorted(waiting)
+    assert [message.body for message in x.take(len(waiting), 'new-target')] == waiting
     x.nothing_more()
     wait_healthy(x)
 

@@ -36,9 +36,11 @@ def fail(x, queue, behaviour):
 def test_a_partly_passed_message_reaches_each_target_once(swim, behaviour):
     x = swim(node={'broker-timeout': 2})
     fail(x, SECOND, behaviour)
-    sent = x.tester.file(TO_BOTH, report=True)
-    wait_deferred(x, sent)
+    sent = x.file_unsplit(TO_BOTH, report=True)
     assert x.take()[0].properties['amhs_recipients'] == 'BAAAFTAA'
+    x.tester.file(outward('PASSES'))
+    assert x.take()[0].body == 'PASSES'
+    wait_for(lambda: len(x.mta.queue()) == 1, 'only the partly passed message is queued')
     x.gateway.kill()
     x.gateway.start()
     assert x.mta.queue() and not x.tester.received, 'no report before all targets have the message'
@@ -52,7 +54,7 @@ def test_a_partly_passed_message_reaches_each_target_once(swim, behaviour):
 def test_the_remaining_recipients_bounce_after_partial_timeout(swim):
     x = swim(node={'partial-timeout': 1})
     fail(x, SECOND, REJECT)
-    x.tester.file(TO_BOTH)
+    x.file_unsplit(TO_BOTH)
     [report] = x.tester.wait()
     assert report.outcomes == {address('BCAAFTAA'): TOO_LATE}
     passed, refused = x.logged(2)
@@ -132,17 +134,6 @@ def test_a_message_is_held_while_the_mta_is_away(swim):
     assert b'ONE' in first.content and b'TWO' in second.content
     assert x.broker.deliveries[SOURCE] == before + 2, 'no message was released'
     x.nothing_more()
-
-
-def test_a_failing_target_delays_the_others_only_once(swim):
-    """The connector has keep-order, with which each deferred message would be retried before the next."""
-    x = swim()
-    fail(x, SECOND, REJECT)
-    assign(x.mta, x.connector, transfer_interval=600)
-    x.tester.transfer(*(x.tester.ats(outward('WAITS', to=['BCAAFTAA'])) for _ in range(10)))
-    x.tester.file(outward('PASSES'))
-    assert x.take()[0].body == 'PASSES'
-    assert len(x.gateway.wait_event(DEFERRED_TO_MTA, 13)) == 13, 'only the first message is retried at once'
 
 
 @pytest.mark.parametrize('fault', ['connection lost', 'broker away'])

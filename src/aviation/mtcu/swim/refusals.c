@@ -54,6 +54,9 @@ static const struct {
                                  "See the broker's log for the reason."},
     [REFUSE_GIVEN_UP] = {"the broker did not accept it within partial-timeout",
                          "Run x400ctl health to find out which target is failing."},
+    [REFUSE_LOOP] =
+        {"the same message keeps coming back from SWIM",
+         "Check that nothing publishes the messages of a target to a source of the gateway."},
     [REFUSE_FAILED] = {"its conversion failed", REPORT_FAILURE},
 };
 

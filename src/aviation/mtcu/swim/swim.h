@@ -83,6 +83,7 @@ enum mtcu_swim_outcome {
     MTCU_SWIM_TOO_LARGE, /* The message exceeds the broker's limit, which is reported as 1/7. */
     MTCU_SWIM_EXPIRED,   /* The gateway has given up on the target, which is reported as 1/5. */
     MTCU_SWIM_REJECTED,  /* The broker considers the message invalid, which is reported as 1/11. */
+    MTCU_SWIM_LOOPING,   /* The message keeps coming back from SWIM, which is reported as 1/3. */
 };
 
 struct mtcu_amhs_input {

@@ -368,7 +368,8 @@ static void apply_outcomes(struct conversion *c, const enum mtcu_swim_outcome *o
 {
     static const enum refusal refusals[] = {[MTCU_SWIM_TOO_LARGE] = REFUSE_BROKER_LIMIT,
                                             [MTCU_SWIM_EXPIRED] = REFUSE_GIVEN_UP,
-                                            [MTCU_SWIM_REJECTED] = REFUSE_BROKER_REJECTION};
+                                            [MTCU_SWIM_REJECTED] = REFUSE_BROKER_REJECTION,
+                                            [MTCU_SWIM_LOOPING] = REFUSE_LOOP};
     uint64_t hash = mtcu_hash_copy(c);
 
     for (size_t i = 0; outcomes && i < c->outcome_count; i++) {

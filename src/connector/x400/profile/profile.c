@@ -143,7 +143,6 @@ void x400_profile_load(struct x400_profile *p, const struct directory *directory
     const struct conf_object *gateway = conf_gateway_behind(directory, o);
 
     p->peer.is_gateway = gateway != NULL;
-    p->defers_by_target = gateway && gateway->class_->id == CONF_SWIM_GATEWAY;
     p->is_local_gateway = gateway && !conf_gateway_is_elsewhere(directory, gateway, server);
     p->is_air_gateway = p->is_local_gateway && gateway->class_->id != CONF_GATEWAY;
     p->may_stay_busy = p->is_air_gateway || p->reroutes_deferred;

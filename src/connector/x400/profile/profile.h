@@ -51,7 +51,6 @@ struct x400_profile {
     bool enabled, two_way;
     bool reroutes_deferred, keeps_order;
     bool is_local_gateway; /* The peer is a gateway, not another MTA that leads to one. */
-    bool defers_by_target; /* The peer is a SWIM gateway, whose targets fail independently. */
     /* The peer is an AFTN or SWIM gateway. It responds even
      * while it cannot relay, and confirms a message only after its other side has accepted it. */
     bool is_air_gateway;

@@ -153,8 +153,6 @@ struct x400_connector {
     int64_t called_at;
     int64_t
         refused_until; /* So long an item that keeps its place after a refusal is not offered. */
-    int64_t target_fails_until; /* Until then, a SWIM gateway is known to have a failing target. */
-    int64_t deferral_ms;        /* the average duration of an attempt that this gateway defers */
     struct x400_distress distress;
     struct x400_collection collect;
     struct x400_fallback fallback;

@@ -8,10 +8,11 @@
  * last association free for short ones.
  *
  * With keep-order nothing overtakes within a rank, and only a more urgent item may begin beside a
- * running transfer. */
+ * running transfer. A queue with lanes keeps the order of each lane instead (mta/queue/lanes.h). */
 #include "connector/x400/transfer/transfer.h"
 
 #include "base/units.h"
+#include "mta/queue/lanes.h"
 #include "mta/requeue/diversion.h"
 
 enum {
@@ -65,7 +66,11 @@ static bool could_overtake_a_transfer(const struct x400_connector *c, const stru
 
 static bool must_wait_in_order(const struct x400_connector *c, const struct mta_item *item)
 {
-    if (could_overtake_a_transfer(c, item))
+    const struct mta_queue *q = c->base.queue;
+
+    if (q->lanes && item != mta_lanes_next(q, MTA_RANK_NON_URGENT))
+        return true;
+    if (!q->lanes && could_overtake_a_transfer(c, item))
         return true;
     if (item->retries_in_place && x400_now(c->x) < c->refused_until)
         return true;
@@ -80,7 +85,7 @@ bool x400_is_one_too_many(const struct x400_connector *c, const struct mta_item 
                            (item->rank == MTA_RANK_URGENT ? c->profile.urgent_associations : 0);
     unsigned alike = 0;
 
-    if (c->profile.keeps_order)
+    if (x400_sends_in_order(c))
         return must_wait_in_order(c, item);
     if (item->content_len < SHORT || limit < 2)
         return false;
@@ -127,7 +132,7 @@ struct mta_item *x400_next_item(const struct x400_connector *c, enum mta_rank wo
 {
     struct mta_item *item = mta_out_next(c->x->mta, c->base.queue, worst);
 
-    if (item && c->profile.keeps_order)
+    if (item && x400_sends_in_order(c))
         return must_wait_in_order(c, item) ? NULL : item;
     if (!item || item->content_len < SHORT ||
         (!short_ones_go_first(c) && !x400_is_one_too_many(c, item)))

@@ -343,6 +343,15 @@ bool x400_send_cannot_have_arrived(const struct x400_assoc *a)
     return a->tcp_link.has_unsent && !a->abort_why && a->out_deadline != INT64_MAX;
 }
 
+/* Only the item's own lane waits for the retry, so the connector does not pause. */
+static void defer_lane(const struct x400_connector *c, const struct mta_item *item,
+                       struct mta_failed *failed)
+{
+    failed->keeps_place = failed->early = false;
+    if (again_after(c, item) < failed->delay_ms)
+        failed->delay_ms = again_after(c, item);
+}
+
 void x400_send_lost(struct x400_assoc *a, enum x400_loss loss, const char *text)
 {
     struct x400_connector *c = a->connector;
@@ -374,8 +383,8 @@ void x400_send_lost(struct x400_assoc *a, enum x400_loss loss, const char *text)
     if (failed.broke)
         x400_count_lost_association(a, text);
     failed.keeps_place = x400_send_keeps_place(a);
-    if (loss == X400_PUT_OFF && c->profile.defers_by_target)
-        x400_schedule_swim_retry(a, &failed);
+    if (loss == X400_PUT_OFF && c->base.queue->lanes)
+        defer_lane(c, item, &failed);
     /* Otherwise the others go on; a peer that wants none refuses the bind. */
     if ((failed.broke || failed.keeps_place) && !awaits_end_of_probation(a))
         x400_connector_broke(c);

@@ -64,11 +64,6 @@ void x400_receive_shed(struct x400_assoc *a);
 /* Counts octets of any kind that have been received since the last call. */
 void x400_receive_octets(struct x400_assoc *a);
 
-/* ---- swim_retries.c -------------------------------------------------------------------------- */
-
-/* Adjusts the delay and the place in the queue for a->out, which a SWIM gateway has deferred. */
-void x400_schedule_swim_retry(const struct x400_assoc *a, struct mta_failed *failed);
-
 /* ---- turn.c ---------------------------------------------------------------------------------- */
 
 /* The lowest rank that may be sent over the association; some are for urgent mail only. */
@@ -100,6 +95,12 @@ int64_t x400_queue_awaited_until(const struct x400_assoc *a);
 struct mta_item *x400_next_item(const struct x400_connector *c, enum mta_rank worst);
 /* Returns true if items are ready, but an additional association could not send any of them. */
 bool x400_keeps_one_free(const struct x400_connector *c, enum mta_rank worst);
+
+static inline bool x400_sends_in_order(const struct x400_connector *c)
+{
+    return c->profile.keeps_order || c->base.queue->lanes;
+}
+
 /* Returns true if sending this item would occupy the association reserved for short messages, or
  * could violate keep-order. */
 bool x400_is_one_too_many(const struct x400_connector *c, const struct mta_item *item);

@@ -21,15 +21,12 @@ enum {
     /* Only an accepted message proves that a queue has room again. But if the MTA has not retried
      * for this long, the refused messages have expired or have been deleted. */
     REFUSAL_MS = 30 * MINUTE_MS,
-    /* How long a failing target may keep messages waiting before they are deferred at once. */
-    TOLERATED_DELAY_MS = 3 * SECOND_MS,
     LISTED_FAULTS_MAX = 16, /* x400d 0.5 accepts status reports of only 16 KiB. */
-    PAUSE_FACTOR = 2,       /* see add_pause() */
 };
 
 struct links {
     pthread_mutex_t lock;   /* Nothing that may block is done while it is held. */
-    pthread_cond_t changed; /* signalled when a link has been tried, must act, or may be freed */
+    pthread_cond_t changed; /* signalled when a link has been tried, must end, or may be freed */
     struct list all;
     struct digest version; /* of the settings to which the list corresponds */
     bool is_stopping;
@@ -127,24 +124,12 @@ static bool gateway_is_stopping(const struct gateway *g)
     return !connection_is_quiet(g->stop, 0);
 }
 
-/* The MTA resumes sending as soon as one target works. If the others reconnected seconds later,
- * their messages would be deferred, and could lose their order. The caller holds the lock. */
-static void retry_others_now(struct links *links)
-{
-    LIST_FOR(struct swim_link, link, &links->all, entry) {
-        if (*link->fault.text)
-            link->retry_at = link->pause_ends_at = 0;
-    }
-}
-
 /* `fault` is NULL if the link has connected. */
 static void note_connection(struct swim_link *link, const struct why *fault)
 {
     struct links *links = links_of(link->gateway);
 
     pthread_mutex_lock(&links->lock);
-    if (!fault && *link->fault.text)
-        retry_others_now(links);
     if (!gateway_is_stopping(link->gateway))
         set_problem(link, &link->fault, fault);
     if (fault) {
@@ -154,7 +139,6 @@ static void note_connection(struct swim_link *link, const struct why *fault)
         link->connected_at = clock_ms();
     }
     link->is_tried = true;
-    link->awaited_until = 0;
     pthread_cond_broadcast(&links->changed);
     pthread_mutex_unlock(&links->lock);
 }
@@ -222,38 +206,12 @@ void swim_link_note_transfer(struct swim_link *link)
 
 int swim_link_explain(struct swim_link *link, struct why *why)
 {
-    const char *reason =
-        link->connection ? "long messages have recently failed" : "it is not connected yet";
     struct links *links = links_of(link->gateway);
 
     pthread_mutex_lock(&links->lock);
-    why_set(why, X4_EBUSY, "%s", *problem_of(link) ? problem_of(link) : reason);
+    why_set(why, X4_EBUSY, "%s", *problem_of(link) ? problem_of(link) : "it is not connected yet");
     pthread_mutex_unlock(&links->lock);
     return X4_EBUSY;
-}
-
-/* ---- pauses after failed sends; the caller holds the lock ------------------------------------ */
-
-/* A failed send, or the wait for a reconnection, has occupied one of the MTA's associations since
- * started_at. The target makes up for that with a longer pause, during which its messages fail at
- * once and leave time for other targets. */
-static void add_pause(struct swim_link *link, int64_t started_at)
-{
-    const int64_t now = clock_ms();
-    const int64_t left_ms = link->pause_ends_at > started_at ? link->pause_ends_at - started_at : 0;
-
-    link->pause_ends_at = now + left_ms + PAUSE_FACTOR * (now - started_at);
-}
-
-/* Short pauses only accumulate, so that a few bad messages do not block their target. */
-static bool is_paused(const struct swim_link *link)
-{
-    return link->pause_ends_at - clock_ms() > (int64_t)PAUSE_FACTOR * TOLERATED_DELAY_MS;
-}
-
-static bool is_awaited(const struct swim_link *link)
-{
-    return clock_ms() < link->awaited_until;
 }
 
 /* ---- a link's thread ------------------------------------------------------------------------- */
@@ -264,7 +222,7 @@ bool swim_link_pause(struct swim_link *link, int64_t until)
     bool is_retired;
 
     pthread_mutex_lock(&links->lock);
-    while (!links->is_stopping && !is_awaited(link) && clock_ms() < until)
+    while (!links->is_stopping && clock_ms() < until)
         clock_wait(&links->changed, &links->lock, until);
     is_retired = link->is_retired;
     pthread_mutex_unlock(&links->lock);
@@ -277,7 +235,7 @@ bool swim_link_is_attempt_due(struct swim_link *link)
     bool is_due;
 
     pthread_mutex_lock(&links->lock);
-    is_due = is_awaited(link) || clock_ms() >= link->retry_at;
+    is_due = clock_ms() >= link->retry_at;
     pthread_mutex_unlock(&links->lock);
     return is_due;
 }
@@ -331,7 +289,6 @@ static void *run_link(void *ctx)
     pthread_mutex_unlock(&link->turn);
     pthread_mutex_lock(&links->lock);
     link->has_ended = link->is_tried = true;
-    link->awaited_until = 0;
     pthread_cond_broadcast(&links->changed);
     pthread_mutex_unlock(&links->lock);
     return NULL;
@@ -473,16 +430,6 @@ void passage_close(struct swim_context *context)
 
 /* ---- for the associations' threads ----------------------------------------------------------- */
 
-/* The caller holds the lock. */
-static void await_reconnection(struct links *links, struct swim_link *link)
-{
-    const int64_t started_at = clock_ms();
-
-    while (is_awaited(link))
-        clock_wait(&links->changed, &links->lock, link->awaited_until);
-    add_pause(link, started_at);
-}
-
 struct swim_link *swim_link_acquire(const struct gateway *g, const char *address)
 {
     const int64_t deadline = clock_ms() + FIRST_ATTEMPT_MS;
@@ -496,8 +443,6 @@ struct swim_link *swim_link_acquire(const struct gateway *g, const char *address
         link->users++;
     while (link && !link->is_tried && clock_ms() < deadline)
         clock_wait(&links->changed, &links->lock, deadline);
-    if (link && is_awaited(link))
-        await_reconnection(links, link);
     pthread_mutex_unlock(&links->lock);
     return link;
 }
@@ -513,31 +458,13 @@ void swim_link_release(struct swim_link *link)
     pthread_mutex_unlock(&links->lock);
 }
 
-bool swim_link_is_paused_for(struct swim_link *link, size_t size)
-{
-    struct links *links = links_of(link->gateway);
-    bool must_wait;
-
-    pthread_mutex_lock(&links->lock);
-    must_wait = is_paused(link) && size >= link->paused_size;
-    pthread_mutex_unlock(&links->lock);
-    return must_wait;
-}
-
-void swim_link_reconnect(struct swim_link *link, int64_t started_at, size_t size)
+void swim_link_reconnect(struct swim_link *link)
 {
     struct links *links = links_of(link->gateway);
 
     broker_link_close(&link->connection);
     pthread_mutex_lock(&links->lock);
     count_lost_connection(link, &link->refusal);
-    /* A path may drop only long packets, so clearly shorter messages are still tried. */
-    link->paused_size = size - size / 4;
-    add_pause(link, started_at);
-    if (!is_paused(link)) {
-        link->awaited_until = clock_ms() + TOLERATED_DELAY_MS;
-        pthread_cond_broadcast(&links->changed);
-    }
     pthread_mutex_unlock(&links->lock);
 }
 

@@ -35,9 +35,6 @@ struct swim_link {
     struct why instability; /* why the last connection failed, if the link is on probation */
     int64_t connected_at;
     int64_t retry_at, retry_delay_ms;
-    int64_t pause_ends_at; /* the end of the pauses that failed sends have accumulated */
-    size_t paused_size;    /* The pause does not apply to shorter messages. */
-    int64_t awaited_until; /* Until then, senders wait for the reconnection that is under way. */
 };
 
 /* The functions that the threads of targets and sources run, in targets.c and to_amhs.c. */
@@ -46,8 +43,7 @@ void source_serve(struct swim_link *link);
 
 /* ---- for a link's own thread ----------------------------------------------------------------- */
 
-/* Waits until the clock_ms() value `until`, or until a sender requests a reconnection. Returns
- * false if the thread must end instead. */
+/* Waits until the clock_ms() value `until`. Returns false if the thread must end instead. */
 bool swim_link_pause(struct swim_link *link, int64_t until);
 /* Returns false during the delay that follows a failure. */
 bool swim_link_is_attempt_due(struct swim_link *link);
@@ -62,20 +58,15 @@ void swim_link_note_idle(struct swim_link *link);
 
 /* ---- for sending ----------------------------------------------------------------------------- */
 
-/* Closes the connection after a failed send that began at started_at. The link's own thread opens
- * a new one. `size` is that of the message. */
-void swim_link_reconnect(struct swim_link *link, int64_t started_at, size_t size);
+/* Closes the connection after a failed send. The link's own thread opens a new one. */
+void swim_link_reconnect(struct swim_link *link);
 /* Records that the broker has not accepted a message. */
 void swim_link_note_refusal(struct swim_link *link, const struct why *why);
-/* Returns true if a message of this size must be deferred, because the target's failures have
- * recently taken too much time. */
-bool swim_link_is_paused_for(struct swim_link *link, size_t size);
-/* Returns the link to this target, once its first connection attempt has ended. Also waits
- * briefly for a reconnection. Returns NULL if the address is no longer a target. Call
- * swim_link_release() afterwards. */
+/* Returns the link to this target, once its first connection attempt has ended. Returns NULL if the
+ * address is no longer a target. Call swim_link_release() afterwards. */
 struct swim_link *swim_link_acquire(const struct gateway *g, const char *address);
 void swim_link_release(struct swim_link *link);
-/* Explains why a link has no connection or is paused, and returns X4_EBUSY. */
+/* Explains why a link has no connection, and returns X4_EBUSY. */
 int swim_link_explain(struct swim_link *link, struct why *why);
 /* Fails if there are targets, but none of them can be reached. After a start, this waits for the
  * first connection attempts. */

@@ -25,10 +25,9 @@ void target_serve(struct swim_link *link)
 
 static int send_in_turn(struct swim_link *link, struct slice message, struct why *why)
 {
-    const int64_t started_at = clock_ms();
     int error;
 
-    if (!link->connection || swim_link_is_paused_for(link, message.len))
+    if (!link->connection)
         return swim_link_explain(link, why);
     error = broker_link_send(link->connection, message, why);
     if (!error)
@@ -36,10 +35,9 @@ static int send_in_turn(struct swim_link *link, struct slice message, struct why
     if (!error || broker_is_permanent(error))
         return error;
     swim_link_note_refusal(link, why);
-    /* The broker may object to this message alone. The next message is always retried right behind
-     * it, and must find a connection. After a rejection, the old one is still usable. */
+    /* After a rejection, the connection is still usable. */
     if (error != X4_EAGAIN)
-        swim_link_reconnect(link, started_at, message.len);
+        swim_link_reconnect(link);
     return error;
 }
 

@@ -3,9 +3,10 @@
  * APDU is acknowledged after the broker has accepted all these messages, and the MTA has accepted
  * the report and the notice.
  *
- * P1 can only defer an APDU for all its recipients. So if one target fails, the recipients at the
- * other targets are recorded as settled (gateway/state/progress.h), and are skipped when the MTA
- * sends the APDU again. */
+ * x400d normally sends a separate APDU for each target. An APDU can still have several targets,
+ * after a change of the settings or from x400d 0.5. P1 can only defer it for all its recipients. So
+ * if one target fails, the recipients at the other targets are recorded as settled
+ * (gateway/state/progress.h), and are skipped when the MTA sends the APDU again. */
 #include "gateway/core/observations.h"
 #include "gateway/settings/in_force.h"
 #include "gateway/state/pack.h"
@@ -14,6 +15,7 @@
 #include "p1/p1_unedited.h"
 #include "prog/x400swim/passage/conversion.h"
 #include "prog/x400swim/passage/links.h"
+#include "prog/x400swim/passage/loop_guard.h"
 #include "prog/x400swim/passage/passage.h"
 #include "prog/x400swim/passage/targets.h"
 
@@ -96,7 +98,7 @@ static void pack_outcome(struct buf *out, const void *outcome)
 static void unpack_outcome(struct cursor *in, void *outcome)
 {
     *(enum mtcu_swim_outcome *)outcome =
-        (enum mtcu_swim_outcome)unpack_number(in, MTCU_SWIM_PASSED, MTCU_SWIM_REJECTED);
+        (enum mtcu_swim_outcome)unpack_number(in, MTCU_SWIM_PASSED, MTCU_SWIM_LOOPING);
 }
 
 static const struct outcome_type outcome_type = {sizeof(enum mtcu_swim_outcome), pack_outcome,
@@ -178,11 +180,19 @@ static int send_copy(struct passage *p, const struct mtcu_swim_copy *copy, struc
 {
     const char *id = message_id_for(p, copy);
     struct swim_message message = copy->message;
+    struct loop_guard guard;
     struct buf octets;
     int error;
 
     if (!id)
         return why_no_memory(why);
+    error = loop_guard_check(&p->conversion, &message, &guard, why);
+    if (error)
+        return error;
+    if (guard.is_looping) {
+        settle(p, copy, MTCU_SWIM_LOOPING);
+        return X4_OK;
+    }
     message.id = slice_str(id);
     buf_init(&octets, p->conversion.arena.max);
     error = swim_message_encode(&message, &octets) ? why_no_memory(why) : X4_OK;
@@ -190,8 +200,10 @@ static int send_copy(struct passage *p, const struct mtcu_swim_copy *copy, struc
         error = traffic_check_room(p->gateway, octets.len + p->original.len, why);
     if (!error)
         error = target_send(p->gateway, copy->target, buf_view(&octets), why);
-    if (!error)
+    if (!error) {
+        loop_guard_count(&p->conversion, &guard);
         record_copy(p, copy, id, buf_view(&octets));
+    }
     buf_free(&octets);
     if (!broker_is_permanent(error))
         return error;
@@ -437,8 +449,8 @@ static int on_bind(const struct gateway *g, void *session, struct why *why)
     return swim_links_check_targets(g, why) ? X4_ENET : X4_OK;
 }
 
-/* A message is deferred even if the broker may have it. P1_IN_DOUBT would abort the association,
- * and so delay the messages for all other targets. */
+/* A message is deferred even if the broker may have it. After P1_IN_DOUBT, the MTA would take
+ * the connection for broken, and delay the messages for all other targets. */
 static int on_apdu(const struct gateway *g, void *session, struct p1_in *apdu,
                    struct spool *content)
 {
