@@ -367,7 +367,8 @@ static void resume_faults(struct gateway_health *h, const json_t *answer)
         h->flows[direction] = flow;
         h->pending_checks = (1U << GATEWAY_CHECKS) - 1;
     }
-    h->has_answer = h->has_changed = true;
+    h->has_answer = true;
+    h->has_changed = true;
 }
 
 void health_apply_answer(struct gateway_health *h, const json_t *answer)

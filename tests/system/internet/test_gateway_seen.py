@@ -188,7 +188,8 @@ def test_the_words_of_the_mail_server_are_in_queue_tracking_and_connector(x):
 
 
 def problems(x):
-    return {m['rule']: m for m in x.api.get('/v1/attention') if m['level'] == 'stopped' and 'part-of' not in m}
+    return {m['rule']: m for m in x.api.get('/v1/attention')
+            if m['level'] == 'stopped' and 'part-of' not in m}
 
 
 def failing_directions(x):
