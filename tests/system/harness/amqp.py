@@ -126,6 +126,10 @@ class Peer:
         return delivery, octets
 
 
+class BrokerCrash(AssertionError):
+    """The broker has ended a session because of an error of its own."""
+
+
 class Link(Peer, contextlib.AbstractContextManager):
     """A client's connection with one link. keys are those of x400swim's node configuration file."""
 
@@ -181,6 +185,8 @@ class Link(Peer, contextlib.AbstractContextManager):
             if result := condition():
                 return result
             errors = [endpoint.remote_condition for endpoint in self.endpoints if endpoint.remote_condition]
+            if any(error.name == 'amqp:internal-error' for error in errors):
+                raise BrokerCrash(f'{what}: {errors}')
             assert not errors, f'{what}: {errors}'
             assert seconds > 0, f'{what}: timed out'
             began = time.monotonic()
@@ -231,5 +237,15 @@ class Client:
         marker = str(uuid.uuid4())
         # A durable marker would reappear if the broker were killed before it has stored the settlement.
         self.send(queue, proton.Message(id=marker, body='marker', priority=0, durable=False))
-        with self.link(queue, sends=False) as link:
-            return list(itertools.takewhile(lambda message: message.id != marker, iter(link.receive, None)))
+        messages = []
+
+        def take_until_marker():
+            with self.link(queue, sends=False) as link:
+                while (message := link.receive()).id != marker:
+                    messages.append(message)
+
+        try:
+            take_until_marker()
+        except BrokerCrash:  # On an overloaded host, RabbitMQ 3 occasionally loses a new session.
+            take_until_marker()
+        return messages
