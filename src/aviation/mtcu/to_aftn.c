@@ -8,6 +8,8 @@
 #include "text/ascii_text.h"
 #include "text/spelling.h"
 
+#include <ctype.h>
+
 enum { RECIPIENTS_MAX = 512, PARTS_MAX = 99 };
 
 /* ---- text ------------------------------------------------------------------------------------ */
@@ -45,6 +47,29 @@ static struct slice to_ia5(struct conversion *c, struct slice utf8, unsigned *lo
     return mtcu_keep(c, &text);
 }
 
+/* If one of our gateways created the message, returns the label of its identifiers (mtcu_id()). */
+static struct slice gateway_label(const struct conversion *c, const struct ipm_opened *ipm)
+{
+    const struct slice id = mtcu_id_within(&c->envelope->identifier);
+    const bool is_ours = slice_has_prefix(slice_from(id, MTS_UTCTIME_LEN - 1), "Z.") &&
+                         slice_eq(id, ipm->heading->this_ipm.user_relative_identifier);
+
+    return is_ours ? slice_from(id, MTS_UTCTIME_LEN + 1) : SLICE_NONE;
+}
+
+/* Only x400swim uses labels of 12 hexadecimal digits. */
+static bool is_from_swim(const struct conversion *c, const struct ipm_opened *ipm)
+{
+    enum { SWIM_LABEL_LEN = 12 };
+    const struct slice label = gateway_label(c, ipm);
+
+    for (size_t i = 0; i < label.len; i++) {
+        if (!isxdigit(label.p[i]))
+            return false;
+    }
+    return label.len == SWIM_LABEL_LEN;
+}
+
 /* The ending of an AFTN message begins with a line end, so the last line end of a user's text is
  * removed to avoid doubling it. If the message came from the AFTN through a gateway like this one,
  * that line end is already gone, and any remaining one is an empty line of the text. Such messages
@@ -52,9 +77,7 @@ static struct slice to_ia5(struct conversion *c, struct slice utf8, unsigned *lo
 static struct slice without_last_line_end(const struct conversion *c, const struct ipm_opened *ipm,
                                           struct slice text)
 {
-    const struct slice id = mtcu_id_within(&c->envelope->identifier);
-    const bool is_from_aftn = slice_has_prefix(slice_from(id, MTS_UTCTIME_LEN - 1), "Z.") &&
-                              slice_eq(id, ipm->heading->this_ipm.user_relative_identifier);
+    const bool is_from_aftn = gateway_label(c, ipm).len && !is_from_swim(c, ipm);
 
     if (is_from_aftn || !text.len || text.p[text.len - 1] != '\n')
         return text;
@@ -83,8 +106,8 @@ static struct slice with_marking(struct conversion *c, struct slice text)
     return mtcu_keep(c, &marked);
 }
 
-/* Applications, such as those in SWIM, often end all lines with LF alone. In a text that has any
- * CR, a bare LF may be intended, and AFTN traffic in transit must not change. */
+/* SWIM applications often end all lines with LF alone. In a text that has any CR, a bare LF may be
+ * intended. */
 static struct slice with_carriage_returns(struct conversion *c, struct slice text)
 {
     struct buf aligned;
@@ -115,7 +138,8 @@ static bool convert_text(struct conversion *c, const struct ipm_opened *ipm, con
     if (!mtcu_ok(c, ipm_source_load(&source, SIZE_MAX, c->arena, text)))
         return false;
     *text = to_ia5(c, without_last_line_end(c, ipm, *text), &losses);
-    *text = with_carriage_returns(c, *text);
+    if (is_from_swim(c, ipm)) /* Any other text may be AFTN traffic in transit. */
+        *text = with_carriage_returns(c, *text);
     buf_init(&fitted, c->arena->max);
     losses |= aftn_text_fit(with_marking(c, *text), &c->mtcu->rules, &fitted);
     *text = mtcu_keep(c, &fitted);

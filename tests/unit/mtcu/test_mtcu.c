@@ -242,7 +242,7 @@ static void assert_mta_sees(struct slice apdu, struct slice priority, struct sli
     assert_memory_equal(ats.filing_time, filing_time.p, ATS_TIME);
 }
 
-static void a_text_without_any_carriage_return_gets_them(void **state)
+static void only_a_text_from_swim_gets_carriage_returns(void **state)
 {
     struct aftn_message m;
     struct mtcu_result r;
@@ -252,6 +252,15 @@ static void a_text_without_any_carriage_return_gets_them(void **state)
     m = random_message();
     m.text = SLICE_LIT("ONE\n\nTWO\nTHREE");
     r = from_line(fixture_new(), written(m, 1));
+    r = to_aftn(fixture_new(), r.apdus[0]);
+    assert_int_equal(r.message_count, 1);
+    assert_true(slice_eq(r.messages[0].text, m.text));
+
+    const struct mtcu_arrival from_swim = {NOW_MS, "0123456789ab", NULL};
+
+    m.text = SLICE_LIT("ONE\n\nTWO\nTHREE\n");
+    assert_int_equal(aftn_read(written(m, 1), &arena, &m), AFTN_WHOLE);
+    assert_int_equal(mtcu_to_amhs(&fixture_new()->mtcu, &m, from_swim, &arena, &r), X4_OK);
     r = to_aftn(fixture_new(), r.apdus[0]);
     assert_int_equal(r.message_count, 1);
     assert_true(slice_eq(r.messages[0].text, SLICE_LIT("ONE\r\n\r\nTWO\r\nTHREE")));
@@ -416,7 +425,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_vectors_hold),
         cmocka_unit_test(the_rules_behind_them_hold),
-        cmocka_unit_test(a_text_without_any_carriage_return_gets_them),
+        cmocka_unit_test(only_a_text_from_swim_gets_carriage_returns),
         cmocka_unit_test(a_message_through_two_gateways_is_unchanged),
         cmocka_unit_test(the_mta_sees_a_header_in_general_text),
         cmocka_unit_test(only_a_loop_is_stopped),

@@ -29,7 +29,8 @@ struct relay {
 
 /* ---- conversion ------------------------------------------------------------------------------ */
 
-/* The label makes the identifiers of the converted message unique within a second. */
+/* The label makes the identifiers of the converted message unique within a second. By its form,
+ * aviation/mtcu/to_aftn.c recognizes a text from SWIM. */
 static const char *label_of(const struct digest *digest, struct arena *arena)
 {
     enum { LABEL_OCTETS = 6 };
