@@ -2,6 +2,8 @@
 /* Tries the primary and the standby brokers, each with all IP addresses of its host. */
 #include "prog/x400swim/broker/failover.h"
 
+#include "base/hash.h"
+
 /* Without this, each link would wait for a dead primary again, and a primary that fails only after
  * the attach would always be chosen. */
 enum { AVOID_MS = MINUTE_MS };
@@ -22,8 +24,26 @@ static bool has_server_failed(const struct engine *e)
 
 void failover_note_unproven(const struct engine *e)
 {
-    if (has_server_failed(e))
-        e->stream.server->avoided_until = clock_ms() + AVOID_MS;
+    if (!has_server_failed(e))
+        return;
+    e->stream.server->avoided_until = clock_ms() + AVOID_MS;
+    e->stream.server->failed_address = e->stream.address_id;
+}
+
+static uint64_t id_of(const struct addrinfo *address)
+{
+    return hash_octets(HASH_START, slice_make(address->ai_addr, address->ai_addrlen));
+}
+
+/* Returns the address after the one that failed last. */
+static const struct addrinfo *choose_address(const struct broker_server *server,
+                                             const struct addrinfo *addresses)
+{
+    for (const struct addrinfo *a = addresses; a->ai_next; a = a->ai_next) {
+        if (id_of(a) == server->failed_address)
+            return a->ai_next;
+    }
+    return addresses;
 }
 
 /* Returns true if the search is over. */
@@ -32,7 +52,8 @@ static bool try_server(struct search *s, struct broker_server *server, struct wh
     static const struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
     struct addrinfo *addresses;
     const int status = getaddrinfo(server->url.host, NULL, &hints, &addresses);
-    bool is_over = false;
+    const struct addrinfo *first, *a;
+    bool is_over;
 
     if (status != 0) {
         s->error = why_set(
@@ -41,13 +62,17 @@ static bool try_server(struct search *s, struct broker_server *server, struct wh
             server->name, gai_strerror(status));
         return false;
     }
-    for (const struct addrinfo *a = addresses; a && !is_over; a = a->ai_next) {
-        const struct engine *e = s->attempt(s->ctx, (struct endpoint){server, a});
+    a = first = choose_address(server, addresses);
+    do {
+        const struct engine *e = s->attempt(s->ctx, (struct endpoint){server, a, id_of(a)});
 
         s->error = e->error;
         *why = e->why;
         is_over = !has_server_failed(e);
-    }
+        if (!is_over)
+            server->failed_address = id_of(a);
+        a = a->ai_next ? a->ai_next : addresses;
+    } while (!is_over && a != first);
     freeaddrinfo(addresses);
     return is_over;
 }
@@ -74,20 +99,49 @@ static size_t choose_server(const struct broker *b, const struct why *failures)
     return best;
 }
 
-static void log_failover(struct broker *b, struct broker_server *chosen, const struct why *failures)
+static void log_failover(struct broker *b, size_t index, const struct why *failures)
 {
-    if (atomic_exchange(&chosen->is_failure_logged, false))
+    struct broker_server *chosen = &b->servers[index];
+    const size_t previous = atomic_exchange(&b->last_chosen, index);
+
+    if (atomic_exchange(&chosen->is_failure_logged, false) || index != previous)
         GATEWAY_EVENT(b->g, EVENT_SWIM_LINK_UP, EV_STR("role", "broker"),
                       EV_STR("address", chosen->name));
     for (size_t i = 0; i < b->server_count; i++) {
+        const char *reason = failures[i].text;
         struct why detail;
 
-        if (!*failures[i].text || atomic_exchange(&b->servers[i].is_failure_logged, true))
+        if (!*reason && i == previous && i != index && b->servers[i].avoided_until > clock_ms())
+            reason = "its last connection failed";
+        if (!*reason || atomic_exchange(&b->servers[i].is_failure_logged, true))
             continue;
-        why_set(&detail, X4_OK, "%s. The gateway uses %s instead", failures[i].text, chosen->name);
+        why_set(&detail, X4_OK, "%.240s. The gateway uses %s instead", reason, chosen->name);
         GATEWAY_EVENT(b->g, EVENT_SWIM_LINK_DOWN, EV_STR("role", "broker"),
                       EV_STR("address", b->servers[i].name), EV_STR("detail", detail.text));
     }
+}
+
+/* A reason that is too long first loses its advice, which follows the last semicolon. */
+static struct slice shorten(const char *reason, size_t max)
+{
+    const char *advice = strrchr(reason, ';');
+    struct slice text = slice_str(reason);
+
+    if (text.len > max && advice)
+        text.len = (size_t)(advice - reason);
+    return slice_sub(text, 0, max);
+}
+
+static void join_reasons(const struct why *failures, size_t count, struct why *why)
+{
+    enum { JOINED_MAX = 320 }; /* leaves room for the link's address */
+    static const char separator[] = ". Standby: ";
+    const size_t share = JOINED_MAX / count - strlen(separator);
+
+    why_set(why, X4_ENET, "%.*s", SLICE_ARG(shorten(failures[0].text, share)));
+    for (size_t i = 1; i < count; i++)
+        why_set(why, X4_ENET, "%s%s%.*s", why->text, separator,
+                SLICE_ARG(shorten(failures[i].text, share)));
 }
 
 int failover_connect(struct broker *b, failover_attempt_fn *attempt, void *ctx, struct why *why)
@@ -100,14 +154,14 @@ int failover_connect(struct broker *b, failover_attempt_fn *attempt, void *ctx, 
 
         if (try_server(&search, &b->servers[i], why)) {
             if (!search.error)
-                log_failover(b, &b->servers[i], failures);
+                log_failover(b, i, failures);
             return search.error;
         }
         failures[i] = *why;
         b->servers[i].avoided_until = clock_ms() + AVOID_MS;
     }
     *why = failures[0];
-    for (size_t i = 1; i < b->server_count; i++)
-        why_set(why, X4_ENET, "%s. Standby: %s", why->text, failures[i].text);
+    if (b->server_count > 1)
+        join_reasons(failures, b->server_count, why);
     return search.error;
 }

@@ -397,7 +397,9 @@ int broker_link_receive(struct broker_link *l, size_t max, int64_t until,
         error = exchange(l, l->engine.broker->g->stop, until);
         if (error || has_message(l))
             break;
-        if (l->size > 0 && clock_ms() - l->last_piece_ms >= l->engine.broker->timeout_ms)
+        l->engine.is_unresponsive =
+            l->size > 0 && clock_ms() - l->last_piece_ms >= l->engine.broker->timeout_ms;
+        if (l->engine.is_unresponsive)
             error = engine_fail(&l->engine,
                                 "stopped for %d s in the middle of a message; check the broker and "
                                 "the network",

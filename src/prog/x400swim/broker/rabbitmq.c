@@ -117,7 +117,8 @@ static int judge_refusal(struct engine *e, pn_condition_t *refusal)
 
 static void await_answer(struct engine *e, int stop, int64_t deadline)
 {
-    if (clock_ms() >= deadline)
+    e->is_unresponsive = clock_ms() >= deadline;
+    if (e->is_unresponsive)
         engine_fail(e, "did not answer in time when the gateway checked the queue; check its log");
     else
         e->error = engine_exchange(e, stop, deadline);

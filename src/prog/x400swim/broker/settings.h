@@ -16,6 +16,7 @@ struct broker_server {
     char name[128]; /* "HOST:PORT", for error messages */
     /* for failover.c */
     _Atomic int64_t avoided_until;
+    _Atomic uint64_t failed_address; /* the address_id of the endpoint that failed last */
     atomic_bool is_failure_logged;
 };
 
@@ -24,8 +25,9 @@ struct broker {
     const struct gateway *g;
     struct broker_server servers[CONF_BROKERS_MAX];
     size_t server_count;
-    bool has_tls;          /* for any server */
-    const char *mechanism; /* of SASL */
+    atomic_size_t last_chosen; /* the index of the server that got the latest link */
+    bool has_tls;              /* for any server */
+    const char *mechanism;     /* of SASL */
     int64_t timeout_ms;
     struct certificate_keeper keeper;
     struct certificate_file anchors, own;

@@ -170,7 +170,10 @@ int stream_open(struct stream *s, struct endpoint endpoint, struct why *why)
 {
     int error = X4_OK;
 
-    *s = (struct stream){.broker = endpoint.server->broker, .server = endpoint.server, .fd = -1};
+    *s = (struct stream){.broker = endpoint.server->broker,
+                         .server = endpoint.server,
+                         .address_id = endpoint.address_id,
+                         .fd = -1};
     buf_init(&s->input, 2 * (size_t)PIECE); /* TLS needs room beyond the octets that were read. */
     if (s->server->url.has_tls)
         error = broker_start_tls(s->server, &s->tls, why);

@@ -11,11 +11,13 @@
 struct endpoint {
     struct broker_server *server;
     const struct addrinfo *address;
+    uint64_t address_id; /* identifies the address across DNS lookups */
 };
 
 struct stream {
     struct broker *broker;
     struct broker_server *server;
+    uint64_t address_id;
     int fd;                  /* negative if there is no connection */
     struct tls_session *tls; /* NULL without TLS */
     struct net_watch watch;
