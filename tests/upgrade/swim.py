@@ -107,7 +107,7 @@ def pass_partly(x):
     """The first target accepts a distress message, which causes an interim notice. The second target stores
     its copy, but never confirms it."""
     x.broker.behave(SECOND, NEVER_SETTLE)
-    sent = x.file(PARTLY_PASSED, report=True)
+    sent = x.file_unsplit(PARTLY_PASSED, when=clock.now(), report=True)
     x.take()
     x.notices()
     return {'partly-passed': sent.octets.hex(), 'unconfirmed': x.broker.queues[SECOND][0].hex()}

@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Decodes an AMQP message, one section at a time. Proton's own message decoder is not used, because
  * it keeps only the last of several body sections. Proton interprets the values of fixed width, and
- * value.h finds their boundaries. Sections and properties that the gateway does not use are skipped
- * without being checked. */
+ * value.h finds their boundaries. Sections and properties that the gateway does not use are not
+ * checked. */
 #include "aviation/swim/layout.h"
 #include "aviation/swim/message.h"
 #include "aviation/swim/value.h"
 #include "base/decimal.h"
+#include "base/hash.h"
 
 #include <inttypes.h>
 #include <proton/codec.h>
@@ -217,6 +218,61 @@ static struct slice read_property(struct decoder *d, struct swim_value value,
     return SLICE_NONE;
 }
 
+/* ---- values that only distinguish messages --------------------------------------------------- */
+
+static uint64_t hash_value(struct decoder *d, struct swim_value value)
+{
+    enum { DIGITS_MAX = 32 };
+    const pn_atom_t atom = atom_of(d, value);
+    struct buf digits;
+    uint64_t hash;
+
+    if (atom.type == PN_BOOL)
+        return hash_unit(HASH_START, atom.u.as_bool);
+    buf_init(&digits, DIGITS_MAX);
+    hash =
+        hash_octets(HASH_START, print_integer(atom, &digits) ? buf_view(&digits) : value.content);
+    if (digits.error)
+        fail(d, X4_ENOMEM, NULL);
+    buf_free(&digits);
+    return hash;
+}
+
+static void add_other_value(struct decoder *d, struct slice name, struct swim_value value)
+{
+    uint64_t hash;
+
+    if (value.kind == SWIM_VALUE_NULL)
+        return;
+    hash = hash_octets(hash_unit(hash_value(d, value), name.len), name);
+    /* Without this mixing, two properties could often swap their values and keep the sum. */
+    d->message->other_values += hash_unit(hash, hash >> 32);
+}
+
+/* Libraries differ in whether they omit a group-sequence of 0. */
+static void add_group(struct decoder *d, struct swim_elements fields)
+{
+    const struct swim_value id = swim_elements_take(&fields);
+    const struct swim_value sequence = swim_elements_take(&fields);
+    const pn_atom_t number = atom_of(d, sequence);
+
+    add_other_value(d, SLICE_LIT("group-id"), id);
+    if (number.type != PN_UINT || number.u.as_uint != 0)
+        add_other_value(d, SLICE_LIT("group-sequence"), sequence);
+}
+
+static bool is_set_by_broker(struct slice name)
+{
+    static const char *const prefixes[] = {"JMSXDeliveryCount", "JMSXRcvTimestamp", "JMS_", "_AMQ",
+                                           "x-delivery-count",  "x-acquired-count"};
+
+    for (size_t i = 0; i < sizeof(prefixes) / sizeof(prefixes[0]); i++) {
+        if (slice_has_prefix(name, prefixes[i]))
+            return true;
+    }
+    return false;
+}
+
 /* ---- sections -------------------------------------------------------------------------------- */
 
 /* These three functions return false if the section does not have the prescribed structure. */
@@ -254,6 +310,8 @@ static bool read_properties(struct decoder *d, struct swim_value section)
     m->subject = read_text(d, values[FIELD_SUBJECT], "the subject is not a string");
     m->content_type = read_text(d, values[FIELD_CONTENT_TYPE], "the content-type is not a symbol");
     m->creation_ms = read_time(d, values[FIELD_CREATION_TIME]);
+    add_other_value(d, SLICE_LIT("correlation-id"), values[FIELD_CORRELATION_ID]);
+    add_group(d, fields);
     return !fields.in.error;
 }
 
@@ -281,11 +339,15 @@ static bool read_application_properties(struct decoder *d, struct swim_value sec
     if (section.kind != SWIM_VALUE_MAP || map.left % 2 != 0)
         return false;
     while (map.left > 0 && !map.in.error && !d->error) {
-        const enum swim_property property = find_property(swim_elements_take(&map));
+        const struct swim_value key = swim_elements_take(&map);
+        const enum swim_property property = find_property(key);
         const struct swim_value value = swim_elements_take(&map);
 
-        if (property == SWIM_PROPERTY_COUNT)
+        if (property == SWIM_PROPERTY_COUNT) {
+            if (!is_set_by_broker(key.content))
+                add_other_value(d, key.content, value);
             continue;
+        }
         if (is_seen[property])
             reject(d, known_properties[property].duplicate_fault);
         else
@@ -412,6 +474,8 @@ int swim_message_decode(struct slice octets, struct arena *arena, struct swim_me
 bool swim_message_is_same(const struct swim_message *a, const struct swim_message *b)
 {
     if (!slice_eq(a->id, b->id) || a->creation_ms != b->creation_ms)
+        return false;
+    if (a->priority != b->priority || a->other_values != b->other_values)
         return false;
     if (!slice_eq(a->subject, b->subject) || !slice_eq(a->content_type, b->content_type))
         return false;

@@ -55,6 +55,10 @@ struct swim_message {
     /* Set by the decoder: the octets of the bare message, which is the part that a broker must not
      * change. Some brokers nevertheless encode its values again. */
     struct slice bare;
+    /* Set by the decoder: a hash of the correlation-id, the group fields and the unknown
+     * application properties. It does not depend on their order or on the width of their encoding.
+     */
+    uint64_t other_values;
 };
 
 /* The decoder puts at most this much text into the arena. It suffices for a list of as many
@@ -67,7 +71,7 @@ enum { SWIM_DECODED_TEXT_MAX = 512 * 1024 };
  * end of the input. */
 int swim_message_decode(struct slice octets, struct arena *arena, struct swim_message *out,
                         const char **fault);
-/* Compares the values of two messages, except for the priority and `to`, which a broker may set. */
+/* Compares the values of two messages, except for those that a broker may set, such as `to`. */
 bool swim_message_is_same(const struct swim_message *a, const struct swim_message *b);
 /* Appends the message, marked as durable. */
 int swim_message_encode(const struct swim_message *message, struct buf *out);

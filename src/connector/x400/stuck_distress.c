@@ -5,16 +5,20 @@
  * because its link may only be slow.
  *
  * The connector times one distress message at a time. If that one is stuck, so are those behind it,
- * and all are diverted together. Until then, it tries the peer's other addresses. */
+ * and all are diverted together. Until then, it tries the peer's other addresses. In a queue with
+ * lanes, only the lanes that have stalled are diverted. */
 #include "connector/x400/x400.h"
 
 #include "mta/requeue/diversion.h"
 #include "mta/spool/row_fetch.h"
 
+#include <stdlib.h>
+
 enum {
     DEADLINE_MS = 10000, /* A distress message must reach a working route within this time. */
     LONGEST_WAIT_MS = DEADLINE_MS / 2,
     SHORTEST_WAIT_MS = 200,
+    LANE_STALL_MS = LONGEST_WAIT_MS / 2,
 };
 
 static const char reason[] = "a distress message was not confirmed in time";
@@ -113,11 +117,34 @@ static void divert(struct x400_connector *c, int64_t id)
         mta_distress_divert(mta, item, reason);
 }
 
+static bool is_in_working_lane(const struct x400_connector *c, const struct mta_item *item)
+{
+    if (!c->base.queue->lanes)
+        return false;
+    LIST_FOR(const struct x400_assoc, a, &c->associations, in_connector) {
+        if (a->out && mta_out_item(a->out)->lane == item->lane)
+            return x400_now(c->x) - a->out_since < LANE_STALL_MS;
+    }
+    return llabs(x400_wall(c->x) - item->arrival_ms) < LANE_STALL_MS;
+}
+
+static size_t list_stuck(const struct x400_connector *c, int64_t *ids, size_t max)
+{
+    const size_t listed = list_distress(c, ids, max);
+    size_t count = 0;
+
+    for (size_t i = 0; i < listed; i++) {
+        if (!is_in_working_lane(c, mta_find_item(c->x->mta, ids[i])))
+            ids[count++] = ids[i];
+    }
+    return count;
+}
+
 static void divert_all(void *ctx, int result, size_t fetched)
 {
     struct x400_connector *c = ctx;
     int64_t ids[MTA_REQUEST_MAX];
-    const size_t count = list_distress(c, ids, fetched);
+    const size_t count = list_stuck(c, ids, fetched);
 
     if (result || c->base.removed || !mta_may_send(c->x->mta, c->base.queue))
         return;

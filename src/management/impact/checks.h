@@ -33,6 +33,7 @@ enum impact_kind {
     IMPACT_AFTN_UNMAPPED,
     IMPACT_AFTN_DUTY,
     IMPACT_SWIM_UNROUTED,
+    IMPACT_SWIM_NO_KIND,
     IMPACT_FOLDERS_SHARED,
     IMPACT_MEMBERS_LOST,
     IMPACT_FOREIGN_DOMAIN,
@@ -148,7 +149,7 @@ impact_check_fn impact_check_members, impact_check_parties,
 impact_check_fn impact_check_identity;                              /* identity.c */
 impact_check_fn impact_check_spelling;                              /* spelling.c */
 impact_check_fn impact_check_aftn_tables, impact_check_aftn_duties; /* aftn.c */
-impact_check_fn impact_check_swim_targets;                          /* aftn.c */
+impact_check_fn impact_check_swim_targets, impact_check_swim_kinds; /* aftn.c */
 impact_check_fn impact_check_stations;                              /* stations.c */
 /* These checks are called once, after all changed objects have been checked. */
 void impact_check_lost_addresses(struct impact *h);

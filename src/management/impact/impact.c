@@ -61,6 +61,8 @@ static const struct {
                           OF(SERVER), impact_check_aftn_duties},
     [IMPACT_SWIM_UNROUTED] = {"swim-unrouted", "targets of SWIM gateways have no route",
                               OF(SWIM_GATEWAY), impact_check_swim_targets},
+    [IMPACT_SWIM_NO_KIND] = {"swim-no-kind", "SWIM gateways get addresses without a kind",
+                             OF(SWIM_GATEWAY), impact_check_swim_kinds},
     [IMPACT_FOLDERS_SHARED] = {"folders-shared", "drop folders share their mail with user agents",
                                OF(MAILBOX), impact_check_folders},
     [IMPACT_MEMBERS_LOST] = {"members-lost", "lists lose all or most of their members", OF(LIST),

@@ -94,7 +94,11 @@ const char *queue_command_refusal(const struct admin_queue_order *command, int e
 {
     switch (error) {
     case X4_ENOTFOUND: return "not found in the queue";
-    case X4_ESTATE: return "a transfer is in progress";
+    case X4_ESTATE:
+        if (command->action != ADMIN_QUEUE_HOLD)
+            return "a transfer is in progress";
+        return "a transfer is in progress; if it hangs, pause the connector, and try again when "
+               "the transfer has timed out";
     case X4_ESYNTAX:
         return command->action == ADMIN_QUEUE_RETURN ? "the originator cannot be decoded, so the "
                                                        "message cannot be bounced, only deleted"

@@ -13,7 +13,7 @@ static struct mta_lane_index *index_of(const struct mta_item *item)
     return &item->queue->lanes->ready[item->lane][item->rank];
 }
 
-void mta_lanes_add(struct mta_item *item)
+static void add_to_index(struct mta_item *item)
 {
     struct mta_lane_index *index = index_of(item);
 
@@ -22,6 +22,17 @@ void mta_lanes_add(struct mta_item *item)
     index->count++;
     if (!index->first || mta_ready_precedes(item, index->first))
         index->first = item;
+}
+
+void mta_lanes_add(struct mta_item *item)
+{
+    const bool is_mixed = item->lane == MTA_LANE_MIXED || item->lane == MTA_LANE_MIXED_RETRY;
+
+    if (is_mixed && item->place == MTA_PLACE_WAITING && item->failures)
+        item->lane = MTA_LANE_MIXED_RETRY;
+    if (is_mixed && item->place == MTA_PLACE_READY && !item->in_doubt)
+        item->lane = MTA_LANE_UNSORTED; /* The sorter tries again to split it. */
+    add_to_index(item);
 }
 
 void mta_lanes_remove(struct mta_item *item)
@@ -42,7 +53,7 @@ void mta_lanes_assign(struct mta_item *item, unsigned lane)
 {
     mta_lanes_remove(item);
     item->lane = (uint8_t)lane;
-    mta_lanes_add(item);
+    add_to_index(item);
 }
 
 static void reset_list(struct list *items)
@@ -95,6 +106,33 @@ static bool goes_before(const struct mta_item *a, const struct mta_item *b)
     return a->rank != b->rank ? a->rank < b->rank : mta_ready_precedes(a, b);
 }
 
+static bool is_older(const struct mta_item *a, const struct mta_item *b)
+{
+    return a->arrival_ms != b->arrival_ms ? a->arrival_ms < b->arrival_ms : a->id < b->id;
+}
+
+/* A distress message that keeps failing may itself be at fault, and must not block later ones. They
+ * are tried only directly after one of its failures. If the target is merely full, they then fail
+ * too, and the oldest message is the first to find that it has room again. */
+static bool may_pass(const struct mta_item *item, const struct mta_item *waiting)
+{
+    const int64_t failed_ms = waiting->next_ms - MTA_DISTRESS_RETRY_MS;
+    const bool was_ready_then = item->arrival_ms <= failed_ms && item->next_ms <= failed_ms;
+
+    if (!item->is_distress || !waiting->is_distress)
+        return is_more_urgent(item, waiting);
+    if (is_more_urgent(item, waiting) || is_older(item, waiting))
+        return true;
+    if (!waiting->failures) /* It waits much longer, after a fault of the store. */
+        return true;
+    return waiting->failures >= MTA_FAILURES_TO_TELL && was_ready_then;
+}
+
+static bool may_be_for_any_target(const struct mta_item *item)
+{
+    return item->lane == MTA_LANE_UNSORTED || item->lane == MTA_LANE_MIXED;
+}
+
 /* A target takes one message at a time, so not even a more urgent item could pass a transfer. */
 static bool is_held_up_in_lane(const struct mta_item *item)
 {
@@ -103,26 +141,22 @@ static bool is_held_up_in_lane(const struct mta_item *item)
             return true;
     }
     LIST_FOR(const struct mta_item, waiting, &item->queue->waiting, in_place) {
-        const bool may_share_lane =
-            waiting->lane == item->lane || waiting->lane == MTA_LANE_UNSORTED;
+        const bool may_share_lane = waiting->lane == item->lane || may_be_for_any_target(waiting);
 
-        if (may_share_lane && !is_more_urgent(item, waiting))
+        if (may_share_lane && !may_pass(item, waiting))
             return true;
     }
     return false;
 }
 
-/* A mixed item keeps its place among all lanes until a transfer fails. By then the working targets
- * have got their copies, and must not wait for the failing one. */
+/* A mixed item does not wait for a retry at a failing target, because all lanes would wait too. */
 static bool must_follow(const struct mta_item *item, const struct mta_item *taken)
 {
     if (is_more_urgent(item, taken))
         return false;
-    if (taken->lane == MTA_LANE_UNSORTED)
+    if (may_be_for_any_target(taken))
         return true;
-    if (item->failures || taken->failures)
-        return false;
-    return item->lane == MTA_LANE_MIXED || taken->lane == MTA_LANE_MIXED;
+    return item->lane == MTA_LANE_MIXED && !taken->failures;
 }
 
 struct mta_item *mta_lanes_next(const struct mta_queue *q, enum mta_rank worst)

@@ -15,7 +15,10 @@ enum {
     /* Every item starts here. It may be for any target, so no later item may pass it. */
     MTA_LANE_UNSORTED,
     MTA_LANE_GATEWAY, /* The gateway handles these items itself, for example reports. */
-    MTA_LANE_MIXED,   /* These items are for several targets, and cannot be split. */
+    MTA_LANE_MIXED,   /* These items are for several targets, and keep their place in all lanes. */
+    /* A mixed item moves here when it is deferred. The working targets then have their copies, and
+     * must not wait for the failing one. */
+    MTA_LANE_MIXED_RETRY,
     MTA_LANE_FIRST_TARGET,
     MTA_LANES = MTA_LANE_FIRST_TARGET + CONF_SWIM_TARGETS_MAX
 };

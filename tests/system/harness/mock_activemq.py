@@ -83,5 +83,5 @@ class Classic(TopicBroker):
 def encoded_differently(octets):
     message = decoded(octets)
     message.delivery_count += 1
-    message.properties = dict(reversed(message.properties.items()))
+    message.properties = dict(reversed(message.properties.items()), JMSXDeliveryCount=2)
     return message.encode()

@@ -127,12 +127,16 @@ class SwimSite(contextlib.ExitStack):
         self.gateway.wait_event(CONFIGURED, count + 1)
 
     def file_unsplit(self, message, targets=None, **options):
+        return self.send_unsplit(lambda: self.tester.file(message, **options), targets)
+
+    def send_unsplit(self, send, targets=None):
         """Makes x400d send a message for several targets as one APDU, as release 0.5 always does. The message
         is first tried while all its recipients have the same target."""
         self.broker.behave('common', REJECT)
         self.set(targets=self.targets(B='common'))
-        sent = self.tester.file(message, **options)
-        self.gateway.wait_event(DEFERRED_TO_MTA)
+        deferrals = len(self.gateway.events(DEFERRED_TO_MTA))
+        sent = send()
+        self.gateway.wait_event(DEFERRED_TO_MTA, deferrals + 1)
         self.set(targets=targets or self.targets(BA=FIRST, BC=SECOND))
         return sent
 

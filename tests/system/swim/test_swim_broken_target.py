@@ -2,13 +2,15 @@
 """One target of x400swim fails, while the others work."""
 import re
 import socket
+import time
+from functools import partial
 
 import pytest
 
 from harness.amhs import outward
 from harness.api import Api
 from harness.circuit import AFTNLANDS
-from harness.mock_broker import ACCEPT, NO_CREDIT, REJECT
+from harness.mock_broker import ACCEPT, NEVER_SETTLE, NO_CREDIT, REJECT
 from harness.mta import wait_for
 from harness.received import DELIVERED
 from harness.swim import FIRST, NOTICE, SECOND
@@ -55,12 +57,12 @@ def test_a_replaced_target_gets_the_remaining_recipients_under_a_new_id(swim):
 
 def add_backup_route(x):
     """The tester becomes the backup route for the addresses of the gateway."""
-    spaces = [x.tester.place.space, {'space': AFTNLANDS[0], 'cost': 50}]
+    spaces = [x.tester.place.space, *({'space': space, 'cost': 50} for space in AFTNLANDS)]
     Api(x.mta).call('PATCH', f'/v1/objects{x.here.connector(x.tester.place)}', {'address-spaces': spaces})
 
 
-def send(x, text, *recipients):
-    x.mta.ctl('send', '--from', 'IUTAMHAA', '--ats', 'GG', '--text', text,
+def send(x, text, *recipients, priority='GG'):
+    x.mta.ctl('send', '--from', 'IUTAMHAA', '--ats', priority, '--text', text,
               *(word for letters in recipients for word in ('--to', letters)))
 
 
@@ -69,9 +71,9 @@ def test_only_untried_messages_take_the_backup_route(swim):
     x = swim()
     add_backup_route(x)
     x.broker.behave(SECOND, REJECT)
-    send(x, 'PARTLY PASSED', AT_FIRST, AT_SECOND)
+    x.send_unsplit(partial(send, x, 'PARTLY PASSED', AT_FIRST, AT_SECOND))
     assert x.take()[0].properties['amhs_recipients'] == AT_FIRST
-    wait_deferrals(x, 1)
+    wait_for(lambda: x.broker.transfers[SECOND], 'the second target rejects the message')
     x.broker.kill()
     x.mta.wait_event(BIND_REFUSED)
     send(x, 'DIVERTED', AT_FIRST)
@@ -81,6 +83,26 @@ def test_only_untried_messages_take_the_backup_route(swim):
     x.broker.start()
     assert x.take(queue=SECOND)[0].properties['amhs_recipients'] == AT_SECOND
     x.nothing_more()
+
+
+def test_a_stuck_distress_message_does_not_divert_those_for_other_targets(swim, monkeypatch):
+    """The working target is still busy with its messages when the stuck one is diverted."""
+    x, texts = swim(node={'broker-timeout': 3600}), [f'MAYDAY {n}' for n in range(20)]
+    add_backup_route(x)
+    put = x.broker.put
+
+    def put_slowly(queue, octets):
+        time.sleep(0.3)
+        put(queue, octets)
+    monkeypatch.setattr(x.broker, 'put', put_slowly)
+    x.broker.behave(SECOND, NEVER_SETTLE)
+    send(x, 'STUCK', AT_SECOND, priority='SS')
+    for text in texts:
+        send(x, text, AT_FIRST, priority='SS')
+    assert b'STUCK' in x.tester.wait()[0].content
+    assert [message.body for message in x.take(len(texts))] == texts
+    assert not x.tester.received
+    x.broker.kill()
 
 
 def test_no_message_is_tried_while_the_broker_is_away(swim):

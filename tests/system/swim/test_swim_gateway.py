@@ -60,9 +60,9 @@ def test_a_notice_has_the_original_attached(swim):
 def test_each_target_gets_its_own_recipients(swim):
     x = swim()
     sent = x.tester.file(outward('TEST', to=('BAAAFTAA', 'BCAAFTAA', 'BAAAFTAB')))
-    entries = x.logged(2)
-    first, second = (take_converted(x, sent, [entry], queue=queue)
-                     for entry, queue in zip(entries, (FIRST, SECOND)))
+    entries = {entry['address']: entry for entry in x.logged(2)}
+    first, second = (take_converted(x, sent, [entries[x.broker.address(queue)]], queue=queue)
+                     for queue in (FIRST, SECOND))
     assert [got.properties['amhs_recipients'] for got in (first, second)] == ['BAAAFTAA,BAAAFTAB', 'BCAAFTAA']
     assert first.id != second.id
     assert x.gateway.traffic('--find', 'baaaftab') == [first.entry]

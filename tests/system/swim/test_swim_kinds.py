@@ -2,17 +2,19 @@
 """Queues, topics, redeliveries and rejections with brokers that behave like ActiveMQ."""
 import hashlib
 import shlex
+import struct
 
 import proton
 import pytest
 
+from harness import journal
 from harness.amhs import address, outward
 from harness.api import Api
 from harness.mock_activemq import Artemis, Classic
-from harness.mock_broker import MockBroker
+from harness.mock_broker import ACCEPT, REJECT, MockBroker
 from harness.mta import wait_for
 from harness.steps import hang_up
-from harness.swim import BROKER_HOST, FIRST, LINK_DOWN, QUEUES, SOURCE, inward
+from harness.swim import BROKER_HOST, FIRST, LINK_DOWN, QUEUES, SECOND, SOURCE, inward
 from swim.exchanges import check_notice
 
 pytestmark = pytest.mark.unrecorded('transfers are deferred or cut off')
@@ -116,6 +118,24 @@ def test_addresses_without_a_kind_work_as_before_until_the_fix_is_applied(swim, 
     assert not x.gateway.events(LINK_DOWN)
 
 
+@pytest.mark.parametrize('target, source', [('/exchange/a/b', SOURCE), (FIRST, '/queues/may-be-a-stream')])
+def test_no_command_is_offered_that_could_stop_mail(swim, target, source):
+    x = swim(targets=[f'BA;{target}'], sources=[source], default_kind=None)
+    [notice] = wait_for(lambda: kind_notices(x), 'the notice')
+    assert 'default-kind' not in str(notice.get('offers'))
+    assert 'would otherwise refuse these addresses' in notice['text']
+
+
+def test_a_new_address_without_a_kind_gets_a_warning(swim):
+    def warnings(*changes):
+        return [harm['kind'] for harm in x.mta.ctl('set', x.dn, *changes, '--dry-run').get('harms', [])]
+    x = swim(default_kind=None)
+    assert warnings('sources+=new') == warnings('targets+=*;new') == ['swim-no-kind']
+    assert not warnings('sources+=new', 'default-kind=queue')
+    assert not warnings('targets+=*;new', 'topics+=new')
+    assert not warnings('max-recipients=9')
+
+
 def test_a_gateway_of_the_last_release_gets_no_settings_that_it_cannot_read(swim):
     x = swim(default_kind=None)
     x.gateway.stop()
@@ -134,7 +154,7 @@ def test_a_gateway_of_the_last_release_gets_no_settings_that_it_cannot_read(swim
 def test_a_redelivery_in_another_encoding_is_recognised(swim, classic):
     x = swim(classic)
     classic.at['accepted'] = hang_up
-    x.publish(inward('ONCE'))
+    x.publish(inward('ONCE', properties={'a': 1, 'b': True}, correlation_id='c', priority=3))
     assert b'ONCE' in x.tester.wait()[0].content
     wait_for(lambda: not classic.depths()[SOURCE], 'the second delivery is settled')
     assert classic.deliveries[SOURCE] == 2
@@ -144,7 +164,10 @@ def test_a_redelivery_in_another_encoding_is_recognised(swim, classic):
 def test_messages_that_differ_in_one_value_are_no_redeliveries(swim):
     x = swim()
     changes = [{}, {'to': ['AAAAMHAB']}, {'subject': 'other'}, {'creation_time': 1797589801},
-               {'properties': {'amhs_ats_pri': 'GG'}}]
+               {'properties': {'amhs_ats_pri': 'GG'}}, {'correlation_id': 'other'},
+               {'group_id': 'g', 'group_sequence': 1}, {'group_id': 'g', 'group_sequence': 2},
+               {'properties': {'a': 1, 'b': 2}}, {'properties': {'a': 2, 'b': 1}},
+               {'properties': {'b': 1, 'a': 2}, 'priority': 3}]
     x.publish(*(inward('TEXT', id='same', **change) for change in changes))
     x.tester.wait(len(changes))
     x.nothing_more()
@@ -174,3 +197,19 @@ def test_any_other_rejection_is_retried(swim, condition):
     x.broker.rejected_text = None
     assert x.take()[0].body == 'LATER'
     x.nothing_more()
+
+
+def test_a_rejection_is_not_stored_because_the_last_release_could_not_read_it(swim):
+    x = swim()
+    x.broker.behave(FIRST, REJECT)
+    x.broker.behave(SECOND, REJECT)
+    x.file_unsplit(outward('TEXT', to=['BAAAFTAA', 'BCAAFTAA']))
+    wait_for(lambda: x.broker.transfers[SECOND], 'both targets have been tried')
+    x.broker.behave(SECOND, ACCEPT)
+    x.broker.rejection = 'amqp:invalid-field'
+    assert x.tester.wait()[0].outcomes == {address('BAAAFTAA'): (1, 11)}
+    x.mta.wait_idle()
+    with journal.state(x.gateway) as db:
+        records = b''.join(value for value, in db.execute("SELECT value FROM kept WHERE kind = 'done'"))
+    passed = 1
+    assert [outcome for _, _, outcome in struct.iter_unpack('>3q', records)] == [passed]

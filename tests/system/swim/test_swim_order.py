@@ -6,6 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
+from harness import journal
 from harness.amhs import outward
 from harness.api import Api
 from harness.mock_broker import ACCEPT, MISSING, NEVER_SETTLE, NO_CREDIT, REJECT
@@ -36,6 +37,10 @@ def expect(x, queue, texts):
 
 def deferred(x):
     return {event['fields']['mts-id'] for event in x.gateway.events(DEFERRED_TO_MTA)}
+
+
+def hold(x, item):
+    wait_for(lambda: x.mta.run('queue', 'hold', item['id'])[0] == 0, 'the message is held')
 
 
 def check_that_others_pass(x):
@@ -159,8 +164,64 @@ def test_holding_a_rejected_message_frees_its_target(swim):
     x.gateway.wait_event(DEFERRED_TO_MTA, 2)
     [item] = wait_for(lambda: [item for item in x.mta.queue() if item['state'] == 'deferred'], 'a retry')
     assert not x.broker.queues[FIRST]
-    wait_for(lambda: x.mta.run('queue', 'hold', item['id'])[0] == 0, 'the message is held')
+    hold(x, item)
     expect(x, FIRST, ['NEXT'])
+
+
+def test_a_hanging_transfer_can_be_held_after_a_pause(swim):
+    x = swim(node={'broker-timeout': 3600})
+    x.broker.behave(FIRST, NEVER_SETTLE)
+    send(x, ['HANGS'], AT_FIRST)
+    wait_for(lambda: x.broker.transfers[FIRST], 'the transfer hangs')
+    [item] = x.mta.queue()
+    status, _, error = x.mta.run('queue', 'hold', item['id'])
+    assert status and 'pause the connector' in ' '.join(error.split())
+    x.mta.ctl('connector', 'pause', x.connector)
+    x.broker.kill()
+    hold(x, item)
+
+
+def test_quick_retries_do_not_use_up_the_limit(swim):
+    x = swim()
+    assign(x.mta, x.connector, transfer_interval=2, max_open_retries=1)
+    x.broker.behave(FIRST, REJECT)
+    send(x, ['BOUNCES'], AT_FIRST)
+    assert x.tester.wait()[0].outcomes
+    assert len(x.gateway.wait_event(DEFERRED_TO_MTA, 3)) == 3, 'one quick retry, and one that counts'
+
+
+def test_a_failing_distress_message_does_not_block_later_ones(swim):
+    x, texts = swim(), numbered(3, 'MAYDAY')
+    x.broker.rejected_text = b'POISON'
+    send(x, ['POISON', *texts], AT_FIRST, priority='SS')
+    expect(x, FIRST, texts)
+
+
+def test_distress_messages_keep_their_order_after_a_full_queue(swim):
+    x, texts = swim(), numbered(3)
+    x.broker.behave(FIRST, REJECT)
+    send(x, texts, AT_FIRST, priority='SS')
+    wait_for(lambda: len(deferred(x)) == 2, 'the second message is tried too')
+    x.gateway.stop()  # The queue must not get room between the attempts of one round.
+    wait_for(lambda: {item['state'] for item in x.mta.queue()} == {'ready'}, 'all retries are due')
+    x.broker.behave(FIRST, ACCEPT)
+    x.gateway.start()
+    expect(x, FIRST, texts)
+
+
+def test_unsplit_messages_keep_their_place_at_the_working_target(swim):
+    x, plans = swim(), numbered(3, 'PLAN')
+    x.broker.behave(SECOND, REJECT)
+    x.set(targets=x.targets(B=SECOND))
+    for count, plan in enumerate(plans, 1):
+        send(x, [plan], AT_FIRST, AT_SECOND)
+        wait_for(lambda count=count: len(deferred(x)) == count, 'the message is in doubt')
+        hold(x, *(item for item in x.mta.queue() if item['state'] != 'held'))
+    x.set(targets=x.targets(BA=FIRST, BC=SECOND))
+    for number in sorted(item['id'] for item in x.mta.queue()):
+        x.mta.ctl('queue', 'release', number)
+    send(x, ['CANCEL'], AT_FIRST)
+    expect(x, FIRST, [*plans, 'CANCEL'])
 
 
 def test_a_failing_target_is_one_alert(swim):
@@ -226,3 +287,23 @@ def test_repeated_messages_from_the_amhs_are_no_loop(swim):
     x = swim()
     send(x, ['SAME'] * 25, AT_FIRST)
     expect(x, FIRST, ['SAME'] * 25)
+
+
+def test_an_application_may_repeat_its_message(swim):
+    x = swim()
+    for properties in {}, {'amhs_ipm_id': 'constant'}:
+        x.publish(*(inward('STATUS', to=[AT_SECOND], properties=properties) for _ in range(15)))
+        expect(x, SECOND, ['STATUS'] * 15)
+    x.nothing_more()
+
+
+def test_a_flood_reveals_a_bridge_that_removes_the_ipm_id(swim):
+    x = swim()
+    x.publish(inward('PLAN', to=[AT_SECOND]))
+    expect(x, SECOND, ['PLAN'])
+    x.mta.wait_idle()
+    with journal.state(x.gateway) as db:
+        db.execute("UPDATE kept SET value = 1000 WHERE kind = 'floods'")
+    x.publish(inward('PLAN', to=[AT_SECOND]), inward('PLAN', to=[AT_SECOND], subject='other'))
+    assert x.take(queue=SECOND)[0].properties['amhs_subject'] == 'other'
+    assert 'keeps coming back from SWIM' in ' '.join(map(x.read_notice, x.notices(2)))

@@ -343,13 +343,21 @@ bool x400_send_cannot_have_arrived(const struct x400_assoc *a)
     return a->tcp_link.has_unsent && !a->abort_why && a->out_deadline != INT64_MAX;
 }
 
-/* Only the item's own lane waits for the retry, so the connector does not pause. */
-static void defer_lane(const struct x400_connector *c, const struct mta_item *item,
-                       struct mta_failed *failed)
+/* Only the item's own lane waits for the retry, so the connector does not pause. The first retries
+ * come before the interval has passed, and are therefore allowed in addition to the limit. */
+static void defer_lane(const struct mta_item *item, struct mta_failed *failed)
 {
+    const int64_t interval_ms = failed->delay_ms;
+    int quick_retries = 0;
+
     failed->keeps_place = failed->early = false;
-    if (again_after(c, item) < failed->delay_ms)
-        failed->delay_ms = again_after(c, item);
+    for (int64_t delay_ms = SECOND_MS; delay_ms < interval_ms; delay_ms *= 4) {
+        if (item->attempts == quick_retries)
+            failed->delay_ms = delay_ms;
+        quick_retries++;
+    }
+    if (failed->max_attempts >= 0 && failed->max_attempts <= INT_MAX - quick_retries)
+        failed->max_attempts += quick_retries;
 }
 
 void x400_send_lost(struct x400_assoc *a, enum x400_loss loss, const char *text)
@@ -384,7 +392,7 @@ void x400_send_lost(struct x400_assoc *a, enum x400_loss loss, const char *text)
         x400_count_lost_association(a, text);
     failed.keeps_place = x400_send_keeps_place(a);
     if (loss == X400_PUT_OFF && c->base.queue->lanes)
-        defer_lane(c, item, &failed);
+        defer_lane(item, &failed);
     /* Otherwise the others go on; a peer that wants none refuses the bind. */
     if ((failed.broke || failed.keeps_place) && !awaits_end_of_probation(a))
         x400_connector_broke(c);

@@ -4,6 +4,7 @@
  * the MTA cannot see it. */
 #include "base/units.h"
 #include "conf/directory/index/served.h"
+#include "conf/directory/index/swim.h"
 #include "management/attention/rules/rules.h"
 #include "management/attention/watch/certificates.h"
 #include "management/common/context.h"
@@ -217,6 +218,25 @@ bool gateway_is_outdated(const struct subject *s, struct finding *f)
     return true;
 }
 
+/* With default-kind, the gateway refuses some of RabbitMQ's addresses, which all begin with a
+ * slash. The address of a source does not show whether it is a queue or a stream. */
+static bool may_be_refused_as_queue(const struct conf_object *gateway)
+{
+    for (size_t i = 0; i < conf_count(gateway, "sources"); i++) {
+        if (*conf_item(gateway, "sources", i) == '/')
+            return true;
+    }
+    for (size_t i = 0; i < conf_count(gateway, "targets"); i++) {
+        const char *address = conf_swim_target_address(conf_item(gateway, "targets", i));
+        const bool is_exchange = slice_has_prefix(slice_str(address), "/exchange/") ||
+                                 slice_has_prefix(slice_str(address), "/topic/");
+
+        if (is_exchange && conf_swim_kind(gateway, address) != CONF_SWIM_TOPIC)
+            return true;
+    }
+    return false;
+}
+
 bool swim_lacks_address_kinds(const struct subject *s, struct finding *f)
 {
     const struct conf_object *gateway = directory_find(mta_directory(control_mta(s->c)),
@@ -233,6 +253,14 @@ bool swim_lacks_address_kinds(const struct subject *s, struct finding *f)
     f->object = TEXT("%s", gateway->dn);
     f->headline = TEXT("The addresses of the gateway %s are not marked as queues or topics",
                        conf_dn_leaf(gateway->dn));
+    if (may_be_refused_as_queue(gateway)) {
+        f->text =
+            "RabbitMQ can lose messages at exchanges, topics and streams. First replace each such "
+            "source with a durable classic or quorum queue, and add each target that is an "
+            "exchange or a topic to the gateway's topics. Only then set default-kind=queue on the "
+            "gateway, because it would otherwise refuse these addresses";
+        return true;
+    }
     f->text = "The broker may discard mail for a mistyped target, and messages that are published "
               "to a topic while the gateway is stopped. Set default-kind=queue on the gateway. In "
               "the same command, add topics+=ADDRESS for each target or source that is a topic";

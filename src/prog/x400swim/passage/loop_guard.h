@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Stops a message that circles between SWIM and x400d. A message from one application can go to
  * another target, behind which a bridge may publish it to our source again. AMQP has no trace, and
- * the bridge may assign a new message-id. So the gateway counts how often a message with the same
- * originator, recipients, filing time and body has passed from SWIM back to SWIM. */
+ * the bridge may assign a new message-id. But each round gets a new amhs_ipm_id, so a message that
+ * arrives with the amhs_ipm_id of an identical message that we sent is that message's next round.
+ * An application that repeats its own message starts at the first round each time.
+ *
+ * If a bridge removes that property, only a flood of identical messages reveals the loop. */
 #pragma once
 
 #include "prog/x400swim/passage/conversion.h"
@@ -10,7 +13,8 @@
 struct loop_guard {
     bool is_from_swim;
     bool is_looping; /* The message must not be sent. */
-    struct digest key;
+    int64_t rounds;  /* that the message has already made */
+    struct digest round_key, flood_key;
 };
 
 /* Checks one of the conversion's AMQP messages before it is sent. */

@@ -90,6 +90,10 @@ static int convert(struct passage *p)
 
 /* ---- the AMQP messages ----------------------------------------------------------------------- */
 
+/* Release 0.5 may take over the state, and cannot read the later outcomes. They need not be stored,
+ * because another attempt finds them again. */
+#define LAST_STORED_OUTCOME MTCU_SWIM_EXPIRED
+
 static void pack_outcome(struct buf *out, const void *outcome)
 {
     pack_number(out, *(const enum mtcu_swim_outcome *)outcome);
@@ -98,7 +102,7 @@ static void pack_outcome(struct buf *out, const void *outcome)
 static void unpack_outcome(struct cursor *in, void *outcome)
 {
     *(enum mtcu_swim_outcome *)outcome =
-        (enum mtcu_swim_outcome)unpack_number(in, MTCU_SWIM_PASSED, MTCU_SWIM_LOOPING);
+        (enum mtcu_swim_outcome)unpack_number(in, MTCU_SWIM_PASSED, LAST_STORED_OUTCOME);
 }
 
 static const struct outcome_type outcome_type = {sizeof(enum mtcu_swim_outcome), pack_outcome,
@@ -113,10 +117,11 @@ static void settle(struct passage *p, const struct mtcu_swim_copy *copy,
     for (size_t i = 0; i < copy->recipient_count; i++) {
         const size_t recipient = copy->recipients[i];
 
-        if (p->progress.settled[recipient])
+        if (outcomes[recipient] != MTCU_SWIM_OPEN)
             continue;
         outcomes[recipient] = outcome;
-        progress_settle(&p->progress, recipient);
+        if (outcome <= LAST_STORED_OUTCOME)
+            progress_settle(&p->progress, recipient);
         if (outcome != MTCU_SWIM_PASSED)
             p->has_new_refusals = true;
     }
