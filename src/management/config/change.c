@@ -314,16 +314,17 @@ static void warn_of_entries(void *ctx)
     }
     for (size_t i = 0; i < ch->removed.count; i++) {
         const long long entries = ch->removed.tally[i].entries;
+        json_t *warning;
 
-        if (entries)
-            json_array_append_new(
-                ch->left_behind,
-                json_sprintf("%.*s: %lld %s will be left behind: see x400ctl orphans list, "
-                             "or Mailboxes in the console",
-                             SLICE_ARG(ch->removed.mailbox[i]), entries,
-                             entries == 1 ? "entry" : "entries"));
+        if (!entries)
+            continue;
+        warning = json_sprintf("%.*s: %lld %s will be left behind: see x400ctl orphans list, "
+                               "or Mailboxes in the console",
+                               SLICE_ARG(ch->removed.mailbox[i]), entries,
+                               entries == 1 ? "entry" : "entries");
+        json_array_append(ch->left_behind, warning);
+        json_array_append_new(ch->warnings, warning);
     }
-    json_array_extend(ch->warnings, ch->left_behind);
     ch->removed = (struct entry_counts){.count = 0};
     continue_change(ch);
 }
