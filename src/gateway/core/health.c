@@ -359,12 +359,15 @@ static void resume_faults(struct gateway_health *h, const json_t *answer)
             strcmp(name, "in") == 0 ? FAULT_INBOUND : FAULT_OUTBOUND;
         const struct flow flow = flow_from_json(json);
         const bool is_from_old_mta = !json_object_get(answer, "faults");
+        const int64_t succeeded_ms = h->flows[direction].succeeded_ms;
 
-        if (!flow.failures || h->flows[direction].succeeded_ms)
+        if (!flow.failures)
             continue;
-        if (is_from_old_mta && x4_json_flag(json, "awaits-mail"))
+        if (is_from_old_mta && !succeeded_ms && x4_json_flag(json, "awaits-mail"))
             fail(h, &h->mail[direction], unexplained_cause(direction), flow.why, true);
         h->flows[direction] = flow;
+        if (succeeded_ms)
+            flow_succeeded(&h->flows[direction], succeeded_ms);
         h->pending_checks = (1U << GATEWAY_CHECKS) - 1;
     }
     h->has_answer = true;
