@@ -14,7 +14,7 @@ import ssl
 import time
 
 from harness import aftn, apdu
-from harness.amqp import Client
+from harness.amqp import Client, repeat_after_crash
 from harness.p1client import P1Error
 from harness.p1server import P1Server, Responder
 from harness.received import DELIVERED
@@ -386,8 +386,8 @@ class SwimApplication(Endpoint):
 
     def send(self, entry, to):
         properties = {'amhs_originator': self.letters, 'amhs_ats_pri': 'FF'}
-        self.client.send(self.source, inward(entry.token, [to.letters], properties, id=entry.token,
-                                             creation_time=self.site.now()))
+        message = inward(entry.token, [to.letters], properties, id=entry.token, creation_time=self.site.now())
+        repeat_after_crash(self.client.send, self.source, message)
         return Answer.ACCEPTED
 
     def collect(self):

@@ -347,7 +347,7 @@ def test_mistakes_in_the_configuration(mta, drop):
 
 def test_the_manual_has_every_key():
     source = (ROOT / 'src/conf/node/drop.c').read_text()
-    keys = re.findall(r'^    [A-Z_]+\("([a-z-]+)"', source, re.M)
+    keys = re.findall(r'^    (?:[A-Z_]+\(|\{\.name = )"([a-z-]+)"', source, re.M)
     assert keys == re.findall(r'^\.It Ic (\S+)', (ROOT / 'man/x400drop.conf.5').read_text(), re.M)
 
 

@@ -22,7 +22,8 @@ CHANGE = re.compile(r'^x400ctl (?:add|apply|delete|import|leave|member|rename|se
                     r'user (?:listen|password)|aftn (?:import|route|setup|user)|swim setup)\b.*', re.M)
 # The pages of each site, in the order in which a reader follows them.
 OFFICE = ('first-mailbox', 'first-partner', 'routing', 'lists', 'missing', 'statistics', 'folders',
-          'exchange', 'partner-changes', 'gateway', 'tls', 'terminals', 'stored-mail', 'cluster-maintenance')
+          'exchange', 'partner-changes', 'gateway', 'tls', 'terminals', 'stored-mail', 'cluster-maintenance',
+          'monitoring')
 CENTRE = ('aftn', 'aftn-routes', 'gateway-move')
 SWIM_CENTRE = ('swim',)
 # With these two commands somebody does lose something, and the guide goes on to deal with that.

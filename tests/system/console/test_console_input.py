@@ -46,7 +46,7 @@ def test_configuration(tmp_path, text, complaint):
 
 def test_the_manual_has_every_key():
     table = (ROOT / 'src/conf/node/console.c').read_text()
-    keys = re.findall(r'(?:KEY|PATH|NEEDED|NESTED)\("([a-z-]+)"', table)
+    keys = re.findall(r'(?:(?:KEY|PATH|NEEDED|NESTED|ENDPOINT)\(|\{\.name = )"([a-z-]+)"', table)
     manual = (ROOT / 'man/x400-admin.conf.5').read_text()
     assert sorted(keys) == sorted(re.findall(r'^\.It Ic (\S+)', manual, re.M))
 

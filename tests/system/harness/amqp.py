@@ -130,6 +130,14 @@ class BrokerCrash(AssertionError):
     """The broker has ended a session because of an error of its own."""
 
 
+def repeat_after_crash(action, *arguments):
+    """On an overloaded host, RabbitMQ 3 occasionally loses a new session."""
+    try:
+        action(*arguments)
+    except BrokerCrash:
+        action(*arguments)
+
+
 class Link(Peer, contextlib.AbstractContextManager):
     """A client's connection with one link. keys are those of x400swim's node configuration file."""
 
@@ -236,7 +244,8 @@ class Client:
         """Removes and returns all that the queue holds now. A marker of the lowest priority shows the end."""
         marker = str(uuid.uuid4())
         # A durable marker would reappear if the broker were killed before it has stored the settlement.
-        self.send(queue, proton.Message(id=marker, body='marker', priority=0, durable=False))
+        repeat_after_crash(self.send, queue,
+                           proton.Message(id=marker, body='marker', priority=0, durable=False))
         messages = []
 
         def take_until_marker():
@@ -244,8 +253,5 @@ class Client:
                 while (message := link.receive()).id != marker:
                     messages.append(message)
 
-        try:
-            take_until_marker()
-        except BrokerCrash:  # On an overloaded host, RabbitMQ 3 occasionally loses a new session.
-            take_until_marker()
+        repeat_after_crash(take_until_marker)
         return messages
