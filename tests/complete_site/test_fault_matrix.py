@@ -6,6 +6,7 @@ import contextlib
 import pytest
 
 from harness.api import Api
+from harness.mta import wait_for
 
 from .conftest import EACH_FORM
 from .faults import MATRIX, site_for_faults
@@ -54,6 +55,11 @@ class Pager:
         return in_time, entries
 
 
+def wait_without_alerts(site):
+    """Directly after a step, the console and the database have not yet reported at the new time."""
+    wait_for(lambda: site.alerts() == [], 'no alert is left', every=0.2)
+
+
 def states(entries):
     return sorted((entry['state'], entry['id']) for entry in entries)
 
@@ -81,7 +87,7 @@ def notified_once(site, pager, fault, duration):
 def test_alone(site, name):
     with notified_once(site, Pager(site), MATRIX[name], DURATION):
         pass
-    assert site.alerts() == []
+    wait_without_alerts(site)
 
 
 @pytest.mark.parametrize('name', MATRIX)
@@ -95,4 +101,4 @@ def test_beside_an_acknowledged_fault(site, name):
         with notified_once(site, pager, fault, DURATION) as alerts:
             assert not any(owners()[alert] for alert in alerts)
         assert owners()[earlier]
-    assert site.alerts() == []
+    wait_without_alerts(site)
