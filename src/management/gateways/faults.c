@@ -82,11 +82,14 @@ bool gateway_is_hidden_from_nodes(const struct control *c, const struct conf_obj
         connector ? directory_follow(mta_directory(c->p.mta), connector, "stack") : NULL;
     const char *called = stack ? conf_item(connector, "remote-hosts", 0) : NULL;
     const char *own = stack ? conf_item(stack, "local-addresses", 0) : NULL;
+    const bool share_one_host = own && conf_is_local(own);
     bool has_other_node = false;
 
     for (size_t i = 0; i < view->node_count; i++)
         has_other_node |= strcmp(view->nodes[i].name, c->p.node) != 0;
-    return has_other_node && called && conf_is_local(called) && !(own && conf_is_local(own));
+    if (!has_other_node || share_one_host)
+        return false;
+    return called && conf_is_local(called);
 }
 
 static void add_connector_faults(json_t *faults, const struct control *c,

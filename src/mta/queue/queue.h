@@ -96,7 +96,7 @@ enum { MTA_DISTRESS_RETRY_MS = 2000 };
  * configuration all the same, because that may be the cure. */
 enum { MTA_CONCLUSIVE_DENIALS = 2 };
 
-/* After so many failed transfers the operator is told, and a refused item may be rerouted. */
+/* This many failed transfers raise an alert, and a refused item may be rerouted. */
 enum { MTA_FAILURES_TO_TELL = 3 };
 
 /* One broken association is mostly the network's fault. After so many within its transfers, an item
