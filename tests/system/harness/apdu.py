@@ -11,6 +11,8 @@ P2, P22 = 2, 22
 
 
 def utc(seconds=None, tag=0x17):
+    if seconds is None:  # By default gmtime() reads a coarse clock, which can still show the previous second.
+        seconds = time.time()
     return printable(time.strftime('%y%m%d%H%M%SZ', time.gmtime(seconds)), tag)
 
 
