@@ -18,8 +18,9 @@ static const char introduction[] =
     "This is a support bundle of x400d, written by x400ctl support-bundle.\n"
     "\n"
     "It contains no passwords, private keys, subjects or message contents. It does\n"
-    "contain host names, IP addresses, and the names and mail addresses of users and\n"
-    "partners. All files are text, so you can review and edit them before sending.\n";
+    "contain host names, IP addresses, the names and mail addresses of users and\n"
+    "partners, and anything that administrators have typed into notes and comments.\n"
+    "All files are text, so you can review and edit them before sending.\n";
 
 static void write_member(struct bundle *bundle, const char *name, struct slice content)
 {

@@ -84,7 +84,8 @@ static void report(const struct ctl *ctl, const struct bundle *bundle, const cha
                     "from this host");
     print_line(stdout, "Support bundle written to %s", path);
     print_line(stdout, "It contains no passwords, subjects or message contents.");
-    print_line(stdout, "It does contain names and addresses, so review it before you send it.");
+    print_line(stdout,
+               "It does contain names, addresses and notes, so review it before you send it.");
 }
 
 /* Only the owner may read the bundle, and an existing file is never replaced. */
