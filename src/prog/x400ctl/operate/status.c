@@ -181,14 +181,22 @@ static bool is_open(const json_t *alert)
            !x4_json_text_is(alert, "rule", "more");
 }
 
+static bool have_same_advice(const json_t *a, const json_t *b)
+{
+    return json_equal(json_object_get(a, "object"), json_object_get(b, "object")) &&
+           json_equal(json_object_get(a, "offers"), json_object_get(b, "offers"));
+}
+
 /* Suggests one action for each of the most severe alerts. */
 static void advise(const json_t *alerts)
 {
+    const json_t *previous = NULL;
     size_t suggested = 0;
 
     JSON_FOR(alert, alerts) {
-        if (suggested >= COMMANDS_SUGGESTED || !is_open(alert))
+        if (suggested >= COMMANDS_SUGGESTED || !is_open(alert) || have_same_advice(alert, previous))
             continue;
+        previous = alert;
         JSON_FOR(offer, json_object_get(alert, "offers")) {
             if (suggest_offer(alert, offer)) {
                 suggested++;
