@@ -106,7 +106,8 @@ CAUSE(MAILBOX_STORE, "mailbox-store-full", EFFECT_STOPS_MAIL, "are stopped by th
 CAUSE(LONG_BACKUP, "backup-unfinished", EFFECT_STOPS_MAIL, "are stopped by a backup",
       "Check whether it is hung", "systemctl status x400-backup", NULL, FAULT_UNDIRECTED)
 CAUSE(DISTRESS_FILE, "distress-failed", EFFECT_STOPS_MAIL, "have an undelivered distress message",
-      "Pass it on by other means, then delete the files", SHOW_LOG, NULL, FAULT_INBOUND)
+      "Pass it on by other means, then delete the files", SHOW_LOG, NULL, FAULT_INBOUND,
+      FAULT_OF_FOLDER)
 CAUSE(DISTRESS_CUT, "distress-truncated", EFFECT_STOPS_MAIL, "have a truncated distress message",
       "Complete the file", SHOW_LOG, NULL, FAULT_INBOUND)
 CAUSE(UNANSWERED, "submissions-unanswered", EFFECT_STOPS_MAIL, "have paused sending", NULL,
@@ -131,15 +132,16 @@ CAUSE(HELD_FILE, "file-held", EFFECT_NEEDS_REVIEW, "have a file that cannot be s
       "Correct or remove the file", SHOW_LOG, NULL, FAULT_INBOUND)
 CAUSE(FAILED_FILES, "files-failed", EFFECT_NEEDS_REVIEW, "have failed files",
       "Read their status files, then move them to the 'out' folder or delete them", SHOW_LOG, NULL,
-      FAULT_INBOUND)
+      FAULT_INBOUND, FAULT_OF_FOLDER)
 CAUSE(UNKNOWN_SENDER, "unknown-sender", EFFECT_NEEDS_REVIEW, "have mail from an unknown sender",
       "Move the files to a partner's 'in' folder, or delete them", SHOW_LOG, NULL, FAULT_OUTBOUND)
 CAUSE(REVIEW_FILES, "files-to-review", EFFECT_NEEDS_REVIEW, "have files to review", NULL, SHOW_LOG,
-      NULL, FAULT_UNDIRECTED)
+      NULL, FAULT_UNDIRECTED, FAULT_OF_FOLDER)
 CAUSE(UNCOLLECTED, "files-uncollected", EFFECT_NEEDS_REVIEW, "have uncollected files",
-      "Check the application that collects them", SHOW_LOG, NULL, FAULT_OUTBOUND)
+      "Check the application that collects them", SHOW_LOG, NULL, FAULT_OUTBOUND, FAULT_OF_FOLDER)
 CAUSE(NO_PARTNER, "former-partner", EFFECT_NEEDS_REVIEW, "have files without a partner",
-      "Move the files to a partner's folder, or delete them", SHOW_LOG, NULL, FAULT_UNDIRECTED)
+      "Move the files to a partner's folder, or delete them", SHOW_LOG, NULL, FAULT_UNDIRECTED,
+      FAULT_OF_FOLDER)
 CAUSE(MISPLACED, "file-misplaced", EFFECT_NEEDS_REVIEW, "have a misplaced file",
       "Move it, or add it to the 'ignore' setting", SHOW_LOG, NULL, FAULT_INBOUND)
 CAUSE(NO_REPORT, "report-overdue", EFFECT_NEEDS_REVIEW, "are missing delivery reports", NULL,

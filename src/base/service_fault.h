@@ -29,10 +29,16 @@ enum fault_direction { FAULT_INBOUND, FAULT_OUTBOUND, FAULT_UNDIRECTED };
 #define FAULT_OF_PROCESS    "process"
 #define FAULT_OF_OTHER_SIDE "other side"
 
+/* The object of the fault that counts the drop folders which are too many to list. */
+#define FAULT_OF_OTHER_FOLDERS "other folders"
+
 enum fault_flag {
     FAULT_AWAITS_MAIL = 1, /* Only a successful message or an operator can end the fault. */
     FAULT_AT_BROKER = 2,
-    FAULT_IS_SILENCE = 4 /* An operator may declare that no status reports are expected. */
+    FAULT_IS_SILENCE = 4, /* An operator may declare that no status reports are expected. */
+    /* The object is a drop folder that has files. It remains the same fault if the cause changes,
+     * so that removing the folder's partner is not reported as a recovery. */
+    FAULT_OF_FOLDER = 8
 };
 
 struct fault_kind {

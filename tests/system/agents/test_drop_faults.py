@@ -61,6 +61,8 @@ def test_each_fault_is_notified_and_resolved_beside_an_acknowledged_one(mta):
         found = alerts(mta)
         assert set(found) == {stranger, *(f'folders:{cause}:{folder}' for folder, cause in causes.items())}
         assert [name for name, alert in found.items() if 'owner' in alert] == [stranger]
+        shown = ' '.join(mta.run('--brief', 'status')[1].split())
+        assert shown.count('acknowledged by') == 1 and shown.count('journalctl') == 1, shown
         assert 'secret' not in str(found) and said.count('1 file: secret') == len(found)
         wait_for(lambda: notified('open') == sorted(a['id'] for a in found.values()), 'the notifications')
         for file in files:
@@ -121,6 +123,28 @@ def test_many_partners_hide_no_kind_of_fault(mta):
         plant(drop, 'p000/failed/order')
         wait_for(lambda: ': 190,' in alerts(mta)[rest]['text'], 'the next partner')
         assert alerts(mta).keys() == before.keys() and 'owner' not in alerts(mta)[rest]
+    drop.once()
+    assert alerts(mta).keys() == before.keys()
+
+
+def test_removing_a_partner_does_not_resolve_its_failed_files(mta):
+    def states():
+        return [m['state'] for sent in hook.taken for m in sent['matters'] if m['rule'] == 'folders']
+
+    drop = Drop(mta, 'ann', {'a': mta.place.user('bob'), 'b': mta.place.user('cy')}).once()
+    with Webhook() as hook:
+        notify_by(mta, webhook=hook.url, delay=0).restart()
+        order = plant(drop, 'a/failed/order')
+        drop.once()
+        wait_for(states, 'the notification')
+        drop.configure(partners={'b': drop.settings['partners']['b']})
+        drop.once()
+        assert list(alerts(mta)) == ['folders:former-partner:a/failed']
+        order.unlink()
+        plant(drop, 'b/failed/order')
+        drop.once()
+        wait_for(lambda: len(states()) >= 3 and 'b/failed' in str(hook.taken), 'the next notifications')
+        assert sorted(states()) == ['ended', 'open', 'open']
 
 
 def test_a_full_disk_is_one_alert(mta):

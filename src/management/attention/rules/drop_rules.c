@@ -7,8 +7,12 @@
 static const char *key_of(const struct subject *s, const char *dn,
                           const struct service_fault *fault)
 {
-    return TEXT("folders %s %s %s", fault_kinds[fault->cause].name,
-                fault->object ? fault->object : "", dn);
+    const struct fault_kind *kind = &fault_kinds[fault->cause];
+    const char *object = fault->object ? fault->object : "";
+
+    if ((kind->flags & FAULT_OF_FOLDER) && strcmp(object, FAULT_OF_OTHER_FOLDERS) != 0)
+        return TEXT("folder %s %s", object, dn);
+    return TEXT("folders %s %s %s", kind->name, object, dn);
 }
 
 static bool stops_mail(const json_t *fault)

@@ -139,6 +139,7 @@ struct drop {
         bool is_known;            /* The first round has ended. */
         bool is_grace_over;       /* The transient faults are critical. */
         uint64_t hash;            /* hash of the health status that was last written */
+        json_t *previous_faults;  /* the list of ServiceFault with which the previous run ended */
     } health;
 
     json_t *awaited_reports;   /* the time of each recent submission without a report, by its id */

@@ -42,13 +42,35 @@ struct fault *fault_find(const struct drop *d, enum fault_cause check, const cha
     return at < d->fault_count && compare(d->faults[at], check, object) == 0 ? d->faults[at] : NULL;
 }
 
-/* A new fault never displaces a listed one, whose alert would then appear to be resolved. */
+/* A new fault never displaces a listed one, whose alert would then appear to be resolved. At
+ * startup, the faults that the previous run listed therefore keep their places. */
+static bool has_place_in_list(const struct drop *d, enum fault_cause check, const char *object)
+{
+    const json_t *previous = d->has_checked_everything ? NULL : d->health.previous_faults;
+    size_t taken = 0;
+
+    JSON_FOR(json, previous) {
+        const struct service_fault fault = service_fault_from_json(json);
+
+        if (fault.cause != check || !fault.object)
+            continue;
+        if (strcmp(fault.object, object) == 0)
+            return true;
+        if (!fault_find(d, check, fault.object))
+            taken++;
+    }
+    for (size_t i = 0; i < d->fault_count && taken < LISTED_PER_CAUSE; i++) {
+        if (cause_of(d->faults[i]) == check && !d->faults[i]->is_excess)
+            taken++;
+    }
+    return taken < LISTED_PER_CAUSE;
+}
+
 static struct fault *add_fault(struct drop *d, enum fault_cause check, const char *object)
 {
     const size_t at = position_of(d, check, object);
     struct fault **all = reallocarray(d->faults, d->fault_count + 1, sizeof(struct fault *));
     struct fault *fault;
-    size_t listed = 0;
 
     if (!all)
         return NULL;
@@ -56,11 +78,8 @@ static struct fault *add_fault(struct drop *d, enum fault_cause check, const cha
     fault = malloc(sizeof(*fault));
     if (!fault)
         return NULL;
-    for (size_t i = 0; i < d->fault_count && listed < LISTED_PER_CAUSE; i++) {
-        if (cause_of(all[i]) == check && !all[i]->is_excess)
-            listed++;
-    }
-    *fault = (struct fault){check, path_of("%s", object), .is_excess = listed == LISTED_PER_CAUSE};
+    *fault = (struct fault){check, path_of("%s", object)};
+    fault->is_excess = !has_place_in_list(d, check, object);
     fault->found_ms = d->has_checked_everything ? clock_wall_ms() : 1;
     memmove(all + at + 1, all + at, (d->fault_count++ - at) * sizeof(struct fault *));
     all[at] = fault;
@@ -134,6 +153,7 @@ void faults_free(struct drop *d)
     while (d->fault_count)
         free(d->faults[--d->fault_count]);
     free(d->faults);
+    x4_json_replace(&d->health.previous_faults, NULL);
 }
 
 /* The pause eventually exceeds the back-off of the connection. Otherwise a file that breaks the
@@ -204,8 +224,9 @@ static bool is_due_to_outage(const struct drop *d, const struct fault *fault)
 static void list_cause(const struct drop *d, enum fault_cause cause, enum fault_reader reader,
                        json_t *list)
 {
-    struct service_fault rest = {
-        .cause = cause, .direction = fault_kinds[cause].direction, .object = "other folders"};
+    struct service_fault rest = {.cause = cause,
+                                 .direction = fault_kinds[cause].direction,
+                                 .object = FAULT_OF_OTHER_FOLDERS};
     size_t listed = 0, unlisted = 0;
     struct path text;
 

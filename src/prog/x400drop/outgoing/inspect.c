@@ -35,8 +35,9 @@ static int fail_with_advice(struct drop *d, int folder, const char *name, void *
     (*files_left)--;
     file_load_json(d->context, path_of(UNKNOWN_PARTNER "/%s/%s.json", place, name), &description);
     if (x4_json_text(description, "advice"))
-        result = drop_fail(d, X4_EEXIST, "there are files in " UNKNOWN_PARTNER "/in: %s",
-                           x4_json_text(description, "advice"));
+        result =
+            drop_fail(d, X4_EEXIST, "there are files in " UNKNOWN_PARTNER "/in, for example: %s",
+                      x4_json_text(description, "advice"));
     json_decref(description);
     return result;
 }

@@ -72,6 +72,7 @@ void health_resume(struct drop *d)
 
     file_load_json(d->context, path_of(HEALTH), &health);
     d->health.failing_since_ms = x4_json_int(health, "failing-since-ms");
+    d->health.previous_faults = json_incref(json_object_get(health, "faults"));
     json_decref(health);
 }
 
@@ -130,6 +131,10 @@ static void save_status(struct drop *d, enum level level, const char *text)
     health = json_pack("{s:i, s:s*, s:b, s:I, s:I, s:I}", "level", level, "text", text, "locked",
                        is_locked, "time-ms", (json_int_t)clock_wall_ms(), "valid-s",
                        (json_int_t)d->health.valid_s, "failing-since-ms", (json_int_t)since_ms);
+    if (d->health.is_known)
+        json_object_set_new(health, "faults", faults_list(d, FOR_STATUS));
+    else
+        json_object_set(health, "faults", d->health.previous_faults);
     /* If the write fails, remove the old status, so that it does not hide a full disk. */
     if (file_save_json(d->context, path_of(HEALTH), health))
         file_remove(d->context, path_of(HEALTH));
