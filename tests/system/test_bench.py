@@ -179,7 +179,7 @@ def test_links_between_namespaces(monkeypatch, tmp_path):
 
 
 class Host:
-    """Replaces the measurements of a benchmark with the figures of docs/reference/performance.md. All work
+    """Replaces the measurements of a benchmark with the figures of a real run. All work
     takes `slowness` times as long, and the work named by `regression` takes `factor` times as long again.
     Each benchmark's method returns the limits that were missed."""
 
