@@ -275,6 +275,8 @@ def test_web_demo_runs_with_the_installed_programs(tree, tmp_path_factory):
                      in str(client.ask('GET', '/peers/BERNE/v1/events').body),
                      'Berne tells why it refuses')
             wait_for(lambda: client.get('/session')['flows'] is False, 'London says that mail waits')
+            for log in scratch.glob('*/*/log'):
+                assert 'No such file' not in log.read_text(), log
         finally:
             demo.terminate()
     assert demo.returncode == 0 and not list(scratch.iterdir())
