@@ -2,7 +2,7 @@
 """Compares two OpenAPI descriptions, field by field. How their types are named and split does not count."""
 from upgrade.compare import LOWER_BOUNDS, UPPER_BOUNDS
 
-PROSE = ('description', 'summary', 'x-example', 'x-label', 'x-page', 'x-order', 'x-group')
+PROSE = ('description', 'summary', 'example', 'x-example', 'x-label', 'x-page', 'x-order', 'x-group')
 
 
 def without_prose(part, are_names=False):
@@ -98,6 +98,12 @@ def promises_less(old, new):
     return lines + words_gone(old, new)
 
 
+def operation_ids(document):
+    return {(f'{method.upper()} {path}', operation['operationId'])
+            for path, operations in document['paths'].items() for method, operation in operations.items()
+            if 'operationId' in operation}
+
+
 def breaks(old_document, new_document):
     """Where a program that was written against the old description would fail."""
     (*olds, old_rights), (*news, new_rights) = contract(old_document), contract(new_document)
@@ -106,6 +112,8 @@ def breaks(old_document, new_document):
             rights.add('observe')
     lines = [f'{route} needs more rights' for route, rights in old_rights.items()
              if new_rights.get(route, rights) - rights]
+    lines += [f'{route} is no longer named {name}'
+              for route, name in operation_ids(old_document) - operation_ids(new_document)]
     for old, new, worse in zip(olds, news, (takes_less, promises_less)):
         for path, was in old.items():
             lines += [f'{path}: {line}' for line in worse(was, new[path])] if path in new \

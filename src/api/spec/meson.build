@@ -8,7 +8,7 @@ dep_lib_api = declare_dependency(link_with: lib_api, include_directories: src_in
 api_types = files(
   'types/accounts.d.ts', 'types/aftn_addresses.d.ts', 'types/attention.d.ts', 'types/certificates.d.ts',
   'types/common.d.ts', 'types/connectors.d.ts', 'types/directory.d.ts', 'types/events.d.ts',
-  'types/gateways.d.ts', 'types/impact.d.ts', 'types/mail.d.ts', 'types/people.d.ts',
+  'types/gateways.d.ts', 'types/headers.d.ts', 'types/impact.d.ts', 'types/mail.d.ts', 'types/people.d.ts',
   'types/position.d.ts', 'types/queue.d.ts', 'types/routing.d.ts', 'types/statistics.d.ts',
   'types/status.d.ts', 'types/traces.d.ts')
 api_schemas = custom_target('api_schemas', input: api_types, output: 'schemas.c', capture: true,

@@ -11,6 +11,8 @@
  *     finds the parameters and the body in request->query. These routes are always LENIENT.
  * EDIT(method, path, right, body, answer, function, cluster, summary, options...)
  *     The function, a change_fn of api/server, builds a new configuration from {dn} and the body.
+ * ROUTE_TAG(name, description)
+ *     Groups the rows that follow it in the OpenAPI document. Generators name modules after tags.
  *
  * path      may contain {dn} and {id}, see path.h
  * right     enum api_right, without the prefix
@@ -34,19 +36,33 @@
 #ifndef EDIT
 #define EDIT ROUTE
 #endif
+#ifndef ROUTE_TAG
+#define ROUTE_TAG(name, description)
+#endif
 
 /* clang-format off */
+ROUTE_TAG("status", "Health, alerts, statistics, nodes, backups and certificates")
 #include "api/spec/routes/status.inc"
+ROUTE_TAG("configuration", "Configuration objects and their revisions")
 #include "api/spec/routes/directory.inc"
+ROUTE_TAG("accounts", "Used by x400-admin for its accounts and audit events")
 #include "api/spec/routes/accounts.inc"
+ROUTE_TAG("connectors", "Connectors, gateways, routing and address mapping")
 #include "api/spec/routes/connectors.inc"
+ROUTE_TAG("traces", "Protocol traces")
 #include "api/spec/routes/traces.inc"
+ROUTE_TAG("queue", "Queued items, and commands on them")
 #include "api/spec/routes/queue.inc"
+ROUTE_TAG("mailboxes", "Raw submission, mailboxes and the archive")
 #include "api/spec/routes/mail.inc"
+ROUTE_TAG("people", "Mailboxes, lists and contacts as recipients")
 #include "api/spec/routes/people.inc"
+ROUTE_TAG("events", "Events and message tracking")
 #include "api/spec/routes/events.inc"
+ROUTE_TAG("aftn", "The control position of the AFTN gateways")
 #include "api/spec/routes/position.inc"
 
 #undef ROUTE
 #undef CALL
 #undef EDIT
+#undef ROUTE_TAG

@@ -64,6 +64,8 @@ NEEDS = {
     'rabbitmq': Need('RabbitMQ (tools/deps swim)', rabbitmq.SERVER.exists),
     'rhea': Need('Node.js and rhea (tools/deps npm)',
                  lambda: installed('node') and (ROOT / 'web/node_modules/rhea').exists()),
+    'generator': Need('Node.js, esbuild and oazapfts (tools/deps page npm)',
+                      lambda: installed('node', 'esbuild') and (ROOT / 'web/node_modules/oazapfts').exists()),
     'samba': Need("Samba's domain controller", lambda: installed('/usr/sbin/samba', 'samba-tool')),
     'ansible': Need('Ansible', lambda: installed('ansible-playbook')),
     'shells': Need('zsh and fish', lambda: installed('zsh', 'fish')),

@@ -23,6 +23,11 @@ CORRECTED = ('/max-transfer-retries/default is gone', '.learned.tried-again-ms n
                for part in (' object', '.from null', '.to number', '.reload string')))
 # This setting has two defaults. The recording of 0.4.0 took the word after "the default" for its value.
 MISREAD = ('/documented-settings/x400drop/overtake: None instead of beside',)
+# These parameters were always required, but the document marked them as optional until 0.5.0.
+ALWAYS_REQUIRED = {f'{route} parameters: {name} must now be given' for route, name in (
+    ('GET /v1/route', 'address'), ('GET /v1/address', 'text'), ('GET /v1/aftn/map', 'address'),
+    ('GET /v1/aftn/rows', 'version'), ('POST /v1/backup/failed', 'reason'),
+    ('POST /v1/traces/stop', 'name'), ('DELETE /v1/traces', 'name'), ('GET /v1/traces/data', 'name'))}
 
 
 def check(release, today):
@@ -76,7 +81,8 @@ def test_routes_fields_attributes_filters_events_and_metrics(world, release):
     with store.opened(world, release / 'store.tar.xz') as (mta, _):
         wait_for_recorded_alerts(release, mta)
         check(release, interface.of_the_mta(mta, recording.ROOT / 'src'))
-        assert not openapi.breaks(recording.read(release / 'openapi.json'), interface.description(mta))
+        breaks = openapi.breaks(recording.read(release / 'openapi.json'), interface.description(mta))
+        assert not set(breaks) - ALWAYS_REQUIRED
         source = (recording.ROOT / 'src/management/common/new_attributes.c').read_text()
         listed = {(name, attribute) for since, name, attribute
                   in re.findall(r'\{"([\d.]+)", "([\w-]+)"(?:, "([\w-]+)")?\}', source)
@@ -152,6 +158,15 @@ def test_a_break_of_the_api_is_found(change, said):
     new = copy.deepcopy(old)
     change(new)
     assert any(said in line for line in openapi.breaks(old, new))
+
+
+def test_a_renamed_operation_is_a_break():
+    old = recording.read(recording.HERE / '0.2.0/openapi.json')
+    new = copy.deepcopy(old)
+    new['paths']['/v1/lists']['get']['operationId'] = 'listLists'
+    assert not openapi.breaks(old, new)
+    old['paths']['/v1/lists']['get']['operationId'] = 'getLists'
+    assert openapi.breaks(old, new) == ['GET /v1/lists is no longer named getLists']
 
 
 def test_an_addition_or_a_type_under_another_name_is_no_break():

@@ -4,11 +4,17 @@
 // the OpenAPI document from them, and the system tests check answers against that document.
 declare namespace Api {
   type Integer = number;
-  /** Milliseconds since 1970 UTC. */
+  /**
+   * Milliseconds since 1970 UTC.
+   * @example 1798761600000
+   */
   type Instant = Integer;
   /** A 64-bit integer, encoded as a string because JavaScript cannot represent it exactly. */
   type Id = string;
-  /** A distinguished name: /o=Acme/ou=London. */
+  /**
+   * A distinguished name.
+   * @example "/o=Acme/ou=London"
+   */
   type Dn = string;
   type Priority = 'urgent' | 'normal' | 'non-urgent';
 
@@ -56,7 +62,23 @@ declare namespace Api {
     description: string;
   }
 
-  /** Each file adds its routes. */
+  /**
+   * The body of every error response. Some errors have further members.
+   * @example {"error": "not-found", "message": "unknown API path", "where": ""}
+   */
+  interface error {
+    /** A keyword for programs, such as not-found or denied. */
+    error: string;
+    /** An explanation for people. Its wording may change between releases. */
+    message: string;
+    /** The object or field that the error concerns, if any. */
+    where?: string;
+  }
+
+  /**
+   * Each file adds its routes. A route may have `headers`, `body`, `answer`, `answer-headers` and,
+   * for the status 202, `accepted`. Its comment becomes the description of the operation.
+   */
   interface Routes {
     'GET /v1/openapi.json': { answer: Record<string, unknown> };
   }

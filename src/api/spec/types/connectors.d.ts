@@ -290,8 +290,8 @@ declare namespace Api {
     'GET /v1/connectors{dn}': { answer: Connector };
     'POST /v1/connectors{dn}/open': { answer: ConnectorAction };
     'POST /v1/connectors{dn}/close': { answer: ConnectorAction };
-    'POST /v1/connectors{dn}/enable': { answer: ChangeResult };
-    'POST /v1/connectors{dn}/disable': { answer: ChangeResult };
+    'POST /v1/connectors{dn}/enable': { headers: Preconditions; answer: ChangeResult };
+    'POST /v1/connectors{dn}/disable': { headers: Preconditions; answer: ChangeResult };
     /**
      * from-ms schedules a maintenance window. urgent-passes defaults to false for a maintenance
      * window, and to true otherwise.

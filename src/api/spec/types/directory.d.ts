@@ -203,6 +203,7 @@ declare namespace Api {
     failure?: string;
   }
 
+  /** @example {"object": "/o=Acme/ou=London/cn=Recipients/cn=Ann Smith", "name": "Ann Jones"} */
   interface Renaming {
     object: Dn;
     name: string;
@@ -268,6 +269,7 @@ declare namespace Api {
     changes: ObjectChange[];
   }
 
+  /** @example {"class": "mailbox", "name": "Ann Smith", "attributes": {"quota": 5000}} */
   interface NewObject {
     class: string;
     /* A name such as "Ann Smith", or a DN. The organisation and site in a DN are created if they do
@@ -309,15 +311,15 @@ declare namespace Api {
       answer: { items: DirectoryNode[]; next: string | null; total: Integer };
     };
     'GET /v1/objects': { answer: { objects: Record<string, Record<string, unknown>> } };
-    'GET /v1/objects{dn}': { answer: DirectoryObject };
-    'PUT /v1/objects{dn}': { body: Attributes; answer: ChangeResult };
-    'PATCH /v1/objects{dn}': { body: Attributes; answer: ChangeResult };
-    'DELETE /v1/objects{dn}': { answer: ChangeResult };
-    'POST /v1/objects': { body: NewObject; answer: ChangeResult };
-    'POST /v1/rename': { body: Renaming; answer: ChangeResult };
+    'GET /v1/objects{dn}': { answer: DirectoryObject; 'answer-headers': VersionHeaders };
+    'PUT /v1/objects{dn}': { headers: Preconditions; body: Attributes; answer: ChangeResult };
+    'PATCH /v1/objects{dn}': { headers: Preconditions; body: Attributes; answer: ChangeResult };
+    'DELETE /v1/objects{dn}': { headers: Preconditions; answer: ChangeResult };
+    'POST /v1/objects': { headers: Preconditions; body: NewObject; answer: ChangeResult };
+    'POST /v1/rename': { headers: Preconditions; body: Renaming; answer: ChangeResult };
     'GET /v1/partner': { answer: PartnerSheet };
-    'POST /v1/apply': { body: string; answer: ChangeResult };
-    'POST /v1/sheet': { body: string; answer: ChangeResult };
+    'POST /v1/apply': { headers: Preconditions; body: string; answer: ChangeResult };
+    'POST /v1/sheet': { headers: Preconditions; body: string; answer: ChangeResult };
     'GET /v1/sources': { answer: Record<string, SourceRun> };
     'POST /v1/sources': { answer: Record<string, SourceRun> };
     'GET /v1/revisions': { answer: { items: Revision[]; next: string | null } };
@@ -332,6 +334,6 @@ declare namespace Api {
         complete: boolean;
       };
     };
-    'POST /v1/revisions/{id}/revert': { answer: ChangeResult };
+    'POST /v1/revisions/{id}/revert': { headers: Preconditions; answer: ChangeResult };
   }
 }

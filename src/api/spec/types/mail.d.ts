@@ -346,8 +346,8 @@ declare namespace Api {
   interface Routes {
     'POST /v1/mailboxes{dn}/{id}/resend': { body: Resending; answer: Submitted };
     'POST /v1/archive/{id}/resend': { body: Resending; answer: Submitted };
-    'POST /v1/messages': { body: MessageSubmission; answer: Submitted };
-    'POST /v1/probes': { body: Submission; answer: Submitted };
+    'POST /v1/messages': { headers: RetryHeaders; body: MessageSubmission; answer: Submitted };
+    'POST /v1/probes': { headers: RetryHeaders; body: Submission; answer: Submitted };
     'GET /v1/mailboxes': { answer: Mailbox[] };
     'GET /v1/mailboxes/search': { answer: MailboxPage };
     'GET /v1/mailboxes/fields': { answer: FilterField[] };

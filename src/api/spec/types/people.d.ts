@@ -145,10 +145,14 @@ declare namespace Api {
   interface Routes {
     'POST /v1/people/erase': { body: { name: string }; answer: Erasure };
     'GET /v1/users': { answer: BoundUser[] };
-    'POST /v1/people{dn}/password': { body: MailboxPassword; answer: ChangeResult };
+    'POST /v1/people{dn}/password': {
+      headers: Preconditions;
+      body: MailboxPassword;
+      answer: ChangeResult;
+    };
     'GET /v1/people': { answer: PeoplePage };
     'GET /v1/people/fields': { answer: FilterField[] };
     'GET /v1/people{dn}': { answer: Person };
-    'POST /v1/people{dn}/leave': { body: Leaving; answer: ChangeResult };
+    'POST /v1/people{dn}/leave': { headers: Preconditions; body: Leaving; answer: ChangeResult };
   }
 }

@@ -73,6 +73,7 @@ declare namespace Api {
   /**
    * A queue command. Select items with ids; with filter, connector and state; or with the selection
    * returned by a dry run.
+   * @example {"action": "hold", "filter": "to:eva", "comment": "requested by the partner"}
    */
   interface Order {
     action: OrderAction;
