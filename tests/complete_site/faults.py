@@ -63,6 +63,14 @@ def connect(partner, password):
         client.release()
 
 
+def wait_reported(site, cause):
+    def is_reported():
+        gateways = site.service_host().get('/v1/gateways')
+        return any(fault['cause'] == cause for gateway in gateways for fault in gateway.get('faults', ()))
+
+    wait_for(is_reported, f'a gateway reports the cause "{cause}"', PATIENCE, every=0.5)
+
+
 def stopped(site, unit, part):
     with site.without(part):
         site.stop_service(unit)
@@ -170,6 +178,7 @@ def x400gw_postfix_is_away(site):
 @row('gateway-blocked', 'Internet', beside='x400gw_postfix_is_away')
 def x400gw_socket_is_removed(site):
     site.service_host().shell('mv /run/x400gw/lmtp{,.moved}')
+    wait_reported(site, 'sockets')  # Three threads pass this on, and each would take a step of the clock.
     yield
     site.service_host().shell('mv /run/x400gw/lmtp{.moved,}; postqueue -f || true')
 
@@ -256,12 +265,8 @@ def x400swim_target_is_missing(site):
 
 @row('gateway-blocked', 'SWIM', beside='x400swim_target_is_missing')
 def x400swim_source_is_missing(site):
-    def is_noticed():
-        gateways = site.service_host().get('/v1/gateways')
-        return any(fault['cause'] == 'source' for gateway in gateways for fault in gateway.get('faults', ()))
-
     for _ in missing_queue(site, 'to-amhs'):
-        wait_for(is_noticed, 'the broker, which stays in real time, ends the link', PATIENCE, every=0.5)
+        wait_reported(site, 'source')  # The broker ends the link in real time.
         yield
 
 
@@ -277,6 +282,8 @@ def x400drop_order_bounces(site):
     site.traffic.send('folders', 'closed-down', address=PARIS.user('unknown'))
     yield
     site.service_host().shell(f'rm {SPOOL}/closed-down/failed/*')
+    for _ in range(3):  # If most mail to Paris bounced, that would be a second fault.
+        site.traffic.send('folders', 'paris')
 
 
 @row('folders', 'EDI', beside='x400drop_order_bounces')

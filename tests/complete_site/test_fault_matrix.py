@@ -28,7 +28,7 @@ def healthy_site(shared_site):
     if site.now() - site.service_host().get('/v1/status')['last-backup-ms'] / 1000 > DAY:
         site.service_host().shell('systemctl start x400-backup')
     if site.now() % DAY > 20 * HOUR:  # An AFTN outage over midnight opens a case, which is a second fault.
-        site.advance_to((site.now() // DAY + 1) * DAY + MINUTE)
+        site.advance_to((site.now() // DAY + 1) * DAY + 30 * MINUTE)  # after the day's first check
     site.expected_rules.clear()
     assert site.alerts() == [], 'an earlier row has left a fault behind'
     yield site

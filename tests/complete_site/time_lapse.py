@@ -189,6 +189,7 @@ class TimeLapse(forms.Site):
         self.send_channel_check_if_due()  # Real time passes too.
         self.wait_at_rest()
         self.check_health()
+        daemon_threads.wait_asleep(self.running_nodes())  # A busy event loop would see half of the jump.
 
         with self.clock.advancing(seconds):
             noticed = time.monotonic() + SLICE
