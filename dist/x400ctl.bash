@@ -23,6 +23,7 @@ _x400ctl_values() { # PLACEHOLDER DOC
     CLASS) # The complaint about a wrong class lists all.
         "${_x400ctl[@]}" show --class '?' 2>&1 | sed 's/.* is not //; s/, /\n/g; s/ or /\n/' ;;
     NODE) "${_x400ctl[@]}" --json node list 2>/dev/null | sed -n 's/^ *"node": "\(.*\)".*/\1/p' ;;
+    TOKEN) "${_x400ctl[@]}" token list 2>/dev/null | sed '1d; s/ .*//' ;;
     TRACE) "${_x400ctl[@]}" --json trace list 2>/dev/null | sed -n 's/^ *"name": "\(.*\)".*/\1/p' | sort -u ;;
     ENTRY) printf '%s\n' first last ;;
     ITEM) "${_x400ctl[@]}" --json queue list 2>/dev/null | sed -n 's/^ *"item": \([0-9]*\).*/\1/p' ;;

@@ -357,6 +357,17 @@ EVENT(ALERT_SILENCED, 20201, INFO, ADMIN,
       "events {events} acknowledged by {user}, alert silenced for {seconds} s: {comment}", "")
 EVENT(ALERT_TAKEN, 20202, INFO, ADMIN,
       "events {events} {action} by {user}: {comment}", "")
+EVENT(TOKEN_CREATED, 20203, INFO, SECURITY,
+      "{user} created the token {name} ({id}) for {detail}", "")
+EVENT(TOKEN_REVOKED, 20204, INFO, SECURITY,
+      "{user} revoked the token {name} ({id})", "")
+EVENT(TOKEN_USED, 20205, INFO, SECURITY,
+      "the token {name} ({id}) is being used from {from}", "")
+EVENT(TOKEN_REFUSED, 20206, WARNING, SECURITY,
+      "a request with {user} from {from} was refused: {detail}",
+      "If the application at that address should have access, create a new token for it with x400ctl token create")
+EVENT(TOKEN_DELETED_ENTRY, 20207, INFO, SECURITY,
+      "{user} is deleting entry {entry} in {mailbox}", "")
 EVENT(CONTENT_READ, 20210, INFO, SECURITY,
       "{mts-id}: {user} is reading the {part} in {where}", "")
 EVENT(HEADS_READ, 20211, INFO, SECURITY,

@@ -17,6 +17,7 @@
 #include "management/events/events.h"
 #include "management/gateways/gateways.h"
 #include "management/mailbox/dead_letters.h"
+#include "management/mailbox/mailbox.h"
 #include "management/monitor/series.h"
 #include "management/queue/queue.h"
 #include "management/queue/statistics.h"
@@ -55,6 +56,7 @@ struct control *control_new(const struct control_params *params)
     c->attention_by_connector = attention_by_connector;
     list_init(&c->submissions);
     list_init(&c->jobs);
+    list_init(&c->delivery_streams);
     c->recorder = event_recorder_new(c);
     c->statistics = queue_statistics_new(c);
     c->disk_usage = disk_usage_new(c);
@@ -161,6 +163,7 @@ void control_set_admin(struct control *c, struct admin *admin)
         return;
     notify_stop(c);
     control_end_submissions(c);
+    control_end_delivery_streams(c);
     gateways_end_requests(c);
     control_end_jobs(c);
     control_end_change(c);

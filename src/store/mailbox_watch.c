@@ -42,6 +42,12 @@ void store_watch_mailbox(struct store *store, struct store_watch *watch, struct 
     list_push_back(bucket_of(&store->watches, watch->mailbox_hash), &watch->link);
 }
 
+void store_watch_all_mailboxes(struct store *store, struct store_watch *watch)
+{
+    store_unwatch_mailbox(watch);
+    list_push_back(&store->watches.of_all_mailboxes, &watch->link);
+}
+
 void store_unwatch_mailbox(struct store_watch *watch)
 {
     if (watch->link.next)
@@ -66,6 +72,10 @@ static void tell_bucket(struct list *bucket, int64_t mailbox_hash, unsigned chan
 
 static void tell(struct watches *all, int64_t mailbox_hash, unsigned changes)
 {
+    LIST_FOR(struct store_watch, watch, &all->of_all_mailboxes, link) {
+        watch->mailbox_hash = mailbox_hash;
+        watch->changed(watch->ctx, changes);
+    }
     if (mailbox_hash != ALL_MAILBOXES) {
         tell_bucket(bucket_of(all, mailbox_hash), mailbox_hash, changes);
         return;
@@ -153,12 +163,15 @@ void watches_open(struct store *store)
 
     for (size_t i = 0; i < WATCH_BUCKETS; i++)
         list_init(&all->buckets[i]);
+    list_init(&all->of_all_mailboxes);
     all->listener = (struct store_listener){.polled = polled, .notified = notified, .ctx = all};
     store_listen(store, &all->listener);
 }
 
 void watches_close(struct store *store)
 {
+    while (!list_empty(&store->watches.of_all_mailboxes))
+        list_remove(store->watches.of_all_mailboxes.next);
     for (size_t i = 0; i < WATCH_BUCKETS; i++) {
         while (!list_empty(&store->watches.buckets[i]))
             list_remove(store->watches.buckets[i].next);

@@ -39,6 +39,9 @@ struct store_watch {
 };
 
 void store_watch_mailbox(struct store *store, struct store_watch *watch, struct slice mailbox);
+/* Watches every mailbox. During changed(), watch->mailbox_hash is the hash_caseless() of the
+ * mailbox's DN, or 0 if any mailbox may have changed. changed() must not begin or end a watch. */
+void store_watch_all_mailboxes(struct store *store, struct store_watch *watch);
 /* Does nothing if the watch is not active. Closing the store ends all watches. */
 void store_unwatch_mailbox(struct store_watch *watch);
 

@@ -42,6 +42,7 @@ enum { WATCH_BUCKETS = 256 };
 /* See mailbox_watch.c. */
 struct watches {
     struct list buckets[WATCH_BUCKETS]; /* struct store_watch */
+    struct list of_all_mailboxes;
     struct store_listener listener;
     unsigned polls;
     size_t living; /* number of live nodes at the last poll */

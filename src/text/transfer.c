@@ -163,3 +163,24 @@ void transfer_end(struct transfer_encoder *e, struct buf *out)
     if (e->column)
         break_line(e, "=\r\n", out);
 }
+
+bool base64_decode_strict(struct slice text, struct buf *out)
+{
+    struct base64_reader reader = {0, 0};
+    size_t digits = 0, padding = 0;
+    uint8_t block[4096];
+
+    for (size_t i = 0; i < text.len; i++) {
+        if (text.p[i] == '=')
+            padding++;
+        else if (base64_value(text.p[i]) >= 0 && padding == 0)
+            digits++;
+        else if (text.p[i] != '\n' && text.p[i] != '\r')
+            return false;
+    }
+    if (digits % 4 == 1 || padding != (4 - digits % 4) % 4)
+        return false;
+    for (size_t at = 0; at < text.len; at += sizeof(block))
+        buf_append(out, block, base64_read(&reader, slice_sub(text, at, sizeof(block)), block));
+    return !out->error;
+}

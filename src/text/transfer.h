@@ -23,6 +23,9 @@ struct base64_reader {
  * output may start at or before in.p. Padding is optional and does not end the data. Characters
  * outside the base64 alphabet are skipped. */
 size_t base64_read(struct base64_reader *reader, struct slice in, uint8_t *to);
+/* Appends the decoded octets. Returns false if they do not fit, or if the text is not padded base64
+ * (RFC 4648, 4). Line breaks are allowed. */
+bool base64_decode_strict(struct slice text, struct buf *out);
 
 enum transfer_encoding { TRANSFER_7BIT, TRANSFER_QUOTED_PRINTABLE, TRANSFER_BASE64 };
 const char *transfer_encoding_name(enum transfer_encoding encoding);

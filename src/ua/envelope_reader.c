@@ -290,24 +290,30 @@ static void read_indicators(struct ua_envelope_reader *r)
 }
 
 /* The whole ExtensionField is copied, so that the security label keeps its criticality. */
+int ua_decode_label(const char *text, struct arena *arena, struct slice *label)
+{
+    uint8_t *octets = arena_alloc(arena, strlen(text) + 1);
+    struct mts_extension field;
+
+    if (!octets)
+        return X4_ENOMEM;
+    *label =
+        slice_make(octets, base64_read(&(struct base64_reader){0, 0}, slice_str(text), octets));
+    if (ber_decode(&ber_type_extension_field, *label, arena, &field, NULL, NULL) ||
+        mts_extension_id(&field).standard != MTS_EXT_MESSAGE_SECURITY_LABEL)
+        return X4_EINVAL;
+    return X4_OK;
+}
+
 static int read_label(struct ua_envelope_reader *r)
 {
     const char *text = x4_json_text(r->json, "security-label-field");
-    uint8_t *octets;
-    struct mts_extension field;
+    const int error = text ? ua_decode_label(text, r->arena, &r->s.label) : X4_OK;
 
-    if (!text)
-        return X4_OK;
-    octets = arena_alloc(r->arena, strlen(text) + 1);
-    if (!octets)
-        return X4_ENOMEM;
-    r->s.label =
-        slice_make(octets, base64_read(&(struct base64_reader){0, 0}, slice_str(text), octets));
-    if (ber_decode(&ber_type_extension_field, r->s.label, r->arena, &field, NULL, NULL) ||
-        mts_extension_id(&field).standard != MTS_EXT_MESSAGE_SECURITY_LABEL)
+    if (error == X4_EINVAL)
         return problem(r, "security-label-field", text,
                        "is not a base64-encoded security label extension");
-    return X4_OK;
+    return error;
 }
 
 static int64_t read_time(const struct ua_envelope_reader *r, const char *name)

@@ -26,3 +26,6 @@ struct ua_envelope_reader {
 int ua_envelope_begin(struct ua_envelope_reader *r);
 bool ua_envelope_has_more(const struct ua_envelope_reader *r);
 int ua_envelope_read_recipients(struct ua_envelope_reader *r, size_t most);
+
+/* Decodes the member "security-label-field". Returns X4_OK, X4_EINVAL or X4_ENOMEM. */
+int ua_decode_label(const char *text, struct arena *arena, struct slice *label);

@@ -10,10 +10,10 @@
 #include "ipm/open/open.h"
 #include "ipm/write/write.h"
 #include "text/transfer.h"
+#include "ua/envelope_reader.h"
 
 #include <assert.h>
 
-enum { FORM_LINE_MAX = 256 * 1024 };
 #define DEFERRAL_MAX_MS (INT64_C(3650) * 24 * 3600 * 1000)
 
 static const struct member {
@@ -33,6 +33,7 @@ static const struct member {
     {"receipt", JSON_TRUE, {NULL}},
     {"deferred-until-ms", JSON_INTEGER, {NULL}},
     {"in-reply-to", JSON_OBJECT, {NULL}},
+    {"reply-to-entry", JSON_STRING, {NULL}},
     {"forward", JSON_OBJECT, {NULL}},
     {"security-label-field", JSON_STRING, {NULL}},
     {"ats", JSON_STRING, {NULL}},
@@ -164,18 +165,35 @@ bool ua_form_prepare(struct ua_form *f)
 
 /* ---- what the web interface sends ------------------------------------------------------------ */
 
+static bool refuse_unknown(struct ua_form *f, const char *name)
+{
+    struct buf names;
+
+    buf_init(&names, sizeof(f->why));
+    for (const struct member *m = members; m->name; m++)
+        buf_printf(&names, "%s%s", m == members ? "" : ", ", m->name);
+    refuse(f, name, "unknown field; the fields are %.*s", SLICE_ARG(buf_view(&names)));
+    buf_free(&names);
+    return false;
+}
+
 /* Unknown members are errors, because otherwise the recipients in a misspelt "bcc" would silently
  * get no copy. */
 static bool check_member(struct ua_form *f, const char *name, const json_t *value)
 {
+    static const char *const types[] = {[JSON_OBJECT] = "an object",
+                                        [JSON_ARRAY] = "an array",
+                                        [JSON_STRING] = "a string",
+                                        [JSON_INTEGER] = "an integer",
+                                        [JSON_TRUE] = "true or false"};
     const struct member *m = members;
 
     while (m->name && strcmp(m->name, name) != 0)
         m++;
     if (!m->name)
-        return refuse(f, name, "unknown field");
+        return refuse_unknown(f, name);
     if ((json_is_false(value) ? JSON_TRUE : json_typeof(value)) != m->type)
-        return refuse(f, name, "the value has the wrong type");
+        return refuse(f, name, "the value has the wrong type; it must be %s", types[m->type]);
     for (size_t i = 0; i < sizeof(m->words) / sizeof(m->words[0]); i++)
         if (!m->words[0] || strcmp(m->words[i], json_string_value(value)) == 0)
             return true;
@@ -201,7 +219,7 @@ static bool check_address(struct ua_form *f, const char *field, const char *addr
     return !error;
 }
 
-static bool check_recipients(struct ua_form *f, const char *field)
+static bool check_recipient_list(struct ua_form *f, const char *field)
 {
     const json_t *list = json_object_get(f->json, field);
 
@@ -210,6 +228,13 @@ static bool check_recipients(struct ua_form *f, const char *field)
     JSON_FOR(item, list) {
         if (!json_is_string(item))
             return refuse(f, field, "an address must be a string");
+    }
+    return true;
+}
+
+static bool check_recipients(struct ua_form *f, const char *field)
+{
+    JSON_FOR(item, json_object_get(f->json, field)) {
         if (!check_address(f, field, json_string_value(item)))
             return false;
     }
@@ -279,6 +304,17 @@ static bool read_body(struct ua_form *f)
     return true;
 }
 
+static bool check_label(struct ua_form *f)
+{
+    static const char field[] = "security-label-field";
+    const char *text = x4_json_text(f->json, field);
+    struct slice label;
+
+    if (text && ua_decode_label(text, f->arena, &label))
+        return refuse(f, field, "must be a security label in base64, as in a received entry");
+    return true;
+}
+
 static bool check_deferral(struct ua_form *f)
 {
     static const char field[] = "deferred-until-ms";
@@ -297,20 +333,45 @@ static bool check_deferral(struct ua_form *f)
 
 json_t *ua_form_split(struct slice body, struct slice *octets)
 {
-    const uint8_t *end = slice_find(slice_sub(body, 0, FORM_LINE_MAX), SLICE_LIT("\n"));
+    const uint8_t *end = slice_find(slice_sub(body, 0, UA_FORM_LINE_MAX), SLICE_LIT("\n"));
     const size_t len = end ? (size_t)(end - body.p) : 0;
 
     *octets = slice_from(body, len + 1);
     return x4_json_parse_request(slice_sub(body, 0, len), NULL);
 }
 
-bool ua_form_read(struct ua_form *f)
+bool ua_form_detach_files(struct ua_form *f, struct buf *octets)
+{
+    JSON_FOR_AT(i, file, json_object_get(f->json, "attachments")) {
+        const size_t start = octets->len;
+        const char *name, *content;
+
+        if (json_unpack(file, "{s:s, s:s!}", "name", &name, "content", &content) || !*name)
+            return refuse(f, "attachments",
+                          "file %zu must have exactly the fields name and content", i + 1);
+        if (!base64_decode_strict(slice_str(content), octets))
+            return refuse(f, "attachments", "the content of file %zu must be base64 with padding",
+                          i + 1);
+        json_object_del(file, "content");
+        json_object_set_new(file, "length", json_integer((json_int_t)(octets->len - start)));
+    }
+    return true;
+}
+
+bool ua_form_check_members(struct ua_form *f)
 {
     JSON_FOR_MEMBER(name, value, f->json) {
         if (!check_member(f, name, value))
             return false;
     }
-    return read_heading(f) && read_body(f) && ua_form_prepare(f) && check_deferral(f);
+    return check_recipient_list(f, "to") && check_recipient_list(f, "cc") &&
+           check_recipient_list(f, "bcc");
+}
+
+bool ua_form_read(struct ua_form *f)
+{
+    return ua_form_check_members(f) && read_heading(f) && read_body(f) && ua_form_prepare(f) &&
+           check_deferral(f) && check_label(f);
 }
 
 /* ---- submissions ----------------------------------------------------------------------------- */

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Composes messages and probes for all user agents. The input is a form: the JSON that the web
- * console sends (Form in web/src/mail.d.ts), which the command-line programs and x400drop also
- * build. A form becomes one submission for to and cc, and one for each bcc recipient, so that no
- * heading, envelope or report reveals a bcc recipient to the others. Our own programs may set these
- * additional members, which the web console may not:
+/* Composes messages and probes for all user agents. The input is a form: the JSON that the mail
+ * API accepts (OutgoingMessage in api/spec/types), which the command-line programs and x400drop
+ * also build. A form becomes one submission for to and cc, and one for each bcc recipient, so that
+ * no heading, envelope or report reveals a bcc recipient to the others. Our own programs may set
+ * these additional members, which the mail API rejects:
  *
  *     non-receipt, reply-requested   true
  *     importance, sensitivity        the value of the command-line option
@@ -17,7 +17,8 @@
 #include "ua/ats.h"
 #include "ua/submission.h"
 
-enum { UA_RECIPIENTS_MAX = 100 }; /* the web console's limit for each of to, cc and bcc */
+enum { UA_RECIPIENTS_MAX = 100 }; /* the mail API's limit for each of to, cc and bcc */
+enum { UA_FORM_LINE_MAX = 256 * 1024 };
 
 struct ua_form {
     /* The caller sets these members, and zeroes all others. */
@@ -48,7 +49,13 @@ json_t *ua_form_split(struct slice body, struct slice *octets);
 /* Prepares the message. The caller must have set the body in parts and message.part_count. Returns
  * false on error, with the details in form->field and form->why. */
 bool ua_form_prepare(struct ua_form *form);
-/* Like ua_form_prepare(), for a form from the web console. It validates the form first, and builds
+/* Checks the names and types of the members of form->json, and the number of recipients. Errors are
+ * reported as by ua_form_prepare(). */
+bool ua_form_check_members(struct ua_form *form);
+/* Converts attachments of the form {name, content} to {name, length}, and appends their decoded
+ * contents to `octets`. Errors are reported as by ua_form_prepare(). */
+bool ua_form_detach_files(struct ua_form *form, struct buf *octets);
+/* Like ua_form_prepare(), for a form from the mail API. It validates the form first, and builds
  * the body from the form and form->octets. */
 bool ua_form_read(struct ua_form *form);
 /* Returns the notifications that a prepared message requests, as IPM_REQUEST_* flags. */

@@ -164,17 +164,39 @@ static void put_mail(struct reader *r, const struct ipm_opened *c, json_t *out)
                                   check.problem, "unanswerable", check.reaches_nobody));
 }
 
+static json_t *identifier_json(const struct ipm_identifier *id, struct slice subject)
+{
+    const bool has_user = id->user && !or_address_absent(&id->user->address);
+
+    return json_pack("{s:o, s:o*, s:o*}", "local",
+                     ua_text(slice_sub(id->user_relative_identifier, 0, LIMIT_ORADDR_TEXT)),
+                     "address", has_user ? ua_address(id->user) : NULL, "subject-octets",
+                     subject_octets_json(subject));
+}
+
+static void put_notification(const struct reader *r, const struct ipm_ipn *ipn, json_t *out)
+{
+    json_object_set_new(out, "in-reply-to", identifier_json(&ipn->subject_ipm, SLICE_NONE));
+    if (ipn->choice.which == IPM_NOTIFY_RECEIPT) {
+        json_object_set_new(out, "received", json_true());
+        json_object_set_new(out, "received-ms",
+                            ua_time(ipn->choice.receipt.receipt_time, r->now_ms));
+    } else if (ipn->choice.which == IPM_NOTIFY_NON_RECEIPT) {
+        const bool is_forwarded = ipn->choice.non_receipt.reason == 1; /* X.420 8.2.1 */
+
+        json_object_set_new(out, "received", json_false());
+        json_object_set_new(out, "non-receipt-reason",
+                            json_string(is_forwarded ? "auto-forwarded" : "discarded"));
+    }
+}
+
 static void put_heading(struct reader *r, const struct ipm_opened *c, json_t *out)
 {
     const struct ipm_heading *h = c->heading;
-    const bool has_user = h->this_ipm.user && !or_address_absent(&h->this_ipm.user->address);
 
-    json_object_set_new(
-        out, "id",
-        json_pack("{s:o, s:o*, s:o*}", "local",
-                  ua_text(slice_sub(h->this_ipm.user_relative_identifier, 0, LIMIT_ORADDR_TEXT)),
-                  "address", has_user ? ua_address(h->this_ipm.user) : NULL, "subject-octets",
-                  subject_octets_json(h->subject)));
+    json_object_set_new(out, "id", identifier_json(&h->this_ipm, h->subject));
+    if (h->replied_to_ipm)
+        json_object_set_new(out, "in-reply-to", identifier_json(h->replied_to_ipm, SLICE_NONE));
     take_names(r, c, "From");
     json_object_set_new(out, "authorized-by", people_json(r, h->authorizing_users));
     take_names(r, c, "To");
@@ -322,10 +344,8 @@ static json_t *content_json(struct reader *r, struct slice content, const char *
     ua_put_military(out, &c, r->now_ms, &r->arena);
     if (c.heading)
         put_heading(r, &c, out);
-    else if (c.ipn->choice.which == IPM_NOTIFY_RECEIPT)
-        json_object_set_new(out, "received", json_true());
-    else if (c.ipn->choice.which == IPM_NOTIFY_NON_RECEIPT)
-        json_object_set_new(out, "received", json_false());
+    else
+        put_notification(r, c.ipn, out);
     return out;
 }
 

@@ -17,7 +17,7 @@ enum ua_syntax {
 /* Returns a list of TreeNode, with parents before their children. The input may be truncated;
  * length is the full length of the value. */
 json_t *ua_tree(struct slice in, uint64_t length, enum ua_syntax syntax, int64_t now_ms);
-/* Returns the content as the JSON type Reading. now_ms determines the century of two-digit
+/* Returns the content as the API's type DecodedMessage. now_ms determines the century of two-digit
  * years. */
 json_t *ua_reading(struct slice content, int64_t now_ms);
 /* Returns the subject as a string, or JSON's null if the content is not interpersonal or has

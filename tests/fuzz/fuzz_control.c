@@ -295,7 +295,9 @@ static void with_name(struct desk *d, const char *text)
                 "the watch begins");
     d->watched = true;
     for (size_t i = 0; text[name.len] && i < sizeof(calls) / sizeof(calls[0]); i++) {
-        if (slice_eq(name, slice_str(calls[i].name)))
+        const bool is_endless = calls[i].route->answer == API_ANSWER_EVENTS;
+
+        if (!is_endless && slice_eq(name, slice_str(calls[i].name)))
             with_call(d, &calls[i], text + name.len + 1);
     }
 }

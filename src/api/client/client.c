@@ -69,7 +69,8 @@ const char *api_client_start(void)
 
 void api_client_stop(void)
 {
-    curl.global_cleanup();
+    if (curl.global_cleanup)
+        curl.global_cleanup();
 }
 
 /* libcurl keeps idle connections in a multi handle, so a connection is just that. */

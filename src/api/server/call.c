@@ -13,6 +13,13 @@
 
 _Static_assert((int)ROUTE_DN_MAX == (int)CONF_DN_MAX, "a path holds every name");
 
+static void refer_to_console(struct request *request)
+{
+    admin_reply_error(&request->reply, X4_EUNSUPP,
+                      "this route is served by x400-admin, at https://HOST:PORT/api%s",
+                      request->route->path);
+}
+
 /* The function that handles each route. Exactly one member of each entry is used. */
 static const struct route_handler {
     admin_handler *handler;
@@ -21,6 +28,7 @@ static const struct route_handler {
 } route_handlers[API_ROUTE_COUNT] = {
 #define ROUTE(method, path, right, body, answer, name, ...) {.handler = (name)},
 #define EDIT(method, path, right, body, answer, name, ...)  {.edit = (name)},
+#define MAIL(...)                                           {.handler = refer_to_console},
 #define CALL(method, path, right, body, answer, name, ...)                                         \
     {.in_backend = offsetof(struct admin_backend, name)},
 #include "api/spec/routes.inc"

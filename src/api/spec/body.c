@@ -36,7 +36,12 @@ static size_t size_of_tree(struct slice text)
 
 json_t *api_body_parse(struct slice text, json_error_t *error)
 {
-    if (size_of_tree(text) <= ALWAYS + TIMES * text.len)
+    return api_body_parse_within(text, ALWAYS + TIMES * text.len, error);
+}
+
+json_t *api_body_parse_within(struct slice text, size_t tree_max, json_error_t *error)
+{
+    if (size_of_tree(text) <= tree_max)
         return x4_json_parse_request(text, error);
     if (error) {
         *error = (json_error_t){.line = 1};

@@ -27,6 +27,7 @@ unsigned api_role_rights(const char *role, bool contents)
         {"operator", API_VIEW | API_OPERATE},
         {"administrator", API_VIEW | API_OPERATE | API_CONFIGURE},
         {"console", API_VIEW | API_CONSOLE | API_OBSERVE},
+        {"application", API_TOKEN},
     };
 
     for (size_t i = 0; i < sizeof(roles) / sizeof(roles[0]); i++) {

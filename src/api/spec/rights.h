@@ -22,12 +22,14 @@ enum api_right {
     API_SWIM_GATEWAY = 1024,
     API_GATEWAY = 0xffff00, /* mask of all gateway bits, including those reserved for future use */
     API_PROGRAM = API_DROP | API_GATEWAY,
+    /* An application's token. No route requires this right, so it grants nothing by itself. */
+    API_TOKEN = 1 << 24,
     API_MAILBOX = API_CONTENTS | API_OPERATE,
     API_EVERYTHING = API_VIEW | API_CONTENTS | API_OPERATE | API_CONFIGURE,
 };
 
-/* Returns the rights of the role "viewer", "operator", "administrator" or "console", with
- * API_CONTENTS if contents is set. Returns 0 for any other role. */
+/* Returns the rights of the role "viewer", "operator", "administrator", "console" or
+ * "application", with API_CONTENTS if contents is set. Returns 0 for any other role. */
 unsigned api_role_rights(const char *role, bool contents);
 /* Describes who has the highest of these rights, such as "the role operator", for use in an error
  * message. */

@@ -15,7 +15,8 @@
 const struct api_route api_routes[API_ROUTE_COUNT] = {
 #define ROUTE(method, path, right, body, answer, name, cluster, ...)                               \
     {#method, path, API_##right, API_BODY_##body, API_ANSWER_##answer, __VA_ARGS__},
-#define CALL ROUTE
+#define CALL      ROUTE
+#define MAIL(...) ROUTE(__VA_ARGS__, .is_for_applications = true)
 #include "api/spec/routes.inc"
 };
 

@@ -13,6 +13,8 @@
  *     The function, a change_fn of api/server, builds a new configuration from {dn} and the body.
  * ROUTE_TAG(name, description)
  *     Groups the rows that follow it in the OpenAPI document. Generators name modules after tags.
+ * MAIL(method, path, right, body, answer, handler, cluster, summary, options...)
+ *     Handled by x400-admin, in its module applications/. Only these routes accept a token.
  *
  * path      may contain {dn} and {id}, see path.h
  * right     enum api_right, without the prefix
@@ -39,6 +41,9 @@
 #ifndef ROUTE_TAG
 #define ROUTE_TAG(name, description)
 #endif
+#ifndef MAIL
+#define MAIL ROUTE
+#endif
 
 /* clang-format off */
 ROUTE_TAG("status", "Health, alerts, statistics, nodes, backups and certificates")
@@ -55,6 +60,10 @@ ROUTE_TAG("queue", "Queued items, and commands on them")
 #include "api/spec/routes/queue.inc"
 ROUTE_TAG("mailboxes", "Raw submission, mailboxes and the archive")
 #include "api/spec/routes/mail.inc"
+ROUTE_TAG("mail", "Sending and receiving mail")
+#include "api/spec/routes/applications.inc"
+ROUTE_TAG("tokens", "Tokens for applications")
+#include "api/spec/routes/tokens.inc"
 ROUTE_TAG("people", "Mailboxes, lists and contacts as recipients")
 #include "api/spec/routes/people.inc"
 ROUTE_TAG("events", "Events and message tracking")
@@ -66,3 +75,4 @@ ROUTE_TAG("aftn", "The control position of the AFTN gateways")
 #undef CALL
 #undef EDIT
 #undef ROUTE_TAG
+#undef MAIL

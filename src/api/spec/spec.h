@@ -15,6 +15,8 @@
 #include "api/spec/path.h"
 #include "api/spec/rights.h"
 
+enum { API_MAIL_WAIT_MAX_S = 60 };
+
 /* A parameter in the query of a URL. */
 struct api_param {
     const char *name;
@@ -46,6 +48,7 @@ enum api_confirm {
     API_CONFIRM_DELETING,      /* the request can delete any number of messages */
     API_CONFIRM_DELETING_MANY, /* like DELETING, unless the body limits it to a few messages */
     API_CONFIRM_PRUNING,       /* the request removes archive entries */
+    API_CONFIRM_TOKEN,         /* the request creates a token */
 };
 
 struct api_route {
@@ -60,6 +63,7 @@ struct api_route {
     /* A lenient route treats an unknown flag value as false, and accepts text that is not UTF-8.
      * The routes of the first release behaved this way, and must remain compatible. */
     bool is_lenient;
+    bool is_for_applications; /* a MAIL row */
 };
 
 enum {

@@ -59,10 +59,11 @@ struct control {
     struct list jobs; /* bulk jobs, owned by queue/ */
     struct queue_statistics *statistics;
     struct queue_cache *queue_cache;
-    struct list submissions;     /* uploads in progress, owned by submission/ */
-    struct series *series;       /* owned by monitor/; NULL before control_watch() */
-    struct gateways *gateways;   /* owned by gateways/; NULL before control_watch() */
-    struct attention *attention; /* owned by attention/; NULL before control_watch() */
+    struct list delivery_streams; /* owned by mailbox/ */
+    struct list submissions;      /* uploads in progress, owned by submission/ */
+    struct series *series;        /* owned by monitor/; NULL before control_watch() */
+    struct gateways *gateways;    /* owned by gateways/; NULL before control_watch() */
+    struct attention *attention;  /* owned by attention/; NULL before control_watch() */
     /* The period whose mail was lost by restoring a backup (API type LostSpan), or NULL. Companion
      * services use it to identify which of their submissions were lost. */
     json_t *lost_span;

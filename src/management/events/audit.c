@@ -12,7 +12,8 @@ static bool is_console_event(json_int_t number)
     static const enum event_number numbers[] = {EVENT_ADMIN_DENIED,     EVENT_SIGNED_IN,
                                                 EVENT_SIGN_IN_REFUSED,  EVENT_SIGNED_OUT,
                                                 EVENT_CERTIFICATE_READ, EVENT_CERTIFICATE_ENDS,
-                                                EVENT_CONSOLE_FILE,     EVENT_CONSOLE_NAME_MISSING};
+                                                EVENT_CONSOLE_FILE,     EVENT_CONSOLE_NAME_MISSING,
+                                                EVENT_TOKEN_REFUSED};
 
     for (size_t i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++) {
         if (numbers[i] == number)

@@ -7,9 +7,11 @@
 #include "base/ascii.h"
 #include "base/error.h"
 #include "management/common/handlers.h"
+#include "management/mailbox/cursor.h"
 #include "management/mailbox/mailbox.h"
 #include "management/object/object.h"
 #include "management/search/heading.h"
+#include "ua/inbox.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -55,6 +57,8 @@ struct entries {
     int64_t ids[ADMIN_PAGE_ROWS]; /* the entries whose first octets are wanted */
     struct slice head;            /* the first octets of the entry that is being offered */
     size_t id_count;
+    struct mailbox_cursor position; /* for new entries: follows the last one that was shown */
+    bool has_generation, has_restarted;
 };
 
 static struct entries *entries_of(struct search *s)
@@ -320,6 +324,64 @@ void control_mailbox_mbox(void *ctx, const struct admin_query *query, struct adm
 }
 
 SEARCH_FIELDS_HANDLER(control_entry_fields, fields)
+
+/* ---- new entries, for applications ----------------------------------------------------------- */
+
+static int scan_new(struct search *s, struct store *reader)
+{
+    struct entries *e = entries_of(s);
+    uint64_t generation;
+    int error;
+
+    if (e->has_generation)
+        return scan(s, reader);
+    error = mailbox_read_generation(reader, s->directory, e->mailbox, &generation);
+    if (error)
+        return error;
+    e->has_generation = true;
+    if (generation != e->position.generation) {
+        e->has_restarted = e->position.after != 0;
+        e->position = (struct mailbox_cursor){.generation = generation};
+    }
+    s->cursor = e->position.after;
+    return scan(s, reader);
+}
+
+static bool show_new(struct search *s, void *ctx)
+{
+    const struct row *row = ctx;
+
+    if (!search_print(s, ua_inbox_item(row->summary)))
+        return false;
+    entries_of(s)->position.after = row->delivery.id;
+    return true;
+}
+
+static json_t *end_new(struct search *s)
+{
+    return json_pack("{s:o, s:b}", "next", mailbox_cursor_json(entries_of(s)->position),
+                     "restarted", entries_of(s)->has_restarted);
+}
+
+void control_new_entries(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    static const struct search_pass pass = {scan_new, search_load_stored, test, show_new};
+    const char *after = admin_query_text(query, "after");
+    struct entries *e = begin(ctx, query->object->dn, NULL, reply);
+
+    if (!e)
+        return;
+    if (after && *after && !mailbox_cursor_parse(after, &e->position)) {
+        task_refuse(e, X4_EINVAL, "after: must be the 'next' value of an earlier response");
+        return;
+    }
+    e->oldest_first = true;
+    e->search.pass = &pass;
+    e->search.stored.part = STORE_PART_OBJECT;
+    e->search.rows_left = admin_query_int(query, "limit", ADMIN_PAGE_ROWS);
+    e->search.rest = end_new;
+    search_answer(&e->search);
+}
 
 /* ---- beginnings of contents ------------------------------------------------------------------ */
 /* A client takes the subjects for its list of entries from the beginnings of their contents. It

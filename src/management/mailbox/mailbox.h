@@ -22,6 +22,9 @@ bool control_is_dead_letter_mailbox(const struct control *c, const char *dn);
  * dead-letter mailbox shows all results. */
 void control_entry_hide_results(json_t *whole, bool shows_all);
 
+/* Called at shutdown, to end the responses of /v1/mailboxes/stream. */
+void control_end_delivery_streams(struct control *c);
+
 /* A range of mailbox entries, ordered by entry number. */
 struct entry_range {
     int64_t after; /* only entries with a higher number */

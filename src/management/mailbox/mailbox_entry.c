@@ -2,6 +2,7 @@
 /* Answers the requests about one entry of a mailbox: shows its envelope, confirms it with a
  * receipt, marks it as read or unread, and deletes it. Marking and deleting may also cause an
  * automatic receipt (mta/ decides that). */
+#include "api/spec/rights.h"
 #include "base/error.h"
 #include "base/limits.h"
 #include "conf/directory/index/aftn.h"
@@ -169,6 +170,9 @@ static void change_entry(struct lookup *q)
     ch->task.answer = control_entry_id(q->id);
     ch->deletes_dead_letter =
         q->change == LOOKUP_DELETE && control_is_dead_letter_mailbox(q->c, q->dn);
+    if (q->change == LOOKUP_DELETE && admin_reply_rights(q->reply) & API_TOKEN)
+        CONTROL_EVENT(q->c, EVENT_TOKEN_DELETED_ENTRY, EV_STR("user", admin_reply_user(q->reply)),
+                      EV_INT("entry", q->id), EV_STR("mailbox", q->dn));
     put_change(q, txn);
     store_commit(&txn, changed, ch);
 }

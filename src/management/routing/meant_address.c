@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Implements /v1/address, which resolves a name or an Internet address to an O/R address. Programs
  * call it before composing a message, because the heading also needs the O/R address. */
+#include "api/spec/rights.h"
 #include "base/limits.h"
 #include "conf/directory/index/parties.h"
 #include "conf/directory/index/typed_address.h"
@@ -34,6 +35,9 @@ void control_meant_address(void *ctx, const struct admin_query *query, struct ad
     const struct conf_typed typed = {admin_query_text(query, "text"),
                                      admin_query_flag(query, "sender") ? ADDRESS_ORIGINATOR
                                                                        : ADDRESS_HEADING};
+    /* An application may learn whether a name resolves, but not which similar names exist. */
+    const bool hides_suggestions =
+        admin_reply_rights(reply) & API_TOKEN && conf_typed_kind(typed.text) == CONF_TYPED_NAME;
     struct conf_meant meant;
     struct arena arena;
     struct buf why;
@@ -42,7 +46,12 @@ void control_meant_address(void *ctx, const struct admin_query *query, struct ad
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
     buf_init(&why, LIMIT_EVENT_TEXT);
     error = conf_meant_address(mta_directory(control_mta(ctx)), typed, &arena, &meant, &why);
-    if (error)
+    if (error == X4_ESYNTAX && hides_suggestions)
+        admin_reply_error(reply, error,
+                          "'%.200s' is unknown or ambiguous; use the exact name of a mailbox, list "
+                          "or contact, an O/R address, or an AFTN address in uppercase",
+                          typed.text);
+    else if (error)
         admin_reply_error(reply, error, "%.*s", SLICE_ARG(buf_view(&why)));
     else
         admin_reply_json(reply,

@@ -166,6 +166,35 @@ struct name_holder name_history_follow(const struct directory *directory, const 
     }
 }
 
+/* Returns the first removal after a revision that has not been reverted, or 0. */
+static int64_t removal_after(const json_t *history, int64_t revision)
+{
+    int64_t removal = 0;
+
+    JSON_FOR(note, history) {
+        if (!removal && x4_json_int(note, "removed") > revision)
+            removal = x4_json_int(note, "removed");
+        else if (x4_json_int(note, "reverts") == removal)
+            removal = 0;
+    }
+    return removal;
+}
+
+struct name_holder name_history_since(const struct directory *directory, const json_t *histories,
+                                      const char *dn, int64_t revision)
+{
+    for (;;) {
+        const json_t *history = json_object_get(histories, dn);
+        const int64_t removal = removal_after(history, revision);
+        const char *to = removal ? directory_renamed_in(directory, dn, removal) : NULL;
+
+        if (!to)
+            return (struct name_holder){dn, removal, .is_unread = !history};
+        revision = removal;
+        dn = to;
+    }
+}
+
 int64_t name_history_last_ms(const json_t *history)
 {
     return member(history, json_array_size(history) - 1, "time-ms");

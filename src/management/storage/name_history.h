@@ -27,5 +27,9 @@ struct name_holder {
 };
 struct name_holder name_history_follow(const struct directory *directory, const json_t *histories,
                                        const char *dn, int64_t time_ms);
+/* Like name_history_follow(), for the object that had the name in a revision. The result does not
+ * depend on any clock, so it can be used to decide about access. */
+struct name_holder name_history_since(const struct directory *directory, const json_t *histories,
+                                      const char *dn, int64_t revision);
 /* Returns the last time that an object with this name was removed or restored, or 0. */
 int64_t name_history_last_ms(const json_t *history);

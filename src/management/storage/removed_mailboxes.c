@@ -9,6 +9,7 @@
 #include "management/common/handlers.h"
 #include "management/common/printing.h"
 #include "management/common/task.h"
+#include "management/mailbox/cursor.h"
 #include "management/mailbox/dead_letters.h"
 #include "management/mailbox/entry_counts.h"
 #include "management/mailbox/mailbox.h"
@@ -43,7 +44,7 @@ void orphans_set_aside(struct store_txn *txn, const struct admin_change *change,
     char stored_name[ORPHANS_NAME_MAX];
 
     if (change->target) {
-        store_move_deliveries(txn, slice_str(dn), slice_str(change->target->dn));
+        mailbox_move_in(txn, change->after, slice_str(dn), change->target->dn);
         return;
     }
     store_rename_mailbox(txn, slice_str(dn), orphans_name("in", revision, dn, stored_name),
@@ -331,7 +332,8 @@ static void give(struct orphans_request *f)
         task_free(f);
     } else if ((txn = task_begin(f))) {
         snprintf(f->to, sizeof(f->to), "%s", receiver->dn);
-        store_move_deliveries(txn, slice_str(f->stored_name), slice_str(f->to));
+        mailbox_move_in(txn, mta_directory(control_mta(f->task.c)), slice_str(f->stored_name),
+                        f->to);
         task_commit(f, &txn, given);
     }
 }

@@ -6,8 +6,8 @@
 #include "conf/directory/former_names.h"
 #include "management/common/context.h"
 #include "management/common/task.h"
+#include "management/mailbox/cursor.h"
 #include "store/batch.h"
-#include "store/deliver.h"
 #include "store/shared.h"
 
 enum { RETRY_MS = 1000 };
@@ -80,7 +80,7 @@ static void counted(void *ctx, int result)
 
         if (!txn)
             continue;
-        store_move_deliveries(txn, former, slice_str(mailbox->dn));
+        mailbox_move_in(txn, late->directory, former, mailbox->dn);
         store_commit(&txn, NULL, NULL);
     }
     end_look(late);

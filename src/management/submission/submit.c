@@ -7,6 +7,7 @@
 #include "management/common/cluster_view.h"
 #include "management/common/context.h"
 #include "management/common/task.h"
+#include "management/submission/content_check.h"
 #include "management/submission/submission.h"
 #include "mta/accept/idempotency.h"
 #include "mta/accept/inbound.h"
@@ -35,6 +36,7 @@ struct submission {
     /* With an Idempotency-Key it is safe to repeat (mta/accept/idempotency.h). */
     char key[MTA_KEY_MAX];
     struct mta_idempotent how;
+    struct content_check check;
 };
 
 static void drop_envelope(struct submission *s)
@@ -52,6 +54,7 @@ static void clear(void *ctx)
     list_remove(&s->link);
     drop_envelope(s);
     buf_free(&s->stored);
+    buf_free(&s->check.beginning);
     mta_in_drop(&s->in);
 }
 
@@ -117,6 +120,12 @@ static void fail_submission(struct submission *s, int error)
     drop_envelope(s);
 }
 
+static json_t *submitted_json(const struct submission *s, const char *mts_id)
+{
+    return json_pack("{s:s, s:o*}", "mts-id", mts_id, "warnings",
+                     content_check_warnings(&s->check));
+}
+
 static void answer_with_key(void *ctx, int error, const struct mta_accepted *accepted)
 {
     struct submission *s = ctx;
@@ -129,7 +138,7 @@ static void answer_with_key(void *ctx, int error, const struct mta_accepted *acc
     else if (accepted->digest != s->how.digest)
         task_refuse(s, X4_EEXIST, "this Idempotency-Key was used with another envelope or content");
     else
-        task_answer(s, json_pack("{s:s}", "mts-id", accepted->mts_id));
+        task_answer(s, submitted_json(s, accepted->mts_id));
 }
 
 /* A submission that cannot be accepted gets its error only if its key is new, and is otherwise
@@ -159,7 +168,7 @@ static void end(struct submission *s)
     } else if (s->error) {
         task_refuse(s, s->error, "%s", s->why);
     } else {
-        s->task.answer = json_pack("{s:s}", "mts-id", mta_in_mts_id(s->in));
+        s->task.answer = submitted_json(s, mta_in_mts_id(s->in));
         mta_in_end(&s->in, task_finish, s);
     }
 }
@@ -240,13 +249,15 @@ void control_end_submissions(struct control *c)
 
 void *control_submit_begin(void *ctx, const json_t *envelope, struct admin_reply *reply)
 {
-    return begin_submission(ctx, MTS_MESSAGE, envelope, reply);
+    struct submission *s = begin_submission(ctx, MTS_MESSAGE, envelope, reply);
+
+    if (s)
+        content_check_begin(&s->check, envelope);
+    return s;
 }
 
-int control_submit_data(void *submission, struct slice octets)
+static int take_content(struct submission *s, struct slice octets)
 {
-    struct submission *s = submission;
-
     if (s->error)
         return X4_OK; /* reported at the end */
     if (s->envelope && !s->early.len) {
@@ -259,6 +270,16 @@ int control_submit_data(void *submission, struct slice octets)
     else if (s->in)
         task_wake_in(s, CONGESTION_POLL_MS);
     return s->waits ? X4_EAGAIN : X4_OK;
+}
+
+int control_submit_data(void *submission, struct slice octets)
+{
+    struct submission *s = submission;
+    const int result = take_content(s, octets);
+
+    if (result == X4_OK)
+        content_check_add(&s->check, octets);
+    return result;
 }
 
 void control_submit_end(void *submission)

@@ -21,6 +21,7 @@ static const struct rule {
     [GUESS_AT_MAILBOX] = {5, 1, 8, 20, 1200},
     [GUESS_AT_ACCOUNT] = {5, 15, 900, 0, 3600},
     [GUESS_AT_ANY_ACCOUNT] = {50, 15, 900, 0, 3600},
+    [GUESS_AT_TOKEN] = {10, 15, 900, 0, 3600},
 };
 
 struct guesser {
@@ -111,6 +112,7 @@ static struct guesser *find_slot(struct guesses *g, uint64_t key, int64_t now)
 static int evaluate_attempt(struct guesses *g, const struct guess *guess, bool should_count,
                             struct guess_verdict *out)
 {
+    const bool is_from_program = guess->kind == GUESS_AT_MAILBOX || guess->kind == GUESS_AT_TOKEN;
     struct guesser *slot, entry;
     uint64_t password;
     int error = X4_OK;
@@ -124,8 +126,7 @@ static int evaluate_attempt(struct guesses *g, const struct guess *guess, bool s
     pthread_mutex_lock(&g->lock);
     slot = find_slot(g, out->guesser, guess->now);
     entry = slot->key == out->guesser ? *slot : (struct guesser){.check_at = guess->now};
-    out->is_new =
-        !entry.count || guess->kind != GUESS_AT_MAILBOX || entry.last_password != password;
+    out->is_new = !entry.count || !is_from_program || entry.last_password != password;
     if (out->is_new)
         entry.check_at += pause_of(&entry);
     if (entry.check_at > guess->now)

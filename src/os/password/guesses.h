@@ -12,14 +12,14 @@
 #include "base/slice.h"
 
 /* The delays for each kind are defined in the table in guesses.c. */
-enum guess_kind { GUESS_AT_MAILBOX, GUESS_AT_ACCOUNT, GUESS_AT_ANY_ACCOUNT };
+enum guess_kind { GUESS_AT_MAILBOX, GUESS_AT_ACCOUNT, GUESS_AT_ANY_ACCOUNT, GUESS_AT_TOKEN };
 
 struct guesses;
 
 struct guess {
     enum guess_kind kind;
     struct slice network, name;
-    struct slice password; /* compared with the previous attempt, for mailboxes only */
+    struct slice password; /* compared with the previous attempt, for mailboxes and tokens */
     int64_t now;
 };
 

@@ -2,6 +2,7 @@
 /* The table of all paths that x400-admin answers. A row has the method, the path, the rights that
  * it needs, the greatest length of the body, and the handler. The first row that fits a request is
  * used. */
+#include "prog/x400-admin/applications/applications.h"
 #include "prog/x400-admin/auth/auth.h"
 #include "prog/x400-admin/http/http.h"
 #include "prog/x400-admin/mail/mail.h"
@@ -29,6 +30,8 @@ const struct handler console_handlers[] = {
     {"GET", "/decode/receipts", API_CONTENTS, 0, decode_receipts},
     {"GET", "/export/archive", API_CONTENTS, 0, archive_export},
     {"POST", "/compose", API_OPERATE, COMPOSE_BODY_MAX, compose_and_submit},
+    {NULL, "/api/v1/mail/", API_VIEW, COMPOSE_BODY_MAX, mail_api_answer, mail_api_begin,
+     mail_api_take, .accepts_tokens = true},
     {NULL, "/api/", API_VIEW, UINT64_MAX, proxy_end, proxy_begin, proxy_take},
     {"GET", "/peers/", API_VIEW, 0, proxy_to_peer},
     {"GET", "/", 0, 0, page_serve},

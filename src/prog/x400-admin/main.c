@@ -19,12 +19,13 @@
 #include "prog/x400-admin/upstream/upstream.h"
 
 #include <errno.h>
+#include <malloc.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 
-enum { SAVE_EVERY_S = 60, OPEN_FILES = 16384, URL_MAX = 128 };
+enum { SAVE_EVERY_S = 60, OPEN_FILES = 16384, URL_MAX = 128, LARGE_ALLOCATION = 1 << 20 };
 
 static const char usage[] =
     "usage: x400-admin [-c FILE] [-t | --first-account NAME | --password NAME]\n"
@@ -143,6 +144,11 @@ static int run_until_stopped(struct console *c, const struct watches *watches)
     }
 }
 
+static int load_libcurl(void)
+{
+    return api_client_start() ? console_fail(X4_EIO, "cannot initialise libcurl") : X4_OK;
+}
+
 static int serve(struct console *c)
 {
     struct MHD_Daemon *servers[CONF_LISTENERS] = {NULL};
@@ -151,9 +157,15 @@ static int serve(struct console *c)
     bool has_started;
     int error;
 
+    /* Return large buffers to the system at once. By default the threshold grows to 32 MiB. */
+    mallopt(M_MMAP_THRESHOLD, LARGE_ALLOCATION);
+    mallopt(M_TRIM_THRESHOLD, 4 * LARGE_ALLOCATION);
     if (!daemon_prepare_threads(OPEN_FILES, &sandboxes))
         return console_fail(X4_ENOMEM, "cannot start a process");
-    error = state_check(c); /* Reads secrets, so it must run after the sandboxes are forked. */
+    /* The sandboxes must not inherit secrets, and they start faster without libcurl's mappings. */
+    error = load_libcurl();
+    if (!error)
+        error = state_check(c);
     if (!error)
         error = console_open(c, false);
     if (error)
@@ -209,13 +221,19 @@ static int test(struct console *c)
 
 static int act(struct console *c, const struct arguments *args, bool only_test)
 {
+    const bool changes_account = args->first_account || args->password || args->remove_totp;
+
+    if (!changes_account && !only_test)
+        return serve(c);
+    if (load_libcurl())
+        return X4_EIO;
     if (args->first_account)
         return account_make_first(c, args->first_account);
     if (args->password)
         return account_set_password(c, args->password);
     if (args->remove_totp)
         return account_remove_totp(c, args->remove_totp);
-    return only_test ? test(c) : serve(c);
+    return test(c);
 }
 
 static int check_state(const char *directory)
@@ -266,8 +284,6 @@ int main(int argc, char **argv)
         return check_state(state_to_check);
     setvbuf(stdout, NULL, _IOLBF, 0);
     signal(SIGPIPE, SIG_IGN);
-    if (api_client_start())
-        return console_fail(EXIT_FAILURE, "cannot initialise libcurl");
     error = console_configure(&console, command.config);
     if (!error)
         error = act(&console, &args, command.test);

@@ -171,7 +171,7 @@ def test_a_refusal_names_the_field_and_nothing_is_sent(desk):
     desk.send_file('--content', b'UNB+', '--content-type', 'unidentified')
     wrong = [('to', []), ('to', 'bob'), ('cc', [1]), ('bcc', ['é' * 300]),
              ('bcc', [desk.place.user('cat')] * 101),
-             ('from', desk.place.server), ('from', 'ann'), ('subject', 'é' * 257), ('text', 'x' * MIB),
+             ('from', desk.place.server), ('from', 'nobody'), ('subject', 'é' * 257), ('text', 'x' * MIB),
              ('priority', 'high'), ('report', ''), ('deferred-until-ms', 5), ('deferred-until-ms', 2 ** 62),
              ('attachments', [{'name': 'a', 'length': -1}]), ('in-reply-to', {'local': '<>'}),
              ('bbc', []), ('forward', {}), ('forward', desk.last())]

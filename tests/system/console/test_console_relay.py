@@ -43,9 +43,12 @@ def test_each_role_gets_exactly_its_routes_even_without_the_check_in_x400d(conso
     for method, path, operation in routes:
         target = '/api' + path.replace('{dn}', '/o=None').replace('{id}', '1')
         assert stranger.refusal(method, target) == (401, 'signed-out')
-        passed = (404, 'not-found') if path == '/v1/events/stream' else (503, 'mta-down')
+        # The mail API validates its input before it asks x400d.
+        passed = (400, 'invalid') if path.startswith('/v1/mail/') else (503, 'mta-down')
         for client, rights in people:
             wanted = passed if set(operation['x-rights']) <= rights else (403, 'denied')
+            if path.endswith('/stream'):
+                wanted = (404, 'not-found')
             assert client.refusal(method, target) == wanted, (rights, method, path)
         assert method == 'GET' or operation['x-rights'] != ['view'], path
 

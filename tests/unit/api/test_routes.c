@@ -79,6 +79,8 @@ static void rights_follow_methods(void **state)
         bool private = strncmp(routes[i].path, "/v1/mailboxes{dn}", 17) == 0 ||
                        strncmp(routes[i].path, "/v1/queue/{id}/", 15) == 0 ||
                        strncmp(routes[i].path, "/v1/remains/", 12) == 0 ||
+                       strncmp(routes[i].path, "/v1/mail/inbox", 14) == 0 ||
+                       strcmp(routes[i].path, "/v1/mailboxes/stream") == 0 ||
                        strcmp(routes[i].path, "/v1/accounts") == 0 ||
                        strcmp(routes[i].path, "/v1/aftn/export") == 0 ||
                        strcmp(routes[i].path, "/v1/archive/mbox") == 0 ||

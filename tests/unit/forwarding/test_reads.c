@@ -272,6 +272,25 @@ static void ask_as_the_console(void)
     post("/v1/observations", "{'certificate':'x','ends-ms':1,'peers':[]}");
 }
 
+static void ask_for_applications(void)
+{
+    const json_t *token =
+        post("/v1/tokens", TEXT("{'name':'erp','mailboxes':['%s']}", strstr(ANNS, "/o=")));
+    const char *local;
+    int stream;
+
+    trio_role = "console";
+    stream = begin("GET /v1/mailboxes/stream", NULL);
+    trio_role = "console";
+    post("/v1/tokens/check",
+         TEXT("{'token':'%s','from':'::1'}", x4_json_text_or(token, "token", "")));
+    local = strchr(submit(ANN), ';') + 1;
+    get(TEXT("/v1/track/status?id=%.*s", (int)strcspn(local, "]"), local));
+    get(ANNS "/new");
+    delete_at(TEXT("/v1/tokens/%s", x4_json_text_or(token, "id", "")));
+    close(stream);
+}
+
 /* These are passed on to a gateway, and this MTA has none. */
 static void ask_the_control_position(void)
 {
@@ -314,6 +333,7 @@ static void test_every_route(void **state)
     get("/v1/queue?filter=to:Bob");
     ask_about_events();
     ask_about_mail();
+    ask_for_applications();
     ask_about_the_queue();
     ask_about_the_directory();
     ask_about_connectors();
@@ -321,6 +341,8 @@ static void test_every_route(void **state)
     ask_the_control_position();
     ask_about_nodes();
     for (size_t i = 0; i < count; i++) {
+        if (routes[i].is_for_applications) /* x400-admin serves these. */
+            continue;
         if (!asked[i] && needs_nothing(&routes[i]))
             get(routes[i].path);
         if (!asked[i])

@@ -94,3 +94,31 @@ test('an ended session goes on where it was', async (world) => {
   await vera.sees(vera.link('Queues 2'));
   await vera.sees('1 selected');
 });
+
+test('job: create a token for an application, see its use, and revoke it', async (world) => {
+  const { admin } = await site();
+  const ada = await world.signIn(admin, 'ada', '/accounts');
+  await ada.click('New token');
+  await ada.type('erp');
+  await ada.type('nobody', ada.page.getByRole('textbox', { name: 'Mailboxes' }));
+  await ada.field('Expires').selectOption('90');
+  await ada.click('Create token');
+  await ada.confirmPassword();
+  await ada.sees('is not the name of exactly one mailbox');
+  await ada.page.getByRole('textbox', { name: 'Mailboxes' }).fill('ann');
+  await ada.click('Create token');
+  const token = await ada.page.getByText(/^x400_/).innerText();
+  const status = () =>
+    ada.page.evaluate(async (headers) => (await fetch('/api/v1/mail/inbox', { headers })).status, {
+      Authorization: `Bearer ${token}`,
+    });
+  assert.equal(await status(), 200);
+  await ada.check('token-created');
+  await ada.click('Close');
+  await ada.sees(ada.role('grid', 'Application tokens').getByText('from 127.'));
+  await ada.check('tokens');
+  await ada.click('Revoke…');
+  await ada.click('Revoke token');
+  await ada.sees('Token erp revoked');
+  assert.equal(await status(), 401);
+});

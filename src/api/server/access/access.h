@@ -18,6 +18,8 @@ bool request_deny(struct request *request, const char *method, const char *path,
 /* Returns true if the calling companion service (API_PROGRAM) may make this request. Otherwise
  * writes the reason to "why". */
 bool admin_program_may(const struct request *request, char *why, size_t size);
+/* The same for a request that x400-admin makes on behalf of an application (API_TOKEN). */
+bool admin_application_may(const struct request *request, char *why, size_t size);
 /* Checks that the user may submit this envelope. If not, logs an event, sends an error reply and
  * returns false. */
 bool admin_admit_originator(struct request *request, const json_t *envelope);

@@ -37,6 +37,7 @@ bool admin_confirm_request(struct request *request)
         [API_CONFIRM_DELETING] = "re-enter your password to delete this many items",
         [API_CONFIRM_DELETING_MANY] = "re-enter your password to delete this many items",
         [API_CONFIRM_PRUNING] = "re-enter your password to delete mail from the archive",
+        [API_CONFIRM_TOKEN] = "re-enter your password to create a token",
     };
     const enum api_confirm reason =
         request_flag(request, "secrets") ? API_CONFIRM_PASSWORDS : request->route->confirm;

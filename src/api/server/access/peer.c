@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <sys/socket.h>
 
-enum { GROUPS_MAX = 1024, HEADER_MAX = 4 * ADMIN_USER_MAX };
+enum { GROUPS_MAX = 1024, HEADER_MAX = 4 * (ADMIN_USER_MAX + ROUTE_DN_MAX) };
 
 /* Is the group among the peer's supplementary ones? */
 static bool has_group(int fd, gid_t group)
@@ -100,6 +100,8 @@ static unsigned read_person(const char *header, struct admin_reply *reply)
             contents = strcmp(value, "yes") == 0;
         else if (strcmp(key, "confirmed") == 0)
             reply->unconfirmed = strcmp(value, "yes") != 0;
+        else if (strcmp(key, "mailbox") == 0 && MHD_http_unescape(value) <= ROUTE_DN_MAX)
+            snprintf(reply->mailbox, sizeof(reply->mailbox), "%s", value);
     }
     if (!is_name(name))
         return 0;
@@ -154,5 +156,7 @@ bool request_admit(struct request *request, unsigned rights, const char *method,
 
     if (request->reply.rights & API_PROGRAM && !secrets)
         is_allowed = admin_program_may(request, why, sizeof(why));
+    if (request->reply.rights & API_TOKEN)
+        is_allowed = admin_application_may(request, why, sizeof(why));
     return is_allowed || request_deny(request, method, path, why);
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Restricts the account of a companion service to the requests listed for it in
- * api/spec/side_programs.c, regardless of its other rights.
+ * api/spec/side_programs.c, regardless of its other rights. An application is restricted in the
+ * same way, to a fixed list of requests and to one mailbox.
  *
  * The handlers for tracking, the queue and the gateway list also limit the data that they return to
  * a gateway. */
@@ -50,6 +51,36 @@ bool admin_program_may(const struct request *request, char *why, size_t size)
     return false;
 }
 
+bool admin_application_may(const struct request *request, char *why, size_t size)
+{
+    static const struct api_route *const allowed[] = {
+        API_ROUTE(admin_upload_end), API_ROUTE(admin_post_probe), API_ROUTE(meant_address),
+        API_ROUTE(delivery_status),  API_ROUTE(new_entries),      API_ROUTE(mailbox_entry),
+        API_ROUTE(mailbox_content),  API_ROUTE(mark_read),        API_ROUTE(entry_receipt),
+        API_ROUTE(mailbox_delete),
+    };
+    const char *dn = request->match.dn;
+
+    snprintf(why, size, "a token can only send and receive mail, with one of its own mailboxes");
+    if (*dn && !conf_dn_equal(dn, request->reply.mailbox))
+        return false;
+    for (size_t i = 0; i < sizeof(allowed) / sizeof(allowed[0]); i++) {
+        if (request->route == allowed[i])
+            return true;
+    }
+    return false;
+}
+
+static bool admit_application_originator(struct request *request, const char *originator)
+{
+    const struct conf_object *owner = conf_recipient_at(request_directory(request), originator);
+
+    if (owner && conf_dn_equal(owner->dn, request->reply.mailbox))
+        return true;
+    return request_deny(request, request->route->method, request->route->path,
+                        "the originator is not an address of the token's mailbox");
+}
+
 bool request_deny(struct request *request, const char *method, const char *path, const char *why)
 {
     const struct admin *admin = request->reply.admin;
@@ -67,6 +98,8 @@ bool admin_admit_originator(struct request *request, const json_t *envelope)
     const char *originator = x4_json_text(envelope, "originator");
     const bool is_drop = request->reply.rights & API_DROP;
 
+    if (request->reply.rights & API_TOKEN)
+        return admit_application_originator(request, originator);
     if (request->reply.rights & API_CONFIGURE)
         return true;
     if (is_drop && conf_drop_mailbox_at(request_directory(request), originator))

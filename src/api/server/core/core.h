@@ -48,6 +48,7 @@ struct admin_reply {
     bool unconfirmed; /* the person has not lately given the password again */
     unsigned rights;  /* of who asks */
     char user[ADMIN_USER_MAX];
+    char mailbox[ROUTE_DN_MAX + 1]; /* with API_TOKEN: the only mailbox that may be accessed */
 };
 
 struct upload {

@@ -13,8 +13,15 @@ const char *admin_reply_key(const struct admin_reply *reply)
     return MHD_lookup_connection_value(reply->connection, MHD_HEADER_KIND, "Idempotency-Key");
 }
 
+/* x400-admin supplies the digest of the request from which it has composed a message. The message
+ * itself may differ in a retry, for example in its filing time. */
 uint64_t admin_reply_digest(const struct admin_reply *reply)
 {
+    const char *supplied =
+        MHD_lookup_connection_value(reply->connection, MHD_HEADER_KIND, "X400-Request-Digest");
+
+    if (supplied)
+        return hash_octets(HASH_START, slice_str(supplied));
     return ((const struct request *)(const void *)reply)->digest;
 }
 

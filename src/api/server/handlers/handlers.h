@@ -8,6 +8,7 @@
 
 #define ROUTE(method, path, right, body, answer, handler, ...) admin_handler handler;
 #define EDIT(...)
+#define MAIL(...)
 #define CALL(...)
 #include "api/spec/routes.inc"
 

@@ -112,26 +112,6 @@ void admin_upload_data(struct request *request, const char *data, size_t *size)
         give_content(request, octets, size);
 }
 
-/* RFC 4648 section 4, line breaks allowed. false: not that. */
-static bool decode_base64(const char *text, struct buf *out)
-{
-    struct base64_reader reader = {0, 0};
-    size_t digits = 0, padding = 0;
-
-    for (; *text; text++) {
-        uint8_t octet = 0;
-
-        if (*text == '=')
-            padding++;
-        else if (base64_value((uint8_t)*text) >= 0 && padding == 0)
-            digits++;
-        else if (*text != '\n' && *text != '\r')
-            return false;
-        buf_append(out, &octet, base64_read(&reader, slice_make(text, 1), &octet));
-    }
-    return digits % 4 != 1 && padding == (4 - digits % 4) % 4 && !out->error;
-}
-
 static void submit_json(struct request *request)
 {
     json_t *envelope = request_json(request);
@@ -140,7 +120,7 @@ static void submit_json(struct request *request)
     size_t left = 0;
 
     buf_init(&content, ADMIN_BODY_MAX);
-    if (envelope && (!text || !decode_base64(text, &content))) {
+    if (envelope && (!text || !base64_decode_strict(slice_str(text), &content))) {
         admin_reply_error(&request->reply, X4_ESYNTAX, "content is missing or is not valid base64");
     } else if (envelope) {
         json_object_del(envelope, "content");

@@ -27,6 +27,7 @@ declare namespace Api {
   interface Redirection {
     /** The recipient before this redirection. */
     intended: string;
+    /** When the message was redirected. */
     'time-ms': Instant | null;
     /**
      * One of: deputy, alternate recipient, default recipient, directory look-up, alias, unknown.
@@ -48,7 +49,9 @@ declare namespace Api {
 
   /** A plain-language explanation of why a message was not delivered. */
   interface Cause {
+    /** What went wrong. */
     text: string;
+    /** What to do about it. */
     advice: string;
     /**
      * Where to fix the problem: the route for the address, the connectors, or the server's
@@ -59,18 +62,29 @@ declare namespace Api {
 
   /** The result for one recipient in a report. */
   interface ReportResult {
+    /** The recipient's O/R address. */
     address: string;
+    /** The recipient's position in the original envelope, starting at 1. */
     number: Integer;
+    /** True if the message was delivered to this recipient. */
     delivered: boolean;
+    /** When the message was delivered. */
     'delivery-ms'?: Instant | null;
+    /** The X.411 non-delivery reason code. */
     reason?: Integer;
+    /** The name of the reason code. */
     'reason-text'?: string;
+    /** The X.411 non-delivery diagnostic code. */
     diagnostic?: Integer;
+    /** The name of the diagnostic code. */
     'diagnostic-text'?: string;
+    /** An explanation of the failure for people. */
     cause?: Cause;
+    /** Free text from the reporting MTA. */
     supplementary?: string;
     /** The recipient before a redirection. */
     intended?: string;
+    /** The redirection history, oldest first. */
     redirections?: Redirection[];
     /**
      * For a queued report: true if the originator, and not only the originating MTA, requested this
@@ -164,6 +178,7 @@ declare namespace Api {
   }
 
   interface EntryId {
+    /** The ID of the entry. */
     id: Id;
     /** The ID as a 64-bit integer. */
     entry: Integer;
@@ -190,7 +205,9 @@ declare namespace Api {
   }
 
   interface Receipt {
+    /** Whether the receipt notification has been sent. */
     state: 'requested' | 'sent';
+    /** When the notification was sent. */
     'sent-ms'?: Instant;
     /** The MTS identifier of the notification. */
     'mts-id'?: string;
@@ -329,12 +346,14 @@ declare namespace Api {
   }
 
   interface MessageSubmission extends Submission {
-    /** The message content, in base64. */
+    /** The encoded content (BER for p2 and p22), in base64. For a text, see POST /v1/mail/send. */
     content: string;
   }
 
   interface Submitted {
     'mts-id': string;
+    /** Present if the content does not match its content type. The message was sent anyway. */
+    warnings?: string[];
   }
 
   /** The fields to override when a message is resent. */

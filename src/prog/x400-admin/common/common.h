@@ -36,6 +36,8 @@ struct console {
     struct feed *feed;
     struct poller *poller;
     struct limiter signing_in, hashing, mta_calls, peer_calls, streams, downloads;
+    struct limiter token_checks, application_calls, application_connections, uploads;
+    struct mail_waiters *waiters;
     atomic_size_t held; /* total bytes of request bodies in memory */
     atomic_bool stopping;
 };

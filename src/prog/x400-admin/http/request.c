@@ -7,14 +7,16 @@
 #include "api/spec/body.h"
 #include "prog/x400-admin/common/audit.h"
 #include "text/utf8.h"
+#include "ua/json_text.h"
 
 #include <assert.h>
 #include <microhttpd.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 
-enum { MESSAGE_MAX = 1024 };
+enum { MESSAGE_MAX = 1024, FIELD_MAX = 64 };
 
 const struct handler *handler_find(const struct handler *table, const char *method,
                                    const char *target)
@@ -64,15 +66,47 @@ json_t *request_json(struct request *r)
     return NULL;
 }
 
+bool request_is_abandoned(const struct request *r)
+{
+    const int fd =
+        MHD_get_connection_info(r->connection, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd;
+
+    return r->console->stopping || poll(&(struct pollfd){fd, POLLRDHUP}, 1, 0) > 0;
+}
+
+void request_log_denial(struct request *r)
+{
+    AUDIT(r->console, EVENT_ADMIN_DENIED, EV_STR("user", r->person.name),
+          EV_STR("method", r->method), EV_STR("path", r->path), EV_STR("from", r->from));
+}
+
+/* A token has none of the rights of an account. It is admitted only by a handler that is marked for
+ * tokens, and is then limited to its mailboxes by bearer_select_mailbox(). */
+static bool token_may(struct request *r)
+{
+    if (r->handler->accepts_tokens)
+        return true;
+    request_log_denial(r);
+    reply_error(r, MHD_HTTP_FORBIDDEN, "denied",
+                "permission denied: a token is valid only for the paths below /api/v1/mail/");
+    return false;
+}
+
 bool request_may(struct request *r, unsigned rights)
 {
     const unsigned lacking = rights & ~r->person.rights;
 
-    if (lacking && !r->person.rights) {
+    if (r->token)
+        return token_may(r);
+    if (lacking && !r->person.rights && r->handler->accepts_tokens) {
+        reply_error(r, MHD_HTTP_UNAUTHORIZED, "signed-out",
+                    "you are not signed in; an application must send its token in the header "
+                    "'Authorization: Bearer x400_...'");
+        reply_header(r, "WWW-Authenticate", "Bearer");
+    } else if (lacking && !r->person.rights) {
         reply_error(r, MHD_HTTP_UNAUTHORIZED, "signed-out", "you are not signed in");
     } else if (lacking) {
-        AUDIT(r->console, EVENT_ADMIN_DENIED, EV_STR("user", r->person.name),
-              EV_STR("method", r->method), EV_STR("path", r->path), EV_STR("from", r->from));
+        request_log_denial(r);
         reply_error(r, MHD_HTTP_FORBIDDEN, "denied",
                     "permission denied for %s: this action requires %s", r->person.name,
                     api_right_holder(lacking));
@@ -128,6 +162,31 @@ void reply_error(struct request *r, unsigned status, const char *error, const ch
     reply_json(r, status,
                json_pack("{s:s, s:s}", "error", error, "message",
                          utf8_valid(slice_str(message)) ? message : error));
+}
+
+void reply_field_error(struct request *r, unsigned status, const char *field, const char *format,
+                       ...)
+{
+    const char *error = "invalid";
+    char message[MESSAGE_MAX];
+
+    if (status == MHD_HTTP_FORBIDDEN)
+        error = "denied";
+    else if (status == MHD_HTTP_CONTENT_TOO_LARGE)
+        error = "too-large";
+    FORMAT_ARGUMENTS(message, sizeof(message), format);
+    reply_json(r, status,
+               json_pack("{s:s, s:o, s:o}", "error", error, "message", ua_text(slice_str(message)),
+                         "where", ua_text(slice_sub(slice_str(field), 0, FIELD_MAX))));
+}
+
+void reply_discard(struct request *r)
+{
+    if (r->response)
+        MHD_destroy_response(r->response);
+    r->response = NULL;
+    r->more = NULL;
+    r->status = 0;
 }
 
 void reply_busy(struct request *r, const char *what)

@@ -26,6 +26,8 @@ struct request {
     char from[IO_ADDR_TEXT];   /* the browser's address */
     bool by_proxy;             /* The request came through a trusted reverse proxy. */
     struct api_call *call;     /* a call to x400d or a peer, which ends with the request */
+    json_t *token;             /* the verified Token of an application, or NULL */
+    int64_t token_checked_ms;
 
     /* The state of a streamed response. These members are released with the request. */
     struct buf unsent;
@@ -54,6 +56,7 @@ struct handler {
      * instead of being buffered. */
     void (*begin)(struct request *request);
     void (*take)(struct request *request, struct slice piece);
+    bool accepts_tokens; /* If set, a valid token replaces the required rights. */
 };
 
 /* Returns the first matching row, or NULL. The table ends with a row that has no path. */
@@ -71,12 +74,20 @@ int64_t request_length(const struct request *request);
 json_t *request_json(struct request *request);
 /* If the user lacks the rights, sends an error reply and returns false. */
 bool request_may(struct request *request, unsigned rights);
+void request_log_denial(struct request *request);
+/* Returns true if the client has closed the connection, or the server is stopping. */
+bool request_is_abandoned(const struct request *request);
 
 /* Takes ownership of body. */
 void reply_json(struct request *request, unsigned status, json_t *body);
 /* Replies with {error, message}, the same error format that x400d uses. */
 void reply_error(struct request *request, unsigned status, const char *error, const char *format,
                  ...) __attribute__((format(printf, 4, 5)));
+/* Replies with status 400, 403 or 413, and names the offending field or parameter in "where". */
+void reply_field_error(struct request *request, unsigned status, const char *field,
+                       const char *format, ...) __attribute__((format(printf, 4, 5)));
+/* Discards the reply that has been made, so that the handler can make another. */
+void reply_discard(struct request *request);
 /* Replies with 429 when a concurrency limit is reached. "what" names the limited resource. */
 void reply_busy(struct request *request, const char *what);
 void reply_octets(struct request *request, unsigned status, const char *type, struct slice octets);

@@ -45,6 +45,7 @@ static const struct {
 struct connection {
     struct client client;
     struct request request;
+    struct limiter_slot *application_slot; /* set once a token has been used on the connection */
 };
 
 static void clear_request(struct request *r)
@@ -52,6 +53,7 @@ static void clear_request(struct request *r)
     if (r->end)
         r->end(r);
     free(r->state);
+    json_decref(r->token);
     buf_free(&r->unsent);
     limiter_release(r->slot);
     api_call_close(&r->call);
@@ -94,6 +96,7 @@ static void connection_changed(void *ctx, struct MHD_Connection *connection, voi
     } else if (c) {
         clients_remove(&c->client);
         clear_request(&c->request);
+        limiter_release(c->application_slot);
         https_release(c->client.credentials);
         free(c);
     }
@@ -142,13 +145,25 @@ static enum MHD_Result send_reply(struct request *r)
     return MHD_queue_response(r->connection, r->status, r->response);
 }
 
+static bool admit_application(struct connection *c)
+{
+    struct request *r = &c->request;
+
+    if (!r->token || c->application_slot)
+        return true;
+    c->application_slot = limiter_acquire(&r->console->application_connections, r->person.account);
+    if (!c->application_slot)
+        reply_busy(r, "connections of applications");
+    return c->application_slot != NULL;
+}
+
 static enum MHD_Result take_head(struct connection *c)
 {
     struct request *r = &c->request;
     const int64_t length = request_length(r);
 
     c->client.awaited_since_ms = INT64_MAX;
-    if (validate_head(r)) {
+    if (validate_head(r) && admit_application(c)) {
         assert(!r->handler->begin == !r->handler->take);
         if (r->person.rights)
             c->client.signed_in = true;

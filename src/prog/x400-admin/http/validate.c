@@ -5,6 +5,7 @@
 
 #include "prog/x400-admin/accounts/sessions.h"
 #include "prog/x400-admin/common/http_syntax.h"
+#include "prog/x400-admin/http/bearer.h"
 #include "prog/x400-admin/http/identity.h"
 #include "prog/x400-admin/https/https.h"
 
@@ -16,8 +17,9 @@ static enum MHD_Result check_header(void *ctx, enum MHD_ValueKind kind, const ch
 {
     struct request *r = ctx;
     const char *user_header = conf_str(&r->console->conf.proxy, "header");
-    const char *single[] = {"Host",      "Origin", "Content-Length", "Transfer-Encoding",
-                            user_header, NULL};
+    const char *single[] = {
+        "Host",      "Origin", "Content-Length", "Transfer-Encoding", "Authorization",
+        user_header, NULL};
     bool good = !strpbrk(value, "\r\n") && !strpbrk(name, " \t");
 
     (void)kind;
@@ -73,6 +75,20 @@ static bool is_our_name(struct console *c, const char *host)
     return c->tls && https_has_name(c->tls, host);
 }
 
+static bool uses_token(const struct request *r)
+{
+    return r->handler->rights && bearer_token(r);
+}
+
+/* The header X-X400 protects the credentials that a browser adds by itself. A token is not one of
+ * them, and a client that has merely forgotten its token should get an error that says so. */
+static bool needs_mark(const struct request *r)
+{
+    if (strcmp(r->method, "GET") == 0 || uses_token(r))
+        return false;
+    return !r->handler->accepts_tokens || request_header(r, "Cookie");
+}
+
 static bool is_not_forged(struct request *r)
 {
     const char *header = request_header(r, "Host"), *mark = request_header(r, "X-X400");
@@ -90,7 +106,7 @@ static bool is_not_forged(struct request *r)
     else if (!syntax_same_origin(header, request_header(r, "Origin"),
                                  request_header(r, "Sec-Fetch-Site")))
         reply_error(r, MHD_HTTP_FORBIDDEN, "forged", "cross-site requests are not allowed");
-    else if (strcmp(r->method, "GET") != 0 && !(mark && strcmp(mark, "1") == 0))
+    else if (needs_mark(r) && !(mark && strcmp(mark, "1") == 0))
         reply_error(r, MHD_HTTP_FORBIDDEN, "forged", "the header X-X400: 1 is missing");
     return !r->status;
 }
@@ -131,5 +147,7 @@ bool validate_head(struct request *r)
     if (!is_not_forged(r))
         return false;
     identity_find(r);
+    if (uses_token(r) && !bearer_authenticate(r))
+        return false;
     return request_may(r, r->handler->rights) && validate_length(r, r->handler->body_max);
 }

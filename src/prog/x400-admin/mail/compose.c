@@ -1,116 +1,109 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The handler of /compose, which sends a message or probe that somebody has written in the web
- * console. It checks that the sender is a mailbox of this MTA, fetches a message that is to be
- * forwarded, and submits each copy to x400d. The copies are encoded in a sandbox (a confined child
- * process), because a forwarded message comes from strangers and has to be decoded first. */
+/* Sends a message or probe for POST /api/v1/mail/send, and for its older form POST /compose. The
+ * copies are encoded in a sandbox (a confined child process), because a forwarded message is
+ * untrusted and has to be decoded first. Each copy is then submitted to x400d. */
 #include "prog/x400-admin/mail/mail.h"
 
 #include "api/spec/spec.h"
 #include "confine/sandbox.h"
+#include "mts/identifier_text.h"
 #include "prog/x400-admin/accounts/secret.h"
-#include "prog/x400-admin/mail/sandbox_job.h"
+#include "prog/x400-admin/mail/draft.h"
 #include "prog/x400-admin/proxy/proxy.h"
-#include "ua/form.h"
 #include "ua/json_text.h"
 
 #include <unistd.h>
 
-enum { PATH_TEXT = ROUTE_DN_MAX + 64, KEY_TEXT = 512 };
-
-static bool refuse(struct request *request, const char *field, const char *why)
-{
-    reply_json(request, 400,
-               json_pack("{s:s, s:s, s:s}", "error", "invalid", "message", why, "where", field));
-    return false;
-}
-
-/* Nobody may send in the name of an address that is not a mailbox of this MTA. */
-static bool find_originator(struct request *request, const json_t *form, struct job *job)
-{
-    const char *address = NULL;
-    struct route_match match;
-    json_t *mailbox;
-
-    if (api_path_fits("{dn}", x4_json_text_or(form, "from", ""), &match)) {
-        if (!job_fetch(request, (struct api_request){"GET", "/v1/objects", match.dn}))
-            return false;
-        mailbox = api_call_read_json(request->call);
-        if (json_unpack(mailbox, "{s:{s:[s]}}", "object", "addresses", &address) == 0)
-            snprintf(job->argument, sizeof(job->argument), "%s", address);
-        json_decref(mailbox);
-    }
-    return *job->argument || refuse(request, "from", "must be a mailbox of this MTA");
-}
-
-/* Opens the download of the message that is to be forwarded, as request->call. x400d checks the
- * right to read it. */
-static bool fetch_forwarded(struct request *request, const json_t *forward, struct job *job)
-{
-    struct route_match match;
-    char path[PATH_TEXT];
-    json_t *entry;
-
-    snprintf(path, sizeof(path), "/v1/mailboxes%s/%s", x4_json_text_or(forward, "mailbox", ""),
-             x4_json_text_or(forward, "id", ""));
-    if (!api_path_fits(API_ROUTE(mailbox_entry)->path, path, &match))
-        return refuse(request, "forward", "must specify a mailbox and an entry ID");
-    if (!job_fetch(request, (struct api_request){"GET", "", path}))
-        return false;
-    entry = api_call_read_json(request->call);
-    job->delivered_ms = x4_json_int(entry, "delivered-ms");
-    json_decref(entry);
-    if (!job_fetch(request, (struct api_request){"GET", "", path, "/content"}))
-        return false;
-    return job_fetched_length(request) <= COMPOSE_BODY_MAX ||
-           refuse(request, "forward", "the message is too large; use x400ctl send --forward-entry");
-}
-
-/* Chooses the message's identifier. With an Idempotency-Key it is derived from the request, because
- * x400d would refuse a repeated key that comes with a different content. */
-static void choose_identifier(const struct request *request, char out[UA_IDENTIFIER_MAX + 1])
-{
-    const char *key = request_header(request, "Idempotency-Key");
-    char digest[DIGEST_TEXT], text[DIGEST_TEXT + PATH_TEXT + KEY_TEXT];
-
-    if (!key) {
-        ua_new_identifier(out);
-        return;
-    }
-    secret_digest(buf_view(&request->body), digest);
-    snprintf(text, sizeof(text), "%s\n%s\n%s", digest, request->person.account, key);
-    secret_digest(slice_str(text), digest);
-    snprintf(out, UA_IDENTIFIER_MAX + 1, "%.32s", digest);
-}
-
-static bool give_input(struct request *request, int fd, const json_t *form, const char *identifier)
-{
-    const json_t *forward = json_object_get(form, "forward");
-    struct job job;
-
-    memset(&job, 0, sizeof(job)); /* The padding goes to the sandbox too. */
-    job.kind = JOB_COMPOSE;
-    job.now_ms = clock_wall_ms();
-    snprintf(job.identifier, sizeof(job.identifier), "%s", identifier);
-    if (!find_originator(request, form, &job) ||
-        (forward && !fetch_forwarded(request, forward, &job)))
-        return false;
-    sandbox_write(fd, slice_make(&job, sizeof(job)));
-    sandbox_write(fd, buf_view(&request->body));
-    return !forward || job_pass_input(request, fd, COMPOSE_BODY_MAX);
-}
-
-/* ---- submissions ----------------------------------------------------------------------------- */
+enum { KEY_MAX = 120, KEY_TEXT = 512 };
 
 struct sending {
     struct request *request;
-    int fd;
-    bool probe;
+    struct draft draft;
+    const char *key; /* the header Idempotency-Key, or NULL */
+    /* Identifies a request with a key. It is empty for /compose, whose retries x400d recognises by
+     * the composed octets, as in earlier releases. */
+    char digest[DIGEST_TEXT];
     char identifier[UA_IDENTIFIER_MAX + 1];
+    int fd; /* the sandbox */
     struct job_result result;
     json_t *sent;
 };
 
-static bool pass_octets(struct sending *s)
+/* With an Idempotency-Key, the message's identifier is derived from the request, so that a retry
+ * gets the same one. Returns false after an error reply. */
+static bool identify(struct sending *s)
+{
+    char digest[DIGEST_TEXT], text[DIGEST_TEXT + ENTRY_PATH_TEXT + KEY_TEXT];
+
+    if (!s->key) {
+        ua_new_identifier(s->identifier);
+        return true;
+    }
+    secret_digest(buf_view(&s->request->body), digest);
+    snprintf(text, sizeof(text), "%s\n%s\n%s", digest, s->request->person.account, s->key);
+    secret_digest(slice_str(text), digest);
+    snprintf(s->identifier, sizeof(s->identifier), "%.32s", digest);
+    if (s->request->route != API_ROUTE(mail_send))
+        return true;
+    memcpy(s->digest, digest, sizeof(digest));
+    if (!*s->key || strlen(s->key) > KEY_MAX)
+        reply_field_error(s->request, 400, "Idempotency-Key", "must be 1 to %d bytes long",
+                          KEY_MAX);
+    return !s->request->status;
+}
+
+static bool give_input(struct sending *s)
+{
+    struct draft *draft = &s->draft;
+
+    memcpy(draft->job.identifier, s->identifier, sizeof(s->identifier));
+    sandbox_write(s->fd, slice_make(&draft->job, sizeof(draft->job)));
+    sandbox_write(s->fd, buf_view(&draft->line));
+    sandbox_write(s->fd, draft->files);
+    if (!*draft->forwarded)
+        return true;
+    return job_fetch(s->request, (struct api_request){"GET", "", draft->forwarded, "/content"}) &&
+           job_pass_input(s->request, s->fd, COMPOSE_BODY_MAX);
+}
+
+/* ---- submissions ----------------------------------------------------------------------------- */
+
+/* Opens the call for the next copy. Each copy has its own idempotency key, so a repeated request
+ * sends only the missing copies. */
+static struct api_call *open_submission(const struct sending *s, struct api_request params)
+{
+    char key[KEY_TEXT];
+
+    if (s->key) {
+        snprintf(key, sizeof(key), "%zu-%s", json_array_size(s->sent), s->key);
+        params.headers[1] = (struct api_header){"Idempotency-Key", key};
+    }
+    if (*s->digest)
+        params.headers[2] = (struct api_header){"X400-Request-Digest", s->digest};
+    return call_open(s->request->console, &s->request->person, params);
+}
+
+static bool is_complete(const struct sending *s)
+{
+    return json_array_size(s->sent) == s->draft.copies;
+}
+
+/* Records that x400d has accepted the next copy. Takes ownership of the response, and returns false
+ * if it is NULL. */
+static bool note_sent(struct sending *s, json_t *response)
+{
+    const size_t copy = json_array_size(s->sent);
+    const size_t open_copies = s->draft.copies - json_array_size(s->draft.blind_recipients);
+    json_t *blind =
+        copy < open_copies ? NULL : json_array_get(s->draft.blind_recipients, copy - open_copies);
+    json_t *sent =
+        json_pack("{s:s, s:O*}", "mts-id", x4_json_text(response, "mts-id"), "blind", blind);
+
+    json_decref(response);
+    return json_array_append_new(s->sent, sent) == 0;
+}
+
+static bool pass_octets(struct sending *s, struct api_call *call)
 {
     uint8_t piece[JOB_PIECE];
 
@@ -119,100 +112,137 @@ static bool pass_octets(struct sending *s)
 
         if (!sandbox_read(s->fd, piece, len))
             return false;
-        api_call_write(s->request->call, slice_make(piece, len));
+        api_call_write(call, slice_make(piece, len));
         left -= len;
     }
     return true;
 }
 
-/* Submits one copy, and leaves x400d's response in request->call. Returns the HTTP status, or 0 if
- * there is no response. Each copy has its own idempotency key, so a repeated request sends only the
- * missing copies. */
-static unsigned submit_copy(struct sending *s)
+/* Submits the copy that the sandbox is writing. If this fails, *outcome says why. */
+static bool submit_copy(struct sending *s, struct api_result *outcome)
 {
-    struct request *request = s->request;
-    const char *given = request_header(request, "Idempotency-Key");
-    char key[KEY_TEXT];
+    const bool is_probe = x4_json_flag(s->draft.form, "probe");
     const struct api_request params = {
         .method = "POST",
-        .target = s->probe ? "/v1/probes" : "/v1/messages",
-        .headers = {{"Content-Type", s->probe ? "application/json" : UA_SUBMISSION_TYPE},
-                    {"Idempotency-Key", given ? key : NULL}},
+        .target = is_probe ? "/v1/probes" : "/v1/messages",
+        .headers = {{"Content-Type", is_probe ? "application/json" : UA_SUBMISSION_TYPE}},
         .length = (int64_t)s->result.length,
     };
+    struct api_call *call = open_submission(s, params);
 
-    snprintf(key, sizeof(key), "%zu-%s", json_array_size(s->sent), given ? given : "");
-    api_call_close(&request->call);
-    request->call = call_open(request->console, &request->person, params);
-    if (request->call && !pass_octets(s))
-        api_call_close(&request->call);
-    return api_call_status(request->call);
+    if (!call || !pass_octets(s, call)) {
+        api_call_close(&call);
+        *outcome = (struct api_result){.status = 429, .why = "x400-admin is busy"};
+        return false;
+    }
+    if (note_sent(s, api_call_finish(&call, outcome)))
+        return true;
+    if (outcome->status < 400)
+        *outcome = (struct api_result){
+            .status = 503, .error = "mta-down", .why = "x400d is not responding"};
+    return false;
 }
 
-static void note_sent(struct sending *s)
+/* Returns the ID for /v1/mail/status, which lists the local identifiers of all copies. */
+static json_t *status_id(const json_t *sent)
 {
-    json_t *answer = api_call_read_json(s->request->call);
+    struct buf id;
 
-    json_array_append_new(
-        s->sent, json_pack("{s:s, s:o*}", "mts-id", x4_json_text_or(answer, "mts-id", ""), "blind",
-                           *s->result.text ? ua_text(slice_str(s->result.text)) : NULL));
-    json_decref(answer);
+    buf_init(&id, LIMIT_ENVELOPE);
+    JSON_FOR_AT(i, copy, sent) {
+        buf_text(&id, i ? "," : "");
+        buf_slice(&id, mts_identifier_local_text(slice_str(x4_json_text(copy, "mts-id"))));
+    }
+    return x4_json_take_text(&id);
 }
 
-static json_t *why_stopped(struct sending *s, unsigned status)
+static void reply_sent(struct sending *s, const char *why_stopped)
 {
-    json_t *answer = status ? api_call_read_json(s->request->call) : NULL;
-    const char *refusal =
-        answer ? x4_json_text_or(answer, "message", "") : "x400d is not responding";
-    json_t *why = ua_text(slice_str(s->result.error ? s->result.text : refusal));
-
-    json_decref(answer);
-    return why;
+    reply_json(s->request, 200,
+               json_pack("{s:o, s:O, s:s, s:o*}", "id", status_id(s->sent), "sent", s->sent, "ipm",
+                         s->identifier, "stopped", ua_text(slice_str(why_stopped))));
 }
 
-/* Once any copy has been sent, the reply is a success that says why the rest was not. After an
- * error the user would send the whole form again. */
+/* Once any copy has been sent, the reply is a success that says why the rest was not, because after
+ * an error the client would send all copies again. An application with a key can do that safely. */
+static void reply_failure(struct sending *s, const struct api_result *outcome)
+{
+    const bool should_retry = s->request->token && s->key;
+
+    if (json_array_size(s->sent) > 0 && !should_retry)
+        reply_sent(s, s->result.error ? s->result.text : outcome->why);
+    else if (s->result.error)
+        job_refuse(s->request, &s->result);
+    else if (outcome->status == 429)
+        reply_busy(s->request, "messages");
+    else
+        reply_error(s->request, outcome->status, outcome->error, "%s", outcome->why);
+}
+
 static void submit_all(struct sending *s)
 {
-    unsigned status;
+    struct api_result outcome = {.status = 0};
 
     do {
         job_next_result(s->fd, &s->result);
-        status = s->result.error ? 0 : submit_copy(s);
-        if (status == 200)
-            note_sent(s);
-    } while (status == 200 && s->result.more && json_array_size(s->sent) <= UA_RECIPIENTS_MAX);
-    if (json_array_size(s->sent) > 0)
-        reply_json(s->request, 200,
-                   json_pack("{s:O, s:s, s:o*}", "sent", s->sent, "ipm", s->identifier, "stopped",
-                             status == 200 ? NULL : why_stopped(s, status)));
-    else if (s->result.error)
-        job_refuse(s->request, &s->result);
-    else if (s->request->call)
-        proxy_answer(s->request);
+        if (s->result.error || !submit_copy(s, &outcome)) {
+            reply_failure(s, &outcome);
+            return;
+        }
+    } while (json_array_size(s->sent) < s->draft.copies);
+    reply_sent(s, NULL);
+}
+
+/* A request that was accepted may be invalid when it is retried: the answered entry was deleted, a
+ * recipient was renamed, or the deferral has passed. The retry must still get the first response.
+ *
+ * x400d answers a known key whatever the envelope is, and never accepts an envelope that has no
+ * recipients. Submitting such an envelope therefore only looks up the key. */
+static void replace_refusal_of_retry(struct sending *s)
+{
+    struct api_result outcome = {.status = 0};
+
+    while (!is_complete(s)) {
+        const struct api_request lookup = {
+            "POST", "/v1/probes", .json = json_pack("{s:s}", "originator", s->draft.job.argument)};
+        struct api_call *call = open_submission(s, lookup);
+
+        if (!note_sent(s, api_call_finish(&call, &outcome)))
+            break;
+    }
+    if (outcome.status / 100 == 4)
+        return;
+    reply_discard(s->request);
+    if (is_complete(s))
+        reply_sent(s, NULL);
     else
-        reply_busy(s->request, "messages");
+        reply_error(s->request, 503, "mta-down", "cannot look up the Idempotency-Key; try again");
+}
+
+static void send_draft(struct sending *s)
+{
+    bool is_refused;
+
+    s->fd = draft_complete(s->request, &s->draft) ? job_open(s->request) : -1;
+    if (s->fd >= 0) {
+        if (give_input(s))
+            submit_all(s);
+        close(s->fd);
+    }
+    is_refused = s->request->status == 400 || s->request->status == 404;
+    if (is_refused && *s->digest && !is_complete(s))
+        replace_refusal_of_retry(s);
 }
 
 void compose_and_submit(struct request *request)
 {
-    struct slice attachments;
-    json_t *form = ua_form_split(buf_view(&request->body), &attachments);
-    struct sending s = {.request = request, .probe = x4_json_flag(form, "probe")};
+    struct sending s = {.request = request, .key = request_header(request, "Idempotency-Key")};
 
-    if (!form) {
-        refuse(
-            request, "text",
-            "the form must be one line of JSON of at most 256 KiB; attach a longer text as a file");
+    if (!identify(&s))
         return;
-    }
-    choose_identifier(request, s.identifier);
-    s.fd = job_open(request);
     s.sent = json_array();
-    if (s.fd >= 0 && give_input(request, s.fd, form, s.identifier))
-        submit_all(&s);
-    if (s.fd >= 0)
-        close(s.fd);
+    if (draft_read(request, &s.draft))
+        send_draft(&s);
+    draft_free(&s.draft);
     json_decref(s.sent);
-    json_decref(form);
 }

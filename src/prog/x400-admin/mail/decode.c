@@ -1,19 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The handlers of /decode, which give the browser a message as readable JSON or as a tree of BER
- * values, one of its attachments, or the subjects for a list. They pass the content from x400d to a
- * sandbox (a confined child process) that decodes it. The result then waits in memory, so that a
- * slow browser does not occupy one of the few sandboxes. */
+/* Decodes for /decode and the mail API, which give the client a message as readable JSON or as a
+ * tree of BER values, one of its attachments, or the subjects for a list. They pass the content
+ * from x400d to a sandbox (a confined child process) that decodes it. The result then waits in
+ * memory, so that a slow browser does not occupy one of the few sandboxes. */
 #include "prog/x400-admin/mail/mail.h"
 
+#include "api/spec/body.h"
 #include "api/spec/spec.h"
 #include "confine/sandbox.h"
 #include "prog/x400-admin/common/http_syntax.h"
 #include "prog/x400-admin/mail/sandbox_job.h"
+#include "ua/inbox.h"
 
 #include <unistd.h>
 
 /* Of a content that exceeds JOB_INPUT_MAX, only the beginning is decoded. */
-enum { BEGINNING = 1024 * 1024, TEXT_MAX = 4096 };
+enum { BEGINNING = 1024 * 1024, TEXT_MAX = 4096, READING_TREE_MAX = 8 * 1024 * 1024 };
 enum { SHORT_RESULT = 320 * 1024 }; /* enough for the longest text that is shown */
 
 static bool is_source(const char *path, enum job_kind kind)
@@ -33,7 +35,7 @@ static bool is_source(const char *path, enum job_kind kind)
  * is unavailable. */
 static bool reserve(struct request *request, size_t length)
 {
-    if (length > SHORT_RESULT) {
+    if (length > SHORT_RESULT && !request->slot) {
         request->slot = limiter_acquire(&request->console->downloads, request->person.account);
         if (!request->slot)
             return false;
@@ -56,49 +58,110 @@ static void name_download(struct request *request, const char *name)
     buf_free(&value);
 }
 
-static void answer(struct request *request, int fd, bool is_file)
+/* Reads the sandbox's result into request->unsent, or sends an error reply. */
+static void collect(struct request *request, int fd, struct job_result *result)
 {
-    struct job_result result;
-
-    job_next_result(fd, &result);
-    if (result.error || result.length > JOB_INPUT_MAX) {
-        job_refuse(request, result.error ? &result : &job_over_limit);
-    } else if (!reserve(request, (size_t)result.length)) {
+    job_next_result(fd, result);
+    if (result->error || result->length > JOB_INPUT_MAX)
+        job_refuse(request, result->error ? result : &job_over_limit);
+    else if (!reserve(request, (size_t)result->length))
         reply_busy(request, "large downloads");
-    } else if (!sandbox_read(fd, request->unsent.p, request->unsent.len)) {
+    else if (!sandbox_read(fd, request->unsent.p, request->unsent.len))
         job_refuse(request, &job_over_limit);
-    } else {
-        reply_unsent(request, is_file ? "application/octet-stream" : "application/json");
-        if (is_file)
-            name_download(request, result.text);
+}
+
+static bool give_input(struct request *request, int fd, enum job_kind kind, const char *argument)
+{
+    struct job job;
+
+    memset(&job, 0, sizeof(job)); /* The padding goes to the sandbox too. */
+    job.kind = kind;
+    job.now_ms = clock_wall_ms();
+    job.length = job_fetched_length(request);
+    snprintf(job.argument, sizeof(job.argument), "%s", argument ? argument : "");
+    /* An application could take the beginning for the whole message, and then delete it. */
+    if (job.length > JOB_INPUT_MAX && request->token) {
+        reply_error(request, 413, "too-large",
+                    "the message exceeds %d MiB and cannot be decoded here; download the entry's "
+                    "/content, or use drop folders",
+                    JOB_INPUT_MAX >> 20);
+        return false;
     }
+    sandbox_write(fd, slice_make(&job, sizeof(job)));
+    return job_pass_input(request, fd, job.length > JOB_INPUT_MAX ? BEGINNING : JOB_INPUT_MAX);
+}
+
+/* Decodes a response of x400d into request->unsent. Returns false after an error reply. */
+static bool run_job(struct request *request, enum job_kind kind, const char *argument,
+                    struct api_request source, struct job_result *result)
+{
+    const int fd = job_open(request);
+
+    if (fd < 0)
+        return false;
+    if (job_fetch(request, source) && give_input(request, fd, kind, argument))
+        collect(request, fd, result);
+    close(fd);
+    return !request->status;
+}
+
+static void answer(struct request *request, enum job_kind kind, const char *argument,
+                   struct api_request source)
+{
+    struct job_result result = {.length = 0};
+
+    if (!run_job(request, kind, argument, source, &result))
+        return;
+    reply_unsent(request, kind == JOB_PART ? "application/octet-stream" : "application/json");
+    if (kind == JOB_PART)
+        name_download(request, result.text);
+}
+
+static void add_content(struct request *request, const char *path, json_t *entry)
+{
+    const struct api_request content = {"GET", "", path, "/content"};
+    struct job_result result;
+    json_t *reading;
+
+    if (!run_job(request, JOB_READING, NULL, content, &result))
+        return;
+    reading = api_body_parse_within(buf_view(&request->unsent), READING_TREE_MAX, NULL);
+    buf_free(&request->unsent);
+    buf_init(&request->unsent, UNSENT_MAX);
+    if (ua_inbox_add_content(entry, reading))
+        job_refuse(request, &job_over_limit);
+}
+
+json_t *decode_entry(struct request *request, const char *entry)
+{
+    json_t *stored = job_fetch_json(request, (struct api_request){"GET", "", entry});
+    json_t *decoded = stored ? ua_inbox_entry(stored) : NULL;
+    const bool is_bare_report =
+        x4_json_text_is(decoded, "kind", "report") && x4_json_int(decoded, "content-length") == 0;
+
+    if (stored && !is_bare_report)
+        add_content(request, entry, decoded);
+    if (request->status)
+        x4_json_replace(&decoded, NULL);
+    json_decref(stored);
+    return decoded;
+}
+
+void decode_entry_part(struct request *request, const char *entry, const char *part)
+{
+    answer(request, JOB_PART, part, (struct api_request){"GET", "", entry, "/content"});
 }
 
 static void decode(struct request *request, enum job_kind kind, const char *argument,
                    const char *ids)
 {
     const char *source = request_parameter(request, "of");
-    struct job job;
-    int fd;
 
-    if (!source || !is_source(source, kind)) {
+    if (source && is_source(source, kind))
+        answer(request, kind, argument,
+               (struct api_request){"GET", "", source, .parameters = {{"ids", ids}}});
+    else
         reply_error(request, 400, "invalid", "of: expected the API path of a message's content");
-        return;
-    }
-    fd = job_open(request);
-    if (fd < 0)
-        return;
-    memset(&job, 0, sizeof(job)); /* The padding goes to the sandbox too. */
-    job.kind = kind;
-    job.now_ms = clock_wall_ms();
-    snprintf(job.argument, sizeof(job.argument), "%s", argument ? argument : "");
-    if (job_fetch(request, (struct api_request){"GET", "", source, .parameters = {{"ids", ids}}})) {
-        job.length = job_fetched_length(request);
-        sandbox_write(fd, slice_make(&job, sizeof(job)));
-        if (job_pass_input(request, fd, job.length > JOB_INPUT_MAX ? BEGINNING : JOB_INPUT_MAX))
-            answer(request, fd, kind == JOB_PART);
-    }
-    close(fd);
 }
 
 void decode_tree(struct request *request)

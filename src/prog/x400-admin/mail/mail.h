@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The handlers of /decode and /compose, with which the page reads and writes messages without
- * knowing ASN.1. web/src/mail.d.ts describes them. /export/archive sends the result of a
- * search of the archive as one file.
+/* Composes and decodes messages for the mail API (applications/). The handlers of /decode also show
+ * queued and archived messages to the page, and are described in web/src/mail.d.ts. /export/archive
+ * sends the result of a search of the archive as one file.
  *
  * Message contents are untrusted, so the process that holds keys and sessions never parses them. A
  * handler runs on the thread of the browser's connection, and only moves octets between x400d and a
@@ -10,7 +10,18 @@
 
 #include "prog/x400-admin/http/request.h"
 
-enum { COMPOSE_BODY_MAX = 16 * 1024 * 1024 };
+enum { COMPOSE_BODY_MAX = 16 * 1024 * 1024, ENTRY_PATH_TEXT = ROUTE_DN_MAX + 64 };
+
+/* These functions send an error reply when they fail. `entry` is the path of a mailbox entry in the
+ * API of x400d. */
+
+/* Sets request->person.mailbox to the mailbox that a field or parameter names. Unless `address` is
+ * NULL, it receives the mailbox's O/R address, in at most LIMIT_ORADDR_TEXT bytes. */
+bool select_mailbox(struct request *request, const char *field, const char *name, char *address);
+/* Returns an InboxEntry, or NULL. */
+json_t *decode_entry(struct request *request, const char *entry);
+/* Replies with the download of a body part. */
+void decode_entry_part(struct request *request, const char *entry, const char *part);
 
 void decode_tree(struct request *request);
 void decode_reading(struct request *request);

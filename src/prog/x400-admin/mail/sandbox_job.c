@@ -36,6 +36,19 @@ bool job_fetch(struct request *request, struct api_request wanted)
     return !request->status;
 }
 
+json_t *job_fetch_json(struct request *request, struct api_request wanted)
+{
+    json_t *json;
+
+    if (!job_fetch(request, wanted))
+        return NULL;
+    json = api_call_read_json(request->call);
+    api_call_close(&request->call);
+    if (!json)
+        reply_error(request, 502, "network", "x400d aborted its response; try again");
+    return json;
+}
+
 uint64_t job_fetched_length(struct request *request)
 {
     const char *text = api_call_header(request->call, "Content-Length");

@@ -20,14 +20,15 @@ struct job {
     char argument[LIMIT_ORADDR_TEXT];
     char identifier[UA_IDENTIFIER_MAX + 1];
     int64_t now_ms, delivered_ms;
+    char answered_priority[3]; /* for a reply to an ATS message; otherwise empty */
+    bool is_answered_extended;
 };
 
 struct job_result {
     uint64_t length;
     int error;
-    int more;        /* another result follows */
     char field[64];  /* the invalid field, if a form is rejected */
-    char text[1024]; /* an error message, a file name, or the recipient of a blind copy */
+    char text[1024]; /* an error message or a file name */
 };
 /* The result to report when a sandbox has exceeded one of its limits. */
 extern const struct job_result job_over_limit;
@@ -41,6 +42,8 @@ void job_serve(int fd);
 int job_open(struct request *request);
 /* Opens a call to x400d as request->call. An error response is forwarded to the browser. */
 bool job_fetch(struct request *request, struct api_request wanted);
+/* Like job_fetch(), but returns the parsed response, or NULL, and closes the call. */
+json_t *job_fetch_json(struct request *request, struct api_request wanted);
 /* Returns the Content-Length of the response to job_fetch(), or 0 if it has none. */
 uint64_t job_fetched_length(struct request *request);
 /* Copies at most max bytes of the response to job_fetch() into the sandbox. */

@@ -116,13 +116,9 @@ static void send_copies(int fd, const struct ua_form *form)
 
     buf_init(&out, OUTPUT_MAX);
     for (size_t i = 0; i < count; i++) {
-        const char *blind = ua_form_bcc_recipient(form, i);
-        const struct job_result result = {.error = ua_form_write(form, i, &out),
-                                          .more = i + 1 < count};
-        const char *recipient = blind ? blind : "";
+        const struct job_result result = {.error = ua_form_write(form, i, &out)};
 
-        if (!send_result(fd, result, result.error ? x4_strerror(result.error) : recipient,
-                         buf_view(&out)))
+        if (!send_result(fd, result, result.error ? x4_strerror(result.error) : "", buf_view(&out)))
             break;
         buf_reset(&out);
     }
@@ -132,10 +128,13 @@ static void send_copies(int fd, const struct ua_form *form)
 static void compose(int fd, const struct job *job, struct slice in)
 {
     struct arena arena;
+    const struct ats answered = {.priority = ats_priority_find(slice_str(job->answered_priority)),
+                                 .is_extended = job->is_answered_extended};
     struct ua_form form = {.arena = &arena,
                            .originator = job->argument,
                            .identifier = job->identifier,
                            .now_ms = job->now_ms,
+                           .answered = &answered,
                            .delivered_ms = job->delivered_ms};
     struct job_result refusal = {.error = X4_EINVAL};
 

@@ -76,7 +76,8 @@ void proxy_answer(struct request *r)
 {
     const unsigned status = api_call_status(r->call);
 
-    if (!status || strcmp(r->method, "GET") != 0)
+    /* A user expects to see the effect of an action at once. */
+    if (!status || (strcmp(r->method, "GET") != 0 && !r->token))
         poller_poll_soon(r->console->poller);
     if (status)
         pass_answer(r, status);
@@ -94,8 +95,7 @@ void proxy_answer_change(struct request *r)
     proxy_answer(r);
 }
 
-/* Returns NULL after it has replied with a refusal. */
-static const struct api_route *find_route(struct request *r, const char *target)
+const struct api_route *proxy_find_route(struct request *r, const char *target)
 {
     char *path = syntax_path(target);
     struct route_match match;
@@ -135,7 +135,7 @@ void proxy_begin(struct request *r)
 
     for (size_t i = 0; i < sizeof(passed) / sizeof(passed[0]); i++)
         params.headers[i] = (struct api_header){passed[i], request_header(r, passed[i])};
-    r->route = find_route(r, params.target);
+    r->route = proxy_find_route(r, params.target);
     if (r->route && strcmp(r->route->path, "/v1/backup") == 0)
         params.patience_s = BACKUP_TIMEOUT_S;
     if (r->route && request_may(r, r->route->rights) && validate_length(r, body_max(r->route)))
@@ -201,7 +201,7 @@ void proxy_to_peer(struct request *r)
     const char *step = r->target + strlen("/peers");
     const size_t len = 1 + strcspn(step + 1, "/?");
     const struct conf_object *peer = find_peer(&r->console->conf, slice_make(step, len));
-    const struct api_route *route = peer ? find_route(r, step + len) : NULL;
+    const struct api_route *route = peer ? proxy_find_route(r, step + len) : NULL;
 
     if (!peer)
         reply_error(r, MHD_HTTP_NOT_FOUND, "not-found", "peer console not found");

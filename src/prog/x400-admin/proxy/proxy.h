@@ -11,6 +11,8 @@
 #include "prog/x400-admin/http/request.h"
 #include "prog/x400-admin/upstream/call.h"
 
+/* Finds the route of a target such as "/v1/queue?limit=5". Returns NULL after an error reply. */
+const struct api_route *proxy_find_route(struct request *request, const char *target);
 /* Opens request->call on behalf of the signed-in user, after closing any previous call. On failure,
  * sends an error reply and returns false. */
 bool proxy_open(struct request *request, struct api_request params);

@@ -46,6 +46,8 @@ struct api_call *call_open(struct console *console, const struct person *as,
 {
     static const struct person self = {.name = "x400-admin", .role = "console"};
     const struct person *who = as ? as : &self;
+    const bool is_application = who->rights & API_TOKEN;
+    struct limiter *limiter = is_application ? &console->application_calls : &console->mta_calls;
     struct api_call *call;
     struct buf text;
 
@@ -54,13 +56,17 @@ struct api_call *call_open(struct console *console, const struct person *as,
     api_escape(&text, slice_str(who->name), "/");
     buf_printf(&text, "; role=%s; contents=%s; confirmed=%s", who->role,
                who->rights & API_CONTENTS ? "yes" : "no", who->confirmed ? "yes" : "no");
+    if (is_application) {
+        buf_text(&text, "; mailbox=");
+        api_escape(&text, slice_str(who->mailbox), "/");
+    }
     if (*who->name) {
         assert(!request.headers[API_HEADERS - 1].name);
         request.headers[API_HEADERS - 1] = (struct api_header){"X400-As", buf_cstr(&text)};
         request.problem = buf_cstr(&text) ? NULL : "cannot build the X400-As request header";
     }
     request.socket = conf_str(&console->conf.top, "control");
-    call = open_limited(console, as ? &console->mta_calls : NULL, who->account, request);
+    call = open_limited(console, as ? limiter : NULL, who->account, request);
     buf_free(&text);
     return call;
 }

@@ -10,13 +10,14 @@
 #include "prog/x400-admin/common/audit.h"
 #include "prog/x400-admin/https/https.h"
 #include "prog/x400-admin/upstream/live_feed.h"
+#include "prog/x400-admin/upstream/mail_waiters.h"
 
 #include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 
-enum { ROUND_MS = 1000, REST_MS = 100, FRESH_WAIT_MS = 2000, THREADS = 3 };
+enum { ROUND_MS = 1000, REST_MS = 100, FRESH_WAIT_MS = 2000, THREADS = 4 };
 
 struct poller {
     struct console *console;
@@ -212,7 +213,8 @@ bool poller_start(struct console *c)
     c->poller = w;
     feed_set_state(c->feed,
                    json_pack("{s:{}, s:[], s:[]}", "connectors", "associations", "attention"));
-    if (!start_thread(w, monitor_peers, c) || !start_thread(w, follow_events, c))
+    if (!start_thread(w, monitor_peers, c) || !start_thread(w, follow_events, c) ||
+        !start_thread(w, follow_deliveries, c))
         return false;
     poll_once(w);
     return start_thread(w, run, w);

@@ -4,10 +4,10 @@
  *
  * The poller fetches x400d's state once a second, regardless of the number of browsers. It fills
  * the feed that the browsers read (live_feed.h), keeps the accounts up to date, and delivers the
- * audit events. It owns two more threads: one follows the events of x400d, and one checks the
- * peers. A user's requests are made on the thread of that user's connection (call.h). This module
- * also ends expired sessions, and stores preferences and used one-time codes in x400d. Read
- * status_poller.c first. */
+ * audit events. It owns three more threads, which follow the events and the deliveries of x400d,
+ * and check the peers. A user's requests are made on the thread of that user's connection (call.h).
+ * This module also ends expired sessions, and stores preferences and used one-time codes in x400d.
+ * Read status_poller.c first. */
 #pragma once
 
 #include "prog/x400-admin/common/common.h"

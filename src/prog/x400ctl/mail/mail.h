@@ -44,3 +44,6 @@ void tell_mailbox_entries(struct ctl *ctl, const char *mailbox, const json_t *en
 bool is_short_entry_number(const char *text);
 /* Resolves a short entry number, and appends the full number to the request path. */
 void append_entry_by_short_number(struct request *r, const char *mailbox, const char *number);
+
+/* The tokens of applications (tokens.c). */
+command_fn cmd_token_create, cmd_token_list, cmd_token_revoke;

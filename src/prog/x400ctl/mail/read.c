@@ -10,6 +10,7 @@
 #include "ipm/show/show.h"
 #include "os/clock/clock.h"
 #include "ua/envelope_json.h"
+#include "ua/inbox.h"
 #include "ua/reading.h"
 
 #include <time.h>
@@ -93,6 +94,9 @@ static int read_entry(struct ctl *ctl)
     if (request_send(&entry) && has_content(entry.json) && request_send(&content)) {
         describe(entry.json, buf_view(&content.content), ctl, &text);
         json_object_set_new(entry.json, "text", json_string(buf_cstr(&text)));
+        if (ctl->json && ua_inbox_add_content(
+                             entry.json, ua_reading(buf_view(&content.content), clock_wall_ms())))
+            content.status = complain(EXIT_TEMPORARY, "out of memory");
     }
     buf_free(&text);
     mark.status = entry.status != EXIT_DONE ? entry.status : content.status;

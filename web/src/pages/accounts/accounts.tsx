@@ -31,6 +31,7 @@ import { RecentEvents } from '../events/recent';
 import { Source } from '../people/words';
 import { NewAccount } from './new-account';
 import { Sessions } from './sessions';
+import { Tokens } from './tokens';
 
 /** With the attributes that its object sets. */
 interface Account extends Partial<Api.Account> {
@@ -189,6 +190,9 @@ export default function Accounts({ path: [name, tab] }: PageProps) {
       </Loaded>
       <Section title={may('configure') ? 'Sessions' : 'Your sessions'}>
         <Sessions resource={sessions} />
+      </Section>
+      <Section title="Application tokens">
+        <Tokens />
       </Section>
       <Section title="Audit log">
         <RecentEvents filter="user:*" limit={10} />

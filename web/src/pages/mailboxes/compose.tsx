@@ -29,7 +29,7 @@ function Form({ start }: { start: Draft }) {
     unsent.set(key, next);
     setDraft(next);
   }
-  function showSent({ sent, ipm, stopped }: Console.Composed, probe: boolean) {
+  function showSent({ sent, ipm, stopped }: Api.SentMessage, probe: boolean) {
     const blind = sent.filter((copy) => copy.blind).length;
     if (stopped) {
       const missing = typedRecipients(draft, 'bcc').slice(blind).join(', ');

@@ -26,7 +26,7 @@ export interface Draft {
   text: string;
   files: File[];
   /** One of air navigation makes it an ATS message, which alone has the next three. */
-  priority: Api.Priority | Console.AtsPriority;
+  priority: Api.Priority | Api.AtsPriority;
   filingTime: string;
   optionalData: string;
   extended: boolean;
@@ -36,7 +36,7 @@ export interface Draft {
   deferred: string;
   about?: Pick<Console.Form, 'in-reply-to' | 'forward'>;
   /** The envelope or heading whose security label it repeats. */
-  labelled?: Api.Envelope | Console.Reading;
+  labelled?: Api.Envelope | Api.DecodedMessage;
 }
 
 /** How the open form began. */
@@ -82,16 +82,16 @@ const prefixed = (prefix: string, subject = '') =>
   );
 
 /** Some gateways write identifiers that X.420 forbids. Their messages can still be answered. */
-const isLegal = (id?: Console.IpmId) => id && /^[a-z\d '()+,\-./:=?]{0,64}$/i.test(id.local);
+const isLegal = (id?: Api.IpmId) => id && /^[a-z\d '()+,\-./:=?]{0,64}$/i.test(id.local);
 
-const addresses = (people: readonly (Console.Person | undefined)[] = []) =>
+const addresses = (people: readonly (Api.Correspondent | undefined)[] = []) =>
   people.flatMap((person) => person?.address ?? []);
 
 /** To those whom the heading names for replies, else to its authors, else to its originator. */
 export function writeReply(
   from: string,
   entry: Api.Entry,
-  reading: Console.Reading,
+  reading: Api.DecodedMessage,
   toAll = false,
 ): void {
   const named = [reading['reply-to'], reading['authorized-by'], [reading.from]]
@@ -147,17 +147,6 @@ const lines = (text: string): string[] =>
     .map((line) => line.trim())
     .filter(Boolean);
 
-/** The O/R address that a line means. A refusal names the field. */
-async function addressOf(text: string, where: string): Promise<string> {
-  try {
-    return (await call('GET /v1/address', { query: { text } })).address;
-  } catch (error) {
-    if (!(error instanceof ApiError) || error.status !== 400) throw error;
-    const message = error.message.includes(text) ? error.message : `${text}: ${error.message}`;
-    throw new ApiError(400, { error: 'bad-request', message, where }, 'GET /v1/address');
-  }
-}
-
 /**
  * The recipients of a field, as typed. Words of eight capitals are AFTN addresses. In an ATS message
  * they may be in small letters too, but a name such as "Margaret Anderson" stays whole.
@@ -171,13 +160,7 @@ export const typedRecipients = (draft: Draft, field: 'to' | 'cc' | 'bcc'): strin
       : line;
   });
 
-async function recipients(draft: Draft, field: 'to' | 'cc' | 'bcc'): Promise<string[]> {
-  const found = [];
-  for (const text of typedRecipients(draft, field)) found.push(await addressOf(text, field));
-  return found;
-}
-
-export const isAts = (priority: Draft['priority']): priority is Console.AtsPriority =>
+export const isAts = (priority: Draft['priority']): priority is Api.AtsPriority =>
   priority.length === 2;
 
 /** A subject does not reach the AFTN, and the preset one would hide the text in lists. */
@@ -211,17 +194,21 @@ function priorityFields(draft: Draft): Partial<Console.Form> {
 /** An unchanged draft keeps its key, so pressing Send again after a lost answer sends nothing twice. */
 const keys = new WeakMap<Draft, string>();
 
-export async function submit(draft: Draft, probe: boolean): Promise<Console.Composed> {
+export async function submit(draft: Draft, probe: boolean): Promise<Api.SentMessage> {
   const { files } = draft;
   if (new Blob(files).size > FILES_MAX) {
     const message = `Attachments must not exceed ${size(FILES_MAX)} in total. Use x400ctl send for larger files.`;
-    throw new ApiError(413, { error: 'too-large', message, where: 'attachments' }, 'POST /compose');
+    throw new ApiError(
+      413,
+      { error: 'too-large', message, where: 'attachments' },
+      'POST /v1/mail/send',
+    );
   }
   const form: Console.Form = {
     from: (await loadMailbox(draft.from.trim(), 'from')).mailbox,
-    to: await recipients(draft, 'to'),
-    cc: await recipients(draft, 'cc'),
-    bcc: await recipients(draft, 'bcc'),
+    to: typedRecipients(draft, 'to'),
+    cc: typedRecipients(draft, 'cc'),
+    bcc: typedRecipients(draft, 'bcc'),
     subject: draft.subject || undefined,
     text: draft.text.replace(/\r?\n/g, '\r\n'),
     attachments: files.map((file) => ({ name: file.name, length: file.size })),
@@ -234,7 +221,7 @@ export async function submit(draft: Draft, probe: boolean): Promise<Console.Comp
     ...draft.about,
   };
   if (!keys.has(draft)) keys.set(draft, crypto.randomUUID());
-  return call('POST /compose', {
+  return call('POST /v1/mail/send', {
     raw: new Blob([JSON.stringify(form), '\n', ...files]),
     headers: {
       'Content-Type': 'application/octet-stream',

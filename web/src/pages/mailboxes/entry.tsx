@@ -34,7 +34,7 @@ interface Place {
 const contentOf = ({ dn, id }: Place) => `/v1/mailboxes${dn}/${id}/content`;
 
 function Actions(
-  props: Place & { entry: Api.Entry; reading?: Console.Reading; reload: () => void },
+  props: Place & { entry: Api.Entry; reading?: Api.DecodedMessage; reload: () => void },
 ) {
   const { name, dn, id, entry, reading } = props;
   const list = withQuery(mailboxHref(name), { q: param('q'), sort: param('sort') });

@@ -1,15 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 // A content as people read it.
 import { shortAddress, withAddresses } from '../../address';
-import { apiUrl } from '../../api';
+import { apiUrl, call } from '../../api';
 import { encodePath, size } from '../../format';
-import { useApi } from '../../resource';
+import { useLoad } from '../../resource';
 import { may } from '../../session';
 import { Button, Empty, Facts, Notice, State, Text, Time } from '../../ui';
 import { Label } from './label';
 
+/** Mailbox entries are read through the mail API, and queued or archived mail through /decode. */
+function mailboxEntry(source: string) {
+  const [, mailbox, id] = /^\/v1\/mailboxes(.+)\/(\d+)\/content$/.exec(source) ?? [];
+  return mailbox && id ? { path: { id }, query: { mailbox } } : null;
+}
+
+async function loadReading(source: string, signal: AbortSignal): Promise<Api.DecodedMessage> {
+  const entry = mailboxEntry(source);
+  if (!entry) return call('GET /decode/reading', { query: { of: source }, signal });
+  const { message, returned } = await call('GET /v1/mail/inbox/{id}', { ...entry, signal });
+  return message ?? returned ?? { kind: 'other' };
+}
+
+function partUrl(source: string, path: string): string {
+  const entry = mailboxEntry(source);
+  if (!entry) return apiUrl('/decode/part', { query: { of: source, path } });
+  return apiUrl('/v1/mail/inbox/{id}/part', { ...entry, query: { ...entry.query, path } });
+}
+
 export const useReading = (source: string | null) =>
-  useApi('GET /decode/reading', source ? { query: { of: source } } : null);
+  useLoad(source, (signal) => loadReading(source ?? '', signal));
 
 /** A link, so that the browser streams it to the disk whatever its size. */
 export function Download({ source, name, label }: { source: string; name: string; label: string }) {
@@ -21,7 +40,7 @@ export function Download({ source, name, label }: { source: string; name: string
   );
 }
 
-function people(list?: readonly Console.Person[]) {
+function people(list?: readonly Api.Correspondent[]) {
   if (!list?.length) return null;
   return list.map(({ name, address }, index) => (
     <div key={index}>
@@ -33,7 +52,7 @@ function people(list?: readonly Console.Person[]) {
   ));
 }
 
-function Part({ part, source }: { part: Console.BodyPart; source: string }) {
+function Part({ part, source }: { part: Api.BodyPart; source: string }) {
   const isShown = part.text !== undefined || part.forwarded;
   return (
     <div class={part.forwarded ? 'stack message-forwarded' : 'stack'}>
@@ -50,7 +69,7 @@ function Part({ part, source }: { part: Console.BodyPart; source: string }) {
         </div>
       )}
       <div class={isShown ? 'row message-part control' : 'row card'}>
-        <a href={apiUrl('/decode/part', { query: { of: source, path: part.path } })} download="">
+        <a href={partUrl(source, part.path)} download="">
           {isShown ? (
             `Download ${part.forwarded ? 'forwarded message' : part.problem ? 'original' : 'text'}`
           ) : (
@@ -67,7 +86,7 @@ function Part({ part, source }: { part: Console.BodyPart; source: string }) {
   );
 }
 
-function ediFacts({ edi }: Console.Reading) {
+function ediFacts({ edi }: Api.DecodedMessage) {
   const fact = (key: string) => edi?.[key] && <Text>{edi[key]}</Text>;
   return {
     'EDI sender': fact('sender'),
@@ -77,7 +96,7 @@ function ediFacts({ edi }: Console.Reading) {
   };
 }
 
-function atsFacts({ ats }: Console.Reading) {
+function atsFacts({ ats }: Api.DecodedMessage) {
   if (!ats) return {};
   const priority = `${ats.priority}, ${ats.meaning}`;
   return {
@@ -91,7 +110,7 @@ function atsFacts({ ats }: Console.Reading) {
   };
 }
 
-function militaryFacts({ military }: Console.Reading) {
+function militaryFacts({ military }: Api.DecodedMessage) {
   if (!military) return {};
   const fact = (key: string) =>
     military[key] && <Text>{military[key].replaceAll('\n', ' · ')}</Text>;
@@ -111,7 +130,7 @@ function militaryFacts({ military }: Console.Reading) {
 }
 
 interface Props {
-  reading: Console.Reading;
+  reading: Api.DecodedMessage;
   source: string;
   /** Of the envelope. A heading may name anybody. */
   originator?: string;
@@ -173,7 +192,7 @@ export function Reading({ reading, source, originator, via, delivered, converted
           Its structure is shown on the Raw data tab.
         </Empty>
       )}
-      {text && (
+      {kind === 'other' && text && (
         <pre class="message-text">
           <Text lines>{text}</Text>
         </pre>

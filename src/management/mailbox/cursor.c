@@ -1,0 +1,69 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Formats and parses mailbox cursors, and stores the generations of mailboxes (cursor.h). A
+ * generation combines the mailbox's identity with a note about the last move into the mailbox. */
+#include "management/mailbox/cursor.h"
+
+#include "base/hash.h"
+#include "base/scan.h"
+#include "conf/directory/former_names.h"
+#include "mta/core/notes.h"
+#include "os/clock/clock.h"
+#include "store/deliver.h"
+
+#include <inttypes.h>
+
+#define TOPIC SLICE_LIT("moved-in")
+
+enum { ID_DIGITS = 19, KEY_TEXT = 17 };
+
+bool mailbox_cursor_parse(const char *text, struct mailbox_cursor *out)
+{
+    struct slice rest = slice_str(text);
+    uint8_t generation[sizeof(out->generation)];
+    uint64_t after = 0;
+
+    if (!scan_number(&rest, ID_DIGITS, &after) || after > INT64_MAX || !scan_skip(&rest, "-"))
+        return false;
+    if (rest.len != 2 * sizeof(generation) || !scan_hex(rest, generation))
+        return false;
+    out->after = (int64_t)after;
+    out->generation = slice_big_endian(slice_make(generation, sizeof(generation)));
+    return true;
+}
+
+json_t *mailbox_cursor_json(struct mailbox_cursor cursor)
+{
+    return json_sprintf("%" PRId64 "-%016" PRIx64, cursor.after, cursor.generation);
+}
+
+/* The key survives a rename. It is a hash, because the note outlives the erasure of a person. */
+static struct slice note_key(const struct directory *directory, const char *dn, char key[KEY_TEXT])
+{
+    snprintf(key, KEY_TEXT, "%016" PRIx64,
+             hash_caseless(HASH_START, slice_str(directory_lasting_name(directory, dn))));
+    return slice_str(key);
+}
+
+int mailbox_read_generation(struct store *reader, const struct directory *directory, const char *dn,
+                            uint64_t *generation)
+{
+    char text[KEY_TEXT];
+    const struct slice key = note_key(directory, dn, text);
+    json_t *note = NULL;
+    const int error = mta_note_read(reader, TOPIC, key, &note);
+
+    *generation = hash_unit(hash_octets(HASH_START, key), (uint64_t)x4_json_int(note, "move"));
+    json_decref(note);
+    return error;
+}
+
+void mailbox_move_in(struct store_txn *txn, const struct directory *directory, struct slice from,
+                     const char *dn)
+{
+    const uint64_t move = hash_unit(hash_octets(HASH_START, from), (uint64_t)clock_wall_ms());
+    char key[KEY_TEXT];
+
+    store_move_deliveries(txn, from, slice_str(dn));
+    mta_note_put(txn, TOPIC, note_key(directory, dn, key), INT64_MAX,
+                 json_pack("{s:I}", "move", (json_int_t)move));
+}

@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The cursor with which an application lists the new entries of a mailbox.
+ *
+ * Deliveries become visible in the order of their IDs, even in a cluster, so the last ID is almost
+ * enough. However, entries that are moved in from another mailbox keep their old IDs. A cursor
+ * therefore also contains the mailbox's generation, which changes with every such move. If the
+ * generations differ, the listing starts again with the oldest entry. */
+#pragma once
+
+#include "management/common/common.h"
+
+struct mailbox_cursor {
+    int64_t after;
+    uint64_t generation;
+};
+
+bool mailbox_cursor_parse(const char *text, struct mailbox_cursor *out);
+json_t *mailbox_cursor_json(struct mailbox_cursor cursor);
+
+/* Runs on a reader thread. Read the generation before the entries, so that the next listing detects
+ * a move that is committed between the two reads. */
+int mailbox_read_generation(struct store *reader, const struct directory *directory, const char *dn,
+                            uint64_t *generation);
+/* Moves the entries that are stored under another name into a mailbox, and changes the mailbox's
+ * generation. */
+void mailbox_move_in(struct store_txn *txn, const struct directory *directory, struct slice from,
+                     const char *dn);

@@ -1,0 +1,149 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Implements /v1/track/status: the delivery status of a submitted message, as its sender may see
+ * it. Only the recipients that the sender specified are listed. The members of distribution lists,
+ * forwarding recipients, connectors and operators remain hidden.
+ *
+ * Each blind copy is a separate submission, so the parameter "id" has the local identifiers of all
+ * copies, separated by commas. */
+#include "api/spec/rights.h"
+#include "base/limits.h"
+#include "base/words.h"
+#include "management/common/handlers.h"
+#include "management/common/task.h"
+#include "management/tracking/tracked_message.h"
+#include "mta/routing/resolve.h"
+#include "ua/failure_cause.h"
+#include "ua/form.h"
+
+enum { COPIES_MAX = 1 + UA_RECIPIENTS_MAX, ID_MAX = 128 };
+
+struct status_request {
+    struct task task;
+    struct slice unread_ids;
+    const char *submitter; /* If set, the messages of other users are treated as unknown. */
+
+    /* The copy that is being read. */
+    struct slice id;
+    struct tracked_message message;
+    size_t specified; /* the number of its recipients that the sender specified */
+    int error;
+};
+
+static bool take_record(void *ctx, const struct store_track *record)
+{
+    struct status_request *r = ctx;
+    const bool is_submission = slice_eq(record->action, SLICE_LIT("submitted"));
+
+    if (is_submission && !r->message.json)
+        r->error = tracked_message_begin(&r->message, record->mts_id);
+    if (r->error)
+        return false;
+    /* A message from another MTA may have the same local identifier. */
+    if (!slice_eq(record->mts_id, slice_str(x4_json_text_or(r->message.json, "mts-id", ""))))
+        return true;
+    tracked_message_add(&r->message, record);
+    if (is_submission)
+        r->specified = json_array_size(r->message.recipients);
+    return !r->submitter || x4_json_text_is(r->message.json, "user", r->submitter);
+}
+
+static const json_t *follow_redirections(const struct tracked_message *m, const json_t *recipient)
+{
+    for (int i = 0; i < MTA_REDIRECTIONS; i++) {
+        const json_t *next = json_object_get(m->by_address, x4_json_text(recipient, "detail"));
+
+        if (!next || !x4_json_text_is(recipient, "outcome", "redirected"))
+            break;
+        recipient = json_array_get(next, 0);
+    }
+    return recipient;
+}
+
+static const char *status_of(const char *outcome)
+{
+    if (words_index("on-its-way|held|redirected", outcome) >= 0)
+        return "pending";
+    if (strcmp(outcome, "sent") == 0)
+        return "relayed";
+    return words_index("delivered|expanded", outcome) >= 0 ? outcome : "failed";
+}
+
+static json_t *recipient_status(const struct tracked_message *m, const json_t *specified)
+{
+    const json_t *actual = follow_redirections(m, specified);
+    const char *status = status_of(x4_json_text_or(actual, "outcome", ""));
+    const char *reason = strcmp(status, "failed") == 0 ? x4_json_text(actual, "reason") : NULL;
+    const char *diagnostic = reason ? x4_json_text(actual, "diagnostic") : NULL;
+
+    return json_pack(
+        "{s:s, s:s, s:O*, s:s*, s:s*, s:o*}", "address", x4_json_text(specified, "address"),
+        "status", status, "time-ms", json_object_get(actual, "time-ms"), "reason", reason,
+        "diagnostic", diagnostic, "cause",
+        reason ? ua_failure_cause(reason, diagnostic, x4_json_text(actual, "why")) : NULL);
+}
+
+/* The store is searched with the printed form of an MTS identifier, but ignores its domain. */
+static int scan_records(struct store *reader, struct status_request *r)
+{
+    struct buf key;
+    int error;
+
+    buf_init(&key, LIMIT_ORADDR_TEXT);
+    mts_identifier_print(&(struct mts_identifier){.local = r->id}, &key);
+    error =
+        key.error ? key.error : store_scan_track_after(reader, buf_view(&key), 0, take_record, r);
+    buf_free(&key);
+    return error;
+}
+
+static int read_copy(struct store *reader, void *ctx)
+{
+    struct status_request *r = ctx;
+    json_t *recipients = json_object_get(r->task.answer, "recipients");
+    int error = X4_OK;
+
+    r->id = slice_take_until(&r->unread_ids, ',');
+    r->specified = 0;
+    if (r->id.len > 0 && r->id.len <= ID_MAX)
+        error = scan_records(reader, r);
+    if (r->submitter && !x4_json_text_is(r->message.json, "user", r->submitter))
+        r->specified = 0;
+    for (size_t i = 0; i < r->specified && !error; i++) {
+        const json_t *specified = json_array_get(r->message.recipients, i);
+
+        if (json_array_append_new(recipients, recipient_status(&r->message, specified)))
+            error = X4_ENOMEM;
+    }
+    tracked_message_end(&r->message);
+    return error ? error : r->error;
+}
+
+static void continue_or_answer(void *ctx)
+{
+    struct status_request *r = ctx;
+
+    if (r->specified == 0)
+        task_refuse(r, X4_ENOTFOUND,
+                    "id: you have sent no such message, or its tracking records have expired");
+    else if (r->unread_ids.len > 0)
+        task_read(r, read_copy, continue_or_answer);
+    else
+        task_finish(r, X4_OK);
+}
+
+void control_delivery_status(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    struct status_request *r = task_new(ctx, reply, sizeof(*r), NULL);
+
+    if (!r)
+        return;
+    r->unread_ids = arena_dup(&r->task.arena, slice_str(x4_json_text_or(query->params, "id", "")));
+    r->submitter = admin_reply_rights(reply) & API_TOKEN ? admin_reply_user(reply) : NULL;
+    r->task.answer = json_pack("{s:[]}", "recipients");
+    if (!slice_present(r->unread_ids))
+        task_finish(r, X4_ENOMEM);
+    else if (slice_count(r->unread_ids, ',') >= COPIES_MAX)
+        task_refuse(r, X4_EINVAL, "id: must be the ID of one sent message");
+    else
+        task_read(r, read_copy, continue_or_answer);
+}

@@ -1,0 +1,128 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Takes a request of the mail API to its handler: finds the route, checks the rights and the
+ * parameters, collects the body, and selects the mailbox. Also has the handlers for sent mail. */
+#include "prog/x400-admin/applications/applications.h"
+
+#include "api/spec/spec.h"
+#include "base/scan.h"
+#include "prog/x400-admin/http/bearer.h"
+#include "prog/x400-admin/mail/mail.h"
+#include "prog/x400-admin/proxy/proxy.h"
+
+#include <inttypes.h>
+#include <microhttpd.h>
+
+enum {
+    SMALL_BODY_MAX = 128 * 1024, /* A longer body needs one of the slots for uploads. */
+    RECHECK_MS = 1000,           /* A token is verified again if the body took longer. */
+    NUMBER_DIGITS = 9,
+};
+
+static mail_handler *const handlers[API_ROUTE_COUNT] = {
+#define ROUTE(...)
+#define CALL(...)
+#define MAIL(method, path, right, body, answer, handler, ...) [API_ROUTE_##handler] = (handler),
+#include "api/spec/routes.inc"
+};
+
+static const struct api_param *find_parameter(const struct api_route *route, const char *name)
+{
+    for (const struct api_param *param = route->params; param && param->name; param++) {
+        if (strcmp(param->name, name) == 0)
+            return param;
+    }
+    return NULL;
+}
+
+static bool is_in_range(const struct api_param *param, const char *value)
+{
+    struct slice rest = slice_str(value);
+    uint64_t number = 0;
+
+    if (!scan_number(&rest, NUMBER_DIGITS, &number) || rest.len > 0)
+        return false;
+    return (int64_t)number >= param->min && (int64_t)number <= param->max;
+}
+
+/* Unknown parameters are errors. Otherwise "dry-run" would really send a message, and a misspelt
+ * cursor would return old mail. */
+static enum MHD_Result check_parameter(void *ctx, enum MHD_ValueKind kind, const char *name,
+                                       const char *value)
+{
+    struct request *r = ctx;
+    const struct api_param *param = find_parameter(r->route, name);
+
+    (void)kind;
+    if (!param)
+        reply_field_error(r, MHD_HTTP_BAD_REQUEST, name,
+                          "%s has no such parameter; remove it or check its spelling",
+                          r->route->path);
+    else if (strcmp(param->type, "integer") == 0 && !is_in_range(param, value))
+        reply_field_error(r, MHD_HTTP_BAD_REQUEST, name,
+                          "must be a whole number from %" PRId64 " to %" PRId64, param->min,
+                          param->max);
+    return r->status ? MHD_NO : MHD_YES;
+}
+
+void mail_api_begin(struct request *r)
+{
+    r->route = proxy_find_route(r, r->target + strlen("/api"));
+    if (!r->route || !request_may(r, r->route->rights))
+        return;
+    if (!r->route->is_for_applications) {
+        reply_error(r, MHD_HTTP_NOT_FOUND, "not-found", "unknown path of the mail API");
+        return;
+    }
+    MHD_get_connection_values(r->connection, MHD_GET_ARGUMENT_KIND, check_parameter, r);
+    for (const struct api_param *param = r->route->params; param && param->name; param++) {
+        if (param->need == API_REQUIRED && !request_parameter(r, param->name))
+            reply_field_error(r, MHD_HTTP_BAD_REQUEST, param->name,
+                              "this parameter is required: %s", param->doc);
+    }
+    buf_init(&r->body, COMPOSE_BODY_MAX + 1);
+}
+
+void mail_api_take(struct request *r, struct slice piece)
+{
+    const bool is_large = r->received > SMALL_BODY_MAX;
+
+    if (r->route->body == API_BODY_NONE)
+        return;
+    if (is_large && !r->slot)
+        r->slot = limiter_acquire(&r->console->uploads, r->person.account);
+    buf_slice(&r->body, piece);
+    if (r->body.error || (is_large && !r->slot))
+        reply_busy(r, "large requests");
+}
+
+void mail_api_answer(struct request *r)
+{
+    const bool needs_recheck = r->token && clock_ms() - r->token_checked_ms > RECHECK_MS;
+    struct route_match match = {.id = 0};
+    char entry[ENTRY_PATH_TEXT];
+
+    if (needs_recheck && !bearer_authenticate(r))
+        return;
+    if (find_parameter(r->route, "mailbox") &&
+        !select_mailbox(r, "mailbox", request_parameter(r, "mailbox"), NULL))
+        return;
+    api_path_fits(r->route->path, r->path + strlen("/api"), &match);
+    snprintf(entry, sizeof(entry), "/v1/mailboxes%s/%" PRId64, r->person.mailbox, match.id);
+    handlers[r->route - api_routes](r, entry);
+}
+
+void mail_send(struct request *r, const char *entry)
+{
+    (void)entry;
+    compose_and_submit(r);
+}
+
+void mail_status(struct request *r, const char *entry)
+{
+    const struct api_request status = {"GET", "/v1/track/status",
+                                       .parameters = {{"id", request_parameter(r, "id")}}};
+
+    (void)entry;
+    if (proxy_open(r, status))
+        proxy_answer(r);
+}

@@ -1,0 +1,177 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Verifies the tokens of applications, throttles guessing, and selects a mailbox (bearer.h). */
+#include "prog/x400-admin/http/bearer.h"
+
+#include "base/limits.h"
+#include "base/units.h"
+#include "os/password/guesses.h"
+#include "os/password/token.h"
+#include "prog/x400-admin/common/audit.h"
+#include "prog/x400-admin/common/http_syntax.h"
+#include "prog/x400-admin/upstream/call.h"
+
+#include <inttypes.h>
+#include <microhttpd.h>
+
+struct attempt {
+    const char *token;
+    char name[32]; /* "token ID" */
+    char source[IO_ADDR_TEXT];
+};
+
+const char *bearer_token(const struct request *r)
+{
+    static const char scheme[] = "Bearer ";
+    const char *value = request_header(r, "Authorization");
+
+    if (!value || strncasecmp(value, scheme, strlen(scheme)) != 0)
+        return NULL;
+    value += strlen(scheme);
+    value += strspn(value, " ");
+    return slice_has_prefix(slice_str(value), TOKEN_PREFIX) ? value : NULL;
+}
+
+/* An empty name stands for all tokens. */
+static struct guess guess_at(const struct attempt *attempt, const char *name)
+{
+    return (struct guess){GUESS_AT_TOKEN, slice_str(attempt->source), slice_str(name),
+                          slice_str(attempt->token), clock_ms()};
+}
+
+static void reply_throttled(struct request *r, int64_t delay_ms)
+{
+    char seconds[24];
+
+    snprintf(seconds, sizeof(seconds), "%" PRId64, delay_ms / SECOND_MS + 1);
+    reply_error(r, MHD_HTTP_TOO_MANY_REQUESTS, "throttled",
+                "too many wrong tokens from this address; try again in %s s", seconds);
+    reply_header(r, "Retry-After", seconds);
+}
+
+/* Only failures with the same ID block a verification. Otherwise one misconfigured application
+ * could lock out all others on its host. */
+static bool is_throttled(struct request *r, const struct attempt *attempt)
+{
+    const struct guess guess = guess_at(attempt, attempt->name);
+    struct guess_verdict verdict;
+
+    if (guesses_peek(r->console->guesses, &guess, &verdict) || verdict.check_at <= guess.now)
+        return false;
+    reply_throttled(r, verdict.check_at - guess.now);
+    return true;
+}
+
+/* The failures with all IDs are counted too, which limits the events that an address can cause. */
+static void refuse(struct request *r, const struct attempt *attempt, const char *why)
+{
+    const struct guess this_id = guess_at(attempt, attempt->name), any_id = guess_at(attempt, "");
+    struct guess_verdict verdict;
+
+    (void)guesses_count(r->console->guesses, &this_id, &verdict);
+    if (verdict.is_new && guesses_count(r->console->guesses, &any_id, &verdict)) {
+        reply_throttled(r, verdict.check_at - any_id.now);
+        return;
+    }
+    if (verdict.is_new)
+        AUDIT(r->console, EVENT_TOKEN_REFUSED, EV_STR("user", attempt->name),
+              EV_STR("from", r->from), EV_STR("detail", why));
+    reply_error(r, MHD_HTTP_UNAUTHORIZED, "token", "%s", why);
+    reply_header(r, "WWW-Authenticate", "Bearer error=\"invalid_token\"");
+}
+
+/* Returns the Token, or NULL after an error reply. */
+static json_t *verify(struct request *r, const struct attempt *attempt)
+{
+    struct api_request check = {"POST", "/v1/tokens/check"};
+    struct api_result result;
+    json_t *token;
+
+    if (!token_id(attempt->token)) {
+        refuse(r, attempt, "the token is malformed; check that it was copied completely");
+        return NULL;
+    }
+    check.json = json_pack("{s:s, s:s}", "token", attempt->token, "from", r->from);
+    token = call_json(r->console, check, &result);
+    if (result.status == MHD_HTTP_NOT_FOUND)
+        refuse(r, attempt, result.why);
+    else if (!token)
+        reply_error(r, MHD_HTTP_SERVICE_UNAVAILABLE, "mta-down",
+                    "x400d cannot verify the token at the moment; try again");
+    return token;
+}
+
+bool bearer_authenticate(struct request *r)
+{
+    struct attempt attempt = {.token = bearer_token(r)};
+    struct limiter_slot *slot;
+
+    r->person = (struct person){.rights = 0};
+    r->session[0] = '\0';
+    x4_json_replace(&r->token, NULL);
+    snprintf(attempt.name, sizeof(attempt.name), "token %" PRId64, token_id(attempt.token));
+    syntax_source(r->from, attempt.source);
+    slot = limiter_acquire(&r->console->token_checks, attempt.source);
+    if (!slot)
+        reply_busy(r, "requests");
+    else if (!is_throttled(r, &attempt))
+        r->token = verify(r, &attempt);
+    limiter_release(slot);
+    if (!r->token)
+        return false;
+    r->token_checked_ms = clock_ms();
+    r->person = (struct person){.role = "application", .rights = API_TOKEN};
+    snprintf(r->person.account, sizeof(r->person.account), "%s", attempt.name);
+    /* Idempotency keys and sent messages belong to this name. With the ID in it, a later token of
+     * the same name does not inherit them. */
+    snprintf(r->person.name, sizeof(r->person.name), "token %s (%s)",
+             x4_json_text_or(r->token, "name", ""), x4_json_text_or(r->token, "id", ""));
+    return true;
+}
+
+static bool has_name(const json_t *mailbox, const char *name)
+{
+    const char *member = *name == '/' ? "mailbox" : "name";
+
+    return strcasecmp(x4_json_text_or(mailbox, member, ""), name) == 0;
+}
+
+/* The reply is the same whether or not another mailbox has the requested name. */
+static void refuse_mailbox(struct request *r, const char *field, bool is_ambiguous)
+{
+    struct buf names;
+
+    buf_init(&names, LIMIT_EVENT_TEXT);
+    JSON_FOR_AT(i, mailbox, json_object_get(r->token, "mailboxes"))
+        buf_printf(&names, "%s%s", i ? ", " : "", x4_json_text_or(mailbox, "name", ""));
+    if (!is_ambiguous)
+        request_log_denial(r);
+    reply_field_error(r, is_ambiguous ? MHD_HTTP_BAD_REQUEST : MHD_HTTP_FORBIDDEN, field,
+                      "specify the name or DN of one of the token's mailboxes: %.*s",
+                      SLICE_ARG(buf_view(&names)));
+    buf_free(&names);
+}
+
+const json_t *bearer_select_mailbox(struct request *r, const char *field, const char *name)
+{
+    const json_t *selected = NULL;
+    size_t matches = 0;
+
+    JSON_FOR(mailbox, json_object_get(r->token, "mailboxes")) {
+        if (name && !has_name(mailbox, name))
+            continue;
+        selected = mailbox;
+        matches++;
+    }
+    if (matches != 1) {
+        refuse_mailbox(r, field, matches > 1);
+        return NULL;
+    }
+    if (!x4_json_flag(selected, "enabled")) {
+        reply_field_error(r, MHD_HTTP_FORBIDDEN, field,
+                          "the mailbox is disabled; ask an administrator to enable it");
+        return NULL;
+    }
+    snprintf(r->person.mailbox, sizeof(r->person.mailbox), "%s",
+             x4_json_text_or(selected, "mailbox", ""));
+    return selected;
+}

@@ -1,0 +1,280 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Applications send and receive mail through the mail API of x400-admin."""
+import base64
+import concurrent.futures
+import contextlib
+import http.client
+import json
+import os
+import pathlib
+
+import pytest
+
+from harness.api import Api
+from harness.application import Application, attachment
+from harness.mta import wait_for
+from harness.site import Place
+from messages.test_labels import RESTRICTED, SECRET, field
+
+MIB = 1024 * 1024
+
+pytestmark = pytest.mark.unrecorded('only the API is used')
+
+
+@pytest.fixture
+def console(consoles):
+    return consoles()
+
+
+@pytest.fixture
+def ann(console):
+    return Application.create(console, 'ann')
+
+
+@pytest.fixture
+def bob(console):
+    return Application.create(console, 'bob')
+
+
+def test_a_message_with_its_report_receipt_and_reply(console, ann, bob):
+    subject, name, octets = '<b>Größe</b> "%s"', 'a;b=%0d.html', bytes(range(256)) * 99
+    sent = ann.send(to=['bob'], cc=None, subject=subject, text='Grüße\n{"a": 1}\n', priority='urgent',
+                    report='delivery', receipt=True,
+                    attachments=[attachment(name, octets), attachment('e', b'')])
+    entry = bob.first()
+    message, path = entry['message'], f'inbox/{entry["id"]}'
+    assert (message['subject'], message['text'], entry['priority']) == (
+        subject, 'Grüße\n{"a": 1}\n', 'urgent')
+    assert 'S=ann' in message['from']['address'] and 'S=bob' in message['to'][0]['address']
+    download = bob.client.ask('GET', f'/api/v1/mail/{path}/part?path=2')
+    assert (download.body, message['parts'][1]['name']) == (octets, name)
+    assert download.headers['Content-Type'] == 'application/octet-stream'
+    assert len(bob.get(f'{path}/content')) == entry['content-length']
+    assert console.mta.ctl('mailbox', 'read', 'bob', entry['id'], '--peek')['message'] == message
+
+    report = ann.take()
+    assert report['subject-mts-id'] == sent['sent'][0]['mts-id'] and report['results'][0]['delivered']
+    bob.call('POST', f'{path}/receipt')
+    receipt = ann.take()['message']
+    assert receipt['received'] and receipt['received-ms'] and receipt['in-reply-to']['local'] == sent['ipm']
+    bob.send(reply_to_entry=entry['id'], text='Thanks')
+    reply = ann.take()['message']
+    assert (reply['subject'], reply['in-reply-to']['local']) == (f'Re: {subject}', sent['ipm'])
+    assert [bob.ask('DELETE', path).status for _ in range(2)] == [200, 404]
+
+
+def test_a_processed_message_is_not_reported_as_discarded(console, ann, bob):
+    console.mta.ctl('set', 'bob', 'non-receipts=true')
+    ann.send(to=['bob'], text='processed', receipt=True)
+    bob.take()
+    discarded = ann.send(to=['bob'], text='discarded', receipt=True)
+    console.mta.ctl('mailbox', 'delete', 'bob', bob.first()['id'])
+    notification = ann.take()['message']
+    assert notification['in-reply-to']['local'] == discarded['ipm']
+    assert (notification['received'], notification['non-receipt-reason']) == (False, 'discarded')
+
+
+def test_an_ats_message_and_its_reply(ann, bob):
+    ann.send(to=['bob'], ats='FF', filing_time='181030', optional_data='X1', text='(FPL-ABC123-IS)')
+    entry = bob.first()
+    assert entry['message']['text'].strip() == '(FPL-ABC123-IS)'
+    expected = {'priority': 'FF', 'filing-time': '181030', 'optional-data': 'X1'}
+    assert expected.items() <= entry['message']['ats'].items()
+    bob.send(reply_to_entry=entry['id'], text='ACK')
+    assert ann.take()['message']['ats']['priority'] == 'FF'
+
+
+def test_replies_and_forwarded_messages_keep_the_security_label(ann, bob):
+    secret, lower = (base64.b64encode(field(level)).decode() for level in (SECRET, RESTRICTED))
+    ann.send(to=['bob'], text='t', security_label_field=secret)
+    entry = bob.first()['id']
+    for about in {'reply_to_entry': entry}, {'forward': {'id': entry}}:
+        bob.send(to=['ann'], text='t', security_label_field=lower, **about)
+        assert ann.take()['security-label'].startswith('SECRET')
+
+
+def test_one_request_gives_the_status_of_all_recipients(console, ann):
+    unknown, remote = console.mta.place.user('nobody'), Place('berne', country='CH').user('ann')
+    sent = ann.send(to=[unknown], cc=[remote], bcc=['bob'], text='t')
+    assert [copy.get('blind') for copy in sent['sent']] == [None, 'bob']
+    assert ann.statuses(sent) == ['failed', 'pending', 'delivered']
+    assert ann.get('status', id=sent['id'])['recipients'][0]['diagnostic'] == 'unrecognised-OR-name'
+    assert ann.ask('POST', 'send', {'reply-to-entry': ann.first()['id']}).body['where'] == 'reply-to-entry'
+    for wrong in '', ',', 'x' * 5000, sent['id'] + ',x':
+        assert ann.ask('GET', 'status', id=wrong).status in (400, 404)
+
+
+def test_a_refusal_names_the_field_and_nothing_is_sent(ann, bob):
+    for name, value, fix in (
+            ('to', 'bob', 'an array'), ('to', [], 'at least one'), ('to', [7], 'a string'),
+            ('to', ['S=x; Q=1'], 'S=x'), ('cc', ['bob'] * 101, 'at most 100'), ('bcc', ['bbo'], 'exact name'),
+            ('cc', ['x' * 100_000], 'too long'), ('cc', ['a@example.org'], 'gateway'),
+            ('body', 't', 'subject, text'), ('envelope', {}, 'unknown field'), ('subject', 'x' * 257, '256'),
+            ('text', 'x' * 300_000, 'as a file'), ('priority', 'high', 'urgent'), ('ats', 'XX', 'SS, DD'),
+            ('attachments', [{'name': 'a', 'content': 'not base64!'}], 'base64'),
+            ('attachments', [{'name': 'a', 'length': 0}], 'name and content'),
+            ('attachments', [attachment('a', b'')] * 255, 'at most 254'), ('deferred-until-ms', 5, 'past'),
+            ('reply-to-entry', '../1', 'the ID'), ('forward', {}, 'entry ID'),
+            ('security-label-field', 'AAAA', 'security label'), ('in-reply-to', {}, 'identifier')):
+        for key in None, 'unused':
+            answer = ann.ask('POST', 'send', {'to': ['bob'], 'text': 't', name: value}, key)
+            assert answer.status in (400, 413), (name, answer)
+            assert answer.body.get('where') == name and fix in answer.body['message'], (name, answer)
+    for body in (b'', b'[]', b'to=bob', b'{"text":"\xff"}', b'{"text":"\\u0000"}', b'{"to":[],"to":[]}',
+                 b'[' * 4000, b'{"to":[' + b'{},' * MIB + b'{}]}'):
+        assert ann.ask('POST', 'send', body).body['where'] == 'body'
+    assert ann.ask('POST', 'send', {'to': ['bob']}, 'k' * 121).body['where'] == 'Idempotency-Key'
+    assert ann.ask('POST', 'send', {'to': ['bob']}, **{'dry-run': 1}).body['where'] == 'dry-run'
+    announced = {'Content-Length': str(16 * MIB + 1)}
+    assert ann.client.ask('POST', '/api/v1/mail/send', None, announced).status == 413
+    assert ann.ask('POST', 'send', iter([bytes(MIB)] * 17)).status == 413
+    for name, value in ('wait', 61), ('wait', 'x'), ('limit', 0), ('cursor', 1), ('after', 7):
+        answer = ann.ask('GET', 'inbox', **{name: value})
+        assert answer.status == 400 and name in str(answer.body)
+    assert ann.ask('GET', 'inbox/1/part').body['where'] == 'path'
+    assert bob.ids() == []
+
+
+def test_a_message_too_large_to_decode_is_refused_and_can_be_downloaded(console, bob, tmp_path):
+    (tmp_path / 'large').write_bytes(bytes(33 * MIB))
+    console.mta.ctl('send', '--from', 'ann', '--to', 'bob', '--attach', tmp_path / 'large')
+    [entry] = bob.ids()
+    assert bob.ask('GET', f'inbox/{entry}').status == 413
+    assert len(bob.get(f'inbox/{entry}/content')) > 33 * MIB
+
+
+def test_a_cursor_misses_no_entry_that_is_moved_in(console, ann, bob):
+    for recipient in 'ann', 'bob', 'bob', 'bob':
+        bob.send(to=[recipient], text='t')
+    older, own = ann.ids(), bob.ids()
+    first = bob.get('inbox', limit=2)
+    second = bob.get('inbox', after=first['next'])
+    assert [item['id'] for item in first['items'] + second['items']] == own
+    assert bob.get('inbox', after=second['next'], wait=1) == second | {'items': [], 'restarted': False}
+    with bob.waiting(after=second['next']) as result:
+        console.mta.ctl('leave', 'ann', '--give-mail-to', 'bob')
+        page = result()[1]
+    assert page['restarted'] and [item['id'] for item in page['items']] == older + own
+    assert bob.ids(after=page['next']) == []
+
+
+def test_a_retry_gets_the_first_response_whatever_has_changed(console, ann, bob):
+    sent = ann.send('k', to=['bob'], text='t')
+    reply = {'reply_to_entry': bob.first()['id'], 'bcc': ['ann'], 'text': 'r'}
+    replied = bob.send('k', **reply)
+    assert ann.ask('POST', 'send', {'to': ['bob'], 'text': 'other'}, 'k').status == 409
+    bob.take()
+    assert bob.send('k', **reply) == replied
+    console.mta.ctl('set', 'bob', f'addresses={console.mta.place.user("robert")}')
+    assert ann.send('k', to=['bob'], text='t') == sent
+    console.mta.ctl('rename', 'bob', 'robert')
+    assert ann.send('k', to=['bob'], text='t') == sent
+    assert (len(ann.ids()), len(bob.ids())) == (2, 0)
+
+
+def test_retries_across_kills_send_each_copy_once(console, ann, bob):
+    def attempt(key):
+        with contextlib.suppress(OSError, http.client.HTTPException):
+            answer = ann.ask('POST', 'send', {'to': ['bob'], 'bcc': ['bob'] * 2, 'text': key}, key)
+            assert answer.status in (200, 502, 503), answer
+            return answer.status == 200 and answer.body
+
+    def keep_sending(sender):
+        for n in range(80):
+            if not kills:
+                break
+            accepted.append(wait_for(lambda: attempt(f'{sender}-{n}'), 'the message is accepted'))
+
+    def kill_mta():
+        console.mta.kill()
+        console.mta.start()
+
+    def kill_console():
+        console.process.kill()
+        console.process.wait()
+        console.start()
+
+    accepted, kills = [], [kill_mta, kill_console] * 3
+    assert bob.ids() == []
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        senders = pool.map(keep_sending, range(4))
+        while kills:
+            enough = min(len(accepted) + 5, 4 * 80)
+            wait_for(lambda: len(accepted) >= enough, 'mail flows')
+            kills.pop()()
+        list(senders)
+    copies = sorted(copy['mts-id'] for sent in accepted for copy in sent['sent'])
+    assert len(copies) == 3 * len(accepted)
+    assert sorted(item['mts-id'] for item in bob.get('inbox', limit=1000)['items']) == copies
+
+
+@pytest.mark.threads
+def test_waiting_clients_use_no_connection_to_x400d_and_leave_the_console_usable(console, ann, bob):
+    def connections():
+        return pathlib.Path('/proc/net/unix').read_text().count(str(console.mta.socket))
+
+    with contextlib.ExitStack() as stack:
+        results = [stack.enter_context(bob.waiting()) for _ in range(256)]
+        assert bob.ask('GET', 'inbox').body['error'] == 'busy'
+        wait_for(lambda: connections() == 3, 'only the listener and two streams remain')
+        assert console.person('otto', 'operator').get('/api/v1/status')
+        ann.send(to=['bob'], text='t')
+        assert all(len(result()[1]['items']) == 1 for result in results)
+
+
+def test_waiting_works_again_after_a_restart_of_x400d(console, ann, bob):
+    with bob.waiting() as result:
+        console.mta.stop()
+        assert result()[0] in (502, 503)
+    console.mta.start()
+    with bob.waiting() as result:
+        ann.send(to=['bob'], text='t')
+        assert len(result()[1]['items']) == 1
+
+
+def resident_kib(pid):
+    """Of a process and its descendants."""
+    with contextlib.suppress(OSError):
+        children = pathlib.Path(f'/proc/{pid}/task/{pid}/children').read_text().split()
+        pages = int(pathlib.Path(f'/proc/{pid}/statm').read_text().split()[1])
+        return pages * os.sysconf('SC_PAGESIZE') // 1024 + sum(map(resident_kib, children))
+    return 0
+
+
+@pytest.mark.plain
+def test_ten_of_the_largest_messages_at_once_fit_into_256_mib(console):
+    body = json.dumps({'to': ['bob'], 'attachments': [attachment('a', bytes(12 * MIB - 100))]}).encode()
+    senders = [Application.create(console, f'app{n}', 'ann') for n in range(10)]
+    peak = 0
+    with concurrent.futures.ThreadPoolExecutor(10) as pool:
+        sending = [pool.submit(sender.call, 'POST', 'send', body) for sender in senders]
+        while concurrent.futures.wait(sending, timeout=0.005).not_done:
+            peak = max(peak, resident_kib(console.process.pid))
+    assert len({one.result()['id'] for one in sending}) == 10
+    print(f'peak: {peak // 1024} MiB')
+    assert 16 * 1024 < peak < 256 * 1024
+
+
+def test_an_account_uses_the_same_routes_within_its_rights(console):
+    otto, rita = console.person('otto', 'operator'), console.person('rita', contents=True)
+    message = {'from': 'ann', 'to': ['bob'], 'text': 't'}
+    assert otto.refusal('POST', '/api/v1/mail/send', message, {'X-X400': None}) == (403, 'forged')
+    assert [one.ask('POST', '/api/v1/mail/send', message).status for one in (otto, rita)] == [200, 403]
+    assert otto.ask('GET', '/api/v1/mail/inbox?mailbox=bob').status == 403
+    assert rita.ask('GET', '/api/v1/mail/inbox').body['where'] == 'mailbox'
+    [item] = rita.get('/api/v1/mail/inbox?mailbox=bob')['items']
+    assert rita.ask('DELETE', f'/api/v1/mail/inbox/{item["id"]}?mailbox=bob').status == 403
+
+
+def test_raw_content_that_does_not_match_its_type_gets_a_warning(console, ann, bob):
+    def warns(content, content_type=None):
+        return 'warnings' in Api(console.mta).post('/v1/messages', {
+            'originator': address, 'recipients': [{'address': address}], 'content-type': content_type,
+            'content': base64.b64encode(content).decode()})
+
+    address = console.mta.place.user('ann')
+    for length in 10, 100_000:
+        ann.send(to=['bob'], text='x' * length)
+        encoded, text = bob.get(f'inbox/{bob.ids()[-1]}/content'), b'order ' * length
+        assert not warns(encoded) and not warns(text, 'unidentified')
+        assert warns(text) and warns(text, 'p2') and warns(encoded, 'edi') and warns(encoded[:50])
