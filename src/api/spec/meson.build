@@ -1,10 +1,3 @@
-lib_api = static_library('api',
-  ['body.c', 'path.c', 'rights.c', 'routes.c', 'side_programs.c', 'target.c'],
-  c_args: seldom_run,
-  include_directories: src_inc, dependencies: [dep_lib_base, dep_jansson])
-dep_lib_api = declare_dependency(link_with: lib_api, include_directories: src_inc,
-  dependencies: [dep_lib_base, dep_jansson])
-
 api_types = files(
   'types/accounts.d.ts', 'types/aftn_addresses.d.ts', 'types/attention.d.ts', 'types/certificates.d.ts',
   'types/common.d.ts', 'types/connectors.d.ts', 'types/directory.d.ts', 'types/events.d.ts',
@@ -13,3 +6,10 @@ api_types = files(
   'types/status.d.ts', 'types/traces.d.ts', 'types/applications.d.ts', 'types/tokens.d.ts')
 api_schemas = custom_target('api_schemas', input: api_types, output: 'schemas.c', capture: true,
   command: [find_program(meson.project_source_root() / 'tools/api-schemas'), '@INPUT@'])
+
+lib_api = static_library('api',
+  ['body.c', 'openapi.c', 'path.c', 'rights.c', 'routes.c', 'side_programs.c', 'target.c', api_schemas],
+  c_args: seldom_run,
+  include_directories: src_inc, dependencies: [dep_lib_base, dep_jansson])
+dep_lib_api = declare_dependency(link_with: lib_api, include_directories: src_inc,
+  dependencies: [dep_lib_base, dep_jansson])

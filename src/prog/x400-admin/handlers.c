@@ -30,6 +30,7 @@ const struct handler console_handlers[] = {
     {"GET", "/decode/receipts", API_CONTENTS, 0, decode_receipts},
     {"GET", "/export/archive", API_CONTENTS, 0, archive_export},
     {"POST", "/compose", API_OPERATE, COMPOSE_BODY_MAX, compose_and_submit},
+    {"GET", "/api/v1/mail/openapi.json", 0, 0, mail_api_describe},
     {NULL, "/api/v1/mail/", API_VIEW, COMPOSE_BODY_MAX, mail_api_answer, mail_api_begin,
      mail_api_take, .accepts_tokens = true},
     {NULL, "/api/", API_VIEW, UINT64_MAX, proxy_end, proxy_begin, proxy_take},

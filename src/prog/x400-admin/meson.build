@@ -6,6 +6,7 @@ console_deps = [dep_lib_api, dep_lib_daemon, dep_lib_tls, dep_lib_file, dep_lib_
 lib_console = static_library('console',
   ['account_commands.c', 'handlers.c', 'setup.c',
    'accounts/accounts.c', 'accounts/secret.c', 'accounts/sessions.c', 'accounts/state_file.c',
+   'applications/document.c',
    'applications/inbox.c', 'applications/routes.c', 'http/bearer.c', 'mail/draft.c',
    'upstream/mail_waiters.c',
    'auth/manage_account.c', 'auth/sign_in.c', 'auth/totp.c',

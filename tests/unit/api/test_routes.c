@@ -7,6 +7,7 @@
 #include <cmocka.h>
 
 #include "api/server/handlers/handlers.h"
+#include "api/spec/openapi.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -165,7 +166,7 @@ static void openapi_describes_everything(void **state)
  * route would be neither described nor checked. */
 static void routes_and_types_agree(void **state)
 {
-    json_t *types = json_loads(admin_schemas, 0, NULL);
+    json_t *types = json_loads(api_schemas, 0, NULL);
     size_t typed = 0;
 
     (void)state;

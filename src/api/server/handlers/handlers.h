@@ -28,9 +28,5 @@ void admin_upload_data(struct request *request, const char *data, size_t *size);
 void admin_upload_abandon(struct request *request);
 /* Resumes the event streams that have new data to send. */
 void admin_follow_run(struct admin *admin, bool now);
-/* The JSON schema of each configuration class, by its name. */
-json_t *admin_class_schemas(void);
 /* The OpenAPI 3 description of the API, made from the route and schema tables. */
 json_t *admin_openapi(const char *version);
-/* {schemas, routes} as JSON, generated from api/spec/types by tools/api-schemas. */
-extern const char admin_schemas[];

@@ -1,291 +1,201 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Builds the OpenAPI 3 document from the route table and the types in api/spec/types. In this file,
- * "shapes" is a route's entry in interface Routes, as converted by tools/api-schemas. */
+/* Describes the configuration classes as JSON schemas, and serves them alone (/v1/schema) and as
+ * part of the full OpenAPI document. */
 #include "api/server/handlers/handlers.h"
 
-#include "base/ascii.h"
+#include "api/spec/openapi.h"
 #include "base/json.h"
 
 #include <ctype.h>
 #include <stdio.h>
 
-#define SCHEMAS "#/components/schemas/"
-
-enum { NAME_SIZE = 128 };
-
-/* The rows of routes.inc. Each is either a tag, or a route that belongs to the last tag. */
-static const struct row {
-    const char *tag, *description;
-    const struct api_route *route;
-} rows[] = {
-#define ROUTE_TAG(name, text)                               {.tag = (name), .description = (text)},
-#define ROUTE(method, path, right, body, answer, name, ...) {.route = API_ROUTE(name)},
-#define CALL                                                ROUTE
-#include "api/spec/routes.inc"
-};
-
-/* Without a format, most generators would use 32 bits for an integer. */
-static json_t *scalar_schema(const char *type)
+static json_t *list_of(json_t *items)
 {
-    return json_pack("{s:s, s:s*}", "type", type, "format",
-                     strcmp(type, "integer") == 0 ? "int64" : NULL);
+    return json_pack("{s:s, s:o}", "type", "array", "items", items);
 }
 
-static json_t *binary_schema(void)
+static json_t *text_type(const char *format)
 {
-    return json_pack("{s:s, s:s}", "type", "string", "format", "binary");
+    return format ? json_pack("{s:s, s:s}", "type", "string", "format", format)
+                  : json_pack("{s:s}", "type", "string");
 }
 
-/* Returns a new reference, or NULL. */
-static json_t *shape(const json_t *shapes, const char *name)
+static json_t *words_of(const struct conf_attribute *a)
 {
-    return json_incref(json_object_get(shapes, name));
+    json_t *values = json_array();
+
+    for (size_t i = 0; a->values[i]; i++)
+        json_array_append_new(values, json_string(a->values[i]));
+    return values;
 }
 
-/* Takes the reference of schema, which may be NULL. */
-static json_t *content(const char *media_type, json_t *schema)
+static json_t *choice_type(const struct conf_attribute *a)
 {
-    return json_pack("{s:{s:o*}}", media_type, "schema", schema);
+    return json_pack("{s:s, s:o}", "type", "string", "enum", words_of(a));
 }
 
-/* ---- requests -------------------------------------------------------------------------------- */
-
-static const struct api_param path_params[] = {
-    {"dn", "string", "distinguished name, including the leading '/'", .need = API_REQUIRED},
-    {"id", "integer", "number of the item or entry", .need = API_REQUIRED},
-    {0},
-};
-
-static json_t *parameter(const struct api_param *param, const char *in)
+static json_t *space_type(void)
 {
-    const bool is_required = param->need == API_REQUIRED && !param->unless;
-
-    return json_pack("{s:s, s:s, s:b, s:s, s:o}", "name", param->name, "in", in, "required",
-                     is_required, "description", param->doc, "schema", scalar_schema(param->type));
+    return json_pack("{s:s, s:{s:{s:s}, s:{s:s, s:i, s:i}}, s:[s]}", "type", "object", "properties",
+                     "space", "type", "string", "cost", "type", "integer", "minimum", 1, "maximum",
+                     100, "required", "space");
 }
 
-static bool is_in_path(const struct api_param *param, const char *path)
+/* An object with these members, which are texts. third may be NULL. Takes the reference of
+ * required. */
+static json_t *texts_type(const char *first, const char *second, const char *third,
+                          json_t *required)
 {
-    char placeholder[NAME_SIZE];
+    json_t *properties = json_pack("{s:o, s:o}", first, text_type(NULL), second, text_type(NULL));
 
-    snprintf(placeholder, sizeof(placeholder), "{%s}", param->name);
-    return strstr(path, placeholder) != NULL;
+    if (third)
+        json_object_set_new(properties, third, text_type(NULL));
+    return json_pack("{s:s, s:o, s:o}", "type", "object", "properties", properties, "required",
+                     required);
 }
 
-static json_t *parameters(const struct api_route *route, const json_t *shapes)
+static json_t *type_of(const struct conf_attribute *a)
 {
-    json_t *list = json_array();
-
-    for (const struct api_param *param = path_params; param->name; param++) {
-        if (is_in_path(param, route->path))
-            json_array_append_new(list, parameter(param, "path"));
-    }
-    for (const struct api_param *param = route->params; param && param->name; param++) {
-        if (param->doc)
-            json_array_append_new(list, parameter(param, "query"));
-    }
-    JSON_FOR_MEMBER(name, header, json_object_get(shapes, "headers")) {
-        json_t *item = json_pack("{s:s, s:s, s:b}", "name", name, "in", "header", "required", 0);
-
-        json_object_update(item, header);
-        json_array_append_new(list, item);
-    }
-    return list;
-}
-
-/* Returns NULL if the route has no body. */
-static json_t *request_body(const struct api_route *route, const json_t *shapes)
-{
-    static const struct {
-        const char *type, *description;
-    } bodies[] = {
-        [API_BODY_JSON] = {"application/json", "a JSON object"},
-        [API_BODY_DOCUMENT] = {"application/yaml",
-                               "a configuration file; application/json is also accepted"},
-        [API_BODY_SHEET] = {"text/csv",
-                            "a CSV file or an Exchange directory export; see x400-sheet(5)"},
-        [API_BODY_SUBMISSION] = {"application/json",
-                                 "a JSON object; or, as application/vnd.x400d.submission, the "
-                                 "same object on one line and without 'content', followed by a "
-                                 "line feed and the raw content"},
-    };
-    json_t *forms;
-
-    if (route->body == API_BODY_NONE)
-        return NULL;
-    forms = content(bodies[route->body].type, shape(shapes, "body"));
-    if (route->body == API_BODY_SUBMISSION)
-        json_object_update_new(forms,
-                               content("application/vnd.x400d.submission", shape(shapes, "body")));
-    return json_pack("{s:b, s:s, s:o}", "required", 1, "description",
-                     bodies[route->body].description, "content", forms);
-}
-
-/* ---- responses ------------------------------------------------------------------------------- */
-
-static json_t *answer_content(const struct api_route *route, const json_t *shapes)
-{
-    switch (route->answer) {
-    case API_ANSWER_OCTETS: return content("application/octet-stream", binary_schema());
-    case API_ANSWER_EVENTS: return content("text/event-stream", scalar_schema("string"));
-    case API_ANSWER_TEXT: return content("text/plain", scalar_schema("string"));
-    default: return content("application/json", shape(shapes, "answer"));
+    switch (a->type) {
+    case CONF_BOOL: return json_pack("{s:s}", "type", "boolean");
+    case CONF_INT:
+        return json_pack("{s:s, s:I, s:I}", "type", "integer", "minimum", (json_int_t)a->min,
+                         "maximum", (json_int_t)a->max);
+    case CONF_ENUM: return choice_type(a);
+    case CONF_FLAGS: return list_of(choice_type(a));
+    case CONF_ADDRESSES:
+    case CONF_HOSTS:
+    case CONF_TEXTS:
+    case CONF_RECIPIENTS:
+    case CONF_SENDERS:
+    case CONF_ORADDRS: return list_of(text_type(NULL));
+    case CONF_SPACES: return list_of(space_type());
+    case CONF_ASSIGNMENTS:
+        return list_of(texts_type("space", "to", NULL, json_pack("[s, s]", "space", "to")));
+    case CONF_SINKS: return list_of(texts_type("to", "level", NULL, json_pack("[s]", "to")));
+    case CONF_GDI: return texts_type("country", "admd", "prmd", json_pack("[s]", "country"));
+    case CONF_IA5:
+    case CONF_TEXT:
+        if (a->flags & CONF_SECRET)
+            return text_type("password");
+        return json_pack("{s:s, s:I, s:I}", "type", "string", "minLength", (json_int_t)a->min,
+                         "maxLength", (json_int_t)a->max);
+    default: return text_type(NULL);
     }
 }
 
-static json_t *one_header(const char *name, const char *type, const char *description)
+/* "Remote MTA name" for remote-mta-name. */
+static json_t *label_of(const struct conf_attribute *a)
 {
-    return json_pack("{s:{s:s, s:o}}", name, "description", description, "schema",
-                     scalar_schema(type));
-}
+    char label[64];
 
-/* Takes the references of body and headers. headers may be NULL. */
-static void add_response(json_t *all, const char *status, const char *description, json_t *body,
-                         json_t *headers)
-{
-    json_object_set_new(all, status,
-                        json_pack("{s:s, s:o, s:o*}", "description", description, "content", body,
-                                  "headers", headers));
-}
+    if (a->label)
+        return json_string(a->label);
+    snprintf(label, sizeof(label), "%s", a->name);
+    for (char *word = label; *word;) {
+        const size_t len = strcspn(word, "-");
+        const bool acronym =
+            strncmp(word, "mta-", len + 1) == 0 || strncmp(word, "tpdu-", len + 1) == 0;
 
-static json_t *responses(const struct api_route *route, const json_t *shapes)
-{
-    json_t *all = json_object();
-
-    add_response(all, "200", "success", answer_content(route, shapes),
-                 shape(shapes, "answer-headers"));
-    if (json_object_get(shapes, "accepted"))
-        add_response(all, "202", "the job has started",
-                     content("application/json", shape(shapes, "accepted")), NULL);
-    if (json_object_get(json_object_get(shapes, "headers"), "Range"))
-        add_response(all, "206", "the requested range", answer_content(route, shapes),
-                     one_header("Content-Range", "string", "the range, and the total length"));
-    add_response(all, "default", "an error",
-                 content("application/json", json_pack("{s:s}", "$ref", SCHEMAS "error")),
-                 one_header("Retry-After", "integer", "with the status 429: seconds to wait"));
-    return all;
-}
-
-/* ---- operations ------------------------------------------------------------------------------ */
-
-/* Unless the route's type specifies an ID, "POST /v1/queue/{id}/hold" gets postQueueByIdHold.
- * Generated clients depend on the ID, so it is derived from the path, which never changes. */
-static json_t *operation_id(const char *method, const char *path, const json_t *shapes)
-{
-    static const char version[] = "/v1/";
-    bool starts_word = true;
-    struct buf id;
-
-    if (json_object_get(shapes, "operationId"))
-        return shape(shapes, "operationId");
-    if (strncmp(path, version, strlen(version)) == 0)
-        path += strlen(version);
-    buf_init(&id, NAME_SIZE);
-    buf_printf(&id, "%s", method);
-    for (; *path; path++) {
-        const uint8_t c = (uint8_t)*path;
-
-        if (c == '{')
-            buf_printf(&id, "By");
-        else if (ascii_is_alnum(c))
-            buf_printf(&id, "%c", starts_word ? toupper(c) : c);
-        starts_word = !ascii_is_alnum(c);
+        for (size_t i = 0; i < len && (acronym || word + i == label); i++)
+            word[i] = (char)toupper((unsigned char)word[i]);
+        word += len;
+        if (*word)
+            *word++ = ' ';
     }
-    return x4_json_take_text(&id);
+    return json_string(label);
 }
 
-static json_t *right_names(unsigned rights)
+/* Where and how the n-th attribute stands on the property pages. */
+static json_t *place_of(const struct conf_class *class_, size_t n)
 {
-    json_t *names = json_array();
+    const struct conf_attribute *all = class_->attributes;
+    const char *page = "General", *group = NULL;
 
-    for (unsigned right = 1; right <= rights; right <<= 1) {
-        if (rights & right)
-            json_array_append_new(names, json_string(api_right_name((enum api_right)right)));
+    for (size_t i = 0; i <= n; i++) {
+        if (all[i].page)
+            page = all[i].page;
+        if (all[i].page || all[i].group)
+            group = all[i].group;
     }
-    return names;
+    return json_pack("{s:s, s:s*, s:i, s:o, s:s*}", "x-page", page, "x-group", group, "x-order",
+                     (int)n, "x-label", label_of(&all[n]), "x-example", all[n].example);
 }
 
-static const json_t *shapes_of(const json_t *types, const struct api_route *route)
+static void add_bounds(json_t *schema, const struct conf_attribute *a)
 {
-    char name[NAME_SIZE];
-
-    snprintf(name, sizeof(name), "%s %s", route->method, route->path);
-    return json_object_get(json_object_get(types, "routes"), name);
+    if (json_object_get(schema, "items") && a->max) {
+        json_object_set_new(schema, "minItems", json_integer(a->min));
+        json_object_set_new(schema, "maxItems", json_integer(a->max));
+    }
+    if (a->type == CONF_SELECTOR)
+        json_object_set_new(schema, "x-max-octets", json_integer(a->max));
+    if (a->type == CONF_SCHEDULE)
+        json_object_set_new(schema, "x-words", words_of(a));
+    if (a->type == CONF_DN)
+        json_object_set_new(schema, "x-refers", json_string(conf_class(a->refers)->name));
+    if (a->flags & CONF_UNIQUE)
+        json_object_set_new(schema, "x-unique", json_true());
 }
 
-static void add_operation(json_t *paths, const struct api_route *route, const char *tag,
-                          const json_t *types)
+static json_t *attribute_schema(const struct conf_attribute *a)
 {
-    const json_t *shapes = shapes_of(types, route);
-    char method[NAME_SIZE] = "";
-    json_t *operation;
+    json_t *schema = type_of(a);
 
-    for (size_t i = 0; route->method[i]; i++)
-        method[i] = (char)ascii_lower((uint8_t)route->method[i]);
-    operation = json_pack("{s:o, s:[s], s:s, s:o*, s:o, s:o*, s:o}", "operationId",
-                          operation_id(method, route->path, shapes), "tags", tag, "summary",
-                          route->doc, "description", shape(shapes, "description"), "parameters",
-                          parameters(route, shapes), "requestBody", request_body(route, shapes),
-                          "responses", responses(route, shapes));
-    json_object_set_new(operation, "x-right",
-                        json_string(route->rights == API_VIEW ? "view" : "control"));
-    json_object_set_new(operation, "x-rights", right_names(route->rights));
-    if (!json_object_get(paths, route->path))
-        json_object_set_new(paths, route->path, json_object());
-    json_object_set_new(json_object_get(paths, route->path), method, operation);
+    add_bounds(schema, a);
+    json_object_set_new(schema, "description", json_string(a->doc));
+    if (a->def)
+        json_object_set_new(schema, "default", x4_json_parse(slice_str(a->def)));
+    if (*a->unit)
+        json_object_set_new(schema, "x-unit", json_string(a->unit));
+    if (a->flags & CONF_INHERIT)
+        json_object_set_new(schema, "x-inherited", json_true());
+    json_object_set_new(schema, "x-reload", json_string(conf_reload_name(a->reload)));
+    json_object_set_new(schema, "x-type", json_string(conf_type_name(a->type)));
+    return schema;
 }
 
-/* ---- the document ---------------------------------------------------------------------------- */
-
-static json_t *console_server(void)
+static json_t *class_schema(const struct conf_class *class_)
 {
-    return json_pack("{s:s, s:s, s:{s:{s:s}}}", "url", "https://{host}/api", "description",
-                     "x400-admin", "variables", "host", "default", "localhost:8443");
+    json_t *properties =
+        json_pack("{s:{s:s, s:[s]}}", "class", "type", "string", "enum", class_->name);
+    json_t *required = json_array();
+    json_t *schema;
+
+    for (size_t i = 0; i < class_->count; i++) {
+        const struct conf_attribute *a = &class_->attributes[i];
+
+        json_object_set_new(properties, a->name, attribute_schema(a));
+        json_object_update_new(json_object_get(properties, a->name), place_of(class_, i));
+        if (a->flags & CONF_REQUIRED)
+            json_array_append_new(required, json_string(a->name));
+    }
+    schema =
+        json_pack("{s:s, s:s, s:s, s:o, s:b}", "type", "object", "description", class_->doc,
+                  "x-name", class_->shape, "properties", properties, "additionalProperties", 0);
+    if (json_array_size(required) > 0)
+        json_object_set(schema, "required", required);
+    json_decref(required);
+    return schema;
 }
 
-static json_t *socket_server(void)
+static json_t *class_schemas(void)
 {
-    return json_pack("{s:s, s:s}", "url", "http://localhost", "description",
-                     "the control socket /run/x400d/control, which needs no credentials");
+    json_t *schemas = json_object();
+
+    for (const struct conf_class *c = NULL; (c = conf_next_class(c)) != NULL;)
+        json_object_set_new(schemas, c->name, class_schema(c));
+    return schemas;
 }
 
-static json_t *key_scheme(const char *in, const char *name, const char *description)
+void admin_get_schema(struct request *request)
 {
-    return json_pack("{s:s, s:s, s:s, s:s}", "type", "apiKey", "in", in, "name", name,
-                     "description", description);
-}
-
-static json_t *session_schemes(void)
-{
-    return json_pack(
-        "{s:o, s:o}", "session",
-        key_scheme("cookie", "__Host-x400", "Set by POST /session of x400-admin."), "csrf",
-        key_scheme("header", "X-X400", "Always 1. Prevents cross-site request forgery."));
+    admin_reply_json(&request->reply, class_schemas());
 }
 
 json_t *admin_openapi(const char *version)
 {
-    json_t *paths = json_object(), *tags = json_array(), *schemas = admin_class_schemas();
-    json_t *types = x4_json_parse(slice_str(admin_schemas));
-    const char *tag = NULL;
-
-    for (const struct row *row = rows; row < rows + sizeof(rows) / sizeof(rows[0]); row++) {
-        if (row->route) {
-            add_operation(paths, row->route, tag, types);
-            continue;
-        }
-        tag = row->tag;
-        json_array_append_new(
-            tags, json_pack("{s:s, s:s}", "name", tag, "description", row->description));
-    }
-    json_object_update(schemas, json_object_get(types, "schemas"));
-    json_decref(types);
-    return json_pack(
-        "{s:s, s:{s:s, s:s, s:s}, s:[o, o], s:[{s:[], s:[]}, {}], s:o, s:o, s:{s:o, s:o}}",
-        "openapi", "3.0.3", "info", "title", "x400d", "version", version, "description",
-        "Administration of the X.400 MTA", "servers", console_server(), socket_server(), "security",
-        "session", "csrf", "tags", tags, "paths", paths, "components", "schemas", schemas,
-        "securitySchemes", session_schemes());
+    return api_openapi_full(version, class_schemas());
 }
 
 void admin_get_openapi(struct request *request)

@@ -31,7 +31,11 @@ declare namespace Api {
     mailbox?: Dn;
   }
 
-  /** A message to send. It needs at least one recipient, or reply-to-entry. */
+  /**
+   * A message to send. It needs at least one recipient, or reply-to-entry.
+   * @example {"to": ["Bob"], "subject": "Order 4711", "text": "Please ship.", "report": "delivery",
+   *   "attachments": [{"name": "order.edi", "content": "VU5BOisuPyAn"}]}
+   */
   interface OutgoingMessage {
     /** The name or DN of the sender's mailbox. May be omitted if the token has only one. */
     from?: string;
@@ -89,7 +93,11 @@ declare namespace Api {
     blind?: string;
   }
 
-  /** A message that has been accepted and stored. */
+  /**
+   * A message that has been accepted and stored.
+   * @example {"id": "LONDON.d2b5a5200000001", "ipm": "5c1e07a94b3d",
+   *   "sent": [{"mts-id": "[/PRMD=ACME/ADMD= /C=GB/;LONDON.d2b5a5200000001]"}]}
+   */
   interface SentMessage {
     /** The value with which to request the delivery status. */
     id: string;
@@ -126,7 +134,11 @@ declare namespace Api {
     cause?: Cause;
   }
 
-  /** The delivery status of a sent message. */
+  /**
+   * The delivery status of a sent message.
+   * @example {"recipients": [{"address": "/G=Bob/S=Martin/O=Paris/PRMD=BISTRO/ADMD= /C=FR/",
+   *   "status": "delivered", "time-ms": 1798761600000}]}
+   */
   interface DeliveryStatus {
     /** The recipients that the sender specified, in the order to, cc, bcc. */
     recipients: RecipientStatus[];
@@ -155,7 +167,11 @@ declare namespace Api {
     'subject-mts-id'?: string;
   }
 
-  /** A page of mailbox entries. */
+  /**
+   * A page of mailbox entries.
+   * @example {"items": [{"id": "18", "kind": "message", "delivered-ms": 1798761600000}],
+   *   "next": "18-0000000000000000", "restarted": false}
+   */
   interface Inbox {
     /** The entries, oldest first. Empty if none arrived in time. */
     items: InboxItem[];
@@ -288,7 +304,13 @@ declare namespace Api {
     fields?: string;
   }
 
-  /** An entry of a mailbox with its decoded content. */
+  /**
+   * An entry of a mailbox with its decoded content.
+   * @example {"id": "18", "kind": "message", "delivered-ms": 1798761600000,
+   *   "originator": "/G=Bob/S=Martin/O=Paris/PRMD=BISTRO/ADMD= /C=FR/",
+   *   "message": {"kind": "message", "subject": "Invoice 815",
+   *   "parts": [{"path": "1", "type": "file-transfer", "name": "invoice.edi", "length": 912}]}}
+   */
   interface InboxEntry extends InboxItem {
     /** For a message or receipt: the sender, recipients, subject, text and parts. */
     message?: DecodedMessage;
@@ -310,12 +332,45 @@ declare namespace Api {
     'security-label-rank'?: Integer;
   }
 
+  interface SendHeaders {
+    /**
+     * A text of up to 120 bytes that is unique for the message. If the same token repeats the
+     * request within 24 hours, it gets the original response, or 409 if the body is different.
+     * @example "order-4711"
+     */
+    'Idempotency-Key'?: string;
+  }
+
   interface Routes {
-    'POST /v1/mail/send': { body: OutgoingMessage; answer: SentMessage };
+    /**
+     * If you get no response, or the status 429 or 5xx, repeat the request with the same
+     * Idempotency-Key and body. The message is then sent only once.
+     * @operationId sendMessage
+     */
+    'POST /v1/mail/send': { headers: SendHeaders; body: OutgoingMessage; answer: SentMessage };
+    /** @operationId getDeliveryStatus */
     'GET /v1/mail/status': { answer: DeliveryStatus };
+    /**
+     * Either delete each entry after processing it, or keep the entries and pass `after`. A request
+     * can wait up to 60 seconds, and return up to 1,000 entries.
+     * @operationId listEntries
+     */
     'GET /v1/mail/inbox': { answer: Inbox };
+    /**
+     * Returns 413 for a content of more than 32 MiB, which can only be downloaded undecoded.
+     * @operationId getEntry
+     */
     'GET /v1/mail/inbox/{id}': { answer: InboxEntry };
+    /** @operationId downloadPart */
+    'GET /v1/mail/inbox/{id}/part': { answer: unknown };
+    /** @operationId downloadContent */
+    'GET /v1/mail/inbox/{id}/content': { answer: unknown };
+    /** @operationId sendReceipt */
     'POST /v1/mail/inbox/{id}/receipt': { answer: Receipt };
+    /**
+     * Returns 404 if the entry has already been deleted.
+     * @operationId deleteEntry
+     */
     'DELETE /v1/mail/inbox/{id}': { answer: EntryId };
   }
 }

@@ -10,6 +10,8 @@
 void mail_api_begin(struct request *request);
 void mail_api_take(struct request *request, struct slice piece);
 void mail_api_answer(struct request *request);
+/* Replies with the OpenAPI document. */
+void mail_api_describe(struct request *request);
 
 /* The handler of a MAIL row. The parameters have been validated. If the route has the parameter
  * "mailbox", request->person.mailbox is set. If the route has an {id}, `entry` is the path of that
