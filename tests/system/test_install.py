@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """What "make install" puts on a machine is whole, belongs together, and runs."""
 import json
+import itertools
 import os
 import pathlib
 import re
@@ -260,6 +261,7 @@ def test_demo_runs_with_the_installed_programs(tree):
     assert done.stdout.count('\n') <= 24, 'one screen'
 
 
+@pytest.mark.needs('curl')
 def test_web_demo_runs_with_the_installed_programs(tree, tmp_path_factory):
     path = ':'.join([str(tree.path('sbin')), str(tree.path('bin')), os.environ['PATH']])
     scratch = tmp_path_factory.mktemp('web')
@@ -275,6 +277,9 @@ def test_web_demo_runs_with_the_installed_programs(tree, tmp_path_factory):
                      in str(client.ask('GET', '/peers/BERNE/v1/events').body),
                      'Berne tells why it refuses')
             wait_for(lambda: client.get('/session')['flows'] is False, 'London says that mail waits')
+            rest = itertools.takewhile(lambda line: not line.startswith('Ctrl-C'), demo.stdout)
+            sent = run('sh', '-ec', ''.join(line for line in rest if line.startswith('    ')))
+            assert 'mts-id' in sent.stdout, sent.stdout + sent.stderr
             for log in scratch.glob('*/*/log'):
                 assert 'No such file' not in log.read_text(), log
         finally:

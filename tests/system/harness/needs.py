@@ -70,6 +70,7 @@ NEEDS = {
     'ansible': Need('Ansible', lambda: installed('ansible-playbook')),
     'shells': Need('zsh and fish', lambda: installed('zsh', 'fish')),
     'man': Need('man', lambda: installed('man')),
+    'curl': Need('curl', lambda: installed('curl')),
     'git': Need('git', lambda: installed('git')),
     'tshark': Need('tshark', lambda: installed('tshark')),
     'captures': Need('root, and tshark', lambda: is_root() and installed('tshark') and installed('sharkd')),
