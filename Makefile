@@ -179,7 +179,7 @@ dist:
 	meson dist -C build --no-tests
 
 fresh:
-	tools/deps build test-all mail fresh
+	tools/deps build test-all mail fresh page npm
 	tools/prove-fresh $(DEBIAN)
 
 deps:

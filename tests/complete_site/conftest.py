@@ -6,7 +6,7 @@ import pytest
 
 from .forms import FORMS
 
-NEEDS = 'systemd', 'namespaces', 'postfix', 'rabbitmq', 'slapd'
+NEEDS = 'systemd', 'namespaces', 'postfix', 'rabbitmq', 'slapd', 'generator'
 NEEDS_OF_FORM = {'single-host': (), 'pacemaker': ('pacemaker',),
                  'active-active': ('postgresql', 'keepalived')}
 collect_ignore = [] if 'X400D_PACKAGES' in os.environ else ['test_upgrade.py']

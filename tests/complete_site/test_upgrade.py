@@ -93,6 +93,10 @@ def upgrade(site):
     change_under_traffic(site, upgrade_all_hosts, NEW)
     assert timer_starts(site) == before
 
+    site.traffic.add_application()  # The last release has no mail API.
+    site.traffic.send_round()
+    site.traffic.check()
+
 
 def test_upgrade(site_class, packages, tmp_path):
     with site_class(tmp_path, packages) as site:
@@ -113,6 +117,7 @@ def test_downgrade(packages, tmp_path):
     with SingleHost(tmp_path, packages) as site:
         host = site.main_host
         upgrade(site)
+        site.traffic.remove_application()  # Its token stays in the store, which the old release must open.
         change_under_traffic(site, downgrade, OLD)
 
         # The way back for a release that converts the data: the old programs restore the old backup.

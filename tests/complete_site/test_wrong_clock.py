@@ -49,7 +49,7 @@ def test_the_clock_is_a_year_ahead_and_a_year_behind(site_class, tmp_path, same_
         paths = [path for path in traffic.paths if path[:2] in {('paris', 'folders'), ('folders', 'paris')}]
         records = Records(site)
         # Each message from Berne or to Berne would lengthen the queue that the test lists.
-        intervals = {'berne': 10, 'console': 10}
+        intervals = {'berne': 10, 'console': 10, 'application': 10}
         with traffic.flowing(intervals):
             traffic.wait_flowing(paths)
             records.take_sample()

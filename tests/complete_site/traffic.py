@@ -10,6 +10,7 @@ from harness import aftn
 from harness.mta import spared, wait_for
 
 from . import endpoints
+from .application import Application
 from .ledger import Exemption, Kind, Path, tokens_in
 from .services import BERNE, PARIS
 
@@ -29,6 +30,8 @@ PATHS = [
     Path('tower', 'aftn', is_ordered=True), Path('aftn', 'tower', is_ordered=True),
     Path('weather', 'swim', is_ordered=True), Path('swim', 'weather', is_ordered=True),
     Path('aftn', 'swim', is_ordered=True), Path('swim', 'aftn', is_ordered=True)]
+PATHS_OF_APPLICATION = [
+    Path('application', 'paris'), Path('application', 'berne'), Path('paris', 'application')]
 PATHS_OF_SECOND_GATEWAYS = [
     Path('tower', 'aftn-ack', is_ordered=True), Path('aftn-ack', 'swim-met', is_ordered=True),
     Path('swim-met', 'tower', is_ordered=True)]
@@ -65,6 +68,8 @@ class Traffic:
         self.may_cut_submissions = False
         for endpoint in make_endpoints(site):
             self.add(endpoint)
+        if not site.software.has_packages:  # A site with packages starts with a release that has no tokens.
+            self.add_application()
 
     def __getitem__(self, name):
         return self.endpoints[name]
@@ -72,6 +77,14 @@ class Traffic:
     def add(self, endpoint):
         self.endpoints[endpoint.name], self.locks[endpoint.name] = endpoint, threading.Lock()
         self.site.cleanup.callback(endpoint.close)
+
+    def add_application(self):
+        self.add(Application(self.site, 'application'))
+        self.paths = self.paths + PATHS_OF_APPLICATION
+
+    def remove_application(self):
+        del self.endpoints['application']
+        self.paths = [path for path in self.paths if path not in PATHS_OF_APPLICATION]
 
     # ---- sending and collecting -----------------------------------------------------------------
 
