@@ -19,6 +19,7 @@ BENCH = pathlib.Path(__file__).resolve().parent.parent / 'bench'
 sys.path.insert(0, str(BENCH))
 
 import access  # noqa: E402
+import applications  # noqa: E402
 import chart  # noqa: E402
 import circuit  # noqa: E402
 import configuration_changes  # noqa: E402
@@ -102,6 +103,17 @@ def test_configuration_against_a_build(monkeypatch, tmp_path):
     result, text = configuration_changes.bench(both, tmp_path, heard([]))
     assert all(cpu > 0 for key in ('rows', 'against') for cpu in result[key][0]['changes-cpu'].values())
     assert text.count('| 3 connectors') == 2 and 'ratio to the other build' in text
+
+
+def test_applications(monkeypatch):
+    sizes_for_a_test = {'CLIENTS': 2, 'WAITING_CLIENTS': 3, 'QUICK_MESSAGES': 3, 'DELIVERIES': 2,
+                        'LARGEST_FILE': MIB}
+    for name, value in sizes_for_a_test.items():
+        monkeypatch.setattr(applications, name, value)
+    arguments = argparse.Namespace(build=BUILD, quick=True, only='')
+    with tempfile.TemporaryDirectory() as scratch:  # tmp_path is too long for a control socket.
+        figures = applications.bench(arguments, scratch, heard([]))[0]['figures']
+    assert len(figures) == 8 and all(value > 0 for value in figures.values())
 
 
 def test_sheets(monkeypatch, tmp_path):
