@@ -265,9 +265,7 @@ static void no_way(struct mta_work *w, uint32_t i, enum mta_no_route why)
     /* users read the report, operators the event */
     const char *detail =
         why == MTA_ROUTE_NOT_SHARED
-            ? mta_explain_unassigned(w->mta, mta_route_query_for(w, i, "").to,
-                                     "no such mailbox here, and share-address-space is false",
-                                     w->arena)
+            ? mta_explain_unassigned(w->mta, mta_route_query_for(w, i, "").to, w->arena)
             : r->text;
 
     if (why == MTA_ROUTE_LABEL) {

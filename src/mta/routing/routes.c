@@ -68,7 +68,9 @@ static bool is_plainly_ours(const struct mta *mta, const struct or_address *to, 
            of_address.count <= of_domain.count;
 }
 
-const char *mta_explain_unassigned(struct mta *mta, const struct or_address *to, const char *reason,
+#define UNKNOWN_RECIPIENT "no local recipient has this address"
+
+const char *mta_explain_unassigned(struct mta *mta, const struct or_address *to,
                                    struct arena *arena)
 {
     const struct conf_object *near = NULL;
@@ -76,15 +78,15 @@ const char *mta_explain_unassigned(struct mta *mta, const struct or_address *to,
     struct arena scratch;
 
     arena_init(&scratch, LOOKUP_ARENA);
-    if (is_plainly_ours(mta, to, &scratch))
-        text = arena_printf(arena, "%s: no local recipient has this address", reason);
-    else if (find_near(mta, to, &near) == X4_OK && near)
-        text = arena_printf(arena,
-                            "%s: no recipient has exactly this address, and the address space is "
-                            "local because the %s %s has an address in it",
-                            reason, near->class_->name, conf_dn_leaf(near->dn));
+    if (!is_plainly_ours(mta, to, &scratch) && find_near(mta, to, &near) == X4_OK && near)
+        text = arena_printf(
+            arena,
+            UNKNOWN_RECIPIENT
+            ", and its address space is local because the %s %s "
+            "has an address in it; to relay such mail, set share-address-space on the server",
+            near->class_->name, conf_dn_leaf(near->dn));
     arena_free(&scratch);
-    return text ? text : reason;
+    return text ? text : UNKNOWN_RECIPIENT "; check the spelling";
 }
 
 /* Finds the routes that fit the recipient. An address that has one no longer counts as unassigned,
@@ -347,7 +349,8 @@ static const char *explain_state(const struct mta_hop_candidate *c, int64_t now_
 static const char *explain_obstacle(enum mta_no_route why)
 {
     switch (why) {
-    case MTA_ROUTE_NOT_SHARED: return "no such mailbox, and share-address-space is false";
+    case MTA_ROUTE_NOT_SHARED:
+        return UNKNOWN_RECIPIENT ", and relaying it requires share-address-space";
     case MTA_ROUTE_NOT_HERE:
         return "no such local mailbox, and the route leads back to the sending MTA";
     case MTA_ROUTE_BACK: return "the route leads back to the sending MTA";
@@ -407,9 +410,8 @@ static bool is_backup(const struct explaining *e, const struct mta_hop_candidate
 
 static const char *explain_no_route(const struct explaining *e, enum mta_no_route why)
 {
-    return why == MTA_ROUTE_NOT_SHARED
-               ? mta_explain_unassigned(e->mta, e->query.to, explain_obstacle(why), e->arena)
-               : explain_obstacle(why);
+    return why == MTA_ROUTE_NOT_SHARED ? mta_explain_unassigned(e->mta, e->query.to, e->arena)
+                                       : explain_obstacle(why);
 }
 
 static void explain_row(const struct explaining *e, const struct route_reason *r,

@@ -93,9 +93,9 @@ struct mta_route mta_route_over(struct mta_work *work, uint32_t recipient, const
 
 /* ---- routing, explained ---------------------------------------------------------------------- */
 
-/* Extends the reason for MTA_ROUTE_NOT_SHARED with the name of a local recipient in the same
- * address space. */
-const char *mta_explain_unassigned(struct mta *mta, const struct or_address *to, const char *reason,
+/* Explains MTA_ROUTE_NOT_SHARED to the operator. The usual cause is a typing error, so
+ * share-address-space is mentioned only if the address may belong to another MTA. */
+const char *mta_explain_unassigned(struct mta *mta, const struct or_address *to,
                                    struct arena *arena);
 
 struct mta_candidate {

@@ -419,7 +419,7 @@ def test_looking_at_a_message_marks_nothing_and_sends_nothing(mta, tmp_path):
 
 def test_an_unknown_name_in_our_own_domain_blames_nobody(unchanged):
     why = Api(unchanged).get('/v1/route', address=f'S=anne; {OURS}')['no-route']
-    assert why.endswith('no local recipient has this address')
+    assert why == 'no local recipient has this address; check the spelling'
 
 
 def test_rejected_changes_are_counted_apart(mta):

@@ -464,7 +464,7 @@ static unsigned sent_to_hub(const char *server, const char *to)
     received = r.received;
     assert_int_equal(site_reports(&p->a), received == 0);
     if (!received)
-        assert_true(site_event_says(&p->a, 142, "share-address-space is false"));
+        assert_true(site_event_says(&p->a, 142, "no local recipient has this address"));
     robot_shut(&r, &p);
     return received;
 }

@@ -12,7 +12,7 @@ test('job: keep a list, and see whom it reaches', async (world) => {
   await ada.sees(ada.link('Show recipients'));
   await ada.check('list');
   await ada.click(ada.link('Show recipients'));
-  await ada.sees(ada.row(/fails.*typo.*no such mailbox/));
+  await ada.sees(ada.row(/fails.*typo.*no local recipient has this address/));
   await ada.open(`/people${dn}`);
   await ada.type('ann', ada.field('New member'));
   await ada.click('Add member');
