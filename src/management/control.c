@@ -83,6 +83,7 @@ int control_watch(struct control *c)
     c->silence_watch = silence_watch_new(c);
     c->route_watch = route_watch_new(c);
     c->bounce_watch = bounce_watch_new(c);
+    c->quota_watch = quota_watch_new(c);
     c->uncollected = uncollected_new(c);
     c->reports = overdue_watch_new(c);
     c->source_watch = source_watch_new(c);
@@ -90,7 +91,7 @@ int control_watch(struct control *c)
     c->traces = traces_new(c);
     if (!c->gateways || !c->attention || !c->series || !c->flow_watch || !c->uncollected ||
         !c->reports || !c->backup_watch || !c->silence_watch || !c->source_watch ||
-        !c->route_watch || !c->bounce_watch || !c->traces)
+        !c->route_watch || !c->bounce_watch || !c->quota_watch || !c->traces)
         return X4_ENOMEM;
     queue_statistics_refresh(c->statistics);
     disk_usage_keep_fresh(c->disk_usage);
@@ -142,6 +143,7 @@ void control_free(struct control **handle)
     task_free(c->route_watch);
     task_free(c->flow_watch);
     task_free(c->uncollected);
+    task_free(c->quota_watch);
     task_free(c->backup_watch);
     task_free(c->source_watch);
     task_free(c->traces);

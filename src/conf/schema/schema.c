@@ -176,6 +176,9 @@ static const struct conf_attribute server_attributes[] = {
               "Mailbox for messages that can be neither delivered nor bounced; if unset, they are "
               "discarded",
               .label = "Dead-letter mailbox"),
+    A("default-size-quota", INT, 0, KIB_MAX, "0", "MiB", LIVE, 0,
+      "Size quota for mailboxes that do not set size-quota, except control positions, the "
+      "dead-letter mailbox and mailboxes with an AFTN address; 0 = no limit"),
     A("share-address-space", BOOL, 0, 0, "false", "", LIVE, 0,
       "Whether other MTAs have recipients in the same domain, organization and units as local "
       "mailboxes; true = mail for unknown addresses in that space is routed onward, false = it "

@@ -25,7 +25,7 @@ static const struct conf_attribute mailbox_attributes[] = {
       "reports; 0 = no limit"),
     A("size-quota", INT, 0, KIB_MAX, "0", "MiB", LIVE, 0,
       "Maximum total content size of the mailbox; a full mailbox accepts only reports; "
-      "0 = no limit"),
+      "if unset, the server's default-size-quota applies; 0 = no limit"),
     A("retention", INT, 0, 3650, "0", "d", LIVE, 0,
       "Age at which mail, read or unread, is deleted without notification; 0 = never"),
     A("enabled", BOOL, 0, 0, "true", "", LIVE, 0,

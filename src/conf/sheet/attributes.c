@@ -113,13 +113,14 @@ static json_t *words_of(struct import *im, const char *cell, bool is_plain)
 }
 
 /* A value that is in force anyway is not set, so that the zeros in Exchange's columns do not fill
- * the objects with their defaults. */
+ * the objects with their defaults. A size-quota of 0 does have an effect, because it overrides the
+ * server's default-size-quota. */
 static bool is_default(const struct row *row, const struct conf_attribute *a, const json_t *value)
 {
     json_t *def;
     bool same;
 
-    if (!a->def || json_object_get(row->json, a->name))
+    if (!a->def || json_object_get(row->json, a->name) || strcmp(a->name, "size-quota") == 0)
         return false;
     def = x4_json_parse(slice_str(a->def));
     same = json_equal(def, value);

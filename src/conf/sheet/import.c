@@ -175,6 +175,10 @@ static json_t *remarks_of(struct import *im)
         import_append(
             im, remarks,
             json_sprintf("The header is in row %d; earlier rows are ignored.", im->header.row));
+    if (sheet_column(&im->header, SHEET_ATTRIBUTE, "quota"))
+        import_append(im, remarks,
+                      json_string("The column quota is a number of messages, not a size. For a "
+                                  "size in MiB, name the column size-quota."));
     if (plain)
         import_append(
             im, remarks,

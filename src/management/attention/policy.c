@@ -163,6 +163,8 @@ const struct rule policy_rules[] = {
         ALERT_WARNING,  AT_ONCE,     BY_CONDITION, OUTBOUND,   ATTENTION_LATE},
     {"uncollected", EACH_FLOW, is_uncollected,
         ALERT_WARNING,  AT_ONCE,     BY_CONDITION, OUTBOUND,   ATTENTION_LATE, OUTLASTS_CAUSE},
+    {"quota", ONCE, mailboxes_fill,
+        ALERT_NOTICE,   AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_SOON},
 
     /* Bounces. A partner's bounces count as a separate fault, so that they cannot hide a failed
      * connection. */

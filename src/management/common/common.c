@@ -87,3 +87,10 @@ void control_add_figures(json_t *sum, const json_t *more)
             json_integer_set(own, both);
     }
 }
+
+const char *partner_name(const char *connector_name)
+{
+    const bool has_prefix = slice_has_prefix(slice_str(connector_name), "to ");
+
+    return has_prefix ? connector_name + strlen("to ") : connector_name;
+}

@@ -69,3 +69,6 @@ void control_count(json_t *counts, const char *name, size_t by);
 /* Recursively adds one node's statistics to the matching members of sum. Members named "oldest-ms"
  * are timestamps, so the earlier value is kept instead. */
 void control_add_figures(json_t *sum, const json_t *more);
+
+/* Returns the connector's name without a leading "to ". */
+const char *partner_name(const char *connector_name);

@@ -72,6 +72,7 @@ struct control {
     struct silence_watch *silence_watch;
     struct task *bounce_watch;
     struct route_watch *route_watch;
+    struct quota_watch *quota_watch;
     struct uncollected *uncollected;
     /* See attention/health/verdict.h. This is a pointer because attention/ depends on its callers.
      */

@@ -3,6 +3,7 @@
  * common search (search/search.h). Counting a mailbox's entries is what takes time, so it is done
  * only for the rows that are shown, unless the filter or the sort order needs the counts. */
 #include "base/error.h"
+#include "conf/directory/index/quota.h"
 #include "management/common/handlers.h"
 #include "management/search/ranking.h"
 #include "management/search/search.h"
@@ -25,6 +26,7 @@ enum sort { BY_DN, BY_NAME, BY_ENTRIES, BY_UNREAD, BY_SIZE };
 /* The state of one search. Each of its rows is a struct ranked that points to a mailbox. */
 struct mailboxes {
     struct search search;
+    const struct conf_object *server;
     const struct conf_object *next; /* the next mailbox to scan */
     bool counts;                    /* Entries are counted in this pass. */
     bool with_sizes;
@@ -127,14 +129,15 @@ static bool show(struct search *s, void *ctx)
 {
     const struct ranked *row = ctx;
     const struct conf_object *o = row->row;
+    const int64_t quota = conf_size_quota(s->directory, mailboxes_of(s)->server, o);
 
     return search_print(
-        s, json_pack("{s:s, s:s, s:s*, s:s*, s:I, s:I, s:o*, s:O*}", "mailbox", o->dn, "name",
+        s, json_pack("{s:s, s:s, s:s*, s:s*, s:I, s:I, s:o*, s:o*}", "mailbox", o->dn, "name",
                      conf_dn_leaf(o->dn), "display-name", conf_str(o, "display-name"), "address",
                      conf_item(o, "addresses", 0), "entries", (json_int_t)row->tally.entries,
                      "unread", (json_int_t)row->tally.unread, "octets",
                      row->tally.with_octets ? json_integer(row->tally.octets) : NULL, "size-quota",
-                     conf_int(o, "size-quota") ? conf_value(o, "size-quota") : NULL));
+                     quota ? json_integer(quota) : NULL));
 }
 
 /* ---- a page ---------------------------------------------------------------------------------- */
@@ -212,8 +215,10 @@ static struct mailboxes *begin(struct control *c, const char *filter, struct adm
     static const struct search_source source = {sizeof(struct mailboxes), fields};
     struct mailboxes *m = search_new(c, &source, filter, reply);
 
-    if (m)
-        m->next = directory_next(m->search.directory, CONF_MAILBOX, NULL);
+    if (!m)
+        return NULL;
+    m->server = mta_server(control_mta(c));
+    m->next = directory_next(m->search.directory, CONF_MAILBOX, NULL);
     return m;
 }
 

@@ -4,6 +4,7 @@
  * expansion, so a member of several lists is shown under the one through which it would get the
  * message. */
 #include "base/error.h"
+#include "conf/directory/index/quota.h"
 #include "management/common/handlers.h"
 #include "management/common/printing.h"
 #include "management/routing/routing.h"
@@ -163,20 +164,21 @@ static void fetched(void *expansion, int error)
         admin_reply_resume(w->task.reply);
 }
 
-static bool may_redirect_or_be_full(const struct conf_object *recipient)
+static bool may_redirect_or_be_full(const struct mta *mta, const struct conf_object *recipient)
 {
     if (recipient->class_->id == CONF_CONTACT)
         return true;
     if (recipient->class_->id != CONF_MAILBOX)
         return false;
-    return conf_int(recipient, "quota") || conf_int(recipient, "size-quota") ||
+    return conf_int(recipient, "quota") ||
+           conf_size_quota(mta_directory(mta), mta_server(mta), recipient) ||
            conf_str(recipient, "deputy");
 }
 
 static void ask_about(struct expansion *w, const struct level *at, const struct mta_party *party,
                       struct arena *arena)
 {
-    if (party->object && may_redirect_or_be_full(party->object))
+    if (party->object && may_redirect_or_be_full(w->mta, party->object))
         (void)route(w, at, &party->name.address, arena);
 }
 

@@ -165,7 +165,7 @@ declare namespace Api {
     unread: Integer;
     /** The total size of all message contents in bytes, if requested. */
     octets?: Integer;
-    /** The mailbox quota in MiB. */
+    /** The quota in MiB: the mailbox's own, or the server's default if that applies. */
     'size-quota'?: Integer;
   }
 

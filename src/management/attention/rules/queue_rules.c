@@ -54,13 +54,6 @@ const char *age_text(const struct subject *s, int64_t since_ms)
     return text ? text : "unknown";
 }
 
-const char *partner_name(const char *connector_name)
-{
-    const bool has_prefix = slice_has_prefix(slice_str(connector_name), "to ");
-
-    return has_prefix ? connector_name + strlen("to ") : connector_name;
-}
-
 bool connector_is_stopped(const struct subject *s, const char *dn)
 {
     struct subject other = *s;

@@ -101,8 +101,6 @@ const char *mail_headline(const struct subject *s, const char *mail, const char 
 const char *outage_headline(const struct subject *s);
 /* Returns the time elapsed since since_ms as text, such as "19 min". */
 const char *age_text(const struct subject *s, int64_t since_ms);
-/* Returns the connector's name without a leading "to ". */
-const char *partner_name(const char *connector_name);
 /* Returns true if the connector's last outbound connection failed. */
 bool connections_fail(const struct subject *s);
 /* Returns true if the connector is outside its scheduled hours, and no attempt to send the queued
@@ -161,7 +159,7 @@ rule_fn cannot_open, cannot_collect, all_transfers_fail, some_transfers_fail, ca
     is_out_of_schedule, connector_is_closed, is_paused_after_failure, mail_is_late, expires_soon,
     has_backlog, message_overtaken, held_long;
 rule_fn awaits_partner_retry, cannot_receive, connects_without_mail, partner_is_silent,
-    agent_is_refused, mailbox_is_full, is_uncollected;
+    agent_is_refused, mailbox_is_full, is_uncollected, mailboxes_fill;
 rule_fn inbound_mail_bounces, outbound_mail_bounces, mailbox_bounces, has_no_route;
 rule_fn uses_other_source_address, source_address_varies, may_lose_order, uses_new_password,
     old_password_expires;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds the mailboxes that a user agent should empty, and that are full or have an unread entry
- * older than collect-alarm. The sender already has a delivery report, so nobody else would notice.
- * The outbound flow of such a mailbox is marked as failing since that entry arrived.
+/* Finds the mailboxes that a user agent should empty, and that are full (see quotas.c) or have an
+ * unread entry older than collect-alarm. The sender already has a delivery report, so nobody else
+ * would notice. The outbound flow of such a mailbox is marked as failing since that entry arrived.
  *
  * Each round visits all mailboxes on a reader thread. It queries the store only for those in which
  * an entry could be too old by now, so an empty mailbox costs one read per collect-alarm. */
@@ -12,8 +12,6 @@
 #include "management/common/task.h"
 #include "management/common/working_time.h"
 #include "store/batch.h"
-
-#include <stdlib.h>
 
 enum {
     ROUND_MS = 5 * SECOND_MS,
@@ -34,9 +32,7 @@ struct uncollected {
     /* The scan position of each mailbox, as {DN: {after, oldest-ms}}. All entries up to the id
      * "after" have been read, and no unread entry is older than "oldest-ms". */
     json_t *known;
-    json_t *late;       /* {DN: the arrival of its oldest unread entry}, as found in this round */
-    json_t *full;       /* {DN: time since which the mailbox has been full} */
-    int64_t counted_ms; /* start of the last round that checked all quotas */
+    json_t *late; /* {DN: the arrival of its oldest unread entry}, as found in this round */
     int64_t now_ms, after, oldest_ms;
     size_t work;
     bool is_cut; /* The batch ended in the middle of a mailbox. */
@@ -106,37 +102,6 @@ static int check_mailbox(struct uncollected *u, struct store *reader)
     return error;
 }
 
-static bool reaches_quota(const struct store_count *count, int64_t size_quota)
-{
-    if (count->enough && count->entries >= count->enough)
-        return true;
-    return size_quota && count->octets >= size_quota;
-}
-
-static int check_quota(struct uncollected *u, struct store *reader)
-{
-    const char *dn = u->mailbox->dn;
-    const int64_t size = conf_int(u->mailbox, "size-quota") * MIB;
-    struct store_count count = {slice_str(dn), conf_int(u->mailbox, "quota"),
-                                .with_octets = size > 0};
-    const bool has_quota = count.enough || size;
-    int error = X4_OK;
-
-    if (u->now_ms != u->counted_ms && !json_object_get(u->full, dn))
-        return X4_OK;
-    if (has_quota && !conf_value(u->mailbox, "deputy") && limit_ms(u->mailbox, u->server)) {
-        u->work += WORK_OF_A_READ;
-        error = store_count_deliveries(reader, &count, 1);
-    }
-    if (!error && !reaches_quota(&count, size))
-        json_object_del(u->full, dn);
-    else if (!error && !json_object_get(u->full, dn))
-        json_object_set_new(u->full, dn, json_integer(u->now_ms));
-    if (json_object_get(u->full, dn))
-        json_object_set(u->late, dn, json_object_get(u->full, dn));
-    return error;
-}
-
 static int read_batch(struct store *reader, void *ctx)
 {
     struct uncollected *u = ctx;
@@ -145,8 +110,6 @@ static int read_batch(struct store *reader, void *ctx)
     u->is_cut = false;
     for (u->work = 0; u->mailbox && !error && u->work < BATCH; u->work++) {
         error = check_mailbox(u, reader);
-        if (!error)
-            error = check_quota(u, reader);
         if (!u->is_cut)
             u->mailbox = directory_next(u->directory, CONF_MAILBOX, u->mailbox);
     }
@@ -160,6 +123,9 @@ static void end_alarm_if_collected(void *ctx, const char *dn, enum mta_way way, 
 
     if (!o || o->class_->id != CONF_MAILBOX || way != MTA_WAY_OUT)
         return;
+    /* After a restart, a mailbox counts as full until it has been measured again. */
+    if (f->stage == MAILBOX_FULL_STAGE && !quota_watch_mailboxes(u->task.c->quota_watch))
+        return;
     if (!json_object_get(u->late, o->dn))
         mta_flow_clear_failures(control_mta(u->task.c), f);
 }
@@ -167,11 +133,20 @@ static void end_alarm_if_collected(void *ctx, const char *dn, enum mta_way way, 
 static void update_flows(struct uncollected *u)
 {
     struct mta *mta = control_mta(u->task.c);
+    json_t *filling = quota_watch_mailboxes(u->task.c->quota_watch);
 
+    JSON_FOR_MEMBER(dn, usage, filling) {
+        const struct conf_object *mailbox = directory_find(u->directory, dn);
+        const int64_t full_since_ms = x4_json_int(usage, "full-since-ms");
+        const bool exists = mailbox && mailbox->class_->id == CONF_MAILBOX;
+
+        if (full_since_ms && exists && limit_ms(mailbox, u->server))
+            json_object_set_new(u->late, dn, json_integer(full_since_ms));
+    }
     mta_each_flow(mta, end_alarm_if_collected, u);
     JSON_FOR_MEMBER(dn, oldest, u->late) {
         struct mta_flow *f = mta_flow_of(mta, dn, MTA_WAY_OUT);
-        const bool is_full = json_object_get(u->full, dn) != NULL;
+        const bool is_full = x4_json_int(json_object_get(filling, dn), "full-since-ms") != 0;
 
         if (f && f->flow.failing_since_ms != json_integer_value(oldest)) {
             mta_flow_failed(mta, f, is_full ? MAILBOX_FULL_STAGE : MTA_STAGE_TRANSFER,
@@ -213,8 +188,6 @@ static void begin_round(void *ctx)
     u->server = mta_server(mta);
     u->mailbox = directory_next(u->directory, CONF_MAILBOX, NULL);
     u->now_ms = mta_wall(mta);
-    if (mta_does_upkeep(mta) && llabs(u->now_ms - u->counted_ms) >= MINUTE_MS)
-        u->counted_ms = u->now_ms;
     continue_round(u, mta_does_upkeep(mta) ? X4_OK : X4_ESTATE);
 }
 
@@ -226,7 +199,6 @@ struct uncollected *uncollected_new(struct control *c)
     if (!u)
         return NULL;
     u->known = task_keep(u, json_object());
-    u->full = task_keep(u, json_object());
     u->late = task_keep(u, json_object());
     task_wake_in(u, ROUND_MS);
     return u;

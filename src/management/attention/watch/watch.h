@@ -37,6 +37,12 @@ void route_watch_dismiss(struct route_watch *watch, const char *part);
 struct silence_watch *silence_watch_new(struct control *c);
 void silence_watch_save(struct silence_watch *watch);
 
+/* quotas.c: finds the mailboxes that are full or nearly full. */
+struct quota_watch *quota_watch_new(struct control *c);
+/* Returns these mailboxes as {DN: {percent, full-since-ms, ...}}, or NULL if this node has not
+ * measured them yet. full-since-ms is 0 unless the mailbox is full. */
+json_t *quota_watch_mailboxes(const struct quota_watch *watch);
+
 /* uncollected.c: finds the mailboxes whose mail is not being collected. */
 struct uncollected *uncollected_new(struct control *c);
 /* The stage of a mailbox's outbound flow while the mailbox is full. */

@@ -32,6 +32,7 @@ import { findMailboxes, loadMailbox, mailboxHref } from './names';
 import { usePaging } from './paging';
 import { Orphans } from './orphans';
 
+const NEARLY_FULL_PERCENT = 90; // as for the notice "quota"
 const COLUMNS: Column<Api.Mailbox>[] = [
   {
     title: 'Name',
@@ -67,14 +68,18 @@ const COLUMNS: Column<Api.Mailbox>[] = [
     width: 150,
     numeric: true,
     optional: true,
-    cell: ({ octets = 0, 'size-quota': quota }) =>
-      quota && octets >= quota * 2 ** 20 ? (
-        <State tone="bad">full: {size(octets)}</State>
-      ) : (
-        size(octets) + (quota ? ` of ${size(quota * 2 ** 20)}` : '')
-      ),
+    cell: ({ octets = 0, 'size-quota': quota = 0 }) => usage(octets, quota * 2 ** 20),
   },
 ];
+
+function usage(used: number, limit: number) {
+  if (!limit) return size(used);
+  if (used >= limit) return <State tone="bad">full: {size(used)}</State>;
+  const percent = Math.floor((100 * used) / limit);
+  if (percent >= NEARLY_FULL_PERCENT)
+    return <State tone="warn">{`${percent} % of ${size(limit)}`}</State>;
+  return `${size(used)} of ${size(limit)}`;
+}
 
 function AllMailboxes() {
   const q = param('q');
