@@ -33,7 +33,7 @@ enum filter_reach {
 
 /* A word that listings show in place of an enumerated value, with hyphens for spaces. */
 struct filter_synonym {
-    const char *shown; /* NULL ends a table */
+    const char *shown; /* "a|b": a is shown, and b is also accepted; NULL ends a table */
     const char *word;
 };
 
@@ -69,6 +69,9 @@ int filter_parse(const struct filter_source *source, struct arena *arena, const 
 /* Returns the length of the longest number, size, duration or time at the start of the text, or 0.
  * It may span several words, so that "1.2 MiB" or "2026-12-01 08:00" needs no quotes. */
 size_t filter_quantity_length(enum filter_type type, const char *text, int64_t now_ms);
+
+/* Appends the words of a field as listings show them, in the form "a|b". */
+void filter_shown_words(const struct filter_field *field, struct buf *out);
 
 /* Appends the term field:"value", preceded by a space unless it is the first term. */
 void filter_put_term(const char *field, struct slice value, struct buf *out);

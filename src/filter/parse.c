@@ -241,6 +241,38 @@ static void normalize_word(const struct filter_field *field, char text[FILTER_TE
     }
 }
 
+static struct slice shown_word(const struct filter_field *field, struct slice word)
+{
+    for (const struct filter_synonym *s = field->synonyms; s && s->shown; s++) {
+        if (slice_eq(slice_str(s->word), word))
+            return slice_make(s->shown, strcspn(s->shown, "|"));
+    }
+    return word;
+}
+
+void filter_shown_words(const struct filter_field *field, struct buf *out)
+{
+    for (struct slice rest = slice_str(field->words); rest.len;) {
+        buf_slice(out, shown_word(field, slice_take_until(&rest, '|')));
+        if (rest.len)
+            buf_u8(out, '|');
+    }
+}
+
+static int refuse_value(struct parser *p, const struct filter_field *field, const char *typed)
+{
+    struct buf words;
+    int error = X4_ENOMEM;
+
+    buf_init(&words, FILTER_TEXT_MAX);
+    filter_shown_words(field, &words);
+    if (buf_cstr(&words))
+        error = refuse_word(p, arena_printf(p->arena, "%s must be", field->name), buf_cstr(&words),
+                            slice_str(typed));
+    buf_free(&words);
+    return error;
+}
+
 static int read_value(struct parser *p, struct filter_term *term)
 {
     const struct filter_field *field =
@@ -261,8 +293,7 @@ static int read_value(struct parser *p, struct filter_term *term)
     if (field->type == FILTER_WORD)
         normalize_word(field, text);
     if (field->type == FILTER_WORD && words_index(field->words, text) < 0)
-        return refuse_word(p, arena_printf(p->arena, "%s must be", field->name), field->words,
-                           slice_str(text));
+        return refuse_value(p, field, text);
     if (field->type > FILTER_WORD &&
         !read_quantity(field->type, text, p->source->now_ms, &value->number))
         return refuse_term(p, "%s must be %s", field->name, types[field->type].expected);

@@ -6,16 +6,26 @@
  *   name   the name of the JSON member
  *   value  an expression that returns a json_t, or NULL if the value is unknown. It is expanded
  *          only in the file that is named above each list.
- *   title  the heading in x400ctl's table, with a layout prefix (enum table_kind); NULL: JSON only
+ *   title  the heading in x400ctl's table, with a layout prefix (enum table_kind); NULL: JSON only.
+ *          At a terminal, the queue has a shorter table (x400ctl/operate/queue_table.c).
  *   cell   the x400ctl function that prints the value (cli/output/output.h)
  *
  * The order of the rows is the order in the table and in x400ctl's "show". */
 #pragma once
 
+#include <strings.h>
+
 /* The values of "priority" and "state", as lists for base/words.h. The position of a priority in
  * its list is its enum mta_rank. */
 #define API_PRIORITIES  "urgent|normal|non-urgent"
 #define API_ITEM_STATES "ready|held|deferred|sending"
+
+/* People see the state "ready" as "queued", and may type either name. Returns the name that JSON
+ * uses, and that the nodes of every release understand. `typed` may be NULL. */
+static inline const char *api_item_state(const char *typed)
+{
+    return typed && strcasecmp(typed, "queued") == 0 ? "ready" : typed;
+}
 
 #define JSON_NUMBER(n) json_integer((json_int_t)(n))
 
@@ -60,8 +70,8 @@
 #define QUEUE_FILTERS(X)                                                                           \
     X("connector", "CONNECTOR", NULL, "only items queued for the named connector",                 \
       QUEUE_BY_CONNECTOR)                                                                          \
-    X("state", "STATE", API_ITEM_STATES, "only items that are ready, held, deferred or sending",   \
-      QUEUE_BY_STATE)                                                                              \
+    X("state", "STATE", "queued|" API_ITEM_STATES,                                                 \
+      "only items in this state: queued, deferred, held or sending", QUEUE_BY_STATE)               \
     X("filter", "FILTER", NULL, "only matching items, e.g. 'to:smith priority:urgent age>10m'",    \
       QUEUE_BY_FILTER)
 

@@ -66,6 +66,7 @@ enum table_kind {
     TABLE_WHOLE,   /* '=': never truncated; for times and command arguments */
     TABLE_WRAPPED, /* '~': text that wraps within its column */
     TABLE_SECOND,  /* '+': moves to a second line, where a lone cell is not truncated */
+    TABLE_NOTED,   /* '*': gets most of the width; a text that is cut is repeated below the table */
 };
 struct table {
     size_t columns;

@@ -16,6 +16,7 @@
 
 enum { CELL_MAX = 64 * 1024 };
 enum { GAP = 2, NARROW = 8, CUT_WIDTH = 3, INDENT = 4 }; /* columns on the screen */
+enum { NOTED_SHARE = 3 }; /* A TABLE_NOTED column may be this many times as wide as the others. */
 
 static char *cell_copy(const char *text)
 {
@@ -53,16 +54,25 @@ void table_add_format(struct table *table, const char *format, ...)
     table_add(table, text);
 }
 
+static enum table_kind kind_of(char prefix)
+{
+    switch (prefix) {
+    case '>': return TABLE_RIGHT;
+    case '=': return TABLE_WHOLE;
+    case '~': return TABLE_WRAPPED;
+    case '+': return TABLE_SECOND;
+    case '*': return TABLE_NOTED;
+    default: return TABLE_CUT;
+    }
+}
+
 static void add_column(struct table *table, const char *title)
 {
-    const bool marked = strspn(title, ">=~+") > 0;
+    const enum table_kind kind = kind_of(*title);
+    const bool marked = kind != TABLE_CUT;
 
     assert(table->columns < TABLE_COLUMNS);
-    table->kind[table->columns] = !marked         ? TABLE_CUT
-                                  : *title == '>' ? TABLE_RIGHT
-                                  : *title == '=' ? TABLE_WHOLE
-                                  : *title == '~' ? TABLE_WRAPPED
-                                                  : TABLE_SECOND;
+    table->kind[table->columns] = kind;
     table_add(table, title[marked] ? caption(title + marked) : " ");
     table->columns++;
 }
@@ -283,14 +293,18 @@ static void fit(const struct table *table, struct line *line, int available)
 {
     for (int over = line_length(line) - available; over > 0; over--) {
         int *widest = NULL;
+        int most = NARROW;
 
         for (size_t i = 0; i < line->count; i++) {
-            if (table->kind[line->column[i]] != TABLE_WHOLE &&
-                table->kind[line->column[i]] != TABLE_RIGHT &&
-                (!widest || line->width[i] > *widest))
+            const enum table_kind kind = table->kind[line->column[i]];
+            const int width = kind == TABLE_NOTED ? line->width[i] / NOTED_SHARE : line->width[i];
+
+            if (kind != TABLE_WHOLE && kind != TABLE_RIGHT && width > most) {
+                most = width;
                 widest = &line->width[i];
+            }
         }
-        if (!widest || *widest <= NARROW)
+        if (!widest)
             return;
         --*widest;
     }
@@ -349,6 +363,38 @@ static bool takes_one_line(const struct table *table, struct line *line, int ava
     return true;
 }
 
+/* Prints the first few texts of a column that were cut to this width. Many rows usually share a
+ * text, so each is printed once, with the first cell of the first row that has it. */
+static void print_notes(const struct table *table, size_t column, int width)
+{
+    enum { NOTES_MAX = 5 };
+    json_t *notes = json_object();
+
+    for (size_t row = table->columns; row + column < table->count; row += table->columns) {
+        const char *text = table->cell[row + column];
+        json_t *others;
+
+        if (width_of(text) <= width)
+            continue;
+        others = json_object_get(json_object_get(notes, text), "others");
+        if (others)
+            json_integer_set(others, json_integer_value(others) + 1);
+        else if (json_object_size(notes) < NOTES_MAX)
+            json_object_set_new_nocheck(
+                notes, text, json_pack("{s:s, s:i}", "first", table->cell[row], "others", 0));
+    }
+    if (json_object_size(notes))
+        putchar('\n');
+    JSON_FOR_MEMBER(text, note, notes) {
+        fputs(x4_json_text(note, "first"), stdout);
+        if (x4_json_int(note, "others"))
+            printf(" and %lld more", x4_json_int(note, "others"));
+        printf(":\n%*s", INDENT, "");
+        print_wrapped(text, INDENT);
+    }
+    json_decref(notes);
+}
+
 static void print_rows(const struct table *table)
 {
     const int available = output_width();
@@ -372,6 +418,10 @@ static void print_rows(const struct table *table)
             print_wrapped(table->cell[i + second.column[0]], INDENT);
         else
             print_cells(table, &second, table->cell + i);
+    }
+    for (size_t i = 0; i < first.count; i++) {
+        if (table->kind[first.column[i]] == TABLE_NOTED)
+            print_notes(table, first.column[i], first.width[i]);
     }
 }
 

@@ -36,6 +36,8 @@ static void wait_for_connector(const struct mta_item *item, const json_t *connec
                         x4_json_flag(json_object_get(connector, "pause"), "urgent-passes");
     const char *state = x4_json_text(connector, "state");
     const char *schedule = x4_json_text(connector, "schedule");
+    const char *name = conf_dn_leaf(item->queue->dn);
+    const bool is_retrying = x4_json_text_is(connector, "state", "retrying");
     const char *what = "will send it in queue order";
 
     w->until = x4_json_int(connector, "next-open-ms");
@@ -45,19 +47,20 @@ static void wait_for_connector(const struct mta_item *item, const json_t *connec
         what = "is disabled";
     else if (strcmp(state, "paused") == 0 && !passes)
         what = "is paused";
-    else if (strcmp(state, "retrying") == 0)
-        what = json_object_get(connector, "failure")
-                   ? "cannot connect"
-                   : "is waiting to retry after a failed transfer";
+    else if (is_retrying)
+        what = "is waiting to retry after a failed transfer";
     else if (strcmp(state, "scheduled") == 0)
         what = "is outside its scheduled hours";
     else if (strcmp(state, "idle") == 0 && strcmp(schedule, "remote-initiated") == 0)
         what = "is waiting for the peer to connect";
     else if (strcmp(state, "idle") == 0 && strcmp(schedule, "never") == 0)
         what = "connects only on operator request";
-    if (connector && strcmp(state, "retrying") == 0)
+    if (is_retrying)
         w->why = x4_json_text(connector, "last-error");
-    snprintf(w->text, sizeof(w->text), "%s %s", conf_dn_leaf(item->queue->dn), what);
+    if (is_retrying && json_object_get(connector, "failure"))
+        snprintf(w->text, sizeof(w->text), "cannot connect to %s", partner_name(name));
+    else
+        snprintf(w->text, sizeof(w->text), "%s %s", name, what);
 }
 
 static void explain_wait(const struct mta_item *item, const json_t *connector, struct waiting *w)

@@ -42,11 +42,14 @@ enum {
     MESSAGE_ID
 };
 
+static const struct filter_synonym shown_states[] = {{"queued|waiting", "ready"}, {NULL}};
+
 /* Commands act on what matches, so a word without a field must select the same items whatever the
  * user's rights. That is why the last three fields, which only some users may see, are searched
  * only if a term names the field. */
 const struct filter_field queue_fields[] = {
-    [STATE] = {"state", FILTER_WORD, API_ITEM_STATES, "state of the item"},
+    [STATE] = {"state", FILTER_WORD, API_ITEM_STATES, "state of the item",
+               .synonyms = shown_states},
     [PRIORITY] = {"priority", FILTER_WORD, API_PRIORITIES, "priority in the queue"},
     [KIND] = {"kind", FILTER_WORD, "message|report|probe|quarantine", "type of item"},
     [AGE] = {"age", FILTER_DURATION, NULL, "time since arrival"},
@@ -261,7 +264,8 @@ void *queue_search_new(struct control *c, const struct search_source *source,
     q->search.offer_stored = offer_item;
     q->connector =
         search_copy(&q->search, filter->value[QUEUE_BY_CONNECTOR], &q->search.task.arena);
-    q->state = search_copy(&q->search, filter->value[QUEUE_BY_STATE], &q->search.task.arena);
+    q->state = search_copy(&q->search, api_item_state(filter->value[QUEUE_BY_STATE]),
+                           &q->search.task.arena);
     q->scan = (struct mta_item_scan){.each = copy_item, .ctx = q};
     q->connectors = task_keep(q, json_object());
     buf_init(&q->copies, CONTROL_ARENA);

@@ -137,15 +137,30 @@ static json_t *words_json(const char *words)
     return list;
 }
 
+static json_t *shown_words_json(const struct filter_field *field)
+{
+    struct buf words;
+    json_t *list;
+
+    if (!field->synonyms)
+        return NULL;
+    buf_init(&words, FILTER_TEXT_MAX);
+    filter_shown_words(field, &words);
+    list = words_json(buf_cstr(&words));
+    buf_free(&words);
+    return list;
+}
+
 void search_answer_fields(const struct filter_field *fields, struct admin_reply *reply)
 {
     json_t *list = json_array();
 
     for (const struct filter_field *f = fields; f->name; f++) {
         if (f->reach == FILTER_OPEN || (admin_reply_rights(reply) & API_CONTENTS))
-            json_array_append_new(list, json_pack("{s:s, s:s, s:o, s:s}", "name", f->name, "type",
-                                                  filter_type_name(f->type), "words",
-                                                  words_json(f->words), "description", f->doc));
+            json_array_append_new(list, json_pack("{s:s, s:s, s:o, s:o*, s:s}", "name", f->name,
+                                                  "type", filter_type_name(f->type), "words",
+                                                  words_json(f->words), "shown-words",
+                                                  shown_words_json(f), "description", f->doc));
     }
     admin_reply_json(reply, list);
 }

@@ -89,7 +89,7 @@ def test_the_list_says_who_and_why(full):
     first, *_, last = mta.ctl('queue', 'list')['items']
     assert first['originator'] == mta.place.user('ann')
     assert first['recipient'] == paris.user('bob')
-    assert first['waits-for'] == 'to paris cannot connect'
+    assert first['waits-for'] == 'cannot connect to paris'
     assert 'refused' in first['reason']
     assert first['until-ms'] > first['arrival-ms']
     assert last['recipient'] == rome.user('eva')
@@ -173,20 +173,62 @@ def test_times_on_a_terminal_are_local_and_say_so(full, monkeypatch):
     assert 'SINCE (EAT)' in on_terminal(mta, 200, 'queue', 'list')[0]
 
 
+def test_a_message_takes_one_line_at_132_columns(full):
+    mta, *_ = full
+    items = mta.queue()
+    lines = on_terminal(mta, 132, 'queue', 'list')
+    assert max(map(len, lines)) <= 132
+    assert [line.split()[0] for line in lines[1:10]] == [item['id'] for item in items]
+    assert lines[1].split()[1:5] == ['queued', 'urgent', 'ann', 'bob']
+    assert 'cannot connect to paris: ' in lines[1]
+    notes = ' '.join(' '.join(lines[10:]).split())
+    assert notes.startswith(f'{items[0]["id"]} and 5 more:') and notes.count(items[0]['reason']) == 1
+    assert 'rome' not in notes  # Its reason was not cut.
+    assert items[0]['mts-id'].split(';')[1].rstrip(']') in on_terminal(mta, 200, 'queue', 'list')[1]
+
+
+def test_the_reason_is_complete_at_80_columns(full):
+    mta, *_ = full
+    lines = on_terminal(mta, 80, 'queue', 'list')
+    assert max(map(len, lines)) <= 80
+    text = ' '.join(' '.join(lines).split())
+    assert text.count(f'cannot connect to paris: {mta.queue()[0]["reason"]}') == 6
+
+
+def test_the_state_that_people_see_selects_the_same_items(full):
+    mta, paris, _ = full
+    mta.ctl('queue', 'hold', '--connector', 'to rome')
+    mta.send(mta.place.user('ann'), [paris.user('bob')], 'later', 'x', '--deferred', '+2h')
+    rows = [line.split() for line in on_terminal(mta, 132, 'queue', 'list')[1:11]]
+    for shown, in_json, count in ('queued', 'ready', 6), ('held', 'held', 3), ('deferred', 'deferred', 1):
+        expected = [(row[0], in_json) for row in rows if row[1] == shown]
+        assert len(expected) == count
+        for name in shown, in_json:
+            assert get(mta, f'/v1/queue?state={name}')['total'] == count
+            for option in ('--state', name), ('--filter', f'state:{name}'):
+                assert [(i['id'], i['state']) for i in mta.ctl('queue', 'list', *option)['items']] == expected
+                assert mta.ctl('queue', 'delete', '--dry-run', *option)['matched'] == count
+    assert 'did you mean queued?' in mta.run('queue', 'list', '--filter', 'state:qeued')[2]
+
+
+def test_an_empty_list_of_deferred_mail_points_to_queued_mail(full):
+    mta, *_ = full
+    assert '--state queued' in on_terminal(mta, 80, 'queue', 'list', '--state', 'deferred')[-1]
+    assert mta.run('queue', 'list', '--state', 'deferred')[1] == 'the queue is empty\n'
+
+
+def test_a_pipe_gets_the_released_columns_and_states(full):
+    mta, *_ = full
+    titles, first, *_ = mta.run('queue', 'list')[1].splitlines()
+    assert titles.split() == 'ITEM KIND PRIORITY STATE FROM TO SINCE TRIES WAITS FOR MTS-ID'.split()
+    assert first.split()[1:4] == ['message', 'urgent', 'ready']
+
+
 def test_a_table_fits_the_terminal(full):
     mta, *_ = full
-    lines = on_terminal(mta, 100, 'queue', 'list')
-    items = mta.ctl('queue', 'list')['items']
-    assert len(lines) == 2 * (1 + len(items)) and len(items) == 9
-    assert max(map(len, lines)) <= 100
-    assert lines[2].split()[4:6] == ['ann', 'bob']
+    items = mta.queue()
     cut = on_terminal(mta, 60, 'people')
     assert max(map(len, cut)) <= 60 and cut[1].endswith('...')
-    for item, line, below in zip(items, lines[2::2], lines[3::2]):  # what commands want is whole
-        assert line.startswith(str(item['item']))
-        assert item['mts-id'].split(';')[1].rstrip(']') in below
-
-    assert max(map(len, on_terminal(mta, 80, 'queue', 'list'))) <= 80
 
     told = on_terminal(mta, 100, 'track', items[0]['mts-id'])
     assert max(map(len, told[:-1])) <= 100 and told[-1].startswith('  x400ctl ')  # to be pasted whole

@@ -350,7 +350,7 @@ static const struct {
     {{"set", PARIS, "window-size"},
      "x400ctl: invalid argument window-size: expected ATTRIBUTE=VALUE\n"},
     {{"queue", "list", "--state", "lost"},
-     "x400ctl: --state: 'lost' is not ready, held, deferred or sending\n"},
+     "x400ctl: --state: 'lost' is not queued, ready, held, deferred or sending\n"},
     {{"queue", "return", "1", "--reason", "-1"}, "x400ctl: --reason: '-1' is not a number\n"},
     {{"route", "G=Ann; Smith"}, "x400ctl: route: 'G=Ann; Smith' " NO_ADDRESS},
     {{"send", "--from", "G=Ann; Smith"}, "x400ctl: --from: 'G=Ann; Smith' " NO_ADDRESS},

@@ -97,7 +97,7 @@ function Chips(props: {
   set: (filter: string) => void;
 }) {
   return (
-    <div class="row">
+    <div class="row chips">
       {Object.entries(props.chips).map(([label, term]) => (
         <button
           key={label}

@@ -64,7 +64,7 @@ export function suggest(filter: string, fields: readonly Api.FilterField[]): Sug
       });
   }
   const field = fields.find((other) => other.name === name);
-  return (field ? (EXAMPLES[field.type] ?? field.words) : [])
+  return (field ? (EXAMPLES[field.type] ?? field['shown-words'] ?? field.words) : [])
     .filter((word) => word.startsWith(begun) && word !== begun)
     .map((label) => ({ label, filter: `${before}${label} ` }));
 }

@@ -39,7 +39,21 @@ export function fitColumns<T>(all: readonly Column<T>[], room: number, ticks: bo
     (column) => `minmax(${least(column)}px, ${column.grow ?? (column.width ? 0 : 1)}fr)`,
   );
   if (ticks) tracks.unshift(`${TICK_WIDTH}px`);
-  return { columns, style: { '--columns': tracks.join(' '), '--least': `${needed(least)}px` } };
+  return {
+    columns,
+    fits: needed(least) <= room,
+    style: { '--columns': tracks.join(' '), '--least': `${needed(least)}px` },
+  };
+}
+
+/** A row of a narrow grid: a line of short facts, and below it the text. */
+export function Card(props: { facts: ComponentChildren; children: ComponentChildren }) {
+  return (
+    <div class="grid-card">
+      <div class="grid-facts">{props.facts}</div>
+      {props.children}
+    </div>
+  );
 }
 
 export function HeadRow<T>({

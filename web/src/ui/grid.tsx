@@ -15,6 +15,8 @@ import type { Selection } from './selection';
 export interface GridProps<T> {
   label: string;
   columns: readonly Column<T>[];
+  /** Replaces the columns where they have too little room, as on a phone. Returns a <Card>. */
+  card?: (row: T) => ComponentChildren;
   rows: readonly T[];
   id: (row: T) => string;
   /** Where a click or Enter leads. */
@@ -41,6 +43,7 @@ export interface GridProps<T> {
 }
 
 const ROW_HEIGHT = 26; // --row
+const CARDS_BELOW_WIDTH = 480;
 const SPARE_ROWS = 8;
 const PRINTED_ROWS = 2000;
 
@@ -131,6 +134,12 @@ function Row<T>(props: GridProps<T> & { line: Line<T>; index: number; cursor: Cu
   );
 }
 
+function layOut<T>({ columns, card, label, selection }: GridProps<T>, width: number) {
+  const table = fitColumns(columns, width, Boolean(selection));
+  if (!card || (table.fits && width >= CARDS_BELOW_WIDTH)) return table;
+  return fitColumns([{ title: label, wraps: true, cell: card }], width, Boolean(selection));
+}
+
 export function Grid<T>(props: GridProps<T>) {
   const { label, selection, main } = props;
   const grid = useRef<HTMLDivElement>(null);
@@ -141,7 +150,7 @@ export function Grid<T>(props: GridProps<T>) {
     useMemo(() => lines.map((line) => line.id), [lines]),
     selection,
   );
-  const { columns, style } = fitColumns(props.columns, width, Boolean(selection));
+  const { columns, style } = layOut(props, width);
   const atEnd = lines.length > 0 && to >= lines.length && !printing.value;
   useKeys(main ? cursor.keys : {});
   useEffect(() => {

@@ -7,7 +7,7 @@ export * from './field';
 export * from './filter-box';
 export { quoteValue, toggleTerm, withTerm, termValue } from './filter-terms';
 export * from './grid';
-export type { Column } from './grid-row';
+export { Card, type Column } from './grid-row';
 export { sortRows } from './grid-order';
 export * from './layout';
 export * from './loaded';

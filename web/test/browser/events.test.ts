@@ -62,6 +62,15 @@ async function exported(operator: Operator): Promise<string> {
   return readFileSync(await file.path(), 'utf8');
 }
 
+test('the CSV of tracking has the subject only for those who may read contents', async (world) => {
+  const otto = await findYesterdays(world);
+  assert.match(await exported(otto), /security-label"?,"?subject"?\r\n.*,"?Invoice"?\r\n/);
+  const vera = await world.signIn((await offices()).admin, 'vera', '/track');
+  const restricted = await exported(vera);
+  assert.match(restricted, /carl/);
+  assert.doesNotMatch(restricted, /subject|Invoice/);
+});
+
 task(14, async (world) => {
   const otto = await findYesterdays(world);
   await otto.sees(otto.role('gridcell', /^delivered bob ?not delivered carl$/));

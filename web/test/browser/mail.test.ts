@@ -82,7 +82,7 @@ test('a queued message, from its summary to its last octet', async (world) => {
     file,
   );
   const otto = await world.signIn(admin, 'otto', `/queue/${await firstItem(london)}`);
-  await otto.sees(/Queued since .* for to Paris, which cannot connect.* if it is still queued/);
+  await otto.sees(/Queued since .* for to Paris: cannot connect to Paris.* if it is still queued/);
   await otto.check('mail-summary');
   await otto.click(/^Recipients/);
   await otto.sees(otto.row('mailbox bob'));
@@ -340,7 +340,7 @@ test('a security label stands above its message, and a reply repeats it', async 
   await otto.sees('[TOP SECRET]');
   const rows = (await download(otto, 'Export CSV')).octets.toString().trim().split(/\r?\n/);
   assert.deepEqual(
-    rows.map((row) => /([\w ;-]+)"?$/.exec(row)?.[1]),
+    rows.map((row) => /([\w ;-]+)"?,[^,]*$/.exec(row)?.[1]),
     ['security-label', 'TOP SECRET; SECRET', 'SECRET; RESTRICTED'],
   );
 });

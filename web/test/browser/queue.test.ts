@@ -181,6 +181,22 @@ test('Try now opens the failed connectors of the messages that match', async (wo
   await until('it has left', async () => (await total(london)) === 0);
 });
 
+test('a state has one name in the rows, the tabs, the filter and tracking', async (world) => {
+  const { london, paris, admin } = await world.pair(STILL);
+  await london.send(paris.user('bob'));
+  const otto = await world.signIn(admin, 'otto', '/queue?q=state:queued');
+  const row = otto.row(/queued.*cannot connect to Paris/);
+  await otto.sees(row);
+  await otto.click(otto.page.getByText(/^Deferred/));
+  await otto.sees('is listed under Queued');
+  await otto.click(otto.page.getByText(/^Queued/).first());
+  await otto.sees(row);
+  await otto.type('state:q', otto.field('Filter'));
+  await otto.sees(otto.role('option', 'queued'));
+  await otto.open('/track?q=outcome:queued');
+  await otto.sees(otto.role('gridcell', 'queued'));
+});
+
 test('Overview leads to what is in quarantine, and to rerouting', async (world) => {
   const { london, paris, admin } = await world.pair(STILL);
   await london.send(paris.user('Bob'));
@@ -197,7 +213,7 @@ test('Overview leads to what is in quarantine, and to rerouting', async (world) 
     '0 messages rerouted. 1 skipped: no other connector is available for this message.',
   );
   await otto.click(otto.row('quarantine').getByRole('link', { name: 'Show messages' }));
-  await otto.click(otto.row('invalid').getByText('invalid'));
+  await otto.click(otto.row('in quarantine').getByText('held'));
   await otto.sees('because it cannot be decoded');
   await otto.check('quarantine');
 });

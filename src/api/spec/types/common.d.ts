@@ -59,6 +59,8 @@ declare namespace Api {
     type: 'text' | 'word' | 'number' | 'size' | 'duration' | 'since' | 'until';
     /** The allowed values, if the type is word. */
     words: string[];
+    /** The same values as people see them, if any differ. A filter accepts both forms. */
+    'shown-words'?: string[];
     description: string;
   }
 

@@ -2,6 +2,7 @@
 // The types of the API for queued items, the commands about them, and the jobs that carry those
 // out. common.d.ts says how these files are used.
 declare namespace Api {
+  /** Terminals and the web console show "ready" as "queued". */
   type ItemState = 'ready' | 'held' | 'deferred' | 'sending';
 
   /** The queue state of an item, without its envelope. */

@@ -39,3 +39,6 @@ bool queue_action_needs_confirmation(const struct args *args);
 
 /* Returns an alert's severity on a terminal, or its level for scripts. */
 const char *alert_label(const json_t *alert);
+
+/* queue_table.c: prints a response of GET /v1/queue. */
+void show_queue(const json_t *page);

@@ -3,7 +3,7 @@
 #include "prog/x400ctl/operate/operate.h"
 
 #include "api/spec/columns.h"
-#include "cli/mail/mail.h"
+#include "base/words.h"
 #include "prog/x400ctl/request/paging.h"
 
 #include <assert.h>
@@ -11,56 +11,22 @@
 
 enum { LISTED = 100, PAGE_ROWS = 10000 };
 
-/* "to Paris cannot be opened, next try 15:31: connection refused" */
-static void table_add_waiting(struct table *table, const json_t *item, const char *name)
-{
-    const char *reason = x4_json_text(item, "reason");
-    const char *connector = x4_json_text(item, "connector"); /* "deferred" is none */
-    const int64_t until = x4_json_int(item, "until-ms");
-    const char *waits_for = x4_json_text_or(item, name, "");
-    struct buf text;
-
-    /* If a gateway has deferred the item, both members hold its reason, but waits-for may be cut.
-     */
-    if (*waits_for && slice_has_prefix(slice_str(reason), waits_for)) {
-        waits_for = reason;
-        reason = NULL;
-    }
-    buf_init(&text, PATH_MAX_LEN);
-    buf_text(&text, waits_for);
-    if (until)
-        buf_printf(&text, "%s %s", connector && *connector == '/' ? ", next try" : ",",
-                   short_time_text(until).text);
-    if (reason && *reason)
-        buf_printf(&text, "%s%s", text.len ? ": " : "", reason);
-    table_add(table, buf_cstr(&text));
-    buf_free(&text);
-}
-
-static void show_queue(const json_t *json)
-{
-#define COLUMN(name, value, title, cell) {name, title, cell},
-    const struct column columns[] = {
-        QUEUE_COLUMNS(COLUMN){"security-label",
-                              has_security_labels(json_object_get(json, "items")) ? "+LABEL" : NULL,
-                              table_add_member},
-        {NULL}};
-#undef COLUMN
-    const json_t *items = json_object_get(json, "items");
-    const long long total = x4_json_int(json, "total");
-
-    show_list(items, columns, "the queue is empty");
-    /* Scripts rely on this line. Everyone also gets the notice on standard error. */
-    if (!output_is_for_people() && total > (int64_t)json_array_size(items))
-        printf("(%zu of %lld; more with --limit)\n", json_array_size(items), total);
-}
-
 static void show_matching(const json_t *json)
 {
     if (output_is_for_people() && !x4_json_int(json, "total"))
         printf("nothing in the queue matches\n");
     else
         show_queue(json);
+}
+
+/* Postfix calls all mail that it could not send "deferred", so its users look for it there. */
+static void show_deferred(const json_t *json)
+{
+    const bool has_queued = x4_json_int(json_object_get(json, "counts"), "ready") > 0;
+
+    show_matching(json);
+    if (output_is_for_people() && has_queued && !x4_json_int(json, "total"))
+        printf("To list mail that is waiting for a connection, use --state queued.\n");
 }
 
 static const struct {
@@ -79,6 +45,8 @@ static void put_filters(struct request *r)
 
         if (value && strcmp(filters[i].placeholder, "CONNECTOR") == 0)
             value = resolve(r->ctl, "connector", value, &r->status);
+        if (i == QUEUE_BY_STATE)
+            value = api_item_state(value);
         request_add(r, filters[i].name, value);
     }
 }
@@ -92,6 +60,8 @@ int cmd_queue_list(struct ctl *ctl)
 
     put_filters(&r);
     show = r.target.len > unfiltered ? show_matching : show_queue;
+    if (words_index("deferred", args_option(&ctl->args, "state")) == 0)
+        show = show_deferred;
     request_add_option(&r, "sort");
     if (!request_pages(&r, args_int(&ctl->args, "limit", LISTED), PAGE_ROWS))
         return request_end(&r);

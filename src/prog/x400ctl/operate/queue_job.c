@@ -5,6 +5,7 @@
  * counts. */
 #include "prog/x400ctl/operate/operate.h"
 
+#include "api/spec/columns.h"
 #include "api/spec/refusals.h"
 #include "base/words.h"
 #include "cli/output/answer.h"
@@ -25,6 +26,7 @@ static void put_connector(struct ctl *ctl, json_t *body, const char *name, int *
 static void put_selection(struct ctl *ctl, json_t *body, int *status)
 {
     const char *filter = args_option(&ctl->args, "filter");
+    const char *state = api_item_state(args_option(&ctl->args, "state"));
 
     if (filter && !filter[strspn(filter, " \t\r\n")])
         *status = complain(EXIT_USAGE, "--filter is empty; --all selects the whole queue");
@@ -34,7 +36,9 @@ static void put_selection(struct ctl *ctl, json_t *body, int *status)
         json_object_set_new(body, "filter", json_string(""));
     for (size_t i = 0; i < ctl->args.word_count; i++)
         json_array_append_new(json_object_get(body, "ids"), json_string(ctl->args.word[i]));
-    if (!args_put(&ctl->args, "filter|state", body))
+    if (state)
+        json_object_set_new(body, "state", json_string(state));
+    if (!args_put(&ctl->args, "filter", body))
         *status = EXIT_REFUSED;
     put_connector(ctl, body, "connector", status);
 }

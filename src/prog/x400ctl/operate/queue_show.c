@@ -24,6 +24,9 @@ static void summarize(const json_t *item, struct verdict *v)
         verdict_set(v, "ok", "The %s is being sent", kind);
     else if (is_in(item, "(deferred)"))
         verdict_set(v, "off", "The %s is deferred until its scheduled time", kind);
+    else if (x4_json_text_is(item, "state", "deferred"))
+        verdict_set(v, "warn", "The %s is deferred: %s", kind,
+                    x4_json_text_or(item, "waits-for", "?"));
     else
         verdict_set(v, has_failed ? "warn" : "busy", "The %s is queued: %s", kind,
                     x4_json_text_or(item, "waits-for", "?"));

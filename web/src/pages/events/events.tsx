@@ -11,6 +11,7 @@ import { param, setParams, url, withParams } from '../../router';
 import { visible } from '../../text';
 import {
   Button,
+  Card,
   CopyAsCtl,
   Empty,
   FilterBox,
@@ -68,6 +69,24 @@ function What({ last }: Row) {
         <Text>{sentence(last)}</Text>
       </span>
     </span>
+  );
+}
+
+function card(row: Row) {
+  const { last } = row;
+  const facts = (
+    <>
+      <Time ms={last['time-ms']} />
+      <Severity of={last} />
+      <span class="dim">No. {last.number}</span>
+      {row.count > 1 && <span class="dim">{count(row.count)} times</span>}
+      {!row.unacknowledged && last.acknowledged && <span class="dim">acknowledged</span>}
+    </>
+  );
+  return (
+    <Card facts={facts}>
+      <What {...row} />
+    </Card>
   );
 }
 
@@ -165,7 +184,7 @@ function List(props: { list: ReturnType<typeof useEvents>; fresh: Rows; seq?: st
         label="Events"
         columns={columns(rows, setSeen)}
         rows={rows.items}
-        {...{ id, view, selection, empty }}
+        {...{ id, card, view, selection, empty }}
         href={({ last }) => `/events/${last.seq}${url.value.search}`}
         current={current && id(current)}
         onMore={grouped ? undefined : loadMore}

@@ -16,16 +16,18 @@ function Situation({ item }: { item: Api.QueueEntry }) {
   if (state === 'held') return <>Held until an operator releases it</>;
   if (!connector.startsWith('/')) return <>Deferred until {until}</>;
   const link = connectorLink(connector);
+  const name = `${nameOf(connector)} `;
   if (state === 'sending') return <>Being sent via {link}</>;
   if (state === 'deferred')
     return (
       <>
-        Transfer via {link} failed and will be retried at {until}
+        Deferred until {until}, because the transfer via {link} failed
       </>
     );
   return (
     <>
-      Queued since {since} for {link}, {waits.replace(`${nameOf(connector)} `, 'which ')}
+      Queued since {since} for {link}
+      {waits.startsWith(name) ? waits.replace(name, ', which ') : `: ${waits}`}
     </>
   );
 }

@@ -19,7 +19,7 @@ const TRAFFIC = [
   { title: 'Received', counter: 'received', hint: 'Messages and reports from partners' },
   { title: 'Sent', counter: 'sent', hint: 'Messages and reports to partners' },
 ];
-const FAILED = 'outcome:not-delivered,returned';
+const FAILED = 'outcome:not-delivered,bounced';
 /** A tracking search reads every message in the range, so it is not polled above this count. */
 const MAX_TRACKED = 1000;
 /** Tracking records older than this may have expired. */

@@ -3,7 +3,7 @@
 import { shortAddress, withAddresses } from '../../address';
 import { nameOf, size } from '../../format';
 import { visible } from '../../text';
-import { Age, Relative, State, type Column, type Tone } from '../../ui';
+import { Age, Card, Relative, State, Text, type Column, type Tone } from '../../ui';
 import { Correspondent } from '../correspondent';
 import { RowLabel } from '../message/label';
 
@@ -14,15 +14,23 @@ const TONES: Record<Api.ItemState, Tone> = {
   held: 'off',
 };
 
-export function ItemState({ item }: { item: Api.ItemPlace }) {
-  if (item.connector === '(quarantine)') return <State tone="bad">invalid</State>;
-  if (item.state === 'ready' && item['until-ms']) return <State tone="warn">waiting</State>;
-  return <State tone={TONES[item.state]}>{item.state}</State>;
+function toneOf(item: Api.ItemPlace): Tone {
+  if (item.connector === '(quarantine)') return 'bad';
+  if (item.state === 'ready' && item['until-ms']) return 'warn';
+  return TONES[item.state];
 }
 
-export function whyItWaits(item: Api.ItemPlace): string {
-  const ownReason = item.state === 'held' || item.connector === '(deferred)';
-  return withAddresses((ownReason && item.reason) || item['waits-for']);
+/** The name that people see, and can type in a filter. */
+export const stateName = (state: Api.ItemState) => (state === 'ready' ? 'queued' : state);
+
+function ItemState({ item }: { item: Api.ItemPlace }) {
+  return <State tone={toneOf(item)}>{stateName(item.state)}</State>;
+}
+
+function whyItWaits({ connector, state, reason, 'waits-for': waits }: Api.ItemPlace): string {
+  if (connector === '(quarantine)') return reason ? `in quarantine: ${reason}` : 'in quarantine';
+  const ownReason = state === 'held' || connector === '(deferred)';
+  return withAddresses((ownReason && reason) || waits);
 }
 
 function Rank({ kind, rank, priority }: Api.QueueItem) {
@@ -49,6 +57,26 @@ function Recipients({ to, recipients }: Api.QueueItem) {
       )}
       <Correspondent address={to[0]} />
     </>
+  );
+}
+
+export function card(item: Api.QueueItem) {
+  const facts = (
+    <>
+      <ItemState item={item} />
+      <Rank {...item} />
+      <Age ms={item['arrival-ms']} />
+      <RowLabel of={item} />
+    </>
+  );
+  return (
+    <Card facts={facts}>
+      <div>
+        <Correspondent address={item.originator} /> <span class="dim">to</span>{' '}
+        <Recipients {...item} />
+      </div>
+      <Text>{whyItWaits(item)}</Text>
+    </Card>
   );
 }
 

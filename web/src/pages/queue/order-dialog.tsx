@@ -29,7 +29,7 @@ const NAMED_MOST = 5;
 const EFFECTS: Record<Api.OrderAction, string> = {
   hold: 'Held mail remains in the queue until it is released or expires.',
   release:
-    'Held messages are released, and messages whose transfer failed become ready to send again.',
+    'Held messages are released, and messages that were deferred after a failed transfer are queued again.',
   reroute: 'Recipients with no alternative route remain in their current queue.',
   priority: 'This changes only the order in this queue, not the priority on the envelope.',
   return: 'Each originator gets a non-delivery report. This cannot be undone.',

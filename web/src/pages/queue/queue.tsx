@@ -23,14 +23,14 @@ import {
   useSelection,
 } from '../../ui';
 import { Message } from '../message/message';
-import { COLUMNS } from './item';
+import { card, COLUMNS, stateName } from './item';
 import { Jobs, queueChanges } from './jobs';
 import { OrderButtons } from './orders';
 import { TryNow } from './try-now';
 
 const PAGE_ROWS = 100;
 const MOST_ROWS = 10_000; // of one answer
-const STATES = { ready: 'Ready', deferred: 'Deferred', held: 'Held', sending: 'Sending' };
+const STATES = { ready: 'Queued', deferred: 'Deferred', held: 'Held', sending: 'Sending' };
 const CHIPS = {
   'Urgent and late': 'priority:urgent age>10m',
   'Older than 1 h': 'age>1h',
@@ -126,9 +126,12 @@ function Nothing({ narrowed }: { narrowed: boolean }) {
   }
   return (
     <Empty
-      title={`No matching messages (${count(queued)} queued)`}
+      title={`No matching messages (${count(queued)} in the queue)`}
       action={<Button onClick={() => setParams({ q: null, state: null })}>Show all</Button>}
-    />
+    >
+      {param('state') === 'deferred' &&
+        'Mail that is waiting for a connection is listed under Queued.'}
+    </Empty>
   );
 }
 
@@ -150,7 +153,7 @@ function List({ open }: { open?: Api.Id }) {
             'queue',
             'list',
             ...(filter ? ['--filter', filter] : []),
-            ...(state ? ['--state', state] : []),
+            ...(state ? ['--state', stateName(state)] : []),
           ]}
         />
         {!open && <TryNow target={matching} />}
@@ -171,6 +174,7 @@ function List({ open }: { open?: Api.Id }) {
             main
             label="Queued messages"
             columns={COLUMNS}
+            card={card}
             rows={page.items}
             sorted={question.sort}
             id={(item) => item.id}

@@ -10,6 +10,7 @@ import { visible } from '../../text';
 import { iso } from '../../time';
 import {
   Button,
+  Card,
   CopyAsCtl,
   Empty,
   FilterBox,
@@ -43,9 +44,9 @@ const CHIPS = {
   'Last hour': 'since:-1h',
   'Since yesterday': 'since:yesterday',
   Urgent: 'priority:urgent',
-  Queued: 'outcome:on-its-way,held',
-  'Not delivered': 'outcome:not-delivered,returned,deleted',
-  'Rejected by a gateway': 'outcome:refused',
+  'Queued or held': 'outcome:queued,held',
+  'Not delivered': 'outcome:not-delivered,bounced,deleted',
+  'Rejected by a gateway': 'outcome:rejected',
 };
 
 function recipients(message: Message) {
@@ -129,6 +130,33 @@ function columnsFor(messages: readonly Message[]): Column<Message>[] {
   return [...COLUMNS.slice(0, 3), about, ...COLUMNS.slice(3)];
 }
 
+function card(m: Message) {
+  const about = m.subject ?? m['content-id'];
+  const facts = (
+    <>
+      <Time ms={m['time-ms']} />
+      {worstOutcome(m)}
+      {m.ats && <Text>{`${m.ats} ${m.filed}`}</Text>}
+      <RowLabel of={m} />
+    </>
+  );
+  return (
+    <Card facts={facts}>
+      <div>
+        <Text>{personOf(m.originator ?? '')}</Text> <span class="dim">to</span> {recipients(m)}
+      </div>
+      {about && (
+        <strong>
+          <Text>{about}</Text>
+        </strong>
+      )}
+    </Card>
+  );
+}
+
+/** A peer may be of a release that does not know the parameter `subjects`. */
+const asksForSubjects = (peer: string) => (!peer && may('contents')) || undefined;
+
 /** A pasted MTS identifier is no filter, but it is clear what it means. */
 const isIdentifier = (text: string) => /^\s*(\[.*;.*\]|c=.*;l=\S+)\s*$/i.test(text);
 
@@ -141,8 +169,11 @@ function asker(q: string, peer: string, more: Query, signal?: AbortSignal) {
 async function exportMessages(q: string, peer: string): Promise<void> {
   const head =
     'arrived mts-id content-id priority content-type octets last-trace originator recipient outcome at detail security-label';
-  const found = await collect(asker(q, peer, { limit: 1000 }), EXPORTED_MOST);
-  exportFound('tracking.csv', found, head.split(' '), (m) => {
+  const subjects = asksForSubjects(peer);
+  // The subject comes last, so that the other columns have the same position for every user.
+  const titles = [...head.split(' '), ...(subjects ? ['subject'] : [])];
+  const found = await collect(asker(q, peer, { limit: 1000, subjects }), EXPORTED_MOST);
+  exportFound('tracking.csv', found, titles, (m) => {
     const about = [
       iso(m['time-ms']),
       m['mts-id'],
@@ -153,16 +184,17 @@ async function exportMessages(q: string, peer: string): Promise<void> {
       m['last-trace'],
       m.originator,
     ];
+    const last = [m['security-label'], ...(subjects ? [m.subject] : [])];
     const rows = m.recipients.map((r) => [
       ...about,
       r.address,
       r.outcome,
       iso(r['time-ms'] ?? NaN),
       r.detail,
-      m['security-label'],
+      ...last,
     ]);
     return m['more-recipients']
-      ? [...rows, [...about, `${m['more-recipients']} more`, '', '', '', m['security-label']]]
+      ? [...rows, [...about, `${m['more-recipients']} more`, '', '', '', ...last]]
       : rows;
   });
 }
@@ -173,10 +205,8 @@ function useMessages(q: string, peer: string) {
   const list = useLoad(question, (signal) => {
     const begun = goOn.current?.question === question ? goOn.current.found : undefined;
     goOn.current = undefined;
-    // A peer may be of a release that does not know the parameter.
-    const subjects = (!peer && may('contents')) || undefined;
     return collect(
-      asker(q, peer, { limit: PAGE, subjects }, signal),
+      asker(q, peer, { limit: PAGE, subjects: asksForSubjects(peer) }, signal),
       (begun?.items.length ?? 0) + 1,
       begun,
     );
@@ -259,6 +289,7 @@ export default function Track() {
               main
               label="Messages"
               columns={columnsFor(found.items)}
+              card={card}
               rows={found.items}
               id={(m) => m['mts-id']}
               href={(m) => withParams({ id: m['mts-id'] })}

@@ -11,7 +11,7 @@ const OUTCOMES: Record<string, [Tone, string]> = {
   expanded: ['ok', 'expanded'],
   'not-delivered': ['bad', 'not delivered'],
   refused: ['bad', 'rejected'],
-  returned: ['bad', 'returned'],
+  returned: ['bad', 'bounced'],
   deleted: ['bad', 'deleted'],
   cancelled: ['off', 'cancelled'],
   'dead-letter': ['bad', 'dead letter'],
