@@ -15,6 +15,7 @@
 #include "prog/x400-admin/http/http.h"
 #include "prog/x400-admin/https/https.h"
 #include "prog/x400-admin/mail/sandbox_job.h"
+#include "prog/x400-admin/mail/shared_sandbox.h"
 #include "prog/x400-admin/setup.h"
 #include "prog/x400-admin/upstream/upstream.h"
 
@@ -137,6 +138,8 @@ static int run_until_stopped(struct console *c, const struct watches *watches)
             log_reopen(c->log);
         clients_close_slow(conf_int(&c->conf.top, "request-timeout") * 1000);
         account_sync_sweep_sessions(c);
+        shared_sandbox_close_idle();
+        call_close_idle_connections();
         if (c->tls)
             https_renew(c);
         if (second % SAVE_EVERY_S == 0)
@@ -197,6 +200,7 @@ static int serve(struct console *c)
     }
     path_watch_free(&watches.state);
     poller_stop(&c->poller);
+    call_close_idle_connections();
     if (has_started)
         state_save(c);
     return error;

@@ -8,7 +8,7 @@ lib_console = static_library('console',
    'accounts/accounts.c', 'accounts/secret.c', 'accounts/sessions.c', 'accounts/state_file.c',
    'applications/document.c',
    'applications/inbox.c', 'applications/routes.c', 'http/bearer.c', 'mail/draft.c',
-   'upstream/mail_waiters.c',
+   'mail/shared_sandbox.c', 'upstream/mail_waiters.c',
    'auth/manage_account.c', 'auth/sign_in.c', 'auth/totp.c',
    'common/audit.c', 'common/common.c', 'common/http_syntax.c', 'common/limiter.c',
    'http/connection_limits.c', 'http/identity.c', 'http/request.c', 'http/server.c',
@@ -23,4 +23,5 @@ lib_console = static_library('console',
 dep_lib_console = declare_dependency(link_with: lib_console, dependencies: console_deps)
 x400_admin = executable('x400-admin', 'main.c', c_args: console_args,
   dependencies: [dep_lib_console, dep_version],
+  link_args: '-Wl,-z,now',  # or each sandbox would look up the functions that it calls
   install: true, install_dir: get_option('sbindir'))

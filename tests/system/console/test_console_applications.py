@@ -93,6 +93,20 @@ def test_replies_and_forwarded_messages_keep_the_security_label(ann, bob):
         assert ann.take()['security-label'].startswith('SECRET')
 
 
+def test_concurrent_senders_do_not_get_each_others_messages(ann, bob):
+    def send(n):
+        return (ann, bob)[n % 2].send(to=['bob'], subject=str(n), text='x' * 5000 * n)['sent'][0]['mts-id']
+
+    with concurrent.futures.ThreadPoolExecutor(8) as pool:
+        sent = list(pool.map(send, range(16)))
+    entries = [bob.get(f'inbox/{entry}') for entry in bob.ids()]
+    assert len(entries) == len(sent)
+    for entry in entries:
+        n, message = sent.index(entry['mts-id']), entry['message']
+        assert (message['subject'], message.get('text', '').count('x')) == (str(n), 5000 * n)
+        assert ('S=ann', 'S=bob')[n % 2] in message['from']['address']
+
+
 def test_one_request_gives_the_status_of_all_recipients(console, ann):
     unknown, remote = console.mta.place.user('nobody'), Place('berne', country='CH').user('ann')
     sent = ann.send(to=[unknown], cc=[remote], bcc=['bob'], text='t')

@@ -82,7 +82,6 @@ static void refuse(struct request *r, const struct attempt *attempt, const char 
 /* Returns the Token, or NULL after an error reply. */
 static json_t *verify(struct request *r, const struct attempt *attempt)
 {
-    struct api_request check = {"POST", "/v1/tokens/check"};
     struct api_result result;
     json_t *token;
 
@@ -90,8 +89,7 @@ static json_t *verify(struct request *r, const struct attempt *attempt)
         refuse(r, attempt, "the token is malformed; check that it was copied completely");
         return NULL;
     }
-    check.json = json_pack("{s:s, s:s}", "token", attempt->token, "from", r->from);
-    token = call_json(r->console, check, &result);
+    token = call_check_token(r->console, attempt->token, r->from, &result);
     if (result.status == MHD_HTTP_NOT_FOUND)
         refuse(r, attempt, result.why);
     else if (!token)

@@ -8,13 +8,13 @@
 #include "confine/sandbox.h"
 #include "mts/identifier_text.h"
 #include "prog/x400-admin/accounts/secret.h"
-#include "prog/x400-admin/mail/draft.h"
+#include "prog/x400-admin/mail/shared_sandbox.h"
 #include "prog/x400-admin/proxy/proxy.h"
 #include "ua/json_text.h"
 
 #include <unistd.h>
 
-enum { KEY_MAX = 120, KEY_TEXT = 512 };
+enum { KEY_MAX = 120, KEY_TEXT = 512, SMALL_SUBMISSION_MAX = 256 * 1024 };
 
 struct sending {
     struct request *request;
@@ -24,8 +24,9 @@ struct sending {
      * the composed octets, as in earlier releases. */
     char digest[DIGEST_TEXT];
     char identifier[UA_IDENTIFIER_MAX + 1];
-    int fd; /* the sandbox */
+    int fd; /* the request's own sandbox, or -1 */
     struct job_result result;
+    struct buf composed; /* the only copy, if the shared sandbox has composed it */
     json_t *sent;
 };
 
@@ -56,7 +57,6 @@ static bool give_input(struct sending *s)
 {
     struct draft *draft = &s->draft;
 
-    memcpy(draft->job.identifier, s->identifier, sizeof(s->identifier));
     sandbox_write(s->fd, slice_make(&draft->job, sizeof(draft->job)));
     sandbox_write(s->fd, buf_view(&draft->line));
     sandbox_write(s->fd, draft->files);
@@ -107,6 +107,10 @@ static bool pass_octets(struct sending *s, struct api_call *call)
 {
     uint8_t piece[JOB_PIECE];
 
+    if (s->fd < 0) {
+        api_call_write(call, buf_view(&s->composed));
+        return true;
+    }
     for (uint64_t left = s->result.length; left > 0;) {
         const size_t len = left < sizeof(piece) ? (size_t)left : sizeof(piece);
 
@@ -118,7 +122,7 @@ static bool pass_octets(struct sending *s, struct api_call *call)
     return true;
 }
 
-/* Submits the copy that the sandbox is writing. If this fails, *outcome says why. */
+/* Submits the next copy. If this fails, *outcome says why. */
 static bool submit_copy(struct sending *s, struct api_result *outcome)
 {
     const bool is_probe = x4_json_flag(s->draft.form, "probe");
@@ -184,7 +188,8 @@ static void submit_all(struct sending *s)
     struct api_result outcome = {.status = 0};
 
     do {
-        job_next_result(s->fd, &s->result);
+        if (s->fd >= 0)
+            job_next_result(s->fd, &s->result);
         if (s->result.error || !submit_copy(s, &outcome)) {
             reply_failure(s, &outcome);
             return;
@@ -219,16 +224,28 @@ static void replace_refusal_of_retry(struct sending *s)
         reply_error(s->request, 503, "mta-down", "cannot look up the Idempotency-Key; try again");
 }
 
+static void compose_copies(struct sending *s)
+{
+    memcpy(s->draft.job.identifier, s->identifier, sizeof(s->identifier));
+    if (shared_sandbox_compose(s->request, &s->draft, &s->composed)) {
+        s->result.length = s->composed.len;
+        submit_all(s);
+        return;
+    }
+    s->fd = job_open(s->request);
+    if (s->fd < 0)
+        return;
+    if (give_input(s))
+        submit_all(s);
+    close(s->fd);
+}
+
 static void send_draft(struct sending *s)
 {
     bool is_refused;
 
-    s->fd = draft_complete(s->request, &s->draft) ? job_open(s->request) : -1;
-    if (s->fd >= 0) {
-        if (give_input(s))
-            submit_all(s);
-        close(s->fd);
-    }
+    if (draft_complete(s->request, &s->draft))
+        compose_copies(s);
     is_refused = s->request->status == 400 || s->request->status == 404;
     if (is_refused && *s->digest && !is_complete(s))
         replace_refusal_of_retry(s);
@@ -241,8 +258,11 @@ void compose_and_submit(struct request *request)
     if (!identify(&s))
         return;
     s.sent = json_array();
+    s.fd = -1;
+    buf_init(&s.composed, SMALL_SUBMISSION_MAX);
     if (draft_read(request, &s.draft))
         send_draft(&s);
     draft_free(&s.draft);
     json_decref(s.sent);
+    buf_free(&s.composed);
 }

@@ -13,7 +13,16 @@
 enum { JOB_INPUT_MAX = 32 * 1024 * 1024, JOB_PIECE = 16 * 1024 };
 
 struct job {
-    enum job_kind { JOB_TREE, JOB_READING, JOB_PART, JOB_SUBJECTS, JOB_RECEIPTS, JOB_COMPOSE } kind;
+    enum job_kind {
+        JOB_TREE,
+        JOB_READING,
+        JOB_PART,
+        JOB_SUBJECTS,
+        JOB_RECEIPTS,
+        JOB_COMPOSE,
+        JOB_COMPOSE_AND_STAY, /* The input has exactly `length` bytes, and another job may follow.
+                               */
+    } kind;
     uint64_t length; /* full length of the content; the input may be only a prefix */
     /* Depends on the kind of job: the syntax of a tree, the path of a body part, or the
      * originator. */

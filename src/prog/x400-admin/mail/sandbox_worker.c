@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The code that runs inside a sandbox (a confined child process) of x400-admin. It reads one job,
+/* The code that runs inside a sandbox (a confined child process) of x400-admin. It reads a job,
  * decodes or composes a message with src/ua, and writes the results back. */
 #include "prog/x400-admin/mail/sandbox_job.h"
 
@@ -150,6 +150,19 @@ static void compose(int fd, const struct job *job, struct slice in)
     arena_free(&arena);
 }
 
+static bool compose_and_stay(int fd, const struct job *job)
+{
+    struct buf in;
+    bool has_input;
+
+    buf_init(&in, JOB_INPUT_MAX);
+    has_input = buf_grow(&in, (size_t)job->length) && sandbox_read(fd, in.p, in.len);
+    if (has_input)
+        compose(fd, job, buf_view(&in));
+    buf_free(&in);
+    return has_input;
+}
+
 void job_serve(int fd)
 {
     uint8_t piece[JOB_PIECE];
@@ -159,6 +172,10 @@ void job_serve(int fd)
 
     if (!sandbox_read(fd, &job, sizeof(job)))
         return;
+    while (job.kind == JOB_COMPOSE_AND_STAY) {
+        if (!compose_and_stay(fd, &job) || !sandbox_read(fd, &job, sizeof(job)))
+            return;
+    }
     buf_init(&in, JOB_INPUT_MAX);
     while ((got = read(fd, piece, sizeof(piece))) > 0 && !in.error)
         buf_append(&in, piece, (size_t)got);
@@ -169,6 +186,7 @@ void job_serve(int fd)
         case JOB_SUBJECTS: send_json(fd, describe_heads(buf_view(&in), ua_subject)); break;
         case JOB_RECEIPTS: send_json(fd, describe_heads(buf_view(&in), received_json)); break;
         case JOB_PART: send_part(fd, &job, buf_view(&in)); break;
+        case JOB_COMPOSE_AND_STAY:
         case JOB_COMPOSE: compose(fd, &job, buf_view(&in)); break;
         }
     }

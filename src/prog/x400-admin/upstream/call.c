@@ -8,12 +8,58 @@
 #include "prog/x400-admin/https/https.h"
 
 #include <assert.h>
+#include <stdlib.h>
 
-enum { USER_TIMEOUT_S = 120, OWN_TIMEOUT_S = 5 };
+enum { USER_TIMEOUT_S = 120, OWN_TIMEOUT_S = 5, IDLE_MAX = 16 };
 
-static void release_slot(void *slot)
+/* The resources that a call holds until it is closed. Either may be NULL. */
+struct call_resources {
+    struct limiter_slot *slot;
+    struct api_connection *connection;
+};
+
+/* A connection is opened only if none is idle, so the limits on calls also limit connections. */
+static struct {
+    pthread_mutex_t lock;
+    struct api_connection *connections[IDLE_MAX];
+    size_t count;
+} idle = {PTHREAD_MUTEX_INITIALIZER};
+
+static struct api_connection *take_connection(void)
 {
-    limiter_release(slot);
+    struct api_connection *connection;
+
+    pthread_mutex_lock(&idle.lock);
+    connection = idle.count ? idle.connections[--idle.count] : NULL;
+    pthread_mutex_unlock(&idle.lock);
+    return connection ? connection : api_connection_new();
+}
+
+static void return_connection(struct api_connection *connection)
+{
+    pthread_mutex_lock(&idle.lock);
+    if (connection && idle.count < IDLE_MAX)
+        idle.connections[idle.count++] = connection;
+    else
+        api_connection_free(&connection);
+    pthread_mutex_unlock(&idle.lock);
+}
+
+void call_close_idle_connections(void)
+{
+    pthread_mutex_lock(&idle.lock);
+    while (idle.count)
+        api_connection_free(&idle.connections[--idle.count]);
+    pthread_mutex_unlock(&idle.lock);
+}
+
+static void release_resources(void *ctx)
+{
+    struct call_resources *held = ctx;
+
+    return_connection(held->connection);
+    limiter_release(held->slot);
+    free(held);
 }
 
 /* limiter is NULL for the console's own requests. They are small, and must not queue behind the
@@ -21,21 +67,26 @@ static void release_slot(void *slot)
 static struct api_call *open_limited(struct console *console, struct limiter *limiter,
                                      const char *owner, struct api_request request)
 {
+    struct call_resources *held = calloc(1, sizeof(*held));
     struct api_call *call;
 
-    if (limiter)
-        request.ctx = limiter_acquire(limiter, owner);
-    if (limiter && !request.ctx) {
+    if (held && limiter)
+        held->slot = limiter_acquire(limiter, owner);
+    if (!held || (limiter && !held->slot)) {
         json_decref(request.json);
+        free(held);
         return NULL;
     }
+    if (limiter == &console->application_calls)
+        request.connection = held->connection = take_connection();
     if (!request.patience_s)
         request.patience_s = limiter ? USER_TIMEOUT_S : OWN_TIMEOUT_S;
     request.stopping = &console->stopping;
-    request.closed = release_slot;
+    request.closed = release_resources;
+    request.ctx = held;
     call = api_call_open(&request);
     if (!call)
-        release_slot(request.ctx);
+        release_resources(held);
     return call;
 }
 
@@ -91,4 +142,16 @@ json_t *call_json(struct console *console, struct api_request request, struct ap
     struct api_call *call = call_open(console, NULL, request);
 
     return api_call_finish(&call, result);
+}
+
+json_t *call_check_token(struct console *console, const char *token, const char *from,
+                         struct api_result *result)
+{
+    const struct api_request check = {"POST", "/v1/tokens/check",
+                                      .json = json_pack("{s:s, s:s}", "token", token, "from", from),
+                                      .connection = take_connection()};
+    json_t *verified = call_json(console, check, result);
+
+    return_connection(check.connection);
+    return verified;
 }

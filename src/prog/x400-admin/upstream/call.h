@@ -18,3 +18,10 @@ struct api_call *call_peer(struct console *console, const struct person *as,
                            const struct conf_object *peer, struct api_request request);
 /* Like api_json(), for a request that x400-admin sends to x400d on its own behalf. */
 json_t *call_json(struct console *console, struct api_request request, struct api_result *result);
+/* Has x400d verify a token that a client at this address has presented. Returns the Token, or
+ * NULL. The caller must limit the number of concurrent checks. */
+json_t *call_check_token(struct console *console, const char *token, const char *from,
+                         struct api_result *result);
+/* Applications make many short calls, so their connections to x400d are reused. Call this once a
+ * second to close those that are not in use. */
+void call_close_idle_connections(void);
