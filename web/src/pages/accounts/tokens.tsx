@@ -42,6 +42,7 @@ const COLUMNS: Column<Api.Token>[] = [
   },
   {
     title: 'Expires',
+    width: 170,
     cell: (token) => (token['expires-ms'] ? <Time ms={token['expires-ms']} /> : 'never'),
   },
   {
