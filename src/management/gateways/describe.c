@@ -55,8 +55,12 @@ json_t *gateways_fault_summary(const char *name, const struct service_fault *fau
     return json_sprintf("The gateway %s is running, but %s", name, fault->text);
 }
 
-static void remember_blame(struct known_gateway *k, const json_t *faults)
+static void remember_blame(struct known_gateway *k, const json_t *faults, int64_t now_ms)
 {
+    if (service_faults_first(faults, FAULT_OUTBOUND))
+        k->recovered_ms = INT64_MAX;
+    else if (k->recovered_ms > now_ms)
+        k->recovered_ms = now_ms;
     for (enum fault_direction direction = 0; direction < FAULT_UNDIRECTED; direction++) {
         json_t *first = service_faults_first(faults, direction);
 
@@ -116,7 +120,7 @@ json_t *gateways_list(struct control *c)
     for (size_t i = 0; all && i < all->count; i++) {
         json_t *row = is_listed(all->known[i]) ? row_of(c, all->known[i]) : NULL;
 
-        remember_blame(all->known[i], json_object_get(row, "faults"));
+        remember_blame(all->known[i], json_object_get(row, "faults"), mta_wall(c->p.mta));
         json_array_append_new(list, row);
     }
     return list;
@@ -163,6 +167,13 @@ const char *gateways_blamed_object(struct control *c, const char *connector,
     const struct known_gateway *k = behind(c, connector);
 
     return x4_json_text_or(k ? k->blamed[direction] : NULL, "object", FAULT_OF_OTHER_SIDE);
+}
+
+bool gateways_recovered_after(struct control *c, const char *connector, int64_t failed_ms)
+{
+    const struct known_gateway *k = behind(c, connector);
+
+    return k && k->recovered_ms != INT64_MAX && failed_ms <= k->recovered_ms;
 }
 
 bool gateways_use_connector(const struct control *c, const char *connector)

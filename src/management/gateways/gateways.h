@@ -51,6 +51,8 @@ json_t *gateways_explain_item(struct control *c, const struct mta_item *item, co
  * mail. Symptoms outlast their cause, so that fault may have ended. */
 const char *gateways_blamed_object(struct control *c, const char *connector,
                                    enum fault_direction direction);
+/* Returns true if the outbound faults of the connector's gateway have ended since that time. */
+bool gateways_recovered_after(struct control *c, const char *connector, int64_t failed_ms);
 
 /* Returns the name of the node that an AFTN gateway last reported to, or "". name is the gateway's
  * name or DN, and may be NULL if there is only one such gateway. */

@@ -47,9 +47,9 @@ struct known_gateway {
     int64_t reachability_test_at; /* earliest monotonic time for the next reachability test */
     int64_t started_ms, serial;   /* identify the last recorded report, to detect duplicates */
     json_t *last_deferral;        /* the reason for the most recent deferral, or NULL */
-    /* for each direction, the first fault that affects it or, if there is none, the last that did
-     */
+    /* For each direction, this is the first current fault, or else the fault that ended last. */
     json_t *blamed[FAULT_UNDIRECTED];
+    int64_t recovered_ms; /* when the last outbound fault ended; INT64_MAX while there is one */
     struct allowance allowance;
     enum conf_class_id class_id;
     /* channel state (AftnChannel) from the gateway's last poll of this node; copied into "told" */

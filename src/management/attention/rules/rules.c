@@ -67,8 +67,12 @@ static bool is_reported_with_gateway(const struct subject *s, const struct findi
         return false;
     if (f->urgent && !policy_is_air_traffic(s->c, s->queue->dn))
         return false;
-    return service_faults_first(json_object_get(gateway, "faults"), FAULT_OUTBOUND) &&
-           gateway_explains_queue(s);
+    if (service_faults_first(json_object_get(gateway, "faults"), FAULT_OUTBOUND))
+        return gateway_explains_queue(s);
+    /* The symptoms outlast the fault until the connector's next attempt. */
+    return connections_fail(s) &&
+           gateways_recovered_after(s->c, s->queue->dn,
+                                    s->queue->flows[MTA_WAY_OUT].flow.failed_ms);
 }
 
 static void test_rules(const struct subject *s, enum scope scope)
