@@ -178,7 +178,6 @@ def x400gw_postfix_is_away(site):
 @row('gateway-blocked', 'Internet', beside='x400gw_postfix_is_away')
 def x400gw_socket_is_removed(site):
     site.service_host().shell('mv /run/x400gw/lmtp{,.moved}')
-    wait_reported(site, 'sockets')  # Three threads pass this on, and each would take a step of the clock.
     yield
     site.service_host().shell('mv /run/x400gw/lmtp{.moved,}; postqueue -f || true')
 

@@ -14,6 +14,8 @@ from .time_lapse import DAY, HOUR, MINUTE
 
 DURATION = HOUR  # of a fault after its notification; queued mail becomes late meanwhile
 QUIET_TIME = 8 * MINUTE  # after a resolution
+# Several timers may pass a fault on, and each needs a step of the clock, however short its interval is.
+SHORT_STEPS = [20] * 15
 
 
 @pytest.fixture(scope='module', params=EACH_FORM)
@@ -46,7 +48,7 @@ class Pager:
 
     def take(self, count, within, then):
         """Waits for that many entries, and then for any that should not come."""
-        for _ in self.site.steps_to(self.site.now() + within):
+        for _ in self.site.steps_to(self.site.now() + within, SHORT_STEPS):
             if len(self.unread()) >= count:
                 break
         in_time = self.unread()

@@ -207,9 +207,9 @@ class TimeLapse(forms.Site):
         daemon_threads.wait_asleep(self.running_nodes())
         self.steps += 1
 
-    def steps_to(self, instant):
+    def steps_to(self, instant, first_steps=FIRST_STEPS):
         """Yields after each step."""
-        steps = itertools.chain(FIRST_STEPS, itertools.repeat(CHANNEL_CHECK_EVERY))
+        steps = itertools.chain(first_steps, itertools.repeat(CHANNEL_CHECK_EVERY))
         while (left := instant - self.now()) > 0:
             until_check = CHANNEL_CHECK_EVERY - self.now() % CHANNEL_CHECK_EVERY
             self.step(min(left, until_check, next(steps)))
