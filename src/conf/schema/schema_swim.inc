@@ -21,7 +21,7 @@ static const struct conf_attribute swim_gateway_attributes[] = {
     CHOICE("default-kind", ENUM, default_kind_values, "\"unspecified\"", LIVE, 0,
            "Kind of the addresses that are not in topics; queue = request a queue, unless the "
            "address begins with topic:// or dsub://; unspecified = let the broker choose, which "
-           "can lose messages"),
+           "can lose messages; if unset, addresses that are added later are treated as with queue"),
     A("subscription-name", IA5, 1, 64, NULL, "", LIVE, 0,
       "Prefix of the names of the durable subscriptions to topics; must be unique on the broker; "
       "after a change, unread messages remain in the old subscriptions",

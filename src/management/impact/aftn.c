@@ -265,45 +265,22 @@ void impact_check_swim_targets(struct impact *h, const struct conf_object *befor
     }
 }
 
-/* Returns the AMQP address of each target, then of each source, and then NULL. */
-static const char *swim_address(const struct conf_object *gateway, size_t index)
-{
-    const size_t targets = conf_count(gateway, "targets");
-
-    if (index < targets)
-        return conf_swim_target_address(conf_item(gateway, "targets", index));
-    index -= targets;
-    return index < conf_count(gateway, "sources") ? conf_item(gateway, "sources", index) : NULL;
-}
-
-static bool has_swim_address(const struct conf_object *gateway, const char *wanted)
-{
-    const char *address;
-
-    for (size_t i = 0; gateway && (address = swim_address(gateway, i)); i++) {
-        if (strcmp(address, wanted) == 0)
-            return true;
-    }
-    return false;
-}
-
-/* The kind is not set automatically, because a site file from release 0.5 must keep its meaning. */
+/* The kind is not set automatically, because a site file from release 0.5 must keep its meaning.
+ * x400swim itself gives a kind to the addresses that are added later. */
 void impact_check_swim_kinds(struct impact *h, const struct conf_object *before,
                              const struct conf_object *after)
 {
     const char *address;
 
-    if (!after || conf_is_set(after, "default-kind"))
+    if (before || !after || conf_is_set(after, "default-kind"))
         return;
-    for (size_t i = 0; (address = swim_address(after, i)); i++) {
-        if (has_swim_address(before, address) ||
-            conf_swim_kind(after, address) != CONF_SWIM_UNSPECIFIED)
+    for (size_t i = 0; (address = conf_swim_address(after, i)); i++) {
+        if (conf_swim_kind(after, address) != CONF_SWIM_UNSPECIFIED)
             continue;
         impact_report(h, IMPACT_SWIM_NO_KIND, after,
-                      "the broker may lose messages at its new address %s, which is not marked as "
-                      "a queue or a topic; set default-kind=queue, and list any topics in topics%s",
-                      address,
-                      before ? ". For its existing addresses, first see x400ctl status" : "");
+                      "the broker may lose messages at its address %s, which is not marked as "
+                      "a queue or a topic; set default-kind=queue, and list any topics in topics",
+                      address);
         return;
     }
 }

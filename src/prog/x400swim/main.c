@@ -10,6 +10,7 @@
 #include "gateway/gateway.h"
 #include "gateway/lost_mail.h"
 #include "prog/x400swim/broker/broker.h"
+#include "prog/x400swim/broker/initial_addresses.h"
 #include "prog/x400swim/passage/passage.h"
 #include "prog/x400swim/traffic/listing.h"
 #include "prog/x400swim/traffic/traffic.h"
@@ -61,6 +62,16 @@ static const char *const classes[] = {"organization", "site",      "swim-gateway
 static const struct settings_type settings_type = {classes, derive_settings, amhs_settings_release,
                                                    editions_extract};
 
+static int adopt_settings(const struct gateway *g, const struct settings *s, struct why *why)
+{
+    const struct amhs_settings *amhs = s->derived;
+    const int error = editions_load(g, s, why);
+
+    if (!error)
+        initial_addresses_record(g->state, amhs->object);
+    return error;
+}
+
 static void log_started(const struct gateway *g)
 {
     GATEWAY_EVENT(g, EVENT_SWIM_STARTED, EV_STR("version", X400D_VERSION),
@@ -90,7 +101,7 @@ static const struct gateway_program program = {
     .sockets = (const struct node_socket[]){{NULL}},
     .receiver = &passage_to_swim,
     .settings = &settings_type,
-    .adopt = editions_load,
+    .adopt = adopt_settings,
     .started = log_started,
     .stopped = log_stopped,
     .keep_house = traffic_delete_expired,

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Queues, topics, redeliveries and rejections with brokers that behave like ActiveMQ."""
 import hashlib
+import json
 import shlex
 import struct
 
@@ -126,14 +127,49 @@ def test_no_command_is_offered_that_could_stop_mail(swim, target, source):
     assert 'would otherwise refuse these addresses' in notice['text']
 
 
-def test_a_new_address_without_a_kind_gets_a_warning(swim):
-    def warnings(*changes):
-        return [harm['kind'] for harm in x.mta.ctl('set', x.dn, *changes, '--dry-run').get('harms', [])]
+def test_an_added_address_gets_a_kind_while_the_initial_ones_have_none(swim, artemis):
+    artemis.topics['notam'] = {}
+    x = swim(artemis, sources=[SOURCE, 'met'], default_kind=None)
+    x.set(targets=['BA;frist'], sources=[SOURCE, 'met', 'notam'])
+    x.tester.file(outward('KEPT'))
+    x.mta.wait_idle()
+    assert x.take(queue='frist')[0].body == 'KEPT'
+    x.wait_health('source notam', "list it in the gateway's topics")
+
+    x.gateway.kill()
+    wait_for(lambda: not artemis.clients, 'the broker has seen the gateway leave')
+    refusals = len(x.gateway.events(LINK_DOWN))
+    x.gateway.start()
+    assert x.gateway.wait_event(LINK_DOWN, refusals + 1)[-1]['fields']['address'] == 'notam'
+    wait_for(lambda: list(artemis.topics['met'].values()) == [False], 'a temporary subscription')
+    assert not artemis.topics['notam']
+
+    x.set(default_kind='unspecified')
+    wait_for(lambda: artemis.topics['notam'], 'the operator may let the broker choose')
+
+
+def test_an_added_topic_needs_a_subscription_name(swim, classic):
+    x = swim(classic, default_kind=None)
+    x.set(sources=[SOURCE, 'topic://met'])
+    x.wait_health('has a failing source', 'set subscription-name=x400swim-BAAASWIM')
+    x.set(subscription_name='centre')
+    check_subscription_survives(x, 'topic://met')
+
+
+def test_only_a_new_gateway_without_kinds_gets_a_warning(swim, tmp_path):
+    def warns(*command):
+        return 'swim-no-kind' in [harm['kind'] for harm in x.mta.ctl(*command, '--dry-run').get('harms', [])]
+
+    def warns_of_new_gateway(attributes):
+        gateway = {'default-originator': 'BCAASWIM', 'control-position': x.here.user('control'),
+                   'targets': ['*;new'], **attributes}
+        (tmp_path / 'new.yaml').write_text(json.dumps({'objects': {f'{x.dn}b': gateway}}))
+        return warns('apply', tmp_path / 'new.yaml')
     x = swim(default_kind=None)
-    assert warnings('sources+=new') == warnings('targets+=*;new') == ['swim-no-kind']
-    assert not warnings('sources+=new', 'default-kind=queue')
-    assert not warnings('targets+=*;new', 'topics+=new')
-    assert not warnings('max-recipients=9')
+    assert warns_of_new_gateway({})
+    assert not warns_of_new_gateway({'default-kind': 'queue'})
+    assert not warns_of_new_gateway({'topics': ['new']})
+    assert not warns('set', x.dn, 'sources+=new')
 
 
 def test_a_gateway_of_the_last_release_gets_no_settings_that_it_cannot_read(swim):

@@ -37,11 +37,23 @@ const char *conf_swim_target(const struct conf_object *gateway, const char *lett
     return best ? conf_swim_target_address(best) : NULL;
 }
 
-/* ActiveMQ Classic and Solace mark topics in this way. Solace ignores case. */
-static bool has_topic_prefix(const char *address)
+const char *conf_swim_address(const struct conf_object *gateway, size_t index)
 {
-    return strncasecmp(address, "topic://", strlen("topic://")) == 0 ||
-           strncasecmp(address, "dsub://", strlen("dsub://")) == 0;
+    const size_t targets = conf_count(gateway, "targets");
+
+    if (index < targets)
+        return conf_swim_target_address(conf_item(gateway, "targets", index));
+    index -= targets;
+    return index < conf_count(gateway, "sources") ? conf_item(gateway, "sources", index) : NULL;
+}
+
+/* ActiveMQ Classic and Solace mark topics in this way. Solace ignores case. */
+enum conf_swim_kind conf_swim_implied_kind(const char *address)
+{
+    const bool is_topic = strncasecmp(address, "topic://", strlen("topic://")) == 0 ||
+                          strncasecmp(address, "dsub://", strlen("dsub://")) == 0;
+
+    return is_topic ? CONF_SWIM_TOPIC : CONF_SWIM_QUEUE;
 }
 
 enum conf_swim_kind conf_swim_kind(const struct conf_object *gateway, const char *address)
@@ -52,5 +64,5 @@ enum conf_swim_kind conf_swim_kind(const struct conf_object *gateway, const char
     }
     if (conf_enum(gateway, "default-kind") == CONF_SWIM_UNSPECIFIED)
         return CONF_SWIM_UNSPECIFIED;
-    return has_topic_prefix(address) ? CONF_SWIM_TOPIC : CONF_SWIM_QUEUE;
+    return conf_swim_implied_kind(address);
 }

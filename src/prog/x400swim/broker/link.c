@@ -3,6 +3,7 @@
  * Proton in pieces, so that Proton never holds a copy of all of it. */
 #include "gateway/core/connection.h"
 #include "prog/x400swim/broker/failover.h"
+#include "prog/x400swim/broker/initial_addresses.h"
 #include "prog/x400swim/broker/rabbitmq.h"
 
 #include <assert.h>
@@ -185,7 +186,10 @@ int broker_link_open(struct broker *broker, enum broker_role role, const char *a
         return why_no_memory(why);
     l->terminus.role = role;
     snprintf(l->terminus.address, sizeof(l->terminus.address), "%s", address);
-    error = terminus_read_settings(&l->terminus, broker->g, why);
+    if (initial_addresses_compare(broker->g->state, address, &l->terminus.is_added))
+        error = why_no_state(why);
+    else
+        error = terminus_read_settings(&l->terminus, broker->g, why);
     if (!error)
         error = failover_connect(broker, connect_to, l, why);
     if (error)

@@ -40,9 +40,18 @@ static int read_object(struct terminus *t, const struct conf_object *gateway, st
     if (!is_configured(t, gateway))
         return why_set(why, X4_ENOTFOUND, "it is no longer in use");
     t->kind = conf_swim_kind(gateway, t->address);
+    if (t->kind == CONF_SWIM_UNSPECIFIED && t->is_added && !conf_is_set(gateway, "default-kind"))
+        t->kind = conf_swim_implied_kind(t->address);
     t->subscription[0] = '\0';
     if (t->kind != CONF_SWIM_TOPIC || t->role == BROKER_SENDER)
         return X4_OK;
+    if (!conf_str(gateway, "subscription-name")) {
+        why_set(why, X4_ECONFIG,
+                "a topic needs a durable subscription; set subscription-name=x400swim-%s on the "
+                "gateway",
+                conf_str(gateway, "default-originator"));
+        return why_blame(why, X4_ECONFIG, FAULT_TARGET);
+    }
     return name_subscription(t, conf_str(gateway, "subscription-name")) ? why_no_memory(why)
                                                                         : X4_OK;
 }

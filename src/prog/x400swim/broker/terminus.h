@@ -10,6 +10,7 @@
 struct terminus {
     enum broker_role role;
     char address[CONF_SWIM_ADDRESS_MAX + 1];
+    bool is_added; /* see initial_addresses.h */
     enum conf_swim_kind kind;
     /* For a topic that is a source: the container-id and the link's name. Otherwise it is empty. */
     char subscription[96];
