@@ -8,6 +8,7 @@
 #include "base/probation.h"
 
 #include <stdatomic.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 enum {
@@ -50,6 +51,7 @@ struct gateway_health {
     uint64_t refused_ids[FLOW_FAILURES];
     struct probation transfers; /* see observe_broken_transfer() */
     json_t *link_faults;
+    char standby[128]; /* see observe_standby(); or empty */
     bool has_link_on_probation;
     int64_t other_side_since_ms;   /* when the result of its check last changed, or 0 */
     int64_t unblocked_ms;          /* when a message was last accepted after a series of refusals */
@@ -248,6 +250,17 @@ void observe_links(const struct gateway *g, json_t *faults, bool is_on_probation
     pthread_mutex_unlock(&h->lock);
 }
 
+void observe_standby(const struct gateway *g, const char *name)
+{
+    struct gateway_health *h = lock(g);
+
+    if (!h)
+        return;
+    snprintf(h->standby, sizeof(h->standby), "%s", name ? name : "");
+    h->has_changed = true;
+    pthread_mutex_unlock(&h->lock);
+}
+
 bool observe_refusal(const struct gateway *g)
 {
     return !g->health || !atomic_exchange(&g->health->has_refused_bind, true);
@@ -308,6 +321,8 @@ static json_t *describe_other_side(const struct gateway_health *h)
     }
     if (h->has_link_on_probation || transfers_break)
         json_object_set_new(json, "probation", json_true());
+    if (*h->standby)
+        json_object_set_new(json, "standby", gateway_escaped(h->standby));
     return json;
 }
 

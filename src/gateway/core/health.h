@@ -40,6 +40,9 @@ void observe_broken_transfer(const struct gateway *g, int64_t started_at, const 
 /* Replaces the list of ServiceFault for the links that the program watches itself, and takes
  * ownership of the list. During a probation (base/probation.h), x400d prefers other routes. */
 void observe_links(const struct gateway *g, json_t *faults, bool is_on_probation);
+/* Records the name of the standby server that is in use on the non-X.400 side, or NULL if none is.
+ */
+void observe_standby(const struct gateway *g, const char *name);
 /* Records that a bind from the MTA was rejected because CHECK_OTHER_SIDE has failed. Returns false
  * if a bind has already been rejected for the same cause. */
 bool observe_refusal(const struct gateway *g);

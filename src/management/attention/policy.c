@@ -102,6 +102,8 @@ const struct rule policy_rules[] = {
         ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK},
     {"swim-address-kinds", EACH_GATEWAY, swim_lacks_address_kinds,
         ALERT_NOTICE,   AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_SOON},
+    {"swim-standby", EACH_GATEWAY, swim_uses_standby,
+        ALERT_NOTICE,   AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK},
     {"folders-stopped", EACH_DROP, drop_is_silent,
         ALERT_CRITICAL, AT_ONCE,     BY_CONDITION, OUTBOUND,   ATTENTION_STOPPED},
     {"folders-stopped", EACH_DROP_FAULT, drop_is_stopped,

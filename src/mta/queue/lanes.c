@@ -74,6 +74,15 @@ void mta_lanes_reset(struct mta_queue *q)
     reset_list(&q->taken);
 }
 
+uint8_t mta_lane_of_target(const struct mta_lanes *lanes, const char *target)
+{
+    for (unsigned lane = MTA_LANE_FIRST_TARGET; target && lane < MTA_LANES; lane++) {
+        if (lanes->target[lane] && strcmp(lanes->target[lane], target) == 0)
+            return (uint8_t)lane;
+    }
+    return MTA_LANE_GATEWAY;
+}
+
 struct mta_item *mta_lane_first(const struct mta_queue *q, unsigned lane)
 {
     for (int rank = 0; rank < MTA_RANKS; rank++) {
@@ -176,4 +185,45 @@ struct mta_item *mta_lanes_next(const struct mta_queue *q, enum mta_rank worst)
             return NULL;
     }
     return next;
+}
+
+/* ---- for alerts ------------------------------------------------------------------------------ */
+
+static void note_if_failed(struct mta_lane_backlog *backlog, const struct mta_item *item)
+{
+    const struct mta_item *known = backlog->failed;
+
+    if (!item || !item->failures)
+        return;
+    if (known && is_more_urgent(known, item))
+        return;
+    if (!known || is_more_urgent(item, known) || is_older(item, known))
+        backlog->failed = item;
+}
+
+static void add_to_backlog(struct mta_lane_backlog *backlog, const struct list *items,
+                           unsigned lane)
+{
+    LIST_FOR(const struct mta_item, item, items, in_place) {
+        if (item->lane != lane)
+            continue;
+        backlog->count++;
+        note_if_failed(backlog, item);
+    }
+}
+
+struct mta_lane_backlog mta_lane_backlog(const struct mta_queue *q, const char *target)
+{
+    const unsigned lane = mta_lane_of_target(q->lanes, target);
+    struct mta_lane_backlog backlog = {0};
+
+    if (lane == MTA_LANE_GATEWAY)
+        return backlog;
+    for (int rank = 0; rank < MTA_RANKS; rank++) {
+        backlog.count += q->lanes->ready[lane][rank].count;
+        note_if_failed(&backlog, q->lanes->ready[lane][rank].first);
+    }
+    add_to_backlog(&backlog, &q->waiting, lane);
+    add_to_backlog(&backlog, &q->taken, lane);
+    return backlog;
 }

@@ -46,6 +46,8 @@ void mta_lanes_remove(struct mta_item *item);
 void mta_lanes_assign(struct mta_item *item, unsigned lane);
 /* Makes all items unsorted. */
 void mta_lanes_reset(struct mta_queue *q);
+/* Returns MTA_LANE_GATEWAY if the AMQP address is NULL or not a target. */
+uint8_t mta_lane_of_target(const struct mta_lanes *lanes, const char *target);
 /* Returns the first ready item of a lane, or NULL. */
 struct mta_item *mta_lane_first(const struct mta_queue *q, unsigned lane);
 /* Like mta_queue_after(), but skips the items of other lanes. This is only for working ahead,
@@ -53,3 +55,10 @@ struct mta_item *mta_lane_first(const struct mta_queue *q, unsigned lane);
 struct mta_item *mta_lane_after(const struct mta_item *item);
 /* Returns the item of at least that urgency whose transfer may begin now, or NULL. */
 struct mta_item *mta_lanes_next(const struct mta_queue *q, enum mta_rank worst);
+
+/* The items in a target's lane, except for those on hold. */
+struct mta_lane_backlog {
+    size_t count;
+    const struct mta_item *failed; /* the first in sending order that has failed, or NULL */
+};
+struct mta_lane_backlog mta_lane_backlog(const struct mta_queue *q, const char *target);

@@ -15,15 +15,6 @@ int mta_swim_target(const struct mta *mta, const struct conf_object *gateway,
     return error == X4_ENOMEM ? error : X4_OK;
 }
 
-static uint8_t lane_of_target(const struct mta_lanes *lanes, const char *target)
-{
-    for (unsigned lane = MTA_LANE_FIRST_TARGET; target && lane < MTA_LANES; lane++) {
-        if (lanes->target[lane] && strcmp(lanes->target[lane], target) == 0)
-            return (uint8_t)lane;
-    }
-    return MTA_LANE_GATEWAY;
-}
-
 void mta_lanes_set_gateway(struct mta_lanes *lanes, const struct conf_object *gateway)
 {
     unsigned lane = MTA_LANE_FIRST_TARGET;
@@ -33,7 +24,7 @@ void mta_lanes_set_gateway(struct mta_lanes *lanes, const struct conf_object *ga
     for (size_t row = 0; row < conf_count(gateway, "targets") && lane < MTA_LANES; row++) {
         const char *target = conf_swim_target_address(conf_item(gateway, "targets", row));
 
-        if (lane_of_target(lanes, target) == MTA_LANE_GATEWAY)
+        if (mta_lane_of_target(lanes, target) == MTA_LANE_GATEWAY)
             lanes->target[lane++] = target;
     }
 }
@@ -47,7 +38,7 @@ static uint8_t lane_of_recipient(struct mta_work *w, const struct mta_lanes *lan
     if (!recipient->unread &&
         mta_swim_target(w->mta, lanes->gateway, &recipient->name.address, &target))
         w->error = X4_ENOMEM;
-    return lane_of_target(lanes, target);
+    return mta_lane_of_target(lanes, target);
 }
 
 const uint8_t *mta_lanes_of_recipients(struct mta_work *w, const struct mta_lanes *lanes,

@@ -168,6 +168,27 @@ def test_holding_a_rejected_message_frees_its_target(swim):
     expect(x, FIRST, ['NEXT'])
 
 
+@pytest.mark.parametrize('command', ['hold', 'return'])
+@pytest.mark.parametrize('fault', ['rejected_text', 'fatal_text'])
+def test_the_alert_names_the_message_that_blocks_its_target(swim, fault, command):
+    def has_alert(queue, count, item):
+        words = f'target {x.broker.address(queue)}:', f'{count} queued', f'x400ctl queue {command} {item}'
+        return any(all(word in line for word in words) for line in x.mta.run('health')[1].splitlines())
+    x = swim()
+    setattr(x.broker, fault, b'POISON')
+    send(x, ['POISON'], AT_SECOND)
+    send(x, ['POISON', *numbered(2)], AT_FIRST)
+    other, blocking, *_ = sorted(item['id'] for item in x.mta.queue())
+    wait_for(lambda: has_alert(FIRST, '3 messages are', blocking), 'the alert', every=0.2)
+    wait_for(lambda: has_alert(SECOND, '1 message is', other), "the other target's alert", every=0.2)
+    wait_for(lambda: x.mta.run('queue', command, blocking)[0] == 0, 'the command succeeds')
+    expect(x, FIRST, numbered(2))
+    wait_for(lambda: str(blocking) not in x.health(), 'the message is no longer named')
+    if command == 'return':
+        [outcome] = x.tester.wait()[0].outcomes.values()
+        assert outcome != DELIVERED
+
+
 def test_a_hanging_transfer_can_be_held_after_a_pause(swim):
     x = swim(node={'broker-timeout': 3600})
     x.broker.behave(FIRST, NEVER_SETTLE)

@@ -4,7 +4,9 @@ import proton
 import pytest
 
 from harness.amhs import outward
+from harness.api import Api
 from harness.mock_broker import MISSING, MockBroker, ServedClient
+from harness.mta import wait_for
 from harness.steps import hang_up
 from harness.swim import BROKER_HOST, FIRST, LINK_DOWN, LINK_UP, QUEUES, SOURCE, inward
 
@@ -35,6 +37,29 @@ def test_the_standby_is_used_only_after_the_primary_has_failed(start, primary):
     x.wait_health(str(primary.listener), str(x.broker.listener))
     x.client.broker = primary.start()
     x.nothing_more()
+
+
+def test_health_has_a_notice_while_the_standby_is_in_use(start, primary):
+    def alerts():
+        return [alert for alert in Api(x.mta).get('/v1/attention') if alert['level'] != 'solved']
+
+    def is_on_primary():
+        [row] = Api(x.mta).get('/v1/gateways')
+        return row['state'] == 'running' and 'other-side' in row and 'uses the standby' not in x.health()
+    x = start()
+    x.gateway.wait_event(LINK_UP, len(QUEUES))
+    wait_for(is_on_primary, 'the primary causes no notice')
+    primary.kill()
+    x.wait_health('X400 OK', f'uses the standby broker {x.broker.listener}')
+    assert [alert['severity'] for alert in alerts() if alert['rule'] == 'swim-standby'] == ['notice']
+    wait_for(lambda: [alert['rule'] for alert in alerts() if 'part-of' not in alert] == ['swim-standby'],
+             "the primary's failure is part of the notice")
+    assert 'resolved: the SWIM' not in x.health()
+    x.mta.restart()
+    x.wait_health('uses the standby broker')
+    primary.start()
+    x.gateway.restart()
+    wait_for(is_on_primary, 'the notice ends')
 
 
 def close_connection(client):

@@ -72,6 +72,8 @@ declare namespace Api {
       'link-fault'?: boolean;
       /** True if the link has failed repeatedly, and has not yet proved stable. */
       probation?: boolean;
+      /** HOST:PORT of a standby broker, while a SWIM target or source is connected to it. */
+      standby?: string;
     };
     counts: GatewayCounts;
     /** At most one for each object. Gateways up to release 0.5 send only flows and other-side. */
@@ -157,6 +159,8 @@ declare namespace Api {
       'link-fault'?: boolean;
       /** True if the link has failed repeatedly, and has not yet proved stable. */
       probation?: boolean;
+      /** HOST:PORT of a standby broker, while a SWIM target or source is connected to it. */
+      standby?: string;
     };
     counts?: GatewayCounts;
     flows?: ProgramFlows;

@@ -134,10 +134,12 @@ bool events_are_resolved(const struct subject *s, const struct control_alert *a)
     case EVENT_TLS_FILE_UNUSABLE: return is_single_node && !s->has_unusable_file;
     case EVENT_GATEWAY_STATE_FAILED:
     case EVENT_AFTN_CHANNEL_DOWN:
-    case EVENT_SWIM_LINK_DOWN:
     case EVENT_SWIM_DEFERRED:
     case EVENT_AFTN_NO_CHECK:
     case EVENT_AFTN_MTA_AWAY: return a->connector && !gateways_stop_mail(s->c, a->connector);
+    case EVENT_SWIM_LINK_DOWN: /* This event also reports a failure of the primary broker. */
+        return a->connector && !gateways_stop_mail(s->c, a->connector) &&
+               !swim_standby(gateway_of_connector(s, a->connector));
     case EVENT_USER_REFUSED: return has_user_logged_in(s, a);
     default: return has_connector_recovered(s, a);
     }

@@ -452,6 +452,8 @@ static void set_causes(const struct subject *s, struct finding *f)
         f->causes[0] = fault_key(s, f->object, OUTBOUND);
         if (!is_failed_connection(a))
             f->causes[1] = fault_key(s, f->object, INBOUND);
+        if (a->entry->number == EVENT_SWIM_LINK_DOWN)
+            f->causes[2] = gateway_fault_key(s, a->connector, STANDBY_OBJECT);
     }
 }
 

@@ -4,7 +4,6 @@
  * the MTA cannot see it. */
 #include "base/units.h"
 #include "conf/directory/index/served.h"
-#include "conf/directory/index/swim.h"
 #include "management/attention/rules/rules.h"
 #include "management/attention/watch/certificates.h"
 #include "management/common/context.h"
@@ -17,7 +16,7 @@
 enum { RESTART_MS = 2 * SECOND_MS };
 
 /* A disabled connector shows that the gateway is meant to be out of use. */
-static bool is_disabled(const struct subject *s, const json_t *gateway)
+bool gateway_is_disabled(const struct subject *s, const json_t *gateway)
 {
     const char *dn = x4_json_text(gateway, "connector");
     const struct conf_object *connector =
@@ -28,7 +27,7 @@ static bool is_disabled(const struct subject *s, const json_t *gateway)
 
 static bool is_faulty(const struct subject *s, const json_t *gateway, const char *state)
 {
-    return x4_json_text_is(gateway, "state", state) && !is_disabled(s, gateway);
+    return x4_json_text_is(gateway, "state", state) && !gateway_is_disabled(s, gateway);
 }
 
 const json_t *gateway_of_connector(const struct subject *s, const char *dn)
@@ -97,7 +96,7 @@ static bool describe(const struct subject *s, struct finding *f, enum fault_effe
     const size_t queued = queued_by_fault(s);
     json_t *summary, *command;
 
-    if (kind->effect != effect || !gateway || is_disabled(s, s->gateway))
+    if (kind->effect != effect || !gateway || gateway_is_disabled(s, s->gateway))
         return false;
     summary = gateways_fault_summary(conf_dn_leaf(gateway->dn), fault);
     command = fault_command(fault->cause, conf_served_by(gateway)->unit);
@@ -111,7 +110,7 @@ static bool describe(const struct subject *s, struct finding *f, enum fault_effe
     f->headline = TEXT("The gateway %s %s", conf_dn_leaf(gateway->dn), kind->headline);
     f->text = summary ? TEXT("%s", json_string_value(summary)) : NULL;
     if (f->text && queued)
-        f->text = TEXT("%s. %zu %s queued for it", f->text, queued,
+        f->text = TEXT("%s. %zu %s queued for the gateway", f->text, queued,
                        queued == 1 ? "message is" : "messages are");
     if (f->text && kind->advice)
         f->text = TEXT("%s. %s", f->text, kind->advice);
@@ -191,6 +190,8 @@ bool gateway_is_blocked(const struct subject *s, struct finding *f)
     f->needs_operator = !may_clear || is_air_traffic;
     if (!f->needs_operator)
         f->state = "retrying";
+    if (queue && f->text && fault->cause == FAULT_TARGET)
+        swim_describe_backlog(s, f, queue);
     if (queue && mta_is_home(queue) && fault->direction == FAULT_OUTBOUND)
         f->queue = queue;
     if (!f->causes[0])
@@ -207,7 +208,7 @@ bool gateway_is_outdated(const struct subject *s, struct finding *f)
 {
     const char *version = x4_json_text(s->gateway, "version");
 
-    if (!version || strverscmp(version, "0.4") >= 0 || is_disabled(s, s->gateway))
+    if (!version || strverscmp(version, "0.4") >= 0 || gateway_is_disabled(s, s->gateway))
         return false;
     f->object = TEXT("%s", x4_json_text_or(s->gateway, "gateway", ""));
     f->headline = TEXT("The gateway %s is outdated", x4_json_text_or(s->gateway, "name", ""));
@@ -215,58 +216,6 @@ bool gateway_is_outdated(const struct subject *s, struct finding *f)
                    "and spoofed senders. Upgrade and restart the gateway",
                    version);
     offer(f, "gateway", NULL);
-    return true;
-}
-
-/* With default-kind, the gateway refuses some of RabbitMQ's addresses, which all begin with a
- * slash. The address of a source does not show whether it is a queue or a stream. */
-static bool may_be_refused_as_queue(const struct conf_object *gateway)
-{
-    for (size_t i = 0; i < conf_count(gateway, "sources"); i++) {
-        if (*conf_item(gateway, "sources", i) == '/')
-            return true;
-    }
-    for (size_t i = 0; i < conf_count(gateway, "targets"); i++) {
-        const char *address = conf_swim_target_address(conf_item(gateway, "targets", i));
-        const bool is_exchange = slice_has_prefix(slice_str(address), "/exchange/") ||
-                                 slice_has_prefix(slice_str(address), "/topic/");
-
-        if (is_exchange && conf_swim_kind(gateway, address) != CONF_SWIM_TOPIC)
-            return true;
-    }
-    return false;
-}
-
-bool swim_lacks_address_kinds(const struct subject *s, struct finding *f)
-{
-    const struct conf_object *gateway = directory_find(mta_directory(control_mta(s->c)),
-                                                       x4_json_text_or(s->gateway, "gateway", ""));
-    const char *subscription = "";
-
-    if (!gateway || gateway->class_->id != CONF_SWIM_GATEWAY || is_disabled(s, s->gateway))
-        return false;
-    if (conf_is_set(gateway, "default-kind"))
-        return false;
-    if (!conf_is_set(gateway, "subscription-name"))
-        subscription =
-            TEXT(" subscription-name=x400swim-%s", conf_str(gateway, "default-originator"));
-    f->object = TEXT("%s", gateway->dn);
-    f->headline = TEXT("The addresses of the gateway %s are not marked as queues or topics",
-                       conf_dn_leaf(gateway->dn));
-    if (may_be_refused_as_queue(gateway)) {
-        f->text =
-            "RabbitMQ can lose messages at exchanges, topics and streams. First replace each such "
-            "source with a durable classic or quorum queue, and add each target that is an "
-            "exchange or a topic to the gateway's topics. Only then set default-kind=queue on the "
-            "gateway, because it would otherwise refuse these addresses";
-        return true;
-    }
-    f->text = "The broker may discard mail for a mistyped target, and messages that are published "
-              "to a topic while the gateway is stopped. Set default-kind=queue on the gateway. In "
-              "the same command, add topics+=ADDRESS for each target or source that is a topic";
-    if (subscription)
-        offer(f, "command",
-              TEXT("x400ctl set '%s' default-kind=queue%s", gateway->dn, subscription));
     return true;
 }
 

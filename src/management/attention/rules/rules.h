@@ -137,6 +137,14 @@ const json_t *gateway_of_connector(const struct subject *s, const char *dn);
 const char *gateway_fault_key(const struct subject *s, const char *connector, const char *object);
 /* Returns true if the queue belongs to a gateway that is stopped or blocked. */
 bool gateway_explains_queue(const struct subject *s);
+bool gateway_is_disabled(const struct subject *s, const json_t *gateway);
+
+/* Returns the name of the standby broker that a gateway uses, or NULL. */
+const char *swim_standby(const json_t *gateway);
+#define STANDBY_OBJECT "standby" /* for gateway_fault_key() */
+/* Extends the text about a failing target with the message that blocks it, and how to remove it. */
+void swim_describe_backlog(const struct subject *s, struct finding *f,
+                           const struct mta_queue *queue);
 
 /* Returns true if mail for this connector is stopped by failing connections (rule cannot-open). */
 bool connector_is_stopped(const struct subject *s, const char *dn);
@@ -154,7 +162,7 @@ rule_fn distress_arrived, distress_is_unconfirmed, distress_waits, commits_lost,
 rule_fn gateway_is_stopped, gateway_is_blocked, aftn_has_alarm, aftn_holds_distress, aftn_has_cases,
     gateway_certificate_expired, gateway_certificate_is_due, gateway_is_on_loopback,
     gateway_is_silent, gateway_is_outdated, drop_is_silent, drop_is_stopped, drop_has_warning;
-rule_fn swim_lacks_address_kinds;
+rule_fn swim_lacks_address_kinds, swim_uses_standby;
 rule_fn cannot_open, cannot_collect, all_transfers_fail, some_transfers_fail, cannot_send,
     is_out_of_schedule, connector_is_closed, is_paused_after_failure, mail_is_late, expires_soon,
     has_backlog, message_overtaken, held_long;

@@ -43,6 +43,9 @@ void broker_link_close(struct broker_link **link);
 bool broker_link_is_outdated(const struct broker_link *link);
 /* Returns the clock_ms() value at which the broker last sent anything, such as a heartbeat. */
 int64_t broker_link_heard_at(const struct broker_link *link);
+/* Returns the broker's "HOST:PORT" if it is a standby, or NULL for the primary. The text is valid
+ * until broker_free(). */
+const char *broker_link_standby(const struct broker_link *link);
 /* Returns a sentence if this broker is known to lose messages, and otherwise NULL. */
 const char *broker_link_warning(const struct broker_link *link);
 /* Exchanges heartbeats until the clock_ms() value `until`; with 0 it does not wait. Call it every

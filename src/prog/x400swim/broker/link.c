@@ -228,6 +228,13 @@ int64_t broker_link_heard_at(const struct broker_link *link)
     return link->engine.heard_at;
 }
 
+const char *broker_link_standby(const struct broker_link *link)
+{
+    const struct broker_server *server = link->engine.stream.server;
+
+    return server == &server->broker->servers[0] ? NULL : server->name;
+}
+
 const char *broker_link_warning(const struct broker_link *link)
 {
     return rabbitmq_warning(&link->engine);

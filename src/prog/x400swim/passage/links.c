@@ -76,6 +76,7 @@ static void list_problem(json_t *faults, const struct swim_link *link, const str
 static void report_health(const struct gateway *g)
 {
     json_t *faults = json_array();
+    const char *standby = NULL;
     bool is_on_probation = false;
 
     LIST_FOR(const struct swim_link, link, &links_of(g)->all, entry) {
@@ -85,7 +86,10 @@ static void report_health(const struct gateway *g)
         list_problem(faults, link, &link->address_fault);
         list_problem(faults, link, *link->refusal.text ? &link->refusal : &link->instability);
         is_on_probation |= link->role == BROKER_SENDER && *link->instability.text;
+        if (link->standby)
+            standby = link->standby;
     }
+    observe_standby(g, standby);
     observe_links(g, faults, is_on_probation);
 }
 
@@ -130,6 +134,7 @@ static void note_connection(struct swim_link *link, const struct why *fault)
     struct links *links = links_of(link->gateway);
 
     pthread_mutex_lock(&links->lock);
+    link->standby = fault ? NULL : broker_link_standby(link->connection);
     if (!gateway_is_stopping(link->gateway))
         set_problem(link, &link->fault, fault);
     if (fault) {

@@ -34,6 +34,7 @@ struct swim_link {
     struct probation probation;
     struct why instability; /* why the last connection failed, if the link is on probation */
     int64_t connected_at;
+    const char *standby; /* the name of the connected broker, or NULL unless it is a standby */
     int64_t retry_at, retry_delay_ms;
 };
 
