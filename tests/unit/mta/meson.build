@@ -7,6 +7,7 @@ wrapped = {'resume': '-Wl,--wrap=store_free_space', 'hidden_loops': '-Wl,--wrap=
                      '-Wl,--wrap=mts_apdu_decode,--wrap=conf_dn_compare',
                      '-Wl,--wrap=conf_has_sender,--wrap=route_explain',
                      '-Wl,--wrap=mts_loop_check,--wrap=mts_internal_trace'],
+           'lanes': '-Wl,--wrap=store_commit',
            'many_recipients': '-Wl,--wrap=mta_track_failed',
            'expand': '-Wl,--wrap=mta_track_failed',
            'row_cache': '-Wl,--wrap=store_get_rows',
@@ -17,7 +18,7 @@ wrapped = {'resume': '-Wl,--wrap=store_free_space', 'hidden_loops': '-Wl,--wrap=
 foreach name : ['alternates', 'borrowed_names',
                 'circles', 'clock', 'compact_json', 'convert', 'dead_letters', 'decision', 'dedup',
                 'deputies', 'digest', 'expand', 'fallback',
-                'hidden_loops', 'large', 'loop_cache', 'loops', 'many_recipients', 'mta',
+                'hidden_loops', 'lanes', 'large', 'loop_cache', 'loops', 'many_recipients', 'mta',
                 'order', 'orphans', 'peers', 'portions', 'quarantine', 'races', 'receipt',
                 'recipients', 'reroute', 'resend', 'resume', 'row_cache', 'track']
   test(name == 'mta' ? name : 'mta-' + name.replace('_', '-'),
