@@ -5,8 +5,9 @@ lib_conf = static_library('conf',
    'directory/index/entry.c', 'directory/index/gateway.c', 'directory/index/gateway_explain.c',
    'directory/index/index.c', 'directory/index/parties.c', 'directory/index/served.c',
    'directory/index/quota.c', 'directory/index/swim.c', 'directory/index/typed_address.c',
+   'directory/rules/compile.c', 'directory/rules/match.c', 'directory/rules/rename.c',
    'directory/check/check.c', 'directory/check/check_accounts.c', 'directory/check/check_parties.c',
-   'directory/check/check_aviation.c', 'directory/check/check_users.c',
+   'directory/check/check_aviation.c', 'directory/check/check_rules.c', 'directory/check/check_users.c',
    'directory/edit/apply.c', 'directory/edit/builder.c', 'directory/edit/leaver.c',
    'directory/edit/list_edit.c', 'directory/edit/mapped_parties.c', 'directory/edit/naming.c',
    'directory/edit/new_object.c', 'directory/edit/partner_sheet.c', 'directory/edit/rename.c',
@@ -22,6 +23,6 @@ lib_conf = static_library('conf',
    'sheet/source.c', 'sheet/source_addresses.c', 'sheet/lost_addresses.c', 'sheet/new_keys.c',
    'sheet/withheld.c'],
   include_directories: src_inc,
-  dependencies: [dep_lib_api, dep_lib_oraddr, dep_lib_route, dep_lib_mixer_address, dep_lib_amhs_address, dep_lib_clock, dep_yaml, dep_jansson])
+  dependencies: [dep_lib_api, dep_lib_filter, dep_lib_oraddr, dep_lib_route, dep_lib_mixer_address, dep_lib_amhs_address, dep_lib_clock, dep_yaml, dep_jansson])
 dep_lib_conf = declare_dependency(link_with: lib_conf, include_directories: src_inc,
-  dependencies: [dep_lib_api, dep_lib_oraddr, dep_lib_route, dep_lib_mixer_address, dep_lib_amhs_address, dep_lib_clock, dep_yaml, dep_jansson])
+  dependencies: [dep_lib_api, dep_lib_filter, dep_lib_oraddr, dep_lib_route, dep_lib_mixer_address, dep_lib_amhs_address, dep_lib_clock, dep_yaml, dep_jansson])

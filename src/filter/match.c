@@ -57,6 +57,11 @@ bool filter_value_is(const struct filter_value *value, struct slice text)
     return is;
 }
 
+bool filter_value_matches(const struct filter_value *value, struct slice text)
+{
+    return fits(value->caseless, text, true);
+}
+
 static bool any_fits(const struct filter_term *term, struct slice text, bool is_cut)
 {
     const struct filter_value *v = slice_present(text) ? term->values : NULL;

@@ -357,9 +357,15 @@ int filter_parse(const struct filter_source *source, struct arena *arena, const 
     return X4_OK;
 }
 
-void filter_put_term(const char *field, struct slice value, struct buf *out)
+void filter_put_value(struct slice value, struct buf *out)
 {
-    buf_printf(out, "%s%s:\"", out->len ? " " : "", field);
+    buf_u8(out, '"');
     buf_escaped(out, value, "\"\\");
     buf_u8(out, '"');
+}
+
+void filter_put_term(const char *field, struct slice value, struct buf *out)
+{
+    buf_printf(out, "%s%s:", out->len ? " " : "", field);
+    filter_put_value(value, out);
 }

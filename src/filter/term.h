@@ -37,3 +37,8 @@ struct filter {
 bool filter_cut_text(const struct filter_term *term, struct slice beginning);
 /* Returns true if the value equals the text, ignoring case. A * is not a wildcard here. */
 bool filter_value_is(const struct filter_value *value, struct slice text);
+/* Returns true if the value, with its wildcards, matches the whole of a text. Letters outside ASCII
+ * must already be case-folded. */
+bool filter_value_matches(const struct filter_value *value, struct slice text);
+/* Appends a value in quotes. */
+void filter_put_value(struct slice value, struct buf *out);

@@ -405,6 +405,11 @@ EVENT(SENDER_REFUSED, 20322, INFO, SECURITY,
       "{mts-id}: {originator} is not allowed to send to {to}: {detail}", "")
 EVENT(COPY_WITHHELD, 20323, INFO, X400,
       "{mts-id}: delivered to {to}, but not copied to the forwarding recipient: {detail}", "")
+EVENT(RULE_HELD, 20326, INFO, X400,
+      "{mts-id} from {originator} was held by the rule {rule} (recipients: {recipients})", "")
+EVENT(RULE_COPY_WITHHELD, 20327, WARNING, X400,
+      "{mts-id} was not copied by the rule {rule}: {detail}",
+      "The message itself is not affected. To see its sender and recipients, run: x400ctl track ID")
 EVENT(ASSOCIATION_RECOVERED, 20340, INFO, X400,
       "association {association} with {connector} recovered an interrupted association without a new bind", "")
 EVENT(TRANSFER_RESUMED, 20341, INFO, X400,

@@ -18,6 +18,7 @@
 #include "mta/routing/loop_cache.h"
 #include "mta/send/lane_sorter.h"
 #include "mta/send/send.h"
+#include "mta/work/rule_matches.h"
 #include "store/read_ahead.h"
 
 #include <stdlib.h>
@@ -130,6 +131,7 @@ void mta_free(struct mta **handle)
     mta_in_free_deciding(mta);
     mta_item_decisions_free(mta);
     json_decref(mta->works->sizes);
+    json_decref(mta->works->rule_matches);
     mta_lookup_lanes_free(&mta->works->lanes);
     mta_free_confirmed_events(mta);
     mta_partials_free(mta);
@@ -163,6 +165,7 @@ void mta_adopt(struct mta *mta, struct mta_settings **settings)
     mta->settings = *settings;
     *settings = before;
     mta_identifiers_follow(mta, before);
+    mta_rule_matches_follow(mta);
     mta_lanes_configure(mta, before ? before->directory : NULL);
     if (before && !mts_gdi_equal(&before->identity.gdi, &mta->settings->identity.gdi))
         mta_profile_forget_domains(mta);

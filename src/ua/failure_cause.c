@@ -31,7 +31,7 @@ static const struct cause {
      "The recipient's mail is forwarded, but the sender prohibited redirection",
      "Allow redirection, or send it when the recipient is back.", "route"},
     {"restricted-delivery", "The sender is not permitted to send to this recipient",
-     "Check the Delivery Restrictions of the mailbox or connector.", "route"},
+     "Check the mail rules, and the mailbox or connector's Delivery Restrictions.", "route"},
     {"recipient-unavailable", "The mailbox is not accepting mail",
      "Check whether the mailbox is disabled or full.", "route"},
     {"maximum-time-expired", "The message expired before it could be delivered",

@@ -43,18 +43,21 @@ def chosen(only: str) -> list[tuple[int, int]]:
 
 
 class Bench:
-    def __init__(self, build, scratch, quick, say, only=''):
+    def __init__(self, build, scratch, quick, say, only='', rules=0):
+        self.rules = rules
         self.build, self.scratch, self.quick, self.say = build, scratch, quick, say
         self.cells, self.is_paced = chosen(only), not only
         self.without = postfix.missing()
         self.serial = 0
 
-    def x400(self, daemon=None, **cell):
+    def x400(self, daemon=None, with_rules=True, **cell):
         self.serial += 1
         directory = pathlib.Path(self.scratch, f'x400d-{self.serial}')
         try:
             relay = x400.Relay(self.build, directory)
             relay.daemon = daemon
+            if with_rules:
+                relay.add_rules(self.rules)
             with relay:
                 return relay.measure(**cell)
         finally:
@@ -91,13 +94,14 @@ class Bench:
         return out
 
     def run(self, rounds, against=None):
-        """against: the build whose x400d takes the place of Postfix."""
+        """against: the build whose x400d takes the place of Postfix. With rules, the default is this
+        build. The other x400d never has rules."""
         result = {'machine': measure.machine(), 'flushes': [], 'cells': [], 'paced': [],
                   'without': self.without, 'other': 'Postfix'}
-        if against:
-            run = functools.partial(self.x400, against / 'src/prog/x400d/x400d')
+        if against or self.rules:
+            run = functools.partial(self.x400, (against or self.build) / 'src/prog/x400d/x400d', False)
             return self.rounds(rounds, types.SimpleNamespace(measure=run),
-                               {**result, 'without': None, 'other': 'other'})
+                               {**result, 'without': None, 'other': 'other' if against else 'no rules'})
         peer = None if self.without else postfix.Postfix(pathlib.Path(self.scratch, 'postfix'))
         if not peer:
             self.say(f'Without Postfix: {self.without}')

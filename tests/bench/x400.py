@@ -41,6 +41,17 @@ class Relay:
         self.site = site.site(here, neighbours, server=server, **limits)
         self.mta = mta.Mta(here, directory, self.site, debug=False)
 
+    def add_rules(self, count: int) -> None:
+        """Adds mail rules that match none of the load, with each kind of field and address in turn."""
+        conditions = ('from:"S=Spam{n}; P=OTHER; C=FR"', 'to:"S=Left{n}"', 'from:*@spam{n}.example',
+                      'from:user{n}@example.org', 'to:EGLLZTZX,LF*', 'to:ann', 'size>{n}G', 'mailbox:bob',
+                      'connector:"to side" content-type:EDI', 'priority:urgent', 'label:secret',
+                      'recipient:unknown')
+        for n in range(1, count + 1):
+            self.site['objects'][f'{self.mta.place.base}/cn=Configuration/cn=Rules/cn=rule {n}'] = {
+                'condition': conditions[n % len(conditions)].format(n=n), 'action': 'reject'}
+        self.mta.write_site(self.site)
+
     def __enter__(self):
         from harness.mta import X400D, wait_for
         self.mta.spawn(self.daemon or X400D)

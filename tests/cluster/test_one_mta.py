@@ -258,3 +258,29 @@ def test_delivery_to_both_outlasts_the_home_of_the_copies(lab):
     lab.wait_idle()
     now = len(lab.nodes[0].messages('bob')), len(peer.messages('bob'))
     assert now == (had[0] + len(lab.nodes), had[1] + len(lab.nodes))
+
+
+def test_mail_rules_apply_and_are_counted_at_every_node(lab):
+    def held():
+        items = lab.ask('queue', 'list', '--state', 'held')['items']
+        return [str(item['item']) for item in items] if len(items) == count else None
+
+    peer, count = lab.peers[0], len(lab.nodes)
+    copies, relayed = len(lab.nodes[0].messages('bob')), len(peer.messages('ann'))
+    lab.ask('add', 'rule', 'Monitor', 'mailbox:ann', '--copy', 'bob')
+    lab.ask('add', 'rule', 'Inspect', 'mailbox:ann', '--hold')
+    try:
+        together(lambda node: send(lab, node), lab.nodes)
+        for node in lab.nodes:
+            wait_for(lambda: [(rule['position'], rule['matches']) for rule in Api(node).get('/v1/rules')] ==
+                     [(10, count), (20, count)], 'the matches of all nodes are added up')
+        items = wait_for(held, 'all messages are held')
+        assert len(peer.messages('ann')) == relayed
+        for node, item in zip(lab.nodes, items):
+            node.ask('queue', 'release', item)
+        peer.wait_messages('ann', relayed + count)
+    finally:
+        lab.ask('delete', 'Monitor')
+        lab.ask('delete', 'Inspect')
+    lab.wait_idle()
+    assert len(lab.nodes[0].messages('bob')) == copies + count

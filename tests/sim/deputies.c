@@ -7,6 +7,7 @@
 #include "operate.h"
 #include "returns.h"
 #include "rng.h"
+#include "rules.h"
 #include "site.h"
 #include "terminal.h"
 #include "zone.h"
@@ -53,7 +54,7 @@ int sim_absent_member(const struct sim_plan *plan, int recipient)
     return recipient;
 }
 
-static bool has_1984(const struct sim_plan *plan)
+bool sim_has_1984(const struct sim_plan *plan)
 {
     for (size_t i = 0; i < plan->count; i++) {
         const struct sim_entry *e = &plan->entry[i];
@@ -103,6 +104,7 @@ struct sim_lead sim_deputies_lead(const struct sim_plan *plan, const struct sim_
             break;
         }
     }
+    sim_rules_follow(plan, letter, &lead);
     return lead;
 }
 
@@ -289,7 +291,7 @@ void sim_deputies_generate(struct sim_plan *plan, int64_t span, bool always)
         return;
     if (sim_rng_percent(&m.rng, 60))
         sim_leave_1984(plan);
-    if (has_1984(plan))
+    if (sim_has_1984(plan))
         m.only_node = any_node(&m);
     make_deputies(&m, span);
     make_member(&m);

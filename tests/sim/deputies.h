@@ -38,3 +38,5 @@ void sim_deputies_put_options(const struct sim_plan *plan, const struct sim_entr
                               json_t *envelope);
 /* Adds redirections, and letters that meet them, to a third of the plans. */
 void sim_deputies_generate(struct sim_plan *plan, int64_t span, bool always);
+/* Returns true if a link uses 1984 P1, or may be changed to it. */
+bool sim_has_1984(const struct sim_plan *plan);

@@ -12,6 +12,7 @@
 #include "pki.h"
 #include "rng.h"
 #include "robot.h"
+#include "rules.h"
 #include "site.h"
 #include "trip.h"
 #include "zone.h"
@@ -636,6 +637,7 @@ void sim_generate(uint64_t seed, const struct sim_choice *choice, struct sim_pla
     }
     sim_lists_generate(plan, m.dense);
     sim_deputies_generate(plan, span, m.dense);
+    sim_rules_generate(plan, span);
     sim_trip_generate(plan, choice, span);
     if (m.cluster)
         sim_cluster_generate(plan, choice, span);

@@ -18,6 +18,7 @@ enum sim_seen {
     SIM_INTERRUPTED,     /* the node died, or its store failed; of no object */
     SIM_REROUTED,        /* away from the peer */
     SIM_CANNOT_ASK,      /* the peer, whether it has a copy in doubt */
+    SIM_HELD_BY_RULE,    /* for some of its recipients */
     SIM_DUPLICATE,       /* dropped as one */
     SIM_SERVED,          /* the recipient: delivered to, or a probe answered */
     SIM_GIVEN_UP,        /* the recipient, with reason and diagnostic */

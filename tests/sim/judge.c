@@ -7,6 +7,7 @@
 #include "mts/report.h"
 #include "operate.h"
 #include "returns.h"
+#include "rules.h"
 
 #include <string.h>
 
@@ -477,6 +478,8 @@ static void judge_letter(struct sim_world *w, const struct sim_letter *l)
                             : c.to / 100 <= (int)w->nodes &&
                                   (c.to % 100 < SIM_USERS || sim_is_lodging(w->plan, c.to)));
         judge_one(&c);
+        if (c.fate->delivered && !c.probe)
+            sim_rules_judge(w, l, l->entry->to[i]);
         w->result->recipients++;
     }
 }

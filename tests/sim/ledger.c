@@ -4,6 +4,7 @@
 #include "base/error.h"
 #include "convert.h"
 #include "deputies.h"
+#include "rules.h"
 #include "world.h"
 #include "zone.h"
 
@@ -432,6 +433,10 @@ static bool book(struct collecting *c, struct sim_letter *l, const json_t *entry
 {
     const bool is_report = json_object_get(entry, "results") != NULL;
 
+    if (c->user == SIM_COPY_USER) {
+        sim_rules_take_copy(c->node, l, entry);
+        return !sim_is_text(l);
+    }
     sim_ledger_learn_id(c->world, l, entry);
     if (c->user == SIM_LODGER_USER)
         sim_lodgers_judge(c->node, c->mailbox, l, entry);
@@ -483,6 +488,8 @@ size_t sim_ledger_collect_from(struct sim_world *w, struct sim_node *node, int u
 
 void sim_ledger_collect(struct sim_world *w, struct sim_node *node)
 {
+    if (sim_has_rules(w->plan))
+        sim_ledger_collect_from(w, node, SIM_COPY_USER, SIM_RECIPIENTS "U39");
     for (int user = 0; user < SIM_UNKNOWN_USER + SIM_NEWCOMERS; user++) {
         const struct sim_entry *deputy = sim_deputy_of(w->plan, node->number * 100 + user);
         char dn[SIM_DN];

@@ -45,6 +45,8 @@ struct sim_letter {
     int64_t accepted_ms; /* by the clock of its node */
     int64_t again_ms;    /* when the last copy that it sent once more was on its way */
     unsigned agains;     /* how many of them were accepted */
+    unsigned
+        copied_by[SIM_NODES + 1]; /* by the node that has a copy: a bit for each that made one */
     struct sim_fate fate[SIM_TO];
     struct sim_steered steered[SIM_TO];
 };

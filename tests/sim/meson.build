@@ -1,5 +1,5 @@
 sim_network = files('network.c', 'network_far.c', 'network_io.c', 'network_step.c', 'network_tap.c', 'peer.c')
-sim_sources = ['deputies.c',
+sim_sources = ['deputies.c', 'rules.c',
   'act.c', 'batch.c', 'collect.c', 'convert.c', 'disk.c', 'disk_medium.c', 'disk_process.c', 'disk_vfs.c',
   'finish.c', 'generate.c', 'judge.c', 'ledger.c', 'main.c', 'memory.c', 'node.c', 'operate.c', 'plan.c', 'reply.c',
   'robot.c', 'robot_letter.c', 'robot_manner.c', 'shrink.c', 'site.c', 'steer.c', 'trip.c', 'watch.c', 'world.c', 'zone.c']

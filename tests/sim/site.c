@@ -8,6 +8,7 @@
 #include "office.h"
 #include "pki.h"
 #include "returns.h"
+#include "rules.h"
 #include "terminal.h"
 #include "zone.h"
 
@@ -428,6 +429,7 @@ char *sim_site_text(const struct sim_plan *plan, int node)
     sim_lists_put(plan, node, &out);
     sim_returns_put(plan, node, &out);
     sim_deputies_put_mailboxes(plan, node, &out);
+    sim_rules_put(plan, node, &out);
     for (int user = 0; user < SIM_USERS; user++) {
         char address[SIM_ADDRESS];
 

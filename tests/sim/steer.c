@@ -3,6 +3,7 @@
  * each recipient of the item, and for nobody else. */
 #include "base/error.h"
 #include "management/queue/queue.h"
+#include "mta/config/identifiers.h"
 #include "mta/work/work.h"
 #include "operate.h"
 
@@ -87,6 +88,8 @@ static void add_recipient(struct subject *s, const struct mts_envelope *env, siz
 
 static void read_report(struct sim_world *w, const struct mts_report_content *c, struct subject *s)
 {
+    if (mta_is_copy_identifier(&c->subject))
+        return;
     s->letter = letter_of(w, c->content_identifier);
     for (size_t i = 0; i < c->recipients.count; i++) {
         const struct mts_reported_recipient *r =
@@ -99,6 +102,8 @@ static void read_report(struct sim_world *w, const struct mts_report_content *c,
 static void read_envelope(struct sim_world *w, const struct mts_envelope *env,
                           const struct mta_recipients *dealt, struct subject *s)
 {
+    if (mta_is_copy_identifier(&env->identifier)) /* The loss of a rule's copy excuses nothing. */
+        return;
     s->letter = letter_of(w, env->content_identifier);
     for (size_t i = 0; i < dealt->count; i++)
         add_recipient(s, env, dealt->index[i]);

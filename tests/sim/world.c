@@ -261,6 +261,10 @@ static bool step_node(struct sim_world *w, unsigned i)
         sim_world_start(w, i);
         return true;
     }
+    /* Mail rules go on holding mail after the faults have ended, and a restore releases it. */
+    if (w->healed && w->place[i].restore_at < 0 && sim_is_awake(&w->node[i]) &&
+        w->node[i].mta->deferred->held_count)
+        w->place[i].restore_at = sim_now(w) + SECOND;
     if (sim_is_awake(&w->node[i]) && w->place[i].restore_at >= 0 &&
         w->place[i].restore_at <= sim_now(w)) {
         const bool done = sim_operate_restore(&w->node[i]);

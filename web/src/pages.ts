@@ -39,7 +39,7 @@ const page = (path: string, title: string, key: string, load: Page['load']): Pag
 });
 
 /** Pages that appear in the navigation menu only while the user is in Settings. */
-export const UNDER_SETTINGS = ['changes', 'certificates', 'backup', 'accounts', 'traces'];
+export const UNDER_SETTINGS = ['rules', 'changes', 'certificates', 'backup', 'accounts', 'traces'];
 
 export const PAGES: Page[] = [
   page('now', 'Overview', 'n', () => import('./pages/now/now')),
@@ -57,6 +57,7 @@ export const PAGES: Page[] = [
   page('directory', 'Directory', 'd', () => import('./pages/directory/directory')),
   page('cluster', 'Cluster', 'l', () => import('./pages/cluster/cluster')),
   page('settings', 'Settings', 's', () => import('./pages/settings/settings')),
+  page('rules', 'Mail rules', 'z', () => import('./pages/rules/rules')),
   page('changes', 'Changes', 'v', () => import('./pages/changes/changes')),
   page('certificates', 'Certificates', 'f', () => import('./pages/certificates/certificates')),
   page('backup', 'Backup', 'b', () => import('./pages/backup/backup')),

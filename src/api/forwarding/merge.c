@@ -206,6 +206,25 @@ json_t *merge_jobs(json_t *answers, const json_t *request)
     return merge_by(answers, "job", merge_job);
 }
 
+/* ---- mail rules ------------------------------------------------------------------------------ */
+
+static json_t *merge_rule(json_t *answers, const json_t *request)
+{
+    json_t *rule = merge_first(answers, request);
+    json_int_t matches = 0;
+
+    JSON_FOR_MEMBER(node, row, answers)
+        matches += x4_json_int(row, "matches");
+    json_object_set_new(rule, "matches", json_integer(matches));
+    return rule;
+}
+
+json_t *merge_rules(json_t *answers, const json_t *request)
+{
+    (void)request;
+    return merge_by(answers, "rule", merge_rule);
+}
+
 /* ---- connectors ------------------------------------------------------------------------------ */
 
 /* The state of a connector is taken from its home, the node that serves its queue. But its peer may

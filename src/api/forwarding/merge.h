@@ -15,4 +15,5 @@ merge_fn merge_sums;     /* adds up the numbers of the same name, at any depth *
 merge_fn merge_lists;    /* joins arrays of objects, and gives each object a member "node" */
 merge_fn merge_pages;    /* combines pages of a queue listing, keeping the order and page size */
 merge_fn merge_previews; /* combines the dry runs of a bulk command */
+merge_fn merge_rules;    /* adds up the matches of each mail rule */
 merge_fn merge_job, merge_jobs, merge_connector, merge_connectors, merge_attention;

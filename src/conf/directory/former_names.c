@@ -133,7 +133,8 @@ int conf_note_rename(const struct directory *before, struct directory *after,
                               json_pack("{s:I, s:s}", "revision", revision, "to", to)) ||
         json_object_set_new(record, "former", json_string(object->dn)))
         return X4_ENOMEM;
-    if (object->class_->id != CONF_CONNECTOR && object->class_->id != CONF_MAILBOX)
+    if (object->class_->id != CONF_CONNECTOR && object->class_->id != CONF_MAILBOX &&
+        object->class_->id != CONF_RULE)
         return X4_OK;
     if (json_object_set_new(writable_record(before, after, to), "lasting",
                             json_string(directory_lasting_name(before, object->dn))))

@@ -29,8 +29,8 @@ void directory_each_former_name(const struct directory *directory,
                                 void (*each)(void *ctx, const char *dn,
                                              const struct conf_object *successor),
                                 void *ctx);
-/* Returns a stable identifier for a connector or mailbox, for digests and store keys that must
- * survive a rename. For a DN that was never involved in a rename, this is the DN itself. */
+/* Returns a stable identifier for a connector, mailbox or rule, for digests and store keys that
+ * must survive a rename. For a DN that was never involved in a rename, this is the DN itself. */
 const char *directory_lasting_name(const struct directory *directory, const char *dn);
 
 /* ---- for the store --------------------------------------------------------------------------- */

@@ -189,8 +189,9 @@ static const struct conf_attribute server_attributes[] = {
            "all-matching = also less specific routes, such as the default route, unless their TLS "
            "policy is weaker"),
     A("default-recipients", ASSIGNMENTS, 0, 1000, "[]", "", LIVE, 0,
-      "Catch-all recipients for unknown addresses in each address space, used if the originator "
-      "allows an alternate recipient; the most specific address space applies",
+      "Recipients for unknown addresses in each address space, used only if the originator "
+      "allows an alternate recipient; the most specific address space applies. For a catch-all, "
+      "use a mail rule",
       .example = "C=GB; A= ; P=ACME"),
     A("message-timeout-urgent", INT, 1, AGE_MAX, "2880", "min", LIVE, 0,
       "Age at which an undelivered urgent message bounces", .page = "Lifetimes",
@@ -517,6 +518,7 @@ static const struct conf_attribute connector_attributes[] = {
 #include "conf/schema/schema_accounts.inc"
 #include "conf/schema/schema_aftn.inc"
 #include "conf/schema/schema_gateway.inc"
+#include "conf/schema/schema_rules.inc"
 #include "conf/schema/schema_swim.inc"
 
 #include "conf/schema/schema_node.inc"
@@ -568,6 +570,8 @@ static const struct conf_class classes[] = {
     CLASS(CONF_SWIM_GATEWAY, "/o=*/ou=*/cn=Configuration/cn=SWIM Gateways/cn=*",
           swim_gateway_attributes,
           "A gateway to SWIM: how x400swim converts AMQP messages (ICAO EUR Doc 047)"),
+    CLASS(CONF_RULE, "/o=*/ou=*/cn=Configuration/cn=Rules/cn=*", rule_attributes,
+          "A mail rule: rejects, holds, redirects or copies the mail that matches a condition"),
     CLASS(CONF_NODE, "", node_attributes, "The node configuration file"),
     CONF_CONNECTOR_CLASSES(CONNECTOR_CLASS)};
 

@@ -36,7 +36,8 @@
     X(CONF_AFTN_GATEWAY, "aftn-gateway")                                                           \
     X(CONF_AFTN_TABLES, "aftn-tables")                                                             \
     X(CONF_AFTN_USER, "aftn-user")                                                                 \
-    X(CONF_SWIM_GATEWAY, "swim-gateway")
+    X(CONF_SWIM_GATEWAY, "swim-gateway")                                                           \
+    X(CONF_RULE, "rule")
 
 #define CONF_CLASS_ID(id, name) id,
 enum conf_class_id {
@@ -99,7 +100,7 @@ struct conf_attribute {
     enum conf_type type;
     int64_t min, max; /* value (INT), length (TEXT, SELECTOR), number of items (lists) */
     const char *def;  /* as JSON text, NULL: absent */
-    const char *unit; /* "s", "KiB", "messages"; of the numbers only a port has "" */
+    const char *unit; /* "s", "KiB", "messages"; only a port or a position has "" */
     enum conf_reload reload;
     unsigned flags;            /* enum conf_flag */
     const char *const *values; /* ENUM, FLAGS: NULL-terminated */
@@ -222,6 +223,7 @@ enum conf_access {
     CONF_ACCESS_BOTH = 4,
 };
 enum conf_deputy_when { CONF_WHEN_AWAY = 0, CONF_WHEN_FULL = 1, CONF_WHEN_DISABLED = 2 };
+enum conf_rule_action { CONF_REJECT = 0, CONF_HOLD = 1, CONF_REDIRECT = 2, CONF_COPY = 3 };
 enum conf_switch { CONF_ON = 0, CONF_OFF = 1 };
 enum conf_downgrade {
     CONF_DOWNGRADE_AUTO = 0,

@@ -62,6 +62,8 @@ const struct rule policy_rules[] = {
         ALERT_CRITICAL, AT_ONCE,     BY_ACK,       UNDIRECTED, ATTENTION_STOPPED},
     {"distress", EACH_FLOW, distress_is_unconfirmed,
         ALERT_CRITICAL, AT_ONCE,     BY_ACK,       UNDIRECTED, ATTENTION_STOPPED},
+    {"distress-waits", RULE_HOLDS, distress_held_by_rule,
+        ALERT_CRITICAL, AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_STOPPED},
     {"distress-waits", EACH_QUEUE, distress_waits,
         ALERT_CRITICAL, AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_STOPPED,
         DESPITE_MAINTENANCE},
@@ -143,6 +145,8 @@ const struct rule policy_rules[] = {
         ALERT_WARNING,  AFTER_GRACE, BY_CONDITION, OUTBOUND,   ATTENTION_LATE, .word = "late"},
     {"overtaken", EACH_INCIDENT, message_overtaken,
         ALERT_WARNING,  AT_ONCE,     BY_ACK,       UNDIRECTED, ATTENTION_LOOK, DESPITE_MAINTENANCE},
+    {"held", RULE_HOLDS, held_long_by_rule,
+        ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK},
     {"held", EACH_QUEUE, held_long,
         ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK, DESPITE_MAINTENANCE},
 

@@ -9,6 +9,7 @@
 enum scope {
     ONCE,
     QUARANTINE,
+    RULE_HOLDS,
     EACH_FAULT,
     EACH_CONNECTOR,
     EACH_QUEUE,

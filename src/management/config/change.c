@@ -349,6 +349,22 @@ static void warn_of_files(struct change *ch)
     }
 }
 
+/* Administrators take default-recipients for a catch-all, and wonder why mail still bounces. */
+static void warn_of_default_recipients(struct change *ch)
+{
+    const struct conf_object *before = mta_server(ch->task.c->p.mta);
+    const struct conf_object *after = mta_settings_server(ch->prepared->settings);
+
+    if (conf_count(before, "default-recipients") || !conf_count(after, "default-recipients"))
+        return;
+    json_array_append_new(
+        ch->warnings,
+        json_string(
+            "default-recipients applies only if the sender allows an alternate recipient. To "
+            "catch all mail for unknown names, run: x400ctl add rule Catch-all recipient:unknown "
+            "--redirect MAILBOX"));
+}
+
 /* Checks the next removed object. Returns false if there are no more. */
 static bool check_next_removal(struct change *ch)
 {
@@ -431,6 +447,7 @@ static void warn_of_impact(void *ctx)
     if (ch->if_no_impact && !ch->dry_run && json_array_size(ch->impact) > 0)
         ch->dry_run = ch->is_withheld = true;
     warn_of_files(ch);
+    warn_of_default_recipients(ch);
     continue_change(ch);
 }
 

@@ -11,9 +11,13 @@
 #include "base/limits.h"
 #include "base/units.h"
 #include "base/words.h"
+#include "conf/directory/index/typed_address.h"
+#include "conf/directory/rules/rules.h"
 #include "internet/mixer/address/message_id.h"
 #include "mta/config/lists.h"
 #include "mta/retain/track.h"
+#include "mta/routing/resolve.h"
+#include "mta/work/rule_matches.h"
 #include "mta/work/work.h"
 
 #include <stdio.h>
@@ -174,6 +178,48 @@ static struct slice excerpt_of(struct batch *b, const char *field, uint8_t to[IP
     return slice_make(to, ipm_excerpt_of_identifier(local, to));
 }
 
+static bool map_address(struct batch *b, const char *text, enum address_role role,
+                        struct or_name *out)
+{
+    const struct conf_typed typed = {text, role, .is_address = true};
+    struct buf unused;
+    int error;
+
+    if (conf_typed_kind(text) != CONF_TYPED_INTERNET)
+        return false;
+    buf_init(&unused, LIMIT_EVENT_TEXT);
+    error = conf_meant_name(mta_directory(b->mta), typed, &b->arena, out, &unused);
+    buf_free(&unused);
+    return error == X4_OK;
+}
+
+/* x400gw refuses the mail that a rule would reject, so that a forged sender gets no bounce. The
+ * reply must not reveal the rule, which is therefore found again here. Counts the match, and
+ * returns the rule's DN or NULL. */
+static const char *attribute_to_rule(struct batch *b, const json_t *fields)
+{
+    const bool is_restricted =
+        slice_has_prefix(slice_str(x4_json_text(fields, "reply")), "550 5.7.1 ");
+    struct mts_envelope envelope = {.priority = MTS_NORMAL};
+    struct or_name recipient;
+    const struct mta_route_question question = {.to = &recipient.address,
+                                                .from = gateway_connector(b->all->task.c, b->k),
+                                                .sent_as = &envelope};
+    const struct conf_rule *rule;
+
+    if (!is_restricted || !b->mta->settings->mail_rules)
+        return NULL;
+    if (!map_address(b, x4_json_text_or(fields, "sender", ""), ADDRESS_ORIGINATOR,
+                     &envelope.originator) ||
+        !map_address(b, x4_json_text_or(fields, "recipient", ""), ADDRESS_HEADING, &recipient))
+        return NULL;
+    rule = mta_find_rejecting_rule(b->mta, question, &b->arena);
+    if (!rule)
+        return NULL;
+    mta_rule_matches_add(b->mta, rule->object);
+    return rule->object->dn;
+}
+
 /* Returns the MTS identifier that the refused mail has got, or NULL. */
 static const char *track_refusal(struct batch *b, const json_t *event)
 {
@@ -195,12 +241,12 @@ static const char *track_refusal(struct batch *b, const json_t *event)
     t.recipients = json_pack("[o*]", text_of(fields, "recipient", ADDRESS_MOST));
     t.excerpt = excerpt_of(b, x4_json_text(fields, "message-id"), excerpt);
     track(b, &t, event,
-          json_pack("{s:s, s:s*, s:o, s:o*, s:o*, s:o*}", "kind", "message", "from",
+          json_pack("{s:s, s:s*, s:o, s:o*, s:o*, s:o*, s:s*}", "kind", "message", "from",
                     gateway_connector(b->all->task.c, b->k), "originator",
                     *sender ? text_of(fields, "sender", ADDRESS_MOST) : json_string("<>"), "reply",
                     text_of(fields, "reply", EVENT_VALUE_MAX), "stage",
                     text_of(fields, "stage", NAME_MOST), "client",
-                    text_of(fields, "client", ADDRESS_MOST)));
+                    text_of(fields, "client", ADDRESS_MOST), "rule", attribute_to_rule(b, fields)));
     json_decref(t.recipients);
     return t.mts_id;
 }

@@ -38,6 +38,7 @@ enum impact_kind {
     IMPACT_MEMBERS_LOST,
     IMPACT_FOREIGN_DOMAIN,
     IMPACT_LOOK_ALIKE,
+    IMPACT_WILDCARD,
     IMPACT_LEADS_NOWHERE,
     IMPACT_DEPUTY_CIRCLE,
     IMPACT_RECEIPTS_DOUBLED,
@@ -147,7 +148,7 @@ impact_check_fn impact_check_folders;                        /* settings.c */
 impact_check_fn impact_check_members, impact_check_parties,
     impact_check_deputies;                                          /* recipients.c */
 impact_check_fn impact_check_identity;                              /* identity.c */
-impact_check_fn impact_check_spelling;                              /* spelling.c */
+impact_check_fn impact_check_spelling, impact_check_wildcards;      /* spelling.c */
 impact_check_fn impact_check_aftn_tables, impact_check_aftn_duties; /* aftn.c */
 impact_check_fn impact_check_swim_targets, impact_check_swim_kinds; /* aftn.c */
 impact_check_fn impact_check_stations;                              /* stations.c */

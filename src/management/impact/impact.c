@@ -72,9 +72,11 @@ static const struct {
     [IMPACT_LOOK_ALIKE] = {"look-alike",
                            "names and addresses have look-alike or invisible characters", ~0u,
                            impact_check_spelling},
+    [IMPACT_WILDCARD] = {"wildcard", "addresses contain a * that is not a wildcard",
+                         RECIPIENTS | OF(ALIAS), impact_check_wildcards},
     [IMPACT_LEADS_NOWHERE] =
         {"leads-nowhere", "members, forwarding recipients or other recipients will receive no mail",
-         RECIPIENTS | OF(SERVER), impact_check_parties},
+         RECIPIENTS | OF(SERVER) | OF(RULE), impact_check_parties},
     [IMPACT_DEPUTY_CIRCLE] = {"deputy-circle", "forwarding loops are created", OF(MAILBOX),
                               impact_check_deputies},
     [IMPACT_RECEIPTS_DOUBLED] = {"receipts-doubled", "mailboxes may send receipts twice",

@@ -140,7 +140,8 @@ static bool is_empty_list(struct impact *h, const struct conf_object *o)
 static void check_party(struct impact *h, const struct impact_value *value)
 {
     const struct directory *directory = h->after->directory;
-    const bool is_target = strcmp(value->attribute, "target") == 0;
+    const bool is_target =
+        value->object->class_->id == CONF_CONTACT && strcmp(value->attribute, "target") == 0;
     const struct conf_object *local =
         is_target ? NULL : conf_party_object(directory, value->object, value->text);
     const char *address = is_target ? conf_recipient_address(value->object) : value->text;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Checks names and addresses for look-alike and invisible characters. These are usually pasted from
- * word processors and web pages, and mail to the plain spelling would bounce. */
+ * word processors and web pages, and mail to the plain spelling would bounce. Also checks for
+ * addresses that were meant as wildcards. */
 #include "management/impact/checks.h"
 #include "text/look_alike.h"
 
@@ -60,4 +61,35 @@ void impact_check_spelling(struct impact *h, const struct conf_object *before,
                       first.what, (unsigned)first.code, plain);
     for (size_t i = 0; i < sizeof(attributes) / sizeof(attributes[0]); i++)
         impact_each_new_value(h, before, after, attributes[i], check_value);
+}
+
+/* In the slash form of an O/R address, a * may merely separate the variants of an attribute. So the
+ * parsed address is examined, and not the text. */
+static bool has_asterisk(struct impact *h, const struct impact_value *value)
+{
+    struct impact_address a;
+
+    if (!strchr(value->text, '*'))
+        return false;
+    if (value->object->class_->id == CONF_ALIAS)
+        return true;
+    return impact_read_address(h, value->text, &a) && strchr(a.key, '*');
+}
+
+static void check_wildcard(struct impact *h, const struct impact_value *value)
+{
+    if (has_asterisk(h, value))
+        impact_report(
+            h, IMPACT_WILDCARD, value->object,
+            "the * in '%s' is not a wildcard, and matches no other name. For a catch-all "
+            "mailbox, see \"Mail rules\" in the guide, or run: x400ctl add rule Catch-all "
+            "recipient:unknown --redirect MAILBOX",
+            value->text);
+}
+
+void impact_check_wildcards(struct impact *h, const struct conf_object *before,
+                            const struct conf_object *after)
+{
+    impact_each_new_value(h, before, after, "addresses", check_wildcard);
+    impact_each_new_value(h, before, after, "internet-address", check_wildcard);
 }

@@ -99,7 +99,7 @@ static struct row route(struct expansion *w, const struct level *at, const struc
     if (w->chosen_at != at)
         w->choices = (struct mta_choices){.arena = &w->portion};
     w->chosen_at = at;
-    w->error = mta_route_resolve(&w->lookups, q, arena, &f);
+    w->error = mta_route_resolve_with_rules(&w->lookups, q, arena, &f);
     if (w->error)
         return (struct row){.outcome = FAILS};
     if (e->no_route)

@@ -2,6 +2,7 @@
 /* Implements /v1/route, which explains how a message to an address would be routed, including every
  * candidate connector and every redirection. No message is sent. */
 #include "base/error.h"
+#include "conf/directory/rules/rules.h"
 #include "management/common/handlers.h"
 #include "management/routing/routing.h"
 #include "mta/requeue/diversion.h"
@@ -79,6 +80,32 @@ static json_t *redirections_json(const struct mta_route_resolved *f)
     return list;
 }
 
+/* Lists either the rules that would apply or those that might. Returns NULL if there are none. */
+static json_t *rules_json(const struct mta_route_resolved *f, bool uncertain)
+{
+    json_t *list = NULL;
+
+    for (size_t i = 0; i < f->rule_count; i++) {
+        if (f->rules[i].is_uncertain != uncertain)
+            continue;
+        if (!list)
+            list = json_array();
+        json_array_append_new(list, control_describe_rule(f->rules[i].rule->object));
+    }
+    return list;
+}
+
+/* x400gw refuses mail if the answer has the member "unknown" or "obstacle". It must accept mail
+ * that a rule may yet redirect. */
+static bool may_be_redirected(const struct mta_route_resolved *f)
+{
+    for (size_t i = 0; i < f->rule_count; i++) {
+        if (f->rules[i].is_uncertain && f->rules[i].rule->action == CONF_REDIRECT)
+            return true;
+    }
+    return false;
+}
+
 static json_t *answer_json(struct mta *mta, const char *address, const struct or_address *parsed,
                            const struct mta_route_resolved *f)
 {
@@ -91,15 +118,18 @@ static json_t *answer_json(struct mta *mta, const char *address, const struct or
     const char *local = e->list ? e->list : e->mailbox;
     const char *chosen = e->chosen >= 0 ? e->candidate[e->chosen].connector : local;
     const char *diverted_to = find_diversion(mta, e);
+    const bool is_certain = !may_be_redirected(f);
 
-    return json_pack(
-        "{s:s, s:o, s:o, s:s?, s:s*, s:s*, s:s*, s:o*, s:s*, s:o*, s:s*, s:s*, s:o*, s:s*}",
-        "address", address, "normal-form", control_address(parsed), "candidates", explained_json(e),
-        "chosen", e->no_route ? NULL : chosen, "mailbox", e->mailbox, "list", e->list, "no-route",
-        e->no_route, "redirections", redirections_json(f), "default-recipient",
-        f->default_recipient, "unknown", e->is_unknown ? json_true() : NULL, "obstacle",
-        obstacles[f->obstacle], "copy-to", f->copy_to, "outage", outage_json(e, diverted_to),
-        "diverted-to", diverted_to);
+    return json_pack("{s:s, s:o, s:o, s:s?, s:s*, s:s*, s:s*, s:o*, s:s*, s:o*, s:s*, s:s*, s:o*, "
+                     "s:s*, s:o*, s:o*}",
+                     "address", address, "normal-form", control_address(parsed), "candidates",
+                     explained_json(e), "chosen", e->no_route ? NULL : chosen, "mailbox",
+                     e->mailbox, "list", e->list, "no-route", e->no_route, "redirections",
+                     redirections_json(f), "default-recipient", f->default_recipient, "unknown",
+                     is_certain && e->is_unknown ? json_true() : NULL, "obstacle",
+                     is_certain ? obstacles[f->obstacle] : NULL, "copy-to", f->copy_to, "outage",
+                     outage_json(e, diverted_to), "diverted-to", diverted_to, "rules",
+                     rules_json(f, false), "possible-rules", rules_json(f, true));
 }
 
 static bool is_connector(struct mta *mta, const char *dn)
@@ -133,7 +163,7 @@ static void answer(void *route_request, int error)
     if (error) {
         control_reply_read_error(q->task.reply, error == X4_EBUSY ? X4_EAGAIN : error);
         task_free(q);
-    } else if (mta_route_resolve(&q->lookups, q->question, &q->task.arena, &followed)) {
+    } else if (mta_route_resolve_with_rules(&q->lookups, q->question, &q->task.arena, &followed)) {
         task_refuse(q, X4_ENOMEM, "out of memory");
     } else if (mta_lookups_are_incomplete(&q->lookups)) {
         mta_lookups_fetch(&q->lookups, answer, q);

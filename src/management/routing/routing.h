@@ -27,3 +27,6 @@ struct reroute_preview *reroute_preview_new(struct task *owner, struct mta_setti
  * last batch, and is then a borrowed reference (API type ChangedRoutes). Returns X4_OK or
  * X4_ENOMEM. */
 int reroute_preview_step(struct reroute_preview *preview, json_t **result);
+
+/* Returns a mail rule as the API type Rule, or NULL if out of memory. */
+json_t *control_describe_rule(const struct conf_object *rule);

@@ -41,7 +41,8 @@ static const char *owner_name(const struct mta *mta, const char *mailbox)
 void mta_cancel_prepare(struct mta_work *w, const char *mailbox)
 {
     LIST_FOR(const struct mta_item, item, &w->items, in_place) {
-        if (item->queue == w->mta->deferred)
+        /* An item that a mail rule holds is in the same queue, but has no delivery time. */
+        if (item->queue == w->mta->deferred && item->next_ms)
             mta_note_put(w->txn, TOPIC, slice_str(w->mts_id), item->next_ms + NOTE_OUTLASTS_MS,
                          json_pack("{s:s, s:I, s:I}", "owner", owner_name(w->mta, mailbox), "item",
                                    (json_int_t)item->id, "object", (json_int_t)item->object_id));

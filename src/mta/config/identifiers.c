@@ -24,6 +24,26 @@ int mta_new_identifier(struct mta *mta, struct arena *arena, struct mts_identifi
     return X4_OK;
 }
 
+#define COPY_SUFFIX ".copy"
+
+int mta_new_copy_identifier(struct mta *mta, struct arena *arena, struct mts_identifier *out)
+{
+    const int error = mta_new_identifier(mta, arena, out);
+
+    if (error)
+        return error;
+    out->local = slice_str(arena_printf(arena, "%.*s" COPY_SUFFIX, SLICE_ARG(out->local)));
+    return out->local.len ? X4_OK : X4_ENOMEM;
+}
+
+bool mta_is_copy_identifier(const struct mts_identifier *id)
+{
+    const struct slice suffix = SLICE_LIT(COPY_SUFFIX);
+
+    return id->local.len > suffix.len &&
+           slice_eq(slice_from(id->local, id->local.len - suffix.len), suffix);
+}
+
 /* ---- former names ---------------------------------------------------------------------------- */
 
 static bool is_renamed(const struct mta_settings *before, const struct mta_settings *after)

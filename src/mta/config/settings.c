@@ -4,6 +4,8 @@
 #include "mta/config/settings.h"
 #include "base/ascii.h"
 #include "base/units.h"
+#include "conf/directory/edit/naming.h"
+#include "conf/directory/rules/rules.h"
 #include "mta/core/state.h"
 
 #include <stdio.h>
@@ -114,6 +116,22 @@ static int count_sender_lists(const struct mta_settings *in_force, const struct 
     return count;
 }
 
+/* The copier's address is among those of the site's mailboxes, so that partners can route reports
+ * to it. No mailbox needs to have it; see decide/rule_copy.c. */
+static int make_mail_rules(struct mta_settings *s)
+{
+    const struct conf_object *site = directory_above(s->directory, s->server, CONF_SITE);
+    const int error = conf_rules_compile(s->directory, site, &s->mail_rules);
+    struct conf_naming naming;
+    const char *copier;
+
+    if (error || !s->mail_rules)
+        return error;
+    conf_naming_init_like(&naming, s->directory, site);
+    copier = arena_printf(&s->arena, "S=Mail rule; %s", naming.space);
+    return copier ? or_name_parse(slice_str(copier), &s->arena, &s->rule_copier, NULL) : X4_ENOMEM;
+}
+
 const struct conf_object *mta_settings_server(const struct mta_settings *settings)
 {
     return settings->server;
@@ -143,6 +161,8 @@ int mta_prepare(struct mta *mta, struct directory *directory, struct mta_setting
         s->sender_lists = count_sender_lists(mta->settings, directory);
         error = mta_routes_make(mta, s, text, size);
     }
+    if (!error)
+        error = make_mail_rules(s);
     if (error)
         mta_settings_free(&s);
     *out = s;
@@ -171,6 +191,7 @@ void mta_settings_free(struct mta_settings **settings)
     for (size_t i = 0; i < MTA_SENDERS; i++)
         conf_sender_free(&s->senders[i]);
     conf_sender_free(&s->redirector);
+    conf_rules_free(&s->mail_rules);
     route_table_free(&s->routes);
     arena_free(&s->arena);
     directory_unref(&s->directory);

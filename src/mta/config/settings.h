@@ -37,6 +37,8 @@ struct mta_settings {
     char token[9]; /* prefix of local identifiers, derived from the MTA name */
     struct route_table *routes;
     const struct mta_letter_table *letter_tables; /* NULL if there are no AFTN routes */
+    struct conf_rules *mail_rules;                /* NULL if the site has none */
+    struct or_name rule_copier; /* the name from which their copies are redirected */
     bool has_swim_gateway;
     struct mta_next_hop *next_hops; /* indexed by route target */
     size_t next_hop_count;

@@ -8,6 +8,7 @@
 #include "mts/label.h"
 
 #include "mta/decide/decide.h"
+#include "mta/decide/mail_rules.h"
 #include "mta/decide/trace_loop.h"
 #include "mta/dedup/dedup.h"
 #include "mta/report/report.h"
@@ -131,7 +132,7 @@ static void delivered(struct mta_work *w, uint32_t i, const struct mta_verdict *
     w->root->counters->delivered++;
     mta_bounce_note_delivery(w, dn);
     mta_track_delivered(w, i, dn);
-    if (w->next_history.is_distress)
+    if (w->next_history.is_distress && !mta_is_rule_copy(w))
         MTA_WORK_EVENT(w, EVENT_DISTRESS_ARRIVED, EV_STR("mts-id", w->mts_id),
                        EV_STR("mailbox", dn), EV_STR("originator", mta_work_originator(w)));
     MTA_WORK_EVENT(w, EVENT_MAILBOX_DELIVERED, EV_STR("mts-id", w->mts_id), EV_STR("mailbox", dn),
@@ -278,11 +279,12 @@ static void no_way(struct mta_work *w, uint32_t i, enum mta_no_route why)
         mta_fail_recipient(w, i, r->reason, r->diagnostic, detail);
         return;
     }
+    if (!mta_fail_recipient(w, i, r->reason, r->diagnostic, r->text))
+        return; /* An alternate or default recipient takes the mail, so no warning is due. */
     MTA_WORK_EVENT(w, EVENT_UNROUTABLE, EV_STR("mts-id", w->mts_id),
                    EV_INT("recipient", mta_work_recipient_number(w, i)),
                    EV_STR("to", mta_work_recipient(w, i)),
                    EV_STR("originator", mta_work_originator(w)), EV_STR("detail", detail));
-    mta_fail_recipient(w, i, r->reason, r->diagnostic, r->text);
 }
 
 /* Only this recipient fails; the others get the message (R2.3). */
@@ -339,6 +341,7 @@ void mta_decide_recipient(struct mta_work *w, uint32_t i)
 {
     const struct mts_recipient *r = mta_work_fields(w, i);
     const struct conf_object *mailbox;
+    struct mta_destination destination;
     struct mta_route choice;
 
     if (r->unread) {
@@ -350,7 +353,8 @@ void mta_decide_recipient(struct mta_work *w, uint32_t i)
         return;
     }
     mailbox = mta_work_mailbox(w, &r->name.address);
-    if (w->error)
+    destination = (struct mta_destination){.mailbox = mailbox};
+    if (w->error || mta_mail_rules_apply(w, i, &destination))
         return;
     if (mailbox) {
         if (!mta_dedup_deputy_has_copy(w, i))
@@ -364,7 +368,7 @@ void mta_decide_recipient(struct mta_work *w, uint32_t i)
     }
     if (mta_expand(w, i) || to_contact(w, i))
         return;
-    choice = mta_route_recipient(w, i, "");
+    choice = destination.has_route ? destination.route : mta_route_recipient(w, i, "");
     if (!w->error && !choice.queue && (choice.why == MTA_ROUTE_UNKNOWN || is_missing_here(choice)))
         mailbox = mailbox_for_receipt(w, r);
     if (w->error)
@@ -436,10 +440,10 @@ static void refuse_recipient(struct mta_work *w, uint32_t i, const struct mta_re
                                 !mta_work_mailbox(w, &r->name.address) &&
                                 !mta_work_party(w, &r->name).object;
 
-    if (may_be_unknown && is_missing_here(mta_route_recipient(w, i, "")))
-        no_way(w, i, MTA_ROUTE_NOT_HERE);
-    else
+    if (!may_be_unknown || !is_missing_here(mta_route_recipient(w, i, "")))
         mta_fail_recipient(w, i, refusal->reason, refusal->diagnostic, refusal->text);
+    else if (!mta_mail_rules_apply(w, i, &(struct mta_destination){.mailbox = NULL}))
+        no_way(w, i, MTA_ROUTE_NOT_HERE);
 }
 
 static void decide_some(struct mta_work *w)
@@ -494,6 +498,7 @@ bool mta_decide(struct mta_work *w)
     if (w->decide.decided < recipient_count(w))
         return false;
     mta_enqueue_groups(w);
+    mta_mail_rules_enqueue_held(w);
     mta_names_note_exit(w);
     return w->report.count <= MTA_REPORTED_AT_ONCE / 2 && mta_report_some(w);
 }

@@ -23,8 +23,10 @@ void mta_decide_recipient(struct mta_work *work, uint32_t recipient);
  * large, trace full) the caller must fail the recipient. */
 int mta_decide_further(struct mta_work *parent, const struct mts_envelope *envelope,
                        unsigned actions, const struct mta_redirectors *redirectors);
-/* Like mta_decide_further(), for the extra copy sent to a forwarding recipient (redirect.h). */
-int mta_decide_courtesy_copy(struct mta_work *parent, const struct mts_envelope *envelope);
+/* Like mta_decide_further(), for the extra copy sent to a forwarding recipient (redirect.h) or, if
+ * `rule` is not NULL, to the target of that mail rule. */
+int mta_decide_courtesy_copy(struct mta_work *parent, const struct mts_envelope *envelope,
+                             const struct conf_object *rule);
 
 /* ---- borrowed_names.c ------------------------------------------------------------------------ */
 
@@ -37,8 +39,9 @@ void mta_names_note_exit(struct mta_work *work);
 /* ---- failure.c ------------------------------------------------------------------------------- */
 
 /* Fails a recipient. It is redirected if it has an alternate recipient. Otherwise the failure is
- * reported, unless that was done for an earlier copy of the message. */
-void mta_fail_recipient(struct mta_work *work, uint32_t recipient, int64_t reason,
+ * reported, unless that was done for an earlier copy of the message. Returns false if it was
+ * redirected. */
+bool mta_fail_recipient(struct mta_work *work, uint32_t recipient, int64_t reason,
                         int64_t diagnostic, const char *text);
 /* Fails all recipients that this MTA is responsible for, and makes the reports at once. */
 void mta_fail_all(struct mta_work *work, int64_t reason, int64_t diagnostic, const char *text);

@@ -30,7 +30,8 @@ static void record(struct mta_work *w, const struct mts_outcome *failure)
         report(w, failure);
     mta_redirect_note_end(w, recipient);
     w->root->counters->non_delivered++;
-    mta_bounce_note_failure(w, failure);
+    if (!w->decide.is_rejecting_by_rule)
+        mta_bounce_note_failure(w, failure);
     mta_track_failed(w, failure);
     MTA_WORK_EVENT(w, EVENT_DELIVERY_FAILED, EV_STR("mts-id", w->mts_id),
                    EV_INT("recipient", mta_work_recipient_number(w, recipient)),
@@ -41,7 +42,7 @@ static void record(struct mta_work *w, const struct mts_outcome *failure)
                    EV_STR("detail", failure->supplementary));
 }
 
-void mta_fail_recipient(struct mta_work *w, uint32_t recipient, int64_t reason, int64_t diagnostic,
+bool mta_fail_recipient(struct mta_work *w, uint32_t recipient, int64_t reason, int64_t diagnostic,
                         const char *text)
 {
     struct mts_outcome outcome = {
@@ -51,9 +52,11 @@ void mta_fail_recipient(struct mta_work *w, uint32_t recipient, int64_t reason, 
         .supplementary = text,
     };
 
-    if (!mta_redirect_failed(w, &outcome) &&
-        mta_dedup_may_give_up(w, recipient, diagnostic == MTS_LOOP_DETECTED))
+    if (mta_redirect_failed(w, &outcome))
+        return false;
+    if (mta_dedup_may_give_up(w, recipient, diagnostic == MTS_LOOP_DETECTED))
         record(w, &outcome);
+    return true;
 }
 
 void mta_fail_all(struct mta_work *w, int64_t reason, int64_t diagnostic, const char *text)

@@ -2,6 +2,8 @@
 /* A list or a redirection gives a message new recipients. That makes a further message with the
  * same content, which is decided upon here as a task of its parent, in the same transaction. */
 #include "mta/decide/decide.h"
+#include "mta/decide/mail_rules.h"
+#include "mta/retain/track.h"
 #include "mta/work/derive.h"
 #include "mts/amend.h"
 
@@ -17,6 +19,7 @@ struct further {
     struct slice stored;
     const struct mta_redirectors *redirectors;
     bool is_courtesy_copy;
+    const char *submitter; /* for the copy of a mail rule, which is tracked as a new message */
     int64_t borrowed;
     struct mta_work *work; /* made only when its turn comes, as thousands may be waiting */
 };
@@ -42,7 +45,11 @@ static int begin_further(struct mta_work *parent, struct further *f)
     w->next_history.composed = parent->next_history.composed;
     w->next_history.is_courtesy_copy = f->is_courtesy_copy;
     w->next_history.borrowed = f->borrowed;
+    mta_mail_rules_inherit(w, parent, f->submitter != NULL);
     mta_derive_put(parent, w, true);
+    if (f->submitter)
+        mta_track_arrival(w, (struct mta_submitter){.user = f->submitter}, SLICE_NONE,
+                          &(struct ats){.priority = 0});
     return X4_OK;
 }
 
@@ -133,7 +140,8 @@ static int keep_redirectors(const struct mta_redirectors *from, struct arena *ar
 /* A member of several lists is tried only once. If a courtesy copy reached him first, the reports
  * that the originator has requested of another list would be lost. So these copies come last in
  * the whole transaction. */
-int mta_decide_courtesy_copy(struct mta_work *parent, const struct mts_envelope *envelope)
+int mta_decide_courtesy_copy(struct mta_work *parent, const struct mts_envelope *envelope,
+                             const struct conf_object *rule)
 {
     struct mta_work *root = parent->root;
     struct further *f;
@@ -142,6 +150,10 @@ int mta_decide_courtesy_copy(struct mta_work *parent, const struct mts_envelope 
     if (error)
         return error;
     if (keep_redirectors(parent->routing.redirectors, root->arena, &f->redirectors))
+        return parent->error = X4_ENOMEM;
+    if (rule)
+        f->submitter = arena_printf(root->arena, "rule %s", conf_dn_leaf(rule->dn));
+    if (rule && !f->submitter)
         return parent->error = X4_ENOMEM;
     f->is_courtesy_copy = true;
     mta_work_postpone_task(root, &f->task);

@@ -8,6 +8,7 @@
 #include "mta/dedup/claim.h"
 #include "mta/routing/resolve.h"
 
+#include "conf/directory/rules/rules.h"
 #include "mta/decide/decide.h"
 #include "mta/decide/list_loop.h"
 
@@ -24,6 +25,20 @@ static struct mta_claim led_back(const struct conf_object *deputy_list, const ch
 {
     return (struct mta_claim){
         .fact = MTA_FACT_LED_BACK, .party = member, .passage = deputy_list->dn};
+}
+
+/* The claim that a nested list was not expanded, because a mail rule has redirected its copy. */
+static struct mta_claim list_led_back(const struct conf_object *deputy_list, const char *member)
+{
+    struct mta_claim claim = led_back(deputy_list, member);
+
+    claim.number = -1;
+    return claim;
+}
+
+static bool has_redirect_rules(const struct mta_work *w)
+{
+    return w->mta->settings->mail_rules && w->mta->settings->mail_rules->may_redirect;
 }
 
 /* These words name the claims about the list as a whole. They go into stored digests, so they must
@@ -95,6 +110,8 @@ static void note_return(struct mta_work *w, uint32_t i, const struct conf_object
     number_return(w, deputy_list);
     if (history.count > 0)
         mta_claim_add(w, led_back(deputy_list, key_of(w, &first->intended.name, &scratch)));
+    if (history.count > 0 && has_redirect_rules(w))
+        mta_claim_add(w, list_led_back(deputy_list, key_of(w, &first->intended.name, &scratch)));
     for (size_t n = 0; n < lists.count && n < MTA_LIST_DEPTH; n++) {
         const char *key = key_of(w, &BER_ITEM(lists, struct mts_dl_expansion, n)->name, &scratch);
 
@@ -140,8 +157,9 @@ static enum taker follow_mailbox(struct search *s, const struct mta_party *membe
     }
     if (f.route.list)
         return visit_later(s, directory_find(mta_directory(w->mta), f.route.list));
+    /* A mail rule may yet redirect this member's copy, so the answer must not be final. */
     if (f.route.mailbox || f.route.no_route)
-        return HERE;
+        return has_redirect_rules(w) ? ELSEWHERE : HERE;
     return judge_elsewhere(w, f.count ? &f.redirection[f.count - 1].to : question.to);
 }
 
@@ -157,6 +175,9 @@ static enum taker judge_member(struct search *s, const struct conf_object *list,
         return NOBODY;
     }
     if (mta_claim_exists(w, (struct mta_claim){.fact = MTA_FACT_EXEMPTED, .party = member.key}))
+        return NOBODY;
+    if (mta_party_is_list(&member) && has_redirect_rules(w) &&
+        mta_claim_exists(w, list_led_back(s->lists[0], member.key)))
         return NOBODY;
     if (mta_party_is_list(&member))
         return visit_later(s, member.object);

@@ -67,7 +67,7 @@ static int derive(struct mta_work *w, const struct mta_redirected *batch, struct
         return mta_decide_further(w, &env, MTS_REDIRECTED, w->routing.redirectors);
     if (ber_bit(&env.indicators, MTS_CONTENT_RETURN_REQUEST))
         env.indicators = (struct ber_bits){.octets = slice_make(&without_return, 1)};
-    return mta_decide_courtesy_copy(w, &env);
+    return mta_decide_courtesy_copy(w, &env, NULL);
 }
 
 static struct mta_redirected **open_batch(struct mta_work *w, bool are_copies)
@@ -426,7 +426,7 @@ static void to_deputy(struct mta_work *w, uint32_t i, const struct mta_verdict *
         mta_fail_recipient(w, i, v->reason, v->diagnostic, v->text);
 }
 
-static bool is_prohibited(struct mta_work *w)
+bool mta_redirect_is_prohibited(struct mta_work *w)
 {
     return mts_extension_enum(&mta_work_abridged(w)->extensions,
                               MTS_EXT_RECIPIENT_REASSIGNMENT_PROHIBITED);
@@ -440,7 +440,7 @@ void mta_redirect_or_fail(struct mta_work *w, uint32_t i, const struct mta_verdi
                        EV_STR("to", mta_work_recipient(w, i)), EV_STR("detail", v->detail));
     if (!v->deputy)
         mta_fail_recipient(w, i, v->reason, v->diagnostic, v->text);
-    else if (is_prohibited(w))
+    else if (mta_redirect_is_prohibited(w))
         mta_fail_recipient(
             w, i, MTS_UNABLE_TO_TRANSFER, MTS_RECIPIENT_REASSIGNMENT_NOT_ALLOWED,
             "the recipient's mail is forwarded, but the originator has prohibited redirection");
@@ -458,7 +458,7 @@ void mta_redirect_copy(struct mta_work *w, uint32_t i, const char *deputy)
 
     arena_init(&r.arena, MTA_ARENA);
     error = prepare(w, &r);
-    if (is_prohibited(w))
+    if (mta_redirect_is_prohibited(w))
         withhold_copy(w, i, "the originator has prohibited redirection");
     else if (!error && is_circle(w, &r))
         withhold_copy(

@@ -24,3 +24,5 @@ bool mta_redirect_failed(struct mta_work *work, struct mts_outcome *failure);
  * then known to be a duplicate, because the first copy never left and so cannot have come back in a
  * loop. */
 void mta_redirect_note_end(struct mta_work *work, uint32_t recipient);
+/* Returns true if the originator has prohibited the reassignment of recipients. */
+bool mta_redirect_is_prohibited(struct mta_work *work);

@@ -214,7 +214,8 @@ static bool is_timeless(const struct mta_work *w, const struct mta_claim *claim)
 {
     return w->kind != STORE_REPORT && !claim->identity &&
            (claim->fact == MTA_FACT_DELIVERED || claim->fact == MTA_FACT_RETURNED ||
-            claim->fact == MTA_FACT_DELETED || claim->fact == MTA_FACT_LOOPED);
+            claim->fact == MTA_FACT_DELETED || claim->fact == MTA_FACT_LOOPED ||
+            claim->fact == MTA_FACT_COPIED);
 }
 
 static void put_recipient(struct mta_work *w, const struct mta_claim *claim, struct buf *out)

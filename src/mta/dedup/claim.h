@@ -37,6 +37,7 @@ enum mta_fact {
     /* Facts about a mailbox that received the message on behalf of another recipient. */
     MTA_FACT_FOR_NAMED,   /* for a recipient addressed by the originator, who kept no copy */
     MTA_FACT_FOR_UNNAMED, /* for a recipient added by a list, or one who kept a copy */
+    MTA_FACT_COPIED,      /* a mail rule has copied the message to the address */
 };
 
 /* Everything that goes into the digest of a claim. The recipient number alone would be ambiguous,

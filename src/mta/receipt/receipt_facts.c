@@ -7,6 +7,7 @@
 #include "mta/receipt/receipt_facts.h"
 
 #include "base/json.h"
+#include "mta/config/identifiers.h"
 #include "mta/routing/former_holder.h"
 #include "store/batch.h"
 
@@ -120,6 +121,8 @@ static int read_request(struct store *reader, struct mta_receipt_facts *f,
      * before. */
     *octets += f->mail->ipm.heading->raw.len / SEARCH_SPEEDUP;
     f->recipient = BER_ITEM(env->recipients, struct mts_recipient, (size_t)f->entry.recipient);
+    if (mta_is_copy_identifier(&env->identifier)) /* A receipt would reveal a mail rule's copy. */
+        return X4_OK;
     return find_specifier(f, f->recipient);
 }
 

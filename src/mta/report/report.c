@@ -140,9 +140,14 @@ static bool deliver_or_route(struct mta_work *w)
 
 bool mta_decide_report(struct mta_work *w)
 {
-    if (!mta_is_encoding_probe_report(w))
+    const struct mts_identifier *subject = &w->apdu.report.content.subject;
+
+    if (mta_is_encoding_probe_report(w))
+        absorb(w, "the report is for a probe that this MTA sent itself");
+    else if (mta_is_copy_identifier(subject) && mta_is_own_identifier(w->mta, subject))
+        absorb(w, "the report is for a copy that a mail rule made");
+    else
         return deliver_or_route(w);
-    absorb(w, "the report is for a probe that this MTA sent itself");
     return true;
 }
 

@@ -6,6 +6,7 @@
 #include "mta/spool/send_clearance.h"
 
 #include "mta/decide/decide.h"
+#include "mta/decide/mail_rules.h"
 #include "mta/dedup/dedup.h"
 #include "mta/report/report.h"
 #include "mta/requeue/batch.h"
@@ -446,12 +447,14 @@ void mta_queue_end_open_retry(struct mta_queue *q)
 
 static bool decide_again(struct mta_work *w, const struct mta_command *command)
 {
+    const bool was_held_by_rule = mta_mail_rules_release(w);
+
     if (!mta_item_check_content(w))
         return true;
     mta_track_command(w, "released", command->user);
     if (command->released.present)
         w->next_history.released_ms = command->released;
-    else if (w->replaced->queue == w->mta->deferred)
+    else if (w->replaced->queue == w->mta->deferred && !was_held_by_rule)
         MTA_WORK_EVENT(w, EVENT_DEFERRED_EXPIRED, EV_STR("mts-id", w->mts_id));
     if (w->kind == STORE_REPORT) {
         mta_decide_report(w);
@@ -460,6 +463,7 @@ static bool decide_again(struct mta_work *w, const struct mta_command *command)
     for (size_t i = 0; i < w->recipients.count; i++)
         mta_decide_recipient(w, w->recipients.index[i]);
     mta_enqueue_groups(w);
+    mta_mail_rules_enqueue_held(w);
     mta_names_note_exit(w);
     return true;
 }

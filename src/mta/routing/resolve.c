@@ -8,6 +8,7 @@
 
 #include "mta/config/settings.h"
 #include "mta/core/state.h"
+#include "mta/routing/rule_search.h"
 #include "mts/amend.h"
 
 int mta_default_recipient(const struct mta *mta, const struct or_address *unknown, const char **out)
@@ -47,8 +48,6 @@ static enum mta_obstacle obstacle_at(struct mta *mta, const char *dn, const stru
 {
     const struct conf_object *mailbox = directory_find(mta_directory(mta), dn);
 
-    if (v->deputy)
-        return MTA_OBSTACLE_LOOP;
     if (v->reason == MTS_RESTRICTED_DELIVERY)
         return MTA_OBSTACLE_RESTRICTED;
     return mailbox && conf_bool(mailbox, "enabled") ? MTA_OBSTACLE_FULL : MTA_OBSTACLE_DISABLED;
@@ -82,55 +81,211 @@ static int record_redirection(struct mta *mta, struct mta_route_question *q, str
     return mts_extension_set(&r->extensions, MTS_EXT_REDIRECTION_HISTORY, &history, arena);
 }
 
-static int follow(struct mta_lookups *lookups, struct mta_route_question q, struct arena *arena,
-                  struct mta_route_resolved *out)
+/* ---- mail rules ------------------------------------------------------------------------------ */
+
+/* The state of following one address. */
+struct resolution {
+    struct mta_lookups *lookups;
+    struct arena *arena;
+    struct mta_route_question question; /* about the current address */
+    /* The same for the rules, which need an envelope and the source even after a redirection. */
+    struct mta_route_question for_rules;
+    struct mta_route_resolved *out;
+};
+
+static void note_rule(struct mta_route_resolved *out, struct mta_resolved_rule found)
 {
-    struct mta *mta = lookups->mta;
+    for (size_t i = 0; i < out->rule_count; i++) {
+        if (out->rules[i].rule == found.rule)
+            return;
+    }
+    out->rules[out->rule_count++] = found;
+}
+
+/* Nothing is assumed about these fields, because x400gw refuses mail on the strength of the answer.
+ */
+static unsigned unknown_fields(const struct mta_route_question *q)
+{
+    const bool has_originator = !or_address_absent(&q->sent_as->originator.address);
+    unsigned fields =
+        1u << CONF_RULE_PRIORITY | 1u << CONF_RULE_CONTENT_TYPE | 1u << CONF_RULE_LABEL;
+
+    if (q->content_len == 0)
+        fields |= 1u << CONF_RULE_SIZE;
+    if (!has_originator)
+        fields |= 1u << CONF_RULE_FROM;
+    if (!has_originator && !q->from)
+        fields |= 1u << CONF_RULE_MAILBOX;
+    return fields;
+}
+
+/* Sets *final to the rule that rejects or redirects the address, or to NULL. If `out` is not NULL,
+ * it gets all rules up to that one. */
+static int find_rules(struct mta *mta, const struct mta_route_question *q, struct arena *arena,
+                      struct mta_route_resolved *out, const struct conf_rule **final)
+{
+    const struct ber_list *redirected = &q->sent_as->recipients; /* see record_redirection() */
+    struct mts_recipient recipient = {.name.address = *q->to};
+    struct mta_destination destination = {.has_route = false};
+    struct mta_rule_search search = {.mta = mta,
+                                     .arena = arena,
+                                     .envelope = q->sent_as,
+                                     .recipient = &recipient,
+                                     .source = q->from ? q->from : "",
+                                     .size = q->content_len,
+                                     .unknown_fields = unknown_fields(q),
+                                     .destination = &destination,
+                                     .route_query = {.to = q->to, .from = "", .exclude = ""}};
+    const int error = mta_find_mailbox(mta, q->to, &destination.mailbox);
+
+    if (error)
+        return error;
+    if (redirected->count == 0) /* A redirected message may go back the way it came. */
+        search.route_query.from = search.source;
+    if (redirected->count)
+        recipient.extensions = BER_ITEM(*redirected, struct mts_recipient, 0)->extensions;
+    while ((* final = mta_rule_search_next(&search))) {
+        const bool is_final = (*final)->action == CONF_REJECT || (*final)->action == CONF_REDIRECT;
+
+        if (out)
+            note_rule(out, (struct mta_resolved_rule){*final, search.mail.is_uncertain});
+        if (is_final && !search.mail.is_uncertain)
+            break;
+    }
+    return search.mail.error;
+}
+
+static struct mta_route_question with_envelope(struct mta_route_question question)
+{
+    static const struct mts_envelope anonymous = {.priority = MTS_NORMAL};
+
+    if (!question.sent_as)
+        question.sent_as = &anonymous;
+    return question;
+}
+
+const struct conf_rule *mta_find_rejecting_rule(struct mta *mta, struct mta_route_question question,
+                                                struct arena *arena)
+{
+    const struct conf_rule *rule = NULL;
+
+    question = with_envelope(question);
+    if (!mta->settings->mail_rules || find_rules(mta, &question, arena, NULL, &rule))
+        return NULL;
+    return rule && rule->action == CONF_REJECT ? rule : NULL;
+}
+
+/* ---- following an address -------------------------------------------------------------------- */
+
+static int follow(struct resolution *r);
+
+static int follow_redirection(struct resolution *r, const char *dn, const char *address,
+                              const char *why)
+{
+    struct mta_route_question *q = &r->question;
+    struct mta_route_resolved *out = r->out;
+    struct or_address *to;
+    int error;
+
+    if (out->count == MTA_REDIRECTIONS || has_passed(out, dn)) {
+        out->route.no_route = MTA_REDIRECTION_LOOP;
+        out->obstacle = MTA_OBSTACLE_LOOP;
+        return X4_OK;
+    }
+    out->redirection[out->count].mailbox = dn;
+    out->redirection[out->count].why = why;
+    to = &out->redirection[out->count++].to;
+    error = or_address_parse(slice_str(address), r->arena, to, NULL);
+    if (!error && q->sent_as)
+        error = record_redirection(r->lookups->mta, q, r->arena);
+    if (!error && out->rules)
+        error = record_redirection(r->lookups->mta, &r->for_rules, r->arena);
+    q->to = r->for_rules.to = to;
+    if (q->from) /* a redirected message may go back the way it came */
+        q->choices = NULL;
+    q->from = NULL;
+    return error ? error : follow(r);
+}
+
+static int follow_recipient(struct resolution *r)
+{
+    struct mta *mta = r->lookups->mta;
     const struct mta_local *local = &mta->local;
+    const struct mta_route_question *q = &r->question;
+    struct mta_route_resolved *out = r->out;
     struct mta_route_explained *route = &out->route;
     struct mta_verdict v = {.delivered = true};
     struct mta_party party;
-    int error = mta_find_party(mta->settings, &(struct or_name){.address = *q.to}, arena, &party);
+    int error =
+        mta_find_party(mta->settings, &(struct or_name){.address = *q->to}, r->arena, &party);
 
     if (mta_party_is_list(&party))
-        return end_at_list(mta, &q, party.object, out);
+        return end_at_list(mta, q, party.object, out);
     if (mta_party_forwards(&party, &v))
         *route = (struct mta_route_explained){.mailbox = party.object->dn, .chosen = -1};
     else if (!error)
-        error = mta_route_explain(mta, &q, arena, route);
+        error = mta_route_explain(mta, q, r->arena, route);
     if (!error && route->is_unknown)
-        return mta_default_recipient(mta, q.to, &out->default_recipient);
+        return mta_default_recipient(mta, q->to, &out->default_recipient);
     if (!error && route->no_route)
         out->obstacle = MTA_OBSTACLE_RESTRICTED;
     if (!error && route->mailbox && v.delivered)
         error = local->screen(local->ctx, local->find_dn(local->ctx, route->mailbox),
-                              (struct mta_senders){q.sent_as}, lookups, &v);
+                              (struct mta_senders){q->sent_as}, r->lookups, &v);
     if (error || v.delivered) {
         out->copy_to = v.keeps ? v.deputy : NULL;
         return error;
     }
-    if (!v.deputy || out->count == MTA_REDIRECTIONS || has_passed(out, route->mailbox)) {
-        route->no_route = v.deputy ? MTA_REDIRECTION_LOOP : v.text;
-        out->obstacle = obstacle_at(mta, route->mailbox, &v);
-        return X4_OK;
-    }
-    out->redirection[out->count].mailbox = route->mailbox;
-    out->redirection[out->count].why = v.text;
-    error = or_address_parse(slice_str(v.deputy), arena, &out->redirection[out->count].to, NULL);
-    if (!error && q.sent_as)
-        error = record_redirection(mta, &q, arena);
-    q.to = &out->redirection[out->count++].to;
-    if (q.from) /* a redirected message may go back the way it came */
-        q.choices = NULL;
-    q.from = NULL;
-    return error ? error : follow(lookups, q, arena, out);
+    if (v.deputy)
+        return follow_redirection(r, route->mailbox, v.deputy, v.text);
+    route->no_route = v.text;
+    out->obstacle = obstacle_at(mta, route->mailbox, &v);
+    return X4_OK;
+}
+
+static int follow(struct resolution *r)
+{
+    const struct conf_rule *rule = NULL;
+    const int error =
+        r->out->rules ? find_rules(r->lookups->mta, &r->for_rules, r->arena, r->out, &rule) : X4_OK;
+
+    if (error)
+        return error;
+    if (!rule)
+        return follow_recipient(r);
+    r->out->route = (struct mta_route_explained){.chosen = -1};
+    if (rule->action == CONF_REDIRECT)
+        return follow_redirection(r, rule->object->dn, rule->target, MTA_REDIRECTED_BY_RULE);
+    r->out->obstacle = MTA_OBSTACLE_RESTRICTED;
+    r->out->route.no_route =
+        arena_printf(r->arena, "the rule %s rejects it", conf_dn_leaf(rule->object->dn));
+    return r->out->route.no_route ? X4_OK : X4_ENOMEM;
+}
+
+static void clear_result(struct mta_route_resolved *out)
+{
+    out->count = out->rule_count = 0;
+    out->rules = NULL;
+    out->default_recipient = out->copy_to = NULL;
+    out->obstacle = MTA_NO_OBSTACLE;
 }
 
 int mta_route_resolve(struct mta_lookups *lookups, struct mta_route_question question,
                       struct arena *arena, struct mta_route_resolved *out)
 {
-    out->count = 0;
-    out->default_recipient = out->copy_to = NULL;
-    out->obstacle = MTA_NO_OBSTACLE;
-    return follow(lookups, question, arena, out);
+    clear_result(out);
+    return follow(&(struct resolution){lookups, arena, question, .out = out});
+}
+
+int mta_route_resolve_with_rules(struct mta_lookups *lookups, struct mta_route_question question,
+                                 struct arena *arena, struct mta_route_resolved *out)
+{
+    const struct conf_rules *rules = lookups->mta->settings->mail_rules;
+    struct resolution r = {lookups, arena, question, with_envelope(question), out};
+
+    if (!rules)
+        return mta_route_resolve(lookups, question, arena, out);
+    clear_result(out);
+    out->rules = arena_array(arena, rules->count, sizeof(*out->rules));
+    return out->rules ? follow(&r) : X4_ENOMEM;
 }

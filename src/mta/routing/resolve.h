@@ -14,17 +14,22 @@ enum { MTA_REDIRECTIONS = 16 }; /* limit per recipient; more count as a loop */
 /* Why mail for a known address would bounce. */
 enum mta_obstacle {
     MTA_NO_OBSTACLE,
-    MTA_OBSTACLE_RESTRICTED, /* a mailbox, list or connector refuses the sender or the size */
+    MTA_OBSTACLE_RESTRICTED, /* a mailbox, list, connector or rule refuses the sender or the size */
     MTA_OBSTACLE_DISABLED,
     MTA_OBSTACLE_FULL,
     MTA_OBSTACLE_LOOP,
     MTA_OBSTACLE_EMPTY_LIST, /* the mailbox forwards to a list without recipients */
 };
 
+struct mta_resolved_rule {
+    const struct conf_rule *rule;
+    bool is_uncertain; /* It depends on facts that the question lacks, so it was not followed. */
+};
+
 struct mta_route_resolved {
     struct {
         struct or_address to;
-        const char *mailbox; /* DN of the mailbox or contact that redirects */
+        const char *mailbox; /* DN of the mailbox, contact or mail rule that redirects */
         const char *why;
     } redirection[MTA_REDIRECTIONS];
     size_t count;
@@ -34,11 +39,22 @@ struct mta_route_resolved {
     const char *default_recipient;
     const char *copy_to; /* forwarding recipient who gets an extra copy, or NULL */
     enum mta_obstacle obstacle;
+    /* The mail rules that apply, in order; NULL unless mta_route_resolve_with_rules() found a site
+     * with rules. */
+    struct mta_resolved_rule *rules;
+    size_t rule_count;
 };
 /* Checking quotas requires the store, so the result is final only if `lookups` has no reads pending
  * afterwards. */
 int mta_route_resolve(struct mta_lookups *lookups, struct mta_route_question question,
                       struct arena *arena, struct mta_route_resolved *out);
+/* Like mta_route_resolve(), but also applies the mail rules, and assumes that held mail is
+ * released. */
+int mta_route_resolve_with_rules(struct mta_lookups *lookups, struct mta_route_question question,
+                                 struct arena *arena, struct mta_route_resolved *out);
+/* Returns the rule that is certain to reject mail for the address itself, or NULL. */
+const struct conf_rule *mta_find_rejecting_rule(struct mta *mta, struct mta_route_question question,
+                                                struct arena *arena);
 
 /* Sets *out to the address of the default recipient for an unknown name, or to NULL. Returns X4_OK
  * or X4_ENOMEM. */

@@ -35,6 +35,15 @@ static const struct ber_field setbacks_fields[] = {
 static BER_STRUCT_TYPE(setbacks_type, "Setbacks", BER_SEQUENCE, BER_T_SEQUENCE, struct mta_setbacks,
                        setbacks_fields);
 
+#define OF struct mta_rule_history
+static SEQUENCE(rule_history_type, "MailRules",
+                MEMBER("source", source, &ber_type_octet_string, BER_CONTEXT(0), BER_OPTIONAL),
+                MEMBER("held-by", held_by, &ber_type_octet_string, BER_CONTEXT(1), BER_OPTIONAL),
+                MEMBER("released-from", released_from, &ber_type_octet_string, BER_CONTEXT(2),
+                       BER_OPTIONAL),
+                MEMBER("copy", is_copy, &ber_type_boolean, BER_CONTEXT(3), BER_DEFAULT));
+#undef OF
+
 #define OF struct mta_history
 static SEQUENCE(
     history_type, "Past",
@@ -61,6 +70,7 @@ static SEQUENCE(
     MEMBER("distress", is_distress, &ber_type_boolean, BER_CONTEXT(31), BER_DEFAULT),
     MEMBER("borrowed", borrowed, &ber_type_integer, BER_CONTEXT(40), BER_DEFAULT),
     MEMBER("answers-distress", answers_distress, &ber_type_boolean, BER_CONTEXT(41), BER_DEFAULT),
+    MEMBER("mail-rules", mail_rules, &rule_history_type, BER_CONTEXT(42), BER_OPTIONAL),
     /* The seal must come last, because it is the checksum of all that precedes it. */
     MEMBER("seal", seal, &ber_type_octet_string, BER_CONTEXT(SEAL), BER_OPTIONAL));
 #undef OF

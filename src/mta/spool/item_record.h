@@ -23,6 +23,16 @@ struct mta_setbacks {
     int64_t refusals, early_retries, breaks;
 };
 
+/* What the mail rules need to know about an item's past (decide/mail_rules.c). */
+struct mta_rule_history {
+    struct slice raw;
+    struct slice
+        source; /* for a derived message: DN of the connector on which the original arrived */
+    struct slice held_by;       /* lasting name of the rule that has held this item */
+    struct slice released_from; /* the same for earlier holds, each name between two newlines */
+    bool is_copy;               /* a rule's copy, or a message derived from one */
+};
+
 /* The processing history of an item. It is stored with the item, because a resent copy must have
  * the same octets for the peer to detect the duplicate. */
 struct mta_history {
@@ -51,8 +61,9 @@ struct mta_history {
     /* connection failures up to this time are already counted as attempts, or are ignored; 0:
      * none */
     int64_t recounted_ms;
-    struct mta_setbacks *setbacks; /* NULL: none */
-    struct slice seal;             /* checksum of the stored form; older versions write none */
+    struct mta_rule_history *mail_rules; /* NULL: none */
+    struct mta_setbacks *setbacks;       /* NULL: none */
+    struct slice seal; /* checksum of the stored form; older versions write none */
 };
 
 struct mta_recipients {

@@ -5,6 +5,7 @@
 #include "mta/work/decision.h"
 
 #include "mta/core/stored_events.h"
+#include "mta/work/rule_matches.h"
 #include "mta/work/work.h"
 
 #include <assert.h>
@@ -217,6 +218,8 @@ static void forget_round(struct mta_decision *d)
     d->undo = NULL;
     d->counted = (struct mta_counters){.received = 0};
     d->bounces = NULL;
+    json_decref(d->matched_rules);
+    d->matched_rules = NULL;
     arena_free(&d->events.arena);
     init_events(&d->events);
 }
@@ -295,6 +298,8 @@ void mta_decision_confirm(struct mta_decision *d)
     if (d->waited_in)
         d->waited_in->traffic.returned += (int64_t)d->counted.non_delivered;
     confirm_bounces(mta, d);
+    if (d->matched_rules)
+        mta_rule_matches_confirm(mta, d->matched_rules);
     if (!log_some(mta, &d->events, EVENTS_AT_ONCE) && !log_later(mta, &d->events))
         log_some(mta, &d->events, SIZE_MAX);
     d->undo = NULL;

@@ -9,6 +9,8 @@
 #include "mta/work/bounces.h"
 #include "mta/work/lookups.h"
 
+#include <jansson.h>
+
 struct mta_work;
 
 /* The owner of a decision: a reception (accept/inbound.c), or the work on a queued item
@@ -47,6 +49,7 @@ struct mta_decision {
     struct mta_queue *waited_in; /* the item's queue, for its traffic counters; or NULL */
     struct mta_held_events events;
     struct mta_bounce *bounces; /* newest first, in the arena of the events */
+    json_t *matched_rules;      /* see rule_matches.h; or NULL */
     /* Removes the entries that this round added to the loop cache under the digest `sender`. NULL
      * if there are none. */
     void (*undo)(struct mta_decision *decision);

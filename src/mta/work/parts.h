@@ -72,8 +72,10 @@ struct mta_work_decide {
     bool is_returned_by_operator;      /* if set, no alternate recipient is tried */
     struct mta_redirected *redirected; /* the task that collects further redirections, or NULL */
     struct mta_redirected *copied;     /* the task that collects forwarded copies, or NULL */
-    const char *trace_start;           /* see redirect.c; NULL: there is none */
-    bool has_trace_start;              /* trace_start has been computed */
+    struct mta_rule_hold *holds;       /* the recipients that mail rules hold, or NULL */
+    bool is_rejecting_by_rule; /* the current recipient fails on purpose, and raises no alert */
+    const char *trace_start;   /* see redirect.c; NULL: there is none */
+    bool has_trace_start;      /* trace_start has been computed */
     /* These are used only in the root, which is the work that owns the transaction. */
     size_t derived_octets;      /* total envelope size of the derived messages */
     uint32_t listed;            /* recipients that list expansion has noted, see expand.c */

@@ -38,6 +38,7 @@ struct mta_works {
     /* recent spoofed-sender warnings; see decide/borrowed_names.c */
     uint8_t warned[MTA_WARNED][MTA_DIGEST];
     struct mta_bounce_observer bounce_observer;
+    json_t *rule_matches; /* see rule_matches.h; or NULL */
 };
 
 /* Values derived from the envelope, computed on first use. */

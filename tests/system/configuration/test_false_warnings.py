@@ -23,7 +23,7 @@ CHANGE = re.compile(r'^x400ctl (?:add|apply|delete|import|leave|member|rename|se
 # The pages of each site, in the order in which a reader follows them.
 OFFICE = ('first-mailbox', 'first-partner', 'routing', 'lists', 'missing', 'statistics', 'folders',
           'exchange', 'partner-changes', 'gateway', 'tls', 'terminals', 'stored-mail', 'cluster-maintenance',
-          'programs', 'monitoring')
+          'programs', 'monitoring', 'rules')
 CENTRE = ('aftn', 'aftn-routes', 'gateway-move')
 SWIM_CENTRE = ('swim',)
 # With these two commands somebody does lose something, and the guide goes on to deal with that.

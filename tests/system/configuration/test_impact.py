@@ -116,6 +116,7 @@ BREAKING = [
     ('leads-nowhere', {ANN: {'deputy': 'ring'}, RING: {**at(HERE.user('ring')), 'members': ['ring']}},
      'that list has no recipients'),
     ('route-lost', {TO_HUB: {'address-spaces': ['C=GB', 'DDA:RFC-822=*']}}, r'X121=23\*'),
+    ('wildcard', {NEW: at(f'S=*; {OURS}')}, 'not a wildcard.*add rule Catch-all'),
     ('look-alike', {NEW: at(f'S=O\u2019Neil; {OURS}')}, r"U\+2019.*did you mean 'S=O'Neil;"),
     ('look-alike', {NEW: at(f'S=Meyer\u2013Lange; {OURS}')}, "did you mean 'S=Meyer-Lange;"),
     ('look-alike', {NEW: at(f'S=Zett\u200b; {OURS}')}, "zero-width space.*did you mean 'S=Zett;"),

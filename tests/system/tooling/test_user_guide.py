@@ -199,7 +199,7 @@ def test_every_page_is_listed_and_followed():
     assert pages - set(PAGES) == {'ideas', 'cluster', 'cluster-active', 'cluster-maintenance', 'gateway',
                                   'aftn', 'aftn-routes', 'container', 'ldap', 'stored-mail', 'provider',
                                   'statistics', 'partner-changes', 'ansible', 'troubleshooting', 'swim',
-                                  'programs', 'gateway-move'}
+                                  'programs', 'gateway-move', 'rules'}
 
 
 @pytest.mark.parametrize('page', ['cluster', 'cluster-active', 'gateway', 'gateway-move', 'tls', 'exchange'])

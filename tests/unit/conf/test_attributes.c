@@ -21,10 +21,11 @@ static void check_numbers(const struct conf_class *class_)
 
     for (size_t i = 0; i < class_->count; i++) {
         const struct conf_attribute *a = &class_->attributes[i];
+        const bool is_ordinal = class_->id == CONF_RULE && strcmp(a->name, "position") == 0;
 
         if (a->type != CONF_INT)
             continue;
-        if (!*a->unit && !(strstr(a->name, "port") && a->max == UINT16_MAX))
+        if (!*a->unit && !is_ordinal && !(strstr(a->name, "port") && a->max == UINT16_MAX))
             fail_msg("%s of the class %s has no unit", a->name, class_->name);
         assert_true(conf_is_plausible(a, json_integer_value(json_object_get(defaults, a->name))));
     }

@@ -23,6 +23,7 @@ bool admin_application_may(const struct request *request, char *why, size_t size
 /* Checks that the user may submit this envelope. If not, logs an event, sends an error reply and
  * returns false. */
 bool admin_admit_originator(struct request *request, const json_t *envelope);
-/* If the user must re-enter the password, these send an error reply and return false. */
+/* If the user must re-enter the password, or lacks a right for this particular change, these send
+ * an error reply and return false. */
 bool admin_confirm_request(struct request *request);
 bool admin_confirm_change(struct request *request, const struct admin_change *change);

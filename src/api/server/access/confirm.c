@@ -4,10 +4,13 @@
  * tells us the result. The refusal is made here because only x400d sees what a site file or a
  * revert would change.
  *
- * A route asks for this with CONFIRM() in its row. Three things need the password on every route:
- * the parameter "secrets", a change of an account, and a new password for a mailbox. */
+ * A route asks for this with CONFIRM() in its row. Four things need the password on every route:
+ * the parameter "secrets", a change of an account, a new password for a mailbox, and a mail rule
+ * that copies or redirects. Such a rule also needs the right to read contents. */
 #include "api/server/access/access.h"
 #include "api/spec/body.h"
+#include "conf/directory/index/parties.h"
+#include "conf/directory/rules/rules.h"
 
 enum { DELETE_FREELY = 100 }; /* items */
 
@@ -49,10 +52,58 @@ bool admin_confirm_request(struct request *request)
     return ask_again(request, messages[reason]);
 }
 
+/* The target of a rule also changes if it is a contact that gets another address. */
+static bool has_other_contact_address(const struct conf_diff *diff, const struct conf_object *rule)
+{
+    const char *item = conf_str(rule, "target");
+    const struct conf_object *now = conf_party_recipient(diff->after, rule, item);
+    const struct conf_object *old = conf_party_recipient(diff->before, rule, item);
+
+    if (!now || now->class_->id != CONF_CONTACT)
+        return false;
+    return !old || strcmp(conf_recipient_address(old), conf_recipient_address(now)) != 0;
+}
+
+/* Returns true if a rule that copies or redirects may now do so for other mail, or to somebody
+ * else. Any administrator may rename, annotate, disable or remove such a rule. */
+static bool may_disclose_more(const struct conf_diff *diff, const struct conf_object *rule)
+{
+    static const char *const attributes[] = {"condition", "action", "target", "position",
+                                             "include-distress"};
+    const struct conf_object *old =
+        rule == diff->renamed ? diff->items->before : directory_find(diff->before, rule->dn);
+
+    if (!old || (conf_bool(rule, "enabled") && !conf_bool(old, "enabled")))
+        return true;
+    for (size_t i = 0; i < sizeof(attributes) / sizeof(*attributes); i++) {
+        if (conf_differs(old, rule, attributes[i]))
+            return true;
+    }
+    return has_other_contact_address(diff, rule);
+}
+
+static bool discloses_mail(const struct conf_diff *diff)
+{
+    for (const struct conf_object *o = NULL; (o = directory_next(diff->after, CONF_RULE, o));) {
+        if (conf_rule_needs_target(o) && may_disclose_more(diff, o))
+            return true;
+    }
+    return false;
+}
+
 bool admin_confirm_change(struct request *request, const struct admin_change *change)
 {
+    const bool needs_contents = discloses_mail(change->diff);
+
+    if (needs_contents && !(request->reply.rights & API_CONTENTS))
+        return request_deny(request, request->route->method, request->route->path,
+                            "creating or changing a rule that copies or redirects mail requires "
+                            "permission to read message contents");
     if (!request->reply.unconfirmed || change->dry_run)
         return true;
+    if (needs_contents)
+        return ask_again(request,
+                         "re-enter your password to save a rule that copies or redirects mail");
     for (size_t i = 0; i < change->diff->count; i++) {
         const struct conf_diff_item *item = &change->diff->items[i];
 

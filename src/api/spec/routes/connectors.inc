@@ -29,6 +29,8 @@ CALL(GET, "/v1/route", VIEW, NONE, JSON, route, HERE(ALWAYS),
             {"source", "string", "DN of the inbound connector to simulate"},
             {"originator", "string", "sender address to check against delivery restrictions"},
             {"size", "integer", "content size to simulate, in bytes"}))
+CALL(GET, "/v1/rules", VIEW, NONE, JSON, rules, AT(AVAILABLE_NODES, rules, ALWAYS),
+     "List the mail rules in the order in which they are tested, with their numbers of matches")
 CALL(GET, "/v1/address", VIEW, NONE, JSON, meant_address, HERE(ALWAYS),
      "Resolve a recipient name or an Internet address to an O/R address",
      PARAMS({"text", "string", "name, or Internet, AFTN or O/R address", .need = API_REQUIRED},

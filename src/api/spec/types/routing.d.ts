@@ -26,6 +26,22 @@ declare namespace Api {
     'routed-by'?: Dn;
   }
 
+  /** A mail rule. The members other than `rule` are its attributes. */
+  interface Rule {
+    rule: Dn;
+    position: Integer;
+    enabled: boolean;
+    condition: string;
+    action: 'reject' | 'hold' | 'redirect' | 'copy';
+    target?: string;
+    'include-distress': boolean;
+  }
+
+  interface ListedRule extends Rule {
+    /** The messages and probes to which the rule has applied since each running node started. */
+    matches: Integer;
+  }
+
   interface RouteAnswer {
     address: string;
     'normal-form': string;
@@ -42,6 +58,16 @@ declare namespace Api {
     outage?: string;
     /** The less specific route that takes the mail, because the chosen connector cannot send. */
     'diverted-to'?: Dn;
+    /**
+     * The mail rules that would apply, in order. If one holds the mail, the other fields describe
+     * what happens after the release. A rule that redirects is also listed in `redirections`.
+     */
+    rules?: Rule[];
+    /**
+     * The rules that also depend on something that the request does not specify, such as the
+     * priority. They are not followed. If one redirects, `unknown` and `obstacle` are omitted.
+     */
+    'possible-rules'?: Rule[];
     /** Why no route was chosen. */
     'no-route'?: string;
     /**
@@ -153,5 +179,6 @@ declare namespace Api {
     'GET /v1/lists': { answer: DistributionList[] };
     'GET /v1/expansion': { answer: Expansion };
     'GET /v1/route': { answer: RouteAnswer };
+    'GET /v1/rules': { answer: ListedRule[] };
   }
 }

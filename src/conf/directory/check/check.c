@@ -271,6 +271,7 @@ static const struct {
     [CONF_AFTN_GATEWAY] = {conf_check_aftn_gateway},
     [CONF_AFTN_TABLES] = {conf_check_aftn_routes, 1u << CONF_CONNECTOR},
     [CONF_SWIM_GATEWAY] = {conf_check_swim_gateway},
+    [CONF_RULE] = {conf_check_mail_rule, CONF_RECIPIENT_CLASSES | 1u << CONF_CONNECTOR},
 };
 
 static void check_object(const struct conf_check *c, const struct conf_object *o)

@@ -27,6 +27,7 @@ struct conf_check {
 typedef void conf_rule_fn(const struct conf_check *c, const struct conf_object *o);
 conf_rule_fn conf_check_parties, conf_check_contact, conf_check_users_stack, conf_check_account;
 conf_rule_fn conf_check_aftn_gateway, conf_check_aftn_routes, conf_check_swim_gateway;
+conf_rule_fn conf_check_mail_rule;
 conf_rule_fn conf_check_password_hash; /* Applies to accounts and mailboxes. */
 /* Rejects a change that would leave no local administrator. */
 void conf_check_administrators(const struct conf_check *c);

@@ -46,6 +46,9 @@ static bool remove_reference(void *ctx, const struct conf_object *holder,
     /* A contact's target is required, so keep it. The operator gets a warning instead. */
     if (id == CONF_CONTACT && a->flags & CONF_REQUIRED)
         return true;
+    /* Only the operator can decide where a rule's mail should go instead. */
+    if (id == CONF_RULE)
+        return true;
     attributes = conf_draft_of(l->draft, holder);
     l->failed |= !attributes;
     if (json_is_array(value) || !json_equal(value, json_object_get(attributes, a->name)))

@@ -351,7 +351,7 @@ static bool sends_under_alias(const struct addition *a, const char *text, struct
 }
 
 /* The alias's owner may be given by name. Outbound mail can use only one alias, so any additional
- * aliases are inbound only. */
+ * aliases are inbound only. So is an alias that was meant as a wildcard. */
 static void complete_alias(struct addition *a, const char *name)
 {
     const struct conf_typed owner = {x4_json_text(a->attributes, "or-address"), ADDRESS_HEADING};
@@ -365,9 +365,26 @@ static void complete_alias(struct addition *a, const char *name)
                                            conf_meant_value(a->from, owner, &spot, &meant)))
         return;
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    if (!is_given(a, "direction") && sends_under_alias(a, meant.address, &arena))
+    if (!is_given(a, "direction") &&
+        (strchr(name, '*') || sends_under_alias(a, meant.address, &arena)))
         json_object_set_new(a->attributes, "direction", json_string("to-x400"));
     arena_free(&arena);
+}
+
+/* A new rule comes last. The gap leaves room for moving other rules before it. */
+static void complete_rule(struct addition *a)
+{
+    enum { GAP = 10 };
+    const struct conf_object *rule = NULL;
+    int64_t last = 0;
+
+    if (is_given(a, "position") || !a->naming.site)
+        return;
+    while ((rule = directory_next_within(a->from, a->naming.site, CONF_RULE, rule))) {
+        if (conf_int(rule, "position") > last)
+            last = conf_int(rule, "position");
+    }
+    json_object_set_new(a->attributes, "position", json_integer(last + GAP));
 }
 
 /* ---- any object ------------------------------------------------------------------------------ */
@@ -400,6 +417,8 @@ static void complete(struct addition *a, const char *dn)
     else if (x4_json_text(a->order, "sheet"))
         conf_error_add(&a->spot,
                        "a partner's connection details can be used only to create a connector");
+    else if (id == CONF_RULE)
+        complete_rule(a);
     else if (id == CONF_ALIAS)
         complete_alias(a, conf_dn_leaf(dn));
     else if (id == CONF_MAILBOX || id == CONF_LIST || id == CONF_CONTACT)

@@ -2,8 +2,10 @@
 /* Renames an object with all references to it, and gives it the addresses of its new name. */
 
 #include "base/json.h"
+#include "base/limits.h"
 #include "conf/directory/edit/naming.h"
 #include "conf/directory/edit/steps.h"
+#include "conf/directory/rules/rules.h"
 #include "conf/schema/values.h"
 
 #include <stdlib.h>
@@ -44,8 +46,22 @@ static void rewrite_item(struct renaming *r, const struct conf_object *holder,
     r->failed |= json_string_set(item, name) != 0;
 }
 
+static void rewrite_condition(struct renaming *r, const struct conf_object *rule)
+{
+    struct buf condition;
+
+    buf_init(&condition, LIMIT_ENVELOPE);
+    if (conf_rule_rename(r->from, rule, r->object, conf_dn_leaf(r->to), &condition))
+        r->failed |= json_object_set_new(conf_draft_of(r->objects, rule), "condition",
+                                         json_string(buf_cstr(&condition))) != 0;
+    r->failed |= condition.error != X4_OK;
+    buf_free(&condition);
+}
+
 static void rewrite_references(struct renaming *r, const struct conf_object *holder)
 {
+    if (holder->class_->id == CONF_RULE)
+        rewrite_condition(r, holder);
     for (size_t i = 0; i < holder->class_->count; i++) {
         const struct conf_attribute *a = &holder->class_->attributes[i];
         const json_t *value = a->type == CONF_DN || conf_type_names_parties(a->type)

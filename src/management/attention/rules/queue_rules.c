@@ -292,3 +292,41 @@ bool held_long(const struct subject *s, struct finding *f)
     offer_items(s, f, TEXT("state:held age>%lldm", minutes), "release");
     return true;
 }
+
+/* ---- mail that mail rules hold --------------------------------------------------------------- */
+
+#define HELD_BY_RULE "state:held reason=rule*"
+
+/* A release is not offered, because this mail is meant to be inspected first. */
+bool held_long_by_rule(const struct subject *s, struct finding *f)
+{
+    const long long minutes = conf_int(mta_server(s->c->p.mta), "held-alarm");
+
+    if (!s->duty->held_count || !s->duty->census.held_long)
+        return false;
+    f->count = s->duty->census.held_long;
+    f->headline = "Mail that a rule holds has not been released";
+    f->text = TEXT("%zu message%s held by mail rules for more than %lld min, oldest %s", f->count,
+                   plural(f->count), minutes, age_text(s, s->duty->census.oldest_held_ms));
+    offer(f, "queue", HELD_BY_RULE);
+    return true;
+}
+
+bool distress_held_by_rule(const struct subject *s, struct finding *f)
+{
+    const struct mta_census *census = &s->duty->census;
+
+    if (!s->duty->held_count || !census->distress)
+        return false;
+    if (mta_wall(s->c->p.mta) - census->distress_ms < DISTRESS_GRACE_MS)
+        return false;
+    f->newest = census->newest_distress_ms;
+    f->count = census->distress;
+    f->since_ms = census->distress_ms;
+    f->urgent = f->is_distress = true;
+    f->headline = "A mail rule holds a distress message";
+    f->text = TEXT("%zu distress message%s (SS) held by mail rules, oldest %s", f->count,
+                   plural(f->count), age_text(s, census->distress_ms));
+    offer(f, "queue", HELD_BY_RULE " priority:urgent");
+    return true;
+}

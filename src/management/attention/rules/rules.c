@@ -212,6 +212,8 @@ void attention_find(struct control *c, struct arena *arena, finding_fn *found, v
     }
     s.duty = mta_find_queue(c->p.mta, "(quarantine)");
     test_rules(&s, QUARANTINE);
+    s.duty = mta_find_queue(c->p.mta, "(deferred)");
+    test_rules(&s, RULE_HOLDS);
     s.duty = mta_find_queue(c->p.mta, MTA_UPKEEP_QUEUE);
     test_rules(&s, ONCE);
     mta_each_flow(c->p.mta, test_flow, &s);

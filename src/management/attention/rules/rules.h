@@ -165,7 +165,7 @@ rule_fn gateway_is_stopped, gateway_is_blocked, aftn_has_alarm, aftn_holds_distr
 rule_fn swim_lacks_address_kinds, swim_uses_standby;
 rule_fn cannot_open, cannot_collect, all_transfers_fail, some_transfers_fail, cannot_send,
     is_out_of_schedule, connector_is_closed, is_paused_after_failure, mail_is_late, expires_soon,
-    has_backlog, message_overtaken, held_long;
+    has_backlog, message_overtaken, held_long, held_long_by_rule, distress_held_by_rule;
 rule_fn awaits_partner_retry, cannot_receive, connects_without_mail, partner_is_silent,
     agent_is_refused, mailbox_is_full, is_uncollected, mailboxes_fill;
 rule_fn inbound_mail_bounces, outbound_mail_bounces, mailbox_bounces, has_no_route;

@@ -16,7 +16,7 @@
 /* The paths of web/src/pages.ts. */
 static const char pages[] = "now|connectors|gateways|aftn|queue|events|track|route|mailboxes|"
                             "archive|people|directory|changes|cluster|certificates|backup|"
-                            "accounts|traffic|traces|settings|help";
+                            "accounts|traffic|traces|rules|settings|help";
 
 static const char *type_of(const char *path)
 {

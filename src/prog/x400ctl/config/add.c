@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* "x400ctl add" makes a mailbox, list, contact, alias or connector, and "x400ctl rename" gives one
- * another name. x400d works out all that follows from the name; these commands only turn options
- * into attributes, and say what has been made and what to do next. */
+/* "x400ctl add" makes a mailbox, list, contact, alias, rule or connector, and "x400ctl rename"
+ * gives one another name. x400d works out all that follows from the name; these commands only turn
+ * options into attributes, and say what has been made and what to do next. */
 #include "prog/x400ctl/config/config.h"
 
 #include "base/words.h"
@@ -90,6 +90,15 @@ static void print_alias(const json_t *added)
                    : "outbound mail uses this alias as the sender address");
 }
 
+static void print_rule(const json_t *added)
+{
+    const char *target = json_string_value(new_value(added, "target"));
+
+    print_fact("Condition", "%s", json_string_value(new_value(added, "condition")));
+    print_fact("Action", "%s%s%s", json_string_value(new_value(added, "action")),
+               target ? " to " : "", target ? target : "");
+}
+
 static void show_object(const json_t *json)
 {
     const json_t *added = added_object(json);
@@ -98,7 +107,9 @@ static void show_object(const json_t *json)
                          x4_json_text_or(added, "class", "object"), changed_name(added));
     print_addresses(new_value(added, "addresses"));
     print_values("Members", new_value(added, "members"));
-    if (new_value(added, "target"))
+    if (x4_json_text_is(added, "class", "rule"))
+        print_rule(added);
+    else if (new_value(added, "target"))
         print_fact("Stands for", "%s", json_string_value(new_value(added, "target")));
     if (x4_json_text_is(added, "class", "alias"))
         print_alias(added);
@@ -122,6 +133,8 @@ static void show_added(const json_t *json)
         suggest_command("add members", "member", "add", name, "NAME", NULL);
     else if (x4_json_text_is(added, "class", "contact") || x4_json_text_is(added, "class", "alias"))
         suggest_command("show how its mail is routed", "route", name, NULL);
+    else if (x4_json_text_is(added, "class", "rule"))
+        suggest_command("list the rules in order, with their matches", "rules", NULL);
     else if (new_value(added, "address-spaces"))
         suggest_command("test it after the partner has set up their connector", "ping", name, NULL);
     else
@@ -160,6 +173,34 @@ int cmd_add(struct ctl *ctl)
         json_object_set_new(attributes, kind ? "or-address" : "target",
                             json_string(ctl->args.word[1]));
     return attributes ? add(ctl, attributes, NULL) : status;
+}
+
+int cmd_add_rule(struct ctl *ctl)
+{
+    static const struct {
+        const char *name;
+        bool has_target;
+    } actions[] = {{"reject", false}, {"hold", false}, {"redirect", true}, {"copy", true}};
+    int status;
+    json_t *attributes = read_assignments(ctl, 2, &status);
+    unsigned given = json_object_get(attributes, "action") ? 1 : 0;
+
+    if (!attributes)
+        return status;
+    for (size_t i = 0; i < sizeof(actions) / sizeof(*actions); i++) {
+        if (!args_any(&ctl->args, actions[i].name))
+            continue;
+        given++;
+        json_object_set_new(attributes, "action", json_string(actions[i].name));
+        if (actions[i].has_target)
+            json_object_set_new(attributes, "target",
+                                json_string(args_option(&ctl->args, actions[i].name)));
+    }
+    if (given != 1)
+        return complain(EXIT_USAGE,
+                        "add rule: specify exactly one of --reject, --hold, --redirect and --copy");
+    json_object_set_new(attributes, "condition", json_string(ctl->args.word[1]));
+    return add(ctl, attributes, NULL);
 }
 
 /* Returns the text of a file, or only its first line. NULL after a message. */

@@ -14,7 +14,8 @@ command_fn cmd_gateway_map, cmd_gateway_import;
 command_fn cmd_revisions, cmd_revision_show, cmd_revision_compare, cmd_revision_revert;
 command_fn cmd_set, cmd_connector_dry_run;
 command_fn cmd_import, cmd_sync;
-command_fn cmd_init, cmd_add, cmd_add_connector, cmd_add_gateway, cmd_rename, cmd_partner;
+command_fn cmd_init, cmd_add, cmd_add_rule, cmd_add_connector, cmd_add_gateway, cmd_rename,
+    cmd_partner;
 command_fn cmd_people, cmd_leave, cmd_erase;
 command_fn cmd_user_listen, cmd_user_password, cmd_user_list;
 

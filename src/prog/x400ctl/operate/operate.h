@@ -7,7 +7,7 @@
 #include "prog/x400ctl/request/answer.h"
 
 command_fn cmd_connector_list, cmd_connector_show, cmd_connector_action, cmd_associations,
-    cmd_route, cmd_ping;
+    cmd_route, cmd_rules, cmd_ping;
 command_fn cmd_gateway_list, cmd_gateway_show;
 command_fn cmd_events, cmd_events_ack, cmd_events_explain;
 command_fn cmd_health, cmd_acknowledge, cmd_dismiss, cmd_notify_test;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* "x400ctl route": says where a message to an address would go, and why. */
+/* "x400ctl route": says where a message to an address would go, and why. "x400ctl rules" lists
+ * the mail rules, which can change that. */
 #include "prog/x400ctl/operate/operate.h"
 
 #include "conf/schema/dn.h"
@@ -21,14 +22,33 @@ static const char *backup_remark(const json_t *route, const json_t *candidate)
     return x4_json_flag(candidate, "backup") ? "; backup route" : "; not used in an outage";
 }
 
+static bool is_by_rule(const json_t *route, const json_t *redirection)
+{
+    JSON_FOR(rule, json_object_get(route, "rules")) {
+        if (json_equal(json_object_get(rule, "rule"), json_object_get(redirection, "mailbox")))
+            return true;
+    }
+    return false;
+}
+
+static const char *rule_name(const json_t *rule)
+{
+    return conf_dn_leaf(x4_json_text_or(rule, "rule", ""));
+}
+
 static void show_route(const json_t *json)
 {
     const char *chosen = x4_json_text(json, "chosen");
     struct table table;
 
     show_fact("address", x4_json_text(json, "normal-form"), NULL);
+    JSON_FOR(rule, json_object_get(json, "rules"))
+        show_fact("rule", rule_name(rule), x4_json_text(rule, "action"));
+    JSON_FOR(rule, json_object_get(json, "possible-rules"))
+        show_fact("may apply", rule_name(rule), x4_json_text(rule, "action"));
     JSON_FOR(c, json_object_get(json, "redirections"))
-        show_fact("to deputy", x4_json_text(c, "to"), x4_json_text(c, "why"));
+        show_fact(is_by_rule(json, c) ? "redirect to" : "to deputy", x4_json_text(c, "to"),
+                  x4_json_text(c, "why"));
     if (x4_json_text(json, "copy-to"))
         show_fact("copy to", x4_json_text(json, "copy-to"), "the mailbox delivers to both");
     printf("\n");
@@ -62,11 +82,23 @@ static const char *destination_kind(const json_t *route)
     return x4_json_text(route, "mailbox") ? "to the mailbox" : "through the connector";
 }
 
+static bool would_be_held(const json_t *route)
+{
+    JSON_FOR(rule, json_object_get(route, "rules")) {
+        if (x4_json_text_is(rule, "action", "hold"))
+            return true;
+    }
+    return false;
+}
+
 static void summarize(const json_t *route, struct verdict *v)
 {
     const char *chosen = x4_json_text(route, "chosen");
 
-    if (chosen)
+    if (chosen && would_be_held(route))
+        verdict_set(v, "warn", "Mail would be held, and after its release routed %s %s",
+                    destination_kind(route), conf_dn_leaf(chosen));
+    else if (chosen)
         verdict_set(v, "ok", "Mail would be routed %s %s", destination_kind(route),
                     conf_dn_leaf(chosen));
     else
@@ -102,12 +134,32 @@ static void print_candidates(const json_t *route)
     }
 }
 
+static void print_possible_rules(const json_t *rules)
+{
+    enum { SHOWN = 5 };
+
+    JSON_FOR_AT(i, rule, rules) {
+        if (i < SHOWN)
+            print_fact(i ? "" : "May apply", "%s: %s if %s", rule_name(rule),
+                       x4_json_text_or(rule, "action", ""), x4_json_text_or(rule, "condition", ""));
+    }
+    if (json_array_size(rules) > SHOWN)
+        print_fact("", "and %zu more rules; specify --from and --size to exclude some",
+                   json_array_size(rules) - SHOWN);
+}
+
 static void print_details(const json_t *route)
 {
     print_member_fact("Address", route, "normal-form");
-    JSON_FOR(redirection, json_object_get(route, "redirections"))
-        print_fact("Forward to", "%s: %s", x4_json_text_or(redirection, "to", ""),
-                   x4_json_text_or(redirection, "why", ""));
+    JSON_FOR(rule, json_object_get(route, "rules"))
+        print_fact("Rule", "%s: %s%s%s", rule_name(rule), x4_json_text_or(rule, "action", ""),
+                   x4_json_text(rule, "target") ? " to " : "", x4_json_text_or(rule, "target", ""));
+    JSON_FOR(redirection, json_object_get(route, "redirections")) {
+        if (!is_by_rule(route, redirection))
+            print_fact("Forward to", "%s: %s", x4_json_text_or(redirection, "to", ""),
+                       x4_json_text_or(redirection, "why", ""));
+    }
+    print_possible_rules(json_object_get(route, "possible-rules"));
     print_member_fact("Copy to", route, "copy-to");
     if (x4_json_text(route, "default-recipient"))
         print_fact("Fallback", "%s, the default recipient, if the originator allows it",
@@ -136,4 +188,22 @@ int cmd_route(struct ctl *ctl)
     if (request_answer(&r, &form) && !x4_json_text(r.json, "chosen"))
         r.status = EXIT_REFUSED;
     return request_end(&r);
+}
+
+/* ---- the list of mail rules ------------------------------------------------------------------ */
+
+static void show_rules(const json_t *json)
+{
+    static const struct column columns[] = {
+        {"position", ">POSITION", table_add_member},   {"rule", "RULE", table_add_leaf},
+        {"enabled", "=ENABLED", table_add_member},     {"matches", ">MATCHES", table_add_member},
+        {"action", "=ACTION", table_add_member},       {"target", "~TARGET", table_add_member},
+        {"condition", "+CONDITION", table_add_member}, {NULL}};
+
+    show_list(json, columns, "no mail rules; create one with x400ctl add rule");
+}
+
+int cmd_rules(struct ctl *ctl)
+{
+    return get_and_show(ctl, "/v1/rules", show_rules);
 }

@@ -38,6 +38,7 @@ const CLASS_WORDS: Record<string, string> = {
   list: 'distribution list',
   contact: 'contact',
   connector: 'connector',
+  rule: 'mail rule',
   account: 'console account',
   gateway: 'Internet mail gateway',
   alias: 'Internet alias',

@@ -110,9 +110,9 @@ function useName(id: string, owners: Api.Dn[], shape: string, suggested: string)
   };
 }
 
-/** Neither route replaces an object. The first also makes an address if none is given. */
+/** Neither route replaces an object. The first also makes a missing address or rule position. */
 function create(className: string, dn: Api.Dn, attributes: Api.Attributes, query: Query) {
-  if (getsAddressFromName(className))
+  if (getsAddressFromName(className) || className === 'rule')
     return call('POST /v1/objects', { query, body: { class: className, name: dn, attributes } });
   const headers = { 'If-None-Match': '*' };
   return call('PUT /v1/objects{dn}', { path: { dn }, query, body: attributes, headers });
@@ -191,7 +191,7 @@ function NewForm({ id, className, schema, owners, values }: NewFormProps) {
           command={applyCommand(yaml)}
           change={(query) => create(className, dn, draft.changes, query)}
           onRefused={refused}
-          onApplied={() => leave(() => showCreated(dn))}
+          onApplied={() => leave(() => showCreated(className, dn))}
           onClose={() => setReviewing(false)}
         />
       )}
@@ -199,7 +199,8 @@ function NewForm({ id, className, schema, owners, values }: NewFormProps) {
   );
 }
 
-function showCreated(dn: Api.Dn): void {
+function showCreated(className: string, dn: Api.Dn): void {
+  if (className === 'rule') return navigate('/rules', { replace: true });
   navigate(location.pathname.startsWith('/connectors') ? connectorHref(dn) : objectHref(dn), {
     replace: true,
   });

@@ -10,6 +10,7 @@ import { badness } from '../connectors/columns';
 import { fieldHref, objectHref } from '../connectors/links';
 import { proposeItem } from '../connectors/propose';
 import { domainOf } from '../directory/widgets/address';
+import { actionText } from '../rules/words';
 import { Members } from './members';
 
 interface Props {
@@ -32,8 +33,39 @@ export function Space(route: Route) {
   );
 }
 
+function RuleLink({ rule }: Api.Rule) {
+  return (
+    <a href={objectHref(rule)}>
+      <Text>{nameOf(rule)}</Text>
+    </a>
+  );
+}
+
+function Rules({ answer }: Props) {
+  return (
+    <>
+      {answer.rules?.map((rule) => (
+        <p key={rule.rule}>
+          Rule <RuleLink {...rule} /> applies: <Text>{actionText(rule)}</Text>.
+        </p>
+      ))}
+      {answer['possible-rules']?.map((rule) => (
+        <p key={rule.rule}>
+          Rule <RuleLink {...rule} /> may apply: <Text>{actionText(rule)}</Text> if{' '}
+          <code>
+            <Text>{rule.condition}</Text>
+          </code>
+          .
+        </p>
+      ))}
+    </>
+  );
+}
+
 function Deputies({ answer }: Props) {
-  return answer.redirections?.map(({ mailbox, why, to }) => (
+  const isRule = (dn: Api.Dn) => answer.rules?.some(({ rule }) => rule === dn);
+  const redirections = answer.redirections?.filter(({ mailbox }) => !isRule(mailbox));
+  return redirections?.map(({ mailbox, why, to }) => (
     <p key={mailbox}>
       <a href={fieldHref(mailbox, 'deputy')}>
         <Text>{nameOf(mailbox)}</Text>
@@ -63,12 +95,14 @@ function NoRoute({ answer }: Props) {
   const add = items.length > 0 &&
     !answer.list &&
     !answer.mailbox &&
+    !answer.rules?.some(({ action }) => action === 'reject') &&
     !answer.candidates[0]?.matched && (
       <Menu need="configure" label="Add address space to" items={items} />
     );
   return (
     <Notice tone="bad" actions={add}>
       <p class="route-sentence">The message would bounce: {withAddresses(answer['no-route'])}.</p>
+      <Rules answer={answer} />
       <Deputies answer={answer} />
       <CopyTo answer={answer} />
       {answer['default-recipient'] && (
@@ -90,6 +124,7 @@ function Sentence({ answer }: Props) {
   const connector = live.connectorsByDn.value[chosen];
   const outbound = connector?.condition.out ?? connector?.condition;
   const waits = connector && badness(outbound) > 0;
+  const isHeld = answer.rules?.some(({ action }) => action === 'hold');
   const way = mailbox
     ? 'The message would be delivered to the mailbox'
     : 'The message would be sent via the connector';
@@ -99,14 +134,15 @@ function Sentence({ answer }: Props) {
     </Button>
   );
   return (
-    <Notice tone={waits ? 'warn' : 'ok'} actions={probe}>
+    <Notice tone={waits || isHeld ? 'warn' : 'ok'} actions={probe}>
       <p class="route-sentence">
         {answer.list ? 'The message would be sent to the members of the list' : way}{' '}
         <a href={objectHref(chosen)}>
           <Text>{nameOf(chosen)}</Text>
         </a>
-        .
+        {isHeld && ', after its release'}.
       </p>
+      <Rules answer={answer} />
       <Deputies answer={answer} />
       {answer.outage && (
         <p>

@@ -14,6 +14,7 @@ import { RoutingTable } from './table';
 
 const asked = () => ({
   to: withTypedAddresses(param('to')),
+  from: param('from'),
   source: param('source'),
   kib: param('kib'),
 });
@@ -35,6 +36,12 @@ function Question({ error }: { error?: string }) {
         error={error}
         value={form.to}
         onChange={(to) => setForm({ ...form, to })}
+      />
+      <TextField
+        label="Sender"
+        spellcheck={false}
+        value={form.from}
+        onChange={(from) => setForm({ ...form, from })}
       />
       <SelectField
         label="Source"
@@ -72,8 +79,8 @@ export default function Routes() {
 }
 
 function Address() {
-  const { to, source, kib } = asked();
-  const query = { address: to, source, size: kib && Number(kib) * 1024 };
+  const { to, from, source, kib } = asked();
+  const query = { address: to, originator: from, source, size: kib && Number(kib) * 1024 };
   const route = useApi('GET /v1/route', to ? { query } : null, {
     every: 10_000,
     on: [live.revision.value],
@@ -81,7 +88,9 @@ function Address() {
   const wrong = route.error?.status === 400 ? route.error.message : undefined;
   return (
     <>
-      <PageHead title="Routes" note="Where would a message to this address go?" />
+      <PageHead title="Routes" note="Where would a message to this address go?">
+        <a href="/rules">Mail rules</a>
+      </PageHead>
       <Question error={wrong} />
       {to && !wrong ? (
         <Loaded resource={route}>{(answer) => <Answer answer={answer} />}</Loaded>

@@ -7,6 +7,7 @@ import { PageHead, Section, State } from '../../ui';
 import './settings.css';
 
 const PURPOSES: Record<string, string> = {
+  rules: 'Reject, hold, redirect or copy the mail that matches a condition.',
   changes: 'View the change history, revert a revision, and apply or export a configuration file.',
   certificates: 'View the certificates for TLS and strong authentication, and their expiry dates.',
   backup: 'Download a backup of the store, and see how to restore it.',

@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Finds the mail rules that apply to one recipient. Real mail (decide/mail_rules.c) and the
+ * operator's route query (resolve.c) both use this search, so that they agree. */
+#pragma once
+
+#include "conf/directory/rules/rules.h"
+#include "mta/routing/routes.h"
+
+#define MTA_REDIRECTED_BY_RULE "a mail rule redirects this mail"
+
+/* Where a recipient leads without rules. The search shares these lookups with the decision, because
+ * repeating them would cost more than testing a hundred rules. */
+struct mta_destination {
+    const struct conf_object *mailbox; /* set by the caller; NULL if the recipient has none */
+    struct mta_route route;            /* set by the search if a rule needs it */
+    bool has_route;
+};
+
+struct mta_rule_search {
+    struct mta *mta;
+    struct arena *arena; /* scratch memory */
+    const struct mts_envelope *envelope;
+    const struct mts_recipient *recipient;
+    const struct mta_redirectors *redirectors; /* may be NULL */
+    const char *source; /* DN of the inbound connector; "" for a submission */
+    uint64_t size;
+    bool is_distress;
+    unsigned unknown_fields; /* see struct conf_rule_mail */
+    struct mta_destination *destination;
+    struct mta_route_query route_query; /* for the recipient */
+
+    /* Set by the search. */
+    const struct conf_rule *rule; /* the last result */
+    bool has_reached_target;      /* of a matching redirect rule */
+    struct conf_rule_mail mail;   /* mail.error must be checked at the end */
+};
+
+/* Returns the next rule that applies, or NULL. The site must have rules. */
+const struct conf_rule *mta_rule_search_next(struct mta_rule_search *search);

@@ -1,0 +1,257 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Mail rules, as the neighbouring MTAs see them (docs/reference/mail-rules.md)."""
+import time
+
+import pytest
+from harness import amhs, apdu
+from harness.aftn import Message
+from harness.apdu import FOR_DELIVERY, To, extension, extensions, orname, utc
+from harness.ber import bits, integer, tlv
+from harness.mta import wait_for
+from harness.received import DELIVERED
+from harness.tester import ipm
+
+UNKNOWN, PROHIBITED, CIRCLE, RESTRICTED = (1, 0), (1, 26), (1, 27), (5, None)
+NO_REDIRECTION = extensions(extension(1, integer(1, 0x0a), FOR_DELIVERY))
+URGENT = integer(2, 0x47)
+SECRET = extensions(extension(20, tlv(0x31, integer(4))))
+UNROUTABLE, COPY_WITHHELD = 142, 20327
+EXPIRED = 5
+
+
+def start(bed, *rules, members=('ann', 'bob'), **mailboxes):
+    """Each rule is (condition, action[, target]). They are named r1, r2 and so on."""
+    objects = {f'{bed.here.base}/cn=Configuration/cn=Rules/cn=r{number}':
+               {'position': number, **dict(zip(('condition', 'action', 'target'), rule))}
+               for number, rule in enumerate(rules, 1)}
+    objects[f'{bed.here.base}/cn=Distribution Lists/cn=team'] = {
+        'addresses': [bed.user('team')], 'members': list(members)}
+    objects.update({bed.here.mailbox(name): attributes for name, attributes in mailboxes.items()})
+    return bed.start(objects, users={'ann', 'bob', 'desk', *mailboxes})
+
+
+def counts(bed):
+    return tuple(len(bed.iut.messages(name)) for name in ('ann', 'bob', 'desk'))
+
+
+def matches(bed):
+    return [rule['matches'] for rule in bed.iut.ctl('rules')]
+
+
+def results(bed):
+    reports, [], [] = bed.outcome()
+    return sorted((result.address, result.outcome) for report in reports for result in report.results)
+
+
+def held(bed, rule):
+    def find():
+        return bed.iut.ctl('queue', 'list', '--filter', f'state:held reason="rule {rule}"')['items']
+    [item] = wait_for(find, f'{rule} holds a message')
+    return item['item']
+
+
+def tracking(bed, local_id):
+    return ' '.join(bed.iut.run('--json', 'track', local_id)[1].split())
+
+
+def test_conditions(bed):
+    """Each condition is a copy rule, so that all are tested for each message."""
+    expected = {
+        'to:*': 'abcd', 'to:ann': 'a', '-to:ann,bob': 'cd', 'to:joanna': '', 'to:"S=an*"': 'a',
+        f'to:"{bed.user("ann")}"': 'a', 'from:"s=TESS; P=AMHSLAND-1"': 'ac', 'from:S=tes': '',
+        'from="S=tess; P=AMHSLAND-1; C=XX"': '', f'from="{bed.lands[0].user("tess")}"': 'ac',
+        'connector:"to amhsland-2"': 'b', 'connector:*': 'abc', '-connector:*': 'd', 'mailbox:bob': 'd',
+        'mailbox:ann': '', 'size>2K': 'b', 'priority:urgent': 'a', 'priority:urgent size>2K': '',
+        'label:secret': 'b', 'label:top-secret': '', 'label:none': 'acd',
+        'content-type:p22 connector:*': 'abc',
+        'content-type:EDI': '', 'recipient:local': 'ab', 'recipient:unknown': 'c', 'recipient:remote': 'd',
+        'recipient:unroutable': '', 'to:*@example.org': 'd', 'to:Carol@example.org': 'd',
+        'to:*@example.com': ''}
+    one, two, three = start(bed, *((condition, 'copy', 'desk') for condition in expected), joanna={},
+                            ann={'addresses': [bed.user('ann'), bed.user('annie')]})
+    carol = f'DDA:RFC-822=carol(a)example.org; O=Gate; {three.place.space}'
+    messages = {
+        'a': lambda: one.send([bed.user('annie')], URGENT),
+        'b': lambda: two.send([bed.user('bob')], SECRET, content=ipm(tlv(0xae, b'x' * 3000))),
+        'c': lambda: one.send([bed.user('nobody')]),
+        'd': lambda: bed.iut.send(bed.user('bob'), [carol])}
+    seen = dict.fromkeys(expected, '')
+    for name, send in messages.items():
+        send()
+        for condition, count in zip(expected, matches(bed)):
+            seen[condition] += name * (count - len(seen[condition]))
+    assert seen == expected
+    assert len(bed.iut.messages('desk')) == len(messages)
+
+
+def test_reject_applies_to_members_deputies_and_probes_but_not_to_reports(bed):
+    one, two, _ = start(bed, ('connector:"to amhsland-1" to:bob', 'reject'), away={'deputy': 'bob'})
+    for name in 'bob', 'team', 'away':
+        one.send([bed.user(name)])
+        assert results(bed) == [(bed.user('bob'), RESTRICTED)], name
+    one.probe([bed.user('bob')])
+    assert results(bed) == [(bed.user('bob'), RESTRICTED)]
+    two.send([bed.user('bob')])
+    assert (counts(bed), matches(bed)) == ((1, 1, 0), [4])
+    assert 'Matched the reject rule “r1” for bob' in tracking(bed, f'{one.place.name}.1')
+    bed.iut.send(bed.user('bob'), [one.user('tess')])
+    [sent], [], [] = bed.outcome()
+    one.report(sent, UNKNOWN)
+    bed.iut.wait_reports('bob', 1)
+
+
+def test_a_rejected_message_is_reported_once_and_may_be_resent(bed):
+    one, _, _ = start(bed, ('to:*', 'copy', 'desk'), ('to:ann', 'reject'))
+    message = one.message([bed.user('ann')])
+    one.transfer(message, message)
+    assert results(bed) == [(bed.user('ann'), RESTRICTED)]
+    bed.iut.ctl('set', 'r2', 'enabled=false')
+    one.transfer(message)
+    assert (counts(bed), matches(bed)) == ((1, 0, 1), [1, 1])
+
+
+def test_held_mail_survives_a_crash_and_meets_the_later_rules(bed):
+    one, two, _ = start(bed, ('to:*', 'copy', 'desk'), ('connector:* -to:team', 'hold'),
+                        ('to:ann', 'hold'), ('connector:"to amhsland-1" to:bob', 'reject'),
+                        members=['ann', 'bob', bed.lands[1].user('far')])
+    one.probe([bed.user('ann')])
+    assert results(bed) == [(bed.user('ann'), DELIVERED)]
+    message = one.message([bed.user('team')])
+    one.transfer(message)
+    bed.iut.kill()
+    bed.iut.start()
+    one.transfer(message)
+    assert (counts(bed), two.take()) == ((0, 0, 1), [])
+    assert 'Held by the rule “r2” for ann, bob, far' in tracking(bed, f'{one.place.name}.2')
+    bed.iut.ctl('rename', 'r2', 'scan')
+    bed.iut.ctl('rename', 'to amhsland-1', 'first')
+    bed.iut.ctl('queue', 'release', held(bed, 'r2'))
+    second = held(bed, 'r3')
+    assert counts(bed) == (0, 0, 1)
+    bed.iut.ctl('queue', 'release', second)
+    [report], [relayed], [] = bed.outcome()
+    assert [(result.address, result.outcome) for result in report.results] == [(bed.user('bob'), RESTRICTED)]
+    assert (relayed.responsible, counts(bed)) == ([two.user('far')], (1, 0, 1))
+
+
+def test_held_mail_can_be_returned_and_expires(bed):
+    one, _, _ = start(bed, ('to:*', 'hold'))
+    one.send([To(bed.user('ann'), more=[extensions(extension(2, orname(bed.user('bob'))))])])
+    bed.iut.ctl('queue', 'return', held(bed, 'r1'))
+    assert results(bed) == [(bed.user('ann'), (1, None))]
+    one.send([bed.user('ann')], extensions(extension(5, utc(time.time() + 2), FOR_DELIVERY)))
+    [(_, (_, diagnostic))] = results(bed)
+    assert (diagnostic, counts(bed)) == (EXPIRED, (0, 0, 0))
+
+
+def test_deferred_mail_meets_the_rules_at_its_time_and_queued_mail_never(bed):
+    one, two, _ = start(bed)
+    bed.iut.ctl('connector', 'pause', 'to amhsland-2')
+    one.send([bed.user('ann')], utc(time.time() + 3600, 0x80))
+    [deferred] = bed.iut.queue()
+    one.send([two.user('far')])
+    bed.iut.ctl('add', 'rule', 'all', 'to:*', '--hold')
+    bed.iut.ctl('set', 'to amhsland-3', f'address-spaces+={two.place.space}')
+    bed.iut.ctl('delete', '--force', 'to amhsland-2')
+    bed.iut.ctl('queue', 'release', '--now', deferred['item'])
+    bed.iut.ctl('queue', 'release', held(bed, 'all'))
+    [], [], [relayed] = bed.outcome()
+    assert (relayed.responsible, counts(bed), matches(bed)) == ([two.user('far')], (1, 0, 0), [1])
+
+
+def test_catch_all_obeys_prohibitions_and_restrictions(bed):
+    one, _, _ = start(bed, ('recipient:unknown', 'redirect', 'desk'), desk={'reject-from': ['S=spam']})
+    nobody, abroad, desk = bed.user('nobody'), '/S=x/PRMD=NOWHERE/ADMD= /C=XX/', bed.user('desk')
+    one.send([nobody], report=True)
+    assert results(bed) == [(desk, DELIVERED)]
+    assert not bed.iut.events(UNROUTABLE)
+    one.send([abroad])
+    assert results(bed) == [(abroad, UNKNOWN)]
+    assert bed.iut.events(UNROUTABLE)
+    one.send([nobody], NO_REDIRECTION)
+    assert results(bed) == [(nobody, PROHIBITED)]
+    one.send([nobody], sender='spam')
+    assert (results(bed), counts(bed)) == ([(desk, RESTRICTED)], (0, 0, 1))
+
+
+def test_a_default_recipient_raises_no_warning(bed):
+    one, _, _ = start(bed)
+    change = bed.iut.ctl('set', bed.here.server, 'default-recipients=[{"space": "*", "to": "desk"}]')
+    assert 'add rule Catch-all' in change['warnings'][0]
+    one.send([bed.user('nobody')], bits('001', 0x48))
+    assert counts(bed) == (0, 0, 1)
+    assert not bed.iut.events(UNROUTABLE)
+
+
+@pytest.mark.parametrize('rules, to, delivered', [
+    ([('to:ann', 'bob'), ('to:bob', 'ann')], 'ann', (0, 1, 0)),
+    ([('to:ann', 'bob'), ('to:bob', 'desk')], 'ann', (0, 0, 1)),
+    ([('to:*', 'desk'), ('to:*', 'bob')], 'ann', (0, 0, 1)),
+    ([('to:*', 'team')], 'desk', (1, 1, 0)),
+    ([('to:*', 'team')], 'team', (1, 1, 0)),
+    ([('to:*', 'away')], 'desk', (1, 1, 0))])
+def test_redirections_do_not_loop(bed, rules, to, delivered):
+    one, _, _ = start(bed, *((condition, 'redirect', target) for condition, target in rules),
+                      away={'deputy': 'team'})
+    one.send([bed.user(to)])
+    assert (results(bed), counts(bed)) == ([], delivered)
+
+
+def test_members_that_all_lead_back_to_their_list_are_reported(bed):
+    one, _, _ = start(bed, ('to:ann,bob', 'redirect', 'away'), away={'deputy': 'team'})
+    one.send([bed.user('team')])
+    assert {outcome for _, outcome in results(bed)} == {CIRCLE}
+    bed.iut.ctl('add', 'list', 'inner', '--member', 'desk')
+    bed.iut.ctl('member', 'add', 'team', 'inner')
+    one.send([bed.user('team')])
+    assert (results(bed), counts(bed)) == ([], (0, 0, 1))
+    bed.iut.ctl('set', 'r1', 'condition=to:ann,bob,inner')
+    one.send([bed.user('team')])
+    assert {outcome for _, outcome in results(bed)} == {CIRCLE}
+
+
+def test_the_sender_learns_nothing_of_a_copy(bed):
+    one, two, three = start(bed, ('to:*', 'copy', bed.lands[2].user('far')), ('to:*', 'copy', 'team'),
+                            ('to:*', 'copy', 'off'), members=['bob', 'off'], off={'enabled': False},
+                            bob={'receipts': 'on-delivery'})
+    asks_bob = tlv(0xa2, tlv(0x31, tlv(0xa0, orname(bed.user('bob'))), bits('11', 0x81)))
+    sent = one.send([two.user('a'), two.user('b')], SECRET, content=ipm(heading=[asks_bob]), report=True)
+    [], [relayed], [copy] = bed.outcome()
+    assert not any(step.redirected for step in relayed.trace)
+    assert (copy.originator, copy.content) == (sent.originator, sent.content)
+    assert copy.identifier != sent.identifier and 20 in copy.extensions
+    three.report(copy, UNKNOWN)
+    [entry] = bed.iut.messages('bob')
+    bed.iut.ctl('mailbox', 'delete', 'bob', entry['id'])
+    assert bed.outcome() == [[], [], []]
+    assert 'Copied to far by the rule “r1”, as ' in tracking(bed, f'{one.place.name}.1')
+
+
+def test_a_copy_obeys_prohibitions_restrictions_and_labels(bed):
+    one, _, _ = start(bed, ('to:ann', 'copy', 'desk'), ('to:bob', 'copy', bed.lands[1].user('far')),
+                      desk={'accept-from': [bed.here.space, 'S=tess']})
+    bed.iut.ctl('set', 'to amhsland-2', 'conformance=1984')
+    one.send([bed.user('ann')], NO_REDIRECTION)
+    bed.iut.wait_event(COPY_WITHHELD)
+    one.send([bed.user('ann')], sender='spam')
+    one.send([bed.user('bob')], SECRET)
+    assert (results(bed), counts(bed)) == ([], (2, 1, 0))
+
+
+def test_a_copy_that_comes_back_is_not_copied_again(bed):
+    one, _, _ = start(bed, ('to:ann', 'copy', 'desk'))
+    for local_id, copies in ('forged.copy', 1), ('OTHER.1.copy', 1), ('bulletin', 2):
+        one.transfer(apdu.message(one.user('tess'), [bed.user('ann')], local_id, ipm()))
+        assert len(bed.iut.messages('desk')) == copies, local_id
+
+
+def test_distress_is_stopped_only_by_a_rule_that_says_so(bed):
+    one, _, _ = start(bed, ('to:ann', 'copy', 'desk'), ('to:ann', 'reject'), ('to:ann', 'hold'),
+                      ('to:ann', 'redirect', 'bob'))
+    mayday = ipm(amhs.basic_part(Message('MAYDAY', 'SS')))
+    one.send([bed.user('team')], URGENT, content=mayday)
+    assert (results(bed), counts(bed)) == ([], (1, 1, 1))
+    bed.iut.ctl('set', 'r3', 'include-distress=true')
+    one.send([bed.user('ann')], URGENT, content=mayday)
+    bed.iut.ctl('queue', 'release', held(bed, 'r3'))
+    assert (results(bed), counts(bed), matches(bed)) == ([], (2, 1, 2), [2, 0, 1, 0])
