@@ -79,10 +79,15 @@ static bool prepare_recipients(struct ua_form *f, const char *field, struct ipm_
     *out = (struct ipm_people){items, json_array_size(list)};
     if (!items)
         return refuse(f, field, "out of memory");
-    for (size_t i = 0; i < out->count; i++)
-        items[i] = (struct ipm_person){.address = address_of(json_array_get(list, i)),
+    for (size_t i = 0; i < out->count; i++) {
+        const char *address = address_of(json_array_get(list, i));
+
+        items[i] = (struct ipm_person){.address = address,
+                                       .free_form_name =
+                                           x4_json_text(json_object_get(f->json, "names"), address),
                                        .requests = ua_form_requests(f),
                                        .reply_requested = x4_json_flag(f->json, "reply-requested")};
+    }
     return true;
 }
 

@@ -8,6 +8,7 @@
  *     non-receipt, reply-requested   true
  *     importance, sensitivity        the value of the command-line option
  *     obsoletes, related             arrays of identifiers in the format of in-reply-to
+ *     names                          the display names of recipients, by address
  *     envelope                       members that override those of the generated envelope
  *
  * They may also specify a recipient as {address, alternate}. */

@@ -75,6 +75,11 @@ static bool put_lists(const struct args *args, json_t *form)
             return complain(false,
                             "--alternate must directly follow the %s option that it applies to",
                             x4_json_flag(form, "probe") ? "--to" : "--to, --cc or --bcc");
+        if (recipient && strcmp(name, "display-name") == 0) { /* Only a reply adds this option. */
+            json_object_update_missing_new(form, json_pack("{s:{}}", "names"));
+            json_object_set_new(json_object_get(form, "names"), x4_json_text(recipient, "address"),
+                                json_string(o->value));
+        }
         recipient = NULL;
         if (words_index("to|cc|bcc", name) >= 0) {
             recipient = json_pack("{s:s}", "address", o->value);

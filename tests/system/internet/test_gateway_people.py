@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """What x400ctl shows of the people and parts of Internet mail, and whom it answers."""
+import email.policy
 import itertools
 
 import pytest
@@ -53,4 +54,6 @@ def test_readers_see_the_mail_as_it_was_written(crossing):
     wait_for(lambda: 'Mail fields' not in read(f'From: jörg@example.org\nKeywords: {next(numbers)}'),
              'mail without a field list')
     assert reply()[0] == 1
-    assert [b'\r\nTo: jo@example.org\r\n' in mail.data for mail in x.wait_mails(2)] == [True, True]
+    named, bare = (str(email.message_from_bytes(bytes(mail.data), policy=email.policy.default)['To'])
+                   for mail in x.wait_mails(2))
+    assert named.endswith('tefan <jo@example.org>') and bare == 'jo@example.org'

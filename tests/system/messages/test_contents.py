@@ -173,6 +173,15 @@ def test_other_contents_are_named_by_their_type(world, tmp_path):
     assert 'is not a valid interpersonal message' in read(mta, 'bob')
 
 
+def test_a_reply_keeps_the_display_name(world, tmp_path):
+    mta = world.single()
+    sender = tlv(0xa0, apdu.orname(mta.place.user('ann')), tlv(0x80, b'Ann M\xc8uller'))
+    deliver(mta, tmp_path, ipm(ia5_text(b'news'), heading=(sender,)))
+    mta.ctl('mailbox', 'reply', 'bob', 'last', '--text', 'thanks')
+    mta.wait_messages('ann', 1)
+    assert 'To:           Ann Müller <' in read(mta, 'ann')
+
+
 def test_an_answer_goes_to_the_author_and_not_to_who_sent_it_for_him(world, tmp_path):
     mta = world.single()
     author = tlv(0xa1, tlv(0x31, apdu.orname(mta.place.user('bob'))))

@@ -7,6 +7,7 @@
 #include "base/limits.h"
 #include "conf/schema/values.h"
 #include "ipm/open/ats.h"
+#include "ipm/open/part.h"
 #include "mts/identifier_text.h"
 #include "ua/envelope_json.h"
 #include "ua/reply_check.h"
@@ -71,26 +72,32 @@ static bool note_address(struct reply *r, const char *text)
     return is_new;
 }
 
-static void add_recipient(struct reply *r, const char *option, const char *address)
+/* name is the free-form name in the original heading, and may be absent. */
+static void add_recipient(struct reply *r, const char *option, const char *address,
+                          struct slice name)
 {
-    if (address && note_address(r, address))
-        add_option(r, option, address);
+    if (!address || !note_address(r, address))
+        return;
+    add_option(r, option, address);
+    if (name.len)
+        add_option(r, "display-name", arena_str(&r->arena, ipm_text(name, CHARSET_T61, &r->arena)));
+}
+
+static void add_person(struct reply *r, const char *option, const struct ipm_or_descriptor *person)
+{
+    add_recipient(r, option, address_of(r, person->formal_name), person->free_form_name);
 }
 
 static void add_copies(struct reply *r, struct ber_list field)
 {
     for (size_t i = 0; i < field.count; i++)
-        add_recipient(
-            r, "cc",
-            address_of(r,
-                       BER_ITEM(field, struct ipm_recipient_specifier, i)->recipient.formal_name));
+        add_person(r, "cc", &BER_ITEM(field, struct ipm_recipient_specifier, i)->recipient);
 }
 
 static void add_addressees(struct reply *r, struct ber_list field)
 {
     for (size_t i = 0; i < field.count; i++)
-        add_recipient(r, "to",
-                      address_of(r, BER_ITEM(field, struct ipm_or_descriptor, i)->formal_name));
+        add_person(r, "to", BER_ITEM(field, struct ipm_or_descriptor, i));
 }
 
 /* A reply goes to the message's reply recipients (X.420 7.2.13), or else to its authorizing users,
@@ -100,13 +107,14 @@ static void add_addressees(struct reply *r, struct ber_list field)
 static void add_people(struct reply *r, const json_t *entry, const struct ipm_heading *h)
 {
     const char *own = x4_json_text(json_object_get(entry, "this-recipient"), "address");
-    const char *author = h->originator ? address_of(r, h->originator->formal_name) : NULL;
 
     add_addressees(r, h->reply_recipients);
     if (!args_option(r->args, "to"))
         add_addressees(r, h->authorizing_users);
+    if (!args_option(r->args, "to") && h->originator)
+        add_person(r, "to", h->originator);
     if (!args_option(r->args, "to"))
-        add_recipient(r, "to", author ? author : x4_json_text(entry, "originator"));
+        add_recipient(r, "to", x4_json_text(entry, "originator"), SLICE_NONE);
     add_option(r, "from", own);
     if (!args_option(r->args, "all"))
         return;
