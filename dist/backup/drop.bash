@@ -55,14 +55,14 @@ has_saved_identity() { # UNIT
     [ "$saved" = "$(head -c 4096 "${STATE[$1]}/.work/identity" 2>/dev/null)" ]
 }
 
-# Files come and go, but a partner's folder and its four standard folders are permanent.
+# Files come and go, but a partner's folder and its standard folders are permanent.
 lost_drop_folders() { # UNIT
     local member lost_partner=''
     missing_members "$1" | while IFS= read -r member; do
         if [[ $member =~ ^[^./][^/]*/$ ]]; then
             lost_partner=$member
             echo "${member%/}"
-        elif [[ $member =~ ^([^./][^/]*/)(in|out|status|failed)/$ && ${BASH_REMATCH[1]} != "$lost_partner" ]]; then
+        elif [[ $member =~ ^([^./][^/]*/)(in|out|status|failed|sent|received)/$ && ${BASH_REMATCH[1]} != "$lost_partner" ]]; then
             echo "${member%/}"
         fi
     done

@@ -271,7 +271,7 @@ fi
 %files -n x400drop
 %doc NEWS.md
 %license LICENSE
-%doc docs/guide/folders.md docs/guide/provider.md docs/guide/troubleshooting.md
+%doc docs/guide/folder-access.md docs/guide/folders.md docs/guide/provider.md docs/guide/troubleshooting.md
 %{_sbindir}/x400drop
 %{_unitdir}/x400drop-remote.service
 %{_sysusersdir}/x400drop.conf

@@ -148,6 +148,8 @@ CAUSE(NO_REPORT, "report-overdue", EFFECT_NEEDS_REVIEW, "are missing delivery re
       SHOW_LOG, NULL, FAULT_INBOUND)
 CAUSE(NO_NOTIFICATION, "notification-overdue", EFFECT_NEEDS_REVIEW, "are missing EDI notifications",
       NULL, SHOW_LOG, NULL, FAULT_INBOUND)
+CAUSE(DISK_LOW, "disk-low", EFFECT_NEEDS_REVIEW, "are running out of disk space",
+      "Enlarge the file system, or lower the 'keep-sent' setting", SHOW_LOG, NULL, FAULT_UNDIRECTED)
 CAUSE(CLEANUP, "cleanup-fails", EFFECT_NEEDS_REVIEW, "cannot remove old records", NULL, SHOW_LOG,
       NULL, FAULT_UNDIRECTED)
 CAUSE(SKIPPED_FILE, "file-skipped", EFFECT_NEEDS_REVIEW, "skip a file because of its name",

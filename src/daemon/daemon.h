@@ -17,7 +17,7 @@
 
 /* ---- the command line ------------------------------------------------------------------------ */
 
-enum { DAEMON_OPTIONS = 16 };
+enum { DAEMON_OPTIONS = 32 };
 
 /* A daemon-specific long option. Set either `argument` or `flag`. */
 struct daemon_option {

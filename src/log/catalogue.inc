@@ -764,8 +764,10 @@ EVENT(DROP_PREVIOUSLY_FETCHED, 20811, WARNING, X400,
 EVENT(DROP_ARRIVED_TRUNCATED, 20812, WARNING, X400,
       "{mts-id}: {partner}/in/{file} is a truncated interchange; its trailer is missing",
       "Ask the partner to send the complete file again.")
+EVENT(DROP_INTERCHANGE, 20813, INFO, X400,
+      "interchange {reference} ({type}) from {sender} to {recipient} is {state}: partner {partner}, file {file} ({id})", "")
 EVENT(DROP_HELD, 20830, WARNING, X400, "{partner}/out/{file} was not sent: {detail}",
-      "Have the application that wrote the file complete or replace it, or delete the file. The check and edi-ids settings determine which files may be sent.")
+      "Have the application that wrote the file complete or replace it, or delete the file. The check, edi-ids, hold-repeats and skip-leftovers settings determine which files may be sent.")
 EVENT(DROP_MISCOUNTED, 20831, WARNING, X400,
       "{partner}/out/{file} was accepted although its trailer has an incorrect count or reference",
       "The partner may reject the file. Fix the application that wrote it. To hold such files, set check to counts.")

@@ -1,9 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
-"""x400drop: many orders over a distant mailbox, and small files beside a large one with both back ends."""
+"""x400drop: many orders over a distant mailbox, their rate against another build, a search, and small files
+beside a large one with both back ends."""
 import argparse
 import contextlib
 import os
 import pathlib
+import statistics
+import subprocess
 import time
 from collections.abc import Callable, Iterator
 from typing import Any
@@ -33,17 +36,21 @@ def pair(office: Office, server: str | None) -> list[Any]:
     return [RemoteDrop(office.mta, *end, server) if server else Drop(office.mta, *end) for end in ends]
 
 
-def time_orders(build: pathlib.Path, directory: pathlib.Path, count: int, delay_ms: int) -> list[float]:
-    """The seconds for sending the orders, and for receiving them."""
+def time_orders(build: pathlib.Path, directory: pathlib.Path, count: int, delay_ms: int,
+                other_build: pathlib.Path | None = None) -> list[float]:
+    """The seconds for sending the orders, and for receiving them. This build runs with the settings that
+    setup writes, and the x400drop of another build with its defaults."""
     seconds = []
     with office_behind(build, directory, delay_ms) as (office, server):
-        from harness.drop import X400DROP
+        from harness.drop import SAFE, X400DROP, edifact
+        program = other_build / 'src/prog/x400drop/x400drop' if other_build else X400DROP
         sender, recipient = pair(office, server)
         for n in range(count):
-            sender.put('p', str(n))
+            sender.put('p', str(n), edifact(n))
         for drop in sender, recipient:
+            drop.configure(**{} if other_build else SAFE)
             start = time.monotonic()
-            drop.spawn(X400DROP, ['--once'])
+            drop.spawn(program, ['--once'])
             drop.process.wait(PATIENCE)
             seconds.append(time.monotonic() - start)
         if sender.states('p') != ['delivered'] * count or len(recipient.take('p')) != count:
@@ -63,6 +70,53 @@ def orders(arguments: argparse.Namespace, directory: pathlib.Path) -> Iterator[F
                      far_seconds / one_round_trip_each)
         yield Figure(f'{what}: round trips each, less the time without a delay',
                      (far_seconds - near_seconds) / one_round_trip_each, most=most)
+
+
+def rate(arguments: argparse.Namespace, directory: pathlib.Path) -> Iterator[Figure]:
+    """There is no network delay, which would hide a difference."""
+    if not arguments.against:
+        return
+    count, rounds = (200, 1) if arguments.quick else (1000, arguments.rounds)
+    ratios = []
+    for n in range(rounds):
+        theirs = time_orders(arguments.build, directory / f'theirs{n}', count, 0, arguments.against)
+        ours = time_orders(arguments.build, directory / f'ours{n}', count, 0)
+        ratios.append([old / new for old, new in zip(theirs, ours)])
+    for what, values in zip(MOST_ROUND_TRIPS, zip(*ratios)):
+        yield Figure(f'orders {what}: rate relative to the other build', statistics.median(values), least=0.9)
+
+
+def best_seconds(*command: str | pathlib.Path) -> float:
+    """The output goes to a pipe, because grep stops at the first match if it writes to /dev/null."""
+    seconds = []
+    for _ in range(3):
+        start = time.monotonic()
+        subprocess.run(command, stdout=subprocess.PIPE, check=True)
+        seconds.append(time.monotonic() - start)
+    return min(seconds)
+
+
+def search(arguments: argparse.Namespace, directory: pathlib.Path) -> Iterator[Figure]:
+    """The records are copies of a real status file and a real inbound record, with other references."""
+    count, reference = 10_000 if arguments.quick else 100_000, 'REF7304418'
+    with Office(arguments.build, directory, 2) as office:
+        from harness.drop import X400DROP, Drop, edifact
+        drop = Drop(office.mta, 'u1', {'p': office.here.user('u1')})
+        drop.put('p', 'order.edi', edifact(reference))
+        drop.once().once()
+        for folder, direction in ('status', 'out'), ('received', 'in'):
+            [model], [row] = drop.folders.glob(f'p/{folder}/*'), drop.find('--direction', direction)
+            text = model.read_text()
+            for n in range(count // 2 - 1):
+                copy = model.with_name(model.name.replace(row['id'], f'{n:016}'))
+                copy.write_text(text.replace(row['id'], f'{n:016}').replace(reference, f'REF{n:07}'))
+        if len(drop.find('--reference', 'REF0000007')) != 2:
+            raise RuntimeError('the search does not find the copies')
+        os.sync()
+        ours = best_seconds(X400DROP, 'find', '-c', drop.config, '--reference', reference)
+        yield Figure(f'search among {count:,} records: s', ours)
+        yield Figure('search: time relative to grep -r',
+                     ours / best_seconds('grep', '-r', reference, drop.folders), most=3)
 
 
 def race(drop: Any, what: str, event: int) -> Iterator[Figure]:
@@ -101,11 +155,12 @@ def large_file(office: Office, server: str | None) -> Iterator[Figure]:
 def bench(arguments: argparse.Namespace, scratch: str,
           say: Callable[[str], None]) -> tuple[dict[str, Any], str]:
     figures: list[Figure] = []
-    for part in (name for name in ('orders', 'large-remote', 'large-local') if arguments.only in name):
+    parts = {'orders': orders, 'rate': rate, 'search': search}
+    for part in (name for name in (*parts, 'large-remote', 'large-local') if arguments.only in name):
         say(part)
         directory = pathlib.Path(scratch, part)
-        if part == 'orders':
-            figures += orders(arguments, directory)
+        if part in parts:
+            figures += parts[part](arguments, directory)
             continue
         with office_behind(arguments.build, directory, ROUND_TRIP_MS) as (office, server):
             figures += large_file(office, server if part == 'large-remote' else None)

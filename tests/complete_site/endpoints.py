@@ -268,8 +268,11 @@ class RemoteFolders(Folders):
 
     def hurry(self):
         """x400drop polls every five minutes, and waits an hour for the report on a submission in doubt."""
-        for path in self.unsent():
-            self.site.branch.shell(f'touch {self.SPOOL}/office/status/{path.name.split(".")[-2]}.give-up')
+        records = [json.loads(data) for _, data in self.files('.work/due/*')]
+        for record in records:
+            # Any other waiting file would be withdrawn.
+            if record['state'] == 'waiting' and 'doubt-ms' in record['own']:
+                self.site.branch.shell(f'touch {self.SPOOL}/office/status/{record["id"]}.give-up')
         self.site.branch.shell('systemctl restart x400drop-remote')
 
 

@@ -7,6 +7,7 @@
 
 #include "base/ascii.h"
 #include "base/error.h"
+#include "base/hash.h"
 #include "base/units.h"
 #include "ipm/open/interchange.h"
 
@@ -100,6 +101,23 @@ static void take_tag(struct edi_scan *s, const char *tag)
     }
 }
 
+static void add_message_type(struct edi_scan *s)
+{
+    char *types = s->open.types;
+    struct slice rest = slice_str(types);
+    size_t len = rest.len;
+
+    if (!*s->value || len + strlen(",") + s->len >= EDI_TYPES_SIZE)
+        return;
+    while (rest.len) {
+        if (slice_eq(slice_take_until(&rest, ','), slice_str(s->value)))
+            return;
+    }
+    if (len)
+        types[len++] = ',';
+    memcpy(types + len, s->value, s->len + 1);
+}
+
 static void take_value(struct edi_scan *s, uint64_t position)
 {
     struct edi_open_interchange *o = &s->open;
@@ -122,6 +140,8 @@ static void take_value(struct edi_scan *s, uint64_t position)
             memcpy(o->header.field[i], s->value, s->len);
         }
     }
+    if (position == o->segment->field[EDI_TYPE])
+        add_message_type(s);
     if (!s->has_ended_interchange)
         s->first = o->header;
 }
@@ -144,6 +164,17 @@ static bool differs_from_first(const struct edi_scan *s, enum edi_field field)
     return strcmp(s->first.field[field], s->open.header.field[field]) != 0;
 }
 
+static void visit_interchange(struct edi_scan *s)
+{
+    struct edi_interchange interchange = {s->open.header, .digest = s->open.digest};
+
+    if (!s->visit || s->open.is_visited)
+        return;
+    s->open.is_visited = true;
+    memcpy(interchange.types, s->open.types, sizeof(interchange.types));
+    s->visit(s->ctx, &interchange);
+}
+
 /* If the producer aborts in the middle of a segment and starts again, the second header looks like
  * data. Real data can also resemble a header, so the interchange is considered broken only if its
  * trailer does not match either. */
@@ -157,6 +188,7 @@ static void end_interchange(struct edi_scan *s)
         s->has_several_recipients = true;
     if (s->open.is_miscounted)
         s->is_miscounted = true;
+    visit_interchange(s);
     s->has_ended_interchange = true;
     s->state = was_restarted ? BROKEN : OUTSIDE;
 }
@@ -340,6 +372,8 @@ static void take_character(struct edi_scan *s, uint8_t c)
 {
     if (c == '\r')
         c = '\n';
+    if (c != '\n')
+        s->open.digest = hash_unit(s->open.digest, c);
     switch (s->state) {
     case OUTSIDE: scan_outside_interchange(s, c); break;
     case REMARK: s->state = c == '\n' ? OUTSIDE : REMARK; break;
@@ -404,6 +438,12 @@ int edi_scan_source(struct edi_scan *s, const struct ipm_source *source, uint64_
     return X4_OK;
 }
 
+void edi_scan_finish(struct edi_scan *s)
+{
+    if (s->open.header.standard != EDI_NONE)
+        visit_interchange(s);
+}
+
 /* The last line of a file often has no line break. A trailer on that line counts as complete if
  * its control reference is complete. */
 static bool lacks_only_final_newline(const struct edi_scan *s)
@@ -419,6 +459,7 @@ enum edi_verdict edi_scan_verdict(const struct edi_scan *scan)
 {
     struct edi_scan s = *scan;
 
+    s.visit = NULL;
     s.value[s.len] = '\0';
     if (lacks_only_final_newline(&s))
         end_segment(&s);

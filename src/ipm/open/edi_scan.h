@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A streaming parser for the envelopes of EDI interchanges (EDIFACT, X12 and TRADACOMS). It
- * extracts the fields of the first header, and checks that every interchange has a trailer. The
+ * extracts the fields of the headers, and checks that every interchange has a trailer. The
  * business data in between is not validated. */
 #pragma once
 
 #include "ipm/source/source.h"
 
-enum edi_standard { EDI_NONE, EDI_EDIFACT, EDI_X12, EDI_TRADACOMS };
+enum edi_standard { EDI_NONE, EDI_EDIFACT, EDI_X12, EDI_TRADACOMS, EDI_VDA };
 
 enum edi_field {
     EDI_SYNTAX,  /* syntax identifier, such as UNOC or ANA; absent in X12 */
@@ -38,8 +38,21 @@ enum edi_verdict {
     EDI_COMPLETE,
 };
 
-/* Scanner state. Zero it before use; it owns no memory. Only the first four members are public. */
+enum { EDI_TYPES_SIZE = 128 };
+
+/* What identifies one of the interchanges in a file. */
+struct edi_interchange {
+    struct edi_header header;
+    char types[EDI_TYPES_SIZE]; /* the distinct message types that fit, separated by commas */
+    uint64_t digest; /* a hash of the content, without line breaks and the padding around it */
+};
+typedef void edi_visit_fn(void *ctx, const struct edi_interchange *interchange);
+
+/* Scanner state. Zero it before use; it owns no memory. Only the first group of members is public.
+ */
 struct edi_scan {
+    edi_visit_fn *visit; /* optional; called at the end of each interchange */
+    void *ctx;
     struct edi_header first;
     bool has_several_senders;
     bool has_several_recipients;
@@ -57,7 +70,9 @@ struct edi_scan {
         int component_mark, element_mark, release, terminator; /* separators; -1 if unused */
         const struct edi_segment *segment;                     /* NULL in business data */
         uint64_t element, component, messages, groups, binary;
-        bool has_header, is_released, is_miscounted, may_hide_header;
+        bool has_header, is_released, is_miscounted, may_hide_header, is_visited;
+        char types[EDI_TYPES_SIZE];
+        uint64_t digest;
     } open;
 };
 
@@ -67,6 +82,8 @@ bool edi_scan_feed(struct edi_scan *scan, struct slice octets);
 /* Feeds about max_octets of the source, starting at scan->offset. Returns X4_EAGAIN if there is
  * more to scan. */
 int edi_scan_source(struct edi_scan *scan, const struct ipm_source *source, uint64_t max_octets);
+/* Call this at the end of the input, to visit a last interchange that has no complete trailer. */
+void edi_scan_finish(struct edi_scan *scan);
 /* Returns the result of the scan, assuming that there is no more input. */
 enum edi_verdict edi_scan_verdict(const struct edi_scan *scan);
 

@@ -23,7 +23,8 @@ static const char *const retained_data[] = {
     "in tracking records: former addresses, report texts, and subjects of other people's mail",
     "events, until they expire, and the logs outside the store",
     "revisions, for up to 400 days; the mailbox name in the store; any forwarding contact",
-    "backups, exports, protocol traces, drop folders, and the journals and tables of gateways",
+    "backups, exports, protocol traces, and the journals and tables of gateways",
+    "drop folders, including the copies in 'sent' and the records in 'received'",
     "deleted data in free pages and logs of the database or disk, until it is overwritten",
     NULL};
 

@@ -68,6 +68,13 @@ bool durable_fill(int fd, const struct ipm_source *octets)
     return flush_and_close(fd, copy_to(fd, octets));
 }
 
+bool unflushed_fill(int fd, const struct ipm_source *octets)
+{
+    const bool is_written = copy_to(fd, octets);
+
+    return close(fd) == 0 && is_written;
+}
+
 bool durable_write(const char *path, const struct ipm_source *octets, mode_t mode)
 {
     const int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);

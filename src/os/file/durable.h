@@ -16,6 +16,8 @@ bool durable_flush_folder(const char *path);
 bool durable_write(const char *path, const struct ipm_source *octets, mode_t mode);
 /* Like durable_write(), for an open file. Always closes the descriptor. */
 bool durable_fill(int fd, const struct ipm_source *octets);
+/* Like durable_fill(), but leaves any flush to the caller. */
+bool unflushed_fill(int fd, const struct ipm_source *octets);
 /* Flushes a stream and always closes it. Fails if an earlier write has failed. */
 bool durable_close(FILE *file);
 /* Creates a file, deleting any existing file first, and flushes the directory too. A crash may

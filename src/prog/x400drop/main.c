@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The command line of x400drop. core/core.h describes the design. */
 #include "api/client/client.h"
+#include "base/words.h"
 #include "daemon/daemon.h"
 #include "prog/x400drop/commands/commands.h"
 #include "prog/x400drop/core/folders.h"
@@ -19,6 +20,9 @@
 static const char usage[] =
     "usage: x400drop [-c FILE] [-t | --once] [--trace FILE]\n"
     "       x400drop status [-c FILE]\n"
+    "       x400drop find [-c FILE] [CRITERIA] [--json | --csv]\n"
+    "       x400drop resend [-c FILE] CRITERIA [--yes]\n"
+    "       x400drop withdraw [-c FILE] CRITERIA\n"
     "       x400drop password [-c FILE]\n"
     "       x400drop setup [-c FILE] --server HOST:PORT --mailbox ADDRESS\n"
     "                --partner NAME:ADDRESS... [--folders FOLDER]\n"
@@ -33,6 +37,13 @@ static const char usage[] =
     "such as adding a partner, run it again with only the options that change.\n"
     "'password' sets a new mailbox password at the provider and in the password file.\n"
     "'status' exits with 0 (OK), 1 (warning), 2 (critical) or 3 (unknown).\n"
+    "'find' lists sent, received and waiting interchanges. 'resend' sends the\n"
+    "matching files again, and 'withdraw' moves unsent ones to the 'failed' folder.\n"
+    "\n"
+    "CRITERIA (texts may be shell patterns):\n"
+    "  --reference TEXT   --sender TEXT   --recipient TEXT   --type TEXT\n"
+    "  --partner NAME     --file NAME     --id ID            --state STATE\n"
+    "  --since TIME       --until TIME    --direction in|out\n"
     "\n"
     "  -c, --config FILE  see x400drop.conf(5); default " DEFAULT_CONFIG ",\n"
     "                     or if that does not exist, " REMOTE_CONFIG "\n"
@@ -44,7 +55,8 @@ static const char usage[] =
     "  -V, --version      show the version\n"
     "\n"
     "x400drop runs in the foreground. SIGTERM stops it. SIGHUP reopens the log files.\n"
-    "Exit status: 0 success, 1 failure, 2 usage error, 78 configuration error.\n";
+    "Exit status: 0 success, 1 failure, 2 usage error, 3 no match, 4 withdrawal not\n"
+    "yet confirmed, 78 configuration error.\n";
 
 static int test_or_serve(struct drop *d, bool only_test)
 {
@@ -69,6 +81,7 @@ enum action {
     ACTION_STATUS,
     ACTION_SETUP,
     ACTION_PASSWORD,
+    ACTION_QUERY,
     ACTION_CHECK_STATE
 };
 
@@ -79,6 +92,7 @@ struct options {
     const char *trace;
     bool once;
     struct setup setup;
+    struct query query;
 };
 
 static bool has_setup_option(const struct setup *s)
@@ -121,10 +135,41 @@ static int count_modes(const struct options *o, bool is_test, const char *word)
     return count;
 }
 
+static bool are_options_valid(const struct options *o)
+{
+    const struct query *query = &o->query;
+    const bool is_query = o->action == ACTION_QUERY;
+
+    if (o->trace && (is_query || o->action == ACTION_STATUS || o->action == ACTION_CHECK_STATE))
+        return false;
+    if (!is_query && query_has_criteria(query))
+        return false;
+    if (query->json && query->csv)
+        return false;
+    if ((query->json || query->csv) && !(is_query && query->command == QUERY_FIND))
+        return false;
+    if (query->yes && !is_query)
+        return false;
+    if (o->action == ACTION_SETUP)
+        return is_setup_complete(&o->setup, o->config);
+    return !has_setup_option(&o->setup);
+}
+
+static void choose_query(struct options *o, const char *word)
+{
+    o->action = ACTION_QUERY;
+    o->query.command = (enum query_command)words_index(QUERY_COMMANDS, word);
+    if (o->setup.partner_count == 1) { /* "setup" has an option with the same name. */
+        o->query.criteria.wanted[COLUMN_PARTNER] = o->setup.partners[0];
+        o->setup.partner_count = 0;
+    }
+}
+
 /* Exits after --help, --version or a usage error. */
 static void read_options(int argc, char **argv, struct options *o)
 {
     const char *word = "";
+    const char **wanted = o->query.criteria.wanted;
     struct daemon_command command = {
         "x400drop",
         usage,
@@ -139,7 +184,20 @@ static void read_options(int argc, char **argv, struct options *o)
          {"p-selector", &o->setup.p_selector},
          {"folders", &o->setup.folders},
          {"tls", &o->setup.tls},
-         {"trust-anchors", &o->setup.trust_anchors}},
+         {"trust-anchors", &o->setup.trust_anchors},
+         {"direction", &wanted[COLUMN_DIRECTION]},
+         {"reference", &wanted[COLUMN_REFERENCE]},
+         {"type", &wanted[COLUMN_TYPE]},
+         {"sender", &wanted[COLUMN_SENDER]},
+         {"recipient", &wanted[COLUMN_RECIPIENT]},
+         {"state", &wanted[COLUMN_STATE]},
+         {"file", &wanted[COLUMN_FILE]},
+         {"id", &wanted[COLUMN_ID]},
+         {"since", &o->query.since},
+         {"until", &o->query.until},
+         {"json", .flag = &o->query.json},
+         {"csv", .flag = &o->query.csv},
+         {"yes", .flag = &o->query.yes}},
         .word = &word};
 
     daemon_begin(&command, argc, argv);
@@ -155,14 +213,12 @@ static void read_options(int argc, char **argv, struct options *o)
         o->action = ACTION_SETUP;
     else if (strcmp(word, "password") == 0)
         o->action = ACTION_PASSWORD;
+    else if (words_index(QUERY_COMMANDS, word) >= 0)
+        choose_query(o, word);
     else if (*word)
         daemon_refuse_usage(&command);
-    if (o->trace && (o->action == ACTION_STATUS || o->action == ACTION_CHECK_STATE))
-        daemon_refuse_usage(&command);
     o->config = command.config ? command.config : default_config(o->action);
-    if (o->action == ACTION_SETUP && !is_setup_complete(&o->setup, o->config))
-        daemon_refuse_usage(&command);
-    if (o->action != ACTION_SETUP && has_setup_option(&o->setup))
+    if (!are_options_valid(o))
         daemon_refuse_usage(&command);
 }
 
@@ -177,7 +233,7 @@ static int perform(struct drop *d, const struct options *o)
     if (o->action == ACTION_SETUP)
         return setup_run(d, &o->setup, o->config);
     error = settings_read(d, o->config);
-    if (error || o->action == ACTION_STATUS)
+    if (error || o->action == ACTION_STATUS || o->action == ACTION_QUERY)
         return error;
     if (o->trace && !drop_has_provider(d))
         return drop_fail(
@@ -207,7 +263,12 @@ int main(int argc, char **argv)
     error = perform(&d, &options);
     if (error && failure_is_set(&context.failure))
         fprintf(stderr, "x400drop: %s\n", failure_text(&context.failure).text);
-    status = options.action == ACTION_STATUS ? health_show(&d, !error) : daemon_exit_status(error);
+    if (options.action == ACTION_STATUS)
+        status = health_show(&d, !error);
+    else if (options.action == ACTION_QUERY && !error)
+        status = query_run(&d, &options.query);
+    else
+        status = daemon_exit_status(error);
     tracing_end(&d);
     folders_close(&d);
     settings_free(&d);

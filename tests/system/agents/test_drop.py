@@ -270,7 +270,8 @@ def test_names_from_outside_stay_in_the_folder(mta, drop, tmp_path):
     got = [about['file'] for octets, about in drop.once().take('bob') if octets == b'data']
     for file, expected in zip(got, [name for name in names.values() for _ in 'ab'], strict=True):
         assert re.fullmatch(rf'\d{{8}}T\d{{6}}Z-\d+-00[23]-{expected}', file)
-    left = [p.name for p in drop.folders.rglob('*') if p.is_file() and p.parent.name != 'seen']
+    records = 'seen', 'received'
+    left = [p.name for p in drop.folders.rglob('*') if p.is_file() and p.parent.name not in records]
     assert sorted(left) == ['.health', 'clock', 'identity', 'lock', 'mailbox']
 
 

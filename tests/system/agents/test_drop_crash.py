@@ -8,7 +8,7 @@ import re
 import pytest
 
 from harness.disk import MIB, Disk
-from harness.drop import FAULTY, ORDER, Drop, RemoteDrop
+from harness.drop import FAULTY, ORDER, SAFE, Drop, RemoteDrop, edifact
 from harness.mta import wait_for
 from harness.wire import Wire
 
@@ -111,6 +111,45 @@ def test_every_step_of_a_batch(office):
         if not is_struck:
             break
     assert published == {0, 1, 2, 3}
+
+
+@pytest.mark.needs('minutes')
+@pytest.mark.parametrize('fault', ['KILL_AT', 'FAIL_AT'])
+def test_every_step_leaves_a_complete_history(world, fault):
+    mta = world.single()
+    drop = Drop(mta, 'ann', {'p': mta.place.user('ann')}, **SAFE).once()
+    for step in itertools.count(1):
+        name, octets = f'file{step}', edifact(step)
+        drop.put('p', name, octets)
+        is_struck = strike(drop, fault, step)
+        wait_for(lambda: drop.run('--once', LD_PRELOAD=FAULTY)[0] == 0
+                 and drop.states('p', name) == ['delivered'], f'step {step}')
+        [status] = drop.statuses('p', name)
+        assert [data for data, _ in drop.take('p')] == [(drop.folders / status['location']).read_bytes()]
+        assert json.loads((drop.folders / f'p/sent/{status["id"]}.json').read_text()) == status
+        assert len(drop.names('p/received')) == step
+        if not is_struck:
+            break
+    for number in range(1, step + 1):
+        drop.put('p', f'again{number}', edifact(number))
+    assert len(drop.once().names('p/out')) == step > 10
+
+
+@pytest.mark.needs('minutes')
+def test_every_step_of_a_withdrawal(world):
+    mta = world.single()
+    drop = Drop(mta, 'ann', {'p': mta.place.user('bob')}, **SAFE)
+    for step in itertools.count(1):
+        mta.ctl('set', mta.place.server, 'minimum-free-disk=1000000')
+        drop.put('p', f'file{step}')
+        assert drop.run('--once')[0] == 1 and drop.run('withdraw', '--state', 'waiting')[0] == 4
+        mta.ctl('set', mta.place.server, 'minimum-free-disk=1')
+        is_struck = strike(drop, 'KILL_AT', step)
+        assert drop.once().states('p') == ['refused'] * step
+        assert len(drop.names('p/failed')) == len(drop.names('p/status')) == step
+        if not is_struck:
+            break
+    assert step > 5 and not mta.messages('bob')
 
 
 @pytest.mark.parametrize('report, hours, end', [('non-delivery', 22, 'sent'), ('delivery', 25, 'delivered'),

@@ -140,7 +140,7 @@ def test_a_submission_in_doubt_is_told_and_not_repeated(office, wire):
     assert drop.run('--once')[0] == 1
     wire.cut_at(None)
     assert drop.once().states('p') == ['waiting', 'delivered'] and says(drop, 1, 'may or may not')
-    [named] = [event for event in map(str, drop.events(20805)) if 'p/out/a' in event]
+    [named] = [event for event in map(str, drop.events(20805)) if 'succeeded for a:' in event]
     assert drop.statuses('p', 'a')[0]['id'] in named and 'after an hour' in named
     assert drop.let_an_hour_pass().once().states('p', 'a') == ['uncertain']
     assert drop.names('p/failed') == ['a'] and len(office.mta.messages('bob')) == 1

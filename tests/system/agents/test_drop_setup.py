@@ -154,16 +154,50 @@ def test_old_mail_is_kept_apart_after_release_0_4_has_failed_to_log_in(office, w
     assert len(drop.once().take('p')) == len(old_files(drop)) == 1
 
 
-@pytest.mark.parametrize('release', ['current', '0.4'])
-def test_an_interrupted_fetch_is_not_taken_for_another_clients(office, wire, release):
-    drop = RemoteDrop(office.mta, 'ann', {'p': office.peer.user('tess')}, wire.at).once()
-    if release == '0.4':
-        office.arrive('ann')
-        assert len(drop.once().take('p')) == 1
-        convert_to_release_0_4(drop)
+def convert_to_release_0_5(drop):
+    path = drop.folders / '.work/previously-fetched'
+    path.write_text(json.dumps({'mailbox': json.loads(path.read_text())['mailbox'], 'entries': {}}))
+
+
+def after_a_trial(office, wire):
+    drop = RemoteDrop(office.mta, 'ann', {'p': office.peer.user('tess')}, wire.at)
     office.arrive('ann')
-    fetch_with_another_client(office, 1)  # This leaves the same status as a fetch that broke off.
-    assert len(drop.once().take('p')) == 1 and not old_files(drop)
+    assert len(drop.once().take('p')) == 1
+    return drop
+
+
+@pytest.mark.parametrize('convert', [None, convert_to_release_0_4, convert_to_release_0_5])
+def test_an_interrupted_fetch_is_not_taken_for_another_clients(office, wire, convert):
+    drop = after_a_trial(office, wire)
+    office.mta.send(office.user('bob'), [office.user('ann')], 'order', 'interrupted')
+    wire.cuts = lambda data: b'interrupted' in data
+    assert drop.run('--once')[0] == 1
+    wire.cut_at(None)
+    wait_for(lambda: 'already fetched: 1' in drop.run('-t')[1], 'the retrieval status')
+    if convert:
+        convert(drop)
+    assert len(drop.once().take('unknown')) == 1 and not drop.events(PREVIOUSLY_FETCHED)
+
+
+@pytest.mark.parametrize('convert', [None, convert_to_release_0_4, convert_to_release_0_5])
+def test_the_old_client_has_stayed_in_use_after_a_trial(office, wire, convert):
+    drop = after_a_trial(office, wire)
+    if convert:
+        convert(drop)
+        health = json.loads((drop.folders / '.health').read_text())
+        (drop.folders / '.health').write_text(json.dumps({**health, 'time-ms': health['time-ms'] - 7200_000}))
+    office.fill('ann', 3)
+    fetch_with_another_client(office, 2)
+    assert len(drop.once().take('p')) == 1
+    assert len(old_files(drop)) == len(drop.find('--state', 'previously-fetched')) == 2
+
+
+def test_only_a_new_configuration_gets_the_safe_settings(office, command):
+    safe = 'keep-sent: 90\nhold-repeats: true\nskip-leftovers: true\n'
+    assert command(*command.first)[0] == 0 and safe in command.config.read_text()
+    command.config.write_text(command.config.read_text().replace(safe, ''))
+    assert command('--partner', 'lager:' + office.user('cy'))[0] == 0
+    assert 'hold-repeats' not in command.config.read_text()
 
 
 @pytest.mark.needs('minutes')

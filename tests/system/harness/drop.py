@@ -11,6 +11,19 @@ X400DROP = BUILD / 'src/prog/x400drop/x400drop'
 FAULTY = str(BUILD / 'tests/system/faulty-steps.so')  # see faulty_steps.c
 STARTED = 20800
 ORDER = "UNA:+.? 'UNB+UNOC:3+ACME+BISTRO+261227:0900+1'\nNAD+BY+++Müller'\r\nUNZ+1+1'\r".encode('latin-1')
+SAFE = {'keep_sent': 90, 'hold_repeats': True, 'skip_leftovers': True}  # what setup writes
+
+
+def edifact(reference, types=('ORDERS',), sender='ACME'):
+    body = ''.join(f"UNH+{n}+{kind}:D:96A:UN'UNT+2+{n}'" for n, kind in enumerate(types, 1))
+    return (f"UNB+UNOC:3+{sender}:14+BISTRO:14+301224:0900+{reference}'{body}"
+            f"UNZ+{len(types)}+{reference}'").encode('latin-1')
+
+
+def x12(reference):
+    return (f'ISA*00*{"":10}*00*{"":10}*ZZ*{"ACME":15}*ZZ*{"DINER":15}*301224*0900*U*00401*{reference:09}'
+            '*0*P*>~GS*IN*A*B*20301224*0900*1*X*004010~ST*810*1~SE*2*1~GE*1*1~'
+            f'IEA*1*{reference:09}~').encode()
 
 
 class Drop(Daemon):
@@ -77,6 +90,12 @@ class Drop(Daemon):
                 (folder / name).unlink()
                 (folder / f'{name}.json').unlink()
         return taken
+
+    def find(self, *criteria):
+        status, said = self.run('find', '--json', *criteria)
+        rows = json.loads(said.replace('x400drop: no interchange or file matches\n', ''))
+        assert status == (0 if rows else 3), said
+        return rows
 
     def statuses(self, partner, name='*'):
         paths = sorted(self.folders.glob(f'{partner}/status/{name}.*.json'))

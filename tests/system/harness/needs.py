@@ -67,6 +67,8 @@ NEEDS = {
     'generator': Need('Node.js, esbuild and oazapfts (tools/deps page npm)',
                       lambda: installed('node', 'esbuild') and (ROOT / 'web/node_modules/oazapfts').exists()),
     'samba': Need("Samba's domain controller", lambda: installed('/usr/sbin/samba', 'samba-tool')),
+    'file servers': Need("OpenSSH's server, rsync and Samba",
+                         lambda: installed('/usr/sbin/sshd', 'rrsync', '/usr/sbin/smbd', 'smbclient')),
     'ansible': Need('Ansible', lambda: installed('ansible-playbook')),
     'shells': Need('zsh and fish', lambda: installed('zsh', 'fish')),
     'man': Need('man', lambda: installed('man')),

@@ -21,6 +21,7 @@ NOT_OUTPUT = ('Obj-Class',)
 # Steps for which a script would be too quick, with what they print in the end.
 TAKES_A_MOMENT = {'x400ctl mailbox read ann-smith last': 'Delivered', 'x400ctl health': 'X400 OK',
                   'curl ': 'x400d_attention_level 0', 'cat /var/spool': '"state": "delivered"',
+                  'x400drop find --direction in': 'received',
                   'tail -n 20 /var/spool': 'UNZ+0+7', 'x400ctl mailbox read IUTAZTZX': '(DEP-TST102',
                   'x400ctl aftn status': 'BIA001', 'snmpwalk': 'Paris',
                   "x400ctl mailbox read 'SWIM control'": 'refused'}
@@ -199,7 +200,7 @@ def test_every_page_is_listed_and_followed():
     assert pages - set(PAGES) == {'ideas', 'cluster', 'cluster-active', 'cluster-maintenance', 'gateway',
                                   'aftn', 'aftn-routes', 'container', 'ldap', 'stored-mail', 'provider',
                                   'statistics', 'partner-changes', 'ansible', 'troubleshooting', 'swim',
-                                  'programs', 'gateway-move', 'rules'}
+                                  'programs', 'gateway-move', 'rules', 'folder-access'}
 
 
 @pytest.mark.parametrize('page', ['cluster', 'cluster-active', 'gateway', 'gateway-move', 'tls', 'exchange'])

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The commands that an administrator runs by hand to set up and test x400drop. */
+/* The commands that an administrator runs by hand to set up, test and operate x400drop. */
 #pragma once
 
-#include "prog/x400drop/core/core.h"
+#include "prog/x400drop/search/search.h"
 
 #define REMOTE_CONFIG SYSCONFDIR "/x400drop/drop.yaml"
 
@@ -22,3 +22,24 @@ int setup_run(struct drop *d, const struct setup *s, const char *file);
 int setup_apply_options(struct drop *d, const struct setup *s, json_t *settings);
 /* Implements -t: tests the mailbox and the partners' addresses, and prints the result. */
 int test_configuration(struct drop *d);
+
+enum query_command { QUERY_FIND, QUERY_RESEND, QUERY_WITHDRAW };
+#define QUERY_COMMANDS "find|resend|withdraw"
+/* Their exit statuses, in addition to those of a daemon. */
+enum { EXIT_NO_MATCH = 3, EXIT_UNCONFIRMED = 4 };
+
+/* The options of the commands that begin with a search. */
+struct query {
+    enum query_command command;
+    struct criteria criteria;
+    const char *since, *until;
+    bool json, csv, yes;
+};
+
+bool query_has_criteria(const struct query *query);
+/* These print their own errors, and return the exit status. */
+int query_run(struct drop *d, struct query *query);
+int resend_matches(struct drop *d, const struct matches *matches);
+int withdraw_matches(struct drop *d, const struct matches *matches);
+/* Prints "PARTNER: FILE (ID) TEXT". */
+void print_outcome(FILE *to, const struct match *match, const char *text);

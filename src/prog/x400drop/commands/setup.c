@@ -21,6 +21,8 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+enum { KEEP_SENT_DAYS = 90 };
+
 struct update {
     const char *file;
     bool exists;
@@ -40,7 +42,9 @@ static int load_old_settings(struct drop *d, struct update *u, json_t **settings
 
     u->exists = access(u->file, F_OK) == 0;
     if (!u->exists) {
-        *settings = json_object();
+        /* These are not the defaults, so that an upgrade does not change what is sent. */
+        *settings = json_pack("{s:i, s:b, s:b}", "keep-sent", KEEP_SENT_DAYS, "hold-repeats", true,
+                              "skip-leftovers", true);
         return X4_OK;
     }
     problem = io_file_read(u->file, &u->old_text);

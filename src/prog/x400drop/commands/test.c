@@ -56,9 +56,12 @@ static void print_entry_count(const struct entry_count *count)
     if (count->without_status)
         printf("possibly fetched (the provider reports no retrieval status): %zu\n",
                count->without_status);
-    if (count->fetched || count->without_status)
-        printf("when it first starts, x400drop saves these entries in PARTNER/" PREVIOUSLY_FETCHED
+    if (count->fetched)
+        printf("entries that another client has fetched go to PARTNER/" PREVIOUSLY_FETCHED
                " instead of PARTNER/in\n");
+    if (count->without_status)
+        printf("entries without a status go to PARTNER/" PREVIOUSLY_FETCHED
+               " only when x400drop first uses the mailbox, and later to PARTNER/in\n");
 }
 
 int test_configuration(struct drop *d)

@@ -136,6 +136,7 @@ struct drop {
         int64_t valid_s;          /* Monitors raise an alert if there is no update for this long. */
         int64_t renew_ms;         /* when the health file must be written again */
         int64_t failing_since_ms; /* the start of the current transient faults; 0: there are none */
+        int64_t previous_run_ms;  /* when the previous run last wrote its status; 0: unknown */
         bool is_known;            /* The first round has ended. */
         bool is_grace_over;       /* The transient faults are critical. */
         uint64_t hash;            /* hash of the health status that was last written */

@@ -53,10 +53,14 @@ const struct clock_guard *expiry_clock(struct drop *d)
     return &d->clock;
 }
 
+bool expiry_clock_is_older_than(struct drop *d, time_t changed_s, int64_t days)
+{
+    return clock_guard_has_expired(expiry_clock(d), (int64_t)changed_s * SECOND_MS, days * DAY_MS);
+}
+
 bool expiry_clock_is_too_old(struct drop *d, time_t changed_s)
 {
-    return clock_guard_has_expired(expiry_clock(d), (int64_t)changed_s * SECOND_MS,
-                                   conf_int(&d->settings, "keep") * DAY_MS);
+    return expiry_clock_is_older_than(d, changed_s, conf_int(&d->settings, "keep"));
 }
 
 /* A failure is not reported here, because a full disk also affects the files that matter more. */

@@ -12,3 +12,4 @@ void expiry_clock_keep(struct drop *d);
 const struct clock_guard *expiry_clock(struct drop *d);
 /* Returns true if a file that was last changed at this time is older than the setting "keep". */
 bool expiry_clock_is_too_old(struct drop *d, time_t changed_s);
+bool expiry_clock_is_older_than(struct drop *d, time_t changed_s, int64_t days);

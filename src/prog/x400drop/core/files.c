@@ -2,15 +2,16 @@
 /* Creates, moves and removes files in ways that survive a crash. */
 #include "prog/x400drop/core/files.h"
 
+#include "base/hash.h"
 #include "base/json.h"
+#include "ipm/source/filter.h"
+#include "os/clock/clock.h"
 #include "os/file/durable.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
 #include <unistd.h>
-
-enum { JSON_MAX = 16 * MIB };
 
 int file_fail(struct context *context, const char *action, struct path path)
 {
@@ -47,7 +48,7 @@ static const char *base_name(const struct path *path)
  * Returns a descriptor or an error. */
 static int open_parent(struct context *context, struct path path)
 {
-    int folder = dup(context->root);
+    int folder = strchr(path.text, '/') ? context->root : dup(context->root);
 
     if (folder < 0)
         return file_fail(context, "open", path);
@@ -62,7 +63,8 @@ static int open_parent(struct context *context, struct path path)
         if (folder < 0)
             folder = file_fail(context, "open", path);
         *end = '/';
-        close(parent);
+        if (parent != context->root)
+            close(parent);
         step = end + 1;
     }
     return folder;
@@ -101,6 +103,16 @@ int file_stat(struct context *context, struct path path, struct stat *out)
     return close_with_result(context, folder,
                              fstatat(folder, base_name(&path), out, AT_SYMLINK_NOFOLLOW), "find",
                              &path);
+}
+
+bool file_exists(struct context *context, struct path path)
+{
+    const struct failure earlier_failure = context->failure;
+    struct stat about;
+    const int error = file_stat(context, path, &about);
+
+    context->failure = earlier_failure;
+    return !error;
 }
 
 static int remove_name(struct context *context, struct path path, int flags)
@@ -195,6 +207,22 @@ int64_t file_changed_ms(const struct stat *about)
     return (int64_t)about->st_ctim.tv_sec * SECOND_MS + about->st_ctim.tv_nsec / 1000000;
 }
 
+static size_t hash_block(void *state, struct slice in, bool more, struct buf *out)
+{
+    uint64_t *hash = state;
+
+    (void)more;
+    (void)out;
+    *hash = hash_octets(*hash, in);
+    return in.len;
+}
+
+int file_hash(const struct ipm_source *file, uint64_t *hash)
+{
+    *hash = HASH_START;
+    return ipm_filter_scan(&(struct ipm_filter){hash_block, hash, 0}, file);
+}
+
 int file_append(struct context *context, int fd, struct slice octets)
 {
     while (octets.len > 0) {
@@ -207,10 +235,12 @@ int file_append(struct context *context, int fd, struct slice octets)
     return X4_OK;
 }
 
-int file_save(struct context *context, struct path path, const struct ipm_source *octets)
+int file_save_as(struct context *context, struct path path, const struct ipm_source *octets,
+                 enum save how)
 {
     const struct path draft = path_of(WORK "/draft%s", context->is_worker ? "-of-worker" : "");
     int error = file_remove(context, draft);
+    bool is_written;
     int fd;
 
     if (error)
@@ -218,15 +248,48 @@ int file_save(struct context *context, struct path path, const struct ipm_source
     fd = file_open(context, draft, O_WRONLY | O_CREAT | O_EXCL);
     if (fd < 0)
         return fd;
-    if (!durable_fill(fd, octets)) {
+    is_written = how == SAVE_CACHED ? unflushed_fill(fd, octets) : durable_fill(fd, octets);
+    if (!is_written) {
         error = fail_to_write(context);
         file_remove(context, draft); /* Do not let a partial file keep the disk full. */
         return error;
     }
-    return file_rename(context, draft, path, FLUSH_TARGET);
+    return file_rename(context, draft, path, how == SAVE_DURABLE ? FLUSH_TARGET : FLUSH_NONE);
+}
+
+int file_save(struct context *context, struct path path, const struct ipm_source *octets)
+{
+    return file_save_as(context, path, octets, SAVE_DURABLE);
+}
+
+int file_add(struct context *context, struct path path, const struct ipm_source *octets)
+{
+    const int folder_length = (int)(base_name(&path) - path.text);
+    const struct path draft = path_of("%.*s.%s.tmp", folder_length, path.text, new_id().text);
+    const int fd = file_open(context, draft, O_WRONLY | O_CREAT | O_EXCL);
+    const int64_t now_ms = clock_wall_ms(); /* The file system's own clock is too coarse. */
+    const struct timespec times[] = {{.tv_nsec = UTIME_OMIT},
+                                     {now_ms / SECOND_MS, now_ms % SECOND_MS * 1000000}};
+    int error = X4_OK;
+
+    if (fd < 0)
+        return fd;
+    if (!unflushed_fill(dup(fd), octets) || futimens(fd, times) || !durable_flush(fd))
+        error = file_fail(context, "write", path);
+    close(fd);
+    if (!error)
+        error = file_rename(context, draft, path, FLUSH_TARGET);
+    if (error)
+        file_remove(context, draft);
+    return error;
 }
 
 int file_save_json(struct context *context, struct path path, const json_t *value)
+{
+    return file_save_json_as(context, path, value, SAVE_DURABLE);
+}
+
+int file_save_json_as(struct context *context, struct path path, const json_t *value, enum save how)
 {
     struct buf text;
     int error;
@@ -241,7 +304,7 @@ int file_save_json(struct context *context, struct path path, const json_t *valu
         struct slice octets = buf_view(&text);
         const struct ipm_source source = ipm_source_of(&octets);
 
-        error = file_save(context, path, &source);
+        error = file_save_as(context, path, &source, how);
     }
     buf_free(&text);
     return error;

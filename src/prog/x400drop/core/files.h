@@ -19,22 +19,40 @@
 #define UNPACKING WORK "/unpacking" /* the files of one message, until all are written */
 #define ARRIVED   WORK "/arrived"   /* unpacked messages that are still in the mailbox */
 #define SEEN      WORK "/seen"      /* an empty file for the fingerprint of each arrival */
+#define REPEATS   WORK "/repeats"   /* created on demand; see records/repeats.h */
 
 /* These folders of a partner are created when they are first needed. */
 #define WARNINGS           "warnings"
 #define PREVIOUSLY_FETCHED "previously-fetched"
+#define SENT               "sent"
+#define RECEIVED           "received"
+
+enum { JSON_MAX = 16 * MIB };
 
 /* Returns a descriptor, or an error. */
 int file_open(struct context *context, struct path path, int flags);
 int file_stat(struct context *context, struct path path, struct stat *out);
+/* Returns false after any error, and keeps the context's failure. */
+bool file_exists(struct context *context, struct path path);
 /* Returns a text that changes when the file is written to, but not when it is moved. */
 struct path file_version(const struct stat *about);
 /* Returns when the file was last written to or moved. */
 int64_t file_changed_ms(const struct stat *about);
+int file_hash(const struct ipm_source *file, uint64_t *hash);
 int file_append(struct context *context, int fd, struct slice octets);
 /* These create or replace a file atomically. */
 int file_save(struct context *context, struct path path, const struct ipm_source *octets);
 int file_save_json(struct context *context, struct path path, const json_t *value);
+/* These flush less. With SAVE_DATA, a power failure may undo the change until the folder is
+ * flushed. With SAVE_CACHED, it may also leave an empty file. */
+enum save { SAVE_CACHED, SAVE_DATA, SAVE_DURABLE };
+int file_save_as(struct context *context, struct path path, const struct ipm_source *octets,
+                 enum save how);
+int file_save_json_as(struct context *context, struct path path, const json_t *value,
+                      enum save how);
+/* Adds a new file to a user's folder. This does not use WORK, so a command can call it while the
+ * service is running. The modification time is exact to the millisecond. */
+int file_add(struct context *context, struct path path, const struct ipm_source *octets);
 int file_load_json(struct context *context, struct path path, json_t **out);
 int file_move(struct context *context, struct path from, struct path to);
 /* Which of the two folders file_rename() flushes. file_move() flushes both. */

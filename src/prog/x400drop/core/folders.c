@@ -9,9 +9,13 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <grp.h>
 #include <limits.h>
+#include <pwd.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <sys/file.h>
+#include <sys/vfs.h>
 #include <unistd.h>
 
 static bool should_visit(const char *name, bool with_hidden)
@@ -187,6 +191,69 @@ int folders_open_top(struct drop *d)
     if (d->context->root < 0)
         return file_fail_outside(d->context, "open", root);
     return X4_OK;
+}
+
+static bool become_owner(const struct stat *folder)
+{
+    const struct passwd *user = getpwuid(folder->st_uid);
+    const int failed = user ? initgroups(user->pw_name, user->pw_gid) : setgroups(0, NULL);
+
+    return !failed && setgid(folder->st_gid) == 0 && setuid(folder->st_uid) == 0;
+}
+
+int folders_open_for_command(struct drop *d)
+{
+    const char *root = conf_str(&d->settings, "folders");
+    const int error = folders_open_top(d);
+    struct stat top;
+
+    if (error)
+        return error;
+    if (fstat(d->context->root, &top))
+        return file_fail_outside(d->context, "open", root);
+    if (geteuid() == 0 && top.st_uid != 0 && !become_owner(&top))
+        return file_fail_outside(d->context, "become the owner of", root);
+    umask(0007);
+    return X4_OK;
+}
+
+/* service/health.c takes this lock. */
+bool folders_are_served(const struct drop *d)
+{
+    struct flock lock = {.l_type = F_WRLCK};
+
+    return fcntl(d->context->root, F_OFD_GETLK, &lock) != 0 || lock.l_type != F_UNLCK;
+}
+
+/* The default follows that of x400d, but applies only if sent files accumulate. */
+static bool is_disk_low(const struct drop *d, const struct statfs *disk, uint64_t percent)
+{
+    enum { AMPLE_MIB = 50 * 1024 };
+    const bool is_default = !json_object_get(d->settings.json, "disk-alarm");
+    const uint64_t free_mib = disk->f_bavail * (uint64_t)disk->f_bsize / MIB;
+
+    if (is_default && (!conf_int(&d->settings, "keep-sent") || getenv("X400_IGNORE_DISK_SIZE")))
+        return false;
+    if (disk->f_ffree < disk->f_files / 100 * percent)
+        return true;
+    if (is_default && free_mib >= AMPLE_MIB)
+        return false;
+    return disk->f_bavail * 100 < disk->f_blocks * percent;
+}
+
+void folders_check_space(struct drop *d)
+{
+    const unsigned percent = (unsigned)conf_int(&d->settings, "disk-alarm");
+    const unsigned margin = fault_find(d, FAULT_DISK_LOW, "") ? 1 : 0; /* prevents flapping */
+    struct statfs disk;
+    const bool is_low =
+        fstatfs(d->context->root, &disk) == 0 && is_disk_low(d, &disk, percent + margin);
+
+    if (is_low)
+        drop_fail(d, X4_ELIMIT,
+                  "the disk that holds %s has less than %u %% of its space or inodes free",
+                  conf_str(&d->settings, "folders"), percent);
+    fault_set(d, FAULT_DISK_LOW, "", is_low);
 }
 
 static int watch_folder(struct drop *d, const char *folder, struct path_watch **watch)

@@ -10,6 +10,14 @@
 int folders_check_top(struct drop *d, bool only_test);
 /* Opens the top folder without locking it or creating anything. */
 int folders_open_top(struct drop *d);
+/* Like folders_open_top(), for a command that works beside the service. Root permanently becomes
+ * the owner of the folders, so that nothing in them can misuse its rights, and so that the
+ * service can access the files that it creates. */
+int folders_open_for_command(struct drop *d);
+/* Returns false if the service has stopped, or only runs with --once. */
+bool folders_are_served(const struct drop *d);
+/* Raises a warning while the disk has less free space than "disk-alarm" requires. */
+void folders_check_space(struct drop *d);
 /* Opens the top folder, locks it against a second x400drop, and creates any missing folders. */
 int folders_open(struct drop *d);
 void folders_close(struct drop *d);

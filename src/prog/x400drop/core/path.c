@@ -47,10 +47,16 @@ bool name_ends_in(const char *name, const char *ending)
            strcasecmp(name + strlen(name) - strlen(ending), ending) == 0;
 }
 
+static const char digits[] = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
+
+bool is_id(const char *text)
+{
+    return strspn(text, digits) == ID_LENGTH && text[ID_LENGTH] == '\0';
+}
+
 struct path new_id(void)
 {
-    enum { TIME_DIGITS = 9, DIGITS = 16, BASE = 32 };
-    static const char digits[] = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
+    enum { TIME_DIGITS = 9, BASE = 32 };
     uint64_t now = (uint64_t)clock_wall_ms();
     uint64_t random_bits;
     struct path id = {""};
@@ -59,7 +65,7 @@ struct path new_id(void)
         abort(); /* Without randomness, two files could get the same id. */
     for (size_t i = TIME_DIGITS; i-- > 0; now /= BASE)
         id.text[i] = digits[now % BASE];
-    for (size_t i = TIME_DIGITS; i < DIGITS; i++, random_bits /= BASE)
+    for (size_t i = TIME_DIGITS; i < ID_LENGTH; i++, random_bits /= BASE)
         id.text[i] = digits[random_bits % BASE];
     return id;
 }

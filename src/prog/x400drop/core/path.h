@@ -18,3 +18,5 @@ bool name_ends_in(const char *name, const char *ending);
 /* Returns an identifier of 16 letters and digits. Identifiers cannot be guessed, and sort by their
  * time of creation. */
 struct path new_id(void);
+enum { ID_LENGTH = 16 };
+bool is_id(const char *text);

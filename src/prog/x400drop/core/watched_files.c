@@ -2,6 +2,8 @@
 /* Keeps the entries for the files of an "out" folder in a search tree, ordered by name. */
 #include "prog/x400drop/core/watched_files.h"
 
+#include "prog/x400drop/core/interchanges.h"
+
 #include <search.h>
 #include <stdlib.h>
 #include <string.h>
@@ -19,6 +21,14 @@ struct watched_file *watched_file_new(const char *name, const char *state)
     return file;
 }
 
+void watched_file_discard_scan(struct watched_file *file)
+{
+    if (file->scan)
+        file_scan_clear(file->scan);
+    free(file->scan);
+    file->scan = NULL;
+}
+
 static void free_entry(void *entry)
 {
     struct watched_file *file = entry;
@@ -26,7 +36,7 @@ static void free_entry(void *entry)
     free(file->name);
     free(file->state);
     free(file->objection);
-    free(file->scan);
+    watched_file_discard_scan(file);
     free(file);
 }
 

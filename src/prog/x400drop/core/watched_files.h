@@ -4,7 +4,6 @@
 #pragma once
 
 #include "ipm/open/ats.h"
-#include "ipm/open/edi_scan.h"
 
 /* An entry describes one version of a file, and is replaced when the file changes. */
 struct watched_file {
@@ -16,9 +15,9 @@ struct watched_file {
     bool has_changed;   /* An earlier version was seen. */
     bool is_taken;      /* The file has left the folder, so another one with its name is new. */
 
-    bool has_passed;       /* The content has passed all checks. */
-    char *objection;       /* why the content may not be sent, or NULL */
-    struct edi_scan *scan; /* the progress of a scan that takes several turns, or NULL */
+    bool has_passed;        /* The content has passed all checks. */
+    char *objection;        /* why the content may not be sent, or NULL */
+    struct file_scan *scan; /* the progress or result of the scan, or NULL */
 
     bool is_peeked; /* ats_file_peek() has set the remaining members. */
     bool has_end;
@@ -33,6 +32,7 @@ struct watched_files {
 
 /* Returns NULL if there is no memory. */
 struct watched_file *watched_file_new(const char *name, const char *state);
+void watched_file_discard_scan(struct watched_file *file);
 void watched_file_free(struct watched_file **file);
 
 struct watched_file *watched_files_find(const struct watched_files *table, const char *name);

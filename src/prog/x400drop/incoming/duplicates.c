@@ -3,18 +3,7 @@
 #include "prog/x400drop/incoming/duplicates.h"
 
 #include "base/hash.h"
-#include "ipm/source/filter.h"
 #include "prog/x400drop/core/expiry_clock.h"
-
-static size_t hash_block(void *state, struct slice in, bool more, struct buf *out)
-{
-    uint64_t *hash = state;
-
-    (void)more;
-    (void)out;
-    *hash = hash_octets(*hash, in);
-    return in.len;
-}
 
 static unsigned long long hash_member(const json_t *entry, const char *name)
 {
@@ -23,9 +12,9 @@ static unsigned long long hash_member(const json_t *entry, const char *name)
 
 int duplicate_check(struct drop *d, struct arrival *a, bool *is_duplicate)
 {
-    uint64_t content = HASH_START;
+    uint64_t content;
     struct stat about;
-    int error = ipm_filter_scan(&(struct ipm_filter){hash_block, &content, 0}, &a->content);
+    int error = file_hash(&a->content, &content);
 
     if (error)
         return drop_fail(d, error, "%s", x4_strerror(error));

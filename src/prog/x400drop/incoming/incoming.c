@@ -14,6 +14,7 @@
 #include "prog/x400drop/incoming/previously_fetched.h"
 #include "prog/x400drop/incoming/unpack.h"
 #include "prog/x400drop/mailbox/worker.h"
+#include "prog/x400drop/records/history.h"
 #include "prog/x400drop/records/records.h"
 #include "prog/x400drop/settings/settings.h"
 
@@ -144,7 +145,7 @@ static int process_fetched(struct drop *d, struct fetch *f)
                               .envelope = buf_view(&f->envelope)};
 
     arena_reset(&d->context->scratch);
-    arrival.was_fetched_before = is_previously_fetched(d, arrival.key.text);
+    arrival.was_fetched_before = is_previously_fetched(d, f->listed);
     if (x4_json_text_is(f->entry, "kind", "report")) {
         bool is_ours = false;
         const int error = submission_apply_report(d, f->entry, &is_ours);
@@ -208,7 +209,7 @@ static int publish_file(struct drop *d, const char *key, const json_t *manifest,
         error = in_name_publish(d, path_of(ARRIVED "/%s", key), to, name, &has_appeared);
     if (has_appeared)
         log_arrival(d, manifest, name);
-    return error;
+    return error ? error : history_add_received(d, path_of(ARRIVED "/%s/%s", key, name));
 }
 
 static int publish(struct drop *d, const char *key)
@@ -307,15 +308,18 @@ static void pass_to_worker(struct drop *d, struct fetch *f)
 {
     struct worker *worker = d->fetching;
     const struct path key = arrival_key(f->listed);
+    const bool is_due =
+        clock_ms() >= worker->retry_ms || strcmp(key.text, worker->subject.text) > 0;
 
-    f->error = X4_EAGAIN;
-    if (worker->is_busy)
-        return;
-    if (clock_ms() >= worker->retry_ms || strcmp(key.text, worker->subject.text) > 0) {
+    if (is_due && !worker->is_busy) {
+        previously_fetched_claim(d, f, 1);
+        if (f->error)
+            return;
         worker->fetch = (struct fetch){json_deep_copy(f->listed), .fd = f->fd};
         f->fd = -1;
         worker_start(d, worker, key.text, fetch_in_worker);
     }
+    f->error = X4_EAGAIN;
 }
 
 /* Passes a large entry to the worker, and holds back later mail from the same partner if the order
@@ -376,6 +380,7 @@ static void process_batch(struct drop *d, struct fetch *all, size_t count)
     const int64_t last = x4_json_int(all[count - 1].listed, "entry");
     bool will_retry_batch;
 
+    previously_fetched_claim(d, all, count);
     d->client->backend->fetch(d->client, all, count);
     for (struct fetch *f = all; f < all + count; f++) {
         if (!f->error) /* The folders may have been replaced during a long fetch. */
@@ -400,8 +405,10 @@ static void process_batch(struct drop *d, struct fetch *all, size_t count)
             skip_entry(d, error);
         else
             flow_succeeded(&d->out, clock_wall_ms());
-        if (!f->error)
+        if (!f->error) {
+            previously_fetched_release(d, f->listed);
             d->has_more = true;
+        }
         end_fetch(f);
     }
     if (will_retry_batch)

@@ -158,7 +158,8 @@ static int submit(struct drop *d, const char *key, struct notification *n)
     int error;
     struct outgoing_message message = {
         x4_json_text(n->record, "id"), json_object_get(n->record, "envelope"),
-        descriptor_source(&fd, (uint64_t)x4_json_int(n->record, "size")), mark_in_doubt, n};
+        descriptor_source(&fd, (uint64_t)x4_json_int(n->record, "size")),
+        .before_end = mark_in_doubt, .ctx = n};
 
     if (fd < 0)
         return fd;

@@ -1,15 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Recognises the entries that another client had fetched before x400drop first used the mailbox.
+/* Recognises the entries that another client has fetched from a provider's mailbox.
  *
  * Some clients leave fetched mail in the mailbox. Those orders have been processed already, so they
- * must not appear in "in". The store's retrieval status alone cannot identify them, because our own
- * interrupted fetches get the same status. So we record which entries have that status before we
- * fetch anything from a mailbox. */
+ * must not appear in "in". Our own interrupted fetches get the same retrieval status, so we claim
+ * entries on disk just before we fetch them. A fetched entry without a claim is another client's.
+ *
+ * If a provider reports no retrieval status, the entries of our first listing count as fetched. */
 #pragma once
 
-#include "prog/x400drop/core/core.h"
+#include "prog/x400drop/mailbox/mailbox.h"
 
 /* Creates or loads the record of previously fetched entries. Call this with the first page of each
  * pass through the mailbox, before fetching anything. */
 int previously_fetched_update(struct drop *d, const json_t *first_page, bool has_more);
-bool is_previously_fetched(const struct drop *d, const char *key);
+/* Claims the entries that are about to be fetched. If that fails, it sets their errors. */
+void previously_fetched_claim(struct drop *d, struct fetch *all, size_t count);
+/* Drops the claim on an entry that has been deleted. */
+void previously_fetched_release(struct drop *d, const json_t *listed);
+bool is_previously_fetched(const struct drop *d, const json_t *listed);

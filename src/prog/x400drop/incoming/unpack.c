@@ -5,9 +5,10 @@
 
 #include "ipm/open/interchange.h"
 #include "ipm/show/extract.h"
-#include "prog/x400drop/core/vda.h"
+#include "prog/x400drop/core/interchanges.h"
 #include "prog/x400drop/incoming/in_names.h"
 #include "prog/x400drop/incoming/sender.h"
+#include "prog/x400drop/records/history.h"
 #include "prog/x400drop/records/records.h"
 #include "prog/x400drop/settings/settings.h"
 #include "ua/ats.h"
@@ -21,8 +22,7 @@ struct piece {
     struct ipm_source octets;
     const char *name, *type, *charset, *problem;
     struct slice given_name;
-    bool is_placeholder;
-    enum edi_verdict verdict;
+    bool is_placeholder, is_blank_text;
 };
 
 struct pieces {
@@ -49,6 +49,31 @@ struct path arrival_key(const json_t *entry)
     return arrival_key_at(x4_json_int(entry, "delivered-ms"), x4_json_int(entry, "entry"));
 }
 
+static bool is_blank(const struct ipm_source *text)
+{
+    char octets[64] = "";
+
+    if (text->len >= sizeof(octets))
+        return false;
+    if (text->len && ipm_source_read(text, 0, octets, (size_t)text->len))
+        return false;
+    return strspn(octets, " \t\r\n") == text->len;
+}
+
+/* Many user agents put an empty text before an attachment. An application would reject that file.
+ */
+static void omit_blank_notes(struct pieces *all)
+{
+    size_t kept = 0;
+
+    for (size_t i = 0; i < all->count; i++) {
+        if (!all->items[i].is_blank_text)
+            all->items[kept++] = all->items[i];
+    }
+    if (kept)
+        all->count = kept;
+}
+
 static int add_part(struct pieces *all, const struct ipm_opened_part *part, struct arena *arena)
 {
     struct ipm_verbatim text = {.charset = NULL};
@@ -59,7 +84,13 @@ static int add_part(struct pieces *all, const struct ipm_opened_part *part, stru
         return name ? X4_ELIMIT : arena_error(arena);
     error = ipm_extract_verbatim(part, arena, &text);
     all->items[all->count++] = (struct piece){
-        text.octets, name, part->about.type, text.charset, part->about.problem, part->about.name};
+        text.octets,
+        name,
+        part->about.type,
+        text.charset,
+        part->about.problem,
+        part->about.name,
+        .is_blank_text = !error && part->about.kind == IPM_PART_TEXT && is_blank(&text.octets)};
     return error;
 }
 
@@ -138,6 +169,8 @@ static int find_pieces(struct drop *d, const struct arrival *a, struct pieces *a
     }
     if (unpack_is_system_error(d, error))
         return drop_fail(d, error, "%s", x4_strerror(error));
+    if (!a->ats.priority)
+        omit_blank_notes(all);
     if (!error && all->count && !edi_rejection_reason(a))
         return X4_OK;
     if (!is_message(a))
@@ -178,8 +211,6 @@ static json_t *describe(const struct arrival *a, const struct pieces *all, size_
 
     for (size_t k = 0; k < sizeof(copied) / sizeof(*copied); k++)
         json_object_set(about, copied[k], json_object_get(a->entry, copied[k]));
-    if (piece->verdict != EDI_OTHER)
-        json_object_set_new(about, "interchange", json_string(interchange_word(piece->verdict)));
     json_object_set_new(about, "advice", ua_text(slice_str(all->advice)));
     json_object_set_new(about, "edi", ua_edi_json(a->opened.edi));
     json_object_set_new(about, "ats", ua_ats_json(&a->ats));
@@ -188,23 +219,55 @@ static json_t *describe(const struct arrival *a, const struct pieces *all, size_
     return about;
 }
 
-/* Finds out for each file whether it is a complete interchange, and which EDI sender it names. */
+/* Finds the EDI sender that the files name. Without edi-ids, it has no influence on the partner. */
 static int scan_pieces(struct drop *d, struct pieces *all, struct edi_sender *sender)
 {
     for (struct piece *piece = all->items; piece < all->items + all->count; piece++) {
         struct edi_scan scan = {.offset = 0};
-        int error = edi_scan_source(&scan, &piece->octets, piece->octets.len);
+        /* The first header is enough for the advice about an unknown sender. */
+        const int error = d->edi_ids ? edi_scan_source(&scan, &piece->octets, piece->octets.len)
+                                     : edi_read_header(&piece->octets, &scan.first);
 
-        /* Without a header, a short text such as "UN" would count as a truncated interchange. */
-        if (!error && scan.first.standard != EDI_NONE)
-            piece->verdict = edi_scan_verdict(&scan);
-        else if (!error)
-            error = vda_check(&piece->octets, &piece->verdict);
         if (error)
             return drop_fail(d, X4_EIO, "a body part cannot be read");
         edi_sender_add(d, sender, &scan);
     }
     return X4_OK;
+}
+
+/* Each file is scanned when it is written, so that only one list of interchanges is in memory. */
+static int describe_interchanges(struct drop *d, const struct piece *piece, json_t *about,
+                                 enum edi_verdict *verdict)
+{
+    struct file_scan scan = {.count = 0};
+
+    if (file_scan_continue(&scan, &piece->octets, piece->octets.len))
+        return drop_fail(d, X4_EIO, "a body part cannot be read");
+    /* Without a header, a short text such as "UN" would count as a truncated interchange. */
+    *verdict = scan.edi.first.standard == EDI_NONE ? scan.vda : edi_scan_verdict(&scan.edi);
+    if (*verdict != EDI_OTHER)
+        json_object_set_new(about, "interchange", json_string(interchange_word(*verdict)));
+    file_scan_describe(&scan, about);
+    file_scan_clear(&scan);
+    return X4_OK;
+}
+
+/* Extends the description to the record for the folder "received". */
+static int write_received_record(struct drop *d, const struct arrival *a, json_t *about)
+{
+    const json_t *origin = json_array_get(json_object_get(a->entry, "trace"), 0);
+    const int64_t submitted_ms =
+        origin ? x4_json_int(origin, "arrival-ms") : x4_json_int(a->entry, "submitted-ms");
+    const struct path id = path_of("%s-%03d", a->key.text, (int)x4_json_int(about, "part"));
+    json_t *more = json_pack("{s:s, s:s, s:o*, s:o*}", "id", id.text, "state",
+                             a->was_fetched_before ? PREVIOUSLY_FETCHED : "received", "submitted",
+                             time_json(submitted_ms), "fetched", time_json(clock_wall_ms()));
+
+    if (json_object_update_new(about, more))
+        return drop_fail(d, X4_ENOMEM, "out of memory");
+    return file_save_json_as(d->context,
+                             path_of(UNPACKING "/%s" RECEIVED_SUFFIX, x4_json_text(about, "file")),
+                             about, SAVE_DATA);
 }
 
 static int choose_partner(struct drop *d, const struct arrival *a, struct pieces *all)
@@ -224,12 +287,14 @@ static int choose_partner(struct drop *d, const struct arrival *a, struct pieces
     return error;
 }
 
-/* Writes the i-th file and its description to UNPACKING, and adds the file to the manifest. */
+/* Writes the i-th file and its description to UNPACKING, and adds the file to the manifest.
+ * Saving the manifest flushes the folder for all files. */
 static int write_piece(struct drop *d, const struct arrival *a, const struct pieces *all, size_t i,
                        json_t *manifest)
 {
     const struct piece *piece = &all->items[i];
     const struct named_part part = {i + 1, piece->name, &piece->octets, piece->is_placeholder};
+    enum edi_verdict verdict = EDI_OTHER;
     struct path name;
     json_t *about;
     int error = in_name_choose(d, all->partner, a, part, &name);
@@ -240,13 +305,19 @@ static int write_piece(struct drop *d, const struct arrival *a, const struct pie
     if (all->marking.rank &&
         json_object_set_new(about, "content-security-label", ua_marking(all->marking)))
         error = drop_fail(d, X4_ENOMEM, "out of memory");
+    if (!error && !d->station)
+        error = describe_interchanges(d, piece, about, &verdict);
     if (!error)
-        error = file_save(d->context, path_of(UNPACKING "/%s", name.text), &piece->octets);
+        error = file_save_as(d->context, path_of(UNPACKING "/%s", name.text), &piece->octets,
+                             SAVE_DATA);
     if (!error)
-        error = file_save_json(d->context, path_of(UNPACKING "/%s.json", name.text), about);
+        error = file_save_json_as(d->context, path_of(UNPACKING "/%s.json", name.text), about,
+                                  SAVE_DATA);
+    if (!error && !d->station)
+        error = write_received_record(d, a, about);
     if (!error && json_array_append_new(json_object_get(manifest, "files"), json_string(name.text)))
         error = drop_fail(d, X4_ENOMEM, "out of memory");
-    if (piece->verdict == EDI_TRUNCATED && partner_expects_trailers(all->partner))
+    if (verdict == EDI_TRUNCATED && partner_expects_trailers(all->partner))
         json_object_set_new(json_object_get(manifest, "truncated"), name.text, json_true());
     json_decref(about);
     return error;

@@ -86,6 +86,8 @@ static int read_for_upload(void *upload, uint64_t offset, void *to, size_t len, 
 
     *got = len;
     u->error = report_progress(u->client);
+    if (!u->error && message->before_block)
+        u->error = message->before_block(u->client, message->ctx);
     if (!u->error && ipm_source_read(&message->content, offset, to, len))
         u->error = context_fail(u->client->context, X4_EIO, "the file cannot be read");
     if (!u->error && offset + len == message->content.len)

@@ -67,6 +67,8 @@ struct outgoing_message {
     const char *key;  /* the idempotency key, which is the same for each attempt */
     json_t *envelope; /* as for POST /v1/messages, with any content type */
     struct ipm_source content;
+    /* Optional. Called before each block is sent. If it fails, nothing is submitted. */
+    int (*before_block)(struct client *client, void *ctx);
     /* Called just before the last octets are sent. If it fails, nothing is submitted. */
     int (*before_end)(struct client *client, void *ctx);
     void *ctx;

@@ -4,8 +4,11 @@
 #include "prog/x400drop/outgoing/pick.h"
 #include "prog/x400drop/outgoing/xml_scan.h"
 
-#include "prog/x400drop/core/vda.h"
+#include "prog/x400drop/outgoing/leftovers.h"
+#include "prog/x400drop/records/repeats.h"
 #include "prog/x400drop/settings/settings.h"
+
+#include <stdlib.h>
 
 /* The values of the setting "check". Each level includes the checks of the earlier levels. */
 enum check { CHECK_NONE, CHECK_END, CHECK_EDI, CHECK_COUNTS };
@@ -38,20 +41,7 @@ static int check_recipient(struct drop *d, const struct partner *partner,
                      *scan->first.field[EDI_RECIPIENT_QUALIFIER] ? "its" : "no");
 }
 
-int envelope_check_vda(struct drop *d, const struct partner *partner, const struct ipm_source *file)
-{
-    enum edi_verdict verdict;
-
-    if (!partner_expects_trailers(partner))
-        return X4_OK;
-    if (vda_check(file, &verdict))
-        return drop_fail(d, X4_EIO, "the file cannot be read");
-    if (verdict == EDI_TRUNCATED)
-        return drop_fail(d, X4_EINVAL, "the VDA trailer record is missing or incomplete");
-    return X4_OK;
-}
-
-int envelope_check(struct drop *d, const struct partner *partner, const struct edi_scan *scan)
+static int check_edi(struct drop *d, const struct partner *partner, const struct edi_scan *scan)
 {
     const int check = partner->address_count ? conf_enum(&partner->settings, "check") : CHECK_EDI;
     const enum edi_verdict verdict = edi_scan_verdict(scan);
@@ -103,8 +93,8 @@ static int check_large_xml(struct drop *d, struct partner *partner, const char *
     return error;
 }
 
-int envelope_check_xml(struct drop *d, struct partner *partner, const char *name,
-                       const struct ipm_source *file, const char *state)
+static int check_xml(struct drop *d, struct partner *partner, const char *name,
+                     const struct ipm_source *file, const char *state)
 {
     struct arena memory;
     int error;
@@ -117,4 +107,34 @@ int envelope_check_xml(struct drop *d, struct partner *partner, const char *name
     error = continue_xml_scan(d, xml_scan_new(&memory, name), file, file->len);
     arena_free(&memory);
     return error;
+}
+
+static int check_other_format(struct drop *d, struct partner *partner,
+                              const struct watched_file *seen, const struct ipm_source *file)
+{
+    if (seen->scan->vda == EDI_TRUNCATED && partner_expects_trailers(partner))
+        return drop_fail(d, X4_EINVAL, "the VDA trailer record is missing or incomplete");
+    return check_xml(d, partner, seen->name, file, seen->state);
+}
+
+int envelope_check(struct drop *d, struct partner *partner, struct watched_file *seen,
+                   const struct ipm_source *file)
+{
+    int error;
+
+    if (!seen->scan)
+        seen->scan = calloc(1, sizeof(*seen->scan));
+    if (!seen->scan)
+        return X4_ENOMEM;
+    error = file_scan_continue(seen->scan, file, d->overtake ? DROP_LARGE_FILE : file->len);
+    if (!error)
+        error = check_edi(d, partner, &seen->scan->edi);
+    if (!error)
+        error = leftover_check_content(d, file);
+    if (!error && edi_scan_verdict(&seen->scan->edi) == EDI_OTHER && !seen->has_passed)
+        error = check_other_format(d, partner, seen, file);
+    if (error)
+        return error;
+    seen->has_passed = true;
+    return repeats_check(d, partner, seen->name, seen->scan);
 }

@@ -14,12 +14,15 @@
 #include "prog/x400drop/outgoing/pick.h"
 #include "prog/x400drop/outgoing/submit.h"
 #include "prog/x400drop/records/records.h"
+#include "prog/x400drop/records/repeats.h"
 #include "prog/x400drop/settings/settings.h"
 
 #include <assert.h>
 
 enum {
     ONE_BLOCK = 16 * KIB,
+    DEFERRALS_MIN =
+        5, /* Time alone does not exhaust retry-limit, because it may have been an outage. */
     /* x400d remembers a key for 24 hours. One hour is a margin for slow requests and wrong
      * clocks. */
     KEY_LIFETIME_MS = 23 * 3600 * 1000,
@@ -30,11 +33,42 @@ static struct partner *partner_of(struct drop *d, const json_t *submission)
     return partner_named(d, x4_json_text(submission, "partner"));
 }
 
-/* Returns the file's original path in "out", which is the path that the user knows. */
-static struct path original_path(const json_t *submission)
+/* The file has left "out", so the text gives both the name that the user knows and its location. */
+static struct failure waiting_failure(const json_t *submission, const char *summary,
+                                      const char *reason)
 {
-    return path_of("%s/out/%s", x4_json_text_or(submission, "partner", ""),
-                   x4_json_text_or(submission, "file", ""));
+    const struct path location = submission_path(submission, TAKEN);
+    struct failure failure =
+        failure_at(summary, path_of("%s", x4_json_text_or(submission, "file", "")), reason);
+
+    failure_add_prefix(
+        &failure,
+        path_of("partner %s, %s", x4_json_text_or(submission, "partner", ""), location.text).text);
+    failure.is_file_name = true;
+    return failure;
+}
+
+/* An outage or a full disk would stop the next file too, so giving up would not help. */
+static bool may_be_caused_by_file(const struct drop *d, int result, enum fault_cause cause)
+{
+    if (result == X4_ELOST || drop_is_stopping(d) || cause == FAULT_FOLDERS_FULL)
+        return false;
+    return drop_has_provider(d) ? !d->client->connect_failed : cause == FAULT_OTHER;
+}
+
+/* Counts a failed attempt, and returns true if the file has reached "retry-limit". */
+static bool count_deferral(struct drop *d, json_t *submission)
+{
+    json_t *own = json_object_get(submission, "own");
+    const int64_t limit_ms = conf_int(&d->settings, "retry-limit") * MINUTE_MS;
+    const json_int_t count = x4_json_int(own, "deferrals") + 1;
+
+    json_object_set_new(own, "deferrals", json_integer(count));
+    if (count == 1)
+        json_object_set_new(own, "deferred-ms", json_integer(clock_wall_ms()));
+    if (limit_ms == 0 || count < DEFERRALS_MIN)
+        return false;
+    return clock_guard_has_expired(expiry_clock(d), x4_json_int(own, "deferred-ms"), limit_ms);
 }
 
 /* Records the result of an attempt. Returns an error if the submission is still waiting.
@@ -42,14 +76,19 @@ static struct path original_path(const json_t *submission)
 static int record_result(struct drop *d, json_t *submission, int result, bool was_in_doubt)
 {
     const struct failure cause = d->context->failure;
+    const enum submission_state failed = was_in_doubt ? SUBMISSION_UNCERTAIN : SUBMISSION_REFUSED;
     int error;
 
     assert(submission_state(submission) == SUBMISSION_WAITING);
     if (result == X4_OK)
         submission_advance(submission, SUBMISSION_SENT, NULL);
     else if (result == X4_EINVAL || result == X4_EEXIST)
-        submission_advance(submission, was_in_doubt ? SUBMISSION_UNCERTAIN : SUBMISSION_REFUSED,
-                           failure_text(&cause).text);
+        submission_advance(submission, failed, failure_text(&cause).text);
+    else if (may_be_caused_by_file(d, result, cause.common_cause) && count_deferral(d, submission))
+        submission_advance(submission, failed,
+                           path_of("the file was not accepted within the retry-limit: %s",
+                                   failure_text(&cause).text)
+                               .text);
     else
         submission_advance(submission, SUBMISSION_WAITING, failure_text(&cause).text);
     if (result == X4_OK)
@@ -70,8 +109,11 @@ static int record_result(struct drop *d, json_t *submission, int result, bool wa
     /* In this case await_report() adds the file name to the error. */
     if (result == X4_ELOST && !d->client->backend->is_idempotent)
         return context_fail_with(d->context, result, cause);
-    d->context->failure = failure_at("sending is deferred for", original_path(submission),
-                                     failure_text_without_name(&cause).text);
+    d->context->failure = waiting_failure(
+        submission, "sending is deferred for",
+        path_of("%s; to take the file back, run x400drop withdraw --id %s",
+                failure_text_without_name(&cause).text, x4_json_text(submission, "id"))
+            .text);
     d->context->failure.common_cause = cause.common_cause;
     return result;
 }
@@ -86,6 +128,8 @@ static int attempt_submission(struct drop *d, json_t *submission, bool was_in_do
     const int64_t size = x4_json_int(submission, "size");
     struct worker *worker = d->sending;
 
+    if (submit_check_size_limit(d->context, size))
+        return record_result(d, submission, X4_EINVAL, was_in_doubt);
     if (!worker_should_take(d, worker, size)) {
         if (size >= DROP_LARGE_FILE)
             worker->had_no_connection = false;
@@ -131,21 +175,33 @@ void outgoing_collect(struct drop *d)
     json_decref(worker->submission);
 }
 
+static void record_interchanges(const struct drop *d, json_t *submission,
+                                const struct file_scan *scan)
+{
+    json_object_set_new(submission, "interchange",
+                        json_string(interchange_word(edi_scan_verdict(&scan->edi))));
+    file_scan_describe(scan, submission);
+    if (conf_bool(&d->settings, "hold-repeats"))
+        json_object_set(json_object_get(submission, "own"), "digests", scan->digests);
+}
+
 static int start_submission(struct drop *d, const struct partner *partner, const char *name,
-                            const struct stat *about, enum edi_verdict verdict)
+                            const struct stat *about, const struct file_scan *scan)
 {
     const bool is_sent_at_once = d->client->remote.association && about->st_size <= ONE_BLOCK;
     /* Marking the submission as in doubt right away saves writing the record twice. That is safe if
      * the submission can be repeated, or if the file is so small that its last block follows the
      * move at once. */
     const bool starts_in_doubt = d->client->backend->is_idempotent || is_sent_at_once;
-    json_t *submission = submission_new(d, partner, name, about);
+    const struct out_name parsed = out_name_parse(d, name);
+    json_t *submission = submission_new(d, partner, parsed.original.text, about);
     int error = X4_OK;
 
+    json_object_set_new(submission, "resend-of", json_string(parsed.resend_of));
     if (d->station)
         error = ats_file_record(d, name, submission);
     else
-        json_object_set_new(submission, "interchange", json_string(interchange_word(verdict)));
+        record_interchanges(d, submission, scan);
     if (!d->client->backend->is_idempotent && d->unanswered_count > 1) {
         error =
             drop_fail(d, X4_EBUSY,
@@ -162,6 +218,10 @@ static int start_submission(struct drop *d, const struct partner *partner, const
                           submission_path(submission, TAKEN));
         if (!error)
             error = attempt_submission(d, submission, false);
+        else if (error == X4_ENOTFOUND &&
+                 file_check_absent(d->context, submission_path(submission, TAKEN)) == X4_OK)
+            /* The user has just taken the file back. */
+            error = file_remove(d->context, submission_path(submission, DUE));
         else if (!json_object_del(json_object_get(submission, "own"), "doubt-ms"))
             /* The file may have been moved despite the error. */
             submission_save(d->context, submission);
@@ -190,32 +250,21 @@ static int await_report(struct drop *d, json_t *submission)
     static const char reason[] = "the submission was interrupted but may have succeeded; check "
                                  "with the partner before resending the file";
     struct partner *partner = partner_of(d, submission);
-    const char *id = x4_json_text_or(submission, "id", "");
-    const struct path request = path_of("%s/status/%s.give-up", partner->name, id);
+    const struct path request = submission_give_up_path(submission);
     json_t *own = json_object_get(submission, "own");
     const bool is_given_up = x4_json_flag(own, "given-up");
     const bool has_timed_out =
         clock_guard_has_expired(expiry_clock(d), submission_doubt_ms(submission), HOUR_MS);
     const bool should_stop_waiting = is_given_up || has_timed_out;
 
-    if (d->reading.is_complete && should_stop_waiting) {
-        file_remove(d->context, request);
+    if (d->reading.is_complete && should_stop_waiting)
         return return_as_uncertain(d, submission, reason);
-    }
-    if (!is_given_up && file_check_absent(d->context, request) == X4_EEXIST) {
-        json_object_set_new(own, "given-up", json_true());
-        d->reading.is_complete = false; /* The report may have arrived since the last poll. */
-        d->has_more = true;
-        partner->has_doubt = true;
-        return submission_save(d->context, submission);
-    }
     d->context->failure =
-        failure_at(path_of("submission %s may or may not have succeeded for", id).text,
-                   original_path(submission),
-                   path_of("unless a report arrives, the file is moved to the 'failed' folder "
-                           "after an hour, or when you touch %s",
-                           request.text)
-                       .text);
+        waiting_failure(submission, "the submission may or may not have succeeded for",
+                        path_of("unless a report arrives, the file is moved to the 'failed' folder "
+                                "after an hour, or when you touch %s",
+                                request.text)
+                            .text);
     if (!partner->has_doubt)
         fault_set(d, FAULT_IN_DOUBT, partner->name, true);
     partner->has_doubt = true;
@@ -225,11 +274,74 @@ static int await_report(struct drop *d, json_t *submission)
     return submission_settle(d, submission);
 }
 
+static bool was_restored(struct drop *d, const json_t *submission)
+{
+    struct stat about;
+
+    return file_stat(d->context, submission_path(submission, DUE), &about) == X4_OK &&
+           about.st_mtime < d->restored_ms / SECOND_MS;
+}
+
+static bool is_with_worker(const struct drop *d, const char *id)
+{
+    return d->sending->is_busy && strcmp(d->sending->subject.text, id) == 0;
+}
+
+/* A file that may have left is returned by resume(), after one more look for its report. */
+static int withdraw(struct drop *d, json_t *submission)
+{
+    json_t *own = json_object_get(submission, "own");
+    int error;
+
+    if (x4_json_flag(own, "given-up"))
+        return X4_OK;
+    if (submission_doubt_ms(submission)) {
+        json_object_set_new(own, "given-up", json_true());
+        d->reading.is_complete = false;
+        partner_of(d, submission)->retry_ms = 0;
+        return submission_save(d->context, submission);
+    }
+    if (was_restored(d, submission))
+        return X4_OK;
+    json_object_set_new(submission, "withdrawn", json_true());
+    submission_advance(submission, SUBMISSION_REFUSED, "the file was withdrawn before it was sent");
+    error = submission_settle(d, submission);
+    if (!error)
+        update_send_fault(d, partner_of(d, submission), X4_OK);
+    return error;
+}
+
+/* A worker sees the request itself, and ends its upload. */
+static int withdraw_if_requested(struct drop *d, int folder, const char *id, void *unused)
+{
+    json_t *submission;
+    bool is_requested;
+    int error = X4_OK;
+
+    (void)folder, (void)unused;
+    if (is_with_worker(d, id) || submission_load(d, id, &submission) || !submission)
+        return X4_OK;
+    is_requested = submission_state(submission) == SUBMISSION_WAITING &&
+                   file_exists(d->context, submission_give_up_path(submission));
+    if (is_requested && file_exists(d->context, submission_path(submission, TAKEN)))
+        error = withdraw(d, submission);
+    if (error)
+        update_send_fault(d, partner_of(d, submission), error);
+    json_decref(submission);
+    return X4_OK;
+}
+
+void outgoing_withdraw_requested(struct drop *d)
+{
+    folder_each(d, path_of(DUE), withdraw_if_requested, NULL); /* outgoing_turn() reports errors. */
+}
+
 static int resume(struct drop *d, json_t *submission)
 {
     const int64_t doubt_ms = submission_doubt_ms(submission);
-    const bool is_retry_safe = d->client->backend->is_idempotent &&
-                               !x4_json_flag(json_object_get(submission, "own"), "keyless");
+    const json_t *own = json_object_get(submission, "own");
+    const bool may_retry = d->client->backend->is_idempotent && !x4_json_flag(own, "keyless") &&
+                           !x4_json_flag(own, "given-up");
     struct stat about;
     int error;
 
@@ -240,7 +352,7 @@ static int resume(struct drop *d, json_t *submission)
         return file_remove(d->context, submission_path(submission, DUE));
     if (error)
         return error;
-    if (doubt_ms && !is_retry_safe)
+    if (doubt_ms && !may_retry)
         return await_report(d, submission);
     /* The clock guard must not extend this limit, or a retry could send the file twice. */
     if (doubt_ms && clock_wall_ms() - doubt_ms > KEY_LIFETIME_MS)
@@ -248,8 +360,7 @@ static int resume(struct drop *d, json_t *submission)
             d, submission,
             "the submission was interrupted about a day or more ago, but may have "
             "succeeded; check with x400ctl track before resending the file");
-    if (!file_stat(d->context, submission_path(submission, DUE), &about) &&
-        about.st_mtime < d->restored_ms / SECOND_MS)
+    if (was_restored(d, submission))
         return return_as_uncertain(
             d, submission, "the file was restored from a backup and may already have been sent");
     if (!doubt_ms) {
@@ -262,7 +373,7 @@ static int resume(struct drop *d, json_t *submission)
 /* The submissions of a removed partner are resumed in the turn of the pseudo partner "unknown". */
 static int resume_if_for_partner(struct drop *d, int folder, const char *id, void *partner)
 {
-    const bool is_with_worker = d->sending->is_busy && strcmp(d->sending->subject.text, id) == 0;
+    const bool is_uploading = is_with_worker(d, id);
     json_t *submission;
     int error = file_load_json(d->context, path_of(DUE "/%s", id), &submission);
 
@@ -270,11 +381,11 @@ static int resume_if_for_partner(struct drop *d, int folder, const char *id, voi
     submission_follow_rename(d, submission);
     if (error == X4_ENOTFOUND || partner_of(d, submission) != partner)
         error = X4_OK;
-    else if (is_with_worker)
+    else if (is_uploading)
         partner_of(d, submission)->waits_for_worker = true;
     else if (!error)
         error = resume(d, submission);
-    if (!is_with_worker && submission_state(submission) == SUBMISSION_WAITING &&
+    if (!is_uploading && submission_state(submission) == SUBMISSION_WAITING &&
         submission_doubt_ms(submission) > d->in.succeeded_ms)
         d->unanswered_count++;
     json_decref(submission);

@@ -12,3 +12,5 @@ void outgoing_turn(struct drop *d, struct partner *partner);
 void outgoing_collect(struct drop *d);
 /* Checks for failed, uncollected and misplaced files. This needs no server. */
 void outgoing_inspect(struct drop *d, struct partner *partner);
+/* Returns the waiting files that users have asked to withdraw. This needs no server either. */
+void outgoing_withdraw_requested(struct drop *d);

@@ -12,6 +12,9 @@
 #include "prog/x400drop/core/fault.h"
 #include "prog/x400drop/mailbox/worker.h"
 #include "prog/x400drop/outgoing/ats_file.h"
+#include "prog/x400drop/outgoing/leftovers.h"
+#include "prog/x400drop/outgoing/submit.h"
+#include "prog/x400drop/records/repeats.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -74,6 +77,11 @@ static bool matches_any(const struct drop *d, const char *setting, const char *n
     return false;
 }
 
+static bool is_ignored(const struct drop *d, const char *name)
+{
+    return matches_any(d, "ignore", name) || leftover_is_metadata(d, name);
+}
+
 static const char *name_hold_reason(const struct drop *d, const char *name)
 {
     if (*name == '.' || name_ends_in(name, "~") ||
@@ -82,7 +90,9 @@ static const char *name_hold_reason(const struct drop *d, const char *name)
         return "the name indicates a hidden or temporary file";
     if (name_ends_in(name, conf_str(&d->settings, "out-marker")))
         return "this marker file has no matching data file";
-    if (!matches_any(d, "take", name))
+    if (leftover_is_backup_or_shortcut(d, name))
+        return "the name indicates a backup copy or a shortcut";
+    if (!matches_any(d, "take", out_name_parse(d, name).original.text))
         return "the file name does not match the 'take' setting";
     return NULL;
 }
@@ -101,7 +111,7 @@ static bool lacks_marker(struct drop *d, int folder, const char *name, const str
     const char *ending = conf_str(&d->settings, "out-marker");
     struct stat marker;
 
-    if (!ending)
+    if (!ending || out_name_parse(d, name).resend_of)
         return false;
     if (file_stat(d->context, claimed_marker_path(about), &marker) == X4_OK)
         return false;
@@ -259,7 +269,7 @@ static int examine_file(struct drop *d, int folder, const char *name, void *list
         return X4_OK;
     if (watched_files_find(&s->watched, name)) /* A file that was replaced can be listed twice. */
         return X4_OK;
-    if (matches_any(d, "ignore", name) || marks_a_file(d, folder, name))
+    if (is_ignored(d, name) || marks_a_file(d, folder, name))
         return X4_OK;
     if (fstatat(folder, name, &about, AT_SYMLINK_NOFOLLOW))
         return X4_OK;
@@ -325,40 +335,19 @@ static bool waits_for_worker(struct drop *d, const struct listing *s, int fd)
     return true;
 }
 
-/* The scanner owns no memory, so it can be copied. Without a copy, the next turn starts again. */
-static void save_scan(struct watched_file *seen, const struct edi_scan *scan)
-{
-    if (!seen->scan)
-        seen->scan = malloc(sizeof(*scan));
-    if (seen->scan)
-        *seen->scan = *scan;
-}
-
 /* Checks the file's content. A large file is scanned over several turns. The reason for holding a
  * file is saved, so that the file is read only once. */
-static bool passes_scan(struct drop *d, struct listing *s, struct watched_file *seen, int fd,
-                        struct edi_scan *scan)
+static bool passes_scan(struct drop *d, struct listing *s, struct watched_file *seen, int fd)
 {
     const char *name = seen->name;
     const struct ipm_source file = descriptor_source(&fd, (uint64_t)lseek(fd, 0, SEEK_END));
     const char *hold_reason;
-    int error;
+    int error = submit_check_size_limit(d->context, (int64_t)file.len);
 
-    if (seen->scan)
-        *scan = *seen->scan;
-    error = edi_scan_source(scan, &file, d->overtake ? DROP_LARGE_FILE : file.len);
-    if (error == X4_EAGAIN)
-        save_scan(seen, scan);
     if (!error)
-        error = envelope_check(d, s->partner, scan);
-    if (!error && edi_scan_verdict(scan) == EDI_OTHER)
-        error = envelope_check_vda(d, s->partner, &file);
-    if (!error && edi_scan_verdict(scan) == EDI_OTHER && !seen->has_passed)
-        error = envelope_check_xml(d, s->partner, name, &file, seen->state);
-    if (!error) {
-        seen->has_passed = true;
-        return true;
-    }
+        error = envelope_check(d, s->partner, seen, &file);
+    if (!error || error == X4_ENOTFOUND)
+        return !error;
     if (error == X4_EAGAIN) {
         s->partner->waits_for_worker = true;
         d->has_more = true;
@@ -372,6 +361,7 @@ static bool passes_scan(struct drop *d, struct listing *s, struct watched_file *
     LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_HELD, EV_STR("partner", s->partner->name),
               EV_STR("file", name), EV_STR("detail", hold_reason));
     seen->objection = strdup(hold_reason);
+    watched_file_discard_scan(seen);
     s->partner->held_count++;
     note_problem_if_old(d, s, seen, hold_reason);
     return false;
@@ -380,11 +370,13 @@ static bool passes_scan(struct drop *d, struct listing *s, struct watched_file *
 /* Starts the submission of a file. A file in unknown/out is instead moved to its recipient's "out"
  * folder, and is sent in that partner's turn. */
 static int take_or_forward(struct drop *d, struct listing *s, struct watched_file *seen,
-                           const struct stat *about, const struct edi_scan *scan)
+                           const struct stat *about)
 {
+    static const struct file_scan unscanned;
+    const struct file_scan *scan = seen->scan ? seen->scan : &unscanned;
     const char *name = seen->name;
     const struct path path = path_of("%s/out/%s", s->partner->name, name);
-    const struct partner *recipient = envelope_recipient(d, &scan->first);
+    const struct partner *recipient = envelope_recipient(d, &scan->edi.first);
     const char *marker = conf_str(&d->settings, "out-marker");
     struct stat left;
     int error = X4_OK;
@@ -405,12 +397,12 @@ static int take_or_forward(struct drop *d, struct listing *s, struct watched_fil
             seen->is_taken = true;
         return error == X4_EEXIST ? X4_OK : error;
     }
-    error = s->take(d, s->partner, name, about, edi_scan_verdict(scan));
+    error = s->take(d, s->partner, name, about, scan);
     if (!fstatat(d->context->root, path.text, &left, AT_SYMLINK_NOFOLLOW) &&
         left.st_ino == about->st_ino)
         return error;
     unlinkat(d->context->root, claimed_marker_path(about).text, 0);
-    if (edi_scan_verdict(scan) == EDI_MISCOUNTED && conf_enum(&s->partner->settings, "check"))
+    if (edi_scan_verdict(&scan->edi) == EDI_MISCOUNTED && conf_enum(&s->partner->settings, "check"))
         LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_MISCOUNTED,
                   EV_STR("partner", s->partner->name), EV_STR("file", name));
     seen->is_taken = true;
@@ -419,13 +411,18 @@ static int take_or_forward(struct drop *d, struct listing *s, struct watched_fil
 
 /* On success, *about has the current attributes of the file. */
 static bool is_ready_to_send(struct drop *d, struct listing *s, struct watched_file *seen, int fd,
-                             struct edi_scan *scan, struct stat *about)
+                             struct stat *about)
 {
     const bool is_aftn_message = d->station && !ats_file_is_bulletin(d, seen->name);
 
-    if (!is_complete(d, s, seen, fd) || waits_for_worker(d, s, fd))
+    if (!is_complete(d, s, seen, fd) || fstat(fd, about))
         return false;
-    if (!is_aftn_message && !passes_scan(d, s, seen, fd, scan))
+    /* An oversized file is taken unread, and then refused. In unknown/out it is held instead. */
+    if (s->partner->address_count && submit_check_size_limit(d->context, about->st_size))
+        return true;
+    if (waits_for_worker(d, s, fd))
+        return false;
+    if (!is_aftn_message && !passes_scan(d, s, seen, fd))
         return false;
     /* The writer may not have flushed the file, and a retry after a power failure needs all data.
      */
@@ -440,7 +437,6 @@ static int take_if_ready(struct drop *d, struct listing *s, struct watched_file 
 {
     const char *name = seen->name;
     const int fd = file_open(d->context, path_of("%s/out/%s", s->partner->name, name), O_RDONLY);
-    struct edi_scan scan = {.offset = 0};
     struct stat about;
     bool is_ready;
 
@@ -451,11 +447,11 @@ static int take_if_ready(struct drop *d, struct listing *s, struct watched_file 
                                           : d->context->failure.reason);
         return X4_OK;
     }
-    is_ready = is_ready_to_send(d, s, seen, fd, &scan, &about);
+    is_ready = is_ready_to_send(d, s, seen, fd, &about);
     close(fd);
     if (!is_ready || !is_unchanged(seen, &about))
         return X4_OK;
-    return take_or_forward(d, s, seen, &about, &scan);
+    return take_or_forward(d, s, seen, &about);
 }
 
 /* An ATS message that cannot be sent yet holds back later messages of its priority, or of all
@@ -498,7 +494,7 @@ int pick_fail_if_misplaced(struct drop *d, int folder, const char *name, void *p
 {
     struct stat about;
 
-    if (matches_any(d, "ignore", name))
+    if (is_ignored(d, name))
         return X4_OK;
     if (fstatat(folder, name, &about, AT_SYMLINK_NOFOLLOW) || !S_ISREG(about.st_mode))
         return X4_OK;

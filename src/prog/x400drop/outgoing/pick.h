@@ -2,8 +2,8 @@
 /* Finds the files in a partner's folder "out" that are complete. */
 #pragma once
 
-#include "ipm/open/edi_scan.h"
 #include "prog/x400drop/core/folders.h"
+#include "prog/x400drop/core/interchanges.h"
 
 enum writers { NO_WRITER, SOME_WRITER, WRITERS_UNSEEN };
 /* Checks whether any program has the file open for writing. WRITERS_UNSEEN means that the system
@@ -11,7 +11,7 @@ enum writers { NO_WRITER, SOME_WRITER, WRITERS_UNSEEN };
 enum writers writers_of(int fd);
 
 typedef int pick_fn(struct drop *d, const struct partner *partner, const char *name,
-                    const struct stat *about, enum edi_verdict verdict);
+                    const struct stat *about, const struct file_scan *scan);
 /* Calls take() for each complete file, the oldest first, until it fails or the partner's turn is
  * over. */
 int pick_files(struct drop *d, struct partner *partner, pick_fn *take);
@@ -19,15 +19,10 @@ int pick_files(struct drop *d, struct partner *partner, pick_fn *take);
  * file that should probably be in an "out" folder. */
 folder_visit_fn pick_fail_if_misplaced;
 
-/* envelope.c: returns X4_EINVAL if the scanned file must be held in this partner's "out". */
-int envelope_check(struct drop *d, const struct partner *partner, const struct edi_scan *scan);
-/* Like envelope_check(), for a truncated XML file. state must change whenever the file changes.
- * Returns X4_EAGAIN if the file is large and the scan must continue in the next turn, or X4_EIO if
- * the file cannot be read. */
-int envelope_check_xml(struct drop *d, struct partner *partner, const char *name,
-                       const struct ipm_source *file, const char *state);
-/* Like envelope_check(), for a truncated VDA file. */
-int envelope_check_vda(struct drop *d, const struct partner *partner,
-                       const struct ipm_source *file);
+/* envelope.c: checks the content of a file, and leaves the result in seen->scan. Returns X4_EINVAL
+ * if the file must be held in this partner's "out", X4_EAGAIN if it is large and the scan must
+ * continue in the next turn, or another error if it cannot be read. */
+int envelope_check(struct drop *d, struct partner *partner, struct watched_file *seen,
+                   const struct ipm_source *file);
 /* Returns the partner whose edi-ids match the header's recipient, or NULL. */
 const struct partner *envelope_recipient(const struct drop *d, const struct edi_header *header);

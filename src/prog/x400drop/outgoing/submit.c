@@ -32,15 +32,20 @@ static int check_closed(struct client *client, int fd)
     return X4_OK;
 }
 
-static int check_size(struct client *client, int64_t size)
+int submit_check_size_limit(struct context *context, int64_t size)
 {
-    const long long limit = conf_int(client->context->settings, "size-limit");
+    const long long limit = conf_int(context->settings, "size-limit");
 
     if (size > limit * MIB)
-        return context_fail(client->context, X4_EINVAL,
+        return context_fail(context, X4_EINVAL,
                             "the file is larger than the size-limit of %lld MiB", limit);
-    if (size == 0)
-        return context_fail(client->context, X4_EINVAL, "the file is empty");
+    return X4_OK;
+}
+
+static int check_not_withdrawn(struct client *client, void *submission)
+{
+    if (file_exists(client->context, submission_give_up_path(submission)))
+        return context_fail(client->context, X4_EBUSY, "the file is being withdrawn");
     return X4_OK;
 }
 
@@ -72,14 +77,15 @@ static int before_end(struct client *client, void *submission)
 int submit_file(struct client *client, json_t *submission)
 {
     const int64_t size = x4_json_int(submission, "size");
-    struct outgoing_message message = {x4_json_text(submission, "id"), .before_end = before_end,
-                                       .ctx = submission};
+    struct outgoing_message message = {x4_json_text(submission, "id"),
+                                       .before_block = check_not_withdrawn,
+                                       .before_end = before_end, .ctx = submission};
     struct ipm_source file;
-    int error = check_size(client, size);
+    int error = check_unchanged(client, submission);
     int fd;
 
-    if (!error)
-        error = check_unchanged(client, submission);
+    if (size == 0)
+        return context_fail(client->context, X4_EINVAL, "the file is empty");
     if (error)
         return error;
     fd = file_open(client->context, submission_path(submission, TAKEN), O_RDONLY);

@@ -10,3 +10,5 @@ int submit_file(struct client *client, json_t *submission);
 int submission_mark_in_doubt(struct client *client, json_t *submission);
 /* Returns the time at which the submission was marked as in doubt, or 0 if it is not in doubt. */
 int64_t submission_doubt_ms(const json_t *submission);
+/* Returns X4_EINVAL if the size exceeds "size-limit". */
+int submit_check_size_limit(struct context *context, int64_t size);

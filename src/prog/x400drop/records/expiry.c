@@ -3,15 +3,16 @@
 #include "prog/x400drop/records/internal.h"
 
 #include "prog/x400drop/core/expiry_clock.h"
+#include "prog/x400drop/records/history.h"
 
 #include <fcntl.h>
 
-static int remove_submission(struct drop *d, const json_t *submission)
+static int remove_submission(struct drop *d, json_t *submission)
 {
     const struct path paths[] = {
         submission_path(submission, TAKEN), submission_status_path(submission, "status"),
         submission_index_path(member(submission, "mts-id")), submission_path(submission, FOLLOWED)};
-    int error = X4_OK;
+    int error = history_finish(d, submission);
 
     for (size_t i = 0; !error && i < sizeof(paths) / sizeof(*paths); i++)
         error = file_remove(d->context, paths[i]);

@@ -10,10 +10,8 @@ static inline const char *member(const json_t *object, const char *name)
     return x4_json_text_or(object, name, "");
 }
 
-/* The id may be untrusted. *out is NULL if there is no such submission. */
-int submission_load(struct drop *d, const char *id, json_t **out);
-/* The path of the status file, or of its copy, in this folder of the partner. */
-struct path submission_status_path(const json_t *submission, const char *folder);
+/* Writes the public part of the record to this path. */
+int submission_write_status(struct drop *d, json_t *submission, struct path path, enum save how);
 /* The path of the file that maps an MTS identifier to the id of its submission. */
 struct path submission_index_path(const char *mts_id);
 /* Like submission_advance(), with the time at which the state was reached. */

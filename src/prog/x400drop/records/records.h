@@ -12,6 +12,9 @@
  *     refusal    why an ATS message cannot be sent
  *     filed-ms   the filing time of a bulletin
  *     keyless    the server would not recognise a retry as a duplicate
+ *     digests    identify the file's interchanges (repeats.h)
+ *     deferrals, deferred-ms
+ *                how often, and since when, a reachable server has not accepted the file
  *
  * The id is also the idempotency key, the content identifier and the IPM identifier. */
 #pragma once
@@ -43,6 +46,14 @@ json_t *submission_new(struct drop *d, const struct partner *partner, const char
                        const struct stat *about);
 /* The path of the submission in TAKEN, DUE or FOLLOWED. */
 struct path submission_path(const json_t *submission, const char *folder);
+/* The id may be untrusted. *out is NULL if there is no such submission. */
+int submission_load(struct drop *d, const char *id, json_t **out);
+/* The path of the status file, or of its copy, in this folder of the partner. */
+struct path submission_status_path(const json_t *submission, const char *folder);
+/* A user creates this file to withdraw a waiting submission. */
+struct path submission_give_up_path(const json_t *submission);
+/* Returns where the submitted file is now, or an empty path if it has gone. */
+struct path submission_location(struct drop *d, const json_t *submission);
 enum submission_state submission_state(const json_t *submission);
 /* Changes only the record in memory. reason may be NULL. */
 void submission_advance(json_t *submission, enum submission_state state, const char *reason);

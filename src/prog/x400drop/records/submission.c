@@ -5,11 +5,14 @@
 
 #include "base/hash.h"
 #include "prog/x400drop/mailbox/mailbox.h"
+#include "prog/x400drop/records/history.h"
+#include "prog/x400drop/records/repeats.h"
 #include "prog/x400drop/settings/settings.h"
 #include "ua/envelope_json.h"
 #include "ua/json_text.h"
 
-enum file_disposition { KEPT, RETURNED, DELETED };
+/* A file stays in TAKEN, goes to "failed", or is retired: moved to SENT, or else deleted. */
+enum file_disposition { KEPT, RETURNED, RETIRED };
 
 static const struct {
     const char *name; /* also the key under "times" */
@@ -19,10 +22,10 @@ static const struct {
     [SUBMISSION_REFUSED] = {"refused", RETURNED},
     [SUBMISSION_UNCERTAIN] = {"uncertain", RETURNED},
     [SUBMISSION_SENT] = {"sent", KEPT},
-    [SUBMISSION_DELIVERED] = {"delivered", DELETED},
+    [SUBMISSION_DELIVERED] = {"delivered", RETIRED},
     [SUBMISSION_NOT_DELIVERED] = {"not-delivered", RETURNED},
-    [SUBMISSION_NOT_READ] = {"not-read", DELETED},
-    [SUBMISSION_READ] = {"read", DELETED},
+    [SUBMISSION_NOT_READ] = {"not-read", RETIRED},
+    [SUBMISSION_READ] = {"read", RETIRED},
     [SUBMISSION_MEMBER_FAILED] = {"member-failed", KEPT},
 };
 
@@ -89,6 +92,25 @@ void submission_follow_rename(struct drop *d, json_t *submission)
 static struct path failed_path(const json_t *submission, const char *name)
 {
     return path_of("%s/failed/%s", member(submission, "partner"), name);
+}
+
+struct path submission_give_up_path(const json_t *submission)
+{
+    return path_of("%s/status/%s.give-up", member(submission, "partner"), member(submission, "id"));
+}
+
+struct path submission_location(struct drop *d, const json_t *submission)
+{
+    const char *failed_file = member(submission, "failed-file");
+
+    if (file_exists(d->context, submission_path(submission, TAKEN)))
+        return submission_path(submission, TAKEN);
+    if (file_exists(d->context, history_sent_path(submission)))
+        return history_sent_path(submission);
+    if (*failed_file && !strchr(failed_file, '/') &&
+        file_exists(d->context, failed_path(submission, failed_file)))
+        return failed_path(submission, failed_file);
+    return (struct path){""};
 }
 
 /* Other MTAs may change the case of a domain's name. */
@@ -183,25 +205,35 @@ static int return_file(struct drop *d, json_t *submission)
         name = path_of("%s-%s", member(submission, "id"), safe_name(name.text).text);
     json_object_set_new(submission, "failed-file", json_string(name.text));
     error = submission_save(d->context, submission);
+    /* If the file has grown after it was sent, the partner does have its earlier interchanges. */
+    if (!error && states[submission_state(submission)].file == RETURNED)
+        error = repeats_forget(d, submission);
     if (error)
         return error;
     return file_move(d->context, submission_path(submission, TAKEN),
                      failed_path(submission, name.text));
 }
 
+static int keep_or_delete(struct drop *d, const json_t *submission, struct path file)
+{
+    if (conf_int(&d->settings, "keep-sent"))
+        return history_keep_file(d, submission, file);
+    return file_remove(d->context, file);
+}
+
 /* If the file was returned as uncertain and has now been delivered after all, it is also removed
  * from "failed", so that nobody sends it again. */
-static int delete_file(struct drop *d, json_t *submission)
+static int retire_file(struct drop *d, json_t *submission)
 {
     const struct path failed = failed_path(submission, member(submission, "failed-file"));
     struct stat about;
     int error = X4_OK;
 
     if (json_object_get(json_object_get(submission, "times"), states[SUBMISSION_UNCERTAIN].name) &&
-        file_stat(d->context, failed, &about) == X4_OK &&
+        file_stat(d->context, failed, &about) == X4_OK && S_ISREG(about.st_mode) &&
         x4_json_text_is(json_object_get(submission, "own"), "version", file_version(&about).text))
-        error = file_remove(d->context, failed);
-    return error ? error : file_remove(d->context, submission_path(submission, TAKEN));
+        error = keep_or_delete(d, submission, failed);
+    return error ? error : keep_or_delete(d, submission, submission_path(submission, TAKEN));
 }
 
 /* A writer on another host may have paused for longer than settle-unseen, and continued after the
@@ -227,7 +259,7 @@ static int place_file(struct drop *d, json_t *submission)
     }
     if (place == KEPT)
         return X4_OK;
-    return place == DELETED ? delete_file(d, submission) : return_file(d, submission);
+    return place == RETIRED ? retire_file(d, submission) : return_file(d, submission);
 }
 
 static int index_by_mts_id(struct drop *d, const json_t *submission)
@@ -254,17 +286,26 @@ static void normalize_address(struct drop *d, json_t *status, const char *key)
         json_object_set_new(status, key, ua_address(&name));
 }
 
-static int write_status(struct drop *d, json_t *submission, const char *folder)
+int submission_write_status(struct drop *d, json_t *submission, struct path path, enum save how)
 {
+    const struct path location = submission_location(d, submission);
     json_t *status = json_copy(submission);
     int error;
 
     json_object_del(status, "own");
     normalize_address(d, status, "from");
     normalize_address(d, status, "to");
-    error = file_save_json(d->context, submission_status_path(submission, folder), status);
+    if (*location.text)
+        json_object_set_new(status, "location", json_string(location.text));
+    error = file_save_json_as(d->context, path, status, how);
     json_decref(status);
     return error;
+}
+
+static int write_status(struct drop *d, json_t *submission, const char *folder)
+{
+    return submission_write_status(d, submission, submission_status_path(submission, folder),
+                                   SAVE_DURABLE);
 }
 
 static void log_state(struct drop *d, const json_t *submission)
@@ -318,8 +359,15 @@ int submission_settle(struct drop *d, json_t *submission)
         error = folders_make_for(d, member(submission, "partner"), true);
     if (!error)
         error = index_by_mts_id(d, submission);
+    if (!error && (states[state].file == KEPT || state == SUBMISSION_DELIVERED))
+        error = repeats_remember(d, submission);
     if (!error)
         error = place_file(d, submission);
+    if (!error && state != SUBMISSION_WAITING &&
+        file_exists(d->context, submission_give_up_path(submission)))
+        file_remove(d->context, submission_give_up_path(submission));
+    if (!error)
+        error = history_keep_status(d, submission);
     if (!error)
         error = write_status(d, submission, "status");
     if (!error && has_addressees && ats_message_needs_warning(submission))
@@ -327,6 +375,7 @@ int submission_settle(struct drop *d, json_t *submission)
     if (error || state == SUBMISSION_WAITING)
         return error;
     log_state(d, submission);
+    interchanges_log(d, submission);
     /* No flush is needed: if a power failure undoes this, the record is just settled again. */
     return file_rename(d->context, submission_path(submission, DUE),
                        submission_path(submission, FOLLOWED), FLUSH_NONE);

@@ -73,6 +73,7 @@ void health_resume(struct drop *d)
     file_load_json(d->context, path_of(HEALTH), &health);
     d->health.failing_since_ms = x4_json_int(health, "failing-since-ms");
     d->health.previous_faults = json_incref(json_object_get(health, "faults"));
+    d->health.previous_run_ms = x4_json_int(health, "time-ms");
     json_decref(health);
 }
 
@@ -190,7 +191,6 @@ static bool is_disk_full(const struct drop *d)
 /* Returns OK if the health file is current. Otherwise the failure describes the status. */
 static int read_health(struct drop *d, json_t **health)
 {
-    struct flock lock = {.l_type = F_WRLCK};
     int64_t time_ms;
     int error;
 
@@ -206,8 +206,7 @@ static int read_health(struct drop *d, json_t **health)
                          "writable or over quota, or they have been replaced or unmounted");
     if (error)
         return UNKNOWN;
-    if (x4_json_flag(*health, "locked") && !fcntl(d->context->root, F_OFD_GETLK, &lock) &&
-        lock.l_type == F_UNLCK)
+    if (x4_json_flag(*health, "locked") && !folders_are_served(d))
         return drop_fail(d, CRITICAL, "x400drop is not running, or its folders have been replaced");
     time_ms = x4_json_int(*health, "time-ms");
     if (time_ms / SECOND_MS < clock_wall_ms() / SECOND_MS - x4_json_int(*health, "valid-s"))

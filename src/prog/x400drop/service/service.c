@@ -9,7 +9,9 @@
 #include "prog/x400drop/incoming/incoming.h"
 #include "prog/x400drop/mailbox/worker.h"
 #include "prog/x400drop/outgoing/outgoing.h"
+#include "prog/x400drop/records/history.h"
 #include "prog/x400drop/records/records.h"
+#include "prog/x400drop/records/repeats.h"
 #include "prog/x400drop/service/backup.h"
 #include "prog/x400drop/service/tracing.h"
 #include "prog/x400drop/settings/settings.h"
@@ -104,6 +106,10 @@ static void clean_up(struct drop *d, struct schedule *s)
         error = duplicates_expire(d);
         if (!error)
             error = submissions_expire(d);
+        if (!error)
+            error = history_expire(d);
+        if (!error)
+            error = repeats_expire(d);
         s->expire_ms = clock_ms() + (wait_left_ms ? wait_left_ms : EXPIRE_EVERY_MS);
     }
     fault_set(d, FAULT_CLEANUP, "", error);
@@ -126,6 +132,8 @@ static void do_round(struct drop *d, struct schedule *s)
     outgoing_collect(d);
     if (s->is_paused)
         return;
+    folders_check_space(d);
+    outgoing_withdraw_requested(d);
     incoming_collect(d);
     if (client->is_online)
         incoming_turn(d);

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A VDA file consists of records of 128 characters, each of which begins with its type and version.
  * Systems write them with or without line ends, and with line ends some omit trailing blanks. */
-#include "prog/x400drop/core/vda.h"
+#include "ipm/open/vda.h"
 
 #include "base/ascii.h"
 #include "base/error.h"
+#include "base/hash.h"
 #include "base/units.h"
 #include "base/words.h"
+#include "ipm/source/filter.h"
 
 /* The header and trailer record types of VDA 4905, 4915, 4913, 4920, 4921, 4906 and 4908. */
 #define HEADER_TYPES  "511|551|711|751|761|811|821"
@@ -19,6 +21,9 @@ enum {
     /* After the numbers of both parties, a header has two transmission numbers and a date. */
     HEADER_DIGITS_START = 23,
     HEADER_DIGITS_END = 39,
+    PARTY_LEN = 9,
+    NEW_NUMBER_START = 28,
+    NUMBER_LEN = 5,
     TAIL_LEN = 4 * KIB,
 };
 
@@ -111,5 +116,92 @@ int vda_check(const struct ipm_source *file, enum edi_verdict *verdict)
     else
         is_whole = last_block_is_trailer(slice_make(tail, tail_len));
     *verdict = is_whole ? EDI_COMPLETE : EDI_TRUNCATED;
+    return X4_OK;
+}
+
+/* ---- listing the transmissions --------------------------------------------------------------- */
+
+struct lister {
+    edi_visit_fn *visit;
+    void *ctx;
+    struct edi_interchange open; /* Its standard is EDI_NONE between transmissions. */
+    uint8_t record[RECORD_LEN];
+    size_t len;
+};
+
+static void set_field(struct edi_header *header, enum edi_field field, struct slice value)
+{
+    value = slice_trim(value, " ");
+    if (value.len)
+        memcpy(header->field[field], value.p, value.len);
+}
+
+static struct edi_interchange read_header(struct slice record)
+{
+    /* In the order of HEADER_TYPES. Call-offs and credit notes come from the customer, whose number
+     * is first. The other headers begin with the recipient. */
+    static const struct {
+        char name[sizeof("4905")];
+        bool is_sender_first;
+    } kinds[] = {{"4905", true}, {"4915", true}, {"4913"},      {"4920"},
+                 {"4921"},       {"4906"},       {"4908", true}};
+    const int kind = words_find(HEADER_TYPES, slice_sub(record, 0, TYPE_LEN));
+    const struct slice first = slice_sub(record, VERSION_END, PARTY_LEN);
+    const struct slice second = slice_sub(record, VERSION_END + PARTY_LEN, PARTY_LEN);
+    struct edi_interchange found = {.header.standard = EDI_VDA};
+
+    set_field(&found.header, EDI_SENDER, kinds[kind].is_sender_first ? first : second);
+    set_field(&found.header, EDI_RECIPIENT, kinds[kind].is_sender_first ? second : first);
+    set_field(&found.header, EDI_REFERENCE, slice_sub(record, NEW_NUMBER_START, NUMBER_LEN));
+    set_field(&found.header, EDI_TYPE, slice_str(kinds[kind].name));
+    memcpy(found.types, kinds[kind].name, sizeof(kinds[kind].name));
+    return found;
+}
+
+static void end_transmission(struct lister *lister)
+{
+    if (lister->open.header.standard != EDI_NONE)
+        lister->visit(lister->ctx, &lister->open);
+    lister->open.header.standard = EDI_NONE;
+}
+
+static void end_record(struct lister *lister)
+{
+    struct slice record = slice_make(lister->record, lister->len);
+
+    record.len = length_without_padding(record);
+    if (record.len >= HEADER_DIGITS_END && begins_with_header(record)) {
+        end_transmission(lister);
+        lister->open = read_header(record);
+    }
+    lister->open.digest = hash_octets(lister->open.digest, record);
+    if (is_trailer(record))
+        end_transmission(lister);
+    lister->len = 0;
+}
+
+static size_t list_block(void *state, struct slice in, bool more, struct buf *out)
+{
+    struct lister *lister = state;
+
+    (void)more, (void)out;
+    for (size_t i = 0; i < in.len; i++) {
+        if (!is_line_end(in.p[i]))
+            lister->record[lister->len++] = in.p[i];
+        if (is_line_end(in.p[i]) || lister->len == RECORD_LEN)
+            end_record(lister);
+    }
+    return in.len;
+}
+
+int vda_list(const struct ipm_source *file, edi_visit_fn *visit, void *ctx)
+{
+    struct lister lister = {visit, ctx};
+    const int error = ipm_filter_scan(&(struct ipm_filter){list_block, &lister, 0}, file);
+
+    if (error)
+        return error;
+    end_record(&lister);
+    end_transmission(&lister);
     return X4_OK;
 }

@@ -1,0 +1,227 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The command "find", and the search with which "resend" and "withdraw" begin. */
+#include "prog/x400drop/commands/commands.h"
+
+#include "base/quantity.h"
+#include "base/words.h"
+#include "cli/output/output.h"
+#include "conf/sheet/cells.h"
+#include "os/terminal/terminal.h"
+#include "ua/json_text.h"
+
+#include <stdlib.h>
+#include <unistd.h>
+
+#define STATES                                                                                     \
+    STATE_IN_OUT "|waiting|refused|uncertain|sent|delivered|not-delivered|not-read|read|"          \
+                 "member-failed|received|" PREVIOUSLY_FETCHED
+
+const char program_name[] = "x400drop";
+
+/* ---- options --------------------------------------------------------------------------------- */
+
+bool query_has_criteria(const struct query *query)
+{
+    for (size_t i = 0; i < COLUMN_STANDARD; i++) {
+        if (query->criteria.wanted[i])
+            return true;
+    }
+    return query->since || query->until;
+}
+
+/* A day need not have 24 hours. */
+static int64_t last_second_of_day(int64_t start_ms)
+{
+    const time_t start = start_ms / SECOND_MS;
+    struct tm tm;
+
+    if (!localtime_r(&start, &tm))
+        return start_ms;
+    tm.tm_mday++;
+    tm.tm_isdst = -1;
+    return ((int64_t)mktime(&tm) - 1) * SECOND_MS;
+}
+
+static bool read_time(const char *typed, bool is_end, struct utc_text *out)
+{
+    struct instant instant;
+
+    if (!typed)
+        return true;
+    instant = instant_read(typed, clock_wall_ms(), INSTANT_LOCAL);
+    if (instant.is_valid)
+        *out = utc_text(is_end && instant.is_day ? last_second_of_day(instant.ms) : instant.ms);
+    if (!*out->text)
+        complain(EXIT_USAGE, "invalid time '%s': expected a time such as " INSTANT_EXAMPLES, typed);
+    return *out->text != '\0';
+}
+
+static bool check_word(const struct criteria *criteria, enum search_column column,
+                       const char *words)
+{
+    if (!criteria->wanted[column] || words_index(words, criteria->wanted[column]) >= 0)
+        return true;
+    complain(EXIT_USAGE, "--%s: expected %s", search_column_names[column], words);
+    return false;
+}
+
+static bool prepare_criteria(struct query *query)
+{
+    struct criteria *criteria = &query->criteria;
+    const bool only_lists = query->command == QUERY_FIND;
+
+    if (!only_lists && !query_has_criteria(query)) {
+        complain(EXIT_USAGE, "select the files, for example with --reference or --id");
+        return false;
+    }
+    if (!check_word(criteria, COLUMN_DIRECTION, only_lists ? "in|out" : "out") ||
+        !check_word(criteria, COLUMN_STATE, STATES))
+        return false;
+    if (!only_lists)
+        criteria->wanted[COLUMN_DIRECTION] = "out";
+    return read_time(query->since, false, &criteria->since) &&
+           read_time(query->until, true, &criteria->until);
+}
+
+/* ---- output ---------------------------------------------------------------------------------- */
+
+static void print_as_json(const struct matches *matches)
+{
+    terminal_expect_json();
+    putchar('[');
+    for (size_t row = 0; row < matches->count; row++) {
+        const char *const *cell = matches->items[row].cell;
+        json_t *object = json_object();
+
+        for (size_t i = 0; i < COLUMN_COUNT; i++) {
+            if (*cell[i])
+                json_object_set_new(object, search_column_names[i], ua_text(slice_str(cell[i])));
+        }
+        fputs(row ? ",\n" : "\n", stdout);
+        json_dumpf(object, stdout, 0);
+        json_decref(object);
+    }
+    puts("\n]");
+}
+
+static void print_csv_row(const char *const cell[COLUMN_COUNT])
+{
+    struct buf line;
+
+    buf_init(&line, DROP_ARENA_MAX);
+    for (size_t i = 0; i < COLUMN_COUNT; i++) {
+        sheet_write_cell(slice_str(cell[i]), &line);
+        buf_u8(&line, i + 1 < COLUMN_COUNT ? ',' : '\n');
+    }
+    fwrite(line.p, 1, line.len, stdout);
+    buf_free(&line);
+}
+
+static void print_as_csv(const struct matches *matches)
+{
+    print_csv_row(search_column_names);
+    for (size_t row = 0; row < matches->count; row++)
+        print_csv_row(matches->items[row].cell);
+}
+
+static void add_time(struct table *table, const char *utc)
+{
+    const struct instant instant = instant_read(utc, 0, 0);
+    json_t *value = json_pack("{s:I}", "ms", (json_int_t)(instant.is_valid ? instant.ms : 0));
+
+    table_add_time(table, value, "ms");
+    json_decref(value);
+}
+
+static void print_as_table(const struct matches *matches)
+{
+    struct table table;
+
+    table_begin(
+        &table,
+        "=DIR|PARTNER|=REFERENCE|TYPE|=STATE|=SUBMITTED|=DELIVERED|+SENDER|+RECIPIENT|+FILE");
+    for (size_t row = 0; row < matches->count; row++) {
+        const char *const *cell = matches->items[row].cell;
+
+        table_add(&table, cell[COLUMN_DIRECTION]);
+        table_add(&table, cell[COLUMN_PARTNER]);
+        table_add(&table, cell[COLUMN_REFERENCE]);
+        table_add(&table, cell[COLUMN_TYPE]);
+        table_add(&table, cell[COLUMN_STATE]);
+        add_time(&table, cell[COLUMN_SUBMITTED]);
+        add_time(&table, cell[COLUMN_DELIVERED]);
+        table_add(&table, cell[COLUMN_SENDER]);
+        table_add(&table, cell[COLUMN_RECIPIENT]);
+        table_add(&table, *cell[COLUMN_LOCATION] ? cell[COLUMN_LOCATION] : cell[COLUMN_FILE]);
+    }
+    table_end(&table, NULL);
+}
+
+void print_outcome(FILE *to, const struct match *match, const char *text)
+{
+    const char *const *cell = match->cell;
+
+    if (*cell[COLUMN_ID])
+        print_line(to, "%s: %s (%s) %s", cell[COLUMN_PARTNER], cell[COLUMN_FILE], cell[COLUMN_ID],
+                   text);
+    else
+        print_line(to, "%s: %s %s", cell[COLUMN_PARTNER], cell[COLUMN_FILE], text);
+    fflush(to); /* After an interruption, the output shows how far the command got. */
+}
+
+/* ---- the commands ---------------------------------------------------------------------------- */
+
+static bool confirm_resending(const struct query *query, const struct matches *matches)
+{
+    char answer[ANSWER_SIZE];
+
+    if (query->yes || !isatty(STDIN_FILENO))
+        return true;
+    print_as_table(matches);
+    for (const struct match *m = matches->items; m < matches->items + matches->count; m++) {
+        if (m->number == 0 && m->interchanges > 1)
+            print_outcome(
+                stdout, m,
+                path_of("has %zu interchanges, and all of them will be sent", m->interchanges)
+                    .text);
+    }
+    return ask("Send these files again? [y/N]", answer) && words_index("y|yes", answer) >= 0;
+}
+
+static int act_on(struct drop *d, const struct query *query, const struct matches *matches)
+{
+    if (query->json)
+        print_as_json(matches);
+    else if (query->csv)
+        print_as_csv(matches);
+    else if (query->command == QUERY_FIND)
+        print_as_table(matches);
+    if (matches->count == 0)
+        return complain(EXIT_NO_MATCH, "no interchange or file matches");
+    if (query->command == QUERY_FIND)
+        return EXIT_SUCCESS;
+    if (query->command == QUERY_WITHDRAW)
+        return withdraw_matches(d, matches);
+    if (!confirm_resending(query, matches))
+        return complain(EXIT_FAILURE, "nothing was sent");
+    return resend_matches(d, matches);
+}
+
+int query_run(struct drop *d, struct query *query)
+{
+    struct matches matches = {.count = 0};
+    int status;
+
+    if (!prepare_criteria(query))
+        return EXIT_USAGE;
+    if (folders_open_for_command(d) || search_run(d, &query->criteria, &matches))
+        status = complain(EXIT_FAILURE, "%s", failure_text(&d->context->failure).text);
+    else
+        status = act_on(d, query, &matches);
+    free(matches.items);
+    if (fflush(stdout) || ferror(stdout))
+        return complain(EXIT_FAILURE, "cannot write the output");
+    if (matches.is_incomplete)
+        return complain(EXIT_FAILURE, "the search was incomplete, so there may be more matches");
+    return status;
+}

@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Lists the interchanges of a file, for its record and for the log. */
+#pragma once
+
+#include "ipm/open/edi_scan.h"
+#include "prog/x400drop/core/core.h"
+
+enum { INTERCHANGES_MAX = 10000 }; /* keeps a record within the size of a JSON file */
+
+/* Zero this before use, and do not move it during the scan. */
+struct file_scan {
+    struct edi_scan edi;
+    enum edi_verdict vda; /* EDI_OTHER unless this is a VDA file */
+    json_t *interchanges; /* as in a status file; NULL if there are none */
+    json_t *digests;      /* a string for each of these interchanges */
+    size_t count;         /* includes the interchanges beyond INTERCHANGES_MAX */
+    bool is_finished;
+};
+
+/* Scans about max_octets more of the file. Returns X4_EAGAIN if the scan is not finished. */
+int file_scan_continue(struct file_scan *scan, const struct ipm_source *file, uint64_t max_octets);
+/* Adds the interchanges to a record or description. */
+void file_scan_describe(const struct file_scan *scan, json_t *record);
+void file_scan_clear(struct file_scan *scan);
+
+/* Logs the state of the record once for each of its interchanges. */
+void interchanges_log(struct drop *d, const json_t *record);

@@ -1,0 +1,394 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Walks the folders in the order in which a file passes through them, so that a file that moves
+ * during the search is not missed. A submission has up to three records, and the first one counts:
+ * our own in WORK, which only the service's user can read, then the status file, then its copy. */
+#include "prog/x400drop/search/search.h"
+
+#include "prog/x400drop/core/interchanges.h"
+#include "prog/x400drop/records/records.h"
+#include "prog/x400drop/settings/settings.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+enum { MATCHES_MAX = 1000000 };
+
+struct search {
+    const struct criteria *criteria;
+    struct buf matches;
+    json_t *seen_ids;
+    struct buf text; /* the current record */
+    bool is_incomplete;
+
+    /* The current pass. */
+    const char *folder;
+    folder_visit_fn *visit;
+    const char *partner; /* NULL in WORK */
+    struct path place;
+};
+
+static const char *text_of(const json_t *object, const char *key)
+{
+    return x4_json_text_or(object, key, "");
+}
+
+static void report_failure(struct drop *d, struct search *s)
+{
+    fprintf(stderr, "x400drop: %s\n", failure_text(&d->context->failure).text);
+    s->is_incomplete = true;
+}
+
+static void report_file(struct drop *d, struct search *s, const char *name, const char *reason)
+{
+    d->context->failure =
+        failure_at("cannot search", path_of("%s/%s", s->place.text, name), reason);
+    report_failure(d, s);
+}
+
+/* ---- matches --------------------------------------------------------------------------------- */
+
+static bool is_wanted(const struct search *s, const struct match *match)
+{
+    for (enum search_column column = 0; column < COLUMN_STANDARD; column++) {
+        if (!criteria_accept(s->criteria, column, match->cell[column]))
+            return false;
+    }
+    return criteria_accept_time(s->criteria, match->time);
+}
+
+static int keep_match(struct drop *d, struct search *s, struct match match)
+{
+    bool is_copied = true;
+
+    for (size_t i = 0; is_copied && i < COLUMN_COUNT; i++) {
+        match.cell[i] = arena_str(&d->permanent, slice_str(match.cell[i]));
+        is_copied = match.cell[i] != NULL;
+    }
+    match.time = arena_str(&d->permanent, slice_str(match.time));
+    buf_append(&s->matches, &match, sizeof(match));
+    if (!is_copied || !match.time || s->matches.error)
+        return drop_fail(d, X4_ELIMIT,
+                         "there are too many matches; narrow the search, for example with --since");
+    return X4_OK;
+}
+
+/* Cells that the caller has not set come from the record's members with the same names. */
+static int add_matches(struct drop *d, struct search *s, const json_t *record, struct match match)
+{
+    static const enum search_column of_interchange[] = {
+        COLUMN_REFERENCE, COLUMN_TYPE, COLUMN_SENDER, COLUMN_RECIPIENT, COLUMN_STANDARD};
+    const json_t *interchanges = json_object_get(record, "interchanges");
+    const size_t rows = json_array_size(interchanges) ? json_array_size(interchanges) : 1;
+    int error = X4_OK;
+
+    match.size = x4_json_int(record, "size");
+    match.interchanges = json_array_size(interchanges);
+    for (size_t i = 0; i < COLUMN_COUNT; i++) {
+        if (!match.cell[i])
+            match.cell[i] = text_of(record, search_column_names[i]);
+    }
+    for (size_t row = 0; !error && row < rows; row++) {
+        for (size_t i = 0; i < sizeof(of_interchange) / sizeof(*of_interchange); i++)
+            match.cell[of_interchange[i]] =
+                text_of(json_array_get(interchanges, row), search_column_names[of_interchange[i]]);
+        if (!is_wanted(s, &match))
+            continue;
+        error = keep_match(d, s, match);
+        match.number++;
+    }
+    return error;
+}
+
+/* ---- records --------------------------------------------------------------------------------- */
+
+/* Returns -1 for anything but a regular file. */
+static int open_regular(struct drop *d, struct search *s, int folder, const char *name,
+                        struct stat *about)
+{
+    const int fd = openat(folder, name, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
+
+    if (fd < 0) {
+        if (errno != ENOENT && errno != ELOOP)
+            report_file(d, s, name, strerror(errno));
+        return -1;
+    }
+    if (fstat(fd, about) == 0 && S_ISREG(about->st_mode))
+        return fd;
+    close(fd);
+    return -1;
+}
+
+/* Most records are never parsed, so this is what detects a truncated one. */
+static bool ends_like_record(struct slice text)
+{
+    text = slice_trim(text, " \r\n");
+    return text.len && text.p[text.len - 1] == '}';
+}
+
+/* Returns the text, which is valid until the next call, or NULL. */
+static const char *read_record(struct drop *d, struct search *s, int folder, const char *name)
+{
+    struct stat about;
+    int fd = open_regular(d, s, folder, name, &about);
+    struct ipm_source file;
+    int error;
+
+    if (fd < 0)
+        return NULL;
+    file = descriptor_source(&fd, (uint64_t)about.st_size);
+    buf_free(&s->text);
+    buf_init(&s->text, JSON_MAX + 1);
+    error = ipm_source_append(&file, &s->text);
+    close(fd);
+    if (!error && buf_cstr(&s->text) && ends_like_record(buf_view(&s->text)))
+        return buf_cstr(&s->text);
+    report_file(d, s, name, "the record is damaged");
+    return NULL;
+}
+
+static json_t *parse_record(struct drop *d, struct search *s, const char *name)
+{
+    json_t *record = x4_json_parse(buf_view(&s->text));
+
+    if (!record)
+        report_file(d, s, name, "the record is damaged");
+    else if (s->partner)
+        json_object_set_new(record, "partner", json_string(s->partner));
+    return record;
+}
+
+/* The names of records are ID, ID.json and NAME.ID.json. Sent files in SENT are named ID-NAME. */
+static struct path id_in_name(const struct search *s, const char *name)
+{
+    const size_t tail = ID_LENGTH + strlen(".json");
+
+    if (!s->partner)
+        return path_of("%s", name);
+    if (strlen(name) < tail || !name_ends_in(name, ".json"))
+        return (struct path){""};
+    if (strlen(name) > tail && strcmp(s->folder, SENT) == 0)
+        return (struct path){""};
+    return path_of("%.*s", ID_LENGTH, name + strlen(name) - tail);
+}
+
+/* A partner that is no longer configured may have been renamed to the one that is wanted. */
+static bool is_of_other_partner(struct drop *d, const struct search *s, const char *text)
+{
+    struct path partner;
+
+    if (s->partner || !s->criteria->wanted[COLUMN_PARTNER] ||
+        !peek_member(&text, "partner", &partner))
+        return false;
+    return !criteria_accept(s->criteria, COLUMN_PARTNER, partner.text) &&
+           partner_named(d, partner.text)->address_count;
+}
+
+static int add_submission(struct drop *d, struct search *s, json_t *record)
+{
+    const json_t *times = json_object_get(record, "times");
+    struct path location;
+
+    if (!s->partner)
+        submission_follow_rename(d, record);
+    location = submission_location(d, record);
+    /* Only our own record proves that a file in WORK belongs to this partner. */
+    if (s->partner && slice_has_prefix(slice_str(location.text), WORK))
+        *location.text = '\0';
+    return add_matches(d, s, record,
+                       (struct match){{[COLUMN_DIRECTION] = "out",
+                                       [COLUMN_SUBMITTED] = text_of(times, "sent"),
+                                       [COLUMN_DELIVERED] = text_of(times, "delivered"),
+                                       [COLUMN_LOCATION] = location.text},
+                                      text_of(times, "taken")});
+}
+
+static int visit_submission(struct drop *d, int folder, const char *name, void *search)
+{
+    struct search *s = search;
+    const struct path id = id_in_name(s, name);
+    const char *text;
+    json_t *record;
+    int error = X4_OK;
+
+    if (!is_id(id.text) || json_object_get(s->seen_ids, id.text))
+        return X4_OK;
+    text = read_record(d, s, folder, name);
+    if (!text)
+        return X4_OK;
+    json_object_set_new_nocheck(s->seen_ids, id.text, json_true());
+    if (is_of_other_partner(d, s, text) || !criteria_may_accept(s->criteria, text, "taken"))
+        return X4_OK;
+    record = parse_record(d, s, name);
+    /* A forged record must not pass for a file in "out", whose name is trusted. */
+    if (x4_json_text_is(record, "id", id.text) && !x4_json_text_is(record, "state", STATE_IN_OUT))
+        error = add_submission(d, s, record);
+    json_decref(record);
+    return error;
+}
+
+static struct path inbound_location(struct drop *d, const json_t *record)
+{
+    static const char *const folders[] = {"in", PREVIOUSLY_FETCHED, "restored-in"};
+    const char *file = text_of(record, "file");
+
+    for (size_t i = 0; !strchr(file, '/') && i < sizeof(folders) / sizeof(*folders); i++) {
+        const struct path path = path_of("%s/%s/%s", text_of(record, "partner"), folders[i], file);
+
+        if (file_exists(d->context, path))
+            return path;
+    }
+    return (struct path){""};
+}
+
+static int visit_received(struct drop *d, int folder, const char *name, void *search)
+{
+    struct search *s = search;
+    const char *text = name_ends_in(name, ".json") ? read_record(d, s, folder, name) : NULL;
+    struct path location;
+    json_t *record;
+    int error;
+
+    if (!text || !criteria_may_accept(s->criteria, text, "delivered"))
+        return X4_OK;
+    record = parse_record(d, s, name);
+    if (!record)
+        return X4_OK;
+    location = inbound_location(d, record);
+    error = add_matches(d, s, record,
+                        (struct match){{[COLUMN_DIRECTION] = "in",
+                                        [COLUMN_LOCATION] = location.text,
+                                        [COLUMN_REASON] = text_of(record, "problem")},
+                                       text_of(record, "delivered")});
+    json_decref(record);
+    return error;
+}
+
+/* A file in "out" has no record yet, so it is scanned. */
+static int visit_unsent(struct drop *d, int folder, const char *name, void *search)
+{
+    struct search *s = search;
+    const struct path location = path_of("%s/%s", s->place.text, name);
+    struct file_scan scan = {.count = 0};
+    struct utc_text time;
+    struct stat about;
+    json_t *record;
+    int fd, error;
+
+    if (*name == '.' || name_ends_in(name, conf_str(&d->settings, "out-marker")))
+        return X4_OK;
+    if (!criteria_accept(s->criteria, COLUMN_FILE, name))
+        return X4_OK;
+    fd = open_regular(d, s, folder, name, &about);
+    if (fd < 0)
+        return X4_OK;
+    if (about.st_size <= conf_int(&d->settings, "size-limit") * MIB) {
+        const struct ipm_source file = descriptor_source(&fd, (uint64_t)about.st_size);
+
+        if (file_scan_continue(&scan, &file, file.len))
+            report_file(d, s, name, "the file cannot be read");
+    }
+    close(fd);
+    time = utc_text(file_changed_ms(&about));
+    record = json_object();
+    file_scan_describe(&scan, record);
+    error = add_matches(d, s, record,
+                        (struct match){{[COLUMN_DIRECTION] = "out",
+                                        [COLUMN_PARTNER] = s->partner,
+                                        [COLUMN_STATE] = STATE_IN_OUT,
+                                        [COLUMN_FILE] = name,
+                                        [COLUMN_LOCATION] = location.text},
+                                       time.text});
+    json_decref(record);
+    file_scan_clear(&scan);
+    return error;
+}
+
+/* ---- folders --------------------------------------------------------------------------------- */
+
+static int search_folder(struct drop *d, struct search *s, const char *partner, struct path place,
+                         folder_visit_fn *visit)
+{
+    int error;
+
+    s->partner = partner;
+    s->place = place;
+    error = folder_each(d, place, visit, s);
+    if (!error || error == X4_ELIMIT)
+        return error;
+    if (error == X4_ENOTFOUND || (error == X4_EDENIED && !partner))
+        return X4_OK;
+    report_failure(d, s);
+    return X4_OK;
+}
+
+/* The folders of former partners are searched too, but not others such as "lost+found". */
+static int visit_partner(struct drop *d, int top, const char *name, void *search)
+{
+    struct search *s = search;
+    struct stat about;
+
+    if (strcmp(safe_name(name).text, name) != 0 ||
+        !criteria_accept(s->criteria, COLUMN_PARTNER, name))
+        return X4_OK;
+    if (fstatat(top, name, &about, AT_SYMLINK_NOFOLLOW) || !S_ISDIR(about.st_mode))
+        return X4_OK;
+    return search_folder(d, s, name, path_of("%s/%s", name, s->folder), s->visit);
+}
+
+static int search_partners(struct drop *d, struct search *s, const char *folder,
+                           folder_visit_fn *visit)
+{
+    s->folder = folder;
+    s->visit = visit;
+    return folder_each(d, path_of("."), visit_partner, s);
+}
+
+static int search_outbound(struct drop *d, struct search *s)
+{
+    int error = X4_OK;
+
+    if (criteria_accept(s->criteria, COLUMN_STATE, STATE_IN_OUT) && !s->criteria->wanted[COLUMN_ID])
+        error = search_partners(d, s, "out", visit_unsent);
+    if (!error)
+        error = search_folder(d, s, NULL, path_of(DUE), visit_submission);
+    if (!error)
+        error = search_folder(d, s, NULL, path_of(FOLLOWED), visit_submission);
+    if (!error)
+        error = search_partners(d, s, "status", visit_submission);
+    return error ? error : search_partners(d, s, SENT, visit_submission);
+}
+
+static int oldest_first(const void *x, const void *y)
+{
+    const struct match *a = x;
+    const struct match *b = y;
+    int order = strcmp(a->time, b->time);
+
+    if (order == 0)
+        order = strcmp(a->cell[COLUMN_ID], b->cell[COLUMN_ID]);
+    if (order == 0)
+        order = strverscmp(a->cell[COLUMN_LOCATION], b->cell[COLUMN_LOCATION]);
+    return order ? order : (int)a->number - (int)b->number;
+}
+
+int search_run(struct drop *d, const struct criteria *criteria, struct matches *out)
+{
+    struct search s = {criteria, .seen_ids = json_object()};
+    int error = X4_OK;
+
+    buf_init(&s.matches, MATCHES_MAX * sizeof(struct match));
+    buf_init(&s.text, JSON_MAX + 1);
+    if (criteria_accept(criteria, COLUMN_DIRECTION, "out"))
+        error = search_outbound(d, &s);
+    if (!error && criteria_accept(criteria, COLUMN_DIRECTION, "in"))
+        error = search_partners(d, &s, RECEIVED, visit_received);
+    *out = (struct matches){(void *)s.matches.p, s.matches.len / sizeof(struct match),
+                            s.is_incomplete};
+    if (!error && out->count)
+        qsort(out->items, out->count, sizeof(struct match), oldest_first);
+    json_decref(s.seen_ids);
+    buf_free(&s.text);
+    return error;
+}
