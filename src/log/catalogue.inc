@@ -810,6 +810,10 @@ EVENT(AFTN_JOURNAL_EXPORTED, 20923, INFO, SECURITY,
       "{user} exported {count} entries from the journal of {gateway}", "")
 EVENT(AFTN_TEXTS_SEARCHED, 20924, INFO, SECURITY,
       "{user} is searching message texts in the journal of an AFTN gateway (filter: {filter})", "")
+EVENT(AFTN_EDITION_IN_EFFECT, 20925, INFO, CONFIG,
+      "the edition {edition} of the AFTN tables has taken effect (effective date: {from})", "")
+EVENT(ENTRY_RESTORED, 20926, INFO, SECURITY,
+      "{mts-id}: {user} restored entry {entry} of {mailbox} from a backup", "")
 
 /* ---- the site ---------------------------------------------------------------------------------- */
 

@@ -18,9 +18,11 @@
 #include "management/gateways/gateways.h"
 #include "management/mailbox/dead_letters.h"
 #include "management/mailbox/mailbox.h"
+#include "management/mailbox/restore.h"
 #include "management/monitor/series.h"
 #include "management/queue/queue.h"
 #include "management/queue/statistics.h"
+#include "management/routing/routing.h"
 #include "management/storage/disk_usage.h"
 #include "management/storage/renamed_mailboxes.h"
 #include "management/submission/submission.h"
@@ -57,6 +59,7 @@ struct control *control_new(const struct control_params *params)
     list_init(&c->submissions);
     list_init(&c->jobs);
     list_init(&c->delivery_streams);
+    list_init(&c->restorations);
     c->recorder = event_recorder_new(c);
     c->statistics = queue_statistics_new(c);
     c->disk_usage = disk_usage_new(c);
@@ -88,10 +91,11 @@ int control_watch(struct control *c)
     c->reports = overdue_watch_new(c);
     c->source_watch = source_watch_new(c);
     c->backup_watch = backup_watch_new(c);
+    c->edition_watch = edition_watch_new(c);
     c->traces = traces_new(c);
     if (!c->gateways || !c->attention || !c->series || !c->flow_watch || !c->uncollected ||
         !c->reports || !c->backup_watch || !c->silence_watch || !c->source_watch ||
-        !c->route_watch || !c->bounce_watch || !c->quota_watch || !c->traces)
+        !c->route_watch || !c->bounce_watch || !c->quota_watch || !c->edition_watch || !c->traces)
         return X4_ENOMEM;
     queue_statistics_refresh(c->statistics);
     disk_usage_keep_fresh(c->disk_usage);
@@ -146,6 +150,7 @@ void control_free(struct control **handle)
     task_free(c->quota_watch);
     task_free(c->backup_watch);
     task_free(c->source_watch);
+    task_free(c->edition_watch);
     task_free(c->traces);
     c->sources = NULL;
     task_free(c->link);
@@ -181,6 +186,7 @@ const struct admin_backend control_backend = {
     .submit_data = control_submit_data,
     .submit_end = control_submit_end,
     .submit_abandon = task_free,
+    .restore = {control_restore_begin, control_restore_data, control_restore_end, task_free},
     .probe = control_probe,
     .next_events = control_next_events,
     .ping = control_ping,

@@ -20,6 +20,7 @@ from harness.site import Place
 from harness.steps import MailServer
 from harness.strong import credentials, token
 from messages.test_stored_mail import tour
+from recovery.test_mailbox_restore import upload_records
 
 STRONG_REFUSED = 20385
 
@@ -176,3 +177,7 @@ def test_one_gateway_serves_all_nodes(lab):
 
 def test_the_guide_to_stored_mail(lab, tmp_path):
     tour(*lab.nodes[:2], tmp_path)
+
+
+def test_a_deleted_entry_is_restored_on_another_node(lab):
+    upload_records(*lab.nodes[:2])

@@ -128,6 +128,13 @@ const char *admin_reply_key(const struct admin_reply *reply)
     return NULL;
 }
 
+bool admin_reply_digest_json(struct admin_reply *reply, const json_t *subject)
+{
+    (void)reply;
+    (void)subject;
+    return true;
+}
+
 uint64_t admin_reply_digest(const struct admin_reply *reply)
 {
     (void)reply;

@@ -82,8 +82,9 @@ BELOW_PREFIX = {
     **{f'{EXAMPLES}/{name}': DATA for name in ('node.yaml', 'site.yaml', 'cluster-site.yaml', 'admin.yaml',
                                                'active-site.yaml', 'keepalived.conf')},
     **{f'share/x400d/backup/{name}.bash': DATA
-       for name in ('archive', 'channels', 'checks', 'clients', 'common', 'drop', 'files', 'pacemaker',
-                    'postgresql', 'privileges', 'restore', 'save', 'services', 'site', 'sqlite', 'states')},
+       for name in ('archive', 'channels', 'checks', 'clients', 'common', 'drop', 'files', 'mailbox',
+                    'pacemaker', 'postgresql', 'privileges', 'restore', 'save', 'services', 'site', 'sqlite',
+                    'states')},
     **{f'share/man/{page}': DATA for page in MANUALS},
 }
 SCRIPTS = ('sbin/x400gw-postfix', 'sbin/x400-backup')

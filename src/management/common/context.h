@@ -71,6 +71,8 @@ struct control {
     struct flow_watch *flow_watch;
     struct silence_watch *silence_watch;
     struct task *bounce_watch;
+    struct task *edition_watch; /* owned by routing/ */
+    struct list restorations;   /* entries being restored, owned by mailbox/ */
     struct route_watch *route_watch;
     struct quota_watch *quota_watch;
     struct uncollected *uncollected;

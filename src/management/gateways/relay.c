@@ -24,6 +24,7 @@ enum {
 };
 
 static const struct filter_field journal_fields[] = {JOURNAL_FIELDS(JOURNAL_FIELD_ROW){NULL}};
+static const struct filter_field case_fields[] = {CASE_FIELDS(JOURNAL_FIELD_ROW){NULL}};
 
 enum stage { POLLING, ASKING, HANDED_OVER, CONFIRMING };
 
@@ -259,6 +260,14 @@ bool gateways_is_confirming(struct control *c, const char *mts_id)
     return false;
 }
 
+/* A gateway of release 0.5 returns all cases, to which a client might then apply an action. */
+static bool has_ignored_filter(const struct waiter *w, const json_t *body)
+{
+    return x4_json_text_is(w->request, "what", "cases") &&
+           *x4_json_text_or(json_object_get(w->request, "params"), "filter", "") &&
+           !x4_json_flag(body, "filtered");
+}
+
 static void pass_answer(struct waiter *w, const json_t *answer)
 {
     static const int errors[] = {X4_EINVAL, X4_ENOTFOUND, X4_ESTATE, X4_EDENIED};
@@ -267,7 +276,11 @@ static void pass_answer(struct waiter *w, const json_t *answer)
     const char *why = x4_json_text_or(answer, "message", "");
     json_t *body = json_object_get(answer, "body");
 
-    if (json_is_object(body)) {
+    if (body && has_ignored_filter(w, body)) {
+        task_refuse(w, X4_ESTATE,
+                    "filter: the gateway %s cannot filter cases; upgrade and restart it",
+                    conf_dn_leaf(w->dn));
+    } else if (json_is_object(body)) {
         log_done(w, body);
         log_reading(w, body);
         log_reading(w, json_object_get(body, "message"));
@@ -349,11 +362,11 @@ static void relay(struct control *c, const char *what, const struct admin_query 
 }
 
 /* Mistakes in the filter and missing rights are answered as in every other search. */
-static void relay_search(struct control *c, const char *what, const struct admin_query *query,
-                         struct admin_reply *reply)
+static void relay_search(struct control *c, const char *what, const struct filter_field *fields,
+                         const struct admin_query *query, struct admin_reply *reply)
 {
-    static const struct search_source journal = {.fields = journal_fields};
-    struct search s = {.source = &journal, .now_ms = mta_wall(control_mta(c))};
+    const struct search_source source = {.fields = fields};
+    struct search s = {.source = &source, .now_ms = mta_wall(control_mta(c))};
 
     arena_init(&s.task.arena, CONTROL_ARENA);
     if (search_read_filter(&s, admin_query_text(query, "filter"), reply)) {
@@ -369,7 +382,17 @@ static void relay_search(struct control *c, const char *what, const struct admin
 
 void control_aftn_cases(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    relay(ctx, "cases", query, reply);
+    /* The empty filter shows the gateway that this release does not drop the parameter. */
+    if (!admin_query_text(query, "filter"))
+        json_object_set_new(query->params, "filter", json_string(""));
+    relay_search(ctx, "cases", case_fields, query, reply);
+}
+
+void control_aftn_case_fields(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    (void)ctx;
+    (void)query;
+    search_answer_fields(case_fields, reply);
 }
 
 void control_aftn_case(void *ctx, const struct admin_query *query, struct admin_reply *reply)
@@ -392,12 +415,12 @@ void control_aftn_recall(void *ctx, const struct admin_query *query, struct admi
 
 void control_aftn_journal(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    relay_search(ctx, "journal", query, reply);
+    relay_search(ctx, "journal", journal_fields, query, reply);
 }
 
 void control_aftn_export(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    relay_search(ctx, "export", query, reply);
+    relay_search(ctx, "export", journal_fields, query, reply);
 }
 
 void control_aftn_fields(void *ctx, const struct admin_query *query, struct admin_reply *reply)

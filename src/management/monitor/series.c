@@ -212,6 +212,12 @@ static struct series_row read_connector(const struct mta_queue *q)
         [SERIES_RETURNED] = t->returned,
         [SERIES_DELAY_MS] = t->delay_ms,
         [SERIES_BOUNCED] = t->bounced,
+        [SERIES_URGENT_IN] = t->by_priority_in[MTS_URGENT],
+        [SERIES_NORMAL_IN] = t->by_priority_in[MTS_NORMAL],
+        [SERIES_NON_URGENT_IN] = t->by_priority_in[MTS_NON_URGENT],
+        [SERIES_URGENT_OUT] = t->by_priority_out[MTS_URGENT],
+        [SERIES_NORMAL_OUT] = t->by_priority_out[MTS_NORMAL],
+        [SERIES_NON_URGENT_OUT] = t->by_priority_out[MTS_NON_URGENT],
     }};
 }
 

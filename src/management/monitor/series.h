@@ -50,6 +50,13 @@ enum series_column {
     SERIES_DELAY_MS,
     SERIES_LONGEST_DELAY_MS, /* a maximum, while the others are sums */
     SERIES_BOUNCED,          /* since release 0.5 */
+    /* Messages by priority, since release 0.6. */
+    SERIES_URGENT_IN,
+    SERIES_NORMAL_IN,
+    SERIES_NON_URGENT_IN,
+    SERIES_URGENT_OUT,
+    SERIES_NORMAL_OUT,
+    SERIES_NON_URGENT_OUT,
     SERIES_COLUMNS,
 };
 

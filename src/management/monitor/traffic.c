@@ -136,14 +136,43 @@ static int read_blocks_of_name(struct store *reader, void *ctx)
     return error;
 }
 
+/* Of several equally busy days, the first is reported. */
+static void add_peak_day(const struct traffic *t, const int64_t *by_hour, json_t *json)
+{
+    int64_t by_day[MONTH_HOURS / DAY_HOURS] = {0};
+    int64_t peak = 0;
+
+    for (int64_t hour = 0; hour < t->hours; hour++) {
+        const int64_t day = hour / DAY_HOURS;
+
+        by_day[day] += by_hour[hour];
+        if (by_day[day] > by_day[peak])
+            peak = day;
+    }
+    json_object_set_new(json, "peak-day-messages", json_integer(by_day[peak]));
+    if (by_day[peak])
+        json_object_set_new(
+            json, "peak-day",
+            json_stringn(utc_text(t->from_ms + peak * DAY_MS).text, strlen("2026-11-30")));
+}
+
 static json_t *partner_json(const struct traffic *t, const struct partner *p)
 {
-    static const char *const names[SERIES_COLUMNS] = {
-        [SERIES_RECEIVED] = "received",       [SERIES_SENT] = "sent",
-        [SERIES_OCTETS_IN] = "octets-in",     [SERIES_OCTETS_OUT] = "octets-out",
-        [SERIES_FAILURES_IN] = "failures-in", [SERIES_FAILURES_OUT] = "failures-out",
-        [SERIES_REJECTED] = "rejected",       [SERIES_RETURNED] = "returned",
-        [SERIES_BOUNCED] = "bounced"};
+    static const char *const names[SERIES_COLUMNS] = {[SERIES_RECEIVED] = "received",
+                                                      [SERIES_SENT] = "sent",
+                                                      [SERIES_OCTETS_IN] = "octets-in",
+                                                      [SERIES_OCTETS_OUT] = "octets-out",
+                                                      [SERIES_FAILURES_IN] = "failures-in",
+                                                      [SERIES_FAILURES_OUT] = "failures-out",
+                                                      [SERIES_REJECTED] = "rejected",
+                                                      [SERIES_RETURNED] = "returned",
+                                                      [SERIES_BOUNCED] = "bounced",
+                                                      [SERIES_URGENT_IN] = "urgent-in",
+                                                      [SERIES_NORMAL_IN] = "normal-in",
+                                                      [SERIES_NON_URGENT_IN] = "non-urgent-in",
+                                                      [SERIES_URGENT_OUT] = "urgent-out",
+                                                      [SERIES_NORMAL_OUT] = "normal-out",
+                                                      [SERIES_NON_URGENT_OUT] = "non-urgent-out"};
     json_t *json =
         json_pack("{s:s, s:s, s:b, s:b}", "connector", p->dn, "name", conf_dn_leaf(p->dn),
                   "removed", p->is_removed, "partial", p->is_partial);
@@ -166,6 +195,7 @@ static json_t *partner_json(const struct traffic *t, const struct partner *p)
     json_object_set_new(json, "peak-messages", json_integer(p->by_hour[peak]));
     if (p->by_hour[peak])
         json_object_set_new(json, "peak-hour", time_json(t->from_ms + peak * HOUR_MS));
+    add_peak_day(t, p->by_hour, json);
     return json;
 }
 
@@ -173,9 +203,14 @@ static json_t *partner_json(const struct traffic *t, const struct partner *p)
 static bool print_csv_row(void *ctx, struct buf *out)
 {
     static const char *const members[] = {
-        "name",          "received", "sent",     "octets-in",     "octets-out",       "failures-in",
-        "failures-out",  "rejected", "returned", "mean-delay-ms", "longest-delay-ms", "peak-hour",
-        "peak-messages", "removed",  "partial",  "bounced"};
+        "name",           "received",         "sent",
+        "octets-in",      "octets-out",       "failures-in",
+        "failures-out",   "rejected",         "returned",
+        "mean-delay-ms",  "longest-delay-ms", "peak-hour",
+        "peak-messages",  "removed",          "partial",
+        "bounced",        "urgent-in",        "normal-in",
+        "non-urgent-in",  "urgent-out",       "normal-out",
+        "non-urgent-out", "peak-day",         "peak-day-messages"};
     struct traffic *t = ctx;
     json_t *row = t->unprinted ? partner_json(t, t->unprinted) : NULL;
 
@@ -205,16 +240,20 @@ static void answer(struct traffic *t)
     json_t *partners = json_array();
     json_t *received = json_array();
     json_t *sent = json_array();
+    int64_t both_ways[MONTH_HOURS];
+    json_t *json;
 
     for (const struct partner *p = t->partners; p; p = p->next)
         json_array_append_new(partners, partner_json(t, p));
     for (int64_t hour = 0; hour < t->hours; hour++) {
         json_array_append_new(received, json_integer(t->received[hour]));
         json_array_append_new(sent, json_integer(t->sent[hour]));
+        both_ways[hour] = t->received[hour] + t->sent[hour];
     }
-    task_answer(t, json_pack("{s:s#, s:o, s:{s:o, s:o}}", "month", utc_text(t->from_ms).text,
-                             MONTH_LEN, "partners", partners, "hours", "received", received, "sent",
-                             sent));
+    json = json_pack("{s:s#, s:o, s:{s:o, s:o}}", "month", utc_text(t->from_ms).text, MONTH_LEN,
+                     "partners", partners, "hours", "received", received, "sent", sent);
+    add_peak_day(t, both_ways, json);
+    task_answer(t, json);
 }
 
 /* Each name is read separately, so that other requests can run in between. */

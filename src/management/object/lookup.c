@@ -22,7 +22,7 @@ struct lookup_task {
     struct mta_mail mail;
     int64_t now_ms;
     bool may_be_elsewhere;
-    bool needs_spoofed_flag; /* for drop folders, and for sending again */
+    bool needs_spoofed_flag;
     bool found;
     char dn[];
 };
@@ -202,7 +202,7 @@ void control_look_up(const struct lookup *q)
     l->may_be_elsewhere = mta_node_ops(control_mta(q->c))->shares_queues;
     if (q->dn) {
         l->needs_spoofed_flag =
-            q->body || conf_is_drop_mailbox(directory_find(mta_directory(mta), q->dn));
+            q->with_spoofed_flag || conf_is_drop_mailbox(directory_find(mta_directory(mta), q->dn));
         l->q.dn = memcpy(l->dn, q->dn, dn_size);
     }
     l->q.object_id = item ? item->object_id : 0;

@@ -14,6 +14,21 @@
 #include "mta/routing/route_use.h"
 #include "mta/routing/stations.h"
 
+bool control_read_edition_time(struct control *c, const struct admin_query *query,
+                               struct admin_reply *reply, int64_t *at_ms)
+{
+    const char *at = admin_query_text(query, "at");
+    const struct instant when =
+        instant_read(at ? at : "now", mta_wall(control_mta(c)), INSTANT_AHEAD);
+
+    *at_ms = when.ms;
+    if (when.is_valid && when.ms >= 0)
+        return true;
+    admin_reply_error(reply, X4_ESYNTAX,
+                      "at: expected a date or time such as 2030-01-17 or 2030-01-17 11:00");
+    return false;
+}
+
 /* ---- one address ----------------------------------------------------------------------------- */
 
 static json_t *step_json(struct arena *arena, const struct amhs_mapped *m, bool to_amhs)
@@ -58,10 +73,8 @@ void control_aftn_map(void *ctx, const struct admin_query *query, struct admin_r
 {
     const struct directory *directory = mta_directory(control_mta(ctx));
     const char *text = admin_query_text(query, "address");
-    const char *at = admin_query_text(query, "at");
     const bool is_aftn_address = amhs_is_aftn_address(slice_str(text));
-    const struct instant when =
-        instant_read(at ? at : "now", mta_wall(control_mta(ctx)), INSTANT_AHEAD);
+    int64_t at_ms;
     struct or_name name;
     struct task *t;
 
@@ -69,18 +82,15 @@ void control_aftn_map(void *ctx, const struct admin_query *query, struct admin_r
         admin_reply_error(reply, X4_EDENIED, "permission denied: x400drop may not look up names");
         return;
     }
-    if (!when.is_valid || when.ms < 0) {
-        admin_reply_error(reply, X4_ESYNTAX,
-                          "at: expected a date or time such as 2030-01-17 or 2030-01-17 11:00");
+    if (!control_read_edition_time(ctx, query, reply, &at_ms))
         return;
-    }
     t = task_new(ctx, reply, sizeof(*t), NULL);
     if (!t)
         return;
     if (!is_aftn_address &&
         !control_read_name(t, "", (struct conf_typed){text, ADDRESS_HEADING}, &name))
         return;
-    task_answer(t, round_trip(conf_aftn_edition(directory, when.ms), text,
+    task_answer(t, round_trip(conf_aftn_edition(directory, at_ms), text,
                               is_aftn_address ? NULL : &name.address, &t->arena));
 }
 
@@ -297,10 +307,10 @@ static json_t *routes_json(struct mta *mta, int64_t now_ms)
     return routes;
 }
 
-void control_aftn_tables(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+/* with_later also lists the domains of later editions, so that they can get routes in advance. */
+static json_t *tables_json(struct mta *mta, int64_t at_ms, bool with_later)
 {
-    const struct mta_settings *settings = mta_settings_in_force(control_mta(ctx));
-    const int64_t now_ms = mta_wall(control_mta(ctx));
+    const struct mta_settings *settings = mta_settings_in_force(mta);
     json_t *editions = json_array();
     json_t *domains = json_array();
     json_t *response = NULL;
@@ -308,27 +318,35 @@ void control_aftn_tables(void *ctx, const struct admin_query *query, struct admi
     struct conf_aftn_edition e = {.until_ms = INT64_MIN};
     bool good = true;
 
-    (void)query;
     arena_init(&list.arena, LIMIT_ENVELOPE_ARENA);
     while (good && e.until_ms != INT64_MAX) {
         e = conf_aftn_edition(settings->directory, e.until_ms);
         if (e.object)
-            good = !json_array_append_new(editions, edition_json(e, now_ms));
-        if (good && e.until_ms > now_ms)
+            good = !json_array_append_new(editions, edition_json(e, at_ms));
+        if (good && e.until_ms > at_ms && (with_later || e.from_ms <= at_ms))
             good = add_domains(&list, e);
     }
     arena_free(&list.arena);
     json_decref(list.seen);
     for (size_t i = 0; settings->letter_tables && i < json_array_size(domains); i++)
-        add_aftn_route(settings, now_ms, json_array_get(domains, i));
+        add_aftn_route(settings, at_ms, json_array_get(domains, i));
     if (good)
         response = json_pack("{s:s, s:I, s:O, s:O, s:o}", "site",
                              directory_above(settings->directory, settings->server, CONF_SITE)->dn,
-                             "now", (json_int_t)now_ms, "editions", editions, "domains", domains,
-                             "routes", routes_json(control_mta(ctx), now_ms));
-    admin_reply_json(reply, response);
+                             "now", (json_int_t)mta_wall(mta), "editions", editions, "domains",
+                             domains, "routes", routes_json(mta, at_ms));
     json_decref(editions);
     json_decref(domains);
+    return response;
+}
+
+void control_aftn_tables(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    int64_t at_ms;
+
+    if (control_read_edition_time(ctx, query, reply, &at_ms))
+        admin_reply_json(reply,
+                         tables_json(control_mta(ctx), at_ms, !admin_query_text(query, "at")));
 }
 
 /* ---- the rows, for a gateway ----------------------------------------------------------------- */

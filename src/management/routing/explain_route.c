@@ -154,6 +154,15 @@ static void clear(void *ctx)
     mta_lookups_free(&((struct route_request *)ctx)->lookups);
 }
 
+static void add_edition(const struct route_request *q, json_t *json)
+{
+    const struct conf_object *edition =
+        conf_aftn_edition(mta_directory(q->lookups.mta), q->question.at_ms).object;
+
+    if (q->question.at_ms)
+        json_object_set_new(json, "edition", edition ? json_string(edition->dn) : json_null());
+}
+
 static void answer(void *route_request, int error)
 {
     struct route_request *q = route_request;
@@ -168,22 +177,32 @@ static void answer(void *route_request, int error)
     } else if (mta_lookups_are_incomplete(&q->lookups)) {
         mta_lookups_fetch(&q->lookups, answer, q);
     } else {
-        task_answer(q, answer_json(q->lookups.mta, q->address, &q->parsed.address, &followed));
+        json_t *json = answer_json(q->lookups.mta, q->address, &q->parsed.address, &followed);
+
+        add_edition(q, json);
+        task_answer(q, json);
     }
 }
 
 void control_route(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     struct route_request *q = task_new(ctx, reply, sizeof(*q), clear);
-    const struct conf_typed to = {admin_query_text(query, "address"), ADDRESS_HEADING},
-                            from = {admin_query_text(query, "originator"), ADDRESS_ORIGINATOR};
+    struct conf_typed to = {admin_query_text(query, "address"), ADDRESS_HEADING},
+                      from = {admin_query_text(query, "originator"), ADDRESS_ORIGINATOR};
     const char *via = admin_query_text(query, "source");
     const char *source = q && via ? arena_str(&q->task.arena, slice_str(via)) : NULL;
+    int64_t at_ms = 0;
 
     if (!q)
         return;
     q->sent_as.priority = MTS_NORMAL;
     mta_lookups_init(&q->lookups, control_mta(ctx));
+    if (admin_query_text(query, "at") && !control_read_edition_time(ctx, query, reply, &at_ms)) {
+        task_free(q);
+        return;
+    }
+    if (at_ms)
+        to.tables = from.tables = conf_aftn_edition(mta_directory(q->lookups.mta), at_ms).tables;
     if (!control_read_name(q, "", to, &q->parsed) ||
         (from.text && !control_read_name(q, "originator: ", from, &q->sent_as.originator)))
         return;
@@ -191,6 +210,7 @@ void control_route(void *ctx, const struct admin_query *query, struct admin_repl
     q->question = (struct mta_route_question){&q->parsed.address, source,
                                               (uint64_t)admin_query_int(query, "size", 0),
                                               from.text ? &q->sent_as : NULL};
+    q->question.at_ms = at_ms;
     if (!q->address || (via && !source))
         task_refuse(q, X4_ENOMEM, "out of memory");
     else if (source && !is_connector(q->lookups.mta, source))

@@ -18,6 +18,13 @@
 bool control_read_name(void *task, const char *prefix, struct conf_typed typed,
                        struct or_name *out);
 
+/* Reads the parameter "at", which selects an edition of the AFTN tables and defaults to now. On
+ * failure, sends an error reply and returns false. */
+bool control_read_edition_time(struct control *c, const struct admin_query *query,
+                               struct admin_reply *reply, int64_t *at_ms);
+/* Starts the task that logs each edition as it takes effect. Returns NULL if out of memory. */
+struct task *edition_watch_new(struct control *c);
+
 /* Returns true if the configuration change modifies an attribute that can affect routing. */
 bool reroute_preview_is_needed(const struct conf_diff *diff);
 /* Starts a reroute preview for the prepared settings, which the caller must keep valid. Returns

@@ -126,11 +126,15 @@ static json_t *envelope_of(const struct lookup *q, const json_t *label)
 
 static void start_resending(struct resending *r, const struct lookup *q, const json_t *label)
 {
+    const json_t *subject = task_keep(r, json_pack("[I, O]", (json_int_t)q->id, q->body));
+
     r->envelope = task_keep(r, envelope_of(q, label));
-    if (r->envelope)
+    if (!r->envelope || !subject)
+        task_finish(r, X4_ENOMEM);
+    else if (admin_reply_digest_json(q->reply, subject))
         task_read(r, read_message, submit);
     else
-        task_finish(r, X4_ENOMEM);
+        task_free(r);
 }
 
 static void resend(struct lookup *q)
@@ -147,11 +151,8 @@ static void resend(struct lookup *q)
     r->object_id = q->object_id;
     if (is_system_mailbox)
         label = task_keep(r, mta_system_mailbox_label(&q->entry));
-    if (json_unpack(q->body, "{s?o, s?o !}", "originator", &from, "recipients", &to) ||
-        admin_reply_key(q->reply))
-        task_refuse(
-            r, X4_EINVAL,
-            "a resend request accepts only originator and recipients, and no Idempotency-Key");
+    if (json_unpack(q->body, "{s?o, s?o !}", "originator", &from, "recipients", &to))
+        task_refuse(r, X4_EINVAL, "a resend request accepts only originator and recipients");
     else if (!from && x4_json_flag(label ? label : q->description, "originator-borrowed"))
         task_refuse(r, X4_ESTATE,
                     "the sender of this message may be spoofed; specify an originator (--from)");
@@ -165,7 +166,8 @@ static void resend(struct lookup *q)
 void control_entry_resend(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     control_look_up(&(struct lookup){ctx, reply, resend, query->id, query->object->dn,
-                                     LOOKUP_DESCRIPTION, .body = query->body});
+                                     LOOKUP_DESCRIPTION, .body = query->body,
+                                     .with_spoofed_flag = true});
 }
 
 void control_archive_resend(void *ctx, const struct admin_query *query, struct admin_reply *reply)

@@ -30,6 +30,7 @@ struct submission {
     struct buf early;  /* content that came before the envelope was complete */
     bool waits;        /* the client has to wait */
     bool ends;         /* the client has sent everything */
+    bool is_resend;    /* Its response says whether the request was a repetition. */
     int decoding;      /* the result of decode() */
     int error;         /* reported at the end */
     char why[CONTROL_TEXT];
@@ -137,6 +138,8 @@ static void answer_with_key(void *ctx, int error, const struct mta_accepted *acc
                     x4_strerror(error));
     else if (accepted->digest != s->how.digest)
         task_refuse(s, X4_EEXIST, "this Idempotency-Key was used with another envelope or content");
+    else if (s->is_resend && accepted->is_earlier)
+        task_answer(s, json_pack("{s:s, s:b}", "mts-id", accepted->mts_id, "repeated", true));
     else
         task_answer(s, submitted_json(s, accepted->mts_id));
 }
@@ -305,6 +308,7 @@ void control_submit_whole(struct task *request, const json_t *envelope, struct b
 
     if (!s)
         return;
+    s->is_resend = true;
     if (s->in) {
         mta_in_content(s->in, buf_view(content));
     } else {

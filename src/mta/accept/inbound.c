@@ -394,9 +394,8 @@ static int decide_received(struct mta_in *in, struct mta_work *w)
     if (w->error)
         return w->error;
     mta_apdu_claim(w, w->digest);
-    w->root->counters->received++;
-    in->decision.came_over = in->queue;
-    in->decision.counted.octets_in = p1_in_head(&in->split).len + in->content_len;
+    mta_decision_count_arrival(&in->decision, in->queue, in->decoding.code ? NULL : w,
+                               p1_in_head(&in->split).len + in->content_len);
     if (in->decoding.code)
         return salvage(in, w, &in->decoding);
     take_over(in, w);

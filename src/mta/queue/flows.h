@@ -57,12 +57,16 @@ struct mta_flow {
     bool has_state_changed; /* something other than the time of the last success has changed */
 };
 
+enum { MTA_PRIORITIES = 3 };
+
 /* Traffic counters for one remote MTA since this node started. They are part of the queue, so they
  * survive if the connector is renamed or removed before management/ has recorded them. */
 struct mta_traffic {
     int64_t received, sent, octets_in, octets_out; /* complete transfers, excluding duplicates */
-    int64_t failures_in, failures_out;             /* failed connections and transfers */
-    int64_t refused_calls;                         /* failed connections among failures_in */
+    /* Messages among received and sent, indexed by the envelope's priority as in X.411. */
+    int64_t by_priority_in[MTA_PRIORITIES], by_priority_out[MTA_PRIORITIES];
+    int64_t failures_in, failures_out; /* failed connections and transfers */
+    int64_t refused_calls;             /* failed connections among failures_in */
     /* Recipients that we bounced: in inbound mail (rejected), and in outbound mail (returned). */
     int64_t rejected, returned;
     int64_t bounced; /* recipients in non-delivery reports from the remote MTA */

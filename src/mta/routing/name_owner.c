@@ -40,7 +40,8 @@ static struct mta_matches routes_of(struct arrival *a, const struct or_address *
 {
     struct mta_matches routes;
 
-    if (!is_ok(a, mta_match_recipient(a->work->mta, address, &a->arena, &routes)))
+    if (!is_ok(a,
+               mta_match_recipient(a->work->mta, MTA_CURRENT_EDITION, address, &a->arena, &routes)))
         return (struct mta_matches){.longest = NULL};
     return routes;
 }
@@ -212,7 +213,8 @@ static bool is_station_of_peer(struct arrival *a, const struct or_address *addre
 {
     struct mta_matches routes;
 
-    if (!is_ok(a, mta_match_unassigned(a->work->mta, address, &a->arena, &routes)))
+    if (!is_ok(a, mta_match_unassigned(a->work->mta, MTA_CURRENT_EDITION, address, &a->arena,
+                                       &routes)))
         return false;
     for (size_t i = 0; i < routes.all.count; i++) {
         if (leads_to_peer(a, &routes.all.items[i]))

@@ -94,8 +94,8 @@ const char *mta_explain_unassigned(struct mta *mta, const struct or_address *to,
 static int match(struct mta *mta, struct mta_route_query *query, bool *unassigned,
                  struct arena *arena, struct mta_matches *out)
 {
-    const int error = *unassigned ? mta_match_unassigned(mta, query->to, arena, out)
-                                  : mta_match_recipient(mta, query->to, arena, out);
+    const int error = *unassigned ? mta_match_unassigned(mta, query->at_ms, query->to, arena, out)
+                                  : mta_match_recipient(mta, query->at_ms, query->to, arena, out);
     int may_go_back;
 
     if (error || out->all.count == 0)
@@ -252,7 +252,7 @@ bool mta_may_have_diverted(struct mta *mta, const struct or_address *to)
     bool may_have;
 
     arena_init(&arena, LOOKUP_ARENA);
-    may_have = mta_match_recipient(mta, to, &arena, &matches) == X4_OK &&
+    may_have = mta_match_recipient(mta, MTA_CURRENT_EDITION, to, &arena, &matches) == X4_OK &&
                mta_has_several_routes(&matches.all) && any_has_had_outage(mta, &matches.all);
     arena_free(&arena);
     return may_have;
@@ -482,7 +482,8 @@ static void explain_with_letters(const struct explaining *e, const struct mta_ma
                                  const struct route_match *routes, struct mta_route_explained *out)
 {
     const struct mta_settings *s = e->mta->settings;
-    const struct conf_object *edition = mta_letter_table(s, mta_wall(e->mta))->edition;
+    const int64_t at_ms = e->query.at_ms ? e->query.at_ms : mta_wall(e->mta);
+    const struct conf_object *edition = mta_letter_table(s, at_ms)->edition;
 
     for (size_t i = 0; i < routes->count; i++) {
         const struct route_candidate *row = &routes->rows[i];
@@ -540,7 +541,8 @@ int mta_route_explain(struct mta *mta, const struct mta_route_question *q, struc
                   .exclude = "",
                   .sent_as = q->sent_as,
                   .content_len = q->content_len,
-                  .choices = q->choices},
+                  .choices = q->choices,
+                  .at_ms = q->at_ms},
     };
     const struct conf_object *mailbox;
     struct mta_matches matching;

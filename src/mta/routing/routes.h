@@ -37,6 +37,7 @@ struct mta_route_query {
     struct mta_choices *choices;   /* cache shared by all recipients of the object, or NULL */
     const struct mta_tried *tried; /* routes to exclude, or NULL */
     struct buf *considered;        /* collects each struct mta_hop_candidate tried; may be NULL */
+    int64_t at_ms;                 /* selects the edition of the AFTN tables; 0: now */
 };
 
 /* Why there is no route. If several reasons apply, the last one listed is reported. */
@@ -133,6 +134,7 @@ struct mta_route_question {
      * far more than routing. */
     bool is_brief;               /* return only the chosen candidate, without explanations */
     struct mta_choices *choices; /* cache for questions that differ only in `to`, or NULL */
+    int64_t at_ms;               /* selects the edition of the AFTN tables; 0: now */
 };
 
 int mta_route_explain(struct mta *mta, const struct mta_route_question *question,

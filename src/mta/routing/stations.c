@@ -46,11 +46,12 @@ static void remove_regional_routes(const struct mta_settings *s, const struct or
     }
 }
 
-int mta_match_recipient(const struct mta *mta, const struct or_address *to, struct arena *arena,
-                        struct mta_matches *out)
+int mta_match_recipient(const struct mta *mta, int64_t at_ms, const struct or_address *to,
+                        struct arena *arena, struct mta_matches *out)
 {
     const struct mta_settings *s = mta->settings;
-    const int error = mta_match_address(s, s->letter_tables ? mta_wall(mta) : 0, to, arena, out);
+    const bool needs_clock = at_ms == MTA_CURRENT_EDITION && s->letter_tables;
+    const int error = mta_match_address(s, needs_clock ? mta_wall(mta) : at_ms, to, arena, out);
 
     if (!error)
         remove_regional_routes(s, to, out);
@@ -73,8 +74,8 @@ static void keep_explicit_routes(struct mta_matches *m)
     }
 }
 
-int mta_match_unassigned(const struct mta *mta, const struct or_address *to, struct arena *arena,
-                         struct mta_matches *out)
+int mta_match_unassigned(const struct mta *mta, int64_t at_ms, const struct or_address *to,
+                         struct arena *arena, struct mta_matches *out)
 {
     struct or_address filled;
     int result = mta_fill_blank_admd(mta->settings, to, &filled);
@@ -83,10 +84,10 @@ int mta_match_unassigned(const struct mta *mta, const struct or_address *to, str
     if (result > 0)
         to = &filled;
     if (result >= 0)
-        result = mta_has_aftn_address(mta->settings, mta_wall(mta), to);
+        result = mta_has_aftn_address(mta->settings, at_ms ? at_ms : mta_wall(mta), to);
     if (result <= 0)
         return result;
-    result = mta_match_recipient(mta, to, arena, out);
+    result = mta_match_recipient(mta, at_ms, to, arena, out);
     if (result == X4_OK)
         keep_explicit_routes(out);
     return result;

@@ -11,14 +11,17 @@
 
 #include "mta/config/letter_routes.h"
 
+/* In the next two functions, at_ms selects the edition of the AFTN tables. */
+enum { MTA_CURRENT_EDITION = 0 };
+
 /* Finds the routes for an ordinary address (see mta_is_unassigned() for the exception). Returns
  * X4_OK or X4_ENOMEM. */
-int mta_match_recipient(const struct mta *mta, const struct or_address *to, struct arena *arena,
-                        struct mta_matches *out);
+int mta_match_recipient(const struct mta *mta, int64_t at_ms, const struct or_address *to,
+                        struct arena *arena, struct mta_matches *out);
 /* The routes of an unassigned address. There are none unless it is an AFTN address. X4_OK,
  * X4_ENOMEM. */
-int mta_match_unassigned(const struct mta *mta, const struct or_address *to, struct arena *arena,
-                         struct mta_matches *out);
+int mta_match_unassigned(const struct mta *mta, int64_t at_ms, const struct or_address *to,
+                         struct arena *arena, struct mta_matches *out);
 /* Like mta_match_letters(), but with the exceptions for our own stations. A route for the prefix
  * itself is never removed. */
 int mta_match_prefix(const struct mta *mta, int64_t at_ms, struct slice prefix, struct arena *arena,

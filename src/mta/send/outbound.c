@@ -442,6 +442,8 @@ static void count_sent(const struct mta_out *o)
     o->mta->counters.sent++;
     o->mta->counters.octets_out += octets;
     t->sent++;
+    if (o->item->kind == STORE_MESSAGE && o->priority >= 0 && o->priority < MTA_PRIORITIES)
+        t->by_priority_out[o->priority]++;
     if (o->item->kind != STORE_REPORT && !o->is_internet_mail)
         t->recipients_out += (int64_t)json_array_size(o->recipients);
     t->octets_out += (int64_t)octets;

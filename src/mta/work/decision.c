@@ -280,6 +280,16 @@ static void add_counted(struct mta_counters *sum, const struct mta_counters *c)
     sum->dead_letters += c->dead_letters;
 }
 
+void mta_decision_count_arrival(struct mta_decision *d, struct mta_queue *connector,
+                                const struct mta_work *decoded, uint64_t octets)
+{
+    d->came_over = connector;
+    d->counted.received++;
+    d->counted.octets_in = octets;
+    d->message_priority =
+        decoded && decoded->kind == STORE_MESSAGE ? mta_work_priority(decoded) : -1;
+}
+
 void mta_decision_confirm(struct mta_decision *d)
 {
     struct mta *mta = d->lookups.mta;
@@ -294,6 +304,8 @@ void mta_decision_confirm(struct mta_decision *d)
         t->bounced += (int64_t)d->counted.bounced_remotely;
         t->recipients_in += (int64_t)d->counted.recipients_in;
         t->received_ms = mta_wall(mta);
+        if (d->message_priority >= 0 && d->message_priority < MTA_PRIORITIES)
+            t->by_priority_in[d->message_priority]++;
     }
     if (d->waited_in)
         d->waited_in->traffic.returned += (int64_t)d->counted.non_delivered;

@@ -46,6 +46,7 @@ struct mta_decision {
     /* State of the current round. */
     struct mta_counters counted;
     struct mta_queue *came_over; /* inbound connector, for its traffic counters; or NULL */
+    int message_priority;        /* with came_over: the priority if a message came, or else -1 */
     struct mta_queue *waited_in; /* the item's queue, for its traffic counters; or NULL */
     struct mta_held_events events;
     struct mta_bounce *bounces; /* newest first, in the arena of the events */
@@ -68,6 +69,9 @@ void mta_decision_begin(struct mta_decision *decision, struct mta_work *work);
 bool mta_decision_revise(struct mta_decision *decision, bool was_objected_to);
 /* Copies a bounce for the observer. It only feeds an alert, so it is dropped if out of memory. */
 void mta_decision_hold_bounce(struct mta_decision *decision, const struct mta_bounce *bounce);
+/* Counts an APDU that has arrived over a connector. `decoded` is NULL if it is malformed. */
+void mta_decision_count_arrival(struct mta_decision *decision, struct mta_queue *connector,
+                                const struct mta_work *decoded, uint64_t octets);
 /* Makes the round final: logs its events and adds its counters to the totals. */
 void mta_decision_confirm(struct mta_decision *decision);
 

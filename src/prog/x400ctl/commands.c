@@ -36,6 +36,7 @@ static int cmd_connector_switch(struct ctl *ctl)
 #define FORMAT {"format", "KIND", "ber (default), eml for one entry, or mbox for all", "ber|eml|mbox"}
 #define RESEND_OPTIONS {"to", "ADDRESS", "override the recipients; may be repeated"}, \
     {"from", "ADDRESS", "override the originator, who receives the reports"}
+#define RESUME {"resume", "TEXT", "continue the interrupted run that printed this number"}
 #define FORCE(doc) {"force", NULL, (doc)}
 #define FILTER(name, placeholder, words, doc, fits) {name, placeholder, doc, words},
 /* See join_filter() in args.c. */
@@ -324,6 +325,7 @@ const struct command commands[] = {
      {{"source", "CONNECTOR", "simulate inbound mail from this connector"},
       {"from", "ADDRESS", "originator to check against delivery restrictions"},
       {"size", "SIZE", "assume this content size, in bytes or with a unit"},
+      {"at", "DATE", "use the AFTN tables in effect on this date"},
       WITH_LISTING}},
     {"rules", "", cmd_rules, "List the mail rules in order, with their numbers of matches",
      "x400ctl rules"},
@@ -437,11 +439,19 @@ const struct command commands[] = {
       {"original", NULL, "do not convert a text part to UTF-8"},
       FORMAT,
       {"filter", "FILTER", "with mbox format: export only entries that match"}}},
-    {"mailbox resend", "MAILBOX ENTRY", cmd_resend, "Send a message again",
+    {"mailbox resend", "MAILBOX ENTRY", cmd_mailbox_resend, "Send a message again",
      "x400ctl mailbox resend ann last --to bob", {RESEND_OPTIONS}},
-    {"mailbox delete", "MAILBOX [ENTRY...]", cmd_mailbox_delete, "Delete entries",
+    {"mailbox delete", "[MAILBOX] [ENTRY...]", cmd_mailbox_delete, "Delete entries",
      "x400ctl mailbox delete ann first",
      {{"filter", "FILTER", "delete all entries that match, as in 'read:yes until:-30d'"},
+      OF_CONTENTS,
+      {"all-mailboxes", NULL, "delete the matching entries from every mailbox"},
+      DRY_RUN}},
+    {"mailbox restore", "MAILBOX", cmd_mailbox_restore, "Restore deleted entries from a backup",
+     "x400ctl mailbox restore ann --from-socket /run/inquiry/control",
+     {{"from-socket", "PATH", "control socket of an x400d --inquiry that runs on the backup"},
+      {"to", "MAILBOX", "restore to this mailbox instead"},
+      {"filter", "FILTER", "only entries that match"},
       DRY_RUN}},
     {"mailbox confirm", "MAILBOX ENTRY", cmd_mailbox_confirm,
      "Send the receipt that a message requests",
@@ -485,8 +495,13 @@ const struct command commands[] = {
       {"directory", "PATH", "create this directory, with one file per entry and an index"},
       {"filter", "FILTER", "with --directory or mbox: export only entries that match"},
       FORMAT}},
-    {"archive resend", "NUMBER", cmd_resend, "Send an archived message again",
-     "x400ctl archive resend 42", {RESEND_OPTIONS}},
+    {"archive resend", "[NUMBER]", cmd_archive_resend, "Send archived messages again",
+     "x400ctl archive resend 42",
+     {RESEND_OPTIONS,
+      {"filter", "FILTER", "resend all messages that match, oldest first"},
+      OF_CONTENTS,
+      DRY_RUN,
+      RESUME}},
     {"archive delete", "NUMBER", cmd_archive_delete,
      "Delete an entry whose message is damaged in the store",
      "x400ctl archive delete 42"},

@@ -122,6 +122,8 @@ int site_list(const struct daemon *d)
     int error;
 
     printf("node\t%s\nsocket\t%s\n", d->name, conf_str(&d->node, "socket"));
+    if (conf_str(&d->node, "server"))
+        printf("server\t%s\n", conf_str(&d->node, "server"));
     printf("%s\tx400d\tx400d\t%s\t%s\n", *d->storage.file ? "store" : "postgresql", d->config,
            d->storage.name);
     if (!*d->storage.file)

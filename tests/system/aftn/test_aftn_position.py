@@ -76,7 +76,8 @@ def find_all_after_30_days(x):
         keys = [entry[key] for key in ('origin', 'addressees', 'mts-id', 'number') if entry.get(key)]
         assert keys
         for key in keys:
-            assert entry in x.mta.ctl('aftn', 'find', key)['items'], key
+            rows = x.mta.ctl('aftn', 'find', key)['items']
+            assert any(entry.items() <= row.items() for row in rows), key
 
 
 def test_cases_about_addresses(circuit):

@@ -248,6 +248,43 @@ def test_routes_follow_the_edition(mta, tmp_path):
     assert ways(mta, 'AAAAMHAA', 'ABSCMHAA', 'BCAAFTAA', address('BCAAFTAA')) == ['South', None, 'N3', 'N3']
 
 
+def test_a_future_edition_can_be_tested_and_is_logged_once(mta, tmp_path):
+    def routing(*at):
+        routes = [mta.ctl('route', letters, *at) for letters in ('AAAAMHAA', 'BCAAFTAA')]
+        tables = mta.ctl('aftn', 'tables', *at)
+        return ([(route['normal-form'], route['chosen'], route['candidates'][0]['why']) for route in routes],
+                [(route['letters'], route['main']) for route in tables['routes']], tables['editions'])
+
+    def logged(count):
+        def events():
+            return Api(mta).get('/v1/events/search', filter='number:20925')['items']
+        wait_for(lambda: len(events()) >= count, 'the edition is logged')
+        return [event['fields']['edition'] for event in reversed(events())]
+
+    routes, register = tmp_path / 'ours.csv', tmp_path / 'register.csv'
+    routes.write_text('letters;main;alternate\nAA;C1\nBC;C1\n')
+    say(mta, 'aftn', 'import', routes)
+    routes.write_text('letters;main;alternate\nAA;C2\nBC;C1\n')
+    register.write_text(REGISTER.replace('AFTNLAND-3', 'NEWLAND'))
+    days = [time.strftime('%F', time.gmtime(mta.calendar.now() + n * 86400)) for n in (2, 4)]
+    for day in days:
+        mta.ctl('aftn', 'import', '--at', day, routes, register)
+    present, predicted = routing(), routing('--at', days[0])
+    assert 'NEWLAND' in str(predicted) and 'NEWLAND' not in str(present)
+    assert predicted[0][0][1].endswith('N2') and present[0][0][1].endswith('N1')
+    assert Api(mta).get('/v1/route', address='AAAAMHAA', at=days[0])['edition'].endswith(days[0])
+    assert 'AFTNLAND-3' not in say(mta, 'aftn', 'tables', '--at', days[0])
+    assert Api(mta).ask('GET', '/v1/route', address='AAAAMHAA', at='soon').status == 400
+    assert logged(1) == ['initial']
+
+    mta.restart().calendar.advance(2 * 86400)
+    assert routing() == predicted and logged(2) == ['initial', days[0]]
+    mta.stop()
+    mta.calendar.advance(2 * 86400)
+    mta.start()
+    assert logged(3) == ['initial', *days]
+
+
 def test_an_import_names_what_it_passes_over(mta, tmp_path):
     folder = tmp_path / 'amc'
     (folder / 'caas').mkdir(parents=True)

@@ -61,6 +61,7 @@ DELETIONS = {
     'bounce': (lambda mta: ['queue', 'return', '--all'], queued),
     'archive': (lambda mta: ['archive', 'prune', '--before', 'now'], archived),
     'mailbox': (lambda mta: ['mailbox', 'delete', 'bob', '--filter', 'from:ann'], delivered),
+    'everywhere': (lambda mta: ['mailbox', 'delete', '--all-mailboxes', '--filter', 'from:ann'], delivered),
     'entries': (lambda mta: ['mailbox', 'delete', 'bob', 'first', 'first', 'last'], delivered),
     'orphans': (lambda mta: ['orphans', 'delete', remove_bob(mta)], delivered),
     'leave': (lambda mta: ['leave', 'bob', '--delete-mail'], delivered),
@@ -97,7 +98,7 @@ def test_commands_that_need_no_question(mta):
     assert not queued(mta)
 
 
-@pytest.mark.parametrize('name', ['queue', 'mailbox'])
+@pytest.mark.parametrize('name', ['queue', 'mailbox', 'everywhere'])
 def test_mail_that_arrives_during_the_question_is_kept(mta, name):
     def more_mail():
         send(mta, mta.remote_user)
@@ -128,7 +129,7 @@ def test_mailbox_delete_removes_only_matches(mta):
     for words in [], ['--filter', ' '], ['first', '--filter', 'read:no'], ['first', '--dry-run']:
         assert mta.run('mailbox', 'delete', 'bob', *words)[0] == 2
     for options in ['--dry-run'], []:
-        assert mta.ctl('mailbox', 'delete', 'bob', '--filter', 'read:no', *options) == {'removed': 2}
+        assert mta.ctl('mailbox', 'delete', 'bob', '--filter', 'read:no', *options)['removed'] == 2
     assert [entry['read'] for entry in mta.entries('bob')] == [True]
 
 
@@ -137,7 +138,7 @@ def test_mailbox_delete_rejects_a_unit_that_may_mean_months(mta):
         status, _, errors = mta.run('mailbox', 'delete', 'bob', '--filter', text)
         assert status == 2 and 'ambiguous unit' in errors, text
     for text in 'until:-60min', 'size:6m', 'subject:6m':
-        assert mta.ctl('mailbox', 'delete', 'bob', '--filter', text) == {'removed': 0}
+        assert mta.ctl('mailbox', 'delete', 'bob', '--filter', text)['removed'] == 0
 
 
 def test_truncated_listings_say_how_to_get_the_rest(mta):

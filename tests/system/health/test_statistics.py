@@ -53,6 +53,23 @@ def running(*command, **options):
             process.terminate()
 
 
+def test_priorities_and_the_peak_day(two):
+    london, paris = two
+    priorities = 'urgent', 'normal', 'non-urgent'
+    send(london, paris, 'nobody', '--priority', 'urgent')
+    for priority in 2 * ['normal'] + 3 * ['non-urgent']:
+        send(london, paris, 'bob', '--priority', priority)
+    wait_for(lambda: figures(london, 'peak-day-messages') == figures(paris, 'peak-day-messages') == [(7,)],
+             'six messages and a report')
+    names = [f'{priority}-{way}' for way in ('in', 'out') for priority in priorities]
+    assert figures(paris, *names) == [(1, 2, 3, 0, 0, 0)]
+    [row] = csv.DictReader(london.restart().run('traffic', '--csv')[1].splitlines())
+    assert [int(row[name]) for name in names] == [0, 0, 0, 1, 2, 3]
+    assert row['peak-day'] == row['peak-hour'][:10] == london.ctl('traffic')['peak-day']
+    shown = london.run('--brief', 'traffic')[1]
+    assert re.search(rf'{row["peak-day"]} +7\n[^$]*to paris +0 +0 +0 +1 +2 +3\n', shown), shown
+
+
 def test_both_sides_count_the_same(two):
     london, paris = two
     send(london, paris)

@@ -146,6 +146,11 @@ static void ask_about_mail(void)
     get(TEXT("/v1/archive/%s/eml", archived));
     get(TEXT(ANNS "/%s/eml", first_id(ANNS)));
     get(ANNS "/mbox");
+    get(TEXT(ANNS "/%s/record", first_id(ANNS)));
+    ask("POST /v1/mailboxes/entries",
+        "{'mailbox':'/o=None','id':'1','delivered-ms':1,'arrival-ms':1,'read':false,'recipient':0,"
+        "'mts-id':'','source':'','envelope':'','content-length':0}\n",
+        404);
     post(TEXT("/v1/archive/%s/resend", first_id("/v1/archive?filter=direction:sent")), "{}");
     post(TEXT(ANNS "/%s/resend", first_id(ANNS "/entries?filter=kind:message")), "{}");
     ask("POST /v1/people/erase", "{'name':'nobody'}", 404);

@@ -428,6 +428,8 @@ static void test_traffic_is_summed_by_month(void **state)
     assert_int_equal(x4_json_int(traffic_in("last"), "peak-messages"), 3);
     assert_string_equal(x4_json_text(traffic_in("2026-11"), "peak-hour"), "2026-11-30T23:00:00Z");
     assert_false(x4_json_flag(traffic_in("last"), "partial"));
+    assert_string_equal(x4_json_text(traffic_in("last"), "peak-day"), "2026-11-30");
+    assert_int_equal(x4_json_int(traffic_in("last"), "peak-day-messages"), 4);
 
     /* A row of release 0.3 counts, but does not lower the mean. */
     series_key(SERIES_HOURS, p->a.connector, MIDNIGHT / HOUR / 24, MIDNIGHT, key);
@@ -435,6 +437,9 @@ static void test_traffic_is_summed_by_month(void **state)
                   json_loads("[[5,10,0,20]]", 0, NULL));
     pair_settle(p);
     assert_int_equal(x4_json_int(traffic_in("last"), "sent"), 24);
+    assert_int_equal(x4_json_int(traffic_in("last"), "normal-out"), 4);
+    assert_string_equal(x4_json_text(traffic_in("last"), "peak-day"), "2026-11-19");
+    assert_int_equal(x4_json_int(answer, "peak-day-messages"), 20);
     assert_int_equal(x4_json_int(traffic_in("last"), "mean-delay-ms") / SECOND, 120);
     assert_true(x4_json_flag(traffic_in("last"), "partial"));
 }

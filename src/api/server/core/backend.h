@@ -76,6 +76,9 @@ enum { ADMIN_KEY_MAX = 128 };
 const char *admin_reply_key(const struct admin_reply *reply);
 /* The digest of the envelope of such a request, and of as much of the content as has come. */
 uint64_t admin_reply_digest(const struct admin_reply *reply);
+/* Checks the key and computes the digest for a request that is not an upload. `subject` must
+ * identify what is sent. Returns false after an error reply. */
+bool admin_reply_digest_json(struct admin_reply *reply, const json_t *subject);
 /* The upload that submit_data() answered with X4_EAGAIN may go on. Optional: without it the data is
  * offered again every few milliseconds. */
 void admin_reply_resume(struct admin_reply *reply);
@@ -163,6 +166,15 @@ static inline int64_t admin_query_int(const struct admin_query *query, const cha
     return value ? json_integer_value(value) : absent;
 }
 
+/* Receives an upload that consists of a line of JSON and a content. The functions behave like those
+ * for a submission, which are described below. */
+struct admin_receiver {
+    void *(*begin)(void *ctx, const json_t *line, struct admin_reply *reply);
+    int (*data)(void *upload, struct slice octets);
+    void (*end)(void *upload);
+    void (*abandon)(void *upload);
+};
+
 struct admin_backend {
 #define ROUTE(...)
 #define CALL(method, path, right, body, answer, name, ...) admin_call_fn *(name);
@@ -199,6 +211,8 @@ struct admin_backend {
     void (*submit_abandon)(void *submission);
     /* envelope as above, with content-length; {mts-id} */
     void (*probe)(void *ctx, const json_t *envelope, struct admin_reply *reply);
+
+    struct admin_receiver restore; /* Its line is an EntryRecord. May be all NULL. */
 
     /* For a follower: passes the next few events with seq > after to each(), with after -1 the
      * newest one, and then calls done(). Both happen on the loop, within the call or later. */

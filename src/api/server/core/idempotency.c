@@ -51,6 +51,11 @@ bool admin_digest_envelope(struct request *request, const json_t *envelope)
     return !request->reply.finished;
 }
 
+bool admin_reply_digest_json(struct admin_reply *reply, const json_t *subject)
+{
+    return admin_digest_envelope((struct request *)(void *)reply, subject);
+}
+
 void admin_digest_content(struct request *request, struct slice octets)
 {
     if (admin_reply_key(&request->reply))

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* POST /v1/messages: the envelope as one line of JSON, a line feed, then the content octet for
  * octet, streamed to the backend as it comes. For small messages and for people at a shell: one
- * JSON object (Content-Type: application/json), the envelope with a member "content" in base64. */
+ * JSON object (Content-Type: application/json), the envelope with a member "content" in base64.
+ * A mailbox entry from a backup is uploaded in the same way. */
 #include "api/server/handlers/handlers.h"
 #include "api/spec/body.h"
 #include "base/error.h"
@@ -17,16 +18,30 @@ static void *backend_ctx(const struct request *request)
     return request->reply.admin->params.backend_ctx;
 }
 
+static struct admin_receiver receiver(const struct request *request)
+{
+    const struct admin_backend *b = backend(request);
+
+    if (request->route == API_ROUTE(admin_restore_entry))
+        return b->restore;
+    return (struct admin_receiver){b->submit_begin, b->submit_data, b->submit_end,
+                                   b->submit_abandon};
+}
+
 /* Hands the envelope to the backend; the reply is finished when there is no submission after. */
 static void begin_submission(struct request *request, const json_t *envelope)
 {
+    if (!receiver(request).begin) {
+        admin_reply_error(&request->reply, X4_EUNSUPP, "%s", x4_strerror(X4_EUNSUPP));
+        return;
+    }
     if (!json_is_object(envelope)) {
         admin_reply_error(&request->reply, X4_ESYNTAX, "the envelope must be a JSON object");
         return;
     }
     if (admin_admit_originator(request, envelope) && admin_digest_envelope(request, envelope))
         request->upload.submission =
-            backend(request)->submit_begin(backend_ctx(request), envelope, &request->reply);
+            receiver(request).begin(backend_ctx(request), envelope, &request->reply);
 }
 
 static void parse_line(void *request)
@@ -68,13 +83,13 @@ static bool begin_with_line(struct request *request)
 void admin_upload_abandon(struct request *request)
 {
     if (request->upload.submission)
-        backend(request)->submit_abandon(request->upload.submission);
+        receiver(request).abandon(request->upload.submission);
     request->upload.submission = NULL;
 }
 
 static void give_content(struct request *request, struct slice octets, size_t *left)
 {
-    int result = backend(request)->submit_data(request->upload.submission, octets);
+    int result = receiver(request).data(request->upload.submission, octets);
 
     *left = 0;
     if (result == X4_EAGAIN) {
@@ -148,11 +163,16 @@ void admin_upload_end(struct request *request)
     submission = request->upload.submission;
     request->upload.submission = NULL;
     if (submission)
-        backend(request)->submit_end(submission);
+        receiver(request).end(submission);
     else
         admin_reply_error(
             &request->reply, X4_ESYNTAX,
             "the request body must be the envelope as one line of JSON, followed by the content");
+}
+
+void admin_restore_entry(struct request *request)
+{
+    admin_upload_end(request);
 }
 
 void admin_post_probe(struct request *request)

@@ -28,7 +28,8 @@ CALL(GET, "/v1/route", VIEW, NONE, JSON, route, HERE(ALWAYS),
      PARAMS({"address", "string", "any format that /v1/address accepts", .need = API_REQUIRED},
             {"source", "string", "DN of the inbound connector to simulate"},
             {"originator", "string", "sender address to check against delivery restrictions"},
-            {"size", "integer", "content size to simulate, in bytes"}))
+            {"size", "integer", "content size to simulate, in bytes"},
+            {"at", "string", "use the AFTN tables valid at this time, e.g. 2030-01-17"}))
 CALL(GET, "/v1/rules", VIEW, NONE, JSON, rules, AT(AVAILABLE_NODES, rules, ALWAYS),
      "List the mail rules in the order in which they are tested, with their numbers of matches")
 CALL(GET, "/v1/address", VIEW, NONE, JSON, meant_address, HERE(ALWAYS),
@@ -56,7 +57,8 @@ CALL(GET, "/v1/aftn/map", VIEW, NONE, JSON, aftn_map, HERE(ALWAYS),
              .need = API_REQUIRED},
             {"at", "string", "use the tables valid at this time, e.g. 2030-01-17; default now"}))
 CALL(GET, "/v1/aftn/tables", VIEW, NONE, JSON, aftn_tables, HERE(ALWAYS),
-     "List the AFTN table editions, with their domains and routes")
+     "List the AFTN table editions, with their domains and routes",
+     PARAMS({"at", "string", "use the AFTN tables valid at this time, e.g. 2030-01-17"}))
 CALL(GET, "/v1/aftn/editions", VIEW, NONE, JSON, aftn_editions, HERE(ALWAYS),
      "Used by x400aftn: list the AFTN table editions and their data versions")
 CALL(GET, "/v1/aftn/rows", VIEW, NONE, JSON, aftn_rows, HERE(ALWAYS),

@@ -26,6 +26,10 @@ CALL(POST, "/v1/mailboxes{dn}/{id}/unread", MAILBOX, NONE, JSON, mark_unread, HE
      "Mark an entry as unread", OF_CLASS("mailbox"))
 CALL(POST, "/v1/mailboxes{dn}/{id}/receipt", MAILBOX, NONE, JSON, entry_receipt, HERE(STORE),
      "Send the requested receipt notification; returns 409 if not requested or already sent")
+CALL(GET, "/v1/mailboxes{dn}/{id}/record", EVERYTHING, NONE, JSON, entry_record, HERE(STORE),
+     "Get a mailbox entry as it is stored, without its content, for a restore", OF_CLASS("mailbox"))
+ROUTE(POST, "/v1/mailboxes/entries", EVERYTHING, SUBMISSION, JSON, admin_restore_entry, HERE(ALWAYS),
+      "Restore a deleted mailbox entry with its number, dates and read status")
 CALL(GET, "/v1/remains", VIEW, NONE, JSON, orphans, HERE(STORE),
      "List removed mailboxes that still have entries")
 CALL(GET, "/v1/remains/{id}", CONTENTS, NONE, JSON, orphans_entries, HERE(STORE),

@@ -12,7 +12,10 @@ CALL(GET, "/v1/aftn/channels", VIEW, NONE, JSON, aftn_channels, HERE(ALWAYS),
 CALL(GET, "/v1/aftn/cases", VIEW, NONE, JSON, aftn_cases, AT(GATEWAY_NODE, first, ALWAYS),
      "List the cases that require operator action: alarms first, then newest first (paginated)",
      PARAMS(AFTN_GATEWAY, {"closed", "boolean", "list closed cases instead, newest first"},
+            {"filter", "string", "see /v1/aftn/cases/fields; pages may then be short"},
             AFTN_LIMIT, AFTN_CURSOR))
+CALL(GET, "/v1/aftn/cases/fields", VIEW, NONE, JSON, aftn_case_fields, HERE(ALWAYS),
+     "List the filter fields for cases")
 CALL(GET, "/v1/aftn/cases/{id}", VIEW, NONE, JSON, aftn_case, AT(GATEWAY_NODE, first, ALWAYS),
      "Get a case with its message and actions", PARAMS(AFTN_GATEWAY))
 CALL(GET, "/v1/aftn/journal", VIEW, NONE, JSON, aftn_journal, AT(GATEWAY_NODE, first, ALWAYS),

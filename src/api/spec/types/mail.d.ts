@@ -204,6 +204,11 @@ declare namespace Api {
     receipt?: Receipt;
   }
 
+  interface Resent extends Submitted {
+    /** True if the Idempotency-Key was used before, so that nothing was sent this time. */
+    repeated?: boolean;
+  }
+
   interface Receipt {
     /** Whether the receipt notification has been sent. */
     state: 'requested' | 'sent';
@@ -363,8 +368,12 @@ declare namespace Api {
   }
 
   interface Routes {
-    'POST /v1/mailboxes{dn}/{id}/resend': { body: Resending; answer: Submitted };
-    'POST /v1/archive/{id}/resend': { body: Resending; answer: Submitted };
+    'POST /v1/mailboxes{dn}/{id}/resend': {
+      headers: RetryHeaders;
+      body: Resending;
+      answer: Resent;
+    };
+    'POST /v1/archive/{id}/resend': { headers: RetryHeaders; body: Resending; answer: Resent };
     'POST /v1/messages': { headers: RetryHeaders; body: MessageSubmission; answer: Submitted };
     'POST /v1/probes': { headers: RetryHeaders; body: Submission; answer: Submitted };
     'GET /v1/mailboxes': { answer: Mailbox[] };

@@ -80,6 +80,10 @@ declare namespace Api {
     'subject-mts-id'?: string;
     /** The action that the gateway took. */
     action?: string;
+    /** Only in search results: why the entry is skipped when many messages are resent. */
+    'bulk-skip'?: string;
+    /** Only in search results: the earlier entry that this entry repeats to the same addressees. */
+    'copy-of'?: Id;
     /**
      * ipm-id and octets are returned only for a single entry or case, and require permission to
      * read message contents.
@@ -131,6 +135,8 @@ declare namespace Api {
      */
     distress: boolean;
     message?: AftnEntry;
+    /** Only in the list of cases: the actions that may be applied to many cases at once. */
+    'bulk-actions'?: AftnAction[];
     closed?: { 'time-ms': Instant; by: string; how: string };
   }
 
@@ -249,7 +255,9 @@ declare namespace Api {
 
   interface Routes {
     'GET /v1/aftn/channels': { answer: Gateway[] };
-    'GET /v1/aftn/cases': { answer: { items: AftnCase[]; next: Id | null } };
+    /** `filtered` confirms that the gateway has applied the filter. */
+    'GET /v1/aftn/cases': { answer: { items: AftnCase[]; next: Id | null; filtered?: boolean } };
+    'GET /v1/aftn/cases/fields': { answer: FilterField[] };
     'GET /v1/aftn/cases/{id}': { answer: AftnWholeCase };
     /**
      * `tracking` is the equivalent message tracking filter, if there is one. reached-ms indicates

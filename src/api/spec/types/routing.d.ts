@@ -45,6 +45,8 @@ declare namespace Api {
   interface RouteAnswer {
     address: string;
     'normal-form': string;
+    /** Only with `at`: the edition of the AFTN tables that was used; null before the first. */
+    edition?: Dn | null;
     /**
      * Up to 64 routes: the matching routes, best first, followed by the closest non-matching
      * routes.

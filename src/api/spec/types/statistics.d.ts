@@ -21,7 +21,13 @@ declare namespace Api {
     >;
   }
 
-  interface PartnerTraffic {
+  interface PeakDay {
+    /** The day (YYYY-MM-DD, in UTC) with the most messages received and sent, and their number. */
+    'peak-day'?: string;
+    'peak-day-messages': Integer;
+  }
+
+  interface PartnerTraffic extends PeakDay {
     connector: Dn;
     name: string;
     removed: boolean;
@@ -38,6 +44,16 @@ declare namespace Api {
     sent: Integer;
     'octets-in': Integer;
     'octets-out': Integer;
+    /**
+     * Messages by the priority of their envelope. Reports, probes, and traffic that was recorded
+     * before release 0.6 are not included.
+     */
+    'urgent-in': Integer;
+    'normal-in': Integer;
+    'non-urgent-in': Integer;
+    'urgent-out': Integer;
+    'normal-out': Integer;
+    'non-urgent-out': Integer;
     /** The number of failed inbound connections and transfers. */
     'failures-in': Integer;
     'failures-out': Integer;
@@ -63,7 +79,7 @@ declare namespace Api {
     'peak-messages': Integer;
   }
 
-  interface Traffic {
+  interface Traffic extends PeakDay {
     /** YYYY-MM, in UTC */
     month: string;
     partners: PartnerTraffic[];

@@ -315,7 +315,8 @@ int conf_meant_address(const struct directory *directory, struct conf_typed type
         return map_internet_address(directory, typed, arena, out, why);
     may_be_aftn = typed.is_address || directory->indexes[INDEX_AFTN];
     if (s.count == 0 && may_be_aftn && conf_is_aftn_address(typed.text))
-        return conf_map_aftn_address(conf_aftn_tables_now(directory), typed.text, arena, out, why);
+        return conf_map_aftn_address(typed.tables ? typed.tables : conf_aftn_tables_now(directory),
+                                     typed.text, arena, out, why);
     if (s.count == 0 && !typed.is_address)
         s = search(directory, typed.text, note_personal_name);
     if (s.count != 1)

@@ -29,6 +29,7 @@ struct conf_typed {
     const char *text;
     enum address_role role; /* ADDRESS_ORIGINATOR for a sender, otherwise ADDRESS_HEADING */
     bool is_address;        /* The text is known to be an address, so skip the name search. */
+    const struct amhs_tables *tables; /* for an AFTN address; NULL: the current edition */
 };
 
 /* Returns true if the text is eight capital letters. Lower case is not accepted: many names have

@@ -59,7 +59,7 @@ static void examine_example(void *batch, const char *space)
         return;
     if (or_address_parse(slice_str(example), &b->arena, &address, NULL) != X4_OK)
         return;
-    if (mta_match_recipient(b->mta, &address, &b->arena, &matches) == X4_OK)
+    if (mta_match_recipient(b->mta, MTA_CURRENT_EDITION, &address, &b->arena, &matches) == X4_OK)
         examine_matches(b, &matches.all);
 }
 

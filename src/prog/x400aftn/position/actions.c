@@ -33,7 +33,7 @@ int topic_of_entry(struct request *r, int64_t serial, struct topic *out)
 
 /* ---- messages that have passed --------------------------------------------------------------- */
 
-static const struct entry *acted_on(const struct topic *t)
+const struct entry *acted_on(const struct topic *t)
 {
     return t->c.id && case_kind_of(&t->c)->acts_on_subject ? &t->subject : &t->entry;
 }
@@ -72,15 +72,30 @@ static bool correct(struct request *r, const struct topic *t, struct draft *d)
     return e->kept.serial && e->kept.direction != JOURNAL_AMHS && e->form != AFTN_CHECK;
 }
 
-/* Service messages about the channel do not go into the AMHS by default (Doc
- * 9880 4.2.1.4). */
+static bool is_for_users(const struct aftn_message *m)
+{
+    const enum aftn_service_kind kind = aftn_service_read(m->text).kind;
+
+    return kind == AFTN_NO_SERVICE || kind == AFTN_SVC_RECEIPT || kind == AFTN_SVC_UNKNOWN;
+}
+
+/* Service messages about the channel do not go into the AMHS by default (Doc 9880 4.2.1.4). */
 static bool again(struct request *r, const struct topic *t, struct draft *d)
 {
-    const enum aftn_service_kind kind = aftn_service_read(acted_on(t)->message.text).kind;
-
     return correct(r, t, d) && d->cause->form == AFTN_WHOLE && d->m.addressee_count &&
-           (!d->into_amhs || kind == AFTN_NO_SERVICE || kind == AFTN_SVC_RECEIPT ||
-            kind == AFTN_SVC_UNKNOWN);
+           (!d->into_amhs || is_for_users(&d->cause->message));
+}
+
+/* An old service message would make the centre repeat messages or change its sequence numbers. */
+const char *bulk_skip_reason(const struct entry *e)
+{
+    if (e->form != AFTN_WHOLE || !e->message.addressee_count)
+        return "a channel check, a report or an unreadable message";
+    if (!is_for_users(&e->message))
+        return "a service message";
+    if (e->kept.state == JOURNAL_BROKEN)
+        return "a failed transmission, whose repetition has its own entry";
+    return NULL;
 }
 
 /* Only a person can tell that a service message is meant for a user. One that is for the gateway
@@ -286,12 +301,14 @@ const struct action *action_find(struct request *r, const struct topic *t, const
 {
     const char *others = "";
 
-    for (const struct action *a = actions; a->name && others; a++) {
-        if (!is_offered(r, t, a, d))
-            continue;
-        if (matches_name(a, t, name))
+    /* The name is compared first, because some offers depend on a count of all open cases. */
+    for (const struct action *a = actions; a->name; a++) {
+        if (matches_name(a, t, name) && is_offered(r, t, a, d))
             return a;
-        others = arena_printf(&r->arena, "%s%s%s", others, *others ? ", " : "", a->name);
+    }
+    for (const struct action *a = actions; a->name && others; a++) {
+        if (is_offered(r, t, a, d))
+            others = arena_printf(&r->arena, "%s%s%s", others, *others ? ", " : "", a->name);
     }
     why_set(&r->why, X4_EINVAL, "this action is not available here; available actions: %s",
             others && *others ? others : "none");
@@ -337,6 +354,20 @@ json_t *actions_json(struct request *r, const struct topic *t)
             json_array_append_new(list, json_pack("{s:s, s:s, s:o*}", "action", a->name, "label",
                                                   a->label, "draft",
                                                   a->prepare ? draft_json(r, a, &d) : NULL));
+    }
+    return list;
+}
+
+/* Each distress message needs its own decision, and each new user needs its own address. */
+json_t *bulk_actions_json(struct request *r, const struct topic *t)
+{
+    json_t *list = json_array();
+    struct draft d = {.cause = NULL};
+
+    for (const struct action *a = actions; a->name && !t->c.is_distress; a++) {
+        if (!action_is_for_alike(a) && a->offer != OFFER_ADD_USER && is_offered(r, t, a, &d))
+            json_array_append_new(list,
+                                  json_pack("{s:s, s:s}", "action", a->name, "label", a->label));
     }
     return list;
 }

@@ -361,6 +361,13 @@ static bool await_mta_queue(struct journal *journal, int stop, int64_t deadline)
     return true;
 }
 
+/* A client that resends many messages must not build up a backlog either. */
+static void slow_down_for_mta(struct journal *journal, int stop)
+{
+    if (journal_head(journal).queues[JOURNAL_MTA].length >= ALIKE_AHEAD)
+        (void)await_mta_queue(journal, stop, clock_ms() + SECOND_MS);
+}
+
 static const char *summary_prefix(const struct action *a)
 {
     if (a->effect == SENDS_ALIKE)
@@ -534,10 +541,12 @@ static int carry_out(struct request *r, const struct digest *digest)
         return X4_EINVAL;
     if (!a->prepare && json_object_size(json_object_get(r->command, "draft")))
         return REFUSE("%s does not accept a text or an address", a->name);
-    if (a->effect == CLOSES_ALIKE || a->effect == CONFIRMS_ALIKE || a->effect == SENDS_ALIKE)
+    if (action_is_for_alike(a))
         return settle_alike(r, a, &t.c);
     if (a->prepare && (error = make_ready(r, a, &d, &sent)))
         return error;
+    if (a->prepare && d.into_amhs && !aftn_is_distress(&d.m))
+        slow_down_for_mta(journal, r->g->stop);
     journal_begin(journal);
     if (a->prepare)
         error = send_draft(r, a, &d);

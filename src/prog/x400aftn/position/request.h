@@ -24,6 +24,7 @@ typedef int request_fn(struct request *r);
 request_fn answer_journal, answer_export; /* search.c */
 request_fn answer_command;                /* commands.c */
 
+request_fn answer_cases;   /* case_search.c */
 request_fn answer_preview; /* preview.c */
 
 /* ---- actions.c ------------------------------------------------------------------------------- */
@@ -42,6 +43,8 @@ struct draft {
     struct aftn_message m;
     const struct entry *cause; /* the entry that the draft answers or corrects, or NULL */
 };
+/* Returns the message that an action on the topic would send. */
+const struct entry *acted_on(const struct topic *t);
 /* Sets the draft's addressees from a blank-separated list. Returns false if there are none. */
 bool draft_to(struct request *r, struct draft *d, struct slice words);
 
@@ -63,6 +66,12 @@ struct action {
      * send. */
     bool (*prepare)(struct request *r, const struct topic *t, struct draft *d);
 };
+
+static inline bool action_is_for_alike(const struct action *a)
+{
+    return a->effect == CLOSES_ALIKE || a->effect == CONFIRMS_ALIKE || a->effect == SENDS_ALIKE;
+}
+
 /* Looks up an action by name. If it is not available for the topic, returns NULL and lists the
  * available actions in r->why. */
 const struct action *action_find(struct request *r, const struct topic *t, const char *name,
@@ -71,6 +80,11 @@ const struct action *action_find(struct request *r, const struct topic *t, const
 size_t action_count_alike(const struct request *r, const struct position_case *c);
 /* Returns a list of the API's type AftnAction. */
 json_t *actions_json(struct request *r, const struct topic *t);
+/* Like actions_json(), without drafts, for the actions that may be applied to many cases at once.
+ */
+json_t *bulk_actions_json(struct request *r, const struct topic *t);
+/* Returns why an entry is skipped when many messages are resent, or NULL if it is not skipped. */
+const char *bulk_skip_reason(const struct entry *e);
 
 /* ---- commands.c ------------------------------------------------------------------------------ */
 

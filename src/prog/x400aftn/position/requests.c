@@ -12,7 +12,7 @@
 #include "prog/x400aftn/position/unreported.h"
 
 enum { ALARMS_TOLD = 16 };
-enum { PATIENCE_S = 5, RETRY_MS = 500, CASE_ROWS = 100, HTTP_OK = 200, HTTP_FORBIDDEN = 403 };
+enum { PATIENCE_S = 5, RETRY_MS = 500, HTTP_OK = 200, HTTP_FORBIDDEN = 403 };
 
 /* ---- cases and entries ----------------------------------------------------------------------- */
 
@@ -29,21 +29,6 @@ static json_t *listed_case(const struct gateway *g, int64_t id)
         json_object_set_new(row, "message", entry_json(&e, false));
     arena_free(&arena);
     return row;
-}
-
-static int answer_cases(struct request *r)
-{
-    const json_int_t limit = x4_json_int(r->params, "limit");
-    struct case_page page = {x4_json_int(r->params, "cursor"),
-                             limit > 0 ? (size_t)limit : CASE_ROWS};
-    const int error = cases_list(r->g, x4_json_flag(r->params, "closed"), &page);
-    json_t *items = json_array();
-
-    for (size_t i = 0; i < page.count; i++)
-        json_array_append_new(items, listed_case(r->g, page.ids[i]));
-    r->answer = json_pack("{s:o, s:o?}", "items", items, "next",
-                          page.cursor ? position_id_json(page.cursor) : NULL);
-    return error;
 }
 
 /* Scripts close or resend in bulk when "alike" is not zero. Neither is allowed for distress

@@ -146,10 +146,47 @@ static int fill_page(struct walk *w)
 
 /* ---- the search ------------------------------------------------------------------------------ */
 
+static bool has_addressee(const struct aftn_message *m, struct slice address)
+{
+    for (size_t i = 0; i < m->addressee_count; i++) {
+        if (slice_eq(m->addressees[i], address))
+            return true;
+    }
+    return false;
+}
+
+/* A reply, a correction or a copy for somebody else has a cause too, but is a message of its own.
+ */
+static bool repeats(const struct entry *copy, const struct entry *cause)
+{
+    const struct slice text = copy->message.text;
+    const struct slice added = slice_from(text, cause->message.text.len);
+
+    if (copy->kept.direction != cause->kept.direction || strcmp(copy->origin, cause->origin) != 0)
+        return false;
+    for (size_t i = 0; i < copy->message.addressee_count; i++) {
+        if (!has_addressee(&cause->message, copy->message.addressees[i]))
+            return false;
+    }
+    if (added.len && !slice_eq(added, SLICE_LIT("\r\nDUPE")))
+        return false;
+    return slice_eq(slice_sub(text, 0, cause->message.text.len), cause->message.text);
+}
+
 static json_t *listed(const struct gateway *g, const struct entry *e)
 {
-    (void)g;
-    return entry_json(e, false);
+    json_t *row = entry_json(e, false);
+    const char *skip = bulk_skip_reason(e);
+    struct entry cause;
+    struct arena arena;
+
+    arena_init(&arena, POSITION_ARENA);
+    if (skip)
+        json_object_set_new(row, "bulk-skip", json_string(skip));
+    else if (e->kept.cause && !entry_get(g, e->kept.cause, &arena, &cause) && repeats(e, &cause))
+        json_object_set_new(row, "copy-of", position_id_json(e->kept.cause));
+    arena_free(&arena);
+    return row;
 }
 
 /* A message that still waits for the channel is only in the MTA. Returns the filter that finds it

@@ -137,7 +137,10 @@ static void show_tables(const json_t *json)
 
 int cmd_aftn_tables(struct ctl *ctl)
 {
-    return get_and_show(ctl, "/v1/aftn/tables", show_tables);
+    struct request r = request_begin(ctl, "GET", "/v1/aftn/tables");
+
+    request_add_option(&r, "at");
+    return request_show(&r, show_tables);
 }
 
 /* ---- route ----------------------------------------------------------------------------------- */

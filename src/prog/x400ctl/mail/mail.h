@@ -9,10 +9,10 @@
 
 command_fn cmd_archive_list, cmd_archive_export, cmd_archive_delete, cmd_archive_prune;
 command_fn cmd_mailbox_list, cmd_mailbox_export, cmd_mailbox_delete;
-command_fn cmd_mailbox_read;
+command_fn cmd_mailbox_read, cmd_mailbox_restore;
 command_fn cmd_orphans_list, cmd_orphans_export, cmd_orphans_give, cmd_orphans_delete;
 command_fn cmd_mailbox_confirm, cmd_mailbox_reply;
-command_fn cmd_send, cmd_probe, cmd_resend;
+command_fn cmd_send, cmd_probe, cmd_mailbox_resend, cmd_archive_resend;
 
 /* Begins a request about a mailbox, or about one of its entries: a number, "first" or "last". */
 struct request mailbox_request(struct ctl *ctl, const char *method, const char *mailbox,
@@ -31,6 +31,11 @@ int export_as_mail(struct request *r, bool is_one);
  * request inherits a failure of the earlier request. */
 struct request same_entry_request(const struct request *entry, const char *method,
                                   const char *behind);
+/* Like bulk_find(), for the entries of a mailbox. */
+struct bulk;
+json_t *find_entries(struct bulk *b, struct ctl *source, const char *dn);
+/* Prints the response to a submission. */
+show_fn show_submitted;
 /* Deletes this orphan and all others of its mailbox, and adds their number to *deleted. Returns the
  * exit status. */
 int delete_orphans(struct ctl *ctl, const char *number, long long *deleted);

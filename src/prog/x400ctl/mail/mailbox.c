@@ -1,12 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* mailbox list, export, delete. */
+/* mailbox list and export. */
 #include "prog/x400ctl/mail/mail.h"
 
 #include "base/error.h"
 #include "base/units.h"
-#include "base/words.h"
 #include "cli/mail/mail.h"
-#include "filter/filter.h"
 #include "ipm/show/extract.h"
 #include "os/terminal/terminal.h"
 #include "prog/x400ctl/request/paging.h"
@@ -336,117 +334,4 @@ int cmd_mailbox_export(struct ctl *ctl)
         complain(0, "warning: the output is BER; to open it in a mail client, add --format eml");
     buf_text(&r.target, "/content");
     return with_output(&r, args_option(&ctl->args, "part") ? export_part : request_download);
-}
-
-static int delete_named(struct ctl *ctl)
-{
-    const long long count = (long long)ctl->args.word_count - 1;
-    int worst = EXIT_DONE;
-
-    if (count > 1 && confirm_deletion(&ctl->args, count, ctl->args.word[0]) != EXIT_DONE)
-        return EXIT_REFUSED;
-    for (size_t i = 1; i < ctl->args.word_count; i++) {
-        struct request r = mailbox_request(ctl, "DELETE", ctl->args.word[0], ctl->args.word[i]);
-
-        if (request_print(&r, NULL) && !ctl->json) /* the path has the number of "last", too */
-            printf("%s deleted\n", strrchr(request_target(&r), '/') + 1);
-        worst = r.status > worst ? r.status : worst;
-        request_end(&r);
-    }
-    return worst;
-}
-
-static int collect_number(struct ctl *ctl, json_t *entry, void *numbers)
-{
-    return search_collect(ctl, json_object_get(entry, "entry"), numbers);
-}
-
-static int find_matching(const struct request *mailbox, json_t *numbers)
-{
-    struct request r = same_entry_request(mailbox, "GET", "/entries");
-    struct search search = {request_target(&r), args_option(&r.ctl->args, "filter"),
-                            .limit = SEARCH_ALL};
-
-    if (search.path)
-        r.status = search_each(r.ctl, &search, collect_number, numbers);
-    return request_end(&r);
-}
-
-/* Stops at the first failure, which is recorded in mailbox. Returns the number deleted. */
-static long long delete_each(struct request *mailbox, const json_t *numbers)
-{
-    long long deleted = 0;
-
-    for (size_t i = 0; mailbox->status == EXIT_DONE && i < json_array_size(numbers); i++) {
-        const struct phrase entry =
-            phrase_of("/%lld", json_integer_value(json_array_get(numbers, i)));
-        struct request r = same_entry_request(mailbox, "DELETE", entry.text);
-
-        r.may_be_unknown = true; /* Its owner may have deleted the entry in the meantime. */
-        if (request_send(&r) && r.json)
-            deleted++;
-        mailbox->status = request_end(&r);
-    }
-    return deleted;
-}
-
-/* The entries are selected first, so mail that arrives during the question is kept. */
-static int delete_matching(struct ctl *ctl)
-{
-    const bool dry_run = args_option(&ctl->args, "dry-run") != NULL;
-    struct request mailbox = mailbox_request(ctl, "GET", ctl->args.word[0], NULL);
-    json_t *numbers = keep(ctl, json_array());
-    long long count;
-
-    mailbox.status = find_matching(&mailbox, numbers);
-    count = (long long)json_array_size(numbers);
-    if (mailbox.status == EXIT_DONE && !dry_run)
-        mailbox.status = confirm_deletion(&ctl->args, count, ctl->args.word[0]);
-    if (mailbox.status != EXIT_DONE)
-        return request_end(&mailbox);
-    if (!dry_run)
-        count = delete_each(&mailbox, numbers);
-    if (ctl->json)
-        printf("{\"removed\": %lld}\n", count);
-    else
-        printf("%lld %s %s\n", count, count == 1 ? "entry" : "entries",
-               dry_run ? "would be deleted" : "deleted");
-    return request_end(&mailbox);
-}
-
-/* until:-6m means six minutes. If six months were meant, nearly all mail would be deleted. */
-static bool may_mean_months(const char *filter)
-{
-    const size_t name_len = strlen("until");
-
-    for (const char *sign = filter; (sign = strpbrk(sign, ":=")) != NULL; sign++) {
-        const bool is_quoted = sign[1] == '"';
-        const char *value = sign + 1 + is_quoted;
-        const size_t len =
-            is_quoted ? strcspn(value, "\"") : filter_quantity_length(FILTER_UNTIL, value, 0);
-        const bool is_time = (size_t)(sign - filter) >= name_len &&
-                             words_find("since|until", slice_make(sign - name_len, name_len)) >= 0;
-
-        if (is_time && value_time("WHEN", phrase_of("%.*s", (int)len, value).text).may_mean_months)
-            return true;
-    }
-    return false;
-}
-
-int cmd_mailbox_delete(struct ctl *ctl)
-{
-    const char *filter = args_option(&ctl->args, "filter");
-    const bool has_numbers = ctl->args.word_count > 1;
-
-    if (has_numbers && !args_any(&ctl->args, "filter|dry-run"))
-        return delete_named(ctl);
-    if (has_numbers || !filter)
-        return complain(EXIT_USAGE, "specify either entry numbers or --filter FILTER [--dry-run]");
-    if (!filter[strspn(filter, " \t\r\n")])
-        return complain(EXIT_USAGE, "--filter is empty; to select all entries, use until:now");
-    if (may_mean_months(filter))
-        return complain(
-            EXIT_USAGE,
-            "--filter: ambiguous unit; specify minutes as 6min, or months in days, as 180d");
-    return delete_matching(ctl);
 }

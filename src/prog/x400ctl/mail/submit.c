@@ -10,7 +10,7 @@
 
 /* A script gets the identifier alone on standard output; those of blind copies are told
  * beside it. */
-static void show_submitted(const json_t *json)
+void show_submitted(const json_t *json)
 {
     const char *mts_id = x4_json_text_or(json, "mts-id", "?");
 
@@ -119,22 +119,5 @@ int cmd_probe(struct ctl *ctl)
         return EXIT_USAGE;
     r = request_begin(ctl, "POST", "/v1/probes");
     request_set_json(&r, envelope);
-    return request_show(&r, show_submitted);
-}
-
-int cmd_resend(struct ctl *ctl)
-{
-    const struct args *args = &ctl->args;
-    struct request r = args->word_count == 1
-                           ? numbered_request(ctl, "POST", "archive", "")
-                           : mailbox_request(ctl, "POST", args->word[0], args->word[1]);
-    json_t *to = args_option(args, "to") ? json_array() : NULL;
-
-    for (size_t i = 0; args_each(args, "to", i); i++)
-        json_array_append_new(
-            to, json_pack("{s:o?}", "address", json_string(args_each(args, "to", i))));
-    buf_text(&r.target, "/resend");
-    request_set_json(
-        &r, json_pack("{s:s*, s:o*}", "originator", args_option(args, "from"), "recipients", to));
     return request_show(&r, show_submitted);
 }

@@ -42,6 +42,7 @@ static void show_route(const json_t *json)
     struct table table;
 
     show_fact("address", x4_json_text(json, "normal-form"), NULL);
+    show_fact("edition", x4_json_text(json, "edition"), NULL);
     JSON_FOR(rule, json_object_get(json, "rules"))
         show_fact("rule", rule_name(rule), x4_json_text(rule, "action"));
     JSON_FOR(rule, json_object_get(json, "possible-rules"))
@@ -151,6 +152,8 @@ static void print_possible_rules(const json_t *rules)
 static void print_details(const json_t *route)
 {
     print_member_fact("Address", route, "normal-form");
+    if (x4_json_text(route, "edition"))
+        print_fact("Edition", "%s", conf_dn_leaf(x4_json_text(route, "edition")));
     JSON_FOR(rule, json_object_get(route, "rules"))
         print_fact("Rule", "%s: %s%s%s", rule_name(rule), x4_json_text_or(rule, "action", ""),
                    x4_json_text(rule, "target") ? " to " : "", x4_json_text_or(rule, "target", ""));
@@ -180,7 +183,11 @@ int cmd_route(struct ctl *ctl)
 
     if (!value_check("route", "ADDRESS", args->word[0]))
         r.status = EXIT_USAGE;
-    request_add(&r, "address", resolve_address(ctl, args->word[0], false, &r.status));
+    request_add_option(&r, "at");
+    if (args_option(args, "at")) /* That edition may map an AFTN address differently. */
+        request_add(&r, "address", args->word[0]);
+    else
+        request_add(&r, "address", resolve_address(ctl, args->word[0], false, &r.status));
     request_add(&r, "originator", args_option(args, "from"));
     if (args_option(&ctl->args, "size"))
         request_add_int(&r, "size", args_int(&ctl->args, "size", 0));

@@ -34,7 +34,7 @@ static void add_delay(struct table *table, const json_t *partner, const char *na
         table_add(table, ms < SECOND_MS ? phrase_of("%lld ms", ms).text : duration_text(ms, text));
 }
 
-/* The statistics are split into three tables, so that each fits into 80 columns. */
+/* The statistics are split into several tables, so that each fits into 80 columns. */
 static const struct column tables[][9] = {
     {{"name", "FROM", add_name},
      {"received", ">MESSAGES", table_add_member},
@@ -52,6 +52,16 @@ static const struct column tables[][9] = {
     {{"name", "BOTH WAYS", add_name},
      {"peak-hour", "=PEAK HOUR", table_add_member},
      {"peak-messages", ">MESSAGES", table_add_member}},
+    {{"name", "BY DAY", add_name},
+     {"peak-day", "=PEAK DAY", table_add_member},
+     {"peak-day-messages", ">MESSAGES", table_add_member}},
+    {{"name", "BY PRIORITY", add_name},
+     {"urgent-in", ">IN: URGENT", table_add_member},
+     {"normal-in", ">NORMAL", table_add_member},
+     {"non-urgent-in", ">NON-URGENT", table_add_member},
+     {"urgent-out", ">OUT: URGENT", table_add_member},
+     {"normal-out", ">NORMAL", table_add_member},
+     {"non-urgent-out", ">NON-URGENT", table_add_member}},
 };
 
 static void show_tables(const json_t *traffic)
@@ -63,6 +73,12 @@ static void show_tables(const json_t *traffic)
     for (size_t i = 0; json_array_size(partners) && i < sizeof(tables) / sizeof(*tables); i++) {
         putchar('\n');
         show_list(partners, tables[i], NULL);
+    }
+    if (json_array_size(partners) > 1 && x4_json_text(traffic, "peak-day")) {
+        const long long count = x4_json_int(traffic, "peak-day-messages");
+
+        printf("\nThe peak day of all partners together was %s, with %lld message%s.\n",
+               x4_json_text_or(traffic, "peak-day", ""), count, plural_s(count));
     }
 }
 

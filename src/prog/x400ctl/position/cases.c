@@ -48,8 +48,8 @@ int cmd_aftn_cases(struct ctl *ctl)
 {
     int status;
     json_t *found = position_gather(
-        ctl, args_option(&ctl->args, "closed") ? "/v1/aftn/cases?closed=1" : "/v1/aftn/cases", NULL,
-        &status);
+        ctl, args_option(&ctl->args, "closed") ? "/v1/aftn/cases?closed=1" : "/v1/aftn/cases",
+        args_option(&ctl->args, "filter"), &status);
 
     if (!status || json_array_size(json_object_get(found, "items")))
         print_result(ctl, json_object_get(found, "items"), list_cases);

@@ -15,7 +15,7 @@
     {"text-file", "FILE", "read the text from a file (- is standard input)"}, \
     {"into", "WORLD", "destination network: aftn or amhs", "aftn|amhs"}
 #define AFTN_FORCE \
-    {"force", NULL, "send even if you ran the same command within the last hour"}
+    {"force", NULL, "send even if you ran the same command recently"}
 
 {"aftn status", "", cmd_aftn_status,
  "Show AFTN channels, their sequence numbers and alarms",
@@ -25,17 +25,20 @@
  "List open cases at the control position, alarms first",
  "x400ctl aftn cases",
  {{"closed", NULL, "list closed cases and who closed them"},
+  {"filter", "FILTER", "only cases that match, as in 'kind=unconfirmed since:-1h'"},
   {"limit", "N", "show at most N cases per gateway (100)"},
   AFTN_GATEWAY}},
 {"aftn case", "CASE", cmd_aftn_case,
  "Show a case, its message and the available actions",
  "x400ctl aftn case 7",
  {AFTN_GATEWAY}},
-{"aftn act", "CASE ACTION", cmd_aftn_act,
- "Perform an action on a case",
+{"aftn act", "[CASE] ACTION", cmd_aftn_act,
+ "Perform an action on a case, or on all that match",
  "x400ctl aftn act 7 correct --to AAAAMHAB",
  {AFTN_DRAFT,
   {"address", "ADDRESS", "with add-user: O/R address to map the AFTN address to"},
+  {"filter", "FILTER", "act on all open cases that match, oldest first"},
+  DRY_RUN,
   AFTN_ORDER}},
 {"aftn find", "[WORD...]", cmd_aftn_find,
  "Find messages by origin, address, number or MTS identifier",
@@ -46,10 +49,13 @@
  "Trace a journal entry across AFTN and AMHS",
  "x400ctl aftn show 815",
  {AFTN_GATEWAY}},
-{"aftn again", "ENTRY", cmd_aftn_order,
- "Resend a message from the journal in the same direction",
+{"aftn again", "[ENTRY]", cmd_aftn_again,
+ "Resend messages from the journal in the same direction",
  "x400ctl aftn again 815",
  {{"to", "LETTERS", "only to this addressee; may be repeated"},
+  {"filter", "FILTER", "resend all messages that match, oldest first"},
+  DRY_RUN,
+  RESUME,
   AFTN_FORCE,
   AFTN_ORDER}},
 {"aftn correct", "ENTRY", cmd_aftn_order,

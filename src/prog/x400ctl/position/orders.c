@@ -54,20 +54,37 @@ static void show_done(const json_t *answer)
         print_verdict("ok", "You have %s", x4_json_text_or(answer, "done", ""));
 }
 
+/* Returns an AftnOrder with what the options say. */
+static json_t *order_of(struct request *r, const char *action)
+{
+    json_t *body = keep(r->ctl, json_pack("{s:o}", "draft", draft_of(r)));
+
+    put_text(r, body, "action", action);
+    if (!args_put(&r->ctl->args, "comment|next-in|next-out", body))
+        r->status = EXIT_USAGE;
+    return body;
+}
+
+static int order_matching(struct ctl *ctl, const char *action,
+                          int (*run)(struct ctl *ctl, json_t *order))
+{
+    struct request options = {.ctl = ctl};
+    json_t *body = order_of(&options, action);
+
+    return options.status ? options.status : run(ctl, body);
+}
+
 /* about is "case" or "entry" if the command's first word is the number of one, and else NULL. */
 static int order(struct ctl *ctl, const char *action, const char *about)
 {
     struct request r = request_begin(ctl, "POST", "/v1/aftn/orders");
-    json_t *body = keep(ctl, json_pack("{s:o}", "draft", draft_of(&r)));
+    json_t *body = order_of(&r, action);
     char key[UA_IDENTIFIER_MAX + 1];
 
     if (about && !value_check(about, "N", ctl->args.word[0]))
         r.status = EXIT_USAGE;
     else if (about)
         put_text(&r, body, about, ctl->args.word[0]);
-    put_text(&r, body, "action", action);
-    if (!args_put(&ctl->args, "comment|next-in|next-out", body))
-        r.status = EXIT_USAGE;
     ua_new_identifier(key);
     put_text(&r, body, "key", args_option(&ctl->args, "force") ? key : NULL);
     request_add_option(&r, "gateway");
@@ -113,7 +130,7 @@ static int confirm_abandoning(struct ctl *ctl)
     return request_end(&c);
 }
 
-int cmd_aftn_act(struct ctl *ctl)
+static int act_on_one(struct ctl *ctl)
 {
     const char *address = args_option(&ctl->args, "address"), *action = ctl->args.word[1];
     int status = EXIT_DONE;
@@ -126,6 +143,34 @@ int cmd_aftn_act(struct ctl *ctl)
     else if (strcmp(action, "give-up-alike") == 0 && may_ask(&ctl->args))
         status = confirm_abandoning(ctl);
     return status ? status : order(ctl, action, "case");
+}
+
+int cmd_aftn_act(struct ctl *ctl)
+{
+    const struct args *args = &ctl->args;
+
+    if (args->word_count == 2 && !args_any(args, "filter|dry-run"))
+        return act_on_one(ctl);
+    if (args->word_count == 2 || !args_option(args, "filter"))
+        return complain(EXIT_USAGE,
+                        "specify either CASE ACTION or ACTION --filter FILTER [--dry-run]");
+    if (args_option(args, "address"))
+        return complain(EXIT_USAGE, "--address applies to a single case");
+    if (strcmp(args->word[0], "correct") == 0 && args_any(args, "text|text-file"))
+        return complain(EXIT_USAGE,
+                        "correct the text of each message separately, without --filter");
+    return order_matching(ctl, args->word[0], position_act_on_matching);
+}
+
+int cmd_aftn_again(struct ctl *ctl)
+{
+    const struct args *args = &ctl->args;
+
+    if (args->word_count && !args_any(args, "filter|dry-run|resume"))
+        return order(ctl, "again", "entry");
+    if (args->word_count || !args_option(args, "filter"))
+        return complain(EXIT_USAGE, "specify either ENTRY or --filter FILTER [--dry-run]");
+    return order_matching(ctl, "again", position_resend_matching);
 }
 
 int cmd_aftn_order(struct ctl *ctl)

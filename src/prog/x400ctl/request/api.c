@@ -90,7 +90,7 @@ static void show_reason(const char *text, bool is_mistake)
     buf_free(&space);
 }
 
-static int show_refusal(const struct ctl *ctl, unsigned http, const json_t *answer)
+static int show_refusal(const struct request *r, unsigned http, const json_t *answer)
 {
     const char *message = x4_json_text(answer, "message");
     const json_t *errors = json_object_get(answer, "errors");
@@ -100,7 +100,9 @@ static int show_refusal(const struct ctl *ctl, unsigned http, const json_t *answ
                  : http >= 502 && http <= 507 ? EXIT_TEMPORARY
                                               : EXIT_REFUSED;
 
-    if (ctl->json && answer) {
+    if (r->is_quiet)
+        return status;
+    if (r->ctl->json && answer) {
         json_dumpf(answer, stderr, JSON_COMPACT);
         fputc('\n', stderr);
         return status;
@@ -152,7 +154,8 @@ static struct api_call *open_call(struct request *r)
                                         .connection = r->ctl->connection,
                                         .method = r->method,
                                         .target = request_target(r),
-                                        .headers = {{"Content-Type", r->upload.content_type}},
+                                        .headers = {{"Content-Type", r->upload.content_type},
+                                                    {"Idempotency-Key", r->idempotency_key}},
                                         .length = upload_length(&r->upload),
                                         .patience_s = r->patience_s};
     struct api_call *call = request.target ? api_call_open(&request) : NULL;
@@ -209,7 +212,7 @@ static int read_answer(struct request *r, struct api_call *call)
         return EXIT_DONE;
     }
     if (http >= 400)
-        return show_refusal(r->ctl, http, r->json);
+        return show_refusal(r, http, r->json);
     if (!is_whole)
         return no_answer(r->ctl, call);
     return is_json && !r->json ? unreadable() : EXIT_DONE;

@@ -31,6 +31,8 @@ struct request {
     const char *too_long; /* error message if the target exceeds the limit */
     int patience_s;       /* inactivity timeout; 0: no timeout */
     bool may_be_unknown;  /* If an older daemon lacks the route, treat that as an empty response. */
+    bool is_quiet;        /* The caller reports an error response, which is in json. */
+    const char *idempotency_key; /* may be NULL */
     struct upload upload;
     struct buf json_body; /* storage for upload.body when the body is JSON */
     /* If set, request_change() applies it to the answer that --json prints. */

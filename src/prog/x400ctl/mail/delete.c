@@ -1,0 +1,107 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* "x400ctl mailbox delete": by entry number, or by filter from one mailbox or from all. */
+#include "prog/x400ctl/mail/mail.h"
+
+#include "conf/schema/dn.h"
+#include "prog/x400ctl/request/bulk.h"
+#include "prog/x400ctl/request/paging.h"
+
+static int delete_named(struct ctl *ctl)
+{
+    const long long count = (long long)ctl->args.word_count - 1;
+    int worst = EXIT_DONE;
+
+    if (count > 1 && confirm_deletion(&ctl->args, count, ctl->args.word[0]) != EXIT_DONE)
+        return EXIT_REFUSED;
+    for (size_t i = 1; i < ctl->args.word_count; i++) {
+        struct request r = mailbox_request(ctl, "DELETE", ctl->args.word[0], ctl->args.word[i]);
+
+        if (request_print(&r, NULL) && !ctl->json) /* the path has the number of "last", too */
+            printf("%s deleted\n", strrchr(request_target(&r), '/') + 1);
+        worst = r.status > worst ? r.status : worst;
+        request_end(&r);
+    }
+    return worst;
+}
+
+static struct request delete_item(const struct bulk *b, const json_t *item)
+{
+    struct request r = mailbox_request(b->ctl, "DELETE", x4_json_text(item, "mailbox"), NULL);
+
+    buf_printf(&r.target, "/%s", x4_json_text_or(item, "id", ""));
+    r.may_be_unknown = true; /* Its owner may have deleted the entry in the meantime. */
+    bulk_send(&r);
+    return r;
+}
+
+json_t *find_entries(struct bulk *b, struct ctl *source, const char *dn)
+{
+    struct request r;
+    json_t *rows = NULL;
+
+    if (b->status != EXIT_DONE)
+        return NULL;
+    r = mailbox_request(source, "GET", dn, NULL);
+    buf_text(&r.target, "/entries");
+    if (request_target(&r))
+        rows = bulk_find(b, source, request_target(&r));
+    else
+        b->status = r.status;
+    request_end(&r);
+    return rows;
+}
+
+static void select_in(struct bulk *b, const char *dn, const char *group)
+{
+    json_t *rows = find_entries(b, b->ctl, dn);
+
+    JSON_FOR(row, rows) {
+        json_t *item =
+            bulk_add(b, x4_json_text(row, "id"), x4_json_int(row, "delivered-ms"), group);
+
+        json_object_set_new(item, "mailbox", json_string(dn));
+    }
+    json_array_clear(rows);
+}
+
+static int select_in_listed(struct ctl *ctl, json_t *mailbox, void *bulk)
+{
+    const char *dn = x4_json_text_or(mailbox, "mailbox", "");
+
+    (void)ctl;
+    select_in(bulk, dn, phrase_of("in %s", conf_dn_leaf(dn)).text);
+    return ((struct bulk *)bulk)->status;
+}
+
+/* mailbox is NULL for all mailboxes. */
+static int delete_matching(struct ctl *ctl, const char *mailbox)
+{
+    const struct phrase place = phrase_of(" from %s", mailbox ? mailbox : "these mailboxes");
+    struct search in_use = {"/v1/mailboxes/search", "entries>0", .limit = SEARCH_ALL};
+    struct bulk b = {ctl,        "entry",     "entries",       "Permanently delete",   "deleted",
+                     place.text, delete_item, .deletes = true, .count_name = "removed"};
+
+    bulk_begin(&b);
+    if (mailbox)
+        select_in(&b, resolve(ctl, "mailbox", mailbox, &b.status), NULL);
+    else if (b.status == EXIT_DONE)
+        b.status = search_each(ctl, &in_use, select_in_listed, &b);
+    return bulk_run(&b);
+}
+
+int cmd_mailbox_delete(struct ctl *ctl)
+{
+    const struct args *args = &ctl->args;
+    const bool is_for_all = args_option(args, "all-mailboxes") != NULL;
+    const bool has_numbers = args->word_count > 1;
+
+    if (is_for_all == (args->word_count > 0))
+        return complain(EXIT_USAGE, "specify either a mailbox or --all-mailboxes");
+    if (has_numbers && !args_any(args, "filter|dry-run"))
+        return delete_named(ctl);
+    if (is_for_all && !args_option(args, "filter"))
+        return complain(EXIT_USAGE, "--all-mailboxes requires --filter, --subject or --message-id");
+    if (has_numbers || !args_option(args, "filter"))
+        return complain(EXIT_USAGE, "specify either entry numbers or --filter FILTER [--dry-run]");
+    return delete_matching(ctl, is_for_all ? NULL : args->word[0]);
+}

@@ -1,0 +1,155 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* "x400ctl aftn again --filter" and "aftn act --filter". The gateway says in each row whether the
+ * entry or case is suitable for a bulk command. */
+#include "prog/x400ctl/position/position.h"
+
+#include "prog/x400ctl/request/bulk.h"
+
+#include <stdlib.h>
+
+static json_t *find(struct bulk *b, const char *list)
+{
+    struct request r = request_begin(b->ctl, "GET", "/v1/aftn/%s", list);
+    json_t *rows = NULL;
+
+    request_add_option(&r, "gateway");
+    if (request_target(&r))
+        rows = bulk_find(b, b->ctl, request_target(&r));
+    else
+        b->status = r.status;
+    request_end(&r);
+    return rows;
+}
+
+static struct request send_order(const struct bulk *b, const char *about, const json_t *item)
+{
+    struct request r = request_begin(b->ctl, "POST", "/v1/aftn/orders");
+
+    json_object_set(b->ctx, about, json_object_get(item, "id"));
+    request_add_option(&r, "gateway");
+    request_set_json(&r, json_incref(b->ctx));
+    bulk_send(&r);
+    return r;
+}
+
+/* ---- the journal ----------------------------------------------------------------------------- */
+
+static struct request resend_entry(const struct bulk *b, const json_t *item)
+{
+    return send_order(b, "entry", item);
+}
+
+static void select_entries(struct bulk *b, const json_t *rows)
+{
+    json_t *covered = keep(b->ctl, json_object()); /* the selected entries and their copies */
+
+    JSON_FOR(row, rows) {
+        const char *id = x4_json_text_or(row, "entry", "");
+        const char *original = x4_json_text_or(row, "copy-of", id);
+        const struct phrase group =
+            phrase_of("%s to the %s", x4_json_text_or(row, "priority", ""),
+                      x4_json_text_is(row, "direction", "to-aftn") ? "AFTN" : "AMHS");
+
+        if (x4_json_text(row, "bulk-skip")) {
+            bulk_skip(b, x4_json_text(row, "bulk-skip"));
+            continue;
+        }
+        if (json_object_get(covered, original))
+            bulk_skip(b, "a copy of a selected message");
+        else
+            bulk_add(b, id, x4_json_int(row, "time-ms"), group.text);
+        json_object_set(covered, id, json_true());
+    }
+}
+
+int position_resend_matching(struct ctl *ctl, json_t *order)
+{
+    struct bulk b = {
+        ctl,          "message",           "messages", "Resend", "resent", .apply = resend_entry,
+        .ctx = order, .is_resumable = true};
+    const bool is_forced = args_option(&ctl->args, "force") != NULL;
+    int status;
+
+    bulk_begin(&b);
+    /* Without --force all runs have the same key, so that a repeated command sends nothing twice.
+     */
+    json_object_set_new(order, "key",
+                        json_sprintf("bulk-%lld", is_forced ? (long long)b.run_ms : 0));
+    select_entries(&b, find(&b, "journal"));
+    status = bulk_run(&b);
+    if (!args_any(&ctl->args, "json|resume") && find_item(b.items, "outcome", "already-done"))
+        printf("Add --force to include the messages that you have already resent.\n");
+    return status;
+}
+
+/* ---- cases ----------------------------------------------------------------------------------- */
+
+static struct request act_on_case(const struct bulk *b, const json_t *item)
+{
+    return send_order(b, "case", item);
+}
+
+static void skip_case(struct bulk *b, const json_t *row)
+{
+    const json_t *actions = json_object_get(row, "bulk-actions");
+    struct phrase reason =
+        phrase_of("\"%s\" %s", x4_json_text_or(row, "title", ""),
+                  json_array_size(actions) ? "offers only" : "must be handled individually");
+
+    JSON_FOR_AT(i, action, actions)
+        reason =
+            phrase_of("%s%s %s", reason.text, i ? "," : "", x4_json_text_or(action, "action", ""));
+    bulk_skip(b, reason.text);
+}
+
+static long long number_of(const json_t *row)
+{
+    return strtoll(x4_json_text_or(row, "case", ""), NULL, 10);
+}
+
+static int compare_cases(const void *x, const void *y)
+{
+    const long long a = number_of(*(json_t *const *)x), b = number_of(*(json_t *const *)y);
+
+    return (a > b) - (a < b);
+}
+
+/* The gateway lists alarms separately, but messages must be sent in their original order. */
+static void select_cases(struct bulk *b, const json_t *rows, const char *action)
+{
+    const size_t count = json_array_size(rows);
+    json_t **sorted = calloc(count + 1, sizeof(json_t *));
+
+    if (!sorted) {
+        b->status = complain(EXIT_TEMPORARY, "out of memory");
+        return;
+    }
+    JSON_FOR_AT(i, row, rows)
+        sorted[i] = row;
+    qsort(sorted, count, sizeof(json_t *), compare_cases);
+    for (size_t i = 0; i < count; i++) {
+        const json_t *row = sorted[i];
+
+        if (find_item(json_object_get(row, "bulk-actions"), "action", action))
+            bulk_add(b, x4_json_text(row, "case"), x4_json_int(row, "time-ms"),
+                     x4_json_text(row, "title"));
+        else
+            skip_case(b, row);
+    }
+    free(sorted);
+}
+
+int position_act_on_matching(struct ctl *ctl, json_t *order)
+{
+    const char *action = x4_json_text_or(order, "action", "");
+    const struct phrase verb = phrase_of("Apply '%s' to", action);
+    const struct phrase done = phrase_of("handled with '%s'", action);
+    struct bulk b = {ctl,          "case",
+                     "cases",      verb.text,
+                     done.text,    .apply = act_on_case,
+                     .ctx = order, .skipping_fails = true};
+
+    bulk_begin(&b);
+    select_cases(&b, find(&b, "cases"), action);
+    return bulk_run(&b);
+}
