@@ -204,11 +204,6 @@ declare namespace Api {
     receipt?: Receipt;
   }
 
-  interface Resent extends Submitted {
-    /** True if the Idempotency-Key was used before, so that nothing was sent this time. */
-    repeated?: boolean;
-  }
-
   interface Receipt {
     /** Whether the receipt notification has been sent. */
     state: 'requested' | 'sent';
@@ -361,19 +356,7 @@ declare namespace Api {
     warnings?: string[];
   }
 
-  /** The fields to override when a message is resent. */
-  interface Resending {
-    originator?: string;
-    recipients?: { address: string; report?: ReportRequest }[];
-  }
-
   interface Routes {
-    'POST /v1/mailboxes{dn}/{id}/resend': {
-      headers: RetryHeaders;
-      body: Resending;
-      answer: Resent;
-    };
-    'POST /v1/archive/{id}/resend': { headers: RetryHeaders; body: Resending; answer: Resent };
     'POST /v1/messages': { headers: RetryHeaders; body: MessageSubmission; answer: Submitted };
     'POST /v1/probes': { headers: RetryHeaders; body: Submission; answer: Submitted };
     'GET /v1/mailboxes': { answer: Mailbox[] };

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The types of the API for restoring mailbox entries. common.d.ts says how these files are used.
+// The types of the API for restoring and resending stored mail. common.d.ts says how these files
+// are used.
 declare namespace Api {
   /** A mailbox entry as it is stored. To restore the entry, upload this record with its content. */
   interface EntryRecord {
@@ -22,7 +23,24 @@ declare namespace Api {
     content?: string;
   }
 
+  interface Resent extends Submitted {
+    /** True if the Idempotency-Key was used before, so that nothing was sent this time. */
+    repeated?: boolean;
+  }
+
+  /** The fields to override when a message is resent. */
+  interface Resending {
+    originator?: string;
+    recipients?: { address: string; report?: ReportRequest }[];
+  }
+
   interface Routes {
+    'POST /v1/mailboxes{dn}/{id}/resend': {
+      headers: RetryHeaders;
+      body: Resending;
+      answer: Resent;
+    };
+    'POST /v1/archive/{id}/resend': { headers: RetryHeaders; body: Resending; answer: Resent };
     'GET /v1/mailboxes{dn}/{id}/record': { answer: EntryRecord };
     /** `repeated` is true if the mailbox already has the entry. */
     'POST /v1/mailboxes/entries': {

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // The cases that need a person. Their words and their actions come from the gateway.
 import { call } from '../../api';
-import { plural } from '../../format';
+import { plural, withQuery, type Query } from '../../format';
 import { useApi } from '../../resource';
+import { param } from '../../router';
 import {
   Empty,
+  FilterBox,
   Grid,
   Loaded,
   Notice,
@@ -13,11 +15,14 @@ import {
   State,
   Text,
   Time,
+  useSelection,
   type Column,
   type Tone,
 } from '../../ui';
+import { BulkBar } from '../bulk/bar';
 import { AftnMap } from '../directory/aftn-map';
 import { usePaging } from '../mailboxes/paging';
+import { HandleCases } from './bulk';
 import { aftnHref, Message } from './journal';
 import { Actions, ordersGiven } from './orders';
 
@@ -73,7 +78,9 @@ function Case({ gateway: { name, channel }, tab, id }: Required<Props>) {
         <>
           <Section
             title={`Case ${id}: ${c.title}`}
-            actions={<a href={aftnHref(name, tab)}>Back to the list</a>}
+            actions={
+              <a href={withQuery(aftnHref(name, tab), { q: param('q') })}>Back to the list</a>
+            }
           >
             <Notice tone={toneOf(c)}>
               <Text>{c.text}</Text>
@@ -103,13 +110,22 @@ export function Cases({ gateway, others, tab, id }: Props & { others: Api.Gatewa
   const closed = tab === 'closed';
   const waiting = closed ? [] : others.filter((g) => g.channel?.cases);
   const noCase = others.length ? `No cases for ${gateway.name}` : 'No cases';
+  const filter = param('q').trim();
+  const fields = useApi('GET /v1/aftn/cases/fields').data;
+  const load = (query: Query, signal: AbortSignal) =>
+    call('GET /v1/aftn/cases', {
+      query: { ...query, gateway: gateway.name, closed, filter },
+      signal,
+    });
   const { list, pager } = usePaging(
-    { filter: '', sort: '' },
-    (query, signal) =>
-      call('GET /v1/aftn/cases', { query: { ...query, gateway: gateway.name, closed }, signal }),
+    { filter, sort: '' },
+    load,
     [ordersGiven.value, gateway.channel?.cases],
     { countable: false },
   );
+  const selection = useSelection(`${filter} ${list.view}`);
+  const maySelect = !closed && !id;
+  const nothing = `${noCase} ${closed ? 'have been closed' : 'need attention'}`;
   // The grid has no `view`, so that a new alarm comes to the top even under the pointer.
   return (
     <Split detail={id && <Case key={id} {...{ gateway, tab, id }} />}>
@@ -124,6 +140,11 @@ export function Cases({ gateway, others, tab, id }: Props & { others: Api.Gatewa
           </div>
         </Notice>
       )}
+      <FilterBox
+        fields={fields}
+        error={list.error}
+        placeholder="Filter, for example kind=unconfirmed since:-1h"
+      />
       <Loaded resource={list}>
         {({ items }) => (
           <Grid
@@ -132,12 +153,24 @@ export function Cases({ gateway, others, tab, id }: Props & { others: Api.Gatewa
             columns={closed ? CLOSED : OPEN}
             rows={items}
             id={(c) => c.case}
-            href={(c) => aftnHref(gateway.name, tab, c.case)}
+            href={(c) => withQuery(aftnHref(gateway.name, tab, c.case), { q: filter })}
             current={id}
-            empty={<Empty title={`${noCase} ${closed ? 'have been closed' : 'need attention'}`} />}
+            selection={maySelect ? selection : undefined}
+            empty={<Empty title={filter ? 'No matching cases' : nothing} />}
           />
         )}
       </Loaded>
+      {maySelect && (
+        <BulkBar
+          label="Handle…"
+          need="operate"
+          selection={selection}
+          shown={list.data?.items}
+          id={(c) => c.case}
+          load={load}
+          dialog={(selected) => <HandleCases gateway={gateway.name} {...selected} />}
+        />
+      )}
       {pager}
     </Split>
   );

@@ -22,10 +22,12 @@ import {
   Text,
   Time,
   toast,
+  useSelection,
   type Column,
 } from '../../ui';
 import { usePaging } from '../mailboxes/paging';
 import { TimeLine } from '../track/timeline';
+import { JournalBar } from './bulk';
 import { Actions, ordersGiven } from './orders';
 import { Tracked } from './tracked';
 
@@ -230,6 +232,8 @@ export function Journal(props: { gateway: string; others: string[]; id?: Api.Id 
     [ordersGiven.value],
     { countable: false },
   );
+  const selection = useSelection(`${filter} ${list.view}`);
+  const nothing = q ? `No matching entries in the journal of ${gateway}` : 'The journal is empty';
   const withHits = [
     ...(list.data?.items.length ? [gateway] : []),
     ...others.filter((g) => hits[g]),
@@ -272,17 +276,13 @@ export function Journal(props: { gateway: string; others: string[]; id?: Api.Id 
               href={entryHref(gateway)}
               current={id}
               view={list.view}
-              empty={
-                <Empty
-                  title={
-                    q ? `No matching entries in the journal of ${gateway}` : 'The journal is empty'
-                  }
-                />
-              }
+              selection={id ? undefined : selection}
+              empty={<Empty title={nothing} />}
             />
           </>
         )}
       </Loaded>
+      {!id && <JournalBar {...{ gateway, filter, selection }} shown={list.data?.items} />}
       <div class="row">
         {pager}
         <ExportButton gateways={withHits} filter={filter} />

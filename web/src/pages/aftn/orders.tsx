@@ -36,7 +36,7 @@ interface DialogProps {
 type ActionProps = DialogProps & { action: Api.AftnAction; about?: About };
 
 const PRIORITIES = ['SS', 'DD', 'FF', 'GG', 'KK'].map((p) => [p, p] as const);
-const WORLDS = [
+export const WORLDS = [
   ['aftn', 'AFTN'],
   ['amhs', 'AMHS'],
 ] as const;

@@ -23,6 +23,7 @@ import {
   State,
   Text,
   Time,
+  useSelection,
   type Column,
 } from '../../ui';
 import { Review } from '../changes/review';
@@ -32,10 +33,12 @@ import { usePaging } from '../mailboxes/paging';
 import { RowLabel } from '../message/label';
 import { asFilter } from '../track/filter';
 import { ArchivedMessage } from './entry';
+import { ArchiveBar } from './resend';
 
 type Row = Api.ArchiveEntry;
 type Keeping = Pick<Api.ArchivePage, 'enabled' | 'retention-days'>;
 
+const EXPORT = ['archive', 'export', '--directory', 'x400-archive'];
 const CHIPS = {
   'Since yesterday': 'since:yesterday',
   'Last 7 days': 'since:-7d',
@@ -178,6 +181,7 @@ function Search({ id }: { id?: Api.Id }) {
     [live.revision.value],
     { audited: true },
   );
+  const selection = useSelection(`${filter} ${list.view}`);
   const isEmpty = !list.data?.items.length;
   const isUnused = keeping?.enabled === false && isEmpty && !q;
   const retention = keeping?.enabled && (
@@ -188,15 +192,7 @@ function Search({ id }: { id?: Api.Id }) {
   return (
     <Split detail={id && <ArchivedMessage key={id} id={id} />}>
       <PageHead title="Archive" note={list.loading ? 'searching…' : retention}>
-        <CopyAsCtl
-          args={[
-            'archive',
-            'export',
-            '--directory',
-            'x400-archive',
-            ...(filter ? ['--filter', filter] : []),
-          ]}
-        />
+        <CopyAsCtl args={filter ? [...EXPORT, '--filter', filter] : EXPORT} />
         <Button onClick={list.reload}>Refresh</Button>
         <Export filter={filter} refusal={(isEmpty || Boolean(list.error)) && 'Nothing to export'} />
         {!isEmpty && !list.error && (
@@ -233,10 +229,12 @@ function Search({ id }: { id?: Api.Id }) {
             href={(row) => withQuery(`/archive/${row.id}`, { q })}
             current={id}
             view={list.view}
+            selection={id ? undefined : selection}
             empty={keeping && <Nothing {...{ q, keeping, server }} />}
           />
         )}
       </Loaded>
+      {!id && <ArchiveBar {...{ filter, selection }} shown={list.data?.items} />}
       {pager}
     </Split>
   );

@@ -23,6 +23,7 @@ import {
 } from '../../ui';
 import { Download } from '../message/reading';
 import { Compose, Sent } from './compose';
+import { DeleteEverywhere } from './delete-everywhere';
 import { mailboxChanges, writeNew, writeTest } from './draft';
 import { Entries } from './entries';
 import { Entry } from './entry';
@@ -113,6 +114,7 @@ function AllMailboxes() {
   return (
     <>
       <PageHead title="Mailboxes">
+        <DeleteEverywhere />
         <Erase />
         <Button
           kind="primary"

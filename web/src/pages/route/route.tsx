@@ -7,6 +7,7 @@ import { live } from '../../live';
 import { useApi } from '../../resource';
 import { param, setParams } from '../../router';
 import { visible } from '../../text';
+import { iso } from '../../time';
 import { Button, Loaded, PageHead, SelectField, TextField } from '../../ui';
 import { Answer } from './answer';
 import { Members } from './members';
@@ -17,7 +18,21 @@ const asked = () => ({
   from: param('from'),
   source: param('source'),
   kib: param('kib'),
+  at: param('at'),
 });
+
+/** Shown only if an edition of the AFTN tables has been imported in advance. */
+function Edition(props: { value: string; onChange: (at: string) => void }) {
+  const tables = useApi('GET /v1/aftn/tables', {}, { on: [live.revision.value] }).data;
+  const coming = tables?.editions.filter(({ state }) => state === 'coming') ?? [];
+  const options = coming.map(({ from = 0, object }) => [iso(from), nameOf(object)] as const);
+  if (props.value && !options.some(([at]) => at === props.value))
+    options.push([props.value, props.value]);
+  if (!options.length) return null;
+  return (
+    <SelectField label="AFTN tables" options={[['', 'current edition'], ...options]} {...props} />
+  );
+}
 
 function Question({ error }: { error?: string }) {
   const [form, setForm] = useState(asked);
@@ -49,6 +64,7 @@ function Question({ error }: { error?: string }) {
         value={form.source}
         onChange={(source) => setParams({ ...form, source })}
       />
+      <Edition value={form.at} onChange={(at) => setParams({ ...form, at })} />
       <TextField
         label="Size in KiB"
         type="number"
@@ -79,8 +95,8 @@ export default function Routes() {
 }
 
 function Address() {
-  const { to, from, source, kib } = asked();
-  const query = { address: to, originator: from, source, size: kib && Number(kib) * 1024 };
+  const { to, from, source, kib, at } = asked();
+  const query = { address: to, originator: from, source, at, size: kib && Number(kib) * 1024 };
   const route = useApi('GET /v1/route', to ? { query } : null, {
     every: 10_000,
     on: [live.revision.value],

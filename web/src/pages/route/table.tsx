@@ -101,7 +101,7 @@ export function RoutingTable() {
     (o) => 'aftn-routes' in o || 'aftn-centre' in o,
   );
   const letters =
-    useApi('GET /v1/aftn/tables', hasLetters ? {} : null, {
+    useApi('GET /v1/aftn/tables', hasLetters ? { query: { at: param('at') } } : null, {
       every: 5000,
       on: [live.revision.value],
     }).data?.routes ?? [];

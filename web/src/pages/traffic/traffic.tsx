@@ -2,11 +2,11 @@
 // Monthly traffic for each partner: daily and hourly charts, a table, and CSV export.
 import { apiUrl } from '../../api';
 import { now } from '../../clock';
-import { count, nameOf, size } from '../../format';
+import { count, nameOf, plural, size } from '../../format';
 import { useApi } from '../../resource';
 import { param, setParams, withParams } from '../../router';
 import { duration, formatDay, iso } from '../../time';
-import { Empty, Grid, Loaded, PageHead, SelectField, sortRows, type Column } from '../../ui';
+import { Empty, Facts, Grid, Loaded, PageHead, SelectField, sortRows, type Column } from '../../ui';
 import { Plot } from '../../ui/plot';
 import { DAY_MS } from '../../ui/plot-ticks';
 import './traffic.css';
@@ -91,6 +91,28 @@ function Chart({ title, traffic, hours }: { title: string; traffic: Api.Traffic;
   );
 }
 
+/** The totals of the listed partners. Release 0.5 does not report these figures. */
+function Totals({ traffic }: { traffic: Api.Traffic }) {
+  const day = traffic['peak-day'];
+  const byPriority = (way: 'in' | 'out') =>
+    (['urgent', 'normal', 'non-urgent'] as const)
+      .map((priority) => {
+        const sum = traffic.partners.reduce((n, p) => n + (p[`${priority}-${way}`] || 0), 0);
+        return `${count(sum)} ${priority}`;
+      })
+      .join(', ');
+  if (!day) return null;
+  return (
+    <Facts
+      facts={{
+        'Peak day': `${day} (${plural(traffic['peak-day-messages'], 'message')})`,
+        'Priorities in': byPriority('in'),
+        'Priorities out': byPriority('out'),
+      }}
+    />
+  );
+}
+
 export default function Traffic() {
   const month = param('month');
   const connector = param('connector');
@@ -126,6 +148,7 @@ export default function Traffic() {
               <Chart title="Messages per day" traffic={data} hours={24} />
               <Chart title="Messages per hour" traffic={data} hours={1} />
             </div>
+            <Totals traffic={data} />
             <p class="dim">
               “Failed” counts failed connections and transfers. “Bounced in” counts recipients of
               inbound mail that this MTA bounced. “Bounced out” counts recipients of outbound mail

@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+// Resends many journal entries, or applies one action to many cases.
+import { useState } from 'preact/hooks';
+import { call } from '../../api';
+import { SelectField, TextField } from '../../ui';
+import { BulkBar, type ListProps, type SelectedProps } from '../bulk/bar';
+import { BulkDialog, RESEND } from '../bulk/dialog';
+import { A_COPY, type Item } from '../bulk/plan';
+import { ordersGiven, WORLDS } from './orders';
+
+type Props<T> = SelectedProps<T> & { gateway: string };
+
+const sender = (gateway: string, order: Api.AftnOrder) => (key: string) =>
+  call('POST /v1/aftn/orders', { query: { gateway }, body: { ...order, key } });
+
+const thenReload = (onDone: () => void) => () => {
+  onDone();
+  ordersGiven.value++;
+};
+
+function Addressees(props: { value: string; onChange: (value: string) => void }) {
+  return (
+    <TextField
+      label="Addressees"
+      hint="Eight-letter AFTN addresses. Leave empty to keep the addressees of each message."
+      pattern=" *([A-Za-z]{8}([ ,]+|$))*"
+      {...props}
+    />
+  );
+}
+
+function ResendEntries({ gateway, onDone, ...rest }: Props<Api.AftnEntry>) {
+  const [addressees, setAddressees] = useState('');
+  function plan(rows: Api.AftnEntry[]): Item[] {
+    const draft = { addressees: addressees.trim() || undefined };
+    const resendable = new Set(rows.filter((e) => !e['bulk-skip']).map((e) => e.entry));
+    return [...rows].reverse().map((e) => ({
+      id: e.entry,
+      ms: e['time-ms'],
+      group: `${e.priority ?? ''} to the ${e.direction === 'to-aftn' ? 'AFTN' : 'AMHS'}`,
+      skip: resendable.has(e['copy-of'] ?? '') ? A_COPY : e['bulk-skip'],
+      apply: sender(gateway, { action: 'again', entry: e.entry, draft }),
+    }));
+  }
+  return (
+    <BulkDialog words={RESEND} plan={plan} onDone={thenReload(onDone)} {...rest}>
+      <p class="dim">The messages are sent unchanged, in their original direction, oldest first.</p>
+      <Addressees value={addressees} onChange={setAddressees} />
+    </BulkDialog>
+  );
+}
+
+export function JournalBar({
+  gateway,
+  filter,
+  selection,
+  shown,
+}: ListProps<Api.AftnEntry> & { gateway: string }) {
+  return (
+    <BulkBar
+      label="Send again…"
+      need="operate"
+      selection={selection}
+      shown={shown}
+      id={(e) => e.entry}
+      load={(query, signal) =>
+        call('GET /v1/aftn/journal', { query: { ...query, gateway, filter }, signal })
+      }
+      dialog={(selected) => <ResendEntries gateway={gateway} {...selected} />}
+    />
+  );
+}
+
+const HANDLE = { verb: 'Handle', done: 'handled', one: 'case', many: 'cases' };
+
+function whySkipped({ title, 'bulk-actions': offered = [] }: Api.AftnCase, action: string) {
+  if (!offered.length) return `“${title}” must be handled individually`;
+  if (!action || offered.some((offer) => offer.action === action)) return undefined;
+  return `“${title}” does not offer this action`;
+}
+
+export function HandleCases({ gateway, onDone, ...rest }: Props<Api.AftnCase>) {
+  const [action, setAction] = useState('');
+  const [draft, setDraft] = useState<Api.AftnDraft>({});
+  const [comment, setComment] = useState('');
+  const offers = rest.rows.data?.flatMap((c) => c['bulk-actions'] ?? []) ?? [];
+  const actions = new Map(offers.map((offer) => [offer.action, offer.label]));
+  const bind = (name: keyof Api.AftnDraft) => ({
+    value: draft[name] ?? '',
+    onChange: (value: string) => setDraft({ ...draft, [name]: value || undefined }),
+  });
+  const lacksCorrection = action === 'correct' && !draft.addressees && !draft.into;
+  // Alarms are listed first, but messages must be sent in their original order.
+  const plan = (rows: Api.AftnCase[]): Item[] =>
+    [...rows]
+      .sort((a, b) => Number(a.case) - Number(b.case))
+      .map((c) => ({
+        id: c.case,
+        ms: c['time-ms'],
+        group: `“${c.title}”`,
+        skip: whySkipped(c, action),
+        apply: sender(gateway, { action, case: c.case, draft, comment: comment || undefined }),
+      }));
+  return (
+    <BulkDialog
+      words={HANDLE}
+      plan={plan}
+      isDestructive
+      disabled={
+        action ? lacksCorrection && 'Change the addressees or the network' : 'Choose an action'
+      }
+      onDone={thenReload(onDone)}
+      {...rest}
+    >
+      <p class="dim">The oldest case is handled first. Closed cases cannot be reopened.</p>
+      <SelectField
+        label="Action"
+        value={action}
+        options={[['', 'choose an action'], ...actions]}
+        onChange={(chosen) => {
+          setAction(chosen);
+          setDraft({});
+        }}
+      />
+      {['again', 'pass-on', 'correct'].includes(action) && <Addressees {...bind('addressees')} />}
+      {action === 'correct' && (
+        <SelectField label="Network" options={[['', 'unchanged'], ...WORLDS]} {...bind('into')} />
+      )}
+      {action === 'answer' && <TextField label="Text" {...bind('text')} />}
+      <TextField label="Comment (logged)" maxLength={250} value={comment} onChange={setComment} />
+    </BulkDialog>
+  );
+}

@@ -1,0 +1,229 @@
+// SPDX-License-Identifier: Apache-2.0
+// Previews and confirms an action on many items, runs it, and reports the outcome.
+import type { ComponentChildren } from 'preact';
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { count, plural } from '../../format';
+import type { Resource } from '../../resource';
+import { askPassword } from '../../session';
+import {
+  Button,
+  Dialog,
+  downloadCsv,
+  ErrorNotice,
+  Facts,
+  Notice,
+  Text,
+  TextField,
+  Time,
+} from '../../ui';
+import { applyNext, type Item, type Progress } from './plan';
+
+const TYPED_ABOVE = 100;
+const LINES_SHOWN = 8;
+
+export interface Words {
+  verb: string;
+  done: string;
+  one: string;
+  many: string;
+}
+
+export const RESEND: Words = { verb: 'Resend', done: 'resent', one: 'message', many: 'messages' };
+
+function tally(names: string[]): string[] {
+  const counts = new Map<string, number>();
+  for (const name of names) counts.set(name, (counts.get(name) ?? 0) + 1);
+  return [...counts].map(([name, n]) => `${count(n)} ${name}`);
+}
+
+function Lines({ lines }: { lines: string[] }) {
+  return (
+    <>
+      {lines.slice(0, LINES_SHOWN).map((line) => (
+        <div key={line}>
+          <Text>{line}</Text>
+        </div>
+      ))}
+      {lines.length > LINES_SHOWN && <div>and {count(lines.length - LINES_SHOWN)} more</div>}
+    </>
+  );
+}
+
+function Preview({ plan }: { plan: Item[] }) {
+  const items = plan.filter((item) => !item.skip);
+  const skipped = tally(plan.flatMap(({ skip }) => (skip ? [`skipped: ${skip}.`] : [])));
+  const times = items.map(({ ms }) => ms).sort((a, b) => a - b);
+  const time = (ms?: number) => ms && <Time ms={ms} />;
+  return (
+    <>
+      <Facts
+        facts={{
+          Selected: items.length ? (
+            <Lines lines={tally(items.map(({ group }) => group))} />
+          ) : (
+            'none'
+          ),
+          Oldest: time(times[0]),
+          Newest: time(times.at(-1)),
+        }}
+      />
+      {skipped.length > 0 && (
+        <Notice tone="warn">
+          <Lines lines={skipped} />
+        </Notice>
+      )}
+    </>
+  );
+}
+
+function saveOutcomes(items: Item[], { at, failed, error }: Progress) {
+  const failures = new Map(failed.map(({ id, why }) => [id, why]));
+  const rows = items.map(({ id }, i) => {
+    if (failures.has(id)) return [id, 'failed', failures.get(id)];
+    if (i === at && error?.isInDoubt) return [id, 'unknown', error.why];
+    return [id, i < at ? 'done' : 'not-attempted', ''];
+  });
+  downloadCsv('outcomes.csv', [['id', 'outcome', 'error'], ...rows]);
+}
+
+function useRun(items: Item[]) {
+  const [key] = useState(() => crypto.getRandomValues(new Uint32Array(4)).join('-'));
+  const [progress, setProgress] = useState<Progress>({ at: 0, failed: [] });
+  const [isRunning, setRunning] = useState(true);
+  const mustStop = useRef(false);
+  const stop = () => {
+    mustStop.current = true;
+  };
+  async function start() {
+    const warn = (event: Event) => event.preventDefault();
+    let now = progress;
+    mustStop.current = false;
+    setRunning(true);
+    addEventListener('beforeunload', warn);
+    for (const item of items.slice(now.at)) {
+      now = await applyNext(item, key, now);
+      setProgress(now);
+      if (now.error || mustStop.current) break;
+    }
+    removeEventListener('beforeunload', warn);
+    setRunning(false);
+  }
+  useEffect(() => {
+    void start();
+    return stop;
+  }, []);
+  return { progress, isRunning, start, stop };
+}
+
+function Run({ words, items, onClose }: { words: Words; items: Item[]; onClose: () => void }) {
+  const { progress, isRunning, start, stop } = useRun(items);
+  const { at, failed, error } = progress;
+  const total = plural(items.length, words.one, words.many);
+  const next = isRunning ? undefined : items[at];
+  const unattempted = items.length - at - (error?.isInDoubt ? 1 : 0);
+  return (
+    <Dialog
+      // Escape closes the element as it stops the run, so the report needs a new one.
+      key={isRunning}
+      title={`${words.verb} ${total}`}
+      cancel={isRunning ? 'Stop' : 'Close'}
+      onClose={isRunning ? stop : onClose}
+      submit={next && { label: 'Continue', run: start }}
+      footer={
+        !isRunning && (
+          <Button kind="quiet" onClick={() => saveOutcomes(items, progress)}>
+            Export CSV
+          </Button>
+        )
+      }
+    >
+      <p role="status" aria-busy={isRunning}>
+        {count(at - failed.length)} of {total} {words.done}.{isRunning && ' Keep this page open.'}
+      </p>
+      {failed.length > 0 && (
+        <Notice tone="bad">
+          {count(failed.length)} failed:
+          <Lines lines={failed.map(({ id, why }) => `${id}: ${why}`)} />
+        </Notice>
+      )}
+      {next && (
+        <Notice tone="warn">
+          {error && (
+            <p>
+              <Text>{error.why}</Text>
+            </p>
+          )}
+          {error?.isInDoubt && `Number ${next.id} may or may not have been ${words.done}. `}
+          {count(unattempted)} not attempted. If you continue, nothing is done twice.
+        </Notice>
+      )}
+    </Dialog>
+  );
+}
+
+interface BulkDialogProps<T> {
+  words: Words;
+  /** The selected rows. */
+  rows: Resource<T[]>;
+  plan: (rows: T[]) => Item[];
+  /** The fields are not complete yet. A text is the reason. */
+  disabled?: boolean | string;
+  /** The number of items must be typed if it is large. */
+  isDestructive?: boolean;
+  /** The password must then be entered too, as for a deletion from the queue. */
+  needsPassword?: boolean;
+  onClose: () => void;
+  /** Called before onClose, unless the dialog was cancelled. */
+  onDone: () => void;
+  /** An explanation, and the fields of the action. */
+  children: ComponentChildren;
+}
+
+export function BulkDialog<T>(props: BulkDialogProps<T>) {
+  const { words, rows, isDestructive, onClose } = props;
+  const [typed, setTyped] = useState('');
+  const [confirmed, setConfirmed] = useState<Item[]>();
+  const current = rows.loading || rows.error ? undefined : rows.data;
+  const plan = useMemo(() => current && props.plan(current), [current, props.plan]);
+  const items = plan?.filter((item) => !item.skip) ?? [];
+  const mustType = isDestructive && items.length > TYPED_ABOVE;
+  const label = `${words.verb} ${plan ? plural(items.length, words.one, words.many) : words.many}`;
+  const isUntyped = mustType && typed.replace(/\D/g, '') !== String(items.length);
+  async function confirm() {
+    if (mustType && props.needsPassword && !(await askPassword())) return;
+    setConfirmed(items);
+  }
+  function finish() {
+    props.onDone();
+    onClose();
+  }
+  if (confirmed) return <Run words={words} items={confirmed} onClose={finish} />;
+  return (
+    <Dialog
+      title={label}
+      onClose={onClose}
+      submit={{
+        label,
+        run: confirm,
+        kind: isDestructive ? 'danger' : 'primary',
+        disabled:
+          props.disabled ||
+          !items.length ||
+          (isUntyped && `Enter the number of ${words.many} to confirm`),
+      }}
+    >
+      {props.children}
+      {rows.loading && <p>Searching…</p>}
+      <ErrorNotice error={rows.error} />
+      {plan && <Preview plan={plan} />}
+      {mustType && (
+        <TextField
+          label={`Type ${items.length} to confirm`}
+          inputMode="numeric"
+          value={typed}
+          onChange={setTyped}
+        />
+      )}
+    </Dialog>
+  );
+}

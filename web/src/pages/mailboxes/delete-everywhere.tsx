@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+// Deletes the entries that match a filter from all mailboxes.
+import { useState } from 'preact/hooks';
+import { asApiError, call } from '../../api';
+import { useLoad } from '../../resource';
+import { Button, Dialog, Text, TextField } from '../../ui';
+import { BulkDialog } from '../bulk/dialog';
+import { allRows, type Item } from '../bulk/plan';
+import { asFilter } from '../track/filter';
+import { mailboxChanges } from './draft';
+import { CHANGE } from './entry-actions';
+
+const WORDS = { verb: 'Delete', done: 'deleted', one: 'entry', many: 'entries' };
+
+/** Its owner may have deleted an entry in the meantime. */
+function ignoreMissing(error: unknown) {
+  if (asApiError(error).status !== 404) throw error;
+}
+
+async function find(filter: string, signal: AbortSignal): Promise<Item[]> {
+  const items: Item[] = [];
+  const mailboxes = await allRows((query) =>
+    call('GET /v1/mailboxes/search', { query: { ...query, filter: 'entries>0' }, signal }),
+  );
+  for (const { mailbox: dn, name } of mailboxes) {
+    const rows = await allRows((query) =>
+      call('GET /v1/mailboxes{dn}/entries', {
+        path: { dn },
+        query: { ...query, filter, sort: 'delivered' },
+        signal,
+      }),
+    );
+    for (const { id, 'delivered-ms': ms } of rows) {
+      const apply = () =>
+        call('DELETE /v1/mailboxes{dn}/{id}', { path: { dn, id } }).catch(ignoreMissing);
+      items.push({ id, ms, group: `in ${name}`, apply });
+    }
+  }
+  return items;
+}
+
+export function DeleteEverywhere() {
+  const [step, setStep] = useState<'filter' | 'preview'>();
+  const [text, setText] = useState('');
+  const filter = asFilter(text).trim();
+  const rows = useLoad(step === 'preview' ? filter : null, (signal) => find(filter, signal));
+  const close = () => setStep(undefined);
+  return (
+    <>
+      <Button need={CHANGE} onClick={() => setStep('filter')}>
+        Delete mail…
+      </Button>
+      {step === 'filter' && (
+        <Dialog
+          title="Delete mail from all mailboxes"
+          onClose={close}
+          submit={{
+            label: 'Search',
+            run: () => setStep('preview'),
+            disabled: !filter && 'Enter a filter',
+          }}
+        >
+          <TextField
+            label="Messages to delete"
+            hint="A Message-ID, or a filter such as from:smith subject:invoice since:today"
+            value={text}
+            onChange={setText}
+          />
+        </Dialog>
+      )}
+      {step === 'preview' && (
+        <BulkDialog
+          words={WORDS}
+          rows={rows}
+          plan={(items) => items}
+          isDestructive
+          needsPassword
+          onClose={close}
+          onDone={() => mailboxChanges.value++}
+        >
+          <p>
+            The entries that match{' '}
+            <code>
+              <Text>{filter}</Text>
+            </code>{' '}
+            are deleted permanently. Copies in the queue and in the archive are kept.
+          </p>
+        </BulkDialog>
+      )}
+    </>
+  );
+}
