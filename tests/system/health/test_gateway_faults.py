@@ -4,6 +4,7 @@ import contextlib
 import os
 import pathlib
 import re
+import socket
 
 import pytest
 
@@ -112,6 +113,22 @@ def test_each_swim_address_has_an_alert_and_the_broker_has_one(swim):
         x.broker.behave(queue, ACCEPT)
     x.broker.start()
     wait_faults(x.mta, {})
+
+
+def test_a_refused_address_is_not_blamed_on_the_broker_after_lost_connections(swim):
+    def drop_source_connection(then):
+        wait_for(lambda: x.broker.receivers(SOURCE), 'the source is attached')
+        wait_faults(x.mta, {})
+        with x.broker.lock:
+            x.broker.behaviours[SOURCE] = then
+            [client] = [client for client in x.broker.clients if client.sources]
+            client.socket.shutdown(socket.SHUT_RDWR)
+        wait_for(lambda: client not in x.broker.clients, 'the connection ends')
+
+    x = swim()
+    drop_source_connection(then=ACCEPT)
+    drop_source_connection(then=MISSING)
+    wait_faults(x.mta, {f'source {x.broker.address(SOURCE)}': 'source'})
 
 
 def test_stopping_a_gateway_does_not_make_it_reachable(crossing):

@@ -177,6 +177,20 @@ void swim_link_note_idle(struct swim_link *link)
     pthread_mutex_unlock(&links->lock);
 }
 
+/* RabbitMQ drops the connection when a queue is deleted. If the broker then refuses the address,
+ * that explains the lost connections, which must no longer count as a fault of the whole broker. */
+static void note_failed_attempt(struct swim_link *link, const struct why *why)
+{
+    struct links *links = links_of(link->gateway);
+
+    note_connection(link, why);
+    if (why->cause != FAULT_TARGET)
+        return;
+    pthread_mutex_lock(&links->lock);
+    end_probation(link);
+    pthread_mutex_unlock(&links->lock);
+}
+
 void swim_link_fail(struct swim_link *link, const struct why *why)
 {
     struct links *links = links_of(link->gateway);
@@ -269,7 +283,7 @@ bool swim_link_connect(struct swim_link *link)
         return is_connected;
     if (broker_link_open(context_of(link->gateway)->broker, link->role, link->address, &connection,
                          &why)) {
-        note_connection(link, &why);
+        note_failed_attempt(link, &why);
         return false;
     }
     warn_of_broker(link, connection);
@@ -299,8 +313,7 @@ static void *run_link(void *ctx)
     return NULL;
 }
 
-/* ---- following the settings; the caller holds the lock ----------------------------------------
- */
+/* ---- following the settings; the caller holds the lock --------------------------------------- */
 
 static struct swim_link *find_link(struct links *links, enum broker_role role, const char *address)
 {
