@@ -204,8 +204,12 @@ def test_strangers_displace_only_each_other(consoles):
         known = stack.enter_context(contextlib.closing(vera.connect()))
         known.request('GET', '/session', headers=vera.headers)
         known.getresponse().read()
-        crowd = [stack.enter_context(dial(console)) for _ in range(80)]
-        wait_for(lambda: sum(map(is_closed, crowd)) == 80 - 64, 'one source is limited')
-        crowd += [stack.enter_context(dial(console, f'127.0.1.{1 + n % 10}')) for n in range(220)]
-        wait_for(lambda: sum(map(is_closed, crowd)) == 300 - 256, 'all sources are limited')
+        oldest = stack.enter_context(dial(console, '127.0.0.2'))
+        crowd = [stack.enter_context(dial(console)) for _ in range(280)]
+        wait_for(lambda: sum(map(is_closed, crowd)) == 281 - 256, 'one source displaces only itself')
+        others = [stack.enter_context(dial(console, f'127.0.1.{1 + n % 10}')) for n in range(191)]
+        wait_for(lambda: sum(map(is_closed, crowd)) == 280 - 64, 'the source is reduced to its share')
+        assert not any(map(is_closed, [oldest, *others]))
+        stack.enter_context(dial(console, '127.0.0.3'))
+        wait_for(lambda: is_closed(oldest), 'all sources are limited')
         assert not is_closed(known.sock) and Client(console).sign_in('vera').status == 200

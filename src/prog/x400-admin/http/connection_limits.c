@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Keeps clients from using up the HTTP connections of x400-admin. It closes those that are too slow
- * to send their request. If there are too many on which nobody has signed in, from one address or
- * in total, it closes the oldest of them. */
+ * to send their request. If there are too many on which nobody has signed in, it closes one of
+ * them. */
 #include "prog/x400-admin/http/connection_limits.h"
 
 #include "os/clock/clock.h"
@@ -18,20 +18,35 @@ static void hang_up(struct client *client)
     list_remove(&client->link);
 }
 
-/* If source is NULL, the connections of all sources count. */
-static void limit_anonymous(const char *source, size_t max)
+static bool exceeds_share(const char *source)
+{
+    size_t count = 0;
+
+    LIST_FOR(const struct client, client, &clients, link)
+        count += !client->signed_in && strcmp(client->source, source) == 0;
+    return count > ANONYMOUS_PER_SOURCE;
+}
+
+/* A source may exceed its share while there is room, because all clients of an application
+ * reconnect at once after a restart. It is then the first to lose a connection. */
+static void limit_anonymous(void)
 {
     struct client *oldest = NULL;
     size_t count = 0;
 
     LIST_FOR(struct client, client, &clients, link) {
-        if (client->signed_in || (source && strcmp(client->source, source) != 0))
-            continue;
-        if (count++ == 0)
+        if (!client->signed_in && count++ == 0)
             oldest = client;
     }
-    if (oldest && count > max)
-        hang_up(oldest);
+    if (!oldest || count <= ANONYMOUS_MAX)
+        return;
+    LIST_FOR(struct client, client, &clients, link) {
+        if (!client->signed_in && exceeds_share(client->source)) {
+            hang_up(client);
+            return;
+        }
+    }
+    hang_up(oldest);
 }
 
 void clients_add(struct client *client)
@@ -39,8 +54,7 @@ void clients_add(struct client *client)
     net_keep_alive(client->fd);
     pthread_mutex_lock(&lock);
     list_push_back(&clients, &client->link);
-    limit_anonymous(client->source, ANONYMOUS_PER_SOURCE);
-    limit_anonymous(NULL, ANONYMOUS_MAX);
+    limit_anonymous();
     pthread_mutex_unlock(&lock);
 }
 

@@ -23,7 +23,7 @@ struct client {
     struct credentials *credentials;
 };
 
-/* If there are too many anonymous connections, the oldest is closed, so that a new client always
+/* If there are too many anonymous connections, an old one is closed, so that a new client always
  * gets a chance to sign in. */
 void clients_add(struct client *client);
 void clients_remove(struct client *client);
