@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Formats and parses mailbox cursors, and stores the generations of mailboxes (cursor.h). A
- * generation combines the mailbox's identity with a note about the last move into the mailbox. */
+ * generation combines the mailbox's identity, a note about the last move into the mailbox, and the
+ * floor of the sequence numbers, which every restore or loss of commits raises. */
 #include "management/mailbox/cursor.h"
 
 #include "base/hash.h"
@@ -9,6 +10,7 @@
 #include "mta/core/notes.h"
 #include "os/clock/clock.h"
 #include "store/deliver.h"
+#include "store/numbered.h"
 
 #include <inttypes.h>
 
@@ -50,9 +52,14 @@ int mailbox_read_generation(struct store *reader, const struct directory *direct
     char text[KEY_TEXT];
     const struct slice key = note_key(directory, dn, text);
     json_t *note = NULL;
-    const int error = mta_note_read(reader, TOPIC, key, &note);
+    struct store_unnumbered floor;
+    int error = store_find_unnumbered(reader, SLICE_LIT(""), &floor);
 
+    if (error)
+        return error;
+    error = mta_note_read(reader, TOPIC, key, &note);
     *generation = hash_unit(hash_octets(HASH_START, key), (uint64_t)x4_json_int(note, "move"));
+    *generation = hash_unit(*generation, (uint64_t)floor.counter.last_number);
     json_decref(note);
     return error;
 }

@@ -2,9 +2,9 @@
 /* The cursor with which an application lists the new entries of a mailbox.
  *
  * Deliveries become visible in the order of their IDs, even in a cluster, so the last ID is almost
- * enough. However, entries that are moved in from another mailbox keep their old IDs. A cursor
- * therefore also contains the mailbox's generation, which changes with every such move. If the
- * generations differ, the listing starts again with the oldest entry. */
+ * enough. However, entries that are moved in from another mailbox keep their old IDs, and IDs can
+ * go back after a restore. A cursor therefore also contains the mailbox's generation, which changes
+ * in both cases. If the generations differ, the listing starts again with the oldest entry. */
 #pragma once
 
 #include "management/common/common.h"
