@@ -135,7 +135,7 @@ static void send_part(struct lookup *q)
                       EV_STR("user", admin_reply_user(q->reply)), EV_STR("part", names[q->part]),
                       EV_STR("where", lookup_place(q)));
         check_and_send(r);
-    } else if (q->object_error == X4_EDAMAGED) {
+    } else if (q->object_error == X4_EDAMAGED || q->object_error == X4_ENOTFOUND) {
         mta_damage_found(mta, q->object_id, "the envelope and content cannot be displayed");
         admin_reply_error(q->reply, X4_EDAMAGED, "the envelope is damaged or missing in the store");
     } else if (q->object_error) {
