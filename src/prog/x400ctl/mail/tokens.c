@@ -16,7 +16,8 @@ static void show_created(const json_t *token)
     printf("Token %s created. Copy it now, because it cannot be shown again:\n\n%s\n\n",
            x4_json_text_or(token, "name", ""), secret);
     puts("To test it, use the web console's host and port:\n"
-         "  curl -H \"Authorization: Bearer $TOKEN\" https://HOST:8443/api/v1/mail/inbox");
+         "  curl -H \"Authorization: Bearer $TOKEN\" https://HOST:8443/api/v1/mail/inbox\n"
+         "If the console has a self-signed certificate, add --cacert with its certificate.pem.");
 }
 
 int cmd_token_create(struct ctl *ctl)
@@ -68,6 +69,16 @@ static void show_revoked(const json_t *token)
     print_line(stdout, "token %s revoked", x4_json_text_or(token, "name", ""));
 }
 
+/* Two tokens can get the same name if they are created at the same moment. */
+static bool is_ambiguous(const json_t *tokens, const char *name)
+{
+    size_t count = 0;
+
+    JSON_FOR(token, tokens)
+        count += x4_json_text_is(token, "name", name);
+    return count > 1;
+}
+
 int cmd_token_revoke(struct ctl *ctl)
 {
     const char *name = ctl->args.word[0];
@@ -78,6 +89,9 @@ int cmd_token_revoke(struct ctl *ctl)
 
     if (status != EXIT_DONE)
         return status;
+    if (!token && is_ambiguous(tokens, name))
+        return complain(EXIT_REFUSED,
+                        "several tokens have this name; specify an ID from x400ctl token list");
     if (!token)
         token = find_item(tokens, "name", name);
     if (!token)
