@@ -11,6 +11,7 @@
 #include "ipm/write/write.h"
 #include "text/transfer.h"
 #include "ua/envelope_reader.h"
+#include "ua/inherited_label.h"
 
 #include <assert.h>
 
@@ -375,6 +376,10 @@ bool ua_form_check_members(struct ua_form *f)
 
 bool ua_form_read(struct ua_form *f)
 {
+    if (!ua_choose_label(f->json, f->arena))
+        return refuse(f, "security-label-field",
+                      "cannot be compared with the original's security label; omit this field, or "
+                      "change only the classification");
     return ua_form_check_members(f) && read_heading(f) && read_body(f) && ua_form_prepare(f) &&
            check_deferral(f) && check_label(f);
 }

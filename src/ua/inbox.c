@@ -2,6 +2,7 @@
 /* Converts mailbox entries for applications, and derives replies from them (inbox.h). */
 #include "ua/inbox.h"
 
+#include "ua/inherited_label.h"
 #include "ua/submission.h"
 
 #include <strings.h>
@@ -29,9 +30,15 @@ json_t *ua_inbox_item(const json_t *entry)
 
 json_t *ua_inbox_entry(const json_t *entry)
 {
-    static const char *const names[] = {
-        "results",        "content-type",         "originator-letters",  "receipt",
-        "security-label", "security-label-field", "security-label-rank", NULL};
+    static const char *const names[] = {"results",
+                                        "content-type",
+                                        "originator-letters",
+                                        "receipt",
+                                        "security-label",
+                                        "security-label-field",
+                                        "security-label-rank",
+                                        "originator-borrowed",
+                                        NULL};
 
     return with_members(ua_inbox_item(entry), entry, names);
 }
@@ -49,16 +56,6 @@ int ua_inbox_add_content(json_t *entry, json_t *reading)
             return json_object_set(reading, "text", text) ? X4_ENOMEM : X4_OK;
     }
     return X4_OK;
-}
-
-int ua_inherit_label(json_t *form, const json_t *entry)
-{
-    const json_t *message = json_object_get(entry, "message");
-    const bool is_heading_higher =
-        x4_json_int(message, "security-label-rank") > x4_json_int(entry, "security-label-rank");
-    json_t *label = json_object_get(is_heading_higher ? message : entry, "security-label-field");
-
-    return label && json_object_set(form, "security-label-field", label) ? X4_ENOMEM : X4_OK;
 }
 
 static void add_addresses(json_t *addresses, const json_t *people)

@@ -13,8 +13,5 @@ json_t *ua_inbox_entry(const json_t *entry);
  * ownership of reading. Returns X4_OK or X4_ENOMEM. */
 int ua_inbox_add_content(json_t *entry, json_t *reading);
 
-/* Gives a form the security label of the entry that it answers or forwards, if there is one.
- * Returns X4_OK or X4_ENOMEM. */
-int ua_inherit_label(json_t *form, const json_t *entry);
 /* Turns a form into a reply to an entry with its content. Returns an error message, or NULL. */
 const char *ua_complete_reply(json_t *form, const json_t *entry);

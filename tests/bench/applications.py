@@ -76,7 +76,7 @@ def token_for(admin, mailbox):
     def connect():
         client = Client(console.Client(admin).connect().sock, token)
         stack.callback(client.close)
-        client.request('GET', '/inbox')  # Only a few connections may be unauthenticated at a time.
+        client.request('GET', '/inbox')
         client.response()
         return client
 
@@ -169,7 +169,7 @@ def waiting(arguments, directory):
             time.sleep(PAUSE)
             delays.append(ms_until_seen(sender, 'u1', [receiver]))
         yield Figure('from sending until a waiting client sees the mail, median: ms',
-                     statistics.median(delays))
+                     statistics.median(delays), most=200)
         yield Figure(f'the same, longest of {DELIVERIES}: ms', max(delays))
         yield Figure(f'until all {WAITING_CLIENTS} clients of one mailbox see it: ms',
                      ms_until_seen(sender, 'u2', crowd))

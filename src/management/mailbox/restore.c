@@ -58,8 +58,7 @@ static void show_record(struct lookup *q)
 void control_entry_record(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     control_look_up(&(struct lookup){ctx, reply, show_record, query->id, query->object->dn,
-                                     LOOKUP_DESCRIPTION, .with_receipt = true,
-                                     .with_spoofed_flag = true});
+                                     LOOKUP_DESCRIPTION, .with_receipt = true});
 }
 
 /* ---- receiving an entry ---------------------------------------------------------------------- */

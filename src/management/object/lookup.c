@@ -6,7 +6,6 @@
 
 #include "base/error.h"
 #include "base/json.h"
-#include "conf/directory/index/drop_mailbox.h"
 #include "ipm/open/open.h"
 #include "management/common/context.h"
 #include "management/common/task.h"
@@ -22,7 +21,6 @@ struct lookup_task {
     struct mta_mail mail;
     int64_t now_ms;
     bool may_be_elsewhere;
-    bool needs_spoofed_flag;
     bool found;
     char dn[];
 };
@@ -155,7 +153,7 @@ static int read_subject(struct store *reader, void *ctx)
         return check_row_again(reader, l);
     if (!q->object_error && q->depth == LOOKUP_DESCRIPTION)
         q->object_error = control_object_describe(&q->object, l->now_ms, &q->description);
-    if (q->description && l->needs_spoofed_flag) {
+    if (q->description && q->dn) {
         error = read_spoofed_flag(reader, q);
         if (error)
             return error;
@@ -200,11 +198,8 @@ void control_look_up(const struct lookup *q)
         l->q.body = task_keep(l, json_incref(q->body));
     l->now_ms = mta_wall(mta);
     l->may_be_elsewhere = mta_node_ops(control_mta(q->c))->shares_queues;
-    if (q->dn) {
-        l->needs_spoofed_flag =
-            q->with_spoofed_flag || conf_is_drop_mailbox(directory_find(mta_directory(mta), q->dn));
+    if (q->dn)
         l->q.dn = memcpy(l->dn, q->dn, dn_size);
-    }
     l->q.object_id = item ? item->object_id : 0;
     task_read(l, read_subject, run);
 }

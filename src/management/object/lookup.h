@@ -26,7 +26,6 @@ struct lookup {
     /* Also read the state of the entry's receipt. For a deletion, only the receipt's stored note is
      * read. */
     bool with_receipt;
-    bool with_spoofed_flag; /* The description must say whether the originator is spoofed. */
 
     /* The results of the lookup, valid during run(). */
     struct store_delivery entry;
@@ -38,7 +37,7 @@ struct lookup {
     struct mta_receipt_facts receipt;
 };
 
-/* The caller fills the members up to with_spoofed_flag. */
+/* The caller fills the members up to with_receipt. */
 void control_look_up(const struct lookup *lookup);
 /* Returns a human-readable name for the location of the item or entry. */
 const char *lookup_place(const struct lookup *lookup);

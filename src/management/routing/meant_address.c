@@ -49,7 +49,8 @@ void control_meant_address(void *ctx, const struct admin_query *query, struct ad
     if (error == X4_ESYNTAX && hides_suggestions)
         admin_reply_error(reply, error,
                           "'%.200s' is unknown or ambiguous; use the exact name of a mailbox, list "
-                          "or contact, an O/R address, or an AFTN address in uppercase",
+                          "or contact, an O/R address, or an uppercase AFTN address for which the "
+                          "MTA has an address mapping",
                           typed.text);
     else if (error)
         admin_reply_error(reply, error, "%.*s", SLICE_ARG(buf_view(&why)));

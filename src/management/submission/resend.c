@@ -166,8 +166,7 @@ static void resend(struct lookup *q)
 void control_entry_resend(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     control_look_up(&(struct lookup){ctx, reply, resend, query->id, query->object->dn,
-                                     LOOKUP_DESCRIPTION, .body = query->body,
-                                     .with_spoofed_flag = true});
+                                     LOOKUP_DESCRIPTION, .body = query->body});
 }
 
 void control_archive_resend(void *ctx, const struct admin_query *query, struct admin_reply *reply)

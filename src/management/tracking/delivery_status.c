@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Implements /v1/track/status: the delivery status of a submitted message, as its sender may see
  * it. Only the recipients that the sender specified are listed. The members of distribution lists,
- * forwarding recipients, connectors and operators remain hidden.
+ * forwarding recipients, connectors and operators remain hidden. A token gets no addresses, because
+ * it may know a recipient only by name.
  *
  * Each blind copy is a separate submission, so the parameter "id" has the local identifiers of all
  * copies, separated by commas. */
@@ -20,14 +21,26 @@ enum { COPIES_MAX = 1 + UA_RECIPIENTS_MAX, ID_MAX = 128 };
 struct status_request {
     struct task task;
     struct slice unread_ids;
-    const char *submitter; /* If set, the messages of other users are treated as unknown. */
+    const char *submitter; /* Set for a token, which sees only its own messages. */
 
     /* The copy that is being read. */
     struct slice id;
     struct tracked_message message;
-    size_t specified; /* the number of its recipients that the sender specified */
+    json_t *specified; /* the addresses that the sender specified */
+    bool is_found;
     int error;
 };
+
+/* Repeated addresses are kept, because the client identifies a recipient by its position. */
+static int add_specified(struct status_request *r, const struct store_track *submission)
+{
+    json_t *detail = x4_json_parse(submission->detail);
+    json_t *addresses = json_object_get(detail, "recipients");
+    const bool has_failed = addresses && json_array_extend(r->specified, addresses);
+
+    json_decref(detail);
+    return has_failed ? X4_ENOMEM : X4_OK;
+}
 
 static bool take_record(void *ctx, const struct store_track *record)
 {
@@ -43,7 +56,7 @@ static bool take_record(void *ctx, const struct store_track *record)
         return true;
     tracked_message_add(&r->message, record);
     if (is_submission)
-        r->specified = json_array_size(r->message.recipients);
+        r->error = add_specified(r, record);
     return !r->submitter || x4_json_text_is(r->message.json, "user", r->submitter);
 }
 
@@ -68,17 +81,17 @@ static const char *status_of(const char *outcome)
     return words_index("delivered|expanded", outcome) >= 0 ? outcome : "failed";
 }
 
-static json_t *recipient_status(const struct tracked_message *m, const json_t *specified)
+static json_t *recipient_status(const struct status_request *r, const json_t *specified)
 {
-    const json_t *actual = follow_redirections(m, specified);
+    const char *address = r->submitter ? NULL : x4_json_text(specified, "address");
+    const json_t *actual = follow_redirections(&r->message, specified);
     const char *status = status_of(x4_json_text_or(actual, "outcome", ""));
     const char *reason = strcmp(status, "failed") == 0 ? x4_json_text(actual, "reason") : NULL;
     const char *diagnostic = reason ? x4_json_text(actual, "diagnostic") : NULL;
 
     return json_pack(
-        "{s:s, s:s, s:O*, s:s*, s:s*, s:o*}", "address", x4_json_text(specified, "address"),
-        "status", status, "time-ms", json_object_get(actual, "time-ms"), "reason", reason,
-        "diagnostic", diagnostic, "cause",
+        "{s:s*, s:s, s:O*, s:s*, s:s*, s:o*}", "address", address, "status", status, "time-ms",
+        json_object_get(actual, "time-ms"), "reason", reason, "diagnostic", diagnostic, "cause",
         reason ? ua_failure_cause(reason, diagnostic, x4_json_text(actual, "why")) : NULL);
 }
 
@@ -103,17 +116,19 @@ static int read_copy(struct store *reader, void *ctx)
     int error = X4_OK;
 
     r->id = slice_take_until(&r->unread_ids, ',');
-    r->specified = 0;
+    r->specified = json_array();
     if (r->id.len > 0 && r->id.len <= ID_MAX)
         error = scan_records(reader, r);
     if (r->submitter && !x4_json_text_is(r->message.json, "user", r->submitter))
-        r->specified = 0;
-    for (size_t i = 0; i < r->specified && !error; i++) {
-        const json_t *specified = json_array_get(r->message.recipients, i);
+        json_array_clear(r->specified);
+    r->is_found = json_array_size(r->specified) > 0;
+    JSON_FOR(address, r->specified) {
+        const json_t *known = json_object_get(r->message.by_address, json_string_value(address));
 
-        if (json_array_append_new(recipients, recipient_status(&r->message, specified)))
+        if (json_array_append_new(recipients, recipient_status(r, json_array_get(known, 0))))
             error = X4_ENOMEM;
     }
+    x4_json_replace(&r->specified, NULL);
     tracked_message_end(&r->message);
     return error ? error : r->error;
 }
@@ -122,7 +137,7 @@ static void continue_or_answer(void *ctx)
 {
     struct status_request *r = ctx;
 
-    if (r->specified == 0)
+    if (!r->is_found)
         task_refuse(r, X4_ENOTFOUND,
                     "id: you have sent no such message, or its tracking records have expired");
     else if (r->unread_ids.len > 0)

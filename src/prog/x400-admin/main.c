@@ -50,7 +50,7 @@ static const char usage[] =
 
 static const struct sandbox_params sandboxes = {
     .serve = job_serve,
-    .at_once = 3,
+    .at_once = SANDBOXES,
     .cpu_s = 3,
     .life_s = 600, /* A sandbox must live until x400d has taken all copies of a message. */
     .silence_s = 30,

@@ -37,14 +37,20 @@ static const struct limiter_params streams = {.slots = 192, .per_owner = SESSION
 /* Each download holds up to 32 MiB. Nobody waits for a slot, because the sandbox that has the
  * result would be occupied meanwhile. */
 static const struct limiter_params downloads = {.slots = 8, .per_owner = 4};
-/* Applications have their own share of the connections to x400d and from clients, so that they
- * cannot displace the users of the web console. */
+/* A large message takes up to 48 MiB while it is parsed and composed. The others wait unread. */
+static const struct limiter_params uploads = {.slots = 2, .per_owner = 1, .wait_ms = 60000};
+
+/* Applications have their own share of each resource, so that they cannot displace the users of
+ * the web console. */
 static const struct limiter_params token_checks = {.slots = 6, .per_owner = 4, .wait_ms = 10000};
 static const struct limiter_params application_calls = {
     .slots = 16, .per_owner = 10, .wait_ms = 10000};
 static const struct limiter_params application_connections = {.slots = 320, .per_owner = 256};
-/* A large message takes up to 48 MiB while it is parsed and composed. The others wait unread. */
-static const struct limiter_params uploads = {.slots = 3, .per_owner = 2, .wait_ms = 60000};
+static const struct limiter_params application_downloads = {.slots = 6, .per_owner = 4};
+static const struct limiter_params application_uploads = {
+    .slots = 3, .per_owner = 2, .wait_ms = 60000};
+static const struct limiter_params application_sandboxes = {
+    .slots = APPLICATION_SANDBOXES, .per_owner = 2, .wait_ms = 30000};
 
 static int read_file(struct console *c)
 {
@@ -83,6 +89,9 @@ int console_configure(struct console *c, const char *file)
     limiter_init(&c->application_calls, application_calls);
     limiter_init(&c->application_connections, application_connections);
     limiter_init(&c->uploads, uploads);
+    limiter_init(&c->application_downloads, application_downloads);
+    limiter_init(&c->application_uploads, application_uploads);
+    limiter_init(&c->application_sandboxes, application_sandboxes);
     if (read_file(c))
         return X4_ECONFIG;
     if (conf_count(&c->conf.top, "ldap-servers")) {
@@ -134,10 +143,12 @@ static int create_components(struct console *c)
     c->sessions = sessions_new(conf_int(&c->conf.session, "idle") * MINUTE_MS,
                                conf_int(&c->conf.session, "longest") * MINUTE_MS);
     c->guesses = guesses_new();
+    c->token_guesses = guesses_new();
     c->waiters = mail_waiters_new();
     /* Start from the clock, so that frame IDs are higher than those of earlier runs. */
     c->feed = feed_new((uint64_t)clock_wall_ms() * 1000);
-    if (c->audit && c->accounts && c->sessions && c->guesses && c->feed && c->waiters)
+    if (c->audit && c->accounts && c->sessions && c->guesses && c->token_guesses && c->feed &&
+        c->waiters)
         return X4_OK;
     return console_fail(X4_ENOMEM, "out of memory");
 }
@@ -178,6 +189,7 @@ void console_close(struct console *c)
     feed_free(&c->feed);
     mail_waiters_free(&c->waiters);
     guesses_free(&c->guesses);
+    guesses_free(&c->token_guesses);
     sessions_free(&c->sessions);
     accounts_free(&c->accounts);
     https_free(&c->tls);

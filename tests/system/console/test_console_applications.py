@@ -7,14 +7,20 @@ import http.client
 import json
 import os
 import pathlib
+import shutil
 
 import pytest
 
+from harness import apdu
 from harness.api import Api
 from harness.application import Application, attachment
+from harness.ber import oid, printable, tlv
+from harness.console import Console, trust
 from harness.mta import wait_for
-from harness.site import Place
+from harness.site import Place, site
+from harness.tester import Tester, ipm
 from messages.test_labels import RESTRICTED, SECRET, field
+from recovery.test_damage import sql
 
 MIB = 1024 * 1024
 
@@ -84,13 +90,66 @@ def test_an_ats_message_and_its_reply(ann, bob):
     assert ann.take()['message']['ats']['priority'] == 'FF'
 
 
-def test_replies_and_forwarded_messages_keep_the_security_label(ann, bob):
-    secret, lower = (base64.b64encode(field(level)).decode() for level in (SECRET, RESTRICTED))
-    ann.send(to=['bob'], text='t', security_label_field=secret)
-    entry = bob.first()['id']
-    for about in {'reply_to_entry': entry}, {'forward': {'id': entry}}:
-        bob.send(to=['ann'], text='t', security_label_field=lower, **about)
-        assert ann.take()['security-label'].startswith('SECRET')
+def test_replies_and_forwarded_messages_weaken_no_security_label(ann, bob):
+    def label(*parts, **options):
+        return base64.b64encode(field(*parts, **options)).decode()
+
+    high, low = label(SECRET), label(RESTRICTED)
+    categories = tlv(0x31, tlv(0x30, oid('2.999.2', 0x80), tlv(0xa1, printable('A'))))
+    for original, own, expected in (
+            (high, None, high), (high, low, high), (low, high, high), (None, low, low),
+            (label(RESTRICTED, categories), label(SECRET, categories), label(SECRET, categories)),
+            (label(RESTRICTED, categories), high, None), (low, label(SECRET, oid('2.999.1')), None),
+            (label(RESTRICTED, printable('STAFF')), high, None), (low, label(77), None), (low, 'AAAA', None),
+            (high, label(RESTRICTED, critical=apdu.FOR_DELIVERY), None)):
+        ann.send(to=['bob'], text='t', security_label_field=original)
+        entry = bob.ids()[-1]
+        for about in {'reply-to-entry': entry}, {'forward': {'id': entry}}:
+            answer = bob.ask('POST', 'send', {'to': ['ann'], 'security-label-field': own, **about})
+            if expected:
+                assert answer.status == 200 and ann.take()['security-label-field'] == expected
+            else:
+                assert (answer.status, answer.body['where']) == (400, 'security-label-field')
+
+
+def test_a_spoofed_sender_is_marked(world):
+    here = Place('london')
+    peer = Tester(Place('paris', country='FR'), here)
+    console = Console(trust(world.mta(here, site(here, [peer.place]))).start()).start()
+    try:
+        ann = Application.create(console, 'ann')
+        for originator, mark in (here.user('bob'), True), (peer.user('tess'), None):
+            peer.transfer(apdu.message(originator, [here.user('ann')], str(mark), ipm()))
+            assert ann.take().get('originator-borrowed') is mark
+    finally:
+        console.stop()
+
+
+def test_a_reply_with_empty_lists_reaches_the_author(ann, bob):
+    ann.send(to=['bob'], text='t')
+    bob.send(reply_to_entry=bob.first()['id'], to=[], cc=[], bcc=[], subject='Thanks')
+    assert ann.take()['message']['subject'] == 'Thanks'
+
+
+def test_the_status_has_one_item_for_each_recipient_in_order(console, ann):
+    unknown = [console.mta.place.user(f'nobody{n}') for n in range(98)]
+    sent = ann.send(to=['bob', *unknown, 'bob'], cc=[unknown[0], 'ann'], text='t')
+    assert ann.statuses(sent) == ['delivered'] + ['failed'] * 98 + ['delivered', 'failed', 'delivered']
+
+
+def test_common_mistakes_are_explained(ann):
+    def explanation(**fields):
+        return ann.ask('POST', 'send', fields).body['message']
+
+    assert 'address mapping' in explanation(to=['LFPGZPZX'])
+    assert "set 'extended'" in explanation(to=['bob'], ats='FF', text='é')
+    assert '/api/v1/mail/openapi.json' in ann.ask('GET', 'inbx').body['message']
+    assert ann.ask('POST', 'send', {'to': ['bob'], 'forward': {'id': '9'}}).body['where'] == 'forward'
+
+
+def test_a_client_that_sends_its_whole_body_first_sees_the_refusal(console, ann):
+    assert ann.ask('POST', 'send', bytes(20 * MIB)).status == 413
+    assert Application(console, 'x400_wrong').ask('POST', 'send', bytes(15 * MIB)).status == 401
 
 
 def test_concurrent_senders_do_not_get_each_others_messages(ann, bob):
@@ -155,6 +214,24 @@ def test_a_message_too_large_to_decode_is_refused_and_can_be_downloaded(console,
     [entry] = bob.ids()
     assert bob.ask('GET', f'inbox/{entry}').status == 413
     assert len(bob.get(f'inbox/{entry}/content')) > 33 * MIB
+    preview = console.person('rita', contents=True).get(f'/api/v1/mail/inbox/{entry}?mailbox=bob')
+    assert preview['message']['shortened']
+
+
+def test_a_cursor_survives_a_restart_and_starts_again_after_a_restore(console, ann, tmp_path):
+    mta = console.mta
+    ann.send(to=['ann'], text='t')
+    before = ann.get('inbox')
+    assert mta.run('backup', tmp_path / 'backup')[0] == 0
+    mta.restart()
+    assert ann.ids(after=before['next']) == []
+    mta.stop()
+    shutil.rmtree(mta.store)
+    assert mta.tool('--restore', tmp_path / 'backup')[0] == 0
+    mta.start()
+    after = ann.get('inbox', after=before['next'])
+    assert after['restarted'] and after['items'] == before['items']
+    assert ann.ids(after=after['next']) == []
 
 
 def test_a_cursor_misses_no_entry_that_is_moved_in(console, ann, bob):
@@ -184,6 +261,61 @@ def test_a_retry_gets_the_first_response_whatever_has_changed(console, ann, bob)
     console.mta.ctl('rename', 'bob', 'robert')
     assert ann.send('k', to=['bob'], text='t') == sent
     assert (len(ann.ids()), len(bob.ids())) == (2, 0)
+
+
+def test_a_retry_is_answered_after_the_sender_was_renamed_or_disabled(console, ann, bob):
+    message = {'from': 'ann', 'to': ['bob'], 'text': 't'}
+    sent = ann.call('POST', 'send', message, 'k')
+    for change in ('set', 'ann', 'enabled=false'), ('rename', 'ann', 'orders'):
+        console.mta.ctl(*change)
+        assert ann.call('POST', 'send', message, 'k') == sent
+        assert ann.ask('POST', 'send', message, 'new').status == 403
+    assert len(bob.ids()) == 1
+
+
+def test_a_retry_that_cannot_be_completed_names_the_copies_that_were_sent(console, ann):
+    message = {'to': ['ann'], 'bcc': ['bob'], 'text': 't'}
+    sent = ann.send('interrupted', **message)
+    console.mta.stop()
+    # This leaves the keys as they are after a crash between the two copies.
+    assert sql(console.mta, "DELETE FROM notes WHERE instr(name, '1-interrupted') RETURNING 1")
+    console.mta.start().ctl('delete', 'bob', '--force')
+    retried = ann.send('interrupted', **message)
+    assert retried['sent'] == sent['sent'][:1] and retried['stopped']
+
+
+def test_refused_retries_do_not_block_each_other(ann):
+    def reply(n):
+        answer = ann.ask('POST', 'send', {'reply-to-entry': '9'}, str(n))
+        return answer.status, answer.body.get('where')
+
+    with concurrent.futures.ThreadPoolExecutor(40) as pool:
+        assert set(pool.map(reply, range(80))) == {(404, 'reply-to-entry')}
+
+
+def test_slow_applications_leave_uploads_and_downloads_to_accounts(consoles):
+    console = consoles(tls=False, request_timeout=120)
+    first, second = (Application.create(console, name, 'ann') for name in ('first', 'second'))
+    otto = console.person('otto', 'operator', contents=True)
+    message = {'from': 'ann', 'to': ['ann'], 'attachments': [attachment('a', bytes(11 * MIB))]}
+    first.send(**message)
+    part = f'/api/v1/mail/inbox/{first.ids()[0]}/part?path=1&mailbox=ann'
+    with contextlib.ExitStack() as stack:
+        downloads = [stack.enter_context(one.client.open('GET', part)) for one in [first, second] * 4]
+        assert [download.status for download in downloads] == [200] * 6 + [429] * 2
+        for one in first, first, second:
+            stack.callback(one.begin_upload().close)
+        assert len(otto.get(part)) == 11 * MIB
+        assert otto.ask('POST', '/api/v1/mail/send', message).status == 200
+
+
+def test_200_clients_of_one_host_can_connect_at_once(consoles):
+    ann = Application.create(consoles(tls=False, request_timeout=120), 'ann')
+    with contextlib.ExitStack() as stack:
+        connections = [stack.enter_context(contextlib.closing(ann.client.connect())) for _ in range(200)]
+        for connection in connections:
+            connection.request('GET', '/api/v1/mail/inbox', headers={'Authorization': f'Bearer {ann.token}'})
+        assert {connection.getresponse().status for connection in connections} == {200}
 
 
 def test_retries_across_kills_send_each_copy_once(console, ann, bob):

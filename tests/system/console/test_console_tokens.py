@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The tokens of applications: their life cycle, and everything that they must not do."""
+import contextlib
 import json
 import pathlib
 import re
@@ -10,8 +11,10 @@ import pytest
 
 from harness.api import Api
 from harness.application import Application
-from harness.console import Client
+from harness.console import Client, Console
 from harness.mta import wait_for
+from harness.site import Place, site
+from recovery.test_damage import sql
 
 DENIED, CREATED, REVOKED, USED, REFUSED, DELETED, CONTENT_READ = 20061, *range(20203, 20208), 20210
 HANDLERS = pathlib.Path(__file__).parents[3] / 'src/prog/x400-admin/handlers.c'
@@ -171,7 +174,8 @@ def test_a_token_obeys_restrictions_and_learns_nothing_about_others(console):
     assert 'hidden' not in ann.ask('POST', 'send', {'to': ['hiden']}).body['message']
     sent = ann.send(to=['staff', 'away', 'closed'], text='t')
     wait_for(lambda: ann.statuses(sent) == ['expanded', 'delivered', 'failed'], 'all outcomes are known')
-    assert not re.search('hidden|bob|cn=', json.dumps(ann.get('status', id=sent['id'])))
+    assert not re.search('hidden|bob|cn=|S=', json.dumps(ann.get('status', id=sent['id'])))
+    assert 'S=staff' in Api(mta).get('/v1/track/status', id=sent['id'])['recipients'][0]['address']
     theirs = {'mailbox': mta.place.mailbox('bob'), 'id': mta.wait_messages('bob', 1)[0]['id']}
     assert ann.ask('POST', 'send', {'to': ['ann'], 'forward': theirs}).status == 403
     assert ann.ask('POST', 'send', {'to': ['ann'], 'reply-to-entry': theirs['id']}).status == 404
@@ -182,9 +186,47 @@ def test_guessing_is_throttled_without_locking_others_out(console):
     answers = [Application(console, f'{ann.token[:-64]}{n:064x}').ask('GET', 'inbox') for n in range(12)]
     assert [answer.status for answer in answers] == [401] * 10 + [429] * 2
     assert int(answers[-1].headers['Retry-After']) > 0
-    assert ann.ask('GET', 'inbox').status == 429
     assert Application(console, f'x400_7_{0:064}').ask('GET', 'inbox').status == 429
-    assert bob.ids() == Application(console, ann.token, source='127.0.0.2').ids() == []
+    assert ann.ids() == bob.ids() == []
+
+
+def test_wrong_tokens_do_not_erase_failed_sign_ins(console):
+    console.account('vera')
+    assert [Client(console).sign_in('vera', f'wrong {n}').status for n in range(4)] == [401] * 4
+    for n in range(4200):  # more source addresses than a table of guesses holds
+        stranger = Application(console, 'x400_wrong', source=f'127.0.{1 + n // 250}.{1 + n % 250}')
+        assert stranger.ask('GET', 'inbox').status == 401
+    assert [Client(console).sign_in('vera', f'again {n}').status for n in range(2)] == [401, 429]
+
+
+def test_a_missing_admin_user_is_explained(world):
+    place = Place('london')
+    console = Console(world.mta(place, site(place)).start(), tls=False).start()
+    try:
+        assert 'admin-user' in Application.create(console, 'ann').ask('GET', 'inbox').body['message']
+    finally:
+        console.stop()
+
+
+def test_an_ambiguous_name_revokes_nothing(console):
+    mta = console.mta
+    ids = [mta.ctl('token', 'create', name, 'ann')['id'] for name in ('twin1', 'twin2')]
+    mta.stop()
+    sql(mta, "UPDATE notes SET json = replace(json, 'twin2', 'twin1') WHERE instr(json, 'twin2')")
+    mta.start()
+    assert 'several tokens' in str(mta.run('token', 'revoke', 'twin1'))
+    assert [mta.ctl('token', 'revoke', name)['id'] for name in (ids[0], 'twin1')] == ids
+
+
+def test_a_revocation_is_noticed_during_an_upload(console):
+    def is_refused():
+        upload.send(b' ' * 1000)
+        return console.mta.events(REFUSED)
+
+    with contextlib.closing(Application.create(console, 'ann').begin_upload()) as upload:
+        console.mta.wait_event(USED)
+        console.mta.ctl('token', 'revoke', 'ann')
+        wait_for(is_refused, 'the token is verified again')
 
 
 def test_a_revocation_reaches_a_waiting_client(console):

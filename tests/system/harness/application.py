@@ -58,6 +58,13 @@ class Application:
     def statuses(self, sent):
         return [recipient['status'] for recipient in self.get('status', id=sent['id'])['recipients']]
 
+    def begin_upload(self):
+        """Returns a connection that has sent most of a large request."""
+        connection = self.client.connect()
+        connection.request('POST', '/api/v1/mail/send', b' ' * 12_000_000,
+                           {'Authorization': f'Bearer {self.token}', 'Content-Length': '16000000'})
+        return connection
+
     @contextlib.contextmanager
     def waiting(self, **params):
         """Begins a long wait, and yields a function that returns its status and body."""

@@ -14,10 +14,11 @@ import pytest
 from harness.console import Console, trust
 from harness.mta import HANGS, X400CTL, wait_for
 from harness.site import Place, site
+from recovery.test_damage import sql
 
 PAGE = (pathlib.Path(__file__).resolve().parents[3] / 'docs/guide/programs.md').read_text()
 EDIFACT = b"UNB+UNOC:3+ACME+BISTRO+270101:0900+7'NAD+BY+++M\xfcller'UNZ+0+7'"
-VARYING_FIELDS = {'id', 'address', 'originator'}
+VARYING_FIELDS = {'id', 'originator'}
 
 
 def blocks(language):
@@ -131,3 +132,24 @@ def test_the_examples_for_python(reader):
     assert sorted(json.loads(data)['kind'] for part, data in rows if part == 'json') == ['message', 'report']
     assert dict(rows)['2'] == EDIFACT
     assert len(dict(rows)['content']) > len(too_large_to_decode)
+
+
+@pytest.mark.unrecorded('the mail is local')
+def test_damaged_entries_do_not_stop_the_receiver(reader):
+    mta, (library, _, receive) = reader.london, blocks('python')
+    (reader.home / 'x400.py').write_text(library)
+    (reader.home / 'receive.py').write_text(receive)
+    for _ in range(3):
+        mta.ctl('send', '--from', 'ann', '--to', 'ERP', '--text', 'Hello')
+    mta.stop()
+    (garbled,), (missing,), _ = sql(mta, 'SELECT id FROM objects ORDER BY id')
+    sql(mta, f'UPDATE objects SET content = zeroblob(content_len) WHERE id = {garbled}')
+    sql(mta, f'DELETE FROM objects WHERE id = {missing}')
+    damaged = sorted(entry['id'] for entry in mta.start().entries('ERP'))[:2]
+    with reader.start(f'exec {sys.executable} receive.py') as receiver:
+        try:
+            wait_for(lambda: receiver.poll() or len(mta.entries('ERP')) < 3, 'the intact entry is processed')
+            assert receiver.poll() is None
+        finally:
+            receiver.kill()
+    assert sorted(entry['id'] for entry in mta.entries('ERP')) == damaged

@@ -71,7 +71,10 @@ declare namespace Api {
     'in-reply-to'?: IpmId;
     /** Attaches a received message, and copies its security label. */
     forward?: ForwardedEntry;
-    /** The security label, as in the field of this name in a received entry. */
+    /**
+     * The security label, as in the field of this name in a received entry. A reply or forwarded
+     * message gets the higher of this label and the original's.
+     */
     'security-label-field'?: string;
     /** Sends only a probe, whose report says whether the message could be delivered. */
     probe?: boolean;
@@ -107,7 +110,7 @@ declare namespace Api {
     ipm: string;
     /**
      * Why the remaining blind copies were not sent. A request with a token and an Idempotency-Key
-     * gets an error instead, and its retry sends the missing copies.
+     * gets an error instead if the failure is temporary, and its retry sends the missing copies.
      */
     stopped?: string;
   }
@@ -120,8 +123,8 @@ declare namespace Api {
 
   /** The delivery status for one recipient. */
   interface RecipientStatus {
-    /** The recipient's O/R address. */
-    address: string;
+    /** The recipient's O/R address. Omitted for a token, which uses the position in the list. */
+    address?: string;
     /** Delivery by another MTA is known only if the message requested a delivery report. */
     status: DeliveryState;
     /** When this status was reached. */
@@ -136,8 +139,7 @@ declare namespace Api {
 
   /**
    * The delivery status of a sent message.
-   * @example {"recipients": [{"address": "/G=Bob/S=Martin/O=Paris/PRMD=BISTRO/ADMD= /C=FR/",
-   *   "status": "delivered", "time-ms": 1798761600000}]}
+   * @example {"recipients": [{"status": "delivered", "time-ms": 1798761600000}]}
    */
   interface DeliveryStatus {
     /** The recipients that the sender specified, in the order to, cc, bcc. */
@@ -157,7 +159,7 @@ declare namespace Api {
     kind?: EntryKind;
     /** The MTS identifier of the message or report. */
     'mts-id'?: string;
-    /** For a message: the O/R address of the sender in the envelope. */
+    /** For a message: the O/R address of the sender. See `originator-borrowed` in the entry. */
     originator?: string;
     /** For a message: the transfer priority. */
     priority?: Priority;
@@ -179,7 +181,7 @@ declare namespace Api {
     next: string;
     /**
      * True if the list has started again with the oldest entry, because an administrator has moved
-     * older mail into the mailbox. Skip the IDs that you have already processed.
+     * older mail into the mailbox or restored a backup. Skip the IDs that you have processed.
      */
     restarted: boolean;
   }
@@ -320,6 +322,8 @@ declare namespace Api {
     returned?: DecodedMessage;
     /** For a message: the content type in the envelope, such as p22. */
     'content-type'?: string;
+    /** True if the sender may be spoofed: the message came from an MTA that does not serve it. */
+    'originator-borrowed'?: boolean;
     /** The originator's AFTN address, if the address tables define one. */
     'originator-letters'?: string;
     /** Present if the sender has requested a receipt notification. */
@@ -358,6 +362,7 @@ declare namespace Api {
     'GET /v1/mail/inbox': { answer: Inbox };
     /**
      * Returns 413 for a content of more than 32 MiB, which can only be downloaded undecoded.
+     * A signed-in account gets a `shortened` preview instead.
      * @operationId getEntry
      */
     'GET /v1/mail/inbox/{id}': { answer: InboxEntry };

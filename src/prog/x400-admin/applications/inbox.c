@@ -95,8 +95,7 @@ static void relay(struct request *r, const char *method, const char *entry, cons
 /* A slow download keeps its connection to x400d, so only a few may run at once. */
 void mail_get_content(struct request *r, const char *entry)
 {
-    r->slot = limiter_acquire(&r->console->downloads, r->person.account);
-    if (r->slot)
+    if (request_reserve_download(r))
         relay(r, "GET", entry, "/content");
     else
         reply_busy(r, "downloads");

@@ -14,7 +14,7 @@
 
 enum {
     SMALL_BODY_MAX = 128 * 1024, /* A longer body needs one of the slots for uploads. */
-    RECHECK_MS = 1000,           /* A token is verified again if the body took longer. */
+    RECHECK_MS = 1000,           /* A token is verified again at this interval during an upload. */
     NUMBER_DIGITS = 9,
 };
 
@@ -82,26 +82,30 @@ void mail_api_begin(struct request *r)
     buf_init(&r->body, COMPOSE_BODY_MAX + 1);
 }
 
+static bool is_still_authenticated(struct request *r)
+{
+    const bool needs_recheck = r->token && clock_ms() - r->token_checked_ms > RECHECK_MS;
+
+    return !needs_recheck || bearer_authenticate(r);
+}
+
 void mail_api_take(struct request *r, struct slice piece)
 {
     const bool is_large = r->received > SMALL_BODY_MAX;
 
-    if (r->route->body == API_BODY_NONE)
+    if (r->route->body == API_BODY_NONE || !is_still_authenticated(r))
         return;
-    if (is_large && !r->slot)
-        r->slot = limiter_acquire(&r->console->uploads, r->person.account);
     buf_slice(&r->body, piece);
-    if (r->body.error || (is_large && !r->slot))
+    if (r->body.error || (is_large && !request_reserve_upload(r)))
         reply_busy(r, "large requests");
 }
 
 void mail_api_answer(struct request *r)
 {
-    const bool needs_recheck = r->token && clock_ms() - r->token_checked_ms > RECHECK_MS;
     struct route_match match = {.id = 0};
     char entry[ENTRY_PATH_TEXT];
 
-    if (needs_recheck && !bearer_authenticate(r))
+    if (!is_still_authenticated(r))
         return;
     if (find_parameter(r->route, "mailbox") &&
         !select_mailbox(r, "mailbox", request_parameter(r, "mailbox"), NULL))

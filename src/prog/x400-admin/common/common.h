@@ -18,6 +18,9 @@
 
 #include <stdatomic.h>
 
+/* Applications also use the shared sandbox, which leaves at least one sandbox for accounts. */
+enum { APPLICATION_SANDBOXES = 3, SANDBOXES = APPLICATION_SANDBOXES + 2 };
+
 struct console {
     const char *config_file; /* NULL: use the default file */
     struct conf_console conf;
@@ -33,10 +36,12 @@ struct console {
     struct accounts *accounts;
     struct sessions *sessions;
     struct guesses *guesses;
+    struct guesses *token_guesses; /* separate, so that they cannot evict failed sign-ins */
     struct feed *feed;
     struct poller *poller;
-    struct limiter signing_in, hashing, mta_calls, peer_calls, streams, downloads;
-    struct limiter token_checks, application_calls, application_connections, uploads;
+    struct limiter signing_in, hashing, mta_calls, peer_calls, streams, downloads, uploads;
+    struct limiter token_checks, application_calls, application_connections;
+    struct limiter application_downloads, application_uploads, application_sandboxes;
     struct mail_waiters *waiters;
     atomic_size_t held; /* total bytes of request bodies in memory */
     atomic_bool stopping;

@@ -31,13 +31,6 @@ const char *bearer_token(const struct request *r)
     return slice_has_prefix(slice_str(value), TOKEN_PREFIX) ? value : NULL;
 }
 
-/* An empty name stands for all tokens. */
-static struct guess guess_at(const struct attempt *attempt, const char *name)
-{
-    return (struct guess){GUESS_AT_TOKEN, slice_str(attempt->source), slice_str(name),
-                          slice_str(attempt->token), clock_ms()};
-}
-
 static void reply_throttled(struct request *r, int64_t delay_ms)
 {
     char seconds[24];
@@ -48,28 +41,17 @@ static void reply_throttled(struct request *r, int64_t delay_ms)
     reply_header(r, "Retry-After", seconds);
 }
 
-/* Only failures with the same ID block a verification. Otherwise one misconfigured application
- * could lock out all others on its host. */
-static bool is_throttled(struct request *r, const struct attempt *attempt)
-{
-    const struct guess guess = guess_at(attempt, attempt->name);
-    struct guess_verdict verdict;
-
-    if (guesses_peek(r->console->guesses, &guess, &verdict) || verdict.check_at <= guess.now)
-        return false;
-    reply_throttled(r, verdict.check_at - guess.now);
-    return true;
-}
-
-/* The failures with all IDs are counted too, which limits the events that an address can cause. */
+/* Only wrong tokens are throttled, which limits the events that an address can cause. Refusing a
+ * correct one would add nothing to a secret of 256 bits, and would let one client lock out the
+ * others on its host. */
 static void refuse(struct request *r, const struct attempt *attempt, const char *why)
 {
-    const struct guess this_id = guess_at(attempt, attempt->name), any_id = guess_at(attempt, "");
+    const struct guess guess = {GUESS_AT_TOKEN, slice_str(attempt->source), SLICE_LIT(""),
+                                slice_str(attempt->token), clock_ms()};
     struct guess_verdict verdict;
 
-    (void)guesses_count(r->console->guesses, &this_id, &verdict);
-    if (verdict.is_new && guesses_count(r->console->guesses, &any_id, &verdict)) {
-        reply_throttled(r, verdict.check_at - any_id.now);
+    if (guesses_count(r->console->token_guesses, &guess, &verdict)) {
+        reply_throttled(r, verdict.check_at - guess.now);
         return;
     }
     if (verdict.is_new)
@@ -92,6 +74,10 @@ static json_t *verify(struct request *r, const struct attempt *attempt)
     token = call_check_token(r->console, attempt->token, r->from, &result);
     if (result.status == MHD_HTTP_NOT_FOUND)
         refuse(r, attempt, result.why);
+    else if (result.status == MHD_HTTP_FORBIDDEN)
+        reply_error(r, MHD_HTTP_SERVICE_UNAVAILABLE, "mta-down",
+                    "x400d does not allow x400-admin to verify tokens; an administrator must set "
+                    "admin-user in the node configuration file, and restart x400d");
     else if (!token)
         reply_error(r, MHD_HTTP_SERVICE_UNAVAILABLE, "mta-down",
                     "x400d cannot verify the token at the moment; try again");
@@ -100,18 +86,19 @@ static json_t *verify(struct request *r, const struct attempt *attempt)
 
 bool bearer_authenticate(struct request *r)
 {
-    struct attempt attempt = {.token = bearer_token(r)};
+    struct attempt attempt = {.token = bearer_token(r), .name = "an unknown token"};
     struct limiter_slot *slot;
 
     r->person = (struct person){.rights = 0};
     r->session[0] = '\0';
     x4_json_replace(&r->token, NULL);
-    snprintf(attempt.name, sizeof(attempt.name), "token %" PRId64, token_id(attempt.token));
+    if (token_id(attempt.token))
+        snprintf(attempt.name, sizeof(attempt.name), "token %" PRId64, token_id(attempt.token));
     syntax_source(r->from, attempt.source);
     slot = limiter_acquire(&r->console->token_checks, attempt.source);
     if (!slot)
         reply_busy(r, "requests");
-    else if (!is_throttled(r, &attempt))
+    else
         r->token = verify(r, &attempt);
     limiter_release(slot);
     if (!r->token)

@@ -66,6 +66,23 @@ json_t *request_json(struct request *r)
     return NULL;
 }
 
+static bool reserve_slot(struct request *r, struct limiter *limiter)
+{
+    if (!r->slot)
+        r->slot = limiter_acquire(limiter, r->person.account);
+    return r->slot != NULL;
+}
+
+bool request_reserve_upload(struct request *r)
+{
+    return reserve_slot(r, r->token ? &r->console->application_uploads : &r->console->uploads);
+}
+
+bool request_reserve_download(struct request *r)
+{
+    return reserve_slot(r, r->token ? &r->console->application_downloads : &r->console->downloads);
+}
+
 bool request_is_abandoned(const struct request *r)
 {
     const int fd =
@@ -172,6 +189,8 @@ void reply_field_error(struct request *r, unsigned status, const char *field, co
 
     if (status == MHD_HTTP_FORBIDDEN)
         error = "denied";
+    else if (status == MHD_HTTP_NOT_FOUND)
+        error = "not-found";
     else if (status == MHD_HTTP_CONTENT_TOO_LARGE)
         error = "too-large";
     FORMAT_ARGUMENTS(message, sizeof(message), format);

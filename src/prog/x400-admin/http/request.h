@@ -28,6 +28,7 @@ struct request {
     struct api_call *call;     /* a call to x400d or a peer, which ends with the request */
     json_t *token;             /* the verified Token of an application, or NULL */
     int64_t token_checked_ms;
+    struct limiter_slot *sandbox_slot; /* held by an application from job_open() to job_close() */
 
     /* The state of a streamed response. These members are released with the request. */
     struct buf unsent;
@@ -75,6 +76,10 @@ json_t *request_json(struct request *request);
 /* If the user lacks the rights, sends an error reply and returns false. */
 bool request_may(struct request *request, unsigned rights);
 void request_log_denial(struct request *request);
+/* These take a slot for a large transfer as request->slot, unless the request already has one. They
+ * return false if none is available. */
+bool request_reserve_upload(struct request *request);
+bool request_reserve_download(struct request *request);
 /* Returns true if the client has closed the connection, or the server is stopping. */
 bool request_is_abandoned(const struct request *request);
 
@@ -83,7 +88,8 @@ void reply_json(struct request *request, unsigned status, json_t *body);
 /* Replies with {error, message}, the same error format that x400d uses. */
 void reply_error(struct request *request, unsigned status, const char *error, const char *format,
                  ...) __attribute__((format(printf, 4, 5)));
-/* Replies with status 400, 403 or 413, and names the offending field or parameter in "where". */
+/* Replies with status 400, 403, 404 or 413, and names the offending field or parameter in "where".
+ */
 void reply_field_error(struct request *request, unsigned status, const char *field,
                        const char *format, ...) __attribute__((format(printf, 4, 5)));
 /* Discards the reply that has been made, so that the handler can make another. */

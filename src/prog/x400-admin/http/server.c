@@ -13,6 +13,7 @@
 
 #include <assert.h>
 #include <microhttpd.h>
+#include <poll.h>
 #include <stdlib.h>
 
 enum {
@@ -23,6 +24,7 @@ enum {
     /* A refused body is read and dropped up to this length, because closing at once may lose the
      * refusal. */
     DRAIN_MAX = 1024 * 1024,
+    LINGER_MS = 2000,
     HELD_MAX = 128 * 1024 * 1024,
 };
 
@@ -46,6 +48,7 @@ struct connection {
     struct client client;
     struct request request;
     struct limiter_slot *application_slot; /* set once a token has been used on the connection */
+    bool should_linger;
 };
 
 static void clear_request(struct request *r)
@@ -118,6 +121,20 @@ static void *request_began(void *ctx, const char *target, struct MHD_Connection 
     return c;
 }
 
+/* Many HTTP libraries read the response only after sending the whole body. Closing the socket
+ * would give them a reset instead of our refusal (RFC 9112, 9.6). The rest of the body is therefore
+ * dropped, until the client pauses or the request timeout closes the connection. */
+static void linger(const struct connection *c)
+{
+    struct pollfd input = {c->client.fd, POLLIN};
+    uint8_t dropped[STREAM_BLOCK];
+
+    while (!c->request.console->stopping && poll(&input, 1, LINGER_MS) > 0) {
+        if (recv(input.fd, dropped, sizeof(dropped), MSG_DONTWAIT) <= 0)
+            return;
+    }
+}
+
 static void request_ended(void *ctx, struct MHD_Connection *connection, void **context,
                           enum MHD_RequestTerminationCode why)
 {
@@ -125,11 +142,12 @@ static void request_ended(void *ctx, struct MHD_Connection *connection, void **c
 
     (void)ctx;
     (void)connection;
-    (void)why;
-    if (c) {
-        clear_request(&c->request);
-        c->client.awaited_since_ms = clock_ms();
-    }
+    if (!c)
+        return;
+    clear_request(&c->request);
+    c->client.awaited_since_ms = clock_ms();
+    if (c->should_linger && why == MHD_REQUEST_TERMINATED_COMPLETED_OK)
+        linger(c);
 }
 
 static enum MHD_Result send_reply(struct request *r)
@@ -173,7 +191,10 @@ static enum MHD_Result take_head(struct connection *c)
             buf_init(&r->body, (size_t)r->handler->body_max + 1);
     }
     c->client.awaited_since_ms = clock_ms();
-    return r->status && (length < 0 || length > DRAIN_MAX) ? send_reply(r) : MHD_YES;
+    if (!r->status || (length >= 0 && length <= DRAIN_MAX))
+        return MHD_YES;
+    c->should_linger = r->handler && r->handler->accepts_tokens;
+    return send_reply(r);
 }
 
 static void hold(struct request *r, struct slice piece)

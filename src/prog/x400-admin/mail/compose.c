@@ -12,8 +12,6 @@
 #include "prog/x400-admin/proxy/proxy.h"
 #include "ua/json_text.h"
 
-#include <unistd.h>
-
 enum { KEY_MAX = 120, KEY_TEXT = 512, SMALL_SUBMISSION_MAX = 256 * 1024 };
 
 struct sending {
@@ -64,6 +62,12 @@ static bool give_input(struct sending *s)
         return true;
     return job_fetch(s->request, (struct api_request){"GET", "", draft->forwarded, "/content"}) &&
            job_pass_input(s->request, s->fd, COMPOSE_BODY_MAX);
+}
+
+static void close_sandbox(struct sending *s)
+{
+    job_close(s->request, s->fd);
+    s->fd = -1;
 }
 
 /* ---- submissions ----------------------------------------------------------------------------- */
@@ -125,6 +129,7 @@ static bool pass_octets(struct sending *s, struct api_call *call)
 /* Submits the next copy. If this fails, *outcome says why. */
 static bool submit_copy(struct sending *s, struct api_result *outcome)
 {
+    const bool is_last = json_array_size(s->sent) + 1 == s->draft.copies;
     const bool is_probe = x4_json_flag(s->draft.form, "probe");
     const struct api_request params = {
         .method = "POST",
@@ -139,6 +144,8 @@ static bool submit_copy(struct sending *s, struct api_result *outcome)
         *outcome = (struct api_result){.status = 429, .why = "x400-admin is busy"};
         return false;
     }
+    if (is_last) /* Another request can use a sandbox while this copy is being committed. */
+        close_sandbox(s);
     if (note_sent(s, api_call_finish(&call, outcome)))
         return true;
     if (outcome->status < 400)
@@ -198,28 +205,36 @@ static void submit_all(struct sending *s)
     reply_sent(s, NULL);
 }
 
+static bool is_final_refusal(unsigned status)
+{
+    return status / 100 == 4 && status != 429;
+}
+
 /* A request that was accepted may be invalid when it is retried: the answered entry was deleted, a
- * recipient was renamed, or the deferral has passed. The retry must still get the first response.
+ * mailbox was renamed, or the deferral has passed. The client must still learn which copies were
+ * sent, or it would send them again with a new key.
  *
- * x400d answers a known key whatever the envelope is, and never accepts an envelope that has no
- * recipients. Submitting such an envelope therefore only looks up the key. */
+ * x400d answers a known key whatever the envelope is, and never accepts an empty envelope.
+ * Submitting one therefore only looks up the key. */
 static void replace_refusal_of_retry(struct sending *s)
 {
     struct api_result outcome = {.status = 0};
 
     while (!is_complete(s)) {
-        const struct api_request lookup = {
-            "POST", "/v1/probes", .json = json_pack("{s:s}", "originator", s->draft.job.argument)};
+        const struct api_request lookup = {"POST", "/v1/probes", .json = json_object()};
         struct api_call *call = open_submission(s, lookup);
 
         if (!note_sent(s, api_call_finish(&call, &outcome)))
             break;
     }
-    if (outcome.status / 100 == 4)
+    if (is_final_refusal(outcome.status) && json_array_size(s->sent) == 0)
         return;
     reply_discard(s->request);
     if (is_complete(s))
         reply_sent(s, NULL);
+    else if (is_final_refusal(outcome.status))
+        reply_sent(s, "the remaining blind copies were refused; send them as a new message, with a "
+                      "new Idempotency-Key");
     else
         reply_error(s->request, 503, "mta-down", "cannot look up the Idempotency-Key; try again");
 }
@@ -237,18 +252,7 @@ static void compose_copies(struct sending *s)
         return;
     if (give_input(s))
         submit_all(s);
-    close(s->fd);
-}
-
-static void send_draft(struct sending *s)
-{
-    bool is_refused;
-
-    if (draft_complete(s->request, &s->draft))
-        compose_copies(s);
-    is_refused = s->request->status == 400 || s->request->status == 404;
-    if (is_refused && *s->digest && !is_complete(s))
-        replace_refusal_of_retry(s);
+    close_sandbox(s);
 }
 
 void compose_and_submit(struct request *request)
@@ -260,8 +264,10 @@ void compose_and_submit(struct request *request)
     s.sent = json_array();
     s.fd = -1;
     buf_init(&s.composed, SMALL_SUBMISSION_MAX);
-    if (draft_read(request, &s.draft))
-        send_draft(&s);
+    if (draft_read(request, &s.draft) && draft_complete(request, &s.draft))
+        compose_copies(&s);
+    if (is_final_refusal(request->status) && *s.digest && !is_complete(&s))
+        replace_refusal_of_retry(&s);
     draft_free(&s.draft);
     json_decref(s.sent);
     buf_free(&s.composed);

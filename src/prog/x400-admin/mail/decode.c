@@ -12,8 +12,6 @@
 #include "prog/x400-admin/mail/sandbox_job.h"
 #include "ua/inbox.h"
 
-#include <unistd.h>
-
 /* Of a content that exceeds JOB_INPUT_MAX, only the beginning is decoded. */
 enum { BEGINNING = 1024 * 1024, TEXT_MAX = 4096, READING_TREE_MAX = 8 * 1024 * 1024 };
 enum { SHORT_RESULT = 320 * 1024 }; /* enough for the longest text that is shown */
@@ -35,11 +33,8 @@ static bool is_source(const char *path, enum job_kind kind)
  * is unavailable. */
 static bool reserve(struct request *request, size_t length)
 {
-    if (length > SHORT_RESULT && !request->slot) {
-        request->slot = limiter_acquire(&request->console->downloads, request->person.account);
-        if (!request->slot)
-            return false;
-    }
+    if (length > SHORT_RESULT && !request_reserve_download(request))
+        return false;
     buf_init(&request->unsent, length + 1);
     return !length || buf_grow(&request->unsent, length);
 }
@@ -101,7 +96,7 @@ static bool run_job(struct request *request, enum job_kind kind, const char *arg
         return false;
     if (job_fetch(request, source) && give_input(request, fd, kind, argument))
         collect(request, fd, result);
-    close(fd);
+    job_close(request, fd);
     return !request->status;
 }
 

@@ -9,6 +9,7 @@
 #include "prog/x400-admin/proxy/proxy.h"
 #include "ua/form.h"
 #include "ua/inbox.h"
+#include "ua/inherited_label.h"
 
 enum { FORM_TREE_MAX = 512 * 1024 }; /* three times the largest valid form */
 
@@ -177,6 +178,9 @@ bool draft_read(struct request *request, struct draft *draft)
     form.json = draft->form;
     if (!ua_form_check_members(&form))
         return refuse(request, form.field, form.why);
+    /* Some generated clients send an empty list, which must not replace the default of a reply. */
+    if (json_array_size(json_object_get(draft->form, "to")) == 0)
+        json_object_del(draft->form, "to");
     draft->copies = count_copies(&form);
     draft->blind_recipients = json_copy(json_object_get(draft->form, "bcc"));
     return select_mailbox(request, "from", x4_json_text(draft->form, "from"), draft->job.argument);
@@ -193,6 +197,18 @@ static bool make_entry_path(const char *mailbox, const char *id, char path[ENTRY
     return api_path_fits(API_ROUTE(mailbox_entry)->path, path, &match);
 }
 
+/* Adds the field's name to the error about a missing entry. Always returns false. */
+static bool refuse_entry(struct request *request, const char *field)
+{
+    if (request->status == 404) {
+        reply_discard(request);
+        reply_field_error(
+            request, 404, field,
+            "the mailbox has no such entry; delete an entry only after answering or forwarding it");
+    }
+    return false;
+}
+
 static bool complete_reply(struct request *request, struct draft *draft, const char *id)
 {
     char path[ENTRY_PATH_TEXT];
@@ -203,7 +219,7 @@ static bool complete_reply(struct request *request, struct draft *draft, const c
         return refuse(request, "reply-to-entry", "must be the ID of an entry in the mailbox");
     entry = decode_entry(request, path);
     if (!entry)
-        return false;
+        return refuse_entry(request, "reply-to-entry");
     ats = json_object_get(json_object_get(entry, "message"), "ats");
     snprintf(draft->job.answered_priority, sizeof(draft->job.answered_priority), "%s",
              x4_json_text_or(ats, "priority", ""));
@@ -223,7 +239,7 @@ static bool complete_forward(struct request *request, struct draft *draft, const
         return refuse(request, "forward", "must specify a mailbox and an entry ID");
     entry = job_fetch_json(request, (struct api_request){"GET", "", draft->forwarded});
     if (!entry)
-        return false;
+        return refuse_entry(request, "forward");
     draft->job.delivered_ms = x4_json_int(entry, "delivered-ms");
     if (x4_json_int(entry, "content-length") > COMPOSE_BODY_MAX)
         refuse(request, "forward", "the message is too large; use x400ctl send --forward-entry");

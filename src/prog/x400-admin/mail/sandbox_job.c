@@ -11,28 +11,67 @@
 
 #include <stdlib.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 const struct job_result job_over_limit = {.error = X4_ELIMIT,
                                           .text =
                                               "processing this message exceeds the web console's "
                                               "time or memory limit; use x400ctl or x400dump"};
 
+static int open_sandbox(struct request *request)
+{
+    if (request->token) {
+        request->sandbox_slot =
+            limiter_acquire(&request->console->application_sandboxes, request->person.account);
+        if (!request->sandbox_slot)
+            return X4_EBUSY;
+    }
+    return sandbox_open(SANDBOX_NO_FILE);
+}
+
 int job_open(struct request *request)
 {
-    const int fd = sandbox_open(SANDBOX_NO_FILE);
+    const int fd = open_sandbox(request);
 
+    if (fd >= 0)
+        return fd;
+    job_close(request, fd);
     if (fd == X4_EBUSY)
         reply_busy(request, "messages");
-    else if (fd < 0)
+    else
         reply_error(request, 500, "internal",
                     "cannot start a sandbox process for this message; restart x400-admin");
-    return fd < 0 ? -1 : fd;
+    return -1;
+}
+
+void job_close(struct request *request, int fd)
+{
+    if (fd >= 0)
+        close(fd);
+    limiter_release(request->sandbox_slot);
+    request->sandbox_slot = NULL;
+}
+
+/* The error is not streamed, because the handler may need the call's slot for another call. */
+static void forward_error(struct request *request)
+{
+    const unsigned status = api_call_status(request->call);
+    json_t *error = status ? api_call_read_json(request->call) : NULL;
+
+    if (error) {
+        reply_json(request, status, error);
+        reply_header(request, "Retry-After", api_call_header(request->call, "Retry-After"));
+    } else {
+        reply_error(request, 503, "mta-down", "x400d is not responding: %s",
+                    api_call_error(request->call));
+    }
+    api_call_close(&request->call);
 }
 
 bool job_fetch(struct request *request, struct api_request wanted)
 {
     if (proxy_open(request, wanted) && api_call_status(request->call) != 200)
-        proxy_answer(request);
+        forward_error(request);
     return !request->status;
 }
 

@@ -49,7 +49,10 @@ void job_serve(int fd);
  * send an error reply when they fail. */
 /* Returns the connection to a new sandbox, or -1. */
 int job_open(struct request *request);
-/* Opens a call to x400d as request->call. An error response is forwarded to the browser. */
+/* Ends the job. fd may be negative. */
+void job_close(struct request *request, int fd);
+/* Opens a call to x400d as request->call. An error response is forwarded to the client, and its
+ * call is closed. */
 bool job_fetch(struct request *request, struct api_request wanted);
 /* Like job_fetch(), but returns the parsed response, or NULL, and closes the call. */
 json_t *job_fetch_json(struct request *request, struct api_request wanted);

@@ -143,8 +143,12 @@ static void compose(int fd, const struct job *job, struct slice in)
     if (ua_form_read(&form)) {
         send_copies(fd, &form);
     } else {
+        char why[sizeof(refusal.text)];
+
+        snprintf(why, sizeof(why), "%s%s", form.why,
+                 form.needs_extended ? " (set 'extended')" : "");
         snprintf(refusal.field, sizeof(refusal.field), "%s", form.field);
-        send_result(fd, refusal, form.why, SLICE_NONE);
+        send_result(fd, refusal, why, SLICE_NONE);
     }
     json_decref(form.json);
     arena_free(&arena);

@@ -112,7 +112,8 @@ const struct api_route *proxy_find_route(struct request *r, const char *target)
         reply_error(r, MHD_HTTP_METHOD_NOT_ALLOWED, "method", "method not allowed for this path");
     else
         reply_error(r, MHD_HTTP_NOT_FOUND, "not-found",
-                    "unknown API path; see /api/v1/openapi.json");
+                    "unknown API path; see /api/v1%s/openapi.json",
+                    r->handler->accepts_tokens ? "/mail" : "");
     return NULL;
 }
 

@@ -69,6 +69,10 @@ function Created({ token, onClose }: { token: Api.CreatedToken; onClose: () => v
       <Command>{token.token}</Command>
       <p>To test it, set the variable TOKEN and list the mailbox:</p>
       <Command>{`curl -H "Authorization: Bearer $TOKEN" "${url}"`}</Command>
+      <p>
+        If the console has a self-signed certificate, add <code>--cacert</code> with a copy of{' '}
+        <code>/var/lib/x400-admin/certificate.pem</code>.
+      </p>
     </Dialog>
   );
 }
