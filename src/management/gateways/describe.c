@@ -55,16 +55,33 @@ json_t *gateways_fault_summary(const char *name, const struct service_fault *fau
     return json_sprintf("The gateway %s is running, but %s", name, fault->text);
 }
 
-static void remember_blame(struct known_gateway *k, const json_t *faults, int64_t now_ms)
+/* A starting gateway may briefly miss its mail server, which Pacemaker starts after it. If that
+ * fault took the blame for the connector's older outage, the outage would be notified again. */
+static bool is_brief_within_outage(const struct mta_queue *queue, const json_t *fault,
+                                   int64_t now_ms)
 {
+    const struct flow *out = queue ? &queue->flows[MTA_WAY_OUT].flow : NULL;
+    const int64_t minute_ago_ms = now_ms - MINUTE_MS;
+
+    if (!out || !out->failures || out->failing_since_ms > minute_ago_ms)
+        return false;
+    return x4_json_int(fault, "since-ms") > minute_ago_ms;
+}
+
+static void remember_blame(const struct control *c, struct known_gateway *k, const json_t *faults)
+{
+    const int64_t now_ms = mta_wall(c->p.mta);
+
     if (service_faults_first(faults, FAULT_OUTBOUND))
         k->recovered_ms = INT64_MAX;
     else if (k->recovered_ms > now_ms)
         k->recovered_ms = now_ms;
     for (enum fault_direction direction = 0; direction < FAULT_UNDIRECTED; direction++) {
         json_t *first = service_faults_first(faults, direction);
+        const bool keeps_blame = direction == FAULT_OUTBOUND && k->blamed[direction] &&
+                                 is_brief_within_outage(gateway_queue(c, k), first, now_ms);
 
-        if (first)
+        if (first && !keeps_blame)
             x4_json_replace(&k->blamed[direction], json_incref(first));
     }
 }
@@ -120,7 +137,7 @@ json_t *gateways_list(struct control *c)
     for (size_t i = 0; all && i < all->count; i++) {
         json_t *row = is_listed(all->known[i]) ? row_of(c, all->known[i]) : NULL;
 
-        remember_blame(all->known[i], json_object_get(row, "faults"), mta_wall(c->p.mta));
+        remember_blame(c, all->known[i], json_object_get(row, "faults"));
         json_array_append_new(list, row);
     }
     return list;
