@@ -9,6 +9,7 @@
 #include "base/limits.h"
 #include "base/units.h"
 #include "management/common/handlers.h"
+#include "management/mailbox/cursor.h"
 #include "management/mailbox/dead_letters.h"
 #include "management/mailbox/mailbox.h"
 #include "management/object/lookup.h"
@@ -242,9 +243,9 @@ static void commit(struct restoration *r, const char *dn)
     else
         r->object.content = r->chunk.len ? buf_view(&r->chunk) : SLICE_LIT("");
     store_put_object(txn, &r->object);
-    /* User agents only notice an entry with a low number if it is moved into their mailbox. */
+    /* Clients only notice an entry with a low number if it is moved into their mailbox. */
     store_put_delivery(txn, &r->entry);
-    store_move_deliveries(txn, STAGING, slice_str(dn));
+    mailbox_move_in(txn, mta_directory(control_mta(r->task.c)), STAGING, dn);
     if (x4_json_flag(r->record, "originator-borrowed"))
         store_put_digest(txn, mta_borrowed_mark(&r->entry, mark),
                          mta_wall(control_mta(r->task.c)) +

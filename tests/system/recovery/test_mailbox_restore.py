@@ -61,6 +61,19 @@ def test_entries_return_as_they_were(office, tmp_path):
     assert mta.tool('--check')[0] == 0 and not list(mta.directory.parent.glob('.x400-backup.*'))
 
 
+def test_an_application_with_a_cursor_sees_restored_entries(office, tmp_path):
+    mta, file = office.start().mta, tmp_path / 'site.tar'
+    listing = f'/v1/mailboxes{mta.place.mailbox("ann")}/new'
+    office.arrive('ann')
+    backup(mta, 'save', file)
+    empty(mta, 'ann')
+    office.arrive('ann')
+    cursor = Api(mta).get(listing)['next']
+    backup(mta, 'restore-mailbox', file, 'ann')
+    page = Api(mta).get(listing, after=cursor)
+    assert page['restarted'] and len(page['items']) == 2
+
+
 def test_a_large_renamed_mailbox_from_a_backup_of_the_store(office, tmp_path, form):
     many = form.pick(300, 10000)
     mta, file = office.start().mta, tmp_path / 'store.tar'
