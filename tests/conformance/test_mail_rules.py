@@ -9,7 +9,8 @@ from harness.apdu import FOR_DELIVERY, To, extension, extensions, orname, utc
 from harness.ber import bits, integer, tlv
 from harness.mta import wait_for
 from harness.received import DELIVERED
-from harness.tester import ipm
+from harness.tester import WANTS_NOTHING, ipm
+from upgrade.clock import Calendar
 
 UNKNOWN, PROHIBITED, CIRCLE, RESTRICTED = (1, 0), (1, 26), (1, 27), (5, None)
 NO_REDIRECTION = extensions(extension(1, integer(1, 0x0a), FOR_DELIVERY))
@@ -17,6 +18,7 @@ URGENT = integer(2, 0x47)
 SECRET = extensions(extension(20, tlv(0x31, integer(4))))
 UNROUTABLE, COPY_WITHHELD = 142, 20327
 EXPIRED = 5
+EXEMPTED_RECIPIENTS = 42
 
 
 def start(bed, *rules, members=('ann', 'bob'), **mailboxes):
@@ -45,7 +47,7 @@ def results(bed):
 
 def held(bed, rule):
     def find():
-        return bed.iut.ctl('queue', 'list', '--filter', f'state:held reason="rule {rule}"')['items']
+        return bed.iut.ctl('queue', 'list', '--filter', f'rule={rule}')['items']
     [item] = wait_for(find, f'{rule} holds a message')
     return item['item']
 
@@ -124,8 +126,9 @@ def test_held_mail_survives_a_crash_and_meets_the_later_rules(bed):
     assert (counts(bed), two.take()) == ((0, 0, 1), [])
     assert 'Held by the rule “r2” for ann, bob, far' in tracking(bed, f'{one.place.name}.2')
     bed.iut.ctl('rename', 'r2', 'scan')
+    assert bed.iut.ctl('queue', 'list', '--filter', 'rule=r2,r3')['items'] == []
     bed.iut.ctl('rename', 'to amhsland-1', 'first')
-    bed.iut.ctl('queue', 'release', held(bed, 'r2'))
+    bed.iut.ctl('queue', 'release', held(bed, 'scan'))
     second = held(bed, 'r3')
     assert counts(bed) == (0, 0, 1)
     bed.iut.ctl('queue', 'release', second)
@@ -134,12 +137,18 @@ def test_held_mail_survives_a_crash_and_meets_the_later_rules(bed):
     assert (relayed.responsible, counts(bed)) == ([two.user('far')], (1, 0, 1))
 
 
-def test_held_mail_can_be_returned_and_expires(bed):
+def test_held_mail_can_be_returned_and_expires(bed, tmp_path):
     one, _, _ = start(bed, ('to:*', 'hold'))
+    calendar = Calendar(tmp_path / 'calendar')
+    bed.iut.prefix = calendar.prefix
+    bed.iut.restart()
     one.send([To(bed.user('ann'), more=[extensions(extension(2, orname(bed.user('bob'))))])])
+    assert len(bed.iut.ctl('queue', 'list', '--filter', 'state:held rule:*')['items']) == 1
     bed.iut.ctl('queue', 'return', held(bed, 'r1'))
     assert results(bed) == [(bed.user('ann'), (1, None))]
-    one.send([bed.user('ann')], extensions(extension(5, utc(time.time() + 2), FOR_DELIVERY)))
+    one.send([bed.user('ann')], extensions(extension(5, utc(time.time() + 600), FOR_DELIVERY)))
+    held(bed, 'r1')
+    calendar.elapse(700)
     [(_, (_, diagnostic))] = results(bed)
     assert (diagnostic, counts(bed)) == (EXPIRED, (0, 0, 0))
 
@@ -236,6 +245,9 @@ def test_a_copy_obeys_prohibitions_restrictions_and_labels(bed):
     one.send([bed.user('ann')], sender='spam')
     one.send([bed.user('bob')], SECRET)
     assert (results(bed), counts(bed)) == ([], (2, 1, 0))
+    one.send([bed.user('ann'), bed.user('bob')])
+    [], [copy], [] = bed.outcome()
+    assert (copy.responsible, counts(bed)) == ([bed.lands[1].user('far')], (3, 2, 1))
 
 
 def test_a_copy_that_comes_back_is_not_copied_again(bed):
@@ -251,7 +263,80 @@ def test_distress_is_stopped_only_by_a_rule_that_says_so(bed):
     mayday = ipm(amhs.basic_part(Message('MAYDAY', 'SS')))
     one.send([bed.user('team')], URGENT, content=mayday)
     assert (results(bed), counts(bed)) == ([], (1, 1, 1))
+    assert 'Exempt from the rule “r2” for ann' in tracking(bed, f'{one.place.name}.1')
     bed.iut.ctl('set', 'r3', 'include-distress=true')
     one.send([bed.user('ann')], URGENT, content=mayday)
     bed.iut.ctl('queue', 'release', held(bed, 'r3'))
     assert (results(bed), counts(bed), matches(bed)) == ([], (2, 1, 2), [2, 0, 1, 0])
+
+
+def test_catch_all_takes_looping_mail_only_from_permitted_originators(bed):
+    one, two, _ = start(bed, ('recipient:unknown', 'redirect', 'desk'))
+    bed.iut.ctl('set', 'to amhsland-1', f'originators+={one.place.space}')
+    steps = [tlv(0x30, apdu.domain(place.user('mta')), tlv(0x31, utc(tag=0x80), integer(0, 0x82)))
+             for place in (one, bed, one)]
+    for sender, delivered in (two.user('spoofed'), 0), (one.user('tess'), 1):
+        envelope = tlv(0x31, apdu.mts_id(sender, 'looped'), orname(sender), integer(apdu.P22, 0x46),
+                       tlv(0x69, *steps), apdu.recipients([bed.user('nobody')], False))
+        one.transfer(tlv(apdu.MESSAGE, envelope, tlv(0x04, ipm())))
+        assert counts(bed) == (0, 0, delivered)
+
+
+def test_catch_all_leaves_receipts_to_the_former_holder_of_an_address(bed):
+    one, _, _ = start(bed, ('recipient:unknown', 'redirect', 'desk'))
+    bed.iut.ctl('set', 'ann', f'addresses=["{bed.user("married")}"]')
+    one.send([To(bed.user('ann'), indicators=WANTS_NOTHING)])
+    assert counts(bed) == (1, 0, 0)
+    one.send([To(bed.user('nobody'), indicators=WANTS_NOTHING)])
+    one.send([bed.user('ann')])
+    assert counts(bed) == (1, 0, 2)
+
+
+def test_a_released_member_is_not_redirected_back_to_its_list(bed):
+    one, _, _ = start(bed, ('to:ann', 'hold'), ('to:*', 'redirect', 'away'), away={'deputy': 'team'})
+    one.send([bed.user('desk')])
+    bed.iut.restart()
+    bed.iut.ctl('queue', 'release', held(bed, 'r1'))
+    assert (results(bed), counts(bed)) == ([], (1, 1, 0))
+
+
+def hold_nested_list(bed, *members):
+    bed.iut.ctl('add', 'list', 'inner', *(word for member in members for word in ('--member', member)))
+    bed.iut.ctl('member', 'add', 'team', 'inner')
+    bed.iut.ctl('add', 'rule', 'r', 'to:inner', '--hold')
+
+
+def test_a_release_keeps_the_restrictions_on_forwarding(bed):
+    one, two, _ = start(bed, away={'deputy': 'team'})
+    hold_nested_list(bed, two.user('far'))
+    bed.iut.ctl('set', 'to amhsland-2', 'reject-from+=away')
+    for name, relayed in ('away', 0), ('team', 1):
+        one.send([bed.user(name)])
+        bed.iut.ctl('queue', 'release', held(bed, 'r'))
+        reports, messages, [] = bed.outcome()
+        assert (len(reports), len(messages)) == (1 - relayed, relayed)
+
+
+def test_a_held_list_leaves_out_the_other_recipients(bed):
+    one, two, _ = start(bed)
+    hold_nested_list(bed, two.user('named'), two.user('other'), 'ann', 'desk')
+    one.send([bed.user('team'), two.user('named'), bed.user('desk')])
+    bed.iut.ctl('queue', 'release', held(bed, 'r'))
+    [], relayed, [] = bed.outcome()
+    assert sorted(message.responsible for message in relayed) == [[two.user('named')], [two.user('other')]]
+    assert counts(bed) == (1, 1, 1)
+
+
+def test_a_copy_to_a_list_leaves_out_the_exempted(bed):
+    one, _, _ = start(bed, ('to:desk', 'copy', 'team'))
+    exempted = extension(EXEMPTED_RECIPIENTS, tlv(0x31, orname(bed.user('ann'))))
+    one.send([bed.user('desk')], extensions(exempted))
+    assert counts(bed) == (0, 1, 1)
+
+
+def test_a_suspected_loop_of_copies_does_not_stop_the_originals(bed):
+    one, _, _ = start(bed, ('to:team', 'copy', bed.lands[1].user('far')))
+    for sender in ['tess'] + ['other'] * 7:
+        one.send([bed.user('team')], sender=sender)
+    reports, copies, [] = bed.outcome()
+    assert (reports, len(copies), counts(bed)) == ([], 5, (8, 8, 0))

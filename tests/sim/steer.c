@@ -5,6 +5,7 @@
 #include "management/queue/queue.h"
 #include "mta/config/identifiers.h"
 #include "mta/work/work.h"
+#include "mts/copy_identifier.h"
 #include "operate.h"
 
 #include <stdio.h>
@@ -88,7 +89,7 @@ static void add_recipient(struct subject *s, const struct mts_envelope *env, siz
 
 static void read_report(struct sim_world *w, const struct mts_report_content *c, struct subject *s)
 {
-    if (mta_is_copy_identifier(&c->subject))
+    if (mts_is_copy_identifier(c->subject.local))
         return;
     s->letter = letter_of(w, c->content_identifier);
     for (size_t i = 0; i < c->recipients.count; i++) {
@@ -102,7 +103,7 @@ static void read_report(struct sim_world *w, const struct mts_report_content *c,
 static void read_envelope(struct sim_world *w, const struct mts_envelope *env,
                           const struct mta_recipients *dealt, struct subject *s)
 {
-    if (mta_is_copy_identifier(&env->identifier)) /* The loss of a rule's copy excuses nothing. */
+    if (mts_is_copy_identifier(env->identifier.local)) /* The loss of a copy excuses nothing. */
         return;
     s->letter = letter_of(w, env->content_identifier);
     for (size_t i = 0; i < dealt->count; i++)

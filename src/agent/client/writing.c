@@ -2,6 +2,7 @@
 /* Writes envelopes and receipts. */
 #include "agent/client/writing.h"
 
+#include "mts/copy_identifier.h"
 #include "os/clock/clock.h"
 
 /* Builds a transfer envelope as an MTA would. The P3 encoder omits the fields that only an MTA may
@@ -61,9 +62,10 @@ static const struct ipm_recipient_specifier *find_request(const struct ipm_headi
     return named;
 }
 
-int write_receipt(const struct ipm_delivery_fields *delivery, const struct ipm_opened *message,
+int write_receipt(const struct p3_message_delivery *envelope, const struct ipm_opened *message,
                   const struct or_name *user, bool is_automatic, struct buf *out)
 {
+    const struct ipm_delivery_fields *delivery = &envelope->fields;
     struct ipm_notice notice = {.kind = IPM_NOTIFY_RECEIPT,
                                 .message = message,
                                 .specifier = find_request(message->heading, delivery, user),
@@ -73,6 +75,9 @@ int write_receipt(const struct ipm_delivery_fields *delivery, const struct ipm_o
                                 .automatic = is_automatic,
                                 .is_labelled = mts_marking_of(&delivery->extensions).rank > 0};
 
+    /* The request is meant for the recipient of the original, who may never have received it. */
+    if (mts_is_copy_identifier(envelope->identifier.local))
+        return X4_ENOTFOUND;
     if (!notice.specifier && message->edi && message->heading->primary_recipients.count == 1)
         notice.specifier = message->heading->primary_recipients.items;
     if (!notice.specifier && ipm_find_recipient(message->heading, NULL))

@@ -11,5 +11,5 @@ int write_envelope(struct ua_envelope_reader *reader, struct mts_apdu *out);
 /* Encodes the receipt for a delivered message. user is the name that we bind with. Returns
  * X4_ENOTFOUND if no receipt is requested from us, or X4_EUNSUPP if the message requests a receipt
  * but its heading lists none of our names. */
-int write_receipt(const struct ipm_delivery_fields *delivery, const struct ipm_opened *message,
+int write_receipt(const struct p3_message_delivery *envelope, const struct ipm_opened *message,
                   const struct or_name *user, bool is_automatic, struct buf *out);

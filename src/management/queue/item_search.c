@@ -10,6 +10,7 @@
 #include "api/spec/columns.h"
 #include "base/compare.h"
 #include "base/error.h"
+#include "conf/directory/former_names.h"
 #include "management/common/handlers.h"
 #include "management/queue/item_texts.h"
 #include "mta/core/node.h"
@@ -37,6 +38,7 @@ enum {
     FROM,
     TO,
     ID,
+    RULE,
     CONTENT_ID,
     SUBJECT,
     MESSAGE_ID
@@ -61,11 +63,20 @@ const struct filter_field queue_fields[] = {
     [FROM] = {"from", FILTER_TEXT, NULL, "originator"},
     [TO] = {"to", FILTER_TEXT, NULL, "any recipient"},
     [ID] = {"id", FILTER_TEXT, NULL, "MTS identifier"},
+    [RULE] = {"rule", FILTER_TEXT, NULL, "mail rule that holds the item"},
     [CONTENT_ID] = {"content-id", FILTER_TEXT, NULL, "content identifier", FILTER_CONTENTS_BY_NAME},
     [SUBJECT] = HEADING_SUBJECT_FIELD(FILTER_CONTENTS_BY_NAME),
     [MESSAGE_ID] = HEADING_ID_FIELD(FILTER_CONTENTS_BY_NAME),
     {0},
 };
+
+/* A rule that has been deleted is known by its first name. */
+static bool rule_matches(struct search *s, const struct filter_term *term, const char *held_by)
+{
+    const char *dn = x4_json_text_or(queue_of(s)->rules, held_by, held_by);
+
+    return search_name_matches(term, slice_str(conf_dn_leaf(dn)));
+}
 
 static bool test_texts(struct search *s, struct queue_row *row, size_t field,
                        const struct filter_term *term)
@@ -85,6 +96,7 @@ static bool test_texts(struct search *s, struct queue_row *row, size_t field,
     case REASON: return search_text_matches(term, t->reason);
     case FROM: return search_address_matches(s, term, t->originator);
     case ID: return search_text_matches(term, t->mts_id);
+    case RULE: return t->held_by && rule_matches(s, term, t->held_by);
     case CONTENT_ID: return search_text_matches(term, t->content_id);
     case SUBJECT: return heading_subject_matches(term, t->heading);
     case MESSAGE_ID: return heading_id_matches(s, term, t->heading);
@@ -248,6 +260,16 @@ static const struct search_pass *go_on_to_unread(struct search *s)
     return queue_of(s)->unread.len ? &reading : next_pass(s);
 }
 
+static void index_rules(struct queue_search *q, const struct directory *directory)
+{
+    q->rules = task_keep(q, json_object());
+    for (const struct conf_object *o = NULL; (o = directory_next(directory, CONF_RULE, o));) {
+        if (json_object_set_new(q->rules, directory_lasting_name(directory, o->dn),
+                                json_string(o->dn)))
+            search_check(&q->search, X4_ENOMEM);
+    }
+}
+
 void *queue_search_new(struct control *c, const struct search_source *source,
                        const struct admin_queue_filter *filter, struct admin_reply *reply)
 {
@@ -268,6 +290,8 @@ void *queue_search_new(struct control *c, const struct search_source *source,
                            &q->search.task.arena);
     q->scan = (struct mta_item_scan){.each = copy_item, .ctx = q};
     q->connectors = task_keep(q, json_object());
+    if (search_uses(&q->search, RULE))
+        index_rules(q, mta_directory(control_mta(c)));
     buf_init(&q->copies, CONTROL_ARENA);
     buf_init(&q->unread, SIZE_MAX / 2); /* The rows take less memory than the items themselves. */
     arena_init(&q->texts, CONTROL_ARENA);

@@ -38,6 +38,7 @@ struct queue_search {
     const char *connector, *state; /* the requested connector and state; NULL matches any */
     struct mta_item_scan scan;
     bool is_scanned;
+    json_t *rules;      /* {lasting name: current DN} of the mail rules, if the filter needs them */
     json_t *connectors; /* the DNs that rows point to */
     const char *last_connector;
     struct buf copies; /* the current batch, an array of struct queue_row */

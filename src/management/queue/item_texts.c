@@ -130,6 +130,21 @@ static const struct heading *heading_new(struct search *s, struct slice head, st
     return heading;
 }
 
+static const char *holding_rule(struct search *s, const struct store_item *item,
+                                struct arena *scratch, struct arena *arena)
+{
+    struct mta_recipients stored;
+    const char *name;
+
+    if (mta_recipients_read(item->recipients, scratch, &stored))
+        return NULL;
+    if (!stored.history.mail_rules || stored.history.mail_rules->held_by.len == 0)
+        return NULL;
+    name = arena_str(arena, stored.history.mail_rules->held_by);
+    search_check(s, name ? X4_OK : X4_ENOMEM);
+    return name;
+}
+
 /* Texts that will be cached are allocated directly in the cache's arena, to avoid copying them. */
 const struct queue_texts *queue_texts_make(struct search *s, struct queue_cache *cache,
                                            const struct store_row *stored, struct arena *scratch)
@@ -143,6 +158,7 @@ const struct queue_texts *queue_texts_make(struct search *s, struct queue_cache 
     if (!t)
         return NULL;
     t->reason = arena_str(arena, stored->item.reason);
+    t->held_by = holding_rule(s, &stored->item, scratch, arena);
     t->mts_id = search_keep_string(s, control_text(stored->object.mts_id), arena);
     t->heading = cached ? cached->heading : NULL;
     if (!t->heading && search_uses_contents(s))

@@ -15,6 +15,7 @@ struct queue_texts {
     /* The reason why the item is held or deferred. The cached copy is out of date once the item's
      * row has changed. */
     const char *reason;
+    const char *held_by; /* lasting name of the mail rule that holds the item */
     const char *originator, *mts_id, *content_id;
     const struct heading *heading; /* NULL if the heading has not been read */
     size_t count;

@@ -7,6 +7,8 @@
 #include "management/submission/submission.h"
 #include "mta/retain/archive.h"
 #include "mta/retain/retain.h"
+#include "mts/copy_identifier.h"
+#include "mts/identifier_text.h"
 
 struct resending {
     struct task task;
@@ -137,6 +139,13 @@ static void start_resending(struct resending *r, const struct lookup *q, const j
         task_free(r);
 }
 
+static bool is_rule_copy(const struct lookup *q)
+{
+    const struct slice id = slice_str(x4_json_text(q->description, "mts-id"));
+
+    return mts_is_copy_identifier(mts_identifier_local_text(id));
+}
+
 static void resend(struct lookup *q)
 {
     struct resending *r = task_new(q->c, q->reply, sizeof(*r), clear);
@@ -156,6 +165,10 @@ static void resend(struct lookup *q)
     else if (!from && x4_json_flag(label ? label : q->description, "originator-borrowed"))
         task_refuse(r, X4_ESTATE,
                     "the sender of this message may be spoofed; specify an originator (--from)");
+    else if (!from && is_rule_copy(q))
+        task_refuse(r, X4_ESTATE,
+                    "this message is a mail rule's copy, which a report could reveal to its "
+                    "sender; specify an originator (--from)");
     else if (!x4_json_text_is(q->description, "kind", "message"))
         task_refuse(r, X4_ESTATE, "the entry is %s, and cannot be sent again",
                     q->description ? "a report" : "damaged");

@@ -41,6 +41,8 @@ static const struct step {
     {"redirected", "idle", "Redirected from {people:address} to {people:to}[: {detail}]"},
     {"copied", "idle", "Copied to {people:to}, the forwarding recipient of {people:address}"},
     {"rule-matched", "idle", "Matched the {action} rule {name:rule} for {people:address}"},
+    {"rule-skipped", "warn",
+     "Exempt from the rule {name:rule} for {people:address}, because it is marked as distress"},
     {"rule-copied", "idle", "Copied to {people:to} by the rule {name:rule}[, as {id:copy}]"},
     {"rule-copy-withheld", "warn", "Not copied by the rule {name:rule}: {why}"},
     {"reported-delivered", "ok", "Report: delivered to {people:address}"},

@@ -9,6 +9,7 @@
 #include "mta/config/settings.h"
 #include "mta/core/notes.h"
 #include "mta/core/state.h"
+#include "mts/copy_identifier.h"
 
 #define TOPIC "former-name"
 
@@ -24,24 +25,14 @@ int mta_new_identifier(struct mta *mta, struct arena *arena, struct mts_identifi
     return X4_OK;
 }
 
-#define COPY_SUFFIX ".copy"
-
 int mta_new_copy_identifier(struct mta *mta, struct arena *arena, struct mts_identifier *out)
 {
     const int error = mta_new_identifier(mta, arena, out);
 
     if (error)
         return error;
-    out->local = slice_str(arena_printf(arena, "%.*s" COPY_SUFFIX, SLICE_ARG(out->local)));
+    out->local = slice_str(arena_printf(arena, "%.*s" MTS_COPY_SUFFIX, SLICE_ARG(out->local)));
     return out->local.len ? X4_OK : X4_ENOMEM;
-}
-
-bool mta_is_copy_identifier(const struct mts_identifier *id)
-{
-    const struct slice suffix = SLICE_LIT(COPY_SUFFIX);
-
-    return id->local.len > suffix.len &&
-           slice_eq(slice_from(id->local, id->local.len - suffix.len), suffix);
 }
 
 /* ---- former names ---------------------------------------------------------------------------- */

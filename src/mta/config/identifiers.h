@@ -26,7 +26,5 @@ bool mta_has_own_token(const struct mta *mta, const struct mts_identifier *id);
 /* Returns true if this MTA generated the identifier. */
 bool mta_is_own_identifier(const struct mta *mta, const struct mts_identifier *id);
 
-/* A copy that a mail rule makes has an identifier with a suffix, by which the copy and the reports
- * on it are recognized. The second function also recognizes the copies of other x400d sites. */
+/* Generates the identifier for a copy that a mail rule makes; see mts/copy_identifier.h. */
 int mta_new_copy_identifier(struct mta *mta, struct arena *arena, struct mts_identifier *out);
-bool mta_is_copy_identifier(const struct mts_identifier *id);

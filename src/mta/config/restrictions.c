@@ -3,8 +3,10 @@
  * list or connector. For a connector, a mailbox that has redirected the message counts as a sender
  * too. */
 #include "mta/config/restrictions.h"
+#include "ber/shorthand.h"
 #include "mta/config/settings.h"
 #include "mta/core/state.h"
+#include "mts/amend.h"
 
 bool mta_has_restrictions(const struct conf_object *object)
 {
@@ -99,6 +101,56 @@ enum mta_permission mta_permission_redirected(struct mta *mta, const struct conf
     }
     arena_free(&arena);
     return found < 0 ? MTA_PERMISSION_NOMEM : found ? MTA_REJECTED : MTA_PERMITTED;
+}
+
+static SEQUENCE_OF(redirectors_type, "Redirectors", &ber_type_per_recipient_fields, 0, 0);
+
+int mta_redirectors_encode(const struct mta_redirectors *chain, struct arena *arena,
+                           struct slice *out)
+{
+    struct ber_list recipients = {.count = 0};
+
+    *out = SLICE_NONE;
+    for (; chain; chain = chain->before) {
+        const struct mts_extension *history =
+            mts_extension_find(&chain->recipient->extensions, MTS_EXT_REDIRECTION_HISTORY);
+        struct mts_extension *kept = arena_alloc(arena, sizeof(*kept));
+        struct mts_recipient *recipient = mts_list_append(&recipients, sizeof(*recipient), arena);
+
+        if (!recipient || !kept)
+            return X4_ENOMEM;
+        /* The other extensions are left out, because a peer may send megabytes of them. */
+        if (history)
+            *kept = *history;
+        *recipient = *chain->recipient;
+        recipient->raw = SLICE_NONE;
+        recipient->extensions = (struct ber_list){.items = kept, .count = history ? 1 : 0};
+    }
+    return recipients.count ? mts_encode(&redirectors_type, &recipients, arena, out) : X4_OK;
+}
+
+int mta_redirectors_decode(struct slice octets, struct arena *arena,
+                           const struct mta_redirectors **out)
+{
+    struct ber_list recipients;
+    int error;
+
+    *out = NULL;
+    if (octets.len == 0)
+        return X4_OK;
+    error = ber_decode(&redirectors_type, octets, arena, &recipients, NULL, NULL);
+    if (error)
+        return error;
+    BER_FOR(const struct mts_recipient, recipient, recipients) {
+        struct mta_redirectors *link = arena_alloc(arena, sizeof(*link));
+
+        if (!link)
+            return X4_ENOMEM;
+        *link = (struct mta_redirectors){.recipient = recipient};
+        *out = link;
+        out = &link->before;
+    }
+    return X4_OK;
 }
 
 enum mta_permission mta_permission_redirectors(struct mta *mta, const struct conf_object *connector,

@@ -24,11 +24,18 @@ enum mta_permission mta_permission(struct mta *mta, const struct conf_object *ob
                                    struct mta_senders senders);
 /* When a recipient is redirected to a list, the copies for the members begin a new redirection
  * history, which no longer shows who has redirected. This chain keeps those earlier recipients. It
- * exists only within the transaction that expands the lists. */
+ * exists only within the transaction that expands the lists, and in an item that a rule holds. */
 struct mta_redirectors {
     const struct mts_recipient *recipient;
     const struct mta_redirectors *before;
 };
+
+/* Convert a chain to octets and back. An empty chain (NULL) is an absent slice. The decoded chain
+ * points into the octets. Both return X4_OK or an error of the BER codec. */
+int mta_redirectors_encode(const struct mta_redirectors *chain, struct arena *arena,
+                           struct slice *out);
+int mta_redirectors_decode(struct slice octets, struct arena *arena,
+                           const struct mta_redirectors **out);
 
 /* Checks whether a redirected recipient may use this connector. A mailbox that forwards its mail
  * counts as a sender, so it must not be in the connector's reject-from. */

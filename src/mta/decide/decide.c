@@ -300,24 +300,6 @@ static void refuse_malformed(struct mta_work *w, uint32_t i)
     mta_fail_recipient(w, i, MTS_UNABLE_TO_TRANSFER, MTS_PROTOCOL_VIOLATION, why);
 }
 
-/* Whoever asks for no report would never learn that the address is gone. Receipts are such mail,
- * and answer a message that has left under that address. */
-static const struct conf_object *mailbox_for_receipt(struct mta_work *w,
-                                                     const struct mts_recipient *r)
-{
-    const struct mta_local *local = &w->mta->local;
-    struct mta_former_holder holder = {.object = NULL};
-    int error = X4_OK;
-
-    if (w->kind == STORE_MESSAGE && recipient_count(w) == 1 && !mta_work_expansions(w).count &&
-        !mts_report_rule(&r->indicators)->user_failure)
-        error = mta_former_holder_at(mta_work_lookups(w), &r->name.address, MTS_NO_TIME, w->arena,
-                                     &holder);
-    if (error)
-        w->error = error;
-    return holder.object ? local->find_dn(local->ctx, holder.object->dn) : NULL;
-}
-
 /* Redirects a recipient that is a local address of a contact. False: it is none. */
 static bool to_contact(struct mta_work *w, uint32_t i)
 {
@@ -337,6 +319,45 @@ static bool is_missing_here(struct mta_route route)
     return route.why == MTA_ROUTE_NOT_SHARED || route.why == MTA_ROUTE_NOT_HERE;
 }
 
+/* Whoever asks for no report would never learn that the address is gone. Receipts are such mail,
+ * and answer a message that has left under that address. */
+static bool may_be_receipt(struct mta_work *w, const struct mts_recipient *r)
+{
+    return w->kind == STORE_MESSAGE && recipient_count(w) == 1 &&
+           !mts_report_rule(&r->indicators)->user_failure && !mta_work_expansions(w).count;
+}
+
+/* For a receipt to an unknown address, returns the mailbox that had the address; otherwise NULL. */
+static const struct conf_object *
+mailbox_for_receipt(struct mta_work *w, const struct mts_recipient *r, struct mta_route route)
+{
+    const struct mta_local *local = &w->mta->local;
+    const bool is_unknown =
+        !route.queue && (route.why == MTA_ROUTE_UNKNOWN || is_missing_here(route));
+    struct mta_former_holder holder = {.object = NULL};
+    int error;
+
+    if (w->error || !is_unknown || !may_be_receipt(w, r))
+        return NULL;
+    error =
+        mta_former_holder_at(mta_work_lookups(w), &r->name.address, MTS_NO_TIME, w->arena, &holder);
+    if (error)
+        w->error = error;
+    return holder.object ? local->find_dn(local->ctx, holder.object->dn) : NULL;
+}
+
+/* The rules must see the mailbox that will get a receipt, or a catch-all would take the receipt. */
+static void resolve_receipt(struct mta_work *w, uint32_t i, struct mta_destination *destination)
+{
+    const struct mts_recipient *r = mta_work_fields(w, i);
+
+    if (!may_be_receipt(w, r) || mta_work_party(w, &r->name).object)
+        return;
+    destination->route = mta_route_recipient(w, i, "");
+    destination->has_route = true;
+    destination->mailbox = mailbox_for_receipt(w, r, destination->route);
+}
+
 void mta_decide_recipient(struct mta_work *w, uint32_t i)
 {
     const struct mts_recipient *r = mta_work_fields(w, i);
@@ -354,6 +375,8 @@ void mta_decide_recipient(struct mta_work *w, uint32_t i)
     }
     mailbox = mta_work_mailbox(w, &r->name.address);
     destination = (struct mta_destination){.mailbox = mailbox};
+    if (!mailbox && w->mta->settings->mail_rules)
+        resolve_receipt(w, i, &destination);
     if (w->error || mta_mail_rules_apply(w, i, &destination))
         return;
     if (mailbox) {
@@ -369,8 +392,7 @@ void mta_decide_recipient(struct mta_work *w, uint32_t i)
     if (mta_expand(w, i) || to_contact(w, i))
         return;
     choice = destination.has_route ? destination.route : mta_route_recipient(w, i, "");
-    if (!w->error && !choice.queue && (choice.why == MTA_ROUTE_UNKNOWN || is_missing_here(choice)))
-        mailbox = mailbox_for_receipt(w, r);
+    mailbox = mailbox_for_receipt(w, r, choice);
     if (w->error)
         return;
     if (mailbox)
@@ -414,18 +436,26 @@ static bool is_deferred(struct mta_work *w)
     return true;
 }
 
+static bool is_inadmissible(struct mta_work *w, struct mta_refusal *r)
+{
+    return is_too_long(w, r) || has_too_many(w, r) || has_foreign_originator(w, r);
+}
+
 /* Does the whole object end here, or wait? */
 static bool is_settled(struct mta_work *w)
 {
     struct mta_refusal r;
 
-    if (is_expired(w, &r) || is_critical(w, &r) || is_looping(w, &r) || is_too_long(w, &r) ||
-        has_too_many(w, &r) || has_foreign_originator(w, &r)) {
+    if (is_expired(w, &r) || is_critical(w, &r) || is_looping(w, &r) || is_inadmissible(w, &r)) {
         struct mta_refusal *kept = mta_work_array(w, 1, sizeof(*kept));
 
         if (kept)
             *kept = r;
         w->decide.refusal = kept;
+        /* A rule may yet deliver a looping message (refuse_recipient()), so the tests that follow
+         * the test for loops are needed too. */
+        if (r.diagnostic == MTS_LOOP_DETECTED && w->mta->settings->mail_rules)
+            w->decide.is_only_looping = !is_inadmissible(w, &r);
         return !kept;
     }
     return is_deferred(w);
@@ -442,7 +472,8 @@ static void refuse_recipient(struct mta_work *w, uint32_t i, const struct mta_re
 
     if (!may_be_unknown || !is_missing_here(mta_route_recipient(w, i, "")))
         mta_fail_recipient(w, i, refusal->reason, refusal->diagnostic, refusal->text);
-    else if (!mta_mail_rules_apply(w, i, &(struct mta_destination){.mailbox = NULL}))
+    else if (!w->decide.is_only_looping ||
+             !mta_mail_rules_apply(w, i, &(struct mta_destination){.mailbox = NULL}))
         no_way(w, i, MTA_ROUTE_NOT_HERE);
 }
 

@@ -8,8 +8,10 @@
 #include "mta/routing/resubmission_loops.h"
 #include "mta/work/derive.h"
 
+#include "conf/directory/rules/rules.h"
 #include "mta/decide/decide.h"
 #include "mta/decide/list_loop.h"
+#include "mta/decide/mail_rules.h"
 #include "mta/dedup/dedup.h"
 #include "mta/report/report.h"
 #include "mts/amend.h"
@@ -64,6 +66,34 @@ static void leave_out(struct mta_work *w, const struct mta_party *party)
     mta_claim_note(w, (struct mta_claim){.fact = MTA_FACT_LISTED, .party = party->key});
 }
 
+/* A nested list that a mail rule holds is expanded in a later transaction, which no longer has the
+ * message's own recipients. The remote ones are therefore stored, like members in is_due(). */
+static void leave_out_recipient(struct mta_work *w, const struct mta_party *party)
+{
+    const struct conf_rules *rules = w->mta->settings->mail_rules;
+
+    if (rules && rules->may_hold && !party->object)
+        mta_claim_add(w, (struct mta_claim){.fact = MTA_FACT_LISTED, .party = party->key});
+    else
+        leave_out(w, party);
+}
+
+/* A mail rule's copy has its own identifier, so the notes of note_others() do not apply to it. */
+static void note_exempted_from_copy(struct mta_work *w)
+{
+    const struct mta_claim done = {.fact = MTA_FACT_LISTED, .party = "all exempted are noted"};
+    struct ber_list names;
+
+    if (!mta_is_rule_copy(w) || !mta_claim_note(w, done))
+        return;
+    names = mta_work_history(w, &mta_work_abridged(w)->extensions, MTS_EXT_DL_EXEMPTED_RECIPIENTS);
+    BER_FOR(const struct or_name, name, names) {
+        const struct mta_party party = mta_work_party(w, name);
+
+        leave_out(w, &party);
+    }
+}
+
 /* Notes the next portion of the parties that get no copy from a list: those whom the originator has
  * exempted, and the message's own recipients. Lists among the recipients are not noted, because
  * they may refuse the originator and yet accept the message from this list. Returns false if there
@@ -87,7 +117,7 @@ static bool note_others(struct mta_work *w)
         } else if (!mta_work_fields(root, root->decide.listed++)->unread) {
             party = mta_work_party(w, &mta_work_fields(root, root->decide.listed - 1)->name);
             if (!mta_party_is_list(&party))
-                leave_out(root, &party);
+                leave_out_recipient(root, &party);
         }
     }
     return false;
@@ -308,6 +338,7 @@ static bool begin(struct mta_work *w, const struct expansion *draft, struct ber_
         fail(w, draft, error);
         return false;
     }
+    note_exempted_from_copy(w);
     x->redirectors = redirectors_of(w, x);
     read_passed(w, x, w->arena);
     x->passed[x->passed_count++] = x->list->dn;

@@ -26,6 +26,7 @@ struct further {
 
 static int begin_further(struct mta_work *parent, struct further *f)
 {
+    const bool is_rule_copy = f->submitter != NULL;
     struct mta_work *w = f->work = malloc(sizeof(*w));
     int error;
 
@@ -45,9 +46,9 @@ static int begin_further(struct mta_work *parent, struct further *f)
     w->next_history.composed = parent->next_history.composed;
     w->next_history.is_courtesy_copy = f->is_courtesy_copy;
     w->next_history.borrowed = f->borrowed;
-    mta_mail_rules_inherit(w, parent, f->submitter != NULL);
+    mta_mail_rules_inherit(w, parent, is_rule_copy);
     mta_derive_put(parent, w, true);
-    if (f->submitter)
+    if (is_rule_copy)
         mta_track_arrival(w, (struct mta_submitter){.user = f->submitter}, SLICE_NONE,
                           &(struct ats){.priority = 0});
     return X4_OK;
@@ -121,20 +122,10 @@ int mta_decide_further(struct mta_work *parent, const struct mts_envelope *envel
 static int keep_redirectors(const struct mta_redirectors *from, struct arena *arena,
                             const struct mta_redirectors **out)
 {
-    for (; from; from = from->before) {
-        struct mta_redirectors *kept = arena_alloc(arena, sizeof(*kept));
-        struct mts_recipient *recipient = arena_alloc(arena, sizeof(*recipient));
-        struct slice octets;
+    struct slice octets;
+    const int error = mta_redirectors_encode(from, arena, &octets);
 
-        if (!kept || !recipient ||
-            mts_encode(&ber_type_per_recipient_fields, from->recipient, arena, &octets) ||
-            ber_decode(&ber_type_per_recipient_fields, octets, arena, recipient, NULL, NULL))
-            return X4_ENOMEM;
-        *kept = (struct mta_redirectors){.recipient = recipient};
-        *out = kept;
-        out = &kept->before;
-    }
-    return X4_OK;
+    return error ? error : mta_redirectors_decode(octets, arena, out);
 }
 
 /* A member of several lists is tried only once. If a courtesy copy reached him first, the reports

@@ -60,7 +60,7 @@ void mta_mail_rules_inherit(struct mta_work *w, struct mta_work *parent, bool is
         return;
     if (*parent->source)
         history.source = slice_str(parent->source);
-    history.held_by = SLICE_NONE;
+    history.held_by = history.redirectors = SLICE_NONE;
     history.is_copy |= is_new_copy;
     w->next_history.mail_rules = keep_history(w, history);
 }
@@ -69,13 +69,17 @@ bool mta_mail_rules_release(struct mta_work *w)
 {
     struct mta_rule_history history = *history_of(w);
     const char *all;
+    int error;
 
     if (history.held_by.len == 0)
         return false;
     all = arena_printf(w->arena, "%.*s\n%.*s\n", SLICE_ARG(history.released_from),
                        SLICE_ARG(history.held_by));
     history.released_from = slice_str(checked(w, all));
-    history.held_by = SLICE_NONE;
+    error = mta_redirectors_decode(history.redirectors, w->arena, &w->routing.redirectors);
+    if (error)
+        w->error = error;
+    history.held_by = history.redirectors = SLICE_NONE;
     w->next_history.mail_rules = keep_history(w, history);
     return true;
 }
@@ -127,20 +131,13 @@ static struct mta_rule_hold *find_or_add_hold(struct mta_work *w, const struct c
     return hold;
 }
 
-static bool needs_hold(struct mta_work *w, uint32_t i, const struct conf_rule *rule,
-                       struct arena *scratch)
+static bool needs_hold(struct mta_work *w, const struct conf_rule *rule, struct arena *scratch)
 {
     const char *entry = checked(w, arena_printf(scratch, "\n%s\n", lasting_name(w, rule)));
 
     if (w->error || w->kind == STORE_PROBE)
         return false;
-    if (slice_find(history_of(w)->released_from, slice_str(entry)))
-        return false;
-    /* The mailboxes that have forwarded mail to a list are known only in this transaction. If the
-     * connectors reject them, the member must bounce now, or its release would let it through. */
-    if (w->routing.redirectors && !mta_work_party(w, &mta_work_fields(w, i)->name).object)
-        return mta_route_recipient(w, i, "").why != MTA_ROUTE_RESTRICTED;
-    return true;
+    return !slice_find(history_of(w)->released_from, slice_str(entry));
 }
 
 static void hold_recipient(struct mta_work *w, uint32_t i, const struct conf_rule *rule)
@@ -178,7 +175,13 @@ static void enqueue_hold(struct mta_work *w, const struct mta_rule_hold *hold)
     struct mta_rule_history history = *history_of(w);
     struct mta_item *item;
     struct slice octets;
+    const int error =
+        mta_redirectors_encode(w->routing.redirectors, w->arena, &history.redirectors);
 
+    if (error) {
+        w->error = error;
+        return;
+    }
     history.held_by = slice_str(hold->lasting_name);
     recipients.history.mail_rules = keep_history(w, history);
     octets = mta_recipients_write(w->arena, &recipients);
@@ -252,10 +255,17 @@ static bool carry_out(struct mta_work *w, uint32_t i, const struct conf_rule *ru
     case CONF_REDIRECT: redirect_recipient(w, i, rule); return true;
     case CONF_HOLD: break;
     }
-    if (!needs_hold(w, i, rule, scratch))
+    if (!needs_hold(w, rule, scratch))
         return false;
     hold_recipient(w, i, rule);
     return true;
+}
+
+static void track_skipped(struct mta_work *w, uint32_t i, const struct conf_rule *rule)
+{
+    mta_track_work(
+        w, "rule-skipped",
+        json_pack("{s:s, s:s}", "rule", rule->object->dn, "address", mta_work_recipient(w, i)));
 }
 
 static bool apply_rules(struct mta_work *w, uint32_t i, struct mta_destination *destination,
@@ -277,6 +287,8 @@ static bool apply_rules(struct mta_work *w, uint32_t i, struct mta_destination *
 
     while (!is_settled && (rule = mta_rule_search_next(&search)))
         is_settled = carry_out(w, i, rule, scratch);
+    if (search.skipped && !is_settled)
+        track_skipped(w, i, search.skipped);
     if (search.mail.error)
         w->error = search.mail.error;
     return is_settled || w->error;

@@ -17,6 +17,7 @@
 #include "mta/routing/resubmission_loops.h"
 #include "mta/work/rule_matches.h"
 #include "mts/amend.h"
+#include "mts/copy_identifier.h"
 
 /* Returns false if the message has already been copied to the rule's target: by the rule with this
  * name, or by any rule if the name is NULL. That may have been for another recipient, before a
@@ -40,7 +41,7 @@ static bool is_returning_copy(struct mta_work *w, const struct conf_rule *rule)
 
     if (mta_digest_of(parts, sizeof(parts) / sizeof(parts[0]), mark))
         w->error = X4_ENOMEM;
-    if (mta_is_copy_identifier(&mta_work_envelope(w)->identifier) &&
+    if (mts_is_copy_identifier(mta_work_envelope(w)->identifier.local) &&
         mta_lookup_mark(mta_work_lookups(w), mark))
         return true;
     mta_lookups_use(mta_work_lookups(w), mark, MTA_DIGEST_PUT,
@@ -127,7 +128,7 @@ void mta_rule_copy(struct mta_work *w, uint32_t i, const struct conf_rule *rule)
         return;
     if (mta_redirect_is_prohibited(w))
         withhold_copy(w, rule, "the originator has prohibited redirection");
-    else if (mta_resubmission_ends_loop(w, i))
+    else if (mta_resubmission_ends_copy_loop(w, i))
         withhold_copy(w, rule, MTA_KEEPS_COMING_BACK);
     else if (send_copy(w, i, rule) != X4_OK)
         withhold_copy(w, rule, "the envelope or its trace would be too large");

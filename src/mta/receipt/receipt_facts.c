@@ -7,8 +7,8 @@
 #include "mta/receipt/receipt_facts.h"
 
 #include "base/json.h"
-#include "mta/config/identifiers.h"
 #include "mta/routing/former_holder.h"
+#include "mts/copy_identifier.h"
 #include "store/batch.h"
 
 #include <inttypes.h>
@@ -121,7 +121,7 @@ static int read_request(struct store *reader, struct mta_receipt_facts *f,
      * before. */
     *octets += f->mail->ipm.heading->raw.len / SEARCH_SPEEDUP;
     f->recipient = BER_ITEM(env->recipients, struct mts_recipient, (size_t)f->entry.recipient);
-    if (mta_is_copy_identifier(&env->identifier)) /* A receipt would reveal a mail rule's copy. */
+    if (mts_is_copy_identifier(env->identifier.local)) /* A receipt would reveal the copy. */
         return X4_OK;
     return find_specifier(f, f->recipient);
 }

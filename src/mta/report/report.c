@@ -10,6 +10,7 @@
 #include "mta/report/report.h"
 #include "mta/routing/hidden_loops.h"
 #include "mta/routing/routing.h"
+#include "mts/copy_identifier.h"
 
 #include <stdlib.h>
 
@@ -144,7 +145,7 @@ bool mta_decide_report(struct mta_work *w)
 
     if (mta_is_encoding_probe_report(w))
         absorb(w, "the report is for a probe that this MTA sent itself");
-    else if (mta_is_copy_identifier(subject) && mta_is_own_identifier(w->mta, subject))
+    else if (mts_is_copy_identifier(subject->local) && mta_is_own_identifier(w->mta, subject))
         absorb(w, "the report is for a copy that a mail rule made");
     else
         return deliver_or_route(w);

@@ -104,7 +104,7 @@ static void note_rule(struct mta_route_resolved *out, struct mta_resolved_rule f
 
 /* Nothing is assumed about these fields, because x400gw refuses mail on the strength of the answer.
  */
-static unsigned unknown_fields(const struct mta_route_question *q)
+static unsigned unknown_fields(const struct mta_route_question *q, bool is_from_mailbox)
 {
     const bool has_originator = !or_address_absent(&q->sent_as->originator.address);
     unsigned fields =
@@ -116,40 +116,56 @@ static unsigned unknown_fields(const struct mta_route_question *q)
         fields |= 1u << CONF_RULE_FROM;
     if (!has_originator && !q->from)
         fields |= 1u << CONF_RULE_MAILBOX;
+    if (!is_from_mailbox && !q->from)
+        fields |= 1u << CONF_RULE_CONNECTOR;
     return fields;
 }
 
-/* Sets *final to the rule that rejects or redirects the address, or to NULL. If `out` is not NULL,
+/* x400gw names no originator for the null sender, whose mail may become a report. Reports pass all
+ * rules. */
+static bool may_be_report(const struct mta *mta, const struct mta_route_question *q)
+{
+    return q->from && or_address_absent(&q->sent_as->originator.address) &&
+           mta_is_internet_source(mta, q->from);
+}
+
+/* Sets *last to the rule that rejects or redirects the address, or to NULL. If `out` is not NULL,
  * it gets all rules up to that one. */
 static int find_rules(struct mta *mta, const struct mta_route_question *q, struct arena *arena,
-                      struct mta_route_resolved *out, const struct conf_rule **final)
+                      struct mta_route_resolved *out, const struct conf_rule **last)
 {
     const struct ber_list *redirected = &q->sent_as->recipients; /* see record_redirection() */
     struct mts_recipient recipient = {.name.address = *q->to};
     struct mta_destination destination = {.has_route = false};
-    struct mta_rule_search search = {.mta = mta,
-                                     .arena = arena,
-                                     .envelope = q->sent_as,
-                                     .recipient = &recipient,
-                                     .source = q->from ? q->from : "",
-                                     .size = q->content_len,
-                                     .unknown_fields = unknown_fields(q),
-                                     .destination = &destination,
-                                     .route_query = {.to = q->to, .from = "", .exclude = ""}};
-    const int error = mta_find_mailbox(mta, q->to, &destination.mailbox);
+    struct mta_rule_search search = {
+        .mta = mta,
+        .arena = arena,
+        .envelope = q->sent_as,
+        .recipient = &recipient,
+        .source = q->from ? q->from : "",
+        .size = q->content_len,
+        .destination = &destination,
+        .route_query = {.to = q->to, .from = "", .exclude = "", .at_ms = q->at_ms}};
+    const struct or_address *originator = &q->sent_as->originator.address;
+    const struct conf_object *sender = NULL;
+    int error = mta_find_mailbox(mta, q->to, &destination.mailbox);
 
+    if (!error && !or_address_absent(originator))
+        error = mta_find_mailbox(mta, originator, &sender);
     if (error)
         return error;
+    search.unknown_fields = unknown_fields(q, sender != NULL);
     if (redirected->count == 0) /* A redirected message may go back the way it came. */
         search.route_query.from = search.source;
     if (redirected->count)
         recipient.extensions = BER_ITEM(*redirected, struct mts_recipient, 0)->extensions;
-    while ((* final = mta_rule_search_next(&search))) {
-        const bool is_final = (*final)->action == CONF_REJECT || (*final)->action == CONF_REDIRECT;
+    while ((*last = mta_rule_search_next(&search))) {
+        const bool is_final = (*last)->action == CONF_REJECT || (*last)->action == CONF_REDIRECT;
+        const bool is_uncertain = search.mail.is_uncertain || may_be_report(mta, q);
 
         if (out)
-            note_rule(out, (struct mta_resolved_rule){*final, search.mail.is_uncertain});
-        if (is_final && !search.mail.is_uncertain)
+            note_rule(out, (struct mta_resolved_rule){*last, is_uncertain});
+        if (is_final && !is_uncertain)
             break;
     }
     return search.mail.error;

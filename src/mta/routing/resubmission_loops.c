@@ -29,6 +29,15 @@ struct mark {
     int64_t memory_ms;
 };
 
+/* The copies that mail rules make have their own marks, so that they cannot make an original
+ * bounce. */
+static bool is_about_copy(const struct mta_work *w)
+{
+    const struct mta_rule_history *history = w->next_history.mail_rules;
+
+    return w->routing.is_counting_copies || (history && history->is_copy);
+}
+
 /* The words that callers pass go into stored digests, so they must not change. */
 static struct mark mark_of(struct mta_work *w, const char *word, struct slice subject,
                            const char *first, const char *second)
@@ -38,6 +47,8 @@ static struct mark mark_of(struct mta_work *w, const char *word, struct slice su
 
     if (mta_digest_of(parts, sizeof(parts) / sizeof(parts[0]), mark.key))
         w->error = X4_ENOMEM;
+    if (is_about_copy(w))
+        mark.key[MTA_DIGEST - 1] ^= 1;
     return mark;
 }
 
@@ -244,6 +255,16 @@ bool mta_resubmission_ends_loop(struct mta_work *w, uint32_t recipient)
                    EV_STR("connector", w->source), EV_STR("originator", mta_work_originator(w)),
                    EV_STR("to", mta_work_recipient(w, recipient)));
     return true;
+}
+
+bool mta_resubmission_ends_copy_loop(struct mta_work *w, uint32_t recipient)
+{
+    bool ends;
+
+    w->routing.is_counting_copies = true;
+    ends = mta_resubmission_ends_loop(w, recipient);
+    w->routing.is_counting_copies = false;
+    return ends;
 }
 
 /* ---- reports --------------------------------------------------------------------------------- */

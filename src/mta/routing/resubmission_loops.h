@@ -17,6 +17,8 @@ bool mta_resubmission_has_returned(struct mta_work *work);
 /* Counts one pass of a recipient that is about to be expanded or redirected. If there have been too
  * many, logs this and returns true; the caller must then fail the recipient. */
 bool mta_resubmission_ends_loop(struct mta_work *work, uint32_t recipient);
+/* The same for the copy that a mail rule is about to make for this recipient. */
+bool mta_resubmission_ends_copy_loop(struct mta_work *work, uint32_t recipient);
 /* Counts the failure of a recipient. If its report would sustain a loop, logs this and returns
  * true; the caller must then make the message a dead letter instead of reporting. */
 bool mta_resubmission_withholds_report(struct mta_work *work, uint32_t recipient);

@@ -3,6 +3,7 @@
  * not apply: those that would stop a distress message, or lead to where the mail already was. */
 #include "mta/routing/rule_search.h"
 
+#include "conf/directory/index/served.h"
 #include "mta/config/blank_admd.h"
 #include "mta/config/restrictions.h"
 #include "mta/core/state.h"
@@ -78,7 +79,8 @@ static const char *recipient_kind(struct mta_rule_search *s)
 
     if (find_owner(s, to))
         return "local";
-    destination->route = mta_find_route(s->mta, &s->route_query);
+    if (!destination->has_route)
+        destination->route = mta_find_route(s->mta, &s->route_query);
     destination->has_route = true;
     if (destination->route.queue)
         return "remote";
@@ -161,12 +163,33 @@ static bool has_reached_target(struct mta_rule_search *s, const struct conf_rule
 
 /* ---- the search ------------------------------------------------------------------------------ */
 
+bool mta_is_internet_source(const struct mta *mta, const char *source)
+{
+    const struct directory *directory = mta->settings->directory;
+    const struct conf_object *connector = *source ? directory_find(directory, source) : NULL;
+    const struct conf_object *gateway =
+        connector ? conf_gateway_behind(directory, connector) : NULL;
+
+    return gateway && gateway->class_->id == CONF_GATEWAY;
+}
+
+/* Internet mail carries no air traffic messages, and anybody can begin a text with "PRI: SS". Any
+ * other source may relay a real distress message, even a malformed one, and nothing in the
+ * configuration need show that. */
+static bool is_protected_distress(const struct mta_rule_search *s)
+{
+    return s->is_distress && !mta_is_internet_source(s->mta, s->source);
+}
+
 /* Only the first matching redirect rule counts, even when the mail has reached its target. A later
  * rule that matches the same sender would otherwise take the mail away from there. */
 static bool applies(struct mta_rule_search *s, const struct conf_rule *rule)
 {
-    if (s->is_distress && !rule->applies_to_distress)
+    if (!rule->applies_to_distress && is_protected_distress(s)) {
+        if (!s->skipped)
+            s->skipped = rule;
         return false;
+    }
     if (rule->action == CONF_COPY)
         return !is_party(s, &s->recipient->name, find_party(s, &rule->target_name.address).key);
     if (rule->action != CONF_REDIRECT)
@@ -182,11 +205,12 @@ static bool applies(struct mta_rule_search *s, const struct conf_rule *rule)
 static void begin(struct mta_rule_search *s)
 {
     const struct or_address *originator = &s->envelope->originator.address;
+    const int64_t at_ms = s->route_query.at_ms;
 
     s->mail =
         (struct conf_rule_mail){.rules = s->mta->settings->mail_rules,
                                 .arena = s->arena,
-                                .now_ms = mta_wall(s->mta),
+                                .now_ms = at_ms ? at_ms : mta_wall(s->mta),
                                 .size = s->size,
                                 .unknown_fields = s->unknown_fields,
                                 .from.address = or_address_absent(originator) ? NULL : originator,

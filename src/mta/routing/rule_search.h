@@ -12,7 +12,7 @@
  * repeating them would cost more than testing a hundred rules. */
 struct mta_destination {
     const struct conf_object *mailbox; /* set by the caller; NULL if the recipient has none */
-    struct mta_route route;            /* set by the search if a rule needs it */
+    struct mta_route route;            /* set by the caller, or by the search if needed */
     bool has_route;
 };
 
@@ -30,10 +30,13 @@ struct mta_rule_search {
     struct mta_route_query route_query; /* for the recipient */
 
     /* Set by the search. */
-    const struct conf_rule *rule; /* the last result */
-    bool has_reached_target;      /* of a matching redirect rule */
-    struct conf_rule_mail mail;   /* mail.error must be checked at the end */
+    const struct conf_rule *rule;    /* the last result */
+    const struct conf_rule *skipped; /* the first match that did not apply to distress, or NULL */
+    bool has_reached_target;         /* of a matching redirect rule */
+    struct conf_rule_mail mail;      /* mail.error must be checked at the end */
 };
 
 /* Returns the next rule that applies, or NULL. The site must have rules. */
 const struct conf_rule *mta_rule_search_next(struct mta_rule_search *search);
+/* Returns true if `source` is the connector of a gateway to Internet mail. */
+bool mta_is_internet_source(const struct mta *mta, const char *source);

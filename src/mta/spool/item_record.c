@@ -41,7 +41,9 @@ static SEQUENCE(rule_history_type, "MailRules",
                 MEMBER("held-by", held_by, &ber_type_octet_string, BER_CONTEXT(1), BER_OPTIONAL),
                 MEMBER("released-from", released_from, &ber_type_octet_string, BER_CONTEXT(2),
                        BER_OPTIONAL),
-                MEMBER("copy", is_copy, &ber_type_boolean, BER_CONTEXT(3), BER_DEFAULT));
+                MEMBER("copy", is_copy, &ber_type_boolean, BER_CONTEXT(3), BER_DEFAULT),
+                MEMBER("redirectors", redirectors, &ber_type_octet_string, BER_CONTEXT(4),
+                       BER_OPTIONAL));
 #undef OF
 
 #define OF struct mta_history

@@ -26,10 +26,10 @@ struct mta_setbacks {
 /* What the mail rules need to know about an item's past (decide/mail_rules.c). */
 struct mta_rule_history {
     struct slice raw;
-    struct slice
-        source; /* for a derived message: DN of the connector on which the original arrived */
+    struct slice source;        /* for a derived message: DN of the original's connector */
     struct slice held_by;       /* lasting name of the rule that has held this item */
     struct slice released_from; /* the same for earlier holds, each name between two newlines */
+    struct slice redirectors;   /* while held: from mta_redirectors_encode(); may be absent */
     bool is_copy;               /* a rule's copy, or a message derived from one */
 };
 

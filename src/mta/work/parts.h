@@ -54,6 +54,7 @@ struct mta_work_routing {
     struct mta_choices choices;                /* valid for one batch of recipients */
     const char *source;                        /* cached result of mta_current_source(), or NULL */
     const struct mta_redirectors *redirectors; /* see restrictions.h; or NULL */
+    bool is_counting_copies;                   /* see resubmission_loops.c */
 };
 
 /* State for report/: the recipients whose final outcome must be reported. */
@@ -68,6 +69,7 @@ struct mta_work_report {
 struct mta_work_decide {
     uint32_t decided;                  /* number of recipients processed */
     const struct mta_refusal *refusal; /* why all recipients fail, or NULL */
+    bool is_only_looping;              /* a loop is the only reason; set if there are mail rules */
     const bool *excused;               /* per recipient: the second visit is not a loop; or NULL */
     bool is_returned_by_operator;      /* if set, no alternate recipient is tried */
     struct mta_redirected *redirected; /* the task that collects further redirections, or NULL */

@@ -71,7 +71,7 @@ int acknowledge(struct ctl *ctl, const char *name, struct slice envelope, FILE *
         !open_message(content, &source, arena, &ipm))
         return complain(EXIT_REFUSED, "%s is not an interpersonal message", name);
     buf_init(&receipt, LIMIT_ENVELOPE);
-    status = write_receipt(&delivery.fields, &ipm, &ctl->profile.account.user,
+    status = write_receipt(&delivery, &ipm, &ctl->profile.account.user,
                            args_option(&ctl->args, "acknowledge"), &receipt);
     if (status == X4_ENOTFOUND || status == X4_EUNSUPP)
         status = complain(EXIT_REFUSED, "%s does not request a receipt from you", name);

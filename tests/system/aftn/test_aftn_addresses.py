@@ -164,6 +164,15 @@ def test_a_later_edition_takes_over_by_itself(centre, tmp_path):
     assert mapped(centre, 'BCAAFTAA')['there']['address'] == XF
 
 
+def test_route_tests_the_mail_rules_with_a_later_edition(centre, tmp_path):
+    duty = 'S=Duty; P=K; A=ICAO; C=XX'
+    (tmp_path / 'users.csv').write_text(f'KAAATWRX;{duty};remark')
+    centre.ctl('aftn', 'import', '--at', '2090-01-01', tmp_path)
+    centre.ctl('add', 'rule', 'r', 'to:KAAATWRX', '--hold')
+    assert 'rules' not in Api(centre).get('/v1/route', address=duty)
+    assert Api(centre).get('/v1/route', address=duty, at='2090-01-02')['rules']
+
+
 def write_world(folder):
     pairs = [a + b for a, b in itertools.product(string.ascii_uppercase, repeat=2)]
     places = [state + place for state in pairs[:300] for place in pairs[:100]]

@@ -151,6 +151,15 @@ def test_tracking_finds_each_interchange_of_a_file(partner):
     assert status == 1 and "'reference=...'" in hint and listed('...') == listed('C00000099')
 
 
+def test_the_folders_do_not_answer_the_copy_of_a_mail_rule(partner, drop):
+    partner.mta.ctl('add', 'mailbox', 'orders')
+    partner.mta.ctl('add', 'rule', 'archive', 'to:orders', '--copy', 'ann')
+    partner.ann = partner.mta.place.user('orders')
+    partner.send(edim.message(partner.heading(), BODY))
+    assert [octets for octets, _ in drop.once().take('p')] == [ORDER]
+    assert partner.answers() == []
+
+
 def test_the_folders_get_interchanges_and_answer(partner, drop):
     head = partner.heading
     inner = edim.forwarded(head(tlv(0xb0, tlv(0x80, b'ACME'))), BODY, edim.further(b'one', 0xa0),

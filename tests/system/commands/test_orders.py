@@ -76,8 +76,10 @@ def test_each_field_of_the_filter_selects(scene):
     every = ['kind:message', 'age<1h', 'attempts:0', 'to:bob,eva', 'message-id:*']
     assert {text: scene.count(text) for text in one} == dict.fromkeys(one, 1)
     assert [(scene.count(text), scene.count(f'-{text}')) for text in every] == [(41, 0)] * len(every)
+    by_rule = 'rule:*'  # An operator holds this item. test_mail_rules.py has items that match.
+    assert (scene.count(by_rule), scene.count(f'state:held -{by_rule}')) == (0, 1)
     for field in scene.api.get('/v1/queue/fields'):
-        assert any(text.startswith(field['name']) for text in one + every)
+        assert any(text.startswith(field['name']) for text in one + every + [by_rule])
     page = scene.api.get('/v1/queue', state='held')
     assert page['counts'] == {'ready': 40, 'held': 1, 'deferred': 0, 'sending': 0}
     assert [item['to'] for item in page['items']] == [[scene.berne.user('eva'), scene.berne.user('udo')]]

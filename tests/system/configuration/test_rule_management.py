@@ -81,8 +81,9 @@ def test_recipe_copy_a_station(london):
 def test_recipe_hold_for_a_script(london):
     follow_guide(london, 'Holding')
     follow_guide(london, 'Holding', 1)
-    for text in b'clean', b'VIRUS', b'CRASH':
+    for text in b'clean', b'CRASH':
         london.partner.send([london.place.user('bob')], content=ipm(tlv(0x8e, text)))
+    london.partner.send([london.place.user('bob')], content=ipm(amhs.basic_part(Message('VIRUS', 'SS'))))
     assert london.messages('bob') == []
     follow_guide(london, 'Holding', 1)
     wait_for(lambda: [item['state'] for item in london.queue()] == ['held'], 'one message remains')
@@ -100,6 +101,7 @@ def test_mistakes_are_explained(london):
             (['connector:Pari', '--hold'], 'no connector'), (['content-type:pdf', '--hold'], 'P22'),
             (['to:*'], 'exactly one of'), (['to:*', '--hold', '--reject'], 'exactly one of'),
             (['to:*', 'action=copy'], 'required when'), (['to:*', '--hold', 'target=bob'], 'allowed only'),
+            (['to:*', '--hold', 'reason=spam'], "only when action is 'reject'"),
             (['to:*', '--copy', 'nobody'], 'unknown mailbox')]:
         status, _, error = london.run('add', 'rule', 'r', *words)
         assert status != 0 and explanation in error, words
@@ -149,6 +151,19 @@ def test_copying_and_redirecting_need_the_right_to_contents_and_the_password(lon
             headers={'Content-Type': 'text/csv'})
     free('PATCH', f'/v1/objects{london.place.mailbox("bob")}', {'quota': 100})
 
+    team = f'/v1/objects{london.place.base}/cn=Distribution Lists/cn=team'
+    london.ctl('add', 'list', 'team', '--member', 'Ann Smith')
+    free('PATCH', team, {'members': ['Ann Smith', 'bob']})
+    london.ctl('set', 'b', 'target=team')
+    london.ctl('set', 'c', f'target={london.place.user("vacant")}')
+    guarded('PATCH', team, {'members': ['Ann Smith', 'bob', london.partner.user('eve')]})
+    free('PATCH', team, {'members': ['Ann Smith']})
+    ann = london.place.mailbox('Ann Smith')
+    free('PATCH', f'/v1/objects{ann}', {'deputy': 'team'})
+    guarded('PATCH', f'/v1/objects{ann}', {'deputy': 'Luc'})
+    free('POST', '/v1/rename', {'object': ann, 'name': 'Ann Jones'})
+    guarded('PUT', f'/v1/objects{london.place.mailbox("new")}', {'addresses': [london.place.user('vacant')]})
+
 
 def test_held_mail_raises_alerts(london, tmp_path):
     def alerts():
@@ -181,3 +196,37 @@ def test_internet_mail(crossing):
     wait_for(lambda: [rule['matches'] for rule in x.mta.ctl('rules')] == [1, 0, 1], 'the refusal is counted')
     [refused] = wait_for(lambda: x.mta.ctl('track', '--from', SENDER)['messages'], 'it is tracked')
     assert 'under the rule “Block”' in str(x.mta.ctl('track', refused['mts-id']))
+
+
+def test_internet_mail_cannot_claim_distress(crossing):
+    x = crossing()
+    x.mta.ctl('add', 'rule', 'Inspect', 'to:ann', '--hold')
+    assert x.codes(letter('help', b'PRI: SS\r\nhello\r\n')) == ['250 2.0.0']
+    assert ([item['state'] for item in x.mta.queue()], x.mta.messages('ann')) == (['held'], [])
+
+
+def test_the_null_sender_meets_the_rules_after_its_mail_is_accepted(crossing):
+    x = crossing()
+    x.mta.ctl('add', 'rule', 'Block', 'to:ann', '--reject')
+    assert x.codes(letter('might be a report'), sender='') == ['250 2.0.0']
+    assert (x.mta.ctl('rules')[0]['matches'], x.mta.messages('ann')) == (1, [])
+    assert x.codes(letter('blocked')) == ['550 5.7.1']
+
+
+def test_route_does_not_take_remote_mail_for_a_submission(london):
+    def actions(*options):
+        route = london.ctl('route', 'bob', *options)
+        return [[rule['action'] for rule in route.get(key, [])] for key in ('rules', 'possible-rules')]
+
+    london.ctl('add', 'rule', 'Inspect', 'connector:Paris', '--hold')
+    assert actions('--from', london.partner.user('luc')) == [[], ['hold']]
+    assert actions('--source', 'Paris') == [['hold'], []]
+    assert actions('--from', 'Ann Smith') == [[], []]
+
+
+def test_a_copy_is_not_resent_in_the_name_of_its_originator(london):
+    london.ctl('add', 'rule', 'r', 'to:"Ann Smith"', '--copy', 'bob')
+    london.partner.send([london.place.user('ann')])
+    assert "a mail rule's copy" in london.run('mailbox', 'resend', 'bob', 'last')[2]
+    london.ctl('mailbox', 'resend', 'bob', 'last', '--from', 'bob')
+    assert len(london.messages('bob')) == 2

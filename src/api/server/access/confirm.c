@@ -52,16 +52,67 @@ bool admin_confirm_request(struct request *request)
     return ask_again(request, messages[reason]);
 }
 
-/* The target of a rule also changes if it is a contact that gets another address. */
-static bool has_other_contact_address(const struct conf_diff *diff, const struct conf_object *rule)
-{
-    const char *item = conf_str(rule, "target");
-    const struct conf_object *now = conf_party_recipient(diff->after, rule, item);
-    const struct conf_object *old = conf_party_recipient(diff->before, rule, item);
+/* Everybody to whom a rule's target leads, through lists, contacts and forwarding. */
+struct readers {
+    const struct directory *directory;
+    json_t *names;      /* a set of DNs, and of addresses without a local object */
+    bool is_incomplete; /* out of memory */
+};
 
-    if (!now || now->class_->id != CONF_CONTACT)
-        return false;
-    return !old || strcmp(conf_recipient_address(old), conf_recipient_address(now)) != 0;
+static void add_reader(struct readers *r, const struct conf_object *holder, const char *item)
+{
+    const struct conf_object *local = conf_party_recipient(r->directory, holder, item);
+
+    if (json_object_set_new(r->names, local ? local->dn : item, json_boolean(local)))
+        r->is_incomplete = true;
+}
+
+static void add_next_readers(struct readers *r, const struct conf_object *o)
+{
+    if (o->class_->id == CONF_LIST) {
+        for (size_t i = 0; i < conf_count(o, "members"); i++)
+            add_reader(r, o, conf_item(o, "members", i));
+    } else if (o->class_->id == CONF_CONTACT) {
+        add_reader(r, o, conf_recipient_address(o));
+    } else if (o->class_->id == CONF_MAILBOX && conf_str(o, "deputy")) {
+        add_reader(r, o, conf_str(o, "deputy"));
+    }
+}
+
+/* A JSON object keeps the order of insertion, so the loop also visits the names that it adds. */
+static struct readers find_readers(const struct directory *directory,
+                                   const struct conf_object *rule)
+{
+    struct readers r = {.directory = directory, .names = json_object()};
+    const char *name;
+    json_t *is_local;
+
+    add_reader(&r, rule, conf_str(rule, "target"));
+    json_object_foreach(r.names, name, is_local)
+    {
+        if (json_is_true(is_local))
+            add_next_readers(&r, directory_find(directory, name));
+    }
+    return r;
+}
+
+static bool has_new_reader(const struct conf_diff *diff, const struct conf_object *rule)
+{
+    const struct readers before = find_readers(diff->before, rule);
+    const struct readers after = find_readers(diff->after, rule);
+    bool has_new = after.is_incomplete;
+    const char *name;
+    json_t *is_local;
+
+    json_object_foreach(after.names, name, is_local)
+    {
+        const bool is_renamed = diff->renamed && conf_dn_equal(name, diff->renamed->dn);
+
+        has_new |= !json_object_get(before.names, is_renamed ? diff->items->before->dn : name);
+    }
+    json_decref(before.names);
+    json_decref(after.names);
+    return has_new;
 }
 
 /* Returns true if a rule that copies or redirects may now do so for other mail, or to somebody
@@ -79,7 +130,7 @@ static bool may_disclose_more(const struct conf_diff *diff, const struct conf_ob
         if (conf_differs(old, rule, attributes[i]))
             return true;
     }
-    return has_other_contact_address(diff, rule);
+    return conf_bool(rule, "enabled") && has_new_reader(diff, rule);
 }
 
 static bool discloses_mail(const struct conf_diff *diff)
@@ -93,17 +144,19 @@ static bool discloses_mail(const struct conf_diff *diff)
 
 bool admin_confirm_change(struct request *request, const struct admin_change *change)
 {
-    const bool needs_contents = discloses_mail(change->diff);
+    const bool may_disclose = (request->reply.rights & API_CONTENTS) && !request->reply.unconfirmed;
+    const bool needs_contents = !may_disclose && discloses_mail(change->diff);
 
     if (needs_contents && !(request->reply.rights & API_CONTENTS))
         return request_deny(request, request->route->method, request->route->path,
-                            "creating or changing a rule that copies or redirects mail requires "
+                            "creating or changing a rule that copies or redirects mail, or adding "
+                            "a recipient to its target, requires "
                             "permission to read message contents");
     if (!request->reply.unconfirmed || change->dry_run)
         return true;
     if (needs_contents)
         return ask_again(request,
-                         "re-enter your password to save a rule that copies or redirects mail");
+                         "re-enter your password to change how a rule copies or redirects mail");
     for (size_t i = 0; i < change->diff->count; i++) {
         const struct conf_diff_item *item = &change->diff->items[i];
 

@@ -16,6 +16,8 @@ void conf_check_mail_rule(const struct conf_check *c, const struct conf_object *
                     conf_enum_name(o, "action"));
     if (!conf_rule_needs_target(o) && has_target)
         conf_refuse(c->errors, o, "target", "allowed only when action is 'redirect' or 'copy'");
+    if (conf_enum(o, "action") != CONF_REJECT && conf_str(o, "reason"))
+        conf_refuse(c->errors, o, "reason", "allowed only when action is 'reject'");
     if (c->errors->count > 0) /* The address maps that a condition needs may then be missing. */
         return;
     buf_init(&why, LIMIT_ENVELOPE);

@@ -198,7 +198,7 @@ static int compile_value(struct compilation *c, const struct filter_term *term,
     switch (term->field) {
     case FILTER_ANY_FIELD:
         buf_text(c->why, "each term needs a field, such as from: or to:; put a value that "
-                         "contains spaces in double quotes");
+                         "contains spaces in double quotes, and separate alternatives with commas");
         return X4_ESYNTAX;
     case CONF_RULE_FROM:
     case CONF_RULE_TO: return compile_address(c, text, term->whole, out);
@@ -268,6 +268,7 @@ static int compile_rule(struct conf_rules *rules, const struct conf_object *o,
     out->is_enabled = conf_bool(o, "enabled");
     out->applies_to_distress = out->action == CONF_COPY || conf_bool(o, "include-distress");
     rules->may_redirect |= out->is_enabled && out->action == CONF_REDIRECT;
+    rules->may_hold |= out->is_enabled && out->action == CONF_HOLD;
     buf_init(&unused, LIMIT_ENVELOPE);
     error = compile_condition(rules, out, &unused);
     buf_free(&unused);

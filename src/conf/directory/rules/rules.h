@@ -28,7 +28,7 @@ struct conf_rules {
     struct arena arena;
     struct conf_rule *rule; /* in the order in which they are tested */
     size_t count;
-    bool may_redirect; /* an enabled rule has that action */
+    bool may_redirect, may_hold; /* an enabled rule has that action */
     /* The address spaces of all conditions, so that one lookup tests an address against them. */
     struct route_table *spaces;
 };

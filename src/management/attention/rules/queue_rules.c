@@ -295,7 +295,7 @@ bool held_long(const struct subject *s, struct finding *f)
 
 /* ---- mail that mail rules hold --------------------------------------------------------------- */
 
-#define HELD_BY_RULE "state:held reason=rule*"
+#define HELD_BY_RULE "state:held rule:*"
 
 /* A release is not offered, because this mail is meant to be inspected first. */
 bool held_long_by_rule(const struct subject *s, struct finding *f)

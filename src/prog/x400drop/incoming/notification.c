@@ -4,6 +4,7 @@
 #include "prog/x400drop/incoming/notification.h"
 
 #include "agent/client/writing.h"
+#include "mts/identifier_text.h"
 #include "prog/x400drop/mailbox/mailbox.h"
 #include "prog/x400drop/settings/settings.h"
 #include "ua/envelope_json.h"
@@ -69,6 +70,7 @@ static int read_delivery(struct drop *d, const struct arrival *a, struct or_name
     if (a->envelope.len)
         return ber_decode(&ber_type_message_delivery_argument, a->envelope, &d->context->scratch,
                           out, NULL, NULL);
+    out->identifier.local = mts_identifier_local_text(slice_str(x4_json_text(a->entry, "mts-id")));
     if (!read_name(d, list, "address", first) || !read_name(d, redirection, "intended", first))
         out->fields.originally_intended = first;
     if (read_name(d, this_recipient, "address", &out->fields.this_recipient))
@@ -98,7 +100,7 @@ int notification_store_receipt(struct drop *d, const struct arrival *a)
     buf_init(&receipt, LIMIT_ENVELOPE);
     error = read_delivery(d, a, &first, &delivery);
     if (!error)
-        error = write_receipt(&delivery.fields, &a->opened,
+        error = write_receipt(&delivery, &a->opened,
                               a->envelope.len ? &d->provider.account.user : NULL, true, &receipt);
     if (error && error != X4_ENOTFOUND)
         LOG_EVENT(
