@@ -39,6 +39,7 @@ enum impact_kind {
     IMPACT_FOREIGN_DOMAIN,
     IMPACT_LOOK_ALIKE,
     IMPACT_WILDCARD,
+    IMPACT_RULE_CONDITION,
     IMPACT_LEADS_NOWHERE,
     IMPACT_DEPUTY_CIRCLE,
     IMPACT_RECEIPTS_DOUBLED,
@@ -152,6 +153,7 @@ impact_check_fn impact_check_spelling, impact_check_wildcards;      /* spelling.
 impact_check_fn impact_check_aftn_tables, impact_check_aftn_duties; /* aftn.c */
 impact_check_fn impact_check_swim_targets, impact_check_swim_kinds; /* aftn.c */
 impact_check_fn impact_check_stations;                              /* stations.c */
+impact_check_fn impact_check_rule;                                  /* mail_rules.c */
 /* These checks are called once, after all changed objects have been checked. */
 void impact_check_lost_addresses(struct impact *h);
 void impact_check_control_positions(struct impact *h);

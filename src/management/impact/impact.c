@@ -74,6 +74,8 @@ static const struct {
                            impact_check_spelling},
     [IMPACT_WILDCARD] = {"wildcard", "addresses contain a * that is not a wildcard",
                          RECIPIENTS | OF(ALIAS), impact_check_wildcards},
+    [IMPACT_RULE_CONDITION] = {"rule-condition", "conditions select all mail or hardly any",
+                               OF(RULE), impact_check_rule},
     [IMPACT_LEADS_NOWHERE] =
         {"leads-nowhere", "members, forwarding recipients or other recipients will receive no mail",
          RECIPIENTS | OF(SERVER) | OF(RULE), impact_check_parties},

@@ -55,6 +55,10 @@ def mta_fixture(world):
     return trust(world.mta(place, made)).start()
 
 
+def rejecting(condition):
+    return {f'{HERE.base}/cn=Configuration/cn=Rules/cn=r': {'condition': condition, 'action': 'reject'}}
+
+
 def at(*addresses):
     return {'addresses': list(addresses)}
 
@@ -117,6 +121,9 @@ BREAKING = [
      'that list has no recipients'),
     ('route-lost', {TO_HUB: {'address-spaces': ['C=GB', 'DDA:RFC-822=*']}}, r'X121=23\*'),
     ('wildcard', {NEW: at(f'S=*; {OURS}')}, 'not a wildcard.*add rule Catch-all'),
+    ('rule-condition', rejecting('to:*'), 'all mail will bounce'),
+    ('rule-condition', rejecting('size:5M'), 'exactly this size'),
+    ('rule-condition', rejecting('from:a@example.org from:b@example.org'), 'must both match'),
     ('look-alike', {NEW: at(f'S=O\u2019Neil; {OURS}')}, r"U\+2019.*did you mean 'S=O'Neil;"),
     ('look-alike', {NEW: at(f'S=Meyer\u2013Lange; {OURS}')}, "did you mean 'S=Meyer-Lange;"),
     ('look-alike', {NEW: at(f'S=Zett\u200b; {OURS}')}, "zero-width space.*did you mean 'S=Zett;"),
@@ -134,6 +141,7 @@ BREAKING = [
 ]
 
 ORDINARY = [
+    rejecting('to:* size>1M size<5M from:S=a from:C=GB'),
     {TO_HUB: {'accept-from': ['ann', 'C=GB', OURS, 'O=Other; P=LONDON; A= ; C=GB'],
               'reject-from': [THEIRS, '*']}},
     {HERE.server: {'mta-password': 'new'}, TO_HUB: {'local-mta-password': HERE.password}},
