@@ -24,6 +24,7 @@ enum impact_kind {
     IMPACT_CALLS_ITSELF,
     IMPACT_ARCHIVE_CUT,
     IMPACT_MAILBOX_CUT,
+    IMPACT_QUOTA_LOWERED,
     IMPACT_UNDONE,
     IMPACT_ERASED_RETURNS,
     IMPACT_COPY_CHANGED,
@@ -145,7 +146,7 @@ impact_check_fn impact_check_claims, impact_check_domains, impact_check_directio
 impact_check_fn impact_check_security, impact_check_numbers, impact_check_archive,
     impact_check_retention;                                  /* settings.c */
 impact_check_fn impact_check_receipts, impact_check_partner; /* settings.c */
-impact_check_fn impact_check_folders;                        /* settings.c */
+impact_check_fn impact_check_folders, impact_check_quota;    /* settings.c */
 impact_check_fn impact_check_members, impact_check_parties,
     impact_check_deputies;                                          /* recipients.c */
 impact_check_fn impact_check_identity;                              /* identity.c */

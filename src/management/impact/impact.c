@@ -47,6 +47,8 @@ static const struct {
                             impact_check_archive},
     [IMPACT_MAILBOX_CUT] = {"mailbox-cut", "mailboxes have their retention reduced", OF(MAILBOX),
                             impact_check_retention},
+    [IMPACT_QUOTA_LOWERED] = {"quota-lowered", "default quotas are lowered", OF(SERVER),
+                              impact_check_quota},
     [IMPACT_MANY_GO] = {"many-go", "kinds of address are lost in large numbers"},
     [IMPACT_RELINKED] = {"relinked", "directories have new identifiers"},
     [IMPACT_COPY_CHANGED] = {"copy-changed", "changes will be undone by the next sync"},

@@ -4,6 +4,7 @@
 #include "management/impact/checks.h"
 
 #include "conf/directory/check/check.h"
+#include "conf/directory/index/quota.h"
 #include "conf/schema/values.h"
 
 /* ---- protection ------------------------------------------------------------------------------ */
@@ -226,6 +227,31 @@ void impact_check_archive(struct impact *h, const struct conf_object *before,
                       "be permanently deleted from the archive; rolling back does not restore them",
                       (long long)conf_int(before, "archive-retention"),
                       (long long)conf_int(after, "archive-retention"));
+}
+
+void impact_check_quota(struct impact *h, const struct conf_object *before,
+                        const struct conf_object *after)
+{
+    const struct directory *directory = h->after->directory;
+    const struct conf_object *mailbox = NULL;
+    int64_t old_limit, limit;
+    size_t count = 0;
+
+    if (!before || after != h->after->server)
+        return;
+    old_limit = conf_int(before, "default-size-quota");
+    limit = conf_int(after, "default-size-quota");
+    if (!limit || (old_limit && limit >= old_limit))
+        return;
+    while ((mailbox = directory_next(directory, CONF_MAILBOX, mailbox))) {
+        if (!conf_is_set(mailbox, "size-quota") && conf_size_quota(directory, after, mailbox))
+            count++;
+    }
+    if (count)
+        impact_report(h, IMPACT_QUOTA_LOWERED, after,
+                      "%zu mailbox%s will be limited to %lld MiB, and mail to a larger mailbox "
+                      "will bounce at once; check the sizes with x400ctl mailbox list --sort size",
+                      count, count == 1 ? "" : "es", (long long)limit);
 }
 
 /* ---- a mailbox ------------------------------------------------------------------------------- */

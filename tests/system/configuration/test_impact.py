@@ -111,6 +111,7 @@ BREAKING = [
     ('implausible-value', {NEW: {**at(HERE.user('new')), 'message-size-limit': 10}}, 'will be 10 KiB'),
     ('calls-itself', {TO_HUB: {'remote-mta-name': 'LONDON'}}, 'name of this MTA'),
     ('mailbox-cut', {ANN: {'retention': 30}}, 'older than 30 days'),
+    ('quota-lowered', {HERE.server: {'default-size-quota': 2}}, 'will be limited to 2 MiB'),
     ('archive-cut', {HERE.server: {'archive-retention': 3}}, 'from 30 to 3 days'),
     ('members-lost', {ALL: {'members': []}}, 'had 6 members'),
     ('members-lost', {ALL: {'members': ['ann']}}, 'will lose 5 of its 6'),

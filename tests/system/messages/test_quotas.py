@@ -76,6 +76,29 @@ def test_air_traffic_mailboxes_are_exempt(office):
     assert limited(mta) == {'bob': 1, 'accounts': 1, 'xf': 7}
 
 
+def test_the_exemption_follows_lists_and_forwarding(office):
+    mta = office.start({office.here.server: {'default-size-quota': 1}},
+                       users=('ann', 'bob', 'cy', 'di', 'ed')).mta
+    mta.ctl('add', 'list', 'tower', '--address', 'OU1=EGKKZTZX; O=AFTN; P=EG; A=ICAO; C=XX',
+            '--member', 'ann')
+    mta.ctl('add', 'list', 'night', '--address', office.user('night'), '--member', 'bob')
+    for user, deputy in ('ann', 'night'), ('bob', 'cy'), ('cy', 'bob'), ('di', 'ann'):
+        mta.ctl('set', user, f'deputy={deputy}')
+    assert limited(mta).keys() == {'di', 'ed'}
+
+
+def test_a_mailbox_shows_the_default_that_applies(office):
+    server = office.here.server
+    mta = office.start({server: {'default-size-quota': 7, 'dead-letter-mailbox': office.mailbox('cy')},
+                        office.mailbox('bob'): {'size-quota': 0}}).mta
+    ann, bob, cy = (Api(mta).get('/v1/objects' + office.mailbox(user), effective=1)['effective']['size-quota']
+                    for user in ('ann', 'bob', 'cy'))
+    assert ann == bob['otherwise'] == {'value': 7, 'from': server} and bob['value'] == cy['value'] == 0
+    for limit, warns in (6, True), (8, False), (0, False):
+        shown = ''.join(mta.run('set', server, f'default-size-quota={limit}', '--dry-run')[1:])
+        assert ('1 mailbox will be limited' in shown) == warns
+
+
 def test_a_notice_comes_before_a_mailbox_is_full(office, calendar):
     mta = office.start({office.here.server: {'default-size-quota': 1}, office.mailbox('cy'): {'quota': 10},
                         office.mailbox('ann'): {'quota': 1, 'deputy': 'bob', 'deputy-when': ['full']}},

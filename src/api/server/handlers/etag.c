@@ -5,6 +5,8 @@
  * changed. */
 #include "api/server/handlers/handlers.h"
 
+#include "conf/directory/index/quota.h"
+
 #include <stdio.h>
 
 enum { ETAG_SIZE = 24 };
@@ -22,15 +24,40 @@ static json_t *object_json(const struct conf_object *object, bool effective)
                      effective ? conf_effective_json(object) : NULL);
 }
 
+/* The schema's default for size-quota is "no limit", which is wrong if the server sets a default.
+ */
+static void show_default_quota(const struct directory *directory, const struct conf_object *mailbox,
+                               json_t *json)
+{
+    const struct conf_object *site = directory_above(directory, mailbox, CONF_SITE);
+    const struct conf_object *server =
+        site ? directory_next_within(directory, site, CONF_SERVER, NULL) : NULL;
+    const json_int_t limit = server ? conf_default_size_quota(directory, server, mailbox) : 0;
+    json_t *effective = json_object_get(json_object_get(json, "effective"), "size-quota");
+    json_t *defaults = json_object_get(json_object_get(json, "object"), "defaults");
+
+    if (!limit || !effective)
+        return;
+    if (conf_is_set(mailbox, "size-quota"))
+        effective = json_object_get(effective, "otherwise");
+    else
+        json_object_set_new(defaults, "size-quota", json_integer(limit));
+    json_object_update_new(effective, json_pack("{s:I, s:s}", "value", limit, "from", server->dn));
+}
+
 void admin_get_object(struct request *request)
 {
     const struct conf_object *object = request_find_object(request);
     char etag[ETAG_SIZE];
+    json_t *json;
 
     if (!object)
         return;
     make_etag(object->revision, etag);
-    admin_reply_json(&request->reply, object_json(object, request_flag(request, "effective")));
+    json = object_json(object, request_flag(request, "effective"));
+    if (object->class_->id == CONF_MAILBOX)
+        show_default_quota(request_directory(request), object, json);
+    admin_reply_json(&request->reply, json);
     if (request->reply.response)
         MHD_add_response_header(request->reply.response, MHD_HTTP_HEADER_ETAG, etag);
 }

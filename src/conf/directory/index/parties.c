@@ -437,3 +437,37 @@ int conf_has_sender(const struct directory *directory, const struct conf_object 
     found = identify(memory, directory, address);
     return found ? found : has_any(directory, holder, index, memory);
 }
+
+struct source_search {
+    struct conf_sender *found;
+    const struct conf_object *through;
+    int error;
+};
+
+static bool add_forwarder(void *ctx, const struct conf_object *holder,
+                          const struct conf_attribute *attribute)
+{
+    struct source_search *search = ctx;
+
+    if (strcmp(attribute->name, "deputy") == 0 &&
+        !add_object(search->found, holder, search->through))
+        search->error = X4_ENOMEM;
+    return !search->error;
+}
+
+int conf_find_sources(const struct directory *directory, const struct conf_object *recipient,
+                      struct conf_sender *out)
+{
+    struct source_search search = {out, .error = conf_find_lists(directory, recipient, out)};
+    size_t with_lists = out->count; /* the number of objects whose lists have been added */
+
+    for (size_t i = 0; !search.error && i < out->count; i++) {
+        search.through = out->objects[i];
+        conf_each_reference(directory, search.through, add_forwarder, &search);
+        if (!search.error && i == with_lists) {
+            search.error = add_outer_lists(out, directory);
+            with_lists = out->count;
+        }
+    }
+    return search.error;
+}

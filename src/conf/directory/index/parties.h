@@ -102,6 +102,9 @@ void conf_sender_free(struct conf_sender *sender);
  * X4_OK, X4_ENOMEM. */
 int conf_find_lists(const struct directory *directory, const struct conf_object *recipient,
                     struct conf_sender *out);
+/* Like conf_find_lists(), but also follows the mailboxes that may forward their mail. */
+int conf_find_sources(const struct directory *directory, const struct conf_object *recipient,
+                      struct conf_sender *out);
 /* Returns 1 if the address matches a SENDERS attribute, 0 if it does not, or X4_ENOMEM. */
 int conf_has_sender(const struct directory *directory, const struct conf_object *holder,
                     const char *attribute, const struct or_address *address,

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Applies the default quota (quota.h). A limit that is meant for people's mailboxes must not bounce
- * air traffic messages or the site's own error notices, so their mailboxes are exempt. If memory
- * runs out, a mailbox counts as exempt. */
+ * air traffic messages or the site's own error notices, so every mailbox that they reach is exempt.
+ * If memory runs out, a mailbox counts as exempt. */
 #include "conf/directory/index/quota.h"
 
 #include "base/error.h"
@@ -13,26 +13,19 @@
 
 #include <stdlib.h>
 
-/* A control position may also be a distribution list, with a mailbox for each operator. */
-static bool is_position_of(const struct directory *directory, const struct conf_object *gateway,
-                           const struct conf_object *mailbox)
+static bool is_control_position(const struct directory *directory,
+                                const struct conf_object *recipient)
 {
-    char *key = conf_oraddr_key(conf_str(gateway, "control-position"));
-    struct conf_sender lists = {.key = NULL};
-    const struct conf_object *position;
-    bool is_member;
+    const struct conf_object *gateway = NULL;
+    bool found = false;
 
-    if (!key)
-        return true;
-    position = directory_find_address(directory, key);
-    free(key);
-    if (!position || position->class_->id == CONF_MAILBOX)
-        return position == mailbox;
-    is_member = conf_find_lists(directory, mailbox, &lists) != X4_OK;
-    for (size_t i = 0; !is_member && i < lists.count; i++)
-        is_member = lists.objects[i] == position;
-    conf_sender_free(&lists);
-    return is_member;
+    while (!found && (gateway = directory_next_of(directory, CONF_AIR_GATEWAY_CLASSES, gateway))) {
+        char *key = conf_oraddr_key(conf_str(gateway, "control-position"));
+
+        found = !key || directory_find_address(directory, key) == recipient;
+        free(key);
+    }
+    return found;
 }
 
 static bool is_aftn_station(const struct directory *directory, const char *text,
@@ -52,14 +45,14 @@ static bool is_aftn_station(const struct directory *directory, const char *text,
     return slice_eq_nocase(address.standard.administration_domain_name.value, SLICE_LIT("ICAO"));
 }
 
-static bool has_aftn_address(const struct directory *directory, const struct conf_object *mailbox)
+static bool has_aftn_address(const struct directory *directory, const struct conf_object *recipient)
 {
     struct arena arena;
     const char *address;
     bool found = false;
 
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    for (size_t i = 0; !found && (address = conf_item(mailbox, "addresses", i)); i++)
+    for (size_t i = 0; !found && (address = conf_item(recipient, "addresses", i)); i++)
         found = is_aftn_station(directory, address, &arena);
     arena_free(&arena);
     return found;
@@ -68,28 +61,35 @@ static bool has_aftn_address(const struct directory *directory, const struct con
 static bool is_exempt(const struct directory *directory, const struct conf_object *server,
                       const struct conf_object *mailbox)
 {
-    const struct conf_object *gateway = NULL;
+    struct conf_sender sources = {.key = NULL};
+    bool found;
 
     if (directory_follow(directory, server, "dead-letter-mailbox") == mailbox)
         return true;
-    while ((gateway = directory_next_of(directory, CONF_AIR_GATEWAY_CLASSES, gateway))) {
-        if (is_position_of(directory, gateway, mailbox))
-            return true;
-    }
-    return has_aftn_address(directory, mailbox);
+    found = conf_find_sources(directory, mailbox, &sources) != X4_OK;
+    for (size_t i = 0; !found && i < sources.count; i++)
+        found = is_control_position(directory, sources.objects[i]) ||
+                has_aftn_address(directory, sources.objects[i]);
+    conf_sender_free(&sources);
+    return found;
 }
 
 /* This runs for every delivery, so it reads the stored values without searching the schema. */
+int64_t conf_default_size_quota(const struct directory *directory, const struct conf_object *server,
+                                const struct conf_object *mailbox)
+{
+    const int64_t by_default =
+        json_integer_value(json_object_get(server->json, "default-size-quota"));
+
+    if (by_default == 0 || is_exempt(directory, server, mailbox))
+        return 0;
+    return by_default;
+}
+
 int64_t conf_size_quota(const struct directory *directory, const struct conf_object *server,
                         const struct conf_object *mailbox)
 {
     const json_t *own = json_object_get(mailbox->json, "size-quota");
-    const int64_t by_default =
-        json_integer_value(json_object_get(server->json, "default-size-quota"));
 
-    if (own)
-        return json_integer_value(own);
-    if (by_default == 0 || is_exempt(directory, server, mailbox))
-        return 0;
-    return by_default;
+    return own ? json_integer_value(own) : conf_default_size_quota(directory, server, mailbox);
 }

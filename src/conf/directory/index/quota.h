@@ -8,3 +8,6 @@
  * over the server's default-size-quota, even if it is 0. */
 int64_t conf_size_quota(const struct directory *directory, const struct conf_object *server,
                         const struct conf_object *mailbox);
+/* Returns the limit that applies if the mailbox has no size-quota of its own. */
+int64_t conf_default_size_quota(const struct directory *directory, const struct conf_object *server,
+                                const struct conf_object *mailbox);
