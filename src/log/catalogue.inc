@@ -366,7 +366,7 @@ EVENT(TOKEN_USED, 20205, INFO, SECURITY,
 EVENT(TOKEN_REFUSED, 20206, WARNING, SECURITY,
       "a request with {user} from {from} was refused: {detail}",
       "If the application at that address should have access, create a new token for it with x400ctl token create")
-EVENT(TOKEN_DELETED_ENTRY, 20207, INFO, SECURITY,
+EVENT(ENTRY_DELETED, 20207, INFO, SECURITY,
       "{user} is deleting entry {entry} in {mailbox}", "")
 EVENT(CONTENT_READ, 20210, INFO, SECURITY,
       "{mts-id}: {user} is reading the {part} in {where}", "")

@@ -179,6 +179,8 @@ static bool show(struct search *s, void *ctx)
 {
     const struct row *row = ctx;
 
+    if (row->heading.subject)
+        json_object_set_new(row->summary, "subject", json_string(row->heading.subject));
     search_check(s, control_raise_label(row->summary, row->rank, heading_labels(s, row->stored)));
     return search_print(s, json_incref(row->summary));
 }

@@ -349,12 +349,35 @@ static int load(struct search *s, struct store *reader, void **rows, size_t coun
     return error ? error : load_runs(s, reader, rows, count);
 }
 
+static void show_redirections(struct search *s, const struct row *row)
+{
+    struct mta_mail *mail = &archive_of(s)->mail;
+    const struct mts_envelope *envelope = mts_apdu_envelope(&mail->apdu);
+    const struct mts_recipient *recipients = envelope ? envelope->recipients.items : NULL;
+    const struct mts_redirection *steps;
+    struct ber_list history;
+    json_t *names;
+
+    if (!recipients || !x4_json_text_is(row->json, "direction", "received"))
+        return;
+    if (mts_extension_get(&recipients[row->first].extensions, MTS_EXT_REDIRECTION_HISTORY,
+                          &mail->arena, &history))
+        return;
+    steps = history.items;
+    names = json_array();
+    for (size_t i = 0; i < history.count; i++)
+        json_array_append_new(names, control_address(&steps[i].intended.name.address));
+    if (json_object_set_new(row->json, "redirected-from", names))
+        search_check(s, X4_ENOMEM);
+}
+
 static bool show(struct search *s, void *ctx)
 {
     const struct row *row = ctx;
     struct mts_marking marking = heading_labels(s, row->stored);
 
     if (!row->has_no_envelope) {
+        show_redirections(s, row);
         mts_marking_add_envelope(&marking, mts_apdu_extensions(&archive_of(s)->mail.apdu), true);
         mts_marking_add_recipients(&marking, mts_apdu_envelope(&archive_of(s)->mail.apdu));
     }

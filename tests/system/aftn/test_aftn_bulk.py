@@ -23,7 +23,7 @@ def test_a_station_gets_the_last_hour_again(circuit):
     x.centre.take(2)
     command = 'aftn', 'again', '--filter', 'to:BAAAFTAA since:-1h', '--to', 'BAAAFTAA'
     status, screen = at_terminal(x.mta, *command)
-    assert status == 1 and 'Resend 2 messages?' in screen and '2 GG to the AFTN' in screen
+    assert status == 1 and 'Resend 2 messages to BAAAFTAA?' in screen and '2 GG to the AFTN' in screen
     assert '1 skipped: a copy' in screen and '1 skipped: a service message' in screen
     for options in [], ['--force']:
         run = x.mta.ctl(*command, *options)['run']
@@ -32,6 +32,26 @@ def test_a_station_gets_the_last_hour_again(circuit):
     assert 'copy-of' in Api(x.mta).get('/v1/aftn/journal', filter='text:TWO')['items'][0]
     x.calendar.elapse(2 * 3600)
     assert x.mta.ctl(*command, '--force', '--resume', run)['already-done'] == 2
+    x.nothing_more()
+
+
+def test_copies_are_recognized_without_their_original(circuit):
+    x = circuit()
+    x.tester.file(outward('ONE'))
+    x.centre.take()
+    [original] = x.journal('text:ONE')
+    for _ in range(2):
+        x.mta.ctl('aftn', 'again', original['entry'], '--force')
+        x.centre.take()
+    copies = 'aftn', 'again', '--filter', f'text:ONE -number:{original["number"]}'
+    assert x.mta.ctl(*copies)['done'] == 1 and x.centre.texts(1) == ['ONE']
+    assert x.mta.ctl('aftn', 'again', '--filter', 'text:ONE')['done'] == 0
+
+    assert 'other addressees' not in x.mta.run(*copies, '--to', 'baaaftaa', '--dry-run')[1]
+    assert 'other addressees' in x.mta.run(*copies, '--to', 'BAAAFTAB', '--dry-run')[1]
+    assert [x.mta.ctl(*copies, '--to', 'BAAAFTAB')['done'], x.centre.texts(1)] == [1, ['ONE']]
+    assert x.mta.ctl(*copies, '--to', 'BAAAFTAB')['done'] == 0
+    assert x.mta.ctl(*copies, '--dry-run')['matched'] == 2  # One message for each station.
     x.nothing_more()
 
 
@@ -70,6 +90,7 @@ def test_an_action_skips_distress_and_unsuitable_cases(circuit):
     for text, count in (('kind=unknown-originator', 3), ('from:QQAAFTAA -priority:ss', 1), ('alarm:no', 1),
                         ('to:QAAAMHAB', 1), ('address:QQAAFTAB', 1), ('case<3', 2), ('until:-1h', 0)):
         assert len(Api(x.mta).get('/v1/aftn/cases', filter=text)['items']) == count, text
+    assert 'no open case matches' in x.mta.run('aftn', 'act', 'close', '--filter', 'kind=unconfimed')[2]
     status, out, _ = x.mta.run('aftn', 'act', 'forget', '--filter', 'since:-1h')
     assert status == 1 and out.startswith('0 cases') and 'offers only again, correct' in out
     status, out, _ = x.mta.run('aftn', 'act', 'again', '--filter', 'from:QQAAFTAB')

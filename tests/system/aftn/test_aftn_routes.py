@@ -268,7 +268,7 @@ def test_a_future_edition_can_be_tested_and_is_logged_once(mta, tmp_path):
     register.write_text(REGISTER.replace('AFTNLAND-3', 'NEWLAND'))
     days = [time.strftime('%F', time.gmtime(mta.calendar.now() + n * 86400)) for n in (2, 4)]
     for day in days:
-        mta.ctl('aftn', 'import', '--at', day, routes, register)
+        assert f'aftn tables --at {day}' in say(mta, 'aftn', 'import', '--at', day, routes, register)
     present, predicted = routing(), routing('--at', days[0])
     assert 'NEWLAND' in str(predicted) and 'NEWLAND' not in str(present)
     assert predicted[0][0][1].endswith('N2') and present[0][0][1].endswith('N1')

@@ -13,7 +13,7 @@ import pytest
 from commands.terminal import at_terminal
 from harness import apdu
 from harness.api import Api
-from harness.mta import HANGS, X400CTL
+from harness.mta import HANGS, X400CTL, wait_for
 from harness.tester import ipm
 from messages.test_stored_mail import follow
 
@@ -44,7 +44,7 @@ def run_with_fault(mta, fault, *words):
             data = sender.recv(65536)
             if not data:
                 break
-            items += sender is client and data.startswith(b'POST ')
+            items += sender is client and data.startswith((b'POST ', b'DELETE '))
             if items == 5 and data.startswith(b'HTTP/'):
                 fault(process)
             (server if sender is client else client).sendall(data)
@@ -102,6 +102,25 @@ def test_a_resumed_run_sends_everything_once_and_in_order(mta, office, fault, fo
     assert not mta.entries('ann') and not mta.entries('bob')
 
 
+def test_a_forwarded_copy_is_resent_only_without_its_original(mta, office):
+    mta.ctl('set', 'ann', 'deputy=bob', 'deputy-when=away', 'deliver-to-both=true')
+    office.arrive('ann')
+    mta.wait_messages('bob', 1)
+    assert mta.ctl('archive', 'resend', '--filter', 'mailbox=bob', '--dry-run')['matched'] == 1
+    assert mta.ctl('archive', 'resend', '--filter', 'since:-1h')['done'] == 1
+    assert len(mta.wait_messages('bob', 2)) == len(mta.messages('ann')) == 2
+
+
+@pytest.mark.parametrize('change, status, count', [('rename ann dora', 1, 5),
+                                                   ('mailbox delete ann last', 0, 7)])
+def test_a_missing_mailbox_is_an_error_but_a_missing_entry_is_not(mta, office, change, status, count):
+    office.fill('ann', 8)
+    result = run_with_fault(mta, lambda _: mta.ctl(*change.split()),
+                            'mailbox', 'delete', 'ann', '--filter', 'kind:message')
+    assert result[:2] == (status, f'{count} entries deleted\n')
+    assert result[2].count('does not exist') == status
+
+
 def test_a_key_belongs_to_one_entry(mta, office):
     office.fill('ann', 2)
     paths = [f'/v1/archive/{row["id"]}/resend' for row in mta.ctl('archive', 'list')]
@@ -114,7 +133,9 @@ def test_the_guide(mta, office, tmp_path):
     for subject in 'Salaries', 'Lunch':
         mta.send(office.user('ann'), [office.user('bob'), office.user('cy')], subject)
     preview, report = follow(mta, 'Delete a message from all mailboxes', tmp_path)
-    assert ' '.join(preview.split()) == '2 entries would be deleted 1 in bob 1 in cy'
+    assert re.fullmatch('2 entries would be deleted 2 from .*=ann.*: Salaries Of these: 1 in bob 1 in cy',
+                        ' '.join(preview.split()))
+    wait_for(lambda: len(mta.events(20207)) == 2, 'both deletions are logged')
     assert report == '2 entries deleted\n' and 'Lunch' in mta.run('mailbox', 'read', 'cy', 'first')[1]
     assert follow(mta, "Send a day's mail again", tmp_path)[1] == '2 messages resent\n'
     assert len(mta.entries('bob')) == 3

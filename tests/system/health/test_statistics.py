@@ -66,6 +66,7 @@ def test_priorities_and_the_peak_day(two):
     [row] = csv.DictReader(london.restart().run('traffic', '--csv')[1].splitlines())
     assert [int(row[name]) for name in names] == [0, 0, 0, 1, 2, 3]
     assert row['peak-day'] == row['peak-hour'][:10] == london.ctl('traffic')['peak-day']
+    assert 'PEAK HOUR' in london.run('traffic')[1].splitlines()[-2]
     shown = london.run('--brief', 'traffic')[1]
     assert re.search(rf'{row["peak-day"]} +7\n[^$]*to paris +0 +0 +0 +1 +2 +3\n', shown), shown
 

@@ -113,4 +113,7 @@ def test_only_a_valid_record_is_stored_and_only_once(world):
     mta = world.single()
     record = upload_records(mta, mta)
     assert Api(mta).ask('POST', '/v1/mailboxes/entries', {**record, 'id': str(1 << 62)}).status == 409
+    mta.stop()
+    mta.start('--inquiry')
+    assert '--inquiry' in Api(mta).ask('POST', '/v1/mailboxes/entries', record).body['message']
     assert mta.tool('--check')[0] == 0

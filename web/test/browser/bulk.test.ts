@@ -85,8 +85,11 @@ test('resend archived mail despite a lost response, and delete it everywhere', a
 
   await ada.open('/mailboxes');
   await ada.click('Delete mail…');
-  await ada.type('subject:salaries');
+  await ada.field('Messages to delete').fill('until:-6m');
+  await ada.sees('Ambiguous unit');
+  await ada.field('Messages to delete').fill('subject:salaries');
   await ada.click('Search');
+  await ada.sees(/4 from .*: Salaries/);
   await ada.sees('2 in tower');
   await ada.check('bulk-delete');
   await ada.click('Delete 4 entries');

@@ -189,7 +189,10 @@ declare namespace Api {
     read: boolean;
   }
 
-  interface EntrySummary extends EntryState, EnvelopeSummary {}
+  interface EntrySummary extends EntryState, EnvelopeSummary {
+    /** Only if the filter searches subjects or Message-IDs. */
+    subject?: string;
+  }
 
   interface Entry extends EntryState, Envelope {
     'this-recipient'?: EnvelopeRecipient;
@@ -240,6 +243,8 @@ declare namespace Api {
     originator?: string;
     /** The first ten recipients of a sent message, or the recipient of a received message. */
     to: string[];
+    /** For a received message: the recipients from which it was forwarded or redirected. */
+    'redirected-from'?: string[];
     recipients: Integer;
     priority?: Priority;
     /** The security labels of the envelope and heading, as text. */

@@ -82,8 +82,10 @@ declare namespace Api {
     action?: string;
     /** Only in search results: why the entry is skipped when many messages are resent. */
     'bulk-skip'?: string;
-    /** Only in search results: the earlier entry that this entry repeats to the same addressees. */
+    /** Only in search results: the first entry that this entry repeats to the same addressees. */
     'copy-of'?: Id;
+    /** Only in search results: the first entry that this entry repeats, to any addressees. */
+    original?: Id;
     /**
      * ipm-id and octets are returned only for a single entry or case, and require permission to
      * read message contents.

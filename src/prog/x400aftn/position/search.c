@@ -155,8 +155,16 @@ static bool has_addressee(const struct aftn_message *m, struct slice address)
     return false;
 }
 
-/* A reply, a correction or a copy for somebody else has a cause too, but is a message of its own.
- */
+static bool has_all_addressees(const struct aftn_message *m, const struct aftn_message *of)
+{
+    for (size_t i = 0; i < of->addressee_count; i++) {
+        if (!has_addressee(m, of->addressees[i]))
+            return false;
+    }
+    return true;
+}
+
+/* A reply or a correction has a cause too, but is a message of its own. */
 static bool repeats(const struct entry *copy, const struct entry *cause)
 {
     const struct slice text = copy->message.text;
@@ -164,28 +172,42 @@ static bool repeats(const struct entry *copy, const struct entry *cause)
 
     if (copy->kept.direction != cause->kept.direction || strcmp(copy->origin, cause->origin) != 0)
         return false;
-    for (size_t i = 0; i < copy->message.addressee_count; i++) {
-        if (!has_addressee(&cause->message, copy->message.addressees[i]))
-            return false;
-    }
+    if (cause->form != AFTN_WHOLE || !slice_eq(copy->message.priority, cause->message.priority) ||
+        !slice_eq(copy->message.optional_data, cause->message.optional_data))
+        return false;
     if (added.len && !slice_eq(added, SLICE_LIT("\r\nDUPE")))
         return false;
     return slice_eq(slice_sub(text, 0, cause->message.text.len), cause->message.text);
+}
+
+/* Follows the chain of repetitions to its start, which may be outside the period of the search. */
+static void add_originals(const struct gateway *g, const struct entry *e, json_t *row)
+{
+    int64_t serial = e->kept.cause;
+    struct entry cause;
+    struct arena arena;
+
+    arena_init(&arena, POSITION_ARENA);
+    while (serial && entry_get(g, serial, &arena, &cause) == X4_OK && repeats(e, &cause)) {
+        json_object_set_new(row, "original", position_id_json(serial));
+        if (has_all_addressees(&e->message, &cause.message) &&
+            has_all_addressees(&cause.message, &e->message))
+            json_object_set_new(row, "copy-of", position_id_json(serial));
+        serial = cause.kept.cause < serial ? cause.kept.cause : 0;
+        arena_reset(&arena);
+    }
+    arena_free(&arena);
 }
 
 static json_t *listed(const struct gateway *g, const struct entry *e)
 {
     json_t *row = entry_json(e, false);
     const char *skip = bulk_skip_reason(e);
-    struct entry cause;
-    struct arena arena;
 
-    arena_init(&arena, POSITION_ARENA);
     if (skip)
         json_object_set_new(row, "bulk-skip", json_string(skip));
-    else if (e->kept.cause && !entry_get(g, e->kept.cause, &arena, &cause) && repeats(e, &cause))
-        json_object_set_new(row, "copy-of", position_id_json(e->kept.cause));
-    arena_free(&arena);
+    else
+        add_originals(g, e, row);
     return row;
 }
 

@@ -6,6 +6,7 @@
 
 #include "base/units.h"
 #include "cli/mail/amc_files.h"
+#include "cli/output/answer.h"
 #include "conf/directory/index/aftn.h"
 #include "conf/schema/dn.h"
 #include "conf/schema/schema.h"
@@ -163,6 +164,7 @@ static void separate_server_changes(json_t *answer)
 
 static int send_document(const struct import *im)
 {
+    const char *at = args_option(&im->ctl->args, "at");
     char *text = yaml_of_new(json_pack("{s:O}", "objects", im->objects));
     struct request r = request_begin(im->ctl, "POST", "/v1/apply");
 
@@ -172,8 +174,11 @@ static int send_document(const struct import *im)
         show_rows(im);
     r.upload = (struct upload){.content_type = "application/yaml", .body = slice_str(text)};
     r.rearrange = separate_server_changes;
-    if (request_change(&r, show_import) && !im->ctl->json && !x4_json_flag(r.json, "dry-run"))
+    if (request_change(&r, show_import) && !im->ctl->json && !x4_json_flag(r.json, "dry-run")) {
+        if (at)
+            suggest_command("check the routes of this edition", "aftn", "tables", "--at", at, NULL);
         offer_aftn_routes(im->ctl, "CONNECTOR");
+    }
     free(text);
     return request_end(&r);
 }

@@ -24,13 +24,28 @@ static int delete_named(struct ctl *ctl)
     return worst;
 }
 
+/* The entries of a renamed or removed mailbox are not found either, but may still be stored. */
+static void check_mailbox_exists(struct request *deletion, const char *dn)
+{
+    struct request r = mailbox_request(deletion->ctl, "GET", dn, NULL);
+
+    buf_text(&r.target, "/entries");
+    request_add(&r, "limit", "1");
+    r.is_quiet = deletion->is_quiet;
+    if (!request_send(&r))
+        deletion->json = json_incref(r.json);
+    deletion->status = request_end(&r);
+}
+
 static struct request delete_item(const struct bulk *b, const json_t *item)
 {
     struct request r = mailbox_request(b->ctl, "DELETE", x4_json_text(item, "mailbox"), NULL);
 
     buf_printf(&r.target, "/%s", x4_json_text_or(item, "id", ""));
     r.may_be_unknown = true; /* Its owner may have deleted the entry in the meantime. */
-    bulk_send(&r);
+    r.is_quiet = !b->is_terse;
+    if (request_send(&r) && !r.json)
+        check_mailbox_exists(&r, x4_json_text(item, "mailbox"));
     return r;
 }
 
@@ -51,14 +66,29 @@ json_t *find_entries(struct bulk *b, struct ctl *source, const char *dn)
     return rows;
 }
 
-static void select_in(struct bulk *b, const char *dn, const char *group)
+/* Filters match parts of names and subjects, so the preview shows what has matched. */
+static struct phrase describe_entry(const json_t *row)
+{
+    const char *subject = x4_json_text(row, "subject");
+
+    if (x4_json_text_is(row, "kind", "report"))
+        return phrase_of("from an MTA: delivery or non-delivery report");
+    return phrase_of("from %s%s%s", x4_json_text_or(row, "originator", "an unknown sender"),
+                     subject ? ": " : "", subject ? subject : "");
+}
+
+/* place is NULL if there is only one mailbox. */
+static void select_in(struct bulk *b, const char *dn, const char *place)
 {
     json_t *rows = find_entries(b, b->ctl, dn);
 
     JSON_FOR(row, rows) {
-        json_t *item =
-            bulk_add(b, x4_json_text(row, "id"), x4_json_int(row, "delivered-ms"), group);
+        const struct phrase group = describe_entry(row);
+        json_t *item = bulk_add(b, x4_json_text(row, "id"), x4_json_int(row, "delivered-ms"),
+                                place ? group.text : NULL);
 
+        if (place)
+            bulk_count_place(b, place);
         json_object_set_new(item, "mailbox", json_string(dn));
     }
     json_array_clear(rows);
@@ -81,6 +111,7 @@ static int delete_matching(struct ctl *ctl, const char *mailbox)
     struct bulk b = {ctl,        "entry",     "entries",       "Permanently delete",   "deleted",
                      place.text, delete_item, .deletes = true, .count_name = "removed"};
 
+    b.is_terse = mailbox != NULL; /* Scripts rely on the output of release 0.5. */
     bulk_begin(&b);
     if (mailbox)
         select_in(&b, resolve(ctl, "mailbox", mailbox, &b.status), NULL);

@@ -54,14 +54,37 @@ static struct phrase message_key(const json_t *row)
                      x4_json_text_or(row, "mts-id", ""));
 }
 
+static struct phrase delivery_key(const json_t *row, const json_t *address)
+{
+    return phrase_of("%s %s", message_key(row).text,
+                     json_is_string(address) ? json_string_value(address) : "");
+}
+
+/* A mailbox with deliver-to-both forwards the resent message by itself. */
+static bool is_forwarded_by(const json_t *deliveries, const json_t *row)
+{
+    JSON_FOR(address, json_object_get(row, "redirected-from")) {
+        const json_t *forwarder = json_object_get(deliveries, delivery_key(row, address).text);
+
+        if (forwarder && forwarder != row)
+            return true;
+    }
+    return false;
+}
+
 /* A message has an entry for its local sender and for each local recipient. One of them stands for
  * all others if it is the sender's, or if --to replaces the recipients. */
 static void select_messages(struct bulk *b, const json_t *rows)
 {
     const bool is_readdressed = args_option(&b->ctl->args, "to") != NULL;
     json_t *representatives = keep(b->ctl, json_object());
+    json_t *deliveries = keep(b->ctl, json_object());
 
     JSON_FOR(row, rows) {
+        const struct phrase delivery =
+            delivery_key(row, json_array_get(json_object_get(row, "to"), 0));
+
+        json_object_set(deliveries, delivery.text, row);
         if ((was_sent(row) || is_readdressed) &&
             !json_object_get(representatives, message_key(row).text))
             json_object_set(representatives, message_key(row).text, row);
@@ -75,6 +98,8 @@ static void select_messages(struct bulk *b, const json_t *rows)
             bulk_skip(b, "a report");
         else if (representative && representative != row)
             bulk_skip(b, "a copy of a selected message");
+        else if (!representative && is_forwarded_by(deliveries, row))
+            bulk_skip(b, "a forwarded copy of a selected message");
         else
             bulk_add(b, x4_json_text(row, "id"), x4_json_int(row, "time-ms"),
                      is_readdressed ? NULL : group);

@@ -64,17 +64,22 @@ static const struct column tables[][9] = {
      {"non-urgent-out", ">NON-URGENT", table_add_member}},
 };
 
+/* Scripts rely on the piped layout of release 0.5, which ends with the peak hour. */
+enum { PIPED_TABLES = 3 };
+
 static void show_tables(const json_t *traffic)
 {
+    const size_t shown = output_is_for_people() ? sizeof(tables) / sizeof(*tables) : PIPED_TABLES;
     const json_t *partners = json_object_get(traffic, "partners");
 
     print_line(stdout, "Traffic in %s (UTC)%s", x4_json_text_or(traffic, "month", ""),
                json_array_size(partners) ? "" : ": there are no partners.");
-    for (size_t i = 0; json_array_size(partners) && i < sizeof(tables) / sizeof(*tables); i++) {
+    for (size_t i = 0; json_array_size(partners) && i < shown; i++) {
         putchar('\n');
         show_list(partners, tables[i], NULL);
     }
-    if (json_array_size(partners) > 1 && x4_json_text(traffic, "peak-day")) {
+    if (output_is_for_people() && json_array_size(partners) > 1 &&
+        x4_json_text(traffic, "peak-day")) {
         const long long count = x4_json_int(traffic, "peak-day-messages");
 
         printf("\nThe peak day of all partners together was %s, with %lld message%s.\n",

@@ -39,26 +39,54 @@ static struct request resend_entry(const struct bulk *b, const json_t *item)
     return send_order(b, "entry", item);
 }
 
-static void select_entries(struct bulk *b, const json_t *rows)
+/* Records that the message goes to these addressees. Returns false if none of them is new. */
+static bool cover_addressees(json_t *covered, const char *original, const char *addressees)
 {
-    json_t *covered = keep(b->ctl, json_object()); /* the selected entries and their copies */
+    const size_t before = json_object_size(covered);
+
+    for (struct slice rest = slice_str(addressees); rest.len;) {
+        const struct slice address = slice_take_until(&rest, ' ');
+
+        json_object_set(covered, phrase_of("%s %.*s", original, SLICE_ARG(address)).text,
+                        json_true());
+    }
+    return json_object_size(covered) > before;
+}
+
+static bool has_new_addressee(const json_t *row, const char *to)
+{
+    while (to && *to) {
+        const size_t len = strcspn(to, " ,");
+
+        if (!strcasestr(x4_json_text_or(row, "addressees", ""),
+                        phrase_of("%.*s", (int)len, to).text))
+            return true;
+        to += len + strspn(to + len, " ,");
+    }
+    return false;
+}
+
+/* `to` replaces the addressees, unless it is NULL. Each order names the first entry that has the
+ * same effect, so that the gateway recognizes it even if a later run finds only a copy. */
+static void select_entries(struct bulk *b, const json_t *rows, const char *to)
+{
+    json_t *covered = keep(b->ctl, json_object());
 
     JSON_FOR(row, rows) {
         const char *id = x4_json_text_or(row, "entry", "");
-        const char *original = x4_json_text_or(row, "copy-of", id);
+        const char *original = x4_json_text_or(row, "original", id);
+        const char *first = to ? original : x4_json_text_or(row, "copy-of", id);
         const struct phrase group =
-            phrase_of("%s to the %s", x4_json_text_or(row, "priority", ""),
-                      x4_json_text_is(row, "direction", "to-aftn") ? "AFTN" : "AMHS");
+            phrase_of("%s to the %s%s", x4_json_text_or(row, "priority", ""),
+                      x4_json_text_is(row, "direction", "to-aftn") ? "AFTN" : "AMHS",
+                      has_new_addressee(row, to) ? ", originally for other addressees" : "");
 
-        if (x4_json_text(row, "bulk-skip")) {
+        if (x4_json_text(row, "bulk-skip"))
             bulk_skip(b, x4_json_text(row, "bulk-skip"));
-            continue;
-        }
-        if (json_object_get(covered, original))
-            bulk_skip(b, "a copy of a selected message");
+        else if (cover_addressees(covered, original, to ? to : x4_json_text(row, "addressees")))
+            bulk_add(b, first, x4_json_int(row, "time-ms"), group.text);
         else
-            bulk_add(b, id, x4_json_int(row, "time-ms"), group.text);
-        json_object_set(covered, id, json_true());
+            bulk_skip(b, "a copy of a selected message");
     }
 }
 
@@ -75,7 +103,8 @@ int position_resend_matching(struct ctl *ctl, json_t *order)
      */
     json_object_set_new(order, "key",
                         json_sprintf("bulk-%lld", is_forced ? (long long)b.run_ms : 0));
-    select_entries(&b, find(&b, "journal"));
+    select_entries(&b, find(&b, "journal"),
+                   x4_json_text(json_object_get(order, "draft"), "addressees"));
     status = bulk_run(&b);
     if (!args_any(&ctl->args, "json|resume") && find_item(b.items, "outcome", "already-done"))
         printf("Add --force to include the messages that you have already resent.\n");
@@ -144,12 +173,15 @@ int position_act_on_matching(struct ctl *ctl, json_t *order)
     const char *action = x4_json_text_or(order, "action", "");
     const struct phrase verb = phrase_of("Apply '%s' to", action);
     const struct phrase done = phrase_of("handled with '%s'", action);
-    struct bulk b = {ctl,          "case",
-                     "cases",      verb.text,
-                     done.text,    .apply = act_on_case,
-                     .ctx = order, .skipping_fails = true};
+    struct bulk b = {ctl,         "case",       "cases",
+                     verb.text,   done.text,    .apply = act_on_case,
+                     .place = "", .ctx = order, .skipping_fails = true};
 
     bulk_begin(&b);
     select_cases(&b, find(&b, "cases"), action);
+    /* A misspelt kind is a valid filter, and must not look like a success. */
+    if (b.status == EXIT_DONE && !ctl->json && !json_array_size(b.items) &&
+        !json_object_size(b.skipped))
+        complain(0, "no open case matches the filter; x400ctl aftn cases lists all open cases");
     return bulk_run(&b);
 }

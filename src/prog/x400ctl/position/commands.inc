@@ -52,7 +52,7 @@
 {"aftn again", "[ENTRY]", cmd_aftn_again,
  "Resend messages from the journal in the same direction",
  "x400ctl aftn again 815",
- {{"to", "LETTERS", "only to this addressee; may be repeated"},
+ {{"to", "LETTERS", "send to this addressee instead; may be repeated"},
   {"filter", "FILTER", "resend all messages that match, oldest first"},
   DRY_RUN,
   RESUME,

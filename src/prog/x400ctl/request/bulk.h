@@ -22,15 +22,17 @@ struct bulk {
     struct ctl *ctl;
     const char *one, *many;  /* "entry", "entries" */
     const char *verb, *done; /* "Delete", "deleted" */
-    const char *place;       /* ends the question, as in " from ann"; may be NULL */
+    const char *place;       /* ends the question, as in " from ann"; default: the --to options */
     /* Builds the request for one item, sends it with bulk_send(), and returns it. */
     struct request (*apply)(const struct bulk *b, const json_t *item);
     void *ctx;
     /* The items still match after they have been processed, so the command has --resume. Its
      * requests must have keys by which the server recognizes them for a day. */
     bool is_resumable;
-    bool deletes;           /* An ambiguous time in the filter is refused. */
-    bool skipping_fails;    /* A skipped item makes the exit status nonzero. */
+    bool deletes;        /* An ambiguous time in the filter is refused. */
+    bool skipping_fails; /* A skipped item makes the exit status nonzero. */
+    /* The first failure stops the run, and the report is only the count. apply() prints errors. */
+    bool is_terse;
     const char *count_name; /* another name for the count in the JSON output; may be NULL */
 
     /* The remaining members are set by the functions below. */
@@ -38,6 +40,7 @@ struct bulk {
     const char *filter;
     int64_t run_ms; /* if resumable: the time of the first run, which also identifies it */
     json_t *items, *groups, *skipped;
+    json_t *places; /* a second breakdown for the preview */
     int64_t oldest_ms, newest_ms;
 };
 
@@ -46,8 +49,10 @@ void bulk_begin(struct bulk *b);
  * is that of `source`. The result is valid until the command ends. */
 json_t *bulk_find(struct bulk *b, struct ctl *source, const char *path);
 /* Selects an item, and returns it so that members for apply() can be added to its "id". The preview
- * counts the items of each group, such as "in ann"; group may be NULL. */
+ * counts the items of each group, such as "from Ann"; group may be NULL. */
 json_t *bulk_add(struct bulk *b, const char *id, int64_t time_ms, const char *group);
+/* Counts the last item in a second breakdown, which the preview shows after the groups. */
+void bulk_count_place(struct bulk *b, const char *place);
 void bulk_skip(struct bulk *b, const char *reason);
 /* Like request_send(), but leaves an error response for the final report. */
 bool bulk_send(struct request *r);

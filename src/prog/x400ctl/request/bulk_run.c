@@ -20,6 +20,16 @@ static struct phrase counted(const struct bulk *b, size_t count)
     return phrase_of("%zu %s", count, count == 1 ? b->one : b->many);
 }
 
+static struct phrase place_of(const struct bulk *b)
+{
+    struct phrase place = phrase_of("%s", b->place ? b->place : "");
+    const char *to;
+
+    for (size_t i = 0; !b->place && (to = args_each(&b->ctl->args, "to", i)); i++)
+        place = phrase_of("%s%s %s", place.text, i ? "," : " to", to);
+    return place;
+}
+
 static void show_counts(json_t *counts, const char *lead)
 {
     JSON_FOR_MEMBER(name, count, counts)
@@ -32,6 +42,9 @@ static void show_preview(const struct bulk *b)
 {
     print_line(stdout, "%s would be %s", counted(b, json_array_size(b->items)).text, b->done);
     show_counts(b->groups, "");
+    if (json_object_size(b->places))
+        printf("Of these:\n");
+    show_counts(b->places, "");
     show_counts(b->skipped, "skipped: ");
     if (json_array_size(b->items) > 1 && output_is_for_people())
         printf("Oldest: %s; newest: %s\n", zoned_time_text(b->oldest_ms).text,
@@ -146,8 +159,8 @@ static void process_all(struct bulk *b, size_t *counts)
 
     catch_signals();
     JSON_FOR_AT(i, item, b->items) {
-        const bool may_continue =
-            !is_interrupted && (b->status == EXIT_DONE || b->status == EXIT_REFUSED);
+        const bool is_tolerated = b->status == EXIT_REFUSED && !b->is_terse;
+        const bool may_continue = !is_interrupted && (b->status == EXIT_DONE || is_tolerated);
         const enum outcome outcome = may_continue ? process(b, item) : NOT_ATTEMPTED;
 
         json_object_set_new(item, "outcome", json_string(outcome_names[outcome]));
@@ -180,7 +193,7 @@ int bulk_run(struct bulk *b)
     }
     if (total && may_ask(args)) {
         show_preview(b);
-        if (confirm(args, "%s %s%s?", b->verb, counted(b, total).text, b->place ? b->place : ""))
+        if (confirm(args, "%s %s%s?", b->verb, counted(b, total).text, place_of(b).text))
             return EXIT_REFUSED;
     }
     /* There is no final report if the process is killed or its terminal is lost. */
@@ -190,6 +203,8 @@ int bulk_run(struct bulk *b)
     process_all(b, counts);
     if (b->ctl->json)
         show_json(b, counts);
+    else if (b->is_terse)
+        print_line(stdout, "%s %s", counted(b, counts[DONE]).text, b->done);
     else
         show_report(b, counts);
     if (b->status == EXIT_DONE && b->skipping_fails && json_object_size(b->skipped))

@@ -93,6 +93,7 @@ void bulk_begin(struct bulk *b)
 
     b->items = keep(b->ctl, json_array());
     b->groups = keep(b->ctl, json_object());
+    b->places = keep(b->ctl, json_object());
     b->skipped = keep(b->ctl, json_object());
     if (filter && !filter[strspn(filter, " \t\r\n")])
         b->status =
@@ -115,6 +116,8 @@ json_t *bulk_find(struct bulk *b, struct ctl *source, const char *path)
         /* A resumed run must not select the copies that the first run has sent. */
         const bool is_too_new = b->is_resumable && x4_json_int(row, "time-ms") > b->run_ms;
 
+        if (is_too_new && !args_option(&b->ctl->args, "resume"))
+            bulk_skip(b, "dated after the start of this command");
         if (b->status == EXIT_DONE && !is_too_new)
             b->status = search_collect(b->ctl, row, found);
     }
@@ -124,7 +127,8 @@ json_t *bulk_find(struct bulk *b, struct ctl *source, const char *path)
 
 static void count(json_t *counts, const char *name)
 {
-    json_object_set_new(counts, name, json_integer(x4_json_int(counts, name) + 1));
+    /* A long name may have been truncated within a character. */
+    json_object_set_new_nocheck(counts, name, json_integer(x4_json_int(counts, name) + 1));
 }
 
 json_t *bulk_add(struct bulk *b, const char *id, int64_t time_ms, const char *group)
@@ -142,6 +146,11 @@ json_t *bulk_add(struct bulk *b, const char *id, int64_t time_ms, const char *gr
     if (group)
         count(b->groups, group);
     return item;
+}
+
+void bulk_count_place(struct bulk *b, const char *place)
+{
+    count(b->places, place);
 }
 
 void bulk_skip(struct bulk *b, const char *reason)

@@ -33,14 +33,28 @@ function ResendEntries({ gateway, onDone, ...rest }: Props<Api.AftnEntry>) {
   const [addressees, setAddressees] = useState('');
   function plan(rows: Api.AftnEntry[]): Item[] {
     const draft = { addressees: addressees.trim() || undefined };
-    const resendable = new Set(rows.filter((e) => !e['bulk-skip']).map((e) => e.entry));
-    return [...rows].reverse().map((e) => ({
-      id: e.entry,
-      ms: e['time-ms'],
-      group: `${e.priority ?? ''} to the ${e.direction === 'to-aftn' ? 'AFTN' : 'AMHS'}`,
-      skip: resendable.has(e['copy-of'] ?? '') ? A_COPY : e['bulk-skip'],
-      apply: sender(gateway, { action: 'again', entry: e.entry, draft }),
-    }));
+    const replacement = addressees.toUpperCase().match(/\w+/g);
+    const covered = new Set<string>();
+    /** Records that the message goes to these addressees. False if none of them is new. */
+    function cover(e: Api.AftnEntry, to: string[]) {
+      const before = covered.size;
+      for (const address of to) covered.add(`${e.original ?? e.entry} ${address}`);
+      return covered.size > before;
+    }
+    return [...rows].reverse().map((e) => {
+      const own = e.addressees?.split(' ') ?? [];
+      const to = replacement ?? own;
+      const note = to.every((address) => own.includes(address))
+        ? ''
+        : ', originally for other addressees';
+      return {
+        id: e.entry,
+        ms: e['time-ms'],
+        group: `${e.priority ?? ''} to the ${e.direction === 'to-aftn' ? 'AFTN' : 'AMHS'}${note}`,
+        skip: e['bulk-skip'] ?? (cover(e, to) ? undefined : A_COPY),
+        apply: sender(gateway, { action: 'again', entry: e.entry, draft }),
+      };
+    });
   }
   return (
     <BulkDialog words={RESEND} plan={plan} onDone={thenReload(onDone)} {...rest}>

@@ -25,9 +25,17 @@ function plan(rows: Row[], address?: string): Item[] {
   const representatives = new Map(
     rows.filter((row) => address || row.direction === 'sent').map((row) => [messageKey(row), row]),
   );
+  const deliveries = new Map(rows.map((row) => [`${messageKey(row)} ${row.to[0]}`, row]));
+  // A mailbox with deliver-to-both forwards the resent message by itself.
+  const isForwarded = (row: Row) =>
+    row['redirected-from']?.some(
+      (from) => (deliveries.get(`${messageKey(row)} ${from}`) ?? row) !== row,
+    );
   function whySkipped(row: Row) {
     if (row.kind === 'report') return 'a report';
-    return (representatives.get(messageKey(row)) ?? row) === row ? undefined : A_COPY;
+    const representative = representatives.get(messageKey(row));
+    if (representative) return representative === row ? undefined : A_COPY;
+    return isForwarded(row) ? 'a forwarded copy of a selected message' : undefined;
   }
   return [...rows].reverse().map((row) => ({
     id: row.id,

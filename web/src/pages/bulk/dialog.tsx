@@ -37,14 +37,19 @@ function tally(names: string[]): string[] {
 }
 
 function Lines({ lines }: { lines: string[] }) {
+  const [limit, setLimit] = useState(LINES_SHOWN);
   return (
     <>
-      {lines.slice(0, LINES_SHOWN).map((line) => (
+      {lines.slice(0, limit).map((line) => (
         <div key={line}>
           <Text>{line}</Text>
         </div>
       ))}
-      {lines.length > LINES_SHOWN && <div>and {count(lines.length - LINES_SHOWN)} more</div>}
+      {lines.length > limit && (
+        <Button small onClick={() => setLimit(Infinity)}>
+          Show {count(lines.length - limit)} more
+        </Button>
+      )}
     </>
   );
 }
@@ -52,6 +57,7 @@ function Lines({ lines }: { lines: string[] }) {
 function Preview({ plan }: { plan: Item[] }) {
   const items = plan.filter((item) => !item.skip);
   const skipped = tally(plan.flatMap(({ skip }) => (skip ? [`skipped: ${skip}.`] : [])));
+  const places = tally(items.flatMap(({ place }) => place ?? []));
   const times = items.map(({ ms }) => ms).sort((a, b) => a - b);
   const time = (ms?: number) => ms && <Time ms={ms} />;
   return (
@@ -63,6 +69,7 @@ function Preview({ plan }: { plan: Item[] }) {
           ) : (
             'none'
           ),
+          'Of these': places.length ? <Lines lines={places} /> : undefined,
           Oldest: time(times[0]),
           Newest: time(times.at(-1)),
         }}

@@ -9,6 +9,8 @@ export interface Item {
   ms: number;
   /** The preview counts the items of each group. */
   group: string;
+  /** A second breakdown for the preview, such as "in ann". */
+  place?: string;
   /** Why the item is left alone. */
   skip?: string;
   /** Sends the request. `key` is the same if the request has to be repeated. */

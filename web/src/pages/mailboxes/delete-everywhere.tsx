@@ -12,9 +12,23 @@ import { CHANGE } from './entry-actions';
 
 const WORDS = { verb: 'Delete', done: 'deleted', one: 'entry', many: 'entries' };
 
-/** Its owner may have deleted an entry in the meantime. */
-function ignoreMissing(error: unknown) {
-  if (asApiError(error).status !== 404) throw error;
+/** until:-6m means six minutes. If six months were meant, nearly all mail would be selected. */
+const AMBIGUOUS_TIME = /(^|\s)-?(since|until)[:=]"?[-+]?\s*\d+\s*m\b/i;
+
+async function deleteEntry(dn: Api.Dn, id: Api.Id) {
+  try {
+    await call('DELETE /v1/mailboxes{dn}/{id}', { path: { dn, id } });
+  } catch (error) {
+    if (asApiError(error).status !== 404) throw error;
+    // Its owner may have deleted the entry. But if the mailbox is gone, its mail may have been kept.
+    await call('GET /v1/mailboxes{dn}/entries', { path: { dn }, query: { limit: 1 } });
+  }
+}
+
+/** Filters match parts of names and subjects, so the preview shows what has matched. */
+function describe({ kind, originator = 'an unknown sender', subject }: Api.EntrySummary) {
+  if (kind === 'report') return 'from an MTA: delivery or non-delivery report';
+  return subject ? `from ${originator}: ${subject}` : `from ${originator}`;
 }
 
 async function find(filter: string, signal: AbortSignal): Promise<Item[]> {
@@ -30,10 +44,15 @@ async function find(filter: string, signal: AbortSignal): Promise<Item[]> {
         signal,
       }),
     );
-    for (const { id, 'delivered-ms': ms } of rows) {
-      const apply = () =>
-        call('DELETE /v1/mailboxes{dn}/{id}', { path: { dn, id } }).catch(ignoreMissing);
-      items.push({ id, ms, group: `in ${name}`, apply });
+    for (const row of rows) {
+      const { id, 'delivered-ms': ms } = row;
+      items.push({
+        id,
+        ms,
+        group: describe(row),
+        place: `in ${name}`,
+        apply: () => deleteEntry(dn, id),
+      });
     }
   }
   return items;
@@ -44,6 +63,9 @@ export function DeleteEverywhere() {
   const [text, setText] = useState('');
   const filter = asFilter(text).trim();
   const rows = useLoad(step === 'preview' ? filter : null, (signal) => find(filter, signal));
+  const error = AMBIGUOUS_TIME.test(filter)
+    ? 'Ambiguous unit. Specify minutes as 6min, or months in days, as 180d.'
+    : undefined;
   const close = () => setStep(undefined);
   return (
     <>
@@ -57,12 +79,13 @@ export function DeleteEverywhere() {
           submit={{
             label: 'Search',
             run: () => setStep('preview'),
-            disabled: !filter && 'Enter a filter',
+            disabled: filter ? Boolean(error) : 'Enter a filter',
           }}
         >
           <TextField
             label="Messages to delete"
             hint="A Message-ID, or a filter such as from:smith subject:invoice since:today"
+            error={error}
             value={text}
             onChange={setText}
           />
