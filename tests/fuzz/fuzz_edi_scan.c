@@ -25,6 +25,13 @@ static void add_to_sum(void *ctx, const struct edi_interchange *found)
     }
 }
 
+static void add_document(void *ctx, const char *number)
+{
+    uint64_t *sum = ctx;
+
+    *sum = hash_octets(*sum, slice_str(number));
+}
+
 static void read_as_vda(struct slice octets)
 {
     const struct ipm_source file = ipm_source_of(&octets);
@@ -38,7 +45,8 @@ static void read_as_vda(struct slice octets)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     uint64_t whole_sum = HASH_START, divided_sum = HASH_START;
-    struct edi_scan whole = {add_to_sum, &whole_sum}, divided = {add_to_sum, &divided_sum};
+    struct edi_scan whole = {add_to_sum, &whole_sum, add_document};
+    struct edi_scan divided = {add_to_sum, &divided_sum, add_document};
 
     read_as_vda(slice_make(data, size));
     edi_scan_feed(&whole, slice_make(data, size));

@@ -20,15 +20,15 @@ enum {
     UTF16_LITTLE_ENDIAN = 0xff
 }; /* first octet of the byte order mark */
 
-enum state { OUTSIDE, REMARK, SEGMENT, ISA_END, BINARY, NO_EDI, BROKEN };
-enum role { HEADER, GROUP, MESSAGE, MESSAGE_END, TRAILER, OCTETS_INSIDE, OCTETS_BEHIND };
+enum state { OUTSIDE, REMARK, SEGMENT, ISA_END, BINARY, NO_EDI };
+enum role { HEADER, GROUP, MESSAGE, DOCUMENT, MESSAGE_END, TRAILER, OCTETS_INSIDE, OCTETS_BEHIND };
 
 /* A position in a segment is encoded as 10 * element + component, both counted from 1. */
 static const struct edi_segment {
     enum edi_standard standard;
     char tag[TAG_LEN + 1];
     enum role role;
-    uint8_t number;                 /* position of a trailer's count, or of a binary data length */
+    uint8_t number;                 /* position of a count, data length or document number */
     uint8_t field[EDI_FIELD_COUNT]; /* position of each field, indexed by enum edi_field */
 } segments[] = {
     {EDI_EDIFACT, "UNB", HEADER, .field = {11, 12, 21, 22, 31, 32, 51, 111}},
@@ -51,6 +51,22 @@ static const struct edi_segment {
     {EDI_TRADACOMS, "STX", HEADER, .field = {11, 12, 21, 0, 31, 0, 51}},
     {EDI_TRADACOMS, "MHD", MESSAGE, .field = {[EDI_TYPE] = 21}},
     {EDI_TRADACOMS, "END", TRAILER, 11},
+
+    {EDI_EDIFACT, "BGM", DOCUMENT, 21},
+    {EDI_X12, "BIG", DOCUMENT, 21},       /* 810 invoice */
+    {EDI_X12, "BCD", DOCUMENT, 21},       /* 812 credit or debit adjustment */
+    {EDI_X12, "BFR", DOCUMENT, 21},       /* 830 planning schedule */
+    {EDI_X12, "BEG", DOCUMENT, 31},       /* 850 purchase order */
+    {EDI_X12, "BAK", DOCUMENT, 31},       /* 855 order acknowledgement */
+    {EDI_X12, "BSN", DOCUMENT, 21},       /* 856 ship notice */
+    {EDI_X12, "BCH", DOCUMENT, 31},       /* 860 order change */
+    {EDI_X12, "BRA", DOCUMENT, 11},       /* 861 receiving advice */
+    {EDI_X12, "BSS", DOCUMENT, 21},       /* 862 shipping schedule */
+    {EDI_X12, "BCA", DOCUMENT, 31},       /* 865 order change acknowledgement */
+    {EDI_TRADACOMS, "ORD", DOCUMENT, 11}, /* order */
+    {EDI_TRADACOMS, "DEL", DOCUMENT, 11}, /* delivery note */
+    {EDI_TRADACOMS, "IRF", DOCUMENT, 11}, /* invoice */
+    {EDI_TRADACOMS, "CRF", DOCUMENT, 11}, /* credit note */
 };
 
 /* ---- segments -------------------------------------------------------------------------------- */
@@ -85,6 +101,31 @@ static bool matches_header_reference(const struct edi_scan *s)
     return strcmp(wanted + strspn(wanted, "0"), s->value + strspn(s->value, "0")) == 0;
 }
 
+static void visit_interchange(struct edi_scan *s)
+{
+    struct edi_interchange interchange = {s->open.header, .digest = s->open.digest};
+
+    if (!s->visit || s->open.is_visited)
+        return;
+    s->open.is_visited = true;
+    memcpy(interchange.types, s->open.types, sizeof(interchange.types));
+    s->visit(s->ctx, &interchange);
+}
+
+/* The new interchange is assumed to have the same separators as the truncated one. */
+static void restart_at_header(struct edi_scan *s)
+{
+    const struct edi_open_interchange old = s->open;
+
+    visit_interchange(s);
+    s->was_restarted = true;
+    s->has_ended_interchange = true;
+    s->open = (struct edi_open_interchange){
+        {old.header.standard}, old.component_mark, old.element_mark, old.release, old.terminator};
+    s->open.segment = old.segment;
+    s->open.component = old.component;
+}
+
 static void take_tag(struct edi_scan *s, const char *tag)
 {
     struct edi_open_interchange *o = &s->open;
@@ -92,12 +133,14 @@ static void take_tag(struct edi_scan *s, const char *tag)
     o->segment = find_segment(s, tag);
     if (is_in(s, HEADER)) {
         if (o->has_header || o->messages)
-            s->state = BROKEN;
+            restart_at_header(s);
         o->has_header = true;
     } else if (is_in(s, GROUP)) {
         o->groups++;
     } else if (is_in(s, MESSAGE)) {
         o->messages++;
+    } else if (is_in(s, DOCUMENT) && !o->messages) {
+        o->segment = NULL;
     }
 }
 
@@ -124,6 +167,11 @@ static void take_value(struct edi_scan *s, uint64_t position)
     const uint64_t number = strtoull(s->value, NULL, 10);
     const uint64_t expected_count = o->groups ? o->groups : o->messages;
 
+    if (is_in(s, DOCUMENT)) {
+        if (position == o->segment->number && *s->value && s->visit_document)
+            s->visit_document(s->ctx, s->value);
+        return;
+    }
     if (position == o->segment->number) {
         if (!is_in(s, TRAILER))
             o->binary = number;
@@ -164,24 +212,13 @@ static bool differs_from_first(const struct edi_scan *s, enum edi_field field)
     return strcmp(s->first.field[field], s->open.header.field[field]) != 0;
 }
 
-static void visit_interchange(struct edi_scan *s)
-{
-    struct edi_interchange interchange = {s->open.header, .digest = s->open.digest};
-
-    if (!s->visit || s->open.is_visited)
-        return;
-    s->open.is_visited = true;
-    memcpy(interchange.types, s->open.types, sizeof(interchange.types));
-    s->visit(s->ctx, &interchange);
-}
-
 /* If the producer aborts in the middle of a segment and starts again, the second header looks like
  * data. Real data can also resemble a header, so the interchange is considered broken only if its
  * trailer does not match either. */
 static void end_interchange(struct edi_scan *s)
 {
-    const bool was_restarted = s->open.is_miscounted && s->open.may_hide_header;
-
+    if (s->open.is_miscounted && s->open.may_hide_header)
+        s->was_restarted = true;
     if (differs_from_first(s, EDI_SENDER) || differs_from_first(s, EDI_SENDER_QUALIFIER))
         s->has_several_senders = true;
     if (differs_from_first(s, EDI_RECIPIENT) || differs_from_first(s, EDI_RECIPIENT_QUALIFIER))
@@ -190,7 +227,7 @@ static void end_interchange(struct edi_scan *s)
         s->is_miscounted = true;
     visit_interchange(s);
     s->has_ended_interchange = true;
-    s->state = was_restarted ? BROKEN : OUTSIDE;
+    s->state = OUTSIDE;
 }
 
 static void end_segment(struct edi_scan *s)
@@ -465,7 +502,7 @@ enum edi_verdict edi_scan_verdict(const struct edi_scan *scan)
         end_segment(&s);
     if (s.state == NO_EDI || !s.offset)
         return EDI_OTHER;
-    if (s.state > REMARK || s.len || !s.has_ended_interchange)
+    if (s.was_restarted || s.state > REMARK || s.len || !s.has_ended_interchange)
         return EDI_TRUNCATED;
     return s.is_miscounted ? EDI_MISCOUNTED : EDI_COMPLETE;
 }

@@ -53,6 +53,8 @@ typedef void edi_visit_fn(void *ctx, const struct edi_interchange *interchange);
 struct edi_scan {
     edi_visit_fn *visit; /* optional; called at the end of each interchange */
     void *ctx;
+    /* Optional; called for each order number, invoice number or the like, before visit(). */
+    void (*visit_document)(void *ctx, const char *number);
     struct edi_header first;
     bool has_several_senders;
     bool has_several_recipients;
@@ -63,6 +65,7 @@ struct edi_scan {
     uint8_t previous; /* the previous input octet */
     uint64_t recent;  /* the last eight characters */
     bool has_ended_interchange, is_miscounted;
+    bool was_restarted;         /* A new interchange began before the previous one had ended. */
     char value[EDI_VALUE_SIZE]; /* the interchange prefix, tag or component being read */
     size_t len;
     struct edi_open_interchange {
