@@ -150,8 +150,8 @@ CAUSE(NO_NOTIFICATION, "notification-overdue", EFFECT_NEEDS_REVIEW, "are missing
       NULL, SHOW_LOG, NULL, FAULT_INBOUND)
 CAUSE(DISK_LOW, "disk-low", EFFECT_NEEDS_REVIEW, "are running out of disk space",
       "Enlarge the file system, or lower the 'keep-sent' setting", SHOW_LOG, NULL, FAULT_UNDIRECTED)
-CAUSE(CLEANUP, "cleanup-fails", EFFECT_NEEDS_REVIEW, "cannot remove old records", NULL, SHOW_LOG,
-      NULL, FAULT_UNDIRECTED)
+CAUSE(CLEANUP, "cleanup-fails", EFFECT_NEEDS_REVIEW, "cannot keep or remove records", NULL,
+      SHOW_LOG, NULL, FAULT_UNDIRECTED)
 CAUSE(SKIPPED_FILE, "file-skipped", EFFECT_NEEDS_REVIEW, "skip a file because of its name",
       "Rename it, or add it to the 'ignore' setting", SHOW_LOG, NULL, FAULT_INBOUND)
 /* Up to release 0.5, x400drop reports only one text for each of these. */

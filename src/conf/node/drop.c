@@ -29,7 +29,7 @@ static const struct conf_attribute top_keys[] = {
     KEY("keep-sent", INT, 0, 7300, "0", "days"),
     KEY("hold-repeats", BOOL, 0, 0, "false", ""),
     KEY("skip-leftovers", BOOL, 0, 0, "false", ""),
-    KEY("retry-limit", INT, 0, 525600, "240", "min"),
+    KEY("retry-limit", INT, 0, 525600, "0", "min"),
     KEY("disk-alarm", INT, 0, 50, "10", "%"),
     KEY("silence-alarm", INT, 2, 10080, "3", "min"),
     KEY("collect-alarm", INT, 0, 525600, "1440", "min"),

@@ -43,7 +43,7 @@ static const char usage[] =
     "CRITERIA (texts may be shell patterns):\n"
     "  --reference TEXT   --sender TEXT   --recipient TEXT   --type TEXT\n"
     "  --partner NAME     --file NAME     --id ID            --state STATE\n"
-    "  --since TIME       --until TIME    --direction in|out\n"
+    "  --since TIME       --until TIME    --document NUMBER  --direction in|out\n"
     "\n"
     "  -c, --config FILE  see x400drop.conf(5); default " DEFAULT_CONFIG ",\n"
     "                     or if that does not exist, " REMOTE_CONFIG "\n"
@@ -188,6 +188,7 @@ static void read_options(int argc, char **argv, struct options *o)
          {"direction", &wanted[COLUMN_DIRECTION]},
          {"reference", &wanted[COLUMN_REFERENCE]},
          {"type", &wanted[COLUMN_TYPE]},
+         {"document", &wanted[COLUMN_DOCUMENT]},
          {"sender", &wanted[COLUMN_SENDER]},
          {"recipient", &wanted[COLUMN_RECIPIENT]},
          {"state", &wanted[COLUMN_STATE]},

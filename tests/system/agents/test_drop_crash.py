@@ -139,14 +139,15 @@ def test_every_step_leaves_a_complete_history(world, fault):
 def test_every_step_of_a_withdrawal(world):
     mta = world.single()
     drop = Drop(mta, 'ann', {'p': mta.place.user('bob')}, **SAFE)
+    order = drop.put('p', 'order')
     for step in itertools.count(1):
         mta.ctl('set', mta.place.server, 'minimum-free-disk=1000000')
-        drop.put('p', f'file{step}')
         assert drop.run('--once')[0] == 1 and drop.run('withdraw', '--state', 'waiting')[0] == 4
         mta.ctl('set', mta.place.server, 'minimum-free-disk=1')
         is_struck = strike(drop, 'KILL_AT', step)
         assert drop.once().states('p') == ['refused'] * step
-        assert len(drop.names('p/failed')) == len(drop.names('p/status')) == step
+        assert drop.names('p/failed') == ['order'] and len(drop.names('p/status')) == step
+        (drop.folders / 'p/failed/order').rename(order)
         if not is_struck:
             break
     assert step > 5 and not mta.messages('bob')

@@ -81,6 +81,49 @@ def test_every_interchange_of_every_syntax_is_found_in_both_directions(drop):
         assert references(drop, *criteria.split()) == found, criteria
 
 
+def invoices(reference, *numbers):
+    body = ''.join(f"UNH+1+INVOIC:D:96A:UN'BGM+380:::X+{number}+9'UNT+3+1'" for number in numbers)
+    return f"UNB+UNOC:3+A+B+301224:0900+{reference}'{body}UNZ+{len(numbers)}+{reference}'".encode()
+
+
+def test_an_invoice_is_found_by_its_number(drop):
+    passed(drop, a=invoices(1, 'R-1', 'R?+2,5') + invoices(2, '007', 'R"4'),
+           b=x12(3).replace(b'~SE', b'~BIG*20301224*I5**PO6~SE'),
+           c=x12(4).replace(b'~SE', b'~BEG*00*SA*PO6~SE'),
+           d=TRADACOMS.replace(b"ORDERS:9'", b"ORDERS:9'ORD=O8::301224'"))
+    for wanted, found in {'r+2,5': [('1', 'R+2,5')], '7': [('2', '007')], '380': [], '5': [],
+                          'R*': [('1', 'R-1,R+2,5'), ('2', 'R"4')], 'I5': [('000000003', 'I5')],
+                          'PO6': [('000000004', 'PO6')], 'O8': [('T77', 'O8')]}.items():
+        for direction in 'in', 'out':
+            rows = drop.find('--direction', direction, '--document', wanted)
+            assert [(row['reference'], row['document']) for row in rows] == found, wanted
+
+
+def test_no_match_is_qualified_if_documents_were_omitted(drop):
+    passed(drop, a=invoices(1, *range(1, 10_003)))
+    assert drop.statuses('p')[0]['documents-omitted'] == 2 and references(drop, '--document', '9999') == ['1']
+    assert 'than are recorded' in drop.run('find', '--document', '10001')[1]
+    assert 'than are recorded' not in drop.run('find', '--reference', '2')[1]
+
+
+def test_interchanges_after_a_truncated_one_are_found(drop):
+    drop.settings['partners']['p']['check'] = 'none'
+    drop.configure()
+    passed(drop, a=edifact(1).split(b'UNZ')[0] + edifact(2) + edifact(3), b=x12(4).split(b'GE*')[0] + x12(5))
+    assert [int(row['reference']) for row in drop.find('--direction', 'in')] == [1, 2, 3, 4, 5]
+    assert [status['interchange'] for status in drop.statuses('p')] == ['cut', 'cut']
+
+
+def test_a_day_is_selected_by_its_name(drop):
+    passed(drop, a=edifact(1))
+    [path] = drop.folders.glob('p/received/*')
+    then = datetime.datetime.now(datetime.timezone.utc) - datetime.timedelta(days=3)
+    path.write_text(json.dumps({**json.loads(path.read_text()), 'delivered': then.strftime('%FT%TZ')}))
+    for offset, count in (-1, 0), (0, 1), (1, 0):
+        day = (then.astimezone() + datetime.timedelta(days=offset)).strftime('%A').lower()
+        assert len(drop.find('--since', day, '--until', day)) == count
+
+
 def test_output_and_mistakes(drop):
     passed(drop, a=edifact('=1,2'), b=b'no interchange')
     rows = list(csv.DictReader(io.StringIO(drop.run('find', '--csv', '--direction', 'out')[1])))
@@ -89,9 +132,11 @@ def test_output_and_mistakes(drop):
     for wrong in ('resend', 'withdraw', 'find --state lost', 'find --since someday', 'find --json --csv',
                   'resend --direction in', '--reference 1', 'status --json', 'find --partner a --partner b'):
         assert drop.run(*wrong.split())[0] == 2, wrong
+    assert "no partner 'q'" in drop.run('find', '--partner', 'q')[1]
     (drop.folders / 'p/status/x.0000000000000000.json').write_text('{"state": "del')
     status, said = drop.run('find', '--reference', '5')
     assert status == 1 and 'x.0000000000000000.json: the record is damaged' in said
+    assert drop.run('resend', '--file', 'a')[0] == 1 and not drop.names('p/out')
 
 
 def test_a_large_file_with_very_many_interchanges(drop):
@@ -102,6 +147,7 @@ def test_a_large_file_with_very_many_interchanges(drop):
 
 
 def test_history_outlasts_the_status_file_and_then_expires(drop):
+    archived = f'20301224T180000Z-{7:019}-001-ORDERS-123.json'
     everything = '.work/followed/*', '.work/repeats/*', 'p/sent/*.json', 'p/received/*'
     os.utime(drop.put('p', 'a.json', edifact(1)), (1, 1))
     passed(drop)
@@ -114,9 +160,10 @@ def test_history_outlasts_the_status_file_and_then_expires(drop):
     assert not drop.once().statuses('p') and len(drop.find('--reference', '1')) == 2
     assert (drop.folders / status['location']).read_bytes() == edifact(1)
     (drop.folders / 'p/received/notes.json').write_text('{}')
+    (drop.folders / 'p/received' / archived).write_text('{}')
     age(drop, 91, *everything)
     drop.configure(keep_sent=0)
-    assert len(drop.once().names('p/sent')) == 2 and drop.names('p/received') == ['notes.json']
+    assert len(drop.once().names('p/sent')) == 2 and drop.names('p/received') == [archived, 'notes.json']
     drop.configure(keep_sent=90)
     assert not drop.once().names('p/sent') + drop.names('.work/repeats')
 
@@ -225,6 +272,114 @@ def test_a_failed_file_or_a_copy_for_another_partner_is_no_repetition(mta):
     assert drop.states('p') == ['not-delivered'] * 2
 
 
+@contextlib.contextmanager
+def deferring(mta):
+    mta.ctl('set', mta.place.server, 'minimum-free-disk=1000000')
+    yield
+    mta.ctl('set', mta.place.server, 'minimum-free-disk=1')
+
+
+def test_a_copy_of_a_withdrawn_order_is_held(mta, drop):
+    with deferring(mta):
+        drop.put('p', 'a', edifact(1))
+        assert drop.run('--once')[0] == 1
+        drop.put('p', 'a', edifact(1))
+        assert drop.run('withdraw', '--state', 'waiting')[0] == 4
+    assert passed(drop) == [] and drop.names('p/out') == drop.names('p/failed') == ['a']
+    (drop.folders / 'p/failed/a').unlink()
+    assert passed(drop, a=edifact(1)) == []
+
+
+def test_a_copy_of_an_uncertain_order_is_held(mta, drop):
+    with deferring(mta):
+        drop.put('p', 'a', edifact(1))
+        assert drop.run('--once')[0] == 1
+    [path] = drop.folders.glob('.work/due/*')
+    record = json.loads(path.read_text())
+    record['own']['doubt-ms'] = int(time.time() - 86400) * 1000
+    path.write_text(json.dumps(record))
+    assert passed(drop, a=edifact(1)) == [] and drop.states('p') == ['uncertain']
+    (drop.folders / 'p/failed/a').rename(drop.folders / 'p/out/a')
+    assert passed(drop) == [edifact(1)]
+
+
+def test_a_waiting_resend_is_not_doubled_and_its_withdrawal_releases_no_copy(mta, drop):
+    passed(drop, a=edifact(1))
+    [original] = drop.statuses('p')
+    with deferring(mta):
+        for _ in range(2):
+            assert drop.run('resend', '--id', original['id'])[0] == 0
+            assert drop.run('--once')[0] == 1 and not drop.names('p/out')
+        assert drop.run('withdraw', '--file', 'a')[0] == 4
+    assert passed(drop, b=edifact(1)) == []
+
+
+def test_a_resend_renews_the_memory_of_its_interchanges(drop):
+    passed(drop, a=edifact(1))
+    age(drop, 91, '.work/repeats/*')
+    assert drop.run('resend', '--file', 'a')[0] == 0
+    drop.configure(keep_sent=100)
+    assert passed(drop) == [edifact(1)]
+    drop.configure(keep_sent=90)
+    assert passed(drop.once(), b=edifact(1)) == []
+
+
+def test_an_edited_copy_is_not_resent(drop):
+    passed(drop, a=b'quantity;100')
+    (drop.folders / drop.statuses('p')[0]['location']).write_bytes(b'quantity;900')
+    status, said = drop.run('resend', '--file', 'a')
+    assert status == 1 and 'was modified' in said and not drop.names('p/out')
+
+
+def test_files_that_are_withdrawn_from_out_can_still_be_found(drop):
+    passed(drop, a=edifact(1) + edifact(2))
+    drop.put('p', 'upload.part', edifact(3))
+    drop.put('p', 'private', edifact(4)).chmod(0)
+    if os.geteuid() == 0:
+        rights = '-dac_override,-dac_read_search'
+        drop.prefix = ['setpriv', f'--bounding-set={rights}', f'--inh-caps={rights}']
+    assert drop.run('resend', '--reference', '1')[0] == 0
+    status, said = drop.run('withdraw', '--file', 'a')
+    assert status == 0 and 'has 2 interchanges' in said and 'its state is delivered' in said
+    assert drop.run('withdraw', '--partner', 'p')[0] == 0 and drop.names('p/out') == ['upload.part']
+    assert {row['state'] for row in drop.find('--reference', '2')} == {'delivered', 'received', 'failed'}
+    assert drop.run('withdraw', '--file', 'upload.part')[0] == 0
+
+
+def test_a_record_does_not_point_to_a_later_file_with_its_name(mta):
+    drop = Drop(mta, 'ann', {'p': mta.place.user('nobody')}, **SAFE)
+    passed(drop, a=edifact(1))
+    (drop.folders / 'p/failed/a').unlink()
+    passed(drop, a=edifact(22))
+    assert [row.get('location') for row in drop.find()] == [None, 'p/failed/a']
+
+
+@pytest.mark.parametrize('folder', ['sent', 'received'])
+def test_an_unusable_history_folder_is_only_a_warning(drop, tmp_path, folder):
+    link = drop.once().folders / 'p' / folder
+    link.symlink_to(tmp_path)
+    with drop:
+        for number in 1, 2:
+            drop.put('p', str(number), edifact(number))
+        wait_for(lambda: drop.states('p') == ['delivered'] * 2 and len(drop.names('p/in')) == 4, 'the files')
+        wait_for(lambda: f'WARNING - a file is not recorded in p/{folder}' in drop.run('status')[1], 'it')
+        link.unlink()
+        assert drop.run('resend', '--reference', '1')[0] == 0
+        wait_for(lambda: drop.states('p') == ['delivered'] * 3 and drop.run('status')[0] == 0, 'the recovery')
+    age(drop, 31, '.work/followed/*')
+    assert len(drop.once().names('p/sent')) == 6
+
+
+def test_a_large_history_is_expired_once_a_day(drop):
+    passed(drop, a=edifact(1))
+    for number in range(5000):
+        (drop.folders / f'p/sent/{number}').touch()
+    age(drop.once(), 91, 'p/received/*')
+    assert drop.once().names('p/received')
+    age(drop, 2, '.work/history-expired')
+    assert not drop.once().names('p/received')
+
+
 def test_leftovers_are_sent_only_with_the_earlier_defaults(drop):
     leftovers = {'Desktop.INI': b'[a]', '~$Orders.xlsx': b'\6j.doe', 'a.edi.bak': edifact(1),
                  'zeros.edi': bytes(4096), 'half.csv': b'a;b\n' * 20000 + bytes(600),
@@ -301,11 +456,11 @@ def uploading(office):
 @pytest.mark.parametrize('overtake', ['none', 'others'])
 def test_a_file_is_withdrawn_during_its_upload(office, uploading, overtake):
     drop, wire = uploading
-    drop.configure(overtake=overtake)
+    drop.configure(overtake=overtake, keep_sent=90)
     wire.bulk_may_pass.clear()
     with drop:
         wait_for(lambda: wire.has_met_bulk, 'the upload')
-        [row] = drop.find('--state', 'waiting')
+        [row] = drop.statuses('p')
         (drop.folders / f'p/status/{row["id"]}.give-up').touch()
         wire.bulk_may_pass.set()
         wait_for(lambda: drop.states('p') == ['refused', 'delivered'], 'the next file')
@@ -325,6 +480,8 @@ def test_a_file_that_is_never_accepted_is_given_up_but_not_in_an_outage(uploadin
     wire.cuts = lambda data: b'poison' in data
     assert [drop.run('--once')[0] for _ in range(6)] == [1] * 6
     backdate_deferral(drop)
+    assert drop.run('--once')[0] == 1 and drop.states('p') == ['waiting'], 'there is no limit by default'
+    drop.configure(retry_limit=240)
     wire.refused = range(1000)
     assert drop.run('--once')[0] == 1 and drop.states('p') == ['waiting']
     wire.refused = ()

@@ -188,12 +188,15 @@ def test_the_old_client_has_stayed_in_use_after_a_trial(office, wire, convert):
         (drop.folders / '.health').write_text(json.dumps({**health, 'time-ms': health['time-ms'] - 7200_000}))
     office.fill('ann', 3)
     fetch_with_another_client(office, 2)
+    wire.refused = range(1000)
+    assert [drop.run('--once')[0] for _ in range(2)] == [1, 1]
+    wire.refused = ()
     assert len(drop.once().take('p')) == 1
     assert len(old_files(drop)) == len(drop.find('--state', 'previously-fetched')) == 2
 
 
 def test_only_a_new_configuration_gets_the_safe_settings(office, command):
-    safe = 'keep-sent: 90\nhold-repeats: true\nskip-leftovers: true\n'
+    safe = 'keep-sent: 90\nhold-repeats: true\nskip-leftovers: true\nretry-limit: 240\n'
     assert command(*command.first)[0] == 0 and safe in command.config.read_text()
     command.config.write_text(command.config.read_text().replace(safe, ''))
     assert command('--partner', 'lager:' + office.user('cy'))[0] == 0

@@ -11,7 +11,8 @@ X400DROP = BUILD / 'src/prog/x400drop/x400drop'
 FAULTY = str(BUILD / 'tests/system/faulty-steps.so')  # see faulty_steps.c
 STARTED = 20800
 ORDER = "UNA:+.? 'UNB+UNOC:3+ACME+BISTRO+261227:0900+1'\nNAD+BY+++Müller'\r\nUNZ+1+1'\r".encode('latin-1')
-SAFE = {'keep_sent': 90, 'hold_repeats': True, 'skip_leftovers': True}  # what setup writes
+# The settings that setup writes.
+SAFE = {'keep_sent': 90, 'hold_repeats': True, 'skip_leftovers': True, 'retry_limit': 240}
 
 
 def edifact(reference, types=('ORDERS',), sender='ACME'):
@@ -93,7 +94,7 @@ class Drop(Daemon):
 
     def find(self, *criteria):
         status, said = self.run('find', '--json', *criteria)
-        rows = json.loads(said.replace('x400drop: no interchange or file matches\n', ''))
+        rows = json.loads(''.join(line for line in said.split('\n') if not line.startswith('x400drop:')))
         assert status == (0 if rows else 3), said
         return rows
 

@@ -13,7 +13,8 @@
 #include <unistd.h>
 
 #define STATES                                                                                     \
-    STATE_IN_OUT "|waiting|refused|uncertain|sent|delivered|not-delivered|not-read|read|"          \
+    STATE_IN_OUT "|" STATE_IN_FAILED                                                               \
+                 "|waiting|refused|uncertain|sent|delivered|not-delivered|not-read|read|"          \
                  "member-failed|received|" PREVIOUSLY_FETCHED
 
 const char program_name[] = "x400drop";
@@ -42,13 +43,29 @@ static int64_t last_second_of_day(int64_t start_ms)
     return ((int64_t)mktime(&tm) - 1) * SECOND_MS;
 }
 
-static bool read_time(const char *typed, bool is_end, struct utc_text *out)
+/* Turns the name of a weekday into its latest date, which may be today. Other texts are unchanged.
+ */
+static struct path resolve_weekday(const char *typed, time_t now)
+{
+    struct tm named = {.tm_wday = 0}, day;
+    const char *end = strptime(typed, "%a", &named);
+    struct path date;
+
+    if (!end || *end || !localtime_r(&now, &day))
+        return path_of("%s", typed);
+    day.tm_mday -= (day.tm_wday - named.tm_wday + 7) % 7;
+    timegm(&day); /* This normalises the date. */
+    strftime(date.text, sizeof(date.text), "%F", &day);
+    return date;
+}
+
+static bool read_time(const char *typed, int64_t now_ms, bool is_end, struct utc_text *out)
 {
     struct instant instant;
 
     if (!typed)
         return true;
-    instant = instant_read(typed, clock_wall_ms(), INSTANT_LOCAL);
+    instant = instant_read(resolve_weekday(typed, now_ms / SECOND_MS).text, now_ms, INSTANT_LOCAL);
     if (instant.is_valid)
         *out = utc_text(is_end && instant.is_day ? last_second_of_day(instant.ms) : instant.ms);
     if (!*out->text)
@@ -69,6 +86,7 @@ static bool prepare_criteria(struct query *query)
 {
     struct criteria *criteria = &query->criteria;
     const bool only_lists = query->command == QUERY_FIND;
+    const int64_t now_ms = clock_wall_ms();
 
     if (!only_lists && !query_has_criteria(query)) {
         complain(EXIT_USAGE, "select the files, for example with --reference or --id");
@@ -79,8 +97,8 @@ static bool prepare_criteria(struct query *query)
         return false;
     if (!only_lists)
         criteria->wanted[COLUMN_DIRECTION] = "out";
-    return read_time(query->since, false, &criteria->since) &&
-           read_time(query->until, true, &criteria->until);
+    return read_time(query->since, now_ms, false, &criteria->since) &&
+           read_time(query->until, now_ms, true, &criteria->until);
 }
 
 /* ---- output ---------------------------------------------------------------------------------- */
@@ -133,13 +151,20 @@ static void add_time(struct table *table, const char *utc)
     json_decref(value);
 }
 
+/* An interchange can have thousands of documents, so the table shows only the first. */
+static void add_documents(struct table *table, const char *numbers)
+{
+    const int len = (int)strcspn(numbers, ",");
+
+    table_add(table, path_of("%.*s%s", len, numbers, numbers[len] ? ",..." : "").text);
+}
+
 static void print_as_table(const struct matches *matches)
 {
     struct table table;
 
-    table_begin(
-        &table,
-        "=DIR|PARTNER|=REFERENCE|TYPE|=STATE|=SUBMITTED|=DELIVERED|+SENDER|+RECIPIENT|+FILE");
+    table_begin(&table, "=DIR|PARTNER|=REFERENCE|TYPE|DOCUMENT|=STATE|=SUBMITTED|=DELIVERED|+"
+                        "SENDER|+RECIPIENT|+FILE");
     for (size_t row = 0; row < matches->count; row++) {
         const char *const *cell = matches->items[row].cell;
 
@@ -147,6 +172,7 @@ static void print_as_table(const struct matches *matches)
         table_add(&table, cell[COLUMN_PARTNER]);
         table_add(&table, cell[COLUMN_REFERENCE]);
         table_add(&table, cell[COLUMN_TYPE]);
+        add_documents(&table, cell[COLUMN_DOCUMENT]);
         table_add(&table, cell[COLUMN_STATE]);
         add_time(&table, cell[COLUMN_SUBMITTED]);
         add_time(&table, cell[COLUMN_DELIVERED]);
@@ -188,6 +214,25 @@ static bool confirm_resending(const struct query *query, const struct matches *m
     return ask("Send these files again? [y/N]", answer) && words_index("y|yes", answer) >= 0;
 }
 
+static int explain_no_match(struct drop *d, const struct query *query,
+                            const struct matches *matches)
+{
+    const char *partner = query->criteria.wanted[COLUMN_PARTNER];
+    bool is_partner_known = false;
+
+    for (size_t i = 0; i < d->partner_count; i++) {
+        if (criteria_accept(&query->criteria, COLUMN_PARTNER, d->partners[i].name))
+            is_partner_known = true;
+    }
+    if (partner && !is_partner_known)
+        return complain(EXIT_NO_MATCH, "nothing matches, and no partner '%s' is configured",
+                        partner);
+    if (matches->abridged)
+        return complain(EXIT_NO_MATCH, "nothing matches, but some files are unreadable, or have "
+                                       "more interchanges or documents than are recorded");
+    return complain(EXIT_NO_MATCH, "no interchange or file matches");
+}
+
 static int act_on(struct drop *d, const struct query *query, const struct matches *matches)
 {
     if (query->json)
@@ -197,12 +242,13 @@ static int act_on(struct drop *d, const struct query *query, const struct matche
     else if (query->command == QUERY_FIND)
         print_as_table(matches);
     if (matches->count == 0)
-        return complain(EXIT_NO_MATCH, "no interchange or file matches");
+        return explain_no_match(d, query, matches);
     if (query->command == QUERY_FIND)
         return EXIT_SUCCESS;
     if (query->command == QUERY_WITHDRAW)
         return withdraw_matches(d, matches);
-    if (!confirm_resending(query, matches))
+    /* The command will fail if the search was incomplete, and a script may then repeat it. */
+    if (matches->is_incomplete || !confirm_resending(query, matches))
         return complain(EXIT_FAILURE, "nothing was sent");
     return resend_matches(d, matches);
 }

@@ -35,13 +35,16 @@ static int queue_once(struct drop *d, const struct match *match, const struct ip
 
     if (file_hash(file, &hash))
         return drop_fail(d, X4_EIO, "%s cannot be read", match->cell[COLUMN_LOCATION]);
+    if (*match->checksum && strcmp(match->checksum, file_hash_text(hash).text) != 0)
+        return drop_fail(d, X4_EDAMAGED, "%s was modified after it was sent",
+                         match->cell[COLUMN_LOCATION]);
     key = path_of("%s %llx %s", match->cell[COLUMN_PARTNER], (unsigned long long)hash, name);
     if (json_object_get(queued, key.text)) {
         print_outcome(stdout, match, "is skipped, because an identical file is queued");
         return X4_OK;
     }
     json_object_set_new_nocheck(queued, key.text, json_true());
-    if (file_exists(d->context, target)) {
+    if (match->is_being_resent || file_exists(d->context, target)) {
         print_outcome(stdout, match, "is already queued");
         return X4_OK;
     }
@@ -105,6 +108,8 @@ int resend_matches(struct drop *d, const struct matches *matches)
             continue;
         if (words_index(STATE_IN_OUT "|waiting", m->cell[COLUMN_STATE]) >= 0) {
             print_outcome(stdout, m, "is skipped, because it is still waiting or held");
+        } else if (strcmp(m->cell[COLUMN_STATE], STATE_IN_FAILED) == 0) {
+            print_outcome(stdout, m, "is skipped, because it is in the failed folder");
         } else if (resend(d, m, queued) != X4_OK) {
             failure_add_prefix(&d->context->failure, "was not sent again");
             print_outcome(stderr, m, failure_text(&d->context->failure).text);

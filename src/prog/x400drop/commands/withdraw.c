@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-enum { WAIT_MS = 15 * SECOND_MS, POLL_US = 100 * 1000 };
+enum { WAIT_MS = 15 * SECOND_MS, POLL_US = 100 * 1000, NAMED_MAX = 10 };
 
 static bool is_file_in_state(const struct match *match, const char *state)
 {
@@ -19,7 +19,7 @@ static bool is_file_in_state(const struct match *match, const char *state)
 static int move_to_failed(struct drop *d, const struct match *match)
 {
     const char *marker = conf_str(&d->settings, "out-marker");
-    const char *file = match->cell[COLUMN_FILE];
+    const char *file = strrchr(match->cell[COLUMN_LOCATION], '/') + 1;
     const struct path from = path_of("%s/out/%s", match->cell[COLUMN_PARTNER], file);
     const struct path folder = path_of("%s/failed", match->cell[COLUMN_PARTNER]);
     struct path to = path_of("%s/%s", folder.text, file);
@@ -109,6 +109,11 @@ static bool withdraw_each(struct drop *d, const struct matches *matches, const c
         if (!is_file_in_state(m, state))
             continue;
         (*count)++;
+        if (m->interchanges > 1)
+            print_outcome(stdout, m,
+                          path_of("has %zu interchanges, which can only be withdrawn together",
+                                  m->interchanges)
+                              .text);
         if (action(d, m) == X4_OK)
             continue;
         failure_add_prefix(&d->context->failure, "was not withdrawn");
@@ -118,15 +123,25 @@ static bool withdraw_each(struct drop *d, const struct matches *matches, const c
     return has_succeeded;
 }
 
-static size_t count_files(const struct matches *matches)
+/* Wide criteria match the whole history, so only the newest files are named. */
+static void name_remaining_files(const struct matches *matches)
 {
     size_t count = 0;
 
-    for (size_t i = 0; i < matches->count; i++) {
-        if (matches->items[i].number == 0)
-            count++;
+    for (size_t i = matches->count; i-- > 0;) {
+        const struct match *m = &matches->items[i];
+
+        if (m->number > 0 || is_file_in_state(m, STATE_IN_OUT) || is_file_in_state(m, "waiting"))
+            continue;
+        count++;
+        if (count <= NAMED_MAX)
+            print_outcome(
+                stderr, m,
+                path_of("cannot be withdrawn, because its state is %s", m->cell[COLUMN_STATE])
+                    .text);
     }
-    return count;
+    if (count > NAMED_MAX)
+        fprintf(stderr, "x400drop: older files that cannot be withdrawn: %zu\n", count - NAMED_MAX);
 }
 
 /* The files in "out" are first, because they would leave as soon as a waiting file has gone. */
@@ -138,11 +153,7 @@ int withdraw_matches(struct drop *d, const struct matches *matches)
     const int64_t until_ms = clock_ms() + WAIT_MS;
     int status = has_moved ? EXIT_SUCCESS : EXIT_FAILURE;
 
-    if (count < count_files(matches))
-        fprintf(stderr,
-                "x400drop: matching files that cannot be withdrawn, because they have already been "
-                "sent or have failed: %zu\n",
-                count_files(matches) - count);
+    name_remaining_files(matches);
     if (count == 0 || !has_requested)
         return EXIT_FAILURE;
     for (const struct match *m = matches->items; m < matches->items + matches->count; m++) {

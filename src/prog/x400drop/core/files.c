@@ -207,6 +207,21 @@ int64_t file_changed_ms(const struct stat *about)
     return (int64_t)about->st_ctim.tv_sec * SECOND_MS + about->st_ctim.tv_nsec / 1000000;
 }
 
+int64_t file_created_ms(struct context *context, struct path path)
+{
+    const int folder = open_parent(context, path);
+    struct statx about;
+    int failed;
+
+    if (folder < 0)
+        return 0;
+    failed = statx(folder, base_name(&path), AT_SYMLINK_NOFOLLOW, STATX_BTIME, &about);
+    close(folder);
+    if (failed || !(about.stx_mask & STATX_BTIME))
+        return 0;
+    return about.stx_btime.tv_sec * SECOND_MS + about.stx_btime.tv_nsec / 1000000;
+}
+
 static size_t hash_block(void *state, struct slice in, bool more, struct buf *out)
 {
     uint64_t *hash = state;
@@ -223,6 +238,11 @@ int file_hash(const struct ipm_source *file, uint64_t *hash)
     return ipm_filter_scan(&(struct ipm_filter){hash_block, hash, 0}, file);
 }
 
+struct path file_hash_text(uint64_t hash)
+{
+    return path_of("%016llx", (unsigned long long)hash);
+}
+
 int file_append(struct context *context, int fd, struct slice octets)
 {
     while (octets.len > 0) {
@@ -235,8 +255,8 @@ int file_append(struct context *context, int fd, struct slice octets)
     return X4_OK;
 }
 
-int file_save_as(struct context *context, struct path path, const struct ipm_source *octets,
-                 enum save how)
+static int save_through_draft(struct context *context, struct path path,
+                              const struct ipm_source *octets, enum save how)
 {
     const struct path draft = path_of(WORK "/draft%s", context->is_worker ? "-of-worker" : "");
     int error = file_remove(context, draft);
@@ -255,6 +275,19 @@ int file_save_as(struct context *context, struct path path, const struct ipm_sou
         return error;
     }
     return file_rename(context, draft, path, how == SAVE_DURABLE ? FLUSH_TARGET : FLUSH_NONE);
+}
+
+int file_save_as(struct context *context, struct path path, const struct ipm_source *octets,
+                 enum save how)
+{
+    int fd;
+
+    if (how != SAVE_DATA)
+        return save_through_draft(context, path, octets, how);
+    fd = file_open(context, path, O_WRONLY | O_CREAT | O_TRUNC);
+    if (fd < 0)
+        return fd;
+    return durable_fill(fd, octets) ? X4_OK : fail_to_write(context);
 }
 
 int file_save(struct context *context, struct path path, const struct ipm_source *octets)

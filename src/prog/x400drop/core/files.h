@@ -38,13 +38,16 @@ bool file_exists(struct context *context, struct path path);
 struct path file_version(const struct stat *about);
 /* Returns when the file was last written to or moved. */
 int64_t file_changed_ms(const struct stat *about);
+/* Returns when the inode was created, or 0 if the file system does not record that. */
+int64_t file_created_ms(struct context *context, struct path path);
 int file_hash(const struct ipm_source *file, uint64_t *hash);
+struct path file_hash_text(uint64_t hash);
 int file_append(struct context *context, int fd, struct slice octets);
 /* These create or replace a file atomically. */
 int file_save(struct context *context, struct path path, const struct ipm_source *octets);
 int file_save_json(struct context *context, struct path path, const json_t *value);
-/* These flush less. With SAVE_DATA, a power failure may undo the change until the folder is
- * flushed. With SAVE_CACHED, it may also leave an empty file. */
+/* These do less. With SAVE_CACHED, a power failure may undo the change or leave an empty file.
+ * SAVE_DATA is not atomic and does not flush the folder, so it is only for UNPACKING. */
 enum save { SAVE_CACHED, SAVE_DATA, SAVE_DURABLE };
 int file_save_as(struct context *context, struct path path, const struct ipm_source *octets,
                  enum save how);

@@ -21,6 +21,18 @@ static json_t *field_json(const char *value)
     return ua_text_from_buf(&text);
 }
 
+static void add_document(void *ctx, const char *number)
+{
+    struct file_scan *scan = ctx;
+
+    scan->document_count++;
+    if (scan->document_count > DOCUMENTS_MAX)
+        return;
+    if (!scan->documents)
+        scan->documents = json_array();
+    json_array_append_new(scan->documents, field_json(number));
+}
+
 static void add_interchange(void *ctx, const struct edi_interchange *found)
 {
     static const char *const standards[] = {[EDI_EDIFACT] = "EDIFACT",
@@ -49,6 +61,8 @@ static void add_interchange(void *ctx, const struct edi_interchange *found)
         if (keys[i])
             json_object_set_new(item, keys[i], field_json(found->header.field[i]));
     }
+    json_object_set_new(item, "documents", scan->documents);
+    scan->documents = NULL;
     json_array_append_new(scan->interchanges, item);
     json_array_append_new(scan->digests,
                           json_sprintf("%016llx", (unsigned long long)found->digest));
@@ -61,6 +75,7 @@ int file_scan_continue(struct file_scan *scan, const struct ipm_source *file, ui
     if (scan->is_finished)
         return X4_OK;
     scan->edi.visit = add_interchange;
+    scan->edi.visit_document = add_document;
     scan->edi.ctx = scan;
     error = edi_scan_source(&scan->edi, file, max_octets);
     if (error == X4_EAGAIN)
@@ -83,12 +98,16 @@ void file_scan_describe(const struct file_scan *scan, json_t *record)
     json_object_set(record, "interchanges", scan->interchanges);
     if (omitted)
         json_object_set_new(record, "interchanges-omitted", json_integer((json_int_t)omitted));
+    if (scan->document_count > DOCUMENTS_MAX)
+        json_object_set_new(record, "documents-omitted",
+                            json_integer((json_int_t)scan->document_count - DOCUMENTS_MAX));
 }
 
 void file_scan_clear(struct file_scan *scan)
 {
     json_decref(scan->interchanges);
     json_decref(scan->digests);
+    json_decref(scan->documents);
     *scan = (struct file_scan){.count = 0};
 }
 

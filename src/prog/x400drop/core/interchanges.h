@@ -5,15 +5,18 @@
 #include "ipm/open/edi_scan.h"
 #include "prog/x400drop/core/core.h"
 
-enum { INTERCHANGES_MAX = 10000 }; /* keeps a record within the size of a JSON file */
+/* These limits for one file keep its record within the size of a JSON file. */
+enum { INTERCHANGES_MAX = 10000, DOCUMENTS_MAX = 10000 };
 
 /* Zero this before use, and do not move it during the scan. */
 struct file_scan {
     struct edi_scan edi;
-    enum edi_verdict vda; /* EDI_OTHER unless this is a VDA file */
-    json_t *interchanges; /* as in a status file; NULL if there are none */
-    json_t *digests;      /* a string for each of these interchanges */
-    size_t count;         /* includes the interchanges beyond INTERCHANGES_MAX */
+    enum edi_verdict vda;  /* EDI_OTHER unless this is a VDA file */
+    json_t *interchanges;  /* as in a status file; NULL if there are none */
+    json_t *digests;       /* a string for each of these interchanges */
+    size_t count;          /* includes the interchanges beyond INTERCHANGES_MAX */
+    json_t *documents;     /* the document numbers of the current interchange, or NULL */
+    size_t document_count; /* in the whole file, including those beyond DOCUMENTS_MAX */
     bool is_finished;
 };
 

@@ -4,6 +4,7 @@
 
 #include "base/ascii.h"
 #include "base/buf.h"
+#include "base/words.h"
 #include "os/clock/clock.h"
 #include "text/utf8.h"
 
@@ -45,6 +46,13 @@ bool name_ends_in(const char *name, const char *ending)
 {
     return ending && strlen(name) >= strlen(ending) &&
            strcasecmp(name + strlen(name) - strlen(ending), ending) == 0;
+}
+
+bool name_is_temporary(const char *name)
+{
+    return *name == '.' || name_ends_in(name, "~") ||
+           words_index(".tmp|.temp|.part|.partial|.filepart|.crdownload|.uploading",
+                       strrchr(name, '.')) >= 0;
 }
 
 static const char digits[] = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";

@@ -15,6 +15,8 @@ struct path path_of(const char *format, ...) __attribute__((format(printf, 1, 2)
 struct path safe_name(const char *name);
 /* Compares without regard to case. Returns false if ending is NULL. */
 bool name_ends_in(const char *name, const char *ending);
+/* Whether the name is hidden, or is one that programs use while they write a file. */
+bool name_is_temporary(const char *name);
 /* Returns an identifier of 16 letters and digits. Identifiers cannot be guessed, and sort by their
  * time of creation. */
 struct path new_id(void);

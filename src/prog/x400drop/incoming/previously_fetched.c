@@ -35,14 +35,14 @@ static int note_first_listing(struct drop *d, const json_t *listed, void *record
 }
 
 /* Releases up to 0.5 made no claims, but cannot have fetched mail that arrived after their last
- * run. The hour allows for the provider's clock. */
+ * run. The hour allows for the provider's clock. If the time is unknown, nothing is claimed. */
 static int claim_for_older_release(struct drop *d, const json_t *listed, void *record)
 {
     const int64_t last_run_ms = d->health.previous_run_ms;
 
     if (listed_is_unfetched(listed) || has_entry(json_object_get(record, "entries"), listed))
         return X4_OK;
-    if (last_run_ms && x4_json_int(listed, "delivered-ms") > last_run_ms + HOUR_MS)
+    if (!last_run_ms || x4_json_int(listed, "delivered-ms") > last_run_ms + HOUR_MS)
         return X4_OK;
     return add_entry(d, json_object_get(record, "claimed"), listed);
 }

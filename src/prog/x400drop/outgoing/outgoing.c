@@ -21,8 +21,8 @@
 
 enum {
     ONE_BLOCK = 16 * KIB,
-    DEFERRALS_MIN =
-        5, /* Time alone does not exhaust retry-limit, because it may have been an outage. */
+    /* Time alone does not exhaust retry-limit, because it may have been an outage. */
+    DEFERRALS_MIN = 5,
     /* x400d remembers a key for 24 hours. One hour is a margin for slow requests and wrong
      * clocks. */
     KEY_LIFETIME_MS = 23 * 3600 * 1000,
@@ -185,6 +185,30 @@ static void record_interchanges(const struct drop *d, json_t *submission,
         json_object_set(json_object_get(submission, "own"), "digests", scan->digests);
 }
 
+static int take_and_submit(struct drop *d, json_t *submission, struct path file,
+                           const struct stat *about)
+{
+    const struct path taken = submission_path(submission, TAKEN);
+    int error = file_move(d->context, file, taken);
+
+    /* The user may have just taken the file back. */
+    if (error == X4_ENOTFOUND && file_check_absent(d->context, taken) == X4_OK)
+        return file_remove(d->context, submission_path(submission, DUE));
+    /* The file may have been moved despite the error, but it has certainly not been sent. */
+    if (error && submission_doubt_ms(submission)) {
+        json_object_del(json_object_get(submission, "own"), "doubt-ms");
+        submission_save(d->context, submission);
+    }
+    if (error)
+        return error;
+    repeats_remove_note(d, about);
+    /* Users cannot read WORK, so they need a status file to find or withdraw a long upload.
+     * Applications of sites without keep-sent may rely on "waiting" to indicate a failure. */
+    if (about->st_size >= DROP_LARGE_FILE && conf_int(&d->settings, "keep-sent"))
+        error = submission_settle(d, submission);
+    return error ? error : attempt_submission(d, submission, false);
+}
+
 static int start_submission(struct drop *d, const struct partner *partner, const char *name,
                             const struct stat *about, const struct file_scan *scan)
 {
@@ -213,19 +237,8 @@ static int start_submission(struct drop *d, const struct partner *partner, const
         error = submission_mark_in_doubt(d->client, submission);
     else if (!error)
         error = submission_save(d->context, submission);
-    if (!error) {
-        error = file_move(d->context, path_of("%s/out/%s", partner->name, name),
-                          submission_path(submission, TAKEN));
-        if (!error)
-            error = attempt_submission(d, submission, false);
-        else if (error == X4_ENOTFOUND &&
-                 file_check_absent(d->context, submission_path(submission, TAKEN)) == X4_OK)
-            /* The user has just taken the file back. */
-            error = file_remove(d->context, submission_path(submission, DUE));
-        else if (!json_object_del(json_object_get(submission, "own"), "doubt-ms"))
-            /* The file may have been moved despite the error. */
-            submission_save(d->context, submission);
-    }
+    if (!error)
+        error = take_and_submit(d, submission, path_of("%s/out/%s", partner->name, name), about);
     json_decref(submission);
     return error;
 }

@@ -7,7 +7,6 @@
  * may come from another host's clock. */
 #include "prog/x400drop/outgoing/pick.h"
 
-#include "base/words.h"
 #include "os/file/durable.h"
 #include "prog/x400drop/core/fault.h"
 #include "prog/x400drop/mailbox/worker.h"
@@ -84,9 +83,7 @@ static bool is_ignored(const struct drop *d, const char *name)
 
 static const char *name_hold_reason(const struct drop *d, const char *name)
 {
-    if (*name == '.' || name_ends_in(name, "~") ||
-        words_index(".tmp|.temp|.part|.partial|.filepart|.crdownload|.uploading",
-                    strrchr(name, '.')) >= 0)
+    if (name_is_temporary(name))
         return "the name indicates a hidden or temporary file";
     if (name_ends_in(name, conf_str(&d->settings, "out-marker")))
         return "this marker file has no matching data file";

@@ -74,6 +74,20 @@ static int before_end(struct client *client, void *submission)
     return submission_mark_in_doubt(client, submission);
 }
 
+/* A kept file still belongs to the user who wrote it, so "resend" must be able to detect an edit.
+ */
+static int add_checksum(struct context *context, json_t *submission, const struct ipm_source *file)
+{
+    uint64_t hash;
+
+    if (!conf_int(context->settings, "keep-sent") || x4_json_text(submission, "checksum"))
+        return X4_OK;
+    if (file_hash(file, &hash))
+        return context_fail(context, X4_EIO, "the file cannot be read");
+    json_object_set_new(submission, "checksum", json_string(file_hash_text(hash).text));
+    return X4_OK;
+}
+
 int submit_file(struct client *client, json_t *submission)
 {
     const int64_t size = x4_json_int(submission, "size");
@@ -94,6 +108,8 @@ int submit_file(struct client *client, json_t *submission)
     arena_reset(&client->context->scratch);
     file = descriptor_source(&fd, (uint64_t)size);
     error = check_closed(client, fd);
+    if (!error)
+        error = add_checksum(client->context, submission, &file);
     if (!error)
         error = compose_submission(client->context, submission, &file, &message);
     if (!error)

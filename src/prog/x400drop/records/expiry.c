@@ -12,8 +12,10 @@ static int remove_submission(struct drop *d, json_t *submission)
     const struct path paths[] = {
         submission_path(submission, TAKEN), submission_status_path(submission, "status"),
         submission_index_path(member(submission, "mts-id")), submission_path(submission, FOLLOWED)};
-    int error = history_finish(d, submission);
+    int error = X4_OK;
 
+    if (!history_finish(d, submission))
+        return X4_OK;
     for (size_t i = 0; !error && i < sizeof(paths) / sizeof(*paths); i++)
         error = file_remove(d->context, paths[i]);
     return error;

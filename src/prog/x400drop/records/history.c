@@ -5,14 +5,17 @@
  * only undo the move or damage the copy of the status file. Both are repaired from the record. */
 #include "prog/x400drop/records/history.h"
 
+#include "base/ascii.h"
 #include "prog/x400drop/core/expiry_clock.h"
+#include "prog/x400drop/core/fault.h"
 #include "prog/x400drop/core/interchanges.h"
 #include "prog/x400drop/records/internal.h"
+#include "prog/x400drop/records/repeats.h"
 
 #include <fcntl.h>
-#include <fnmatch.h>
+#include <stdlib.h>
 
-enum { FOLDER_MODE = 0750 };
+enum { FOLDER_MODE = 0750, LARGE_HISTORY = 10000 };
 
 int64_t history_days(const struct drop *d)
 {
@@ -33,51 +36,75 @@ static struct path status_copy_path(const json_t *submission)
     return path_of("%s/" SENT "/%s.json", member(submission, "partner"), member(submission, "id"));
 }
 
-int history_keep_file(struct drop *d, const json_t *submission, struct path from)
+static struct path folder_of(const json_t *record, const char *name)
 {
-    int error = file_check_absent(d->context, from);
-
-    if (error != X4_EEXIST)
-        return error;
-    error =
-        folder_make(d->context, path_of("%s/" SENT, member(submission, "partner")), FOLDER_MODE);
-    return error ? error : file_rename(d->context, from, history_sent_path(submission), FLUSH_NONE);
+    return path_of("%s/%s", member(record, "partner"), name);
 }
 
-static int write_status_copy(struct drop *d, json_t *submission, enum save how)
+/* Raises or clears the warning about the folder. Returns true if there was no error. */
+static bool note_result(struct drop *d, struct path folder, int error)
 {
-    if (!file_exists(d->context, history_sent_path(submission)))
-        return X4_OK;
-    return submission_write_status(d, submission, status_copy_path(submission), how);
+    if (error)
+        failure_add_prefix(&d->context->failure,
+                           path_of("a file is not recorded in %s", folder.text).text);
+    fault_set(d, FAULT_CLEANUP, folder.text, error);
+    return !error;
 }
 
-int history_keep_status(struct drop *d, json_t *submission)
+/* The folder almost always exists, so it is created only after a failure. */
+static bool move_into(struct drop *d, struct path folder, struct path from, struct path to,
+                      enum flush flush)
 {
-    if (submission_state(submission) <= SUBMISSION_SENT)
-        return X4_OK;
-    return write_status_copy(d, submission, SAVE_CACHED);
+    int error = file_rename(d->context, from, to, flush);
+
+    if (error && folder_make(d->context, folder, FOLDER_MODE) == X4_OK)
+        error = file_rename(d->context, from, to, flush);
+    return note_result(d, folder, error);
 }
 
-/* A file is still in TAKEN if no delivery report was requested. */
-int history_finish(struct drop *d, json_t *submission)
+bool history_keep_file(struct drop *d, const json_t *submission)
 {
     const struct path taken = submission_path(submission, TAKEN);
+
+    if (file_check_absent(d->context, taken) == X4_OK)
+        return true;
+    return move_into(d, folder_of(submission, SENT), taken, history_sent_path(submission),
+                     FLUSH_NONE);
+}
+
+static bool write_status_copy(struct drop *d, json_t *submission, enum save how)
+{
+    int error;
+
+    if (!file_exists(d->context, history_sent_path(submission)))
+        return true;
+    error = submission_write_status(d, submission, status_copy_path(submission), how);
+    return note_result(d, folder_of(submission, SENT), error);
+}
+
+void history_keep_status(struct drop *d, json_t *submission)
+{
+    if (submission_state(submission) > SUBMISSION_SENT)
+        write_status_copy(d, submission, SAVE_CACHED);
+}
+
+/* A file is also still in TAKEN if no delivery report was requested. */
+bool history_finish(struct drop *d, json_t *submission)
+{
     json_t *copy;
-    int error = X4_OK;
+    bool is_current;
 
     if (conf_int(&d->settings, "keep-sent") <= conf_int(&d->settings, "keep"))
-        return X4_OK;
-    if (file_exists(d->context, taken))
-        error = folders_make_for(d, member(submission, "partner"), true);
-    if (!error)
-        error = history_keep_file(d, submission, taken);
-    if (error)
-        return error;
+        return true;
+    /* The partner's folders may have been removed. If this fails, so does the next step. */
+    if (file_exists(d->context, submission_path(submission, TAKEN)))
+        folders_make_for(d, member(submission, "partner"), true);
+    if (!history_keep_file(d, submission))
+        return false;
     file_load_json(d->context, status_copy_path(submission), &copy);
-    if (!x4_json_text_is(copy, "state", member(submission, "state")))
-        error = write_status_copy(d, submission, SAVE_DURABLE);
+    is_current = x4_json_text_is(copy, "state", member(submission, "state"));
     json_decref(copy);
-    return error;
+    return is_current || write_status_copy(d, submission, SAVE_DURABLE);
 }
 
 int history_add_received(struct drop *d, struct path arrived_file)
@@ -89,22 +116,12 @@ int history_add_received(struct drop *d, struct path arrived_file)
 
     if (error)
         return error == X4_ENOTFOUND ? X4_OK : error;
-    folder = path_of("%s/" RECEIVED, member(record, "partner"));
-    error = folder_make(d->context, folder, FOLDER_MODE);
-    if (!error)
-        error = file_rename(d->context, from,
-                            path_of("%s/%s.json", folder.text, member(record, "id")), FLUSH_TARGET);
-    /* Earlier releases could work in a partner's folder that they could not write to. */
-    if (error == X4_EDENIED) {
-        failure_add_prefix(&d->context->failure, "an inbound file is not recorded");
-        LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_TROUBLE,
-                  EV_STR("detail", failure_text(&d->context->failure).text));
-        error = X4_OK;
-    }
-    if (!error)
-        interchanges_log(d, record);
+    folder = folder_of(record, RECEIVED);
+    move_into(d, folder, from, path_of("%s/%s.json", folder.text, member(record, "id")),
+              FLUSH_TARGET);
+    interchanges_log(d, record);
     json_decref(record);
-    return error;
+    return X4_OK;
 }
 
 /* ---- expiry ---------------------------------------------------------------------------------- */
@@ -115,7 +132,7 @@ static int repair_status_copy(struct drop *d, const char *id)
     int error = submission_load(d, id, &submission);
 
     if (submission)
-        error = write_status_copy(d, submission, SAVE_DURABLE);
+        write_status_copy(d, submission, SAVE_DURABLE);
     json_decref(submission);
     return error;
 }
@@ -155,12 +172,23 @@ static int expire_status_copy(struct drop *d, int folder, const char *name, void
     return has_after_id(name, ".json") ? expire_sent(d, folder, name, place) : X4_OK;
 }
 
+static bool is_received_record(const char *name)
+{
+    struct path shape = path_of("%s", name);
+
+    for (char *c = shape.text; *c; c++) {
+        if (ascii_is_digit((uint8_t)*c))
+            *c = '0';
+    }
+    return strcmp(shape.text, "00000000T000000Z-0000000000000000000-000.json") == 0;
+}
+
 /* A site may have had its own folder with this name, so only names of our form are removed. */
 static int expire_received(struct drop *d, int folder, const char *name, void *place)
 {
     struct stat about;
 
-    if (fnmatch("????????T??????Z-*-???.json", name, 0) != 0)
+    if (!is_received_record(name))
         return X4_OK;
     if (fstatat(folder, name, &about, AT_SYMLINK_NOFOLLOW) ||
         !expiry_clock_is_older_than(d, about.st_mtime, history_days(d)))
@@ -168,23 +196,65 @@ static int expire_received(struct drop *d, int folder, const char *name, void *p
     return file_remove(d->context, path_of("%s/%s", (const char *)place, name));
 }
 
-static int expire_partner(struct drop *d, int top, const char *partner, void *unused)
-{
-    struct path sent = path_of("%s/" SENT, partner);
-    struct path received = path_of("%s/" RECEIVED, partner);
-    int error = X4_OK;
+struct pass {
+    struct path folder;
+    folder_visit_fn *visit;
+    size_t count; /* the names visited so far */
+    struct failure failure;
+};
 
-    (void)top, (void)unused;
-    if (file_exists(d->context, received))
-        error = folder_each(d, received, expire_received, received.text);
-    /* Switching keep-sent off must not delete the files that have been kept. */
-    if (error || !conf_int(&d->settings, "keep-sent") || !file_exists(d->context, sent))
-        return error;
-    error = folder_each(d, sent, expire_sent_file, sent.text);
-    return error ? error : folder_each(d, sent, expire_status_copy, sent.text);
+static int visit_and_count(struct drop *d, int folder, const char *name, void *ctx)
+{
+    struct pass *pass = ctx;
+
+    pass->count++;
+    return pass->visit(d, folder, name, pass->folder.text);
 }
 
+/* An error must not end the expiry for the other folders. */
+static void expire_folder(struct drop *d, struct path folder, folder_visit_fn *visit,
+                          struct pass *pass)
+{
+    struct stat about;
+
+    if (file_stat(d->context, folder, &about) || !S_ISDIR(about.st_mode))
+        return;
+    pass->folder = folder;
+    pass->visit = visit;
+    if (folder_each(d, folder, visit_and_count, pass))
+        pass->failure = d->context->failure;
+}
+
+static int expire_partner(struct drop *d, int top, const char *partner, void *pass)
+{
+    (void)top;
+    expire_folder(d, path_of("%s/" RECEIVED, partner), expire_received, pass);
+    /* Switching keep-sent off must not delete the files that have been kept. */
+    if (!conf_int(&d->settings, "keep-sent"))
+        return X4_OK;
+    expire_folder(d, path_of("%s/" SENT, partner), expire_sent_file, pass);
+    expire_folder(d, path_of("%s/" SENT, partner), expire_status_copy, pass);
+    return X4_OK;
+}
+
+/* Mail waits during a pass, so a large history is expired only once a day.
+ * The time of that pass is kept in a file, for the sake of --once. */
 int history_expire(struct drop *d)
 {
-    return folder_each(d, path_of("."), expire_partner, NULL);
+    const struct path stamp = {WORK "/history-expired"};
+    struct pass pass = {.count = 0};
+    struct stat about;
+    int error;
+
+    if (file_stat(d->context, stamp, &about) == X4_OK &&
+        llabs(clock_wall_ms() - (int64_t)about.st_mtime * SECOND_MS) < DAY_MS)
+        return X4_OK;
+    error = folder_each(d, path_of("."), expire_partner, &pass);
+    if (!error)
+        error = repeats_expire(d);
+    if (failure_is_set(&pass.failure))
+        return context_fail_with(d->context, X4_EIO, pass.failure);
+    if (error || pass.count < LARGE_HISTORY)
+        return error;
+    return file_save(d->context, stamp, &(struct ipm_source){.len = 0});
 }

@@ -4,7 +4,9 @@
  *
  *     sent/ID-NAME      a delivered file, with "keep-sent"
  *     sent/ID.json      a copy of its status file
- *     received/ID.json  a copy of the description of an inbound file */
+ *     received/ID.json  a copy of the description of an inbound file
+ *
+ * A failure to write to these folders raises a warning, and never stops mail. */
 #pragma once
 
 #include "prog/x400drop/core/folders.h"
@@ -16,15 +18,17 @@
 int64_t history_days(const struct drop *d);
 
 struct path history_sent_path(const json_t *submission);
-/* Moves the file to SENT, unless it has gone already. */
-int history_keep_file(struct drop *d, const json_t *submission, struct path from);
+/* Moves the file from TAKEN to SENT, unless it has gone already. Returns false if it has to remain
+ * in TAKEN; history_finish() then tries again. */
+bool history_keep_file(struct drop *d, const json_t *submission);
 /* Writes the copy of the status file, if the submission has a file in SENT. */
-int history_keep_status(struct drop *d, json_t *submission);
-/* Call this before the record expires. Afterwards, SENT no longer depends on it for repairs. */
-int history_finish(struct drop *d, json_t *submission);
+void history_keep_status(struct drop *d, json_t *submission);
+/* Call this before the record expires. Afterwards, SENT no longer depends on it for repairs.
+ * Returns false if the record is still needed. */
+bool history_finish(struct drop *d, json_t *submission);
 
 /* Logs the interchanges of an inbound file, and moves its record from ARRIVED to RECEIVED. */
 int history_add_received(struct drop *d, struct path arrived_file);
 
-/* Removes old files, also those of former partners, and repairs status copies. */
+/* Removes old files, also those of former partners and in REPEATS, and repairs status copies. */
 int history_expire(struct drop *d);

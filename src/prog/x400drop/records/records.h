@@ -5,6 +5,8 @@
  * file, as described in x400drop(8), plus the member "own", which only x400drop uses:
  *
  *     version    the file's version when it was taken (file_version())
+ *     failed-version
+ *                its version when it was moved to "failed"
  *     report, receipt, priority
  *                the partner's settings at that time, so that a retry is the same request
  *     doubt-ms   the time from which the server may have received the file without confirming it
@@ -55,6 +57,8 @@ struct path submission_give_up_path(const json_t *submission);
 /* Returns where the submitted file is now, or an empty path if it has gone. */
 struct path submission_location(struct drop *d, const json_t *submission);
 enum submission_state submission_state(const json_t *submission);
+/* Whether the state is one in which the file goes to "failed". */
+bool submission_has_failed(const json_t *submission);
 /* Changes only the record in memory. reason may be NULL. */
 void submission_advance(json_t *submission, enum submission_state state, const char *reason);
 

@@ -10,7 +10,7 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-#define NOTE_PREFIX "held "
+#define NOTE_PREFIX "note "
 
 struct out_name out_name_parse(const struct drop *d, const char *name)
 {
@@ -42,6 +42,27 @@ static struct path note_name(const struct stat *about)
 {
     return path_of(NOTE_PREFIX "%llu %s", (unsigned long long)about->st_ino,
                    file_version(about).text);
+}
+
+static struct path note_path(const struct stat *about)
+{
+    return path_of(REPEATS "/%s", note_name(about).text);
+}
+
+/* A new copy can get the inode number and modification time of a deleted file. A late report can
+ * show that an uncertain file was delivered after all. */
+static bool is_back_from_failed(struct drop *d, struct path file, const json_t *note)
+{
+    json_t *submission;
+    bool is_still_failed;
+
+    if (!x4_json_text(note, "id") ||
+        x4_json_int(note, "created-ms") != file_created_ms(d->context, file))
+        return false;
+    submission_load(d, member(note, "id"), &submission);
+    is_still_failed = !submission || submission_has_failed(submission);
+    json_decref(submission);
+    return is_still_failed;
 }
 
 /* Returns X4_ENOTFOUND if all interchanges are new. */
@@ -79,7 +100,7 @@ int repeats_check(struct drop *d, const struct partner *partner, const char *nam
                   const struct file_scan *scan)
 {
     const struct path file = path_of("%s/out/%s", partner->name, name);
-    struct path note_path, text;
+    struct path text;
     struct stat about;
     json_t *note;
     int error;
@@ -91,13 +112,19 @@ int repeats_check(struct drop *d, const struct partner *partner, const char *nam
     error = file_stat(d->context, file, &about);
     if (error)
         return error;
-    note_path = path_of(REPEATS "/%s", note_name(&about).text);
-    if (file_load_json(d->context, note_path, &note) != X4_OK) {
+    file_load_json(d->context, note_path(&about), &note);
+    if (is_back_from_failed(d, file, note)) {
+        json_decref(note);
+        return X4_OK;
+    }
+    if (!x4_json_text(note, "text")) {
+        json_decref(note);
         error = describe_repeats(d, conf_item(&partner->settings, "addresses", 0), scan, &text);
         if (error)
             return error == X4_ENOTFOUND ? X4_OK : error;
         note = json_pack("{s:o*, s:s}", "file", json_string(file.text), "text", text.text);
-        file_save_json(d->context, note_path, note); /* The file is held even if this fails. */
+        /* The file is held even if this fails. */
+        file_save_json(d->context, note_path(&about), note);
     }
     drop_fail(d, X4_EINVAL, "%s, or add " RESEND_SUFFIX " to the file name to send it again",
               member(note, "text"));
@@ -114,6 +141,8 @@ static const json_t *digests_of(const json_t *submission)
  * flushed next. They are created again when the delivery report arrives. */
 int repeats_remember(struct drop *d, const json_t *submission)
 {
+    /* Truncating sets the modification time, which must be that of the latest submission. */
+    const int renew = submission_state(submission) <= SUBMISSION_SENT ? O_TRUNC : 0;
     const int error =
         digests_of(submission) ? folder_make(d->context, path_of(REPEATS), 0700) : X4_OK;
 
@@ -121,7 +150,7 @@ int repeats_remember(struct drop *d, const json_t *submission)
         return error;
     JSON_FOR(digest, digests_of(submission)) {
         const int fd = file_open(d->context, digest_path(member(submission, "to"), digest),
-                                 O_WRONLY | O_CREAT);
+                                 O_WRONLY | O_CREAT | renew);
 
         if (fd < 0)
             return fd;
@@ -130,18 +159,35 @@ int repeats_remember(struct drop *d, const json_t *submission)
     return X4_OK;
 }
 
-int repeats_forget(struct drop *d, const json_t *submission)
+int repeats_allow_return(struct drop *d, const json_t *submission, struct path failed)
 {
-    JSON_FOR(digest, digests_of(submission)) {
-        const int error = file_remove(d->context, digest_path(member(submission, "to"), digest));
+    const struct path taken = submission_path(submission, TAKEN);
+    struct stat about;
+    json_t *note;
+    int error;
 
-        if (error)
-            return error;
-    }
-    return X4_OK;
+    if (!digests_of(submission))
+        return X4_OK;
+    error = file_stat(d->context, taken, &about);
+    if (!error)
+        error = folder_make(d->context, path_of(REPEATS), 0700);
+    if (error)
+        return error;
+    note = json_pack("{s:o*, s:s, s:I}", "file", json_string(failed.text), "id",
+                     member(submission, "id"), "created-ms",
+                     (json_int_t)file_created_ms(d->context, taken));
+    error = file_save_json(d->context, note_path(&about), note);
+    json_decref(note);
+    return error;
 }
 
-static bool is_still_held(struct drop *d, const char *name)
+void repeats_remove_note(struct drop *d, const struct stat *about)
+{
+    if (conf_bool(&d->settings, "hold-repeats"))
+        unlinkat(d->context->root, note_path(about).text, 0);
+}
+
+static bool is_file_still_there(struct drop *d, const char *name)
 {
     struct stat about;
     json_t *note;
@@ -161,7 +207,7 @@ static int expire(struct drop *d, int folder, const char *name, void *unused)
     if (fstatat(folder, name, &about, 0) ||
         !expiry_clock_is_older_than(d, about.st_mtime, history_days(d)))
         return X4_OK;
-    if (slice_has_prefix(slice_str(name), NOTE_PREFIX) && is_still_held(d, name))
+    if (slice_has_prefix(slice_str(name), NOTE_PREFIX) && is_file_still_there(d, name))
         return X4_OK;
     return file_remove(d->context, path_of(REPEATS "/%s", name));
 }

@@ -99,17 +99,26 @@ struct path submission_give_up_path(const json_t *submission)
     return path_of("%s/status/%s.give-up", member(submission, "partner"), member(submission, "id"));
 }
 
+/* A later file may have taken the name. Status files and older records have no version. */
+static bool is_in_failed(struct drop *d, const json_t *submission)
+{
+    const char *name = member(submission, "failed-file");
+    const char *version = x4_json_text(json_object_get(submission, "own"), "failed-version");
+    struct stat about;
+
+    if (!*name || strchr(name, '/') || file_stat(d->context, failed_path(submission, name), &about))
+        return false;
+    return !version || strcmp(version, file_version(&about).text) == 0;
+}
+
 struct path submission_location(struct drop *d, const json_t *submission)
 {
-    const char *failed_file = member(submission, "failed-file");
-
     if (file_exists(d->context, submission_path(submission, TAKEN)))
         return submission_path(submission, TAKEN);
     if (file_exists(d->context, history_sent_path(submission)))
         return history_sent_path(submission);
-    if (*failed_file && !strchr(failed_file, '/') &&
-        file_exists(d->context, failed_path(submission, failed_file)))
-        return failed_path(submission, failed_file);
+    if (is_in_failed(d, submission))
+        return failed_path(submission, member(submission, "failed-file"));
     return (struct path){""};
 }
 
@@ -127,6 +136,11 @@ enum submission_state submission_state(const json_t *submission)
     while (state > SUBMISSION_WAITING && !x4_json_text_is(submission, "state", states[state].name))
         state--;
     return state;
+}
+
+bool submission_has_failed(const json_t *submission)
+{
+    return states[submission_state(submission)].file == RETURNED;
 }
 
 void submission_advance_at(json_t *submission, enum submission_state state, const char *reason,
@@ -201,30 +215,26 @@ static int return_file(struct drop *d, json_t *submission)
 
     if (error)
         return error == X4_ENOTFOUND ? X4_OK : error;
+    json_object_set_new(json_object_get(submission, "own"), "failed-version",
+                        json_string(file_version(&about).text));
     if (file_stat(d->context, failed_path(submission, name.text), &about) != X4_ENOTFOUND)
         name = path_of("%s-%s", member(submission, "id"), safe_name(name.text).text);
     json_object_set_new(submission, "failed-file", json_string(name.text));
     error = submission_save(d->context, submission);
     /* If the file has grown after it was sent, the partner does have its earlier interchanges. */
-    if (!error && states[submission_state(submission)].file == RETURNED)
-        error = repeats_forget(d, submission);
+    if (!error && submission_has_failed(submission))
+        error = repeats_allow_return(d, submission, failed_path(submission, name.text));
     if (error)
         return error;
     return file_move(d->context, submission_path(submission, TAKEN),
                      failed_path(submission, name.text));
 }
 
-static int keep_or_delete(struct drop *d, const json_t *submission, struct path file)
-{
-    if (conf_int(&d->settings, "keep-sent"))
-        return history_keep_file(d, submission, file);
-    return file_remove(d->context, file);
-}
-
 /* If the file was returned as uncertain and has now been delivered after all, it is also removed
  * from "failed", so that nobody sends it again. */
 static int retire_file(struct drop *d, json_t *submission)
 {
+    const struct path taken = submission_path(submission, TAKEN);
     const struct path failed = failed_path(submission, member(submission, "failed-file"));
     struct stat about;
     int error = X4_OK;
@@ -232,8 +242,13 @@ static int retire_file(struct drop *d, json_t *submission)
     if (json_object_get(json_object_get(submission, "times"), states[SUBMISSION_UNCERTAIN].name) &&
         file_stat(d->context, failed, &about) == X4_OK && S_ISREG(about.st_mode) &&
         x4_json_text_is(json_object_get(submission, "own"), "version", file_version(&about).text))
-        error = keep_or_delete(d, submission, failed);
-    return error ? error : keep_or_delete(d, submission, submission_path(submission, TAKEN));
+        error = file_move(d->context, failed, taken);
+    if (error)
+        return error;
+    if (!conf_int(&d->settings, "keep-sent"))
+        return file_remove(d->context, taken);
+    history_keep_file(d, submission);
+    return X4_OK;
 }
 
 /* A writer on another host may have paused for longer than settle-unseen, and continued after the
@@ -359,7 +374,7 @@ int submission_settle(struct drop *d, json_t *submission)
         error = folders_make_for(d, member(submission, "partner"), true);
     if (!error)
         error = index_by_mts_id(d, submission);
-    if (!error && (states[state].file == KEPT || state == SUBMISSION_DELIVERED))
+    if (!error && state != SUBMISSION_REFUSED)
         error = repeats_remember(d, submission);
     if (!error)
         error = place_file(d, submission);
@@ -367,7 +382,7 @@ int submission_settle(struct drop *d, json_t *submission)
         file_exists(d->context, submission_give_up_path(submission)))
         file_remove(d->context, submission_give_up_path(submission));
     if (!error)
-        error = history_keep_status(d, submission);
+        history_keep_status(d, submission);
     if (!error)
         error = write_status(d, submission, "status");
     if (!error && has_addressees && ats_message_needs_warning(submission))

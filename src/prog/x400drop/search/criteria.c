@@ -5,8 +5,8 @@
 #include <fnmatch.h>
 
 const char *const search_column_names[COLUMN_COUNT] = {
-    "direction", "partner",  "reference", "type",      "sender", "recipient", "state", "file",
-    "id",        "standard", "submitted", "delivered", "mts-id", "location",  "reason"};
+    "direction", "partner", "reference", "type",      "document",  "sender", "recipient", "state",
+    "file",      "id",      "standard",  "submitted", "delivered", "mts-id", "location",  "reason"};
 
 static bool matches(const char *pattern, const char *value)
 {
@@ -38,7 +38,7 @@ bool criteria_accept(const struct criteria *criteria, enum search_column column,
         return true;
     if (*value && matches(wanted, value))
         return true;
-    if (column == COLUMN_REFERENCE)
+    if (column == COLUMN_REFERENCE || column == COLUMN_DOCUMENT)
         return is_same_number(wanted, value);
     return column == COLUMN_TYPE && matches_one_of(wanted, value);
 }
@@ -66,11 +66,35 @@ bool peek_member(const char **json, const char *key, struct path *value)
     return false;
 }
 
+static bool may_accept_document(const struct criteria *criteria, const char *json)
+{
+    static const char label[] = "\"documents\":";
+
+    for (const char *at = strstr(json, label); at; at = strstr(at, label)) {
+        at += strlen(label);
+        at += strspn(at, "[ \n");
+        while (*at == '"') {
+            const char *number = at + 1;
+            const size_t len = strcspn(number, "\"\\");
+            const bool needs_parser = number[len] != '"';
+
+            if (needs_parser ||
+                criteria_accept(criteria, COLUMN_DOCUMENT, path_of("%.*s", (int)len, number).text))
+                return true;
+            at = number + len + 1;
+            at += strspn(at, ", \n");
+        }
+    }
+    return false;
+}
+
 static bool may_accept_column(const struct criteria *criteria, enum search_column column,
                               const char *json)
 {
     struct path value;
 
+    if (column == COLUMN_DOCUMENT)
+        return may_accept_document(criteria, json);
     while (peek_member(&json, search_column_names[column], &value)) {
         const bool needs_parser =
             strchr(value.text, '\\') || strlen(value.text) == sizeof(value.text) - 1;

@@ -6,6 +6,7 @@
 
 #include "prog/x400drop/core/interchanges.h"
 #include "prog/x400drop/records/records.h"
+#include "prog/x400drop/records/repeats.h"
 #include "prog/x400drop/settings/settings.h"
 
 #include <errno.h>
@@ -19,6 +20,9 @@ struct search {
     const struct criteria *criteria;
     struct buf matches;
     json_t *seen_ids;
+    json_t *resent_ids;   /* the submissions of which a copy is waiting */
+    json_t *failed_files; /* the paths in "failed" that belong to a record */
+    size_t abridged;
     struct buf text; /* the current record */
     bool is_incomplete;
 
@@ -52,7 +56,7 @@ static void report_file(struct drop *d, struct search *s, const char *name, cons
 static bool is_wanted(const struct search *s, const struct match *match)
 {
     for (enum search_column column = 0; column < COLUMN_STANDARD; column++) {
-        if (!criteria_accept(s->criteria, column, match->cell[column]))
+        if (column != COLUMN_DOCUMENT && !criteria_accept(s->criteria, column, match->cell[column]))
             return false;
     }
     return criteria_accept_time(s->criteria, match->time);
@@ -67,11 +71,38 @@ static int keep_match(struct drop *d, struct search *s, struct match match)
         is_copied = match.cell[i] != NULL;
     }
     match.time = arena_str(&d->permanent, slice_str(match.time));
+    match.checksum = arena_str(&d->permanent, slice_str(match.checksum));
     buf_append(&s->matches, &match, sizeof(match));
-    if (!is_copied || !match.time || s->matches.error)
+    if (!is_copied || !match.time || !match.checksum || s->matches.error)
         return drop_fail(d, X4_ELIMIT,
                          "there are too many matches; narrow the search, for example with --since");
     return X4_OK;
+}
+
+/* The row lists only those document numbers of the interchange that match. */
+static int keep_if_document_matches(struct drop *d, struct search *s, struct match *match,
+                                    const json_t *interchange)
+{
+    struct buf numbers;
+    int error = X4_OK;
+
+    buf_init(&numbers, JSON_MAX);
+    JSON_FOR(document, json_object_get(interchange, "documents")) {
+        const char *number = json_string_value(document);
+
+        if (!number || !criteria_accept(s->criteria, COLUMN_DOCUMENT, number))
+            continue;
+        if (numbers.len)
+            buf_u8(&numbers, ',');
+        buf_append(&numbers, number, strlen(number));
+    }
+    if (numbers.len || !s->criteria->wanted[COLUMN_DOCUMENT]) {
+        match->cell[COLUMN_DOCUMENT] = buf_cstr(&numbers);
+        error = keep_match(d, s, *match);
+        match->number++;
+    }
+    buf_free(&numbers);
+    return error;
 }
 
 /* Cells that the caller has not set come from the record's members with the same names. */
@@ -84,6 +115,7 @@ static int add_matches(struct drop *d, struct search *s, const json_t *record, s
     int error = X4_OK;
 
     match.size = x4_json_int(record, "size");
+    match.checksum = text_of(record, "checksum");
     match.interchanges = json_array_size(interchanges);
     for (size_t i = 0; i < COLUMN_COUNT; i++) {
         if (!match.cell[i])
@@ -93,10 +125,8 @@ static int add_matches(struct drop *d, struct search *s, const json_t *record, s
         for (size_t i = 0; i < sizeof(of_interchange) / sizeof(*of_interchange); i++)
             match.cell[of_interchange[i]] =
                 text_of(json_array_get(interchanges, row), search_column_names[of_interchange[i]]);
-        if (!is_wanted(s, &match))
-            continue;
-        error = keep_match(d, s, match);
-        match.number++;
+        if (is_wanted(s, &match))
+            error = keep_if_document_matches(d, s, &match, json_array_get(interchanges, row));
     }
     return error;
 }
@@ -127,6 +157,13 @@ static bool ends_like_record(struct slice text)
     return text.len && text.p[text.len - 1] == '}';
 }
 
+static bool omits_wanted_values(const struct criteria *criteria, const char *text)
+{
+    if (criteria->wanted[COLUMN_DOCUMENT])
+        return strstr(text, "-omitted\":") != NULL;
+    return criteria->wanted[COLUMN_REFERENCE] && strstr(text, "\"interchanges-omitted\":");
+}
+
 /* Returns the text, which is valid until the next call, or NULL. */
 static const char *read_record(struct drop *d, struct search *s, int folder, const char *name)
 {
@@ -142,10 +179,13 @@ static const char *read_record(struct drop *d, struct search *s, int folder, con
     buf_init(&s->text, JSON_MAX + 1);
     error = ipm_source_append(&file, &s->text);
     close(fd);
-    if (!error && buf_cstr(&s->text) && ends_like_record(buf_view(&s->text)))
-        return buf_cstr(&s->text);
-    report_file(d, s, name, "the record is damaged");
-    return NULL;
+    if (error || !buf_cstr(&s->text) || !ends_like_record(buf_view(&s->text))) {
+        report_file(d, s, name, "the record is damaged");
+        return NULL;
+    }
+    if (omits_wanted_values(s->criteria, buf_cstr(&s->text)))
+        s->abridged++;
+    return buf_cstr(&s->text);
 }
 
 static json_t *parse_record(struct drop *d, struct search *s, const char *name)
@@ -188,20 +228,37 @@ static bool is_of_other_partner(struct drop *d, const struct search *s, const ch
 static int add_submission(struct drop *d, struct search *s, json_t *record)
 {
     const json_t *times = json_object_get(record, "times");
+    const bool is_waiting = submission_state(record) == SUBMISSION_WAITING;
+    const char *submitted = text_of(times, "sent");
     struct path location;
 
     if (!s->partner)
         submission_follow_rename(d, record);
     location = submission_location(d, record);
+    if (is_waiting && !s->partner && !*location.text) /* The file is still in "out". */
+        return X4_OK;
+    if (is_waiting && x4_json_text(record, "resend-of"))
+        json_object_set_new(s->resent_ids, text_of(record, "resend-of"), json_true());
+    if (x4_json_text(record, "failed-file"))
+        json_object_set_new_nocheck(s->failed_files, location.text, json_true());
+    /* The time "sent" is missing if the answer to the submission was lost. */
+    if (!*submitted && submission_state(record) >= SUBMISSION_SENT)
+        submitted = text_of(times, "taken");
     /* Only our own record proves that a file in WORK belongs to this partner. */
     if (s->partner && slice_has_prefix(slice_str(location.text), WORK))
         *location.text = '\0';
     return add_matches(d, s, record,
                        (struct match){{[COLUMN_DIRECTION] = "out",
-                                       [COLUMN_SUBMITTED] = text_of(times, "sent"),
+                                       [COLUMN_SUBMITTED] = submitted,
                                        [COLUMN_DELIVERED] = text_of(times, "delivered"),
                                        [COLUMN_LOCATION] = location.text},
                                       text_of(times, "taken")});
+}
+
+/* Such a record must be parsed even if it does not match. */
+static bool affects_other_rows(const char *text)
+{
+    return strstr(text, "\"failed-file\":") || strstr(text, "\"resend-of\":");
 }
 
 static int visit_submission(struct drop *d, int folder, const char *name, void *search)
@@ -218,7 +275,9 @@ static int visit_submission(struct drop *d, int folder, const char *name, void *
     if (!text)
         return X4_OK;
     json_object_set_new_nocheck(s->seen_ids, id.text, json_true());
-    if (is_of_other_partner(d, s, text) || !criteria_may_accept(s->criteria, text, "taken"))
+    if (is_of_other_partner(d, s, text))
+        return X4_OK;
+    if (!criteria_may_accept(s->criteria, text, "taken") && !affects_other_rows(text))
         return X4_OK;
     record = parse_record(d, s, name);
     /* A forged record must not pass for a file in "out", whose name is trusted. */
@@ -265,39 +324,65 @@ static int visit_received(struct drop *d, int folder, const char *name, void *se
     return error;
 }
 
-/* A file in "out" has no record yet, so it is scanned. */
-static int visit_unsent(struct drop *d, int folder, const char *name, void *search)
+/* A file that cannot be read is still listed by its name, so that it can be withdrawn. */
+static bool scan_file(struct drop *d, struct path path, const struct stat *about,
+                      struct file_scan *scan)
+{
+    struct ipm_source file;
+    int fd, error;
+
+    if (about->st_size > conf_int(&d->settings, "size-limit") * MIB)
+        return true;
+    fd = file_open(d->context, path, O_RDONLY);
+    if (fd < 0)
+        return false;
+    file = descriptor_source(&fd, (uint64_t)about->st_size);
+    error = file_scan_continue(scan, &file, file.len);
+    close(fd);
+    return !error;
+}
+
+/* Scans a file that has no record: it is in "out", or was moved from there to "failed". A file with
+ * a temporary name is probably being uploaded, so it is listed only if its exact name is wanted. */
+static int visit_unrecorded(struct drop *d, int folder, const char *name, void *search)
 {
     struct search *s = search;
     const struct path location = path_of("%s/%s", s->place.text, name);
+    const char *wanted = s->criteria->wanted[COLUMN_FILE];
+    const bool is_named = wanted && strcmp(wanted, name) == 0;
+    const struct out_name parsed = out_name_parse(d, name);
+    const char *file = is_named ? name : parsed.original.text;
+    const bool is_in_out = strcmp(s->folder, "out") == 0;
     struct file_scan scan = {.count = 0};
+    const char *reason = "";
     struct utc_text time;
     struct stat about;
     json_t *record;
-    int fd, error;
+    int error;
 
-    if (*name == '.' || name_ends_in(name, conf_str(&d->settings, "out-marker")))
+    if (is_in_out && parsed.resend_of)
+        json_object_set_new(s->resent_ids, parsed.resend_of, json_true());
+    if (!is_named &&
+        (name_is_temporary(name) || name_ends_in(name, conf_str(&d->settings, "out-marker"))))
         return X4_OK;
-    if (!criteria_accept(s->criteria, COLUMN_FILE, name))
+    if (!criteria_accept(s->criteria, COLUMN_FILE, file) ||
+        json_object_get(s->failed_files, location.text))
         return X4_OK;
-    fd = open_regular(d, s, folder, name, &about);
-    if (fd < 0)
+    if (fstatat(folder, name, &about, AT_SYMLINK_NOFOLLOW) || !S_ISREG(about.st_mode))
         return X4_OK;
-    if (about.st_size <= conf_int(&d->settings, "size-limit") * MIB) {
-        const struct ipm_source file = descriptor_source(&fd, (uint64_t)about.st_size);
-
-        if (file_scan_continue(&scan, &file, file.len))
-            report_file(d, s, name, "the file cannot be read");
+    if (!scan_file(d, location, &about, &scan)) {
+        reason = "the file cannot be read";
+        s->abridged++;
     }
-    close(fd);
     time = utc_text(file_changed_ms(&about));
     record = json_object();
     file_scan_describe(&scan, record);
     error = add_matches(d, s, record,
                         (struct match){{[COLUMN_DIRECTION] = "out",
                                         [COLUMN_PARTNER] = s->partner,
-                                        [COLUMN_STATE] = STATE_IN_OUT,
-                                        [COLUMN_FILE] = name,
+                                        [COLUMN_STATE] = is_in_out ? STATE_IN_OUT : STATE_IN_FAILED,
+                                        [COLUMN_FILE] = file,
+                                        [COLUMN_REASON] = reason,
                                         [COLUMN_LOCATION] = location.text},
                                        time.text});
     json_decref(record);
@@ -350,14 +435,19 @@ static int search_outbound(struct drop *d, struct search *s)
     int error = X4_OK;
 
     if (criteria_accept(s->criteria, COLUMN_STATE, STATE_IN_OUT) && !s->criteria->wanted[COLUMN_ID])
-        error = search_partners(d, s, "out", visit_unsent);
+        error = search_partners(d, s, "out", visit_unrecorded);
     if (!error)
         error = search_folder(d, s, NULL, path_of(DUE), visit_submission);
     if (!error)
         error = search_folder(d, s, NULL, path_of(FOLLOWED), visit_submission);
     if (!error)
         error = search_partners(d, s, "status", visit_submission);
-    return error ? error : search_partners(d, s, SENT, visit_submission);
+    if (!error)
+        error = search_partners(d, s, SENT, visit_submission);
+    if (!error && criteria_accept(s->criteria, COLUMN_STATE, STATE_IN_FAILED) &&
+        !s->criteria->wanted[COLUMN_ID])
+        error = search_partners(d, s, "failed", visit_unrecorded);
+    return error;
 }
 
 static int oldest_first(const void *x, const void *y)
@@ -375,7 +465,8 @@ static int oldest_first(const void *x, const void *y)
 
 int search_run(struct drop *d, const struct criteria *criteria, struct matches *out)
 {
-    struct search s = {criteria, .seen_ids = json_object()};
+    struct search s = {criteria, .seen_ids = json_object(), .resent_ids = json_object(),
+                       .failed_files = json_object()};
     int error = X4_OK;
 
     buf_init(&s.matches, MATCHES_MAX * sizeof(struct match));
@@ -384,11 +475,16 @@ int search_run(struct drop *d, const struct criteria *criteria, struct matches *
         error = search_outbound(d, &s);
     if (!error && criteria_accept(criteria, COLUMN_DIRECTION, "in"))
         error = search_partners(d, &s, RECEIVED, visit_received);
-    *out = (struct matches){(void *)s.matches.p, s.matches.len / sizeof(struct match),
+    *out = (struct matches){(void *)s.matches.p, s.matches.len / sizeof(struct match), s.abridged,
                             s.is_incomplete};
+    for (size_t i = 0; !error && i < out->count; i++)
+        out->items[i].is_being_resent =
+            json_object_get(s.resent_ids, out->items[i].cell[COLUMN_ID]) != NULL;
     if (!error && out->count)
         qsort(out->items, out->count, sizeof(struct match), oldest_first);
     json_decref(s.seen_ids);
+    json_decref(s.resent_ids);
+    json_decref(s.failed_files);
     buf_free(&s.text);
     return error;
 }

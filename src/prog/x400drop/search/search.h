@@ -14,6 +14,7 @@ enum search_column {
     COLUMN_PARTNER,
     COLUMN_REFERENCE,
     COLUMN_TYPE,
+    COLUMN_DOCUMENT,
     COLUMN_SENDER,
     COLUMN_RECIPIENT,
     COLUMN_STATE,
@@ -29,7 +30,9 @@ enum search_column {
 };
 extern const char *const search_column_names[COLUMN_COUNT];
 
-#define STATE_IN_OUT "unsent"
+/* The states of files that have no record. */
+#define STATE_IN_OUT    "unsent"
+#define STATE_IN_FAILED "failed"
 
 struct criteria {
     const char *wanted[COLUMN_STANDARD]; /* shell patterns; NULL matches anything */
@@ -41,13 +44,16 @@ struct match {
     const char *cell[COLUMN_COUNT]; /* empty if there is no value */
     const char *time;               /* the time that the criteria apply to */
     int64_t size;
-    size_t number;       /* counts the matches within one file, from 0 */
-    size_t interchanges; /* in the whole file */
+    const char *checksum; /* empty if none was recorded */
+    bool is_being_resent; /* A copy that "resend" has made is still waiting. */
+    size_t number;        /* counts the matches within one file, from 0 */
+    size_t interchanges;  /* in the whole file */
 };
 
 struct matches {
     struct match *items; /* the oldest first; the caller frees this array */
     size_t count;
+    size_t abridged;    /* the files whose interchanges or documents are not all known */
     bool is_incomplete; /* Something could not be read, which was reported on standard error. */
 };
 

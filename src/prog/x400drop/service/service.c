@@ -11,7 +11,6 @@
 #include "prog/x400drop/outgoing/outgoing.h"
 #include "prog/x400drop/records/history.h"
 #include "prog/x400drop/records/records.h"
-#include "prog/x400drop/records/repeats.h"
 #include "prog/x400drop/service/backup.h"
 #include "prog/x400drop/service/tracing.h"
 #include "prog/x400drop/settings/settings.h"
@@ -108,8 +107,6 @@ static void clean_up(struct drop *d, struct schedule *s)
             error = submissions_expire(d);
         if (!error)
             error = history_expire(d);
-        if (!error)
-            error = repeats_expire(d);
         s->expire_ms = clock_ms() + (wait_left_ms ? wait_left_ms : EXPIRE_EVERY_MS);
     }
     fault_set(d, FAULT_CLEANUP, "", error);
