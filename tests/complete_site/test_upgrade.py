@@ -20,10 +20,13 @@ def programs():
 
 
 def check_release_notes(host):
-    """The story has no steps besides the guide's. A release that needs more must add them here."""
+    """Fails if the notes gain a step, so that a required step is added to these tests too."""
     notes = host.shell(INSTALL_NEW_PACKAGES + guide.quoted('backup', 'dpkg-deb'))
     steps = re.search(r'^### Before you upgrade\n(.*?)^#', notes, re.S | re.M)[1]
-    assert re.findall('`(.*?)`', steps) == ['x400-backup save']
+    # These concern only some sites, or are optional, so the upgrade must work without them.
+    optional = ['centre-disconnects: true', 'tls', '/var/tmp/x400d-backup.*', 'x400ctl status',
+                'backup-routes']
+    assert re.findall('`(.*?)`', steps) == ['x400-backup save', *optional]
     for package in *PACKAGES, 'x400drop':
         assert notes == host.shell(f'dpkg-deb --fsys-tarfile {NEW}/{package}_*.deb | '
                                    f'tar -xO ./usr/share/doc/{package}/NEWS.md')
