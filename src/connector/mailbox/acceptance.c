@@ -24,7 +24,9 @@ static void test_conditions(struct mta_lookups *lookups, const struct conf_objec
     const char *deputy = conf_str(o, "deputy");
     const unsigned when = deputy ? conf_flags(o, "deputy-when") : 0;
     const int64_t quota = conf_int(o, "quota");
-    const int64_t size = conf_size_quota(mta_directory(mta), mta_server(mta), o);
+    const int64_t size = lookups->ignores_default_quota
+                             ? conf_int(o, "size-quota")
+                             : conf_size_quota(mta_directory(mta), mta_server(mta), o);
     const bool is_full = (quota && mta_lookup_is_full(lookups, o->dn, quota)) ||
                          (size && mta_lookup_is_oversize(lookups, o->dn, size * MIB));
     const bool holds[CONDITIONS] = {[AWAY] = deputy && conf_is_away(o, mta_wall(mta)),

@@ -7,6 +7,7 @@
 #include "mta/dedup/resend.h"
 #include "mta/retain/archive.h"
 #include "mta/retain/track.h"
+#include "mta/work/distress.h"
 
 #include "ber/explain.h"
 #include "mta/accept/cancel.h"
@@ -344,11 +345,8 @@ static void tell_mismatch(const struct mta_work *w)
 
 static void take_over(struct mta_in *in, struct mta_work *w)
 {
-    const struct ats ats = mta_in_ats(in, &w->apdu);
+    const struct ats ats = mta_work_recognize_distress(w, mta_in_beginning(in));
 
-    w->next_history.is_distress = ats_is_distress(&ats);
-    w->next_history.answers_distress = (ats.priority == ATS_SS && ats.is_acknowledgement) ||
-                                       mta_in_is_distress_receipt(in, &w->apdu);
     put_object(in, w);
     mta_track_arrival(w, (struct mta_submitter){in->user, in->agent.mailbox, in->agent.protocol},
                       mta_in_beginning(in), &ats);

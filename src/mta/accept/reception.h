@@ -4,7 +4,6 @@
  * a broken connection. Also declares the functions of checkpoints.c that inbound.c calls. */
 #pragma once
 
-#include "ipm/open/ats.h"
 #include "mta/accept/accept.h"
 #include "mta/accept/partials.h"
 #include "mta/work/work.h"
@@ -94,27 +93,4 @@ void mta_resumable_free(struct mta_in *in);
 static inline struct slice mta_in_beginning(const struct mta_in *in)
 {
     return buf_view(in->chunks ? &in->excerpt : &in->chunk);
-}
-
-/* Recognizes the receipt for a distress (SS) message. In the AMHS only SS messages are urgent, and
- * a notification has the priority of the message that it refers to. */
-static inline bool mta_in_is_distress_receipt(const struct mta_in *in, const struct mts_apdu *apdu)
-{
-    const struct mts_envelope *env = &apdu->message.envelope;
-
-    if (mts_apdu_kind(apdu) != MTS_MESSAGE || env->priority != MTS_URGENT)
-        return false;
-    if (!mts_is_interpersonal(env))
-        return false;
-    if (!slice_has_prefix(mta_in_beginning(in), "\xa1")) /* the BER tag of an IPN */
-        return false;
-    return slice_eq_nocase(env->identifier.gdi.admd.value, SLICE_LIT("ICAO"));
-}
-
-static inline struct ats mta_in_ats(const struct mta_in *in, const struct mts_apdu *apdu)
-{
-    const bool is_ipm =
-        mts_apdu_kind(apdu) == MTS_MESSAGE && mts_is_interpersonal(&apdu->message.envelope);
-
-    return ats_peek(is_ipm ? mta_in_beginning(in) : SLICE_NONE);
 }

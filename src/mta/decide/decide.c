@@ -227,9 +227,11 @@ static void to_mailbox(struct mta_work *w, uint32_t i, const struct conf_object 
     const struct mta_local *local = &w->mta->local;
     const char *dn = mailbox->dn;
     struct mta_verdict v;
-    const int error =
-        local->screen(local->ctx, mailbox, mta_work_senders(w), mta_work_lookups(w), &v);
+    struct mta_lookups *lookups = mta_work_lookups(w);
+    int error;
 
+    lookups->ignores_default_quota = mta_is_distress_traffic(w);
+    error = local->screen(local->ctx, mailbox, mta_work_senders(w), lookups, &v);
     if (error)
         w->error = error;
     else if (v.delivered)

@@ -268,6 +268,12 @@ static void track_skipped(struct mta_work *w, uint32_t i, const struct conf_rule
         json_pack("{s:s, s:s}", "rule", rule->object->dn, "address", mta_work_recipient(w, i)));
 }
 
+bool mta_is_distress_traffic(struct mta_work *w)
+{
+    return (w->next_history.is_distress || w->next_history.answers_distress) &&
+           !mta_is_internet_source(w->mta, source_of(w->root, w->arena));
+}
+
 static bool apply_rules(struct mta_work *w, uint32_t i, struct mta_destination *destination,
                         struct arena *scratch)
 {

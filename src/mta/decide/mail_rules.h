@@ -19,6 +19,9 @@ void mta_mail_rules_enqueue_held(struct mta_work *work);
 bool mta_mail_rules_release(struct mta_work *work);
 /* Returns true for a copy that one of our rules has made, and for messages derived from it. */
 bool mta_is_rule_copy(const struct mta_work *work);
+/* Returns true for a distress message or its acknowledgement. The sender decides what is distress,
+ * so Internet mail does not count. */
+bool mta_is_distress_traffic(struct mta_work *work);
 /* Passes on to a derived message what the rules need to know about its parent. */
 void mta_mail_rules_inherit(struct mta_work *derived, struct mta_work *parent, bool is_new_copy);
 

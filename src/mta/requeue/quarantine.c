@@ -6,6 +6,7 @@
 #include "mta/requeue/item_decision.h"
 #include "mta/requeue/requeue.h"
 #include "mta/retain/track.h"
+#include "mta/work/distress.h"
 #include "p1/p1_in.h"
 
 /* Finds the envelope. A complete APDU is in its stored form. An incomplete one, and everything that
@@ -47,8 +48,11 @@ static int load(struct mta *mta, struct mta_item *item, struct mta_work **out, b
 
 static bool decide_release(struct mta_work *w, const struct mta_command *command)
 {
+    const struct slice beginning = mta_lookup_content_beginning(mta_work_lookups(w));
+
     if (!mta_item_check_content(w))
         return true;
+    mta_work_recognize_distress(w, beginning);
     w->from_other_md = false; /* the trace decides, see decide.c */
     w->next_history.released_ms = (struct ber_optint){.present = true, .value = mta_wall(w->mta)};
     mta_work_put_object(w, SLICE_NONE);

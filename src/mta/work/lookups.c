@@ -39,6 +39,8 @@ static void leave_to_arena(void *fact)
 
 void mta_lookups_free(struct mta_lookups *a)
 {
+    free(a->content.beginning);
+    a->content.beginning = NULL;
     tdestroy(a->fact_tree, leave_to_arena);
     arena_free(&a->arena);
     buf_free(&a->digests);
@@ -331,4 +333,13 @@ int mta_lookup_check_content(struct mta_lookups *a, int64_t object_id, uint64_t 
     a->content.object_id = object_id;
     a->content.len = len;
     return mta_lookups_lack_content_check(a) ? X4_EAGAIN : a->content.error;
+}
+
+struct slice mta_lookup_content_beginning(struct mta_lookups *a)
+{
+    if (!a->content.beginning)
+        a->content.beginning = calloc(1, LIMIT_CHUNK);
+    if (!a->content.beginning)
+        a->error = X4_ENOMEM;
+    return slice_make(a->content.beginning, a->content.beginning_len);
 }

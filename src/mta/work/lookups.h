@@ -18,8 +18,9 @@ struct mta_fact_lookup;
 
 struct mta_lookups {
     struct mta *mta;
-    int error;      /* X4_ENOMEM: a lookup was lost, so no result may be used */
-    bool found_new; /* the last fetch has found something that was not known before */
+    int error;                  /* X4_ENOMEM: a lookup was lost, so no result may be used */
+    bool found_new;             /* the last fetch has found something that was not known before */
+    bool ignores_default_quota; /* set by a decision about a distress message */
 
     /* The rest is private. */
     struct buf digests; /* struct mta_digest_lookup */
@@ -34,6 +35,8 @@ struct mta_lookups {
         int64_t object_id; /* 0 if no content check was requested */
         uint64_t len, checked;
         int error;
+        uint8_t *beginning; /* room for one chunk; NULL unless it was looked up */
+        size_t beginning_len;
     } content;
     struct list link; /* in the list of lookups waiting for a fetch */
     unsigned silences;
@@ -112,6 +115,9 @@ struct slice mta_lookup_note(struct mta_lookups *lookups, const struct store_not
 int64_t mta_lookup_first_track(struct mta_lookups *lookups, struct slice mts_id);
 /* Like store_check_content(), for one object only. X4_EAGAIN: it has not been fetched yet. */
 int mta_lookup_check_content(struct mta_lookups *lookups, int64_t object_id, uint64_t len);
+/* Returns the first chunk of the checked content, which is empty until the check has passed. Call
+ * this in the round that requests the check. */
+struct slice mta_lookup_content_beginning(struct mta_lookups *lookups);
 
 /* ---- for the MTA as a whole (lookups_fetch.c) ------------------------------------------------ */
 

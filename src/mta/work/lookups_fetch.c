@@ -248,8 +248,11 @@ static int read_contents(struct batch *b)
         struct mta_lookups *a = lookups_at(it);
         const uint64_t from = a->content.checked, left = a->content.len - from;
         const uint64_t len = left < budget ? left : budget;
-        const int error = store_check_content(b->reader, a->content.object_id, from, from + len);
+        int error = store_check_content(b->reader, a->content.object_id, from, from + len);
 
+        if (!error && from == 0 && a->content.beginning)
+            error = store_read_content(b->reader, a->content.object_id, 0, a->content.beginning,
+                                       LIMIT_CHUNK, &a->content.beginning_len);
         if (error == X4_EAGAIN)
             return error;
         a->content.error = error;

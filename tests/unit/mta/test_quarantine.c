@@ -179,6 +179,28 @@ static void the_alternate_counts_at_a_release_only(void **state)
     assert_int_equal(bench_entries(b, BOX_JIM), 1);
 }
 
+/* An IPM with one IA5 body part, which has this two-letter ATS priority. */
+#define ATS_MESSAGE(priority)                                                                      \
+    SLICE_LIT("\xa0\x2b\x31\x04\x6b\x02\x13\x00\x30\x23\xa0\x21\x31\x00\x16\x1d"                   \
+              "\1PRI: " priority "\r\nFT: 181030\r\n\2MAYDAY")
+
+static void released_distress_is_exempt_from_ordinary_rules(void **state)
+{
+    struct bench *b = *state;
+    const struct letter letter = {.originator = BOB, .recipients = {JIM}};
+    const struct slice contents[] = {ATS_MESSAGE("FF"), ATS_MESSAGE("SS")};
+
+    bench_change(b, "/o=Acme/ou=London/cn=Configuration/cn=Rules/cn=block",
+                 "{\"position\": 1, \"condition\": \"to:*\", \"action\": \"reject\"}");
+    for (size_t i = 0; i < 2; i++) {
+        keep_as_first_release(b, bench_foreign(b, &letter, contents[i]), contents[i].len);
+        assert_int_equal(mta_release(b->mta, cached(b->mta, only_item(b)), false, nobody), X4_OK);
+        bench_settle(b);
+        assert_int_equal(bench_entries(b, BOX_JIM), i);
+        assert_int_equal(bench_queued(b, TO_PARIS), 1); /* the report on the first */
+    }
+}
+
 int main(void)
 {
 #define CASE(test) cmocka_unit_test_setup_teardown(test, bench_setup, bench_teardown)
@@ -186,6 +208,7 @@ int main(void)
         CASE(what_breaks_off_in_its_content_can_be_returned),
         CASE(whose_originator_cannot_be_read_stays),
         CASE(what_has_become_readable_is_released),
+        CASE(released_distress_is_exempt_from_ordinary_rules),
         CASE(who_was_reported_on_arrival_gets_it_after_a_release),
         cmocka_unit_test_setup_teardown(a_list_is_expanded_in_portions, bench_setup,
                                         bench_teardown),
