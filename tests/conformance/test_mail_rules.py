@@ -1,8 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 """Mail rules, as the neighbouring MTAs see them (docs/reference/mail-rules.md)."""
+import json
 import time
 
 import pytest
+from commands.terminal import at_terminal
 from harness import amhs, apdu
 from harness.aftn import Message
 from harness.apdu import FOR_DELIVERY, To, extension, extensions, orname, utc
@@ -15,6 +17,7 @@ from upgrade.clock import Calendar
 UNKNOWN, PROHIBITED, CIRCLE, RESTRICTED = (1, 0), (1, 26), (1, 27), (5, None)
 NO_REDIRECTION = extensions(extension(1, integer(1, 0x0a), FOR_DELIVERY))
 URGENT = integer(2, 0x47)
+ALTERNATE_ALLOWED = bits('001', 0x48)
 SECRET = extensions(extension(20, tlv(0x31, integer(4))))
 UNROUTABLE, COPY_WITHHELD = 142, 20327
 EXPIRED = 5
@@ -340,3 +343,45 @@ def test_a_suspected_loop_of_copies_does_not_stop_the_originals(bed):
         one.send([bed.user('team')], sender=sender)
     reports, copies, [] = bed.outcome()
     assert (reports, len(copies), counts(bed)) == ([], 5, (8, 8, 0))
+
+
+@pytest.mark.parametrize('protocol', ['p3', 'p7'])
+def test_rules_apply_to_submissions_of_user_agents(office, protocol):
+    rules = f'{office.here.base}/cn=Configuration/cn=Rules'
+    mta = office.start({
+        f'{rules}/cn=r1': {'position': 1, 'condition': 'mailbox:ann', 'action': 'copy', 'target': 'cy'},
+        f'{rules}/cn=r2': {'position': 2, 'condition': 'mailbox:ann to:bob', 'action': 'reject'}}).mta
+    connect, bob = getattr(office, protocol), office.user('bob')
+    ann = connect('ann')
+    refused = ann.submit([bob])
+    report = (ann if protocol == 'p3' else office.p3('ann')).take()
+    assert (report.subject, report.outcomes) == (refused.identifier, {bob: RESTRICTED})
+    assert (len(mta.messages('bob')), len(mta.messages('cy'))) == (0, 1)
+    connect('cy').submit([bob])
+    mta.wait_messages('bob', 1)
+    assert [rule['matches'] for rule in mta.ctl('rules')] == [1, 1]
+
+
+@pytest.mark.parametrize('way', ['copy', 'redirect', 'default recipient'])
+def test_the_default_quota_does_not_stop_distress(bed, way):
+    one, _, _ = start(bed, ('to:ann', 'copy', 'desk'), ('to:bob', 'redirect', 'desk'))
+    to = bed.user({'copy': 'ann', 'redirect': 'bob', 'default recipient': 'nobody'}[way])
+    bed.iut.ctl('set', 'r2', 'include-distress=true')
+    bed.iut.ctl('set', bed.here.server, 'default-size-quota=1',
+                'default-recipients=' + json.dumps([{'space': bed.here.space, 'to': 'desk'}]))
+    one.send([bed.user('desk')], content=ipm(tlv(0xae, bytes(1 << 20))))
+
+    def stored_after(priority, text):
+        one.send([to], URGENT, ALTERNATE_ALLOWED, content=ipm(amhs.basic_part(Message(text, priority))))
+        return len(bed.iut.messages('desk'))
+    assert stored_after('FF', 'PLAN') == 1
+    assert stored_after('SS', 'MAYDAY') == 2
+    bed.iut.ctl('set', 'desk', 'size-quota=1')
+    assert stored_after('SS', 'MAYDAY AGAIN') == 2
+
+
+def test_a_redirection_by_a_rule_is_not_attributed_to_a_deputy(bed):
+    one, _, _ = start(bed, ('to:ann', 'redirect', 'bob'))
+    one.send([bed.user('ann')])
+    screen = at_terminal(bed.iut, 'mailbox', 'read', 'bob', 'last')[1]
+    assert '(forwarding or mail rule)' in ' '.join(screen.split())

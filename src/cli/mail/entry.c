@@ -83,6 +83,15 @@ static void explain_result(const json_t *result)
     show_line("What to do:", x4_json_text(cause, "advice"));
 }
 
+/* The envelope has the same reason for a forwarding recipient and for a mail rule. Piped output
+ * keeps the released keyword. */
+static const char *redirection_reason(const json_t *step)
+{
+    if (output_is_for_people() && x4_json_text_is(step, "reason", "deputy"))
+        return "forwarding or mail rule";
+    return x4_json_text(step, "reason");
+}
+
 static void show_redirections(const json_t *recipient)
 {
     char text[LINE_MAX_LEN];
@@ -91,7 +100,7 @@ static void show_redirections(const json_t *recipient)
         if (!x4_json_text(step, "intended") || !x4_json_text(step, "reason"))
             continue;
         snprintf(text, sizeof(text), "from %s (%s), %s", x4_json_text(step, "intended"),
-                 x4_json_text(step, "reason"), zoned_time_text(x4_json_int(step, "time-ms")).text);
+                 redirection_reason(step), zoned_time_text(x4_json_int(step, "time-ms")).text);
         show_line("Redirected:", text);
     }
 }

@@ -170,7 +170,8 @@ static void change_entry(struct lookup *q)
     ch->task.answer = control_entry_id(q->id);
     ch->deletes_dead_letter =
         q->change == LOOKUP_DELETE && control_is_dead_letter_mailbox(q->c, q->dn);
-    if (q->change == LOOKUP_DELETE)
+    /* x400drop deletes every entry that it has collected, which would fill the event store. */
+    if (q->change == LOOKUP_DELETE && !(admin_reply_rights(q->reply) & API_DROP))
         CONTROL_EVENT(q->c, EVENT_ENTRY_DELETED, EV_STR("user", admin_reply_user(q->reply)),
                       EV_INT("entry", q->id), EV_STR("mailbox", q->dn));
     put_change(q, txn);

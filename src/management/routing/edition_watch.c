@@ -40,6 +40,14 @@ static int read_note(struct store *reader, void *ctx)
     return mta_note_read(reader, TOPIC, KEY, &w->logged);
 }
 
+/* Without a note, as after an upgrade, an edition may have been in effect for weeks. */
+static bool is_old(const struct edition_watch *w, const struct conf_aftn_edition *edition)
+{
+    const bool has_date = edition->from_ms != INT64_MIN;
+
+    return !w->logged && has_date && edition->from_ms < mta_wall(control_mta(w->task.c)) - DAY_MS;
+}
+
 static void log_edition(void *ctx, int result)
 {
     struct edition_watch *w = ctx;
@@ -50,8 +58,10 @@ static void log_edition(void *ctx, int result)
         return;
     if (edition.from_ms != INT64_MIN)
         from = utc_text(edition.from_ms);
-    CONTROL_EVENT(w->task.c, EVENT_AFTN_EDITION_IN_EFFECT,
-                  EV_STR("edition", conf_dn_leaf(edition.object->dn)), EV_STR("from", from.text));
+    if (!is_old(w, &edition))
+        CONTROL_EVENT(w->task.c, EVENT_AFTN_EDITION_IN_EFFECT,
+                      EV_STR("edition", conf_dn_leaf(edition.object->dn)),
+                      EV_STR("from", from.text));
     x4_json_replace(&w->logged, json_pack("{s:s}", "edition", edition.object->dn));
     mta_note_save(control_mta(w->task.c), TOPIC, KEY, INT64_MAX, json_incref(w->logged));
 }

@@ -39,7 +39,7 @@ enum {
     CONNECTOR
 };
 static const struct filter_synonym shown_outcomes[] = {
-    {"queued|waiting", "on-its-way"},
+    {"pending|queued|waiting", "on-its-way"},
     {"relayed|sent-on", "sent"},
     {"rejected", "refused"},
     {"bounced", "returned"},

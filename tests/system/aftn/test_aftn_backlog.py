@@ -21,7 +21,7 @@ def test_what_waits_for_a_channel_is_found_behind_newer_messages(circuit, form):
         assert [m['filed'] for m in x.mta.ctl('aftn', 'find', words)['tracked']] == ['040404']
     assert 'Nothing' not in shell(x, 'find', 'priority:ss')
     cut = shell(x, 'find', 'AAAAMHAA', '--limit', 22)
-    assert cut.count('  queued') == 22 and 'more messages may be queued' in cut and 'only the newest' in cut
+    assert cut.count('  pending') == 22 and 'more messages may be queued' in cut and 'only the newest' in cut
     assert 'not searched: messages queued in the MTA' in shell(x, 'find', 'text:mayday', status=1)
     shell(x, 'write', '--text', 'LATER')
     wait_for(lambda: channel(x).get('own-waiting'), 'it is counted')

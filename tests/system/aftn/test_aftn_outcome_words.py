@@ -12,4 +12,12 @@ def test_a_queued_message(circuit):
     command = 'aftn', 'find', '040404', 'AAAAMHAA'
     assert '  waiting' in x.mta.run(*command)[1]
     screen = at_terminal(x.mta, *command)[1]
-    assert '  queued' in screen and '  waiting' not in screen
+    assert '  pending' in screen and '  waiting' not in screen
+
+
+def test_the_heading_for_queued_mail_of_a_gateway(circuit):
+    mta = circuit().mta
+    assert 'WAITING' in mta.run('gateway', 'list')[1]
+    assert 'QUEUED' in at_terminal(mta, 'gateway', 'list')[1]
+    assert 'Waiting' in mta.run('aftn', 'status')[1]
+    assert 'Queued' in at_terminal(mta, 'aftn', 'status')[1]

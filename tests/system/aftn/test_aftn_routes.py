@@ -1,7 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 """Routes by letters: their rank, alternates, diversion, and imported routing tables."""
+import contextlib
+import json
 import os
 import re
+import sqlite3
 import subprocess
 import time
 
@@ -283,6 +286,21 @@ def test_a_future_edition_can_be_tested_and_is_logged_once(mta, tmp_path):
     mta.calendar.advance(2 * 86400)
     mta.start()
     assert logged(3) == ['initial', *days]
+
+
+def test_an_old_edition_is_not_logged_as_new(office):
+    def noted():
+        with contextlib.closing(sqlite3.connect(f'file:{mta.store}/store.db?mode=ro', uri=True)) as store:
+            return store.execute("SELECT 1 FROM notes WHERE topic = 'aftn-edition'").fetchall()
+
+    editions = f'{office.here.base}/cn=Configuration/cn=AFTN Tables'
+    tables = {'domains': ['BA;XX;ICAO;NEWLAND;XF']}
+    mta = office.start({f'{editions}/cn=first': {'from': '2020-01-02', **tables}}).mta
+    wait_for(noted, 'the edition is recorded')
+    mta.ctl('apply', '-', text_input=json.dumps(
+        {'objects': {f'{editions}/cn=second': {'from': '2020-01-30', **tables}}}).encode())
+    [event] = wait_for(lambda: mta.events(20925), 'an edition is logged')
+    assert 'second' in str(event)
 
 
 def test_an_import_names_what_it_passes_over(mta, tmp_path):

@@ -367,6 +367,8 @@ def test_its_user_may_use_only_its_mailbox(world):
              (f'GET {own}/{entry}/content', '', 404), ('GET /v1/export', '', 403), ('GET /v1/queue', '', 403),
              ('GET /v1/aftn/map?address=AAAAMHAA', '', 200), ('GET /v1/aftn/map?address=bob', '', 403),
              ('POST /v1/observations', '{"gateway": "x"}', 400)]
+    mta.send(place.user('bob'), [place.user('ann')])
+    cases.append((f'DELETE {own}/{mta.messages("ann")[0]["id"]}', '', 200))
     for user, status in ('ann', 200), ('bob', 403):
         envelope = {'originator': place.user(user), 'recipients': [{'address': place.user('bob')}]}
         cases.append(('POST /v1/messages', json.dumps(envelope) + '\nx', status))
@@ -378,6 +380,9 @@ def test_its_user_may_use_only_its_mailbox(world):
     said = subprocess.check_output([sys.executable, '-I', '-c', script, *requests], cwd=mta.directory,
                                    user='nobody', group='nogroup', timeout=HANGS)
     assert list(map(int, said.split())) == [status for _, _, status in cases]
+    mta.ctl('mailbox', 'delete', 'bob', entry)
+    wait_for(lambda: 'cn=bob' in str(mta.events(20207)), "the operator's deletion is logged")
+    assert len(mta.events(20207)) == 1
 
 
 @pytest.mark.needs('minutes')

@@ -116,7 +116,7 @@ def test_a_peer_that_is_down(world):
     told = brief(london, 'connector', 'show', 'to-paris')
     assert told[0] == '“to paris” is stopped: paris cannot be reached'
     assert 'Check here remote-hosts, remote-port, local-address' in told
-    assert brief(london, 'track', waiting)[0] == 'Queued for delivery to bob'
+    assert brief(london, 'track', waiting)[0] == 'Delivery is pending for bob'
     assert waiting in paste(london, brief(london, 'track', waiting))
 
     item = london.queue()[0]['item']

@@ -230,7 +230,7 @@ def test_outcomes_are_standard_at_a_terminal_and_accepted_in_filters(world):
     waiting, failed = send(london, paris.place.user('bob')), send(london, london.place.user('nobody'))
     london.wait_reports('ann', 2)
     for shown, piped, mts_id in (('relayed', 'sent', relayed), ('bounced', 'returned', bounced),
-                                 ('queued', 'on-its-way', waiting),
+                                 ('pending', 'on-its-way', waiting),
                                  ('not delivered', 'not-delivered', failed)):
         command = 'track', '--filter', f'outcome:"{shown}"'
         assert [m['mts-id'] for m in london.ctl(*command)['messages']] == [mts_id]

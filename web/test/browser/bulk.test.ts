@@ -71,7 +71,7 @@ test('resend archived mail despite a lost response, and delete it everywhere', a
     let resent = 0;
     window.fetch = async (...args) => {
       const response = await real(...args);
-      if (response.url.endsWith('/resend') && ++resent === 2) throw new Error('lost');
+      if (response.url.endsWith('/resend') && [2, 4].includes(++resent)) throw new Error('lost');
       return response;
     };
   });
@@ -80,7 +80,19 @@ test('resend archived mail despite a lost response, and delete it everywhere', a
   await ada.sees('may or may not have been resent. 1 not attempted');
   await ada.check('bulk-stopped');
   await ada.click('Continue');
-  await ada.sees('3 of 3 messages resent');
+  await ada.sees('2 of 3 messages resent');
+  await ada.sees('may or may not have been resent. 0 not attempted');
+  await ada.open('/archive');
+  await ada.click('Select all matches');
+  await ada.click('Send again…');
+  await ada.click('Start over');
+  await ada.sees(ada.role('button', 'Resend 6 messages'));
+  await ada.click('Cancel');
+  await ada.click('Send again…');
+  await ada.sees('An earlier run was interrupted');
+  await ada.check('bulk-resumed');
+  await ada.click('Resend 1 message');
+  await ada.sees('1 of 1 message resent');
   assert.deepEqual(await lengths(), [...before, ...before]);
 
   await ada.open('/mailboxes');

@@ -17,7 +17,7 @@ test('Track, Events and Queues show the essentials on a phone', async (world) =>
     assert.ok(Math.max(...excess) <= 1, `${path} is too wide`);
   };
   for (const [path, row, detail] of [
-    ['/track', /\d\d:\d\d.*queued.*ann to.*bob.*Invoice 4711/, 'Submitted'],
+    ['/track', /\d\d:\d\d.*pending.*ann to.*bob.*Invoice 4711/, 'Submitted'],
     ['/events', /\d\d:\d\d.*warning.*No. 289.*cannot connect/, 'What to do'],
     ['/queue', /queued.*ann.* to .*bob.*cannot connect to Paris/, 'Queued since'],
   ] as const) {

@@ -193,8 +193,8 @@ test('a state has one name in the rows, the tabs, the filter and tracking', asyn
   await otto.sees(row);
   await otto.type('state:q', otto.field('Filter'));
   await otto.sees(otto.role('option', 'queued'));
-  await otto.open('/track?q=outcome:queued');
-  await otto.sees(otto.role('gridcell', 'queued'));
+  await otto.open('/track?q=outcome:pending');
+  await otto.sees(otto.role('gridcell', 'pending'));
 });
 
 test('Overview leads to what is in quarantine, and to rerouting', async (world) => {

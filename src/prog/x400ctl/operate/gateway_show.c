@@ -62,13 +62,15 @@ static void summarize_all(const json_t *all, struct verdict *v)
 
 static void list_all(const json_t *all)
 {
-    static const struct column columns[] = {{"name", "=GATEWAY", table_add_member},
-                                            {"state", "=STATE", table_add_member},
-                                            {"since-ms", "=SINCE", table_add_time},
-                                            {"version", "VERSION", table_add_member},
-                                            {"queued", ">WAITING", table_add_member},
-                                            {"domain", "DOMAIN", table_add_member},
-                                            {NULL}};
+    /* Scripts rely on the released heading. */
+    const char *queued = output_is_for_people() ? ">QUEUED" : ">WAITING";
+    const struct column columns[] = {{"name", "=GATEWAY", table_add_member},
+                                     {"state", "=STATE", table_add_member},
+                                     {"since-ms", "=SINCE", table_add_time},
+                                     {"version", "VERSION", table_add_member},
+                                     {"queued", queued, table_add_member},
+                                     {"domain", "DOMAIN", table_add_member},
+                                     {NULL}};
 
     if (json_array_size(all))
         show_list(all, columns, "");

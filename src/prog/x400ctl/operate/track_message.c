@@ -124,7 +124,7 @@ static const struct outcome outcomes[] = {
     {"overdue", "warn", "report overdue", "Relayed, but the report is overdue for"},
     {"cancelled", "off", "cancelled", "Cancelled by its originator, so not delivered to"},
     {"held", "off", "held", "Held in the queue for"},
-    {"on-its-way", "busy", "queued", "Queued for delivery to", "waiting"},
+    {"on-its-way", "busy", "pending", "Delivery is pending for", "waiting"},
     {"sent", "idle", "relayed", "Relayed to the next MTA for", "sent on"},
     {"delivered", "ok", "delivered", "Delivered to"},
     {"redirected", NULL, "redirected", "Redirected from"},

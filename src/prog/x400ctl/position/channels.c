@@ -151,6 +151,7 @@ static void print_channel(const json_t *gateway)
     const json_t *oldest = json_object_get(channel, "oldest-open");
     const json_t *alarm = json_object_get(channel, "alarm");
     const long long queued = x4_json_int(gateway, "queued");
+    const char *queued_label = output_is_for_people() ? "Queued" : "Waiting";
     const long long own = x4_json_int(channel, "own-waiting");
 
     summarize(gateway);
@@ -164,10 +165,11 @@ static void print_channel(const json_t *gateway)
     print_circuit("Received", json_object_get(channel, "in"));
     print_circuit("Sent", json_object_get(channel, "out"));
     if (own)
-        print_fact("Waiting", "%lld message%s for the AFTN: %lld in the MTA, %lld in the gateway",
+        print_fact(queued_label,
+                   "%lld message%s for the AFTN: %lld in the MTA, %lld in the gateway",
                    queued + own, plural_s(queued + own), queued, own);
     else
-        print_fact("Waiting", "%lld message%s for the AFTN", queued, plural_s(queued));
+        print_fact(queued_label, "%lld message%s for the AFTN", queued, plural_s(queued));
     if (oldest)
         print_fact("Oldest open", "entry %s, from %s", x4_json_text_or(oldest, "entry", ""),
                    short_time_text(x4_json_int(oldest, "time-ms")).text);

@@ -57,7 +57,13 @@ function ResendEntries({ gateway, onDone, ...rest }: Props<Api.AftnEntry>) {
     });
   }
   return (
-    <BulkDialog words={RESEND} plan={plan} onDone={thenReload(onDone)} {...rest}>
+    <BulkDialog
+      words={RESEND}
+      plan={plan}
+      resumeAs={`${location.pathname} ${addressees.trim()}`}
+      onDone={thenReload(onDone)}
+      {...rest}
+    >
       <p class="dim">The messages are sent unchanged, in their original direction, oldest first.</p>
       <Addressees value={addressees} onChange={setAddressees} />
     </BulkDialog>

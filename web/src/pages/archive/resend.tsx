@@ -59,6 +59,7 @@ function ResendArchived(props: SelectedProps<Row>) {
     <BulkDialog
       words={RESEND}
       plan={(rows) => plan(rows, meant.data?.address)}
+      resumeAs={`${location.pathname} ${meant.data?.address ?? ''}`}
       disabled={text !== to || meant.loading || Boolean(meant.error)}
       {...props}
     >

@@ -17,6 +17,7 @@ import {
   Time,
 } from '../../ui';
 import { applyNext, type Item, type Progress } from './plan';
+import { forgetRun, resumeRun, savePosition, saveRun } from './unfinished';
 
 const TYPED_ABOVE = 100;
 const LINES_SHOWN = 8;
@@ -93,8 +94,13 @@ function saveOutcomes(items: Item[], { at, failed, error }: Progress) {
   downloadCsv('outcomes.csv', [['id', 'outcome', 'error'], ...rows]);
 }
 
-function useRun(items: Item[]) {
-  const [key] = useState(() => crypto.getRandomValues(new Uint32Array(4)).join('-'));
+interface Job {
+  items: Item[];
+  key: string;
+  resumeAs?: string;
+}
+
+function useRun({ items, key, resumeAs }: Job) {
   const [progress, setProgress] = useState<Progress>({ at: 0, failed: [] });
   const [isRunning, setRunning] = useState(true);
   const mustStop = useRef(false);
@@ -109,9 +115,11 @@ function useRun(items: Item[]) {
     addEventListener('beforeunload', warn);
     for (const item of items.slice(now.at)) {
       now = await applyNext(item, key, now);
+      if (resumeAs) savePosition(resumeAs, now.at);
       setProgress(now);
       if (now.error || mustStop.current) break;
     }
+    if (resumeAs && now.at === items.length) forgetRun(resumeAs);
     removeEventListener('beforeunload', warn);
     setRunning(false);
   }
@@ -122,8 +130,9 @@ function useRun(items: Item[]) {
   return { progress, isRunning, start, stop };
 }
 
-function Run({ words, items, onClose }: { words: Words; items: Item[]; onClose: () => void }) {
-  const { progress, isRunning, start, stop } = useRun(items);
+function Run({ words, job, onClose }: { words: Words; job: Job; onClose: () => void }) {
+  const { items } = job;
+  const { progress, isRunning, start, stop } = useRun(job);
   const { at, failed, error } = progress;
   const total = plural(items.length, words.one, words.many);
   const next = isRunning ? undefined : items[at];
@@ -173,6 +182,8 @@ interface BulkDialogProps<T> {
   /** The selected rows. */
   rows: Resource<T[]>;
   plan: (rows: T[]) => Item[];
+  /** Names the action and its parameters, if an unfinished run must survive a reload. */
+  resumeAs?: string;
   /** The fields are not complete yet. A text is the reason. */
   disabled?: boolean | string;
   /** The number of items must be typed if it is large. */
@@ -187,24 +198,29 @@ interface BulkDialogProps<T> {
 }
 
 export function BulkDialog<T>(props: BulkDialogProps<T>) {
-  const { words, rows, isDestructive, onClose } = props;
+  const { words, rows, isDestructive, resumeAs, onClose } = props;
   const [typed, setTyped] = useState('');
-  const [confirmed, setConfirmed] = useState<Item[]>();
+  const [confirmed, setConfirmed] = useState<Job>();
+  const [startsOver, setStartsOver] = useState(false);
   const current = rows.loading || rows.error ? undefined : rows.data;
-  const plan = useMemo(() => current && props.plan(current), [current, props.plan]);
+  const whole = useMemo(() => current && props.plan(current), [current, props.plan]);
+  const resumed = whole && resumeAs && !startsOver ? resumeRun(resumeAs, whole) : undefined;
+  const plan = resumed?.plan ?? whole;
   const items = plan?.filter((item) => !item.skip) ?? [];
   const mustType = isDestructive && items.length > TYPED_ABOVE;
   const label = `${words.verb} ${plan ? plural(items.length, words.one, words.many) : words.many}`;
   const isUntyped = mustType && typed.replace(/\D/g, '') !== String(items.length);
   async function confirm() {
     if (mustType && props.needsPassword && !(await askPassword())) return;
-    setConfirmed(items);
+    const key = resumed?.key ?? crypto.getRandomValues(new Uint32Array(4)).join('-');
+    if (resumeAs) saveRun(resumeAs, { key, ids: items.map(({ id }) => id) });
+    setConfirmed({ items, key, resumeAs });
   }
   function finish() {
     props.onDone();
     onClose();
   }
-  if (confirmed) return <Run words={words} items={confirmed} onClose={finish} />;
+  if (confirmed) return <Run words={words} job={confirmed} onClose={finish} />;
   return (
     <Dialog
       title={label}
@@ -222,6 +238,14 @@ export function BulkDialog<T>(props: BulkDialogProps<T>) {
       {props.children}
       {rows.loading && <p>Searching…</p>}
       <ErrorNotice error={rows.error} />
+      {resumed && (
+        <Notice tone="warn">
+          <p>An earlier run was interrupted. Only its remaining {words.many} are selected.</p>
+          <Button small onClick={() => setStartsOver(true)}>
+            Start over
+          </Button>
+        </Notice>
+      )}
       {plan && <Preview plan={plan} />}
       {mustType && (
         <TextField

@@ -61,10 +61,14 @@ export const listFacts = (envelope: Api.Envelope) => ({
 
 export const whyNotDelivered = (result: Api.ReportResult): string => result.cause?.text ?? '';
 
+/** The envelope has the same reason for a forwarding recipient and for a mail rule. */
+const reasonOf = ({ reason }: Api.Redirection) =>
+  reason === 'deputy' ? 'forwarding or mail rule' : reason;
+
 export function Redirections({ steps = [] }: { steps?: Api.Redirection[] }) {
   return steps.map((step, at) => (
     <div key={at}>
-      Redirected from <Text>{shortAddress(step.intended)}</Text> ({step.reason}) at{' '}
+      Redirected from <Text>{shortAddress(step.intended)}</Text> ({reasonOf(step)}) at{' '}
       <Time ms={step['time-ms']} />
     </div>
   ));

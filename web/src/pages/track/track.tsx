@@ -44,7 +44,7 @@ const CHIPS = {
   'Last hour': 'since:-1h',
   'Since yesterday': 'since:yesterday',
   Urgent: 'priority:urgent',
-  'Queued or held': 'outcome:queued,held',
+  'Pending or held': 'outcome:queued,held',
   'Not delivered': 'outcome:not-delivered,bounced,deleted',
   'Rejected by a gateway': 'outcome:rejected',
 };

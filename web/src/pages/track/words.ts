@@ -3,7 +3,7 @@
 import type { Tone } from '../../ui';
 
 const OUTCOMES: Record<string, [Tone, string]> = {
-  'on-its-way': ['busy', 'queued'],
+  'on-its-way': ['busy', 'pending'],
   held: ['off', 'held'],
   sent: ['idle', 'relayed'],
   delivered: ['ok', 'delivered'],
