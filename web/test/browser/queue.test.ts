@@ -34,7 +34,7 @@ task(6, async (world) => {
   for (const person of [otto, await world.signIn(admin, 'vera', otto.page.url())]) {
     await person.sees(person.link('All 3'));
     assert.equal(await person.row('Smith').count(), 3);
-    assert.equal(await person.row(/waitingurgent.*Old/).count(), 3);
+    assert.equal(await person.row(/queuedurgent.*Old/).count(), 3);
   }
 });
 
