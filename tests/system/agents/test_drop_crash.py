@@ -141,7 +141,7 @@ def test_every_step_of_a_withdrawal(world):
     drop = Drop(mta, 'ann', {'p': mta.place.user('bob')}, **SAFE)
     order = drop.put('p', 'order')
     for step in itertools.count(1):
-        mta.ctl('set', mta.place.server, 'minimum-free-disk=1000000')
+        mta.ctl('set', mta.place.server, 'minimum-free-disk=60000000')
         assert drop.run('--once')[0] == 1 and drop.run('withdraw', '--state', 'waiting')[0] == 4
         mta.ctl('set', mta.place.server, 'minimum-free-disk=1')
         is_struck = strike(drop, 'KILL_AT', step)
@@ -171,7 +171,7 @@ def test_the_answer_to_a_submission_was_lost_long_ago(world, report, hours, end)
 def test_a_full_store_leaves_no_doubt_and_keeps_the_order(world):
     mta = world.single()
     drop = Drop(mta, 'ann', {'p': mta.place.user('bob')})
-    mta.ctl('set', mta.place.server, 'minimum-free-disk=1000000')
+    mta.ctl('set', mta.place.server, 'minimum-free-disk=60000000')
     for name in '12':
         drop.put('p', name)
     assert drop.run('--once')[0] == 1 and drop.states('p') == ['waiting'] and drop.names('p/out') == ['2']
@@ -186,7 +186,7 @@ def test_a_full_store_leaves_no_doubt_and_keeps_the_order(world):
 def test_a_program_has_opened_the_file_while_it_was_being_taken(world):
     mta = world.single()
     drop = Drop(mta, 'ann', {'p': mta.place.user('bob')})
-    mta.ctl('set', mta.place.server, 'minimum-free-disk=1000000')
+    mta.ctl('set', mta.place.server, 'minimum-free-disk=60000000')
     drop.put('p', 'order.edi')
     drop.run('--once')
     mta.ctl('set', mta.place.server, 'minimum-free-disk=1')

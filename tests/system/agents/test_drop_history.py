@@ -274,7 +274,7 @@ def test_a_failed_file_or_a_copy_for_another_partner_is_no_repetition(mta):
 
 @contextlib.contextmanager
 def deferring(mta):
-    mta.ctl('set', mta.place.server, 'minimum-free-disk=1000000')
+    mta.ctl('set', mta.place.server, 'minimum-free-disk=60000000')
     yield
     mta.ctl('set', mta.place.server, 'minimum-free-disk=1')
 
@@ -424,7 +424,7 @@ def test_a_filling_disk_is_a_warning(mta, drop, tmp_path, monkeypatch):
 
 
 def test_files_are_withdrawn_while_the_server_is_down(mta, drop):
-    mta.ctl('set', mta.place.server, 'minimum-free-disk=1000000')
+    mta.ctl('set', mta.place.server, 'minimum-free-disk=60000000')
     for name, octets in ('a', edifact(1)), ('b', edifact(2)), ('c', x12(3)):
         drop.put('p', name, octets)
     status, said = drop.run('--once')
@@ -490,7 +490,7 @@ def test_a_file_that_is_never_accepted_is_given_up_but_not_in_an_outage(uploadin
 
 
 def test_a_full_store_does_not_exhaust_the_retry_limit(mta, drop):
-    mta.ctl('set', mta.place.server, 'minimum-free-disk=1000000')
+    mta.ctl('set', mta.place.server, 'minimum-free-disk=60000000')
     drop.put('p', 'a')
     for _ in range(6):
         assert drop.run('--once')[0] == 1

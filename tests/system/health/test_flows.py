@@ -137,7 +137,7 @@ BETWEEN_MTAS = {
     'stopped': (lambda p, _: p.away('stop'), STOPPED, None),
     'killed': (lambda p, _: p.away('kill_unnoticed'), STOPPED, None),
     'never started': (lambda p, _: p.away(), STOPPED, None),
-    'full disk': (lambda p, _: p.setting(p.paris, p.there.server, 'minimum-free-disk', 1000000, 1),
+    'full disk': (lambda p, _: p.setting(p.paris, p.there.server, 'minimum-free-disk', 60000000, 1),
                   'Mail to paris is not being accepted', 'The store cannot accept mail'),
     'wrong port': (lambda p, _: p.setting(p.london, p.out, 'remote-port', free_port(p.there.address),
                                           p.there.port), STOPPED, None),
