@@ -229,9 +229,12 @@ void impact_check_archive(struct impact *h, const struct conf_object *before,
                       (long long)conf_int(after, "archive-retention"));
 }
 
+/* The sizes of the mailboxes are not known here. Only a small limit gets a warning, because many
+ * mailboxes may exceed it, and its unit may have been forgotten. */
 void impact_check_quota(struct impact *h, const struct conf_object *before,
                         const struct conf_object *after)
 {
+    enum { AMPLE_MIB = 1024 };
     const struct directory *directory = h->after->directory;
     const struct conf_object *mailbox = NULL;
     int64_t old_limit, limit;
@@ -241,7 +244,9 @@ void impact_check_quota(struct impact *h, const struct conf_object *before,
         return;
     old_limit = conf_int(before, "default-size-quota");
     limit = conf_int(after, "default-size-quota");
-    if (!limit || (old_limit && limit >= old_limit))
+    if (!limit || limit >= AMPLE_MIB)
+        return;
+    if (old_limit && limit >= old_limit)
         return;
     while ((mailbox = directory_next(directory, CONF_MAILBOX, mailbox))) {
         if (!conf_is_set(mailbox, "size-quota") && conf_size_quota(directory, after, mailbox))
