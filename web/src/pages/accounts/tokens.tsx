@@ -47,7 +47,7 @@ const COLUMNS: Column<Api.Token>[] = [
   },
   {
     title: 'Last use',
-    width: 240,
+    width: 220,
     cell: (token) =>
       token['used-ms'] ? (
         <>
