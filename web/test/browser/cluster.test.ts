@@ -78,6 +78,7 @@ test('a missing standby node needs attention', async (world) => {
     { name: 'node-b', url, certificate, standby: true },
     { name: 'node-c', url: `https://${idle.address}:${idle.port}`, standby: true },
   ];
+  london.seed(london.server, { 'alert-grace': 0 });
   const otto = await world.signIn(await world.console(await london.start(), { nodes }), 'otto');
   await otto.sees(otto.role('heading', 'A standby node is unreachable'));
   await otto.check('now-standby');

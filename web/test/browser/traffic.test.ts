@@ -64,7 +64,7 @@ test('a month of traffic is shown, narrowed to a partner, and exported', async (
   await ada.click(ada.role('link', 'Export CSV'));
   assert.match(
     readFileSync(await (await saved).path(), 'utf8'),
-    /^\ufeffmonth,name,received,sent,.*\r\n[\d-]{7},to Paris,\d,3,.*,no,no,0\r\n$/,
+    /^\ufeffmonth,name,received,sent,.*\r\n[\d-]{7},to Paris,\d,3,.*,no,no,0,(\d,){3}0,3,0,[\d-]{10},\d\r\n$/,
   );
   await ada.page.getByLabel('Month (UTC)').selectOption({ index: 12 });
   await ada.sees(ada.row(/to Paris.*–$/));
