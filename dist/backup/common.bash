@@ -27,6 +27,9 @@ make_temporary_directory() { # PARENT
     mktemp -d "$1/.x400-backup.XXXXXX"
 }
 
+# Without a trap, bash ignores Ctrl-C if the command that it is waiting for happens to exit normally.
+trap 'trap - INT; kill -INT $$' INT
+
 # Temporary directories contain mail, and no trap runs after SIGKILL. A process in a session of its own
 # therefore collects their names, and removes them when it reads an empty name or the pipe is closed.
 remove_at_exit() { # DIRECTORY

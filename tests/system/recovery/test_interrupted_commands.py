@@ -59,6 +59,7 @@ def test_commands_that_unpack_or_write_a_backup(world, tmp_path, scratch, ending
             process.stdin.flush()
             interrupt(process, ending, scratch)
     with start([*script, 'save', '-'], scratch) as process:
+        assert process.stdout.read(1)  # The copy is now complete, and the full pipe blocks the command.
         interrupt(process, ending, scratch)
 
 
