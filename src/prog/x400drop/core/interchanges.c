@@ -111,17 +111,22 @@ void file_scan_clear(struct file_scan *scan)
     *scan = (struct file_scan){.count = 0};
 }
 
-static struct event_field field_of(const json_t *object, const char *name)
+static const char *text_or_dash(const json_t *object, const char *name)
 {
-    return EV_STR(name, x4_json_text_or(object, name, "-"));
+    return x4_json_text_or(object, name, "-");
 }
 
 void interchanges_log(struct drop *d, const json_t *record)
 {
     JSON_FOR(item, json_object_get(record, "interchanges")) {
-        LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_INTERCHANGE, field_of(item, "reference"),
-                  field_of(item, "type"), field_of(item, "sender"), field_of(item, "recipient"),
-                  field_of(record, "state"), field_of(record, "partner"), field_of(record, "file"),
-                  field_of(record, "id"));
+        LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_INTERCHANGE,
+                  EV_STR("reference", text_or_dash(item, "reference")),
+                  EV_STR("type", text_or_dash(item, "type")),
+                  EV_STR("sender", text_or_dash(item, "sender")),
+                  EV_STR("recipient", text_or_dash(item, "recipient")),
+                  EV_STR("state", text_or_dash(record, "state")),
+                  EV_STR("partner", text_or_dash(record, "partner")),
+                  EV_STR("file", text_or_dash(record, "file")),
+                  EV_STR("id", text_or_dash(record, "id")));
     }
 }
