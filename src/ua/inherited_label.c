@@ -23,10 +23,11 @@ int ua_inherit_label(json_t *form, const json_t *entry)
         x4_json_int(message, "security-label-rank") > x4_json_int(entry, "security-label-rank");
     json_t *original = json_object_get(is_heading_higher ? message : entry, LABEL);
     const json_t *own = json_object_get(form, LABEL);
+    const char *member = own ? ORIGINAL_LABEL : LABEL;
 
     if (!original || json_equal(own, original))
         return X4_OK;
-    return json_object_set(form, own ? ORIGINAL_LABEL : LABEL, original) ? X4_ENOMEM : X4_OK;
+    return json_object_set(form, member, original) ? X4_ENOMEM : X4_OK;
 }
 
 static bool decode(const char *base64, struct arena *arena, struct label *out)

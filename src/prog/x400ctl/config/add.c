@@ -92,11 +92,14 @@ static void print_alias(const json_t *added)
 
 static void print_rule(const json_t *added)
 {
+    const char *action = json_string_value(new_value(added, "action"));
     const char *target = json_string_value(new_value(added, "target"));
 
     print_fact("Condition", "%s", json_string_value(new_value(added, "condition")));
-    print_fact("Action", "%s%s%s", json_string_value(new_value(added, "action")),
-               target ? " to " : "", target ? target : "");
+    if (target)
+        print_fact("Action", "%s to %s", action, target);
+    else
+        print_fact("Action", "%s", action);
 }
 
 static void show_object(const json_t *json)

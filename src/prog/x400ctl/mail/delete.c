@@ -69,12 +69,14 @@ json_t *find_entries(struct bulk *b, struct ctl *source, const char *dn)
 /* Filters match parts of names and subjects, so the preview shows what has matched. */
 static struct phrase describe_entry(const json_t *row)
 {
+    const char *sender = x4_json_text_or(row, "originator", "an unknown sender");
     const char *subject = x4_json_text(row, "subject");
 
     if (x4_json_text_is(row, "kind", "report"))
         return phrase_of("from an MTA: delivery or non-delivery report");
-    return phrase_of("from %s%s%s", x4_json_text_or(row, "originator", "an unknown sender"),
-                     subject ? ": " : "", subject ? subject : "");
+    if (!subject)
+        return phrase_of("from %s", sender);
+    return phrase_of("from %s: %s", sender, subject);
 }
 
 /* place is NULL if there is only one mailbox. */
