@@ -14,6 +14,7 @@
 #include "mta/core/notes.h"
 #include "mta/retain/archive.h"
 #include "mta/retain/retain.h"
+#include "mta/retain/track.h"
 
 #define ERASED "(erased)"
 
@@ -235,7 +236,7 @@ static bool redact_record(void *ctx, const struct store_track *record)
     }
     e->rows[e->count].id = e->cursor = record->number;
     if (is_changed) {
-        json_object_del(detail, "content-id");
+        mta_track_remove_private(detail);
         if (x4_json_text_is(detail, "mailbox", ERASED))
             json_object_del(detail, "user");
         buf_init(&text, CONTROL_ARENA);

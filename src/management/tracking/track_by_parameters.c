@@ -13,6 +13,7 @@
 #include "management/common/handlers.h"
 #include "management/tracking/step_text.h"
 #include "management/tracking/tracking.h"
+#include "mta/retain/track.h"
 #include "oraddr/attr.h"
 #include "oraddr/charset.h"
 
@@ -62,8 +63,8 @@ static bool show_record(struct search *s, void *row)
                                control_text(t->action), "detail", detail ? detail : json_object(),
                                "mts-id", control_text(t->mts_id));
 
-    if (!tracking->shows_content_ids)
-        json_object_del(json_object_get(record, "detail"), "content-id");
+    if (!tracking->shows_private_members)
+        mta_track_remove_private(json_object_get(record, "detail"));
     if (track_is_arrival(t) || track_begins_report(t))
         tracking->is_at_report = track_begins_report(t);
     amhs_show_user_letters(conf_aftn_tables_now(s->directory));

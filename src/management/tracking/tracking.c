@@ -15,6 +15,7 @@
 #include "base/json.h"
 #include "base/limits.h"
 #include "management/common/handlers.h"
+#include "mta/retain/track.h"
 #include "store/batch.h"
 #include "ua/failure_cause.h"
 
@@ -123,7 +124,7 @@ static bool test_envelope(struct search *s, const json_t *json, size_t field,
 {
     const char *text = x4_json_text(json, field == FROM ? "originator" : fields[field].name);
 
-    if (field == CONTENT_ID && !tracking_of(s)->shows_content_ids)
+    if (field == CONTENT_ID && !tracking_of(s)->shows_private_members)
         return false;
     if (field == TO || field == OUTCOME)
         return test_recipients(s, json, field, term);
@@ -394,8 +395,8 @@ static bool show(struct search *s, void *ctx)
         json_object_set_new(m->json, "more-recipients", json_integer((json_int_t)(count - most)));
     cut_recipients(s, m->recipients, most);
     add_causes(m->recipients);
-    if (!tracking_of(s)->shows_content_ids)
-        json_object_del(m->json, "content-id");
+    if (!tracking_of(s)->shows_private_members)
+        mta_track_remove_private(m->json);
     if (row->heading.subject)
         json_object_set_new(m->json, "subject", json_string(row->heading.subject));
     json_object_set_new(m->json, "reference", json_string(row->heading.reference));
@@ -419,7 +420,8 @@ void *tracking_new(struct control *c, const struct search_source *source, const 
         t->server = mta_server(control_mta(c));
         t->rights = reply ? admin_reply_rights(reply) : 0;
         /* Earlier releases recorded content identifiers even when track-subjects was off. */
-        t->shows_content_ids = (t->rights & API_CONTENTS) && conf_bool(t->server, "track-subjects");
+        t->shows_private_members =
+            (t->rights & API_CONTENTS) && conf_bool(t->server, "track-subjects");
         arena_init(&t->texts, CONTROL_ARENA);
     }
     return t;

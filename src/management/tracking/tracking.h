@@ -37,10 +37,9 @@ struct tracking_search {
     size_t recipients_limit;      /* maximum number of recipients shown per message */
     bool lists_reports;           /* the filter requests reports with kind:report */
     bool shows_subjects;          /* rows have subject and ipm; see reveal_subjects() */
-    /* Content identifiers are often derived from subjects, so they are equally confidential. */
-    bool shows_content_ids;
-    unsigned rights;   /* the client's API permissions */
-    bool is_at_report; /* the records currently being listed belong to a report */
+    bool shows_private_members;   /* see mta_track_remove_private() */
+    unsigned rights;              /* the client's API permissions */
+    bool is_at_report;            /* the records currently being listed belong to a report */
 
     /* The message being read, which may span several batches. */
     struct tracked_message message;

@@ -290,6 +290,14 @@ void mta_track_arrival(struct mta_work *w, struct mta_submitter by, struct slice
         track_results(w);
 }
 
+void mta_track_remove_private(json_t *detail)
+{
+    static const char *const private_members[] = {"content-id"};
+
+    for (size_t i = 0; i < sizeof(private_members) / sizeof(private_members[0]); i++)
+        json_object_del(detail, private_members[i]);
+}
+
 static void track_made(struct mta_work *w, bool delivered)
 {
     const struct ber_list *all = &w->apdu.report.content.recipients;

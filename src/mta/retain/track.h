@@ -23,6 +23,9 @@ struct mta_submitter {
  * this-IPM are taken from the beginning of its content, which may be absent. */
 void mta_track_arrival(struct mta_work *work, struct mta_submitter by, struct slice beginning,
                        const struct ats *ats);
+/* Removes the members that reveal part of a message's content from the detail of a record, or from
+ * an object that was derived from it. */
+void mta_track_remove_private(json_t *detail);
 /* Saves what mta_track_arrival() needs from the beginning of a long content, because the first
  * chunk is no longer in memory when that is called. */
 void mta_track_keep_excerpt(struct buf *kept, struct slice beginning);
