@@ -4,7 +4,11 @@
  * A list stands between the lines
  *     .\" begin attributes of CLASS
  *     .\" end attributes
- * Every class but the node must have its list in x400-site(5), the node in x400d.conf(5). */
+ * Every class but the node must have its list in x400-site(5), the node in x400d.conf(5).
+ *
+ * An attribute that several classes share is described only under the first of them. The entries
+ * also omit what the pages state once for all attributes: an empty default, and the usual time at
+ * which a change takes effect. */
 #include "base/buf.h"
 #include "conf/schema/schema.h"
 
@@ -13,7 +17,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { PAGE_MAX = 1 << 20 };
+enum { PAGE_MAX = 1 << 20, ENTRY_MAX = 4096 };
 #define BEGIN ".\\\" begin attributes of "
 #define END   ".\\\" end attributes\n"
 
@@ -34,56 +38,137 @@ static void put_line(struct buf *out, const char *text)
     buf_u8(out, '\n');
 }
 
+static const char *length_unit(enum conf_type type)
+{
+    if (type == CONF_IA5 || type == CONF_TEXT)
+        return "characters";
+    if (type == CONF_SELECTOR || type == CONF_PATH || type == CONF_STORE)
+        return "bytes";
+    return "items";
+}
+
 static void put_type(struct buf *out, const struct conf_attribute *a)
 {
+    if (a->type == CONF_INT) {
+        buf_printf(out, "%" PRId64 " to %" PRId64, a->min, a->max);
+        if (*a->unit)
+            buf_printf(out, " %s", a->unit);
+        return;
+    }
     buf_text(out, conf_type_name(a->type));
     for (size_t i = 0; a->values && a->values[i]; i++)
         buf_printf(out, "%s %s", i ? "," : "", a->values[i]);
     if (a->type == CONF_DN)
         buf_printf(out, " of class %s", conf_class(a->refers)->name);
-    if (a->type == CONF_INT)
-        buf_printf(out, " %" PRId64 " to %" PRId64, a->min, a->max);
-    else if (a->max > 0)
-        buf_printf(out, ", %" PRId64 " to %" PRId64 " %s", a->min, a->max,
-                   a->type == CONF_IA5 || a->type == CONF_TEXT ? "characters"
-                   : a->type == CONF_SELECTOR || a->type == CONF_PATH || a->type == CONF_STORE
-                       ? "octets"
-                       : "items");
+    if (a->max == 0)
+        return;
+    buf_text(out, ", ");
+    if (a->min != a->max)
+        buf_printf(out, "%" PRId64 " to ", a->min);
+    buf_printf(out, "%" PRId64 " %s", a->max, length_unit(a->type));
+}
+
+static void put_default(struct buf *out, const struct conf_attribute *a)
+{
+    if (a->flags & CONF_REQUIRED) {
+        buf_text(out, "; required");
+        return;
+    }
+    if (!a->def || strcmp(a->def, "[]") == 0)
+        return;
+    buf_printf(out, "; default %s", a->def);
     if (a->type == CONF_INT && *a->unit)
         buf_printf(out, " %s", a->unit);
+}
+
+static void put_entry(struct buf *out, const struct conf_class *class_,
+                      const struct conf_attribute *a)
+{
+    const enum conf_reload usual_reload = class_->id == CONF_NODE ? CONF_RESTART : CONF_LIVE;
+    struct buf line;
+
+    buf_init(&line, ENTRY_MAX);
+    buf_printf(out, ".It Ic %s\n", a->name);
+    buf_printf(&line, "%s.", a->doc);
+    put_line(out, buf_cstr(&line));
+    buf_text(out, ".br\n");
+    buf_reset(&line);
+    put_type(&line, a);
+    put_default(&line, a);
+    if (a->flags & CONF_SECRET)
+        buf_text(&line, "; secret");
+    if ((a->flags & CONF_CALLERS) == CONF_CALLERS)
+        buf_text(&line, "; partners and user agents rely on it");
+    else if (a->flags & CONF_PARTNERS)
+        buf_text(&line, "; partners rely on it");
+    else if (a->flags & CONF_USERS)
+        buf_text(&line, "; user agents rely on it");
+    if (a->reload != usual_reload)
+        buf_printf(&line, "; %s", conf_reload_name(a->reload));
+    buf_text(&line, ".");
+    put_line(out, buf_cstr(&line));
+    buf_free(&line);
+}
+
+static bool has_same_entry(const struct conf_class *class_, const struct conf_attribute *a)
+{
+    const struct conf_attribute *namesake = conf_attribute_find(class_, a->name);
+    struct buf entry, other;
+    bool is_same;
+
+    if (!namesake)
+        return false;
+    buf_init(&entry, ENTRY_MAX);
+    buf_init(&other, ENTRY_MAX);
+    put_entry(&entry, class_, a);
+    put_entry(&other, class_, namesake);
+    is_same = strcmp(buf_cstr(&entry), buf_cstr(&other)) == 0;
+    buf_free(&entry);
+    buf_free(&other);
+    return is_same;
+}
+
+/* The class under which an attribute of class_ is described. */
+static const struct conf_class *home_of(const struct conf_class *class_,
+                                        const struct conf_attribute *a)
+{
+    if (class_->id == CONF_NODE)
+        return class_;
+    for (const struct conf_class *c = NULL; (c = conf_next_class(c)) != class_;) {
+        if (has_same_entry(c, a))
+            return c;
+    }
+    return class_;
+}
+
+/* Names the attributes of class_ that are described under home. */
+static void put_reference(struct buf *out, const struct conf_class *class_,
+                          const struct conf_class *home)
+{
+    size_t count = 0;
+
+    for (size_t i = 0; i < class_->count; i++) {
+        const struct conf_attribute *a = &class_->attributes[i];
+
+        if (home_of(class_, a) != home)
+            continue;
+        buf_printf(out, "%s%s", count == 0 ? ".It Ic " : " , ", a->name);
+        count++;
+    }
+    if (count > 0)
+        buf_printf(out, "\nSee the %s class.\n", home->name);
 }
 
 static void put_class(struct buf *out, const struct conf_class *class_)
 {
     buf_text(out, ".Bl -tag -width Ds\n");
     for (size_t i = 0; i < class_->count; i++) {
-        const struct conf_attribute *a = &class_->attributes[i];
-        struct buf line;
-
-        buf_init(&line, 4096);
-        buf_printf(out, ".It Ic %s\n", a->name);
-        buf_printf(&line, "%s.", a->doc);
-        put_line(out, buf_cstr(&line));
-        buf_text(out, ".br\n");
-        buf_reset(&line);
-        put_type(&line, a);
-        buf_printf(&line, "; %s%s", a->flags & CONF_REQUIRED ? "required" : "default ",
-                   a->flags & CONF_REQUIRED ? ""
-                   : a->def                 ? a->def
-                                            : "none");
-        if (a->type == CONF_INT && a->def && *a->unit)
-            buf_printf(&line, " %s", a->unit);
-        if (a->flags & CONF_INHERIT)
-            buf_text(&line, ", unless set in mta-defaults");
-        if (a->flags & CONF_SECRET)
-            buf_text(&line, "; secret");
-        if (a->flags & CONF_PARTNERS)
-            buf_text(&line, "; partners rely on it");
-        if (a->flags & CONF_USERS)
-            buf_text(&line, "; user agents rely on it");
-        buf_printf(&line, "; %s.", conf_reload_name(a->reload));
-        put_line(out, buf_cstr(&line));
-        buf_free(&line);
+        if (home_of(class_, &class_->attributes[i]) == class_)
+            put_entry(out, class_, &class_->attributes[i]);
+    }
+    for (const struct conf_class *home = NULL; (home = conf_next_class(home)) != NULL;) {
+        if (home != class_)
+            put_reference(out, class_, home);
     }
     buf_text(out, ".El\n");
 }
