@@ -61,8 +61,9 @@ static const char *const downgrade_values[] = {"auto", "always", "never", NULL};
     }
 #define DROP_LABELS(where)                                                                         \
     CHOICE("drop-labels-up-to", ENUM, label_values, "\"none\"", LIVE, 0,                           \
-           "Highest classification whose security label may be converted to plain text " where     \
-           "; other labelled messages cannot use this route")
+           "Security labels cannot be carried " where                                              \
+           ". Labels up to this classification are converted to plain text instead. Messages "     \
+           "with any other label cannot use this route")
 #define REFERENCE(n, c, r, f, ...)                                                                 \
     {                                                                                              \
         .name = (n), .type = CONF_DN, .refers = CONF_##c, .unit = "", .reload = CONF_##r,          \
@@ -79,8 +80,8 @@ static const char *const downgrade_values[] = {"auto", "always", "never", NULL};
         A("window-size", INT, 1, LIMIT_WINDOW, "64", "checkpoints", NEXT, f,                       \
           "Maximum number of unacknowledged checkpoints"),                                         \
         A("recovery-timeout", INT, 1, SECONDS_MAX, "60", "s", LIVE, f,                             \
-          "Maximum delay before retrying an interrupted transfer that made no progress; the "      \
-          "initial delay is 1 s",                                                                  \
+          "Maximum delay between retries of an interrupted transfer. The delay starts at 1 s, "    \
+          "and grows while the retries make no progress",                                          \
           .usual = {1, DAY_S}),                                                                    \
         A("max-open-retries", INT, 0, 100000, NULL, "attempts", LIVE, f,                           \
           "Number of failed connection attempts before queued messages bounce; if unset, "         \
@@ -90,15 +91,16 @@ static const char *const downgrade_values[] = {"auto", "always", "never", NULL};
           "Number of failed transfer attempts on an open association before a message bounces; "   \
           "if unset, the message remains queued until it expires"),                                \
         A("reroute-deferred", BOOL, 0, 0, "false", "", LIVE, f,                                    \
-          "Allow messages that the remote MTA defers to be rerouted; enable only if that MTA "     \
-          "never keeps a deferred message"),                                                       \
+          "Allow a message to take another route after the remote MTA has deferred it. This "      \
+          "causes duplicates if that MTA keeps a copy of deferred messages"),                      \
         A("open-interval", INT, 1, SECONDS_MAX, "600", "s", LIVE, f,                               \
-          "Time between connection attempts; if unset, extra attempts are made during the first "  \
-          "interval, starting after 2 s, and do not count towards the retry limit",                \
+          "Time between connection attempts. Unless you set this explicitly, x400d also makes "    \
+          "quick retries during the first interval, starting after 2 s. These do not count "       \
+          "towards max-open-retries",                                                              \
           .usual = {1, DAY_S}),                                                                    \
         A("transfer-interval", INT, 1, SECONDS_MAX, "120", "s", LIVE, f,                           \
-          "Time between attempts to transfer a message; if neither this nor max-transfer-retries " \
-          "is set, two extra retries are made first, after 5 and 25 s",                            \
+          "Time between attempts to transfer a message. Unless you set this attribute or "         \
+          "max-transfer-retries, x400d first makes two quick retries, after 5 and 25 s",           \
           .usual = {1, DAY_S}),                                                                    \
         A("association-lifetime", INT, 0, SECONDS_MAX, "300", "s", LIVE, f,                        \
           "How long an idle association is kept open", .group = "Associations",                    \
@@ -177,17 +179,18 @@ static const struct conf_attribute server_attributes[] = {
               "discarded",
               .label = "Dead-letter mailbox"),
     A("default-size-quota", INT, 0, KIB_MAX, "0", "MiB", LIVE, 0,
-      "Size quota for mailboxes that do not set size-quota, except control positions, the "
-      "dead-letter mailbox and mailboxes with an AFTN address; 0 = no limit"),
+      "Size quota for mailboxes that have no size-quota of their own; 0 = no limit. Control "
+      "positions, the dead-letter mailbox and mailboxes with an AFTN address are exempt"),
     A("share-address-space", BOOL, 0, 0, "false", "", LIVE, 0,
-      "Whether other MTAs have recipients in the same domain, organization and units as local "
-      "mailboxes; true = mail for unknown addresses in that space is routed onward, false = it "
-      "bounces"),
-    CHOICE("backup-routes", ENUM, backup_route_values, "\"all-matching\"", LIVE, 0,
-           "Routes that may take mail if its connector cannot; equally-specific (set for new "
-           "sites) = only routes with an equally specific address space or AFTN prefix; "
-           "all-matching = also less specific routes, such as the default route, unless their TLS "
-           "policy is weaker"),
+      "Enable this if other MTAs have recipients in the same domain, organization and units as "
+      "local mailboxes. Mail for an unknown name in that address space is then routed onward "
+      "instead of bouncing"),
+    CHOICE(
+        "backup-routes", ENUM, backup_route_values, "\"all-matching\"", LIVE, 0,
+        "Which routes serve as backups when a connector cannot take a message. With "
+        "equally-specific, a backup's address space or AFTN prefix must be as specific as the main "
+        "route's. With all-matching, broader routes such as the default route also qualify, unless "
+        "their TLS policy is weaker. New sites are created with equally-specific"),
     A("default-recipients", ASSIGNMENTS, 0, 1000, "[]", "", LIVE, 0,
       "Recipients for unknown addresses in each address space, used only if the originator "
       "allows an alternate recipient; the most specific address space applies. For a catch-all, "
@@ -201,14 +204,14 @@ static const struct conf_attribute server_attributes[] = {
     A("message-timeout-non-urgent", INT, 1, AGE_MAX, "14400", "min", LIVE, 0,
       "Age at which an undelivered non-urgent message bounces", .label = "Non-urgent messages"),
     A("report-overdue-urgent", INT, 1, 86400, "300", "s", LIVE, 0,
-      "Time from sending a locally submitted urgent message until its requested delivery report is "
-      "considered overdue"),
+      "How long to wait for the requested delivery report on a local user's urgent message before "
+      "the report counts as overdue"),
     A("report-overdue-normal", INT, 1, 86400, "1800", "s", LIVE, 0,
-      "Time from sending a locally submitted normal message until its requested delivery report is "
-      "considered overdue"),
+      "How long to wait for the requested delivery report on a local user's normal message before "
+      "the report counts as overdue"),
     A("report-overdue-non-urgent", INT, 1, 86400, "14400", "s", LIVE, 0,
-      "Time from sending a locally submitted non-urgent message until its requested delivery "
-      "report is considered overdue"),
+      "How long to wait for the requested delivery report on a local user's non-urgent message "
+      "before the report counts as overdue"),
     A("duplicate-memory", INT, 1, 365, "14", "d", LIVE, 0,
       "How long received messages are remembered for duplicate detection; a remote MTA may resend "
       "a message days later",
@@ -219,8 +222,8 @@ static const struct conf_attribute server_attributes[] = {
       "with access to message contents can search for them"),
     A("event-retention", INT, 1, 3650, "30", "d", LIVE, 0, "How long events are kept in the store"),
     A("keep-message-events", BOOL, 0, 0, "false", "", LIVE, 0,
-      "Also save per-message events in the store; they are always logged, and tracking records "
-      "contain the same information"),
+      "Save the events about individual messages in the store as well as in the log. Tracking "
+      "records already contain the same information"),
     A("archive", BOOL, 0, 0, "false", "", LIVE, 0,
       "Archive all locally submitted messages and all mail delivered to local mailboxes",
       .group = "Archive"),
@@ -240,8 +243,8 @@ static const struct conf_attribute server_attributes[] = {
       "the limit, a new connection replaces the oldest",
       .label = "Max unbound connections"),
     A("max-unbound-per-source", INT, 1, 100000, "32", "connections", LIVE, 0,
-      "Maximum number of connections awaiting a bind from one IPv4 address or IPv6 /64; hosts "
-      "listed in a connector are allowed at least their association limit"),
+      "Maximum number of connections awaiting a bind from one IPv4 address or IPv6 /64. For a host "
+      "listed in a connector, the connector's association limit applies if it is higher"),
     A("bind-failures", INT, 0, 100000, "10", "binds", LIVE, 0,
       "Number of failed binds after which a client address is temporarily blocked; 0 = never",
       .group = "Failed binds"),
@@ -251,9 +254,8 @@ static const struct conf_attribute server_attributes[] = {
     A("bind-block-max", INT, 1, SECONDS_MAX, "600", "s", LIVE, 0,
       "Maximum time for which a client address is blocked", .label = "Maximum block time"),
     A("receive-memory", INT, 1, KIB_MAX, "256", "MiB", LIVE, 0,
-      "Memory limit for partially received messages; new transfers are delayed above three "
-      "quarters of the limit, and the associations using the most memory are aborted above the "
-      "limit",
+      "Memory limit for partially received messages. At three quarters of the limit, new transfers "
+      "are delayed. Above the limit, the associations that use the most memory are aborted",
       .group = "Resources"),
     A("minimum-rate", INT, 0, 1000000, "20", "octets/s", LIVE, 0,
       "Minimum inbound transfer rate, averaged over 5 minutes; slower transfers are aborted; 0 = "
@@ -262,11 +264,12 @@ static const struct conf_attribute server_attributes[] = {
     A("minimum-free-disk", INT, 0, KIB_MAX, "10", "MiB", LIVE, 0,
       "Free disk space below which no new messages are accepted", .usual = {1, 200 * 1024}),
     A("disk-alarm", INT, 0, 50, "10", "%", LIVE, 0,
-      "Raise an alert if less than this share of the store's disk or database-limit is free; if "
-      "unset, 50 GiB are always enough; 0 = alert only below twice minimum-free-disk"),
+      "Raise an alert if free space falls below this percentage of the store's disk (with "
+      "PostgreSQL, of database-limit). Unless you set this explicitly, the threshold is capped at "
+      "50 GiB. Even with 0, the alert is raised below twice minimum-free-disk"),
     A("alert-grace", INT, 0, 1440, "15", "min", LIVE, 0,
-      "Grace period during which a possibly temporary failure is reported only as a notice, unless "
-      "mail becomes late; 0 = alert immediately"),
+      "How long a failure that may be temporary is shown only as a notice before it raises an "
+      "alert; 0 = alert immediately. The alert is raised earlier if queued mail becomes late"),
     A("queue-alarm", INT, 0, MESSAGES_MAX, "1000", "messages", LIVE, 0,
       "Queue length that is reported as a backlog; 0 = never"),
     A("backup-alarm", INT, 0, 3650, "3", "d", LIVE, 0,
@@ -274,12 +277,12 @@ static const struct conf_attribute server_attributes[] = {
     A("held-alarm", INT, 0, AGE_MAX, "60", "min", LIVE, 0,
       "Age at which a held message raises an alert; 0 = never"),
     A("collect-alarm", INT, 0, AGE_MAX, "1440", "min", LIVE, 0,
-      "Age at which mail not yet fetched by a user agent or x400drop raises an alert; if unset, "
-      "mailboxes with P7 access are allowed 3 extra days; 0 = never",
+      "Raise an alert if a user agent or x400drop leaves mail unfetched for this long; 0 = never. "
+      "Unless you set this explicitly, mailboxes with P7 access get 3 extra days",
       .usual = {1, AGE_MAX}),
     A("working-days", IA5, 1, 64, NULL, "", LIVE, 0,
-      "Days of the week, in the host's time zone, that count towards collect-alarm and "
-      "silence-alarm, except for air traffic; if unset, every day counts",
+      "Days on which the collect-alarm and silence-alarm timers run, such as mon-fri, in the "
+      "host's time zone; if unset, every day. For air traffic mail, the timers always run",
       .example = "mon-fri"),
     A("open-timeout", INT, 1, 3600, "60", "s", NEXT, 0,
       "Timeout for opening an association, from the TCP connection to the bind", .page = "Timers"),
@@ -292,23 +295,25 @@ static const struct conf_attribute server_attributes[] = {
 
 static const struct conf_attribute stack_attributes[] = {
     CHOICE("serves", ENUM, serves_values, "\"mtas\"", LIVE, CONF_CALLERS,
-           "Type of client that connects to this stack: MTAs (P1) or user agents (P3 and P7); a "
-           "stack for users requires its own port and, unless it listens on loopback, an explicit "
-           "tls setting"),
+           "Type of client that connects to this stack: MTAs (P1) or user agents (P3 and P7). A "
+           "stack for user agents needs its own port. Its tls attribute must be set explicitly "
+           "unless it listens only on loopback"),
     A("local-addresses", ADDRESSES, 0, 32, "[]", "", REOPEN, CONF_CALLERS,
       "IP addresses to listen on and to connect from; if empty, all addresses are used",
       .example = "192.0.2.10"),
     A("public-hosts", HOSTS, 0, 32, "[]", "", LIVE, CONF_CALLERS,
-      "Host names or addresses advertised to partners and users, and accepted by the web console; "
-      "defaults to those of the server's other stack, then local-addresses, then the host name",
+      "Host names or addresses at which partners and users reach this server and its web console. "
+      "If unset, x400d uses the first of these that is available: the public-hosts of the server's "
+      "other stack, local-addresses, or the host name",
       .example = "mta.example.net"),
     CHOICE("connect-from", ENUM, connect_from_values, "\"system\"", NEXT, 0,
-           "How to select the source address of outbound connections; public-address (set for new "
-           "sites) = the address of public-hosts, if this host has it on the network that leads to "
-           "the partner; system = the first entry in local-addresses, or else the kernel's choice"),
+           "How the source address of outbound connections is chosen. The value system uses the "
+           "first entry in local-addresses, or lets the kernel choose if there is none. The value "
+           "public-address prefers the address in public-hosts, if the interface that leads to the "
+           "partner has that address. New sites are created with public-address"),
     A("behind-nat", BOOL, 0, 0, "false", "", LIVE, CONF_PARTNERS,
-      "A NAT router translates the source address of outbound connections to an address in "
-      "public-hosts",
+      "Enable this if a NAT router translates the source address of outbound connections to an "
+      "address in public-hosts",
       .label = "Behind NAT"),
     A("port", INT, 0, 65535, "102", "", REOPEN, CONF_CALLERS,
       "TCP port to listen on; 0 = chosen by the system and shown by x400ctl status"),
@@ -390,14 +395,16 @@ static const struct conf_attribute connector_attributes[] = {
       .page = "Stack", .example = "mta.example.net"),
     A("remote-port", INT, 1, 65535, "102", "", NEXT, 0, "TCP port to connect to"),
     A("local-address", ADDRESS, 0, 0, NULL, "", NEXT, CONF_PARTNERS,
-      "Source address of outbound connections; if unset, the stack's connect-from setting applies; "
-      "a new connector of an active/active cluster gets the first virtual address",
+      "Source address of outbound connections; if unset, the stack's connect-from setting applies. "
+      "In an active/active cluster, new connectors are created with this set to the first virtual "
+      "address",
       .example = "192.0.2.10"),
     A("outgoing-t-selector", SELECTOR, 0, 32, NULL, "octets", NEXT, 0,
       "Called transport selector of the remote MTA", .group = "Outbound associations",
       .label = "Outgoing T-selector", .example = "X400"),
     A("outgoing-s-selector", SELECTOR, 0, 16, NULL, "octets", NEXT, 0,
-      "Called session selector of the remote MTA; not used with 1984 and 1988-x410",
+      "Called session selector of the remote MTA; not used if conformance is set to 1984 or "
+      "1988-x410",
       .label = "Outgoing S-selector"),
     A("outgoing-p-selector", SELECTOR, 0, 16, NULL, "octets", NEXT, 0,
       "Called presentation selector of the remote MTA; only used with 1988-normal",
@@ -492,24 +499,25 @@ static const struct conf_attribute connector_attributes[] = {
     SILENCE_ALARM,
     COLLECT_ALARM,
     A("remote-gdi", GDI, 0, 0, NULL, "", LIVE, 0,
-      "Global domain identifier of the remote MTA; if unset, it is learned from the trace "
-      "information of inbound messages, and until then the MTA is treated as external unless one "
-      "of its address spaces is in the local domain",
+      "Global domain identifier of the remote MTA. If unset, x400d learns it from the trace of "
+      "inbound messages. Until then, x400d assumes a foreign domain, unless the connector has an "
+      "address space in the local domain",
       .label = "Remote domain"),
     CHOICE("internal-trace", ENUM, trace_values, "\"auto\"", NEXT, 0,
-           "Whether to send or strip internal trace information; auto = other domains receive only "
-           "redirections and list expansions, and an MTA that has not yet sent any mail may "
-           "receive none"),
+           "Whether to send or strip internal trace information. With auto, an MTA in another "
+           "domain gets only the entries for redirections and list expansions, and x400d may omit "
+           "the internal trace until it has received mail from the remote MTA"),
     CHOICE("extensions", ENUM, extension_values, "\"auto\"", NEXT, 0,
-           "Envelope extensions to send: all, all with explicitly tagged types (only for PP 6.0), "
-           "or only critical ones; auto = all, switching to explicit tags once the remote MTA has "
-           "used them. Set explicit for PP: with any other encoding it aborts or, in X.410 mode, "
-           "confirms the message and then discards it"),
+           "Which envelope extensions to send. The value critical sends only critical extensions; "
+           "the other values send all. The value explicit encodes them with explicit tags, and "
+           "auto does so once the remote MTA has used such tags. Set explicit for an MTA that runs "
+           "the PP 6.0 software. Otherwise PP aborts the transfer or, in X.410 mode, silently "
+           "discards the message"),
     A("strip-bilateral", BOOL, 0, 0, "false", "", NEXT, 0, "Omit per-domain bilateral information",
       .label = "Strip bilateral information"),
     A("own-domain-beyond", BOOL, 0, 0, "false", "", LIVE, 0,
-      "Other sites in the local domain are reached through the remote MTA's domain, so messages "
-      "that have passed through those sites are not treated as loops"),
+      "Enable this if other sites of your own domain are reached through the remote MTA's domain. "
+      "Messages that have passed through those sites are then not treated as looping"),
     NOTE,
 };
 

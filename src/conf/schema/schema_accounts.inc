@@ -19,15 +19,16 @@ static const struct conf_attribute account_attributes[] = {
     A("totp-secret", IA5, 26, 128, NULL, "", LIVE, CONF_SECRET,
       "Base 32 secret for two-factor authentication with one-time codes (RFC 6238)"),
     A("enabled", BOOL, 0, 0, "true", "", LIVE, 0, "May sign in"),
-    A("expires", IA5, 1, 32, NULL, "", LIVE, CONF_DAY, "Last day (UTC) on which the account is "
-                                                       "valid",
+    A("expires", IA5, 1, 32, NULL, "", LIVE, CONF_DAY,
+      "Last day (UTC) on which the account is valid",
       .example = "2030-12-31"),
     A("certificates", TEXT, 1, 4000, NULL, "", LIVE, 0,
       "Client certificates accepted for sign-in, separated by semicolons: SHA-256 fingerprints, "
       "or subjects of certificates issued by client-ca",
       .example = "CN=Ann Smith,O=Acme"),
     A("wall-screens", ADDRESSES, 0, 32, NULL, "", LIVE, 0,
-      "Client IP addresses from which this viewer's sessions never time out"),
+      "IP addresses of wall displays. If the account has the viewer role, its web console sessions "
+      "from these addresses never time out"),
     NOTE,
     SOURCE,
 };

@@ -19,8 +19,9 @@ static const struct conf_attribute aftn_gateway_attributes[] = {
               "Connector to x400aftn; if omitted, it is set to the connector named after the "
               "gateway"),
     CHOICE("send-back", ENUM, send_back_values, "\"own-stations\"", LIVE, 0,
-           "Addressees for which a message may be sent back over the circuit it arrived on, if "
-           "that circuit is their main route; own-stations = stations in the local domain"),
+           "Allow a message to leave by the circuit on which it arrived, so that stations on one "
+           "circuit can reach each other. The circuit must be the addressee's main route. The "
+           "value own-stations allows this only for addressees in the local domain"),
     A("extended-recipients", TEXTS, 0, 10000, "[]", "", LIVE, 0,
       "AFTN addresses or prefixes that support the extended ATS service (* matches any letter); "
       "the extended heading is used if all recipients of a message support it",
@@ -39,8 +40,8 @@ static const struct conf_attribute aftn_gateway_attributes[] = {
 
 static const struct conf_attribute aftn_tables_attributes[] = {
     A("from", TIME, 0, 0, NULL, "", LIVE, 0,
-      "Time at which this edition takes effect; it applies until the next edition starts; if "
-      "unset, it applies from the beginning",
+      "Time at which this edition of the tables replaces the previous one; if unset, it counts as "
+      "the earliest edition",
       .example = "2030-01-17"),
     A("domains", TEXTS, 0, AFTN_ROWS_MAX, "[]", "", LIVE, 0,
       "Domain register; each row has an AFTN address prefix, C, A, P, and the addressing scheme "
@@ -48,15 +49,14 @@ static const struct conf_attribute aftn_tables_attributes[] = {
       .page = "Domains", .example = "AA;XX;ICAO;AMHSLAND-1;CAAS"),
     A("locations", TEXTS, 0, AFTN_ROWS_MAX, "[]", "", LIVE, 0,
       "CAAS tables; each row has C, A, P, O, and a location indicator (* matches any letter)",
-      .page = "Locations",
-      .example = "XX;ICAO;AMHSLAND-1;AA-REGION;AA**"),
+      .page = "Locations", .example = "XX;ICAO;AMHSLAND-1;AA-REGION;AA**"),
     A("users", TEXTS, 0, AFTN_ROWS_MAX, "[]", "", LIVE, 0,
       "Individually mapped addresses; each row has an AFTN address and an O/R address",
-      .page = "Users",
-      .example = "AAAATWRX;S=Duty; O=Tower; P=AMHSLAND-1; A=ICAO; C=XX"),
+      .page = "Users", .example = "AAAATWRX;S=Duty; O=Tower; P=AMHSLAND-1; A=ICAO; C=XX"),
     A("routes", TEXTS, 0, 10000, "[]", "", LIVE, 0,
-      "Routing table; each row has an AFTN address prefix (one to eight letters), the "
-      "aftn-centre of the main connector, and optionally that of the alternate connector",
+      "Routing table. Each row has an AFTN address prefix (one to eight letters), the main "
+      "connector, and optionally an alternate connector. Connectors are identified by their "
+      "aftn-centre attribute",
       .page = "Routes", .example = "BA;BAAA;CAAA"),
     NOTE,
 };

@@ -18,8 +18,8 @@
 
 #define COLLECT_ALARM                                                                              \
     A("collect-alarm", INT, 0, AGE_MAX, "1500", "min", LIVE, 0,                                    \
-      "Maximum expected time between the partner's connections when schedule is "                  \
-      "remote-initiated; queued mail is reported as late only after this time; 0 = never")
+      "How long the partner may take to connect and fetch its mail before an alert is raised; 0 "  \
+      "= no alert. Applies only if schedule is set to remote-initiated")
 
 #define ADDRESS_SPACES                                                                             \
     A("address-spaces", SPACES, 0, 10000, "[]", "", LIVE, 0,                                       \
@@ -43,9 +43,9 @@
           "accept-from",                                                                           \
           .label = "Outbound: never from", .example = "C=GB; P=ACME; O=Sales"),                    \
         A("originators", SENDERS, 0, 10000, "[]", "", LIVE, 0,                                     \
-          "Sender addresses that the remote MTA may use in inbound mail; if empty, any address "   \
-          "is allowed, but one that belongs to a local user or another partner raises a warning "  \
-          "and never matches accept-from",                                                         \
+          "Sender addresses that the remote MTA may use in inbound mail. If the list is empty, "   \
+          "all senders are accepted. However, a sender that claims the address of a local user "   \
+          "or another partner then causes a warning, and does not match any accept-from list",     \
           .label = "Inbound: only from", .example = "C=FR; A= ; P=BISTRO")
 
 /* The MTA reads these attributes of every connector, whatever its kind. The class of X.400

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The part of the table in schema.c that describes gateways to Internet mail, with their aliases
- * and mappings. The addresses in them are checked later, when conf/directory/index/gateway.c makes the
- * address map. */
+ * and mappings. The addresses in them are checked later, when conf/directory/index/gateway.c makes
+ * the address map. */
 
 #define GATEWAY_SHAPE "/o=*/ou=*/cn=Configuration/cn=Gateways/cn=*"
 
@@ -12,8 +12,8 @@ static const char *const body_mapping_values[] = {"plain", "strict", NULL};
 static const char *const relayed_values[] = {"report", "message", NULL};
 static const char *const header_values[] = {"short", "all", NULL};
 static const char *const fallback_values[] = {
-    "windows-1252", "windows-1250", "windows-1251", "iso-8859-1",  "iso-8859-2",
-    "iso-8859-5",   "iso-8859-7",   "iso-8859-9",   "iso-8859-15", "koi8-r",     NULL};
+    "windows-1252", "windows-1250", "windows-1251", "iso-8859-1", "iso-8859-2", "iso-8859-5",
+    "iso-8859-7",   "iso-8859-9",   "iso-8859-15",  "koi8-r",     NULL};
 
 static const struct conf_attribute gateway_attributes[] = {
     A("domain", TEXT, 1, 253, NULL, "", LIVE, CONF_REQUIRED | CONF_PARTNERS,
@@ -41,17 +41,19 @@ static const struct conf_attribute gateway_attributes[] = {
       "list a mapped domain here if it has users on the Internet side",
       .page = "Relaying", .example = "example.com"),
     A("relay-from", TEXTS, 0, 10000, "[]", "", LIVE, 0,
-      "Address spaces of the originators that may send to external Internet domains; defaults to "
-      "the C, A and P of or-address, or to C, A and O if it has no P",
+      "Address spaces of the originators that may send to external Internet domains. If empty, "
+      "originators must have the same C, A and P as the gateway's or-address (C, A and O if that "
+      "address has no P)",
       .example = "C=GB; A= ; P=ACME"),
     A("trusted-gateways", TEXTS, 0, 10000, "[]", "", LIVE, 0,
-      "Address spaces of other gateways whose messages may use any Internet From address, and "
-      "whose Internet senders receive reports; if empty, this applies only to mail that entered "
-      "through this gateway",
+      "Address spaces of other Internet gateways to trust. Mail that entered X.400 through them "
+      "may leave with any Internet From address, and reports about it are relayed to the Internet. "
+      "If empty, this gateway trusts only mail that it brought into X.400 itself",
       .example = "C=GB; A= ; P=ACME; O=Gate2"),
     A("allow-from", TEXTS, 0, 10000, "[]", "", LIVE, 0,
-      "Internet addresses and domains (including subdomains) that may send to X.400; if empty, "
-      "all senders are allowed; the null sender may respond to mail sent through this gateway",
+      "Internet addresses and domains (including subdomains) that may send to X.400; if empty, all "
+      "senders are allowed. Bounces of mail that left through this gateway are accepted even if "
+      "their sender is not listed",
       .example = "partner.example.net"),
     CHOICE("body-mapping", ENUM, body_mapping_values, "\"plain\"", LIVE, 0,
            "How MIME structure is converted; plain = a flat sequence of text and files that "
@@ -70,7 +72,7 @@ static const struct conf_attribute gateway_attributes[] = {
       "Encapsulate signed mail unchanged in a text body part (RFC 1496); false = convert its "
       "parts, and attach the signature and the original message as files"),
     A("extra-fields", BOOL, 0, 0, "true", "", LIVE, 0,
-      "Preserve header fields that have no X.400 equivalent in a heading extension; some MTAs "
+      "Use a heading extension to carry header fields that have no X.400 equivalent; some MTAs "
       "reject this extension",
       .group = "Heading and envelope"),
     A("authentication-host", IA5, 1, 253, NULL, "", LIVE, 0,
@@ -80,8 +82,8 @@ static const struct conf_attribute gateway_attributes[] = {
       "Convert each Received header to a trace element; false = add a single element for the "
       "gateway"),
     CHOICE("relayed-as", ENUM, relayed_values, "\"report\"", LIVE, 0,
-           "How to convert a DSN stating that mail was relayed to a system that does not report "
-           "delivery"),
+           "Whether a DSN with the action relayed (passed to a system that does not confirm "
+           "delivery) becomes an X.400 delivery report or an ordinary message"),
     CHOICE("x400-headers", ENUM, header_values, "\"short\"", LIVE, 0,
            "X.400 envelope information to add as header fields: only the identifier and trace, "
            "or all fields defined in RFC 2156",
@@ -106,7 +108,8 @@ static const struct conf_attribute alias_attributes[] = {
 
 static const struct conf_attribute mapping_attributes[] = {
     A("domain", TEXT, 1, 253, NULL, "", LIVE, CONF_REQUIRED,
-      "Internet domain; its subdomains map to the O/R address attributes below the prefix",
+      "Internet domain to map. Each subdomain becomes the next O/R address attribute after "
+      "or-prefix, such as an OU",
       .example = "acme.example.com"),
     A("or-prefix", TEXT, 1, 1024, NULL, "", LIVE, CONF_REQUIRED,
       "O/R address prefix (C, A, P, O and OUs, down to any level); O=@ means that the addresses "
@@ -116,8 +119,8 @@ static const struct conf_attribute mapping_attributes[] = {
            "Direction in which the mapping applies; use to-x400 for additional domains with the "
            "same prefix"),
     A("preferred-gateway", BOOL, 0, 0, "false", "", LIVE, 0,
-      "Use this mapping only in headings, to direct replies to another gateway: with to-x400, "
-      "the prefix is the gateway for the domain; with to-internet, the domain is the gateway for "
-      "the prefix"),
+      "Use this mapping only in message headings, so that replies go through another gateway. If "
+      "direction is to-x400, set or-prefix to the other gateway's O/R address. If direction is "
+      "to-internet, set domain to the other gateway's Internet domain"),
     NOTE,
 };

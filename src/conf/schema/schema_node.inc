@@ -57,10 +57,11 @@ static const struct conf_attribute node_attributes[] = {
     A("notify-proxy", IA5, 1, 4000, NULL, "", RESTART, CONF_SECRET,
       "URL of an HTTP proxy for the webhook"),
     CHOICE("notify-level", ENUM, notify_values, "\"warning\"", RESTART, 0,
-           "Minimum alert severity that triggers a notification; all = also notify about "
-           "unacknowledged events"),
+           "Minimum alert severity that triggers a notification. The value all also sends "
+           "notifications for unacknowledged events"),
     A("notify-delay", INT, 0, 86400, "30", "s", RESTART, 0,
-      "How long an alert must be active, or resolved, before a notification is sent"),
+      "How long an alert must last before a notification is sent. The same delay applies when the "
+      "alert is resolved"),
     A("notify-timeout", INT, 1, 300, "20", "s", RESTART, 0,
       "Timeout for the notification command or webhook"),
 };

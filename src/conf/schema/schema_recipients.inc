@@ -18,8 +18,8 @@ static const struct conf_attribute mailbox_attributes[] = {
     A("drop-folders", BOOL, 0, 0, "false", "", LIVE, 0,
       "Allow x400drop to send files from this mailbox and to move all its mail into drop folders"),
     A("collect-alarm", INT, 0, AGE_MAX, NULL, "min", LIVE, 0,
-      "Age at which unread mail raises an alert; 0 = never; defaults to the server's setting if "
-      "a user agent or x400drop has access to the mailbox"),
+      "Age at which unread mail raises an alert; 0 = never. If unset, the server's collect-alarm "
+      "applies, provided that a user agent or x400drop has access to the mailbox"),
     A("quota", INT, 0, 100000, "0", "entries", LIVE, 0,
       "Maximum number of messages and reports in the mailbox; a full mailbox accepts only "
       "reports; 0 = no limit"),
@@ -29,8 +29,8 @@ static const struct conf_attribute mailbox_attributes[] = {
     A("retention", INT, 0, 3650, "0", "d", LIVE, 0,
       "Age at which mail, read or unread, is deleted without notification; 0 = never"),
     A("enabled", BOOL, 0, 0, "true", "", LIVE, 0,
-      "Enable the mailbox; false = messages bounce or go to the forwarding recipient, and user "
-      "agents cannot bind; reports are still delivered"),
+      "Enable the mailbox. While it is disabled, user agents cannot bind, and messages bounce "
+      "unless they are forwarded to the deputy. Reports are still delivered"),
     CHOICE("access", ENUM, access_values, "\"none\"", LIVE, CONF_USERS,
            "User agent access to the mailbox; submit = send only, over P3; p3 = send, and "
            "download mail, removing it from the server; p7 = send, and read mail on the server",
@@ -45,7 +45,9 @@ static const struct conf_attribute mailbox_attributes[] = {
       "instead of this mailbox",
       .page = "Redirection", .example = "bob"),
     CHOICE("deputy-when", FLAGS, deputy_values, "[\"away\",\"full\",\"disabled\"]", LIVE, 0,
-           "When to forward messages; away = always, unless limited by away-from or away-until"),
+           "When to forward messages to the deputy: while the user is away, the mailbox is full, "
+           "or the mailbox is disabled. If neither away-from nor away-until is set, the user "
+           "always counts as away"),
     A("deliver-to-both", BOOL, 0, 0, "false", "", LIVE, 0,
       "While the owner is away, deliver to both the mailbox and the forwarding recipient",
       .label = "Deliver to both"),

@@ -8,8 +8,9 @@ static const struct conf_attribute rule_attributes[] = {
       "Filter that selects the mail, with the fields from, to, recipient, connector, mailbox, "
       "size, priority, content-type and label; all terms must match",
       .example = "from:*@example.org size>5M"),
-    CHOICE("action", ENUM, action_values, NULL, LIVE, CONF_REQUIRED,
-           "What happens to matching mail; after a copy, the following rules are tested too"),
+    CHOICE(
+        "action", ENUM, action_values, NULL, LIVE, CONF_REQUIRED,
+        "What happens to matching mail. Later rules are still tested only if the action is copy"),
     A("target", RECIPIENT, 0, 0, NULL, "", LIVE, 0,
       "Recipient of the redirected mail or of the copies", .label = "Redirect or copy to"),
     A("reason", IA5, 1, 200, NULL, "", LIVE, 0,

@@ -18,10 +18,12 @@ static const struct conf_attribute swim_gateway_attributes[] = {
       "AMQP addresses from which messages to the AMHS are received", .example = "/queues/to-amhs"),
     A("topics", TEXTS, 0, 64, "[]", "", LIVE, 0,
       "AMQP addresses among the targets and sources that are topics", .example = "met.reports"),
-    CHOICE("default-kind", ENUM, default_kind_values, "\"unspecified\"", LIVE, 0,
-           "Kind of the addresses that are not in topics; queue = request a queue, unless the "
-           "address begins with topic:// or dsub://; unspecified = let the broker choose, which "
-           "can lose messages; if unset, addresses that are added later are treated as with queue"),
+    CHOICE(
+        "default-kind", ENUM, default_kind_values, "\"unspecified\"", LIVE, 0,
+        "How to treat AMQP addresses that the topics attribute does not list. The value queue asks "
+        "the broker for a queue, unless the address begins with topic:// or dsub://. The value "
+        "unspecified lets the broker choose, which can lose messages. If unset, the broker chooses "
+        "only for the gateway's initial addresses, and addresses added later are queues"),
     A("subscription-name", IA5, 1, 64, NULL, "", LIVE, 0,
       "Prefix of the names of the durable subscriptions to topics; must be unique on the broker; "
       "after a change, unread messages remain in the old subscriptions",
@@ -37,9 +39,9 @@ static const struct conf_attribute swim_gateway_attributes[] = {
               "Connector to x400swim; if omitted, it is set to the connector named after the "
               "gateway"),
     CHOICE("service-level", ENUM, service_level_values, "\"content-based\"", LIVE, 0,
-           "ATS message service used for messages from SWIM; content-based = extended for files "
-           "and basic for text; basic rejects files; recipients-based = extended if all "
-           "recipients support it",
+           "Whether messages from SWIM use the basic or the extended ATS service. The basic "
+           "service rejects files. The value content-based selects the extended service only for "
+           "files, and recipients-based selects it if all recipients support it",
            .group = "Conversion"),
     A("extended-recipients", TEXTS, 0, 10000, "[]", "", LIVE, 0,
       "AFTN addresses or prefixes that support the extended ATS service (* matches any letter); "

@@ -81,10 +81,31 @@ static void put_default(struct buf *out, const struct conf_attribute *a)
         buf_printf(out, " %s", a->unit);
 }
 
+/* Says whom a change of the attribute affects, and when it takes effect. */
+static void put_change_notes(struct buf *out, const struct conf_class *class_,
+                             const struct conf_attribute *a)
+{
+    static const char *const reload_notes[] = {
+        [CONF_LIVE] = " Changes apply immediately.",
+        [CONF_NEXT] = " Changes do not affect open associations.",
+        [CONF_REOPEN] = " Changes reopen the listening sockets.",
+        [CONF_RESTART] = " Changes require a restart.",
+    };
+    const enum conf_reload usual_reload = class_->id == CONF_NODE ? CONF_RESTART : CONF_LIVE;
+
+    if ((a->flags & CONF_CALLERS) == CONF_CALLERS)
+        buf_text(out, " Coordinate changes with partners and users.");
+    else if (a->flags & CONF_PARTNERS)
+        buf_text(out, " Coordinate changes with partners.");
+    else if (a->flags & CONF_USERS)
+        buf_text(out, " Coordinate changes with users.");
+    if (a->reload != usual_reload)
+        buf_text(out, reload_notes[a->reload]);
+}
+
 static void put_entry(struct buf *out, const struct conf_class *class_,
                       const struct conf_attribute *a)
 {
-    const enum conf_reload usual_reload = class_->id == CONF_NODE ? CONF_RESTART : CONF_LIVE;
     struct buf line;
 
     buf_init(&line, ENTRY_MAX);
@@ -93,19 +114,13 @@ static void put_entry(struct buf *out, const struct conf_class *class_,
     put_line(out, buf_cstr(&line));
     buf_text(out, ".br\n");
     buf_reset(&line);
+    buf_text(&line, "Value: ");
     put_type(&line, a);
     put_default(&line, a);
     if (a->flags & CONF_SECRET)
-        buf_text(&line, "; secret");
-    if ((a->flags & CONF_CALLERS) == CONF_CALLERS)
-        buf_text(&line, "; partners and user agents rely on it");
-    else if (a->flags & CONF_PARTNERS)
-        buf_text(&line, "; partners rely on it");
-    else if (a->flags & CONF_USERS)
-        buf_text(&line, "; user agents rely on it");
-    if (a->reload != usual_reload)
-        buf_printf(&line, "; %s", conf_reload_name(a->reload));
+        buf_text(&line, "; kept secret");
     buf_text(&line, ".");
+    put_change_notes(&line, class_, a);
     put_line(out, buf_cstr(&line));
     buf_free(&line);
 }
@@ -156,7 +171,7 @@ static void put_reference(struct buf *out, const struct conf_class *class_,
         count++;
     }
     if (count > 0)
-        buf_printf(out, "\nSee the %s class.\n", home->name);
+        buf_printf(out, "\nDescribed above, under the %s class.\n", home->name);
 }
 
 static void put_class(struct buf *out, const struct conf_class *class_)
