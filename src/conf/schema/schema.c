@@ -62,8 +62,8 @@ static const char *const downgrade_values[] = {"auto", "always", "never", NULL};
 #define DROP_LABELS(where)                                                                         \
     CHOICE("drop-labels-up-to", ENUM, label_values, "\"none\"", LIVE, 0,                           \
            "Security labels cannot be carried " where                                              \
-           ". Labels up to this classification are converted to plain text instead. Messages "     \
-           "with any other label cannot use this route")
+           ". Messages up to this classification are sent without their label. Other labelled "    \
+           "messages cannot use this route")
 #define REFERENCE(n, c, r, f, ...)                                                                 \
     {                                                                                              \
         .name = (n), .type = CONF_DN, .refers = CONF_##c, .unit = "", .reload = CONF_##r,          \
@@ -94,9 +94,9 @@ static const char *const downgrade_values[] = {"auto", "always", "never", NULL};
           "Allow a message to take another route after the remote MTA has deferred it. This "      \
           "causes duplicates if that MTA keeps a copy of deferred messages"),                      \
         A("open-interval", INT, 1, SECONDS_MAX, "600", "s", LIVE, f,                               \
-          "Time between connection attempts. Unless you set this explicitly, x400d also makes "    \
-          "quick retries during the first interval, starting after 2 s. These do not count "       \
-          "towards max-open-retries",                                                              \
+          "Time between connection attempts. If you leave this unset, x400d also retries sooner "  \
+          "after the first failure, starting at 2 s. These early retries do not count towards "    \
+          "max-open-retries",                                                                      \
           .usual = {1, DAY_S}),                                                                    \
         A("transfer-interval", INT, 1, SECONDS_MAX, "120", "s", LIVE, f,                           \
           "Time between attempts to transfer a message. Unless you set this attribute or "         \
@@ -179,21 +179,22 @@ static const struct conf_attribute server_attributes[] = {
               "discarded",
               .label = "Dead-letter mailbox"),
     A("default-size-quota", INT, 0, KIB_MAX, "0", "MiB", LIVE, 0,
-      "Size quota for mailboxes that have no size-quota of their own; 0 = no limit. Control "
-      "positions, the dead-letter mailbox and mailboxes with an AFTN address are exempt"),
+      "Size quota for mailboxes that have no size-quota of their own; 0 = no limit. The "
+      "dead-letter mailbox and air traffic mailboxes (control positions, and those with an AFTN "
+      "address) are exempt"),
     A("share-address-space", BOOL, 0, 0, "false", "", LIVE, 0,
       "Enable this if other MTAs have recipients in the same domain, organization and units as "
       "local mailboxes. Mail for an unknown name in that address space is then routed onward "
       "instead of bouncing"),
     CHOICE(
         "backup-routes", ENUM, backup_route_values, "\"all-matching\"", LIVE, 0,
-        "Which routes serve as backups when a connector cannot take a message. With "
-        "equally-specific, a backup's address space or AFTN prefix must be as specific as the main "
-        "route's. With all-matching, broader routes such as the default route also qualify, unless "
-        "their TLS policy is weaker. New sites are created with equally-specific"),
+        "Which routes may take over when a connector cannot take a message. The value "
+        "equally-specific, set for new sites, allows only routes that match the recipient as "
+        "closely as the main route. The value all-matching also allows broader routes, such as "
+        "the default route, unless their TLS policy is weaker"),
     A("default-recipients", ASSIGNMENTS, 0, 1000, "[]", "", LIVE, 0,
-      "Recipients for unknown addresses in each address space, used only if the originator "
-      "allows an alternate recipient; the most specific address space applies. For a catch-all, "
+      "Who receives mail for unknown addresses in each address space; the most specific space "
+      "applies. Only messages that allow an alternate recipient are redirected. For a catch-all, "
       "use a mail rule",
       .example = "C=GB; A= ; P=ACME"),
     A("message-timeout-urgent", INT, 1, AGE_MAX, "2880", "min", LIVE, 0,
@@ -243,8 +244,8 @@ static const struct conf_attribute server_attributes[] = {
       "the limit, a new connection replaces the oldest",
       .label = "Max unbound connections"),
     A("max-unbound-per-source", INT, 1, 100000, "32", "connections", LIVE, 0,
-      "Maximum number of connections awaiting a bind from one IPv4 address or IPv6 /64. For a host "
-      "listed in a connector, the connector's association limit applies if it is higher"),
+      "Maximum number of connections awaiting a bind from one IPv4 address or IPv6 /64. A "
+      "partner's host may always open as many as its connectors allow"),
     A("bind-failures", INT, 0, 100000, "10", "binds", LIVE, 0,
       "Number of failed binds after which a client address is temporarily blocked; 0 = never",
       .group = "Failed binds"),
@@ -264,12 +265,12 @@ static const struct conf_attribute server_attributes[] = {
     A("minimum-free-disk", INT, 0, KIB_MAX, "10", "MiB", LIVE, 0,
       "Free disk space below which no new messages are accepted", .usual = {1, 200 * 1024}),
     A("disk-alarm", INT, 0, 50, "10", "%", LIVE, 0,
-      "Raise an alert if free space falls below this percentage of the store's disk (with "
-      "PostgreSQL, of database-limit). Unless you set this explicitly, the threshold is capped at "
-      "50 GiB. Even with 0, the alert is raised below twice minimum-free-disk"),
+      "Raise an alert if less than this percentage of the store's disk is free. With PostgreSQL, "
+      "database-limit counts as the disk size. If you leave this unset, 50 GiB of free space is "
+      "enough on any disk"),
     A("alert-grace", INT, 0, 1440, "15", "min", LIVE, 0,
-      "How long a failure that may be temporary is shown only as a notice before it raises an "
-      "alert; 0 = alert immediately. The alert is raised earlier if queued mail becomes late"),
+      "How long a temporary failure must last before it raises an alert; 0 = alert immediately. "
+      "Overdue mail in the queue raises the alert sooner"),
     A("queue-alarm", INT, 0, MESSAGES_MAX, "1000", "messages", LIVE, 0,
       "Queue length that is reported as a backlog; 0 = never"),
     A("backup-alarm", INT, 0, 3650, "3", "d", LIVE, 0,
@@ -278,7 +279,7 @@ static const struct conf_attribute server_attributes[] = {
       "Age at which a held message raises an alert; 0 = never"),
     A("collect-alarm", INT, 0, AGE_MAX, "1440", "min", LIVE, 0,
       "Raise an alert if a user agent or x400drop leaves mail unfetched for this long; 0 = never. "
-      "Unless you set this explicitly, mailboxes with P7 access get 3 extra days",
+      "For mailboxes with P7 access, the default is 3 days longer",
       .usual = {1, AGE_MAX}),
     A("working-days", IA5, 1, 64, NULL, "", LIVE, 0,
       "Days on which the collect-alarm and silence-alarm timers run, such as mon-fri, in the "
@@ -303,14 +304,14 @@ static const struct conf_attribute stack_attributes[] = {
       .example = "192.0.2.10"),
     A("public-hosts", HOSTS, 0, 32, "[]", "", LIVE, CONF_CALLERS,
       "Host names or addresses at which partners and users reach this server and its web console. "
-      "If unset, x400d uses the first of these that is available: the public-hosts of the server's "
-      "other stack, local-addresses, or the host name",
+      "If unset, the value is taken from the server's other stack. Failing that, x400d uses "
+      "local-addresses, or else the host name",
       .example = "mta.example.net"),
     CHOICE("connect-from", ENUM, connect_from_values, "\"system\"", NEXT, 0,
-           "How the source address of outbound connections is chosen. The value system uses the "
-           "first entry in local-addresses, or lets the kernel choose if there is none. The value "
-           "public-address prefers the address in public-hosts, if the interface that leads to the "
-           "partner has that address. New sites are created with public-address"),
+           "Source address of outbound connections. The value system uses the first entry in "
+           "local-addresses, or lets the kernel choose if there is none. The value "
+           "public-address, set for new sites, uses the address in public-hosts whenever the "
+           "outgoing interface has that address"),
     A("behind-nat", BOOL, 0, 0, "false", "", LIVE, CONF_PARTNERS,
       "Enable this if a NAT router translates the source address of outbound connections to an "
       "address in public-hosts",
@@ -407,7 +408,7 @@ static const struct conf_attribute connector_attributes[] = {
       "1988-x410",
       .label = "Outgoing S-selector"),
     A("outgoing-p-selector", SELECTOR, 0, 16, NULL, "octets", NEXT, 0,
-      "Called presentation selector of the remote MTA; only used with 1988-normal",
+      "Called presentation selector of the remote MTA; used only if conformance is 1988-normal",
       .label = "Outgoing P-selector"),
     A("incoming-t-selector", SELECTOR, 0, 32, NULL, "octets", NEXT, 0,
       "Calling transport selector of the remote MTA; defaults to outgoing-t-selector",
@@ -483,7 +484,7 @@ static const struct conf_attribute connector_attributes[] = {
     CHOICE("downgrade-content", ENUM, downgrade_values, "\"auto\"", NEXT, 0,
            "Downgrade content type 22 (P22) to type 2 (P2); auto = only on associations that use "
            "1984 P1"),
-    DROP_LABELS("when 1984 P1, P2 or extensions=critical is used"),
+    DROP_LABELS("in the 1984 protocols (P1 and P2), or if extensions is set to critical"),
     CONNECTOR_RESTRICTIONS,
     CHOICE("conformance", ENUM, conformance_values, "\"1988-normal\"", NEXT, CONF_PARTNERS,
            "Protocol for outbound associations; inbound associations use the protocol that the "
@@ -500,19 +501,17 @@ static const struct conf_attribute connector_attributes[] = {
     COLLECT_ALARM,
     A("remote-gdi", GDI, 0, 0, NULL, "", LIVE, 0,
       "Global domain identifier of the remote MTA. If unset, x400d learns it from the trace of "
-      "inbound messages. Until then, x400d assumes a foreign domain, unless the connector has an "
-      "address space in the local domain",
+      "inbound messages",
       .label = "Remote domain"),
     CHOICE("internal-trace", ENUM, trace_values, "\"auto\"", NEXT, 0,
-           "Whether to send or strip internal trace information. With auto, an MTA in another "
-           "domain gets only the entries for redirections and list expansions, and x400d may omit "
-           "the internal trace until it has received mail from the remote MTA"),
+           "Whether to send the internal trace, which lists the MTAs that a message has passed "
+           "through. The value auto sends the full list only to an MTA that appears to be in your "
+           "own domain"),
     CHOICE("extensions", ENUM, extension_values, "\"auto\"", NEXT, 0,
-           "Which envelope extensions to send. The value critical sends only critical extensions; "
-           "the other values send all. The value explicit encodes them with explicit tags, and "
-           "auto does so once the remote MTA has used such tags. Set explicit for an MTA that runs "
-           "the PP 6.0 software. Otherwise PP aborts the transfer or, in X.410 mode, silently "
-           "discards the message"),
+           "Which envelope extensions to send: all, or only critical ones. The value explicit "
+           "sends all in the nonstandard encoding of PP 6.0, an MTA from 1991. Set it for "
+           "partners that run PP, which otherwise rejects or silently discards mail. The value "
+           "auto sends all, and switches to that encoding once the partner uses it"),
     A("strip-bilateral", BOOL, 0, 0, "false", "", NEXT, 0, "Omit per-domain bilateral information",
       .label = "Strip bilateral information"),
     A("own-domain-beyond", BOOL, 0, 0, "false", "", LIVE, 0,

@@ -27,8 +27,8 @@ static const struct conf_attribute account_attributes[] = {
       "or subjects of certificates issued by client-ca",
       .example = "CN=Ann Smith,O=Acme"),
     A("wall-screens", ADDRESSES, 0, 32, NULL, "", LIVE, 0,
-      "IP addresses of wall displays. If the account has the viewer role, its web console sessions "
-      "from these addresses never time out"),
+      "IP addresses of wall displays, whose web console sessions never time out. Allowed only for "
+      "viewer accounts without access to message contents"),
     NOTE,
     SOURCE,
 };

@@ -19,9 +19,9 @@ static const struct conf_attribute aftn_gateway_attributes[] = {
               "Connector to x400aftn; if omitted, it is set to the connector named after the "
               "gateway"),
     CHOICE("send-back", ENUM, send_back_values, "\"own-stations\"", LIVE, 0,
-           "Allow a message to leave by the circuit on which it arrived, so that stations on one "
-           "circuit can reach each other. The circuit must be the addressee's main route. The "
-           "value own-stations allows this only for addressees in the local domain"),
+           "Allow a message to leave by the circuit on which it arrived, if that is the "
+           "addressee's main route. With own-stations, the addressee must also be in your own "
+           "domain, and be routed by a prefix of at least four letters"),
     A("extended-recipients", TEXTS, 0, 10000, "[]", "", LIVE, 0,
       "AFTN addresses or prefixes that support the extended ATS service (* matches any letter); "
       "the extended heading is used if all recipients of a message support it",

@@ -17,7 +17,8 @@ static const char *const fallback_values[] = {
 
 static const struct conf_attribute gateway_attributes[] = {
     A("domain", TEXT, 1, 253, NULL, "", LIVE, CONF_REQUIRED | CONF_PARTNERS,
-      "Internet domain at which every O/R address can be reached", .example = "x400.example.com"),
+      "The gateway's Internet domain; Internet users can reach any O/R address by writing it "
+      "before the @", .example = "x400.example.com"),
     A("or-address", TEXT, 1, 1024, NULL, "", LIVE, CONF_REQUIRED | CONF_PARTNERS,
       "O/R address prefix (C, A, P, O and OUs) under which every Internet address can be "
       "reached; a connector must route it to x400gw",
@@ -37,18 +38,18 @@ static const struct conf_attribute gateway_attributes[] = {
       "Replace local parts longer than 64 bytes, which many mail servers reject, with a short "
       "form stored by the gateway"),
     A("local-domains", TEXTS, 0, 10000, "[]", "", LIVE, 0,
-      "Local Internet domains (including subdomains) to which any X.400 originator may send; "
-      "list a mapped domain here if it has users on the Internet side",
+      "Your own Internet domains (including subdomains), to which any X.400 originator may send. "
+      "Include domains that have both X.400 and Internet mailboxes",
       .page = "Relaying", .example = "example.com"),
     A("relay-from", TEXTS, 0, 10000, "[]", "", LIVE, 0,
       "Address spaces of the originators that may send to external Internet domains. If empty, "
-      "originators must have the same C, A and P as the gateway's or-address (C, A and O if that "
-      "address has no P)",
+      "only originators in the gateway's own PRMD may do so. A gateway without a PRMD allows only "
+      "its own organization (O)",
       .example = "C=GB; A= ; P=ACME"),
     A("trusted-gateways", TEXTS, 0, 10000, "[]", "", LIVE, 0,
-      "Address spaces of other Internet gateways to trust. Mail that entered X.400 through them "
-      "may leave with any Internet From address, and reports about it are relayed to the Internet. "
-      "If empty, this gateway trusts only mail that it brought into X.400 itself",
+      "Address spaces of other Internet gateways to trust. When mail that entered X.400 through "
+      "them returns to the Internet here, it keeps its From address, unverified. Reports on their "
+      "mail are also relayed to the Internet",
       .example = "C=GB; A= ; P=ACME; O=Gate2"),
     A("allow-from", TEXTS, 0, 10000, "[]", "", LIVE, 0,
       "Internet addresses and domains (including subdomains) that may send to X.400; if empty, all "
@@ -108,8 +109,8 @@ static const struct conf_attribute alias_attributes[] = {
 
 static const struct conf_attribute mapping_attributes[] = {
     A("domain", TEXT, 1, 253, NULL, "", LIVE, CONF_REQUIRED,
-      "Internet domain to map. Each subdomain becomes the next O/R address attribute after "
-      "or-prefix, such as an OU",
+      "Internet domain to map. Subdomains extend the O/R address: if acme.example maps to O=Acme, "
+      "sales.acme.example adds OU1=sales",
       .example = "acme.example.com"),
     A("or-prefix", TEXT, 1, 1024, NULL, "", LIVE, CONF_REQUIRED,
       "O/R address prefix (C, A, P, O and OUs, down to any level); O=@ means that the addresses "

@@ -30,7 +30,7 @@ static const struct conf_attribute mailbox_attributes[] = {
       "Age at which mail, read or unread, is deleted without notification; 0 = never"),
     A("enabled", BOOL, 0, 0, "true", "", LIVE, 0,
       "Enable the mailbox. While it is disabled, user agents cannot bind, and messages bounce "
-      "unless they are forwarded to the deputy. Reports are still delivered"),
+      "unless the deputy attribute forwards them. Reports are still delivered"),
     CHOICE("access", ENUM, access_values, "\"none\"", LIVE, CONF_USERS,
            "User agent access to the mailbox; submit = send only, over P3; p3 = send, and "
            "download mail, removing it from the server; p7 = send, and read mail on the server",
@@ -45,9 +45,9 @@ static const struct conf_attribute mailbox_attributes[] = {
       "instead of this mailbox",
       .page = "Redirection", .example = "bob"),
     CHOICE("deputy-when", FLAGS, deputy_values, "[\"away\",\"full\",\"disabled\"]", LIVE, 0,
-           "When to forward messages to the deputy: while the user is away, the mailbox is full, "
-           "or the mailbox is disabled. If neither away-from nor away-until is set, the user "
-           "always counts as away"),
+           "When to forward messages to the recipient in the deputy attribute: while the user is "
+           "away, or the mailbox is full or disabled. If neither away-from nor away-until is set, "
+           "the user always counts as away"),
     A("deliver-to-both", BOOL, 0, 0, "false", "", LIVE, 0,
       "While the owner is away, deliver to both the mailbox and the forwarding recipient",
       .label = "Deliver to both"),

@@ -11,8 +11,8 @@ static const char *const default_kind_values[] = {"unspecified", "queue", NULL};
 
 static const struct conf_attribute swim_gateway_attributes[] = {
     A("targets", TEXTS, 0, 1000, "[]", "", LIVE, 0,
-      "Where messages to SWIM are sent; each row has an AFTN address prefix (* matches all) and an "
-      "AMQP address; the longest matching prefix applies",
+      "Queues or topics on the broker to which the gateway sends. Each row has a recipient's AFTN "
+      "address prefix (* matches all) and an AMQP address; the longest matching prefix applies",
       .example = "LFPYZ;/queues/fpl"),
     A("sources", TEXTS, 0, 32, "[]", "", LIVE, 0,
       "AMQP addresses from which messages to the AMHS are received", .example = "/queues/to-amhs"),
@@ -20,13 +20,12 @@ static const struct conf_attribute swim_gateway_attributes[] = {
       "AMQP addresses among the targets and sources that are topics", .example = "met.reports"),
     CHOICE(
         "default-kind", ENUM, default_kind_values, "\"unspecified\"", LIVE, 0,
-        "How to treat AMQP addresses that the topics attribute does not list. The value queue asks "
-        "the broker for a queue, unless the address begins with topic:// or dsub://. The value "
-        "unspecified lets the broker choose, which can lose messages. If unset, the broker chooses "
-        "only for the gateway's initial addresses, and addresses added later are queues"),
+        "How to treat AMQP addresses that the topics attribute does not list. The recommended "
+        "value, queue, treats them as queues, unless they begin with topic:// or dsub://. With "
+        "unspecified, the broker may treat them as topics, which can lose messages"),
     A("subscription-name", IA5, 1, 64, NULL, "", LIVE, 0,
-      "Prefix of the names of the durable subscriptions to topics; must be unique on the broker; "
-      "after a change, unread messages remain in the old subscriptions",
+      "Name prefix for the gateway's durable topic subscriptions; must be unique on the broker. "
+      "If you change it, unread messages stay behind in the old subscriptions",
       .example = "x400swim-IUTASWIM"),
     A("default-originator", IA5, 8, 8, NULL, "", LIVE, CONF_REQUIRED,
       "AFTN address used as the originator of a message from SWIM whose own originator is missing "
