@@ -45,8 +45,8 @@ struct sim_letter {
     int64_t accepted_ms; /* by the clock of its node */
     int64_t again_ms;    /* when the last copy that it sent once more was on its way */
     unsigned agains;     /* how many of them were accepted */
-    unsigned
-        copied_by[SIM_NODES + 1]; /* by the node that has a copy: a bit for each that made one */
+    /* The number of copies, by the node that has received them and the node whose rule made them */
+    unsigned rule_copies[SIM_NODES + 1][SIM_NODES + 1];
     struct sim_fate fate[SIM_TO];
     struct sim_steered steered[SIM_TO];
 };

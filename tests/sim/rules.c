@@ -111,12 +111,29 @@ static bool has_copy_rule(const struct sim_plan *plan, const struct sim_entry *l
     return false;
 }
 
+/* Another MTA's copy is a message of its own. If it reaches the copier before the original does,
+ * both are copied: an original is never skipped because of its content. */
+static unsigned most_copies(const struct sim_plan *plan, const struct sim_entry *letter, int copier)
+{
+    FOR_EACH_RULE(rule, plan)
+    {
+        const int64_t owner = sim_get(rule, "node");
+
+        if (owner == copier || sim_get(rule, "action") != CONF_COPY)
+            continue;
+        if (rule->to[0] / 100 != owner && matches(rule, letter, sim_get(rule, "for")))
+            return 2;
+    }
+    return 1;
+}
+
 void sim_rules_take_copy(struct sim_node *node, struct sim_letter *l, const json_t *entry)
 {
     const char *id = json_string_value(json_object_get(entry, "mts-id"));
     const char *local = id ? strrchr(id, 'N') : NULL;
     const int here = node->number * 100 + SIM_COPY_USER;
     int copier = 0;
+    unsigned copies;
 
     if (!local || sscanf(local, "N%d.", &copier) != 1 || !strstr(local, ".copy") ||
         sim_get(l->entry, "redirect") == PROHIBITED ||
@@ -124,11 +141,11 @@ void sim_rules_take_copy(struct sim_node *node, struct sim_letter *l, const json
         sim_violated(node->world, "copy-wanted", l->serial, "no rule copies %s to %d", id, here);
         return;
     }
+    copies = ++l->rule_copies[node->number][copier];
     /* A text that comes back after a conversion is another content. */
-    if (l->copied_by[node->number] & 1u << copier && !sim_get(l->entry, "text"))
-        sim_violated(node->world, "copied-once", l->serial, "N%d has copied it to %d twice", copier,
-                     here);
-    l->copied_by[node->number] |= 1u << copier;
+    if (copies > most_copies(node->world->plan, l->entry, copier) && !sim_get(l->entry, "text"))
+        sim_violated(node->world, "copied-once", l->serial, "N%d has copied it to %d %u times",
+                     copier, here, copies);
 }
 
 static bool was_held(struct sim_world *w, const struct sim_letter *l, int node)
@@ -157,7 +174,7 @@ void sim_rules_judge(struct sim_world *w, const struct sim_letter *l, int recipi
         if (action == CONF_HOLD && !was_held(w, l, node))
             sim_violated(w, "held-first", l->serial, "N%d has not held it for %d", node, recipient);
         if (action == CONF_COPY && rule->to[0] == node * 100 + SIM_COPY_USER &&
-            sim_get(l->entry, "redirect") != PROHIBITED && !(l->copied_by[node] & 1u << node))
+            sim_get(l->entry, "redirect") != PROHIBITED && l->rule_copies[node][node] == 0)
             sim_violated(w, "copied", l->serial, "N%d has not copied it", node);
     }
 }
