@@ -97,14 +97,17 @@ bool host_is_missing(const struct subject *s, struct finding *f)
 bool node_has_crashed(const struct subject *s, struct finding *f)
 {
     const bool is_failover = !s->c->cluster_view && strcmp(s->name, s->c->p.node) != 0;
+    const bool is_running = !s->c->cluster_view || cluster_node_is_running(s->c, s->name);
 
     describe_failed_host(s, f, s->name);
     f->since_ms = x4_json_int(s->failure, "since-ms");
     /* This alert may end, or x400d may crash again, before the usual delay has passed. A node of a
      * cluster that stays down is notified by node-gone, with the delay. */
-    f->is_immediate = !s->c->cluster_view || cluster_node_is_running(s->c, s->name);
+    f->is_immediate = is_running;
     if (is_failover)
         f->headline = TEXT("x400d has failed on %s, and %s has taken over", s->name, s->c->p.node);
+    else if (is_running)
+        f->headline = TEXT("x400d has failed on %s, and has been restarted", s->name);
     else
         f->headline = TEXT("x400d has failed on %s", s->name);
     f->text =
