@@ -206,6 +206,8 @@ static void put_rule(const struct sim_plan *plan, const struct sim_entry *rule, 
     buf_text(out, "condition: '");
     put_address_term(plan, "to", sim_get(rule, "for"), out);
     put_address_term(plan, " from", sim_get(rule, "from"), out);
+    /* The ledger knows only letters, so it could not judge a rule's effect on a memo (office.c). */
+    buf_text(out, " -to:\"P=OFFICE\"");
     if (sim_get(rule, "larger"))
         buf_printf(out, " size>%d", (int)sim_get(rule, "larger"));
     if (sim_get(rule, "urgent"))
