@@ -272,13 +272,14 @@ struct converters {
     size_t count;
 };
 
-/* Our grandchildren, without the dead, which have no memory. */
+/* Finds our grandchildren, except dead ones, which have no memory. They are sorted, so that two
+ * results can be compared. */
 static struct converters find_converters(void)
 {
     struct converters found = {.count = 0};
     glob_t all;
 
-    assert_int_equal(glob("/proc/[0-9]*/status", GLOB_NOSORT, NULL, &all), 0);
+    assert_int_equal(glob("/proc/[0-9]*/status", 0, NULL, &all), 0);
     for (size_t i = 0; i < all.gl_pathc; i++) {
         const char *path = all.gl_pathv[i];
 
