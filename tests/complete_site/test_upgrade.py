@@ -8,6 +8,7 @@ import re
 import pytest
 
 from . import guide
+from .conftest import needs_site
 from .forms import INSTALL_NEW_PACKAGES, PACKAGES, SingleHost
 from .hosts import SHARED
 
@@ -112,6 +113,7 @@ def test_upgrade(site_class, packages, tmp_path):
         assert {'x400d', 'x400-admin', 'x400drop', 'x400gw', 'x400aftn', 'x400swim'} <= members
 
 
+@needs_site()
 def test_downgrade(packages, tmp_path):
     def downgrade(after_each_step):
         site.main_host.shell(INSTALL_NEW_PACKAGES + guide.block('backup', 'Downgrade'))
