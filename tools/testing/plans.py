@@ -260,17 +260,20 @@ def release() -> Plan:
     full_forms = FullForms('full-forms').needing(optimised)  # Some tests take their cases from a program.
     full_forms.described('lists the tests that the bounds stages must run')
 
-    lane = [full_forms, site, old, mixed, analyzer]
+    portable = [fresh_debian(f'portable-{proof}', '13', proof)
+                for proof in ('install', 'minimal', 'rpm', 'container', 'clang')]
+    # The site's stories spend most of their time waiting, and these stages spend most of theirs compiling.
+    compiling = [stage.in_idle_time() for stage in (analyzer, *portable)]
+
+    lane = [old, mixed]
     for debian in '12', '13':
         fresh = fresh_debian(f'fresh-{debian}', debian, 'demo', 'test', 'unprivileged', 'test-root', 'swim')
         packages = fresh_debian(f'packages-{debian}', debian,
                                 'clone', 'package', 'guide', 'gateway', 'cluster', 'upgrade')
         lane += [fresh.within(minutes=180), packages.within(minutes=180)]
-    lane += [fresh_debian(f'portable-{proof}', '13', proof)
-             for proof in ('install', 'minimal', 'rpm', 'container', 'clang')]
     plan.bounds = [system, cluster]
     # The bounds come last, so that the verdict is known earlier.
-    plan.phases += [time_lapses, [lane], [plan.bounds]]
+    plan.phases += [time_lapses, [[full_forms, site], compiling], [lane], [plan.bounds]]
     return plan
 
 
