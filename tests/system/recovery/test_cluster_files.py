@@ -32,6 +32,11 @@ def test_bad_argument_locks_nothing(tmp_path, argument, reason):
     assert [path.name for path in tmp_path.iterdir()] == ['file']
 
 
+def test_without_chattr_the_error_names_the_package(tmp_path):
+    done = subprocess.run([LOCK, tmp_path / 'good'], env={'PATH': tmp_path}, capture_output=True, text=True)
+    assert done.returncode == 1 and 'install the package e2fsprogs' in done.stderr
+
+
 @pytest.mark.needs('pacemaker', 'namespaces')
 def test_locked_mount_point_is_writable_only_while_mounted(tmp_path):
     script = """
