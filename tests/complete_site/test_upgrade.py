@@ -116,6 +116,8 @@ def test_upgrade(site_class, packages, tmp_path):
 @needs_site()
 def test_downgrade(packages, tmp_path):
     def downgrade(after_each_step):
+        # Release 0.5 mistakes the backup's stamp for a misplaced file once it is ten minutes old.
+        site.main_host.shell('touch --no-create --date tomorrow /var/spool/x400drop/backups.txt')
         site.main_host.shell(INSTALL_NEW_PACKAGES + guide.block('backup', 'Downgrade'))
         after_each_step()
 
