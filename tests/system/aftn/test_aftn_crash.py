@@ -6,6 +6,7 @@ import pytest
 
 from aftn.test_aftn_dead_circuit import IN_FLIGHT_MAX
 from harness import circuit_kills
+from harness.mta import wait_for
 
 pytestmark = [pytest.mark.unrecorded('transfers are cut off'), pytest.mark.needs('minutes')]
 
@@ -25,5 +26,7 @@ def test_nothing_is_lost_and_only_what_was_being_written_comes_twice(circuit, fo
         else:
             assert doubles == 0, step
         twice += doubles
+        if kind == 'plain':  # The next kill would repeat a message that TCP has not yet confirmed.
+            wait_for(lambda: not any(entry['open'] for entry in x.journal('')), 'no message is in flight')
     x.nothing_more()
     form.figure(f'messages that the centre got twice after {len(steps)} kills', twice)
