@@ -17,6 +17,7 @@ from harness.crossing import SENDER, letter
 from harness.disk import MIB, Disk
 from harness.form import Form
 from harness.gateway import DOMAIN, Gateway, gateway_objects
+from harness.console import Console, trust
 from harness.lab import FENCED, FROZEN, GONE, HOSTS, NO_ANSWER, PORT, TEMPORARY, Active
 from harness.mta import HANGS, wait_for
 from harness.site import Place
@@ -152,6 +153,22 @@ def test_events_about_a_past_outage_are_marked_as_resolved(lab):
         wait_for(lambda: not node.is_ready(), 'it is frozen')
     lab.wait_ready()
     wait_for(lambda: {text.split(':')[0] for text in summaries()} == {'resolved'}, 'the notices', every=0.5)
+
+
+def test_the_console_marks_a_list_that_lacks_other_nodes(cold):
+    def marker():
+        answer = viewer.ask('GET', '/api/v1/associations')
+        assert answer.status == 200
+        return answer.headers.get('X400-Incomplete')
+
+    trust(cold.nodes[0])
+    lab = cold.open()
+    console = Console(lab.nodes[0]).start()
+    lab.callback(console.stop)
+    viewer = console.person('viewer')
+    wait_for(lambda: marker() is None, 'the list is complete')
+    with read_only(lab):
+        wait_for(lambda: marker() == 'yes', 'the list is marked', every=0.1)
 
 
 def slowed(lab):

@@ -57,7 +57,8 @@ static const char *harmless_type(const char *type)
 
 static void pass_answer(struct request *r, unsigned status)
 {
-    static const char *const passed[] = {"ETag", "Content-Range", "Accept-Ranges", "Retry-After"};
+    static const char *const passed[] = {"ETag", "Content-Range", "Accept-Ranges", "Retry-After",
+                                         "X400-Incomplete"};
     struct api_call *call = r->call;
     const char *type = harmless_type(api_call_header(call, "Content-Type"));
     const char *length = api_call_header(call, "Content-Length");
