@@ -246,7 +246,8 @@ static const struct conf_attribute server_attributes[] = {
       "Maximum number of connections awaiting a bind from one IPv4 address or IPv6 /64. A "
       "partner's host may always open as many as its connectors allow"),
     A("bind-failures", INT, 0, 100000, "10", "binds", LIVE, 0,
-      "Number of failed binds after which a client address is temporarily blocked; 0 = never",
+      "Number of failed binds allowed before a client address is temporarily blocked; 0 = never "
+      "block",
       .group = "Failed binds"),
     A("bind-block", INT, 1, SECONDS_MAX, "10", "s", LIVE, 0,
       "How long a client address is initially blocked; each further failed bind doubles the time",
@@ -364,8 +365,8 @@ static const struct conf_attribute stack_attributes[] = {
 static const struct conf_attribute connector_attributes[] = {
     A("display-name", TEXT, 0, 256, NULL, "", LIVE, 0, "Display name"),
     A("enabled", BOOL, 0, 0, "true", "", LIVE, 0,
-      "Enable the connector; false = outbound messages remain queued and inbound associations are "
-      "rejected"),
+      "Enable the connector; false = outbound messages take a backup route or remain queued, and "
+      "inbound associations are rejected"),
     REFERENCE("stack", STACK, LIVE, CONF_REQUIRED | CONF_PARTNERS,
               "Transport stack for associations with the remote MTA"),
     A("remote-mta-name", IA5, 1, LIMIT_MTA_NAME, NULL, "", NEXT, CONF_REQUIRED,
@@ -396,18 +397,17 @@ static const struct conf_attribute connector_attributes[] = {
     A("remote-port", INT, 1, 65535, "102", "", NEXT, 0, "TCP port to connect to"),
     A("local-address", ADDRESS, 0, 0, NULL, "", NEXT, CONF_PARTNERS,
       "Source address of outbound connections; if unset, the stack's connect-from setting applies. "
-      "In an active/active cluster, new connectors are created with this set to the first virtual "
-      "address",
+      "In an active/active cluster with several virtual addresses, new connectors are created with "
+      "this set to one of them",
       .example = "192.0.2.10"),
     A("outgoing-t-selector", SELECTOR, 0, 32, NULL, "octets", NEXT, 0,
       "Called transport selector of the remote MTA", .group = "Outbound associations",
       .label = "Outgoing T-selector", .example = "X400"),
     A("outgoing-s-selector", SELECTOR, 0, 16, NULL, "octets", NEXT, 0,
-      "Called session selector of the remote MTA; not used if conformance is set to 1984 or "
-      "1988-x410",
+      "Called session selector of the remote MTA; allowed only if conformance is 1988-normal",
       .label = "Outgoing S-selector"),
     A("outgoing-p-selector", SELECTOR, 0, 16, NULL, "octets", NEXT, 0,
-      "Called presentation selector of the remote MTA; used only if conformance is 1988-normal",
+      "Called presentation selector of the remote MTA; allowed only if conformance is 1988-normal",
       .label = "Outgoing P-selector"),
     A("incoming-t-selector", SELECTOR, 0, 32, NULL, "octets", NEXT, 0,
       "Calling transport selector of the remote MTA; defaults to outgoing-t-selector",
