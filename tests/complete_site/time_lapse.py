@@ -22,6 +22,7 @@ FIRST_DAY = THURSDAY
 FIRST_STEPS = 25, 40, 115, 300
 CHANNEL_CHECK_EVERY = 20 * MINUTE  # the default of x400aftn, and therefore the longest step
 SHORTEST_REPORT_INTERVAL = 21  # x400drop renews its status after this many seconds
+ONE_REPORT_STEP = 40  # x400drop reports to x400d every 30 s, and each report is valid for 110 s
 BRIEF_ALERT_SECONDS = 10  # a third of the delay before a notification
 SYNC_EVERY = 30 * MINUTE  # A sync costs as much as a step. Its timer runs more often, which is only safer.
 REBOOT_TIME = 5 * MINUTE
@@ -309,11 +310,18 @@ class ActiveActive(TimeLapse, forms.ActiveActive):
             self.hosts[owner].wait_until(f'ip -brief address | grep -F {address}/')
         self.main_host.wait_until('x400ctl node list | grep -cw ready | grep -x 3')
 
+    def renew_stored_report(self):
+        """After a long step, another node may get x400drop's report too late, and store that x400drop is
+        silent. A restarted node would load that state. A short step replaces it with a current report."""
+        self.step(ONE_REPORT_STEP)
+        self.wait_at_rest()
+
     def patch_and_reboot(self):
         """The nodes take turns. The companion services do not fail over, so a reboot of their host would be
         a real outage. There, only x400d is upgraded."""
         node = next(self.next_to_patch)
         if node is self.main_host:
+            self.renew_stored_report()
             node.shell(guide.block('cluster-maintenance', 'Upgrading', {'apt .*\n': ''}))
         else:
             node.shell(guide.quoted('cluster-maintenance', 'x400ctl node drain'))
