@@ -53,8 +53,8 @@ class Exemption(enum.Enum):
     # The sender is told that the message may or may not have been accepted.
     IN_DOUBT = 'docs/guide/provider.md', 'P7 offers no way to find out whether the provider accepted it'
     # These two affect only the order.
-    HELD_BY_BROKER = 'docs/guide/swim.md', 'until the broker times out that connection'
-    REPEATED_ON_REQUEST = 'docs/reference/conformance.md', 'later messages can overtake it'
+    HELD_BY_BROKER = 'docs/guide/swim.md', 'redelivers it only after that connection times out'
+    REPEATED_ON_REQUEST = 'docs/reference/conformance.md', 'Later messages can overtake the repetition'
 
 
 @dataclasses.dataclass
