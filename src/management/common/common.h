@@ -46,6 +46,7 @@ struct control_params {
     const char *trace_directory; /* NULL: protocol traces are not available */
     /* The node that last used this SQLite store, if it did not stop in order; otherwise NULL. */
     const char *crashed_node;
+    int64_t store_device; /* the file system that holds an SQLite store (st_dev); otherwise 0 */
 };
 
 struct mta *control_mta(const struct control *c);

@@ -22,6 +22,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 enum { OPEN_FILES = 65536, MEMORY_MS = 10 * 1000 };
@@ -107,6 +108,15 @@ static const char *choose_trace_directory(struct daemon *d)
     return d->trace_directory;
 }
 
+static int64_t store_device(const struct daemon *d)
+{
+    struct stat directory;
+
+    if (d->storage.engine != &engine_sqlite || stat(d->storage.name, &directory) != 0)
+        return 0;
+    return (int64_t)directory.st_dev;
+}
+
 static int make_parts(struct daemon *d)
 {
     const struct mta_params mta = {
@@ -124,6 +134,7 @@ static int make_parts(struct daemon *d)
         .started_ms = wall(d),
         .trace_directory = choose_trace_directory(d),
         .crashed_node = d->follows_crash ? d->crashed_node : NULL,
+        .store_device = store_device(d),
     };
     int error = mta_new(&mta, &d->mta);
 

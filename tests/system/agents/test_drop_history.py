@@ -17,6 +17,7 @@ from harness.ber import ia5, tlv
 from harness.disk import MIB, Disk
 from harness.drop import SAFE, X400DROP, Drop, RemoteDrop, edifact, x12
 from harness.mta import HANGS, wait_for
+from harness.site import Place, site
 from harness.tester import ipm
 from harness.wire import Wire
 
@@ -421,6 +422,33 @@ def test_a_filling_disk_is_a_warning(mta, drop, tmp_path, monkeypatch):
         wait_for(lambda: 'folders:disk-low' in str(mta.look('/v1/attention')), 'the alert')
         drop.configure(keep_sent=0)
         assert drop.once().run('status')[0] == 0
+
+
+@pytest.mark.needs('namespaces')
+@pytest.mark.parametrize('is_shared', [True, False], ids=['one-disk', 'two-disks'])
+def test_each_filling_disk_is_one_fault(world, tmp_path, is_shared):
+    def filling_disk(name):
+        disk = disks.enter_context(contextlib.closing(Disk(tmp_path / name, 'tmpfs', 64 * MIB)))
+        (disk.path / 'filling').write_bytes(bytes(36 * MIB))
+        return disk
+
+    def disk_alerts():
+        alerts = [a for a in mta.look('/v1/attention') if a['id'].startswith(('disk:', 'folders:disk-low'))]
+        return alerts if len(alerts) == 2 else None
+
+    with contextlib.ExitStack() as disks:
+        of_store = filling_disk('first')
+        of_folders = of_store if is_shared else filling_disk('second')
+        london = Place('london')
+        mta = world.mta(london, site(london), store=of_store.directory / 'store', prefix=of_store.prefix)
+        mta.start().ctl('set', london.server, 'disk-alarm=50')
+        (of_folders.path / 'folders').mkdir()
+        drop = Drop(mta, 'ann', {'p': london.user('bob')})
+        drop.configure(folders=str(of_folders.directory / 'folders'), disk_alarm=50)
+        drop.prefix = of_folders.prefix
+        drop.once()
+        rows = [alert['rule'] for alert in wait_for(disk_alerts, 'both alerts') if 'part-of' not in alert]
+        assert sorted(rows) == (['disk'] if is_shared else ['disk', 'folders'])
 
 
 def test_files_are_withdrawn_while_the_server_is_down(mta, drop):

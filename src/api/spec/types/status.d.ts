@@ -259,6 +259,8 @@ declare namespace Api {
      * A unique identifier for the set of folders. If absent, the request only checks the mailbox.
      */
     folders?: string;
+    /** The device number of the file system that holds the folders, or 0 if it is not known. */
+    device?: Integer;
     /** The maximum number of seconds until the next status report, or 0 if x400drop is stopping. */
     'valid-s'?: Integer;
     /** The current faults. If this is present, `stuck` and `look` are ignored. */

@@ -3,6 +3,14 @@
 #include "management/attention/rules/rules.h"
 
 #include "base/service_fault.h"
+#include "management/common/context.h"
+
+static bool is_about_disk_of_store(const struct subject *s, const struct service_fault *fault)
+{
+    const int64_t device = x4_json_int(s->drop, "device");
+
+    return fault->cause == FAULT_DISK_LOW && device != 0 && device == s->c->p.store_device;
+}
 
 static const char *key_of(const struct subject *s, const char *dn,
                           const struct service_fault *fault)
@@ -44,6 +52,11 @@ static bool describe(const struct subject *s, struct finding *f)
         f->text = TEXT("Mailbox %s: %s", conf_dn_leaf(dn), fault.text);
     if (fault.cause == FAULT_MAILBOX_STORE)
         f->causes[0] = "store";
+    /* x400d watches the same disk, and either program may be the first to find it low. */
+    if (is_about_disk_of_store(s, &fault)) {
+        f->fault = DISK_FAULT;
+        f->causes[0] = STORE_FAULT;
+    }
     if (command)
         offer(f, "command", TEXT("%s", json_string_value(command)));
     json_decref(command);

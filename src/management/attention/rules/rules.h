@@ -62,6 +62,7 @@ enum { AFTERMATH_MS = MINUTE_MS };
 
 /* Values for finding.fault and finding.causes */
 #define STORE_FAULT  "store space"
+#define DISK_FAULT   "store disk low"
 #define DAMAGE_FAULT "store damage"
 #define BACKUP_FAULT "backups"
 /* Returns the fault key that an invalid certificate of the connector's stack would have, or NULL if

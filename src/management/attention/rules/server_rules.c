@@ -206,6 +206,7 @@ bool disk_fills(const struct subject *s, struct finding *f)
         f->causes[0] = STORE_FAULT;
     }
     f->object = TEXT("%s", server->dn);
+    f->fault = DISK_FAULT;
     f->headline = is_database ? "The database is filling up" : "The disk is filling up";
     f->text = TEXT("%lld MiB left; new mail is refused below %lld MiB. %s, or reduce "
                    "tracking-retention, until %lld MiB are free",

@@ -9,6 +9,8 @@
 #include "prog/x400drop/settings/settings.h"
 #include "ua/submission.h"
 
+#include <sys/stat.h>
+
 enum { TIMEOUT_S = 60, BLOCK = 64 * KIB };
 
 static struct api_call *open_call(struct client *client, struct api_request request)
@@ -86,6 +88,14 @@ static int send_report(struct client *client, json_t *report)
     return call_finish(client, &call, &client->mailbox);
 }
 
+/* This lets x400d raise only one alert about a disk that also holds its store. */
+static int64_t device_of_folders(const struct drop *d)
+{
+    struct stat top;
+
+    return fstat(d->context->root, &top) == 0 ? (int64_t)top.st_dev : 0;
+}
+
 /* Release 0.5 of x400d reads "stuck" and "look" instead of "faults", and rejects a long report. */
 static int observe_as(struct drop *d, const char *name, int64_t valid_s)
 {
@@ -103,6 +113,7 @@ static int observe_as(struct drop *d, const char *name, int64_t valid_s)
                        "look", first_text(d, faults, ALERT_WARNING), "faults", faults, "starting",
                        !d->has_checked_everything, "flows", "in", flow_json(&d->in), "out",
                        flow_json(&d->out));
+    json_object_set_new(report, "device", json_integer(device_of_folders(d)));
     error = send_report(d->client, report);
     if (error == X4_EINVAL && json_object_del(report, "faults") == 0)
         error = send_report(d->client, report);
