@@ -177,7 +177,7 @@ static struct problem *problem_for(struct attention *a, const struct finding *f,
 
     snprintf(id, sizeof(id), "%s%s%s:%s%s", f->rule->name, is_of_node ? "@" : "", node, part,
              object);
-    if (!f->is_explained)
+    if (!f->is_explained && !f->is_recovering)
         return find_or_add(a, id);
     m = sorted_table_find(a->by_id, a->count, id);
     return m && !m->solved_ms ? m : NULL;

@@ -428,14 +428,18 @@ def test_a_filling_disk_is_a_warning(mta, drop, tmp_path, monkeypatch):
 @pytest.mark.parametrize('is_shared', [True, False], ids=['one-disk', 'two-disks'])
 def test_each_filling_disk_is_one_fault(world, tmp_path, is_shared):
     def filling_disk(name):
-        disk = disks.enter_context(contextlib.closing(Disk(tmp_path / name, 'tmpfs', 64 * MIB)))
-        (disk.path / 'filling').write_bytes(bytes(36 * MIB))
+        disk = disks.enter_context(contextlib.closing(Disk(tmp_path / name, 'tmpfs', 256 * MIB)))
+        (disk.path / 'filling').write_bytes(bytes(136 * MIB))
         return disk
 
     def disk_alerts():
         alerts = [a for a in mta.look('/v1/attention') if a['id'].startswith(('disk:', 'folders:disk-low'))]
         return alerts if len(alerts) == 2 else None
 
+    def rows():
+        return sorted(a['rule'] for a in wait_for(disk_alerts, 'both alerts') if 'part-of' not in a)
+
+    expected = ['disk'] if is_shared else ['disk', 'folders']
     with contextlib.ExitStack() as disks:
         of_store = filling_disk('first')
         of_folders = of_store if is_shared else filling_disk('second')
@@ -447,8 +451,12 @@ def test_each_filling_disk_is_one_fault(world, tmp_path, is_shared):
         drop.configure(folders=str(of_folders.directory / 'folders'), disk_alarm=50)
         drop.prefix = of_folders.prefix
         drop.once()
-        rows = [alert['rule'] for alert in wait_for(disk_alerts, 'both alerts') if 'part-of' not in alert]
-        assert sorted(rows) == (['disk'] if is_shared else ['disk', 'folders'])
+        assert rows() == expected
+
+        # The free space is now above the limit of x400d, but not far enough to resolve its alert.
+        mta.ctl('set', london.server, 'disk-alarm=40')
+        wait_for(lambda: 'until 122 MiB are free' in str(disk_alerts()), 'the new limit')
+        assert rows() == expected
 
 
 def test_files_are_withdrawn_while_the_server_is_down(mta, drop):

@@ -199,7 +199,7 @@ bool disk_fills(const struct subject *s, struct finding *f)
 
     if (free_mib >= resolved_mib)
         return false;
-    f->is_explained = free_mib >= warning_mib;
+    f->is_recovering = free_mib >= warning_mib;
     /* A full disk has its own alert, but must not resolve this warning. */
     if (free_mib < minimum_mib) {
         f->is_explained = true;
