@@ -78,6 +78,7 @@ def test_recipe_copy_a_station(london):
     assert len(london.messages('Supervisor')) == 4
 
 
+@pytest.mark.needs('curl')
 def test_recipe_hold_for_a_script(london):
     follow_guide(london, 'Holding')
     follow_guide(london, 'Holding', 1)
