@@ -82,16 +82,17 @@ class Link:
             self.mta.ctl('connector', 'open', self.connector)
         assert (event['check'], self.refused_call(), self.handshakes) == (check, check, before)
 
-    def reload(self, number):
+    @contextlib.contextmanager
+    def reloading(self, number):
+        """Change the files within this block. x400d may notice a change before it is told to reload, and logs
+        it only once, so the earlier events must be counted before the change."""
         with self.event(number) as event:
+            yield event
             self.mta.process.send_signal(signal.SIGHUP)
-        return event
 
     def replace(self, path, octets, number):
-        """x400d may notice the new file before it is told to reload, and says a fault only once."""
-        with self.event(number) as event:
+        with self.reloading(number) as event:
             put(path, octets)
-            self.mta.process.send_signal(signal.SIGHUP)
         return event
 
     def attention(self):

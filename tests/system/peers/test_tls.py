@@ -110,16 +110,15 @@ def test_revocation(link):
     link.show(leaf)
     assign(link.mta, link.stack, revocation_lists=lists)
     link.fails('revocation-list', 'stack')
-    lists.write_bytes(link.ca.revocation_list() + middle.revocation_list(days=(-2, -1)))
-    assert 'expired on' in link.reload(DOUBTFUL)['detail']
+    expired = link.ca.revocation_list() + middle.revocation_list(days=(-2, -1))
+    assert 'expired on' in link.replace(lists, expired, DOUBTFUL)['detail']
     link.fails('revocation-list', 'stack')
     assert link.attention() == [('stopped', 'A revocation list of “TCP” has expired')]
     assert f'revocation-lists {lists} has expired' in link.mta.run('status')[1]
-    lists.write_bytes(link.ca.revocation_list() + middle.revocation_list())
-    link.reload(READ)
+    link.replace(lists, link.ca.revocation_list() + middle.revocation_list(), READ)
     with link.call() as client:
-        lists.write_bytes(link.ca.revocation_list(middle) + middle.revocation_list())
-        assert link.reload(WITHDRAWN)['check'] == 'revoked'
+        revoking = link.ca.revocation_list(middle) + middle.revocation_list()
+        assert link.replace(lists, revoking, WITHDRAWN)['check'] == 'revoked'
         with pytest.raises((P1Error, OSError)):
             client.release()
     link.fails('revoked', 'certificate')
@@ -130,9 +129,10 @@ def test_revocation(link):
     link.fails('revocation-list', 'stack')
     assign(link.mta, link.connector, trust_anchors=middle.path)  # an anchor needs no list about itself
     link.passes()
-    lists.write_bytes(middle.revocation_list(leaf))
-    lists.write_bytes(middle.openssl('crl', '-in', lists, '-outform', 'DER'))
-    link.reload(READ)
+    in_pem = link.ca.home / 'revoking.pem'
+    in_pem.write_bytes(middle.revocation_list(leaf))
+    with link.reloading(READ):
+        lists.write_bytes(middle.openssl('crl', '-in', in_pem, '-outform', 'DER'))
     link.fails('revoked', 'certificate')
 
 
@@ -178,14 +178,15 @@ def test_renewal_keeps_what_works(link):
                 (text[:200], key, 'damaged'), (b'', key, 'empty'), (b'\xff' * 99, key, 'no certificate'),
                 (text, new.openssl('pkey', '-in', new.key, '-aes128', '-passout', 'pass:word'), 'passphrase'),
                 (early.path.read_bytes(), early.key.read_bytes(), 'not valid before')]:
-            link.own.path.write_bytes(certificate)
-            link.own.key.write_bytes(its_key)
-            assert why in link.reload(UNUSABLE)['detail']
+            with link.reloading(UNUSABLE) as event:
+                link.own.path.write_bytes(certificate)
+                link.own.key.write_bytes(its_key)
+            assert why in event['detail']
             assert shown() == 'london'
         assert link.attention() == [('soon', 'A certificate of “TCP” cannot be used')]
-        link.own.path.write_bytes(text)
-        link.own.key.write_bytes(key)
-        link.reload(READ)
+        with link.reloading(READ):
+            link.own.path.write_bytes(text)
+            link.own.key.write_bytes(key)
         assert shown() == 'renewed'
         lasting.release()
     assert link.attention() == [('soon', 'A certificate of “TCP” expires soon')]
@@ -213,8 +214,8 @@ def test_start_without_a_usable_certificate(unstarted):
     assign(mta, link.connector, open_interval=3600)
     link.fails('own-certificate', 'stack')
     mta.send(mta.place.user('ann'), [link.peer.user('eve')])
-    os.rename(kept, link.own.key)
-    link.reload(READ)
+    with link.reloading(READ):
+        os.rename(kept, link.own.key)
     wait_for(lambda: link.peer.received, 'the call is repeated at once')
     assert 'WARNING' not in mta.run('status')[1]
 

@@ -105,8 +105,7 @@ def test_forms_of_anchors_and_lists(link):
     lists = use_lists(link, der(other.revocation_list()) + der(link.ca.revocation_list()))
     link.passes()
     revoking = put(other.home / 'list', link.ca.revocation_list(link.theirs))
-    put(lists, link.ca.openssl('crl2pkcs7', '-in', revoking))
-    link.reload(READ)
+    link.replace(lists, link.ca.openssl('crl2pkcs7', '-in', revoking), READ)
     link.fails('revoked', 'certificate')
 
 
@@ -128,8 +127,7 @@ def test_renewals_and_a_stop_while_a_list_is_parsed(link):
     lists = use_lists(link, link.ca.revocation_list())
     large = long_list(link, 5000)
     assert len(large) > 256 << 10
-    put(lists, large)
-    link.reload(READ)
+    link.replace(lists, large, READ)
     link.fails('revoked', 'certificate')
     for n in (1, 2):
         put(lists, large + b'\n' * n)
@@ -153,8 +151,7 @@ def test_a_list_of_more_than_eight_megabytes(link):
     (link.ca.home / 'index').write_text('')
     lists = use_lists(link, link.ca.revocation_list(days=(-2, 7)))
     with link.call(), link.call():
-        put(lists, large)
-        assert on_the_loop(link.reload, READ) < 3 / 4
+        assert on_the_loop(link.replace, lists, large, READ) < 3 / 4
         assert {event['fields']['check'] for event in link.mta.wait_event(WITHDRAWN, 2)} == {'revoked'}
 
 
@@ -215,8 +212,7 @@ def test_a_revoked_intermediate_among_the_anchors(link, with_root):
     link.passes()
     # Where the list names its issuer's key, as real ones do, OpenSSL does not apply it to an anchor.
     revoking = link.ca.revocation_list(middle, extension='authorityKeyIdentifier=keyid:always')
-    put(lists, middle.revocation_list() + revoking)
-    link.reload(READ)
+    link.replace(lists, middle.revocation_list() + revoking, READ)
     link.fails('revoked', 'certificate')
 
 
@@ -224,8 +220,7 @@ def test_a_pin_needs_no_list_but_can_be_revoked(link):
     assign(link.mta, link.connector, remote_certificates=link.theirs.path)
     lists = use_lists(link, b'damaged')
     link.passes()
-    put(lists, link.ca.revocation_list(link.theirs))
-    link.reload(READ)
+    link.replace(lists, link.ca.revocation_list(link.theirs), READ)
     link.fails('revoked', 'certificate')
 
 
@@ -331,8 +326,7 @@ def test_an_older_list_admits_nobody_again(link, old, new, why):
 def test_an_older_list_admits_nobody_after_a_crash(link):
     older = link.ca.revocation_list(days=(-2, 7))
     lists = use_lists(link, older)
-    put(lists, link.ca.revocation_list(link.theirs))
-    link.reload(READ)
+    link.replace(lists, link.ca.revocation_list(link.theirs), READ)
     put(lists, older)
     for _ in range(2):
         assign(link.mta, link.stack, note=str(_))  # commits are in order
@@ -356,8 +350,7 @@ def test_a_list_that_is_too_large_to_be_kept_is_missed_after_a_restart(link):
     for _ in range(2):
         assert 'too large to save' in link.mta.restart().run('status')[1]
     assert 'are still accepted' in link.mta.events(UNUSABLE)[-1]['fields']['effect']
-    put(lists, newer)
-    link.reload(READ)
+    link.replace(lists, newer, READ)
     assert 'is older' not in link.mta.run('status')[1] + link.mta.restart().run('status')[1]
 
 
@@ -383,16 +376,14 @@ def test_a_delta_stays_until_something_newer_comes(link):
     for octets in complete + first, complete:
         assert 'is older than the delta dated' in link.replace(lists, octets, UNUSABLE)['detail']
         link.fails('revoked', 'certificate')
-    put(lists, ca.revocation_list(number=4) + first)
-    link.reload(READ)
+    link.replace(lists, ca.revocation_list(number=4) + first, READ)
     link.passes()
 
 
 def test_an_authority_that_counts_anew_still_revokes(link):
     ca = link.ca
     lists = use_lists(link, ca.revocation_list(days=(-3, -2), number=9))
-    put(lists, ca.revocation_list(days=(-2, 7), number=5))
-    link.reload(READ)
+    link.replace(lists, ca.revocation_list(days=(-2, 7), number=5), READ)
     link.passes()
     event = link.replace(lists, ca.revocation_list(link.theirs, number=1), UNUSABLE)
     assert 'has a lower number' in event['detail']
