@@ -45,7 +45,7 @@ static bool warns(const char *server, int64_t total, int64_t left)
     applies = disk_fills(&(struct subject){.c = &control, .arena = &arena}, &finding);
     arena_free(&arena);
     pair_free(&pair);
-    return applies && !finding.is_explained;
+    return applies && !finding.is_explained && !finding.is_recovering;
 }
 
 static void only_the_default_share_is_capped(void **state)
