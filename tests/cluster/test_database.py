@@ -13,11 +13,11 @@ import pytest
 
 from harness import postgresql
 from harness.api import Api
+from harness.console import Console, trust
 from harness.crossing import SENDER, letter
 from harness.disk import MIB, Disk
 from harness.form import Form
 from harness.gateway import DOMAIN, Gateway, gateway_objects
-from harness.console import Console, trust
 from harness.lab import FENCED, FROZEN, GONE, HOSTS, NO_ANSWER, PORT, TEMPORARY, Active
 from harness.mta import HANGS, wait_for
 from harness.site import Place

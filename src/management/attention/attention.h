@@ -73,8 +73,8 @@ struct finding {
     const char *cause_key; /* a further key by which `causes` can refer to this finding, or NULL */
     /* If set, the finding raises no new alert, but keeps an existing alert open. */
     bool is_explained;
-    /* The same, for a value that has not yet recovered far enough. Unlike an explained finding,
-     * this one remains at the head of its row. */
+    /* A value is back within its limit, but not far enough to resolve the alert. The finding raises
+     * no new alert either, but unlike an explained finding, it remains at the head of its row. */
     bool is_recovering;
     /* In a cluster, only the node that serves this queue reports the finding, so that it is listed
      * once. NULL if the finding is about this node. */

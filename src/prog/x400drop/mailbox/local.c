@@ -88,7 +88,7 @@ static int send_report(struct client *client, json_t *report)
     return call_finish(client, &call, &client->mailbox);
 }
 
-/* This lets x400d raise only one alert about a disk that also holds its store. */
+/* With the device number, x400d can notify a low disk only once if its store is on that disk. */
 static int64_t device_of_folders(const struct drop *d)
 {
     struct stat top;
