@@ -84,6 +84,14 @@ class Secured:
         self.gateway.process.send_signal(signal.SIGHUP)
         return self.gateway.wait_event(number, before + count)[-1]['fields']
 
+    def damage_certificate(self):
+        """x400gw may notice the file before it is told to reload, and logs a fault only once, so the earlier
+        events must be counted before the change."""
+        before = len(self.gateway.events(UNUSABLE))
+        put(self.of_gateway.path, b'damaged')
+        self.gateway.process.send_signal(signal.SIGHUP)
+        return self.gateway.wait_event(UNUSABLE, before + 1)[-1]['fields']
+
 
 @pytest.fixture
 def s(world, crossing):
@@ -176,8 +184,7 @@ def test_a_renewed_certificate_is_shown_after_a_reload_and_a_damaged_one_is_not(
     assert s.reload(READ, 2)['attribute'] == 'certificate'
     assert s.x.codes(letter('second')) == [OK]
     wait_for(lambda: shown() != first, 'the MTA sees the new certificate')
-    put(s.of_gateway.path, b'damaged')
-    assert s.reload(UNUSABLE)['effect'] == 'the previously loaded version remains in use'
+    assert s.damage_certificate()['effect'] == 'the previously loaded version remains in use'
     s.passes()
 
 
