@@ -169,6 +169,15 @@ def ruin_and_restore(active, standby):
     standby.shell('x400-backup restore - files; crm resource clear mta-all', saved)
 
 
+def break_aftn_gateway(site, node):
+    """The gateway can no longer start on this node, which must not affect the other services."""
+    with site.traffic.crash():
+        node.shell('echo typo >>/etc/x400d/aftn.yaml; systemctl kill -s KILL x400aftn')
+    wait_for(lambda: re.search(r'x400aftn\):\s+Stopped.*aftn.start', node.shell('crm_mon -1r'), re.S),
+             'the start of the gateway fails', PATIENCE, every=1)
+    node.shell('crm_resource --wait; x400ctl node ready; systemctl is-active x400drop')
+
+
 def test_a_site_survives_a_move_a_restore_and_a_network_split(site):
     first, second = site.roles()
     assert 'submit-users' in second.shell('! sendmail Ann@x400.example.com 2>&1', 'Subject: refused\n')
@@ -180,11 +189,10 @@ def test_a_site_survives_a_move_a_restore_and_a_network_split(site):
     ruin_and_restore(second, first)
     exchange(site)
 
-    with site.traffic.crash():
-        second.shell('echo typo >>/etc/x400d/aftn.yaml; systemctl kill -s KILL x400aftn')
-    wait_for(lambda: re.search(r'x400aftn\):\s+Stopped.*aftn.start', second.shell('crm_mon -1r'), re.S),
-             'the gateway is given up', PATIENCE, every=1)
-    second.shell('crm_resource --wait; x400ctl node ready; systemctl is-active x400drop')
+    break_aftn_gateway(site, second)
+    second.shell('sed -i /^typo$/d /etc/x400d/aftn.yaml')
+    second.wait_until('crm_mon -1 | grep "x400aftn):.*Started"')  # A failed start is soon repeated.
+    break_aftn_gateway(site, second)
 
     with site.traffic.crash():
         site.network.unplug(second.name)

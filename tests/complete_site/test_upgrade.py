@@ -25,8 +25,8 @@ def check_release_notes(host):
     notes = host.shell(INSTALL_NEW_PACKAGES + guide.quoted('backup', 'dpkg-deb'))
     steps = re.search(r'^### Before you upgrade\n(.*?)^#', notes, re.S | re.M)[1]
     # These concern only some sites, or are optional, so the upgrade must work without them.
-    optional = ['centre-disconnects: true', 'tls', '/var/tmp/x400d-backup.*', 'x400ctl status',
-                'backup-routes']
+    optional = ['centre-disconnects: true', 'crm resource meta NAME set failure-timeout 30s', 'tls',
+                '/var/tmp/x400d-backup.*', 'x400ctl status', 'backup-routes']
     assert re.findall('`(.*?)`', steps) == ['x400-backup save', *optional]
     for package in *PACKAGES, 'x400drop':
         assert notes == host.shell(f'dpkg-deb --fsys-tarfile {NEW}/{package}_*.deb | '
