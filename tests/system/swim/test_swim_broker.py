@@ -396,6 +396,20 @@ def test_rabbitmq_has_no_source_that_would_lose_messages(swim, rabbit):
 
 
 @pytest.mark.needs('rabbitmq')
+def test_rabbitmq_answers_every_check_of_a_source(swim, rabbit):
+    """About one time in ten, version 4.0 ignores a session that reuses a channel number at once."""
+    def reports_about_source():
+        events = site.gateway.events(LINK_UP) + site.gateway.events(LINK_DOWN)
+        return [event for event in events if event['fields']['address'] == rabbit.address(SOURCE)]
+
+    site = swim(rabbit)
+    for earlier in range(40):
+        wait_for(lambda: len(reports_about_source()) > earlier, 'the source is checked', HANGS)
+        assert not site.gateway.events(LINK_DOWN)
+        site.gateway.restart()
+
+
+@pytest.mark.needs('rabbitmq')
 def test_rabbitmq_gets_no_mail_for_an_exchange_without_a_route(swim, rabbit, tmp_path):
     is_old = rabbitmq.major_version() == 3
     exchange = '/exchange/amq.topic/a' if is_old else '/exchanges/amq.topic/a'

@@ -126,11 +126,12 @@ static void await_answer(struct engine *e, int stop, int64_t deadline)
 
 /* Attaches a consumer with a stream offset, without credit and in a session of its own. Returns
  * NULL if the connection has failed. */
-static pn_link_t *begin_probe(struct engine *e, const char *address, const char *offset, int stop)
+static pn_link_t *begin_probe(struct engine *e, const char *name, const char *address,
+                              const char *offset, int stop)
 {
     const int64_t deadline = clock_ms() + e->broker->timeout_ms;
     pn_session_t *session = pn_session(e->driver.connection);
-    pn_link_t *consumer = session ? pn_receiver(session, "queue check") : NULL;
+    pn_link_t *consumer = session ? pn_receiver(session, name) : NULL;
 
     if (!consumer) {
         e->error = why_no_memory(&e->why);
@@ -162,7 +163,7 @@ static void end_probe(struct engine *e, pn_link_t *consumer, int stop)
  * as deleting an auto-delete queue when it leaves. */
 static int check_existence(struct engine *e, const char *address, int stop)
 {
-    pn_link_t *consumer = begin_probe(e, address, invalid_offset, stop);
+    pn_link_t *consumer = begin_probe(e, "queue check", address, invalid_offset, stop);
 
     if (!consumer)
         return e->error;
@@ -172,23 +173,36 @@ static int check_existence(struct engine *e, const char *address, int stop)
     return e->error;
 }
 
-static bool accepts_offset(struct engine *e, const char *address, const char *offset, int stop)
+static bool is_attached(pn_link_t *consumer)
 {
-    pn_link_t *consumer = begin_probe(e, address, offset, stop);
-    bool is_attached;
+    return pn_terminus_get_type(pn_link_remote_source(consumer)) != PN_UNSPECIFIED;
+}
+
+static bool refuses_invalid_offset(struct engine *e, const char *address, int stop)
+{
+    pn_link_t *consumer = begin_probe(e, "queue check", address, invalid_offset, stop);
+    bool is_refused;
 
     if (!consumer)
         return false;
-    is_attached = pn_terminus_get_type(pn_link_remote_source(consumer)) != PN_UNSPECIFIED;
+    is_refused = !is_attached(consumer);
     end_probe(e, consumer, stop);
-    return is_attached;
+    return is_refused;
 }
 
-/* For any other queue, version 3 refuses both offsets, and version 4 ignores both. */
+/* For any other queue, version 3 refuses both offsets, and version 4 ignores both. The first probe
+ * stays open during the second, because RabbitMQ 4.0 may never answer a session that reuses the
+ * channel number of one that has just ended. */
 static bool is_stream(struct engine *e, const char *address, int stop)
 {
-    return accepts_offset(e, address, "next", stop) &&
-           !accepts_offset(e, address, invalid_offset, stop);
+    pn_link_t *consumer = begin_probe(e, "stream check", address, "next", stop);
+    bool checks_offsets;
+
+    if (!consumer)
+        return false;
+    checks_offsets = is_attached(consumer) && refuses_invalid_offset(e, address, stop);
+    end_probe(e, consumer, stop);
+    return checks_offsets;
 }
 
 int rabbitmq_check_queue(struct engine *e, const struct terminus *t, int stop)
