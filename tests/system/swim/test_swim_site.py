@@ -86,8 +86,9 @@ def test_tracking_and_statistics_show_both_directions(same_day, swim):
 
 def test_health_names_a_broken_target_until_it_works_again(swim):
     x = swim()
+    x.gateway.stop()  # A restart of the broker would make the other links log a fault as well.
     x.broker.behave(SECOND, MISSING)
-    x.gateway.restart()  # A restart of the broker would make the other links log a fault as well.
+    x.gateway.start()
     wait_for(lambda: f'no queue {SECOND}' in x.health(), 'the alert', every=0.2)
     assert f'target {x.broker.address(SECOND)}' in x.health()
     assert 'Check the broker' in x.mta.ctl('gateway', 'show', 'G1')['advice']
