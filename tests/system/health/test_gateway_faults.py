@@ -100,9 +100,10 @@ def test_an_acknowledged_fault_does_not_hide_the_next(crossing, world):
 def test_each_swim_address_has_an_alert_and_the_broker_has_one(swim):
     x = swim()
     missing = {f'target {x.broker.address(SECOND)}': 'target', f'source {x.broker.address(SOURCE)}': 'source'}
+    x.gateway.stop()
     for queue in SECOND, SOURCE:
         x.broker.behave(queue, MISSING)
-    x.gateway.restart()
+    x.gateway.start()
     wait_faults(x.mta, missing)
     assert [(alert['severity'], 'part-of' in alert) for alert in alerts(x.mta)] == [('critical', False)] * 2
     x.broker.kill()
