@@ -100,7 +100,7 @@ def test_an_acknowledged_fault_does_not_hide_the_next(crossing, world):
 def test_each_swim_address_has_an_alert_and_the_broker_has_one(swim):
     x = swim()
     missing = {f'target {x.broker.address(SECOND)}': 'target', f'source {x.broker.address(SOURCE)}': 'source'}
-    x.gateway.stop()
+    x.gateway.stop()  # Only its next process may report the missing queues.
     for queue in SECOND, SOURCE:
         x.broker.behave(queue, MISSING)
     x.gateway.start()

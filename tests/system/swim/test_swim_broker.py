@@ -404,9 +404,10 @@ def test_rabbitmq_answers_every_check_of_a_source(swim, rabbit):
 
     site = swim(rabbit)
     for earlier in range(40):
+        if earlier:
+            site.gateway.restart()
         wait_for(lambda: len(reports_about_source()) > earlier, 'the source is checked', HANGS)
         assert not site.gateway.events(LINK_DOWN)
-        site.gateway.restart()
 
 
 @pytest.mark.needs('rabbitmq')

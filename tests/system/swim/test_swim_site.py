@@ -86,7 +86,9 @@ def test_tracking_and_statistics_show_both_directions(same_day, swim):
 
 def test_health_names_a_broken_target_until_it_works_again(swim):
     x = swim()
-    x.gateway.stop()  # A restart of the broker would make the other links log a fault as well.
+    # Stop the gateway first, so that only its next process reports the missing queue.
+    # A restart of the broker would make the other links log a fault as well.
+    x.gateway.stop()
     x.broker.behave(SECOND, MISSING)
     x.gateway.start()
     wait_for(lambda: f'no queue {SECOND}' in x.health(), 'the alert', every=0.2)
