@@ -215,8 +215,10 @@ int64_t pn_transport_tick(void *transport, int64_t now_ms)
 int clock_gettime(clockid_t clock, struct timespec *now)
 {
     static __typeof__(clock_gettime) *shifted_clock;
+    /* libmicrohttpd times idle API connections with the coarse clock. */
+    const bool is_monotonic = clock == CLOCK_MONOTONIC || clock == CLOCK_MONOTONIC_COARSE;
 
-    if (clock == CLOCK_MONOTONIC && stays_in_real_time(__builtin_return_address(0)))
+    if (is_monotonic && stays_in_real_time(__builtin_return_address(0)))
         return (int)syscall(SYS_clock_gettime, clock, now);
     if (!shifted_clock) /* Other constructors may run before ours. */
         *(void **)&shifted_clock = dlsym(RTLD_NEXT, "clock_gettime");

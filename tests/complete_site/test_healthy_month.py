@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """A healthy site with ordinary habits loses no mail and sends no notification. month.py has the diary."""
 import os
+import socket
 import threading
 from concurrent.futures import ThreadPoolExecutor
 
@@ -14,7 +15,7 @@ from upgrade.clock import Calendar
 
 from .conftest import EACH_FORM, needs_site
 from .month import live, ordinary_site
-from .time_lapse import DAY, MINUTE, describe
+from .time_lapse import CHANNEL_CHECK_EVERY, DAY, MINUTE, describe
 
 NOTIFY_TIMEOUT = 20
 
@@ -68,6 +69,16 @@ def test_without_a_grace_period_the_first_night_notifies(tmp_path):
         live(site, 4 / 24)
         first = describe(wait_for(site.notifications, 'the delivery, which takes real time')[0])
         assert ' 03:0' in first and 'Berne' in first
+
+
+@needs_site()
+def test_a_step_does_not_time_out_an_api_connection(tmp_path):
+    """Pacemaker's monitor connects in real time. If its request failed, Pacemaker would restart the site."""
+    with ordinary_site('single-host', tmp_path) as site, socket.socket(socket.AF_UNIX) as client:
+        client.connect(str(site.service_host().socket))
+        site.step(CHANNEL_CHECK_EVERY)
+        client.sendall(b'GET /v1/status HTTP/1.0\r\n\r\n')
+        assert client.makefile('rb').readline().split()[1] == b'200'
 
 
 def test_moving_the_clock_does_not_time_out_a_notification(world):
