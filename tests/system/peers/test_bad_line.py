@@ -14,7 +14,7 @@ from harness.site import QUICK, Place, site
 pytestmark = pytest.mark.unrecorded('long, and cut in the middle of PDUs')
 
 MIB = 1 << 20
-RESUMED, SENT_ANEW = 20350, 20342
+RESUMED, RESUME_REFUSED, SENT_ANEW = 20350, 20343, 20342
 
 
 class BadLine:
@@ -127,4 +127,6 @@ def test_sender_is_killed_and_goes_on_from_its_checkpoint(world):
         started.set()
         wait_for(lambda: line.breaks > 4, 'the sender has been killed twice', seconds=120)
         assert_arrives_once(sender, receiver, body)
-    assert len(receiver.events(RESUMED)) >= line.breaks
+    # If the last break loses only the final confirmation, the receiver already has the whole message and
+    # refuses to resume it. After any other refusal, the sender would have logged SENT_ANEW.
+    assert len(receiver.events(RESUMED)) + len(receiver.events(RESUME_REFUSED)) >= line.breaks
