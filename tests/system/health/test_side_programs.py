@@ -7,6 +7,7 @@ import resource
 import signal
 import socket
 import sqlite3
+import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -434,10 +435,16 @@ def test_strangers_cannot_turn_the_verdict(crossing):
 
 
 def test_no_restart_ends_the_alarm_about_a_flow(crossing):
+    def fault_age_ms():
+        [gateway] = Api(x.mta).get('/v1/gateways')
+        return time.time() * 1000 - gateway['faults'][0]['since-ms']
+
     x = crossing({'password': 'wrong'})
     for n in range(3):
         assert x.codes(letter(str(n))) == ['451 4.4.1']
     wait_for(lambda: 'gateway-blocked' in open_rules(x.mta), 'it is noticed')
+    # A gateway that notices an outage of x400d clears the inbound faults of the last three seconds.
+    wait_for(lambda: fault_age_ms() > 3000, 'the fault is too old to be cleared', every=0.2)
     assert 'gateway-blocked' in open_rules(x.mta.restart())
     x.gateway.restart()
     [gateway] = wait_for(lambda: [g for g in Api(x.mta).get('/v1/gateways') if g['state'] != 'stopped'],
