@@ -215,6 +215,7 @@ def test_slow_commits_refuse_no_bind_and_end_no_node(lab, form, slowness):
     with slowness(lab, form.pick(1.8, 5)), concurrent.futures.ThreadPoolExecutor() as pool:
         list(pool.map(send, numbers))
         wait_for(lambda: len(there.numbers()) == len(numbers), 'the mail is passed on', 120, 0.1)
+    lab.wait_ready()
     lab.wait_idle()
     assert here.numbers() == there.numbers() == dict.fromkeys(numbers, 1)
     assert not lab.events(GONE, FENCED, LOCKED, AWAITS_STANDBY)
@@ -242,6 +243,7 @@ def test_slow_commits_refuse_no_submission(lab):
     gateway.start()
     with held_at_commit(lab, 5), concurrent.futures.ThreadPoolExecutor(count) as pool:
         list(pool.map(submit, range(count)))
+    lab.wait_ready()  # Dropping the trigger locks the nodes' table, which can freeze them for a moment.
     assert len(beside.messages('bob')) == count
     assert not lab.events(GONE, FENCED)
 
