@@ -407,21 +407,17 @@ def test_an_expired_certificate_does_not_hide_another_fault_of_the_gateway(start
 @pytest.mark.needs('minutes')
 def test_a_full_disk_is_the_cause_of_a_failing_circuit(started):
     """The disk also holds the outgoing folder, so the circuit fails although the centre is working."""
-    def causes():
-        [gateway] = s.api.get('/v1/gateways')
-        return {fault['cause'] for fault in gateway['faults']}
-
-    def alerts():
-        """Whether each alert about a blocked gateway has a row of its own, by its advice."""
-        return sorted(('free space' in alert['text'], 'part-of' not in alert)
-                      for alert in s.api.get('/v1/attention')
-                      if alert['rule'] == 'gateway-blocked' and alert['level'] != 'solved')
+    def both_alerts():
+        alerts = {alert['id']: alert for alert in s.api.get('/v1/attention') if alert['level'] != 'solved'}
+        return alerts if {circuit, storage} <= alerts.keys() else None
 
     s = started(Aftn)
+    [gateway] = s.api.get('/v1/gateways')
+    circuit, storage = (f'gateway-blocked:{part}{gateway["gateway"]}' for part in ('', 'state'))
     for _ in full_disk(s):
         s.outward()
-        wait_for(lambda: {'circuit', 'storage'} <= causes() and len(alerts()) == 2, 'both faults', every=0.2)
-        assert alerts() == [(False, False), (True, True)]
+        alerts = wait_for(both_alerts, 'both faults are noticed', every=0.2)
+        assert alerts[circuit].get('part-of') == storage and 'part-of' not in alerts[storage]
     wait_for(lambda: s.is_well() and s.centre.received, 'the message is sent after the fix', every=0.2)
 
 

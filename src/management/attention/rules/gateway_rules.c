@@ -156,7 +156,7 @@ static void add_root_causes(const struct subject *s, struct finding *f, const ch
     switch (s->gateway_fault.cause) {
     case FAULT_TARGET:
     case FAULT_SOURCE: f->causes[0] = key_of_cause(s, FAULT_BROKER); break;
-    /* A gateway that cannot store a message gives up its circuit, however healthy the link is. */
+    /* If the state's disk also holds the outgoing folder, filling it makes the circuit fail too. */
     case FAULT_CIRCUIT: f->causes[0] = key_of_cause(s, FAULT_STORAGE); break;
     case FAULT_INBOUND_FAILS: f->causes[0] = STORE_FAULT; break;
     case FAULT_UNREACHED:
