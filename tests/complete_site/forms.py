@@ -359,17 +359,10 @@ class ActiveActive(Site):
 
     def upgrade(self, after_each_step):
         self.main_host.shell('x400-backup save /var/backups/before-upgrade.tar')
-        self.traffic.may_cut_submissions = True  # The old keepalived.conf does not wait for transfers.
         for node in self.nodes:
             node.shell(INSTALL_NEW_PACKAGES + guide.block('cluster-maintenance', 'Upgrading'))
             node.wait_until('x400ctl node list | grep -cw ready | grep -x 3')
             after_each_step()
-        for node in self.nodes:
-            node.shell(re.search('^cp .*', guide.block('cluster-active', '3. The addresses'), re.M)[0])
-        for node in self.nodes:
-            node.shell('systemctl reload keepalived')
-        self.nodes[0].wait_until('journalctl -u keepalived | grep "VRRP_Script(claim_.) succeeded"')
-        after_each_step()
 
     def add_bare_host(self):
         """The database is lost too, so the new node needs an empty one and its certificate."""

@@ -98,8 +98,6 @@ def add_drop_folders(site):
     partners = {'branch': f'S=Branch; {DOMAIN}', **site.more_drop_partners}
     more = ''.join(f'  {name}:\n    addresses: [{address}]\n' for name, address in partners.items())
     changes = {'G=Bob.*C=FR': PARIS.user('bob'), '(?m)^END': more + 'END'}
-    if 'resend' not in site.main_host.shell('x400drop --help'):  # An upgrade test starts with release 0.5.
-        changes['(?s)keep-sent:.*(?=partners:)'] = ''
     site.main_host.shell(guide.block('folders', 'Setting up', changes))
     site.branch.shell(guide.block('provider', 'Setting up and', {
         r'p7\.example\.net:102': f'{PUBLIC_NAME}:3001 --trust-anchors /etc/ssl/site-ca.pem',

@@ -24,10 +24,7 @@ def check_release_notes(host):
     """Fails if the notes gain a step, so that a required step is added to these tests too."""
     notes = host.shell(INSTALL_NEW_PACKAGES + guide.quoted('backup', 'dpkg-deb'))
     steps = re.search(r'^### Before you upgrade\n(.*?)^#', notes, re.S | re.M)[1]
-    # These concern only some sites, or are optional, so the upgrade must work without them.
-    optional = ['centre-disconnects: true', 'crm resource meta NAME set failure-timeout 30s', 'tls',
-                '/var/tmp/x400d-backup.*', 'x400ctl status', 'backup-routes']
-    assert re.findall('`(.*?)`', steps) == ['x400-backup save', *optional]
+    assert re.findall('`(.*?)`', steps) == ['x400-backup save']
     for package in *PACKAGES, 'x400drop':
         assert notes == host.shell(f'dpkg-deb --fsys-tarfile {NEW}/{package}_*.deb | '
                                    f'tar -xO ./usr/share/doc/{package}/NEWS.md')
@@ -97,10 +94,6 @@ def upgrade(site):
     change_under_traffic(site, upgrade_all_hosts, NEW)
     assert timer_starts(site) == before
 
-    site.traffic.add_application()  # The last release has no mail API.
-    site.traffic.send_round()
-    site.traffic.check()
-
 
 def test_upgrade(site_class, packages, tmp_path):
     with site_class(tmp_path, packages) as site:
@@ -116,15 +109,12 @@ def test_upgrade(site_class, packages, tmp_path):
 @needs_site()
 def test_downgrade(packages, tmp_path):
     def downgrade(after_each_step):
-        # Release 0.5 mistakes the backup's stamp for a misplaced file once it is ten minutes old.
-        site.main_host.shell('touch --no-create --date tomorrow /var/spool/x400drop/backups.txt')
         site.main_host.shell(INSTALL_NEW_PACKAGES + guide.block('backup', 'Downgrade'))
         after_each_step()
 
     with SingleHost(tmp_path, packages) as site:
         host = site.main_host
         upgrade(site)
-        site.traffic.remove_application()  # Its token stays in the store, which the old release must open.
         change_under_traffic(site, downgrade, OLD)
 
         # The way back for a release that converts the data: the old programs restore the old backup.

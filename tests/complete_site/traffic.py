@@ -29,8 +29,7 @@ PATHS = [
     Path('berne', 'staff'),
     Path('tower', 'aftn', is_ordered=True), Path('aftn', 'tower', is_ordered=True),
     Path('weather', 'swim', is_ordered=True), Path('swim', 'weather', is_ordered=True),
-    Path('aftn', 'swim', is_ordered=True), Path('swim', 'aftn', is_ordered=True)]
-PATHS_OF_APPLICATION = [
+    Path('aftn', 'swim', is_ordered=True), Path('swim', 'aftn', is_ordered=True),
     Path('application', 'paris'), Path('application', 'berne'), Path('paris', 'application')]
 PATHS_OF_SECOND_GATEWAYS = [
     Path('tower', 'aftn-ack', is_ordered=True), Path('aftn-ack', 'swim-met', is_ordered=True),
@@ -56,6 +55,7 @@ def make_endpoints(site):
         yield endpoints.AftnCentre(site, 'aftn-ack', 'BBBBZPZX', 'FARLAND', 5001, ack=True,
                                    letters=('CIA', 'ICA'))
         yield endpoints.SwimApplication(site, 'swim-met', 'IUTCZPZX', 'met')
+    yield Application(site, 'application')
 
 
 class Traffic:
@@ -68,8 +68,6 @@ class Traffic:
         self.may_cut_submissions = False
         for endpoint in make_endpoints(site):
             self.add(endpoint)
-        if not site.software.has_packages:  # A site with packages starts with a release that has no tokens.
-            self.add_application()
 
     def __getitem__(self, name):
         return self.endpoints[name]
@@ -77,14 +75,6 @@ class Traffic:
     def add(self, endpoint):
         self.endpoints[endpoint.name], self.locks[endpoint.name] = endpoint, threading.Lock()
         self.site.cleanup.callback(endpoint.close)
-
-    def add_application(self):
-        self.add(Application(self.site, 'application'))
-        self.paths = self.paths + PATHS_OF_APPLICATION
-
-    def remove_application(self):
-        del self.endpoints['application']
-        self.paths = [path for path in self.paths if path not in PATHS_OF_APPLICATION]
 
     # ---- sending and collecting -----------------------------------------------------------------
 

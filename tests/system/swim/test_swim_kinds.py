@@ -172,7 +172,7 @@ def test_only_a_new_gateway_without_kinds_gets_a_warning(swim, tmp_path):
     assert not warns('set', x.dn, 'sources+=new')
 
 
-def test_a_gateway_of_the_last_release_gets_no_settings_that_it_cannot_read(swim):
+def test_a_gateway_of_release_0_5_gets_no_settings_that_it_cannot_read(swim):
     x = swim(default_kind=None)
     x.gateway.stop()
     counts = dict.fromkeys(['to-x400', 'from-x400', 'refused', 'returned', 'deferred'], 0)
@@ -235,7 +235,7 @@ def test_any_other_rejection_is_retried(swim, condition):
     x.nothing_more()
 
 
-def test_a_rejection_is_not_stored_because_the_last_release_could_not_read_it(swim):
+def test_a_rejection_is_not_stored_because_release_0_5_could_not_read_it(swim):
     x = swim()
     x.broker.behave(FIRST, REJECT)
     x.broker.behave(SECOND, REJECT)
