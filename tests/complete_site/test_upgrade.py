@@ -67,8 +67,6 @@ def change_under_traffic(site, change, packages):
     """Mail flows on all paths, except that some is queued for a partner that is down."""
     traffic, before = site.traffic, configuration(site)
     reachable = [path for path in traffic.paths if path.destination != 'berne']
-    # When release 0.6 stops, it aborts a P7 association whose submission it has not yet read.
-    traffic.may_cut_submissions = True
     traffic['berne'].close()
     with traffic.flowing():
         traffic.wait_flowing(reachable)
