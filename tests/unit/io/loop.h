@@ -163,19 +163,20 @@ static inline struct io_addr loopback(uint16_t port)
     return a;
 }
 
-static inline void bench_listen(struct bench *b, const char *host)
+static inline void bench_listen(struct bench *b, uint16_t port)
 {
-    struct io_listen_params params = {
-        .on_incoming = bench_incoming, .on_failed = bench_failed, .ctx = b};
+    struct io_listen_params params = {.local = loopback(port),
+                                      .on_incoming = bench_incoming,
+                                      .on_failed = bench_failed,
+                                      .ctx = b};
     char text[TEXT_MAX] = "";
 
-    assert_int_equal(io_addr_parse(host, 0, &params.local), X4_OK);
     if (b->io->ops->listen(b->io, &params, &b->listener, text, sizeof(text)))
         fail_msg("%s", text);
     b->io->ops->listener_addr(b->listener, &b->addr);
 }
 
-static inline struct bench *bench_new(void)
+static inline struct bench *bench_on_port(uint16_t port)
 {
     struct bench *b = calloc(1, sizeof(*b));
 
@@ -185,8 +186,13 @@ static inline struct bench *bench_new(void)
     b->guard = b->io->ops->timer_new(b->io, bench_timeout, b);
     assert_non_null(b->guard);
     end_init(&b->server, b->io);
-    bench_listen(b, "127.0.0.1");
+    bench_listen(b, port);
     return b;
+}
+
+static inline struct bench *bench_new(void)
+{
+    return bench_on_port(0);
 }
 
 static inline void bench_free(struct bench *b)

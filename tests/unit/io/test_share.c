@@ -1,8 +1,35 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A listener for every address beside one for a single address. */
+#include "io/server_socket.h"
 #include "loop.h"
 
 #include <unistd.h>
+
+static int reservation;
+static uint16_t reserved_port;
+
+/* A port that is free on 127.0.0.1 may be in use by another test on another address. A socket that
+ * is bound to all addresses keeps the kernel from assigning its port to anyone else. It does not
+ * conflict with our listeners, because it does not listen. */
+static int reserve_port(void **state)
+{
+    struct io_addr any;
+    socklen_t size = sizeof(any.u);
+
+    (void)state;
+    assert_int_equal(io_addr_parse("0.0.0.0", 0, &any), X4_OK);
+    reservation = io_bind_tcp(&any, 0);
+    assert_true(reservation >= 0);
+    assert_int_equal(getsockname(reservation, &any.u.any, &size), 0);
+    reserved_port = io_addr_port(&any);
+    return 0;
+}
+
+static int release_port(void **state)
+{
+    (void)state;
+    return close(reservation);
+}
 
 static int listen_everywhere(struct bench *b, bool shared, struct io_listener **l)
 {
@@ -33,18 +60,18 @@ static void call(struct bench *b, const char *host)
 /* Another program at another address of the machine. */
 static int stranger(uint16_t port)
 {
-    const int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
     struct io_addr at;
+    int fd;
 
     assert_int_equal(io_addr_parse("127.0.0.2", port, &at), X4_OK);
-    assert_int_equal(bind(fd, &at.u.any, sizeof(at.u.v4)), 0);
-    assert_int_equal(listen(fd, 1), 0);
+    fd = io_listen_tcp(&at, 0);
+    assert_true(fd >= 0);
     return fd;
 }
 
 static void each_hears_his_callers(void **state)
 {
-    struct bench *b = bench_new();
+    struct bench *b = bench_on_port(reserved_port);
     struct io_listener *all = NULL, *more = NULL;
 
     (void)state;
@@ -66,7 +93,7 @@ static void each_hears_his_callers(void **state)
 
 static void a_stranger_is_in_the_way(void **state)
 {
-    struct bench *b = bench_new();
+    struct bench *b = bench_on_port(reserved_port);
     const int other = stranger(io_addr_port(&b->addr));
     struct io_listener *all = NULL;
 
@@ -83,8 +110,8 @@ static void a_stranger_is_in_the_way(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(each_hears_his_callers),
-        cmocka_unit_test(a_stranger_is_in_the_way),
+        cmocka_unit_test_setup_teardown(each_hears_his_callers, reserve_port, release_port),
+        cmocka_unit_test_setup_teardown(a_stranger_is_in_the_way, reserve_port, release_port),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
