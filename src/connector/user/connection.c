@@ -182,10 +182,12 @@ static void invoked(struct user_connection *c, const struct rose_event *event)
 {
     c->operations++;
     c->users->operations[c->base.protocol]++;
-    if (c->base.is_leaving)
+    if (c->base.is_leaving) {
         rose_reject(c->base.link.rose, event->invocation, ROSE_RESOURCE_LIMITATION);
-    else
-        pass_to_port(c, event);
+        c->was_told_to_leave = true;
+        return;
+    }
+    pass_to_port(c, event);
 }
 
 static void log_pending_rejection(struct user_connection *c)

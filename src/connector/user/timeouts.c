@@ -5,7 +5,10 @@
 #include "base/units.h"
 #include "connector/user/user.h"
 
-enum { FROZEN_MS = 40 * SECOND_MS }; /* more than a failover of the database takes */
+enum {
+    FROZEN_MS = 40 * SECOND_MS, /* more than a failover of the database takes */
+    NEXT_OPERATION_MS = SECOND_MS,
+};
 
 #define AT_ONCE INT64_MIN
 #define NEVER   INT64_MAX
@@ -18,16 +21,25 @@ static int64_t reader_until(const struct user_connection *c)
                           : since + conf_int(mta_server(c->base.mta), "answer-timeout") * SECOND_MS;
 }
 
-/* Only the initiator can release, and users never leave by themselves. */
+/* Only the initiator can release an association, so a node that drains has to abort it. If the
+ * abort crosses a submission, the user cannot know whether the message was accepted. A user who has
+ * just been active may have a submission in transit, so we wait for the next operation and reject
+ * it. */
 static int64_t leaving_until(const struct user_connection *c)
 {
-    const struct link *link = &c->base.link;
+    const struct rose *rose = c->base.link.rose;
+    const int64_t quiet_at = c->active_at + NEXT_OPERATION_MS;
 
     if (!c->leave_by)
         return NEVER;
     if (c->awaits_release)
         return c->leave_by;
-    return rose_is_idle(link->rose) && !rose_output(link->rose).len ? AT_ONCE : c->leave_by;
+    if (!rose_is_idle(rose) || rose_output(rose).len)
+        return c->leave_by;
+    /* Waiting any longer would let a user who keeps retrying delay the drain. */
+    if (c->was_told_to_leave)
+        return AT_ONCE;
+    return quiet_at < c->leave_by ? quiet_at : c->leave_by;
 }
 
 static int64_t frozen_until(const struct user_connection *c)

@@ -258,6 +258,70 @@ static void a_drain_waits_for_a_delivery_but_not_for_ever(void **state)
     }
 }
 
+/* A submission that crosses the abort would be in doubt, whereas a rejected one can be repeated. */
+static void assert_drain_rejects_next_submission(struct pair *p, struct terminal *t)
+{
+    const unsigned outcomes = t->outcomes;
+
+    connectors_drain(p->a.connectors, NULL, NULL);
+    pair_advance(p, SECOND / 2);
+    assert_false(t->has_ended);
+    rose_invoke(terminal_rose(t), &p3_message_submission, SLICE_LIT("\x30\x00"), NULL);
+    pair_settle(p);
+    assert_int_equal(t->outcomes, outcomes + 1);
+    assert_int_equal(t->outcome, ROSE_EV_REJECT);
+    assert_int_equal(t->code, ROSE_RESOURCE_LIMITATION);
+    assert_true(t->has_ended);
+}
+
+static void a_drain_rejects_the_submission_that_follows_a_bind(void **state)
+{
+    struct pair *p = pair_with_users();
+    struct terminal *t = terminal_bind(p);
+
+    (void)state;
+    assert_drain_rejects_next_submission(p, t);
+    terminal_free(&t);
+    pair_free(&p);
+}
+
+static void a_drain_rejects_the_submission_that_follows_a_slow_operation(void **state)
+{
+    struct pair *p = pair_with_users();
+    struct terminal *t = terminal_bind(p);
+
+    (void)state;
+    rose_invoke(terminal_rose(t), &p3_change_credentials, CHANGE, NULL);
+    while (sim_step(p->net))
+        continue;
+    assert_int_equal(t->outcomes, 0); /* The store has not yet reported the commit. */
+    sim_set_time(p->net, sim_time(p->net) + 5 * SECOND);
+    pair_settle(p);
+    assert_int_equal(t->outcome, ROSE_EV_RESULT);
+    assert_drain_rejects_next_submission(p, t);
+    terminal_free(&t);
+    pair_free(&p);
+}
+
+static void a_drain_waits_only_for_users_who_have_just_been_active(void **state)
+{
+    struct pair *p = pair_with_users();
+    struct terminal *idle = terminal_bind(p), *active;
+
+    (void)state;
+    pair_advance(p, SECOND);
+    active = terminal_bind(p);
+    connectors_drain(p->a.connectors, NULL, NULL);
+    pair_settle(p);
+    assert_true(idle->has_ended);
+    assert_false(active->has_ended);
+    pair_advance(p, SECOND);
+    assert_true(active->has_ended);
+    terminal_free(&idle);
+    terminal_free(&active);
+    pair_free(&p);
+}
+
 static const struct interruption {
     const char *dn, *change; /* NULL: the mailbox; a restart */
 } interruptions[] = {
@@ -366,6 +430,9 @@ int main(void)
         cmocka_unit_test(a_silent_user_stays_and_one_who_does_not_read_goes),
         cmocka_unit_test(an_argument_beyond_receive_memory_ends_only_its_association),
         cmocka_unit_test(a_drain_waits_for_a_delivery_but_not_for_ever),
+        cmocka_unit_test(a_drain_rejects_the_submission_that_follows_a_bind),
+        cmocka_unit_test(a_drain_rejects_the_submission_that_follows_a_slow_operation),
+        cmocka_unit_test(a_drain_waits_only_for_users_who_have_just_been_active),
         cmocka_unit_test(access_can_be_withdrawn_at_every_step),
         cmocka_unit_test(nodes_share_the_password_and_are_busy_without_the_database),
     };

@@ -110,6 +110,7 @@ void user_release(struct user_assoc *a)
 struct rose *user_rose(struct user_assoc *a)
 {
     assert(!a->has_ended);
+    user_connection_of(a)->active_at = connectors_now(a->all);
     link_wake(&a->link);
     return a->link.rose;
 }
