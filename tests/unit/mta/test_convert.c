@@ -137,7 +137,7 @@ static void a_copy_in_doubt_keeps_its_octets(void **state)
 }
 
 /* What the first edition gives is tested in tests/unit/ipm/test_convert.c. */
-static void only_terms_of_the_last_release_spell_as_it_did(void **state)
+static void only_terms_of_release_0_2_spell_as_it_did(void **state)
 {
     enum { IA5_ONLY_IN_RELEASE_0_2 = 0xf1 };
     const struct mta_capabilities old = mta_rules_unpack(IA5_ONLY_IN_RELEASE_0_2);
@@ -444,7 +444,7 @@ int main(void)
         TEST(what_waits_follows_the_connector),
         TEST(a_deferred_message_stays_composed),
         TEST(a_copy_in_doubt_keeps_its_octets),
-        TEST(only_terms_of_the_last_release_spell_as_it_did),
+        TEST(only_terms_of_release_0_2_spell_as_it_did),
         TEST(default_terms_have_an_edition_too),
         TEST(downgrading_is_among_the_terms),
         TEST(terms_end_with_the_doubt),

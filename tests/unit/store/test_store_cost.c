@@ -339,7 +339,7 @@ static void what_cannot_be_removed_is_not_vacuumed_again(void **state)
     AWAIT((pg_wake_thread(&e->maintenance), server_sql(vacuums) > before));
 }
 
-static void tables_of_the_last_release_get_the_wider_key(void **state)
+static void tables_of_an_older_release_get_the_wider_key(void **state)
 {
     (void)state;
     server_sql("ALTER TABLE nodes DROP CONSTRAINT nodes_pkey, ADD PRIMARY KEY (epoch)");
@@ -363,7 +363,7 @@ int main(int argc, char **argv)
         ON_SERVER(a_thousand_deliveries_are_few_statements),
         ON_SERVER(a_new_object_may_get_an_item_that_was_named_before),
         ON_SERVER(an_event_that_is_committed_late_gets_its_number),
-        ON_SERVER(tables_of_the_last_release_get_the_wider_key),
+        ON_SERVER(tables_of_an_older_release_get_the_wider_key),
         ON_SERVER(what_cannot_be_removed_is_not_vacuumed_again),
         ON_SERVER(expiry_reads_what_it_has_deleted_only_once),
         ON_SERVER(an_open_transaction_does_not_raise_the_cost),
