@@ -23,9 +23,9 @@ CREDIT = 16
 
 
 class Listener(Stepped):
-    def __init__(self, host, serve):
+    def __init__(self, address, serve):
         self.serve = serve
-        super().__init__((host, 0))
+        super().__init__(address)
 
 
 class MockBroker(contextlib.AbstractContextManager):
@@ -38,7 +38,7 @@ class MockBroker(contextlib.AbstractContextManager):
     user, password = 'gateway', 'open sesame'
     product = 'mock'
 
-    def __init__(self, directory=None, host='127.0.0.1', max_message_size=0):
+    def __init__(self, directory=None, host='127.0.0.1', max_message_size=0, port=0):
         self.max_message_size = max_message_size
         self.queues = collections.defaultdict(collections.deque)  # of octets
         self.behaviours = collections.defaultdict(lambda: ACCEPT)
@@ -58,7 +58,7 @@ class MockBroker(contextlib.AbstractContextManager):
             own = self.ca.issue('broker', f'subjectAltName=IP:{host}')
             self.tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
             self.tls.load_cert_chain(own.path, own.key)
-        self.listener = Listener(host, self.serve)
+        self.listener = Listener((host, port), self.serve)
         self.at, self.reach = self.listener.at, self.listener.reach
 
     def __exit__(self, *_):

@@ -2,11 +2,11 @@
 """OpenLDAP's server on loopback, with TLS, and entries for it below o=example."""
 import base64
 import contextlib
-import socket
 import subprocess
 
 from .mta import HANGS, wait_for
 from .pki import Certificate
+from .site import free_port
 
 SECRET = 'open sesame'
 CONFIG = """
@@ -63,8 +63,7 @@ class Slapd(contextlib.AbstractContextManager):
         own = self.ca.issue('ldap', f'subjectAltName=IP:{host}', days=days)
         self.config = home / 'slapd.conf'
         self.config.write_text(CONFIG.format(own=own, home=home, more=more))
-        with socket.create_server(('127.0.0.1', 0)) as one, socket.create_server(('127.0.0.1', 0)) as two:
-            self.port, secure = one.getsockname()[1], two.getsockname()[1]
+        self.port, secure = free_port('127.0.0.1'), free_port('127.0.0.1')
         self.plain, self.url = f'ldap://127.0.0.1:{self.port}', f'ldaps://{host}:{secure}'
         self.misnamed = f'ldaps://127.0.0.2:{secure}'
         self.process = subprocess.Popen(['/usr/sbin/slapd', '-d0', '-f', self.config,

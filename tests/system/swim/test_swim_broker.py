@@ -15,6 +15,7 @@ from harness.amqp import SASL_HEADER, SASL_INIT, SASL_MECHANISMS, SASL_OUTCOME, 
 from harness.mock_broker import MockBroker, ServedClient
 from harness.mta import HANGS, wait_for
 from harness.pki import AUTHORITY, Certificate, put
+from harness.site import free_port
 from harness.swim import BROKER_HOST, BROKER_UNSAFE, FIRST, LINK_DOWN, LINK_UP, QUEUES, SOURCE, inward
 
 BEGIN, TRANSFER = 0x11, 0x14
@@ -136,8 +137,8 @@ def test_each_address_of_the_broker_is_tried(swim, tmp_path, alive, dead):
     hosts.write_text(f'{BROKER_HOST} broker.test\n127.0.0.1 broker.test\n')
     with_hosts = ['unshare', '-m', 'sh', '-ec', 'mount --bind "$0" /etc/hosts; exec "$@"', hosts,
                   'env', 'RESOLV_MULTI=on']
-    with MockBroker(tmp_path, alive) as broker, socket.socket() as not_listening:
-        port = broker.listener.address[1]
+    port = free_port('127.0.0.1')
+    with MockBroker(tmp_path, alive, port=port) as broker, socket.socket() as not_listening:
         not_listening.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
         not_listening.bind((dead, port))
         own = broker.ca.issue('broker', f'subjectAltName=IP:{alive},DNS:broker.test')
