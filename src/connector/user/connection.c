@@ -184,7 +184,7 @@ static void invoked(struct user_connection *c, const struct rose_event *event)
     c->users->operations[c->base.protocol]++;
     if (c->base.is_leaving) {
         rose_reject(c->base.link.rose, event->invocation, ROSE_RESOURCE_LIMITATION);
-        c->was_told_to_leave = true;
+        c->has_rejected_operation = true;
         return;
     }
     pass_to_port(c, event);

@@ -6,8 +6,8 @@
 #include "connector/user/user.h"
 
 enum {
-    FROZEN_MS = 40 * SECOND_MS, /* more than a failover of the database takes */
-    NEXT_OPERATION_MS = SECOND_MS,
+    FROZEN_MS = 40 * SECOND_MS,    /* more than a failover of the database takes */
+    NEXT_OPERATION_MS = SECOND_MS, /* a round trip, plus the time to prepare a submission */
 };
 
 #define AT_ONCE INT64_MIN
@@ -28,17 +28,19 @@ static int64_t reader_until(const struct user_connection *c)
 static int64_t leaving_until(const struct user_connection *c)
 {
     const struct rose *rose = c->base.link.rose;
+    const bool has_open_work = !rose_is_idle(rose) || rose_output(rose).len > 0;
     const int64_t quiet_at = c->active_at + NEXT_OPERATION_MS;
 
     if (!c->leave_by)
         return NEVER;
-    if (c->awaits_release)
-        return c->leave_by;
-    if (!rose_is_idle(rose) || rose_output(rose).len)
+    if (c->awaits_release || has_open_work)
         return c->leave_by;
     /* Waiting any longer would let a user who keeps retrying delay the drain. */
-    if (c->was_told_to_leave)
+    if (c->has_rejected_operation)
         return AT_ONCE;
+    /* An operation counts as open only once its first packet is complete. */
+    if (rose_is_unfinished(rose))
+        return c->leave_by;
     return quiet_at < c->leave_by ? quiet_at : c->leave_by;
 }
 

@@ -258,7 +258,7 @@ static void a_drain_waits_for_a_delivery_but_not_for_ever(void **state)
     }
 }
 
-/* A submission that crosses the abort would be in doubt, whereas a rejected one can be repeated. */
+/* The user can repeat a rejected submission, but not one that has crossed the abort. */
 static void assert_drain_rejects_next_submission(struct pair *p, struct terminal *t)
 {
     const unsigned outcomes = t->outcomes;
@@ -299,6 +299,35 @@ static void a_drain_rejects_the_submission_that_follows_a_slow_operation(void **
     pair_settle(p);
     assert_int_equal(t->outcome, ROSE_EV_RESULT);
     assert_drain_rejects_next_submission(p, t);
+    terminal_free(&t);
+    pair_free(&p);
+}
+
+static void a_drain_rejects_a_submission_that_has_partly_arrived(void **state)
+{
+    enum { FIRST_PART = 8 };
+    struct pair *p = pair_with_users();
+    struct terminal *t = terminal_bind(p);
+    struct buf packet;
+
+    (void)state;
+    rose_invoke(terminal_rose(t), &p3_message_submission, SLICE_LIT("\x30\x00"), NULL);
+    buf_init(&packet, LIMIT_ENVELOPE);
+    buf_slice(&packet, rose_output(t->link.rose));
+    assert_true(packet.len > FIRST_PART);
+    rose_sent(t->link.rose, packet.len);
+
+    t->link.io->ops->write(t->link.conn, slice_make(buf_view(&packet).p, FIRST_PART));
+    pair_advance(p, 5 * SECOND);
+    connectors_drain(p->a.connectors, NULL, NULL);
+    pair_advance(p, 5 * SECOND);
+    assert_false(t->has_ended);
+    t->link.io->ops->write(t->link.conn,
+                           slice_make(buf_view(&packet).p + FIRST_PART, packet.len - FIRST_PART));
+    pair_settle(p);
+    assert_int_equal(t->code, ROSE_RESOURCE_LIMITATION);
+    assert_true(t->has_ended);
+    buf_free(&packet);
     terminal_free(&t);
     pair_free(&p);
 }
@@ -432,6 +461,7 @@ int main(void)
         cmocka_unit_test(a_drain_waits_for_a_delivery_but_not_for_ever),
         cmocka_unit_test(a_drain_rejects_the_submission_that_follows_a_bind),
         cmocka_unit_test(a_drain_rejects_the_submission_that_follows_a_slow_operation),
+        cmocka_unit_test(a_drain_rejects_a_submission_that_has_partly_arrived),
         cmocka_unit_test(a_drain_waits_only_for_users_who_have_just_been_active),
         cmocka_unit_test(access_can_be_withdrawn_at_every_step),
         cmocka_unit_test(nodes_share_the_password_and_are_busy_without_the_database),

@@ -111,8 +111,8 @@ void user_port_opened(struct user_assoc *a, int result);
 /* ---- the association (association.c) --------------------------------------------------------- */
 
 /* Returns the ROSE instance for a request, and schedules the sending of its output. The association
- * must not have ended. This also triggers another look(), so use a->link.rose for read-only
- * queries. */
+ * must not have ended. The call counts as activity and triggers another look(), so use a->link.rose
+ * for read-only queries. */
 struct rose *user_rose(struct user_assoc *a);
 /* These three do nothing once the association has ended. */
 void user_wake(struct user_assoc *a);

@@ -92,11 +92,11 @@ struct user_connection {
     int port_result;                    /* result of the last open(); X4_EAGAIN while pending */
 
     int64_t connected_at; /* monotonic */
-    int64_t active_at;    /* monotonic time of the last PDU in either direction */
+    int64_t active_at;    /* monotonic time of the last ROSE event or user_rose() call */
     /* Monotonic deadline for disconnecting the user, or 0 if the node is not ending the
      * connection. */
     int64_t leave_by;
-    bool was_told_to_leave; /* We have rejected an operation because the association is ending. */
+    bool has_rejected_operation; /* because the association is ending */
     int64_t bound_ms;
     size_t receiving;
     uint64_t operations, counters[USER_COUNTERS];
