@@ -27,7 +27,7 @@ from upgrade.store import OPERATOR
 TABLES = {'journal', 'channel', 'queue', 'plans', "plans WHERE rejected_addressees != ''", 'parts', 'cases',
           'cases WHERE closed_ms', 'memos', 'distress', 'postponed', 'edition_pages',
           *(f"kept WHERE kind = '{k}'"
-            for k in ('settings', 'seal', 'tallies', 'silent', 'counted', 'order'))}
+            for k in ('settings', 'seal', 'tallies', 'silent', 'counted', 'order', 'clock'))}
 BLOCK = 512  # entries, which are enough to get into the text index
 
 # These have passed, and may still be answered.
@@ -245,6 +245,18 @@ def record(world, out):
             'next': {name: [centre.next_number, centre.expected] for name, centre in x.centres.items()}})
 
 
+def record_one_gateway(x, out, name, facts):
+    """Records a further scenario, in which only G1 takes part. G1 must have ended."""
+    kept = x.directory / name
+    park(x)
+    x.mta.stop()
+    shutil.copytree(x.mta.store, kept / 'store')
+    shutil.copytree(x.gateway.state, kept / 'state')
+    recording.pack(kept, out / f'{name}.tar.xz')
+    recording.write(out / f'{name}.json', {**facts, 'next': [x.centre.next_number, x.centre.expected],
+                                           'made-ms': int(x.calendar.now() * 1000)})
+
+
 # ---- opening ---------------------------------------------------------------------------------------
 
 def reseal(state):
@@ -280,3 +292,22 @@ def opened(world, release):
         for daemon in x.gateway, x.second, x.mta:
             daemon.stop()
         assert not x.centre.faults + x.second_centre.faults
+
+
+@contextlib.contextmanager
+def one_gateway_opened(world, release, name, line='ack', state='state'):
+    """Yields TwoCircuits over a scenario with only G1, and the facts. x400d runs, and the gateways do not.
+    state names the gateway's directory in the archive."""
+    was, kept = recording.read(release / f'{name}.json'), world.directory / name
+    recording.unpack(release / f'{name}.tar.xz', world.directory)
+    with TwoCircuits(world, was['made-ms'], line) as x:
+        (kept / 'store').rename(x.mta.store)
+        reseal((kept / state).rename(x.gateway.state))
+        x.centre.next_number, x.centre.expected = was['next']
+        x.tester.local_ids = (f'later.{n}' for n in itertools.count())
+        x.mta.start()
+        x.apply(x.objects)
+        yield x, was
+        x.gateway.stop()
+        x.mta.stop()
+        assert not x.centre.faults

@@ -26,6 +26,8 @@ UNTOURED += ('snmp', 'sync', 'dismiss')
 # The help does not list the former names. The tours use them, as scripts for a release do.
 FORMER_NAMES = {f'orphans {verb}': f'remains {verb}' for verb in ('list', 'export', 'give', 'delete')}
 UNTOURED += tuple(FORMER_NAMES)
+# Of the commands of x400drop only "find" has --json, and drop_history.py records its output.
+UNTOURED += tuple(f'x400drop {verb}' for verb in 'find resend withdraw status password setup'.split())
 
 
 def run(*command):
@@ -47,10 +49,22 @@ def command_names(program):
     return re.findall(r'^  ([a-z][a-z-]*(?: [a-z][a-z-]*)*)', overview, re.M)
 
 
+def drop_commands():
+    """x400drop has one help text for all commands, whose synopses name the options."""
+    text = run(X400DROP, '--help').stdout
+    synopses, criteria = text.split('\n\n')[0], re.search(r'^CRITERIA.*?\n\n', text, re.M | re.S)[0]
+    found = {}
+    for synopsis in synopses.replace('CRITERIA', criteria).split('x400drop ')[1:]:
+        if name := re.match(r'[a-z]+', synopsis):
+            found[f'x400drop {name[0]}'] = sorted(set(re.findall(r'--[a-z][a-z-]*', synopsis)))
+    return found
+
+
 def usage():
     names = [*command_names(X400CTL), *FORMER_NAMES.values()]
     commands = {name: options(X400CTL, *name.split()) for name in names}
     commands |= {f'x400ua {name}': options(X400UA, name) for name in command_names(X400UA)}
+    commands |= drop_commands()
     return {'options': {name: options(program) for name, program in PROGRAMS.items()}, 'commands': commands}
 
 
@@ -119,7 +133,8 @@ class Tour:
             assert rest[0] in '[{', f'{command} prints no JSON: {out}'
             answer, end = json.JSONDecoder().raw_decode(rest)
             answers, rest = [*answers, answer], rest[end:].lstrip()
-        found = {field for answer in answers for field in fields(answer)}
+        # The members of "skipped" are sentences for people, which may change.
+        found = {field for answer in answers for field in fields(answer) if '.skipped.' not in field}
         if command.startswith('events'):  # which events there are depends on the moment
             found = {field for field in found if '.fields.' not in field}
         self.seen[command] = sorted(found.union(self.seen.get(command, [])))
@@ -207,6 +222,9 @@ class Tour:
     def nodes(self):
         self.ctl('node drain')
         self.ctl('node resume')
+        # The exit status is the answer, which depends on how long the node has been running.
+        self.note('node claim', self.mta.run('--json', 'node', 'claim', self.mta.place.address, 'london')[1])
+        self.ctl('node missing', 'node-b', '--planned', 'witness')
 
 
 def forget_a_node(mta, other):

@@ -129,6 +129,14 @@ class Tour:
         probe = {'from': form['from'], 'to': form['to'], 'probe': True}
         self.ask('POST', '/compose', json.dumps(probe).encode() + b'\n', '/compose, a probe')
 
+    def receipts(self, mta):
+        mta.send(mta.place.user('ann'), [mta.place.user('bob')], 'confirmed', 'x', '--receipt')
+        mta.ctl('mailbox', 'confirm', 'bob', 'last')
+        [entry] = mta.wait_messages('ann', 3)[2:]
+        found = self.ask('GET', '/decode/receipts', of=f'/v1/mailboxes{mta.place.mailbox("ann")}/heads',
+                         ids=entry['id'])
+        self.seen['GET /decode/receipts ids of']['fields'] = fields({'{id}': found[str(entry['id'])]})
+
     def live(self):
         """The members of a snapshot are the answers of routes of x400d, and depend on the moment."""
         with self.client.open('GET', '/live') as stream:
@@ -179,6 +187,7 @@ def routes(world):
         tour.ask('GET', '/peers/PARIS/v1/status', named='/peers/{name}/v1/status, which is down')
         tour.live()
         tour.mail(mta)
+        tour.receipts(mta)
         tour.account(console)
         return tour.seen
     finally:

@@ -11,7 +11,7 @@ import re
 import shutil
 
 from harness import apdu
-from harness.drop import ORDER, Drop
+from harness.drop import ORDER, SAFE, Drop
 from harness.mta import wait_for
 from harness.p1client import P1Client
 from harness.site import site
@@ -107,9 +107,9 @@ def leave_waiting(mta, drop):
 
 # ---- the stages between them -----------------------------------------------------------------------
 
-def to_itself(mta, mailbox):
+def to_itself(mta, mailbox, settings):
     """So one file passes all stages of both directions."""
-    return Drop(mta, mailbox, {'self': LONDON.user(mailbox)})
+    return Drop(mta, mailbox, {'self': LONDON.user(mailbox)}, **settings)
 
 
 def stage(mta, drop, mailbox):
@@ -151,7 +151,7 @@ def lose_answer(mta):
 def record(world, out):
     mta = world.mta(LONDON, site(LONDON, [PARIS], ('ann', 'bob', 'cy', 'edi', 'unanswered'),
                                  stack={'port': 0}, **{'open-interval': 600})).start()
-    stages = crash_everywhere(mta, lambda mailbox: to_itself(mta, mailbox))
+    stages = crash_everywhere(mta, lambda mailbox: to_itself(mta, mailbox, SAFE))
     lose_answer(mta)
     drop = Drop(mta, 'edi', PARTNERS)
     leave_uncertain(drop)
@@ -164,15 +164,18 @@ def record(world, out):
     for mailbox in 'edi', 'unanswered', *stages:
         shutil.copytree(mta.directory / f'drop-{mailbox}/folders', kept / mailbox)
     recording.pack(kept, out / 'drop.tar.xz')
-    recording.write(out / 'drop.json', {'stages': stages, 'states': states(drop), 'received': received,
-                                        'made-ms': clock.now_ms()})
+    recording.write(out / 'drop.json', {'stages': stages, 'stage-settings': SAFE, 'states': states(drop),
+                                        'received': received, 'made-ms': clock.now_ms()})
 
 
 @contextlib.contextmanager
 def opened(world, release):
     """(the running MTA, a function that gives the Drop of a mailbox, what the release said of them)"""
     def drop_of(mailbox):
-        drop = to_itself(mta, mailbox) if mailbox in was['stages'] else Drop(mta, mailbox, PARTNERS)
+        if mailbox in was['stages']:
+            drop = to_itself(mta, mailbox, was.get('stage-settings', {}))
+        else:
+            drop = Drop(mta, mailbox, PARTNERS)
         (world.directory / 'drop' / mailbox).rename(drop.folders)
         return drop
 

@@ -5,7 +5,8 @@ import json
 import re
 
 from harness.api import Api
-from upgrade import aftn, commands, console, openapi, recording, settings, store, swim, tours
+from harness.console import Client
+from upgrade import aftn, applications, commands, console, openapi, recording, settings, store, swim, tours
 from upgrade.compare import LOWER_BOUNDS, UPPER_BOUNDS
 
 OF_ATTRIBUTES = ('type', 'x-type', 'x-unit', 'x-reload', 'enum', 'default', *LOWER_BOUNDS, *UPPER_BOUNDS)
@@ -14,6 +15,11 @@ TOURS = 3  # a field that one of them lacks depends on the moment, and is not re
 
 def description(mta):
     return openapi.without_prose(Api(mta).exchange('GET', '/v1/openapi.json', None, {}, {}).body)
+
+
+def description_of_the_mail_api(mta):
+    with applications.serving(mta) as served:
+        return openapi.without_prose(Client(served).get('/api/v1/mail/openapi.json'))
 
 
 def routes(document):
@@ -67,11 +73,13 @@ def events(mta, source):
 
 
 def metrics(mta):
-    """{name: its type, and each of its sets of labels}. Nodes, queues and versions are left out."""
+    """{name: its type, and each of its sets of labels}. Nodes, queues and versions are left out, and so is
+    the short-lived alert about a crash, which a dump of a running node causes."""
     text = Api(mta).get('/metrics').decode()
     labels = collections.defaultdict(set)
     for name, pairs in re.findall(r'^(\w+)(?:\{(.*)\})? ', text, re.M):
-        labels[name].add(re.sub(r'\b(node|queue|version)="[^"]*"', r'\1', pairs))
+        if 'rule="crashed"' not in pairs:
+            labels[name].add(re.sub(r'\b(node|queue|version)="[^"]*"', r'\1', pairs))
     return {name: {'type': kind, 'labels': sorted(labels[name])}
             for name, kind in re.findall(r'^# TYPE (\w+) (\w+)$', text, re.M)}
 
@@ -124,7 +132,7 @@ def record(world, out, checkout):
     for n in range(TOURS):
         world.directory = base / str(n)
         with store.opened(world, out / 'store.tar.xz') as (mta, was):
-            document = description(mta)
+            document, mail_api = description(mta), description_of_the_mail_api(mta)
             promised = {**of_the_mta(mta, checkout / 'src'), 'statuses': commands.statuses(mta, was)}
         world.directory = base / f'{n}-tour'
         with store.opened(world, out / 'store.tar.xz') as (mta, was):
@@ -145,6 +153,7 @@ def record(world, out, checkout):
                                                promised['database']['json'], commands.UNTOURED)]
     assert not gaps, f'the recording would lack these: {gaps}'
     recording.write(out / 'openapi.json', document)
+    recording.write(out / 'mail-openapi.json', mail_api)
     recording.write(out / 'interface.json', {
         **promised, **toured, **usage, **of_the_manuals(checkout / 'man'),
         'settings': settings.SAMPLES})

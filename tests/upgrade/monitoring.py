@@ -18,7 +18,8 @@ ANN, CARL, GINA = LONDON.user('ann'), PARIS.user('carl'), ROME.user('gina')
 NEW_PASSWORD = 'the next one'
 UNKNOWN_NAME = (1, 0)
 MINUTE, DAY = 60, 86400
-RULES = {'partner-silent', 'report-overdue', 'distress-waits', 'cannot-receive', 'source'}
+RULES = {'partner-silent', 'report-overdue', 'distress-waits', 'cannot-receive', 'source', 'no-route'}
+UNROUTED = '/S=Sato/PRMD=KOBE/ADMD= /C=JP/'
 
 
 def new_mta(world, instant_ms, **options):
@@ -117,6 +118,8 @@ def record(world, out):
     erased = administer(mta)
     wait_for_alerts(mta, calendar, {'partner-silent'}, step=DAY / 3)
     mta.send(ANN, [GINA], 'distress', 'MAYDAY', '--ats', 'SS')
+    for _ in range(5):
+        mta.send(ANN, [UNROUTED])
     for _ in range(3):
         with contextlib.suppress(P1Error):
             connect(mta, ROME, 'wrong')

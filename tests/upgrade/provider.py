@@ -64,23 +64,18 @@ def use_a_wrong_password(folders):
     assert folders.run('--once')[0] == 1
 
 
-def deliver_and_fetch(mta, wire, text):
-    """Leaves an entry that is marked as fetched, as another client or an interrupted fetch does."""
-    mta.send(LONDON.user('bob'), [LONDON.user('inherited')], 'order', text)
+def inherit_a_mailbox(mta, wire, folders):
+    """x400drop loses the connection while it fetches one entry, and another client has fetched a second. The
+    provider marks both as fetched, so only the record of x400drop distinguishes them."""
+    for text in 'interrupted', 'of the other client':
+        mta.send(LONDON.user('bob'), [LONDON.user('inherited')], 'order', text)
     with Terminals(LONDON, *wire.target) as terminals:
         client = terminals.p7('inherited')
         client.fetch(client.numbers()[-1], p7.ENVELOPE, p7.CONTENT)
         client.release()
-
-
-def inherit_a_mailbox(mta, wire, folders):
-    """x400drop notes at its first login which entry another client has fetched, and then loses the
-    connection. Only that note distinguishes the entry from the later one."""
-    deliver_and_fetch(mta, wire, 'of the other client')
-    wire.cuts = lambda data: b'of the other client' in data
+    wire.cuts = lambda data: b'interrupted' in data
     assert folders.run('--once')[0] == 1
     wire.cut_at(None)
-    deliver_and_fetch(mta, wire, 'interrupted')
 
 
 def record(world, out):

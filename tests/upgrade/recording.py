@@ -10,9 +10,9 @@ ROOT = HERE.parents[1]
 NOWHERE = 1  # a port: an MTA over the recording calls nobody until a test says where its neighbours are
 
 
-def releases(name):
+def releases(name, since=''):
     """The directories of the releases that have a file of this name, oldest first."""
-    return sorted(path.parent for path in HERE.glob(f'*/{name}'))
+    return sorted(path.parent for path in HERE.glob(f'*/{name}') if path.parent.name >= since)
 
 
 def read(path):

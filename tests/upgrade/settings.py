@@ -87,7 +87,7 @@ SAMPLES = {
         {'remote-mta-name': 'L', 'remote-password': 'p', 'state': '$here/state',
          'directory': '$here/gateway.yaml', 'gateway': 'Internet'}],
     'x400aftn': [
-        {**AFTN, 'call': '127.0.0.1:1', 'digits': 3, 'heading-time': 'minutes'},
+        {**AFTN, 'call': '127.0.0.1:1', 'digits': 3, 'heading-time': 'minutes', 'centre-disconnects': True},
         {**AFTN, 'files-in': '$here', 'files-out': '$here/running', 'ack': False, 'ack-timeout': 1,
          'digits': 0, 'format': 'ita-2', 'heading-time': 'none', 'text-max': 200, 'line-max': 69,
          'compact-part-marks': False, 'full-ia5': False, 'check-interval': 0, 'check-tolerance': 0,
@@ -95,6 +95,7 @@ SAMPLES = {
          'max-message-size': 1, 'minimum-free-disk': 0, 'timeout': 1, 'seccomp': 'off', 'log': []},
         {**AFTN, **TLS, 'trust-anchors': '$here/certificate.pem', 'call': '[::1]:1', 'call-from': '::1',
          'listen': '[::1]:5000', 'peer': [f'127.0.0.{n + 1}' for n in range(16)], 'ack': True,
+         'centre-disconnects': False,
          'ack-timeout': 3600, 'digits': 4, 'format': 'ia-5', 'heading-time': 'seconds', 'text-max': 60000,
          'line-max': 59900, 'compact-part-marks': True, 'full-ia5': True, 'check-interval': 86400,
          'check-tolerance': 3600, 'mta-alarm': 86400, 'request-diversion': True, 'journal-retention': 3650,
@@ -102,6 +103,8 @@ SAMPLES = {
          'max-message-size': 2000000, 'timeout': 3600, 'seccomp': 'on', 'log': LOG}],
     'x400swim': [
         {**GATEWAY, 'broker': 'amqp://127.0.0.1'},
+        {**GATEWAY, 'broker': [f'amqp://127.0.0.1:{n + 1}' for n in range(8)]},
+        {**GATEWAY, 'broker': 'amqp://127.0.0.1:1,amqp://127.0.0.1:2'},
         {**GATEWAY, 'broker': 'amqp://[::1]:1/', 'broker-user': 'u', 'broker-password': 'p',
          'broker-virtual-host': 'v', 'broker-timeout': 1, 'partial-timeout': 1, 'log-retention': 30,
          'mta-name': 'G', 'password': '', 'max-message-size': 1, 'minimum-free-disk': 0, 'timeout': 1,
@@ -115,6 +118,11 @@ SAMPLES = {
     'x400drop': [
         {**DROP, 'settle': 0, 'settle-unseen': 0, 'size-limit': 1, 'keep': 1, 'silence-alarm': 2,
          'seccomp': False, 'log': [], 'overtake': 'none', 'collect-alarm': 0, 'out-alarm': 1, 'ignore': []},
+        {**DROP, 'keep-sent': 0, 'hold-repeats': False, 'skip-leftovers': False, 'retry-limit': 0,
+         'disk-alarm': 0},
+        {**DROP, 'keep-sent': 7300, 'hold-repeats': True, 'skip-leftovers': True, 'retry-limit': 525600,
+         'disk-alarm': 50},
+        {**REMOTE_DROP, 'working-days': 'mon-fri', 'provider': PROVIDER},
         {**DROP, 'overtake': 'all', 'collect-alarm': 525600, 'out-alarm': 31536000, 'take': ['*.edi'],
          'ignore': ['.keep'], 'out-marker': '.ok', 'in-marker': '.done', 'descriptions-apart': True,
          'in-name': '{counter}-{date}-{time}-{type}-{sender}-{recipient}-{reference}', 'partners': {
@@ -142,7 +150,8 @@ SAMPLES = {
                  ('file', 1, {'priority': 'urgent'}), ('binary', 1, {'priority': 'non-urgent'}))}}],
 }
 # The word after "default" is the value, unless it is one of those that continue a sentence.
-DEFAULT = re.compile(r'\b[Dd]efault\s(?:\.Pa )?(?!none|standard|(?:the|for|with|port)\b)(\S*[^\s.,;:])')
+DEFAULT = re.compile(r'\b[Dd]efault\s(?:\.Pa )?(?!none|standard|(?:the|for|with|port|every|threshold)\b)'
+                     r'(\S*[^\s.,;:])')
 
 
 def documented(manuals):

@@ -13,7 +13,7 @@ from harness.mta import wait_for
 from harness.p1client import NORMAL, P1Client
 from harness.p1server import P1Server
 from harness.site import Place, site
-from upgrade import clock, peers, recording, users
+from upgrade import applications, clock, peers, recording, rules, users
 from upgrade.recording import NOWHERE
 
 LARGE = 'A line of a text that fills several chunks.\r\n' * 2500
@@ -21,6 +21,8 @@ CONFIRMED = 70  # checkpoints of 1 KiB of the half-received transfer, which is m
 OPERATOR = 'name=otto; role=operator'
 CONSOLE = 'name=x400-admin; role=console'
 DAY_MS = 24 * 3600 * 1000
+SERVER = {'archive': True, 'alert-grace': 20, 'backup-routes': 'equally-specific', 'default-size-quota': 500,
+          'disk-alarm': 1, 'working-days': 'mon-sat'}
 
 
 def places(addresses=('127.4.0.1', '127.4.0.2', '127.4.0.3')):
@@ -59,7 +61,7 @@ def new_mta(world, name):
     london, paris, rome = places()
     berne = Place('berne', '127.4.0.4', NOWHERE, 'CH')
     file = site(london, [paris, (rome, {'resume-transfers': False}), (berne, {'collect-alarm': 120})],
-                users=('ann', 'bob', 'cy', 'dan'), server={'archive': True, 'alert-grace': 20},
+                users=('ann', 'bob', 'cy', 'dan'), server=SERVER,
                 stack={'port': 0, 'connect-from': 'public-address'},
                 **{'open-interval': 600, 'transfer-interval': 600})
     objects = file['objects']
@@ -205,7 +207,8 @@ def fill(mta):
     sent = submit(mta)
     facts = {'address': london.address, 'neighbour': paris.address, 'doubter': rome.address, 'sent': sent,
              'keyed': submit_with_key(mta), 'received': receive(mta), 'half': receive_half(mta),
-             'in-doubt': leave_in_doubt(mta), 'users': users.fill(mta), 'encodings': peers.fill(mta),
+             'in-doubt': leave_in_doubt(mta), 'applications': applications.fill(mta),
+             'rules': rules.fill(mta, paris), 'users': users.fill(mta), 'encodings': peers.fill(mta),
              'marked': operate(mta)}
     boxes = {london.mailbox(user): [{**entry, 'sha256': content_digest(mta, user, entry['entry'])}
                                     for entry in mta.entries(user)] for user in ('ann', 'bob', 'dan')}

@@ -22,18 +22,19 @@ from upgrade import clock, recording
 from upgrade.recording import NOWHERE
 
 FORMS = ('killed', 'stopped', 'backup')
-KINDS_OF_RECORD = ('done', 'settings', 'lost-spans', 'lost-lines')
+KINDS_OF_RECORD = ('done', 'settings', 'lost-spans', 'lost-lines', 'clock', 'initial-addresses')
 TOWER = 'IUTAMHAA'
 PARTLY_PASSED = outward('MAYDAY OUT', 'SS', ['BAAAFTAA', 'BCAAFTAA'])
 
 
 class Site(SwimSite):
-    """Neither daemon runs yet. The broker has no TLS, so that no certificate depends on the date."""
+    """Neither daemon runs yet. The broker has no TLS, so that no certificate depends on the date.
+    The attributes are those of the swim-gateway."""
 
-    def __init__(self, world):
-        super().__init__(world.directory, MockBroker(host=BROKER_HOST))
+    def __init__(self, world, broker=None, **attributes):
+        super().__init__(world.directory, broker or MockBroker(host=BROKER_HOST))
         self.enter_context(self.broker)
-        self.objects = self.site({'default-kind': None})['objects']
+        self.objects = self.site({'default-kind': None, **attributes})['objects']
         self.mta = world.mta(self.here, {'objects': self.objects}, debug=False)
         self.gateway = SwimGateway(self.gate, world.directory / self.gate.name, self.mta,
                                    {'lmtp': None, **self.broker.node_keys()})

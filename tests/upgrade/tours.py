@@ -59,6 +59,41 @@ def operate(tour):
     tour.ctl('traffic')
 
 
+def in_bulk(tour):
+    for more in ['--dry-run'], []:
+        tour.ctl('archive resend', '--filter', 'subject:resent', *more)
+        tour.ctl('mailbox delete', '--all-mailboxes', '--filter', 'subject:resent', *more)
+
+
+def mail_rules(tour):
+    tour.ctl('add rule', 'Copy', 'from:ann to:bob', '--copy', 'Cy Jones')
+    tour.ctl('add rule', 'Inspect', 'from:ann to:bob', '--hold')
+    tour.ctl('add rule', 'Block', 'from:bob', '--reject', 'reason=No')
+    tour.ctl('route', 'bob', '--from', 'ann')
+    mts_id = tour.mta.send('ann', ['bob'])
+    [item] = tour.ctl('queue list', '--filter', 'rule=Inspect')['items']
+    tour.ctl('queue show', item['item'])
+    tour.ctl('track', mts_id)
+    tour.ctl('rules')
+
+
+def tokens(tour):
+    tour.ctl('token create', 'erp', 'ann', '--expires', '30d')
+    tour.ctl('token list')
+    tour.ctl('token revoke', 'erp')
+
+
+def restore_a_mailbox(tour, world):
+    mta, backup = tour.mta, tour.mta.directory / 'store.tar'
+    mta.send('ann', ['Cy Jones'])
+    mta.ctl('backup', '--store-only', backup)
+    mta.ctl('mailbox', 'delete', 'Cy Jones', 'last')
+    inquiry = world.mta(mta.place, {}, 'on-the-backup').start('--restore', backup, '--inquiry')
+    for more in ['--dry-run'], []:
+        tour.ctl('mailbox restore', 'Cy Jones', '--from-socket', inquiry.socket, *more)
+    inquiry.stop()
+
+
 def troubleshoot(tour):
     here = tour.mta.directory
     tour.ctl('trace start', 'Paris', '--name', 'paris')
@@ -111,8 +146,9 @@ def of_a_site(world):
     mta = world.mta(place, site(place, server={'archive': True}), 'site')
     mta.config.write_text(json.dumps({**json.loads(mta.config.read_text()), 'notify-command': '/bin/cat'}))
     tour = Tour(mta.start(), {})
-    for part in set_up, people, users, operate, troubleshoot:
+    for part in set_up, people, users, operate, in_bulk, mail_rules, tokens, troubleshoot:
         part(tour)
+    restore_a_mailbox(tour, world)
     return tour.seen
 
 
@@ -137,11 +173,17 @@ def of_the_position(x):
             ['status'], ['cases'], ['cases', '--closed'], ['case', case], ['find', 'AAAAMHAA'],
             ['show', entry], ['export', 'AAAAMHAA', '--directory', x.directory / 'inquiry'],
             ['act', case, 'confirm'], ['again', entry], ['again', entry],
+            ['again', '--filter', 'text:outward', '--dry-run'],
+            ['again', '--filter', 'text:outward', '--force'],
+            ['act', 'again', '--filter', 'kind=not-delivered', '--dry-run'],
+            ['act', 'again', '--filter', 'kind=not-delivered'],
             ['correct', entry, '--to', 'BAAAFTAB'], ['write', '--text', 'SVC TEST'], ['close'],
             ['numbers', '--next-in', 700], ['open']):
         tour.ctl(f'aftn {command}', *arguments, *g1)
     tour.ctl('aftn import', '--at', '2030-01-17', TABLES)
     tour.ctl('aftn tables')
+    tour.ctl('aftn tables', '--at', '2030-01-17')
+    tour.ctl('route', 'BAAAFTAA', '--at', '2030-01-17')
     tour.ctl('aftn user', 'IUTATWRX', 'control')
     for written in 'BAAAFTAA', address('BCAAFTAA'):
         tour.ctl('aftn map', written)

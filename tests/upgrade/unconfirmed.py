@@ -5,7 +5,6 @@ The gateway has taken some messages from the MTA that the centre never got, so i
 The state is recorded in two forms: killed just after the failure, and stopped after it has opened a case for
 each of these messages."""
 import contextlib
-import itertools
 import shutil
 
 from harness import journal
@@ -49,17 +48,6 @@ def record(world, out):
 @contextlib.contextmanager
 def opened(world, release, form):
     """Yields TwoCircuits over the recording, and the facts. x400d runs, and the gateways do not."""
-    was, kept = recording.read(release / 'unconfirmed.json'), world.directory / 'unconfirmed'
-    recording.unpack(release / 'unconfirmed.tar.xz', world.directory)
-    with aftn.TwoCircuits(world, was['made-ms'], 'plain') as x:
-        (kept / 'store').rename(x.mta.store)
-        aftn.reseal((kept / form).rename(x.gateway.state))
-        x.centre.next_number, x.centre.expected = was['next']
+    with aftn.one_gateway_opened(world, release, 'unconfirmed', 'plain', form) as (x, was):
         x.centre.recovers = True
-        x.tester.local_ids = (f'later.{n}' for n in itertools.count())
-        x.mta.start()
-        x.apply(x.objects)
         yield x, was
-        x.gateway.stop()
-        x.mta.stop()
-        assert not x.centre.faults

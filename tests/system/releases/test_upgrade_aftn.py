@@ -8,11 +8,13 @@ import os
 import shutil
 import signal
 import sqlite3
+import time
 
 import pytest
 
 from harness import aftn as line, amhs, journal
 from harness.aftn import CENTRE, Message, service
+from harness.amc import TABLES
 from harness.disk import MIB, Disk
 from harness.drop import FAULTY
 from harness.mta import wait_for
@@ -21,6 +23,7 @@ from upgrade import aftn, clock, recording
 from upgrade.compare import missing
 
 UNKNOWN_NAME = (1, 0)
+EDITION_IN_EFFECT = 20925  # an event number
 NOTIFICATION = 0xa1  # the tag of such a content
 
 pytestmark = pytest.mark.unrecorded('the exchanges of other tests')
@@ -142,6 +145,22 @@ def test_an_old_backup_is_restored_and_known_for_a_copy(upgraded):
     old = was['positions']['G1']['numbers']
     assert [entry.get('number') for entry in x.entries()][:len(old)] == old
     assert len(x.journal('action:withheld')) == 3 and not x.centre.received
+
+
+@pytest.mark.parametrize('upgraded', recording.releases('aftn.json', since='0.6.0'), indirect=True,
+                         ids=lambda path: path.name)
+def test_an_edition_of_the_tables_is_not_logged_again(upgraded):
+    """The event for a new edition shows that x400d has finished its check."""
+    def logged():
+        return [event['fields']['edition'] for event in x.mta.ctl('events', '--limit', 1000)
+                if event['number'] == EDITION_IN_EFFECT]
+
+    x, _ = upgraded
+    tomorrow = time.strftime('%F', time.gmtime(x.calendar.now() + 86400))
+    x.mta.ctl('aftn', 'import', '--at', tomorrow, TABLES)
+    x.calendar.advance(86400)
+    wait_for(lambda: tomorrow in logged(), 'the new edition is logged')
+    assert logged() == ['first', tomorrow]
 
 
 # ---- from packed records to tables -----------------------------------------------------------------

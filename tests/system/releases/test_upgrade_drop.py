@@ -79,3 +79,7 @@ def test_a_file_arrives_once_wherever_the_release_was_killed(upgraded):
         assert not mta.entries(mailbox), stage
         for folder in 'self/in', 'self/out', 'self/failed', 'unknown/in':
             assert not drop.names(folder), stage
+        if 'stage-settings' in was:
+            sent, received = (drop.find('--direction', direction) for direction in ('out', 'in'))
+            assert len(sent) == len(received) == 1, stage
+            assert (drop.folders / sent[0]['location']).read_bytes() == content(mailbox), stage

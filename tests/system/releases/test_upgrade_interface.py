@@ -91,6 +91,12 @@ def test_routes_fields_attributes_filters_events_and_metrics(world, release):
                                                 if not attribute or (name, '') not in listed}
 
 
+@pytest.mark.parametrize('release', recording.releases('mail-openapi.json'), ids=lambda path: path.name)
+def test_the_mail_api(world, release):
+    today = interface.description_of_the_mail_api(console.new_mta(world, 'london').start())
+    assert not openapi.breaks(recording.read(release / 'mail-openapi.json'), today)
+
+
 @each_release
 @pytest.mark.needs('postgresql')
 def test_metrics_and_commands_of_nodes_that_share_a_database(world, release):

@@ -1,0 +1,66 @@
+# SPDX-License-Identifier: Apache-2.0
+"""x400drop finds, resends and recognises the interchanges that an earlier release has passed.
+tests/upgrade/drop_history.py describes the folders."""
+import pytest
+
+from harness.drop import edifact
+from upgrade import drop_history, recording
+from upgrade.compare import missing
+from upgrade.drop import put
+from upgrade.drop_history import FILES, HELD, exchange, resend
+
+pytestmark = pytest.mark.unrecorded('only the API is used')
+
+
+@pytest.fixture(params=recording.releases('drop-history.json'), ids=lambda path: path.name)
+def upgraded(world, request):
+    with drop_history.opened(world, request.param) as opened:
+        yield opened
+
+
+@pytest.fixture
+def drop(upgraded):
+    """x400drop has run, and has sent the only file that was due."""
+    drop, _ = upgraded
+    assert exchange(drop) == [FILES['invoice']]
+    return drop
+
+
+def test_old_interchanges_are_found(upgraded):
+    drop, was = upgraded
+    found = drop.find()
+    assert not missing(was['found'], found) and len(found) == len(was['found'])
+    assert drop_history.csv_columns(drop)[:len(was['csv-columns'])] == was['csv-columns']
+    assert {(row['direction'], row['reference']) for row in drop.find('--document', 'R-17')} == \
+        {('in', '6'), ('out', '6')}
+
+
+def test_kept_files_are_resent(drop):
+    original, copy = drop.statuses('self', 'invoice')
+    assert copy['resend-of'] == original['id']
+    for name in 'old', 'resent':
+        resend(drop, name)
+        assert exchange(drop) == [FILES[name]]
+
+
+def test_old_interchanges_are_recognised_as_repetitions(drop):
+    for name, octets in FILES.items():
+        put(drop, 'self', f'again-{name}', octets)
+    put(drop, 'self', 'new', edifact(8))
+    assert exchange(drop) == [edifact(8)]
+    assert drop.names('self/out') == sorted([*HELD, *(f'again-{name}' for name in FILES)])
+
+
+def test_a_held_file_leaves_only_when_it_is_renamed(upgraded):
+    """It stays even after its interchanges have been forgotten."""
+    drop, _ = upgraded
+    for digest in drop.folders.glob('.work/repeats/*-*'):
+        digest.unlink()
+    assert exchange(drop) == [FILES['invoice']]
+    (drop.folders / 'self/out/repeated').rename(drop.folders / 'self/out/repeated.resend')
+    assert exchange(drop) == [HELD['repeated']]
+
+
+def test_a_withdrawn_file_is_sent_when_it_is_moved_back(drop):
+    (drop.folders / 'self/failed/withdrawn').rename(drop.folders / 'self/out/withdrawn')
+    assert exchange(drop) == [FILES['withdrawn']]
