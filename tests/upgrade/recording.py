@@ -10,9 +10,14 @@ ROOT = HERE.parents[1]
 NOWHERE = 1  # a port: an MTA over the recording calls nobody until a test says where its neighbours are
 
 
-def releases(name, since=''):
+def version(text):
+    return tuple(map(int, text.split('.')))
+
+
+def releases(name, since='0'):
     """The directories of the releases that have a file of this name, oldest first."""
-    return sorted(path.parent for path in HERE.glob(f'*/{name}') if path.parent.name >= since)
+    found = [path.parent for path in HERE.glob(f'*/{name}') if version(path.parent.name) >= version(since)]
+    return sorted(found, key=lambda directory: version(directory.name))
 
 
 def read(path):

@@ -31,7 +31,7 @@ def over(*left_out, last=recording.releases('store.tar.xz')[-1].name):
     return pytest.mark.parametrize('upgraded', [
         *(pytest.param((release / name, False), id=f'{release.name}-{name.split(".")[0]}', marks=marks)
           for name, marks in FORMS.items() for release in recording.releases(name)
-          if release.name not in left_out and release.name <= last),
+          if release.name not in left_out and recording.version(release.name) <= recording.version(last)),
         *(pytest.param((recording.HERE / last / name, True), id=f'copied-{name.split(".")[0]}',
                        marks=pytest.mark.needs('postgresql'))
           for name in ('store.tar.xz', 'database.dump.xz'))], indirect=True)
