@@ -332,6 +332,24 @@ static void a_drain_rejects_a_submission_that_has_partly_arrived(void **state)
     pair_free(&p);
 }
 
+static void a_drain_waits_for_a_stalled_packet_only_until_stop_timeout(void **state)
+{
+    struct pair *p = pair_with_users();
+    struct terminal *t = terminal_bind(p);
+
+    (void)state;
+    t->link.io->ops->write(t->link.conn, SLICE_LIT("\x03\x00\x00\x40")); /* a TPKT header */
+    pair_settle(p);
+    connectors_drain(p->a.connectors, NULL, NULL);
+    pair_advance(p, 29 * SECOND);
+    assert_false(t->has_ended);
+    pair_advance(p, 2 * SECOND);
+    assert_true(t->has_ended);
+    assert_true(site_event_says(&p->a, EVENT_USER_UNBOUND, "stopping"));
+    terminal_free(&t);
+    pair_free(&p);
+}
+
 static void a_drain_waits_only_for_users_who_have_just_been_active(void **state)
 {
     struct pair *p = pair_with_users();
@@ -462,6 +480,7 @@ int main(void)
         cmocka_unit_test(a_drain_rejects_the_submission_that_follows_a_bind),
         cmocka_unit_test(a_drain_rejects_the_submission_that_follows_a_slow_operation),
         cmocka_unit_test(a_drain_rejects_a_submission_that_has_partly_arrived),
+        cmocka_unit_test(a_drain_waits_for_a_stalled_packet_only_until_stop_timeout),
         cmocka_unit_test(a_drain_waits_only_for_users_who_have_just_been_active),
         cmocka_unit_test(access_can_be_withdrawn_at_every_step),
         cmocka_unit_test(nodes_share_the_password_and_are_busy_without_the_database),
