@@ -11,9 +11,14 @@ import re
 import shutil
 import socket
 import subprocess
+import sys
 import time
 
 import measure
+
+sys.path.insert(0, str(pathlib.Path(__file__).parent.parent / 'system'))
+
+from harness.site import free_port  # noqa: E402
 
 LIBRARY = pathlib.Path('/usr/lib/postfix/sbin')
 PROGRAMS = ('/usr/sbin/postfix', '/usr/sbin/smtp-source', '/usr/sbin/smtp-sink')
@@ -79,12 +84,6 @@ def missing():
     return None if os.geteuid() == 0 else 'its master process runs as root only'
 
 
-def free_port():
-    with socket.socket() as s:
-        s.bind(('127.0.0.1', 0))
-        return s.getsockname()[1]
-
-
 def await_port(port, host='127.0.0.1'):
     end = time.monotonic() + 30
     while True:
@@ -103,9 +102,9 @@ class Postfix:
     def __init__(self, directory, sink=None, prefix=()):
         """sink: its address and port; prefix: in front of its command."""
         self.home = pathlib.Path(directory)
-        self.port = free_port()
+        self.port = free_port('127.0.0.1')
         self.main = MAIN if sink else MAIN + NEARBY
-        self.sink_at = sink or ('127.0.0.1', free_port())
+        self.sink_at = sink or ('127.0.0.1', free_port('127.0.0.1'))
         self.prefix = prefix
         self.master = self.sink = None
         self.log_at = 0
