@@ -15,6 +15,9 @@ enum {
     PROBATION_FAILURES = 2,
     /* This must exceed the time that a tunnel needs to find that its far end is unreachable. */
     PROBATION_MS = 30 * 1000,
+    /* If no transfer has broken for this long, the messages that failed are no longer queued, and
+     * only new mail can test the link. */
+    PROBATION_LAPSE_MS = 30 * 60 * 1000,
 };
 
 struct probation {

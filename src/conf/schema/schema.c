@@ -95,7 +95,7 @@ static const char *const downgrade_values[] = {"auto", "always", "never", NULL};
           "causes duplicates if that MTA keeps a copy of deferred messages"),                      \
         A("open-interval", INT, 1, SECONDS_MAX, "600", "s", LIVE, f,                               \
           "Time between connection attempts. If you leave this unset, x400d also retries sooner "  \
-          "after the first failure, starting at 2 s. These early retries do not count towards "    \
+          "after the first failure, starting at 1 s. These early retries do not count towards "    \
           "max-open-retries",                                                                      \
           .usual = {1, DAY_S}),                                                                    \
         A("transfer-interval", INT, 1, SECONDS_MAX, "120", "s", LIVE, f,                           \

@@ -11,22 +11,27 @@
 
 static const struct link_user link_user;
 
+static void enlist(struct x400_assoc *a, struct x400 *x)
+{
+    a->x = x;
+    list_init(&a->in_connector);
+    a->number = ++x->all->last_association;
+    list_push_back(&x->associations, &a->link);
+    x->association_count++;
+}
+
 static struct x400_assoc *assoc_new(struct x400 *x)
 {
     struct x400_assoc *a = calloc(1, sizeof(*a));
 
     if (!a)
         return NULL;
-    a->x = x;
-    list_init(&a->in_connector);
-    a->number = ++x->all->last_association;
     a->idle_since = x400_now(x);
     if (link_init(&a->tcp_link, x->io, &link_user, a)) {
         free(a);
         return NULL;
     }
-    list_push_back(&x->associations, &a->link);
-    x->association_count++;
+    enlist(a, x);
     return a;
 }
 
@@ -39,6 +44,8 @@ static void connected(void *ctx)
     struct io_addr local;
     int error;
 
+    if (!a->is_extra)
+        x400_extra_attempts_give_way(a->connector);
     if (link_local_addr(&a->tcp_link, &local)) {
         io_addr_print(&local, true, a->local_text);
         a->source.address = local;
@@ -63,6 +70,8 @@ static void disconnected(void *ctx, int error, const char *text)
 {
     struct x400_assoc *a = ctx;
 
+    if (x400_is_extra_attempt(a))
+        return;
     a->connection_failed = error == X4_ETIMEOUT;
     if (a->state == X400_CONNECTING) {
         if (x400_failure_is_new(a->connector, X400_CAUSE_TCP))
@@ -143,13 +152,34 @@ bool x400_assoc_incoming(void *state, struct connector_stack *s, struct io_conn 
     return true;
 }
 
+int x400_assoc_connect(struct x400_assoc *a, struct x400_connector *c, uint32_t timeout_ms)
+{
+    struct io_connect_params params = {.remote = a->peer, .timeout_ms = timeout_ms};
+
+    a->initiator = true;
+    a->state = X400_CONNECTING;
+    io_addr_print(&a->peer, true, a->peer_text);
+    a->source = x400_next_source(c->x, &c->profile, &a->peer);
+    if (a->source.is_bound) {
+        params.local = &a->source.address;
+        io_addr_print(params.local, false, a->local_text);
+    }
+    return link_connect(&a->tcp_link, &params);
+}
+
+void x400_assoc_adopt(struct x400_assoc *a, struct x400_connector *c)
+{
+    a->tcp_link.user = &link_user;
+    a->tcp_link.ctx = a;
+    enlist(a, c->x);
+    x400_assoc_join(a, c);
+    connected(a);
+}
+
 void x400_assoc_call(struct x400_connector *c, const struct io_addr *remote, bool urgent)
 {
     struct x400 *x = c->x;
-    struct io_connect_params params = {
-        .remote = *remote,
-        .timeout_ms = (uint32_t)conf_int(mta_server(x->mta), "open-timeout") * 1000,
-    };
+    const uint32_t timeout_ms = (uint32_t)conf_int(mta_server(x->mta), "open-timeout") * 1000;
     struct x400_assoc *a = assoc_new(x);
     int error;
 
@@ -157,20 +187,12 @@ void x400_assoc_call(struct x400_connector *c, const struct io_addr *remote, boo
         x400_connector_failed(c, NULL, x400_failure(X400_CAUSE_LOCAL, x4_strerror(X4_ENOMEM)));
         return;
     }
-    a->initiator = true;
     a->urgent = urgent;
     a->host_at = c->host_at;
     a->peer = *remote;
-    a->state = X400_CONNECTING;
     x400_assoc_join(a, c);
-    io_addr_print(remote, true, a->peer_text);
-    a->source = x400_next_source(x, &c->profile, remote);
+    error = x400_assoc_connect(a, c, timeout_ms);
     c->lacked_public_source = !a->source.is_public && x400_lacks_public_source(c);
-    if (a->source.is_bound) {
-        params.local = &a->source.address;
-        io_addr_print(params.local, false, a->local_text);
-    }
-    error = link_connect(&a->tcp_link, &params);
     if (error) {
         x400_connector_failed(
             c, a, x400_failure(X400_CAUSE_TCP, x400_why_not_connected(&a->source, remote, error)));
@@ -218,7 +240,7 @@ static void our_open_refused(struct x400_assoc *a, const struct stack_refusal *r
     const struct x400_failure failure = x400_failure_of_refusal(r, a->tcp_link.tls);
     const bool falls_back = r->bind_error == P1_BIND_UNACCEPTABLE_DIALOGUE_MODE &&
                             c->profile.two_way && !a->is_fallback;
-    const bool is_repeated = falls_back && c->fallback.since_ms;
+    const bool is_repeated = falls_back ? c->fallback.since_ms != 0 : a->is_extra;
 
     if (!is_repeated && x400_failure_is_new(c, failure.cause))
         LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_LOCAL_OPEN_REFUSED,
@@ -329,7 +351,7 @@ static void aborted(struct x400_assoc *a, const struct stack_abort *ab)
         tell_closed(a, "aborted by the peer while idle, possibly because it is shutting down");
     else if (a->connector && !a->abort_why && connector_is_in_maintenance(&a->connector->base))
         tell_closed(a, "interrupted during the peer's maintenance window");
-    else
+    else if (!x400_is_extra_attempt(a))
         LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_ASSOCIATION_ABORTED,
                   EV_INT("association", a->number), EV_STR("connector", x400_assoc_dn(a)),
                   EV_STR("peer", a->peer_text), EV_STR("layer", x400_layer_name(ab->layer)),

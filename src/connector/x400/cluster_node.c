@@ -116,6 +116,7 @@ static void forget_attempts(struct x400_connector *c)
 {
     x400_connector_may_call(c);
     x400_resume_points_free(c);
+    x400_outage_end(c);
     c->open_attempts = 0;
     *c->last_error = '\0';
     json_decref(c->failure);

@@ -27,7 +27,7 @@ static unsigned usable(const struct x400_connector *c, bool urgent)
     unsigned n = 0;
 
     LIST_FOR(const struct x400_assoc, a, &c->associations, in_connector) {
-        if (a->urgent == urgent)
+        if (a->urgent == urgent && !x400_is_extra_attempt(a))
             n += a->initiator || (a->two_way && a->state == X400_OPEN && !turn_overdue(a));
     }
     return n;
@@ -40,6 +40,7 @@ static void call(struct x400_connector *c, bool urgent)
     const struct io_addr *addr;
     unsigned count = x400_address_count(&c->profile);
 
+    x400_extra_attempts_begin(c);
     c->called_at = x400_now(c->x);
     c->distress.is_extra = c->distress.due_at && c->retry_at > c->called_at;
     if (c->distress.due_at)
@@ -332,7 +333,7 @@ static bool pass_hanging_calls(struct x400_connector *c)
     unsigned count = 0, accepted = 0;
 
     LIST_FOR(struct x400_assoc, a, &c->associations, in_connector) {
-        if (a->initiator && a->state < X400_OPEN) {
+        if (a->initiator && a->state < X400_OPEN && !a->is_extra) {
             newest = a;
             accepted += a->state != X400_CONNECTING;
             count++;

@@ -1,7 +1,8 @@
 kind_sources += files(
-  ['assoc.c', 'cluster_node.c', 'dispatch.c', 'ping.c', 'ping_report.c', 'stuck_distress.c', 'timeouts.c', 'view.c', 'x400.c',
+  ['assoc.c', 'cluster_node.c', 'dispatch.c', 'extra_attempts.c', 'ping.c', 'ping_report.c',
+   'stuck_distress.c', 'timeouts.c', 'view.c', 'x400.c',
    'bind/association_recovery.c', 'bind/bind.c', 'bind/established.c', 'bind/initiator.c',
-   'calling/attempts.c', 'calling/probation.c',
+   'calling/attempts.c', 'calling/outage.c', 'calling/probation.c',
    'calling/backoff.c', 'calling/mail_collection.c', 'calling/remote_hosts.c',
    'calling/dialogue_mode.c', 'calling/public_hosts.c', 'calling/public_source.c',
    'calling/source_address.c', 'calling/source_check.c', 'calling/source_choice.c',

@@ -15,8 +15,10 @@ static const char *connector_state(struct x400_connector *c)
         if (a->state == X400_OPEN)
             return "connected";
     }
-    if (!list_empty(&c->associations))
-        return "opening";
+    LIST_FOR(struct x400_assoc, a, &c->associations, in_connector) {
+        if (!x400_is_extra_attempt(a))
+            return "opening";
+    }
     if (c->retry_at || x400_next_attempt(c) > x400_now(c->x))
         return "retrying";
     return x400_off_hours(c) ? "scheduled" : "idle";

@@ -145,6 +145,8 @@ static void configure(struct connector *base, bool credentials_changed)
     if (credentials_changed || calls_differ(c, &known)) { /* may have solved the problem */
         x400_dialogue_reset(c);
         c->source = (struct x400_source_check){.due_at = 0};
+        x400_outage_cancel_connect(c);
+        c->outage.was_rejected = false;
         x400_connector_may_call(c);
     }
     x400_collect_configure(c, calls_differ(c, &known));
@@ -169,6 +171,7 @@ static void remove_connector(struct connector *base)
     struct x400_connector *c = x400_connector_of(base);
 
     x400_hosts_cancel(c);
+    x400_outage_end(c);
     LIST_FOR_SAFE(struct x400_assoc, a, &c->associations, in_connector)
         x400_assoc_drop(a,
                         a->done_with ? "the connector was renamed" : "the connector was removed");
@@ -185,6 +188,7 @@ static void release(struct connector *base)
 
     assert(!is_busy(base));
     x400_hosts_cancel(c);
+    x400_outage_end(c);
     list_remove(&c->link);
     x400_resume_points_free(c);
     mta_request_cancel(&c->distress.fetch);

@@ -15,6 +15,14 @@ extern const struct connector_kind x400_kind;
 /* Connects to one of the connector's addresses; failures are reported to
  * x400_connector_failed(). */
 void x400_assoc_call(struct x400_connector *c, const struct io_addr *remote, bool urgent);
+/* Starts the TCP connection to a->peer, from the connector's source address. */
+int x400_assoc_connect(struct x400_assoc *a, struct x400_connector *c, uint32_t timeout_ms);
+/* Turns an extra attempt whose TCP connection is established into an association, and binds. */
+void x400_assoc_adopt(struct x400_assoc *a, struct x400_connector *c);
+/* Call this before each regular attempt. Extra attempts follow if it hangs or fails. */
+void x400_extra_attempts_begin(struct x400_connector *c);
+/* Abandons any extra attempt that has not bound yet. */
+void x400_extra_attempts_give_way(struct x400_connector *c);
 /* When the next timeout of the association expires; INT64_MAX: none is running. */
 int64_t x400_timeouts_next(const struct x400_assoc *a);
 /* Acts on a timeout that has expired. */

@@ -14,9 +14,6 @@
 enum {
     CONFIRM_MS = SECOND_MS, /* until a check that follows a suspicion or a first failure */
     RECHECK_MS = 5 * SECOND_MS,
-    /* If no transfer has broken for this long, the messages that failed are no longer queued, and
-     * only new mail can test the link. */
-    BROKEN_TRANSFER_MS = 30 * MINUTE_MS,
     ABSENCE_NOTICED_MS = 3 * SECOND_MS, /* until x400d counts as absent */
     DIRECTIONS = FAULT_UNDIRECTED,
     /* Failed mail has a record for each direction, and one for broken outbound transfers. */
@@ -312,7 +309,7 @@ static json_t *describe_other_side(const struct gateway_health *h)
 {
     const struct record *check = &h->checks[CHECK_OTHER_SIDE];
     const bool transfers_break = probation_applies(&h->transfers) &&
-                                 clock_ms() - h->transfers.failed_at < BROKEN_TRANSFER_MS;
+                                 clock_ms() - h->transfers.failed_at < PROBATION_LAPSE_MS;
     json_t *json = json_pack("{s:I}", "since-ms", (json_int_t)h->other_side_since_ms);
 
     if (is_fault(check)) {

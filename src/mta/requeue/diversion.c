@@ -110,15 +110,21 @@ static void assume_failed_after_pause(struct mta *mta, struct mta_queue *q)
     q->alternate.was_paused = is_diverted_by_pause(mta, q);
 }
 
-/* Returns true if a failing queue must be rescanned as soon as the routes change. */
-static bool needs_immediate_rescan(const struct mta *mta, struct mta_queue *q)
+/* Returns true if the routes have changed since the last scan of a failing queue. */
+static bool has_missed_route_change(const struct mta *mta, struct mta_queue *q)
 {
     /* This is 0 if no connection attempt from this node has failed. */
     const uint32_t known_changes = q->rerouting.route_changes;
 
     if (!q->open_retry || !known_changes || known_changes == mta->route_changes)
         return false;
-    if (mta_queue_activation(q) != MTA_ACTIVE)
+    return mta_queue_activation(q) == MTA_ACTIVE;
+}
+
+/* Returns true if a failing queue must be rescanned as soon as the routes change. */
+static bool needs_immediate_rescan(const struct mta *mta, struct mta_queue *q)
+{
+    if (!has_missed_route_change(mta, q))
         return false;
     return mta_queue_distress(q) || mta_queue_keeps_order(mta, q);
 }
@@ -160,6 +166,16 @@ void mta_diversion_look_for_routes(struct mta *mta)
         if (q->ready_count && routes_changed && is_diverted_by_pause(mta, q))
             begin_full_scan(mta, q, false);
         if (!needs_rescan)
+            continue;
+        mta_diversion_begin(mta, q);
+        mta->io->ops->timer_set(mta->batch->timer, 0);
+    }
+}
+
+void mta_diversion_use_new_routes(struct mta *mta)
+{
+    LIST_FOR(struct mta_queue, q, &mta->queues->all, link) {
+        if (!q->ready_count || !has_missed_route_change(mta, q))
             continue;
         mta_diversion_begin(mta, q);
         mta->io->ops->timer_set(mta->batch->timer, 0);

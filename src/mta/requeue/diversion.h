@@ -12,6 +12,9 @@ bool mta_queue_is_diverted(const struct mta *mta, const struct mta_queue *q);
 void mta_diversion_begin(struct mta *mta, struct mta_queue *q);
 /* Finds out whether a connector that items would have taken works again. */
 void mta_diversion_look_for_routes(struct mta *mta);
+/* Rescans all failing queues without waiting for their next failure. Call this only for a route
+ * that has proved to work, and not for one that is merely assumed to work again. */
+void mta_diversion_use_new_routes(struct mta *mta);
 /* Lets a connector act on the state of its link. Unlike mta_kick(), this also works if all its mail
  * has been diverted. */
 void mta_diversion_wake_connector(struct mta_queue *q);

@@ -100,6 +100,17 @@ def test_no_transfer_is_spent_while_the_mail_server_is_away(crossing):
 
 
 @unrecorded
+def test_mail_resumes_when_the_mail_server_returns_whatever_the_open_interval(crossing):
+    x = crossing()
+    x.mta.ctl('set', 'to gate', 'open-interval=3600')
+    x.server.close()
+    x.send(['eve'])
+    x.gateway.wait_event(BUSY)
+    x.server.open()
+    x.wait_mails(1)
+
+
+@unrecorded
 def test_a_neighbour_that_does_not_answer_is_given_up(crossing):
     x = crossing({'timeout': 1}, tapped=True)
     over = threading.Event()

@@ -21,7 +21,7 @@ wrapped = {'association': '-Wl,--wrap=store_set_lazy', 'full': '-Wl,--wrap=store
 foreach name : ['association', 'collect', 'fair', 'far', 'full', 'listen', 'names', 'patience', 'peer', 'schedule',
                 'homes', 'nodes', 'overtaking', 'p3_ports', 'recover', 'restart', 'review',
                 'dead_link', 'dialogue_fallback', 'distress', 'siblings', 'source_address', 'stop', 'tokens',
-                'probation', 'turn', 'user_binds']
+                'outage', 'probation', 'turn', 'user_binds']
   test(name, executable('test_' + name, 'test_' + name + '.c',
       link_args: wrapped.get(name, []), dependencies: [dep_pair, dep_cmocka]),
     suite: 'unit', timeout: 120)

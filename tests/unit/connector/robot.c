@@ -36,6 +36,10 @@ static void received(struct robot *r)
         stack_turn_please(r->peer.stack, r->priority, now(r));
     if (r->waits)
         return;
+    if (r->defers) {
+        stack_receive_failed(r->peer.stack, true, now(r));
+        return;
+    }
     if (r->aborts) {
         r->aborts--;
         stack_abort(r->peer.stack, TEMPORARY_PROBLEM, now(r));

@@ -16,6 +16,7 @@ struct robot {
     bool nameless;           /* its bind result is absent */
     bool takes_one;          /* association at a time: it closes further calls */
     bool waits;              /* does not secure what it receives before robot_secure() */
+    bool defers;             /* every message, as a gateway does */
     unsigned aborts;         /* so many of the transfers that come next, with temporaryProblem */
     size_t longest;          /* APDU that it takes; over any other it ends the line. 0: any */
     size_t octets;           /* of the APDU that comes */

@@ -194,7 +194,7 @@ static void check_refused(const char *a, const char *b, int event, const char *t
     struct pair *p = pair_of(a, b);
 
     site_send(&p->a, &quiet);
-    pair_advance(p, SECOND);
+    pair_advance(p, SECOND / 2); /* before the first retry */
     assert_int_equal(site_events(&p->b, event), 1);
     assert_true(site_event_says(&p->b, event, text));
     assert_int_equal(site_messages(&p->b), 0);

@@ -160,6 +160,42 @@ static void staying_connected_ends_it_but_flapping_does_not(void **state)
     }
 }
 
+static void it_lapses_if_the_peer_closes_every_idle_association(void **state)
+{
+    (void)state;
+    for (size_t i = 0; i < SETTINGS; i++) {
+        struct routes r;
+
+        open_routes(&r, settings[i]);
+        lose_two_idle_associations(&r);
+        for (int64_t ms = 0; ms < PROBATION_LAPSE_MS; ms += 10 * SECOND) {
+            assert_state(&r, MTA_LINK_ON_PROBATION);
+            pair_advance(r.pair, 10 * SECOND);
+            reset_connections(&r);
+        }
+        send_and_wait(&r, &routine, SECOND);
+        assert_int_equal(r.main.received, 1);
+        assert_state(&r, MTA_LINK_WORKING);
+        robot_shut(&r.main, &r.pair);
+    }
+}
+
+static void it_does_not_lapse_while_transfers_keep_breaking(void **state)
+{
+    struct routes r;
+
+    (void)state;
+    open_routes(&r, settings[0]);
+    r.main.longest = 1;
+    site_send_to(&r.pair->a, "/S=X/ADMD= /C=IT/", &routine);
+    site_send_to(&r.pair->a, "/S=Y/ADMD= /C=IT/", &routine);
+    for (int64_t ms = 0; ms < 2 * PROBATION_LAPSE_MS; ms += MINUTE) {
+        pair_advance(r.pair, MINUTE);
+        assert_state(&r, MTA_LINK_ON_PROBATION);
+    }
+    robot_shut(&r.main, &r.pair);
+}
+
 static void a_peer_that_stops_reading_after_the_bind_does_not_pass(void **state)
 {
     struct routes r;
@@ -290,6 +326,8 @@ int main(void)
         cmocka_unit_test(a_confirmed_transfer_of_mail_without_a_backup_route_ends_it),
         cmocka_unit_test(mail_is_offered_to_it_when_the_backup_route_is_down),
         cmocka_unit_test(staying_connected_ends_it_but_flapping_does_not),
+        cmocka_unit_test(it_lapses_if_the_peer_closes_every_idle_association),
+        cmocka_unit_test(it_does_not_lapse_while_transfers_keep_breaking),
         cmocka_unit_test(a_peer_that_stops_reading_after_the_bind_does_not_pass),
         cmocka_unit_test(a_connection_from_the_peer_is_no_recovery_either),
         cmocka_unit_test(one_bad_message_does_not_keep_the_link_unused),

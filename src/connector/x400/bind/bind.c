@@ -213,10 +213,11 @@ static int admission(struct x400_assoc *a, struct x400_connector *c, const struc
     const struct x400_profile *p = &c->profile;
 
     if (!p->enabled || p->schedule == CONF_NEVER) {
-        LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_CONNECTOR_SUSPENDED,
-                  EV_STR("peer", a->peer_text), EV_STR("connector", c->base.dn),
-                  EV_STR("schedule", conf_str(p->object, "schedule")),
-                  EV_BOOL("enabled", p->enabled));
+        if (x400_may_log_busy(c))
+            LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_CONNECTOR_SUSPENDED,
+                      EV_STR("peer", a->peer_text), EV_STR("connector", c->base.dn),
+                      EV_STR("schedule", conf_str(p->object, "schedule")),
+                      EV_BOOL("enabled", p->enabled));
         return P1_BIND_BUSY;
     }
     if (open->two_way_alternate && !p->two_way) {
@@ -226,11 +227,13 @@ static int admission(struct x400_assoc *a, struct x400_connector *c, const struc
         return P1_BIND_UNACCEPTABLE_DIALOGUE_MODE;
     }
     if (x400_is_full(a->x) && !x400_end_idle_incoming(a->x, NULL)) {
-        x400_tell_full(c, "incoming");
+        if (x400_may_log_busy(c))
+            x400_tell_full(c, "incoming");
         return P1_BIND_BUSY;
     }
     if (incoming(c) >= x400_incoming_limit(c) && !x400_end_idle_incoming(a->x, c)) {
-        tell_limit(c);
+        if (x400_may_log_busy(c))
+            tell_limit(c);
         return P1_BIND_BUSY;
     }
     return -1;
@@ -285,7 +288,8 @@ void x400_answer_bind(struct x400_assoc *a, const struct x400_caller *caller, in
     if (error) {
         const bool is_intended = error == X4_EBUSY || x400_why_binds_are_refused(a);
 
-        tell_busy(a, c, error);
+        if (x400_may_log_busy(c))
+            tell_busy(a, c, error);
         refuse_bind(a, NULL, P1_BIND_BUSY, is_intended ? NULL : x4_strerror(error));
         return;
     }

@@ -5,6 +5,8 @@
  * time. */
 #include "connector/x400/bind/bind.h"
 
+#include "mta/requeue/diversion.h"
+
 void x400_bound(struct x400_assoc *a, const struct stack_open *open)
 {
     const struct x400_connector *c = a->connector;
@@ -90,6 +92,8 @@ void x400_peer_has_called(struct x400_connector *c)
 
 void x400_connector_opened(struct x400_connector *c, struct x400_assoc *a)
 {
+    const bool was_wanted = c->base.queue->wanted;
+
     if (!a->initiator && !a->two_way) {
         x400_peer_has_called(c);
         return;
@@ -97,6 +101,13 @@ void x400_connector_opened(struct x400_connector *c, struct x400_assoc *a)
     if (c->open_attempts)
         LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_CONNECTOR_RECOVERED,
                   EV_STR("connector", c->base.dn), EV_INT("attempts", c->open_attempts));
+    if (c->open_attempts && x400_follows_mail_server(c))
+        mta_profile_retry_failed(c->base.queue);
+    if (a->is_extra) {
+        give_up_calls(c);
+        c->host_at = a->host_at;
+    }
+    x400_outage_end(c);
     c->open_attempts = 0;
     c->early_opens = 0;
     c->avoided_until = 0;
@@ -112,5 +123,7 @@ void x400_connector_opened(struct x400_connector *c, struct x400_assoc *a)
         mta_flow_set_caller(c->x->mta, &c->base.queue->flows[MTA_WAY_SOURCE], &a->source.address);
     mta_flow_succeeded(c->x->mta, &c->base.queue->flows[MTA_WAY_OUT], MTA_STAGE_BIND);
     x400_link_is_reachable(c);
+    if (was_wanted)
+        mta_diversion_use_new_routes(c->x->mta);
     connector_kick(&c->base);
 }

@@ -120,6 +120,7 @@ bool x400_set_wake_up(struct x400_connector *c)
     retry_wait = limit_delay(c, c->distress.due_at, retry_wait);
     wait = shorter_delay(retry_wait, connector_pause_wait_ms(&c->base));
     wait = limit_delay(c, c->distress.stuck_at, wait);
+    wait = limit_delay(c, c->probation_lapses_at, wait);
     collect_at = x400_collect_next_check(c);
     is_collection_first = wait == NO_WAKE_UP || collect_at - x400_now(c->x) < wait;
     if (collect_at != INT64_MAX && is_collection_first)
@@ -235,6 +236,9 @@ void x400_connector_failed(struct x400_connector *c, const struct x400_assoc *a,
     if (a && !a->tcp_link.tls && !a->tcp_link.received)
         failure = x400_failure_unanswered(failure);
     failure.is_tls_mismatch = a && link_has_tls_mismatch(&a->tcp_link);
+    x400_outage_note_failure(c, a, &failure);
+    if (a && x400_is_extra_attempt(a))
+        return;
     snprintf(c->last_error, sizeof(c->last_error), "%s: %s", peer, text ? text : "-");
     if (a)
         x400_prefer_next_address(c, a);
@@ -268,6 +272,6 @@ void x400_connector_failed(struct x400_connector *c, const struct x400_assoc *a,
     keep_failure(c, &failure);
     note_failure(c, x400_open_interval(c, failure.permanent), text);
     x400_collect_not_opened(c, &failure);
-    x400_hosts_refresh(c);
+    x400_hosts_refresh(c, X400_HOSTS_FRESH_MS);
     x400_set_wake_up(c);
 }

@@ -93,11 +93,17 @@ void x400_connector_hung_up(struct x400_connector *c)
 /* ---- both ------------------------------------------------------------------------------------ */
 
 /* One message may be the cause of the breaks, and must not make the others wait for long. */
-int64_t x400_next_attempt(const struct x400_connector *c)
+int64_t x400_break_delay_end(const struct x400_connector *c)
 {
     const bool is_brief =
         c->backoff_until > x400_now(c->x) && mta_out_should_reconnect(c->x->mta, c->base.queue);
-    const int64_t until = is_brief ? c->brief_until : c->backoff_until;
+
+    return is_brief ? c->brief_until : c->backoff_until;
+}
+
+int64_t x400_next_attempt(const struct x400_connector *c)
+{
+    const int64_t until = x400_break_delay_end(c);
 
     return c->retry_at > until ? c->retry_at : until;
 }

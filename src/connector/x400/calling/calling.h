@@ -9,6 +9,7 @@
  * Times are monotonic unless noted otherwise; INT64_MAX means never. */
 #pragma once
 
+#include "connector/x400/calling/outage.h"
 #include "connector/x400/state/state.h"
 
 /* ---- attempts.c ------------------------------------------------------------------------------ */
@@ -52,7 +53,7 @@ bool x400_is_on_probation(const struct x400_connector *c);
 /* Informs routing that the peer accepts connections. The link then counts as working, unless it is
  * on probation. */
 void x400_link_is_reachable(struct x400_connector *c);
-/* Informs routing if a probation has begun or ended. */
+/* Lets an old probation lapse, and informs routing if a probation has begun or ended. */
 void x400_follow_probation(struct x400_connector *c);
 /* Counts an association that was lost during an outbound transfer without progress. */
 void x400_count_lost_association(const struct x400_assoc *a, const char *why);
@@ -80,6 +81,8 @@ void x400_connector_broke(struct x400_connector *c);
 void x400_connector_hung_up(struct x400_connector *c);
 /* Resets the retry delay to its minimum after a message has been sent. */
 void x400_connector_got_through(struct x400_connector *c);
+/* Returns the end of the delay that follows a lost association, which may be in the past. */
+int64_t x400_break_delay_end(const struct x400_connector *c);
 /* Returns the earliest time for opening the next association, which may be in the past. */
 int64_t x400_next_attempt(const struct x400_connector *c);
 /* Allows the next attempt at once. */
@@ -94,8 +97,9 @@ int x400_hosts_init(struct x400 *x); /* X4_ENOMEM */
 /* Resolves any new host names after a configuration change. */
 void x400_hosts_configure(struct x400_connector *c);
 /* A connection has failed, so the addresses may be outdated. Looks them up again, unless that was
- * done a moment ago. */
-void x400_hosts_refresh(struct x400_connector *c);
+ * done within fresh_ms. */
+void x400_hosts_refresh(struct x400_connector *c, int64_t fresh_ms);
+enum { X400_HOSTS_FRESH_MS = 5000 };
 /* Cancels the connector's pending host name lookups. */
 void x400_hosts_cancel(struct x400_connector *c);
 /* Returns how many associations a remote address can be expected to open: the sum of the limits

@@ -34,7 +34,22 @@ void x400_link_is_reachable(struct x400_connector *c)
         mta_diversion_look_for_routes(c->x->mta);
 }
 
-void x400_follow_probation(struct x400_connector *c)
+/* A link cannot prove itself if all mail takes a backup route and the peer closes idle
+ * associations. Only new mail can test it then. */
+static void lapse_if_due(struct x400_connector *c)
+{
+    if (!x400_is_on_probation(c) || !mta_is_home(c->base.queue)) {
+        c->probation_lapses_at = 0;
+    } else if (!c->probation_lapses_at) {
+        c->probation_lapses_at = x400_now(c->x) + PROBATION_LAPSE_MS;
+    } else if (x400_now(c->x) >= c->probation_lapses_at) {
+        c->probation_lapses_at = 0;
+        mta_flow_end_probation(c->x->mta, outbound_flow(c));
+        x400_connector_got_through(c);
+    }
+}
+
+static void inform_routing(struct x400_connector *c)
 {
     const enum mta_link_state state = mta_queue_link_state(c->base.queue);
     const bool has_begun = state == MTA_LINK_WORKING && is_route_on_probation(c);
@@ -44,6 +59,12 @@ void x400_follow_probation(struct x400_connector *c)
 
     if (has_begun || has_ended || is_connected_again)
         x400_link_is_reachable(c);
+}
+
+void x400_follow_probation(struct x400_connector *c)
+{
+    lapse_if_due(c);
+    inform_routing(c);
 }
 
 /* ---- failures -------------------------------------------------------------------------------- */
@@ -59,6 +80,8 @@ void x400_count_lost_association(const struct x400_assoc *a, const char *why)
         return;
     if (!x400_is_on_probation(c))
         return;
+    if (a->out)
+        c->probation_lapses_at = x400_now(c->x) + PROBATION_LAPSE_MS;
     x400_prefer_next_address(c, a);
     if (!was_on_probation)
         LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_CONNECTOR_ON_PROBATION,

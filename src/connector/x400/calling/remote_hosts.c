@@ -15,7 +15,6 @@ enum {
     HOLDS_MS = 5 * 60 * 1000, /* a name is resolved again after this time */
     AGAIN_MS = 5 * 1000,      /* after a failure; doubles each time, */
     DOUBLINGS = 4,            /* limits the doubling of AGAIN_MS */
-    REFRESH_MS = 5 * 1000,    /* a younger answer is not refreshed after a failed call */
     REFRESH_ALL_MS = 10 * 1000,
     POLL_MS = 1000,
 };
@@ -112,11 +111,22 @@ static void no_answer(struct x400_connector *c, struct x400_host *h, int error)
                   EV_STR("connector", c->base.dn), EV_STR("detail", x4_strerror(error)));
 }
 
+static bool has_address(const struct x400_host *h, const struct io_addr *address)
+{
+    for (unsigned i = 0; i < h->found_count; i++) {
+        if (io_addr_same_host(&h->found[i], address))
+            return true;
+    }
+    return false;
+}
+
 static void take_answer(struct x400_connector *c, struct x400_host *h, const struct io_addr *addrs,
                         unsigned count)
 {
     if (h->found_count == 0)
         c->retry_at = 0; /* there was no address to call until now */
+    else if (count && !has_address(h, &addrs[0]))
+        x400_outage_note_new_address(c);
     h->unanswered = 0;
     h->error = X4_OK;
     note_time(c, h);
@@ -214,14 +224,14 @@ void x400_hosts_configure(struct x400_connector *c)
     ask_what_is_due(c);
 }
 
-void x400_hosts_refresh(struct x400_connector *c)
+void x400_hosts_refresh(struct x400_connector *c, int64_t fresh_ms)
 {
     const int64_t now = x400_now(c->x);
 
     for (unsigned i = 0; i < c->profile.host_count; i++) {
         struct x400_host *h = &c->profile.host[i];
 
-        if (now - h->asked_at >= REFRESH_MS)
+        if (now - h->asked_at >= fresh_ms)
             h->asked = false;
     }
     ask_what_is_due(c);
@@ -234,7 +244,7 @@ static void refresh_all(struct x400 *x)
     x->refreshed_all_at = x400_now(x);
     LIST_FOR(struct x400_connector, c, &x->connectors, link) {
         if (!c->base.removed && c->names_at != INT64_MAX)
-            x400_hosts_refresh(c);
+            x400_hosts_refresh(c, X400_HOSTS_FRESH_MS);
     }
 }
 

@@ -131,9 +131,11 @@ bool x400_tls_ended(struct x400_assoc *a)
         return false;
     }
     if (a->initiator) {
-        LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_TLS_CALL_FAILED, EV_STR("peer", a->peer_text),
-                  EV_STR("connector", a->connector->base.dn),
-                  EV_STR("check", tls_check_name(verdict.failed)), EV_STR("detail", verdict.text));
+        if (!a->is_extra)
+            LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_TLS_CALL_FAILED,
+                      EV_STR("peer", a->peer_text), EV_STR("connector", a->connector->base.dn),
+                      EV_STR("check", tls_check_name(verdict.failed)),
+                      EV_STR("detail", verdict.text));
         x400_connector_failed(a->connector, a, x400_failure_of_tls(&verdict));
     } else {
         x400_tls_tell_refusal(a, NULL, &verdict);

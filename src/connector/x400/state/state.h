@@ -15,6 +15,7 @@
 #include "connector/x400/profile/open_failure.h"
 #include "connector/x400/state/first_transfer.h"
 #include "connector/x400/state/recovery.h"
+#include "connector/x400/state/retries.h"
 #include "connector/x400/state/used_tokens.h"
 #include "link/link.h"
 
@@ -101,20 +102,6 @@ struct x400_own_addresses {
     struct io_timer *timer;
 };
 
-/* The calls that are made for a distress message, whatever the retry timers say: dispatch.c. */
-struct x400_distress {
-    int64_t due_at;             /* of the next one; 0: no such message waits */
-    int64_t not_before;         /* keeps them apart, also if the message is taken and comes back */
-    bool is_extra;              /* The last call came before the retry that was planned. */
-    unsigned addresses_skipped; /* unresponsive addresses given up early for the queued messages */
-    /* For stuck_distress.c: */
-    int64_t timed_item;
-    int64_t timed_since, wait_ms;
-    int64_t stuck_at;     /* when that item counts as stuck; 0: none is timed */
-    int64_t confirmed_ms; /* when the last timed item was confirmed, by the wall clock */
-    struct mta_request *fetch;
-};
-
 /* The fallback to monologue after a refusal of two-way alternate: calling/dialogue_mode.c. */
 struct x400_fallback {
     int64_t since_ms; /* wall: the first refusal; 0: there is no fallback */
@@ -153,6 +140,9 @@ struct x400_connector {
     int64_t called_at;
     int64_t
         refused_until; /* So long an item that keeps its place after a refusal is not offered. */
+    int64_t probation_lapses_at; /* 0: the connector is not on probation */
+    struct x400_busy_log busy_log;
+    struct x400_outage outage;
     struct x400_distress distress;
     struct x400_collection collect;
     struct x400_fallback fallback;
@@ -181,6 +171,7 @@ struct x400_assoc {
     uint32_t number;
     bool recheck_due; /* files have been renewed since its certificates were checked */
     bool initiator, urgent;
+    bool is_extra;          /* It began as an extra attempt (extra_attempts.c). */
     bool refused_here;      /* refused by us, and the reason is in the log */
     bool done_with;         /* Its abort is no fault: we are an idle responder, or were renamed. */
     bool connection_failed; /* TCP timed out; neither side ended it */
@@ -360,6 +351,8 @@ void x400_unnamed_call_refused(struct x400 *x, const struct io_addr *caller, enu
                                const char *why);
 void x400_bind_refused(struct x400_assoc *a, const struct p1_bind *bind, const char *why);
 void x400_bind_accepted(struct x400_assoc *a);
+/* Counts a bind that we reject as busy. Returns true if the rejection should be logged. */
+bool x400_may_log_busy(struct x400_connector *c);
 
 /* ---- postponed_open.c ------------------------------------------------------------------------ */
 

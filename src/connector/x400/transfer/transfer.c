@@ -290,11 +290,11 @@ void x400_send_failed(struct x400_assoc *a, const struct stack_failure *f)
 }
 
 /* Soon at first, because mostly just the connection failed; then with growing delays up to
- * recovery-timeout. */
+ * recovery-timeout. Before its first break, an item's attempts stem from earlier outages. */
 static int64_t again_after(const struct x400_connector *c, const struct mta_item *item)
 {
     const int64_t longest = c->profile.recovery_ms;
-    const int tries = item->attempts + item->refusals;
+    const int tries = item->breaks ? item->attempts + item->refusals : item->refusals;
     const int64_t delay = tries < AGAIN_TRIES ? (int64_t)SECOND_MS << (2 * tries) : longest;
 
     return delay < longest ? delay : longest;
@@ -393,6 +393,8 @@ void x400_send_lost(struct x400_assoc *a, enum x400_loss loss, const char *text)
     failed.keeps_place = x400_send_keeps_place(a);
     if (loss == X400_PUT_OFF && c->base.queue->lanes)
         defer_lane(item, &failed);
+    if (loss == X400_PUT_OFF && x400_follows_mail_server(c))
+        x400_outage_check(c);
     /* Otherwise the others go on; a peer that wants none refuses the bind. */
     if ((failed.broke || failed.keeps_place) && !awaits_end_of_probation(a))
         x400_connector_broke(c);
