@@ -33,7 +33,8 @@ int64_t broker_certificate_expiry(struct broker *broker, const char **file);
 enum broker_role { BROKER_SENDER, BROKER_RECEIVER };
 
 /* Connects, authenticates, and attaches to the address. A sender also waits for credit. Returns
- * early when g->stop becomes readable. */
+ * early when g->stop becomes readable. Returns X4_ELOST if no broker has answered, so that none
+ * has rejected anything. */
 int broker_link_open(struct broker *broker, enum broker_role role, const char *address,
                      struct broker_link **out, struct why *why);
 /* A received message that has not been accepted returns to the broker. *link may be NULL. */
@@ -62,6 +63,9 @@ int broker_link_idle(struct broker_link *link, int64_t until, struct why *why);
  *   X4_EBUSY   The broker certainly does not have the message. Close the link.
  *   otherwise  The broker may or may not have the message. Close the link. */
 int broker_link_send(struct broker_link *link, struct slice message, struct why *why);
+/* Makes broker_link_send() wait several times as long for an outcome, until one arrives within
+ * broker-timeout again. The additional wait ends when g->stop becomes readable. */
+void broker_link_expect_slow(struct broker_link *link);
 
 /* Returns true if no retry can change this result of broker_link_send(). */
 static inline bool broker_is_permanent(int error)

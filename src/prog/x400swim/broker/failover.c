@@ -11,7 +11,8 @@ enum { AVOID_MS = MINUTE_MS };
 struct search {
     failover_attempt_fn *attempt;
     void *ctx;
-    int error; /* of the last attempt */
+    int error;        /* of the last attempt */
+    bool is_answered; /* by any broker */
 };
 
 /* A missing or full queue is no reason to send the mail elsewhere. */
@@ -28,6 +29,13 @@ void failover_note_unproven(const struct engine *e)
         return;
     e->stream.server->avoided_until = clock_ms() + AVOID_MS;
     e->stream.server->failed_address = e->stream.address_id;
+}
+
+static bool has_answered(const struct engine *e)
+{
+    const bool has_tls_failed = e->stream.tls && tls_state(e->stream.tls) == TLS_FAILED;
+
+    return e->heard_at != 0 || has_tls_failed;
 }
 
 static uint64_t id_of(const struct addrinfo *address)
@@ -67,6 +75,7 @@ static bool try_server(struct search *s, struct broker_server *server, struct wh
         const struct engine *e = s->attempt(s->ctx, (struct endpoint){server, a, id_of(a)});
 
         s->error = e->error;
+        s->is_answered |= has_answered(e);
         *why = e->why;
         is_over = !has_server_failed(e);
         if (!is_over)
@@ -163,5 +172,5 @@ int failover_connect(struct broker *b, failover_attempt_fn *attempt, void *ctx, 
     *why = failures[0];
     if (b->server_count > 1)
         join_reasons(failures, b->server_count, why);
-    return search.error;
+    return search.is_answered ? search.error : X4_ELOST;
 }

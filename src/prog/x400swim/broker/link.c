@@ -13,6 +13,12 @@
 /* Each check makes RabbitMQ 3 log an error, so a sender does not repeat it for every message. */
 enum { QUEUE_CHECK_MS = 10 * SECOND_MS };
 
+enum {
+    /* With the default settings, the gateway still answers within the answer-timeout of x400d. */
+    SLOW_BROKER_TIMEOUTS = 3,
+    PROGRESS_CHECK_MS = 250,
+};
+
 struct broker_link {
     struct engine engine;
     pn_link_t *link;
@@ -20,6 +26,7 @@ struct broker_link {
     bool has_carried_message;
     /* for a sender */
     uint64_t last_tag;
+    bool is_slow; /* see broker_link_expect_slow() */
     int64_t queue_checked_ms;
     /* for a receiver: the message that is arriving, or that awaits broker_link_accept() */
     struct buf octets;
@@ -259,14 +266,36 @@ static bool has_outcome(pn_delivery_t *delivery)
     return pn_delivery_settled(delivery) || (state != 0 && state != PN_RECEIVED);
 }
 
-/* Returns true if all of the message was given to Proton, and so may have reached the broker. */
+void broker_link_expect_slow(struct broker_link *link)
+{
+    link->is_slow = true;
+}
+
+static int64_t transfer_timeout_ms(const struct broker_link *l)
+{
+    const struct broker *b = l->engine.broker;
+
+    if (l->is_slow && connection_is_quiet(b->g->stop, 0))
+        return SLOW_BROKER_TIMEOUTS * b->timeout_ms;
+    return b->timeout_ms;
+}
+
+/* Returns true if all of the message was given to Proton, and so may have reached the broker. On a
+ * slow line much of it is then still in our socket, so TCP's acknowledgements count as progress. */
 static bool transfer(struct broker_link *l, pn_delivery_t *delivery, struct slice rest)
 {
     struct engine *e = &l->engine;
     bool is_complete = false;
-    int64_t deadline = deadline_of(l);
+    int64_t progress_at = clock_ms();
+    int64_t least_in_transit = INT64_MAX;
 
     while (!e->error && !has_outcome(delivery)) {
+        const int64_t in_transit = net_unacknowledged(e->stream.fd);
+
+        if (in_transit < least_in_transit) {
+            least_in_transit = in_transit;
+            progress_at = clock_ms();
+        }
         if (!is_complete && pn_delivery_pending(delivery) == 0) {
             const struct slice piece = slice_sub(rest, 0, PIECE);
 
@@ -276,11 +305,11 @@ static bool transfer(struct broker_link *l, pn_delivery_t *delivery, struct slic
             if (is_complete)
                 pn_link_advance(l->link);
             engine_flush(e);
-            deadline = deadline_of(l);
+            least_in_transit = INT64_MAX;
             if (!is_complete)
                 exchange(l, CONNECTION_NO_STOP, 0);
-        } else if (clock_ms() < deadline) {
-            exchange(l, CONNECTION_NO_STOP, deadline);
+        } else if (clock_ms() - progress_at < transfer_timeout_ms(l)) {
+            exchange(l, CONNECTION_NO_STOP, clock_ms() + PROGRESS_CHECK_MS);
         } else {
             e->is_unresponsive = true;
             engine_fail(e,
@@ -289,6 +318,7 @@ static bool transfer(struct broker_link *l, pn_delivery_t *delivery, struct slic
                         timeout_s(l));
         }
     }
+    l->is_slow = clock_ms() - progress_at >= e->broker->timeout_ms;
     return is_complete;
 }
 

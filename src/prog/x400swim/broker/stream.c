@@ -5,6 +5,7 @@
 #include "gateway/core/connection.h"
 #include "io/io.h"
 
+#include <sys/socket.h>
 #include <unistd.h>
 
 /* ---- reading and writing --------------------------------------------------------------------- */
@@ -29,10 +30,31 @@ static int explain_tls(const struct stream *s, struct why *why)
                    failure->text, tls_advice(failure->failed));
 }
 
+/* A full socket becomes writable only when much of its buffer is free, which takes longer than the
+ * timeout on a slow line. With a single octet, a write that has timed out can be repeated. */
+static int write_when_there_is_room(const struct stream *s, struct slice octet)
+{
+    int64_t in_transit;
+    int error;
+
+    do {
+        in_transit = net_unacknowledged(s->fd);
+        error = connection_write(s->fd, octet, clock_ms() + s->broker->timeout_ms);
+    } while (error == X4_ETIMEOUT && net_unacknowledged(s->fd) < in_transit);
+    return error;
+}
+
 static int write_to_socket(const struct stream *s, struct slice octets, struct why *why)
 {
-    const int error = connection_write(s->fd, octets, clock_ms() + s->broker->timeout_ms);
+    int error = X4_OK;
 
+    while (!error && octets.len > 0) {
+        const ssize_t sent = send(s->fd, octets.p, octets.len, MSG_NOSIGNAL);
+
+        if (sent < 0)
+            error = write_when_there_is_room(s, slice_sub(octets, 0, 1));
+        octets = slice_from(octets, sent < 0 ? 1 : (size_t)sent);
+    }
     if (error != X4_ETIMEOUT)
         return error ? X4_ELOST : X4_OK;
     return why_set(why, X4_ENET,

@@ -13,8 +13,6 @@
 
 enum {
     SUPERVISE_MS = 250,
-    FIRST_RETRY_MS = SECOND_MS / 2,
-    LAST_RETRY_MS = 8 * SECOND_MS,
     /* How long the MTA may have to wait for the first connection after a start. This is less than
      * it waits for the response to a bind. */
     FIRST_ATTEMPT_MS = 10 * SECOND_MS,
@@ -115,21 +113,13 @@ static void set_problem(struct swim_link *link, struct why *problem, const struc
                       EV_STR("address", link->address));
 }
 
-static void delay_retry(struct swim_link *link)
-{
-    link->retry_delay_ms = link->retry_delay_ms ? 2 * link->retry_delay_ms : FIRST_RETRY_MS;
-    if (link->retry_delay_ms > LAST_RETRY_MS)
-        link->retry_delay_ms = LAST_RETRY_MS;
-    link->retry_at = clock_ms() + link->retry_delay_ms;
-}
-
 static bool gateway_is_stopping(const struct gateway *g)
 {
     return !connection_is_quiet(g->stop, 0);
 }
 
 /* `fault` is NULL if the link has connected. */
-static void note_connection(struct swim_link *link, const struct why *fault)
+static void note_connection(struct swim_link *link, const struct why *fault, bool is_unreachable)
 {
     struct links *links = links_of(link->gateway);
 
@@ -138,9 +128,9 @@ static void note_connection(struct swim_link *link, const struct why *fault)
     if (!gateway_is_stopping(link->gateway))
         set_problem(link, &link->fault, fault);
     if (fault) {
-        delay_retry(link);
+        connect_backoff_fail(&link->reconnect, is_unreachable, clock_ms());
     } else {
-        link->retry_delay_ms = 0;
+        link->reconnect = (struct connect_backoff){0};
         link->connected_at = clock_ms();
     }
     link->is_tried = true;
@@ -179,11 +169,17 @@ void swim_link_note_idle(struct swim_link *link)
 
 /* RabbitMQ drops the connection when a queue is deleted. If the broker then refuses the address,
  * that explains the lost connections, which must no longer count as a fault of the whole broker. */
-static void note_failed_attempt(struct swim_link *link, const struct why *why)
+static void note_failed_attempt(struct swim_link *link, int error, const struct why *why)
 {
     struct links *links = links_of(link->gateway);
+    const bool is_unreachable = error == X4_ELOST;
 
-    note_connection(link, why);
+    if (is_unreachable) { /* A broker that is restarting gets its mail as soon as it returns. */
+        pthread_mutex_lock(&link->turn);
+        link->resend = (struct resend_backoff){0};
+        pthread_mutex_unlock(&link->turn);
+    }
+    note_connection(link, why, is_unreachable);
     if (why->cause != FAULT_TARGET)
         return;
     pthread_mutex_lock(&links->lock);
@@ -196,7 +192,7 @@ void swim_link_fail(struct swim_link *link, const struct why *why)
     struct links *links = links_of(link->gateway);
 
     broker_link_close(&link->connection);
-    note_connection(link, why);
+    note_connection(link, why, false);
     pthread_mutex_lock(&links->lock);
     count_lost_connection(link, why);
     pthread_mutex_unlock(&links->lock);
@@ -254,7 +250,7 @@ bool swim_link_is_attempt_due(struct swim_link *link)
     bool is_due;
 
     pthread_mutex_lock(&links->lock);
-    is_due = clock_ms() >= link->retry_at;
+    is_due = clock_ms() >= link->reconnect.retry_at;
     pthread_mutex_unlock(&links->lock);
     return is_due;
 }
@@ -273,6 +269,7 @@ bool swim_link_connect(struct swim_link *link)
     struct broker_link *connection = NULL;
     struct why why;
     bool is_connected;
+    int error;
 
     pthread_mutex_lock(&link->turn);
     if (link->connection && broker_link_is_outdated(link->connection))
@@ -281,15 +278,16 @@ bool swim_link_connect(struct swim_link *link)
     pthread_mutex_unlock(&link->turn);
     if (is_connected || !swim_link_is_attempt_due(link))
         return is_connected;
-    if (broker_link_open(context_of(link->gateway)->broker, link->role, link->address, &connection,
-                         &why)) {
-        note_failed_attempt(link, &why);
+    error = broker_link_open(context_of(link->gateway)->broker, link->role, link->address,
+                             &connection, &why);
+    if (error) {
+        note_failed_attempt(link, error, &why);
         return false;
     }
     warn_of_broker(link, connection);
     pthread_mutex_lock(&link->turn);
     link->connection = connection;
-    note_connection(link, NULL);
+    note_connection(link, NULL, false);
     pthread_mutex_unlock(&link->turn);
     return true;
 }

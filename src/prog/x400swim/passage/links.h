@@ -7,6 +7,7 @@
 #include "base/list.h"
 #include "base/probation.h"
 #include "prog/x400swim/broker/broker.h"
+#include "prog/x400swim/passage/backoff.h"
 
 #include <stdatomic.h>
 
@@ -19,6 +20,7 @@ struct swim_link {
      * hold `turn` while they use it. A source's connection is used only by its own thread. */
     pthread_mutex_t turn;
     struct broker_link *connection; /* NULL while there is none */
+    struct resend_backoff resend;   /* also protected by `turn` */
 
     /* The remaining members are private to links.c, and are protected by its lock. */
     struct list entry;
@@ -35,7 +37,7 @@ struct swim_link {
     struct why instability; /* why the last connection failed, if the link is on probation */
     int64_t connected_at;
     const char *standby; /* the name of the connected broker, or NULL unless it is a standby */
-    int64_t retry_at, retry_delay_ms;
+    struct connect_backoff reconnect;
 };
 
 /* The functions that the threads of targets and sources run, in targets.c and to_amhs.c. */

@@ -4,6 +4,7 @@
  * associations. */
 #include "prog/x400swim/passage/targets.h"
 
+#include "base/hash.h"
 #include "prog/x400swim/passage/links.h"
 
 enum { HEARTBEAT_CHECK_MS = 250 };
@@ -23,13 +24,24 @@ void target_serve(struct swim_link *link)
     } while (swim_link_pause(link, clock_ms() + HEARTBEAT_CHECK_MS));
 }
 
-static int send_in_turn(struct swim_link *link, struct slice message, struct why *why)
+static int send_in_turn(struct swim_link *link, uint64_t id, struct slice message, struct why *why)
 {
+    const int64_t began_at = clock_ms();
     int error;
 
     if (!link->connection)
         return swim_link_explain(link, why);
+    if (resend_backoff_delays(&link->resend, id, began_at)) {
+        swim_link_explain(link, why);
+        return why_set(why, X4_EBUSY, "pausing before the next attempt, because %s", why->text);
+    }
+    if (resend_backoff_applies(&link->resend))
+        broker_link_expect_slow(link->connection);
     error = broker_link_send(link->connection, message, why);
+    if (!error || error == X4_EAGAIN || broker_is_permanent(error))
+        link->resend = (struct resend_backoff){0};
+    else if (error != X4_EBUSY)
+        resend_backoff_fail(&link->resend, id, began_at, clock_ms());
     if (!error)
         swim_link_note_transfer(link);
     if (!error || broker_is_permanent(error))
@@ -41,7 +53,8 @@ static int send_in_turn(struct swim_link *link, struct slice message, struct why
     return error;
 }
 
-int target_send(const struct gateway *g, const char *address, struct slice message, struct why *why)
+int target_send(const struct gateway *g, const char *address, struct slice id, struct slice message,
+                struct why *why)
 {
     struct swim_link *link = swim_link_acquire(g, address);
     struct why cause;
@@ -50,7 +63,7 @@ int target_send(const struct gateway *g, const char *address, struct slice messa
     if (!link)
         return why_set(why, X4_EBUSY, "target %s is no longer in use", address);
     pthread_mutex_lock(&link->turn);
-    error = send_in_turn(link, message, &cause);
+    error = send_in_turn(link, hash_octets(HASH_START, id), message, &cause);
     pthread_mutex_unlock(&link->turn);
     swim_link_release(link);
     return error ? why_set(why, error, "target %s: %s", address, cause.text) : X4_OK;

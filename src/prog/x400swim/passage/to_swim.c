@@ -204,7 +204,7 @@ static int send_copy(struct passage *p, const struct mtcu_swim_copy *copy, struc
     if (!error) /* The message can only be logged after it has been sent. */
         error = traffic_check_room(p->gateway, octets.len + p->original.len, why);
     if (!error)
-        error = target_send(p->gateway, copy->target, buf_view(&octets), why);
+        error = target_send(p->gateway, copy->target, message.id, buf_view(&octets), why);
     if (!error) {
         loop_guard_count(&p->conversion, &guard);
         record_copy(p, copy, id, buf_view(&octets));
