@@ -110,6 +110,9 @@ bool agent_is_in_doubt(const struct agent *a);
 /* Returns true if the only reason for AGENT_UNTRUSTED is that the connection broke or stalled
  * during the TLS handshake. */
 bool agent_is_handshake_interrupted(const struct agent *a);
+/* Returns true if the reason for AGENT_UNREACHABLE is that the server has refused or aborted the
+ * association, and not that the connection has failed. */
+bool agent_is_bind_rejected(const struct agent *a);
 
 /* ---- operations ------------------------------------------------------------------------------ */
 

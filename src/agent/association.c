@@ -104,6 +104,13 @@ static void on_bound(struct agent *a, struct slice value)
     a->user->bound(a->ctx);
 }
 
+static bool is_rejection(const struct rose_event *event)
+{
+    if (event->type == ROSE_EV_REFUSED)
+        return true;
+    return event->end.by_peer && event->end.layer != STACK_LAYER_TRANSPORT;
+}
+
 static void on_last_event(struct agent *a, const struct rose_event *event)
 {
     enum agent_end end = a->is_bound ? AGENT_LOST : AGENT_UNREACHABLE;
@@ -129,6 +136,7 @@ static void on_last_event(struct agent *a, const struct rose_event *event)
         text = arena_printf(&a->arena, "the %s operation did not complete: %s", a->operation->name,
                             text);
     }
+    a->is_bind_rejected = end == AGENT_UNREACHABLE && is_rejection(event);
     note_end(a, end, text);
 }
 
@@ -260,6 +268,11 @@ void agent_free(struct agent **a)
 int64_t agent_messages_waiting(const struct agent *a)
 {
     return a->messages_waiting;
+}
+
+bool agent_is_bind_rejected(const struct agent *a)
+{
+    return a->is_bind_rejected;
 }
 
 bool agent_is_handshake_interrupted(const struct agent *a)

@@ -14,7 +14,7 @@ struct agent {
     struct link link;
     struct arena arena; /* memory for the event that is being handled */
     bool is_bound, is_releasing;
-    bool is_handshake_interrupted;
+    bool is_handshake_interrupted, is_bind_rejected;
     int64_t messages_waiting;
 
     const struct rose_operation *operation; /* our outstanding operation, or NULL */

@@ -276,9 +276,9 @@ def test_a_file_that_breaks_the_line_starves_nobody_and_is_tried_ever_more_seldo
     drop.configure(overtake='others')
     drop.put('a', 'later')
     with drop:
-        for count in 2, 3:
+        for count in 3, 4:
             wait_for(lambda: len(attempts) >= count, 'the next attempt', 30)
-    assert attempts[2] - attempts[1] >= 10 and drop.names('a/out') == ['later']
+    assert attempts[3] - attempts[2] >= 10 and drop.names('a/out') == ['later']
 
 
 @pytest.mark.needs('minutes')

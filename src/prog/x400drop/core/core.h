@@ -28,7 +28,7 @@
 #include "prog/x400drop/core/watched_files.h"
 
 enum {
-    DROP_RETRY_MS = 5000, /* the first pause after a failure */
+    DROP_RETRY_MS = 5000, /* the usual pause after a failure */
     DROP_WATCHES = 8,     /* the top folder, ".work" and its permanent subfolders */
     DROP_LARGE_FILE = 4 * MIB,
 };

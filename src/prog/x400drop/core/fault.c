@@ -2,6 +2,7 @@
 /* Activates and clears faults, and lists them for x400d and for "x400drop status". */
 #include "prog/x400drop/core/fault.h"
 
+#include "base/retry.h"
 #include "ua/json_text.h"
 
 #include <stdlib.h>
@@ -156,11 +157,20 @@ void faults_free(struct drop *d)
     x4_json_replace(&d->health.previous_faults, NULL);
 }
 
-/* The pause eventually exceeds the back-off of the connection. Otherwise a file that breaks the
+/* A server that is restarting is retried promptly, but a provider only once, because it may charge
+ * for each login.
+ *
+ * The pause eventually exceeds the back-off of the connection. Otherwise a file that breaks the
  * connection would always be tried first, and would starve the others. */
 int64_t fault_retry_at(const struct drop *d, int64_t *pause_ms)
 {
-    if (!*pause_ms || !drop_has_provider(d))
+    const enum fault_cause cause = d->context->failure.common_cause;
+    const bool may_be_restarting = cause == FAULT_NO_MAILBOX || cause == FAULT_MAILBOX_BUSY;
+    const bool may_retry_promptly = !drop_has_provider(d) || *pause_ms == 0;
+
+    if (may_be_restarting && may_retry_promptly && d->pause_ms > RETRY_SHORTEST_MS)
+        *pause_ms = RETRY_SHORTEST_MS;
+    else if (*pause_ms < d->pause_ms || !drop_has_provider(d))
         *pause_ms = d->pause_ms;
     else if (*pause_ms <= conf_int(&d->provider.settings, "poll") * SECOND_MS)
         *pause_ms *= 2;

@@ -27,7 +27,8 @@ void faults_mark_stale(struct drop *d, enum fault_cause check);
 void faults_clear_stale(struct drop *d, enum fault_cause check);
 void faults_free(struct drop *d);
 
-/* Returns when to try again after a failure. With a provider, *pause_ms doubles each time. */
+/* Returns when to try again after the main thread's last failure. *pause_ms is the previous pause,
+ * or 0 after a success. With a provider, it doubles each time. */
 int64_t fault_retry_at(const struct drop *d, int64_t *pause_ms);
 
 enum alert_severity fault_severity(const struct drop *d, enum fault_cause cause);

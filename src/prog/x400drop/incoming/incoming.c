@@ -261,9 +261,12 @@ static void skip_entry(struct drop *d, int error)
     const char *path = d->context->failure.path.text;
     const struct path partner = path_of("%.*s", *path == '.' ? 0 : (int)strcspn(path, "/"), path);
     const struct fault *known = fault_find(d, FAULT_FETCHING, partner.text);
+    const bool is_local_failure = error != X4_EAGAIN && !drop_has_provider(d);
+    int64_t pause_ms = 0;
 
     if (!d->reading.retry_ms)
-        d->reading.retry_ms = clock_ms() + d->pause_ms;
+        d->reading.retry_ms =
+            is_local_failure ? fault_retry_at(d, &pause_ms) : clock_ms() + d->pause_ms;
     if (error == X4_EAGAIN || (known && !known->is_stale))
         return;
     fault_set(d, FAULT_FETCHING, partner.text, true);

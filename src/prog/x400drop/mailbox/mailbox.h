@@ -41,6 +41,7 @@ struct client {
         const char *password;            /* replaces the password file if it is set */
         bool is_serial, can_overlap;     /* whether concurrent fetches have failed, or worked */
         int64_t retry_ms, pause_ms;      /* when to bind again, and the current back-off */
+        int64_t unreachable_at;          /* when the current outage began; 0: there is none */
         struct failure offline_cause;
         /* Try the password file before the pending password, because it worked at the last
          * login. */

@@ -10,6 +10,7 @@
 #include "agent/client/session.h"
 #include "agent/client/writing.h"
 #include "base/hash.h"
+#include "base/retry.h"
 #include "prog/x400drop/mailbox/password.h"
 
 #include <stdlib.h>
@@ -91,13 +92,28 @@ static void disconnect(struct client *client)
     client->remote.association = NULL;
 }
 
-/* Call this after a failure that ends the association. The pause before the next bind doubles until
- * the mailbox can be listed again. */
+/* An attempt costs nothing while the provider is unreachable. But a provider may charge for logins,
+ * or lock the account after rejected binds, so after other failures the pause doubles until the
+ * mailbox can be listed again. */
+static int64_t next_pause_ms(struct client *client)
+{
+    const bool is_first_lost_association = !client->connect_failed && !client->remote.pause_ms;
+
+    if (client->remote.unreachable_at)
+        return retry_delay_ms(clock_ms() - client->remote.unreachable_at, poll_ms(client));
+    if (is_first_lost_association)
+        client->remote.pause_ms = RETRY_SHORTEST_MS;
+    else
+        client->remote.pause_ms =
+            clamp(DROP_RETRY_MS, 2 * client->remote.pause_ms, poll_ms(client));
+    return client->remote.pause_ms;
+}
+
+/* Call this after a failure that ends the association. */
 static int disconnect_and_back_off(struct client *client, int error)
 {
     client->is_online = false;
-    client->remote.pause_ms = clamp(DROP_RETRY_MS, 2 * client->remote.pause_ms, poll_ms(client));
-    client->remote.retry_ms = clock_ms() + client->remote.pause_ms;
+    client->remote.retry_ms = clock_ms() + next_pause_ms(client);
     failure_add_prefix(&client->context->failure, client->provider->account.server);
     if (client->context->failure.common_cause == FAULT_OTHER)
         client->context->failure.common_cause = FAULT_NO_MAILBOX;
@@ -112,6 +128,16 @@ static void skip_back_off(struct client *client)
     client->retries_at_once = true;
 }
 
+/* A bind that is answered with "busy" does not count, because that may be a lockout. */
+static bool is_unreachable(const struct session *s, int login_status)
+{
+    if (s->agent && agent_is_handshake_interrupted(s->agent))
+        return true;
+    if (s->agent && agent_is_bind_rejected(s->agent))
+        return false;
+    return login_status == SESSION_UNREACHABLE;
+}
+
 static int log_in(struct client *client, struct session *s)
 {
     struct login *login = &client->remote.association->login;
@@ -123,12 +149,16 @@ static int log_in(struct client *client, struct session *s)
         status = session_open(s, AGENT_P7);
     else
         status = password_log_in(client->provider, login, s);
+    if (!is_unreachable(s, status))
+        client->remote.unreachable_at = 0;
+    else if (!client->remote.unreachable_at)
+        client->remote.unreachable_at = clock_ms();
     if (status == SESSION_DONE) {
         client->remote.prefers_password_file = !login->uses_pending;
         return X4_OK;
     }
     fail_with_status(client, X4_EBUSY, s->failure, status);
-    if (s->agent && agent_is_handshake_interrupted(s->agent))
+    if (is_unreachable(s, status))
         client->context->failure.common_cause = FAULT_MAILBOX_BUSY;
     return X4_EBUSY;
 }

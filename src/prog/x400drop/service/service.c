@@ -32,6 +32,7 @@ enum {
 struct schedule {
     int64_t observe_ms, expire_ms, overdue_ms; /* when each periodic task is next due */
     bool is_paused; /* A backup is running or the folders are displaced, so no file may be moved. */
+    bool was_offline; /* A connection attempt has failed since end_outage() was last called. */
 };
 
 static int fail_if_stopped(struct drop *d)
@@ -52,6 +53,8 @@ static void observe_if_due(struct drop *d, struct schedule *s)
     if (d->client->is_online && !d->faults_changed && clock_ms() < s->observe_ms)
         return;
     fault_set(d, FAULT_NO_MAILBOX, "", d->client->backend->observe(d, d->health.valid_s));
+    if (drop_has_provider(d) ? d->client->connect_failed : !d->client->is_online)
+        s->was_offline = true;
     d->faults_changed = false;
     s->observe_ms = clock_ms() + OBSERVE_EVERY_MS;
     fault = fault_first(d);
@@ -112,6 +115,21 @@ static void clean_up(struct drop *d, struct schedule *s)
     fault_set(d, FAULT_CLEANUP, "", error);
 }
 
+/* Work that failed because of an outage need not wait for the end of its own pause. This is called
+ * after the other partners have had a turn, in case the failed work has caused the outage. */
+static void end_outage(struct drop *d, struct schedule *s)
+{
+    s->was_offline = false;
+    for (size_t i = 0; i < d->partner_count; i++)
+        d->partners[i].retry_ms = 0;
+    d->fetching->retry_ms = 0;
+    if (d->reading.retry_ms) {
+        d->reading.retry_ms = clock_ms();
+        d->client->poll_ms = 0;
+    }
+    d->has_more = true;
+}
+
 /* The mailbox is read first, because its reports may resolve submissions that are in doubt. */
 static void do_round(struct drop *d, struct schedule *s)
 {
@@ -142,6 +160,8 @@ static void do_round(struct drop *d, struct schedule *s)
             observe_if_due(d, s);
         await_signal(d, 0);
     }
+    if (client->is_online && s->was_offline)
+        end_outage(d, s);
     if (client->retries_at_once)
         d->has_more = true;
 

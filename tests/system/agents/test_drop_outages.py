@@ -1,0 +1,123 @@
+# SPDX-License-Identifier: Apache-2.0
+"""When x400drop tries again after its server has failed, in virtual time."""
+import contextlib
+import pathlib
+import signal
+
+import pytest
+
+from harness.drop import Drop, RemoteDrop
+from harness.mta import wait_for
+from harness.wire import Wire
+from upgrade.clock import Calendar
+
+pytestmark = [pytest.mark.unrecorded('lines are cut'), pytest.mark.plain('it preloads a library')]
+
+TROUBLE = 20805
+ALWAYS = range(1 << 30)
+
+
+class Rounds:
+    """Moves the clock of x400drop between its rounds. Real time passes too, so the skipped seconds are a
+    lower bound of what x400drop sees, and the calendar is exact."""
+
+    def __init__(self, drop):
+        self.drop, self.calendar = drop, Calendar(drop.directory / 'clock')
+        drop.prefix = self.calendar.prefix
+
+    def is_asleep(self):
+        """x400drop blocks SIGHUP except while it waits for its next round."""
+        lines = pathlib.Path(f'/proc/{self.drop.process.pid}/status').read_text().splitlines()
+        masks = [int(line.split()[1], 16) for line in lines if line.startswith(('SigBlk', 'ShdPnd'))]
+        return not any(mask & 1 << signal.SIGHUP - 1 for mask in masks)
+
+    def skip(self, seconds):
+        wait_for(self.is_asleep, 'the end of the round', every=0.002)
+        self.calendar.elapse(seconds)
+        self.drop.process.send_signal(signal.SIGHUP)
+        wait_for(self.is_asleep, 'the next round', every=0.002)
+
+    def until(self, condition, seconds, step=1):
+        for _ in range(int(seconds // step)):
+            self.skip(step)
+            if condition():
+                return
+        raise AssertionError(f'not within {seconds} s: {self.drop.run("status")[1]}')
+
+
+@pytest.fixture
+def wire(office):
+    with Wire(office.start().address, office.port) as made:
+        yield made
+
+
+@pytest.fixture
+def drop(office, wire):
+    return RemoteDrop(office.mta, 'ann', {'p': office.user('bob'), 'q': office.user('cy')}, wire.at)
+
+
+@contextlib.contextmanager
+def running(drop):
+    rounds = Rounds(drop)
+    with drop:
+        rounds.skip(0)
+        yield rounds
+
+
+def is_sent(drop, name, partner='p'):
+    return drop.states(partner, name) in (['sent'], ['delivered'])
+
+
+def fill_store(mta, is_full=True):
+    mta.ctl('set', mta.place.server, f'minimum-free-disk={60000000 if is_full else 1}')
+
+
+def test_mail_resumes_soon_after_each_outage_of_the_provider(drop, wire):
+    """Each outage ends just after an attempt, which is the worst moment."""
+    with running(drop) as rounds:
+        for outage, step in (1200, 20), (40, 1), (8, 1):
+            began, logged, wire.refused = rounds.calendar.now(), len(drop.events(TROUBLE)), ALWAYS
+            drop.put('p', str(outage))
+            for _ in range(outage // step):
+                rounds.skip(step)
+            rounds.until(lambda calls=wire.calls: wire.calls > calls, 300)
+            wire.refused = ()
+            rounds.until(lambda name=str(outage): is_sent(drop, name),
+                         max(3, (rounds.calendar.now() - began) / 10))
+            assert len(drop.events(TROUBLE)) - logged <= 4
+
+
+@pytest.mark.parametrize('fault', ['selector', 'busy'])
+def test_a_provider_that_rejects_the_bind_is_tried_ever_more_seldom(office, drop, wire, fault):
+    with contextlib.ExitStack() as stack:
+        if fault == 'busy':
+            office.mta.ctl('set', 'ann', 'max-associations=1')
+            stack.callback(office.p7('ann').release)
+        else:
+            office.mta.ctl('set', office.stack, 't-selector=ours')
+            drop.configure(provider={**drop.settings['provider'], 't-selector': 'other'})
+        rounds = Rounds(drop)
+        began = rounds.calendar.now()
+        with drop:
+            rounds.until(lambda: wire.calls >= 5, 100)
+        assert rounds.calendar.now() - began >= 5 + 10 + 20 + 40
+
+
+@pytest.mark.parametrize('has_provider', [False, True], ids=['local', 'provider'])
+def test_a_deferred_file_leaves_as_soon_as_the_server_has_restarted(office, request, has_provider):
+    if has_provider:
+        drop = request.getfixturevalue('drop')
+        drop.configure(provider={**drop.settings['provider'], 'poll': 3600})
+    else:
+        drop = Drop(office.start().mta, 'ann', {'p': office.user('bob')})
+    fill_store(office.mta)
+    drop.put('p', 'order')
+    with running(drop) as rounds:
+        for _ in range(8):
+            rounds.skip(200)
+        assert drop.states('p') == ['waiting']
+        fill_store(office.mta, False)
+        office.mta.kill()
+        rounds.skip(3600)
+        office.mta.start()
+        rounds.until(lambda: is_sent(drop, 'order'), 2)
