@@ -5,7 +5,6 @@ import contextlib
 import json
 import os
 import shutil
-import subprocess
 
 from harness.drop import SAFE, Drop, edifact, x12
 from harness.mta import wait_for
@@ -85,14 +84,10 @@ def record(world, out):
 
 
 def point_notes_at_unpacked_files(folders):
-    """x400drop identifies a held or failed file by its inode number and creation time. An upgrade leaves the
-    files in place, so the notes get the values of the unpacked files."""
+    """x400drop identifies a held file by its inode number. An upgrade leaves the files in place, so the notes
+    get the numbers of the unpacked files."""
     for path in list(folders.glob('.work/repeats/note *')):
-        note = json.loads(path.read_text())
-        inode, birth = subprocess.check_output(['stat', '-c', '%i %.3W', folders / note['file']],
-                                               text=True, env={**os.environ, 'LC_ALL': 'C'}).split()
-        if 'created-ms' in note:
-            path.write_text(json.dumps({**note, 'created-ms': int(birth.replace('.', ''))}))
+        inode = (folders / json.loads(path.read_text())['file']).stat().st_ino
         _, _, version = path.name.split(' ', 2)
         path.rename(path.with_name(f'note {inode} {version}'))
 

@@ -280,15 +280,40 @@ def deferring(mta):
     mta.ctl('set', mta.place.server, 'minimum-free-disk=1')
 
 
-def test_a_copy_of_a_withdrawn_order_is_held(mta, drop):
+def test_a_copy_of_a_withdrawn_order_is_no_repetition(mta, drop):
     with deferring(mta):
         drop.put('p', 'a', edifact(1))
         assert drop.run('--once')[0] == 1
         drop.put('p', 'a', edifact(1))
         assert drop.run('withdraw', '--state', 'waiting')[0] == 4
-    assert passed(drop) == [] and drop.names('p/out') == drop.names('p/failed') == ['a']
+    assert passed(drop) == [edifact(1)] and drop.names('p/failed') == ['a']
+    (drop.folders / 'p/failed/a').rename(drop.folders / 'p/out/a')
+    assert passed(drop) == [], 'the partner has the copy'
+
+
+def test_a_bounced_order_may_be_written_again(mta):
+    drop = Drop(mta, 'ann', {'p': mta.place.user('nobody')}, **SAFE)
+    passed(drop, a=edifact(1))
+    status, said = drop.run('find', '--state', 'failed')
+    assert status == 3 and 'find --state not-delivered' in said and not drop.find('--state', 'failed')
     (drop.folders / 'p/failed/a').unlink()
-    assert passed(drop, a=edifact(1)) == []
+    assert 'not-delivered' not in drop.run('find', '--state', 'failed')[1]
+    passed(drop, b=edifact(1))
+    assert drop.states('p') == ['not-delivered'] * 2
+
+
+def test_a_held_copy_leaves_when_the_original_bounces(office):
+    mta = office.start().mta
+    mta.ctl('connector', 'pause', mta.place.connector(office.peer.place))
+    drop = Drop(office.mta, 'ann', {'p': office.peer.user('tess')}, **SAFE)
+    for name in 'abc':
+        drop.put('p', name, edifact(1))
+    with drop:
+        drop.wait_event(HELD, 2)
+        [item] = wait_for(office.mta.queue, 'the original is queued')
+        office.mta.ctl('queue', 'return', item['item'])
+        drop.wait_event(HELD, 3)
+    assert drop.states('p') == ['not-delivered', 'sent'] and drop.names('p/out') == ['c']
 
 
 def test_a_copy_of_an_uncertain_order_is_held(mta, drop):
@@ -300,6 +325,9 @@ def test_a_copy_of_an_uncertain_order_is_held(mta, drop):
     record['own']['doubt-ms'] = int(time.time() - 86400) * 1000
     path.write_text(json.dumps(record))
     assert passed(drop, a=edifact(1)) == [] and drop.states('p') == ['uncertain']
+    assert 'may not have arrived' in drop.events(HELD)[-1]['fields']['detail']
+    shutil.copy2(drop.folders / 'p/failed/a', drop.folders / 'p/out/b')
+    assert passed(drop) == []
     (drop.folders / 'p/failed/a').rename(drop.folders / 'p/out/a')
     assert passed(drop) == [edifact(1)]
 
@@ -313,6 +341,8 @@ def test_a_waiting_resend_is_not_doubled_and_its_withdrawal_releases_no_copy(mta
             assert drop.run('--once')[0] == 1 and not drop.names('p/out')
         assert drop.run('withdraw', '--file', 'a')[0] == 4
     assert passed(drop, b=edifact(1)) == []
+    (drop.folders / 'p/failed/a').rename(drop.folders / 'p/out/a')
+    assert passed(drop) == [edifact(1)]
 
 
 def test_a_resend_renews_the_memory_of_its_interchanges(drop):
@@ -510,12 +540,19 @@ def backdate_deferral(drop):
     path.write_text(json.dumps(record))
 
 
-def test_a_file_that_is_never_accepted_is_given_up_but_not_in_an_outage(uploading):
+def test_a_file_that_is_never_accepted_is_given_up_but_not_in_an_outage(office, uploading):
     drop, wire = uploading
     drop.configure(overtake='others')
     wire.cuts = lambda data: b'poison' in data
     assert [drop.run('--once')[0] for _ in range(6)] == [1] * 6
     backdate_deferral(drop)
+    drop.configure(retry_limit=240)
+    assert drop.run('--once')[0] == 1 and drop.states('p') == ['waiting'], 'no other file was accepted'
+    del drop.settings['retry-limit']
+    drop.settings['partners']['q'] = {'addresses': [office.user('cy')]}
+    drop.configure()
+    drop.put('q', 'other')
+    assert drop.run('--once')[0] == 1 and not drop.names('q/out')
     assert drop.run('--once')[0] == 1 and drop.states('p') == ['waiting'], 'there is no limit by default'
     drop.configure(retry_limit=240)
     wire.refused = range(1000)

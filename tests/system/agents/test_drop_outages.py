@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """When x400drop tries again after its server has failed, in virtual time."""
 import contextlib
+import itertools
 import pathlib
 import signal
 
@@ -13,7 +14,7 @@ from upgrade.clock import Calendar
 
 pytestmark = [pytest.mark.unrecorded('lines are cut'), pytest.mark.plain('it preloads a library')]
 
-TROUBLE = 20805
+STATUS, TROUBLE = 20802, 20805
 ALWAYS = range(1 << 30)
 
 
@@ -121,3 +122,40 @@ def test_a_deferred_file_leaves_as_soon_as_the_server_has_restarted(office, requ
         rounds.skip(3600)
         office.mta.start()
         rounds.until(lambda: is_sent(drop, 'order'), 2)
+
+
+def test_a_provider_that_defers_everything_for_hours_fails_no_file(office, drop):
+    drop.configure(retry_limit=240)
+    drop.put('q', 'before')
+    with running(drop) as rounds:
+        rounds.until(lambda: is_sent(drop, 'before', 'q'), 10)
+        fill_store(office.mta)
+        for name in '123':
+            drop.put('p', name)
+        for _ in range(36):
+            rounds.skip(600)
+        assert drop.states('p') == ['waiting']
+        fill_store(office.mta, False)
+        rounds.until(lambda: is_sent(drop, '3'), 900, 60)
+    assert [event['fields']['file'] for event in drop.events(STATUS)
+            if event['fields']['state'] == 'sent'] == ['before', '1', '2', '3']
+
+
+def test_the_pause_grows_with_each_lost_submission_and_ends_by_itself(office, drop, wire):
+    def loses(data):
+        if b'lost' in data:
+            times.append(rounds.calendar.now())
+        return b'lost' in data
+
+    times, wire.cuts = [], loses
+    with running(drop) as rounds:
+        for name in '1234567':
+            drop.put('p', name, b'lost')
+        rounds.until(lambda: len(times) == 7, 80 * 60, 20)
+        drop.put('q', 'next')
+        rounds.until(lambda: 'CRITICAL - sending is paused' in drop.run('status')[1], 120, 20)
+        rounds.until(lambda: is_sent(drop, 'next', 'q'), 25 * 60, 20)
+        drop.put('q', 'last')
+        rounds.until(lambda: is_sent(drop, 'last', 'q'), 3)
+    pauses = [(later - earlier + 10) // 60 for earlier, later in itertools.pairwise(times)]
+    assert pauses[1:] == [3, 6, 12, 24, 24] and not office.mta.messages('bob')

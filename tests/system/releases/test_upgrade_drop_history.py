@@ -47,8 +47,9 @@ def test_old_interchanges_are_recognised_as_repetitions(drop):
     for name, octets in FILES.items():
         put(drop, 'self', f'again-{name}', octets)
     put(drop, 'self', 'new', edifact(8))
-    assert exchange(drop) == [edifact(8)]
-    assert drop.names('self/out') == sorted([*HELD, *(f'again-{name}' for name in FILES)])
+    assert exchange(drop) == [FILES['withdrawn'], edifact(8)]
+    repeated = [f'again-{name}' for name in FILES if name != 'withdrawn']
+    assert drop.names('self/out') == sorted([*HELD, *repeated])
 
 
 def test_a_held_file_leaves_only_when_it_is_renamed(upgraded):
@@ -59,6 +60,14 @@ def test_a_held_file_leaves_only_when_it_is_renamed(upgraded):
     assert exchange(drop) == [FILES['invoice']]
     (drop.folders / 'self/out/repeated').rename(drop.folders / 'self/out/repeated.resend')
     assert exchange(drop) == [HELD['repeated']]
+
+
+def test_a_failed_file_without_a_record_is_sent_when_it_is_moved_back(upgraded):
+    drop, _ = upgraded
+    [status] = drop.statuses('self', 'withdrawn')
+    (drop.folders / '.work/followed' / status['id']).unlink()
+    (drop.folders / 'self/failed/withdrawn').rename(drop.folders / 'self/out/withdrawn')
+    assert sorted(exchange(drop)) == sorted([FILES['invoice'], FILES['withdrawn']])
 
 
 def test_a_withdrawn_file_is_sent_when_it_is_moved_back(drop):

@@ -7,6 +7,7 @@
 #include "cli/output/output.h"
 #include "conf/sheet/cells.h"
 #include "os/terminal/terminal.h"
+#include "prog/x400drop/records/records.h"
 #include "ua/json_text.h"
 
 #include <stdlib.h>
@@ -233,6 +234,20 @@ static int explain_no_match(struct drop *d, const struct query *query,
     return complain(EXIT_NO_MATCH, "no interchange or file matches");
 }
 
+/* The state "failed" is easily mistaken for the folder. */
+static void mention_other_failed_files(const struct query *query, const struct matches *matches)
+{
+    if (!slice_eq(slice_str(query->criteria.wanted[COLUMN_STATE]), SLICE_LIT(STATE_IN_FAILED)))
+        return;
+    for (enum submission_state state = 0; state <= SUBMISSION_MEMBER_FAILED; state++) {
+        if (matches->states_in_failed & 1u << state)
+            complain(EXIT_SUCCESS,
+                     "the folder 'failed' has files in another state; to list them, run "
+                     "x400drop find --state %s",
+                     submission_state_name(state));
+    }
+}
+
 static int act_on(struct drop *d, const struct query *query, const struct matches *matches)
 {
     if (query->json)
@@ -264,6 +279,7 @@ int query_run(struct drop *d, struct query *query)
         status = complain(EXIT_FAILURE, "%s", failure_text(&d->context->failure).text);
     else
         status = act_on(d, query, &matches);
+    mention_other_failed_files(query, &matches);
     free(matches.items);
     if (fflush(stdout) || ferror(stdout))
         return complain(EXIT_FAILURE, "cannot write the output");

@@ -44,6 +44,7 @@ struct partner {
     struct watched_files watched; /* the state of each file in "out"; see pick.c */
     /* The number of files in "out" that are held because of their name, marker or content. */
     size_t held_count;
+    bool must_check_repeats;    /* A submission has failed, so a held copy may have to leave. */
     int64_t retry_ms, pause_ms; /* when to send again after a failure, and the current back-off */
     int64_t age_checked_ms;     /* when its folders were last checked for old files */
     /* The number of a large mailbox entry for which this partner's later entries must wait, or
@@ -143,11 +144,18 @@ struct drop {
         json_t *previous_faults;  /* the list of ServiceFault with which the previous run ended */
     } health;
 
-    json_t *awaited_reports;   /* the time of each recent submission without a report, by its id */
-    unsigned unanswered_count; /* submissions with an unknown outcome since the last success */
-    bool has_more;             /* The round has made progress, so the next one follows at once. */
-    bool has_pending_files;    /* A file may still be changing, or the round ran out of time. */
-    int64_t cancel_ms;         /* After SIGTERM: when requests are cancelled. Otherwise 0. */
+    /* The submissions with an unknown outcome since the last success. */
+    struct {
+        unsigned count;
+        int64_t losses; /* also counts those that have since been moved to "failed" */
+        int64_t latest_ms;
+    } unanswered;
+
+    bool has_upgraded_attempts; /* see records/attempts.h */
+    json_t *awaited_reports;    /* the time of each recent submission without a report, by its id */
+    bool has_more;              /* The round has made progress, so the next one follows at once. */
+    bool has_pending_files;     /* A file may still be changing, or the round ran out of time. */
+    int64_t cancel_ms;          /* After SIGTERM: when requests are cancelled. Otherwise 0. */
     bool has_warned_of_unseen_writers;
 };
 

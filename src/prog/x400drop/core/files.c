@@ -207,21 +207,6 @@ int64_t file_changed_ms(const struct stat *about)
     return (int64_t)about->st_ctim.tv_sec * SECOND_MS + about->st_ctim.tv_nsec / 1000000;
 }
 
-int64_t file_created_ms(struct context *context, struct path path)
-{
-    const int folder = open_parent(context, path);
-    struct statx about;
-    int failed;
-
-    if (folder < 0)
-        return 0;
-    failed = statx(folder, base_name(&path), AT_SYMLINK_NOFOLLOW, STATX_BTIME, &about);
-    close(folder);
-    if (failed || !(about.stx_mask & STATX_BTIME))
-        return 0;
-    return about.stx_btime.tv_sec * SECOND_MS + about.stx_btime.tv_nsec / 1000000;
-}
-
 static size_t hash_block(void *state, struct slice in, bool more, struct buf *out)
 {
     uint64_t *hash = state;

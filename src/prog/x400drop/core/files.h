@@ -19,7 +19,8 @@
 #define UNPACKING WORK "/unpacking" /* the files of one message, until all are written */
 #define ARRIVED   WORK "/arrived"   /* unpacked messages that are still in the mailbox */
 #define SEEN      WORK "/seen"      /* an empty file for the fingerprint of each arrival */
-#define REPEATS   WORK "/repeats"   /* created on demand; see records/repeats.h */
+#define REPEATS   WORK "/repeats"   /* created on demand; see records/attempts.h */
+#define ACCEPTED  WORK "/accepted"  /* a marker file; see outgoing/outgoing.c */
 
 /* These folders of a partner are created when they are first needed. */
 #define WARNINGS           "warnings"
@@ -38,8 +39,6 @@ bool file_exists(struct context *context, struct path path);
 struct path file_version(const struct stat *about);
 /* Returns when the file was last written to or moved. */
 int64_t file_changed_ms(const struct stat *about);
-/* Returns when the inode was created, or 0 if the file system does not record that. */
-int64_t file_created_ms(struct context *context, struct path path);
 int file_hash(const struct ipm_source *file, uint64_t *hash);
 struct path file_hash_text(uint64_t hash);
 int file_append(struct context *context, int fd, struct slice octets);

@@ -3,8 +3,12 @@
 #include "prog/x400drop/core/interchanges.h"
 
 #include "ipm/open/vda.h"
+#include "prog/x400drop/core/files.h"
 #include "text/utf8.h"
 #include "ua/json_text.h"
+
+#include <fcntl.h>
+#include <unistd.h>
 
 /* A value that is not UTF-8 is read as ISO 8859-1, the usual character set of EDIFACT (UNOC). */
 static json_t *field_json(const char *value)
@@ -89,6 +93,23 @@ int file_scan_continue(struct file_scan *scan, const struct ipm_source *file, ui
         file_scan_clear(scan);
     scan->is_finished = !error;
     return error;
+}
+
+bool file_scan_path(struct drop *d, struct path path, const struct stat *about,
+                    struct file_scan *scan)
+{
+    struct ipm_source file;
+    int fd, error;
+
+    if (about->st_size > conf_int(&d->settings, "size-limit") * MIB)
+        return true;
+    fd = file_open(d->context, path, O_RDONLY);
+    if (fd < 0)
+        return false;
+    file = descriptor_source(&fd, (uint64_t)about->st_size);
+    error = file_scan_continue(scan, &file, file.len);
+    close(fd);
+    return !error;
 }
 
 void file_scan_describe(const struct file_scan *scan, json_t *record)

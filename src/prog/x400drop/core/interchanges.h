@@ -5,6 +5,8 @@
 #include "ipm/open/edi_scan.h"
 #include "prog/x400drop/core/core.h"
 
+#include <sys/stat.h>
+
 /* These limits for one file keep its record within the size of a JSON file. */
 enum { INTERCHANGES_MAX = 10000, DOCUMENTS_MAX = 10000 };
 
@@ -22,6 +24,9 @@ struct file_scan {
 
 /* Scans about max_octets more of the file. Returns X4_EAGAIN if the scan is not finished. */
 int file_scan_continue(struct file_scan *scan, const struct ipm_source *file, uint64_t max_octets);
+/* Scans a whole file, unless it exceeds "size-limit". Returns false if it cannot be read. */
+bool file_scan_path(struct drop *d, struct path path, const struct stat *about,
+                    struct file_scan *scan);
 /* Adds the interchanges to a record or description. */
 void file_scan_describe(const struct file_scan *scan, json_t *record);
 void file_scan_clear(struct file_scan *scan);

@@ -15,7 +15,7 @@ struct watched_file {
     bool has_changed;   /* An earlier version was seen. */
     bool is_taken;      /* The file has left the folder, so another one with its name is new. */
 
-    bool has_passed;        /* The content has passed all checks. */
+    bool has_passed;        /* The content has passed all checks but that for repetitions. */
     char *objection;        /* why the content may not be sent, or NULL */
     struct file_scan *scan; /* the progress or result of the scan, or NULL */
 
@@ -41,4 +41,6 @@ struct watched_file *watched_files_find(const struct watched_files *table, const
 bool watched_files_add(struct watched_files *table, struct watched_file *file);
 /* Removes an entry, and passes it to the caller. Returns NULL if there is no such entry. */
 struct watched_file *watched_files_remove(struct watched_files *table, const char *name);
+/* Discards the objections to files that are held only because they are repetitions. */
+void watched_files_reconsider_repeats(struct watched_files *table);
 void watched_files_clear(struct watched_files *table);

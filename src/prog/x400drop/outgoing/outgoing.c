@@ -18,11 +18,16 @@
 #include "prog/x400drop/settings/settings.h"
 
 #include <assert.h>
+#include <stdlib.h>
 
 enum {
     ONE_BLOCK = 16 * KIB,
     /* Time alone does not exhaust retry-limit, because it may have been an outage. */
     DEFERRALS_MIN = 5,
+    /* The pause after consecutive submissions without a response. Two of them must fit into the
+     * hour for which such a submission stays in DUE. */
+    FIRST_LOSS_PAUSE_MS = 3 * MINUTE_MS,
+    LAST_LOSS_PAUSE_MS = 24 * MINUTE_MS,
     /* x400d remembers a key for 24 hours. One hour is a margin for slow requests and wrong
      * clocks. */
     KEY_LIFETIME_MS = 23 * 3600 * 1000,
@@ -56,6 +61,17 @@ static bool may_be_caused_by_file(const struct drop *d, int result, enum fault_c
     return drop_has_provider(d) ? !d->client->connect_failed : cause == FAULT_OTHER;
 }
 
+/* The file ACCEPTED exists if the server has accepted a file since it last began to defer one. Only
+ * that shows that the deferred files are at fault, and not the server. If ACCEPTED cannot be
+ * written, they are retried for longer. */
+static void note_acceptance(struct drop *d)
+{
+    flow_succeeded(&d->in, clock_wall_ms());
+    memset(&d->unanswered, 0, sizeof(d->unanswered));
+    if (!file_exists(d->context, path_of(ACCEPTED)))
+        file_save_as(d->context, path_of(ACCEPTED), &(struct ipm_source){.len = 0}, SAVE_CACHED);
+}
+
 /* Counts a failed attempt, and returns true if the file has reached "retry-limit". */
 static bool count_deferral(struct drop *d, json_t *submission)
 {
@@ -63,10 +79,12 @@ static bool count_deferral(struct drop *d, json_t *submission)
     const int64_t limit_ms = conf_int(&d->settings, "retry-limit") * MINUTE_MS;
     const json_int_t count = x4_json_int(own, "deferrals") + 1;
 
+    if (count == 1 && file_remove(d->context, path_of(ACCEPTED)))
+        return false;
     json_object_set_new(own, "deferrals", json_integer(count));
     if (count == 1)
         json_object_set_new(own, "deferred-ms", json_integer(clock_wall_ms()));
-    if (limit_ms == 0 || count < DEFERRALS_MIN)
+    if (limit_ms == 0 || count < DEFERRALS_MIN || !file_exists(d->context, path_of(ACCEPTED)))
         return false;
     return clock_guard_has_expired(expiry_clock(d), x4_json_int(own, "deferred-ms"), limit_ms);
 }
@@ -92,7 +110,7 @@ static int record_result(struct drop *d, json_t *submission, int result, bool wa
     else
         submission_advance(submission, SUBMISSION_WAITING, failure_text(&cause).text);
     if (result == X4_OK)
-        flow_succeeded(&d->in, clock_wall_ms());
+        note_acceptance(d);
     if (result == X4_OK || result == X4_ELOST)
         submission_expect_report(d, submission);
     if (d->client->remote.association) /* Listing the mailbox now costs no further login. */
@@ -209,6 +227,25 @@ static int take_and_submit(struct drop *d, json_t *submission, struct path file,
     return error ? error : attempt_submission(d, submission, false);
 }
 
+/* Each further loss at a provider is another file whose fate a person may have to find out. */
+static int check_not_paused(struct drop *d)
+{
+    int64_t pause_ms = FIRST_LOSS_PAUSE_MS;
+
+    if (d->client->backend->is_idempotent || d->unanswered.count < 2)
+        return X4_OK;
+    for (int64_t n = 2; n < d->unanswered.losses && pause_ms < LAST_LOSS_PAUSE_MS; n++)
+        pause_ms *= 2;
+    if (llabs(clock_wall_ms() - d->unanswered.latest_ms) >= pause_ms)
+        return X4_OK;
+    drop_fail(d, X4_EBUSY,
+              "sending is paused until %s, because at least two consecutive submissions received "
+              "no response",
+              utc_text(d->unanswered.latest_ms + pause_ms).text);
+    d->context->failure.common_cause = FAULT_UNANSWERED;
+    return X4_EBUSY;
+}
+
 static int start_submission(struct drop *d, const struct partner *partner, const char *name,
                             const struct stat *about, const struct file_scan *scan)
 {
@@ -219,18 +256,20 @@ static int start_submission(struct drop *d, const struct partner *partner, const
     const bool starts_in_doubt = d->client->backend->is_idempotent || is_sent_at_once;
     const struct out_name parsed = out_name_parse(d, name);
     json_t *submission = submission_new(d, partner, parsed.original.text, about);
+    json_t *own = json_object_get(submission, "own");
     int error = X4_OK;
 
+    if (parsed.is_deliberate)
+        json_object_set_new(own, "repetition", json_true());
+    if (d->unanswered.losses)
+        json_object_set_new(own, "losses", json_integer(d->unanswered.losses));
     json_object_set_new(submission, "resend-of", json_string(parsed.resend_of));
     if (d->station)
         error = ats_file_record(d, name, submission);
     else
         record_interchanges(d, submission, scan);
-    if (!d->client->backend->is_idempotent && d->unanswered_count > 1) {
-        error =
-            drop_fail(d, X4_EBUSY,
-                      "sending is paused because two consecutive submissions received no response");
-        d->context->failure.common_cause = FAULT_UNANSWERED;
+    if (check_not_paused(d)) {
+        error = X4_EBUSY;
         partner_of(d, submission)->pause_ms = 0; /* Checking again needs no login. */
     }
     if (!error && starts_in_doubt)
@@ -383,6 +422,15 @@ static int resume(struct drop *d, json_t *submission)
     return attempt_submission(d, submission, doubt_ms != 0);
 }
 
+static void count_unanswered(struct drop *d, const json_t *submission)
+{
+    d->unanswered.count++;
+    if (submission_doubt_ms(submission) < d->unanswered.latest_ms)
+        return;
+    d->unanswered.latest_ms = submission_doubt_ms(submission);
+    d->unanswered.losses = x4_json_int(json_object_get(submission, "own"), "losses") + 1;
+}
+
 /* The submissions of a removed partner are resumed in the turn of the pseudo partner "unknown". */
 static int resume_if_for_partner(struct drop *d, int folder, const char *id, void *partner)
 {
@@ -400,7 +448,7 @@ static int resume_if_for_partner(struct drop *d, int folder, const char *id, voi
         error = resume(d, submission);
     if (!is_uploading && submission_state(submission) == SUBMISSION_WAITING &&
         submission_doubt_ms(submission) > d->in.succeeded_ms)
-        d->unanswered_count++;
+        count_unanswered(d, submission);
     json_decref(submission);
     return error;
 }
@@ -419,13 +467,16 @@ void outgoing_turn(struct drop *d, struct partner *partner)
     partner->has_doubt = false;
     partner->has_truncated_distress = false;
     partner->waits_for_worker = false;
-    d->unanswered_count = 0;
+    memset(&d->unanswered, 0, sizeof(d->unanswered));
     if (!error)
         error = folder_each(d, path_of(DUE), resume_if_for_partner, partner);
     if (!error && !partner->has_doubt)
         fault_set(d, FAULT_IN_DOUBT, partner->name, false);
     if (!error)
         error = partner_check_address(d, partner);
+    if (partner->must_check_repeats)
+        watched_files_reconsider_repeats(&partner->watched);
+    partner->must_check_repeats = false;
     if (!error && has_out_folder)
         error = pick_files(d, partner, start_submission);
     if (error || !partner->waits_for_worker)

@@ -15,6 +15,8 @@
  *     filed-ms   the filing time of a bulletin
  *     keyless    the server would not recognise a retry as a duplicate
  *     digests    identify the file's interchanges (repeats.h)
+ *     repetition the user has asked for the file to be sent even if it is a repetition
+ *     losses     how many consecutive submissions before this one received no response
  *     deferrals, deferred-ms
  *                how often, and since when, a reachable server has not accepted the file
  *
@@ -57,6 +59,7 @@ struct path submission_give_up_path(const json_t *submission);
 /* Returns where the submitted file is now, or an empty path if it has gone. */
 struct path submission_location(struct drop *d, const json_t *submission);
 enum submission_state submission_state(const json_t *submission);
+const char *submission_state_name(enum submission_state state);
 /* Whether the state is one in which the file goes to "failed". */
 bool submission_has_failed(const json_t *submission);
 /* Changes only the record in memory. reason may be NULL. */

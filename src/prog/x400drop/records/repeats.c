@@ -1,16 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps the digests of sent interchanges, and the notes about held files. */
+/* Decides whether a file is a repetition, and keeps the notes about held files. */
 #include "prog/x400drop/records/repeats.h"
 
-#include "base/hash.h"
 #include "prog/x400drop/core/expiry_clock.h"
+#include "prog/x400drop/records/attempts.h"
 #include "prog/x400drop/records/history.h"
 #include "prog/x400drop/records/internal.h"
 
 #include <fcntl.h>
 #include <unistd.h>
-
-#define NOTE_PREFIX "note "
 
 struct out_name out_name_parse(const struct drop *d, const char *name)
 {
@@ -30,14 +28,6 @@ struct out_name out_name_parse(const struct drop *d, const char *name)
     return parsed;
 }
 
-/* A copy for another address is not a repetition. */
-static struct path digest_path(const char *address, const json_t *digest)
-{
-    return path_of(REPEATS "/%016llx-%s",
-                   (unsigned long long)hash_caseless(HASH_START, slice_str(address)),
-                   json_string_value(digest));
-}
-
 static struct path note_name(const struct stat *about)
 {
     return path_of(NOTE_PREFIX "%llu %s", (unsigned long long)about->st_ino,
@@ -49,57 +39,93 @@ static struct path note_path(const struct stat *about)
     return path_of(REPEATS "/%s", note_name(about).text);
 }
 
-/* A new copy can get the inode number and modification time of a deleted file. A late report can
- * show that an uncertain file was delivered after all. */
-static bool is_back_from_failed(struct drop *d, struct path file, const json_t *note)
+/* Moving a file back is somebody's decision, whereas another copy may be an accident. */
+static bool is_moved_back(struct drop *d, const json_t *attempt, const struct stat *about)
 {
-    json_t *submission;
-    bool is_still_failed;
+    struct stat in_failed;
 
-    if (!x4_json_text(note, "id") ||
-        x4_json_int(note, "created-ms") != file_created_ms(d->context, file))
+    if (!x4_json_text_is(attempt, "version", file_version(about).text))
         return false;
-    submission_load(d, member(note, "id"), &submission);
-    is_still_failed = !submission || submission_has_failed(submission);
-    json_decref(submission);
-    return is_still_failed;
+    return file_stat(d->context, path_of("%s", member(attempt, "file")), &in_failed) != X4_OK ||
+           !x4_json_text_is(attempt, "version", file_version(&in_failed).text);
 }
 
-/* Returns X4_ENOTFOUND if all interchanges are new. */
-static int describe_repeats(struct drop *d, const char *address, const struct file_scan *scan,
-                            struct path *text)
+/* Returns the latest attempt that makes this file a repetition, or NULL. */
+static const json_t *find_original(struct drop *d, const json_t *attempts, const struct stat *about)
 {
-    size_t count = 0;
+    for (size_t i = json_array_size(attempts); i-- > 0;) {
+        const json_t *attempt = json_array_get(attempts, i);
 
+        if (is_moved_back(d, attempt, about))
+            return NULL;
+        if (!x4_json_text_is(attempt, "result", "failed"))
+            return attempt;
+    }
+    return NULL;
+}
+
+/* The upgrade lists a large folder, so it is done only when it can make a difference. */
+static int load_upgraded(struct drop *d, const char *address, const json_t *digest,
+                         json_t **attempts)
+{
+    int error = attempts_load(d, address, digest, attempts);
+
+    if (!*attempts || x4_json_text(json_array_get(*attempts, 0), "id") || d->has_upgraded_attempts)
+        return error;
+    x4_json_replace(attempts, NULL);
+    error = attempts_upgrade(d);
+    if (error)
+        return error;
+    d->has_upgraded_attempts = true;
+    return attempts_load(d, address, digest, attempts);
+}
+
+struct repeats {
+    size_t known, repeated; /* numbers of interchanges */
+    bool is_uncertain;
+    struct path first; /* describes the first repeated interchange */
+};
+
+static int find_repeats(struct drop *d, const char *address, const struct file_scan *scan,
+                        const struct stat *about, struct repeats *found)
+{
     JSON_FOR_AT(i, digest, scan->digests) {
-        struct stat about;
-        const int error = file_stat(d->context, digest_path(address, digest), &about);
+        const char *reference = member(json_array_get(scan->interchanges, i), "reference");
+        const json_t *original;
+        json_t *attempts;
+        const int error = load_upgraded(d, address, digest, &attempts);
 
-        if (error == X4_ENOTFOUND)
-            continue;
         if (error)
             return error;
-        if (count == 0)
-            *text =
-                path_of("interchange %s was already submitted at %s",
-                        safe_name(member(json_array_get(scan->interchanges, i), "reference")).text,
-                        utc_text((int64_t)about.st_mtime * SECOND_MS).text);
-        count++;
+        if (attempts)
+            found->known++;
+        original = find_original(d, attempts, about);
+        if (original && found->repeated++ == 0)
+            found->first = path_of("interchange %s was already submitted at %s",
+                                   safe_name(reference).text, member(original, "time"));
+        if (x4_json_text_is(original, "result", "uncertain"))
+            found->is_uncertain = true;
+        json_decref(attempts);
     }
-    if (count == 0)
-        return X4_ENOTFOUND;
-    if (count < scan->count)
-        *text = path_of("%s, but the file also has new interchanges; remove the repeated ones",
-                        text->text);
-    else
-        *text = path_of("%s; delete the file", text->text);
     return X4_OK;
+}
+
+static struct path describe_repeats(const struct repeats *found, const struct file_scan *scan)
+{
+    const char *doubt = found->is_uncertain ? " and may not have arrived" : "";
+    const char *condition = found->is_uncertain ? " if the partner confirms the arrival" : "";
+
+    if (found->repeated < scan->count)
+        return path_of("%s%s, but the file also has new interchanges; remove the repeated ones%s",
+                       found->first.text, doubt, condition);
+    return path_of("%s%s; delete the file%s", found->first.text, doubt, condition);
 }
 
 int repeats_check(struct drop *d, const struct partner *partner, const char *name,
                   const struct file_scan *scan)
 {
     const struct path file = path_of("%s/out/%s", partner->name, name);
+    struct repeats found = {.known = 0};
     struct path text;
     struct stat about;
     json_t *note;
@@ -110,75 +136,26 @@ int repeats_check(struct drop *d, const struct partner *partner, const char *nam
     if (scan->count == 0 || out_name_parse(d, name).is_deliberate)
         return X4_OK;
     error = file_stat(d->context, file, &about);
+    if (!error)
+        error =
+            find_repeats(d, conf_item(&partner->settings, "addresses", 0), scan, &about, &found);
     if (error)
         return error;
-    file_load_json(d->context, note_path(&about), &note);
-    if (is_back_from_failed(d, file, note)) {
-        json_decref(note);
+    if (found.known && !found.repeated) /* The originals have failed, so any note is outdated. */
         return X4_OK;
-    }
-    if (!x4_json_text(note, "text")) {
-        json_decref(note);
-        error = describe_repeats(d, conf_item(&partner->settings, "addresses", 0), scan, &text);
-        if (error)
-            return error == X4_ENOTFOUND ? X4_OK : error;
-        note = json_pack("{s:o*, s:s}", "file", json_string(file.text), "text", text.text);
+    file_load_json(d->context, note_path(&about), &note);
+    text = found.repeated ? describe_repeats(&found, scan) : path_of("%s", member(note, "text"));
+    if (strcmp(text.text, member(note, "text")) != 0) {
+        x4_json_replace(
+            &note, json_pack("{s:o*, s:s}", "file", json_string(file.text), "text", text.text));
         /* The file is held even if this fails. */
         file_save_json(d->context, note_path(&about), note);
     }
-    drop_fail(d, X4_EINVAL, "%s, or add " RESEND_SUFFIX " to the file name to send it again",
-              member(note, "text"));
     json_decref(note);
-    return X4_EINVAL;
-}
-
-static const json_t *digests_of(const json_t *submission)
-{
-    return json_object_get(json_object_get(submission, "own"), "digests");
-}
-
-/* The files have no data, so a journalling file system commits them with the status file, which is
- * flushed next. They are created again when the delivery report arrives. */
-int repeats_remember(struct drop *d, const json_t *submission)
-{
-    /* Truncating sets the modification time, which must be that of the latest submission. */
-    const int renew = submission_state(submission) <= SUBMISSION_SENT ? O_TRUNC : 0;
-    const int error =
-        digests_of(submission) ? folder_make(d->context, path_of(REPEATS), 0700) : X4_OK;
-
-    if (error)
-        return error;
-    JSON_FOR(digest, digests_of(submission)) {
-        const int fd = file_open(d->context, digest_path(member(submission, "to"), digest),
-                                 O_WRONLY | O_CREAT | renew);
-
-        if (fd < 0)
-            return fd;
-        close(fd);
-    }
-    return X4_OK;
-}
-
-int repeats_allow_return(struct drop *d, const json_t *submission, struct path failed)
-{
-    const struct path taken = submission_path(submission, TAKEN);
-    struct stat about;
-    json_t *note;
-    int error;
-
-    if (!digests_of(submission))
+    if (!*text.text)
         return X4_OK;
-    error = file_stat(d->context, taken, &about);
-    if (!error)
-        error = folder_make(d->context, path_of(REPEATS), 0700);
-    if (error)
-        return error;
-    note = json_pack("{s:o*, s:s, s:I}", "file", json_string(failed.text), "id",
-                     member(submission, "id"), "created-ms",
-                     (json_int_t)file_created_ms(d->context, taken));
-    error = file_save_json(d->context, note_path(&about), note);
-    json_decref(note);
-    return error;
+    return drop_fail(d, X4_EINVAL, "%s, or add " RESEND_SUFFIX " to the file name to send it again",
+                     text.text);
 }
 
 void repeats_remove_note(struct drop *d, const struct stat *about)

@@ -4,9 +4,10 @@
 #include "prog/x400drop/records/internal.h"
 
 #include "base/hash.h"
+#include "prog/x400drop/core/interchanges.h"
 #include "prog/x400drop/mailbox/mailbox.h"
+#include "prog/x400drop/records/attempts.h"
 #include "prog/x400drop/records/history.h"
-#include "prog/x400drop/records/repeats.h"
 #include "prog/x400drop/settings/settings.h"
 #include "ua/envelope_json.h"
 #include "ua/json_text.h"
@@ -138,6 +139,11 @@ enum submission_state submission_state(const json_t *submission)
     return state;
 }
 
+const char *submission_state_name(enum submission_state state)
+{
+    return states[state].name;
+}
+
 bool submission_has_failed(const json_t *submission)
 {
     return states[submission_state(submission)].file == RETURNED;
@@ -221,9 +227,6 @@ static int return_file(struct drop *d, json_t *submission)
         name = path_of("%s-%s", member(submission, "id"), safe_name(name.text).text);
     json_object_set_new(submission, "failed-file", json_string(name.text));
     error = submission_save(d->context, submission);
-    /* If the file has grown after it was sent, the partner does have its earlier interchanges. */
-    if (!error && submission_has_failed(submission))
-        error = repeats_allow_return(d, submission, failed_path(submission, name.text));
     if (error)
         return error;
     return file_move(d->context, submission_path(submission, TAKEN),
@@ -374,10 +377,12 @@ int submission_settle(struct drop *d, json_t *submission)
         error = folders_make_for(d, member(submission, "partner"), true);
     if (!error)
         error = index_by_mts_id(d, submission);
-    if (!error && state != SUBMISSION_REFUSED)
-        error = repeats_remember(d, submission);
     if (!error)
         error = place_file(d, submission);
+    if (!error)
+        error = attempts_record(d, submission);
+    if (submission_has_failed(submission))
+        partner_named(d, member(submission, "partner"))->must_check_repeats = true;
     if (!error && state != SUBMISSION_WAITING &&
         file_exists(d->context, submission_give_up_path(submission)))
         file_remove(d->context, submission_give_up_path(submission));

@@ -22,6 +22,7 @@ struct search {
     json_t *seen_ids;
     json_t *resent_ids;   /* the submissions of which a copy is waiting */
     json_t *failed_files; /* the paths in "failed" that belong to a record */
+    unsigned states_in_failed;
     size_t abridged;
     struct buf text; /* the current record */
     bool is_incomplete;
@@ -225,6 +226,15 @@ static bool is_of_other_partner(struct drop *d, const struct search *s, const ch
            partner_named(d, partner.text)->address_count;
 }
 
+static bool is_in_selected_failed_folder(const struct search *s, const json_t *record,
+                                         struct path location)
+{
+    const char *partner = text_of(record, "partner");
+
+    return slice_has_prefix(slice_str(location.text), path_of("%s/failed/", partner).text) &&
+           criteria_accept(s->criteria, COLUMN_PARTNER, partner);
+}
+
 static int add_submission(struct drop *d, struct search *s, json_t *record)
 {
     const json_t *times = json_object_get(record, "times");
@@ -241,6 +251,8 @@ static int add_submission(struct drop *d, struct search *s, json_t *record)
         json_object_set_new(s->resent_ids, text_of(record, "resend-of"), json_true());
     if (x4_json_text(record, "failed-file"))
         json_object_set_new_nocheck(s->failed_files, location.text, json_true());
+    if (is_in_selected_failed_folder(s, record, location))
+        s->states_in_failed |= 1u << submission_state(record);
     /* The time "sent" is missing if the answer to the submission was lost. */
     if (!*submitted && submission_state(record) >= SUBMISSION_SENT)
         submitted = text_of(times, "taken");
@@ -324,24 +336,6 @@ static int visit_received(struct drop *d, int folder, const char *name, void *se
     return error;
 }
 
-/* A file that cannot be read is still listed by its name, so that it can be withdrawn. */
-static bool scan_file(struct drop *d, struct path path, const struct stat *about,
-                      struct file_scan *scan)
-{
-    struct ipm_source file;
-    int fd, error;
-
-    if (about->st_size > conf_int(&d->settings, "size-limit") * MIB)
-        return true;
-    fd = file_open(d->context, path, O_RDONLY);
-    if (fd < 0)
-        return false;
-    file = descriptor_source(&fd, (uint64_t)about->st_size);
-    error = file_scan_continue(scan, &file, file.len);
-    close(fd);
-    return !error;
-}
-
 /* Scans a file that has no record: it is in "out", or was moved from there to "failed". A file with
  * a temporary name is probably being uploaded, so it is listed only if its exact name is wanted. */
 static int visit_unrecorded(struct drop *d, int folder, const char *name, void *search)
@@ -370,7 +364,8 @@ static int visit_unrecorded(struct drop *d, int folder, const char *name, void *
         return X4_OK;
     if (fstatat(folder, name, &about, AT_SYMLINK_NOFOLLOW) || !S_ISREG(about.st_mode))
         return X4_OK;
-    if (!scan_file(d, location, &about, &scan)) {
+    /* A file that cannot be read is still listed by its name, so that it can be withdrawn. */
+    if (!file_scan_path(d, location, &about, &scan)) {
         reason = "the file cannot be read";
         s->abridged++;
     }
@@ -476,7 +471,7 @@ int search_run(struct drop *d, const struct criteria *criteria, struct matches *
     if (!error && criteria_accept(criteria, COLUMN_DIRECTION, "in"))
         error = search_partners(d, &s, RECEIVED, visit_received);
     *out = (struct matches){(void *)s.matches.p, s.matches.len / sizeof(struct match), s.abridged,
-                            s.is_incomplete};
+                            s.is_incomplete, s.states_in_failed};
     for (size_t i = 0; !error && i < out->count; i++)
         out->items[i].is_being_resent =
             json_object_get(s.resent_ids, out->items[i].cell[COLUMN_ID]) != NULL;

@@ -55,6 +55,8 @@ struct matches {
     size_t count;
     size_t abridged;    /* the files whose interchanges or documents are not all known */
     bool is_incomplete; /* Something could not be read, which was reported on standard error. */
+    /* A bit for the submission_state of each file in the selected partners' "failed" folders. */
+    unsigned states_in_failed;
 };
 
 int search_run(struct drop *d, const struct criteria *criteria, struct matches *out);
