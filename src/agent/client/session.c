@@ -332,6 +332,7 @@ static int bind_at(struct session *s, const struct io_addr *address, enum agent_
         .user = &p->user,
         .password = slice_str(p->password),
         .timeout_ms = p->timeout_ms,
+        .in_transit = io_uv_in_transit,
         .trace = p->trace,
     };
     int status;
