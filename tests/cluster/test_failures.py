@@ -33,7 +33,7 @@ def test_pause(lab, form):
                 form.figure('until its queue moves again, s', traffic.silence('peer1', began), 3)
             time.sleep(max(0, began + seconds - time.time()))
             repeated = len(lab.peers[0].events(DUPLICATE))
-        with form.within(5, 'from waking until it is ready again'):  # systemd adds 5 s
+        with form.within(5, 'from waking until it is ready again'):  # systemd adds 1 s
             with lab.lock:  # a new start would remove the row
                 wait_for(lambda: any(str(e['fields']['epoch']) == epoch for e in node.events(FENCED)),
                          'it learns of its death')

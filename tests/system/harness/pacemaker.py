@@ -52,6 +52,25 @@ def edited(text, changes):
     return text
 
 
+def write_cib(directory, configuration):
+    """Converts crm's syntax to Pacemaker's XML, with our agents in the subdirectories agents and sbin.
+    Returns the file, and crm's complaints, for example about systemd units that are not installed."""
+    for source, folder in ((ROOT / 'pacemaker/ocf/x400d', 'agents/x400d'), (HERE / 'fence_test', 'sbin')):
+        (directory / folder).mkdir(parents=True)
+        shutil.copy(source, directory / folder)
+    (directory / 'group.crm').write_text(configuration)
+    cib = directory / 'cib.xml'
+    cib.write_bytes(subprocess.check_output(['cibadmin', '--empty']))
+    load = 'mount -t overlay overlay -o "lowerdir=$0/agents:/usr/lib/ocf/resource.d" ' \
+           '/usr/lib/ocf/resource.d && mount -t overlay overlay -o "lowerdir=$0/sbin:/usr/sbin" ' \
+           '/usr/sbin && crm -F configure load update "$0/group.crm"'
+    env = {**os.environ, 'CIB_file': str(cib), 'HOME': str(directory)}
+    done = subprocess.run(['unshare', '-m', 'sh', '-c', load, directory], capture_output=True,
+                          text=True, env=env, timeout=HANGS, check=False)
+    assert done.returncode == 0, done.stderr
+    return cib, done.stderr
+
+
 class Controller(socketserver.ThreadingMixIn, xmlrpc.server.SimpleXMLRPCServer):
     """Lets programs on the nodes, such as fence_test, call functions of the test. It listens only inside
     the test's network, on the host "power"."""
@@ -177,23 +196,11 @@ class Cluster:
         corosync = edited((CONFIG / 'corosync.conf').read_text(),
                           {'tls: required': 'tls: off', 'to_syslog: yes': 'to_syslog: no'})
         (self.directory / 'corosync.conf').write_text(corosync + COROSYNC_IN_NAMESPACE)
-        for source, folder in ((ROOT / 'pacemaker/ocf/x400d', 'agents/x400d'), (HERE / 'fence_test', 'sbin')):
-            (self.directory / folder).mkdir(parents=True)
-            shutil.copy(source, self.directory / folder)
 
     def write_group(self, changes):
         shipped = (CONFIG / 'fencing.crm').read_text() + (CONFIG / 'mta.crm').read_text()
-        (self.directory / 'group.crm').write_text(edited(shipped, {**FENCING, **changes}))
-        empty = subprocess.run(['cibadmin', '--empty'], capture_output=True, text=True, check=True).stdout
-        cib = self.directory / 'cib.xml'
-        cib.write_text(empty)
-        load = 'mount -t overlay overlay -o "lowerdir=$0/agents:/usr/lib/ocf/resource.d" ' \
-               '/usr/lib/ocf/resource.d && mount -t overlay overlay -o "lowerdir=$0/sbin:/usr/sbin" ' \
-               '/usr/sbin && crm -F configure load update "$0/group.crm"'
-        env = {**os.environ, 'CIB_file': str(cib), 'HOME': str(self.directory)}
-        done = subprocess.run(['unshare', '-m', 'sh', '-c', load, self.directory], capture_output=True,
-                              text=True, env=env, timeout=HANGS, check=False)
-        assert done.returncode == 0 and 'ERROR' not in done.stderr, done.stderr
+        _, complaints = write_cib(self.directory, edited(shipped, {**FENCING, **changes}))
+        assert 'ERROR' not in complaints, complaints
 
     # ---- fencing --------------------------------------------------------------------------------
 
