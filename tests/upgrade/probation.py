@@ -2,11 +2,10 @@
 """The state of an x400aftn that was killed while its circuit, which has no ACK, was on probation, together
 with the store of its MTA.
 
-Two messages are in flight, and neither is reported yet. The gateway has taken over the first, so its state
-has the only copy. The second is a distress message, which the MTA keeps and offers again."""
+There is an ordinary message and a distress message, and neither is reported yet. The MTA has both. In the
+recording of 0.6.0 both are in flight instead, and the gateway's state has the only copy of the first."""
 import socket
 
-from harness import journal
 from harness.amhs import outward
 from harness.circuit import CHANNEL_UP
 from harness.mta import wait_for
@@ -32,11 +31,7 @@ def record(world, out):
         x.mta.start()
         x.gateway.start()
         begin_probation(x)
-        identifiers = []
-        for message in IN_FLIGHT:
-            identifiers.append(x.file(message, report=True).identifier.hex())
-            assert x.centre.take() == [message]
-        wait_for(lambda: journal.rows(x.gateway, 'queue') == len(IN_FLIGHT), 'both are in flight')
         x.gateway.kill()
-        assert len(x.mta.queue()) == 1 and not x.tester.received
+        identifiers = [x.file(message, report=True).identifier.hex() for message in IN_FLIGHT]
+        wait_for(lambda: len(x.mta.queue()) == len(IN_FLIGHT), 'both are queued')
         aftn.record_one_gateway(x, out, 'probation', {'identifiers': identifiers})

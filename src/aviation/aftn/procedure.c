@@ -55,12 +55,15 @@ static bool is_of(struct aftn_id id, const char *circuit)
     return id.digits && strcmp(id.circuit, circuit) == 0;
 }
 
-/* A difference is only noted, because messages may be under way. If they are lost, our next number
- * shows that to the centre. */
+/* A difference is no fault, because messages may be under way. The caller knows when they were
+ * sent, and decides whether they are overdue. */
 static void compare_last(const struct aftn_procedure *p, struct aftn_id last,
                          struct aftn_reaction *r)
 {
-    if (!r->remark && is_of(last, p->agreed.circuit_out) && last.number != p->out.last)
+    if (!is_of(last, p->agreed.circuit_out))
+        return;
+    r->last_received.id = last;
+    if (!r->remark && last.number != p->out.last)
         r->remark =
             "the last sequence number that the centre received differs from the last one sent";
 }
@@ -76,6 +79,7 @@ static void compare_totals(struct aftn_procedure *p, const struct aftn_service *
                                aftn_order_of(s->second, next) == AFTN_TOO_HIGH;
     const unsigned last = is_thousandth ? 1000 : s->second.number;
 
+    r->last_received = (struct aftn_last_received){s->id, true, last > p->in.last};
     if (last <= p->in.last) {
         compare_last(p, s->id, r);
     } else if (next && last >= next) {
@@ -113,8 +117,12 @@ static void serve(struct aftn_procedure *p, const struct aftn_arrival *a, struct
     switch (is_foreign && on_service[s.kind] != CONVERT ? TELL_OPERATOR : on_service[s.kind]) {
     case TELL_OPERATOR: r->fault = AFTN_FOR_OPERATOR; break;
     case CONVERT: r->convert = true; break;
-    case REPEAT: r->repeat = s; break;
+    case REPEAT:
+        r->repeat = s;
+        r->reached = s.second.digits ? s.second : s.id;
+        break;
     case RENUMBER: /* Going back would only provoke the same complaint again. */
+        r->reached = s.id;
         if (aftn_order_of(s.second, p->out.next) != AFTN_TOO_HIGH)
             break;
         p->out.next = s.second.number;
@@ -123,7 +131,8 @@ static void serve(struct aftn_procedure *p, const struct aftn_arrival *a, struct
         break;
     case SEND_CHECK:
         r->send_check = true;
-        compare_last(p, s.id, r);
+        if (!a->is_third_party)
+            compare_last(p, s.id, r);
         break;
     case COMPARE_TOTALS: compare_totals(p, &s, r); break;
     }

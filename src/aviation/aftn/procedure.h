@@ -71,6 +71,13 @@ enum aftn_fault {
 
 enum { AFTN_ANSWERS = 3 };
 
+/* The centre's report of the last message that it has received from us. */
+struct aftn_last_received {
+    struct aftn_id id;    /* without digits if there is no report */
+    bool is_total;        /* The report covers only the day on which that message was sent. */
+    bool is_of_yesterday; /* That day is known to be yesterday. */
+};
+
 struct aftn_reaction {
     const char *action; /* for the journal; NULL if the octets are dropped as noise */
     bool acknowledge;   /* Send a link-level acknowledgement, if the link uses them. */
@@ -87,6 +94,10 @@ struct aftn_reaction {
     /* Identifies the outbound messages to retransmit. Its kind is AFTN_NO_SERVICE if there are
      * none. */
     struct aftn_service repeat;
+    struct aftn_last_received last_received;
+    /* An outbound number that the centre has found missing, garbled or too low. It can only notice
+     * that if it is receiving. */
+    struct aftn_id reached;
 };
 
 enum aftn_tally {

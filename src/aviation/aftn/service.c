@@ -155,6 +155,13 @@ struct aftn_service aftn_service_read(struct slice text)
     return (struct aftn_service){AFTN_NO_SERVICE};
 }
 
+bool aftn_is_for_users(struct slice text)
+{
+    const enum aftn_service_kind kind = aftn_service_read(text).kind;
+
+    return kind == AFTN_NO_SERVICE || kind == AFTN_SVC_RECEIPT || kind == AFTN_SVC_UNKNOWN;
+}
+
 /* ---- writing --------------------------------------------------------------------------------- */
 
 static void add(struct buf *out, struct slice word)

@@ -43,6 +43,8 @@ struct aftn_service {
 
 /* Parses a message text. The slices in the result point into `text`. */
 struct aftn_service aftn_service_read(struct slice text);
+/* Returns false for a service message that only concerns the stations of the AFTN. */
+bool aftn_is_for_users(struct slice text);
 /* Advances `id` and `second` to the next range of a request. Returns false if there is none. */
 bool aftn_service_next_range(struct aftn_service *s);
 /* Appends the text of the service message, ready for transmission. */

@@ -520,11 +520,12 @@ static void retry(struct mta *mta, struct mta_item *item, const struct mta_faile
     mta_housekeeping_by(mta, item->next_ms);
 }
 
-static void retry_in_place(struct mta *mta, struct mta_item *item, const char *reason)
+static void retry_in_place(struct mta *mta, struct mta_item *item, const struct mta_failed *f)
 {
-    item->retries_in_place++;
+    if (!f->uncounted || !item->queue->is_gateway_on_probation)
+        item->retries_in_place++;
     mta_queue_move(item, MTA_PLACE_READY);
-    save_item(mta, item, reason);
+    save_item(mta, item, f->text);
     mta_kick(item->queue);
 }
 
@@ -566,7 +567,7 @@ static void end_in_failure(struct mta_out **out, const struct mta_failed *f)
     switch (f->what) {
     case MTA_FAIL_RETRY:
         if (f->keeps_place)
-            retry_in_place(mta, item, f->text);
+            retry_in_place(mta, item, f);
         else
             retry(mta, item, f);
         break;

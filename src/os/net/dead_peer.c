@@ -157,6 +157,13 @@ bool net_has_unsent(int fd)
     return read_info(fd).tcpi_notsent_bytes > 0;
 }
 
+bool net_is_window_full(int fd)
+{
+    const struct tcp_info info = read_info(fd);
+
+    return info.tcpi_notsent_bytes > 0 && net_unacknowledged(fd) > info.tcpi_snd_wnd;
+}
+
 void net_discard_on_close(int fd)
 {
     const struct linger reset = {.l_onoff = 1, .l_linger = 0};

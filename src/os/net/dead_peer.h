@@ -60,6 +60,8 @@ bool net_peer_is_dead(struct net_watch *watch, int fd, int64_t now_ms, int64_t l
 int64_t net_unacknowledged(int fd);
 /* Returns true if the last byte written has never been transmitted, and so cannot have arrived. */
 bool net_has_unsent(int fd);
+/* Returns true if some output cannot be transmitted until the peer opens its window further. */
+bool net_is_window_full(int fd);
 /* Makes close() reset the connection. Otherwise the kernel keeps retransmitting pending output, and
  * delivers it if the link returns. */
 void net_discard_on_close(int fd);

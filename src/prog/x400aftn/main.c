@@ -136,6 +136,8 @@ int main(int argc, char **argv)
     static const struct channel_user user = {.address = passage_own_address,
                                              .convert = passage_to_amhs,
                                              .fault = position_fault,
+                                             .doubt = position_doubt,
+                                             .limit_doubt = position_limit_doubt,
                                              .is_withdrawn = passage_is_withdrawn,
                                              .sent = passage_note_sent,
                                              .given_up = passage_note_given_up,

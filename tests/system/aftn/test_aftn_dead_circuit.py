@@ -337,14 +337,14 @@ def test_after_a_kill_the_old_connection_ends_before_the_new_one_is_used(circuit
     traffic.expect_nothing_more()
 
 
-def test_a_centre_that_stops_reading_gets_ack_timeout_and_loses_nothing(circuit):
+def test_a_centre_that_stops_reading_loses_nothing_when_the_gateway_stops(circuit):
     x, released = circuit('plain', node={'ack-timeout': 2}), threading.Event()
     x.mta.ctl('set', 'to G1', 'open-interval=1', 'transfer-interval=1')
     x.centre.at['arrived'] = lambda: released.wait(3 * HANGS)
     texts = ['\r\n'.join([f'{n:060}'] * 25) for n in range(150)]
     try:
         x.tester.transfer(*(x.tester.ats(outward(text)) for text in texts))
-        assert 'is not accepting data' in str(x.gateway.wait_event(CHANNEL_DOWN))
+        wait_for(lambda: 'is not accepting data' in x.mta.run('aftn', 'status')[1], 'it stalls', every=0.2)
         x.gateway.stop()
         assert not x.centre.connection.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR), 'it was reset'
     finally:

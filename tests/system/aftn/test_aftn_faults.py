@@ -193,14 +193,14 @@ def test_a_message_without_ack_goes_again_on_a_new_connection_that_is_kept_alive
     wait_for(has_keepalive, 'the idle line is probed within 30 s')
 
 
-def test_a_centre_that_reads_nothing_loses_its_connection(circuit):
+def test_a_centre_that_reads_nothing_keeps_its_connection(circuit):
     x, reads = circuit('plain', node={'ack-timeout': 1}), threading.Event()
     x.centre.connection.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 32768)
     x.centre.at['arrived'] = lambda: reads.wait(100)
     for _ in range(2):
         x.tester.file(outward('\r\n'.join(['A' * 60] * 2000)))
-    wait_for(lambda: 'is not accepting data' in str(x.gateway.events(CHANNEL_DOWN)),
-             'the gateway gives up the line')
+    wait_for(lambda: 'is not accepting data' in x.mta.run('aftn', 'status')[1], 'it stalls', every=0.2)
+    assert not x.gateway.events(CHANNEL_DOWN)
     x.gateway.stop()
     reads.set()
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""AFTN circuits whose counterpart accepts connections, but does not carry the traffic.
+"""AFTN circuits whose counterpart accepts connections, but carries the traffic slowly or not at all.
 
 The scenarios wait for a real probation, so they run at the same time. The short form runs a sample."""
 import collections
@@ -8,12 +8,13 @@ import functools
 import itertools
 import json
 import socket
+import threading
 import time
 
 import pytest
 
 from aftn.test_aftn_answers import SPARE
-from aftn.test_aftn_dead_circuit import IN_FLIGHT_MAX
+from aftn.test_aftn_dead_circuit import FROM_AMHS
 from harness.aftn import LINE_ADDRESS, Message
 from harness.amhs import outward
 from harness.circuit import AFTNLANDS, CHANNEL_UP, circuits
@@ -22,11 +23,15 @@ from harness.half_working import NarrowPath, Relay, Stunnel
 from harness.mta import wait_for
 from harness.received import DELIVERED, Received
 from harness.scenarios import STARTING, run_all
+from harness.serial_line import Ser2net, TerminalServer
 from harness.site import free_port
 
 PROBATION, ACK_TIMEOUT = 30, 5  # seconds
 PATIENCE = 4 * PROBATION
+TRANSFER_FAILED = 20023
+UNCOLLECTED_MAX = 50  # files
 LONGEST = 27  # lines of filler that fit into one AFTN message
+SERVERS = {'ser2net': Ser2net, 'small-buffer': TerminalServer}
 
 
 class CallingRelay(Relay):
@@ -58,9 +63,9 @@ def shrink_buffer(end):
 class Site:
     """A circuit, and a ledger of its messages, each of which asks for a delivery report."""
 
-    def __init__(self, x):
+    def __init__(self, x, interval=1):
         self.x, self.names = x, {}
-        x.mta.ctl('set', 'to G1', 'open-interval=1', 'transfer-interval=1')
+        x.mta.ctl('set', 'to G1', f'open-interval={interval}', f'transfer-interval={interval}')
 
     def send(self, priority='FF', lines=0):
         name = f'PLAN {len(self.names):04}'
@@ -85,7 +90,7 @@ class Site:
 
     def wait_reports(self):
         wait_for(lambda: len(self.reported()) == len(self.names), 'all are reported', PATIENCE, 0.5)
-        assert set(self.reported().values()) == {1}
+        assert self.reported() == collections.Counter(self.names.values())
 
     def status(self):
         return next(gateway for gateway in self.x.ask('/v1/gateways') if gateway['name'] == 'G1')
@@ -162,8 +167,8 @@ def fail_twice(site, counterpart, lines=0):
 
     def send_one_more():
         site.send(lines=lines)
-        return site.connections() >= third
-    wait_for(send_one_more, 'two connections have failed', PATIENCE, 1)
+        return site.connections() >= third or site.is_on_probation()
+    wait_for(send_one_more, 'two connections have failed, or one has stalled', PATIENCE, 1)
     wait_for(site.is_on_probation, 'the probation begins', every=0.2)
 
 
@@ -174,8 +179,8 @@ def diverts(kind, role, fault, scenario):
     before_probation = set(list(site.names.values())[:-1])
     for _ in range(3):
         site.wait_arrival(site.send(), x.second_centre)
-        # A counterpart that resets only under traffic may have none left to react to.
-        site.expect_failing_health(0 if (kind, fault) == ('plain', 'resets') else 1)
+        # A stalled connection is kept, and one that is reset only under traffic gets none.
+        site.expect_failing_health(0 if kind == 'plain' and fault in ('resets', 'never-reads') else 1)
     scenario.figures.append(('distress, s', site.wait_arrival(site.send('SS'), x.second_centre), 10))
     swallowed = before_probation & set(site.reported()) if kind == 'plain' else set()
 
@@ -200,54 +205,123 @@ def keeps_mail_without_an_alternate(kind, role, fault, scenario):
 
     counterpart.end()
     site.wait_reports()
-    assert set(plans) <= set(site.arrived())
+    assert [name for name in site.arrived() if name in plans] == plans
     assert sum(got.text.count('X' * 60) for got in x.centre.received) >= 2 * LONGEST
     site.wait_recovery()
     assert 'unconfirmed' not in [case['kind'] for case in x.cases()]
 
 
-def delays_only_confirmations(scenario):
+def holds_all_but_distress(scenario):
+    """The centre never speaks, so only time ends the probation."""
     site = start(scenario, 'plain')
     site.begin_probation()
-    plans = [site.send(), site.send(), site.send(lines=2 * LONGEST)]
-    site.wait_arrival(plans[-1])
+    plans = [site.send(), site.send(lines=2 * LONGEST), *(site.send() for _ in range(40))]
+    early = site.send('SS')
+    site.wait_arrival(early)
+    wait_for(site.reported, 'it counts as sent')
     site.drop_connection()
     connected_at = time.monotonic()
-    wait_for(lambda: site.arrived() == plans * 2, 'the unconfirmed messages are repeated in order')
     distress = [site.send('SS') for _ in range(8)]
     scenario.figures.append(('eight distress messages, s', sum(map(site.wait_arrival, distress)), 10))
-    assert not site.reported(), 'they have not waited for the end of the probation'
-    wait_for(site.reported, 'the first report', PATIENCE, 0.5)
+    site.wait_arrival(plans[0])
     assert time.monotonic() - connected_at > PROBATION * 2 / 3
     site.wait_reports()
-    assert site.arrived() == plans * 2 + distress
+    site.wait_arrival(plans[-1])
+    wait_for(lambda: site.arrived().count(early) == 2, 'distress from the failed connection is repeated')
+    assert [name for name in site.arrived() if name != early] == distress + plans
     site.wait_recovery()
     assert {case['kind'] for case in site.x.cases()} == {'distress'}
 
 
-def limits_the_messages_in_flight(scenario):
+def serves_a_centre_that_closes_idle_connections(idle_seconds, scenario):
     site = start(scenario, 'plain')
-    site.begin_probation()
-    plans = [site.send() for _ in range(IN_FLIGHT_MAX + 3)]
-    site.wait_arrival(plans[IN_FLIGHT_MAX])
+    serve = site.x.centre.serve
+    site.x.centre.serve = lambda connection: connection.settimeout(idle_seconds) or serve(connection)
     site.drop_connection()
+    wait_for(site.is_on_probation, 'the probation begins', PATIENCE, 0.2)
+    plans = [site.send() for _ in range(3)]
     site.wait_reports()
     site.wait_arrival(plans[-1])
-    assert site.arrived() == plans[:IN_FLIGHT_MAX + 1] + plans
+    assert site.arrived() == plans
 
 
-def repeats_a_broken_text_from_its_first_part(scenario):
-    site, lines = start(scenario, 'plain', node={'ack-timeout': ACK_TIMEOUT}), 50 * LONGEST
-    relay = insert_counterpart(scenario, site, 'call', 'never-reads')
-    relay.listener.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 16384)  # room for the first few parts
-    site.begin_probation()
-    relay.begin()
-    site.send(lines=lines)
-    wait_for(lambda: 'not accepting data' in str(site.x.gateway.events()), 'the text is stuck', every=0.2)
-    relay.end()
+def saves_its_numbers(fault, scenario):
+    site = start(scenario, 'plain', node={'check-interval': 1200})
+    counterpart = insert_counterpart(scenario, site, 'call', fault)
+    site.x.centre.recovers = True
+    counterpart.begin()
+    wait_for(site.is_on_probation, 'the probation begins', every=0.2)
+    plans = [site.send() for _ in range(3)]
+    site.expect_failing_health(16)
+    assert len(site.x.journal('action:check')) <= 8
+    counterpart.end()
+    scenario.figures.append(('from the repair to the first plan, s', site.wait_arrival(plans[0]), 10))
+    site.wait_arrival(plans[-1])
+    assert site.arrived() == list(site.names.values())
+
+
+def keeps_order_through_a_long_stall(scenario):
+    site, reads = start(scenario, 'plain'), threading.Event()
+    x = site.x
+    scenario.callback(reads.set)
+    shrink_buffer(x.centre.listener)
+    site.drop_connection()
+    x.centre.at['arrived'] = reads.wait
+    plans = [site.send(lines=LONGEST // 2) for _ in range(20)]
+
+    def has_deferred_often():
+        x.calendar.elapse(5)
+        return x.mta.log.read_text().count(f' {TRANSFER_FAILED} ') > 7
+    wait_for(has_deferred_often, 'more transfers fail than keep-order allows', PATIENCE, 0.2)
+    site.expect_failing_health(0)
+    written = len(x.journal('text:plan'))
+    assert written <= len(x.gateway.events(FROM_AMHS)) + 2, 'little waits in our own socket'
+    reads.set()
     site.wait_reports()
-    parts = {got.text for got in site.x.centre.received}
-    assert site.arrived()[-1] == 'PLAN 0001' and sum(part.count('X' * 60) for part in parts) == lines
+    site.wait_arrival(plans[-1])
+    assert site.arrived() == plans and site.connections() == 2 and not x.cases()
+    site.wait_recovery()
+
+
+def clears_a_backlog(kind, server, baud, count, scenario):
+    """The short form has a faster line, and a shorter timeout to match."""
+    site = start(scenario, kind, node=Form.pick({'ack-timeout': 1}, {}))
+    line = scenario.enter_context(SERVERS[server](site.x.centre.address, baud, scenario.directory))
+    site.reconfigure({'call': '{}:{}'.format(*line.address)})
+    plans = [site.send(lines=LONGEST) for _ in range(count)]
+    if kind == 'plain':
+        wait_for(lambda: 'stalled' in str(site.status()), 'the window stays closed', PATIENCE, 0.3)
+    for plan in plans:
+        site.wait_arrival(plan)
+    site.wait_reports()
+    site.wait_arrival(site.send())
+    assert site.arrived() == list(site.names.values())
+    assert site.connections() == 2 and not site.x.cases()
+    site.wait_recovery()
+
+
+def outlasts_the_answer_timeout(kind, scenario):
+    """The centre takes a message every 60 s, so x400d gives up several transfers of the long text."""
+    site, permits, lines = start(scenario, kind), threading.Semaphore(0), 12 * LONGEST
+    x, keep = site.x, site.x.centre.keep
+    x.centre.keep = lambda octets: permits.acquire(timeout=PATIENCE * 10) and keep(octets)
+    scenario.callback(permits.release, 1000)
+    ahead = [site.send() for _ in range(UNCOLLECTED_MAX if kind == 'files' else 0)]
+    site.wait_reports()
+    plans = [site.send(lines=lines), site.send(lines=LONGEST), site.send(lines=LONGEST)]
+    steps = itertools.count(1)
+
+    def has_sent_all():
+        x.calendar.elapse(5)
+        if next(steps) % 12 == 0:
+            permits.release()
+        return len(site.reported()) == len(site.names)
+    wait_for(has_sent_all, 'all are reported', PATIENCE, 0.2)
+    permits.release(1000)
+    site.wait_arrival(plans[-1])
+    assert f' {TRANSFER_FAILED} ' in x.mta.log.read_text()
+    assert site.arrived() == ahead + plans and not x.cases()
+    assert sum(got.text.count('X' * 60) for got in x.centre.received[:-2]) == lines
 
 
 def passes_a_narrow_path(kind, role, mtu, scenario):
@@ -272,9 +346,13 @@ def diverts_from_an_uncollected_folder(scenario):
     assert site.arrived(site.x.second_centre) == [distress]
 
 
-def rows(play, sample, *columns):
+def chosen_rows(play, short, full):
     return {'-'.join([play.__name__, *map(str, row)]): functools.partial(play, *row)
-            for row in Form.pick(sample, itertools.product(('plain', 'ack'), ('call', 'listen'), *columns))}
+            for row in Form.pick(short, full)}
+
+
+def rows(play, sample, *columns):
+    return chosen_rows(play, sample, itertools.product(('plain', 'ack'), ('call', 'listen'), *columns))
 
 
 SCENARIOS = {
@@ -282,12 +360,16 @@ SCENARIOS = {
            ('resets', 'never-reads', 'flaps', 'stunnel')),
     **rows(keeps_mail_without_an_alternate, [('plain', 'call', 'flaps')], ('flaps', 'stunnel')),
     **rows(passes_a_narrow_path, [('plain', 'call', 1280), ('ack', 'listen', 576)], (1280, 576)),
+    **chosen_rows(serves_a_centre_that_closes_idle_connections, [(6,)], [(6,), (20,)]),
+    **chosen_rows(saves_its_numbers, [('stunnel',)], [('stunnel',), ('flaps',)]),
+    **chosen_rows(outlasts_the_answer_timeout, [], [('ack',), ('files',)]),
+    **chosen_rows(clears_a_backlog, [('plain', 'ser2net', 19200, 45)], [
+        ('plain', 'ser2net', 2400, 45), ('plain', 'small-buffer', 300, 5), ('ack', 'ser2net', 300, 3)]),
     **{play.__name__: play for play in (
-        delays_only_confirmations, limits_the_messages_in_flight, repeats_a_broken_text_from_its_first_part,
-        diverts_from_an_uncollected_folder)}}
+        holds_all_but_distress, keeps_order_through_a_long_stall, diverts_from_an_uncollected_folder)}}
 
 
-@pytest.mark.needs('namespaces', 'half-working links', 'minutes')
+@pytest.mark.needs('namespaces', 'half-working links', 'ser2net', 'minutes')
 @pytest.mark.plain('too many daemons run at once')
 def test_a_connection_is_not_a_recovery(tmp_path_factory, form):
     run_all(SCENARIOS, tmp_path_factory, form)
@@ -334,30 +416,41 @@ def test_a_centre_may_disconnect_after_each_message_if_configured(circuit):
     assert site.arrived() == list(site.names.values())
 
 
-def test_a_message_from_the_centre_does_not_confirm_ours(circuit):
-    """A tunnel may lose its far end after that message, and then close the connection normally."""
+def test_a_message_from_the_centre_ends_the_probation(circuit):
     site = Site(circuit('plain', calls=True))
     site.begin_probation()
+    plan, distress = site.send(), site.send('SS')
+    site.wait_arrival(distress)
     site.x.centre.send(Message('INWARD'))
-    wait_for(lambda: 'INWARD' in str(site.x.tester.received), 'the message is relayed')
-    plan = site.send()
+    wait_for(lambda: not site.is_on_probation(), 'the probation ends', PROBATION / 2)
     site.wait_arrival(plan)
-    site.drop_connection()
-    wait_for(lambda: site.arrived() == [plan, plan], 'the plan is repeated')
-    assert not site.reported()
+    assert site.arrived() == [distress, plan]
 
 
-def test_an_mta_that_gets_no_status_reports_diverts_all_but_one_message(circuit):
+@pytest.mark.parametrize('program', ['gateway', 'mta'])
+def test_mail_resumes_soon_after_each_crash(circuit, form, program):
+    x = circuit('plain')
+    site, daemon = Site(x, interval=5), getattr(x, program)  # the interval that aftn setup sets
+    for crash in range(3):
+        daemon.kill()
+        daemon.start()
+        with form.within(3, 'from the restart to mail in both directions'):
+            site.wait_arrival(site.send())
+            x.centre.send(Message(f'INWARD {crash}'))
+            wait_for(lambda n=crash: f'INWARD {n}' in str(x.tester.received), 'the message is relayed')
+        assert not site.is_on_probation()
+
+
+def test_an_mta_that_gets_no_status_reports_diverts_all_mail(circuit):
     site = Site(circuit('plain', second=SPARE))
     site.wait_arrival(site.send())
     site.wait_reports()
     site.reconfigure({'control': str(site.x.directory / 'missing')})
     site.drop_connection()
     site.drop_connection()
-    wait_for(lambda: site.send() and len(site.arrived()) > 1, 'the circuit is used again', every=0.5)
     for _ in range(3):
         site.wait_arrival(site.send(), site.x.second_centre)
-    assert len(site.arrived()) == 2 and site.arrived()[1] not in site.reported()
+    assert len(site.arrived()) == 1
 
 
 def test_a_folder_that_opens_but_takes_no_file_is_on_probation(circuit):

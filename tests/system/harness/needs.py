@@ -55,6 +55,7 @@ NEEDS = {
                                                      'corosync-qnetd')),
     'keepalived': Need('keepalived', lambda: installed('keepalived')),
     'half-working links': Need('nftables and stunnel', lambda: installed('nft', 'stunnel4')),
+    'ser2net': Need('ser2net', lambda: installed('ser2net')),
     'patroni': Need('Patroni and etcd', lambda: installed('patroni', 'etcd')),
     'systemd': Need('systemd and logrotate', lambda: installed('systemd-analyze', 'logrotate')),
     'libsystemd': Need('a build with libsystemd', lambda: b'libsystemd.so' in X400D.read_bytes()),

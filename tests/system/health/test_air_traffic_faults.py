@@ -83,7 +83,8 @@ def test_a_silent_circuit_fails_again_before_its_alarm_is_confirmed(hook, circui
         states.append('open')
         expect_notifications(hook, *states)
         x.calendar.advance(MINUTE)
-        assert faults(x.mta) == ['aftn-alarm']
+        wait_for(lambda: faults(x.mta) == ['gateway-blocked'], 'the circuit counts as failing', every=0.2)
+        assert 'aftn-alarm' in symptoms(x.mta)
 
         x.calendar.advance(MINUTE)
         recovery_ms = x.calendar.now() * 1000

@@ -21,8 +21,11 @@ def test_the_probation_continues_and_its_messages_are_repeated_and_reported_once
         assert not x.tester.received
 
         x.centre.open()
-        assert x.centre.texts(2) == [message.text for message in probation.IN_FLIGHT]
+        taken_over, distress = probation.IN_FLIGHT
+        assert x.centre.take() == [distress]
+        wait_for(lambda: x.tester.received, 'the distress message is reported')
         x.calendar.elapse(PROBATION)
+        assert x.centre.take() == [taken_over]
         assert {report.subject.hex(): list(report.outcomes.values()) for report in x.tester.wait(2)} == \
             dict.fromkeys(was['identifiers'], [DELIVERED])
         wait_for(lambda: not probation.is_on_probation(x), 'the probation ends')

@@ -50,6 +50,9 @@ void x400_prefer_next_address(struct x400_connector *c, const struct x400_assoc 
 /* ---- probation.c ----------------------------------------------------------------------------- */
 
 bool x400_is_on_probation(const struct x400_connector *c);
+/* An AFTN gateway holds and then defers a transfer while its circuit is slow or on probation. That
+ * is not the message's fault, however often it happens. */
+bool x400_has_waited_for_circuit(const struct x400_assoc *a);
 /* Informs routing that the peer accepts connections. The link then counts as working, unless it is
  * on probation. */
 void x400_link_is_reachable(struct x400_connector *c);

@@ -4,6 +4,7 @@
  * operator dismisses the alert. A gateway judges its own link, and reports the result. */
 #include "connector/x400/calling/calling.h"
 
+#include "base/units.h"
 #include "mta/requeue/diversion.h"
 
 static struct mta_flow *outbound_flow(const struct x400_connector *c)
@@ -68,6 +69,17 @@ void x400_follow_probation(struct x400_connector *c)
 }
 
 /* ---- failures -------------------------------------------------------------------------------- */
+
+bool x400_has_waited_for_circuit(const struct x400_assoc *a)
+{
+    const struct x400_connector *c = a->connector;
+
+    if (!c->profile.reroutes_deferred || !c->profile.keeps_order || c->base.queue->lanes)
+        return false;
+    if (x400_now(a->x) - a->out_since >= MINUTE_MS)
+        return true;
+    return c->base.queue->is_gateway_on_probation && !mta_out_item(a->out)->is_distress;
+}
 
 void x400_count_lost_association(const struct x400_assoc *a, const char *why)
 {

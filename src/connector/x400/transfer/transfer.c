@@ -308,16 +308,6 @@ static bool may_be_too_long_for_path(const struct x400_assoc *a)
     return has_stalled && mta_out_len(a->out) >= FULL_PACKET && x400_is_on_probation(a->connector);
 }
 
-/* An AFTN gateway on probation sends a distress message at once, but aborts its transfers until it
- * can confirm the message. These aborts must not delay the next distress message. */
-static bool awaits_end_of_probation(const struct x400_assoc *a)
-{
-    const struct x400_connector *c = a->connector;
-
-    return mta_out_item(a->out)->is_distress && c->base.queue->is_gateway_on_probation &&
-           c->profile.reroutes_deferred;
-}
-
 /* After so many failures the item itself is probably at fault, and must not block its queue. A
  * long one is allowed more, because it meets more breaks by chance. An AFTN gateway gets on with a
  * text part by part although each transfer breaks or times out, and P1 does not show that. */
@@ -327,9 +317,9 @@ bool x400_send_keeps_place(const struct x400_assoc *a)
     const struct mta_item *item = mta_out_item(a->out);
     const uint64_t extras = item->content_len / OCTETS_PER_EXTRA;
 
-    if (a->is_skipped)
+    if (a->is_skipped || x400_has_waited_for_circuit(a))
         return true;
-    if (item->breaks || may_be_too_long_for_path(a) || awaits_end_of_probation(a))
+    if (item->breaks || may_be_too_long_for_path(a))
         return false;
     if (item->is_distress && item->retries_in_place >= DISTRESS_RETRIES_IN_PLACE)
         return false;
@@ -391,12 +381,13 @@ void x400_send_lost(struct x400_assoc *a, enum x400_loss loss, const char *text)
     if (failed.broke)
         x400_count_lost_association(a, text);
     failed.keeps_place = x400_send_keeps_place(a);
+    failed.uncounted = x400_has_waited_for_circuit(a);
     if (loss == X400_PUT_OFF && c->base.queue->lanes)
         defer_lane(item, &failed);
     if (loss == X400_PUT_OFF && x400_follows_mail_server(c))
         x400_outage_check(c);
     /* Otherwise the others go on; a peer that wants none refuses the bind. */
-    if ((failed.broke || failed.keeps_place) && !awaits_end_of_probation(a))
+    if (failed.broke || failed.keeps_place)
         x400_connector_broke(c);
     mta_out_failed(&a->out, &failed);
 }

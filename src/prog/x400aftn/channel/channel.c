@@ -67,6 +67,7 @@ int channel_open(const struct gateway *g, struct journal *journal, const struct 
                           .has_ack = conf_bool(&g->node, "ack"),
                           .is_plain = medium == &tcp_medium && !conf_bool(&g->node, "ack"),
                           .patience_ms = conf_int(&g->node, "ack-timeout") * SECOND_MS,
+                          .stability.next_check_at = INT64_MIN,
                           .wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK),
                           .call = -1,
                           .writing = PTHREAD_MUTEX_INITIALIZER,
@@ -77,7 +78,11 @@ int channel_open(const struct gateway *g, struct journal *journal, const struct 
              conf_str(&g->node, "circuit-out"));
     if (!c->link || c->wake < 0)
         return why_no_memory(why);
+    list_init(&c->waiters);
+    if (channel_load_outage(c) || channel_migrate_in_flight(c))
+        return why_no_state(why);
     channel_load_probation(c);
+    channel_report_impairment(c);
     return channel_check_seal(c, why);
 }
 
@@ -124,20 +129,20 @@ int channel_check_up(struct channel *c, struct why *why)
 {
     const int error = channel_check_link(c, why);
 
-    if (error || !channel_status(c).is_stalled)
+    if (error || !channel_status(c).is_unanswered)
         return error;
-    why_set(why, X4_ENET, "the AFTN channel %s is down: " CHANNEL_IS_STALLED, c->name);
+    why_set(why, X4_ENET, "the AFTN channel %s is down: " CHANNEL_IS_UNANSWERED, c->name);
     return why_blame(why, X4_ENET, FAULT_CIRCUIT);
 }
 
-void channel_set_stalled(struct channel *c, bool is_stalled)
+void channel_set_unanswered(struct channel *c, bool is_unanswered)
 {
     struct why why;
     bool has_changed;
 
     pthread_mutex_lock(&c->lock);
-    has_changed = c->status.is_stalled != is_stalled;
-    c->status.is_stalled = is_stalled;
+    has_changed = c->status.is_unanswered != is_unanswered;
+    c->status.is_unanswered = is_unanswered;
     pthread_mutex_unlock(&c->lock);
     if (has_changed)
         observe_check(c->gateway, CHECK_OTHER_SIDE, channel_check_up(c, &why), &why);
@@ -155,7 +160,8 @@ void channel_set_state(struct channel *c, const struct why *problem)
         channel_update_progress(c); /* Read the final byte counts before the socket is closed. */
     else
         c->progress = (struct tcp_progress){.connection = c->progress.connection + 1,
-                                            .connected_ms = clock_ms()};
+                                            .connected_ms = clock_ms(),
+                                            .idle_since_ms = clock_ms()};
     c->status.is_up = !problem;
     c->status.problem = problem ? *problem : (struct why){""};
     pthread_cond_broadcast(&c->changed);

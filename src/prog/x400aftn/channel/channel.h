@@ -6,8 +6,8 @@
  *
  * One thread reads (receive.c), one acknowledges, and one sends the messages that are queued for
  * the centre. The sending thread and the threads of the MTA's associations take turns at sending
- * (send.c, unconfirmed.c, in_flight.c). probation.c handles a circuit that keeps failing. Any
- * thread may call these functions. */
+ * (turn.c, send.c, unconfirmed.c, in_flight.c). probation.c and outage.c detect a circuit that is
+ * connected but does not work, and impairment.c reports it. Any thread may call these functions. */
 #pragma once
 
 #include "aviation/aftn/text.h"
@@ -33,8 +33,9 @@ enum channel_fault {
     CHANNEL_ALSO_UNCONFIRMED,
     /* The MTA has bounced or deleted a message that the centre may have received. */
     CHANNEL_WITHDRAWN,
-    CHANNEL_NUMBERS, /* The sequence numbers are ambiguous, so messages may be missing. */
-    CHANNEL_SILENCE, /* A channel check is missing. */
+    CHANNEL_NUMBERS,      /* The sequence numbers are ambiguous, so messages may be missing. */
+    CHANNEL_SILENCE,      /* A channel check is missing. */
+    CHANNEL_NOT_RECEIVED, /* The centre's last received number is overdue. */
     CHANNEL_MTA_AWAY,
     CHANNEL_RESTORED, /* The state directory has been copied or restored from a backup. */
 };
@@ -56,6 +57,11 @@ struct channel_user {
                    struct journal_entry *entry, struct arena *arena);
     int (*fault)(const struct gateway *g, enum channel_fault fault,
                  const struct journal_entry *entry, const char *words);
+    /* Like fault(), for a case that lists the messages of `span` as in doubt. limit_doubt() ends
+     * that list at the entry `last`. */
+    int (*doubt)(const struct gateway *g, enum channel_fault fault, struct journal_span span,
+                 const char *words, int64_t *case_id);
+    int (*limit_doubt)(const struct gateway *g, int64_t case_id, int64_t last);
     /* Returns true if the MTA has since bounced or deleted this entry's message, and false if that
      * is unknown. It may block. */
     bool (*is_withdrawn)(const struct gateway *g, const struct journal_entry *entry);
@@ -94,18 +100,15 @@ void channel_note_transfer(struct channel *c, bool is_taken);
 /* ---- messages from the MTA ------------------------------------------------------------------- */
 
 int channel_check_up(struct channel *c, struct why *why);
-/* Fails if the circuit is on probation, and must not be given further messages at present. */
-int channel_check_probation(struct channel *c, struct why *why);
-/* Returns true if the connection is still too new to be worth a repetition. */
-bool channel_delays_repetitions(struct channel *c);
-/* Waits until that delay is over, and fails if the connection ends first. */
-int channel_await_repetitions(struct channel *c, struct why *why);
+/* Fails if mail would have to wait for the circuit, and x400d may not know that yet. */
+int channel_check_impairment(struct channel *c, struct why *why);
 /* Writes a message without its sequence number into an empty buffer. The queues and
  * channel_prepare() use this format. */
 void channel_print(const struct channel *c, const struct aftn_message *m, struct buf *out);
-/* Waits for the turn, which is the exclusive right to send. On success, the caller must release it
- * with channel_end_turn(). */
-int channel_take_turn(struct channel *c, struct why *why);
+enum channel_traffic { CHANNEL_ORDINARY, CHANNEL_SERVICE, CHANNEL_DISTRESS };
+/* Waits for the turn, which is the exclusive right to send. Fails if the message had better wait in
+ * the MTA. On success, the caller must release the turn with channel_end_turn(). */
+int channel_take_turn(struct channel *c, enum channel_traffic traffic, struct why *why);
 void channel_end_turn(struct channel *c);
 /* Assigns a sequence number to the next message of the APDU with this digest, and adds it to the
  * journal. The caller must hold the turn. Once the centre has accepted or rejected the message, it
@@ -115,16 +118,12 @@ void channel_end_turn(struct channel *c);
 int channel_prepare(struct channel *c, struct journal_entry *entry, struct slice apdu,
                     struct arena *arena);
 /* Flushes and sends a prepared entry, and returns X4_OK once the centre has accepted it. Call it
- * outside any transaction. On a plain circuit on probation, the message may still be in flight
- * afterwards. If the connection then fails, the APDU's count in "plans" is reset. */
+ * outside any transaction. */
 int channel_transmit(struct channel *c, struct journal_entry entry, struct why *why);
-/* Waits until no message of this APDU is in flight, or the circuit fails. The caller must not hold
- * the turn. */
-int channel_await_confirmation(struct channel *c, struct slice apdu, struct why *why);
 /* On a file channel, waits until the centre has collected this entry's file, or the deadline. */
 void channel_await_collection(const struct channel *c, int64_t serial, int64_t deadline);
 /* Makes the gateway responsible for an APDU's only message, if the circuit is plain TCP, and is
- * busy or on probation. Call it in the same transaction as channel_prepare(). If it returns true,
+ * busy. Call it in the same transaction as channel_prepare(). If it returns true,
  * call channel_write_ahead() instead of channel_transmit(). That function returns X4_OK once the
  * message is durable, without waiting for the centre; channel_user.sent() is called later. The
  * envelope is kept for a non-delivery report, and is empty for the gateway's own messages. */
@@ -133,16 +132,17 @@ int channel_write_ahead(struct channel *c, const struct journal_entry *entry, st
 
 /* ---- operator commands; journal_head() has the sequence numbers ------------------------------ */
 
-#define CHANNEL_IS_STALLED      "the centre is not acknowledging messages"
-#define CHANNEL_IS_ON_PROBATION "on probation after repeated failures"
+#define CHANNEL_IS_UNANSWERED "the centre is not acknowledging messages"
 
 struct channel_status {
     bool is_up;
     bool is_on_probation;
-    bool is_stalled;    /* No new message can be sent, even if the circuit is up. */
+    bool is_unanswered; /* No new message can be sent, even if the circuit is up. */
     struct why problem; /* why the circuit is down */
 };
 struct channel_status channel_status(struct channel *c);
+/* Returns why mail should avoid the circuit even if it is up, or NULL. */
+const char *channel_impairment(struct channel *c);
 /* Fails if the disk of files-out is full. The channel's status does not show this, because the
  * channel reopens after each failed write. */
 int channel_test_disk_space(const struct gateway *g, struct why *why);
@@ -163,3 +163,10 @@ int channel_enqueue(struct channel *c, const struct aftn_message *m, int64_t cau
  * afterwards. */
 int64_t channel_inject(struct channel *c, const struct aftn_message *m, int64_t cause,
                        const char *action, struct why *why);
+/* Finds the first message for users in the span that was sent and has not been repeated, or returns
+ * X4_ENOTFOUND. It advances the span past that message, and resets the arena. */
+int channel_next_in_doubt(struct channel *c, struct journal_span *span, struct arena *arena,
+                          struct journal_entry *entry);
+/* Within a transaction: passes all such messages to channel_enqueue() or channel_inject(). Returns
+ * their count, or an error. */
+int channel_resend(struct channel *c, struct journal_span span, bool into_amhs, const char *action);

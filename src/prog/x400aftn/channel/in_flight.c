@@ -6,10 +6,6 @@
  * offer the next one. The message is then "in flight": it is stored in the queue JOURNAL_IN_FLIGHT
  * before it is written, and counts as sent only when it is acknowledged.
  *
- * On probation (probation.c), every message stays in flight until the probation ends. This includes
- * messages that the gateway must not take over, such as distress. The MTA keeps those, and is the
- * one to repeat them.
- *
  * If the connection or the gateway ends first, the messages in flight are repeated on the next
  * connection before anything else. All messages in the queue therefore belong to one connection.
  * While they cannot be repeated, each has a case at the control position. */
@@ -62,11 +58,6 @@ int channel_read_in_flight(struct channel *c, int64_t position, struct arena *ar
     return X4_OK;
 }
 
-static bool is_kept_by_mta(const struct message_in_flight *m)
-{
-    return m->apdu.len && !m->envelope.len;
-}
-
 static void start_polling(struct channel *c)
 {
     if (!atomic_exchange(&c->in_flight.is_polled, true))
@@ -100,8 +91,6 @@ static bool is_first_acknowledged(struct channel *c, const struct journal_head *
         return false;
     if (!progress->connection || progress->connection != c->in_flight.connection)
         return false;
-    if (channel_delays_confirmations(c))
-        return false;
     return *end_offset_of(c, head->queues[JOURNAL_IN_FLIGHT].first) <= progress->acknowledged;
 }
 
@@ -117,8 +106,6 @@ static int confirm(struct channel *c, struct journal_head *head,
         const int64_t first = head->queues[JOURNAL_IN_FLIGHT].first;
 
         error = channel_read_in_flight(c, first, &arena, &m);
-        if (!error && first < c->in_flight.repeated_until)
-            error = c->user->resolve_case(c->gateway, m.entry.serial);
         if (!error)
             error = mark_sent(c, &m, &arena);
         head->confirmations++;
@@ -148,8 +135,7 @@ void channel_confirm_in_flight(struct channel *c)
 }
 
 /* The row of a message from the MTA holds the digest of its APDU, followed by the envelope. */
-static void enqueue_unconfirmed(struct channel *c, struct journal_head *head, struct slice envelope,
-                                int64_t end_offset)
+static void enqueue_unconfirmed(struct channel *c, struct journal_head *head, struct slice envelope)
 {
     uint8_t octets[DIGEST_OCTETS + ENVELOPE_MAX];
     struct queue_entry queued = {.serial = head->unconfirmed, .octets = SLICE_LIT("")};
@@ -162,20 +148,9 @@ static void enqueue_unconfirmed(struct channel *c, struct journal_head *head, st
     c->in_flight.connection = c->turn_connection;
     c->in_flight.newest =
         head->queues[JOURNAL_IN_FLIGHT].first + head->queues[JOURNAL_IN_FLIGHT].length;
-    *end_offset_of(c, c->in_flight.newest) = end_offset;
+    *end_offset_of(c, c->in_flight.newest) = INT64_MAX; /* unknown until the message is written */
     journal_enqueue(c->journal, JOURNAL_IN_FLIGHT, queued);
     channel_advance(c, head);
-}
-
-int channel_leave_in_flight(struct channel *c)
-{
-    const int64_t written = channel_progress(c).written;
-    int error;
-
-    enqueue_unconfirmed(c, journal_begin(c->journal), SLICE_LIT(""), written);
-    error = journal_end(c->journal, X4_OK);
-    start_polling(c);
-    return error;
 }
 
 bool channel_take_over(struct channel *c, struct slice envelope)
@@ -186,7 +161,7 @@ bool channel_take_over(struct channel *c, struct slice envelope)
     struct journal_head *head;
     int error;
 
-    if (!is_busy && !channel_delays_confirmations(c))
+    if (!is_busy || c->is_turn_restricted)
         return false;
     if (envelope.len > ENVELOPE_MAX)
         return false;
@@ -196,8 +171,7 @@ bool channel_take_over(struct channel *c, struct slice envelope)
         journal_end(c->journal, error);
         return false;
     }
-    /* The offset is unknown until the message is written. */
-    enqueue_unconfirmed(c, head, envelope, INT64_MAX);
+    enqueue_unconfirmed(c, head, envelope);
     return journal_end(c->journal, X4_OK) == X4_OK;
 }
 
@@ -267,134 +241,51 @@ static int renumber(struct channel *c, struct journal_entry *entry, struct arena
     return c->user->move_case(c->gateway, broken, entry->serial);
 }
 
-static int move_first_to_end(struct channel *c, int64_t first, struct arena *arena)
+static int repeat(struct channel *c, struct message_in_flight *m, struct arena *arena,
+                  struct why *why)
 {
-    struct queue_entry queued;
-    const int error = journal_get_queued(c->journal, JOURNAL_IN_FLIGHT, first, arena, &queued);
+    int error = channel_write_and_wait(c, &m->entry, why);
 
     if (error)
         return error;
-    journal_enqueue(c->journal, JOURNAL_IN_FLIGHT, queued);
-    journal_dequeue(c->journal, JOURNAL_IN_FLIGHT);
-    return X4_OK;
-}
-
-/* The APDU starts again with its first part, so a later part must not be repeated on its own. */
-static int leave_to_mta(struct channel *c, struct message_in_flight *m, struct arena *arena)
-{
-    struct journal_head *head = journal_begin(c->journal);
-    struct journal_entry later;
-    int error;
-
-    m->entry.state = JOURNAL_BROKEN;
-    journal_put(c->journal, &m->entry);
-    if (!head->unconfirmed || !slice_eq(m->apdu, slice_make(head->unconfirmed_apdu, DIGEST_OCTETS)))
-        return journal_end(c->journal, X4_OK);
-    error = journal_get(c->journal, head->unconfirmed, arena, &later);
-    if (!error) {
-        later.state = JOURNAL_BROKEN;
-        journal_put(c->journal, &later);
-        head->unconfirmed = 0;
-    }
-    return journal_end(c->journal, error);
-}
-
-static int drop_or_requeue_first(struct channel *c, int64_t first, struct arena *arena)
-{
-    struct message_in_flight m;
-    int error = channel_read_in_flight(c, first, arena, &m);
-    enum channel_case state;
-
-    if (error)
-        return error;
-    state = c->user->case_state(c->gateway, m.entry.serial);
-    if (is_closed(state) || m.entry.state == JOURNAL_SET_ASIDE) {
-        error = abandon(c, &m, state, arena);
-    } else if (is_kept_by_mta(&m)) {
-        error = leave_to_mta(c, &m, arena);
-    } else {
-        return move_first_to_end(c, first, arena);
-    }
-    if (!error)
-        channel_drop_in_flight(c, &m);
-    return error;
-}
-
-/* Drops the messages that are abandoned, or that the MTA will offer again. Only the first row of a
- * queue can be removed, so the whole queue is rotated once. */
-static int drop_unwanted(struct channel *c, struct arena *arena)
-{
-    const struct journal_head *head = journal_begin(c->journal);
-    int error = X4_OK;
-
-    for (int64_t left = head->queues[JOURNAL_IN_FLIGHT].length; !error && left > 0; left--) {
-        error = drop_or_requeue_first(c, head->queues[JOURNAL_IN_FLIGHT].first, arena);
-        arena_reset(arena);
-    }
-    return journal_end_durably(c->journal, error);
-}
-
-static int repeat_one(struct channel *c, int64_t position, bool stays_in_flight,
-                      struct arena *arena, struct why *why)
-{
-    struct message_in_flight m;
-    int error;
-
     journal_begin(c->journal);
-    error = channel_read_in_flight(c, position, arena, &m);
+    error = c->user->resolve_case(c->gateway, m->entry.serial);
     if (!error)
-        error = renumber(c, &m.entry, arena);
-    if (journal_end_durably(c->journal, error))
-        return why_no_state(why);
-    error = channel_write_and_wait(c, &m.entry, why);
-    if (error)
-        return error;
-    if (stays_in_flight) {
-        *end_offset_of(c, position) = channel_progress(c).written;
-        return X4_OK;
-    }
-    journal_begin(c->journal);
-    error = c->user->resolve_case(c->gateway, m.entry.serial);
-    if (!error)
-        error = mark_sent(c, &m, arena);
+        error = mark_sent(c, m, arena);
     return journal_end_durably(c->journal, error) ? why_no_state(why) : X4_OK;
 }
 
-static int repeat_all(struct channel *c, struct arena *arena, struct why *why)
+static int repeat_or_drop_first(struct channel *c, struct arena *arena, struct why *why)
 {
-    const bool stay_in_flight = channel_delays_confirmations(c);
-    const struct journal_head head = journal_head(c->journal);
-    const int64_t first = head.queues[JOURNAL_IN_FLIGHT].first;
-    const int64_t end = first + head.queues[JOURNAL_IN_FLIGHT].length;
+    const struct journal_head *head = journal_begin(c->journal);
+    struct message_in_flight m;
+    int error = channel_read_in_flight(c, head->queues[JOURNAL_IN_FLIGHT].first, arena, &m);
+    const enum channel_case state = c->user->case_state(c->gateway, m.entry.serial);
+    const bool is_abandoned = is_closed(state) || m.entry.state == JOURNAL_SET_ASIDE;
 
-    for (int64_t position = first; position < end; position++) {
-        const int error = repeat_one(c, position, stay_in_flight, arena, why);
-
-        if (error)
-            return error;
-        arena_reset(arena);
-    }
-    if (stay_in_flight) {
-        c->in_flight.repeated_until = end;
-        c->in_flight.connection = c->turn_connection;
-        start_polling(c);
-    }
-    return X4_OK;
+    if (!error)
+        error = is_abandoned ? abandon(c, &m, state, arena) : renumber(c, &m.entry, arena);
+    if (!error && is_abandoned)
+        channel_drop_in_flight(c, &m);
+    if (journal_end_durably(c->journal, error))
+        return why_no_state(why);
+    return is_abandoned ? X4_OK : repeat(c, &m, arena, why);
 }
 
 int channel_repeat_in_flight(struct channel *c, struct why *why)
 {
-    struct arena arena;
-    int error = X4_OK;
+    while (c->in_flight.connection != c->turn_connection && channel_has_in_flight(c)) {
+        struct arena arena;
+        int error;
 
-    if (c->in_flight.connection != c->turn_connection && channel_has_in_flight(c)) {
         arena_init(&arena, JOURNAL_MEMORY);
-        error = drop_unwanted(c, &arena) ? why_no_state(why) : repeat_all(c, &arena, why);
+        error = repeat_or_drop_first(c, &arena, why);
         arena_free(&arena);
+        if (error)
+            return error;
     }
-    if (!error && !channel_delays_confirmations(c))
-        c->in_flight.list_at = 0;
-    return error;
+    c->in_flight.list_at = 0;
+    return X4_OK;
 }
 
 static int open_case(struct channel *c, const struct journal_entry *entry, bool is_first)
@@ -428,17 +319,14 @@ static void review_cases(struct channel *c)
     const struct journal_head *head = journal_begin(c->journal);
     struct message_in_flight m;
     bool has_changed = false;
-    bool is_first = true;
     struct arena arena;
     int error = X4_OK;
 
     arena_init(&arena, JOURNAL_MEMORY);
     for (int64_t i = 0; !error && i < head->queues[JOURNAL_IN_FLIGHT].length; i++) {
         error = channel_read_in_flight(c, head->queues[JOURNAL_IN_FLIGHT].first + i, &arena, &m);
-        if (!error && !is_kept_by_mta(&m)) {
-            error = review_case(c, &m, is_first, &arena, &has_changed);
-            is_first = false;
-        }
+        if (!error)
+            error = review_case(c, &m, i == 0, &arena, &has_changed);
         arena_reset(&arena);
     }
     arena_free(&arena);
@@ -458,4 +346,51 @@ void channel_list_in_flight(struct channel *c)
         return;
     review_cases(c);
     f->list_at = clock_ms() + REVIEW_MS;
+}
+
+/* ---- the state of release 0.6.0 -------------------------------------------------------------- */
+
+/* During a probation, that release also queued messages that the MTA still keeps. Their rows have
+ * no envelope. The MTA offers them again, and a split text then starts with its first part. */
+static int migrate_first(struct channel *c, const struct journal_head *head, struct arena *arena)
+{
+    const int64_t first = head->queues[JOURNAL_IN_FLIGHT].first;
+    struct message_in_flight m;
+    struct queue_entry queued;
+    int error = journal_get_queued(c->journal, JOURNAL_IN_FLIGHT, first, arena, &queued);
+
+    if (!error)
+        error = channel_read_in_flight(c, first, arena, &m);
+    if (error)
+        return error;
+    if (!m.apdu.len || m.envelope.len) {
+        journal_enqueue(c->journal, JOURNAL_IN_FLIGHT, queued);
+        journal_dequeue(c->journal, JOURNAL_IN_FLIGHT);
+        return X4_OK;
+    }
+    m.entry.state = JOURNAL_BROKEN;
+    journal_put(c->journal, &m.entry);
+    channel_drop_in_flight(c, &m);
+    if (head->unconfirmed && slice_eq(m.apdu, slice_make(head->unconfirmed_apdu, DIGEST_OCTETS)))
+        return channel_put_back(c, arena);
+    return X4_OK;
+}
+
+/* Only the first row of a queue can be removed, so the whole queue is rotated once. */
+int channel_migrate_in_flight(struct channel *c)
+{
+    const struct journal_head *head;
+    struct arena arena;
+    int error = X4_OK;
+
+    if (!channel_has_in_flight(c))
+        return X4_OK;
+    head = journal_begin(c->journal);
+    arena_init(&arena, JOURNAL_MEMORY);
+    for (int64_t left = head->queues[JOURNAL_IN_FLIGHT].length; !error && left > 0; left--) {
+        error = migrate_first(c, head, &arena);
+        arena_reset(&arena);
+    }
+    arena_free(&arena);
+    return journal_end(c->journal, error);
 }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "aviation/aftn/framer.h"
+#include "base/list.h"
 #include "base/probation.h"
 #include "gateway/core/connection.h"
 #include "prog/x400aftn/channel/channel.h"
@@ -14,14 +15,17 @@ enum {
     CHANNEL_TICK_MS = 250,
     CHANNEL_POLL_MS = 20, /* the interval between checks for a TCP acknowledgement */
     CHANNEL_IN_FLIGHT_MAX = 32,
+    /* the time that a status report needs to reach all cluster nodes */
+    CHANNEL_SPREAD_MS = 3 * SECOND_MS,
+    CHANNEL_SLOWEST_BYTE_MS = 37, /* a character of 11 bits at 300 baud */
 };
 #define CHANNEL_IS_CLOSED                                                                          \
     (&(const struct why){"closed until an operator opens it", FAULT_CHANNEL_CLOSED})
 #define CHANNEL_REPEATED           "repeated on request"
 #define CHANNEL_FAILED_UNCONFIRMED "the circuit failed before the centre confirmed the message"
 
-/* The operations of a channel's transport, which is TCP or files. All except stage(), write() and
- * unacknowledged() are called by the receiving thread. */
+/* The operations of a channel's transport, which is TCP or files. All except stage(), write(),
+ * unacknowledged() and is_window_full() are called by the receiving thread. */
 struct medium {
     size_t size; /* the size of the medium's private state, c->link, which is initially zero */
     int (*open)(struct channel *c, struct why *why);
@@ -37,6 +41,8 @@ struct medium {
     int (*write)(struct channel *c, int64_t serial, struct slice octets, struct why *why);
     /* TCP only. Returns the number of written bytes that the centre has not acknowledged, or -1. */
     int64_t (*unacknowledged)(const struct channel *c);
+    /* TCP only. Returns true if written bytes are waiting for the centre's window to open. */
+    bool (*is_window_full)(const struct channel *c);
     /* TCP only. Returns true if the centre has closed the connection without a reset. */
     bool (*is_closed_by_centre)(const struct channel *c);
     /* Optional. Reads pending input that close() would discard. Called until no input is left. */
@@ -61,26 +67,36 @@ struct tcp_progress {
     int64_t written, acknowledged; /* in bytes */
     int64_t acknowledged_ms;       /* when "acknowledged" last grew */
     int64_t pending_since_ms;      /* the time since which pending output has made no progress */
-    int64_t connected_ms, first_written_ms;
+    int64_t connected_ms;
+    int64_t idle_since_ms; /* the time of the last write, or connected_ms */
+};
+
+/* Checks that keep a connection on probation from being closed as idle. */
+struct keepalive {
+    int64_t idle_limit_ms; /* how long the previous connection had been idle when it ended */
+    int64_t sent_at;
+    int64_t paused_until, pause_ms; /* after a connection has failed in spite of these checks */
 };
 
 /* The state of probation.c, apart from the count of failures. */
 struct stability {
-    _Atomic int64_t probation_since; /* when the probation was reported to x400d, or 0 */
-    _Atomic int64_t repeat_delay_ms; /* the age that a connection needs for repetitions */
+    _Atomic int64_t probation_since; /* when the probation began, or 0 */
     atomic_bool has_failed_write;
-    bool has_heard_centre; /* on this connection; only used by the receiving thread */
+    /* Only the receiving thread uses the remaining members. */
+    bool has_heard_centre, needs_opening_check; /* on this connection */
+    int64_t last_before;                        /* the newest entry when the probation began */
+    int64_t longest_failed_ms; /* the greatest age that a connection on probation has reached */
+    int64_t next_check_at;     /* rate limiter state for the check on a new connection */
+    struct keepalive keepalive;
 };
 
 /* The in-memory state of the queue JOURNAL_IN_FLIGHT. */
 struct in_flight {
     /* the connection on which the messages were written; 0 after a restart */
     atomic_uint connection;
-    /* The end offset of each message in that connection's output, indexed by queue position.
-     * On probation the queue can be longer. Messages then share the offset of the latest one. */
+    /* The end offset of each message in that connection's output, indexed by queue position. */
     _Atomic int64_t ends[CHANNEL_IN_FLIGHT_MAX];
-    _Atomic int64_t repeated_until; /* Messages before this position may have a case. */
-    atomic_bool is_polled;          /* The receiving thread checks for acknowledgements. */
+    atomic_bool is_polled; /* The receiving thread checks for acknowledgements. */
     /* Only the thread that holds the turn to send may use the remaining members. */
     int64_t newest; /* the queue position of the most recently added message */
     /* the time of the next review of the messages' cases; 0 while the circuit works */
@@ -89,8 +105,7 @@ struct in_flight {
 
 struct message_in_flight {
     struct journal_entry entry;
-    /* The APDU's digest and envelope. Both are empty for a message of the gateway's own. Only
-     * the envelope is empty if the MTA is still responsible for the message. */
+    /* The APDU's digest and envelope. Both are empty for a message of the gateway's own. */
     struct slice apdu, envelope;
 };
 
@@ -113,9 +128,13 @@ struct channel {
     _Atomic int64_t overtaken;
 
     unsigned turn_connection;       /* the connection on which the current turn to send began */
+    bool is_turn_restricted;        /* That turn began during the probation of a plain circuit. */
     int64_t last_before_connection; /* the newest entry when the circuit last came up */
     struct in_flight in_flight;
     struct stability stability;
+    _Atomic int64_t stalled_since;   /* when the output was reported as stalled, or 0 */
+    const char *reported_impairment; /* only used by the receiving thread */
+    _Atomic int64_t bytes_read;
     atomic_bool is_closing; /* The channel is closing, so no thread may start to send. */
 
     int wake;        /* an eventfd that wakes the receiving thread */
@@ -130,7 +149,8 @@ struct channel {
     struct channel_status status; /* channel_status() fills in is_on_probation. */
     struct probation probation;
     struct tcp_progress progress;
-    unsigned tickets, turn; /* a ticket lock, so that senders are served in order of arrival */
+    struct list waiters; /* the senders that wait for the turn, in order of arrival */
+    bool is_turn_taken;
     struct aftn_id awaited; /* the message whose ACK is awaited; cleared when the ACK arrives */
     /* rate limiter state for logging rejected connections (base/throttle.h) */
     int64_t refusal_ms;
@@ -138,8 +158,8 @@ struct channel {
 
 /* channel.c: problem is NULL when the circuit has come up. */
 void channel_set_state(struct channel *c, const struct why *problem);
-void channel_set_stalled(struct channel *c, bool is_stalled);
-/* Like channel_check_up(), but also succeeds if the channel is stalled. */
+void channel_set_unanswered(struct channel *c, bool is_unanswered);
+/* Like channel_check_up(), but also succeeds if the centre acknowledges nothing. */
 int channel_check_link(struct channel *c, struct why *why);
 /* Formats an origin such as "181030 AAAAMHAA". The result is empty if there is no originator. */
 struct slice channel_origin(struct slice filing_time, struct slice originator, struct arena *arena);
@@ -170,8 +190,17 @@ void channel_load_probation(struct channel *c);
 void channel_review_probation(struct channel *c);
 void channel_count_failure(struct channel *c);
 void channel_end_probation(struct channel *c);
-/* Returns true if a TCP acknowledgement does not confirm a message at present. */
-bool channel_delays_confirmations(struct channel *c);
+void channel_note_connecting(struct channel *c);
+void channel_note_centre_heard(struct channel *c);
+/* Returns true if the receiving thread must now queue a check to test the connection. */
+bool channel_claim_check(struct channel *c);
+
+/* impairment.c: the receiving thread calls this regularly. */
+void channel_report_impairment(struct channel *c);
+
+/* turn.c */
+int channel_take_own_turn(struct channel *c, struct why *why);
+bool channel_has_waiting_mail(struct channel *c);
 
 /* in_flight.c */
 bool channel_has_in_flight(struct channel *c);
@@ -179,8 +208,9 @@ int channel_read_in_flight(struct channel *c, int64_t position, struct arena *ar
                            struct message_in_flight *out);
 /* Within a transaction: removes the first message in flight without counting it as sent. */
 void channel_drop_in_flight(struct channel *c, const struct message_in_flight *m);
-/* Moves the unconfirmed message, which TCP has acknowledged on probation, to those in flight. */
-int channel_leave_in_flight(struct channel *c);
+/* Converts the messages in flight that release 0.6.0 has saved. Call it before any thread starts.
+ */
+int channel_migrate_in_flight(struct channel *c);
 /* Marks acknowledged messages as sent. If that fails, they stay in flight for the next call. */
 void channel_confirm_in_flight(struct channel *c);
 /* Repeats the messages that an earlier connection has left in flight. The caller must hold the turn
@@ -214,6 +244,8 @@ bool channel_sends_queued(const struct journal_head *head);
 /* unconfirmed.c: records the result of channel_write_and_wait(). The caller must hold the turn to
  * send. */
 void channel_note_attempt(struct channel *c, int result);
+/* Marks the unconfirmed message as not sent. It remains in its plan or queue. */
+int channel_put_back(struct channel *c, struct arena *arena);
 /* Tries to resolve the unconfirmed message. Returns X4_OK once no message is unconfirmed. */
 int channel_settle(struct channel *c, struct why *why);
 
@@ -224,6 +256,16 @@ struct reception {
     struct journal_head *head;
     struct arena arena;
     char own[AFTN_ADDRESS + 1];
+    /* how long the frame may have waited behind other input, on a slow line or for the MTA */
+    int64_t longest_delay_ms;
 };
 int channel_react(struct reception *r, struct slice frame, bool is_file, struct buf *acks);
 int channel_tick(struct reception *r, bool in_use);
+
+/* outage.c: call channel_load_outage() before any thread starts. */
+int channel_load_outage(struct channel *c);
+int channel_note_silence(struct reception *r);
+int channel_note_last_received(struct reception *r, const struct aftn_last_received *report);
+/* Records that the line has carried our output as far as this number. */
+int channel_note_reception(struct reception *r, struct aftn_id id);
+int channel_review_outage(struct reception *r);

@@ -3,34 +3,29 @@
  * again. The gateway reports the probation to x400d, which then prefers other routes.
  *
  * An ACK or a written file is a confirmed transfer, and ends the probation. A TCP acknowledgement
- * is not, because it may come from a tunnel whose far end is dead. On a plain circuit, messages
- * therefore stay in flight (in_flight.c) until the probation ends. */
+ * is not, because it may come from a tunnel whose far end is dead. A plain circuit therefore
+ * carries no ordinary mail (turn.c) until the centre is heard, or a connection has lasted. */
 #include "prog/x400aftn/channel/internal.h"
 
-#include "gateway/core/observations.h"
+#include "base/throttle.h"
+#include "gateway/state/pack.h"
 
+/* Every check uses a sequence number. If a long outage used them all, the centre could no longer
+ * request the messages that it has missed. */
 enum {
-    SPREAD_MS = 3 * SECOND_MS, /* the time that a status report needs to reach all cluster nodes */
-    /* Repetitions must be written early enough for the probation to test them. */
-    REPEAT_DELAY_MAX_MS = PROBATION_MS / 2,
+    CHECK_BURST = 5,
+    CHECK_PERIOD_MS = 10 * MINUTE_MS,
+    FIRST_KEEPALIVE_PAUSE_MS = 15 * SECOND_MS,
+    KEEPALIVE_PAUSE_FACTOR = 4,
 };
 
-/* This table has one row during a probation, so that restarting the gateway does not end it. */
+/* This table has one row during a probation, so that restarting the gateway does not end it. The
+ * value is stability.last_before. Release 0.6.0 stored a word instead. */
 static const struct state_table probation_table = {"probation", STATE_FOREVER};
-
-bool channel_delays_confirmations(struct channel *c)
-{
-    return c->is_plain && channel_status(c).is_on_probation;
-}
 
 static bool has_unconfirmed(struct channel *c)
 {
     return journal_head(c->journal).unconfirmed || channel_has_in_flight(c);
-}
-
-static bool has_messages_to_repeat(struct channel *c)
-{
-    return channel_has_in_flight(c) && c->in_flight.connection != channel_progress(c).connection;
 }
 
 /* ---- the beginning and the end --------------------------------------------------------------- */
@@ -43,39 +38,59 @@ void channel_end_probation(struct channel *c)
 }
 
 /* A database error is ignored, because it only matters if the gateway is restarted. */
-static void publish_probation(struct channel *c)
+static void record_beginning(struct channel *c, int64_t last_before)
+{
+    struct buf row;
+
+    c->stability.probation_since = clock_ms();
+    c->stability.last_before = last_before;
+    c->stability.longest_failed_ms = 0;
+    c->stability.keepalive = (struct keepalive){.pause_ms = FIRST_KEEPALIVE_PAUSE_MS};
+    buf_init(&row, PACKED_MAX);
+    pack_number(&row, last_before);
+    state_put(c->gateway->state, &probation_table, SLICE_NONE, buf_view(&row));
+    buf_free(&row);
+}
+
+/* The connections that have failed may have lost the distress messages that they carried. */
+static void record_end(struct channel *c)
+{
+    const struct journal_span failed = {c->stability.last_before, c->last_before_connection};
+    int error = X4_OK;
+
+    journal_begin(c->journal);
+    if (c->is_plain && channel_resend(c, failed, false, "repeated after a probation") < 0)
+        error = X4_EIO;
+    state_delete(c->gateway->state, &probation_table, SLICE_NONE);
+    if (journal_end_durably(c->journal, error) == X4_OK)
+        c->stability.probation_since = 0;
+}
+
+static void record_change(struct channel *c)
 {
     const bool is_on_probation = channel_status(c).is_on_probation;
-    const bool was_on_probation = c->stability.probation_since != 0;
-    json_t *faults;
-    struct why why;
 
-    if (is_on_probation == was_on_probation)
-        return;
-    c->stability.probation_since = is_on_probation ? clock_ms() : 0;
-    c->stability.repeat_delay_ms = 0;
-    why_set(&why, X4_OK, "the AFTN channel %s is " CHANNEL_IS_ON_PROBATION, c->name);
-    faults = json_array();
-    if (is_on_probation)
-        gateway_faults_add(faults, gateway_fault(FAULT_CIRCUIT, why.text, 0));
-    observe_links(c->gateway, faults, is_on_probation);
-    observe_check(c->gateway, CHECK_OTHER_SIDE, channel_check_up(c, &why), &why);
-    if (is_on_probation)
-        state_put(c->gateway->state, &probation_table, SLICE_NONE, SLICE_LIT("yes"));
-    else
-        state_delete(c->gateway->state, &probation_table, SLICE_NONE);
+    if (is_on_probation && !c->stability.probation_since)
+        record_beginning(c, journal_head(c->journal).last);
+    else if (!is_on_probation && c->stability.probation_since)
+        record_end(c);
 }
 
 void channel_load_probation(struct channel *c)
 {
+    const int64_t last = journal_head(c->journal).last;
     struct arena arena;
     struct slice value;
 
     arena_init(&arena, JOURNAL_MEMORY);
-    if (state_get(c->gateway->state, &probation_table, SLICE_NONE, &arena, &value) == X4_OK)
+    if (state_get(c->gateway->state, &probation_table, SLICE_NONE, &arena, &value) == X4_OK) {
+        struct cursor in = cursor_make(value);
+        const int64_t last_before = unpack_number(&in, 0, last);
+
         c->probation.failures = PROBATION_FAILURES;
+        record_beginning(c, in.error ? last : last_before);
+    }
     arena_free(&arena);
-    publish_probation(c);
 }
 
 /* Time alone proves nothing about a connection whose output is stuck. */
@@ -88,8 +103,6 @@ static bool has_stayed_connected(struct channel *c)
         return false;
     if (!c->is_plain)
         return !has_unconfirmed(c);
-    if (has_messages_to_repeat(c))
-        return false;
     return progress.acknowledged == progress.written || progress.acknowledged_ms >= stable_at;
 }
 
@@ -97,7 +110,25 @@ void channel_review_probation(struct channel *c)
 {
     if (has_stayed_connected(c))
         channel_end_probation(c);
-    publish_probation(c);
+    record_change(c);
+}
+
+void channel_note_connecting(struct channel *c)
+{
+    const struct aftn_procedure p = journal_head(c->journal).procedure;
+    const bool has_numbered_checks = p.agreed.check_interval_ms && p.agreed.digits;
+    const bool has_sent_before = p.out.last_ms != 0;
+
+    c->stability.has_heard_centre = false;
+    c->stability.needs_opening_check = has_numbered_checks && has_sent_before;
+}
+
+void channel_note_centre_heard(struct channel *c)
+{
+    c->stability.has_heard_centre = true;
+    c->stability.next_check_at = INT64_MIN;
+    if (c->is_plain)
+        channel_end_probation(c);
 }
 
 /* Some centres disconnect after each exchange, and could never outlast a probation. Without ACK,
@@ -114,16 +145,19 @@ static bool is_completed_exchange(struct channel *c)
     return conf_bool(&c->gateway->node, "centre-disconnects");
 }
 
-/* A dead tunnel resets each connection after about the same time. Repeating all messages on each of
- * them would fill the journal, and soon reuse the sequence numbers that the centre has to request.
- * So repetitions wait until a connection has outlived the failed ones. */
-static void extend_repeat_delay(struct channel *c, const struct tcp_progress *failed)
+static void note_failed_connection(struct stability *s, const struct tcp_progress *failed)
 {
-    const int64_t since_ms = failed->written ? failed->first_written_ms : failed->connected_ms;
-    const int64_t delay_ms = clock_ms() - since_ms + SECOND_MS;
+    struct keepalive *k = &s->keepalive;
+    const int64_t now = clock_ms();
 
-    if (delay_ms > c->stability.repeat_delay_ms && delay_ms <= REPEAT_DELAY_MAX_MS)
-        c->stability.repeat_delay_ms = delay_ms;
+    if (now - failed->connected_ms > s->longest_failed_ms)
+        s->longest_failed_ms = now - failed->connected_ms;
+    k->idle_limit_ms = now - failed->idle_since_ms;
+    if (k->sent_at < failed->connected_ms)
+        return;
+    k->paused_until = now + k->pause_ms;
+    if (k->pause_ms < CHECK_PERIOD_MS)
+        k->pause_ms *= KEEPALIVE_PAUSE_FACTOR;
 }
 
 void channel_count_failure(struct channel *c)
@@ -139,50 +173,57 @@ void channel_count_failure(struct channel *c)
     pthread_mutex_lock(&c->lock);
     probation_count_failure(&c->probation, progress.connected_ms, clock_ms());
     pthread_mutex_unlock(&c->lock);
-    publish_probation(c);
-    extend_repeat_delay(c, &progress);
+    record_change(c);
+    note_failed_connection(&c->stability, &progress);
+    channel_report_impairment(c);
 }
 
-/* ---- sending during a probation -------------------------------------------------------------- */
+/* ---- checks that test a plain connection ----------------------------------------------------- */
 
-bool channel_delays_repetitions(struct channel *c)
+/* The sequence number of this check lets the centre detect messages that were lost with an earlier
+ * connection. A dead tunnel drops each connection after about the same time, so on probation the
+ * check waits until a connection has outlived the failed ones. */
+static bool is_opening_check_due(struct channel *c, const struct tcp_progress *progress)
 {
-    if (!channel_delays_confirmations(c) || !has_messages_to_repeat(c))
+    if (!c->stability.needs_opening_check || progress->written)
         return false;
-    return clock_ms() < channel_progress(c).connected_ms + c->stability.repeat_delay_ms;
+    if (channel_status(c).is_on_probation)
+        return clock_ms() - progress->connected_ms >= c->stability.longest_failed_ms + SECOND_MS;
+    return clock_ms() >= c->stability.next_check_at;
 }
 
-int channel_await_repetitions(struct channel *c, struct why *why)
+/* A silent centre that closes idle connections looks like a dead tunnel, and would never get its
+ * mail. Unlike the tunnel, it keeps a connection that carries checks. */
+static bool is_keepalive_due(struct channel *c, const struct tcp_progress *progress)
 {
-    const unsigned connection = channel_progress(c).connection;
+    const struct keepalive *k = &c->stability.keepalive;
+    const int64_t now = clock_ms();
 
-    while (channel_delays_repetitions(c)) {
-        if (!connection_is_quiet(c->gateway->stop, clock_ms() + CHANNEL_TICK_MS) ||
-            channel_progress(c).connection != connection)
-            return why_set(why, X4_ENET, CHANNEL_FAILED_UNCONFIRMED);
+    if (!channel_status(c).is_on_probation || k->idle_limit_ms < SECOND_MS)
+        return false;
+    if (progress->connected_ms < k->paused_until)
+        return false;
+    if (now - progress->idle_since_ms < k->idle_limit_ms / 2)
+        return false;
+    return channel_has_waiting_mail(c) || now - c->stability.probation_since >= CHECK_PERIOD_MS;
+}
+
+bool channel_claim_check(struct channel *c)
+{
+    const struct tcp_progress progress = channel_progress(c);
+    const struct journal_head head = journal_head(c->journal);
+    struct stability *s = &c->stability;
+
+    if (!c->is_plain || !channel_status(c).is_up || journal_aftn_backlog(&head))
+        return false;
+    if (is_opening_check_due(c, &progress)) {
+        s->needs_opening_check = false;
+        s->next_check_at =
+            throttle_count(s->next_check_at, clock_ms(), CHECK_PERIOD_MS, CHECK_BURST);
+        return true;
     }
-    return X4_OK;
-}
-
-/* An x400d that does not know of the probation also offers mail that has a working alternate. If
- * the gateway took all that mail over, only an operator could divert it. */
-int channel_check_probation(struct channel *c, struct why *why)
-{
-    if (!channel_delays_confirmations(c) || !channel_has_in_flight(c))
-        return X4_OK;
-    if (health_steers_routing(c->gateway) && clock_ms() >= c->stability.probation_since + SPREAD_MS)
-        return X4_OK;
-    why_set(why, X4_ENET, "the AFTN channel %s is " CHANNEL_IS_ON_PROBATION, c->name);
-    return why_blame(why, X4_ENET, FAULT_CIRCUIT);
-}
-
-int channel_await_confirmation(struct channel *c, struct slice apdu, struct why *why)
-{
-    while (journal_find_in_flight(c->journal, apdu) == X4_OK) {
-        const bool has_failed = !channel_status(c).is_up || has_messages_to_repeat(c);
-
-        if (has_failed || !connection_is_quiet(c->gateway->stop, clock_ms() + CHANNEL_TICK_MS))
-            return why_set(why, X4_ENET, CHANNEL_FAILED_UNCONFIRMED);
-    }
-    return X4_OK;
+    if (!is_keepalive_due(c, &progress))
+        return false;
+    s->keepalive.sent_at = clock_ms();
+    return true;
 }

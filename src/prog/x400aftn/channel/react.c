@@ -47,8 +47,7 @@ static bool has_other_addressee(const struct aftn_message *m, struct slice own)
 
 /* A service message has the priority of what it is about (A4.4.1.1.9). SS is the exception, because
  * it would ring the centre's alarm and ask for an acknowledgement. */
-static int tell_centre(struct reception *r, const struct aftn_service *s, struct slice priority,
-                       int64_t cause)
+static int send_text(struct reception *r, struct slice text, struct slice priority, int64_t cause)
 {
     const struct slice centre = centre_address(r);
     char now[AFTN_TIME + 1];
@@ -56,15 +55,31 @@ static int tell_centre(struct reception *r, const struct aftn_service *s, struct
                              .addressees = &centre,
                              .addressee_count = 1,
                              .filing_time = aftn_filing_time(clock_wall_ms(), now),
-                             .originator = slice_str(r->own)};
-    struct buf text;
+                             .originator = slice_str(r->own),
+                             .text = text};
 
     if (aftn_is_distress(&m))
         m.priority = SLICE_LIT("DD");
+    return text.p ? channel_enqueue(r->channel, &m, cause, "service message") : X4_ENOMEM;
+}
+
+static int tell_centre(struct reception *r, const struct aftn_service *s, struct slice priority,
+                       int64_t cause)
+{
+    struct buf text;
+
     buf_init(&text, AFTN_TEXT);
     aftn_service_write(s, &text);
-    m.text = arena_keep(&r->arena, &text);
-    return m.text.p ? channel_enqueue(r->channel, &m, cause, "service message") : X4_ENOMEM;
+    return send_text(r, arena_keep(&r->arena, &text), priority, cause);
+}
+
+/* A channel check cannot be written without a heading. */
+static int send_check(struct reception *r, int64_t cause)
+{
+    if (!r->head->procedure.agreed.digits)
+        return send_text(r, SLICE_LIT("SVC TEST"), SLICE_NONE, cause);
+    return channel_enqueue(r->channel, &(struct aftn_message){.text = SLICE_LIT("CH")}, cause,
+                           "channel check");
 }
 
 static int answer(struct reception *r, const struct aftn_reaction *reaction, struct slice priority,
@@ -77,8 +92,7 @@ static int answer(struct reception *r, const struct aftn_reaction *reaction, str
     for (size_t i = 0; !error && i < reaction->answer_count; i++)
         error = tell_centre(r, &reaction->answers[i], priority, cause);
     if (!error && reaction->send_check && may_check)
-        error = channel_enqueue(r->channel, &(struct aftn_message){.text = SLICE_LIT("CH")}, cause,
-                                "channel check");
+        error = send_check(r, cause);
     return error;
 }
 
@@ -103,6 +117,7 @@ static int repeat(struct reception *r, const struct journal_entry *entry,
     const struct aftn_text_rules rules = channel_text_rules(r->channel->gateway);
     const size_t mark_len = strlen(aftn_alignment(r->channel->format)) + strlen("DUPE");
     struct aftn_message m;
+    bool is_resent;
     int error;
 
     if (aftn_read(entry->octets, arena, &m) < 0)
@@ -113,7 +128,9 @@ static int repeat(struct reception *r, const struct journal_entry *entry,
         m.addressees = requester;
         m.addressee_count = 1;
     }
-    if (is_repeated_anyway(r->channel, entry) || !m.priority.len)
+    /* A request by origin does not find the copies that channel_resend() has made. */
+    is_resent = requester && journal_has_copy(r->channel->journal, entry);
+    if ((is_repeated_anyway(r->channel, entry) && !is_resent) || !m.priority.len)
         return X4_OK;
     if (journal_aftn_backlog(r->head) > QUEUED_MAX)
         return X4_ENOTFOUND;
@@ -395,6 +412,10 @@ static int record(struct reception *r, const struct aftn_arrival *a,
     journal_put(c->journal, &entry);
     if (!error && reaction->repeat.kind != AFTN_NO_SERVICE)
         error = serve_request(r, &reaction->repeat, m->originator, &entry);
+    if (!error && reaction->reached.digits && !c->has_ack)
+        error = channel_note_reception(r, reaction->reached);
+    if (!error && reaction->last_received.id.digits && !c->has_ack)
+        error = channel_note_last_received(r, &reaction->last_received);
     if (!error && reaction->convert && m->replaced)
         error = notify_operator(r, CHANNEL_CHARACTERS, &entry,
                                 "This message contains bytes that are not valid IA-5 or have the "
@@ -417,7 +438,7 @@ int channel_react(struct reception *r, struct slice frame, bool is_file, struct 
     if (form < 0)
         return form;
     if (form == AFTN_WHOLE || form == AFTN_CHECK)
-        c->stability.has_heard_centre = true;
+        channel_note_centre_heard(c);
     a.is_third_party =
         !slice_eq(m.originator, centre_address(r)) || !is_addressed_to(&m, slice_str(r->own));
     arena_init(&memory.arena, JOURNAL_MEMORY);
@@ -469,9 +490,11 @@ int channel_tick(struct reception *r, bool in_use)
     if (!error && reaction.fault == AFTN_SILENCE) {
         GATEWAY_EVENT(r->channel->gateway, EVENT_AFTN_NO_CHECK,
                       EV_STR("circuit", r->channel->name));
-        error = notify_operator(
-            r, CHANNEL_SILENCE, NULL,
-            "The centre's channel check has not arrived. The centre has been notified.");
+        error = channel_note_silence(r);
     }
+    if (!error)
+        error = channel_review_outage(r);
+    if (!error && !reaction.send_check && channel_claim_check(r->channel))
+        error = send_check(r, 0);
     return error ? error : watch_mta(r);
 }

@@ -26,6 +26,7 @@ struct receiver {
     bool is_open, is_stopping;
     bool has_failed; /* The journal could not be written, or there are no settings. */
     int64_t open_at, tick_at, confirm_at, read_ms;
+    int64_t busy_since_ms; /* Input has been arriving or waiting without a pause since then. */
     struct aftn_framer framer;
     int64_t dropped_at_frame; /* the value of framer.dropped at the last frame */
     struct buf waiting;       /* frames that are not in the journal yet */
@@ -76,7 +77,10 @@ static void add_piece(struct receiver *v, int len)
     struct slice rest = slice_make(v->piece, (size_t)len);
     size_t last_at = v->waiting.len;
 
+    if (clock_ms() - v->read_ms > SECOND_MS)
+        v->busy_since_ms = clock_ms();
     v->read_ms = clock_ms();
+    v->channel->bytes_read += len;
     if (v->channel->medium->release && !v->start.len)
         buf_slice(&v->start, rest);
     while (rest.len) {
@@ -142,6 +146,7 @@ static int take_frame(struct receiver *v, int64_t place, struct slice frame)
     head->file_mark = v->channel->file_mark;
     head->file_frames = place;
     arena_reset(&v->r.arena);
+    v->r.longest_delay_ms = clock_ms() - v->busy_since_ms;
     return channel_react(&v->r, frame, place == 1, &v->acks);
 }
 
@@ -179,6 +184,7 @@ static void tick(struct receiver *v)
 
     v->tick_at = clock_ms() + CHANNEL_TICK_MS;
     channel_review_probation(c);
+    channel_report_impairment(c);
     if (v->waiting.len)
         v->read_ms = clock_ms();
     else if (clock_ms() - v->read_ms > STALLED_MS)
@@ -236,26 +242,13 @@ static void close_link(struct receiver *v, const struct why *problem)
         connection_is_quiet(c->gateway->stop, clock_ms() + CHANNEL_POLL_MS);
 }
 
-static bool needs_check_after_connecting(struct channel *c, const struct aftn_procedure *p)
-{
-    const bool has_numbered_checks = p->agreed.check_interval_ms && p->agreed.digits;
-    const bool has_sent_before = p->out.last_ms != 0;
-
-    if (!c->is_plain || !has_numbered_checks || !has_sent_before)
-        return false;
-    return journal_head(c->journal).queues[journal_aftn_queue(c->journal)].length == 0;
-}
-
-/* On plain TCP, a channel check is sent immediately after connecting. Its sequence number lets the
- * centre detect messages that were lost with the previous connection. */
 static void open_link(struct receiver *v)
 {
     struct channel *c = v->channel;
-    const struct aftn_procedure p = journal_head(c->journal).procedure;
     struct why why;
 
     v->open_at = clock_ms() + SECOND_MS;
-    c->stability.has_heard_centre = false;
+    channel_note_connecting(c);
     v->is_open = c->medium->open(c, &why) == X4_OK;
     if (v->is_open && c->is_plain) {
         c->last_before_connection = journal_head(c->journal).last;
@@ -263,12 +256,7 @@ static void open_link(struct receiver *v)
         journal_end(c->journal, X4_OK);
     }
     channel_set_state(c, v->is_open ? NULL : &why);
-    if (v->is_open && needs_check_after_connecting(c, &p)) {
-        const struct aftn_message check = {.text = SLICE_LIT("CH")};
-
-        if (channel_enqueue(c, &check, 0, "channel check") == X4_OK)
-            journal_flush(c->journal);
-    }
+    v->tick_at = 0; /* The new connection may need a check. */
     journal_wake(c->journal);
 }
 

@@ -121,12 +121,24 @@ static int write_and_await_tcp(struct channel *c, const struct journal_entry *en
     return X4_OK;
 }
 
+/* The longest message needs 77 s on the slowest line, and its ACK may have to wait for a message in
+ * the other direction. An ack-timeout that the operator has set includes these times. */
+static int64_t ack_timeout_ms(const struct channel *c, size_t bytes_sent, int64_t bytes_read)
+{
+    const int64_t bytes_ahead = bytes_read < AFTN_MESSAGE ? bytes_read : AFTN_MESSAGE;
+
+    if (conf_is_set(&c->gateway->node, "ack-timeout"))
+        return c->patience_ms;
+    return c->patience_ms + ((int64_t)bytes_sent + bytes_ahead) * CHANNEL_SLOWEST_BYTE_MS;
+}
+
 /* Does not wait for the ACK of a channel check, which is the only kind of message without an
  * origin. */
 static int write_and_await_ack(struct channel *c, const struct journal_entry *entry,
                                struct why *why)
 {
-    const int64_t deadline = clock_ms() + c->patience_ms;
+    const int64_t began_ms = clock_ms();
+    const int64_t read_before = c->bytes_read;
     const bool expects_ack = c->has_ack && entry->origin.len;
     char id[AFTN_ID_TEXT];
     unsigned sent_on_connection;
@@ -139,6 +151,8 @@ static int write_and_await_ack(struct channel *c, const struct journal_entry *en
     error = channel_write(c, entry->serial, entry->octets, why);
     pthread_mutex_lock(&c->lock);
     while (!error && expects_ack && c->awaited.digits) {
+        const int64_t deadline =
+            began_ms + ack_timeout_ms(c, entry->octets.len, c->bytes_read - read_before);
         const bool is_disconnected =
             !c->status.is_up || c->progress.connection != sent_on_connection;
 
@@ -201,62 +215,7 @@ int channel_transmit(struct channel *c, struct journal_entry entry, struct why *
     if (error)
         return error;
     entry.state = JOURNAL_DONE;
-    /* A channel check, which has no origin, is not worth a repetition or a case. */
-    if (entry.origin.len && channel_delays_confirmations(c))
-        error = channel_leave_in_flight(c);
-    else
-        error = channel_conclude(c, &entry);
-    return error ? why_no_state(why) : X4_OK;
-}
-
-void channel_end_turn(struct channel *c)
-{
-    pthread_mutex_lock(&c->lock);
-    assert(c->turn != c->tickets);
-    c->turn++;
-    pthread_cond_broadcast(&c->changed);
-    pthread_mutex_unlock(&c->lock);
-}
-
-/* The channel's own thread also sends on a stalled circuit, in order to test it. */
-static int check_own_turn(struct channel *c, struct why *why)
-{
-    const bool has_distress = journal_aftn_queue(c->journal) == JOURNAL_AFTN_DISTRESS;
-
-    if (!has_distress && channel_delays_repetitions(c))
-        return why_set(why, X4_EBUSY, CHANNEL_IS_ON_PROBATION);
-    return channel_check_link(c, why);
-}
-
-static int take_turn(struct channel *c, bool is_own_thread, struct why *why)
-{
-    unsigned ticket;
-    int error;
-
-    pthread_mutex_lock(&c->lock);
-    ticket = c->tickets++;
-    while (c->turn != ticket)
-        pthread_cond_wait(&c->changed, &c->lock);
-    pthread_mutex_unlock(&c->lock);
-    error = is_own_thread ? check_own_turn(c, why) : channel_check_up(c, why);
-    c->turn_connection = channel_progress(c).connection;
-    if (!error && c->is_closing)
-        error = why_set(why, X4_ENET, "the AFTN channel %s is being closed", c->name);
-    if (!error)
-        error = channel_repeat_in_flight(c, why);
-    if (error)
-        channel_list_in_flight(c);
-    if (!error && journal_head(c->journal).unconfirmed)
-        error = channel_settle(c, why);
-    if (error)
-        channel_end_turn(c);
-    return error;
-}
-
-/* An APDU does not wait for a stalled channel: in the MTA it can be rerouted or returned. */
-int channel_take_turn(struct channel *c, struct why *why)
-{
-    return take_turn(c, false, why);
+    return channel_conclude(c, &entry) ? why_no_state(why) : X4_OK;
 }
 
 /* ---- the channel's own messages -------------------------------------------------------------- */
@@ -304,6 +263,13 @@ static int send_queued(struct channel *c, struct why *why)
     return error;
 }
 
+/* A dead tunnel may reset each connection before the first write. The same service message would
+ * then take a new sequence number every second. */
+static bool is_connection_too_new(struct channel *c)
+{
+    return c->is_turn_restricted && clock_ms() - channel_progress(c).connected_ms < CHANNEL_TICK_MS;
+}
+
 /* Makes confirmations durable, so that a power failure cannot cause an old message to be resent. */
 static void flush_confirmations(struct channel *c, int64_t *flushed)
 {
@@ -322,11 +288,11 @@ void channel_keep_sending(struct channel *c)
     while (connection_is_quiet(c->gateway->stop, error ? clock_ms() + CHANNEL_TICK_MS : 0)) {
         if (error || !journal_await_due(c->journal, JOURNAL_AFTN, 0))
             flush_confirmations(c, &flushed);
-        error = take_turn(c, true, &why);
+        error = channel_take_own_turn(c, &why);
         if (error)
             continue;
         if (journal_await_due(c->journal, JOURNAL_AFTN, 0))
-            error = send_queued(c, &why);
+            error = is_connection_too_new(c) ? X4_EBUSY : send_queued(c, &why);
         channel_end_turn(c);
         journal_await_due(c->journal, JOURNAL_AFTN, SECOND_MS);
     }

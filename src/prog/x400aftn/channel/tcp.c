@@ -138,13 +138,11 @@ static void choose_how_to_close(struct tcp_link *link, int64_t now)
         net_deliver_on_close(link->fd);
 }
 
-/* Fails if the centre is unreachable. If it is reachable but has stopped reading, ack-timeout
- * applies, as on a circuit with ACK. */
+/* Fails if the centre is unreachable. One that has stopped reading keeps its connection. */
 static int check_output(struct channel *c, struct why *why)
 {
     struct tcp_link *link = c->link;
     const int64_t now = clock_ms();
-    struct tcp_progress progress;
 
     if (now < link->check_at)
         return X4_OK;
@@ -155,11 +153,6 @@ static int check_output(struct channel *c, struct why *why)
         return why_set(why, X4_ENET, "the centre is not responding; packets are being lost");
     }
     choose_how_to_close(link, now);
-    progress = channel_progress(c);
-    if (!c->is_plain || progress.acknowledged == progress.written)
-        return X4_OK;
-    if (now - progress.pending_since_ms >= c->patience_ms)
-        return why_set(why, X4_ENET, "the centre is not accepting data");
     return X4_OK;
 }
 
@@ -202,16 +195,19 @@ static int write_segments(struct tcp_link *link, struct slice octets, int64_t de
 }
 
 /* Polls before writing. Otherwise the kernel would accept data for a connection that the centre has
- * closed, and would buffer more than UNSENT bytes. */
+ * closed, and would buffer more than UNSENT bytes. On a plain circuit, the write waits until the
+ * receiving thread closes the connection. With ACK it needs a timeout, because that thread waits
+ * for the ACKs to be written. */
 static int tcp_write(struct channel *c, int64_t serial, struct slice octets, struct why *why)
 {
     struct pollfd link = {fd_of(c), POLLOUT | POLLRDHUP};
+    const int64_t deadline = c->is_plain ? INT64_MAX : clock_ms() + c->patience_ms;
     int error = X4_ETIMEOUT;
 
     (void)serial;
-    if (poll(&link, 1, (int)c->patience_ms) > 0) {
+    if (poll(&link, 1, c->is_plain ? -1 : (int)c->patience_ms) > 0) {
         if (link.revents == POLLOUT)
-            error = write_segments(c->link, octets, clock_ms() + c->patience_ms);
+            error = write_segments(c->link, octets, deadline);
         else
             error = X4_ENET;
     }
@@ -225,6 +221,11 @@ static int tcp_write(struct channel *c, int64_t serial, struct slice octets, str
 static int64_t tcp_unacknowledged(const struct channel *c)
 {
     return net_unacknowledged(fd_of(c));
+}
+
+static bool tcp_is_window_full(const struct channel *c)
+{
+    return net_is_window_full(fd_of(c));
 }
 
 static bool tcp_is_closed_by_centre(const struct channel *c)
@@ -256,6 +257,7 @@ const struct medium tcp_medium = {.size = sizeof(struct tcp_link),
                                   .read = tcp_read,
                                   .write = tcp_write,
                                   .unacknowledged = tcp_unacknowledged,
+                                  .is_window_full = tcp_is_window_full,
                                   .is_closed_by_centre = tcp_is_closed_by_centre,
                                   .drain = tcp_drain,
                                   .close = tcp_close};

@@ -44,8 +44,7 @@ void channel_count_written(struct channel *c, size_t bytes)
     pthread_mutex_lock(&c->lock);
     if (c->progress.acknowledged == c->progress.written)
         c->progress.pending_since_ms = clock_ms();
-    if (!c->progress.written)
-        c->progress.first_written_ms = clock_ms();
+    c->progress.idle_since_ms = clock_ms();
     c->progress.written += (int64_t)bytes;
     /* The centre may have read these bytes and closed the connection before they were counted. The
      * socket is still open, because the caller holds c->writing. */
@@ -54,7 +53,7 @@ void channel_count_written(struct channel *c, size_t bytes)
     pthread_mutex_unlock(&c->lock);
 }
 
-/* This needs no deadline, because the receiving thread closes a circuit that makes no progress. */
+/* This has no deadline, because the line may be slow. The receiving thread closes a dead one. */
 bool channel_await_tcp(struct channel *c)
 {
     const struct tcp_progress *p = &c->progress;
@@ -83,7 +82,7 @@ void channel_finish_sending(struct channel *c)
     pthread_mutex_lock(&c->lock);
     while (c->is_plain && c->status.is_up && clock_ms() < deadline) {
         channel_update_progress(c);
-        if (c->turn == c->tickets && c->progress.acknowledged == c->progress.written)
+        if (!c->is_turn_taken && c->progress.acknowledged == c->progress.written)
             break;
         clock_wait(&c->changed, &c->lock, clock_ms() + CHANNEL_POLL_MS);
     }

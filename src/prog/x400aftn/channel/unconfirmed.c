@@ -31,7 +31,7 @@ void channel_note_attempt(struct channel *c, int result)
         a->misses += result == X4_ETIMEOUT ? SILENCE_MISSES : BREAK_MISSES;
         a->is_test_due = a->misses >= MISSES_BEFORE_TEST && !a->is_test_taken;
     }
-    channel_set_stalled(c, a->misses >= MISSES_BEFORE_TEST);
+    channel_set_unanswered(c, a->misses >= MISSES_BEFORE_TEST);
 }
 
 /* ---- giving up on an unconfirmed message ----------------------------------------------------- */
@@ -183,6 +183,20 @@ static int repeat(struct channel *c, struct journal_entry *entry, struct arena *
     return error;
 }
 
+int channel_put_back(struct channel *c, struct arena *arena)
+{
+    struct journal_head *head = journal_begin(c->journal);
+    struct journal_entry entry;
+    const int error = journal_get(c->journal, head->unconfirmed, arena, &entry);
+
+    if (!error) {
+        entry.state = JOURNAL_BROKEN;
+        journal_put(c->journal, &entry);
+        head->unconfirmed = 0;
+    }
+    return journal_end(c->journal, error);
+}
+
 int channel_settle(struct channel *c, struct why *why)
 {
     const struct journal_head head = journal_head(c->journal);
@@ -195,6 +209,8 @@ int channel_settle(struct channel *c, struct why *why)
         error = why_no_state(why);
     else if (!channel_sends_queued(&head) && c->user->is_withdrawn(c->gateway, &entry))
         error = withdraw(c, &entry, why);
+    else if (c->is_turn_restricted)
+        error = channel_put_back(c, &arena) ? why_no_state(why) : X4_OK;
     else
         error = repeat(c, &entry, &arena, why);
     arena_free(&arena);

@@ -152,14 +152,27 @@ int journal_find_in_flight(struct journal *j, struct slice apdu)
                      NULL, NULL);
 }
 
-/* In such a row, the envelope follows the digest. */
-int journal_find_taken_over(struct journal *j, struct slice apdu)
+int journal_next_unrepeated(struct journal *j, struct journal_span span, struct arena *arena,
+                            struct journal_entry *out)
+{
+    return journal_select(
+        j->state,
+        SQL(JOURNAL_SELECT "serial > ? AND serial <= ? AND +direction = ? AND state = ?"
+                           " AND +origin NOTNULL AND NOT EXISTS (SELECT 1 FROM journal AS copy"
+                           " WHERE copy.cause = journal.serial AND +copy.origin = journal.origin)"
+                           " AND serial NOT IN (SELECT serial FROM queue"
+                           " WHERE destination IN (?, ?) AND serial > ?1) ORDER BY serial",
+            SQL_VAR(span.after), SQL_VAR(span.last), SQL_INT(JOURNAL_OUT), SQL_INT(JOURNAL_DONE),
+            SQL_INT(JOURNAL_AFTN), SQL_INT(JOURNAL_AFTN_DISTRESS)),
+        arena, out);
+}
+
+bool journal_has_copy(struct journal *j, const struct journal_entry *entry)
 {
     return state_row(j->state,
-                     SQL("SELECT 1 FROM queue WHERE destination = ?1 AND substr(octets, 1, ?2) = ?3"
-                         " AND length(octets) > ?2",
-                         SQL_INT(JOURNAL_IN_FLIGHT), SQL_INT((int64_t)apdu.len), SQL_BLOB(apdu)),
-                     NULL, NULL);
+                     SQL("SELECT 1 FROM journal WHERE cause = ? AND +origin = ?",
+                         SQL_VAR(entry->serial), SQL_VAR(entry->origin)),
+                     NULL, NULL) == X4_OK;
 }
 
 int64_t journal_aftn_backlog(const struct journal_head *head)

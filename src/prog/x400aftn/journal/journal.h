@@ -63,10 +63,25 @@ struct queue_entry {
     struct slice action; /* the action to record in the journal when the message is sent */
 };
 
+/* The entries whose serials are greater than `after`, up to and including `last`. */
+struct journal_span {
+    int64_t after, last;
+};
+
+/* What the channel procedures have shown about the circuit. channel/outage.c stores it. */
+struct journal_outage {
+    bool is_silent, is_overdue;
+    int64_t case_id; /* the case that lists the messages in doubt, or 0 */
+    /* the newest entry that the centre has named, its number, and when it was first named */
+    int64_t received, received_number, reported_ms;
+    int64_t complaint_ms; /* when the centre last reported its last received number */
+};
+
 /* The channel state that is stored with the entries. A failed transaction leaves it unchanged. */
 struct journal_head {
     int64_t last; /* the serial of the newest entry */
     struct aftn_procedure procedure;
+    struct journal_outage outage;
     bool is_closed;   /* An operator has closed the channel. */
     bool is_mta_away; /* The alarm for an unreachable MTA has been raised. */
     struct {
@@ -121,8 +136,11 @@ int journal_get_queued(struct journal *j, enum destination to, int64_t position,
 int64_t journal_oldest_unconfirmed(struct journal *j);
 /* Returns X4_OK if a message of the APDU with this digest is in flight, or X4_ENOTFOUND. */
 int journal_find_in_flight(struct journal *j, struct slice apdu);
-/* Like journal_find_in_flight(), for a message that the gateway has taken over from the MTA. */
-int journal_find_taken_over(struct journal *j, struct slice apdu);
+/* Finds the first message of the span that was sent to the centre, and of which no copy has been
+ * sent or queued since. Channel checks are skipped. */
+int journal_next_unrepeated(struct journal *j, struct journal_span span, struct arena *arena,
+                            struct journal_entry *out);
+bool journal_has_copy(struct journal *j, const struct journal_entry *entry);
 /* Reads an entry of the MTA's queue, skipping the first `skipped` entries. Returns X4_ENOTFOUND
  * unless that entry is flushed within wait_ms. Only the thread that sends to the MTA may call
  * this. */

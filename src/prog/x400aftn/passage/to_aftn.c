@@ -32,6 +32,7 @@ struct passage {
     struct spool *content;
     struct p1_in_result received;
     struct mts_apdu apdu;
+    int decode_error;
     struct digest digest;
     struct conversion conversion;
     struct journal_entry entry; /* the fields that all of the APDU's journal entries share */
@@ -60,7 +61,7 @@ static struct slice read_content(struct passage *p, size_t max)
 
 static int decode(struct passage *p)
 {
-    const int error = p->received.stored.p ? X4_OK : p1_in_finish(p->in, &p->received);
+    const int error = p1_in_finish(p->in, &p->received);
 
     return error ? error : mts_apdu_decode(p->received.stored, &p->arena, &p->apdu, NULL);
 }
@@ -70,7 +71,7 @@ static int convert(struct passage *p, int64_t serial)
     const struct mtcu_arrival arrival = {p->entry.time_ms,
                                          arena_printf(&p->arena, "J%lld", (long long)serial)};
     struct conversion *c = &p->conversion;
-    int error = arrival.label ? decode(p) : X4_ENOMEM;
+    int error = arrival.label ? p->decode_error : X4_ENOMEM;
 
     if (!error && p->received.kind == MTS_MESSAGE && p->content->len == p->received.content_len &&
         p->content->len <= CONTENT_MAX) {
@@ -208,7 +209,7 @@ static int report_rejection(struct passage *p)
     buf_init(&taken, JOURNAL_MEMORY);
     for (int64_t i = 0; i < p->plan.messages; i++)
         add_addressees(p->plan.parts[i], p->rejected, &taken);
-    error = taken.error ? taken.error : decode(p);
+    error = taken.error ? taken.error : p->decode_error;
     if (!error) {
         const struct mtcu_rejection rejection = {p->entry.time_ms, p->entry.origin,
                                                  buf_view(&taken)};
@@ -223,7 +224,7 @@ static int resume_plan(struct passage *p)
 {
     struct state *s = p->gateway->state;
     struct plan *plan = &p->plan;
-    int error = journal_find_taken_over(p->station->journal, digest_view(&p->digest));
+    int error = journal_find_in_flight(p->station->journal, digest_view(&p->digest));
 
     p->is_in_flight = error == X4_OK;
     if (error != X4_ENOTFOUND)
@@ -252,56 +253,36 @@ static int enqueue_reports(struct passage *p)
     return X4_OK;
 }
 
+/* Reports and probes result in service messages at most. */
+static enum channel_traffic traffic_of(const struct passage *p)
+{
+    if (p->decode_error || p->received.kind != MTS_MESSAGE)
+        return CHANNEL_SERVICE;
+    return p->apdu.message.envelope.priority == MTS_URGENT ? CHANNEL_DISTRESS : CHANNEL_ORDINARY;
+}
+
 static void end_turn(struct passage *p)
 {
     channel_end_turn(p->station->channel);
     p->has_turn = false;
 }
 
-/* Fails if the plan has changed since end_turn(). A resent copy of this APDU may have continued it,
- * or a connection on probation may have lost its messages. */
+/* Fails if the plan has changed since end_turn(). A resent copy of this APDU may have continued it.
+ */
 static int retake_turn(struct passage *p)
 {
     struct channel *channel = p->station->channel;
     struct plan now = {.id = 0};
     int error;
 
-    error = channel_take_turn(channel, &p->why);
+    error = channel_take_turn(channel, traffic_of(p), &p->why);
     p->has_turn = !error;
     if (error)
         return error;
     if (plan_find(p->gateway->state, digest_view(&p->digest), &now) || now.done != p->plan.done ||
         now.count != p->plan.count)
-        return why_set(
-            &p->why, X4_EBUSY,
-            "the circuit has failed, or the MTA has started another transfer of this message");
+        return why_set(&p->why, X4_EBUSY, "the MTA has started another transfer of this message");
     return X4_OK;
-}
-
-static bool is_urgent(struct passage *p)
-{
-    return decode(p) == X4_OK && p->received.kind == MTS_MESSAGE &&
-           p->apdu.message.envelope.priority == MTS_URGENT;
-}
-
-/* On probation, messages are still in flight after their transmission. The MTA offers one distress
- * message at a time, so its transfer fails instead of waiting. The MTA retries every few seconds,
- * which does not send the message again. */
-static int await_confirmation(struct passage *p)
-{
-    const struct slice apdu = digest_view(&p->digest);
-    int error;
-
-    while ((error = journal_find_in_flight(p->station->journal, apdu)) == X4_OK) {
-        if (is_urgent(p))
-            return why_set(
-                &p->why, X4_EBUSY,
-                "sent but not confirmed, because the circuit is " CHANNEL_IS_ON_PROBATION);
-        end_turn(p);
-        if (channel_await_confirmation(p->station->channel, apdu, &p->why) || retake_turn(p))
-            return X4_ENET;
-    }
-    return error == X4_ENOTFOUND ? X4_OK : why_no_state(&p->why);
 }
 
 /* A distress message must remain in the MTA until it is confirmed, so that it can take an alternate
@@ -357,7 +338,7 @@ static int execute_plan(struct passage *p)
     struct journal_head *head = journal_begin(journal);
     int error = plan_find(p->gateway->state, digest_view(&p->digest), &p->plan);
     bool is_taken_over = false;
-    bool has_reports, has_parts;
+    bool has_reports;
 
     if (!error)
         error = resume_plan(p);
@@ -375,15 +356,11 @@ static int execute_plan(struct passage *p)
     }
     if (p->is_in_flight) /* The MTA has missed our acknowledgement, and repeats the APDU. */
         return X4_OK;
-    has_parts = p->plan.done < p->plan.messages;
-    if (has_parts)
-        error = transmit_parts(p);
-    if (!error)
-        error = await_confirmation(p);
+    if (p->plan.done >= p->plan.messages)
+        return enqueue_reports(p);
+    error = transmit_parts(p);
     if (error)
         return error;
-    if (!has_parts)
-        return enqueue_reports(p);
     p->is_sent = !p->rejected.len;
     has_reports = p->rejected.len || p->plan.count > p->plan.messages;
     return has_reports ? enqueue_reports(p) : X4_OK;
@@ -418,7 +395,7 @@ static void log_outcome(const struct passage *p, int error)
 
 static int pass_in_turn(struct passage *p)
 {
-    int error = channel_take_turn(p->station->channel, &p->why);
+    int error = channel_take_turn(p->station->channel, traffic_of(p), &p->why);
 
     if (error)
         return error;
@@ -432,18 +409,6 @@ static int pass_in_turn(struct passage *p)
         aftn_is_distress(p->conversion.result.messages))
         channel_await_collection(p->station->channel, p->part.serial, clock_ms() + COLLECTION_MS);
     return error;
-}
-
-/* A retry by the MTA must not cause repetitions earlier than the channel itself would. */
-static int delay_retry(struct passage *p)
-{
-    struct channel *channel = p->station->channel;
-    struct plan plan = {.id = 0};
-
-    if (!channel_delays_repetitions(channel) || is_urgent(p) ||
-        plan_find(p->gateway->state, digest_view(&p->digest), &plan))
-        return X4_OK;
-    return channel_await_repetitions(channel, &p->why);
 }
 
 /* x400d makes addresses by changed tables at once, and we follow some seconds later. So nobody is
@@ -481,7 +446,7 @@ static int on_bind(const struct gateway *g, void *session, struct why *why)
         why_set(why, X4_EBUSY, "the MTA has not yet accepted the gateway's pending reports");
         return why_blame(why, X4_EBUSY, FAULT_MTA_UNAVAILABLE);
     }
-    return channel_check_probation(station_of(g)->channel, why);
+    return channel_check_impairment(station_of(g)->channel, why);
 }
 
 static int on_apdu(const struct gateway *g, void *session, struct p1_in *apdu,
@@ -501,10 +466,10 @@ static int on_apdu(const struct gateway *g, void *session, struct p1_in *apdu,
     }
     if (!error)
         error = on_bind(g, session, &p.why);
-    if (!error)
-        error = delay_retry(&p);
-    if (!error)
+    if (!error) {
+        p.decode_error = decode(&p);
         error = pass_in_turn(&p);
+    }
     if (p.lacks != LACKS_NOTHING)
         error = fetch_and_try_again(&p);
     /* Only what has no plan is sure not to reach the centre from here. */

@@ -4,6 +4,7 @@
 #include "prog/x400aftn/position/request.h"
 
 #include "aviation/aftn/parity.h"
+#include "prog/x400aftn/position/in_doubt.h"
 
 int topic_of_case(struct request *r, int64_t id, struct topic *out)
 {
@@ -13,8 +14,10 @@ int topic_of_case(struct request *r, int64_t id, struct topic *out)
     error = case_get(r->g, id, &r->arena, &out->c);
     if (error == X4_ENOTFOUND)
         return why_set(&r->why, error, "case %lld does not exist", (long long)id);
-    if (!error)
-        error = case_get_entry(r->g, &out->c, &r->arena, &out->entry);
+    if (error)
+        return error;
+    in_doubt_describe(r->g, &out->c, &r->arena);
+    error = case_get_entry(r->g, &out->c, &r->arena, &out->entry);
     if (!error && entry_get_subject(r->g, &out->entry, &r->arena, &out->subject))
         out->subject = (struct entry){.form = AFTN_NOISE};
     return error == X4_ENOTFOUND ? X4_OK : error;
@@ -72,18 +75,11 @@ static bool correct(struct request *r, const struct topic *t, struct draft *d)
     return e->kept.serial && e->kept.direction != JOURNAL_AMHS && e->form != AFTN_CHECK;
 }
 
-static bool is_for_users(const struct aftn_message *m)
-{
-    const enum aftn_service_kind kind = aftn_service_read(m->text).kind;
-
-    return kind == AFTN_NO_SERVICE || kind == AFTN_SVC_RECEIPT || kind == AFTN_SVC_UNKNOWN;
-}
-
 /* Service messages about the channel do not go into the AMHS by default (Doc 9880 4.2.1.4). */
 static bool again(struct request *r, const struct topic *t, struct draft *d)
 {
     return correct(r, t, d) && d->cause->form == AFTN_WHOLE && d->m.addressee_count &&
-           (!d->into_amhs || is_for_users(&d->cause->message));
+           (!d->into_amhs || aftn_is_for_users(d->cause->message.text));
 }
 
 /* An old service message would make the centre repeat messages or change its sequence numbers. */
@@ -91,7 +87,7 @@ const char *bulk_skip_reason(const struct entry *e)
 {
     if (e->form != AFTN_WHOLE || !e->message.addressee_count)
         return "a channel check, a report or an unreadable message";
-    if (!is_for_users(&e->message))
+    if (!aftn_is_for_users(e->message.text))
         return "a service message";
     if (e->kept.state == JOURNAL_BROKEN)
         return "a failed transmission, whose repetition has its own entry";
@@ -202,6 +198,9 @@ static const struct action actions[] = {
      again},
     {"again", "Send again", "resent", SENDS_AGAIN, OFFER_AGAIN, again},
     {"again-alike", "Send all similar messages again", "resent", SENDS_ALIKE, OFFER_AGAIN},
+    {"again", "Send the messages again", "resent", REPEATS_IN_DOUBT, OFFER_IN_DOUBT},
+    {"divert", "Send the messages by the alternate route", "diverted", DIVERTS_IN_DOUBT,
+     OFFER_IN_DOUBT},
     {"pass-on", "Relay to the AMHS", "relayed", SENDS_AGAIN, OFFER_PASS_ON, pass_on},
     {"correct", "Correct and send", CASE_CORRECTED, SENDS_CORRECTED, OFFER_CORRECT, correct},
     {"tell-originator", "Abandon and notify the originator", "sent", SENDS_NEW,
@@ -260,12 +259,25 @@ static bool is_closing_offered(const struct action *a, const struct position_cas
     return c->id && c->is_alarm == is_confirm;
 }
 
+/* Closing the case of an outage abandons nothing once all its messages have been repeated. */
+static unsigned offers_of(const struct request *r, const struct topic *t)
+{
+    unsigned offers;
+
+    if (!t->c.id)
+        return OFFER_AGAIN | OFFER_CORRECT;
+    offers = case_kind_of(&t->c)->offers;
+    if ((offers & OFFER_IN_DOUBT) && !in_doubt_has_messages(r->g, t->c.id))
+        return 0;
+    return offers;
+}
+
 /* A closed case still offers the actions for similar cases, so that an operator can try an action
  * on one case before applying it to the rest. */
 static bool is_offered(struct request *r, const struct topic *t, const struct action *a,
                        struct draft *d)
 {
-    const unsigned offers = t->c.id ? case_kind_of(&t->c)->offers : OFFER_AGAIN | OFFER_CORRECT;
+    const unsigned offers = offers_of(r, t);
     const size_t own_count = t->c.closed_ms ? 0 : 1;
 
     if (!is_allowed(a, offers))
@@ -278,6 +290,8 @@ static bool is_offered(struct request *r, const struct topic *t, const struct ac
         return t->c.is_distress && action_count_alike(r, &t->c) > own_count;
     if (t->c.closed_ms)
         return false;
+    if (a->offer == OFFER_IN_DOUBT)
+        return true;
     if (a->effect == SILENCES)
         return t->c.is_alarm;
     if (a->effect == CLOSES)

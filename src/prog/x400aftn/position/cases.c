@@ -40,7 +40,8 @@ static const struct case_kind kinds[] = {
      OFFER_CORRECT | OFFER_TELL_ORIGINATOR | OFFER_GIVE_UP},
     {"withdrawn", "Unconfirmed message was withdrawn", OFFER_AGAIN},
     {"numbers", "Messages may be missing"},
-    {"silence", "No channel check"},
+    {"silence", "No channel check", OFFER_IN_DOUBT},
+    {"not-received", "The centre has not received messages", OFFER_IN_DOUBT | OFFER_GIVE_UP},
     {"mta-away", "The MTA is not accepting messages"},
     {"restored", "Channel closed after a restore"},
     {NULL, "Unknown case type from a newer release"},
@@ -88,7 +89,8 @@ bool cases_are_caused_by_circuit(const struct gateway *g, bool alarms)
 
     state_row(state_reader(g->state),
               SQL("SELECT EXISTS (SELECT 1 FROM cases WHERE is_open = 1 AND is_alarm = ? AND"
-                  " (is_distress OR kind NOT IN ('unconfirmed', 'unanswered', 'silence')))",
+                  " (is_distress OR kind NOT IN"
+                  " ('unconfirmed', 'unanswered', 'silence', 'not-received')))",
                   SQL_INT(alarms)),
               NULL, SQL_INTO(SQL_VAR(has_other)));
     return !has_other;

@@ -38,6 +38,7 @@ enum case_offer {
     OFFER_PASS_ON = 128,
     /* The message is undelivered, so closing the case means abandoning the message. */
     OFFER_GIVE_UP = 256,
+    OFFER_IN_DOUBT = 512, /* The case may list messages in doubt (in_doubt.h). */
 };
 
 struct case_kind {

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Executes the commands that open or close the channel, or set its sequence numbers. */
+/* Executes the commands that open or close the channel, set its sequence numbers, or resend the
+ * messages that it may have lost. */
 #include "prog/x400aftn/position/request.h"
+
+#include "prog/x400aftn/position/in_doubt.h"
 
 enum { UNCHANGED = -1 }; /* for channel_set_numbers() */
 
@@ -70,4 +73,21 @@ int command_set_closed(struct request *r, bool is_closed)
     if (error)
         return error;
     return say_done(r, is_closed ? "closed the channel" : "opened the channel");
+}
+
+int command_resend_in_doubt(struct request *r, const struct action *a, int64_t case_id,
+                            const char **sent)
+{
+    const char *action =
+        arena_printf(&r->arena, "%s by %s (see case %lld)", a->done, r->user, (long long)case_id);
+    int count;
+
+    if (!action)
+        return X4_ENOMEM;
+    count = channel_resend(station_of(r->g)->channel, in_doubt_span(r->g, case_id),
+                           a->effect == DIVERTS_IN_DOUBT, action);
+    if (count < 0)
+        return count;
+    *sent = arena_printf(&r->arena, "%s %d message%s", a->done, count, count == 1 ? "" : "s");
+    return *sent ? X4_OK : X4_ENOMEM;
 }

@@ -550,6 +550,8 @@ static int carry_out(struct request *r, const struct digest *digest)
     journal_begin(journal);
     if (a->prepare)
         error = send_draft(r, a, &d);
+    else if (a->offer == OFFER_IN_DOUBT)
+        error = command_resend_in_doubt(r, a, t.c.id, &sent);
     if (!error)
         error = t.c.id ? settle_case(r, a, &t.c, sent) : say_done(r, sent);
     if (!error)

@@ -13,6 +13,7 @@
 #include "gateway/settings/in_force.h"
 #include "prog/x400aftn/position/awaited.h"
 #include "prog/x400aftn/position/cases.h"
+#include "prog/x400aftn/position/in_doubt.h"
 #include "prog/x400aftn/position/unreported.h"
 
 #include <stdio.h>
@@ -316,6 +317,7 @@ int position_fault(const struct gateway *g, enum channel_fault fault,
         [CHANNEL_WITHDRAWN] = {.kind = "withdrawn"},
         [CHANNEL_NUMBERS] = {.kind = "numbers", .is_alarm = true},
         [CHANNEL_SILENCE] = {.kind = "silence", .is_alarm = true},
+        [CHANNEL_NOT_RECEIVED] = {.kind = "not-received", .is_alarm = true},
         [CHANNEL_RESTORED] = {.kind = "restored", .is_alarm = true},
         [CHANNEL_MTA_AWAY] = {.kind = "mta-away", .is_alarm = true},
     };
@@ -323,4 +325,15 @@ int position_fault(const struct gateway *g, enum channel_fault fault,
 
     c.text = words && *words ? words : case_kind_of(&c)->title;
     return notice(g, c, entry, true);
+}
+
+int position_doubt(const struct gateway *g, enum channel_fault fault, struct journal_span span,
+                   const char *words, int64_t *case_id)
+{
+    int error = position_fault(g, fault, NULL, words);
+
+    if (!error) /* The caller's transaction keeps other threads from opening a case. */
+        error = state_row(g->state, SQL("SELECT max(id) FROM cases"), NULL,
+                          SQL_INTO(SQL_VAR(*case_id)));
+    return error ? error : in_doubt_store(g, *case_id, span);
 }

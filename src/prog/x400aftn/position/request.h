@@ -55,6 +55,8 @@ struct action {
         SENDS_NEW,
         SENDS_AGAIN,
         SENDS_CORRECTED,
+        REPEATS_IN_DOUBT,
+        DIVERTS_IN_DOUBT,
         SILENCES,
         CLOSES,
         CLOSES_ALIKE,
@@ -98,3 +100,7 @@ int say_done(struct request *r, const char *words);
 
 int command_set_numbers(struct request *r);
 int command_set_closed(struct request *r, bool is_closed);
+/* Within a transaction: resends the messages in doubt of a case, and sets *sent to a description.
+ */
+int command_resend_in_doubt(struct request *r, const struct action *a, int64_t case_id,
+                            const char **sent);

@@ -234,17 +234,18 @@ static void describe_cases(const struct gateway *g, json_t *channel)
     json_decref(c);
 }
 
-static const char *problem_of(const struct channel_status *status, const struct journal_head *head)
+static const char *problem_of(struct channel *c, const struct channel_status *status,
+                              const struct journal_head *head)
 {
+    const char *impairment = channel_impairment(c);
+
     if (head->is_closed)
         return "";
     if (!status->is_up)
         return status->problem.text;
-    if (status->is_stalled)
-        return CHANNEL_IS_STALLED;
-    if (status->is_on_probation)
-        return CHANNEL_IS_ON_PROBATION;
-    return head->procedure.is_silent ? "no channel checks are being received" : "";
+    if (status->is_unanswered)
+        return CHANNEL_IS_UNANSWERED;
+    return impairment ? impairment : "";
 }
 
 /* Returns the API's type AftnChannel. */
@@ -253,14 +254,15 @@ static json_t *describe_channel(const struct gateway *g, const struct amhs_setti
     const struct channel_status status = channel_status(station_of(g)->channel);
     const struct journal_head head = journal_head(station_of(g)->journal);
     const struct conf_object *edition = conf_aftn_edition(s->directory, clock_wall_ms()).object;
-    const char *state = status.is_up && !status.is_stalled ? "up" : "down";
-    json_t *channel = json_pack(
-        "{s:s, s:o*, s:s, s:s, s:o, s:o, s:o*, s:s*}", "state", head.is_closed ? "closed" : state,
-        "problem", position_text_json(slice_str(problem_of(&status, &head))), "address",
-        conf_str(s->object, "aftn-address"), "centre", conf_str(&g->node, "centre-address"), "in",
-        circuit_json(&head.procedure, true), "out", circuit_json(&head.procedure, false),
-        "oldest-open", oldest_open(station_of(g)), "tables",
-        edition ? conf_dn_leaf(edition->dn) : NULL);
+    const char *state = status.is_up && !status.is_unanswered ? "up" : "down";
+    json_t *channel =
+        json_pack("{s:s, s:o*, s:s, s:s, s:o, s:o, s:o*, s:s*}", "state",
+                  head.is_closed ? "closed" : state, "problem",
+                  position_text_json(slice_str(problem_of(station_of(g)->channel, &status, &head))),
+                  "address", conf_str(s->object, "aftn-address"), "centre",
+                  conf_str(&g->node, "centre-address"), "in", circuit_json(&head.procedure, true),
+                  "out", circuit_json(&head.procedure, false), "oldest-open",
+                  oldest_open(station_of(g)), "tables", edition ? conf_dn_leaf(edition->dn) : NULL);
 
     json_object_set_new(channel, "own-waiting", json_integer(journal_aftn_backlog(&head)));
     describe_cases(g, channel);

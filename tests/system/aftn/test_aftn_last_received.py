@@ -1,0 +1,170 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Outages of a connected circuit without ACK, which only the channel procedures of Annex 10 reveal."""
+import re
+
+import pytest
+
+from aftn.test_aftn_answers import SPARE
+from aftn.test_half_working_circuits import LONGEST, Site
+from harness.aftn import CHECK, Message, service
+from harness.mta import wait_for
+
+MINUTE = 60
+REPORTS = {'missed-check': service('SVC MIS CH 1020 LR IBA0001'),
+           'totals': service('SVC LR IBA0001 LS BIA0001'),
+           'check': Message('CH LR IBA0001', to=())}
+
+
+def lose_plans(site, count):
+    """One plan arrives. Then the line discards everything, until repair() is called."""
+    centre = site.x.centre
+    site.wait_arrival(site.send())
+    site.discarded = []
+    centre.keep = site.discarded.append
+    lost = [site.send() for _ in range(count)]
+    wait_for(lambda: len(site.discarded) == count, 'the plans are lost')
+    site.wait_reports()
+    return lost
+
+
+def repair(site):
+    del site.x.centre.keep
+    site.x.centre.recovers = True
+
+
+def say(x, message, number=None):
+    def count():
+        return len(x.ask('/v1/aftn/journal', gateway='G1', filter='number:BIA')['items'])
+    before = count()
+    x.centre.send(message, number)
+    wait_for(lambda: count() > before, 'the gateway has processed it')
+
+
+def cases(x, kind='not-received'):
+    return [case for case in x.ask('/v1/aftn/cases', gateway='G1')['items'] if case['kind'] == kind]
+
+
+def listed(x, kind='not-received'):
+    [case] = wait_for(lambda: cases(x, kind), 'the case')
+    return [int(number) for number in re.findall(r'IBA(\d+)', case['text'].split('repeated:')[1])]
+
+
+def act(x, action, kind='not-received'):
+    x.mta.ctl('aftn', 'act', cases(x, kind)[0]['case'], action, '--gateway', 'G1')
+
+
+def expect_diversion(site):
+    wait_for(lambda: 'probation' in str(site.x.mta.ctl('route', 'BAAAFTAA')), 'routing knows', every=0.2)
+    assert site.status()['state'] == 'blocked'
+    site.wait_arrival(site.send(), site.x.second_centre)
+
+
+@pytest.mark.parametrize('report', REPORTS)
+def test_an_overdue_number_diverts_mail_until_the_centre_receives(circuit, report):
+    site = Site(x := circuit('plain', second=SPARE))
+    lost = lose_plans(site, 3)
+    x.calendar.advance(5 * MINUTE)
+    say(x, REPORTS[report])
+    assert listed(x) == [2, 3, 4]
+    expect_diversion(site)
+    x.gateway.kill()
+    x.gateway.start()
+    site.wait_connection(2)
+    say(x, REPORTS['check'])
+    act(x, 'confirm')
+    assert listed(x) == [2, 3, 4]
+    expect_diversion(site)
+
+    repair(site)
+    act(x, 'again')  # The centre notices the gap, and requests the same messages.
+    site.wait_recovery()
+    x.centre.wait_taken()
+    say(x, CHECK)
+    wait_for(lambda: site.send() and len(site.arrived()) > 4, 'mail returns to the circuit', every=0.5)
+    assert [name for name in site.arrived() if name in lost] == lost and not cases(x)
+
+
+def test_silence_diverts_mail_until_the_centre_is_heard(circuit):
+    site = Site(x := circuit('plain', second=SPARE))
+    site.reconfigure({'check-interval': 1200})
+    site.wait_arrival(site.send())
+    say(x, CHECK)
+    lost = lose_plans(site, 2)
+    x.calendar.advance(23 * MINUTE)
+    assert listed(x, 'silence') == [2, 3, 4]
+    x.gateway.restart()
+    site.wait_connection(3)
+    expect_diversion(site)
+    act(x, 'divert', 'silence')
+    for plan in lost:
+        site.wait_arrival(plan, x.second_centre)
+    say(x, CHECK)
+    site.wait_recovery()
+
+
+def test_messages_that_were_lost_before_midnight_are_listed_and_repeated(circuit):
+    site = Site(x := circuit('plain'))
+    for _ in range(5):
+        say(x, CHECK)
+    lost = lose_plans(site, 2)
+    x.calendar.advance(10 * MINUTE)
+    x.calendar.advance_to(0, 4)
+    repair(site)
+    x.centre.expected = 1
+    today = [site.send() for _ in range(4)]
+    site.wait_arrival(today[-1])
+    say(x, service('SVC LR IBA0001 LS BIA0005'), 1)
+    assert listed(x) == [2, 3]
+    act(x, 'again')
+    site.wait_arrival(lost[-1])
+    assert site.arrived()[1:] == today + lost
+    wait_for(site.is_on_probation, 'nothing shows yet that the centre receives')
+    x.calendar.advance(41 * MINUTE)
+    wait_for(lambda: not site.is_on_probation(), 'the centre has stopped complaining')
+
+
+def test_messages_that_the_centre_requests_leave_the_list(circuit):
+    site = Site(x := circuit('plain'))
+    lost = lose_plans(site, 2)
+    x.calendar.advance(5 * MINUTE)
+    say(x, REPORTS['check'])
+    assert listed(x) == [2, 3]
+    repair(site)
+    site.send()  # Without an alternate, mail still takes the circuit.
+    site.wait_arrival(lost[-1])
+    assert listed(x) == []
+    act(x, 'confirm')
+    assert not x.cases()
+
+
+def test_a_backlog_on_a_slow_line_raises_nothing_until_it_stops_moving(circuit):
+    """Each message needs a minute at 300 baud."""
+    site = Site(x := circuit('plain'))
+    for _ in range(40):
+        site.send(lines=LONGEST)
+    site.wait_reports()
+    for received in 10, 20:
+        x.calendar.advance(10 * MINUTE)
+        say(x, service(f'SVC MIS CH 1020 LR IBA{received:04}'))
+    say(x, Message('CH LR IBA0035', to=()))
+    assert not x.cases() and not site.is_on_probation()
+    x.calendar.advance(4 * MINUTE)
+    say(x, Message('CH LR IBA0035', to=()))
+    assert listed(x) == [36, 37, 38, 39, 40]
+
+
+def test_a_complete_day_and_another_stations_report_raise_nothing(circuit):
+    site = Site(x := circuit('plain'))
+    for _ in range(3):
+        site.wait_arrival(site.send())
+        say(x, CHECK)
+    x.calendar.advance(10 * MINUTE)
+    say(x, Message('SVC MIS CH 1020 LR IBA0001'))
+    wait_for(lambda: x.centre.checks, 'it is answered with number 4')
+    x.calendar.advance_to(0, 1)
+    for _ in range(6):
+        site.wait_arrival(site.send())
+    x.calendar.advance(10 * MINUTE)
+    say(x, service('SVC LR IBA0004 LS BIA0004'), 1)
+    say(x, Message('CH LR IBA0006', to=()))
+    assert not x.cases() and not site.is_on_probation()
