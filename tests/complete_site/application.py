@@ -30,21 +30,22 @@ def download_document(console_url):
     return None
 
 
-def order(token):
-    interchange = f"UNB+UNOA:3+ACME+BISTRO+270101:0900+{token}'UNZ+0+{token}'"
-    file = {'name': 'order.edi', 'content': base64.b64encode(interchange.encode()).decode()}
+def order(entry):
+    entry.content = f"UNB+UNOA:3+ACME+BISTRO+270101:0900+{entry.token}'UNZ+0+{entry.token}'".encode()
+    file = {'name': 'order.edi', 'content': base64.b64encode(entry.content).decode()}
     return {'subject': 'Order', 'attachments': [file]}
 
 
-def flight_plan(token):
-    return {'ats': 'FF',
-            'text': f'(FPL-TST101-IS\n-A320/M-S/C\n-EGLL0900\n-N0450F350 DCT\n-LSZB0120\n-RMK/{token})'}
+def flight_plan(entry):
+    entry.content = f'(FPL-TST101-IS\n-A320/M-S/C\n-EGLL0900\n-N0450F350 DCT\n-LSZB0120\n-RMK/{entry.token})'
+    return {'ats': 'FF', 'text': entry.content}
 
 
 class Application(Endpoint):
     """It follows the guide: it repeats a request with the same Idempotency-Key until it has a response, and
     deletes an entry after processing it. No crash therefore excuses a lost or repeated submission."""
     address = f'/S=ERP/{LOCAL}'
+    takes_files = True
 
     def __init__(self, site, name):
         super().__init__(site, name)
@@ -77,7 +78,7 @@ class Application(Endpoint):
 
     def send(self, entry, to):
         compose = flight_plan if to.name == 'berne' else order
-        self.outbox.append((entry.token, {'to': [to.address], 'report': 'delivery', **compose(entry.token)}))
+        self.outbox.append((entry.token, {'to': [to.address], 'report': 'delivery', **compose(entry)}))
         with contextlib.suppress(ConnectionError):
             self.flush()
         return Answer.ACCEPTED

@@ -9,19 +9,23 @@ import glob
 import http.client
 import json
 import os
+import re
 import smtplib
 import ssl
 import time
 
 from harness import aftn, apdu
 from harness.amqp import Client, repeat_after_crash
+from harness.api import Api
+from harness.mta import Mta
 from harness.p1client import P1Error
 from harness.p1server import P1Server, Responder
 from harness.received import DELIVERED
-from harness.site import Place
+from harness.site import QUICK, Place, site as site_file
 from harness.swim import inward
 from harness.tester import Tester
 
+from . import contents
 from .ledger import Answer, Exemption, tokens_in
 from .services import PASSWORD, PUBLIC_NAME
 
@@ -37,6 +41,7 @@ class Endpoint:
     asks_for_reports = True
     # It gets its mail over a protocol in which the last message before a crash may be sent again.
     may_see_repeats = False
+    takes_files = False
 
     def __init__(self, site, name):
         self.site, self.name, self.ledger = site, name, site.ledger
@@ -54,7 +59,7 @@ class Endpoint:
         return set()
 
     def hurry(self):
-        """Does now what a timer would do within minutes."""
+        """Does now what the counterpart would do within minutes. It must not make our programs retry."""
 
     def notice_time(self):
         """Is called after each step of the site's clock."""
@@ -64,7 +69,7 @@ class Endpoint:
 
     def record(self, data, identity=None):
         for token in tokens_in(data):
-            self.ledger.record_arrival(token, self.name, identity)
+            self.ledger.record_arrival(token, self.name, data, identity)
 
     def record_results(self, report):
         """The report is in the JSON form of x400ctl and x400ua."""
@@ -86,7 +91,7 @@ class Mailbox(Endpoint):
         if not host:
             return Answer.REFUSED
         done = host.run(f"x400ctl --json send --from '{self.mailbox}' --to '{to.address}' "
-                        f'--subject Test --text {entry.token} --report delivery')
+                        f"--subject Test --text '{entry.content}' --report delivery")
         if done.returncode != 0:
             return Answer.NONE
         self.submitted[json.loads(done.stdout)['mts-id']] = entry.token
@@ -102,10 +107,33 @@ class Mailbox(Endpoint):
             if item['kind'] == 'report':
                 self.record_results(item)
             elif content := self.get(f'/{item["id"]}/content'):
-                self.record(content)
+                self.record(contents.body_of(content))
             else:
                 return
             self.last_entry = item['entry']
+
+
+class X400dPartner(Mailbox):
+    """A user of another x400d, whose connector to the site has the default timers."""
+
+    def __init__(self, site, place, prefix=(), **attributes):
+        super().__init__(site, place.name, 'bob', 'S=bob')
+        self.address, self.dn = place.user('bob'), place.mailbox('bob')
+        password = site.shell('x400ctl partner --password').strip()
+        here = Place('IUT-REGION', site.address, 102, password=password)
+        objects = site_file(place, [(here, {'address-spaces': ['*'], **dict.fromkeys(QUICK), **attributes})])
+        self.mta = Mta(place, site.directory / place.name, objects, debug=False, prefix=prefix).start()
+
+    def send(self, entry, to):
+        mts_id = self.mta.send(self.address, [to.address], 'Test', entry.content, '--report', 'delivery')
+        self.submitted[mts_id] = entry.token
+        return Answer.ACCEPTED
+
+    def get(self, path, **query):
+        return Api(self.mta).exchange('GET', f'/v1/mailboxes{self.dn}{path}', None, {}, query).body
+
+    def close(self):
+        self.mta.kill()
 
 
 class Console(Mailbox):
@@ -133,7 +161,7 @@ class Console(Mailbox):
         self.cookie = headers.get('Set-Cookie', '').split(';')[0]
 
     def compose(self, entry, to):
-        form = {'from': self.dn, 'to': [to.address], 'subject': 'Test', 'text': entry.token,
+        form = {'from': self.dn, 'to': [to.address], 'subject': 'Test', 'text': entry.content,
                 'report': 'delivery'}
         return self.post('/compose', json.dumps(form) + '\n', 'application/octet-stream')
 
@@ -155,6 +183,7 @@ class Console(Mailbox):
 class Terminal(Endpoint):
     """x400ua on the host "branch". It sends ATS messages with the given protocol, and reads over P7."""
     IN_DOUBT = 8  # an exit status
+    BEFORE_BODY = re.compile(r'\A.*?\n\n\[1\] [^\n]*\n', re.S)  # x400ua shows the heading and the type first
 
     def __init__(self, site, name, letters, protocol):
         super().__init__(site, name)
@@ -170,7 +199,7 @@ class Terminal(Endpoint):
     def send(self, entry, to):
         priority = 'SS' if Exemption.DISTRESS in entry.exemptions else 'FF'
         done = self.run(f"send --protocol {self.protocol} --to '{to.address}' --ats {priority} "
-                        f'--text {entry.token} --report delivery')
+                        f"--text '{entry.content}' --report delivery")
         if done.returncode == self.IN_DOUBT:
             return Answer.NONE
         if done.returncode != 0:
@@ -187,7 +216,7 @@ class Terminal(Endpoint):
             if item['kind'] == 'report':
                 self.record_results(item)
             else:
-                self.record(item.get('text', ''))
+                self.record(self.BEFORE_BODY.sub('', item.get('text', '')))
         self.undeleted |= items.keys()
         if items and self.run(f'delete {" ".join(map(str, items))}').returncode == 0:
             self.undeleted -= items.keys()
@@ -197,6 +226,7 @@ class Folders(Endpoint):
     """An application that exchanges files. partners has the name of the folder for each destination."""
     SPOOL = '/var/spool/x400drop'
     CONFIRMED, BOUNCED = {'delivered', 'read', 'not-read'}, {'not-delivered', 'refused'}
+    takes_files = True
 
     def __init__(self, site, name, mailbox, partners):
         super().__init__(site, name)
@@ -222,11 +252,12 @@ class Folders(Endpoint):
         """The worst kind of application: it runs as root, whether or not its host is the active node, creates
         the folder if it is missing, and flushes nothing."""
         out, name = f'{self.SPOOL}/{self.partners[to.name]}/out', entry.token.lower()
+        entry.content = (contents.file if to.name == 'branch' else contents.text_file)(entry.token)
         self.attempts += 1
         for host in self.hosts()[::-1] if self.attempts % 2 else self.hosts():
             if not host.is_on:
                 continue
-            done = host.run(f'mkdir -p {out}; echo {entry.token} >{out}/{name}.tmp; mv {out}/{name}{{.tmp,}}')
+            done = host.run(f'mkdir -p {out}; cat >{out}/{name}.tmp; mv {out}/{name}{{.tmp,}}', entry.content)
             if not host.is_on:
                 return Answer.NONE
             if done.returncode == 0:
@@ -267,13 +298,12 @@ class RemoteFolders(Folders):
         return [self.site.branch]
 
     def hurry(self):
-        """x400drop polls every five minutes, and waits an hour for the report on a submission in doubt."""
+        """The operator gives up a submission in doubt, for whose report x400drop would wait an hour."""
         records = [json.loads(data) for _, data in self.files('.work/due/*')]
         for record in records:
             # Any other waiting file would be withdrawn.
             if record['state'] == 'waiting' and 'doubt-ms' in record['own']:
                 self.site.branch.shell(f'touch {self.SPOOL}/office/status/{record["id"]}.give-up')
-        self.site.branch.shell('systemctl restart x400drop-remote')
 
 
 class Internet(Endpoint):
@@ -285,7 +315,7 @@ class Internet(Endpoint):
         recipient = to.internet or to.address.replace('/ADMD= ', '') + '@x400.example.com'
         text = (f'From: {self.internet}\r\nSubject: Test\r\n'
                 f'Message-ID: <{entry.token.lower()}@example.org>\r\n'
-                f'Date: {email.utils.formatdate(self.site.now())}\r\n\r\n{entry.token}\r\n')
+                f'Date: {email.utils.formatdate(self.site.now())}\r\n\r\n{entry.content}\r\n')
         try:
             smtp = smtplib.SMTP(self.site.service_address, 25, 'example.org', TIMEOUT)
             with contextlib.closing(smtp):
@@ -305,7 +335,7 @@ class Internet(Endpoint):
             if message.get_content_type() == 'multipart/report':
                 self.record_dsn(message)
             else:
-                self.record(data, message['Message-ID'])
+                self.record(message.get_payload(decode=True), message['Message-ID'])
 
     def record_dsn(self, message):
         [status] = [part for part in message.walk() if part.get_content_type() == 'message/delivery-status']
@@ -353,7 +383,8 @@ class AftnCentre(Endpoint):
         return time.strftime('%d%H%M', time.gmtime(self.site.now()))
 
     def send(self, entry, to):
-        self.transmit(aftn.Message(entry.token, 'FF', (to.letters,), self.letters, self.filing_time()))
+        text = entry.content.replace('\n', '\r\n')
+        self.transmit(aftn.Message(text, 'FF', (to.letters,), self.letters, self.filing_time()))
         return Answer.ACCEPTED
 
     def collect(self):
@@ -389,7 +420,8 @@ class SwimApplication(Endpoint):
 
     def send(self, entry, to):
         properties = {'amhs_originator': self.letters, 'amhs_ats_pri': 'FF'}
-        message = inward(entry.token, [to.letters], properties, id=entry.token, creation_time=self.site.now())
+        message = inward(entry.content, [to.letters], properties, id=entry.token,
+                         creation_time=self.site.now())
         repeat_after_crash(self.client.send, self.source, message)
         return Answer.ACCEPTED
 
@@ -431,9 +463,10 @@ class Partner(Endpoint):
                 self.outbox.popleft()
             client.release()
 
-    def message(self, entry, to, padding=0):
-        body = entry.token.encode() + b' ' * padding
-        content = apdu.ipm(self.address, [to.address], entry.token.lower(), body)
+    def message(self, entry, to):
+        if to.takes_files:
+            entry.content = contents.file(entry.token)
+        content = contents.ipm(self.address, to.address, entry.token.lower(), entry.content)
         return apdu.message(self.address, [to.address], entry.token, content, report=True,
                             when=self.site.now())
 
@@ -455,7 +488,7 @@ class Partner(Endpoint):
         outcomes = {address: UNKNOWN_ADDRESS if '/S=unknown' in address else DELIVERED
                     for address in mail.responsible}
         if DELIVERED in outcomes.values():
-            self.record(mail.content, mail.octets)
+            self.record(contents.body_of(mail.content), mail.octets)
         wants_report = any(recipient.indicators[3] == '1' for recipient in mail.recipients)
         if wants_report or UNKNOWN_ADDRESS in outcomes.values():
             self.tester.report(mail, outcomes)

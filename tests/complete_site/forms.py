@@ -11,7 +11,7 @@ from harness import netns, pacemaker, postgresql
 from harness.mta import wait_for
 from harness.pacemaker import PATIENCE, VIP
 
-from . import guide, hosts, outside, services
+from . import endpoints, guide, hosts, outside, services
 from .ledger import Ledger
 from .services import DOMAIN, GUIDE_DOMAIN
 from .traffic import Traffic
@@ -31,6 +31,7 @@ class Site:
     service_address = VIP  # of the console, Postfix and the AFTN circuits
     gateway_option = ''  # for the commands that create a gateway
     has_second_gateways = True
+    partner_class = endpoints.Partner  # of Paris and Berne
     mount_points = {}  # by the device of each shared disk
 
     def __init__(self, directory, packages=None):
@@ -144,12 +145,6 @@ class Site:
 
     def dn_of(self, name):
         return next(dn for dn in self.ctl('export')['objects'] if dn.endswith(f'/cn={name}'))
-
-    def retry_queues(self):
-        host = self.answering_host()
-        for connector in host and host.get('/v1/connectors') or ():
-            if connector['queued']:
-                host.run(f"x400ctl connector open '{connector['connector']}'")
 
     def expire_dead_connections(self):
         """The servers outside would take minutes to notice that a host has lost power."""

@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """Accounts for every message on the site, whichever way it enters.
 
-A message that its sender was told had been accepted must arrive once and in the promised order, stay queued,
-or be reported to the sender as undeliverable. Each message carries a token, by which it is recognised in any
-format. The ledger does no I/O: the endpoints tell it what they have sent and seen."""
+A message that its sender was told had been accepted must arrive once, unchanged and in the promised order,
+stay queued, or be reported to the sender as undeliverable. Each message carries a token, by which it is
+recognised in any format. The ledger does no I/O: the endpoints tell it what they have sent and seen."""
 import collections
 import contextlib
 import dataclasses
@@ -12,6 +12,8 @@ import re
 import threading
 import time
 
+from . import contents
+
 TOKEN = re.compile(r'MAIL-\d{6}')
 # A message that was under way this close to a crash may not have been recorded as sent yet.
 CONFIRMATION_SECONDS = 10
@@ -19,8 +21,10 @@ CONFIRMATION_SECONDS = 10
 # Messages on an ordered path must arrive in the order in which they were submitted.
 Path = collections.namedtuple('Path', 'source destination is_ordered', defaults=[False])
 # Copies of a message have the same identity if their receiver can tell that they are the same message.
-Arrival = collections.namedtuple('Arrival', 'place identity position time')
+Arrival = collections.namedtuple('Arrival', 'place content identity position time')
 Problem = collections.namedtuple('Problem', 'kind token path')
+# What a fault did to one path, in seconds. first_message is counted from the end of the fault.
+Delay = collections.namedtuple('Delay', 'longest_pause first_message')
 
 
 class Answer(enum.Enum):
@@ -33,6 +37,7 @@ class Answer(enum.Enum):
 class Kind(enum.Enum):
     LOST = 'accepted, but neither delivered, queued nor reported'
     DUPLICATE = 'arrived more than once'
+    ALTERED = 'arrived with different content'
     OVERTAKEN = 'arrived after a later message'
     MISDELIVERED = 'arrived at the wrong place'
     FALSE_DELIVERY_REPORT = 'reported as delivered, but did not arrive'
@@ -61,6 +66,7 @@ class Exemption(enum.Enum):
 class Entry:
     token: str
     path: Path
+    content: str | bytes  # a text, unless the sender replaces it with a file
     answer: Answer = Answer.NONE
     arrivals: list = dataclasses.field(default_factory=list)
     wants_report: bool = False
@@ -109,6 +115,8 @@ class Entry:
             yield Kind.REPORT_DUPLICATE
         if self.has_forbidden_copies():
             yield Kind.DUPLICATE
+        if not all(contents.is_unchanged(self.content, arrival.content) for arrival in self.arrivals):
+            yield Kind.ALTERED
         if any(arrival.place != self.path.destination for arrival in self.arrivals):
             yield Kind.MISDELIVERED
         if self.is_confirmed and not self.arrivals:
@@ -137,14 +145,15 @@ class Ledger:
     def submit(self, path):
         """Call this before sending, because the message may arrive before its sender has an answer."""
         with self.lock:
-            entry = Entry(f'MAIL-{len(self.entries) + 1:06}', path)
-            self.entries[entry.token] = entry
+            token = f'MAIL-{len(self.entries) + 1:06}'
+            entry = self.entries[token] = Entry(token, path, contents.text(token))
         return entry
 
-    def record_arrival(self, token, place, identity=None):
+    def record_arrival(self, token, place, content, identity=None):
         with self.lock:
             self.arrival_count += 1
-            self.entries[token].arrivals.append(Arrival(place, identity, self.arrival_count, time.time()))
+            arrival = Arrival(place, content, identity, self.arrival_count, time.time())
+            self.entries[token].arrivals.append(arrival)
 
     def record_report(self, token, is_delivered):
         self.entries[token].reports.append(is_delivered)
@@ -198,8 +207,11 @@ class Ledger:
                       for kind in entry.faults(entry.token in queued, can_be_reported)]
         return found + [Problem(Kind.OVERTAKEN, entry.token, entry.path) for entry in self.overtaken()]
 
-    def longest_pause(self, path, since):
-        """The longest time in seconds without an arrival on the path, from since until now."""
-        times = [entry.arrivals[0].time for entry in self.all() if entry.path == path and entry.arrivals]
-        times = [since, *sorted(moment for moment in times if moment > since), time.time()]
-        return max(later - earlier for earlier, later in zip(times, times[1:]))
+    def delay(self, path, began, ended):
+        """Measures a fault that lasted from began to ended. Call this once mail flows on the path again."""
+        arrived = [(entry.arrivals[0].time, entry.submitted) for entry in self.all()
+                   if entry.path == path and entry.arrivals]
+        times = [began, *sorted(arrival for arrival, _ in arrived if arrival > began)]
+        # An older message may have passed the site before the fault, and been collected only afterwards.
+        first = min(arrival for arrival, submitted in arrived if submitted >= began and arrival >= ended)
+        return Delay(max(later - earlier for earlier, later in zip(times, times[1:])), first - ended)

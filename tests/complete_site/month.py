@@ -10,11 +10,10 @@ import socket
 import time
 
 from harness import slapd
-from harness.api import Api
-from harness.mta import Mta, wait_for
-from harness.site import Place, site as site_file
+from harness.mta import wait_for
+from harness.site import Place
 
-from . import endpoints, guide, services
+from . import contents, endpoints, guide, services
 from .ledger import Answer, Path
 from .time_lapse import (DAY, EVERY_DAY, FORMS, FRIDAY, HOUR, MINUTE, MONDAY, SATURDAY, SUNDAY, TUESDAY,
                          time_of_day)
@@ -39,27 +38,16 @@ def schedule_of(timer):
     return re.search('^OnCalendar=(.*)', (guide.ROOT / 'dist' / timer).read_text(), re.M)[1]
 
 
-class CollectingPartner(endpoints.Mailbox):
+class CollectingPartner(endpoints.X400dPartner):
     """Another x400d, because the tester cannot collect mail. It also keeps its reports until it connects."""
 
     def __init__(self, site, calendar):
-        super().__init__(site, OSLO.name, 'bob', 'S=bob')
-        self.address, self.dn = OSLO.user('bob'), OSLO.mailbox('bob')
-        password = site.shell('x400ctl partner --password').strip()
-        here = Place('IUT-REGION', site.address, 102, password=password)
-        objects = site_file(OSLO, [(here, {'address-spaces': ['C=XX; A=ICAO']})], schedule='remote-initiated',
-                            **{'two-way-alternate': True})
-        self.mta = Mta(OSLO, site.directory / OSLO.name, objects, debug=False,
-                       prefix=[*calendar.prefix, 'CLOCK_SHIFT_UPTIME=1', 'TZ=UTC']).start()
-
-    def get(self, path, **query):
-        return Api(self.mta).exchange('GET', f'/v1/mailboxes{self.dn}{path}', None, {}, query).body
+        attributes = {'schedule': 'remote-initiated', 'two-way-alternate': True,
+                      'address-spaces': ['C=XX; A=ICAO']}
+        super().__init__(site, OSLO, [*calendar.prefix, 'CLOCK_SHIFT_UPTIME=1', 'TZ=UTC'], **attributes)
 
     def notice_time(self):
         self.mta.look('/v1/associations')
-
-    def close(self):
-        self.mta.kill()
 
 
 @contextlib.contextmanager
@@ -185,7 +173,7 @@ def addresses_are_mistyped_or_outdated(site):
     readers = (services.BERNE.user(f'{"unknown" if n < 6 else "reader"}{n}') for n in range(30))
     circular = site.ledger.submit(Path('console', 'berne'))
     recipients = ' '.join(f"--to '{reader}'" for reader in readers)
-    site.shell(f'x400ctl send --from Desk --text {circular.token} {recipients}')
+    site.shell(f"x400ctl send --from Desk --text '{circular.content}' {recipients}")
     circular.answer = Answer.ACCEPTED
 
 
@@ -235,7 +223,8 @@ def an_invoice_run_waits_for_the_morning(site):
     out = site.service_host().path(endpoints.Folders.SPOOL) / 'rome/out'
     invoices = [site.ledger.submit(Path('folders', 'rome')) for _ in range(1100)]
     for invoice in invoices:
-        (out / 'invoice.tmp').write_text(invoice.token)
+        invoice.content = contents.text_file(invoice.token)
+        (out / 'invoice.tmp').write_bytes(invoice.content)
         (out / 'invoice.tmp').rename(out / invoice.token.lower())
         invoice.answer, invoice.wants_report = Answer.ACCEPTED, True
     yield (8 * HOUR - site.now()) % DAY  # until Rome opens
@@ -251,7 +240,8 @@ def the_network_is_scanned_and_drops_a_transfer(site):
             scan.sendall(b'GET / HTTP/1.0\r\n\r\n')
     paris = site.traffic['paris']
     entry = site.ledger.submit(Path('paris', 'ann'))
-    message = paris.message(entry, site.traffic['ann'], padding=9000)
+    entry.content += ' ' * 9000
+    message = paris.message(entry, site.traffic['ann'])
     with paris.tester.client(checkpoint=1) as client:
         client.bind(paris.place.name, paris.place.password)
         client.transfer(message, segments=1)

@@ -95,8 +95,9 @@ def add_terminals(site):
 
 def add_drop_folders(site):
     """x400drop serves the mailbox EDI on the site. On "branch", it uses the site as its P7 provider."""
-    partners = {'branch': f'S=Branch; {DOMAIN}', **site.more_drop_partners}
-    more = ''.join(f'  {name}:\n    addresses: [{address}]\n' for name, address in partners.items())
+    more = f'  branch:\n    addresses: [S=Branch; {DOMAIN}]\n    send-as: file\n'
+    for name, address in site.more_drop_partners.items():
+        more += f'  {name}:\n    addresses: [{address}]\n'
     changes = {'G=Bob.*C=FR': PARIS.user('bob'), '(?m)^END': more + 'END'}
     site.main_host.shell(guide.block('folders', 'Setting up', changes))
     site.branch.shell(guide.block('provider', 'Setting up and', {
@@ -116,11 +117,19 @@ def add_ldap_sync(site):
         node.shell(guide.block('ldap', 'Setting up the sync', number=1))
 
 
+def add_rules_and_quota(site):
+    """All mail is tested against the rules, and the supervisor gets a copy of the tower's mail."""
+    host = site.main_host
+    host.shell(guide.block('rules', 'Blocking a sender', {' include-distress=true': ''}))
+    host.shell(guide.block('rules', "Copying a station's traffic", {'EGLLZTZX': 'IUTAZTZX'}))
+    host.shell('x400ctl set --class server IUT-REGION default-size-quota=2G')
+
+
 def set_up(site):
     add_notifications(site)
     site.main_host.shell("x400ctl add mailbox 'Ann Smith'; x400ctl add mailbox Desk")
     for place in PARIS, BERNE:
         add_partner(site.main_host, place)
     for add in (add_console, add_aftn_gateways, add_swim_gateways, add_internet_gateway, add_terminals,
-                add_drop_folders, add_ldap_sync):
+                add_drop_folders, add_ldap_sync, add_rules_and_quota):
         add(site)

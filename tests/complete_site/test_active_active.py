@@ -29,26 +29,25 @@ def wait_all_ready(site):
 
 
 def drain_and_restart(site, node):
-    node.shell('x400ctl node drain')
-    node.wait_until('ip -brief address | grep -q "192.0.2.1[123]" || echo released')
-    node.shell('x400ctl node resume')
-    site.traffic.wait_flowing()
-    node.shell('systemctl restart x400d')
-    wait_all_ready(site)
-    site.traffic.wait_flowing()
+    with site.traffic.fault(f'{node.name} is drained'):
+        node.shell('x400ctl node drain')
+        node.wait_until('ip -brief address | grep -q "192.0.2.1[123]" || echo released')
+        node.shell('x400ctl node resume')
+    with site.traffic.fault(f'{node.name} is restarted'):
+        node.shell('systemctl restart x400d')
+        wait_all_ready(site)
 
 
 def kill(site, node, prometheus):
     """x400d is killed on the host of the gateways, and the other hosts lose power."""
     expected = [*site.notified_hosts(), node.name]
-    with site.traffic.crash():
+    with site.traffic.fault(f'{node.name} fails', is_crash=True):
         if node is site.main_host:
             node.shell('systemctl kill -s KILL x400d')
         else:
             node.power_off()
             prometheus.wait_firing('node-gone')
-        site.traffic.wait_flowing()
-        wait_for(lambda: site.notified_hosts() == expected, f'{node.name} is notified', PATIENCE)
+    wait_for(lambda: site.notified_hosts() == expected, f'{node.name} is notified', PATIENCE)
     if not node.is_on:
         node.power_on()
     wait_all_ready(site)

@@ -106,7 +106,7 @@ def move_as_planned(site, old, new):
         old.shell(for_each_gateway(guide.block(PAGE, '1. ')))
         left_behind = site.ledger.submit(Path('internet', 'ann'))
         old.shell(f'sendmail -f {site.traffic["internet"].internet} {site.traffic["ann"].internet}',
-                  f'Subject: Test\n\n{left_behind.token}\n')
+                  f'Subject: Test\n\n{left_behind.content}\n')
         left_behind.answer = Answer.ACCEPTED
         restore_on(site, old, new, old.shell(f'cat {ARCHIVE}', b''))
         for gateway in site.aftn_gateways():

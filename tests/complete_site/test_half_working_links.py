@@ -60,7 +60,7 @@ def test_mail_stays_queued_and_health_fails_until_the_links_work(site_class, tmp
             entries += traffic.send_round()
             others = [entry for entry in entries if not set(entry.path[:2]) & set(CUT_OFF)]
             traffic.wait(lambda: traffic.collect() or all(entry.arrivals for entry in others),
-                         'other mail arrives', traffic.hurry_all)
+                         'other mail arrives', traffic.hurry_counterparts)
             assert {alert['rule'] for alert in site.alerts()} >= {'gateway-blocked', 'transfers-fail'}
             assert not [entry for entry in entries
                         if entry.path.destination in CUT_OFF and (entry.arrivals or entry.reports)]

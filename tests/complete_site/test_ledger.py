@@ -2,7 +2,7 @@
 """The ledger's rules, without a site. test_site.py plants faults in real mail."""
 import pytest
 
-from . import guide
+from . import contents, guide
 from .ledger import CONFIRMATION_SECONDS, Answer, Exemption, Kind, Ledger, Path
 
 PATH = Path('ann', 'bob')
@@ -38,7 +38,7 @@ def test_the_fate_of_one_message(answer, places, report, is_queued, expected):
     entry = ledger.submit(PATH)
     entry.answer = answer
     for place in places:
-        ledger.record_arrival(entry.token, place)
+        ledger.record_arrival(entry.token, place, entry.content)
     if report is not None:
         ledger.record_report(entry.token, report)
     assert kinds(ledger, [entry.token] if is_queued else []) == expected
@@ -50,7 +50,7 @@ def test_a_requested_report_arrives_once(count, unreachable, expected):
     ledger = Ledger()
     entry = accept(ledger)
     entry.wants_report = True
-    ledger.record_arrival(entry.token, 'bob')
+    ledger.record_arrival(entry.token, 'bob', entry.content)
     for _ in range(count):
         ledger.record_report(entry.token, True)
     assert [problem.kind for problem in ledger.problems(unreachable=unreachable)] == expected
@@ -63,7 +63,7 @@ def test_order_counts_only_where_it_is_promised(is_ordered, arrivals, overtaken)
     entries = [accept(ledger, Path('ann', 'bob', is_ordered)) for _ in arrivals]
     other = accept(ledger, Path('eve', 'bob', is_ordered))
     for entry in other, *(entries[number] for number in arrivals):
-        ledger.record_arrival(entry.token, 'bob')
+        ledger.record_arrival(entry.token, 'bob', entry.content)
     assert ledger.problems() == [(Kind.OVERTAKEN, entries[n].token, entries[n].path) for n in overtaken]
 
 
@@ -71,14 +71,14 @@ def test_a_crash_excuses_only_identical_copies_of_mail_that_was_under_way():
     ledger = Ledger()
     old, repeated, changed, replayed = (accept(ledger) for _ in range(4))
     elsewhere = accept(ledger, Path('ann', 'eve'))
-    ledger.record_arrival(old.token, 'bob')
+    ledger.record_arrival(old.token, 'bob', old.content)
     old.arrivals[0] = old.arrivals[0]._replace(time=old.arrivals[0].time - 2 * CONFIRMATION_SECONDS)
     with ledger.crash({'bob'}):
-        ledger.record_arrival(changed.token, 'bob', 'other octets')
+        ledger.record_arrival(changed.token, 'bob', changed.content, 'other octets')
         later = accept(ledger)
         later.submitted += 2 * CONFIRMATION_SECONDS
     for entry in old, changed, *2 * [repeated, elsewhere, later], *3 * [replayed]:
-        ledger.record_arrival(entry.token, entry.path.destination)
+        ledger.record_arrival(entry.token, entry.path.destination, entry.content)
     assert ledger.problems() == [(Kind.DUPLICATE, entry.token, entry.path)
                                  for entry in (old, changed, replayed, elsewhere, later)]
 
@@ -105,7 +105,7 @@ def test_an_exemption_excuses_only_its_own_fault(exemption, expected):
     first, second = (accept(ledger, Path('ann', 'bob', is_ordered=True)) for _ in range(2))
     first.exemptions.add(exemption)
     for entry in second, first, first:
-        ledger.record_arrival(entry.token, 'bob')
+        ledger.record_arrival(entry.token, 'bob', entry.content)
     assert kinds(ledger) == expected
 
 
@@ -114,5 +114,43 @@ def test_a_broker_may_hold_back_only_one_message():
     with ledger.crash(set(), brokers={'ann'}):
         entries = [accept(ledger, Path('ann', 'bob', is_ordered=True)) for _ in range(3)]
     for number in 2, 0, 1:
-        ledger.record_arrival(entries[number].token, 'bob')
+        ledger.record_arrival(entries[number].token, 'bob', entries[number].content)
     assert ledger.problems() == [(Kind.OVERTAKEN, entries[1].token, entries[1].path)]
+
+
+def is_altered(sent, received):
+    ledger = Ledger()
+    entry = accept(ledger)
+    entry.content = sent
+    ledger.record_arrival(entry.token, 'bob', received)
+    return kinds(ledger) == [Kind.ALTERED]
+
+
+@pytest.mark.parametrize('make', [contents.text, contents.file])
+def test_each_byte_of_the_content_counts(make):
+    sent = make('MAIL-000001')
+    data = sent if isinstance(sent, bytes) else sent.encode()
+    assert not is_altered(sent, data)
+    assert is_altered(sent, data + b' ')
+    for position, byte in enumerate(data):
+        for replacement in b'', bytes([byte ^ 0x20]):
+            assert is_altered(sent, data[:position] + replacement + data[position + 1:])
+
+
+def test_only_a_text_may_change_its_line_endings():
+    assert not is_altered('A\nB', b'A\r\nB\r\n')
+    assert is_altered(b'A\nB', b'A\r\nB')
+
+
+@pytest.mark.parametrize('times, expected', [
+    ([(1, 2), (10, 11), (12, 27), (28, 29)], (16, 7)),
+    ([(11, 23), (24, 44)], (21, 3)),  # Mail stops again after the first message.
+    ([(9, 21), (11, 26)], (11, 6)),  # The first message had passed before the fault.
+    ([(second, second + 1) for second in range(30)], (1, 0))])
+def test_the_delay_of_a_fault_from_second_10_to_20(times, expected):
+    ledger = Ledger()
+    for path, (submitted, arrived) in [(Path('eve', 'bob'), (15, 20)), *((PATH, pair) for pair in times)]:
+        entry = accept(ledger, path)
+        ledger.record_arrival(entry.token, 'bob', entry.content)
+        entry.submitted, entry.arrivals = submitted, [entry.arrivals[0]._replace(time=arrived)]
+    assert ledger.delay(PATH, 10, 20) == expected

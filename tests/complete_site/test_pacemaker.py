@@ -1,9 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The complete site under Pacemaker survives the failure of each host, and can be restored in place."""
 import contextlib
-import functools
 import re
-import time
 
 import pytest
 
@@ -13,14 +11,10 @@ from harness.pacemaker import PATIENCE, VIP
 from . import guide
 from .conftest import needs_site
 from .forms import Pacemaker
-from .ledger import Path
 from .prometheus import Prometheus
+from .recovery import fail_node, rejoin, shorten_postfix_retries
 
 pytestmark = needs_site('pacemaker')
-
-MEASURED_PATHS = {'P1': Path('berne', 'paris'), 'Internet': Path('internet', 'paris'),
-                  'drop': Path('folders', 'paris')}
-QUICK_POSTFIX = 'postconf minimal_backoff_time=1s maximal_backoff_time=2s queue_run_delay=1s'
 
 
 @pytest.fixture(name='site')
@@ -35,33 +29,6 @@ def exchange(site):
     entries = site.traffic.send_round()
     site.traffic.check()
     assert [entry.path for entry in entries if not entry.arrivals] == []
-
-
-@contextlib.contextmanager
-def interruption(form, site, cause, bound, is_crash=False):
-    """Measures how long Paris receives nothing, for each kind of mail."""
-    site.traffic.wait_flowing()
-    began = time.time()
-    with site.traffic.crash() if is_crash else contextlib.nullcontext():
-        yield
-        site.traffic.wait_flowing(MEASURED_PATHS.values(), is_unaided=True)
-        for kind, path in MEASURED_PATHS.items():
-            pause = site.ledger.longest_pause(path, began)
-            form.figure(f'{cause}: longest pause in {kind} mail, s', pause, bound)
-        site.traffic.wait_flowing()
-
-
-def fail_node(site, node):
-    expected = [*site.fenced, node.name]
-    node.power_off()
-    wait_for(lambda: site.fenced == expected, f'{node.name} is fenced', PATIENCE)
-
-
-def rejoin(site, host):
-    before = site.roles()
-    host.power_on()
-    site.wait_complete()
-    assert site.roles() == before
 
 
 def fail_each_node(site, measured):
@@ -94,18 +61,22 @@ def fail_witness(site, measured):
 
 
 def test_each_host_fails_in_turn(site, form):
-    for node in site.nodes:
-        node.shell(QUICK_POSTFIX)
-    site.service_host().shell('postfix reload')
-    measured = functools.partial(interruption, form, site)
-    with site.traffic.flowing({name: 0.5 for path in MEASURED_PATHS.values() for name in path[:2]}):
+    @contextlib.contextmanager
+    def measured(cause, bound, is_crash=False):
+        site.traffic.wait_flowing()
+        with site.traffic.fault(cause, is_crash, is_unaided=True) as delays:
+            yield
+        form.figure(f'{cause}: longest pause, s', max(one.longest_pause for one in delays.values()), bound)
+
+    shorten_postfix_retries(site)
+    with site.traffic.flowing(dict.fromkeys(('berne', 'internet', 'folders', 'paris'), 0.5)):
         fail_each_node(site, measured)
         fail_witness(site, measured)
     site.traffic.check()
     assert len(site.fenced) == 3
-    for kind, path in MEASURED_PATHS.items():
-        form.floor(f'{kind} messages delivered', sum(entry.path == path and bool(entry.arrivals)
-                                                     for entry in site.ledger.all()), 100)
+    for source in 'berne', 'internet', 'folders':
+        delivered = sum(entry.path[:2] == (source, 'paris') for entry in site.ledger.all() if entry.arrivals)
+        form.floor(f'messages delivered from {source}', delivered, 100)
 
 
 @contextlib.contextmanager

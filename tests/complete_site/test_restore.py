@@ -72,7 +72,6 @@ def test_the_site_is_lost_and_restored(site_class, tmp_path, same_day):
         open_aftn_channels(site, spare)
 
         traffic['berne'].reopen()
-        site.retry_queues()
         with traffic.flowing():
             traffic.wait_flowing()
         traffic.check()

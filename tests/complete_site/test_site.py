@@ -41,6 +41,8 @@ def check_all_paths_work(site):
 def test_every_shipped_unit_runs_and_every_path_works(site_class, tmp_path, same_day):
     with site_class(tmp_path) as site:
         check_all_paths_work(site)
+        of_tower = [entry for entry in site.ledger.all() if 'tower' in entry.path]
+        assert len(site.ctl('mailbox list Supervisor')) == len(of_tower)
         assert shipped_units(site) <= units_in_use(site)
         assert any(host.run('ls /var/backups/x400d/site-*').stdout for host in site.nodes)
         site.wait_healthy()
@@ -79,11 +81,31 @@ def plant_false_report(site):
     return [(Kind.LOST, entry.token), (Kind.FALSE_DELIVERY_REPORT, entry.token)]
 
 
+def plant_altered_file(site):
+    """One bit changes on the disk before the application reads the file."""
+    entry = site.traffic.send('paris', 'folders')
+    [(path, data)] = wait_for(lambda: [(path, data) for path, data in site.traffic['folders'].files('*/in/*')
+                                       if data == entry.content], 'the file arrives')
+    path.write_bytes(data[:-1] + bytes([data[-1] ^ 1]))
+    wait_for(lambda: site.traffic.collect() or entry.reports, 'the report arrives')
+    return [(Kind.ALTERED, entry.token)]
+
+
+def plant_altered_text(site):
+    """One letter changes on the way to the site."""
+    paris = site.traffic['paris']
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(paris, 'enqueue', lambda octets: paris.outbox.append(octets.replace(b'LINE', b'LANE')))
+        entry = site.traffic.send('paris', 'ann')
+    wait_for(lambda: site.traffic.collect() or entry.reports, 'the report arrives')
+    return [(Kind.ALTERED, entry.token)]
+
+
 @needs_site()
 def test_the_ledger_finds_planted_faults(tmp_path):
     with SingleHost(tmp_path) as site:
         expected = []
-        for plant in plant_loss, plant_duplicate, plant_false_report:
+        for plant in plant_loss, plant_duplicate, plant_false_report, plant_altered_file, plant_altered_text:
             expected += plant(site)
             assert faults(site) == expected
 

@@ -76,6 +76,8 @@ def change_under_traffic(site, change, packages):
     traffic.check(unreachable=['Berne'])
     assert 'Berne' in traffic.queued().values()
     traffic['berne'].reopen()
+    if packages == OLD:  # That release may wait for ten minutes before its next attempt.
+        site.shell('x400ctl connector open Berne')
     traffic.check()
     site.wait_healthy()
 

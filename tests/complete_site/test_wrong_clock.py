@@ -8,6 +8,7 @@ from .forms import SingleHost
 from .site_clock import SiteClock
 
 HOUR, YEAR = 3600, 365 * 86400
+LONGEST_RETRY_INTERVAL = 600
 
 
 class Records:
@@ -69,7 +70,8 @@ def test_the_clock_is_a_year_ahead_and_a_year_behind(site_class, tmp_path, same_
                      'the alert clears')
             records.check()
         traffic['berne'].reopen()
-        site.retry_queues()
+        if isinstance(site, SingleHost):
+            clock.advance(LONGEST_RETRY_INTERVAL)
         with traffic.flowing():
             traffic.wait_flowing()
         traffic.check()

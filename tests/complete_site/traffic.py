@@ -48,7 +48,7 @@ def make_endpoints(site):
     yield endpoints.Folders(site, 'folders', 'EDI', folders)
     yield endpoints.RemoteFolders(site, 'branch', 'Branch', {'folders': 'office'})
     yield endpoints.Internet(site, 'internet')
-    yield from (endpoints.Partner(site, place) for place in (PARIS, BERNE))
+    yield from (site.partner_class(site, place) for place in (PARIS, BERNE))
     yield endpoints.AftnCentre(site, 'aftn', 'BAAAZPZX', 'AFTNLAND', 5000, form=aftn.ITA2, digits=3)
     yield endpoints.SwimApplication(site, 'swim', 'IUTBZPZX', 'amhs')
     if site.has_second_gateways:
@@ -139,13 +139,18 @@ class Traffic:
             with self.locks[name]:
                 endpoint.hurry()
         self.site.expire_dead_connections()
+        self.make_branch_log_in()
 
-    def hurry_all(self):
-        self.hurry_counterparts()
-        self.site.retry_queues()
+    def make_branch_log_in(self):
+        """x400drop looks for new mail only every five minutes, unless it has a file to send."""
+        outstanding = [entry.path for entry in self.ledger.outstanding()]
+        has_mail = any(path.destination == 'branch' for path in outstanding)
+        is_sending = any(path.source == 'branch' for path in outstanding)
+        if has_mail and not is_sending:
+            self.send('branch', 'folders')
 
     def wait(self, condition, what, hurry):
-        """The default retry intervals are too long for a test, so hurry() is called now and then."""
+        """The timers of the counterparts are too long for a test, so hurry() is called now and then."""
         def is_met():
             nonlocal hurried
             if condition():
@@ -159,8 +164,8 @@ class Traffic:
         wait_for(is_met, what, PATIENCE, every=0.3)
 
     def wait_flowing(self, paths=None, is_unaided=False):
-        """While mail is flowing, waits until a message that is sent from now on arrives on each path. x400d
-        must resume by itself. If is_unaided is set, so must its counterparts."""
+        """While mail is flowing, waits until a message that is sent from now on arrives on each path. Our
+        programs must resume by themselves. If is_unaided is set, so must their counterparts."""
         def silent_paths():
             return set(paths or self.paths) - {entry.path for entry in self.ledger.all()[first:]
                                                if entry.arrivals}
@@ -170,6 +175,21 @@ class Traffic:
             self.wait(lambda: not silent_paths(), 'mail flows',
                       (lambda: None) if is_unaided else self.hurry_counterparts)
         assert not silent_paths()
+
+    @contextlib.contextmanager
+    def fault(self, name, is_crash=False, is_unaided=False):
+        """While mail is flowing, a fault lasts as long as this context. Afterwards, this waits until all
+        paths work, prints the Delay of each path, and stores it in the dictionary that it has yielded."""
+        delays, began = {}, time.time()
+        with self.crash() if is_crash else contextlib.nullcontext():
+            yield delays
+            ended = time.time()
+            self.wait_flowing(is_unaided=is_unaided)
+        delays.update({path: self.ledger.delay(path, began, ended) for path in self.paths})
+        print(f'{name}, for {ended - began:.1f} s: the longest pause, and the first message after its end')
+        for path, delay in delays.items():
+            print(f'  {path.source + " to " + path.destination:24}'
+                  f'{delay.longest_pause:6.1f} s{delay.first_message:6.1f} s', flush=True)
 
     # ---- the check ------------------------------------------------------------------------------
 
@@ -205,9 +225,9 @@ class Traffic:
             return not is_expecting_mail and set(queued.values()) <= set(unreachable)
 
         with contextlib.suppress(AssertionError):  # The assertions below name the messages.
-            self.wait(has_settled, 'all mail has arrived', self.hurry_all)
+            self.wait(has_settled, 'all mail has arrived', self.hurry_counterparts)
         problems = self.problems(unreachable)
-        assert not problems, problems
+        assert not problems, [(problem.kind, self.ledger.entries[problem.token]) for problem in problems]
         stuck = {token: place for token, place in self.queued().items() if place not in unreachable}
         assert not stuck, f'still queued: {stuck}'
         assert {entry.token for entry in self.ledger.bounced()} == self.expected_bounces
