@@ -18,7 +18,6 @@ objects:
     stack: cn=Configuration/cn=Servers/cn=LONDON/cn=TCP
     remote-mta-name: PEER
     remote-hosts: 192.0.2.81
-    open-interval: 30
     address-spaces: C=GB; A= ; P=PEER
 
   # This remote MTA sees another address, so another node sends its mail.
@@ -27,5 +26,4 @@ objects:
     local-address: 192.0.2.13
     remote-mta-name: OLD
     remote-hosts: 192.0.2.82
-    open-interval: 30
     address-spaces: C=GB; A= ; P=OLD

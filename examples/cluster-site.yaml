@@ -20,5 +20,4 @@ objects:
     remote-mta-name: PEER
     remote-hosts: 192.0.2.80
     outgoing-t-selector: PEER
-    open-interval: 30
     address-spaces: C=GB; A= ; P=PEER
