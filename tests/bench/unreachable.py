@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Relays to a healthy partner while 1,000 other partners, each with a queued message, refuse connections.
 The measurement starts when their outage does, because retries are most frequent then. The baseline is the
-same site with an open-interval that prevents retries."""
+same site without mail for these partners."""
 import argparse
 import pathlib
 import shutil
@@ -23,16 +23,17 @@ def relay_once(build: pathlib.Path, scratch: str, messages: int, retries: bool) 
     partners = [site.Place(f'down{n}', relay.side.address, relay.side.port) for n in range(PARTNERS)]
     for partner in partners:
         relay.site['objects'][here.connector(partner)] = site.connector(
-            here, partner, **{'open-interval': None if retries else 3600})
+            here, partner, **{'open-interval': None})
     relay.mta.write_site(relay.site)
 
     def all_are_retrying() -> bool:
         return sum(row['state'] == 'retrying' for row in relay.mta.ctl('connector', 'list')) == PARTNERS
 
     with relay:
-        recipients = [word for partner in partners for word in ('--to', partner.user('bob'))]
-        relay.mta.ctl('send', '--from', here.user('ann'), '--text', 'Hello', *recipients)
-        mta.wait_for(all_are_retrying, 'all partners have refused a connection')
+        if retries:
+            recipients = [word for partner in partners for word in ('--to', partner.user('bob'))]
+            relay.mta.ctl('send', '--from', here.user('ann'), '--text', 'Hello', *recipients)
+            mta.wait_for(all_are_retrying, 'all partners have refused a connection')
         run = relay.measure(measure.KIB, SESSIONS, messages)
     shutil.rmtree(relay.mta.directory)
     return {'rate': messages / run['seconds'], 'cpu-ms': 1000 * run['cpu'] / messages}

@@ -191,11 +191,29 @@ static void wake_orphans(const struct mta *mta, struct mta_queue *q)
     mta_queue_wake(q, INT64_MAX - 1);
 }
 
+/* A queue that has a connector attached becomes an orphan only through a configuration change. The
+ * result is cached, because looking up thousands of connectors would dominate every batch. */
+static bool are_attached_queues_configured(struct mta *mta)
+{
+    if (mta->batch->configured_as_of == mta->route_changes)
+        return true;
+    LIST_FOR(struct mta_queue, q, &mta->queues->all, link) {
+        if (q->ops && is_orphan(mta, q))
+            return false;
+    }
+    mta->batch->configured_as_of = mta->route_changes;
+    return true;
+}
+
 static size_t redecide_orphans(struct mta *mta, size_t most)
 {
+    const bool skips_attached = are_attached_queues_configured(mta);
     size_t done = 0;
 
     LIST_FOR(struct mta_queue, q, &mta->queues->all, link) {
+        if (q->ops && skips_attached)
+            continue;
+
         const bool has_unheld = q->ready_count || !list_empty(&q->waiting);
         const struct conf_object *renamed =
             has_unheld || q->held_count ? directory_successor(mta_directory(mta), q->dn) : NULL;

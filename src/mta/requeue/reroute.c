@@ -404,11 +404,16 @@ bool mta_item_reroute_refused(struct mta *mta, struct mta_item *item, const stru
     return false;
 }
 
-static void divert_queue(struct mta *mta, struct mta_queue *q, int max_attempts, const char *text)
+static void mark_diverted(struct mta_queue *q, int max_attempts, const char *text)
 {
     q->open_retry = true;
     q->rerouting.max_attempts = max_attempts;
     snprintf(q->rerouting.why, sizeof(q->rerouting.why), "%s", text ? text : "");
+}
+
+static void divert_queue(struct mta *mta, struct mta_queue *q, int max_attempts, const char *text)
+{
+    mark_diverted(q, max_attempts, text);
     mta_diversion_look_for_routes(mta);
     mta_diversion_begin(mta, q);
     mta_run_batch(mta);
@@ -422,11 +427,36 @@ void mta_queue_begin_probation(struct mta *mta, struct mta_queue *q)
     divert_queue(mta, q, MTA_OPENS_UNLIMITED, "connections are accepted, but keep failing");
 }
 
-void mta_queue_open_failed_early(struct mta *mta, struct mta_queue *q, int max_attempts,
-                                 const char *text)
+static void divert_from_down_link(struct mta *mta, struct mta_queue *q, int max_attempts,
+                                  const char *text)
 {
     q->on_probation = false;
     divert_queue(mta, q, max_attempts, text);
+    mta_clearance_withdraw(mta, q);
+}
+
+static bool may_share_batch(const struct mta *mta, struct mta_queue *q)
+{
+    if (mta_now(mta) >= mta->batch->gathers_until || mta_queue_link_state(q) != MTA_LINK_DOWN)
+        return false;
+    return !mta_queue_distress(q) && !mta_queue_keeps_order(mta, q);
+}
+
+/* Diverting a queue visits all queues, which would take quadratic time when many peers are down.
+ * Repeated failures that come close together therefore share one batch. */
+void mta_queue_open_failed_early(struct mta *mta, struct mta_queue *q, int max_attempts,
+                                 const char *text)
+{
+    enum { GATHER_MS = 100 };
+
+    if (!may_share_batch(mta, q)) {
+        mta->batch->gathers_until = mta_now(mta) + GATHER_MS;
+        divert_from_down_link(mta, q, max_attempts, text);
+        return;
+    }
+    mark_diverted(q, max_attempts, text);
+    mta_diversion_begin(mta, q);
+    mta->io->ops->timer_set(mta->batch->timer, mta->batch->gathers_until - mta_now(mta));
     mta_clearance_withdraw(mta, q);
 }
 
@@ -434,7 +464,7 @@ void mta_queue_open_failed(struct mta *mta, struct mta_queue *q, int max_attempt
 {
     q->open_failures++;
     mta_failed_opens_note(mta, q);
-    mta_queue_open_failed_early(mta, q, max_attempts, text);
+    divert_from_down_link(mta, q, max_attempts, text);
 }
 
 void mta_queue_end_open_retry(struct mta_queue *q)
