@@ -6,7 +6,8 @@ import socket
 import pytest
 
 from harness import apdu
-from harness.mta import HANGS
+from harness.api import Api
+from harness.mta import HANGS, wait_for
 from harness.p1client import MODES, NORMAL, RTTR_FORMS, P1Client, P1Error
 from harness.site import Place, site
 
@@ -142,6 +143,47 @@ def test_stranger_is_refused_with_one_event_9301(world):
     [event] = scene.mta.wait_event(9301)
     for wanted in (STRANGER, scene.place.address, scene.client.name, 'to client'):
         assert wanted in str(event)
+
+
+def test_a_rejection_describes_only_the_connector_with_the_given_name(world):
+    place, client, oslo = Place('london'), Place('client', port=1), Place('oslo', port=1)
+    others = [(Place(name, port=1, password='other'), {'identify-by': criteria})
+              for name, criteria in [('athens', ['address']), ('rome', ['address', 'mta-name', 'password'])]]
+    second = f'{place.server}/cn=Second'
+    objects = site(place, [*others, client, (oslo, {'stack': second})])
+    objects['objects'][second] = {'local-addresses': [place.address], 'port': 0}
+    mta = world.mta(place, objects).start()
+
+    def rejection(name, password, source):
+        before = len(mta.events(48, 51, 9301))
+        with P1Client(place.address, place.port, source=source) as p1, pytest.raises(P1Error):
+            p1.bind(name, password)
+        [event] = wait_for(lambda: mta.events(48, 51, 9301)[before:], 'the event')
+        return event['number'], event['fields']['candidates']
+
+    assert rejection('client', client.password, STRANGER) == (
+        9301, f'to client: the address is not in remote-hosts ({client.address})')
+    assert rejection('client', 'wrong', client.address) == (
+        48, 'to client: the password does not match (case-sensitive)')
+    assert rejection('oslo', oslo.password, oslo.address) == (
+        9301, 'to oslo: the connector uses the stack Second')
+    _, candidates = rejection('nobody', 'wrong', STRANGER)
+    assert all(f'to {name}: ' in candidates for name in ('athens', 'client', 'rome'))
+
+
+def test_the_notice_of_a_wrong_address_says_that_the_partner_has_corrected_it(world):
+    scene = Scene(world)
+
+    def notice():
+        return ''.join(a['summary'] for a in Api(scene.mta).get('/v1/attention') if a['rule'] == 'refused')
+
+    scene.bound().release()
+    with scene.connect(source=STRANGER) as client, pytest.raises(P1Error):
+        client.bind(scene.client.name, scene.client.password)
+    assert 'has since' not in wait_for(notice, 'the notice')
+    scene.bound().release()
+    assert notice().startswith(f'client tried to connect from {STRANGER}, which is not in remote-hosts. '
+                               'It has since connected from a listed address')
 
 
 def test_wrong_transport_selector_is_event_4293(world):

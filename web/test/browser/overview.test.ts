@@ -104,7 +104,7 @@ test('adding an address comes first only after the right name and password', asy
   assert.equal(await ada.page.locator('.alerts .primary').count(), 0);
   await banner('ok', 'Mail is flowing');
   await call();
-  await ada.sees(`PARIS is connecting from ${paris.address}, which is not in remote-hosts`);
+  await ada.sees(`PARIS tried to connect from ${paris.address}, which is not in remote-hosts`);
   await ada.sees(primary);
   await ada.sees(ada.row(/^to Parisrefused/));
   await ada.seesNo(ada.page.locator('.verdict[data-tone=ok]'));

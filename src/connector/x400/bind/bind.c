@@ -31,9 +31,10 @@ int x400_bind_build(struct x400 *x, const struct x400_profile *p, enum p1_creden
 struct judgement {
     struct x400_connector *connector;     /* of the caller, or NULL */
     unsigned fitness;                     /* of this connector */
-    struct x400_connector *nearest;       /* the one with the fewest mismatches */
+    struct x400_connector *nearest;       /* the one that the caller most likely means */
     unsigned mismatches;                  /* of the nearest */
     struct buf candidates;                /* rejected connectors, with reasons */
+    struct x400_connector *but_for_stack; /* one on another stack that has the caller's name */
     struct x400_connector *but_for_tls;   /* one that only TLS or the certificate rules out */
     struct tls_verdict tls;               /* why */
     struct x400_connector *but_for_proof; /* likewise for strong authentication */
@@ -41,7 +42,7 @@ struct judgement {
     struct x400_proof proof; /* that connector has accepted, if it is strong */
 };
 
-/* Of connectors with as many mismatches, the one whose name the caller has given is nearer. */
+/* A wrong name counts for slightly more than any other mismatch. */
 static unsigned weight(unsigned mismatches)
 {
     return 2 * (unsigned)__builtin_popcount(mismatches) + !!(mismatches & X400_NAME);
@@ -107,6 +108,21 @@ static bool is_named(const struct x400_connector *c, const struct p1_bind *bind)
     return p1_name_equal(bind->mta_name, slice_str(c->profile.remote_name), false);
 }
 
+static bool has_given_name(const struct x400_connector *c, const struct p1_bind *bind)
+{
+    return c && bind->mta_name.len && is_named(c, bind);
+}
+
+static bool is_nearer(const struct judgement *j, const struct x400_connector *c,
+                      unsigned mismatches, const struct p1_bind *bind)
+{
+    if (!j->nearest)
+        return true;
+    if (has_given_name(c, bind) != has_given_name(j->nearest, bind))
+        return has_given_name(c, bind);
+    return weight(mismatches) < weight(j->mismatches);
+}
+
 /* Only for a caller that fits otherwise: strangers cost no signature check. */
 static void prefer_if_proven(struct judgement *j, struct x400_connector *c,
                              const struct x400_evidence *e)
@@ -134,8 +150,11 @@ static void judge(struct x400_assoc *a, const struct x400_evidence *e, struct ju
         if (c->base.removed)
             continue;
         m = x400_mismatches(&c->profile, &a->called->profile, e);
-        if (m & X400_OTHER_STACK)
+        if (m & X400_OTHER_STACK) {
+            if (has_given_name(c, e->bind))
+                j->but_for_stack = c;
             continue;
+        }
         if (m == 0 && !passes_tls(a, c, j))
             continue;
         if (m == 0 && c->profile.strong) {
@@ -144,7 +163,7 @@ static void judge(struct x400_assoc *a, const struct x400_evidence *e, struct ju
         }
         if (m == 0)
             prefer(j, c, e);
-        if (!j->nearest || weight(m) < weight(j->mismatches)) {
+        if (is_nearer(j, c, m, e->bind)) {
             j->nearest = c;
             j->mismatches = m;
         }
@@ -379,14 +398,31 @@ static void recover(struct x400_assoc *a, const struct stack_open *open,
     stack_refuse(a->stack, P1_BIND_AUTHENTICATION_ERROR, x400_now(a->x));
 }
 
+/* If a connector has the caller's MTA name, the mismatches of the other connectors are irrelevant,
+ * and an operator would mistake them for the cause. */
+static void narrow_candidates(struct judgement *j, const struct x400_evidence *e)
+{
+    if (has_given_name(j->nearest, e->bind)) {
+        buf_reset(&j->candidates);
+        x400_explain(&j->nearest->profile, j->mismatches, e, &j->candidates);
+    } else if (j->but_for_stack) {
+        j->nearest = NULL;
+        buf_reset(&j->candidates);
+        buf_printf(&j->candidates, "%s: the connector uses the stack %s",
+                   conf_dn_leaf(j->but_for_stack->base.dn),
+                   conf_dn_leaf(j->but_for_stack->profile.stack_dn));
+    } else if (!j->nearest) {
+        buf_text(&j->candidates, "none (no connector uses this stack)");
+    }
+}
+
 static void refuse_unknown(struct x400_assoc *a, const struct x400_evidence *e, struct judgement *j)
 {
     const char *why =
         "no connector is configured for the remote MTA on the stack that it connected to";
     struct buf mismatches;
 
-    if (!j->nearest)
-        buf_text(&j->candidates, "none (no connector uses this stack)");
+    narrow_candidates(j, e);
     tell_refusal(a, e, j);
     buf_init(&mismatches, LIMIT_EVENT_TEXT);
     if (j->nearest)

@@ -22,7 +22,7 @@ bool client_of_events(const struct control_alert *a, struct io_addr *client)
     return io_addr_parse(address, 0, client) == X4_OK;
 }
 
-static bool has_succeeded_since(const struct mta_flow *flow, const struct control_alert *a)
+bool has_succeeded_since(const struct mta_flow *flow, const struct control_alert *a)
 {
     return !flow->flow.failures && flow->flow.succeeded_ms > a->last_ms;
 }

@@ -232,7 +232,7 @@ static const char *offer_host(const struct subject *s, struct finding *f,
         return NULL;
     io_addr_print(caller, false, text);
     offer(f, "add-host", TEXT("%s/%s", text, strchr(text, ':') ? "128" : "32"));
-    return TEXT("%s is connecting from %s, which is not in remote-hosts. %s", mta_name, text,
+    return TEXT("%s tried to connect from %s, which is not in remote-hosts. %s", mta_name, text,
                 remark);
 }
 
@@ -282,11 +282,16 @@ void offer_refused_attribute(const struct subject *s, struct finding *f)
 static const char *offer_claimed_host(const struct subject *s, struct finding *f)
 {
     const struct control_alert *a = s->incident->alerts;
+    const struct mta_queue *queue = mta_find_queue(s->c->p.mta, f->object);
+    const char *remark = "The MTA name alone does not prove its identity";
     struct io_addr caller;
 
     if (!a->mta_name || !client_of_events(a, &caller))
         return NULL;
-    return offer_host(s, f, &caller, a->mta_name, "The MTA name alone does not prove its identity");
+    if (queue && has_succeeded_since(&queue->flows[MTA_WAY_IN], a))
+        remark = "It has since connected from a listed address. Do not add the rejected address "
+                 "unless the partner confirms it";
+    return offer_host(s, f, &caller, a->mta_name, remark);
 }
 
 /* Like control_alert_refusal(), but ignores a rejected dialogue mode unless inbound mail is

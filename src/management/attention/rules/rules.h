@@ -123,6 +123,8 @@ const char *offer_proven_host(const struct subject *s, struct finding *f);
 void offer_refused_attribute(const struct subject *s, struct finding *f);
 /* Returns true if there is evidence that the condition reported by the events has ended. */
 bool events_are_resolved(const struct subject *s, const struct control_alert *alert);
+/* Returns true if the flow is working, and has had a success after the last of the events. */
+bool has_succeeded_since(const struct mta_flow *flow, const struct control_alert *alert);
 /* Returns true if the events are about failed outbound connections. */
 bool is_failed_connection(const struct control_alert *alert);
 /* Parses the address of the client in the last event. Returns false if it has none. */
