@@ -38,6 +38,7 @@ void connectors_configure(struct connectors *all);
 /* Closes the listeners and lets transfers finish, for at most stop-timeout. Calls done once, when
  * no association is left. */
 void connectors_drain(struct connectors *all, void (*done)(void *ctx), void *ctx);
+bool connectors_are_stopping(const struct connectors *all); /* after connectors_drain() */
 
 /* ---- state and commands (operations.c) ------------------------------------------------------- */
 

@@ -289,6 +289,11 @@ void connectors_drain(struct connectors *all, void (*done)(void *ctx), void *ctx
     all->io->ops->timer_set(all->drain_timer, 0);
 }
 
+bool connectors_are_stopping(const struct connectors *all)
+{
+    return all->draining;
+}
+
 /* ---- the whole ------------------------------------------------------------------------------- */
 
 struct mta_kinds connectors_routing(const struct connector_kind *const *kinds)

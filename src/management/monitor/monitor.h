@@ -29,7 +29,8 @@ json_t *control_counts(const struct control *c);
 
 /* ---- nodes.c --------------------------------------------------------------------------------- */
 
-const char *control_why_not_ready(const struct mta *mta); /* NULL: this node is ready */
+bool control_is_stopping(const struct control *c);
+const char *control_why_not_ready(const struct control *c); /* NULL: this node is ready */
 /* Describes this node (API type ClusterNode), without its queues. */
 json_t *control_own_node(const struct control *c);
 /* Lists all nodes, sorted by name. A node that has been started several times appears once. */

@@ -15,7 +15,14 @@
 
 /* ---- this node ------------------------------------------------------------------------------- */
 
-const char *control_why_not_ready(const struct mta *mta)
+/* A node that is frozen or fenced is described as such, because that is the more serious state. */
+bool control_is_stopping(const struct control *c)
+{
+    return connectors_are_stopping(c->p.connectors) &&
+           mta_node_state(c->p.mta) <= MTA_NODE_DRAINING;
+}
+
+const char *control_why_not_ready(const struct control *c)
 {
     static const char *const texts[] = {
         [MTA_NODE_DRAINING] =
@@ -27,13 +34,15 @@ const char *control_why_not_ready(const struct mta *mta)
             "the node is exiting: it was declared dead, or the database has lost its commits",
     };
 
-    return texts[mta_node_state(mta)];
+    if (control_is_stopping(c))
+        return "connections are refused: x400d is stopping";
+    return texts[mta_node_state(c->p.mta)];
 }
 
 void control_add_node_faults(const struct control *c, json_t *faults)
 {
-    if (control_why_not_ready(c->p.mta))
-        control_add_fault(faults, "node", c->p.node, json_string(control_why_not_ready(c->p.mta)));
+    if (control_why_not_ready(c))
+        control_add_fault(faults, "node", c->p.node, json_string(control_why_not_ready(c)));
     if (control_why_outdated(c))
         control_add_fault(
             faults, "node", c->p.node,
@@ -76,7 +85,8 @@ static const char *why_broken(const struct control *c, const json_t *faults)
 
 static const char *own_state(const struct control *c, bool has_fault)
 {
-    const enum mta_node_state state = mta_node_state(c->p.mta);
+    const enum mta_node_state state =
+        control_is_stopping(c) ? MTA_NODE_DRAINING : mta_node_state(c->p.mta);
 
     if (state == MTA_NODE_DRAINING && mta_node_ops(c->p.mta)->has_handed_over(c->p.mta) &&
         !connectors_have_bound_connections(c->p.connectors))
@@ -91,7 +101,7 @@ json_t *control_own_node(const struct control *c)
 {
     const struct mta *mta = c->p.mta;
     json_t *faults = control_faults(c);
-    const char *why = control_why_not_ready(mta);
+    const char *why = control_why_not_ready(c);
 
     if (!why)
         why = why_broken(c, faults);
@@ -281,6 +291,13 @@ static void drain(struct control *c, const struct admin_query *query, bool on,
 {
     if (!control_check_target_node(c, query, reply))
         return;
+    if (!on && connectors_are_stopping(c->p.connectors)) {
+        admin_reply_error(
+            reply, X4_ESTATE,
+            "node %s is stopping and cannot be resumed; start it again after it has stopped",
+            c->p.node);
+        return;
+    }
     log_command(c, c->p.node, on ? "drain" : "resume", reply);
     mta_node_drain(c->p.mta, on);
     admin_reply_json(reply, this_node(c));
@@ -319,7 +336,7 @@ void control_claim_address(void *ctx, const struct admin_query *query, struct ad
     }
     faults = control_faults(c);
     claim = connectors_claim_address(c->p.connectors, &address, strcmp(owner, c->p.node) == 0,
-                                     !control_why_not_ready(c->p.mta) && why_broken(c, faults));
+                                     !control_why_not_ready(c) && why_broken(c, faults));
     json_decref(faults);
     if (strcmp(owner, c->p.node) == 0 || cluster_node_is_running(c, owner))
         why = json_string(reasons[claim]);

@@ -13,6 +13,7 @@
 #include "management/common/context.h"
 #include "management/events/alerts.h"
 #include "management/monitor/connector_condition.h"
+#include "management/monitor/monitor.h"
 #include "mta/core/node.h"
 
 const char *const verdict_levels[] = {
@@ -381,7 +382,11 @@ json_t *verdict_from(const struct control *c, json_t *digest)
         level = ALERT_CRITICAL;
     buf_init(&headline, CONF_DN_MAX + CONTROL_TEXT);
     buf_init(&detail, CONF_DN_MAX + CONTROL_TEXT);
-    if (level != ALERT_NOTICE) {
+    if (!c->cluster_view && control_is_stopping(c)) {
+        level = ALERT_CRITICAL;
+        buf_text(&headline, "The MTA is stopping");
+        buf_text(&detail, "It is finishing its transfers, and accepts no connections.");
+    } else if (level != ALERT_NOTICE) {
         describe_worst_alert(&headline, &detail, &f);
     } else if (control_first_count(c) != FIRST_COUNT_DONE || control_awaits_loss_alert(c)) {
         level = ALERT_WARNING;

@@ -25,13 +25,18 @@ static bool is_any_other_ready(const struct control *c)
 bool node_is_not_ready(const struct subject *s, struct finding *f)
 {
     switch (mta_node_state(s->c->p.mta)) {
+    /* This includes a single node that is stopping, because a planned restart should notify nobody.
+     * The health status shows the stop (verdict.c). */
+    case MTA_NODE_READY: return false;
     case MTA_NODE_FROZEN: f->headline = "The database is not responding"; break;
-    case MTA_NODE_DRAINING: f->headline = "A node is drained"; break;
+    case MTA_NODE_DRAINING:
+        f->headline = control_is_stopping(s->c) ? "A node is stopping" : "A node is drained";
+        break;
     default: f->headline = "A node is not working";
     }
-    f->text = control_why_not_ready(s->c->p.mta);
+    f->text = control_why_not_ready(s->c);
     offer(f, "cluster", NULL);
-    return f->text != NULL;
+    return true;
 }
 
 bool node_is_drained(const struct subject *s, struct finding *f)
