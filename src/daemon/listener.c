@@ -41,6 +41,17 @@ int daemon_listen(const struct daemon_listener *l, char name[DAEMON_LISTENER_NAM
     return fd;
 }
 
+void daemon_report_address(const struct conf_listener *at, json_t *addresses)
+{
+    struct io_addr address;
+    char text[IO_ADDR_TEXT];
+
+    if (io_addr_parse(at->address, 0, &address) != X4_OK || io_addr_is_loopback(&address))
+        return;
+    io_addr_print(&address, false, text);
+    json_object_set_new(addresses, text, json_boolean(!io_address_is_unavailable(&address)));
+}
+
 /* cause is an errno value, or 0 if a connection to the socket succeeded. */
 static const char *describe_obstacle(int cause)
 {

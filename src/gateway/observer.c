@@ -71,6 +71,15 @@ static void describe_certificate(const struct gateway *g, json_t *state)
     json_object_set_new(state, "certificate", certificate);
 }
 
+static json_t *describe_addresses(const struct observer *o)
+{
+    json_t *addresses = json_object();
+
+    for (size_t i = 0; i <= GATEWAY_LISTENERS && o->addresses[i]; i++)
+        daemon_report_address(o->addresses[i], addresses);
+    return addresses;
+}
+
 /* Returns the API's type ObservedGateway. */
 static json_t *describe(const struct observer *o)
 {
@@ -85,6 +94,7 @@ static json_t *describe(const struct observer *o)
 
     settings_unref(&s);
     json_object_set_new(state, "port", json_integer(node_address(g, "p1-listen").port));
+    json_object_set_new(state, "listen-addresses", describe_addresses(o));
     describe_certificate(g, state);
     observations_describe(g->observations, state);
     return state;

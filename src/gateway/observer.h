@@ -19,6 +19,7 @@ struct observer {
      * duplicate by its serial number. */
     json_t *batch;
     struct path_watch *sockets[GATEWAY_LISTENERS + 1]; /* for each listener; NULL for TCP */
+    const struct conf_listener *addresses[GATEWAY_LISTENERS + 1]; /* for each listener; or NULL */
 };
 
 /* The two thread functions, which run until g->stop becomes readable. g->observations must be

@@ -206,6 +206,7 @@ static int open_listener(struct server *s, const struct gateway_listener *given,
     if (fd >= 0) {
         assert(s->count <= GATEWAY_LISTENERS);
         s->listeners[s->count] = (struct listener){given, fd};
+        s->observer.addresses[s->count] = &given->socket.at;
         s->fds[s->count++] = (struct pollfd){fd, POLLIN};
         return X4_OK;
     }

@@ -10,7 +10,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 static unsigned count_bits(const void *mask, size_t size)
 {
@@ -20,18 +19,6 @@ static unsigned count_bits(const void *mask, size_t size)
     for (size_t i = 0; i < size; i++)
         bits += (unsigned)__builtin_popcount(octets[i]);
     return bits;
-}
-
-/* A new IPv6 address is listed at once, but cannot be used until duplicate address detection has
- * finished. */
-static bool is_tentative(const struct io_addr *address)
-{
-    const int fd = io_bind_tcp(address, 0);
-
-    if (fd < 0)
-        return errno == EADDRNOTAVAIL;
-    close(fd);
-    return false;
 }
 
 /* Returns false if the entry has no usable IP address. */
@@ -51,7 +38,10 @@ static bool read_address(const struct ifaddrs *entry, struct io_prefix *out)
         memcpy(&out->addr, entry->ifa_addr, sizeof(mask.u.v6));
         memcpy(&mask, entry->ifa_netmask, sizeof(mask.u.v6));
         out->bits = count_bits(&mask.u.v6.sin6_addr, sizeof(mask.u.v6.sin6_addr));
-        return !IN6_IS_ADDR_LINKLOCAL(&out->addr.u.v6.sin6_addr) && !is_tentative(&out->addr);
+        /* A new IPv6 address is listed at once, but cannot be used until duplicate address
+         * detection has finished. */
+        return !IN6_IS_ADDR_LINKLOCAL(&out->addr.u.v6.sin6_addr) &&
+               !io_address_is_unavailable(&out->addr);
     default: return false;
     }
 }

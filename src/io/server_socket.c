@@ -45,6 +45,16 @@ int io_bind_tcp(const struct io_addr *address, unsigned flags)
     return bind(fd, &address->u.any, sizeof(address->u)) ? give_up(fd) : fd;
 }
 
+bool io_address_is_unavailable(const struct io_addr *address)
+{
+    const int fd = io_bind_tcp(address, 0);
+
+    if (fd < 0)
+        return errno == EADDRNOTAVAIL;
+    close(fd);
+    return false;
+}
+
 int io_listen_tcp(const struct io_addr *address, unsigned flags)
 {
     const int fd = io_bind_tcp(address, flags);

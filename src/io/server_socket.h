@@ -25,6 +25,8 @@ int io_listen_tcp(const struct io_addr *address, unsigned flags);
 /* Binds without listening, so that the socket accepts no connection and blocks no other listener.
  */
 int io_bind_tcp(const struct io_addr *address, unsigned flags);
+/* Returns true if this host does not have the address. Give port 0. */
+bool io_address_is_unavailable(const struct io_addr *address);
 
 /* Replaces a stale socket, and fails with EADDRINUSE if anything else is at the path. Nobody can
  * connect before the socket has its mode and group. A group of (gid_t)-1 leaves it as it is. */

@@ -90,8 +90,9 @@ static json_t *row_of(struct control *c, const struct known_gateway *k)
 {
     static const char *const observation_keys[] = {"state", "since-ms", "source", "node",
                                                    "other-answers"};
-    static const char *const report_keys[] = {"program",    "version", "started-ms", "certificate",
-                                              "other-side", "counts",  "channel",    "flows"};
+    static const char *const report_keys[] = {"program",     "version",    "started-ms",
+                                              "certificate", "other-side", "counts",
+                                              "channel",     "flows",      "listen-addresses"};
     static const char *const persistent_keys[] = {"version", "certificate", "channel"};
     const json_t *last = json_object_get(c->gateways->heard[HEARD_GATEWAYS], k->dn);
     const struct directory *directory = mta_directory(c->p.mta);

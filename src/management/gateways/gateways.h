@@ -25,6 +25,8 @@ json_t *programs_agents(struct control *c);
 /* Returns the latest status report of each of this node's web consoles, with "missed" if the
  * console has stopped reporting. */
 json_t *programs_consoles(struct control *c);
+/* Returns the ListenAddresses of all running web consoles of this node. */
+json_t *programs_console_addresses(const struct control *c);
 /* Lets an operator dismiss the alert about a gateway's failed mail or missing reports. gateway is a
  * DN, or NULL to declare that the web consoles have been removed. object is that of the fault, or
  * NULL for the other side. Previously reported faults are then ignored unless they are reported

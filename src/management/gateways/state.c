@@ -198,7 +198,7 @@ json_t *gateways_published(const struct control *c)
     const struct gateways *all = c->gateways;
     json_t *observations, *unreached;
 
-    if (!all || !all->count)
+    if (!all)
         return NULL;
     observations = json_object();
     if (!observations)
@@ -213,8 +213,9 @@ json_t *gateways_published(const struct control *c)
          * value after this node has become the owner. */
         json_object_set(unreached, k->dn, q && mta_is_home(q) ? k->unreached : json_null());
     }
-    return json_pack("{s:o, s:o, s:o}", "sightings", observations, "unreached", unreached,
-                     "deferrals", json_copy(all->latest));
+    return json_pack("{s:o, s:o, s:o, s:o}", "sightings", observations, "unreached", unreached,
+                     "deferrals", json_copy(all->latest), "console-addresses",
+                     programs_console_addresses(c));
 }
 
 static void merge_node_observations(struct gateways *all, const struct cluster_node *node)
@@ -346,19 +347,20 @@ static void tick(void *ctx)
  * invalid. */
 static json_t *read_description(json_t *given)
 {
-    static const char *const names[] = {"program",    "version",  "mta-name", "connector",
-                                        "started-ms", "stopping", "counts",   "certificate",
-                                        "other-side", "port",     "flows",    "faults"};
+    static const char *const names[] = {"program",         "version",  "mta-name", "connector",
+                                        "started-ms",      "stopping", "counts",   "certificate",
+                                        "other-side",      "port",     "flows",    "faults",
+                                        "listen-addresses"};
     json_t *reported;
 
     if (json_dumpb(given, NULL, 0, JSON_COMPACT) > DESCRIPTION_MAX ||
         json_unpack_ex(given, NULL, JSON_VALIDATE_ONLY,
                        "{s:s, s:s, s:s, s?s, s?s, s:I, s:b, s:{s:I, s:I, s:I, s:I, s:I}, "
-                       "s?{s:s, s:I}, s?{s:I, s?s}, s?I, s?[]}",
+                       "s?{s:s, s:I}, s?{s:I, s?s}, s?I, s?[], s?{}}",
                        "program", "version", "mta-name", "object", "connector", "started-ms",
                        "stopping", "counts", "to-x400", "from-x400", "refused", "returned",
                        "deferred", "certificate", "file", "ends-ms", "other-side", "since-ms",
-                       "problem", "port", "faults"))
+                       "problem", "port", "faults", "listen-addresses"))
         return NULL;
     reported = json_object();
     for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++)

@@ -418,6 +418,18 @@ json_t *programs_consoles(struct control *c)
     return list;
 }
 
+json_t *programs_console_addresses(const struct control *c)
+{
+    json_t *addresses = json_object();
+
+    JSON_FOR_MEMBER(key, report, c->gateways->heard[HEARD_CONSOLES]) {
+        if (x4_json_text_is(report, "node", own_node(c)) && !x4_json_flag(report, "missed"))
+            json_object_update(
+                addresses, json_object_get(json_object_get(report, "gist"), "listen-addresses"));
+    }
+    return addresses;
+}
+
 /* A web console is identified by the path of its certificate. When a console reports a new path, it
  * replaces any existing consoles that then stop reporting. */
 static void mark_replaced(struct gateways *all, bool at_once)
@@ -435,9 +447,10 @@ static void mark_replaced(struct gateways *all, bool at_once)
 static bool is_observation(json_t *body)
 {
     const json_t *peers = json_object_get(body, "peers"), *files = json_object_get(body, "files");
-    bool good = json_unpack_ex(body, NULL, JSON_VALIDATE_ONLY, "{s:s, s?I, s:[], s?[] !}",
-                               "certificate", "ends-ms", "peers", "files") == 0 &&
-                json_array_size(peers) <= CONF_PEERS;
+    bool good =
+        json_unpack_ex(body, NULL, JSON_VALIDATE_ONLY, "{s:s, s?I, s:[], s?[], s?{} !}",
+                       "certificate", "ends-ms", "peers", "files", "listen-addresses") == 0 &&
+        json_array_size(peers) <= CONF_PEERS;
 
     for (size_t i = 0; good && i < json_array_size(peers); i++)
         good =

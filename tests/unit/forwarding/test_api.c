@@ -316,6 +316,36 @@ static void test_a_matter_keeps_its_owner_when_its_node_is_drained(void **state)
     assert_text(ask(2, "POST /v1/node/resume?node=ex1", NULL, 200), "state", "ready");
 }
 
+static void test_a_stopping_node_stays_out_of_service(void **state)
+{
+    (void)state;
+    connectors_drain(nodes[1].connectors, NULL, NULL);
+    ask(0, "POST /v1/node/resume?node=ex1", NULL, 409);
+    trio_advance(3000);
+    assert_text(get(1, "node"), "why", "connections are refused: x400d is stopping");
+    assert_text(row_with(get(0, "attention"), "headline", "A node is stopping"), "severity",
+                "notice");
+}
+
+static void report_console(int node, const char *has_address)
+{
+    ask(node, "POST /v1/observations",
+        TEXT("{'certificate':'','peers':[],'listen-addresses':{'10.0.0.99':%s}}", has_address),
+        200);
+    trio_advance(3000);
+}
+
+static void test_a_virtual_address_needs_a_console_on_only_one_node(void **state)
+{
+    (void)state;
+    report_console(1, "true");
+    report_console(0, "false");
+    assert_null(row_with(get(2, "attention"), "rule", "listen-address"));
+    report_console(1, "false");
+    assert_text(row_with(get(2, "attention"), "rule", "listen-address"), "headline",
+                "The web console cannot be reached at 10.0.0.99");
+}
+
 /* ---- configuration --------------------------------------------------------------------------- */
 
 #define PATCH "PATCH /v1/objects" CONNECTOR "0"
@@ -762,6 +792,8 @@ int main(void)
         CASE(test_a_view_without_any_answer_is_asked_for_again),
         CASE(test_an_order_that_is_answered_during_a_fetch_is_carried_out_once),
         CASE(test_changes_are_refused_while_commits_hang),
+        CASE(test_a_stopping_node_stays_out_of_service),
+        CASE(test_a_virtual_address_needs_a_console_on_only_one_node),
         CASE(test_a_report_stays_overdue_through_an_outage),
         CASE(test_a_job_outlasts_an_outage),
         CASE(test_a_failed_second_start_hides_no_running_node),

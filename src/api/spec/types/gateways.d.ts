@@ -45,6 +45,9 @@ declare namespace Api {
     'newest-ms'?: Instant;
   }
 
+  /** Each IP address that a service listens on, except loopback, and whether its host has it. */
+  type ListenAddresses = Record<string, boolean>;
+
   /** The status that a gateway reports. */
   interface ObservedGateway {
     program: string;
@@ -62,6 +65,7 @@ declare namespace Api {
     port?: Integer;
     /** The gateway's certificate that expires first. Absent if it has none. */
     certificate?: GatewayCertificate;
+    'listen-addresses'?: ListenAddresses;
     /**
      * The status of the non-X.400 system, which is reachable unless `problem` is set. Absent before
      * the first connection attempt.
@@ -153,6 +157,7 @@ declare namespace Api {
     version?: string;
     'started-ms'?: Instant;
     certificate?: GatewayCertificate;
+    'listen-addresses'?: ListenAddresses;
     'other-side'?: {
       'since-ms': Instant;
       problem?: string;

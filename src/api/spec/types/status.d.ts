@@ -310,6 +310,7 @@ declare namespace Api {
             'ends-ms'?: Instant;
             peers: ObservedPeer[];
             files?: DescribedFile[];
+            'listen-addresses'?: ListenAddresses;
           }
         | GatewayObservations
         | DropObservations;

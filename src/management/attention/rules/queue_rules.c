@@ -90,6 +90,8 @@ void describe_retries(const struct subject *s, struct finding *f)
     f->needs_operator = failure && !x4_json_flag(failure, "transient");
     if (!x4_json_text_is(failure, "layer", "TCP"))
         f->causes[0] = certificate_fault_of_connector(s, s->queue->dn);
+    else
+        f->causes[0] = address_fault_of_connector(s, s->queue->dn);
 }
 
 bool awaits_first_attempt(const struct subject *s)

@@ -68,6 +68,8 @@ enum { AFTERMATH_MS = MINUTE_MS };
 /* Returns the fault key that an invalid certificate of the connector's stack would have, or NULL if
  * dn is NULL or the connector does not use TLS. */
 const char *certificate_fault_of_connector(const struct subject *s, const char *dn);
+/* Likewise for a host that has none of the addresses of the connector's stack. */
+const char *address_fault_of_connector(const struct subject *s, const char *dn);
 /* Returns the key that groups all findings about one object and direction. Returns NULL if there is
  * no DN or no direction. */
 const char *fault_key(const struct subject *s, const char *dn, enum direction direction);
@@ -159,6 +161,8 @@ const char *drop_fault_of_mailbox(const struct subject *s, const char *dn);
 rule_fn path_is_displaced, store_refuses, database_is_damaged, content_is_damaged, does_not_listen,
     file_is_invalid, file_needs_renewal, disk_fills, backup_has_failed, backup_is_old,
     source_is_behind, users_have_no_stack, centre_has_no_archive, routes_overlap, users_near_limit;
+rule_fn stack_lacks_all_addresses, stack_lacks_address, gateway_lacks_address,
+    console_lacks_address;
 rule_fn clock_has_jumped, clock_shows_downtime, database_clock_differs;
 rule_fn distress_arrived, distress_is_unconfirmed, distress_waits, commits_lost, lost_by_restore,
     perhaps_discarded, report_overdue, in_quarantine, dead_letters;

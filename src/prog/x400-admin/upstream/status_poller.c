@@ -6,6 +6,7 @@
 #include "prog/x400-admin/upstream/upstream.h"
 
 #include "conf/schema/values.h"
+#include "daemon/listener.h"
 #include "prog/x400-admin/accounts/state_file.h"
 #include "prog/x400-admin/common/audit.h"
 #include "prog/x400-admin/https/https.h"
@@ -72,18 +73,32 @@ static bool fetch_parts(struct poller *w, json_t *state, struct api_result *resu
     return true;
 }
 
-/* Reports our certificates and the state of the peers to x400d. x400d evaluates them, so that the
- * resulting alerts have events and owners like all others, and appear in x400ctl. Returns false if
- * x400d does not respond. */
+static void post_report(struct console *c, json_t *body, struct api_result *result)
+{
+    json_decref(call_json(
+        c, (struct api_request){"POST", "/v1/observations", .json = json_incref(body)}, result));
+}
+
+/* Reports our certificates, our addresses and the state of the peers to x400d. x400d evaluates
+ * them, so that the resulting alerts have events and owners like all others, and appear in x400ctl.
+ * Returns false if x400d does not respond. */
 static bool post_observations(struct console *c, json_t *peers, struct api_result *result)
 {
     /* Without TLS there are no peers either, so the report only shows that the console is
      * running. */
     json_t *body = c->tls ? https_observations(c->tls, peers)
                           : json_pack("{s:s, s:[]}", "certificate", "", "peers");
+    json_t *addresses = json_object();
 
-    json_decref(
-        call_json(c, (struct api_request){"POST", "/v1/observations", .json = body}, result));
+    for (size_t i = 0; i < c->conf.listener_count; i++)
+        daemon_report_address(&c->conf.listeners[i], addresses);
+    json_object_set_new(body, "listen-addresses", addresses);
+    post_report(c, body, result);
+    if (result->status == 400) { /* Up to release 0.6, x400d rejects a report with addresses. */
+        json_object_del(body, "listen-addresses");
+        post_report(c, body, result);
+    }
+    json_decref(body);
     return result->status != 0;
 }
 
