@@ -73,6 +73,9 @@ struct io_conn_cb {
     /* May be NULL. Comes just before on_closed() if the connection has failed and the last octet
      * that was written has certainly not reached the peer. */
     void (*on_unsent)(void *ctx);
+    /* May be NULL. Comes every few seconds while the peer's TCP is acknowledging a backlog of
+     * output, with the number of octets that it has not acknowledged yet. */
+    void (*on_progress)(void *ctx, size_t remaining);
 };
 
 struct io_connect_params {

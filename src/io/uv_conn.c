@@ -129,12 +129,23 @@ static struct io_conn *conn_new(struct io_uv *loop)
 
 /* ---- a peer that is gone --------------------------------------------------------------------- */
 
+static void report_progress(struct io_conn *conn)
+{
+    const int64_t in_kernel = net_unacknowledged(uv_socket_fd(&conn->tcp));
+
+    if (conn->cb.on_progress && in_kernel >= 0)
+        conn->cb.on_progress(conn->ctx, (size_t)in_kernel + uv_op_write(conn, SLICE_NONE));
+}
+
 static void look(struct io_conn *conn)
 {
     const int64_t now = (int64_t)uv_now(&conn->loop->loop);
+    const struct net_watch before = conn->watch;
 
     if (net_peer_is_dead(&conn->watch, uv_socket_fd(&conn->tcp), now, NET_DEAD_MS))
         uv_conn_lost(conn, UV_ETIMEDOUT);
+    else if (before.has_output && conn->watch.progress != before.progress)
+        report_progress(conn);
 }
 
 void uv_conns_check(struct io_uv *loop)

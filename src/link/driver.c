@@ -35,6 +35,11 @@ static void sent_rtse(struct link *l, size_t n)
     stack_sent(l->stack, n);
 }
 
+static void progress_rtse(struct link *l, int64_t now)
+{
+    stack_restart_answer_timers(l->stack, now);
+}
+
 static int64_t deadline_rtse(const struct link *l)
 {
     return stack_deadline(l->stack);
@@ -51,6 +56,7 @@ const struct link_driver link_rtse_driver = {
     .deliver = deliver_rtse,
     .output = output_rtse,
     .sent = sent_rtse,
+    .progress = progress_rtse,
     .deadline = deadline_rtse,
     .timeout = timeout_rtse,
 };
@@ -89,6 +95,12 @@ static void sent_rose(struct link *l, size_t n)
     rose_sent(l->rose, n);
 }
 
+static void progress_rose(struct link *l, int64_t now)
+{
+    (void)now;
+    rose_restart_answer_timers(l->rose);
+}
+
 static int64_t deadline_rose(const struct link *l)
 {
     return rose_deadline(l->rose);
@@ -108,6 +120,7 @@ const struct link_driver link_rose_driver = {
     .deliver = deliver_rose,
     .output = output_rose,
     .sent = sent_rose,
+    .progress = progress_rose,
     .deadline = deadline_rose,
     .pause_changed = pause_changed_rose,
     .is_duplex = true,

@@ -12,6 +12,7 @@ struct link_driver {
     bool (*deliver)(struct link *l);
     struct slice (*output)(const struct link *l);
     void (*sent)(struct link *l, size_t n);
+    void (*progress)(struct link *l, int64_t now); /* The peer is still receiving earlier output. */
     int64_t (*deadline)(const struct link *l);
     void (*timeout)(struct link *l, int64_t now);       /* may be NULL */
     void (*pause_changed)(struct link *l, int64_t now); /* may be NULL */

@@ -295,12 +295,28 @@ static void on_unsent(void *ctx)
     l->has_unsent = true;
 }
 
+/* On a slow line, the kernel's buffer holds minutes of output. The peer cannot answer a PDU that
+ * has not reached it, so each KiB that it receives restarts the timeouts. */
+static void on_progress(void *ctx, size_t remaining)
+{
+    struct link *l = ctx;
+
+    if (!l->driver || l->sent < l->acknowledged + remaining + KIB)
+        return;
+    l->acknowledged = l->sent - remaining;
+    if (l->unread_since != INT64_MAX)
+        l->unread_since = now(l);
+    l->driver->progress(l, now(l));
+    link_wake(l);
+}
+
 static const struct io_conn_cb callbacks = {
     .on_connected = on_connected,
     .on_data = on_data,
     .on_writable = on_writable,
     .on_closed = on_closed,
     .on_unsent = on_unsent,
+    .on_progress = on_progress,
 };
 
 /* ---- life ------------------------------------------------------------------------------------ */

@@ -74,6 +74,7 @@ struct link {
     /* The number of octets passed to TCP, and how many of them the peer had accepted when
      * unread_since was set. */
     uint64_t sent, taken;
+    uint64_t acknowledged; /* by the peer's TCP, when that last restarted the timeouts */
     /* The time since which the peer has accepted less than 1 KiB of our output, or INT64_MAX if no
      * output is pending. */
     int64_t unread_since;

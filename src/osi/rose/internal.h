@@ -177,8 +177,5 @@ void ro_send_free(struct rose *r);
 /* ---- timer.c ---- */
 
 void ro_set_time(struct rose *r, int64_t now);
-/* Restarts the answer timeouts when a long PDU makes progress in either direction, because no
- * answer can overtake that PDU. */
-void ro_restart_answer_timers(struct rose *r);
 /* Sets any unset deadlines, and aborts the association if a deadline has passed. */
 void ro_run_timers(struct rose *r);

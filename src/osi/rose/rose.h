@@ -221,6 +221,9 @@ void rose_input(struct rose *r, struct slice octets, int64_t now);
 void rose_closed(struct rose *r); /* Call it when the TCP connection has closed. */
 /* Sets whether reading from TCP is paused. All timers are suspended during a pause. */
 void rose_pause(struct rose *r, bool paused, int64_t now);
+/* Restarts the answer timeouts when a long PDU makes progress in either direction, because no
+ * answer can overtake that PDU. */
+void rose_restart_answer_timers(struct rose *r);
 bool rose_next(struct rose *r, struct rose_event *event, int64_t now);
 /* The time by which rose_next() must be called again, or INT64_MAX. */
 int64_t rose_deadline(const struct rose *r);

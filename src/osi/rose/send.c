@@ -62,7 +62,7 @@ static void send_part(struct rose *r, struct outgoing *o, struct slice piece)
     if (error != X4_ESTATE) /* Then the session has ended, and is about to tell us why. */
         carrier_fail(&r->carrier, error);
     if (prim.part != PART_WHOLE)
-        ro_restart_answer_timers(r);
+        rose_restart_answer_timers(r);
     o->sent += own.len;
     o->asked = false;
     if (o->call) {

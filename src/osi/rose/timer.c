@@ -24,7 +24,7 @@ void rose_pause(struct rose *r, bool paused, int64_t now)
     r->timers.paused = paused;
 }
 
-void ro_restart_answer_timers(struct rose *r)
+void rose_restart_answer_timers(struct rose *r)
 {
     LIST_FOR(struct ro_call, call, &r->ours, item) {
         call->deadline = RO_UNSET;
@@ -48,7 +48,7 @@ static void watch_pdu(struct rose *r)
     }
     if (t->pdu_deadline != RO_UNSET && t->pdu_octets >= PDU_PROGRESS) {
         t->pdu_deadline = RO_UNSET;
-        ro_restart_answer_timers(r);
+        rose_restart_answer_timers(r);
     }
     if (t->pdu_deadline == RO_UNSET)
         t->pdu_octets = 0;

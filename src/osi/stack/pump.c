@@ -54,6 +54,10 @@ static void rtpm_timer(void *ctx, uint32_t ms)
     struct stack *st = ctx;
 
     st->rtpm_deadline = ms ? st->carrier.now + ms : CARRIER_NEVER;
+    /* The session waits for the end of the activity too, but only RTSE restarts its timer for each
+     * checkpoint that the peer confirms in the meantime. */
+    if (ms && st->rtpm.state == RT_ENDING)
+        stack_restart_answer_timers(st, st->carrier.now);
 }
 
 void stack_wire(struct stack *st)

@@ -133,6 +133,18 @@ void stack_timeout(struct stack *st, int64_t now)
     carrier_timeout(&st->carrier);
 }
 
+void stack_restart_answer_timers(struct stack *st, int64_t now)
+{
+    const int64_t deadline = now + st->params.answer_timeout_ms;
+
+    if (!stack_is_open(st))
+        return;
+    if (st->rtpm_deadline < deadline)
+        st->rtpm_deadline = deadline;
+    if (st->carrier.session_deadline < deadline)
+        st->carrier.session_deadline = deadline;
+}
+
 int64_t stack_deadline(const struct stack *st)
 {
     if (!st->params.initiator && !st->started)

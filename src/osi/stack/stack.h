@@ -85,6 +85,8 @@ void stack_sent(struct stack *st, size_t n);
 bool stack_wants_close(const struct stack *st);
 /* Monotonic time of the next stack_timeout(), INT64_MAX: none. */
 int64_t stack_deadline(const struct stack *st);
+/* Call this while earlier output is still reaching the peer, which therefore cannot answer yet. */
+void stack_restart_answer_timers(struct stack *st, int64_t now);
 
 /* Sending one APDU of exactly len octets; needs the turn and no transfer in progress. The APDU's
  * octets are asked for by SEND events. Segment octets are copied before return. */
