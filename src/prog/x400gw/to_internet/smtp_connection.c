@@ -5,6 +5,7 @@
 
 #include "gateway/core/connection.h"
 #include "gateway/core/node.h"
+#include "prog/x400gw/to_internet/late_greeting.h"
 
 #include <unistd.h>
 
@@ -28,10 +29,23 @@ static int stop_of(const struct smtp_connection *c)
     return c->stop ? *c->stop : CONNECTION_NO_STOP;
 }
 
+/* The timeout applies to each step of a transaction (RFC 5321 4.5.3.2). A limit for the whole
+ * transaction would stop a long message to a slow server on every attempt. */
+static int send_step(struct smtp_connection *c)
+{
+    struct buf *output = smtp_client_output(c->client);
+    const bool is_new_step = c->step_ms && output->len > 0;
+    const int error = connection_flush(c->fd, output, c->deadline);
+
+    if (is_new_step)
+        c->deadline = clock_ms() + c->step_ms;
+    return error;
+}
+
 static int send_and_receive(struct smtp_connection *c)
 {
     uint8_t buffer[PIECE];
-    const int error = connection_flush(c->fd, smtp_client_output(c->client), c->deadline);
+    const int error = send_step(c);
     const int got = error ? error : connection_read(c->fd, stop_of(c), buffer, c->deadline);
 
     if (got < 0)
@@ -46,8 +60,7 @@ static int send_data(struct smtp_connection *c, struct run data)
 
     while (data.len > 0) {
         const struct slice piece = run_take(&data, buffer, sizeof(buffer));
-        const int error =
-            piece.p ? connection_flush(c->fd, smtp_client_output(c->client), c->deadline) : X4_EIO;
+        const int error = piece.p ? send_step(c) : X4_EIO;
 
         if (error)
             return error;
@@ -84,13 +97,26 @@ static int get_ready(struct smtp_connection *c, struct why *why)
     return error;
 }
 
+static int await_greeting(struct smtp_connection *c, const struct gateway *g, struct why *why)
+{
+    const int error = get_ready(c, why);
+
+    if (error == X4_ETIMEOUT) {
+        smtp_client_free(&c->client);
+        c->is_slow_to_greet = late_greeting_watch(c->fd, gateway_deadline(g));
+    } else {
+        late_greeting_stop_watching();
+    }
+    return error ? lost(c, why) : X4_OK;
+}
+
 int smtp_connection_open(struct smtp_connection *c, const struct gateway *g, const char *name,
                          struct why *why)
 {
     if (c->client && get_ready(c, why) == X4_OK && connection_is_quiet(c->fd, 0))
         return X4_OK;
     hang_up(c);
-    c->ready = false;
+    c->ready = c->is_slow_to_greet = false;
     c->fd = connection_open(node_address(g, "smtp"), NULL, stop_of(c), c->deadline, why);
     if (c->fd < 0)
         return lost(c, why);
@@ -99,18 +125,22 @@ int smtp_connection_open(struct smtp_connection *c, const struct gateway *g, con
         close(c->fd);
         return why_no_memory(why);
     }
-    return get_ready(c, why) ? lost(c, why) : X4_OK;
+    return await_greeting(c, g, why);
 }
 
 int smtp_connection_send(struct smtp_connection *c, const struct smtp_envelope *envelope,
-                         struct run data, struct why *why)
+                         struct run data, int64_t step_ms, struct why *why)
 {
-    const int error = smtp_client_begin(c->client, envelope);
+    int error = smtp_client_begin(c->client, envelope);
 
     c->ready = false;
+    c->step_ms = step_ms;
     if (error)
         why_set(why, error, "%s", x4_strerror(error));
-    return error || run_until(c, SMTP_CLIENT_DONE, data, why) ? lost(c, why) : X4_OK;
+    else
+        error = run_until(c, SMTP_CLIENT_DONE, data, why);
+    c->step_ms = 0;
+    return error ? lost(c, why) : X4_OK;
 }
 
 void smtp_connection_close(struct smtp_connection *c)

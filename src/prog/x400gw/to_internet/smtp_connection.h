@@ -9,8 +9,10 @@
 struct smtp_connection {
     struct smtp_client *client;
     int fd;
-    bool ready;       /* a new transaction can be started */
-    int64_t deadline; /* set by the caller */
+    bool ready;            /* a new transaction can be started */
+    int64_t deadline;      /* set by the caller */
+    int64_t step_ms;       /* During a transaction, each step moves the deadline this far ahead. */
+    bool is_slow_to_greet; /* The last attempt to open timed out, but the server is working. */
     /* An optional descriptor that cancels waiting when it becomes readable. The caller may set it
      * only while no message is being transferred. */
     const int *stop;
@@ -22,5 +24,5 @@ int smtp_connection_open(struct smtp_connection *c, const struct gateway *g, con
 /* Runs one SMTP transaction. The replies are then available from smtp_client_result(). An error
  * closes the connection. */
 int smtp_connection_send(struct smtp_connection *c, const struct smtp_envelope *envelope,
-                         struct run data, struct why *why);
+                         struct run data, int64_t step_ms, struct why *why);
 void smtp_connection_close(struct smtp_connection *c);

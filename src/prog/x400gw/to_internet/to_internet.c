@@ -249,7 +249,8 @@ static int transact(struct passage *p, const struct product *t)
     p->smtp->stop = NULL;
     if (error)
         return error;
-    error = smtp_connection_send(p->smtp, &t->envelope, t->octets, &p->c.why);
+    error = smtp_connection_send(p->smtp, &t->envelope, t->octets,
+                                 conf_int(&p->gateway->node, "timeout") * SECOND_MS, &p->c.why);
     if (!error)
         return read_replies(p, t);
     if (counts_for_health(p, t))
@@ -527,6 +528,8 @@ static int on_bind(const struct gateway *g, void *session, struct why *why)
     smtp->deadline = clock_ms() + GREETING_MS;
     smtp->stop = &g->stop;
     error = settings ? smtp_connection_open(smtp, g, settings->name, why) : X4_ECONFIG;
+    if (settings && smtp->is_slow_to_greet) /* The transaction can wait for the greeting. */
+        error = X4_OK;
     smtp->stop = NULL;
     settings_unref(&settings);
     return error;
