@@ -27,7 +27,8 @@ enum {
     ADMIN_VIEWERS = 32,     /* of these, of clients that may only look */
     ADMIN_SILENT_MS = 30 * 1000, /* from connecting, or the last answer, to a request's head */
     ADMIN_USER_MAX = 320,        /* octets of the name of who asks */
-    ADMIN_IDLE_S = 120,
+    /* Within a request. A client may write to a pager, or relay a download over a slow link. */
+    ADMIN_IDLE_S = 3600,
     ADMIN_FOLLOW_BUFFER = 256 * 1024,
     ADMIN_FOLLOW_POLL_MS = 1000,
     ADMIN_FOLLOW_ALIVE_MS = 15000,

@@ -4,7 +4,14 @@
  * them. */
 #include "prog/x400-admin/http/connection_limits.h"
 
+#include "io/server_socket.h"
 #include "os/clock/clock.h"
+
+#include <netinet/tcp.h>
+
+/* libmicrohttpd sees progress only when it can write again. With megabytes waiting in the kernel,
+ * a slow download would appear to have stopped. */
+enum { UNSENT_MAX = 64 * 1024 };
 
 /* There is one list for all listeners, because they share the threads and descriptors of the
  * process. The oldest connection comes first. */
@@ -52,6 +59,7 @@ static void limit_anonymous(void)
 void clients_add(struct client *client)
 {
     net_keep_alive(client->fd);
+    io_socket_set(client->fd, IPPROTO_TCP, TCP_NOTSENT_LOWAT, UNSENT_MAX);
     pthread_mutex_lock(&lock);
     list_push_back(&clients, &client->link);
     limit_anonymous();

@@ -19,8 +19,13 @@
 enum {
     HEAD_MAX = 48 * 1024,
     STACK = 1024 * 1024,
-    UNREAD_S = 150,    /* for so long a browser may leave an answer unread */
-    OCTETS_PER_MS = 4, /* a body must arrive at least this fast */
+    UNREAD_S = 150, /* for so long a browser may leave an answer unread */
+    /* A body must arrive at this many octets per second, on average. */
+    ANONYMOUS_RATE = 4000,
+    SIGNED_IN_RATE = 100,
+    /* A client that has signed in may get this far ahead of its rate. TLS delivers a body in
+     * records of 16 KiB, each of which may take longer than request-timeout. */
+    SIGNED_IN_LEAD_MS = 120 * 1000,
     /* A refused body is read and dropped up to this length, because closing at once may lose the
      * refusal. */
     DRAIN_MAX = 1024 * 1024,
@@ -209,6 +214,8 @@ static void hold(struct request *r, struct slice piece)
 static enum MHD_Result take_body(struct connection *c, struct slice piece)
 {
     struct request *r = &c->request;
+    const int64_t rate = c->client.signed_in ? SIGNED_IN_RATE : ANONYMOUS_RATE;
+    const int64_t lead_max_ms = c->client.signed_in ? SIGNED_IN_LEAD_MS : 0;
     int64_t late_ms = clock_ms() - c->client.awaited_since_ms;
 
     r->received += piece.len;
@@ -217,8 +224,8 @@ static enum MHD_Result take_body(struct connection *c, struct slice piece)
     c->client.awaited_since_ms = INT64_MAX;
     if (validate_length(r, r->handler->body_max) && validate_session(r))
         (r->handler->take ? r->handler->take : hold)(r, piece);
-    late_ms -= (int64_t)piece.len / OCTETS_PER_MS;
-    c->client.awaited_since_ms = clock_ms() - (late_ms > 0 ? late_ms : 0);
+    late_ms -= (int64_t)piece.len * 1000 / rate;
+    c->client.awaited_since_ms = clock_ms() - (late_ms > -lead_max_ms ? late_ms : -lead_max_ms);
     return MHD_YES;
 }
 
