@@ -4,6 +4,8 @@
  * sessions, and converts values between C and PostgreSQL's binary format. */
 #include "store/postgresql/connection/connection.h"
 
+#include "os/net/dead_peer.h"
+
 #include <assert.h>
 #include <endian.h>
 #include <poll.h>
@@ -321,10 +323,21 @@ int pg_receive(struct pg_connection *conn)
     return PQconsumeInput(conn->pq) ? X4_OK : pg_drop(conn, NULL);
 }
 
+/* On a slow link, a long statement stays in the kernel's buffer for longer than the timeout. */
+static bool is_output_moving(int fd, int64_t *unacknowledged)
+{
+    const int64_t before = *unacknowledged;
+
+    *unacknowledged = net_unacknowledged(fd);
+    return *unacknowledged < before;
+}
+
 /* The time of silence is counted in calls of poll() instead of by the clock, so that a pause of our
  * own process is not held against the server. */
 static int await_result(struct pg_connection *conn)
 {
+    int64_t unacknowledged = 0;
+
     for (int silent_ms = 0;;) {
         const int unsent = PQflush(conn->pq);
         struct pollfd fd = {PQsocket(conn->pq), unsent ? POLLIN | POLLOUT : POLLIN, 0};
@@ -337,6 +350,8 @@ static int await_result(struct pg_connection *conn)
             return pg_drop(conn, "the server is not responding");
         silent_ms = poll(&fd, 1, PG_POLL_MS) > 0 ? 0 : silent_ms + PG_POLL_MS;
         conn->waited_ms += silent_ms ? PG_POLL_MS : 0;
+        if (silent_ms && is_output_moving(fd.fd, &unacknowledged))
+            silent_ms = 0;
         if (silent_ms)
             pg_close_if_wrong_server(conn);
         if (!conn->pq || pg_receive(conn))
