@@ -107,6 +107,8 @@ void agent_free(struct agent **a);
 /* Returns the number of messages awaiting delivery according to the P3 bind result, or -1 if the
  * MTA did not report it. */
 int64_t agent_messages_waiting(const struct agent *a);
+uint64_t agent_octets_received(const struct agent *a);
+bool agent_has_partial_input(const struct agent *a); /* ROSE times the rest of the PDU. */
 /* Returns true if the outstanding operation has been sent completely. If the association ends in
  * that state, it is unknown whether the server has performed the operation. */
 bool agent_is_in_doubt(const struct agent *a);

@@ -288,6 +288,16 @@ void agent_free(struct agent **a)
     *a = NULL;
 }
 
+uint64_t agent_octets_received(const struct agent *a)
+{
+    return a->link.received;
+}
+
+bool agent_has_partial_input(const struct agent *a)
+{
+    return rose_is_unfinished(a->link.rose);
+}
+
 int64_t agent_messages_waiting(const struct agent *a)
 {
     return a->messages_waiting;

@@ -5,6 +5,7 @@
 
 /* P3 has no way to say that nothing more is waiting, so a silence has to stand for that. */
 enum { SILENCE_MS = 2000 };
+enum { NEXT_SEGMENT_MS = 15000 }; /* between two TCP segments on a very slow line */
 
 struct reception {
     struct session *session;
@@ -47,6 +48,24 @@ static void acknowledge_next(struct ctl *ctl, struct reception *r)
     json_array_remove(r->unacknowledged, 0);
 }
 
+/* A delivery that has begun is awaited beyond wait_ms, because on a slow line even its first packet
+ * takes longer. With TLS, only the number of octets shows that a record is arriving. */
+static bool await_delivery(struct session *s, int64_t wait_ms)
+{
+    while (!s->has_ended) {
+        const uint64_t before = agent_octets_received(s->agent);
+
+        if (session_idle(s, wait_ms))
+            return true;
+        if (s->has_ended || s->is_interrupted)
+            break;
+        if (agent_octets_received(s->agent) == before && !agent_has_partial_input(s->agent))
+            break;
+        wait_ms = NEXT_SEGMENT_MS;
+    }
+    return false;
+}
+
 static int take_deliveries(struct ctl *ctl, struct reception *r)
 {
     struct session *s = &ctl->session;
@@ -55,7 +74,7 @@ static int take_deliveries(struct ctl *ctl, struct reception *r)
     while (r->count != r->wanted) {
         if (json_array_size(r->unacknowledged) && !s->has_ended && !s->is_interrupted)
             acknowledge_next(ctl, r);
-        else if (!session_idle(s, wait_option_ms(ctl, is_patient ? -1 : SILENCE_MS)))
+        else if (!await_delivery(s, wait_option_ms(ctl, is_patient ? -1 : SILENCE_MS)))
             break;
     }
     if (r->count == r->wanted)
