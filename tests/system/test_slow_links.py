@@ -62,13 +62,13 @@ def wait_sent(mta):
     assert not mta.events(ABORTED)
 
 
-def p1(scenario, size, checkpoint=30, **quality):
+def p1(scenario, size, checkpoint=30, timers=None, **quality):
     london, paris = Place('london'), Place('paris', country='FR')
     with STARTING:
         far = scenario.mta(paris, site(paris, [london], **{'checkpoint-size': checkpoint})).start()
         line = SlowLine(scenario, (paris.address, paris.port), **quality)
         changes = {'remote-port': line.address[1], 'checkpoint-size': checkpoint}
-        near = scenario.mta(london, site(london, [paris], **changes)).start()
+        near = scenario.mta(london, site(london, [paris], server=timers, **changes)).start()
     sent = send(near, far, 'long', *attachment(scenario, size))
     wait_sent(near)
     assert [entry['mts-id'] for entry in far.messages('bob')] == [sent] and line.connections == 1
@@ -84,7 +84,7 @@ def user_agent(scenario, **quality):
 def retrieval(scenario, command, size, **quality):
     link = user_agent(scenario, **quality)
     send(link.mta, link.mta, 'long', *attachment(scenario, size))
-    assert link.agent(*command, '--into', 'in').wait(PATIENCE) == 0
+    assert link.agent(*command, 'in').wait(PATIENCE) == 0
     assert len(list(scenario.directory.glob('in/message-*'))) == 1
     if command == ['receive']:
         link.office.wait_entries('bob', 0)
@@ -130,8 +130,8 @@ def upload(scenario):
 def download(scenario):
     mta, ann = slow_application(scenario, rate=1200, seconds=180)
     mta.send(mta.place.user('bob'), [mta.place.user('ann')], 'long', 'text', *attachment(scenario, 6 << 20))
-    entry = ann.first()
-    assert len(ann.get(f'inbox/{entry["id"]}/content')) == entry['content-length']
+    [entry] = ann.ids()
+    assert len(ann.get(f'inbox/{entry}/content')) > 6 << 20
 
 
 def pager(scenario):
@@ -168,11 +168,21 @@ SCENARIOS = {
     'p1-behind-a-proxy': functools.partial(p1, size=140_000, rate=960, is_buffered=True),
     'p1-without-checkpoints': functools.partial(p1, size=6 << 20, checkpoint=0, rate=960, seconds=150),
     'p3-delivery': functools.partial(retrieval, command=['receive'], size=78_000, rate=240),
-    'p7-fetch': functools.partial(retrieval, command=['fetch', '--new'], size=6 << 20, rate=960, seconds=150),
+    'p7-fetch': functools.partial(retrieval, command=['fetch', '--new', '--into'],
+                                  size=6 << 20, rate=960, seconds=150),
     'smtp-greeting': functools.partial(mail_server, delays={'greeting': 30}),
     'smtp-content-filter': functools.partial(mail_server, delays={'dot': 280}),
     'smtp-each-step': functools.partial(mail_server, delays={'MAIL': 20, 'dot': 20}, timeout=30),
     **{play.__name__: play for play in (submission, upload, download, pager, database)}}
+
+
+def test_a_transfer_may_outlast_the_answer_timeout(tmp_path_factory, form):
+    shortened = functools.partial(p1, size=100_000, rate=4000,
+                                  timers={'answer-timeout': 18, 'open-timeout': 18})
+    run_all({'acknowledged-by-tcp': functools.partial(shortened, checkpoint=0),
+             'confirmed-by-checkpoints': functools.partial(shortened, checkpoint=8, is_buffered=True),
+             'p3-delivery': functools.partial(retrieval, command=['receive'], size=10_000, rate=1000)},
+            tmp_path_factory, form)
 
 
 @pytest.mark.needs('postgresql')

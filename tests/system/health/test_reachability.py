@@ -40,7 +40,7 @@ def test_a_stopping_node_is_not_ready_and_notifies_nobody(world):
             code, text, _ = mta.run('health')
             assert code == 2 and 'The MTA is stopping' in text
             assert mta.run('status', '--check')[0] == 7
-            metrics = Api(mta).get('/metrics')
+            metrics = Api(mta).get('/metrics').decode()
             assert 'x400d_node_ready{node="london"} 0' in metrics
             assert 'x400d_attention_level 2' in metrics
         assert mta.wait_end() == 0
@@ -95,7 +95,7 @@ def test_a_stack_loses_its_addresses(world, network, freebind):
 
 @pytest.mark.needs('namespaces')
 def test_a_gateway_and_the_console_lack_their_addresses(world, network):
-    place, gate = Place('london'), Place('gate')
+    place, gate = Place('london'), Place('gate', address=FIRST, port=10104)
     objects = site(place, stack={'local-addresses': []})['objects'] | gateway_objects(place, gate)
     mta = world.mta(place, {'objects': objects})
     trust(mta)
@@ -104,8 +104,8 @@ def test_a_gateway_and_the_console_lack_their_addresses(world, network):
     expected = [f'The gateway Internet cannot be reached at {FIRST}',
                 f'The web console cannot be reached at {SECOND}']
     with contextlib.ExitStack() as stack:
-        server = stack.enter_context(contextlib.closing(MailServer(gate.address)))
-        node = {'smtp': str(server), 'lmtp': f'{FIRST}:24'}
+        server = stack.enter_context(contextlib.closing(MailServer('127.0.0.1')))
+        node = {'smtp': str(server)}
         stack.callback(Gateway(gate, world.directory / 'gate', mta, node).start().stop)
         stack.callback(Console(mta, listen=['0.0.0.0:8444', f'{HOST}:8443', f'{SECOND}:8443']).start().stop)
         network.drop_address('host', FIRST)

@@ -329,6 +329,7 @@ static void test_a_stopping_node_stays_out_of_service(void **state)
 
 static void report_console(int node, const char *has_address)
 {
+    trio_role = "console";
     ask(node, "POST /v1/observations",
         TEXT("{'certificate':'','peers':[],'listen-addresses':{'10.0.0.99':%s}}", has_address),
         200);
