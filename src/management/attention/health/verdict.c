@@ -335,7 +335,8 @@ static void describe_worst_alert(struct buf *headline, struct buf *detail, const
     if (x4_json_int(worst, "rank") == RANK_HALTED) {
         buf_printf(detail, "No mail is flowing on %s.", x4_json_text_or(worst, "node", ""));
     } else if (x4_json_text_is(worst, "rule", "store") ||
-               x4_json_text_is(worst, "rule", "listener")) {
+               x4_json_text_is(worst, "rule", "listener") ||
+               (is_critical && x4_json_text_is(worst, "rule", "listen-address"))) {
         buf_text(detail, "Mail for this MTA may be queued at its partners.");
     } else if (x4_json_text_is(worst, "rule", "bounces-mailbox")) {
         buf_text(detail, "Senders get non-delivery reports.");
