@@ -318,6 +318,9 @@ static bool transfer(struct broker_link *l, pn_delivery_t *delivery, struct slic
                         timeout_s(l));
         }
     }
+    /* The kernel would otherwise deliver the rest when the line returns, as a further copy. */
+    if (!has_outcome(delivery))
+        net_discard_on_close(e->stream.fd);
     l->is_slow = clock_ms() - progress_at >= e->broker->timeout_ms;
     return is_complete;
 }
