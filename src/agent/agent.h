@@ -118,6 +118,8 @@ bool agent_is_handshake_interrupted(const struct agent *a);
 /* Returns true if the reason for AGENT_UNREACHABLE is that the server has refused or aborted the
  * association, and not that the connection has failed. */
 bool agent_is_bind_rejected(const struct agent *a);
+/* Returns true if the reason for AGENT_UNREACHABLE is that the host has not answered TCP. */
+bool agent_has_connect_timed_out(const struct agent *a);
 
 /* ---- operations ------------------------------------------------------------------------------ */
 

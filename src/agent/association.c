@@ -199,9 +199,10 @@ static void on_closed(void *ctx, int error, const char *text)
 {
     struct agent *a = ctx;
 
-    (void)error;
-    if (!a->link.rose) /* Otherwise a last event follows. */
-        note_break(a, text);
+    if (a->link.rose) /* A last event follows. */
+        return;
+    a->has_connect_timed_out = error == X4_ETIMEOUT;
+    note_break(a, text);
 }
 
 static void on_ended(void *ctx)
@@ -301,6 +302,11 @@ bool agent_has_partial_input(const struct agent *a)
 int64_t agent_messages_waiting(const struct agent *a)
 {
     return a->messages_waiting;
+}
+
+bool agent_has_connect_timed_out(const struct agent *a)
+{
+    return a->has_connect_timed_out;
 }
 
 bool agent_is_bind_rejected(const struct agent *a)

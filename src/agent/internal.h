@@ -14,7 +14,7 @@ struct agent {
     struct link link;
     struct arena arena; /* memory for the event that is being handled */
     bool is_bound, is_releasing;
-    bool is_handshake_interrupted, is_bind_rejected;
+    bool is_handshake_interrupted, is_bind_rejected, has_connect_timed_out;
     int64_t messages_waiting;
     uint64_t acknowledged;   /* the octets that the server's TCP has received */
     int64_t acknowledged_at; /* when that number last grew; 0 while nothing is in transit */

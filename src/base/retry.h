@@ -24,3 +24,13 @@ static inline int64_t retry_delay_ms(int64_t outage_ms, int64_t longest_ms)
         delay_ms = RETRY_SHORTEST_MS;
     return delay_ms < longest_ms ? delay_ms : longest_ms;
 }
+
+/* The kernel doubles the interval between its SYN packets, and so finds a returning host late. A
+ * caller that waits for one connection therefore starts it again every few seconds. The last third
+ * of its timeout is not divided, for the sake of slow lines. Returns how long to wait next. */
+static inline int64_t retry_connect_slice_ms(int64_t left_ms, int64_t timeout_ms)
+{
+    enum { SLICE_MS = 5000 };
+
+    return left_ms - SLICE_MS >= timeout_ms / 3 ? SLICE_MS : left_ms;
+}

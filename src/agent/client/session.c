@@ -4,6 +4,7 @@
 #include "agent/client/session.h"
 
 #include "agent/client/describe.h"
+#include "base/retry.h"
 #include "io/file.h"
 #include "io/io_uv.h"
 #include "tls/source.h"
@@ -66,7 +67,6 @@ static void on_content(void *ctx, struct slice octets)
     struct session *s = ctx;
     void *to = agent_tag(s->agent) ? agent_tag(s->agent) : s->arrival;
 
-    s->is_receiving = s->delivered != NULL;
     if (to && !s->content(s->ctx, to, octets))
         agent_abort(s->agent, "cannot write the message content");
 }
@@ -76,7 +76,6 @@ static void on_notification(void *ctx)
     struct session *s = ctx;
 
     s->is_notified = true;
-    s->is_receiving = false;
     io_uv_stop(s->io);
 }
 
@@ -210,7 +209,7 @@ static bool should_keep_idling(const struct session *s)
 {
     if (s->is_notified || s->has_ended || s->is_interrupted)
         return false;
-    return !s->is_late || s->is_receiving;
+    return !s->is_late;
 }
 
 bool session_idle(struct session *s, int64_t ms)
@@ -319,12 +318,14 @@ static int find_server(struct session *s)
     return s->has_tls ? load_trust(s) : SESSION_DONE;
 }
 
-static int bind_at(struct session *s, const struct io_addr *address, enum agent_protocol protocol)
+static int try_to_bind(struct session *s, const struct io_addr *address,
+                       enum agent_protocol protocol, uint32_t connect_ms)
 {
+    const int64_t began_at = s->io->ops->now(s->io);
     const struct account *p = s->account;
     const struct agent_params params = {
         .protocol = protocol,
-        .connect = {.remote = *address, .timeout_ms = p->timeout_ms},
+        .connect = {.remote = *address, .timeout_ms = connect_ms},
         .called = p->called,
         .tls = s->has_tls ? &s->expected : NULL,
         .identity = s->identity,
@@ -343,11 +344,27 @@ static int bind_at(struct session *s, const struct io_addr *address, enum agent_
         on_bound,     on_answered,     on_content, s->delivered ? on_delivered : NULL,
         on_discarded, on_notification, on_ended};
     status = session_await(s, agent_open(s->io, &params, &s->user, s, &s->agent), NULL, NULL);
+    s->bind_ms = s->io->ops->now(s->io) - began_at;
     if (!s->agent) {
         s->has_ended = true;
         return SESSION_UNREACHABLE;
     }
     return status;
+}
+
+static int bind_at(struct session *s, const struct io_addr *address, enum agent_protocol protocol)
+{
+    int64_t left_ms = s->account->timeout_ms;
+
+    for (;;) {
+        const int64_t slice_ms = retry_connect_slice_ms(left_ms, s->account->timeout_ms);
+        const int status = try_to_bind(s, address, protocol, (uint32_t)slice_ms);
+        const bool has_timed_out = s->agent && agent_has_connect_timed_out(s->agent);
+
+        left_ms -= slice_ms;
+        if (!has_timed_out || left_ms == 0 || s->is_interrupted)
+            return status;
+    }
 }
 
 static int install_signal_handlers(struct session *s)

@@ -37,6 +37,7 @@ struct session {
     bool handles_signals;
     bool is_denied; /* The server has rejected the bind permanently. */
     bool has_tls;
+    int64_t bind_ms;     /* how long it took to connect and bind */
     bool is_interrupted; /* SIGINT or SIGTERM was received. */
     bool has_ended;
     /* Only one operation may be outstanding, for example because the server has rejected a
@@ -59,7 +60,7 @@ struct session {
     struct agent_user user;
     session_result_fn *take;
     void *take_ctx;
-    bool is_answered, is_notified, is_late, is_idling, is_receiving, is_submitting;
+    bool is_answered, is_notified, is_late, is_idling, is_submitting;
     int status, end_status;
 };
 
@@ -79,6 +80,6 @@ int session_await(struct session *s, int requested, session_result_fn *take, voi
 int session_submit(struct session *s, const struct mts_envelope *envelope,
                    const struct ipm_source *content, json_t **submitted);
 /* Waits for an alert or a delivery, and returns true if either has arrived. A negative ms waits
- * indefinitely. The timeout never interrupts a delivery that is in progress. */
+ * indefinitely. */
 bool session_idle(struct session *s, int64_t ms);
 void session_close(struct session *s);

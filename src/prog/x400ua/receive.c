@@ -70,11 +70,13 @@ static int take_deliveries(struct ctl *ctl, struct reception *r)
 {
     struct session *s = &ctl->session;
     const bool is_patient = r->wanted > 0 || args_option(&ctl->args, "follow");
+    /* On a slow line, the next delivery takes longer to begin. */
+    const int64_t silence_ms = SILENCE_MS + s->bind_ms;
 
     while (r->count != r->wanted) {
         if (json_array_size(r->unacknowledged) && !s->has_ended && !s->is_interrupted)
             acknowledge_next(ctl, r);
-        else if (!await_delivery(s, wait_option_ms(ctl, is_patient ? -1 : SILENCE_MS)))
+        else if (!await_delivery(s, wait_option_ms(ctl, is_patient ? -1 : silence_ms)))
             break;
     }
     if (r->count == r->wanted)

@@ -2,6 +2,7 @@
 /* Connects to the broker, and passes octets through TLS. */
 #include "prog/x400swim/broker/stream.h"
 
+#include "base/retry.h"
 #include "gateway/core/connection.h"
 #include "io/io.h"
 
@@ -140,6 +141,22 @@ int stream_read(struct stream *s, int stop, int64_t until, struct why *why)
 
 /* ---- connecting ------------------------------------------------------------------------------ */
 
+static int connect_in_slices(const struct broker *b, struct conf_listener to, struct why *why)
+{
+    int64_t left_ms = b->timeout_ms;
+    int64_t deadline;
+    int fd;
+
+    do {
+        const int64_t slice_ms = retry_connect_slice_ms(left_ms, b->timeout_ms);
+
+        left_ms -= slice_ms;
+        deadline = clock_ms() + slice_ms;
+        fd = connection_open(to, NULL, b->g->stop, deadline, why);
+    } while (fd < 0 && left_ms > 0 && clock_ms() >= deadline);
+    return fd;
+}
+
 static int connect_to_address(const struct stream *s, const struct addrinfo *address,
                               struct why *why)
 {
@@ -154,7 +171,7 @@ static int connect_to_address(const struct stream *s, const struct addrinfo *add
     if (!s->tls && !io_addr_is_loopback(&parsed))
         return why_set(why, X4_ENET, "%s is not a loopback address, and so requires TLS",
                        to.address);
-    return connection_open(to, NULL, b->g->stop, clock_ms() + b->timeout_ms, why);
+    return connect_in_slices(b, to, why);
 }
 
 static int connect_socket(struct stream *s, const struct addrinfo *address, struct why *why)
