@@ -2,7 +2,8 @@
 """A broker, mail server, provider, database or path that accepts connections but does not carry the mail.
 
 Each row begins a fault, and checks that health keeps failing, that nothing is reported as delivered, that
-other mail still gets through, and that the link recovers. The short form runs a sample of the table."""
+other mail still gets through, and that the link recovers. Counterparts that are only slow or busy must get
+all their mail, once and in order. The short form runs a sample of the tables."""
 import concurrent.futures
 import contextlib
 import functools
@@ -20,24 +21,27 @@ from harness.amhs import outward
 from harness.api import Api
 from harness.circuit import AFTNLANDS
 from harness.crossing import Crossing
-from harness.drop import RemoteDrop
+from harness.drop import X400DROP, RemoteDrop
 from harness.form import Form
 from harness.half_working import NarrowPath, Relay, Stunnel
-from harness.mock_broker import MockBroker
+from harness.mock_broker import ACCEPT, NEVER_SETTLE, MockBroker
 from harness.mta import BUILD, wait_for
 from harness.office import PASSWORD, Office
 from harness.scenarios import STARTING, run_all
 from harness.site import Place, connector, site
+from harness.slow_path import SlowPath
 from harness.tester import Tester
 
 pytestmark = [pytest.mark.needs('namespaces', 'minutes', 'half-working links'),
               pytest.mark.plain('too many daemons run at once')]
 
-DEFERRED, SET_ASIDE, DELIVERY_IN_DOUBT = 20522, 20735, 20850
+DEFERRED, SET_ASIDE, DROP_TROUBLE, DELIVERY_IN_DOUBT = 20522, 20735, 20805, 20850
 WATCHED = Form.pick(8, 45)  # seconds; the long form outlasts a probation
 PROBATION, PATIENCE = 30, 180
 TIMEOUT = 10  # of the programs that have such a setting
 PADDING = ('\r\n' + 'X' * 60) * 100
+SLOW_RATE = 5000  # bytes per second
+LONG = PADDING * 20  # At that rate, this takes more than twice the TIMEOUT.
 
 
 def eventually(condition, what, seconds=PATIENCE):
@@ -55,6 +59,7 @@ class Link:
     relay lets the login pass, and fails when breaks_at() is true."""
     lets_short_mail_pass = True
     add_alternate = None
+    timeout = TIMEOUT
 
     def __init__(self, scenario, fault):
         self.scenario, self.fault = scenario, fault
@@ -62,6 +67,8 @@ class Link:
     def through(self, server):
         if self.fault == 'narrow':
             path = NarrowPath(server)
+        elif self.fault in ('slow', 'busy'):
+            path = SlowPath(server, SLOW_RATE, TIMEOUT / 4 if self.fault == 'busy' else 0)
         elif self.fault == 'stunnel':
             path = Stunnel(server, self.scenario.directory)
         else:
@@ -108,9 +115,13 @@ class Gateway(Link):
 class Swim(Gateway):
     connections = 3
 
+    def failures(self):
+        return self.x.gateway.events(swim.LINK_DOWN)
+
     def start(self):
         self.broker = self.scenario.enter_context(MockBroker(host=swim.BROKER_HOST))
-        node = {'broker': f'amqp://{self.through(self.broker.listener.address)}', 'broker-timeout': TIMEOUT}
+        node = {'broker': f'amqp://{self.through(self.broker.listener.address)}',
+                'broker-timeout': self.timeout}
         sites = self.scenario.enter_context(contextlib.contextmanager(swim.swim_sites)(self.scenario))
         self.x = sites(self.broker, node)
         self.mta, self.tester = self.x.mta, self.x.tester
@@ -237,9 +248,13 @@ class FromProvider(Agent):
     def start(self):
         super().start()
         self.drop = RemoteDrop(self.mta, 'bob', {'ann': self.office.user('ann')}, self.server,
-                               poll=2, timeout=TIMEOUT)
+                               poll=2, timeout=self.timeout)
         self.drop.configure(alert_grace=0)
         self.scenario.enter_context(self.drop)
+
+    def failures(self):
+        """An overloaded host may need longer than TIMEOUT to check a password."""
+        return [event for event in self.drop.events(DROP_TROUBLE) if 'bind response' not in str(event)]
 
     def saved(self):
         return [path for path in self.drop.folders.glob('ann/in/[!.]*') if path.suffix != '.json']
@@ -292,6 +307,9 @@ class Client(Agent):
         thread.start()
         self.scenario.callback(thread.join)
         self.scenario.callback(self.is_over.set)
+
+    def failures(self):
+        return self.mta.events(SET_ASIDE)
 
     def keep_collecting(self):
         home = self.scenario.directory
@@ -423,6 +441,85 @@ def half_work(kind, fault, scenario):
     assert list(map(arrived, sent)) == [1] * len(sent)
 
 
+def work_slowly(kind, fault, scenario):
+    link, texts = KINDS[kind](scenario, fault), ['TEXT-1', 'TEXT-2']
+    with STARTING:
+        link.start()
+        link.send('TEXT-FIRST')
+        eventually(lambda: link.copies('TEXT-FIRST') and not link.is_failing(), 'the link works', 60)
+    link.path.begin()
+    link.send(texts[0] + LONG * (fault == 'slow'))
+    link.send(texts[1])
+    eventually(lambda: link.copies(texts[1]), 'the second message arrives')
+    assert link.copies(texts[0]) == 1
+    eventually(lambda: not link.is_failing(), 'health is OK')
+    assert list(map(link.copies, texts)) == [1, 1] and not link.failures()
+
+
+def impatient_gateway(scenario, timeout):
+    link = ToBroker(scenario, 'resets')
+    link.timeout = timeout
+    with STARTING:
+        link.start()
+        link.send('TEXT-FIRST')
+        eventually(lambda: link.copies('TEXT-FIRST') and not link.mta.queue(), 'the link works', 60)
+    return link
+
+
+def late_outcomes(scenario):
+    """The broker needs longer than broker-timeout for each message."""
+    link = impatient_gateway(scenario, 4)
+    link.broker.outcome_seconds = 5
+    link.send('TEXT-1')
+    link.send('TEXT-2')
+    eventually(lambda: link.copies('TEXT-2') and not link.mta.queue(), 'both messages are accepted')
+    assert link.copies('TEXT-1') <= 3 and link.copies('TEXT-2') == 1
+
+
+def blocked_broker(scenario):
+    """The broker keeps each copy, and gives no outcome."""
+    link = impatient_gateway(scenario, 2)
+    link.mta.ctl('set', link.x.connector, 'transfer-interval=1')
+    link.broker.behave(swim.FIRST, NEVER_SETTLE)
+    link.send('TEXT-HELD')
+    eventually(lambda: len(link.x.gateway.events(DEFERRED)) >= 9, 'x400d has retried often')
+    assert link.copies('TEXT-HELD') <= 4
+    link.broker.behave(swim.FIRST, ACCEPT)
+    link.tester.file(outward('TEXT-URGENT', 'SS'))
+    eventually(lambda: link.copies('TEXT-URGENT') and not link.mta.queue(), 'the queue is empty')
+
+
+def absent_broker(scenario):
+    """A proxy closes each connection. With delays that double, eight attempts would take half a minute."""
+    link, attempts = impatient_gateway(scenario, TIMEOUT), []
+    link.broker.kill()
+    link.broker.listener.serve = attempts.append
+    link.broker.start()
+    link.send('TEXT-WAITS')
+    eventually(lambda: len(attempts) >= 8 * link.connections, 'eight attempts of each link', 28)
+    link.broker.listener.serve = link.broker.serve
+    eventually(lambda: link.copies('TEXT-WAITS'), 'the message arrives')
+
+
+def silent_host(kind, scenario):
+    """The host returns when the kernel has begun to wait 16 s between its SYN packets."""
+    link = KINDS[kind](scenario, 'narrow')
+    link.timeout = 60
+    with STARTING:
+        link.start()
+        client = link.x.gateway if kind == 'from-broker' else link.drop
+        client.stop()
+        link.path.mtu = 0
+        link.path.begin()
+        link.send('TEXT-WAITS')
+        client.spawn(swim.X400SWIM if kind == 'from-broker' else X400DROP)
+    time.sleep(22)
+    link.path.end()
+    began = time.monotonic()
+    eventually(lambda: link.copies('TEXT-WAITS'), 'the message arrives')
+    scenario.figures.append(('until mail resumes, s', time.monotonic() - began, 5))
+
+
 def idle_broker_links(scenario):
     """One restart of the broker is forgotten at once. After a second, the links must stay connected."""
     link = ToBroker(scenario, 'resets')
@@ -461,11 +558,19 @@ KINDS = {'to-broker': ToBroker, 'from-broker': FromBroker, 'smtp': ToMailServer,
 TABLE = list(itertools.product(KINDS, ['resets', 'never-reads', 'flaps', 'narrow', 'stunnel']))
 SAMPLE = [('to-broker', 'resets'), ('from-broker', 'flaps'), ('smtp', 'resets'), ('to-provider', 'stunnel'),
           ('from-provider', 'resets'), ('postgresql', 'resets')]
+SLOW_TABLE = list(itertools.product(['to-broker', 'from-broker', 'to-provider', 'from-provider', 'p3', 'p7'],
+                                    ['slow', 'busy']))
+SLOW_SAMPLE = [('to-broker', 'slow'), ('to-provider', 'slow')]
+PLAYS = [idle_broker_links, ignored_deliveries, blocked_broker, absent_broker]
 
 
 @pytest.mark.needs('postgresql')
 def test_a_connection_alone_is_no_recovery(tmp_path_factory, form):
     rows = {'-'.join(row): functools.partial(half_work, *row) for row in Form.pick(SAMPLE, TABLE)}
-    rows |= {play.__name__: play for play in (idle_broker_links, ignored_deliveries)}
+    rows |= {'-'.join(row): functools.partial(work_slowly, *row)
+             for row in Form.pick(SLOW_SAMPLE, SLOW_TABLE)}
+    rows |= {play.__name__: play for play in Form.pick(PLAYS, [*PLAYS, late_outcomes])}
+    rows |= {f'{kind}-silent': functools.partial(silent_host, kind)
+             for kind in Form.pick([], ['from-broker', 'from-provider'])}
     with postgresql.template('/tmp') as template:
         run_all(rows, tmp_path_factory, form, template)

@@ -44,6 +44,7 @@ class MockBroker(contextlib.AbstractContextManager):
         self.behaviours = collections.defaultdict(lambda: ACCEPT)
         self.rejected_text = None  # Messages that contain these octets are rejected, whatever their queue.
         self.rejection_seconds = 0  # how long the broker takes to reject such a message
+        self.outcome_seconds = 0  # how long the broker takes to store a message
         self.rejection = None  # the name of the error condition of a rejection
         self.rejects_by_detaching = False
         self.fatal_text = None  # A message that contains these octets makes the broker drop the connection.
@@ -234,6 +235,7 @@ class ServedClient(Peer):
             if behaviour == REJECT and self.broker.rejection:
                 delivery.local.condition = proton.Condition(self.broker.rejection)
             if behaviour in (ACCEPT, NEVER_SETTLE):
+                time.sleep(self.broker.outcome_seconds)
                 self.broker.put(name, octets)
                 self.broker.reach('stored')
             if behaviour != NEVER_SETTLE:
