@@ -37,9 +37,6 @@ struct agent_params {
     struct slice password;
     /* How long to wait for a server that makes no progress; 0 disables the timeout. */
     uint32_t timeout_ms;
-    /* Optional; see io_uv_in_transit(). Without it, the time that a request spends in the socket's
-     * buffer counts towards the timeout. */
-    size_t (*in_transit)(struct io_conn *conn);
     struct trace_file *trace; /* records the connection; may be NULL */
 };
 

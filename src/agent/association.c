@@ -8,8 +8,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { PROGRESS_CHECK_MS = 250 };
-
 /* The first cause is kept, because what follows from it says less. */
 static void note_end(struct agent *a, enum agent_end end, const char *text)
 {
@@ -161,36 +159,16 @@ static void on_event(void *ctx, const struct rose_event *event)
     arena_reset(&a->arena);
 }
 
-/* On a slow line a request may stay in our buffers for minutes. The server cannot answer it yet, so
- * the timers of ROSE are suspended. Returns since when the server has received nothing, or
- * INT64_MAX if it has received everything. */
-static int64_t watch_output(struct agent *a, int64_t now)
-{
-    const bool is_open = a->link.conn && !*a->end_text;
-    const size_t in_transit = is_open ? a->params.in_transit(a->link.conn) : 0;
-    const uint64_t acknowledged = a->link.sent - in_transit;
-
-    rose_pause(a->link.rose, in_transit > 0, now);
-    if (in_transit == 0)
-        a->acknowledged_at = 0;
-    else if (!a->acknowledged_at || acknowledged != a->acknowledged)
-        a->acknowledged_at = now;
-    a->acknowledged = acknowledged;
-    return in_transit ? a->acknowledged_at : INT64_MAX;
-}
-
 /* ROSE times a server that does not answer, but it cannot see one that does not read. */
 static int64_t look(void *ctx)
 {
     struct agent *a = ctx;
-    const int64_t now = a->link.io->ops->now(a->link.io);
-    const bool sees_tcp = a->is_bound && a->params.in_transit;
-    const int64_t since = sees_tcp ? watch_output(a, now) : a->link.unread_since;
+    const int64_t since = a->link.unread_since;
 
     if (!a->params.timeout_ms || since == INT64_MAX)
         return INT64_MAX;
-    if (now < since + a->params.timeout_ms)
-        return sees_tcp ? now + PROGRESS_CHECK_MS : since + a->params.timeout_ms;
+    if (a->link.io->ops->now(a->link.io) < since + a->params.timeout_ms)
+        return since + a->params.timeout_ms;
     agent_abort(a, "timed out while sending data to the server");
     return INT64_MAX;
 }
@@ -272,7 +250,6 @@ void agent_resume(struct agent *a)
     if (a->link.io->ops->update_now)
         a->link.io->ops->update_now(a->link.io);
     link_hold(&a->link, false);
-    a->acknowledged_at = 0;
 }
 
 void agent_free(struct agent **a)

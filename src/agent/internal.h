@@ -16,8 +16,6 @@ struct agent {
     bool is_bound, is_releasing;
     bool is_handshake_interrupted, is_bind_rejected, has_connect_timed_out;
     int64_t messages_waiting;
-    uint64_t acknowledged;   /* the octets that the server's TCP has received */
-    int64_t acknowledged_at; /* when that number last grew; 0 while nothing is in transit */
 
     const struct rose_operation *operation; /* our outstanding operation, or NULL */
     unsigned invocations;                   /* the number of outstanding invocations */

@@ -34,9 +34,6 @@ int io_uv_signal(struct io *io, int signum, void (*fn)(void *ctx, int signum), v
 int io_uv_poll_fd(struct io *io, int fd, void (*fn)(void *ctx), void *ctx);
 void io_uv_unpoll_fd(struct io *io, int fd);
 
-/* Returns how many of the octets written the peer's TCP has not acknowledged yet. */
-size_t io_uv_in_transit(struct io_conn *conn);
-
 /* Could a listener be opened there? Binds without listening, so it takes no call, and is in
  * nobody's way. Errors and text are those of listen() in io.h. */
 int io_uv_try_address(const struct io_listen_params *params, char *text, size_t size);

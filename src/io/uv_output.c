@@ -72,13 +72,6 @@ size_t uv_op_write(struct io_conn *conn, struct slice octets)
     return octets_waiting(conn);
 }
 
-size_t io_uv_in_transit(struct io_conn *conn)
-{
-    const int64_t in_kernel = net_unacknowledged(uv_socket_fd(&conn->tcp));
-
-    return octets_waiting(conn) + (in_kernel > 0 ? (size_t)in_kernel : 0);
-}
-
 /* If the kernel cannot tell, the answer is yes, so that nobody waits in vain. */
 bool uv_op_is_acknowledged(struct io_conn *conn)
 {

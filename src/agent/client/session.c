@@ -333,7 +333,6 @@ static int try_to_bind(struct session *s, const struct io_addr *address,
         .user = &p->user,
         .password = slice_str(p->password),
         .timeout_ms = p->timeout_ms,
-        .in_transit = io_uv_in_transit,
         .trace = p->trace,
     };
     int status;
