@@ -42,6 +42,10 @@ static int answer_whole(struct retrieval_task *t)
     buf_fail(&t->out, members.error);
     ber_put_tlv(&t->out, BER_T_SET, true, buf_view(&members));
     buf_free(&members);
+    /* Another node's notification can arrive after the user has deleted an entry there, so a cached
+     * result could list that entry. */
+    if (entries && mta_node_ops(t->a->mta)->shares_queues)
+        t->version = 0;
     if (!t->out.error && !retrieval_answer(t, buf_view(&t->out)))
         buf_reset(&t->listed);
     return t->out.error;
