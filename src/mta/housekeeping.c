@@ -59,12 +59,22 @@ static void clean_up(struct mta *mta)
     expire_rows(mta);
 }
 
+/* Wakes the items that were already due, and only wait because their release has failed. */
+static void wake_overdue_items(struct mta_queue *q)
+{
+    LIST_FOR_SAFE(struct mta_item, item, &q->waiting, in_place) {
+        if (item->taken_from == MTA_PLACE_READY)
+            mta_queue_move(item, MTA_PLACE_READY);
+    }
+}
+
 /* Retries and detours are scheduled by the wall clock, so they would last until the clock has
  * caught up again. A deferred delivery time is the originator's, and stays. */
 static void reschedule_after_jump_back(struct mta *mta, int64_t now)
 {
     mta->clock->has_gone_back = false;
     mta->send->retry_deletes_at = 0;
+    wake_overdue_items(mta->deferred);
     LIST_FOR(struct mta_queue, q, &mta->queues->all, link) {
         if (q->alternate.stuck_ms > now)
             q->alternate.stuck_ms = now;

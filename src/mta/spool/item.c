@@ -75,6 +75,8 @@ void mta_item_add(struct mta *mta, struct mta_item *item, struct mta_queue *queu
 void mta_item_retry_later(struct mta *mta, struct mta_item *item)
 {
     const int64_t later = mta_wall(mta) + MTA_REPAIR_MS;
+    const bool awaits_deferred_time =
+        item->queue == mta->deferred && item->taken_from == MTA_PLACE_WAITING;
 
     assert(item->place == MTA_PLACE_TAKEN);
     if (mta->node.is_stalled) { /* nothing is taken until the store answers */
@@ -87,7 +89,9 @@ void mta_item_retry_later(struct mta *mta, struct mta_item *item)
         mta_queue_move(item, MTA_PLACE_HELD);
         return;
     }
-    item->next_ms = later;
+    /* A failed command must not bring a deferred delivery forward. */
+    if (!awaits_deferred_time || item->next_ms < later)
+        item->next_ms = later;
     mta_queue_move(item, MTA_PLACE_WAITING);
     mta_housekeeping_by(mta, later);
 }

@@ -3,8 +3,10 @@
 #include "fixture.h"
 
 #include "base/units.h"
+#include "mta/core/state.h"
 #include "mta/queue/flows.h"
 #include "mta/retain/archive.h"
+#include "mta/spool/spool.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -166,6 +168,53 @@ static void a_retry_does_not_wait_for_the_clock_to_catch_up(void **state)
     }
 }
 
+static struct mta_item *submit_deferred(struct bench *b)
+{
+    const struct letter letter = {
+        .originator = ANN, .recipients = {BOB}, .deferred_ms = bench_now(b) + DAYS(1)};
+
+    bench_submit(b, &letter, SLICE_LIT("tomorrow"));
+    return LIST_ITEM(b->mta->deferred->waiting.prev, struct mta_item, in_place);
+}
+
+static void fail_decision(struct bench *b, struct mta_item *item)
+{
+    mta_queue_move(item, MTA_PLACE_TAKEN);
+    mta_item_retry_later(b->mta, item);
+}
+
+static void a_failed_release_does_not_wait_for_the_clock_to_catch_up(void **state)
+{
+    struct bench *b = running_bench();
+    struct mta_item *item;
+
+    (void)state;
+    bench_jump_clock(b, YEAR);
+    submit_deferred(b);
+    item = submit_deferred(b);
+    mta_queue_move(item, MTA_PLACE_READY);
+    fail_decision(b, item);
+    bench_advance(b, MINUTES(1) / 2);
+    bench_jump_clock(b, -YEAR);
+    bench_advance(b, MINUTES(1));
+    assert_int_equal(bench_queued(b, TO_PARIS), 1);
+    bench_free(&b);
+}
+
+static void a_failed_command_does_not_release_a_deferred_message(void **state)
+{
+    struct bench *b = running_bench();
+
+    (void)state;
+    fail_decision(b, submit_deferred(b));
+    bench_advance(b, MINUTES(2));
+    assert_int_equal(bench_queued(b, TO_PARIS), 0);
+    bench_skip(b, DAYS(1));
+    bench_advance(b, MINUTES(1));
+    assert_int_equal(bench_queued(b, TO_PARIS), 1);
+    bench_free(&b);
+}
+
 static void a_flow_changes_in_order(void **state)
 {
     struct bench *b = running_bench();
@@ -193,6 +242,8 @@ int main(void)
         cmocka_unit_test(what_was_written_while_behind_lasts_its_time),
         cmocka_unit_test(a_latest_delivery_time_does_not_wait),
         cmocka_unit_test(a_retry_does_not_wait_for_the_clock_to_catch_up),
+        cmocka_unit_test(a_failed_release_does_not_wait_for_the_clock_to_catch_up),
+        cmocka_unit_test(a_failed_command_does_not_release_a_deferred_message),
         cmocka_unit_test(a_flow_changes_in_order),
     };
 
