@@ -40,7 +40,8 @@ static void note_backward_jump(struct clock_guard *g, int64_t to_ms, int64_t dis
     g->behind_ms += distance_ms;
 }
 
-/* Several periods with a slow clock are merged into one. That can only delay expiry. */
+/* Several periods with a slow clock are merged into one. That can only delay expiry. Even an old
+ * period cannot be dropped, because its records may have to be kept for years. */
 static void note_correction(struct clock_guard *g, int64_t from_ms, int64_t distance_ms)
 {
     const bool is_first = g->slow.error_ms == 0;
@@ -196,6 +197,15 @@ static bool parse(struct slice saved, int64_t values[SAVED_COUNT])
             return false;
     }
     return *next == ',' || *next == ']';
+}
+
+bool clock_guard_is_plausible(struct slice saved, int64_t wall_ms)
+{
+    int64_t values[SAVED_COUNT];
+
+    if (!parse(saved, values))
+        return false;
+    return wall_ms >= values[WALL] && wall_ms <= values[WALL] + CLOCK_USUAL_DOWNTIME_MS;
 }
 
 enum clock_change clock_guard_start(struct clock_guard *g, struct slice saved,

@@ -69,6 +69,8 @@ enum clock_change { CLOCK_STEADY, CLOCK_JUMPED, CLOCK_WAIT_ENDED };
  * as pause_ms, and such a pause then counts as running time. Other programs pass 0. */
 enum clock_change clock_guard_start(struct clock_guard *guard, struct slice saved,
                                     struct clock_reading now, int64_t pause_ms);
+/* Returns true if this time follows the saved text's time by no more than an ordinary downtime. */
+bool clock_guard_is_plausible(struct slice saved, int64_t wall_ms);
 /* Call this regularly, and before each decision. The functions below refer to the last reading. */
 enum clock_change clock_guard_update(struct clock_guard *guard, struct clock_reading now);
 /* Returns true if this reading differs from the last by a large jump. */

@@ -215,8 +215,10 @@ static bool load_item(void *ctx, const struct store_queued *row)
 static int load_all(struct mta *mta)
 {
     struct loading loading = {.mta = mta};
+    char saved_clock[CLOCK_GUARD_TEXT];
     int error;
 
+    mta_clock_start(mta, mta_clock_load(mta, saved_clock));
     for (struct mta_queue *q = NULL; (q = mta_next_queue(mta, q)) != NULL;)
         mta_queue_note_limit(mta, q);
     error = mta_profile_load(mta);
@@ -233,7 +235,6 @@ int mta_load(struct mta *mta)
 {
     int error = mta_identifiers_load(mta);
 
-    mta_clock_load(mta);
     if (!error)
         error = mta->cluster ? mta_cluster_start(mta) : load_all(mta);
     mta_damage_load(mta);

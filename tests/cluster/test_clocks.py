@@ -3,6 +3,7 @@
 import pathlib
 import signal
 import tempfile
+import time
 
 import pytest
 
@@ -73,6 +74,44 @@ def test_all_nodes_are_wrong_without_the_database(lab, error):
         traffic.flows()
         wait_for(lambda: alerts(lab, 'clock-jump'), 'the alert')
     traffic.finish()
+
+
+@pytest.mark.parametrize('error', [YEAR, -YEAR])
+def test_mail_that_enters_at_a_node_with_a_wrong_clock_gets_the_right_time(lab, error):
+    odd, peer = lab.nodes[1], lab.peers[0]
+    others = lab.others(odd)
+    sent = []
+
+    def submit():
+        before = time.time()
+        sent.append(odd.send(lab.place.user('ann'), [peer.place.user('bob')]))
+        item, = wait_for(lambda: [row for row in odd.queue() if row['mts-id'] == sent[-1]],
+                         'the message is queued')
+        assert before - 10 < item['arrival-ms'] / 1000 < time.time() + 10
+
+    lab.ask('connector', 'pause', 'to peer1')
+    traffic = lab.traffic(['peer2'])
+    odd.clock.jump(error)
+    submit()  # The node has not noticed its error yet.
+    wait_for(lambda: states(lab)['ex2'] == 'wrong-clock', 'ex2 stops')
+    submit()
+    lab.end(odd, signal.SIGKILL)
+    lab.spawn(odd)
+    odd.wait_event(WRONG, 2)
+    submit()
+
+    for node in *others, odd:
+        lab.end(node, signal.SIGTERM)
+    lab.start(odd)  # Now there is no other node to compare the clock with.
+    submit()
+    lab.start(*others)
+    odd.clock.jump(-error)
+    wait_all_ready(lab)
+
+    lab.ask('connector', 'resume', 'to peer1')
+    wait_for(lambda: sorted(m['mts-id'] for m in peer.messages('bob')) == sorted(sent), 'all mail arrives')
+    traffic.finish()
+    assert not odd.reports('ann') and not lab.events(JUMPED)
 
 
 def test_a_node_that_disagrees_with_the_others_stops_although_the_database_agrees(lab):

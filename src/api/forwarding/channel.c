@@ -66,7 +66,7 @@ struct exchange {
 /* The time of the database, so that nodes whose clocks differ agree on deadlines. */
 static int64_t database_time(const struct channel *ch)
 {
-    return mta_wall(ch->mta) - mta_node_skew_ms(ch->mta);
+    return mta_database_time(ch->mta);
 }
 
 static uint32_t coverage_of(const struct channel *ch, bool all)

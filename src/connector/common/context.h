@@ -70,7 +70,7 @@ static inline int64_t connectors_now(const struct connectors *all)
 
 static inline int64_t connectors_wall(const struct connectors *all)
 {
-    return all->io->ops->wall(all->io);
+    return mta_wall(all->mta);
 }
 
 int64_t connectors_stop_timeout_ms(const struct connectors *all);

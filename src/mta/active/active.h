@@ -52,6 +52,8 @@ bool mta_all_nodes_lived_at(const struct mta *mta, int64_t time);
 /* Returns a lower bound on how far this node's clock is ahead of the store's clock; negative if it
  * is behind. */
 int64_t mta_node_skew_ms(const struct mta *mta);
+/* Returns the time that the database server's clock shows, estimated from the last poll. */
+int64_t mta_database_time(const struct mta *mta);
 
 /* ---- queues ---------------------------------------------------------------------------------- */
 

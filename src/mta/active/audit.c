@@ -7,6 +7,7 @@
 #include "mta/active/cluster.h"
 
 #include "mta/accept/inbound.h"
+#include "mta/core/clock.h"
 
 /* The comparison waits this long after the count, so that the counted items can arrive in
  * memory. */

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Decides whether this node's clock disagrees with the other nodes.
+/* Determines the cluster time (mta/core/clock.h), and whether this node's clock disagrees with the
+ * other nodes.
  *
  * Each node measures its skew, which is how far its clock is ahead of the store's, and publishes it
  * in its row. The difference between two skews is the difference between the two nodes' clocks,
@@ -25,6 +26,11 @@ enum {
     SKEW_DIGITS = 17, /* few enough for the difference of two skews not to overflow */
 };
 
+int64_t mta_database_time(const struct mta *mta)
+{
+    return mta_now(mta) + mta->clock->host_offset_ms - mta->cluster->skew_ms;
+}
+
 int64_t mta_node_skew_ms(const struct mta *mta)
 {
     return mta->cluster->skew_ms;
@@ -47,9 +53,20 @@ struct slice mta_clocks_add_skew(struct mta_cluster *c)
     return c->json_with_skew.error ? json : buf_view(&c->json_with_skew);
 }
 
+/* After a crash, a node has two live rows for a moment. Its clock must not count twice. */
+static bool has_restarted(const struct store_poll *poll, const struct store_node *node)
+{
+    for (size_t i = 0; i < poll->node_count; i++) {
+        if (poll->nodes[i].epoch > node->epoch && slice_eq(poll->nodes[i].name, node->name))
+            return true;
+    }
+    return false;
+}
+
 /* Returns false if the node's clock is unknown. A node without a published skew agrees with the
  * store, unless its state says otherwise. That also holds for older releases. */
-static bool skew_of(const struct mta_cluster *c, const struct store_node *node, int64_t *skew_ms)
+static bool skew_of(const struct mta_cluster *c, const struct store_poll *poll,
+                    const struct store_node *node, int64_t *skew_ms)
 {
     const enum mta_node_state state = mta_node_state_of(node->state.flags);
     char digits[SKEW_DIGITS + 1];
@@ -66,7 +83,7 @@ static bool skew_of(const struct mta_cluster *c, const struct store_node *node, 
     snprintf(digits, sizeof(digits), "%.*s",
              SLICE_ARG(slice_from(node->state.json, sizeof(SKEW_PREFIX) - 1)));
     *skew_ms = strtoll(digits, NULL, 10);
-    return true;
+    return !has_restarted(poll, node);
 }
 
 /* ---- comparing ------------------------------------------------------------------------------- */
@@ -76,9 +93,11 @@ static bool skew_of(const struct mta_cluster *c, const struct store_node *node, 
 static void measure_skew(struct mta *mta, int64_t store_ms, int64_t span_ms)
 {
     struct mta_cluster *c = mta->cluster;
-    const int64_t ahead = mta_wall(mta) - store_ms;
+    const int64_t host_ms = mta_host_wall(mta);
+    const int64_t ahead = host_ms - store_ms;
     bool apart;
 
+    mta->clock->host_offset_ms = host_ms - mta_now(mta);
     if (ahead < 0)
         c->skew_ms = ahead;
     else
@@ -100,8 +119,7 @@ static size_t count_agreeing(const struct mta_cluster *c, const struct store_pol
     int64_t skew_ms;
 
     for (size_t i = 0; i < poll->node_count; i++) {
-        if (skew_of(c, &poll->nodes[i], &skew_ms) &&
-            llabs(skew_ms - with_skew_ms) <= MTA_CLOCK_TOLERANCE_MS)
+        if (skew_of(c, poll, &poll->nodes[i], &skew_ms) && mta_clocks_match(skew_ms, with_skew_ms))
             count++;
     }
     return count;
@@ -116,7 +134,7 @@ static int64_t reference_skew(const struct mta_cluster *c, const struct store_po
         int64_t skew_ms;
         size_t count;
 
-        if (!skew_of(c, &poll->nodes[i], &skew_ms))
+        if (!skew_of(c, poll, &poll->nodes[i], &skew_ms))
             continue;
         count = count_agreeing(c, poll, skew_ms);
         if (count > best_count || (count == best_count && llabs(skew_ms) < llabs(best_ms))) {
@@ -127,42 +145,112 @@ static int64_t reference_skew(const struct mta_cluster *c, const struct store_po
     return best_ms;
 }
 
-/* A node whose clock is far behind must stop at once. The mail that it accepts would look expired
- * to the other nodes. */
-static bool may_await_other_nodes(const struct mta *mta)
+static void review_own_clock(struct mta_cluster *c, int64_t reference_ms)
+{
+    const int64_t tolerance_ms = c->is_clock_wrong ? SKEW_RIGHT_MS : MTA_CLOCK_TOLERANCE_MS;
+
+    if (llabs(reference_ms - c->skew_ms) <= tolerance_ms) {
+        c->is_clock_wrong = false;
+        c->has_agreed = true;
+        c->agreed_at = c->answered_at;
+    } else if (!c->has_agreed || c->answered_at >= c->agreed_at + DISAGREEMENT_MS) {
+        c->is_clock_wrong = true;
+    }
+}
+
+/* ---- the cluster time ------------------------------------------------------------------------ */
+
+/* Returns the offset from our monotonic clock of a clock that has this skew. */
+static int64_t offset_of(const struct mta *mta, int64_t skew_ms)
+{
+    return mta->clock->host_offset_ms - mta->cluster->skew_ms + skew_ms;
+}
+
+/* Returns the offset that the cluster time should have. */
+static int64_t wanted_offset(const struct mta *mta, const struct store_poll *poll,
+                             int64_t reference_ms)
 {
     const struct mta_cluster *c = mta->cluster;
-    const struct clock_guard *clock = mta_clock(mta);
+    const int64_t current_ms = mta->clock->cluster_offset_ms;
+    const int64_t cluster_skew_ms = current_ms - offset_of(mta, 0);
+    const bool is_jump = !mta_clocks_match(reference_ms, cluster_skew_ms);
+    const bool is_away_from_store = llabs(reference_ms) > llabs(cluster_skew_ms);
 
-    if (!c->has_agreed || (clock_guard_is_waiting(clock) && clock->behind_ms))
-        return false;
-    return c->answered_at < c->agreed_at + DISAGREEMENT_MS;
+    /* One clock alone cannot change the time, even if all other nodes are down. */
+    if (is_jump && is_away_from_store && count_agreeing(c, poll, reference_ms) < 2)
+        return current_ms;
+    if (mta_clocks_match(reference_ms, c->skew_ms))
+        return mta->clock->host_offset_ms;
+    /* Another node's time is known only roughly, and following that noise would reorder mail. */
+    return is_jump ? offset_of(mta, reference_ms) : current_ms;
+}
+
+/* A jump is adopted only after a delay. By then, every node has noticed it and suspended expiry, so
+ * no node judges a timestamp of the new time by the old time. The skew of a node that has just died
+ * may refer to another database server's clock, so each node must also have shown that it lives. */
+static bool may_adopt_jump(const struct mta *mta)
+{
+    const struct mta_cluster *c = mta->cluster;
+    const int64_t due_at = c->time_confirmed_at + DISAGREEMENT_MS;
+
+    return c->answered_at >= due_at && mta_all_nodes_lived_at(mta, due_at);
+}
+
+static void review_cluster_time(struct mta *mta, int64_t offset_ms)
+{
+    struct mta_cluster *c = mta->cluster;
+    struct mta_clock *clock = mta->clock;
+    const bool is_jump = !mta_clocks_match(offset_ms, clock->cluster_offset_ms);
+
+    clock->is_changing = is_jump && !may_adopt_jump(mta);
+    if (clock->is_changing)
+        return;
+    c->time_confirmed_at = c->answered_at;
+    clock->cluster_offset_ms = offset_ms;
+    mta_clock(mta);
+}
+
+/* A starting node has no earlier reading to compare with, and there may be no other node. It takes
+ * the first clock that fits the time which the cluster has last saved. */
+static int64_t starting_offset(const struct mta *mta, int64_t reference_ms, struct slice saved)
+{
+    const int64_t skews_ms[] = {reference_ms, mta->cluster->skew_ms, 0};
+
+    for (size_t i = 0; i < sizeof(skews_ms) / sizeof(*skews_ms); i++) {
+        const int64_t offset_ms = offset_of(mta, skews_ms[i]);
+
+        if (clock_guard_is_plausible(saved, mta_now(mta) + offset_ms + MTA_CLOCK_TOLERANCE_MS))
+            return offset_ms;
+    }
+    return offset_of(mta, reference_ms);
+}
+
+void mta_clocks_start(struct mta *mta, const struct store_poll *poll, int64_t span_ms)
+{
+    struct mta_cluster *c = mta->cluster;
+    char text[CLOCK_GUARD_TEXT];
+    struct slice saved;
+
+    measure_skew(mta, poll->clock_ms, span_ms);
+    saved = mta_clock_load(mta, text);
+    mta->clock->cluster_offset_ms = starting_offset(mta, reference_skew(c, poll), saved);
+    mta->clock->has_cluster_time = true;
+    c->time_confirmed_at = mta_now(mta);
+    mta_clock_start(mta, saved);
 }
 
 void mta_clocks_compare(struct mta *mta, const struct store_poll *poll, int64_t span_ms)
 {
-    struct mta_cluster *c = mta->cluster;
-    const int64_t tolerance_ms = c->is_clock_wrong ? SKEW_RIGHT_MS : MTA_CLOCK_TOLERANCE_MS;
-    int64_t others_ahead_ms;
+    int64_t reference_ms;
 
     measure_skew(mta, poll->clock_ms, span_ms);
-    others_ahead_ms = reference_skew(c, poll) - c->skew_ms;
-    if (llabs(others_ahead_ms) <= tolerance_ms) {
-        c->is_clock_wrong = false;
-        c->has_agreed = true;
-        c->agreed_at = c->answered_at;
-        mta->clock->agreed_lead_ms = mta_wall(mta) - mta_now(mta);
-    } else if (!may_await_other_nodes(mta)) {
-        c->is_clock_wrong = true;
-    }
-    if (!c->is_clock_wrong || llabs(others_ahead_ms) <= CLOCK_LARGE_JUMP_MS)
-        others_ahead_ms = 0;
-    mta->clock->others_ahead_ms = others_ahead_ms;
-    mta_clock(mta);
+    reference_ms = reference_skew(mta->cluster, poll);
+    review_own_clock(mta->cluster, reference_ms);
+    review_cluster_time(mta, wanted_offset(mta, poll, reference_ms));
 }
 
 /* The store may have come back with another clock, and nobody could publish a skew meanwhile. */
 void mta_clocks_allow_for_outage(struct mta_cluster *c)
 {
-    c->agreed_at = c->answered_at;
+    c->agreed_at = c->time_confirmed_at = c->answered_at;
 }

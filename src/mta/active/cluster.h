@@ -55,6 +55,7 @@ struct mta_cluster {
     int64_t skew_ms;           /* how far it is ahead of the store's */
     int64_t published_skew_ms; /* follows skew_ms, without its noise */
     int64_t agreed_at;         /* when it last agreed with the other nodes */
+    int64_t time_confirmed_at; /* when the cluster time last needed no change */
     bool has_agreed;
     bool is_clock_wrong;
     bool is_skew_logged;
@@ -102,9 +103,6 @@ struct mta_cluster {
 
 /* ---- node.c: this node ----------------------------------------------------------------------- */
 
-/* Reads the clock instead of the cached time, because the process may have been suspended during
- * this iteration of the event loop. */
-int64_t mta_fresh_now(const struct mta *mta);
 /* Returns the expiry time of the lease. Before the first commit, the lease is counted from the
  * start of the node. The result is therefore only a measure of commit latency, and does not prove
  * that the node holds a lease. */
@@ -116,7 +114,10 @@ void mta_note_directory(struct mta *mta, int64_t version);
 
 /* ---- clocks.c: whose clock is wrong ---------------------------------------------------------- */
 
-/* Updates skew_ms and is_clock_wrong. The store has read its clock within the last span_ms. */
+/* Learns the cluster time from the first poll, and starts the clock guard. The store has read its
+ * clock within the last span_ms. */
+void mta_clocks_start(struct mta *mta, const struct store_poll *poll, int64_t span_ms);
+/* Updates skew_ms, is_clock_wrong and the cluster time. */
 void mta_clocks_compare(struct mta *mta, const struct store_poll *poll, int64_t span_ms);
 /* Call this instead for the first poll after an outage of the store. */
 void mta_clocks_allow_for_outage(struct mta_cluster *cluster);

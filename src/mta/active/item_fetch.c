@@ -13,6 +13,7 @@
 #include "base/compare.h"
 #include "base/error.h"
 #include "base/throttle.h"
+#include "mta/core/clock.h"
 #include "mta/receipt/receipt.h"
 #include "store/record.h"
 

@@ -7,6 +7,7 @@
 
 #include "base/error.h"
 #include "mta/active/active.h"
+#include "mta/core/clock.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -11,6 +11,7 @@
 #include "mta/accept/accept.h"
 #include "mta/accept/cancel.h"
 #include "mta/active/active.h"
+#include "mta/core/clock.h"
 #include "mta/receipt/receipt.h"
 #include "mta/requeue/batch.h"
 #include "store/database.h"
@@ -27,13 +28,6 @@ enum {
     NOTIFIED_IDS_MAX = 1024 * 1024,
     POLL_MEMORY = 64 * 1024 * 1024,
 };
-
-int64_t mta_fresh_now(const struct mta *mta)
-{
-    if (mta->io->ops->update_now)
-        mta->io->ops->update_now(mta->io);
-    return mta_now(mta);
-}
 
 /* ---- the state ------------------------------------------------------------------------------- */
 
@@ -402,7 +396,8 @@ static int64_t lease_clock(void *mta)
     return mta_fresh_now(mta);
 }
 
-/* The first poll is waited for, because routing needs to know the state of all queues. */
+/* The node cannot start without a first poll, because routing needs to know the state of all
+ * queues, and mail must be stamped with the cluster time. */
 int mta_cluster_start(struct mta *mta)
 {
     struct mta_cluster *c = mta->cluster;
@@ -419,10 +414,13 @@ int mta_cluster_start(struct mta *mta)
     (void)mta_profile_load(mta);
     arena_init(&arena, POLL_MEMORY);
     error = store_poll_now(mta->store, &arena, &poll);
-    polled(mta, error ? NULL : &poll);
+    if (!error) {
+        mta_clocks_start(mta, &poll, mta_fresh_now(mta) - c->started_at);
+        polled(mta, &poll);
+    }
     arena_free(&arena);
     mta->io->ops->timer_set(c->tick, 0);
-    return error == X4_EAGAIN ? X4_OK : error;
+    return error;
 }
 
 void mta_cluster_free(struct mta *mta)

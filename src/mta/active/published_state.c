@@ -9,6 +9,7 @@
 #include "base/error.h"
 #include "base/json.h"
 #include "mta/active/active.h"
+#include "mta/core/clock.h"
 
 #include <inttypes.h>
 #include <stdio.h>

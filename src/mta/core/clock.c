@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Supplies the clock guard with readings, logs its changes, and saves its state (clock.h). */
+/* Reads the time, supplies the clock guard with it, and saves the guard's state (clock.h). */
 #include "mta/core/clock.h"
 
 #include "mta/core/state.h"
@@ -10,10 +10,39 @@
 #define TOPIC SLICE_LIT("clock")
 #define KEY   SLICE_LIT("guard")
 
+int64_t mta_fresh_now(const struct mta *mta)
+{
+    if (mta->io->ops->update_now)
+        mta->io->ops->update_now(mta->io);
+    return mta_now(mta);
+}
+
+int64_t mta_host_wall(const struct mta *mta)
+{
+    return mta->io->ops->wall(mta->io);
+}
+
+bool mta_clocks_match(int64_t a_ms, int64_t b_ms)
+{
+    return llabs(a_ms - b_ms) <= MTA_CLOCK_TOLERANCE_MS;
+}
+
+int64_t mta_wall(const struct mta *mta)
+{
+    const int64_t host_ms = mta_host_wall(mta);
+
+    if (!mta->cluster || !mta->clock->has_cluster_time)
+        return host_ms;
+    if (mta_clocks_match(host_ms, mta_now(mta) + mta->clock->cluster_offset_ms))
+        return host_ms;
+    return mta_fresh_now(mta) + mta->clock->cluster_offset_ms;
+}
+
 static struct clock_reading read_clocks(const struct mta *mta)
 {
-    return (struct clock_reading){.wall_ms = mta_wall(mta) + mta->clock->others_ahead_ms,
-                                  .running_ms = mta_now(mta)};
+    const int64_t wall_ms = mta_wall(mta);
+
+    return (struct clock_reading){.wall_ms = wall_ms, .running_ms = mta_now(mta)};
 }
 
 static void handle_change(const struct mta *mta, enum clock_change change)
@@ -50,8 +79,9 @@ bool mta_clock_is_agreed(const struct mta *mta)
 {
     if (!mta->node.ops->shares_queues)
         return true;
-    return llabs(mta_wall(mta) - mta_now(mta) - mta->clock->agreed_lead_ms) <=
-           MTA_CLOCK_TOLERANCE_MS;
+    if (mta->clock->is_changing)
+        return false;
+    return mta_clocks_match(mta_host_wall(mta) - mta_now(mta), mta->clock->host_offset_ms);
 }
 
 int64_t mta_clock_steady_since(const struct mta *mta)
@@ -71,20 +101,23 @@ static bool copy_note(void *text, const struct store_note *note)
     return false;
 }
 
-void mta_clock_load(struct mta *mta)
+struct slice mta_clock_load(struct mta *mta, char saved[CLOCK_GUARD_TEXT])
 {
     const struct store_note_range range = {.topic = TOPIC, .first = KEY, .last = KEY};
-    char saved[CLOCK_GUARD_TEXT] = "";
 
     /* If the note cannot be read, the guard starts as it does on a new store. */
+    saved[0] = '\0';
     (void)store_scan_notes(mta->store, &range, copy_note, saved);
-    mta->clock->steady_since_ms = mta_wall(mta);
-    handle_change(mta,
-                  clock_guard_start(&mta->clock->guard, slice_str(saved), read_clocks(mta), 0));
+    return slice_str(saved);
 }
 
-/* All nodes of a cluster write the same note. A node that disagrees with the others about the time
- * is halted, and so does not pass its error on. */
+void mta_clock_start(struct mta *mta, struct slice saved)
+{
+    mta->clock->steady_since_ms = mta_wall(mta);
+    handle_change(mta, clock_guard_start(&mta->clock->guard, saved, read_clocks(mta), 0));
+}
+
+/* All nodes of a cluster write the same note, because their guards all follow the cluster time. */
 void mta_clock_save_if_due(struct mta *mta)
 {
     char text[CLOCK_GUARD_TEXT];

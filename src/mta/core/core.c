@@ -46,11 +46,6 @@ const struct mta_local *mta_local(const struct mta *mta)
     return &mta->local;
 }
 
-int64_t mta_wall(const struct mta *mta)
-{
-    return mta->io->ops->wall(mta->io);
-}
-
 int64_t mta_now(const struct mta *mta)
 {
     return mta->io->ops->now(mta->io);

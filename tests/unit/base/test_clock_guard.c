@@ -182,6 +182,21 @@ static void a_clock_may_fall_behind_repeatedly(void **state)
     assert_kept_for_its_period(written_ms[1]);
 }
 
+static void an_old_error_still_protects_records_after_a_new_one(void **state)
+{
+    const int64_t written_ms = START - 10 * YEAR;
+
+    (void)state;
+    jump(-10 * YEAR);
+    jump(10 * YEAR);
+    run(YEAR);
+    jump(-HOURS(2));
+    jump(HOURS(2));
+    run(HOUR_MS);
+    assert_false(clock_guard_has_expired(&guard, written_ms, 7 * YEAR));
+    assert_kept_for_its_period(now.wall_ms - DAYS(20));
+}
+
 static void a_correction_may_take_several_steps(void **state)
 {
     const int64_t written_ms = START - YEAR;
@@ -247,6 +262,7 @@ int main(void)
         cmocka_unit_test_setup(a_forward_jump_that_is_undone_delays_nothing, start),
         cmocka_unit_test_setup(a_timer_with_long_pauses_still_expires_things, start),
         cmocka_unit_test_setup(a_clock_may_fall_behind_repeatedly, start),
+        cmocka_unit_test_setup(an_old_error_still_protects_records_after_a_new_one, start),
         cmocka_unit_test_setup(a_correction_may_take_several_steps, start),
         cmocka_unit_test_setup(pauses_between_timer_runs_count_as_running_time, start),
         cmocka_unit_test_setup(saving_is_due_regularly_and_after_a_jump, start),

@@ -101,8 +101,9 @@ static void start_mta(struct site *s)
 
 static void start(struct site *s, const struct engine_ops *engine)
 {
-    const struct store_params store = {
-        .engine = engine, .owner = s->name, .now_ms = s->io->ops->wall(s->io)};
+    const struct store_params store = {.engine = engine,
+                                       .owner = s->node_name ? s->node_name : s->name,
+                                       .now_ms = s->io->ops->wall(s->io)};
     char text[256];
     int error = store_open(&store, &s->store, text, sizeof(text));
 
@@ -180,10 +181,10 @@ void site_open(struct site *s, bool is_london, struct sim_net *net,
     start(s, &engine_memory);
 }
 
-void site_join(struct site *s, struct io *io, const struct engine_ops *engine,
-               const struct pair_options *options)
+void site_join(struct site *s, const char *node_name, struct io *io,
+               const struct engine_ops *engine, const struct pair_options *options)
 {
-    *s = (struct site){.is_london = true, .io = io};
+    *s = (struct site){.node_name = node_name, .is_london = true, .io = io};
     describe(s, true, options);
     start(s, engine);
 }

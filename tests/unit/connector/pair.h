@@ -11,7 +11,8 @@
 #define BOB "/S=Bob/PRMD=BISTRO/ADMD= /C=FR/"
 
 struct site {
-    const char *name; /* LONDON */
+    const char *name;      /* LONDON */
+    const char *node_name; /* only in a cluster */
     bool is_london;
     struct io *io;
     struct store *store;
@@ -48,8 +49,8 @@ struct pair *pair_of(const char *a_connector, const char *b_connector);
 void site_open(struct site *s, bool is_london, struct sim_net *net,
                const struct pair_options *options);
 /* LONDON as one node of several over a shared store. */
-void site_join(struct site *s, struct io *io, const struct engine_ops *engine,
-               const struct pair_options *options);
+void site_join(struct site *s, const char *node_name, struct io *io,
+               const struct engine_ops *engine, const struct pair_options *options);
 /* The process ends with its connections, and a new one finds what the store has been given. */
 void site_restart(struct site *s);
 void site_close(struct site *s);

@@ -116,7 +116,8 @@ static void a_node_that_starts_during_slow_commits_does_not_freeze(void **state)
     trio_advance(t, 2 * STORE_DEAD_MS);
     for (int i = 0; i < NODES; i++)
         t->commit_ms[i] = STORE_SLOW_COMMIT_MS;
-    site_join(&t->node[2], sim_host(t->net, "10.0.1.4"), memory_database_engine(t->db), &options);
+    site_join(&t->node[2], "10.0.1.4", sim_host(t->net, "10.0.1.4"), memory_database_engine(t->db),
+              &options);
     trio_advance(t, 4 * STORE_SLOW_COMMIT_MS);
     assert_int_equal(trio_events(t, EVENT_NODE_FROZEN), 0);
     assert_int_equal(trio_events(t, EVENT_NODE_GONE), 1);

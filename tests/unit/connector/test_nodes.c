@@ -5,6 +5,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "base/units.h"
 #include "conf/directory/edit/edit.h"
 #include "connector/x400/x400.h"
 #include "mta/accept/inbound.h"
@@ -434,6 +435,89 @@ static void mail_that_slow_nodes_accepted_does_not_expire_on_another(void **stat
     trio_free(&t);
 }
 
+static void assert_true_time(struct trio *t, int node)
+{
+    assert_int_equal(mta_wall(t->node[node].mta), mta_wall(t->paris.mta));
+}
+
+/* The messages are submitted before the node has noticed its error, and afterwards. */
+static void a_node_with_a_wrong_clock_uses_the_cluster_time(void **state)
+{
+    const int64_t errors_ms[] = {-365 * (int64_t)DAY_MS, -HOUR_MS, 365 * (int64_t)DAY_MS};
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(errors_ms) / sizeof(*errors_ms); i++) {
+        struct trio *t =
+            trio_of("schedule: remote-initiated, two-way-alternate: true", CALLS(VIRTUAL));
+
+        sim_host_clock(t->node[1].io, errors_ms[i]);
+        for (size_t sent = 1; sent <= 2; sent++) {
+            assert_true_time(t, 1);
+            site_send(&t->node[1], &letter);
+            trio_advance(t, 11 * SECOND_MS);
+            assert_int_equal(mta_node_state(t->node[1].mta), MTA_NODE_WRONG_CLOCK);
+            assert_int_equal(site_queued(&t->node[trio_home(t)]), sent);
+        }
+        assert_int_equal(trio_events(t, EVENT_CLOCK_JUMPED), 0);
+        trio_free(&t);
+    }
+}
+
+static void the_last_node_works_but_cannot_change_the_time(void **state)
+{
+    struct trio *t = trio_of("", CALLS(VIRTUAL));
+
+    (void)state;
+    trio_kill(t, 1);
+    trio_kill(t, 2);
+    sim_host_clock(t->node[0].io, -365 * (int64_t)DAY_MS);
+    trio_advance(t, 10 * SECOND_MS);
+    assert_true_time(t, 0);
+    assert_false(mta_is_halted(t->node[0].mta));
+    site_send(&t->node[0], &letter);
+    trio_advance(t, SECOND_MS);
+    assert_int_equal(site_messages(&t->paris), 1);
+    trio_free(&t);
+}
+
+static void the_last_node_can_correct_the_time(void **state)
+{
+    struct trio *t = trio_of("", CALLS(VIRTUAL));
+
+    (void)state;
+    set_clocks(t, (int64_t[]){DAY_MS, DAY_MS, DAY_MS});
+    trio_kill(t, 1);
+    trio_kill(t, 2);
+    trio_advance(t, 10 * SECOND_MS);
+    assert_int_equal(mta_wall(t->node[0].mta), mta_wall(t->paris.mta) + DAY_MS);
+    sim_host_clock(t->node[0].io, 0);
+    trio_advance(t, 3 * SECOND_MS);
+    assert_true_time(t, 0);
+    trio_free(&t);
+}
+
+static int64_t a_day_ahead(void *trio)
+{
+    return mta_wall(((struct trio *)trio)->paris.mta) + DAY_MS;
+}
+
+static void dead_nodes_do_not_confirm_the_clock_of_a_new_database_server(void **state)
+{
+    struct trio *t = trio_of("", CALLS(VIRTUAL));
+
+    (void)state;
+    set_all(t, MEMORY_OFFLINE);
+    trio_kill(t, 1);
+    trio_kill(t, 2);
+    trio_advance(t, 5 * SECOND_MS);
+    memory_database_hook(t->db, &(struct memory_hooks){.clock_ms = a_day_ahead, .ctx = t});
+    trio_fault(t, 0, 0);
+    trio_advance(t, 20 * SECOND_MS);
+    assert_int_equal(mta_node_state(t->node[0].mta), MTA_NODE_READY);
+    assert_true_time(t, 0);
+    trio_free(&t);
+}
+
 static void a_pause_holds_on_all_nodes(void **state)
 {
     struct trio *t = trio_of("", CALLS(VIRTUAL));
@@ -663,6 +747,10 @@ int main(void)
         cmocka_unit_test(a_wrong_clock_expires_nothing),
         cmocka_unit_test(only_a_node_that_disagrees_with_the_others_stops),
         cmocka_unit_test(mail_that_slow_nodes_accepted_does_not_expire_on_another),
+        cmocka_unit_test(a_node_with_a_wrong_clock_uses_the_cluster_time),
+        cmocka_unit_test(the_last_node_works_but_cannot_change_the_time),
+        cmocka_unit_test(the_last_node_can_correct_the_time),
+        cmocka_unit_test(dead_nodes_do_not_confirm_the_clock_of_a_new_database_server),
         cmocka_unit_test(a_pause_holds_on_all_nodes),
         cmocka_unit_test(a_pause_follows_a_rename_on_all_nodes),
         cmocka_unit_test(what_was_fetched_before_undoes_neither_a_pause_nor_its_end),

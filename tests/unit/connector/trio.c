@@ -34,7 +34,7 @@ struct trio *trio_of(const char *london, const char *paris)
 
         if (i == 0)
             sim_host_address(io, VIRTUAL);
-        site_join(&t->node[i], io, memory_database_engine(t->db), &options);
+        site_join(&t->node[i], addresses[i], io, memory_database_engine(t->db), &options);
         trio_advance(t, 0);
     }
     trio_advance(t, 5000);

@@ -283,7 +283,7 @@ static inline int64_t x400_now(const struct x400 *x)
 
 static inline int64_t x400_wall(const struct x400 *x)
 {
-    return x->io->ops->wall(x->io);
+    return mta_wall(x->mta);
 }
 
 static inline struct x400_connector *x400_connector_of(const struct connector *base)
