@@ -75,6 +75,7 @@ static void log_events(struct commit c)
 {
     const struct mta *mta = c.decision->lookups.mta;
 
+    c.decided.is_in_doubt = true;
     being_logged = &c.decided;
     for (const struct mta_held_event *e = c.decision->events.first; e; e = e->next)
         log_event(mta_log(mta), mta_wall(mta), e->number, e->fields, e->count);

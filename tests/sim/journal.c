@@ -122,6 +122,7 @@ struct sim_moment sim_moment_of(const struct sim_node *n)
 
     if (!n->mta || !n->x400) /* it is starting */
         return m;
+    m.wall_ms = mta_wall(n->mta); /* A cluster node does not use a wrong clock. */
     m.lags = n->member && n->mta->node.directory < memory_database_directory(n->world->cluster.db);
     m.size_limit = lower_limit(INT64_MAX, mta_server(n->mta));
     while ((o = directory_next(mta_directory(n->mta), CONF_CONNECTOR, o))) {
@@ -170,6 +171,7 @@ static void describe_node(const struct sim_node *n, struct sim_note *note)
     note->ordered_at = m.ordered_at ? m.ordered_at : m.at;
     note->wall_ms = sim_decided() ? wall_of_decision(sim_decided(), note->seen) : m.wall_ms;
     note->lags = note->seen == SIM_GIVEN_UP && m.lags;
+    note->is_in_doubt = sim_decided() && sim_decided()->is_in_doubt;
     note->ia5_only = m.ia5_only;
     note->size_limit = m.size_limit;
     for (const struct sim_terms *t = m.terms; t < m.terms + m.peers; t++) {
@@ -229,6 +231,7 @@ static const struct {
     {EVENT_REROUTED, SIM_REROUTED},
     {EVENT_WAITS_IN_DOUBT, SIM_CANNOT_ASK},
     {EVENT_RULE_HELD, SIM_HELD_BY_RULE},
+    {EVENT_CONVERTED, SIM_CONVERTED},
     {EVENT_DUPLICATE_DROPPED, SIM_DUPLICATE},
     {EVENT_MAILBOX_DELIVERED, SIM_SERVED},
     {EVENT_PROBE_ANSWERED, SIM_SERVED},

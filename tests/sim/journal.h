@@ -19,6 +19,7 @@ enum sim_seen {
     SIM_REROUTED,        /* away from the peer */
     SIM_CANNOT_ASK,      /* the peer, whether it has a copy in doubt */
     SIM_HELD_BY_RULE,    /* for some of its recipients */
+    SIM_CONVERTED,       /* for the peer; logged when the peer has confirmed it */
     SIM_DUPLICATE,       /* dropped as one */
     SIM_SERVED,          /* the recipient: delivered to, or a probe answered */
     SIM_GIVEN_UP,        /* the recipient, with reason and diagnostic */
@@ -52,6 +53,7 @@ struct sim_note {
     bool discarded;     /* SIM_TRANSFER_FAILED: by the sender */
     bool only_receives; /* SIM_OPENED: the node can send nothing over it */
     bool lags;          /* SIM_GIVEN_UP: a change of the directory has yet to reach this member */
+    bool is_in_doubt;   /* its commit may not have been stored */
     bool in_1984;       /* SIM_BEGUN: the association */
     bool ia5_only;      /* at that moment the node's connectors to nodes take no other texts */
     /* The server, and the connectors to the peer or towards the address, at that moment: */
@@ -64,6 +66,7 @@ struct sim_moment {
     int64_t at, wall_ms;
     int64_t expired_ms; /* the wall clock when the decision's item was found expired, or 0 */
     int64_t ordered_at; /* when the decision to give the item up was ordered, or 0 */
+    bool is_in_doubt;   /* the decision's commit failed or was cut short */
     bool lags, ia5_only;
     int64_t size_limit; /* the server's */
     struct sim_terms {

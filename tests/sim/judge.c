@@ -86,6 +86,17 @@ static bool has_ended(const struct case_ *c)
     return c->steered->deleted && excuse(c, SIM_X_DELETED);
 }
 
+/* The events may be about the probe's namesake, or may come from commits that were not stored. */
+static bool may_be_unanswered(const struct case_ *c)
+{
+    SIM_NOTES(n, c->world)
+    {
+        if (is_about(c, n, SIM_SERVED) && !n->is_in_doubt)
+            return c->shares_id;
+    }
+    return true;
+}
+
 /* An MTA says what it does before that is durable; when it dies then, the object goes on. A message
  * shows that by being delivered, a probe by being answered. */
 static bool is_reported(const struct case_ *c)
@@ -102,9 +113,8 @@ static bool is_reported(const struct case_ *c)
         return excuse(c, SIM_X_REPORT_DELETED);
     SIM_NOTES(n, c->world)
     {
-        /* That a probe was served may have been said of its namesake. */
         const bool is_outcome = is_about(c, n, served ? SIM_SERVED : SIM_GIVEN_UP) ||
-                                (c->probe && c->shares_id && is_about(c, n, SIM_GIVEN_UP));
+                                (c->probe && is_about(c, n, SIM_GIVEN_UP) && may_be_unanswered(c));
 
         if (is_outcome && sim_excuse_report(c->world, c->letter, n))
             return true;

@@ -344,7 +344,7 @@ static void compare(void *ctx, const struct admin_stream *stream)
 
         if (error || n == 0)
             break;
-        sim_ledger_fill(l->serial, at, sent, n);
+        sim_ledger_fill(l->content, at, sent, n);
         if (memcmp(got, sent, n) != 0) {
             sim_violated(c->world, "content-identical", l->serial, "other octets from %llu on",
                          (unsigned long long)at);

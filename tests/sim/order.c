@@ -11,7 +11,7 @@ struct crossing {
     const struct sim_note *accepted; /* by the MTA at which it was submitted */
     const struct sim_note *arrived, *begun, *sent;
     unsigned failures;
-    bool was_rerouted;
+    bool was_rerouted, was_converted;
 };
 
 static struct crossing crossing_of(const struct sim_world *w, const struct sim_letter *l, int node,
@@ -33,6 +33,7 @@ static struct crossing crossing_of(const struct sim_world *w, const struct sim_l
         if (n->seen == SIM_SENT && n->peer == peer)
             c.sent = n;
         c.was_rerouted |= n->seen == SIM_REROUTED;
+        c.was_converted |= n->seen == SIM_CONVERTED;
         c.failures += n->seen == SIM_TRANSFER_FAILED;
     }
     return c;
@@ -78,6 +79,8 @@ static void judge_letter(struct sim_world *w, size_t index, int node, int peer)
     const struct sim_letter *l = w->ledger.letter[index];
     const struct crossing first = crossing_of(w, l, node, peer);
 
+    if (first.was_converted) /* Other letters pass while its content is being converted. */
+        return;
     /* In a cluster the two queues of a diversion may have different homes. */
     if (!has_crossed(&first) || first.failures > FAILURES_IN_PLACE ||
         (first.was_rerouted && sim_site_members(w->plan, node) > 1))
