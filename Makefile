@@ -48,7 +48,7 @@ help:
 	@echo "make coverage       measure the line coverage of src/ in the unit, scenario,"
 	@echo "                    interop and fuzz-replay tests"
 	@echo "make bench          chart throughput and CPU per message, compared with Postfix"
-	@echo "make sim            simulate 2,000 MTA networks, starting at seed SIM_FROM=$(SIM_FROM)"
+	@echo "make sim            simulate 4,000 MTA networks, starting at seed SIM_FROM=$(SIM_FROM)"
 	@echo "make sim-long       run simulations until one fails or you interrupt them"
 	@echo "make install        install the programs, man pages, systemd units and OCF agent"
 	@echo "                    (PREFIX=$(PREFIX) DESTDIR=)"

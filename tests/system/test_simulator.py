@@ -19,12 +19,12 @@ def run(*args, timeout=500):
 
 
 @pytest.mark.needs('minutes')
-def test_two_thousand_networks():
-    """The first 170 run in the tests of meson."""
-    done = run('--from', 171, '--runs', 1830, '--jobs', 2, timeout=3600)
+def test_networks_resume_transfers():
+    """The first 170 run in the tests of meson, and "make sim" runs 2,000."""
+    done = run('--from', 171, '--runs', 305, '--jobs', 2, timeout=3600)
     print(done.stdout.splitlines()[-1])
     assert done.returncode == 0, done.stdout + done.stderr
-    assert int(re.search(r'(\d+) resumed', done.stdout)[1]) > 300
+    assert int(re.search(r'(\d+) resumed', done.stdout)[1]) > 50
 
 
 @pytest.mark.needs('minutes')

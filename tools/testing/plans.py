@@ -12,7 +12,7 @@ from collections.abc import Callable, Sequence
 
 from .catalogue import MesonTest, Selection, meson_targets, meson_tests, web_tests
 from .lanes import Phase
-from .stages import Build, Checks, FullForms, Inventory, Meson, MesonBuild, Page, Pytest, Stage
+from .stages import Build, Checks, FullForms, Inventory, Meson, MesonBuild, NewSeeds, Page, Pytest, Stage
 from .tiers import Tiers, up_to
 
 TIERS = Tiers()
@@ -214,7 +214,7 @@ def all_tests(last_expected_tier: str = 'ci') -> Plan:
     planted = Checks('planted', ['tests/planted/run', '--read-only']).in_memory()
     planted.described('the tests find faults that are planted in the source')
     slow = Pytest('system-slow', [*rest, *SYSTEM]).in_idle_time().within(minutes=120)
-    slow.described('the system tests that take too long for CI, such as 2,000 simulated networks')
+    slow.described('the system tests that take too long for CI, such as the saved simulator plans')
     far = Pytest('cluster-far', [*rest, 'tests/cluster'], DISTANT_DATABASE)
     far.described('the remaining cluster tests, with the database 20 ms away')
     near = Pytest('cluster-near', ['-k', 'not passive', *CLUSTER_FAILURES])
@@ -235,6 +235,13 @@ def time_lapse_lane(form: str, optimised: Stage) -> list[Stage]:
     faults = Pytest(f'site-faults-{form}', [FAULT_MATRIX, '-k', form])
     faults.described('each fault on the complete site is notified once')
     return [stage.needing(optimised).in_memory().within(minutes=150) for stage in (month, faults)]
+
+
+def simulator_lane(optimised: Stage) -> list[Stage]:
+    promised = Stage('sim-readme', ['make', 'sim', 'SIM_FROM=1']).described('"make sim", as the README promises')
+    new = NewSeeds('sim-new-seeds', [f'{OPTIMISED}/tests/sim/x400sim', f'--jobs={min(CORES, 16)}'])
+    new.described('1,000 seeds of each form of the simulator, derived from the commit')
+    return [stage.needing(optimised).within(minutes=180) for stage in (promised, new)]
 
 
 def release() -> Plan:
@@ -272,6 +279,7 @@ def release() -> Plan:
         packages = fresh_debian(f'packages-{debian}', debian,
                                 'clone', 'package', 'guide', 'gateway', 'cluster', 'upgrade')
         lane += [fresh.within(minutes=180), packages.within(minutes=180)]
+    plan.phases.append([simulator_lane(optimised)])
     plan.bounds = [system, cluster]
     # The bounds come last, so that the verdict is known earlier.
     plan.phases += [time_lapses, [[full_forms, site], compiling], [lane], [plan.bounds]]

@@ -14,7 +14,7 @@ import time
 import xml.etree.ElementTree
 from collections.abc import Callable, Iterator, Sequence
 
-from . import catalogue
+from . import catalogue, tree
 from .results import Result, Verdict
 from .tiers import Tiers
 
@@ -143,6 +143,20 @@ class Stage:
             return None
         done, *whole = map(int, shares[-1].groups())
         return 100 * done // whole[0] if whole else done
+
+
+class NewSeeds(Stage):
+    """Runs the simulator with seeds that are new for each commit, but the same when the stage is repeated."""
+    RUNS = 1000
+    FIRST_SEED = 2_000_000  # above all fixed seeds
+
+    def __init__(self, name: str, command: Sequence[str]) -> None:
+        super().__init__(name, command, {'X400_STRICT_BER': '1', 'X400_STRICT_READS': '1'})
+
+    def commands(self) -> Iterator[list[str]]:
+        first = self.FIRST_SEED + int(tree.head()[:6], 16) * self.RUNS
+        for form in [], ['--dense'], ['--cluster']:
+            yield [*self.command, *form, f'--from={first}', f'--runs={self.RUNS}']
 
 
 class Build(Stage):

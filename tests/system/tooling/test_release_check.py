@@ -296,3 +296,13 @@ def test_the_real_plan_ends_with_the_bounds_and_has_one_file_for_each_stage():
     names = [stage.name for stage in plan.stages()]
     assert len(set(names)) == len(names)
     assert [stage.name for stage in plan.bounds] == names[-2:] == ['bounds-system', 'bounds-cluster']
+
+
+def test_each_commit_meets_new_simulator_seeds(monkeypatch):
+    def first_seeds(commit):
+        monkeypatch.setattr('testing.tree.head', lambda: commit)
+        commands = plans.release().stage('sim-new-seeds').commands()
+        return [int(command[-2].removeprefix('--from=')) for command in commands]
+
+    assert first_seeds('000000aa') == [2_000_000] * 3
+    assert first_seeds('000001aa') == [2_001_000] * 3
