@@ -93,6 +93,9 @@ static bool is_too_long(const struct mta_work *w, struct mta_refusal *r)
 
     *r = (struct mta_refusal){MTS_UNABLE_TO_TRANSFER, MTS_CONTENT_TOO_LONG,
                               "the content exceeds the size limit of this MTA"};
+    /* The original has been accepted, perhaps before the limit was lowered, so it is still sent. */
+    if (w->next_history.is_courtesy_copy)
+        return false;
     return limit && mta_work_length(w) > limit;
 }
 
