@@ -112,8 +112,8 @@ bool agent_is_in_doubt(const struct agent *a);
 /* Returns true if the only reason for AGENT_UNTRUSTED is that the connection broke or stalled
  * during the TLS handshake. */
 bool agent_is_handshake_interrupted(const struct agent *a);
-/* Returns true if the reason for AGENT_UNREACHABLE is that the server has refused or aborted the
- * association, and not that the connection has failed. */
+/* Returns true if the reason for AGENT_UNREACHABLE is that the server has answered without
+ * accepting the bind, and not that it could not be reached. */
 bool agent_is_bind_rejected(const struct agent *a);
 /* Returns true if the reason for AGENT_UNREACHABLE is that the host has not answered TCP. */
 bool agent_has_connect_timed_out(const struct agent *a);

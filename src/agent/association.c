@@ -104,11 +104,10 @@ static void on_bound(struct agent *a, struct slice value)
     a->user->bound(a->ctx);
 }
 
-static bool is_rejection(const struct rose_event *event)
+/* A server that hangs up after it has begun to answer may have read the password. */
+static bool is_rejection(const struct agent *a, const struct rose_event *event)
 {
-    if (event->type == ROSE_EV_REFUSED)
-        return true;
-    return event->end.by_peer && event->end.layer != STACK_LAYER_TRANSPORT;
+    return event->type == ROSE_EV_REFUSED || a->link.received;
 }
 
 static void on_last_event(struct agent *a, const struct rose_event *event)
@@ -136,7 +135,7 @@ static void on_last_event(struct agent *a, const struct rose_event *event)
         text = arena_printf(&a->arena, "the %s operation did not complete: %s", a->operation->name,
                             text);
     }
-    a->is_bind_rejected = end == AGENT_UNREACHABLE && is_rejection(event);
+    a->is_bind_rejected = end == AGENT_UNREACHABLE && is_rejection(a, event);
     note_end(a, end, text);
 }
 

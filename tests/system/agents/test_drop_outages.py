@@ -9,6 +9,7 @@ import pytest
 
 from harness.drop import Drop, RemoteDrop
 from harness.mta import wait_for
+from harness.office import PASSWORD
 from harness.wire import Wire
 from upgrade.clock import Calendar
 
@@ -88,12 +89,14 @@ def test_mail_resumes_soon_after_each_outage_of_the_provider(drop, wire):
             assert len(drop.events(TROUBLE)) - logged <= 4
 
 
-@pytest.mark.parametrize('fault', ['selector', 'busy'])
+@pytest.mark.parametrize('fault', ['selector', 'busy', 'hangs up'])
 def test_a_provider_that_rejects_the_bind_is_tried_ever_more_seldom(office, drop, wire, fault):
     with contextlib.ExitStack() as stack:
         if fault == 'busy':
             office.mta.ctl('set', 'ann', 'max-associations=1')
             stack.callback(office.p7('ann').release)
+        elif fault == 'hangs up':
+            wire.cuts = lambda data: PASSWORD.encode() in data
         else:
             office.mta.ctl('set', office.stack, 't-selector=ours')
             drop.configure(provider={**drop.settings['provider'], 't-selector': 'other'})
