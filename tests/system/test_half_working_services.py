@@ -484,8 +484,9 @@ def blocked_broker(scenario):
     link.send('TEXT-HELD')
     eventually(lambda: len(link.x.gateway.events(DEFERRED)) >= 9, 'x400d has retried often')
     assert link.copies('TEXT-HELD') <= 4
-    link.broker.behave(swim.FIRST, ACCEPT)
     link.tester.file(outward('TEXT-URGENT', 'SS'))
+    eventually(lambda: link.copies('TEXT-URGENT') >= 2, 'the distress message is repeated')
+    link.broker.behave(swim.FIRST, ACCEPT)
     eventually(lambda: link.copies('TEXT-URGENT') and not link.mta.queue(), 'the queue is empty')
 
 

@@ -24,20 +24,21 @@ void target_serve(struct swim_link *link)
     } while (swim_link_pause(link, clock_ms() + HEARTBEAT_CHECK_MS));
 }
 
-static int send_in_turn(struct swim_link *link, uint64_t id, struct slice message, struct why *why)
+static int send_in_turn(struct swim_link *link, struct target_message message, struct why *why)
 {
+    const uint64_t id = hash_octets(HASH_START, message.id);
     const int64_t began_at = clock_ms();
     int error;
 
     if (!link->connection)
         return swim_link_explain(link, why);
-    if (resend_backoff_delays(&link->resend, id, began_at)) {
+    if (!message.is_distress && resend_backoff_delays(&link->resend, id, began_at)) {
         swim_link_explain(link, why);
         return why_set(why, X4_EBUSY, "pausing before the next attempt, because %s", why->text);
     }
     if (resend_backoff_applies(&link->resend))
         broker_link_expect_slow(link->connection);
-    error = broker_link_send(link->connection, message, why);
+    error = broker_link_send(link->connection, message.octets, why);
     if (!error || error == X4_EAGAIN || broker_is_permanent(error))
         link->resend = (struct resend_backoff){0};
     else if (error != X4_EBUSY)
@@ -53,7 +54,7 @@ static int send_in_turn(struct swim_link *link, uint64_t id, struct slice messag
     return error;
 }
 
-int target_send(const struct gateway *g, const char *address, struct slice id, struct slice message,
+int target_send(const struct gateway *g, const char *address, struct target_message message,
                 struct why *why)
 {
     struct swim_link *link = swim_link_acquire(g, address);
@@ -63,7 +64,7 @@ int target_send(const struct gateway *g, const char *address, struct slice id, s
     if (!link)
         return why_set(why, X4_EBUSY, "target %s is no longer in use", address);
     pthread_mutex_lock(&link->turn);
-    error = send_in_turn(link, hash_octets(HASH_START, id), message, &cause);
+    error = send_in_turn(link, message, &cause);
     pthread_mutex_unlock(&link->turn);
     swim_link_release(link);
     return error ? why_set(why, error, "target %s: %s", address, cause.text) : X4_OK;

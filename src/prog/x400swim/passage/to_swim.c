@@ -181,6 +181,11 @@ static void record_copy(struct passage *p, const struct mtcu_swim_copy *copy, co
     observe_reply(g, (struct observed_reply){slice_str(p->mts_id), REPLY_PASSED, words.text});
 }
 
+static bool is_distress(const struct passage *p)
+{
+    return strcmp(p->conversion.result.priority, "SS") == 0;
+}
+
 static int send_copy(struct passage *p, const struct mtcu_swim_copy *copy, struct why *why)
 {
     const char *id = message_id_for(p, copy);
@@ -204,7 +209,9 @@ static int send_copy(struct passage *p, const struct mtcu_swim_copy *copy, struc
     if (!error) /* The message can only be logged after it has been sent. */
         error = traffic_check_room(p->gateway, octets.len + p->original.len, why);
     if (!error)
-        error = target_send(p->gateway, copy->target, message.id, buf_view(&octets), why);
+        error = target_send(p->gateway, copy->target,
+                            (struct target_message){message.id, buf_view(&octets), is_distress(p)},
+                            why);
     if (!error) {
         loop_guard_count(&p->conversion, &guard);
         record_copy(p, copy, id, buf_view(&octets));
@@ -335,7 +342,7 @@ static void announce_deferred_distress(struct passage *p)
     const struct why deferral = p->conversion.why;
     struct buf key;
 
-    if (passed == 0 || strcmp(p->conversion.result.priority, "SS") != 0)
+    if (passed == 0 || !is_distress(p))
         return;
     buf_init(&key, PACKED_MAX);
     buf_slice(&key, digest_view(&p->progress.apdu));
