@@ -93,6 +93,7 @@ void x400_peer_has_called(struct x400_connector *c)
 void x400_connector_opened(struct x400_connector *c, struct x400_assoc *a)
 {
     const bool was_wanted = c->base.queue->wanted;
+    const bool has_retry_limit = c->profile.max_open_retries != MTA_OPENS_UNLIMITED;
 
     if (!a->initiator && !a->two_way) {
         x400_peer_has_called(c);
@@ -101,7 +102,8 @@ void x400_connector_opened(struct x400_connector *c, struct x400_assoc *a)
     if (c->open_attempts)
         LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_CONNECTOR_RECOVERED,
                   EV_STR("connector", c->base.dn), EV_INT("attempts", c->open_attempts));
-    if (c->open_attempts && x400_follows_mail_server(c))
+    /* With a retry limit, each early attempt would bring a bounce forward. */
+    if (c->open_attempts && x400_follows_mail_server(c) && !has_retry_limit)
         mta_profile_retry_failed(c->base.queue);
     if (a->is_extra) {
         give_up_calls(c);
