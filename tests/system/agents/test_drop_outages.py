@@ -127,6 +127,16 @@ def test_a_deferred_file_leaves_as_soon_as_the_server_has_restarted(office, requ
         rounds.until(lambda: is_sent(drop, 'order'), 2)
 
 
+def test_a_submission_resets_the_delay_after_a_lost_association(office, drop):
+    drop.configure(provider={**drop.settings['provider'], 'poll': 3600})
+    with running(drop) as rounds:
+        for name in 'abcd':
+            office.mta.kill()
+            office.mta.start()
+            drop.put('p', name)
+            rounds.until(lambda name=name: is_sent(drop, name), 4)
+
+
 def test_a_provider_that_defers_everything_for_hours_fails_no_file(office, drop):
     drop.configure(retry_limit=240)
     drop.put('q', 'before')

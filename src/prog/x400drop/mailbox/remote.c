@@ -93,8 +93,8 @@ static void disconnect(struct client *client)
 }
 
 /* An attempt costs nothing while the provider is unreachable. But a provider may charge for logins,
- * or lock the account after rejected binds, so after other failures the pause doubles until the
- * mailbox can be listed again. */
+ * or lock the account after rejected binds, so after other failures the pause doubles until a
+ * listing or a submission succeeds. */
 static int64_t next_pause_ms(struct client *client)
 {
     const bool is_first_lost_association = !client->connect_failed && !client->remote.pause_ms;
@@ -503,6 +503,8 @@ static int submit(struct client *client, struct outgoing_message *message,
         return X4_EBUSY;
     error =
         error_of_status(client, s, session_submit(s, &apdu.message.envelope, content, &submitted));
+    if (!error)
+        client->remote.pause_ms = 0;
     /* This file may have broken the connection, so other partners' files should not wait. */
     if (error == X4_EBUSY && !client->remote.association)
         skip_back_off(client);
