@@ -22,7 +22,7 @@ enum {
     SECOND = 1000,
     HOUR = 3600 * SECOND,
     TRACE_MAX = 256 * 1024 * 1024,
-    RESTART_MS = 5 * SECOND, /* systemd's RestartSec */
+    RESTART_MS = 5 * SECOND, /* until a process that has failed runs again */
     STEPS_AT_ONCE = 2 * 1000 * 1000,
     PUT_AWAY_MS = 300 * SECOND,
     IDLE_MS = 1200 * SECOND,
