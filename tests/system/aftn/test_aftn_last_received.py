@@ -5,7 +5,7 @@ import re
 import pytest
 
 from aftn.test_aftn_answers import SPARE
-from aftn.test_half_working_circuits import LONGEST, Site
+from aftn.test_half_working_circuits import LONGEST, PATIENCE, Site
 from harness.aftn import CHECK, Message, service
 from harness.mta import wait_for
 
@@ -102,6 +102,94 @@ def test_silence_diverts_mail_until_the_centre_is_heard(circuit):
     site.wait_recovery()
 
 
+def test_a_centre_that_has_never_sent_checks_keeps_its_mail(circuit):
+    site = Site(x := circuit('plain', second=SPARE))
+    site.reconfigure({'check-interval': 1200})
+    site.wait_arrival(site.send())
+    x.calendar.advance(23 * MINUTE)
+    [case] = wait_for(lambda: cases(x, 'silence'), 'the case')
+    assert 'IBA0001' not in case['text']
+    act(x, 'confirm', 'silence')
+    site.wait_arrival(site.send())
+    site.wait_reports()
+    assert site.status()['state'] == 'running' and not site.is_on_probation()
+
+
+def begin_outage(circuit, kind):
+    """Returns the site, and the plans that were lost as numbers 2 and 3."""
+    site = Site(x := circuit('plain', node={'check-interval': 1200}))
+    say(x, CHECK)
+    lost = lose_plans(site, 2)
+    if kind == 'silence':
+        x.calendar.advance(23 * MINUTE)
+        wait_for(lambda: 'MIS CH' in str(site.discarded), 'the gateway complains')
+    else:
+        x.calendar.advance(5 * MINUTE)
+        say(x, REPORTS['check'])
+    assert listed(x, kind)[-2:] == [2, 3]
+    return site, lost
+
+
+@pytest.mark.parametrize('kind, action', [('silence', 'confirm'), ('not-received', 'again')])
+def test_losses_after_a_case_was_closed_get_a_new_case(circuit, kind, action):
+    site, lost = begin_outage(circuit, kind)
+    x = site.x
+    act(x, action, kind)
+    later = [site.send(), *(lost if action == 'again' else [])]
+    wait_for(lambda: str(site.discarded).count('PLAN') == len(lost + later), 'they are lost too')
+    site.wait_reports()
+    del x.centre.keep  # This centre requests no missing numbers.
+    x.calendar.advance(41 * MINUTE)
+    say(x, CHECK)
+    assert len(listed(x, 'in-doubt')) == len(later)
+    act(x, 'again', 'in-doubt')
+    wait_for(lambda: sorted(site.arrived()[1:]) == sorted(later), 'they are repeated')
+
+
+@pytest.mark.parametrize('report', [REPORTS['check'], service('SVC QTA RPT IBA0001')], ids=['LR', 'RPT'])
+def test_a_number_from_before_the_silence_leaves_the_lost_messages_listed(circuit, report):
+    site, _ = begin_outage(circuit, 'silence')
+    say(site.x, report)
+    assert listed(site.x, 'silence')[-2:] == [2, 3]
+
+
+@pytest.mark.parametrize('action', ['divert', 'give-up', 'confirm'])
+def test_distress_that_a_connection_on_probation_may_have_lost_raises_an_alarm(circuit, action):
+    site = Site(x := circuit('plain', second=SPARE))
+    x.second.stop()
+    site.begin_probation()
+    distress = [site.send('SS')]
+    site.wait_reports()
+    assert not cases(x, 'in-doubt')
+    site.drop_connection()
+    assert listed(x, 'in-doubt') == [1]
+    act(x, 'confirm', 'in-doubt')
+
+    distress.append(site.send('SS'))
+    site.wait_reports()
+    x.gateway.kill()
+    x.centre.close()
+    x.gateway.start()
+    wait_for(lambda: listed(x, 'in-doubt') == [1, 2], 'one case lists both', PATIENCE)
+    if action == 'divert':
+        x.second.start()
+        site.wait_arrival(site.send(), x.second_centre)
+    act(x, action, 'in-doubt')
+    if action == 'divert':
+        wait_for(lambda: set(distress) < set(site.arrived(x.second_centre)), 'the alternate carries both')
+        site.wait_reports()
+        x.second.stop()
+
+    x.centre.open()
+    wait_for(lambda: x.centre.connection, 'the gateway reconnects')
+    say(x, CHECK)
+    site.wait_recovery()
+    site.wait_arrival(site.send())
+    expected = distress * (2 if action == 'confirm' else 1)
+    wait_for(lambda: [name for name in site.arrived() if name in distress] == expected, 'the repetitions')
+    assert not cases(x, 'in-doubt')
+
+
 def test_messages_that_were_lost_before_midnight_are_listed_and_repeated(circuit):
     site = Site(x := circuit('plain'))
     for _ in range(5):
@@ -121,6 +209,22 @@ def test_messages_that_were_lost_before_midnight_are_listed_and_repeated(circuit
     wait_for(site.is_on_probation, 'nothing shows yet that the centre receives')
     x.calendar.advance(41 * MINUTE)
     wait_for(lambda: not site.is_on_probation(), 'the centre has stopped complaining')
+
+
+def test_an_outage_that_the_totals_reveal_may_continue_after_midnight(circuit):
+    site = Site(x := circuit('plain'))
+    for _ in range(5):
+        say(x, CHECK)
+    lose_plans(site, 2)
+    x.calendar.advance(10 * MINUTE)
+    x.calendar.advance_to(0, 4)
+    say(x, service('SVC LR IBA0001 LS BIA0005'), 1)
+    act(x, 'again')
+    site.send()
+    site.wait_reports()
+    x.calendar.advance(20 * MINUTE)
+    say(x, Message('CH LR IBA0000', to=()), 2)
+    wait_for(lambda: listed(x) == [1, 2, 3], "today's losses are listed")
 
 
 def test_messages_that_the_centre_requests_leave_the_list(circuit):

@@ -7,6 +7,7 @@ import pytest
 
 from aftn.test_aftn_answers import SPARE
 from aftn.test_aftn_dead_circuit import IN_FLIGHT_MAX, Traffic
+from harness.aftn import CHECK
 from harness.api import Api
 from harness.mta import wait_for
 from harness.notified import Webhook, notify_by
@@ -76,6 +77,7 @@ def test_a_busy_circuit_that_drops_packets(network, hook, circuit):
 def test_a_silent_circuit_fails_again_before_its_alarm_is_confirmed(hook, circuit):
     x = circuit(node={'check-interval': 1200})
     notify_by(x.mta, webhook=hook.url, delay=NOTIFY_DELAY).restart()
+    x.centre.send(CHECK)
     states = []
     for _ in range(2):
         x.nothing_more()

@@ -36,6 +36,7 @@ enum channel_fault {
     CHANNEL_NUMBERS,      /* The sequence numbers are ambiguous, so messages may be missing. */
     CHANNEL_SILENCE,      /* A channel check is missing. */
     CHANNEL_NOT_RECEIVED, /* The centre's last received number is overdue. */
+    CHANNEL_IN_DOUBT,     /* Messages were sent while the circuit was known to be failing. */
     CHANNEL_MTA_AWAY,
     CHANNEL_RESTORED, /* The state directory has been copied or restored from a backup. */
 };
@@ -58,10 +59,12 @@ struct channel_user {
     int (*fault)(const struct gateway *g, enum channel_fault fault,
                  const struct journal_entry *entry, const char *words);
     /* Like fault(), for a case that lists the messages of `span` as in doubt. limit_doubt() ends
-     * that list at the entry `last`. */
+     * that list at the entry `last`. If an operator has already closed the case, it opens another
+     * for the messages that were sent since. close_doubt() then returns X4_ESTATE. */
     int (*doubt)(const struct gateway *g, enum channel_fault fault, struct journal_span span,
                  const char *words, int64_t *case_id);
     int (*limit_doubt)(const struct gateway *g, int64_t case_id, int64_t last);
+    int (*close_doubt)(const struct gateway *g, int64_t case_id, const char *how);
     /* Returns true if the MTA has since bounced or deleted this entry's message, and false if that
      * is unknown. It may block. */
     bool (*is_withdrawn)(const struct gateway *g, const struct journal_entry *entry);
@@ -167,6 +170,7 @@ int64_t channel_inject(struct channel *c, const struct aftn_message *m, int64_t 
  * X4_ENOTFOUND. It advances the span past that message, and resets the arena. */
 int channel_next_in_doubt(struct channel *c, struct journal_span *span, struct arena *arena,
                           struct journal_entry *entry);
+bool channel_has_in_doubt(struct channel *c, struct journal_span span);
 /* Within a transaction: passes all such messages to channel_enqueue() or channel_inject(). Returns
  * their count, or an error. */
 int channel_resend(struct channel *c, struct journal_span span, bool into_amhs, const char *action);

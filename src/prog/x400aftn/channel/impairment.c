@@ -16,7 +16,7 @@ const char *channel_impairment(struct channel *c)
         return "stalled, because the centre is not accepting data";
     if (head.outage.is_overdue)
         return "the centre reports that messages are not arriving";
-    if (head.procedure.is_silent)
+    if (head.outage.is_silent)
         return "no channel checks are being received";
     return NULL;
 }

@@ -79,12 +79,19 @@ struct keepalive {
 };
 
 /* The state of probation.c, apart from the count of failures. */
+/* The messages that a plain circuit has sent on probation. */
+struct probation_doubt {
+    int64_t after;       /* Entries up to this one are older, or an operator has dealt with them. */
+    int64_t last_listed; /* the newest entry that a case has covered, or `after` */
+    int64_t case_id;     /* that case, or 0 */
+};
+
 struct stability {
     _Atomic int64_t probation_since; /* when the probation began, or 0 */
     atomic_bool has_failed_write;
     /* Only the receiving thread uses the remaining members. */
     bool has_heard_centre, needs_opening_check; /* on this connection */
-    int64_t last_before;                        /* the newest entry when the probation began */
+    struct probation_doubt doubt;
     int64_t longest_failed_ms; /* the greatest age that a connection on probation has reached */
     int64_t next_check_at;     /* rate limiter state for the check on a new connection */
     struct keepalive keepalive;

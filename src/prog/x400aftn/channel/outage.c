@@ -20,8 +20,9 @@ static const struct state_table outage_table = {"outage", STATE_FOREVER};
 static int save(struct reception *r)
 {
     const struct journal_outage *o = &r->head->outage;
-    const int64_t values[] = {o->is_silent,       o->is_overdue,  o->case_id,     o->received,
-                              o->received_number, o->reported_ms, o->complaint_ms};
+    const int64_t values[] = {o->is_silent,    o->is_overdue,       o->case_id,
+                              o->received,     o->received_number,  o->reported_ms,
+                              o->complaint_ms, o->is_until_midnight};
     struct buf row;
     int error;
 
@@ -55,6 +56,7 @@ int channel_load_outage(struct channel *c)
         o->received_number = unpack_number(&in, 0, INT64_MAX);
         o->reported_ms = unpack_number(&in, 0, INT64_MAX);
         o->complaint_ms = unpack_number(&in, 0, INT64_MAX);
+        o->is_until_midnight = unpack_number(&in, 0, 1);
         head->procedure.is_silent = o->is_silent && head->procedure.agreed.check_interval_ms;
         error = journal_end(c->journal, in.error);
     }
@@ -95,7 +97,7 @@ static int end_outage(struct reception *r, int64_t last)
 
 /* ---- silence --------------------------------------------------------------------------------- */
 
-int channel_note_silence(struct reception *r)
+static int begin_silent_outage(struct reception *r)
 {
     static const char words[] =
         "The centre's channel check has not arrived. The centre has been notified, and mail "
@@ -118,6 +120,18 @@ int channel_note_silence(struct reception *r)
     return error ? error : save(r);
 }
 
+/* A centre that has never sent a check may simply have nothing to send. */
+int channel_note_silence(struct reception *r)
+{
+    const struct channel *c = r->channel;
+
+    if (r->head->procedure.check_received_ms)
+        return begin_silent_outage(r);
+    return c->user->fault(c->gateway, CHANNEL_SILENCE, NULL,
+                          "The centre's channel check has not arrived. The centre has been "
+                          "notified. If it never sends checks, set check-interval to 0.");
+}
+
 /* A centre that receives nothing complains after each check that it misses. It has no gap to report
  * if the line returns just as a day begins, so the end of its complaints also ends the outage. */
 static bool has_stopped_complaining(const struct reception *r)
@@ -130,12 +144,17 @@ static bool has_stopped_complaining(const struct reception *r)
 
 int channel_review_outage(struct reception *r)
 {
-    const struct journal_outage *o = &r->head->outage;
+    struct journal_outage *o = &r->head->outage;
     const bool has_ended = o->is_overdue ? has_stopped_complaining(r) : o->is_silent;
 
-    if (!has_ended || r->head->procedure.is_silent)
+    if (o->is_silent && r->head->procedure.is_silent)
         return X4_OK;
-    return end_outage(r, r->head->last);
+    if (has_ended)
+        return end_outage(r, r->head->last);
+    if (!o->is_silent)
+        return X4_OK;
+    o->is_silent = false; /* The centre is heard again, but its number is still overdue. */
+    return save(r);
 }
 
 /* ---- finding the entry that the centre has named --------------------------------------------- */
@@ -255,10 +274,11 @@ static int begin_outage_if_overdue(struct reception *r, struct aftn_id last,
     if (error || !is_overdue(r, span, &next))
         return error == X4_ENOTFOUND ? X4_OK : error;
     o->is_overdue = span.after == o->received; /* Otherwise a later message has arrived since. */
+    o->is_until_midnight = span.last != INT64_MAX;
     return open_case(
         r, CHANNEL_NOT_RECEIVED, span,
         arena_printf(&r->arena, "The centre reports that it has received nothing after %s%s.",
-                     aftn_id_print(last, id), span.last == INT64_MAX ? "" : " until midnight"));
+                     aftn_id_print(last, id), o->is_until_midnight ? " until midnight" : ""));
 }
 
 static int note_progress(struct reception *r, int64_t serial, struct aftn_id id,
@@ -271,14 +291,15 @@ static int note_progress(struct reception *r, int64_t serial, struct aftn_id id,
     o->received = serial;
     o->received_number = id.number;
     o->reported_ms = clock_wall_ms();
-    return end_outage(r, last_in_doubt);
+    /* The first number that the centre names after a silence may be from before the outage. */
+    return end_outage(r, o->is_silent ? r->head->last : last_in_doubt);
 }
 
 int channel_note_last_received(struct reception *r, const struct aftn_last_received *report)
 {
     struct journal_outage *o = &r->head->outage;
     struct journal_span span;
-    bool is_outdated;
+    bool is_outdated, is_listed;
     int error = find_unreceived(r, report, &span);
 
     if (!error)
@@ -286,7 +307,8 @@ int channel_note_last_received(struct reception *r, const struct aftn_last_recei
     if (error)
         return error == X4_ENOTFOUND ? X4_OK : error;
     is_outdated = span.after < o->received && span.last == INT64_MAX;
-    if (!o->is_overdue && !is_outdated)
+    is_listed = o->is_overdue && !o->is_until_midnight;
+    if (!is_listed && !is_outdated)
         error = begin_outage_if_overdue(r, report->id, span);
     o->complaint_ms = clock_wall_ms();
     return error ? error : save(r);

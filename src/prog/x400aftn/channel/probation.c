@@ -20,12 +20,82 @@ enum {
 };
 
 /* This table has one row during a probation, so that restarting the gateway does not end it. The
- * value is stability.last_before. Release 0.6.0 stored a word instead. */
+ * value is stability.doubt. Release 0.6.0 stored a word instead. */
 static const struct state_table probation_table = {"probation", STATE_FOREVER};
 
 static bool has_unconfirmed(struct channel *c)
 {
     return journal_head(c->journal).unconfirmed || channel_has_in_flight(c);
+}
+
+static int save(struct channel *c, struct probation_doubt doubt)
+{
+    struct buf row;
+    int error;
+
+    buf_init(&row, PACKED_MAX);
+    pack_number(&row, doubt.after);
+    pack_number(&row, doubt.last_listed);
+    pack_number(&row, doubt.case_id);
+    error = row.error;
+    if (!error)
+        error = state_put(c->gateway->state, &probation_table, SLICE_NONE, buf_view(&row));
+    buf_free(&row);
+    return error;
+}
+
+/* ---- messages that failed connections may have lost ------------------------------------------ */
+
+/* If an operator has closed the case first, its messages have been resent or abandoned. */
+static int close_case(struct channel *c, struct probation_doubt *doubt, const char *how)
+{
+    const int error =
+        doubt->case_id ? c->user->close_doubt(c->gateway, doubt->case_id, how) : X4_OK;
+
+    if (error != X4_ESTATE)
+        return error;
+    doubt->after = doubt->last_listed;
+    return X4_OK;
+}
+
+/* These messages have left x400d, and the probation may last for days. Each further loss replaces
+ * the case, so that it raises a new alarm, and one action still diverts all the messages. */
+static void list_losses(struct channel *c)
+{
+    static const char words[] =
+        "A connection on probation failed after carrying distress or operator messages. They will "
+        "be repeated when the circuit works again. Until then, divert them or contact their "
+        "addressees by other means.";
+    const int64_t last =
+        channel_status(c).is_up ? c->last_before_connection : journal_head(c->journal).last;
+    struct probation_doubt doubt = c->stability.doubt;
+    int error;
+
+    if (!channel_has_in_doubt(c, (struct journal_span){doubt.last_listed, last}))
+        return;
+    journal_begin(c->journal);
+    error = close_case(c, &doubt, "moved the messages to a newer case");
+    doubt.last_listed = last;
+    if (!error)
+        error = c->user->doubt(c->gateway, CHANNEL_IN_DOUBT,
+                               (struct journal_span){doubt.after, last}, words, &doubt.case_id);
+    if (!error)
+        error = save(c, doubt);
+    if (journal_end(c->journal, error))
+        return;
+    c->stability.doubt = doubt;
+    journal_flush(c->journal);
+}
+
+static int repeat_losses(struct channel *c)
+{
+    struct probation_doubt doubt = c->stability.doubt;
+    const int error = close_case(c, &doubt, "repeated the messages");
+    const struct journal_span failed = {doubt.after, c->last_before_connection};
+
+    if (error)
+        return error;
+    return channel_resend(c, failed, false, "repeated after a probation") < 0 ? X4_EIO : X4_OK;
 }
 
 /* ---- the beginning and the end --------------------------------------------------------------- */
@@ -38,29 +108,21 @@ void channel_end_probation(struct channel *c)
 }
 
 /* A database error is ignored, because it only matters if the gateway is restarted. */
-static void record_beginning(struct channel *c, int64_t last_before)
+static void record_beginning(struct channel *c, struct probation_doubt doubt)
 {
-    struct buf row;
-
     c->stability.probation_since = clock_ms();
-    c->stability.last_before = last_before;
+    c->stability.doubt = doubt;
     c->stability.longest_failed_ms = 0;
     c->stability.keepalive = (struct keepalive){.pause_ms = FIRST_KEEPALIVE_PAUSE_MS};
-    buf_init(&row, PACKED_MAX);
-    pack_number(&row, last_before);
-    state_put(c->gateway->state, &probation_table, SLICE_NONE, buf_view(&row));
-    buf_free(&row);
+    save(c, doubt);
 }
 
-/* The connections that have failed may have lost the distress messages that they carried. */
 static void record_end(struct channel *c)
 {
-    const struct journal_span failed = {c->stability.last_before, c->last_before_connection};
-    int error = X4_OK;
+    int error;
 
     journal_begin(c->journal);
-    if (c->is_plain && channel_resend(c, failed, false, "repeated after a probation") < 0)
-        error = X4_EIO;
+    error = c->is_plain ? repeat_losses(c) : X4_OK;
     state_delete(c->gateway->state, &probation_table, SLICE_NONE);
     if (journal_end_durably(c->journal, error) == X4_OK)
         c->stability.probation_since = 0;
@@ -69,9 +131,10 @@ static void record_end(struct channel *c)
 static void record_change(struct channel *c)
 {
     const bool is_on_probation = channel_status(c).is_on_probation;
+    const int64_t last = journal_head(c->journal).last;
 
     if (is_on_probation && !c->stability.probation_since)
-        record_beginning(c, journal_head(c->journal).last);
+        record_beginning(c, (struct probation_doubt){last, last});
     else if (!is_on_probation && c->stability.probation_since)
         record_end(c);
 }
@@ -85,10 +148,13 @@ void channel_load_probation(struct channel *c)
     arena_init(&arena, JOURNAL_MEMORY);
     if (state_get(c->gateway->state, &probation_table, SLICE_NONE, &arena, &value) == X4_OK) {
         struct cursor in = cursor_make(value);
-        const int64_t last_before = unpack_number(&in, 0, last);
+        struct probation_doubt doubt;
 
+        doubt.after = unpack_number(&in, 0, last);
+        doubt.last_listed = unpack_number(&in, 0, last);
+        doubt.case_id = unpack_number(&in, 0, INT64_MAX);
         c->probation.failures = PROBATION_FAILURES;
-        record_beginning(c, in.error ? last : last_before);
+        record_beginning(c, in.error ? (struct probation_doubt){last, last} : doubt);
     }
     arena_free(&arena);
 }
@@ -111,6 +177,8 @@ void channel_review_probation(struct channel *c)
     if (has_stayed_connected(c))
         channel_end_probation(c);
     record_change(c);
+    if (c->is_plain && channel_status(c).is_on_probation)
+        list_losses(c);
 }
 
 void channel_note_connecting(struct channel *c)

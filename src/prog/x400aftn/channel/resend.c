@@ -23,6 +23,18 @@ int channel_next_in_doubt(struct channel *c, struct journal_span *span, struct a
     return X4_OK;
 }
 
+bool channel_has_in_doubt(struct channel *c, struct journal_span span)
+{
+    struct journal_entry entry;
+    struct arena arena;
+    int error;
+
+    arena_init(&arena, JOURNAL_MEMORY);
+    error = channel_next_in_doubt(c, &span, &arena, &entry);
+    arena_free(&arena);
+    return error == X4_OK;
+}
+
 /* The original is marked as broken, so that a later request for its number causes no second copy.
  */
 static int resend_one(struct channel *c, struct journal_entry *entry, bool into_amhs,

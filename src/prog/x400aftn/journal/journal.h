@@ -71,7 +71,8 @@ struct journal_span {
 /* What the channel procedures have shown about the circuit. channel/outage.c stores it. */
 struct journal_outage {
     bool is_silent, is_overdue;
-    int64_t case_id; /* the case that lists the messages in doubt, or 0 */
+    bool is_until_midnight; /* The overdue number came from yesterday's totals. */
+    int64_t case_id;        /* the case that lists the messages in doubt, or 0 */
     /* the newest entry that the centre has named, its number, and when it was first named */
     int64_t received, received_number, reported_ms;
     int64_t complaint_ms; /* when the centre last reported its last received number */

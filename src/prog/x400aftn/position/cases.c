@@ -42,6 +42,7 @@ static const struct case_kind kinds[] = {
     {"numbers", "Messages may be missing"},
     {"silence", "No channel check", OFFER_IN_DOUBT},
     {"not-received", "The centre has not received messages", OFFER_IN_DOUBT | OFFER_GIVE_UP},
+    {"in-doubt", "Messages were sent on a failing circuit", OFFER_IN_DOUBT | OFFER_GIVE_UP},
     {"mta-away", "The MTA is not accepting messages"},
     {"restored", "Channel closed after a restore"},
     {NULL, "Unknown case type from a newer release"},

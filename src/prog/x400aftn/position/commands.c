@@ -11,6 +11,7 @@
 #include "gateway/core/connection.h"
 #include "gateway/settings/in_force.h"
 #include "prog/x400aftn/position/awaited.h"
+#include "prog/x400aftn/position/in_doubt.h"
 #include "text/control.h"
 #include "text/utf8.h"
 
@@ -299,6 +300,8 @@ static int settle_case(struct request *r, const struct action *a, const struct p
         error = case_silence(r->g, c->id, r->user, how);
     else
         error = case_close(r->g, c->id, r->user, how);
+    if (!error && !is_silencing && (case_kind_of(c)->offers & OFFER_IN_DOUBT))
+        error = in_doubt_note_closing(r->g, c->id);
     if (error)
         return error;
     return say_done(r, arena_printf(&r->arena, "%s%s case %lld (%s)%s", sent ? sent : "",

@@ -56,26 +56,61 @@ int in_doubt_store(const struct gateway *g, int64_t case_id, struct journal_span
     return error;
 }
 
+int in_doubt_note_closing(const struct gateway *g, int64_t case_id)
+{
+    struct journal *journal = station_of(g)->journal;
+    const int64_t newest = journal_begin(journal)->last;
+    const struct journal_span span = {newest, in_doubt_span(g, case_id).last};
+
+    return journal_end(journal, in_doubt_store(g, case_id, span));
+}
+
+/* Returns X4_ESTATE if the case is closed, or has since expired. */
+static int check_open(const struct gateway *g, int64_t case_id)
+{
+    const int error = state_row(
+        g->state, SQL("SELECT 1 FROM cases WHERE id = ? AND is_open = 1", SQL_VAR(case_id)), NULL,
+        NULL);
+
+    return error == X4_ENOTFOUND ? X4_ESTATE : error;
+}
+
+static int open_follow_up(const struct gateway *g, int64_t closed_id, struct journal_span span)
+{
+    struct why words;
+    int64_t id;
+
+    if (!channel_has_in_doubt(station_of(g)->channel, span))
+        return X4_OK;
+    why_set(&words, X4_OK,
+            "The outage has ended. Messages that were sent after case %lld was closed may have "
+            "been lost.",
+            (long long)closed_id);
+    return position_doubt(g, CHANNEL_IN_DOUBT, span, words.text, &id);
+}
+
 int position_limit_doubt(const struct gateway *g, int64_t case_id, int64_t last)
 {
-    const struct journal_span span = in_doubt_span(g, case_id);
+    struct journal_span span = in_doubt_span(g, case_id);
+    const int error = check_open(g, case_id);
 
-    if (last >= span.last)
-        return X4_OK;
-    return in_doubt_store(g, case_id, (struct journal_span){span.after, last});
+    if (last < span.last)
+        span.last = last;
+    if (error == X4_ESTATE)
+        return open_follow_up(g, case_id, span);
+    return error ? error : in_doubt_store(g, case_id, span);
+}
+
+int position_close_doubt(const struct gateway *g, int64_t case_id, const char *how)
+{
+    const int error = check_open(g, case_id);
+
+    return error ? error : case_close(g, case_id, "x400aftn", how);
 }
 
 bool in_doubt_has_messages(const struct gateway *g, int64_t case_id)
 {
-    struct journal_span span = in_doubt_span(g, case_id);
-    struct journal_entry entry;
-    struct arena arena;
-    int error;
-
-    arena_init(&arena, POSITION_ARENA);
-    error = channel_next_in_doubt(station_of(g)->channel, &span, &arena, &entry);
-    arena_free(&arena);
-    return error == X4_OK;
+    return channel_has_in_doubt(station_of(g)->channel, in_doubt_span(g, case_id));
 }
 
 static void print_list(const struct gateway *g, struct journal_span span, struct buf *out)

@@ -8,6 +8,9 @@
 /* Returns an empty span for a case that has no list, or if the list cannot be read. */
 struct journal_span in_doubt_span(const struct gateway *g, int64_t case_id);
 int in_doubt_store(const struct gateway *g, int64_t case_id, struct journal_span span);
+/* An operator's decision covers only the messages that have been sent so far. This leaves the later
+ * ones in the span, for position_limit_doubt(). */
+int in_doubt_note_closing(const struct gateway *g, int64_t case_id);
 bool in_doubt_has_messages(const struct gateway *g, int64_t case_id);
 /* Appends the current list to the text of an open case. */
 void in_doubt_describe(const struct gateway *g, struct position_case *c, struct arena *arena);

@@ -318,6 +318,7 @@ int position_fault(const struct gateway *g, enum channel_fault fault,
         [CHANNEL_NUMBERS] = {.kind = "numbers", .is_alarm = true},
         [CHANNEL_SILENCE] = {.kind = "silence", .is_alarm = true},
         [CHANNEL_NOT_RECEIVED] = {.kind = "not-received", .is_alarm = true},
+        [CHANNEL_IN_DOUBT] = {.kind = "in-doubt", .is_alarm = true},
         [CHANNEL_RESTORED] = {.kind = "restored", .is_alarm = true},
         [CHANNEL_MTA_AWAY] = {.kind = "mta-away", .is_alarm = true},
     };

@@ -42,7 +42,8 @@ void position_keep_answering(const struct gateway *g);
  * becomes readable. */
 void position_keep_indexing(const struct gateway *g);
 
-/* The callbacks doubt() and limit_doubt() of struct channel_user. */
+/* The callbacks doubt(), limit_doubt() and close_doubt() of struct channel_user. */
 int position_doubt(const struct gateway *g, enum channel_fault fault, struct journal_span span,
                    const char *words, int64_t *case_id);
 int position_limit_doubt(const struct gateway *g, int64_t case_id, int64_t last);
+int position_close_doubt(const struct gateway *g, int64_t case_id, const char *how);
