@@ -235,7 +235,7 @@ void mta_clocks_start(struct mta *mta, const struct store_poll *poll, int64_t sp
     saved = mta_clock_load(mta, text);
     mta->clock->cluster_offset_ms = starting_offset(mta, reference_skew(c, poll), saved);
     mta->clock->has_cluster_time = true;
-    c->time_confirmed_at = mta_now(mta);
+    c->time_confirmed_at = mta_fresh_now(mta);
     mta_clock_start(mta, saved);
 }
 

@@ -35,7 +35,8 @@ int64_t mta_wall(const struct mta *mta)
         return host_ms;
     if (mta_clocks_match(host_ms, mta_now(mta) + mta->clock->cluster_offset_ms))
         return host_ms;
-    return mta_fresh_now(mta) + mta->clock->cluster_offset_ms;
+    mta_fresh_now(mta); /* The cached time is old if the process has been suspended. */
+    return mta_now(mta) + mta->clock->cluster_offset_ms;
 }
 
 static struct clock_reading read_clocks(const struct mta *mta)
