@@ -238,7 +238,8 @@ def time_lapse_lane(form: str, optimised: Stage) -> list[Stage]:
 
 
 def simulator_lane(optimised: Stage) -> list[Stage]:
-    promised = Stage('sim-readme', ['make', 'sim', 'SIM_FROM=1']).described('"make sim", as the README promises')
+    promised = Stage('sim-readme', ['make', 'sim', 'SIM_FROM=1'])
+    promised.described('"make sim", as the README promises')
     new = NewSeeds('sim-new-seeds', [f'{OPTIMISED}/tests/sim/x400sim', f'--jobs={min(CORES, 16)}'])
     new.described('1,000 seeds of each form of the simulator, derived from the commit')
     return [stage.needing(optimised).within(minutes=180) for stage in (promised, new)]

@@ -155,8 +155,8 @@ class NewSeeds(Stage):
 
     def commands(self) -> Iterator[list[str]]:
         first = self.FIRST_SEED + int(tree.head()[:6], 16) * self.RUNS
-        for form in [], ['--dense'], ['--cluster']:
-            yield [*self.command, *form, f'--from={first}', f'--runs={self.RUNS}']
+        for form in '', '--dense', '--cluster':
+            yield [*self.command, *form.split(), f'--from={first}', f'--runs={self.RUNS}']
 
 
 class Build(Stage):
