@@ -227,6 +227,7 @@ class Folders(Endpoint):
     SPOOL = '/var/spool/x400drop'
     CONFIRMED, BOUNCED = {'delivered', 'read', 'not-read'}, {'not-delivered', 'refused'}
     takes_files = True
+    sort_key = None  # for the names of files
 
     def __init__(self, site, name, mailbox, partners):
         super().__init__(site, name)
@@ -244,7 +245,7 @@ class Folders(Endpoint):
             with host.power, contextlib.suppress(OSError):
                 spool = host.path(self.SPOOL)
                 names = glob.glob(pattern, root_dir=spool, include_hidden=True) if host.is_on else ()
-                for name in sorted(names):
+                for name in sorted(names, key=self.sort_key):
                     if os.path.basename(name) not in skipped:
                         yield spool / name, (spool / name).read_bytes()
 

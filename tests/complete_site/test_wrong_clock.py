@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """The clock of the whole site is a year ahead for a while, and later a year behind. No mail bounces, no
 record is erased, and an alert names the clock (docs/reference/clock.md). PostgreSQL keeps the true time."""
+import re
+
 from harness.mta import wait_for
 from harness.pacemaker import PATIENCE
 
@@ -46,6 +48,9 @@ def test_the_clock_is_a_year_ahead_and_a_year_behind(site_class, tmp_path, same_
     with site:
         traffic = site.traffic
         traffic['berne'].close()
+        # A file's name begins with its delivery time, so only the number after that shows the order.
+        for folders in traffic['folders'], traffic['branch']:
+            folders.sort_key = lambda name: re.sub(r'\d{8}T\d{6}Z', '', name)
         # Certificates expire without waiting, so the paths that use TLS stop while the clock is wrong.
         paths = [path for path in traffic.paths if path[:2] in {('paris', 'folders'), ('folders', 'paris')}]
         records = Records(site)
