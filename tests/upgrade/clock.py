@@ -11,8 +11,12 @@ import pathlib
 import struct
 import subprocess
 import tempfile
+import threading
 import time
 from unittest import mock
+
+# Without this lock, two threads could each build the library, and one copy would be deleted while in use.
+BUILDING = threading.Lock()
 
 
 @functools.cache
@@ -26,7 +30,9 @@ def library():
 
 
 def preloading():
-    return {'LD_PRELOAD': f'{library().name}/clock.so',
+    with BUILDING:
+        directory = library()
+    return {'LD_PRELOAD': f'{directory.name}/clock.so',
             'ASAN_OPTIONS': os.environ.get('ASAN_OPTIONS', '') + ':verify_asan_link_order=0'}
 
 
