@@ -485,7 +485,8 @@ def blocked_broker(scenario):
     eventually(lambda: len(link.x.gateway.events(DEFERRED)) >= 9, 'x400d has retried often')
     assert link.copies('TEXT-HELD') <= 4
     link.tester.file(outward('TEXT-URGENT', 'SS'))
-    eventually(lambda: link.copies('TEXT-URGENT') >= 2, 'the distress message is repeated')
+    # With pauses, which double from more than 15 s, five copies would take longer than PATIENCE.
+    eventually(lambda: link.copies('TEXT-URGENT') >= 5, 'the distress message is never paused')
     link.broker.behave(swim.FIRST, ACCEPT)
     eventually(lambda: link.copies('TEXT-URGENT') and not link.mta.queue(), 'the queue is empty')
 

@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """x400swim's AMQP client: its settings, TLS and SASL, and brokers that are slow, silent or faulty."""
+import contextlib
 import json
 import socket
 import ssl
 import struct
 import threading
+import time
 
 import proton
 import pytest
@@ -16,6 +18,7 @@ from harness.mock_broker import MockBroker, ServedClient
 from harness.mta import HANGS, wait_for
 from harness.pki import AUTHORITY, Certificate, put
 from harness.site import free_port
+from harness.slow_path import SlowPath
 from harness.swim import BROKER_HOST, BROKER_UNSAFE, FIRST, LINK_DOWN, LINK_UP, QUEUES, SOURCE, inward
 
 BEGIN, TRANSFER = 0x11, 0x14
@@ -257,6 +260,30 @@ def test_a_protocol_violation_ends_the_connection(swim, broker, intervene, octet
 def test_a_silent_broker_is_given_up(swim, broker, intervene, octets, words):
     intervene(lambda connection: connection.sendall(octets))
     check_recovery(swim(broker, {'broker-timeout': 2}), words)
+
+
+def test_a_silent_transfer_is_given_up_in_spite_of_heartbeats(swim, broker, intervene):
+    def send_only_heartbeats(connection):
+        connection.sendall(transfer(0, b'part', more=True))
+        with contextlib.suppress(OSError):
+            while True:
+                connection.sendall(HEARTBEAT)
+                time.sleep(0.5)  # the interval between heartbeats
+
+    intervene(send_only_heartbeats)
+    check_recovery(swim(broker, {'broker-timeout': 2}), 'in the middle of a message')
+
+
+def test_a_slow_frame_may_outlast_the_timeouts(swim, broker):
+    """A TLS record takes 8 s, and a frame twice as long."""
+    with SlowPath(broker.listener.address, 2000) as path:
+        site = swim(broker, {'broker': f'amqps://{path}', 'broker-timeout': 3})
+        passes_both_ways(site)
+        path.begin()
+        broker.put(SOURCE, inward(bytes(50_000), id='long').encode())
+        wait_for(lambda: not broker.depths()[SOURCE] or site.gateway.events(LINK_DOWN), 'the transfer ends')
+        assert not site.gateway.events(LINK_DOWN)
+        assert len(site.tester.wait()[0].content) > 50_000
 
 
 def test_an_aborted_message_is_forgotten(swim, broker, intervene):

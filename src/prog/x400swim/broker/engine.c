@@ -111,14 +111,10 @@ static int fail_in_transport(struct engine *e)
 {
     pn_sasl_t *sasl = pn_sasl(e->driver.transport);
     pn_condition_t *condition = pn_transport_condition(e->driver.transport);
-    const char *description = pn_condition_get_description(condition);
 
     e->is_open = false;
     if (pn_sasl_outcome(sasl) != PN_SASL_OK)
         return fail_in_sasl(e, sasl);
-    if (description && strstr(description, "local-idle-timeout"))
-        return engine_fail(e, "has sent no heartbeat for %u s; check the broker and the network",
-                           pn_transport_get_idle_timeout(e->driver.transport) / SECOND_MS);
     if (pn_connection_state(e->driver.connection) & PN_REMOTE_UNINIT)
         return fail_before_open(e);
     if (pn_condition_is_set(condition))
@@ -198,6 +194,7 @@ static void handle_events(struct engine *e)
 
 static void process_input(struct engine *e)
 {
+    const uint64_t frames = pn_transport_get_frames_input(e->driver.transport);
     struct slice input = buf_view(&e->stream.input);
 
     while (input.len > 0 && !e->error) {
@@ -213,6 +210,9 @@ static void process_input(struct engine *e)
         input = slice_from(input, piece.len);
         handle_events(e);
     }
+    e->heard_at = clock_ms();
+    if (pn_transport_get_frames_input(e->driver.transport) == frames)
+        e->partial_frame_at = e->heard_at;
 }
 
 /* Returns the result of stream_read(). */
@@ -252,20 +252,30 @@ int engine_flush(struct engine *e)
     return e->error;
 }
 
-/* Proton's timers run only after a read. Otherwise a caller that was busy for a long time would
+static int64_t longest_silence_ms(const struct broker *b)
+{
+    return 2 * (b->timeout_ms < HEARTBEAT_MAX_MS ? b->timeout_ms : HEARTBEAT_MAX_MS);
+}
+
+/* The timers run only after a read. Otherwise a caller that was busy for a long time would
  * find the broker silent although its heartbeats are waiting in the socket. */
 int engine_exchange(struct engine *e, int stop, int64_t until)
 {
-    const bool is_timer_first = e->next_timer_ms > 0 && e->next_timer_ms < until;
+    const int64_t silent_at = e->is_open ? e->heard_at + longest_silence_ms(e->broker) : INT64_MAX;
     int result;
 
     if (engine_flush(e))
         return e->error;
-    result = read_input(e, stop, is_timer_first ? e->next_timer_ms : until);
+    if (e->next_timer_ms > 0 && e->next_timer_ms < until)
+        until = e->next_timer_ms;
+    result = read_input(e, stop, silent_at < until ? silent_at : until);
     if (result == X4_ESTATE)
         return result;
-    if (result == X4_OK)
-        e->heard_at = clock_ms();
+    if (result == X4_ETIMEOUT && clock_ms() >= silent_at) {
+        e->is_open = false;
+        engine_fail(e, "has sent no heartbeat for %d s; check the broker and the network",
+                    (int)(longest_silence_ms(e->broker) / SECOND_MS));
+    }
     if (!e->error)
         e->next_timer_ms = pn_transport_tick(e->driver.transport, clock_ms());
     return engine_flush(e);
@@ -289,8 +299,6 @@ static void configure(struct engine *e, const char *container)
 {
     const struct broker *b = e->broker;
     const char *virtual_host = conf_str(&b->g->node, "broker-virtual-host");
-    const int64_t heartbeat_ms =
-        b->timeout_ms < HEARTBEAT_MAX_MS ? b->timeout_ms : HEARTBEAT_MAX_MS;
     pn_connection_t *connection = e->driver.connection;
     pn_transport_t *transport = e->driver.transport;
 
@@ -309,7 +317,7 @@ static void configure(struct engine *e, const char *container)
     pn_sasl_set_allow_insecure_mechs(pn_sasl(transport), true);
     pn_transport_set_max_frame(transport, FRAME_MAX);
     /* Proton announces half of this time (AMQP 1.0 part 2, 2.4.5). */
-    pn_transport_set_idle_timeout(transport, (pn_millis_t)(2 * heartbeat_ms));
+    pn_transport_set_idle_timeout(transport, (pn_millis_t)longest_silence_ms(b));
 }
 
 int engine_open(struct engine *e, struct endpoint endpoint, const char *container)
@@ -335,6 +343,9 @@ int engine_open(struct engine *e, struct endpoint endpoint, const char *containe
                                (int)(broker->timeout_ms / SECOND_MS));
         e->error = engine_exchange(e, broker->g->stop, deadline);
     }
+    /* The timeout has been announced, and engine_exchange() enforces it. Proton would count the
+     * time that a TLS record needs on a slow line as silence. */
+    pn_transport_set_idle_timeout(e->driver.transport, 0);
     return e->error;
 }
 

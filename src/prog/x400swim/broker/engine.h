@@ -15,8 +15,9 @@ struct engine {
     /* The user sets this to its link. The end of that link or its session is then a failure. A
      * sender gives each of its deliveries a context, to tell them from those of the broker. */
     pn_link_t *link;
-    int64_t next_timer_ms; /* when Proton has to send or expects a heartbeat; 0 if unknown */
-    int64_t heard_at;      /* when the broker last sent anything */
+    int64_t next_timer_ms;    /* when Proton has to send a heartbeat; 0 if unknown */
+    int64_t heard_at;         /* when the broker last sent anything */
+    int64_t partial_frame_at; /* when input last arrived that did not complete a frame */
     /* The first failure. It is permanent, and nothing is read or written afterwards. */
     int error;
     struct why why;

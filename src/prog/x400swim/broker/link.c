@@ -430,6 +430,15 @@ static void give_credit(const struct broker_link *l)
         pn_link_flow(l->link, 1);
 }
 
+/* Proton passes on only whole frames, which can take minutes on a slow line. A heartbeat is a whole
+ * frame, and so does not count as progress. */
+static bool has_message_stalled(const struct broker_link *l)
+{
+    const int64_t since = clock_ms() - l->engine.broker->timeout_ms;
+
+    return l->size > 0 && l->last_piece_ms <= since && l->engine.partial_frame_at <= since;
+}
+
 int broker_link_receive(struct broker_link *l, size_t max, int64_t until,
                         struct broker_delivery *out, struct why *why)
 {
@@ -441,8 +450,7 @@ int broker_link_receive(struct broker_link *l, size_t max, int64_t until,
         error = exchange(l, l->engine.broker->g->stop, until);
         if (error || has_message(l))
             break;
-        l->engine.is_unresponsive =
-            l->size > 0 && clock_ms() - l->last_piece_ms >= l->engine.broker->timeout_ms;
+        l->engine.is_unresponsive = has_message_stalled(l);
         if (l->engine.is_unresponsive)
             error = engine_fail(&l->engine,
                                 "stopped for %d s in the middle of a message; check the broker and "
