@@ -70,7 +70,7 @@ def test_all_nodes_avoid_a_circuit_on_probation(cold):
 
         def expect_route(centre, is_on_probation):
             for node in lab.nodes:
-                wait_for(lambda: ('probation' in str(node.ask('route', 'BAAAZPZX'))) == is_on_probation,
+                wait_for(lambda: ('avoided' in str(node.ask('route', 'BAAAZPZX'))) == is_on_probation,
                          'the node knows the state of the circuit', every=0.5)
                 node.ask('send', '--from', 'IUTAMHAA', '--to', 'BAAAZPZX', '--ats', 'FF', '--text', 'PLAN')
                 assert centre.texts() == ['PLAN']

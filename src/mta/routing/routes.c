@@ -339,6 +339,8 @@ static const char *explain_state(const struct mta_hop_candidate *c, int64_t now_
 
     if (mta_candidate_works(c) && c->hop->keeps_order && age)
         return ms ? age : "; not tried yet";
+    if (mta_candidate_is_on_probation(c) && c->queue->is_gateway_on_probation)
+        return "; avoided, because its gateway reports a stalled or failing link";
     if (mta_candidate_is_on_probation(c))
         return "; on probation after repeated failures";
     return c->activation == MTA_ACTIVE && c->queue->open_retry

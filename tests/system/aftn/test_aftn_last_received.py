@@ -54,7 +54,7 @@ def act(x, action, kind='not-received'):
 
 
 def expect_diversion(site):
-    wait_for(lambda: 'probation' in str(site.x.mta.ctl('route', 'BAAAFTAA')), 'routing knows', every=0.2)
+    wait_for(lambda: 'avoided' in str(site.x.mta.ctl('route', 'BAAAFTAA')), 'routing knows', every=0.2)
     assert site.status()['state'] == 'blocked'
     site.wait_arrival(site.send(), site.x.second_centre)
 
@@ -154,29 +154,35 @@ def test_a_number_from_before_the_silence_leaves_the_lost_messages_listed(circui
 
 
 @pytest.mark.parametrize('action', ['divert', 'give-up', 'confirm'])
-def test_distress_that_a_connection_on_probation_may_have_lost_raises_an_alarm(circuit, action):
+def test_an_operators_message_that_a_probation_may_have_lost_raises_an_alarm(circuit, action):
     site = Site(x := circuit('plain', second=SPARE))
     x.second.stop()
-    site.begin_probation()
-    distress = [site.send('SS')]
+    plans = [site.send(), site.send()]
     site.wait_reports()
+
+    def resend(number):
+        x.mta.ctl('aftn', 'again', '--filter', f'number:IBA{number:04}', '--gateway', 'G1', '--force')
+        wait_for(lambda: site.arrived() == plans + plans[:number], 'the copy is sent')
+        wait_for(lambda: not x.ask('/v1/aftn/journal', gateway='G1')['items'][0]['open'], 'it is confirmed')
+
+    site.begin_probation()
+    resend(1)
     assert not cases(x, 'in-doubt')
     site.drop_connection()
-    assert listed(x, 'in-doubt') == [1]
+    assert listed(x, 'in-doubt') == [3]
     act(x, 'confirm', 'in-doubt')
 
-    distress.append(site.send('SS'))
-    site.wait_reports()
+    resend(2)
     x.gateway.kill()
     x.centre.close()
     x.gateway.start()
-    wait_for(lambda: listed(x, 'in-doubt') == [1, 2], 'one case lists both', PATIENCE)
+    wait_for(lambda: listed(x, 'in-doubt') == [3, 4], 'one case lists both', PATIENCE)
     if action == 'divert':
         x.second.start()
         site.wait_arrival(site.send(), x.second_centre)
     act(x, action, 'in-doubt')
     if action == 'divert':
-        wait_for(lambda: set(distress) < set(site.arrived(x.second_centre)), 'the alternate carries both')
+        wait_for(lambda: set(plans) < set(site.arrived(x.second_centre)), 'the alternate carries both')
         site.wait_reports()
         x.second.stop()
 
@@ -185,8 +191,8 @@ def test_distress_that_a_connection_on_probation_may_have_lost_raises_an_alarm(c
     say(x, CHECK)
     site.wait_recovery()
     site.wait_arrival(site.send())
-    expected = distress * (2 if action == 'confirm' else 1)
-    wait_for(lambda: [name for name in site.arrived() if name in distress] == expected, 'the repetitions')
+    expected = plans * (3 if action == 'confirm' else 2)
+    wait_for(lambda: [name for name in site.arrived() if name in plans] == expected, 'the repetitions')
     assert not cases(x, 'in-doubt')
 
 

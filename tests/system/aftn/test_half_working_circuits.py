@@ -28,7 +28,7 @@ from harness.site import free_port
 
 PROBATION, ACK_TIMEOUT = 30, 5  # seconds
 PATIENCE = 4 * PROBATION
-TRANSFER_FAILED = 20023
+TRANSFER_FAILED, DEFERRED = 20023, 20522
 UNCOLLECTED_MAX = 50  # files
 LONGEST = 27  # lines of filler that fit into one AFTN message
 SERVERS = {'ser2net': Ser2net, 'small-buffer': TerminalServer}
@@ -218,17 +218,17 @@ def holds_all_but_distress(scenario):
     plans = [site.send(), site.send(lines=2 * LONGEST), *(site.send() for _ in range(40))]
     early = site.send('SS')
     site.wait_arrival(early)
-    wait_for(site.reported, 'it counts as sent')
     site.drop_connection()
     connected_at = time.monotonic()
+    wait_for(lambda: site.arrived() == [early] * 2, 'distress from the failed connection is repeated')
     distress = [site.send('SS') for _ in range(8)]
     scenario.figures.append(('eight distress messages, s', sum(map(site.wait_arrival, distress)), 10))
+    assert not site.reported()
     site.wait_arrival(plans[0])
     assert time.monotonic() - connected_at > PROBATION * 2 / 3
     site.wait_reports()
     site.wait_arrival(plans[-1])
-    wait_for(lambda: site.arrived().count(early) == 2, 'distress from the failed connection is repeated')
-    assert [name for name in site.arrived() if name != early] == distress + plans
+    assert site.arrived() == [early] * 2 + distress + plans
     site.wait_recovery()
     assert {case['kind'] for case in site.x.cases()} == {'distress'}
 
@@ -260,6 +260,31 @@ def saves_its_numbers(fault, scenario):
     assert site.arrived() == list(site.names.values())
 
 
+def keeps_distress_that_a_tunnel_loses(remedy, scenario):
+    site = start(scenario, 'plain', second=SPARE)
+    x, counterpart = site.x, insert_counterpart(scenario, site, 'call', 'flaps')
+    x.second.stop()
+    counterpart.begin()
+    wait_for(site.is_on_probation, 'the probation begins', every=0.2)
+    distress = site.send('SS')
+
+    def copies():
+        return x.ask('/v1/aftn/journal', gateway='G1', filter='priority:SS')['items']
+    wait_for(copies, 'it is written into the tunnel', PATIENCE, 0.5)
+    site.expect_failing_health(Form.pick(2, 40))
+    assert len(copies()) <= 10, 'repetitions do not use up the sequence numbers'
+    assert distress not in site.reported()
+    if remedy == 'alternate':
+        x.second.start()
+        scenario.figures.append(('distress, s', site.wait_arrival(distress, x.second_centre), 10))
+        site.wait_reports()
+    counterpart.end()
+    site.wait_recovery()
+    site.wait_reports()
+    assert site.arrived().count(distress) == (0 if remedy == 'alternate' else 1)
+    assert 'in-doubt' not in [case['kind'] for case in x.ask('/v1/aftn/cases', gateway='G1')['items']]
+
+
 def keeps_order_through_a_long_stall(scenario):
     site, reads = start(scenario, 'plain'), threading.Event()
     x = site.x
@@ -274,6 +299,8 @@ def keeps_order_through_a_long_stall(scenario):
         return x.mta.log.read_text().count(f' {TRANSFER_FAILED} ') > 7
     wait_for(has_deferred_often, 'more transfers fail than keep-order allows', PATIENCE, 0.2)
     site.expect_failing_health(0)
+    route = str(x.mta.ctl('route', 'BAAAFTAA'))
+    assert 'stalled' in route and 'probation' not in route
     written = len(x.journal('text:plan'))
     assert written <= len(x.gateway.events(FROM_AMHS)) + 2, 'little waits in our own socket'
     reads.set()
@@ -362,6 +389,7 @@ SCENARIOS = {
     **rows(passes_a_narrow_path, [('plain', 'call', 1280), ('ack', 'listen', 576)], (1280, 576)),
     **chosen_rows(serves_a_centre_that_closes_idle_connections, [(6,)], [(6,), (20,)]),
     **chosen_rows(saves_its_numbers, [('stunnel',)], [('stunnel',), ('flaps',)]),
+    **chosen_rows(keeps_distress_that_a_tunnel_loses, [('alternate',)], [('alternate',), ('repair',)]),
     **chosen_rows(outlasts_the_answer_timeout, [], [('ack',), ('files',)]),
     **chosen_rows(clears_a_backlog, [('plain', 'ser2net', 19200, 45)], [
         ('plain', 'ser2net', 2400, 45), ('plain', 'small-buffer', 300, 5), ('ack', 'ser2net', 300, 3)]),
@@ -424,7 +452,22 @@ def test_a_message_from_the_centre_ends_the_probation(circuit):
     site.x.centre.send(Message('INWARD'))
     wait_for(lambda: not site.is_on_probation(), 'the probation ends', PROBATION / 2)
     site.wait_arrival(plan)
+    site.wait_reports()
     assert site.arrived() == [distress, plan]
+
+
+def test_unproven_distress_is_repeated_in_full_after_a_crash(circuit):
+    site = Site(x := circuit('plain'))
+    site.begin_probation()
+    distress = site.send('SS', lines=2 * LONGEST)
+    x.gateway.wait_event(DEFERRED)
+    x.gateway.kill()
+    x.gateway.start()
+    wait_for(lambda: sum(got.text.count('X' * 60) for got in x.centre.received) == 4 * LONGEST, 'two copies')
+    assert not site.reported()
+    x.centre.send(Message('INWARD'))
+    site.wait_reports()
+    assert site.arrived() == [distress] * 2
 
 
 @pytest.mark.parametrize('program', ['gateway', 'mta'])

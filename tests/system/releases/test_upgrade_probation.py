@@ -8,6 +8,7 @@ from harness.received import DELIVERED
 from upgrade import aftn, probation, recording
 
 PROBATION = 30  # seconds
+DEFERRED = 20522
 
 pytestmark = pytest.mark.unrecorded('the exchanges of other tests')
 
@@ -23,7 +24,8 @@ def test_the_probation_continues_and_its_messages_are_repeated_and_reported_once
         x.centre.open()
         taken_over, distress = probation.IN_FLIGHT
         assert x.centre.take() == [distress]
-        wait_for(lambda: x.tester.received, 'the distress message is reported')
+        x.gateway.wait_event(DEFERRED)
+        assert not x.tester.received
         x.calendar.elapse(PROBATION)
         assert x.centre.take() == [taken_over]
         assert {report.subject.hex(): list(report.outcomes.values()) for report in x.tester.wait(2)} == \

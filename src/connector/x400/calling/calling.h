@@ -53,6 +53,9 @@ bool x400_is_on_probation(const struct x400_connector *c);
 /* An AFTN gateway holds and then defers a transfer while its circuit is slow or on probation. That
  * is not the message's fault, however often it happens. */
 bool x400_has_waited_for_circuit(const struct x400_assoc *a);
+/* An AFTN gateway on probation sends a distress message at once, but aborts its transfers until it
+ * can confirm the message. These aborts must not delay the next distress message. */
+bool x400_awaits_end_of_probation(const struct x400_assoc *a);
 /* Informs routing that the peer accepts connections. The link then counts as working, unless it is
  * on probation. */
 void x400_link_is_reachable(struct x400_connector *c);

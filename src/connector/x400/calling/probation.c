@@ -81,6 +81,15 @@ bool x400_has_waited_for_circuit(const struct x400_assoc *a)
     return c->base.queue->is_gateway_on_probation && !mta_out_item(a->out)->is_distress;
 }
 
+bool x400_awaits_end_of_probation(const struct x400_assoc *a)
+{
+    const struct x400_connector *c = a->connector;
+
+    if (!c->profile.reroutes_deferred || !c->base.queue->is_gateway_on_probation)
+        return false;
+    return mta_out_item(a->out)->is_distress && !x400_has_waited_for_circuit(a);
+}
+
 void x400_count_lost_association(const struct x400_assoc *a, const char *why)
 {
     struct x400_connector *c = a->connector;

@@ -375,19 +375,20 @@ void x400_send_lost(struct x400_assoc *a, enum x400_loss loss, const char *text)
         failed.delay_ms = again_after(c, item);
     }
     const bool is_deferred_by_gateway = loss == X400_PUT_OFF && c->profile.reroutes_deferred;
+    const bool is_unproven = loss != X400_PUT_OFF && x400_awaits_end_of_probation(a);
 
     failed.not_kept = is_deferred_by_gateway || x400_send_cannot_have_arrived(a);
     failed.broke = loss != X400_PUT_OFF;
     if (failed.broke)
         x400_count_lost_association(a, text);
-    failed.keeps_place = x400_send_keeps_place(a);
+    failed.keeps_place = !is_unproven && x400_send_keeps_place(a);
     failed.uncounted = x400_has_waited_for_circuit(a);
     if (loss == X400_PUT_OFF && c->base.queue->lanes)
         defer_lane(item, &failed);
     if (loss == X400_PUT_OFF && x400_follows_mail_server(c))
         x400_outage_check(c);
     /* Otherwise the others go on; a peer that wants none refuses the bind. */
-    if (failed.broke || failed.keeps_place)
+    if (!is_unproven && (failed.broke || failed.keeps_place))
         x400_connector_broke(c);
     mta_out_failed(&a->out, &failed);
 }

@@ -74,11 +74,9 @@ static int mark_sent(struct channel *c, struct message_in_flight *m, struct aren
     return m->envelope.len ? c->user->sent(c->gateway, &m->entry, m->apdu, arena) : X4_OK;
 }
 
-/* Resets the APDU's count of sent messages, so that a resent APDU gets no false delivery report. */
 void channel_drop_in_flight(struct channel *c, const struct message_in_flight *m)
 {
-    state_run(c->gateway->state,
-              SQL("UPDATE plans SET done = 0 WHERE apdu = ?", SQL_BLOB(m->apdu)));
+    channel_restart_plan(c, m->apdu);
     journal_dequeue(c->journal, JOURNAL_IN_FLIGHT);
 }
 
@@ -351,7 +349,7 @@ void channel_list_in_flight(struct channel *c)
 /* ---- the state of release 0.6.0 -------------------------------------------------------------- */
 
 /* During a probation, that release also queued messages that the MTA still keeps. Their rows have
- * no envelope. The MTA offers them again, and a split text then starts with its first part. */
+ * no envelope. The MTA offers them again. */
 static int migrate_first(struct channel *c, const struct journal_head *head, struct arena *arena)
 {
     const int64_t first = head->queues[JOURNAL_IN_FLIGHT].first;
@@ -368,12 +366,8 @@ static int migrate_first(struct channel *c, const struct journal_head *head, str
         journal_dequeue(c->journal, JOURNAL_IN_FLIGHT);
         return X4_OK;
     }
-    m.entry.state = JOURNAL_BROKEN;
-    journal_put(c->journal, &m.entry);
-    channel_drop_in_flight(c, &m);
-    if (head->unconfirmed && slice_eq(m.apdu, slice_make(head->unconfirmed_apdu, DIGEST_OCTETS)))
-        return channel_put_back(c, arena);
-    return X4_OK;
+    journal_dequeue(c->journal, JOURNAL_IN_FLIGHT);
+    return channel_leave_to_mta(c, m.entry.serial, m.apdu, arena);
 }
 
 /* Only the first row of a queue can be removed, so the whole queue is rotated once. */

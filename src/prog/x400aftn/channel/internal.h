@@ -18,6 +18,10 @@ enum {
     /* the time that a status report needs to reach all cluster nodes */
     CHANNEL_SPREAD_MS = 3 * SECOND_MS,
     CHANNEL_SLOWEST_BYTE_MS = 37, /* a character of 11 bits at 300 baud */
+    /* Every message that tests a new connection uses a sequence number. If a long outage used them
+     * all, the centre could no longer request the messages that it has missed. */
+    CHANNEL_TEST_BURST = 5,
+    CHANNEL_TEST_PERIOD_MS = 10 * MINUTE_MS,
 };
 #define CHANNEL_IS_CLOSED                                                                          \
     (&(const struct why){"closed until an operator opens it", FAULT_CHANNEL_CLOSED})
@@ -78,7 +82,6 @@ struct keepalive {
     int64_t paused_until, pause_ms; /* after a connection has failed in spite of these checks */
 };
 
-/* The state of probation.c, apart from the count of failures. */
 /* The messages that a plain circuit has sent on probation. */
 struct probation_doubt {
     int64_t after;       /* Entries up to this one are older, or an operator has dealt with them. */
@@ -86,14 +89,17 @@ struct probation_doubt {
     int64_t case_id;     /* that case, or 0 */
 };
 
+/* The state of probation.c, apart from the count of failures. */
 struct stability {
     _Atomic int64_t probation_since; /* when the probation began, or 0 */
     atomic_bool has_failed_write;
+    atomic_uint proven_connection; /* the latest plain connection that is known to have worked */
+    /* the greatest age that a connection on probation has reached */
+    _Atomic int64_t longest_failed_ms;
     /* Only the receiving thread uses the remaining members. */
     bool has_heard_centre, needs_opening_check; /* on this connection */
     struct probation_doubt doubt;
-    int64_t longest_failed_ms; /* the greatest age that a connection on probation has reached */
-    int64_t next_check_at;     /* rate limiter state for the check on a new connection */
+    int64_t next_check_at; /* rate limiter state for the check on a new connection */
     struct keepalive keepalive;
 };
 
@@ -108,6 +114,13 @@ struct in_flight {
     int64_t newest; /* the queue position of the most recently added message */
     /* the time of the next review of the messages' cases; 0 while the circuit works */
     int64_t list_at;
+};
+
+/* The in-memory state of the queue JOURNAL_UNPROVEN, for the thread that holds the turn to send. */
+struct unproven {
+    unsigned connection;    /* the connection of the latest turn; 0 after a restart */
+    int64_t first_position; /* Earlier rows of the queue belong to connections that have failed. */
+    int64_t next_repetition_at; /* rate limiter state */
 };
 
 struct message_in_flight {
@@ -134,10 +147,12 @@ struct channel {
     /* An entry that a test message has overtaken, so the centre may report it as missing. */
     _Atomic int64_t overtaken;
 
-    unsigned turn_connection;       /* the connection on which the current turn to send began */
-    bool is_turn_restricted;        /* That turn began during the probation of a plain circuit. */
+    unsigned turn_connection; /* the connection on which the current turn to send began */
+    bool is_turn_restricted;  /* That turn began during the probation of a plain circuit. */
+    bool is_turn_for_distress;
     int64_t last_before_connection; /* the newest entry when the circuit last came up */
     struct in_flight in_flight;
+    struct unproven unproven;
     struct stability stability;
     _Atomic int64_t stalled_since;   /* when the output was reported as stalled, or 0 */
     const char *reported_impairment; /* only used by the receiving thread */
@@ -199,6 +214,7 @@ void channel_count_failure(struct channel *c);
 void channel_end_probation(struct channel *c);
 void channel_note_connecting(struct channel *c);
 void channel_note_centre_heard(struct channel *c);
+bool channel_has_outlived_failures(const struct channel *c, const struct tcp_progress *progress);
 /* Returns true if the receiving thread must now queue a check to test the connection. */
 bool channel_claim_check(struct channel *c);
 
@@ -227,6 +243,13 @@ int channel_repeat_in_flight(struct channel *c, struct why *why);
  * period it opens a case for each, and abandons the messages whose cases an operator has closed. */
 void channel_list_in_flight(struct channel *c);
 
+/* unproven.c: call this at the start of each turn on a circuit that is up. */
+int channel_review_unproven(struct channel *c, struct why *why);
+/* Within a transaction: lists the unconfirmed message, which has just been sent, as unproven. */
+void channel_note_unproven(struct channel *c, const struct journal_head *head);
+/* Marks the entry as lost, so that it is sent again if the MTA offers its APDU again. */
+int channel_leave_to_mta(struct channel *c, int64_t serial, struct slice apdu, struct arena *arena);
+
 /* send.c */
 /* Makes the receiving thread close the circuit, and returns X4_ENET. */
 int channel_give_up_link(struct channel *c, const struct why *why);
@@ -246,6 +269,8 @@ int channel_conclude(struct channel *c, struct journal_entry *entry);
 /* Within a transaction: advances from the unconfirmed message to the next message of its APDU or
  * queue. */
 void channel_advance(struct channel *c, struct journal_head *head);
+/* Resets the APDU's count of sent messages, so that a resent APDU gets no false delivery report. */
+void channel_restart_plan(struct channel *c, struct slice apdu);
 bool channel_sends_queued(const struct journal_head *head);
 
 /* unconfirmed.c: records the result of channel_write_and_wait(). The caller must hold the turn to

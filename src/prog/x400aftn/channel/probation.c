@@ -10,11 +10,7 @@
 #include "base/throttle.h"
 #include "gateway/state/pack.h"
 
-/* Every check uses a sequence number. If a long outage used them all, the centre could no longer
- * request the messages that it has missed. */
 enum {
-    CHECK_BURST = 5,
-    CHECK_PERIOD_MS = 10 * MINUTE_MS,
     FIRST_KEEPALIVE_PAUSE_MS = 15 * SECOND_MS,
     KEEPALIVE_PAUSE_FACTOR = 4,
 };
@@ -58,12 +54,13 @@ static int close_case(struct channel *c, struct probation_doubt *doubt, const ch
     return X4_OK;
 }
 
-/* These messages have left x400d, and the probation may last for days. Each further loss replaces
- * the case, so that it raises a new alarm, and one action still diverts all the messages. */
+/* x400d has no copy of these messages, and the probation may last for days. Each further loss
+ * replaces the case, so that it raises a new alarm, and one action still diverts all the messages.
+ */
 static void list_losses(struct channel *c)
 {
     static const char words[] =
-        "A connection on probation failed after carrying distress or operator messages. They will "
+        "A connection on probation failed after carrying operator or service messages. They will "
         "be repeated when the circuit works again. Until then, divert them or contact their "
         "addressees by other means.";
     const int64_t last =
@@ -104,6 +101,7 @@ void channel_end_probation(struct channel *c)
 {
     pthread_mutex_lock(&c->lock);
     probation_end(&c->probation);
+    c->stability.proven_connection = c->progress.connection;
     pthread_mutex_unlock(&c->lock);
 }
 
@@ -224,7 +222,7 @@ static void note_failed_connection(struct stability *s, const struct tcp_progres
     if (k->sent_at < failed->connected_ms)
         return;
     k->paused_until = now + k->pause_ms;
-    if (k->pause_ms < CHECK_PERIOD_MS)
+    if (k->pause_ms < CHANNEL_TEST_PERIOD_MS)
         k->pause_ms *= KEEPALIVE_PAUSE_FACTOR;
 }
 
@@ -248,15 +246,20 @@ void channel_count_failure(struct channel *c)
 
 /* ---- checks that test a plain connection ----------------------------------------------------- */
 
+/* A dead tunnel drops each connection after about the same time. */
+bool channel_has_outlived_failures(const struct channel *c, const struct tcp_progress *progress)
+{
+    return clock_ms() - progress->connected_ms >= c->stability.longest_failed_ms + SECOND_MS;
+}
+
 /* The sequence number of this check lets the centre detect messages that were lost with an earlier
- * connection. A dead tunnel drops each connection after about the same time, so on probation the
- * check waits until a connection has outlived the failed ones. */
+ * connection. */
 static bool is_opening_check_due(struct channel *c, const struct tcp_progress *progress)
 {
     if (!c->stability.needs_opening_check || progress->written)
         return false;
     if (channel_status(c).is_on_probation)
-        return clock_ms() - progress->connected_ms >= c->stability.longest_failed_ms + SECOND_MS;
+        return channel_has_outlived_failures(c, progress);
     return clock_ms() >= c->stability.next_check_at;
 }
 
@@ -273,7 +276,8 @@ static bool is_keepalive_due(struct channel *c, const struct tcp_progress *progr
         return false;
     if (now - progress->idle_since_ms < k->idle_limit_ms / 2)
         return false;
-    return channel_has_waiting_mail(c) || now - c->stability.probation_since >= CHECK_PERIOD_MS;
+    return channel_has_waiting_mail(c) ||
+           now - c->stability.probation_since >= CHANNEL_TEST_PERIOD_MS;
 }
 
 bool channel_claim_check(struct channel *c)
@@ -286,8 +290,8 @@ bool channel_claim_check(struct channel *c)
         return false;
     if (is_opening_check_due(c, &progress)) {
         s->needs_opening_check = false;
-        s->next_check_at =
-            throttle_count(s->next_check_at, clock_ms(), CHECK_PERIOD_MS, CHECK_BURST);
+        s->next_check_at = throttle_count(s->next_check_at, clock_ms(), CHANNEL_TEST_PERIOD_MS,
+                                          CHANNEL_TEST_BURST);
         return true;
     }
     if (!is_keepalive_due(c, &progress))

@@ -190,6 +190,11 @@ void channel_advance(struct channel *c, struct journal_head *head)
     head->unconfirmed = 0;
 }
 
+void channel_restart_plan(struct channel *c, struct slice apdu)
+{
+    state_run(c->gateway->state, SQL("UPDATE plans SET done = 0 WHERE apdu = ?", SQL_BLOB(apdu)));
+}
+
 /* Losing this update in a power failure only causes a repetition. So it is flushed with the next
  * message, or by channel_keep_sending() when the channel is idle. */
 int channel_conclude(struct channel *c, struct journal_entry *entry)
@@ -197,6 +202,8 @@ int channel_conclude(struct channel *c, struct journal_entry *entry)
     struct journal_head *head = journal_begin(c->journal);
 
     assert(entry->serial == head->unconfirmed && entry->state != JOURNAL_OPEN);
+    if (c->is_turn_restricted && c->is_turn_for_distress && !channel_sends_queued(head))
+        channel_note_unproven(c, head);
     channel_advance(c, head);
     journal_put(c->journal, entry);
     head->confirmations++;

@@ -87,6 +87,7 @@ static bool acquire(struct channel *c, enum channel_traffic traffic, bool may_de
     if (has_turn) {
         c->is_turn_taken = true;
         c->turn_connection = c->progress.connection;
+        c->is_turn_for_distress = traffic == CHANNEL_DISTRESS;
         c->is_turn_restricted = c->is_plain && probation_applies(&c->probation);
     }
     pthread_mutex_unlock(&c->lock);
@@ -108,6 +109,8 @@ static int begin_turn(struct channel *c, int error, struct why *why)
 {
     if (!error && c->is_closing)
         error = why_set(why, X4_ENET, "the AFTN channel %s is being closed", c->name);
+    if (!error)
+        error = channel_review_unproven(c, why);
     if (!error && !c->is_turn_restricted)
         error = channel_repeat_in_flight(c, why);
     if (error || c->is_turn_restricted)

@@ -144,11 +144,11 @@ int64_t journal_oldest_unconfirmed(struct journal *j)
     return oldest;
 }
 
-int journal_find_in_flight(struct journal *j, struct slice apdu)
+int journal_find_apdu(struct journal *j, enum destination queue, struct slice apdu)
 {
     return state_row(j->state,
                      SQL("SELECT 1 FROM queue WHERE destination = ? AND substr(octets, 1, ?) = ?",
-                         SQL_INT(JOURNAL_IN_FLIGHT), SQL_INT((int64_t)apdu.len), SQL_BLOB(apdu)),
+                         SQL_INT(queue), SQL_INT((int64_t)apdu.len), SQL_BLOB(apdu)),
                      NULL, NULL);
 }
 
@@ -161,9 +161,9 @@ int journal_next_unrepeated(struct journal *j, struct journal_span span, struct 
                            " AND +origin NOTNULL AND NOT EXISTS (SELECT 1 FROM journal AS copy"
                            " WHERE copy.cause = journal.serial AND +copy.origin = journal.origin)"
                            " AND serial NOT IN (SELECT serial FROM queue"
-                           " WHERE destination IN (?, ?) AND serial > ?1) ORDER BY serial",
+                           " WHERE destination IN (?, ?, ?) AND serial > ?1) ORDER BY serial",
             SQL_VAR(span.after), SQL_VAR(span.last), SQL_INT(JOURNAL_OUT), SQL_INT(JOURNAL_DONE),
-            SQL_INT(JOURNAL_AFTN), SQL_INT(JOURNAL_AFTN_DISTRESS)),
+            SQL_INT(JOURNAL_AFTN), SQL_INT(JOURNAL_AFTN_DISTRESS), SQL_INT(JOURNAL_UNPROVEN)),
         arena, out);
 }
 

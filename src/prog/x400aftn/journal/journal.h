@@ -53,6 +53,9 @@ enum destination {
      * queue entry are the digest and the envelope of its APDU, or empty for a message of the
      * gateway's own. */
     JOURNAL_IN_FLIGHT,
+    /* Distress that was sent on probation (channel/unproven.c). The octets are the APDU's digest.
+     */
+    JOURNAL_UNPROVEN,
     JOURNAL_QUEUES
 };
 
@@ -135,10 +138,10 @@ int journal_get_queued(struct journal *j, enum destination to, int64_t position,
                        struct arena *arena, struct queue_entry *out);
 /* Returns the serial of the oldest entry that the centre has yet to confirm, or 0. */
 int64_t journal_oldest_unconfirmed(struct journal *j);
-/* Returns X4_OK if a message of the APDU with this digest is in flight, or X4_ENOTFOUND. */
-int journal_find_in_flight(struct journal *j, struct slice apdu);
+/* Returns X4_OK if a message of the APDU with this digest is in the queue, or X4_ENOTFOUND. */
+int journal_find_apdu(struct journal *j, enum destination queue, struct slice apdu);
 /* Finds the first message of the span that was sent to the centre, and of which no copy has been
- * sent or queued since. Channel checks are skipped. */
+ * sent or queued since. Channel checks are skipped, and so is distress that the MTA still has. */
 int journal_next_unrepeated(struct journal *j, struct journal_span span, struct arena *arena,
                             struct journal_entry *out);
 bool journal_has_copy(struct journal *j, const struct journal_entry *entry);

@@ -224,7 +224,7 @@ static int resume_plan(struct passage *p)
 {
     struct state *s = p->gateway->state;
     struct plan *plan = &p->plan;
-    int error = journal_find_in_flight(p->station->journal, digest_view(&p->digest));
+    int error = journal_find_apdu(p->station->journal, JOURNAL_IN_FLIGHT, digest_view(&p->digest));
 
     p->is_in_flight = error == X4_OK;
     if (error != X4_ENOTFOUND)
@@ -332,6 +332,23 @@ static int transmit_parts(struct passage *p)
     }
 }
 
+/* The MTA offers one distress message at a time, so the transfer fails instead of waiting for the
+ * end of the probation (channel/unproven.c). */
+static int check_proven(struct passage *p)
+{
+    int error;
+
+    if (traffic_of(p) != CHANNEL_DISTRESS)
+        return X4_OK;
+    error = journal_find_apdu(p->station->journal, JOURNAL_UNPROVEN, digest_view(&p->digest));
+    if (error == X4_ENOTFOUND)
+        return X4_OK;
+    if (error)
+        return why_no_state(&p->why);
+    return why_set(&p->why, X4_EBUSY,
+                   "sent but not confirmed, because the circuit is on probation");
+}
+
 static int execute_plan(struct passage *p)
 {
     struct journal *journal = p->station->journal;
@@ -359,6 +376,8 @@ static int execute_plan(struct passage *p)
     if (p->plan.done >= p->plan.messages)
         return enqueue_reports(p);
     error = transmit_parts(p);
+    if (!error)
+        error = check_proven(p);
     if (error)
         return error;
     p->is_sent = !p->rejected.len;
@@ -386,6 +405,10 @@ static void log_outcome(const struct passage *p, int error)
         outcome_log_sent(g, &p->part);
         return;
     }
+    if (traffic_of(p) == CHANNEL_DISTRESS && p->plan.messages && !p->rejected.len) {
+        outcome_log_sent(g, &p->entry); /* An earlier transfer has sent it, and was deferred. */
+        return;
+    }
     why_set(&words, X4_OK, "%.*s", SLICE_ARG(action));
     GATEWAY_EVENT(g, EVENT_AFTN_FROM_AMHS, EV_SLICE("mts-id", mts_id),
                   EV_STR("action", words.text));
@@ -400,6 +423,11 @@ static int pass_in_turn(struct passage *p)
     if (error)
         return error;
     p->has_turn = true;
+    error = check_proven(p);
+    if (error) { /* This was logged when the message was sent. */
+        end_turn(p);
+        return error;
+    }
     error = execute_plan(p);
     if (p->lacks == LACKS_NOTHING)
         log_outcome(p, error);
