@@ -115,6 +115,24 @@ def test_a_centre_that_has_never_sent_checks_keeps_its_mail(circuit):
     assert site.status()['state'] == 'running' and not site.is_on_probation()
 
 
+@pytest.mark.parametrize('is_line_dead', [True, False], ids=['dead', 'quiet'])
+def test_silence_before_the_first_check_diverts_mail_unless_the_centre_often_pauses(circuit, is_line_dead):
+    site = Site(x := circuit('plain', second=SPARE))
+    site.reconfigure({'check-interval': 1200})
+    say(x, Message('INWARD 1'))
+    x.calendar.advance(23 * MINUTE)
+    expect_diversion(site)
+    say(x, Message('INWARD 2'), 3 if is_line_dead else 2)
+    site.wait_recovery()
+    x.calendar.advance(23 * MINUTE)
+    wait_for(lambda: len(cases(x, 'silence')) == 2, 'the second case')
+    if is_line_dead:
+        expect_diversion(site)
+    else:
+        assert sum('set check-interval' in case['text'] for case in cases(x, 'silence')) == 1
+        site.wait_arrival(site.send())
+
+
 def begin_outage(circuit, kind):
     """Returns the site, and the plans that were lost as numbers 2 and 3."""
     site = Site(x := circuit('plain', node={'check-interval': 1200}))

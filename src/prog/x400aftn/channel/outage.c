@@ -9,7 +9,8 @@
 #include "gateway/state/pack.h"
 
 enum {
-    BACKLOG_ENTRIES = 2000, /* more messages than the buffer of a terminal server holds */
+    BACKLOG_ENTRIES = 2000,  /* more messages than the buffer of a terminal server holds */
+    HISTORY_ENTRIES = 10000, /* how far back the journal is searched for the centre's pauses */
     STANDARD_INTERVAL_MS = 20 * MINUTE_MS,
     CLOCK_AHEAD_MS = 2 * MINUTE_MS, /* The centre may begin its day this much earlier than we do. */
 };
@@ -120,12 +121,32 @@ static int begin_silent_outage(struct reception *r)
     return error ? error : save(r);
 }
 
-/* A centre that has never sent a check may simply have nothing to send. */
+/* A centre that has never sent a check may be new, or too busy to need one. Its silence is normal
+ * only if it sends no messages either, or has paused this long before without skipping a number. */
+static bool is_silence_normal(struct reception *r)
+{
+    const struct aftn_procedure *p = &r->head->procedure;
+    int64_t messages = 0, longest_pause_ms = 0;
+
+    if (p->check_received_ms)
+        return false;
+    state_row(r->channel->gateway->state,
+              SQL("SELECT count(*), max(pause * is_next) FROM (SELECT"
+                  " time_ms - lag(time_ms) OVER w AS pause,"
+                  " number IN (1, lag(number) OVER w + 1) AS is_next FROM journal"
+                  " WHERE serial > ? AND +direction = ? AND +number NOTNULL"
+                  " WINDOW w AS (ORDER BY serial))",
+                  SQL_INT(r->head->last - HISTORY_ENTRIES), SQL_INT(JOURNAL_IN)),
+              NULL, SQL_INTO(SQL_VAR(messages), SQL_VAR(longest_pause_ms)));
+    return messages == 0 ||
+           longest_pause_ms >= p->agreed.check_interval_ms + p->agreed.check_tolerance_ms;
+}
+
 int channel_note_silence(struct reception *r)
 {
     const struct channel *c = r->channel;
 
-    if (r->head->procedure.check_received_ms)
+    if (!is_silence_normal(r))
         return begin_silent_outage(r);
     return c->user->fault(c->gateway, CHANNEL_SILENCE, NULL,
                           "The centre's channel check has not arrived. The centre has been "
