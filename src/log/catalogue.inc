@@ -607,14 +607,14 @@ EVENT(DATABASE_UNREACHABLE, 20600, ERROR, RESOURCE,
       "cannot connect to {store}: {detail}",
       "Check the database, the network and the password; x400d keeps retrying.")
 EVENT(DATABASE_FORGETFUL, 20601, ERROR, INTERNAL,
-      "{store} has lost commits, and accepted mail may be lost: {detail}",
-      "Find the messages from that period in the logs of the nodes, have them resent, then acknowledge this event. Promote only synchronous standbys.")
+      "accepted mail may be lost from {store} (lost commits: {loss}): {detail}",
+      "Find the messages from that period in the logs of the nodes, have them resent, then acknowledge this event. If the loss is only possible, and the promoted standby was synchronous until the primary failed, no mail is missing.")
 EVENT(DATABASE_LOCKED, 20602, WARNING, RESOURCE,
       "commits to {store} are blocked: {detail}",
       "Find the blocking session in pg_locks and terminate it.")
 EVENT(DATABASE_AWAITS_STANDBY, 20603, WARNING, RESOURCE,
       "commits to {store} are waiting for the standby: {detail}",
-      "Restore the standby, or configure the database to continue without it.")
+      "Restore the standby. To continue without it, make sure that it has not been promoted, then clear synchronous_standby_names on the primary and reload PostgreSQL.")
 EVENT(DATABASE_UNSAFE, 20604, WARNING, RESOURCE,
       "{store} may lose accepted mail in a crash or failover: {detail}",
       "Set fsync, full_page_writes and synchronous_standby_names on the database server.")
@@ -667,7 +667,7 @@ EVENT(NODE_BUSY, 20631, INFO, X400,
       "bind from {peer} for {connector} refused as busy; node state: {detail}", "")
 EVENT(UNCLEAN_STOP, 20632, INFO, X400,
       "the previous run of x400d, on {name}, ended without an orderly stop",
-      "No accepted mail is lost. Look for a crash, a lack of memory or a power failure in the logs of that host.")
+      "Look for a crash, a lack of memory or a power failure in the logs of that host. If the host was reverted to a snapshot, later mail may be missing: see RECOVERY in x400d(8).")
 EVENT(CLOCK_JUMPED, 20640, INFO, X400,
       "{detail}; timeouts and automatic deletion are suspended for an hour", "")
 EVENT(CLOCK_ACCEPTED, 20641, INFO, X400,

@@ -25,7 +25,10 @@ enum database_condition {
     DATABASE_OLD_SNAPSHOT,
     DATABASE_UNKEPT, /* database maintenance is failing */
     DATABASE_WARNS,
+    DATABASE_STANDBY_GONE, /* These two have an alert rule instead of an event. */
+    DATABASE_STANDBY_BEHIND,
     DATABASE_HAS_FORGOTTEN, /* a node has found lost commits, and no stored event says so */
+    DATABASE_POSSIBLE_LOSS, /* likewise, for a loss that no node can prove or rule out */
     /* An unacknowledged loss of commits existed when the store was opened, and is still
      * unacknowledged. This condition logs no event. It substitutes for the event of the loss, which
      * a starting node needs time to find. */
@@ -39,6 +42,10 @@ enum database_condition {
 #define DATABASE_LOSSES_ACKNOWLEDGED "lost-commits-acknowledged"
 /* The topic of the losses themselves. Each note has the words " stored from TIME to TIME". */
 #define DATABASE_LOSSES "lost-commits"
+/* The topic and key of the note that lists the expected standbys. Deleting the note ends
+ * DATABASE_STANDBY_GONE. */
+#define DATABASE_STANDBYS     "database-standbys"
+#define DATABASE_STANDBYS_KEY "names"
 
 /* Returns true if the condition is active, and copies the details to text unless that is NULL. This
  * function and the next two work with any engine. */

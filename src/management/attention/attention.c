@@ -6,6 +6,7 @@
  * value in the store), so they survive a restart. In a cluster one node at a time reports an alert,
  * and reads the note when it takes the alert over. */
 #include "management/attention/problems.h"
+#include "management/attention/watch/backups.h"
 
 #include "base/error.h"
 #include "base/json.h"
@@ -214,7 +215,7 @@ static void found(void *ctx, const struct finding *f)
     int64_t newest;
     bool was_open;
 
-    if (!m || m->found)
+    if (!m || m->found || control_now(a->task.c) < m->ignored_until)
         return;
     newest = newest_cause(a, m, f);
     if (m->finding.text && newest > m->finding.newest) {
@@ -325,6 +326,7 @@ static void evaluate(struct attention *a)
     arena_free(old);
     arena_init(old, CONTROL_ARENA);
     flow_watch_save(a->task.c->flow_watch, false);
+    backup_watch_follow_losses(a->task.c->backup_watch);
     notify_review(a->task.c->notify);
 }
 

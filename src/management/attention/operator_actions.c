@@ -9,8 +9,12 @@
 #include "management/events/acknowledge.h"
 #include "management/gateways/gateways.h"
 #include "management/tracking/overdue_reports.h"
+#include "store/database.h"
 
-enum { COMMENT_MAX = 500 };
+enum {
+    COMMENT_MAX = 500,
+    STANDBY_CHECK_MS = 10 * 1000, /* ample time for the store to check the standbys again */
+};
 
 struct action {
     const char *id, *user;
@@ -61,14 +65,27 @@ const char *attention_why_closed(const struct control *c, const char *dn)
 }
 
 /* Only past failures can be dismissed. A current condition would be found again at once. */
-static bool can_dismiss(const struct problem *m)
+static bool can_dismiss(const struct control *c, const struct problem *m)
 {
     const struct finding *f = &m->finding;
 
     if (!m->found)
         return false;
+    if (finding_is(f, "database-standby"))
+        return store_has_condition(control_store(c), DATABASE_STANDBY_GONE, NULL, 0);
     return f->flow || f->is_of_silent_program || finding_is(f, "report-overdue") ||
            finding_is(f, "crashed") || finding_is(f, "no-route");
+}
+
+static void forget_missing_standbys(struct control *c, struct problem *m)
+{
+    struct store_txn *txn = store_begin(control_store(c));
+
+    if (!txn)
+        return;
+    store_delete_note(txn, SLICE_LIT(DATABASE_STANDBYS), SLICE_LIT(DATABASE_STANDBYS_KEY));
+    store_commit(&txn, NULL, NULL);
+    m->ignored_until = control_now(c) + STANDBY_CHECK_MS;
 }
 
 static void dismiss(struct control *c, struct problem *m, const struct action *action)
@@ -85,6 +102,8 @@ static void dismiss(struct control *c, struct problem *m, const struct action *a
         route_watch_dismiss(c->route_watch, m->finding.part);
     if (finding_is(&m->finding, "crashed"))
         failures_forget_crash(c, m->finding.part);
+    if (finding_is(&m->finding, "database-standby"))
+        forget_missing_standbys(c, m);
 }
 
 static void update_note(struct control *c, struct problem *m, const struct action *action)
@@ -152,7 +171,7 @@ static void perform(struct control *c, struct problem *m, const struct action *a
         commit_note(p, m);
         return;
     }
-    if (can_dismiss(m))
+    if (can_dismiss(c, m))
         dismiss(c, m, action);
     else if (m->found && !m->finding.part_of)
         notify_dismissed(c->notify, m->finding.fault, action->user);
@@ -186,7 +205,7 @@ void control_attend(void *ctx, const struct admin_query *query, struct admin_rep
     m = sorted_table_find(c->attention->by_id, c->attention->count, action.id);
     if (!m || !m->finding.text)
         admin_reply_error(reply, X4_ENOTFOUND, "this alert is no longer active");
-    else if (action.dismiss && !can_dismiss(m))
+    else if (action.dismiss && !can_dismiss(c, m))
         admin_reply_error(reply, X4_ESTATE, "this alert clears only when its cause is fixed: %s",
                           m->finding.text);
     else

@@ -48,6 +48,8 @@ const struct rule policy_rules[] = {
         ALERT_NOTICE,   AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK},
     {"database-clock", THIS_NODE, database_clock_differs,
         ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_SOON},
+    {"database-standby", ONCE, database_standby_is_unusable,
+        ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK},
     {"disk", ONCE, disk_fills,
         ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_SOON},
     {"backup-failed", THIS_NODE, backup_has_failed,

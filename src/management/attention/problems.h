@@ -18,7 +18,10 @@ struct problem {
     int64_t since_ms, solved_ms;
     const char *closed; /* why the alert has ended without a recovery (Attention.closed), or NULL */
     int64_t forget_at;  /* monotonic time at which the alert is removed unless found again */
-    json_t *note;       /* {id, owner, comment}, or NULL */
+    /* A dismissal that takes effect in the background hides the finding until this monotonic time.
+     */
+    int64_t ignored_until;
+    json_t *note;                       /* {id, owner, comment}, or NULL */
     enum alert_severity noted_severity; /* the severity when an operator last changed the note */
     /* When a connector's alert became a warning or critical, or 0. This is stored, because the
      * reasons for the escalation, such as the kind of the last failure, do not survive a

@@ -545,3 +545,14 @@ int64_t control_count_losses(const struct control *c)
     }
     return count;
 }
+
+bool control_loss_is_unproven(const struct control *c)
+{
+    for (size_t i = 0; c->alerts && i < c->alerts->count; i++) {
+        const struct group *g = c->alerts->groups[i];
+
+        if (g->entry->number == EVENT_DATABASE_FORGETFUL && g->shown.count)
+            return x4_json_text_is(json_object_get(g->description, "fields"), "loss", "possible");
+    }
+    return false;
+}

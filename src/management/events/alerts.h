@@ -40,6 +40,8 @@ bool control_awaits_loss_alert(const struct control *c);
 /* Returns the number of events in the alert about lost commits, or 1 while that alert is
  * pending. */
 int64_t control_count_losses(const struct control *c);
+/* Returns true if the last event in that alert reports a loss that is only possible. */
+bool control_loss_is_unproven(const struct control *c);
 
 /* Updates the alert counts. Call this after storing new events. */
 void control_alerts_follow(struct control *c);

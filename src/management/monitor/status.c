@@ -57,7 +57,10 @@ static void add_conditions(const struct control *c, json_t *list, enum database_
         [DATABASE_OLD_SNAPSHOT] = "is growing because of an old snapshot",
         [DATABASE_UNKEPT] = "maintenance (reclaiming space or upgrading) failed",
         [DATABASE_WARNS] = "reported a warning",
+        [DATABASE_STANDBY_GONE] = "is missing a standby",
+        [DATABASE_STANDBY_BEHIND] = "has a standby that is behind",
         [DATABASE_HAS_FORGOTTEN] = "has lost commits",
+        [DATABASE_POSSIBLE_LOSS] = "may have lost commits",
     };
 
     for (enum database_condition i = from; i < to; i++) {
@@ -116,8 +119,9 @@ static void add_lost_commits(const struct control *c, json_t *list)
 
     if (count)
         control_add_fault(list, "database", c->p.store_path,
-                          json_sprintf("has lost commits, and accepted mail may be lost: see event "
+                          json_sprintf("%s lost commits, and accepted mail may be lost: see event "
                                        "%d for the period affected (%lld not acknowledged)",
+                                       control_loss_is_unproven(c) ? "may have" : "has",
                                        EVENT_DATABASE_FORGETFUL, (long long)count));
 }
 

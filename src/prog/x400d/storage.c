@@ -105,14 +105,19 @@ static void on_condition(void *ctx, enum database_condition condition, const cha
         [DATABASE_UNKEPT] = {EVENT_DATABASE_UNKEPT, "is completing maintenance again"},
         [DATABASE_WARNS] = {EVENT_DATABASE_WARNS, "no longer reports warnings"},
         [DATABASE_HAS_FORGOTTEN] = {EVENT_DATABASE_FORGETFUL, NULL},
+        [DATABASE_POSSIBLE_LOSS] = {EVENT_DATABASE_FORGETFUL, NULL},
     };
     struct daemon *d = ctx;
     struct storage *s = &d->storage;
     const int64_t now = d->io->ops->now(d->io);
 
-    if (condition == DATABASE_LOSS_AT_START)
+    if (!conditions[condition].event)
         return;
-    if (text)
+    if (text && conditions[condition].event == EVENT_DATABASE_FORGETFUL)
+        LOG_EVENT(d->log, clock_wall_ms(), EVENT_DATABASE_FORGETFUL, EV_STR("store", s->name),
+                  EV_STR("detail", text),
+                  EV_STR("loss", condition == DATABASE_POSSIBLE_LOSS ? "possible" : "certain"));
+    else if (text)
         LOG_EVENT(d->log, clock_wall_ms(), conditions[condition].event, EV_STR("store", s->name),
                   EV_STR("detail", text));
     else if (conditions[condition].end)

@@ -191,18 +191,18 @@ static int open_for_reading(struct engine_pg *e, char *text)
 
 /* Adds this node to the cluster. If that fails with a timeout or on a lock, the real cause may be
  * that commits wait for a missing standby. In that case the text names the standby instead. */
-static int join(struct engine_pg *e, char *text)
+static int join(struct engine_pg *e, const struct pg_node_run *previous, char *text)
 {
     struct pg_connection *conn = &e->writer.conn;
     char cause[ENGINE_TEXT / 2];
-    int rc = pg_check_last_start(e, conn);
+    int rc = pg_check_last_start(e, conn, previous);
 
     rc = with_text(rc ? rc : pg_join(conn, &pg_schema, e->name, &e->base.epoch), conn, text);
     e->writer.tables_checked = !rc;
-    if (!rc) {
-        pg_save_history(e);
+    if (!rc)
+        rc = with_text(pg_begin_history(e, conn), conn, text);
+    if (!rc)
         rc = with_text(pg_repair_sequences(conn, &e->writer.counter_floor), conn, text);
-    }
     if (!rc)
         rc = with_text(pg_find_unacknowledged_loss(e, conn), conn, text);
     if ((rc == X4_ELOST || rc == X4_ETIMEOUT) && pg_check_health(e, &e->watcher.conn) == X4_OK &&
@@ -217,8 +217,11 @@ static int open_for_writing(struct engine_pg *e, char *text)
 {
     struct pg_connection *watcher = &e->watcher.conn;
     struct pg_connection *writer = &e->writer.conn;
-    int rc = with_text(pg_connect(writer), writer, text);
+    struct pg_node_run previous;
+    int rc;
 
+    pg_open_history(e, &previous);
+    rc = with_text(pg_connect(writer), writer, text);
     if (!rc) {
         /* The server can be given to the other connections already, because joining checks the
          * tables before they use them. */
@@ -231,7 +234,9 @@ static int open_for_writing(struct engine_pg *e, char *text)
         rc = with_text(pg_connect(&e->reader.conn), &e->reader.conn, text);
     e->reader.used_ms = clock_ms();
     if (!rc)
-        rc = join(e, text);
+        rc = join(e, &previous, text);
+    if (!rc) /* An open alert must not appear to be resolved while the node starts. */
+        pg_review_standbys(e, watcher);
     if (!rc && e->params.must_be_unused) /* a node that joins from now on gets a later epoch */
         rc = with_text(check_unused(writer, OWN_CONNECTIONS), writer, text);
     if (!rc && !(start_thread(e, &e->watcher, pg_watcher_main) &&

@@ -68,6 +68,11 @@ class Server:
             self.process.send_signal(signal.SIGQUIT)
             self.process.wait()
 
+    def stop(self):
+        """In order, so that a connected standby receives everything."""
+        self.process.send_signal(signal.SIGINT)
+        assert self.process.wait() == 0
+
     def remove(self):
         self.crash()
         run('rm', '-r', self.data)

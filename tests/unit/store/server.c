@@ -33,7 +33,7 @@ void server_new_store(struct store_params *params)
     /* Much quicker than making the tables again. */
     server_sql("DO $$DECLARE statement TEXT; BEGIN FOR statement IN SELECT CASE"
                " WHEN relname = 'meta' THEN 'UPDATE meta SET value = 0 WHERE name <> ''schema'';"
-               " DELETE FROM meta WHERE name = ''original'''"
+               " DELETE FROM meta WHERE name ~ ''^(original|branch|unconfirmed)'''"
                " WHEN relkind = 'r' THEN 'DELETE FROM ' || relname"
                " ELSE format('SELECT setval(%L, 1, FALSE)', relname) END FROM pg_class"
                " WHERE relnamespace = to_regnamespace('x400') AND relkind IN ('r', 'S')"

@@ -120,11 +120,12 @@ bool events_are_resolved(const struct subject *s, const struct control_alert *a)
     case EVENT_DATABASE_WRONG_SERVER:
     case EVENT_DATABASE_POOLED:
     case EVENT_DATABASE_LOCKED:
-    case EVENT_DATABASE_AWAITS_STANDBY:
     case EVENT_DATABASE_UNFIT:
     case EVENT_NODE_FROZEN: return is_database_working(s->c);
+    case EVENT_DATABASE_AWAITS_STANDBY: return has_ended(s->c, DATABASE_STANDBY_GONE);
     case EVENT_DATABASE_SLOW: return has_ended(s->c, DATABASE_SLOW);
-    case EVENT_DATABASE_UNSAFE: return has_ended(s->c, DATABASE_UNSAFE);
+    case EVENT_DATABASE_UNSAFE:
+        return has_ended(s->c, DATABASE_UNSAFE) && has_ended(s->c, DATABASE_STANDBY_GONE);
     case EVENT_DATABASE_OLD_SNAPSHOT: return has_ended(s->c, DATABASE_OLD_SNAPSHOT);
     case EVENT_DATABASE_UNKEPT: return has_ended(s->c, DATABASE_UNKEPT);
     case EVENT_STORE_FULL: return is_database_working(s->c) && !s->has_faults;

@@ -343,7 +343,10 @@ bool commits_lost(const struct subject *s, struct finding *f)
     if (s->incident->alerts->entry->number != EVENT_DATABASE_FORGETFUL)
         return false;
     describe_alert(s, f);
-    f->headline = "Accepted mail may be lost";
+    if (control_loss_is_unproven(s->c))
+        f->headline = "Accepted mail may be lost after a promotion or recovery";
+    else
+        f->headline = "The database has lost commits";
     return true;
 }
 
@@ -438,6 +441,11 @@ static void set_causes(const struct subject *s, struct finding *f)
     const struct control_alert *a = s->incident->alerts;
 
     switch (a->entry->number) {
+    case EVENT_DATABASE_UNSAFE: f->causes[0] = "database-standby"; break;
+    case EVENT_DATABASE_AWAITS_STANDBY:
+        f->causes[0] = STORE_FAULT;
+        f->causes[1] = "database-standby";
+        break;
     case EVENT_DATABASE_UNREACHABLE: f->causes[0] = STORE_FAULT; break;
     case EVENT_DISK_FULL:
     case EVENT_STORE_FULL:

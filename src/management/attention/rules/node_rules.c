@@ -116,8 +116,8 @@ bool node_has_crashed(const struct subject *s, struct finding *f)
     else
         f->headline = TEXT("x400d has failed on %s", s->name);
     f->text =
-        TEXT("No accepted mail is lost. Look for a crash, a lack of memory or a power failure "
-             "in the logs of %s",
+        TEXT("Look for a crash, a lack of memory or a power failure in the logs of %s. If the "
+             "host was reverted to a snapshot, later mail may be missing: see RECOVERY in x400d(8)",
              s->name);
     offer(f, "dismiss", NULL);
     return true;

@@ -9,6 +9,7 @@
 #include "management/mailbox/dead_letters.h"
 #include "management/monitor/monitor.h"
 #include "management/tracking/overdue_reports.h"
+#include "store/database.h"
 #include "store/inspect.h"
 
 #include <stdlib.h>
@@ -21,6 +22,11 @@ enum {
 
 /* ---- the MTA --------------------------------------------------------------------------------- */
 
+static bool commits_await_standby(const struct subject *s)
+{
+    return store_has_condition(control_store(s->c), DATABASE_AWAITS_STANDBY, NULL, 0);
+}
+
 bool store_refuses(const struct subject *s, struct finding *f)
 {
     const char *text = x4_json_text_or(s->fault, "text", "");
@@ -32,8 +38,41 @@ bool store_refuses(const struct subject *s, struct finding *f)
         f->fault = STORE_FAULT;
     f->headline = "The store cannot accept mail";
     f->text = TEXT("Store %s: %s", x4_json_text_or(s->fault, "object", ""), text);
+    if (f->text && commits_await_standby(s)) {
+        f->text = TEXT("%s. To continue without the standby, make sure that it has not been "
+                       "promoted, then clear synchronous_standby_names on the primary",
+                       f->text);
+        offer(f, "command",
+              "sudo -u postgres psql -c \"ALTER SYSTEM SET synchronous_standby_names = ''\" "
+              "-c 'SELECT pg_reload_conf()'");
+    }
     offer(f, "command", "journalctl -u x400d -n 50; df -h");
     offer(f, "events", "severity:error since:-1h");
+    return true;
+}
+
+bool database_standby_is_unusable(const struct subject *s, struct finding *f)
+{
+    struct store *store = control_store(s->c);
+    char detail[CONTROL_TEXT];
+
+    if (commits_await_standby(s))
+        f->causes[0] = STORE_FAULT;
+    offer(f, "command", "sudo -u postgres psql -xc 'TABLE pg_stat_replication'");
+    if (store_has_condition(store, DATABASE_STANDBY_GONE, detail, sizeof(detail))) {
+        f->headline = "A database standby is missing";
+        f->text = TEXT("A standby of the database is missing (%s). Start or rebuild it, or dismiss "
+                       "this alert if it was removed on purpose",
+                       detail);
+        offer(f, "dismiss", NULL);
+        return true;
+    }
+    if (!store_has_condition(store, DATABASE_STANDBY_BEHIND, detail, sizeof(detail)))
+        return false;
+    f->headline = "A database standby is behind";
+    f->text = TEXT("The database standby %s. Promoting it now could lose mail. Check that server "
+                   "and the network",
+                   detail);
     return true;
 }
 

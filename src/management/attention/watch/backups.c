@@ -24,6 +24,7 @@ struct backup_watch {
     json_t *notes;
     json_t *fetched; /* owned by the reader thread during a read */
     int64_t read_at; /* monotonic time of the next read; 0 until the first has succeeded */
+    int64_t losses;  /* the last result of control_count_losses() */
 };
 
 /* Adapter for a released format: a node stores the period of its lost commits as a fixed sentence,
@@ -166,6 +167,18 @@ struct backup_watch *backup_watch_new(struct control *c)
         task_wake_in(w, w->read_at ? MINUTE_MS : 0);
     }
     return w;
+}
+
+void backup_watch_follow_losses(struct backup_watch *w)
+{
+    int64_t losses;
+
+    if (!w || !w->notes || w->task.is_reading)
+        return;
+    losses = control_count_losses(w->task.c);
+    if (losses > w->losses)
+        task_wake_in(w, 0);
+    w->losses = losses;
 }
 
 static int64_t age_ms(const struct control *c)

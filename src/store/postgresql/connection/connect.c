@@ -200,6 +200,8 @@ static int open_at(const struct opening *o, struct pg_server server)
     detect_dead_server(o, NET_DATABASE_DEAD_MS);
     if (set_up(conn, &server.identity))
         return X4_ELOST;
+    if (conn->check_server && conn->check_server(conn))
+        return X4_ELOST;
     conn->server = server;
     return X4_OK;
 }

@@ -455,6 +455,12 @@ struct slice pg_octets(struct pg_row *row)
                       (size_t)PQgetlength(row->rows, row->row, column));
 }
 
+/* libpq ends each value with a NUL. */
+const char *pg_text(struct pg_row *row)
+{
+    return (const char *)pg_octets(row).p;
+}
+
 /* Also for BOOLEAN and INTEGER. */
 int64_t pg_int(struct pg_row *row)
 {

@@ -82,6 +82,9 @@ struct pg_connection {
     char warning[ENGINE_TEXT]; /* any other warning, for observe() */
     /* May be NULL. Called at the end of each pg_commit(). */
     void (*observe)(void *observer, const struct pg_connection *conn, int result);
+    /* May be NULL. Called by pg_open() for each writable server. To refuse the server, it closes
+     * the connection and returns an error. */
+    int (*check_server)(struct pg_connection *conn);
     void *observer;
     int role; /* for the observer's own use */
     struct {
@@ -149,6 +152,7 @@ struct pg_row {
 };
 int64_t pg_int(struct pg_row *row);
 struct slice pg_octets(struct pg_row *row);
+const char *pg_text(struct pg_row *row);
 /* Reads the keys and columns of a record, as "id, {item*}" selects them. */
 void pg_record(struct pg_row *row, const struct record_shape *shape, void *out);
 /* Writes the columns of a record, but not its keys, as values. Returns how many. */

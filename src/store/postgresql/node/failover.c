@@ -29,6 +29,7 @@ void pg_set_role(struct engine_pg *e, enum pg_role role, struct pg_connection *c
 {
     conn->observe = pg_observe;
     conn->observer = e;
+    conn->check_server = role == PG_WRITER ? pg_refuse_if_superseded : NULL;
     conn->schema_version = &e->schema_version;
     conn->role = (int)role;
     conn->wanted_identity = chooses(e, conn->role) ? NULL : &e->identity;

@@ -15,15 +15,10 @@ enum {
 
 /* clang-format off */
 
-/* Not every receiver of the WAL is a standby. Logical subscribers are recognised by being connected
- * to a database. Backup programs could be recognised by replaying nothing, but our role mostly may
- * not see that, and then we go by their usual names. */
+/* $1 is 1 if the warning must continue although no standby is connected. */
 #define ASYNCHRONOUS_STANDBYS                                                                      \
-    "(SELECT 'none of its standbys is synchronous: ' || string_agg(r.application_name, ', ')"      \
-    " FROM pg_stat_replication r WHERE standbys = ''"                                              \
-    " AND pid IN (SELECT pid FROM a WHERE datid IS NULL) AND CASE WHEN state IS NULL"              \
-    "  THEN application_name !~ '^(pg_basebackup|pg_receive|pg_probackup|barman|wal-g)'"           \
-    "  ELSE replay_lsn IS NOT NULL END)"
+    "(SELECT 'none of its standbys is synchronous: ' || COALESCE(string_agg(application_name, ', ')," \
+    " CASE $1 WHEN 1 THEN 'none is connected' END)" PG_FROM_STANDBYS " HAVING standbys = '')"
 #define IF_OFF(setting) "CASE current_setting('" setting "') WHEN 'off' THEN '" setting " is off' END"
 #define UNSAFE                                                                                     \
     "NULLIF(concat_ws('; ', " IF_OFF("fsync") ", " IF_OFF("full_page_writes") ", "                 \
@@ -48,19 +43,12 @@ enum {
     ") h (xid, rank, holder) WHERE xid IS NOT NULL ORDER BY age(xid) DESC, rank LIMIT 1)"
 
 static const struct pg_statement health = {
-    "", "WITH a AS (SELECT * FROM pg_stat_activity WHERE usesysid IS NOT NULL)"
-        " SELECT " UNSAFE ", " AWAITED_STANDBY ", oldest.*"
+    "i", "WITH a AS (SELECT * FROM pg_stat_activity WHERE usesysid IS NOT NULL)"
+        " SELECT standbys <> '', " UNSAFE ", " AWAITED_STANDBY ", oldest.*"
         " FROM current_setting('synchronous_standby_names') standbys"
         " LEFT JOIN " OLDEST_HORIZON " oldest ON TRUE"};
 
 /* clang-format on */
-
-/* Returns the next column as a C string, or NULL for an SQL NULL. libpq ends each value with a
- * NUL. */
-static const char *take_text(struct pg_row *row)
-{
-    return (const char *)pg_octets(row).p;
-}
 
 /* The age of another user's transaction is hidden from us, but we can see that its xmin stands
  * still. */
@@ -73,7 +61,7 @@ static void watch_snapshot(struct engine_pg *e, struct pg_row *row)
         e->oldest_snapshot.since_ms = now;
     e->oldest_snapshot.xmin = xmin;
     pg_set_condition(e, DATABASE_OLD_SNAPSHOT,
-                     now - e->oldest_snapshot.since_ms > OLD_SNAPSHOT_MS ? take_text(row) : NULL);
+                     now - e->oldest_snapshot.since_ms > OLD_SNAPSHOT_MS ? pg_text(row) : NULL);
 }
 
 /* Only our own schema counts against the limit. While a table is locked, the last size stays in
@@ -91,14 +79,18 @@ static void measure(struct engine_pg *e, struct pg_connection *conn)
 
 int pg_check_health(struct engine_pg *e, struct pg_connection *conn)
 {
+    /* The loss of an asynchronous standby does not make the database safe. */
+    const bool stays_unsafe =
+        e->standbys.are_expected && pg_condition(&e->base, DATABASE_UNSAFE, NULL, 0);
     PGresult *rows;
-    const int rc = pg_run(conn, &health, NULL, &rows);
+    const int rc = pg_run(conn, &health, PG_VALUES({stays_unsafe}), &rows);
     struct pg_row row = {.rows = rows};
 
     if (rc)
         return rc;
-    pg_set_condition(e, DATABASE_UNSAFE, take_text(&row));
-    pg_set_condition(e, DATABASE_AWAITS_STANDBY, take_text(&row));
+    e->is_synchronous = pg_int(&row);
+    pg_set_condition(e, DATABASE_UNSAFE, pg_text(&row));
+    pg_set_condition(e, DATABASE_AWAITS_STANDBY, pg_text(&row));
     watch_snapshot(e, &row);
     PQclear(rows);
     measure(e, conn);
@@ -139,6 +131,9 @@ void pg_review_conditions(struct engine_pg *e)
         pg_set_condition(e, DATABASE_UNFIT, "the database tables no longer exist");
     else if (rc == X4_OK || rc == X4_EUNSUPP)
         pg_set_condition(e, DATABASE_UNFIT, rc ? conn->text : NULL);
-    if (!rc)
-        pg_review_losses(e, conn);
+    if (rc)
+        return;
+    pg_review_standbys(e, conn);
+    pg_review_unconfirmed(e, conn);
+    pg_review_losses(e, conn);
 }

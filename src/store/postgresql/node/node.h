@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The state that the threads of one node share in the PostgreSQL engine: struct engine_pg, the
- * choice of server (failover.c), the problems reported to operators (conditions.c, health.c), lost
- * commits, and notifications.
+ * choice of server (failover.c), the problems reported to operators (conditions.c, health.c,
+ * standbys.c), lost commits, branches, and notifications.
  *
  * Each role has its own connection, used by only one thread. The writer and the bulk writer (for
  * long contents) run on the store's two writer threads, the reader on the caller's thread, and the
@@ -125,6 +125,7 @@ struct pg_exchange {
     uint64_t warnings[PG_WARNINGS]; /* hashes of the warnings already reported */
     size_t warning_count;
     struct pg_history history;
+    struct pg_lineage lineage;
     struct pg_condition conditions[DATABASE_CONDITIONS];
     int64_t slow_commit_ms, slow_read_ms; /* end times of the last slow commit and read */
 };
@@ -150,9 +151,14 @@ struct engine_pg {
         _Atomic int64_t xmin, since_ms;
     } oldest_snapshot; /* maintained by the watcher thread */
     struct {
+        bool are_expected;
+        int64_t position, moved_ms; /* of the standby that is furthest behind */
+    } standbys;                     /* maintained by the watcher thread */
+    struct {
         int fd;
         int64_t saved_ms;
         uint64_t hash; /* hash of the file's contents */
+        int64_t flushed_branch;
     } history_file;
     _Atomic int64_t identity;       /* the identity of exchange.server */
     _Atomic int64_t schema_version; /* see pg_connection */
@@ -160,7 +166,9 @@ struct engine_pg {
     _Atomic uint32_t contents_drawn; /* content numbers that both writers have used */
     atomic_bool upkeep;              /* this node performs cluster-wide maintenance */
     atomic_bool wants_poll;
-    _Atomic int64_t size, reusable; /* octets of our files, and free octets within them */
+    atomic_bool is_synchronous;       /* commits wait for a standby */
+    atomic_bool awaits_confirmations; /* see pg_review_unconfirmed() */
+    _Atomic int64_t size, reusable;   /* octets of our files, and free octets within them */
 };
 
 static inline struct engine_pg *pg_of(struct engine *engine)
@@ -209,6 +217,19 @@ int pg_check_health(struct engine_pg *e, struct pg_connection *conn);
 void pg_review_conditions(struct engine_pg *e);
 /* Ends the connections of nodes that hold locks and have stopped talking to the server. */
 int pg_end_stalled(struct pg_connection *conn);
+
+/* ---- standbys.c ---- */
+/* Not every receiver of the WAL is a standby. Logical subscribers are recognised by being connected
+ * to a database. Backup programs could be recognised by replaying nothing, but our role mostly may
+ * not see that, and then we go by their usual names. */
+#define PG_FROM_STANDBYS                                                                           \
+    " FROM pg_stat_replication WHERE pid IN (SELECT pid FROM pg_stat_activity WHERE datid IS "     \
+    "NULL)"                                                                                        \
+    " AND CASE WHEN state IS NULL"                                                                 \
+    "  THEN application_name !~ '^(pg_basebackup|pg_receive|pg_probackup|barman|wal-g)'"           \
+    "  ELSE replay_lsn IS NOT NULL END"
+/* Sets the conditions about standbys that are gone or behind. */
+void pg_review_standbys(struct engine_pg *e, struct pg_connection *conn);
 
 /* ---- notifications.c ---- */
 /* On any thread: hands an array of struct store_notification to the watcher. */

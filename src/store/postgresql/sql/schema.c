@@ -245,8 +245,7 @@ int pg_adopt_copy(struct pg_connection *conn, const struct pg_schema *schema)
     return rc ? rc : pg_run(conn, &pg_mark_original, NULL, NULL);
 }
 
-/* Takes the lock that keeps nodes from joining while the schema changes. */
-static void lock_schema(struct pg_connection *conn)
+void pg_lock_schema(struct pg_connection *conn)
 {
     pg_send_once(conn, "SELECT set_config('lock_timeout', '8s', TRUE)");
     pg_send_once(conn, PG_ADVISORY_LOCK("'schema'"));
@@ -284,7 +283,7 @@ static int create(struct pg_connection *conn, const struct pg_schema *schema, bo
     advise_on_schema(conn, advice, sizeof(advice));
     if (!for_good)
         pg_send_once(conn, "BEGIN");
-    lock_schema(conn);
+    pg_lock_schema(conn);
     for (int i = 0; i < schema->version; i++)
         send_step(conn, schema->steps[i]);
     if (!for_good)
@@ -340,7 +339,7 @@ int pg_join(struct pg_connection *conn, const struct pg_schema *schema, const ch
         rc = skip_numbers_in_copy(conn);
     if (rc)
         return rc;
-    lock_schema(conn);
+    pg_lock_schema(conn);
     pg_send(conn, &pg_mark_original, NULL);
     return pg_run_int(conn, &join, PG_VALUES({.b = slice_str(name)}, {schema->version}), epoch);
 }

@@ -25,6 +25,8 @@ int pg_join(struct pg_connection *conn, const struct pg_schema *schema, const ch
 int pg_try_creating_tables(struct pg_connection *conn, const struct pg_schema *schema);
 /* Applies the next schema upgrade, if there is one and all live nodes support it. */
 int pg_upgrade(struct pg_connection *conn, const struct pg_schema *schema);
+/* Sends statements that take the lock which keeps nodes from joining until the next commit. */
+void pg_lock_schema(struct pg_connection *conn);
 /* If release 0.2 created the table `nodes`, adds the column `session` to its primary key
  * (dead_rows.h says why). It does nothing if the table is locked or not ours to alter. */
 int pg_widen_key_of_nodes(struct pg_connection *conn);
@@ -40,3 +42,4 @@ bool pg_is_sequence_collision(const struct pg_connection *conn);
  * complete that transaction with a change that makes the query false. */
 int pg_skip_numbers_if(struct pg_connection *conn, const struct pg_statement *question,
                        const union pg_value *values);
+int pg_skip_numbers(struct pg_connection *conn); /* likewise, without a condition */

@@ -219,12 +219,16 @@ int pg_commit_group(struct engine *engine)
 static int connect_writer(struct engine_pg *e)
 {
     struct pg_writer *w = &e->writer;
+    struct pg_node_run run;
     int rc;
 
     pg_close_if_wrong_server(&w->conn);
     if (w->conn.pq && w->tables_checked)
         return X4_OK;
+    pg_current_run(e, &run);
     rc = pg_connect(&w->conn);
+    if (!rc)
+        rc = pg_follow_branch(e, &w->conn, &run);
     if (!rc)
         rc = pg_adopt_copy(&w->conn, &pg_schema);
     if (rc == X4_EUNSUPP) {
