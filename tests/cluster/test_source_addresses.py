@@ -94,6 +94,34 @@ def test_without_virtual_addresses_the_details_name_every_node(lab):
     assert sorted(hosts_in_details(lab.nodes[0], 'to peer1')) == own
 
 
+def test_each_site_connects_from_its_own_public_address(lab):
+    peer, standby_site = lab.peers[0], '192.0.2.99'
+    public = [*lab.addresses, standby_site]
+    wait_for(lambda: 'to peer1' in notice(lab), 'virtual addresses get the notice')
+    lab.ask('set', lab.place.stack, 'local-addresses=', 'connect-from=public-address',
+            f'public-hosts={",".join(public)}')
+    for node in lab.nodes:
+        wait_for(lambda: hosts_in_details(node, 'to peer1') == public, f'{node.name} lists all sites')
+    wait_for(lambda: not notice(lab), 'the notice ends')
+    lab.ask('add', 'connector', 'Oslo', '--host', '192.0.2.84', '--mta-name', 'OSLO')
+    assert 'local-address' not in lab.ask('show', 'Oslo')
+
+    lab.ask('send', '--from', 'ann', '--to', peer.place.user('ann'), '--text', 'first')
+    lab.wait_idle()
+    [known] = {e['fields']['peer'].split(':')[0] for e in peer.events(20020)}
+    peer.ctl('set', 'to cluster', f'remote-hosts={known}')
+    assert lab.end(lab.holders[known], signal.SIGTERM) == 0
+    lab.ask('send', '--from', 'ann', '--to', peer.place.user('ann'), '--text', 'second')
+    text = wait_for(lambda: alerts(lab, 'cannot-open'), 'the alert')['to peer1']['text']
+    assert 'accept all hosts' in text and 'local-address=' not in text
+
+    lab.ask('set', lab.place.stack, f'public-hosts={standby_site}')
+    wait_for(lambda: 'to peer1' in notice(lab), 'nodes cannot share one public address')
+    lab.ask('set', lab.place.stack, f'public-hosts=192.0.2.98,{standby_site}', 'behind-nat=true')
+    wait_for(lambda: not notice(lab), 'each site has a NAT router')
+    assert hosts_in_details(lab.up[0], 'to peer1') == ['192.0.2.98', standby_site]
+
+
 def test_a_draft_is_tested_on_a_node_without_its_address(lab):
     peer = lab.peers[0].place
     draft = {**connector(lab.place, peer), 'local-address': lab.addresses[0]}

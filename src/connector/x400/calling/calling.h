@@ -177,6 +177,10 @@ void x400_choose_source(struct x400 *x, const struct x400_profile *p, const stru
 /* Returns only the member `next` of that choice. */
 struct x400_source x400_next_source(struct x400 *x, const struct x400_profile *p,
                                     const struct io_addr *remote);
+/* Returns true if each node of a cluster connects from a public address of its own, as the nodes
+ * of two sites do. A local-address would then tie the connector to one site. */
+bool x400_has_source_per_site(struct x400 *x, const struct x400_profile *p,
+                              const struct io_addr *remote);
 /* Sets out->possible to the choices of all nodes, for all addresses of the partner. */
 void x400_list_sources(struct x400_connector *c, struct x400_sources *out);
 bool x400_is_source(const struct x400_sources *sources, const struct io_addr *address);

@@ -48,6 +48,12 @@ static void find_fix(struct x400 *x, const struct x400_profile *p,
                 "Add %s to public-hosts of the stack %s and inform the partner, or list only the "
                 "partner's %s addresses in remote-hosts",
                 m->used, stack, expected->u.any.sa_family == AF_INET ? "IPv4" : "IPv6");
+    else if (x400_has_source_per_site(x, p, remote) &&
+             !x400_find_public_source(x, hosts, remote, &usable))
+        SET_FIX(m,
+                "Give this host its public address, or add %s to public-hosts of the stack %s and "
+                "inform the partner. Behind NAT, set behind-nat=true there instead",
+                m->used, stack);
     else if (!is_here && mta_node_ops(x->mta)->shares_queues)
         SET_FIX(m,
                 "Set local-address=%s on the connector, so that the node with that address "
@@ -126,15 +132,19 @@ bool x400_find_source_mismatch(struct x400 *x, const struct x400_profile *p,
                                struct x400_source_mismatch *out)
 {
     const bool is_not_public = differs_from_public(x, p, source, remote, out);
+    const bool is_per_site = x400_has_source_per_site(x, p, remote);
 
     if (!has_left_accepted_address(x, p, source))
         return is_not_public;
-    if (is_not_public && strcmp(out->expected, last_accepted(x, p)) == 0)
+    if (is_not_public && (is_per_site || strcmp(out->expected, last_accepted(x, p)) == 0))
         return true;
     out->is_public_expected = false;
     io_addr_print(source, false, out->used);
     snprintf(out->expected, sizeof(out->expected), "%s", last_accepted(x, p));
-    if (conf_bool(p->stack, "behind-nat")) /* The partner sees neither address. */
+    if (is_per_site)
+        SET_FIX(out, "Ask the partner to accept all hosts that x400ctl partner lists for “%s”",
+                conf_dn_leaf(p->object->dn));
+    else if (conf_bool(p->stack, "behind-nat")) /* The partner sees neither address. */
         SET_FIX(out, "Set local-address=%s on the connector", out->expected);
     else
         SET_FIX(out, "Set local-address=%s on the connector, or ask the partner to accept %s",
@@ -196,6 +206,12 @@ static void check_next_connection(struct x400_connector *c)
     check->differs = differs_from_public(c->x, p, &sources.next.address, remote, &check->mismatch);
     if (!mta_node_ops(c->x->mta)->shares_queues || p->peer.is_gateway)
         return;
+    if (x400_has_source_per_site(c->x, p, remote)) {
+        /* The public address stays on this host, so partners need not know its other addresses. */
+        if (sources.next.is_public)
+            check->of_kernel = (struct io_addr){.u.any.sa_family = AF_UNSPEC};
+        return;
+    }
     is_kernel_choice = sources.of_kernel.u.any.sa_family != AF_UNSPEC;
     check->varies = sources.count > 1 || (is_kernel_choice && !io_addr_is_loopback(remote));
     suggest_fixed_source(c, &sources);

@@ -101,6 +101,47 @@ const char *x400_why_not_connected(const struct x400_source *source, const struc
 
 /* ---- the choices of the other nodes of a cluster --------------------------------------------- */
 
+static bool is_on_other_host(struct x400 *x, const struct io_addr *address,
+                             const struct io_addr *remote)
+{
+    return is_same_family(address, remote) && !x400_host_has_address(x, address);
+}
+
+bool x400_has_source_per_site(struct x400 *x, const struct x400_profile *p,
+                              const struct io_addr *remote)
+{
+    const struct io_addr *configured;
+    struct x400_public_hosts hosts;
+    unsigned in_family = 0;
+    bool has_other_site = false;
+
+    if (!mta_node_ops(x->mta)->shares_queues || !p->prefers_public_source)
+        return false;
+    if (p->peer.is_gateway || x400_configured_sources(x, p, &configured) > 0)
+        return false;
+    if (conf_bool(p->stack, "behind-nat")) /* Each site's router has its public address. */
+        return conf_count(p->stack, "public-hosts") > 1;
+    x400_public_hosts(x, p, remote, &hosts);
+    for (unsigned i = 0; i < hosts.count; i++) {
+        in_family += is_same_family(&hosts.address[i].addr, remote);
+        has_other_site |= is_on_other_host(x, &hosts.address[i].addr, remote);
+    }
+    return in_family > 1 && has_other_site;
+}
+
+/* The node of a standby site may never have run, so it has not published its choice. */
+static void add_other_sites(struct x400_connector *c, const struct io_addr *remote,
+                            struct x400_sources *sources)
+{
+    struct x400_public_hosts hosts;
+
+    x400_public_hosts(c->x, &c->profile, remote, &hosts);
+    for (unsigned i = 0; i < hosts.count; i++) {
+        if (is_on_other_host(c->x, &hosts.address[i].addr, remote))
+            add_possible(sources, &hosts.address[i].addr);
+    }
+}
+
 static void print_prefix(const struct x400_connector *c, char prefix[ADDRESS_PREFIX_SIZE])
 {
     snprintf(prefix, ADDRESS_PREFIX_SIZE, ADDRESS_SOURCE_FORMAT,
@@ -155,6 +196,8 @@ void x400_list_sources(struct x400_connector *c, struct x400_sources *out)
         x400_choose_source(c->x, &c->profile, remote, &one);
         for (unsigned k = 0; k < one.count; k++)
             add_possible(out, &one.possible[k]);
+        if (x400_has_source_per_site(c->x, &c->profile, remote))
+            add_other_sites(c, remote, out);
     }
     add_published_sources(c, out);
 }
