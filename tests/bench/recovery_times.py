@@ -10,9 +10,9 @@ import statistics
 import sys
 import time
 
-from complete_site import recovery
-from complete_site.forms import FORMS
+from complete_site import forms, recovery, two_sites
 
+FORMS = {**forms.FORMS, 'two-sites': two_sites.TwoSites}
 # figure is a member of the ledger's Delay. The targets are in seconds, for P1 and for all other paths.
 Event = collections.namedtuple('Event', 'title run figure targets')
 EVENTS = {
@@ -20,10 +20,13 @@ EVENTS = {
     **{program: Event(f'{program} crashes', functools.partial(recovery.crash, program=program),
                       'longest_pause', (5, 5)) for program in recovery.PROGRAMS},
     'move': Event('a planned move', recovery.planned_move, 'longest_pause', (3, 12)),
-    'power': Event('power loss, from the end of fencing', recovery.power_loss, 'first_message', (5, 12))}
+    'power': Event('power loss, from the end of fencing', recovery.power_loss, 'first_message', (5, 12)),
+    'promotion': Event('loss of a site, from the promotion', two_sites.promotion, 'first_message', (10, 10))}
 # x400drop-remote has its own host, which is the same in all forms.
-ONLY_IN_FORM = {'move': 'pacemaker', 'power': 'pacemaker', 'x400drop-remote': 'single-host'}
-FORM_TITLES = {'single-host': 'one host', 'pacemaker': 'active/passive', 'active-active': 'active/active'}
+ONLY_IN_FORM = {'move': 'pacemaker', 'power': 'pacemaker', 'x400drop-remote': 'single-host',
+                'promotion': 'two-sites'}
+FORM_TITLES = {'single-host': 'one host', 'pacemaker': 'active/passive', 'active-active': 'active/active',
+               'two-sites': 'two sites'}
 # A path counts in the column of each of its ends, and as P1 if it has no other column.
 COLUMNS = {'P1': set(), 'Internet': {'internet'}, 'AFTN': {'aftn', 'aftn-ack'}, 'SWIM': {'swim', 'swim-met'},
            'folders': {'folders', 'branch'}, 'console and API': {'console', 'application'}}
@@ -36,7 +39,8 @@ def columns_of(path):
 
 
 def selected_events(kind, only):
-    return [event for name, event in EVENTS.items() if ONLY_IN_FORM.get(name, kind) == kind
+    default = kind if kind in forms.FORMS else None
+    return [event for name, event in EVENTS.items() if ONLY_IN_FORM.get(name, default) == kind
             and any(fnmatch.fnmatch(f'{kind}/{name}', pattern) for pattern in (only or '*').split(','))]
 
 
@@ -46,7 +50,7 @@ def measure(site, event, rounds):
     medians = {path: statistics.median(getattr(run[path], event.figure) for run in runs) for path in runs[0]}
     return {'paths': {f'{path.source} to {path.destination}': median for path, median in medians.items()},
             'columns': {column: max(medians[path] for path in medians if column in columns_of(path))
-                        for column in COLUMNS}}
+                        for column in COLUMNS if any(column in columns_of(path) for path in medians)}}
 
 
 def table_line(cells):
@@ -54,7 +58,8 @@ def table_line(cells):
 
 
 def row_text(row):
-    return table_line([row['form'], row['event'], *(f'{value:.1f}' for value in row['columns'].values())])
+    cells = {column: f'{value:.1f}' for column, value in row['columns'].items()}
+    return table_line([row['form'], row['event'], *(cells.get(column, '-') for column in COLUMNS)])
 
 
 def measure_form(kind, events, arguments, directory):
@@ -62,6 +67,8 @@ def measure_form(kind, events, arguments, directory):
     directory.mkdir()
     with recovery.with_x400d_partners(FORMS[kind](directory)) as site:
         recovery.shorten_postfix_retries(site)
+        if kind == 'two-sites':  # The other paths wait until an operator restores their services.
+            site.traffic.paths = [path for path in site.traffic.paths if columns_of(path) == ['P1']]
         intervals = dict.fromkeys(site.traffic.endpoints, arguments.interval)
         with site.traffic.flowing(intervals | dict.fromkeys(P1_ENDPOINTS, arguments.interval / 2)):
             site.traffic.wait_flowing()

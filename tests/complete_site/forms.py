@@ -85,6 +85,10 @@ class Site:
         names = {**self.network.hosts, services.PUBLIC_NAME: self.address, 'localhost': '127.0.0.1'}
         return ''.join(f'{address} {name}\n' for name, address in names.items())
 
+    def connect(self, host):
+        """Is called each time the host is powered on."""
+        self.network.plug(host.name)
+
     def new_disk(self, name, size=256 << 20):
         disk = pacemaker.Disk(self.directory / f'{name}.disk', size)
         self.cleanup.callback((self.directory / f'{name}.disk').unlink)
@@ -330,8 +334,14 @@ class ActiveActive(Site):
 
     def add_node(self, name, certificate):
         node = self.add_host(name)
+        self.install_node(node, certificate, guide.block('cluster-active', '2. The nodes', {'ex1': name}))
+        node.shell('editor() { :; }\n' + guide.block('cluster-active', '3. The addresses'))
+        node.shell(guide.block('backup', 'Backup').splitlines()[1])
+        return node
+
+    @staticmethod
+    def install_node(node, certificate, settings):
         node.write('db-ca.pem', certificate)
-        settings = guide.block('cluster-active', '2. The nodes', {'ex1': name})
         edits = {
             'node.yaml': lambda path: node.edit(path, {'(?m)^(node-name: .*\n)?store: .*\n': settings}),
             'pgpass': lambda path: node.write(path, f'*:*:x400d:x400d:{postgresql.PASSWORD}\n'),
@@ -343,9 +353,6 @@ class ActiveActive(Site):
                 edits[edit[2]](edit[1])
             else:
                 node.shell(command)
-        node.shell('editor() { :; }\n' + guide.block('cluster-active', '3. The addresses'))
-        node.shell(guide.block('backup', 'Backup').splitlines()[1])
-        return node
 
     def set_up(self):
         certificate = self.add_database()

@@ -140,7 +140,7 @@ class Host:
     def power_on(self):
         self.ip('address', 'flush', 'eth0')
         self.ip('address', 'add', f'{self.address}/24', 'dev', 'eth0')
-        self.network.plug(self.name)
+        self.site.connect(self)
         self.machine.__enter__()
         self.is_on = True
         self.shell(f'hostname {self.name}; mkdir /dev/mapper; cat >/etc/hosts', self.site.etc_hosts())

@@ -57,7 +57,8 @@ def warnings_of(mta, line, home):
         words += ['--directory', str(home)]
     if words == ['user', 'listen']:
         words += ['port=0', f'public-hosts={HOST}']  # A stack on loopback does not pass on its name.
-    if {'freebind=true', '--certificate', 'remote-hosts=192.0.2.2'} & set(words):  # These leave loopback.
+    leave_loopback = {'freebind=true', '--certificate', 'remote-hosts=192.0.2.2', 'local-addresses='}
+    if leave_loopback & set(words):
         words += ['--dry-run']
     done = subprocess.run([X400CTL, '--socket', mta.socket, '--json', *words], cwd=home, text=True,
                           input=(home / typed).read_text() if typed else 'correct horse battery\n',
@@ -82,7 +83,7 @@ def follow(mta, pages, home):
 
 def test_every_page_with_changes_is_followed():
     pages = {page.stem for page in GUIDE.glob('*.md') if CHANGE.search(shell_text(page.stem))}
-    assert pages == {*OFFICE, *CENTRE, *SWIM_CENTRE}
+    assert pages == {*OFFICE, *CENTRE, *SWIM_CENTRE, 'second-site'}
 
 
 def test_the_guide_for_an_office(tmp_path):
@@ -113,6 +114,17 @@ def test_the_guide_for_an_air_traffic_centre(tmp_path, pages, domain):
     mta = start_site(tmp_path / 'centre', domain)
     try:
         follow(mta, pages, tmp_path)
+        mta.stop()
+    finally:
+        mta.kill()
+
+
+def test_the_guide_for_a_second_site(tmp_path):
+    mta = start_site(tmp_path / 'london', 'O=London; P=ACME; A= ; C=GB')
+    try:
+        mta.ctl('set', 'TCP', 'public-hosts=192.0.2.10')
+        mta.ctl('add', 'connector', 'Paris', '--host', '127.0.0.1', '--port', '1', '--mta-name', 'PARIS')
+        follow(mta, ['second-site'], tmp_path)
         mta.stop()
     finally:
         mta.kill()

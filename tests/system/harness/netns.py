@@ -32,6 +32,7 @@ class Network:
         self.prefix = f'x4-{os.getpid()}-{next(_count)}'
         self.hosts = hosts
         self.made = []
+        self.bridges = dict.fromkeys(hosts, 'br0')
         self.relay = None
         try:
             self.build(hosts)
@@ -72,7 +73,8 @@ class Network:
         switch = self.namespace('switch')
         ip('-n', switch, 'link', 'add', 'br1', 'up', 'type', 'bridge', 'forward_delay', '0', 'stp_state', '0')
         for host in hosts:
-            ip('-n', switch, 'link', 'set', f'v-{host}', 'master', 'br1')
+            self.bridges[host] = 'br1'
+            self.plug(host)
         for bridge in 'br0', 'br1':
             ip('-n', switch, 'link', 'add', f'{bridge}-port', 'type', 'veth',
                'peer', 'name', f'{bridge}-line')
@@ -112,7 +114,7 @@ class Network:
         ip('-n', self.namespace('switch'), 'link', 'set', f'v-{host}', 'nomaster')
 
     def plug(self, host):
-        ip('-n', self.namespace('switch'), 'link', 'set', f'v-{host}', 'master', 'br0')
+        ip('-n', self.namespace('switch'), 'link', 'set', f'v-{host}', 'master', self.bridges[host])
 
     @contextlib.contextmanager
     def cut(self, one, others):

@@ -200,10 +200,11 @@ def test_every_page_is_listed_and_followed():
     assert pages - set(PAGES) == {'ideas', 'cluster', 'cluster-active', 'cluster-maintenance', 'gateway',
                                   'aftn', 'aftn-routes', 'container', 'ldap', 'stored-mail', 'provider',
                                   'statistics', 'partner-changes', 'ansible', 'troubleshooting', 'swim',
-                                  'programs', 'gateway-move', 'rules', 'folder-access'}
+                                  'programs', 'gateway-move', 'rules', 'folder-access', 'second-site'}
 
 
-@pytest.mark.parametrize('page', ['cluster', 'cluster-active', 'gateway', 'gateway-move', 'tls', 'exchange'])
+@pytest.mark.parametrize('page', ['cluster', 'cluster-active', 'gateway', 'gateway-move', 'second-site',
+                                  'tls', 'exchange'])
 def test_each_step_has_a_check(page):
     sections = re.split(r'^##+ ', (GUIDE / f'{page}.md').read_text(), flags=re.M)
     steps = [section for section in sections if section[0].isdigit()]
