@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/time.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -133,11 +134,13 @@ struct running {
 
 static void run_child(const struct sim_batch *b, const struct job *j, int to)
 {
+    /* Only CPU time counts, so that a busy host cannot make a seed look like an endless loop. */
+    const struct itimerval stuck = {.it_value.tv_sec = STUCK_S};
     struct sim_result result = {.failed = false};
     struct sim_plan plan;
 
     for (uint64_t seed = j->seed; seed < j->end && !result.failed; seed++) {
-        alarm(STUCK_S);
+        setitimer(ITIMER_PROF, &stuck, NULL);
         sim_generate(seed, &b->choice, &plan);
         sim_run(&plan, NULL, &result);
         sim_plan_free(&plan);
