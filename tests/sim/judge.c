@@ -5,6 +5,7 @@
 #include "cause.h"
 #include "deputies.h"
 #include "mts/report.h"
+#include "mts/trace.h"
 #include "operate.h"
 #include "returns.h"
 #include "rules.h"
@@ -494,6 +495,20 @@ static void judge_letter(struct sim_world *w, const struct sim_letter *l)
     }
 }
 
+/* With "extensions: auto", the internal trace is withheld from a peer that has sent nothing yet. A
+ * loop within one domain then ends only at the limit of the external trace (R2.5b and R2.6). */
+static unsigned loops_without_internal_trace(const struct sim_world *w, const struct sim_letter *l)
+{
+    const struct sim_entry *world = sim_site_world(w->plan);
+    unsigned count = 0;
+
+    if (!l || !sim_get(world, "shared") || !sim_get(world, "extensions"))
+        return 0;
+    for (unsigned i = 0; i < l->entry->to_count; i++)
+        count += sim_get(world, "loops") && l->entry->to[i] / 100 == SIM_NOWHERE;
+    return count;
+}
+
 /* Copies for one recipient visit an MTA once, and twice more when they were rerouted (mts/loop.c).
  * What goes round until its trace is full is far beyond that. */
 static void judge_passages(struct sim_world *w, const struct sim_passed *p)
@@ -515,6 +530,7 @@ static void judge_passages(struct sim_world *w, const struct sim_passed *p)
     if (!letter) /* a report's subject is not known, nor a letter in doubt */
         recipients = SIM_TO;
     most = recipients * w->nodes * VISITS;
+    most += loops_without_internal_trace(w, letter) * w->nodes * mts_loop_defaults.hops;
     if (p->times > most)
         sim_violated(w, "no-loop", letter ? letter->serial : 0,
                      "%s is handed on %u times, for %u recipients among %u MTAs", p->mts_id,
