@@ -94,9 +94,9 @@ static const char *const downgrade_values[] = {"auto", "always", "never", NULL};
           "Allow a message to take another route after the remote MTA has deferred it. This "      \
           "causes duplicates if that MTA keeps a copy of deferred messages"),                      \
         A("open-interval", INT, 1, SECONDS_MAX, "600", "s", LIVE, f,                               \
-          "Time between connection attempts. If you leave this unset, x400d also retries sooner "  \
-          "after the first failure, starting at 1 s. These early retries do not count towards "    \
-          "max-open-retries",                                                                      \
+          "Time between connection attempts. Leave this unset to have mail resume within "         \
+          "seconds of a short outage: x400d then makes additional attempts, which do not count "   \
+          "towards max-open-retries",                                                              \
           .usual = {1, DAY_S}),                                                                    \
         A("transfer-interval", INT, 1, SECONDS_MAX, "120", "s", LIVE, f,                           \
           "Time between attempts to transfer a message. Unless you set this attribute or "         \

@@ -262,6 +262,27 @@ static void a_deferral_without_an_outage_keeps_its_delay(void **state)
     robot_shut(&gateway, &p);
 }
 
+/* The operator has chosen when mail bounces, and an early retry would use up its attempts sooner.
+ */
+static void deferred_mail_keeps_its_delay_with_max_open_retries(void **state)
+{
+    struct robot gateway;
+    struct pair *p = open_gateway(&gateway);
+
+    (void)state;
+    site_change(&p->a, "{\"max-open-retries\": 5}");
+    gateway.defers = true;
+    sim_host_refuse(gateway.io, true);
+    send_and_wait(p, 300);
+    gateway.defers = false;
+    sim_host_refuse(gateway.io, false);
+    pair_advance(p, 4 * SECOND);
+    assert_int_equal(gateway.received, 1);
+    pair_advance(p, MINUTE);
+    assert_int_equal(gateway.received, 2);
+    robot_shut(&gateway, &p);
+}
+
 static void a_slow_line_needs_only_one_association(void **state)
 {
     (void)state;
@@ -324,6 +345,7 @@ int main(void)
         cmocka_unit_test(an_open_interval_for_a_partner_is_obeyed),
         cmocka_unit_test(mail_that_our_gateway_deferred_resumes_when_its_outage_ends),
         cmocka_unit_test(a_deferral_without_an_outage_keeps_its_delay),
+        cmocka_unit_test(deferred_mail_keeps_its_delay_with_max_open_retries),
         cmocka_unit_test(a_slow_line_needs_only_one_association),
         cmocka_unit_test(mail_leaves_a_dead_backup_route_when_the_main_route_returns),
         cmocka_unit_test(a_connector_can_be_removed_during_an_extra_attempt),
