@@ -87,6 +87,7 @@ def test_mail_resumes_soon_after_each_outage_of_the_provider(drop, wire):
             rounds.until(lambda name=str(outage): is_sent(drop, name),
                          max(3, (rounds.calendar.now() - began) / 10))
             assert len(drop.events(TROUBLE)) - logged <= 4
+    assert 'x400drop withdraw' not in str(drop.events(TROUBLE))
 
 
 @pytest.mark.parametrize('fault', ['selector', 'busy', 'hangs up'])

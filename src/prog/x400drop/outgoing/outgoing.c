@@ -95,6 +95,7 @@ static int record_result(struct drop *d, json_t *submission, int result, bool wa
 {
     const struct failure cause = d->context->failure;
     const enum submission_state failed = was_in_doubt ? SUBMISSION_UNCERTAIN : SUBMISSION_REFUSED;
+    struct path reason;
     int error;
 
     assert(submission_state(submission) == SUBMISSION_WAITING);
@@ -127,11 +128,11 @@ static int record_result(struct drop *d, json_t *submission, int result, bool wa
     /* In this case await_report() adds the file name to the error. */
     if (result == X4_ELOST && !d->client->backend->is_idempotent)
         return context_fail_with(d->context, result, cause);
-    d->context->failure = waiting_failure(
-        submission, "sending is deferred for",
-        path_of("%s; to take the file back, run x400drop withdraw --id %s",
-                failure_text_without_name(&cause).text, x4_json_text(submission, "id"))
-            .text);
+    reason = path_of("%s", failure_text_without_name(&cause).text);
+    if (may_be_caused_by_file(d, result, cause.common_cause))
+        reason = path_of("%s; to take the file back, run x400drop withdraw --id %s", reason.text,
+                         x4_json_text(submission, "id"));
+    d->context->failure = waiting_failure(submission, "sending is deferred for", reason.text);
     d->context->failure.common_cause = cause.common_cause;
     return result;
 }
