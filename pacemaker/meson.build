@@ -1,5 +1,6 @@
-# The agent stands where Pacemaker looks for agents, whatever the prefix.
-install_data('ocf/x400d', install_dir: get_option('ocfdir') / 'x400d', install_mode: 'rwxr-xr-x')
+# The agents are installed where Pacemaker looks for agents, whatever the prefix.
+install_data('ocf/x400d', 'ocf/service', install_dir: get_option('ocfdir') / 'x400d',
+  install_mode: 'rwxr-xr-x')
 install_man('ocf/ocf_x400d_x400d.7')
 
 # Not below share/doc, where packages compress files and minimal installations omit them.

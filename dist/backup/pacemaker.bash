@@ -22,13 +22,15 @@ find_cluster() {
     grep -qs 'provider="x400d"' /var/lib/pacemaker/cib/cib.xml || return 0
     [ "$(crm_node -q)" = 1 ] || fail "nothing was restored: Pacemaker must be running on this node, with quorum"
     cibadmin -Q >"$WORK/cib.xml"
-    mta_resource=$(find_resources "@provider='x400d' and
+    mta_resource=$(find_resources "@provider='x400d' and @type='x400d' and
         ($parameter/@value='$CONFIG' or (not($parameter) and '$CONFIG'='$SYSTEM_CONFIG'))")
 }
 
 is_cluster_resource() { # UNIT
     is_clustered || return
-    [ "$1" = x400d ] || [ -n "$(find_resources "@class='systemd' and (@type='$1' or @type='$1.service')")" ]
+    local has_name="[.='$1' or .='$1.service']"
+    [ "$1" = x400d ] || [ -n "$(find_resources "(@class='systemd' and @type$has_name) or
+        (@provider='x400d' and instance_attributes/nvpair[@name='unit']/@value$has_name)")" ]
 }
 
 # Prints the Filesystem resources that are mounted at or above the units' state directories.

@@ -245,7 +245,7 @@ class Pacemaker(Site):
             self.follow_step(step)
         first.edit('cluster/fencing.crm', pacemaker.FENCING)
         if 'ExecStart=/bin/true' in first.shell('systemctl cat postfix'):
-            first.edit('cluster/gateway.crm', {'systemd:postfix': 'systemd:postfix@-'})
+            first.edit('cluster/gateway.crm', {'unit=postfix': 'unit=postfix@-'})
         first.shell('cat >>cluster/corosync.conf', pacemaker.COROSYNC_IN_NAMESPACE)
         self.follow_step(6)
         self.wait_complete()

@@ -144,7 +144,7 @@ def break_aftn_gateway(site, node):
     """The gateway can no longer start on this node, which must not affect the other services."""
     with site.traffic.crash():
         node.shell('echo typo >>/etc/x400d/aftn.yaml; systemctl kill -s KILL x400aftn')
-    wait_for(lambda: re.search(r'x400aftn\):\s+Stopped.*aftn.start', node.shell('crm_mon -1r'), re.S),
+    wait_for(lambda: re.search(r'aftn\s\S+\s+Stopped.*aftn.start', node.shell('crm_mon -1r'), re.S),
              'the start of the gateway fails', PATIENCE, every=1)
     node.shell('crm_resource --wait; x400ctl node ready; systemctl is-active x400drop')
 
@@ -162,7 +162,7 @@ def test_a_site_survives_a_move_a_restore_and_a_network_split(site):
 
     break_aftn_gateway(site, second)
     second.shell('sed -i /^typo$/d /etc/x400d/aftn.yaml')
-    second.wait_until('crm_mon -1 | grep "x400aftn):.*Started"')  # A failed start is soon repeated.
+    second.wait_until('crm_mon -1 | grep "aftn.(.*Started"')  # A failed start is soon repeated.
     break_aftn_gateway(site, second)
 
     with site.traffic.crash():

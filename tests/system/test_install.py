@@ -137,7 +137,7 @@ def tree_fixture(tmp_path_factory):
 
 def test_every_file_is_there_and_no_other(tree):
     wanted = {tree.path(name): mode for name, mode in BELOW_PREFIX.items()}
-    wanted[tree.agent()] = PROGRAM
+    wanted[tree.agent()] = wanted[tree.agent().with_name('service')] = PROGRAM
     wanted[tree.path(tree.option['libdir']) / 'x400d/x400d-postgresql.so'] = PROGRAM
     wanted[tree.below_etc('logrotate.d/x400d')] = DATA
     wanted.update({tree.path(f'share/x400d/page/{file.name}'): DATA for file in BUILD.glob('web/page/*')})

@@ -54,10 +54,10 @@ def edited(text, changes):
 
 def write_cib(directory, configuration):
     """Converts crm's syntax to Pacemaker's XML, with our agents in the subdirectories agents and sbin.
-    Returns the file, and crm's complaints, for example about systemd units that are not installed."""
-    for source, folder in ((ROOT / 'pacemaker/ocf/x400d', 'agents/x400d'), (HERE / 'fence_test', 'sbin')):
-        (directory / folder).mkdir(parents=True)
-        shutil.copy(source, directory / folder)
+    Returns the file, and crm's complaints."""
+    shutil.copytree(ROOT / 'pacemaker/ocf', directory / 'agents/x400d')
+    (directory / 'sbin').mkdir()
+    shutil.copy(HERE / 'fence_test', directory / 'sbin')
     (directory / 'group.crm').write_text(configuration)
     cib = directory / 'cib.xml'
     cib.write_bytes(subprocess.check_output(['cibadmin', '--empty']))
