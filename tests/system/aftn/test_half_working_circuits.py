@@ -327,6 +327,16 @@ def clears_a_backlog(kind, server, baud, count, scenario):
     site.wait_recovery()
 
 
+def recovers_from_a_late_ack(baud, scenario):
+    site = start(scenario, 'ack')
+    line = scenario.enter_context(Ser2net(site.x.centre.address, baud, scenario.directory))
+    site.reconfigure({'call': '{}:{}'.format(*line.address)})
+    site.x.centre.at['arrived'] = lambda: wait_for(lambda: site.connections() > 2, 'a timeout', PATIENCE, 1)
+    plans = [site.send(lines=LONGEST) for _ in range(2)]
+    wait_for(lambda: len(site.reported()) == 2, 'both are reported', 3 * PATIENCE, 1)
+    assert site.arrived() == plans and site.connections() == 3
+
+
 def outlasts_the_answer_timeout(kind, scenario):
     """The centre takes a message every 60 s, so x400d gives up several transfers of the long text."""
     site, permits, lines = start(scenario, kind), threading.Semaphore(0), 12 * LONGEST
@@ -390,6 +400,7 @@ SCENARIOS = {
     **chosen_rows(serves_a_centre_that_closes_idle_connections, [(6,)], [(6,), (20,)]),
     **chosen_rows(saves_its_numbers, [('stunnel',)], [('stunnel',), ('flaps',)]),
     **chosen_rows(keeps_distress_that_a_tunnel_loses, [('alternate',)], [('alternate',), ('repair',)]),
+    **chosen_rows(recovers_from_a_late_ack, [], [(300,)]),
     **chosen_rows(outlasts_the_answer_timeout, [], [('ack',), ('files',)]),
     **chosen_rows(clears_a_backlog, [('plain', 'ser2net', 19200, 45)], [
         ('plain', 'ser2net', 2400, 45), ('plain', 'small-buffer', 300, 5), ('ack', 'ser2net', 300, 3)]),

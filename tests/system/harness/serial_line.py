@@ -7,6 +7,7 @@ import select
 import socket
 import subprocess
 import threading
+import time
 import tty
 
 from .mta import wait_for
@@ -35,8 +36,10 @@ class SerialLine(contextlib.ExitStack):
         readable = select.poll()
         readable.register(descriptor, select.POLLIN)
         readable.register(self.far, select.POLLIN)
+        next_step = time.monotonic()  # A fixed schedule keeps the line's speed on a busy host.
         with contextlib.suppress(OSError):
-            while not self.closing.wait(STEP_SECONDS):
+            while not self.closing.wait(next_step - time.monotonic()):
+                next_step += STEP_SECONDS
                 for ready, _ in readable.poll(0):
                     if ready != descriptor:
                         os.write(descriptor, self.far.recv(4096))

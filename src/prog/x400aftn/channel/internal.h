@@ -62,6 +62,7 @@ struct attempts {
     unsigned misses;
     int64_t test; /* the entry of the test message, or 0 */
     bool is_test_due, is_test_taken, has_alarmed;
+    bool follows_repetition; /* The previous message was sent more than once. */
 };
 
 /* Output counters of the latest connection. TCP acknowledgements are only tracked on a plain

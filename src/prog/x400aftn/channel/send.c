@@ -125,10 +125,14 @@ static int write_and_await_tcp(struct channel *c, const struct journal_entry *en
  * the other direction. An ack-timeout that the operator has set includes these times. */
 static int64_t ack_timeout_ms(const struct channel *c, size_t bytes_sent, int64_t bytes_read)
 {
-    const int64_t bytes_ahead = bytes_read < AFTN_MESSAGE ? bytes_read : AFTN_MESSAGE;
+    int64_t bytes_ahead = bytes_read < AFTN_MESSAGE ? bytes_read : AFTN_MESSAGE;
 
     if (conf_is_set(&c->gateway->node, "ack-timeout"))
         return c->patience_ms;
+    /* After a late ACK, the needless repetition still occupies the line. Without this allowance,
+     * every later message would time out and be repeated too. */
+    if (c->attempts.follows_repetition && !c->attempts.misses)
+        bytes_ahead += AFTN_MESSAGE;
     return c->patience_ms + ((int64_t)bytes_sent + bytes_ahead) * CHANNEL_SLOWEST_BYTE_MS;
 }
 

@@ -26,7 +26,7 @@ void channel_note_attempt(struct channel *c, int result)
     struct attempts *a = &c->attempts;
 
     if (result == X4_OK) {
-        *a = (struct attempts){.misses = 0};
+        *a = (struct attempts){.follows_repetition = a->misses > 0};
     } else if (is_miss(result)) {
         a->misses += result == X4_ETIMEOUT ? SILENCE_MISSES : BREAK_MISSES;
         a->is_test_due = a->misses >= MISSES_BEFORE_TEST && !a->is_test_taken;
