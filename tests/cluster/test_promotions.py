@@ -153,15 +153,31 @@ def test_a_node_behind_a_cut_line_does_not_confirm_the_other_site(sites):
 def test_a_standby_that_missed_a_whole_run(sites):
     lab, first = sites.lab, sites.first
     lab.create_site_on(first)
+    # Both servers then issue the same epoch, as they do for starts within the same second.
+    sites.old.sql("UPDATE x400.meta SET value = 1900000000 WHERE name = 'epoch'")
     sites.cut_replication()
     lab.start(first)
     lost = sites.send(first)
     sites.stop(first)
     sites.promote()
     lab.start(sites.second)
+    assert sites.new.sql("SELECT epoch FROM x400.nodes WHERE name = 'ex2'") == '1900000001'
     assert_loss(sites.second, 'possible', lost)
     lab.start(first)
     assert_loss(sites.second, 'certain', lost)
+
+
+def test_a_former_primary_that_never_followed_the_other_site(sites):
+    """Its node finds all its own commits, and the database has never heard of the other node."""
+    sites.switch()
+    lost = sites.send(sites.second)
+    sites.kill(sites.second)
+    sites.old, sites.new = sites.new, sites.old
+    (sites.new.data / 'standby.signal').touch()
+    sites.promote()
+    sites.lab.start(sites.first)
+    assert_loss(sites.first, 'possible', lost)
+    assert sites.number_floor() >= 1_000_000
 
 
 def test_a_dump_that_was_restored_by_hand(sites):

@@ -137,29 +137,26 @@ struct evidence {
     int64_t has_our_commits;
     int64_t is_our_row_alive;
     int64_t running_nodes;
-    int64_t has_other_stopped_nodes;
     int64_t has_new_loss;
     int64_t complete_ms; /* The database has all commits up to this time. */
     bool confirms_this_node, confirms_all_nodes;
 };
 
-static int read_evidence(const struct engine_pg *e, struct pg_connection *conn,
-                         const struct pg_node_run *run, struct evidence *out)
+static int read_evidence(struct pg_connection *conn, const struct pg_node_run *run,
+                         struct evidence *out)
 {
     /* clang-format off */
-    static const struct pg_statement ask = {"iibi",
+    static const struct pg_statement ask = {"iii",
         "SELECT bool_or(epoch = $1 AND beat >= $2), bool_or(epoch = $1 AND dead = 0),"
         " COUNT(*) FILTER (WHERE dead = 0),"
-        " bool_or(name <> $3 AND name NOT IN (SELECT name FROM nodes WHERE dead = 0)),"
-        " " PG_HAS_UNREPORTED_LOSS ", " PG_LAST_RECORD_BEFORE("$4") " FROM nodes"};
+        " " PG_HAS_UNREPORTED_LOSS ", " PG_LAST_RECORD_BEFORE("$3") " FROM nodes"};
     /* clang-format on */
     const struct pg_history *h = &run->history;
     const struct pg_sample last = h->samples[h->count ? h->count - 1 : 0];
     const int64_t now_ms = clock_wall_ms();
-    const int rc = pg_run_ints(
-        conn, &ask, PG_VALUES({h->epoch}, {last.heartbeat}, {.b = slice_str(e->name)}, {now_ms}),
-        PG_INTO(&out->has_our_commits, &out->is_our_row_alive, &out->running_nodes,
-                &out->has_other_stopped_nodes, &out->has_new_loss, &out->complete_ms));
+    const int rc = pg_run_ints(conn, &ask, PG_VALUES({h->epoch}, {last.heartbeat}, {now_ms}),
+                               PG_INTO(&out->has_our_commits, &out->is_our_row_alive,
+                                       &out->running_nodes, &out->has_new_loss, &out->complete_ms));
 
     if (rc || !out->has_our_commits)
         return rc;
@@ -194,7 +191,8 @@ static bool needs_confirmations(enum change change, const struct evidence *evide
 }
 
 /* Returns true if a node may have started after the last commit that the database has. The
- * database then has no row for that run, so no node can confirm its commits. */
+ * database then has no row for that run, and may not know the node at all, so no node can confirm
+ * its commits. */
 static bool may_lack_whole_run(const struct database_state *s, const struct evidence *evidence)
 {
     const bool is_prompt = clock_wall_ms() - evidence->complete_ms < PLANNED_SWITCH_MS;
@@ -202,9 +200,7 @@ static bool may_lack_whole_run(const struct database_state *s, const struct evid
     if (change_of(s) != PROMOTED)
         return change_of(s) == SET_BACK;
     if (evidence->running_nodes)
-        return evidence->has_other_stopped_nodes && !is_prompt;
-    if (evidence->has_our_commits && !evidence->has_other_stopped_nodes)
-        return false;
+        return !is_prompt;
     return !is_prompt || !s->was_following;
 }
 
@@ -340,7 +336,7 @@ static int try_to_follow(struct engine_pg *e, struct pg_connection *conn,
     if (s.is_copied)
         rc = pg_check_schema(conn, &pg_schema, &version);
     if (!rc)
-        rc = read_evidence(e, conn, run, &evidence);
+        rc = read_evidence(conn, run, &evidence);
     add_replay_time(&s, &evidence);
     if (!rc && change_of(&s) != UNCHANGED)
         rc = send_new_branch(conn, &s, &evidence, known.latest);

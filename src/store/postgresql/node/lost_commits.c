@@ -219,7 +219,7 @@ static int64_t end_of_loss(int64_t branch)
 /* Describes what is lost of that run, or leaves the text empty. The row of a dead node is deleted
  * after a while, so its absence is a loss only if the database has not reached that epoch, or has
  * forked from the node's server before the run began. Then the loss begins after the last record
- * that both have.
+ * that both have. After such a fork, a row with the same epoch belongs to another run.
  *
  * The loss ends slightly after the last sample, because a killed node may have committed after that
  * sample. It extends to the branch that caused it, because other nodes may have worked until then.
@@ -229,7 +229,7 @@ static int find_loss(const struct engine_pg *e, struct pg_connection *conn,
 {
     /* clang-format off */
     static const struct pg_statement ask = {"iiii",
-        "SELECT COALESCE((SELECT beat FROM nodes WHERE epoch = $1), -1), never_joined,"
+        "SELECT COALESCE((SELECT beat FROM nodes WHERE epoch = $1 AND fork IS NULL), -1), never_joined,"
         " CASE WHEN never_joined THEN " PG_LAST_RECORD_BEFORE("LEAST($2, fork)") " END"
         " FROM (SELECT CASE WHEN " PG_HAS_BRANCH("$4")
         "   THEN (SELECT MIN(id) FROM " PG_BRANCHES " WHERE id > $4 AND last_epoch < $1)"
