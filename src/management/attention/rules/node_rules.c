@@ -131,7 +131,9 @@ bool node_is_gone(const struct subject *s, struct finding *f)
         return false;
     describe_failed_host(s, f, name);
     f->headline = TEXT("Node %s is down", name);
-    f->text = TEXT("%s has failed, and the other nodes have taken over. Start it again", name);
+    f->text = TEXT("%s has failed, and the other nodes have taken over. After a takeover by a "
+                   "second site, keep it off and run x400ctl node forget. Otherwise start it again",
+                   name);
     f->offers[0].action = "cluster";
     return true;
 }
