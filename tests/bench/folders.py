@@ -38,8 +38,8 @@ def pair(office: Office, server: str | None) -> list[Any]:
 
 def time_orders(build: pathlib.Path, directory: pathlib.Path, count: int, delay_ms: int,
                 other_build: pathlib.Path | None = None) -> list[float]:
-    """The seconds for sending the orders, and for receiving them. This build runs with the settings that
-    setup writes, and the x400drop of another build with its defaults."""
+    """The seconds for sending the orders, and for receiving them. The x400drop of either build runs with the
+    settings that setup writes."""
     seconds = []
     with office_behind(build, directory, delay_ms) as (office, server):
         from harness.drop import SAFE, X400DROP, edifact
@@ -48,7 +48,7 @@ def time_orders(build: pathlib.Path, directory: pathlib.Path, count: int, delay_
         for n in range(count):
             sender.put('p', str(n), edifact(n))
         for drop in sender, recipient:
-            drop.configure(**{} if other_build else SAFE)
+            drop.configure(**SAFE)
             start = time.monotonic()
             drop.spawn(program, ['--once'])
             drop.process.wait(PATIENCE)
@@ -73,15 +73,19 @@ def orders(arguments: argparse.Namespace, directory: pathlib.Path) -> Iterator[F
 
 
 def rate(arguments: argparse.Namespace, directory: pathlib.Path) -> Iterator[Figure]:
-    """There is no network delay, which would hide a difference."""
+    """There is no network delay, which would hide a difference. The builds take turns to run first, because
+    a run may be slowed by the disk writes of the previous one."""
     if not arguments.against:
         return
     count, rounds = (200, 1) if arguments.quick else (1000, arguments.rounds)
     ratios = []
     for n in range(rounds):
-        theirs = time_orders(arguments.build, directory / f'theirs{n}', count, 0, arguments.against)
-        ours = time_orders(arguments.build, directory / f'ours{n}', count, 0)
-        ratios.append([old / new for old, new in zip(theirs, ours)])
+        builds = [('theirs', arguments.against), ('ours', None)]
+        if n % 2:
+            builds.reverse()
+        seconds = {name: time_orders(arguments.build, directory / f'{name}{n}', count, 0, other_build)
+                   for name, other_build in builds}
+        ratios.append([old / new for old, new in zip(seconds['theirs'], seconds['ours'])])
     for what, values in zip(MOST_ROUND_TRIPS, zip(*ratios)):
         yield Figure(f'orders {what}: rate relative to the other build', statistics.median(values), least=0.9)
 
