@@ -16,7 +16,7 @@ import pytest
 from aftn.test_aftn_answers import SPARE
 from aftn.test_aftn_dead_circuit import FROM_AMHS
 from harness.aftn import LINE_ADDRESS, Message
-from harness.amhs import outward
+from harness.amhs import basic_part, outward
 from harness.circuit import AFTNLANDS, CHANNEL_UP, circuits
 from harness.form import Form
 from harness.half_working import NarrowPath, Relay, Stunnel
@@ -67,9 +67,11 @@ class Site:
         self.x, self.names = x, {}
         x.mta.ctl('set', 'to G1', f'open-interval={interval}', f'transfer-interval={interval}')
 
-    def send(self, priority='FF', lines=0):
+    def send(self, priority='FF', lines=0, envelope_as=None):
         name = f'PLAN {len(self.names):04}'
-        apdu = self.x.tester.ats(outward('\r\n'.join([name, *['X' * 60] * lines]), priority), report=True)
+        text = '\r\n'.join([name, *['X' * 60] * lines])
+        apdu = self.x.tester.ats(outward(text, envelope_as or priority),
+                                 body=[basic_part(outward(text, priority))], report=True)
         self.names[Received(apdu).identifier] = name
         self.x.tester.transfer(apdu)
         return name
@@ -100,6 +102,9 @@ class Site:
 
     def connections(self):
         return len(self.x.gateway.events(CHANNEL_UP))
+
+    def failed_transfers(self):
+        return self.x.mta.log.read_text().count(f' {TRANSFER_FAILED} ')
 
     def wait_connection(self, number):
         self.x.gateway.wait_event(CHANNEL_UP, number)
@@ -215,8 +220,10 @@ def holds_all_but_distress(scenario):
     """The centre never speaks, so only time ends the probation."""
     site = start(scenario, 'plain')
     site.begin_probation()
+    site.x.centre.close()  # The probation cannot end while the circuit is down.
     plans = [site.send(), site.send(lines=2 * LONGEST), *(site.send() for _ in range(40))]
     early = site.send('SS')
+    site.x.centre.open()
     site.wait_arrival(early)
     site.drop_connection()
     connected_at = time.monotonic()
@@ -231,6 +238,40 @@ def holds_all_but_distress(scenario):
     assert site.arrived() == [early] * 2 + distress + plans
     site.wait_recovery()
     assert {case['kind'] for case in site.x.cases()} == {'distress'}
+
+
+def repeats_lost_distress_before_the_backlog(scenario):
+    site = start(scenario, 'plain')
+    site.begin_probation()
+    distress = site.send('SS')
+    site.wait_arrival(distress)
+
+    def is_repetition_postponed():
+        copies = len(site.arrived())
+        site.drop_connection()
+        failures = site.failed_transfers()
+        wait_for(lambda: site.failed_transfers() > failures, 'x400d retries', PATIENCE)
+        return len(site.arrived()) == copies
+    wait_for(is_repetition_postponed, 'the burst of repetitions is used up', PATIENCE)
+    plans = [site.send() for _ in range(3)]
+    site.x.centre.send(Message('INWARD'))
+    site.wait_reports()
+    site.wait_arrival(plans[-1])
+    assert site.arrived()[-4:] == [distress, *plans]
+
+
+def recognizes_distress_by_its_ats_priority(scenario):
+    site = start(scenario, 'plain')
+    site.begin_probation()
+    first = site.send('SS', envelope_as='FF')
+    site.wait_arrival(first)
+    held = [site.send('GG'), site.send('FF'), site.send('FF', envelope_as='SS')]  # one association each
+    second = site.send('SS')
+    site.wait_arrival(second)
+    assert site.arrived() == [first, second] and not site.reported()
+    site.x.centre.send(Message('INWARD'))
+    site.wait_reports()
+    wait_for(lambda: sorted(site.arrived()) == [first, *held, second], 'each has arrived once')
 
 
 def serves_a_centre_that_closes_idle_connections(idle_seconds, scenario):
@@ -296,7 +337,7 @@ def keeps_order_through_a_long_stall(scenario):
 
     def has_deferred_often():
         x.calendar.elapse(5)
-        return x.mta.log.read_text().count(f' {TRANSFER_FAILED} ') > 7
+        return site.failed_transfers() > 7
     wait_for(has_deferred_often, 'more transfers fail than keep-order allows', PATIENCE, 0.2)
     site.expect_failing_health(0)
     route = str(x.mta.ctl('route', 'BAAAFTAA'))
@@ -405,6 +446,7 @@ SCENARIOS = {
     **chosen_rows(clears_a_backlog, [('plain', 'ser2net', 19200, 45)], [
         ('plain', 'ser2net', 2400, 45), ('plain', 'small-buffer', 300, 5), ('ack', 'ser2net', 300, 3)]),
     **{play.__name__: play for play in (
+        repeats_lost_distress_before_the_backlog, recognizes_distress_by_its_ats_priority,
         holds_all_but_distress, keeps_order_through_a_long_stall, diverts_from_an_uncollected_folder)}}
 
 

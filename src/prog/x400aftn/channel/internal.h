@@ -154,6 +154,9 @@ struct channel {
     int64_t last_before_connection; /* the newest entry when the circuit last came up */
     struct in_flight in_flight;
     struct unproven unproven;
+    /* Ordinary mail waits until this time, so that the MTA can offer lost distress messages first.
+     */
+    _Atomic int64_t awaits_distress_until;
     struct stability stability;
     _Atomic int64_t stalled_since;   /* when the output was reported as stalled, or 0 */
     const char *reported_impairment; /* only used by the receiving thread */

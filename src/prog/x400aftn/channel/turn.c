@@ -18,6 +18,12 @@ struct waiter {
     int64_t since_ms;
 };
 
+/* On a slow line, a backlog that is written first would delay the repetition by minutes. */
+static bool yields_to_lost_distress(const struct channel *c, const struct waiter *w)
+{
+    return w->traffic == CHANNEL_ORDINARY && clock_ms() < c->awaits_distress_until;
+}
+
 /* ---- with c->lock held ----------------------------------------------------------------------- */
 
 static bool is_held_by_probation(const struct channel *c, const struct waiter *w)
@@ -32,7 +38,7 @@ static const struct waiter *next_waiter(const struct channel *c)
     LIST_FOR(const struct waiter, w, &c->waiters, in_channel) {
         if (w->traffic == CHANNEL_DISTRESS)
             return w;
-        if (!first && !is_held_by_probation(c, w))
+        if (!first && !is_held_by_probation(c, w) && !yields_to_lost_distress(c, w))
             first = w;
     }
     return first;
@@ -74,9 +80,8 @@ static bool wait_until_next(struct channel *c, const struct waiter *w, bool may_
 
 /* ---- taking and ending a turn ---------------------------------------------------------------- */
 
-static bool acquire(struct channel *c, enum channel_traffic traffic, bool may_defer)
+static bool acquire(struct channel *c, struct waiter w, bool may_defer)
 {
-    struct waiter w = {.traffic = traffic, .since_ms = clock_ms()};
     bool has_turn;
 
     list_init(&w.in_channel);
@@ -87,7 +92,7 @@ static bool acquire(struct channel *c, enum channel_traffic traffic, bool may_de
     if (has_turn) {
         c->is_turn_taken = true;
         c->turn_connection = c->progress.connection;
-        c->is_turn_for_distress = traffic == CHANNEL_DISTRESS;
+        c->is_turn_for_distress = w.traffic == CHANNEL_DISTRESS;
         c->is_turn_restricted = c->is_plain && probation_applies(&c->probation);
     }
     pthread_mutex_unlock(&c->lock);
@@ -124,8 +129,15 @@ static int begin_turn(struct channel *c, int error, struct why *why)
 
 int channel_take_turn(struct channel *c, enum channel_traffic traffic, struct why *why)
 {
-    if (acquire(c, traffic, true))
-        return begin_turn(c, channel_check_up(c, why), why);
+    const struct waiter w = {.traffic = traffic, .since_ms = clock_ms()};
+
+    while (acquire(c, w, true)) {
+        const int error = begin_turn(c, channel_check_up(c, why), why);
+
+        if (error || !yields_to_lost_distress(c, &w))
+            return error;
+        channel_end_turn(c); /* This turn has discovered the loss. */
+    }
     if (channel_check_up(c, why))
         return X4_ENET;
     return why_set(why, X4_EBUSY, "the AFTN channel %s is still busy with earlier messages",
@@ -137,8 +149,10 @@ int channel_take_turn(struct channel *c, enum channel_traffic traffic, struct wh
 int channel_take_own_turn(struct channel *c, struct why *why)
 {
     const bool has_distress = journal_aftn_queue(c->journal) == JOURNAL_AFTN_DISTRESS;
+    const struct waiter w = {.traffic = has_distress ? CHANNEL_DISTRESS : CHANNEL_SERVICE,
+                             .since_ms = clock_ms()};
 
-    acquire(c, has_distress ? CHANNEL_DISTRESS : CHANNEL_SERVICE, false);
+    acquire(c, w, false);
     return begin_turn(c, channel_check_link(c, why), why);
 }
 

@@ -11,6 +11,9 @@
 #include "base/throttle.h"
 #include "gateway/state/digest.h"
 
+/* The MTA retries a distress message every 2 s, and may need to open an association first. */
+enum { RETRY_WAIT_MS = 5 * SECOND_MS };
+
 void channel_note_unproven(struct channel *c, const struct journal_head *head)
 {
     const struct queue_entry queued = {.serial = head->unconfirmed,
@@ -54,6 +57,7 @@ static int release(struct channel *c, bool is_proven)
             error = channel_leave_to_mta(c, queued.serial, queued.octets, &arena);
         journal_dequeue(c->journal, JOURNAL_UNPROVEN);
         arena_reset(&arena);
+        c->awaits_distress_until = clock_ms() + RETRY_WAIT_MS;
     }
     arena_free(&arena);
     while (is_proven && head->queues[JOURNAL_UNPROVEN].length)

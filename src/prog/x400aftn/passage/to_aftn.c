@@ -13,6 +13,7 @@
 #include "gateway/core/observations.h"
 #include "gateway/state/pack.h"
 #include "gateway/state/quarantine.h"
+#include "ipm/open/distress.h"
 #include "p1/p1_unedited.h"
 #include "prog/x400aftn/passage/outcome.h"
 
@@ -33,6 +34,8 @@ struct passage {
     struct p1_in_result received;
     struct mts_apdu apdu;
     int decode_error;
+    struct slice beginning; /* the content, up to CONTENT_MAX octets */
+    enum channel_traffic traffic;
     struct digest digest;
     struct conversion conversion;
     struct journal_entry entry; /* the fields that all of the APDU's journal entries share */
@@ -75,7 +78,7 @@ static int convert(struct passage *p, int64_t serial)
 
     if (!error && p->received.kind == MTS_MESSAGE && p->content->len == p->received.content_len &&
         p->content->len <= CONTENT_MAX) {
-        p->apdu.message.content = read_content(p, CONTENT_MAX);
+        p->apdu.message.content = p->beginning;
         error = p->apdu.message.content.p ? X4_OK : X4_ENOMEM;
     }
     if (error)
@@ -256,9 +259,17 @@ static int enqueue_reports(struct passage *p)
 /* Reports and probes result in service messages at most. */
 static enum channel_traffic traffic_of(const struct passage *p)
 {
+    const struct mts_envelope *envelope = &p->apdu.message.envelope;
+    struct ats ats;
+
     if (p->decode_error || p->received.kind != MTS_MESSAGE)
         return CHANNEL_SERVICE;
-    return p->apdu.message.envelope.priority == MTS_URGENT ? CHANNEL_DISTRESS : CHANNEL_ORDINARY;
+    if (!mts_is_interpersonal(envelope))
+        return CHANNEL_ORDINARY;
+    ats = ats_peek(p->beginning);
+    if (ats_is_distress(&ats) || ats_answers_distress(&ats, envelope, p->beginning))
+        return CHANNEL_DISTRESS;
+    return CHANNEL_ORDINARY;
 }
 
 static void end_turn(struct passage *p)
@@ -275,7 +286,7 @@ static int retake_turn(struct passage *p)
     struct plan now = {.id = 0};
     int error;
 
-    error = channel_take_turn(channel, traffic_of(p), &p->why);
+    error = channel_take_turn(channel, p->traffic, &p->why);
     p->has_turn = !error;
     if (error)
         return error;
@@ -338,7 +349,7 @@ static int check_proven(struct passage *p)
 {
     int error;
 
-    if (traffic_of(p) != CHANNEL_DISTRESS)
+    if (p->traffic != CHANNEL_DISTRESS)
         return X4_OK;
     error = journal_find_apdu(p->station->journal, JOURNAL_UNPROVEN, digest_view(&p->digest));
     if (error == X4_ENOTFOUND)
@@ -405,7 +416,7 @@ static void log_outcome(const struct passage *p, int error)
         outcome_log_sent(g, &p->part);
         return;
     }
-    if (traffic_of(p) == CHANNEL_DISTRESS && p->plan.messages && !p->rejected.len) {
+    if (p->traffic == CHANNEL_DISTRESS && p->plan.messages && !p->rejected.len) {
         outcome_log_sent(g, &p->entry); /* An earlier transfer has sent it, and was deferred. */
         return;
     }
@@ -418,7 +429,7 @@ static void log_outcome(const struct passage *p, int error)
 
 static int pass_in_turn(struct passage *p)
 {
-    int error = channel_take_turn(p->station->channel, traffic_of(p), &p->why);
+    int error = channel_take_turn(p->station->channel, p->traffic, &p->why);
 
     if (error)
         return error;
@@ -496,6 +507,8 @@ static int on_apdu(const struct gateway *g, void *session, struct p1_in *apdu,
         error = on_bind(g, session, &p.why);
     if (!error) {
         p.decode_error = decode(&p);
+        p.beginning = read_content(&p, CONTENT_MAX);
+        p.traffic = traffic_of(&p);
         error = pass_in_turn(&p);
     }
     if (p.lacks != LACKS_NOTHING)
