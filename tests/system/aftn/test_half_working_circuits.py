@@ -261,11 +261,12 @@ def repeats_lost_distress_before_the_backlog(scenario):
 
 
 def recognizes_distress_by_its_ats_priority(scenario):
+    """Held mail of all three P1 priorities must also leave an association for distress."""
     site = start(scenario, 'plain')
     site.begin_probation()
     first = site.send('SS', envelope_as='FF')
     site.wait_arrival(first)
-    held = [site.send('GG'), site.send('FF'), site.send('FF', envelope_as='SS')]  # one association each
+    held = [site.send('GG'), site.send('FF'), site.send('FF', envelope_as='SS')]
     second = site.send('SS')
     site.wait_arrival(second)
     assert site.arrived() == [first, second] and not site.reported()

@@ -47,6 +47,17 @@ static bool has_lost_its_place(const struct x400_assoc *a)
     return has_stalled && mta_out_item(a->out)->breaks && !a->connector->profile.is_air_gateway;
 }
 
+/* An AFTN gateway may hold one ordinary transfer of each rank for a long time. An urgent message
+ * that is not distress must not occupy the last association as well. */
+static enum mta_rank overtaking_rank(const struct x400_connector *c, const struct mta_item *item)
+{
+    const bool is_ordinary = item->kind == STORE_MESSAGE && !item->is_distress;
+
+    if (c->profile.is_air_gateway && is_ordinary && item->rank == MTA_RANK_URGENT)
+        return MTA_RANK_NORMAL;
+    return item->rank;
+}
+
 static bool could_overtake_a_transfer(const struct x400_connector *c, const struct mta_item *item)
 {
     LIST_FOR(const struct x400_assoc, a, &c->associations, in_connector) {
@@ -58,7 +69,7 @@ static bool could_overtake_a_transfer(const struct x400_connector *c, const stru
             continue;
         if (has_lost_its_place(a) && !item->breaks)
             continue;
-        if (sent->rank <= item->rank)
+        if (sent->rank <= overtaking_rank(c, item))
             return true;
     }
     return false;
