@@ -26,7 +26,8 @@ def check_release_notes(host):
     steps = re.search(r'^### Before you upgrade\n(.*?)^#', notes, re.S | re.M)[1]
     # This site has no held copies, unused addresses or long AFTN pauses, so it needs only the backup.
     assert re.findall('`(.*?)`', steps) == ['x400-backup save', 'hold-repeats', 'out',
-                                            'local-addresses', 'listen', 'listen-address', 'check-interval: 0']
+                                            'local-addresses', 'listen', 'listen-address',
+                                            'check-interval: 0']
     for package in *PACKAGES, 'x400drop':
         assert notes == host.shell(f'dpkg-deb --fsys-tarfile {NEW}/{package}_*.deb | '
                                    f'tar -xO ./usr/share/doc/{package}/NEWS.md')

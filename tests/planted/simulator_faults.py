@@ -230,8 +230,8 @@ OF_HARDSHIPS = {
         'a broken transfer loses its place': [
             ('src/mta/send/outbound.c', 'if (f->keeps_place)', 'if (f->keeps_place && f->refused)')],
         'letters of one priority go side by side': [
-            ('src/connector/x400/transfer/short_messages_first.c', 'sent->rank <= item->rank',
-             'sent->rank < item->rank')],
+            ('src/connector/x400/transfer/short_messages_first.c', 'sent->rank <= overtaking_rank',
+             'sent->rank < overtaking_rank')],
     },
     'lodgers': {
         'a new mailbox shows the mail of its namesake': [
