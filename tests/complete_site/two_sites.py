@@ -119,7 +119,7 @@ class TwoSites(Site):
     # ---- changing sites -------------------------------------------------------------------------
 
     def stop_active_site(self):
-        self.main_host.shell(guide.block(PAGE, 'A planned switch'))
+        self.main_host.shell(''.join(guide.blocks(PAGE, 'A planned switch')))
         query = guide.quoted(PAGE, PSQL + 'pg_last')
         wait_for(lambda: self.main_host.shell(query) == self.standby.shell(query), 'the standby has all WAL',
                  PATIENCE)
@@ -145,7 +145,7 @@ class TwoSites(Site):
         self.standby.wait_until('pg_isready -q && echo ready')
 
     def rebuild_lost_site(self):
-        self.standby.shell(guide.block(PAGE, 'Rebuilding'))
+        self.standby.shell(guide.block(PAGE, 'Rebuilding') + guide.quoted(PAGE, 'rm -f'))
         self.create_standby()
 
 
