@@ -128,6 +128,21 @@ def test_a_deferred_file_leaves_as_soon_as_the_server_has_restarted(office, requ
         rounds.until(lambda: is_sent(drop, 'order'), 2)
 
 
+def test_a_restart_does_not_begin_the_settle_time_again(office):
+    drop = Drop(office.start().mta, 'ann', {'p': office.user('bob')}, settle=3000)
+    rounds = Rounds(drop)
+    drop.put('p', 'before')
+    rounds.calendar.elapse(2000)
+    with drop:
+        rounds.skip(0)
+        rounds.skip(500)
+        assert drop.states('p') == []
+        drop.put('p', 'after')  # By its timestamp, this file is just as old.
+        rounds.until(lambda: is_sent(drop, 'before'), 1000, step=100)
+        rounds.skip(500)
+        assert drop.states('p', 'after') == []
+
+
 def test_a_submission_resets_the_delay_after_a_lost_association(office, drop):
     drop.configure(provider={**drop.settings['provider'], 'poll': 3600})
     with running(drop) as rounds:

@@ -42,6 +42,7 @@ struct partner {
     const char *unmapped_aftn_address; /* set to the first address if x400d cannot map it */
 
     struct watched_files watched; /* the state of each file in "out"; see pick.c */
+    bool was_listed;              /* "out" has been read since x400drop started. */
     /* The number of files in "out" that are held because of their name, marker or content. */
     size_t held_count;
     bool must_check_repeats;    /* A submission has failed, so a held copy may have to leave. */

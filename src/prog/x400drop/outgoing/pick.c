@@ -4,7 +4,8 @@
  * its trailer.
  *
  * We measure the settle time by watching the file, because its timestamps may have been copied or
- * may come from another host's clock. */
+ * may come from another host's clock. The exception is a local file that is found after a restart.
+ */
 #include "prog/x400drop/outgoing/pick.h"
 
 #include "os/file/durable.h"
@@ -36,6 +37,7 @@ struct candidate {
 
 struct listing {
     int64_t now_ms; /* shared by all files, so that those written together settle together */
+    int64_t wall_ms;
     struct partner *partner;
     pick_fn *take;
     struct watched_files watched; /* becomes partner.watched; see update_observation() */
@@ -45,10 +47,7 @@ struct listing {
     struct failure skipped; /* likewise, for the files that are held because of their names */
 };
 
-/* The kernel grants a read lease only while nobody has the file open for writing. This does not
- * detect writers on other hosts, and only the file's owner or a process with CAP_LEASE may request
- * a lease. */
-enum writers writers_of(int fd)
+static bool is_on_local_disk(int fd)
 {
     static const uint32_t remote[] = {NFS_SUPER_MAGIC,  CIFS_SUPER_MAGIC, SMB2_SUPER_MAGIC,
                                       FUSE_SUPER_MAGIC, CEPH_SUPER_MAGIC, OCFS2_SUPER_MAGIC,
@@ -56,11 +55,21 @@ enum writers writers_of(int fd)
     struct statfs system;
 
     if (fstatfs(fd, &system))
-        return WRITERS_UNSEEN;
+        return false;
     for (size_t i = 0; i < sizeof(remote) / sizeof(*remote); i++) {
         if ((uint32_t)system.f_type == remote[i])
-            return WRITERS_UNSEEN;
+            return false;
     }
+    return true;
+}
+
+/* The kernel grants a read lease only while nobody has the file open for writing. This does not
+ * detect writers on other hosts, and only the file's owner or a process with CAP_LEASE may request
+ * a lease. */
+enum writers writers_of(int fd)
+{
+    if (!is_on_local_disk(fd))
+        return WRITERS_UNSEEN;
     if (fcntl(fd, F_SETLEASE, F_RDLCK))
         return errno == EAGAIN ? SOME_WRITER : WRITERS_UNSEEN;
     fcntl(fd, F_SETLEASE, F_UNLCK);
@@ -221,6 +230,20 @@ static struct watched_file *update_observation(struct listing *s, const char *na
     return seen;
 }
 
+/* Waiting for the whole settle time again would lengthen each restart. The kernel sets an inode's
+ * change time, so on a local disk it shows how long the file has been unchanged. Never more than
+ * "settle" is counted, in case the clock has been set. */
+static void count_time_before_start(const struct drop *d, const struct listing *s, int folder,
+                                    struct watched_file *seen)
+{
+    const int64_t settle_ms = conf_int(&d->settings, "settle") * SECOND_MS;
+    const int64_t unchanged_ms = s->wall_ms - seen->put_ms;
+
+    if (d->once || unchanged_ms <= 0 || !is_on_local_disk(folder))
+        return;
+    seen->since_ms -= unchanged_ms < settle_ms ? unchanged_ms : settle_ms;
+}
+
 /* An ATS file becomes a candidate even if it is not ready, so that it keeps its place in the order.
  * No file is sent in the round in which it is first seen, because that listing may have missed an
  * earlier file. A file without an end-of-message signal is eventually picked up and rejected. */
@@ -273,6 +296,8 @@ static int examine_file(struct drop *d, int folder, const char *name, void *list
     seen = update_observation(s, name, &about);
     if (!seen)
         return drop_fail(d, X4_ENOMEM, "out of memory");
+    if (!s->partner->was_listed)
+        count_time_before_start(d, s, folder, seen);
     if (hold_reason && is_old(d, s, seen))
         note_in(&s->skipped, s, name, hold_reason);
     if (hold_reason) {
@@ -505,7 +530,8 @@ int pick_fail_if_misplaced(struct drop *d, int folder, const char *name, void *p
 
 int pick_files(struct drop *d, struct partner *partner, pick_fn *take)
 {
-    struct listing s = {.now_ms = clock_ms(), .partner = partner, .take = take};
+    struct listing s = {
+        .now_ms = clock_ms(), .wall_ms = clock_wall_ms(), .partner = partner, .take = take};
     struct candidate *candidates;
     size_t count;
     int64_t until_ms;
@@ -516,6 +542,7 @@ int pick_files(struct drop *d, struct partner *partner, pick_fn *take)
     error = folder_each(d, path_of("%s/out", partner->name), examine_file, &s);
     watched_files_clear(&partner->watched);
     partner->watched = s.watched;
+    partner->was_listed = true;
     candidates = (void *)s.candidates.p;
     count = s.candidates.len / sizeof(*candidates);
     if (count)
