@@ -12,7 +12,7 @@ from harness.site import Place, connector
 
 def hosts_in_details(node, name):
     sheet = node.ask('partner', name)['sheet']
-    return re.findall(r'192\.0\.2\.\d+', re.search(r'(?ms)^hosts:.*?(?=^port)', sheet)[0])
+    return re.findall(r'(?:192\.0\.2|198\.51\.100)\.\d+', re.search(r'(?ms)^hosts:.*?(?=^port)', sheet)[0])
 
 
 def alerts(lab, rule):
@@ -95,7 +95,7 @@ def test_without_virtual_addresses_the_details_name_every_node(lab):
 
 
 def test_each_site_connects_from_its_own_public_address(lab):
-    peer, standby_site = lab.peers[0], '192.0.2.99'
+    peer, standby_site = lab.peers[0], '198.51.100.10'
     public = [*lab.addresses, standby_site]
     wait_for(lambda: 'to peer1' in notice(lab), 'virtual addresses get the notice')
     lab.ask('set', lab.place.stack, 'local-addresses=', 'connect-from=public-address',
@@ -120,6 +120,11 @@ def test_each_site_connects_from_its_own_public_address(lab):
     lab.ask('set', lab.place.stack, f'public-hosts=192.0.2.98,{standby_site}', 'behind-nat=true')
     wait_for(lambda: not notice(lab), 'each site has a NAT router')
     assert hosts_in_details(lab.up[0], 'to peer1') == ['192.0.2.98', standby_site]
+    for one_site in '192.0.2.98,192.0.2.99', '192.0.2.98,2001:db8::1':
+        lab.ask('set', lab.place.stack, f'public-hosts={one_site}')
+        wait_for(lambda: 'to peer1' in notice(lab), f'{one_site} are not two sites')
+        lab.ask('set', lab.place.stack, f'public-hosts+={standby_site}')
+        wait_for(lambda: not notice(lab), 'the notice ends again')
 
 
 def test_a_draft_is_tested_on_a_node_without_its_address(lab):

@@ -4,6 +4,8 @@
 #include "connector/x400/calling/calling.h"
 
 #include "base/error.h"
+#include "base/json.h"
+#include "conf/directory/edit/partner_sheet.h"
 
 #include <stdio.h>
 
@@ -107,26 +109,39 @@ static bool is_on_other_host(struct x400 *x, const struct io_addr *address,
     return is_same_family(address, remote) && !x400_host_has_address(x, address);
 }
 
+/* The addresses that move between the nodes of one site are in the same subnet. */
+static bool are_at_different_sites(const struct io_addr *a, const struct io_addr *b)
+{
+    const struct io_prefix subnet = {.addr = *a, .bits = a->u.any.sa_family == AF_INET ? 24 : 64};
+
+    return is_same_family(a, b) && !io_prefix_holds(&subnet, b);
+}
+
 bool x400_has_source_per_site(struct x400 *x, const struct x400_profile *p,
                               const struct io_addr *remote)
 {
     const struct io_addr *configured;
-    struct x400_public_hosts hosts;
-    unsigned in_family = 0;
-    bool has_other_site = false;
+    struct x400_public_hosts hosts = {.count = 0};
+    json_t *names;
 
     if (!mta_node_ops(x->mta)->shares_queues || !p->prefers_public_source)
         return false;
     if (p->peer.is_gateway || x400_configured_sources(x, p, &configured) > 0)
         return false;
-    if (conf_bool(p->stack, "behind-nat")) /* Each site's router has its public address. */
-        return conf_count(p->stack, "public-hosts") > 1;
-    x400_public_hosts(x, p, remote, &hosts);
+    /* Unlike x400_public_hosts(), this includes the addresses of the sites' NAT routers. */
+    names = conf_public_hosts(mta_directory(x->mta), p->stack);
+    JSON_FOR(name, names)
+        x400_add_public_host(x, json_string_value(name), &hosts);
+    json_decref(names);
     for (unsigned i = 0; i < hosts.count; i++) {
-        in_family += is_same_family(&hosts.address[i].addr, remote);
-        has_other_site |= is_on_other_host(x, &hosts.address[i].addr, remote);
+        if (!is_on_other_host(x, &hosts.address[i].addr, remote))
+            continue;
+        for (unsigned k = 0; k < hosts.count; k++) {
+            if (are_at_different_sites(&hosts.address[i].addr, &hosts.address[k].addr))
+                return true;
+        }
     }
-    return in_family > 1 && has_other_site;
+    return false;
 }
 
 /* The node of a standby site may never have run, so it has not published its choice. */
