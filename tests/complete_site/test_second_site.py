@@ -10,7 +10,7 @@ from harness.pacemaker import PATIENCE
 
 from . import guide
 from .conftest import needs_site
-from .ledger import Kind, Ledger, tokens_in
+from .ledger import CONFIRMATION_SECONDS, Kind, Ledger, tokens_in
 from .two_sites import PAGE, PUBLIC, TwoSites
 
 ADDRESS_RULES = {'source-varies', 'source-address', 'virtual-address', 'listen-address', 'gateway-loopback'}
@@ -116,6 +116,7 @@ def excuse_mail_in_companions(site, since):
         found = site.main_host.run(f"grep -D skip -rhoaE 'MAIL-[0-9]{{6}}' {directories}")
         return tokens_in(found.stdout)
 
+    frozen = time.time()
     in_postfix = stored_in('/var/spool/postfix')
     in_folders = stored_in('/var/spool/x400drop/{*/in,*/out,.work/taken,.work/arrived}')
     in_aftn = stored_in('/var/lib/x400aftn*')
@@ -129,6 +130,8 @@ def excuse_mail_in_companions(site, since):
             ledger.excuse(entry, MISSING, 'Files that were still in the folders')
         if entry.token in in_aftn and destination in AFTN:
             ledger.excuse(entry, MISSING, 'Messages that the gateway had not yet transmitted')
+            if not entry.arrivals or entry.arrivals[0].time > frozen - CONFIRMATION_SECONDS:
+                ledger.excuse(entry, [Kind.REPORT_LOST], 'Reports that it had not yet passed to x400d')
         if source == 'folders' and entry.submitted > since:
             ledger.excuse(entry, [Kind.REPORT_LOST], 'Every change of status since the backup')
 
