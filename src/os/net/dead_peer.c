@@ -145,6 +145,11 @@ bool net_peer_is_dead(struct net_watch *watch, int fd, int64_t now_ms, int64_t l
     return stalled > 0 && is_silent;
 }
 
+int64_t net_silent_ms(int fd)
+{
+    return read_info(fd).tcpi_last_data_recv;
+}
+
 int64_t net_unacknowledged(int fd)
 {
     int bytes = 0;

@@ -54,6 +54,8 @@ int64_t net_stalled_ms(struct net_watch *watch, int fd, int64_t now_ms);
  * from the peer for NET_DEAD_MS. */
 bool net_peer_is_dead(struct net_watch *watch, int fd, int64_t now_ms, int64_t limit_ms);
 
+/* Returns the time since the kernel last received data, whether or not that has been read. */
+int64_t net_silent_ms(int fd);
 /* Returns how many of the bytes written the peer's TCP has not acknowledged, or -1 if that is
  * unknown. It still works after the connection has failed. After shutdown(), the FIN counts as one
  * byte. Unacknowledged bytes may have arrived: perhaps only the acknowledgement was lost. */

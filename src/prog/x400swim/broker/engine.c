@@ -257,11 +257,19 @@ static int64_t longest_silence_ms(const struct broker *b)
     return 2 * (b->timeout_ms < HEARTBEAT_MAX_MS ? b->timeout_ms : HEARTBEAT_MAX_MS);
 }
 
+/* Returns the clock_ms() value at which the broker will have been silent for too long. */
+static int64_t silence_deadline(const struct engine *e)
+{
+    if (!e->is_open)
+        return INT64_MAX;
+    return clock_ms() + longest_silence_ms(e->broker) - net_silent_ms(e->stream.fd);
+}
+
 /* The timers run only after a read. Otherwise a caller that was busy for a long time would
  * find the broker silent although its heartbeats are waiting in the socket. */
 int engine_exchange(struct engine *e, int stop, int64_t until)
 {
-    const int64_t silent_at = e->is_open ? e->heard_at + longest_silence_ms(e->broker) : INT64_MAX;
+    const int64_t silent_at = silence_deadline(e);
     int result;
 
     if (engine_flush(e))
@@ -271,7 +279,7 @@ int engine_exchange(struct engine *e, int stop, int64_t until)
     result = read_input(e, stop, silent_at < until ? silent_at : until);
     if (result == X4_ESTATE)
         return result;
-    if (result == X4_ETIMEOUT && clock_ms() >= silent_at) {
+    if (result == X4_ETIMEOUT && clock_ms() >= silence_deadline(e)) {
         e->is_open = false;
         engine_fail(e, "has sent no heartbeat for %d s; check the broker and the network",
                     (int)(longest_silence_ms(e->broker) / SECOND_MS));
