@@ -125,6 +125,7 @@ def test_each_interchange_passes_once_through_kills_and_outages(office, tmp_path
                 wire.cut_at(step // 4)
                 ours.run('--once')
                 wire.cut_at(None)
+                ours.let_an_hour_pass()  # Sending pauses if both the kill and the cut have hit a submission.
             with ours:
                 office.mta.kill()
                 exchange()
