@@ -152,6 +152,8 @@ void x400_extra_attempts_begin(struct x400_connector *c)
     c->outage.since = x400_now(c->x);
     c->outage.host_at = c->host_at;
     c->outage.timer = c->x->io->ops->timer_new(c->x->io, attempt_is_due, c);
-    if (c->outage.timer)
-        x400_outage_set_timer(c, RETRY_SHORTEST_MS);
+    if (!c->outage.timer)
+        return;
+    c->x->outage_count++;
+    x400_outage_set_timer(c, RETRY_SHORTEST_MS);
 }

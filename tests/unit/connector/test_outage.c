@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Mail resumes soon after a peer's outage, while the log, the counters and the bounces follow the
  * regular schedule. LONDON sends, and PARIS is unavailable. */
+#include "connector/x400/state/state.h"
 #include "puppet.h"
 #include "robot.h"
 
@@ -92,6 +93,31 @@ static void mail_resumes_within_3_s_or_a_tenth_of_the_outage(void **state)
             pair_free(&p);
         }
     }
+}
+
+/* Returns the number of attempts. */
+static unsigned resume_among_outages(unsigned others, const struct fault *fault, int64_t outage_ms)
+{
+    struct pair *p = pair_of(fault->connector, "");
+    unsigned calls;
+
+    p->a.x400->outage_count = others;
+    assert_resumes(p, fault, outage_ms);
+    assert_int_equal(p->a.x400->outage_count, others);
+    calls = sim_calls(p->net);
+    pair_free(&p);
+    return calls;
+}
+
+static void many_outages_need_fewer_attempts_and_end_within_3_s(void **state)
+{
+    (void)state;
+    for (size_t i = 0; i < sizeof(faults) / sizeof(faults[0]); i++) {
+        for (int64_t ms = 300; ms < 35 * SECOND; ms += 700)
+            resume_among_outages(1000, &faults[i], ms);
+    }
+    assert_in_range(resume_among_outages(1000, &faults[0], 20 * SECOND), 8, 13);
+    assert_in_range(resume_among_outages(50, &faults[0], 20 * SECOND), 19, 22);
 }
 
 static void a_success_resets_the_delay(void **state)
@@ -335,6 +361,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(mail_resumes_within_3_s_or_a_tenth_of_the_outage),
+        cmocka_unit_test(many_outages_need_fewer_attempts_and_end_within_3_s),
         cmocka_unit_test(a_success_resets_the_delay),
         cmocka_unit_test(mail_resumes_after_a_crash_during_a_transfer),
         cmocka_unit_test(only_regular_attempts_are_logged_and_counted),

@@ -6,6 +6,10 @@
 
 #include <stdlib.h>
 
+/* One attempt a second for each of many peers would slow down the mail to the healthy ones. The
+ * longer delay still finds a peer within 3 s, even if an attempt gives way to a regular one. */
+enum { MANY_OUTAGES = 100, MANY_OUTAGES_DELAY_MS = 2400 };
+
 void x400_outage_check(struct x400_connector *c)
 {
     LIST_FOR(struct x400_assoc, a, &c->associations, in_connector) {
@@ -29,6 +33,8 @@ void x400_outage_plan(struct x400_connector *c)
 
     if (c->outage.is_planned)
         return;
+    if (c->x->outage_count > MANY_OUTAGES && delay_ms < MANY_OUTAGES_DELAY_MS)
+        delay_ms = MANY_OUTAGES_DELAY_MS;
     if (addresses > 1)
         delay_ms /= addresses;
     if (delay_ms < X400_EXTRA_GAP_MS)
@@ -93,6 +99,8 @@ void x400_outage_cancel_connect(struct x400_connector *c)
 void x400_outage_end(struct x400_connector *c)
 {
     x400_outage_cancel_connect(c);
+    if (c->outage.timer)
+        c->x->outage_count--;
     c->x->io->ops->timer_free(&c->outage.timer);
     c->outage = (struct x400_outage){.timer = NULL};
 }

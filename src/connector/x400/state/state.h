@@ -259,6 +259,7 @@ struct x400 {
     struct list connectors, associations, pings;
     unsigned association_count; /* all, also those of callers not yet known */
     unsigned joined_count;      /* those that belong to a connector */
+    unsigned outage_count;      /* connectors that have a timer for extra attempts */
     struct x400_used_tokens *replay;
     uint64_t memory; /* of all stacks, octets */
     int64_t memory_told_until;
