@@ -14,7 +14,8 @@ struct mta_capabilities {
     unsigned refused_forms, refused_sets; /* as in struct ipm_target */
     /* if false, refused_forms and refused_sets apply only to mail that was composed here */
     bool convert_relayed;
-    bool first_edition; /* convert as release 0.2 did; set only for items that it queued */
+    bool learns_encoding; /* The encoding of extensions is not configured. */
+    bool first_edition;   /* convert as release 0.2 did; set only for items that it queued */
 };
 
 static inline bool mta_downgrades(enum mta_downgrade downgrade, bool p1_of_1984)

@@ -8,7 +8,7 @@
 
 enum {
     TRAITS_OF_DOMAIN = MTA_TRAIT_ELSEWHERE | MTA_TRAIT_HEARD,
-    TRAITS_THAT_BIND = TRAITS_OF_DOMAIN | MTA_TRAIT_UNPROVED,
+    TRAITS_THAT_BIND = TRAITS_OF_DOMAIN | MTA_TRAIT_UNPROVED | MTA_TRAIT_UNCONFIGURED,
 };
 
 /* Bits of a form; the rest are enum p1_extensions and enum p1_internal_trace. */
@@ -59,7 +59,9 @@ static bool is_explicit(int64_t traits)
  * the peer supports. Our own gateways support all encodings. */
 static bool is_unproved(const struct mta_peer *peer, int64_t traits)
 {
-    return peer->adapt_extensions && !peer->is_gateway && traits & MTA_TRAIT_UNPROVED;
+    const bool is_unconfigured = peer->adapt_extensions || traits & MTA_TRAIT_UNCONFIGURED;
+
+    return is_unconfigured && !peer->is_gateway && traits & MTA_TRAIT_UNPROVED;
 }
 
 /* The internal trace is the only extension of a plain message, and without it every peer can read
@@ -100,12 +102,12 @@ static struct mta_peer adapt_to_domain(const struct mta_peer *peer, const struct
  * switches to explicit tags immediately, because a peer that writes them cannot have read any other
  * encoding. It switches back only after a failed transfer; if the peer may have that copy,
  * item->form still takes precedence. */
-static int64_t traits_for(const struct mta_work *w)
+static int64_t traits_for(const struct mta_peer *peer, const struct mta_work *w)
 {
     const struct mta_item *item = w->replaced;
     const bool binding = mta_rules_are_binding(item);
     const int64_t stored = w->recipients.history.traits;
-    const int64_t current = mta_profile_traits(&item->queue->profile);
+    const int64_t current = mta_profile_traits(&item->queue->profile, peer->adapt_extensions);
     const int64_t kept = binding || item->in_doubt ? stored : current;
 
     if (binding && !item->failures && is_explicit(stored))
@@ -204,7 +206,7 @@ bool mta_peer_adapt(const struct mta_peer *peer, struct mta_work *w)
     const struct mta_peer before = mta_peer_for(peer, w);
     struct mta_peer after;
 
-    w->recipients.history.traits = traits_for(w);
+    w->recipients.history.traits = traits_for(peer, w);
     after = mta_peer_for(peer, w);
     if (mta_peer_form(&before) != mta_peer_form(&after) || before.same_domain != after.same_domain)
         return true;

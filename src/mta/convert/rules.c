@@ -24,6 +24,11 @@ static struct mta_capabilities capabilities_of(const struct mta *mta, struct mta
     return queue->capabilities;
 }
 
+int64_t mta_traits_of_queue(const struct mta *mta, struct mta_queue *queue)
+{
+    return mta_profile_traits(&queue->profile, capabilities_of(mta, queue).learns_encoding);
+}
+
 uint32_t mta_rules_for(const struct mta_work *w, struct mta_queue *queue)
 {
     const struct mta_capabilities capabilities = capabilities_of(w->mta, queue);

@@ -9,6 +9,8 @@
 
 /* Returns the packed rules for the work's object in this queue, under the current configuration. */
 uint32_t mta_rules_for(const struct mta_work *w, struct mta_queue *queue);
+/* Returns the peer's traits for a new item in this queue; see mta_profile_traits(). */
+int64_t mta_traits_of_queue(const struct mta *mta, struct mta_queue *queue);
 /* Returns the rules that are stored with the work's item. */
 uint32_t mta_rules_of(const struct mta_work *w);
 struct mta_capabilities mta_rules_unpack(uint32_t rules);

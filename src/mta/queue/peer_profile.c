@@ -18,12 +18,12 @@
 enum { PACKED_SHOWN = 1 << 5 };
 #define PACKED_WRITTEN (INT64_C(1) << 40)
 
-int64_t mta_profile_traits(const struct mta_peer_profile *profile)
+int64_t mta_profile_traits(const struct mta_peer_profile *profile, bool learns_encoding)
 {
     int64_t traits = profile->reads;
 
     if (profile->reads == MTA_READS_UNKNOWN)
-        traits = MTA_TRAIT_UNPROVED;
+        traits = MTA_TRAIT_UNPROVED | (learns_encoding ? MTA_TRAIT_UNCONFIGURED : 0);
     if (profile->elsewhere)
         traits |= MTA_TRAIT_ELSEWHERE;
     if (profile->heard)
@@ -33,7 +33,7 @@ int64_t mta_profile_traits(const struct mta_peer_profile *profile)
 
 int64_t mta_profile_pack(const struct mta_peer_profile *profile)
 {
-    const int64_t traits = mta_profile_traits(profile) & ~MTA_TRAIT_UNPROVED;
+    const int64_t traits = mta_profile_traits(profile, false) & ~MTA_TRAIT_UNPROVED;
 
     if (profile->reads == MTA_READS_UNKNOWN)
         return traits | (profile->has_sent_explicit ? PACKED_SHOWN | MTA_READS_EXPLICIT : 0);

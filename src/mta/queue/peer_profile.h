@@ -45,8 +45,11 @@ enum {
      * items, and only since release 0.5, so an older item is resent in the form of its first copy.
      * Release 0.3 used bit 4. */
     MTA_TRAIT_UNPROVED = 1 << 5,
+    /* Nor was the encoding configured. If the operator configures it while the peer may have the
+     * copy, this bit keeps further extensions out of the repeated copy. */
+    MTA_TRAIT_UNCONFIGURED = 1 << 6,
 };
-int64_t mta_profile_traits(const struct mta_peer_profile *profile);
+int64_t mta_profile_traits(const struct mta_peer_profile *profile, bool learns_encoding);
 
 /* Packs the durable part of a profile into one number, which is 0 if nothing is known. */
 int64_t mta_profile_pack(const struct mta_peer_profile *profile);

@@ -184,7 +184,7 @@ static struct mta_history history_of(const struct mta_work *w, const struct mta_
         history.setbacks = NULL;
         history.entered_ms = w->replaced ? mta_wall(w->mta) : 0;
         history.rules = mta_rules_for(w, g->queue);
-        history.traits = mta_profile_traits(&g->queue->profile);
+        history.traits = mta_traits_of_queue(w->mta, g->queue);
         history.passage =
             w->recipients.history.passage == MTA_PASSAGE_OPEN ? MTA_PASSAGE_OPEN : MTA_PASSAGE_ANEW;
     }

@@ -23,6 +23,7 @@ struct mta_capabilities x400_capabilities(const struct conf_object *connector)
         .downgrade = downgrades[conf_enum(connector, "downgrade-content")],
         .refused_forms = IPM_AS_ANY & ~conf_flags(connector, "body-parts"),
         .convert_relayed = conf_bool(connector, "convert-relayed"),
+        .learns_encoding = conf_enum(connector, "extensions") == CONF_EXTENSIONS_AUTO,
     };
 
     for (size_t i = 0; i < sizeof(sets) / sizeof(sets[0]); i++) {
