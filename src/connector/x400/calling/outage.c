@@ -33,10 +33,10 @@ void x400_outage_plan(struct x400_connector *c)
 
     if (c->outage.is_planned)
         return;
-    if (c->x->outage_count > MANY_OUTAGES && delay_ms < MANY_OUTAGES_DELAY_MS)
-        delay_ms = MANY_OUTAGES_DELAY_MS;
     if (addresses > 1)
         delay_ms /= addresses;
+    else if (c->x->outage_count > MANY_OUTAGES && delay_ms < MANY_OUTAGES_DELAY_MS)
+        delay_ms = MANY_OUTAGES_DELAY_MS;
     if (delay_ms < X400_EXTRA_GAP_MS)
         delay_ms = X400_EXTRA_GAP_MS;
     x400_outage_set_timer(c, delay_ms);
