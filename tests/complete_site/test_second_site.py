@@ -128,6 +128,8 @@ def excuse_mail_in_companions(site, since):
             ledger.excuse(entry, [Kind.DUPLICATE], 'that was in transit may arrive twice')
         if entry.token in in_folders:
             ledger.excuse(entry, MISSING, 'Files that were still in the folders')
+        if source == 'internet' and entry.submitted > since and not entry.reports:
+            ledger.excuse(entry, [Kind.REPORT_LOST], 'Later reports on Internet mail that arrived since')
         if entry.token in in_aftn and destination in AFTN:
             ledger.excuse(entry, MISSING, 'Messages that the gateway had not yet transmitted')
             if not entry.arrivals or entry.arrivals[0].time > frozen - CONFIRMATION_SECONDS:
@@ -177,7 +179,9 @@ def lose_the_site_under_traffic(site):
                 site.lose_active_site()
         take_over(site)
         site.shell('x400ctl connector resume Berne')
-        check_all_paths(site)
+        with traffic.flowing(dict.fromkeys(traffic.endpoints, SLOW_INTERVAL)):
+            traffic.wait_flowing()
+    check_all_paths(site)
     print('excused:', Ledger.problems(site.ledger))
     assert [event['fields']['loss'] for event in loss_events(site)] == ['possible']
     site.shell(guide.quoted(PAGE, 'x400ctl events ack'))
