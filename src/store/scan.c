@@ -34,6 +34,17 @@ static const struct record_field object_numbers[] = {{RECORD_FIELD(store_object,
                                                      {.size = 0}};
 static const struct record_shape brief_object = {sizeof(struct store_object), object_numbers};
 
+/* The last column is empty if the other records are missing, and a space if there are none. */
+static bool deliver_arrival(struct scan *s, scan_take_fn *read_record, void *row)
+{
+    struct store_arrival arrival;
+
+    read_record(row, &record_track, &arrival.record);
+    read_record(row, &record_one_slice, &arrival.others);
+    arrival.has_all_others = arrival.others.len > 0;
+    return s->each.arrival(s->ctx, &arrival);
+}
+
 static bool deliver_row(struct scan *s, scan_take_fn *read_record, void *row)
 {
     struct store_queued queued;
@@ -61,6 +72,7 @@ static bool deliver_row(struct scan *s, scan_take_fn *read_record, void *row)
     case SCAN_COUNTERS: return s->each.counter(s->ctx, read_record(row, &record_counter, &op.u));
     case SCAN_TRACK_AFTER:
     case SCAN_TRACK_BEFORE: return s->each.track(s->ctx, read_record(row, &record_track, &op.u));
+    case SCAN_ARRIVALS: return deliver_arrival(s, read_record, row);
     case SCAN_EVENTS: return s->each.event(s->ctx, read_record(row, &record_event, &op.u));
     case SCAN_ENTRIES: return s->each.entry(s->ctx, read_record(row, &record_entry, &op.u));
     case SCAN_NOTES:

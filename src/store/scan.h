@@ -5,6 +5,7 @@
  * invokes the callback. */
 #pragma once
 
+#include "store/arrivals.h"
 #include "store/engine.h"
 #include "store/record.h"
 
@@ -23,6 +24,7 @@ enum scan_kind {
     SCAN_BY_NUMBERS,        /* name, ids, count */
     SCAN_TRACK_AFTER,       /* name, id */
     SCAN_TRACK_BEFORE,      /* id */
+    SCAN_ARRIVALS,          /* id, with_others */
     SCAN_EVENTS,            /* events */
     SCAN_HAS_DIGEST,        /* name; only in an engine without batch.h */
     SCAN_ENTRIES,
@@ -52,6 +54,7 @@ struct scan {
         store_numbered_fn *numbered;
         store_counter_fn *counter;
         store_track_fn *track;
+        store_arrival_fn *arrival;
         store_event_fn *event;
         store_entry_fn *entry;
         store_note_fn *note;
@@ -67,6 +70,7 @@ struct scan {
     const struct store_event_filter *events;
     const struct store_note_range *notes;
     const struct store_page *page;
+    bool with_others;
 
     struct arena *arena;             /* for the octets of a single record */
     struct checksummer *checksummer; /* the engine sets this for SCAN_OBJECT */

@@ -347,6 +347,14 @@ int store_scan_track_after(struct store *store, struct slice mts_id, int64_t aft
             SCAN_TRACK_AFTER, ctx, {.track = each}, .id = after, .name = store_local_id(mts_id)});
 }
 
+int store_scan_arrivals(struct store *store, int64_t before, bool with_others,
+                        store_arrival_fn *each, void *ctx)
+{
+    struct scan scan = {SCAN_ARRIVALS, ctx, {.arrival = each}, before, .with_others = with_others};
+
+    return store_scan(store, &scan);
+}
+
 int store_scan_track_before(struct store *store, int64_t before, store_track_fn *each, void *ctx)
 {
     return store_scan(store, &(struct scan){SCAN_TRACK_BEFORE, ctx, {.track = each}, .id = before});

@@ -7,11 +7,16 @@
 
 static inline bool text_is_ascii(struct slice text)
 {
-    for (size_t i = 0; i < text.len; i++) {
-        if (text.p[i] > 0x7f)
-            return false;
+    uint64_t bits = 0, eight;
+    size_t at = 0;
+
+    for (; at + sizeof(eight) <= text.len; at += sizeof(eight)) {
+        memcpy(&eight, text.p + at, sizeof(eight));
+        bits |= eight;
     }
-    return true;
+    for (; at < text.len; at++)
+        bits |= text.p[at];
+    return (bits & 0x8080808080808080U) == 0;
 }
 
 /* Returns true for a space or a control character. */

@@ -316,6 +316,15 @@ static int scan_track_before(struct engine *engine, int64_t before, store_track_
     return unlock(e, X4_OK);
 }
 
+/* The other records are never supplied, so searches of this store load every message. */
+static bool pass_arrival(void *ctx, const struct store_track *track)
+{
+    const struct scan *s = ctx;
+
+    return !slice_find(SLICE_LIT(SQL_IS_ARRIVAL), track->action) ||
+           s->each.arrival(s->ctx, &(struct store_arrival){*track});
+}
+
 /* The number after which the newest limit events come. */
 static int64_t before_newest(const struct engine_memory *e, const struct store_event_filter *range)
 {
@@ -443,6 +452,7 @@ int memory_scan(struct engine *engine, struct scan *s)
                                    s->each.numbered, s->ctx);
     case SCAN_TRACK_AFTER: return scan_track(engine, s->name, s->id, s->each.track, s->ctx);
     case SCAN_TRACK_BEFORE: return scan_track_before(engine, s->id, s->each.track, s->ctx);
+    case SCAN_ARRIVALS: return scan_track_before(engine, s->id, pass_arrival, s);
     case SCAN_EVENTS: return scan_events(engine, s->events, s->each.event, s->ctx);
     case SCAN_ENTRIES: return scan_entries(engine, s->each.entry, s->ctx);
     case SCAN_NOTES: return scan_notes(engine, s->notes, s->each.note, s->ctx);

@@ -8,6 +8,7 @@
 #include "base/json.h"
 #include "management/common/handlers.h"
 #include "management/events/event_row.h"
+#include "management/search/clues.h"
 #include "management/search/heading.h"
 #include "management/tracking/tracked_message.h"
 #include "store/batch.h"
@@ -205,12 +206,29 @@ static bool test_heading(struct search *s, struct row *row, size_t field,
                             : heading_id_matches(s, term, &row->heading);
 }
 
+/* Returns true if the unparsed event shows that the field cannot match. The addresses of a mailbox
+ * or list are in the configuration, and not in the event. */
+static bool lacks_clues(struct search *s, struct slice json, size_t field,
+                        const struct filter_term *term)
+{
+    if (field < CONNECTOR || field > TO)
+        return false;
+    if (field < FROM)
+        return !clues_may_be_in(clues_of_text(s, term), json);
+    if (field == TO &&
+        (slice_find(json, SLICE_LIT("\"mailbox\"")) || slice_find(json, SLICE_LIT("\"list\""))))
+        return false;
+    return !clues_may_be_in(clues_of_address(s, term), json);
+}
+
 static bool test(struct search *s, void *ctx, size_t field, const struct filter_term *term)
 {
     struct row *row = ctx;
     const struct store_event *e = &row->event;
     const struct event_entry *entry = field == CATEGORY ? event_find(e->number) : NULL;
 
+    if (lacks_clues(s, e->json, field, term))
+        return false;
     switch (field) {
     case SINCE:
     case UNTIL: return filter_number(term, e->time_ms);

@@ -14,7 +14,7 @@
 #include "conf/directory/index/parties.h"
 #include "conf/directory/index/typed_address.h"
 #include "conf/directory/search.h"
-#include "management/search/search.h"
+#include "management/search/clues.h"
 #include "oraddr/attr.h"
 #include "oraddr/charset.h"
 #include "oraddr/readable.h"
@@ -496,4 +496,58 @@ bool search_address_matches(struct search *s, const struct filter_term *term, co
         return true;
     plain = term->values ? unaccented_term(s, term) : NULL;
     return plain && plain->values && term_fits(s, plain, s->unaccented_addresses, address);
+}
+
+/* ---- clues ----------------------------------------------------------------------------------- */
+
+/* Countries and numeric attributes have several spellings, and one of two variants may be missing.
+ */
+static bool is_spelled_in_one_way(const struct or_attributes *all, size_t i)
+{
+    const struct or_attribute *item = &all->items[i];
+
+    if ((i > 0 && are_variants(item - 1, item)) ||
+        (i + 1 < all->count && are_variants(item, item + 1)))
+        return false;
+    return item->attr == OR_O || item->attr == OR_OU || item->attr == OR_S || item->attr == OR_G ||
+           item->attr == OR_CN || item->attr == OR_DDA;
+}
+
+/* The form with semicolons has other labels than the stored form, so only a value gives a clue. */
+static struct slice first_value(struct slice text)
+{
+    text = slice_take_until(&text, '*');
+    (void)slice_take_until(&text, '=');
+    return slice_take_until(&text, ';');
+}
+
+static void add_clues(struct search *s, struct clue **list, const struct filter_term *term,
+                      struct address_pattern **patterns)
+{
+    const struct candidate any = {.s = s, .patterns = patterns};
+
+    for (const struct filter_value *v = term->values; v; v = v->next) {
+        clues_add(s, list, has_sign(term, ";") ? first_value(v->caseless) : v->caseless);
+        for (const struct address_pattern *p = patterns_of(&any, v); p && p->next; p = p->next) {
+            clues_add(s, list, slice_str(p->clue));
+            for (size_t i = 0; i < p->attributes.count; i++) {
+                if (is_spelled_in_one_way(&p->attributes, i))
+                    clues_extend(s, *list, p->attributes.items[i].text);
+            }
+        }
+    }
+}
+
+struct clue *clues_of_address(struct search *s, const struct filter_term *term)
+{
+    struct clue **list = &s->address_clues[term->values->index];
+    const struct filter_term *plain;
+
+    if (*list)
+        return *list;
+    add_clues(s, list, term, s->addresses);
+    plain = unaccented_term(s, term);
+    if (plain)
+        add_clues(s, list, plain, s->unaccented_addresses);
+    return *list;
 }

@@ -71,18 +71,16 @@ struct heading heading_of(struct search *s, const struct ipm_opened *ipm, struct
     return h;
 }
 
-struct heading heading_read(struct search *s, struct slice beginning, struct arena *arena)
+static struct heading read_excerpt(struct search *s, struct slice excerpt, struct arena *arena)
 {
-    uint8_t excerpt[IPM_EXCERPT_MAX];
-    const size_t len = ipm_excerpt(beginning, excerpt);
-    const struct slice reference = ipm_excerpt_references(slice_make(excerpt, len));
+    const struct slice reference = ipm_excerpt_references(excerpt);
     struct heading h = {.subject = NULL};
     struct ipm_opened ipm;
     struct arena decoded;
     int error;
 
     arena_init(&decoded, LIMIT_ENVELOPE_ARENA);
-    error = len ? ipm_open_beginning(slice_make(excerpt, len), &decoded, &ipm) : X4_ESYNTAX;
+    error = excerpt.len ? ipm_open_beginning(excerpt, &decoded, &ipm) : X4_ESYNTAX;
     if (!error)
         h = heading_of(s, &ipm, arena);
     if (reference.len)
@@ -92,12 +90,19 @@ struct heading heading_read(struct search *s, struct slice beginning, struct are
     return h;
 }
 
+struct heading heading_read(struct search *s, struct slice beginning, struct arena *arena)
+{
+    uint8_t excerpt[IPM_EXCERPT_MAX];
+
+    return read_excerpt(s, slice_make(excerpt, ipm_excerpt(beginning, excerpt)), arena);
+}
+
 struct heading heading_tracked(struct search *s, const struct store_track *record,
                                struct arena *arena)
 {
     uint8_t excerpt[IPM_EXCERPT_MAX];
 
-    return heading_read(s, slice_make(excerpt, mta_track_excerpt(record->detail, excerpt)), arena);
+    return read_excerpt(s, slice_make(excerpt, mta_track_excerpt(record->detail, excerpt)), arena);
 }
 
 /* ---- subjects -------------------------------------------------------------------------------- */

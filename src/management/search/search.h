@@ -109,6 +109,7 @@ struct search {
     const struct filter_term *unaccented[FILTER_VALUES_MAX]; /* indexed by a term's first value */
     struct address_pattern *unaccented_addresses[FILTER_VALUES_MAX];
     struct id_pattern *ids[FILTER_VALUES_MAX];
+    struct clue *text_clues[FILTER_VALUES_MAX], *address_clues[FILTER_VALUES_MAX];
 
     struct search_progress *progress; /* private to search.c */
 };

@@ -16,6 +16,7 @@
 #include "ua/envelope_json.h"
 
 enum { NAMES_SHOWN = 10 };
+enum { CHECKED_ENVELOPE_MAX = 2048, CHECKED_PER_WORK = 64 }; /* in octets; see lacks_addresses() */
 
 /* The fields from KIND on need the object to be loaded. */
 enum {
@@ -63,7 +64,8 @@ struct row {
     json_t *json;
     const struct store_row *stored; /* NULL until the row is loaded */
     bool has_no_envelope;
-    size_t first, end; /* index range of the entry's recipients in the envelope */
+    bool is_checked, is_ruled_out; /* by the addresses in its envelope */
+    size_t first, end;             /* index range of the entry's recipients in the envelope */
 };
 
 struct archive {
@@ -166,10 +168,9 @@ static struct name_holder holder_of(struct search *s, const struct row *row)
                                row->delivery.delivered_ms);
 }
 
-static bool offer(struct search *s, void *ctx, const struct store_row *stored)
+static bool complete_and_offer(struct search *s, struct row *row, const struct store_row *stored)
 {
     struct archive *a = archive_of(s);
-    struct row *row = ctx;
     const int error = read_mail(a, stored);
     const struct name_holder holder = holder_of(s, row);
     bool goes_on;
@@ -193,18 +194,30 @@ static bool offer(struct search *s, void *ctx, const struct store_row *stored)
     return goes_on;
 }
 
+static bool offer(struct search *s, void *ctx, const struct store_row *stored)
+{
+    struct row *row = ctx;
+
+    return row->is_ruled_out ? search_skip(s) : complete_and_offer(s, row, stored);
+}
+
 /* ---- the filter ------------------------------------------------------------------------------ */
+
+/* Takes ownership of the address. */
+static bool address_matches(struct search *s, const struct filter_term *term, json_t *address)
+{
+    const bool matches = search_address_matches(s, term, json_string_value(address));
+
+    json_decref(address);
+    return matches;
+}
 
 static bool test_recipients(struct search *s, const struct row *row, const struct filter_term *term)
 {
     bool fits = false;
 
-    for (size_t i = row->first; i < row->end && !fits; i++) {
-        json_t *address = recipient_json(&archive_of(s)->mail.apdu, i);
-
-        fits = search_address_matches(s, term, json_string_value(address));
-        json_decref(address);
-    }
+    for (size_t i = row->first; i < row->end && !fits; i++)
+        fits = address_matches(s, term, recipient_json(&archive_of(s)->mail.apdu, i));
     return fits;
 }
 
@@ -255,6 +268,103 @@ static bool test(struct search *s, void *ctx, size_t field, const struct filter_
     }
 }
 
+/* ---- ruling entries out by their envelopes --------------------------------------------------- */
+
+static bool selects_address(const struct filter_term *term)
+{
+    return !term->negated && (term->field == FROM || term->field == TO);
+}
+
+static bool has_address_term(const struct filter *filter)
+{
+    for (const struct filter_term *term = filter->terms; term; term = term->next) {
+        if (selects_address(term))
+            return true;
+    }
+    return false;
+}
+
+static bool envelope_matches(struct search *s, const struct filter_term *term,
+                             const struct mts_apdu *apdu)
+{
+    const struct mts_envelope *env = mts_apdu_envelope(apdu);
+    const size_t count = env ? env->recipients.count : 1;
+
+    if (term->field == FROM)
+        return env && address_matches(s, term, control_address(&env->originator.address));
+    for (size_t i = 0; i < count; i++) {
+        if (address_matches(s, term, recipient_json(apdu, i)))
+            return true;
+    }
+    return false;
+}
+
+/* The envelope of a large list is left alone, because it would be tested again for each batch of
+ * its entries. */
+static bool lacks_addresses(struct search *s, struct slice envelope)
+{
+    struct mts_apdu apdu;
+    struct arena arena;
+    bool lacks = false;
+
+    if (envelope.len > CHECKED_ENVELOPE_MAX)
+        return false;
+    s->work += envelope.len / CHECKED_PER_WORK;
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    if (mts_apdu_decode(envelope, &arena, &apdu, NULL) == X4_OK) {
+        for (const struct filter_term *t = s->filter->terms; t && !lacks; t = t->next)
+            lacks = selects_address(t) && !envelope_matches(s, t, &apdu);
+    }
+    arena_free(&arena);
+    return lacks;
+}
+
+/* An envelope that is being tested for the rows from `at` on that share it. */
+struct envelope_check {
+    struct search *s;
+    void **rows;
+    size_t at, count;
+    const int64_t *object_ids;
+};
+
+static bool rule_out_rows(void *ctx, const struct store_row *stored)
+{
+    struct envelope_check *c = ctx;
+    struct search *s = c->s;
+    const bool is_ruled_out = !stored->error && lacks_addresses(s, stored->object.envelope);
+
+    for (; c->at < c->count; c->at++) {
+        struct row *row = c->rows[c->at];
+
+        if (row->delivery.object_id != c->object_ids[stored->index])
+            break;
+        row->is_checked = true;
+        row->is_ruled_out = is_ruled_out;
+    }
+    return true;
+}
+
+/* A search by address reads the envelopes first, because they rule out most entries without their
+ * contents. */
+static int check_envelopes(struct search *s, struct store *reader, void **rows, size_t count)
+{
+    int64_t ids[SEARCH_LOADED_AT_ONCE];
+    struct store_rows_wanted wanted = {STORE_OF_OBJECTS, ids, 0, STORE_PART_OBJECT};
+    struct envelope_check check = {s, rows, 0, count, ids};
+
+    if (!has_address_term(s->filter))
+        return X4_OK;
+    while (check.at < count && ((const struct row *)rows[check.at])->is_checked)
+        check.at++; /* The last load ended early. */
+    for (size_t i = check.at; i < count; i++) {
+        const struct store_delivery *entry = rows[i];
+
+        if (wanted.count == 0 || ids[wanted.count - 1] != entry->object_id)
+            ids[wanted.count++] = entry->object_id;
+    }
+    return store_get_rows(reader, &wanted, rule_out_rows, &check);
+}
+
 /* ---- the pass -------------------------------------------------------------------------------- */
 
 static bool take(void *ctx, const struct store_delivery *delivery)
@@ -267,7 +377,6 @@ static bool take(void *ctx, const struct store_delivery *delivery)
         kept->json = NULL;
         kept->delivery.mailbox = SLICE_NONE;
         kept->delivery.envelope = search_keep_text(s, delivery->envelope);
-        kept->mailbox = search_copy(s, x4_json_text(label_of(s, &row), "mailbox"), &s->batch);
     }
     json_decref(row.json);
     return search_take(s, delivery->id, kept);
@@ -314,8 +423,11 @@ static int load_runs(struct search *s, struct store *reader, void **rows, size_t
     int error;
 
     for (size_t i = 0; i < count; i++) {
-        const struct store_delivery *entry = rows[i];
+        const struct row *row = rows[i];
+        const struct store_delivery *entry = &row->delivery;
 
+        if (i > 0 && row->is_ruled_out)
+            continue; /* It is skipped with the run before it. */
         if (i == 0 || entry->object_id != object_id) {
             r.starts[wanted.count] = i;
             ids[wanted.count++] = entry->id;
@@ -329,13 +441,23 @@ static int load_runs(struct search *s, struct store *reader, void **rows, size_t
     return search_load_stored(s, reader, rows + r.gone_from, r.gone_to - r.gone_from);
 }
 
+static void read_mailbox(struct search *s, struct row *row)
+{
+    if (row->is_ruled_out || row->mailbox)
+        return;
+    row->mailbox = search_copy(s, x4_json_text(label_of(s, row), "mailbox"), &s->batch);
+    x4_json_replace(&row->json, NULL);
+}
+
 static int load(struct search *s, struct store *reader, void **rows, size_t count)
 {
     const char *dns[SEARCH_LOADED_AT_ONCE] = {NULL};
     size_t named = 1;
-    int error = X4_OK;
+    int error = check_envelopes(s, reader, rows, count);
 
     s->reader = reader;
+    for (size_t i = 0; i < count; i++)
+        read_mailbox(s, rows[i]);
     while (named && !error) { /* Each further round follows one rename. */
         named = 0;
         for (size_t i = 0; i < count; i++) {

@@ -77,6 +77,15 @@ static const struct meaning {
     {"deleted", "deleted", RANK_ORDERED, {"user"}},
 };
 
+bool track_outcome_at(size_t index, const char **action, const char **outcome)
+{
+    if (index >= sizeof(meanings) / sizeof(meanings[0]))
+        return false;
+    *action = meanings[index].action;
+    *outcome = meanings[index].outcome;
+    return true;
+}
+
 static const struct meaning *meaning_of(struct slice action)
 {
     for (size_t i = 0; i < sizeof(meanings) / sizeof(meanings[0]); i++) {

@@ -29,6 +29,9 @@ void tracked_message_finish(struct tracked_message *m, const struct conf_object 
                             int64_t now_ms);
 void tracked_message_end(struct tracked_message *m);
 
+/* Enumerates the actions that set an outcome, from index 0. Returns false after the last. */
+bool track_outcome_at(size_t index, const char **action, const char **outcome);
+
 bool track_is_arrival(const struct store_track *record);
 /* Returns true if the record is for a report that was received or generated here. */
 bool track_begins_report(const struct store_track *record);

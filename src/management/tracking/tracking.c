@@ -5,8 +5,8 @@
  *
  * There is no index by address, because every relayed message would pay for it. So the scan reads
  * the arrival records of the period, and the other records of a message are loaded only if its
- * arrival may match. A term about recipients can never rule an arrival out, because lists and
- * redirections add recipients later. */
+ * arrival may match. Lists and redirections add recipients later, so for a term about recipients
+ * the scan also supplies the unparsed text of the other records (prefilter.h). */
 #include "management/tracking/tracking.h"
 
 #include "api/spec/columns.h"
@@ -15,30 +15,14 @@
 #include "base/json.h"
 #include "base/limits.h"
 #include "management/common/handlers.h"
+#include "management/tracking/fields.h"
+#include "management/tracking/prefilter.h"
 #include "mta/retain/track.h"
 #include "store/batch.h"
 #include "ua/failure_cause.h"
 
 enum { RECIPIENTS_MOST = 1000 };
 
-enum {
-    SINCE,
-    UNTIL,
-    ID,
-    OVERDUE,
-    KIND,
-    PRIORITY,
-    CONTENT_ID,
-    ATS,
-    FILED,
-    FROM,
-    TO,
-    SUBJECT,
-    MESSAGE_ID,
-    REFERENCE,
-    OUTCOME,
-    CONNECTOR
-};
 static const struct filter_synonym shown_outcomes[] = {
     {"pending|queued|waiting", "on-its-way"},
     {"relayed|sent-on", "sent"},
@@ -244,6 +228,16 @@ static bool take_if_relevant(void *ctx, const struct store_track *record)
     return search_take(s, record->number, kept);
 }
 
+static bool take_unless_ruled_out(void *ctx, const struct store_arrival *arrival)
+{
+    struct search *s = ((struct scan *)ctx)->s;
+
+    s->work += arrival->others.len / SEARCH_COPIED_PER_WORK;
+    if (arrival->record.time_ms >= s->since_ms && prefilter_rules_out(tracking_of(s), arrival))
+        return search_take(s, arrival->record.number, NULL);
+    return take_if_relevant(ctx, &arrival->record);
+}
+
 static int scan_arrivals(struct search *s, struct store *reader)
 {
     const char *key = tracking_of(s)->key;
@@ -254,7 +248,10 @@ static int scan_arrivals(struct search *s, struct store *reader)
     if (key)
         return store_scan_track_after(reader, slice_str(key), s->cursor, take_if_relevant, &scan);
     error = before ? X4_OK : store_find_track_since(reader, s->until_ms, &before);
-    return error ? error : store_scan_track_before(reader, before, take_if_relevant, &scan);
+    if (error)
+        return error;
+    return store_scan_arrivals(reader, before, prefilter_needs_others(s->filter),
+                               take_unless_ruled_out, &scan);
 }
 
 /* ---- loading --------------------------------------------------------------------------------- */

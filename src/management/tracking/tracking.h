@@ -41,6 +41,8 @@ struct tracking_search {
     unsigned rights;              /* the client's API permissions */
     bool is_at_report;            /* the records currently being listed belong to a report */
 
+    struct clue *outcome_clues[FILTER_VALUES_MAX]; /* for prefilter.c */
+
     /* The message being read, which may span several batches. */
     struct tracked_message message;
     int64_t after; /* number of the last record read for this message */

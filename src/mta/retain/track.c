@@ -16,19 +16,13 @@ enum {
 
 /* ---- records --------------------------------------------------------------------------------- */
 
-/* Only those who may read contents may see the excerpt. So it is hidden in the JSON detail as a
- * first member "kind". Every arrival has a real member of that name, and a JSON parser keeps only
- * the last of two. Thus no code that shows a detail can show the excerpt, not even a node of
- * release 0.2.0 that shares the database. */
-#define EXCERPT_OPENING "{\"kind\":\"="
-
 static void print_detail(struct slice excerpt, json_t *detail, struct buf *out)
 {
     uint8_t digits[(IPM_EXCERPT_MAX + 2) / 3 * 4];
     size_t brace;
 
     if (excerpt.len) {
-        buf_text(out, EXCERPT_OPENING);
+        buf_text(out, MTA_EXCERPT_OPENING);
         buf_append(out, digits, base64_write(excerpt, digits));
         buf_u8(out, '"');
     }
@@ -59,7 +53,7 @@ void mta_track_extend_excerpt(struct buf *kept, struct slice chunk)
 
 size_t mta_track_excerpt(struct slice detail, uint8_t to[IPM_EXCERPT_MAX])
 {
-    const struct slice opening = SLICE_LIT(EXCERPT_OPENING);
+    const struct slice opening = SLICE_LIT(MTA_EXCERPT_OPENING);
     const struct slice digits = slice_sub(detail, opening.len, (size_t)IPM_EXCERPT_MAX / 3 * 4);
     const uint8_t *end = slice_find(digits, SLICE_LIT("\""));
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "store/sqlite/sql.h"
 
+#include "store/arrivals.h"
 #include "store/checksum.h"
 #include "store/numbered.h"
 

@@ -4,6 +4,9 @@ import json
 
 import pytest
 
+from harness import random_filters
+from harness.api import Api
+from harness.console import trust
 from harness.gateway import DOMAIN, gateway_address, gateway_dn
 
 SUBJECTS_SEARCHED, ARCHIVE_SEARCHED = 20212, 20400
@@ -76,3 +79,31 @@ def test_orders_select_by_subject_and_identifier(mta):
     [two] = mta.ctl('track', '--subject', 'two')['messages']
     mta.ctl('queue', 'delete', '--message-id', two['ipm'], '--comment', 'as a job')
     assert sorted(item['state'] for item in mta.ctl('queue', 'list')['items']) == ['deferred', 'held']
+
+
+def test_ruling_records_out_before_parsing_changes_no_result(mta):
+    user = mta.place.user
+    people = {'jm': f'/G=Jurgen{user("Muller")}', 'Night Desk': f'/OU=Ops 24{user("4012345")}',
+              'street': user('*Stra{251}e'), 'away': user("O'Neil"),
+              **{f'm{n}': user(f'Member{n}') for n in range(40)}}
+    objects = {mta.place.mailbox(name): {'addresses': [address]} for name, address in people.items()}
+    objects[mta.place.mailbox('away')]['deputy'] = 'jm'
+    mta.ctl('apply', '-', text_input=json.dumps({'objects': objects}).encode())
+    mta.ctl('add', 'list', 'few', 'members=Night Desk,street', '--address', user('Few'))
+    mta.ctl('add', 'list', 'all', f'members={",".join(people)}', '--address', user('All'))
+    senders = [user('ann'), *list(people.values())[:4]]
+    recipients = [*senders, user('Few'), user('All'), user('Nobody'), '/S=Far/PRMD=X/ADMD=12 34/C=234/',
+                  f'/RFC-822=c(u)d(a)example.net{user("gw")}', f'/RFC-822=eve(a)exa(109)ple.net{user("gw")}']
+    subjects = ['Order 4711', 'Say "cheese" \\ now', 'Große Straße', 'Ёж in Zürich', '$5 #1', 'long ' * 40]
+    for n, recipient in enumerate(recipients * 2):
+        mta.send(senders[n % len(senders)], [recipient], subjects[n % len(subjects)], 'Hello',
+                 *['--content-id', f'Merger {n}'] * (n % 2))
+    mta.wait_idle()
+    typed = ['Jürgen Müller', 'night-desk', 'S=Straße', 'c_d@example.net', 'eve@example.net', 'A=1234',
+             'C=GB', 'Jurgen.Muller', 'm39', 'normal', 'x4i']
+    random_filters.compare(mta, 1, 400, typed)
+    assert len(tracked(mta, '--filter', 'to:night-desk')) == 6
+    assert len(tracked(mta, '--filter', 'to:eve@example.net')) == 2
+    viewer = Api(trust(mta).restart(), 'name=vera; role=viewer')
+    for term, count in ('to:night-desk', 6), ('from:ann', 5), ('to:Nobody', 2), ('merger', 0):
+        assert len(random_filters.found(viewer, '/v1/track/search', term)) == count, term

@@ -8,7 +8,7 @@ import types
 import pytest
 
 from conformance.test_recovery import Resumer
-from harness import p1client, p7client as p7
+from harness import p1client, p7client as p7, random_filters
 from harness.api import Api
 from harness.ber import decode, integer, tlv
 from harness.mta import wait_for
@@ -267,3 +267,8 @@ def test_guesses_about_peers_are_forgotten_and_a_discarded_message_is_held(upgra
         peers.wait_sent(mta, 'madrid')
         [again] = madrid.take()
     assert (again.identifier, again.content) == (discarded.identifier, discarded.content)
+
+
+@over()
+def test_ruling_records_out_before_parsing_changes_no_result(upgraded):
+    random_filters.compare(upgraded[0], 1, 60)

@@ -520,8 +520,11 @@ static void the_archive_reads_a_message_once_for_all_its_entries(void **state)
     (void)state;
     for (int i = 0; i < MANY / 2; i++)
         bench_submit(b, &(struct letter){.recipients = {ANN, JIM}}, SLICE_LIT("content"));
-    assert_int_equal(found(ARCHIVE, "to:jim"), MANY);
+    assert_int_equal(found(ARCHIVE, "-to:nobody"), 3 * MANY / 2);
     assert_int_equal(rows_loaded, MANY / 2);
+    /* A search by address first reads each envelope alone. */
+    assert_int_equal(found(ARCHIVE, "to:jim"), MANY);
+    assert_int_equal(rows_loaded, 2 * (MANY / 2));
 }
 
 static void the_other_entries_of_a_message_outlast_one_that_is_deleted(void **state)

@@ -1,0 +1,172 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Rules out tracked messages by the clues of a filter (search/clues.h), before any of their records
+ * is parsed. Negated terms rule out nothing here. */
+#include "management/tracking/prefilter.h"
+
+#include "api/spec/rights.h"
+#include "management/search/clues.h"
+#include "management/tracking/fields.h"
+#include "mta/retain/track.h"
+
+/* Returns clues that are the actions which can lead to the term's outcomes. */
+static struct clue *clues_of_outcome(struct tracking_search *t, const struct filter_term *term)
+{
+    struct clue **list = &t->outcome_clues[term->values->index];
+    const char *action, *outcome;
+
+    if (*list)
+        return *list;
+    for (size_t i = 0; track_outcome_at(i, &action, &outcome); i++) {
+        if (search_text_matches(term, outcome))
+            clues_add(&t->search, list, slice_str(action));
+    }
+    if (search_text_matches(term, "redirected")) /* by another MTA, according to its report */
+        clues_add(&t->search, list, SLICE_LIT("intended"));
+    if (search_text_matches(term, "report-overdue"))
+        clues_add(&t->search, list, SLICE_LIT("report-requests"));
+    return *list;
+}
+
+/* Returns the text after the end of the JSON string in which it begins. */
+static struct slice after_string(struct slice text)
+{
+    size_t at = 0;
+
+    while (at < text.len && text.p[at] != '"')
+        at += text.p[at] == '\\' ? 2 : 1;
+    return slice_from(text, at + 1);
+}
+
+/* A record with a clue takes longer, which shows in the cursor. So the excerpt and the content
+ * identifier are skipped for a user who may not read them. */
+static bool may_be_in_arrival(const struct tracking_search *t, struct clue *clues,
+                              struct slice detail)
+{
+    const struct slice label = SLICE_LIT("\"content-id\":\"");
+    const uint8_t *found;
+    size_t at;
+
+    if (t->rights & API_CONTENTS)
+        return clues_may_be_in(clues, detail);
+    if (slice_has_prefix(detail, MTA_EXCERPT_OPENING))
+        detail = after_string(slice_from(detail, strlen(MTA_EXCERPT_OPENING)));
+    found = slice_find(detail, label);
+    if (!found)
+        return clues_may_be_in(clues, detail);
+    at = (size_t)(found - detail.p);
+    return clues_may_be_in(clues, slice_sub(detail, 0, at)) ||
+           clues_may_be_in(clues, after_string(slice_from(detail, at + label.len)));
+}
+
+/* A message with a further arrival is never ruled out, because that has an excerpt of its own. */
+static bool may_be_in_any_record(const struct tracking_search *t, struct clue *clues,
+                                 const struct store_arrival *arrival)
+{
+    if (!arrival->has_all_others || slice_find(arrival->others, SLICE_LIT("\"kind\":")))
+        return true;
+    return may_be_in_arrival(t, clues, arrival->record.detail) ||
+           clues_may_be_in(clues, arrival->others);
+}
+
+static bool may_have_outcome(struct tracking_search *t, const struct filter_term *term,
+                             const struct store_arrival *arrival)
+{
+    struct clue *clues = clues_of_outcome(t, term);
+
+    return clues_may_be_in(clues, arrival->record.action) ||
+           may_be_in_any_record(t, clues, arrival);
+}
+
+static bool may_have_subject(struct search *s, const struct filter_term *term,
+                             const struct store_track *record)
+{
+    uint8_t excerpt[IPM_EXCERPT_MAX];
+    const size_t len = mta_track_excerpt(record->detail, excerpt);
+    struct slice subject;
+
+    return !ipm_excerpt_plain_subject(slice_make(excerpt, len), &subject) ||
+           clues_may_be_in(clues_of_text(s, term), subject);
+}
+
+/* A Message-ID is computed from the heading, so clues cannot rule it out. */
+static bool is_in_heading(struct tracking_search *t, const struct filter_term *term,
+                          const struct store_track *record)
+{
+    const struct heading heading = heading_tracked(&t->search, record, &t->texts);
+    const bool is_in = heading_subject_matches(term, &heading) ||
+                       heading_id_matches(&t->search, term, &heading) ||
+                       heading_reference_matches(term, &heading);
+
+    arena_reset(&t->texts);
+    return is_in;
+}
+
+static bool may_have_bare_word(struct tracking_search *t, const struct filter_term *term,
+                               const struct store_arrival *arrival)
+{
+    if (filter_text(term, arrival->record.mts_id))
+        return true;
+    if (may_be_in_any_record(t, clues_of_address(&t->search, term), arrival))
+        return true;
+    return t->search.sees_contents && is_in_heading(t, term, &arrival->record);
+}
+
+/* The default priority and the initial outcome are not written in any record. */
+static bool can_rule_out(const struct filter_term *term)
+{
+    struct filter_term whole = *term;
+
+    whole.whole = true;
+    if (term->negated)
+        return false;
+    if (term->field == OUTCOME)
+        return !search_text_matches(term, "on-its-way");
+    if (term->field == PRIORITY || term->field == FILTER_ANY_FIELD)
+        return !search_text_matches(&whole, "normal");
+    return true;
+}
+
+static bool may_match(struct tracking_search *t, const struct filter_term *term,
+                      const struct store_arrival *arrival)
+{
+    struct search *s = &t->search;
+
+    switch (term->field) {
+    case KIND:
+    case PRIORITY:
+    case CONTENT_ID:
+    case ATS:
+    case FILED: return may_be_in_arrival(t, clues_of_text(s, term), arrival->record.detail);
+    case FROM: return may_be_in_arrival(t, clues_of_address(s, term), arrival->record.detail);
+    case TO: return may_be_in_any_record(t, clues_of_address(s, term), arrival);
+    case CONNECTOR: return may_be_in_any_record(t, clues_of_text(s, term), arrival);
+    case OUTCOME: return may_have_outcome(t, term, arrival);
+    case SUBJECT: return may_have_subject(s, term, &arrival->record);
+    case FILTER_ANY_FIELD: return may_have_bare_word(t, term, arrival);
+    default: return true;
+    }
+}
+
+bool prefilter_rules_out(struct tracking_search *t, const struct store_arrival *arrival)
+{
+    if (!track_is_arrival(&arrival->record)) /* A report that was made here has other members. */
+        return false;
+    for (const struct filter_term *term = t->search.filter->terms; term; term = term->next) {
+        if (can_rule_out(term) && !may_match(t, term, arrival))
+            return true;
+    }
+    return false;
+}
+
+bool prefilter_needs_others(const struct filter *filter)
+{
+    for (const struct filter_term *term = filter->terms; term; term = term->next) {
+        const size_t field = term->field;
+        const bool spans_records =
+            field == TO || field == CONNECTOR || field == OUTCOME || field == FILTER_ANY_FIELD;
+
+        if (spans_records && can_rule_out(term))
+            return true;
+    }
+    return false;
+}
