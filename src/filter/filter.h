@@ -34,7 +34,7 @@ enum filter_reach {
 /* A word that listings show in place of an enumerated value, with hyphens for spaces. */
 struct filter_synonym {
     const char *shown; /* "a|b": a is shown, and b is also accepted; NULL ends a table */
-    const char *word;
+    const char *words; /* "x|y": it is shown in place of x, and a filter matches x or y */
 };
 
 struct filter_field {
@@ -56,6 +56,7 @@ struct filter_source {
     const char *text; /* NULL or empty: everything matches */
     const struct filter_field *fields;
     int64_t now_ms;
+    bool requires_fields; /* The caller rejects terms without a field, so errors suggest none. */
 };
 
 struct filter;

@@ -7,6 +7,7 @@
 #include "base/quantity.h"
 #include "base/words.h"
 #include "filter/term.h"
+#include "oraddr/labels.h"
 #include "text/caseless.h"
 
 #include <assert.h>
@@ -64,8 +65,9 @@ __attribute__((format(printf, 2, 3))) static int refuse_term(struct parser *p, c
 }
 
 /* Refuses a text that is none of the allowed words. The error begins with the text lead, lists the
- * words, and suggests the most similar one. */
-static int refuse_word(struct parser *p, const char *lead, const char *words, struct slice typed)
+ * words, and suggests the most similar one. If none is similar, it ends with the advice. */
+static int refuse_word(struct parser *p, const char *lead, const char *words, struct slice typed,
+                       const char *advice)
 {
     const struct slice meant = words_nearest(words, typed);
     struct buf list;
@@ -77,6 +79,8 @@ static int refuse_word(struct parser *p, const char *lead, const char *words, st
     words_print(words, &list);
     if (slice_present(meant))
         buf_printf(&list, "; did you mean %s?", p->error->meant);
+    else
+        buf_text(&list, advice);
     if (lead && buf_cstr(&list))
         error = refuse_term(p, "%s %s", lead, buf_cstr(&list));
     buf_free(&list);
@@ -87,13 +91,15 @@ static int refuse_field(struct parser *p, struct slice name)
 {
     const struct filter_field *field = p->source->fields;
     const char *names = field->name;
+    const char *advice =
+        p->source->requires_fields ? "" : "; to search for this text, put it in double quotes";
 
     while (names && (++field)->name)
         names = arena_printf(p->arena, "%s|%s", names, field->name);
     if (!names)
         return X4_ENOMEM;
     return refuse_word(p, arena_printf(p->arena, "unknown field %.*s: expected", SLICE_ARG(name)),
-                       names, name);
+                       names, name, advice);
 }
 
 static size_t find_field(const struct filter_field *fields, struct slice name)
@@ -110,26 +116,53 @@ static bool is_blank(char c)
     return c && strchr(BLANKS, c);
 }
 
+static bool resembles_field(const struct filter_field *fields, struct slice name)
+{
+    for (const struct filter_field *field = fields; field->name; field++) {
+        if (words_distance(name, slice_str(field->name)) <= 1)
+            return true;
+    }
+    return false;
+}
+
+/* Decides whether a term that begins with an unknown name and an operator is text to search for. A
+ * mistyped field must not pass as text, because the search would silently find nothing. */
+static bool is_search_text(const struct parser *p, struct slice name)
+{
+    enum { ATTRIBUTE_MAX = 4 }; /* letters of S, OU, PRMD */
+    const char *sign = p->at + name.len;
+
+    if (slice_find(name, SLICE_LIT("_"))) /* ORDER_NO=7, but not message_id:7 */
+        return !resembles_field(p->source->fields, name);
+    if (*sign == '=') /* S=Smith */
+        return name.len <= ATTRIBUTE_MAX && or_pair_ahead(slice_str(p->at));
+    if (*sign == ':' && is_blank(sign[1])) { /* "Failed: backup", but not "form: ann" */
+        const bool is_capitalized = ascii_lower(name.p[0]) != name.p[0];
+
+        return is_capitalized || !resembles_field(p->source->fields, name);
+    }
+    return false;
+}
+
 /* Reads "field:", "field=", "field>=" and the like, if the term begins with it. */
 static int read_field(struct parser *p, struct filter_term *term)
 {
-    enum { ATTRIBUTE_MAX = 4 }; /* letters of S, OU, PRMD */
     struct slice name = slice_make(p->at, 0);
     const struct filter_field *field;
+    size_t index;
     char sign;
 
-    while (ascii_is_alpha(name.p[name.len]) || name.p[name.len] == '-')
+    while (ascii_is_alpha(name.p[name.len]) || name.p[name.len] == '-' || name.p[name.len] == '_')
         name.len++;
+    index = find_field(p->source->fields, name);
     sign = p->at[name.len];
+    if (index != FILTER_ANY_FIELD && sign == '!' && p->at[name.len + 1] == '=')
+        return refuse_term(p, "the != operator is not supported; use -%.*s:VALUE", SLICE_ARG(name));
     if (name.len == 0 || !sign || !strchr(":=<>", sign))
         return X4_OK;
-    term->field = find_field(p->source->fields, name);
-    if (term->field == FILTER_ANY_FIELD) {
-        const bool is_attribute = sign == '=' && name.len <= ATTRIBUTE_MAX;  /* S=Smith */
-        const bool is_prefix = sign == ':' && is_blank(p->at[name.len + 1]); /* Re: Lunch */
-
-        return is_attribute || is_prefix ? X4_OK : refuse_field(p, name);
-    }
+    if (index == FILTER_ANY_FIELD)
+        return is_search_text(p, name) ? X4_OK : refuse_field(p, name);
+    term->field = index;
     field = &p->source->fields[term->field];
     p->at += name.len + 1;
     term->whole = sign == '=' || field->type == FILTER_WORD;
@@ -230,21 +263,10 @@ static bool read_quantity_text(struct parser *p, enum filter_type type, unsigned
     return true;
 }
 
-/* Replaces a word as listings show it, such as "not delivered", with the field's own value. */
-static void normalize_word(const struct filter_field *field, char text[FILTER_TEXT_MAX + 1])
-{
-    for (char *space = strchr(text, ' '); space; space = strchr(space, ' '))
-        *space = '-';
-    for (const struct filter_synonym *s = field->synonyms; s && s->shown; s++) {
-        if (words_index(s->shown, text) >= 0)
-            snprintf(text, FILTER_TEXT_MAX + 1, "%s", s->word);
-    }
-}
-
 static struct slice shown_word(const struct filter_field *field, struct slice word)
 {
     for (const struct filter_synonym *s = field->synonyms; s && s->shown; s++) {
-        if (slice_eq(slice_str(s->word), word))
+        if (words_find(s->words, word) == 0)
             return slice_make(s->shown, strcspn(s->shown, "|"));
     }
     return word;
@@ -268,8 +290,53 @@ static int refuse_value(struct parser *p, const struct filter_field *field, cons
     filter_shown_words(field, &words);
     if (buf_cstr(&words))
         error = refuse_word(p, arena_printf(p->arena, "%s must be", field->name), buf_cstr(&words),
-                            slice_str(typed));
+                            slice_str(typed), "");
     buf_free(&words);
+    return error;
+}
+
+static int add_value(struct parser *p, struct filter_term *term, struct slice text, int64_t number)
+{
+    struct filter_value *value = arena_alloc(p->arena, sizeof(*value));
+
+    if (!value)
+        return X4_ENOMEM;
+    if (p->values == FILTER_VALUES_MAX)
+        return refuse_term(p, "too many values in the filter (maximum %d)", FILTER_VALUES_MAX);
+    value->text = arena_dup(p->arena, text);
+    value->caseless = caseless_copy(text, p->arena);
+    value->number = number;
+    value->index = p->values++;
+    value->next = term->values;
+    term->values = value;
+    return slice_present(value->text) && slice_present(value->caseless) ? X4_OK : X4_ENOMEM;
+}
+
+/* Returns the enumerated values ("a|b") that a word stands for, or NULL if it is unknown. */
+static const char *values_of_word(const struct filter_field *field, const char *word)
+{
+    assert(field->words);
+    for (const struct filter_synonym *s = field->synonyms; s && s->shown; s++) {
+        if (words_index(s->shown, word) >= 0)
+            return s->words;
+    }
+    return words_index(field->words, word) >= 0 ? word : NULL;
+}
+
+/* The word may be typed as listings show it, such as "not delivered". */
+static int add_word(struct parser *p, struct filter_term *term, char *word)
+{
+    const struct filter_field *field = &p->source->fields[term->field];
+    const char *values;
+    int error = X4_OK;
+
+    for (char *space = strchr(word, ' '); space; space = strchr(space, ' '))
+        *space = '-';
+    values = values_of_word(field, word);
+    if (!values)
+        return refuse_value(p, field, word);
+    for (struct slice rest = slice_str(values); rest.len && !error;)
+        error = add_value(p, term, slice_take_until(&rest, '|'), 0);
     return error;
 }
 
@@ -277,32 +344,19 @@ static int read_value(struct parser *p, struct filter_term *term)
 {
     const struct filter_field *field =
         term->field == FILTER_ANY_FIELD ? &any_field : &p->source->fields[term->field];
-    struct filter_value *value = arena_alloc(p->arena, sizeof(*value));
     char text[FILTER_TEXT_MAX + 1];
+    int64_t number = 0;
 
-    if (!value)
-        return X4_ENOMEM;
     if (!read_quantity_text(p, field->type, term->relation, text) && !read_text(p, text))
         return refuse_term(p, "the closing quote is missing");
     /* An empty value would match everything, and commands act on what matches. */
     if (!*text)
         return refuse_term(p, "%s requires a value", field->name);
-    if (++p->values > FILTER_VALUES_MAX)
-        return refuse_term(p, "too many values in the filter (maximum %d)", FILTER_VALUES_MAX);
-    assert(field->type != FILTER_WORD || field->words);
     if (field->type == FILTER_WORD)
-        normalize_word(field, text);
-    if (field->type == FILTER_WORD && words_index(field->words, text) < 0)
-        return refuse_value(p, field, text);
-    if (field->type > FILTER_WORD &&
-        !read_quantity(field->type, text, p->source->now_ms, &value->number))
+        return add_word(p, term, text);
+    if (field->type > FILTER_WORD && !read_quantity(field->type, text, p->source->now_ms, &number))
         return refuse_term(p, "%s must be %s", field->name, types[field->type].expected);
-    value->text = arena_dup(p->arena, slice_str(text));
-    value->caseless = caseless_copy(slice_str(text), p->arena);
-    value->index = p->values - 1;
-    value->next = term->values;
-    term->values = value;
-    return slice_present(value->text) && slice_present(value->caseless) ? X4_OK : X4_ENOMEM;
+    return add_value(p, term, slice_str(text), number);
 }
 
 static int read_term(struct parser *p, struct filter *filter)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Inside oraddr/: labels and named values. */
+/* The labels and named values in the text form of an address. */
 #pragma once
 
 #include "base/ascii.h"

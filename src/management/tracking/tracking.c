@@ -27,7 +27,7 @@ static const struct filter_synonym shown_outcomes[] = {
     {"pending|queued|waiting", "on-its-way"},
     {"relayed|sent-on", "sent"},
     {"rejected", "refused"},
-    {"bounced", "returned"},
+    {"bounced", "returned|not-delivered"},
     {NULL},
 };
 static const struct filter_field fields[] = {

@@ -229,13 +229,23 @@ def test_outcomes_are_standard_at_a_terminal_and_accepted_in_filters(world):
     london.ctl('queue', 'return', '--all')
     waiting, failed = send(london, paris.place.user('bob')), send(london, london.place.user('nobody'))
     london.wait_reports('ann', 2)
-    for shown, piped, mts_id in (('relayed', 'sent', relayed), ('bounced', 'returned', bounced),
-                                 ('pending', 'on-its-way', waiting),
-                                 ('not delivered', 'not-delivered', failed)):
-        command = 'track', '--filter', f'outcome:"{shown}"'
-        assert [m['mts-id'] for m in london.ctl(*command)['messages']] == [mts_id]
-        assert f'  {shown}  ' in at_terminal(london, *command)[1]
-        assert f'  {piped}  ' in london.run(*command)[1]
+
+    def found(text):
+        return [m['mts-id'] for m in london.ctl('track', '--filter', text)['messages']]
+
+    for shown, piped, mts_ids in (('relayed', 'sent', [relayed]), ('bounced', 'returned', [bounced, failed]),
+                                  ('pending', 'on-its-way', [waiting]),
+                                  ('not delivered', 'not-delivered', [failed])):
+        text = f'outcome:"{shown}"'
+        assert found(text) == mts_ids
+        assert f'  {shown}  ' in at_terminal(london, 'track', '--filter', text)[1]
+        assert f'  {piped}  ' in london.run('track', '--filter', text)[1]
+    assert found('outcome:returned') == [bounced]
+    assert found('-outcome:bounced') == [relayed, waiting]
+    assert found('S=nobody') == [failed]
+    for text, hint in ('rule=Block', 'unknown field rule'), ('message_id:7', 'did you mean message-id?'):
+        status, listing, error = london.run('track', '--filter', text)
+        assert status and not listing and hint in error
 
 
 def test_severities_are_standard_only_at_a_terminal(mta):

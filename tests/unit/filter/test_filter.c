@@ -12,8 +12,9 @@
 
 enum { PRIORITY, TRIES, SIZE, AGE, SINCE, UNTIL, TO, REASON, HOUR = 3600000 };
 
+static const struct filter_synonym shown_priorities[] = {{"routine", "normal|non-urgent"}, {NULL}};
 static const struct filter_field fields[] = {
-    {"priority", FILTER_WORD, "urgent|normal|non-urgent"},
+    {"priority", FILTER_WORD, "urgent|normal|non-urgent", .synonyms = shown_priorities},
     {"tries", FILTER_NUMBER},
     {"size", FILTER_SIZE},
     {"age", FILTER_DURATION},
@@ -72,12 +73,12 @@ static void rows_are_matched(void **state)
         "to:\"\\\"x\\\", y\"", "to:bob,ann", "-to:bob", "-reason:*", "non-urgent", "-urgent",
         "priority:urgent,NON-urgent", "tries:3", "tries>=3 tries<4", "size:2K", "size<1MiB", "age>59m",
         "age<=1h", "since:-1h", "since:today", "since:2026-12-01T11:00Z", "until:30m",
-        "until:2026-12-02", "age<1 h 3 min", "size>1 KiB", "since:2h ago", NULL};
+        "until:2026-12-02", "age<1 h 3 min", "size>1 KiB", "since:2h ago", "priority:routine", NULL};
     static const char *const no[] = {
         "bob", "ann bob", "-ann", "to=ann", "to=aab", "to=*x", "to:ller*ann", "-to:bob,ann", "reason:*",
         "urgent", "priority:urgent", "tries>3", "size>2k", "age>1h", "since:-59m", "until:-1h",
         "until:today", "since:\"2026-12-01 11:00:01\"", "age>30m 3M", "size<1M 5G", "since:-2h 3D",
-        NULL};
+        "-priority:routine", "priority:normal", NULL};
     /* clang-format on */
 
     (void)state;
@@ -106,6 +107,9 @@ static void case_and_composition_do_not_matter(void **state)
                  {"Cafe\xcc\x81", "to=café", true},
                  {"Café", "cafe", false},
                  {"Re: Lunch, at noon", "Re: Lunch, at noon", true},
+                 {"Season: re: order_no=7", "Season: re: order_no=7", true},
+                 {"ref=7 to!", "\"ref=7\" to!", true},
+                 {"/PN=a/OU1=b/cn=c/PRMD=d/", "PN=a OU1=b cn=c prmd=d", true},
                  {"Lunch", "Re: Lunch", false},
                  {"Lunch", "Lunch, dinner", false},
                  {"Мир", "мор", false},
@@ -128,7 +132,13 @@ static void wrong_terms_are_pointed_at(void **state)
         {"ü priorty:urgent x", 2, 14, "priority",
          "unknown field priorty: expected priority, tries"},
         {"-priorty=urgent", 0, 15, "priority", "did you mean priority?"},
-        {"priority:urgnet", 0, 15, "urgent", "priority must be urgent, normal or non-urgent"},
+        {"priority:urgnet", 0, 15, "urgent", "priority must be urgent, routine or non-urgent"},
+        {"rule=Block", 0, 10, "", "to search for this text, put it in double quotes"},
+        {"szie=5", 0, 6, "size", "did you mean size?"},
+        {"cc=ann", 0, 6, "", "unknown field cc"},
+        {"raeson: busy", 0, 7, "reason", "did you mean reason?"},
+        {"rea_son:busy", 0, 12, "reason", "did you mean reason?"},
+        {"to!=ann", 0, 7, "", "use -to:VALUE"},
         {"to: ann", 0, 3, "", "to requires a value"},
         {"to:ann,", 0, 7, "", "to requires a value"},
         {"a - b", 2, 1, "", "a term requires a value"},
@@ -162,6 +172,10 @@ static void filters_are_bounded(void **state)
         text[2 * i] = ',';
     assert_null(parse(text + 1));
     assert_non_null(parse(text + 3));
+    /* Each value of a synonym counts, because callers index arrays by the number of a value. */
+    memcpy(&text[(size_t)2 * FILTER_VALUES_MAX], " priority:routine", sizeof(" priority:routine"));
+    assert_null(parse(text + 3));
+    assert_non_null(parse(text + 5));
 }
 
 static void scans_learn_what_they_can_skip(void **state)

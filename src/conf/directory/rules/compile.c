@@ -32,7 +32,8 @@ static const struct filter_field fields[] = {
 int conf_rule_parse(const struct conf_object *rule, struct arena *arena, const struct filter **out,
                     struct filter_error *error)
 {
-    const struct filter_source source = {.text = conf_str(rule, "condition"), .fields = fields};
+    const struct filter_source source = {
+        .text = conf_str(rule, "condition"), .fields = fields, .requires_fields = true};
 
     return filter_parse(&source, arena, out, error);
 }
