@@ -3,7 +3,7 @@ cli_needs = [dep_lib_file, dep_lib_ua, dep_lib_conf, dep_lib_filter, dep_lib_clo
 lib_cli = static_library('cli',
   ['mail/draft.c', 'mail/entry.c', 'mail/sending.c',
    'mail/amc_files.c',
-   'options/args.c', 'options/help.c', 'options/question.c', 'options/values.c',
+   'options/args.c', 'options/guess.c', 'options/help.c', 'options/question.c', 'options/values.c',
    'output/answer.c', 'output/captions.c',
    'output/full_screen.c', 'output/out.c', 'output/prompt.c', 'output/reader.c',
    'output/table.c', 'output/times.c'],

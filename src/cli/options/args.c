@@ -7,6 +7,7 @@
 #include "base/scan.h"
 #include "base/version.h"
 #include "base/words.h"
+#include "cli/options/guess.h"
 
 #include <assert.h>
 #include <string.h>
@@ -64,12 +65,29 @@ static const struct option_spec *any_option(const struct args *args, const char 
     return spec;
 }
 
+static bool has_excess_words(const struct args *args, const struct command *command, size_t used)
+{
+    size_t most = *command->words ? 1 : 0;
+
+    for (const char *c = command->words; *c; c++)
+        most += *c == ' ';
+    return args->word_count > used + most && !strstr(command->words, "...");
+}
+
 static void complain_of_option(const struct args *args, const char *option)
 {
     size_t used;
     const struct command *command = find_command(args, &used);
+    const bool is_guess_possible = !command || has_excess_words(args, command, used);
     struct buf list;
 
+    /* If the command is wrong, its options are not the mistake. */
+    if (is_guess_possible && guess_correct(args))
+        return;
+    if (!command && args->word_count >= 2 && strcmp(args->word[0], "help") != 0) {
+        help_refuse_command(args);
+        return;
+    }
     buf_init(&list, LIMIT_EVENT_TEXT);
     for (size_t i = 0; command && i < COMMAND_OPTIONS && command->option[i].name; i++)
         buf_printf(&list, "%s--%s", list.len ? ", " : "", command->option[i].name);
@@ -149,19 +167,21 @@ static bool take_all(struct args *args, int argc, char **argv)
 
 static bool check_words(struct args *args, const struct command *command, size_t used)
 {
-    size_t least = 0, most = 0;
+    const bool has_too_many = has_excess_words(args, command, used);
+    size_t least = 0;
 
+    if (has_too_many && guess_correct(args))
+        return false;
     for (const char *word = command->words; *word; word += strspn(word, " ")) {
         least += *word != '[';
-        most++;
         word += strcspn(word, " ");
     }
     assert(used <= args->word_count);
     args->word_count -= used;
     memmove(args->word, args->word + used, args->word_count * sizeof(args->word[0]));
-    if (args->word_count >= least && (args->word_count <= most || strstr(command->words, "...")))
+    if (args->word_count >= least && !has_too_many)
         return true;
-    if (most == 0)
+    if (!*command->words)
         complain(0, "%s: unexpected argument '%s'; see %s %s --help", command->name, args->word[0],
                  program_name, command->name);
     else
@@ -216,6 +236,7 @@ bool args_parse(struct args *args, const struct program *program, int argc, char
     bool helps;
 
     args->program = program;
+    args->argv = argv;
     if (!take_all(args, argc, argv))
         return false;
     if (args_option(args, "brief"))

@@ -5,6 +5,7 @@
 
 #include "base/limits.h"
 #include "base/words.h"
+#include "cli/options/guess.h"
 
 #include <string.h>
 
@@ -229,6 +230,8 @@ bool help_refuse_command(const struct args *args)
     const char *typed = args->word_count ? args->word[0] : NULL;
     struct buf meant;
 
+    if (guess_correct(args))
+        return false;
     buf_init(&meant, LIMIT_EVENT_TEXT);
     if (typed)
         put_meant(args, typed, &meant);

@@ -22,17 +22,28 @@ struct synonym {
     char *former, *present;
 };
 
+/* A command that does not exist but that users are likely to try, with its correction. */
+struct guess {
+    const char *verbs; /* "delete|remove" */
+    const char *nouns; /* one of these precedes or follows the verb; NULL: only the verb is typed */
+    const char *command;       /* replaces the verb and the noun */
+    bool appends_noun;         /* The noun follows the command, as in "delete --class rule". */
+    const char *last_argument; /* added at the end of the line; may be NULL */
+};
+
 struct program {
     const struct command *commands;           /* terminated by an entry without a name */
     const struct option_spec *global_options; /* terminated by an entry without a name */
     const char *const *headings;              /* help heading of each group; NULL-terminated */
     const char *examples;                     /* lines for the help */
     const struct synonym *synonyms;           /* optional; terminated by an empty entry */
+    const struct guess *guesses;              /* likewise; the first match applies */
 };
 
 enum { ARGS_MAX = 4096 };
 struct args {
     const struct program *program;
+    char **argv; /* the whole command line, NULL-terminated */
     const struct command *command;
     struct given_option {
         const struct option_spec *spec;

@@ -137,7 +137,7 @@ void suggest_with_socket(const char *path)
 }
 
 /* Names and addresses come from strangers, and must stay one word when the line is pasted. */
-static void put_shell_word(const char *word, struct buf *out)
+void put_shell_word(const char *word, struct buf *out)
 {
     static const char plain[] =
         "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.,:/@=+";

@@ -44,7 +44,30 @@ static const char examples[] = "  $ x400ctl status\n"
 static char remains[] = "remains", orphans[] = "orphans"; /* not const, like the words of argv */
 static const struct synonym synonyms[] = {{remains, orphans}, {NULL, NULL}};
 
-static const struct program x400ctl = {commands, global_options, headings, examples, synonyms};
+#define CLASSES "rule|connector|mailbox|list|contact|alias|gateway|stack|account"
+#define DELETE  "delete|del|remove|rm"
+#define LIST    "list|ls|get|show"
+
+static const struct guess guesses[] = {
+    {"list|ls", "rule", "rules"},
+    {LIST, "rules", "rules"},
+    {LIST, "connectors", "connector list"},
+    {LIST, "mailboxes", "mailbox list"},
+    {"list|ls", "contact|alias|stack|account", "show --class", .appends_noun = true},
+    {"show|get", CLASSES, "show --class", .appends_noun = true},
+    {DELETE, CLASSES, "delete --class", .appends_noun = true},
+    {"rename", CLASSES, "rename --class", .appends_noun = true},
+    {"set|edit|modify", CLASSES, "set --class", .appends_noun = true},
+    {"enable", "rule", "set --class rule", .last_argument = "enabled=true"},
+    {"disable", "rule", "set --class rule", .last_argument = "enabled=false"},
+    {"create|new", "rule|connector|mailbox|list|contact|alias|gateway", "add",
+     .appends_noun = true},
+    {"get", NULL, "show"},
+    {NULL},
+};
+
+static const struct program x400ctl = {commands, global_options, headings,
+                                       examples, synonyms,       guesses};
 
 /* A site without tables is asked only once, and a long list is not held up for ever. */
 static const char *ask_user_letters(void *ctl, const char *address)

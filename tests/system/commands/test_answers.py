@@ -2,6 +2,7 @@
 """x400ctl answers people in sentences, and gives scripts its listings."""
 import os
 import re
+import shlex
 import subprocess
 
 import pytest
@@ -144,11 +145,34 @@ def test_a_peer_that_is_down(world):
 
 @pytest.mark.parametrize('typed, hint', [('stauts', 'did you mean status?'), ('hold', 'mean queue hold?'),
                                          ('queue hodl', 'mean queue hold?'), ('help trak', 'mean track?'),
+                                         ('queue hodl --all', 'mean queue hold?'),
+                                         ('queue --all hold', 'options must come after the command'),
+                                         ('mailbox delete ann 1 --al', 'unknown option --al'),
+                                         ('delete ann bob', 'usage: x400ctl delete NAME'),
                                          ('probe --from S=a;C=GB', 'at least one --to is required')])
 def test_a_mistake_gets_a_hint(typed, hint):
     done = subprocess.run([X400CTL, *typed.split()], capture_output=True, text=True, timeout=HANGS,
                           env={**os.environ, 'X400_SOCKET': os.devnull}, check=False)
     assert done.returncode == 2 and hint in done.stderr
+
+
+def test_a_guessed_command_leads_to_a_line_that_works(world):
+    london, _ = world.pair()
+    london.ctl('add', 'rule', 'to paris', 'from:bob', '--hold')  # has the same name as the connector
+    for typed, correct in (
+            ('rule list', 'rules'), ('get', 'show'), ('get --class rule', 'show --class rule'),
+            ('get ann', 'show ann'), ('contact list', 'show --class contact'),
+            ('get connectors', 'connector list'), ('create mailbox cy', 'add mailbox cy'),
+            ('mailbox rename cy di', 'rename --class mailbox cy di'),
+            ('show rule to-paris', 'show --class rule to-paris'),
+            ('rule disable to-paris', 'set --class rule to-paris enabled=false'),
+            ("connector delete 'to paris' --dry-run", "delete --class connector 'to paris' --dry-run"),
+            ("delete rule 'to paris'", "delete --class rule 'to paris'")):
+        status, _, error = london.run(*shlex.split(typed))
+        assert status == 2
+        assert error.endswith(f': no such command; use: x400ctl --socket {london.socket} {correct}\n')
+        assert london.run(*shlex.split(correct))[0] == 0, correct
+    assert 'to paris' in london.run('connector', 'list')[1] and 'to paris' not in london.run('rules')[1]
 
 
 def test_descriptions_below_one_heading_begin_in_one_column():
