@@ -293,6 +293,7 @@ static bool take_if_recent(void *ctx, const struct store_event *event)
 
     if (event->seq > e->newest)
         e->newest = event->seq;
+    e->search.reached_ms = event->time_ms;
     return event->seq > e->after && event->time_ms >= e->search.since_ms && take_event(e, event);
 }
 

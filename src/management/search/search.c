@@ -332,6 +332,8 @@ static bool end_pass(struct search *s)
     if (!is_exhausted && !p->is_full && s->rows_left > 0 && !is_time_up)
         return false;
     s->next = is_exhausted ? 0 : s->cursor;
+    if (!is_between_scans) /* The scan is ahead of the cursor. */
+        s->reached_ms = 0;
     s->cursor = 0;
     p->at = p->count = p->work = 0;
     p->is_full = false;
@@ -364,6 +366,8 @@ static void print_end(struct search *s, struct buf *out)
 {
     json_t *rest = s->rest ? s->rest(s) : NULL;
 
+    if (s->reached_ms && !json_is_null(json_object_get(rest, "next")))
+        json_object_set_new(rest, "reached-ms", json_integer(s->reached_ms));
     if (s->rest)
         control_print_rest(rest, out);
     else

@@ -97,6 +97,7 @@ struct search {
     bool (*offer_stored)(struct search *s, void *row, const struct store_row *stored);
 
     int64_t next;       /* after a pass, the cursor for the next page, or 0 if there is none */
+    int64_t reached_ms; /* time of the last row; set by a scan() that goes back in time */
     bool scan_has_more; /* set by a scan() that returns early although rows remain */
     size_t work;        /* work units used in the current batch */
     size_t work_limit;  /* work limit at which a running load() stops */

@@ -379,6 +379,7 @@ static bool take(void *ctx, const struct store_delivery *delivery)
         kept->delivery.envelope = search_keep_text(s, delivery->envelope);
     }
     json_decref(row.json);
+    s->reached_ms = delivery->delivered_ms;
     return search_take(s, delivery->id, kept);
 }
 

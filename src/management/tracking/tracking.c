@@ -232,6 +232,7 @@ static bool take_unless_ruled_out(void *ctx, const struct store_arrival *arrival
 {
     struct search *s = ((struct scan *)ctx)->s;
 
+    s->reached_ms = arrival->record.time_ms;
     s->work += arrival->others.len / SEARCH_COPIED_PER_WORK;
     if (arrival->record.time_ms >= s->since_ms && prefilter_rules_out(tracking_of(s), arrival))
         return search_take(s, arrival->record.number, NULL);

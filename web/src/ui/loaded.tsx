@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ComponentChildren } from 'preact';
 import type { ApiError } from '../api';
-import type { Resource } from '../resource';
+import { plural } from '../format';
+import type { Results, Search } from '../search';
 import { Button } from './button';
 import { Copy } from './copy';
 import { Empty, Notice } from './layout';
-import { Text } from './values';
+import { Text, Time } from './values';
 
 export function ErrorNotice({ error, retry }: { error?: ApiError; retry?: () => void }) {
   if (!error) return null;
@@ -32,9 +33,71 @@ export function Skeleton() {
   return <div class="skeleton" role="progressbar" aria-label="Loading" />;
 }
 
+function NotSearched({ results }: { results?: Results }) {
+  const reached = results?.['reached-ms'];
+  if (!reached) return null;
+  return (
+    <>
+      Records before <Time ms={reached} /> have not been searched.
+    </>
+  );
+}
+
+/** For a search that has stopped before the oldest record. */
+export function Incomplete({ results, more }: { results: Results; more: () => void }) {
+  return (
+    <div class="row">
+      <span>
+        The results are incomplete. <NotSearched results={results} />
+      </span>
+      <Button small kind="quiet" onClick={more}>
+        Search further back
+      </Button>
+    </div>
+  );
+}
+
+export function SearchProgress({ search }: { search: Search<unknown> }) {
+  if (!search.unfinished) return null;
+  const { isCancelled, partial, cancel } = search.unfinished;
+  const reached = partial?.['reached-ms'];
+  if (isCancelled)
+    return (
+      <Notice
+        tone="warn"
+        actions={
+          <Button small onClick={search.reload}>
+            Search again
+          </Button>
+        }
+      >
+        The search was cancelled, so the results are incomplete. <NotSearched results={partial} />
+      </Notice>
+    );
+  return (
+    <Notice
+      tone="busy"
+      actions={
+        <Button small onClick={cancel}>
+          Cancel search
+        </Button>
+      }
+    >
+      Still searching
+      {reached && (
+        <>
+          , now at <Time ms={reached} />
+        </>
+      )}
+      {partial && `: ${plural(partial.items.length, 'result')} so far`}.
+      {reached && ' Specify a time range to speed up the search.'}
+    </Notice>
+  );
+}
+
 /** Loading, errors and outages of a resource. A wrong filter is left to the FilterBox. */
 export function Loaded<T>(props: {
-  resource: Resource<T>;
+  resource: Search<T>;
   children: (data: T) => ComponentChildren;
 }) {
   const { data, error, loading, reload } = props.resource;
@@ -46,6 +109,7 @@ export function Loaded<T>(props: {
       {error && !error.outage && !error.body.filter && (
         <ErrorNotice error={error} retry={final ? undefined : reload} />
       )}
+      <SearchProgress search={props.resource} />
       {shown && props.children(data)}
       {!shown && loading && <Skeleton />}
       {!shown && error?.outage && (

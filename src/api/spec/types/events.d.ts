@@ -230,20 +230,35 @@ declare namespace Api {
 
   /**
    * A search may return early to limit its run time. Keep requesting pages until `next` is null.
+   * A page that returns early has reached-ms, the time back to which records were searched.
    */
   interface Routes {
     'GET /v1/track': {
-      answer: TrackRecord[] | { messages: TrackedMessage[]; next: Integer | null };
+      answer:
+        | TrackRecord[]
+        | { messages: TrackedMessage[]; next: Integer | null; 'reached-ms'?: Instant };
     };
     'GET /v1/track/search': {
-      answer: { items: TrackedMessage[]; 'retention-days': Integer; next: Integer | null };
+      answer: {
+        items: TrackedMessage[];
+        'retention-days': Integer;
+        next: Integer | null;
+        'reached-ms'?: Instant;
+      };
     };
     'GET /v1/track/fields': { answer: FilterField[] };
     'GET /v1/events': { answer: LoggedEvent[] };
-    'GET /v1/events/search': { answer: { items: Event[]; newest: Integer; next: Integer | null } };
+    'GET /v1/events/search': {
+      answer: { items: Event[]; newest: Integer; next: Integer | null; 'reached-ms'?: Instant };
+    };
     /** A group may appear again on the next page. In that case, add up its counts. */
     'GET /v1/events/groups': {
-      answer: { items: EventGroup[]; newest: Integer; next: Integer | null };
+      answer: {
+        items: EventGroup[];
+        newest: Integer;
+        next: Integer | null;
+        'reached-ms'?: Instant;
+      };
     };
     'GET /v1/events/fields': { answer: FilterField[] };
     'GET /v1/events/catalogue': { answer: EventKind[] };

@@ -299,6 +299,8 @@ declare namespace Api {
      * The cursor of the next page; null at the end. A page can be short or empty before the end.
      */
     next: string | null;
+    /** If the page ends early: the time back to which the archive was searched. */
+    'reached-ms'?: Instant;
     enabled: boolean;
     'retention-days': Integer;
   }

@@ -147,6 +147,12 @@ static int64_t upload_length(const struct upload *upload)
     return (int64_t)(upload->body.len + upload->rest.len);
 }
 
+static bool keep_waiting(void *progress)
+{
+    progress_show(progress);
+    return true;
+}
+
 /* NULL: the request has failed. */
 static struct api_call *open_call(struct request *r)
 {
@@ -157,7 +163,9 @@ static struct api_call *open_call(struct request *r)
                                         .headers = {{"Content-Type", r->upload.content_type},
                                                     {"Idempotency-Key", r->idempotency_key}},
                                         .length = upload_length(&r->upload),
-                                        .patience_s = r->patience_s};
+                                        .patience_s = r->patience_s,
+                                        .keep_waiting = keep_waiting,
+                                        .ctx = &r->progress};
     struct api_call *call = request.target ? api_call_open(&request) : NULL;
 
     if (request.target && !call)
@@ -204,6 +212,7 @@ static int read_answer(struct request *r, struct api_call *call)
     const char *type = api_call_header(call, "Content-Type");
     const bool is_json = type && strncmp(type, json, strlen(json)) == 0;
 
+    progress_hide(&r->progress);
     r->is_incomplete =
         slice_eq(slice_str(api_call_header(call, "X400-Incomplete")), SLICE_LIT("yes"));
     x4_json_replace(&r->json, is_json ? x4_json_parse(buf_view(&r->content)) : NULL);

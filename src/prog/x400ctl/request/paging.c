@@ -11,6 +11,9 @@ bool request_next_page(struct request *r, const char *cursor_name)
 
     if (r->is_sent && (!next || json_is_null(next)))
         return false;
+    if (!r->is_sent && strcmp(r->method, "GET") == 0)
+        progress_begin(&r->progress);
+    r->progress.reached_ms = x4_json_int(r->json, "reached-ms");
     if (json_is_integer(next))
         request_add_int(r, cursor_name, json_integer_value(next));
     else

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Fetches lists that the daemon returns in pages. A page may be short or even empty, because the
  * MTA limits how long it searches for one request. Only the page's member "next" says whether the
- * list goes on. */
+ * list goes on. While a slow list is being fetched, a terminal shows the progress. */
 #pragma once
 
 #include "prog/x400ctl/request/request.h"

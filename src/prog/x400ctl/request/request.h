@@ -13,6 +13,7 @@
 
 #include "ipm/source/source.h"
 #include "prog/x400ctl/options/options.h"
+#include "prog/x400ctl/request/progress.h"
 
 enum { PATH_MAX_LEN = 8000 }; /* maximum length of a request's path and query */
 
@@ -37,6 +38,7 @@ struct request {
     struct buf json_body; /* storage for upload.body when the body is JSON */
     /* If set, request_change() applies it to the answer that --json prints. */
     void (*rearrange)(json_t *answer);
+    struct progress progress; /* of a paged search */
 
     /* The last answer. */
     bool is_sent;

@@ -16,6 +16,7 @@ import {
   Loaded,
   Notice,
   quoteValue,
+  SearchProgress,
   Section,
   Split,
   State,
@@ -151,6 +152,12 @@ function Elsewhere(props: { gateway: string; filter: string; onHits: (has: boole
     props.onHits(hasHits);
     return () => props.onHits(false);
   }, [hasHits]);
+  if (list.unfinished)
+    return (
+      <Section title={`In the journal of ${gateway}`}>
+        <SearchProgress search={list} />
+      </Section>
+    );
   if (list.loading) return <p>Searching the journal of {gateway}…</p>;
   if (list.error)
     return (
@@ -218,7 +225,6 @@ export function Journal(props: { gateway: string; others: string[]; id?: Api.Id 
   const q = param('q').trim();
   const filter = /^\[.*\]$/.test(q) ? `id:${quoteValue(q)}` : q;
   const [tracking, setTracking] = useState<string>();
-  const [reached, setReached] = useState<{ filter: string; ms?: number }>();
   const [hits, setHits] = useState<Record<string, boolean>>({});
   const fields = useApi('GET /v1/aftn/journal/fields').data;
   const { list, pager } = usePaging(
@@ -226,7 +232,6 @@ export function Journal(props: { gateway: string; others: string[]; id?: Api.Id 
     async (query, signal) => {
       const page = await call('GET /v1/aftn/journal', { query: { ...query, gateway }, signal });
       setTracking(page.tracking);
-      setReached({ filter, ms: page.next ? page['reached-ms'] : undefined });
       return page;
     },
     [ordersGiven.value],
@@ -246,12 +251,6 @@ export function Journal(props: { gateway: string; others: string[]; id?: Api.Id 
         chips={CHIPS}
         placeholder="Origin, AFTN address, sequence number (BIA0123) or MTS identifier"
       />
-      {list.loading && filter && reached?.filter === filter && reached.ms && (
-        <p>
-          Still searching, now at <Time ms={reached.ms} />. Specify a time range or an address to
-          speed up the search.
-        </p>
-      )}
       {filter &&
         list.error?.status !== 400 &&
         others.map((name) => (

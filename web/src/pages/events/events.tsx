@@ -16,6 +16,7 @@ import {
   Empty,
   FilterBox,
   Grid,
+  Incomplete,
   Loaded,
   PageHead,
   SelectionBar,
@@ -138,7 +139,7 @@ function useStill(fresh: Rows, view?: string): Rows {
   return held.current.shown;
 }
 
-function Totals({ rows, unseen, more }: { rows: Rows; unseen: number; more: () => void }) {
+function Totals({ rows, unseen }: { rows: Rows; unseen: number }) {
   const of = (severity: Api.Severity) =>
     sum(rows.items.filter((row) => row.last.severity === severity));
   return (
@@ -147,11 +148,6 @@ function Totals({ rows, unseen, more }: { rows: Rows; unseen: number; more: () =
         {plural(of('error'), 'error')}, {plural(of('warning'), 'warning')}, {count(of('info'))}{' '}
         informational{rows.next && ' so far'}
       </span>
-      {rows.next && (
-        <Button small kind="quiet" onClick={more}>
-          Search further back
-        </Button>
-      )}
       <div class="actions">
         {unseen > 0 && <span class="badge">{count(unseen)} new</span>}
         <Button small kind="quiet" onClick={() => (paused.value = !paused.value)}>
@@ -163,7 +159,7 @@ function Totals({ rows, unseen, more }: { rows: Rows; unseen: number; more: () =
 }
 
 function List(props: { list: ReturnType<typeof useEvents>; fresh: Rows; seq?: string }) {
-  const { view, loadMore } = props.list;
+  const { view, loadMore, unfinished } = props.list;
   const { grouped } = props.fresh;
   const rows = useStill(props.fresh, view);
   const selection = useSelection(view);
@@ -171,14 +167,15 @@ function List(props: { list: ReturnType<typeof useEvents>; fresh: Rows; seq?: st
   const id = ({ last }: Row) => (grouped ? groupKey(last) : String(last.seq));
   const chosen = seenIn(rows.items.filter((row) => selection.has(id(row))));
   const current = rows.items.find(({ last }) => String(last.seq) === props.seq);
-  const empty = (
+  const empty = !rows.next && (
     <Empty title="No matching events" action={<a href={withParams({ q: '' })}>Show all events</a>}>
       New events appear automatically. For the delivery status of a message, see Track.
     </Empty>
   );
   return (
     <>
-      <Totals rows={rows} unseen={sum(props.fresh.items) - sum(rows.items)} more={loadMore} />
+      <Totals rows={rows} unseen={sum(props.fresh.items) - sum(rows.items)} />
+      {rows.next && !unfinished && <Incomplete results={rows} more={loadMore} />}
       <Grid
         main
         label="Events"
@@ -187,7 +184,7 @@ function List(props: { list: ReturnType<typeof useEvents>; fresh: Rows; seq?: st
         {...{ id, card, view, selection, empty }}
         href={({ last }) => `/events/${last.seq}${url.value.search}`}
         current={current && id(current)}
-        onMore={grouped ? undefined : loadMore}
+        onMore={grouped || unfinished ? undefined : loadMore}
       />
       {(selection.all || selection.ids.length > 0) && (
         <SelectionBar selection={selection} total={rows.items.length}>

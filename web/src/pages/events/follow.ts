@@ -4,7 +4,7 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import { call, type Answer } from '../../api';
 import type { Query } from '../../format';
 import { recoveries, useLiveEvents } from '../../live';
-import { useLoad } from '../../resource';
+import { useSearch } from '../../search';
 import { notesChanged } from './notes-changed';
 import { collect, joinGroups } from './search';
 import { isOpen } from './words';
@@ -47,7 +47,9 @@ export function useEvents(filter: string, grouped: boolean, page = PAGE) {
   const [more, setMore] = useState({ question, wanted: page });
   const known = useRef<{ version: string; at: number; rows: Rows; more: unknown }>();
 
-  async function load(signal: AbortSignal): Promise<Rows> {
+  const joined = (rows: Rows) => (grouped ? { ...rows, items: joinGroups(rows.items) } : rows);
+
+  async function load(signal: AbortSignal, report: (partial: Rows) => void): Promise<Rows> {
     const limit = grouped ? null : page;
     const ask = (cursor?: number, after?: number) =>
       askFor(grouped, { filter, limit, cursor, after }, signal);
@@ -56,16 +58,19 @@ export function useEvents(filter: string, grouped: boolean, page = PAGE) {
     let rows = await ask(undefined, old?.rows.newest);
     const continues = old && !rows.next;
     if (continues)
-      rows = { ...rows, items: rows.items.concat(old.rows.items), next: old.rows.next };
+      rows = { ...old.rows, items: rows.items.concat(old.rows.items), newest: rows.newest };
     if (!continues || old.more !== more)
-      rows = await collect(ask, more.question === question ? more.wanted : page, rows);
-    if (grouped) rows = { ...rows, items: joinGroups(rows.items) };
+      rows = await collect(ask, more.question === question ? more.wanted : page, {
+        begun: rows,
+        report: (partial) => report(joined(partial)),
+      });
+    rows = joined(rows);
     known.current = { version, at: continues ? old.at : Date.now(), rows, more };
     return rows;
   }
 
-  const list = useLoad(question, load, { on: [version, more], every: AFRESH_MS });
-  useNewEvents(list.reload);
+  const list = useSearch(question, load, { on: [version, more], every: AFRESH_MS });
+  useNewEvents(list.refresh);
   function loadMore() {
     if (list.data?.next) setMore({ question, wanted: list.data.items.length + page });
   }

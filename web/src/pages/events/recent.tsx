@@ -19,7 +19,13 @@ export function RecentEvents({ filter, limit = 5 }: { filter: string; limit?: nu
               </span>
             </a>
           ))}
-          {!items.length && <p class="dim">No matching events.</p>}
+          {!items.length && (
+            <p class="dim">
+              {next
+                ? 'No recent events match. Older events were not searched.'
+                : 'No matching events.'}
+            </p>
+          )}
           {(next || items.length > limit) && (
             <p>
               <a href={listHref(filter)}>Show all</a>

@@ -2,11 +2,12 @@
 // Searches of events and tracking, whose answers end where the MTA has looked long enough.
 import { call } from '../../api';
 import { count } from '../../format';
+import type { Results } from '../../search';
 import type { Cell } from '../../text';
 import { iso } from '../../time';
 import { downloadCsv, toast } from '../../ui';
 
-export interface Found<T> {
+export interface Found<T> extends Results {
   items: T[];
   /** null: these are all. */
   next: number | null;
@@ -16,16 +17,24 @@ export interface Found<T> {
 const ANSWERS_MOST = 10;
 export const EXPORTED_MOST = 10_000;
 
+interface Collecting<A> {
+  /** The results to continue from. */
+  begun?: A;
+  report?: (partial: A) => void;
+  maxRequests?: number;
+}
+
 /** Asks until there are `wanted` items. The other members are those of the first answer. */
 export async function collect<A extends Found<unknown>>(
   ask: (cursor?: number) => Promise<A>,
   wanted: number,
-  begun?: A,
+  { begun, report, maxRequests = ANSWERS_MOST }: Collecting<A> = {},
 ): Promise<A> {
   let found = begun ?? (await ask());
-  for (let n = 1; n < ANSWERS_MOST && found.next && found.items.length < wanted; n++) {
-    const { items, next } = await ask(found.next);
-    found = { ...found, items: found.items.concat(items), next };
+  for (let n = 1; n < maxRequests && found.next && found.items.length < wanted; n++) {
+    report?.(found);
+    const { items, next, 'reached-ms': reached } = await ask(found.next);
+    found = { ...found, items: found.items.concat(items), next, 'reached-ms': reached };
   }
   return found;
 }

@@ -3,11 +3,12 @@
 import { useState } from 'preact/hooks';
 import { count, type Query } from '../../format';
 import { useLoad } from '../../resource';
+import { useSearch, type Results } from '../../search';
 import { Button } from '../../ui';
 
 const ROWS = 100;
 
-interface Page<T> {
+interface Page<T> extends Results {
   items: T[];
   next: string | null;
   total?: number;
@@ -26,23 +27,23 @@ export function usePaging<T>(
   const view = JSON.stringify([filter, sort]);
   const [turned, setTurned] = useState({ view, cursors: [] as string[] });
   const cursors = turned.view === view ? turned.cursors : [];
-  async function fill(signal: AbortSignal): Promise<Page<T>> {
-    const page: Page<T> = { items: [], next: cursors.at(-1) ?? null };
-    do {
+  async function fill(signal: AbortSignal, report: (partial: Page<T>) => void): Promise<Page<T>> {
+    let page: Page<T> = { items: [], next: cursors.at(-1) ?? null };
+    for (;;) {
       const part = await load(
         { filter, sort, cursor: page.next, limit: ROWS - page.items.length },
         signal,
       );
-      page.items.push(...part.items);
-      page.next = part.next;
-    } while (page.next && page.items.length < ROWS);
-    return page;
+      page = { ...part, items: page.items.concat(part.items) };
+      if (!page.next || page.items.length >= ROWS) return page;
+      report(page);
+    }
   }
-  const list = useLoad(JSON.stringify([view, cursors.at(-1)]), fill, {
+  const list = useSearch(JSON.stringify([view, cursors.at(-1)]), fill, {
     every: filter || sort || audited ? 0 : 3000,
     on,
   });
-  const next = list.data?.next;
+  const next = list.unfinished?.isCancelled ? null : list.data?.next;
   const paged = Boolean(next) || cursors.length > 0;
   // Asked for apart, so that the rows do not wait for it.
   const counted = useLoad(

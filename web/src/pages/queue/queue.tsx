@@ -5,8 +5,9 @@ import { call } from '../../api';
 import { count, nameOf, plural } from '../../format';
 import { live } from '../../live';
 import type { PageProps } from '../../pages';
-import { useApi, useLoad } from '../../resource';
+import { useApi } from '../../resource';
 import { param, setParams, url, withParams } from '../../router';
+import { useSearch } from '../../search';
 import { iso } from '../../time';
 import {
   Button,
@@ -65,7 +66,7 @@ function useQueue(question: Question) {
     setTookSeconds(Math.floor((performance.now() - began) / 1000));
     return page;
   }
-  const list = useLoad(view, load, { every: seconds * 1000, on: [limit, queueChanges.value] });
+  const list = useSearch(view, load, { every: seconds * 1000, on: [limit, queueChanges.value] });
   function more() {
     if (list.data?.next) setWanted({ view, limit: Math.min(2 * limit, MOST_ROWS) });
   }

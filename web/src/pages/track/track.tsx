@@ -3,8 +3,9 @@ import { useRef } from 'preact/hooks';
 import { personOf, shortAddress } from '../../address';
 import { call, type Answer } from '../../api';
 import { count, localId, plural, size, type Query } from '../../format';
-import { useApi, useLoad } from '../../resource';
+import { useApi } from '../../resource';
 import { param, withParams } from '../../router';
+import { useSearch } from '../../search';
 import { may, session } from '../../session';
 import { visible } from '../../text';
 import { iso } from '../../time';
@@ -15,6 +16,7 @@ import {
   Empty,
   FilterBox,
   Grid,
+  Incomplete,
   Loaded,
   PageHead,
   Shape,
@@ -202,13 +204,13 @@ async function exportMessages(q: string, peer: string): Promise<void> {
 function useMessages(q: string, peer: string) {
   const question = `${peer} ${q}`;
   const goOn = useRef<{ question?: string; found: Found }>();
-  const list = useLoad(question, (signal) => {
+  const list = useSearch<Found>(question, (signal, report) => {
     const begun = goOn.current?.question === question ? goOn.current.found : undefined;
     goOn.current = undefined;
     return collect(
       asker(q, peer, { limit: PAGE, subjects: asksForSubjects(peer) }, signal),
       (begun?.items.length ?? 0) + 1,
-      begun,
+      { begun, report, maxRequests: Infinity },
     );
   });
   function loadMore() {
@@ -220,7 +222,7 @@ function useMessages(q: string, peer: string) {
 }
 
 function Nothing({ q, found }: { q: string; found: Found }) {
-  if (q === 'overdue:yes' && !found.next)
+  if (q === 'overdue:yes')
     return (
       <Empty title="No overdue reports">
         Messages appear here if they were submitted with a delivery report request and relayed, but
@@ -295,14 +297,10 @@ export default function Track() {
               href={(m) => withParams({ id: m['mts-id'] })}
               current={id}
               view={list.view}
-              onMore={list.loadMore}
+              onMore={list.unfinished ? undefined : list.loadMore}
               empty={<Nothing q={q} found={found} />}
             />
-            {found.next && (
-              <Button kind="quiet" onClick={list.loadMore}>
-                Search further back
-              </Button>
-            )}
+            {found.next && !list.unfinished && <Incomplete results={found} more={list.loadMore} />}
           </>
         )}
       </Loaded>
