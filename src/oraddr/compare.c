@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Equality and keys of addresses (X.402 18.4). */
+#include "oraddr/compare.h"
+
 #include "base/ascii.h"
 #include "base/limits.h"
 #include "oraddr/charset.h"
@@ -158,6 +160,51 @@ bool or_address_equal(const struct or_address *a, const struct or_address *b)
     return !or_address_compare(a, b, &equal) && equal;
 }
 
+/* ---- resemblance ----------------------------------------------------------------------------- */
+
+/* Domain-defined attributes correspond by type, because their positions may have changed. */
+static bool is_same_attribute(const struct or_group *a, const struct or_group *b)
+{
+    if (a->attr != b->attr)
+        return false;
+    if (a->attr == OR_DDA)
+        return slice_eq_nocase(or_group_best(a)->type, or_group_best(b)->type);
+    return a->index == b->index;
+}
+
+static bool attributes_resemble(const struct or_attributes *a, const struct or_attributes *b,
+                                struct arena *arena)
+{
+    struct or_group x, y;
+    bool shares_user = false;
+
+    for (size_t at_x = 0; or_group_next(a, &at_x, &x);) {
+        for (size_t at_y = 0; or_group_next(b, &at_y, &y);) {
+            bool is_equal;
+
+            if (x.attr == OR_ADMD || !is_same_attribute(&x, &y))
+                continue;
+            if (groups_equal(&x, &y, arena, &is_equal) || !is_equal)
+                return false;
+            shares_user |= x.attr > OR_OU;
+        }
+    }
+    return shares_user;
+}
+
+bool or_address_resembles(const struct or_address *a, const struct or_address *b)
+{
+    struct or_attributes x, y;
+    struct arena arena;
+    bool resembles;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    resembles = !or_address_meaning(a, &arena, &x) && !or_address_meaning(b, &arena, &y) &&
+                attributes_resemble(&x, &y, &arena);
+    arena_free(&arena);
+    return resembles;
+}
+
 /* ---- domain names ---------------------------------------------------------------------------- */
 
 enum { DOMAIN_FOLD_MAX = 256 };
@@ -196,6 +243,14 @@ bool or_domain_name_equal(const struct or_domain_name *a, const struct or_domain
     if (x.len > DOMAIN_FOLD_MAX || y.len > DOMAIN_FOLD_MAX)
         return slice_eq_nocase(x, y);
     return slice_eq(fold_domain(x, folded_x), fold_domain(y, folded_y));
+}
+
+void or_domain_name_key(const struct or_domain_name *name, struct buf *out)
+{
+    uint8_t folded[DOMAIN_FOLD_MAX];
+
+    if (name->which)
+        buf_slice(out, fold_domain(slice_sub(name->value, 0, DOMAIN_FOLD_MAX), folded));
 }
 
 struct or_domain_name or_domain_name_make(struct slice value)

@@ -4,6 +4,10 @@
  * service message (D4.5.4). The AFTN has no words for the rest, which is left to a person. */
 #include "aviation/mtcu/conversion.h"
 
+#include "mts/report_match.h"
+
+#include <stdlib.h>
+
 /* Two gateways may have made the same id, so the subject must also have the author or the
  * identifier, whichever is not NULL. */
 static const struct subject *find_subject(struct conversion *c, struct slice id,
@@ -26,18 +30,29 @@ static const struct subject *find_subject(struct conversion *c, struct slice id,
 }
 
 /* Returns the addressee of the subject that has this name, or NULL. The tables are not asked, since
- * they may have changed. */
+ * they may have changed. `number` is the recipient number, or 0 if it is unknown. */
 static const char *addressee_named(struct conversion *c, const struct subject *s,
-                                   const struct or_name *name)
+                                   const struct or_name *name, int64_t number)
 {
-    BER_FOR(const struct subject_recipient, r, s->recipients) {
-        const struct mts_recipient *sent =
-            mtcu_recipient(&s->apdu.message.envelope, (size_t)r->index);
+    const struct subject_recipient *addressees = s->recipients.items;
+    const size_t count = s->recipients.count;
+    struct mts_numbered_address *sent = calloc(count, sizeof(*sent));
+    size_t match;
 
-        if (or_address_equal(&sent->name.address, &name->address))
-            return mtcu_text(c, "%.*s", SLICE_ARG(r->letters));
+    if (!sent) {
+        c->error = X4_ENOMEM;
+        return NULL;
     }
-    return NULL;
+    for (size_t i = 0; i < count; i++) {
+        const struct mts_recipient *r =
+            mtcu_recipient(&s->apdu.message.envelope, (size_t)addressees[i].index);
+
+        sent[i] = (struct mts_numbered_address){&r->name.address, r->number};
+    }
+    match = mts_match_recipient(sent, count, (struct mts_numbered_address){&name->address, number},
+                                MTS_MAYBE_MEMBER);
+    free(sent);
+    return match < count ? mtcu_text(c, "%.*s", SLICE_ARG(addressees[match].letters)) : NULL;
 }
 
 static const char *only_addressee(struct conversion *c, const struct subject *s)
@@ -61,7 +76,7 @@ static const char *addressee_behind(struct conversion *c, const struct ipm_ipn *
 {
     const struct or_name *meant =
         ipn->intended_recipient ? ipn->intended_recipient->formal_name : NULL;
-    const char *letters = meant ? addressee_named(c, s, meant) : NULL;
+    const char *letters = meant ? addressee_named(c, s, meant, 0) : NULL;
 
     return letters ? letters : only_addressee(c, s);
 }
@@ -181,7 +196,8 @@ static void convert_failure(struct conversion *c, const struct subject *s,
 {
     const struct mts_non_delivery_report *failure = &r->last_trace.report_type.non_delivery;
     const struct or_name *meant = r->originally_intended ? r->originally_intended : &r->actual;
-    const char *letters = addressee_named(c, s, meant), *warning = "";
+    const bool is_member = mts_report_is_about_members(&c->apdu->report.envelope.extensions);
+    const char *letters = addressee_named(c, s, meant, is_member ? 0 : r->number), *warning = "";
 
     if (letters && !s->is_service && or_address_equal(&meant->address, &r->actual.address) &&
         failure->diagnostic.present && failure->diagnostic.value == MTS_UNRECOGNISED_OR_NAME) {

@@ -52,7 +52,8 @@ static bool take_record(void *ctx, const struct store_track *record)
     if (r->error)
         return false;
     /* A message from another MTA may have the same local identifier. */
-    if (!slice_eq(record->mts_id, slice_str(x4_json_text_or(r->message.json, "mts-id", ""))))
+    if (!mts_is_same_message(record->mts_id,
+                             slice_str(x4_json_text_or(r->message.json, "mts-id", ""))))
         return true;
     tracked_message_add(&r->message, record);
     if (is_submission)

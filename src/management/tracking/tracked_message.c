@@ -25,6 +25,13 @@ static bool is_report_made(const struct store_track *record)
     return slice_eq(record->action, SLICE_LIT("report-made"));
 }
 
+static bool makes_numbers_doubtful(const struct store_track *record)
+{
+    return slice_eq(record->action, SLICE_LIT("transfer-in")) ||
+           slice_eq(record->action, SLICE_LIT("distributed")) ||
+           slice_eq(record->action, SLICE_LIT("copied"));
+}
+
 bool track_begins_report(const struct store_track *record)
 {
     return is_report_made(record) || (track_is_arrival(record) &&
@@ -180,6 +187,8 @@ static void add_redirection(struct tracked_message *m, const struct store_track 
     if (to && slice_eq(t->action, SLICE_LIT("redirected"))) {
         const json_t *before = json_array_get(find_recipient(m, address), 0);
 
+        recipient_index_set(&m->index, x4_json_int(detail, "recipient"),
+                            json_object_get(detail, "to"));
         json_object_set(json_array_get(find_recipient(m, to), 0), "report-requested",
                         json_object_get(before, "report-requested"));
     } else if (to && slice_eq(t->action, SLICE_LIT("copied"))) {
@@ -216,6 +225,35 @@ static void add_outcome(struct tracked_message *m, const struct meaning *meaning
         JSON_FOR_MEMBER(address, each, m->by_address)
             note_outcome(each, meaning, t, detail);
     }
+}
+
+static enum mts_membership membership_of(const struct tracked_message *m, const json_t *detail)
+{
+    const json_t *is_member = json_object_get(detail, "list-member");
+
+    if (json_is_true(is_member))
+        return MTS_MEMBER;
+    return is_member && !m->has_doubtful_numbers ? MTS_NOT_MEMBER : MTS_MAYBE_MEMBER;
+}
+
+static void match_address(struct tracked_message *m, json_t *detail, const char *name,
+                          enum mts_membership membership)
+{
+    json_object_set(detail, name,
+                    recipient_index_match(&m->index, m->recipients, json_object_get(detail, name),
+                                          x4_json_int(detail, "recipient"), membership));
+}
+
+/* Replaces the addresses in a report's record with those that the message has. */
+static void match_report(struct tracked_message *m, json_t *detail)
+{
+    enum mts_membership membership = membership_of(m, detail);
+
+    match_address(m, detail, "intended", membership);
+    /* After a redirection, the actual recipient is somebody else with the same number. */
+    if (membership == MTS_NOT_MEMBER && json_object_get(detail, "intended"))
+        membership = MTS_MAYBE_MEMBER;
+    match_address(m, detail, "address", membership);
 }
 
 static bool was_sent_over(const json_t *recipient, const char *connector)
@@ -255,6 +293,7 @@ static void add_arrival(struct tracked_message *m, const struct store_track *t,
         "content-id", "content-type", "last-trace", "ats",  "filed",          "security-label"};
     const json_t *names = json_object_get(detail, "recipients");
 
+    recipient_index_add_arrival(&m->index, detail);
     JSON_FOR(each, names)
         find_recipient(m, each);
     JSON_FOR(each, json_object_get(detail, "report-requests")) {
@@ -320,6 +359,9 @@ void tracked_message_add(struct tracked_message *m, const struct store_track *t)
     const bool needs_detail = meaning || track_is_arrival(t) || is_report_made(t);
     json_t *detail = needs_detail ? x4_json_parse(t->detail) : NULL;
 
+    m->has_doubtful_numbers |= makes_numbers_doubtful(t);
+    if (slice_has_prefix(t->action, "reported-"))
+        match_report(m, detail);
     if (track_is_arrival(t))
         add_arrival(m, t, detail);
     if (meaning && slice_eq(t->action, SLICE_LIT("discarded")))
@@ -346,5 +388,6 @@ void tracked_message_end(struct tracked_message *m)
 {
     json_decref(m->json);
     json_decref(m->by_address);
+    recipient_index_clear(&m->index);
     *m = (struct tracked_message){.json = NULL};
 }

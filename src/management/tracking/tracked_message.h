@@ -5,6 +5,7 @@
 #pragma once
 
 #include "management/common/common.h"
+#include "management/tracking/recipient_index.h"
 
 struct tracked_message {
     json_t *json;       /* NULL before tracked_message_begin() */
@@ -12,6 +13,10 @@ struct tracked_message {
     /* Maps each address to [recipient, rank of its outcome]. A message may have 32767 recipients,
      * which are too many to search one by one. */
     json_t *by_address;
+    struct recipient_index index;
+    /* A recipient number alone does not identify a recipient: lists and forwarding reuse numbers,
+     * and releases before 0.7 did not record the numbers of a relayed message. */
+    bool has_doubtful_numbers;
     /* The following members are set by tracked_message_finish(). */
     bool awaits_report;
     int64_t overdue_ms; /* when a report became overdue; 0 if none is overdue */

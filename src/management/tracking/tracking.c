@@ -283,7 +283,7 @@ static void add_record(struct tracking_search *t, struct tracked_row *row,
 {
     struct search *s = &t->search;
 
-    if (t->is_listed_elsewhere || !slice_eq(record->mts_id, row->mts_id))
+    if (t->is_listed_elsewhere || !mts_is_same_message(record->mts_id, row->mts_id))
         return;
     t->is_listed_elsewhere = is_earlier_match(s, row, record);
     if (!t->message.json && !search_check(s, tracked_message_begin(&t->message, row->mts_id)))

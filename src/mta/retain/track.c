@@ -6,8 +6,10 @@
 #include "mta/retain/track.h"
 
 #include "conf/document/compact_json.h"
+#include "mta/config/next_hop.h"
 #include "mts/content_type.h"
 #include "mts/label.h"
+#include "mts/report_match.h"
 #include "text/transfer.h"
 
 enum {
@@ -107,6 +109,16 @@ static void add_report_requests(json_t *record, const json_t *reports, size_t fr
     json_decref(positions);
 }
 
+/* Returns the items that belong in the record that begins at `from`. */
+static json_t *items_of_record(const json_t *all, size_t from)
+{
+    json_t *items = json_array();
+
+    for (size_t i = from; i < json_array_size(all) && i < from + MTA_TRACKED_NAMES; i++)
+        json_array_append(items, json_array_get(all, i));
+    return items;
+}
+
 void mta_track_recipients(struct mta *mta, struct store_txn *txn, const struct mta_tracked *t,
                           json_t *detail)
 {
@@ -115,13 +127,12 @@ void mta_track_recipients(struct mta *mta, struct store_txn *txn, const struct m
 
     for (size_t from = 0; from == 0 || from < count; from += MTA_TRACKED_NAMES) {
         json_t *record = count > MTA_TRACKED_NAMES ? json_copy(detail) : json_incref(detail);
-        json_t *names = json_array();
 
-        for (size_t i = from; i < count && i < from + MTA_TRACKED_NAMES; i++)
-            json_array_append(names, json_array_get(t->recipients, i));
-        json_object_set_new(record, "recipients", names);
+        json_object_set_new(record, "recipients", items_of_record(t->recipients, from));
         if (t->reports)
             add_report_requests(record, t->reports, from);
+        if (t->numbers)
+            json_object_set_new(record, "numbers", items_of_record(t->numbers, from));
         put_record(mta, txn, from ? &further : t, record);
     }
     json_decref(detail);
@@ -141,19 +152,37 @@ static json_t *list_report_requests(struct mta_work *w, const struct mts_envelop
     return list;
 }
 
-/* Tracks the recipients of a work. Takes ownership of detail and reports. */
-static void track_with_recipients(struct mta_work *w, const char *action, json_t *detail,
-                                  json_t *reports, struct slice excerpt)
+/* Returns the numbers of the recipients for which this MTA is responsible, or NULL in the usual
+ * case that they are 1, 2, 3 and so on. */
+static json_t *list_unusual_numbers(const struct mta_work *w, const struct mts_envelope *env)
 {
-    const struct mta_tracked t = {.mts_id = w->mts_id,
-                                  .action = action,
-                                  .recipients = mta_work_list_recipients(w),
-                                  .reports = reports,
-                                  .excerpt = excerpt};
+    int64_t position = 0;
+    bool is_usual = true;
+    json_t *list;
 
+    for (uint32_t i = 0; is_usual && i < env->recipients.count; i++) {
+        if (mta_work_is_responsible(w, i))
+            is_usual = mta_work_recipient_number(w, i) == ++position;
+    }
+    if (is_usual)
+        return NULL;
+    list = json_array();
+    for (uint32_t i = 0; i < env->recipients.count; i++) {
+        if (mta_work_is_responsible(w, i))
+            json_array_append_new(list, json_integer(mta_work_recipient_number(w, i)));
+    }
+    return list;
+}
+
+/* Tracks the recipients of a work. Takes ownership of detail and of the arrays in t. */
+static void track_with_recipients(struct mta_work *w, struct mta_tracked t, json_t *detail)
+{
+    t.mts_id = w->mts_id;
+    t.recipients = mta_work_list_recipients(w);
     mta_track_recipients(w->mta, w->txn, &t, detail);
     json_decref(t.recipients);
-    json_decref(reports);
+    json_decref(t.reports);
+    json_decref(t.numbers);
 }
 
 /* Peers do not always keep to the characters and the length that X.411 allows. */
@@ -166,10 +195,23 @@ static json_t *peer_text(struct slice octets)
     return x4_json_take_text(&text);
 }
 
+/* Returns whether a report is about list members, or NULL if 1984 P1 may have hidden that. */
+static json_t *list_member_flag(const struct mta_work *w)
+{
+    struct mta_next_hop source;
+
+    if (mts_report_is_about_members(&w->apdu.report.envelope.extensions))
+        return json_true();
+    if (!mta_describe_next_hop(w->mta, w->source, &source) || source.to_1984)
+        return NULL;
+    return json_false();
+}
+
 /* Tracks each result in a report under the identifier of the message that it is about. */
 static void track_results(struct mta_work *w)
 {
     const struct mts_report_content *content = &w->apdu.report.content;
+    json_t *is_member = list_member_flag(w);
     struct buf subject;
 
     buf_init(&subject, LIMIT_ORADDR_TEXT);
@@ -183,7 +225,7 @@ static void track_results(struct mta_work *w)
 
         mta_track(w->mta, w->txn, buf_cstr(&subject),
                   delivered ? "reported-delivered" : "reported-failed",
-                  json_pack("{s:s, s:s*, s:s*, s:s*, s:s, s:o*}", "address",
+                  json_pack("{s:s, s:s*, s:s*, s:s*, s:s, s:o*, s:I, s:O*}", "address",
                             mta_name_text(w->arena, &r->actual, r->unread), "intended",
                             r->originally_intended
                                 ? mta_name_text(w->arena, r->originally_intended, r->unread)
@@ -191,7 +233,8 @@ static void track_results(struct mta_work *w)
                             "reason", delivered ? NULL : mts_reason_text(n->reason), "diagnostic",
                             diagnosed ? mts_diagnostic_text(n->diagnostic.value) : NULL, "report",
                             w->mts_id, "detail",
-                            r->supplementary.len ? peer_text(r->supplementary) : NULL));
+                            r->supplementary.len ? peer_text(r->supplementary) : NULL, "recipient",
+                            (json_int_t)r->number, "list-member", is_member));
     }
     buf_free(&subject);
 }
@@ -255,7 +298,9 @@ void mta_track_arrival(struct mta_work *w, struct mta_submitter by, struct slice
     const struct slice excerpt = slice_make(octets, ipm_excerpt(beginning, octets));
     const bool submitted = *w->source == '\0';
     const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
-    const bool has_subject = tracks_subject(w, env);
+    struct mta_tracked arrival = {.action = submitted ? "submitted" : "transfer-in",
+                                  .excerpt = tracks_subject(w, env) ? excerpt : SLICE_NONE,
+                                  .numbers = env ? list_unusual_numbers(w, env) : NULL};
     json_t *detail =
         json_pack("{s:s*, s:s*, s:s, s:I, s:s*}", "from", submitted ? NULL : w->source, "user",
                   by.user, "kind", mta_kind_name(w->kind), "content-length",
@@ -277,9 +322,9 @@ void mta_track_arrival(struct mta_work *w, struct mta_submitter by, struct slice
         json_object_set_new(detail, "content-id", peer_text(env->content_identifier));
     /* The report on a relayed message may return by another route, so reports are expected only for
      * local submissions. */
-    track_with_recipients(w, submitted ? "submitted" : "transfer-in", describe(w, excerpt, detail),
-                          env && submitted ? list_report_requests(w, env) : NULL,
-                          has_subject ? excerpt : SLICE_NONE);
+    if (env && submitted)
+        arrival.reports = list_report_requests(w, env);
+    track_with_recipients(w, arrival, describe(w, excerpt, detail));
     if (w->kind == STORE_REPORT)
         track_results(w);
 }
@@ -369,6 +414,6 @@ void mta_track_command(struct mta_work *w, const char *action, const char *user)
 {
     if (user && w->mts_id)
         track_with_recipients(
-            w, action, json_pack("{s:s, s:s}", "user", user, "connector", w->replaced->queue->dn),
-            NULL, SLICE_NONE);
+            w, (struct mta_tracked){.action = action},
+            json_pack("{s:s, s:s}", "user", user, "connector", w->replaced->queue->dn));
 }

@@ -58,6 +58,7 @@ struct mta_tracked {
     json_t *recipients;   /* array of strings */
     json_t *reports;      /* per recipient: whether a delivery report was requested; may be NULL */
     struct slice excerpt; /* content excerpt, for the first record of an arrival */
+    json_t *numbers;      /* per recipient: its number in the envelope; may be NULL */
 };
 /* Writes a record that lists recipients, split into several records if there are many. Takes
  * ownership of `detail`. */

@@ -101,6 +101,10 @@ declare namespace Api {
      * report.
      */
     'report-requests'?: Integer[];
+    /** In an arrival: the recipient numbers of `recipients`, unless they are 1, 2, 3 and so on. */
+    numbers?: Integer[];
+    /** Whether a report is about a member of a distribution list. Absent if this is not known. */
+    'list-member'?: boolean;
     address?: string;
     /** The recipient number of `address` in the envelope. */
     recipient?: Integer;

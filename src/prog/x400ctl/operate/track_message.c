@@ -6,6 +6,7 @@
 #include "conf/directory/index/typed_address.h"
 #include "ipm/types/ats.h"
 #include "mts/identifier_text.h"
+#include "mts/report_match.h"
 #include "prog/x400ctl/request/paging.h"
 
 #include <string.h>
@@ -59,7 +60,7 @@ static bool is_of(const json_t *record, const char *mts_id)
 {
     const char *own = x4_json_text(record, "mts-id");
 
-    return !own || strcmp(own, mts_id) == 0;
+    return !own || mts_is_same_message(slice_str(own), slice_str(mts_id));
 }
 
 static void show_records(const json_t *records, const char *mts_id)

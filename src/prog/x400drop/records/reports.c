@@ -3,38 +3,56 @@
  */
 #include "prog/x400drop/records/internal.h"
 
+#include "base/limits.h"
+#include "mts/report_match.h"
 #include "prog/x400drop/mailbox/mailbox.h"
 #include "ua/reading.h"
 
 enum { RECORDED_RECIPIENTS_MAX = 1000 };
 
-static bool is_same_address(struct drop *d, const char *one, const char *other)
+/* Returns the row that a report or notification is about, or NULL. The recipients were numbered in
+ * the order of their rows. A row that addressee_at() has added is named by its own address. */
+static json_t *match_addressee(const json_t *all, const char *address, int64_t number,
+                               struct arena *arena)
 {
-    struct or_name a, b;
+    struct mts_numbered_address *sent = arena_array(arena, json_object_size(all), sizeof(*sent));
+    const char **names = arena_array(arena, json_object_size(all), sizeof(*names));
+    size_t count = 0, match;
 
-    return !or_name_parse(slice_str(one), &d->context->scratch, &a, NULL) &&
-           !or_name_parse(slice_str(other), &d->context->scratch, &b, NULL) &&
-           or_address_equal(&a.address, &b.address);
+    if (!sent || !names)
+        return NULL;
+    JSON_FOR_MEMBER(name, row, all) {
+        const char *own = x4_json_text(row, "address");
+
+        if (!own)
+            continue;
+        sent[count] =
+            mts_numbered_address_parse(own, strcmp(name, own) == 0 ? 0 : (int64_t)count + 1, arena);
+        names[count++] = name;
+    }
+    match = mts_match_recipient(sent, count, mts_numbered_address_parse(address, number, arena),
+                                MTS_MAYBE_MEMBER);
+    return match < count ? json_object_get(all, names[match]) : NULL;
 }
 
 /* Returns the row of an ATS message's addressee. An address without a row, such as that of a list
  * member, gets a new one. A row has the same members as a record, so for an ordinary message this
- * returns the record itself. */
-static json_t *addressee_at(struct drop *d, json_t *submission, const char *address)
+ * returns the record itself. `number` is the recipient number, or 0 if it is unknown. */
+static json_t *addressee_at(json_t *submission, const char *address, int64_t number)
 {
     json_t *all = json_object_get(submission, "addressees");
     json_t *row;
-    const char *aftn_address;
+    struct arena arena;
 
     if (!all)
         return submission;
     if (submission_state(submission) < SUBMISSION_SENT)
         submission_advance(submission, SUBMISSION_SENT, NULL);
-    json_object_foreach(all, aftn_address, row)
-    {
-        if (is_same_address(d, member(row, "address"), address))
-            return row;
-    }
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    row = match_addressee(all, address, number, &arena);
+    arena_free(&arena);
+    if (row)
+        return row;
     if (json_object_size(all) < RECORDED_RECIPIENTS_MAX)
         json_object_set_new(all, address, json_pack("{s:s}", "address", address));
     return json_object_get(all, address);
@@ -44,10 +62,12 @@ static json_t *addressee_at(struct drop *d, json_t *submission, const char *addr
  * the answer to the submission was lost, only the content identifier can identify it. */
 static int find_reported(struct drop *d, const json_t *report, json_t **out)
 {
+    const char *mts_id = member(report, "subject-mts-id");
     json_t *link;
-    int error =
-        file_load_json(d->context, submission_index_path(member(report, "subject-mts-id")), &link);
+    int error = file_load_json(d->context, submission_index_path(mts_id), &link);
 
+    if (error == X4_ENOTFOUND)
+        error = file_load_json(d->context, submission_old_index_path(mts_id), &link);
     *out = NULL;
     if (!error || error == X4_ENOTFOUND)
         error = submission_load(
@@ -66,6 +86,11 @@ static void record_recipient(json_t *submission, const char *key, const json_t *
     json_decref(value);
 }
 
+static bool is_about_members(const json_t *report)
+{
+    return json_array_size(json_object_get(report, "expansion-history")) > 0;
+}
+
 static void apply_report_result(json_t *submission, const json_t *report, const json_t *result)
 {
     const int64_t delivery_ms = x4_json_int(result, "delivery-ms");
@@ -79,7 +104,7 @@ static void apply_report_result(json_t *submission, const json_t *report, const 
         return;
     }
     record_recipient(submission, "not-delivered-to", result, json_string(reason));
-    if (json_array_size(json_object_get(report, "expansion-history")) > 0) {
+    if (is_about_members(report)) {
         submission_advance_at(submission, SUBMISSION_MEMBER_FAILED,
                               "delivery failed for at least one member of the distribution list",
                               ms);
@@ -137,8 +162,9 @@ int submission_apply_report(struct drop *d, const json_t *entry, bool *is_ours)
     for (size_t i = 0; i < json_array_size(results); i++) {
         const json_t *result = json_array_get(results, i);
         const char *address = x4_json_text_or(result, "intended", member(result, "address"));
+        const int64_t number = is_about_members(entry) ? 0 : x4_json_int(result, "number");
 
-        apply_report_result(addressee_at(d, submission, address), entry, result);
+        apply_report_result(addressee_at(submission, address, number), entry, result);
         if (!x4_json_flag(result, "delivered"))
             has_failure = true;
     }
@@ -180,7 +206,7 @@ int submission_apply_notification(struct drop *d, const json_t *entry,
         return X4_OK;
     }
     json_object_set_new(submission, "edi", ua_edi_json(content->edi));
-    addressee = addressee_at(d, submission, member(entry, "originator"));
+    addressee = addressee_at(submission, member(entry, "originator"), 0);
     if (ipn->choice.which == IPM_NOTIFY_RECEIPT)
         submission_advance_at(addressee, SUBMISSION_READ, NULL, ms);
     else

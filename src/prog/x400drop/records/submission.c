@@ -4,6 +4,7 @@
 #include "prog/x400drop/records/internal.h"
 
 #include "base/hash.h"
+#include "mts/report_match.h"
 #include "prog/x400drop/core/interchanges.h"
 #include "prog/x400drop/mailbox/mailbox.h"
 #include "prog/x400drop/records/attempts.h"
@@ -123,8 +124,12 @@ struct path submission_location(struct drop *d, const json_t *submission)
     return (struct path){""};
 }
 
-/* Other MTAs may change the case of a domain's name. */
 struct path submission_index_path(const char *mts_id)
+{
+    return path_of(SUBMITTED "/%016llx", (unsigned long long)mts_message_hash(slice_str(mts_id)));
+}
+
+struct path submission_old_index_path(const char *mts_id)
 {
     return path_of(SUBMITTED "/%016llx",
                    (unsigned long long)hash_caseless(HASH_START, slice_str(mts_id)));
