@@ -71,7 +71,7 @@ class Client:
 
 
 @contextlib.contextmanager
-def token_for(admin, mailbox):
+def token_for(admin, mailbox, name=None):
     """Yields a function that connects a client. Use the client at once, as idle connections are closed."""
     def connect():
         client = Client(console.Client(admin).connect().sock, token)
@@ -81,7 +81,7 @@ def token_for(admin, mailbox):
         return client
 
     from harness import console
-    token = admin.mta.ctl('token', 'create', mailbox, mailbox)['token']
+    token = admin.mta.ctl('token', 'create', name or mailbox, mailbox)['token']
     with contextlib.ExitStack() as stack:
         yield connect
 
@@ -102,9 +102,10 @@ def p3_rate(build, directory, count):
     return sent['per-second']
 
 
-def api_rate(build, directory, count):
-    with running(build, directory) as (office, admin), token_for(admin, 'u1') as connect:
-        clients = [connect() for _ in range(CLIENTS)]
+def api_rate(build, directory, count, tokens=1):
+    with running(build, directory) as (office, admin), contextlib.ExitStack() as stack:
+        connects = [stack.enter_context(token_for(admin, 'u1', f'app{n}')) for n in range(tokens)]
+        clients = [connects[n % tokens]() for n in range(CLIENTS)]
         body = json.dumps({'to': [office.here.user('u2')], 'subject': 'Order', 'text': 'x' * KIB}).encode()
         start = time.monotonic()
         with concurrent.futures.ThreadPoolExecutor(CLIENTS) as pool:
@@ -117,11 +118,15 @@ def api_rate(build, directory, count):
 def sending(arguments, directory):
     count = QUICK_MESSAGES if arguments.quick else MESSAGES
     rounds = [(p3_rate(arguments.build, directory / f'p3-{n}', P3_FACTOR * count),
-               api_rate(arguments.build, directory / f'api-{n}', count))
+               api_rate(arguments.build, directory / f'api-{n}', count),
+               api_rate(arguments.build, directory / f'tokens-{n}', count, CLIENTS))
               for n in range(1 if arguments.quick else arguments.rounds)]
     yield Figure(f'messages of 1 KiB a second, {CLIENTS} clients',
-                 statistics.median(api for _, api in rounds))
-    yield Figure('as a ratio to P3', statistics.median(api / p3 for p3, api in rounds), least=0.1)
+                 statistics.median(api for _, api, _ in rounds))
+    yield Figure('as a ratio to P3', statistics.median(api / p3 for p3, api, _ in rounds), least=0.1)
+    yield Figure(f'messages a second with {CLIENTS} different tokens',
+                 statistics.median(separate for _, _, separate in rounds))
+    yield Figure('as a ratio to one token', statistics.median(separate / api for _, api, separate in rounds))
 
 
 # ---- waiting ------------------------------------------------------------------------------------

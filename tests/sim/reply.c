@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reply.h"
 
+#include "api/server/core/idempotency.h"
 #include "api/server/server.h"
 #include "api/spec/rights.h"
 #include "base/error.h"
@@ -133,6 +134,12 @@ bool admin_reply_digest_json(struct admin_reply *reply, const json_t *subject)
     (void)reply;
     (void)subject;
     return true;
+}
+
+const char *admin_reply_memo(const struct admin_reply *reply)
+{
+    (void)reply;
+    return NULL;
 }
 
 uint64_t admin_reply_digest(const struct admin_reply *reply)

@@ -34,6 +34,13 @@ static size_t size_of_tree(struct slice text)
     return size;
 }
 
+struct slice api_body_skip_bom(struct slice text)
+{
+    static const char bom[] = "\xef\xbb\xbf";
+
+    return slice_has_prefix(text, bom) ? slice_from(text, strlen(bom)) : text;
+}
+
 json_t *api_body_parse(struct slice text, json_error_t *error)
 {
     return api_body_parse_within(text, ALWAYS + TIMES * text.len, error);
@@ -42,7 +49,7 @@ json_t *api_body_parse(struct slice text, json_error_t *error)
 json_t *api_body_parse_within(struct slice text, size_t tree_max, json_error_t *error)
 {
     if (size_of_tree(text) <= tree_max)
-        return x4_json_parse_request(text, error);
+        return x4_json_parse_request(api_body_skip_bom(text), error);
     if (error) {
         *error = (json_error_t){.line = 1};
         snprintf(error->text, sizeof(error->text), "too many JSON values for a body of %zu bytes",

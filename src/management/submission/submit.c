@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Messages and probes submitted through the API. */
 
+#include "api/server/core/idempotency.h"
 #include "api/server/server.h"
 #include "base/error.h"
 #include "base/limits.h"
@@ -127,6 +128,19 @@ static json_t *submitted_json(const struct submission *s, const char *mts_id)
                      content_check_warnings(&s->check));
 }
 
+static void refuse_reused_key(struct submission *s, const struct mta_accepted *first)
+{
+    json_t *message = json_sprintf(
+        "this Idempotency-Key was used with another envelope or content, which was sent as %s",
+        first->mts_id);
+
+    admin_reply_json_status(s->task.reply, 409,
+                            json_pack("{s:s, s:o, s:s, s:s, s:s*}", "error", "exists", "message",
+                                      message, "where", "", "mts-id", first->mts_id, "memo",
+                                      first->memo));
+    task_free(s);
+}
+
 static void answer_with_key(void *ctx, int error, const struct mta_accepted *accepted)
 {
     struct submission *s = ctx;
@@ -137,7 +151,7 @@ static void answer_with_key(void *ctx, int error, const struct mta_accepted *acc
         task_refuse(s, error, "%s; repeat the request with the same Idempotency-Key",
                     x4_strerror(error));
     else if (accepted->digest != s->how.digest)
-        task_refuse(s, X4_EEXIST, "this Idempotency-Key was used with another envelope or content");
+        refuse_reused_key(s, accepted);
     else if (s->is_resend && accepted->is_earlier)
         task_answer(s, json_pack("{s:s, s:b}", "mts-id", accepted->mts_id, "repeated", true));
     else
@@ -154,6 +168,7 @@ static void end_with_key(struct submission *s)
     snprintf(s->key, sizeof(s->key), "%s\n%s", admin_reply_user(reply), admin_reply_key(reply));
     s->how = (struct mta_idempotent){.key = s->key,
                                      .digest = (int64_t)admin_reply_digest(reply),
+                                     .memo = admin_reply_memo(reply),
                                      .done = answer_with_key,
                                      .ctx = s};
     if (s->error ? mta_refuse_idempotent(control_mta(s->task.c), s->error, &s->how)

@@ -206,6 +206,7 @@ static void answer(struct mta_keyed *k, const json_t *note, int error)
     const struct mta_accepted accepted = {.is_earlier = note != k->note,
                                           .mts_id = x4_json_text_or(note, "mts-id", ""),
                                           .digest = x4_json_int(note, "digest"),
+                                          .memo = x4_json_text(note, "memo"),
                                           .time_ms = x4_json_int(note, "time-ms")};
 
     list_remove(&k->link);
@@ -374,9 +375,9 @@ static struct mta_keyed *keyed_new(struct mta *mta, const struct mta_idempotent 
     k->how = *how;
     k->token = in ? in->agent.token : 0;
     memcpy(k->name, name, size);
-    k->note = k->token
-                  ? agent_note(k, mts_id, how->time_ms)
-                  : json_pack("{s:I, s:s}", "digest", (json_int_t)how->digest, "mts-id", mts_id);
+    k->note = k->token ? agent_note(k, mts_id, how->time_ms)
+                       : json_pack("{s:I, s:s, s:s*}", "digest", (json_int_t)how->digest, "mts-id",
+                                   mts_id, "memo", how->memo);
     if (!k->note) {
         free(k);
         return NULL;

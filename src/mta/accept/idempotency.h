@@ -17,12 +17,14 @@ struct mta_accepted {
     bool is_earlier; /* The key was used before, so the current submission was dropped. */
     const char *mts_id;
     int64_t digest, time_ms; /* as passed with the accepted submission */
+    const char *memo;        /* likewise; may be NULL */
 };
 
 struct mta_idempotent {
     const char *key; /* copied; NULL after mta_submit_for_agent() */
     /* with a key: digest of the request, to detect reuse of the key for another request */
     int64_t digest;
+    const char *memo;      /* with a key: a text to store with it, or NULL; copied */
     struct slice envelope; /* without a key: the envelope as sent by the user agent */
     int64_t time_ms;       /* without a key: the time of submission */
     /* Completion callback, called once and never synchronously. `accepted` is valid only during the

@@ -9,10 +9,11 @@ import os
 import pathlib
 import shutil
 
+import jsonschema
 import pytest
 
 from harness import apdu
-from harness.api import Api
+from harness.api import Api, strict
 from harness.application import Application, attachment
 from harness.ber import oid, printable, tlv
 from harness.console import Console, trust
@@ -261,6 +262,43 @@ def test_a_retry_gets_the_first_response_whatever_has_changed(console, ann, bob)
     console.mta.ctl('rename', 'bob', 'robert')
     assert ann.send('k', to=['bob'], text='t') == sent
     assert (len(ann.ids()), len(bob.ids())) == (2, 0)
+
+
+def test_a_retry_is_recognised_by_its_meaning(console, ann, bob):
+    message = {'to': ['bob'], 'bcc': ['bob'], 'text': 'ü', 'attachments': [attachment('a', b'one')]}
+    sent = ann.send('k', **message)
+    console.mta.stop()  # The first retry has to send the blind copy, with the original identifier.
+    assert sql(console.mta, "DELETE FROM notes WHERE name LIKE '%1-k' RETURNING 1")
+    assert sql(console.mta, "DELETE FROM digests RETURNING 1")
+    console.mta.start()
+    reordered = json.dumps(message, sort_keys=True, indent=2, ensure_ascii=False).encode('utf-8-sig')
+    retried = ann.call('POST', 'send', reordered, 'k')
+    assert (retried['sent'][0], retried['ipm']) == (sent['sent'][0], sent['ipm'])
+    assert ann.send('k', cc=[], receipt=False, subject=None, **message) == retried == ann.send('k', **message)
+    for change in {'attachments': [attachment('a', b'two')]}, {'bcc': []}, {'receipt': True}:
+        answer = ann.ask('POST', 'send', message | change, 'k')
+        assert (answer.status, answer.body['id']) == (409, retried['id'])
+        assert answer.headers['Content-Type'] == 'application/json; charset=utf-8'
+    console.mta.ctl('rename', 'bob', 'robert')
+    assert ann.call('POST', 'send', reordered, 'k') == retried
+    assert [bob.get(f'inbox/{entry}')['message']['id']['local'] for entry in bob.ids()] == [sent['ipm']] * 3
+
+
+def test_every_optional_field_is_nullable_and_null_means_absent(ann, bob):
+    def nulls(schema):
+        optional = schema['properties'].keys() - schema.get('required', [])
+        assert all(schema['properties'][name]['nullable'] for name in optional)
+        return dict.fromkeys(optional)
+
+    components = ann.client.get('/api/v1/mail/openapi.json')['components']
+    schema = components['schemas']['OutgoingMessage']
+    message = nulls(schema) | {
+        'to': ['bob'], 'in-reply-to': nulls(schema['properties']['in-reply-to']) | {'local': '1'},
+        'attachments': [nulls(components['schemas']['Attachment']) | attachment('a', b'')]}
+    jsonschema.Draft4Validator(strict(schema | {'components': components})).validate(message)
+    ann.call('POST', 'send', message)
+    entry = bob.first()
+    assert entry['priority'] == 'normal' and 'ats' not in entry['message']
 
 
 def test_a_retry_is_answered_after_the_sender_was_renamed_or_disabled(console, ann, bob):

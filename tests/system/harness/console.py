@@ -120,7 +120,7 @@ class Client:
             data = got.read()
         if got.headers['Set-Cookie']:
             self.headers['Cookie'] = got.headers['Set-Cookie'].split(';')[0]
-        is_json = got.headers['Content-Type'] == 'application/json'
+        is_json = got.headers.get_content_type() == 'application/json'
         return Answer(got.status, got.headers, json.loads(data) if is_json else data)
 
     def get(self, target):

@@ -37,7 +37,8 @@ def test_a_repeated_request_sends_nothing_and_the_status_is_known(served):
     assert not missing(was['sent'], application.send(applications.KEY, **applications.ORDER))
     assert [len(mta.messages(user)) for user in ('buyer', 'filing')] == [1, 1]
     another_order = {**applications.ORDER, 'text': 'other'}
-    assert application.ask('POST', 'send', another_order, applications.KEY).status == 409
+    conflict = application.ask('POST', 'send', another_order, applications.KEY)
+    assert (conflict.status, conflict.body['id']) == (409, was['sent']['id'])
 
 
 def test_a_cursor_misses_no_entry(served, request):

@@ -3,14 +3,25 @@
  * header Idempotency-Key, this file checks the key and computes a digest of the request. The
  * backend stores the digest with the key, and so can tell a repeated request from a different
  * message that wrongly has the same key. */
+#include "api/server/core/idempotency.h"
 
 #include "api/server/core/core.h"
 #include "base/error.h"
 #include "base/hash.h"
 
+enum { MEMO_MAX = 256 };
+
 const char *admin_reply_key(const struct admin_reply *reply)
 {
     return MHD_lookup_connection_value(reply->connection, MHD_HEADER_KIND, "Idempotency-Key");
+}
+
+const char *admin_reply_memo(const struct admin_reply *reply)
+{
+    const char *memo =
+        MHD_lookup_connection_value(reply->connection, MHD_HEADER_KIND, "X400-Request-Memo");
+
+    return memo && strlen(memo) <= MEMO_MAX && slice_is_visible(slice_str(memo)) ? memo : NULL;
 }
 
 /* x400-admin supplies the digest of the request from which it has composed a message. The message

@@ -339,7 +339,7 @@ declare namespace Api {
   interface SendHeaders {
     /**
      * A text of up to 120 bytes that is unique for the message. If the same token repeats the
-     * request within 24 hours, it gets the original response, or 409 if the body is different.
+     * request within 24 hours, it gets the original response, or 409 if the message is different.
      * @example "order-4711"
      */
     'Idempotency-Key'?: string;

@@ -75,6 +75,10 @@ declare namespace Api {
     message: string;
     /** The object or field that the error concerns, if any. */
     where?: string;
+    /** If an Idempotency-Key was reused: the MTS identifier of the message sent with it. */
+    'mts-id'?: string;
+    /** If an Idempotency-Key of the mail API was reused: that message's `id`, for its status. */
+    id?: string;
   }
 
   /**

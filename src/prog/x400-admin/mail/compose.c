@@ -21,6 +21,10 @@ struct sending {
     /* Identifies a request with a key. It is empty for /compose, whose retries x400d recognises by
      * the composed octets, as in earlier releases. */
     char digest[DIGEST_TEXT];
+    /* Two digests of such a request, which x400d stores with the key: of its meaning, and `digest`.
+     * The key itself stays tied to the exact bytes, so that nodes of release 0.6 can share it. */
+    char memo[2 * DIGEST_TEXT];
+    json_t *conflict; /* the response of x400d if the last submission's key has another digest */
     char identifier[UA_IDENTIFIER_MAX + 1];
     int fd; /* the request's own sandbox, or -1 */
     struct job_result result;
@@ -49,6 +53,29 @@ static bool identify(struct sending *s)
         reply_field_error(s->request, 400, "Idempotency-Key", "must be 1 to %d bytes long",
                           KEY_MAX);
     return !s->request->status;
+}
+
+static void write_memo(struct sending *s)
+{
+    char meaning[DIGEST_TEXT];
+
+    if (*s->digest && draft_digest(&s->draft, meaning))
+        snprintf(s->memo, sizeof(s->memo), "%s %s", meaning, s->digest);
+}
+
+/* If the conflict is with a request of the same meaning, takes over that request's digest and
+ * identifier, which makes this request an exact retry of it. */
+static bool adopt_first_request(struct sending *s)
+{
+    const char *first = x4_json_text_or(s->conflict, "memo", "");
+
+    if (strlen(first) != sizeof(s->memo) - 1 || strncmp(first, s->memo, DIGEST_TEXT) != 0)
+        return false;
+    memcpy(s->memo, first, sizeof(s->memo));
+    memcpy(s->digest, first + DIGEST_TEXT, sizeof(s->digest));
+    snprintf(s->identifier, sizeof(s->identifier), "%.32s", s->digest);
+    x4_json_replace(&s->conflict, NULL);
+    return true;
 }
 
 static bool give_input(struct sending *s)
@@ -84,7 +111,35 @@ static struct api_call *open_submission(const struct sending *s, struct api_requ
     }
     if (*s->digest)
         params.headers[2] = (struct api_header){"X400-Request-Digest", s->digest};
+    if (*s->memo)
+        params.headers[3] = (struct api_header){"X400-Request-Memo", s->memo};
     return call_open(s->request->console, &s->request->person, params);
+}
+
+/* Like api_call_finish(), but also sets s->conflict. */
+static json_t *finish_submission(struct sending *s, struct api_call **call,
+                                 struct api_result *outcome)
+{
+    x4_json_replace(&s->conflict, NULL);
+    if (api_call_status(*call) != 409)
+        return api_call_finish(call, outcome);
+    s->conflict = api_call_read_json(*call);
+    api_call_close(call);
+    *outcome = (struct api_result){.status = s->conflict ? 409 : 0};
+    snprintf(outcome->error, sizeof(outcome->error), "%s",
+             x4_json_text_or(s->conflict, "error", ""));
+    snprintf(outcome->why, sizeof(outcome->why), "%s", x4_json_text_or(s->conflict, "message", ""));
+    return NULL;
+}
+
+/* x400d answers a known key whatever the envelope is, and never accepts an empty envelope.
+ * Submitting one therefore only looks up the key of the next copy. */
+static json_t *look_up_key(struct sending *s, struct api_result *outcome)
+{
+    const struct api_request lookup = {"POST", "/v1/probes", .json = json_object()};
+    struct api_call *call = open_submission(s, lookup);
+
+    return finish_submission(s, &call, outcome);
 }
 
 static bool is_complete(const struct sending *s)
@@ -146,7 +201,7 @@ static bool submit_copy(struct sending *s, struct api_result *outcome)
     }
     if (is_last) /* Another request can use a sandbox while this copy is being committed. */
         close_sandbox(s);
-    if (note_sent(s, api_call_finish(&call, outcome)))
+    if (note_sent(s, finish_submission(s, &call, outcome)))
         return true;
     if (outcome->status < 400)
         *outcome = (struct api_result){
@@ -212,19 +267,13 @@ static bool is_final_refusal(unsigned status)
 
 /* A request that was accepted may be invalid when it is retried: the answered entry was deleted, a
  * mailbox was renamed, or the deferral has passed. The client must still learn which copies were
- * sent, or it would send them again with a new key.
- *
- * x400d answers a known key whatever the envelope is, and never accepts an empty envelope.
- * Submitting one therefore only looks up the key. */
+ * sent, or it would send them again with a new key. */
 static void replace_refusal_of_retry(struct sending *s)
 {
     struct api_result outcome = {.status = 0};
 
     while (!is_complete(s)) {
-        const struct api_request lookup = {"POST", "/v1/probes", .json = json_object()};
-        struct api_call *call = open_submission(s, lookup);
-
-        if (!note_sent(s, api_call_finish(&call, &outcome)))
+        if (!note_sent(s, look_up_key(s, &outcome)))
             break;
     }
     if (is_final_refusal(outcome.status) && json_array_size(s->sent) == 0)
@@ -239,9 +288,31 @@ static void replace_refusal_of_retry(struct sending *s)
         reply_error(s->request, 503, "mta-down", "cannot look up the Idempotency-Key; try again");
 }
 
+/* Replaces the error for a reused key with one that names all copies of the key's message. */
+static void name_first_message(struct sending *s)
+{
+    struct api_result outcome = {.status = 0};
+    json_t *id;
+
+    while (x4_json_text(s->conflict, "mts-id") && note_sent(s, json_incref(s->conflict)))
+        json_decref(look_up_key(s, &outcome));
+    if (!is_final_refusal(outcome.status))
+        return; /* The list may be incomplete. The error from x400d names the first copy. */
+    id = status_id(s->sent);
+    reply_discard(s->request);
+    reply_json(s->request, 409,
+               json_pack("{s:s, s:s++, s:s, s:O, s:s}", "error", "exists", "message",
+                         "a different message was already sent with this Idempotency-Key, as ",
+                         json_string_value(id), "; use a new key only to send a further message",
+                         "where", "Idempotency-Key", "id", id, "mts-id",
+                         x4_json_text(json_array_get(s->sent, 0), "mts-id")));
+    json_decref(id);
+}
+
 static void compose_copies(struct sending *s)
 {
     memcpy(s->draft.job.identifier, s->identifier, sizeof(s->identifier));
+    buf_reset(&s->composed);
     if (shared_sandbox_compose(s->request, &s->draft, &s->composed)) {
         s->result.length = s->composed.len;
         submit_all(s);
@@ -255,19 +326,36 @@ static void compose_copies(struct sending *s)
     close_sandbox(s);
 }
 
+/* An invalid request has its error reply already, which is replaced if the request is a retry. */
+static void send_or_repeat(struct sending *s, bool is_valid)
+{
+    if (is_valid) {
+        reply_discard(s->request);
+        compose_copies(s);
+    }
+    if (is_final_refusal(s->request->status) && *s->digest && !is_complete(s))
+        replace_refusal_of_retry(s);
+}
+
 void compose_and_submit(struct request *request)
 {
     struct sending s = {.request = request, .key = request_header(request, "Idempotency-Key")};
+    bool is_valid;
 
     if (!identify(&s))
         return;
     s.sent = json_array();
     s.fd = -1;
     buf_init(&s.composed, SMALL_SUBMISSION_MAX);
-    if (draft_read(request, &s.draft) && draft_complete(request, &s.draft))
-        compose_copies(&s);
-    if (is_final_refusal(request->status) && *s.digest && !is_complete(&s))
-        replace_refusal_of_retry(&s);
+    is_valid = draft_read(request, &s.draft);
+    write_memo(&s);
+    is_valid = is_valid && draft_complete(request, &s.draft);
+    send_or_repeat(&s, is_valid);
+    if (json_array_size(s.sent) == 0 && adopt_first_request(&s))
+        send_or_repeat(&s, is_valid);
+    if (request->status == 409)
+        name_first_message(&s);
+    json_decref(s.conflict);
     draft_free(&s.draft);
     json_decref(s.sent);
     buf_free(&s.composed);

@@ -5,11 +5,14 @@
 #include "api/spec/body.h"
 #include "api/spec/spec.h"
 #include "conf/directory/index/typed_address.h"
+#include "prog/x400-admin/accounts/secret.h"
 #include "prog/x400-admin/http/bearer.h"
 #include "prog/x400-admin/proxy/proxy.h"
 #include "ua/form.h"
 #include "ua/inbox.h"
 #include "ua/inherited_label.h"
+
+#include <stdlib.h>
 
 enum { FORM_TREE_MAX = 512 * 1024 }; /* three times the largest valid form */
 
@@ -111,18 +114,7 @@ static bool is_binary(const struct request *request)
            slice_has_prefix(type, "application/octet-stream");
 }
 
-static bool parse_binary(struct request *request, struct draft *draft)
-{
-    draft->form = ua_form_split(buf_view(&request->body), &draft->files);
-    if (draft->form)
-        return true;
-    return refuse(
-        request, "text",
-        "the form must be one line of JSON of at most 256 KiB; attach a longer text as a file");
-}
-
-/* Generated clients send null for the fields that are not set. */
-static void remove_nulls(json_t *object)
+static void remove_null_members(json_t *object)
 {
     const char *name;
     json_t *value;
@@ -133,6 +125,27 @@ static void remove_nulls(json_t *object)
         if (json_is_null(value))
             json_object_del(object, name);
     }
+}
+
+/* Generated clients send null for the fields that are not set. */
+static void remove_nulls(json_t *form)
+{
+    remove_null_members(form);
+    JSON_FOR_MEMBER(name, value, form)
+        remove_null_members(value);
+    JSON_FOR(file, json_object_get(form, "attachments"))
+        remove_null_members(file);
+}
+
+static bool parse_binary(struct request *request, struct draft *draft)
+{
+    draft->form = ua_form_split(api_body_skip_bom(buf_view(&request->body)), &draft->files);
+    remove_nulls(draft->form);
+    if (draft->form)
+        return true;
+    return refuse(
+        request, "text",
+        "the form must be one line of JSON of at most 256 KiB; attach a longer text as a file");
 }
 
 static bool parse_json(struct request *request, struct draft *draft)
@@ -184,6 +197,33 @@ bool draft_read(struct request *request, struct draft *draft)
     draft->copies = count_copies(&form);
     draft->blind_recipients = json_copy(json_object_get(draft->form, "bcc"));
     return select_mailbox(request, "from", x4_json_text(draft->form, "from"), draft->job.argument);
+}
+
+/* Some clients send false or an empty list for the fields that are not set. */
+static bool is_unset(const json_t *value)
+{
+    return json_is_false(value) || (json_is_array(value) && json_array_size(value) == 0);
+}
+
+bool draft_digest(const struct draft *draft, char digest[DIGEST_TEXT])
+{
+    json_t *fields = json_copy(draft->form);
+    json_t *meaning;
+    char *text;
+
+    JSON_FOR_MEMBER(name, value, draft->form) {
+        if (is_unset(value))
+            json_object_del(fields, name);
+    }
+    secret_digest(draft->files, digest);
+    meaning = json_pack("[o, s]", fields, digest);
+    text = json_dumps(meaning, JSON_COMPACT | JSON_SORT_KEYS);
+    json_decref(meaning);
+    if (!text)
+        return false;
+    secret_digest(slice_str(text), digest);
+    free(text);
+    return true;
 }
 
 /* ---- replying and forwarding ----------------------------------------------------------------- */

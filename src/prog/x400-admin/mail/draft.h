@@ -20,6 +20,9 @@ struct draft {
 /* Parses the body, which it may replace, and selects the sender. draft_free() must follow in any
  * case. */
 bool draft_read(struct request *request, struct draft *draft);
+/* Computes a digest of the form and the files that ignores the order and spacing of the JSON. Call
+ * it before draft_complete(). Returns false, without a reply, if there is no usable form. */
+bool draft_digest(const struct draft *draft, char digest[DIGEST_TEXT]);
 /* Looks up everything else, and sets draft->line. */
 bool draft_complete(struct request *request, struct draft *draft);
 void draft_free(struct draft *draft);
