@@ -10,7 +10,9 @@
 #include "ipm/open/open.h"
 #include "ipm/write/write.h"
 #include "text/transfer.h"
+#include "ua/encoding_check.h"
 #include "ua/envelope_reader.h"
+#include "ua/file_part.h"
 #include "ua/inherited_label.h"
 
 #include <assert.h>
@@ -51,6 +53,17 @@ __attribute__((format(printf, 3, 4))) static bool refuse(struct ua_form *f, cons
     f->field = field;
     FORMAT_ARGUMENTS(f->why, sizeof(f->why), format);
     return false;
+}
+
+__attribute__((format(printf, 2, 3))) static void add_warning(struct ua_form *f, const char *format,
+                                                              ...)
+{
+    const size_t used = strlen(f->warnings);
+    char line[sizeof(f->why)];
+
+    FORMAT_ARGUMENTS(line, sizeof(line), format);
+    if (used + strlen(line) + 1 < sizeof(f->warnings))
+        snprintf(f->warnings + used, sizeof(f->warnings) - used, "%s\n", line);
 }
 
 static bool is_probe(const struct ua_form *f)
@@ -275,6 +288,82 @@ static bool read_heading(struct ua_form *f)
     return true;
 }
 
+static struct ipm_new_part read_text(struct ua_form *f, struct slice text)
+{
+    const struct ua_encoding_check check = ua_check_text_encoding(text);
+
+    if (*check.problem)
+        add_warning(f, "the text %s", check.problem);
+    return ua_text_part(text, UA_TYPED);
+}
+
+/* A sender who chooses the body part would rather get a non-delivery report than a conversion. */
+static int prohibit_conversion(struct ua_form *f)
+{
+    json_t *envelope = json_pack("{s:b}", "conversion-prohibited", true);
+
+    return json_object_set_new(f->json, "envelope", envelope) ? X4_ENOMEM : X4_OK;
+}
+
+/* A file that contradicts its declared encoding is refused only as "text", because only that body
+ * part would be labelled with the wrong character set. */
+static bool read_attachment(struct ua_form *f, size_t number, const json_t *fields,
+                            struct slice data, struct ipm_new_part *part)
+{
+    const struct ua_encoding_check check = ua_check_file_encoding(data);
+    const json_t *chosen = json_object_get(fields, "send-as");
+    struct ipm_source *octets = arena_alloc(f->arena, sizeof(*octets));
+    const struct ua_file file = {chosen ? json_string_value(chosen) : "file",
+                                 x4_json_text(fields, "name"), octets, check.declared.set};
+    int error = octets ? ipm_source_borrow(data, f->arena, octets) : X4_ENOMEM;
+
+    if (!file.send_as || words_index(UA_SEND_AS_VALUES, file.send_as) < 0)
+        return refuse(f, "attachments",
+                      "file %zu: send-as must be text, ia5, file, binary or x435; for an ATS "
+                      "message, use the fields 'ats' and 'text'",
+                      number);
+    if (*check.problem && strcmp(file.send_as, "text") == 0)
+        return refuse(f, "attachments", "file %zu %s", number, check.problem);
+    if (*check.problem)
+        add_warning(f, "file %zu %s", number, check.problem);
+    if (!error)
+        error = ua_pack_file(file, f->arena, part);
+    if (!error && chosen)
+        error = prohibit_conversion(f);
+    if (error)
+        return refuse(f, "attachments", "file %zu: %s", number,
+                      error == X4_EUNSUPP ? UA_NOT_TEXT : x4_strerror(error));
+    return true;
+}
+
+static bool has_interchange(const struct ipm_message *m)
+{
+    for (size_t i = 0; i < m->part_count; i++) {
+        if (m->parts[i].kind == IPM_PART_INTERCHANGE)
+            return true;
+    }
+    return false;
+}
+
+/* edim_write() uses only the first part and the first recipient. */
+static bool check_edi_message(struct ua_form *f)
+{
+    const struct ipm_message *m = &f->message;
+
+    if (!has_interchange(m))
+        return true;
+    if (m->part_count > 1 || m->ats)
+        return refuse(f, "attachments",
+                      "send-as x435 requires a single file, without 'text', 'forward' or 'ats'");
+    if (m->to.count != 1 || m->cc.count || m->bcc.count)
+        return refuse(f, "to",
+                      "send-as x435 requires exactly one recipient, without 'cc' or 'bcc'");
+    if (slice_str(m->subject).len || m->in_reply_to.local)
+        add_warning(
+            f, "an X.435 message has no subject or in-reply-to, so these fields were not sent");
+    return true;
+}
+
 static bool read_body(struct ua_form *f)
 {
     const json_t *files = json_object_get(f->json, "attachments");
@@ -285,17 +374,19 @@ static bool read_body(struct ua_form *f)
     if (json_array_size(files) > UA_PARTS_MAX - 2)
         return refuse(f, "attachments", "at most %d files are allowed", UA_PARTS_MAX - 2);
     if (text.len > 0)
-        *part++ = ua_text_part(text, UA_TYPED);
+        *part++ = read_text(f, text);
     JSON_FOR_AT(i, file, files) {
         json_int_t length;
         const char *name;
+        json_t *send_as;
 
-        if (json_unpack(file, "{s:s, s:I!}", "name", &name, "length", &length) ||
+        if (json_unpack(file, "{s:s, s:I, s?o!}", "name", &name, "length", &length, "send-as",
+                        &send_as) ||
             (uint64_t)length > rest.len)
             return refuse(f, "attachments",
                           "file %zu has no name or length, or its data is incomplete", i + 1);
-        *part++ =
-            (struct ipm_new_part){IPM_PART_FILE, slice_sub(rest, 0, (size_t)length), .name = name};
+        if (!read_attachment(f, i + 1, file, slice_sub(rest, 0, (size_t)length), part++))
+            return false;
         rest = slice_from(rest, (size_t)length);
     }
     if (json_object_get(f->json, "forward")) {
@@ -351,10 +442,15 @@ bool ua_form_detach_files(struct ua_form *f, struct buf *octets)
     JSON_FOR_AT(i, file, json_object_get(f->json, "attachments")) {
         const size_t start = octets->len;
         const char *name, *content;
+        json_t *send_as;
 
-        if (json_unpack(file, "{s:s, s:s!}", "name", &name, "content", &content) || !*name)
-            return refuse(f, "attachments",
-                          "file %zu must have exactly the fields name and content", i + 1);
+        if (json_unpack(file, "{s:s, s:s, s?o!}", "name", &name, "content", &content, "send-as",
+                        &send_as) ||
+            !*name)
+            return refuse(
+                f, "attachments",
+                "file %zu must have the fields name and content, and no other except send-as",
+                i + 1);
         if (!base64_decode_strict(slice_str(content), octets))
             return refuse(f, "attachments", "the content of file %zu must be base64 with padding",
                           i + 1);
@@ -381,7 +477,7 @@ bool ua_form_read(struct ua_form *f)
                       "cannot be compared with the original's security label; omit this field, or "
                       "change only the classification");
     return ua_form_check_members(f) && read_heading(f) && read_body(f) && ua_form_prepare(f) &&
-           check_deferral(f) && check_label(f);
+           check_edi_message(f) && check_deferral(f) && check_label(f);
 }
 
 /* ---- submissions ----------------------------------------------------------------------------- */

@@ -35,6 +35,7 @@ struct ua_form {
     const char *field;
     char why[512];
     bool needs_extended; /* Setting the field "extended" would fix the error. */
+    char warnings[1024]; /* from ua_form_read(): as many as fit, each followed by a line feed */
 
     struct ipm_message message;
     struct ats ats;

@@ -248,6 +248,13 @@ static json_t *forwarded_json(struct reader *r, const struct ipm_opened_part *pa
     return out;
 }
 
+static json_t *charset_json(struct reader *r, const struct ipm_opened_part *part)
+{
+    struct ipm_verbatim exact;
+
+    return ipm_extract_verbatim(part, &r->arena, &exact) ? NULL : json_string(exact.charset);
+}
+
 static json_t *part_json(struct reader *r, const struct ipm_opened *c, size_t i, const char *above,
                          const struct ats *ats)
 {
@@ -265,6 +272,7 @@ static json_t *part_json(struct reader *r, const struct ipm_opened *c, size_t i,
                         (json_int_t)download.len, "text", part_text_json(r, &view), "note",
                         view.note, "problem", ipm_warning(part, &r->arena), "forwarded",
                         forwarded_json(r, part, path));
+    json_object_set_new(out, "charset", charset_json(r, part));
     json_object_set_new(out, "security-label", ua_marking(ipm_part_marking(part)));
     r->shortened |= !out;
     return out;
@@ -418,14 +426,18 @@ int ua_find_part(struct slice content, const char *path, struct arena *arena, st
     return X4_ENOTFOUND;
 }
 
-int ua_extract(struct slice content, const char *path, struct arena *arena, const char **name,
-               struct ipm_source *octets)
+int ua_extract(struct slice content, const char *path, bool is_exact, struct arena *arena,
+               struct ua_download *out)
 {
     struct ua_part found;
     const int error = ua_find_part(content, path, arena, &found);
 
     if (error)
         return error;
-    *name = ipm_file_name(found.part, found.index, arena);
-    return *name ? ipm_extract(found.part, IPM_EXTRACT_USUAL, arena, octets) : X4_ENOMEM;
+    *out = (struct ua_download){.name = ipm_file_name(found.part, found.index, arena)};
+    if (!out->name)
+        return X4_ENOMEM;
+    if (is_exact)
+        return ipm_extract_verbatim(found.part, arena, &out->data);
+    return ipm_extract(found.part, IPM_EXTRACT_USUAL, arena, &out->data.octets);
 }

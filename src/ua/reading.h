@@ -5,7 +5,7 @@
  * run out. */
 #pragma once
 
-#include "ipm/open/open.h"
+#include "ipm/open/interchange.h"
 
 #include <jansson.h>
 
@@ -38,7 +38,12 @@ struct ua_part {
  * forwarded message. The parts of a notification are those of the message that it returns. Returns
  * X4_ENOTFOUND if there is no such part. */
 int ua_find_part(struct slice content, const char *path, struct arena *arena, struct ua_part *out);
-/* Finds a body part like ua_find_part(), and gives its file name and its octets as ipm_extract()
- * does. */
-int ua_extract(struct slice content, const char *path, struct arena *arena, const char **name,
-               struct ipm_source *octets);
+
+struct ua_download {
+    const char *name;
+    struct ipm_verbatim data; /* has a charset only for the exact octets of a text */
+};
+/* Finds a body part like ua_find_part(), and extracts it with ipm_extract_verbatim() if is_exact is
+ * set, and otherwise with ipm_extract(). */
+int ua_extract(struct slice content, const char *path, bool is_exact, struct arena *arena,
+               struct ua_download *out);

@@ -9,8 +9,8 @@
 #include "ipm/write/write.h"
 #include "oraddr/charset.h"
 #include "text/ascii_text.h"
-#include "text/iso2022.h"
 #include "text/utf8.h"
+#include "ua/encoding_check.h"
 
 #include <sys/random.h>
 #include <time.h>
@@ -61,20 +61,18 @@ struct ipm_new_part ua_text_part(struct slice utf8, enum ua_text_origin origin)
     const struct ipm_source text = ipm_source_of(&utf8);
     struct ipm_new_part part = {.kind = IPM_PART_TEXT, .data = utf8};
     struct ipm_interchange_head head;
-    enum charset named;
+    const struct ua_encoding_check check = ua_check_text_encoding(utf8);
+    const bool is_convertible = check.declared.set != CHARSET_NONE && !*check.problem;
 
-    if (ipm_interchange_head(&text, &head) || !head.is_one)
+    if (ipm_interchange_head(&text, &head) || !(head.is_one || check.declared.is_xml))
         return part;
-    named = ipm_interchange_set(head.level);
     part.is_data = true;
     part.sets = 1u << CHARSET_ASCII | 1u << CHARSET_UTF8;
-    if (origin == UA_TYPED && named != CHARSET_NONE)
-        part.sets |= 1u << named;
+    if (origin == UA_TYPED && is_convertible && !text_is_ascii(utf8))
+        part.sets = 1u << check.declared.set;
     /* In a general text body part, ESC, SO and SI would switch the character set, so such data is
      * sent as a file. */
-    if (!text_is_ascii(utf8) &&
-        (memchr(utf8.p, ESC, utf8.len) || memchr(utf8.p, SHIFT_OUT, utf8.len) ||
-         memchr(utf8.p, SHIFT_IN, utf8.len)))
+    if (!text_is_ascii(utf8) && ua_has_set_switch(utf8))
         return (struct ipm_new_part){
             .kind = IPM_PART_FILE, .data = utf8, .name = "interchange.edi"};
     return part;

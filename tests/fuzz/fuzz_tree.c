@@ -47,15 +47,14 @@ static void check_parts(struct slice in, const json_t *reading)
 {
     const json_t *parts = json_object_get(reading, "parts");
     const json_t *last = json_array_get(parts, json_array_size(parts) - 1);
-    struct ipm_source octets;
+    struct ua_download download;
     struct arena arena;
-    const char *name;
 
     if (!last)
         return;
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    if (ua_extract(in, json_string_value(json_object_get(last, "path")), &arena, &name, &octets) ||
-        octets.len != number_of(last, "length"))
+    if (ua_extract(in, json_string_value(json_object_get(last, "path")), false, &arena, &download) ||
+        download.data.octets.len != number_of(last, "length"))
         abort();
     arena_free(&arena);
     check_parts(in, json_object_get(last, "forwarded"));

@@ -4,10 +4,10 @@
 
 #include "base/error.h"
 #include "ipm/open/interchange.h"
-#include "ipm/write/verbatim_text.h"
-#include "text/iso2022.h"
 #include "text/text_file.h"
 #include "text/utf8.h"
+#include "ua/encoding_check.h"
+#include "ua/file_part.h"
 
 #include <assert.h>
 #include <string.h>
@@ -36,6 +36,12 @@ static bool check_text(const char *what, struct slice text)
     return false;
 }
 
+static void warn_of_encoding(const char *what, struct ua_encoding_check check)
+{
+    if (*check.problem)
+        complain(0, "warning: %s %s", what, check.problem);
+}
+
 static int add_text(struct draft *draft, const char *text)
 {
     struct buf *data;
@@ -44,7 +50,10 @@ static int add_text(struct draft *draft, const char *text)
     if (!part)
         return EXIT_USAGE;
     *part = ua_text_part(slice_str(text), UA_TYPED);
-    return check_text("--text", part->data) ? EXIT_DONE : EXIT_USAGE;
+    if (!check_text("--text", part->data))
+        return EXIT_USAGE;
+    warn_of_encoding("the text", ua_check_text_encoding(part->data));
+    return EXIT_DONE;
 }
 
 /* A message or a notification, whichever the content is. */
@@ -84,26 +93,18 @@ static bool make_text(const char *path, struct buf *data)
  * where ESC, SO and SI would switch the set. */
 static bool is_eight_bit_interchange(struct slice octets)
 {
-    return ipm_begins_interchange(octets) && !utf8_valid(octets) &&
-           !memchr(octets.p, ESC, octets.len) && !memchr(octets.p, SHIFT_OUT, octets.len) &&
-           !memchr(octets.p, SHIFT_IN, octets.len);
+    return ipm_begins_interchange(octets) && !utf8_valid(octets) && !ua_has_set_switch(octets);
 }
 
 /* Makes the part a general text with the same octets, as x400drop would. */
 static int set_verbatim(struct draft *draft, struct ipm_new_part *part, const char *path)
 {
-    struct ipm_source *octets = arena_alloc(draft->form.arena, sizeof(*octets));
-    struct ipm_source *tlv = &draft->source[part - draft->form.parts];
-    enum charset set;
-    int error = octets ? ipm_source_borrow(part->data, draft->form.arena, octets) : X4_ENOMEM;
+    struct ipm_source *octets = &draft->source[part - draft->form.parts];
+    int error = ipm_source_borrow(part->data, draft->form.arena, octets);
 
     if (!error)
-        error = ipm_verbatim_set(octets, &set);
-    if (!error)
-        error = ipm_verbatim_text(octets, set, draft->form.arena, tlv);
-    *part = (struct ipm_new_part){.kind = IPM_PART_OTHER, .source = tlv};
-    json_object_set_new(json_object_get(draft->form.json, "envelope"), "content-type",
-                        json_string("p22"));
+        error = ua_pack_file((struct ua_file){"text", NULL, octets, CHARSET_NONE},
+                             draft->form.arena, part);
     return error ? complain(EXIT_USAGE, "%s: %s", path, x4_strerror(error)) : EXIT_DONE;
 }
 
@@ -142,8 +143,10 @@ static int add_file(struct draft *draft, enum ipm_part_kind kind, const char *pa
         return set_verbatim(draft, part, path);
     if (kind == IPM_PART_TEXT && !make_text(path, data))
         return EXIT_USAGE;
-    if (kind == IPM_PART_TEXT)
+    if (kind == IPM_PART_TEXT) {
         *part = ua_text_part(buf_view(data), UA_FROM_FILE);
+        warn_of_encoding(path, ua_check_file_encoding(part->data));
+    }
     return kind == IPM_PART_MESSAGE ? check_forwarded(path, part) : EXIT_DONE;
 }
 

@@ -7,7 +7,9 @@
 #include "base/ascii.h"
 #include "base/error.h"
 #include "base/scan.h"
+#include "ipm/open/declared_encoding.h"
 #include "ipm/types/types.h"
+#include "ipm/write/verbatim_text.h"
 #include "text/control.h"
 #include "text/utf8.h"
 
@@ -130,13 +132,33 @@ const char *ipm_warning(const struct ipm_opened_part *part, struct arena *arena)
 
 /* ---- saving ---------------------------------------------------------------------------------- */
 
+/* Like ipm_interchange(), for an XML document. If a user agent has recoded a document that declares
+ * UTF-8, the result is X4_ENOTFOUND, because decoding the text restores the document. */
+static int find_xml(const struct ipm_opened_part *part, struct arena *arena,
+                    struct ipm_verbatim *out)
+{
+    struct ipm_declared_encoding declared;
+    enum charset actual = CHARSET_NONE;
+    int error = ipm_declared_encoding(&part->undecoded, &declared);
+
+    if (error || !declared.is_xml)
+        return error ? error : X4_ENOTFOUND;
+    error = ipm_verbatim(part, arena, out);
+    if (error || declared.set != CHARSET_UTF8)
+        return error;
+    error = ipm_verbatim_set(&out->octets, &actual);
+    return error || actual == CHARSET_UTF8 ? error : X4_ENOTFOUND;
+}
+
 int ipm_extract(const struct ipm_opened_part *part, enum ipm_extraction how, struct arena *arena,
                 struct ipm_source *out)
 {
     if (part->about.kind == IPM_PART_TEXT && how == IPM_EXTRACT_USUAL) {
         struct ipm_verbatim data;
-        const int error = ipm_interchange(part, arena, &data);
+        int error = ipm_interchange(part, arena, &data);
 
+        if (error == X4_ENOTFOUND)
+            error = find_xml(part, arena, &data);
         if (!error)
             *out = data.octets;
         if (error != X4_ENOTFOUND)

@@ -24,7 +24,7 @@ class Application:
         """With a new token. By default, the token is for the mailbox of the same name."""
         return cls(console, console.mta.ctl('token', 'create', name, *(arguments or [name]))['token'])
 
-    def ask(self, method, path, body=None, key=None, **params):
+    def ask(self, method, path, /, body=None, key=None, **params):
         target = f'/api/v1/mail/{path}?{urllib.parse.urlencode(params)}'
         answer = self.client.ask(method, target, body, {'Idempotency-Key': key})
         if answer.status == 200 and not isinstance(answer.body, bytes):
@@ -36,7 +36,7 @@ class Application:
         assert answer.status == 200, answer
         return answer.body
 
-    def get(self, path, **params):
+    def get(self, path, /, **params):
         return self.call('GET', path, **params)
 
     def send(self, key=None, **fields):

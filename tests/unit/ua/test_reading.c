@@ -18,19 +18,18 @@ static void a_forwarded_file_is_found_by_its_path(void **state)
     static const char *const wrong[] = {"", "0", "3", "1.1", "2.", "2.3", "2x", "-1"};
     const struct slice content =
         submitted(TO_BOB ",'text':'FYI','forward':{}", with_a_file(), 0, "{}");
-    struct ipm_source octets;
-    const char *name;
+    struct ua_download download;
 
     (void)state;
     expect_json(ua_reading(content, NOW_MS),
                 "{'kind':'message','from':{'address':'" ANN "'},'id':{'local':'id1'},"
                 "'shortened':false,'parts':[{'text':'FYI'},{'forwarded':{'subject':'Plan','parts':"
                 "[{'text':'See'},{'path':'2.2','name':'a.bin','length':3,'text':null}]}}]}");
-    assert_int_equal(ua_extract(content, "2.2", &arena, &name, &octets), X4_OK);
-    assert_string_equal(name, "a.bin");
-    assert_same(all_of(&octets), S("\1\2\3"));
+    assert_int_equal(ua_extract(content, "2.2", false, &arena, &download), X4_OK);
+    assert_string_equal(download.name, "a.bin");
+    assert_same(all_of(&download.data.octets), S("\1\2\3"));
     for (size_t i = 0; i < COUNT(wrong); i++)
-        assert_int_equal(ua_extract(content, wrong[i], &arena, &name, &octets), X4_ENOTFOUND);
+        assert_int_equal(ua_extract(content, wrong[i], false, &arena, &download), X4_ENOTFOUND);
 }
 
 static void any_content_gives_a_reading(void **state)

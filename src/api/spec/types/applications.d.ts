@@ -21,6 +21,11 @@ declare namespace Api {
     name: string;
     /** The file's bytes, in base64. */
     content: string;
+    /**
+     * The type of body part; default file. If this field is set, MTAs may not convert the message.
+     * x435 requires a single file, a single recipient, and no text.
+     */
+    'send-as'?: 'file' | 'text' | 'ia5' | 'binary' | 'x435';
   }
 
   /** A received message to forward. */
@@ -113,6 +118,8 @@ declare namespace Api {
      * gets an error instead if the failure is temporary, and its retry sends the missing copies.
      */
     stopped?: string;
+    /** Problems with the sent message, such as data that does not fit its declared encoding. */
+    warnings?: string[];
   }
 
   /**
@@ -202,8 +209,10 @@ declare namespace Api {
     type: string;
     /** The file name. A name is generated if the sender gave none. */
     name: string;
-    /** The size of the download in bytes. */
+    /** The size in bytes of the download without `exact`. */
     length: Integer;
+    /** For a text: the character set of the download with `exact`, such as iso-8859-1. */
+    charset?: string;
     /** The text for display, with control characters replaced. Download the part to process it. */
     text?: string;
     /** A description of a part that only repeats another part's text. */
@@ -345,6 +354,11 @@ declare namespace Api {
     'Idempotency-Key'?: string;
   }
 
+  interface PartHeaders {
+    /** For a text that is downloaded with `exact`: its character set. */
+    'X400-Charset'?: string;
+  }
+
   interface Routes {
     /**
      * If you get no response, or the status 429 or 5xx, repeat the request with the same
@@ -367,7 +381,7 @@ declare namespace Api {
      */
     'GET /v1/mail/inbox/{id}': { answer: InboxEntry };
     /** @operationId downloadPart */
-    'GET /v1/mail/inbox/{id}/part': { answer: unknown };
+    'GET /v1/mail/inbox/{id}/part': { answer: unknown; 'answer-headers': PartHeaders };
     /** @operationId downloadContent */
     'GET /v1/mail/inbox/{id}/content': { answer: unknown };
     /** @operationId sendReceipt */

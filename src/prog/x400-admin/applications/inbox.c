@@ -3,6 +3,7 @@
  * client that crashes earlier finds the entry again. */
 #include "prog/x400-admin/applications/applications.h"
 
+#include "base/scan.h"
 #include "base/units.h"
 #include "prog/x400-admin/http/bearer.h"
 #include "prog/x400-admin/http/http.h"
@@ -83,7 +84,13 @@ void mail_get(struct request *r, const char *entry)
 
 void mail_get_part(struct request *r, const char *entry)
 {
-    decode_entry_part(r, entry, request_parameter(r, "path"));
+    const struct slice exact = slice_str(request_parameter(r, "exact"));
+    const bool is_exact = scan_is(exact, "true") || scan_is(exact, "1");
+
+    if (is_exact || !slice_present(exact) || scan_is(exact, "false") || scan_is(exact, "0"))
+        decode_entry_part(r, entry, request_parameter(r, "path"), is_exact);
+    else
+        reply_field_error(r, 400, "exact", "must be true or false");
 }
 
 static void relay(struct request *r, const char *method, const char *entry, const char *suffix)

@@ -222,11 +222,23 @@ static json_t *status_id(const json_t *sent)
     return x4_json_take_text(&id);
 }
 
+/* Returns NULL if there are no warnings. */
+static json_t *list_warnings(const struct job_result *result)
+{
+    struct slice rest = slice_str(result->error ? "" : result->text);
+    json_t *warnings = rest.len ? json_array() : NULL;
+
+    while (rest.len)
+        json_array_append_new(warnings, ua_text(slice_take_until(&rest, '\n')));
+    return warnings;
+}
+
 static void reply_sent(struct sending *s, const char *why_stopped)
 {
     reply_json(s->request, 200,
-               json_pack("{s:o, s:O, s:s, s:o*}", "id", status_id(s->sent), "sent", s->sent, "ipm",
-                         s->identifier, "stopped", ua_text(slice_str(why_stopped))));
+               json_pack("{s:o, s:O, s:s, s:o*, s:o*}", "id", status_id(s->sent), "sent", s->sent,
+                         "ipm", s->identifier, "stopped", ua_text(slice_str(why_stopped)),
+                         "warnings", list_warnings(&s->result)));
 }
 
 /* Once any copy has been sent, the reply is a success that says why the rest was not, because after

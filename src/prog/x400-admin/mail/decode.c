@@ -103,13 +103,16 @@ static bool run_job(struct request *request, enum job_kind kind, const char *arg
 static void answer(struct request *request, enum job_kind kind, const char *argument,
                    struct api_request source)
 {
+    const bool is_part = kind == JOB_PART || kind == JOB_EXACT_PART;
     struct job_result result = {.length = 0};
 
     if (!run_job(request, kind, argument, source, &result))
         return;
-    reply_unsent(request, kind == JOB_PART ? "application/octet-stream" : "application/json");
-    if (kind == JOB_PART)
+    reply_unsent(request, is_part ? "application/octet-stream" : "application/json");
+    if (is_part)
         name_download(request, result.text);
+    if (*result.charset && slice_is_visible(slice_str(result.charset)))
+        reply_header(request, "X400-Charset", result.charset);
 }
 
 static void add_content(struct request *request, const char *path, json_t *entry)
@@ -142,9 +145,10 @@ json_t *decode_entry(struct request *request, const char *entry)
     return decoded;
 }
 
-void decode_entry_part(struct request *request, const char *entry, const char *part)
+void decode_entry_part(struct request *request, const char *entry, const char *part, bool is_exact)
 {
-    answer(request, JOB_PART, part, (struct api_request){"GET", "", entry, "/content"});
+    answer(request, is_exact ? JOB_EXACT_PART : JOB_PART, part,
+           (struct api_request){"GET", "", entry, "/content"});
 }
 
 static void decode(struct request *request, enum job_kind kind, const char *argument,

@@ -122,6 +122,7 @@ void job_next_result(int fd, struct job_result *result)
         *result = job_over_limit;
     result->field[sizeof(result->field) - 1] = '\0';
     result->text[sizeof(result->text) - 1] = '\0';
+    result->charset[sizeof(result->charset) - 1] = '\0';
 }
 
 void job_refuse(struct request *request, const struct job_result *result)

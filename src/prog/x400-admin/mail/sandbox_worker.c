@@ -76,13 +76,16 @@ static json_t *describe_heads(struct slice in, json_t *(*describe)(struct slice 
 
 /* The file is sent piece by piece, because a sandbox has no memory for a second copy of the
  * content. */
-static void send_file(int fd, const char *name, const struct ipm_source *file)
+static void send_file(int fd, const struct ua_download *download)
 {
+    const struct ipm_source *file = &download->data.octets;
     struct job_result result = {.length = file->len};
     uint8_t piece[4 * JOB_PIECE];
     bool sent;
 
-    snprintf(result.text, sizeof(result.text), "%s", name);
+    snprintf(result.text, sizeof(result.text), "%s", download->name);
+    if (download->data.charset)
+        snprintf(result.charset, sizeof(result.charset), "%s", download->data.charset);
     sent = sandbox_write(fd, slice_make(&result, sizeof(result)));
     for (uint64_t at = 0; sent && at < file->len; at += sizeof(piece)) {
         const size_t len =
@@ -95,17 +98,16 @@ static void send_file(int fd, const char *name, const struct ipm_source *file)
 
 static void send_part(int fd, const struct job *job, struct slice in)
 {
-    struct ipm_source file;
-    const char *name;
+    struct ua_download download;
     struct arena arena;
     int error;
 
     arena_init(&arena, ARENA_MAX);
-    error = ua_extract(in, job->argument, &arena, &name, &file);
+    error = ua_extract(in, job->argument, job->kind == JOB_EXACT_PART, &arena, &download);
     if (error)
         send_result(fd, (struct job_result){.error = error}, "body part not found", SLICE_NONE);
     else
-        send_file(fd, name, &file);
+        send_file(fd, &download);
     arena_free(&arena);
 }
 
@@ -118,7 +120,8 @@ static void send_copies(int fd, const struct ua_form *form)
     for (size_t i = 0; i < count; i++) {
         const struct job_result result = {.error = ua_form_write(form, i, &out)};
 
-        if (!send_result(fd, result, result.error ? x4_strerror(result.error) : "", buf_view(&out)))
+        if (!send_result(fd, result, result.error ? x4_strerror(result.error) : form->warnings,
+                         buf_view(&out)))
             break;
         buf_reset(&out);
     }
@@ -189,6 +192,7 @@ void job_serve(int fd)
         case JOB_READING: send_json(fd, ua_reading(buf_view(&in), job.now_ms)); break;
         case JOB_SUBJECTS: send_json(fd, describe_heads(buf_view(&in), ua_subject)); break;
         case JOB_RECEIPTS: send_json(fd, describe_heads(buf_view(&in), received_json)); break;
+        case JOB_EXACT_PART:
         case JOB_PART: send_part(fd, &job, buf_view(&in)); break;
         case JOB_COMPOSE_AND_STAY:
         case JOB_COMPOSE: compose(fd, &job, buf_view(&in)); break;

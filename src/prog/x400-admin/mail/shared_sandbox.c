@@ -64,6 +64,8 @@ static bool run_job(int fd, const struct draft *draft, struct buf *out)
         return false;
     if (!sandbox_read(fd, &result, sizeof(result)) || result.error || result.length > out->max)
         return false;
+    if (*result.text) /* Warnings, like errors, are left to the request's own sandbox. */
+        return false;
     submission = buf_grow(out, (size_t)result.length);
     return submission && sandbox_read(fd, submission, (size_t)result.length);
 }

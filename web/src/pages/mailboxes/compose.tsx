@@ -29,7 +29,7 @@ function Form({ start }: { start: Draft }) {
     unsent.set(key, next);
     setDraft(next);
   }
-  function showSent({ sent, ipm, stopped }: Api.SentMessage, probe: boolean) {
+  function showSent({ sent, ipm, stopped, warnings }: Api.SentMessage, probe: boolean) {
     const blind = sent.filter((copy) => copy.blind).length;
     if (stopped) {
       const missing = typedRecipients(draft, 'bcc').slice(blind).join(', ');
@@ -41,6 +41,7 @@ function Form({ start }: { start: Draft }) {
       edit({}); // the message may follow, or another probe with a new key
     else unsent.delete(key);
     if (blind) toast(`${plural(blind, 'blind copy', 'blind copies')} sent.`);
+    for (const warning of warnings ?? []) toast(`Warning: ${warning}.`);
     mailboxChanges.value++;
     const awaited = (draft.receipt || draft.priority === 'SS') && !probe;
     setParams({
