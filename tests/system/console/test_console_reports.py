@@ -9,6 +9,7 @@ from harness.api import Api
 from harness.application import Application
 from harness.ber import bits, integer, printable, tlv
 from harness.console import Console, trust
+from harness.drop import Drop
 from harness.mta import wait_for
 from harness.p1client import NORMAL, X1984
 from harness.site import Place, site
@@ -35,7 +36,7 @@ class Partner:
         wait_for(lambda: set(self.application.statuses(sent)) == {'relayed'}, 'the message is relayed')
         return sent
 
-    def report(self, sent, name, number, delivered=False, domain=None, intended=None, via_list=None):
+    def transfer_report(self, sent, name, number, delivered=False, domain=None, intended=None, via_list=None):
         """`name` is a user, or the contents of an encoded O/R name."""
         ann, me = self.mta.place.user('ann'), self.tester.user('mta')
         outcome = tlv(0xa0, apdu.utc(tag=0x80)) if delivered else tlv(0xa1, integer(1, 0x80))
@@ -48,6 +49,9 @@ class Partner:
             envelope.append(tlv(0xa1, apdu.extension(30, tlv(0x30, *history))))
         self.tester.transfer(tlv(apdu.REPORT, tlv(0x31, *envelope),
                                  tlv(0x31, apdu.mts_id(domain or ann, sent['id']), tlv(0xa0, result))))
+
+    def report(self, sent, *arguments, **options):
+        self.transfer_report(sent, *arguments, **options)
         return self.application.statuses(sent)
 
     def name(self, tag, name):
@@ -138,3 +142,21 @@ def test_wrong_numbers_list_members_and_old_records(partner):
                                '$.list-member') WHERE action LIKE 'reported-%' RETURNING 1""")
     partner.mta.start()
     assert partner.application.statuses(sent) == ['relayed', 'relayed', 'failed']
+
+
+def test_recipient_numbers_of_a_message_from_another_mta(partner):
+    users = [partner.mta.place.user('x').replace('S=x', f'DD.ID={n}/S=Desk') for n in range(3)]
+    partner.tester.send([apdu.To(users[0], indicators='00101000'), *users[1:]])
+    sent = {'id': f'{partner.tester.place.name}.1'}
+    assert partner.outcomes(sent['id']) == ['not-delivered'] * 2
+    partner.transfer_report(sent, apdu.oraddress(users[1]), 2, True, partner.address('S=x'))
+    assert partner.outcomes(sent['id']) == ['delivered', 'not-delivered']
+
+
+def test_x400drop_recognises_a_respelled_identifier(partner):
+    drop = Drop(partner.mta, 'ann', {'one': partner.address('S=One')})
+    drop.put('one', 'order', b'ORDER')
+    [status] = drop.once().statuses('one')
+    domain = partner.mta.place.user('ann').replace('ADMD= ', 'ADMD=').replace('GB', 'gb')
+    partner.transfer_report({'id': status['mts-id'].split(';')[1][:-1]}, 'S=ONE', 1, domain=domain)
+    assert drop.once().states('one') == ['not-delivered']
