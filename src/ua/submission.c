@@ -66,7 +66,7 @@ struct ipm_new_part ua_text_part(struct slice utf8, enum ua_text_origin origin)
 
     if (ipm_interchange_head(&text, &head) || !(head.is_one || check.declared.is_xml))
         return part;
-    part.is_data = true;
+    part.is_data = head.is_one; /* XML parsers accept the usual CR LF. */
     part.sets = 1u << CHARSET_ASCII | 1u << CHARSET_UTF8;
     if (origin == UA_TYPED && is_convertible && !text_is_ascii(utf8))
         part.sets = 1u << check.declared.set;

@@ -113,7 +113,7 @@ def test_applications(monkeypatch):
     arguments = argparse.Namespace(build=BUILD, quick=True, only='')
     with tempfile.TemporaryDirectory() as scratch:  # tmp_path is too long for a control socket.
         figures = applications.bench(arguments, scratch, heard([]))[0]['figures']
-    assert len(figures) == 8 and all(value > 0 for value in figures.values())
+    assert len(figures) == 10 and all(value > 0 for value in figures.values())
 
 
 def test_sheets(monkeypatch, tmp_path):

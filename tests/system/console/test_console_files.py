@@ -105,7 +105,7 @@ def test_a_text_has_its_declared_encoding_or_gets_a_warning(ann):
         warnings = ann.send(to=['ann'], text=text).get('warnings', [])
         assert [warning in one for one in warnings] == ([True] if warning else []), text
         usual = ann.get(f'inbox/{ann.first()["id"]}/part', path=1)
-        assert usual == take_file(ann)[0] == text.encode(encoding)
+        assert usual == take_file(ann)[0] == text.replace('>\n', '>\r\n').encode(encoding)
 
     ann.send(to=['ann'], text='Zürich')
     url = f'inbox/{ann.first()["id"]}/part'
