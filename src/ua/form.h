@@ -62,6 +62,8 @@ bool ua_form_detach_files(struct ua_form *form, struct buf *octets);
 bool ua_form_read(struct ua_form *form);
 /* Returns the notifications that a prepared message requests, as IPM_REQUEST_* flags. */
 unsigned ua_form_requests(const struct ua_form *form);
+/* Returns the address of an item of to, cc or bcc. */
+const char *ua_form_address(const json_t *recipient);
 /* The number of submissions: one for to and cc, if there are any, and one for each blind copy. */
 size_t ua_form_copies(const struct ua_form *form);
 /* Returns the only recipient of a blind copy, or NULL if this is the copy for to and cc. */

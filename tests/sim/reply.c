@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reply.h"
 
-#include "api/server/core/idempotency.h"
 #include "api/server/server.h"
 #include "api/spec/rights.h"
 #include "base/error.h"

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Messages and probes submitted through the API. */
 
-#include "api/server/core/idempotency.h"
 #include "api/server/server.h"
 #include "base/error.h"
 #include "base/limits.h"

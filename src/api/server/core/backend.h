@@ -74,6 +74,10 @@ unsigned admin_reply_rights(const struct admin_reply *reply);
  * NULL if the request has none. The text lives as long as the reply. */
 enum { ADMIN_KEY_MAX = 128 };
 const char *admin_reply_key(const struct admin_reply *reply);
+/* The header X400-Request-Memo, or NULL if it is absent, too long or not ASCII. It is stored with
+ * the key, and returned if the key is reused, so that x400-admin can recognise a reformatted retry.
+ */
+const char *admin_reply_memo(const struct admin_reply *reply);
 /* The digest of the envelope of such a request, and of as much of the content as has come. */
 uint64_t admin_reply_digest(const struct admin_reply *reply);
 /* Checks the key and computes the digest for a request that is not an upload. `subject` must

@@ -3,7 +3,6 @@
  * header Idempotency-Key, this file checks the key and computes a digest of the request. The
  * backend stores the digest with the key, and so can tell a repeated request from a different
  * message that wrongly has the same key. */
-#include "api/server/core/idempotency.h"
 
 #include "api/server/core/core.h"
 #include "base/error.h"
