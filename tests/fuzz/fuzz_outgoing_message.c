@@ -5,6 +5,7 @@
 /* needs: dep_lib_control */
 /* words: src/ua/form.c */
 #include "api/spec/body.h"
+#include "ipm/show/extract.h"
 #include "management/mailbox/cursor.h"
 #include "os/password/token.h"
 #include "ua/form.h"
@@ -28,17 +29,21 @@ static void require(bool holds)
 
 static void check_files(const struct ua_form *form, struct slice content)
 {
+    const size_t first = *x4_json_text_or(form->json, "text", "") ? 1 : 0;
+    struct slice rest = form->octets;
     struct ipm_opened opened;
 
     require(ipm_open_slice(content, form->arena, &opened) == X4_OK);
     require(opened.part_count == form->message.part_count);
-    for (size_t i = 0; i < opened.part_count; i++) {
+    JSON_FOR_AT(i, attachment, json_object_get(form->json, "attachments")) {
+        const size_t length = (size_t)x4_json_int(attachment, "length");
+        struct ipm_verbatim exact;
         struct slice file;
 
-        if (form->parts[i].kind != IPM_PART_FILE)
-            continue;
-        require(ipm_source_load(&opened.parts[i].data, SIZE_MAX, form->arena, &file) == X4_OK);
-        require(slice_eq(file, form->parts[i].data));
+        require(ipm_extract_verbatim(&opened.parts[first + i], form->arena, &exact) == X4_OK);
+        require(ipm_source_load(&exact.octets, SIZE_MAX, form->arena, &file) == X4_OK);
+        require(slice_eq(file, slice_sub(rest, 0, length)));
+        rest = slice_from(rest, length);
     }
 }
 
@@ -69,7 +74,8 @@ static void compose(struct ua_form *form, struct buf *files)
     if (ua_form_write(form, 0, &submission) == X4_OK && !x4_json_flag(form->json, "probe")) {
         json_decref(ua_form_split(buf_view(&submission), &content));
         check_files(form, content);
-        check_reply(content);
+        if (form->parts->kind != IPM_PART_INTERCHANGE)
+            check_reply(content);
     }
     buf_free(&submission);
 }

@@ -3,6 +3,7 @@
 #include "forms.h"
 
 #include "ua/ats.h"
+#include "ua/encoding_check.h"
 #include "ua/reading.h"
 
 #define ATS TO_BOB ",'text':'X','ats':'SS'"
@@ -137,6 +138,54 @@ static void an_interchange_keeps_its_octets(void **state)
     assert_int_equal(ua_text_part(S("UNB+UNOC:3+ä\x0f'"), UA_FROM_FILE).kind, IPM_PART_FILE);
 }
 
+static void a_character_that_contradicts_the_declared_encoding_is_named(void **state)
+{
+    static const struct {
+        struct ua_encoding_check (*check)(struct slice data);
+        const char *data, *problem;
+    } cases[] = {
+        {ua_check_text_encoding, "UNB+UNOC:3+ä'", NULL},
+        {ua_check_text_encoding, "UNB+UNOC:3+ä€'", "'€' (U+20AC) at offset 13"},
+        {ua_check_text_encoding, "UNB+UNOC:3+ä\x0f'", "cannot convert 'ä'"},
+        {ua_check_text_encoding, "<?xml encoding = 'latin1'?>ä", NULL},
+        {ua_check_file_encoding, "\xef\xbb\xbf<?xml version='1.0'?>ä", NULL},
+        {ua_check_file_encoding, "<?xml encoding='windows-1252'?>\x80", NULL},
+        {ua_check_file_encoding, "<?xml encoding='utf-16'?>", "not in UTF-16"},
+        {ua_check_file_encoding, "<?xml encoding=", NULL},
+        {ua_check_file_encoding, "UNB+UNOC:3+\xe4'", NULL},
+        {ua_check_file_encoding, "UNB+UNOA:3+\xe4'", "0xE4"},
+        {ua_check_file_encoding, "UNB+UNOY:4+\xe4'", "0xE4"},
+        {ua_check_file_encoding, "UNB+UNOC:3+\x80'", "U+20AC"},
+        {ua_check_file_encoding, "UNB+UNOC:3+ä'", "uses UTF-8 for 'ä'"},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        const struct ua_encoding_check found = cases[i].check(slice_str(cases[i].data));
+
+        if (cases[i].problem)
+            assert_non_null(strstr(found.problem, cases[i].problem));
+        else
+            assert_string_equal(found.problem, "");
+    }
+}
+
+static void only_a_chosen_body_part_prohibits_conversion(void **state)
+{
+    static const char *const cases[][2] = {
+        {"", "{'conversion-prohibited':null}"},
+        {",'send-as':'text'", "{'conversion-prohibited':true,'content-type':'p22'}"},
+        {",'send-as':'ia5'", "{'conversion-prohibited':true,'content-type':'p2'}"},
+        {",'send-as':'x435'", "{'conversion-prohibited':true,'content-type':'edi'}"},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < COUNT(cases); i++)
+        submitted(
+            arena_printf(&arena, TO_BOB ",'attachments':[{'name':'a','length':1%s}]", cases[i][0]),
+            S("\xe4"), 0, cases[i][1]);
+}
+
 static void a_subject_is_measured_in_characters(void **state)
 {
     (void)state;
@@ -156,6 +205,8 @@ int main(void)
         TEST(distress_is_urgent_and_shows_in_the_title),
         TEST(the_answer_to_distress_is_no_distress),
         TEST(an_interchange_keeps_its_octets),
+        TEST(a_character_that_contradicts_the_declared_encoding_is_named),
+        TEST(only_a_chosen_body_part_prohibits_conversion),
         TEST(a_subject_is_measured_in_characters),
     };
 
