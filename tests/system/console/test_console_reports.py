@@ -153,10 +153,12 @@ def test_recipient_numbers_of_a_message_from_another_mta(partner):
     assert partner.outcomes(sent['id']) == ['delivered', 'not-delivered']
 
 
-def test_x400drop_recognises_a_respelled_identifier(partner):
+def test_x400drop_and_a_search_recognise_a_respelled_identifier(partner):
     drop = Drop(partner.mta, 'ann', {'one': partner.address('S=One')})
     drop.put('one', 'order', b'ORDER')
     [status] = drop.once().statuses('one')
     domain = partner.mta.place.user('ann').replace('ADMD= ', 'ADMD=').replace('GB', 'gb')
     partner.transfer_report({'id': status['mts-id'].split(';')[1][:-1]}, 'S=ONE', 1, domain=domain)
     assert drop.once().states('one') == ['not-delivered']
+    [found] = Api(partner.mta).get('/v1/track/search', filter='outcome:not-delivered')['items']
+    assert found['mts-id'] == status['mts-id']
