@@ -81,6 +81,3 @@ void ms_entry_put_pieces(struct ms_entry *entry, const struct ms_wanted *wanted,
                          struct ipm_pieces *out);
 /* Returns the encoded EntryInformation. Not for attributes that match ms_attribute_is_bulky(). */
 struct slice ms_entry_information(struct ms_entry *entry, const struct ms_wanted *wanted);
-
-/* Returns the OID that identifies a built-in content type in a message store. */
-struct slice ms_content_type_oid(int64_t built_in);

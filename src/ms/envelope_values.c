@@ -2,6 +2,7 @@
 /* The attributes that come from the delivery envelope of a message or a report (X.413 clause 11).
  */
 #include "ms/values.h"
+#include "mts/content_type.h"
 
 static int make_envelope(struct ms_entry *entry, struct buf *out)
 {
@@ -44,21 +45,11 @@ bool ms_open_envelope(struct ms_entry *entry)
     return entry->opened->is_readable;
 }
 
-struct slice ms_content_type_oid(int64_t built_in)
-{
-    switch (built_in) {
-    case MTS_CONTENT_P2: return SLICE_LIT("\x56\x01\x0a\x00");  /* id-mct-p2-1984 */
-    case MTS_CONTENT_P22: return SLICE_LIT("\x56\x01\x0a\x01"); /* id-mct-p2-1988 */
-    case MTS_CONTENT_EDI: return SLICE_LIT("\x56\x07\x0a\x00"); /* id-mct-pedi */
-    default: return SLICE_LIT("\x56\x03\x03\x00");              /* id-cont-unidentified */
-    }
-}
-
 static struct slice content_type(int which, int64_t built_in, struct slice extended)
 {
     if (!which)
         return SLICE_NONE;
-    return which == MTS_CONTENT_EXTENDED ? extended : ms_content_type_oid(built_in);
+    return which == MTS_CONTENT_EXTENDED ? extended : mts_content_type_oid(built_in);
 }
 
 static void derive_for_message(struct ms_collection *c, const struct ms_opened *o)

@@ -2,6 +2,7 @@
 /* The attributes that come from the heading of an interpersonal message, or from a notification
  * (X.420 IPMSMessageStoreAttributes). */
 #include "ms/values.h"
+#include "mts/content_type.h"
 #include "p3/p3.h"
 
 enum { FIRST_READ = 4096, GROWTH = 16, HEADING_MAX = 1024 * 1024 };
@@ -17,8 +18,8 @@ static bool may_be_interpersonal(struct ms_entry *entry)
     struct ber_tlv type;
 
     return !types.count || ber_single(types.items[0].octets, &type) ||
-           slice_eq(type.value, ms_content_type_oid(MTS_CONTENT_P2)) ||
-           slice_eq(type.value, ms_content_type_oid(MTS_CONTENT_P22));
+           slice_eq(type.value, mts_content_type_oid(MTS_CONTENT_P2)) ||
+           slice_eq(type.value, mts_content_type_oid(MTS_CONTENT_P22));
 }
 
 /* X4_EAGAIN: the heading is longer than len. */

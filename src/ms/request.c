@@ -6,6 +6,7 @@
 #include "base/compare.h"
 #include "ms/values.h"
 #include "mts/common.h"
+#include "mts/content_type.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -189,9 +190,9 @@ static void list_attribute_types(struct slice *oids)
 int ms_describe_configuration(struct arena *arena, struct ms_bind_result *result)
 {
     const struct slice action = MS_AUTO_ALERT;
-    const struct slice contents[] = {ms_content_type_oid(MTS_CONTENT_P2),
-                                     ms_content_type_oid(MTS_CONTENT_P22),
-                                     ms_content_type_oid(MTS_CONTENT_EDI)};
+    const struct slice contents[] = {mts_content_type_oid(MTS_CONTENT_P2),
+                                     mts_content_type_oid(MTS_CONTENT_P22),
+                                     mts_content_type_oid(MTS_CONTENT_EDI)};
     const size_t count = sizeof(contents) / sizeof(contents[0]);
     struct slice *types = arena_array(arena, MS_ATTRIBUTES, sizeof(*types));
 

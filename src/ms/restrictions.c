@@ -4,6 +4,7 @@
 #include "ms/request.h"
 
 #include "mts/common.h"
+#include "mts/content_type.h"
 
 #define MESSAGE_BODY_PARTS SLICE_LIT("\x56\x01\x08\x08")
 
@@ -47,7 +48,7 @@ static bool is_edi(struct ms_entry *entry)
 
     if (!type.count || ber_single(type.items[0].octets, &oid) != X4_OK)
         return false;
-    return slice_eq(oid.value, ms_content_type_oid(MTS_CONTENT_EDI));
+    return slice_eq(oid.value, mts_content_type_oid(MTS_CONTENT_EDI));
 }
 
 /* Refuses requests for body parts that we cannot extract. If we returned nothing instead, the user

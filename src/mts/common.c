@@ -165,39 +165,6 @@ CHOICE(ber_type_content_type, "ContentType", UNTAGGED("built-in", built_in, &bui
        UNTAGGED("extended", relative, &relative_oid));
 #undef OF
 
-static void print_built_in(int64_t type, struct buf *out)
-{
-    switch (type) {
-    case MTS_CONTENT_UNIDENTIFIED: buf_text(out, "unidentified"); break;
-    case MTS_CONTENT_EXTERNAL: buf_text(out, "external"); break;
-    case MTS_CONTENT_P2: buf_text(out, "P2"); break;
-    case MTS_CONTENT_P22: buf_text(out, "P22"); break;
-    case MTS_CONTENT_EDI: buf_text(out, "EDI"); break;
-    case MTS_CONTENT_VOICE: buf_text(out, "voice"); break;
-    default: buf_printf(out, "%lld", (long long)type); break;
-    }
-}
-
-void mts_content_type_print(const struct mts_content_type *type, struct buf *out)
-{
-    char text[256];
-
-    switch (type->which) {
-    case MTS_CONTENT_BUILT_IN: print_built_in(type->built_in, out); return;
-    case MTS_CONTENT_EXTENDED:
-        if (ber_oid_print(type->extended, text, sizeof(text)) >= 0)
-            buf_text(out, text);
-        else
-            buf_hex(out, type->extended);
-        return;
-    case MTS_CONTENT_RELATIVE:
-        buf_text(out, "relative ");
-        buf_hex(out, type->relative);
-        return;
-    default: buf_text(out, "none"); return;
-    }
-}
-
 /* ---- small ones ------------------------------------------------------------------------------ */
 
 BER_STRING_TYPE(ber_type_mta_name, "MTAName", BER_T_IA5, 1, MTS_UB_MTA_NAME);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Applies the controls and the registration of a user agent to the objects that wait for it. */
 #include "p3/controls.h"
+#include "mts/content_type.h"
 
 #include <string.h>
 
@@ -76,8 +77,7 @@ static int urgency(int64_t priority)
 static bool permits_content_type(const struct p3_controls *c, const struct mts_content_type *type)
 {
     BER_FOR(const struct mts_content_type, named, c->content_types) {
-        if (named->which == type->which && named->built_in == type->built_in &&
-            slice_eq(named->extended, type->extended) && slice_eq(named->relative, type->relative))
+        if (mts_content_type_equal(named, type))
             return true;
     }
     return !c->content_types.items;

@@ -6,6 +6,7 @@
 #include "base/limits.h"
 #include "ber/constraint.h"
 #include "mts/amend.h"
+#include "mts/content_type.h"
 #include "text/transfer.h"
 
 #include <stdio.h>
@@ -203,37 +204,14 @@ static int read_priority(struct ua_envelope_reader *r)
 
 static int read_content_type(struct ua_envelope_reader *r)
 {
-    static const struct {
-        const char *name;
-        int64_t value;
-    } built_in[] = {{"p22", MTS_CONTENT_P22},
-                    {"p2", MTS_CONTENT_P2},
-                    {"unidentified", MTS_CONTENT_UNIDENTIFIED},
-                    {"external", MTS_CONTENT_EXTERNAL},
-                    {"edi", MTS_CONTENT_EDI},
-                    {"voice", MTS_CONTENT_VOICE}};
-    const char *text = x4_json_text(r->json, "content-type");
+    const char *text = x4_json_text_or(r->json, "content-type", "p22");
+    const int error = mts_content_type_parse(text, r->arena, &r->s.content_type);
 
-    r->s.content_type.which = MTS_CONTENT_BUILT_IN;
-    r->s.content_type.built_in = MTS_CONTENT_P22;
-    if (!text)
-        return X4_OK;
-    for (size_t i = 0; i < sizeof(built_in) / sizeof(built_in[0]); i++) {
-        if (strcmp(text, built_in[i].name) == 0) {
-            r->s.content_type.built_in = built_in[i].value;
-            return X4_OK;
-        }
-    }
-    if (*text && !text[strspn(text, "0123456789")]) {
-        r->s.content_type.built_in = strtoll(text, NULL, 10);
-        return r->s.content_type.built_in > INT16_MAX
-                   ? problem(r, "content-type", text, "is greater than 32767")
-                   : X4_OK;
-    }
-    r->s.content_type.which = MTS_CONTENT_EXTENDED;
-    if (ber_oid_parse(text, r->arena, &r->s.content_type.extended))
+    if (error == X4_ELIMIT)
+        return problem(r, "content-type", text, "is greater than 32767");
+    if (error == X4_ESYNTAX)
         return problem(r, "content-type", text, "is neither a known name nor an object identifier");
-    return X4_OK;
+    return error;
 }
 
 /* Names from X.411 become bits; object identifiers are kept. */

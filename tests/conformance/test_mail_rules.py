@@ -385,3 +385,17 @@ def test_a_redirection_by_a_rule_is_not_attributed_to_a_deputy(bed):
     one.send([bed.user('ann')])
     screen = at_terminal(bed.iut, 'mailbox', 'read', 'bob', 'last')[1]
     assert '(forwarding or mail rule)' in ' '.join(screen.split())
+
+
+def test_content_types_match_in_every_form(bed, tmp_path):
+    types = [('EDI', '35', '2.6.7.10.0'), ('p22', '022', '2.6.1.10.1'), ('P2', '2', '2.6.1.10.0'),
+             ('unidentified', '0', '2.6.3.3.0'), ('voice', '40'), ('77',), ('1.2.3',), ('1.2.4',)]
+    forms = [form for same in types for form in same]
+    start(bed, *((f'content-type:{form}', 'copy', 'desk') for form in forms))
+    (tmp_path / 'content').write_bytes(ipm())
+    for same in types:
+        for form in same:
+            before = matches(bed)
+            bed.iut.ctl('send', '--from', 'bob', '--to', 'ann', '--content', tmp_path / 'content',
+                        '--content-type', form)
+            assert tuple(f for f, old, new in zip(forms, before, matches(bed)) if new > old) == same

@@ -6,6 +6,7 @@
 #include "base/limits.h"
 #include "base/words.h"
 #include "ipm/source/elements.h"
+#include "mts/content_type.h"
 #include "os/clock/clock.h"
 
 #include <errno.h>
@@ -225,6 +226,7 @@ static int open_content(const struct args *args, struct draft *draft)
 {
     const char *path = args_option(args, "content");
     const char *type = args_option(args, "content-type");
+    const int64_t number = mts_content_type_number_of_text(type ? type : "");
     struct ipm_elements e = {.source = draft->source, .patient = true};
     struct ipm_element whole;
 
@@ -233,7 +235,7 @@ static int open_content(const struct args *args, struct draft *draft)
         return complain(EXIT_USAGE, "%s: %s", path, strerror(errno));
     if (!file_source(draft->file[0], draft->source))
         return complain(EXIT_USAGE, "%s: cannot determine the file size", path);
-    if (words_index("p2|p22|edi|2|22|35", type) < 0)
+    if (number != MTS_CONTENT_P2 && number != MTS_CONTENT_P22 && number != MTS_CONTENT_EDI)
         return EXIT_DONE;
     if (ipm_element_only(&e, &whole) || !has_content_tag(&whole))
         complain(0, "warning: %s is not valid content of type %s; sending it unchanged", path,

@@ -8,6 +8,7 @@
 #include "base/limits.h"
 #include "base/words.h"
 #include "conf/directory/index/typed_address.h"
+#include "mts/content_type.h"
 #include "oraddr/oraddr.h"
 #include "os/clock/clock.h"
 
@@ -111,15 +112,9 @@ static bool check_limit(const char *what, const char *value)
 
 static bool check_content_type(const char *what, const char *value)
 {
-    size_t digits = strspn(value, "0123456789.");
-
-    if (words_index("p2|p22|edi|voice|external|unidentified", value) >= 0 ||
-        (digits && !value[digits]))
+    if (mts_content_type_is_valid(value))
         return true;
-    complain(0,
-             "%s: invalid content type '%s': expected p2, p22, edi, unidentified, a number or an "
-             "object identifier such as 2.6.1.4.1",
-             what, value);
+    complain(0, "%s: invalid content type '%s': expected " MTS_CONTENT_TYPE_FORMS, what, value);
     return false;
 }
 

@@ -3,19 +3,20 @@
 #include "management/submission/content_check.h"
 
 #include "base/limits.h"
-#include "base/words.h"
 #include "ipm/open/open.h"
+#include "mts/content_type.h"
 
 enum { CHECKED_MAX = 16 * 1024 };
 
 void content_check_begin(struct content_check *check, const json_t *envelope)
 {
-    const char *type = x4_json_text_or(envelope, "content-type", "p22");
+    const int64_t type =
+        mts_content_type_number_of_text(x4_json_text_or(envelope, "content-type", "p22"));
 
     buf_init(&check->beginning, CHECKED_MAX);
-    if (words_index("p2|p22|2|22", type) >= 0)
+    if (type == MTS_CONTENT_P2 || type == MTS_CONTENT_P22)
         check->expected = CONTENT_INTERPERSONAL;
-    else if (words_index("edi|35", type) >= 0)
+    else if (type == MTS_CONTENT_EDI)
         check->expected = CONTENT_EDI;
 }
 

@@ -11,6 +11,7 @@
 #include "mta/routing/resubmission_loops.h"
 
 #include "mta/dedup/claim.h"
+#include "mts/content_type.h"
 
 enum {
     MEMORY_MS = 24 * 3600 * 1000,
@@ -133,11 +134,9 @@ static bool has_content(const struct mta_work *w)
  * octets by chance. */
 static bool names_itself(struct mta_work *w)
 {
-    const struct mts_content_type *type = &mta_work_envelope(w)->content_type;
+    const int64_t type = mts_content_type_number(&mta_work_envelope(w)->content_type);
 
-    return type->which == MTS_CONTENT_BUILT_IN &&
-           (type->built_in == MTS_CONTENT_P2 || type->built_in == MTS_CONTENT_P22 ||
-            type->built_in == MTS_CONTENT_EDI);
+    return type == MTS_CONTENT_P2 || type == MTS_CONTENT_P22 || type == MTS_CONTENT_EDI;
 }
 
 /* A mark that has to outlast all rounds of a slow loop. */

@@ -361,8 +361,8 @@ static const struct {
     {{"send", "--importance", "huge"},
      "x400ctl: --importance: 'huge' is not low, normal or high\n"},
     {{"send", "--content-type", "p3"},
-     "x400ctl: --content-type: invalid content type 'p3': expected p2, p22, edi, unidentified, a "
-     "number or an object identifier such as 2.6.1.4.1\n"},
+     "x400ctl: --content-type: invalid content type 'p3': expected P2, P22, EDI, voice, external, "
+     "unidentified, a number or an object identifier\n"},
     {{"send", "--content-type", "p2"},
      "x400ctl: --content-type requires --content; the type of a composed message is set "
      "automatically\n"},

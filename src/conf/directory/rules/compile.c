@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Parses the conditions of mail rules, and works out once what each name and address in them stands
- * for. A value that could never match is an error, because the rule would silently do nothing. */
+ * for. An unknown name is an error, because the rule would silently do nothing. */
 #include "base/limits.h"
-#include "base/words.h"
 #include "conf/directory/index/parties.h"
 #include "conf/directory/index/typed_address.h"
 #include "conf/directory/rules/condition.h"
@@ -11,8 +10,6 @@
 #include <stdlib.h>
 
 enum { RULES_ARENA = 256 * 1024 * 1024 };
-
-#define CONTENT_TYPES "P2|P22|EDI|voice|external|unidentified"
 
 static const struct filter_field fields[] = {
     [CONF_RULE_SIZE] = {"size", FILTER_SIZE},
@@ -173,14 +170,18 @@ static int compile_address(struct compilation *c, const char *text, bool is_exac
     return X4_ESYNTAX;
 }
 
-static int check_content_type(struct compilation *c, const char *text)
+static int compile_content_type(struct compilation *c, const char *text,
+                                struct conf_rule_value *out)
 {
     const bool is_numeric = !text[strspn(text, "0123456789.*")];
+    const int error = mts_content_type_parse(text, &c->rules->arena, &out->content_type);
 
-    if (is_numeric || words_index(CONTENT_TYPES, text) >= 0)
+    if (error == X4_OK || error == X4_ENOMEM)
+        return error;
+    out->content_type.which = 0;
+    if (is_numeric) /* Stored rules may have any such value, not only patterns. */
         return X4_OK;
-    buf_text(c->why, "expected an object identifier, ");
-    words_print(CONTENT_TYPES, c->why);
+    buf_text(c->why, "expected " MTS_CONTENT_TYPE_FORMS);
     return X4_ESYNTAX;
 }
 
@@ -203,7 +204,7 @@ static int compile_value(struct compilation *c, const struct filter_term *term,
         return X4_ESYNTAX;
     case CONF_RULE_FROM:
     case CONF_RULE_TO: return compile_address(c, text, term->whole, out);
-    case CONF_RULE_CONTENT_TYPE: return check_content_type(c, text);
+    case CONF_RULE_CONTENT_TYPE: return compile_content_type(c, text, out);
     case CONF_RULE_CONNECTOR:
     case CONF_RULE_MAILBOX:
         if (strchr(text, '*'))

@@ -6,12 +6,13 @@
 #include "filter/term.h"
 #include "route/route.h"
 
-/* What a value of from or to stands for. An address matches if it fits any of the members. */
+/* What a value stands for. An address matches if it fits any of the members. */
 struct conf_rule_value {
-    const struct conf_object *owner; /* all addresses of this local recipient; or NULL */
-    const char *key;                 /* exactly this address; or NULL */
-    uint32_t space;                  /* the target of a row in conf_rules.spaces; or 0 */
-    bool is_internet, is_aftn;       /* the text is a pattern for this form of the address */
+    const struct conf_object *owner;      /* all addresses of this local recipient; or NULL */
+    const char *key;                      /* exactly this address; or NULL */
+    uint32_t space;                       /* the target of a row in conf_rules.spaces; or 0 */
+    bool is_internet, is_aftn;            /* the text is a pattern for this form of the address */
+    struct mts_content_type content_type; /* absent if the text is a pattern, or is not valid */
 };
 
 int conf_rule_parse(const struct conf_object *rule, struct arena *arena, const struct filter **out,

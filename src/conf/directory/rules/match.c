@@ -163,18 +163,25 @@ static struct slice field_text(struct conf_rule_mail *mail, enum conf_rule_field
     return mail->fields[field];
 }
 
+static bool value_matches(struct conf_rule_mail *mail, enum conf_rule_field field,
+                          const struct filter_value *value, const struct conf_rule_value *meaning)
+{
+    if (field == CONF_RULE_FROM)
+        return address_matches(mail, &mail->from, value, meaning);
+    if (field == CONF_RULE_TO)
+        return address_matches(mail, &mail->to, value, meaning);
+    if (meaning->content_type.which)
+        return mts_content_type_equal(&meaning->content_type, mail->content_type);
+    return text_matches(value, field_text(mail, field));
+}
+
 static bool any_value_matches(const struct conf_rule *rule, const struct filter_term *term,
                               struct conf_rule_mail *mail)
 {
-    const enum conf_rule_field field = (enum conf_rule_field)term->field;
-    const bool is_address = field == CONF_RULE_FROM || field == CONF_RULE_TO;
-    struct conf_rule_address *address = field == CONF_RULE_FROM ? &mail->from : &mail->to;
-
-    if (field == CONF_RULE_SIZE)
+    if (term->field == CONF_RULE_SIZE)
         return filter_number(term, (int64_t)mail->size);
     for (const struct filter_value *v = term->values; v; v = v->next) {
-        if (is_address ? address_matches(mail, address, v, &rule->values[v->index])
-                       : text_matches(v, field_text(mail, field)))
+        if (value_matches(mail, (enum conf_rule_field)term->field, v, &rule->values[v->index]))
             return true;
     }
     return false;

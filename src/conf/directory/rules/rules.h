@@ -10,6 +10,7 @@
 #pragma once
 
 #include "conf/directory/directory.h"
+#include "mts/content_type.h"
 #include "oraddr/oraddr.h"
 
 struct conf_rule {
@@ -86,6 +87,7 @@ struct conf_rule_mail {
     struct arena *arena;
     int64_t now_ms; /* selects the edition of the AFTN tables */
     uint64_t size;
+    const struct mts_content_type *content_type;
     struct conf_rule_address from, to;
     /* Returns the value of any field other than size, from and to, or NULL if it has none. It is
      * called at most once for each field. */

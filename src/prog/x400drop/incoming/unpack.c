@@ -5,6 +5,7 @@
 
 #include "ipm/open/interchange.h"
 #include "ipm/show/extract.h"
+#include "mts/content_type.h"
 #include "prog/x400drop/core/interchanges.h"
 #include "prog/x400drop/incoming/in_names.h"
 #include "prog/x400drop/incoming/sender.h"
@@ -131,8 +132,8 @@ static bool is_message(const struct arrival *a)
 
 bool arrival_is_edi(const struct arrival *a)
 {
-    return x4_json_text_is(a->entry, "content-type", "EDI") ||
-           x4_json_text_is(a->entry, "content-type", "2.6.7.10.0");
+    return mts_content_type_number_of_text(x4_json_text_or(a->entry, "content-type", "")) ==
+           MTS_CONTENT_EDI;
 }
 
 /* Returns why an EDI message must be reviewed by a person instead of being passed to the
