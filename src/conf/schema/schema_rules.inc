@@ -5,8 +5,8 @@ static const char *const action_values[] = {"reject", "hold", "redirect", "copy"
 
 static const struct conf_attribute rule_attributes[] = {
     A("condition", TEXT, 1, 2048, NULL, "", LIVE, CONF_REQUIRED,
-      "Filter that selects the mail, with the fields from, to, recipient, connector, mailbox, "
-      "size, priority, content-type and label; all terms must match",
+      "Filter that selects the mail, with the fields from, from-member-of, to, recipient, "
+      "connector, mailbox, size, priority, content-type and label; all terms must match",
       .example = "from:*@example.org size>5M"),
     CHOICE(
         "action", ENUM, action_values, NULL, LIVE, CONF_REQUIRED,

@@ -7,6 +7,7 @@
 #include "base/error.h"
 #include "base/json.h"
 #include "conf/directory/index/served.h"
+#include "conf/directory/rules/rules.h"
 #include "management/common/cluster_view.h"
 
 #include <stdio.h>
@@ -79,6 +80,10 @@ static const struct new_attribute new_attributes[] = {
     {"0.3", "stack", "serves"},
 };
 
+/* An older node cannot compile a condition with this field. */
+static const struct new_attribute sender_lists = {
+    .release = "0.7", .class_name = "rule", .attribute = "condition with from-member-of"};
+
 static bool has(const struct conf_object *object, const struct new_attribute *n)
 {
     return object && strcmp(object->class_->name, n->class_name) == 0 &&
@@ -124,8 +129,17 @@ const struct new_attribute *new_attribute_find(const struct conf_diff *diff)
             !conf_must_store_connector(diff->before, directory_find(diff->before, o->dn)))
             found = new_attributes;
     }
-    for (size_t i = 0; i < diff->count; i++)
+    for (size_t i = 0; i < diff->count; i++) {
+        const struct conf_object *o = diff->items[i].after;
+
         find_newest_in_item(&diff->items[i], &found);
+        if (!o || o->class_->id != CONF_RULE)
+            continue;
+        if (found && strverscmp(found->release, sender_lists.release) >= 0)
+            continue;
+        if (conf_rule_has_sender_list(diff->after, o, NULL, NULL))
+            found = &sender_lists;
+    }
     return found;
 }
 

@@ -113,7 +113,7 @@ static unsigned unknown_fields(const struct mta_route_question *q, bool is_from_
     if (q->content_len == 0)
         fields |= 1u << CONF_RULE_SIZE;
     if (!has_originator)
-        fields |= 1u << CONF_RULE_FROM;
+        fields |= 1u << CONF_RULE_FROM | 1u << CONF_RULE_FROM_MEMBER_OF;
     if (!has_originator && !q->from)
         fields |= 1u << CONF_RULE_MAILBOX;
     if (!is_from_mailbox && !q->from)

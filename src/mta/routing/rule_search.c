@@ -212,6 +212,7 @@ static void begin(struct mta_rule_search *s)
                                 .arena = s->arena,
                                 .now_ms = at_ms ? at_ms : mta_wall(s->mta),
                                 .size = s->size,
+                                .sender = &s->mta->settings->senders[0],
                                 .content_type = &s->envelope->content_type,
                                 .unknown_fields = s->unknown_fields,
                                 .from.address = or_address_absent(originator) ? NULL : originator,

@@ -7,7 +7,7 @@ import re
 import subprocess
 
 import pytest
-from harness import amhs
+from harness import amhs, apdu
 from harness.aftn import Message
 from harness.api import Api
 from harness.ber import integer, tlv
@@ -61,6 +61,33 @@ def test_recipes_block_a_sender_and_catch_all(london):
     assert route['chosen'] == london.place.mailbox('Unsorted')
     assert [[rule['action'] for rule in route[key]] for key in ('rules', 'possible-rules')] == [
         ['redirect'], ['reject']]
+
+
+def test_recipe_block_list(london):
+    def arrives(sender):
+        before = len(london.messages('bob'))
+        london.partner.transfer(apdu.message(f'S={sender}; P=BISTRO; A= ; C=FR', [london.place.user('bob')],
+                                             next(london.partner.local_ids), ipm()))
+        return len(london.messages('bob')) > before
+
+    follow_guide(london, 'A block list')
+    assert [arrives(sender) for sender in ('Trudy', 'OSCAR', 'Luc')] == [False, False, True]
+    london.ctl('add', 'contact', 'Luc', 'S=Luc; P=BISTRO; A= ; C=FR')
+    london.ctl('add', 'list', 'Inner', '--member', 'Luc')
+    london.ctl('set', 'Blocked', 'members=Inner')
+    london.ctl('rename', 'Blocked', 'Banned')
+    assert [arrives(sender) for sender in ('Trudy', 'Luc')] == [True, False]
+    assert 'Block list' in london.run('delete', 'Banned')[2]
+    assert 'no distribution list' in london.run('add', 'rule', 'r', 'from-member-of:bob', '--hold')[2]
+    assert len(london.ctl('route', 'bob')['possible-rules']) == 1
+
+
+def test_block_list_of_internet_senders(crossing):
+    x = crossing()
+    x.mta.ctl('add', 'list', 'Blocked', '--member', SENDER, 'enabled=false')
+    x.mta.ctl('add', 'rule', 'Block', 'from-member-of:Blocked', '--reject')
+    assert x.codes(letter('blocked')) == ['550 5.7.1']
+    assert x.codes(letter('taken'), sender='zoe@example.org') == ['250 2.0.0']
 
 
 def test_recipe_copy_a_station(london):
@@ -164,6 +191,11 @@ def test_copying_and_redirecting_need_the_right_to_contents_and_the_password(lon
     guarded('PATCH', f'/v1/objects{ann}', {'deputy': 'Luc'})
     free('POST', '/v1/rename', {'object': ann, 'name': 'Ann Jones'})
     guarded('PUT', f'/v1/objects{london.place.mailbox("new")}', {'addresses': [london.place.user('vacant')]})
+
+    london.ctl('set', 'b', 'condition=from-member-of:team', 'target=bob')
+    guarded('PATCH', team, {'members': ['Ann Jones', 'new']})
+    guarded('PATCH', team, {'members': ['Ann Jones']})
+    free('PATCH', f'/v1/objects{london.place.mailbox("Ann Jones")}', {'deputy': 'bob'})
 
 
 def test_held_mail_raises_alerts(london, tmp_path):

@@ -55,7 +55,8 @@ bool admin_confirm_request(struct request *request)
 /* Everybody to whom a rule's target leads, through lists, contacts and forwarding. */
 struct readers {
     const struct directory *directory;
-    json_t *names;      /* a set of DNs, and of addresses without a local object */
+    json_t *names; /* a set of DNs, and of addresses without a local object */
+    bool ignores_forwarding;
     bool is_incomplete; /* out of memory */
 };
 
@@ -74,20 +75,23 @@ static void add_next_readers(struct readers *r, const struct conf_object *o)
             add_reader(r, o, conf_item(o, "members", i));
     } else if (o->class_->id == CONF_CONTACT) {
         add_reader(r, o, conf_recipient_address(o));
-    } else if (o->class_->id == CONF_MAILBOX && conf_str(o, "deputy")) {
+    } else if (o->class_->id == CONF_MAILBOX && !r->ignores_forwarding && conf_str(o, "deputy")) {
         add_reader(r, o, conf_str(o, "deputy"));
     }
 }
 
-/* A JSON object keeps the order of insertion, so the loop also visits the names that it adds. */
+/* Starts at a rule's target, or at a list of which only the members are wanted. A JSON object keeps
+ * the order of insertion, so the loop also visits the names that it adds. */
 static struct readers find_readers(const struct directory *directory,
-                                   const struct conf_object *rule)
+                                   const struct conf_object *start)
 {
-    struct readers r = {.directory = directory, .names = json_object()};
+    const bool is_list = start->class_->id == CONF_LIST;
+    struct readers r = {
+        .directory = directory, .names = json_object(), .ignores_forwarding = is_list};
     const char *name;
     json_t *is_local;
 
-    add_reader(&r, rule, conf_str(rule, "target"));
+    add_reader(&r, start, is_list ? start->dn : conf_str(start, "target"));
     json_object_foreach(r.names, name, is_local)
     {
         if (json_is_true(is_local))
@@ -96,10 +100,8 @@ static struct readers find_readers(const struct directory *directory,
     return r;
 }
 
-static bool has_new_reader(const struct conf_diff *diff, const struct conf_object *rule)
+static bool has_new_name(const struct conf_diff *diff, struct readers before, struct readers after)
 {
-    const struct readers before = find_readers(diff->before, rule);
-    const struct readers after = find_readers(diff->after, rule);
     bool has_new = after.is_incomplete;
     const char *name;
     json_t *is_local;
@@ -110,9 +112,32 @@ static bool has_new_reader(const struct conf_diff *diff, const struct conf_objec
 
         has_new |= !json_object_get(before.names, is_renamed ? diff->items->before->dn : name);
     }
+    return has_new;
+}
+
+static bool has_new_reader(const struct conf_diff *diff, const struct conf_object *rule)
+{
+    const struct readers before = find_readers(diff->before, rule);
+    const struct readers after = find_readers(diff->after, rule);
+    const bool has_new = has_new_name(diff, before, after);
+
     json_decref(before.names);
     json_decref(after.names);
     return has_new;
+}
+
+/* A removed member counts too, because the rule's term may be negated. */
+static bool has_other_members(const void *ctx, const struct conf_object *list)
+{
+    const struct conf_diff *diff = ctx;
+    const struct readers before = find_readers(diff->before, list);
+    const struct readers after = find_readers(diff->after, list);
+    const bool differs = has_new_name(diff, before, after) ||
+                         json_object_size(before.names) != json_object_size(after.names);
+
+    json_decref(before.names);
+    json_decref(after.names);
+    return differs;
 }
 
 /* Returns true if a rule that copies or redirects may now do so for other mail, or to somebody
@@ -130,7 +155,10 @@ static bool may_disclose_more(const struct conf_diff *diff, const struct conf_ob
         if (conf_differs(old, rule, attributes[i]))
             return true;
     }
-    return conf_bool(rule, "enabled") && has_new_reader(diff, rule);
+    if (!conf_bool(rule, "enabled"))
+        return false;
+    return has_new_reader(diff, rule) ||
+           conf_rule_has_sender_list(diff->after, rule, has_other_members, diff);
 }
 
 static bool discloses_mail(const struct conf_diff *diff)
@@ -149,8 +177,8 @@ bool admin_confirm_change(struct request *request, const struct admin_change *ch
 
     if (needs_contents && !(request->reply.rights & API_CONTENTS))
         return request_deny(request, request->route->method, request->route->path,
-                            "creating or changing a rule that copies or redirects mail, or adding "
-                            "a recipient to its target, requires "
+                            "creating or changing a rule that copies or redirects mail, adding "
+                            "a recipient to its target, or changing its list of senders requires "
                             "permission to read message contents");
     if (!request->reply.unconfirmed || change->dry_run)
         return true;

@@ -438,6 +438,14 @@ int conf_has_sender(const struct directory *directory, const struct conf_object 
     return found ? found : has_any(directory, holder, index, memory);
 }
 
+int conf_is_member(const struct directory *directory, const struct conf_object *list,
+                   const struct or_address *address, struct conf_sender *memory)
+{
+    const int error = identify(memory, directory, address);
+
+    return error ? error : is_among(memory, list);
+}
+
 struct source_search {
     struct conf_sender *found;
     const struct conf_object *through;

@@ -109,3 +109,6 @@ int conf_find_sources(const struct directory *directory, const struct conf_objec
 int conf_has_sender(const struct directory *directory, const struct conf_object *holder,
                     const char *attribute, const struct or_address *address,
                     struct conf_sender *memory);
+/* Like conf_has_sender(), for an attribute that would name only this list. */
+int conf_is_member(const struct directory *directory, const struct conf_object *list,
+                   const struct or_address *address, struct conf_sender *memory);

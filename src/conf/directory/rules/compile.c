@@ -21,6 +21,7 @@ static const struct filter_field fields[] = {
         {"label", FILTER_WORD,
          "none|unmarked|unclassified|restricted|confidential|secret|top-secret|other"},
     [CONF_RULE_FROM] = {"from", FILTER_TEXT},
+    [CONF_RULE_FROM_MEMBER_OF] = {"from-member-of", FILTER_TEXT},
     [CONF_RULE_TO] = {"to", FILTER_TEXT},
     [CONF_RULE_RECIPIENT] = {"recipient", FILTER_WORD, "local|remote|unknown|unroutable"},
     [CONF_RULE_FIELDS] = {NULL},
@@ -53,9 +54,11 @@ const struct conf_object *conf_rule_find_named(const struct directory *directory
     snprintf(name, sizeof(name), "%.*s", SLICE_ARG(value->text));
     if (field == CONF_RULE_FROM || field == CONF_RULE_TO)
         return conf_find_in_site(directory, rule->dn, name, NULL);
-    if (field == CONF_RULE_MAILBOX) {
+    if (field == CONF_RULE_MAILBOX || field == CONF_RULE_FROM_MEMBER_OF) {
+        const enum conf_class_id id = field == CONF_RULE_MAILBOX ? CONF_MAILBOX : CONF_LIST;
+
         o = conf_find_in_site(directory, rule->dn, name, NULL);
-        return o && o->class_->id == CONF_MAILBOX ? o : NULL;
+        return o && o->class_->id == id ? o : NULL;
     }
     if (field != CONF_RULE_CONNECTOR || !site)
         return NULL;
@@ -64,6 +67,27 @@ const struct conf_object *conf_rule_find_named(const struct directory *directory
             return o;
     }
     return NULL;
+}
+
+bool conf_rule_has_sender_list(const struct directory *directory, const struct conf_object *rule,
+                               bool (*test)(const void *ctx, const struct conf_object *list),
+                               const void *ctx)
+{
+    const struct filter *condition;
+    struct filter_error unused;
+    struct arena arena;
+    bool found;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    found = conf_rule_parse(rule, &arena, &condition, &unused) != X4_OK;
+    for (const struct filter_term *t = found ? NULL : condition->terms; t; t = t->next) {
+        if (t->field != CONF_RULE_FROM_MEMBER_OF)
+            continue;
+        for (const struct filter_value *v = t->values; v && !found; v = v->next)
+            found = !test || test(ctx, conf_rule_find_named(directory, rule, t->field, v));
+    }
+    arena_free(&arena);
+    return found;
 }
 
 const char *conf_rule_address_key(const struct or_address *address, struct arena *arena)
@@ -205,6 +229,9 @@ static int compile_value(struct compilation *c, const struct filter_term *term,
     case CONF_RULE_FROM:
     case CONF_RULE_TO: return compile_address(c, text, term->whole, out);
     case CONF_RULE_CONTENT_TYPE: return compile_content_type(c, text, out);
+    case CONF_RULE_FROM_MEMBER_OF:
+        buf_text(c->why, "no distribution list has exactly this name");
+        return X4_ESYNTAX;
     case CONF_RULE_CONNECTOR:
     case CONF_RULE_MAILBOX:
         if (strchr(text, '*'))

@@ -3,6 +3,7 @@
  * needs it, so a further rule costs only a few comparisons. */
 #include "conf/directory/index/aftn.h"
 #include "conf/directory/index/gateway.h"
+#include "conf/directory/index/parties.h"
 #include "conf/directory/rules/condition.h"
 #include "internet/mixer/address/address.h"
 #include "oraddr/attr.h"
@@ -163,6 +164,18 @@ static struct slice field_text(struct conf_rule_mail *mail, enum conf_rule_field
     return mail->fields[field];
 }
 
+static bool is_from_member(struct conf_rule_mail *mail, const struct conf_object *list)
+{
+    int found;
+
+    if (!mail->from.address)
+        return false;
+    found = conf_is_member(mail->rules->directory, list, mail->from.address, mail->sender);
+    if (found < 0)
+        mail->error = found;
+    return found > 0;
+}
+
 static bool value_matches(struct conf_rule_mail *mail, enum conf_rule_field field,
                           const struct filter_value *value, const struct conf_rule_value *meaning)
 {
@@ -170,6 +183,8 @@ static bool value_matches(struct conf_rule_mail *mail, enum conf_rule_field fiel
         return address_matches(mail, &mail->from, value, meaning);
     if (field == CONF_RULE_TO)
         return address_matches(mail, &mail->to, value, meaning);
+    if (field == CONF_RULE_FROM_MEMBER_OF)
+        return is_from_member(mail, meaning->owner);
     if (meaning->content_type.which)
         return mts_content_type_equal(&meaning->content_type, mail->content_type);
     return text_matches(value, field_text(mail, field));

@@ -46,6 +46,11 @@ int conf_rule_check_condition(const struct directory *directory, const struct co
                               struct buf *why);
 /* Returns true if the rule redirects or copies mail, and so lets somebody else read it. */
 bool conf_rule_needs_target(const struct conf_object *rule);
+/* Returns true if test() is true for a list whose members the rule selects as senders, or if out of
+ * memory. If test is NULL, any such list counts. */
+bool conf_rule_has_sender_list(const struct directory *directory, const struct conf_object *rule,
+                               bool (*test)(const void *ctx, const struct conf_object *list),
+                               const void *ctx);
 
 /* ---- rename.c -------------------------------------------------------------------------------- */
 
@@ -65,6 +70,7 @@ enum conf_rule_field {
     CONF_RULE_MAILBOX,
     CONF_RULE_LABEL,
     CONF_RULE_FROM,
+    CONF_RULE_FROM_MEMBER_OF,
     CONF_RULE_TO,
     CONF_RULE_RECIPIENT,
     CONF_RULE_FIELDS
@@ -89,7 +95,8 @@ struct conf_rule_mail {
     uint64_t size;
     const struct mts_content_type *content_type;
     struct conf_rule_address from, to;
-    /* Returns the value of any field other than size, from and to, or NULL if it has none. It is
+    struct conf_sender *sender; /* caches the lists of the originator */
+    /* Returns the value of a field that is compared as text, or NULL if it has none. It is
      * called at most once for each field. */
     const char *(*read_field)(void *ctx, enum conf_rule_field field);
     /* Returns the local mailbox, list or contact that has an address, or NULL. */
