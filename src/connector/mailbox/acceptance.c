@@ -12,6 +12,20 @@
 
 enum condition { AWAY, FULL, DISABLED, CONDITIONS }; /* as the values of deputy-when */
 
+static bool is_full(struct mta_lookups *lookups, const struct conf_object *o)
+{
+    struct mta *mta = lookups->mta;
+    const int64_t quota = conf_int(o, "quota");
+    const int64_t size = lookups->ignores_default_quota
+                             ? conf_int(o, "size-quota")
+                             : conf_size_quota(mta_directory(mta), mta_server(mta), o);
+
+    if (lookups->ignores_quotas)
+        return false;
+    return (quota && mta_lookup_is_full(lookups, o->dn, quota)) ||
+           (size && mta_lookup_is_oversize(lookups, o->dn, size * MIB));
+}
+
 /* Sets the verdict if the mailbox is disabled or full, or its owner is away. If several of these
  * hold, one for which there is a deputy takes precedence. */
 static void test_conditions(struct mta_lookups *lookups, const struct conf_object *o,
@@ -23,14 +37,8 @@ static void test_conditions(struct mta_lookups *lookups, const struct conf_objec
     struct mta *mta = lookups->mta;
     const char *deputy = conf_str(o, "deputy");
     const unsigned when = deputy ? conf_flags(o, "deputy-when") : 0;
-    const int64_t quota = conf_int(o, "quota");
-    const int64_t size = lookups->ignores_default_quota
-                             ? conf_int(o, "size-quota")
-                             : conf_size_quota(mta_directory(mta), mta_server(mta), o);
-    const bool is_full = (quota && mta_lookup_is_full(lookups, o->dn, quota)) ||
-                         (size && mta_lookup_is_oversize(lookups, o->dn, size * MIB));
     const bool holds[CONDITIONS] = {[AWAY] = deputy && conf_is_away(o, mta_wall(mta)),
-                                    [FULL] = is_full,
+                                    [FULL] = is_full(lookups, o),
                                     [DISABLED] = !conf_bool(o, "enabled")};
 
     for (int c = DISABLED; c >= AWAY && !v->deputy; c--) {

@@ -28,8 +28,8 @@ struct row {
 struct level {
     struct list link;
     const struct level *above;
-    const struct conf_object *list; /* NULL: the address that was asked about */
-    struct mts_envelope envelope;   /* only the fields that restrictions look at */
+    const struct conf_object *list;     /* NULL: the address that was asked about */
+    struct mta_route_question question; /* for each member, without `to` */
     size_t depth, next;
     size_t asked; /* For the members before this index, the quotas have been looked up. */
 };
@@ -42,7 +42,7 @@ struct expansion {
     struct directory *directory; /* a snapshot of the lists */
     struct mta_party asked;
     bool has_originator;
-    uint64_t size;
+    struct mts_envelope envelope;
     int64_t rows_left;
     bool only_failing;
     struct level top;
@@ -58,7 +58,7 @@ struct expansion {
 
 static const struct mts_envelope *sent_as(const struct expansion *w, const struct level *at)
 {
-    return w->has_originator ? &at->envelope : NULL;
+    return w->has_originator ? at->question.sent_as : NULL;
 }
 
 static int descend(struct expansion *w, struct level *at, const struct conf_object *list)
@@ -68,17 +68,16 @@ static int descend(struct expansion *w, struct level *at, const struct conf_obje
     if (!below)
         return X4_ENOMEM;
     *below =
-        (struct level){.above = at, .list = list, .envelope = at->envelope, .depth = at->depth + 1};
+        (struct level){.above = at, .list = list, .question = at->question, .depth = at->depth + 1};
     /* The nested list is expanded before the remaining portions of the list that contains it. */
     list_push_back(at->list ? &at->link : &w->levels, &below->link);
-    return mta_list_record(list, mta_wall(w->mta), (struct ber_list){.count = 0}, &below->envelope,
-                           &w->task.arena);
+    return mta_question_expand(&below->question, list, &w->task.arena);
 }
 
 static struct row enter(struct expansion *w, struct level *at, const struct conf_object *list)
 {
-    const struct mta_list_refusal r =
-        mta_list_refusal(w->mta, list, (struct mta_senders){sent_as(w, at)}, w->size, at->depth);
+    const struct mta_list_refusal r = mta_list_refusal(
+        w->mta, list, (struct mta_senders){sent_as(w, at)}, at->question.content_len, at->depth);
 
     w->error = r.error || r.why ? r.error : descend(w, at, list);
     return (struct row){r.why ? FAILS : LIST, list->dn, r.why};
@@ -87,11 +86,7 @@ static struct row enter(struct expansion *w, struct level *at, const struct conf
 static struct row route(struct expansion *w, const struct level *at, const struct or_address *to,
                         struct arena *arena)
 {
-    const struct mta_route_question q = {.to = to,
-                                         .content_len = w->size,
-                                         .sent_as = sent_as(w, at),
-                                         .is_brief = true,
-                                         .choices = &w->choices};
+    struct mta_route_question q = at->question;
     struct mta_route_resolved f;
     const struct mta_route_explained *e = &f.route;
     const char *why;
@@ -99,11 +94,12 @@ static struct row route(struct expansion *w, const struct level *at, const struc
     if (w->chosen_at != at)
         w->choices = (struct mta_choices){.arena = &w->portion};
     w->chosen_at = at;
+    q.to = to;
     w->error = mta_route_resolve_with_rules(&w->lookups, q, arena, &f);
     if (w->error)
         return (struct row){.outcome = FAILS};
     if (e->no_route)
-        return (struct row){FAILS, e->mailbox, e->no_route};
+        return (struct row){FAILS, e->list && !f.count ? e->list : e->mailbox, e->no_route};
     why = f.count ? arena_printf(arena, "redirected: %s", f.redirection[0].why) : NULL;
     if (f.copy_to)
         why = arena_printf(arena, "%s%sthe forwarding recipient gets a copy", why ? why : "",
@@ -127,7 +123,9 @@ static struct row decide(struct expansion *w, struct level *at, const struct mta
     }
     if (server)
         return (struct row){REPEATED, NULL, arena_printf(arena, "already a member of %s", server)};
-    row = is_list ? enter(w, at, party->object) : route(w, at, &party->name.address, arena);
+    row = route(w, at, &party->name.address, arena);
+    if (is_list && row.outcome == LIST && !row.why) /* No rule has redirected the list's mail. */
+        row = enter(w, at, party->object);
     /* A list that refuses mail from one list may accept it from another. */
     if (at->list && !(is_list && row.outcome == FAILS) &&
         json_object_set_new_nocheck(w->served, party->key, json_string(conf_dn_leaf(at->list->dn))))
@@ -292,7 +290,7 @@ static void answer(struct expansion *w, const char *address, const char *origina
         return;
     if (originator &&
         !control_read_name(w, "originator: ", (struct conf_typed){originator, ADDRESS_ORIGINATOR},
-                           &w->top.envelope.originator))
+                           &w->envelope.originator))
         return;
     w->error = mta_party_of(w->directory, &name, &w->task.arena, &w->asked);
     if (w->error)
@@ -311,12 +309,18 @@ void control_expansion(void *ctx, const struct admin_query *query, struct admin_
         return;
     w->mta = control_mta(ctx);
     w->directory = task_directory(w);
-    w->size = (uint64_t)admin_query_int(query, "size", 0);
+    w->top.question =
+        (struct mta_route_question){.content_len = (uint64_t)admin_query_int(query, "size", 0),
+                                    .sent_as = &w->envelope,
+                                    .is_brief = true,
+                                    .choices = &w->choices};
     w->rows_left = admin_query_int(query, "limit", INT64_MAX);
     w->only_failing = admin_query_flag(query, "failing");
     w->served = task_keep(w, json_object());
     mta_lookups_init(&w->lookups, w->mta);
     list_init(&w->levels);
+    if (!control_read_source(w, query, &w->top.question.from))
+        return;
     if (address)
         answer(w, address, admin_query_text(query, "originator"));
     else

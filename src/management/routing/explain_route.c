@@ -3,8 +3,10 @@
  * candidate connector and every redirection. No message is sent. */
 #include "base/error.h"
 #include "conf/directory/rules/rules.h"
+#include "management/common/forecast_text.h"
 #include "management/common/handlers.h"
 #include "management/routing/routing.h"
+#include "mta/config/lists.h"
 #include "mta/requeue/diversion.h"
 #include "mta/routing/resolve.h"
 
@@ -113,7 +115,9 @@ static json_t *answer_json(struct mta *mta, const char *address, const struct or
                                             [MTA_OBSTACLE_DISABLED] = "disabled",
                                             [MTA_OBSTACLE_FULL] = "full",
                                             [MTA_OBSTACLE_LOOP] = "circle",
-                                            [MTA_OBSTACLE_EMPTY_LIST] = "empty-list"};
+                                            [MTA_OBSTACLE_EMPTY_LIST] = "empty-list",
+                                            [MTA_OBSTACLE_RELAY] = "relay-denied",
+                                            [MTA_OBSTACLE_SIZE] = "restricted"};
     const struct mta_route_explained *e = &f->route;
     const char *local = e->list ? e->list : e->mailbox;
     const char *chosen = e->chosen >= 0 ? e->candidate[e->chosen].connector : local;
@@ -132,11 +136,23 @@ static json_t *answer_json(struct mta *mta, const char *address, const struct or
                      rules_json(f, false), "possible-rules", rules_json(f, true));
 }
 
-static bool is_connector(struct mta *mta, const char *dn)
+bool control_read_source(void *request, const struct admin_query *query, const char **out)
 {
-    const struct conf_object *o = directory_find(mta_directory(mta), dn);
+    struct task *task = request;
+    const char *dn = admin_query_text(query, "source");
+    const struct conf_object *o =
+        dn ? directory_find(mta_directory(control_mta(task->c)), dn) : NULL;
 
-    return o && o->class_->id == CONF_CONNECTOR;
+    if (!dn)
+        return true;
+    if (!o || o->class_->id != CONF_CONNECTOR) {
+        task_refuse(task, X4_ENOTFOUND, "source: connector %s does not exist", dn);
+        return false;
+    }
+    *out = arena_str(&task->arena, slice_str(dn));
+    if (!*out)
+        task_refuse(task, X4_ENOMEM, "out of memory");
+    return *out != NULL;
 }
 
 /* The request waits for the store if a mailbox on the way has a quota. */
@@ -147,6 +163,7 @@ struct route_request {
     struct mts_envelope sent_as;
     struct mta_route_question question;
     struct mta_lookups lookups;
+    bool wants_forecast;
 };
 
 static void clear(void *ctx)
@@ -163,25 +180,46 @@ static void add_edition(const struct route_request *q, json_t *json)
         json_object_set_new(json, "edition", edition ? json_string(edition->dn) : json_null());
 }
 
+/* *out stays NULL if the store must be read first. */
+static int try_answer(struct route_request *q, struct arena *arena, json_t **out)
+{
+    struct mta *mta = q->lookups.mta;
+    struct mta_forecast forecast = {.limit = MTA_MEMBERS_AT_ONCE};
+    struct mta_route_resolved followed;
+    int error = mta_route_resolve_with_rules(&q->lookups, q->question, arena, &followed);
+
+    if (!error && q->wants_forecast)
+        error = mta_forecast(&q->lookups, q->question, arena, &forecast);
+    if (error || mta_lookups_are_incomplete(&q->lookups))
+        return error;
+    *out = answer_json(mta, q->address, &q->parsed.address, &followed);
+    add_edition(q, *out);
+    if (q->wants_forecast)
+        json_object_set_new(*out, "forecast", forecast_json(mta_directory(mta), &forecast, arena));
+    return *out ? X4_OK : X4_ENOMEM;
+}
+
 static void answer(void *route_request, int error)
 {
     struct route_request *q = route_request;
-    struct mta_route_resolved followed;
+    json_t *json = NULL;
+    struct arena arena;
 
     mta_lookups_begin(&q->lookups);
     if (error) {
         control_reply_read_error(q->task.reply, error == X4_EBUSY ? X4_EAGAIN : error);
         task_free(q);
-    } else if (mta_route_resolve_with_rules(&q->lookups, q->question, &q->task.arena, &followed)) {
-        task_refuse(q, X4_ENOMEM, "out of memory");
-    } else if (mta_lookups_are_incomplete(&q->lookups)) {
-        mta_lookups_fetch(&q->lookups, answer, q);
-    } else {
-        json_t *json = answer_json(q->lookups.mta, q->address, &q->parsed.address, &followed);
-
-        add_edition(q, json);
-        task_answer(q, json);
+        return;
     }
+    arena_init(&arena, MTA_FORECAST_ARENA);
+    error = try_answer(q, &arena, &json);
+    arena_free(&arena);
+    if (error)
+        task_refuse(q, X4_ENOMEM, "out of memory");
+    else if (json)
+        task_answer(q, json);
+    else
+        mta_lookups_fetch(&q->lookups, answer, q);
 }
 
 void control_route(void *ctx, const struct admin_query *query, struct admin_reply *reply)
@@ -189,8 +227,6 @@ void control_route(void *ctx, const struct admin_query *query, struct admin_repl
     struct route_request *q = task_new(ctx, reply, sizeof(*q), clear);
     struct conf_typed to = {admin_query_text(query, "address"), ADDRESS_HEADING},
                       from = {admin_query_text(query, "originator"), ADDRESS_ORIGINATOR};
-    const char *via = admin_query_text(query, "source");
-    const char *source = q && via ? arena_str(&q->task.arena, slice_str(via)) : NULL;
     int64_t at_ms = 0;
 
     if (!q)
@@ -207,14 +243,13 @@ void control_route(void *ctx, const struct admin_query *query, struct admin_repl
         (from.text && !control_read_name(q, "originator: ", from, &q->sent_as.originator)))
         return;
     q->address = arena_str(&q->task.arena, slice_str(to.text));
-    q->question = (struct mta_route_question){&q->parsed.address, source,
+    q->question = (struct mta_route_question){&q->parsed.address, NULL,
                                               (uint64_t)admin_query_int(query, "size", 0),
                                               from.text ? &q->sent_as : NULL};
     q->question.at_ms = at_ms;
-    if (!q->address || (via && !source))
+    q->wants_forecast = admin_query_flag(query, "forecast");
+    if (!q->address)
         task_refuse(q, X4_ENOMEM, "out of memory");
-    else if (source && !is_connector(q->lookups.mta, source))
-        task_refuse(q, X4_ENOTFOUND, "source: connector %s does not exist", source);
-    else
+    else if (control_read_source(q, query, &q->question.from))
         answer(q, X4_OK);
 }

@@ -17,6 +17,8 @@
  * task with an error message that starts with prefix, and returns false. */
 bool control_read_name(void *task, const char *prefix, struct conf_typed typed,
                        struct or_name *out);
+/* Sets *out to the connector in the parameter "source", if there is one. Fails in the same way. */
+bool control_read_source(void *task, const struct admin_query *query, const char **out);
 
 /* Reads the parameter "at", which selects an edition of the AFTN tables and defaults to now. On
  * failure, sends an error reply and returns false. */

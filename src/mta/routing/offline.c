@@ -6,6 +6,7 @@
 #include "mta/config/blank_admd.h"
 #include "mta/core/state.h"
 #include "mta/routing/candidates.h"
+#include "mta/routing/forecast.h"
 
 #include <stdlib.h>
 
@@ -167,4 +168,27 @@ int mta_offline_route(struct mta_offline_router *router, const struct mta_offlin
     if (!route.queue)
         out->chosen.count = 0;
     return error;
+}
+
+int mta_offline_forecast(struct mta_offline_router *router, struct mta_route_question question,
+                         struct arena *arena, struct mta_forecast *forecast)
+{
+    struct mta_lookups lookups;
+    int error;
+
+    router->at_ms = question.at_ms;
+    question.stand_in = &router->idle;
+    mta_lookups_init(&lookups, &router->mta);
+    lookups.ignores_quotas = true;
+    error = mta_forecast(&lookups, question, arena, forecast);
+    mta_lookups_free(&lookups);
+    return error;
+}
+
+int mta_offline_matches(struct mta_offline_router *router, struct mta_route_question question,
+                        const struct conf_rule *rule, unsigned fields, struct arena *arena)
+{
+    router->at_ms = question.at_ms;
+    question.stand_in = &router->idle;
+    return mta_question_matches(&router->mta, &question, rule, fields, arena);
 }

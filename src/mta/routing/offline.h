@@ -8,6 +8,8 @@
 #include "mta/routing/routes.h"
 #include "route/route.h"
 
+struct conf_rule;
+struct mta_forecast;
 struct mta_settings;
 struct mta_offline_router; /* for one thread at a time */
 
@@ -51,3 +53,10 @@ struct mta_offline_route {
 /* The lists of the result are in the arena. Returns X4_OK or X4_ENOMEM. */
 int mta_offline_route(struct mta_offline_router *router, const struct mta_offline_message *message,
                       struct arena *arena, struct mta_offline_route *out);
+
+/* mta_forecast() and mta_question_matches() at the time question.at_ms. No mailbox counts as full.
+ */
+int mta_offline_forecast(struct mta_offline_router *router, struct mta_route_question question,
+                         struct arena *arena, struct mta_forecast *forecast);
+int mta_offline_matches(struct mta_offline_router *router, struct mta_route_question question,
+                        const struct conf_rule *rule, unsigned fields, struct arena *arena);

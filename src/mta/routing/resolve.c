@@ -6,6 +6,9 @@
 
 #include "mta/config/blank_admd.h"
 
+#include "conf/directory/index/gateway.h"
+#include "conf/directory/index/served.h"
+#include "mta/config/restrictions.h"
 #include "mta/config/settings.h"
 #include "mta/core/state.h"
 #include "mta/routing/rule_search.h"
@@ -50,12 +53,14 @@ static enum mta_obstacle obstacle_at(struct mta *mta, const char *dn, const stru
 
     if (v->reason == MTS_RESTRICTED_DELIVERY)
         return MTA_OBSTACLE_RESTRICTED;
+    if (v->diagnostic == MTS_CONTENT_TOO_LONG)
+        return MTA_OBSTACLE_SIZE;
     return mailbox && conf_bool(mailbox, "enabled") ? MTA_OBSTACLE_FULL : MTA_OBSTACLE_DISABLED;
 }
 
 /* Delivery restrictions also apply to the mailboxes that have redirected a message. So the envelope
  * of the question gets a recipient whose redirection history names them. */
-static int record_redirection(struct mta *mta, struct mta_route_question *q, struct arena *arena)
+int mta_question_redirect(struct mta_route_question *q, struct arena *arena)
 {
     struct mts_envelope *env = arena_alloc(arena, sizeof(*env));
     struct mts_recipient *r = arena_alloc(arena, sizeof(*r));
@@ -73,12 +78,44 @@ static int record_redirection(struct mta *mta, struct mta_route_question *q, str
     step = mts_list_append(&history, sizeof(*step), arena);
     if (!step)
         return X4_ENOMEM;
-    mts_utctime_print(mta_wall(mta), now);
+    mts_utctime_print(q->at_ms, now);
     *step = (struct mts_redirection){.intended = {.name.address = *q->to, .time = slice_str(now)},
                                      .reason = MTS_REDIRECT_RECIPIENT_ASSIGNED};
     env->recipients = (struct ber_list){.items = r, .count = 1};
     q->sent_as = env;
     return mts_extension_set(&r->extensions, MTS_EXT_REDIRECTION_HISTORY, &history, arena);
+}
+
+int mta_question_expand(struct mta_route_question *q, const struct conf_object *list,
+                        struct arena *arena)
+{
+    struct mts_envelope *env = arena_alloc(arena, sizeof(*env));
+    struct mta_redirectors *last = arena_alloc(arena, sizeof(*last));
+    struct ber_list history;
+    int error;
+
+    if (!env || !last)
+        return X4_ENOMEM;
+    *env = *q->sent_as;
+    q->sent_as = env;
+    if (env->recipients.count) {
+        *last = (struct mta_redirectors){env->recipients.items, q->redirectors};
+        q->redirectors = last;
+    }
+    env->recipients = (struct ber_list){.count = 0};
+    error = mts_extension_get(&env->extensions, MTS_EXT_DL_EXPANSION_HISTORY, arena, &history);
+    if (error == X4_ENOMEM)
+        return error;
+    if (error)
+        history = (struct ber_list){.count = 0};
+    return mta_list_record(list, q->at_ms, history, env, arena);
+}
+
+/* Mail from a list or a redirection may leave over the connector on which it arrived. */
+static bool is_passed_on(const struct mta_route_question *q)
+{
+    return q->sent_as->recipients.count > 0 ||
+           mts_extension_find(&q->sent_as->extensions, MTS_EXT_DL_EXPANSION_HISTORY);
 }
 
 /* ---- mail rules ------------------------------------------------------------------------------ */
@@ -110,6 +147,8 @@ static unsigned unknown_fields(const struct mta_route_question *q, bool is_from_
     unsigned fields =
         1u << CONF_RULE_PRIORITY | 1u << CONF_RULE_CONTENT_TYPE | 1u << CONF_RULE_LABEL;
 
+    if (q->is_fully_specified)
+        return 0;
     if (q->content_len == 0)
         fields |= 1u << CONF_RULE_SIZE;
     if (!has_originator)
@@ -129,46 +168,77 @@ static bool may_be_report(const struct mta *mta, const struct mta_route_question
            mta_is_internet_source(mta, q->from);
 }
 
+struct question_search {
+    struct mta_rule_search search;
+    struct mts_recipient recipient;
+    struct mta_destination destination;
+};
+
+static int begin_search(struct mta *mta, const struct mta_route_question *q, struct arena *arena,
+                        struct question_search *s)
+{
+    const struct ber_list *redirected = &q->sent_as->recipients; /* see mta_question_redirect() */
+    const struct or_address *originator = &q->sent_as->originator.address;
+    const struct conf_object *sender = NULL;
+    int error;
+
+    *s = (struct question_search){.recipient.name.address = *q->to};
+    s->search = (struct mta_rule_search){
+        .mta = mta,
+        .arena = arena,
+        .envelope = q->sent_as,
+        .recipient = &s->recipient,
+        .redirectors = q->redirectors,
+        .source = q->from ? q->from : "",
+        .size = q->content_len,
+        .destination = &s->destination,
+        .route_query = {
+            .to = q->to, .from = "", .exclude = "", .stand_in = q->stand_in, .at_ms = q->at_ms}};
+    if (!is_passed_on(q))
+        s->search.route_query.from = s->search.source;
+    if (redirected->count)
+        s->recipient.extensions = BER_ITEM(*redirected, struct mts_recipient, 0)->extensions;
+    error = mta_find_mailbox(mta, q->to, &s->destination.mailbox);
+    if (!error && !q->is_fully_specified && !or_address_absent(originator))
+        error = mta_find_mailbox(mta, originator, &sender);
+    s->search.unknown_fields = unknown_fields(q, sender != NULL);
+    return error;
+}
+
+int mta_question_matches(struct mta *mta, const struct mta_route_question *q,
+                         const struct conf_rule *rule, unsigned fields, struct arena *arena)
+{
+    struct question_search s;
+    const int error = begin_search(mta, q, arena, &s);
+    bool matches;
+
+    if (error)
+        return error;
+    s.search.unknown_fields = ~fields;
+    matches = mta_rule_search_test(&s.search, rule);
+    return s.search.mail.error ? s.search.mail.error : matches;
+}
+
 /* Sets *last to the rule that rejects or redirects the address, or to NULL. If `out` is not NULL,
  * it gets all rules up to that one. */
 static int find_rules(struct mta *mta, const struct mta_route_question *q, struct arena *arena,
                       struct mta_route_resolved *out, const struct conf_rule **last)
 {
-    const struct ber_list *redirected = &q->sent_as->recipients; /* see record_redirection() */
-    struct mts_recipient recipient = {.name.address = *q->to};
-    struct mta_destination destination = {.has_route = false};
-    struct mta_rule_search search = {
-        .mta = mta,
-        .arena = arena,
-        .envelope = q->sent_as,
-        .recipient = &recipient,
-        .source = q->from ? q->from : "",
-        .size = q->content_len,
-        .destination = &destination,
-        .route_query = {.to = q->to, .from = "", .exclude = "", .at_ms = q->at_ms}};
-    const struct or_address *originator = &q->sent_as->originator.address;
-    const struct conf_object *sender = NULL;
-    int error = mta_find_mailbox(mta, q->to, &destination.mailbox);
+    struct question_search s;
+    const int error = begin_search(mta, q, arena, &s);
 
-    if (!error && !or_address_absent(originator))
-        error = mta_find_mailbox(mta, originator, &sender);
     if (error)
         return error;
-    search.unknown_fields = unknown_fields(q, sender != NULL);
-    if (redirected->count == 0) /* A redirected message may go back the way it came. */
-        search.route_query.from = search.source;
-    if (redirected->count)
-        recipient.extensions = BER_ITEM(*redirected, struct mts_recipient, 0)->extensions;
-    while ((*last = mta_rule_search_next(&search))) {
+    while ((*last = mta_rule_search_next(&s.search))) {
         const bool is_final = (*last)->action == CONF_REJECT || (*last)->action == CONF_REDIRECT;
-        const bool is_uncertain = search.mail.is_uncertain || may_be_report(mta, q);
+        const bool is_uncertain = s.search.mail.is_uncertain || may_be_report(mta, q);
 
         if (out)
-            note_rule(out, (struct mta_resolved_rule){*last, is_uncertain});
+            note_rule(out, (struct mta_resolved_rule){*last, is_uncertain, out->count});
         if (is_final && !is_uncertain)
             break;
     }
-    return search.mail.error;
+    return s.search.mail.error;
 }
 
 static struct mta_route_question with_envelope(struct mta_route_question question)
@@ -195,6 +265,29 @@ const struct conf_rule *mta_find_rejecting_rule(struct mta *mta, struct mta_rout
 
 static int follow(struct resolution *r);
 
+static int end_in_loop(struct mta_route_resolved *out)
+{
+    out->route.no_route = MTA_REDIRECTION_LOOP;
+    out->obstacle = MTA_OBSTACLE_LOOP;
+    return X4_OK;
+}
+
+/* Real mail never returns to an address in its redirection history, even if the rule that
+ * redirected it from there would now let it pass. */
+static int follow_unless_visited(struct resolution *r)
+{
+    const struct mts_recipient *recipient = r->for_rules.sent_as->recipients.items;
+    struct ber_list history;
+
+    if (mts_extension_get(&recipient->extensions, MTS_EXT_REDIRECTION_HISTORY, r->arena, &history))
+        return X4_ENOMEM;
+    BER_FOR(const struct mts_redirection, step, history) {
+        if (or_address_equal(&step->intended.name.address, r->question.to))
+            return end_in_loop(r->out);
+    }
+    return follow(r);
+}
+
 static int follow_redirection(struct resolution *r, const char *dn, const char *address,
                               const char *why)
 {
@@ -203,30 +296,50 @@ static int follow_redirection(struct resolution *r, const char *dn, const char *
     struct or_address *to;
     int error;
 
-    if (out->count == MTA_REDIRECTIONS || has_passed(out, dn)) {
-        out->route.no_route = MTA_REDIRECTION_LOOP;
-        out->obstacle = MTA_OBSTACLE_LOOP;
-        return X4_OK;
-    }
+    if (out->count == MTA_REDIRECTIONS || has_passed(out, dn))
+        return end_in_loop(out);
     out->redirection[out->count].mailbox = dn;
     out->redirection[out->count].why = why;
     to = &out->redirection[out->count++].to;
     error = or_address_parse(slice_str(address), r->arena, to, NULL);
     if (!error && q->sent_as)
-        error = record_redirection(r->lookups->mta, q, r->arena);
-    if (!error && out->rules)
-        error = record_redirection(r->lookups->mta, &r->for_rules, r->arena);
+        error = mta_question_redirect(q, r->arena);
+    if (!error && r->for_rules.sent_as)
+        error = mta_question_redirect(&r->for_rules, r->arena);
     q->to = r->for_rules.to = to;
     if (q->from) /* a redirected message may go back the way it came */
         q->choices = NULL;
     q->from = NULL;
-    return error ? error : follow(r);
+    if (error)
+        return error;
+    return out->rules ? follow_unless_visited(r) : follow(r);
+}
+
+/* A mailbox tests the size only on delivery, so it is sent a probe. */
+static int ask_mailbox(struct resolution *r, struct mta_verdict *v)
+{
+    const struct mta_local *local = &r->lookups->mta->local;
+    const struct conf_object *mailbox = local->find_dn(local->ctx, r->out->route.mailbox);
+    const struct mts_apdu probe = {
+        .which = MTS_PROBE + 1,
+        .probe.content_length = {.present = true, .value = (int64_t)r->question.content_len}};
+    const int error = local->screen(local->ctx, mailbox, (struct mta_senders){r->question.sent_as},
+                                    r->lookups, v);
+    struct mta_verdict probed;
+
+    if (error || !v->delivered)
+        return error;
+    local->deliver(local->ctx, mailbox, &(struct mta_delivery){.apdu = &probe, .test_only = true},
+                   &probed);
+    probed.deputy = v->deputy;
+    if (!probed.delivered)
+        *v = probed;
+    return X4_OK;
 }
 
 static int follow_recipient(struct resolution *r)
 {
     struct mta *mta = r->lookups->mta;
-    const struct mta_local *local = &mta->local;
     const struct mta_route_question *q = &r->question;
     struct mta_route_resolved *out = r->out;
     struct mta_route_explained *route = &out->route;
@@ -246,8 +359,7 @@ static int follow_recipient(struct resolution *r)
     if (!error && route->no_route)
         out->obstacle = MTA_OBSTACLE_RESTRICTED;
     if (!error && route->mailbox && v.delivered)
-        error = local->screen(local->ctx, local->find_dn(local->ctx, route->mailbox),
-                              (struct mta_senders){q->sent_as}, r->lookups, &v);
+        error = ask_mailbox(r, &v);
     if (error || v.delivered) {
         out->copy_to = v.keeps ? v.deputy : NULL;
         return error;
@@ -273,15 +385,56 @@ static int follow(struct resolution *r)
     if (rule->action == CONF_REDIRECT)
         return follow_redirection(r, rule->object->dn, rule->target, MTA_REDIRECTED_BY_RULE);
     r->out->obstacle = MTA_OBSTACLE_RESTRICTED;
+    r->out->rejected_by = rule;
     r->out->route.no_route =
         arena_printf(r->arena, "the rule %s rejects it", conf_dn_leaf(rule->object->dn));
     return r->out->route.no_route ? X4_OK : X4_ENOMEM;
 }
 
+/* x400gw applies its relay policy only after x400d has routed the mail to it. */
+static int ask_gateway(struct resolution *r)
+{
+    const struct mta_settings *s = r->lookups->mta->settings;
+    struct mta_route_resolved *out = r->out;
+    const char *dn = out->route.candidate[out->route.chosen].connector;
+    const struct conf_object *gateway =
+        conf_gateway_behind(s->directory, directory_find(s->directory, dn));
+    struct address_mapper mapper = {.map = NULL};
+    struct address_result to;
+    int error;
+
+    if (!gateway || gateway->class_->id != CONF_GATEWAY)
+        return X4_OK;
+    mapper.map = conf_gateway_map(s->directory, gateway);
+    error = address_to_internet(&mapper, r->question.to, ADDRESS_RECIPIENT, r->arena, &to);
+    if (error || to.refusal)
+        return error == X4_ENOMEM ? error : X4_OK;
+    /* The connector to another of our MTAs also carries mail that is not for its gateway. */
+    if (to.rule != ADDRESS_BY_DDA && conf_gateway_is_elsewhere(s->directory, gateway, s->server))
+        return X4_OK;
+    error = address_check_relay(mapper.map, &r->for_rules.sent_as->originator.address, &to);
+    if (error || !to.refusal)
+        return error == X4_ENOMEM ? error : X4_OK;
+    out->closed_gateway = gateway;
+    out->internet_address = (const char *)to.internet.p;
+    if (!r->question.sent_as)
+        return X4_OK;
+    out->obstacle = MTA_OBSTACLE_RELAY;
+    out->route.no_route = arena_printf(r->arena,
+                                       "the gateway %s does not relay for this sender "
+                                       "(relay-from), and %s is not in its local-domains",
+                                       conf_dn_leaf(gateway->dn), out->internet_address);
+    return out->route.no_route ? X4_OK : X4_ENOMEM;
+}
+
 static void clear_result(struct mta_route_resolved *out)
 {
+    out->route = (struct mta_route_explained){.chosen = -1};
     out->count = out->rule_count = 0;
     out->rules = NULL;
+    out->rejected_by = NULL;
+    out->closed_gateway = NULL;
+    out->internet_address = NULL;
     out->default_recipient = out->copy_to = NULL;
     out->obstacle = MTA_NO_OBSTACLE;
 }
@@ -298,10 +451,21 @@ int mta_route_resolve_with_rules(struct mta_lookups *lookups, struct mta_route_q
 {
     const struct conf_rules *rules = lookups->mta->settings->mail_rules;
     struct resolution r = {lookups, arena, question, with_envelope(question), out};
+    int error;
 
-    if (!rules)
-        return mta_route_resolve(lookups, question, arena, out);
     clear_result(out);
-    out->rules = arena_array(arena, rules->count, sizeof(*out->rules));
-    return out->rules ? follow(&r) : X4_ENOMEM;
+    if (or_address_absent(&r.for_rules.sent_as->originator.address))
+        r.question.sent_as = NULL;
+    if (is_passed_on(&r.for_rules))
+        r.question.from = NULL;
+    if (rules && !question.is_rule_copy) {
+        out->rules = arena_array(arena, rules->count, sizeof(*out->rules));
+        if (!out->rules)
+            return X4_ENOMEM;
+    }
+    error = r.for_rules.sent_as->recipients.count ? follow_unless_visited(&r) : follow(&r);
+    out->last = r.for_rules;
+    if (error || out->route.no_route || out->route.chosen < 0)
+        return error;
+    return ask_gateway(&r);
 }

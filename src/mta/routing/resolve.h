@@ -19,11 +19,14 @@ enum mta_obstacle {
     MTA_OBSTACLE_FULL,
     MTA_OBSTACLE_LOOP,
     MTA_OBSTACLE_EMPTY_LIST, /* the mailbox forwards to a list without recipients */
+    MTA_OBSTACLE_RELAY,      /* an Internet gateway does not relay for the originator */
+    MTA_OBSTACLE_SIZE,       /* the size limit of a mailbox */
 };
 
 struct mta_resolved_rule {
     const struct conf_rule *rule;
-    bool is_uncertain; /* It depends on facts that the question lacks, so it was not followed. */
+    bool is_uncertain;   /* It depends on facts that the question lacks, so it was not followed. */
+    size_t redirections; /* how many came before the rule first applied */
 };
 
 struct mta_route_resolved {
@@ -43,18 +46,36 @@ struct mta_route_resolved {
      * with rules. */
     struct mta_resolved_rule *rules;
     size_t rule_count;
+    /* The remaining members are also set only by mta_route_resolve_with_rules(). */
+    const struct conf_rule *rejected_by;
+    /* The question for the final address, with the redirections in its envelope. */
+    struct mta_route_question last;
+    /* The gateway that would not relay for the originator or, if the question names no originator,
+     * for everybody; or NULL. */
+    const struct conf_object *closed_gateway;
+    const char *internet_address; /* set with closed_gateway */
 };
 /* Checking quotas requires the store, so the result is final only if `lookups` has no reads pending
  * afterwards. */
 int mta_route_resolve(struct mta_lookups *lookups, struct mta_route_question question,
                       struct arena *arena, struct mta_route_resolved *out);
-/* Like mta_route_resolve(), but also applies the mail rules, and assumes that held mail is
- * released. */
+/* Like mta_route_resolve(), but also applies the mail rules and the relay policy of Internet
+ * gateways. It assumes that held mail is released. */
 int mta_route_resolve_with_rules(struct mta_lookups *lookups, struct mta_route_question question,
                                  struct arena *arena, struct mta_route_resolved *out);
 /* Returns the rule that is certain to reject mail for the address itself, or NULL. */
 const struct conf_rule *mta_find_rejecting_rule(struct mta *mta, struct mta_route_question question,
                                                 struct arena *arena);
+/* Tests the terms of a rule's condition whose fields are among the bits of `fields`. Returns 1 if
+ * they all match, 0 if not, or X4_ENOMEM. */
+int mta_question_matches(struct mta *mta, const struct mta_route_question *question,
+                         const struct conf_rule *rule, unsigned fields, struct arena *arena);
+
+/* These turn a question with an envelope into the question for the mail that its recipient
+ * redirects, or passes to its members. The caller then sets `to`. X4_OK, X4_ENOMEM. */
+int mta_question_redirect(struct mta_route_question *question, struct arena *arena);
+int mta_question_expand(struct mta_route_question *question, const struct conf_object *list,
+                        struct arena *arena);
 
 /* Sets *out to the address of the default recipient for an unknown name, or to NULL. Returns X4_OK
  * or X4_ENOMEM. */

@@ -544,6 +544,8 @@ int mta_route_explain(struct mta *mta, const struct mta_route_question *q, struc
                   .sent_as = q->sent_as,
                   .content_len = q->content_len,
                   .choices = q->choices,
+                  .redirectors = q->redirectors,
+                  .stand_in = q->stand_in,
                   .at_ms = q->at_ms},
     };
     const struct conf_object *mailbox;

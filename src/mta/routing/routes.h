@@ -135,6 +135,12 @@ struct mta_route_question {
     bool is_brief;               /* return only the chosen candidate, without explanations */
     struct mta_choices *choices; /* cache for questions that differ only in `to`, or NULL */
     int64_t at_ms;               /* selects the edition of the AFTN tables; 0: now */
+    /* sent_as also has the priority, content type and label, and `from` is NULL only for a
+     * submission. */
+    bool is_fully_specified;
+    bool is_rule_copy;                         /* so that no rules apply */
+    const struct mta_redirectors *redirectors; /* as in struct mta_route_query */
+    struct mta_queue *stand_in;                /* likewise */
 };
 
 int mta_route_explain(struct mta *mta, const struct mta_route_question *question,

@@ -231,3 +231,9 @@ const struct conf_rule *mta_rule_search_next(struct mta_rule_search *s)
     while (s->rule && !applies(s, s->rule));
     return s->rule;
 }
+
+bool mta_rule_search_test(struct mta_rule_search *s, const struct conf_rule *rule)
+{
+    begin(s);
+    return conf_rule_matches(rule, &s->mail);
+}

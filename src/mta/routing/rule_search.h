@@ -38,5 +38,7 @@ struct mta_rule_search {
 
 /* Returns the next rule that applies, or NULL. The site must have rules. */
 const struct conf_rule *mta_rule_search_next(struct mta_rule_search *search);
+/* Tests only the condition of one rule. */
+bool mta_rule_search_test(struct mta_rule_search *search, const struct conf_rule *rule);
 /* Returns true if `source` is the connector of a gateway to Internet mail. */
 bool mta_is_internet_source(const struct mta *mta, const char *source);

@@ -21,6 +21,7 @@ struct mta_lookups {
     int error;                  /* X4_ENOMEM: a lookup was lost, so no result may be used */
     bool found_new;             /* the last fetch has found something that was not known before */
     bool ignores_default_quota; /* set by a decision about a distress message */
+    bool ignores_quotas;        /* set where there is no store to ask */
 
     /* The rest is private. */
     struct buf digests; /* struct mta_digest_lookup */

@@ -333,6 +333,7 @@ const struct command commands[] = {
      "x400ctl list sales --failing",
      {{"from", "ADDRESS", "originator to check against delivery restrictions"},
       {"size", "SIZE", "assume this content size, in bytes or with a unit"},
+      {"source", "CONNECTOR", "simulate inbound mail from this connector"},
       {"failing", NULL, "show only members whose mail would bounce"},
       WITH_LISTING},
      .group = GROUP_PEOPLE},

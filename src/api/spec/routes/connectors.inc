@@ -29,6 +29,7 @@ CALL(GET, "/v1/route", VIEW, NONE, JSON, route, HERE(ALWAYS),
             {"source", "string", "DN of the inbound connector to simulate"},
             {"originator", "string", "sender address to check against delivery restrictions"},
             {"size", "integer", "content size to simulate, in bytes"},
+            {"forecast", "boolean", "also follow the mail to list members, and follow its copies"},
             {"at", "string", "use the AFTN tables valid at this time, e.g. 2030-01-17"}))
 CALL(GET, "/v1/rules", VIEW, NONE, JSON, rules, AT(AVAILABLE_NODES, rules, ALWAYS),
      "List the mail rules in the order in which they are tested, with their numbers of matches")
@@ -43,6 +44,7 @@ CALL(GET, "/v1/expansion", VIEW, NONE, JSON, expansion, HERE(ALWAYS),
      PARAMS({"address", "string", "any format that /v1/address accepts"},
             {"originator", "string", "sender address to check against delivery restrictions"},
             {"size", "integer", "content size to simulate, in bytes"},
+            {"source", "string", "DN of the inbound connector to simulate"},
             {"failing", "boolean", "only recipients for which delivery would fail"},
             {"limit", "integer", "maximum number to return; default all", 1}))
 CALL(GET, "/v1/gateways", VIEW, NONE, JSON, gateways, HERE(ALWAYS),

@@ -42,6 +42,26 @@ declare namespace Api {
     matches: Integer;
   }
 
+  /** Where a message would end up, after all rules, lists and forwarding. */
+  interface Forecast {
+    /** Up to 20 final recipients for each outcome. `to` is a mailbox, list or connector. */
+    recipients: {
+      address: string;
+      outcome: 'reached' | 'bounced' | 'copied' | 'copy-lost';
+      to?: Dn;
+      why?: string;
+    }[];
+    totals: { reached: Integer; bounced: Integer; copied: Integer; 'copy-lost': Integer };
+    /** The first rule that holds the mail. The other members assume that it is released. */
+    'held-by'?: Dn;
+    /** False if some list members were not tested, or the result depends on unspecified facts. */
+    certain: boolean;
+    /** True if the route of the address itself says everything about the outcome. */
+    direct: boolean;
+    /** Completes a sentence that begins with "The message". */
+    text: string;
+  }
+
   interface RouteAnswer {
     address: string;
     'normal-form': string;
@@ -81,7 +101,9 @@ declare namespace Api {
      * Why routing failed, if the address is not the cause. `restricted` means that the sender or
      * message size is not allowed.
      */
-    obstacle?: 'restricted' | 'disabled' | 'full' | 'circle' | 'empty-list';
+    obstacle?: 'restricted' | 'disabled' | 'full' | 'circle' | 'empty-list' | 'relay-denied';
+    /** Only with the parameter `forecast`. */
+    forecast?: Forecast;
     /* The redirections to forwarding recipients, in order. If present, the other fields describe
      * the final address. */
     redirections?: { mailbox: Dn; why: string; to: string }[];

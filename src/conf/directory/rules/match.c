@@ -202,7 +202,7 @@ static bool any_value_matches(const struct conf_rule *rule, const struct filter_
     return false;
 }
 
-static bool condition_matches(const struct conf_rule *rule, struct conf_rule_mail *mail)
+bool conf_rule_matches(const struct conf_rule *rule, struct conf_rule_mail *mail)
 {
     mail->is_uncertain = false;
     for (const struct filter_term *term = rule->condition->terms; term; term = term->next) {
@@ -220,7 +220,7 @@ const struct conf_rule *conf_rules_next_match(struct conf_rule_mail *mail,
     const struct conf_rule *end = mail->rules->rule + mail->rules->count;
 
     for (const struct conf_rule *rule = after ? after + 1 : mail->rules->rule; rule < end; rule++) {
-        if (rule->is_enabled && condition_matches(rule, mail))
+        if (rule->is_enabled && conf_rule_matches(rule, mail))
             return mail->error ? NULL : rule;
     }
     return NULL;

@@ -114,3 +114,5 @@ struct conf_rule_mail {
 /* Returns the next enabled rule whose condition matches, or NULL. Start with after = NULL. */
 const struct conf_rule *conf_rules_next_match(struct conf_rule_mail *mail,
                                               const struct conf_rule *after);
+/* Tests one rule, even if it is disabled. */
+bool conf_rule_matches(const struct conf_rule *rule, struct conf_rule_mail *mail);

@@ -73,10 +73,9 @@ int cmd_list(struct ctl *ctl)
     struct request r;
 
     if (ctl->args.word_count == 0) {
-        if (args_any(&ctl->args, "from|size|failing"))
-            return complain(
-                EXIT_USAGE,
-                "list: --from, --size and --failing require the name or address of a list");
+        if (args_any(&ctl->args, "from|size|source|failing"))
+            return complain(EXIT_USAGE, "list: --from, --size, --source and --failing require the "
+                                        "name or address of a list");
         return get_and_show(ctl, "/v1/lists", show_lists);
     }
     r = request_begin(ctl, "GET", "/v1/expansion");
@@ -85,6 +84,8 @@ int cmd_list(struct ctl *ctl)
     request_add(&r, "originator", args_option(&ctl->args, "from"));
     if (args_option(&ctl->args, "size"))
         request_add_int(&r, "size", args_int(&ctl->args, "size", 0));
+    request_add(&r, "source",
+                resolve(ctl, "connector", args_option(&ctl->args, "source"), &r.status));
     request_add_option(&r, "failing");
     request_answer(&r, &form);
     return request_end(&r);

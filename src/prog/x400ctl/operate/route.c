@@ -7,6 +7,25 @@
 
 #include <string.h>
 
+/* Returns NULL if the forecast adds nothing to the route. */
+static const char *forecast_text(const json_t *route)
+{
+    const json_t *forecast = json_object_get(route, "forecast");
+
+    return x4_json_flag(forecast, "direct") ? NULL : x4_json_text(forecast, "text");
+}
+
+static long long forecast_total(const json_t *route, const char *outcome)
+{
+    return x4_json_int(json_object_get(json_object_get(route, "forecast"), "totals"), outcome);
+}
+
+static bool bounces_for_all_members(const json_t *route)
+{
+    return x4_json_flag(json_object_get(route, "forecast"), "certain") &&
+           forecast_total(route, "bounced") > 0 && forecast_total(route, "reached") == 0;
+}
+
 /* ---- the listing ----------------------------------------------------------------------------- */
 
 static void show_fact(const char *label, const char *text, const char *remark)
@@ -72,6 +91,9 @@ static void show_route(const json_t *json)
     show_fact("because", x4_json_text(json, "no-route"), NULL);
     show_fact("or to", x4_json_text(json, "default-recipient"),
               "the default recipient, if the originator allows it");
+    fflush(stdout);
+    if (forecast_text(json)) /* Scripts rely on the layout of the listing. */
+        print_line(stderr, "outcome: The message %s", forecast_text(json));
 }
 
 /* ---- the answer ------------------------------------------------------------------------------ */
@@ -96,8 +118,14 @@ static void summarize(const json_t *route, struct verdict *v)
 {
     const char *chosen = x4_json_text(route, "chosen");
 
-    if (chosen && would_be_held(route))
+    if (chosen && bounces_for_all_members(route))
+        verdict_set(v, "bad", "Mail would bounce for all members of the list %s",
+                    conf_dn_leaf(chosen));
+    else if (chosen && would_be_held(route))
         verdict_set(v, "warn", "Mail would be held, and after its release routed %s %s",
+                    destination_kind(route), conf_dn_leaf(chosen));
+    else if (chosen && (forecast_total(route, "bounced") || forecast_total(route, "copy-lost")))
+        verdict_set(v, "warn", "Mail would be routed %s %s, but would not reach everybody",
                     destination_kind(route), conf_dn_leaf(chosen));
     else if (chosen)
         verdict_set(v, "ok", "Mail would be routed %s %s", destination_kind(route),
@@ -167,6 +195,8 @@ static void print_details(const json_t *route)
     if (x4_json_text(route, "default-recipient"))
         print_fact("Fallback", "%s, the default recipient, if the originator allows it",
                    x4_json_text(route, "default-recipient"));
+    if (forecast_text(route))
+        print_fact("Outcome", "The message %s", forecast_text(route));
     print_candidates(route);
     print_member_fact("Outage", route, "outage");
     if (x4_json_text(route, "list"))
@@ -192,7 +222,9 @@ int cmd_route(struct ctl *ctl)
     if (args_option(&ctl->args, "size"))
         request_add_int(&r, "size", args_int(&ctl->args, "size", 0));
     request_add(&r, "source", resolve(ctl, "connector", args_option(args, "source"), &r.status));
-    if (request_answer(&r, &form) && !x4_json_text(r.json, "chosen"))
+    request_add(&r, "forecast", "1");
+    if (request_answer(&r, &form) &&
+        (!x4_json_text(r.json, "chosen") || bounces_for_all_members(r.json)))
         r.status = EXIT_REFUSED;
     return request_end(&r);
 }

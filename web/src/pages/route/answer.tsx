@@ -75,12 +75,13 @@ function Deputies({ answer }: Props) {
   ));
 }
 
-function CopyTo({ answer: { 'copy-to': to } }: Props) {
-  return to ? (
+function Forecast({ answer: { forecast } }: Props) {
+  if (!forecast || forecast.direct) return null;
+  return (
     <p>
-      The forwarding recipient <Text>{shortAddress(to)}</Text> gets a copy.
+      The message <Text>{forecast.text}</Text>.
     </p>
-  ) : null;
+  );
 }
 
 function NoRoute({ answer }: Props) {
@@ -104,7 +105,7 @@ function NoRoute({ answer }: Props) {
       <p class="route-sentence">The message would bounce: {withAddresses(answer['no-route'])}.</p>
       <Rules answer={answer} />
       <Deputies answer={answer} />
-      <CopyTo answer={answer} />
+      <Forecast answer={answer} />
       {answer['default-recipient'] && (
         <p>
           If the sender allows an alternate recipient,{' '}
@@ -125,6 +126,7 @@ function Sentence({ answer }: Props) {
   const outbound = connector?.condition.out ?? connector?.condition;
   const waits = connector && badness(outbound) > 0;
   const isHeld = answer.rules?.some(({ action }) => action === 'hold');
+  const fails = answer.forecast?.recipients.some(({ why }) => why);
   const way = mailbox
     ? 'The message would be delivered to the mailbox'
     : 'The message would be sent via the connector';
@@ -134,7 +136,7 @@ function Sentence({ answer }: Props) {
     </Button>
   );
   return (
-    <Notice tone={waits || isHeld ? 'warn' : 'ok'} actions={probe}>
+    <Notice tone={waits || isHeld || fails ? 'warn' : 'ok'} actions={probe}>
       <p class="route-sentence">
         {answer.list ? 'The message would be sent to the members of the list' : way}{' '}
         <a href={objectHref(chosen)}>
@@ -144,6 +146,7 @@ function Sentence({ answer }: Props) {
       </p>
       <Rules answer={answer} />
       <Deputies answer={answer} />
+      <Forecast answer={answer} />
       {answer.outage && (
         <p>
           <Text>{answer.outage}</Text>.

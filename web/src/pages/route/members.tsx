@@ -74,7 +74,8 @@ function Table({ items, totals }: Api.Expansion) {
 export function Members({ list }: { list: Api.Dn }) {
   const [failing, setFailing] = useState(false);
   const size = Number(param('kib')) * 1024;
-  const query = { address: list, size, failing, limit: SHOWN };
+  const sender = { originator: param('from'), source: param('source') };
+  const query = { address: list, ...sender, size, failing, limit: SHOWN };
   const expansion = useApi('GET /v1/expansion', { query }, { on: [live.revision.value] });
   const filter = (
     <Button onClick={() => setFailing(!failing)}>{failing ? 'Show all' : 'Only failing'}</Button>

@@ -96,7 +96,8 @@ export default function Routes() {
 
 function Address() {
   const { to, from, source, kib, at } = asked();
-  const query = { address: to, originator: from, source, at, size: kib && Number(kib) * 1024 };
+  const size = kib && Number(kib) * 1024;
+  const query = { address: to, originator: from, source, at, size, forecast: true };
   const route = useApi('GET /v1/route', to ? { query } : null, {
     every: 10_000,
     on: [live.revision.value],

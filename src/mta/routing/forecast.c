@@ -1,0 +1,224 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Follows a hypothetical message through lists, forwarding and copies (forecast.h). As in decide/,
+ * copies come last, and each list and member gets a message only once. */
+#include "mta/routing/forecast.h"
+
+#include "conf/directory/rules/rules.h"
+#include "mta/config/lists.h"
+#include "mta/config/settings.h"
+#include "mta/core/state.h"
+
+/* A recipient that is still to be followed. */
+struct branch {
+    struct list link;
+    struct mta_route_question question;
+    struct or_address to;
+    const char
+        *message; /* "" for the original; the target for a rule's copy, which is a new message */
+    bool is_first, is_copy, is_after_watched;
+};
+
+struct walk {
+    struct mta_lookups *lookups;
+    struct arena *arena;
+    struct mta_forecast *out;
+    struct mta_forecast_end **last_end;
+    struct list branches;
+    size_t branch_count;
+    json_t *seen;
+    bool has_original_end;
+    const struct branch *returned; /* was redirected to a list that already had the message */
+    int error;
+};
+
+static bool is_ok(struct walk *w, int error)
+{
+    if (error)
+        w->error = error;
+    return !w->error;
+}
+
+static bool is_new(struct walk *w, const struct branch *b, const char *kind, const char *name)
+{
+    const char *key = arena_printf(w->arena, "%s %s %s", kind, name, b->message);
+
+    if (key && json_object_get(w->seen, key))
+        return false;
+    if (!key || json_object_set_new_nocheck(w->seen, key, json_true()) != 0)
+        w->error = X4_ENOMEM;
+    return !w->error;
+}
+
+static bool may_branch(struct walk *w)
+{
+    if (w->branch_count++ >= w->out->limit)
+        w->out->is_partial = true;
+    return !w->out->is_partial && !w->error;
+}
+
+static void add_branch(struct walk *w, const struct branch *branch, struct list *before)
+{
+    struct branch *kept = arena_alloc(w->arena, sizeof(*kept));
+
+    if (!kept) {
+        w->error = X4_ENOMEM;
+        return;
+    }
+    *kept = *branch;
+    kept->is_first = false;
+    kept->question.to = &kept->to;
+    list_push_back(before, &kept->link);
+}
+
+static void add_end(struct walk *w, struct mta_forecast_end end)
+{
+    struct mta_forecast_end *kept = arena_alloc(w->arena, sizeof(*kept));
+
+    if (!kept) {
+        w->error = X4_ENOMEM;
+        return;
+    }
+    *kept = end;
+    *w->last_end = kept;
+    w->last_end = &kept->next;
+    w->has_original_end |= !end.is_copy;
+}
+
+static void add_copy(struct walk *w, struct branch copy, const char *address)
+{
+    copy.is_copy = true;
+    if (!may_branch(w) || !is_ok(w, mta_question_redirect(&copy.question, w->arena)))
+        return;
+    if (is_ok(w, or_address_parse(slice_str(address), w->arena, &copy.to, NULL)))
+        add_branch(w, &copy, &w->branches);
+}
+
+static void add_rule_copy(struct walk *w, const struct branch *b, const struct conf_rule *rule)
+{
+    struct mts_envelope envelope = *b->question.sent_as;
+    struct branch copy = {.question = b->question,
+                          .message = rule->target,
+                          .is_after_watched = rule == w->out->watched};
+
+    envelope.recipients.count = 0;
+    copy.question.sent_as = &envelope;
+    copy.question.to = &w->lookups->mta->settings->rule_copier.address;
+    copy.question.is_rule_copy = true;
+    if (is_new(w, &copy, "copy", ""))
+        add_copy(w, copy, rule->target);
+}
+
+static void note_rule(struct walk *w, struct branch *b, const struct mta_resolved_rule *found)
+{
+    const struct conf_rule *rule = found->rule;
+    struct mta_forecast *out = w->out;
+
+    if (found->is_uncertain) {
+        out->possible = rule;
+        return;
+    }
+    out->has_met_watched |= rule == out->watched;
+    switch (rule->action) {
+    case CONF_COPY: add_rule_copy(w, b, rule); break;
+    case CONF_HOLD:
+        if (!out->held_by)
+            out->held_by = rule;
+        break;
+    case CONF_REJECT:
+    case CONF_REDIRECT:
+        b->is_after_watched |= rule == out->watched;
+        if (b->is_first && found->redirections == 0)
+            out->taken_by = rule;
+        break;
+    }
+}
+
+static void add_members(struct walk *w, struct branch member, const char *dn)
+{
+    const struct directory *directory = mta_directory(w->lookups->mta);
+    const struct conf_object *list = directory_find(directory, dn);
+    struct list *others = w->branches.next;
+
+    if (!is_ok(w, mta_question_expand(&member.question, list, w->arena)))
+        return;
+    for (size_t i = 0; i < conf_count(list, "members") && may_branch(w); i++) {
+        struct mta_party party;
+
+        if (!is_ok(w, mta_party_read(directory, list, conf_item(list, "members", i), w->arena,
+                                     &party)))
+            return;
+        member.to = party.name.address;
+        if (mta_party_is_list(&party) || is_new(w, &member, "member", party.key))
+            add_branch(w, &member, others);
+    }
+}
+
+static const char *destination_of(const struct mta_route_explained *route)
+{
+    if (route->chosen >= 0)
+        return route->candidate[route->chosen].connector;
+    return route->list ? route->list : route->mailbox;
+}
+
+static void end_branch(struct walk *w, const struct branch *b, const struct mta_route_resolved *r)
+{
+    if (b->is_copy && r->obstacle == MTA_OBSTACLE_LOOP) /* It has come back to a recipient. */
+        return;
+    if (r->route.mailbox && !r->route.no_route && !is_new(w, b, "mailbox", r->route.mailbox))
+        return;
+    add_end(w, (struct mta_forecast_end){.address = b->to,
+                                         .dn = destination_of(&r->route),
+                                         .why = r->route.no_route,
+                                         .obstacle = r->obstacle,
+                                         .rejected_by = r->rejected_by,
+                                         .closed_gateway = r->closed_gateway,
+                                         .internet_address = r->internet_address,
+                                         .is_copy = b->is_copy,
+                                         .is_direct = b->is_first && r->count == 0,
+                                         .is_after_watched = b->is_after_watched});
+    if (r->copy_to)
+        add_copy(w, *b, r->copy_to);
+}
+
+static void follow(struct walk *w, struct branch *b)
+{
+    struct mta_route_resolved r;
+
+    if (!is_ok(w, mta_route_resolve_with_rules(w->lookups, b->question, w->arena, &r)))
+        return;
+    b->to = *r.last.to;
+    b->question = r.last;
+    b->question.to = &b->to;
+    for (size_t i = 0; i < r.rule_count; i++)
+        note_rule(w, b, &r.rules[i]);
+    if (!r.route.list || r.route.no_route)
+        end_branch(w, b, &r);
+    else if (is_new(w, b, "list", r.route.list))
+        add_members(w, *b, r.route.list);
+    else if (r.count > 0 && !b->is_copy)
+        w->returned = b;
+}
+
+int mta_forecast(struct mta_lookups *lookups, struct mta_route_question question,
+                 struct arena *arena, struct mta_forecast *out)
+{
+    struct walk w = {lookups, arena, out, &out->ends, .seen = json_object()};
+    struct branch first = {.question = question, .message = "", .is_first = true};
+
+    list_init(&w.branches);
+    first.question.is_brief = true;
+    follow(&w, &first);
+    while (!w.error && !list_empty(&w.branches)) {
+        struct branch *next = LIST_ITEM(w.branches.next, struct branch, link);
+
+        list_remove(&next->link);
+        follow(&w, next);
+    }
+    if (w.returned && !w.has_original_end && !out->is_partial)
+        add_end(&w, (struct mta_forecast_end){.address = w.returned->to,
+                                              .why = MTA_REDIRECTION_LOOP,
+                                              .obstacle = MTA_OBSTACLE_LOOP,
+                                              .is_after_watched = w.returned->is_after_watched});
+    json_decref(w.seen);
+    return w.error;
+}

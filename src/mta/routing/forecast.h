@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Predicts everywhere that a message would end up, without sending it. resolve.h follows one
+ * address; a forecast repeats that for each list member and each copy. Route queries and the
+ * preview of a configuration change both use it, so they agree. */
+#pragma once
+
+#include "mta/routing/resolve.h"
+
+enum { MTA_FORECAST_ARENA = 256 * 1024 * 1024 };
+
+/* A final recipient of the message or of a copy. */
+struct mta_forecast_end {
+    struct mta_forecast_end *next;
+    struct or_address address;
+    const char *dn;  /* of the mailbox, list or connector; may be NULL for a failure */
+    const char *why; /* the mail bounces; NULL if it does not */
+    /* As in struct mta_route_resolved. */
+    enum mta_obstacle obstacle;
+    const struct conf_rule *rejected_by;
+    const struct conf_object *closed_gateway;
+    const char *internet_address;
+    bool is_copy;
+    bool is_direct;        /* No list or redirection came before. */
+    bool is_after_watched; /* The watched rule has rejected, redirected or copied this mail. */
+};
+
+struct mta_forecast {
+    /* Set by the caller. */
+    size_t limit;                    /* the number of members and copies to follow */
+    const struct conf_rule *watched; /* may be NULL */
+
+    struct mta_forecast_end *ends;
+    const struct conf_rule *held_by;  /* The ends assume that the mail is released. */
+    const struct conf_rule *taken_by; /* rejects or redirects the original recipient */
+    const struct conf_rule *possible; /* a rule that depends on facts which the question lacks */
+    bool has_met_watched;
+    bool is_partial; /* The limit was reached. */
+};
+
+/* The results are in the arena. Quotas are checked as in mta_route_resolve(). Returns X4_OK or
+ * X4_ENOMEM. */
+int mta_forecast(struct mta_lookups *lookups, struct mta_route_question question,
+                 struct arena *arena, struct mta_forecast *forecast);
