@@ -32,7 +32,7 @@ def objects(place, kind, count):
 
 def single_changes(relay):
     """For each kind of change, a request that makes it and one that reverts it. All kinds but the first
-    affect routes, and so have a routing diff."""
+    have a routing diff or a preview."""
     here, space = relay.mta.place, relay.side.space
     side, mailbox = here.connector(relay.side), here.mailbox('new')
     [template] = objects(here, 'connectors', 1).values()
@@ -47,6 +47,8 @@ def single_changes(relay):
             'mailbox': add(mailbox, {'addresses': [here.user('new')]}),
             'mailbox in a new unit': add(mailbox, {'addresses': [f'S=new; O=New; {here.space}']}),
             'connector': add(f'{side} too', {**template, 'address-spaces': ['C=FR; A= ; P=NEW']}),
+            'mail rule': add(f'{here.base}/cn=Configuration/cn=Rules/cn=new',
+                             {'condition': 'size>5M', 'action': 'reject'}),
             'default route': edit('address-spaces', [space, '*'], [space]),
             'restriction': edit('accept-from', ['ann'], [])}
 

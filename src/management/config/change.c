@@ -133,6 +133,7 @@ static json_int_t revision_in_force(const struct change *ch)
 static void answer(struct change *ch)
 {
     json_t *routing = impact_routing_json(ch->prepared->impact);
+    json_t *previews = impact_rule_previews_json(ch->prepared->impact);
     json_t *impact = json_array_size(ch->impact) ? ch->impact : NULL;
     json_t *withheld = ch->is_withheld ? json_true() : NULL;
 
@@ -143,6 +144,8 @@ static void answer(struct change *ch)
         json_object_set(ch->rest, "left-behind", ch->left_behind);
     if (routing)
         json_object_set_new(ch->rest, "routing", routing);
+    if (previews)
+        json_object_set_new(ch->rest, "rule-previews", previews);
     if (ch->sheet)
         json_object_set(ch->rest, "sheet", ch->sheet);
     ch->beginning = ch->prepared->answer;

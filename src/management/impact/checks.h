@@ -42,6 +42,7 @@ enum impact_kind {
     IMPACT_WILDCARD,
     IMPACT_RULE_CONDITION,
     IMPACT_LEADS_NOWHERE,
+    IMPACT_PARTNERS_BLOCKED,
     IMPACT_DEPUTY_CIRCLE,
     IMPACT_RECEIPTS_DOUBLED,
     IMPACT_KINDS
@@ -66,6 +67,9 @@ struct impact {
     bool is_out_of_memory;
     struct route_diff *route_diff; /* exists only while the checks run */
     json_t *routing;               /* the finished routing diff, or NULL */
+    json_t *rule_previews;         /* NULL if no rule is added or changed */
+    size_t followed_recipients;    /* bounds the work of partner_mail.c */
+    bool is_sync;                  /* An LDAP sync withholds the entries that cause a warning. */
 
     json_t *warnings[IMPACT_KINDS];
     size_t unlisted[IMPACT_KINDS];
@@ -138,6 +142,11 @@ enum impact_kind impact_judge_station(struct impact *h, const struct conf_object
 /* Returns true if the address has an AFTN address before or after the change. */
 bool impact_is_station(struct impact *h, const struct or_address *address);
 
+/* partner_mail.c */
+/* Checks a new recipient in an attribute. `local` is the object that it names, or NULL. */
+void impact_check_partner_mail(struct impact *h, const struct impact_value *value,
+                               const struct conf_object *local);
+
 /* A check is called for each object that differs; before or after is NULL if it is added or
  * removed. */
 typedef void impact_check_fn(struct impact *h, const struct conf_object *before,
@@ -154,9 +163,9 @@ impact_check_fn impact_check_spelling, impact_check_wildcards;      /* spelling.
 impact_check_fn impact_check_aftn_tables, impact_check_aftn_duties; /* aftn.c */
 impact_check_fn impact_check_swim_targets, impact_check_swim_kinds; /* aftn.c */
 impact_check_fn impact_check_stations;                              /* stations.c */
-impact_check_fn impact_check_rule;                                  /* mail_rules.c */
 /* These checks are called once, after all changed objects have been checked. */
 void impact_check_lost_addresses(struct impact *h);
 void impact_check_control_positions(struct impact *h);
 void impact_check_users_hosts(struct impact *h);
 void impact_check_site_space(struct impact *h);
+void impact_preview_rules(struct impact *h);

@@ -76,8 +76,8 @@ static const struct {
                            impact_check_spelling},
     [IMPACT_WILDCARD] = {"wildcard", "addresses contain a * that is not a wildcard",
                          RECIPIENTS | OF(ALIAS), impact_check_wildcards},
-    [IMPACT_RULE_CONDITION] = {"rule-condition", "conditions select all mail or hardly any",
-                               OF(RULE), impact_check_rule},
+    [IMPACT_RULE_CONDITION] = {"rule-condition", "problems were found in the conditions of rules"},
+    [IMPACT_PARTNERS_BLOCKED] = {"partners-blocked", "targets will not receive mail from partners"},
     [IMPACT_LEADS_NOWHERE] =
         {"leads-nowhere", "members, forwarding recipients or other recipients will receive no mail",
          RECIPIENTS | OF(SERVER) | OF(RULE), impact_check_parties},
@@ -335,13 +335,11 @@ static void check_relinked(struct impact *h, const struct admin_change *change)
 
 static void check_imports(struct impact *h, const struct admin_change *change)
 {
-    const bool is_sync = json_object_get(change->sheet, "left-out") != NULL;
-
     if (change->sheet)
         check_mass_loss(h, change->diff);
-    if (is_sync)
+    if (h->is_sync)
         check_relinked(h, change);
-    if (is_sync || h->renamed)
+    if (h->is_sync || h->renamed)
         return;
     for (size_t i = 0; i < change->diff->count; i++) {
         const struct conf_diff_item *item = &change->diff->items[i];
@@ -368,6 +366,7 @@ struct impact *impact_find(struct mta *mta, const struct mta_settings *after,
                          .renamed = change->diff->renamed ? change->diff->items->before : NULL,
                          .renamed_to = change->diff->renamed,
                          .now_ms = change->time_ms,
+                         .is_sync = json_object_get(change->sheet, "left-out") != NULL,
                          .io = mta_io(mta),
                          .examined = json_object(),
                          .partner_attributes = json_object(),
@@ -387,6 +386,7 @@ struct impact *impact_find(struct mta *mta, const struct mta_settings *after,
     impact_check_control_positions(h);
     impact_check_site_space(h);
     impact_check_users_hosts(h);
+    impact_preview_rules(h);
     h->routing = route_diff_finish(&h->route_diff);
     h->before = h->after = NULL;
     if (h->is_out_of_memory)
@@ -404,6 +404,7 @@ void impact_free(struct impact **impact)
     for (int kind = 0; kind < IMPACT_KINDS; kind++)
         json_decref(h->warnings[kind]);
     json_decref(h->routing);
+    json_decref(h->rule_previews);
     json_decref(h->partner_attributes);
     json_decref(h->examined);
     json_decref(h->lost_addresses);
@@ -451,4 +452,9 @@ json_t *impact_json(const struct impact *h)
 json_t *impact_routing_json(const struct impact *h)
 {
     return json_incref(h->routing);
+}
+
+json_t *impact_rule_previews_json(const struct impact *h)
+{
+    return json_incref(h->rule_previews);
 }

@@ -10,7 +10,7 @@
  * the event loop.
  *
  * This module also builds the routing diff, which lists all mail whose route changes
- * (route_diff.h).
+ * (route_diff.h), and the previews of mail rules (rule_preview.h).
  *
  * Read the table in impact.c first. docs/reference/impact.md describes the warnings for
  * operators. */
@@ -32,6 +32,8 @@ json_t *impact_json(const struct impact *impact);
 /* Returns a new reference to a value of the API type `RoutingDiff`, whose size is bounded. Returns
  * NULL if no route changes. */
 json_t *impact_routing_json(const struct impact *impact);
+/* Returns a new reference to a list of `RulePreview`, or NULL if no rule is added or changed. */
+json_t *impact_rule_previews_json(const struct impact *impact);
 
 /* Checks whether applying a configuration file would undo later changes that were made by other
  * means. Call impact_begin_history() with the file's diff. Then call impact_check_revision() for

@@ -1,73 +1,154 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Warns of a mail rule whose condition is valid, but selects all mail or hardly any. */
-#include "conf/directory/rules/condition.h"
-#include "management/impact/checks.h"
+/* Tries each new or changed mail rule on sample messages (rule_preview.h).
+ *
+ * The terms of a condition are independent of each other, so not every pair of a sender and a
+ * recipient is needed. Each sender is tried with a few recipients, and each recipient with a few
+ * senders. */
+#include "management/impact/rule_preview.h"
 
-static bool is_address(const struct filter_term *term)
-{
-    return term->field == CONF_RULE_FROM || term->field == CONF_RULE_TO;
-}
+#include "mta/config/lists.h"
 
-static bool selects_all_mail(const struct filter *condition)
-{
-    for (const struct filter_term *term = condition->terms; term; term = term->next) {
-        if (term->negated || !is_address(term) || !filter_value_is(term->values, SLICE_LIT("*")))
-            return false;
-    }
-    return true;
-}
+enum {
+    RULES_PREVIEWED = 100,
+    COUNTERPARTS_OF_A_KIND = 2,
+    FEW_MEMBERS = 12, /* are followed in a list that the condition does not name */
+};
 
-/* Sizes, address spaces and wildcards can narrow each other down, but plain values cannot. */
-static bool requires_plain_value(const struct filter_term *term)
+static bool try_message(struct rule_trial *t, struct rule_party *sender,
+                        struct rule_party *recipient, size_t members)
 {
-    if (term->negated || term->field == CONF_RULE_SIZE)
+    struct mta_forecast forecast = {.limit = members, .watched = t->rule};
+
+    arena_reset(&t->scratch);
+    if (mta_offline_forecast(t->impact->route_diff->after, rule_question(t, sender, recipient),
+                             &t->scratch, &forecast)) {
+        t->impact->is_out_of_memory = true;
         return false;
-    for (const struct filter_value *v = term->values; v; v = v->next) {
-        if (slice_find(v->text, SLICE_LIT("*")) || slice_find(v->text, SLICE_LIT("=")))
-            return false;
     }
+    if (recipient->is_selected && forecast.taken_by && forecast.taken_by < t->rule)
+        t->earlier = forecast.taken_by;
+    if (!forecast.has_met_watched) {
+        t->has_long_list |= forecast.is_partial;
+        return false;
+    }
+    rule_add_example(t, sender, recipient, &forecast);
+    if (t->is_new)
+        rule_warn_of_sample(t, sender, recipient, &forecast);
+    sender->is_affected = recipient->is_affected = true;
     return true;
 }
 
-static void check_term(struct impact *h, const struct conf_object *rule,
-                       const struct filter_term *term)
+static void try_sender(struct rule_trial *t, struct rule_party *sender)
 {
-    const struct filter_term *next = term->next;
+    const size_t members = sender->source ? MTA_MEMBERS_AT_ONCE : FEW_MEMBERS;
+    size_t tried[PARTY_KINDS][2] = {{0}};
 
-    if (term->field == CONF_RULE_SIZE && term->relation == FILTER_EQUAL)
-        impact_report(h, IMPACT_RULE_CONDITION, rule,
-                      "'%.*s' tests for exactly this size; for larger messages, use size>",
-                      SLICE_ARG(term->typed));
-    if (!next || next->field != term->field)
-        return;
-    if (requires_plain_value(term) && requires_plain_value(next))
-        impact_report(h, IMPACT_RULE_CONDITION, rule,
-                      "'%.*s' and '%.*s' must both match; to match either value, list the values "
-                      "in one term, separated by a comma",
-                      SLICE_ARG(term->typed), SLICE_ARG(next->typed));
+    for (struct rule_party *to = t->recipients.first; to; to = to->next) {
+        if (!to->is_affected && !to->is_selected)
+            continue;
+        if (tried[to->kind][to->is_affected]++ < COUNTERPARTS_OF_A_KIND &&
+            try_message(t, sender, to, members))
+            return;
+    }
 }
 
-static bool is_unchanged(const struct conf_object *before, const struct conf_object *after)
+/* The rule may also apply to the members or the forwarding recipient of a recipient. */
+static bool may_be_affected(const struct rule_trial *t, const struct rule_party *recipient)
 {
-    return before && conf_bool(before, "enabled") && !conf_differs(before, after, "condition") &&
-           !conf_differs(before, after, "action");
+    return recipient->is_selected || recipient->kind != PARTY_MAILBOX ||
+           conf_str(recipient->object, "deputy") || t->impact->after->mail_rules->may_redirect;
 }
 
-void impact_check_rule(struct impact *h, const struct conf_object *before,
-                       const struct conf_object *after)
+static void try_recipient(struct rule_trial *t, struct rule_party *recipient)
 {
-    const struct filter *condition;
-    struct filter_error unused;
+    const size_t members = recipient->is_named ? MTA_MEMBERS_AT_ONCE : FEW_MEMBERS;
+    size_t tried[PARTY_KINDS] = {0};
+    const size_t most = recipient->is_selected ? COUNTERPARTS_OF_A_KIND : 1;
 
-    if (!after || !conf_bool(after, "enabled") || is_unchanged(before, after))
-        return;
-    if (conf_rule_parse(after, &h->arena, &condition, &unused)) {
-        h->is_out_of_memory = true; /* The syntax has already been checked. */
+    for (struct rule_party *from = t->senders.first; from; from = from->next) {
+        if (from->is_selected && tried[from->kind]++ < most &&
+            try_message(t, from, recipient, members))
+            return;
+    }
+}
+
+static void try_samples(struct rule_trial *t)
+{
+    for (struct rule_party *to = t->recipients.first; to; to = to->next) {
+        if (may_be_affected(t, to))
+            try_recipient(t, to);
+    }
+    for (struct rule_party *from = t->senders.first; from; from = from->next) {
+        if (from->is_selected)
+            try_sender(t, from);
+    }
+}
+
+static void preview(struct rule_trial *t)
+{
+    struct impact *h = t->impact;
+
+    if (!h->rule_previews)
+        h->rule_previews = json_array();
+    if (json_array_size(h->rule_previews) == RULES_PREVIEWED) {
+        if (t->is_new && impact_is_first(h, IMPACT_RULE_CONDITION, SLICE_LIT("limit")))
+            impact_report(h, IMPACT_RULE_CONDITION, t->rule->object,
+                          "this rule and the later ones were not checked, because more than %d "
+                          "rules change at once",
+                          RULES_PREVIEWED);
         return;
     }
-    if (conf_enum(after, "action") == CONF_REJECT && selects_all_mail(condition))
-        impact_report(h, IMPACT_RULE_CONDITION, after,
-                      "all mail will bounce, including local and outbound mail");
-    for (const struct filter_term *term = condition->terms; term; term = term->next)
-        check_term(h, after, term);
+    t->examples = json_array();
+    if (t->rule->is_enabled) {
+        rule_choose_message(t);
+        rule_choose_parties(t);
+        if (!t->unsatisfied)
+            try_samples(t);
+        if (t->is_new)
+            rule_warn_of_results(t);
+    }
+    h->is_out_of_memory |= json_array_append_new(h->rule_previews, rule_summarize(t)) != 0;
+    json_decref(t->examples);
+}
+
+static bool acts_differently(const struct conf_object *before, const struct conf_object *after)
+{
+    return !before || !conf_bool(before, "enabled") || conf_differs(before, after, "condition") ||
+           conf_differs(before, after, "action") || conf_differs(before, after, "target");
+}
+
+/* Most rules keep their place, so the search begins there. */
+static const struct conf_rule *find_compiled(const struct conf_rules *rules,
+                                             const struct conf_object *object, size_t place)
+{
+    for (size_t i = 0; rules && i < rules->count; i++) {
+        const struct conf_rule *rule = &rules->rule[(place + i) % rules->count];
+
+        if (rule->object == object)
+            return rule;
+    }
+    return NULL;
+}
+
+void impact_preview_rules(struct impact *h)
+{
+    const struct conf_rules *rules = h->after->mail_rules;
+
+    for (size_t i = 0; rules && !h->renamed && i < rules->count; i++) {
+        const struct conf_rule *rule = &rules->rule[i];
+        const struct conf_rule *same = find_compiled(h->before->mail_rules, rule->object, i);
+        struct rule_trial t = {.impact = h, .directory = h->after->directory, .rule = rule};
+
+        arena_init(&t.arena, MTA_FORECAST_ARENA);
+        arena_init(&t.scratch, MTA_FORECAST_ARENA);
+        if (!same) {
+            t.is_new = acts_differently(directory_find(h->before->directory, rule->object->dn),
+                                        rule->object);
+            preview(&t);
+        } else if (rule->is_enabled && !h->is_sync) {
+            rule_warn_of_new_meaning(&t, same);
+        }
+        arena_free(&t.scratch);
+        arena_free(&t.arena);
+    }
 }

@@ -164,6 +164,8 @@ static void check_party(struct impact *h, const struct impact_value *value)
     if (why)
         impact_report(h, IMPACT_LEADS_NOWHERE, value->object, "its %s %s will not receive mail: %s",
                       role_of(value->attribute), shown, why);
+    else
+        impact_check_partner_mail(h, value, local);
 }
 
 static void note_if_lost(struct impact *h, const struct impact_value *value)

@@ -42,7 +42,8 @@ def follow_guide(mta, heading, block=0):
     done = subprocess.run(['sh', '-c', functions + commands.replace('/run/x400d/control', str(mta.socket))],
                           capture_output=True, text=True, timeout=HANGS, check=False,
                           env={**os.environ, 'TMPDIR': str(mta.directory)})
-    assert (done.returncode, done.stderr) == (0, ''), done.stdout
+    errors = [line for line in done.stderr.splitlines() if not line.startswith('preview: ')]
+    assert (done.returncode, errors) == (0, []) and 'warning:' not in done.stdout, done.stdout
     return done.stdout
 
 

@@ -20,6 +20,9 @@ test('a rule is created, moved up, and shown with a route', async (world) => {
   await ada.check('new rule');
   await ada.role('textbox', /^Condition/).fill('to:ann');
   await ada.click('Review and save');
+  await ada.sees('To all addresses of the mailbox ann');
+  await ada.sees(/to ann is held by the rule Inspect/);
+  await ada.check('preview of a rule');
   await ada.click('Apply');
 
   const rules = ada.role('list', 'Mail rules');

@@ -226,6 +226,8 @@ declare namespace Api {
     harms?: Harm[];
     /** The routing changes. Absent if routing is unaffected. */
     routing?: RoutingDiff;
+    /** What the added or changed mail rules do, for up to 100 rules. */
+    'rule-previews'?: RulePreview[];
     /**
      * True if the change was not applied because of if-no-impact or if-revision. The other fields
      * are the same as for a dry run.

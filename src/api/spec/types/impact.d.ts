@@ -77,6 +77,34 @@ declare namespace Api {
     main: Dn;
   }
 
+  /** A sample message to which a rule applies. */
+  interface RuleExample {
+    from: string;
+    to: string;
+    /** The inbound connector. Absent for a message that is submitted here. */
+    source?: Dn;
+    size: Integer;
+    priority: string;
+    'content-type': string;
+    label: string;
+    forecast: Forecast;
+    text: string;
+  }
+
+  /** The meaning and effect of a mail rule, in words. */
+  interface RulePreview {
+    rule: Dn;
+    /** What each term of the condition means. */
+    terms: string[];
+    effect: string;
+    /** The affected senders and recipients, with counts. Absent if there are no examples. */
+    senders?: string;
+    recipients?: string;
+    examples: RuleExample[];
+    /** What was only sampled, and which earlier rule takes matching mail. */
+    remarks: string[];
+  }
+
   interface RoutingDiff {
     /** Up to 100 routing changes. Changes with a warning are listed first. */
     changes: RoutingChange[];

@@ -97,6 +97,7 @@ static void drop_accepted(json_t *answer, const json_t *withheld)
     }
     json_object_set_new(answer, "warnings", rest);
     json_object_del(answer, "harms");
+    json_object_del(answer, "rule-previews");
     json_object_del(answer, "not-reverted");
     json_decref(accepted);
 }

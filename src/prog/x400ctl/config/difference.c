@@ -269,6 +269,35 @@ static void show_routing(const json_t *routing)
         show_routing_line("The change is too large to examine all overlapping address spaces");
 }
 
+static void show_preview_line(const char *label, const char *text)
+{
+    if (!text)
+        return;
+    if (output_is_for_people()) {
+        print_fact(label, "%s", text);
+        return;
+    }
+    fflush(stdout);
+    print_line(stderr, "preview: %-10s %s", label, text);
+}
+
+static void show_rule_previews(const json_t *previews)
+{
+    JSON_FOR(preview, previews) {
+        if (json_array_size(previews) > 1)
+            show_preview_line("Rule", conf_dn_leaf(x4_json_text_or(preview, "rule", "")));
+        JSON_FOR_AT(i, term, json_object_get(preview, "terms"))
+            show_preview_line(i ? "and" : "If", json_string_value(term));
+        show_preview_line("Effect", x4_json_text(preview, "effect"));
+        show_preview_line("Senders", x4_json_text(preview, "senders"));
+        show_preview_line("Recipients", x4_json_text(preview, "recipients"));
+        JSON_FOR(example, json_object_get(preview, "examples"))
+            show_preview_line("Example", x4_json_text(example, "text"));
+        JSON_FOR(remark, json_object_get(preview, "remarks"))
+            show_preview_line("Remark", json_string_value(remark));
+    }
+}
+
 void show_consequences(const json_t *json)
 {
     const json_t *queued = json_object_get(json, "queued");
@@ -276,6 +305,7 @@ void show_consequences(const json_t *json)
     /* The diff is for reviewing a change, so it is not printed once the change has been applied. */
     if (x4_json_flag(json, "dry-run") || x4_json_flag(json, "withheld"))
         show_routing(json_object_get(json, "routing"));
+    show_rule_previews(json_object_get(json, "rule-previews"));
     JSON_FOR(item, json_object_get(json, "warnings"))
         show_warning(json_string_value(item));
     JSON_FOR(item, json_object_get(json, "not-reverted")) {

@@ -28,6 +28,7 @@ import {
   Warnings,
 } from './consequences';
 import { Difference } from './difference';
+import { RulePreview } from './rule-preview';
 
 export const ifMatch = (revision?: number) =>
   revision ? { 'If-Match': `"${revision}"` } : undefined;
@@ -162,6 +163,9 @@ export function Review(props: ReviewProps) {
       {plan?.sheet && <SheetReport sheet={plan.sheet} />}
       {plan && <Warnings plan={plan} />}
       {empty && <Empty title={nothing} />}
+      {plan?.['rule-previews']?.map((preview) => (
+        <RulePreview key={preview.rule} preview={preview} />
+      ))}
       {plan && !blocked && <Difference changes={plan.changes} total={plan.sheet?.changes} />}
       <Routing routing={plan?.routing} />
       <QueuedMail queued={plan?.queued} />

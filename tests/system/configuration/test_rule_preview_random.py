@@ -1,0 +1,140 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Draws random rules, lists and forwardings, and sends the examples of each rule's preview as real mail.
+The preview, the route query and the real outcome must agree. X400D_SEEDS=FIRST-LAST runs other seeds."""
+import contextlib
+import random
+
+import pytest
+from configuration.random_sites import SEEDS
+from configuration.rule_site import OUTSIDE, USERS, site_file
+from harness import apdu
+from harness.api import Api
+from harness.ber import ia5, integer, printable, tlv
+from harness.mta import wait_for
+from harness.p1client import P1Client
+from harness.site import Place
+from harness.tester import Tester
+
+LISTS = ('red', 'blue')
+RULES = 5
+
+
+class RandomSite:
+    def __init__(self, crossing, partner, seed):
+        self.x, self.mta, self.here, self.partner = crossing, crossing.mta, crossing.here, partner
+        self.api, self.random = Api(self.mta), random.Random(seed)
+        self.targets = [*USERS, *LISTS, partner.user('luc'), OUTSIDE]
+        self.sent = 0
+
+    def draw_recipients(self):
+        draw = self.random
+        objects = site_file(self.here, self.partner.place, self.x.gate)['objects']
+        for name in LISTS:
+            objects[f'{self.here.base}/cn=Distribution Lists/cn={name}'] = {
+                'addresses': [self.here.user(name)],
+                'members': draw.sample(self.others(name), draw.randint(1, 3))}
+        for name in draw.sample(USERS, 2):
+            objects[self.here.mailbox(name)].update(
+                {'deputy': draw.choice(self.others(name)), 'deliver-to-both': draw.random() < 0.4})
+        objects[self.here.mailbox(draw.choice(USERS))].update(
+            draw.choice([{'accept-from': ['red']}, {'message-size-limit': 3}, {'enabled': False}]))
+        self.api.post('/v1/apply', {'objects': objects})
+
+    def others(self, name):
+        return [target for target in self.targets if target != name]
+
+    def add_rule(self, name):
+        draw = self.random
+        terms = [f'to:{",".join(draw.sample([*USERS, *LISTS], 2))}', f'to:{draw.choice(USERS)}',
+                 f'from:{draw.choice(USERS)}', f'from-member-of:{draw.choice(LISTS)}', 'connector:Paris',
+                 'recipient:remote', 'to:*@example.org', 'size>4K', 'priority:urgent']
+        chosen = draw.sample(terms, draw.randint(1, 2))
+        rule = {'condition': ' '.join(draw.choice(['', '', '', '-']) + term for term in chosen),
+                'action': draw.choice(['reject', 'hold', 'redirect', 'copy']),
+                'position': draw.randrange(100)}
+        if rule['action'] in ('redirect', 'copy'):
+            rule['target'] = draw.choice(self.targets)
+        answer = self.api.post('/v1/objects', {'class': 'rule', 'name': name, 'attributes': rule})
+        return answer['rule-previews'][0]
+
+    def content(self, size):
+        def padded(length):
+            return tlv(0xa0, tlv(0x31, tlv(0x6b, printable(f'ipm-{self.sent}'))),
+                       tlv(0x30, tlv(0xa0, tlv(0x31), ia5('x' * length))))
+        return padded(2 * size - len(padded(size)))
+
+    def send(self, example):
+        self.sent += 1
+        content = self.content(example['size'])
+        if 'source' not in example:
+            file = self.mta.directory / 'content'
+            file.write_bytes(content)
+            return self.mta.ctl('send', '--from', example['from'], '--to', example['to'], '--content', file,
+                                '--content-type', example['content-type'], '--priority', example['priority'])
+        source = self.partner.place if example['source'].endswith('Paris') else self.x.gate
+        priority = integer(['normal', 'non-urgent', 'urgent'].index(example['priority']), 0x47)
+        with P1Client(self.here.address, self.here.port, source=source.address) as client:
+            client.bind(source.name, source.password)
+            client.transfer(apdu.message(example['from'], [example['to']], f'm{self.sent}', content,
+                                         more=[priority]))
+            return client.release()
+
+    def settle(self):
+        """Releases held mail until the queue is empty. Returns whether any was held."""
+        released = []
+
+        def is_empty():
+            items = self.mta.queue()
+            for item in items:
+                if item['state'] == 'held':
+                    released.append(self.mta.ctl('queue', 'release', item['item']))
+            return not items
+        wait_for(is_empty, 'the queue is empty')
+        return bool(released)
+
+    def counts(self):
+        """The number of messages that each mailbox and connector has received."""
+        return {**{user: len(self.mta.messages(user)) for user in USERS},
+                'Paris': sum(octets[0] == apdu.MESSAGE for octets in self.partner.received),
+                'to gate': sum(bool(mail.sender) for mail in self.x.server.mails)}
+
+    def matches(self, rule):
+        return next(each['matches'] for each in self.api.get('/v1/rules') if each['rule'] == rule)
+
+    def check(self, rule, example):
+        forecast = example['forecast']
+        source = {'source': example['source']} if 'source' in example else {}
+        route = self.api.get('/v1/route', address=example['to'], originator=example['from'],
+                             size=example['size'], forecast=1, **source)
+        if route['forecast']['certain']:
+            assert route['forecast'] == forecast
+        else:  # A route query has no priority.
+            assert any('priority' in each['condition'] for each in self.api.get('/v1/rules'))
+        before, matches, failures = self.counts(), self.matches(rule), self.failures()
+        self.send(example)
+        assert self.settle() == ('held-by' in forecast)
+        assert self.matches(rule) > matches
+        reached = {name for name, count in self.counts().items() if count > before[name]}
+        ends = forecast['recipients']
+        assert reached == {end['to'].rpartition('=')[2] for end in ends if 'why' not in end}
+        failing = [end for end in ends if 'why' in end and not end.get('to', '').endswith('to gate')]
+        assert (self.failures() > failures) == bool(failing)
+
+    def failures(self):
+        """The number of recipients that x400d itself has failed."""
+        return self.api.get('/v1/status')['non-delivered']
+
+
+@pytest.mark.parametrize('seed', SEEDS)
+def test_preview_route_and_real_mail_agree(crossing, seed):
+    x = crossing()
+    partner = Tester(Place('bistro', country='FR'), x.here)
+    with contextlib.closing(partner.server):
+        site = RandomSite(x, partner, seed)
+        site.draw_recipients()
+        for number in range(RULES):
+            preview = site.add_rule(f'r{number}')
+            for example in preview['examples']:
+                print(example['text'])
+                site.check(preview['rule'], example)
+        assert site.sent > 0

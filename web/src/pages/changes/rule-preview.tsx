@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a new or changed mail rule means, and whose mail it affects. x400d writes the texts.
+import { nameOf } from '../../format';
+import { Text } from '../../ui';
+
+function Row({ label, lines }: { label: string; lines: (string | undefined)[] }) {
+  if (!lines[0]) return null;
+  return (
+    <>
+      <dt class="dim">{label}</dt>
+      {lines.map((line) => (
+        <dd key={line}>
+          <Text>{line}</Text>
+        </dd>
+      ))}
+    </>
+  );
+}
+
+export function RulePreview({ preview }: { preview: Api.RulePreview }) {
+  return (
+    <div class="card stack">
+      <h3>
+        What the rule <Text>{nameOf(preview.rule)}</Text> will do
+      </h3>
+      <dl class="changes-preview">
+        <Row label={preview.terms.length > 1 ? 'If all of' : 'If'} lines={preview.terms} />
+        <Row label="Effect" lines={[preview.effect]} />
+        <Row label="Senders" lines={[preview.senders]} />
+        <Row label="Recipients" lines={[preview.recipients]} />
+        <Row label="Examples" lines={preview.examples.map(({ text }) => text)} />
+        <Row label="Remarks" lines={preview.remarks} />
+      </dl>
+    </div>
+  );
+}
