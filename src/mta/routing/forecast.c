@@ -15,6 +15,8 @@ struct branch {
     struct or_address to;
     const char
         *message; /* "" for the original; the target for a rule's copy, which is a new message */
+    const struct branch *above; /* the list of which it is a member, or NULL */
+    const char *list;           /* DN, once the recipient has been expanded as a list */
     bool is_first, is_copy, is_after_watched;
 };
 
@@ -97,6 +99,7 @@ static void add_rule_copy(struct walk *w, const struct branch *b, const struct c
 {
     struct mts_envelope envelope = *b->question.sent_as;
     struct branch copy = {.question = b->question,
+                          .above = b->above,
                           .message = rule->target,
                           .is_after_watched = rule == w->out->watched};
 
@@ -133,12 +136,25 @@ static void note_rule(struct walk *w, struct branch *b, const struct mta_resolve
     }
 }
 
-static void add_members(struct walk *w, struct branch member, const char *dn)
+/* Even a rule's copy keeps the expansion history, and so is not expanded by these lists again. */
+static bool has_passed(const struct branch *b, const char *list)
+{
+    while ((b = b->above)) {
+        if (strcmp(b->list, list) == 0)
+            return true;
+    }
+    return false;
+}
+
+static void add_members(struct walk *w, struct branch *b, const char *dn)
 {
     const struct directory *directory = mta_directory(w->lookups->mta);
     const struct conf_object *list = directory_find(directory, dn);
     struct list *others = w->branches.next;
+    struct branch member = *b;
 
+    b->list = dn;
+    member.above = b;
     if (!is_ok(w, mta_question_expand(&member.question, list, w->arena)))
         return;
     for (size_t i = 0; i < conf_count(list, "members") && may_branch(w); i++) {
@@ -148,6 +164,8 @@ static void add_members(struct walk *w, struct branch member, const char *dn)
                                      &party)))
             return;
         member.to = party.name.address;
+        if (has_passed(&member, party.key))
+            continue;
         if (mta_party_is_list(&party) || is_new(w, &member, "member", party.key))
             add_branch(w, &member, others);
     }
@@ -183,6 +201,7 @@ static void end_branch(struct walk *w, const struct branch *b, const struct mta_
 static void follow(struct walk *w, struct branch *b)
 {
     struct mta_route_resolved r;
+    bool is_loop;
 
     if (!is_ok(w, mta_route_resolve_with_rules(w->lookups, b->question, w->arena, &r)))
         return;
@@ -191,10 +210,11 @@ static void follow(struct walk *w, struct branch *b)
     b->question.to = &b->to;
     for (size_t i = 0; i < r.rule_count; i++)
         note_rule(w, b, &r.rules[i]);
-    if (!r.route.list || r.route.no_route)
+    is_loop = r.route.list && has_passed(b, r.route.list);
+    if (!is_loop && (!r.route.list || r.route.no_route))
         end_branch(w, b, &r);
-    else if (is_new(w, b, "list", r.route.list))
-        add_members(w, *b, r.route.list);
+    else if (!is_loop && is_new(w, b, "list", r.route.list))
+        add_members(w, b, r.route.list);
     else if (r.count > 0 && !b->is_copy)
         w->returned = b;
 }

@@ -412,11 +412,11 @@ static int ask_gateway(struct resolution *r)
     /* The connector to another of our MTAs also carries mail that is not for its gateway. */
     if (to.rule != ADDRESS_BY_DDA && conf_gateway_is_elsewhere(s->directory, gateway, s->server))
         return X4_OK;
+    out->internet_address = (const char *)to.internet.p;
     error = address_check_relay(mapper.map, &r->for_rules.sent_as->originator.address, &to);
     if (error || !to.refusal)
         return error == X4_ENOMEM ? error : X4_OK;
     out->closed_gateway = gateway;
-    out->internet_address = (const char *)to.internet.p;
     if (!r->question.sent_as)
         return X4_OK;
     out->obstacle = MTA_OBSTACLE_RELAY;

@@ -53,7 +53,7 @@ struct mta_route_resolved {
     /* The gateway that would not relay for the originator or, if the question names no originator,
      * for everybody; or NULL. */
     const struct conf_object *closed_gateway;
-    const char *internet_address; /* set with closed_gateway */
+    const char *internet_address; /* to which a gateway would send the mail, or NULL */
 };
 /* Checking quotas requires the store, so the result is final only if `lookups` has no reads pending
  * afterwards. */
