@@ -399,3 +399,10 @@ def test_content_types_match_in_every_form(bed, tmp_path):
             bed.iut.ctl('send', '--from', 'bob', '--to', 'ann', '--content', tmp_path / 'content',
                         '--content-type', form)
             assert tuple(f for f, old, new in zip(forms, before, matches(bed)) if new > old) == same
+
+
+def test_a_copy_that_its_target_keeps_and_forwards_is_not_copied_again(bed):
+    one, _, _ = start(bed, ('to:*', 'copy', 'desk'),
+                      desk={'addresses': [bed.user('desk')], 'deputy': 'bob', 'deliver-to-both': True})
+    one.send([bed.user('ann')])
+    assert (counts(bed), matches(bed)) == ((1, 1, 1), [1])

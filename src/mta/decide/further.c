@@ -19,6 +19,7 @@ struct further {
     struct slice stored;
     const struct mta_redirectors *redirectors;
     bool is_courtesy_copy;
+    bool stems_from_rule_copy; /* The root, which runs all courtesy copies, does not know this. */
     const char *submitter; /* for the copy of a mail rule, which is tracked as a new message */
     int64_t borrowed;
     struct mta_work *work; /* made only when its turn comes, as thousands may be waiting */
@@ -46,7 +47,7 @@ static int begin_further(struct mta_work *parent, struct further *f)
     w->next_history.composed = parent->next_history.composed;
     w->next_history.is_courtesy_copy = f->is_courtesy_copy;
     w->next_history.borrowed = f->borrowed;
-    mta_mail_rules_inherit(w, parent, is_rule_copy);
+    mta_mail_rules_inherit(w, parent, is_rule_copy || f->stems_from_rule_copy);
     mta_derive_put(parent, w, true);
     if (is_rule_copy)
         mta_track_arrival(w, (struct mta_submitter){.user = f->submitter}, SLICE_NONE,
@@ -147,6 +148,7 @@ int mta_decide_courtesy_copy(struct mta_work *parent, const struct mts_envelope 
     if (rule && !f->submitter)
         return parent->error = X4_ENOMEM;
     f->is_courtesy_copy = true;
+    f->stems_from_rule_copy = mta_is_rule_copy(parent);
     mta_work_postpone_task(root, &f->task);
     return X4_OK;
 }
