@@ -25,6 +25,7 @@ struct description {
     struct arena *arena;
     struct buf text;
     json_t *ends, *totals;
+    json_t *names; /* of the recipients with the current outcome */
 };
 
 const char *forecast_end_name(const struct directory *directory, const struct mta_forecast_end *end,
@@ -50,13 +51,26 @@ static enum outcome outcome_of(const struct mta_forecast_end *end)
     return end->why ? BOUNCED : REACHED;
 }
 
+/* Several members may forward their mail to the same recipient. */
+static bool is_repeated(struct description *d, const struct mta_forecast_end *end)
+{
+    const char *name = forecast_end_name(d->directory, end, d->arena);
+
+    if (json_object_get(d->names, name))
+        return true;
+    if (json_object_set_new_nocheck(d->names, name, json_true()))
+        buf_fail(&d->text, X4_ENOMEM);
+    return false;
+}
+
 static void describe_outcome(struct description *d, enum outcome outcome)
 {
     const char *why = NULL;
     size_t count = 0;
 
+    d->names = json_object();
     for (const struct mta_forecast_end *end = d->forecast->ends; end; end = end->next) {
-        if (outcome_of(end) != outcome || ++count > ENDS_LISTED)
+        if (outcome_of(end) != outcome || is_repeated(d, end) || ++count > ENDS_LISTED)
             continue;
         if (json_array_append_new(d->ends, json_pack("{s:o, s:s, s:s*, s:s*}", "address",
                                                      control_address(&end->address), "outcome",
@@ -74,6 +88,7 @@ static void describe_outcome(struct description *d, enum outcome outcome)
             buf_printf(&d->text, " (%s)", end->why);
         why = end->why;
     }
+    json_decref(d->names);
     if (count > NAMES_SHOWN)
         buf_printf(&d->text, " and %zu more", count - NAMES_SHOWN);
     if (json_object_set_new(d->totals, outcomes[outcome].name, json_integer((json_int_t)count)))
@@ -97,7 +112,9 @@ static bool describe_doubts(struct description *d)
         buf_printf(&d->text, ". The rule %s may also apply", conf_dn_leaf(f->possible->object->dn));
     if (f->is_partial)
         buf_printf(&d->text, ". Only the first %zu list members were tested", f->limit);
-    return !end && !f->possible && !f->is_partial;
+    if (f->may_be_spoofed)
+        buf_text(&d->text, ". Restrictions may also reject the sender as spoofed");
+    return !end && !f->may_be_spoofed && !f->possible && !f->is_partial;
 }
 
 json_t *forecast_json(const struct directory *directory, const struct mta_forecast *f,

@@ -224,7 +224,12 @@ int mta_forecast(struct mta_lookups *lookups, struct mta_route_question question
 {
     struct walk w = {lookups, arena, out, &out->ends, .seen = json_object()};
     struct branch first = {.question = question, .message = "", .is_first = true};
+    struct mta_party sender = {.object = NULL};
 
+    if (question.from && question.sent_as)
+        w.error = mta_party_of(mta_directory(lookups->mta), &question.sent_as->originator, arena,
+                               &sender);
+    out->may_be_spoofed = sender.object && sender.object->class_->id != CONF_CONTACT;
     list_init(&w.branches);
     first.question.is_brief = true;
     follow(&w, &first);

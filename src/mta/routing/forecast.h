@@ -34,6 +34,9 @@ struct mta_forecast {
     const struct conf_rule *taken_by; /* rejects or redirects the original recipient */
     const struct conf_rule *possible; /* a rule that depends on facts which the question lacks */
     bool has_met_watched;
+    /* A local sender arrives on a connector. Whether that counts as spoofing, which accept-from and
+     * the relay policy reject, depends on the mail that has left before. */
+    bool may_be_spoofed;
     bool is_partial; /* The limit was reached. */
 };
 
