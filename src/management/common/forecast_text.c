@@ -111,7 +111,7 @@ static bool describe_doubts(struct description *d)
     if (f->possible)
         buf_printf(&d->text, ". The rule %s may also apply", conf_dn_leaf(f->possible->object->dn));
     if (f->is_partial)
-        buf_printf(&d->text, ". Only the first %zu list members were tested", f->limit);
+        buf_text(&d->text, ". Further list members were not tested");
     if (f->may_be_spoofed)
         buf_text(&d->text, ". Restrictions may also reject the sender as spoofed");
     return !end && !f->may_be_spoofed && !f->possible && !f->is_partial;
@@ -131,7 +131,7 @@ json_t *forecast_json(const struct directory *directory, const struct mta_foreca
     for (enum outcome outcome = REACHED; outcome < OUTCOMES; outcome++)
         describe_outcome(&d, outcome);
     if (!f->ends)
-        buf_text(&d.text, "reaches nobody");
+        buf_text(&d.text, f->is_partial ? "goes to a list" : "reaches nobody");
     is_certain = describe_doubts(&d);
     text = arena_keep_str(arena, &d.text);
     if (text && held_by)

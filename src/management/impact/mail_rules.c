@@ -11,27 +11,54 @@
 enum {
     RULES_PREVIEWED = 100,
     COUNTERPARTS_OF_A_KIND = 2,
-    FEW_MEMBERS = 12, /* are followed in a list that the condition does not name */
+    FEW_MEMBERS = 2,
+    /* The list members that are followed for one rule, beyond the first few of each list. */
+    MEMBERS_FOLLOWED = 5000,
+    MEMBERS_FOLLOWED_IN_LARGE_SITE = 32,
 };
 
-static bool try_message(struct rule_trial *t, struct rule_party *sender,
-                        struct rule_party *recipient, size_t members)
+static struct mta_forecast follow(struct rule_trial *t, struct mta_route_question question,
+                                  size_t members)
 {
     struct mta_forecast forecast = {.limit = members, .watched = t->rule};
 
     arena_reset(&t->scratch);
-    if (mta_offline_forecast(t->impact->route_diff->after, rule_question(t, sender, recipient),
-                             &t->scratch, &forecast)) {
+    if (mta_offline_forecast(t->impact->route_diff->after, question, &t->scratch, &forecast))
         t->impact->is_out_of_memory = true;
-        return false;
-    }
+    return forecast;
+}
+
+/* Uses at most half of what is left, so that later lists get their share. */
+static struct mta_forecast follow_further(struct rule_trial *t, struct mta_route_question question)
+{
+    const size_t share = FEW_MEMBERS + t->members_left / 2;
+    const struct mta_forecast forecast =
+        follow(t, question, share < MTA_MEMBERS_AT_ONCE ? share : MTA_MEMBERS_AT_ONCE);
+
+    for (const struct mta_forecast_end *end = forecast.ends; end && t->members_left;
+         end = end->next)
+        t->members_left--;
+    t->has_long_list |= forecast.is_partial;
+    return forecast;
+}
+
+/* Returns true if the rule applies to the message. */
+static bool try_message(struct rule_trial *t, struct rule_party *sender,
+                        struct rule_party *recipient)
+{
+    const struct mta_route_question question = rule_question(t, sender, recipient);
+    const bool is_example = rule_wants_example(t, sender, recipient);
+    const bool checks_target = t->rule->target && sender->source && !sender->is_affected;
+    struct mta_forecast forecast = follow(t, question, 0);
+
+    if (forecast.is_partial && (!forecast.has_met_watched || is_example || checks_target))
+        forecast = follow_further(t, question);
     if (recipient->is_selected && forecast.taken_by && forecast.taken_by < t->rule)
         t->earlier = forecast.taken_by;
-    if (!forecast.has_met_watched) {
-        t->has_long_list |= forecast.is_partial;
+    if (!forecast.has_met_watched)
         return false;
-    }
-    rule_add_example(t, sender, recipient, &forecast);
+    if (is_example)
+        rule_add_example(t, sender, recipient, &forecast);
     if (t->is_new)
         rule_warn_of_sample(t, sender, recipient, &forecast);
     sender->is_affected = recipient->is_affected = true;
@@ -40,14 +67,13 @@ static bool try_message(struct rule_trial *t, struct rule_party *sender,
 
 static void try_sender(struct rule_trial *t, struct rule_party *sender)
 {
-    const size_t members = sender->source ? MTA_MEMBERS_AT_ONCE : FEW_MEMBERS;
     size_t tried[PARTY_KINDS][2] = {{0}};
 
     for (struct rule_party *to = t->recipients.first; to; to = to->next) {
         if (!to->is_affected && !to->is_selected)
             continue;
         if (tried[to->kind][to->is_affected]++ < COUNTERPARTS_OF_A_KIND &&
-            try_message(t, sender, to, members))
+            try_message(t, sender, to))
             return;
     }
 }
@@ -61,19 +87,18 @@ static bool may_be_affected(const struct rule_trial *t, const struct rule_party 
 
 static void try_recipient(struct rule_trial *t, struct rule_party *recipient)
 {
-    const size_t members = recipient->is_named ? MTA_MEMBERS_AT_ONCE : FEW_MEMBERS;
     size_t tried[PARTY_KINDS] = {0};
     const size_t most = recipient->is_selected ? COUNTERPARTS_OF_A_KIND : 1;
 
     for (struct rule_party *from = t->senders.first; from; from = from->next) {
-        if (from->is_selected && tried[from->kind]++ < most &&
-            try_message(t, from, recipient, members))
+        if (from->is_selected && tried[from->kind]++ < most && try_message(t, from, recipient))
             return;
     }
 }
 
 static void try_samples(struct rule_trial *t)
 {
+    t->members_left = rule_site_is_large(t) ? MEMBERS_FOLLOWED_IN_LARGE_SITE : MEMBERS_FOLLOWED;
     for (struct rule_party *to = t->recipients.first; to; to = to->next) {
         if (may_be_affected(t, to))
             try_recipient(t, to);

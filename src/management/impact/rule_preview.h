@@ -18,6 +18,7 @@
 
 enum {
     AFTN_LETTERS = 8,
+    LARGE_SITE = 10000, /* objects */
     ORDINARY_SIZE = 2048,
     SAMPLED_CONNECTORS = 12,
     SENDER_FIELDS = 1u << CONF_RULE_FROM | 1u << CONF_RULE_FROM_MEMBER_OF |
@@ -72,6 +73,7 @@ struct rule_trial {
     struct rule_side senders, recipients;
     size_t totals[PARTY_KINDS]; /* the numbers of mailboxes, lists and connectors */
     bool is_sampled[PARTY_KINDS];
+    size_t members_left; /* of lists, to be followed */
     bool has_long_list;
 
     json_t *examples;
@@ -88,6 +90,12 @@ struct rule_trial {
 static inline bool rule_value_has_wildcard(const struct filter_value *value)
 {
     return slice_find(value->text, SLICE_LIT("*"));
+}
+
+/* A large site gets fewer samples, so that its changes stay fast. */
+static inline bool rule_site_is_large(const struct rule_trial *t)
+{
+    return directory_size(t->directory) > LARGE_SITE;
 }
 
 /* Checks an allocated text. If it is NULL, the whole change fails, and "" is returned. */
@@ -119,6 +127,8 @@ struct mta_route_question rule_question(struct rule_trial *t, const struct rule_
                                         const struct rule_party *recipient);
 
 /* rule_summary.c */
+bool rule_wants_example(const struct rule_trial *t, const struct rule_party *sender,
+                        const struct rule_party *recipient);
 void rule_add_example(struct rule_trial *t, const struct rule_party *sender,
                       const struct rule_party *recipient, const struct mta_forecast *forecast);
 /* Returns the API type RulePreview, or NULL if out of memory. */

@@ -14,7 +14,8 @@ enum {
     SAMPLED_MAILBOXES = 50,
     SAMPLED_LISTS = 10,
     SAMPLED_MEMBERS = 20,
-    SEARCHED_NAMES = 5000, /* for a pattern in connector: or mailbox: */
+    SEARCHED_NAMES = 500, /* for a pattern in connector: or mailbox: */
+    LARGE_SITE_DIVISOR = 3,
 };
 
 static const char stranger[] = "S=someone; P=elsewhere; A=zz; C=zz";
@@ -316,6 +317,8 @@ static void add_sample(struct rule_trial *t, enum party_kind kind, enum conf_cla
 {
     const struct conf_object *objects[SAMPLED_MAILBOXES];
 
+    if (rule_site_is_large(t) && kind != PARTY_CONNECTOR)
+        most /= LARGE_SITE_DIVISOR;
     t->totals[kind] = directory_sample(t->directory, id, objects, most);
     t->is_sampled[kind] = t->totals[kind] > most;
     for (size_t i = 0; i < most && i < t->totals[kind]; i++) {

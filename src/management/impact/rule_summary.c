@@ -15,21 +15,31 @@ static const char *name_in_example(struct rule_trial *t, const struct rule_party
     return rule_text(t, arena_printf(&t->scratch, "somebody behind the connector %s", party->name));
 }
 
-/* There is one example for each pair of kinds. A message to oneself, or one with an unknown domain,
- * is kept only until there is a better example. */
+/* A message to oneself, or with an unknown domain, is kept only until there is a better example. */
+static bool is_poor_example(const struct rule_party *from, const struct rule_party *to)
+{
+    return from->name == to->name || from->kind == PARTY_STRANGER || to->kind == PARTY_STRANGER;
+}
+
+/* There is one example for each pair of kinds. The last place is for mail from outside. */
+bool rule_wants_example(const struct rule_trial *t, const struct rule_party *from,
+                        const struct rule_party *to)
+{
+    const size_t count = json_array_size(t->examples);
+
+    if (count == EXAMPLES || t->has_example[from->kind][to->kind])
+        return false;
+    if (is_poor_example(from, to))
+        return count == 0;
+    return count < EXAMPLES - 1 || from->source;
+}
+
 void rule_add_example(struct rule_trial *t, const struct rule_party *from,
                       const struct rule_party *to, const struct mta_forecast *forecast)
 {
-    const bool is_poor =
-        from->name == to->name || from->kind == PARTY_STRANGER || to->kind == PARTY_STRANGER;
-    const size_t count = json_array_size(t->examples);
-    const bool is_last_place = count == EXAMPLES - 1; /* reserved for mail from outside */
+    const bool is_poor = is_poor_example(from, to);
     json_t *outcome, *text;
 
-    if (count == EXAMPLES || t->has_example[from->kind][to->kind])
-        return;
-    if ((is_poor && count > 0) || (is_last_place && !from->source))
-        return;
     if (t->has_poor_example)
         json_array_clear(t->examples);
     t->has_poor_example = is_poor;

@@ -96,6 +96,8 @@ static void describe_values(const struct conf_rule *rule, const struct filter_te
     case CONF_RULE_MAILBOX:
         if (meaning->owner)
             buf_printf(out, "the %s %s", field, conf_dn_leaf(meaning->owner->dn));
+        else if (slice_eq(v->text, SLICE_LIT("*")))
+            buf_printf(out, "any %s", field);
         else
             buf_printf(out, "any %s whose name matches %.*s", field, SLICE_ARG(v->text));
         break;
