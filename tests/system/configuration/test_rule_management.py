@@ -67,8 +67,9 @@ def test_recipes_block_a_sender_and_catch_all(london):
 def test_recipe_block_list(london):
     def arrives(sender):
         before = len(london.messages('bob'))
-        london.partner.transfer(apdu.message(f'S={sender}; P=BISTRO; A= ; C=FR', [london.place.user('bob')],
-                                             next(london.partner.local_ids), ipm()))
+        message = apdu.message(f'/S={sender}/PRMD=BISTRO/ADMD= /C=FR/', [london.place.user('bob')],
+                               next(london.partner.local_ids), ipm())
+        london.partner.transfer(message)
         return len(london.messages('bob')) > before
 
     follow_guide(london, 'A block list')
