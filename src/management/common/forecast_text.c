@@ -130,6 +130,10 @@ json_t *forecast_json(const struct directory *directory, const struct mta_foreca
     buf_init(&d.text, LIMIT_ENVELOPE);
     for (enum outcome outcome = REACHED; outcome < OUTCOMES; outcome++)
         describe_outcome(&d, outcome);
+    if (is_direct && f->ends->why) { /* The reader already knows the recipient. */
+        buf_reset(&d.text);
+        buf_printf(&d.text, "bounces: %s", f->ends->why);
+    }
     if (!f->ends)
         buf_text(&d.text, f->is_partial ? "goes to a list" : "reaches nobody");
     is_certain = describe_doubts(&d);

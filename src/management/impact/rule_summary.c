@@ -12,7 +12,8 @@ static const char *name_in_example(struct rule_trial *t, const struct rule_party
 {
     if (party->kind != PARTY_CONNECTOR)
         return party->name;
-    return rule_text(t, arena_printf(&t->scratch, "somebody behind the connector %s", party->name));
+    return rule_text(t,
+                     arena_printf(&t->scratch, "somebody behind the connector '%s'", party->name));
 }
 
 /* A message to oneself, or with an unknown domain, is kept only until there is a better example. */

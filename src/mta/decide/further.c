@@ -20,7 +20,7 @@ struct further {
     const struct mta_redirectors *redirectors;
     bool is_courtesy_copy;
     bool stems_from_rule_copy; /* The root, which runs all courtesy copies, does not know this. */
-    const char *submitter; /* for the copy of a mail rule, which is tracked as a new message */
+    const char *submitter;     /* for the copy of a mail rule, which is tracked as a new message */
     int64_t borrowed;
     struct mta_work *work; /* made only when its turn comes, as thousands may be waiting */
 };
