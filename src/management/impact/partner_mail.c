@@ -163,10 +163,13 @@ static bool check_reference(void *forwarding, const struct conf_object *holder,
     return p.impact->followed_recipients < FOLLOWED_MAX;
 }
 
+/* This runs for each member in an import, so it avoids looking up the attributes' defaults. */
 static bool accepts_everybody(const struct impact *h, const struct conf_object *o)
 {
-    return o && o->class_->id == CONF_MAILBOX && !h->after->mail_rules &&
-           !mta_has_restrictions(o) && !conf_str(o, "deputy");
+    if (!o || o->class_->id != CONF_MAILBOX || h->after->mail_rules)
+        return false;
+    return !json_object_get(o->json, "accept-from") && !json_object_get(o->json, "reject-from") &&
+           !json_object_get(o->json, "deputy");
 }
 
 void impact_check_partner_mail(struct impact *h, const struct impact_value *value,

@@ -68,6 +68,21 @@ static bool parse(const char *text, struct arena *arena, struct or_address *out)
     return text && or_address_parse(slice_str(text), arena, out, NULL) == X4_OK;
 }
 
+/* An address that is made up from a pattern may exceed the bounds of X.411. */
+static bool parse_example(const char *text, struct arena *arena, struct or_address *out)
+{
+    struct or_name name;
+    struct buf unused;
+    bool is_valid;
+
+    buf_init(&unused, LIMIT_EVENT_TEXT);
+    is_valid = text && or_name_check(slice_str(text), arena, &name, &unused) == X4_OK;
+    buf_free(&unused);
+    if (is_valid)
+        *out = name.address;
+    return is_valid;
+}
+
 static const char *space_example(const char *space, struct arena *arena)
 {
     const char *example;
@@ -125,7 +140,7 @@ bool rule_sample_connector(struct impact *h, const struct conf_object *connector
         example = aftn_example(directory, conf_item(connector, "aftn-routes", 0), arena);
     else if (conf_count(connector, "address-spaces"))
         example = space_example(conf_item(connector, "address-spaces", 0), arena);
-    if (parse(example, arena, &out->address))
+    if (parse_example(example, arena, &out->address))
         return true;
     h->is_out_of_memory |= !parse(stranger, arena, &out->address);
     return false;
@@ -211,7 +226,7 @@ static void add_address(struct rule_trial *t, struct rule_side *side, const char
 
     if (owner && owner->class_->id != CONF_CONTACT) {
         add_local(t, side, owner, true);
-    } else if (parse(address, &t->arena, &party.address)) {
+    } else if (parse_example(address, &t->arena, &party.address)) {
         party.source = likely_source(t, &party.address);
         add(t, side, party);
     } else {

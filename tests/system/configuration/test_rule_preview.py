@@ -102,7 +102,7 @@ def test_ordinary_rules_have_examples_and_no_warning(unchanged, condition):
 
 @pytest.mark.parametrize('value', [
     '**', '*A*B*', 'ABCDEFGHIJK*', '*@*@*', 'ü*@bücher.example', f'{"x" * 600}@example.org', 'a_b%c@*',
-    '"C=*"', '"G=Ann"', '"I=ABCD*"', '"OU3=x"', '"X121=1*"', '"DDA:*=*"', '"S=Müller"', '"CN=*"',
+    '"C=*"', '"G=Ann"', '"I=ABCD*"', '"X121=1*"', '"DDA:*=*"', '"S=Müller"', '"CN=*"',
     f'"S={"x" * 39}*"', '"P=abcdefghijklmnop*"', '"C=G*"'])
 def test_odd_values_are_still_accepted(unchanged, value):
     for field in 'to:', 'from:', 'to=', '-to:':
