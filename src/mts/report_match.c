@@ -71,13 +71,19 @@ static enum evidence weigh(struct mts_numbered_address sent, struct mts_numbered
     const bool has_number =
         membership != MTS_MEMBER && sent.number > 0 && sent.number == reported.number;
     const bool are_readable = sent.address && reported.address;
+    enum or_resemblance resemblance;
 
     if (are_readable && or_address_equal(sent.address, reported.address))
         return has_number ? NUMBER_AND_ADDRESS : ADDRESS_ONLY;
     if (!has_number)
         return NO_EVIDENCE;
-    if (are_readable && or_address_resembles(sent.address, reported.address))
+    resemblance =
+        are_readable ? or_address_resemblance(sent.address, reported.address) : OR_UNRELATED;
+    if (resemblance == OR_NOTHING_ADDED)
         return NUMBER_AND_ADDRESS;
+    /* With the added attributes, this may be the exact address of another recipient. */
+    if (resemblance == OR_ATTRIBUTES_ADDED)
+        return NUMBER_ONLY;
     return membership == MTS_NOT_MEMBER ? NUMBER_ONLY : NO_EVIDENCE;
 }
 

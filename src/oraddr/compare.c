@@ -172,37 +172,44 @@ static bool is_same_attribute(const struct or_group *a, const struct or_group *b
     return a->index == b->index;
 }
 
-static bool attributes_resemble(const struct or_attributes *a, const struct or_attributes *b,
-                                struct arena *arena)
+static enum or_resemblance resemblance_of(const struct or_attributes *original,
+                                          const struct or_attributes *rewritten,
+                                          struct arena *arena)
 {
     struct or_group x, y;
-    bool shares_user = false;
+    bool shares_user = false, has_additions = false;
 
-    for (size_t at_x = 0; or_group_next(a, &at_x, &x);) {
-        for (size_t at_y = 0; or_group_next(b, &at_y, &y);) {
-            bool is_equal;
+    for (size_t at_x = 0; or_group_next(rewritten, &at_x, &x);) {
+        bool is_shared = false;
 
-            if (x.attr == OR_ADMD || !is_same_attribute(&x, &y))
+        if (x.attr == OR_ADMD)
+            continue;
+        for (size_t at_y = 0; or_group_next(original, &at_y, &y);) {
+            if (!is_same_attribute(&x, &y))
                 continue;
-            if (groups_equal(&x, &y, arena, &is_equal) || !is_equal)
-                return false;
+            if (groups_equal(&x, &y, arena, &is_shared) || !is_shared)
+                return OR_UNRELATED;
             shares_user |= x.attr > OR_OU;
         }
+        has_additions |= !is_shared;
     }
-    return shares_user;
+    if (!shares_user)
+        return OR_UNRELATED;
+    return has_additions ? OR_ATTRIBUTES_ADDED : OR_NOTHING_ADDED;
 }
 
-bool or_address_resembles(const struct or_address *a, const struct or_address *b)
+enum or_resemblance or_address_resemblance(const struct or_address *original,
+                                           const struct or_address *rewritten)
 {
+    enum or_resemblance resemblance = OR_UNRELATED;
     struct or_attributes x, y;
     struct arena arena;
-    bool resembles;
 
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    resembles = !or_address_meaning(a, &arena, &x) && !or_address_meaning(b, &arena, &y) &&
-                attributes_resemble(&x, &y, &arena);
+    if (!or_address_meaning(original, &arena, &x) && !or_address_meaning(rewritten, &arena, &y))
+        resemblance = resemblance_of(&x, &y, &arena);
     arena_free(&arena);
-    return resembles;
+    return resemblance;
 }
 
 /* ---- domain names ---------------------------------------------------------------------------- */

@@ -236,24 +236,26 @@ static enum mts_membership membership_of(const struct tracked_message *m, const 
     return is_member && !m->has_doubtful_numbers ? MTS_NOT_MEMBER : MTS_MAYBE_MEMBER;
 }
 
-static void match_address(struct tracked_message *m, json_t *detail, const char *name,
-                          enum mts_membership membership)
-{
-    json_object_set(detail, name,
-                    recipient_index_match(&m->index, m->recipients, json_object_get(detail, name),
-                                          x4_json_int(detail, "recipient"), membership));
-}
-
 /* Replaces the addresses in a report's record with those that the message has. */
 static void match_report(struct tracked_message *m, json_t *detail)
 {
-    enum mts_membership membership = membership_of(m, detail);
+    json_t *actual = json_object_get(detail, "address");
+    json_t *intended = json_object_get(detail, "intended");
+    const bool is_redirected = intended && !json_equal(intended, actual);
+    const int64_t number = x4_json_int(detail, "recipient");
+    const enum mts_membership membership = membership_of(m, detail);
+    json_t *match;
 
-    match_address(m, detail, "intended", membership);
-    /* After a redirection, the actual recipient is somebody else with the same number. */
-    if (membership == MTS_NOT_MEMBER && json_object_get(detail, "intended"))
-        membership = MTS_MAYBE_MEMBER;
-    match_address(m, detail, "address", membership);
+    intended = recipient_index_match(&m->index, m->recipients, intended, number, membership);
+    /* After a redirection, the actual recipient is somebody else with the same number, even if the
+     * two addresses resemble each other. */
+    match = recipient_index_match(&m->index, m->recipients, actual, number,
+                                  is_redirected && membership == MTS_NOT_MEMBER ? MTS_MAYBE_MEMBER
+                                                                                : membership);
+    if (is_redirected && json_equal(match, intended))
+        match = recipient_index_match(&m->index, m->recipients, actual, 0, membership);
+    json_object_set(detail, "intended", intended);
+    json_object_set(detail, "address", match);
 }
 
 static bool was_sent_over(const json_t *recipient, const char *connector)

@@ -144,6 +144,14 @@ def test_wrong_numbers_list_members_and_old_records(partner):
     assert partner.application.statuses(sent) == ['relayed', 'relayed', 'failed']
 
 
+def test_a_report_with_further_attributes(partner):
+    sent = partner.send('S=Dam', 'G=Jo/S=Dam', 'S=Desk')
+    assert partner.report(sent, 'G=Jo/S=Dam', 1) == ['relayed', 'failed', 'relayed'], 'renumbered'
+    assert partner.report(sent, 'G=Al/S=Dam', 1, True) == ['delivered', 'failed', 'relayed'], 'completed'
+    assert partner.report(sent, 'G=Night/S=Desk', 3, True, intended='S=Desk')[2] == 'delivered'
+    assert partner.outcomes(sent['id'])[2:] == ['redirected', 'delivered']
+
+
 def test_recipient_numbers_of_a_message_from_another_mta(partner):
     users = [partner.mta.place.user('x').replace('S=x', f'DD.ID={n}/S=Desk') for n in range(3)]
     partner.tester.send([apdu.To(users[0], indicators='00101000'), *users[1:]])
