@@ -84,6 +84,24 @@ def test_answers_cross_between_two_circuits(circuit):
     x.nothing_more()
 
 
+def test_the_recipient_number_identifies_an_addressee_whose_address_was_rewritten(circuit):
+    x = circuit()
+    x.centre.send(Message('TEST', 'FF', ('AAAAMHAA', 'AAAAMHAB')))
+    [sent] = x.tester.wait()
+    first, second = sent.recipients
+    first.responsible = False
+    name = second.fields.child(0x60)
+    name.value = name.value.replace(b'ICAO', b'SITA')
+    x.tester.report(sent, UNKNOWN_NAME)
+    assert x.centre.texts() == ['SVC ADS 181030 BAAAFTAA\r\nFF AAAAMHAA AAAAMHAB\r\nUNKNOWN AAAAMHAB']
+
+    second.number = first.number  # The number alone must not mark the first addressee as unknown.
+    x.tester.report(sent, UNKNOWN_NAME)
+    [case] = cases(x, 'not-delivered')
+    assert 'SITA' in case['text']
+    x.nothing_more()
+
+
 def test_an_addressee_of_the_other_circuit_acknowledges_only_for_himself(circuit):
     x = circuit(second=[address('BAAAFTAB')])
     x.tester.file(outward('MAYDAY', 'SS', ['BAAAFTAA', 'BAAAFTAB']))
