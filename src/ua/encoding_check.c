@@ -2,7 +2,6 @@
 /* Finds the first character that contradicts a declared encoding (encoding_check.h). */
 #include "ua/encoding_check.h"
 
-#include "base/ascii.h"
 #include "text/ascii_text.h"
 #include "text/control.h"
 #include "text/iso2022.h"
@@ -80,8 +79,7 @@ static bool begin_check(struct slice data, struct ua_encoding_check *check)
     *check->problem = '\0';
     if (ipm_declared_encoding(&source, &check->declared) || !*check->declared.name)
         return false;
-    /* The StringWriter of .NET declares UTF-16, however its string is encoded later. */
-    if (slice_starts_with_nocase(slice_str(check->declared.name), SLICE_LIT("UTF-16"))) {
+    if (check->declared.is_utf16) {
         snprintf(check->problem, sizeof(check->problem),
                  "declares UTF-16, but is not in UTF-16; use UTF-8 and declare encoding=\"UTF-8\"");
         return false;

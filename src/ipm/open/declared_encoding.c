@@ -52,6 +52,7 @@ static void read_xml_declaration(char *head, struct ipm_declared_encoding *out)
     snprintf(out->name, sizeof(out->name), "%.*s", (int)len, name);
     out->set = set_named(out->name);
     out->is_xml = true;
+    out->is_utf16 = slice_starts_with_nocase(slice_str(out->name), SLICE_LIT("UTF-16"));
 }
 
 int ipm_declared_encoding(const struct ipm_source *data, struct ipm_declared_encoding *out)

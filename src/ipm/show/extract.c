@@ -133,7 +133,9 @@ const char *ipm_warning(const struct ipm_opened_part *part, struct arena *arena)
 /* ---- saving ---------------------------------------------------------------------------------- */
 
 /* Like ipm_interchange(), for an XML document. If a user agent has recoded a document that declares
- * UTF-8, the result is X4_ENOTFOUND, because decoding the text restores the document. */
+ * UTF-8, the result is X4_ENOTFOUND, because decoding the text restores the document. The same
+ * result is returned if the octets cannot be in the declared encoding: T.61, or ASCII that declares
+ * UTF-16. */
 static int find_xml(const struct ipm_opened_part *part, struct arena *arena,
                     struct ipm_verbatim *out)
 {
@@ -143,6 +145,8 @@ static int find_xml(const struct ipm_opened_part *part, struct arena *arena,
 
     if (error || !declared.is_xml)
         return error ? error : X4_ENOTFOUND;
+    if (declared.is_utf16 || slice_eq(slice_str(part->reading.charset), SLICE_LIT("t.61-8bit")))
+        return X4_ENOTFOUND;
     error = ipm_verbatim(part, arena, out);
     if (error || declared.set != CHARSET_UTF8)
         return error;

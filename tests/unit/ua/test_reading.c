@@ -32,6 +32,26 @@ static void a_forwarded_file_is_found_by_its_path(void **state)
         assert_int_equal(ua_extract(content, wrong[i], false, &arena, &download), X4_ENOTFOUND);
 }
 
+static void expect_download_in_utf8(const char *utf8, enum charset sent_in)
+{
+    const struct ipm_new_part part = {IPM_PART_TEXT, slice_str(utf8), .sets = 1u << sent_in};
+    const struct ipm_message message = {.this_ipm.local = "1", .parts = &part, .part_count = 1};
+    struct ipm_written written;
+    struct ua_download download;
+
+    assert_int_equal(ipm_write(&message, &arena, &written), X4_OK);
+    assert_int_equal(ua_extract(all_of(&written.content), "1", false, &arena, &download), X4_OK);
+    assert_same(all_of(&download.data.octets), slice_str(utf8));
+}
+
+static void xml_that_was_recoded_as_text_is_downloaded_in_utf8(void **state)
+{
+    (void)state;
+    expect_download_in_utf8("<?xml version='1.0' encoding='utf-8'?><a>ü</a>", CHARSET_8859_1);
+    expect_download_in_utf8("<?xml version='1.0' encoding='utf-16'?><a>ü</a>", CHARSET_8859_1);
+    expect_download_in_utf8("<?xml version='1.0' encoding='iso-8859-1'?><a>ü</a>", CHARSET_T61);
+}
+
 static void any_content_gives_a_reading(void **state)
 {
     const struct slice whole = with_a_file();
@@ -118,6 +138,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(a_heading_gives_its_label_to_reader_and_reply),
         TEST(a_forwarded_file_is_found_by_its_path),
+        TEST(xml_that_was_recoded_as_text_is_downloaded_in_utf8),
         TEST(any_content_gives_a_reading),
         TEST(a_reply_can_repeat_the_octets_of_a_subject),
         TEST(a_reader_is_told_whom_a_reply_misses),
