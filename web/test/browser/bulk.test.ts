@@ -37,6 +37,26 @@ test('handle many cases, and resend their messages', async (world) => {
   await ada.click('Resend 2 messages');
   await until('the centre has the two again', () => plans() === '12313');
 
+  // The newest entry of a message is now its copy.
+  async function selectAgain() {
+    await ada.open('/aftn/G1/journal?q=to:BAAAFTAB');
+    await ada.sees(ada.row(/181033/).nth(1));
+    for (const row of [/181033/, /181032/])
+      await ada.row(row).first().getByRole('checkbox').click();
+    await ada.click('Send again…');
+  }
+  await selectAgain();
+  await ada.click('Resend 2 messages');
+  await ada.sees('1 of 2 messages resent');
+  await ada.sees('1 had already been resent, and was not resent again');
+  await ada.check('bulk-repeated');
+  await until('the centre has only the other one', () => plans() === '123132');
+  await selectAgain();
+  await ada.field('Include messages that I have already resent').check();
+  await ada.check('bulk-forced');
+  await ada.click('Resend 2 messages');
+  await until('the centre has both again', () => plans() === '12313232');
+
   await mta.api(`PUT /v1/objects${mta.base}/cn=Configuration/cn=AFTN Tables/cn=next`, {
     from: '2090-01-01',
     domains: ['BA;XX;ICAO;NEWLAND;XF'],
@@ -80,7 +100,7 @@ test('resend archived mail despite a lost response, and delete it everywhere', a
   await ada.sees('may or may not have been resent. 1 not attempted');
   await ada.check('bulk-stopped');
   await ada.click('Continue');
-  await ada.sees('2 of 3 messages resent');
+  await ada.sees('1 had already been resent');
   await ada.sees('may or may not have been resent. 0 not attempted');
   await ada.open('/archive');
   await ada.click('Select all matches');
@@ -92,7 +112,7 @@ test('resend archived mail despite a lost response, and delete it everywhere', a
   await ada.sees('An earlier run was interrupted');
   await ada.check('bulk-resumed');
   await ada.click('Resend 1 message');
-  await ada.sees('1 of 1 message resent');
+  await ada.sees('1 had already been resent');
   assert.deepEqual(await lengths(), [...before, ...before]);
 
   await ada.open('/mailboxes');

@@ -2,13 +2,16 @@
 // Resends many journal entries, or applies one action to many cases.
 import { useState } from 'preact/hooks';
 import { call } from '../../api';
-import { SelectField, TextField } from '../../ui';
+import { Checkbox, SelectField, TextField } from '../../ui';
 import { BulkBar, type ListProps, type SelectedProps } from '../bulk/bar';
 import { BulkDialog, RESEND } from '../bulk/dialog';
 import { A_COPY, type Item } from '../bulk/plan';
 import { ordersGiven, WORLDS } from './orders';
 
 type Props<T> = SelectedProps<T> & { gateway: string };
+
+/** The key of x400ctl aftn again --filter. The gateway remembers each user's keys for a day. */
+const RESEND_KEY = 'bulk-0';
 
 const sender = (gateway: string, order: Api.AftnOrder) => (key: string) =>
   call('POST /v1/aftn/orders', { query: { gateway }, body: { ...order, key } });
@@ -31,9 +34,10 @@ function Addressees(props: { value: string; onChange: (value: string) => void })
 
 function ResendEntries({ gateway, onDone, ...rest }: Props<Api.AftnEntry>) {
   const [addressees, setAddressees] = useState('');
+  const [isForced, setForced] = useState(false);
   function plan(rows: Api.AftnEntry[]): Item[] {
-    const draft = { addressees: addressees.trim() || undefined };
     const replacement = addressees.toUpperCase().match(/\w+/g);
+    const draft = { addressees: replacement?.join(' ') };
     const covered = new Set<string>();
     /** Records that the message goes to these addressees. False if none of them is new. */
     function cover(e: Api.AftnEntry, to: string[]) {
@@ -47,12 +51,15 @@ function ResendEntries({ gateway, onDone, ...rest }: Props<Api.AftnEntry>) {
       const note = to.every((address) => own.includes(address))
         ? ''
         : ', originally for other addressees';
+      // The order names the first entry that has the same effect, so that the gateway recognizes
+      // it even if a later run selects only a copy.
+      const first = (replacement ? e.original : e['copy-of']) ?? e.entry;
       return {
         id: e.entry,
         ms: e['time-ms'],
         group: `${e.priority ?? ''} to the ${e.direction === 'to-aftn' ? 'AFTN' : 'AMHS'}${note}`,
         skip: e['bulk-skip'] ?? (cover(e, to) ? undefined : A_COPY),
-        apply: sender(gateway, { action: 'again', entry: e.entry, draft }),
+        apply: sender(gateway, { action: 'again', entry: first, draft }),
       };
     });
   }
@@ -61,11 +68,17 @@ function ResendEntries({ gateway, onDone, ...rest }: Props<Api.AftnEntry>) {
       words={RESEND}
       plan={plan}
       resumeAs={`${location.pathname} ${addressees.trim()}`}
+      fixedKey={isForced ? undefined : RESEND_KEY}
       onDone={thenReload(onDone)}
       {...rest}
     >
       <p class="dim">The messages are sent unchanged, in their original direction, oldest first.</p>
       <Addressees value={addressees} onChange={setAddressees} />
+      <Checkbox
+        label="Include messages that I have already resent"
+        value={isForced}
+        onChange={setForced}
+      />
     </BulkDialog>
   );
 }

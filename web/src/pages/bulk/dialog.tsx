@@ -84,10 +84,12 @@ function Preview({ plan }: { plan: Item[] }) {
   );
 }
 
-function saveOutcomes(items: Item[], { at, failed, error }: Progress) {
+function saveOutcomes(items: Item[], { at, failed, repeated, error }: Progress) {
+  const repetitions = new Set(repeated);
   const failures = new Map(failed.map(({ id, why }) => [id, why]));
   const rows = items.map(({ id }, i) => {
     if (failures.has(id)) return [id, 'failed', failures.get(id)];
+    if (repetitions.has(id)) return [id, 'already-done', ''];
     if (i === at && error?.isInDoubt) return [id, 'unknown', error.why];
     return [id, i < at ? 'done' : 'not-attempted', ''];
   });
@@ -101,7 +103,7 @@ interface Job {
 }
 
 function useRun({ items, key, resumeAs }: Job) {
-  const [progress, setProgress] = useState<Progress>({ at: 0, failed: [] });
+  const [progress, setProgress] = useState<Progress>({ at: 0, failed: [], repeated: [] });
   const [isRunning, setRunning] = useState(true);
   const mustStop = useRef(false);
   const stop = () => {
@@ -133,7 +135,7 @@ function useRun({ items, key, resumeAs }: Job) {
 function Run({ words, job, onClose }: { words: Words; job: Job; onClose: () => void }) {
   const { items } = job;
   const { progress, isRunning, start, stop } = useRun(job);
-  const { at, failed, error } = progress;
+  const { at, failed, repeated, error } = progress;
   const total = plural(items.length, words.one, words.many);
   const next = isRunning ? undefined : items[at];
   const unattempted = items.length - at - (error?.isInDoubt ? 1 : 0);
@@ -154,8 +156,15 @@ function Run({ words, job, onClose }: { words: Words; job: Job; onClose: () => v
       }
     >
       <p role="status" aria-busy={isRunning}>
-        {count(at - failed.length)} of {total} {words.done}.{isRunning && ' Keep this page open.'}
+        {count(at - failed.length - repeated.length)} of {total} {words.done}.
+        {isRunning && ' Keep this page open.'}
       </p>
+      {repeated.length > 0 && (
+        <Notice tone="warn">
+          {count(repeated.length)} had already been {words.done}, and{' '}
+          {repeated.length === 1 ? 'was' : 'were'} not {words.done} again.
+        </Notice>
+      )}
       {failed.length > 0 && (
         <Notice tone="bad">
           {count(failed.length)} failed:
@@ -184,6 +193,8 @@ interface BulkDialogProps<T> {
   plan: (rows: T[]) => Item[];
   /** Names the action and its parameters, if an unfinished run must survive a reload. */
   resumeAs?: string;
+  /** Replaces the random key of each run, so that a repeated run does nothing twice. */
+  fixedKey?: string;
   /** The fields are not complete yet. A text is the reason. */
   disabled?: boolean | string;
   /** The number of items must be typed if it is large. */
@@ -212,7 +223,8 @@ export function BulkDialog<T>(props: BulkDialogProps<T>) {
   const isUntyped = mustType && typed.replace(/\D/g, '') !== String(items.length);
   async function confirm() {
     if (mustType && props.needsPassword && !(await askPassword())) return;
-    const key = resumed?.key ?? crypto.getRandomValues(new Uint32Array(4)).join('-');
+    const key =
+      resumed?.key ?? props.fixedKey ?? crypto.getRandomValues(new Uint32Array(4)).join('-');
     if (resumeAs) saveRun(resumeAs, { key, ids: items.map(({ id }) => id) });
     setConfirmed({ items, key, resumeAs });
   }

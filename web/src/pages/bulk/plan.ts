@@ -37,6 +37,8 @@ export interface Progress {
   /** The number of items that are done or have failed. */
   at: number;
   failed: { id: Api.Id; why: string }[];
+  /** The items that an earlier request had already handled. */
+  repeated: Api.Id[];
   /** The error that stopped the run at the next item. */
   error?: { why: string; isInDoubt: boolean };
 }
@@ -44,17 +46,24 @@ export interface Progress {
 /** These statuses concern only one item. After any other, later messages must not overtake it. */
 const REFUSALS = [400, 404, 409, 413, 500];
 
+function isRepetition(answer: unknown): boolean {
+  const marks = answer as { repeated?: boolean; 'already-ms'?: number } | undefined;
+  return Boolean(marks?.repeated ?? marks?.['already-ms']);
+}
+
 export async function applyNext(
   item: Item,
   key: string,
-  { at, failed }: Progress,
+  { at, failed, repeated }: Progress,
 ): Promise<Progress> {
   try {
-    await item.apply(key);
-    return { at: at + 1, failed };
+    if (isRepetition(await item.apply(key)))
+      return { at: at + 1, failed, repeated: [...repeated, item.id] };
+    return { at: at + 1, failed, repeated };
   } catch (thrown) {
     const { status, message: why } = asApiError(thrown);
-    if (REFUSALS.includes(status)) return { at: at + 1, failed: [...failed, { id: item.id, why }] };
-    return { at, failed, error: { why, isInDoubt: status === 0 || status > 500 } };
+    if (REFUSALS.includes(status))
+      return { at: at + 1, repeated, failed: [...failed, { id: item.id, why }] };
+    return { at, failed, repeated, error: { why, isInDoubt: status === 0 || status > 500 } };
   }
 }
