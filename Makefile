@@ -18,7 +18,7 @@ STAGE ?=
 AGAIN ?=
 # CHECK=yes makes "make deb" run the tests of debian/rules.
 CHECK ?=
-TEST_PACKAGES = build test-all page npm browser mail lint fresh
+TEST_PACKAGES = build test-all page npm browser mail lint fresh clamscan
 # The release of Debian for "make fresh": 12, 13 or testing.
 DEBIAN ?= 13
 
@@ -183,9 +183,9 @@ fresh:
 	tools/prove-fresh $(DEBIAN)
 
 deps:
-	tools/deps build test-all fresh lint fuzz page npm browser mail
+	tools/deps build test-all fresh lint fuzz page npm browser mail clamscan
 
 # build-results is kept, because the release check takes hours to repeat.
 clean:
 	rm -rf build build-asan build-clang build-coverage build-deb build-fresh build-fuzz build-last-release \
-		build-optimised build-package build-release build-tsan
+		build-clamscan build-optimised build-package build-release build-tsan

@@ -19,8 +19,8 @@ from upgrade.compare import fields
 PROGRAMS = {path.name: path for path in (X400D, X400CTL, X400DUMP, X400LOAD, X400GW, X400ADMIN, X400UA,
                                          X400DROP, AftnGateway.program, X400SWIM)}
 CARL = Place('paris', port=1, country='FR').user('carl')
-# The first shows a screen, two write octets, and the last needs a damaged store.
-UNTOURED = ('top', 'mailbox export', 'remains export', 'archive delete')
+# The first shows a screen, three write octets, and the last needs a damaged store.
+UNTOURED = ('top', 'mailbox export', 'remains export', 'queue export', 'archive delete')
 # These speak snmpd's protocol, need an LDAP server, and need an alert that takes minutes to appear.
 UNTOURED += ('snmp', 'sync', 'dismiss')
 # The help does not list the former names. The tours use them, as scripts for a release do.

@@ -34,6 +34,9 @@ struct mixer {
      * Only then can a sender or author be mapped to an X.400 user. */
     bool is_sender_trusted;
     bool is_export; /* The message is being exported to a file, so gateway policy does not apply. */
+    /* The export is for a scanner, which must see every body part as MIME. mixer_export() returns
+     * X4_EUNSUPP instead of attaching anything in an X.400 encoding. */
+    bool must_be_complete;
 };
 
 /* A message with this field is never treated as authenticated. The mail server and the gateway both

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Exports mailbox or archive entries as Internet mail: a single entry as EML, or many as an mbox
- * (RFC 4155, with mboxrd quoting). A reader thread converts each entry after the client has
- * received the previous one. An entry that cannot be converted is replaced in the mbox by a message
- * that gives the reason. */
+/* Exports mailbox entries, archive entries and queue items as Internet mail: a single entry as EML,
+ * or many as an mbox (RFC 4155, with mboxrd quoting). A reader thread converts each entry after the
+ * client has received the previous one. An entry that cannot be converted is replaced in the mbox
+ * by a message that gives the reason. */
 #include "base/units.h"
 #include "conf/directory/index/gateway.h"
 #include "internet/mixer/address/map.h"
@@ -25,7 +25,9 @@ struct mail_export {
     char place[CONF_DN_MAX + 1];
     struct address_map *map; /* fallback mapping for a site without a gateway */
     struct mixer_settings settings;
-    struct buf ids; /* IDs of the remaining entries, consumed from the end */
+    struct buf ids;               /* IDs of the remaining entries, consumed from the end */
+    struct store_delivery queued; /* for a queue item: its ID, its object and the current time */
+    bool must_be_complete;        /* see struct mixer */
 
     /* State of the current entry. */
     struct mta_mail mail;
@@ -44,13 +46,16 @@ static int collect(void *ctx, struct slice data)
 static int convert(struct mail_export *e, struct store *reader, const struct store_delivery *entry)
 {
     const int error = mta_mail_read(&e->mail, reader, entry->object_id, &(size_t){0});
-    const struct mixer m = {&e->settings, NULL, &e->mail.arena, entry->delivered_ms,
-                            .is_export = true};
+    const struct mixer m = {&e->settings,      NULL,
+                            &e->mail.arena,    entry->delivered_ms,
+                            .is_export = true, .must_be_complete = e->must_be_complete};
     struct mta_stored_content stored = {reader, entry->object_id, {e->mail.head, e->mail.head_len}};
     const struct ipm_source content = mta_stored_source(&stored, e->mail.object.content_len);
 
     if (error)
         return error;
+    if (e->mail.object.kind == STORE_PROBE)
+        return X4_EUNSUPP;
     if (content.len > CONTROL_CONTENT_MAX)
         return X4_ELIMIT;
     return mixer_export(&m, &(struct mixer_object){&e->mail.apdu, &content},
@@ -80,10 +85,15 @@ static void put_into_mbox(struct mail_export *e, const struct store_delivery *en
     buf_u8(&e->mbox, '\n');
 }
 
+static bool is_unconvertible_item(const struct mail_export *e)
+{
+    return e->queued.object_id && e->fault == X4_EUNSUPP;
+}
+
 static int read_next(struct store *reader, void *ctx)
 {
     struct mail_export *e = ctx;
-    struct store_delivery entry = {.id = 0};
+    struct store_delivery entry = e->queued;
 
     mta_mail_clear(&e->mail);
     arena_reset(&e->task.arena);
@@ -91,7 +101,9 @@ static int read_next(struct store *reader, void *ctx)
     buf_reset(&e->mbox);
     e->ids.len -= sizeof(entry.id);
     memcpy(&entry.id, e->ids.p + e->ids.len, sizeof(entry.id));
-    e->fault = store_get_delivery(reader, entry.id, &e->task.arena, &entry);
+    e->fault = X4_OK;
+    if (!entry.object_id)
+        e->fault = store_get_delivery(reader, entry.id, &e->task.arena, &entry);
     if (!e->fault)
         e->fault = convert(e, reader, &entry);
     if (e->search)
@@ -99,8 +111,8 @@ static int read_next(struct store *reader, void *ctx)
     e->unsent = buf_view(e->search ? &e->mbox : &e->eml);
     if (e->fault == X4_EAGAIN)
         return e->fault;
-    /* An EML export cannot skip its only entry. X4_ELIMIT is reported by send_eml(). */
-    if (!e->search && e->fault != X4_ELIMIT)
+    /* An EML export cannot skip its only entry. send_eml() explains these faults. */
+    if (!e->search && e->fault != X4_ELIMIT && !is_unconvertible_item(e))
         return e->fault;
     return e->mbox.error;
 }
@@ -214,6 +226,13 @@ static void send_eml(void *ctx)
 {
     struct mail_export *e = ctx;
 
+    if (is_unconvertible_item(e)) {
+        task_refuse(e, X4_ESTATE,
+                    "item %lld cannot be converted to Internet mail in full; export it as BER, and "
+                    "inspect it with x400dump",
+                    (long long)e->queued.id);
+        return;
+    }
     if (e->fault) {
         task_refuse(e, e->fault, TOO_LARGE);
         return;
@@ -229,6 +248,10 @@ static void export_one(struct lookup *q)
 
     if (!e)
         return;
+    if (!q->dn)
+        e->queued = (struct store_delivery){q->id, q->object_id,
+                                            .delivered_ms = mta_wall(control_mta(q->c))};
+    e->must_be_complete = json_is_true(q->body);
     if (collect(&e->ids, slice_make(&q->id, sizeof(q->id))))
         task_finish(e, X4_ENOMEM);
     else
@@ -248,4 +271,11 @@ void control_entry_eml(void *ctx, const struct admin_query *query, struct admin_
 void control_archive_eml(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     control_export_entry(ctx, MTA_ARCHIVE, query->id, reply);
+}
+
+void control_item_eml(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    json_t *must_be_complete = json_boolean(admin_query_flag(query, "complete"));
+
+    control_look_up(&(struct lookup){ctx, reply, export_one, query->id, .body = must_be_complete});
 }

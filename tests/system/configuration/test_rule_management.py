@@ -10,7 +10,7 @@ import pytest
 from harness import amhs, apdu
 from harness.aftn import Message
 from harness.api import Api
-from harness.ber import integer, tlv
+from harness.ber import ia5, integer, tlv
 from harness.console import trust
 from harness.crossing import SENDER, letter
 from harness.mta import HANGS, X400CTL, wait_for
@@ -38,8 +38,8 @@ def follow_guide(mta, heading, block=0):
     section = GUIDE.read_text().split(f'## {heading}')[1]
     commands = re.findall(r'^```sh\n(.*?)^```', section, re.S | re.M)[block]
     functions = (f'x400ctl() {{ {X400CTL} --socket {mta.socket} "$@"; }}\n'
-                 'clamscan() { grep -q CRASH "$2" && return 2; ! grep -q VIRUS "$2"; }\n')
-    done = subprocess.run(['sh', '-c', functions + commands.replace('/run/x400d/control', str(mta.socket))],
+                 'clamscan() { shift $(($# - 1)); grep -q CRASH "$1" && return 2; ! grep -q VIRUS "$1"; }\n')
+    done = subprocess.run(['sh', '-c', functions + commands],
                           capture_output=True, text=True, timeout=HANGS, check=False,
                           env={**os.environ, 'TMPDIR': str(mta.directory)})
     errors = [line for line in done.stderr.splitlines() if not line.startswith('preview: ')]
@@ -107,12 +107,11 @@ def test_recipe_copy_a_station(london):
     assert len(london.messages('Supervisor')) == 4
 
 
-@pytest.mark.needs('curl')
 def test_recipe_hold_for_a_script(london):
     follow_guide(london, 'Holding')
     follow_guide(london, 'Holding', 1)
-    for text in b'clean', b'CRASH':
-        london.partner.send([london.place.user('bob')], content=ipm(tlv(0x8e, text)))
+    for text in 'clean', 'CRASH':
+        london.partner.send([london.place.user('bob')], content=ipm(tlv(0xa0, tlv(0x31), ia5(text))))
     london.partner.send([london.place.user('bob')], content=ipm(amhs.basic_part(Message('VIRUS', 'SS'))))
     assert london.messages('bob') == []
     follow_guide(london, 'Holding', 1)

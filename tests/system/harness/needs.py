@@ -18,6 +18,7 @@ from .form import Form
 from .mta import X400D
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
+CLAMSCAN = pathlib.Path(shutil.which('clamscan') or ROOT / 'build-clamscan/usr/bin/clamscan')
 
 Need = collections.namedtuple('Need', 'what is_met')
 
@@ -70,6 +71,7 @@ NEEDS = {
     'samba': Need("Samba's domain controller", lambda: installed('/usr/sbin/samba', 'samba-tool')),
     'file servers': Need("OpenSSH's server, rsync and Samba",
                          lambda: installed('/usr/sbin/sshd', 'rrsync', '/usr/sbin/smbd', 'smbclient')),
+    'clamscan': Need('clamscan (tools/deps clamscan)', CLAMSCAN.exists),
     'ansible': Need('Ansible', lambda: installed('ansible-playbook')),
     'shells': Need('zsh and fish', lambda: installed('zsh', 'fish')),
     'man': Need('man', lambda: installed('man')),

@@ -316,11 +316,11 @@ static const struct {
     {{NULL}, "x400ctl: no command specified; see x400ctl --help\n"},
     {{"frobnicate"}, "x400ctl: frobnicate: no such command; see x400ctl --help\n"},
     {{"queue"},
-     "x400ctl: queue: no such command; available queue commands: list, show, hold, release, "
-     "reroute, priority, delete, return\n"},
+     "x400ctl: queue: no such command; available queue commands: list, show, export, hold, "
+     "release, reroute, priority, delete, return\n"},
     {{"queue", "purge"},
-     "x400ctl: queue purge: no such command; available queue commands: list, show, hold, release, "
-     "reroute, priority, delete, return\n"},
+     "x400ctl: queue purge: no such command; available queue commands: list, show, export, hold, "
+     "release, reroute, priority, delete, return\n"},
     {{"queue", "show"}, "x400ctl: usage: x400ctl queue show ITEM; see x400ctl queue show --help\n"},
     {{"queue", "show", "1", "2"},
      "x400ctl: usage: x400ctl queue show ITEM; see x400ctl queue show --help\n"},

@@ -176,6 +176,7 @@ static void ask_about_the_queue(void)
 
     get(TEXT("/v1/queue/%s", item));
     get(TEXT("/v1/queue/%s/content", item));
+    get(TEXT("/v1/queue/%s/eml", item));
     get(TEXT("/v1/queue/%s/envelope", item));
     ask("PATCH /v1/objects" CONNECTOR "0?dry-run", "{'address-spaces':['C=DE']}", 200);
     post(TEXT("/v1/queue/%s/hold", item), NULL);

@@ -108,6 +108,9 @@ CALL(POST, "/v1/archive/{id}/resend", MAILBOX, JSON, JSON, archive_resend, HERE(
      "Resend a message from the archive")
 CALL(GET, "/v1/queue/{id}/content", CONTENTS, NONE, OCTETS, item_content, HERE(STORE),
      "Get the raw content of a queue item; supports Range requests")
+CALL(GET, "/v1/queue/{id}/eml", CONTENTS, NONE, OCTETS, item_eml, HERE(STORE),
+     "Export a queue item as an Internet message (.eml)",
+     PARAMS({"complete", "boolean", "fail unless every body part can be converted to MIME"}))
 /* This needs the right CONTENTS, because in a malformed APDU nobody knows where the envelope
  * ends. */
 CALL(GET, "/v1/queue/{id}/envelope", CONTENTS, NONE, OCTETS, item_envelope, HERE(STORE),

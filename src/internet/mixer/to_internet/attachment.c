@@ -214,6 +214,11 @@ static bool may_convert(const struct draft *d)
 
 static void put_whole(struct draft *d, const struct ipm_opened_part *part, size_t number)
 {
+    if (d->m->must_be_complete) {
+        draft_refuse(d, MTS_CONVERSION_NOT_PERFORMED, MTS_NO_DIAGNOSTIC,
+                     "a body part has no MIME form");
+        return;
+    }
     buf_text(&d->value, "application/x400-bp");
     if (part->oid)
         mime_add_parameter(&d->value, "bp-type", slice_str(part->oid));

@@ -385,7 +385,7 @@ static void put_body(struct draft *d, const struct draft_message *message)
         return;
     if (!parts || !count)
         mime_put_text_part(&d->text, "text/plain", SLICE_LIT(""));
-    else if (subtype.len)
+    else if (subtype.len && !d->m->must_be_complete) /* A scanner may skip an unusual subtype. */
         put_multipart(d, message, parts, count,
                       is_protected(subtype) ? SLICE_LIT("mixed") : subtype);
     else if (count == 1)

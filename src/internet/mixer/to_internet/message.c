@@ -166,6 +166,21 @@ static int export_as(void (*make)(struct draft *d, struct draft_message *message
     return d.refusal.fate == MIXER_FAILED ? X4_EUNSUPP : d.error;
 }
 
+static int export_completely(const struct mixer *m, const struct mixer_object *object,
+                             const struct mixer_mail_sink *sink)
+{
+    const struct mts_envelope *e = mts_apdu_envelope(object->apdu);
+    struct ipm_opened ipm;
+
+    if (!e || envelope_content(e) != CONTENT_IPM)
+        return X4_EUNSUPP;
+    /* A receipt has no body parts, unless it returns the message. */
+    if (ipm_open_interpersonal(object->content, m->arena, &ipm) == X4_OK && ipm.ipn &&
+        !ipm.returned.len)
+        return export_as(show_and_attach, m, object, sink);
+    return export_as(convert_ipm, m, object, sink);
+}
+
 int mixer_export(const struct mixer *m, const struct mixer_object *object,
                  const struct mixer_mail_sink *sink)
 {
@@ -174,6 +189,8 @@ int mixer_export(const struct mixer *m, const struct mixer_object *object,
     struct ipm_opened inner;
     int error = X4_EUNSUPP;
 
+    if (m->must_be_complete)
+        return export_completely(m, object, sink);
     if (!e) {
         error = mixer_report_to_internet(m, object, sink, &outcome);
         if (error)

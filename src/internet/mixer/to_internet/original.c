@@ -52,6 +52,10 @@ static bool read_claim(struct draft *d, const struct ipm_opened_part *part,
     struct carried fields;
     struct slice value;
 
+    /* The sender can compute the digest, and could thus hide any part behind a harmless original.
+     */
+    if (d->m->must_be_complete)
+        return false;
     if (part->about.kind != IPM_PART_FILE)
         return false;
     fields = draft_mime_fields(d, part);

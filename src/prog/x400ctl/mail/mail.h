@@ -10,6 +10,7 @@
 command_fn cmd_archive_list, cmd_archive_export, cmd_archive_delete, cmd_archive_prune;
 command_fn cmd_mailbox_list, cmd_mailbox_export, cmd_mailbox_delete;
 command_fn cmd_mailbox_read, cmd_mailbox_restore;
+command_fn cmd_queue_export;
 command_fn cmd_orphans_list, cmd_orphans_export, cmd_orphans_give, cmd_orphans_delete;
 command_fn cmd_mailbox_confirm, cmd_mailbox_reply;
 command_fn cmd_send, cmd_probe, cmd_mailbox_resend, cmd_archive_resend;

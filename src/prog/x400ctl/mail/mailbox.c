@@ -335,3 +335,18 @@ int cmd_mailbox_export(struct ctl *ctl)
     buf_text(&r.target, "/content");
     return with_output(&r, args_option(&ctl->args, "part") ? export_part : request_download);
 }
+
+int cmd_queue_export(struct ctl *ctl)
+{
+    const char *item = ctl->args.word[0];
+    const bool is_eml = args_word(&ctl->args, "format", 0) != 0;
+    struct request r;
+
+    if (!is_eml && args_option(&ctl->args, "complete"))
+        return complain(EXIT_USAGE, "--complete requires --format eml");
+    if (!value_is_id(item))
+        return complain(EXIT_USAGE, "invalid item number '%s'; see x400ctl queue list", item);
+    r = request_begin(ctl, "GET", is_eml ? "/v1/queue/%s/eml" : "/v1/queue/%s/content", item);
+    request_add_option(&r, "complete");
+    return with_output(&r, request_download);
+}

@@ -62,8 +62,13 @@ function Content({ item }: Shown) {
             originator={item.originator}
             type={item['content-type-text']}
           />
-          <div>
+          <div class="row">
             <Download source={source} name={`${item.id}-content.ber`} label="Download content" />
+            <Download
+              source={`/v1/queue/${item.id}/eml`}
+              name={`${item.id}.eml`}
+              label="Save as EML"
+            />
           </div>
         </>
       )}
