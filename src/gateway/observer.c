@@ -54,18 +54,19 @@ static unsigned call_api(struct observer *o, const char *target, json_t *body)
 static void describe_certificate(const struct gateway *g, json_t *state)
 {
     const char *file = NULL;
-    int64_t expiry = INT64_MAX;
+    struct lifetime life = {.ends_ms = INT64_MAX};
     json_t *certificate;
 
-    if (g->program->certificate_expiry)
-        expiry = g->program->certificate_expiry(g, &file);
-    if (g->credentials && credentials_own_expiry(g) <= expiry) {
+    if (g->program->certificate_lifetime)
+        life = g->program->certificate_lifetime(g, &file);
+    if (g->credentials && credentials_own_lifetime(g).ends_ms <= life.ends_ms) {
         file = conf_str(&g->node, "certificate");
-        expiry = credentials_own_expiry(g);
+        life = credentials_own_lifetime(g);
     }
     if (!file)
         return;
-    certificate = json_pack("{s:s, s:I}", "file", file, "ends-ms", (json_int_t)expiry);
+    certificate = json_pack("{s:s, s:I, s:I}", "file", file, "begins-ms",
+                            (json_int_t)life.begins_ms, "ends-ms", (json_int_t)life.ends_ms);
     if (!g->credentials)
         json_object_set_new(certificate, "p1-unencrypted", json_true());
     json_object_set_new(state, "certificate", certificate);

@@ -90,12 +90,14 @@ int control_watch(struct control *c)
     c->uncollected = uncollected_new(c);
     c->reports = overdue_watch_new(c);
     c->source_watch = source_watch_new(c);
+    c->token_watch = token_watch_new(c);
     c->backup_watch = backup_watch_new(c);
     c->edition_watch = edition_watch_new(c);
     c->traces = traces_new(c);
     if (!c->gateways || !c->attention || !c->series || !c->flow_watch || !c->uncollected ||
         !c->reports || !c->backup_watch || !c->silence_watch || !c->source_watch ||
-        !c->route_watch || !c->bounce_watch || !c->quota_watch || !c->edition_watch || !c->traces)
+        !c->token_watch || !c->route_watch || !c->bounce_watch || !c->quota_watch ||
+        !c->edition_watch || !c->traces)
         return X4_ENOMEM;
     queue_statistics_refresh(c->statistics);
     disk_usage_keep_fresh(c->disk_usage);
@@ -135,6 +137,7 @@ void control_free(struct control **handle)
     json_decref(c->path_faults);
     failures_free(&c->failures);
     json_decref(c->misplaced_addresses);
+    json_decref(c->unsaved_cursors);
     json_decref(c->overlaps.example);
     task_free(c->recorder);
     task_free(c->alerts);
@@ -150,6 +153,8 @@ void control_free(struct control **handle)
     task_free(c->quota_watch);
     task_free(c->backup_watch);
     task_free(c->source_watch);
+    task_free(c->token_watch);
+    c->token_watch = NULL; /* Requests that are still finishing must not wake it. */
     task_free(c->edition_watch);
     task_free(c->traces);
     c->sources = NULL;

@@ -142,19 +142,28 @@ void tls_time_print(const ASN1_TIME *time, char text[TLS_TIME_TEXT])
 /* Our own chain needs all its certificates, so it ends with the first that expires. Anchors and
  * pins are alternatives, and the old one stays in the file while its successor is introduced, so
  * they end with the last. */
-int64_t tls_bundle_expiry(const struct tls_bundle *b)
+struct lifetime tls_bundle_lifetime(const struct tls_bundle *b)
 {
-    int64_t first = INT64_MAX, last = INT64_MIN;
+    struct lifetime first = {.ends_ms = INT64_MAX}, last = {.ends_ms = INT64_MIN};
 
     if (b->content == TLS_REVOCATIONS)
-        return tls_lists_end(b);
+        return tls_lists_lifetime(b);
     for (int i = 0; i < sk_X509_num(b->certificates); i++) {
-        const int64_t end = tls_time_ms(X509_get0_notAfter(tls_bundle_certificate(b, i)));
+        const X509 *certificate = tls_bundle_certificate(b, i);
+        const struct lifetime life = {tls_time_ms(X509_get0_notBefore(certificate)),
+                                      tls_time_ms(X509_get0_notAfter(certificate))};
 
-        first = end < first ? end : first;
-        last = end > last ? end : last;
+        if (life.ends_ms < first.ends_ms)
+            first = life;
+        if (life.ends_ms > last.ends_ms)
+            last = life;
     }
     return b->content == TLS_CERTIFICATES ? last : first;
+}
+
+int64_t tls_bundle_expiry(const struct tls_bundle *b)
+{
+    return tls_bundle_lifetime(b).ends_ms;
 }
 
 static void see_date(const ASN1_TIME *date, int64_t now_ms, int64_t *next_ms)

@@ -5,6 +5,7 @@
  * supplies the time, in milliseconds since 1970. */
 #pragma once
 
+#include "base/lifetime.h"
 #include "mts/common.h"
 
 #include <openssl/types.h>
@@ -51,6 +52,8 @@ X509 *tls_bundle_certificate(const struct tls_bundle *bundle, int n);
 EVP_PKEY *tls_bundle_key(const struct tls_bundle *identity);
 /* Returns the time by which the bundle has to be renewed, or INT64_MAX if it never expires. */
 int64_t tls_bundle_expiry(const struct tls_bundle *bundle);
+/* Returns the validity of the certificate or revocation list that determines that time. */
+struct lifetime tls_bundle_lifetime(const struct tls_bundle *bundle);
 /* Returns the next time at which anything in the bundle becomes valid or expires. Returns INT64_MAX
  * if there is no such time or bundle is NULL. */
 int64_t tls_bundle_next_date(const struct tls_bundle *bundle, int64_t now_ms);

@@ -67,3 +67,16 @@ json_t *tls_bundle_describe(const struct tls_bundle *b, int most)
     return json_pack("{s:o, s:o*}", "contents", contents, "more-contents",
                      count > most ? json_integer(count - most) : NULL);
 }
+
+void tls_describe_lifetime(const struct tls_bundle *bundle, json_t *file)
+{
+    struct lifetime life;
+
+    if (!bundle)
+        return;
+    life = tls_bundle_lifetime(bundle);
+    if (life.ends_ms == INT64_MAX)
+        return;
+    json_object_set_new(file, "begins-ms", time_json(life.begins_ms));
+    json_object_set_new(file, "ends-ms", time_json(life.ends_ms));
+}

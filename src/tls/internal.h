@@ -74,7 +74,7 @@ bool tls_lists_are_alike(const X509_CRL *a, const X509_CRL *b);
 /* Compares the CRL numbers of two lists that are alike, as strcmp() does. It also returns 0 if the
  * numbers are missing or cannot be compared. */
 int tls_lists_compare_numbers(const X509_CRL *a, const X509_CRL *b);
-int64_t tls_lists_end(const struct tls_bundle *lists);
+struct lifetime tls_lists_lifetime(const struct tls_bundle *lists);
 /* Returns true if no list revokes the certificate, or an issuer above it. Missing lists do not
  * count here. issuers has certificates that may be trusted as issuers besides the anchors, or is
  * NULL. */

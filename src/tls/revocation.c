@@ -68,31 +68,33 @@ int tls_lists_compare_numbers(const X509_CRL *a, const X509_CRL *b)
     return order;
 }
 
-/* Returns when the last list with this issuer and scope expires, counting deltas and complete lists
- * apart. A list that has a successor in the bundle need not be replaced. */
-static int64_t end_of_kind(const struct tls_bundle *b, const X509_CRL *list)
+/* Returns the validity of the last list with this issuer and scope, counting deltas and complete
+ * lists apart. A list that has a successor in the bundle need not be replaced. */
+static struct lifetime last_of_kind(const struct tls_bundle *b, const X509_CRL *list)
 {
-    int64_t last = INT64_MIN;
+    struct lifetime last = {.ends_ms = INT64_MIN};
 
     for (int i = 0; i < sk_X509_CRL_num(b->lists); i++) {
         const X509_CRL *other = sk_X509_CRL_value(b->lists, i);
 
         if (tls_lists_are_alike(list, other) &&
             tls_list_is_delta(list) == tls_list_is_delta(other) &&
-            tls_time_ms(X509_CRL_get0_nextUpdate(other)) > last)
-            last = tls_time_ms(X509_CRL_get0_nextUpdate(other));
+            tls_time_ms(X509_CRL_get0_nextUpdate(other)) > last.ends_ms)
+            last = (struct lifetime){tls_time_ms(X509_CRL_get0_lastUpdate(other)),
+                                     tls_time_ms(X509_CRL_get0_nextUpdate(other))};
     }
     return last;
 }
 
-int64_t tls_lists_end(const struct tls_bundle *b)
+struct lifetime tls_lists_lifetime(const struct tls_bundle *b)
 {
-    int64_t first = INT64_MAX;
+    struct lifetime first = {.ends_ms = INT64_MAX};
 
     for (int i = 0; i < sk_X509_CRL_num(b->lists); i++) {
-        const int64_t end = end_of_kind(b, sk_X509_CRL_value(b->lists, i));
+        const struct lifetime life = last_of_kind(b, sk_X509_CRL_value(b->lists, i));
 
-        first = end < first ? end : first;
+        if (life.ends_ms < first.ends_ms)
+            first = life;
     }
     return first;
 }

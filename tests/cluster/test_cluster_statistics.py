@@ -49,6 +49,21 @@ def test_bounces_count_whichever_node_receives_the_reports(lab):
     assert b'\nx400d_received_total 0\n' in Api(home).get('/metrics')
 
 
+def test_failed_copies_count_whichever_node_receives_the_reports(lab):
+    def alerts(node):
+        return [m['text'] for m in Api(node).get('/v1/attention') if m['rule'] == 'rule-copies']
+
+    peer, home = lab.peers[1], lab.home('peer2')
+    elsewhere = lab.addresses_of(lab.others(home)[0])[0]
+    peer.ctl('set', 'to cluster', f'remote-hosts={elsewhere}', f'remote-hosts+={lab.addresses[-1]}')
+    home.ctl('add', 'rule', 'Audit', 'to:ann', '--copy', peer.place.user('nobody'))
+    for _ in range(3):
+        home.send(lab.place.user('ann'), [lab.place.user('ann')])
+    for node in lab.nodes:
+        [text] = wait_for(lambda: alerts(node), 'the alert')
+        assert text.startswith('3 of the last 3 deliveries failed')
+
+
 def test_mail_without_a_route_is_counted_on_all_nodes_together(lab):
     def alerts(node):
         return [m for m in Api(node).get('/v1/attention') if (m['rule'], m['level']) == ('no-route', 'look')]

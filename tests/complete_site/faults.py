@@ -11,7 +11,7 @@ from harness.p1client import P1Error
 from harness.pacemaker import PATIENCE
 from harness.site import Place
 
-from . import endpoints, services
+from . import certificates, endpoints, services
 from .month import OSLO, CollectingPartner
 from .services import BERNE, PARIS
 from .time_lapse import DAY, FORMS, HOUR, MINUTE, ActiveActive
@@ -164,6 +164,55 @@ def x400d_ldap_sync_fails(site):
         site.service_host().shell('sed -i s/^/x/ /etc/x400d/ldap.password')
         yield
         site.service_host().shell('sed -i s/^x// /etc/x400d/ldap.password; systemctl start x400-sync')
+
+
+# ---- x400-admin and the mail API ----------------------------------------------------------------
+
+def use_new_token(site, options=''):
+    """This replaces the previous token, which is not revoked."""
+    site.service_host().shell(f"""
+        token=$(x400ctl token create job{site.now():.0f} Desk {options})
+        curl -fksS --noproxy '*' -H "Authorization: Bearer $token" \\
+            https://{site.service_address}:8443/api/v1/mail/inbox""")
+
+
+@row('token', beside='mail_api_certificate_has_expired')
+def mail_api_token_expires_soon(site):
+    use_new_token(site, '--expires 6h')
+    site.advance_to(site.now() + 4.5 * HOUR)
+    yield
+    use_new_token(site)
+
+
+@row('token', beside='mail_api_certificate_has_expired')
+def mail_api_token_has_expired(site):
+    """The warning period is shorter than the delay of a notification."""
+    use_new_token(site, '--expires 60s')
+    site.step(2 * MINUTE)
+    yield
+    use_new_token(site)
+
+
+@row('certificate', beside='mail_api_token_has_expired')
+def mail_api_certificate_has_expired(site):
+    """One step of the clock skips the warning period."""
+    def is_loaded():
+        site.step(5)
+        return certificates.in_use(site, is_of_console=True)['ends-ms'] != file['ends-ms']
+
+    file = certificates.in_use(site, is_of_console=True)
+    certificates.install(site, file, *certificates.issue(site, (0, 10 * MINUTE / DAY)))
+    wait_for(is_loaded, 'the console loads the certificate', PATIENCE)
+    site.step(10 * MINUTE)
+    yield
+    certificates.install(site, file, *certificates.issue(site, (0, 365)))
+
+
+@row('uncollected', 'ERP', within=DAY + HOUR, beside='mail_api_token_has_expired')
+def mail_api_application_stops_collecting(site):
+    site.traffic.send('paris', 'application')
+    yield
+    site.traffic.collect('application')
 
 
 # ---- x400gw -------------------------------------------------------------------------------------

@@ -13,7 +13,7 @@ from harness import slapd
 from harness.mta import wait_for
 from harness.site import Place
 
-from . import contents, endpoints, guide, services
+from . import certificates, contents, endpoints, guide, services
 from .ledger import Answer, Path
 from .time_lapse import (DAY, EVERY_DAY, FORMS, FRIDAY, HOUR, MINUTE, MONDAY, SATURDAY, SUNDAY, TUESDAY,
                          time_of_day)
@@ -62,6 +62,10 @@ def ordinary_site(kind, directory):
         services.add_partner(site.service_host(), OSLO, 'schedule=remote-initiated two-way-alternate=true')
         site.traffic.add(endpoints.Partner(site, ROME))
         site.traffic.add(CollectingPartner(site, site.clock))
+        # Both are due for renewal within the first two days.
+        for is_of_console, days in (False, (-3.5, 2.5)), (True, (-29.5, 15.5)):
+            certificates.install(site, certificates.in_use(site, is_of_console),
+                                 *certificates.issue(site, days))
         yield site
 
 
@@ -98,6 +102,17 @@ def send_and_wait(site, paths):
 def the_nightly_backup_runs(site):
     for node in site.nodes:
         node.shell('systemctl start x400-backup')
+
+
+@at(EVERY_DAY, '03:00', '11:00', '19:00')
+def short_lived_certificates_are_renewed(site):
+    for is_of_console, days in (False, 6), (True, 45):
+        file = certificates.in_use(site, is_of_console)
+        assert round((file['ends-ms'] - file['begins-ms']) / 1000 / DAY) == days
+        if file['ends-ms'] / 1000 - site.now() < days * DAY / 3:
+            certificates.install(site, file, *certificates.issue(site, (0, days)))
+            yield 3 * HOUR
+            assert certificates.in_use(site, is_of_console)['ends-ms'] > file['ends-ms']
 
 
 @at(WORKDAYS, '06:00', '22:00')

@@ -129,12 +129,12 @@ const char *trust_effect(const struct tls_bundle *in_use, const struct tls_outco
 json_t *trust_source_json(const struct conf_object *user, const struct trust_source *s,
                           const struct tls_bundle *in_use, const char *problem)
 {
-    const int64_t ends = in_use ? tls_bundle_expiry(in_use) : INT64_MAX;
+    json_t *file = json_pack("{s:s, s:s, s:s, s:b, s:s*}", "object", user->dn, "attribute",
+                             trust_kinds[s->kind].attribute, "file", s->path, "in-use",
+                             in_use != NULL, "problem", *problem ? problem : NULL);
 
-    return json_pack("{s:s, s:s, s:s, s:b, s:o*, s:s*}", "object", user->dn, "attribute",
-                     trust_kinds[s->kind].attribute, "file", s->path, "in-use", in_use != NULL,
-                     "ends-ms", ends == INT64_MAX ? NULL : json_integer(ends), "problem",
-                     *problem ? problem : NULL);
+    tls_describe_lifetime(in_use, file);
+    return file;
 }
 
 static void add_if_user(json_t *users, const struct conf_object *o, const struct trust_source *s)

@@ -7,6 +7,7 @@
 #pragma once
 
 #include "base/error.h"
+#include "base/lifetime.h"
 #include "base/limits.h"
 #include "base/service_fault.h"
 #include "base/units.h"
@@ -82,9 +83,9 @@ struct gateway_program {
     /* Tests whether the non-X.400 side can connect to us. Otherwise such a failure would go
      * unnoticed, because messages would simply stop arriving. */
     int (*test_inbound)(const struct gateway *g, struct why *why);
-    /* Returns the wall-clock time at which the program's certificate for its non-X.400 side
-     * expires, and sets *file. Returns INT64_MAX if there is no such certificate. */
-    int64_t (*certificate_expiry)(const struct gateway *g, const char **file);
+    /* Returns the validity of the program's certificate for its non-X.400 side, and sets *file.
+     * Without such a certificate, the lifetime has no end. */
+    struct lifetime (*certificate_lifetime)(const struct gateway *g, const char **file);
     /* Called after a restore has removed this time span from x400d's store. Appends a line for each
      * message that x400d has lost. Runs on the thread of lost_mail.h. */
     int (*list_lost)(const struct gateway *g, struct time_span span, struct buf *lines,

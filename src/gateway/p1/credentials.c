@@ -119,15 +119,15 @@ int credentials_secure(const struct gateway *g, struct link *link, enum tls_role
     return error;
 }
 
-int64_t credentials_own_expiry(const struct gateway *g)
+struct lifetime credentials_own_lifetime(const struct gateway *g)
 {
     struct credentials *c = g->credentials;
-    int64_t ends;
+    struct lifetime life;
 
     pthread_mutex_lock(&c->keeper.lock);
-    ends = tls_bundle_expiry(c->files[OWN].in_use);
+    life = tls_bundle_lifetime(c->files[OWN].in_use);
     pthread_mutex_unlock(&c->keeper.lock);
-    return ends;
+    return life;
 }
 
 bool credentials_check_own_name(const struct gateway *g, const char *name,
@@ -144,7 +144,7 @@ bool credentials_check_own_name(const struct gateway *g, const char *name,
 
 bool credentials_check_own(const struct gateway *g, struct tls_verdict *verdict)
 {
-    const int64_t ends = credentials_own_expiry(g);
+    const int64_t ends = credentials_own_lifetime(g).ends_ms;
     char text[TIME_TEXT];
 
     if (clock_wall_ms() <= ends)

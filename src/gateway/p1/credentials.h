@@ -35,5 +35,5 @@ bool credentials_check_own(const struct gateway *g, struct tls_verdict *verdict)
 /* Returns false, with the reason, if the gateway's own certificate does not match this name. */
 bool credentials_check_own_name(const struct gateway *g, const char *name,
                                 struct tls_verdict *verdict);
-/* Returns the wall-clock time at which the gateway's own certificate expires. */
-int64_t credentials_own_expiry(const struct gateway *g);
+/* Returns the validity of the gateway's own certificate. */
+struct lifetime credentials_own_lifetime(const struct gateway *g);

@@ -64,9 +64,10 @@ void problem_put_note(const struct control *c, struct store_txn *txn, const stru
         return;
     }
     mta_note_put(txn, SLICE_LIT(PROBLEM_NOTES), slice_str(m->id), until_ms,
-                 json_pack("{s:I, s:I, s:i, s:O*}", "since-ms", (json_int_t)m->since_ms,
+                 json_pack("{s:I, s:I, s:i, s:I, s:O*}", "since-ms", (json_int_t)m->since_ms,
                            "raised-ms", (json_int_t)m->raised_ms, "severity",
-                           (int)m->noted_severity, "note", m->note));
+                           (int)m->noted_severity, "grown-ms", (json_int_t)m->noted_grown_ms,
+                           "note", m->note));
 }
 
 static void save_note(const struct control *c, const struct problem *m)
@@ -97,6 +98,7 @@ static void adopt_note(struct problem *m, const json_t *stored)
     m->note = json_incref(json_object_get(stored, "note"));
     m->since_ms = x4_json_int(stored, "since-ms");
     m->raised_ms = x4_json_int(stored, "raised-ms");
+    m->noted_grown_ms = x4_json_int(stored, "grown-ms");
     m->noted_severity = json_object_get(stored, "severity")
                             ? (enum alert_severity)x4_json_int(stored, "severity")
                             : ALERT_CRITICAL;
@@ -189,7 +191,8 @@ static struct problem *problem_for(struct attention *a, const struct finding *f,
 static int64_t newest_cause(const struct attention *a, const struct problem *m,
                             const struct finding *f)
 {
-    const bool has_grown = f->count > m->finding.count || f->grown_ms > m->finding.grown_ms;
+    const int64_t known_ms = m->noted_grown_ms ? m->noted_grown_ms : m->finding.grown_ms;
+    const bool has_grown = f->count > m->finding.count || f->grown_ms > known_ms;
 
     if (!(f->rule->flags & COUNTS_MAIL) && !f->grown_ms)
         return f->newest;

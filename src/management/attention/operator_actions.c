@@ -122,6 +122,7 @@ static void update_note(struct control *c, struct problem *m, const struct actio
     }
     log_action(c, m, action, verb);
     m->noted_severity = m->finding.severity;
+    m->noted_grown_ms = m->finding.grown_ms;
     x4_json_replace(&m->note, json_pack("{s:s, s:s*, s:s*}", "id", m->id, "owner", owner, "comment",
                                         *comment ? comment : NULL));
 }

@@ -156,9 +156,10 @@ const struct rule policy_rules[] = {
     {"overtaken", EACH_INCIDENT, message_overtaken,
         ALERT_WARNING,  AT_ONCE,     BY_ACK,       UNDIRECTED, ATTENTION_LOOK, DESPITE_MAINTENANCE},
     {"held", RULE_HOLDS, held_long_by_rule,
-        ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK},
+        ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK, COUNTS_MAIL},
     {"held", EACH_QUEUE, held_long,
-        ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK, DESPITE_MAINTENANCE},
+        ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK,
+        COUNTS_MAIL | DESPITE_MAINTENANCE},
 
     /* Inbound mail and mailboxes */
     {"cannot-receive", EACH_CONNECTOR, awaits_partner_retry,
@@ -192,6 +193,8 @@ const struct rule policy_rules[] = {
         DESPITE_MAINTENANCE | STOPS_MAIL, "bouncing"},
     {"bounces-mailbox", EACH_FLOW, mailbox_bounces,
         ALERT_WARNING,  AT_ONCE,     BY_SUCCESS,   OUTBOUND,   ATTENTION_LOOK},
+    {"rule-copies", EACH_FLOW, rule_copies_fail,
+        ALERT_WARNING,  AT_ONCE,     BY_SUCCESS,   UNDIRECTED, ATTENTION_LOOK},
     {"no-route", EACH_UNROUTED, has_no_route,
         ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK},
 
@@ -207,7 +210,7 @@ const struct rule policy_rules[] = {
     {"password", EACH_CONNECTOR, old_password_expires,
         ALERT_WARNING,  AT_ONCE,     BY_SUCCESS,   UNDIRECTED, ATTENTION_SOON, DESPITE_MAINTENANCE},
 
-    /* Nodes and consoles */
+    /* Nodes, consoles and the mail API */
     {"node-not-ready", THIS_NODE, no_node_is_ready,
         ALERT_CRITICAL, AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_STOPPED},
     {"node-not-ready", THIS_NODE, node_is_drained,
@@ -228,7 +231,13 @@ const struct rule policy_rules[] = {
         ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK},
     {"console-silent", EACH_CONSOLE, console_is_silent,
         ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_SOON},
+    {"certificate", EACH_CONSOLE, console_certificate_expired,
+        ALERT_CRITICAL, AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_STOPPED},
     {"certificate", EACH_CONSOLE, console_certificate_is_due,
+        ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_SOON},
+    {"token", EACH_TOKEN, token_has_expired,
+        ALERT_CRITICAL, AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_STOPPED},
+    {"token", EACH_TOKEN, token_is_due,
         ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_SOON},
     {"clock", EACH_PEER, clocks_differ,
         ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_SOON},

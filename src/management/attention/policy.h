@@ -19,6 +19,7 @@ enum scope {
     EACH_CONSOLE,
     EACH_PEER,
     EACH_FILE,
+    EACH_TOKEN,
     EACH_GATEWAY,
     EACH_GATEWAY_FAULT,
     EACH_DROP,

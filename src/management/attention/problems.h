@@ -21,7 +21,8 @@ struct problem {
     /* A dismissal that takes effect in the background hides the finding until this monotonic time.
      */
     int64_t ignored_until;
-    json_t *note;                       /* {id, owner, comment}, or NULL */
+    json_t *note;           /* {id, owner, comment}, or NULL */
+    int64_t noted_grown_ms; /* finding.grown_ms when the note was written; survives a restart */
     enum alert_severity noted_severity; /* the severity when an operator last changed the note */
     /* When a connector's alert became a warning or critical, or 0. This is stored, because the
      * reasons for the escalation, such as the kind of the last failure, do not survive a

@@ -53,6 +53,8 @@ struct control {
     int64_t saved_ms;                  /* like backup.last_ms, but includes store-only backups */
     struct task *source_watch;         /* owned by attention/watch/sources.c */
     json_t *sources;                   /* the data that source_watch last read */
+    struct token_watch *token_watch;   /* a task of attention/; NULL before control_watch() */
+    json_t *unsaved_cursors;           /* owned by mailbox/cursor.c */
     struct backup_watch *backup_watch; /* owned by attention/; NULL before control_watch() */
     struct event_recorder *recorder;   /* owned by events/ */
     struct alerts *alerts;

@@ -7,6 +7,8 @@
 #include "base/hash.h"
 #include "base/scan.h"
 #include "conf/directory/former_names.h"
+#include "management/common/cluster_view.h"
+#include "management/common/context.h"
 #include "mta/core/notes.h"
 #include "os/clock/clock.h"
 #include "store/deliver.h"
@@ -14,7 +16,8 @@
 
 #include <inttypes.h>
 
-#define TOPIC SLICE_LIT("moved-in")
+#define TOPIC           SLICE_LIT("moved-in")
+#define COLLECTED_TOPIC SLICE_LIT("collected")
 
 enum { ID_DIGITS = 19, KEY_TEXT = 17 };
 
@@ -73,4 +76,48 @@ void mailbox_move_in(struct store_txn *txn, const struct directory *directory, s
     store_move_deliveries(txn, from, slice_str(dn));
     mta_note_put(txn, TOPIC, note_key(directory, dn, key), INT64_MAX,
                  json_pack("{s:I}", "move", (json_int_t)move));
+}
+
+void mailbox_note_collected(struct control *c, const struct conf_object *mailbox,
+                            struct mailbox_cursor cursor)
+{
+    char key[KEY_TEXT];
+
+    if (!cursor.after)
+        return;
+    if (!c->unsaved_cursors)
+        c->unsaved_cursors = json_object();
+    note_key(mta_directory(control_mta(c)), mailbox->dn, key);
+    json_object_set_new(c->unsaved_cursors, key,
+                        json_pack("{s:o}", "cursor", mailbox_cursor_json(cursor)));
+}
+
+void mailbox_save_collected(struct control *c)
+{
+    if (control_commits_wait(c))
+        return;
+    JSON_FOR_MEMBER(key, note, c->unsaved_cursors)
+        mta_note_save(control_mta(c), COLLECTED_TOPIC, slice_str(key), INT64_MAX,
+                      json_incref(note));
+    json_object_clear(c->unsaved_cursors);
+}
+
+int mailbox_read_collected(struct store *reader, const struct directory *directory, const char *dn,
+                           int64_t *after)
+{
+    char key[KEY_TEXT];
+    struct mailbox_cursor cursor;
+    uint64_t generation = 0;
+    json_t *note = NULL;
+    int error = mta_note_read(reader, COLLECTED_TOPIC, note_key(directory, dn, key), &note);
+    const bool has_cursor = mailbox_cursor_parse(x4_json_text_or(note, "cursor", ""), &cursor);
+
+    json_decref(note);
+    *after = 0;
+    if (!has_cursor)
+        return error;
+    error = mailbox_read_generation(reader, directory, dn, &generation);
+    if (!error && generation == cursor.generation)
+        *after = cursor.after;
+    return error;
 }

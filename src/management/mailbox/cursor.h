@@ -25,3 +25,14 @@ int mailbox_read_generation(struct store *reader, const struct directory *direct
  * generation. */
 void mailbox_move_in(struct store_txn *txn, const struct directory *directory, struct slice from,
                      const char *dn);
+
+/* An application that keeps its entries cannot mark them as read. For collect-alarm, the entries
+ * before the cursor that it has last presented therefore count as collected. The cursors are saved
+ * periodically, so that a listing does not cost a commit. */
+void mailbox_note_collected(struct control *c, const struct conf_object *mailbox,
+                            struct mailbox_cursor cursor);
+void mailbox_save_collected(struct control *c);
+/* Sets *after to the ID of the last entry that counts as collected, or 0. Runs on a reader thread.
+ */
+int mailbox_read_collected(struct store *reader, const struct directory *directory, const char *dn,
+                           int64_t *after);

@@ -377,6 +377,7 @@ void control_new_entries(void *ctx, const struct admin_query *query, struct admi
         task_refuse(e, X4_EINVAL, "after: must be the 'next' value of an earlier response");
         return;
     }
+    mailbox_note_collected(ctx, query->object, e->position);
     e->oldest_first = true;
     e->search.pass = &pass;
     e->search.stored.part = STORE_PART_OBJECT;

@@ -202,7 +202,11 @@ static void count_item(void *ctx, const struct mta_item *item)
             n->newest_distress_ms = item->arrival_ms;
     }
     if (item->place == MTA_PLACE_HELD) {
-        n->held_long += s->held_ms && age > s->held_ms;
+        const bool is_held_long = s->held_ms && age > s->held_ms;
+
+        n->held_long += is_held_long;
+        if (is_held_long && item->arrival_ms > n->newest_held_long_ms)
+            n->newest_held_long_ms = item->arrival_ms;
         n->oldest_held_ms = earlier(n->oldest_held_ms, item->arrival_ms);
         return;
     }

@@ -7,6 +7,7 @@
 #include "base/units.h"
 #include "conf/directory/index/parties.h"
 #include "conf/directory/index/typed_address.h"
+#include "management/common/context.h"
 #include "management/common/handlers.h"
 #include "management/common/task.h"
 #include "management/storage/name_history.h"
@@ -59,6 +60,13 @@ static struct token_request *begin(struct control *c, struct admin_reply *reply)
     r->histories = json_object();
     r->tokens = json_array();
     return r;
+}
+
+/* Updates the alerts before their next periodic check. The delay allows for a pending commit. */
+static void refresh_alerts(const struct token_request *r)
+{
+    if (r->task.c->token_watch)
+        task_wake_in(r->task.c->token_watch, SECOND_MS);
 }
 
 static void set_id(struct token_request *r, int64_t id)
@@ -132,11 +140,12 @@ static int describe(struct store *reader, struct token_request *r, const char *i
     json_t *mailboxes = json_array();
     const int error = find_mailboxes(reader, r, record, mailboxes);
     json_t *token = json_pack(
-        "{s:s, s:s, s:s, s:o, s:I, s:s, s:O*, s:O*, s:O*}", "id", id, "name", name, "state",
-        state_of(record, mailboxes, r->now_ms), "mailboxes", mailboxes, "created-ms",
+        "{s:s, s:s, s:s, s:o, s:I, s:s, s:O*, s:O*, s:O*, s:O*, s:O*}", "id", id, "name", name,
+        "state", state_of(record, mailboxes, r->now_ms), "mailboxes", mailboxes, "created-ms",
         x4_json_int(record, "created-ms"), "created-by", x4_json_text_or(record, "created-by", ""),
         "expires-ms", json_object_get(record, "expires-ms"), "used-ms",
-        json_object_get(use, "time-ms"), "used-from", json_object_get(use, "from"));
+        json_object_get(use, "time-ms"), "used-from", json_object_get(use, "from"), "first-used-ms",
+        json_object_get(use, "first-ms"), "refused-ms", json_object_get(use, "refused-ms"));
     size_t position = 0;
 
     JSON_FOR(other, r->tokens) {
@@ -158,6 +167,19 @@ static int read_tokens(struct store *reader, void *ctx)
         if (!error)
             error = describe(reader, r, key, record);
     }
+    return error;
+}
+
+int tokens_read(struct store *reader, const struct directory *directory, int64_t now_ms,
+                json_t *tokens)
+{
+    struct token_request r = {.directory = directory,
+                              .now_ms = now_ms,
+                              .histories = json_object(),
+                              .tokens = json_incref(tokens)};
+    const int error = read_tokens(reader, &r);
+
+    clear(&r);
     return error;
 }
 
@@ -184,6 +206,7 @@ static void answer_revoked(void *ctx)
     struct token_request *r = ctx;
     json_t *token = json_array_get(r->tokens, 0);
 
+    refresh_alerts(r);
     CONTROL_EVENT(r->task.c, EVENT_TOKEN_REVOKED, EV_STR("user", admin_reply_user(r->task.reply)),
                   EV_STR("name", x4_json_text(token, "name")), EV_STR("id", r->id));
     task_answer(r, json_incref(token));
@@ -218,6 +241,24 @@ void control_token_revoke(void *ctx, const struct admin_query *query, struct adm
 
 /* ---- verifying ------------------------------------------------------------------------------- */
 
+/* Merges the changes into the note about the token's use, and takes over their reference. */
+static void save_use(const struct token_request *r, json_t *changes)
+{
+    json_object_update_missing(changes, json_object_get(r->uses, r->id));
+    mta_note_save(control_mta(r->task.c), USE_TOPIC, slice_str(r->id), INT64_MAX, changes);
+}
+
+/* A refused request shows that an application still depends on the expired token. */
+static void record_refusal(const struct token_request *r, const json_t *token)
+{
+    const int64_t refused_ms = x4_json_int(token, "refused-ms");
+
+    if (refused_ms / MINUTE_MS != r->now_ms / MINUTE_MS)
+        save_use(r, json_pack("{s:I}", "refused-ms", (json_int_t)r->now_ms));
+    if (!refused_ms)
+        refresh_alerts(r);
+}
+
 /* Writing for every request would double the cost of a submission. The use is therefore saved once
  * a minute, and logged once an hour or if the saved address changes. */
 static void record_use(const struct token_request *r, const json_t *token)
@@ -226,8 +267,10 @@ static void record_use(const struct token_request *r, const json_t *token)
 
     if (used_ms / MINUTE_MS == r->now_ms / MINUTE_MS)
         return;
-    mta_note_save(control_mta(r->task.c), USE_TOPIC, slice_str(r->id), INT64_MAX,
-                  json_pack("{s:I, s:s}", "time-ms", (json_int_t)r->now_ms, "from", r->from));
+    save_use(r, json_pack("{s:I, s:s, s:o*}", "time-ms", (json_int_t)r->now_ms, "from", r->from,
+                          "first-ms", used_ms ? NULL : json_integer(r->now_ms)));
+    if (r->now_ms - used_ms > HOUR_MS)
+        refresh_alerts(r);
     if (used_ms / HOUR_MS != r->now_ms / HOUR_MS || !x4_json_text_is(token, "used-from", r->from))
         CONTROL_EVENT(r->task.c, EVENT_TOKEN_USED, EV_STR("name", x4_json_text(token, "name")),
                       EV_STR("id", r->id), EV_STR("from", r->from));
@@ -242,6 +285,7 @@ static void answer_check(void *ctx)
     if (!token_hash_matches(r->hash, stored_hash)) {
         task_refuse(r, X4_ENOTFOUND, "the token is wrong or has been revoked");
     } else if (x4_json_text_is(token, "state", "expired")) {
+        record_refusal(r, token);
         task_refuse(r, X4_ENOTFOUND, "the token has expired");
     } else if (!x4_json_text_is(token, "state", "active")) {
         task_refuse(r, X4_ENOTFOUND, "the token's mailboxes have been removed");

@@ -11,4 +11,10 @@
  * mailbox that has reused a name. */
 #pragma once
 
+#include "management/common/common.h"
+
 enum { TOKENS_MAX = 1000, TOKEN_MAILBOXES_MAX = 100, TOKEN_NAME_MAX = 64 };
+
+/* Appends all tokens to an array, in the form of the API's type Token. Runs on a reader thread. */
+int tokens_read(struct store *reader, const struct directory *directory, int64_t now_ms,
+                json_t *tokens);

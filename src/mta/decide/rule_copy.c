@@ -13,6 +13,7 @@
 #include "mta/decide/mail_rules.h"
 #include "mta/decide/redirect.h"
 #include "mta/dedup/claim.h"
+#include "mta/report/report.h"
 #include "mta/retain/track.h"
 #include "mta/routing/resubmission_loops.h"
 #include "mta/work/rule_matches.h"
@@ -104,9 +105,11 @@ static int send_copy(struct mta_work *w, uint32_t i, const struct conf_rule *rul
         error = mta_decide_courtesy_copy(w, &envelope, rule->object);
     if (error == X4_ENOMEM)
         w->error = error;
-    if (!error)
-        track_copy(w, rule, &envelope.identifier);
-    return error;
+    if (error)
+        return error;
+    track_copy(w, rule, &envelope.identifier);
+    mta_bounce_note_copy(w, rule->object->dn, envelope.identifier.local);
+    return X4_OK;
 }
 
 static void withhold_copy(struct mta_work *w, const struct conf_rule *rule, const char *why)

@@ -31,6 +31,8 @@ enum mta_way {
     MTA_WAY_SOURCE,
     /* Counts a new partner's connections without a transfer, until the partner's first transfer. */
     MTA_WAY_FIRST_TRANSFER,
+    /* Marked as failed during a password rotation, to record when the rotation began. */
+    MTA_WAY_ROTATION,
     MTA_WAYS
 };
 

@@ -233,7 +233,7 @@ struct mta_census {
     int64_t newest_distress_ms;
     size_t distress_in_doubt;
     size_t held_long;
-    int64_t oldest_held_ms;
+    int64_t newest_held_long_ms, oldest_held_ms; /* times of arrival */
     size_t failing; /* items that are not held, and have had MTA_FAILURES_TO_TELL */
     size_t expiring;
     int64_t expiring_by_ms;     /* when the last of those expires */

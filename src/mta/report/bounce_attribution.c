@@ -1,13 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Attributes a bounce to connectors and to a mailbox (work/bounces.h). Bounces that do not indicate
- * a fault, such as those of Internet spam, are ignored. */
+/* Attributes a bounce to connectors, a mailbox and a mail rule (work/bounces.h). Bounces that do
+ * not indicate a fault, such as those of Internet spam, are ignored. */
 #include "mta/report/report.h"
 
+#include "mta/config/identifiers.h"
 #include "mta/convert/extension_encoding.h"
 #include "mta/routing/internet_mail.h"
 #include "mta/routing/routing.h"
 #include "mta/routing/unrouted.h"
 #include "mta/work/decision.h"
+#include "mts/copy_identifier.h"
 
 /* Returns the connector that mail for the address normally takes, or NULL. */
 static struct mta_queue *usual_route(struct mta *mta, const struct or_address *to)
@@ -15,6 +17,30 @@ static struct mta_queue *usual_route(struct mta *mta, const struct or_address *t
     const struct mta_route_query query = {.to = to, .from = "", .exclude = ""};
 
     return or_address_absent(to) ? NULL : mta_find_route(mta, &query).queue;
+}
+
+/* ---- the copies of mail rules ---------------------------------------------------------------- */
+
+void mta_bounce_note_copy(struct mta_work *w, const char *rule, struct slice copy_local_id)
+{
+    const struct mta_bounce copy = {
+        .is_for_rule = true, .copying_rule = rule, .message = mta_hash(copy_local_id)};
+
+    if (w->root->decision)
+        mta_decision_hold_bounce(w->root->decision, &copy);
+}
+
+/* Returns false if the message is not a rule's copy. Nobody gets a report on a copy, so every
+ * failure counts, even if the original is Internet mail. */
+static bool hold_if_copy(struct mta_work *w, const struct mts_identifier *id,
+                         struct mta_bounce bounce)
+{
+    if (!mts_is_copy_identifier(id->local) || !mta_is_own_identifier(w->mta, id))
+        return false;
+    bounce.is_for_rule = true;
+    bounce.message = mta_hash(id->local);
+    mta_decision_hold_bounce(w->root->decision, &bounce);
+    return true;
 }
 
 /* ---- our own bounces ------------------------------------------------------------------------- */
@@ -72,6 +98,8 @@ void mta_bounce_note_failure(struct mta_work *w, const struct mts_outcome *failu
         find_destination(w, failure, &bounce);
     else if (!is_result_of_outage(failure))
         bounce.to = w->replaced->queue;
+    if (hold_if_copy(w, &mta_work_envelope(w)->identifier, bounce))
+        return;
 
     /* Anybody can send spam, so Internet mail counts only if the fault is certainly ours. */
     is_full_mailbox = bounce.mailbox && failure->diagnostic == MTS_RECIPIENT_UNAVAILABLE;
@@ -114,6 +142,8 @@ static void hold_reported(struct mta_work *w, const struct mts_reported_recipien
         .detail = arena_str(w->arena, first->supplementary),
         .address = mta_name_text(w->arena, name, first->unread)};
 
+    if (hold_if_copy(w, &w->apdu.report.content.subject, bounce))
+        return;
     if (!w->routing.group_count) /* The report is not relayed, so the sender is local. */
         bounce.from = NULL;
     if (!bounce.to)

@@ -47,3 +47,5 @@ void mta_report_pass_on(struct mta_work *work, const struct mta_reporting_list *
 void mta_bounce_note_failure(struct mta_work *work, const struct mts_outcome *failure);
 void mta_bounce_note_delivery(struct mta_work *work, const char *mailbox);
 void mta_bounce_note_report(struct mta_work *work);
+/* Records that the rule with this DN has made a copy, so that a failure can be attributed to it. */
+void mta_bounce_note_copy(struct mta_work *work, const char *rule, struct slice copy_local_id);

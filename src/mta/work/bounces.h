@@ -21,6 +21,10 @@ struct mta_bounce {
     int64_t reason, diagnostic;
     const char *detail;  /* the supplementary information; may be NULL */
     const char *address; /* address of the first bounced recipient */
+    /* The message is a mail rule's copy. It counts only for that rule and not for its destination,
+     * so that one fault raises one alert. */
+    bool is_for_rule;
+    const char *copying_rule; /* If set, nothing has bounced: this rule has just made the copy. */
 };
 
 struct mta_bounce_observer {

@@ -157,7 +157,7 @@ void mta_observe_bounces(struct mta *mta, struct mta_bounce_observer observer)
 
 static bool can_merge_bounces(const struct mta_bounce *a, const struct mta_bounce *b)
 {
-    if (a->mailbox || b->mailbox)
+    if (a->mailbox || b->mailbox || a->is_for_rule || b->is_for_rule)
         return false;
     if (!slice_eq(slice_str(a->unrouted), slice_str(b->unrouted)))
         return false;
@@ -181,6 +181,8 @@ void mta_decision_hold_bounce(struct mta_decision *d, const struct mta_bounce *b
     *copy = *bounce;
     copy->mailbox = bounce->mailbox ? arena_str(arena, slice_str(bounce->mailbox)) : NULL;
     copy->unrouted = bounce->unrouted ? arena_str(arena, slice_str(bounce->unrouted)) : NULL;
+    if (bounce->copying_rule)
+        copy->copying_rule = arena_str(arena, slice_str(bounce->copying_rule));
     copy->detail = arena_str(arena, slice_str(bounce->detail));
     copy->address = arena_str(arena, slice_str(bounce->address));
     copy->next = last;
@@ -191,12 +193,17 @@ static void confirm_bounces(struct mta *mta, const struct mta_decision *d)
 {
     const struct mta_bounce_observer *observer = &mta->works->bounce_observer;
 
+    /* The observer must learn of a copy before it learns of the copy's failure. */
+    for (const struct mta_bounce *bounce = d->bounces; bounce; bounce = bounce->next) {
+        if (observer->note && bounce->copying_rule)
+            observer->note(observer->ctx, bounce);
+    }
     for (const struct mta_bounce *bounce = d->bounces; bounce; bounce = bounce->next) {
         const bool was_never_queued = !bounce->is_remote && bounce->to != d->waited_in;
 
         if (bounce->to && was_never_queued)
             bounce->to->traffic.returned += bounce->recipients;
-        if (observer->note)
+        if (observer->note && !bounce->copying_rule)
             observer->note(observer->ctx, bounce);
     }
 }

@@ -84,9 +84,9 @@ static void log_stopped(const struct gateway *g)
     GATEWAY_EVENT(g, EVENT_SWIM_STOPPED, EV_STR("version", X400D_VERSION));
 }
 
-static int64_t certificate_expiry(const struct gateway *g, const char **file)
+static struct lifetime certificate_lifetime(const struct gateway *g, const char **file)
 {
-    return broker_certificate_expiry(context_of(g)->broker, file);
+    return broker_certificate_lifetime(context_of(g)->broker, file);
 }
 
 static int test_disk_space(const struct gateway *g, struct why *why)
@@ -105,7 +105,7 @@ static const struct gateway_program program = {
     .started = log_started,
     .stopped = log_stopped,
     .keep_house = traffic_delete_expired,
-    .certificate_expiry = certificate_expiry,
+    .certificate_lifetime = certificate_lifetime,
     .open = passage_open,
     .test = test_disk_space,
     .state_version = TRAFFIC_SCHEMA_VERSION,

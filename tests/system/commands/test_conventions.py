@@ -250,7 +250,7 @@ def test_outcomes_are_standard_at_a_terminal_and_accepted_in_filters(world):
 
 def test_severities_are_standard_only_at_a_terminal(mta):
     mta.ctl('set', 'to paris', 'schedule=always', 'new-remote-mta-password=fresh',
-            'old-password-until=tomorrow')
+            'old-password-until=+2s')
     wait_for(lambda: re.search('(?m)^soon: .*password', mta.run('health')[1]), 'the alert')
     screen = at_terminal(mta, 'health')[1]
     assert re.search('(?m)^warning: .*password', screen) and not re.search('(?m)^(soon|look):', screen)

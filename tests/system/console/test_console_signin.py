@@ -229,10 +229,15 @@ def test_a_new_certificate_is_used_and_a_broken_one_is_not(consoles, tmp_path):
     certificate.write_text('broken')
     console.mta.wait_event(BAD_FILE)
     assert client.get('/session')
-    make_certificate(tmp_path / 'server', '/CN=second')
+    assert not console.mta.events(CERTIFICATE_ENDS), 'the first is short-lived, but new'
+    aged = Certificate(tmp_path, 'second', 'subjectAltName=IP:127.0.0.1', days=(-88, 2))
+    key.write_bytes(aged.key.read_bytes())
+    certificate.write_bytes(aged.path.read_bytes())
     assert fingerprint(certificate) in console.mta.wait_event(CERTIFICATE_READ)[0]['text']
-    assert Client(console).get('/session') and console.mta.events(CERTIFICATE_ENDS)
-    [problem] = [m for m in console.person('vera').get('/api/v1/attention') if m['rule'] == 'certificate']
+    assert Client(console).get('/session') and console.mta.wait_event(CERTIFICATE_ENDS)
+    vera = console.person('vera')
+    [problem] = wait_for(lambda: [m for m in vera.get('/api/v1/attention') if m['rule'] == 'certificate'],
+                         'the alert')
     assert f'{certificate} expires within 2 days' in problem['text']
     earlier.close()
 

@@ -92,7 +92,7 @@ def test_downloads_that_break_off_do_not_look_whole(console, tmp_path):
 
 def test_all_certificates_with_what_is_wrong(consoles, tmp_path):
     root = Certificate(tmp_path, 'root', AUTHORITY)
-    own = root.issue('london', mta_name('LONDON', 'GB', 'LONDON'), days=(-1, 5))
+    own = root.issue('london', mta_name('LONDON', 'GB', 'LONDON'), days=(-85, 5))
     console = consoles(client_ca=root.path)
     mta, lists = console.mta, put(tmp_path / 'lists', root.revocation_list(root.issue('thief')))
     [connector] = [one['connector'] for one in Api(mta).get('/v1/connectors')]

@@ -169,7 +169,7 @@ def test_renewal_keeps_what_works(link):
         with link.call() as client:
             return client.transport.socket.getpeercert()['subject'][0][0][1]
 
-    new, early = link.ca.issue('renewed', days=(-1, 5)), link.ca.issue('early', days=(1, 5))
+    new, early = link.ca.issue('renewed', days=(-85, 5)), link.ca.issue('early', days=(1, 5))
     text, key = new.path.read_bytes(), new.key.read_bytes()
     assert link.attention() == []
     with link.call() as lasting:

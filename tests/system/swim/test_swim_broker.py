@@ -186,7 +186,7 @@ def test_a_renewed_client_certificate_needs_no_restart(swim, broker, tmp_path):
 
 
 def test_an_alert_precedes_the_expiry_of_the_client_certificate(swim, broker):
-    client = broker.ca.issue('gateway', CLIENT_USE, days=(-1, 3))
+    client = broker.ca.issue('gateway', CLIENT_USE, days=(-87, 3))
     site = swim(broker, {'broker-certificate': str(client.path), 'broker-private-key': str(client.key)})
     wait_for(lambda: 'expires soon' in site.health(), 'an alert about the certificate')
     renewed = broker.ca.issue('gateway', CLIENT_USE, days=(-1, 365))

@@ -293,12 +293,16 @@ static void test_an_old_password_ends_by_itself_after_a_warning(void **state)
     (void)state;
     start("new-remote-mta-password: fresh, old-password-until: '2026-11-22 01:00'", "");
     assert_attention("");
-    pair_advance(p, 2 * HOUR);
+    pair_advance(p, 54 * HOUR); /* The rotation lasts 73 hours. */
+    assert_attention("");
+    control_free(&control);
+    watch();
+    pair_advance(p, HOUR);
     assert_attention("soon password 1");
     for (int i = 0; i < 2; i++) {
         submit(1, MTS_NORMAL);
         site_send(&p->b, &(struct parcel){.octets = 10});
-        pair_advance(p, i ? MINUTE : 71 * HOUR);
+        pair_advance(p, i ? MINUTE : 18 * HOUR);
         assert_int_equal(site_messages(&p->a), 1);
         assert_int_equal(site_messages(&p->b), 1);
     }
@@ -527,9 +531,9 @@ static void test_what_consoles_observe_does_not_end_by_time(void **state)
     assert_attention("soon certificate 1, soon clock 1, look standby 1");
     observe("one", INT64_MIN, "[]");
     observe("two", INT64_MAX, "[]");
-    assert_attention("soon certificate 1, solved clock 1, solved standby 1");
+    assert_attention("stopped certificate 1, solved clock 1, solved standby 1");
     pair_advance(p, MINUTE);
-    assert_attention("soon certificate 1, soon console-silent 1");
+    assert_attention("stopped certificate 1, soon console-silent 1");
 }
 
 static void test_a_new_store_needs_a_backup_after_a_week(void **state)

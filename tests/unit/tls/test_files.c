@@ -143,6 +143,7 @@ static void a_bundle_ends_when_it_no_longer_serves(void **state)
     assert_int_equal(tls_bundle_expiry(identity(chain)), DAY(3));
     assert_int_equal(tls_bundle_expiry(certificates(chain)), DAY(5));
     assert_int_equal(tls_bundle_expiry(three), DAY(6));
+    assert_int_equal(tls_bundle_lifetime(three).begins_ms, DAY(1));
     assert_int_equal(tls_bundle_next_date(three, NOW_MS), DAY(1));
     assert_int_equal(tls_bundle_next_date(certificates(chain), DAY(3)), DAY(5));
 }

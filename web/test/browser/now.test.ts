@@ -102,8 +102,8 @@ test('a password change is found from the card and from Overview', async (world)
   await ada.click('to Paris');
   await ada.click('Rotate password');
   await ada.sees(ada.page.locator('#new-remote-mta-password:focus-within'));
-  const day = new Date(Date.now() + 86_400_000).toISOString().slice(0, 10);
-  await london.ctl('set', 'to-paris', 'new-remote-mta-password=new', `old-password-until=${day}`);
+  const end = new Date(Date.now() + 5000).toISOString().slice(0, 19) + 'Z';
+  await london.ctl('set', 'to-paris', 'new-remote-mta-password=new', `old-password-until=${end}`);
   await ada.open('/now');
   await ada.sees(ada.link('Check passwords'));
   await ada.sees(ada.role('grid', 'Connectors').getByText('to Paris'));

@@ -14,6 +14,8 @@ declare namespace Api {
     file: string;
     /** If the file has a problem: whether its previously loaded contents are still in use. */
     'in-use': boolean;
+    /** The start of the validity period that ends at ends-ms. */
+    'begins-ms'?: Instant;
     /** The expiry time of the loaded contents. */
     'ends-ms'?: Instant;
     problem?: string;
@@ -54,6 +56,8 @@ declare namespace Api {
     /** The first object in used-by. */
     object?: Dn;
     'in-use': boolean;
+    /** The start of the validity period that ends at ends-ms. */
+    'begins-ms'?: Instant;
     /** The time by which the file must be renewed. */
     'ends-ms'?: Instant;
     /** Why the file's current contents are not in use. */

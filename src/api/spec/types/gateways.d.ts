@@ -19,6 +19,8 @@ declare namespace Api {
 
   interface GatewayCertificate {
     file: string;
+    /** Absent for a gateway older than release 0.7. */
+    'begins-ms'?: Instant;
     'ends-ms': Instant;
     /** True if the gateway uses TLS only on its non-X.400 side. */
     'p1-unencrypted'?: boolean;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The rules about partners and mailboxes whose mail mostly bounces. They report the flows that
- * bounce_watch.c has marked as failing. */
+/* The rules about partners, mailboxes and mail rules whose mail mostly bounces. They report the
+ * flows that bounce_watch.c has marked as failing. */
 #include "management/attention/rules/rules.h"
 
 /* Limit the number of mailbox alerts so that they cannot push more serious ones off the list. */
@@ -44,6 +44,8 @@ bool outbound_mail_bounces(const struct subject *s, struct finding *f)
 
 bool mailbox_bounces(const struct subject *s, struct finding *f)
 {
+    if (s->object->class_->id != CONF_MAILBOX)
+        return false;
     if (s->way != MTA_WAY_BOUNCES_OUT || !conf_bool(s->object, "enabled"))
         return false;
     f->object = TEXT("%s", s->object->dn);
@@ -51,6 +53,24 @@ bool mailbox_bounces(const struct subject *s, struct finding *f)
     f->fault = TEXT("bounces-mailbox:%s", s->object->dn);
     f->headline = TEXT("Mail for the mailbox %s is bouncing", s->name);
     offer(f, "mailbox", NULL);
+    describe(s, f, s->flow);
+    return true;
+}
+
+bool rule_copies_fail(const struct subject *s, struct finding *f)
+{
+    const char *target;
+
+    if (s->way != MTA_WAY_BOUNCES_OUT || s->object->class_->id != CONF_RULE)
+        return false;
+    if (!conf_bool(s->object, "enabled") || !x4_json_text_is(s->object->json, "action", "copy"))
+        return false;
+    target = x4_json_text_or(s->object->json, "target", "");
+    f->object = TEXT("%s", s->object->dn);
+    /* Rules with the same target are one fault, together with the bounces of a target mailbox. */
+    f->fault = TEXT("bounces-mailbox:%s", target);
+    f->headline = TEXT("The copies of the mail rule %s are not being delivered", s->name);
+    offer(f, "edit", "target");
     describe(s, f, s->flow);
     return true;
 }

@@ -2,6 +2,7 @@
 /* The rules about inbound and outbound flows that keep failing (mta/queue/flows.h), and about
  * connector settings. They quote the last failure, whatever its cause. */
 #include "base/duration.h"
+#include "base/lifetime.h"
 #include "base/units.h"
 #include "conf/directory/index/aftn.h"
 #include "connector/common/unlisted_caller.h"
@@ -307,9 +308,11 @@ bool old_password_expires(const struct subject *s, struct finding *f)
 {
     const struct conf_object *o = directory_find(mta_directory(s->c->p.mta), s->queue->dn);
     const char *end = o ? x4_json_text(o->json, "old-password-until") : NULL;
-    int64_t end_ms;
+    const struct flow *rotation = &s->queue->flows[MTA_WAY_ROTATION].flow;
+    const int64_t now_ms = mta_wall(s->c->p.mta);
+    struct lifetime life = {.begins_ms = rotation->failures ? rotation->failing_since_ms : now_ms};
 
-    if (!end || !conf_time(o, "old-password-until", true, &end_ms) || uses_new_password(s, f))
+    if (!end || !conf_time(o, "old-password-until", true, &life.ends_ms) || uses_new_password(s, f))
         return false;
     f->count = 1;
     f->headline = TEXT("%s is not using its new password yet", conf_str(o, "remote-mta-name"));
@@ -317,7 +320,7 @@ bool old_password_expires(const struct subject *s, struct finding *f)
                    "old-password-until",
                    end);
     offer(f, "edit", "old-password-until");
-    return end_ms - mta_wall(s->c->p.mta) < PASSWORD_NOTICE_MS;
+    return lifetime_needs_warning(life, PASSWORD_NOTICE_MS, now_ms);
 }
 
 bool may_lose_order(const struct subject *s, struct finding *f)
@@ -360,6 +363,8 @@ static bool describe_uncollected(const struct subject *s, struct finding *f)
     f->is_explained = s->failing[s->way] > MAILBOXES_LISTED;
     f->causes[0] = fault_key(s, f->object, INBOUND);
     f->causes[1] = drop_fault_of_mailbox(s, f->object);
+    if (!f->causes[1] && !f->is_explained)
+        f->causes[1] = token_fault_of_mailbox(s, f->object);
     duration_text(mta_wall(control_mta(s->c)) - f->since_ms, age);
     if (control_is_position(mta_directory(s->c->p.mta), s->object, 1u << CONF_SWIM_GATEWAY)) {
         f->headline = TEXT("Mailbox %s has unread notices from a SWIM gateway", s->name);

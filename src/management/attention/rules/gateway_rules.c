@@ -240,7 +240,7 @@ bool gateway_certificate_is_due(const struct subject *s, struct finding *f)
     const json_t *certificate = json_object_get(s->gateway, "certificate");
     const int64_t days = certificate_days_left(s->c, certificate);
     const char *when =
-        certificate_is_due("certificate", days) ? certificate_expiry_text(s->arena, days) : NULL;
+        certificate_is_due(s->c, certificate) ? certificate_expiry_text(s->arena, days) : NULL;
 
     if (!when)
         return false;

@@ -288,6 +288,7 @@ bool held_long(const struct subject *s, struct finding *f)
     if (!f->count || !s->queue->held_count)
         return false;
     minutes = conf_int(mta_server(s->c->p.mta), "held-alarm");
+    f->grown_ms = s->queue->census.newest_held_long_ms;
     f->headline = mail_headline(s, "Mail", "is held");
     f->text = TEXT("%zu held message%s older than %lld min, oldest %s", f->count, plural(f->count),
                    minutes, age_text(s, s->queue->census.oldest_held_ms));
@@ -307,6 +308,7 @@ bool held_long_by_rule(const struct subject *s, struct finding *f)
     if (!s->duty->held_count || !s->duty->census.held_long)
         return false;
     f->count = s->duty->census.held_long;
+    f->grown_ms = s->duty->census.newest_held_long_ms;
     f->headline = "Mail that a rule holds has not been released";
     f->text = TEXT("%zu message%s held by mail rules for more than %lld min, oldest %s", f->count,
                    plural(f->count), minutes, age_text(s, s->duty->census.oldest_held_ms));

@@ -220,6 +220,8 @@ void attention_find(struct control *c, struct arena *arena, finding_fn *found, v
     for (size_t i = 0; (s.gateway = json_array_get(gateways, i)) != NULL; i++)
         test_gateway(s);
     test_drops(s);
+    for (size_t i = 0; (s.token = json_array_get(tokens_in_use(c), i)) != NULL; i++)
+        test_rules(&s, EACH_TOKEN);
     test_incidents(s);
     for (size_t i = 0; (s.node = json_array_get(nodes, i)) != NULL; i++)
         test_rules(&s, EACH_NODE);

@@ -39,6 +39,7 @@ struct subject {
     const struct incident *incident;    /* EACH_INCIDENT: the related groups of events */
     const json_t *console;              /* EACH_CONSOLE: the console's last status report */
     const json_t *peer;                 /* EACH_PEER: one of the console's peer consoles */
+    const json_t *token;                /* EACH_TOKEN: a value of the API type Token */
     const json_t *file;                 /* EACH_FILE: a value of the API type CertificateFile */
     const json_t *gateways;             /* every scope: the list of all gateways */
     const json_t *gateway;              /* EACH_GATEWAY: a value of the API type Gateway */
@@ -65,6 +66,8 @@ enum { AFTERMATH_MS = MINUTE_MS };
 #define DISK_FAULT   "store disk low"
 #define DAMAGE_FAULT "store damage"
 #define BACKUP_FAULT "backups"
+/* The cause key of a web console that is stopped, or whose certificate has expired */
+#define MAIL_API_FAULT "mail API"
 /* Returns the fault key that an invalid certificate of the connector's stack would have, or NULL if
  * dn is NULL or the connector does not use TLS. */
 const char *certificate_fault_of_connector(const struct subject *s, const char *dn);
@@ -156,6 +159,8 @@ bool connector_is_stopped(const struct subject *s, const char *dn);
 
 /* Returns the key of a fault that keeps x400drop from emptying the mailbox, or NULL. */
 const char *drop_fault_of_mailbox(const struct subject *s, const char *dn);
+/* Likewise for a fault that keeps an application from using the mail API. */
+const char *token_fault_of_mailbox(const struct subject *s, const char *dn);
 
 /* The rules, in the order of policy.c */
 rule_fn path_is_displaced, store_refuses, database_standby_is_unusable, database_is_damaged,
@@ -176,12 +181,14 @@ rule_fn cannot_open, cannot_collect, all_transfers_fail, some_transfers_fail, ca
     has_backlog, message_overtaken, held_long, held_long_by_rule, distress_held_by_rule;
 rule_fn awaits_partner_retry, cannot_receive, connects_without_mail, partner_is_silent,
     agent_is_refused, mailbox_is_full, is_uncollected, mailboxes_fill;
-rule_fn inbound_mail_bounces, outbound_mail_bounces, mailbox_bounces, has_no_route;
+rule_fn inbound_mail_bounces, outbound_mail_bounces, mailbox_bounces, rule_copies_fail,
+    has_no_route;
 rule_fn uses_other_source_address, source_address_varies, may_lose_order, uses_new_password,
     old_password_expires;
 rule_fn no_node_is_ready, node_is_drained, node_is_not_ready, node_is_behind, node_is_gone,
     host_is_missing, node_has_crashed, node_has_namesake, address_is_misplaced, console_is_silent,
-    console_certificate_is_due, clocks_differ, standby_missing;
+    console_certificate_expired, console_certificate_is_due, clocks_differ, standby_missing;
+rule_fn token_has_expired, token_is_due;
 rule_fn notifications_fail;
 rule_fn peer_refused, not_acknowledged;
 

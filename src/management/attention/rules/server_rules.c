@@ -287,7 +287,7 @@ bool file_needs_renewal(const struct subject *s, struct finding *f)
 
     if (!what || !who)
         return false;
-    if (!*problem && !certificate_is_due(attribute, days))
+    if (!*problem && !certificate_is_due(s->c, s->file))
         return false;
 
     f->object = TEXT("%s", x4_json_text_or(s->file, "object", ""));
@@ -333,6 +333,7 @@ bool file_is_invalid(const struct subject *s, struct finding *f)
 
 bool console_is_silent(const struct subject *s, struct finding *f)
 {
+    f->cause_key = MAIL_API_FAULT;
     f->headline = "The console is not running";
     f->text = "x400-admin is not reporting to x400d. Start it, or dismiss this alert if you do not "
               "use the console";
@@ -340,19 +341,37 @@ bool console_is_silent(const struct subject *s, struct finding *f)
     return x4_json_flag(s->console, "missed");
 }
 
+/* A report without a list of files has only the time of expiry, at its top level. */
+static const json_t *console_certificate(const struct subject *s)
+{
+    JSON_FOR(file, json_object_get(s->console, "files")) {
+        if (x4_json_text_is(file, "attribute", "certificate"))
+            return file;
+    }
+    return s->console;
+}
+
 bool console_certificate_is_due(const struct subject *s, struct finding *f)
 {
-    const int64_t days = certificate_days_left(s->c, s->console);
+    const int64_t days = certificate_days_left(s->c, console_certificate(s));
     const char *when = certificate_expiry_text(s->arena, days);
 
-    if (!certificate_is_due("certificate", days) || !when)
+    if (!certificate_is_due(s->c, console_certificate(s)) || !when)
         return false;
     f->part = f->file = TEXT("%s", x4_json_text_or(s->console, "certificate", ""));
     f->headline = TEXT("The console's certificate %s", days ? "expires soon" : when);
-    f->text = TEXT("The certificate %s %s. Replace it and its key; no restart is required",
+    f->text = TEXT("The certificate %s %s. Browsers and the applications of the mail API reject an "
+                   "expired certificate. Replace it and its key; no restart is required",
                    x4_json_text_or(s->console, "certificate", ""), when);
     offer(f, "certificates", f->part);
     return true;
+}
+
+bool console_certificate_expired(const struct subject *s, struct finding *f)
+{
+    f->cause_key = MAIL_API_FAULT;
+    return certificate_days_left(s->c, console_certificate(s)) == 0 &&
+           console_certificate_is_due(s, f);
 }
 
 bool clocks_differ(const struct subject *s, struct finding *f)

@@ -14,7 +14,7 @@
 enum {
     RECENT_MS = 15 * MINUTE_MS, /* All mail within this window counts as recent. */
     MIN_BOUNCES = 5,            /* Fewer bounced messages may just be mistyped addresses. */
-    MIN_BOUNCES_IF_FULL = 3,    /* lower threshold for a full mailbox, which no typo explains */
+    MIN_BOUNCES_IF_NO_TYPO = 3, /* for a full mailbox, and for the copies of a rule */
     MIN_PASSED = 3,             /* successful recipients needed for a partner's recovery */
     SETTLE_MS = 5 * MINUTE_MS,
     MAX_REPORT_DELAY_MS = DAY_MS,
@@ -113,7 +113,7 @@ bool bounce_history_is_failing(const struct bounce_history *h, int64_t now_ms,
                                struct bounce_totals *recent)
 {
     const bool is_full = h->is_mailbox && h->causes[0].diagnostic == MTS_RECIPIENT_UNAVAILABLE;
-    const int64_t needed = is_full ? MIN_BOUNCES_IF_FULL : MIN_BOUNCES;
+    const int64_t needed = is_full || h->is_rule ? MIN_BOUNCES_IF_NO_TYPO : MIN_BOUNCES;
 
     *recent = (struct bounce_totals){.recipients = 0};
     for (const struct bounce_period *p = h->periods; p < h->periods + BOUNCE_PERIODS; p++) {

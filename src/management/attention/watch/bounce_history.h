@@ -34,6 +34,7 @@ struct bounce_history {
     int64_t passed;    /* recipients since the last bounce */
     int64_t passed_ms; /* when `passed` reached the threshold for a recovery, or 0 */
     bool is_mailbox;
+    bool is_rule; /* The mail is the copies of a rule. is_mailbox is then set too. */
 };
 
 /* Counts recipients. Call this for every recipient, even if it is then also added as a bounce. */

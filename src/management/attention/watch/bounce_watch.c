@@ -3,6 +3,9 @@
  * bounce. While most mail bounces, the object's flow MTA_WAY_BOUNCES_IN or _OUT is failing. The
  * histories are only in memory, but flows are stored and shared, so the alert survives a restart.
  *
+ * A mail rule that makes copies has a history like that of a mailbox. Neither a copy nor its report
+ * names the rule, so the most recent copies are remembered here.
+ *
  * In a cluster each node evaluates the mail that it has received. Outbound mail is counted by the
  * node that serves the queue, so the other nodes forward their bounces of such mail to it in notes.
  */
@@ -19,7 +22,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define TOPIC SLICE_LIT("bounces")
+#define TOPIC    SLICE_LIT("bounces")
+#define ANY_RULE "(rules)" /* replaces the connector in a note about failed copies */
 
 enum {
     TICK_MS = SECOND_MS,
@@ -27,6 +31,7 @@ enum {
     REPORT_LAG_MS = FETCH_MS + 5 * SECOND_MS, /* time until a gateway's report is counted */
     BUCKETS = 256,
     MAX_MAILBOXES = 2000,
+    RECENT_COPIES = 8192,
     /* How long a mailbox without an alert is tracked after its last bounce. */
     MAILBOX_KEPT_MS = 14 * DAY_MS,
 };
@@ -54,6 +59,13 @@ struct bounce_watch {
     json_t *fetched;    /* the notes of the last fetch, whose deletion may still be under way */
     struct mta_notes fetch;
     int64_t fetch_at; /* monotonic time of the next fetch */
+    struct recent_copy {
+        uint64_t message;
+        struct tally *rule; /* NULL if unused */
+        int64_t made_at;    /* monotonic time */
+        bool has_failed;
+    } copies[RECENT_COPIES]; /* a ring */
+    size_t copies_made;
 };
 
 static void record_bounce(void *ctx, const struct mta_bounce *bounce);
@@ -82,6 +94,13 @@ static void register_observer(struct bounce_watch *w)
                                     record_bounce, w->mailboxes ? is_mailbox_tracked : NULL, w});
 }
 
+static bool is_mail_rule(struct mta *mta, const char *dn)
+{
+    const struct conf_object *o = directory_find(mta_directory(mta), dn);
+
+    return o && o->class_->id == CONF_RULE;
+}
+
 /* Finds or creates a tally. Returns NULL if the mailbox limit is reached, or if out of memory. */
 static struct tally *tally_of(struct bounce_watch *w, const char *dn, enum mta_way way)
 {
@@ -93,7 +112,7 @@ static struct tally *tally_of(struct bounce_watch *w, const char *dn, enum mta_w
     if (*slot)
         return *slot;
     queue = mta_find_queue(w->mta, dn);
-    if (!queue && w->mailboxes >= MAX_MAILBOXES)
+    if (!queue && w->mailboxes >= MAX_MAILBOXES && !is_mail_rule(w->mta, dn))
         return NULL;
     flow = mta_flow_of(w->mta, dn, way);
     if (!flow)
@@ -102,6 +121,7 @@ static struct tally *tally_of(struct bounce_watch *w, const char *dn, enum mta_w
     if (!t)
         return NULL;
     *t = (struct tally){.queue = queue, .way = way, .flow = flow, .history.is_mailbox = !queue};
+    t->history.is_rule = is_mail_rule(w->mta, dn);
     memcpy(t->dn, dn, strlen(dn) + 1);
     if (!queue)
         w->mailboxes++;
@@ -112,7 +132,7 @@ static struct tally *tally_of(struct bounce_watch *w, const char *dn, enum mta_w
 
 static void reset_history(struct tally *t)
 {
-    t->history = (struct bounce_history){.is_mailbox = !t->queue};
+    t->history = (struct bounce_history){.is_mailbox = !t->queue, .is_rule = t->history.is_rule};
 }
 
 /* Updates the history with changes that an operator or another node has made to the flow, and with
@@ -127,7 +147,7 @@ static void catch_up(struct bounce_watch *w, struct tally *t)
         reset_history(t);
     t->had_alert = flow->failures > 0;
     if (flow->failures && flow->failed_ms > t->history.bounced_ms)
-        bounce_history_adopt(&t->history, flow->failed_ms, is_outbound);
+        bounce_history_adopt(&t->history, flow->failed_ms, is_outbound || t->history.is_rule);
     if (t->queue) {
         const struct mta_traffic *traffic = &t->queue->traffic;
         const int64_t count = is_outbound ? traffic->recipients_out : traffic->recipients_in;
@@ -217,15 +237,66 @@ static void count_for_source(struct bounce_watch *w, const struct mta_bounce *bo
         raise_alert(w, t, &recent);
 }
 
-static void forward(struct bounce_watch *w, const struct mta_bounce *b)
+static void count_copy(struct bounce_watch *w, const struct mta_bounce *copy)
 {
-    json_object_update_missing_new(w->to_forward, json_pack("{s:[]}", b->to->dn));
-    json_array_append_new(json_object_get(w->to_forward, b->to->dn),
+    struct tally *t = tally_of(w, copy->copying_rule, MTA_WAY_BOUNCES_OUT);
+
+    if (!t || !t->history.is_rule) /* The rule may just have been removed. */
+        return;
+    catch_up(w, t);
+    bounce_history_add_mail(&t->history, mta_wall(w->mta), 1);
+    w->copies[w->copies_made++ % RECENT_COPIES] =
+        (struct recent_copy){.message = copy->message, .rule = t, .made_at = mta_now(w->mta)};
+}
+
+static struct recent_copy *find_copy(struct bounce_watch *w, uint64_t message)
+{
+    for (size_t age = 1; age <= w->copies_made && age <= RECENT_COPIES; age++) {
+        struct recent_copy *copy = &w->copies[(w->copies_made - age) % RECENT_COPIES];
+
+        if (copy->message == message)
+            return copy;
+    }
+    return NULL;
+}
+
+/* Returns false if this node does not know the copy. */
+static bool count_failed_copy(struct bounce_watch *w, struct mta_bounce bounce)
+{
+    struct recent_copy *copy = find_copy(w, bounce.message);
+    struct bounce_totals recent;
+
+    if (!copy)
+        return false;
+    if (copy->has_failed) /* A copy for a list may fail for several members. */
+        return true;
+    copy->has_failed = true;
+    /* If copies fail only after they have been queued, a new copy does not show a recovery yet. */
+    bounce.is_remote |= mta_now(w->mta) - copy->made_at >= TICK_MS;
+    catch_up(w, copy->rule);
+    bounce_history_add_bounce(&copy->rule->history, mta_wall(w->mta), &bounce);
+    if (bounce_history_is_failing(&copy->rule->history, mta_wall(w->mta), &recent))
+        raise_alert(w, copy->rule, &recent);
+    return true;
+}
+
+static void forward(struct bounce_watch *w, const char *connector, const struct mta_bounce *b)
+{
+    json_object_update_missing_new(w->to_forward, json_pack("{s:[]}", connector));
+    json_array_append_new(json_object_get(w->to_forward, connector),
                           json_pack("{s:I, s:I, s:b, s:I, s:I, s:o*, s:o*}", "recipients",
                                     (json_int_t)b->recipients, "message", (json_int_t)b->message,
                                     "remote", b->is_remote, "reason", (json_int_t)b->reason,
                                     "diagnostic", (json_int_t)b->diagnostic, "detail",
                                     json_string(b->detail), "address", json_string(b->address)));
+}
+
+static void record_for_rule(struct bounce_watch *w, const struct mta_bounce *bounce)
+{
+    if (bounce->copying_rule)
+        count_copy(w, bounce);
+    else if (!count_failed_copy(w, *bounce) && w->task.c->cluster_view)
+        forward(w, ANY_RULE, bounce);
 }
 
 static void record_bounce(void *ctx, const struct mta_bounce *bounce)
@@ -237,8 +308,12 @@ static void record_bounce(void *ctx, const struct mta_bounce *bounce)
     const bool is_remote_in_cluster = bounce->is_remote && w->task.c->cluster_view;
     int64_t covered_ms = 0;
 
+    if (bounce->is_for_rule) {
+        record_for_rule(w, bounce);
+        return;
+    }
     if (bounce->to && !mta_is_home(bounce->to)) {
-        forward(w, bounce);
+        forward(w, bounce->to->dn, bounce);
         return;
     }
     if (destination)
@@ -263,7 +338,10 @@ static void count_forwarded(struct bounce_watch *w, const char *connector, const
                                           .detail = x4_json_text(json, "detail"),
                                           .address = x4_json_text(json, "address")};
 
-        count_for_destination(w, connector, &bounce);
+        if (strcmp(connector, ANY_RULE) == 0)
+            count_failed_copy(w, bounce);
+        else
+            count_for_destination(w, connector, &bounce);
     }
 }
 
@@ -277,6 +355,9 @@ static void notes_fetched(void *ctx, int result, json_t *notes)
         const struct mta_queue *queue =
             mta_find_queue(w->mta, x4_json_text_or(note, "connector", ""));
 
+        /* Any node may have made the copies, so these notes remain until they expire. */
+        if (x4_json_text_is(note, "connector", ANY_RULE) && !json_object_get(w->fetched, key))
+            count_forwarded(w, ANY_RULE, json_object_get(note, "bounces"));
         if (!queue || !mta_is_home(queue))
             continue;
         if (!json_object_get(w->fetched, key))
@@ -289,10 +370,11 @@ static void notes_fetched(void *ctx, int result, json_t *notes)
 static void exchange_notes(struct bounce_watch *w)
 {
     JSON_FOR_MEMBER(connector, bounces, w->to_forward) {
+        const int64_t kept_ms = strcmp(connector, ANY_RULE) == 0 ? MINUTE_MS : HOUR_MS;
         char key[sizeof("-9223372036854775807")];
 
         snprintf(key, sizeof(key), "%019" PRId64, store_new_id(mta_store(w->mta)));
-        mta_note_save(w->mta, TOPIC, slice_str(key), mta_wall(w->mta) + HOUR_MS,
+        mta_note_save(w->mta, TOPIC, slice_str(key), mta_wall(w->mta) + kept_ms,
                       json_pack("{s:s, s:O}", "connector", connector, "bounces", bounces));
     }
     json_object_clear(w->to_forward);
@@ -353,7 +435,7 @@ static bool review(struct bounce_watch *w, struct tally *t)
         mta_flow_succeeded(w->mta, t->flow, MTA_STAGE_TRANSFER);
     if (t->queue && t->way == MTA_WAY_BOUNCES_OUT && gateways_use_connector(w->task.c, t->dn))
         discount_blocked_gateway(w, t);
-    if (t->queue || t->had_alert)
+    if (t->queue || t->had_alert || t->history.is_rule) /* w->copies points to a rule's tally. */
         return true;
     return t->history.passed < BOUNCE_CAUSES && now_ms - t->history.bounced_ms < MAILBOX_KEPT_MS;
 }

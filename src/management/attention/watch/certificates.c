@@ -4,12 +4,13 @@
  * and a sentence that describes any problem, which clients display unchanged. */
 #include "management/attention/watch/certificates.h"
 
+#include "base/lifetime.h"
 #include "base/units.h"
 #include "management/common/handlers.h"
 #include "management/gateways/gateways.h"
 
-/* Revocation lists are issued every few days, so they are due only on their last day. */
-enum { CERTIFICATE_DAYS = 21, LIST_DAYS = 1 };
+/* Revocation lists are issued every few days, so they are not due before their last day. */
+enum { LIST_WARNING_MS = DAY_MS };
 
 int64_t certificate_days_left(const struct control *c, const json_t *file)
 {
@@ -20,9 +21,15 @@ int64_t certificate_days_left(const struct control *c, const json_t *file)
     return end > now ? (end - now - 1) / DAY_MS + 1 : 0;
 }
 
-bool certificate_is_due(const char *attribute, int64_t days_left)
+bool certificate_is_due(const struct control *c, const json_t *file)
 {
-    return days_left <= (strcmp(attribute, "revocation-lists") == 0 ? LIST_DAYS : CERTIFICATE_DAYS);
+    const struct lifetime life = {x4_json_int(file, "begins-ms"), x4_json_int(file, "ends-ms")};
+    const bool is_list = x4_json_text_is(file, "attribute", "revocation-lists");
+
+    if (!json_object_get(file, "ends-ms"))
+        return false;
+    return lifetime_needs_warning(life, is_list ? LIST_WARNING_MS : CREDENTIAL_WARNING_MS,
+                                  mta_wall(control_mta(c)));
 }
 
 const char *certificate_expiry_text(struct arena *arena, int64_t days)
@@ -47,7 +54,7 @@ static void judge(const struct control *c, json_t *file, struct arena *arena)
         state = days ? "held-back" : "ended";
         text = arena_printf(arena, "cannot be used: %s; the previously loaded version %s", problem,
                             days ? "remains in use" : "has expired");
-    } else if (certificate_is_due(x4_json_text_or(file, "attribute", ""), days)) {
+    } else if (certificate_is_due(c, file)) {
         state = days ? "ends-soon" : "ended";
         text = certificate_expiry_text(arena, days);
     } else if (remark) {
@@ -58,7 +65,7 @@ static void judge(const struct control *c, json_t *file, struct arena *arena)
     json_object_set_new(file, "text", json_string(text));
 }
 
-/* A gateway reports only the file name and expiry of its certificate. */
+/* A gateway reports only the file name and validity of its certificate. */
 static void add_gateway_certificates(struct control *c, json_t *files)
 {
     json_t *gateways = gateways_list(c);
@@ -68,9 +75,10 @@ static void add_gateway_certificates(struct control *c, json_t *files)
 
         if (x4_json_text(reported, "file"))
             json_array_append_new(
-                files, json_pack("{s:s, s:s, s:[O], s:b, s:O*, s:[]}", "attribute", "certificate",
-                                 "file", x4_json_text(reported, "file"), "used-by",
-                                 json_object_get(gateway, "gateway"), "in-use", true, "ends-ms",
+                files, json_pack("{s:s, s:s, s:[O], s:b, s:O*, s:O*, s:[]}", "attribute",
+                                 "certificate", "file", x4_json_text(reported, "file"), "used-by",
+                                 json_object_get(gateway, "gateway"), "in-use", true, "begins-ms",
+                                 json_object_get(reported, "begins-ms"), "ends-ms",
                                  json_object_get(reported, "ends-ms"), "contents"));
     }
     json_decref(gateways);

@@ -225,6 +225,21 @@ static bool is_failed_message_gone(const struct mta_queue *queue)
     return mta_is_home(queue) && queue->flows[MTA_WAY_OUT].stage == MTA_STAGE_TRANSFER;
 }
 
+/* The configuration has only the end of a rotation, but the warning period depends on its length.
+ */
+static void record_password_rotation(struct mta *mta, struct mta_queue *queue)
+{
+    const struct conf_object *connector = directory_find(mta_directory(mta), queue->dn);
+    struct mta_flow *rotation = &queue->flows[MTA_WAY_ROTATION];
+
+    if (!connector || !mta_is_home(queue))
+        return;
+    if (!x4_json_text(connector->json, "old-password-until"))
+        mta_flow_clear_failures(mta, rotation);
+    else if (!rotation->flow.failures)
+        mta_flow_failed(mta, rotation, MTA_STAGE_BIND, NULL);
+}
+
 static void tick(void *ctx)
 {
     struct flow_watch *w = ctx;
@@ -235,6 +250,7 @@ static void tick(void *ctx)
         flow_watch_read(w);
     for (struct mta_queue *q = NULL; (q = mta_next_queue(c->p.mta, q)) != NULL;) {
         retry_if_due(c, q);
+        record_password_rotation(c->p.mta, q);
         /* The alert may have been dismissed on any node, or the failing mail may be gone. */
         if (q->on_probation || probation_applies(&q->flows[MTA_WAY_OUT].probation))
             mta_diversion_wake_connector(q);

@@ -11,6 +11,7 @@
 #include "management/common/context.h"
 #include "management/common/task.h"
 #include "management/common/working_time.h"
+#include "management/mailbox/cursor.h"
 #include "store/batch.h"
 
 enum {
@@ -30,7 +31,7 @@ struct uncollected {
     const struct conf_object *server;
     const struct conf_object *mailbox; /* the next to check; NULL when the round is complete */
     /* The scan position of each mailbox, as {DN: {after, oldest-ms}}. All entries up to the id
-     * "after" have been read, and no unread entry is older than "oldest-ms". */
+     * "after" have been collected, and no unread entry is older than "oldest-ms". */
     json_t *known;
     json_t *late; /* {DN: the arrival of its oldest unread entry}, as found in this round */
     int64_t now_ms, after, oldest_ms;
@@ -81,6 +82,24 @@ static bool is_oldest_late(const struct uncollected *u, int64_t limit)
     return u->now_ms >= working_days_deadline(days, u->oldest_ms, limit);
 }
 
+static int find_oldest_unread(struct uncollected *u, struct store *reader, int64_t after)
+{
+    u->after = after;
+    u->oldest_ms = u->now_ms;
+    u->work += WORK_OF_A_READ;
+    return store_scan_deliveries_after(reader, slice_str(u->mailbox->dn), after, skip_if_read, u);
+}
+
+static int skip_to_cursor(struct uncollected *u, struct store *reader)
+{
+    int64_t collected;
+    const int error = mailbox_read_collected(reader, u->directory, u->mailbox->dn, &collected);
+
+    if (error || collected <= u->after)
+        return error;
+    return find_oldest_unread(u, reader, collected);
+}
+
 static int check_mailbox(struct uncollected *u, struct store *reader)
 {
     const char *dn = u->mailbox->dn;
@@ -90,10 +109,9 @@ static int check_mailbox(struct uncollected *u, struct store *reader)
 
     if (!limit || u->now_ms - x4_json_int(known, "oldest-ms") < limit)
         return X4_OK;
-    u->after = x4_json_int(known, "after");
-    u->oldest_ms = u->now_ms;
-    u->work += WORK_OF_A_READ;
-    error = store_scan_deliveries_after(reader, slice_str(dn), u->after, skip_if_read, u);
+    error = find_oldest_unread(u, reader, x4_json_int(known, "after"));
+    if (!error && is_oldest_late(u, limit))
+        error = skip_to_cursor(u, reader);
     json_object_set_new(u->known, dn,
                         json_pack("{s:I, s:I}", "after", (json_int_t)u->after, "oldest-ms",
                                   (json_int_t)(error || u->is_cut ? 0 : u->oldest_ms)));
@@ -184,6 +202,7 @@ static void begin_round(void *ctx)
     struct uncollected *u = ctx;
     struct mta *mta = control_mta(u->task.c);
 
+    mailbox_save_collected(u->task.c);
     u->directory = directory_ref(mta_directory(mta));
     u->server = mta_server(mta);
     u->mailbox = directory_next(u->directory, CONF_MAILBOX, NULL);

@@ -50,3 +50,8 @@ struct uncollected *uncollected_new(struct control *c);
 
 /* sources.c: tracks the results of x400ctl sync. */
 struct task *source_watch_new(struct control *c);
+
+/* token_watch.c: finds the tokens of the mail API on which an application depends. */
+struct token_watch *token_watch_new(struct control *c);
+/* Returns the subjects of the scope EACH_TOKEN, or NULL. */
+const json_t *tokens_in_use(const struct control *c);

@@ -22,7 +22,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-enum { WARN_DAYS = 21, DESCRIBED_MAX = 8, PEM_MAX = 16 * 1024 * 1024 };
+enum { DESCRIBED_MAX = 8, PEM_MAX = 16 * 1024 * 1024 };
 
 struct credentials {
     atomic_uint refs;
@@ -142,13 +142,12 @@ static const char *install(struct tls *tls, const struct tls_bundle *identity,
 /* Returns a DescribedFile of the API. */
 static json_t *describe(const struct certificate_file *f, const char *key)
 {
-    const int64_t ends = f->in_use ? tls_bundle_expiry(f->in_use) : INT64_MAX;
     const bool has_key_file = f->source.key && *f->source.key;
     json_t *file = json_pack(
-        "{s:s, s:s, s:o*, s:b, s:o*, s:[]}", "attribute", key, "file", f->source.path, "key",
-        has_key_file ? json_string(f->source.key) : NULL, "in-use", f->in_use != NULL, "ends-ms",
-        ends == INT64_MAX ? NULL : json_integer(ends), "used-by");
+        "{s:s, s:s, s:o*, s:b, s:[]}", "attribute", key, "file", f->source.path, "key",
+        has_key_file ? json_string(f->source.key) : NULL, "in-use", f->in_use != NULL, "used-by");
 
+    tls_describe_lifetime(f->in_use, file);
     json_object_update_new(file, tls_bundle_describe(f->in_use, DESCRIBED_MAX));
     if (*f->problem)
         json_object_set_new(file, f->is_held_back ? "problem" : "remark", json_string(f->problem));
@@ -293,11 +292,13 @@ void https_free(struct tls **tls)
 
 static void warn_of_end(struct console *c)
 {
-    const time_t now = time(NULL), end = gnutls_x509_crt_get_expiration_time(c->tls->present->own);
+    const struct lifetime life = tls_bundle_lifetime(c->tls->own.in_use);
+    const time_t now = time(NULL), end = life.ends_ms / SECOND_MS;
     char day[32];
     struct tm tm;
 
-    if ((end - now) / DAY_S >= WARN_DAYS || now - c->tls->warned < DAY_S)
+    if (!lifetime_needs_warning(life, CREDENTIAL_WARNING_MS, (int64_t)now * SECOND_MS) ||
+        now - c->tls->warned < DAY_S)
         return;
     c->tls->warned = now;
     strftime(day, sizeof(day), "%F", gmtime_r(&end, &tm));

@@ -18,6 +18,8 @@ static void show_created(const json_t *token)
     puts("To test it, use the web console's host and port:\n"
          "  curl -H \"Authorization: Bearer $TOKEN\" https://HOST:8443/api/v1/mail/inbox\n"
          "If the console has a self-signed certificate, add --cacert with its certificate.pem.");
+    puts("\nTo get an alert if the application stops collecting its mail, run:\n"
+         "  x400ctl set MAILBOX collect-alarm=24h");
 }
 
 int cmd_token_create(struct ctl *ctl)

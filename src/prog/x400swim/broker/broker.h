@@ -15,6 +15,7 @@
  * file and rabbitmq.c reject the addresses at which messages would be lost. */
 #pragma once
 
+#include "base/lifetime.h"
 #include "gateway/core/core.h"
 
 /* The broker's address and our credentials, from the keys "broker" and "broker-*" of the node
@@ -26,9 +27,9 @@ struct broker_link;
  * invalid settings. */
 int broker_new(const struct gateway *g, struct broker **out, struct why *why);
 void broker_free(struct broker **broker);
-/* Returns the wall-clock time at which our client certificate expires, and sets *file to its path.
- * Without a certificate, these are INT64_MAX and NULL. */
-int64_t broker_certificate_expiry(struct broker *broker, const char **file);
+/* Returns the validity of our client certificate, and sets *file to its path. Without a
+ * certificate, the lifetime has no end and *file is NULL. */
+struct lifetime broker_certificate_lifetime(struct broker *broker, const char **file);
 
 enum broker_role { BROKER_SENDER, BROKER_RECEIVER };
 

@@ -77,19 +77,19 @@ static int load_certificates(struct broker *b, struct why *why)
     return error ? error : load_file(b, &b->own, why);
 }
 
-int64_t broker_certificate_expiry(struct broker *b, const char **file)
+struct lifetime broker_certificate_lifetime(struct broker *b, const char **file)
 {
-    int64_t expiry;
+    struct lifetime life;
 
     *file = b->own.source.path;
     if (!*file)
-        return INT64_MAX;
+        return (struct lifetime){.ends_ms = INT64_MAX};
     /* The connections may stay open for months, so a renewal must be noticed here too. */
     certificate_file_renew(&b->keeper, &b->own, RENEW_IF_CHANGED);
     pthread_mutex_lock(&b->keeper.lock);
-    expiry = tls_bundle_expiry(b->own.in_use);
+    life = tls_bundle_lifetime(b->own.in_use);
     pthread_mutex_unlock(&b->keeper.lock);
-    return expiry;
+    return life;
 }
 
 static bool verify_broker(void *ctx, const struct tls_bundle *shown, struct tls_verdict *verdict)
