@@ -401,6 +401,14 @@ def test_content_types_match_in_every_form(bed, tmp_path):
             assert tuple(f for f, old, new in zip(forms, before, matches(bed)) if new > old) == same
 
 
+def test_exit_codes_for_invalid_content_types(bed, tmp_path):
+    start(bed)
+    (tmp_path / 'content').write_bytes(ipm())
+    send = 'send', '--from', 'bob', '--to', 'ann', '--content', tmp_path / 'content', '--content-type'
+    expected = {'32767': 0, '99999': 1, '1..2': 1, 'p3': 2, '': 2}
+    assert {form: bed.iut.run(*send, form)[0] for form in expected} == expected
+
+
 def test_a_copy_that_its_target_keeps_and_forwards_is_not_copied_again(bed):
     one, _, _ = start(bed, ('to:*', 'copy', 'desk'),
                       desk={'addresses': [bed.user('desk')], 'deputy': 'bob', 'deliver-to-both': True})
