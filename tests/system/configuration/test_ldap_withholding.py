@@ -190,7 +190,8 @@ def test_a_list_returns_with_its_restriction(world, slapd, tmp_path):
 
     find('x400', 'elsewhere')
     assert mta.ctl('export')['objects'] == before
-    assert 'harms' not in mta.ctl('set', 'ann', 'deputy=staff', '--dry-run')
+    [warning] = mta.ctl('set', 'ann', 'deputy=staff', '--dry-run')['harms']
+    assert warning['kind'] == 'partners-blocked' and 'not in accept-from' in warning['text']
     mta.send(at('ann'), [at('staff')], 'refused')
     mta.wait_reports('ann', 1)
     mta.send(at('bob'), [at('staff')], 'accepted')
