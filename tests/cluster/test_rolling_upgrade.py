@@ -198,6 +198,24 @@ def test_a_swim_gateway_is_set_up_only_after_the_last_node_is_new(cold, tmp_path
     assert not cold.events(NOT_FOLLOWED)
 
 
+def test_a_rule_selects_list_members_only_after_the_last_node_is_new(cold):
+    first, *_, last = cold.open().nodes
+    disguise(cold, last, '0.6.0')
+    first.ask('add', 'list', 'Blocked', '--member', 'bob')
+    first.ask('add', 'rule', 'Old', 'from:from-member-of@example.org', '--hold')
+    changes = [('add', 'rule', 'New', 'from-member-of:Blocked', '--reject', 'enabled=false'),
+               ('set', 'Old', 'condition=to:ann -from-member-of:Blocked')]
+    for change in changes:
+        with pytest.raises(CtlError, match=f'node {last.name} runs an older release.* from-member-of'):
+            first.ask(*change)
+    cold.database.sql('DROP TRIGGER older ON x400.nodes')
+    cold.end(last, signal.SIGTERM)
+    cold.start(last)
+    wait_for(lambda: first.run(*changes[0])[0] == 0, 'all nodes are new', every=0.5)
+    revision = first.ask(*changes[1])['revision']
+    wait_for(lambda: last.ask('status')['revision'] == revision, 'the last node applies the rules')
+
+
 def test_a_node_with_the_same_schema_is_told_by_its_version(cold):
     first, *_, last = cold.nodes
     cold.open()
