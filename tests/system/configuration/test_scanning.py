@@ -13,7 +13,7 @@ import zipfile
 import pytest
 
 from harness.api import Api
-from harness.ber import ia5, integer, printable, tlv
+from harness.ber import ia5, integer, oid, printable, tlv
 from harness.mta import HANGS, X400CTL, wait_for
 from harness.needs import CLAMSCAN, ROOT
 from harness.paged import paged_site
@@ -23,12 +23,23 @@ pytestmark = pytest.mark.unrecorded('some contents are malformed')
 
 BY_HASH = b'a harmless file that is known by its hash\n' + bytes(range(256))
 BY_BEGINNING = b'HARMLESS-MARKED-FILE' + bytes(range(256))
+SCRIPT = b'echo a harmless script\necho that is known by its hash\n'
 CLEAN = bytes(range(256))
 TEXT = tlv(0xa0, tlv(0x31), ia5('See the file.'))
 
 
 def attached(data):
     return ipm(TEXT, tlv(0x8e, data))
+
+
+def text_part(data):
+    return tlv(0xa0, tlv(0x31), tlv(0x16, data))
+
+
+def mime_part(media_type, data):
+    parameters = tlv(0x30, ia5(media_type), tlv(0x30), tlv(0x30))
+    return tlv(0xaf, tlv(0xa0, oid('1.3.6.1.7.1.2.2.1'), tlv(0xa0, parameters)),
+               tlv(0x28, oid('1.3.6.1.7.1.2.1.1'), tlv(0xa0, tlv(0x04, data))))
 
 
 def forwarded(content):
@@ -41,6 +52,8 @@ def non_receipt(*returned):
 
 
 NATIONAL = ipm(TEXT, tlv(0xa7, tlv(0x04, BY_HASH)))
+SCRIPTS = [ipm(text_part(SCRIPT)), forwarded(ipm(TEXT, text_part(SCRIPT))),
+           ipm(TEXT, mime_part('message/delivery-status', SCRIPT))]
 UNCONVERTIBLE = [NATIONAL, forwarded(NATIONAL), BY_HASH, non_receipt(attached(BY_HASH))]
 
 
@@ -79,6 +92,22 @@ def test_a_complete_export_has_every_part_or_fails(s):
         assert (status, output) == (1, '') and 'cannot be converted' in error
         hold(s, content)
         assert '.ber' in export(s.mta)[1]
+
+
+def test_a_complete_export_has_the_exact_bytes_of_parts_that_the_conversion_changes(s):
+    def exported(content):
+        hold(s, content)
+        eml = email.message_from_string(export(s.mta, '--complete')[1])
+        return [part.get_payload(decode=True) for part in eml.walk()
+                if part['Content-Transfer-Encoding'] == 'base64']
+
+    for content in SCRIPTS:
+        assert SCRIPT in exported(content)
+    fields = b'RFC-822-Headers:\r\nReceived: the conversion drops this field\r\n'
+    assert fields in exported(ipm(text_part(fields), TEXT))
+    entity = b'MIME-Version: 1.0\r\nContent-Type: a/b\r\nContent-Transfer-Encoding: base64\r\n\r\nZmlsZQ=='
+    assert exported(ipm(text_part(entity))) == [entity, b'file']
+    assert exported(attached(BY_HASH)).count(BY_HASH) == 1
 
 
 def test_other_items_and_mistakes(s, tmp_path):
@@ -137,14 +166,15 @@ def test_the_recipe_with_clamscan(s, tmp_path):
     signatures.mkdir()
     clean = [ipm(), attached(CLEAN), attached(gzip.compress(CLEAN)), non_receipt()]
     known = [*map(attached, (BY_HASH, BY_BEGINNING, gzip.compress(BY_HASH))), forwarded(attached(BY_HASH)),
-             ipm(tlv(0x8e, BY_HASH))]
+             ipm(tlv(0x8e, BY_HASH)), *SCRIPTS]
     unscannable = [*UNCONVERTIBLE, attached(encrypted_zip()), attached(nested_too_deeply(BY_HASH))]
     for content in unscannable + known + clean:
         hold(s, content)
     run_recipe()  # Without signatures, the scanner fails.
     assert held() == sorted(map(len, unscannable + known + clean))
 
-    (signatures / 'own.hsb').write_text(f'{hashlib.sha256(BY_HASH).hexdigest()}:{len(BY_HASH)}:Own.Hash\n')
+    (signatures / 'own.hsb').write_text(''.join(f'{hashlib.sha256(file).hexdigest()}:{len(file)}:Own.Hash\n'
+                                                for file in (BY_HASH, SCRIPT)))
     (signatures / 'own.ndb').write_text(f'Own.Beginning:0:0:{BY_BEGINNING[:20].hex()}\n')
     run_recipe()
     wait_for(lambda: len(s.mta.queue()) == len(held()), 'the deliveries and reports')

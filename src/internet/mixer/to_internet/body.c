@@ -6,6 +6,7 @@
 #include "internet/mixer/to_internet/draft.h"
 
 #include "base/scan.h"
+#include "internet/mime/entity.h"
 #include "internet/mixer/body_types.h"
 #include "internet/mixer/no_text.h"
 #include "internet/mixer/notice/forwarded.h"
@@ -37,6 +38,7 @@ static void take_header_part(struct draft *d, struct draft_message *message)
         return;
     if (fields.first->next)
         message->fields = (struct carried){fields.first->next, fields.last};
+    message->header_part = ipm->parts;
     ipm->parts++;
     ipm->part_count--;
 }
@@ -374,6 +376,51 @@ static bool is_protected(struct slice subtype)
     return scan_is(subtype, "signed") || scan_is(subtype, "encrypted");
 }
 
+/* Returns the octets of a part, or NULL if its conversion already attaches them as a file. */
+static const struct ipm_source *octets_to_attach(struct draft *d,
+                                                 const struct ipm_opened_part *part)
+{
+    struct carried fields;
+    const char *type;
+
+    if (part->about.kind == IPM_PART_TEXT)
+        return &part->undecoded;
+    if (part->about.kind != IPM_PART_FILE)
+        return NULL;
+    fields = draft_mime_fields(d, part);
+    type = draft_media_type(d, carried_find(&fields, "content-type"));
+    return type && mime_name_in(type, "multipart/*|message/*") ? &part->data : NULL;
+}
+
+static void attach_octets(struct draft *d, unsigned multipart, const struct ipm_opened_part *part)
+{
+    const struct ipm_source *octets = octets_to_attach(d, part);
+
+    if (!octets)
+        return;
+    draft_next_part(d, multipart);
+    draft_file(d, "application/octet-stream", "unconverted.bin", octets);
+}
+
+/* An X.400 recipient can save the octets of a part, whereas an Internet recipient gets the
+ * converted part, so a scanner must see both. The sender's multipart subtype is ignored, because a
+ * scanner may skip an unusual subtype. */
+static void put_for_scanner(struct draft *d, const struct draft_message *message,
+                            const struct draft_part *parts, size_t count)
+{
+    const unsigned multipart = draft_begin_multipart(d, SLICE_LIT("mixed"), SLICE_NONE);
+
+    if (message->header_part)
+        attach_octets(d, multipart, message->header_part);
+    for (size_t i = 0; i < count && !d->error; i++) {
+        attach_octets(d, multipart, parts[i].part);
+        draft_next_part(d, multipart);
+        if (!draft_carried_body(d, message))
+            put_part(d, &parts[i]);
+    }
+    draft_end_multipart(d, multipart);
+}
+
 static void put_body(struct draft *d, const struct draft_message *message)
 {
     const struct ipm_opened *ipm = &message->ipm;
@@ -381,11 +428,15 @@ static void put_body(struct draft *d, const struct draft_message *message)
     size_t count;
     const struct draft_part *parts = draft_parts(d, ipm, &count);
 
+    if (d->m->must_be_complete && parts && (count || message->header_part)) {
+        put_for_scanner(d, message, parts, count);
+        return;
+    }
     if (draft_carried_body(d, message))
         return;
     if (!parts || !count)
         mime_put_text_part(&d->text, "text/plain", SLICE_LIT(""));
-    else if (subtype.len && !d->m->must_be_complete) /* A scanner may skip an unusual subtype. */
+    else if (subtype.len)
         put_multipart(d, message, parts, count,
                       is_protected(subtype) ? SLICE_LIT("mixed") : subtype);
     else if (count == 1)

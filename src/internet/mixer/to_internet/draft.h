@@ -126,6 +126,7 @@ void carried_put_part_fields(struct draft *d, const struct carried *fields);
 struct draft_message {
     struct ipm_opened ipm; /* excludes any body part that only carried header fields */
     struct carried fields;
+    const struct ipm_opened_part *header_part; /* the excluded body part, or NULL */
 };
 
 /* trace.c */
