@@ -27,7 +27,7 @@ static const struct filter_synonym shown_outcomes[] = {
     {"pending|queued|waiting", "on-its-way"},
     {"relayed|sent-on", "sent"},
     {"rejected", "refused"},
-    {"bounced", "returned|not-delivered"},
+    {"bounced|failed", "returned|not-delivered"},
     {NULL},
 };
 static const struct filter_field fields[] = {
@@ -358,17 +358,28 @@ static bool is_sought(struct search *s, const json_t *recipient)
 }
 
 /* Cuts a long list of recipients from its end, but keeps those that the filter names in up to half
- * of the places. */
+ * of the places. The first recipient with each outcome is kept too, so that no bounce is hidden. */
 static void cut_recipients(struct search *s, json_t *recipients, size_t most)
 {
+    json_t *first_with = json_array_size(recipients) > most ? json_object() : NULL;
     size_t sought = 0;
 
+    for (size_t i = json_array_size(recipients); first_with && i-- > 0;) {
+        json_t *recipient = json_array_get(recipients, i);
+
+        json_object_set(first_with, x4_json_text(recipient, "outcome"), recipient);
+    }
     for (size_t i = json_array_size(recipients); json_array_size(recipients) > most && i-- > 0;) {
-        if (sought < most / 2 && is_sought(s, json_array_get(recipients, i)))
+        const json_t *recipient = json_array_get(recipients, i);
+
+        if (json_object_get(first_with, x4_json_text(recipient, "outcome")) == recipient)
+            continue;
+        if (sought < most / 2 && is_sought(s, recipient))
             sought++;
         else
             json_array_remove(recipients, i);
     }
+    json_decref(first_with);
 }
 
 static void add_causes(json_t *recipients)

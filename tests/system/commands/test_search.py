@@ -107,3 +107,19 @@ def test_ruling_records_out_before_parsing_changes_no_result(mta):
     viewer = Api(trust(mta).restart(), 'name=vera; role=viewer')
     for term, count in ('to:night-desk', 6), ('from:ann', 5), ('to:Nobody', 2), ('merger', 0):
         assert len(random_filters.found(viewer, '/v1/track/search', term)) == count, term
+
+
+def test_a_bounce_is_shown_among_more_recipients_than_are_listed(mta):
+    addresses = [mta.place.user(f'u{n}') for n in range(1010)]
+    objects = {mta.place.mailbox(f'u{n}'): {'addresses': [address]} for n, address in enumerate(addresses)}
+    mta.ctl('apply', '-', text_input=json.dumps({'objects': objects}).encode())
+    sent = mta.send(mta.place.user('ann'), [*addresses, mta.place.user('Nobody')])
+    mta.wait_idle()
+    assert tracked(mta, '--filter', 'outcome:failed') == [sent]
+    [message] = mta.ctl('track', '--filter', 'from:ann')['messages']
+    assert [r['outcome'] for r in message['recipients']] == ['delivered'] * 999 + ['not-delivered']
+
+
+def test_the_default_period_is_mentioned_only_if_it_applies(mta):
+    assert '24 hours' in str(mta.run('--brief', 'track', '--to', 'nobody'))
+    assert '24 hours' not in str(mta.run('--brief', 'track', '--subject', 'nothing'))

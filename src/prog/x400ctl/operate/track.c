@@ -92,10 +92,8 @@ static void print_details(const json_t *found)
     bool has_subjects = has_security_labels(messages); /* Labels are shown in the subject column. */
     struct table table;
 
-    if (json_array_size(messages) == 0) {
-        print_advice("Without --since or --filter only the last 24 hours are searched.");
+    if (json_array_size(messages) == 0)
         return;
-    }
     JSON_FOR(m, messages) {
         const char *tone = outcome_of(worst_recipient(m))->tone;
 
@@ -112,6 +110,13 @@ static void print_details(const json_t *found)
     table_end(&table, "");
     if (failed)
         suggest_tracking(x4_json_text_or(failed, "mts-id", ""));
+}
+
+static void print_details_of_last_day(const json_t *found)
+{
+    print_details(found);
+    if (json_array_size(json_object_get(found, "messages")) == 0)
+        print_advice("Without --since or --filter only the last 24 hours are searched.");
 }
 
 /* Returns a time in UTC with milliseconds, because many messages can arrive within a second. */
@@ -140,7 +145,9 @@ static void suggest_more(const json_t *messages, int64_t first_omitted_ms)
 
 static int list_messages(struct ctl *ctl, struct search search)
 {
-    static const struct answer_form form = {summarize, print_details, show_messages};
+    const bool is_of_last_day = !args_any(&ctl->args, "since|until|filter|connector");
+    const struct answer_form form = {
+        summarize, is_of_last_day ? print_details_of_last_day : print_details, show_messages};
     json_t *messages, *found;
     long long omitted_recipients = 0;
     int status;
