@@ -169,7 +169,7 @@ def ci(last_expected_tier: str = 'ci') -> Plan:
     cluster = Pytest('sample-cluster', [*tiers, '--part=demanding', 'tests/cluster'], DISTANT_DATABASE)
     cluster.needing(optimised).described('a sample of the cluster tests')
     site = Pytest('sample-site', [*tiers, '--part=demanding', SITE])
-    site.needing(optimised).described('the complete site on one host, for two simulated days')
+    site.needing(optimised).described('the complete site on one host, in real time')
     browser = Page('sample-browser', [file for file in web_tests() if TIERS.tier_of(file) == 'ci'])
     browser.needing(optimised).described('a sample of the web console\'s tests')
     ratchet = Stage('ratchet', ['tests/bench/run', 'ratchet', OPTIMISED, '--against', LAST_RELEASE])
