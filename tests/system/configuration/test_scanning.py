@@ -115,6 +115,11 @@ def test_other_items_and_mistakes(s, tmp_path):
     item = s.mta.queue()[0]['item']
     assert s.mta.run('queue', 'export', item, '--output', tmp_path / 'ber')[0] == 0
     assert (tmp_path / 'ber').read_bytes() == NATIONAL
+    status, _, error = s.mta.run('queue', 'export', item, '--output', tmp_path / 'raw.eml')
+    assert status == 0 and 'add --format eml' in error
+    assert (tmp_path / 'raw.eml').read_bytes() == NATIONAL
+    assert 'add --format eml' not in s.mta.run('queue', 'export', item, '--format', 'eml',
+                                               '--output', tmp_path / 'converted.eml')[2]
     assert 'requires --format eml' in s.mta.run('queue', 'export', item, '--complete')[2]
     assert 'invalid item number' in s.mta.run('queue', 'export', 'last')[2]
     s.mta.ctl('queue', 'delete', item)

@@ -321,17 +321,26 @@ int export_as_mail(struct request *r, bool is_one)
     return with_output(r, is_one ? request_download : download_mbox);
 }
 
+/* The name of the output file does not select the format, although users may expect it to. */
+static void warn_of_eml_name(const struct ctl *ctl)
+{
+    const char *output = args_option(&ctl->args, "output");
+    const char *suffix = output ? strrchr(output, '.') : NULL;
+
+    if (suffix && strcmp(suffix, ".eml") == 0 && !args_option(&ctl->args, "format"))
+        complain(0,
+                 "warning: the output is BER; to convert it for a mail client, add --format eml");
+}
+
 int cmd_mailbox_export(struct ctl *ctl)
 {
     const char *entry = ctl->args.word_count > 1 ? ctl->args.word[1] : NULL;
-    const char *output = args_option(&ctl->args, "output");
-    const char *suffix = output ? strrchr(output, '.') : NULL;
     struct request r = mailbox_request(ctl, "GET", ctl->args.word[0], entry);
 
     if (!entry || args_word(&ctl->args, "format", 0) || args_option(&ctl->args, "filter"))
         return export_as_mail(&r, entry != NULL);
-    if (suffix && strcmp(suffix, ".eml") == 0 && !args_any(&ctl->args, "format|part"))
-        complain(0, "warning: the output is BER; to open it in a mail client, add --format eml");
+    if (!args_option(&ctl->args, "part"))
+        warn_of_eml_name(ctl);
     buf_text(&r.target, "/content");
     return with_output(&r, args_option(&ctl->args, "part") ? export_part : request_download);
 }
@@ -346,6 +355,7 @@ int cmd_queue_export(struct ctl *ctl)
         return complain(EXIT_USAGE, "--complete requires --format eml");
     if (!value_is_id(item))
         return complain(EXIT_USAGE, "invalid item number '%s'; see x400ctl queue list", item);
+    warn_of_eml_name(ctl);
     r = request_begin(ctl, "GET", is_eml ? "/v1/queue/%s/eml" : "/v1/queue/%s/content", item);
     request_add_option(&r, "complete");
     return with_output(&r, request_download);
