@@ -23,9 +23,11 @@ struct description {
     const struct directory *directory;
     const struct mta_forecast *forecast;
     struct arena *arena;
+    bool is_direct;
     struct buf text;
     json_t *ends, *totals;
-    json_t *names; /* of the recipients with the current outcome */
+    size_t clause_start;     /* in the text */
+    json_t *names[OUTCOMES]; /* of the recipients described so far */
 };
 
 const char *forecast_end_name(const struct directory *directory, const struct mta_forecast_end *end,
@@ -55,32 +57,44 @@ static enum outcome outcome_of(const struct mta_forecast_end *end)
 static bool is_repeated(struct description *d, const struct mta_forecast_end *end)
 {
     const char *name = forecast_end_name(d->directory, end, d->arena);
+    json_t *names = d->names[outcome_of(end)];
 
-    if (json_object_get(d->names, name))
+    if (json_object_get(names, name))
         return true;
-    if (json_object_set_new_nocheck(d->names, name, json_true()))
+    if (json_object_set_new_nocheck(names, name, json_true()))
         buf_fail(&d->text, X4_ENOMEM);
     return false;
 }
 
-static void describe_outcome(struct description *d, enum outcome outcome)
+static void list_end(struct description *d, const struct mta_forecast_end *end)
+{
+    json_t *json = json_pack(
+        "{s:o, s:s, s:s*, s:s*, s:b}", "address", control_address(&end->address), "outcome",
+        outcomes[outcome_of(end)].name, "to", end->dn, "why", end->why, "held", end->is_held);
+
+    if (json_array_append_new(d->ends, json))
+        buf_fail(&d->text, X4_ENOMEM);
+}
+
+static void describe_outcome(struct description *d, enum outcome outcome, bool is_held)
 {
     const char *why = NULL;
     size_t count = 0;
 
-    d->names = json_object();
     for (const struct mta_forecast_end *end = d->forecast->ends; end; end = end->next) {
-        if (outcome_of(end) != outcome || is_repeated(d, end) || ++count > ENDS_LISTED)
+        if (outcome_of(end) != outcome || end->is_held != is_held || is_repeated(d, end))
             continue;
-        if (json_array_append_new(d->ends, json_pack("{s:o, s:s, s:s*, s:s*}", "address",
-                                                     control_address(&end->address), "outcome",
-                                                     outcomes[outcome].name, "to", end->dn, "why",
-                                                     end->why)))
-            buf_fail(&d->text, X4_ENOMEM);
-        if (count > NAMES_SHOWN)
+        if (json_object_size(d->names[outcome]) <= ENDS_LISTED)
+            list_end(d, end);
+        if (++count > NAMES_SHOWN)
             continue;
+        if (d->is_direct && end->why) { /* The reader already knows the recipient. */
+            buf_printf(&d->text, "bounces: %s", end->why);
+            return;
+        }
         if (count == 1)
-            buf_printf(&d->text, "%s%s ", d->text.len ? ", and " : "", outcomes[outcome].words);
+            buf_printf(&d->text, "%s%s ", d->text.len > d->clause_start ? ", and " : "",
+                       outcomes[outcome].words);
         else
             buf_text(&d->text, ", ");
         buf_text(&d->text, forecast_end_name(d->directory, end, d->arena));
@@ -88,11 +102,37 @@ static void describe_outcome(struct description *d, enum outcome outcome)
             buf_printf(&d->text, " (%s)", end->why);
         why = end->why;
     }
-    json_decref(d->names);
     if (count > NAMES_SHOWN)
         buf_printf(&d->text, " and %zu more", count - NAMES_SHOWN);
-    if (json_object_set_new(d->totals, outcomes[outcome].name, json_integer((json_int_t)count)))
-        buf_fail(&d->text, X4_ENOMEM);
+}
+
+/* Describes what happens either at once or after the release. Returns false if nothing does. */
+static bool describe_stage(struct description *d, bool is_held)
+{
+    d->clause_start = d->text.len;
+    for (enum outcome outcome = REACHED; outcome < OUTCOMES; outcome++)
+        describe_outcome(d, outcome, is_held);
+    return d->text.len > d->clause_start;
+}
+
+static void describe_stages(struct description *d)
+{
+    const struct mta_forecast *f = d->forecast;
+    const bool has_immediate_end = describe_stage(d, false);
+    bool has_end = has_immediate_end;
+
+    if (f->held_by) {
+        buf_printf(&d->text, "%sis held by the rule %s. After its release it ",
+                   has_immediate_end ? ". For the remaining recipients it " : "",
+                   conf_dn_leaf(f->held_by->object->dn));
+        has_end = describe_stage(d, true);
+    }
+    if (has_end)
+        return;
+    if (f->is_partial)
+        buf_text(&d->text, "goes to a list");
+    else
+        buf_text(&d->text, has_immediate_end ? "reaches nobody else" : "reaches nobody");
 }
 
 /* Returns false if the result may depend on something that was not asked or followed. */
@@ -122,25 +162,25 @@ json_t *forecast_json(const struct directory *directory, const struct mta_foreca
 {
     struct description d = {directory, f, arena, .ends = json_array(), .totals = json_object()};
     const char *held_by = f->held_by ? f->held_by->object->dn : NULL;
-    const bool is_direct = f->ends && f->ends->is_direct && !f->ends->next &&
-                           (f->ends->why || !f->ends->closed_gateway);
     const char *text;
     bool is_certain;
 
+    d.is_direct = f->ends && f->ends->is_direct && !f->ends->next &&
+                  (f->ends->why || !f->ends->closed_gateway);
     buf_init(&d.text, LIMIT_ENVELOPE);
     for (enum outcome outcome = REACHED; outcome < OUTCOMES; outcome++)
-        describe_outcome(&d, outcome);
-    if (is_direct && f->ends->why) { /* The reader already knows the recipient. */
-        buf_reset(&d.text);
-        buf_printf(&d.text, "bounces: %s", f->ends->why);
+        d.names[outcome] = json_object();
+    describe_stages(&d);
+    for (enum outcome outcome = REACHED; outcome < OUTCOMES; outcome++) {
+        const json_int_t total = (json_int_t)json_object_size(d.names[outcome]);
+
+        if (json_object_set_new(d.totals, outcomes[outcome].name, json_integer(total)))
+            buf_fail(&d.text, X4_ENOMEM);
+        json_decref(d.names[outcome]);
     }
-    if (!f->ends)
-        buf_text(&d.text, f->is_partial ? "goes to a list" : "reaches nobody");
     is_certain = describe_doubts(&d);
     text = arena_keep_str(arena, &d.text);
-    if (text && held_by)
-        text = arena_printf(arena, "is held by the rule %s. After its release it %s",
-                            conf_dn_leaf(held_by), text);
     return json_pack("{s:o, s:o, s:s*, s:b, s:b, s:s}", "recipients", d.ends, "totals", d.totals,
-                     "held-by", held_by, "certain", is_certain, "direct", is_direct, "text", text);
+                     "held-by", held_by, "certain", is_certain, "direct", d.is_direct, "text",
+                     text);
 }

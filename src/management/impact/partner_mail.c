@@ -101,6 +101,42 @@ static bool pass_through_holder(struct forwarding *p, struct mta_route_question 
     return mta_question_redirect(q, &p->arena) == X4_OK;
 }
 
+/* Returns the rule that redirects this mail into a loop, or NULL. */
+static const struct conf_rule *find_looping_rule(struct forwarding *p,
+                                                 struct mta_offline_router *router,
+                                                 struct mta_route_question question)
+{
+    struct mta_forecast forecast = {.limit = 0};
+
+    p->impact->is_out_of_memory |=
+        mta_offline_forecast(router, question, &p->arena, &forecast) != X4_OK;
+    return forecast.ends && forecast.ends->obstacle == MTA_OBSTACLE_LOOP ? forecast.taken_by : NULL;
+}
+
+/* A new forwarding makes the target's own mail bounce if a rule redirects that mail to the holder.
+ * Returns true after a warning. */
+static bool check_loop(struct forwarding *p, struct mta_route_question question)
+{
+    struct impact *h = p->impact;
+    const struct conf_rules *rules = h->after->mail_rules;
+    const struct conf_rule *rule;
+    struct or_address target;
+
+    if (!rules || !rules->may_redirect || p->holder->class_->id == CONF_LIST)
+        return false;
+    if (or_address_parse(slice_str(p->target), &p->arena, &target, NULL))
+        return false;
+    question.to = &target;
+    rule = find_looping_rule(p, h->route_diff->after, question);
+    if (!rule || find_looping_rule(p, h->route_diff->before, question))
+        return false;
+    impact_report(h, IMPACT_RULE_CONDITION, p->holder,
+                  "mail for %s will bounce, because the rule %s redirects it to %s, which leads to "
+                  "a loop. Change the forwarding or the rule",
+                  p->target, conf_dn_leaf(rule->object->dn), conf_str(rule->object, "target"));
+    return true;
+}
+
 /* Returns true after a warning. */
 static bool try_connector(struct forwarding *p, const struct conf_object *connector)
 {
@@ -118,6 +154,8 @@ static bool try_connector(struct forwarding *p, const struct conf_object *connec
 
     rule_sample_connector(p->impact, connector, &p->arena, &sender);
     envelope.originator.address = sender.address;
+    if (check_loop(p, question))
+        return true;
     if (!pass_through_holder(p, &question, &to) ||
         or_address_parse(slice_str(p->target), &p->arena, &to, NULL))
         return false;

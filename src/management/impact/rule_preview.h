@@ -77,7 +77,7 @@ struct rule_trial {
     bool has_long_list;
 
     json_t *examples;
-    bool has_poor_example, has_warned_of_target;
+    bool has_poor_example, has_warned_of_target, has_warned_of_loop;
     bool has_example[PARTY_KINDS][PARTY_KINDS]; /* by sender and recipient */
     const struct conf_rule *earlier;            /* takes some of the matching mail first */
 };

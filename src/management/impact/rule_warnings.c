@@ -277,18 +277,49 @@ static unsigned tested_fields(const struct conf_rule *rule)
     return fields;
 }
 
+/* Returns the fields whose values follow from the rule's terms for other fields. For example, a
+ * sender's address determines the lists of which it is a member. */
+static unsigned implied_fields(const struct rule_trial *t)
+{
+    unsigned fields = 0;
+
+    RULE_TERMS(term, t->rule) {
+        if (term->negated)
+            continue;
+        if (term->field == CONF_RULE_FROM)
+            fields |= 1u << CONF_RULE_FROM_MEMBER_OF;
+        else if (term->field == CONF_RULE_FROM_MEMBER_OF && !t->has_long_list)
+            fields |= 1u << CONF_RULE_FROM;
+        else if (is_enumerated(t, term))
+            fields |= side_of(t, term)->fields;
+    }
+    return fields;
+}
+
+static bool has_negated_term(const struct conf_rule *rule)
+{
+    RULE_TERMS(term, rule) {
+        if (term->negated && !slice_eq(term->values->text, SLICE_LIT("*")))
+            return true;
+    }
+    return false;
+}
+
 /* All samples have the same size, priority, content type and label. If the earlier rule tests one
  * of these, other mail may get past it. */
 static bool is_hidden_by_earlier_rule(const struct rule_trial *t)
 {
+    unsigned covered = tested_fields(t->rule) & (SENDER_FIELDS | RECIPIENT_FIELDS);
+
     if (!t->earlier || json_array_size(t->examples) > 0)
         return false;
     if (t->rule->action != CONF_COPY && t->rule->applies_to_distress &&
         !t->earlier->applies_to_distress)
         return false;
+    if (!has_negated_term(t->earlier)) /* The samples may lack the earlier rule's exceptions. */
+        covered |= implied_fields(t);
     return !conf_differs(t->earlier->object, t->rule->object, "condition") ||
-           (tested_fields(t->earlier) &
-            ~(tested_fields(t->rule) & (SENDER_FIELDS | RECIPIENT_FIELDS))) == 0;
+           (tested_fields(t->earlier) & ~covered) == 0;
 }
 
 static void check_matches_anything(struct rule_trial *t)
@@ -322,15 +353,6 @@ static bool is_nearly_all(const struct rule_side *side, enum party_kind kind)
         selected += p->kind == kind && !p->is_named && p->is_selected;
     }
     return tested > 0 && 100 * selected >= NEARLY_ALL_PERCENT * tested;
-}
-
-static bool has_negated_term(const struct conf_rule *rule)
-{
-    RULE_TERMS(term, rule) {
-        if (term->negated && !slice_eq(term->values->text, SLICE_LIT("*")))
-            return true;
-    }
-    return false;
 }
 
 static void check_bounces_nearly_all(struct rule_trial *t)
@@ -372,6 +394,13 @@ void rule_warn_of_sample(struct rule_trial *t, const struct rule_party *sender,
     for (const struct mta_forecast_end *end = forecast->ends; end; end = end->next) {
         if (!end->is_after_watched || !end->why)
             continue;
+        if (end->obstacle == MTA_OBSTACLE_LOOP && !t->has_warned_of_loop) {
+            WARN(t,
+                 "mail for %s will bounce, because redirecting it to %s leads to a loop. Choose "
+                 "another target, or change the forwarding or rule that sends the mail back",
+                 recipient->name, conf_str(t->rule->object, "target"));
+            t->has_warned_of_loop = true;
+        }
         if (t->rule->target && is_from_partner && !t->has_warned_of_target)
             t->has_warned_of_target = partner_warn(t->impact, t->rule->object, sender->source, end);
         if (t->rule->target || recipient->is_selected || recipient->is_affected ||

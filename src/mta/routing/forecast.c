@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Follows a hypothetical message through lists, forwarding and copies (forecast.h). As in decide/,
- * copies come last, and each list and member gets a message only once. */
+ * copies come last, and each list and member gets a message only once. Held recipients are
+ * followed after all others, as if they had then been released. */
 #include "mta/routing/forecast.h"
 
 #include "conf/directory/rules/rules.h"
@@ -26,6 +27,8 @@ struct walk {
     struct mta_forecast *out;
     struct mta_forecast_end **last_end;
     struct list branches;
+    struct list held; /* branches that wait for their release */
+    bool is_released;
     size_t branch_count;
     json_t *seen;
     bool has_original_end;
@@ -81,6 +84,7 @@ static void add_end(struct walk *w, struct mta_forecast_end end)
         return;
     }
     *kept = end;
+    kept->is_held = w->is_released;
     *w->last_end = kept;
     w->last_end = &kept->next;
     w->has_original_end |= !end.is_copy;
@@ -200,6 +204,7 @@ static void end_branch(struct walk *w, const struct branch *b, const struct mta_
 
 static void follow(struct walk *w, struct branch *b)
 {
+    const struct branch unresolved = *b;
     struct mta_route_resolved r;
     bool is_loop;
 
@@ -208,8 +213,16 @@ static void follow(struct walk *w, struct branch *b)
     b->to = *r.last.to;
     b->question = r.last;
     b->question.to = &b->to;
-    for (size_t i = 0; i < r.rule_count; i++)
+    for (size_t i = 0; i < r.rule_count; i++) {
+        const bool holds = r.rules[i].rule->action == CONF_HOLD && !r.rules[i].is_uncertain;
+
         note_rule(w, b, &r.rules[i]);
+        if (holds && !w->is_released) {
+            *b = unresolved;
+            list_push_back(&w->held, &b->link);
+            return;
+        }
+    }
     is_loop = r.route.list && has_passed(b, r.route.list);
     if (!is_loop && (!r.route.list || r.route.no_route))
         end_branch(w, b, &r);
@@ -217,6 +230,20 @@ static void follow(struct walk *w, struct branch *b)
         add_members(w, b, r.route.list);
     else if (r.count > 0 && !b->is_copy)
         w->returned = b;
+}
+
+static struct branch *take_first(struct list *branches)
+{
+    struct branch *first = LIST_ITEM(branches->next, struct branch, link);
+
+    list_remove(&first->link);
+    return first;
+}
+
+static void follow_all(struct walk *w)
+{
+    while (!w->error && !list_empty(&w->branches))
+        follow(w, take_first(&w->branches));
 }
 
 int mta_forecast(struct mta_lookups *lookups, struct mta_route_question question,
@@ -231,13 +258,14 @@ int mta_forecast(struct mta_lookups *lookups, struct mta_route_question question
                                &sender);
     out->may_be_spoofed = sender.object && sender.object->class_->id != CONF_CONTACT;
     list_init(&w.branches);
+    list_init(&w.held);
     first.question.is_brief = true;
     follow(&w, &first);
-    while (!w.error && !list_empty(&w.branches)) {
-        struct branch *next = LIST_ITEM(w.branches.next, struct branch, link);
-
-        list_remove(&next->link);
-        follow(&w, next);
+    follow_all(&w);
+    while (!w.error && !list_empty(&w.held)) {
+        w.is_released = true;
+        follow(&w, take_first(&w.held));
+        follow_all(&w);
     }
     if (w.returned && !w.has_original_end && !out->is_partial)
         add_end(&w, (struct mta_forecast_end){.address = w.returned->to,

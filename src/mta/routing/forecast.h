@@ -20,6 +20,7 @@ struct mta_forecast_end {
     const struct conf_object *closed_gateway;
     const char *internet_address;
     bool is_copy;
+    bool is_held;          /* The mail gets here only after its release. */
     bool is_direct;        /* No list or redirection came before. */
     bool is_after_watched; /* The watched rule has rejected, redirected or copied this mail. */
 };
@@ -30,7 +31,7 @@ struct mta_forecast {
     const struct conf_rule *watched; /* may be NULL */
 
     struct mta_forecast_end *ends;
-    const struct conf_rule *held_by;  /* The ends assume that the mail is released. */
+    const struct conf_rule *held_by;  /* the first rule that holds mail for any recipient */
     const struct conf_rule *taken_by; /* rejects or redirects the original recipient */
     const struct conf_rule *possible; /* a rule that depends on facts which the question lacks */
     bool has_met_watched;

@@ -33,11 +33,11 @@ static bool has_passed(const struct mta_route_resolved *f, const char *mailbox)
 }
 
 static int end_at_list(struct mta *mta, const struct mta_route_question *q,
-                       const struct conf_object *list, struct mta_route_resolved *out)
+                       const struct conf_object *list, size_t depth, struct mta_route_resolved *out)
 {
     const int is_empty = out->count ? mta_list_reaches_nobody(mta_directory(mta), list) : 0;
     const struct mta_list_refusal r =
-        mta_list_refusal(mta, list, (struct mta_senders){q->sent_as}, q->content_len, 0);
+        mta_list_refusal(mta, list, (struct mta_senders){q->sent_as}, q->content_len, depth);
 
     out->route = (struct mta_route_explained){
         .list = list->dn, .chosen = -1, .no_route = is_empty > 0 ? MTA_TO_AN_EMPTY_LIST : r.why};
@@ -128,6 +128,7 @@ struct resolution {
     /* The same for the rules, which need an envelope and the source even after a redirection. */
     struct mta_route_question for_rules;
     struct mta_route_resolved *out;
+    size_t list_depth; /* the number of lists through which the mail has passed */
 };
 
 static void note_rule(struct mta_route_resolved *out, struct mta_resolved_rule found)
@@ -349,7 +350,7 @@ static int follow_recipient(struct resolution *r)
         mta_find_party(mta->settings, &(struct or_name){.address = *q->to}, r->arena, &party);
 
     if (mta_party_is_list(&party))
-        return end_at_list(mta, q, party.object, out);
+        return end_at_list(mta, q, party.object, r->list_depth, out);
     if (mta_party_forwards(&party, &v))
         *route = (struct mta_route_explained){.mailbox = party.object->dn, .chosen = -1};
     else if (!error)
@@ -451,9 +452,14 @@ int mta_route_resolve_with_rules(struct mta_lookups *lookups, struct mta_route_q
 {
     const struct conf_rules *rules = lookups->mta->settings->mail_rules;
     struct resolution r = {lookups, arena, question, with_envelope(question), out};
-    int error;
+    struct ber_list lists;
+    int error = mts_extension_get(&r.for_rules.sent_as->extensions, MTS_EXT_DL_EXPANSION_HISTORY,
+                                  arena, &lists);
 
     clear_result(out);
+    if (error == X4_ENOMEM)
+        return error;
+    r.list_depth = error ? 0 : lists.count;
     if (or_address_absent(&r.for_rules.sent_as->originator.address))
         r.question.sent_as = NULL;
     if (is_passed_on(&r.for_rules))

@@ -118,6 +118,48 @@ def test_earlier_rules_and_later_changes(mta):
     assert 'all addresses of' in warnings(mta, 'add', 'alias', f'sales@{DOMAIN}', 'ann', 'direction=to-x400')
 
 
+def test_an_earlier_rule_selects_the_same_mail_by_another_field(mta):
+    trudy = PARIS.user('Trudy')
+    mta.ctl('add', 'list', 'Blocked', '--member', trudy, '--member', 'cy')
+    mta.ctl('add', 'rule', 'Block', 'from-member-of:Blocked', '--reject')
+    for condition in f'connector:Paris from:"{trudy}"', 'mailbox:cy':
+        assert 'earlier rule Block' in dry_run(mta, condition, 'hold')[1]
+    for condition in f'from:"{trudy}",ann', 'connector:Paris', 'from:"P=BISTRO; C=FR"':
+        assert dry_run(mta, condition, 'hold')[1] == ''
+    mta.ctl('set', 'Block', 'condition=-from-member-of:Blocked')
+    assert dry_run(mta, 'from:"P=BISTRO; C=FR"', 'hold')[1] == ''
+    mta.ctl('set', 'Block', f'condition=from:"{trudy}",cy')
+    assert 'earlier rule Block' in dry_run(mta, 'from-member-of:Blocked', 'hold')[1]
+
+
+def test_a_redirection_and_a_forwarding_form_a_loop(mta):
+    warning = dry_run(mta, 'to:bob', 'redirect', target='cy')[1]
+    assert 'mail for bob will bounce' in warning and warning.count('loop') == 1
+    assert dry_run(mta, 'to:bob', 'copy', target='cy')[1] == ''
+    assert dry_run(mta, 'to:bob', 'redirect', target='team')[1] == ''
+    assert mta.ctl('add', 'rule', 'Loop', 'to:bob', '--redirect', 'ann')['warnings'] == []
+    assert 'the rule Loop redirects it to ann' in warnings(mta, 'set', 'ann', 'deputy=bob')
+    assert warnings(mta, 'set', 'ann', 'deputy=bob', 'deliver-to-both=true') == ''
+
+
+def test_no_field_for_senders_is_suggested_for_recipients(unchanged):
+    status, _, error = unchanged.run('add', 'rule', 'r', 'to-member-of:team', '--hold')
+    assert status != 0 and 'to:LIST' in error and 'from-member-of' not in error
+    assert 'mean from-member-of?' in unchanged.run('add', 'rule', 'r', 'form-member-of:team', '--hold')[2]
+
+
+def test_lists_that_are_nested_too_deeply(mta):
+    Api(mta).post('/v1/apply', {'objects': {
+        f'{mta.place.base}/cn=Distribution Lists/cn=deep{n}': {
+            'addresses': [mta.place.user(f'deep{n}')], 'members': [f'deep{n - 1}' if n > 1 else 'ann']}
+        for n in range(1, 22)}})
+    for sender in (), FROM_PARIS:
+        assert mta.run('route', 'deep20', *sender)[0] == 0
+        status, _, error = mta.run('route', 'deep21', *sender)
+        assert status != 0 and 'too many lists' in error
+    assert 'too many lists' in dry_run(mta, 'to:deep21', 'hold')[0]['examples'][0]['text']
+
+
 def test_x400ctl_shows_the_preview(mta):
     _, out, error = mta.run('add', 'rule', 'r', 'to:ann', '--hold')
     assert 'all addresses of the mailbox ann' in error and 'all addresses' not in out

@@ -111,11 +111,16 @@ class RandomSite:
         else:  # A route query has no priority.
             assert any('priority' in each['condition'] for each in self.api.get('/v1/rules'))
         before, matches, failures = self.counts(), self.matches(rule), self.failures()
+        ends = forecast['recipients']
         self.send(example)
+        wait_for(lambda: all(item['state'] == 'held' for item in self.mta.queue()), 'only held mail is left')
+        self.check_outcome([end for end in ends if not end['held']], before, failures)
         assert self.settle() == ('held-by' in forecast)
         assert self.matches(rule) > matches
+        self.check_outcome(ends, before, failures)
+
+    def check_outcome(self, ends, before, failures):
         reached = {name for name, count in self.counts().items() if count > before[name]}
-        ends = forecast['recipients']
         assert reached == {end['to'].rpartition('=')[2] for end in ends if 'why' not in end}
         failing = [end for end in ends if 'why' in end and not end.get('to', '').endswith('to gate')]
         assert (self.failures() > failures) == bool(failing)
@@ -139,3 +144,20 @@ def test_preview_route_and_real_mail_agree(crossing, seed):
                 if example['forecast']['certain']:
                     site.check(preview['rule'], example)
         assert site.sent > 0
+
+
+def test_mail_that_is_held_for_one_member(crossing):
+    x = crossing()
+    partner = Tester(Place('bistro', country='FR'), x.here)
+    with contextlib.closing(partner.server):
+        site = RandomSite(x, partner, 0)
+        site.api.post('/v1/apply', {'objects': site_file(x.here, partner.place, x.gate)['objects']})
+        x.mta.ctl('set', 'ann', 'deputy=bob')
+        x.mta.ctl('add', 'list', 'sales', '--member', 'ann', '--member', 'cy')
+        x.mta.ctl('add', 'rule', 'Copy', 'to:ann', '--copy', 'di')
+        preview, = x.mta.ctl('add', 'rule', 'Inspect', 'connector:Paris to:bob', '--hold')['rule-previews']
+        example, = (each for each in preview['examples'] if 'sales' in each['to'])
+        assert example['forecast']['text'] == (
+            'goes to cy, and is copied to di. For the remaining recipients it is held by the rule Inspect. '
+            'After its release it goes to bob')
+        site.check(preview['rule'], example)

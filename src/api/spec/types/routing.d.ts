@@ -50,9 +50,11 @@ declare namespace Api {
       outcome: 'reached' | 'bounced' | 'copied' | 'copy-lost';
       to?: Dn;
       why?: string;
+      /** True if this outcome occurs only after held mail is released. */
+      held: boolean;
     }[];
     totals: { reached: Integer; bounced: Integer; copied: Integer; 'copy-lost': Integer };
-    /** The first rule that holds the mail. The other members assume that it is released. */
+    /** The first rule that holds the mail for any recipient. The totals assume its release. */
     'held-by'?: Dn;
     /** False if some list members were not tested, or the result depends on unspecified facts. */
     certain: boolean;

@@ -255,15 +255,27 @@ static size_t count_values(const struct filter *condition)
     return count;
 }
 
+/* The field that is spelled most like to-member-of has the opposite meaning. */
+static const char *explain_syntax_error(const struct conf_object *rule,
+                                        const struct filter_error *error)
+{
+    const bool suggests_senders = strcmp(error->meant, fields[CONF_RULE_FROM_MEMBER_OF].name) == 0;
+
+    if (suggests_senders && strcasestr(conf_str(rule, "condition"), "to-member"))
+        return "there is no field to-member-of; to select mail that is addressed to a list, use "
+               "to:LIST. To select all mail for its members, name them, as in to:Ann,Bob";
+    return error->text;
+}
+
 static int compile_condition(struct conf_rules *rules, struct conf_rule *rule, struct buf *why)
 {
     struct compilation c = {rules, rule->object, why};
     struct conf_rule_value *values;
-    struct filter_error syntax;
+    struct filter_error syntax = {.at = 0};
     int error = conf_rule_parse(rule->object, &rules->arena, &rule->condition, &syntax);
 
     if (error) {
-        buf_text(why, syntax.text);
+        buf_text(why, explain_syntax_error(rule->object, &syntax));
         return error;
     }
     if (!rule->condition->terms) {
