@@ -149,7 +149,7 @@ FIXES = {
     'tracking-retention': ('server', '7d'), 'two-way-alternate': ('connector', 'true'),
 }
 # The advice for these is conditional, because they can cost somebody something.
-OTHER_FIXES = {'conformance', 'default-kind', 'drop-labels-up-to', 'remote-mta-password'}
+OTHER_FIXES = {'conformance', 'default-kind', 'drop-labels-up-to', 'remote-mta-password', 'target'}
 
 
 def recommended_attributes():
