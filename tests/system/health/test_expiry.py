@@ -100,9 +100,9 @@ def test_unused_idle_and_replaced_tokens_expire_quietly(s, console):
 
 def test_applications_that_share_a_mailbox_do_not_replace_each_other(s, console):
     sender, receiver = application(s, console, 'sender', 20), application(s, console, 'receiver', 365)
-    for app in sender, receiver, sender, receiver:
+    for app in [sender, receiver] * 3:
         use(s, app)
-        s.expect(after=3 * DAY)
+        s.expect(after=2 * DAY)
     s.expect('token warning', after=4 * DAY)
 
 
