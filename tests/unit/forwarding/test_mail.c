@@ -243,6 +243,8 @@ int __wrap_store_get_rows(struct store *store, const struct store_rows_wanted *w
     struct store_rows_wanted late = *wanted;
     int64_t ids[4];
 
+    if (wanted->table != STORE_OF_DELIVERIES)
+        return __real_store_get_rows(store, wanted, each, ctx);
     if (next_is_gone)
         gone_id = wanted->ids[0];
     next_is_gone = false;
