@@ -101,7 +101,7 @@ EVENT(STOPPED, 9299, INFO, X400,
       "MTA {mta-name} stopped: {detail}", "")
 EVENT(NO_CONNECTOR, 9301, WARNING, CONFIG,
       "no connector on stack {stack} accepts the connection from {peer} to {local} (called T-selector {called-tsel}, calling T/S/P {calling-tsel}/{calling-ssel}/{calling-psel}, MTA name {mta-name}); considered: {candidates}",
-      "Add the peer's address to remote-hosts of its connector, or make the peer connect from an address listed there.")
+      "Add the peer's address to remote-hosts of its connector, with /32 (IPv6: /128) so that x400d does not also connect to it. Or make the peer connect from an address listed there.")
 EVENT(DISK_FULL, 9411, ERROR, FIELD,
       "only {free} MiB free in {store}, {limit} MiB required: refusing new messages",
       "Free disk space; queued messages are kept and still sent.")
