@@ -382,6 +382,22 @@ static void cut_recipients(struct search *s, json_t *recipients, size_t most)
     json_decref(first_with);
 }
 
+/* A list with one line for each message can then show the recipient that the user asked about. With
+ * a term about outcomes, another recipient may be the reason why the message is listed. */
+static void mark_sought(struct search *s, json_t *recipients)
+{
+    if (json_array_size(recipients) < 2)
+        return;
+    for (const struct filter_term *t = s->filter->terms; t; t = t->next) {
+        if (t->field == OUTCOME || t->field == OVERDUE)
+            return;
+    }
+    JSON_FOR(r, recipients) {
+        if (is_sought(s, r))
+            json_object_set_new(r, "matches", json_true());
+    }
+}
+
 static void add_causes(json_t *recipients)
 {
     JSON_FOR(r, recipients) {
@@ -404,6 +420,7 @@ static bool show(struct search *s, void *ctx)
         json_object_set_new(m->json, "more-recipients", json_integer((json_int_t)(count - most)));
     cut_recipients(s, m->recipients, most);
     add_causes(m->recipients);
+    mark_sought(s, m->recipients);
     if (!tracking_of(s)->shows_private_members)
         mta_track_remove_private(m->json);
     if (row->heading.subject)

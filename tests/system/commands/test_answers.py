@@ -159,9 +159,12 @@ def test_a_mistake_gets_a_hint(typed, hint):
 def test_a_guessed_command_leads_to_a_line_that_works(world):
     london, _ = world.pair()
     london.ctl('add', 'rule', 'to paris', 'from:bob', '--hold')  # has the same name as the connector
+    london.send(london.place.user('ann'), [london.place.user('nobody')])
+    london.wait_idle()
     for typed, correct in (
             ('rule list', 'rules'), ('get', 'show'), ('get --class rule', 'show --class rule'),
-            ('get ann', 'show ann'), ('contact list', 'show --class contact'),
+            ('get ann', 'show ann'), ('contact list', 'show --class contact'), ('mailq', 'queue list'),
+            ('search nobody', 'track --filter nobody'), ('bounces', 'track --filter outcome:bounced'),
             ('get connectors', 'connector list'), ('create mailbox cy', 'add mailbox cy'),
             ('mailbox rename cy di', 'rename --class mailbox cy di'),
             ('show rule to-paris', 'show --class rule to-paris'),

@@ -190,6 +190,11 @@ declare namespace Api {
     /** MTS identifier of the report that another MTA sent. */
     report?: string;
     'report-requested'?: true;
+    /**
+     * The filter names this recipient. Omitted if the message has only one recipient, or the filter
+     * tests outcomes.
+     */
+    matches?: true;
     /** The time at which the report became overdue. */
     'overdue-ms'?: Instant;
   }

@@ -39,7 +39,7 @@ static void show_messages(const json_t *json)
     table_end(&table, "no such message was found");
 }
 
-/* Each message is counted under the worst outcome among its recipients. */
+/* Each message is counted under the outcome in its row. */
 static void summarize(const json_t *found, struct verdict *v)
 {
     const json_t *messages = json_object_get(found, "messages");
@@ -47,7 +47,7 @@ static void summarize(const json_t *found, struct verdict *v)
     size_t reports = 0;
 
     JSON_FOR(m, messages) {
-        tally_add(&tally, worst_recipient(m));
+        tally_add(&tally, listed_recipient(m));
         if (x4_json_text_is(m, "kind", "report"))
             reports++;
     }
@@ -59,7 +59,7 @@ static void summarize(const json_t *found, struct verdict *v)
 
 static void add_row(struct table *table, const json_t *m, bool has_subjects)
 {
-    const json_t *worst = worst_recipient(m);
+    const json_t *worst = listed_recipient(m);
     const long long others = (long long)json_array_size(json_object_get(m, "recipients")) - 1 +
                              x4_json_int(m, "more-recipients");
 
@@ -95,7 +95,7 @@ static void print_details(const json_t *found)
     if (json_array_size(messages) == 0)
         return;
     JSON_FOR(m, messages) {
-        const char *tone = outcome_of(worst_recipient(m))->tone;
+        const char *tone = outcome_of(listed_recipient(m))->tone;
 
         if (x4_json_text(m, "subject"))
             has_subjects = true;

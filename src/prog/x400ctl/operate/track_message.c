@@ -162,6 +162,21 @@ const json_t *worst_recipient(const json_t *message)
     return worst;
 }
 
+const json_t *listed_recipient(const json_t *message)
+{
+    const json_t *worst = NULL;
+
+    JSON_FOR(r, json_object_get(message, "recipients")) {
+        if (!x4_json_flag(r, "matches"))
+            continue;
+        if (!outcome_of(r)->tone) /* The mail went on to list members or to a deputy. */
+            return worst_recipient(message);
+        if (!worst || outcome_index(r) < outcome_index(worst))
+            worst = r;
+    }
+    return worst ? worst : worst_recipient(message);
+}
+
 void tally_add(struct outcome_tally *t, const json_t *recipient)
 {
     t->count[outcome_index(recipient)]++;
@@ -338,6 +353,7 @@ static void print_details(const json_t *history)
     if (json_array_size(json_object_get(history, "records")) == 0) {
         print_advice(
             "Check the identifier. Its records may also have expired (tracking-retention).");
+        print_advice("To search by address or subject, use --from, --to or --subject.");
         suggest_command("list messages from the last 24 hours", "track", NULL);
         if (has_swim_gateway(history))
             suggest_swim_log("To find an AMQP message-id, search on the SWIM gateway's host:",

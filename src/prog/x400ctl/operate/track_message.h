@@ -23,6 +23,8 @@ const struct outcome *outcome_of(const json_t *recipient);
 /* Returns the recipient of a TrackedMessage with the worst outcome, or NULL if it has no
  * recipients. */
 const json_t *worst_recipient(const json_t *message);
+/* Like worst_recipient(), but prefers the recipients that the search has named. */
+const json_t *listed_recipient(const json_t *message);
 
 struct outcome_tally {
     size_t all, count[OUTCOMES];
