@@ -29,12 +29,34 @@ int base64_value(uint8_t c)
     return base64_values[c] - 1;
 }
 
+/* Decodes groups of four digits, up to the first other character. Returns the number of groups. */
+static size_t read_whole_groups(struct slice in, uint8_t *to)
+{
+    size_t count = 0;
+
+    for (; count < in.len / 4; count++) {
+        const uint8_t *digits = in.p + 4 * count;
+        const uint32_t bits =
+            (base64_values[digits[0]] - 1U) << 18 | (base64_values[digits[1]] - 1U) << 12 |
+            (base64_values[digits[2]] - 1U) << 6 | (base64_values[digits[3]] - 1U);
+
+        if (bits >>
+            24) /* Any other character has the value 0, so the subtraction has wrapped around. */
+            break;
+        *to++ = (uint8_t)(bits >> 16);
+        *to++ = (uint8_t)(bits >> 8);
+        *to++ = (uint8_t)bits;
+    }
+    return count;
+}
+
 size_t base64_read(struct base64_reader *reader, struct slice in, uint8_t *to)
 {
     struct base64_reader r = *reader;
-    size_t made = 0;
+    const size_t groups = r.count == 0 ? read_whole_groups(in, to) : 0;
+    size_t made = 3 * groups;
 
-    for (size_t i = 0; i < in.len; i++) {
+    for (size_t i = 4 * groups; i < in.len; i++) {
         const unsigned value = base64_values[in.p[i]];
 
         if (value) {

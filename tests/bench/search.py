@@ -28,7 +28,8 @@ MOST_TO_GREP = 5
 NAMES = ('Smith', 'Garcia', 'Dubois', 'Nowak', 'Rossi', 'Schulz', 'Tanaka', 'Orders', 'Invoices')
 SEARCHES = {
     **{f'track {term}': ('/v1/track/search', term) for term in (
-        'to:S=Zimmer', 'from:ann', 'subject:urgently', 'outcome:not-delivered', 'connector:side', 'Zimmer')},
+        'to:S=Zimmer', 'from:ann', 'subject:urgently', 'outcome:not-delivered', 'outcome:pending',
+        'connector:side', 'Zimmer')},
     'archive to:Zimmer': ('/v1/archive', 'to:Zimmer'),
     'archive from:ann': ('/v1/archive', 'from:ann'),
     'archive subject:urgently': ('/v1/archive', 'subject:urgently'),
@@ -44,6 +45,7 @@ def fill(relay: x400.Relay, messages: int) -> str:
     with relay.background('listening', *relay.taking(relay.side), '-m', 0):
         oldest = mta.send(here.user('ann'), [here.user('Zimmer'), relay.side.user('bob')], 'Needed urgently')
         mta.wait_idle()
+    mta.send(here.user('bob'), [here.user('Zimmer')], 'Still queued', 'Hello', '--deferred', '+1d')
     for n in range(messages // BATCH):
         sender = ['--originator', relay.source.user(f'{draw.choice(NAMES)}{n}'), '-c', 20]
         if n % 10 == 0:
@@ -103,6 +105,8 @@ def grep(file: pathlib.Path) -> None:
 def ask_all(relay: x400.Relay, daemon: pathlib.Path, oldest: str, rounds: int) -> dict[str, float]:
     mta = relay.mta
     pages = {'status of one message': ('/v1/track/search', {'mts-id': oldest}),
+             'status for the mail API': ('/v1/track/status', {'id': oldest.split(';')[1].rstrip(']')}),
+             'first page of the queue': ('/v1/queue', {}),
              'first page of tracking': ('/v1/track/search', {}),
              'first page of the archive': ('/v1/archive', {}),
              'first page of a mailbox': (f'/v1/mailboxes{mta.place.mailbox("bob")}/entries', {})}

@@ -69,25 +69,29 @@ void ipm_excerpt_labels(struct slice excerpt, struct mts_marking *marking)
     }
 }
 
-bool ipm_excerpt_plain_subject(struct slice excerpt, struct slice *subject)
+bool ipm_excerpt_skim(struct slice excerpt, struct ipm_excerpt_fields *out)
 {
     enum { SUBJECT_MAX = 128 };
     struct ber_tlv member, inner;
 
-    *subject = SLICE_NONE;
+    *out = (struct ipm_excerpt_fields){.subject = SLICE_NONE};
     if (!skim_enter(&excerpt, BER_CONTEXT(0)) || !skim_enter(&excerpt, BER_T_SET))
         return false;
     while (skim_next(&excerpt, &member)) {
         if (member.tag == BER_CONTEXT(TAG_EXTENSIONS) &&
             skim_extension(member.value, ipm_oid_extended_subject, &inner).len)
             return false;
+        if (member.tag == BER_APPLICATION(TAG_IDENTIFIER))
+            out->identifier = member.raw;
+        if (member.tag == BER_PRIVATE(0))
+            out->references = member.value;
         if (member.tag != BER_CONTEXT(TAG_SUBJECT))
             continue;
         if (!member.constructed || !skim_next(&member.value, &inner) || inner.constructed)
             return false;
-        *subject = inner.value;
+        out->subject = inner.value;
     }
-    return subject->len <= SUBJECT_MAX && slice_is_visible(*subject);
+    return out->subject.len <= SUBJECT_MAX && slice_is_visible(out->subject);
 }
 
 /* ---- EDI ------------------------------------------------------------------------------------- */

@@ -16,9 +16,15 @@ enum { IPM_EXCERPT_HEADER = 320 };
  * nothing was found. To collect further control references, pass an excerpt that already has some,
  * followed by later octets of the original content. */
 size_t ipm_excerpt(struct slice beginning, uint8_t to[IPM_EXCERPT_MAX]);
-/* Finds the subject without decoding the excerpt. Returns false if it has to be decoded, because it
- * is extended, segmented, too long for X.420, or not printable ASCII. */
-bool ipm_excerpt_plain_subject(struct slice excerpt, struct slice *subject);
+
+struct ipm_excerpt_fields {
+    struct slice identifier; /* the encoding of this-IPM */
+    struct slice subject, references;
+};
+
+/* Finds the fields without decoding the excerpt. Returns false if it has to be decoded, because the
+ * subject is extended, segmented, too long for X.420, or not printable ASCII. */
+bool ipm_excerpt_skim(struct slice excerpt, struct ipm_excerpt_fields *out);
 /* Adds the excerpt's security labels to marking. */
 void ipm_excerpt_labels(struct slice excerpt, struct mts_marking *marking);
 /* Returns the control references as a list such as "4711, 4712", which may be empty. A truncated

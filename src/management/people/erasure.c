@@ -4,11 +4,13 @@
  * mailbox's orphaned mail and archive entries are deleted. Tracking records are redacted instead,
  * because they also describe other people's mail. Each stage runs in batches, and the whole
  * operation can safely be repeated. */
+#include "conf/directory/former_names.h"
 #include "conf/directory/index/parties.h"
 #include "conf/directory/search.h"
 #include "management/common/handlers.h"
 #include "management/common/task.h"
 #include "management/config/later_edits.h"
+#include "management/search/clues.h"
 #include "management/storage/name_history.h"
 #include "management/storage/removed_mailboxes.h"
 #include "mta/core/notes.h"
@@ -29,6 +31,8 @@ static const char *const retained_data[] = {
     "deleted data in free pages and logs of the database or disk, until it is overwritten",
     NULL};
 
+enum { SCANNED_AT_ONCE = 1000 }; /* as many records as one read from PostgreSQL returns */
+
 enum stage { FINDING, HOLDERS, MAIL, ARCHIVE, TRACKING, DONE };
 
 struct erasure {
@@ -42,6 +46,7 @@ struct erasure {
     /* {address key: {"from", "to"}}: the period in which nobody else had the address */
     json_t *addresses;
     json_t *histories;
+    struct clue *clues; /* for the mailbox name and for each address */
     enum stage stage;
     int64_t cursor;
     json_int_t counts[DONE];
@@ -101,6 +106,18 @@ static json_t *addresses_in(const json_t *change, const char *side)
     return json_object_get(json_object_get(attributes, "addresses"), side);
 }
 
+/* The records of a mailbox that was renamed may have any name, so none of them can be ruled out. */
+static int collect_clues(struct erasure *e, const char *dn, const json_t *addresses)
+{
+    const char *name = directory_name_record(e->directory, dn) ? "" : conf_dn_leaf(dn);
+
+    JSON_FOR(address, addresses) {
+        if (clues_put_address(&e->task.arena, &e->clues, slice_str(json_string_value(address))))
+            return X4_ENOMEM;
+    }
+    return clues_put(&e->task.arena, &e->clues, slice_str(name));
+}
+
 static void match_removal(struct erasure *e, json_t *change, int64_t time_ms)
 {
     const char *dn = x4_json_text_or(change, "object", "/");
@@ -115,8 +132,11 @@ static void match_removal(struct erasure *e, json_t *change, int64_t time_ms)
     e->counts[FINDING]++;
     e->revision = e->cursor;
     e->removed_ms = time_ms;
-    if (task_keep(e, json_incref(change)))
-        e->name = dn;
+    if (!task_keep(e, json_incref(change)) || collect_clues(e, dn, addresses)) {
+        e->error = X4_ENOMEM;
+        return;
+    }
+    e->name = dn;
     JSON_FOR(address, addresses) {
         const char *key = address_key(e, address);
         const json_int_t to = directory_find_address(e->directory, key) ? time_ms : INT64_MAX;
@@ -182,10 +202,16 @@ static int find_removal(struct erasure *e)
     return X4_OK;
 }
 
+static bool is_batch_full(const struct erasure *e)
+{
+    return e->count == CONTROL_ROWS_AT_ONCE || e->seen == SCANNED_AT_ONCE;
+}
+
 static bool select_entry(void *ctx, const struct store_delivery *entry)
 {
     struct erasure *e = ctx;
-    json_t *label = e->stage == ARCHIVE ? mta_system_mailbox_label(entry) : NULL;
+    const bool needs_label = e->stage == ARCHIVE && clues_may_be_in(e->clues, entry->envelope);
+    json_t *label = needs_label ? mta_system_mailbox_label(entry) : NULL;
 
     e->rows[e->count].id = e->cursor = entry->id;
     e->rows[e->count].object_id = entry->object_id;
@@ -193,7 +219,8 @@ static bool select_entry(void *ctx, const struct store_delivery *entry)
         was_persons_mailbox(e, x4_json_text(label, "mailbox"), entry->delivered_ms))
         e->count++;
     json_decref(label);
-    return ++e->seen < CONTROL_ROWS_AT_ONCE;
+    e->seen++;
+    return !is_batch_full(e);
 }
 
 static bool identifies_person(struct erasure *e, const json_t *value, int64_t time_ms)
@@ -225,7 +252,8 @@ static bool redact(struct erasure *e, json_t *value, int64_t time_ms)
 static bool redact_record(void *ctx, const struct store_track *record)
 {
     struct erasure *e = ctx;
-    json_t *detail = x4_json_parse(record->detail);
+    json_t *detail =
+        clues_may_be_in(e->clues, record->detail) ? x4_json_parse(record->detail) : NULL;
     bool is_changed = false;
     struct buf text;
 
@@ -247,7 +275,8 @@ static bool redact_record(void *ctx, const struct store_track *record)
         e->count++;
     }
     json_decref(detail);
-    return ++e->seen < CONTROL_ROWS_AT_ONCE;
+    e->seen++;
+    return !is_batch_full(e);
 }
 
 static int read_batch(struct store *reader, void *ctx)
@@ -302,7 +331,7 @@ static bool is_stage_complete(const struct erasure *e, int result)
 {
     if (e->stage == HOLDERS)
         return result == X4_ENOTFOUND;
-    return !result && e->counts[FINDING] && e->seen < CONTROL_ROWS_AT_ONCE;
+    return !result && e->counts[FINDING] && !is_batch_full(e);
 }
 
 static void continue_erasure(void *ctx, int result)

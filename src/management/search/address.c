@@ -513,6 +513,28 @@ static bool is_spelled_in_one_way(const struct or_attributes *all, size_t i)
            item->attr == OR_CN || item->attr == OR_DDA;
 }
 
+static void extend_with_attributes(struct arena *arena, struct clue *list,
+                                   const struct or_attributes *all)
+{
+    for (size_t i = 0; i < all->count; i++) {
+        if (is_spelled_in_one_way(all, i))
+            clues_extend(arena, list, all->items[i].text);
+    }
+}
+
+int clues_put_address(struct arena *arena, struct clue **list, struct slice address)
+{
+    struct or_attributes all;
+
+    if (clues_put(arena, list, SLICE_NONE))
+        return X4_ENOMEM;
+    /* After an error, the clue has no words, and rules nothing out. */
+    if (or_attributes_parse(address, OR_PARSE_ADDRESS, arena, &all, NULL) == X4_OK &&
+        fold(&all, arena) == X4_OK)
+        extend_with_attributes(arena, *list, &all);
+    return X4_OK;
+}
+
 /* The form with semicolons has other labels than the stored form, so only a value gives a clue. */
 static struct slice first_value(struct slice text)
 {
@@ -530,10 +552,7 @@ static void add_clues(struct search *s, struct clue **list, const struct filter_
         clues_add(s, list, has_sign(term, ";") ? first_value(v->caseless) : v->caseless);
         for (const struct address_pattern *p = patterns_of(&any, v); p && p->next; p = p->next) {
             clues_add(s, list, slice_str(p->clue));
-            for (size_t i = 0; i < p->attributes.count; i++) {
-                if (is_spelled_in_one_way(&p->attributes, i))
-                    clues_extend(s, *list, p->attributes.items[i].text);
-            }
+            extend_with_attributes(&s->task.arena, *list, &p->attributes);
         }
     }
 }

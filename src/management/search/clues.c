@@ -42,19 +42,18 @@ static size_t rarest_position(struct slice word)
     return position;
 }
 
-static void add_word(struct search *s, struct clue *clue, struct slice text)
+/* If memory runs out, the clue lacks the word and only rules out fewer records. */
+static void add_word(struct arena *arena, struct clue *clue, struct slice text)
 {
-    struct word *word = arena_alloc(&s->task.arena, sizeof(*word));
+    struct word *word = arena_alloc(arena, sizeof(*word));
 
-    if (!word) {
-        search_check(s, X4_ENOMEM);
+    if (!word)
         return;
-    }
     *word = (struct word){clue->words, text, rarest_position(text)};
     clue->words = word;
 }
 
-void clues_extend(struct search *s, struct clue *list, struct slice text)
+void clues_extend(struct arena *arena, struct clue *list, struct slice text)
 {
     while (list && text.len) {
         size_t len = 0;
@@ -62,22 +61,26 @@ void clues_extend(struct search *s, struct clue *list, struct slice text)
         while (len < text.len && is_word_character(text.p[len]))
             len++;
         if (len)
-            add_word(s, list, slice_sub(text, 0, len));
+            add_word(arena, list, slice_sub(text, 0, len));
         text = slice_from(text, len + 1);
     }
 }
 
-void clues_add(struct search *s, struct clue **list, struct slice text)
+int clues_put(struct arena *arena, struct clue **list, struct slice text)
 {
-    struct clue *clue = arena_alloc(&s->task.arena, sizeof(*clue));
+    struct clue *clue = arena_alloc(arena, sizeof(*clue));
 
-    if (!clue) {
-        search_check(s, X4_ENOMEM);
-        return;
-    }
+    if (!clue)
+        return X4_ENOMEM;
     clue->next = *list;
     *list = clue;
-    clues_extend(s, clue, text);
+    clues_extend(arena, clue, text);
+    return X4_OK;
+}
+
+void clues_add(struct search *s, struct clue **list, struct slice text)
+{
+    search_check(s, clues_put(&s->task.arena, list, text));
 }
 
 struct clue *clues_of_text(struct search *s, const struct filter_term *term)

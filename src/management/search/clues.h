@@ -14,10 +14,16 @@
 
 struct clue;
 
-/* Puts a new clue with the words of the text at the head of the list. */
+/* Puts a new clue with the words of the text at the head of the list. The text is not copied.
+ * Error: X4_ENOMEM. */
+int clues_put(struct arena *arena, struct clue **list, struct slice text);
+/* Like clues_put(), with the words that all spellings of an O/R address have. This function is in
+ * address.c. */
+int clues_put_address(struct arena *arena, struct clue **list, struct slice address);
+/* Like clues_put(), with the search's arena. An error ends the search. */
 void clues_add(struct search *s, struct clue **list, struct slice text);
 /* Adds the words of the text to the clue at the head of the list. */
-void clues_extend(struct search *s, struct clue *list, struct slice text);
+void clues_extend(struct arena *arena, struct clue *list, struct slice text);
 
 /* Returns the clues for filter_text() and search_name_matches(). */
 struct clue *clues_of_text(struct search *s, const struct filter_term *term);

@@ -29,6 +29,19 @@ struct mts_marking heading_labels(struct search *s, const struct store_row *stor
     return marking;
 }
 
+/* This runs for every message in a search for a word, where printf() would be too slow. */
+static const char *in_angle_brackets(struct slice id, struct arena *arena)
+{
+    char *text = arena_alloc(arena, id.len + sizeof("<>"));
+
+    if (!text)
+        return NULL;
+    text[0] = '<';
+    memcpy(text + 1, id.p, id.len);
+    text[id.len + 1] = '>';
+    return text;
+}
+
 /* Returns the Message-ID that a gateway makes of this identifier. If the identifier is only the
  * digest of a long Message-ID, that cannot be recovered and the result is NULL. Such a message is
  * found by mapping the typed Message-ID instead. */
@@ -45,12 +58,32 @@ static const char *message_id_of(struct search *s, const struct ipm_identifier *
     buf_init(&made, LIMIT_ENVELOPE);
     if (!id->user && or_printable_to_ascii(local, arena, &internet) == X4_OK &&
         message_id_is_from_internet(internet))
-        text = arena_printf(arena, "<%.*s>", SLICE_ARG(internet));
+        text = in_angle_brackets(internet, arena);
     else if (!message_id_is_hashed(local) &&
              !message_id_spell(local, id->user, map ? address_map_domain(map) : "", &made))
-        text = arena_printf(arena, "<%.*s>", SLICE_ARG(buf_view(&made)));
+        text = in_angle_brackets(buf_view(&made), arena);
     buf_free(&made);
     return text;
+}
+
+static const char *keep_escaped(struct search *s, struct slice text, struct arena *arena)
+{
+    const bool is_plain = text.len > 0 && text.len <= MESSAGE_ID_LOCAL_MAX &&
+                          slice_is_visible(text) && !memchr(text.p, '\\', text.len);
+    const char *copy = is_plain ? arena_str(arena, text) : NULL;
+
+    return copy ? copy : search_keep_string(s, control_text(text), arena);
+}
+
+static void read_identifier(struct search *s, const struct ipm_identifier *id, struct arena *arena,
+                            struct heading *h)
+{
+    if (!id->user && id->user_relative_identifier.len == 0)
+        return;
+    h->local = keep_escaped(s, id->user_relative_identifier, arena);
+    if (id->user)
+        h->user = search_keep_string(s, control_address(&id->user->address), arena);
+    h->message_id = message_id_of(s, id, arena);
 }
 
 struct heading heading_of(struct search *s, const struct ipm_opened *ipm, struct arena *arena)
@@ -62,12 +95,8 @@ struct heading heading_of(struct search *s, const struct ipm_opened *ipm, struct
 
     s->work += WORK_OF_A_HEADING;
     h.subject = search_copy(s, ipm->subject, arena);
-    if (id && (id->user || id->user_relative_identifier.len)) {
-        h.local = search_keep_string(s, control_text(id->user_relative_identifier), arena);
-        h.user =
-            id->user ? search_keep_string(s, control_address(&id->user->address), arena) : NULL;
-        h.message_id = message_id_of(s, id, arena);
-    }
+    if (id)
+        read_identifier(s, id, arena, &h);
     return h;
 }
 
@@ -216,4 +245,19 @@ bool heading_id_matches(struct search *s, const struct filter_term *term, const 
             return true;
     }
     return false;
+}
+
+bool heading_encoded_id_matches(struct search *s, const struct filter_term *term,
+                                struct slice identifier, struct arena *arena)
+{
+    struct heading h = {.subject = NULL};
+    struct ipm_identifier id;
+    const int error = ber_decode(&ipm_type_identifier, identifier, arena, &id, NULL, NULL);
+
+    search_check(s, error == X4_ENOMEM ? error : X4_OK);
+    if (error)
+        return false;
+    search_charge(s, identifier.len);
+    read_identifier(s, &id, arena, &h);
+    return heading_id_matches(s, term, &h);
 }

@@ -45,3 +45,6 @@ bool heading_reference_matches(const struct filter_term *term, const struct head
 /* Matches a full or partial Message-ID, with or without < >, or this-IPM written as "LOCAL of
  * ADDRESS" or as its local part. */
 bool heading_id_matches(struct search *s, const struct filter_term *term, const struct heading *h);
+/* Like heading_id_matches(), for the encoding of this-IPM, which is decoded into the arena. */
+bool heading_encoded_id_matches(struct search *s, const struct filter_term *term,
+                                struct slice identifier, struct arena *arena);

@@ -20,10 +20,14 @@ static struct clue *clues_of_outcome(struct tracking_search *t, const struct fil
         if (search_text_matches(term, outcome))
             clues_add(&t->search, list, slice_str(action));
     }
+    if (search_text_matches(term, "report-overdue")) /* in a further record of the submission */
+        clues_add(&t->search, list, SLICE_LIT("report-requests"));
     if (search_text_matches(term, "redirected")) /* by another MTA, according to its report */
         clues_add(&t->search, list, SLICE_LIT("intended"));
-    if (search_text_matches(term, "report-overdue"))
-        clues_add(&t->search, list, SLICE_LIT("report-requests"));
+    if (search_text_matches(term, "on-its-way")) { /* These actions add a recipient. */
+        clues_add(&t->search, list, SLICE_LIT("redirected"));
+        clues_add(&t->search, list, SLICE_LIT("copied"));
+    }
     return *list;
 }
 
@@ -59,13 +63,55 @@ static bool may_be_in_arrival(const struct tracking_search *t, struct clue *clue
 }
 
 /* A message with a further arrival is never ruled out, because that has an excerpt of its own. */
+static bool must_be_loaded(const struct store_arrival *arrival)
+{
+    return !arrival->has_all_others || slice_find(arrival->others, SLICE_LIT("\"kind\":"));
+}
+
 static bool may_be_in_any_record(const struct tracking_search *t, struct clue *clues,
                                  const struct store_arrival *arrival)
 {
-    if (!arrival->has_all_others || slice_find(arrival->others, SLICE_LIT("\"kind\":")))
+    if (must_be_loaded(arrival))
         return true;
     return may_be_in_arrival(t, clues, arrival->record.detail) ||
            clues_may_be_in(clues, arrival->others);
+}
+
+static bool was_relayed_or_delivered(struct slice quoted_address, struct slice records)
+{
+    while (records.len > 0) {
+        const struct slice record = slice_take_until(&records, '\n');
+        const bool is_done =
+            slice_has_prefix(record, "transfer-out{") || slice_has_prefix(record, "delivered{");
+
+        if (is_done && slice_find(record, quoted_address))
+            return true;
+    }
+    return false;
+}
+
+/* No record says that a recipient is pending, so this looks for a recipient without a later record.
+ */
+static bool may_have_pending_recipient(const struct store_arrival *arrival)
+{
+    const struct slice label = SLICE_LIT("\"recipients\":[");
+    struct slice rest = arrival->record.detail;
+    const uint8_t *found = slice_find(rest, label);
+
+    /* An escaped quotation mark would look like the start of an address. */
+    if (!found || slice_find(arrival->others, SLICE_LIT("\\")))
+        return true;
+    rest = slice_from(rest, (size_t)(found - rest.p) + label.len);
+    while (slice_has_prefix(rest, "\"")) {
+        const struct slice after = after_string(slice_from(rest, 1));
+
+        if (!was_relayed_or_delivered(slice_sub(rest, 0, rest.len - after.len), arrival->others))
+            return true;
+        if (slice_has_prefix(after, "]"))
+            return false;
+        rest = slice_from(after, strlen(","));
+    }
+    return true;
 }
 
 static bool may_have_outcome(struct tracking_search *t, const struct filter_term *term,
@@ -73,8 +119,12 @@ static bool may_have_outcome(struct tracking_search *t, const struct filter_term
 {
     struct clue *clues = clues_of_outcome(t, term);
 
-    return clues_may_be_in(clues, arrival->record.action) ||
-           may_be_in_any_record(t, clues, arrival);
+    if (must_be_loaded(arrival) || clues_may_be_in(clues, arrival->record.action) ||
+        clues_may_be_in(clues, arrival->others))
+        return true;
+    if (track_requests_report(&arrival->record) && search_text_matches(term, "report-overdue"))
+        return true;
+    return search_text_matches(term, "on-its-way") && may_have_pending_recipient(arrival);
 }
 
 static bool may_have_subject(struct search *s, const struct filter_term *term,
@@ -82,23 +132,35 @@ static bool may_have_subject(struct search *s, const struct filter_term *term,
 {
     uint8_t excerpt[IPM_EXCERPT_MAX];
     const size_t len = mta_track_excerpt(record->detail, excerpt);
-    struct slice subject;
+    struct ipm_excerpt_fields fields;
 
-    return !ipm_excerpt_plain_subject(slice_make(excerpt, len), &subject) ||
-           clues_may_be_in(clues_of_text(s, term), subject);
+    return !ipm_excerpt_skim(slice_make(excerpt, len), &fields) ||
+           clues_may_be_in(clues_of_text(s, term), fields.subject);
 }
 
-/* A Message-ID is computed from the heading, so clues cannot rule it out. */
 static bool is_in_heading(struct tracking_search *t, const struct filter_term *term,
                           const struct store_track *record)
 {
     const struct heading heading = heading_tracked(&t->search, record, &t->texts);
-    const bool is_in = heading_subject_matches(term, &heading) ||
-                       heading_id_matches(&t->search, term, &heading) ||
-                       heading_reference_matches(term, &heading);
+
+    return heading_subject_matches(term, &heading) ||
+           heading_id_matches(&t->search, term, &heading) ||
+           heading_reference_matches(term, &heading);
+}
+
+static bool may_be_in_heading(struct tracking_search *t, const struct filter_term *term,
+                              const struct store_track *record)
+{
+    uint8_t excerpt[IPM_EXCERPT_MAX];
+    const size_t len = mta_track_excerpt(record->detail, excerpt);
+    struct ipm_excerpt_fields fields;
 
     arena_reset(&t->texts);
-    return is_in;
+    if (!ipm_excerpt_skim(slice_make(excerpt, len), &fields) || fields.references.len > 0 ||
+        clues_may_be_in(clues_of_text(&t->search, term), fields.subject))
+        return is_in_heading(t, term, record);
+    /* A Message-ID is computed from the identifier, so clues cannot rule it out. */
+    return heading_encoded_id_matches(&t->search, term, fields.identifier, &t->texts);
 }
 
 static bool may_have_bare_word(struct tracking_search *t, const struct filter_term *term,
@@ -108,10 +170,10 @@ static bool may_have_bare_word(struct tracking_search *t, const struct filter_te
         return true;
     if (may_be_in_any_record(t, clues_of_address(&t->search, term), arrival))
         return true;
-    return t->search.sees_contents && is_in_heading(t, term, &arrival->record);
+    return t->search.sees_contents && may_be_in_heading(t, term, &arrival->record);
 }
 
-/* The default priority and the initial outcome are not written in any record. */
+/* The default priority is not written in any record. */
 static bool can_rule_out(const struct filter_term *term)
 {
     struct filter_term whole = *term;
@@ -119,8 +181,6 @@ static bool can_rule_out(const struct filter_term *term)
     whole.whole = true;
     if (term->negated)
         return false;
-    if (term->field == OUTCOME)
-        return !search_text_matches(term, "on-its-way");
     if (term->field == PRIORITY || term->field == FILTER_ANY_FIELD)
         return !search_text_matches(&whole, "normal");
     return true;

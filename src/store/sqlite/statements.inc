@@ -210,8 +210,8 @@ STATEMENT(SQL_SCAN_TRACK,
     "SELECT id, {track} FROM track WHERE " LOCAL_ID " = $1 AND id > $2 ORDER BY id")
 STATEMENT(SQL_SCAN_TRACK_BEFORE, "SELECT id, {track} FROM track WHERE id < $1 ORDER BY id DESC")
 STATEMENT(SQL_SCAN_ARRIVALS, "SELECT id, {track}, CASE WHEN $1 THEN (SELECT CASE COUNT(*)"
-    " WHEN 0 THEN ' ' WHEN " SQL_OTHERS_COUNT " THEN '' ELSE GROUP_CONCAT(step) END"
-    " FROM (SELECT action || detail AS step FROM track"
+    " WHEN 0 THEN ' ' WHEN " SQL_OTHERS_COUNT " THEN '' ELSE GROUP_CONCAT(step, '\n') END"
+    " FROM (SELECT " SQL_OTHER_RECORD " AS step FROM track"
     "  WHERE " LOCAL_ID " = SUBSTR(a.mts_id, INSTR(a.mts_id, ';') + 1) AND id <> a.id"
     "  LIMIT " SQL_OTHERS_COUNT ")) ELSE '' END"
     " FROM track a WHERE id < $2 AND " SQL_IS_ARRIVAL " ORDER BY id DESC")

@@ -120,6 +120,37 @@ def test_a_bounce_is_shown_among_more_recipients_than_are_listed(mta):
     assert [r['outcome'] for r in message['recipients']] == ['delivered'] * 999 + ['not-delivered']
 
 
+def test_a_row_shows_the_recipient_that_was_searched_for(mta):
+    def row(*options):
+        return mta.run('--brief', 'track', *options)[1]
+
+    user = mta.place.user
+    mta.ctl('add', 'list', 'team', 'members=ann', '--address', user('Team'))
+    mta.send(user('ann'), [user('Zimmer'), user('bob'), user('Team')])
+    mta.wait_idle()
+    assert 'bob' in row('--to', 'bob') and 'not delivered' not in row('--to', 'bob')
+    for options in ['--from', 'ann'], ['--to', 'team'], ['--filter', 'to:bob outcome:bounced']:
+        assert 'Zimmer' in row(*options) and 'not delivered' in row(*options), options
+
+
+def test_pending_finds_a_message_with_any_queued_recipient(world):
+    mta, paris = world.pair()
+    ann, bob, far = mta.place.user('ann'), mta.place.user('bob'), paris.place.user('bob')
+    mta.send(ann, [ann, far])
+    mta.wait_idle()
+    paris.stop()
+    mta.ctl('add', 'contact', 'far', far)
+    mta.ctl('add', 'list', 'team', 'members=ann,far', '--address', mta.place.user('Team'))
+    mta.ctl('set', 'bob', 'deputy=far')
+    pending = [mta.send(ann, to) for to in ([far], [ann, far], [far, ann], [bob], [mta.place.user('Team')])]
+    mta.ctl('set', 'bob', 'deliver-to-both=true')
+    pending.append(mta.send(ann, [bob]))
+    mta.send(ann, [ann])
+    mta.wait_messages('ann', 5)
+    mta.wait_messages('bob', 1)
+    assert tracked(mta, '--filter', 'outcome:pending') == pending
+
+
 def test_the_default_period_is_mentioned_only_if_it_applies(mta):
     assert '24 hours' in str(mta.run('--brief', 'track', '--to', 'nobody'))
     assert '24 hours' not in str(mta.run('--brief', 'track', '--subject', 'nothing'))

@@ -172,6 +172,23 @@ def test_erasing_follows_a_rename_and_spares_a_namesake(world):
     assert len(mta.ctl('archive', 'list', '--filter', 'direction:received')) == 1
 
 
+def test_erasing_finds_every_spelling_of_an_address(world):
+    mta = world.single()
+    user = mta.place.user
+    addresses = [user('Van Dyke'), f'/CN=Dyke{user("desk")}', f'/RFC-822=dyke(a)example.net{user("gw")}']
+    objects = {mta.place.mailbox('u4711'): {'addresses': addresses}}
+    mta.ctl('apply', '-', text_input=json.dumps({'objects': objects}).encode())
+    for address in *addresses, user('VAN  DYKE'), user('*van dyke'), f'/DD.Common=dyke{user("desk")}':
+        mta.send(user('ann'), [address])
+    mta.send(user('ann'), [user('bob')], 'for somebody else')
+    mta.wait_idle()
+    mta.ctl('leave', 'u4711', '--keep-mail')
+    assert 'dyke' in tracking(mta)
+    mta.ctl('erase', 'u4711')
+    left = tracking(mta)
+    assert 'dyke' not in left and 'u4711' not in left and 'for somebody else' in left
+
+
 def test_erasing_spares_those_who_had_the_address_before_and_after(world):
     mta = world.single()
     desk = mta.place.user('desk')

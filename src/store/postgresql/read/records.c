@@ -63,8 +63,8 @@ static const struct pg_scan statements[] = {
         " WHERE id < $2 ORDER BY id DESC LIMIT $1"}, 1, PAGE, true},
     [SCAN_ARRIVALS] = {{"iii", "SELECT " PG_TRACK ", CASE WHEN $3 = 0 THEN '' ELSE (SELECT CASE"
         " WHEN COUNT(*) = 0 THEN ' ' WHEN COUNT(*) = " SQL_OTHERS_COUNT
-        " OR SUM(length(step)) > " SQL_OTHERS_BYTES " THEN '' ELSE string_agg(step, '') END"
-        " FROM (SELECT action || detail AS step FROM track"
+        " OR SUM(length(step)) > " SQL_OTHERS_BYTES " THEN '' ELSE string_agg(step, '\n') END"
+        " FROM (SELECT " SQL_OTHER_RECORD " AS step FROM track"
         "  WHERE " PG_LOCAL_ID " = substr(a.mts_id, position(';'::BYTEA IN a.mts_id) + 1)"
         "  AND id <> a.id LIMIT " SQL_OTHERS_COUNT ") steps) END, id FROM track a"
         " WHERE id < $2 AND " SQL_IS_ARRIVAL " ORDER BY id DESC LIMIT $1"}, 1, PAGE_OF_ARRIVALS, true},
