@@ -40,8 +40,8 @@ static size_t read_whole_groups(struct slice in, uint8_t *to)
             (base64_values[digits[0]] - 1U) << 18 | (base64_values[digits[1]] - 1U) << 12 |
             (base64_values[digits[2]] - 1U) << 6 | (base64_values[digits[3]] - 1U);
 
-        if (bits >>
-            24) /* Any other character has the value 0, so the subtraction has wrapped around. */
+        /* Any other character has the value 0, so its subtraction has wrapped around. */
+        if (bits >> 24)
             break;
         *to++ = (uint8_t)(bits >> 16);
         *to++ = (uint8_t)(bits >> 8);

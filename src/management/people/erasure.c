@@ -54,7 +54,7 @@ struct erasure {
     /* State of the current batch. */
     struct arena scratch;
     struct store *reader;
-    size_t seen, count;
+    size_t seen, parsed, count;
     int error;
     struct {
         int64_t id, object_id;
@@ -202,9 +202,11 @@ static int find_removal(struct erasure *e)
     return X4_OK;
 }
 
+/* Each parsed record takes time, and memory in e->scratch. */
 static bool is_batch_full(const struct erasure *e)
 {
-    return e->count == CONTROL_ROWS_AT_ONCE || e->seen == SCANNED_AT_ONCE;
+    return e->count == CONTROL_ROWS_AT_ONCE || e->parsed == CONTROL_ROWS_AT_ONCE ||
+           e->seen == SCANNED_AT_ONCE;
 }
 
 static bool select_entry(void *ctx, const struct store_delivery *entry)
@@ -274,6 +276,7 @@ static bool redact_record(void *ctx, const struct store_track *record)
             e->error = X4_ENOMEM;
         e->count++;
     }
+    e->parsed += detail != NULL;
     json_decref(detail);
     e->seen++;
     return !is_batch_full(e);
@@ -286,7 +289,7 @@ static int read_batch(struct store *reader, void *ctx)
     struct slice mailbox = SLICE_LIT(MTA_ARCHIVE);
 
     e->reader = e->revisions.store = reader;
-    e->seen = e->count = 0;
+    e->seen = e->parsed = e->count = 0;
     arena_reset(&e->scratch);
     if (e->stage == FINDING)
         return find_removal(e);

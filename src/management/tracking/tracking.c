@@ -383,13 +383,13 @@ static void cut_recipients(struct search *s, json_t *recipients, size_t most)
 }
 
 /* A list with one line for each message can then show the recipient that the user asked about. With
- * a term about outcomes, another recipient may be the reason why the message is listed. */
+ * a term about outcomes or a bare word, the user may be asking about the other recipients. */
 static void mark_sought(struct search *s, json_t *recipients)
 {
     if (json_array_size(recipients) < 2)
         return;
     for (const struct filter_term *t = s->filter->terms; t; t = t->next) {
-        if (t->field == OUTCOME || t->field == OVERDUE)
+        if (t->field == OUTCOME || t->field == OVERDUE || t->field == FILTER_ANY_FIELD)
             return;
     }
     JSON_FOR(r, recipients) {

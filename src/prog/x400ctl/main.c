@@ -63,7 +63,7 @@ static const struct guess guesses[] = {
     {"create|new", "rule|connector|mailbox|list|contact|alias|gateway", "add",
      .appends_noun = true},
     {"get", NULL, "show"},
-    {"search|grep", NULL, "track --filter"},
+    {"search|grep", NULL, "track"},
     {"bounces", NULL, "track --filter outcome:bounced"},
     {"mailq", NULL, "queue list"},
     {NULL},

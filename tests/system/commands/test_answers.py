@@ -164,7 +164,7 @@ def test_a_guessed_command_leads_to_a_line_that_works(world):
     for typed, correct in (
             ('rule list', 'rules'), ('get', 'show'), ('get --class rule', 'show --class rule'),
             ('get ann', 'show ann'), ('contact list', 'show --class contact'), ('mailq', 'queue list'),
-            ('search nobody', 'track --filter nobody'), ('bounces', 'track --filter outcome:bounced'),
+            ('search --to nobody', 'track --to nobody'), ('bounces', 'track --filter outcome:bounced'),
             ('get connectors', 'connector list'), ('create mailbox cy', 'add mailbox cy'),
             ('mailbox rename cy di', 'rename --class mailbox cy di'),
             ('show rule to-paris', 'show --class rule to-paris'),

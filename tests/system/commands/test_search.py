@@ -129,8 +129,9 @@ def test_a_row_shows_the_recipient_that_was_searched_for(mta):
     mta.send(user('ann'), [user('Zimmer'), user('bob'), user('Team')])
     mta.wait_idle()
     assert 'bob' in row('--to', 'bob') and 'not delivered' not in row('--to', 'bob')
-    for options in ['--from', 'ann'], ['--to', 'team'], ['--filter', 'to:bob outcome:bounced']:
-        assert 'Zimmer' in row(*options) and 'not delivered' in row(*options), options
+    for terms in 'from:ann', 'ann', 'to:team', 'to:bob outcome:bounced':
+        shown = row('--filter', terms)
+        assert 'Zimmer' in shown and 'not delivered' in shown, terms
 
 
 def test_pending_finds_a_message_with_any_queued_recipient(world):

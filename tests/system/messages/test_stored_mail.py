@@ -9,6 +9,7 @@ import pathlib
 import re
 import shlex
 import sqlite3
+import time
 
 import pytest
 
@@ -187,6 +188,17 @@ def test_erasing_finds_every_spelling_of_an_address(world):
     mta.ctl('erase', 'u4711')
     left = tracking(mta)
     assert 'dyke' not in left and 'u4711' not in left and 'for somebody else' in left
+
+
+def test_erasing_reads_many_long_records_that_contain_the_name(world):
+    mta = world.single()
+    recipients = [{'address': mta.place.user(f'bobby{n}')} for n in range(1000)]
+    for _ in range(105):
+        Api(mta).post('/v1/messages', {
+            'originator': mta.place.user('ann'), 'recipients': recipients, 'content-type': 'unidentified',
+            'content': 'MAA=', 'deferred-until-ms': int(time.time() + 3600) * 1000})
+    mta.ctl('leave', 'bob')
+    assert mta.ctl('erase', 'bob')['tracked'] == 0
 
 
 def test_erasing_spares_those_who_had_the_address_before_and_after(world):

@@ -192,7 +192,7 @@ declare namespace Api {
     'report-requested'?: true;
     /**
      * The filter names this recipient. Omitted if the message has only one recipient, or the filter
-     * tests outcomes.
+     * tests outcomes or has a word without a field name.
      */
     matches?: true;
     /** The time at which the report became overdue. */

@@ -53,7 +53,9 @@ const CHIPS = {
 
 function recipients(message: Message) {
   const rest = message.recipients.length + (message['more-recipients'] ?? 0) - NAMES_MOST;
-  const matchesFirst = [...message.recipients].sort((a, b) => Number(!a.matches) - Number(!b.matches));
+  const matchesFirst = [...message.recipients].sort(
+    (a, b) => Number(!a.matches) - Number(!b.matches),
+  );
   return (
     <>
       {matchesFirst.slice(0, NAMES_MOST).map((recipient) => {
@@ -175,8 +177,7 @@ async function exportMessages(q: string, peer: string): Promise<void> {
   const subjects = asksForSubjects(peer);
   // The subject comes last, so that the other columns have the same position for every user.
   const titles = [...head.split(' '), ...(subjects ? ['subject'] : [])];
-  const ask = asker(q, peer, { limit: 1000, subjects });
-  const found = await collect(ask, EXPORTED_MOST, { maxRequests: Infinity });
+  const found = await collect(asker(q, peer, { limit: 1000, subjects }), EXPORTED_MOST);
   exportFound('tracking.csv', found, titles, (m) => {
     const about = [
       iso(m['time-ms']),
