@@ -5,11 +5,11 @@
 
 #include "store/store.h"
 
-/* For the engines' statements. The limits keep a row small if a message has many recipients. */
-#define SQL_IS_ARRIVAL   "action IN ('transfer-in', 'submitted', 'refused', 'report-made')"
-#define SQL_OTHER_RECORD "CASE mts_id WHEN a.mts_id THEN action ELSE '?' || action END || detail"
-#define SQL_OTHERS_COUNT "32"
-#define SQL_OTHERS_BYTES "8192" /* only for PostgreSQL, whose pages hold many rows */
+#define SQL_IS_ARRIVAL "action IN ('transfer-in', 'submitted', 'refused', 'report-made')"
+
+/* An arrival comes with fewer other records than this, because a message with many recipients can
+ * have hundreds of both. */
+enum { STORE_OTHERS_LIMIT = 32 };
 
 struct store_arrival {
     struct store_track record;

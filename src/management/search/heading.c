@@ -235,7 +235,7 @@ bool heading_id_matches(struct search *s, const struct filter_term *term, const 
     if (!h->local)
         return false;
     if (search_text_matches(term, h->local) || search_text_matches(term, h->message_id) ||
-        filter_text(term, bare))
+        (term->whole && filter_text(term, bare)))
         return true;
     for (const struct filter_value *v = term->values; v; v = v->next) {
         const struct id_pattern *p = pattern_of(s, v);

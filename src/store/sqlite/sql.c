@@ -13,8 +13,9 @@
 
 /* The local part of an MTS identifier's text, "EX1.1]", which is often all that people know of it;
  * the whole text if it has no ';'. See store_local_id(). */
-#define LOCAL_ID                                                                                   \
-    "(CASE INSTR(mts_id, ';') WHEN 0 THEN mts_id ELSE SUBSTR(mts_id, INSTR(mts_id, ';') + 1) END)"
+#define LOCAL_ID_OF(id)                                                                            \
+    "(CASE INSTR(" id ", ';') WHEN 0 THEN " id " ELSE SUBSTR(" id ", INSTR(" id ", ';') + 1) END)"
+#define LOCAL_ID LOCAL_ID_OF("mts_id")
 
 /* Warnings and errors: few among many events. */
 #define GRAVE "severity >= 2"

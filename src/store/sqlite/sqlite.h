@@ -200,6 +200,9 @@ int sqlite_get_partial(struct engine *engine, int64_t object_id, struct arena *a
 int sqlite_read_partial(struct engine *engine, int64_t object_id, uint32_t seq, void *to,
                         size_t *got);
 
+/* ---- arrivals.c */
+int sqlite_scan_arrivals(struct conn *c, struct scan *scan);
+
 /* ---- sqlite_read.c: as in store.h */
 int sqlite_scan(struct engine *engine, struct scan *scan);
 int sqlite_read_content(struct engine *engine, int64_t object_id, struct content_span *span);

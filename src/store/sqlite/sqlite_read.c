@@ -131,8 +131,7 @@ int sqlite_scan(struct engine *engine, struct scan *s)
     case SCAN_MAILBOXES: return query_scan(QUERY(c, SQL_SCAN_MAILBOXES, name, AS_INT(s->limit)), s);
     case SCAN_TRACK_AFTER: return query_scan(QUERY(c, SQL_SCAN_TRACK, name, id), s);
     case SCAN_TRACK_BEFORE: return query_scan(QUERY(c, SQL_SCAN_TRACK_BEFORE, id), s);
-    case SCAN_ARRIVALS:
-        return query_scan(QUERY(c, SQL_SCAN_ARRIVALS, AS_INT(s->with_others), id), s);
+    case SCAN_ARRIVALS: return sqlite_scan_arrivals(c, s);
     case SCAN_EVENTS: return query_scan(select_events(c, s->events), s);
     case SCAN_NOTES:
         return query_scan(QUERY(c, s->notes->backward ? SQL_SCAN_NOTES_BACKWARD : SQL_SCAN_NOTES,

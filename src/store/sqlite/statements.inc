@@ -209,12 +209,12 @@ STATEMENT(SQL_GET_DELIVERY, DELIVERIES_WITH(MAILBOX_CONFIRMED) " WHERE id = $1")
 STATEMENT(SQL_SCAN_TRACK,
     "SELECT id, {track} FROM track WHERE " LOCAL_ID " = $1 AND id > $2 ORDER BY id")
 STATEMENT(SQL_SCAN_TRACK_BEFORE, "SELECT id, {track} FROM track WHERE id < $1 ORDER BY id DESC")
-STATEMENT(SQL_SCAN_ARRIVALS, "SELECT id, {track}, CASE WHEN $1 THEN (SELECT CASE COUNT(*)"
-    " WHEN 0 THEN ' ' WHEN " SQL_OTHERS_COUNT " THEN '' ELSE GROUP_CONCAT(step, '\n') END"
-    " FROM (SELECT " SQL_OTHER_RECORD " AS step FROM track"
-    "  WHERE " LOCAL_ID " = SUBSTR(a.mts_id, INSTR(a.mts_id, ';') + 1) AND id <> a.id"
-    "  LIMIT " SQL_OTHERS_COUNT ")) ELSE '' END"
-    " FROM track a WHERE id < $2 AND " SQL_IS_ARRIVAL " ORDER BY id DESC")
+STATEMENT(SQL_SCAN_ARRIVALS,
+    "SELECT id, {track}, '' FROM track WHERE id < $1 AND " SQL_IS_ARRIVAL " ORDER BY id DESC")
+STATEMENT(SQL_SCAN_ARRIVALS_WITH_OTHERS,
+    "SELECT a.id, {track:a.#}, o.mts_id, o.action, o.detail FROM track a LEFT JOIN track o"
+    " ON " LOCAL_ID_OF("o.mts_id") " = SUBSTR(a.mts_id, INSTR(a.mts_id, ';') + 1) AND o.id <> a.id"
+    " WHERE a.id < $1 AND a." SQL_IS_ARRIVAL " ORDER BY a.id DESC")
 STATEMENT(SQL_SCAN_EVENTS_AFTER, EVENTS " WHERE seq > $1 ORDER BY seq")
 STATEMENT(SQL_SCAN_EVENTS_LAST,
     "SELECT * FROM (" EVENTS " ORDER BY seq DESC LIMIT $1) ORDER BY seq")

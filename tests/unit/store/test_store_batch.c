@@ -3,6 +3,8 @@
 #include "fixture.h"
 
 #include "base/limits.h"
+#include "memory_store/engine.h"
+#include "store/arrivals.h"
 #include "store/batch.h"
 #include "store/inspect.h"
 #include "store/txn.h"
@@ -115,6 +117,56 @@ static void tracks_come_by_identifier_over_several_pages(void **state)
         store_scan_tracks(f->store, &(struct store_tracks_wanted){ids, 3, 200}, count_track, &t),
         0);
     assert_true(t.count[0] == 1100 && t.count[1] == 0 && t.count[2] == 1200);
+}
+
+static void put_track(struct store_txn *txn, const char *mts_id, const char *action)
+{
+    store_put_track(txn, &(struct store_track){.mts_id = slice_str(mts_id),
+                                               .action = slice_str(action),
+                                               .detail = SLICE_LIT("{}")});
+}
+
+static void put_arrivals(struct store_txn *txn)
+{
+    static const char *const ids[] = {"[x;a]", "[x;b]", "[x;c]", "[x;d]", "[x;e]", "[x;f]"};
+    static const int others[] = {STORE_OTHERS_LIMIT, 2, STORE_OTHERS_LIMIT - 1, 99, 99, 0};
+
+    for (size_t i = 0; i < sizeof(ids) / sizeof(ids[0]); i++)
+        put_track(txn, ids[i], "transfer-in");
+    for (size_t i = 0; i < sizeof(ids) / sizeof(ids[0]); i++) {
+        for (int n = 0; n < others[i]; n++)
+            put_track(txn, ids[i], "held");
+    }
+    put_track(txn, "[other domain;b]", "delivered");
+}
+
+static bool say_arrival(void *ctx, const struct store_arrival *arrival)
+{
+    int own = 0, foreign = 0;
+
+    if (!arrival->has_all_others)
+        return say(ctx, "%.*s many ", SLICE_ARG(arrival->record.mts_id));
+    for (struct slice rest = arrival->others; rest.len > 0;) {
+        const struct slice line = slice_take_until(&rest, '\n');
+
+        own += slice_eq(line, SLICE_LIT("held{}"));
+        foreign += slice_eq(line, SLICE_LIT("?delivered{}"));
+    }
+    return say(ctx, "%.*s %d+%d ", SLICE_ARG(arrival->record.mts_id), own, foreign);
+}
+
+static void arrivals_come_with_a_limited_number_of_other_records(void **state)
+{
+    struct fixture *f = *state;
+    struct told all = {.count = 0}, two = {.stop_after = 2};
+
+    COMMIT_OK(f, put_arrivals(txn));
+    assert_int_equal(store_scan_arrivals(f->store, INT64_MAX, true, say_arrival, &two), X4_OK);
+    assert_int_equal(store_scan_arrivals(f->store, INT64_MAX, true, say_arrival, &all), X4_OK);
+    assert_true(two.count == 2 && all.count == 6);
+    if (f->params.engine != &engine_memory) /* That engine never supplies the other records. */
+        assert_string_equal(all.text,
+                            "[x;f] 0+0 [x;e] many [x;d] many [x;c] 31+0 [x;b] 2+1 [x;a] many ");
 }
 
 static void put_entries(struct store_txn *txn)
@@ -232,6 +284,7 @@ int main(void)
     static const struct CMUnitTest tests[] = {
         CASE(rows_come_in_the_order_of_the_request),
         CASE(tracks_come_by_identifier_over_several_pages),
+        CASE(arrivals_come_with_a_limited_number_of_other_records),
         CASE(mailboxes_are_counted_in_steps_of_any_size),
         CASE(all_deliveries_come_over_several_pages_of_names),
         CASE(notes_come_from_either_end_of_each_range),

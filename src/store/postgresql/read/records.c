@@ -61,12 +61,14 @@ static const struct pg_scan statements[] = {
         " = $3 AND id + 0 > $2 ORDER BY id + 0 LIMIT $1"}, 1, PAGE},
     [SCAN_TRACK_BEFORE] = {{"ii", "SELECT " PG_TRACK ", id FROM track"
         " WHERE id < $2 ORDER BY id DESC LIMIT $1"}, 1, PAGE, true},
+    /* $3 limits the number of other records. Their size is limited too, because a page holds many
+     * rows. */
     [SCAN_ARRIVALS] = {{"iii", "SELECT " PG_TRACK ", CASE WHEN $3 = 0 THEN '' ELSE (SELECT CASE"
-        " WHEN COUNT(*) = 0 THEN ' ' WHEN COUNT(*) = " SQL_OTHERS_COUNT
-        " OR SUM(length(step)) > " SQL_OTHERS_BYTES " THEN '' ELSE string_agg(step, '\n') END"
-        " FROM (SELECT " SQL_OTHER_RECORD " AS step FROM track"
+        " WHEN COUNT(*) = 0 THEN ' ' WHEN COUNT(*) = $3 OR SUM(length(step)) > 8192 THEN ''"
+        " ELSE string_agg(step, '\n') END FROM (SELECT"
+        "  CASE mts_id WHEN a.mts_id THEN action ELSE '?' || action END || detail AS step FROM track"
         "  WHERE " PG_LOCAL_ID " = substr(a.mts_id, position(';'::BYTEA IN a.mts_id) + 1)"
-        "  AND id <> a.id LIMIT " SQL_OTHERS_COUNT ") steps) END, id FROM track a"
+        "  AND id <> a.id LIMIT $3) steps) END, id FROM track a"
         " WHERE id < $2 AND " SQL_IS_ARRIVAL " ORDER BY id DESC LIMIT $1"}, 1, PAGE_OF_ARRIVALS, true},
     /* The configuration is not read in pages, because a change between two pages would mix two
      * versions. */
@@ -128,7 +130,9 @@ static struct pg_cursor select_rows(struct engine *engine, const struct scan *s)
     const struct store_page *page = s->page;
 
     switch (s->kind) {
-    case SCAN_ARRIVALS: return pg_cursor(engine, sql, PG_VALUES({s->id}, {s->with_others}));
+    case SCAN_ARRIVALS:
+        return pg_cursor(engine, sql,
+                         PG_VALUES({s->id}, {s->with_others ? STORE_OTHERS_LIMIT : 0}));
     case SCAN_EVENTS: return select_events(engine, s->events);
     case SCAN_NOTES: return select_notes(engine, s->notes);
     case SCAN_MAILBOXES: return pg_cursor(engine, sql, PG_VALUES({.b = s->name}, {s->limit}));
