@@ -357,29 +357,39 @@ static bool is_sought(struct search *s, const json_t *recipient)
     return false;
 }
 
+static const char *status_of(const json_t *recipient)
+{
+    return x4_json_int(recipient, "overdue-ms") ? "overdue" : x4_json_text(recipient, "outcome");
+}
+
 /* Cuts a long list of recipients from its end, but keeps those that the filter names in up to half
- * of the places. The first recipient with each outcome is kept too, so that no bounce is hidden. */
+ * of the places. So that no bounce or overdue report is hidden, the first recipient with each
+ * status is kept too, both among the named recipients and among the others. */
 static void cut_recipients(struct search *s, json_t *recipients, size_t most)
 {
-    json_t *first_with = json_array_size(recipients) > most ? json_object() : NULL;
-    size_t sought = 0;
+    json_t *first_named = json_object(), *first_other = json_object();
+    size_t named = 0;
 
-    for (size_t i = json_array_size(recipients); first_with && i-- > 0;) {
+    for (size_t i = json_array_size(recipients); i-- > 0;) {
         json_t *recipient = json_array_get(recipients, i);
 
-        json_object_set(first_with, x4_json_text(recipient, "outcome"), recipient);
+        json_object_set(is_sought(s, recipient) ? first_named : first_other, status_of(recipient),
+                        recipient);
     }
     for (size_t i = json_array_size(recipients); json_array_size(recipients) > most && i-- > 0;) {
         const json_t *recipient = json_array_get(recipients, i);
+        const bool is_named = is_sought(s, recipient);
 
-        if (json_object_get(first_with, x4_json_text(recipient, "outcome")) == recipient)
+        if (json_object_get(is_named ? first_named : first_other, status_of(recipient)) ==
+            recipient)
             continue;
-        if (sought < most / 2 && is_sought(s, recipient))
-            sought++;
+        if (is_named && named < most / 2)
+            named++;
         else
             json_array_remove(recipients, i);
     }
-    json_decref(first_with);
+    json_decref(first_named);
+    json_decref(first_other);
 }
 
 /* A list with one line for each message can then show the recipient that the user asked about. With
@@ -416,9 +426,10 @@ static bool show(struct search *s, void *ctx)
     const size_t most = tracking_of(s)->recipients_limit;
     const size_t count = json_array_size(m->recipients);
 
-    if (count > most)
+    if (count > most) {
         json_object_set_new(m->json, "more-recipients", json_integer((json_int_t)(count - most)));
-    cut_recipients(s, m->recipients, most);
+        cut_recipients(s, m->recipients, most);
+    }
     add_causes(m->recipients);
     mark_sought(s, m->recipients);
     if (!tracking_of(s)->shows_private_members)

@@ -120,6 +120,17 @@ def test_a_bounce_is_shown_among_more_recipients_than_are_listed(mta):
     assert [r['outcome'] for r in message['recipients']] == ['delivered'] * 999 + ['not-delivered']
 
 
+def test_a_bounce_of_the_sought_recipients_is_shown_after_another_bounce(mta):
+    user = mta.place.user
+    addresses = [f'/OU=Beta{user(f"u{n}")}' for n in range(1600)]
+    objects = {mta.place.mailbox(f'u{n}'): {'addresses': [address]} for n, address in enumerate(addresses)}
+    mta.ctl('apply', '-', text_input=json.dumps({'objects': objects}).encode())
+    mta.send(user('ann'), [user('Nobody'), *addresses[:1050], f'/OU=Beta{user("Gone")}', *addresses[1050:]])
+    mta.wait_idle()
+    row = mta.run('--brief', 'track', '--to', 'OU=Beta')[1]
+    assert 'Gone' in row and 'not delivered' in row
+
+
 def test_a_row_shows_the_recipient_that_was_searched_for(mta):
     def row(*options):
         return mta.run('--brief', 'track', *options)[1]
