@@ -35,6 +35,9 @@ def fixture_slow_mta(tmp_path):
                 self.wfile.write(b'HTTP/1.0 200 OK\r\nContent-Type: application/json\r\n\r\n'
                                  + json.dumps(page).encode())
 
+        def do_POST(self):
+            server.may_finish.wait(HANGS)
+
     with socketserver.ThreadingUnixStreamServer(str(tmp_path / 'control'), Pages) as server:
         server.is_searching, server.may_finish = threading.Event(), threading.Event()
         threading.Thread(target=server.serve_forever, args=[0.01], daemon=True).start()
@@ -75,6 +78,16 @@ def test_progress_is_shown_only_at_a_terminal_and_then_erased(slow_mta):
     assert b'Searching' not in b''.join(piped.communicate(timeout=HANGS))
 
 
+def test_the_search_for_an_erasure_shows_progress(slow_mta):
+    master, slave = pty.openpty()
+    with open(master, 'rb', buffering=0) as terminal, open(slave, 'wb') as output:
+        search = subprocess.Popen([X400CTL, '--socket', slow_mta.server_address, 'erase', 'ann', '--dry-run'],
+                                  stdout=output, stderr=output)
+        read_until(terminal, 'Ctrl-C to cancel')
+        search.send_signal(signal.SIGINT)
+        assert search.wait(HANGS) == -signal.SIGINT
+
+
 # Each statement doubles a table with rows that have the given time.
 DOUBLING = {
     '/v1/track/search': 'INSERT INTO track (time_ms, mts_id, action, detail)'
@@ -91,11 +104,12 @@ DOUBLING = {
 def test_a_page_that_ends_early_says_how_far_back_it_has_searched(world, path):
     mta = world.single()
     mta.ctl('set', mta.ctl('status')['server'], 'archive=true')
-    mta.send(mta.place.user('bob'), [mta.place.user('ann')])
+    for _ in range(3):  # With a power of two, the page could end exactly at an original row.
+        mta.send(mta.place.user('bob'), [mta.place.user('ann')])
     page = Api(mta).get(path, filter='nobody')
     assert page['next'] is None and 'reached-ms' not in page
     an_hour_ago = int(time.time() - 3600) * 1000
-    for doublings in 13, 1, 1, 1, 1, 1, 1, 1:
+    for doublings in 12, 1, 1, 1, 1, 1, 1, 1:
         mta.stop()
         with contextlib.closing(sqlite3.connect(mta.store / 'store.db')) as db, db:
             db.executemany(DOUBLING[path], [[an_hour_ago]] * doublings)

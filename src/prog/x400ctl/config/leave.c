@@ -135,6 +135,8 @@ static int send_erase(struct ctl *ctl, bool dry_run)
         request_begin(ctl, "POST", "/v1/people/erase%s", dry_run ? "?dry-run=1" : "");
 
     r.patience_s = 0;
+    if (dry_run) /* Only a search can be cancelled without consequences. */
+        progress_begin(&r.progress);
     request_add_option(&r, "revision");
     request_set_json(&r, json_pack("{s:s}", "name", ctl->args.word[0]));
     if (request_print(&r, NULL) && !ctl->json) {
