@@ -68,17 +68,17 @@ def test_all_nodes_avoid_a_circuit_on_probation(cold):
             x.gateway.wait_event(CHANNEL_UP, count)
             wait_for(lambda: x.centre.connection, 'the centre is connected').shutdown(socket.SHUT_RDWR)
 
-        def expect_route(centre, is_on_probation):
+        def expect_route(centre, connector):
             for node in lab.nodes:
-                wait_for(lambda: ('avoided' in str(node.ask('route', 'BAAAZPZX'))) == is_on_probation,
+                wait_for(lambda: node.ask('route', 'BAAAZPZX')['chosen'].endswith(f'/cn={connector}'),
                          'the node knows the state of the circuit', every=0.5)
                 node.ask('send', '--from', 'IUTAMHAA', '--to', 'BAAAZPZX', '--ats', 'FF', '--text', 'PLAN')
                 assert centre.texts() == ['PLAN']
 
-        expect_route(spare_centre, True)
+        expect_route(spare_centre, 'to G2')
         x.mta.ask('aftn', 'write', '--text', 'SVC TEST', '--gateway', 'G1')
         assert x.centre.texts() == ['SVC TEST']
-        expect_route(x.centre, False)
+        expect_route(x.centre, 'to G1')
 
 
 def set_up(lab, folder, *options):
