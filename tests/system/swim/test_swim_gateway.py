@@ -70,12 +70,26 @@ def test_each_target_gets_its_own_recipients(swim):
     x.nothing_more()
 
 
-def test_a_report_from_the_amhs_becomes_a_notice(swim):
+def report_with_domain(x, received, admd):
+    assert b'ICAO' in received.identifier
+    received.identifier = received.identifier.replace(b'ICAO', admd, 1)
+    x.tester.report(received, UNKNOWN_NAME)
+
+
+@pytest.mark.parametrize('admd', [b'ICAO', b'icao'])
+def test_a_report_from_the_amhs_becomes_a_notice(swim, admd):
     x, message = swim(), inward('TEST')
-    x.tester.report(to_amhs(x, message).received, UNKNOWN_NAME)
+    report_with_domain(x, to_amhs(x, message).received, admd)
     check_notice(x, *x.logged(), message.id)
     assert [(entry['action'], entry['recipients']) for entry in x.gateway.traffic('--find', message.id)] == [
         ('converted', 'AAAAMHAA'), ('non-delivery report', 'AAAAMHAA')]
+    x.nothing_more()
+
+
+def test_a_report_on_the_same_local_identifier_of_another_domain_has_no_subject(swim):
+    x = swim()
+    report_with_domain(x, to_amhs(x, inward('TEST')).received, b'ELSE')
+    check_notice(x, *x.logged(), 'has no record')
     x.nothing_more()
 
 

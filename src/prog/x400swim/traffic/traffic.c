@@ -6,10 +6,13 @@
 #include "gateway/settings/api.h"
 #include "gateway/state/expiry_clock.h"
 #include "gateway/state/sql.h"
+#include "mts/common.h"
+#include "mts/report_match.h"
 
 #include <sys/statvfs.h>
 
-/* The octets are the last columns, so that SQLite need not read them for a listing. */
+/* The octets are the last columns, so that SQLite need not read them for a listing. Only earlier
+ * releases use the index traffic_mts_id. */
 static const char tables[] = EDITIONS_SCHEMA
     "CREATE TABLE traffic (number INTEGER PRIMARY KEY AUTOINCREMENT, time_ms INT NOT NULL,\n"
     " direction INT NOT NULL, -- 0 to SWIM, 1 to the AMHS\n"
@@ -117,17 +120,43 @@ int traffic_find_previous(struct state *s, const char *message_id, int64_t befor
                      arena, SQL_INTO(SQL_VAR(out->number), SQL_BLOB(out->amqp)));
 }
 
+/* A refused message has empty identifiers, and cannot be a subject. */
+static int find_by_ipm_id(struct state *s, const char *ipm_id, struct arena *arena,
+                          struct traffic_entry *out)
+{
+    return state_row(s,
+                     SQL("SELECT " SUMMARY_COLUMNS " FROM traffic"
+                         " WHERE direction = 1 AND ipm_id = nullif(?, '')",
+                         SQL_VAR(ipm_id)),
+                     arena, SQL_INTO(SUMMARY_MEMBERS(out)));
+}
+
+/* Another MTA may spell the identifier's domain differently, so the printed identifier is no key.
+ * Its local part is the gateway's name, a dot and the IPM identifier (mtcu_identifier()). */
+static int find_by_mts_id(struct state *s, struct slice mts_id, struct arena *arena,
+                          struct traffic_entry *out)
+{
+    struct mts_identifier id;
+    const char *ipm_id;
+    int error = mts_identifier_parse(mts_id, arena, &id);
+
+    if (error)
+        return error == X4_ENOMEM ? error : X4_ENOTFOUND;
+    slice_take_until(&id.local, '.');
+    if (!id.local.len)
+        return X4_ENOTFOUND;
+    ipm_id = arena_str(arena, id.local);
+    error = ipm_id ? find_by_ipm_id(s, ipm_id, arena, out) : X4_ENOMEM;
+    if (error)
+        return error;
+    return mts_is_same_message(mts_id, slice_str(out->mts_id)) ? X4_OK : X4_ENOTFOUND;
+}
+
 int traffic_find_subject(struct state *s, const char *mts_id, const char *ipm_id,
                          struct arena *arena, struct traffic_entry *out)
 {
-    /* A refused message has empty identifiers, and cannot be a subject. */
-    return state_row(s,
-                     SQL("SELECT " SUMMARY_COLUMNS " FROM traffic"
-                         " WHERE direction = 1 AND mts_id = nullif(?, '') UNION ALL"
-                         " SELECT " SUMMARY_COLUMNS " FROM traffic"
-                         " WHERE direction = 1 AND ipm_id = nullif(?, '')",
-                         SQL_VAR(mts_id), SQL_VAR(ipm_id)),
-                     arena, SQL_INTO(SUMMARY_MEMBERS(out)));
+    return mts_id ? find_by_mts_id(s, slice_str(mts_id), arena, out)
+                  : find_by_ipm_id(s, ipm_id, arena, out);
 }
 
 int traffic_next(struct state *s, struct traffic_search *search, struct arena *arena,
