@@ -261,17 +261,19 @@ static json_t *part_json(struct reader *r, const struct ipm_opened *c, size_t i,
     const struct ipm_opened_part *part = &c->parts[i];
     struct ipm_view view = ipm_view_part(c, i, &r->arena);
     const char *path = arena_printf(&r->arena, "%s%s%zu", above, *above ? "." : "", i + 1);
+    const char *problem = ipm_warning(part, &r->arena);
     struct ipm_source download;
     json_t *out = NULL;
 
+    if (!problem)
+        problem = ipm_recoding_warning(part, &r->arena);
     if (i == 0 && ats->header_len)
         r->shortened |= ats_text(c, ats, &r->arena, &view.part.data) != X4_OK;
     if (path && ipm_extract(part, IPM_EXTRACT_USUAL, &r->arena, &download) == X4_OK)
         out = json_pack("{s:s, s:s, s:s, s:I, s:o*, s:s*, s:s*, s:o*}", "path", path, "type",
                         part->about.type, "name", ipm_file_name(part, i, &r->arena), "length",
                         (json_int_t)download.len, "text", part_text_json(r, &view), "note",
-                        view.note, "problem", ipm_warning(part, &r->arena), "forwarded",
-                        forwarded_json(r, part, path));
+                        view.note, "problem", problem, "forwarded", forwarded_json(r, part, path));
     json_object_set_new(out, "charset", charset_json(r, part));
     json_object_set_new(out, "security-label", ua_marking(ipm_part_marking(part)));
     r->shortened |= !out;

@@ -176,6 +176,24 @@ int ipm_extract(const struct ipm_opened_part *part, enum ipm_extraction how, str
     return X4_OK;
 }
 
+const char *ipm_recoding_warning(const struct ipm_opened_part *part, struct arena *arena)
+{
+    struct ipm_declared_encoding declared;
+    struct ipm_verbatim kept;
+    enum charset decoded;
+
+    if (part->about.kind != IPM_PART_TEXT || text_is_doubtful(&part->reading))
+        return NULL;
+    if (ipm_declared_encoding(&part->undecoded, &declared) || !declared.is_xml)
+        return NULL;
+    if (declared.set == CHARSET_UTF8 || find_xml(part, arena, &kept) != X4_ENOTFOUND)
+        return NULL;
+    if (ipm_verbatim_set(&part->data, &decoded) || decoded == CHARSET_ASCII)
+        return NULL;
+    return "it is saved in UTF-8, but its XML declaration names another encoding; change the "
+           "declaration to UTF-8 before you parse it";
+}
+
 int ipm_extract_verbatim(const struct ipm_opened_part *part, struct arena *arena,
                          struct ipm_verbatim *out)
 {

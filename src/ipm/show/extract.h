@@ -31,6 +31,9 @@ enum ipm_extraction {
  * unsupported part, returns enough of the encoding for another program to interpret it. */
 int ipm_extract(const struct ipm_opened_part *part, enum ipm_extraction how, struct arena *arena,
                 struct ipm_source *out);
+/* Returns a one-line warning if IPM_EXTRACT_USUAL converts an XML document to UTF-8 although it
+ * declares another encoding, and otherwise NULL. */
+const char *ipm_recoding_warning(const struct ipm_opened_part *part, struct arena *arena);
 /* Like ipm_extract(), for applications that need the sender's exact octets: text keeps its
  * character set and line endings. For parts other than text, out->charset is NULL. */
 int ipm_extract_verbatim(const struct ipm_opened_part *part, struct arena *arena,

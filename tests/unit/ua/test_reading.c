@@ -32,24 +32,36 @@ static void a_forwarded_file_is_found_by_its_path(void **state)
         assert_int_equal(ua_extract(content, wrong[i], false, &arena, &download), X4_ENOTFOUND);
 }
 
-static void expect_download_in_utf8(const char *utf8, enum charset sent_in)
+static void expect_download_in_utf8(const char *utf8, enum charset sent_in, bool has_problem)
 {
     const struct ipm_new_part part = {IPM_PART_TEXT, slice_str(utf8), .sets = 1u << sent_in};
     const struct ipm_message message = {.this_ipm.local = "1", .parts = &part, .part_count = 1};
     struct ipm_written written;
     struct ua_download download;
+    json_t *reading;
 
     assert_int_equal(ipm_write(&message, &arena, &written), X4_OK);
     assert_int_equal(ua_extract(all_of(&written.content), "1", false, &arena, &download), X4_OK);
     assert_same(all_of(&download.data.octets), slice_str(utf8));
+    reading = ua_reading(all_of(&written.content), NOW_MS);
+    assert_int_equal(
+        json_object_get(json_array_get(json_object_get(reading, "parts"), 0), "problem") != NULL,
+        has_problem);
+    json_decref(reading);
 }
 
 static void xml_that_was_recoded_as_text_is_downloaded_in_utf8(void **state)
 {
     (void)state;
-    expect_download_in_utf8("<?xml version='1.0' encoding='utf-8'?><a>ü</a>", CHARSET_8859_1);
-    expect_download_in_utf8("<?xml version='1.0' encoding='utf-16'?><a>ü</a>", CHARSET_8859_1);
-    expect_download_in_utf8("<?xml version='1.0' encoding='iso-8859-1'?><a>ü</a>", CHARSET_T61);
+    expect_download_in_utf8("<?xml version='1.0' encoding='utf-8'?><a>ü</a>", CHARSET_8859_1,
+                            false);
+    expect_download_in_utf8("<?xml version='1.0' encoding='utf-16'?><a>ü</a>", CHARSET_8859_1,
+                            true);
+    expect_download_in_utf8("<?xml version='1.0' encoding='iso-8859-1'?><a>ü</a>", CHARSET_T61,
+                            true);
+    expect_download_in_utf8("<?xml version='1.0' encoding='iso-8859-1'?><a>u</a>", CHARSET_T61,
+                            false);
+    expect_download_in_utf8("<a>ü</a>", CHARSET_T61, false);
 }
 
 static void any_content_gives_a_reading(void **state)

@@ -189,7 +189,7 @@ static int write_part(const struct args *args, struct slice content, struct aren
     struct ua_part found = {0};
     struct ipm_source octets;
     struct ipm_opened message;
-    const char *warning;
+    const char *warning, *recoding;
     int error = ipm_open_slice(content, arena, &message);
 
     if (error)
@@ -202,8 +202,11 @@ static int write_part(const struct args *args, struct slice content, struct aren
     if (error)
         return complain(EXIT_REFUSED, "body part %s: %s", number, x4_strerror(error));
     warning = ipm_warning(found.part, arena);
+    recoding = how == IPM_EXTRACT_USUAL ? ipm_recoding_warning(found.part, arena) : NULL;
     if (warning)
         complain(0, "body part %s is exported without conversion: %s", number, warning);
+    else if (recoding)
+        complain(0, "warning: body part %s: %s", number, recoding);
     else if (ipm_file_charset(found.part).len)
         complain(0, "body part %s is exported without conversion: its character set is %.*s",
                  number, SLICE_ARG(ipm_file_charset(found.part)));
