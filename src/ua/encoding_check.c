@@ -102,6 +102,13 @@ struct ua_encoding_check ua_check_text_encoding(struct slice utf8)
     return check;
 }
 
+bool ua_is_recodable_xml(struct slice utf8)
+{
+    struct ua_encoding_check check;
+
+    return begin_check(utf8, &check) && check.declared.is_xml;
+}
+
 struct ua_encoding_check ua_check_file_encoding(struct slice octets)
 {
     static const char lacks[] = "which does not allow", replace[] = "replace that character";

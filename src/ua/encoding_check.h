@@ -13,5 +13,10 @@ struct ua_encoding_check {
 struct ua_encoding_check ua_check_text_encoding(struct slice utf8);
 /* For a file whose bytes are sent unchanged. */
 struct ua_encoding_check ua_check_file_encoding(struct slice octets);
+/* Returns true if a connector's conversion could make this text contradict its XML declaration.
+ * Connectors do not recode EDI interchanges. */
+bool ua_is_recodable_xml(struct slice utf8);
+#define UA_RECODABLE_XML                                                                           \
+    "XML with non-ASCII characters, which a connector may convert to another encoding"
 /* Returns true if the text has ESC, SO or SI, which switch the character set in general text. */
 bool ua_has_set_switch(struct slice text);

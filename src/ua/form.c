@@ -288,6 +288,8 @@ static struct ipm_new_part read_text(struct ua_form *f, struct slice text)
 
     if (*check.problem)
         add_warning(f, "the text %s", check.problem);
+    else if (ua_is_recodable_xml(text))
+        add_warning(f, "the text is " UA_RECODABLE_XML "; to prevent that, attach it with send-as");
     return ua_text_part(text, UA_TYPED);
 }
 

@@ -96,9 +96,10 @@ def test_a_text_has_its_declared_encoding_or_gets_a_warning(ann):
             (EDIFACT.format('UNOW', 'Müller'), 'utf-8', None),
             (EDIFACT.format('UNOC', 'Müller 8–12'), 'utf-8', "'–' (U+2013)"),
             (EDIFACT.format('UNOA', 'MÜLLER'), 'utf-8', 'U+00DC'),
-            (XML.format('utf-8', 'Zürich'), 'utf-8', None),
-            ("<?xml version='1.0'?><a encoding='x'>ü</a>", 'utf-8', None),
-            (XML.format('iso-8859-15', 'Zürich €'), 'iso8859-15', None),
+            (XML.format('utf-8', 'Bern'), 'utf-8', None),
+            (XML.format('utf-8', 'Zürich'), 'utf-8', 'send-as'),
+            ("<?xml version='1.0'?><a encoding='x'>ü</a>", 'utf-8', 'send-as'),
+            (XML.format('iso-8859-15', 'Zürich €'), 'iso8859-15', 'send-as'),
             (XML.format('ISO-8859-1', 'Zürich €'), 'utf-8', 'U+20AC'),
             (XML.format('windows-1252', 'Zürich'), 'utf-8', 'U+00FC'),
             (XML.format('utf-16', 'Bern'), 'utf-8', 'UTF-16')):
@@ -112,6 +113,21 @@ def test_a_text_has_its_declared_encoding_or_gets_a_warning(ann):
     assert ann.get(url, path=1) == ann.get(url, path=1, exact='false') == 'Zürich'.encode()
     assert ann.ask('GET', url, path=1, exact='yes').body['where'] == 'exact'
     assert take_file(ann)[0] == 'Zürich'.encode('latin-1')
+
+
+def test_x400ctl_warns_of_xml_that_may_be_recoded(world, tmp_path):
+    def complaint(*options):
+        status, _, said = mta.run('send', '--from', 'ann', '--to', 'bob', *options)
+        assert status == 0
+        return said
+
+    mta, text = world.single(), XML.format('UTF-8', 'Zürich')
+    (tmp_path / 'a.xml').write_text(text, encoding='utf-8')
+    for options in ['--text', text], ['--text-file', tmp_path / 'a.xml']:
+        assert 'add --no-conversion' in complaint(*options)
+        assert 'warning' not in complaint(*options, '--no-conversion')
+    for harmless in XML.format('UTF-8', 'Bern'), 'Zürich', EDIFACT.format('UNOC', 'Müller'):
+        assert 'warning' not in complaint('--text', harmless)
 
 
 def test_attachments_that_cannot_be_sent_as_requested(ann):
