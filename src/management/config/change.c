@@ -434,6 +434,7 @@ static int read_later_edits(struct store *reader, void *ctx)
 static void warn_of_impact(void *ctx)
 {
     struct change *ch = ctx;
+    const json_t *remarks;
 
     if (!ch->abandoned && !later_edits_are_read(&ch->later_edits)) {
         task_read(ch, read_later_edits, warn_of_impact);
@@ -447,6 +448,9 @@ static void warn_of_impact(void *ctx)
     }
     JSON_FOR(warning, ch->impact)
         json_array_append(ch->warnings, json_object_get(warning, "text"));
+    remarks = task_keep(ch, impact_remarks_json(ch->prepared->impact));
+    JSON_FOR(remark, remarks)
+        json_array_append(ch->warnings, json_object_get(remark, "text"));
     if (ch->if_no_impact && !ch->dry_run && json_array_size(ch->impact) > 0)
         ch->dry_run = ch->is_withheld = true;
     warn_of_files(ch);

@@ -427,7 +427,14 @@ static json_t *summarize_excess(const struct impact *h, int kind, json_t *warnin
         json_sprintf("%zu more %s, beginning with %s", count, kinds[kind].rest, conf_dn_leaf(dn)));
 }
 
-json_t *impact_json(const struct impact *h)
+/* A sync withholds every entry with a warning that needs confirmation. A member that partners
+ * cannot reach must still be added, or it would lose the list's local mail too. */
+static bool needs_confirmation(const struct impact *h, int kind)
+{
+    return !h->is_sync || kind != IMPACT_PARTNERS_BLOCKED;
+}
+
+static json_t *list_warnings(const struct impact *h, bool are_to_confirm)
 {
     json_t *all = json_array();
 
@@ -436,6 +443,8 @@ json_t *impact_json(const struct impact *h)
         return NULL;
     }
     for (int kind = 0; kind < IMPACT_KINDS; kind++) {
+        if (needs_confirmation(h, kind) != are_to_confirm)
+            continue;
         JSON_FOR_AT(i, warning, h->warnings[kind]) {
             const bool is_summary = i == WARNINGS_LISTED && h->unlisted[kind] > 0;
             json_t *entry = is_summary ? summarize_excess(h, kind, warning) : json_incref(warning);
@@ -447,6 +456,16 @@ json_t *impact_json(const struct impact *h)
         }
     }
     return all;
+}
+
+json_t *impact_json(const struct impact *h)
+{
+    return list_warnings(h, true);
+}
+
+json_t *impact_remarks_json(const struct impact *h)
+{
+    return list_warnings(h, false);
 }
 
 json_t *impact_routing_json(const struct impact *h)

@@ -122,6 +122,8 @@ static bool check_loop(struct forwarding *p, struct mta_route_question question)
     const struct conf_rule *rule;
     struct or_address target;
 
+    if (h->is_sync) /* This kind of warning would withhold the entry. */
+        return false;
     if (!rules || !rules->may_redirect || p->holder->class_->id == CONF_LIST)
         return false;
     if (or_address_parse(slice_str(p->target), &p->arena, &target, NULL))
@@ -217,7 +219,7 @@ void impact_check_partner_mail(struct impact *h, const struct impact_value *valu
     const bool is_contact = holder->class_->id == CONF_CONTACT;
     struct forwarding p = {h, holder};
 
-    if (h->is_sync || h->followed_recipients >= FOLLOWED_MAX || accepts_everybody(h, local))
+    if (h->followed_recipients >= FOLLOWED_MAX || accepts_everybody(h, local))
         return;
     p.target = is_contact ? conf_recipient_address(holder)
                           : conf_party_address(h->after->directory, holder, value->text);

@@ -80,6 +80,19 @@ def test_a_member_whose_mail_stays_in_exchange_joins_a_list_without_a_warning(wo
     assert warning['kind'] == 'leads-nowhere'
 
 
+def test_a_member_that_partners_cannot_reach_is_added_with_a_warning(world, slapd):
+    london, _ = world.pair()
+    site = Site(london, slapd)
+    slapd.add(person('cy'), person('di'), group('staff', 'uid=cy'))
+    assert site.sync()['withheld'] == []
+    london.ctl('set', 'di', 'accept-from=cy')
+    slapd.set('cn=staff', 'member', 'uid=cy,o=example', 'uid=di,o=example')
+    status, shown, complaint = london.run('sync', site.file)
+    assert status == 0 and 'accept-from or reject-from of the mailbox di' in shown + complaint
+    assert site['staff']['members'] == ['cy', 'di'] and 'corp' not in site.attention()
+    assert not london.ctl('sync', site.file).get('warnings')
+
+
 def test_very_many_warnings_do_not_hold_up_a_leaver_or_a_joiner(world, slapd):
     site = Site(world.single(), slapd)
     slapd.add(person('leaver'), person('stays'))
