@@ -496,6 +496,31 @@ static void the_last_node_can_correct_the_time(void **state)
     trio_free(&t);
 }
 
+/* The row from before the crash is still live when the node starts again. */
+static void the_clock_of_a_restarted_node_counts_once(void **state)
+{
+    const struct pair_options options = {.a_connector = "", .a_stack = "freebind: true"};
+    struct trio *t = trio_of("", CALLS(VIRTUAL));
+    struct io *io = sim_host(t->net, "10.0.1.4");
+
+    (void)state;
+    trio_kill(t, 2);
+    trio_advance(t, 2 * STORE_DEAD_MS);
+    sim_host_clock(t->node[1].io, DAY_MS);
+    trio_advance(t, 5 * SECOND_MS);
+    trio_kill(t, 1);
+    sim_host_clock(io, DAY_MS);
+    site_join(&t->node[1], "10.0.1.2", io, memory_database_engine(t->db), &options);
+    for (int64_t ms = 0; ms < 2 * STORE_DEAD_MS; ms += 100) {
+        trio_advance(t, 100);
+        assert_int_equal(mta_node_state(t->node[0].mta), MTA_NODE_READY);
+        assert_true_time(t, 0);
+        assert_true_time(t, 1);
+    }
+    assert_int_equal(mta_node_state(t->node[1].mta), MTA_NODE_WRONG_CLOCK);
+    trio_free(&t);
+}
+
 static int64_t a_day_ahead(void *trio)
 {
     return mta_wall(((struct trio *)trio)->paris.mta) + DAY_MS;
@@ -750,6 +775,7 @@ int main(void)
         cmocka_unit_test(a_node_with_a_wrong_clock_uses_the_cluster_time),
         cmocka_unit_test(the_last_node_works_but_cannot_change_the_time),
         cmocka_unit_test(the_last_node_can_correct_the_time),
+        cmocka_unit_test(the_clock_of_a_restarted_node_counts_once),
         cmocka_unit_test(dead_nodes_do_not_confirm_the_clock_of_a_new_database_server),
         cmocka_unit_test(a_pause_holds_on_all_nodes),
         cmocka_unit_test(a_pause_follows_a_rename_on_all_nodes),
