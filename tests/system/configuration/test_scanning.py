@@ -46,6 +46,12 @@ def forwarded(content):
     return ipm(tlv(0xa9, tlv(0x31), b'\x30' + content[1:]))
 
 
+def forwarded_often(content, times):
+    for _ in range(times):
+        content = forwarded(content)
+    return content
+
+
 def non_receipt(*returned):
     fields = [integer(0, 0x80), integer(0, 0x81), *(b'\xa3' + content[1:] for content in returned)]
     return tlv(0xa1, tlv(0x6b, printable('ipm-1')), tlv(0xa0, tlv(0xa0, *fields)))
@@ -110,6 +116,13 @@ def test_a_complete_export_has_the_exact_bytes_of_parts_that_the_conversion_chan
     assert exported(attached(BY_HASH)).count(BY_HASH) == 1
 
 
+def test_a_complete_export_has_as_many_nested_messages_as_an_ordinary_one(s):
+    hold(s, forwarded_often(attached(BY_HASH), 16))
+    assert BY_HASH in parts(export(s.mta, '--complete')[1])
+    hold(s, forwarded_often(attached(BY_HASH), 17))
+    assert 'cannot be converted' in export(s.mta, '--complete')[2]
+
+
 def test_other_items_and_mistakes(s, tmp_path):
     hold(s, NATIONAL)
     item = s.mta.queue()[0]['item']
@@ -171,7 +184,7 @@ def test_the_recipe_with_clamscan(s, tmp_path):
     signatures.mkdir()
     clean = [ipm(), attached(CLEAN), attached(gzip.compress(CLEAN)), non_receipt()]
     known = [*map(attached, (BY_HASH, BY_BEGINNING, gzip.compress(BY_HASH))), forwarded(attached(BY_HASH)),
-             ipm(tlv(0x8e, BY_HASH)), *SCRIPTS]
+             ipm(tlv(0x8e, BY_HASH)), *SCRIPTS, forwarded_often(attached(BY_HASH), 12)]
     unscannable = [*UNCONVERTIBLE, attached(encrypted_zip()), attached(nested_too_deeply(BY_HASH))]
     for content in unscannable + known + clean:
         hold(s, content)

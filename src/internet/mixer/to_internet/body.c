@@ -421,6 +421,14 @@ static void put_for_scanner(struct draft *d, const struct draft_message *message
     draft_end_multipart(d, multipart);
 }
 
+/* A message that only forwards another one has no octets to attach. A multipart around it would
+ * halve the number of forwardings that fit into LIMIT_MIME_DEPTH. */
+static bool is_bare_forwarding(const struct draft_message *message, const struct draft_part *parts,
+                               size_t count)
+{
+    return count == 1 && !message->header_part && parts->part->about.kind == IPM_PART_MESSAGE;
+}
+
 static void put_body(struct draft *d, const struct draft_message *message)
 {
     const struct ipm_opened *ipm = &message->ipm;
@@ -429,7 +437,11 @@ static void put_body(struct draft *d, const struct draft_message *message)
     const struct draft_part *parts = draft_parts(d, ipm, &count);
 
     if (d->m->must_be_complete && parts && (count || message->header_part)) {
-        put_for_scanner(d, message, parts, count);
+        /* An IPM that stands for a multipart adds no other level, so it needs this one. */
+        if (!subtype.len && is_bare_forwarding(message, parts, count))
+            put_part(d, parts);
+        else
+            put_for_scanner(d, message, parts, count);
         return;
     }
     if (draft_carried_body(d, message))
