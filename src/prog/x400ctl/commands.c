@@ -474,6 +474,7 @@ const struct command commands[] = {
       {"report", "KIND", "report to request: none, non-delivery (default) or delivery",
        "none|non-delivery|delivery"},
       {"receipt", NULL, "ask every recipient for a receipt notification"},
+      {"no-conversion", NULL, "prohibit implicit conversion"},
       ATS_OPTIONS}},
     {"orphans list", "[NUMBER]", cmd_orphans_list,
      "List removed mailboxes that still have mail, or their entries",

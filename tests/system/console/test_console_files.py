@@ -128,6 +128,9 @@ def test_x400ctl_warns_of_xml_that_may_be_recoded(world, tmp_path):
         assert 'warning' not in complaint(*options, '--no-conversion')
     for harmless in XML.format('UTF-8', 'Bern'), 'Zürich', EDIFACT.format('UNOC', 'Müller'):
         assert 'warning' not in complaint('--text', harmless)
+    mta.wait_messages('bob', 7)
+    status, _, said = mta.run('mailbox', 'reply', 'bob', 'last', '--text', text, '--no-conversion')
+    assert status == 0 and 'warning' not in said
 
 
 def test_attachments_that_cannot_be_sent_as_requested(ann):
