@@ -258,7 +258,7 @@ test('what cannot be read is named, and comes as it was sent', async (world) => 
   await otto.sees(otto.role('definition').filter({ hasText: 'EDI message (X.435)' }));
   await otto.open(`/mailboxes/bob/${damaged?.id}`);
   await otto.sees('1 of its characters cannot be read');
-  assert.equal((await download(otto, 'Download original')).octets.toString('latin1'), text);
+  assert.equal((await download(otto, 'Download text')).octets.toString('latin1'), text);
 });
 
 test('an EDI message is read, but cannot be answered like mail', async (world) => {

@@ -71,7 +71,7 @@ function Part({ part, source }: { part: Api.BodyPart; source: string }) {
       <div class={isShown ? 'row message-part control' : 'row card'}>
         <a href={partUrl(source, part.path)} download="">
           {isShown ? (
-            `Download ${part.forwarded ? 'forwarded message' : part.problem ? 'original' : 'text'}`
+            `Download ${part.forwarded ? 'forwarded message' : 'text'}`
           ) : (
             <Text>{part.name}</Text>
           )}
