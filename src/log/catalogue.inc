@@ -571,6 +571,10 @@ EVENT(AFTN_DEFERRED, 20550, WARNING, X400,
 EVENT(AFTN_CALL_REFUSED, 20551, WARNING, SECURITY,
       "the AFTN channel {circuit} rejected a connection from {peer}",
       "If this is the AFTN centre, add its address to peer in the node configuration file.")
+EVENT(AFTN_IMPAIRED, 20552, INFO, X400,
+      "the AFTN channel {circuit} is impaired, so mail prefers other routes: {detail}", "")
+EVENT(AFTN_UNIMPAIRED, 20553, INFO, X400,
+      "the AFTN channel {circuit} is no longer impaired", "")
 EVENT(SWIM_STARTED, 20560, INFO, X400,
       "x400swim {version} started: broker {broker}, P1 on {local}", "")
 EVENT(SWIM_STOPPED, 20561, INFO, X400,

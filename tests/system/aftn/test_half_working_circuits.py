@@ -29,6 +29,7 @@ from harness.site import free_port
 PROBATION, ACK_TIMEOUT = 30, 5  # seconds
 PATIENCE = 4 * PROBATION
 TRANSFER_FAILED, DEFERRED = 20023, 20522
+CHANNEL_DOWN, IMPAIRED, UNIMPAIRED = 20543, 20552, 20553
 UNCOLLECTED_MAX = 50  # files
 LONGEST = 27  # lines of filler that fit into one AFTN message
 SERVERS = {'ser2net': Ser2net, 'small-buffer': TerminalServer}
@@ -46,6 +47,7 @@ class CallingRelay(Relay):
             with contextlib.suppress(OSError), socket.socket() as client:
                 shrink_buffer(client)
                 client.connect(self.gateway)
+                self.accepted += 1
                 self.serve(client, self.server[0])
             time.sleep(0.2)  # the interval between its attempts
 
@@ -64,7 +66,7 @@ class Site:
     """A circuit, and a ledger of its messages, each of which asks for a delivery report."""
 
     def __init__(self, x, interval=1):
-        self.x, self.names = x, {}
+        self.x, self.names, self.counterpart = x, {}, None
         x.mta.ctl('set', 'to G1', f'open-interval={interval}', f'transfer-interval={interval}')
 
     def send(self, priority='FF', lines=0, envelope_as=None):
@@ -101,6 +103,7 @@ class Site:
         return self.status().get('other-side', {}).get('probation', False)
 
     def connections(self):
+        """A long probation has more connections than the gateway logs."""
         return len(self.x.gateway.events(CHANNEL_UP))
 
     def failed_transfers(self):
@@ -120,17 +123,24 @@ class Site:
         wait_for(lambda: self.x.centre.connection, 'the centre is connected').shutdown(socket.SHUT_RDWR)
         self.wait_connection(number)
 
+    def drop_unlogged_connection(self):
+        dropped = wait_for(lambda: self.x.centre.connection, 'the centre is connected')
+        dropped.shutdown(socket.SHUT_RDWR)
+        wait_for(lambda: self.x.centre.connection not in (None, dropped), 'the gateway reconnects')
+
     def begin_probation(self):
         self.drop_connection()
         self.drop_connection()
         wait_for(self.is_on_probation, 'the probation begins', every=0.2)
 
     def expect_failing_health(self, connections):
-        last = self.connections() + connections
+        def count():
+            return self.counterpart.accepted if self.counterpart else self.connections()
+        last = count() + connections
 
         def has_failed_again():
             assert self.status()['state'] == 'blocked'
-            return self.connections() >= last
+            return count() >= last
         wait_for(has_failed_again, 'the circuit is retried', PATIENCE, 0.3)
         self.x.wait_attention('gateway-blocked')
 
@@ -162,6 +172,7 @@ def insert_counterpart(scenario, site, role, fault):
     site.reconfigure({role: '{}:{}'.format(*address)})
     site.wait_arrival(site.send())
     site.wait_reports()
+    site.counterpart = counterpart
     return counterpart
 
 
@@ -248,7 +259,7 @@ def repeats_lost_distress_before_the_backlog(scenario):
 
     def is_repetition_postponed():
         copies = len(site.arrived())
-        site.drop_connection()
+        site.drop_unlogged_connection()
         failures = site.failed_transfers()
         wait_for(lambda: site.failed_transfers() > failures, 'x400d retries', PATIENCE)
         return len(site.arrived()) == copies
@@ -475,6 +486,24 @@ def test_an_ack_ends_the_probation(circuit):
     wait_for(lambda: 'probation' in site.x.mta.run('--brief', 'aftn', 'status')[1], 'the operator sees why')
     site.wait_arrival(site.send())
     wait_for(lambda: not site.is_on_probation(), 'the probation ends', PROBATION / 2)
+
+
+def test_the_log_does_not_grow_with_the_connections_of_a_probation(circuit):
+    site = Site(x := circuit('plain'))
+
+    def logged():
+        return [event['number'] for event in x.gateway.events(CHANNEL_UP, CHANNEL_DOWN, IMPAIRED, UNIMPAIRED)]
+    site.begin_probation()
+    for _ in range(12):
+        site.drop_unlogged_connection()
+    assert logged() == [CHANNEL_UP, CHANNEL_DOWN] * 2 + [IMPAIRED] + [CHANNEL_UP, CHANNEL_DOWN] * 9
+    assert 'on probation' in x.gateway.events(IMPAIRED)[0]['text']
+
+    before = logged()
+    x.centre.send(Message('INWARD'))
+    x.gateway.wait_event(UNIMPAIRED)
+    site.drop_connection()
+    assert logged() == [*before, UNIMPAIRED, CHANNEL_DOWN, CHANNEL_UP]
 
 
 def test_an_alternate_on_probation_is_better_than_a_circuit_that_is_down(circuit, form):

@@ -159,6 +159,10 @@ class Stunnel(contextlib.AbstractContextManager):
         wait_for(listens, 'stunnel listens')
         return process
 
+    @property
+    def accepted(self):
+        return (self.directory / 'stunnel-near.log').read_text().count('accepted connection')
+
     def begin(self):
         self.far.kill()
         self.far.wait()

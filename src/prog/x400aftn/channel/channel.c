@@ -3,6 +3,7 @@
  * commands. */
 #include "prog/x400aftn/channel/internal.h"
 
+#include "base/throttle.h"
 #include "gateway/core/observations.h"
 
 #include <assert.h>
@@ -70,6 +71,7 @@ int channel_open(const struct gateway *g, struct journal *journal, const struct 
                           .stability.next_check_at = INT64_MIN,
                           .wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK),
                           .call = -1,
+                          .reconnection_ms = INT64_MIN,
                           .writing = PTHREAD_MUTEX_INITIALIZER,
                           .lock = PTHREAD_MUTEX_INITIALIZER,
                           .changed = PTHREAD_COND_INITIALIZER,
@@ -148,14 +150,31 @@ void channel_set_unanswered(struct channel *c, bool is_unanswered)
         observe_check(c->gateway, CHECK_OTHER_SIDE, channel_check_up(c, &why), &why);
 }
 
+/* A circuit on probation may reconnect every second for days. A connection that is not logged also
+ * mutes its failure, so the last event in the log says "down". The caller must hold c->lock. */
+static bool may_log_change(struct channel *c, bool is_up)
+{
+    enum { BURST = 8, INTERVAL_MS = 10 * MINUTE_MS };
+    const int64_t now = clock_ms();
+
+    if (!probation_applies(&c->probation)) {
+        c->is_connection_muted = false;
+    } else if (is_up) {
+        c->is_connection_muted = now < c->reconnection_ms;
+        c->reconnection_ms = throttle_count(c->reconnection_ms, now, INTERVAL_MS, BURST);
+    }
+    return !c->is_connection_muted;
+}
+
 void channel_set_state(struct channel *c, const struct why *problem)
 {
     const struct gateway *g = c->gateway;
     struct why why;
-    bool has_changed;
+    bool has_changed, is_logged;
 
     pthread_mutex_lock(&c->lock);
     has_changed = strcmp(c->status.problem.text, problem ? problem->text : "") != 0;
+    is_logged = has_changed && may_log_change(c, !problem);
     if (problem)
         channel_update_progress(c); /* Read the final byte counts before the socket is closed. */
     else
@@ -169,6 +188,8 @@ void channel_set_state(struct channel *c, const struct why *problem)
     if (!has_changed || !connection_is_quiet(g->stop, 0))
         return;
     observe_check(g, CHECK_OTHER_SIDE, channel_check_up(c, &why), &why);
+    if (!is_logged)
+        return;
     if (problem)
         GATEWAY_EVENT(g, EVENT_AFTN_CHANNEL_DOWN, EV_STR("circuit", c->name),
                       EV_STR("detail", problem->text));

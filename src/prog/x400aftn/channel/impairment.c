@@ -56,6 +56,10 @@ void channel_report_impairment(struct channel *c)
     if (impairment) {
         describe(c, impairment, &why);
         gateway_faults_add(faults, gateway_fault(FAULT_CIRCUIT, why.text, 0));
+        GATEWAY_EVENT(c->gateway, EVENT_AFTN_IMPAIRED, EV_STR("circuit", c->name),
+                      EV_STR("detail", impairment));
+    } else {
+        GATEWAY_EVENT(c->gateway, EVENT_AFTN_UNIMPAIRED, EV_STR("circuit", c->name));
     }
     observe_links(c->gateway, faults, impairment != NULL);
     observe_check(c->gateway, CHECK_OTHER_SIDE, channel_check_up(c, &why), &why);

@@ -180,6 +180,8 @@ struct channel {
     struct aftn_id awaited; /* the message whose ACK is awaited; cleared when the ACK arrives */
     /* rate limiter state for logging rejected connections (base/throttle.h) */
     int64_t refusal_ms;
+    int64_t reconnection_ms;  /* the same, for logging the connections of a probation */
+    bool is_connection_muted; /* The latest connection was not logged. */
 };
 
 /* channel.c: problem is NULL when the circuit has come up. */
