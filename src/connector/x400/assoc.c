@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "connector/common/traces.h"
+#include "mta/send/failed_transfers.h"
 
 #include <stdlib.h>
 
@@ -339,6 +340,11 @@ static void note_release_in_flow(struct x400_assoc *a)
     x400_first_transfer_note_release(a);
 }
 
+static bool carries_unlogged_retry(const struct x400_assoc *a)
+{
+    return a->out && mta_is_unlogged_retry(a->x->mta, mta_out_item(a->out));
+}
+
 static void aborted(struct x400_assoc *a, const struct stack_abort *ab)
 {
     if (a->ticket.unbound) {
@@ -351,7 +357,7 @@ static void aborted(struct x400_assoc *a, const struct stack_abort *ab)
         tell_closed(a, "aborted by the peer while idle, possibly because it is shutting down");
     else if (a->connector && !a->abort_why && connector_is_in_maintenance(&a->connector->base))
         tell_closed(a, "interrupted during the peer's maintenance window");
-    else if (!x400_is_extra_attempt(a))
+    else if (!x400_is_extra_attempt(a) && !carries_unlogged_retry(a))
         LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_ASSOCIATION_ABORTED,
                   EV_INT("association", a->number), EV_STR("connector", x400_assoc_dn(a)),
                   EV_STR("peer", a->peer_text), EV_STR("layer", x400_layer_name(ab->layer)),

@@ -289,10 +289,10 @@ struct mta_queue {
     bool wanted;       /* items in other queues could take this route if it worked */
     bool open_retry;   /* The link is down or on probation, so other routes are preferred. */
     bool on_probation; /* with open_retry: the peer accepts connections */
-    /* The connector leads to a gateway, which reports that its own link is on probation. */
-    bool is_gateway_on_probation;
+    bool is_gateway_on_probation;       /* The connector's gateway has its own link on probation. */
     struct mta_census census, counting; /* the last whole one, and the one in progress */
     struct mta_ownership ownership;
+    int64_t retry_log_ms; /* rate limiter state (base/throttle.h), see mta_is_unlogged_retry() */
 };
 
 static inline enum mta_link_state mta_queue_link_state(const struct mta_queue *q)

@@ -2,6 +2,9 @@
 /* Counts failed outbound transfers; see failed_transfers.h. */
 #include "mta/send/failed_transfers.h"
 
+#include "base/throttle.h"
+#include "base/units.h"
+
 void mta_count_failed_transfer(struct mta *mta, struct mta_item *item, const struct mta_failed *f,
                                enum mta_encoding_risk risk, int64_t began_ms)
 {
@@ -22,4 +25,27 @@ void mta_count_failed_transfer(struct mta *mta, struct mta_item *item, const str
     item->queue->traffic.failures_out++;
     if (!is_same_outage)
         mta_flow_failed(mta, out, MTA_STAGE_TRANSFER, f->text);
+}
+
+/* An AFTN gateway aborts every transfer of a distress message until its probation ends, which may
+ * take days. */
+static bool is_unproven_distress(const struct mta_item *item)
+{
+    return item->is_distress && item->queue->is_gateway_on_probation;
+}
+
+bool mta_is_unlogged_retry(const struct mta *mta, const struct mta_item *item)
+{
+    return is_unproven_distress(item) && mta_now(mta) < item->queue->retry_log_ms;
+}
+
+bool mta_may_log_retry(const struct mta *mta, const struct mta_item *item)
+{
+    enum { BURST = 8, INTERVAL_MS = 10 * MINUTE_MS };
+    struct mta_queue *q = item->queue;
+    const bool is_logged = !mta_is_unlogged_retry(mta, item);
+
+    if (is_unproven_distress(item))
+        q->retry_log_ms = throttle_count(q->retry_log_ms, mta_now(mta), INTERVAL_MS, BURST);
+    return is_logged;
 }

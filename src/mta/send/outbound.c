@@ -556,9 +556,10 @@ static void end_in_failure(struct mta_out **out, const struct mta_failed *f)
         mta_peer_failed(item, o->form, f, whole);
     if (f->what == MTA_FAIL_RETRY && !f->uncounted)
         mta_count_failed_transfer(mta, item, f, o->risk, o->began_ms);
-    LOG_EVENT(mta->log, mta_wall(mta), EVENT_TRANSFER_FAILED, EV_STR("mts-id", o->mts_id),
-              EV_INT("association", o->association), EV_STR("connector", item->queue->dn),
-              EV_STR("detail", f->text));
+    if (f->what != MTA_FAIL_RETRY || mta_may_log_retry(mta, item))
+        LOG_EVENT(mta->log, mta_wall(mta), EVENT_TRANSFER_FAILED, EV_STR("mts-id", o->mts_id),
+                  EV_INT("association", o->association), EV_STR("connector", item->queue->dn),
+                  EV_STR("detail", f->text));
     if (f->uncounted && !item->content) { /* it is resumed soon, perhaps many times */
         item->content = o->converted;
         o->converted = NULL;

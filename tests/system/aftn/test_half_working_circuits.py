@@ -28,7 +28,7 @@ from harness.site import free_port
 
 PROBATION, ACK_TIMEOUT = 30, 5  # seconds
 PATIENCE = 4 * PROBATION
-TRANSFER_FAILED, DEFERRED = 20023, 20522
+ABORTED, OPENED, TRANSFER_FAILED, DEFERRED = 1294, 20020, 20023, 20522
 CHANNEL_DOWN, IMPAIRED, UNIMPAIRED = 20543, 20552, 20553
 UNCOLLECTED_MAX = 50  # files
 LONGEST = 27  # lines of filler that fit into one AFTN message
@@ -108,6 +108,13 @@ class Site:
 
     def failed_transfers(self):
         return self.x.mta.log.read_text().count(f' {TRANSFER_FAILED} ')
+
+    def wait_retry(self):
+        """x400d logs only the first few retries of a distress message."""
+        def due_times():
+            return {item['next-ms'] for item in self.x.mta.queue() if item['state'] == 'deferred'}
+        before = wait_for(due_times, 'the message is deferred', every=0.1)
+        wait_for(lambda: due_times() - before, 'x400d retries', every=0.1)
 
     def wait_connection(self, number):
         self.x.gateway.wait_event(CHANNEL_UP, number)
@@ -260,8 +267,7 @@ def repeats_lost_distress_before_the_backlog(scenario):
     def is_repetition_postponed():
         copies = len(site.arrived())
         site.drop_unlogged_connection()
-        failures = site.failed_transfers()
-        wait_for(lambda: site.failed_transfers() > failures, 'x400d retries', PATIENCE)
+        site.wait_retry()
         return len(site.arrived()) == copies
     wait_for(is_repetition_postponed, 'the burst of repetitions is used up', PATIENCE)
     plans = [site.send() for _ in range(3)]
@@ -269,6 +275,23 @@ def repeats_lost_distress_before_the_backlog(scenario):
     site.wait_reports()
     site.wait_arrival(plans[-1])
     assert site.arrived()[-4:] == [distress, *plans]
+
+
+def logs_few_retries_of_unproven_distress(scenario):
+    site = start(scenario, 'plain')
+    site.begin_probation()
+    site.wait_arrival(site.send('SS'))
+
+    def logged_after(retries):
+        for _ in range(retries):
+            site.drop_unlogged_connection()  # A connection that lasted would end the probation.
+            site.wait_retry()
+        log = site.x.mta.log.read_text()
+        return [log.count(f' {number} ') for number in (OPENED, ABORTED, TRANSFER_FAILED)]
+    logged = logged_after(10)
+    assert min(logged) >= 9 and logged_after(4) == logged
+    site.x.centre.send(Message('INWARD'))
+    site.wait_reports()
 
 
 def recognizes_distress_by_its_ats_priority(scenario):
@@ -459,7 +482,8 @@ SCENARIOS = {
         ('plain', 'ser2net', 2400, 45), ('plain', 'small-buffer', 300, 5), ('ack', 'ser2net', 300, 3)]),
     **{play.__name__: play for play in (
         repeats_lost_distress_before_the_backlog, recognizes_distress_by_its_ats_priority,
-        holds_all_but_distress, keeps_order_through_a_long_stall, diverts_from_an_uncollected_folder)}}
+        holds_all_but_distress, keeps_order_through_a_long_stall, diverts_from_an_uncollected_folder,
+        logs_few_retries_of_unproven_distress)}}
 
 
 @pytest.mark.needs('namespaces', 'half-working links', 'ser2net', 'minutes')

@@ -6,6 +6,14 @@
 #include "connector/x400/bind/bind.h"
 
 #include "mta/requeue/diversion.h"
+#include "mta/send/failed_transfers.h"
+
+static bool is_for_unlogged_retry(const struct x400_assoc *a)
+{
+    const struct mta_item *distress = mta_queue_distress(a->connector->base.queue);
+
+    return a->initiator && distress && mta_is_unlogged_retry(a->x->mta, distress);
+}
 
 void x400_bound(struct x400_assoc *a, const struct stack_open *open)
 {
@@ -24,13 +32,14 @@ void x400_bound(struct x400_assoc *a, const struct stack_open *open)
     a->window = stack_window(a->stack);
     a->opened_ms = x400_wall(a->x);
     a->bound_at = x400_now(a->x);
-    LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_ASSOCIATION_OPENED,
-              EV_INT("association", a->number), EV_STR("connector", c->base.dn),
-              EV_STR("direction", a->initiator ? "outgoing" : "incoming"),
-              EV_STR("peer", a->peer_text), EV_STR("local", a->local_text),
-              EV_STR("mode", x400_mode_name(a->mode)),
-              EV_STR("dialogue", a->two_way ? "two-way alternate" : "monologue"),
-              EV_INT("checkpoint", a->checkpoint_kib), EV_INT("window", a->window));
+    if (!is_for_unlogged_retry(a))
+        LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_ASSOCIATION_OPENED,
+                  EV_INT("association", a->number), EV_STR("connector", c->base.dn),
+                  EV_STR("direction", a->initiator ? "outgoing" : "incoming"),
+                  EV_STR("peer", a->peer_text), EV_STR("local", a->local_text),
+                  EV_STR("mode", x400_mode_name(a->mode)),
+                  EV_STR("dialogue", a->two_way ? "two-way alternate" : "monologue"),
+                  EV_INT("checkpoint", a->checkpoint_kib), EV_INT("window", a->window));
     x400_tls_tell_open(a);
     if (a->signer)
         x400_strong_tell_open(a);
