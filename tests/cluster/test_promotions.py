@@ -4,14 +4,16 @@ refuses afterwards. The node `first` is at the site of db1, and `second` is at t
 import datetime
 import re
 import signal
+import subprocess
 import time
 
 import pytest
 
 from harness import postgresql
 from harness.api import Api
+from harness.backup import backup
 from harness.lab import HOSTS
-from harness.mta import X400D, wait_for
+from harness.mta import HANGS, X400D, wait_for
 from harness.needs import ROOT
 
 CANNOT_START, UNREACHABLE, LOST_COMMITS = 20059, 20600, 20601
@@ -314,6 +316,40 @@ def test_a_superseded_database_is_refused_until_a_recovery_is_declared(sites):
     sites.old.crash()
     sites.new.start()
     assert_refuses(second)
+
+
+def test_the_backup_and_the_start_test_refuse_a_superseded_database(sites):
+    """The former primary comes first in the node's address."""
+    node, file = sites.second, sites.lab.directory / 'site.tar'
+
+    def save(status):
+        return backup(node, 'save', file, status=status, prefix=node.prefix)
+
+    def check_start(status):
+        done = subprocess.run([*node.prefix, X400D, '-c', node.config, '-t'], timeout=HANGS,
+                              capture_output=True, text=True, check=False)
+        assert done.returncode == status, done.stderr
+        return done.stderr
+
+    sites.switch()
+    sites.send(node)
+    save(0)
+    good = file.read_bytes()
+
+    sites.old.start()
+    check_start(0)
+    assert 'the database is superseded' in save(1)
+    sites.stop(node)
+    sites.new.stop()
+    assert 'the database is superseded' in check_start(1)
+    assert 'the database is superseded' in save(1)
+    assert file.read_bytes() == good
+
+    declare_recovery(sites.old)
+    sites.lab.database = sites.old
+    check_start(0)
+    sites.lab.start(node)
+    save(0)
 
 
 def test_a_node_reports_what_it_accepted_on_the_former_primary(sites):

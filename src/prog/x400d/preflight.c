@@ -71,10 +71,12 @@ static bool has_damaged_log(const struct daemon *d)
  * or nothing in it. */
 static int look_into_store(struct daemon *d, struct directory **out)
 {
+    char history[PATH_MAX];
+    const struct database_params database = {.history = storage_history_path(history),
+                                             .must_allow_start = true};
     const struct store_params params = {.engine = d->storage.engine,
                                         .directory = conf_str(&d->node, "store"),
-                                        .database =
-                                            &(struct database_params){.must_allow_start = true},
+                                        .database = &database,
                                         .read_only = true};
     struct store *store;
     int error;

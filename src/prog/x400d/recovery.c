@@ -303,8 +303,12 @@ static bool check_log(const struct storage *s, int *error)
 
 int recovery_check(struct daemon *d)
 {
-    const struct store_params params = {
-        .engine = d->storage.engine, .directory = conf_str(&d->node, "store"), .read_only = true};
+    char history[PATH_MAX];
+    const struct database_params database = {.history = storage_history_path(history)};
+    const struct store_params params = {.engine = d->storage.engine,
+                                        .directory = conf_str(&d->node, "store"),
+                                        .database = &database,
+                                        .read_only = true};
     struct findings found = {.name = d->storage.name, .advises = true};
     int error = recovery_become_user(d);
 

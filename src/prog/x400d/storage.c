@@ -191,18 +191,27 @@ static int test_for_inquiry(struct daemon *d)
     return error;
 }
 
-/* Makes the file in which the node records its commits, so that it notices a database that has lost
- * some. With a database the node file names no directory for it, so we use the one that the service
- * manager gives. Returns NULL if there is no such file. */
-static const char *make_history(struct daemon *d, char path[PATH_MAX])
+/* With a database the node file names no directory for this file, so we use the one that the
+ * service manager gives. A tool that runs outside the unit assumes the unit's directory. */
+const char *storage_history_path(char path[PATH_MAX])
 {
     const char *directories = getenv("STATE_DIRECTORY");
+
+    if (!directories)
+        directories = "/var/lib/x400d";
+    snprintf(path, PATH_MAX, "%.*s/commits", (int)strcspn(directories, ":"), directories);
+    return path;
+}
+
+/* Makes the file in which the node records its commits, so that it notices a database that has lost
+ * some. Returns NULL if there is no such file. */
+static const char *make_history(struct daemon *d, char path[PATH_MAX])
+{
     int fd;
 
-    if (!directories || d->inquiry || d->storage.engine == &engine_sqlite)
+    if (!getenv("STATE_DIRECTORY") || d->inquiry || d->storage.engine == &engine_sqlite)
         return NULL;
-    snprintf(path, PATH_MAX, "%.*s/commits", (int)strcspn(directories, ":"), directories);
-    fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, S_IRUSR | S_IWUSR);
+    fd = open(storage_history_path(path), O_RDWR | O_CREAT | O_CLOEXEC, S_IRUSR | S_IWUSR);
     if (fd < 0) {
         LOG_EVENT(d->log, clock_wall_ms(), EVENT_LESS_PROTECTED, EV_STR("measure", path),
                   EV_STR("detail", strerror(errno)));

@@ -28,6 +28,8 @@ int storage_choose(struct daemon *d);
  * the option or key that specified it, for error messages. */
 int storage_choose_for(const struct daemon *d, const char *place, const char *setting,
                        struct storage *s);
+/* Writes and returns the value for database_params.history. The file may not exist. */
+const char *storage_history_path(char path[PATH_MAX]);
 int storage_open(struct daemon *d);
 /* Logs events for WAL damage found while opening the store. Call it once events can be stored. */
 void storage_log_wal_damage(struct daemon *d);

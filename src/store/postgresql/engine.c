@@ -169,11 +169,28 @@ static int check_start_is_possible(struct engine_pg *e, struct pg_connection *co
     return rc || version ? rc : pg_try_creating_tables(conn, &pg_schema);
 }
 
+/* The test of a start skips a superseded server, as the node would. Any other tool stays with the
+ * first writable server and fails if that is superseded, because pg_dump uses the same server, and
+ * x400-backup relies on --check to reject such a dump. */
+static int connect_for_reading(struct engine_pg *e, struct pg_connection *conn)
+{
+    struct pg_node_run previous;
+    int rc;
+
+    pg_open_history(e, &previous);
+    if (e->params.must_allow_start) {
+        conn->check_server = pg_refuse_if_superseded;
+        return pg_connect(conn);
+    }
+    rc = pg_connect(conn);
+    return rc ? rc : pg_refuse_if_superseded(conn);
+}
+
 static int open_for_reading(struct engine_pg *e, char *text)
 {
     struct pg_connection *conn = &e->reader.conn;
     int64_t version = 0;
-    int rc = pg_connect(conn);
+    int rc = connect_for_reading(e, conn);
     int fault;
 
     if (!rc && e->params.must_be_unused)

@@ -105,11 +105,21 @@ void pg_open_history(struct engine_pg *e, struct pg_node_run *previous)
 {
     struct history_file file = {.hash = 0};
     const struct pg_history *h = &file.history;
+    bool is_empty;
+    int fd;
 
     memset(previous, 0, sizeof(*previous));
-    if (e->params.history)
-        e->history_file.fd = open(e->params.history, O_RDWR | O_CLOEXEC);
-    if (e->history_file.fd < 0 || pread(e->history_file.fd, &file, sizeof(file), 0) <= 0)
+    if (!e->params.history)
+        return;
+    fd = open(e->params.history, (e->read_only ? O_RDONLY : O_RDWR) | O_CLOEXEC);
+    if (fd < 0)
+        return;
+    is_empty = pread(fd, &file, sizeof(file), 0) <= 0;
+    if (e->read_only)
+        close(fd);
+    else
+        e->history_file.fd = fd;
+    if (is_empty)
         return;
     if (file.hash == hash_of(e, h) && h->count >= 1 && h->count <= PG_SAMPLES)
         previous->history = *h;
