@@ -208,9 +208,12 @@ def mail_api_certificate_has_expired(site):
     certificates.install(site, file, *certificates.issue(site, (0, 365)))
 
 
-@row('uncollected', 'ERP', within=DAY + HOUR, beside='mail_api_token_has_expired')
+@row('uncollected', 'ERP', beside='mail_api_token_has_expired')
 def mail_api_application_stops_collecting(site):
     site.traffic.send('paris', 'application')
+    site.wait_at_rest()
+    # A timer runs only once in each step, so the steps must be short when the day is over.
+    site.advance_to(site.now() + DAY - MINUTE)
     yield
     site.traffic.collect('application')
 
