@@ -187,6 +187,7 @@ def mail_api_token_expires_soon(site):
 @row('token', beside='mail_api_certificate_has_expired')
 def mail_api_token_has_expired(site):
     """The warning period is shorter than the delay of a notification."""
+    site.prepare_long_step(2 * MINUTE)
     use_new_token(site, '--expires 60s')
     site.step(2 * MINUTE)
     yield
@@ -200,6 +201,7 @@ def mail_api_certificate_has_expired(site):
         site.step(5)
         return certificates.in_use(site, is_of_console=True)['ends-ms'] != file['ends-ms']
 
+    site.prepare_long_step(12 * MINUTE)
     file = certificates.in_use(site, is_of_console=True)
     certificates.install(site, file, *certificates.issue(site, (0, 10 * MINUTE / DAY)))
     wait_for(is_loaded, 'the console loads the certificate', PATIENCE)

@@ -220,6 +220,12 @@ class TimeLapse(forms.Site):
         for _ in self.steps_to(instant):
             pass
 
+    def prepare_long_step(self, seconds):
+        """A step across the time of a channel check would make the check late, and raise an alarm."""
+        until_check = CHANNEL_CHECK_EVERY - self.now() % CHANNEL_CHECK_EVERY
+        if until_check < seconds + 2 * MINUTE:  # Real time passes until the step begins.
+            self.advance_to(self.now() + until_check)
+
 
 class SingleHost(TimeLapse, forms.SingleHost):
     def patch_and_reboot(self):
