@@ -527,7 +527,7 @@ def test_the_log_does_not_grow_with_the_connections_of_a_probation(circuit):
     x.centre.send(Message('INWARD'))
     x.gateway.wait_event(UNIMPAIRED)
     site.drop_connection()
-    assert logged() == [*before, UNIMPAIRED, CHANNEL_DOWN, CHANNEL_UP]
+    assert logged() == [*before, CHANNEL_UP, UNIMPAIRED, CHANNEL_DOWN, CHANNEL_UP]
 
 
 def test_an_alternate_on_probation_is_better_than_a_circuit_that_is_down(circuit, form):

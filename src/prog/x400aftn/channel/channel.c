@@ -166,6 +166,20 @@ static bool may_log_change(struct channel *c, bool is_up)
     return !c->is_connection_muted;
 }
 
+void channel_log_proven_connection(struct channel *c)
+{
+    bool is_due;
+
+    pthread_mutex_lock(&c->lock);
+    is_due =
+        c->is_connection_muted && !probation_applies(&c->probation) && !*c->status.problem.text;
+    if (is_due)
+        c->is_connection_muted = false;
+    pthread_mutex_unlock(&c->lock);
+    if (is_due)
+        GATEWAY_EVENT(c->gateway, EVENT_AFTN_CHANNEL_UP, EV_STR("circuit", c->name));
+}
+
 void channel_set_state(struct channel *c, const struct why *problem)
 {
     const struct gateway *g = c->gateway;

@@ -52,6 +52,7 @@ void channel_report_impairment(struct channel *c)
     if (impairment == c->reported_impairment)
         return;
     c->reported_impairment = impairment;
+    channel_log_proven_connection(c);
     faults = json_array();
     if (impairment) {
         describe(c, impairment, &why);

@@ -184,6 +184,9 @@ struct channel {
     bool is_connection_muted; /* The latest connection was not logged. */
 };
 
+/* channel.c: logs the current connection if it was muted and the probation has ended. Otherwise a
+ * monitor that pairs the events for "down" and "up" would show a working circuit as down. */
+void channel_log_proven_connection(struct channel *c);
 /* channel.c: problem is NULL when the circuit has come up. */
 void channel_set_state(struct channel *c, const struct why *problem);
 void channel_set_unanswered(struct channel *c, bool is_unanswered);
