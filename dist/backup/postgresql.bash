@@ -175,6 +175,8 @@ keep_database() {
     if quietly x400d -c "$CONFIG" --check; then
         echo "x400d: kept; $advice"
     else
+        # A backup that is loaded into a former primary would supersede the current database.
+        advice="if it is reported as superseded, stop that server and do not replace it; otherwise, $advice"
         note_shortfall "x400d: NOT restored, although the existing database fails its check; $advice"
     fi
 }
