@@ -221,7 +221,10 @@ declare namespace Api {
     forwarded?: DecodedMessage;
     /** The part's own security label, as text. */
     'security-label'?: string;
-    /** Why the part cannot be decoded without loss. The download then has the original bytes. */
+    /**
+     * Why the part cannot be decoded without loss; the download then has the original bytes. For
+     * XML, it can instead say that the download is in UTF-8, contrary to the XML declaration.
+     */
     problem?: string;
   }
 
