@@ -31,13 +31,17 @@ static int64_t later(int64_t a, int64_t b)
 static void note_backward_jump(struct clock_guard *g, int64_t to_ms, int64_t distance_ms)
 {
     const bool undoes_forward_jump = llabs(distance_ms - g->ahead_ms) <= CLOCK_LARGE_JUMP_MS;
+    /* If the clock goes from ahead to behind, only the excess is its error. Counting the whole
+     * distance would make the later correction look too small to be one. */
+    const bool overshoots = clock_guard_is_waiting(g) && distance_ms > g->ahead_ms;
+    const int64_t error_ms = overshoots ? distance_ms - g->ahead_ms : distance_ms;
 
     g->ahead_ms = g->doubted_from_ms = 0;
     g->slow.corrected_ms = earlier(g->slow.corrected_ms, to_ms);
     if (undoes_forward_jump)
         return;
     g->behind_from_ms = g->behind_ms ? earlier(g->behind_from_ms, to_ms) : to_ms;
-    g->behind_ms += distance_ms;
+    g->behind_ms += error_ms;
 }
 
 /* Several periods with a slow clock are merged into one. That can only delay expiry. Even an old
