@@ -88,10 +88,17 @@ static void fail_over(struct sim_world *w, const struct sim_entry *e)
     n->at = 1 - n->at;
 }
 
+/* A correction applies to both hosts of a pair, because the standby may have taken over since the
+ * clock went wrong. */
 static void clock_jump(struct sim_world *w, const struct sim_entry *e)
 {
-    if (host_of(w, e, "node"))
-        sim_host_clock(host_of(w, e, "node"), sim_get(e, "ahead"));
+    const struct sim_node *n = sim_named(w, e, "node");
+
+    if (!n)
+        return;
+    sim_host_clock(sim_node_io(n), sim_get(e, "ahead"));
+    if (sim_get(e, "ahead") == 0 && !n->member && n->host[1 - n->at])
+        sim_host_clock(n->host[1 - n->at], 0);
 }
 
 /* ---- disks ----------------------------------------------------------------------------------- */

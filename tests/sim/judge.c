@@ -321,14 +321,16 @@ static bool has_its_code(const struct case_ *c)
 
 /* What operators have been told to be done is done, if the item was all that there was of it. What
  * is in quarantine has been reported on already. */
-/* A copy that comes after the deletion is taken up again. If its time has run out by then, the MTA
- * says only that. */
-static bool has_come_again_too_late(const struct case_ *c)
+/* A copy that comes after the deletion is taken up again. If its time has run out by then, or
+ * its only route leads back, the MTA says only that. */
+static bool has_come_again_in_vain(const struct case_ *c)
 {
     SIM_NOTES(n, c->world)
     {
-        if (is_told(c, n) && n->diagnostic == MTS_MAXIMUM_TIME_EXPIRED &&
-            sim_arrivals(c->world, c->id, n->node) > 1 &&
+        const bool fails_on_arrival = n->diagnostic == MTS_MAXIMUM_TIME_EXPIRED ||
+                                      n->diagnostic == MTS_NO_BILATERAL_AGREEMENT;
+
+        if (is_told(c, n) && fails_on_arrival && sim_arrivals(c->world, c->id, n->node) > 1 &&
             sim_was_offered_twice(c->world, c->letter, n->node))
             return true;
     }
@@ -348,7 +350,7 @@ static bool is_obeyed(const struct case_ *c)
         return excuse(c, SIM_X_ORDERED_IN_DOUBT);
     if (c->taken_up)
         return excuse(c, SIM_X_SENT_AGAIN);
-    if (stopped && has_come_again_too_late(c))
+    if (stopped && has_come_again_in_vain(c))
         return excuse(c, SIM_X_SENT_AGAIN);
     SIM_NOTES(n, c->world) /* an earlier hop, which had no confirmation, may report on its copy */
     {

@@ -2,6 +2,7 @@
 /* Operators who deal with items of queues. What may then be missing, or reported on, is noted for
  * each recipient of the item, and for nobody else. */
 #include "base/error.h"
+#include "cause.h"
 #include "management/queue/queue.h"
 #include "mta/config/identifiers.h"
 #include "mta/work/work.h"
@@ -28,6 +29,7 @@ struct order {
     struct subject subject;
     enum admin_queue_action action;
     int64_t item;
+    size_t first_note; /* the first in the journal after the order was given */
 };
 
 /* ---- which item ------------------------------------------------------------------------------ */
@@ -198,6 +200,21 @@ static bool is_refusal(int error)
     return error == X4_ENOTFOUND || error == X4_ESTATE;
 }
 
+/* An order begins by reading the store, so a whole transfer can fail before it takes effect. */
+static bool has_failed_transfer_since(const struct order *o)
+{
+    const struct sim_letter *letter = o->subject.letter;
+
+    for (size_t i = o->first_note; letter && i < o->world->journal.count; i++) {
+        const struct sim_note *n = &o->world->journal.note[i];
+
+        if (n->seen == SIM_TRANSFER_FAILED && !n->discarded && n->node == o->node->number &&
+            n->id == sim_letter_id(letter))
+            return true;
+    }
+    return false;
+}
+
 static void carried_out(void *ctx, int error, json_t *body, const char *text)
 {
     struct order *o = ctx;
@@ -206,6 +223,7 @@ static void carried_out(void *ctx, int error, json_t *body, const char *text)
     if (!o->node->dying)
         sim_say(o->world, o->node, "order %s: %s", error ? "refused" : "carried out", text);
     if (o->node->dying || !is_refusal(error)) {
+        o->subject.in_doubt |= has_failed_transfer_since(o);
         note(&o->subject, o->action, !error && !o->node->dying);
         put_in_journal(o);
     }
@@ -233,6 +251,7 @@ void sim_operate_steer(struct sim_world *w, const struct sim_entry *e)
         return;
     }
     o->world = w;
+    o->first_note = w->journal.count;
     o->node = n;
     o->action = order.action;
     o->item = order.item = item->id;
