@@ -3,6 +3,9 @@
  * in each period. */
 #pragma once
 
+#include "base/units.h"
+
+#include <stdbool.h>
 #include <stdint.h>
 
 /* Counts one occurrence, and returns the earliest time at which the next one is allowed. next_ms is
@@ -14,4 +17,16 @@ static inline int64_t throttle_count(int64_t next_ms, int64_t now_ms, int period
     if (next_ms > now_ms)
         return next_ms;
     return (next_ms > earliest_ms ? next_ms : earliest_ms) + period_ms;
+}
+
+/* The limit for an event that can recur every second for days: the first nine are logged, and then
+ * one every ten minutes. *next_ms is 0 at first. */
+static inline bool throttle_may_log(int64_t *next_ms, int64_t now_ms)
+{
+    enum { BURST = 8, PERIOD_MS = 10 * MINUTE_MS };
+
+    if (*next_ms > now_ms)
+        return false;
+    *next_ms = throttle_count(*next_ms, now_ms, PERIOD_MS, BURST);
+    return true;
 }

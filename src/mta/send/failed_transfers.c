@@ -3,7 +3,6 @@
 #include "mta/send/failed_transfers.h"
 
 #include "base/throttle.h"
-#include "base/units.h"
 
 void mta_count_failed_transfer(struct mta *mta, struct mta_item *item, const struct mta_failed *f,
                                enum mta_encoding_risk risk, int64_t began_ms)
@@ -41,11 +40,6 @@ bool mta_is_unlogged_retry(const struct mta *mta, const struct mta_item *item)
 
 bool mta_may_log_retry(const struct mta *mta, const struct mta_item *item)
 {
-    enum { BURST = 8, INTERVAL_MS = 10 * MINUTE_MS };
-    struct mta_queue *q = item->queue;
-    const bool is_logged = !mta_is_unlogged_retry(mta, item);
-
-    if (is_unproven_distress(item))
-        q->retry_log_ms = throttle_count(q->retry_log_ms, mta_now(mta), INTERVAL_MS, BURST);
-    return is_logged;
+    return !is_unproven_distress(item) ||
+           throttle_may_log(&item->queue->retry_log_ms, mta_now(mta));
 }

@@ -154,15 +154,10 @@ void channel_set_unanswered(struct channel *c, bool is_unanswered)
  * mutes its failure, so the last event in the log says "down". The caller must hold c->lock. */
 static bool may_log_change(struct channel *c, bool is_up)
 {
-    enum { BURST = 8, INTERVAL_MS = 10 * MINUTE_MS };
-    const int64_t now = clock_ms();
-
-    if (!probation_applies(&c->probation)) {
+    if (!probation_applies(&c->probation))
         c->is_connection_muted = false;
-    } else if (is_up) {
-        c->is_connection_muted = now < c->reconnection_ms;
-        c->reconnection_ms = throttle_count(c->reconnection_ms, now, INTERVAL_MS, BURST);
-    }
+    else if (is_up)
+        c->is_connection_muted = !throttle_may_log(&c->reconnection_ms, clock_ms());
     return !c->is_connection_muted;
 }
 
