@@ -72,7 +72,7 @@ static const struct {
     [SIM_X_SENT_AGAIN] =
         {"sent-again",
          "the letter came again after it had been returned or deleted, and was accepted "
-         "(SENT_AGAIN, 20110)"},
+         "(SENT_AGAIN, 20110), or at once expired or had no route"},
     [SIM_X_FAILED_TWICE] =
         {"failed-twice",
          "two copies were given up, and both reports went to an MTA that cannot tell that they"

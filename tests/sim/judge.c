@@ -319,10 +319,9 @@ static bool has_its_code(const struct case_ *c)
 
 /* ---- operators and robots -------------------------------------------------------------------- */
 
-/* What operators have been told to be done is done, if the item was all that there was of it. What
- * is in quarantine has been reported on already. */
-/* A copy that comes after the deletion is taken up again. If its time has run out by then, or
- * its only route leads back, the MTA says only that. */
+/* A copy that arrives after the deletion is accepted again. If it has expired by then, or its only
+ * route leads back, the MTA logs only the bounce. Other diagnostics are not excused, because they
+ * could hide a deletion that did not take effect. */
 static bool has_come_again_in_vain(const struct case_ *c)
 {
     SIM_NOTES(n, c->world)
@@ -337,6 +336,8 @@ static bool has_come_again_in_vain(const struct case_ *c)
     return false;
 }
 
+/* A confirmed deletion or bounce must stop the message, if the item was its only copy. A
+ * quarantined item has already been reported on. */
 static bool is_obeyed(const struct case_ *c)
 {
     const struct sim_fate *f = c->fate;
