@@ -108,6 +108,13 @@ def assert_refuses(node):
     assert 'the database is superseded' in node.events(CANNOT_START)[-1]['text']
 
 
+def outside_the_unit(node):
+    """A prefix for a command that an operator types. Only that command sees the node's files in /var/lib."""
+    script = ('mount -t tmpfs none /var/lib && ln -s "$STATE_DIRECTORY" /var/lib/x400d && '
+              'exec env -u STATE_DIRECTORY "$@"')
+    return [*node.prefix, 'unshare', '--mount', 'sh', '-c', script, 'sh']
+
+
 def declare_recovery(server):
     server.sql(re.search('^UPDATE x400.meta .*', (ROOT / 'man/x400d.8').read_text(), re.M)[0])
 
@@ -325,8 +332,8 @@ def test_the_backup_and_the_start_test_refuse_a_superseded_database(sites):
     def save(status):
         return backup(node, 'save', file, status=status, prefix=node.prefix)
 
-    def check_start(status):
-        done = subprocess.run([*node.prefix, X400D, '-c', node.config, '-t'], timeout=HANGS,
+    def check_start(status, prefix=node.prefix):
+        done = subprocess.run([*prefix, X400D, '-c', node.config, '-t'], timeout=HANGS,
                               capture_output=True, text=True, check=False)
         assert done.returncode == status, done.stderr
         return done.stderr
@@ -342,8 +349,10 @@ def test_the_backup_and_the_start_test_refuse_a_superseded_database(sites):
     sites.stop(node)
     sites.new.stop()
     assert 'the database is superseded' in check_start(1)
+    assert 'the database is superseded' in check_start(1, outside_the_unit(node))
     assert 'the database is superseded' in save(1)
     assert file.read_bytes() == good
+    assert 'do not replace it' in backup(node, 'restore', file, status=1, prefix=node.prefix)
 
     declare_recovery(sites.old)
     sites.lab.database = sites.old

@@ -133,6 +133,16 @@ def test_x400ctl_warns_of_xml_that_may_be_recoded(world, tmp_path):
     assert status == 0 and 'warning' not in said
 
 
+@pytest.mark.parametrize('declared, is_wrong', [('UTF-16', True), ('UTF-8', False)])
+def test_x400ctl_warns_if_exported_xml_declares_another_encoding(world, declared, is_wrong):
+    mta = world.single()
+    mta.ctl('send', '--from', 'ann', '--to', 'bob', '--text', XML.format(declared, 'Zürich'))
+    mta.wait_messages('bob', 1)
+    status, exported, said = mta.run('mailbox', 'export', 'bob', 'last', '--part', 1, binary=True)
+    assert status == 0 and 'Zürich'.encode() in exported
+    assert ('XML declaration' in str(said)) == is_wrong
+
+
 def test_attachments_that_cannot_be_sent_as_requested(ann):
     def refusal(**fields):
         answer = ann.ask('POST', 'send', {'to': ['ann'], **fields})

@@ -358,3 +358,18 @@ def test_each_partner_with_overdue_reports_is_notified_once(s):
     s.calendar.advance(2 * DAY)
     wait_for(lambda: is_notified('to rome'), 'the notification about rome')
     assert [sent['state'] for sent in s.hook.taken].count('open') == 2
+
+
+def test_an_overdue_report_is_shown_among_more_recipients_than_are_listed(s):
+    """All recipients have the outcome "sent", but only the last one has waited for half an hour."""
+    recipients = [*(s.paris.user(f'u{n}') for n in range(1010)), s.rome.user('tess')]
+    s.mta.ctl('connector', 'pause', 'to paris')
+    s.mta.send(s.office.user('ann'), recipients, 'order', 'x', '--report', 'delivery')
+    wait_for(lambda: s.mta.ctl('track', '--filter', 'outcome:sent')['messages'], 'the transfer to rome')
+    s.calendar.advance(20 * MINUTE)
+    s.mta.ctl('connector', 'resume', 'to paris')
+    s.mta.wait_idle()
+    s.calendar.advance(11 * MINUTE)
+    [message] = s.mta.ctl('track', '--filter', 'from:ann')['messages']
+    assert {r['outcome'] for r in message['recipients']} == {'sent'}
+    assert ['overdue-ms' in r for r in message['recipients']] == [False] * 999 + [True]
