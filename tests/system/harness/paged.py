@@ -28,10 +28,16 @@ class PagedSite:
         return [alert for alert in self.api.get('/v1/attention')
                 if alert.get('severity') in ('warning', 'critical')]
 
+    def wait_for_background_reads(self):
+        """Some alerts depend on periodic reads of the store. If the clock ran ahead of those, an outdated
+        alert would outlast notify-delay. This request is queued behind them on the same reader thread."""
+        self.mta.look('/v1/tokens', 'token', 'list')
+
     def step(self, seconds):
         """Returns the new notifications. A console cannot keep up with the clock, so it is ignored."""
         self.calendar.elapse(seconds)
         self.alerts()
+        self.wait_for_background_reads()
         entries = [entry for notification in self.hook.taken for entry in notification['matters']]
         return [f'{entry["rule"]} {entry["severity"] if entry["state"] == "open" else entry["state"]}'
                 for entry in entries if entry['rule'] != 'console-silent'][self.read:]
