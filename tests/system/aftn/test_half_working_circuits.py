@@ -127,7 +127,7 @@ class Site:
 
     def drop_connection(self):
         number = self.connections() + 1
-        wait_for(lambda: self.x.centre.connection, 'the centre is connected').shutdown(socket.SHUT_RDWR)
+        self.drop_unlogged_connection()  # The gateway may log the new connection before the centre has it.
         self.wait_connection(number)
 
     def drop_unlogged_connection(self):
