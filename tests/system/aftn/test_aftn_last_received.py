@@ -34,7 +34,7 @@ def repair(site):
 
 def say(x, message, number=None):
     def count():
-        return len(x.ask('/v1/aftn/journal', gateway='G1', filter='number:BIA')['items'])
+        return len(x.journal('number:BIA', gateway='G1'))
     before = count()
     x.centre.send(message, number)
     wait_for(lambda: count() > before, 'the gateway has processed it')
@@ -94,6 +94,7 @@ def test_silence_diverts_mail_until_the_centre_is_heard(circuit):
     assert listed(x, 'silence') == [2, 3, 4]
     x.gateway.restart()
     site.wait_connection(3)
+    wait_for(lambda: site.status()['state'] != 'stopped', 'the new gateway has reported to x400d')
     expect_diversion(site)
     act(x, 'divert', 'silence')
     for plan in lost:
