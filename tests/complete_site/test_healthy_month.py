@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """A healthy site with ordinary habits loses no mail and sends no notification. month.py has the diary."""
 import os
+import pathlib
 import socket
+import subprocess
 import threading
 from concurrent.futures import ThreadPoolExecutor
 
@@ -93,3 +95,28 @@ def test_moving_the_clock_does_not_time_out_a_notification(world):
         finally:
             may_answer.set()
         assert [channel.get('error') for channel in outcome.result()] == [None]
+
+
+@pytest.mark.parametrize('run', [1, 2])
+def test_moving_the_clock_during_a_request_does_not_age_a_new_alert(world, run):
+    """The jump makes x400drop seem silent, but that alert must still wait for notify-delay. The first run of
+    libmicrohttpd accepts the connection, and the second one normally reads the request."""
+    def is_healthy():
+        """The jump may time out a connection, and x400ctl then asks again."""
+        return mta.look('/v1/status', 'status')['verdict']['level'] == 'ok'
+
+    here, calendar = Place('london'), Calendar(world.directory / 'calendar')
+    library, trigger = world.directory / 'late_jump.so', world.directory / 'jump'
+    subprocess.run(['cc', '-D_GNU_SOURCE', '-shared', '-fPIC', '-o', library,
+                    pathlib.Path(__file__).with_name('late_jump.c')], check=True)
+    prefix = [word.replace('LD_PRELOAD=', f'LD_PRELOAD={library}:') for word in calendar.prefix]
+    prefix += ['CLOCK_SHIFT_UPTIME=1', f'JUMP_TRIGGER={trigger}', f'JUMP_AT_RUN={run}']
+    with Webhook() as hook:
+        mta = notify_by(world.mta(here, site_file(here), prefix=prefix), webhook=hook.url, delay=1800).start()
+        mta.ctl('set', here.mailbox('ann'), 'drop-folders=true')
+        assert is_healthy()
+        trigger.touch()
+        wait_for(lambda: not is_healthy(), 'the alert')
+        assert not is_healthy()  # This reviews the alert again.
+        Api(mta).post('/v1/notifications/test')  # An earlier notification would arrive before this one.
+        assert len(hook.taken) == 1

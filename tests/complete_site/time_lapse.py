@@ -190,7 +190,7 @@ class TimeLapse(forms.Site):
         self.send_channel_check_if_due()  # Real time passes too.
         self.wait_at_rest()
         self.check_health()
-        daemon_threads.wait_asleep(self.running_nodes())  # A busy event loop would see half of the jump.
+        daemon_threads.wait_asleep(self.running_nodes())  # Work under way would seem to take the whole step.
 
         with self.clock.advancing(seconds):
             noticed = time.monotonic() + SLICE

@@ -15,6 +15,7 @@
 #include <sys/time.h>
 #include <time.h>
 #include <unistd.h>
+#include <uv.h>
 
 static int (*true_clock)(clockid_t, struct timespec *);
 static __typeof__(pthread_cond_clockwait) *true_clockwait;
@@ -61,18 +62,37 @@ __attribute__((constructor)) static void prepare(void)
     *(void **)&true_clock = dlsym(RTLD_NEXT, "clock_gettime");
 }
 
-/* The event loop of x400d reads the monotonic clock once per iteration, but the calendar whenever
- * it needs it. After a jump within an iteration the two would disagree, and a new alert would seem
- * to be old. */
+static _Thread_local uv_loop_t *running_loop;
+static __typeof__(uv_update_time) *update_loop_time;
+
+int uv_run(uv_loop_t *loop, uv_run_mode mode)
+{
+    __typeof__(uv_run) *true_run;
+    int result;
+
+    *(void **)&true_run = dlsym(RTLD_NEXT, __func__);
+    *(void **)&update_loop_time = dlsym(RTLD_NEXT, "uv_update_time");
+    running_loop = loop;
+    result = true_run(loop, mode);
+    running_loop = NULL;
+    return result;
+}
+
+/* The event loop of x400d caches the monotonic clock, but reads the calendar whenever it needs it.
+ * If a jump reached only the calendar, a new alert would seem to be old. A jump therefore takes
+ * effect at the end of a wait. The cache is updated here, because libmicrohttpd also waits, in the
+ * middle of the loop's iteration. */
 int epoll_pwait(int epfd, struct epoll_event *events, int maxevents, int timeout,
                 const sigset_t *ss)
 {
     const int count = true_epoll_pwait(epfd, events, maxevents, timeout, ss);
 
-    if (shifts_uptime && strcmp(program_invocation_short_name, "x400d") == 0) {
-        adopted_shift_s = *latest_shift_s;
-        shift_s = &adopted_shift_s;
-    }
+    if (!shifts_uptime || strcmp(program_invocation_short_name, "x400d") != 0)
+        return count;
+    adopted_shift_s = *latest_shift_s;
+    shift_s = &adopted_shift_s;
+    if (running_loop)
+        update_loop_time(running_loop);
     return count;
 }
 
