@@ -92,7 +92,19 @@ def test_the_same_file_twice_is_two_messages_and_old_records_go(mta, drop):
     assert len(mta.messages('bob')) == 2 and drop.states('bob') == ['delivered'] * 2
     old, new = drop.statuses('bob')
     os.utime(drop.folders / '.work/followed' / old['id'], (1, 1))
-    assert drop.once().statuses('bob') == [new] and len(drop.names('.work/submitted')) == 1
+    assert drop.once().statuses('bob') == [new]
+    assert {json.loads(link.read_text())['id'] for link in (drop.folders / '.work/submitted').iterdir()} == {
+        new['id']}
+
+
+def test_a_downgraded_x400drop_can_find_the_file_of_a_report(drop):
+    """Release 0.6 looks for the FNV-1a hash of the MTS identifier in lower case."""
+    drop.put('bob', 'order.edi')
+    [status] = drop.once().statuses('bob')
+    digest = 0xcbf29ce484222325
+    for octet in status['mts-id'].lower().encode():
+        digest = (digest ^ octet) * 0x100000001b3 % 2 ** 64
+    assert json.loads((drop.folders / f'.work/submitted/{digest:016x}').read_text()) == {'id': status['id']}
 
 
 def test_what_cannot_be_sent_comes_back(mta):

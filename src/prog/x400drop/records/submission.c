@@ -285,9 +285,12 @@ static int place_file(struct drop *d, json_t *submission)
     return place == RETIRED ? retire_file(d, submission) : return_file(d, submission);
 }
 
+/* Release 0.6 knows only the old path, and needs it for the reports that arrive after a downgrade.
+ * A downgrade follows an orderly stop, so that file is not flushed. */
 static int index_by_mts_id(struct drop *d, const json_t *submission)
 {
     const struct path path = submission_index_path(member(submission, "mts-id"));
+    const struct path old_path = submission_old_index_path(member(submission, "mts-id"));
     struct stat about;
     json_t *link;
     int error;
@@ -295,7 +298,9 @@ static int index_by_mts_id(struct drop *d, const json_t *submission)
     if (!*member(submission, "mts-id") || file_stat(d->context, path, &about) == X4_OK)
         return X4_OK;
     link = json_pack("{s:s}", "id", member(submission, "id"));
-    error = file_save_json(d->context, path, link);
+    error = file_save_json_as(d->context, old_path, link, SAVE_CACHED);
+    if (!error)
+        error = file_save_json(d->context, path, link);
     json_decref(link);
     return error;
 }
