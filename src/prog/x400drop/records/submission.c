@@ -286,7 +286,7 @@ static int place_file(struct drop *d, json_t *submission)
 }
 
 /* Release 0.6 knows only the old path, and needs it for the reports that arrive after a downgrade.
- * A downgrade follows an orderly stop, so that file is not flushed. */
+ * The new path is written last, because it marks both as done. */
 static int index_by_mts_id(struct drop *d, const json_t *submission)
 {
     const struct path path = submission_index_path(member(submission, "mts-id"));
@@ -298,7 +298,7 @@ static int index_by_mts_id(struct drop *d, const json_t *submission)
     if (!*member(submission, "mts-id") || file_stat(d->context, path, &about) == X4_OK)
         return X4_OK;
     link = json_pack("{s:s}", "id", member(submission, "id"));
-    error = file_save_json_as(d->context, old_path, link, SAVE_CACHED);
+    error = file_save_json(d->context, old_path, link);
     if (!error)
         error = file_save_json(d->context, path, link);
     json_decref(link);
