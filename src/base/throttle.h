@@ -20,7 +20,8 @@ static inline int64_t throttle_count(int64_t next_ms, int64_t now_ms, int period
 }
 
 /* The limit for an event that can recur every second for days: the first nine are logged, and then
- * one every ten minutes. *next_ms is 0 at first. */
+ * one every ten minutes. *next_ms must be INT64_MIN at first, because 0 is a recent time if the
+ * host has just booted. */
 static inline bool throttle_may_log(int64_t *next_ms, int64_t now_ms)
 {
     enum { BURST = 8, PERIOD_MS = 10 * MINUTE_MS };

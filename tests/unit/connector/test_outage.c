@@ -151,6 +151,17 @@ static void mail_resumes_after_a_crash_during_a_transfer(void **state)
     }
 }
 
+static void the_first_eight_busy_rejections_are_logged_even_just_after_boot(void **state)
+{
+    struct pair *p = pair_of("", "");
+
+    (void)state;
+    is_busy(p, true);
+    send_and_wait(p, 5 * MINUTE);
+    assert_int_equal(site_events(&p->b, EVENT_CONNECTOR_SUSPENDED), 8);
+    pair_free(&p);
+}
+
 static void only_regular_attempts_are_logged_and_counted(void **state)
 {
     (void)state;
@@ -364,6 +375,7 @@ int main(void)
         cmocka_unit_test(many_outages_need_fewer_attempts_and_end_within_3_s),
         cmocka_unit_test(a_success_resets_the_delay),
         cmocka_unit_test(mail_resumes_after_a_crash_during_a_transfer),
+        cmocka_unit_test(the_first_eight_busy_rejections_are_logged_even_just_after_boot),
         cmocka_unit_test(only_regular_attempts_are_logged_and_counted),
         cmocka_unit_test(mail_bounces_by_the_regular_schedule),
         cmocka_unit_test(a_peer_that_rejects_the_password_gets_no_extra_attempts),

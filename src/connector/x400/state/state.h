@@ -141,7 +141,7 @@ struct x400_connector {
     int64_t
         refused_until; /* So long an item that keeps its place after a refusal is not offered. */
     int64_t probation_lapses_at; /* 0: the connector is not on probation */
-    int64_t busy_log_at;         /* when the next bind that we reject as busy may be logged */
+    struct x400_busy_log busy_log;
     struct x400_outage outage;
     struct x400_distress distress;
     struct x400_collection collect;
