@@ -130,11 +130,11 @@ class Circuit(contextlib.ExitStack):
     def cases(self):
         return self.ask('/v1/aftn/cases')['items']
 
-    def journal(self, words, gateway=None):
+    def journal(self, words, **parameters):
         """All matches. A page ends after 0.2 s of searching, even if it is still empty."""
         found, cursor = [], None
         while True:
-            page = self.ask('/v1/aftn/journal', gateway=gateway, filter=words, cursor=cursor)
+            page = self.ask('/v1/aftn/journal', filter=words, cursor=cursor, **parameters)
             found, cursor = found + page['items'], page['next']
             if not cursor:
                 return found
