@@ -93,8 +93,8 @@ def test_the_same_file_twice_is_two_messages_and_old_records_go(mta, drop):
     old, new = drop.statuses('bob')
     os.utime(drop.folders / '.work/followed' / old['id'], (1, 1))
     assert drop.once().statuses('bob') == [new]
-    assert {json.loads(link.read_text())['id'] for link in (drop.folders / '.work/submitted').iterdir()} == {
-        new['id']}
+    links = [json.loads(link.read_text()) for link in (drop.folders / '.work/submitted').iterdir()]
+    assert links == [{'id': new['id']}] * 2  # One of them has the name that release 0.6 uses.
 
 
 def test_a_downgraded_x400drop_can_find_the_file_of_a_report(drop):
