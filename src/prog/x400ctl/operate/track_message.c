@@ -353,7 +353,7 @@ static void print_details(const json_t *history)
     if (json_array_size(json_object_get(history, "records")) == 0) {
         print_advice(
             "Check the identifier. Its records may also have expired (tracking-retention).");
-        print_advice("To search by address or subject, use --from, --to or --subject.");
+        print_advice("To search for a message, use --from, --to, --subject or --filter.");
         suggest_command("list messages from the last 24 hours", "track", NULL);
         if (has_swim_gateway(history))
             suggest_swim_log("To find an AMQP message-id, search on the SWIM gateway's host:",
