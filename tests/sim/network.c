@@ -215,6 +215,11 @@ void sim_break(struct io *a, struct io *b, bool half)
     }
 }
 
+void sim_report_progress(struct io_conn *conn, size_t remaining)
+{
+    conn->cb.on_progress(conn->ctx, remaining);
+}
+
 void sim_cut_after(struct sim_net *net, uint64_t octets)
 {
     net->cut_at = octets ? net->octets + octets : 0;

@@ -76,6 +76,9 @@ void sim_cut_after(struct sim_net *net, uint64_t octets);
  * to arrive (head is empty), and then with its first octets that it has arrived. NULL: no more. */
 typedef void sim_tap_fn(void *ctx, struct io *from, struct io *to, struct slice head);
 void sim_tap(struct sim_net *net, sim_tap_fn *tap, void *ctx);
+/* Reports to the owner of a connection that the peer's TCP has acknowledged all but so many octets.
+ * The network never does this by itself. */
+void sim_report_progress(struct io_conn *conn, size_t remaining);
 /* Names answer after so long. */
 void sim_resolve_delay(struct sim_net *net, int64_t ms);
 

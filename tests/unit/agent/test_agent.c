@@ -109,7 +109,9 @@ static void ended(void *ctx, enum agent_end end, const char *text)
     w.end_text = arena_printf(&w.arena, "%s", text);
 }
 
-static void call(enum agent_protocol protocol, const char *bind_error)
+/* "fault" is applied to the server's host before the agent connects, and may be NULL. */
+static void call_with_fault(enum agent_protocol protocol, const char *bind_error,
+                            void (*fault)(struct io *host, bool is_on))
 {
     static const struct agent_user user = {.bound = ignore,
                                            .answered = answered,
@@ -128,7 +130,22 @@ static void call(enum agent_protocol protocol, const char *bind_error)
     io_addr_parse("10.0.0.2", PORT, &listening.local);
     params.connect.remote = listening.local;
     settle(w.far->ops->listen(w.far, &listening, &w.listener, why, sizeof(why)));
+    if (fault)
+        fault(w.far, true);
     settle(agent_open(sim_host(w.net, "10.0.0.1"), &params, &user, NULL, &w.agent));
+}
+
+static void call(enum agent_protocol protocol, const char *bind_error)
+{
+    call_with_fault(protocol, bind_error, NULL);
+}
+
+static void wait_for_end(void)
+{
+    while (!w.end_text && sim_next(w.net) <= 2 * TIMEOUT_MS) {
+        sim_set_time(w.net, sim_next(w.net));
+        settle(X4_OK);
+    }
 }
 
 static void hang_up(void)
@@ -171,6 +188,31 @@ static void the_two_protocols_number_their_refusals_differently(void **state)
         call(cases[i].protocol, cases[i].error);
         expect_words(w.end_text, cases[i].words);
         assert_int_equal(w.end, cases[i].end);
+        hang_up();
+    }
+}
+
+/* Clients retry an unreachable server quickly, but repeated binds could lock their account. */
+static void an_unreachable_server_differs_from_a_rejected_bind(void **state)
+{
+    static const struct {
+        void (*fault)(struct io *host, bool is_on);
+        bool has_connect_timed_out, is_bind_rejected;
+    } cases[] = {
+        {sim_host_refuse},
+        {sim_host_down, .has_connect_timed_out = true},
+        {NULL, .is_bind_rejected = true},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        call_with_fault(AGENT_P3, "", cases[i].fault);
+        wait_for_end();
+        assert_int_equal(w.end, AGENT_UNREACHABLE);
+        assert_int_equal(agent_has_connect_timed_out(w.agent), cases[i].has_connect_timed_out);
+        assert_int_equal(agent_is_bind_rejected(w.agent), cases[i].is_bind_rejected);
+        assert_int_equal(agent_octets_received(w.agent) > 0, cases[i].is_bind_rejected);
+        assert_false(agent_is_handshake_interrupted(w.agent));
         hang_up();
     }
 }
@@ -331,10 +373,7 @@ static void a_server_that_stops_reading_is_given_up(void **state)
     link_hold(&w.server, true);
     settle(agent_submit(w.agent, BER("04 83400000"), &source));
     assert_null(w.end_text);
-    while (!w.end_text && sim_next(w.net) <= 2 * TIMEOUT_MS) {
-        sim_set_time(w.net, sim_next(w.net));
-        settle(X4_OK);
-    }
+    wait_for_end();
     assert_int_equal(w.end, AGENT_LOST);
     assert_int_equal(sim_time(w.net), TIMEOUT_MS);
     assert_false(agent_is_in_doubt(w.agent));
@@ -345,6 +384,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_two_protocols_number_their_refusals_differently),
+        cmocka_unit_test(an_unreachable_server_differs_from_a_rejected_bind),
         cmocka_unit_test(a_failure_says_whether_to_try_again),
         cmocka_unit_test(an_unreadable_answer_is_no_refusal),
         cmocka_unit_test(an_incomplete_fetch_result_has_no_object),

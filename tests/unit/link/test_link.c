@@ -62,7 +62,8 @@ static const struct rose_syntax syntax = {.oid = {(const uint8_t *)"\x53", 1},
 static const struct rose_context context = {.oid = {(const uint8_t *)"\x54", 1},
                                             .bind_syntax = {(const uint8_t *)"\x55", 1},
                                             .syntaxes = {&syntax}};
-static const struct rose_params rose_initiator = {.initiator = true, .contexts = {&context}};
+static const struct rose_params rose_initiator = {
+    .initiator = true, .contexts = {&context}, .answer_timeout_ms = TIMEOUT_MS};
 static const struct rose_params rose_responder = {.contexts = {&context}};
 
 /* ---- a user ---------------------------------------------------------------------------------- */
@@ -216,10 +217,10 @@ static void open_both(struct fixture *f)
     assert_int_equal(f->caller.opened, 1);
 }
 
-static void transfer(struct fixture *f)
+static void transfer(struct fixture *f, uint64_t length)
 {
-    f->caller.left = APDU;
-    assert_int_equal(stack_transfer(f->caller.line.stack, APDU, now(&f->caller)), X4_OK);
+    f->caller.left = length;
+    assert_int_equal(stack_transfer(f->caller.line.stack, length, now(&f->caller)), X4_OK);
     link_wake(&f->caller.line);
 }
 
@@ -230,7 +231,7 @@ static void carries_an_association_from_open_to_release(void **state)
     struct fixture *f = *state;
 
     open_both(f);
-    transfer(f);
+    transfer(f, APDU);
     settle(f);
     assert_int_equal(f->called.received, APDU);
     assert_int_equal(f->caller.ended, 1);
@@ -269,7 +270,7 @@ static void waits_for_a_peer_that_does_not_read(void **state)
 
     open_both(f);
     link_hold(&f->called.line, true);
-    transfer(f);
+    transfer(f, APDU);
     settle(f);
     left = f->caller.left;
     assert_true(left > APDU / 2); /* the window would allow more */
@@ -339,6 +340,63 @@ static void the_answer_to_a_release_is_not_lost_behind_long_data(void **state)
     }
 }
 
+/* ---- slow lines ------------------------------------------------------------------------------ */
+
+static void pass_time(struct fixture *f, int64_t ms)
+{
+    const int64_t end = sim_time(f->net) + ms;
+
+    while (sim_next(f->net) <= end) {
+        sim_set_time(f->net, sim_next(f->net));
+        settle(f);
+    }
+    sim_set_time(f->net, end);
+}
+
+/* Sends 32 KiB to a peer that does not answer, and whose TCP acknowledges "step" octets twice in
+ * each answer timeout. Returns true if the association is still open after four timeouts. */
+static bool survives_slow_line(bool uses_rose, size_t step)
+{
+    enum { SEGMENTS = 8, LENGTH = SEGMENTS * 4096, STEPS = 8 };
+    size_t remaining = LENGTH;
+    struct fixture *f;
+    void *state;
+    bool is_open;
+
+    assert_int_equal(setup(&state), 0);
+    f = state;
+    f->caller.uses_rose = f->called.uses_rose = uses_rose;
+    open_both(f);
+    sim_host_pause(f->far, true);
+    if (uses_rose)
+        put_segments(&f->caller, SEGMENTS);
+    else
+        transfer(f, LENGTH);
+    settle(f);
+    for (int i = 0; i < STEPS && !f->caller.ended; i++) {
+        remaining -= step;
+        sim_report_progress(f->caller.line.conn, remaining);
+        pass_time(f, TIMEOUT_MS / 2);
+    }
+    is_open = !f->caller.ended;
+    teardown(&state);
+    return is_open;
+}
+
+static void progress_on_a_slow_line_restarts_the_answer_timeout(void **state)
+{
+    (void)state;
+    assert_true(survives_slow_line(false, 1024));
+    assert_true(survives_slow_line(true, 1024));
+}
+
+static void a_trickle_does_not_keep_an_association_open(void **state)
+{
+    (void)state;
+    assert_false(survives_slow_line(false, 1));
+    assert_false(survives_slow_line(true, 1));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -352,6 +410,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(input_does_not_pile_up_behind_deferred_events, setup,
                                         teardown),
         cmocka_unit_test(the_answer_to_a_release_is_not_lost_behind_long_data),
+        cmocka_unit_test(progress_on_a_slow_line_restarts_the_answer_timeout),
+        cmocka_unit_test(a_trickle_does_not_keep_an_association_open),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
