@@ -28,10 +28,12 @@ class Rounds:
         drop.prefix = self.calendar.prefix
 
     def is_asleep(self):
-        """x400drop blocks SIGHUP except while it waits for its next round."""
+        """x400drop blocks SIGHUP except while it waits for its next round. While the kernel delivers the
+        signal, it is briefly neither pending nor blocked, but the process is then not sleeping."""
         lines = pathlib.Path(f'/proc/{self.drop.process.pid}/status').read_text().splitlines()
         masks = [int(line.split()[1], 16) for line in lines if line.startswith(('SigBlk', 'ShdPnd'))]
-        return not any(mask & 1 << signal.SIGHUP - 1 for mask in masks)
+        is_sleeping = any(line.split()[:2] == ['State:', 'S'] for line in lines)
+        return is_sleeping and not any(mask & 1 << signal.SIGHUP - 1 for mask in masks)
 
     def skip(self, seconds):
         wait_for(self.is_asleep, 'the end of the round', every=0.002)
