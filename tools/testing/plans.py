@@ -37,9 +37,9 @@ DECODER_TESTS = tuple(f'tests/unit/{name}/' for name in (
 # The system tests that give untrusted input to the daemons.
 UNTRUSTED_INPUT = {
     'tests/system': ('gateway_*', 'console_*', 'hostile', 'drop', 'x400ua', 'contents', 'ats', 'aftn_answers',
-                     'aftn_position', 'drop_edi', 'drop_history', 'drop_remote', 'x435', 'military',
-                     'swim_broker', 'swim_gateway', 'swim_kinds', 'swim_limits', 'swim_plan',
-                     'swim_responsibility'),
+                     'aftn_last_received', 'aftn_position', 'drop_edi', 'drop_history', 'drop_remote',
+                     'drop_xml', 'x435', 'military', 'swim_broker', 'swim_gateway', 'swim_kinds',
+                     'swim_limits', 'swim_plan', 'swim_responsibility'),
     'tests/conformance': ('aftn', 'aftn_channel', 'p3', 'p7', 'remote_operations')}
 
 
