@@ -115,19 +115,29 @@ static bool has_claimed_it_itself(struct mta_work *w, const struct passage *p)
     return mta_claim_is_stored(w, own_passage(w, p, space));
 }
 
+/* Our domain's element is added only once, so an object that enters the domain here has a shorter
+ * trace on its first arrival than after a loop, but leaves with the same trace both times. */
+static size_t outgoing_trace_length(const struct mta_work *w)
+{
+    const struct ber_list *trace = mts_apdu_trace(&w->apdu);
+
+    return trace->count + (mts_trace_ends_with(trace, &mta_identity(w->mta)->gdi) ? 0 : 1);
+}
+
 /* The key includes the encoded recipient, because a next hop that gets the trace detects duplicates
  * only by their octets. For the same reason it includes the length of the external trace, which has
  * grown if the object has since passed through other domains. */
 static void make_recent_key(struct mta_work *w, const struct passage *p, uint8_t key[MTA_DIGEST])
 {
     const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
+    const size_t trace_length = outgoing_trace_length(w);
     struct buf text;
 
     buf_init(&text, LIMIT_ENVELOPE);
     buf_append(&text, p->queue->dn, strlen(p->queue->dn) + 1);
     buf_append(&text, &w->next_history.resend_count, sizeof(w->next_history.resend_count));
     buf_append(&text, p->identity, MTA_DIGEST);
-    buf_append(&text, &mts_apdu_trace(&w->apdu)->count, sizeof(size_t));
+    buf_append(&text, &trace_length, sizeof(trace_length));
     if (env)
         buf_slice(&text, BER_ITEM(env->recipients, struct mts_recipient, p->recipient)->raw);
     else /* Lists may relay the same report repeatedly, to different destinations. */

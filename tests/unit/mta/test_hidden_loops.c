@@ -313,6 +313,24 @@ static void a_ring_within_a_second(void **state)
     assert_int_equal(mta_counters(b->mta)->loops, 1);
 }
 
+/* The message has entered our domain here, so its trace has our domain only when it comes back. It
+ * would still leave with the same octets both times. */
+static void a_ring_within_a_second_that_begins_at_the_border(void **state)
+{
+    struct bench *b = *state;
+    const struct mts_gdi own = mts_gdi_make("GB", " ", "ACME");
+    const struct letter letter = {
+        .originator = BOB, .recipients = {MAX}, .report = MTS_NON_DELIVERY_REPORT};
+    struct slice apdu;
+
+    assert_int_equal(bench_receive(b, TO_PARIS, bench_foreign(b, &letter, CONTENT)), X4_OK);
+    apdu = send_noted(b, &stripped);
+    b->neighbour = &own;
+    assert_int_equal(bench_receive(b, RING, apdu), X4_OK);
+    assert_loop_is_told(b);
+    assert_int_equal(bench_queued(b, TO_PARIS), 1); /* the report */
+}
+
 static void a_ring_through_another_node(void **state)
 {
     struct memory_database *db = memory_database_new();
@@ -448,6 +466,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(it_may_come_back_in_another_form, bench_setup,
                                         bench_teardown),
         cmocka_unit_test_setup_teardown(a_ring_within_a_second, bench_setup, bench_teardown),
+        cmocka_unit_test_setup_teardown(a_ring_within_a_second_that_begins_at_the_border,
+                                        bench_setup, bench_teardown),
         cmocka_unit_test(a_ring_through_another_node),
         cmocka_unit_test_setup_teardown(what_failed_has_not_passed, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(a_passage_that_shows_is_not_noted, bench_setup,
