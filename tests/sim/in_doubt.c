@@ -21,14 +21,15 @@ static size_t count;
 static const struct sim_moment *being_logged;
 static const struct sim_world *world;
 
-/* The decisions under way that give an item up. They may take several rounds, and their cause is
- * what held when they were ordered. */
+/* The decisions under way that may give an item up. They can take several rounds, and their cause
+ * is what held when they were ordered. */
 static struct giving_up {
     const struct mta_decision *decision;
-    int64_t at, expired_ms;
+    struct sim_moment ordered;
 } givings_up[COMMITTING_MAX];
 static size_t giving_up_count;
 static const struct mta_failed *next_gives_up;
+static bool next_is_about_an_item;
 
 int __real_mta_item_return(struct mta *mta, struct mta_item *item, const struct mta_failed *why,
                            struct mta_done done);
@@ -38,6 +39,10 @@ bool __real_mta_item_reroute(struct mta *mta, struct mta_item *item, bool last_r
                              const struct mta_failed *why, bool give_up);
 bool __wrap_mta_item_reroute(struct mta *mta, struct mta_item *item, bool last_resort,
                              const struct mta_failed *why, bool give_up);
+bool __real_mta_item_decide(struct mta_work *work, mta_decide_fn *decide,
+                            struct mta_command command);
+bool __wrap_mta_item_decide(struct mta_work *work, mta_decide_fn *decide,
+                            struct mta_command command);
 void __real_mta_decision_init(struct mta_decision *decision, struct mta *mta,
                               const struct mta_decision_ops *ops, void *ctx);
 void __wrap_mta_decision_init(struct mta_decision *decision, struct mta *mta,
@@ -117,14 +122,36 @@ bool __wrap_mta_item_reroute(struct mta *mta, struct mta_item *item, bool last_r
     return has_left;
 }
 
+bool __wrap_mta_item_decide(struct mta_work *work, mta_decide_fn *decide,
+                            struct mta_command command)
+{
+    bool has_decided;
+
+    next_is_about_an_item = true;
+    has_decided = __real_mta_item_decide(work, decide, command);
+    next_is_about_an_item = false;
+    return has_decided;
+}
+
+static void note_order(const struct mta_decision *decision, struct mta *mta)
+{
+    struct sim_moment ordered = sim_moment_of(node_of(mta));
+
+    if (next_gives_up) {
+        ordered.ordered_at = ordered.at;
+        ordered.expired_ms = next_gives_up->expired ? mta_wall(mta) : 0;
+    }
+    assert(giving_up_count < COMMITTING_MAX);
+    givings_up[giving_up_count++] = (struct giving_up){decision, ordered};
+}
+
 void __wrap_mta_decision_init(struct mta_decision *decision, struct mta *mta,
                               const struct mta_decision_ops *ops, void *ctx)
 {
-    assert(giving_up_count < COMMITTING_MAX);
-    if (next_gives_up)
-        givings_up[giving_up_count++] = (struct giving_up){
-            decision, sim_now(world), next_gives_up->expired ? mta_wall(mta) : 0};
+    if (next_gives_up || next_is_about_an_item)
+        note_order(decision, mta);
     next_gives_up = NULL;
+    next_is_about_an_item = false;
     __real_mta_decision_init(decision, mta, ops, ctx);
 }
 
@@ -143,8 +170,8 @@ void __wrap_mta_lookups_write(struct mta_lookups *lookups, struct store_txn *txn
                        sim_moment_of(node_of(lookups->mta))};
     const struct giving_up *giving_up = giving_up_of(c.decision);
 
-    c.decided.expired_ms = giving_up ? giving_up->expired_ms : 0;
-    c.decided.ordered_at = giving_up ? giving_up->at : 0;
+    if (giving_up)
+        sim_moment_add_order(&c.decided, &giving_up->ordered);
     assert(count < COMMITTING_MAX);
     committing[count++] = c;
     __real_mta_lookups_write(lookups, txn);

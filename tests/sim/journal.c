@@ -100,9 +100,8 @@ static int64_t lower_limit(int64_t octets, const struct conf_object *o)
     return limit && limit < octets ? limit : octets;
 }
 
-static struct sim_terms *terms_with(struct sim_moment *m, const char *connector)
+static struct sim_terms *terms_with(struct sim_moment *m, int peer)
 {
-    const int peer = peer_of(slice_str(connector));
     struct sim_terms *t = m->terms;
 
     while (t < m->terms + m->peers && t->peer != peer)
@@ -126,7 +125,7 @@ struct sim_moment sim_moment_of(const struct sim_node *n)
     m.lags = n->member && n->mta->node.directory < memory_database_directory(n->world->cluster.db);
     m.size_limit = lower_limit(INT64_MAX, mta_server(n->mta));
     while ((o = directory_next(mta_directory(n->mta), CONF_CONNECTOR, o))) {
-        struct sim_terms *t = terms_with(&m, o->dn);
+        struct sim_terms *t = terms_with(&m, peer_of(slice_str(o->dn)));
 
         m.ia5_only |= conf_count(o, "body-parts") == 1;
         t->size_limit = lower_limit(t->size_limit, o);
@@ -137,9 +136,23 @@ struct sim_moment sim_moment_of(const struct sim_node *n)
         const struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
 
         if (a->mode == STACK_X410_1984 && a->connector)
-            terms_with(&m, a->connector->base.dn)->speaks_1984 = true;
+            terms_with(&m, peer_of(slice_str(a->connector->base.dn)))->speaks_1984 = true;
     }
     return m;
+}
+
+void sim_moment_add_order(struct sim_moment *decided, const struct sim_moment *ordered)
+{
+    decided->ordered_at = ordered->ordered_at;
+    decided->expired_ms = ordered->expired_ms;
+    for (const struct sim_terms *was = ordered->terms; was < ordered->terms + ordered->peers;
+         was++) {
+        struct sim_terms *t = terms_with(decided, was->peer);
+
+        t->speaks_1984 |= was->speaks_1984;
+        if (was->size_limit < t->size_limit)
+            t->size_limit = was->size_limit;
+    }
 }
 
 static bool concerns(const struct sim_node *n, const struct sim_note *note, int peer)

@@ -77,6 +77,10 @@ struct sim_moment {
     size_t peers;
 };
 struct sim_moment sim_moment_of(const struct sim_node *n);
+/* Adds what held when a decision was ordered to what holds in its last round. An item is checked
+ * against the connector's terms before the first round, and an operator may relax them meanwhile.
+ */
+void sim_moment_add_order(struct sim_moment *decided, const struct sim_moment *ordered);
 
 struct sim_journal {
     struct sim_note *note;
