@@ -22,7 +22,7 @@ static const struct sim_moment *being_logged;
 static const struct sim_world *world;
 
 /* The decisions under way that may give an item up. They can take several rounds, and their cause
- * is what held when they were ordered. */
+ * depends on the settings and the clock when they began. */
 static struct giving_up {
     const struct mta_decision *decision;
     struct sim_moment ordered;

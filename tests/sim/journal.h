@@ -77,9 +77,8 @@ struct sim_moment {
     size_t peers;
 };
 struct sim_moment sim_moment_of(const struct sim_node *n);
-/* Adds what held when a decision was ordered to what holds in its last round. An item is checked
- * against the connector's terms before the first round, and an operator may relax them meanwhile.
- */
+/* Adds the settings that applied when a decision began to those of its last round. An item is
+ * checked against its connector before the first round, and the settings may be relaxed later. */
 void sim_moment_add_order(struct sim_moment *decided, const struct sim_moment *ordered);
 
 struct sim_journal {
