@@ -110,9 +110,10 @@ test-all:
 	@tools/deps $(TEST_PACKAGES)
 	@tools/run-tests all
 
+# The hosts of the test site see this machine's files, so podman must not be installed while they run.
 release-check:
 ifeq ($(filter list status,$(STAGE)),)
-	@tools/deps $(TEST_PACKAGES)
+	@tools/deps $(TEST_PACKAGES) container
 endif
 	@tools/run-tests $(if $(filter yes,$(AGAIN)),--again) release $(STAGE)
 
