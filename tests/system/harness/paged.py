@@ -44,10 +44,12 @@ class PagedSite:
 
     def expect(self, *expected, after=0):
         """Exactly these are notified. The many steps let each periodic task run several times."""
+        self.step(0)  # After a restart, x400d waits only seconds to read what it has already notified.
         self.step(after)
         wait_for(lambda: len(self.step(6)) >= len(expected), f'the notifications {expected}', every=0.02)
         for _ in range(30):
-            assert self.step(6) == list(expected)
+            notified = self.step(6)
+            assert notified == list(expected), notified
         self.read += len(expected)
 
 
