@@ -228,7 +228,7 @@ def test_internet_mail(crossing):
     assert x.codes(letter('taken'), ['ann', 'nobody'], 'zoe@example.org') == ['250 2.0.0'] * 2
     assert len(x.mta.messages('ann')) == len(x.mta.messages('bob')) == 1
     wait_for(lambda: [rule['matches'] for rule in x.mta.ctl('rules')] == [1, 0, 1], 'the refusal is counted')
-    [refused] = wait_for(lambda: x.mta.ctl('track', '--from', SENDER)['messages'], 'it is tracked')
+    [refused] = wait_for(lambda: x.mta.tracked('--from', SENDER), 'it is tracked')
     assert 'under the rule “Block”' in str(x.mta.ctl('track', refused['mts-id']))
 
 

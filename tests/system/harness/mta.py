@@ -262,6 +262,15 @@ class Mta(Daemon):
         answer = self.ctl('send', '--from', sender, *to, '--subject', subject, '--text', text, *more)
         return answer['mts-id']
 
+    def tracked(self, *arguments):
+        """The messages that "x400ctl track" finds. It exits with 1 if there are none yet."""
+        try:
+            return self.ctl('track', *arguments)['messages']
+        except CtlError as error:
+            if error.code != 1:
+                raise
+            return []
+
     def entries(self, user):
         """What lies in a user's mailbox."""
         mailbox = self.place.mailbox(user)

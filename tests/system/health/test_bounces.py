@@ -365,7 +365,7 @@ def test_an_overdue_report_is_shown_among_more_recipients_than_are_listed(s):
     recipients = [*(s.paris.user(f'u{n}') for n in range(1010)), s.rome.user('tess')]
     s.mta.ctl('connector', 'pause', 'to paris')
     s.mta.send(s.office.user('ann'), recipients, 'order', 'x', '--report', 'delivery')
-    wait_for(lambda: s.mta.ctl('track', '--filter', 'outcome:sent')['messages'], 'the transfer to rome')
+    wait_for(lambda: s.mta.tracked('--filter', 'outcome:sent'), 'the transfer to rome')
     s.calendar.advance(20 * MINUTE)
     s.mta.ctl('connector', 'resume', 'to paris')
     s.mta.wait_idle()

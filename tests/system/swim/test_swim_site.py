@@ -75,7 +75,7 @@ def test_tracking_and_statistics_show_both_directions(same_day, swim):
     assert (gateway['state'], gateway['default-originator']) == ('running', 'BAAASWIM')
     assert not x.mta.ctl('aftn', 'status')
     wait_for(lambda: x.mta.ctl('gateway', 'show', 'G1')['refusals'], 'the refusal is listed')
-    [refused] = wait_for(lambda: x.mta.ctl('track', '--filter', 'outcome:refused')['messages'], 'tracking')
+    [refused] = wait_for(lambda: x.mta.tracked('--filter', 'outcome:refused'), 'tracking')
     assert 'during the conversion' in shown(x.mta, 'track', refused['mts-id'])
     metrics = Api(x.mta).ask('GET', '/metrics').body.decode()
     assert f'x400d_gateway_to_x400_total{{gateway="{x.dn}"}} 1' in metrics
