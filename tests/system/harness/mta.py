@@ -267,7 +267,7 @@ class Mta(Daemon):
         try:
             return self.ctl('track', *arguments)['messages']
         except CtlError as error:
-            if error.code != 1:
+            if error.code != 1 or '"messages": []' not in error.text:
                 raise
             return []
 
