@@ -110,7 +110,7 @@ test-all:
 	@tools/deps $(TEST_PACKAGES)
 	@tools/run-tests all
 
-# The hosts of the test site see this machine's files, so podman must not be installed while they run.
+# Install podman first: the test site's hosts see this machine's files, and would find its new units when they reboot.
 release-check:
 ifeq ($(filter list status,$(STAGE)),)
 	@tools/deps $(TEST_PACKAGES) container
