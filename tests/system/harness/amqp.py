@@ -21,6 +21,7 @@ from .mta import HANGS, WAIT, spared
 SASL_HEADER = b'AMQP\x03\x01\x00\x00'
 SASL_MECHANISMS, SASL_INIT, SASL_OUTCOME = 0x40, 0x41, 0x44
 HEADER, PROPERTIES, APPLICATION_PROPERTIES, DATA, VALUE = 0x70, 0x73, 0x74, 0x75, 0x77
+MARKER = 'the end of the queue'  # the subject of the messages that Client.drain() sends
 
 
 def described(code, value):
@@ -131,7 +132,7 @@ class BrokerCrash(AssertionError):
 
 
 def repeat_after_crash(action, *arguments):
-    """On an overloaded host, RabbitMQ 3 occasionally loses a new session."""
+    """On an overloaded host, RabbitMQ 3 occasionally loses a session."""
     try:
         action(*arguments)
     except BrokerCrash:
@@ -242,16 +243,20 @@ class Client:
 
     def drain(self, queue):
         """Removes and returns all that the queue holds now. A marker of the lowest priority shows the end."""
-        marker = str(uuid.uuid4())
-        # A durable marker would reappear if the broker were killed before it has stored the settlement.
-        repeat_after_crash(self.send, queue,
-                           proton.Message(id=marker, body='marker', priority=0, durable=False))
         messages = []
 
         def take_until_marker():
+            # A crash may lose the settlements of its session, so the broker may deliver those messages again.
+            may_return = [message.id for message in messages]
+            marker = str(uuid.uuid4())
+            # A durable marker would reappear if the broker were killed before it has stored the settlement.
+            self.send(queue, proton.Message(id=marker, subject=MARKER, body='', priority=0, durable=False))
             with self.link(queue, sends=False) as link:
                 while (message := link.receive()).id != marker:
-                    messages.append(message)
+                    if message.id in may_return:
+                        may_return.remove(message.id)
+                    elif message.subject != MARKER:
+                        messages.append(message)
 
         repeat_after_crash(take_until_marker)
         return messages
