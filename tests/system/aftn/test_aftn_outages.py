@@ -46,8 +46,7 @@ def test_a_message_through_two_gateways_is_unchanged(circuit, form):
 def test_mail_takes_the_second_gateway_while_the_channel_of_the_first_is_cut(circuit):
     x = circuit(second=[{'space': AFTNLANDS[0], 'cost': 50}])
     x.nothing_more()
-    x.centre.close()
-    x.gateway.wait_event(CHANNEL_DOWN)  # What it writes before it knows has to wait for this channel.
+    x.cut(x.centre, 'G1')
     sent = [outward(f'TEST {n}') for n in range(5)]
     x.tester.transfer(*map(x.tester.ats, sent))
     assert sorted(x.second_centre.texts(5)) == [message.text for message in sent]
@@ -68,9 +67,7 @@ def test_when_both_channels_were_cut_mail_takes_the_one_that_returns(circuit):
     x.nothing_more()
     for name, centre in ('G1', x.centre), ('G2', x.second_centre):
         x.mta.ctl('set', f'to {name}', 'open-interval=1')
-        centre.close()
-    wait_for(lambda: all(g['state'] == 'blocked' for g in x.mta.ctl('aftn', 'status')), 'both are down',
-             every=0.2)
+        x.cut(centre, name)
     x.tester.file(outward('WAITS'))
     wait_for(lambda: sum(one['open-attempts'] for one in x.mta.ctl('connector', 'list')) >= 8,
              'each has been tried often', every=0.5)
@@ -85,7 +82,7 @@ def test_when_both_channels_were_cut_mail_takes_the_one_that_returns(circuit):
 def test_after_an_hour_without_the_channel_mail_leaves_by_priority(circuit, form):
     x, chance = circuit(), random.Random(1)
     x.nothing_more()
-    x.centre.close()
+    x.cut(x.centre, 'G1')
     x.wait_attention('gateway-blocked')
     priorities = [*chance.choices(['DD', 'FF', 'GG', 'KK'], k=form.pick(200, 10_000) - 3), 'SS', 'SS', 'SS']
     sent = [outward(f'TEST {n}', priority) for n, priority in enumerate(priorities)]

@@ -19,7 +19,7 @@ from peers.test_backup_routes import notices
 from upgrade.clock import Calendar
 
 REGISTER = (TABLES / 'AmhsMdRegister.csv').read_text()
-BORROWED_NAME, CHANNEL_DOWN = ' 20130 ', 20543
+BORROWED_NAME = ' 20130 '
 NOT_A_BACKUP = 'less specific, so it is not a backup route'
 ELSEWHERE = ['C=XX; A=ICAO; P=ELSEWHERE']
 
@@ -412,8 +412,7 @@ def test_diversion_by_hand_and_in_an_outage(circuit):
     assert x.centre.texts() == ['BACK']
     wait_for(lambda: not x.mta.queue(), 'both are acknowledged')
 
-    x.centre.close()
-    x.gateway.wait_event(CHANNEL_DOWN)
+    x.cut(x.centre, 'G1')
     x.tester.transfer(*(x.tester.ats(outward(text)) for text in 'DEF'))
     assert x.second_centre.texts(3) == list('DEF')
     assert table(x.mta)['BAAA'] == ('to G1', 'to G2', 'to G2')

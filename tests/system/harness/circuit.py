@@ -112,6 +112,15 @@ class Circuit(contextlib.ExitStack):
     def wait_connected(self):
         wait_for(lambda: getattr(self.centre, 'connection', True), 'the channel is up')
 
+    def cut(self, centre, name):
+        """Stops the centre, and waits until the gateway with that name has aborted the MTA's associations.
+        A message that crossed the abort would be in doubt, and would wait for that gateway."""
+        centre.close()
+        wait_for(lambda: any(gateway['name'] == name and gateway['state'] == 'blocked'
+                             for gateway in self.mta.ctl('aftn', 'status')), f'{name} notices the outage')
+        wait_for(lambda: not self.mta.ctl('connector', 'show', f'to {name}')['associations'],
+                 f'{name} aborts its associations')
+
     def nothing_more(self):
         """A last message in each direction would come behind anything that is still on its way."""
         self.centre.send(aftn.Message('LAST', 'KK'))
