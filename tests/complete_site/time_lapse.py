@@ -255,7 +255,10 @@ class Pacemaker(TimeLapse, forms.Pacemaker):
         self.active.shell(f'crm resource stop {unit.removeprefix("x400")}; crm_resource --wait')
 
     def start_service(self, unit):
+        """The resource agent leaves a slow start to systemd, and the clock must not jump before it ends."""
         self.active.shell(f'crm resource start {unit.removeprefix("x400")}; crm_resource --wait')
+        wait_for(lambda: not self.active.shell(f"systemctl list-jobs --no-legend '{unit}*'"),
+                 f'{unit} has started', PATIENCE, every=0.5)
 
     def wait_reported(self, is_host_missing):
         """The resource agent reports in real time."""
