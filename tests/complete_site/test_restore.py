@@ -66,6 +66,7 @@ def test_the_site_is_lost_and_restored(site_class, tmp_path, same_day):
             for source, destination in ('paris', 'ann'), ('swim', 'weather'), ('branch', 'folders'):
                 traffic.send(source, destination)  # These wait on the sender's side.
             spare = restore(site, archive)
+            site.expire_dead_connections()  # Otherwise a broker could also hold back a later message.
         for unit in 'x400d', *units:
             spare.shell(f'systemctl is-enabled {unit}; systemctl is-active {unit}')
         spare.wait_until('x400ctl health | grep CRITICAL')
