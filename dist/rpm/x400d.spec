@@ -14,7 +14,7 @@
 %global timers x400-backup.timer x400-sync.timer
 
 Name:           x400d
-Version:        0.7.0~dev
+Version:        0.7.0
 Release:        1%{?dist}
 Summary:        X.400 message transfer agent for TCP/IP networks and clusters
 # The page of the web console includes Preact.
@@ -310,8 +310,8 @@ fi
 %doc %{_datadir}/doc/x400d/docs/
 
 %changelog
-* Sat Jan 02 2027 x400d maintainers <maintainers@x400d.invalid> - 0.7.0~dev-1
-- Development version.
+* Mon Jan 04 2027 x400d maintainers <maintainers@x400d.invalid> - 0.7.0-1
+- See NEWS.md for the changes and the upgrade steps.
 
 * Fri Jan 01 2027 x400d maintainers <maintainers@x400d.invalid> - 0.6.0-1
 - See NEWS.md for the changes and the upgrade steps.
