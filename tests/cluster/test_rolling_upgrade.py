@@ -18,7 +18,7 @@ from upgrade import interface
 
 CANNOT_START, NOT_FOLLOWED = 20059, 20651
 PROGRAM, MODULE = X400D.relative_to(BUILD), 'src/store/postgresql/x400d-postgresql.so'
-# Each is an object and a setting from src/management/common/new_attributes.c. The last release introduced
+# Each is an object and a setting from src/management/common/new_attributes.c. The last release has
 # RELEASED_ATTRIBUTE, and lacks NEW_ATTRIBUTE, which is None until a class gets its first new attribute.
 RELEASED_ATTRIBUTE = '--class', 'server', 'cluster', 'backup-routes=equally-specific'
 NEW_ATTRIBUTE = None

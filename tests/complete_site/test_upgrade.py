@@ -24,10 +24,7 @@ def check_release_notes(host):
     """Fails if the notes gain a step, so that a required step is added to these tests too."""
     notes = host.shell(INSTALL_NEW_PACKAGES + guide.quoted('backup', 'dpkg-deb'))
     steps = re.search(r'^### Before you upgrade\n(.*?)^#', notes, re.S | re.M)[1]
-    # This site has no held copies, unused addresses or long AFTN pauses, so it needs only the backup.
-    assert re.findall('`(.*?)`', steps) == ['x400-backup save', 'hold-repeats', 'out',
-                                            'local-addresses', 'listen', 'listen-address',
-                                            'check-interval: 0']
+    assert re.findall('`(.*?)`', steps) == ['x400-backup save']
     for package in *PACKAGES, 'x400drop':
         assert notes == host.shell(f'dpkg-deb --fsys-tarfile {NEW}/{package}_*.deb | '
                                    f'tar -xO ./usr/share/doc/{package}/NEWS.md')
@@ -79,8 +76,6 @@ def change_under_traffic(site, change, packages):
     traffic.check(unreachable=['Berne'])
     assert 'Berne' in traffic.queued().values()
     traffic['berne'].reopen()
-    if packages == OLD:  # That release may wait for ten minutes before its next attempt.
-        site.shell('x400ctl connector open Berne')
     traffic.check()
     site.wait_healthy()
 
