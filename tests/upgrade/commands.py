@@ -135,6 +135,8 @@ class Tour:
             answers, rest = [*answers, answer], rest[end:].lstrip()
         # The members of "skipped" are sentences for people, which may change.
         found = {field for answer in answers for field in fields(answer) if '.skipped.' not in field}
+        if command == 'node list':  # After a restore, it takes a moment to report the possible loss.
+            found = {field for field in found if '.problems[]' not in field}
         if command.startswith('events'):  # which events there are depends on the moment
             found = {field for field in found if '.fields.' not in field}
         self.seen[command] = sorted(found.union(self.seen.get(command, [])))

@@ -63,10 +63,10 @@ def entry_at_bob(drop, mta, name):
 
 # ---- the states that a user sees; each file is named after its own ---------------------------------
 
-def leave_uncertain(drop):
+def leave_uncertain(drop, octets=None):
     """The answer to a submission is lost, and x400drop is back only a day later."""
     with clock.set_to(clock.now_ms() - store.DAY_MS):
-        put(drop, 'quiet', 'uncertain')
+        put(drop, 'quiet', 'uncertain', octets)
         assert killed(drop, KILL_ON='"mts-id"')
     drop.once()
 

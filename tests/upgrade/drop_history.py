@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The folders of an x400drop that keeps delivered files and holds repeated ones, together with the store of
-its MTA. The partner's address is that of our own mailbox, so each file also arrives in "in"."""
+its MTA. The address of the partner "self" is that of our own mailbox, so each file also arrives in "in". The
+partner "quiet" sends no delivery reports, and has a file whose fate is uncertain."""
 import contextlib
 import json
 import os
@@ -10,16 +11,18 @@ from harness.drop import SAFE, Drop, edifact, x12
 from harness.mta import wait_for
 from harness.site import site
 from upgrade import clock, recording
-from upgrade.drop import LONDON, put
+from upgrade.drop import LONDON, PARTNERS, leave_uncertain, put
 
 DAY = 86400
 FILES = {'old': edifact(1), 'orders': edifact(2) + edifact(3), 'resent': x12(4), 'withdrawn': edifact(5),
          'invoice': b"UNB+UNOC:3+A+B+301224:0900+6'UNH+1+INVOIC:D:96A:UN'BGM+380+R-17+9'UNT+3+1'UNZ+1+6'"}
 HELD = {'repeated': FILES['orders'], 'leftover.bak': edifact(7)}
+UNCERTAIN = edifact(9)
 
 
 def new_drop(mta):
-    return Drop(mta, 'edi', {'self': {'addresses': [LONDON.user('edi')], 'send-as': 'file'}}, **SAFE)
+    partners = {'self': {'addresses': [LONDON.user('edi')], 'send-as': 'file'}, 'quiet': PARTNERS['quiet']}
+    return Drop(mta, 'edi', partners, **SAFE)
 
 
 def exchange(drop):
@@ -37,8 +40,8 @@ def send(drop, *names):
 def outlast_the_status_file(drop):
     """After 30 days, only the folders "sent" and "received" have a record of the file."""
     send(drop, 'old')
-    for path in drop.folders.glob('.work/followed/*'):
-        os.utime(path, (int(clock.now()) - 31 * DAY,) * 2)
+    [status] = drop.statuses('self')
+    os.utime(drop.folders / '.work/followed' / status['id'], (int(clock.now()) - 31 * DAY,) * 2)
     assert not drop.once().statuses('self')
 
 
@@ -61,8 +64,9 @@ def csv_columns(drop):
 
 
 def record(world, out):
-    mta = world.mta(LONDON, site(LONDON, users=['edi'], stack={'port': 0})).start()
+    mta = world.mta(LONDON, site(LONDON, users=['edi', 'cy'], stack={'port': 0})).start()
     drop = new_drop(mta)
+    leave_uncertain(drop, UNCERTAIN)
     outlast_the_status_file(drop)
     send(drop, 'orders', 'invoice', 'resent')
     resend(drop, 'resent')

@@ -6,6 +6,7 @@ import hashlib
 
 from harness import apdu
 from harness.api import Api
+from harness.console import trust
 from harness.mta import wait_for
 from harness.p1client import P1Client, P1Error
 from harness.site import Place, site
@@ -28,7 +29,7 @@ def new_mta(world, instant_ms, **options):
     calendar.advance(instant_ms / 1000 - calendar.now())
     objects = site(LONDON, [PARIS, ROME, BERNE], ('ann', 'bob', 'cy'), stack={'port': 0})
     prefix = [*calendar.prefix, 'CLOCK_SHIFT_UPTIME=1']
-    return world.mta(LONDON, objects, prefix=prefix, **options).start(), calendar
+    return trust(world.mta(LONDON, objects, prefix=prefix, **options)).start(), calendar
 
 
 def connect(mta, partner, password, *messages):

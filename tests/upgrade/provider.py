@@ -19,7 +19,8 @@ from upgrade.drop import LONDON, PARIS, content, put
 PARTNERS = {'bob': {'addresses': [LONDON.user('bob')], 'receipt': True, 'send-as': 'file'},
             'x435': {'addresses': [LONDON.user('buyer')], 'receipt': True, 'send-as': 'x435'},
             'carl': PARIS.user('carl'), 'gone': LONDON.user('nobody')}
-SCENARIOS = ('edi', 'doubt', 'denied', 'inherited')
+SCENARIOS = ('edi', 'doubt', 'denied', 'inherited', 'paused')
+MINUTE_MS = 60_000
 
 
 @contextlib.contextmanager
@@ -51,12 +52,21 @@ def exchange_files(mta, folders):
     send_to_edi(mta, 'not fetched')
 
 
-def break_a_submission(wire, folders):
+def break_a_submission(wire, folders, name='order'):
     """The provider does not get the file, but x400drop cannot know that."""
-    put(folders, 'bob', 'order', content('in doubt'))
+    put(folders, 'bob', name, content('in doubt'))
     wire.cuts = lambda data: b'in doubt' in data
     assert folders.run('--once')[0] == 1
     wire.cut_at(None)
+
+
+def break_three_submissions(wire, folders):
+    """x400drop pauses for 3 minutes after the second, and for 6 after the third. Returns when that was."""
+    with clock.set_to(clock.now_ms() - 4 * MINUTE_MS):
+        break_a_submission(wire, folders, 'first')
+        break_a_submission(wire, folders, 'second')
+    break_a_submission(wire, folders, 'third')
+    return clock.now_ms()
 
 
 def use_a_wrong_password(folders):
@@ -87,13 +97,15 @@ def record(world, out):
         break_a_submission(wire, drop_of('doubt'))
         use_a_wrong_password(drop_of('denied'))
         inherit_a_mailbox(mta, wire, drop_of('inherited'))
+        paused_ms = break_three_submissions(wire, drop_of('paused'))
     mta.stop()
     kept = world.directory / 'provider'
     shutil.copytree(mta.store, kept / 'store')
     for mailbox in *SCENARIOS, *stages:
         shutil.copytree(mta.directory / f'drop-{mailbox}/folders', kept / mailbox)
     recording.pack(kept, out / 'provider.tar.xz')
-    recording.write(out / 'provider.json', {'stages': stages, 'made-ms': clock.now_ms()})
+    recording.write(out / 'provider.json', {'stages': stages, 'paused-ms': paused_ms,
+                                            'made-ms': clock.now_ms()})
 
 
 @contextlib.contextmanager

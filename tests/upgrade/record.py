@@ -3,9 +3,9 @@
 """record.py CHECKOUT [PART...]: writes down what a release stored and promised; see README.md.
 
 CHECKOUT is a checkout of that release, built in its directory "build". Run it as root.
-The parts are sqlite, postgresql, console, gateway, in-flight, aftn, unconfirmed, probation, distress-alarms,
-swim, swim-targets, drop, drop-history, provider, monitoring, site-backup and interface.
-The default is all."""
+The parts are sqlite, postgresql, promotion, killed, console, gateway, in-flight, aftn, unconfirmed,
+probation, silence, not-received, in-doubt, distress-alarms, swim, swim-targets, drop, drop-history, provider,
+monitoring, alerts, reports, site-backup and interface. The default is all."""
 import calendar
 import os
 import pathlib
@@ -27,19 +27,22 @@ def record(checkout, wanted):
     sys.path[0:1] = [str(HERE.parent), str(HERE.parent / 'system')]
     from conftest import World
     from harness.mta import X400D
-    from upgrade import (aftn, clock, console, distress_alarms, drop, drop_history, gateway, in_flight,
-                         interface, monitoring, probation, provider, site_backup, store, swim, swim_targets,
-                         unconfirmed)
+    from upgrade import (aftn, alerts, clock, console, distress_alarms, drop, drop_history, gateway,
+                         in_flight, interface, killed, monitoring, outages, probation, promotion, provider,
+                         reports, site_backup, store, swim, swim_targets, unconfirmed)
 
     out = HERE / subprocess.check_output([X400D, '--version'], text=True).split()[1].partition('~')[0]
     out.mkdir(exist_ok=True)
     parts = {'sqlite': store.record_sqlite, 'postgresql': store.record_postgresql,
+             'promotion': promotion.record, 'killed': killed.record,
              'console': console.record, 'gateway': gateway.record, 'in-flight': in_flight.record,
              'aftn': aftn.record, 'unconfirmed': unconfirmed.record, 'probation': probation.record,
+             'silence': outages.record_silence, 'not-received': outages.record_not_received,
+             'in-doubt': outages.record_in_doubt,
              'distress-alarms': distress_alarms.record, 'swim': swim.record,
              'swim-targets': swim_targets.record, 'drop': drop.record, 'drop-history': drop_history.record,
-             'provider': provider.record,
-             'monitoring': monitoring.record, 'site-backup': site_backup.record,
+             'provider': provider.record, 'monitoring': monitoring.record, 'alerts': alerts.record,
+             'reports': reports.record, 'site-backup': site_backup.record,
              'interface': lambda world, out: interface.record(world, out, checkout)}
     for name in wanted or parts:
         world = World(PLACE / name, record=False)

@@ -23,16 +23,18 @@ def held(mta, rule):
 
 
 def configure(mta, paris):
-    for user in *LOCAL_MEMBERS, 'away', 'closed', 'moved', 'watched', 'desk':
+    for user in *LOCAL_MEMBERS, 'away', 'closed', 'moved', 'watched', 'desk', 'blocked':
         mta.ctl('add', 'mailbox', user, '--address', mta.place.user(user))
     mta.ctl('add', 'list', 'crew', '--member', 'hal', '--member', 'ida', '--member', paris.user('jon'))
     mta.ctl('add', 'list', 'deputies', '--member', 'crew')
+    mta.ctl('add', 'list', 'block list', '--member', 'blocked')
     mta.ctl('set', 'away', 'deputy=deputies')
     mta.ctl('set', 'to paris', 'reject-from+=away')
     for rule in (['First', 'to:crew', '--hold'], ['Second', 'to:crew', '--hold', 'include-distress=true'],
                  ['No French', 'connector:"to paris" to:ida', '--reject'],
                  ['Disabled', 'to:moved', '--reject', 'enabled=false'],
                  ['Closed', 'to:closed', '--reject', f'reason={REASON}'],
+                 ['Block list', 'from-member-of:"block list"', '--reject'],
                  ['Moved', 'to:moved', '--redirect', 'desk'],
                  ['Watched', 'to:watched size<1M', '--copy', 'desk']):
         mta.ctl('add', 'rule', *rule)

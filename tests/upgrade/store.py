@@ -47,12 +47,17 @@ def database(log, parent=None):
     """A private server with an empty database, on a Unix socket only."""
     with postgresql.template(parent) as original:
         with open(original / 'pg_hba.conf', 'a') as access:
-            access.write('local all x400d scram-sha-256\n')
+            access.write('local all x400d scram-sha-256\nlocal replication postgres trust\n')
         server = postgresql.Server(original, log, [], listen_addresses='', fsync='off')
         try:
             yield server.start()
         finally:
             server.remove()
+
+
+def restore(server, dump):
+    postgresql.run(postgresql.BIN / 'pg_restore', '--clean', '--if-exists', '--create', *server.client,
+                   '-d', 'postgres', dump)
 
 
 # ---- filling ---------------------------------------------------------------------------------------
@@ -186,6 +191,10 @@ def matters(mta):
     return Api(mta).get('/v1/attention')
 
 
+def open_alerts(mta, rule):
+    return [alert for alert in matters(mta) if alert['rule'] == rule and alert['level'] != 'solved']
+
+
 def administration(mta, marked):
     """What the store holds beside mail, configuration, tracking and events."""
     api = Api(mta)
@@ -271,8 +280,7 @@ def opened(world, file, copied=False):
         if is_dump:
             server = stack.enter_context(database(world.directory / 'postgresql.log'))
             (mta.directory / 'x400d.dump').write_bytes(recording.octets(file))
-            postgresql.run(postgresql.BIN / 'pg_restore', '--clean', '--if-exists', '--create',
-                           *server.client, '-d', 'postgres', mta.directory / 'x400d.dump')
+            restore(server, mta.directory / 'x400d.dump')
             use_database(mta, server)
         else:  # a backup holds the files of the store, the other archive its directory
             recording.unpack(file, mta.store if file.name == 'backup.tar.xz' else mta.directory)

@@ -69,7 +69,10 @@ def mail_rules(tour):
     tour.ctl('add rule', 'Copy', 'from:ann to:bob', '--copy', 'Cy Jones')
     tour.ctl('add rule', 'Inspect', 'from:ann to:bob', '--hold')
     tour.ctl('add rule', 'Block', 'from:bob', '--reject', 'reason=No')
+    tour.ctl('add rule', 'Members', 'from-member-of:Sales to:Carl', '--reject')
     tour.ctl('route', 'bob', '--from', 'ann')
+    tour.ctl('route', 'Sales', '--from', 'Cy Jones')
+    tour.ctl('list', 'Sales', '--source', 'Paris')
     mts_id = tour.mta.send('ann', ['bob'])
     [item] = tour.ctl('queue list', '--filter', 'rule=Inspect')['items']
     tour.ctl('queue show', item['item'])

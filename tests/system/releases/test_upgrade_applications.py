@@ -8,8 +8,9 @@ from releases.test_upgrade import over, upgraded  # noqa: F401
 from upgrade import applications
 from upgrade.compare import missing
 
-pytestmark = [pytest.mark.unrecorded('only the API is used'),
-              over('0.1.0', '0.2.0', '0.3.0', '0.4.0', '0.5.0')]
+WITHOUT_MAIL_API = '0.1.0', '0.2.0', '0.3.0', '0.4.0', '0.5.0'
+
+pytestmark = pytest.mark.unrecorded('only the API is used')
 
 
 @pytest.fixture
@@ -20,6 +21,7 @@ def served(upgraded):  # noqa: F811
         yield mta, {name: Application(console, secret) for name, secret in was['secrets'].items()}, was
 
 
+@over(*WITHOUT_MAIL_API)
 def test_tokens_keep_their_mailboxes_and_invalid_ones_stay_invalid(served):
     mta, with_token, was = served
     tokens = mta.ctl('token', 'list')
@@ -30,6 +32,7 @@ def test_tokens_keep_their_mailboxes_and_invalid_ones_stay_invalid(served):
     assert with_token['active'].ask('GET', 'inbox', mailbox='buyer').status == 403
 
 
+@over(*WITHOUT_MAIL_API)
 def test_a_repeated_request_sends_nothing_and_the_status_is_known(served):
     mta, with_token, was = served
     application = with_token['active']
@@ -41,6 +44,15 @@ def test_a_repeated_request_sends_nothing_and_the_status_is_known(served):
     assert (conflict.status, conflict.body['id']) == (409, was['sent']['id'])
 
 
+@over(*WITHOUT_MAIL_API, '0.6.0')
+def test_a_request_that_is_repeated_in_another_order_sends_nothing(served):
+    mta, with_token, was = served
+    reordered = dict(reversed(applications.ORDER.items()))
+    assert not missing(was['sent'], with_token['active'].send(applications.KEY, **reordered))
+    assert [len(mta.messages(user)) for user in ('buyer', 'filing')] == [1, 1]
+
+
+@over(*WITHOUT_MAIL_API)
 def test_a_cursor_misses_no_entry(served, request):
     """Restoring a dump makes every cursor invalid. The listing then begins again, and says so."""
     mta, with_token, was = served

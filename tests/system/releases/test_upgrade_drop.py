@@ -5,9 +5,12 @@ import shutil
 
 import pytest
 
+from harness import apdu
+from harness.ber import bits, integer, tlv
 from harness.mta import wait_for
+from harness.tester import WANTS_REPORT
 from upgrade import recording
-from upgrade.drop import content, entry_at_bob, from_carl, opened, states, visible
+from upgrade.drop import LONDON, PARIS, content, entry_at_bob, from_carl, opened, states, visible
 
 pytestmark = pytest.mark.unrecorded('the exchanges of other tests')
 
@@ -44,6 +47,21 @@ def test_old_files_are_still_followed(upgraded):
     wait_for(lambda: drop.once().states('carl') == ['not-delivered'], 'the report has found its file')
     assert (drop.folders / 'carl/failed/sent').read_bytes() == content('sent')
     assert not drop.take('carl') + drop.take('unknown') + mta.entries('edi')
+
+
+@pytest.mark.parametrize('upgraded', recording.releases('drop.json', since='0.7.0'), indirect=True,
+                         ids=lambda path: path.name)
+def test_a_report_that_spells_our_domain_differently_finds_its_old_file(upgraded):
+    mta, drop_of, _ = upgraded
+    drop = drop_of('edi')
+    [status] = drop.statuses('carl')
+    edi, carl = LONDON.user('edi'), PARIS.user('carl')
+    subject = apdu.mts_id(edi.replace('ADMD= ', 'ADMD='), status['mts-id'].split(';')[1].removesuffix(']'))
+    delivery = tlv(0xa3, apdu.utc(tag=0x80), tlv(0xa1, tlv(0xa0, apdu.utc(tag=0x80))))
+    result = tlv(0x31, tlv(0xa0, apdu.oraddress(carl)), integer(1, 0x81), bits(WANTS_REPORT, 0x82), delivery)
+    envelope = tlv(0x31, apdu.mts_id(carl, 'respelled'), apdu.orname(edi), apdu.trace(carl))
+    from_carl(mta, tlv(apdu.REPORT, envelope, tlv(0x31, subject, tlv(0xa0, result))))
+    wait_for(lambda: drop.once().states('carl') == ['delivered'], 'the report has found its file')
 
 
 def test_an_old_message_is_known_though_the_mta_has_forgotten_it(upgraded):

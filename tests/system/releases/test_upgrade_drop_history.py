@@ -7,7 +7,7 @@ from harness.drop import edifact
 from upgrade import drop_history, recording
 from upgrade.compare import missing
 from upgrade.drop import put
-from upgrade.drop_history import FILES, HELD, exchange, resend
+from upgrade.drop_history import FILES, HELD, UNCERTAIN, exchange, resend
 
 pytestmark = pytest.mark.unrecorded('only the API is used')
 
@@ -68,6 +68,16 @@ def test_a_failed_file_without_a_record_is_sent_when_it_is_moved_back(upgraded):
     (drop.folders / '.work/followed' / status['id']).unlink()
     (drop.folders / 'self/failed/withdrawn').rename(drop.folders / 'self/out/withdrawn')
     assert sorted(exchange(drop)) == sorted([FILES['invoice'], FILES['withdrawn']])
+
+
+@pytest.mark.parametrize('upgraded', recording.releases('drop-history.json', since='0.7.0'), indirect=True,
+                         ids=lambda path: path.name)
+def test_an_uncertain_file_is_sent_when_it_is_moved_back_but_a_copy_is_held(drop):
+    put(drop, 'quiet', 'copy', UNCERTAIN)
+    assert drop.once().names('quiet/out') == ['copy']
+    (drop.folders / 'quiet/failed/uncertain').rename(drop.folders / 'quiet/out/uncertain')
+    assert drop.once().names('quiet/out') == ['copy']
+    assert drop.states('quiet') == ['uncertain', 'sent']
 
 
 def test_a_withdrawn_file_is_sent_when_it_is_moved_back(drop):

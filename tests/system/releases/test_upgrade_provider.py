@@ -7,7 +7,7 @@ from harness import edim
 from harness.drop import Drop
 from harness.mta import wait_for
 from upgrade import clock, provider, recording
-from upgrade.drop import LONDON, content, entry_at_bob, visible
+from upgrade.drop import LONDON, content, entry_at_bob, put, visible
 
 pytestmark = pytest.mark.unrecorded('the exchanges of other tests')
 
@@ -54,6 +54,20 @@ def test_a_submission_in_doubt_is_not_repeated(upgraded):
     assert run_an_hour_later(drop).states('bob') == ['uncertain']
     assert (drop.folders / 'bob/failed/order').read_bytes() == content('in doubt')
     assert len(mta.messages('bob')) == before
+
+
+@pytest.mark.parametrize('upgraded', recording.releases('provider.json', since='0.7.0'), indirect=True,
+                         ids=lambda path: path.name)
+def test_the_pause_after_three_unconfirmed_submissions_keeps_its_length(upgraded):
+    mta, drop_of, was = upgraded
+    drop, before = drop_of('paused'), len(mta.messages('bob'))
+    put(drop, 'bob', 'next')
+    with clock.set_to(was['paused-ms'] + 3 * provider.MINUTE_MS):
+        assert drop.run('--once')[0] == 1
+    assert drop.names('bob/out') == ['next']
+    with clock.set_to(was['paused-ms'] + 6 * provider.MINUTE_MS):
+        wait_for(lambda: drop.once().states('bob', 'next') == ['delivered'], 'the file is delivered')
+    assert len(mta.messages('bob')) == before + 1
 
 
 def test_a_rejected_password_is_reported_until_it_is_replaced(upgraded):

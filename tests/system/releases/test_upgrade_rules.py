@@ -8,10 +8,12 @@ from releases.test_upgrade import over, upgraded  # noqa: F401
 from upgrade import rules
 from upgrade.compare import missing
 
-pytestmark = [pytest.mark.unrecorded('the exchanges of other tests'),
-              over('0.1.0', '0.2.0', '0.3.0', '0.4.0', '0.5.0')]
+WITHOUT_RULES = '0.1.0', '0.2.0', '0.3.0', '0.4.0', '0.5.0'
+
+pytestmark = pytest.mark.unrecorded('the exchanges of other tests')
 
 
+@over(*WITHOUT_RULES)
 def test_the_rules_still_apply(upgraded):  # noqa: F811
     mta, was = upgraded
     assert not missing(was['rules']['rules'], rules.listed(mta))
@@ -24,6 +26,15 @@ def test_the_rules_still_apply(upgraded):  # noqa: F811
     assert [len(mta.messages(user)) for user in sent] == [0, 0, 1]
 
 
+@over(*WITHOUT_RULES, '0.6.0')
+def test_a_rule_still_selects_the_members_of_a_list(upgraded):  # noqa: F811
+    mta, _ = upgraded
+    rejected, accepted = (mta.send(sender, ['desk']) for sender in ('blocked', 'hal'))
+    assert [report['subject-mts-id'] for report in mta.wait_reports('blocked', 1)] == [rejected]
+    assert [entry['mts-id'] for entry in mta.wait_messages('desk', 1)] == [accepted]
+
+
+@over(*WITHOUT_RULES)
 def test_a_held_message_keeps_its_rule_and_its_history(upgraded):  # noqa: F811
     mta, was = upgraded
     [item] = rules.held(mta, rules.HOLDING_RULE)
