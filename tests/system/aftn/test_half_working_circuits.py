@@ -184,13 +184,14 @@ def insert_counterpart(scenario, site, role, fault):
 
 
 def fail_twice(site, counterpart, lines=0):
-    """Some faults only show under traffic."""
+    """Some faults only show under traffic. The last message is sent after the failures, not into them."""
     third = site.connections() + 2
     counterpart.begin()
 
     def send_one_more():
+        has_failed = site.connections() >= third or site.is_on_probation()
         site.send(lines=lines)
-        return site.connections() >= third or site.is_on_probation()
+        return has_failed
     wait_for(send_one_more, 'two connections have failed, or one has stalled', PATIENCE, 1)
     wait_for(site.is_on_probation, 'the probation begins', every=0.2)
 
