@@ -330,13 +330,9 @@ def saves_its_numbers(fault, scenario):
     wait_for(site.is_on_probation, 'the probation begins', every=0.2)
     plans = [site.send() for _ in range(3)]
     site.expect_failing_health(16)
-    lost_checks = len(site.x.journal('action:check'))
-    assert lost_checks <= 8
+    assert len(site.x.journal('action:check')) <= 8
     counterpart.end()
-    # The centre ends the probation by requesting a lost check. A tunnel may reset every connection before a
-    # check is written; the centre then sees no gap and stays silent, so the probation takes its full time.
-    what = f'from the repair to the first plan, with {lost_checks} lost checks, s'
-    scenario.figures.append((what, site.wait_arrival(plans[0]), 10 if lost_checks else PROBATION + 10))
+    scenario.figures.append(('from the repair to the first plan, s', site.wait_arrival(plans[0]), 10))
     site.wait_arrival(plans[-1])
     assert site.arrived() == list(site.names.values())
 
