@@ -9,6 +9,7 @@ import threading
 import time
 from collections.abc import Sequence
 
+from . import durations
 from .results import Result, Verdict
 from .stages import Build, Stage
 
@@ -32,8 +33,8 @@ def shortened(text: str) -> str:
 
 
 class Run:
-    def __init__(self, phases: Sequence[Phase]) -> None:
-        self.phases = phases
+    def __init__(self, phases: Sequence[Phase], saves_durations: bool = False) -> None:
+        self.phases, self.saves_durations = phases, saves_durations
         self.began = time.monotonic()
         self.running: list[Stage] = []
         self.good: dict[Stage, concurrent.futures.Future[bool]] = {
@@ -73,6 +74,12 @@ class Run:
             lines += [f'The full output of this stage is in {stage.log}{files}.', '']
         self.say('\n'.join(lines))
 
+    def save_duration(self, duration: durations.Duration) -> None:
+        try:
+            durations.save(duration)
+        except OSError as error:  # The results of the tests remain valid.
+            self.say(f'Cannot save the duration of {duration.stage} in {durations.FILE}: {error.strerror}')
+
     def results_of(self, stage: Stage) -> list[Result]:
         return [dataclasses.replace(result, stage=stage.name) for result in stage.run()]
 
@@ -88,8 +95,12 @@ class Run:
         is_good = all(result.verdict != Verdict.FAILED for result in results)
         if is_good or self.interrupted or not any(stage.scratch.iterdir()):
             shutil.rmtree(stage.scratch, ignore_errors=True)
-        if not self.interrupted:
-            self.show_end(stage, results, time.monotonic() - began)
+        if self.interrupted:
+            return is_good
+        seconds = time.monotonic() - began
+        self.show_end(stage, results, seconds)
+        if self.saves_durations:
+            self.save_duration(durations.Duration(stage.name, seconds, stage.processor_seconds, is_good))
         return is_good
 
     def run_lane(self, lane: Lane) -> None:

@@ -30,7 +30,7 @@ def refuse_test_variables() -> None:
 
 class SavingRun(Run):
     def __init__(self, phases: Sequence[Phase], tree: Tree, records: Records) -> None:
-        super().__init__(phases)
+        super().__init__(phases, saves_durations=True)
         self.tree, self.records = tree, records
         self.unsaved_failures: list[Result] = []
 

@@ -105,6 +105,12 @@ class Repository:
     def check(self, *arguments):
         return self.run('release', *arguments)
 
+    def durations(self):
+        """Returns the last, CPU and longest seconds of each stage that the list shows with a duration."""
+        rows = [line.split() for line in self.check('list').output.splitlines()]
+        return {row[0]: [60 * int(time[:-3]) + int(time[-2:]) for time in row[1:4]]
+                for row in rows if ':' in row[1]}
+
     def wait_for_daemon(self):
         """Returns the directory in /proc of the daemon that HANGING starts."""
         wait_for((self.control / 'daemon').exists, 'the hanging stage')
@@ -141,6 +147,7 @@ def test_ctrl_c_is_not_a_pass_and_the_check_continues_there(repository):
     assert interrupted.status == 130
     assert ('INCOMPLETE. Stages passed: tiers, full-forms, unit; remaining: system, asan, coverage, lint.'
             in interrupted.last_line)
+    assert list(repository.durations()) == EVERYTHING[:4]
     repository.repair()
     resumed = repository.check()
     assert (resumed.status, resumed.ran) == (0, ['build', *EVERYTHING[4:]])
@@ -176,6 +183,36 @@ def test_separate_runs_add_up_and_build_only_what_they_need(repository):
     last = repository.check('tiers', 'full-forms', 'coverage', 'unit')
     assert (last.status, last.ran) == (0, ['tiers', 'full-forms', 'reset', 'asan', 'coverage'])
     assert ': PASSED.' in last.last_line and last.last_line.endswith('passed: none; remaining: bounds.')
+
+
+@pytest.mark.parametrize('plan', [['release'], ['--no-save', 'release'], ['ci']], ids=' '.join)
+def test_the_list_shows_the_durations_of_stages_and_builds_after_the_next_commit(repository, plan):
+    assert repository.durations() == {}
+    repository.script('unit', 'sleep 1; echo PASSED unit')
+    assert repository.run(*plan, 'unit').status == 0
+    assert repository.shell('git status --porcelain') == ''
+    repository.shell(EMPTY_COMMIT)
+    durations = repository.durations()
+    last, cpu, longest = durations['unit']
+    assert list(durations) == ['build', 'unit'] and cpu < last == longest
+
+
+def test_the_list_shows_the_last_and_the_longest_run_and_ignores_a_damaged_line(repository):
+    (repository.tree / 'build-results').mkdir()
+    (repository.tree / 'build-results/durations.jsonl').write_text(
+        '{"stage": "lint", "seconds": 7201, "cpu_seconds": 9000, "passed": true}\n{"stage": "un\n')
+    repository.script('lint', 'false')
+    assert repository.check('lint').status == 1
+    last, cpu, longest = repository.durations()['lint']
+    assert max(last, cpu) < longest == 7201
+    listed = repository.check('list').output
+    assert listed.count('the last run failed') == 1 and 'Line 2 of build-results/durations.jsonl' in listed
+
+
+def test_a_duration_that_cannot_be_saved_does_not_fail_the_stage(repository):
+    (repository.tree / 'build-results/durations.jsonl').mkdir(parents=True)
+    done = repository.run('ci', 'lint')
+    assert done.status == 0 and 'Cannot save the duration of lint' in done.output
 
 
 def test_a_test_that_none_of_the_runs_has_run_fails_the_check(repository):
@@ -256,7 +293,7 @@ def test_only_the_release_check_refuses_a_tree_that_is_not_a_commit(repository, 
     for arguments in ['ci'], ['--no-save', 'release']:
         done = repository.run(*arguments)
         assert (done.status, done.last_line) == (0, '8 passed, 0 failed')
-    assert not (repository.tree / 'build-results').exists()
+    assert not list(repository.tree.glob('build-results/*/*.json'))
 
 
 @pytest.mark.parametrize('stage', ['build', 'unit'])
