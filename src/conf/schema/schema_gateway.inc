@@ -84,7 +84,9 @@ static const struct conf_attribute gateway_attributes[] = {
       "gateway"),
     CHOICE("relayed-as", ENUM, relayed_values, "\"report\"", LIVE, 0,
            "Whether a DSN with the action relayed (passed to a system that does not confirm "
-           "delivery) becomes an X.400 delivery report or an ordinary message"),
+           "delivery) becomes an X.400 delivery report, which a bounce may still follow, or an "
+           "ordinary message. Programs such as x400drop need report, because they treat an "
+           "ordinary message as inbound mail"),
     CHOICE("x400-headers", ENUM, header_values, "\"short\"", LIVE, 0,
            "X.400 envelope information to add as header fields: only the identifier and trace, "
            "or all fields defined in RFC 2156",

@@ -25,7 +25,7 @@ enum mixer_row {
     MIXER_ROW_SENDER = 'o',
     /* Maps a reverse path that has a MIXER_ROW_SENDER row to its most recent ENVID. */
     MIXER_ROW_PATH = 'a',
-    /* Maps an envelope and a recipient index to the digest of the first DSN that was reported. */
+    /* Maps an envelope and a recipient index to the digest of the DSN with its final result. */
     MIXER_ROW_REPORTED = 't',
 };
 

@@ -40,6 +40,14 @@ enum mta_fact {
     MTA_FACT_COPIED,      /* a mail rule has copied the message to the address */
 };
 
+/* The kinds of result that an originator gets once each. The numbers are part of the stored
+ * digests. Releases up to 0.7.0 claimed a handover as a delivery. */
+enum mta_result {
+    MTA_RESULT_DELIVERY = MTS_REPORT_DELIVERY,
+    MTA_RESULT_FAILURE = MTS_REPORT_NON_DELIVERY,
+    MTA_RESULT_HANDOVER, /* delivered to a system that confirms nothing, and may still bounce it */
+};
+
 /* Everything that goes into the digest of a claim. The recipient number alone would be ambiguous,
  * because all members of a list have the number of the list. */
 struct mta_claim {
@@ -51,7 +59,7 @@ struct mta_claim {
     const struct or_address *address;
     const struct ber_list *extensions;       /* with the redirection history */
     const struct mts_report_content *result; /* MTA_FACT_REPORTED: the report, or NULL */
-    int result_type;                         /* enum mts_report_type_kind */
+    enum mta_result result_type;             /* MTA_FACT_REPORTED */
     const struct or_address *reader;         /* the recipient of the result; see dedup.c */
     const struct or_address *intended;       /* the originally intended recipient, or NULL */
     const char *passage;                     /* MTA_FACT_FORWARDED: the connector */

@@ -220,7 +220,7 @@ static struct mta_claim for_reader(struct mta_work *w, struct mta_claim claim,
 
 /* Has a result of this type been reported? The store may also have claims without a reader, from a
  * release without lists. */
-static bool was_reported_as(struct mta_work *w, struct mta_claim claim, int result)
+static bool was_reported_as(struct mta_work *w, struct mta_claim claim, enum mta_result result)
 {
     struct arena scratch;
     bool known;
@@ -240,8 +240,9 @@ static bool was_reported(struct mta_work *w, uint32_t recipient)
 {
     const struct mta_claim claim = mta_claim_for(w, recipient, MTA_FACT_REPORTED);
 
-    return was_reported_as(w, claim, MTS_REPORT_DELIVERY) ||
-           was_reported_as(w, claim, MTS_REPORT_NON_DELIVERY);
+    return was_reported_as(w, claim, MTA_RESULT_DELIVERY) ||
+           was_reported_as(w, claim, MTA_RESULT_HANDOVER) ||
+           was_reported_as(w, claim, MTA_RESULT_FAILURE);
 }
 
 /* A report on one recipient of an unconfirmed item shows that the next hop has the item, and so is
@@ -308,7 +309,7 @@ static bool is_unseen_for_intended(struct mta_work *w, const struct mts_reported
 
     if (!or_address_equal(claim.address, intended)) {
         claim.address = intended;
-        if (claim.result_type != MTS_REPORT_DELIVERY && mta_claim_exists(w, claim))
+        if (claim.result_type == MTA_RESULT_FAILURE && mta_claim_exists(w, claim))
             return false;
         claim.intended = intended;
         mta_claim_add(w, claim);
@@ -318,7 +319,49 @@ static bool is_unseen_for_intended(struct mta_work *w, const struct mts_reported
     return or_address_equal(claim.address, intended) || mta_claim_add(w, claim);
 }
 
-/* After a delivery report, a non-delivery report is about another copy, and is dropped. */
+static enum mta_result result_of(const struct mts_reported_recipient *r)
+{
+    const struct mts_report_type *type = &r->last_trace.report_type;
+
+    if (type->which != MTS_REPORT_DELIVERY)
+        return MTA_RESULT_FAILURE;
+    return type->delivery.type_of_user == MTS_USER_OTHER ? MTA_RESULT_HANDOVER
+                                                         : MTA_RESULT_DELIVERY;
+}
+
+/* After a delivery, a failure is about another copy. After a handover, it is a bounce from the
+ * other mail system, unless this MTA has produced the failure itself. */
+static bool is_failure_outdated(struct mta_work *w, struct mta_claim claim)
+{
+    const bool is_own_failure = w->root->kind != STORE_REPORT;
+
+    return was_reported_as(w, claim, MTA_RESULT_DELIVERY) ||
+           was_reported_as(w, claim, MTA_RESULT_FAILURE) ||
+           (is_own_failure && was_reported_as(w, claim, MTA_RESULT_HANDOVER));
+}
+
+/* A handover adds nothing to a delivery. It does add to a failure, because that failure may be
+ * about a copy that was given up in doubt. */
+static bool is_handover_outdated(struct mta_work *w, struct mta_claim claim)
+{
+    struct arena scratch;
+    bool is_delivered;
+
+    claim.result_type = MTA_RESULT_DELIVERY;
+    is_delivered = mta_claim_exists(w, for_reader(w, claim, &scratch));
+    arena_free(&scratch);
+    return is_delivered || mta_claim_is_stored(w, claim);
+}
+
+static bool is_outdated(struct mta_work *w, struct mta_claim claim)
+{
+    switch (claim.result_type) {
+    case MTA_RESULT_FAILURE: return is_failure_outdated(w, claim);
+    case MTA_RESULT_HANDOVER: return is_handover_outdated(w, claim);
+    default: return mta_claim_is_stored(w, claim); /* see was_reported_as() */
+    }
+}
+
 static bool is_unseen(struct mta_work *w, const struct mts_reported_recipient *r)
 {
     struct mta_claim claim = {.fact = MTA_FACT_REPORTED,
@@ -326,7 +369,7 @@ static bool is_unseen(struct mta_work *w, const struct mts_reported_recipient *r
                               .address = &r->actual.address,
                               .extensions = &r->extensions,
                               .result = &w->apdu.report.content,
-                              .result_type = r->last_trace.report_type.which};
+                              .result_type = result_of(r)};
     /* A message that is only now being submitted has had no results, unless by way of lists or
      * deputies. */
     const bool is_first = is_submitted_here(w->root) && !w->root->object_exists &&
@@ -334,10 +377,7 @@ static bool is_unseen(struct mta_work *w, const struct mts_reported_recipient *r
     struct arena scratch;
     bool unseen;
 
-    if (!is_first && (mta_claim_is_stored(w, claim) || /* see was_reported_as() */
-                      (claim.result_type != MTS_REPORT_DELIVERY &&
-                       (was_reported_as(w, claim, MTS_REPORT_DELIVERY) ||
-                        was_reported_as(w, claim, claim.result_type)))))
+    if (!is_first && is_outdated(w, claim))
         return false;
     claim = for_reader(w, claim, &scratch);
     unseen =

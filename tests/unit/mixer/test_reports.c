@@ -164,14 +164,37 @@ static void a_dsn_that_no_report_can_tell_is_a_message(void **state)
     expect_plain_message(rig, &rig->apdus[1]);
 }
 
-static void a_failure_after_a_delivery_report_is_a_message(void **state)
+static void a_failure_after_a_handover_is_a_report(void **state)
 {
+    static const char *const handovers[] = {"relayed", "expanded"};
     struct rig *rig = *state;
     const struct slice failed = rig_file(rig, "dsn-01-unknown-user.eml");
 
-    send_g1(rig, rig_message(rig, ANN, JO, NULL));
-    reported(&arrive(rig, "", ANN_MAIL, replaced(rig, failed, "failed", "relayed"))->apdu, 0);
-    expect_plain_message(rig, arrive(rig, "", ANN_MAIL, failed));
+    for (size_t i = 0; i < 2; i++) {
+        rig->rows = NULL;
+        send_g1(rig, rig_message(rig, ANN, JO, NULL));
+        arrive(rig, "", ANN_MAIL, replaced(rig, failed, "failed", handovers[i]));
+        assert_int_equal(
+            reported(&rig->apdus->apdu, 0)->last_trace.report_type.delivery.type_of_user,
+            MTS_USER_OTHER);
+        expect_failure(reported(&arrive(rig, "", ANN_MAIL, failed)->apdu, 0), 1, 0);
+        assert_int_equal(rig->apdu_count, 1);
+    }
+}
+
+/* Two members of an alias have a DSN each. */
+static void a_failure_after_a_final_result_is_a_message(void **state)
+{
+    static const char *const results[] = {"delivered", "failure"};
+    struct rig *rig = *state;
+    const struct slice failed = rig_file(rig, "dsn-01-unknown-user.eml");
+
+    for (size_t i = 0; i < 2; i++) {
+        rig->rows = NULL;
+        send_g1(rig, rig_message(rig, ANN, JO, NULL));
+        reported(&arrive(rig, "", ANN_MAIL, replaced(rig, failed, "failed", results[i]))->apdu, 0);
+        expect_plain_message(rig, arrive(rig, "", ANN_MAIL, failed));
+    }
 }
 
 static void expanded_after_a_failure_gives_nothing(void **state)
@@ -756,7 +779,8 @@ int main(void)
         RIG_TEST(a_dsn_is_matched_however_it_is_spelled),
         RIG_TEST(a_reason_that_only_the_prose_has_is_passed_on),
         RIG_TEST(a_dsn_that_no_report_can_tell_is_a_message),
-        RIG_TEST(a_failure_after_a_delivery_report_is_a_message),
+        RIG_TEST(a_failure_after_a_handover_is_a_report),
+        RIG_TEST(a_failure_after_a_final_result_is_a_message),
         RIG_TEST(expanded_after_a_failure_gives_nothing),
         RIG_TEST(a_repeated_dsn_gives_the_same_octets),
         RIG_TEST(a_dsn_finds_who_has_had_the_alias),

@@ -392,6 +392,62 @@ static void only_news_is_reported(void **state)
     assert_int_equal(bench_entries(b, BOX_ANN), 2); /* he has it, whatever is said later */
 }
 
+/* Each letter is a report on one recipient: Handover, Delivery or Failure. The report must reach
+ * the originator if the letter is a capital. */
+static void a_handover_is_not_final(void **state)
+{
+    static const char *const sequences[] = {"HhFfh", "HDfhd", "Dhf", "FHhf"};
+    struct bench *b = *state;
+    size_t expected = 0;
+
+    for (size_t i = 0; i < sizeof(sequences) / sizeof(sequences[0]); i++) {
+        const struct mts_apdu *subject;
+
+        bench_submit(b, &(struct letter){.recipients = {BOB}, .report = MTS_REPORT_BOTH}, CONTENT);
+        subject = bench_decode(b, bench_send(b, TO_PARIS));
+        for (const char *step = sequences[i]; *step; step++) {
+            const struct mts_outcome outcome = {
+                .delivered = !strchr("Ff", *step),
+                .type_of_user = strchr("Hh", *step) ? MTS_USER_OTHER : MTS_USER_PRIVATE,
+                .reason = MTS_UNABLE_TO_TRANSFER};
+
+            assert_int_equal(bench_receive(b, TO_PARIS, report_with(b, subject, &outcome, 1)),
+                             X4_OK);
+            expected += strchr("HDF", *step) != NULL;
+            assert_int_equal(bench_entries(b, BOX_ANN), expected);
+        }
+    }
+}
+
+static void what_was_handed_over_has_arrived(void **state)
+{
+    const struct mts_outcome handover = {.delivered = true, .type_of_user = MTS_USER_OTHER};
+    struct bench *b = *state;
+
+    assert_int_equal(bench_receive(b, TO_PARIS, report_with(b, submit_to_two(b), &handover, 1)),
+                     X4_OK);
+    give_up_in_doubt(b);
+    assert_int_equal(bench_queued(b, TO_PARIS), 0);
+    assert_int_equal(bench_entries(b, BOX_ANN), 1);
+}
+
+static void our_own_failure_is_no_bounce_of_a_handover(void **state)
+{
+    const struct mts_outcome handover = {.delivered = true, .type_of_user = MTS_USER_OTHER};
+    struct bench *b = *state;
+    const struct ber_list *results;
+    struct mta_out *out;
+
+    bench_receive(b, TO_PARIS, report_with(b, submit_to_two(b), &handover, 1));
+    out = bench_open(b, TO_PARIS, &plain);
+    mta_out_failed(&out, &(struct mta_failed){.what = MTA_FAIL_RETURN, .text = "refused"});
+    bench_settle(b);
+    assert_int_equal(bench_entries(b, BOX_ANN), 2);
+    results = &bench_entry(b, BOX_ANN, 1)->report.content.recipients;
+    assert_int_equal(results->count, 1);
+    assert_int_equal(BER_ITEM(*results, struct mts_reported_recipient, 0)->number, 2);
+}
+
 static void more_at_once_than_may_wait(void **state)
 {
     struct bench *b = *state;
@@ -580,6 +636,11 @@ int main(void)
         cmocka_unit_test_setup_teardown(what_is_reported_on_has_arrived, bench_setup,
                                         bench_teardown),
         cmocka_unit_test_setup_teardown(only_news_is_reported, bench_setup, bench_teardown),
+        cmocka_unit_test_setup_teardown(a_handover_is_not_final, bench_setup, bench_teardown),
+        cmocka_unit_test_setup_teardown(what_was_handed_over_has_arrived, bench_setup,
+                                        bench_teardown),
+        cmocka_unit_test_setup_teardown(our_own_failure_is_no_bounce_of_a_handover, bench_setup,
+                                        bench_teardown),
         cmocka_unit_test_setup_teardown(more_at_once_than_may_wait, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(results_from_before_an_upgrade, bench_setup,
                                         bench_teardown),

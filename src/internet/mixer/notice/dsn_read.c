@@ -133,8 +133,9 @@ static struct mts_outcome failure_of(const struct mime_entity *group)
         .reason = code.reason, .diagnostic = code.diagnostic, .supplementary = text};
 }
 
-/* "relayed" and "expanded" are reported as a delivery too. No further DSN will come, and an X.400
- * sender who gets no report takes the message for lost. */
+/* "relayed" and "expanded" are reported as a delivery too, because no confirmation will follow,
+ * and an X.400 sender who gets no report takes the message for lost. The user type "other" marks
+ * such a handover, which a bounce may still follow. */
 static struct mts_outcome success_of(const struct reading *r, const struct mime_entity *group,
                                      enum action action)
 {
@@ -157,8 +158,6 @@ static void add_outcome(struct mixer_findings *f, struct mts_outcome outcome, si
 {
     size_t at = 0;
 
-    if (place >= f->subject.apdu->message.envelope.recipients.count)
-        return;
     outcome.recipient = place;
     while (at < f->count && f->outcomes[at].recipient != place)
         at++;
@@ -166,6 +165,36 @@ static void add_outcome(struct mixer_findings *f, struct mts_outcome outcome, si
         f->outcomes[f->count++] = outcome;
     else if (f->outcomes[at].delivered && !outcome.delivered)
         f->outcomes[at] = outcome;
+}
+
+/* An alias can also give its results in several DSNs. Postfix may send a member's failure first,
+ * and the "expanded" that follows must not look like a success. A failure after a final result is
+ * about another member. An MTA would drop it as a duplicate, so it becomes an ordinary message. */
+static int take_result(struct reading *r, struct mts_outcome outcome, size_t place)
+{
+    const struct ber_list recipients = r->findings.subject.apdu->message.envelope.recipients;
+    const bool is_handover = outcome.delivered && outcome.type_of_user == MTS_USER_OTHER;
+    const struct mts_recipient *recipient;
+    bool is_final, is_settled;
+    int error;
+
+    if (place >= recipients.count)
+        return X4_OK;
+    recipient = BER_ITEM(recipients, struct mts_recipient, place);
+    is_final =
+        !outcome.delivered || (!is_handover && mts_report_rule(&recipient->indicators)->on_success);
+    error = mixer_has_final_result(r->m, r->envelope, place, r->notice->mail, &is_settled);
+    if (!error && is_final && !is_settled)
+        error = mixer_note_final_result(r->m, r->envelope, place, r->notice->mail);
+    if (error)
+        return error;
+    if (is_settled && is_handover)
+        r->outdated++;
+    else if (is_settled && !outcome.delivered)
+        r->unreportable++;
+    else
+        add_outcome(&r->findings, outcome, place);
+    return X4_OK;
 }
 
 static int read_recipient(struct reading *r, const struct mime_entity *group)
@@ -192,38 +221,9 @@ static int read_recipient(struct reading *r, const struct mime_entity *group)
          * an ordinary message. */
         r->unreportable += action <= FAILURE && !mime_find(group, "Diagnostic-Code") &&
                            mime_find_word(group, "Status", "5.0.0") == 0;
-        for (size_t i = 0; i < sent.place_count; i++)
-            add_outcome(&r->findings, outcome, sent.places[i]);
+        for (size_t i = 0; i < sent.place_count && !error; i++)
+            error = take_result(r, outcome, sent.places[i]);
     }
-    return X4_OK;
-}
-
-/* Leaves out results for recipients that an earlier DSN has reported. A mail can fail after it was
- * "relayed", but an MTA drops a second report on one recipient as a duplicate, so that failure has
- * to be told in an ordinary message. For an alias, Postfix sends the failure first, and the
- * "expanded" that follows must not turn it into a success. */
-static int leave_out_second_results(struct reading *r)
-{
-    struct mixer_findings *f = &r->findings;
-    size_t kept = 0;
-    int error = X4_OK;
-
-    for (size_t i = 0; i < f->count && !error; i++) {
-        const struct mts_outcome o = f->outcomes[i];
-        const struct mts_recipient *recipient = BER_ITEM(
-            f->subject.apdu->message.envelope.recipients, struct mts_recipient, o.recipient);
-        bool is_first = true;
-
-        if (!o.delivered || mts_report_rule(&recipient->indicators)->on_success)
-            error = mixer_note_reported(r->m, r->envelope, o.recipient, r->notice->mail, &is_first);
-        if (is_first || (o.delivered && o.type_of_user != MTS_USER_OTHER))
-            f->outcomes[kept++] = o;
-        else if (o.delivered)
-            r->outdated++;
-        else
-            r->unreportable++;
-    }
-    f->count = kept;
     return error;
 }
 
@@ -245,8 +245,6 @@ int mixer_dsn_to_x400(const struct mixer *m, const struct mixer_notice *notice,
         if (i > 0 || mime_find(notice->groups, "Action"))
             error = read_recipient(&r, &notice->groups[i]);
     }
-    if (!error)
-        error = leave_out_second_results(&r);
     if (!error && r.findings.count > 0)
         error = mixer_report_findings(m, &r.findings);
     if (error || r.unreportable > 0)

@@ -447,17 +447,29 @@ int mixer_find_envelope(const struct mixer *m, const char *envelope, const struc
     return error == X4_ENOMEM ? error : X4_OK;
 }
 
-int mixer_note_reported(const struct mixer *m, const char *envelope, size_t place,
-                        const struct mixer_mail *dsn, bool *is_first)
+static struct slice result_name(const struct mixer *m, const char *envelope, size_t place)
 {
-    const struct slice name = slice_str(arena_printf(m->arena, "%s %zu", envelope, place));
-    const struct slice digest = slice_make(dsn->digest, MIXER_DIGEST);
-    struct slice first;
+    return slice_str(arena_printf(m->arena, "%s %zu", envelope, place));
+}
+
+int mixer_note_final_result(const struct mixer *m, const char *envelope, size_t place,
+                            const struct mixer_mail *dsn)
+{
+    const struct slice name = result_name(m, envelope, place);
+
+    if (!slice_present(name))
+        return X4_ENOMEM;
+    return mixer_put_row(m, MIXER_ROW_REPORTED, name, slice_make(dsn->digest, MIXER_DIGEST));
+}
+
+int mixer_has_final_result(const struct mixer *m, const char *envelope, size_t place,
+                           const struct mixer_mail *dsn, bool *has_result)
+{
+    const struct slice name = result_name(m, envelope, place);
+    struct slice first = SLICE_NONE;
     const int error =
         slice_present(name) ? mixer_get_row(m, MIXER_ROW_REPORTED, name, &first) : X4_ENOMEM;
 
-    if (error)
-        return error;
-    *is_first = !slice_present(first) || slice_eq(first, digest);
-    return slice_present(first) ? X4_OK : mixer_put_row(m, MIXER_ROW_REPORTED, name, digest);
+    *has_result = slice_present(first) && !slice_eq(first, slice_make(dsn->digest, MIXER_DIGEST));
+    return error;
 }

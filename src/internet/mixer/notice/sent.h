@@ -72,7 +72,10 @@ int mixer_find_recipient(const struct mixer *m, struct slice envid, const char *
                          const char *recipient, struct mixer_sent_recipient *out);
 /* Sets *out to the stored message without its content, or to NULL if there is no record. */
 int mixer_find_envelope(const struct mixer *m, const char *envelope, const struct mts_apdu **out);
-/* Records that this DSN is being reported for the envelope recipient with the given index.
- * *is_first is true unless another DSN has already been reported for that recipient. */
-int mixer_note_reported(const struct mixer *m, const char *envelope, size_t place,
-                        const struct mixer_mail *dsn, bool *is_first);
+/* Records that this DSN gives the final result for the envelope recipient with the given index: a
+ * failure or a delivery, but not a handover. */
+int mixer_note_final_result(const struct mixer *m, const char *envelope, size_t place,
+                            const struct mixer_mail *dsn);
+/* Sets *has_result if a DSN other than this one has given the recipient's final result. */
+int mixer_has_final_result(const struct mixer *m, const char *envelope, size_t place,
+                           const struct mixer_mail *dsn, bool *has_result);
