@@ -6,6 +6,7 @@
  * that misses our acknowledgement. */
 #include "mta/accept/resumable.h"
 
+#include "mta/core/clock.h"
 #include "store/bulk.h"
 
 #include <stdlib.h>
@@ -208,6 +209,8 @@ static int enter_in_list(struct mta_in *in)
     if (!r->partial)
         return X4_ENOMEM;
     r->partial->owner = r->partial->ending ? NULL : in;
+    /* If the clock has just gone back, that must be on disk no later than this timestamp is. */
+    mta_clock_save_if_due(in->mta);
     r->state.time_ms = mta_wall(in->mta);
     r->state.ambiguous |=
         mta_partial_find(in->mta, in->source, &r->state.keys[MTA_KEY_LAST], r->partial) != NULL;
