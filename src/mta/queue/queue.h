@@ -266,11 +266,11 @@ struct mta_queue {
     struct mta_failed_transfers failed_transfers;
     struct mta_clearance clearance;
     unsigned pending_io; /* commits and reads after which more items can be sent */
-    /* So many items are being stored anew with what has been learnt about the peer, and will return
-     * to their places. Once an item that needs no such commit has come up behind them, the queue
-     * waits, so that they are not overtaken. */
-    unsigned adapting;
-    bool awaits_adapted;
+    /* So many items are being stored anew before their transfers, and will return to their places
+     * (see commit_instead() in send/outbound.c). Once an item that needs no such commit has come up
+     * behind them, the queue waits, so that they are not overtaken. */
+    unsigned returning;
+    bool awaits_returning;
     struct mta_prefetch prefetch;
     size_t waiting_count;
     size_t held_count;

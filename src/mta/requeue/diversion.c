@@ -261,10 +261,9 @@ bool mta_diversion_holds_back(const struct mta *mta, const struct mta_item *item
 {
     struct mta_alternate *own = &item->queue->alternate;
 
-    /* After acquiring the queue, this node is still loading older items, unless a damaged row has
-     * stopped the loading. */
-    if (!mta_queue_is_loaded(item->queue) && !item->queue->ownership.read_at &&
-        !item->is_distress) {
+    /* After acquiring the queue or missing notifications, this node is still loading older items,
+     * unless a damaged row has stopped the loading. */
+    if (item->queue->ownership.reading && !item->queue->ownership.read_at && !item->is_distress) {
         own->awaits_older = true;
         return true;
     }

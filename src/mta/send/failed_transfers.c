@@ -26,20 +26,18 @@ void mta_count_failed_transfer(struct mta *mta, struct mta_item *item, const str
         mta_flow_failed(mta, out, MTA_STAGE_TRANSFER, f->text);
 }
 
-/* An AFTN gateway aborts every transfer of a distress message until its probation ends, which may
- * take days. */
-static bool is_unproven_distress(const struct mta_item *item)
+bool mta_is_unproven_distress(const struct mta_item *item)
 {
     return item->is_distress && item->queue->is_gateway_on_probation;
 }
 
 bool mta_is_unlogged_retry(const struct mta *mta, const struct mta_item *item)
 {
-    return is_unproven_distress(item) && mta_now(mta) < item->queue->retry_log_ms;
+    return mta_is_unproven_distress(item) && mta_now(mta) < item->queue->retry_log_ms;
 }
 
 bool mta_may_log_retry(const struct mta *mta, const struct mta_item *item)
 {
-    return !is_unproven_distress(item) ||
+    return !mta_is_unproven_distress(item) ||
            throttle_may_log(&item->queue->retry_log_ms, mta_now(mta));
 }

@@ -8,6 +8,7 @@
 #include "base/units.h"
 #include "mta/convert/content.h"
 #include "mta/convert/extension_encoding.h"
+#include "mta/requeue/diversion.h"
 #include "mta/requeue/item_decision.h"
 #include "mta/routing/internet_mail.h"
 #include "mta/routing/routing.h"
@@ -192,25 +193,27 @@ static void came(void *ctx, int result)
     mta_kick(queue);
 }
 
-static void came_adapted(void *ctx, int result)
+static void came_back_in_place(void *ctx, int result)
 {
     struct mta_queue *queue = ctx;
 
-    assert(queue->adapting > 0);
-    if (--queue->adapting == 0)
-        queue->awaits_adapted = false;
+    assert(queue->returning > 0);
+    if (--queue->returning == 0)
+        queue->awaits_returning = false;
     came(queue, result);
 }
 
-/* Commits what happens to the item instead of a transfer. It may be ready again at once. */
+/* Commits what happens to the item instead of a transfer. It may be ready again at once, for
+ * example after a loop claim, so with keep-order no later item may be sent during the commit. */
 static int commit_instead(struct mta_work **w, bool adapted)
 {
     struct mta_queue *queue = (*w)->replaced->queue;
-    int error =
-        mta_item_commit(w, (struct mta_done){.fn = adapted ? came_adapted : came, .ctx = queue});
+    const bool keeps_place = adapted || mta_queue_keeps_order((*w)->mta, queue);
+    const struct mta_done done = {.fn = keeps_place ? came_back_in_place : came, .ctx = queue};
+    const int error = mta_item_commit(w, done);
 
     queue->pending_io += !error;
-    queue->adapting += adapted && !error;
+    queue->returning += keeps_place && !error;
     return error;
 }
 
@@ -265,8 +268,8 @@ enum mta_out_outcome mta_out_open(struct mta *mta, struct mta_item *item,
         if (!error && !decided && adapted) {
             mta_enqueue_again(w);
             decided = true;
-        } else if (!error && !decided && item->queue->adapting) {
-            item->queue->awaits_adapted = true;
+        } else if (!error && !decided && item->queue->returning) {
+            item->queue->awaits_returning = true;
             mta_content_free(&converted);
             error = X4_EAGAIN;
         }
@@ -510,7 +513,7 @@ static void retry(struct mta *mta, struct mta_item *item, const struct mta_faile
         give_up(mta, item, f->text);
         return;
     }
-    if (f->broke)
+    if (f->broke && !mta_is_unproven_distress(item))
         mta_suspects_note_break(mta, item);
     if ((seeks_route || is_link_at_fault) && mta_item_reroute_refused(mta, item, f))
         return;

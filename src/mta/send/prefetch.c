@@ -81,7 +81,7 @@ bool mta_out_prefetch(struct mta *mta, struct mta_item *item)
 
 struct mta_item *mta_out_take(struct mta *mta, struct mta_item *item)
 {
-    if (!item || item->queue->awaits_adapted || mta_is_stalled(mta) ||
+    if (!item || item->queue->awaits_returning || mta_is_stalled(mta) ||
         mta_content_is_busy(item->content) || !mta_out_prefetch(mta, item) ||
         !mta_clearance_obtain(mta, item))
         return NULL;
@@ -108,6 +108,6 @@ bool mta_out_is_preparing(const struct mta_queue *queue)
 
     if (queue->lanes && queue->lanes->request)
         return true;
-    return queue->awaits_adapted || queue->clearance.clearing || queue->prefetch.request ||
+    return queue->awaits_returning || queue->clearance.clearing || queue->prefetch.request ||
            (item && mta_content_is_busy(item->content));
 }

@@ -6,10 +6,13 @@
  * If transfers keep failing, the peer is probably at fault, and reconnecting for further items is
  * pointless. There are three exceptions. A much shorter item is tried, because the others may have
  * been too long for the peer. An item that arrived after the last failure is tried. And every item
- * is tried once if the peer may merely be unable to decode extensions. */
+ * is tried once if the peer may merely be unable to decode extensions. With keep-order, such an
+ * item is still a reason to reconnect, but it does not pass the other items that are no suspects.
+ */
 #include "mta/send/suspect_items.h"
 
 #include "mta/queue/lanes.h"
+#include "mta/requeue/diversion.h"
 
 enum {
     WAIT_MS = 10 * 1000,   /* how long suspects wait after another item has got through */
@@ -83,7 +86,7 @@ struct mta_item *mta_out_next(const struct mta *mta, const struct mta_queue *q, 
         return mta_lanes_next(q, worst);
     if (!item)
         return mta_queue_first(q, worst);
-    if (item->is_distress)
+    if (item->is_distress || mta_queue_keeps_order(mta, q))
         return item;
     promising = first_hopeful(q, worst);
     return promising ? promising : item;

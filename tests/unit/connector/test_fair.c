@@ -30,6 +30,7 @@ struct choker {
         bool choked;
     } visit[CALLS];
     unsigned calls, chokes, whole;
+    size_t last_whole; /* octets */
     bool is_frozen;
 };
 
@@ -73,6 +74,7 @@ static void on_event(void *ctx, const struct stack_event *ev)
         choke(v);
     } else if (ev->type == STACK_EV_RECEIVE_END) {
         c->whole++;
+        c->last_whole = v->octets;
         stack_receive_secured(v->peer.stack, now);
     }
 }
@@ -114,6 +116,14 @@ static void choker_end(struct choker *c)
         sim_peer_free(&c->visit[i].peer);
     c->io->ops->listener_free(&c->listener);
     pair_free(&c->pair);
+}
+
+static void await_short_message(struct choker *c)
+{
+    for (int ms = 0; !c->whole || c->last_whole > KIB; ms += 10) {
+        assert_true(ms < 30 * MINUTE);
+        pair_advance(c->pair, 10);
+    }
 }
 
 static void assert_passed(enum fault fault, enum mts_priority priority, int64_t later_ms)
@@ -507,6 +517,30 @@ static void in_order_a_refused_message_keeps_its_place_for_some_seconds(void **s
     choker_end(&c);
 }
 
+static void in_order_new_mail_does_not_pass_the_backlog_of_an_outage(void **state)
+{
+    enum { BACKLOG = 30 };
+    static struct choker c;
+    struct site *a = choker_start(&c, HANGS_UP_AT_END, "keep-order: true, resume-transfers: false");
+    const struct mta_queue *queue = mta_find_queue(a->mta, a->connector);
+
+    (void)state;
+    c.takes = 0;
+    for (int i = 0; i < BACKLOG; i++)
+        site_send(a, &(struct parcel){.octets = KIB});
+    for (int ms = 0; queue->suspects.count < 6; ms += SECOND) {
+        assert_true(ms < 30 * MINUTE);
+        pair_advance(c.pair, SECOND);
+    }
+    c.takes = MIB;
+    site_send(a, &short_one);
+    sim_distance(c.pair->net, 10);
+    await_short_message(&c);
+    /* Only the messages whose own transfers have failed may be left. */
+    assert_true(c.whole > BACKLOG - 6);
+    choker_end(&c);
+}
+
 /* ---- distress -------------------------------------------------------------------------------- */
 
 static void distress_passes_an_urgent_message_that_fails(void **state)
@@ -581,6 +615,29 @@ static void distress_does_not_flood_a_frozen_peer(void **state)
     choker_end(&c);
 }
 
+static void distress_goes_first_after_the_probation_of_a_gateway(void **state)
+{
+    const struct parcel distress = distress_parcel();
+    static struct choker c;
+    struct site *a = choker_start(&c, HANGS_UP_AT_END, "keep-order: true, reroute-deferred: true");
+    struct mta_queue *queue = mta_find_queue(a->mta, a->connector);
+
+    (void)state;
+    c.takes = 0;
+    queue->is_gateway_on_probation = true;
+    site_send(a, &distress);
+    pair_advance(c.pair, 20 * SECOND);
+    assert_true(c.chokes > 6);
+    c.takes = MIB;
+    queue->is_gateway_on_probation = false;
+    sim_distance(c.pair->net, 50);
+    for (int i = 0; i < 100; i++)
+        site_send(a, &(struct parcel){.octets = KIB});
+    await_short_message(&c);
+    assert_true(c.whole < 25); /* Its next attempt is due within two seconds. */
+    choker_end(&c);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -602,8 +659,10 @@ int main(void)
         cmocka_unit_test(in_order_only_what_is_more_urgent_goes_beside_a_transfer),
         cmocka_unit_test(in_order_a_broken_transfer_is_not_overtaken),
         cmocka_unit_test(in_order_a_refused_message_keeps_its_place_for_some_seconds),
+        cmocka_unit_test(in_order_new_mail_does_not_pass_the_backlog_of_an_outage),
         cmocka_unit_test(refused_distress_uses_one_retry_in_each_interval),
         cmocka_unit_test(distress_does_not_flood_a_frozen_peer),
+        cmocka_unit_test(distress_goes_first_after_the_probation_of_a_gateway),
         cmocka_unit_test(distress_passes_an_urgent_message_that_fails),
         cmocka_unit_test(distress_that_fails_is_repeated_every_few_seconds),
     };
