@@ -4,9 +4,11 @@
 #include "base/limits.h"
 #include "lists.h"
 #include "lodgers.h"
+#include "management/queue/queue.h"
 #include "operate.h"
 #include "returns.h"
 #include "rng.h"
+#include "robot_report.h"
 #include "terminal.h"
 #include "trip.h"
 
@@ -148,25 +150,29 @@ static void make_team(struct making *m)
 
 /* ---- with robots ----------------------------------------------------------------------------- */
 
+static void add_robot(struct making *m, int robot, int highest_mode)
+{
+    struct sim_entry *e = sim_plan_add(m->plan, 0, "robot");
+
+    *sim_arg(e, "robot") = robot;
+    *sim_arg(e, "a") = any_node(m);
+    *sim_arg(e, "mode") = between(m, 0, highest_mode);
+    *sim_arg(e, "twa") = between(m, 0, 1);
+    *sim_arg(e, "checkpoint") = between(m, 1, 8);
+    *sim_arg(e, "associations") = between(m, 0, 2);
+}
+
 /* A robot that speaks 1988 P1 and has checkpoints, made if need be; 0: there is no room for one. */
 static int find_robot(struct making *m, int but)
 {
     for (int robot = 1; robot <= SIM_ROBOTS; robot++) {
         const struct sim_entry *known = sim_site_robot(m->plan, robot);
-        struct sim_entry *e;
 
         if (known &&
             (robot == but || sim_get(known, "mode") == MODE_1984 || !sim_get(known, "checkpoint")))
             continue;
-        if (known)
-            return robot;
-        e = sim_plan_add(m->plan, 0, "robot");
-        *sim_arg(e, "robot") = robot;
-        *sim_arg(e, "a") = any_node(m);
-        *sim_arg(e, "mode") = between(m, 0, 1);
-        *sim_arg(e, "twa") = between(m, 0, 1);
-        *sim_arg(e, "checkpoint") = between(m, 1, 8);
-        *sim_arg(e, "associations") = between(m, 0, 2);
+        if (!known)
+            add_robot(m, robot, MODE_1984 - 1);
         return robot;
     }
     return 0;
@@ -280,6 +286,59 @@ static void make_redirection(struct making *m, int robot)
     for (int n = between(m, 1, 3); n; n--)
         add_letter(m, any_time(m), (int)of_robot(m, robot, "a"),
                    user_of(robot, SIM_REDIRECTING_USER));
+}
+
+/* The users of x400d among the recipients have the numbers that a renumbering robot reuses. */
+static void add_reported_letter(struct making *m, int64_t at, int node, int robot)
+{
+    struct sim_entry *e = add_letter(m, at, node, 0);
+
+    *sim_arg(e, "report") =
+        sim_rng_percent(&m->rng, 70) ? OF_BOTH : between(m, NO_REPORT, OF_FAILURE);
+    e->to_count = 0;
+    for (int n = between(m, 1, 5); n; n--) {
+        int to = user_of(robot, between(m, SIM_FIRST_REPORTED_USER, SIM_LAST_REPORTED_USER));
+
+        if (n > 1 && sim_rng_percent(&m->rng, 25)) {
+            to = any_node(m) * 100;
+            to += between(m, 0, 1) ? SIM_WRONG_USER : 0;
+        }
+        if (!sim_is_among(to, e->to, e->to_count))
+            e->to[e->to_count++] = to;
+    }
+}
+
+/* The robot reports on a letter whose transfer it has not confirmed. An operator then deletes or
+ * returns the item, which is still queued. */
+static void add_late_order(struct making *m, int robot)
+{
+    const int node = (int)of_robot(m, robot, "a");
+    const int64_t at = any_time(m);
+
+    *sim_arg(add_manner(m, at, "answers", robot, SIM_TAKES_AND_HANGS_UP), "times") = 1;
+    add_reported_letter(m, at, node, robot);
+    *sim_arg(add(m, at + between(m, SECOND, 9 * SECOND), "steer", node), "action") =
+        between(m, 0, 1) ? ADMIN_QUEUE_DELETE : ADMIN_QUEUE_RETURN;
+}
+
+static void make_reports(struct making *m)
+{
+    const int robot = between(m, 1, SIM_ROBOTS);
+    struct sim_entry *e;
+
+    if (!sim_site_robot(m->plan, robot))
+        add_robot(m, robot, MODE_1984);
+    e = sim_plan_add(m->plan, 0, "reporter");
+    *sim_arg(e, "robot") = robot;
+    *sim_arg(e, "renumbers") = sim_rng_percent(&m->rng, 40);
+    *sim_arg(e, "respells") = sim_rng_percent(&m->rng, 30);
+    for (int n = between(m, 2, 5); n; n--) {
+        const int node = any_node(m);
+
+        add_reported_letter(m, any_time(m), node, robot);
+    }
+    if (sim_rng_percent(&m->rng, 50) && sim_is_chosen(m->choice, "steer"))
+        add_late_order(m, robot);
 }
 
 /* ---- with terminals -------------------------------------------------------------------------- */
@@ -410,6 +469,7 @@ static const struct hardship {
     {"users", 8, NULL, make_users, NULL, "terminals submit and take mail over P3 and P7"},
     {"bad-minutes", 8, "robot", NULL, make_bad_minutes, "a healthy robot fails for a while"},
     {"keep-order", 5, NULL, make_order, NULL, "links keep the order of a series of letters"},
+    {"reports", 8, "robot", make_reports, NULL, "a robot reports on aliases, lists and gateways"},
 };
 enum { HARDSHIPS = sizeof(hardships) / sizeof(hardships[0]) };
 

@@ -4,6 +4,7 @@
 #include "in_doubt.h"
 #include "mta/active/cluster.h"
 #include "mts/report.h"
+#include "returns.h"
 #include "world.h"
 
 #include <assert.h>
@@ -317,10 +318,24 @@ static void note_quarantined(const struct sim_node *n, const struct event_record
                                           .item = sim_event_number(r, "item")});
 }
 
+static void note_expansion(const struct sim_node *n, const struct event_record *r)
+{
+    struct sim_note note = note_of(SIM_EXPANDED, r);
+    char dn[SIM_DN];
+
+    snprintf(dn, sizeof(dn), "%.*s", SLICE_ARG(sim_event_text(r, "list")));
+    note.address = n->number * 100;
+    note.address +=
+        strstr(dn, "/cn=Team") ? SIM_TEAM_USER : SIM_LIST_USER + number_after(dn, "/cn=L");
+    sim_journal_add(n->world, n, note);
+}
+
 void sim_journal_event(const struct sim_node *n, const struct event_record *r)
 {
     if (r->entry->number == EVENT_QUARANTINED)
         note_quarantined(n, r);
+    if (r->entry->number == EVENT_LIST_EXPANDED || r->entry->number == EVENT_LIST_EMPTY)
+        note_expansion(n, r);
     for (size_t i = 0; i < sizeof(told) / sizeof(told[0]); i++) {
         if (told[i].event == r->entry->number)
             sim_journal_add(n->world, n, note_of(told[i].seen, r));

@@ -22,6 +22,7 @@ enum sim_seen {
     SIM_CONVERTED,       /* for the peer; logged when the peer has confirmed it */
     SIM_DUPLICATE,       /* dropped as one */
     SIM_SERVED,          /* the recipient: delivered to, or a probe answered */
+    SIM_EXPANDED,        /* the list that has the address */
     SIM_GIVEN_UP,        /* the recipient, with reason and diagnostic */
     SIM_TAKEN_UP,        /* the recipient, who had been given up, for a copy that came later */
     SIM_REPORTED,        /* the report was made; of failures if reason is not SIM_NO_FAILURE */
@@ -32,6 +33,7 @@ enum sim_seen {
     SIM_RETURNED,        /* likewise */
     SIM_REPORT_DELETED,  /* by an operator: a report of the letter on this address */
     SIM_ROBOT_TOOK,      /* the recipient, or with a report the result for him */
+    SIM_ROBOT_REPORTED,  /* on the recipient, under the address; a failure if reason says so */
 };
 enum { SIM_NO_FAILURE = -1 };
 
@@ -49,13 +51,15 @@ struct sim_note {
     int address;
     int64_t reason, diagnostic;
     int64_t item, association;
-    int64_t recipients; /* SIM_REPORTED: how many; address is that of the first */
-    bool discarded;     /* SIM_TRANSFER_FAILED: by the sender */
-    bool only_receives; /* SIM_OPENED: the node can send nothing over it */
-    bool lags;          /* SIM_GIVEN_UP: a change of the directory has yet to reach this member */
-    bool is_in_doubt;   /* its commit may not have been stored */
-    bool in_1984;       /* SIM_BEGUN: the association */
-    bool ia5_only;      /* at that moment the node's connectors to nodes take no other texts */
+    int64_t recipients;      /* SIM_REPORTED: how many; address is that of the first */
+    int64_t reported_number; /* SIM_ROBOT_REPORTED: the recipient's number in the report */
+    bool is_handover;        /* SIM_ROBOT_REPORTED: to a system that confirms nothing */
+    bool discarded;          /* SIM_TRANSFER_FAILED: by the sender */
+    bool only_receives;      /* SIM_OPENED: the node can send nothing over it */
+    bool lags;        /* SIM_GIVEN_UP: a change of the directory has yet to reach this member */
+    bool is_in_doubt; /* its commit may not have been stored */
+    bool in_1984;     /* SIM_BEGUN, SIM_ROBOT_REPORTED: the association */
+    bool ia5_only;    /* at that moment the node's connectors to nodes take no other texts */
     /* The server, and the connectors to the peer or towards the address, at that moment: */
     bool speaks_1984;   /* a connector or an association */
     int64_t size_limit; /* the lowest, in octets; INT64_MAX: none */

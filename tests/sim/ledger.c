@@ -4,6 +4,7 @@
 #include "base/error.h"
 #include "convert.h"
 #include "deputies.h"
+#include "robot_report.h"
 #include "rules.h"
 #include "world.h"
 #include "zone.h"
@@ -385,8 +386,12 @@ static void take_report(struct collecting *c, struct sim_letter *l, const json_t
         sim_violated(c->world, "right-mailbox", l->serial, "a report lies in %s", c->mailbox);
     json_array_foreach(json_object_get(report, "results"), i, r)
     {
-        struct sim_fate *f = fate_of(c, l, json_integer_value(json_object_get(r, "number")));
+        struct sim_fate *f;
 
+        /* A robot's numbers are unreliable. The journal says whom its reports are about. */
+        if (x4_json_text_is(r, "supplementary", SIM_FROM_ROBOT))
+            continue;
+        f = fate_of(c, l, json_integer_value(json_object_get(r, "number")));
         if (!f)
             continue;
         if (json_is_true(json_object_get(r, "delivered"))) {

@@ -9,6 +9,7 @@ sim_sources += ['terminal.c', 'terminal_judge.c', 'terminal_letter.c']
 sim_sources += ['damage.c', 'hardships.c', 'lodgers.c', 'returns.c']
 sim_sources += ['cause.c', 'excuse.c', 'journal.c', 'order.c']
 sim_sources += ['lists.c', 'lists_judge.c']
+sim_sources += 'robot_report.c'
 sim_sources += ['cluster.c', 'cluster_generate.c', 'cluster_watch.c']
 # memory.c counts what they do.
 sim_wrapped = []

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "base/list.h"
+#include "p1/p1_out.h"
 #include "peer.h"
 #include "plan.h"
 #include "site.h"
@@ -85,6 +86,7 @@ struct sim_robot {
     size_t taken_count;
     const struct sim_letter *last_broken; /* of those that break the protocol, the last sent */
     int64_t call_at;                      /* not before that, for what is in the outbox */
+    unsigned reports;                     /* how many it has made */
     uint64_t drawn;                       /* for octets without meaning */
 };
 
@@ -137,6 +139,7 @@ enum sim_pp { SIM_NOT_PP, SIM_PP_WITHOUT_TRACE, SIM_PP };
 /* The first of each is how it should be. Any plan may have the common ones, the others are for
  * hardships.c. */
 enum {
+    SIM_TAKES_AND_HANGS_UP = 13,
     SIM_COMMON_ANSWERS = 17,
     SIM_REFUSES = SIM_COMMON_ANSWERS,
     SIM_CHOKES,
@@ -161,6 +164,8 @@ void sim_visit_say(struct sim_visit *v, size_t len);
 bool sim_robot_take(struct sim_robot *robot, struct slice apdu);
 /* Judges the form of an APDU that has come, and is not taken. */
 void sim_robot_inspect(struct sim_robot *robot, struct slice apdu);
+/* How the robot encodes what it sends. */
+struct p1_relay sim_robot_relay(const struct sim_robot *robot, const struct mts_passage *passage);
 /* Appends the APDU of a letter: the same each time, if it is whole and the robot does not stamp
  * the trace anew. */
 void sim_robot_write(struct sim_robot *robot, struct sim_letter *letter, struct buf *out);

@@ -7,6 +7,7 @@
 #include "p1/p1_in.h"
 #include "p1/p1_out.h"
 #include "returns.h"
+#include "robot_report.h"
 #include "world.h"
 
 #include <inttypes.h>
@@ -169,7 +170,7 @@ static void (*const breaks[])(struct writing *w, struct buf *apdu) = {
     [SIM_NO_SENSE] = lose_sense,
 };
 
-static struct p1_relay relay_of(const struct sim_robot *r, const struct mts_passage *passage)
+struct p1_relay sim_robot_relay(const struct sim_robot *r, const struct mts_passage *passage)
 {
     return (struct p1_relay){
         .passage = passage,
@@ -185,7 +186,7 @@ void sim_robot_write(struct sim_robot *r, struct sim_letter *l, struct buf *out)
     const uint64_t len = sim_get(l->entry, "probe") ? 0 : (uint64_t)sim_get(l->entry, "size");
     const struct mts_passage passage = {
         .own = &w.own, .arrival_ms = w.now_ms, .deferred_ms = MTS_NO_TIME};
-    struct p1_relay relay = relay_of(r, &passage);
+    struct p1_relay relay = sim_robot_relay(r, &passage);
     struct buf stored;
 
     relay.recipients = w.all;
@@ -319,7 +320,7 @@ static void redirect_back(struct reading *r, struct mts_recipient one, int to)
     const struct mts_passage passage = {
         .own = &own, .arrival_ms = robot->io->ops->wall(robot->io), .deferred_ms = MTS_NO_TIME};
     const uint32_t first = 0;
-    struct p1_relay relay = relay_of(robot, &passage);
+    struct p1_relay relay = sim_robot_relay(robot, &passage);
     struct sim_post *post = sim_robot_post(robot);
     struct mts_apdu apdu = r->apdu;
 
@@ -390,6 +391,8 @@ static void read_message(struct reading *r, const struct mts_envelope *env)
         if (mts_responsible(one))
             take_recipient(r, one);
     }
+    if (mts_apdu_kind(&r->apdu) == MTS_MESSAGE)
+        sim_robot_report(r->robot, r->letter, &r->apdu, &r->arena);
 }
 
 static void keep_content(void *ctx, struct slice octets)

@@ -222,7 +222,7 @@ const struct sim_manner sim_when_called[SIM_ANSWERS] = {
     {.name = "says a wrong SPDU in a transfer", .heard = wrong_in_transfer},
     {.name = "confirms no checkpoints", .checkpoint = do_nothing},
     {.name = "takes, and does not confirm", .whole = take_only},
-    {.name = "takes, and hangs up", .whole = take_and_give_up},
+    [SIM_TAKES_AND_HANGS_UP] = {.name = "takes, and hangs up", .whole = take_and_give_up},
     {.name = "takes, and aborts with \"transfer completed\"", .whole = take_and_say_so},
     {.name = "keeps the turn", .whole = take_and_want_turn, .turn = do_nothing},
     {.name = "hangs up, recovers, and refuses to resume",

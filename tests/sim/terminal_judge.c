@@ -7,6 +7,7 @@
 #include "convert.h"
 #include "deputies.h"
 #include "memory_store/reads.h"
+#include "robot_report.h"
 #include "ua/envelope_json.h"
 #include "ua/json_text.h"
 #include "world.h"
@@ -98,10 +99,13 @@ static json_t *describe_report(const struct sim_world *w, const struct sim_lette
 
     for (size_t i = 0; i < report->recipients.count; i++) {
         struct mts_reported_recipient one = r[i];
+        const bool is_from_robot = slice_eq(one.supplementary, SLICE_LIT(SIM_FROM_ROBOT));
 
         one.number =
             has_lists ? way_of(report) : number_of(l, &one.actual, one.originally_intended);
-        json_array_append_new(results, ua_reported(&one, NULL, l->written_ms));
+        json_array_append_new(
+            results,
+            ua_reported(&one, is_from_robot ? json_string(SIM_FROM_ROBOT) : NULL, l->written_ms));
     }
     return json_pack("{s:o, s:o}", "subject-mts-id", id_of(&report->subject), "results", results);
 }

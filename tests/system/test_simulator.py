@@ -143,6 +143,7 @@ def test_dense_plans_always_have_the_services():
     ('choking', r'hangs up in what is longer'),
     ('overrun', r'sends beyond the window'),
     ('bad-minutes', r'has a bad minute(?s:.*) 20023 '),
+    ('reports', r'reports a failure .*: (.*)(?s:.*) 20032 \1'),
     ('users', r'terminal \d of \d+ has letter')])
 def test_a_hardship_comes_about(hardship, sign):
     for seed in range(1, 6):
