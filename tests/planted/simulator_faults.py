@@ -201,6 +201,11 @@ OF_CLUSTERS = {
     'the lease counts from the completion': [
         ('src/store/shared.c', 'lease = from_ms + STORE_LEASE_MS',
          'lease = s->now(s->now_ctx) + STORE_LEASE_MS')],
+    'an ordered queue sends while it is read again': [
+        ('src/mta/requeue/diversion.c', 'if (item->queue->ownership.reading &&',
+         'if (!mta_queue_is_loaded(item->queue) &&')],
+    'a node works by its own wrong clock': [
+        ('src/mta/core/clock.c', 'if (!mta->cluster || !mta->clock->has_cluster_time)', 'if (mta)')],
     'a slow commit freezes a node': [
         ('src/mta/active/node.c', 'return mta->node.state < MTA_NODE_FROZEN && c->is_shown_alive',
          'return false && c->is_shown_alive')],
@@ -227,6 +232,8 @@ OF_USERS_IN_CLUSTERS = {
 # By the hardship (x400sim --with) that shows them.
 OF_HARDSHIPS = {
     'keep-order': {
+        'later letters pass a loop claim': [
+            ('src/mta/send/outbound.c', 'adapted || mta_queue_keeps_order((*w)->mta, queue)', 'adapted')],
         'a broken transfer loses its place': [
             ('src/mta/send/outbound.c', 'if (f->keeps_place)', 'if (f->keeps_place && f->refused)')],
         'letters of one priority go side by side': [

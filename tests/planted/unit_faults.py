@@ -8,6 +8,12 @@ BY_TEST = {
         'a request to return the message is overlooked': [
             ('src/ipm/write/notification.c', '<= IPM_REQUEST_IPM_RETURN;', '< IPM_REQUEST_IPM_RETURN;')],
     },
+    'fair': {
+        'new mail passes an ordered backlog': [
+            ('src/mta/send/suspect_items.c', ' || mta_queue_keeps_order(mta, q))', ')')],
+        'a probation makes a distress message a suspect': [
+            ('src/mta/send/outbound.c', 'f->broke && !mta_is_unproven_distress(item)', 'f->broke')],
+    },
     'ipm-convert': {
         'a conversion by a guess counts as lossless': [
             ('src/ipm/convert/text.c', ' || c->text->recoder.from.report.basis == TEXT_GUESSED;', ';')],

@@ -97,6 +97,8 @@ static void clock_jump(struct sim_world *w, const struct sim_entry *e)
     if (!n)
         return;
     sim_host_clock(sim_node_io(n), sim_get(e, "ahead"));
+    if (n->member)
+        sim_cluster_clock_set(n);
     if (sim_get(e, "ahead") == 0 && !n->member && n->host[1 - n->at])
         sim_host_clock(n->host[1 - n->at], 0);
 }

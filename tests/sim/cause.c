@@ -385,6 +385,8 @@ void sim_watch_disk(const struct sim_node *n)
     if (counts->failed + counts->full > p->disk_faults) {
         p->disk_failed_at = sim_now(n->world);
         sim_journal_interruption(n);
+        sim_journal_add(n->world, NULL,
+                        (struct sim_note){.seen = SIM_DISK_FAULT, .node = n->number});
     }
     p->disk_faults = counts->failed + counts->full;
 }
@@ -396,4 +398,14 @@ bool sim_excuse_disk(const struct sim_node *n, int64_t since)
     sim_watch_disk(n);
     return p->disk_failed_at && p->disk_failed_at >= since &&
            sim_excuse(n->world, SIM_X_DISK_FAILED, 0);
+}
+
+bool sim_excuse_disk_between(struct sim_world *w, int node, int64_t from, int64_t until)
+{
+    SIM_NOTES(n, w)
+    {
+        if (n->seen == SIM_DISK_FAULT && n->node == node && n->at >= from && n->at <= until)
+            return sim_excuse(w, SIM_X_DISK_FAILED, 0);
+    }
+    return false;
 }

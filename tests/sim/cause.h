@@ -41,3 +41,5 @@ bool sim_excuse_report(struct sim_world *world, const struct sim_letter *letter,
                        const struct sim_note *outcome);
 /* Has the disk of this node failed a call since then? */
 bool sim_excuse_disk(const struct sim_node *node, int64_t since);
+/* Has it failed a call, or returned a damaged content, in that period? */
+bool sim_excuse_disk_between(struct sim_world *world, int node, int64_t from, int64_t until);

@@ -14,7 +14,6 @@ enum {
     PAGE_MS = 100,
     RECONNECT_MS = 2000, /* that a member grants the others when it has been out of touch */
     ROUND_MS = 250,
-    RESTART_MS = 2000,
     SETTLE_MS = 6000
 };
 
@@ -219,6 +218,7 @@ int sim_member_open(struct sim_node *n, struct store_params *params, char *text,
     m->snap = NULL;
     m->until[SIM_PAUSED] = m->until[SIM_DRAINED] = m->commit_ends_at = 0;
     m->fenced = m->taken = m->draining = false;
+    sim_cluster_clock_started(n);
     params->engine = memory_database_engine(n->world->cluster.db);
     params->wake = wake;
     params->wake_ctx = m;
@@ -398,7 +398,7 @@ static bool step_member(struct sim_world *w, struct sim_member *m)
 {
     if (m->fenced && m->node->running) {
         sim_say(w, m->node, "fenced");
-        sim_world_crash(w, (int)m->node->index, false, RESTART_MS);
+        sim_world_crash(w, (int)m->node->index, false, SIM_RESTART_MS);
         return true;
     }
     put_off_next_page(m);

@@ -47,8 +47,12 @@ struct sim_stored {
     char queue[SIM_DN];
     uint64_t made_in; /* step */
     bool ended;
-    int64_t known_at; /* when its home last had it, or an excuse */
+    int64_t known_at;   /* when its home last had it */
+    int64_t excused_at; /* when the cluster was last recovering while its home did not have it */
+    bool is_excused;    /* That has been counted. */
 };
+
+enum { SIM_CLUSTER_TIMES = 64 };
 
 /* Associations of all members with one peer. */
 enum { SIM_PEERS = 1 + SIM_NODES + SIM_ROBOTS };
@@ -73,6 +77,9 @@ struct sim_cluster {
     struct sim_stored *stored;
     size_t stored_count;
     struct sim_open open[SIM_PEERS];
+    /* The errors of clocks that the cluster may have adopted, see sim_cluster_time(). */
+    int64_t credible_error_ms[SIM_CLUSTER_TIMES];
+    unsigned credible_errors;
 };
 
 static inline bool sim_is_awake(const struct sim_node *n)
@@ -119,6 +126,15 @@ void sim_cluster_watch_freezing(struct sim_world *w, const struct sim_node *no_l
 bool sim_cluster_is_calm(const struct sim_world *w);
 bool sim_cluster_has_ailment(const struct sim_cluster *c);
 bool sim_cluster_is_quiet(const struct sim_world *w);
+/* Does the store have items of this queue that the member has not read? False outside a cluster. */
+bool sim_cluster_misses_items(const struct sim_node *n, const char *queue);
+
+/* ---- cluster_time.c */
+/* Call these when the clock of a member has been set, and when a member starts. */
+void sim_cluster_clock_set(const struct sim_node *n);
+void sim_cluster_clock_started(const struct sim_node *n);
+/* Returns the time by which the member works, after checking it against the simulated clocks. */
+int64_t sim_cluster_time(const struct sim_node *n);
 
 /* ---- cluster_generate.c */
 bool sim_seed_has_cluster(uint64_t seed);

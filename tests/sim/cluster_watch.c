@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The invariants of a cluster: one-home, one-decision, at-home, stays-alive and limits.
  *
- * at-home gives the nodes time to get over a fault. It is not checked for 2 s after a death or the
+ * at-home gives the nodes time to get over a fault. It is excused for 2 s after a death or the
  * beginning of a fault, and for 4 s after a fault's end. Faults of the store, of notifications and
  * of polls also suspend it while they last, because no other node can make up for them. Slow
  * commits allow an item to be late by four of them, and a home to be without a lease during one. A
@@ -180,12 +180,31 @@ void sim_cluster_watch_items(struct sim_world *w)
         if (s->ended)
             continue;
         home = sim_cluster_node(c, json_integer_value(json_object_get(c->homes, s->queue)));
-        if (!sim_cluster_is_calm(w) || is_known(s, home) || !can_be_known(c, s, home))
+        if (is_known(s, home))
             s->known_at = sim_now(w);
-        else if (sim_now(w) > s->known_at + KNOWN_MS + delays_ms)
+        else if (!sim_cluster_is_calm(w) || !can_be_known(c, s, home))
+            s->excused_at = sim_now(w);
+        if (sim_now(w) <= s->known_at + KNOWN_MS + delays_ms)
+            continue;
+        if (s->excused_at && sim_now(w) <= s->excused_at + KNOWN_MS + delays_ms)
+            s->is_excused = s->is_excused || sim_excuse(w, SIM_X_TAKING_OVER, 0);
+        else
             sim_violated(w, "at-home", 0, "item %lld of %s is unknown to its home, %s",
                          (long long)s->id, s->queue, home ? home->label : "nobody");
     }
+}
+
+bool sim_cluster_misses_items(const struct sim_node *n, const char *queue)
+{
+    const struct sim_cluster *c = &n->world->cluster;
+
+    for (size_t i = 0; n->member && i < c->stored_count; i++) {
+        const struct sim_stored *s = &c->stored[i];
+
+        if (!s->ended && strcmp(s->queue, queue) == 0 && !mta_find_item(n->mta, s->id))
+            return true;
+    }
+    return false;
 }
 
 bool sim_cluster_is_quiet(const struct sim_world *w)

@@ -171,38 +171,31 @@ static bool is_converted(const struct sim_letter *l, struct slice content)
     return is;
 }
 
-/* A submission is decided before its commit. A change of the terms may be logged in between. */
-static bool had_terms_when_written(const struct sim_world *w, const struct sim_letter *l,
-                                   bool ia5_only)
-{
-    bool had = false;
-
-    SIM_NOTES(n, w)
-    {
-        if (n->node == sim_get(l->entry, "node") && n->at <= l->entry->at)
-            had = n->ia5_only == ia5_only;
-    }
-    return had;
-}
-
-/* Did its node have these terms when it was submitted, or at some time before a transfer of it? An
- * item takes on new terms without an event, and keeps them once it is in doubt. */
+/* Did its node have these terms when it was accepted, or else at some time between its submission
+ * and a transfer of it? A submission is decided at an unknown moment before its commit. An item
+ * takes on new terms without an event, and keeps them once it is in doubt. */
 static bool had_terms(struct sim_world *w, const struct sim_letter *l, bool ia5_only)
 {
     const uint64_t id = sim_letter_id(l);
-    bool submitted = false, had = had_terms_when_written(w, l, ia5_only);
+    bool is_accepted = false, had = false;
 
     SIM_NOTES(n, w)
     {
-        if (n->node != sim_get(l->entry, "node") ||
-            !(n->id == id || (submitted && n->seen == SIM_CONFIGURED)))
+        const bool has = n->ia5_only == ia5_only;
+
+        if (n->node != sim_get(l->entry, "node") || !n->process)
             continue;
-        had |= n->ia5_only == ia5_only;
-        if (n->ia5_only == ia5_only && !submitted)
+        if (n->id != id && n->at <= l->entry->at)
+            had = has;
+        else if (n->id == id || n->seen == SIM_CONFIGURED)
+            had |= has;
+        if (n->id != id)
+            continue;
+        if (has && !is_accepted)
             return true;
         if (had && n->seen == SIM_BEGUN)
             return sim_excuse(w, SIM_X_TERMS_CHANGED, l->serial);
-        submitted = true;
+        is_accepted = true;
     }
     return false;
 }

@@ -36,8 +36,8 @@ static const struct {
     [SIM_X_RETURNED] = {"returned", "an operator returned an item for this recipient"},
     [SIM_X_HISTORY_LOST] =
         {"history-lost",
-         "the letter or its report went by 1984 P1, which drops the histories of lists and "
-         "redirections"},
+         "the letter or its report went by 1984 P1, which drops extensions such as the histories "
+         "of lists and redirections"},
     [SIM_X_DELETED] =
         {"deleted",
          "an operator deleted an item for this recipient, or for a list that leads to the "
@@ -84,6 +84,20 @@ static const struct {
     [SIM_X_RESULT_LOST] = {"result-lost", "a delivery by P3 was the last before a node was taken "
                                           "for dead or its association broke, or a node "
                                           "or disk of its MTA failed within a minute of it"},
+    [SIM_X_LOST_PLACE] = {"lost-place",
+                          "more than five transfers of the overtaken letter had failed, or for "
+                          "urgent-first, two had broken their associations"},
+    [SIM_X_SET_ASIDE] = {"set-aside",
+                         "a rule had held the overtaken letter, or an operator had acted on it or "
+                         "on the letter that passed it"},
+    [SIM_X_TWO_ROUTES] = {"two-routes",
+                          "one of the two letters was first offered to another peer, or the "
+                          "overtaken one was rerouted in a cluster"},
+    [SIM_X_OTHER_NODE] = {"other-node",
+                          "the two letters entered a cluster at different nodes, and the sending "
+                          "node had not yet read all items of the queue"},
+    [SIM_X_CLOCK_SET_BACK] = {"clock-set-back",
+                              "the later letter arrived first by the clock of the MTA"},
     [SIM_X_TERMS_CHANGED] =
         {"terms-changed",
          "the body parts that the connector allows were changed while the text waited"},
@@ -92,7 +106,23 @@ static const struct {
         {"server-full",
          "a server was at its limit of connections or associations while the mail waited"},
     [SIM_X_DISK_FAILED] = {"disk-failed",
-                           "the disk of that MTA failed at that moment, or during that transfer"},
+                           "the disk of that MTA failed at that moment, during that transfer, or "
+                           "while the overtaken letter was queued"},
+    [SIM_X_OLD_CHECKPOINT] = {"old-checkpoint",
+                              "the sender asked to resume a transfer that had already ended, or to "
+                              "recover an association that a later one had replaced"},
+    [SIM_X_LONG_IN_DOUBT] = {"long-in-doubt",
+                             "a letter in doubt was offered again, although it was above the "
+                             "connector's size limit"},
+    [SIM_X_COPIED_AGAIN] =
+        {"copied-again", "another MTA's copy of the letter reached the MTA, or the letter's text "
+                         "came back converted"},
+    [SIM_X_SAME_IDENTIFIER] = {"same-identifier",
+                               "a robot gave two letters one MTS-identifier, so an event may be "
+                               "about the other letter"},
+    [SIM_X_TAKING_OVER] = {"taking-over",
+                           "the cluster was recovering from a fault, had no ready node, or was "
+                           "still reading the queue"},
 };
 
 bool sim_excuse(struct sim_world *w, enum sim_excuse excuse, unsigned serial)

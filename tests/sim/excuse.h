@@ -39,11 +39,22 @@ enum sim_excuse {
     SIM_X_FAILED_TWICE,
     SIM_X_OTHER_OCTETS,
     SIM_X_RESULT_LOST,
+    /* for the order of letters */
+    SIM_X_LOST_PLACE,
+    SIM_X_SET_ASIDE,
+    SIM_X_TWO_ROUTES,
+    SIM_X_OTHER_NODE,
+    SIM_X_CLOCK_SET_BACK,
     /* for the rest */
     SIM_X_TERMS_CHANGED,
     SIM_X_UNQUARANTINED,
     SIM_X_SERVER_FULL,
     SIM_X_DISK_FAILED,
+    SIM_X_OLD_CHECKPOINT,
+    SIM_X_LONG_IN_DOUBT,
+    SIM_X_COPIED_AGAIN,
+    SIM_X_SAME_IDENTIFIER,
+    SIM_X_TAKING_OVER,
     SIM_EXCUSES
 };
 

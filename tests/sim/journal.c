@@ -122,7 +122,8 @@ struct sim_moment sim_moment_of(const struct sim_node *n)
 
     if (!n->mta || !n->x400) /* it is starting */
         return m;
-    m.wall_ms = mta_wall(n->mta); /* A cluster node does not use a wrong clock. */
+    if (n->member)
+        m.wall_ms = sim_cluster_time(n);
     m.lags = n->member && n->mta->node.directory < memory_database_directory(n->world->cluster.db);
     m.size_limit = lower_limit(INT64_MAX, mta_server(n->mta));
     while ((o = directory_next(mta_directory(n->mta), CONF_CONNECTOR, o))) {
@@ -181,6 +182,7 @@ static void describe_node(const struct sim_node *n, struct sim_note *note)
         note->seen == SIM_GIVEN_UP && sim_decided() ? *sim_decided() : sim_moment_of(n);
 
     note->node = n->number;
+    note->process = n->index;
     note->decided_at = m.at;
     note->ordered_at = m.ordered_at ? m.ordered_at : m.at;
     note->wall_ms = sim_decided() ? wall_of_decision(sim_decided(), note->seen) : m.wall_ms;
@@ -214,12 +216,16 @@ void sim_journal_add(struct sim_world *w, const struct sim_node *n, struct sim_n
 
 void sim_journal_transfer(const struct sim_node *n, const struct x400_assoc *a)
 {
+    const struct mta_item *item = mta_out_item(a->out);
+
     sim_journal_add(n->world, n,
                     (struct sim_note){.seen = SIM_BEGUN,
                                       .id = sim_id(slice_str(mta_out_mts_id(a->out))),
                                       .peer = peer_of(slice_str(a->connector->base.dn)),
                                       .association = (int64_t)a->number,
-                                      .item = mta_out_item(a->out)->id,
+                                      .item = item->id,
+                                      .object = item->object_id,
+                                      .misses_items = sim_cluster_misses_items(n, item->queue->dn),
                                       .in_1984 = a->mode == STACK_X410_1984});
 }
 
@@ -242,6 +248,7 @@ static const struct {
     {EVENT_OPEN_FAILED, SIM_CALL_FAILED},
     {EVENT_ASSOCIATION_OPENED, SIM_OPENED},
     {EVENT_CONFIG_APPLIED, SIM_CONFIGURED},
+    {EVENT_CONTENT_DAMAGED, SIM_DISK_FAULT},
     {EVENT_REROUTED, SIM_REROUTED},
     {EVENT_WAITS_IN_DOUBT, SIM_CANNOT_ASK},
     {EVENT_RULE_HELD, SIM_HELD_BY_RULE},
@@ -291,6 +298,7 @@ static struct sim_note note_of(enum sim_seen seen, const struct event_record *r)
         .recipients = sim_event_number(r, "recipients"),
         .association = sim_event_number(r, "association"),
         .address = sim_address_in(sim_event_text(r, "to")),
+        .is_rule_copy = slice_find(sim_event_text(r, "mts-id"), SLICE_LIT(".copy")),
         .discarded =
             seen == SIM_TRANSFER_FAILED && strstr(r->text, "the transfer was discarded locally"),
         .only_receives = slice_eq(sim_event_text(r, "direction"), SLICE_LIT("incoming")) &&

@@ -16,6 +16,7 @@ enum sim_seen {
     SIM_OPENED,          /* an association with the peer; of no object */
     SIM_CONFIGURED,      /* a change is in force; of no object */
     SIM_INTERRUPTED,     /* the node died, or its store failed; of no object */
+    SIM_DISK_FAULT,      /* a call failed, or a content was found damaged; of no object */
     SIM_REROUTED,        /* away from the peer */
     SIM_CANNOT_ASK,      /* the peer, whether it has a copy in doubt */
     SIM_HELD_BY_RULE,    /* for some of its recipients */
@@ -29,6 +30,7 @@ enum sim_seen {
     SIM_DROPPED,         /* a report, for what would be this diagnostic; or a loop */
     SIM_QUARANTINED,     /* the letter, as the item */
     SIM_UNQUARANTINED,   /* the item, by an operator */
+    SIM_STEERED,         /* an operator has given an order for an item of the stored object */
     SIM_DELETED,         /* by an operator: an item of the letter for this address */
     SIM_RETURNED,        /* likewise */
     SIM_REPORT_DELETED,  /* by an operator: a report of the letter on this address */
@@ -45,21 +47,25 @@ struct sim_note {
     int64_t decided_at; /* SIM_GIVEN_UP: before its commit; "that moment" below */
     int64_t ordered_at; /* SIM_GIVEN_UP: before the first round of its decision */
     int node, peer;
+    unsigned process; /* its index among the world's nodes; 0: the note has no state of a node */
     uint64_t id, report;
     unsigned serial;   /* of the letter, where no MTA tells it */
     int64_t recipient; /* his number, from 1 */
     int address;
     int64_t reason, diagnostic;
     int64_t item, association;
+    int64_t object;          /* its id in the store, which stays when an item is replaced */
     int64_t recipients;      /* SIM_REPORTED: how many; address is that of the first */
     int64_t reported_number; /* SIM_ROBOT_REPORTED: the recipient's number in the report */
     bool is_handover;        /* SIM_ROBOT_REPORTED: to a system that confirms nothing */
     bool discarded;          /* SIM_TRANSFER_FAILED: by the sender */
     bool only_receives;      /* SIM_OPENED: the node can send nothing over it */
-    bool lags;        /* SIM_GIVEN_UP: a change of the directory has yet to reach this member */
-    bool is_in_doubt; /* its commit may not have been stored */
-    bool in_1984;     /* SIM_BEGUN, SIM_ROBOT_REPORTED: the association */
-    bool ia5_only;    /* at that moment the node's connectors to nodes take no other texts */
+    bool lags;         /* SIM_GIVEN_UP: a change of the directory has yet to reach this member */
+    bool is_in_doubt;  /* its commit may not have been stored */
+    bool in_1984;      /* SIM_BEGUN, SIM_ROBOT_REPORTED: the association */
+    bool misses_items; /* SIM_BEGUN: the store has items of that queue which the member has not */
+    bool is_rule_copy; /* the identifier is that of a mail rule's copy */
+    bool ia5_only;     /* at that moment the node's connectors to nodes take no other texts */
     /* The server, and the connectors to the peer or towards the address, at that moment: */
     bool speaks_1984;   /* a connector or an association */
     int64_t size_limit; /* the lowest, in octets; INT64_MAX: none */

@@ -293,16 +293,22 @@ static bool has_cause(const struct case_ *c, const struct sim_note *g)
 /* Each time that he was given up, whether or not a report was asked for. */
 static bool all_have_cause(const struct case_ *c)
 {
-    bool shared_one = false;
+    bool all_have = true, reported_one_has = false;
 
     SIM_NOTES(g, c->world)
     {
-        if (c->shares_id)
-            shared_one = shared_one || (is_told(c, g) && has_cause(c, g));
-        else if (is_about(c, g, SIM_GIVEN_UP) && !has_cause(c, g))
-            return false;
+        if (!is_about(c, g, SIM_GIVEN_UP))
+            continue;
+        if (has_cause(c, g))
+            reported_one_has |= is_told(c, g);
+        else
+            all_have = false;
     }
-    return !c->shares_id || shared_one || !c->fate->reported_failed;
+    if (all_have)
+        return true;
+    /* Only a report shows that a failure was of this letter, and not of its namesake. */
+    return c->shares_id && (reported_one_has || !c->fate->reported_failed) &&
+           excuse(c, SIM_X_SAME_IDENTIFIER);
 }
 
 static bool is_deserved(const struct case_ *c)
@@ -374,6 +380,16 @@ static bool would_fail_again(const struct case_ *c, const struct sim_note *dupli
     return sim_get(c->letter->entry, "latest") && sim_excuse_failure(c->world, c->letter, &g);
 }
 
+static bool was_given_up_before(const struct case_ *c, const struct sim_note *later)
+{
+    SIM_NOTES(n, c->world)
+    {
+        if (n < later && is_about(c, n, SIM_GIVEN_UP))
+            return true;
+    }
+    return false;
+}
+
 /* A robot has sent it once more to the MTA that had returned it, and that knew the user by then. */
 static bool is_received_again(const struct case_ *c)
 {
@@ -385,8 +401,10 @@ static bool is_received_again(const struct case_ *c)
         return true;
     SIM_NOTES(n, c->world)
     {
-        if (n->seen == SIM_DUPLICATE && n->id == c->id && n->at >= again_ms &&
-            would_fail_again(c, n))
+        if (n->seen != SIM_DUPLICATE || n->id != c->id || n->at < again_ms)
+            continue;
+        /* If the first copy is still queued or held, this one is an ordinary duplicate. */
+        if (!was_given_up_before(c, n) || would_fail_again(c, n))
             return true;
     }
     return false;

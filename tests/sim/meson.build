@@ -10,7 +10,7 @@ sim_sources += ['damage.c', 'hardships.c', 'lodgers.c', 'returns.c']
 sim_sources += ['cause.c', 'excuse.c', 'journal.c', 'order.c']
 sim_sources += ['lists.c', 'lists_judge.c']
 sim_sources += 'robot_report.c'
-sim_sources += ['cluster.c', 'cluster_generate.c', 'cluster_watch.c']
+sim_sources += ['cluster.c', 'cluster_generate.c', 'cluster_time.c', 'cluster_watch.c']
 # memory.c counts what they do.
 sim_wrapped = []
 foreach name : ['malloc', 'calloc', 'realloc', 'reallocarray', 'free', 'strdup', 'asprintf']

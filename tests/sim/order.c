@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The invariant "in-order": two letters of one priority cross a link with keep-order in the order
- * in which they came. It is judged from the journal alone, and not from the queues. */
-#include "base/words.h"
-#include "world.h"
+ * in which they came. It is judged from the journal alone, and not from the queues. Its
+ * excuses are the exceptions that x400-site(5) names for the attribute. */
+#include "cause.h"
 
 enum { FAILURES_IN_PLACE = 5 };
 
@@ -11,7 +11,7 @@ struct crossing {
     const struct sim_note *accepted; /* by the MTA at which it was submitted */
     const struct sim_note *arrived, *begun, *sent;
     unsigned failures;
-    bool was_rerouted, was_converted;
+    bool was_rerouted, was_held, could_not_ask, was_offered_elsewhere;
 };
 
 static struct crossing crossing_of(const struct sim_world *w, const struct sim_letter *l, int node,
@@ -28,12 +28,14 @@ static struct crossing crossing_of(const struct sim_world *w, const struct sim_l
             continue;
         if (n->seen == SIM_ARRIVED && !c.arrived)
             c.arrived = n;
-        if (n->seen == SIM_BEGUN && !c.begun)
+        if (n->seen == SIM_BEGUN && n->peer == peer && !c.begun)
             c.begun = n;
         if (n->seen == SIM_SENT && n->peer == peer)
             c.sent = n;
         c.was_rerouted |= n->seen == SIM_REROUTED;
-        c.was_converted |= n->seen == SIM_CONVERTED;
+        c.was_held |= n->seen == SIM_HELD_BY_RULE;
+        c.could_not_ask |= n->seen == SIM_CANNOT_ASK;
+        c.was_offered_elsewhere |= n->seen == SIM_BEGUN && !c.begun;
         c.failures += n->seen == SIM_TRANSFER_FAILED;
     }
     return c;
@@ -54,24 +56,51 @@ static bool are_of_a_series(const struct sim_letter *a, const struct sim_letter 
            sim_get(a->entry, "priority") == sim_get(b->entry, "priority");
 }
 
-/* Operators may hold items or change their rank, an item that cannot be read or written is put off,
- * a queue is sorted by the clock, and its home learns of items by notifications. */
-static bool was_disturbed(const struct sim_world *w, int node, int64_t until)
+static bool has_crossed(const struct crossing *c)
 {
-    for (const struct sim_entry *e = w->plan->entry; e < w->plan->entry + w->plan->count; e++) {
-        if (!e->off && e->at <= until &&
-            words_index("steer|damage|fails|chances|full|room|clock|deaf|late-news",
-                        e->kind->name) >= 0 &&
-            sim_get(e, "node") == node)
+    return c->arrived && c->begun && c->sent;
+}
+
+static bool was_steered(const struct sim_world *w, const struct crossing *c,
+                        const struct sim_note *before)
+{
+    SIM_NOTES(n, w)
+    {
+        if (n < before && n->seen == SIM_STEERED && n->node == c->begun->node &&
+            n->object == c->begun->object)
             return true;
     }
     return false;
 }
 
-/* A letter that was first offered to another peer has not taken this route alone. */
-static bool has_crossed(const struct crossing *c)
+static bool excuse_overtaking(struct sim_world *w, unsigned serial, const struct crossing *first,
+                              const struct crossing *second)
 {
-    return c->arrived && c->begun && c->sent && c->begun->peer == c->sent->peer;
+    const struct sim_note *passing = second->begun;
+    const bool is_cluster = sim_site_members(w->plan, passing->node) > 1;
+
+    if (first->failures > FAILURES_IN_PLACE)
+        return sim_excuse(w, SIM_X_LOST_PLACE, serial);
+    if (first->was_held || was_steered(w, first, passing) || was_steered(w, second, passing))
+        return sim_excuse(w, SIM_X_SET_ASIDE, serial);
+    if (first->could_not_ask)
+        return sim_excuse(w, SIM_X_CANNOT_ASK, serial);
+    if (first->was_offered_elsewhere || second->was_offered_elsewhere ||
+        (first->was_rerouted && is_cluster))
+        return sim_excuse(w, SIM_X_TWO_ROUTES, serial);
+    if (first->arrived->process != second->arrived->process && passing->misses_items)
+        return sim_excuse(w, SIM_X_OTHER_NODE, serial);
+    if (second->arrived->wall_ms < first->arrived->wall_ms)
+        return sim_excuse(w, SIM_X_CLOCK_SET_BACK, serial);
+    return sim_excuse_disk_between(w, passing->node, first->arrived->at, passing->at);
+}
+
+/* Letters that arrive from different peers at about the same time have no order. */
+static bool has_overtaken(const struct crossing *second, const struct crossing *first)
+{
+    if (!has_crossed(second) || second->arrived->peer != first->arrived->peer)
+        return false;
+    return second->arrived > first->arrived && second->begun < first->sent;
 }
 
 static void judge_letter(struct sim_world *w, size_t index, int node, int peer)
@@ -79,11 +108,7 @@ static void judge_letter(struct sim_world *w, size_t index, int node, int peer)
     const struct sim_letter *l = w->ledger.letter[index];
     const struct crossing first = crossing_of(w, l, node, peer);
 
-    if (first.was_converted) /* Other letters pass while its content is being converted. */
-        return;
-    /* In a cluster the two queues of a diversion may have different homes. */
-    if (!has_crossed(&first) || first.failures > FAILURES_IN_PLACE ||
-        (first.was_rerouted && sim_site_members(w->plan, node) > 1))
+    if (!has_crossed(&first))
         return;
     for (size_t i = index + 1; i < w->ledger.count; i++) {
         const struct sim_letter *later = w->ledger.letter[i];
@@ -92,9 +117,7 @@ static void judge_letter(struct sim_world *w, size_t index, int node, int peer)
         if (!are_of_a_series(l, later) || later->entry->at <= first.accepted->at)
             continue;
         second = crossing_of(w, later, node, peer);
-        if (has_crossed(&second) && second.arrived > first.arrived &&
-            second.arrived->peer == first.arrived->peer && second.begun < first.sent &&
-            !was_disturbed(w, node, second.begun->at))
+        if (has_overtaken(&second, &first) && !excuse_overtaking(w, l->serial, &first, &second))
             sim_violated(w, "in-order", l->serial, "N%d offers %s to N%d before that has taken %s",
                          node, later->mts_id, peer, l->mts_id);
     }

@@ -352,7 +352,8 @@ static void check_unstripped(const struct reading *r, const struct mts_envelope 
 
     if (sim_get(r->letter->entry, "correlator") &&
         !mts_extension_find(&env->extensions, MTS_EXT_CONTENT_CORRELATOR) &&
-        !sim_went_by_1984(w, sim_letter_id(r->letter), false))
+        !(sim_went_by_1984(w, sim_letter_id(r->letter), false) &&
+          sim_excuse(w, SIM_X_HISTORY_LOST, r->letter->serial)))
         sim_violated(w, "unstripped", r->letter->serial, "%s gets it without its correlator",
                      r->robot->name);
 }

@@ -127,6 +127,23 @@ static unsigned most_copies(const struct sim_plan *plan, const struct sim_entry 
     return 1;
 }
 
+static bool excuse_further_copy(struct sim_world *w, const struct sim_letter *l, int copier,
+                                unsigned copies)
+{
+    bool got_copy = false, was_converted = false;
+
+    SIM_NOTES(n, w)
+    {
+        got_copy |= n->seen == SIM_ARRIVED && n->node == copier && n->is_rule_copy;
+        was_converted |= n->seen == SIM_CONVERTED && (n->id == sim_letter_id(l) || n->is_rule_copy);
+    }
+    /* A text that comes back after a conversion is another content. */
+    if (was_converted && sim_get(l->entry, "text"))
+        return sim_excuse(w, SIM_X_COPIED_AGAIN, l->serial);
+    return got_copy && copies <= most_copies(w->plan, l->entry, copier) &&
+           sim_excuse(w, SIM_X_COPIED_AGAIN, l->serial);
+}
+
 void sim_rules_take_copy(struct sim_node *node, struct sim_letter *l, const json_t *entry)
 {
     const char *id = json_string_value(json_object_get(entry, "mts-id"));
@@ -142,8 +159,7 @@ void sim_rules_take_copy(struct sim_node *node, struct sim_letter *l, const json
         return;
     }
     copies = ++l->rule_copies[node->number][copier];
-    /* A text that comes back after a conversion is another content. */
-    if (copies > most_copies(node->world->plan, l->entry, copier) && !sim_get(l->entry, "text"))
+    if (copies > 1 && !excuse_further_copy(node->world, l, copier, copies))
         sim_violated(node->world, "copied-once", l->serial, "N%d has copied it to %d %u times",
                      copier, here, copies);
 }

@@ -256,6 +256,7 @@ void sim_operate_steer(struct sim_world *w, const struct sim_entry *e)
     o->action = order.action;
     o->item = order.item = item->id;
     n->open_orders++;
+    sim_journal_add(w, n, (struct sim_note){.seen = SIM_STEERED, .object = item->object_id});
     sim_say(w, n, "item %lld, of letter %u%s", (long long)order.item,
             o->subject.letter ? o->subject.letter->serial : 0,
             o->subject.in_doubt ? ", in doubt" : "");

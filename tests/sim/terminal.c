@@ -156,8 +156,7 @@ static void take_fetched(struct sim_terminal *t, const struct agent_answer *answ
 /* Another terminal may have taken the entry. If none has, the ledger will miss it. */
 static void retrieval_failed(struct sim_terminal *t, const struct agent_answer *answer)
 {
-    if (!answer->is_temporary && answer->error_code != MS_SEQUENCE_NUMBER_ERROR &&
-        !(answer->error_code == MS_SERVICE_ERROR && !t->world->healed))
+    if (!answer->is_temporary && answer->error_code != MS_SEQUENCE_NUMBER_ERROR)
         sim_violated(t->world, "well-served", 0, "%s: %s", t->label, answer->failure);
     if (t->retrieving != SIM_REGISTERING)
         look_again(t);

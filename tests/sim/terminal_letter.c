@@ -125,12 +125,13 @@ bool sim_terminal_submit(struct sim_terminal *t)
 static bool may_be_refused(const struct sim_terminal *t, int64_t code)
 {
     if (code == P3_INCONSISTENT_REQUEST)
-        return sim_get(t->letter->entry, "latest") != 0;
+        return sim_get(t->letter->entry, "latest") &&
+               sim_excuse(t->world, SIM_X_EXPIRED, t->letter->serial);
     SIM_NOTES(n, t->world)
     {
         if (code == P3_SUBMISSION_CONTROL_VIOLATED && n->node == t->node && n->size_limit &&
             n->size_limit < (int64_t)t->source.len)
-            return true;
+            return sim_excuse(t->world, SIM_X_TOO_LONG, t->letter->serial);
     }
     return false;
 }

@@ -157,7 +157,7 @@ static bool refuses_outdated_bookmark(const struct sim_node *n, const char *text
 
             if (a->connector && strcmp(a->connector->base.dn, to) == 0 &&
                 asks(a, X400_RESUME, &b) && b && ended_unknown_to_sender(s, n, b))
-                return true;
+                return sim_excuse(n->world, SIM_X_OLD_CHECKPOINT, 0);
         }
     }
     return false;
@@ -204,9 +204,11 @@ static bool refuses_unfinished(const struct sim_node *n, enum x400_request reque
 
             if (!a->connector || strcmp(a->connector->base.dn, to) != 0 || !asks(a, request, &b))
                 continue;
-            if (!b || b->ended || ended_unknown_to_sender(s, n, b) ||
-                (request == X400_RECOVER && goes_on_after_a_bind(s, n, b)))
+            if (!b) /* Nothing was confirmed, so nothing can be lost. */
                 return false;
+            if (b->ended || ended_unknown_to_sender(s, n, b) ||
+                (request == X400_RECOVER && goes_on_after_a_bind(s, n, b)))
+                return !sim_excuse(n->world, SIM_X_OLD_CHECKPOINT, 0);
             unfinished = true;
         }
     }

@@ -2,7 +2,7 @@
 /* Faults at the boundaries of PDUs, and what must hold of the transfers that they interrupt.
  *
  * The invariant no-octet-lost says that a sender which resumes finds all that was confirmed to it.
- * The receiver may refuse only in these cases:
+ * The receiver may refuse only in these cases, which earn the excuse old-checkpoint:
  *
  * - The sender resumes after its own restart, from a checkpoint note that is out of date: the
  *   transfer has since arrived whole, or the sender has discarded it.

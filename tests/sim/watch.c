@@ -36,7 +36,12 @@ static void check_turn(struct sim_world *world, const struct sim_node *n, const 
         if (w->turn[i].queue != item->queue)
             continue;
         for (int rank = 0; rank < item->rank; rank++) {
-            if (w->turn[i].first[rank] && w->turn[i].first[rank] == first_of(item->queue, rank))
+            const struct mta_item *passed = mta_find_item(n->mta, w->turn[i].first[rank]);
+
+            /* The MTA moves a suspect to the waiting list just before it takes another item. */
+            if (passed && passed->place == MTA_PLACE_WAITING && mta_item_is_suspect(passed))
+                sim_excuse(world, SIM_X_LOST_PLACE, 0);
+            else if (passed && passed->id == first_of(item->queue, rank))
                 sim_violated(world, "urgent-first", 0,
                              "%s sends item %lld of rank %d, and item %lld of rank %d waits",
                              n->name, (long long)item->id, item->rank,
@@ -67,14 +72,21 @@ static void check_passing(struct sim_world *world, const struct sim_node *n, str
 
     if (!robot || robot->called.manner != &sim_when_called[SIM_CHOKES])
         return;
-    if (item->id != w->hog.item || disk_faults != w->hog.disk_faults)
+    if (item->id != w->hog.item)
         w->hog.times = 0;
+    if (w->hog.times == 0)
+        w->hog.disk_faults = disk_faults;
     w->hog.item = item->id;
     w->hog.association = a->number;
-    w->hog.disk_faults = disk_faults;
-    if (a->in_connector.next != a->in_connector.prev || !has_short_one_ready(item))
+    if (a->in_connector.next != a->in_connector.prev || !has_short_one_ready(item)) {
         w->hog.times = 0;
-    else if (is_next_call && ++w->hog.times > HOG_TIMES)
+        return;
+    }
+    if (!is_next_call || ++w->hog.times <= HOG_TIMES)
+        return;
+    if (disk_faults != w->hog.disk_faults && sim_excuse(world, SIM_X_DISK_FAILED, 0))
+        w->hog.times = 0;
+    else
         sim_violated(world, "others-pass", 0,
                      "%s begins item %lld again and again, and others wait", n->name,
                      (long long)item->id);
@@ -91,9 +103,13 @@ static void check_size(struct sim_world *world, const struct sim_node *n,
                        const struct x400_assoc *a)
 {
     const int64_t kib = conf_int(a->connector->profile.object, "message-size-limit");
+    const struct mta_item *item = mta_out_item(a->out);
 
-    if (kib && mta_out_item(a->out)->kind == STORE_MESSAGE && !was_sent(mta_out_item(a->out)) &&
-        mta_out_content_len(a->out) > (uint64_t)kib * KIB)
+    if (!kib || item->kind != STORE_MESSAGE || mta_out_content_len(a->out) <= (uint64_t)kib * KIB)
+        return;
+    if (was_sent(item))
+        sim_excuse(world, SIM_X_LONG_IN_DOUBT, 0);
+    else
         sim_violated(world, "limits", 0, "%s sends %llu octets over %s, whose limit is %lld KiB",
                      n->name, (unsigned long long)mta_out_content_len(a->out),
                      a->connector->base.dn, (long long)kib);

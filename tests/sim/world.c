@@ -22,7 +22,6 @@ enum {
     SECOND = 1000,
     HOUR = 3600 * SECOND,
     TRACE_MAX = 256 * 1024 * 1024,
-    RESTART_MS = 5 * SECOND, /* until a process that has failed runs again */
     STEPS_AT_ONCE = 2 * 1000 * 1000,
     PUT_AWAY_MS = 300 * SECOND,
     IDLE_MS = 1200 * SECOND,
@@ -168,7 +167,7 @@ void sim_world_start(struct sim_world *w, unsigned i)
     p->turn = SIM_TURN_NONE;
     p->restore_at = w->healed ? sim_now(w) : -1;
     sim_watch_reset(&p->watch);
-    p->start_at = error ? sim_now(w) + RESTART_MS : -1;
+    p->start_at = error ? sim_now(w) + SIM_RESTART_MS : -1;
     sim_say(w, &w->node[i], error ? "cannot start: %s" : "started%.0s", x4_strerror(error));
 }
 
@@ -186,7 +185,7 @@ void sim_world_crash(struct sim_world *w, int node, bool power, int64_t down_ms)
         sim_ledger_dying(w, n);
         sim_node_crash(n, power);
     }
-    p->start_at = sim_now(w) + (down_ms > 0 ? down_ms : RESTART_MS);
+    p->start_at = sim_now(w) + (down_ms > 0 ? down_ms : SIM_RESTART_MS);
 }
 
 static bool has_work(const struct sim_node *n)

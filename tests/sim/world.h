@@ -20,6 +20,9 @@
 #include "trip.h"
 #include "watch.h"
 
+/* A process that has failed runs again after this time, as RestartSec in x400d.service says. */
+enum { SIM_RESTART_MS = 1000 };
+
 /* What a run has shown. */
 struct sim_result {
     bool failed;

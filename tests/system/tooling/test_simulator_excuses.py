@@ -10,6 +10,7 @@ from harness.mta import BUILD
 SOURCE = pathlib.Path(__file__).parents[3]
 END = '600000 break'  # faults last until the last entry
 PAIR = '0 link a=1 b=2'
+ORDERED = PAIR + ' ordered=1'
 ROBOT = '0 robot robot=1 a=1'
 MESH_OF_1984 = [f'0 link a={a} b={b} mode=2 back=2' for a in range(1, 5) for b in range(a + 1, 5)]
 # With delay=20, a letter sent at 1000 has arrived at 1070, and its confirmation has not.
@@ -57,6 +58,17 @@ EARNED_BY = {
                      '1000 send node=1 size=9 report=1 alternate=100 to=5100', IN_DOUBT, TO_1984, END],
     'result-lost': ['0 world nodes=1', '0 terminal node=1', '5000 trip node=1 after=2 times=1',
                     '5000 send node=1 from=1 size=9 to=100', END],
+    'lost-place': ['0 world nodes=2', ORDERED, '1 trip node=2 after=9 times=12',
+                   '1000 send node=1 size=9 to=200', '2000 send node=1 size=9 to=200', END],
+    'set-aside': ['0 world nodes=2', ORDERED, '1 refuse node=2 on=1', '1000 send node=1 size=9 to=200',
+                  '2000 send node=1 size=9 to=200', '3000 steer node=1', '4000 refuse node=2', END],
+    'two-routes': ['0 world nodes=3 alternates=1 patience=1 delay=20', ORDERED, '0 link a=1 b=3 ordered=1',
+                   '0 link a=2 b=3', '1000 send node=1 size=9 to=200', '1070 sever a=1 b=2 on=1', IN_DOUBT,
+                   '2000 send node=1 size=9 to=200', END],
+    'other-node': 'order-of-letters-at-two-nodes',
+    'clock-set-back': ['0 world nodes=2', ORDERED, '1 refuse node=2 on=1', '1000 send node=1 size=9 to=200',
+                       '1500 clock node=1 ahead=-60000', '2000 send node=1 size=9 to=200',
+                       '4000 refuse node=2'],
     'terms-changed': ['0 world nodes=2', PAIR, '0 takes node=1 ia5=1', '1 refuse node=2 on=1',
                       '2 send node=1 size=90 text=1 to=200', '5000 takes node=1 peer=2',
                       '6000 refuse node=2', END],
@@ -69,6 +81,15 @@ EARNED_BY = {
     'disk-failed': ['0 world nodes=2 delay=20', PAIR, '1 refuse node=2 on=1', '2 send node=1 size=9 to=200',
                     '1000 stop node=1 down=100', '1101 fails node=1 calls=1 times=2',
                     '2000 refuse node=2', END],
+    'old-checkpoint': ['0 world nodes=2 delay=120 commit=20', '0 cluster node=2 members=2',
+                       PAIR + ' window=1 checkpoint=24', '1 trip node=1 after=18 how=1 times=1 down=1000',
+                       '5000 send node=1 size=100000 report=1 to=200',
+                       '5001 send node=1 size=60000 report=1 to=200', '30000 trip'],
+    'long-in-doubt': 'limit-lowered-during-a-transfer',
+    'copied-again': 'copy-overtakes-its-original',
+    'same-identifier': ['0 world nodes=1', ROBOT, '1000 send node=51 size=9 id=7 report=1 to=199',
+                        '2000 send node=51 size=19 id=7 report=1 to=100'],
+    'taking-over': 'paused-between-commit-and-completion',
 }
 
 
@@ -110,7 +131,9 @@ def test_runs_count_each_excuse_and_the_manual_has_the_same_table():
     assert int(re.search(r'(\d+) recipients judged', told)[1]) > len(used)
     manual = (SOURCE / 'tests/sim/README.md').read_text()
     for _, name, sentence in table:
-        assert f'| {name} | {sentence} |' in manual
+        row = re.search(re.escape(f'| {name} | {sentence} |') + '(.*)', manual)
+        assert row, name
+        assert re.search(r'\]\(\.\./\.\./(docs/guide|docs/reference|man)/', row[1]), name
 
 
 LENIENT = '0 world nodes=2 shared=1 alternates=1 patience=1 timeout=1 extensions=1 most=1'

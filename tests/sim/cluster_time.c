@@ -1,0 +1,72 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The invariant "cluster-time". The judge needs the time by which a member works, to tell whether a
+ * letter had expired, and only the member knows that time exactly. So that the judge does not share
+ * an error in it, the time is checked against the simulated clocks. It must be the true time, or
+ * that of a clock which the cluster may follow (docs/reference/clock.md). */
+#include "base/units.h"
+#include "world.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+enum {
+    AGREEMENT_MS = 5 * SECOND_MS, /* Clocks that differ by no more than this agree. */
+    DOWNTIME_MS = 5 * DAY_MS,     /* A member that starts alone cannot detect a smaller error. */
+};
+
+/* The clock of the database's host is never wrong. */
+static int64_t error_of(const struct sim_cluster *c, int64_t wall_ms)
+{
+    return wall_ms - c->db_host->ops->wall(c->db_host);
+}
+
+static int64_t error_of_host(const struct sim_node *n)
+{
+    return error_of(&n->world->cluster, sim_node_io(n)->ops->wall(sim_node_io(n)));
+}
+
+static bool is_credible(const struct sim_cluster *c, int64_t error_ms, int64_t tolerance_ms)
+{
+    for (unsigned i = 0; i < c->credible_errors; i++) {
+        if (llabs(error_ms - c->credible_error_ms[i]) <= tolerance_ms)
+            return true;
+    }
+    return llabs(error_ms) <= tolerance_ms;
+}
+
+static void add_credible(struct sim_cluster *c, int64_t error_ms)
+{
+    if (is_credible(c, error_ms, 0))
+        return;
+    assert(c->credible_errors < SIM_CLUSTER_TIMES);
+    c->credible_error_ms[c->credible_errors++] = error_ms;
+}
+
+void sim_cluster_clock_set(const struct sim_node *n)
+{
+    struct sim_cluster *c = &n->world->cluster;
+
+    for (const struct sim_member *m = c->member; m < c->member + c->members; m++) {
+        if (m->node != n && llabs(error_of_host(m->node) - error_of_host(n)) <= AGREEMENT_MS)
+            add_credible(c, error_of_host(n));
+    }
+}
+
+void sim_cluster_clock_started(const struct sim_node *n)
+{
+    if (llabs(error_of_host(n)) <= DOWNTIME_MS)
+        add_credible(&n->world->cluster, error_of_host(n));
+}
+
+/* A member uses its own clock if that agrees with the cluster's, which may itself be that of a
+ * member that agrees with the reference. */
+int64_t sim_cluster_time(const struct sim_node *n)
+{
+    const int64_t wall_ms = mta_wall(n->mta);
+    const int64_t error_ms = error_of(&n->world->cluster, wall_ms);
+
+    if (!is_credible(&n->world->cluster, error_ms, (int64_t)2 * AGREEMENT_MS))
+        sim_violated(n->world, "cluster-time", 0, "%s works by a time that is off by %lld s",
+                     n->label, (long long)(error_ms / SECOND_MS));
+    return wall_ms;
+}
