@@ -534,6 +534,9 @@ EVENT(GATEWAY_DROPPED, 20523, INFO, X400,
       "{mts-id}: not relayed by the gateway to {recipient}: {detail}", "")
 EVENT(GATEWAY_REPEATED, 20524, INFO, X400,
       "{mts-id}: duplicate received by the gateway; {detail}", "")
+EVENT(GATEWAY_BOUNCE_DROPPED, 20525, WARNING, X400,
+      "{mts-id}: the gateway dropped a non-delivery report for {recipient}: {detail}",
+      "The sender does not know of the failure. Run x400ctl track with this identifier to find the message. If it came from that sender, notify the sender; if it came through another gateway, list that gateway in trusted-gateways.")
 EVENT(GATEWAY_QUARANTINED, 20530, ERROR, INTERNAL,
       "{detail}; a copy was saved in {file}",
       "The sender, if any, is notified. Inspect the file, then delete it.")

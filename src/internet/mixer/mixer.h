@@ -98,12 +98,15 @@ int mixer_to_x400(const struct mixer *m, const struct mixer_mail *mail,
 struct mixer_object {
     const struct mts_apdu *apdu;      /* decoded from its stored form */
     const struct ipm_source *content; /* must allow random access; NULL if there is no content */
+    /* For a report: the MTA confirms that the message came through this gateway from the report's
+     * destination, so the gateway needs no record of it. */
+    bool is_subject_confirmed;
 };
 
 enum mixer_fate {
     MIXER_NOT_OURS,    /* the responsibility bit is not set */
     MIXER_PASSED,      /* the recipient is included in an SMTP transaction */
-    MIXER_FAILED,      /* a non-delivery report is required */
+    MIXER_FAILED,      /* not passed on; a message or probe needs a non-delivery report */
     MIXER_DELIVERABLE, /* a delivery report is required if one was requested */
     MIXER_DROPPED,     /* discarded without a report; the outcome's text gives the reason */
 };
@@ -135,6 +138,9 @@ struct mixer_mail_sink {
 
 /* A message or probe has one outcome for each recipient. A report has one, for its destination. */
 size_t mixer_outcome_count(const struct mts_apdu *apdu);
+/* A report fails with this diagnostic if the gateway has no record of its message. It may pass with
+ * is_subject_confirmed. */
+enum { MIXER_UNKNOWN_SUBJECT = MTS_NO_BILATERAL_AGREEMENT };
 int mixer_to_internet(const struct mixer *m, const struct mixer_object *object,
                       const struct mixer_mail_sink *sink, struct mixer_outcome *outcomes);
 

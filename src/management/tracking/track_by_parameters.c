@@ -7,7 +7,6 @@
 #include "base/error.h"
 #include "base/json.h"
 #include "base/limits.h"
-#include "base/scan.h"
 #include "conf/directory/index/aftn.h"
 #include "internet/mixer/address/message_id.h"
 #include "management/common/handlers.h"
@@ -47,8 +46,7 @@ static bool shows_detail(const struct tracking_search *t, const struct store_tra
         return true;
     if (!(t->rights & API_MAIL_GATEWAY) || !track_is_arrival(record))
         return false;
-    return t->wanted.local.len == MESSAGE_ID_SHORT_DIGEST &&
-           scan_has_only(t->wanted.local, "abcdefghijklmnopqrstuvwxyz234567");
+    return message_id_is_short_digest(t->wanted.local);
 }
 
 /* A record's detail may hide an excerpt of the content, such as the subject, in a JSON member whose

@@ -4,7 +4,7 @@ lib_x400gw = static_library('x400gw',
   ['converter/converter.c', 'converter/frame.c', 'converter/mapping.c', 'converter/pool.c',
    'converter/process.c',
    'to_internet/late_greeting.c',
-    'to_internet/smtp_connection.c', 'to_internet/to_internet.c',
+    'to_internet/reports.c', 'to_internet/smtp_connection.c', 'to_internet/to_internet.c',
    'to_x400/admission.c', 'to_x400/arrival.c', 'to_x400/attempt.c', 'to_x400/lmtp.c',
    'to_x400/postfix_policy.c', 'to_x400/to_x400.c'],
   c_args: seldom_run, dependencies: x400gw_deps)

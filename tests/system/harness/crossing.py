@@ -24,10 +24,10 @@ def letter(subject, body=b'hello\r\n', fields=''):
 class Crossing:
     """tapped: P1 goes through to_mta and to_gateway."""
 
-    def __init__(self, world, stack, node, tapped):
+    def __init__(self, world, stack, node, tapped, partners=()):
         self.here, self.gate = here, gate = Place('london'), Place('gate', password='of-the-gate')
         self.server = stack.enter_context(contextlib.closing(MailServer(gate.address)))
-        self.site = site(here)
+        self.site = site(here, partners)
         self.site['objects'].update(gateway_objects(here, gate))
         node = {'smtp': str(self.server), **node}
         self.listener = gate
@@ -88,4 +88,4 @@ class Crossing:
 @pytest.fixture
 def crossing(world):
     with contextlib.ExitStack() as stack:
-        yield lambda node=None, tapped=False: Crossing(world, stack, node or {}, tapped)
+        yield lambda node=None, tapped=False, partners=(): Crossing(world, stack, node or {}, tapped, partners)

@@ -1,8 +1,25 @@
 # SPDX-License-Identifier: Apache-2.0
 """Bounces through the Internet mail gateway reach the sender, once, and name the right recipient."""
+import contextlib
+import email
+import shutil
+import socket
+import socketserver
+import threading
+
 import pytest
 
-from harness.crossing import letter
+from harness import apdu
+from harness.ber import bits, integer, tlv
+from harness.crossing import SENDER, letter
+from harness.gateway import DOMAIN
+from harness.mta import wait_for
+from harness.received import Received
+from harness.site import Place
+from harness.steps import shut
+from harness.tester import WANTS_FAILURE, Tester, ipm
+
+CONFIGURED, DEFERRED, BOUNCE_DROPPED = 20502, 20522, 20525
 
 
 def post_dsn(x, mail, action, subject='Delivery status'):
@@ -35,3 +52,120 @@ def test_a_bounce_follows_a_handover(crossing, reporter):
     post_dsn(x, mail, 'failed')
     assert [result['delivered'] for result in x.results(2)] == [False]
     assert len(x.mta.reports('ann')) == 2 and not x.mta.messages('ann')
+
+
+@pytest.fixture(name='x')
+def crossing_with_partner(crossing):
+    paris = Place('paris', country='FR')
+    tester = Tester(paris, None)
+    with contextlib.closing(tester.server):
+        x = crossing(partners=[paris])
+        tester.neighbour = x.here
+        x.partner = tester
+        yield x
+
+
+def at_partner(x, user):
+    return f'/S={user}/O=Test/PRMD={x.partner.place.prmd}/C=FR/@{DOMAIN}'
+
+
+def post_to_partner(x, *addresses):
+    """Returns the message that arrives at the partner."""
+    with contextlib.closing(x.lmtp()) as client:
+        assert not client.sendmail(SENDER, addresses, letter('order'))
+    return wait_for(x.partner.take, 'the partner has the message')[0]
+
+
+def bounce(x, subject, *results, destination=None):
+    """The partner reports failures. A result is a surname and a recipient number."""
+    me = x.partner.user('mta')
+    failure = tlv(0xa3, apdu.utc(tag=0x80), tlv(0xa1, tlv(0xa1, integer(1, 0x80))))
+    each = [tlv(0x31, tlv(0xa0, apdu.oraddress(x.partner.user(user))), integer(number, 0x81),
+                bits(WANTS_FAILURE, 0x82), failure) for user, number in results]
+    to = apdu.orname(destination) if destination else subject.envelope.child(0x60).encoded()
+    envelope = tlv(0x31, apdu.mts_id(me, next(x.partner.local_ids)), to, apdu.trace(me))
+    x.partner.transfer(tlv(apdu.REPORT, envelope, tlv(0x31, subject.identifier, tlv(0xa0, *each))))
+
+
+def failed_recipients(mail):
+    """Returns the Original-Recipient of each failure in a DSN."""
+    status = email.message_from_bytes(bytes(mail.data)).get_payload(1)
+    return [group['Original-Recipient'].removeprefix('rfc822;').strip()
+            for group in status.get_payload() if group['Action'] == 'failed']
+
+
+def lose_state(x):
+    x.gateway.stop()
+    shutil.rmtree(x.gateway.state)
+    before = len(x.gateway.events(CONFIGURED))
+    x.gateway.start()
+    x.gateway.wait_event(CONFIGURED, before + 1)
+
+
+def test_a_bounce_passes_although_the_gateway_has_lost_its_state(x):
+    message = post_to_partner(x, at_partner(x, 'hans'))
+    lose_state(x)
+    bounce(x, message, ('hans', 1))
+    [dsn] = x.wait_mails(1)
+    assert dsn.recipients == [SENDER] and failed_recipients(dsn) == [at_partner(x, 'hans')]
+    assert not x.gateway.events(BOUNCE_DROPPED)
+
+
+class ApiTap(socketserver.ThreadingUnixStreamServer):
+    """Passes requests on to x400d's control socket, but breaks off those for tracking while is_broken."""
+    daemon_threads = True
+    is_broken = True
+
+    def __init__(self, path, mta):
+        super().__init__(str(path), None)
+        self.mta = mta
+        threading.Thread(target=self.serve_forever, args=[0.02], daemon=True).start()
+
+    def finish_request(self, near, _):
+        with socket.socket(socket.AF_UNIX) as far:
+            far.connect(str(self.mta.socket))
+            threading.Thread(target=self.copy, args=[far, near], daemon=True).start()
+            self.copy(near, far)
+
+    def copy(self, source, to):
+        with contextlib.suppress(OSError):
+            while (data := source.recv(65536)) and not (self.is_broken and b'GET /v1/track' in data):
+                to.sendall(data)
+        shut(source, to)
+
+
+def test_a_bounce_is_deferred_while_tracking_cannot_be_asked(x, world):
+    message = post_to_partner(x, at_partner(x, 'hans'))
+    with ApiTap(world.directory / 'tap', x.mta) as tap:
+        x.gateway.configure({'control': tap.server_address})
+        lose_state(x)
+        bounce(x, message, ('hans', 1))
+        x.gateway.wait_event(DEFERRED)
+        assert not x.server.mails
+        tap.is_broken = False
+        assert x.wait_mails(1)[0].recipients == [SENDER]
+        assert not x.gateway.events(BOUNCE_DROPPED)
+        x.gateway.stop()
+        tap.shutdown()
+
+
+def test_no_backscatter_for_mail_that_did_not_come_through_the_gateway(x):
+    """Each of these reports is dropped with a warning."""
+    victim = x.x400('victim').replace('/RFC-822', '/DD.RFC-822')
+    genuine = post_to_partner(x, at_partner(x, 'hans'))
+    lose_state(x)
+    bounce(x, genuine, ('hans', 1), destination=victim)
+    x.mta.wait_event(BOUNCE_DROPPED, 1)
+
+    # Its identifier has the form of the gateway's, and tracking knows it, but from another connector.
+    forged = x.partner.transfer(apdu.message(victim, [x.here.user('bob')], 'a' * 30, ipm()))
+    x.mta.wait_messages('bob', 1)
+    bounce(x, forged, ('hans', 1))
+    x.mta.wait_event(BOUNCE_DROPPED, 2)
+
+    for count, local_id in enumerate(['b' * 30, ' '], 3):
+        never_sent = Received(apdu.message(victim, [x.here.user('bob')], local_id, ipm()))
+        bounce(x, never_sent, ('hans', 1))
+        x.mta.wait_event(BOUNCE_DROPPED, count)
+    x.mta.wait_idle()
+    assert not x.server.mails

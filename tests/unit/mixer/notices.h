@@ -66,3 +66,12 @@ static inline struct slice leave(struct rig *rig, const struct mts_apdu *apdu, s
     assert_int_equal(rig->outcomes[0].fate, rig->mail_count ? MIXER_PASSED : MIXER_DROPPED);
     return rig->mail_count ? rig->mails[0].data : SLICE_NONE;
 }
+
+/* A report that the sender may be waiting for fails, so that the gateway warns of it. */
+static inline void expect_refused(struct rig *rig, const struct mts_apdu *report,
+                                  struct slice content)
+{
+    assert_int_equal(rig_to_internet(rig, report, content), X4_OK);
+    assert_int_equal(rig->outcomes[0].fate, MIXER_FAILED);
+    assert_int_equal(rig->mail_count, 0);
+}

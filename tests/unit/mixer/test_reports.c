@@ -466,9 +466,9 @@ static void a_dsn_returns_the_content_but_relays_none(void **state)
     expect_text(rig_read(rig, &dsn->parts[2].parts->body), "what next?\r\n");
     expect_within(leave(rig, report, SLICE_LIT("broken")), "text/rfc822-headers");
     rig->rows = NULL;
-    assert_null(leave(rig, report, subject->content).p);
+    expect_refused(rig, report, subject->content);
     reported(report, 0)->actual = *rig_name(rig, ANN);
-    assert_null(leave(rig, report, SLICE_NONE).p);
+    expect_refused(rig, report, SLICE_NONE);
     rig_set_line(rig, ADDRESS_TRUSTED_GATEWAYS, RIG_GATEWAY);
     dsn = rig_parse(rig, leave(rig, report, subject->content));
     assert_string_equal(mime_find_raw(dsn->parts[1].groups, "Original-Envelope-Id"), "QQ314159");
@@ -553,7 +553,7 @@ static void a_report_adds_no_fields_and_tells_others_nothing(void **state)
     const struct mime_entity *dsn;
 
     report->report.envelope.destination = *rig_name(rig, KIM);
-    assert_null(leave(rig, report, SLICE_NONE).p);
+    expect_refused(rig, report, SLICE_NONE);
     rig_set_line(rig, ADDRESS_LOCAL_DOMAINS, "example.net");
     report->report.content.content_identifier = reported(report, 0)->supplementary =
         SLICE_LIT("a\r\nBad: b\r\n\r\n--=_report\r\n\xff\0");
@@ -630,7 +630,7 @@ static void a_full_arena_gives_no_half_dsn(void **state)
     for (size_t max = 0; rig->mail_count == 0; max += 32) {
         arena_init(&small, max);
         if (rig_to_internet(rig, report, SLICE_NONE) == X4_OK && rig->mail_count == 0)
-            assert_int_equal(rig->outcomes->fate, MIXER_DROPPED);
+            assert_int_equal(rig->outcomes->fate, MIXER_FAILED);
         arena_free(&small);
     }
     rig->mixer.arena = &rig->arena;
@@ -650,7 +650,7 @@ static void a_dsn_that_is_too_large_is_dropped_whole(void **state)
     reported(report, 0)->supplementary = slice_make(words, len / 64);
     assert_true(leave(rig, report, SLICE_NONE).len > len / 32);
     reported(report, 0)->supplementary.len = len;
-    assert_null(leave(rig, report, SLICE_NONE).p);
+    expect_refused(rig, report, SLICE_NONE);
     assert_string_equal(rig->outcomes->text, "the notification is too large to convert");
 }
 

@@ -40,6 +40,12 @@ bool message_id_is_from_internet(struct slice id)
            !memchr(id.p, ' ', id.len) && !ends_in_mhs(id);
 }
 
+bool message_id_is_short_digest(struct slice text)
+{
+    return text.len == MESSAGE_ID_SHORT_DIGEST &&
+           scan_has_only(text, "abcdefghijklmnopqrstuvwxyz234567");
+}
+
 bool message_id_is_hashed(struct slice local)
 {
     return local.len == strlen(HASHED) + MESSAGE_ID_LONG_DIGEST && slice_has_prefix(local, HASHED);

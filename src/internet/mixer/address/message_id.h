@@ -26,6 +26,8 @@ bool message_id_is_from_internet(struct slice id);
  * X4_ENOMEM. */
 int message_id_to_local(struct slice id, struct arena *arena, struct slice *local);
 bool message_id_is_hashed(struct slice local);
+/* Returns true if the text has the form of the local MTS identifiers that the gateway assigns. */
+bool message_id_is_short_digest(struct slice text);
 
 /* Writes the Message-ID for an IPM identifier into an empty buffer. name is the identifier's user,
  * or NULL; domain is the gateway's domain. Error: X4_ENOMEM. */

@@ -10,6 +10,7 @@
 #include "internet/mixer/notice/notice.h"
 #include "internet/mixer/notice/sent.h"
 #include "internet/mixer/notice/writer.h"
+#include "internet/mixer/outcome.h"
 #include "mts/report_delivery.h"
 
 #define ENVID_PREFIX "SMTP/NOTARY ENVID: "
@@ -287,7 +288,7 @@ static void compose(struct dsn *d, bool all_recipients)
 }
 
 /* A report has no sender that relay-from could judge, so anybody could write to any address by
- * calling it a report. It passes only if we remember the mail, or its destination is in
+ * calling it a report. It passes only if we or the MTA remember the mail, or its destination is in
  * trusted-gateways or local-domains. */
 static bool is_awaited(struct dsn *d, struct address_result to)
 {
@@ -299,6 +300,15 @@ static bool is_awaited(struct dsn *d, struct address_result to)
     notice_note_error(&d->w, address_check_trusted(map, &to.x400.address, &trusted));
     notice_note_error(&d->w, address_check_relay(map, NULL, &to));
     return trusted || !to.refusal;
+}
+
+/* Unlike notice_drop(), this is for a report that the sender may be waiting for. */
+static int refuse(struct dsn *d, int diagnostic, const char *why, struct mixer_outcome *outcome)
+{
+    const int error = notice_drop(&d->w, why, outcome);
+
+    mixer_outcome_fail(outcome, MTS_UNABLE_TO_TRANSFER, diagnostic, "%s", why);
+    return error;
 }
 
 int mixer_report_to_internet(const struct mixer *m, const struct mixer_object *object,
@@ -320,10 +330,10 @@ int mixer_report_to_internet(const struct mixer *m, const struct mixer_object *o
     if (d.sent.reverse_path) /* an alias or a mapping may have changed since the mail came */
         to.internet = slice_str(d.sent.reverse_path);
     else if (to.refusal)
-        return notice_drop(&d.w, to.refusal->text, outcome);
-    if (!m->is_export && !is_awaited(&d, to))
-        return notice_drop(&d.w, "the report does not match any message known to the gateway",
-                           outcome);
+        return refuse(&d, MTS_UNRECOGNISED_OR_NAME, to.refusal->text, outcome);
+    if (!m->is_export && !object->is_subject_confirmed && !is_awaited(&d, to))
+        return refuse(&d, MIXER_UNKNOWN_SUBJECT,
+                      "the report does not match any message known to the gateway", outcome);
     notice_trace(&d.w, &e->trace, &e->extensions);
     compose(&d, m->is_export);
     if (d.delivered + d.failed == 0)
@@ -331,9 +341,12 @@ int mixer_report_to_internet(const struct mixer *m, const struct mixer_object *o
     d.w.returned_header = d.sent.header;
     if (d.failed > 0)
         notice_return_content(&d.w, object->content);
-    return notice_send(&d.w,
-                       &(struct notice_addressee){object->apdu, 0, (const char *)to.internet.p},
-                       sink, outcome);
+    error =
+        notice_send(&d.w, &(struct notice_addressee){object->apdu, 0, (const char *)to.internet.p},
+                    sink, outcome);
+    if (!error && outcome->fate == MIXER_DROPPED) /* It is too large. */
+        outcome->fate = MIXER_FAILED;
+    return error;
 }
 
 int mixer_forwarded_report(const struct mixer *m, struct slice tlv, struct buf *out)

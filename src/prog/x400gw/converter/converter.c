@@ -393,9 +393,11 @@ int convert_object(struct conversion *c, const struct mixer_object *object,
 {
     struct request request = {FRAME_OBJECT, .take_results = take_outcomes, .results = outcomes};
 
+    forget_products(c);
     c->count = mixer_outcome_count(object->apdu);
     begin_request(c->input, &request.body);
     buf_u8(&request.body, object->content != NULL);
+    buf_u8(&request.body, object->is_subject_confirmed);
     buf_slice(&request.body, object->apdu->raw);
     return convert(c, &request);
 }

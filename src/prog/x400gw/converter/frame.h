@@ -16,7 +16,7 @@ enum frame_kind {
     /* Frames sent by the main process. */
     FRAME_SETTINGS, /* the text of the settings */
     FRAME_MAIL,     /* time, input, settings version, digest, envelope, trusted-sender flag */
-    FRAME_OBJECT,   /* time, input, whether the input is a content, the APDU without its content */
+    FRAME_OBJECT,   /* time, input, has-content and confirmed flags, APDU without its content */
     FRAME_VALUE,    /* the reply to FRAME_GET or FRAME_GET_SETTINGS */
     FRAME_NO_VALUE,
     /* Frames sent by the converter. */

@@ -218,7 +218,10 @@ static int to_internet(struct converter *c, struct cursor *request)
 {
     const struct mixer_mail_sink sink = {begin_transaction, write_data, end_product, c};
     struct mts_apdu apdu;
-    const struct mixer_object object = {&apdu, cursor_u8(request) ? &c->input : NULL};
+    const bool has_content = cursor_u8(request);
+    const bool is_subject_confirmed = cursor_u8(request);
+    const struct mixer_object object = {&apdu, has_content ? &c->input : NULL,
+                                        is_subject_confirmed};
     struct mixer_outcome *outcomes;
     int error = mts_apdu_decode(cursor_rest(request), c->mixer.arena, &apdu, NULL);
 

@@ -15,6 +15,7 @@
 #include "p1/p1_unedited.h"
 #include "prog/x400gw/converter/converter.h"
 #include "prog/x400gw/converter/frame.h"
+#include "prog/x400gw/to_internet/reports.h"
 #include "prog/x400gw/to_internet/smtp_connection.h"
 
 #include <stdlib.h>
@@ -326,16 +327,19 @@ static void log_outcome(const struct passage *p, size_t index)
 {
     const struct mts_envelope *envelope = mts_apdu_envelope(&p->apdu);
     const struct mixer_outcome *o = &p->outcomes[index];
+    enum event_number event = EVENT_GATEWAY_DROPPED;
     struct buf text;
 
     if (o->fate != MIXER_FAILED && o->fate != MIXER_DROPPED)
         return;
+    if (o->fate == MIXER_FAILED && envelope)
+        event = EVENT_GATEWAY_RETURNED;
+    else if (o->fate == MIXER_FAILED && report_is_bounce(&p->apdu.report))
+        event = EVENT_GATEWAY_BOUNCE_DROPPED;
     buf_init(&text, LIMIT_ORADDR_TEXT);
     print_recipient(p, index, &text);
-    GATEWAY_EVENT(p->gateway,
-                  o->fate == MIXER_FAILED && envelope ? EVENT_GATEWAY_RETURNED
-                                                      : EVENT_GATEWAY_DROPPED,
-                  EV_SLICE("mts-id", buf_view(&p->id)), EV_SLICE("recipient", buf_view(&text)),
+    GATEWAY_EVENT(p->gateway, event, EV_SLICE("mts-id", buf_view(&p->id)),
+                  EV_SLICE("recipient", buf_view(&text)),
                   EV_STR("detail", *o->text ? o->text : mts_diagnostic_text(o->diagnostic)));
     buf_free(&text);
 }
@@ -471,6 +475,21 @@ static int convert(struct passage *p)
     return error;
 }
 
+/* The gateway's record of a message may have expired, or may have been lost in a restore. If x400d
+ * cannot be asked, the report is deferred. */
+static int convert_forgotten_report(struct passage *p)
+{
+    const struct mixer_outcome *o = &p->outcomes[0];
+    int error;
+
+    if (mts_apdu_kind(&p->apdu) != MTS_REPORT || o->fate != MIXER_FAILED ||
+        o->diagnostic != MIXER_UNKNOWN_SUBJECT)
+        return X4_OK;
+    error = report_confirm_subject(p->gateway, p->settings->connector, &p->apdu.report,
+                                   &p->object.is_subject_confirmed, &p->c.why);
+    return error || !p->object.is_subject_confirmed ? error : convert(p);
+}
+
 /* fault is the error of decoding the APDU, if there was one. */
 static int pass_decoded(struct passage *p, struct p1_in *in, int fault)
 {
@@ -492,6 +511,8 @@ static int pass_decoded(struct passage *p, struct p1_in *in, int fault)
     error = check_rate(p);
     if (!error)
         error = convert(p);
+    if (!error)
+        error = convert_forgotten_report(p);
     if (error == X4_EUNSUPP)
         return quarantine_apdu(p, p1_in_head(in), MTS_CONVERSION_NOT_PERFORMED,
                                MTS_CONVERSION_IMPRACTICAL);
