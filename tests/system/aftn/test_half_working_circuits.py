@@ -330,9 +330,14 @@ def saves_its_numbers(fault, scenario):
     wait_for(site.is_on_probation, 'the probation begins', every=0.2)
     plans = [site.send() for _ in range(3)]
     site.expect_failing_health(16)
-    assert len(site.x.journal('action:check')) <= 8
+    lost_checks = len(site.x.journal('action:check'))
+    assert lost_checks <= 8
     counterpart.end()
-    scenario.figures.append(('from the repair to the first plan, s', site.wait_arrival(plans[0]), 10))
+    # The centre ends the probation by requesting a lost check. If the tunnel has reset every connection
+    # before a check was written, the centre sees no gap and stays silent. It then looks like a dead tunnel
+    # for the whole probation, and mail that was sent sooner could be lost.
+    what = f'from the repair to the first plan, with {lost_checks} lost checks, s'
+    scenario.figures.append((what, site.wait_arrival(plans[0]), 10 if lost_checks else PROBATION + 10))
     site.wait_arrival(plans[-1])
     assert site.arrived() == list(site.names.values())
 
