@@ -102,6 +102,8 @@ void aftn_write(const struct aftn_message *m, enum aftn_format format, struct bu
 /* Returns the length of the message without its text, assuming the longest possible heading. */
 size_t aftn_overhead(const struct aftn_message *m, enum aftn_format format);
 void aftn_write_acknowledgement(struct aftn_id id, struct buf *out);
+/* Appends a test transmission (code QJH), which has no sequence number. */
+void aftn_write_line_test(struct slice originator, enum aftn_format format, struct buf *out);
 
 /* Returns the format's line end. ITA-2 has a second CR to give the carriage time to return. */
 const char *aftn_alignment(enum aftn_format format);

@@ -126,3 +126,17 @@ void aftn_write_acknowledgement(struct aftn_id id, struct buf *out)
 
     buf_printf(out, "%c%c%s%c", AFTN_SOH, AFTN_ACK, aftn_id_print(id, text), AFTN_ETX);
 }
+
+void aftn_write_line_test(struct slice originator, enum aftn_format format, struct buf *out)
+{
+    enum { PATTERN_LINES = 3 };
+    const struct signals *s = &formats[format];
+
+    buf_printf(out, "%s%sQJH %.*s%s", s->start, s->before_id, SLICE_ARG(originator), s->alignment);
+    for (int line = 0; line < PATTERN_LINES; line++) {
+        for (int i = 0; i < AFTN_LINE / 2; i++)
+            buf_text(out, format == AFTN_ITA2 ? "RY" : "U*");
+        buf_text(out, s->alignment);
+    }
+    buf_text(out, s->end);
+}

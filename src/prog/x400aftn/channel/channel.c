@@ -83,6 +83,7 @@ int channel_open(const struct gateway *g, struct journal *journal, const struct 
     list_init(&c->waiters);
     if (channel_load_outage(c) || channel_migrate_in_flight(c))
         return why_no_state(why);
+    c->status.is_looped = journal_head(journal).outage.is_looped;
     channel_load_probation(c);
     channel_report_impairment(c);
     return channel_check_seal(c, why);
@@ -127,13 +128,22 @@ int channel_check_link(struct channel *c, struct why *why)
                      status.problem.cause == FAULT_OTHER ? FAULT_CIRCUIT : status.problem.cause);
 }
 
+const char *channel_blockage(const struct channel *c, const struct channel_status *status)
+{
+    if (status->is_looped && (c->is_plain || status->is_unanswered))
+        return CHANNEL_IS_LOOPED;
+    return status->is_unanswered ? "the centre is not acknowledging messages" : NULL;
+}
+
 int channel_check_up(struct channel *c, struct why *why)
 {
+    const struct channel_status status = channel_status(c);
+    const char *blockage = channel_blockage(c, &status);
     const int error = channel_check_link(c, why);
 
-    if (error || !channel_status(c).is_unanswered)
+    if (error || !blockage)
         return error;
-    why_set(why, X4_ENET, "the AFTN channel %s is down: " CHANNEL_IS_UNANSWERED, c->name);
+    why_set(why, X4_ENET, "the AFTN channel %s is down: %s", c->name, blockage);
     return why_blame(why, X4_ENET, FAULT_CIRCUIT);
 }
 

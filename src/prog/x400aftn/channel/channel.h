@@ -6,8 +6,9 @@
  *
  * One thread reads (receive.c), one acknowledges, and one sends the messages that are queued for
  * the centre. The sending thread and the threads of the MTA's associations take turns at sending
- * (turn.c, send.c, unconfirmed.c, in_flight.c). probation.c and outage.c detect a circuit that is
- * connected but does not work, and impairment.c reports it. Any thread may call these functions. */
+ * (turn.c, send.c, unconfirmed.c, in_flight.c). probation.c, outage.c and echo.c detect a circuit
+ * that is connected but does not work, and impairment.c reports it. Any thread may call these
+ * functions. */
 #pragma once
 
 #include "aviation/aftn/text.h"
@@ -37,6 +38,7 @@ enum channel_fault {
     CHANNEL_SILENCE,      /* A channel check is missing. */
     CHANNEL_NOT_RECEIVED, /* The centre's last received number is overdue. */
     CHANNEL_IN_DOUBT,     /* Messages were sent while the circuit was known to be failing. */
+    CHANNEL_LOOPED,       /* The line returns our own output. */
     CHANNEL_MTA_AWAY,
     CHANNEL_RESTORED, /* The state directory has been copied or restored from a backup. */
 };
@@ -135,15 +137,16 @@ int channel_write_ahead(struct channel *c, const struct journal_entry *entry, st
 
 /* ---- operator commands; journal_head() has the sequence numbers ------------------------------ */
 
-#define CHANNEL_IS_UNANSWERED "the centre is not acknowledging messages"
-
 struct channel_status {
     bool is_up;
     bool is_on_probation;
     bool is_unanswered; /* No new message can be sent, even if the circuit is up. */
+    bool is_looped;     /* The line returns our own output. */
     struct why problem; /* why the circuit is down */
 };
 struct channel_status channel_status(struct channel *c);
+/* Returns why the circuit takes no new message although it is connected, or NULL. */
+const char *channel_blockage(const struct channel *c, const struct channel_status *status);
 /* Returns why mail should avoid the circuit even if it is up, or NULL. */
 const char *channel_impairment(struct channel *c);
 /* Fails if the disk of files-out is full. The channel's status does not show this, because the

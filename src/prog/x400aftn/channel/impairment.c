@@ -10,6 +10,8 @@ const char *channel_impairment(struct channel *c)
 {
     const struct journal_head head = journal_head(c->journal);
 
+    if (channel_status(c).is_looped)
+        return CHANNEL_IS_LOOPED;
     if (channel_status(c).is_on_probation)
         return "on probation after repeated failures";
     if (c->stalled_since)

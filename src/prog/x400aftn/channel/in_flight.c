@@ -338,6 +338,8 @@ void channel_list_in_flight(struct channel *c)
 
     if (!channel_has_in_flight(c))
         return;
+    if (channel_status(c).is_up && f->connection == channel_progress(c).connection)
+        return; /* Their connection may still confirm them. */
     if (!f->list_at)
         f->list_at = clock_ms() + RECONNECT_MS;
     if (clock_ms() < f->list_at)

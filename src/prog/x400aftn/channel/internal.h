@@ -25,6 +25,7 @@ enum {
 };
 #define CHANNEL_IS_CLOSED                                                                          \
     (&(const struct why){"closed until an operator opens it", FAULT_CHANNEL_CLOSED})
+#define CHANNEL_IS_LOOPED          "the line is looped back and returns our own messages"
 #define CHANNEL_REPEATED           "repeated on request"
 #define CHANNEL_FAILED_UNCONFIRMED "the circuit failed before the centre confirmed the message"
 
@@ -124,6 +125,16 @@ struct unproven {
     int64_t next_repetition_at; /* rate limiter state */
 };
 
+/* The state of echo.c. The sending thread uses only the atomic members. */
+struct echo {
+    int64_t review_at;
+    int64_t bytes_read;    /* channel.bytes_read at the last review */
+    bool has_heard_echo;   /* since the last review */
+    bool has_heard_centre; /* since the last echo and, without ACK, the last review */
+    atomic_bool is_test_due;
+    atomic_uint tested_connection; /* the connection of a line test since the last review, or 0 */
+};
+
 struct message_in_flight {
     struct journal_entry entry;
     /* The APDU's digest and envelope. Both are empty for a message of the gateway's own. */
@@ -158,6 +169,7 @@ struct channel {
      */
     _Atomic int64_t awaits_distress_until;
     struct stability stability;
+    struct echo echo;
     _Atomic int64_t stalled_since;   /* when the output was reported as stalled, or 0 */
     const char *reported_impairment; /* only used by the receiving thread */
     _Atomic int64_t bytes_read;
@@ -190,7 +202,7 @@ void channel_log_proven_connection(struct channel *c);
 /* channel.c: problem is NULL when the circuit has come up. */
 void channel_set_state(struct channel *c, const struct why *problem);
 void channel_set_unanswered(struct channel *c, bool is_unanswered);
-/* Like channel_check_up(), but also succeeds if the centre acknowledges nothing. */
+/* Like channel_check_up(), but ignores channel_blockage(). */
 int channel_check_link(struct channel *c, struct why *why);
 /* Formats an origin such as "181030 AAAAMHAA". The result is empty if there is no originator. */
 struct slice channel_origin(struct slice filing_time, struct slice originator, struct arena *arena);
@@ -299,6 +311,7 @@ struct reception {
     char own[AFTN_ADDRESS + 1];
     /* how long the frame may have waited behind other input, on a slow line or for the MTA */
     int64_t longest_delay_ms;
+    bool is_input_held; /* Input is waiting for the MTA, so its absence proves nothing. */
 };
 int channel_react(struct reception *r, struct slice frame, bool is_file, struct buf *acks);
 int channel_tick(struct reception *r, bool in_use);
@@ -310,3 +323,12 @@ int channel_note_last_received(struct reception *r, const struct aftn_last_recei
 /* Records that the line has carried our output as far as this number. */
 int channel_note_reception(struct reception *r, struct aftn_id id);
 int channel_review_outage(struct reception *r);
+/* `echoed` is the first entry that has come back. */
+int channel_begin_looped_outage(struct reception *r, int64_t echoed);
+int channel_end_looped_outage(struct reception *r);
+
+/* echo.c: channel_take_echo() returns X4_ENOTFOUND unless the frame is our own. */
+int channel_take_echo(struct reception *r, const struct aftn_arrival *a, struct slice frame);
+int channel_review_loop(struct reception *r);
+/* Sends a line test if one is due. The caller must hold the turn to send. */
+void channel_send_line_test(struct channel *c);

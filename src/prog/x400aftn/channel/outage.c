@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Follows an outage that only the channel procedures reveal, because the connection stays up: the
- * centre falls silent, or the last number that it has received is overdue. Mail then prefers other
- * routes (A4.4.1.3.2.1), and a case lists the messages in doubt.
+ * centre falls silent, the last number that it has received is overdue, or the line is looped. Mail
+ * then prefers other routes (A4.4.1.3.2.1), and a case lists the messages in doubt.
  *
  * All functions run in the receiving thread's transaction, except channel_load_outage(). */
 #include "prog/x400aftn/channel/internal.h"
@@ -21,9 +21,9 @@ static const struct state_table outage_table = {"outage", STATE_FOREVER};
 static int save(struct reception *r)
 {
     const struct journal_outage *o = &r->head->outage;
-    const int64_t values[] = {o->is_silent,    o->is_overdue,       o->case_id,
-                              o->received,     o->received_number,  o->reported_ms,
-                              o->complaint_ms, o->is_until_midnight};
+    const int64_t values[] = {o->is_silent,    o->is_overdue,        o->case_id,
+                              o->received,     o->received_number,   o->reported_ms,
+                              o->complaint_ms, o->is_until_midnight, o->is_looped};
     struct buf row;
     int error;
 
@@ -58,6 +58,7 @@ int channel_load_outage(struct channel *c)
         o->reported_ms = unpack_number(&in, 0, INT64_MAX);
         o->complaint_ms = unpack_number(&in, 0, INT64_MAX);
         o->is_until_midnight = unpack_number(&in, 0, 1);
+        o->is_looped = cursor_left(&in) && unpack_number(&in, 0, 1); /* absent until 0.7.0 */
         head->procedure.is_silent = o->is_silent && head->procedure.agreed.check_interval_ms;
         error = journal_end(c->journal, in.error);
     }
@@ -96,6 +97,56 @@ static int end_outage(struct reception *r, int64_t last)
     return error ? error : save(r);
 }
 
+/* Finds the newest entry that we have received from the centre, or 0. */
+static int find_last_heard(struct reception *r, int64_t *serial)
+{
+    const int error =
+        state_row(r->channel->gateway->state,
+                  SQL("SELECT serial FROM journal WHERE +direction = ? AND +number NOTNULL"
+                      " ORDER BY serial DESC",
+                      SQL_INT(JOURNAL_IN)),
+                  NULL, SQL_INTO(SQL_VAR(*serial)));
+
+    if (error == X4_ENOTFOUND)
+        *serial = 0;
+    return error == X4_ENOTFOUND ? X4_OK : error;
+}
+
+/* ---- a looped line --------------------------------------------------------------------------- */
+
+/* A carrier often loops a line because it has failed. Only a centre that sends checks shows when
+ * the line last worked. */
+int channel_begin_looped_outage(struct reception *r, int64_t echoed)
+{
+    static const char words[] =
+        "The line returns the gateway's own messages, so the centre may be cut off. Ask the "
+        "carrier to remove the test loop, or turn off echo in the modem or terminal server. Until "
+        "then, mail takes an alternate route or remains queued.";
+    const struct channel *c = r->channel;
+    struct journal_outage *o = &r->head->outage;
+    struct journal_span span = {0, INT64_MAX};
+    int error = find_last_heard(r, &span.after);
+
+    if (error)
+        return error;
+    if (!r->head->procedure.check_received_ms || span.after >= echoed)
+        span.after = echoed - 1;
+    if (c->has_ack || o->is_overdue || o->is_silent)
+        error = c->user->fault(c->gateway, CHANNEL_LOOPED, NULL, words);
+    else
+        error = open_case(r, CHANNEL_LOOPED, span, words);
+    o->is_looped = true;
+    return error ? error : save(r);
+}
+
+int channel_end_looped_outage(struct reception *r)
+{
+    struct journal_outage *o = &r->head->outage;
+
+    o->is_looped = false;
+    return o->is_overdue || o->is_silent ? save(r) : end_outage(r, r->head->last);
+}
+
 /* ---- silence --------------------------------------------------------------------------------- */
 
 static int begin_silent_outage(struct reception *r)
@@ -105,13 +156,9 @@ static int begin_silent_outage(struct reception *r)
         "prefers an alternate route until the centre is heard.";
     const struct channel *c = r->channel;
     struct journal_span since_heard = {0, INT64_MAX};
-    int error = state_row(c->gateway->state,
-                          SQL("SELECT serial FROM journal WHERE +direction = ? AND +number NOTNULL"
-                              " ORDER BY serial DESC",
-                              SQL_INT(JOURNAL_IN)),
-                          NULL, SQL_INTO(SQL_VAR(since_heard.after)));
+    int error = find_last_heard(r, &since_heard.after);
 
-    if (error && error != X4_ENOTFOUND)
+    if (error)
         return error;
     if (c->has_ack || r->head->outage.is_overdue)
         error = c->user->fault(c->gateway, CHANNEL_SILENCE, NULL, words);
@@ -313,7 +360,7 @@ static int note_progress(struct reception *r, int64_t serial, struct aftn_id id,
     o->received_number = id.number;
     o->reported_ms = clock_wall_ms();
     /* The first number that the centre names after a silence may be from before the outage. */
-    return end_outage(r, o->is_silent ? r->head->last : last_in_doubt);
+    return end_outage(r, o->is_silent || o->is_looped ? r->head->last : last_in_doubt);
 }
 
 int channel_note_last_received(struct reception *r, const struct aftn_last_received *report)

@@ -191,7 +191,7 @@ void channel_note_connecting(struct channel *c)
 
 void channel_note_centre_heard(struct channel *c)
 {
-    c->stability.has_heard_centre = true;
+    c->stability.has_heard_centre = c->echo.has_heard_centre = true;
     c->stability.next_check_at = INT64_MIN;
     if (c->is_plain)
         channel_end_probation(c);

@@ -434,9 +434,13 @@ int channel_react(struct reception *r, struct slice frame, bool is_file, struct 
     struct aftn_arrival a = {(enum aftn_form)form, &m, clock_wall_ms(),
                              &(struct aftn_memory){recall, add_to_tally, &memory}, is_file};
     struct aftn_reaction reaction;
+    int echo;
 
     if (form < 0)
         return form;
+    echo = channel_take_echo(r, &a, frame);
+    if (echo != X4_ENOTFOUND)
+        return echo;
     if (form == AFTN_WHOLE || form == AFTN_CHECK)
         channel_note_centre_heard(c);
     a.is_third_party =
@@ -481,8 +485,9 @@ static int watch_mta(struct reception *r)
 
 int channel_tick(struct reception *r, bool in_use)
 {
+    const bool is_cut_off = r->channel->is_plain && r->head->outage.is_looped;
     const struct aftn_reaction reaction =
-        aftn_procedure_tick(&r->head->procedure, in_use, clock_wall_ms());
+        aftn_procedure_tick(&r->head->procedure, in_use && !is_cut_off, clock_wall_ms());
     int error = answer(r, &reaction, SLICE_NONE, 0);
 
     if (!error && reaction.doubt)
@@ -494,6 +499,12 @@ int channel_tick(struct reception *r, bool in_use)
     }
     if (!error)
         error = channel_review_outage(r);
+    if (!error)
+        error = channel_review_loop(r);
+    /* The number of this check shows the centre which messages the loop has swallowed. */
+    if (!error && is_cut_off && !r->head->outage.is_looped &&
+        r->head->procedure.agreed.check_interval_ms)
+        error = send_check(r, 0);
     if (!error && !reaction.send_check && channel_claim_check(r->channel))
         error = send_check(r, 0);
     return error ? error : watch_mta(r);

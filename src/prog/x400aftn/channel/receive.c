@@ -196,6 +196,7 @@ static void tick(struct receiver *v)
         return;
     if (is_held) /* The centre's checks wait with the rest. */
         v->r.head->procedure.heard_ms = clock_wall_ms();
+    v->r.is_input_held = is_held;
     end(v, channel_tick(&v->r, v->is_open), SLICE_NONE);
 }
 

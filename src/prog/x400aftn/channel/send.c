@@ -75,6 +75,7 @@ void channel_note_acknowledgement(struct channel *c, struct aftn_id id)
     pthread_mutex_lock(&c->lock);
     if (id.number == c->awaited.number && strcmp(id.circuit, c->awaited.circuit) == 0) {
         c->awaited.digits = 0;
+        c->echo.has_heard_centre = true;
         probation_end(&c->probation);
         pthread_cond_broadcast(&c->changed);
     }

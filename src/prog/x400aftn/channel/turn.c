@@ -56,7 +56,7 @@ static bool must_defer(const struct channel *c, const struct waiter *w)
 {
     const int64_t stall_known_at = c->stalled_since + CHANNEL_SPREAD_MS;
 
-    if (!c->status.is_up || c->status.is_unanswered)
+    if (!c->status.is_up || channel_blockage(c, &c->status))
         return true;
     if (c->stalled_since && w->since_ms < stall_known_at && clock_ms() >= stall_known_at)
         return true;
@@ -153,6 +153,10 @@ int channel_take_own_turn(struct channel *c, struct why *why)
                              .since_ms = clock_ms()};
 
     acquire(c, w, false);
+    if (c->is_plain && channel_status(c).is_looped) {
+        channel_send_line_test(c);
+        return begin_turn(c, channel_check_up(c, why), why);
+    }
     return begin_turn(c, channel_check_link(c, why), why);
 }
 

@@ -140,7 +140,7 @@ static int send_test(struct channel *c, const struct journal_entry *about, struc
     error = channel_write_and_wait(c, &test, why);
     a->is_test_due = false;
     a->is_test_taken = !error;
-    if (is_miss(error) && !a->has_alarmed) {
+    if (is_miss(error) && !a->has_alarmed && !channel_status(c).is_looped) {
         journal_begin(c->journal);
         a->has_alarmed = !end_with_case(
             c, CHANNEL_UNANSWERED, NULL,

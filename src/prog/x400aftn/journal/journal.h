@@ -73,7 +73,7 @@ struct journal_span {
 
 /* What the channel procedures have shown about the circuit. channel/outage.c stores it. */
 struct journal_outage {
-    bool is_silent, is_overdue;
+    bool is_silent, is_overdue, is_looped;
     bool is_until_midnight; /* The overdue number came from yesterday's totals. */
     int64_t case_id;        /* the case that lists the messages in doubt, or 0 */
     /* the newest entry that the centre has named, its number, and when it was first named */

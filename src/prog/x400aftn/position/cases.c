@@ -43,6 +43,7 @@ static const struct case_kind kinds[] = {
     {"silence", "No channel check", OFFER_IN_DOUBT},
     {"not-received", "The centre has not received messages", OFFER_IN_DOUBT | OFFER_GIVE_UP},
     {"in-doubt", "Messages were sent on a failing circuit", OFFER_IN_DOUBT | OFFER_GIVE_UP},
+    {"looped-line", "The line is looped back", OFFER_IN_DOUBT | OFFER_GIVE_UP},
     {"mta-away", "The MTA is not accepting messages"},
     {"restored", "Channel closed after a restore"},
     {NULL, "Unknown case type from a newer release"},
@@ -91,7 +92,7 @@ bool cases_are_caused_by_circuit(const struct gateway *g, bool alarms)
     state_row(state_reader(g->state),
               SQL("SELECT EXISTS (SELECT 1 FROM cases WHERE is_open = 1 AND is_alarm = ? AND"
                   " (is_distress OR kind NOT IN"
-                  " ('unconfirmed', 'unanswered', 'silence', 'not-received')))",
+                  " ('unconfirmed', 'unanswered', 'silence', 'not-received', 'looped-line')))",
                   SQL_INT(alarms)),
               NULL, SQL_INTO(SQL_VAR(has_other)));
     return !has_other;

@@ -319,6 +319,7 @@ int position_fault(const struct gateway *g, enum channel_fault fault,
         [CHANNEL_SILENCE] = {.kind = "silence", .is_alarm = true},
         [CHANNEL_NOT_RECEIVED] = {.kind = "not-received", .is_alarm = true},
         [CHANNEL_IN_DOUBT] = {.kind = "in-doubt", .is_alarm = true},
+        [CHANNEL_LOOPED] = {.kind = "looped-line", .is_alarm = true},
         [CHANNEL_RESTORED] = {.kind = "restored", .is_alarm = true},
         [CHANNEL_MTA_AWAY] = {.kind = "mta-away", .is_alarm = true},
     };

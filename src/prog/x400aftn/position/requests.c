@@ -243,8 +243,8 @@ static const char *problem_of(struct channel *c, const struct channel_status *st
         return "";
     if (!status->is_up)
         return status->problem.text;
-    if (status->is_unanswered)
-        return CHANNEL_IS_UNANSWERED;
+    if (channel_blockage(c, status))
+        return channel_blockage(c, status);
     return impairment ? impairment : "";
 }
 
@@ -254,7 +254,8 @@ static json_t *describe_channel(const struct gateway *g, const struct amhs_setti
     const struct channel_status status = channel_status(station_of(g)->channel);
     const struct journal_head head = journal_head(station_of(g)->journal);
     const struct conf_object *edition = conf_aftn_edition(s->directory, clock_wall_ms()).object;
-    const char *state = status.is_up && !status.is_unanswered ? "up" : "down";
+    const bool is_blocked = channel_blockage(station_of(g)->channel, &status) != NULL;
+    const char *state = status.is_up && !is_blocked ? "up" : "down";
     json_t *channel =
         json_pack("{s:s, s:o*, s:s, s:s, s:o, s:o, s:o*, s:s*}", "state",
                   head.is_closed ? "closed" : state, "problem",
