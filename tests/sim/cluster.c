@@ -86,8 +86,10 @@ static void afflict(struct sim_member *m, int ailment, int64_t ms)
 
     if (m->until[ailment] < until)
         m->until[ailment] = until;
-    if (silences(m, ailment, ms) && m->silent_until < until)
+    if (silences(m, ailment, ms) && m->silent_until < until) {
         m->silent_until = until;
+        m->is_cut_off_unnoticed &= ailment == SIM_STORE_DOWN;
+    }
     if (ailment != SIM_SLOW_COMMITS)
         disturb(m->node->world, ailments[ailment].is_made_up_for ? now : until);
     put_in_effect(m);
@@ -159,8 +161,10 @@ void sim_cluster_store_down(struct sim_world *w, const struct sim_entry *e)
         struct sim_member *m = &w->cluster.member[i];
 
         afflict(m, SIM_STORE_DOWN, sim_get(e, "ms") + sim_rng_between(&w->rng, 0, APART_MS));
-        if (may_go_unnoticed && m->commit_ends_at && m->silent_until < m->until[SIM_STORE_DOWN])
+        if (may_go_unnoticed && m->commit_ends_at && m->silent_until < m->until[SIM_STORE_DOWN]) {
             m->silent_until = m->until[SIM_STORE_DOWN];
+            m->is_cut_off_unnoticed = true;
+        }
     }
 }
 

@@ -32,6 +32,7 @@ struct sim_member {
     bool has_read;             /* a page, and is about to read the next */
     bool taken;                /* for dead, which it may not know yet */
     int64_t silent_until;      /* the end of what last kept it alone from beating */
+    bool is_cut_off_unnoticed; /* That was an outage of the store which the others may miss. */
     int64_t blind_ms;          /* for which faults have kept it from looking */
     int64_t slow_ms;           /* that each of its slow commits takes */
     int64_t commit_ends_at;    /* of the one that is under way; else 0 */

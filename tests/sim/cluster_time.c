@@ -11,7 +11,7 @@
 
 enum {
     AGREEMENT_MS = 5 * SECOND_MS, /* Clocks that differ by no more than this agree. */
-    DOWNTIME_MS = 5 * DAY_MS,     /* A member that starts alone cannot detect a smaller error. */
+    DOWNTIME_MS = 5 * DAY_MS,     /* A starting member cannot detect a smaller error. */
 };
 
 /* The clock of the database's host is never wrong. */
@@ -52,10 +52,18 @@ void sim_cluster_clock_set(const struct sim_node *n)
     }
 }
 
+/* A starting member takes a plausible time from its own clock or from the row of another member,
+ * which may still show a clock that has since been corrected. */
 void sim_cluster_clock_started(const struct sim_node *n)
 {
-    if (llabs(error_of_host(n)) <= DOWNTIME_MS)
-        add_credible(&n->world->cluster, error_of_host(n));
+    struct sim_world *w = n->world;
+
+    for (const struct sim_entry *e = w->plan->entry; e < w->plan->entry + w->next; e++) {
+        if (e->off || e->kind != sim_kind_find("clock") || sim_get(e, "node") != n->number)
+            continue;
+        if (llabs(sim_get(e, "ahead")) <= DOWNTIME_MS)
+            add_credible(&w->cluster, sim_get(e, "ahead"));
+    }
 }
 
 /* A member uses its own clock if that agrees with the cluster's, which may itself be that of a

@@ -7,7 +7,7 @@
  * commits allow an item to be late by four of them, and a home to be without a lease during one. A
  * fault that meets slow commits suspends the invariant until 5 s after the last of them.
  *
- * stays-alive also allows the takeover of a node whose slow commit is cut off by an outage of the
+ * stays-alive excuses the takeover of a node whose slow commit is cut off by an outage of the
  * store that is too short for the others to notice. To them it looks cut off alone. */
 #include "cluster.h"
 #include "mta/core/state.h"
@@ -97,6 +97,8 @@ static void note_take(struct sim_world *w, const struct sim_node *n, const struc
         sim_violated(w, "one-home", 0, "%s takes %s, whose lease is good", n->label, dead->label);
     if (!sim_member_was_silent(dead->member))
         sim_violated(w, "stays-alive", 0, "%s takes %s, which has no fault", n->label, dead->label);
+    else if (dead->member->is_cut_off_unnoticed)
+        sim_excuse(w, SIM_X_SHORT_OUTAGE, 0);
 }
 
 void sim_cluster_committed(void *world, int64_t epoch, const struct op *op)

@@ -206,11 +206,11 @@ void sim_text_check(struct sim_world *w, const struct sim_letter *l, struct slic
     const bool composed = sim_get(l->entry, "text") == COMPOSED;
 
     if (matches(l, content, false)) {
-        if (composed && node && node != origin && !had_terms(w, l, false))
+        if (composed && node > 0 && node != origin && !had_terms(w, l, false))
             sim_violated(w, "as-taken", l->serial, "teletex went to a peer that takes none");
     } else if (!is_converted(l, content)) {
         sim_violated(w, "as-taken", l->serial, "it is neither the original nor its text in IA5");
-    } else if (!composed || !had_terms(w, l, true)) {
+    } else if (!composed || (node != SIM_RULE_COPY && !had_terms(w, l, true))) {
         sim_violated(w, "as-taken", l->serial, "it was converted where it was not composed");
     }
 }

@@ -18,6 +18,9 @@ bool sim_is_text(const struct sim_letter *letter);
 /* For such a letter: members of its submission, and its octets. */
 void sim_text_envelope(const struct sim_letter *letter, json_t *envelope);
 void sim_text_fill(const struct sim_letter *letter, uint64_t offset, uint8_t *to, size_t len);
+/* For the copy of a mail rule, pass SIM_RULE_COPY as the node. That copy has its own path, so it
+ * may have either form. */
+enum { SIM_RULE_COPY = -1 };
 /* Invariant as-taken. node: where it was delivered; 0: a robot has it. */
 void sim_text_check(struct sim_world *world, const struct sim_letter *letter, struct slice content,
                     int node);

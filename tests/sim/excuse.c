@@ -123,6 +123,9 @@ static const struct {
     [SIM_X_TAKING_OVER] = {"taking-over",
                            "the cluster was recovering from a fault, had no ready node, or was "
                            "still reading the queue"},
+    [SIM_X_SHORT_OUTAGE] = {"short-outage",
+                            "a node was taken for dead after an outage of the store had cut off "
+                            "its slow commit, and was too short for the others to notice"},
 };
 
 bool sim_excuse(struct sim_world *w, enum sim_excuse excuse, unsigned serial)

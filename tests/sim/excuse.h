@@ -55,6 +55,7 @@ enum sim_excuse {
     SIM_X_COPIED_AGAIN,
     SIM_X_SAME_IDENTIFIER,
     SIM_X_TAKING_OVER,
+    SIM_X_SHORT_OUTAGE,
     SIM_EXCUSES
 };
 

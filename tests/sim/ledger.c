@@ -331,7 +331,8 @@ static void compare(void *ctx, const struct admin_stream *stream)
     size_t n = 0;
 
     if (sim_is_text(l)) {
-        sim_text_check_stream(c->world, l, stream, c->node->number);
+        sim_text_check_stream(c->world, l, stream,
+                              c->user == SIM_COPY_USER ? SIM_RULE_COPY : c->node->number);
         return;
     }
     if (stream->length != size_of(l)) {
@@ -440,7 +441,7 @@ static bool book(struct collecting *c, struct sim_letter *l, const json_t *entry
 
     if (c->user == SIM_COPY_USER) {
         sim_rules_take_copy(c->node, l, entry);
-        return !sim_is_text(l);
+        return true;
     }
     sim_ledger_learn_id(c->world, l, entry);
     if (c->user == SIM_LODGER_USER)

@@ -90,6 +90,7 @@ EARNED_BY = {
     'same-identifier': ['0 world nodes=1', ROBOT, '1000 send node=51 size=9 id=7 report=1 to=199',
                         '2000 send node=51 size=19 id=7 report=1 to=100'],
     'taking-over': 'paused-between-commit-and-completion',
+    'short-outage': 'short-outage-in-a-slow-commit',
 }
 
 
