@@ -284,6 +284,21 @@ def test_a_retry_is_recognised_by_its_meaning(console, ann, bob):
     assert [bob.get(f'inbox/{entry}')['message']['id']['local'] for entry in bob.ids()] == [sent['ipm']] * 3
 
 
+def test_a_response_value_that_may_be_null_is_nullable_and_not_a_choice(ann):
+    """For a choice between a number and null, some generators make a class that cannot read the number."""
+    def choices(part):
+        if isinstance(part, dict):
+            yield from [part['anyOf']] if 'anyOf' in part else []
+            part = list(part.values())
+        for inner in part if isinstance(part, list) else []:
+            yield from choices(inner)
+
+    document = ann.client.get('/api/v1/mail/openapi.json')
+    assert not [one for one in choices(document) if any(choice.get('enum') == [None] for choice in one)]
+    delivered = document['components']['schemas']['ReportResult']['properties']['delivery-ms']
+    assert (delivered['type'], delivered['nullable']) == ('integer', True)
+
+
 def test_every_optional_field_is_nullable_and_null_means_absent(ann, bob):
     def nulls(schema):
         optional = schema['properties'].keys() - schema.get('required', [])
