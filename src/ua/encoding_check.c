@@ -2,9 +2,15 @@
 /* Finds the first character that contradicts a declared encoding (encoding_check.h). */
 #include "ua/encoding_check.h"
 
+#include "base/error.h"
+#include "ipm/open/interchange.h"
+#include "ipm/open/part.h"
+#include "ipm/open/vda.h"
+#include "ipm/write/verbatim_text.h"
 #include "text/ascii_text.h"
 #include "text/control.h"
 #include "text/iso2022.h"
+#include "ua/submission.h"
 
 #include <stdio.h>
 
@@ -102,11 +108,80 @@ struct ua_encoding_check ua_check_text_encoding(struct slice utf8)
     return check;
 }
 
-bool ua_is_recodable_xml(struct slice utf8)
+static bool is_vda(const struct ipm_source *text)
 {
-    struct ua_encoding_check check;
+    enum edi_verdict verdict;
 
-    return begin_check(utf8, &check) && check.declared.is_xml;
+    return vda_check(text, &verdict) == X4_OK && verdict != EDI_OTHER;
+}
+
+static bool is_recodable(const struct ipm_source *utf8)
+{
+    struct ipm_declared_encoding declared;
+    enum charset set;
+
+    if (ipm_declared_encoding(utf8, &declared) || !(declared.is_xml || is_vda(utf8)))
+        return false;
+    return ipm_verbatim_set(utf8, &set) == X4_OK && set != CHARSET_ASCII;
+}
+
+bool ua_is_recodable(struct slice utf8)
+{
+    const struct ipm_source text = ipm_source_of(&utf8);
+
+    return is_recodable(&text);
+}
+
+static bool is_recodable_part(const struct ipm_opened_part *part)
+{
+    struct ipm_interchange_head head;
+
+    if (part->about.kind != IPM_PART_TEXT || ipm_interchange_head(&part->undecoded, &head))
+        return false;
+    return head.wide_charset || is_recodable(&part->data);
+}
+
+static bool has_recodable_part(const struct ipm_source *content, unsigned depth,
+                               struct arena *arena)
+{
+    struct ipm_opened message;
+
+    if (depth > IPM_NESTING_MAX || ipm_open(content, arena, &message))
+        return false;
+    for (size_t i = 0; i < message.part_count; i++) {
+        const struct ipm_opened_part *part = &message.parts[i];
+        const bool is_forwarded = part->about.kind == IPM_PART_MESSAGE;
+
+        if (is_forwarded ? has_recodable_part(&part->data, depth + 1, arena)
+                         : is_recodable_part(part))
+            return true;
+    }
+    return false;
+}
+
+bool ua_has_recodable_part(struct slice content)
+{
+    const struct ipm_source source = ipm_source_of(&content);
+    struct arena arena;
+    bool found;
+
+    arena_init(&arena, UA_ARENA_MAX);
+    found = has_recodable_part(&source, 0, &arena);
+    arena_free(&arena);
+    return found;
+}
+
+bool ua_is_vda_with_bare_lf(struct slice utf8)
+{
+    const struct ipm_source text = ipm_source_of(&utf8);
+
+    if (!is_vda(&text))
+        return false;
+    for (size_t i = 1; i < utf8.len; i++) {
+        if (utf8.p[i] == '\n' && utf8.p[i - 1] != '\r')
+            return true;
+    }
+    return false;
 }
 
 struct ua_encoding_check ua_check_file_encoding(struct slice octets)

@@ -13,10 +13,14 @@ struct ua_encoding_check {
 struct ua_encoding_check ua_check_text_encoding(struct slice utf8);
 /* For a file whose bytes are sent unchanged. */
 struct ua_encoding_check ua_check_file_encoding(struct slice octets);
-/* Returns true if a connector's conversion could make this text contradict its XML declaration.
- * Connectors do not recode EDI interchanges. */
-bool ua_is_recodable_xml(struct slice utf8);
-#define UA_RECODABLE_XML                                                                           \
-    "XML with non-ASCII characters, which a connector may convert to another encoding"
+/* Returns true if a connector's conversion could make this text contradict its XML declaration, or
+ * shift the columns of its VDA records. Connectors do not recode other EDI interchanges. */
+bool ua_is_recodable(struct slice utf8);
+/* The same for the text body parts of a message that is to be forwarded. */
+bool ua_has_recodable_part(struct slice content);
+#define UA_RECODABLE                                                                               \
+    "non-ASCII data such as XML or VDA, which a connector may convert to another encoding"
+/* Returns true for VDA records whose line ends would change, because a text is sent with CR LF. */
+bool ua_is_vda_with_bare_lf(struct slice utf8);
 /* Returns true if the text has ESC, SO or SI, which switch the character set in general text. */
 bool ua_has_set_switch(struct slice text);

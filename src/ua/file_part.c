@@ -6,6 +6,25 @@
 #include "ipm/open/interchange.h"
 #include "ipm/write/verbatim_text.h"
 #include "ipm/write/write.h"
+#include "ua/encoding_check.h"
+
+static size_t find_set_switch(void *found, struct slice in, bool more, struct buf *out)
+{
+    (void)more;
+    (void)out;
+    *(bool *)found |= ua_has_set_switch(in);
+    return in.len;
+}
+
+/* We recognise UTF-16 in a general text, but other software takes parts of its characters for
+ * escape sequences and shifts. */
+static int check_no_set_switch(const struct ipm_source *octets)
+{
+    bool found = false;
+    const int error = ipm_filter_scan(&(struct ipm_filter){find_set_switch, &found, 0}, octets);
+
+    return !error && found ? X4_EUNSUPP : error;
+}
 
 /* The recipient's software removes escape sequences and shifts from a text. Returns X4_EUNSUPP if
  * it would remove some of the file's own octets. Only an interchange that declares escape sequences
@@ -30,6 +49,8 @@ static int check_text_round_trip(const struct ipm_new_part *part, uint64_t lengt
         error = ipm_interchange_head(&read.octets, &head);
     if (error)
         return error;
+    if (head.wide_charset && opened.parts[0].type == IPM_EXT_GENERAL_TEXT)
+        return check_no_set_switch(&read.octets);
     if (read.has_escapes && opened.parts[0].type == IPM_EXT_GENERAL_TEXT && head.level != 'X')
         return X4_EUNSUPP;
     return read.octets.len == length ? X4_OK : X4_EUNSUPP;

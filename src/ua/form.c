@@ -288,8 +288,11 @@ static struct ipm_new_part read_text(struct ua_form *f, struct slice text)
 
     if (*check.problem)
         add_warning(f, "the text %s", check.problem);
-    else if (ua_is_recodable_xml(text))
-        add_warning(f, "the text is " UA_RECODABLE_XML "; to prevent that, attach it with send-as");
+    else if (ua_is_recodable(text))
+        add_warning(f, "the text is " UA_RECODABLE "; to prevent that, attach it with send-as");
+    else if (ua_is_vda_with_bare_lf(text))
+        add_warning(f, "the text is VDA data, and is sent with CR LF instead of LF; to prevent "
+                       "that, attach it with send-as");
     return ua_text_part(text, UA_TYPED);
 }
 
@@ -390,6 +393,9 @@ static bool read_body(struct ua_form *f)
         *part = (struct ipm_new_part){.data = rest, .delivered = f->delivered};
         if (ua_set_forwarded_kind(part++))
             return refuse(f, "forward", "only interpersonal messages can be forwarded");
+        if (ua_has_recodable_part(rest))
+            add_warning(f, "the forwarded message has " UA_RECODABLE
+                           "; to prevent that, download the body part and attach it with send-as");
     } else if (rest.len > 0) {
         return refuse(f, "attachments", "%zu bytes of data do not belong to any file", rest.len);
     }

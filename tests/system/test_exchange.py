@@ -194,11 +194,15 @@ def test_debug_level_shows_how_the_protocol_went(world):
     assert '20099' not in london.log.read_text()  # stderr has level info
 
 
-def test_peers_of_1984_get_contents_of_1984(world):
+@pytest.mark.parametrize('body_parts, expected', [
+    ('ia5-text,teletex', [b'Gr\xc8u\xfbe aus London']),
+    ('', [b'charset=ISO-8859-1', b'Gr=FC=DFe aus London'])], ids=['teletex', 'mime'])
+def test_peers_of_1984_get_contents_of_1984(world, body_parts, expected):
     london, paris = world.pair(conformance='1984')
+    london.ctl('set', london.place.connector(paris.place), f'body-parts={body_parts}')
     text = 'Grüße aus London\r\n'
     london.send(london.place.user('ann'), [paris.place.user('bob')], 'Hello', text)
     [arrived] = paris.wait_messages('bob', 1)
     content = paris.run('mailbox', 'export', paris.place.mailbox('bob'), arrived['entry'],
                         binary=True)[1]
-    assert b'charset=ISO-8859-1' in content and b'Gr=FC=DFe aus London' in content
+    assert all(octets in content for octets in expected)

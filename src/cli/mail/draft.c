@@ -171,9 +171,9 @@ static void warn_of_recoding(const struct ua_form *form)
     for (size_t i = 0; i < form->message.part_count; i++) {
         const struct ipm_new_part *part = &form->parts[i];
 
-        if (part->kind == IPM_PART_TEXT && ua_is_recodable_xml(part->data))
+        if (part->kind == IPM_PART_TEXT && ua_is_recodable(part->data))
             complain(0,
-                     "warning: body part %zu is " UA_RECODABLE_XML
+                     "warning: body part %zu is " UA_RECODABLE
                      "; to prevent that, add --no-conversion",
                      i + 1);
     }

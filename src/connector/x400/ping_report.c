@@ -2,6 +2,8 @@
 /* Describes the result and the progress of connection tests (ping.h) for the operator. */
 #include "connector/x400/ping.h"
 
+#include "mta/convert/extension_encoding.h"
+
 json_t *x400_ping_summary(const struct x400_ping *p, size_t sending)
 {
     const char *name = conf_str(p->profile.object, "remote-mta-name");
@@ -15,24 +17,12 @@ json_t *x400_ping_summary(const struct x400_ping *p, size_t sending)
         sending, sending == 1 ? "" : "s");
 }
 
-/* A bind does not show whether the peer is PP, and in X.410 mode no failed transfer will either. */
 const char *x400_ping_warning(const struct x400_ping *p)
 {
-    const struct mta_peer *peer = &p->profile.peer;
-    const struct x400_connector *c = x400_find(p->x, p->profile.object->dn);
-    const bool is_same_peer =
-        c && !conf_differs(c->profile.object, p->profile.object, "remote-mta-name");
-
     if (p->lacks_source)
         return "This node does not have the connector's local-address, so the test used another "
                "source address. Save the connector, and test it again.";
-    if (!p->ok || !peer->confirms_unread || !peer->adapt_extensions)
-        return NULL;
-    if (is_same_peer && c->base.queue->profile.reads != MTA_READS_UNKNOWN)
-        return NULL;
-    return "In X.410 mode, the MTA software PP silently discards mail with standard extensions. "
-           "Before you send mail, set extensions to explicit if the peer is PP, and to all if it "
-           "is not.";
+    return p->ok ? mta_first_contact_warning(p->x->mta, p->profile.object) : NULL;
 }
 
 /* ---- progress -------------------------------------------------------------------------------- */

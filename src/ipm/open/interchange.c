@@ -94,6 +94,26 @@ static uint8_t level_of(struct slice text)
     return text.len > LEVEL_AT && matches(text, "U.B_UNOa") ? text.p[LEVEL_AT] : 0;
 }
 
+/* Recognises UTF-16 and UTF-32 by their byte order marks, or by the start of an XML declaration
+ * (XML 1.0, appendix F). */
+static const char *wide_charset_of(struct slice text)
+{
+    const struct {
+        struct slice beginning;
+        const char *charset;
+    } signs[] = {
+        {SLICE_LIT("\xff\xfe\0\0"), "utf-32"}, {SLICE_LIT("\0\0\xfe\xff"), "utf-32"},
+        {SLICE_LIT("\xff\xfe"), "utf-16"},     {SLICE_LIT("\xfe\xff"), "utf-16"},
+        {SLICE_LIT("<\0?\0"), "utf-16le"},     {SLICE_LIT("\0<\0?"), "utf-16be"},
+    };
+
+    for (size_t i = 0; i < sizeof(signs) / sizeof(*signs); i++) {
+        if (slice_starts_with(text, signs[i].beginning))
+            return signs[i].charset;
+    }
+    return NULL;
+}
+
 int ipm_interchange_head(const struct ipm_source *text, struct ipm_interchange_head *out)
 {
     uint8_t head[HEAD];
@@ -106,6 +126,7 @@ int ipm_interchange_head(const struct ipm_source *text, struct ipm_interchange_h
     if (error)
         return error;
     out->lead = len - skip_lead(slice_make(head, len)).len;
+    out->wide_charset = wide_charset_of(slice_make(head + out->lead, len - out->lead));
     for (size_t i = out->lead; i < len; i++) {
         if (head[i] != '\f')
             head[kept++] = head[i];
@@ -191,6 +212,16 @@ enum ipm_verbatim_method ipm_verbatim_method(struct ipm_interchange_head head, b
                                                        : IPM_VERBATIM_AS_SENT;
 }
 
+/* The octets of ESC, SO and SI are halves of ordinary characters here, so they are all kept. */
+static int find_wide_octets(const struct ipm_opened_part *part, struct ipm_interchange_head head,
+                            struct arena *arena, struct ipm_verbatim *out)
+{
+    const struct ipm_source *sent = &part->undecoded;
+
+    *out = (struct ipm_verbatim){.charset = head.wide_charset};
+    return ipm_source_run(sent, head.lead, sent->len - head.lead, arena, &out->octets);
+}
+
 static int find_octets(const struct ipm_opened_part *part, struct ipm_interchange_head head,
                        struct arena *arena, struct ipm_verbatim *out)
 {
@@ -200,6 +231,8 @@ static int find_octets(const struct ipm_opened_part *part, struct ipm_interchang
     const enum ipm_verbatim_method way = ipm_verbatim_method(head, is_general, &part->reading);
     struct ipm_unescaping u = {.upper = 0};
 
+    if (head.wide_charset)
+        return find_wide_octets(part, head, arena, out);
     if (way == IPM_VERBATIM_DECODED) {
         *out = (struct ipm_verbatim){.octets = part->data, .charset = "utf-8"};
         return X4_OK;
@@ -234,5 +267,5 @@ int ipm_interchange(const struct ipm_opened_part *part, struct arena *arena,
 
     if (error)
         return error;
-    return head.is_one ? find_octets(part, head, arena, out) : X4_ENOTFOUND;
+    return head.is_one || head.wide_charset ? find_octets(part, head, arena, out) : X4_ENOTFOUND;
 }

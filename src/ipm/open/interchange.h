@@ -20,6 +20,9 @@ struct ipm_interchange_head {
     /* The last letter of the EDIFACT syntax identifier, such as 'C' in UNB+UNOC, or 0 if absent. */
     uint8_t level;
     size_t lead; /* length of the escape sequences and shifts before the text */
+    /* The MIME name of UTF-16 or UTF-32 if the text is in one of these, or NULL. No text body part
+     * can state them, so such a text is a file that its sender has packed unchanged. */
+    const char *wide_charset;
 };
 /* Examines the start of a text in any ASCII-compatible character set. White space, a byte order
  * mark, escape sequences and page breaks are skipped. Errors from read() are passed on. */
@@ -57,6 +60,7 @@ struct ipm_verbatim {
 /* Recovers the original octets of a text body part. The escape sequences and shifts that select
  * character sets in general text are removed, since MIME uses a charset parameter instead. */
 int ipm_verbatim(const struct ipm_opened_part *part, struct arena *arena, struct ipm_verbatim *out);
-/* Like ipm_verbatim(), but returns X4_ENOTFOUND unless the part is an interchange. */
+/* Like ipm_verbatim(), but returns X4_ENOTFOUND unless the part is an interchange, or is in
+ * UTF-16 or UTF-32. */
 int ipm_interchange(const struct ipm_opened_part *part, struct arena *arena,
                     struct ipm_verbatim *out);

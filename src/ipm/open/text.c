@@ -3,6 +3,7 @@
  * type and parameters call for. */
 #include "ipm/open/internal.h"
 
+#include "ipm/open/interchange.h"
 #include "ipm/source/filter.h"
 
 struct text_decoder ipm_text_decoder(enum ipm_extended type, const struct ber_list *sets)
@@ -21,12 +22,31 @@ static bool is_largely_lost(const struct ipm_opened_part *part)
     return lost && part->data.len <= replacements + 2 * lost;
 }
 
+static int open_wide_text(struct ipm_opened_part *part, struct arena *arena)
+{
+    struct text_decoder decoder;
+    struct ipm_verbatim file;
+    int error = ipm_verbatim(part, arena, &file);
+
+    if (error)
+        return error;
+    decoder = text_decoder_for_label(file.charset, NULL);
+    error = ipm_filter_decode(&decoder, &file.octets, arena, &part->data);
+    part->reading = decoder.report;
+    return error;
+}
+
 int ipm_open_text(struct ipm_opened_part *part, struct arena *arena)
 {
     struct text_decoder decoder;
     struct ber_list sets = {NULL, 0};
-    int error = X4_OK;
+    struct ipm_interchange_head head;
+    int error = ipm_interchange_head(&part->undecoded, &head);
 
+    if (error)
+        return error;
+    if (head.wide_charset)
+        return open_wide_text(part, arena);
     if (part->type == IPM_EXT_GENERAL_TEXT)
         error = ber_decode(&ipm_type_general_text_parameters, part->parameters, arena, &sets, NULL,
                            NULL);

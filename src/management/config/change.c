@@ -12,6 +12,7 @@
 #include "management/common/task.h"
 #include "management/config/config.h"
 #include "management/config/later_edits.h"
+#include "management/config/older_peers.h"
 #include "management/config/prepare.h"
 #include "management/config/reload.h"
 #include "management/gateways/releases.h"
@@ -455,6 +456,7 @@ static void warn_of_impact(void *ctx)
         ch->dry_run = ch->is_withheld = true;
     warn_of_files(ch);
     warn_of_default_recipients(ch);
+    control_warn_of_older_peers(ch->task.c->p.mta, ch->changes, ch->warnings);
     continue_change(ch);
 }
 

@@ -153,6 +153,24 @@ enum mta_encoding_risk mta_encoding_risk(const struct mta_work *w, const struct 
     return peer->confirms_unread ? MTA_RISKS_DISCARD : MTA_RISKS_ABORT;
 }
 
+/* A bind does not show whether the peer is PP, and in X.410 mode no failed transfer will either. */
+const char *mta_first_contact_warning(const struct mta *mta, const struct conf_object *connector)
+{
+    const struct conf_object *saved = directory_find(mta_directory(mta), connector->dn);
+    const struct mta_queue *queue = mta_find_queue(mta, connector->dn);
+    const bool keeps_profile = saved && !conf_differs(saved, connector, "remote-mta-name") &&
+                               !conf_differs(saved, connector, "extensions");
+
+    if (conf_enum(connector, "conformance") != CONF_1988_X410 ||
+        conf_enum(connector, "extensions") != CONF_EXTENSIONS_AUTO)
+        return NULL;
+    if (keeps_profile && queue && queue->profile.reads != MTA_READS_UNKNOWN)
+        return NULL;
+    return "In X.410 mode, the MTA software PP silently discards mail with standard extensions. "
+           "Before you send mail, set extensions to explicit if the peer is PP, and to all if it "
+           "is not.";
+}
+
 void mta_encoding_taken(struct mta *mta, struct mta_queue *queue, enum mta_encoding_risk risk,
                         const char *mts_id)
 {

@@ -32,6 +32,9 @@ enum mta_encoding_risk {
 };
 /* Assesses the outbound copy of the work's item. `peer` is the result of mta_peer_for(). */
 enum mta_encoding_risk mta_encoding_risk(const struct mta_work *w, const struct mta_peer *peer);
+/* Returns a warning for the operator if a connector's mail would have MTA_RISKS_DISCARD, or else
+ * NULL. The connector need not have been saved yet. */
+const char *mta_first_contact_warning(const struct mta *mta, const struct conf_object *connector);
 /* Updates the peer's profile after a confirmed transfer, or logs a warning if the peer may have
  * discarded the copy. */
 void mta_encoding_taken(struct mta *mta, struct mta_queue *queue, enum mta_encoding_risk risk,

@@ -138,6 +138,7 @@ FIXES = {
     'access': ('ann', 'submit'), 'receipts': ('ann', 'manual'),
     'backup-routes': ('server', 'equally-specific'), 'disk-alarm': ('server', '5%'),
     'backup-alarm': ('server', '48h'), 'behind-nat': ('stack', 'true'), 'collect-alarm': ('ann', '4h'),
+    'body-parts': ('connector', ''),
     'connect-from': ('stack', 'public-address'), 'extensions': ('connector', 'explicit'),
     'keep-order': ('connector', 'true'), 'local-address': ('connector', PUBLIC),
     'local-addresses+': ('stack', '127.0.0.1'), 'max-user-connections': ('server', '2000'),

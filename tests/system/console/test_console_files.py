@@ -13,8 +13,8 @@ pytestmark = pytest.mark.unrecorded('send-as ia5 puts eight-bit data into IA5 te
 
 XML = '<?xml version="1.0" encoding="{}"?>\n<city>{}</city>\r\n'
 EDIFACT = "UNB+{}:3+A+B+270101:0900+1'NAD+BY+++{}'UNZ+0+1'"
-FORMS = 'text', 'ia5', 'file', 'binary', 'x435'
-# Each file has its bytes, and its character set as a text.
+FORMS = None, 'text', 'ia5', 'file', 'binary', 'x435'  # None is the default.
+# Each file has its bytes, and its character set as a text, or None if it cannot be sent as a text.
 FILES = {
     'edifact': (ORDER, 'iso-8859-1'),
     'x12': (x12(1), 'us-ascii'),
@@ -22,11 +22,14 @@ FILES = {
         b'511021234567899876543210000100002270101', b'51801Geh\xe4use', b'51902')), 'iso-8859-1'),
     'xml-latin': (XML.format('ISO-8859-1', 'Zürich').encode('latin-1'), 'iso-8859-1'),
     'xml-utf8': (XML.format('UTF-8', 'Zürich').encode(), 'utf-8'),
+    'xml-utf16': (XML.format('UTF-16', 'Zürich').encode('utf-16'), 'utf-16'),
+    'xml-utf16-unmarked': (XML.format('UTF-16BE', 'Bern').encode('utf-16-be'), 'utf-16be'),
+    'xml-utf16-escape': (XML.format('UTF-16', 'Litoměřice').encode('utf-16'), None),  # U+011B contains ESC.
     'pdf': (b'%PDF-1.7\n%\xe2\xe3\xcf\xd3\n' + bytes(range(256)) + b'\n%%EOF\n', None)}
 
 
 def expected_result(name, form, mode):
-    if (name, form) == ('pdf', 'text'):
+    if form == 'text' and not FILES[name][1]:
         return 'refused'
     needs_1988 = form == 'file' or (form == 'text' and not FILES[name][0].isascii())
     return 'bounced' if mode == X1984 and needs_1988 else 'delivered'
@@ -57,31 +60,99 @@ def take_file(ann):
     return download.body, part
 
 
+def add_partner(mta, other, mode):
+    """Adds the connector as the guide does."""
+    password = mta.directory / 'password'
+    password.write_text(other.password)
+    password.chmod(0o600)
+    mta.ctl('add', 'connector', other.name, '--host', other.address, '--port', other.port, '--mta-name',
+            other.name, '--space', other.space, '--password-file', password, f'conformance={mode}')
+
+
+@pytest.fixture(name='partners')
+def partners_fixture(world, request):
+    """Gives Ann's application in London, and Bob's drop folders in Paris."""
+    def start(mode):
+        here, there = Place('london'), Place('paris', country='FR')
+        london, paris = trust(world.mta(here, site(here))).start(), world.mta(there, site(there)).start()
+        add_partner(london, there, mode)
+        add_partner(paris, here, mode)
+        console = Console(london, tls=False).start()
+        request.addfinalizer(console.stop)
+        return Application.create(console, 'ann'), Drop(paris, 'bob', {'ann': here.user('ann')})
+    return start
+
+
 @pytest.mark.parametrize('mode', [NORMAL, X1984])
-def test_each_file_in_each_form_reaches_a_drop_folder_and_returns(world, request, mode):
-    here, there = Place('london'), Place('paris', country='FR')
-    london = trust(world.mta(here, site(here, [there], conformance=mode))).start()
-    drop = Drop(world.mta(there, site(there, [here], conformance=mode)).start(), 'bob', {})
-    console = Console(london, tls=False).start()
-    request.addfinalizer(console.stop)
-    ann = Application.create(console, 'ann')
+def test_each_file_in_each_form_reaches_a_drop_folder_and_returns(partners, mode):
+    ann, drop = partners(mode)
     for form in FORMS:
-        drop.configure(partners={form: {'addresses': [here.user('ann')], 'send-as': form}})
-        expected = {name: expected_result(name, form, mode) for name in FILES}
-        assert {name: send_from_api(ann, there.user('bob'), name, form) for name in FILES} == expected, form
+        folder, drop_form = form or 'default', form or 'text'
+        setting = {'send-as': form} if form else {}
+        drop.configure(partners={folder: {'addresses': [ann.console.mta.place.user('ann')], **setting}})
+        sent = {name: send_from_api(ann, drop.place.user('bob'), name, form) for name in FILES}
+        assert sent == {name: expected_result(name, form, mode) for name in FILES}, form
         for name, (octets, _) in FILES.items():
-            drop.put(form, name, octets)
-        arrived = dict(drop.once().take(form))
-        intact = dict(FILES[name] for name in FILES if expected[name] == 'delivered')
+            drop.put(folder, name, octets)
+        arrived = dict(drop.once().take(folder))
+        assert arrived.keys() == {FILES[name][0] for name in FILES if sent[name] == 'delivered'}, form
+
+        failing = [name for name in FILES if expected_result(name, drop_form, mode) != 'delivered']
+        intact = dict(FILES[name] for name in FILES if name not in failing)
         returned = dict(take_file(ann) for _ in intact)
-        assert arrived.keys() == returned.keys() == intact.keys(), form
+        assert returned.keys() == intact.keys(), form
         for octets, charset in intact.items():
-            assert arrived[octets]['type'] == returned[octets]['type']
-            assert form != 'text' or arrived[octets]['charset'] == returned[octets]['charset'] == charset
-        for name in FILES:
-            if expected[name] != 'delivered':
-                wait_for(lambda: drop.once().statuses(form, name)[0].get('reason'), f'{name} fails as {form}')
+            assert not form or arrived[octets]['type'] == returned[octets]['type']
+            assert form != 'text' or arrived[octets]['charset'] == charset
+            assert drop_form != 'text' or returned[octets]['charset'] == charset
+        for name in failing:
+            wait_for(lambda: drop.once().statuses(folder, name)[0].get('reason'), f'{name} fails as {form}')
     assert ann.ids() == []
+
+
+def test_data_in_any_field_reaches_a_1984_partner_unchanged_or_with_a_warning(partners):
+    def send(**fields):
+        """Returns the warnings, and the files that arrive."""
+        answer = ann.send(to=[drop.place.user('bob')], report='delivery', **fields)
+        assert ann.take()['results'][0]['delivered']
+        return ''.join(answer.get('warnings', [])), [octets for octets, _ in drop.once().take('ann')]
+
+    def forward(octets, form):
+        """The file is forwarded twice, so that it is in a nested message."""
+        ann.send(to=['ann'], attachments=file_as(form, octets))
+        for recipient in 'ann', drop.place.user('bob'):
+            answer = ann.send(to=[recipient], forward={'id': ann.first()['id']})
+            ann.take()
+        files = wait_for(lambda: drop.once().take('ann'), 'the forwarded message arrives')
+        return ''.join(answer.get('warnings', [])), [octets for octets, _ in files]
+
+    ann, drop = partners(X1984)
+    pdf, vda = FILES['pdf'][0], FILES['vda'][0].decode('latin-1')
+    ascii_vda = vda.replace('ä', 'a')
+    for text, encoding in ((EDIFACT.format('UNOA', 'MUELLER\n'), 'ascii'),
+                           (EDIFACT.format('UNOC', 'Müller\n'), 'latin-1'),
+                           (EDIFACT.format('UNOE', 'Мюллер'), 'iso8859-5'),
+                           (EDIFACT.format('UNOW', 'Müller – 李'), 'utf-8'),
+                           ('\ufeff' + EDIFACT.format('UNOW', 'Müller'), 'utf-8'),
+                           (EDIFACT.format('UNOY', 'Müller'), 'utf-8'),
+                           (EDIFACT.format('UNOW', 'Müller\x1b'), 'utf-8'),
+                           (x12(1).decode() + 'ü', 'utf-8'),
+                           (ascii_vda, 'ascii'),
+                           (ascii_vda[:128] + '\r\n' + ascii_vda[256:], 'ascii')):
+        assert send(text=text) == ('', [text.encode(encoding)])
+    for text in vda, ascii_vda[:128] + '\n' + ascii_vda[256:], XML.format('UTF-8', 'Zürich'):
+        assert 'attach it with send-as' in send(text=text)[0]
+    files = file_as(None, pdf) + file_as(None, b'')
+    assert send(text='Gruß', attachments=files) == ('', [b'Gru\xfb', pdf, b''])
+    assert send(attachments=file_as(None, pdf), ats='GG', extended=True) == ('', [pdf])
+    ann.console.mta.ctl('add', 'list', 'suppliers', f'members={drop.place.user("bob")}')
+    ann.send(to=['suppliers'], attachments=file_as(None, pdf))
+    assert [octets for octets, _ in wait_for(lambda: drop.once().take('ann'), 'list mail arrives')] == [pdf]
+
+    for name, form in ('pdf', None), ('edifact', 'text'), ('xml-utf16', 'binary'):
+        assert forward(FILES[name][0], form) == ('', [FILES[name][0]])
+    for name in 'xml-latin', 'xml-utf8', 'xml-utf16', 'vda':
+        assert 'attach it with send-as' in forward(FILES[name][0], 'text')[0]
 
 
 @pytest.fixture(name='ann')
@@ -113,6 +184,20 @@ def test_a_text_has_its_declared_encoding_or_gets_a_warning(ann):
     assert ann.get(url, path=1) == ann.get(url, path=1, exact='false') == 'Zürich'.encode()
     assert ann.ask('GET', url, path=1, exact='yes').body['where'] == 'exact'
     assert take_file(ann)[0] == 'Zürich'.encode('latin-1')
+
+
+@pytest.mark.parametrize('form', ['text', 'ia5'])
+def test_xml_in_a_wide_encoding_is_readable_and_downloads_unchanged(ann, form):
+    for mark, codec, charset in (('\ufeff', 'utf-16-le', 'utf-16'), ('\ufeff', 'utf-16-be', 'utf-16'),
+                                 ('', 'utf-16-le', 'utf-16le'), ('', 'utf-16-be', 'utf-16be'),
+                                 ('\ufeff', 'utf-32-le', 'utf-32'), ('\ufeff', 'utf-32-be', 'utf-32')):
+        city = 'Zürich 😀' if form == 'text' else 'Litoměřice'
+        octets = (mark + XML.format(charset, city)).encode(codec)
+        assert 'warnings' not in ann.send(to=['ann'], attachments=file_as(form, octets))
+        usual = ann.get(f'inbox/{ann.first()["id"]}/part', path=1)
+        exact, part = take_file(ann)
+        assert (usual, exact, part['length'], part['charset']) == (octets, octets, len(octets), charset)
+        assert part['text'].startswith('<?xml') and city in part['text'] and 'problem' not in part
 
 
 def test_x400ctl_warns_of_xml_that_may_be_recoded(world, tmp_path):

@@ -131,6 +131,30 @@ def test_a_user_agent_gets_standard_extensions(office):
     assert list(office.p3('ann').take().extensions) == [oid('2.999.1')[2:]]
 
 
+def test_a_change_that_leads_to_a_first_contact_in_x410_mode_warns_as_ping_does(link):
+    def warnings(*arguments):
+        status, out, err = it.mta.run(*arguments)
+        assert status == 0
+        return (out + err).count(warning)
+
+    it = link(X410)
+    warning = it.mta.ctl('ping', it.connector)['warning']
+    add = 'add', 'connector', 'new', '--host', '127.0.0.1', '--mta-name', 'NEW', '--space', 'C=IT'
+    assert warnings(*add, '--dry-run') == 0
+    assert warnings(*add, f'conformance={X410}', 'extensions=all', '--dry-run') == 0
+    assert 'harms' not in it.mta.ctl(*add, f'conformance={X410}', '--dry-run')
+    assert warnings(*add, f'conformance={X410}') == 1
+    assert warnings('set', 'new', 'open-interval=9') == warnings('rename', 'new', 'newer') == 0
+    assert warnings('set', 'newer', 'extensions=explicit') == 0
+    assert warnings('set', 'newer', 'extensions=') == 1
+    assert warnings('set', 'newer', f'conformance={NORMAL}') == 0
+    assert warnings('set', 'newer', f'conformance={X410}') == 1
+    it.pp_speaks()
+    for mode in NORMAL, X410:
+        assert warnings('set', it.connector, f'conformance={mode}') == 0
+    assert warnings('set', it.connector, 'remote-mta-name=other') == 1
+
+
 def test_ping_warns_while_x410_mode_needs_the_setting(link):
     it = link(X410)
     assert 'set extensions to explicit' in it.mta.run('--brief', 'ping', it.connector)[1]

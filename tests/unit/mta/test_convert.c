@@ -178,7 +178,7 @@ static void downgrading_is_among_the_terms(void **state)
 {
     struct bench *b = *state;
 
-    bench_change(b, TO_PARIS, "{\"downgrade-content\": \"always\"}");
+    bench_change(b, TO_PARIS, "{\"downgrade-content\": \"always\", \"body-parts\": null}");
     submit(b, &to_bob, 1);
     bench_change(b, TO_PARIS, "{\"downgrade-content\": \"never\"}");
     bench_restart(b);

@@ -128,9 +128,26 @@ static void keep_order_in_amhs(json_t *connector, const struct conf_object *old)
         json_object_set_new(connector, "keep-order", json_true());
 }
 
-static bool applies_site_file(const struct run *run)
+bool conf_is_site_file(enum directory_mode mode)
 {
-    return run->mode == DIRECTORY_MERGE || run->mode == DIRECTORY_REPLACE;
+    return mode == DIRECTORY_MERGE || mode == DIRECTORY_REPLACE;
+}
+
+const struct conf_object *conf_find_predecessor(const struct directory *before,
+                                                const struct directory *after,
+                                                const struct conf_object *connector)
+{
+    const struct conf_object *old = directory_find(before, connector->dn);
+    const char *partner = conf_str(connector, "remote-mta-name");
+
+    if (old)
+        return old;
+    while ((old = directory_next(before, CONF_CONNECTOR, old))) {
+        if (x4_json_text_is(old->json, "remote-mta-name", partner) &&
+            !directory_find(after, old->dn))
+            return old;
+    }
+    return NULL;
 }
 
 /* Also true for a new site, which has no stack yet. */
@@ -154,7 +171,7 @@ static bool inherits_public_source(const struct run *run, const json_t *stack,
         return false;
     /* Applying a file that never had the attribute must not change the source address. */
     if (old)
-        return applies_site_file(run) &&
+        return conf_is_site_file(run->mode) &&
                x4_json_text_is(old->json, "connect-from", "public-address");
     /* Such a stack advertises its local-addresses, and connects from them anyway. */
     if (json_array_size(json_object_get(stack, "local-addresses")) &&
@@ -174,7 +191,7 @@ static const char *inherited_backup_routes(const struct run *run, const json_t *
         return NULL;
     /* Applying a file that never had the attribute must not change the routes. */
     if (old)
-        return applies_site_file(run) ? x4_json_text(old->json, "backup-routes") : NULL;
+        return conf_is_site_file(run->mode) ? x4_json_text(old->json, "backup-routes") : NULL;
     while ((other = directory_next(run->b.from, CONF_SERVER, other))) {
         if (!x4_json_text_is(other->json, "backup-routes", "equally-specific"))
             return NULL;
@@ -182,16 +199,17 @@ static const char *inherited_backup_routes(const struct run *run, const json_t *
     return "equally-specific";
 }
 
-/* Normalizing again puts the attribute in its place, so exports have a stable order. */
+/* Takes over the value, which may be NULL. Normalizing again puts the attribute in its place, so
+ * exports have a stable order. */
 static void add_attribute(const struct conf_spot *spot, const struct conf_class *class_,
-                          json_t **object, const char *name, const char *value)
+                          json_t **object, const char *name, json_t *value)
 {
-    if (value && json_object_set_new(*object, name, json_string(value)) == 0)
+    if (value && json_object_set_new(*object, name, value) == 0)
         x4_json_replace(object, conf_normal_object(spot, class_, *object, *object, NULL));
 }
 
 /* Stores the values that new objects get, but that are not the defaults of existing objects.
- * `given` is the object as written, in which a local-address of null declines the default. */
+ * `given` is the object as written, in which null declines a local-address or body-parts. */
 static void add_values_for_new_objects(const struct run *run, const struct conf_spot *spot,
                                        const struct conf_class *class_, const json_t *given,
                                        json_t **object)
@@ -199,17 +217,22 @@ static void add_values_for_new_objects(const struct run *run, const struct conf_
     const struct conf_object *old = directory_find(run->b.from, spot->dn);
 
     if (class_ == conf_class(CONF_STACK) && inherits_public_source(run, *object, old))
-        add_attribute(spot, class_, object, "connect-from", "public-address");
+        add_attribute(spot, class_, object, "connect-from", json_string("public-address"));
     if (class_ == conf_class(CONF_SERVER))
         add_attribute(spot, class_, object, "backup-routes",
-                      inherited_backup_routes(run, *object, old));
+                      json_string(inherited_backup_routes(run, *object, old)));
     if (class_ != conf_class(CONF_CONNECTOR))
         return;
     keep_order_in_amhs(*object, old);
-    if (run->first_result && !json_object_get(given, "local-address"))
-        add_attribute(
-            spot, class_, object, "local-address",
-            conf_default_local_address(run->b.from, run->first_result, spot->dn, run->mode));
+    if (!run->first_result)
+        return;
+    if (!json_object_get(given, "local-address"))
+        add_attribute(spot, class_, object, "local-address",
+                      json_string(conf_default_local_address(run->b.from, run->first_result,
+                                                             spot->dn, run->mode)));
+    if (!json_object_get(given, "body-parts") &&
+        conf_needs_body_parts_of_1984(run->b.from, run->first_result, spot->dn, run->mode))
+        add_attribute(spot, class_, object, "body-parts", conf_body_parts_of_1984());
 }
 
 static void put_object(struct run *run, const struct conf_spot *spot, json_t *object)
@@ -342,18 +365,20 @@ static int apply(struct run run, const struct conf_document *document, struct di
     return b->failed ? X4_ENOMEM : X4_ECONFIG;
 }
 
-static bool lacks_local_addresses(const struct run *run, const struct directory *after)
+static bool lacks_connector_values(const struct run *run, const struct directory *after)
 {
     for (const struct conf_object *o = NULL; (o = directory_next(after, CONF_CONNECTOR, o));) {
-        if (conf_default_local_address(run->b.from, after, o->dn, run->mode))
+        if (conf_default_local_address(run->b.from, after, o->dn, run->mode) ||
+            conf_needs_body_parts_of_1984(run->b.from, after, o->dn, run->mode))
             return true;
     }
     return false;
 }
 
 /* Some values depend on other objects of the same document: Internet and AFTN addresses are mapped
- * by its gateways, and a new connector's local-address comes from its stack. Such a document is
- * first applied without those values, and then again with the help of that result. */
+ * by its gateways, a new connector's local-address comes from its stack, and a connector is not new
+ * if the document only renames it. Such a document is first applied without those values, and then
+ * again with the help of that result. */
 int directory_apply(const struct directory *from, const struct conf_document *document,
                     enum directory_mode mode, struct directory **out, struct conf_errors *errors)
 {
@@ -366,7 +391,7 @@ int directory_apply(const struct directory *from, const struct conf_document *do
     struct directory *without;
     int result = apply(run, document, out);
 
-    if (result != X4_OK || (!again && !lacks_local_addresses(&run, *out)))
+    if (result != X4_OK || (!again && !lacks_connector_values(&run, *out)))
         return result;
     run.first_result = without = *out;
     result = apply(run, document, out);
