@@ -176,18 +176,26 @@ static void propose_failure(struct conversion *c, const char *message, const cha
                  originator);
 }
 
+/* The record of the message may have been lost in a restore. The report still says whom to notify.
+ */
 static void note_failure_of_unknown(struct conversion *c, const struct mts_reported_recipient *r)
 {
+    const char *silent = c->mtcu->silent_sibling;
+    const char *why_unknown =
+        silent
+            ? mtcu_text(c,
+                        "The gateway %s may have a record of the message, but is not responding.",
+                        silent)
+            : "This gateway has no record of the message.";
     const struct or_name *originator = &c->apdu->report.envelope.destination;
     const char *addressee = mtcu_letters_of(c, &r->actual), *to = mtcu_letters_of(c, originator);
 
     mtcu_add_case(
-        c, MTCU_SIBLING_SILENT, addressee,
-        "The message %s from %s was not delivered to %s (%s). The gateway %s may have a record of "
-        "the message, but is not responding. The originator has not been notified.",
+        c, silent ? MTCU_SIBLING_SILENT : MTCU_UNMATCHED_FAILURE, addressee,
+        "The message %s from %s was not delivered to %s (%s). %s The originator has not been "
+        "notified.",
         c->out->subject_mts_id, to ? to : mtcu_name_text(c, originator),
-        addressee ? addressee : mtcu_name_text(c, &r->actual), mtcu_why_failed(r),
-        c->mtcu->silent_sibling);
+        addressee ? addressee : mtcu_name_text(c, &r->actual), mtcu_why_failed(r), why_unknown);
     propose_failure(c, "MESSAGE", addressee, slice_str(to));
 }
 
@@ -251,18 +259,12 @@ void mtcu_convert_report(struct conversion *c)
         has_failed = true;
         if (s)
             convert_failure(c, s, r, &unknown);
-        else if (c->mtcu->silent_sibling)
+        else
             note_failure_of_unknown(c, r);
     }
     c->out->missed_key = has_failed ? c->out->missed_key : NULL;
     if (!has_failed)
         c->out->action = "delivery report recorded";
-    else if (!s && !c->mtcu->silent_sibling)
-        mtcu_add_case(c, MTCU_MISROUTED, NULL,
-                      "A non-delivery report for %s refers to %s, but this gateway has no record "
-                      "of that message.",
-                      mtcu_name_text(c, &c->apdu->report.envelope.destination),
-                      c->out->subject_mts_id);
     else if (s && mtcu_ok(c, unknown.error) && unknown.len)
         tell_unknown(c, s, slice_trim(buf_view(&unknown), " "));
     buf_free(&unknown);

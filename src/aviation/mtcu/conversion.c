@@ -21,6 +21,7 @@ static const struct {
     [MTCU_OPTIONAL_DATA] = {"optional-data", false},
     [MTCU_UNMATCHED_SERVICE] = {"unmatched-service", false},
     [MTCU_MISROUTED] = {"misrouted", false},
+    [MTCU_UNMATCHED_FAILURE] = {"unmatched-failure", true},
     [MTCU_NOTIFICATION] = {"notification", false},
     [MTCU_NOT_DELIVERED] = {"not-delivered", true},
     [MTCU_LOOP] = {"loop", true},

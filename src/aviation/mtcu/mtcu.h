@@ -69,8 +69,10 @@ enum mtcu_case_kind {
     MTCU_OPTIONAL_DATA, /* Optional heading data was truncated or changed. */
     /* An acknowledgement or an "unknown addressee" message could only be relayed as plain text. */
     MTCU_UNMATCHED_SERVICE,
-    /* A receipt or report refers to a message that this gateway did not convert. */
+    /* A receipt refers to a message that this gateway did not convert. */
     MTCU_MISROUTED,
+    /* A non-delivery report refers to a message of which no gateway has a record. */
+    MTCU_UNMATCHED_FAILURE,
     MTCU_NOTIFICATION,  /* An X.400 notification has no AFTN equivalent. */
     MTCU_NOT_DELIVERED, /* Delivery failed, and the AFTN originator has not been notified. */
     MTCU_LOOP,

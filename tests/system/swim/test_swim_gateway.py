@@ -5,6 +5,7 @@ import contextlib
 import datetime
 import json
 import re
+import shutil
 import shlex
 import sqlite3
 import string
@@ -84,6 +85,19 @@ def test_a_report_from_the_amhs_becomes_a_notice(swim, admd):
     assert [(entry['action'], entry['recipients']) for entry in x.gateway.traffic('--find', message.id)] == [
         ('converted', 'AAAAMHAA'), ('non-delivery report', 'AAAAMHAA')]
     x.nothing_more()
+
+
+def test_a_report_becomes_a_notice_although_the_gateway_has_lost_its_state(swim):
+    x = swim()
+    received = to_amhs(x, inward('TEST')).received
+    x.gateway.stop()
+    shutil.rmtree(x.gateway.state)
+    x.entries_read = 0
+    x.gateway.start()
+    x.tester.report(received, UNKNOWN_NAME)
+    [entry] = x.logged()
+    notice = x.read_notice(check_notice(x, entry, 'was not delivered to AAAAMHAA'))
+    assert 'BAAAFTAA' in notice
 
 
 def test_a_report_on_the_same_local_identifier_of_another_domain_has_no_subject(swim):

@@ -19,6 +19,8 @@ static const struct case_kind kinds[] = {
     {"optional-data", "Optional data was changed", OFFER_ANSWER, .is_remark = true},
     {"unmatched-service", "Service message relayed as text", .is_remark = true},
     {"misrouted", "Misrouted receipt or report", .is_remark = true},
+    {"unmatched-failure", "Non-delivery report for an unknown message", OFFER_ANSWER, true,
+     .shown_as = "misrouted"},
     {"other-gateway", "Reply for an unavailable gateway", OFFER_ANSWER, true},
     {"for-operator", "Message for the operator", OFFER_ANSWER},
     {"notification", "Notification has no AFTN equivalent", OFFER_ANSWER, true},
