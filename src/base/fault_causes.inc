@@ -133,6 +133,9 @@ CAUSE(HELD_FILE, "file-held", EFFECT_NEEDS_REVIEW, "have a file that cannot be s
 CAUSE(FAILED_FILES, "files-failed", EFFECT_NEEDS_REVIEW, "have failed files",
       "Read their status files, then move them to the 'out' folder or delete them", SHOW_LOG, NULL,
       FAULT_INBOUND, FAULT_OF_FOLDER)
+CAUSE(BOUNCES_SAVED, "bounces-saved", EFFECT_NEEDS_REVIEW, "have bounces that need a review",
+      "Read them, send the files again if necessary, then delete the bounces", SHOW_LOG, NULL,
+      FAULT_INBOUND, FAULT_OF_FOLDER)
 CAUSE(UNKNOWN_SENDER, "unknown-sender", EFFECT_NEEDS_REVIEW, "have mail from an unknown sender",
       "Move the files to a partner's 'in' folder, or delete them", SHOW_LOG, NULL, FAULT_OUTBOUND)
 CAUSE(REVIEW_FILES, "files-to-review", EFFECT_NEEDS_REVIEW, "have files to review", NULL, SHOW_LOG,

@@ -773,6 +773,9 @@ EVENT(DROP_ARRIVED_TRUNCATED, 20812, WARNING, X400,
       "Ask the partner to send the complete file again.")
 EVENT(DROP_INTERCHANGE, 20813, INFO, X400,
       "interchange {reference} ({type}) from {sender} to {recipient} is {state}: partner {partner}, file {file} ({id})", "")
+EVENT(DROP_BOUNCE_SAVED, 20814, WARNING, X400,
+      "{mts-id}: a bounce that changes no status file was stored as {partner}/bounces/{file}",
+      "Read it, send the file again if necessary, and delete the files of the bounce.")
 EVENT(DROP_HELD, 20830, WARNING, X400, "{partner}/out/{file} was not sent: {detail}",
       "Have the application that wrote the file complete or replace it, or delete the file. The check, edi-ids, hold-repeats and skip-leftovers settings determine which files may be sent.")
 EVENT(DROP_MISCOUNTED, 20831, WARNING, X400,

@@ -61,45 +61,53 @@ bool mts_report_is_about_members(const struct ber_list *extensions)
            mts_extension_find(extensions, MTS_EXT_REPORTING_DL_NAME);
 }
 
-/* From weakest to strongest. The number alone is weak, because some MTAs renumber recipients. The
- * address alone cannot distinguish recipients that differ only in a dropped attribute. */
-enum evidence { NO_EVIDENCE, NUMBER_ONLY, ADDRESS_ONLY, NUMBER_AND_ADDRESS };
-
-static enum evidence weigh(struct mts_numbered_address sent, struct mts_numbered_address reported,
-                           enum mts_membership membership)
+const struct or_name *mts_report_first_list(const struct ber_list *extensions, struct arena *arena)
 {
-    const bool has_number =
-        membership != MTS_MEMBER && sent.number > 0 && sent.number == reported.number;
+    struct ber_list history; /* begins with the originator */
+
+    if (mts_extension_get(extensions, MTS_EXT_ORIGINATOR_AND_DL_EXPANSION_HISTORY, arena, &history))
+        return NULL;
+    return history.count > 1 ? &BER_ITEM(history, struct mts_dl_expansion, 1)->name : NULL;
+}
+
+bool mts_is_handover(const struct mts_report_type *type)
+{
+    return type->which == MTS_REPORT_DELIVERY && type->delivery.type_of_user == MTS_USER_OTHER;
+}
+
+/* From weakest to strongest. The address alone cannot distinguish recipients that differ only in an
+ * attribute that the reporting MTA has dropped. */
+enum agreement { NO_AGREEMENT, NUMBER_ONLY, ADDRESS_ONLY, NUMBER_AND_ADDRESS };
+
+static enum agreement weigh(struct mts_numbered_address sent, struct mts_numbered_address reported)
+{
+    const bool has_number = sent.number > 0 && sent.number == reported.number;
     const bool are_readable = sent.address && reported.address;
-    enum or_resemblance resemblance;
 
     if (are_readable && or_address_equal(sent.address, reported.address))
         return has_number ? NUMBER_AND_ADDRESS : ADDRESS_ONLY;
     if (!has_number)
-        return NO_EVIDENCE;
-    resemblance =
-        are_readable ? or_address_resemblance(sent.address, reported.address) : OR_UNRELATED;
-    if (resemblance == OR_NOTHING_ADDED)
+        return NO_AGREEMENT;
+    /* An address with added attributes may be that of another recipient, or of a list member. */
+    if (are_readable && or_address_resemblance(sent.address, reported.address) == OR_NOTHING_ADDED)
         return NUMBER_AND_ADDRESS;
-    /* With the added attributes, this may be the exact address of another recipient. */
-    if (resemblance == OR_ATTRIBUTES_ADDED)
-        return NUMBER_ONLY;
-    return membership == MTS_NOT_MEMBER ? NUMBER_ONLY : NO_EVIDENCE;
+    return NUMBER_ONLY;
 }
 
-size_t mts_match_recipient(const struct mts_numbered_address *recipients, size_t count,
-                           struct mts_numbered_address reported, enum mts_membership membership)
+struct mts_match mts_match_recipient(const struct mts_numbered_address *recipients, size_t count,
+                                     struct mts_numbered_address reported)
 {
-    enum evidence strongest = NO_EVIDENCE;
-    size_t match = count;
+    enum agreement strongest = NO_AGREEMENT;
+    struct mts_match match = {MTS_NO_EVIDENCE, count};
 
     for (size_t i = 0; i < count && strongest != NUMBER_AND_ADDRESS; i++) {
-        const enum evidence evidence = weigh(recipients[i], reported, membership);
+        const enum agreement agreement = weigh(recipients[i], reported);
 
-        if (evidence > strongest) {
-            strongest = evidence;
-            match = i;
-        }
+        if (agreement <= strongest)
+            continue;
+        strongest = agreement;
+        match.evidence = agreement == NUMBER_ONLY ? MTS_INDIRECT_EVIDENCE : MTS_DIRECT_EVIDENCE;
+        match.index = i;
     }
     return match;
 }

@@ -5,6 +5,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "mts/report.h"
+#include "mts/report_match.h"
 #include "text/transfer.h"
 #include "ua/failure_cause.h"
 #include "ua/json_text.h"
@@ -50,6 +51,8 @@ json_t *ua_reported(const struct mts_reported_recipient *r, json_t *supplementar
 
     if (t->which == MTS_REPORT_DELIVERY) {
         json_object_set_new(out, "delivery-ms", ua_time(t->delivery.delivery_time, now));
+        if (mts_is_handover(t))
+            json_object_set_new(out, "handover", json_true());
     } else {
         const struct mts_non_delivery_report *n = &t->non_delivery;
         const char *reason = mts_reason_text(n->reason);

@@ -37,7 +37,7 @@ static const char *addressee_named(struct conversion *c, const struct subject *s
     const struct subject_recipient *addressees = s->recipients.items;
     const size_t count = s->recipients.count;
     struct mts_numbered_address *sent = calloc(count, sizeof(*sent));
-    size_t match;
+    struct mts_match match;
 
     if (!sent) {
         c->error = X4_ENOMEM;
@@ -49,10 +49,11 @@ static const char *addressee_named(struct conversion *c, const struct subject *s
 
         sent[i] = (struct mts_numbered_address){&r->name.address, r->number};
     }
-    match = mts_match_recipient(sent, count, (struct mts_numbered_address){&name->address, number},
-                                MTS_MAYBE_MEMBER);
+    match = mts_match_recipient(sent, count, (struct mts_numbered_address){&name->address, number});
     free(sent);
-    return match < count ? mtcu_text(c, "%.*s", SLICE_ARG(addressees[match].letters)) : NULL;
+    if (match.evidence != MTS_DIRECT_EVIDENCE)
+        return NULL;
+    return mtcu_text(c, "%.*s", SLICE_ARG(addressees[match.index].letters));
 }
 
 static const char *only_addressee(struct conversion *c, const struct subject *s)

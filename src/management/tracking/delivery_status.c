@@ -64,11 +64,11 @@ static bool take_record(void *ctx, const struct store_track *record)
 static const json_t *follow_redirections(const struct tracked_message *m, const json_t *recipient)
 {
     for (int i = 0; i < MTA_REDIRECTIONS; i++) {
-        const json_t *next = json_object_get(m->by_address, x4_json_text(recipient, "detail"));
+        const json_t *next = tracked_message_recipient(m, x4_json_text(recipient, "detail"));
 
         if (!next || !x4_json_text_is(recipient, "outcome", "redirected"))
             break;
-        recipient = json_array_get(next, 0);
+        recipient = next;
     }
     return recipient;
 }
@@ -91,9 +91,11 @@ static json_t *recipient_status(const struct status_request *r, const json_t *sp
     const char *diagnostic = reason ? x4_json_text(actual, "diagnostic") : NULL;
 
     return json_pack(
-        "{s:s*, s:s, s:O*, s:s*, s:s*, s:o*}", "address", address, "status", status, "time-ms",
-        json_object_get(actual, "time-ms"), "reason", reason, "diagnostic", diagnostic, "cause",
-        reason ? ua_failure_cause(reason, diagnostic, x4_json_text(actual, "why")) : NULL);
+        "{s:s*, s:s, s:O*, s:O*, s:O*, s:s*, s:s*, s:o*}", "address", address, "status", status,
+        "time-ms", json_object_get(actual, "time-ms"), "handover",
+        json_object_get(actual, "handover"), "resend-safe",
+        json_object_get(specified, "resend-safe"), "reason", reason, "diagnostic", diagnostic,
+        "cause", reason ? ua_failure_cause(reason, diagnostic, x4_json_text(actual, "why")) : NULL);
 }
 
 /* The store is searched with the printed form of an MTS identifier, but ignores its domain. */
@@ -123,10 +125,13 @@ static int read_copy(struct store *reader, void *ctx)
     if (r->submitter && !x4_json_text_is(r->message.json, "user", r->submitter))
         json_array_clear(r->specified);
     r->is_found = json_array_size(r->specified) > 0;
+    if (!error && r->is_found)
+        error = tracked_message_conclude(&r->message);
     JSON_FOR(address, r->specified) {
-        const json_t *known = json_object_get(r->message.by_address, json_string_value(address));
+        const json_t *specified =
+            tracked_message_recipient(&r->message, json_string_value(address));
 
-        if (json_array_append_new(recipients, recipient_status(r, json_array_get(known, 0))))
+        if (json_array_append_new(recipients, recipient_status(r, specified)))
             error = X4_ENOMEM;
     }
     x4_json_replace(&r->specified, NULL);

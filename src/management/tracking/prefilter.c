@@ -24,6 +24,8 @@ static struct clue *clues_of_outcome(struct tracking_search *t, const struct fil
         clues_add(&t->search, list, SLICE_LIT("report-requests"));
     if (search_text_matches(term, "redirected")) /* by another MTA, according to its report */
         clues_add(&t->search, list, SLICE_LIT("intended"));
+    if (search_text_matches(term, "expanded")) /* by another MTA, according to members' reports */
+        clues_add(&t->search, list, SLICE_LIT("reported-"));
     if (search_text_matches(term, "on-its-way")) { /* These actions add a recipient. */
         clues_add(&t->search, list, SLICE_LIT("redirected"));
         clues_add(&t->search, list, SLICE_LIT("copied"));

@@ -45,7 +45,9 @@ static const struct step {
      "Exempt from the rule {name:rule} for {people:address}, because it is marked as distress"},
     {"rule-copied", "idle", "Copied to {people:to} by the rule {name:rule}[, as {id:copy}]"},
     {"rule-copy-withheld", "warn", "Not copied by the rule {name:rule}: {why}"},
-    {"reported-delivered", "ok", "Report: delivered to {people:address}"},
+    {"reported-delivered", "ok",
+     "Report: delivered to {people:address}"
+     "[, as far as the gateway can tell; it can still bounce{if:handover}]"},
     {"reported-failed", "bad", "Report: not delivered to {people:address}. {cause:reason}"},
     {"refused", "bad",
      "Rejected by the gateway {name:gateway}[ {stage}][, from {client}][, under the rule "

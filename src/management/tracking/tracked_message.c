@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Adds up the tracking records of one message to its present state: its envelope, the outcome for
  * each recipient, and whether a delivery report is overdue. The store has only the single steps,
- * such as "submitted", "transfer-out" and "delivered". */
-#include "management/tracking/tracked_message.h"
+ * such as "submitted", "transfer-out" and "delivered". Reports are only collected here, and are
+ * applied by reported_outcomes.c. */
+#include "management/tracking/recipient_state.h"
 
 #include "base/error.h"
 #include "base/json.h"
 #include "base/units.h"
-#include "mta/routing/resolve.h"
 
 #include <ctype.h>
 
@@ -25,13 +25,6 @@ static bool is_report_made(const struct store_track *record)
     return slice_eq(record->action, SLICE_LIT("report-made"));
 }
 
-static bool makes_numbers_doubtful(const struct store_track *record)
-{
-    return slice_eq(record->action, SLICE_LIT("transfer-in")) ||
-           slice_eq(record->action, SLICE_LIT("distributed")) ||
-           slice_eq(record->action, SLICE_LIT("copied"));
-}
-
 bool track_begins_report(const struct store_track *record)
 {
     return is_report_made(record) || (track_is_arrival(record) &&
@@ -46,42 +39,52 @@ bool track_requests_report(const struct store_track *record)
 
 /* ---- outcomes -------------------------------------------------------------------------------- */
 
-enum { RANK_NONE = -1, RANK_HERE, RANK_SENT, RANK_SPARED, RANK_FINAL, RANK_ORDERED };
+enum {
+    RANK_NONE = -1,
+    RANK_HERE,
+    RANK_SENT,
+    RANK_SPARED,
+    RANK_FINAL,
+    RANK_ORDERED,
+    RANK_DELIVERED
+};
 
-/* What a tracking record means for its recipients. A later record replaces an earlier one, unless
- * the earlier one has a higher rank. That is needed because a report may be recorded before the
- * transfer of the message that it is about. */
+/* What a tracking record means for its recipients. Among the steps of this MTA, a later record
+ * replaces an earlier one unless that has a higher rank. */
 static const struct meaning {
     const char *action, *outcome;
     int rank;
+    enum mts_result result;
     const char *detail[2]; /* members that explain it */
 } meanings[] = {
-    {"held", "held", RANK_HERE, {"user"}},
-    {"released", "on-its-way", RANK_HERE, {"user"}},
-    {"transfer-out", "sent", RANK_SENT, {"connector"}},
-    {"delivered", "delivered", RANK_FINAL, {"mailbox"}},
-    {"deliverable", "delivered", RANK_FINAL, {"object"}}, /* as when a report answers a probe */
-    {"redirected", "redirected", RANK_FINAL, {"to"}},
-    {"copied", "delivered", RANK_HERE, {NULL}}, /* follows the record of the delivery */
-    {"distributed", "on-its-way", RANK_HERE, {"list"}},
-    {"expanded", "expanded", RANK_FINAL, {"list"}},
-    {"already-served", "delivered", RANK_SPARED, {"object"}},
-    {"dead-letter", "dead-letter", RANK_FINAL, {"mailbox"}},
-    {"not-delivered", "not-delivered", RANK_FINAL, {"reason", "diagnostic"}},
-    {"reported-delivered", "delivered", RANK_FINAL, {NULL}},
-    {"reported-failed", "not-delivered", RANK_FINAL, {"reason", "diagnostic"}},
-    {"report-delivered", "delivered", RANK_FINAL, {"mailbox"}},
-    {"report-absorbed", "delivered", RANK_FINAL, {NULL}},
-    {"report-discarded", "not-delivered", RANK_FINAL, {"why"}},
-    {"discarded", "not-delivered", RANK_SPARED, {"connector"}},
-    {"refused", "refused", RANK_FINAL, {"reply"}},
+    {"held", "held", RANK_HERE, MTS_RESULT_PENDING, {"user"}},
+    {"released", "on-its-way", RANK_HERE, MTS_RESULT_PENDING, {"user"}},
+    {"transfer-out", "sent", RANK_SENT, MTS_RESULT_RELAYED, {"connector"}},
+    {"delivered", "delivered", RANK_DELIVERED, MTS_RESULT_DELIVERED, {"mailbox"}},
+    /* as when a report answers a probe */
+    {"deliverable", "delivered", RANK_FINAL, MTS_RESULT_DELIVERED, {"object"}},
+    {"redirected", "redirected", RANK_FINAL, MTS_RESULT_PENDING, {"to"}},
+    /* follows the record of the delivery */
+    {"copied", "delivered", RANK_HERE, MTS_RESULT_DELIVERED, {NULL}},
+    {"distributed", "on-its-way", RANK_HERE, MTS_RESULT_PENDING, {"list"}},
+    {"expanded", "expanded", RANK_FINAL, MTS_RESULT_EXPANDED, {"list"}},
+    {"already-served", "delivered", RANK_SPARED, MTS_RESULT_DELIVERED, {"object"}},
+    {"dead-letter", "dead-letter", RANK_FINAL, MTS_RESULT_STOPPED, {"mailbox"}},
+    {"not-delivered", "not-delivered", RANK_FINAL, MTS_RESULT_FAILED, {"reason", "diagnostic"}},
+    {"reported-delivered", "delivered", RANK_NONE, MTS_RESULT_DELIVERED, {NULL}},
+    {"reported-failed", "not-delivered", RANK_NONE, MTS_RESULT_FAILED, {"reason", "diagnostic"}},
+    {"report-delivered", "delivered", RANK_FINAL, MTS_RESULT_DELIVERED, {"mailbox"}},
+    {"report-absorbed", "delivered", RANK_FINAL, MTS_RESULT_DELIVERED, {NULL}},
+    {"report-discarded", "not-delivered", RANK_FINAL, MTS_RESULT_STOPPED, {"why"}},
+    {"discarded", "not-delivered", RANK_SPARED, MTS_RESULT_STOPPED, {"connector"}},
+    {"refused", "refused", RANK_FINAL, MTS_RESULT_FAILED, {"reply"}},
     /* A gateway's words come by another way than its reports, which say more if there are any. */
-    {"gateway-deferred", "on-its-way", RANK_NONE, {NULL}},
-    {"gateway-passed", "sent", RANK_SENT, {"connector"}},
-    {"gateway-refused", "not-delivered", RANK_SPARED, {"reply"}},
-    {"returned", "returned", RANK_ORDERED, {"user"}},
-    {"cancelled", "cancelled", RANK_ORDERED, {"user"}},
-    {"deleted", "deleted", RANK_ORDERED, {"user"}},
+    {"gateway-deferred", "on-its-way", RANK_NONE, MTS_RESULT_PENDING, {NULL}},
+    {"gateway-passed", "sent", RANK_SENT, MTS_RESULT_RELAYED, {"connector"}},
+    {"gateway-refused", "not-delivered", RANK_SPARED, MTS_RESULT_STOPPED, {"reply"}},
+    {"returned", "returned", RANK_ORDERED, MTS_RESULT_STOPPED, {"user"}},
+    {"cancelled", "cancelled", RANK_ORDERED, MTS_RESULT_FAILED, {"user"}},
+    {"deleted", "deleted", RANK_ORDERED, MTS_RESULT_STOPPED, {"user"}},
 };
 
 bool track_outcome_at(size_t index, const char **action, const char **outcome)
@@ -114,18 +117,45 @@ static json_t *explanation(const struct meaning *m, const json_t *detail)
 
 /* This file copies members with json_object_set(), which does nothing if the value is missing. */
 
-/* Returns the recipient's member of by_address, and adds it if it is new. */
-static json_t *find_recipient(const struct tracked_message *m, const json_t *name)
+size_t recipient_index_of(const struct tracked_message *m, const char *address)
 {
-    const char *address = json_string_value(name);
+    const json_t *index = json_object_get(m->by_address, address);
 
-    if (address && !json_object_get(m->by_address, address)) {
-        json_t *r = json_pack("{s:s, s:s}", "address", address, "outcome", "on-its-way");
+    return index ? (size_t)json_integer_value(index) : MTS_NO_RECIPIENT;
+}
 
-        json_object_set_new(m->by_address, address, json_pack("[O, i]", r, RANK_HERE));
-        json_array_append_new(m->recipients, r);
-    }
-    return json_object_get(m->by_address, address);
+const json_t *tracked_message_recipient(const struct tracked_message *m, const char *address)
+{
+    const size_t index = recipient_index_of(m, address);
+
+    return index == MTS_NO_RECIPIENT ? NULL : recipient_state_at(m, index)->json;
+}
+
+struct recipient_state *recipient_find_or_add(struct tracked_message *m, const char *address,
+                                              enum mts_recipient_role role)
+{
+    struct recipient_state state = {.rank = RANK_HERE, .role = role};
+    size_t index = recipient_index_of(m, address);
+
+    if (!address || m->states.error)
+        return NULL;
+    if (index != MTS_NO_RECIPIENT)
+        return recipient_state_at(m, index);
+    index = recipient_state_count(m);
+    state.json = json_pack("{s:s, s:s}", "address", address, "outcome", "on-its-way");
+    if (json_array_append_new(m->recipients, state.json))
+        buf_fail(&m->states, X4_ENOMEM);
+    buf_append(&m->states, &state, sizeof(state));
+    if (m->states.error)
+        return NULL;
+    json_object_set_new(m->by_address, address, json_integer((json_int_t)index));
+    return recipient_state_at(m, index);
+}
+
+/* For the recipient of a step that follows the arrival. */
+static struct recipient_state *find_recipient(struct tracked_message *m, const json_t *name)
+{
+    return recipient_find_or_add(m, json_string_value(name), MTS_ROLE_DERIVED);
 }
 
 /* The words of a refusal at a gateway say more than the codes of X.411 that are made of them.
@@ -145,65 +175,67 @@ static json_t *cause_at_gateway(const struct store_track *t, const json_t *detai
     return NULL;
 }
 
-static void note_outcome(json_t *known, const struct meaning *m, const struct store_track *t,
-                         const json_t *detail)
+static void copy_details(json_t *recipient, const json_t *detail)
 {
     static const char *const copied[] = {"connector", "reason", "diagnostic",
                                          "report",    "reply",  "unreadable-for-pp"};
-    json_t *recipient = json_array_get(known, 0), *rank = json_array_get(known, 1);
 
     for (size_t i = 0; i < sizeof(copied) / sizeof(copied[0]); i++)
         json_object_set(recipient, copied[i], json_object_get(detail, copied[i]));
-    json_object_set_new(recipient, "cause", cause_at_gateway(t, detail));
     json_object_set(recipient, "why", json_object_get(detail, "detail"));
-    if (json_integer_value(rank) > m->rank)
-        return;
-    json_integer_set(rank, m->rank);
+}
+
+static void set_outcome(json_t *recipient, const struct meaning *m, const json_t *detail,
+                        int64_t time_ms)
+{
     json_object_set_new(recipient, "outcome", json_string(m->outcome));
-    json_object_set_new(recipient, "time-ms", json_integer((json_int_t)t->time_ms));
+    json_object_set_new(recipient, "time-ms", json_integer((json_int_t)time_ms));
     if (json_object_set_new(recipient, "detail", explanation(m, detail)))
         json_object_del(recipient, "detail");
 }
 
-static const char *redirected_to(const json_t *known)
+void recipient_show_outcome(json_t *recipient, const char *action, const json_t *detail,
+                            int64_t time_ms)
 {
-    const json_t *r = json_array_get(known, 0);
+    copy_details(recipient, detail);
+    set_outcome(recipient, meaning_of(slice_str(action)), detail, time_ms);
+}
 
-    return strcmp(x4_json_text_or(r, "outcome", ""), "redirected") == 0
-               ? x4_json_text_or(r, "detail", "")
-               : NULL;
+static void note_outcome(struct recipient_state *r, const struct meaning *m,
+                         const struct store_track *t, const json_t *detail)
+{
+    enum mts_result result = m->result;
+
+    /* Mail that a loop brings back fails here, although an earlier copy has been delivered. */
+    if (!r || (r->rank == RANK_DELIVERED && m->rank < RANK_DELIVERED))
+        return;
+    if (result == MTS_RESULT_FAILED)
+        result = mts_result_of_failure(x4_json_text(detail, "reason"),
+                                       x4_json_text(detail, "diagnostic"));
+    if (result > r->result)
+        r->result = result;
+    copy_details(r->json, detail);
+    json_object_set_new(r->json, "cause", cause_at_gateway(t, detail));
+    if (r->rank > m->rank)
+        return;
+    r->rank = m->rank;
+    set_outcome(r->json, m, detail, t->time_ms);
 }
 
 /* After a redirection the new recipient takes the place of the intended one, about whom no report
  * will come. */
-static void add_redirection(struct tracked_message *m, const struct store_track *t,
-                            const json_t *detail)
+static void add_forwarding_recipient(struct tracked_message *m, const struct store_track *t,
+                                     const json_t *detail)
 {
-    static const struct meaning elsewhere = {NULL, "redirected", RANK_FINAL, {"to"}};
-    json_t *address = json_object_get(detail, "address");
-    const json_t *to = json_object_get(detail, "to"),
-                 *intended = json_object_get(detail, "intended");
+    const json_t *before = tracked_message_recipient(m, x4_json_text(detail, "address"));
+    const bool is_redirection = slice_eq(t->action, SLICE_LIT("redirected"));
+    struct recipient_state *to;
 
-    if (to && slice_eq(t->action, SLICE_LIT("redirected"))) {
-        const json_t *before = json_array_get(find_recipient(m, address), 0);
-
-        recipient_index_set(&m->index, x4_json_int(detail, "recipient"),
-                            json_object_get(detail, "to"));
-        json_object_set(json_array_get(find_recipient(m, to), 0), "report-requested",
-                        json_object_get(before, "report-requested"));
-    } else if (to && slice_eq(t->action, SLICE_LIT("copied"))) {
-        find_recipient(m, to);
-    } else if (intended) {
-        const char *name;
-        json_t *step = json_pack("{s:O*}", "to", address), *known = find_recipient(m, intended);
-
-        for (int n = 0; n < MTA_REDIRECTIONS && (name = redirected_to(known)); n++)
-            known = json_object_get(m->by_address, name);
-        /* If the intended recipient has kept the message, the report is about a deputy's copy. */
-        if (!x4_json_text_is(json_array_get(known, 0), "outcome", "delivered"))
-            note_outcome(known, &elsewhere, t, step);
-        json_decref(step);
-    }
+    if (!is_redirection && !slice_eq(t->action, SLICE_LIT("copied")))
+        return;
+    to = find_recipient(m, json_object_get(detail, "to"));
+    if (to && is_redirection)
+        json_object_set(to->json, "report-requested", json_object_get(before, "report-requested"));
 }
 
 static void add_outcome(struct tracked_message *m, const struct meaning *meaning,
@@ -212,7 +244,6 @@ static void add_outcome(struct tracked_message *m, const struct meaning *meaning
     const json_t *names = json_object_get(detail, "recipients");
     const json_t *name = json_object_get(detail, "address");
 
-    add_redirection(m, t, detail);
     /* Records of dead letters, and deliveries recorded by the first release, have no address. */
     if (!name && !x4_json_text_is(m->json, "kind", "report"))
         name = json_object_get(detail, "mailbox");
@@ -222,40 +253,23 @@ static void add_outcome(struct tracked_message *m, const struct meaning *meaning
     } else if (name) {
         note_outcome(find_recipient(m, name), meaning, t, detail);
     } else {
-        JSON_FOR_MEMBER(address, each, m->by_address)
-            note_outcome(each, meaning, t, detail);
+        for (size_t i = 0; i < recipient_state_count(m); i++)
+            note_outcome(recipient_state_at(m, i), meaning, t, detail);
     }
+    add_forwarding_recipient(m, t, detail);
 }
 
-static enum mts_membership membership_of(const struct tracked_message *m, const json_t *detail)
+static void add_report(struct tracked_message *m, const struct meaning *meaning,
+                       const struct store_track *t, json_t *detail)
 {
-    const json_t *is_member = json_object_get(detail, "list-member");
-
-    if (json_is_true(is_member))
-        return MTS_MEMBER;
-    return is_member && !m->has_doubtful_numbers ? MTS_NOT_MEMBER : MTS_MAYBE_MEMBER;
-}
-
-/* Replaces the addresses in a report's record with those that the message has. */
-static void match_report(struct tracked_message *m, json_t *detail)
-{
-    json_t *actual = json_object_get(detail, "address");
-    json_t *intended = json_object_get(detail, "intended");
-    const bool is_redirected = intended && !json_equal(intended, actual);
-    const int64_t number = x4_json_int(detail, "recipient");
-    const enum mts_membership membership = membership_of(m, detail);
-    json_t *match;
-
-    intended = recipient_index_match(&m->index, m->recipients, intended, number, membership);
-    /* After a redirection, the actual recipient is somebody else with the same number, even if the
-     * two addresses resemble each other. */
-    match = recipient_index_match(&m->index, m->recipients, actual, number,
-                                  is_redirected && membership == MTS_NOT_MEMBER ? MTS_MAYBE_MEMBER
-                                                                                : membership);
-    if (is_redirected && json_equal(match, intended))
-        match = recipient_index_match(&m->index, m->recipients, actual, 0, membership);
-    json_object_set(detail, "intended", intended);
-    json_object_set(detail, "address", match);
+    if (!x4_json_text(detail, "address"))
+        return;
+    if (!m->reports)
+        m->reports = json_array();
+    json_object_set_new(detail, "delivered", json_boolean(meaning->result == MTS_RESULT_DELIVERED));
+    json_object_set_new(detail, "time-ms", json_integer((json_int_t)t->time_ms));
+    if (json_array_append(m->reports, detail))
+        buf_fail(&m->states, X4_ENOMEM);
 }
 
 static bool was_sent_over(const json_t *recipient, const char *connector)
@@ -265,18 +279,18 @@ static bool was_sent_over(const json_t *recipient, const char *connector)
 }
 
 /* A "discarded" record lists no recipients. It applies to the recipients whose copy the next MTA
- * (running PP) could not decode, unless a report has already given their outcome. */
+ * (running PP) could not decode. */
 static void add_discard(struct tracked_message *m, const struct meaning *meaning,
                         const struct store_track *t, const json_t *detail)
 {
     const char *connector = x4_json_text_or(detail, "connector", "");
 
-    JSON_FOR_MEMBER(address, known, m->by_address) {
-        json_t *recipient = json_array_get(known, 0);
+    for (size_t i = 0; i < recipient_state_count(m); i++) {
+        json_t *recipient = recipient_state_at(m, i)->json;
 
         if (!x4_json_flag(recipient, "unreadable-for-pp") || !was_sent_over(recipient, connector))
             continue;
-        note_outcome(known, meaning, t, detail);
+        note_outcome(recipient_state_at(m, i), meaning, t, detail);
         json_object_set_new(
             recipient, "cause",
             json_pack("{s:s, s:s}", "text",
@@ -287,23 +301,42 @@ static void add_discard(struct tracked_message *m, const struct meaning *meaning
     }
 }
 
+/* If a message that was submitted here arrives again, another MTA has sent it back. */
+static void add_arrived_recipients(struct tracked_message *m, const struct store_track *t,
+                                   const json_t *detail)
+{
+    const json_t *names = json_object_get(detail, "recipients");
+    const json_t *numbers = json_object_get(detail, "numbers");
+    const bool is_submission = slice_eq(t->action, SLICE_LIT("submitted"));
+    const bool has_come_back = m->was_submitted_here && !is_submission;
+
+    m->was_submitted_here |= is_submission;
+    JSON_FOR_AT(i, name, names) {
+        struct recipient_state *r = recipient_find_or_add(
+            m, json_string_value(name), has_come_back ? MTS_ROLE_FOREIGN : MTS_ROLE_SPECIFIED);
+        const int64_t number =
+            numbers ? json_integer_value(json_array_get(numbers, i)) : ++m->last_position;
+
+        if (r && !r->number && !has_come_back)
+            r->number = number;
+    }
+    JSON_FOR(position, json_object_get(detail, "report-requests")) {
+        struct recipient_state *r =
+            find_recipient(m, json_array_get(names, (size_t)json_integer_value(position)));
+
+        if (r)
+            json_object_set_new(r->json, "report-requested", json_true());
+    }
+}
+
 static void add_arrival(struct tracked_message *m, const struct store_track *t,
                         const json_t *detail)
 {
     static const char *const copied[] = {
         "kind",       "originator",   "from",       "user", "content-length", "priority",
         "content-id", "content-type", "last-trace", "ats",  "filed",          "security-label"};
-    const json_t *names = json_object_get(detail, "recipients");
 
-    recipient_index_add_arrival(&m->index, detail);
-    JSON_FOR(each, names)
-        find_recipient(m, each);
-    JSON_FOR(each, json_object_get(detail, "report-requests")) {
-        const json_t *name = json_array_get(names, (size_t)json_integer_value(each));
-
-        json_object_set_new(json_array_get(find_recipient(m, name), 0), "report-requested",
-                            json_true());
-    }
+    add_arrived_recipients(m, t, detail);
     if (json_object_get(m->json, "time-ms"))
         return; /* This is a further copy, or a record that only lists more recipients. */
     json_object_set_new(m->json, "time-ms", json_integer((json_int_t)t->time_ms));
@@ -326,26 +359,34 @@ static void add_report_made(struct tracked_message *m, const struct store_track 
     json_decref(arrival);
 }
 
+static const char *overdue_setting_of(const struct tracked_message *m)
+{
+    if (x4_json_text_is(m->json, "priority", "urgent"))
+        return "report-overdue-urgent";
+    if (x4_json_text_is(m->json, "priority", "non-urgent"))
+        return "report-overdue-non-urgent";
+    return "report-overdue-normal";
+}
+
 /* A report becomes overdue some time after the transfer. While a message is still here, its report
  * is never overdue: the message itself is then late or deferred. */
-void tracked_message_finish(struct tracked_message *m, const struct conf_object *server,
-                            int64_t now_ms)
+void tracked_message_find_overdue(struct tracked_message *m, const struct conf_object *server,
+                                  int64_t now_ms)
 {
-    const char *priority = x4_json_text_or(m->json, "priority", "");
-    const char *limit = strcmp(priority, "urgent") == 0       ? "report-overdue-urgent"
-                        : strcmp(priority, "non-urgent") == 0 ? "report-overdue-non-urgent"
-                                                              : "report-overdue-normal";
+    const char *limit = overdue_setting_of(m);
 
-    JSON_FOR_MEMBER(address, known, m->by_address) {
-        json_t *r = json_array_get(known, 0);
-        const json_int_t rank = json_integer_value(json_array_get(known, 1));
+    for (size_t i = 0; i < recipient_state_count(m); i++) {
+        const struct recipient_state *state = recipient_state_at(m, i);
+        json_t *r = state->json;
         int64_t due_ms = x4_json_int(r, "time-ms");
 
-        if (rank > RANK_SENT || !json_object_get(r, "report-requested"))
+        if (state->result > MTS_RESULT_RELAYED || x4_json_text_is(r, "outcome", "redirected"))
+            continue;
+        if (!json_object_get(r, "report-requested"))
             continue;
         m->awaits_report = true;
         due_ms += conf_int(server, limit) * SECOND_MS;
-        if (rank < RANK_SENT || due_ms > now_ms)
+        if (state->result == MTS_RESULT_PENDING || due_ms > now_ms)
             continue;
         json_object_set_new(r, "overdue-ms", json_integer(due_ms));
         if (!m->overdue_ms || due_ms < m->overdue_ms) {
@@ -361,12 +402,11 @@ void tracked_message_add(struct tracked_message *m, const struct store_track *t)
     const bool needs_detail = meaning || track_is_arrival(t) || is_report_made(t);
     json_t *detail = needs_detail ? x4_json_parse(t->detail) : NULL;
 
-    m->has_doubtful_numbers |= makes_numbers_doubtful(t);
-    if (slice_has_prefix(t->action, "reported-"))
-        match_report(m, detail);
     if (track_is_arrival(t))
         add_arrival(m, t, detail);
-    if (meaning && slice_eq(t->action, SLICE_LIT("discarded")))
+    if (meaning && slice_has_prefix(t->action, "reported-"))
+        add_report(m, meaning, t, detail);
+    else if (meaning && slice_eq(t->action, SLICE_LIT("discarded")))
         add_discard(m, meaning, t, detail);
     else if (meaning)
         add_outcome(m, meaning, t, detail);
@@ -382,6 +422,7 @@ int tracked_message_begin(struct tracked_message *m, struct slice mts_id)
                           "recipients"),
         .by_address = json_object(),
     };
+    buf_init(&m->states, CONTROL_ARENA);
     m->recipients = json_object_get(m->json, "recipients");
     return m->json && m->by_address ? X4_OK : X4_ENOMEM;
 }
@@ -390,6 +431,7 @@ void tracked_message_end(struct tracked_message *m)
 {
     json_decref(m->json);
     json_decref(m->by_address);
-    recipient_index_clear(&m->index);
+    json_decref(m->reports);
+    buf_free(&m->states);
     *m = (struct tracked_message){.json = NULL};
 }

@@ -5,19 +5,19 @@
 #pragma once
 
 #include "management/common/common.h"
-#include "management/tracking/recipient_index.h"
+#include "mts/report_match.h"
 
 struct tracked_message {
     json_t *json;       /* NULL before tracked_message_begin() */
     json_t *recipients; /* the "recipients" member of json */
-    /* Maps each address to [recipient, rank of its outcome]. A message may have 32767 recipients,
-     * which are too many to search one by one. */
+    /* Maps each address to its index. A message may have 32767 recipients, which are too many to
+     * search one by one. */
     json_t *by_address;
-    struct recipient_index index;
-    /* A recipient number alone does not identify a recipient: lists and forwarding reuse numbers,
-     * and releases before 0.7 did not record the numbers of a relayed message. */
-    bool has_doubtful_numbers;
-    /* The following members are set by tracked_message_finish(). */
+    struct buf states; /* a struct recipient_state for each recipient */
+    json_t *reports;   /* the details of the reported results, which are weighed together */
+    bool was_submitted_here;
+    int64_t last_position; /* of the recipients whose records have no numbers */
+    /* The following members are set by tracked_message_find_overdue(). */
     bool awaits_report;
     int64_t overdue_ms; /* when a report became overdue; 0 if none is overdue */
     /* the connector that sent the copy whose report is overdue, or NULL */
@@ -28,10 +28,13 @@ struct tracked_message {
 int tracked_message_begin(struct tracked_message *m, struct slice mts_id);
 /* Call this for each of the message's tracking records, in order. */
 void tracked_message_add(struct tracked_message *m, const struct store_track *record);
-/* Call this after the last record, to find out whether a report is overdue. server is the
- * configuration object that has the time limits. */
-void tracked_message_finish(struct tracked_message *m, const struct conf_object *server,
-                            int64_t now_ms);
+/* Call this once after the last record, to apply the reports. Returns X4_OK or X4_ENOMEM. */
+int tracked_message_conclude(struct tracked_message *m);
+/* Call this on a concluded message. server is the configuration object with the time limits. */
+void tracked_message_find_overdue(struct tracked_message *m, const struct conf_object *server,
+                                  int64_t now_ms);
+/* Returns the TrackedRecipient with this address, or NULL. */
+const json_t *tracked_message_recipient(const struct tracked_message *m, const char *address);
 void tracked_message_end(struct tracked_message *m);
 
 /* Enumerates the actions that set an outcome, from index 0. Returns false after the last. */

@@ -304,8 +304,10 @@ static void offer_message(struct loading *l)
     if (t->is_listed_elsewhere || !json_object_get(t->message.json, "time-ms")) {
         /* It is listed at another arrival, or its records have just expired. */
         l->goes_on = search_skip(&t->search);
+    } else if (!search_check(&t->search, tracked_message_conclude(&t->message))) {
+        l->goes_on = false;
     } else {
-        tracked_message_finish(&t->message, t->server, t->search.now_ms);
+        tracked_message_find_overdue(&t->message, t->server, t->search.now_ms);
         l->goes_on = search_offer(&t->search);
     }
     tracked_message_end(&t->message);

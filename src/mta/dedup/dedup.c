@@ -11,6 +11,7 @@
 #include "mta/dedup/claim.h"
 #include "mta/dedup/resend.h"
 #include "mta/retain/track.h"
+#include "mts/report_match.h"
 
 #include "mta/dedup/dedup.h"
 #include "mts/amend.h"
@@ -325,8 +326,7 @@ static enum mta_result result_of(const struct mts_reported_recipient *r)
 
     if (type->which != MTS_REPORT_DELIVERY)
         return MTA_RESULT_FAILURE;
-    return type->delivery.type_of_user == MTS_USER_OTHER ? MTA_RESULT_HANDOVER
-                                                         : MTA_RESULT_DELIVERY;
+    return mts_is_handover(type) ? MTA_RESULT_HANDOVER : MTA_RESULT_DELIVERY;
 }
 
 /* After a delivery, a failure is about another copy. After a handover, it is a bounce from the

@@ -240,6 +240,11 @@ static bool can_return_content(const struct mta_work *w)
     return false;
 }
 
+static bool has_come_back(const struct mta_work *w)
+{
+    return *w->source != '\0' && mta_is_own_identifier(w->mta, &mta_work_envelope(w)->identifier);
+}
+
 /* Routes the report, and adds its items to those of its subject. */
 static void place(struct mta_work *subject, const struct mts_report_params *p,
                   enum mts_report_class which, struct mta_work *report)
@@ -256,7 +261,7 @@ static void place(struct mta_work *subject, const struct mts_report_params *p,
     mta_derive_put(subject, report, with_content);
     subject->root->counters->reports_made++;
     tell(subject, p, which, report);
-    mta_track_report_made(report, mta_report_subject(report));
+    mta_track_report_made(report, mta_report_subject(report), has_come_back(subject));
     if (!mta_decide_report(report))
         dead_letter_subject(subject);
     mta_derive_end(subject, report);

@@ -207,10 +207,30 @@ static json_t *list_member_flag(const struct mta_work *w)
     return json_false();
 }
 
+static json_t *describe_result(struct mta_work *w, const struct mts_reported_recipient *r)
+{
+    const struct mts_report_type *type = &r->last_trace.report_type;
+    const struct mts_non_delivery_report *n = &type->non_delivery;
+    const bool delivered = type->which == MTS_REPORT_DELIVERY;
+    const bool diagnosed = !delivered && n->diagnostic.present;
+
+    return json_pack(
+        "{s:s, s:s*, s:s*, s:s*, s:s, s:o*, s:I, s:o*}", "address",
+        mta_name_text(w->arena, &r->actual, r->unread), "intended",
+        r->originally_intended ? mta_name_text(w->arena, r->originally_intended, r->unread) : NULL,
+        "reason", delivered ? NULL : mts_reason_text(n->reason), "diagnostic",
+        diagnosed ? mts_diagnostic_text(n->diagnostic.value) : NULL, "report", w->mts_id, "detail",
+        r->supplementary.len ? peer_text(r->supplementary) : NULL, "recipient",
+        (json_int_t)r->number, "handover", mts_is_handover(type) ? json_true() : NULL);
+}
+
 /* Tracks each result in a report under the identifier of the message that it is about. */
 static void track_results(struct mta_work *w)
 {
     const struct mts_report_content *content = &w->apdu.report.content;
+    const struct or_name *list =
+        mts_report_first_list(&w->apdu.report.envelope.extensions, w->arena);
+    const char *list_text = list ? mta_name_text(w->arena, list, false) : NULL;
     json_t *is_member = list_member_flag(w);
     struct buf subject;
 
@@ -219,22 +239,13 @@ static void track_results(struct mta_work *w)
     for (size_t i = 0; i < content->recipients.count && buf_cstr(&subject); i++) {
         const struct mts_reported_recipient *r =
             BER_ITEM(content->recipients, struct mts_reported_recipient, i);
-        const struct mts_non_delivery_report *n = &r->last_trace.report_type.non_delivery;
         const bool delivered = r->last_trace.report_type.which == MTS_REPORT_DELIVERY;
-        const bool diagnosed = !delivered && n->diagnostic.present;
+        json_t *detail = describe_result(w, r);
 
+        json_object_set(detail, "list-member", is_member);
+        json_object_set_new(detail, "via-list", json_string(list_text));
         mta_track(w->mta, w->txn, buf_cstr(&subject),
-                  delivered ? "reported-delivered" : "reported-failed",
-                  json_pack("{s:s, s:s*, s:s*, s:s*, s:s, s:o*, s:I, s:O*}", "address",
-                            mta_name_text(w->arena, &r->actual, r->unread), "intended",
-                            r->originally_intended
-                                ? mta_name_text(w->arena, r->originally_intended, r->unread)
-                                : NULL,
-                            "reason", delivered ? NULL : mts_reason_text(n->reason), "diagnostic",
-                            diagnosed ? mts_diagnostic_text(n->diagnostic.value) : NULL, "report",
-                            w->mts_id, "detail",
-                            r->supplementary.len ? peer_text(r->supplementary) : NULL, "recipient",
-                            (json_int_t)r->number, "list-member", is_member));
+                  delivered ? "reported-delivered" : "reported-failed", detail);
     }
     buf_free(&subject);
 }
@@ -359,8 +370,10 @@ static void track_made(struct mta_work *w, bool delivered)
     json_decref(t.recipients);
 }
 
-void mta_track_report_made(struct mta_work *report, const char *subject_mts_id)
+void mta_track_report_made(struct mta_work *report, const char *subject_mts_id, bool has_come_back)
 {
+    if (has_come_back)
+        track_results(report);
     track_made(report, true);
     track_made(report, false);
     /* The history of the message must lead to its report (ICAO Doc 9880 IIB, 3.2.3.2). */

@@ -41,8 +41,10 @@ void mta_track_extend_excerpt(struct buf *kept, struct slice chunk);
 /* Copies out the excerpt of the content that is hidden in the detail of an arrival, and returns its
  * length, which may be 0. It must be shown only to those who may read contents. */
 size_t mta_track_excerpt(struct slice detail, uint8_t to[IPM_EXCERPT_MAX]);
-/* Records a new report under its own identifier, and names it in the history of its subject. */
-void mta_track_report_made(struct mta_work *report, const char *subject_mts_id);
+/* Records a new report under its own identifier, and names it in the history of its subject. If the
+ * subject was submitted here and another MTA has sent it back, the results are tracked like those
+ * of a received report, because they tell what became of a recipient at that MTA. */
+void mta_track_report_made(struct mta_work *report, const char *subject_mts_id, bool has_come_back);
 void mta_track_delivered(struct mta_work *work, uint32_t recipient, const char *mailbox);
 /* Records that a probe has found a mailbox or list that would take the message. */
 void mta_track_deliverable(struct mta_work *work, uint32_t recipient, const char *dn);

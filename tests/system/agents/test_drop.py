@@ -253,8 +253,9 @@ def test_all_that_arrives_becomes_files(mta, drop):
     assert got == [(ORDER, 1, 3, False), (b'', 2, 3, False), (b'inner', 3, 3, False), (b'', 1, 1, True),
                    (b'\xa0\x05junk', 1, 1, True), (many, 1, 1, True), (ipm(ia5(b'no IPM')), 1, 1, True)]
     assert 'unknown/in' in problems(mta)['folders']
-    stranger, report = drop.take('unknown')
-    assert stranger[0] == b'who?' and not report[1]['results'][0]['delivered']
+    [stranger] = drop.take('unknown')
+    assert stranger[0] == b'who?' and drop.names('unknown/bounces')
+    shutil.rmtree(drop.folders / 'unknown/bounces')
     drop.once()
     assert not problems(mta) and not mta.entries('ann')
 

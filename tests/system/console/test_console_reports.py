@@ -131,15 +131,20 @@ def test_a_respelled_report_changes_only_the_status_of_its_recipient(partner):
 def test_wrong_numbers_list_members_and_old_records(partner):
     sent = partner.send('S=One', 'S=Team', 'S=Three')
     assert partner.report(sent, 'S=One', 1, domain=partner.address('S=x')) == ['relayed'] * 3
-    for number in 1, 2:
-        assert partner.report(sent, f'S=Member{number}', number, via_list='S=Team') == ['relayed'] * 3
     assert partner.report(sent, 'S=THREE', 1) == ['relayed', 'relayed', 'failed']
-    # On a 1984 link, an unrelated address cannot be told from that of a list member.
-    assert partner.report(sent, 'S=Alias', 1)[0] == ('relayed' if partner.is_1984 else 'failed')
+    # On a 1984 link, the first member cannot be told from the target of an alias.
+    team = 'failed' if partner.is_1984 else 'expanded'
+    assert partner.report(sent, 'S=Member1', 2, via_list='S=Team') == ['relayed', team, 'failed']
+    assert partner.report(sent, 'S=Member2', 2, via_list='S=Team') == ['relayed', 'expanded', 'failed']
+    assert partner.report(sent, 'S=Alias', 1) == ['failed', 'expanded', 'failed']
+    if not partner.is_1984:
+        other = partner.send('S=One', 'S=Team')
+        assert partner.report(other, 'S=Renumbered', 1, via_list='S=Team') == ['relayed', 'expanded']
 
     partner.mta.stop()
     assert sql(partner.mta, """UPDATE track SET detail = json_remove(CAST(detail AS TEXT), '$.recipient',
-                               '$.list-member') WHERE action LIKE 'reported-%' RETURNING 1""")
+                               '$.list-member', '$.via-list')
+                               WHERE action LIKE 'reported-%' RETURNING 1""")
     partner.mta.start()
     assert partner.application.statuses(sent) == ['relayed', 'relayed', 'failed']
 

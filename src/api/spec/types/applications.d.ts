@@ -142,6 +142,13 @@ declare namespace Api {
     diagnostic?: string;
     /** After a failure: an explanation for people. */
     cause?: Cause;
+    /** After a failure: set if the evidence shows that nobody has this recipient's copy. */
+    'resend-safe'?: true;
+    /**
+     * With `delivered`: a gateway has passed the message to a system that confirms nothing, so the
+     * status can still change to `failed`.
+     */
+    handover?: true;
   }
 
   /**

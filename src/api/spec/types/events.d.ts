@@ -105,6 +105,10 @@ declare namespace Api {
     numbers?: Integer[];
     /** Whether a report is about a member of a distribution list. Absent if this is not known. */
     'list-member'?: boolean;
+    /** In a report on a member: the address of the first list that was expanded. */
+    'via-list'?: string;
+    /** In a delivery report: a gateway has passed the message to a system that confirms nothing. */
+    handover?: true;
     address?: string;
     /** The recipient number of `address` in the envelope. */
     recipient?: Integer;
@@ -190,6 +194,11 @@ declare namespace Api {
     /** MTS identifier of the report that another MTA sent. */
     report?: string;
     'report-requested'?: true;
+    /** The report that decided the outcome names this other address, such as an alias's target. */
+    'reported-for'?: string;
+    /** As in RecipientStatus. */
+    handover?: true;
+    'resend-safe'?: true;
     /**
      * The filter names this recipient. Omitted if the message has only one recipient, or the filter
      * tests outcomes or has a word without a field name.

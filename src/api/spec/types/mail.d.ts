@@ -70,6 +70,8 @@ declare namespace Api {
     delivered: boolean;
     /** When the message was delivered. */
     'delivery-ms'?: Instant | null;
+    /** The delivery was to a system that confirms nothing, so a non-delivery report may follow. */
+    handover?: true;
     /** The X.411 non-delivery reason code. */
     reason?: Integer;
     /** The name of the reason code. */

@@ -207,6 +207,24 @@ int64_t file_changed_ms(const struct stat *about)
     return (int64_t)about->st_ctim.tv_sec * SECOND_MS + about->st_ctim.tv_nsec / 1000000;
 }
 
+struct path file_identity(struct context *context, struct path path)
+{
+    const int folder = open_parent(context, path);
+    struct statx about;
+    int failed;
+
+    if (folder < 0)
+        return (struct path){""};
+    failed = statx(folder, base_name(&path), AT_SYMLINK_NOFOLLOW, STATX_INO | STATX_BTIME, &about);
+    close(folder);
+    if (failed)
+        return (struct path){""};
+    if (!(about.stx_mask & STATX_BTIME))
+        return path_of("%llu", (unsigned long long)about.stx_ino);
+    return path_of("%llu %lld.%09u", (unsigned long long)about.stx_ino,
+                   (long long)about.stx_btime.tv_sec, about.stx_btime.tv_nsec);
+}
+
 static size_t hash_block(void *state, struct slice in, bool more, struct buf *out)
 {
     uint64_t *hash = state;

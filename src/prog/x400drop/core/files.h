@@ -23,6 +23,7 @@
 #define ACCEPTED  WORK "/accepted"  /* a marker file; see outgoing/outgoing.c */
 
 /* These folders of a partner are created when they are first needed. */
+#define BOUNCES            "bounces"
 #define WARNINGS           "warnings"
 #define PREVIOUSLY_FETCHED "previously-fetched"
 #define SENT               "sent"
@@ -37,6 +38,10 @@ int file_stat(struct context *context, struct path path, struct stat *out);
 bool file_exists(struct context *context, struct path path);
 /* Returns a text that changes when the file is written to, but not when it is moved. */
 struct path file_version(const struct stat *about);
+/* Returns a text that stays the same when the file is moved, but differs for a copy. It includes
+ * the creation time, because a copy can get the inode number of a deleted file. The text is empty
+ * after an error. */
+struct path file_identity(struct context *context, struct path path);
 /* Returns when the file was last written to or moved. */
 int64_t file_changed_ms(const struct stat *about);
 int file_hash(const struct ipm_source *file, uint64_t *hash);

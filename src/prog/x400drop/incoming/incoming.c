@@ -177,6 +177,11 @@ static void log_arrival(struct drop *d, const json_t *manifest, const char *name
     const char *partner = x4_json_text(manifest, "partner");
     const char *mts_id = x4_json_text(manifest, "mts-id");
 
+    if (x4_json_flag(manifest, "bounce")) {
+        LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_BOUNCE_SAVED, EV_STR("partner", partner),
+                  EV_STR("file", name), EV_STR("mts-id", mts_id));
+        return;
+    }
     if (x4_json_flag(manifest, PREVIOUSLY_FETCHED)) {
         LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_PREVIOUSLY_FETCHED,
                   EV_STR("partner", partner), EV_STR("file", name), EV_STR("mts-id", mts_id));
@@ -197,7 +202,9 @@ static int publish_file(struct drop *d, const char *key, const json_t *manifest,
     struct path to;
     int error = X4_OK;
 
-    if (x4_json_flag(manifest, PREVIOUSLY_FETCHED))
+    if (x4_json_flag(manifest, "bounce"))
+        review_folder = BOUNCES;
+    else if (x4_json_flag(manifest, PREVIOUSLY_FETCHED))
         review_folder = PREVIOUSLY_FETCHED;
     else if (may_be_restored(d, key, manifest))
         review_folder = "restored-in";

@@ -7,6 +7,7 @@
 #include "ipm/show/extract.h"
 #include "mts/content_type.h"
 #include "prog/x400drop/core/interchanges.h"
+#include "prog/x400drop/incoming/bounces.h"
 #include "prog/x400drop/incoming/in_names.h"
 #include "prog/x400drop/incoming/sender.h"
 #include "prog/x400drop/records/history.h"
@@ -31,7 +32,10 @@ struct pieces {
     size_t count;
     struct mts_marking marking; /* all security labels in the content */
     struct partner *partner;
-    const char *advice; /* how to accept a message from an unknown sender, or NULL */
+    const char *advice;            /* how to accept a message from an unknown sender, or NULL */
+    struct partner *returned_from; /* set if the message encloses a file that we have sent */
+    bool is_bounce;
+    struct slice bounce_text;
 };
 
 struct path arrival_key_at(int64_t delivered_ms, long long number)
@@ -108,19 +112,23 @@ static bool open_forwarded(const struct ipm_opened_part *part, struct arena *are
 
 /* Forwarded messages are split into their body parts too, because an application could not read
  * them otherwise. */
-static int add_body(struct pieces *all, const struct ipm_opened *message, unsigned depth,
-                    struct arena *arena)
+static int add_body(struct drop *d, struct pieces *all, const struct ipm_opened *message,
+                    unsigned depth)
 {
+    struct arena *arena = &d->context->scratch;
     int error = X4_OK;
 
     for (size_t i = 0; !error && i < message->part_count; i++) {
         const struct ipm_opened_part *part = &message->parts[i];
         struct ipm_opened inner;
 
-        if (depth < FORWARDED_MAX && open_forwarded(part, arena, &inner))
-            error = add_body(all, &inner, depth + 1, arena);
-        else
+        if (depth >= FORWARDED_MAX || !open_forwarded(part, arena, &inner)) {
             error = add_part(all, part, arena);
+            continue;
+        }
+        if (!all->returned_from)
+            all->returned_from = bounce_enclosure_partner(d, &inner);
+        error = add_body(d, all, &inner, depth + 1);
     }
     return error;
 }
@@ -159,7 +167,7 @@ bool unpack_is_system_error(const struct drop *d, int error)
 
 static int find_pieces(struct drop *d, const struct arrival *a, struct pieces *all)
 {
-    int error = add_body(all, &a->opened, 0, &d->context->scratch);
+    int error = add_body(d, all, &a->opened, 0);
     struct piece whole = {a->content, "content.bin", "content"};
     const bool starts_with_text =
         !error && all->count && a->opened.parts->about.kind == IPM_PART_TEXT;
@@ -188,6 +196,23 @@ static int find_pieces(struct drop *d, const struct arrival *a, struct pieces *a
     whole.is_placeholder = true;
     all->items[0] = whole;
     all->count = 1;
+    return X4_OK;
+}
+
+/* The returned content may be the only copy of the file. */
+static int describe_bounce(struct drop *d, const struct arrival *a, struct pieces *all)
+{
+    static const char problem[] = "the non-delivery report does not match any sent file";
+
+    all->bounce_text = bounce_report_text(d, a);
+    if (!slice_present(all->bounce_text))
+        return drop_fail(d, X4_ENOMEM, "out of memory");
+    all->is_bounce = true;
+    all->items[all->count++] = (struct piece){ipm_source_of(&all->bounce_text), "bounce.txt",
+                                              "report", .problem = problem, .is_placeholder = true};
+    if (a->content.len)
+        all->items[all->count++] = (struct piece){a->content, "content.bin", "content",
+                                                  .problem = problem, .is_placeholder = true};
     return X4_OK;
 }
 
@@ -288,6 +313,25 @@ static int choose_partner(struct drop *d, const struct arrival *a, struct pieces
     return error;
 }
 
+/* A partner may quote our file in an answer, so only other senders' messages count as bounces. */
+static int split_message(struct drop *d, const struct arrival *a, struct pieces *all)
+{
+    int error = find_pieces(d, a, all);
+
+    if (!error)
+        error = choose_partner(d, a, all);
+    if (error || !all->returned_from || all->partner->address_count)
+        return error;
+    all->is_bounce = true;
+    all->partner = all->returned_from;
+    all->advice = NULL;
+    for (struct piece *piece = all->items; piece < all->items + all->count; piece++) {
+        piece->is_placeholder = true;
+        piece->problem = "the message returns a file that was sent to this partner";
+    }
+    return X4_OK;
+}
+
 /* Writes the i-th file and its description to UNPACKING, and adds the file to the manifest.
  * Saving the manifest flushes the folder for all files. */
 static int write_piece(struct drop *d, const struct arrival *a, const struct pieces *all, size_t i,
@@ -314,7 +358,7 @@ static int write_piece(struct drop *d, const struct arrival *a, const struct pie
     if (!error)
         error = file_save_json_as(d->context, path_of(UNPACKING "/%s.json", name.text), about,
                                   SAVE_DATA);
-    if (!error && !d->station)
+    if (!error && !d->station && !all->is_bounce)
         error = write_received_record(d, a, about);
     if (!error && json_array_append_new(json_object_get(manifest, "files"), json_string(name.text)))
         error = drop_fail(d, X4_ENOMEM, "out of memory");
@@ -333,16 +377,15 @@ int unpack(struct drop *d, const struct arrival *arrival)
 
     if (error)
         return drop_fail(d, error, "the security labels cannot be read");
-    error = find_pieces(d, arrival, &all);
-    if (!error)
-        error = choose_partner(d, arrival, &all);
+    all.partner = bounce_report_partner(d, arrival);
+    error = all.partner ? describe_bounce(d, arrival, &all) : split_message(d, arrival, &all);
     if (error)
         return error;
-    manifest = json_pack("{s:s, s:s, s:s*, s:O*, s:b, s:[], s:{}}", "partner", all.partner->name,
-                         "fingerprint", arrival->fingerprint.text, "mts-id",
-                         x4_json_text(arrival->entry, "mts-id"), "submitted-ms",
-                         json_object_get(origin, "arrival-ms"), PREVIOUSLY_FETCHED,
-                         arrival->was_fetched_before, "files", "truncated");
+    manifest = json_pack(
+        "{s:s, s:s, s:s*, s:O*, s:b, s:b, s:[], s:{}}", "partner", all.partner->name, "fingerprint",
+        arrival->fingerprint.text, "mts-id", x4_json_text(arrival->entry, "mts-id"), "submitted-ms",
+        json_object_get(origin, "arrival-ms"), PREVIOUSLY_FETCHED, arrival->was_fetched_before,
+        "bounce", all.is_bounce, "files", "truncated");
     for (size_t i = 0; !error && i < all.count; i++)
         error = write_piece(d, arrival, &all, i, manifest);
     if (!error)

@@ -122,6 +122,7 @@ static int check_if_without_partner(struct drop *d, int folder, const char *name
         return X4_OK;
     check_folder(d, FAULT_NO_PARTNER, name, "in");
     check_folder(d, FAULT_NO_PARTNER, name, "failed-distress");
+    check_folder(d, FAULT_NO_PARTNER, name, BOUNCES);
     for (const char *const *review = review_folders; *review; review++)
         check_folder(d, FAULT_NO_PARTNER, name, *review);
     return X4_OK;
@@ -182,6 +183,7 @@ void outgoing_inspect(struct drop *d, struct partner *partner)
         check_folder(d, FAULT_FAILED_FILES, partner->name, "failed");
     else
         check_folder(d, FAULT_UNKNOWN_SENDER, partner->name, "in");
+    check_folder(d, FAULT_BOUNCES_SAVED, partner->name, BOUNCES);
     for (const char *const *review = review_folders; *review; review++)
         check_folder(d, FAULT_REVIEW_FILES, partner->name, *review);
     check_old_files(d, partner);

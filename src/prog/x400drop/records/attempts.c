@@ -32,9 +32,17 @@ int attempts_load(struct drop *d, const char *address, const json_t *digest, jso
     return *attempts ? X4_OK : drop_fail(d, X4_ENOMEM, "out of memory");
 }
 
+/* A record without results was refused, or comes from release 0.7 or earlier. */
+static bool has_certainly_failed(const json_t *submission)
+{
+    if (json_object_get(json_object_get(submission, "own"), "results"))
+        return x4_json_flag(submission, "resend-safe");
+    return submission_state(submission) != SUBMISSION_UNCERTAIN;
+}
+
 static json_t *attempt_of(const json_t *submission)
 {
-    const bool is_uncertain = submission_state(submission) == SUBMISSION_UNCERTAIN;
+    const json_t *own = json_object_get(submission, "own");
     const char *id = member(submission, "id");
     const char *time = member(json_object_get(submission, "times"), "taken");
     const struct path file =
@@ -42,9 +50,10 @@ static json_t *attempt_of(const json_t *submission)
 
     if (!submission_has_failed(submission))
         return json_pack("{s:s, s:s}", "id", id, "time", time);
-    return json_pack("{s:s, s:s, s:s, s:o*, s:s}", "id", id, "time", time, "result",
-                     is_uncertain ? "uncertain" : "failed", "file", json_string(file.text),
-                     "version", member(json_object_get(submission, "own"), "failed-version"));
+    return json_pack("{s:s, s:s, s:s, s:o*, s:s, s:s*}", "id", id, "time", time, "result",
+                     has_certainly_failed(submission) ? "failed" : "uncertain", "file",
+                     json_string(file.text), "version", member(own, "failed-version"), "identity",
+                     x4_json_text(own, "failed-identity"));
 }
 
 /* Returns the index of the submission's attempt, or the size of the list. A single unknown

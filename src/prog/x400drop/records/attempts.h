@@ -5,8 +5,10 @@
  * latest last. An attempt has these members:
  *
  *     id, time       of the submission; there is no id if the submission is unknown
- *     result         "failed" or "uncertain"; absent if the file was delivered, or still may be
- *     file, version  with a result: the file's path in "failed", and its file_version()
+ *     result         "failed" if nobody has the file, "uncertain" after any other failure; absent
+ * if the file was delivered, or still may be file, version  with a result: the file's path in
+ * "failed", and its file_version() identity       its file_identity(); absent if release 0.7 or
+ * earlier has returned the file
  *
  * An empty file stands for one unknown submission. Release 0.6 wrote only such files, and a power
  * failure can leave one. */

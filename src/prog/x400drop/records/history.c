@@ -88,6 +88,11 @@ void history_keep_status(struct drop *d, json_t *submission)
         write_status_copy(d, submission, SAVE_CACHED);
 }
 
+int history_forget_status(struct drop *d, const json_t *submission)
+{
+    return file_remove(d->context, status_copy_path(submission));
+}
+
 /* A file is also still in TAKEN if no delivery report was requested. */
 bool history_finish(struct drop *d, json_t *submission)
 {

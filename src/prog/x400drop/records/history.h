@@ -23,6 +23,8 @@ struct path history_sent_path(const json_t *submission);
 bool history_keep_file(struct drop *d, const json_t *submission);
 /* Writes the copy of the status file, if the submission has a file in SENT. */
 void history_keep_status(struct drop *d, json_t *submission);
+/* Removes that copy, for a file that leaves SENT because it has bounced. */
+int history_forget_status(struct drop *d, const json_t *submission);
 /* Call this before the record expires. Afterwards, SENT no longer depends on it for repairs.
  * Returns false if the record is still needed. */
 bool history_finish(struct drop *d, json_t *submission);

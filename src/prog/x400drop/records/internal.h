@@ -10,6 +10,15 @@ static inline const char *member(const json_t *object, const char *name)
     return x4_json_text_or(object, name, "");
 }
 
+/* Sets a member to true, or removes it. */
+static inline void set_flag(json_t *object, const char *name, bool value)
+{
+    if (value)
+        json_object_set_new(object, name, json_true());
+    else
+        json_object_del(object, name);
+}
+
 /* Writes the public part of the record to this path. */
 int submission_write_status(struct drop *d, json_t *submission, struct path path, enum save how);
 /* The path of the file that maps an MTS identifier to the id of its submission. */
@@ -19,6 +28,14 @@ struct path submission_old_index_path(const char *mts_id);
 /* Like submission_advance(), with the time at which the state was reached. */
 void submission_advance_at(json_t *submission, enum submission_state state, const char *reason,
                            int64_t ms);
+/* Sets the state of a record or an addressee's row, even if it is an earlier one. */
+void submission_set_state(json_t *submission, enum submission_state state, const char *reason);
+/* Adds the results of a report, which may be NULL, to the evidence in the record. Then derives the
+ * state of each recipient from all the evidence. */
+int submission_weigh_report(struct drop *d, json_t *submission, const json_t *report);
+/* Adds a row for an address that is no addressee of the ATS message, such as a list member's.
+ * Returns NULL if there are too many. */
+json_t *submission_add_addressee(json_t *submission, const char *address);
 /* Whether the file's size has changed after it was sent. */
 bool submission_file_has_changed(struct drop *d, const json_t *submission);
 /* Copies the status file to the partner's "warnings", which raises an alert. */

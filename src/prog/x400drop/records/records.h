@@ -7,6 +7,9 @@
  *     version    the file's version when it was taken (file_version())
  *     failed-version
  *                its version when it was moved to "failed"
+ *     failed-identity
+ *                its file_identity() at that time
+ *     results    what the reports have said so far (outcome.c)
  *     report, receipt, priority
  *                the partner's settings at that time, so that a retry is the same request
  *     doubt-ms   the time from which the server may have received the file without confirming it
@@ -27,15 +30,15 @@
 #include "ipm/open/open.h"
 #include "prog/x400drop/core/folders.h"
 
-/* Reports and receipts may arrive in any order, so a state only ever changes to a later one in this
- * list. */
+/* submission_advance() changes a state only to a later one in this list. The states after "sent"
+ * are derived from all reports and notifications together, because these arrive in any order. */
 enum submission_state {
     SUBMISSION_WAITING,
     SUBMISSION_REFUSED,
     SUBMISSION_UNCERTAIN,
     SUBMISSION_SENT,
     SUBMISSION_DELIVERED,
-    SUBMISSION_NOT_DELIVERED, /* A gateway may report this after "delivered". */
+    SUBMISSION_NOT_DELIVERED,
     SUBMISSION_NOT_READ,
     SUBMISSION_READ,
     /* Delivery to a list member failed. A receipt from another member must not hide the failure. */

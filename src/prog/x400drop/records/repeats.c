@@ -39,24 +39,35 @@ static struct path note_path(const struct stat *about)
     return path_of(REPEATS "/%s", note_name(about).text);
 }
 
-/* Moving a file back is somebody's decision, whereas another copy may be an accident. */
-static bool is_moved_back(struct drop *d, const json_t *attempt, const struct stat *about)
+/* A file in "out" that is being checked. */
+struct candidate {
+    struct path path;
+    struct stat about;
+};
+
+/* Moving a file back is somebody's decision, whereas another copy may be an accident. A copy can
+ * have the same modification time, and a hard link even the same identity. */
+static bool is_moved_back(struct drop *d, const json_t *attempt, const struct candidate *file)
 {
+    const char *identity = member(attempt, "identity");
     struct stat in_failed;
 
-    if (!x4_json_text_is(attempt, "version", file_version(about).text))
+    if (!x4_json_text_is(attempt, "version", file_version(&file->about).text))
+        return false;
+    if (*identity && strcmp(identity, file_identity(d->context, file->path).text) != 0)
         return false;
     return file_stat(d->context, path_of("%s", member(attempt, "file")), &in_failed) != X4_OK ||
            !x4_json_text_is(attempt, "version", file_version(&in_failed).text);
 }
 
 /* Returns the latest attempt that makes this file a repetition, or NULL. */
-static const json_t *find_original(struct drop *d, const json_t *attempts, const struct stat *about)
+static const json_t *find_original(struct drop *d, const json_t *attempts,
+                                   const struct candidate *file)
 {
     for (size_t i = json_array_size(attempts); i-- > 0;) {
         const json_t *attempt = json_array_get(attempts, i);
 
-        if (is_moved_back(d, attempt, about))
+        if (is_moved_back(d, attempt, file))
             return NULL;
         if (!x4_json_text_is(attempt, "result", "failed"))
             return attempt;
@@ -87,7 +98,7 @@ struct repeats {
 };
 
 static int find_repeats(struct drop *d, const char *address, const struct file_scan *scan,
-                        const struct stat *about, struct repeats *found)
+                        const struct candidate *file, struct repeats *found)
 {
     JSON_FOR_AT(i, digest, scan->digests) {
         const char *reference = member(json_array_get(scan->interchanges, i), "reference");
@@ -99,7 +110,7 @@ static int find_repeats(struct drop *d, const char *address, const struct file_s
             return error;
         if (attempts)
             found->known++;
-        original = find_original(d, attempts, about);
+        original = find_original(d, attempts, file);
         if (original && found->repeated++ == 0)
             found->first = path_of("interchange %s was already submitted at %s",
                                    safe_name(reference).text, member(original, "time"));
@@ -124,10 +135,9 @@ static struct path describe_repeats(const struct repeats *found, const struct fi
 int repeats_check(struct drop *d, const struct partner *partner, const char *name,
                   const struct file_scan *scan)
 {
-    const struct path file = path_of("%s/out/%s", partner->name, name);
+    struct candidate file = {path_of("%s/out/%s", partner->name, name)};
     struct repeats found = {.known = 0};
     struct path text;
-    struct stat about;
     json_t *note;
     int error;
 
@@ -135,21 +145,20 @@ int repeats_check(struct drop *d, const struct partner *partner, const char *nam
         return X4_OK;
     if (scan->count == 0 || out_name_parse(d, name).is_deliberate)
         return X4_OK;
-    error = file_stat(d->context, file, &about);
+    error = file_stat(d->context, file.path, &file.about);
     if (!error)
-        error =
-            find_repeats(d, conf_item(&partner->settings, "addresses", 0), scan, &about, &found);
+        error = find_repeats(d, conf_item(&partner->settings, "addresses", 0), scan, &file, &found);
     if (error)
         return error;
     if (found.known && !found.repeated) /* The originals have failed, so any note is outdated. */
         return X4_OK;
-    file_load_json(d->context, note_path(&about), &note);
+    file_load_json(d->context, note_path(&file.about), &note);
     text = found.repeated ? describe_repeats(&found, scan) : path_of("%s", member(note, "text"));
     if (strcmp(text.text, member(note, "text")) != 0) {
-        x4_json_replace(
-            &note, json_pack("{s:o*, s:s}", "file", json_string(file.text), "text", text.text));
+        x4_json_replace(&note, json_pack("{s:o*, s:s}", "file", json_string(file.path.text), "text",
+                                         text.text));
         /* The file is held even if this fails. */
-        file_save_json(d->context, note_path(&about), note);
+        file_save_json(d->context, note_path(&file.about), note);
     }
     json_decref(note);
     if (!*text.text)

@@ -8,37 +8,23 @@
 #include "prog/x400drop/mailbox/mailbox.h"
 #include "ua/reading.h"
 
-enum { RECORDED_RECIPIENTS_MAX = 1000 };
-
-/* Returns the row that a report or notification is about, or NULL. The recipients were numbered in
- * the order of their rows. A row that addressee_at() has added is named by its own address. */
-static json_t *match_addressee(const json_t *all, const char *address, int64_t number,
-                               struct arena *arena)
+/* Returns the row of the ATS addressee who has sent a notification, or NULL. */
+static json_t *match_addressee(const json_t *all, const char *address, struct arena *arena)
 {
-    struct mts_numbered_address *sent = arena_array(arena, json_object_size(all), sizeof(*sent));
-    const char **names = arena_array(arena, json_object_size(all), sizeof(*names));
-    size_t count = 0, match;
+    const struct mts_numbered_address sender = mts_numbered_address_parse(address, 0, arena);
 
-    if (!sent || !names)
-        return NULL;
     JSON_FOR_MEMBER(name, row, all) {
-        const char *own = x4_json_text(row, "address");
+        const struct mts_numbered_address addressee =
+            mts_numbered_address_parse(x4_json_text(row, "address"), 0, arena);
 
-        if (!own)
-            continue;
-        sent[count] =
-            mts_numbered_address_parse(own, strcmp(name, own) == 0 ? 0 : (int64_t)count + 1, arena);
-        names[count++] = name;
+        if (mts_match_recipient(&addressee, 1, sender).evidence == MTS_DIRECT_EVIDENCE)
+            return row;
     }
-    match = mts_match_recipient(sent, count, mts_numbered_address_parse(address, number, arena),
-                                MTS_MAYBE_MEMBER);
-    return match < count ? json_object_get(all, names[match]) : NULL;
+    return NULL;
 }
 
-/* Returns the row of an ATS message's addressee. An address without a row, such as that of a list
- * member, gets a new one. A row has the same members as a record, so for an ordinary message this
- * returns the record itself. `number` is the recipient number, or 0 if it is unknown. */
-static json_t *addressee_at(json_t *submission, const char *address, int64_t number)
+/* A row has the same members as a record, so for an ordinary message this returns the record. */
+static json_t *notifying_addressee(json_t *submission, const char *address)
 {
     json_t *all = json_object_get(submission, "addressees");
     json_t *row;
@@ -49,13 +35,9 @@ static json_t *addressee_at(json_t *submission, const char *address, int64_t num
     if (submission_state(submission) < SUBMISSION_SENT)
         submission_advance(submission, SUBMISSION_SENT, NULL);
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    row = match_addressee(all, address, number, &arena);
+    row = match_addressee(all, address, &arena);
     arena_free(&arena);
-    if (row)
-        return row;
-    if (json_object_size(all) < RECORDED_RECIPIENTS_MAX)
-        json_object_set_new(all, address, json_pack("{s:s}", "address", address));
-    return json_object_get(all, address);
+    return row ? row : submission_add_addressee(submission, address);
 }
 
 /* Looks for the MTS identifier first, because not every MTA returns the content identifier. But if
@@ -74,46 +56,6 @@ static int find_reported(struct drop *d, const json_t *report, json_t **out)
             d, x4_json_text_or(link, "id", member(report, "content-identifier")), out);
     json_decref(link);
     return error;
-}
-
-/* Sets submission[key][address of the recipient] to value, and takes ownership of value. */
-static void record_recipient(json_t *submission, const char *key, const json_t *result,
-                             json_t *value)
-{
-    json_object_update_missing_new(submission, json_pack("{s:{}}", key));
-    if (json_object_size(json_object_get(submission, key)) < RECORDED_RECIPIENTS_MAX)
-        json_object_set(json_object_get(submission, key), member(result, "address"), value);
-    json_decref(value);
-}
-
-static bool is_about_members(const json_t *report)
-{
-    return json_array_size(json_object_get(report, "expansion-history")) > 0;
-}
-
-static void apply_report_result(json_t *submission, const json_t *report, const json_t *result)
-{
-    const int64_t delivery_ms = x4_json_int(result, "delivery-ms");
-    const int64_t ms = delivery_ms ? delivery_ms : x4_json_int(report, "delivered-ms");
-    const char *reason =
-        x4_json_text_or(json_object_get(result, "cause"), "text", member(result, "reason-text"));
-
-    if (x4_json_flag(result, "delivered")) {
-        record_recipient(submission, "delivered-to", result, time_json(ms));
-        submission_advance_at(submission, SUBMISSION_DELIVERED, NULL, ms);
-        return;
-    }
-    record_recipient(submission, "not-delivered-to", result, json_string(reason));
-    if (is_about_members(report)) {
-        submission_advance_at(submission, SUBMISSION_MEMBER_FAILED,
-                              "delivery failed for at least one member of the distribution list",
-                              ms);
-        return;
-    }
-    submission_advance_at(submission, SUBMISSION_NOT_DELIVERED, reason, ms);
-    json_object_set(submission, "reason-code", json_object_get(result, "reason"));
-    json_object_set(submission, "diagnostic-code", json_object_get(result, "diagnostic"));
-    json_object_set(submission, "supplementary", json_object_get(result, "supplementary"));
 }
 
 void submission_expect_report(struct drop *d, const json_t *submission)
@@ -149,7 +91,6 @@ bool submissions_await_recent_report(struct drop *d, int64_t limit_ms, int64_t *
 
 int submission_apply_report(struct drop *d, const json_t *entry, bool *is_ours)
 {
-    const json_t *results = json_object_get(entry, "results");
     bool has_failure = false;
     json_t *submission;
     int error = find_reported(d, entry, &submission);
@@ -159,16 +100,11 @@ int submission_apply_report(struct drop *d, const json_t *entry, bool *is_ours)
         return error;
     if (!*member(submission, "mts-id"))
         json_object_set(submission, "mts-id", json_object_get(entry, "subject-mts-id"));
-    for (size_t i = 0; i < json_array_size(results); i++) {
-        const json_t *result = json_array_get(results, i);
-        const char *address = x4_json_text_or(result, "intended", member(result, "address"));
-        const int64_t number = is_about_members(entry) ? 0 : x4_json_int(result, "number");
-
-        apply_report_result(addressee_at(submission, address, number), entry, result);
-        if (!x4_json_flag(result, "delivered"))
-            has_failure = true;
-    }
-    error = submission_settle(d, submission);
+    JSON_FOR(result, json_object_get(entry, "results"))
+        has_failure |= !x4_json_flag(result, "delivered");
+    error = submission_weigh_report(d, submission, entry);
+    if (!error)
+        error = submission_settle(d, submission);
     if (!error && has_failure && !*member(submission, "failed-file"))
         error = submission_write_warning(d, submission);
     json_decref(submission);
@@ -206,13 +142,15 @@ int submission_apply_notification(struct drop *d, const json_t *entry,
         return X4_OK;
     }
     json_object_set_new(submission, "edi", ua_edi_json(content->edi));
-    addressee = addressee_at(submission, member(entry, "originator"), 0);
+    addressee = notifying_addressee(submission, member(entry, "originator"));
     if (ipn->choice.which == IPM_NOTIFY_RECEIPT)
         submission_advance_at(addressee, SUBMISSION_READ, NULL, ms);
     else
         submission_advance_at(addressee, SUBMISSION_NOT_READ, non_receipt_reason(content), ms);
     json_object_set(submission, "notified-by", json_object_get(entry, "originator"));
-    error = submission_settle(d, submission);
+    error = submission_weigh_report(d, submission, NULL);
+    if (!error)
+        error = submission_settle(d, submission);
     if (!error && ipn->choice.which != IPM_NOTIFY_RECEIPT && !ipn->choice.non_receipt.reason)
         error = submission_write_warning(d, submission);
     json_decref(submission);

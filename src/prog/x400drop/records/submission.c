@@ -28,7 +28,7 @@ static const struct {
     [SUBMISSION_NOT_DELIVERED] = {"not-delivered", RETURNED},
     [SUBMISSION_NOT_READ] = {"not-read", RETIRED},
     [SUBMISSION_READ] = {"read", RETIRED},
-    [SUBMISSION_MEMBER_FAILED] = {"member-failed", KEPT},
+    [SUBMISSION_MEMBER_FAILED] = {"member-failed", RETIRED},
 };
 
 const char *interchange_word(enum edi_verdict verdict)
@@ -154,17 +154,23 @@ bool submission_has_failed(const json_t *submission)
     return states[submission_state(submission)].file == RETURNED;
 }
 
+void submission_set_state(json_t *submission, enum submission_state state, const char *reason)
+{
+    json_t *text = ua_text(slice_str(reason)); /* reason may be the text that it replaces. */
+
+    json_object_set_new(submission, "state", json_string(states[state].name));
+    json_object_del(submission, "reason");
+    json_object_set_new(submission, "reason", text);
+}
+
 void submission_advance_at(json_t *submission, enum submission_state state, const char *reason,
                            int64_t ms)
 {
     if (state != SUBMISSION_WAITING)
         json_object_set_new(json_object_get(submission, "times"), states[state].name,
                             time_json(ms));
-    if (state < submission_state(submission))
-        return;
-    json_object_set_new(submission, "state", json_string(states[state].name));
-    json_object_del(submission, "reason");
-    json_object_set_new(submission, "reason", ua_text(slice_str(reason)));
+    if (state >= submission_state(submission))
+        submission_set_state(submission, state, reason);
 }
 
 void submission_advance(json_t *submission, enum submission_state state, const char *reason)
@@ -186,6 +192,8 @@ static void summarize_addressees(json_t *submission)
     size_t failed = 0;
     bool has_failed_member = false;
     bool has_partly_failed;
+    bool has_handover = false;
+    bool is_resend_safe = true;
 
     json_object_foreach(all, aftn_address, row)
     {
@@ -198,12 +206,15 @@ static void summarize_addressees(json_t *submission)
         if (submission_state(row) == SUBMISSION_MEMBER_FAILED)
             has_failed_member = true;
         reason = x4_json_text_or(row, "reason", reason);
+        has_handover |= x4_json_flag(row, "handover");
+        is_resend_safe &= x4_json_flag(row, "resend-safe");
     }
     has_partly_failed = failed > 0 && failed < json_object_size(all);
     if (has_failed_member || has_partly_failed)
         state = SUBMISSION_MEMBER_FAILED;
-    json_object_set_new(submission, "state", json_string(states[state].name));
-    json_object_set_new(submission, "reason", json_string(reason));
+    submission_set_state(submission, state, reason);
+    set_flag(submission, "handover", has_handover);
+    set_flag(submission, "resend-safe", is_resend_safe && state == SUBMISSION_NOT_DELIVERED);
     json_object_update_missing_new(
         json_object_get(submission, "times"),
         json_pack("{s:o}", states[state].name, time_json(clock_wall_ms())));
@@ -217,46 +228,61 @@ int submission_save(struct context *context, const json_t *submission)
 }
 
 /* Moves the file to "failed". It keeps its name if possible, so that the user can simply move it
- * back to "out". */
+ * back to "out". It is in SENT if a handover was reported before the failure. */
 static int return_file(struct drop *d, json_t *submission)
 {
+    const bool is_in_sent = file_exists(d->context, history_sent_path(submission));
+    const struct path from =
+        is_in_sent ? history_sent_path(submission) : submission_path(submission, TAKEN);
+    json_t *own = json_object_get(submission, "own");
     struct path name = path_of("%s", member(submission, "file"));
     struct stat about;
-    int error = file_stat(d->context, submission_path(submission, TAKEN), &about);
+    int error = file_stat(d->context, from, &about);
 
     if (error)
         return error == X4_ENOTFOUND ? X4_OK : error;
-    json_object_set_new(json_object_get(submission, "own"), "failed-version",
-                        json_string(file_version(&about).text));
+    json_object_set_new(own, "failed-version", json_string(file_version(&about).text));
+    json_object_set_new(own, "failed-identity", json_string(file_identity(d->context, from).text));
     if (file_stat(d->context, failed_path(submission, name.text), &about) != X4_ENOTFOUND)
         name = path_of("%s-%s", member(submission, "id"), safe_name(name.text).text);
     json_object_set_new(submission, "failed-file", json_string(name.text));
     error = submission_save(d->context, submission);
-    if (error)
-        return error;
-    return file_move(d->context, submission_path(submission, TAKEN),
-                     failed_path(submission, name.text));
+    if (!error && is_in_sent)
+        error = history_forget_status(d, submission);
+    return error ? error : file_move(d->context, from, failed_path(submission, name.text));
 }
 
-/* If the file was returned as uncertain and has now been delivered after all, it is also removed
- * from "failed", so that nobody sends it again. */
-static int retire_file(struct drop *d, json_t *submission)
+/* A later report can show that a returned file has arrived after all. The file is then removed from
+ * "failed", so that nobody sends it again. A file that was modified stays there. */
+static int take_back_file(struct drop *d, json_t *submission)
 {
-    const struct path taken = submission_path(submission, TAKEN);
     const struct path failed = failed_path(submission, member(submission, "failed-file"));
     struct stat about;
     int error = X4_OK;
 
-    if (json_object_get(json_object_get(submission, "times"), states[SUBMISSION_UNCERTAIN].name) &&
-        file_stat(d->context, failed, &about) == X4_OK && S_ISREG(about.st_mode) &&
+    if (!*member(submission, "failed-file") || *member(submission, "problem"))
+        return X4_OK;
+    if (file_stat(d->context, failed, &about) == X4_OK && S_ISREG(about.st_mode) &&
         x4_json_text_is(json_object_get(submission, "own"), "version", file_version(&about).text))
-        error = file_move(d->context, failed, taken);
+        error = file_move(d->context, failed, submission_path(submission, TAKEN));
     if (error)
         return error;
-    if (!conf_int(&d->settings, "keep-sent"))
-        return file_remove(d->context, taken);
-    history_keep_file(d, submission);
-    return X4_OK;
+    json_object_del(submission, "failed-file");
+    return submission_save(d->context, submission);
+}
+
+/* Without "keep-sent", the file is deleted unless it may still be needed: a handover can bounce,
+ * and a list member that has failed still lacks the file. */
+static int retire_file(struct drop *d, json_t *submission)
+{
+    if (conf_int(&d->settings, "keep-sent")) {
+        history_keep_file(d, submission);
+        return X4_OK;
+    }
+    if (x4_json_flag(submission, "handover") ||
+        submission_state(submission) == SUBMISSION_MEMBER_FAILED)
+        return X4_OK;
+    return file_remove(d->context, submission_path(submission, TAKEN));
 }
 
 /* A writer on another host may have paused for longer than settle-unseen, and continued after the
@@ -273,16 +299,20 @@ bool submission_file_has_changed(struct drop *d, const json_t *submission)
 
 static int place_file(struct drop *d, json_t *submission)
 {
-    const enum file_disposition place = states[submission_state(submission)].file;
+    const enum submission_state state = submission_state(submission);
+    int error;
 
     if (submission_file_has_changed(d, submission)) {
         json_object_set_new(submission, "problem",
                             json_string("the file was modified after it was sent"));
         return return_file(d, submission);
     }
-    if (place == KEPT)
-        return X4_OK;
-    return place == RETIRED ? retire_file(d, submission) : return_file(d, submission);
+    if (states[state].file == RETURNED)
+        return return_file(d, submission);
+    error = take_back_file(d, submission);
+    if (error || states[state].file == KEPT)
+        return error;
+    return retire_file(d, submission);
 }
 
 /* Release 0.6 knows only the old path, and needs it for the reports that arrive after a downgrade.

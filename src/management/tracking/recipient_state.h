@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What tracked_message.c and reported_outcomes.c share. The first collects what this MTA did with
+ * each recipient, and the second adds what the reports say. */
+#pragma once
+
+#include "management/tracking/tracked_message.h"
+#include "mts/recipient_outcome.h"
+
+struct recipient_state {
+    json_t *json; /* a TrackedRecipient, which belongs to the message's array */
+    int rank;     /* of the record that has set the outcome in json */
+    int64_t number;
+    enum mts_recipient_role role;
+    enum mts_result result;
+};
+
+static inline size_t recipient_state_count(const struct tracked_message *m)
+{
+    return m->states.len / sizeof(struct recipient_state);
+}
+
+/* The pointer is valid until a recipient is added. */
+static inline struct recipient_state *recipient_state_at(const struct tracked_message *m, size_t i)
+{
+    return (struct recipient_state *)(void *)m->states.p + i;
+}
+
+/* Returns MTS_NO_RECIPIENT if the message has no recipient with this text, which may be NULL. */
+size_t recipient_index_of(const struct tracked_message *m, const char *address);
+/* Returns the recipient with this text, which gets the role if it is new. Returns NULL if the
+ * address is NULL, or if memory has run out. */
+struct recipient_state *recipient_find_or_add(struct tracked_message *m, const char *address,
+                                              enum mts_recipient_role role);
+/* Shows the outcome that a record with this action and detail stands for. */
+void recipient_show_outcome(json_t *recipient, const char *action, const json_t *detail,
+                            int64_t time_ms);

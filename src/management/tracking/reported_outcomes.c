@@ -1,0 +1,167 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Passes the evidence of a tracked message to mts_compute_outcomes(), and shows the result. */
+#include "management/tracking/recipient_state.h"
+
+#include "base/error.h"
+#include "base/json.h"
+#include "oraddr/readable.h"
+#include "ua/failure_cause.h"
+
+static struct mts_reported_result read_report(const json_t *detail)
+{
+    struct mts_reported_result report = {
+        .result = MTS_RESULT_DELIVERED,
+        .address = x4_json_text(detail, "address"),
+        .intended = x4_json_text(detail, "intended"),
+        .number = x4_json_int(detail, "recipient"),
+        .is_about_member = x4_json_flag(detail, "list-member"),
+        .list = x4_json_text(detail, "via-list"),
+    };
+
+    if (!x4_json_flag(detail, "delivered"))
+        report.result = mts_result_of_failure(x4_json_text(detail, "reason"),
+                                              x4_json_text(detail, "diagnostic"));
+    else if (x4_json_flag(detail, "handover"))
+        report.result = MTS_RESULT_HANDED_OVER;
+    return report;
+}
+
+static int collect_evidence(const struct tracked_message *m, struct arena *arena,
+                            struct mts_message_evidence *e)
+{
+    *e = (struct mts_message_evidence){.recipient_count = recipient_state_count(m),
+                                       .report_count = json_array_size(m->reports),
+                                       .has_all_recipients = m->was_submitted_here};
+    e->recipients =
+        arena_array(arena, e->recipient_count + e->report_count, sizeof(*e->recipients));
+    e->reports = arena_array(arena, e->report_count, sizeof(*e->reports));
+    if (!e->recipients || !e->reports)
+        return X4_ENOMEM;
+    for (size_t i = 0; i < e->recipient_count; i++) {
+        const struct recipient_state *state = recipient_state_at(m, i);
+        const bool is_redirected = x4_json_text_is(state->json, "outcome", "redirected");
+
+        e->recipients[i] = (struct mts_recipient_outcome){
+            .address = x4_json_text(state->json, "address"),
+            .number = state->number,
+            .role = state->role,
+            .redirected_to =
+                recipient_index_of(m, is_redirected ? x4_json_text(state->json, "detail") : NULL),
+            .result = state->result,
+        };
+    }
+    JSON_FOR_AT(i, detail, m->reports)
+        e->reports[i] = read_report(detail);
+    return X4_OK;
+}
+
+/* The usual advice would blame the recipient's own address. */
+static json_t *indirect_cause(const json_t *detail)
+{
+    json_t *usual =
+        ua_failure_cause(x4_json_text(detail, "reason"), x4_json_text(detail, "diagnostic"),
+                         x4_json_text(detail, "detail"));
+    struct buf text;
+
+    buf_init(&text, CONTROL_ARENA);
+    buf_printf(&text, "%s (reported for ", x4_json_text_or(usual, "text", ""));
+    or_text_person(slice_str(x4_json_text(detail, "address")), &text);
+    buf_u8(&text, ')');
+    json_decref(usual);
+    return json_pack("{s:o, s:s}", "text", x4_json_take_text(&text), "advice",
+                     "The recipient is an alias or a list. Other members of a list may have the "
+                     "message, so ask the recipient before you resend it.");
+}
+
+static bool reports_redirection(const struct mts_reported_result *report)
+{
+    return report->intended && strcmp(report->intended, report->address) != 0;
+}
+
+/* True if the recipient is shown with the result that was reported for another address. */
+static bool is_shown_as_alias(const struct mts_recipient_outcome *r)
+{
+    return r->is_indirect && r->result != MTS_RESULT_EXPANDED && !reports_redirection(r->report);
+}
+
+static void show_report(json_t *recipient, const struct mts_message_evidence *e,
+                        const struct mts_recipient_outcome *r, const json_t *detail)
+{
+    const int64_t time_ms = x4_json_int(detail, "time-ms");
+    const bool has_failed = mts_result_is_failure(r->result);
+
+    if (!has_failed) { /* This MTA may have given up a transfer that had in fact succeeded. */
+        json_object_del(recipient, "reason");
+        json_object_del(recipient, "diagnostic");
+        json_object_del(recipient, "cause");
+        json_object_del(recipient, "why");
+    }
+    if (r->result == MTS_RESULT_EXPANDED) {
+        recipient_show_outcome(recipient, "expanded", NULL, time_ms);
+        return;
+    }
+    if (r->is_indirect && !is_shown_as_alias(r)) {
+        json_t *step = json_pack("{s:s}", "to", e->recipients[r->report->named].address);
+
+        recipient_show_outcome(recipient, "redirected", step, time_ms);
+        json_decref(step);
+        return;
+    }
+    recipient_show_outcome(recipient, has_failed ? "reported-failed" : "reported-delivered", detail,
+                           time_ms);
+    if (r->result == MTS_RESULT_HANDED_OVER)
+        json_object_set_new(recipient, "handover", json_true());
+    if (r->is_indirect)
+        json_object_set(recipient, "reported-for", json_object_get(detail, "address"));
+    if (r->is_indirect && has_failed)
+        json_object_set_new(recipient, "cause", indirect_cause(detail));
+}
+
+/* The target of an alias gets no entry of its own, which would count one recipient twice. */
+static int show_outcomes(struct tracked_message *m, const struct mts_message_evidence *e,
+                         struct arena *arena)
+{
+    const size_t known_count = recipient_state_count(m);
+    bool *is_alias_target = arena_array(arena, e->recipient_count, sizeof(*is_alias_target));
+
+    if (!is_alias_target)
+        return X4_ENOMEM;
+    for (size_t i = 0; i < e->recipient_count; i++) {
+        const struct mts_recipient_outcome *r = &e->recipients[i];
+        struct recipient_state *state;
+
+        if (i >= known_count && is_alias_target[i])
+            continue;
+        state = i < known_count ? recipient_state_at(m, i)
+                                : recipient_find_or_add(m, r->address, r->role);
+        if (!state)
+            return X4_ENOMEM;
+        state->result = r->result;
+        if (r->report)
+            show_report(state->json, e, r,
+                        json_array_get(m->reports, (size_t)(r->report - e->reports)));
+        if (is_shown_as_alias(r))
+            is_alias_target[r->report->named] = true;
+        if (r->is_resend_safe)
+            json_object_set_new(state->json, "resend-safe", json_true());
+    }
+    return X4_OK;
+}
+
+int tracked_message_conclude(struct tracked_message *m)
+{
+    struct mts_message_evidence evidence;
+    struct arena arena;
+    int error;
+
+    if (m->states.error)
+        return X4_ENOMEM;
+    arena_init(&arena, CONTROL_ARENA);
+    error = collect_evidence(m, &arena, &evidence);
+    if (!error)
+        error = mts_compute_outcomes(&evidence, &arena);
+    if (!error)
+        error = show_outcomes(m, &evidence, &arena);
+    arena_free(&arena);
+    return error;
+}

@@ -1,0 +1,370 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Assigns each report to its recipients, and then weighs the evidence (recipient_outcome.h). */
+#include "mts/recipient_outcome.h"
+
+#include "base/compare.h"
+#include "base/error.h"
+#include "base/limits.h"
+#include "mts/report.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum { REDIRECTIONS_FOLLOWED = 32 }; /* The records of a forwarding loop form a circle. */
+
+/* An entry of a sorted index. The index by number leaves the texts empty, and the indexes by
+ * address leave the number 0. */
+struct entry {
+    int64_t number;
+    const char *key; /* the same for all equivalent spellings of an address */
+    const char *text;
+    size_t index;
+};
+
+struct index {
+    struct entry *entries;
+    size_t count;
+};
+
+/* What the reports for other addresses say about one recipient. */
+struct indirect_evidence {
+    const struct mts_reported_result *report; /* NULL if there is none */
+    bool is_list, has_failure, has_success;
+};
+
+struct solver {
+    struct mts_message_evidence *message;
+    struct arena *arena, scratch;
+    struct index by_number, by_address; /* by_address is built only when it is needed. */
+    size_t only_recipient;              /* MTS_NO_RECIPIENT unless the originator specified one */
+    struct indirect_evidence *indirect; /* for each recipient */
+    int error;
+};
+
+enum mts_result mts_result_of_failure(const char *reason, const char *diagnostic)
+{
+    if (reason && strcmp(reason, mts_reason_text(MTS_TRANSFER_FAILURE)) == 0)
+        return MTS_RESULT_ABANDONED;
+    if (diagnostic && strcmp(diagnostic, mts_diagnostic_text(MTS_MAXIMUM_TIME_EXPIRED)) == 0)
+        return MTS_RESULT_ABANDONED;
+    return MTS_RESULT_FAILED;
+}
+
+/* ---- indexes --------------------------------------------------------------------------------- */
+
+static int compare_entries(const void *first, const void *second)
+{
+    const struct entry *a = first, *b = second;
+    int order = COMPARE(a->number, b->number);
+
+    if (!order)
+        order = strcmp(a->key, b->key);
+    if (!order)
+        order = strcmp(a->text, b->text);
+    return order ? order : COMPARE(a->index, b->index);
+}
+
+static struct index new_index(struct solver *s, size_t capacity)
+{
+    const struct index index = {arena_array(s->arena, capacity, sizeof(struct entry))};
+
+    if (!index.entries)
+        s->error = X4_ENOMEM;
+    return index;
+}
+
+static void sort_index(struct index *index)
+{
+    if (index->count > 1)
+        qsort(index->entries, index->count, sizeof(*index->entries), compare_entries);
+}
+
+/* Returns the first entry with the wanted number and key whose text is not less than the wanted
+ * text, or NULL. */
+static const struct entry *find_entry(const struct index *index, struct entry wanted)
+{
+    size_t low = 0, high = index->count;
+    const struct entry *found;
+
+    while (low < high) {
+        const size_t middle = low + (high - low) / 2;
+
+        if (compare_entries(&index->entries[middle], &wanted) < 0)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    if (low == index->count)
+        return NULL;
+    found = &index->entries[low];
+    return found->number == wanted.number && strcmp(found->key, wanted.key) == 0 ? found : NULL;
+}
+
+/* An address that cannot be read is equivalent only to the same text. */
+static const char *key_of(struct solver *s, const char *text)
+{
+    struct or_address address;
+    const char *kept;
+    struct buf key;
+
+    arena_reset(&s->scratch);
+    if (or_address_parse(slice_str(text), &s->scratch, &address, NULL))
+        return text;
+    buf_init(&key, LIMIT_ORADDR_TEXT);
+    buf_fail(&key, or_address_key(&address, &key));
+    kept = arena_keep_str(s->arena, &key);
+    return kept ? kept : text;
+}
+
+static void index_numbers(struct solver *s)
+{
+    const struct mts_message_evidence *m = s->message;
+    size_t specified_count = 0;
+
+    s->by_number = new_index(s, m->recipient_count);
+    for (size_t i = 0; !s->error && i < m->recipient_count; i++) {
+        const struct mts_recipient_outcome *r = &m->recipients[i];
+
+        if (r->role != MTS_ROLE_SPECIFIED)
+            continue;
+        s->only_recipient = i;
+        specified_count++;
+        if (r->number > 0)
+            s->by_number.entries[s->by_number.count++] = (struct entry){r->number, "", "", i};
+    }
+    sort_index(&s->by_number);
+    if (specified_count != 1 || !m->has_all_recipients)
+        s->only_recipient = MTS_NO_RECIPIENT;
+}
+
+static void index_addresses(struct solver *s)
+{
+    const struct mts_message_evidence *m = s->message;
+
+    s->by_address = new_index(s, m->recipient_count);
+    for (size_t i = 0; !s->error && i < m->recipient_count; i++) {
+        const char *text = m->recipients[i].address;
+
+        s->by_address.entries[s->by_address.count++] = (struct entry){0, key_of(s, text), text, i};
+    }
+    sort_index(&s->by_address);
+}
+
+/* ---- finding a report's recipients ----------------------------------------------------------- */
+
+/* Returns the recipient that has taken this one's place, after any redirections by this MTA. */
+static size_t successor_of(const struct solver *s, size_t recipient)
+{
+    for (int i = 0; i < REDIRECTIONS_FOLLOWED && recipient != MTS_NO_RECIPIENT; i++) {
+        const size_t next = s->message->recipients[recipient].redirected_to;
+
+        if (next == MTS_NO_RECIPIENT)
+            break;
+        recipient = next;
+    }
+    return recipient;
+}
+
+/* The members of a list may arrive at a relay with one number, which then identifies nobody. */
+static size_t find_by_number(const struct solver *s, int64_t number)
+{
+    const struct entry *found = find_entry(&s->by_number, (struct entry){number, "", ""});
+
+    if (!found || find_entry(&s->by_number, (struct entry){number, "", "", found->index + 1}))
+        return MTS_NO_RECIPIENT;
+    return found->index;
+}
+
+/* The same text is preferred, because a message may have several spellings of one address. */
+static size_t find_by_address(struct solver *s, const char *text)
+{
+    const char *key = key_of(s, text);
+    const struct entry *found;
+
+    if (!s->by_address.entries)
+        index_addresses(s);
+    found = find_entry(&s->by_address, (struct entry){0, key, text});
+    if (!found || strcmp(found->text, text) != 0)
+        found = find_entry(&s->by_address, (struct entry){0, key, ""});
+    return found ? found->index : MTS_NO_RECIPIENT;
+}
+
+static bool is_direct_match(struct solver *s, size_t numbered, const char *text)
+{
+    struct mts_numbered_address sent, reported;
+
+    if (numbered == MTS_NO_RECIPIENT)
+        return false;
+    if (strcmp(s->message->recipients[numbered].address, text) == 0)
+        return true;
+    arena_reset(&s->scratch);
+    sent = mts_numbered_address_parse(s->message->recipients[numbered].address, 1, &s->scratch);
+    reported = mts_numbered_address_parse(text, 1, &s->scratch);
+    return mts_match_recipient(&sent, 1, reported).evidence == MTS_DIRECT_EVIDENCE;
+}
+
+/* Returns the recipient that this address names. `numbered` has the report's number. */
+static size_t find_named(struct solver *s, const char *text, size_t numbered)
+{
+    if (!text)
+        return MTS_NO_RECIPIENT;
+    if (is_direct_match(s, numbered, text))
+        return numbered;
+    return find_by_address(s, text);
+}
+
+static bool is_redirected(struct solver *s, const struct mts_reported_result *report)
+{
+    if (!report->intended || strcmp(report->intended, report->address) == 0)
+        return false;
+    return strcmp(key_of(s, report->intended), key_of(s, report->address)) != 0;
+}
+
+/* Returns the recipient for whom a report with an unexpected address has come. A recipient that has
+ * not left this MTA is ruled out, because the reporting MTA may have renumbered another one. */
+static size_t find_by_elimination(const struct solver *s, size_t numbered)
+{
+    const size_t successor = successor_of(s, numbered);
+
+    if (s->only_recipient != MTS_NO_RECIPIENT)
+        return s->only_recipient;
+    if (successor == MTS_NO_RECIPIENT)
+        return MTS_NO_RECIPIENT;
+    return s->message->recipients[successor].result == MTS_RESULT_RELAYED ? numbered
+                                                                          : MTS_NO_RECIPIENT;
+}
+
+static void assign_report(struct solver *s, struct mts_reported_result *report)
+{
+    const struct mts_recipient_outcome *recipients = s->message->recipients;
+    const size_t numbered = find_by_number(s, report->is_about_member ? 0 : report->number);
+    const size_t successor = successor_of(s, numbered);
+    const size_t intended =
+        is_redirected(s, report) ? find_named(s, report->intended, numbered) : MTS_NO_RECIPIENT;
+    /* After a redirection, the address is somebody else's even if it resembles the intended one. */
+    const size_t named =
+        find_named(s, report->address, successor == intended ? MTS_NO_RECIPIENT : successor);
+    bool shows_list = report->is_about_member;
+    size_t on_behalf = intended;
+
+    /* The member of a list can be redirected too, but the originator did not specify a member. */
+    if (intended != MTS_NO_RECIPIENT)
+        shows_list &=
+            s->message->has_all_recipients && recipients[intended].role == MTS_ROLE_SPECIFIED;
+    else
+        on_behalf = find_named(s, report->list, MTS_NO_RECIPIENT);
+    if (on_behalf == MTS_NO_RECIPIENT &&
+        (named == MTS_NO_RECIPIENT || recipients[named].role == MTS_ROLE_FOREIGN))
+        on_behalf = find_by_elimination(s, numbered);
+
+    report->named = successor_of(s, named);
+    report->on_behalf = successor_of(s, on_behalf);
+    if (report->on_behalf == report->named)
+        report->on_behalf = MTS_NO_RECIPIENT;
+    if (report->on_behalf != MTS_NO_RECIPIENT && shows_list)
+        s->indirect[report->on_behalf].is_list = true;
+}
+
+/* Appends one recipient for each reported address that matches no recipient. */
+static void add_foreign_recipients(struct solver *s)
+{
+    struct mts_message_evidence *m = s->message;
+    struct index unknown = new_index(s, m->report_count);
+
+    for (size_t i = 0; !s->error && i < m->report_count; i++) {
+        const char *text = m->reports[i].address;
+
+        if (m->reports[i].named == MTS_NO_RECIPIENT)
+            unknown.entries[unknown.count++] = (struct entry){0, key_of(s, text), text, i};
+    }
+    sort_index(&unknown);
+    for (size_t i = 0; i < unknown.count; i++) {
+        const struct entry *entry = &unknown.entries[i];
+
+        if (i == 0 || strcmp(entry->key, unknown.entries[i - 1].key) != 0)
+            m->recipients[m->recipient_count++] = (struct mts_recipient_outcome){
+                entry->text, .role = MTS_ROLE_FOREIGN, .redirected_to = MTS_NO_RECIPIENT};
+        m->reports[entry->index].named = m->recipient_count - 1;
+    }
+}
+
+/* ---- weighing the evidence ------------------------------------------------------------------- */
+
+static void add_direct_evidence(struct solver *s, const struct mts_reported_result *report)
+{
+    struct mts_recipient_outcome *named = &s->message->recipients[report->named];
+
+    if (report->result <= named->result)
+        return;
+    named->result = report->result;
+    named->report = report;
+}
+
+/* Another address counts with its own outcome, so a handover that has bounced is a failure. */
+static void add_indirect_evidence(struct solver *s, const struct mts_reported_result *report)
+{
+    const struct mts_recipient_outcome *named = &s->message->recipients[report->named];
+    struct indirect_evidence *evidence;
+
+    if (report->on_behalf == MTS_NO_RECIPIENT)
+        return;
+    evidence = &s->indirect[report->on_behalf];
+    if (evidence->report && evidence->report->named != report->named)
+        evidence->is_list = true;
+    if (!evidence->report || report->result > evidence->report->result)
+        evidence->report = report;
+    if (mts_result_is_failure(named->result))
+        evidence->has_failure = true;
+    else
+        evidence->has_success = true;
+}
+
+static bool does_indirect_result_apply(enum mts_result direct, enum mts_result indirect)
+{
+    if (direct == MTS_RESULT_ABANDONED) /* The unconfirmed transfer has succeeded after all. */
+        return indirect >= MTS_RESULT_EXPANDED;
+    return direct < MTS_RESULT_HANDED_OVER;
+}
+
+static void conclude(struct mts_recipient_outcome *r, const struct indirect_evidence *evidence)
+{
+    if (evidence->report) {
+        const enum mts_result indirect =
+            evidence->is_list ? MTS_RESULT_EXPANDED : evidence->report->result;
+
+        if (does_indirect_result_apply(r->result, indirect)) {
+            r->result = indirect;
+            r->report = evidence->report;
+            r->is_indirect = true;
+        }
+    }
+    r->has_failed_member = evidence->has_failure && !mts_result_is_failure(r->result);
+    r->is_resend_safe = r->result == MTS_RESULT_FAILED && !r->is_indirect && !evidence->is_list &&
+                        !evidence->has_success;
+}
+
+int mts_compute_outcomes(struct mts_message_evidence *message, struct arena *arena)
+{
+    struct solver s = {.message = message, .arena = arena};
+
+    s.indirect =
+        arena_array(arena, message->recipient_count + message->report_count, sizeof(*s.indirect));
+    if (!s.indirect)
+        return X4_ENOMEM;
+    arena_init(&s.scratch, LIMIT_ENVELOPE_ARENA);
+    index_numbers(&s);
+    for (size_t i = 0; !s.error && i < message->report_count; i++)
+        assign_report(&s, &message->reports[i]);
+    add_foreign_recipients(&s);
+    arena_free(&s.scratch);
+    if (s.error || arena->full)
+        return X4_ENOMEM;
+
+    for (size_t i = 0; i < message->report_count; i++)
+        add_direct_evidence(&s, &message->reports[i]);
+    for (size_t i = 0; i < message->report_count; i++)
+        add_indirect_evidence(&s, &message->reports[i]);
+    for (size_t i = 0; i < message->recipient_count; i++)
+        conclude(&message->recipients[i], &s.indirect[i]);
+    return X4_OK;
+}

@@ -1,0 +1,308 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Keeps the results of all reports in the record of a submission, and derives its state from them
+ * with mts_compute_outcomes().
+ *
+ * The member own.results is an array. Each element is a ReportResult of the API, reduced to what is
+ * needed here, plus "member" and "list" from the report's envelope. Only an ATS message has several
+ * recipients. Each of them has a row in "addressees", with the same members as a record. */
+#include "prog/x400drop/records/internal.h"
+
+#include "base/limits.h"
+#include "mts/recipient_outcome.h"
+
+enum { RECORDED_RECIPIENTS_MAX = 1000 };
+
+/* The members of a result, and their names in the record when that result decides a failure. */
+static const struct {
+    const char *in_result, *in_record;
+} failure_details[] = {{"reason", "reason-code"},
+                       {"diagnostic", "diagnostic-code"},
+                       {"supplementary", "supplementary"}};
+enum { FAILURE_DETAILS = sizeof(failure_details) / sizeof(*failure_details) };
+
+struct weighing {
+    json_t *submission, *results;
+    json_t **rows; /* for each recipient; NULL for one that only a report names */
+    struct mts_message_evidence evidence;
+};
+
+json_t *submission_add_addressee(json_t *submission, const char *address)
+{
+    json_t *all = json_object_get(submission, "addressees");
+
+    if (!json_object_get(all, address) && json_object_size(all) < RECORDED_RECIPIENTS_MAX)
+        json_object_set_new(all, address, json_pack("{s:s}", "address", address));
+    return json_object_get(all, address);
+}
+
+/* ---- the stored results ---------------------------------------------------------------------- */
+
+static json_t *stored_result(const json_t *report, const json_t *result)
+{
+    static const char *const copied[] = {
+        "address", "intended",    "number",     "delivered",       "handover",
+        "reason",  "reason-text", "diagnostic", "diagnostic-text", "supplementary"};
+    const json_t *first_list = json_array_get(json_object_get(report, "expansion-history"), 0);
+    const int64_t delivery_ms = x4_json_int(result, "delivery-ms");
+    json_t *stored =
+        json_pack("{s:I, s:b, s:s*, s:s*}", "ms",
+                  (json_int_t)(delivery_ms ? delivery_ms : x4_json_int(report, "delivered-ms")),
+                  "member", first_list || x4_json_text(report, "reporting-list"), "list",
+                  x4_json_text(first_list, "address"), "text",
+                  x4_json_text_or(json_object_get(result, "cause"), "text",
+                                  x4_json_text(result, "reason-text")));
+
+    for (size_t i = 0; i < sizeof(copied) / sizeof(*copied); i++)
+        json_object_set(stored, copied[i], json_object_get(result, copied[i]));
+    return stored;
+}
+
+/* A report is applied again after a crash. Deliveries and failures have separate limits, so that
+ * the deliveries to a large list cannot hide a failure. */
+static bool is_worth_keeping(const json_t *results, const json_t *result)
+{
+    size_t similar_count = 0;
+
+    JSON_FOR(known, results) {
+        if (json_equal(known, result))
+            return false;
+        if (x4_json_flag(known, "delivered") == x4_json_flag(result, "delivered"))
+            similar_count++;
+    }
+    return similar_count < RECORDED_RECIPIENTS_MAX;
+}
+
+static int store_results(json_t *results, const json_t *report)
+{
+    JSON_FOR(result, json_object_get(report, "results")) {
+        json_t *stored = stored_result(report, result);
+        const bool has_failed =
+            !stored || (is_worth_keeping(results, stored) && json_array_append(results, stored));
+
+        json_decref(stored);
+        if (has_failed)
+            return X4_ENOMEM;
+    }
+    return X4_OK;
+}
+
+/* Releases up to 0.7 recorded only the reported addresses of each row. */
+static void store_old_results(json_t *results, const json_t *row, int64_t number)
+{
+    const bool is_list = submission_state(row) == SUBMISSION_MEMBER_FAILED;
+
+    JSON_FOR_MEMBER(address, time, json_object_get(row, "delivered-to"))
+        json_array_append_new(results, json_pack("{s:s, s:I, s:b}", "address", address, "number",
+                                                 (json_int_t)number, "delivered", true));
+    JSON_FOR_MEMBER(address, text, json_object_get(row, "not-delivered-to")) {
+        json_t *result = json_pack("{s:s, s:I, s:b, s:O}", "address", address, "number",
+                                   (json_int_t)number, "member", is_list, "text", text);
+
+        for (size_t i = 0; i < FAILURE_DETAILS; i++)
+            json_object_set(result, failure_details[i].in_result,
+                            json_object_get(row, failure_details[i].in_record));
+        json_array_append_new(results, result);
+    }
+}
+
+/* ---- the evidence ---------------------------------------------------------------------------- */
+
+static bool has_notified(const json_t *row)
+{
+    const enum submission_state state = submission_state(row);
+
+    return state == SUBMISSION_READ || state == SUBMISSION_NOT_READ;
+}
+
+static void add_recipient(struct weighing *w, json_t *row, const char *address, bool is_specified)
+{
+    const size_t i = w->evidence.recipient_count++;
+
+    w->rows[i] = row;
+    w->evidence.recipients[i] = (struct mts_recipient_outcome){
+        .address = address,
+        .number = is_specified ? (int64_t)i + 1 : 0,
+        .role = is_specified ? MTS_ROLE_SPECIFIED : MTS_ROLE_FOREIGN,
+        .redirected_to = MTS_NO_RECIPIENT,
+        .result = has_notified(row) ? MTS_RESULT_DELIVERED : MTS_RESULT_RELAYED,
+    };
+}
+
+/* The recipients were numbered in the order of their rows. A row without an address was never sent,
+ * and a row that was added later is named by its own address. */
+static void add_recipients(struct weighing *w)
+{
+    const json_t *addressees = json_object_get(w->submission, "addressees");
+
+    if (!addressees)
+        add_recipient(w, w->submission, member(w->submission, "to"), true);
+    JSON_FOR_MEMBER(name, row, addressees) {
+        const char *address = x4_json_text(row, "address");
+
+        if (address)
+            add_recipient(w, row, address, strcmp(name, address) != 0);
+    }
+}
+
+static struct mts_reported_result read_result(const json_t *result)
+{
+    struct mts_reported_result report = {
+        .result = MTS_RESULT_DELIVERED,
+        .address = member(result, "address"),
+        .intended = x4_json_text(result, "intended"),
+        .number = x4_json_int(result, "number"),
+        .is_about_member = x4_json_flag(result, "member"),
+        .list = x4_json_text(result, "list"),
+    };
+
+    if (!x4_json_flag(result, "delivered"))
+        report.result = mts_result_of_failure(x4_json_text(result, "reason-text"),
+                                              x4_json_text(result, "diagnostic-text"));
+    else if (x4_json_flag(result, "handover"))
+        report.result = MTS_RESULT_HANDED_OVER;
+    return report;
+}
+
+static int collect_evidence(struct weighing *w, struct arena *arena)
+{
+    struct mts_message_evidence *e = &w->evidence;
+    const size_t row_count = 1 + json_object_size(json_object_get(w->submission, "addressees"));
+
+    *e = (struct mts_message_evidence){.report_count = json_array_size(w->results),
+                                       .has_all_recipients = true};
+    e->reports = arena_array(arena, e->report_count, sizeof(*e->reports));
+    e->recipients = arena_array(arena, row_count + e->report_count, sizeof(*e->recipients));
+    w->rows = arena_array(arena, row_count + e->report_count, sizeof(*w->rows));
+    if (!e->reports || !e->recipients || !w->rows)
+        return X4_ENOMEM;
+    add_recipients(w);
+    JSON_FOR_AT(i, result, w->results)
+        e->reports[i] = read_result(result);
+    return X4_OK;
+}
+
+static json_t *old_results(json_t *submission)
+{
+    json_t *results = json_array();
+    int64_t number = 0;
+
+    store_old_results(results, submission, 1);
+    JSON_FOR_MEMBER(name, row, json_object_get(submission, "addressees")) {
+        if (x4_json_text(row, "address"))
+            store_old_results(results, row, ++number);
+    }
+    return results;
+}
+
+/* ---- the state ------------------------------------------------------------------------------- */
+
+static void note_time(json_t *row, enum submission_state state, int64_t ms)
+{
+    if (ms)
+        json_object_update_missing_new(
+            json_object_get(row, "times"),
+            json_pack("{s:o}", submission_state_name(state), time_json(ms)));
+}
+
+/* Lists the reported address in the row that it belongs to. */
+static void show_result(struct weighing *w, const struct mts_reported_result *report,
+                        const json_t *result)
+{
+    const bool is_delivered = x4_json_flag(result, "delivered");
+    const char *key = is_delivered ? "delivered-to" : "not-delivered-to";
+    const int64_t ms = x4_json_int(result, "ms");
+    json_t *row = w->rows[report->named];
+
+    if (!row && report->on_behalf != MTS_NO_RECIPIENT)
+        row = w->rows[report->on_behalf];
+    if (!row)
+        row = w->rows[report->named] = submission_add_addressee(w->submission, report->address);
+    if (!ms) /* An older release has listed it. */
+        return;
+    json_object_update_missing_new(row, json_pack("{s:{}}", key));
+    json_object_set_new(json_object_get(row, key), report->address,
+                        is_delivered ? time_json(ms) : json_string(member(result, "text")));
+    if (is_delivered)
+        note_time(row, SUBMISSION_DELIVERED, ms);
+}
+
+/* An address that belongs to no addressee is a member of a list. */
+static bool has_failed_member(const struct mts_recipient_outcome *r)
+{
+    if (r->role == MTS_ROLE_FOREIGN && mts_result_is_failure(r->result))
+        return r->report && r->report->is_about_member;
+    return r->has_failed_member;
+}
+
+static void show_failure(json_t *row, const struct mts_recipient_outcome *r, const json_t *result)
+{
+    struct path reason = path_of("%s", member(result, "text"));
+
+    if (r->is_indirect)
+        reason = path_of("%s (reported for another address; if the recipient is a list, other "
+                         "members may have the file)",
+                         member(result, "text"));
+    submission_set_state(row, SUBMISSION_NOT_DELIVERED, reason.text);
+    note_time(row, SUBMISSION_NOT_DELIVERED, x4_json_int(result, "ms"));
+    for (size_t i = 0; i < FAILURE_DETAILS; i++)
+        json_object_set(row, failure_details[i].in_record,
+                        json_object_get(result, failure_details[i].in_result));
+}
+
+static void show_outcome(const struct weighing *w, json_t *row,
+                         const struct mts_recipient_outcome *r)
+{
+    if (r->result == MTS_RESULT_RELAYED)
+        return;
+    for (size_t i = 0; i < FAILURE_DETAILS; i++)
+        json_object_del(row, failure_details[i].in_record);
+    set_flag(row, "handover", r->result == MTS_RESULT_HANDED_OVER);
+    set_flag(row, "resend-safe", r->is_resend_safe);
+    if (has_failed_member(r)) {
+        submission_set_state(row, SUBMISSION_MEMBER_FAILED,
+                             "delivery failed for at least one member of the distribution list");
+        note_time(row, SUBMISSION_MEMBER_FAILED, clock_wall_ms());
+    } else if (mts_result_is_failure(r->result)) {
+        show_failure(row, r, json_array_get(w->results, (size_t)(r->report - w->evidence.reports)));
+    } else if (!has_notified(row)) {
+        submission_set_state(row, SUBMISSION_DELIVERED, NULL);
+    }
+}
+
+static int weigh(struct weighing *w, struct arena *arena)
+{
+    int error = collect_evidence(w, arena);
+
+    if (!error)
+        error = mts_compute_outcomes(&w->evidence, arena);
+    if (error)
+        return error;
+    JSON_FOR_AT(i, result, w->results)
+        show_result(w, &w->evidence.reports[i], result);
+    for (size_t i = 0; i < w->evidence.recipient_count; i++) {
+        if (w->rows[i])
+            show_outcome(w, w->rows[i], &w->evidence.recipients[i]);
+    }
+    return X4_OK;
+}
+
+int submission_weigh_report(struct drop *d, json_t *submission, const json_t *report)
+{
+    json_t *own = json_object_get(submission, "own");
+    struct weighing w = {submission};
+    struct arena arena;
+    int error;
+
+    if (!json_object_get(own, "results"))
+        json_object_set_new(own, "results", old_results(submission));
+    w.results = json_object_get(own, "results");
+    /* Even if the answer to the submission was lost, a report shows that it was accepted. */
+    if (json_object_get(submission, "addressees") && submission_state(submission) < SUBMISSION_SENT)
+        submission_advance(submission, SUBMISSION_SENT, NULL);
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    error = w.results ? store_results(w.results, report) : X4_ENOMEM;
+    if (!error)
+        error = weigh(&w, &arena);
+    arena_free(&arena);
+    return error ? drop_fail(d, error, "out of memory") : X4_OK;
+}
