@@ -53,8 +53,6 @@ struct sim_stored {
     bool is_excused;    /* That has been counted. */
 };
 
-enum { SIM_CLUSTER_TIMES = 64 };
-
 /* Associations of all members with one peer. */
 enum { SIM_PEERS = 1 + SIM_NODES + SIM_ROBOTS };
 struct sim_open {
@@ -78,9 +76,7 @@ struct sim_cluster {
     struct sim_stored *stored;
     size_t stored_count;
     struct sim_open open[SIM_PEERS];
-    /* The errors of clocks that the cluster may have adopted, see sim_cluster_time(). */
-    int64_t credible_error_ms[SIM_CLUSTER_TIMES];
-    unsigned credible_errors;
+    int64_t allowed_time_error_ms; /* the largest of a clock that the cluster may have followed */
 };
 
 static inline bool sim_is_awake(const struct sim_node *n)

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The invariant "cluster-time". The judge needs the time by which a member works, to tell whether a
  * letter had expired, and only the member knows that time exactly. So that the judge does not share
- * an error in it, the time is checked against the simulated clocks. It must be the true time, or
- * that of a clock which the cluster may follow (docs/reference/clock.md). */
+ * an error in it, the time is checked against the simulated clocks. A cluster may follow clocks
+ * that agree, or a plausible clock at startup. From there, a single clock may lead it only closer
+ * to the true time (docs/reference/clock.md). */
 #include "base/units.h"
 #include "world.h"
 
-#include <assert.h>
 #include <stdlib.h>
 
 enum {
@@ -25,21 +25,10 @@ static int64_t error_of_host(const struct sim_node *n)
     return error_of(&n->world->cluster, sim_node_io(n)->ops->wall(sim_node_io(n)));
 }
 
-static bool is_credible(const struct sim_cluster *c, int64_t error_ms, int64_t tolerance_ms)
+static void allow_error(struct sim_cluster *c, int64_t error_ms)
 {
-    for (unsigned i = 0; i < c->credible_errors; i++) {
-        if (llabs(error_ms - c->credible_error_ms[i]) <= tolerance_ms)
-            return true;
-    }
-    return llabs(error_ms) <= tolerance_ms;
-}
-
-static void add_credible(struct sim_cluster *c, int64_t error_ms)
-{
-    if (is_credible(c, error_ms, 0))
-        return;
-    assert(c->credible_errors < SIM_CLUSTER_TIMES);
-    c->credible_error_ms[c->credible_errors++] = error_ms;
+    if (llabs(error_ms) > c->allowed_time_error_ms)
+        c->allowed_time_error_ms = llabs(error_ms);
 }
 
 void sim_cluster_clock_set(const struct sim_node *n)
@@ -48,7 +37,7 @@ void sim_cluster_clock_set(const struct sim_node *n)
 
     for (const struct sim_member *m = c->member; m < c->member + c->members; m++) {
         if (m->node != n && llabs(error_of_host(m->node) - error_of_host(n)) <= AGREEMENT_MS)
-            add_credible(c, error_of_host(n));
+            allow_error(c, error_of_host(n));
     }
 }
 
@@ -62,7 +51,7 @@ void sim_cluster_clock_started(const struct sim_node *n)
         if (e->off || e->kind != sim_kind_find("clock") || sim_get(e, "node") != n->number)
             continue;
         if (llabs(sim_get(e, "ahead")) <= DOWNTIME_MS)
-            add_credible(&w->cluster, sim_get(e, "ahead"));
+            allow_error(&w->cluster, sim_get(e, "ahead"));
     }
 }
 
@@ -73,7 +62,7 @@ int64_t sim_cluster_time(const struct sim_node *n)
     const int64_t wall_ms = mta_wall(n->mta);
     const int64_t error_ms = error_of(&n->world->cluster, wall_ms);
 
-    if (!is_credible(&n->world->cluster, error_ms, (int64_t)2 * AGREEMENT_MS))
+    if (llabs(error_ms) > n->world->cluster.allowed_time_error_ms + (int64_t)2 * AGREEMENT_MS)
         sim_violated(n->world, "cluster-time", 0, "%s works by a time that is off by %lld s",
                      n->label, (long long)(error_ms / SECOND_MS));
     return wall_ms;
