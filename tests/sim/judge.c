@@ -64,7 +64,9 @@ static bool is_told(const struct case_ *c, const struct sim_note *n)
 
 static bool is_returned(const struct case_ *c, int64_t reason, int64_t diagnostic)
 {
-    return c->steered->returned && reason == SIM_RETURN_REASON &&
+    const bool admits_doubt = c->steered->in_doubt && reason == MTS_TRANSFER_FAILURE;
+
+    return c->steered->returned && (reason == SIM_RETURN_REASON || admits_doubt) &&
            diagnostic == SIM_RETURN_DIAGNOSTIC;
 }
 
