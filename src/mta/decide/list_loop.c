@@ -9,16 +9,17 @@
 
 #include <string.h>
 
-/* The connector within our domain behind which all members are, or NULL. */
-static const struct mta_queue *only_queue(struct mta_work *w, const struct conf_object *list)
+/* Returns the route of all members, if they have the same one and a copy can lose its history on
+ * it. Otherwise the result has no queue. */
+static struct mta_route only_route(struct mta_work *w, const struct conf_object *list)
 {
     const size_t count = conf_count(list, "members");
-    const struct mta_queue *way = NULL;
+    struct mta_route way = {.queue = NULL};
     struct arena arena;
     struct mta_choices choices = {.arena = &arena};
 
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    for (size_t n = 0; n < count && count <= MTA_MEMBERS_AT_ONCE && (way || n == 0); n++) {
+    for (size_t n = 0; n < count && count <= MTA_MEMBERS_AT_ONCE && (way.queue || n == 0); n++) {
         struct mta_party member;
         const struct mta_route_query query = {
             .to = &member.name.address, .from = "", .exclude = "", .choices = &choices};
@@ -29,8 +30,10 @@ static const struct mta_queue *only_queue(struct mta_work *w, const struct conf_
             w->error = X4_ENOMEM;
         else if (!member.object)
             route = mta_find_route(w->mta, &query);
-        way = route.trace != MTA_TRACE_EXTERNAL && (n == 0 || route.queue == way) ? route.queue
-                                                                                  : NULL;
+        if ((route.trace == MTA_TRACE_EXTERNAL && !route.to_1984) ||
+            (n > 0 && route.queue != way.queue))
+            route.queue = NULL;
+        way = route;
     }
     arena_free(&arena);
     return way;
@@ -46,14 +49,27 @@ static struct mta_claim route_claim(struct mta_work *w, uint32_t recipient,
                               .number = mta_work_recipient_number(w, recipient)};
 }
 
-/* A second copy from the connector that the message came from is a duplicate, so that connector is
- * not claimed. The MTA behind it has to find the loop. */
+/* The same claim for a route on which only the trace can tell a loop from a duplicate. */
+static struct mta_claim if_revisited(struct mta_claim claim)
+{
+    claim.fact = MTA_FACT_LED_BACK;
+    return claim;
+}
+
+/* A second copy from another domain, or from the connector that the message came from, may be a
+ * duplicate. */
 void mta_list_claim_route(struct mta_work *w, uint32_t recipient, const struct conf_object *list)
 {
-    const struct mta_queue *way = only_queue(w, list);
+    const struct mta_route way = only_route(w, list);
+    struct mta_claim claim;
 
-    if (way && strcmp(way->dn, w->root->source) != 0)
-        mta_claim_add(w, route_claim(w, recipient, list, way->dn));
+    if (!way.queue)
+        return;
+    claim = route_claim(w, recipient, list, way.queue->dn);
+    if (way.trace != MTA_TRACE_EXTERNAL && strcmp(way.queue->dn, w->root->source) != 0)
+        mta_claim_add(w, claim);
+    else if (way.to_1984)
+        mta_claim_add(w, if_revisited(claim));
 }
 
 bool mta_list_end_hidden_loop(struct mta_work *w, uint32_t recipient,
@@ -61,9 +77,14 @@ bool mta_list_end_hidden_loop(struct mta_work *w, uint32_t recipient,
 {
     const struct mta_claim way = route_claim(w, recipient, list, w->source);
     const struct mta_claim looped = mta_claim_for(w, recipient, MTA_FACT_LOOPED);
+    const bool is_revisit = w->decide.excused != NULL;
+    bool is_back;
 
-    if (w->kind != STORE_MESSAGE || !*w->source || mta_work_is_expanded(w) ||
-        !mta_claim_is_stored(w, way) || !mta_claim_add(w, looped))
+    if (w->kind != STORE_MESSAGE || !*w->source || mta_work_is_expanded(w))
+        return false;
+    is_back =
+        mta_claim_is_stored(w, way) || (is_revisit && mta_claim_is_stored(w, if_revisited(way)));
+    if (!is_back || !mta_claim_add(w, looped))
         return false;
     w->root->counters->loops++;
     mta_fail_finally(w, recipient, MTS_LOOP_DETECTED, MTA_MEMBERS_LEAD_BACK);

@@ -4,7 +4,13 @@
 #include "mta/decide/trace_loop.h"
 
 #include "mta/decide/decide.h"
+#include "mta/dedup/claim.h"
 #include "mta/routing/routing.h"
+
+/* The unexplained visits that are permitted after 1984 P1 (R2.6j). A real loop through a local
+ * object shows in that object's claims, but only the trace can end the loop of a relayed recipient.
+ */
+enum { VISITS_FOR_LOCAL = 3, VISITS_FOR_RELAYED = 1 };
 
 /* Returns true if the object came from another domain. A neighbour in our own domain sends a trace
  * that ends with our domain, so this works even if remote-gdi is not set. */
@@ -26,12 +32,37 @@ static struct mts_loop_limits loop_limits(const struct mta_work *w, const struct
     return limits;
 }
 
-/* Marks the recipients whose redirection or expansion history explains the second visit (R2.6h).
- * Returns true if this applies to all recipients. */
+static bool is_from_1984_partner(const struct mta_work *w, const struct mts_loop_query *query)
+{
+    struct mta_next_hop from;
+
+    return query->from_other_md && mta_describe_next_hop(w->mta, w->source, &from) && from.to_1984;
+}
+
+/* 1984 P1 cannot record that a partner has redirected the message or expanded a list, so we assume
+ * that it has, unless the recipient itself shows a loop. */
+static bool may_be_forwarded_back(struct mta_work *w, uint32_t i, size_t visits)
+{
+    const struct mts_recipient *r = mta_work_fields(w, i);
+    struct mta_route route;
+
+    if (r->unread || mta_claim_is_stored(w, mta_claim_for(w, i, MTA_FACT_REDIRECTED)))
+        return false;
+    if (mta_work_party(w, &r->name).object)
+        return visits <= VISITS_FOR_LOCAL;
+    if (visits > VISITS_FOR_RELAYED)
+        return false;
+    route = mta_route_recipient(w, i, "");
+    return route.queue || route.why != MTA_ROUTE_BACK;
+}
+
+/* Marks the recipients for which a redirection or an expansion explains the second visit (R2.6h,
+ * R2.6j). Returns true if this applies to all recipients. */
 static bool mark_explained_revisits(struct mta_work *w, const struct mts_loop_query *query)
 {
     const struct mts_revisit revisit = mts_revisit_of(query, w->arrival_ms);
     const struct ber_list expansions = mta_work_expansions(w);
+    const bool lacks_histories = is_from_1984_partner(w, query);
     bool *excused = mta_work_array(w, mta_work_envelope(w)->recipients.count, sizeof(*excused));
     bool any = false;
     bool all = true;
@@ -43,7 +74,8 @@ static bool mark_explained_revisits(struct mta_work *w, const struct mts_loop_qu
         if (!mta_work_is_responsible(w, i))
             continue;
         redirections = mta_work_redirections(w, &mta_work_fields(w, i)->extensions, &scratch);
-        excused[i] = mts_revisit_is_explained(&revisit, &redirections, &expansions);
+        excused[i] = mts_revisit_is_explained(&revisit, &redirections, &expansions) ||
+                     (lacks_histories && may_be_forwarded_back(w, i, revisit.visits));
         arena_free(&scratch);
         any |= excused[i];
         all &= excused[i];
