@@ -1,11 +1,15 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Circles through a neighbour that submits what it gets as a new message, as the lists of PP do."""
+"""Circles that the envelope does not show: the neighbour submits what it gets as a new message, as the lists
+of PP do, or speaks 1984 P1."""
+import itertools
 import time
 
 import pytest
 from harness import apdu
+from harness.api import Api
 from harness.apdu import To
-from harness.ber import decode, tlv
+from harness.ber import decode, integer, printable, tlv
+from harness.mta import wait_for
 from harness.tester import WANTS_FAILURE, ipm
 
 from conformance.test_lists import dl, passed
@@ -19,6 +23,10 @@ def with_trace(octets, trace):
     envelope, content = decode(octets)[0].members
     fields = [trace if field.tag == 0x69 else field.encoded() for field in envelope.members]
     return tlv(apdu.MESSAGE, tlv(0x31, *fields), content.encoded())
+
+
+def alerts(bed, rule):
+    return [one for one in Api(bed.iut).get('/v1/attention') if one['rule'] == rule]
 
 
 def go_round(bed, send_back):
@@ -48,6 +56,33 @@ def test_lists_that_contain_each_other(bed, back_from):
     assert len(bed.iut.messages('bob')) == 6
 
 
+def encodings(author, text):
+    """Yields one IPM again and again, each time with other octets."""
+    members = [tlv(0x6b, printable('ipm-1')), tlv(0xa0, apdu.orname(author)), tlv(0xa8, tlv(0x14, b'Hello'))]
+    for n in itertools.count(1):
+        members.reverse()
+        parameters = tlv(0x31, integer(5, 0x80) * (n % 2))
+        part = tlv(0xa0, parameters, tlv(0x36, tlv(0x04, text[:n]), tlv(0x04, text[n:])))
+        yield b'\xa0\x80' + tlv(0x31, *members) + b'\x30\x80' + part + bytes(4)
+
+
+@pytest.mark.parametrize('size', [100, 200_000])
+@pytest.mark.parametrize('first_from, first_sender', [(0, 'tess'), (1, 'tess'), (1, 'theirs-request')],
+                         ids=['a-third-party', 'the-neighbours-user', 'the-neighbours-list'])
+def test_a_neighbour_that_reencodes_the_content(bed, first_from, first_sender, size):
+    ours = bed.user('ours')
+    testers = bed.start(dl(bed, 'ours', 'bob', bed.lands[1].user('theirs')), debug=False)
+    contents = encodings(testers[first_from].user('tess'), b'text\r\n' * (size // 6))
+    testers[first_from].send([ours], content=next(contents), sender=first_sender)
+    assert go_round(bed, lambda _: testers[1].send([ours], content=next(contents), sender='theirs-request')) \
+        == (5, [LOOP])
+    [alert] = wait_for(lambda: alerts(bed, 'mail-loop'), 'the alert')
+    assert alert['severity'] == 'warning' and 'theirs-request' in alert['summary']
+    for _ in range(MANY):  # the author may repeat the message
+        testers[first_from].send([ours], content=next(contents))
+    assert [got.kind for got in sum(bed.outcome(), [])] == [apdu.MESSAGE] * MANY
+
+
 def test_deputies_of_each_other(bed):
     ann = bed.user('ann')
     _, two, _ = bed.start({bed.here.mailbox('ann'): {'deputy': bed.lands[1].user('far')}})
@@ -75,6 +110,30 @@ def test_what_is_merely_repeated_passes(bed):
                                 more=[passed(two.user(f'list{n}'))]) for n in range(MANY)))
     assert [len(got) for got in bed.outcome()] == [0, 2 * MANY, 0]
     assert len(bed.iut.messages('bob')) == MANY
+
+
+def test_what_returns_over_1984_is_delivered_once_and_a_routing_loop_ends(bed):
+    one, two, three = bed.start({bed.connector(2): {'conformance': '1984'}})
+    two.mode = '1984'
+
+    def returned(sent, to, visits):
+        """The message for this recipient, after it has passed through x400d and the partner so often."""
+        way = [decode(apdu.trace(user))[0].value for user in (bed.user('x'), two.user('x'))] * visits
+        fields = [field.encoded() for field in sent.envelope.members if field.tag not in (0xa2, 0x69)]
+        envelope = tlv(0x31, *fields, apdu.recipients([To(to, indicators=WANTS_FAILURE)], False),
+                       tlv(0x69, sent.envelope.child(0x69).value, *way))
+        two.transfer(tlv(apdu.MESSAGE, envelope, tlv(0x04, sent.content)))
+        reports, _, relayed = bed.outcome()
+        return [outcome for report in reports for outcome in report.outcomes.values()], len(relayed)
+
+    sent = one.send([two.user('old')])
+    [], [_], [] = bed.outcome()
+    assert returned(sent, bed.user('bob'), 1) == returned(sent, bed.user('bob'), 2) == ([], 0)
+    assert len(bed.iut.messages('bob')) == 1
+    assert returned(sent, bed.user('ann'), 4) == ([LOOP], 0)
+    assert returned(sent, three.user('far'), 1) == ([], 1)
+    assert returned(sent, three.user('far'), 2) == ([LOOP], 0)
+    assert returned(sent, two.user('old'), 1) == ([LOOP], 0)
 
 
 @pytest.mark.parametrize('keeps_trace, expected', [(True, 2), (False, 8)])

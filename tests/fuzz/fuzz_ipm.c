@@ -5,6 +5,7 @@
  * path, an opened text must be UTF-8, and an opened file must survive being written again. */
 #include "ipm/convert/convert.h"
 #include "ipm/ipm.h"
+#include "ipm/open/body_sample.h"
 #include "ipm/open/excerpt.h"
 #include "ipm/show/extract.h"
 #include "ipm/show/fax.h"
@@ -122,7 +123,7 @@ static void confirm(struct slice content, struct arena *arena, struct buf *out)
 /* An excerpt is one whole value, whatever it was cut out of. */
 static void cut_excerpt(struct slice content, struct arena *arena)
 {
-    uint8_t octets[IPM_EXCERPT_MAX];
+    uint8_t octets[IPM_EXCERPT_MAX], sample[IPM_BODY_SAMPLE_MAX];
     const struct slice excerpt = slice_make(octets, ipm_excerpt(content, octets));
     struct ipm_opened read;
     struct ber_tlv whole;
@@ -131,6 +132,8 @@ static void cut_excerpt(struct slice content, struct arena *arena)
     if (error && error != X4_ELIMIT)
         abort();
     (void)ipm_excerpt_references(excerpt);
+    if (ipm_body_sample(content, sample) > content.len)
+        abort();
     (void)ipm_open_beginning(excerpt, arena, &read);
 }
 

@@ -195,6 +195,8 @@ const struct rule policy_rules[] = {
         ALERT_WARNING,  AT_ONCE,     BY_SUCCESS,   OUTBOUND,   ATTENTION_LOOK},
     {"rule-copies", EACH_FLOW, rule_copies_fail,
         ALERT_WARNING,  AT_ONCE,     BY_SUCCESS,   UNDIRECTED, ATTENTION_LOOK},
+    {"mail-loop", EACH_INCIDENT, mail_has_looped,
+        ALERT_WARNING,  AT_ONCE,     BY_ACK,       UNDIRECTED, ATTENTION_LOOK, DESPITE_MAINTENANCE},
     {"no-route", EACH_UNROUTED, has_no_route,
         ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK},
 

@@ -428,6 +428,7 @@ static int take_checksum(struct mta_in *in, struct mta_work *w)
 {
     if (!in->content_len)
         return X4_OK;
+    w->content_beginning = mta_digest_beginning(in->digest);
     w->next_history.checksum = arena_dup(w->arena, slice_make(in->checksum, MTA_CHECKSUM));
     return slice_present(w->next_history.checksum) ? X4_OK : X4_ENOMEM;
 }

@@ -9,18 +9,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum {
-    LENGTH_OCTETS = 8,
-    BEGINNING = 96, /* octets; the header of an EXTERNAL is shorter */
-};
+enum { LENGTH_OCTETS = 8 };
 
 struct mta_digest {
     /* GMAC: GCM with all octets as additional data. Valgrind takes the sums of OpenSSL 3.0's
      * PCLMULQDQ code for uninitialized; OPENSSL_ia32cap=~0x200000000 turns that code off. */
     EVP_CIPHER_CTX *sum, *content;
     uint64_t len;
-    uint8_t beginning[BEGINNING]; /* of the content, to recognize an EXTERNAL */
-    size_t begun;
+    struct buf beginning; /* of the content; enters the checksum when it is full or complete */
     bool failed;
 };
 
@@ -58,6 +54,7 @@ struct mta_digest *mta_digest_new(void)
 
     if (!d)
         return NULL;
+    buf_init(&d->beginning, MTA_CONTENT_BEGINNING);
     d->sum = EVP_CIPHER_CTX_new();
     d->content = EVP_CIPHER_CTX_new();
     if (!d->sum || !d->content || EVP_EncryptInit_ex(d->sum, gcm(), NULL, key, nonce) != 1 ||
@@ -72,6 +69,7 @@ void mta_digest_free(struct mta_digest **d)
         return;
     EVP_CIPHER_CTX_free((*d)->sum);
     EVP_CIPHER_CTX_free((*d)->content);
+    buf_free(&(*d)->beginning);
     free(*d);
     *d = NULL;
 }
@@ -110,24 +108,28 @@ static size_t around_external(struct slice content)
     return at + h.header_len;
 }
 
-static void look_at_beginning(struct mta_digest *d)
+struct slice mta_digest_beginning(const struct mta_digest *d)
 {
-    const struct slice beginning = slice_make(d->beginning, d->begun);
+    const struct slice beginning = buf_view(&d->beginning);
 
-    add(d, d->content, slice_from(beginning, around_external(beginning)));
+    return slice_from(beginning, around_external(beginning));
+}
+
+static bool is_beginning_full(const struct mta_digest *d)
+{
+    return d->beginning.len == MTA_CONTENT_BEGINNING;
 }
 
 void mta_digest_put_content(struct mta_digest *d, struct slice octets)
 {
-    if (d->begun < BEGINNING) {
-        const struct slice first = slice_sub(octets, 0, BEGINNING - d->begun);
+    if (!is_beginning_full(d)) {
+        const struct slice first = slice_sub(octets, 0, MTA_CONTENT_BEGINNING - d->beginning.len);
 
-        if (first.len)
-            memcpy(d->beginning + d->begun, first.p, first.len);
-        d->begun += first.len;
+        buf_slice(&d->beginning, first);
+        d->failed |= d->beginning.error != X4_OK;
         octets = slice_from(octets, first.len);
-        if (d->begun == BEGINNING)
-            look_at_beginning(d);
+        if (is_beginning_full(d))
+            add(d, d->content, mta_digest_beginning(d));
     }
     add(d, d->content, octets);
 }
@@ -144,8 +146,8 @@ static bool get_sum(const struct mta_digest *d, EVP_CIPHER_CTX *sum, uint8_t out
 
 int mta_digest_content(struct mta_digest *d, uint8_t out[MTA_CHECKSUM])
 {
-    if (d->begun < BEGINNING)
-        look_at_beginning(d);
+    if (!is_beginning_full(d))
+        add(d, d->content, mta_digest_beginning(d));
     return get_sum(d, d->content, out) ? X4_OK : X4_ENOMEM;
 }
 

@@ -8,7 +8,7 @@
 
 #include "base/slice.h"
 
-enum { MTA_DIGEST = 32, MTA_CHECKSUM = 16 };
+enum { MTA_DIGEST = 32, MTA_CHECKSUM = 16, MTA_CONTENT_BEGINNING = 16 * 1024 };
 
 /* X4_ENOMEM. */
 int mta_sha256(struct slice octets, uint8_t out[MTA_DIGEST]);
@@ -23,6 +23,8 @@ void mta_digest_free(struct mta_digest **d);
 void mta_digest_put(struct mta_digest *d, struct slice octets);
 /* The next octets of its content. */
 void mta_digest_put_content(struct mta_digest *d, struct slice octets);
+/* Returns the first MTA_CONTENT_BEGINNING octets of the content, less an EXTERNAL's header. */
+struct slice mta_digest_beginning(const struct mta_digest *d);
 /* connector: its DN. head: the APDU's octets before the content. X4_ENOMEM. */
 int mta_digest_end(struct mta_digest *d, const char *connector, struct slice head,
                    uint8_t out[MTA_DIGEST]);

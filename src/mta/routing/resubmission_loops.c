@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Ends loops through a neighbour that submits our mail anew, under a new identifier. This counts
- * how often a content comes back to a list or a redirection, and stops it at a limit. The
- * difficulty is to tell a loop from a "bulletin": a content that its sender repeats on purpose, as
- * weather services do. It also limits our failure reports to a list that would send them out as new
- * messages.
+/* Ends loops through a neighbour that submits our mail anew, under a new identifier. The difficulty
+ * is to tell a loop from a "bulletin": a content that its author repeats on purpose, as weather
+ * services do. So each arrival of a content at a list or a redirection is either an "issue" by the
+ * author, or a "return". Each issue permits a few returns, however long they take. This file also
+ * limits our failure reports to a list that would send them out as new messages.
  *
  * A counter is a series of marks in the store's table of digests, one for each round of the loop,
  * so it outlasts a restart and holds for all nodes. Two transactions may set the same mark; a loop
@@ -11,15 +11,16 @@
 #include "mta/routing/resubmission_loops.h"
 
 #include "mta/dedup/claim.h"
-#include "mts/content_type.h"
+#include "mta/routing/fingerprint.h"
 
 enum {
-    MEMORY_MS = 24 * 3600 * 1000,
-    PERIOD_MS = 10 * 60 * 1000,      /* rounds count in their own period and in the next */
-    ROUNDS = 4,                      /* limit if the originator is not the first one */
-    SLOW_MEMORY_MS = 14 * MEMORY_MS, /* for a content with its own identifier */
-    SLOW_ROUNDS = 6,                 /* limit in that time, over a connector by which it has left */
-    REPETITIONS = 100,               /* limit for any content, even a bulletin */
+    DAY_MS = 24 * 3600 * 1000,
+    LASTING_DAYS = 14,          /* the longest round of a loop that is still detected */
+    PERIOD_MS = 10 * 60 * 1000, /* the issues within one period count as one */
+    PERIODS_PER_DAY = DAY_MS / PERIOD_MS,
+    RETURNS = 4,       /* limit for each originator after an issue */
+    REFUSED_DAYS = 2,  /* a content that still arrives after these days is not looping */
+    REPETITIONS = 100, /* limit in two periods for any content, even a bulletin */
     /* The limit of reports on one member to a list that submits anew. */
     REPORTS = 8,
     REPORTS_ON_OURS = 2, /* the limit if the message was made from something we had sent */
@@ -44,7 +45,7 @@ static struct mark mark_of(struct mta_work *w, const char *word, struct slice su
                            const char *first, const char *second)
 {
     const struct slice parts[] = {slice_str(word), subject, slice_str(first), slice_str(second)};
-    struct mark mark = {.memory_ms = MEMORY_MS};
+    struct mark mark = {.memory_ms = DAY_MS};
 
     if (mta_digest_of(parts, sizeof(parts) / sizeof(parts[0]), mark.key))
         w->error = X4_ENOMEM;
@@ -56,7 +57,7 @@ static struct mark mark_of(struct mta_work *w, const char *word, struct slice su
 static struct mark content_mark(struct mta_work *w, const char *word, const char *first,
                                 const char *second)
 {
-    return mark_of(w, word, w->next_history.checksum, first, second);
+    return mark_of(w, word, mta_fingerprint_of(w)->content, first, second);
 }
 
 static bool is_set(struct mta_work *w, struct mark mark)
@@ -130,103 +131,170 @@ static bool has_content(const struct mta_work *w)
 
 /* ---- lists and deputies ---------------------------------------------------------------------- */
 
-/* An IPM or EDIM has an identifier of its own in its content, so two people do not write the same
- * octets by chance. */
 static bool names_itself(struct mta_work *w)
 {
-    const int64_t type = mts_content_type_number(&mta_work_envelope(w)->content_type);
-
-    return type == MTS_CONTENT_P2 || type == MTS_CONTENT_P22 || type == MTS_CONTENT_EDI;
+    return mta_fingerprint_of(w)->names_itself;
 }
 
-/* A mark that has to outlast all rounds of a slow loop. */
-static struct mark lasting_mark(struct mta_work *w, const char *word, const char *first,
-                                const char *second)
+/* Makes a mark outlast a round of a slow loop. */
+static struct mark lasting(struct mta_work *w, struct mark mark)
 {
-    struct mark mark = content_mark(w, word, first, second);
-
     if (names_itself(w))
-        mark.memory_ms = SLOW_MEMORY_MS;
+        mark.memory_ms = (int64_t)LASTING_DAYS * DAY_MS;
     return mark;
 }
 
-static void note_bulletin(struct mta_work *w)
+static struct mark lasting_mark(struct mta_work *w, const char *word, const char *first,
+                                const char *second)
 {
-    set(w, lasting_mark(w, "repeated", NULL, NULL));
+    return lasting(w, content_mark(w, word, first, second));
+}
+
+/* A mark about what the originator has sent under this IPM identifier. It also matches a copy whose
+ * text has been converted. */
+static struct mark origin_mark(struct mta_work *w, const char *word, const char *connector)
+{
+    return lasting(w, mark_of(w, word, mta_fingerprint_of(w)->identifier,
+                              mta_work_originator(w->root), connector));
+}
+
+static struct mark exit_mark(struct mta_work *w, const char *connector)
+{
+    return lasting(w, mark_of(w, "left by", w->next_history.checksum, connector, NULL));
+}
+
+/* Like count(), but the counter is remembered from its last use instead of its first. */
+static bool count_slowly(struct mta_work *w, struct mark counter, unsigned limit)
+{
+    for (unsigned n = value_of(w, counter, limit); n > 0; n--)
+        set(w, nth(counter, n - 1));
+    return count(w, counter, limit);
+}
+
+/* If the heading names no author, the first originator of the content counts as its author. */
+static bool is_in_authors_name(struct mta_work *w)
+{
+    const enum mta_authorship authorship = mta_fingerprint_of(w)->authorship;
+
+    if (authorship != MTA_AUTHOR_UNKNOWN)
+        return authorship == MTA_AUTHOR_IS_ORIGINATOR;
+    return !is_set(w, content_mark(w, "left", NULL, NULL)) ||
+           is_set(w, content_mark(w, "first from", mta_work_originator(w->root), NULL));
+}
+
+/* A neighbour may keep the originator when it submits anew. A message in the author's name is
+ * therefore a return if it does not arrive by the same connector as the first one. Once the author
+ * has repeated the message, it is a bulletin, and may change its route. */
+static bool is_issue(struct mta_work *w)
+{
+    /* A queued item without a source may also be a copy that a list has made of a return. */
+    if (!*w->root->source)
+        return !w->root->replaced || !is_set(w, content_mark(w, "left", NULL, NULL));
+    if (!is_in_authors_name(w))
+        return false;
+    return !names_itself(w) || !is_set(w, origin_mark(w, "sent", NULL)) ||
+           is_set(w, origin_mark(w, "sent by", w->root->source)) ||
+           is_set(w, origin_mark(w, "sent again", NULL));
+}
+
+static void note_issue(struct mta_work *w)
+{
+    const int64_t now = mta_wall(w->mta);
+
+    if (mta_fingerprint_of(w)->authorship == MTA_AUTHOR_UNKNOWN)
+        set(w, lasting_mark(w, "first from", mta_work_originator(w->root), NULL));
+    if (!names_itself(w))
+        return;
+    set(w, origin_mark(w, "sent by", w->root->source));
+    if (*w->root->source && is_set(w, origin_mark(w, "sent", NULL)))
+        set(w, origin_mark(w, "sent again", NULL));
+    if (is_set(w, content_mark(w, "left", NULL, NULL))) {
+        set(w, in_period(lasting_mark(w, "issued on", NULL, NULL), now / DAY_MS));
+        set(w, in_period(lasting_mark(w, "issued at", NULL, NULL), now / PERIOD_MS));
+    }
+}
+
+/* Returns the latest of the `span` periods up to `last` in which the mark was set, or 0. All are
+ * looked up, so that one fetch gets them. */
+static int64_t latest_period(struct mta_work *w, struct mark mark, int64_t last, int64_t span)
+{
+    int64_t latest = 0;
+
+    for (int64_t period = last - span + 1; period <= last; period++) {
+        if (is_set(w, in_period(mark, period)))
+            latest = period;
+    }
+    return latest;
+}
+
+/* Returns the period in which the author last repeated the content, or 0. */
+static int64_t last_repetition(struct mta_work *w)
+{
+    const int64_t today = mta_wall(w->mta) / DAY_MS;
+    const int64_t day =
+        latest_period(w, content_mark(w, "issued on", NULL, NULL), today, LASTING_DAYS);
+
+    if (!day)
+        return 0;
+    return latest_period(w, content_mark(w, "issued at", NULL, NULL),
+                         (day + 1) * PERIODS_PER_DAY - 1, PERIODS_PER_DAY);
 }
 
 void mta_resubmission_note_exit(struct mta_work *w, const struct mta_queue *queue)
 {
     if (w == w->root || !has_content(w))
         return;
-    set(w, lasting_mark(w, "left by", queue->dn, NULL));
-    if (!is_set(w, content_mark(w, "left", NULL, NULL))) {
-        set(w, lasting_mark(w, "left", NULL, NULL));
-        set(w, lasting_mark(w, "first from", mta_work_originator(w), NULL));
-        set(w, lasting_mark(w, "first by", w->root->source, NULL));
-    } else if (!*w->root->source && !w->root->replaced &&
-               is_set(w, content_mark(w, "first from", mta_work_originator(w), NULL))) {
-        note_bulletin(w); /* submitted here once more */
-    }
+    if (is_issue(w))
+        note_issue(w);
+    if (names_itself(w) && (!*w->root->source || is_in_authors_name(w)))
+        set(w, origin_mark(w, "sent", NULL));
+    set(w, lasting_mark(w, "left", NULL, NULL));
+    set(w, exit_mark(w, queue->dn));
 }
 
 bool mta_resubmission_has_returned(struct mta_work *w)
 {
-    return *w->source && has_content(w) && is_set(w, content_mark(w, "left by", w->source, NULL));
+    return *w->source && has_content(w) && is_set(w, exit_mark(w, w->source));
 }
 
-/* In a loop the first originator has sent the content only once, whereas the originator of a
- * bulletin repeats it. Also, one refusal ends a loop, so a content that still arrives a day after
- * we have refused it is a bulletin too. */
-static bool may_be_a_bulletin(struct mta_work *w)
+/* A bulletin that reaches us only through a neighbour's list looks exactly like a loop. But a loop
+ * ends when its copies are refused, whereas the bulletin keeps arriving. */
+static bool has_outlived_refusals(struct mta_work *w, const char *party, int64_t issue)
 {
-    return !names_itself(w) || is_set(w, content_mark(w, "repeated", NULL, NULL)) ||
-           (is_set(w, content_mark(w, "ended", NULL, NULL)) &&
-            !is_set(w, content_mark(w, "ended today", NULL, NULL)));
-}
+    const char *originator = mta_work_originator(w);
+    const struct mark today = content_mark(w, "refused today", party, originator);
+    const struct mark days = in_period(lasting_mark(w, "refused", party, originator), issue);
 
-static void note_end(struct mta_work *w)
-{
-    if (is_set(w, content_mark(w, "ended", NULL, NULL)))
-        return;
-    set(w, lasting_mark(w, "ended", NULL, NULL));
-    set(w, content_mark(w, "ended today", NULL, NULL));
-}
-
-/* Counts one round. False: the limit is reached. A neighbour that calls only once an hour or once a
- * day makes a loop as slow as a bulletin, so there is also a counter for many days. */
-static bool count_return(struct mta_work *w, const char *party, const char *originator)
-{
-    const struct mark rounds = content_mark(w, "round", party, originator);
-
-    if (may_be_a_bulletin(w))
-        return count_recent(w, rounds, ROUNDS);
-    if (count(w, rounds, ROUNDS) &&
-        (!mta_resubmission_has_returned(w) ||
-         count(w, lasting_mark(w, "slow round", party, originator), SLOW_ROUNDS)))
+    if (is_set(w, today))
+        return false;
+    if (!count_slowly(w, days, REFUSED_DAYS))
         return true;
-    note_end(w);
+    set(w, today);
     return false;
 }
 
-/* A neighbour may keep the originator when it submits anew. Then the sign of a loop is that the
- * content does not come the way that it came first: it comes from where we have sent it, or from
- * outside although it was submitted here. */
-static bool has_come_another_way(struct mta_work *w)
-{
-    return !is_set(w, content_mark(w, "first by", w->source, NULL)) && !may_be_a_bulletin(w) &&
-           (mta_resubmission_has_returned(w) || is_set(w, content_mark(w, "first by", "", NULL)));
-}
-
-/* Rounds are counted for each originator, because several may have sent the same octets. The
- * connector alone is no sign of a loop, since a sender may be behind the same one as a member. */
-static bool count_round(struct mta_work *w, const char *party)
+/* Counts one return, and returns false if it exceeds the limit. Each originator has a counter,
+ * because several may send the same content. If the content has no identifier, or has turned out to
+ * be a bulletin, only the pace of the returns can show a loop. */
+static bool count_return(struct mta_work *w, const char *party)
 {
     const char *originator = mta_work_originator(w);
 
-    if (is_set(w, content_mark(w, "first from", originator, NULL)) && !has_come_another_way(w))
-        note_bulletin(w);
-    else if (!count_return(w, party, originator))
+    if (names_itself(w)) {
+        const int64_t issue = last_repetition(w);
+        const struct mark returns = in_period(lasting_mark(w, "return", party, originator), issue);
+
+        if (count_slowly(w, returns, RETURNS))
+            return true;
+        if (!has_outlived_refusals(w, party, issue))
+            return false;
+    }
+    return count_recent(w, content_mark(w, "round", party, originator), RETURNS);
+}
+
+static bool count_round(struct mta_work *w, const char *party)
+{
+    if (!is_issue(w) && !count_return(w, party))
         return false;
     return count_recent(w, content_mark(w, "repetition", party, NULL), REPETITIONS);
 }

@@ -337,8 +337,10 @@ int mta_lookup_check_content(struct mta_lookups *a, int64_t object_id, uint64_t 
 
 struct slice mta_lookup_content_beginning(struct mta_lookups *a)
 {
-    if (!a->content.beginning)
+    if (!a->content.beginning) {
         a->content.beginning = calloc(1, LIMIT_CHUNK);
+        a->content.checked = 0; /* only the first step of a check reads the beginning */
+    }
     if (!a->content.beginning)
         a->error = X4_ENOMEM;
     return slice_make(a->content.beginning, a->content.beginning_len);

@@ -117,7 +117,7 @@ int64_t mta_lookup_first_track(struct mta_lookups *lookups, struct slice mts_id)
 /* Like store_check_content(), for one object only. X4_EAGAIN: it has not been fetched yet. */
 int mta_lookup_check_content(struct mta_lookups *lookups, int64_t object_id, uint64_t len);
 /* Returns the first chunk of the checked content, which is empty until the check has passed. Call
- * this in the round that requests the check. */
+ * this before mta_lookup_check_content(), because the first call restarts the check. */
 struct slice mta_lookup_content_beginning(struct mta_lookups *lookups);
 
 /* ---- for the MTA as a whole (lookups_fetch.c) ------------------------------------------------ */

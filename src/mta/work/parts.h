@@ -54,6 +54,7 @@ struct mta_work_routing {
     struct mta_choices choices;                /* valid for one batch of recipients */
     const char *source;                        /* cached result of mta_current_source(), or NULL */
     const struct mta_redirectors *redirectors; /* see restrictions.h; or NULL */
+    const struct mta_fingerprint *fingerprint; /* in the root: see mta_fingerprint_of() */
     bool is_counting_copies;                   /* see resubmission_loops.c */
 };
 

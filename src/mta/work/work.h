@@ -71,6 +71,7 @@ struct mta_work {
     struct mts_apdu apdu;
     struct mta_envelope *shared; /* for a queued object: owns `stored`, and perhaps `apdu` */
     uint64_t content_len;
+    struct slice content_beginning; /* of a new content (not owned); otherwise absent */
     /* all but the last chunk of a new content (not owned), or NULL */
     struct content_buffer *chunks;
     uint8_t digest[MTA_DIGEST]; /* digest of the APDU and its source */

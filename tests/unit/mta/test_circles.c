@@ -4,18 +4,65 @@
 #include "fixture.h"
 
 #include "base/error.h"
+#include "mts/amend.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
 
 #include <cmocka.h>
 
-#define CONTENT SLICE_LIT("an IPM")
-
 enum { HOUR_MS = 3600 * 1000, DAY_MS = 24 * HOUR_MS, MANY = 12 };
+
+static struct {
+    const char *author; /* NULL: the heading names none */
+    const char *text;
+    unsigned segments; /* how many empty segments the text has */
+    bool is_reencoded; /* each copy has one segment more than the last */
+    int64_t defer_ms;  /* applies to local submissions */
+} content;
+
+static void put_author(struct buf *out)
+{
+    struct or_name name;
+    struct slice encoded;
+    struct arena arena;
+
+    arena_init(&arena, 64 * 1024);
+    assert_int_equal(or_name_parse(slice_str(content.author), &arena, &name, NULL), X4_OK);
+    assert_int_equal(mts_encode(&ber_type_or_name, &name, &arena, &encoded), X4_OK);
+    buf_slice(out, SLICE_LIT("\xa0\x80"));
+    buf_slice(out, encoded);
+    buf_slice(out, SLICE_LIT("\0\0"));
+    arena_free(&arena);
+}
+
+/* Valid until the next call. */
+static struct slice next_content(void)
+{
+    static uint8_t octets[1024];
+    struct buf out;
+    size_t len;
+
+    buf_init(&out, sizeof(octets));
+    buf_slice(&out, SLICE_LIT("\xa0\x80\x31\x80\x6b\x03\x13\x01X"));
+    if (content.author)
+        put_author(&out);
+    buf_slice(&out, SLICE_LIT("\0\0\x30\x80\xa0\x80\x31\x00\x36\x80"));
+    for (unsigned i = 0; i < content.segments; i++)
+        buf_slice(&out, SLICE_LIT("\x04\x00"));
+    content.segments += content.is_reencoded;
+    buf_printf(&out, "\x04%c%s", (int)strlen(content.text), content.text);
+    buf_slice(&out, SLICE_LIT("\0\0\0\0\0\0\0\0"));
+    len = out.len;
+    memcpy(octets, out.p, len);
+    buf_free(&out);
+    return slice_make(octets, len);
+}
 
 static int begin(void **state)
 {
+    memset(&content, 0, sizeof(content));
+    content.text = "NIL";
     *state = bench_new("");
     bench_change(*state, BOX_ANN, "{\"deputy\": \"" EVA "\"}");
     bench_advance(*state, HOUR_MS); /* until then nothing is forgotten */
@@ -25,15 +72,18 @@ static int begin(void **state)
 /* from NULL: it is submitted here. False: it is refused. */
 static bool passes(struct bench *b, const char *from, const char *originator, int64_t later_ms)
 {
-    const struct letter letter = {.originator = originator, .recipients = {ANN}};
+    struct letter letter = {.originator = originator, .recipients = {ANN}};
     const uint64_t loops = mta_counters(b->mta)->loops;
 
     bench_skip(b, later_ms);
     bench_settle(b);
-    if (from)
-        assert_int_equal(bench_receive(b, from, bench_foreign(b, &letter, CONTENT)), X4_OK);
-    else
-        bench_submit(b, &letter, CONTENT);
+    if (from) {
+        assert_int_equal(bench_receive(b, from, bench_foreign(b, &letter, next_content())), X4_OK);
+    } else {
+        letter.deferred_ms = content.defer_ms ? mta_wall(b->mta) + content.defer_ms : 0;
+        bench_submit(b, &letter, next_content());
+        bench_advance(b, content.defer_ms);
+    }
     bench_settle(b);
     if (mta_counters(b->mta)->loops > loops)
         return false;
@@ -63,10 +113,71 @@ static void so_does_one_of_our_own_user_by_any_way(void **state)
     assert_int_equal(rounds(*state, TO_PARIS, JIM, HOUR_MS), 4);
 }
 
-static void a_circle_of_two_days_ends(void **state)
+static void a_circle_of_many_days_ends(void **state)
 {
     assert_true(passes(*state, TO_PARIS, BOB, 0));
-    assert_int_equal(rounds(*state, TO_BERLIN, EVA, 2 * DAY_MS - HOUR_MS), 6);
+    assert_int_equal(rounds(*state, TO_BERLIN, EVA, 13 * (int64_t)DAY_MS), 4);
+}
+
+static void a_reencoded_circle_ends_wherever_it_starts(void **state)
+{
+    /* The first message, and the returns. EVA owns the neighbour's list. */
+    static const struct {
+        const char *author, *first_from, *first_originator, *from, *originator;
+    } circles[] = {
+        {JIM, NULL, JIM, TO_BERLIN, EVA},      {JIM, NULL, JIM, TO_BERLIN, JIM},
+        {JIM, TO_BERLIN, EVA, TO_BERLIN, EVA}, {BOB, TO_BERLIN, EVA, TO_BERLIN, EVA},
+        {BOB, TO_BERLIN, BOB, TO_BERLIN, EVA}, {BOB, TO_PARIS, BOB, TO_BERLIN, EVA},
+        {BOB, TO_PARIS, BOB, TO_BERLIN, BOB},  {BOB, TO_PARIS, EVA, TO_PARIS, EVA},
+    };
+
+    for (size_t i = 0; i < sizeof(circles) / sizeof(circles[0]); i++) {
+        bench_teardown(state);
+        begin(state);
+        content.author = circles[i].author;
+        content.is_reencoded = true;
+        assert_true(passes(*state, circles[i].first_from, circles[i].first_originator, 0));
+        assert_int_equal(rounds(*state, circles[i].from, circles[i].originator, 3 * DAY_MS), 4);
+    }
+}
+
+static void a_deferred_message_is_recognized_when_it_returns(void **state)
+{
+    content.author = JIM;
+    content.is_reencoded = true;
+    content.defer_ms = HOUR_MS;
+    assert_true(passes(*state, NULL, JIM, 0));
+    assert_int_equal(rounds(*state, TO_BERLIN, JIM, HOUR_MS), 4);
+}
+
+static void a_circle_that_keeps_the_originator_ends_after_a_conversion(void **state)
+{
+    content.author = BOB;
+    assert_true(passes(*state, TO_PARIS, BOB, 0));
+    content.text = "converted";
+    assert_true(passes(*state, TO_BERLIN, BOB, HOUR_MS));
+    assert_int_equal(rounds(*state, TO_BERLIN, BOB, HOUR_MS), 4);
+}
+
+static void each_issue_of_a_bulletin_ends_in_a_circle(void **state)
+{
+    content.author = BOB;
+    for (int i = 0; i < MANY; i++) {
+        assert_true(passes(*state, TO_BERLIN, BOB, DAY_MS));
+        assert_int_equal(rounds(*state, TO_BERLIN, EVA, DAY_MS / 2), 4);
+    }
+}
+
+static void different_texts_may_have_one_identifier(void **state)
+{
+    char text[16];
+
+    content.author = BOB;
+    content.text = text;
+    for (int i = 0; i < MANY; i++) {
+        snprintf(text, sizeof(text), "order %d", i);
+        assert_true(passes(*state, TO_BERLIN, EVA, 1000));
+    }
 }
 
 static void a_bulletin_may_change_its_way(void **state)
@@ -87,6 +198,8 @@ static void what_outlives_its_refusal_is_no_circle(void **state)
 {
     assert_true(passes(*state, TO_PARIS, BOB, 0));
     assert_int_equal(rounds(*state, TO_BERLIN, EVA, HOUR_MS), 4);
+    /* A slow circle with two paths still has a copy under way. */
+    assert_false(passes(*state, TO_BERLIN, EVA, DAY_MS + HOUR_MS));
     assert_true(passes(*state, TO_BERLIN, EVA, DAY_MS + HOUR_MS));
     assert_int_equal(rounds(*state, TO_BERLIN, EVA, HOUR_MS), MANY);
 }
@@ -98,7 +211,12 @@ int main(void)
     const struct CMUnitTest tests[] = {
         T(a_circle_that_keeps_the_originator_ends),
         T(so_does_one_of_our_own_user_by_any_way),
-        T(a_circle_of_two_days_ends),
+        T(a_circle_of_many_days_ends),
+        T(a_reencoded_circle_ends_wherever_it_starts),
+        T(a_deferred_message_is_recognized_when_it_returns),
+        T(a_circle_that_keeps_the_originator_ends_after_a_conversion),
+        T(each_issue_of_a_bulletin_ends_in_a_circle),
+        T(different_texts_may_have_one_identifier),
         T(a_bulletin_may_change_its_way),
         T(each_issue_of_our_own_bulletin_may_come_back),
         T(what_outlives_its_refusal_is_no_circle),

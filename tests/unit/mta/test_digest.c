@@ -129,6 +129,22 @@ static void content(struct slice octets, size_t piece, uint8_t out[MTA_CHECKSUM]
     mta_digest_free(&d);
 }
 
+static void the_checksum_covers_both_sides_of_the_kept_beginning(void **state)
+{
+    static uint8_t octets[MTA_CONTENT_BEGINNING + 1];
+    uint8_t wanted[MTA_CHECKSUM], out[MTA_CHECKSUM];
+
+    (void)state;
+    for (size_t len = sizeof(octets) - 2; len <= sizeof(octets); len++) {
+        content(slice_make(octets, len), len, wanted);
+        content(slice_make(octets, len), 1000, out);
+        assert_memory_equal(out, wanted, MTA_CHECKSUM);
+        octets[len - 1]++;
+        content(slice_make(octets, len), 1000, out);
+        assert_memory_not_equal(out, wanted, MTA_CHECKSUM);
+    }
+}
+
 /* As 1984 P1 carries a content whose type is an object identifier. */
 static void a_content_is_known_in_an_external(void **state)
 {
@@ -168,6 +184,7 @@ int main(void)
         cmocka_unit_test(connector_and_length_count),
         cmocka_unit_test(digest_is_what_it_was),
         cmocka_unit_test(a_content_is_known_in_an_external),
+        cmocka_unit_test(the_checksum_covers_both_sides_of_the_kept_beginning),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

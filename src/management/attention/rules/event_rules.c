@@ -46,7 +46,7 @@ static bool has_own_rule(const struct control_alert *a)
 {
     return a->entry->number == EVENT_DATABASE_FORGETFUL || is_about_restore(a) ||
            a->entry->number == EVENT_DISTRESS_ARRIVED ||
-           a->entry->number == EVENT_IN_DOUBT_OVERTAKEN;
+           a->entry->number == EVENT_IN_DOUBT_OVERTAKEN || a->entry->number == EVENT_CIRCLE_ENDED;
 }
 
 /* Returns the subject of an AFTN gateway's alarm notice, or NULL for any other message. */
@@ -392,6 +392,16 @@ bool message_overtaken(const struct subject *s, struct finding *f)
         offer(f, "queue", connector_filter(s, conf_dn_leaf(a->connector), ""));
     }
     offer_events(s, f);
+    return true;
+}
+
+/* The loop has ended, but its cause remains, and the next message will loop again. */
+bool mail_has_looped(const struct subject *s, struct finding *f)
+{
+    if (s->incident->alerts->entry->number != EVENT_CIRCLE_ENDED)
+        return false;
+    describe_alert(s, f);
+    f->headline = "Lists or forwarding rules form a mail loop";
     return true;
 }
 

@@ -182,7 +182,7 @@ rule_fn cannot_open, cannot_collect, all_transfers_fail, some_transfers_fail, ca
 rule_fn awaits_partner_retry, cannot_receive, connects_without_mail, partner_is_silent,
     agent_is_refused, mailbox_is_full, is_uncollected, mailboxes_fill;
 rule_fn inbound_mail_bounces, outbound_mail_bounces, mailbox_bounces, rule_copies_fail,
-    has_no_route;
+    has_no_route, mail_has_looped;
 rule_fn uses_other_source_address, source_address_varies, may_lose_order, uses_new_password,
     old_password_expires;
 rule_fn no_node_is_ready, node_is_drained, node_is_not_ready, node_is_behind, node_is_gone,
