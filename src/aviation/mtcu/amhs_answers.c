@@ -200,11 +200,26 @@ static void note_failure_of_unknown(struct conversion *c, const struct mts_repor
     propose_failure(c, "MESSAGE", addressee, slice_str(to));
 }
 
+/* Returns the name that the reported recipient had before any redirection. Some MTAs give the name
+ * of the list there, but the failure of a member is not one of the whole list. */
+static const struct or_name *intended_name(struct conversion *c,
+                                           const struct mts_reported_recipient *r)
+{
+    const struct or_name *list =
+        mts_report_first_list(&c->apdu->report.envelope.extensions, c->arena);
+
+    if (!r->originally_intended)
+        return &r->actual;
+    if (list && or_address_equal(&list->address, &r->originally_intended->address))
+        return &r->actual;
+    return r->originally_intended;
+}
+
 static void convert_failure(struct conversion *c, const struct subject *s,
                             const struct mts_reported_recipient *r, struct buf *unknown)
 {
     const struct mts_non_delivery_report *failure = &r->last_trace.report_type.non_delivery;
-    const struct or_name *meant = r->originally_intended ? r->originally_intended : &r->actual;
+    const struct or_name *meant = intended_name(c, r);
     const bool is_member = mts_report_is_about_members(&c->apdu->report.envelope.extensions);
     const char *letters = addressee_named(c, s, meant, is_member ? 0 : r->number), *warning = "";
 
@@ -220,6 +235,8 @@ static void convert_failure(struct conversion *c, const struct subject *s,
     if (!letters && (letters = only_addressee(c, s)) != NULL)
         warning =
             " This list member has no AFTN address, so a resent message goes to the whole list.";
+    else if (!letters)
+        warning = " The report names none of the addressees, so they may all have the message.";
     mtcu_add_case(
         c, MTCU_NOT_DELIVERED, letters,
         "The message %s was not delivered to %s (%s). The originator has not been notified.%s",

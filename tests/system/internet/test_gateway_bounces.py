@@ -94,6 +94,30 @@ def failed_recipients(mail):
             for group in status.get_payload() if group['Action'] == 'failed']
 
 
+def test_a_bounce_names_the_recipient_that_failed(x):
+    """Ann is recipient 1 and has the mail. Hans and a list at the partner are 2 and 3."""
+    hans, team, member = (at_partner(x, user) for user in ('hans', 'team', 'member'))
+    message = post_to_partner(x, x.internet('ann'), hans, team)
+    table = [([('hans', 2)], [hans]),
+             ([('HANS', 1)], [hans]),  # renumbered, and spelled differently
+             ([('member', 1)], [member]),
+             ([('member', 3)], [member]),
+             ([('member', 2), ('hans', 3)], [member, hans])]
+    for count, (results, expected) in enumerate(table, 1):
+        bounce(x, message, *results)
+        assert failed_recipients(x.wait_mails(count)[-1]) == expected
+
+
+def test_a_bounce_for_another_address_belongs_to_the_only_recipient(x):
+    alias, target = at_partner(x, 'alias'), at_partner(x, 'target')
+    bounce(x, post_to_partner(x, alias), ('target', 7))
+    [dsn] = x.wait_mails(1)
+    assert failed_recipients(dsn) == [alias]
+    parsed = email.message_from_bytes(bytes(dsn.data))
+    assert target in parsed['Subject']
+    assert f'{target}, by way of {alias}' in parsed.get_payload(0).get_payload(decode=True).decode()
+
+
 def lose_state(x):
     x.gateway.stop()
     shutil.rmtree(x.gateway.state)

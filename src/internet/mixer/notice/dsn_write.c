@@ -3,8 +3,8 @@
  * message (RFC 2156 5.3.8, RFC 3464), with an explanation in words and the fields for programs. It
  * drops a report that the sender has not asked for, or that could be an attempt to relay. It also
  * converts reports that were forwarded as body parts. */
-#include "base/scan.h"
 #include "internet/mime/write.h"
+#include "internet/mixer/addresses.h"
 #include "internet/mixer/notice/codes.h"
 #include "internet/mixer/notice/forwarded.h"
 #include "internet/mixer/notice/notice.h"
@@ -12,6 +12,7 @@
 #include "internet/mixer/notice/writer.h"
 #include "internet/mixer/outcome.h"
 #include "mts/report_delivery.h"
+#include "mts/report_match.h"
 
 #define ENVID_PREFIX "SMTP/NOTARY ENVID: "
 
@@ -150,24 +151,59 @@ static bool is_delivered(const struct mts_reported_recipient *r)
     return r->last_trace.report_type.which == MTS_REPORT_DELIVERY;
 }
 
-/* Returns the RCPT of the original mail that has led to this reported recipient. A distribution
- * list numbers its members anew, so after an expansion the RCPT is found by the list's address
- * instead of by number. */
-static struct smtp_recipient rcpt_of(struct dsn *d, const struct mts_reported_recipient *r)
+/* Returns the O/R addresses and numbers of the RCPTs of the original mail. */
+static struct mts_numbered_address *map_rcpts(struct dsn *d)
 {
+    const size_t count = d->sent.recipient_count;
+    struct mts_numbered_address *all = arena_array(d->w.m->arena, count, sizeof(*all));
+    struct address_result *mapped = arena_array(d->w.m->arena, count, sizeof(*mapped));
+
+    if (count > 0 && (!all || !mapped))
+        notice_note_error(&d->w, X4_ENOMEM);
+    for (size_t i = 0; i < count && !d->w.error; i++) {
+        const char *address = d->sent.recipients[i].address;
+
+        all[i] = (struct mts_numbered_address){.number = (int64_t)i + 1};
+        if (!address)
+            continue;
+        notice_note_error(&d->w,
+                          mixer_address_to_x400(d->w.m, address, ADDRESS_RECIPIENT, &mapped[i]));
+        if (!mapped[i].refusal)
+            all[i].address = &mapped[i].x400.address;
+    }
+    return all;
+}
+
+/* The RCPT of the original mail that has led to a reported recipient. */
+struct origin {
+    struct smtp_recipient rcpt;
+    bool has_other_address; /* The result is for a deputy, an alias's target or a list's member. */
+};
+
+/* A recipient number alone may be that of a list's member, or of a recipient that was renumbered.
+ * It would blame the wrong RCPT if there are several, so such a result stands under its own
+ * address. */
+static struct origin origin_of(struct dsn *d, const struct mts_numbered_address *rcpts,
+                               const struct mts_reported_recipient *r)
+{
+    const bool is_member = mts_report_is_about_members(&d->report->envelope.extensions);
     const struct or_name *name = r->originally_intended ? r->originally_intended : &r->actual;
-    struct smtp_recipient mapped = {.notify = 0};
+    struct origin origin = {.rcpt.notify = 0};
+    struct mts_match match;
 
     if (d->expansions.count > 1)
         name = &BER_ITEM(d->expansions, struct mts_dl_expansion, 1)->name;
-    else if (r->number >= 1 && (uint64_t)r->number <= d->sent.recipient_count)
-        return d->sent.recipients[r->number - 1];
-    mapped.address = notice_address(&d->w, name, ADDRESS_HEADING);
-    for (size_t i = 0; i < d->sent.recipient_count; i++) {
-        if (scan_is(slice_str(d->sent.recipients[i].address), mapped.address))
-            return d->sent.recipients[i];
-    }
-    return mapped;
+    origin.has_other_address = name != &r->actual;
+    match = mts_match_recipient(
+        rcpts, d->sent.recipient_count,
+        (struct mts_numbered_address){&name->address, is_member ? 0 : r->number});
+    if (match.evidence == MTS_DIRECT_EVIDENCE)
+        origin.rcpt = d->sent.recipients[match.index];
+    else if (d->sent.recipient_count == 1)
+        origin = (struct origin){d->sent.recipients[0], .has_other_address = true};
+    else
+        origin.rcpt.address = notice_address(&d->w, name, ADDRESS_HEADING);
+    return origin;
 }
 
 /* The sender's NOTIFY decides if it is known (RFC 3461 5.2.8), because the request bits of X.400
@@ -222,19 +258,23 @@ static void put_details(struct notice_writer *w, const struct mts_reported_recip
 }
 
 static void put_recipient(struct dsn *d, const struct mts_reported_recipient *r,
-                          struct smtp_recipient rcpt)
+                          struct origin origin)
 {
+    static const char unnamed[] = "an X.400 recipient";
+    const struct smtp_recipient rcpt = origin.rcpt;
+    const char *addressed = rcpt.address ? rcpt.address : unnamed;
     struct notice_writer *w = &d->w;
-    const char *actual = r->originally_intended || d->expansions.count > 1
-                             ? notice_address(w, &r->actual, ADDRESS_HEADING)
-                             : NULL;
+    const char *actual =
+        origin.has_other_address ? notice_address(w, &r->actual, ADDRESS_HEADING) : NULL;
 
-    d->last_recipient = rcpt.address ? rcpt.address : "an X.400 recipient";
+    d->last_recipient = addressed;
+    if (origin.has_other_address)
+        d->last_recipient = actual ? actual : unnamed;
     buf_printf(&w->words, "\nYour message was %s delivered to:\n ",
                is_delivered(r) ? "successfully" : "not");
-    if (actual)
-        buf_printf(&w->words, "%s, by way of ", actual);
-    buf_printf(&w->words, "%s\n", d->last_recipient);
+    if (origin.has_other_address)
+        buf_printf(&w->words, "%s, by way of ", d->last_recipient);
+    buf_printf(&w->words, "%s\n", addressed);
     buf_text(&w->fields, "\r\n");
     notice_field(w, "Original-Recipient", rcpt.orcpt ? "" : "rfc822;",
                  rcpt.orcpt ? rcpt.orcpt : rcpt.address);
@@ -272,6 +312,7 @@ static void put_header(struct dsn *d)
 static void compose(struct dsn *d, bool all_recipients)
 {
     const struct ber_list list = d->report->content.recipients;
+    const struct mts_numbered_address *rcpts = map_rcpts(d);
 
     if (!get_extension(&d->w, &d->report->envelope.extensions,
                        MTS_EXT_ORIGINATOR_AND_DL_EXPANSION_HISTORY, &d->expansions))
@@ -279,10 +320,10 @@ static void compose(struct dsn *d, bool all_recipients)
     put_message(d);
     for (size_t i = 0; i < list.count && !d->w.error; i++) {
         const struct mts_reported_recipient *r = BER_ITEM(list, struct mts_reported_recipient, i);
-        const struct smtp_recipient rcpt = rcpt_of(d, r);
+        const struct origin origin = origin_of(d, rcpts, r);
 
-        if (all_recipients || is_wanted(r, rcpt.notify))
-            put_recipient(d, r, rcpt);
+        if (all_recipients || is_wanted(r, origin.rcpt.notify))
+            put_recipient(d, r, origin);
     }
     put_header(d);
 }
@@ -336,7 +377,7 @@ int mixer_report_to_internet(const struct mixer *m, const struct mixer_object *o
                       "the report does not match any message known to the gateway", outcome);
     notice_trace(&d.w, &e->trace, &e->extensions);
     compose(&d, m->is_export);
-    if (d.delivered + d.failed == 0)
+    if (!d.w.error && d.delivered + d.failed == 0)
         return notice_drop(&d.w, "the sender did not request this report", outcome);
     d.w.returned_header = d.sent.header;
     if (d.failed > 0)
