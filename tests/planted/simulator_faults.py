@@ -145,6 +145,8 @@ FAULTS = {
          '    {ending_until, x400_assoc_finish},\n')],
     'a loop is seen when it has gone round for long': [
         ('src/mts/loop.c', 'return v.own > allowed + sites ?', 'return v.own > allowed + sites + 100 ?')],
+    'a loop without the internal trace goes on for too long': [
+        ('src/mts/loop.c', 'trace->count > limits->hops)', 'trace->count > 4 * limits->hops)')],
     'what is too long is sent': [
         ('src/mta/send/peer_check.c', 'w->content_len <= peer->size_limit ||',
          'w->content_len <= 1000 * peer->size_limit ||')],
@@ -282,6 +284,13 @@ OF_HARDSHIPS = {
     'circle': {
         'a circle through a neighbour has no end': [
             ('src/mta/routing/resubmission_loops.c', 'if (count_round(w, party)) {', 'if (true) {')],
+    },
+    'list-circle': {
+        'a re-encoded content counts as a new one': [
+            ('src/mta/routing/fingerprint.c', 'out->content = arena_dup(',
+             'out->content = true ? out->content : arena_dup(')],
+        "a neighbour's list counts as the author": [
+            ('src/mta/routing/fingerprint.c', ': MTA_AUTHOR_IS_ANOTHER;', ': MTA_AUTHOR_UNKNOWN;')],
     },
     'overrun': {
         'who overruns the window is aborted': [

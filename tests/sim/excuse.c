@@ -108,6 +108,9 @@ static const struct {
     [SIM_X_DISK_FAILED] = {"disk-failed",
                            "the disk of that MTA failed at that moment, during that transfer, or "
                            "while the overtaken letter was queued"},
+    [SIM_X_TRACE_WITHHELD] =
+        {"trace-withheld",
+         "a copy arrived from an MTA of the same domain that had withheld the internal trace"},
     [SIM_X_OLD_CHECKPOINT] = {"old-checkpoint",
                               "the sender asked to resume a transfer that had already ended, or to "
                               "recover an association that a later one had replaced"},

@@ -2,6 +2,7 @@
 #include "hardships.h"
 
 #include "base/limits.h"
+#include "list_circle.h"
 #include "lists.h"
 #include "lodgers.h"
 #include "management/queue/queue.h"
@@ -281,6 +282,24 @@ static void make_circle(struct making *m, int robot)
     *sim_arg(add_letter(m, any_time(m), from, node * 100 + SIM_CIRCLE_USER), "report") = NO_REPORT;
 }
 
+/* A user of any MTA, a user of the robot, or the robot's list may start each circle. */
+static void make_list_circle(struct making *m, int robot)
+{
+    const int node = (int)of_robot(m, robot, "a");
+
+    *sim_arg(add(m, 0, "list-circle", node), "robot") = robot;
+    for (int n = between(m, 1, 3); n; n--) {
+        const bool is_from_robot = sim_rng_percent(&m->rng, 50);
+        const int from = is_from_robot ? SIM_ROBOT_NODE + robot : any_node(m);
+        struct sim_entry *e = add_letter(m, any_time(m), from, node * 100 + SIM_LIST_CIRCLE_USER);
+
+        *sim_arg(e, "size") += SIM_LIST_CIRCLE_SIZE_MIN;
+        *sim_arg(e, "report") = NO_REPORT;
+        if (is_from_robot && sim_rng_percent(&m->rng, 50))
+            *sim_arg(e, "from") = SIM_LIST_CIRCLE_USER;
+    }
+}
+
 static void make_redirection(struct making *m, int robot)
 {
     for (int n = between(m, 1, 3); n; n--)
@@ -470,6 +489,7 @@ static const struct hardship {
     {"bad-minutes", 8, "robot", NULL, make_bad_minutes, "a healthy robot fails for a while"},
     {"keep-order", 5, NULL, make_order, NULL, "links keep the order of a series of letters"},
     {"reports", 8, "robot", make_reports, NULL, "a robot reports on aliases, lists and gateways"},
+    {"list-circle", 3, "robot", NULL, make_list_circle, "a robot's list re-encodes and resubmits"},
 };
 enum { HARDSHIPS = sizeof(hardships) / sizeof(hardships[0]) };
 

@@ -518,20 +518,6 @@ static void judge_letter(struct sim_world *w, const struct sim_letter *l)
     }
 }
 
-/* With "extensions: auto", the internal trace is withheld from a peer that has sent nothing yet. A
- * loop within one domain then ends only at the limit of the external trace (R2.5b and R2.6). */
-static unsigned loops_without_internal_trace(const struct sim_world *w, const struct sim_letter *l)
-{
-    const struct sim_entry *world = sim_site_world(w->plan);
-    unsigned count = 0;
-
-    if (!l || !sim_get(world, "shared") || !sim_get(world, "extensions"))
-        return 0;
-    for (unsigned i = 0; i < l->entry->to_count; i++)
-        count += sim_get(world, "loops") && l->entry->to[i] / 100 == SIM_NOWHERE;
-    return count;
-}
-
 /* Copies for one recipient visit an MTA once, and twice more when they were rerouted (mts/loop.c).
  * What goes round until its trace is full is far beyond that. */
 static void judge_passages(struct sim_world *w, const struct sim_passed *p)
@@ -553,8 +539,12 @@ static void judge_passages(struct sim_world *w, const struct sim_passed *p)
     if (!letter) /* a report's subject is not known, nor a letter in doubt */
         recipients = SIM_TO;
     most = recipients * w->nodes * VISITS;
-    most += loops_without_internal_trace(w, letter) * w->nodes * mts_loop_defaults.hops;
-    if (p->times > most)
+    if (p->times <= most)
+        return;
+    /* Each withheld trace lets the copy pass every MTA once more. */
+    if (p->times <= most + p->untraced * w->nodes)
+        sim_excuse(w, SIM_X_TRACE_WITHHELD, letter ? letter->serial : 0);
+    else
         sim_violated(w, "no-loop", letter ? letter->serial : 0,
                      "%s is handed on %u times, for %u recipients among %u MTAs", p->mts_id,
                      p->times, recipients, w->nodes);

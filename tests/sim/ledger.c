@@ -4,6 +4,7 @@
 #include "base/error.h"
 #include "convert.h"
 #include "deputies.h"
+#include "list_circle.h"
 #include "robot_report.h"
 #include "rules.h"
 #include "world.h"
@@ -48,27 +49,26 @@ void sim_ledger_free(struct sim_ledger *ledger)
     ledger->count = 0;
 }
 
-void sim_ledger_passed(struct sim_ledger *ledger, struct slice mts_id)
+struct sim_passed *sim_ledger_passages(struct sim_ledger *ledger, struct slice mts_id)
 {
     struct sim_passed *p = ledger->passed;
 
     for (size_t i = 0; i < ledger->passed_count; i++, p++) {
-        if (slice_eq(mts_id, slice_str(p->mts_id))) {
-            p->times++;
-            return;
-        }
+        if (slice_eq(mts_id, slice_str(p->mts_id)))
+            return p;
     }
     ledger->passed = realloc(ledger->passed, (ledger->passed_count + 1) * sizeof(*p));
     if (!ledger->passed)
         abort();
     p = &ledger->passed[ledger->passed_count++];
-    p->times = 1;
+    *p = (struct sim_passed){.times = 0};
     snprintf(p->mts_id, sizeof(p->mts_id), "%.*s", SLICE_ARG(mts_id));
+    return p;
 }
 
 /* An octet is 11 times its offset, plus a number for each row of 256. Rows are copied from a table,
  * because contents have megabytes. */
-void sim_ledger_fill(unsigned serial, uint64_t offset, uint8_t *to, size_t len)
+static void fill_with_pattern(unsigned serial, uint64_t offset, uint8_t *to, size_t len)
 {
     enum { ROW = 256 };
     uint8_t steps[2 * ROW];
@@ -84,6 +84,15 @@ void sim_ledger_fill(unsigned serial, uint64_t offset, uint8_t *to, size_t len)
         memcpy(to + done, steps + (uint8_t)(at + base * 163u), n);
         done += n;
     }
+}
+
+void sim_ledger_fill(const struct sim_world *w, const struct sim_letter *l, uint64_t offset,
+                     uint8_t *to, size_t len)
+{
+    if (sim_is_in_list_circle(l))
+        sim_list_circle_fill(w, l, offset, to, len);
+    else
+        fill_with_pattern(l->content, offset, to, len);
 }
 
 /* ---- submitting ------------------------------------------------------------------------------ */
@@ -165,6 +174,8 @@ json_t *sim_ledger_envelope(const struct sim_world *w, const struct sim_letter *
                     "priority", priorities[sim_get(e, "priority") % 3], "content-identifier", id);
     if (sim_is_text(l))
         sim_text_envelope(l, out);
+    if (sim_is_in_list_circle(l)) /* 1984 P1 would convert the default type */
+        json_object_set_new(out, "content-type", json_string("p2"));
     sim_deputies_put_options(w->plan, e, out);
     if (sim_get(e, "return"))
         json_object_set_new(out, "return-content", json_true());
@@ -196,7 +207,7 @@ static void feed(void *ctx)
         if (sim_is_text(s->letter))
             sim_text_fill(s->letter, s->sent, octets, n);
         else
-            sim_ledger_fill(s->letter->serial, s->sent, octets, n);
+            sim_ledger_fill(s->world, s->letter, s->sent, octets, n);
         error = control_submit_data(s->handle, slice_make(octets, n));
         if (error == X4_EAGAIN)
             return;
@@ -312,7 +323,7 @@ void sim_ledger_compare(struct sim_world *w, const struct sim_letter *l, struct 
 
     if (!sent)
         abort();
-    sim_ledger_fill(l->content, 0, sent, content.len);
+    sim_ledger_fill(w, l, 0, sent, content.len);
     if (sim_is_text(l))
         sim_text_check(w, l, content, 0);
     else if (content.len != size_of(l) || memcmp(sent, content.p, content.len) != 0)
@@ -346,7 +357,7 @@ static void compare(void *ctx, const struct admin_stream *stream)
 
         if (error || n == 0)
             break;
-        sim_ledger_fill(l->content, at, sent, n);
+        sim_ledger_fill(c->world, l, at, sent, n);
         if (memcmp(got, sent, n) != 0) {
             sim_violated(c->world, "content-identical", l->serial, "other octets from %llu on",
                          (unsigned long long)at);

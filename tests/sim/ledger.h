@@ -55,6 +55,8 @@ struct sim_letter {
 struct sim_passed {
     char mts_id[128];
     unsigned times;
+    unsigned untraced;     /* arrivals without the internal trace, see withheld_trace.h */
+    int64_t last_untraced; /* the object of the last of them */
 };
 
 struct sim_ledger {
@@ -77,7 +79,8 @@ struct sim_letter *sim_ledger_letter(struct sim_ledger *ledger, const struct sim
 struct sim_letter *sim_ledger_find(struct sim_world *world, const char *content_id,
                                    const char *where);
 /* Octets of a letter's content: none like those of another letter or another place. */
-void sim_ledger_fill(unsigned serial, uint64_t offset, uint8_t *to, size_t len);
+void sim_ledger_fill(const struct sim_world *world, const struct sim_letter *letter,
+                     uint64_t offset, uint8_t *to, size_t len);
 /* Is that its content? */
 void sim_ledger_compare(struct sim_world *world, const struct sim_letter *letter,
                         struct slice content, const char *where);
@@ -93,8 +96,8 @@ json_t *sim_ledger_envelope(const struct sim_world *world, const struct sim_lett
 /* Submits the letter or probe of an entry. */
 void sim_ledger_submit(struct sim_world *world, struct sim_node *node,
                        const struct sim_entry *entry);
-/* An event says that something is handed on. */
-void sim_ledger_passed(struct sim_ledger *ledger, struct slice mts_id);
+/* Finds or adds the record of an identifier, which is valid until the next call. */
+struct sim_passed *sim_ledger_passages(struct sim_ledger *ledger, struct slice mts_id);
 /* Before a node is taken apart. */
 void sim_ledger_dying(struct sim_world *world, struct sim_node *node);
 /* Notes all that lies in the mailboxes of a node. */

@@ -20,6 +20,8 @@ sim_sources += 'in_doubt.c'
 sim_wrapped += '-Wl,--wrap=mta_lookups_write,--wrap=mta_decision_revise,--wrap=mta_decision_free'
 sim_wrapped += '-Wl,--wrap=mta_decision_confirm,--wrap=mta_decision_init,--wrap=mta_item_return'
 sim_wrapped += '-Wl,--wrap=mta_item_reroute,--wrap=mta_item_decide'
+sim_sources += ['list_circle.c', 'withheld_trace.c']
+sim_wrapped += '-Wl,--wrap=mta_check_trace'
 sim_sources += 'chance.c'
 sim_wrapped += '-Wl,--wrap=getrandom'
 # gcc's own copying of a disk's blocks is much slower than the C library's.

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "returns.h"
 
+#include "list_circle.h"
 #include "world.h"
 
 #include <string.h>
@@ -45,12 +46,15 @@ static void put_team(const struct sim_plan *plan, int node, struct buf *out)
 void sim_returns_put(const struct sim_plan *plan, int node, struct buf *out)
 {
     const struct sim_entry *circle = find(plan, "circle", node);
+    const struct sim_entry *list_circle = find(plan, "list-circle", node);
 
     if (find(plan, "team", node))
         put_team(plan, node, out);
     if (circle)
         put_absent(plan, node * 100 + SIM_CIRCLE_USER,
                    (SIM_ROBOT_NODE + (int)sim_get(circle, "robot")) * 100 + SIM_CIRCLE_USER, out);
+    if (list_circle)
+        sim_list_circle_put(plan, node, (int)sim_get(list_circle, "robot"), out);
 }
 
 int sim_returns_lead(const struct sim_plan *plan, int recipient)
@@ -66,7 +70,9 @@ int sim_returns_lead(const struct sim_plan *plan, int recipient)
 
 bool sim_is_round(const struct sim_letter *l)
 {
-    return l->entry->to_count == 1 && l->entry->to[0] % 100 == SIM_CIRCLE_USER;
+    const int user = l->entry->to[0] % 100;
+
+    return l->entry->to_count == 1 && (user == SIM_CIRCLE_USER || user == SIM_LIST_CIRCLE_USER);
 }
 
 void sim_circle_turn(struct sim_robot *r, const struct sim_letter *before)
@@ -85,7 +91,9 @@ void sim_circle_turn(struct sim_robot *r, const struct sim_letter *before)
         .kind = before->entry->kind, .to = {before->entry->to[0]}, .to_count = 1};
     l->entry = &l->unplanned;
     *sim_arg(&l->unplanned, "node") = SIM_ROBOT_NODE + r->number;
-    *sim_arg(&l->unplanned, "from") = SIM_CIRCLE_USER;
+    *sim_arg(&l->unplanned, "from") = before->entry->to[0] % 100;
     *sim_arg(&l->unplanned, "size") = sim_get(before->entry, "size");
+    if (sim_is_in_list_circle(before))
+        *sim_arg(&l->unplanned, "size") += SIM_LIST_CIRCLE_GROWTH;
     sim_robot_send(r, l);
 }

@@ -127,13 +127,13 @@ static struct slice with_label(struct writing *w, struct slice stored)
     return encode_anew(&apdu, &w->arena);
 }
 
-static void put_content(const struct sim_letter *l, uint64_t len, struct buf *out)
+static void put_content(const struct writing *w, uint64_t len, struct buf *out)
 {
     uint8_t *at = buf_grow(out, len);
 
     if (!at)
         abort();
-    sim_ledger_fill(l->content, 0, at, len);
+    sim_ledger_fill(w->robot->world, w->letter, 0, at, len);
 }
 
 /* A member that every envelope must have gets a tag that nobody knows: who sent it to whom can
@@ -199,7 +199,7 @@ void sim_robot_write(struct sim_robot *r, struct sim_letter *l, struct buf *out)
     if (p1_out_prefix(has_label(l) ? with_label(&w, buf_view(&stored)) : buf_view(&stored), len,
                       &relay, out))
         abort();
-    put_content(l, len, out);
+    put_content(&w, len, out);
     if (breaks[sim_broken(l->entry)])
         breaks[sim_broken(l->entry)](&w, out);
     buf_free(&stored);

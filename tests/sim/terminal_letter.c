@@ -28,7 +28,7 @@ static int read_content(void *ctx, uint64_t offset, void *to, size_t len, size_t
     const uint64_t left = t->source.len - offset;
 
     *got = len < left ? len : (size_t)left;
-    sim_ledger_fill(t->letter->serial, offset, to, *got);
+    sim_ledger_fill(t->world, t->letter, offset, to, *got);
     return X4_OK;
 }
 

@@ -9,6 +9,7 @@
 #include "mta/core/clock.h"
 #include "mta/core/state.h"
 #include "operate.h"
+#include "withheld_trace.h"
 
 #include "store/fetch.h"
 #include "zone.h"
@@ -102,7 +103,7 @@ static void watch_event(struct sim_node *n, const struct event_record *r)
     switch (r->entry->number) {
     case EVENT_MESSAGE_SENT:
         w->result->transfers++;
-        sim_ledger_passed(&w->ledger, sim_event_text(r, "mts-id"));
+        sim_ledger_passages(&w->ledger, sim_event_text(r, "mts-id"))->times++;
         break;
     case EVENT_ASSOCIATION_OPENED: sim_pki_watch(n, sim_event_number(r, "association")); break;
     case EVENT_TLS_FILE_READ:
@@ -588,6 +589,7 @@ void sim_run(const struct sim_plan *plan, FILE *out, struct sim_result *result)
     sim_ledger_init(&w->ledger);
     sim_journal_init(&w->journal);
     sim_watch_decisions(w);
+    sim_watch_withheld_traces(w);
     sim_cluster_make(w);
     make_nodes(w);
     sim_robots_start(w);

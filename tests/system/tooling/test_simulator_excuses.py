@@ -81,6 +81,7 @@ EARNED_BY = {
     'disk-failed': ['0 world nodes=2 delay=20', PAIR, '1 refuse node=2 on=1', '2 send node=1 size=9 to=200',
                     '1000 stop node=1 down=100', '1101 fails node=1 calls=1 times=2',
                     '2000 refuse node=2', END],
+    'trace-withheld': 'loop-with-a-withheld-trace',
     'old-checkpoint': ['0 world nodes=2 delay=120 commit=20', '0 cluster node=2 members=2',
                        PAIR + ' window=1 checkpoint=24', '1 trip node=1 after=18 how=1 times=1 down=1000',
                        '5000 send node=1 size=100000 report=1 to=200',
@@ -120,6 +121,14 @@ def test_an_excuse_can_be_earned(excuse, tmp_path):
 def test_mail_makes_no_detour_through_an_mta_that_its_trace_shows(tmp_path):
     done = replay('round-by-another-way', tmp_path)
     assert done.returncode == 0, done.stdout + done.stderr
+    assert not excuses_in(done.stdout)
+
+
+def test_a_loop_that_has_the_internal_trace_needs_no_excuse(tmp_path):
+    ring = [f'0 link a={a} b={a % 3 + 1}' for a in (1, 2, 3)]
+    done = replay(['0 world nodes=3 shared=1 loops=1', *ring, '1000 send node=1 size=1 report=2 to=9904'],
+                  tmp_path)
+    assert done.returncode == 0 and ' 201 ' in done.stdout
     assert not excuses_in(done.stdout)
 
 
