@@ -87,7 +87,8 @@ SAMPLES = {
         {'remote-mta-name': 'L', 'remote-password': 'p', 'state': '$here/state',
          'directory': '$here/gateway.yaml', 'gateway': 'Internet'}],
     'x400aftn': [
-        {**AFTN, 'call': '127.0.0.1:1', 'digits': 3, 'heading-time': 'minutes', 'centre-disconnects': True},
+        {**AFTN, 'call': '127.0.0.1:1', 'digits': 3, 'heading-time': 'minutes', 'centre-disconnects': True,
+         'line-speed': 50},
         {**AFTN, 'files-in': '$here', 'files-out': '$here/running', 'ack': False, 'ack-timeout': 1,
          'digits': 0, 'format': 'ita-2', 'heading-time': 'none', 'text-max': 200, 'line-max': 69,
          'compact-part-marks': False, 'full-ia5': False, 'check-interval': 0, 'check-tolerance': 0,
@@ -95,7 +96,7 @@ SAMPLES = {
          'max-message-size': 1, 'minimum-free-disk': 0, 'timeout': 1, 'seccomp': 'off', 'log': []},
         {**AFTN, **TLS, 'trust-anchors': '$here/certificate.pem', 'call': '[::1]:1', 'call-from': '::1',
          'listen': '[::1]:5000', 'peer': [f'127.0.0.{n + 1}' for n in range(16)], 'ack': True,
-         'centre-disconnects': False,
+         'centre-disconnects': False, 'line-speed': 10000000,
          'ack-timeout': 3600, 'digits': 4, 'format': 'ia-5', 'heading-time': 'seconds', 'text-max': 60000,
          'line-max': 59900, 'compact-part-marks': True, 'full-ia5': True, 'check-interval': 86400,
          'check-tolerance': 3600, 'mta-alarm': 86400, 'request-diversion': True, 'journal-retention': 3650,

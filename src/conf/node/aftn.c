@@ -28,6 +28,7 @@ static const struct conf_attribute keys[] = {
     KEY("ack", BOOL, 0, 0, "false", ""),
     KEY("ack-timeout", INT, 1, 3600, "30", "s"),
     KEY("centre-disconnects", BOOL, 0, 0, "false", ""),
+    KEY("line-speed", INT, 50, 10000000, NULL, "bit/s"),
     {.name = "heading-time",
      .type = CONF_ENUM,
      .def = "\"none\"",
@@ -71,6 +72,8 @@ static const char *check_medium(const struct conf_object *node)
         return "'call-from' requires a 'call' address of the same IP version";
     if (in && conf_bool(node, "ack"))
         return "ack is supported only on TCP channels";
+    if (in && conf_is_set(node, "line-speed"))
+        return "line-speed is supported only on TCP channels";
     if (listen && conf_parse_listener(listen, &at) && !conf_is_local(at.address) &&
         !conf_count(node, "peer"))
         return "'listen' requires 'peer' (the centre's IP addresses), because AFTN connections are "

@@ -409,6 +409,56 @@ def clears_a_backlog(kind, server, baud, count, scenario):
     site.wait_recovery()
 
 
+def paced_line(scenario, baud, line_speed, *options):
+    site = start(scenario, 'plain', node={'line-speed': line_speed, **Form.pick({'ack-timeout': 1}, {})})
+    line = scenario.enter_context(Ser2net(site.x.centre.address, baud, scenario.directory, *options))
+    site.reconfigure({'call': '{}:{}'.format(*line.address)})
+    return site
+
+
+def paces_a_backlog(baud, count, scenario):
+    """With kickolduser, as in Debian's example, ser2net discards its buffer when the gateway reconnects."""
+    site = paced_line(scenario, baud, baud, 'kickolduser: true')
+    x, keep = site.x, site.x.centre.keep
+    x.centre.keep = lambda octets: keep(octets[octets.rfind(b'\x01'):])  # skips a message that was cut off
+    plans = [site.send(lines=LONGEST) for _ in range(count)]
+    site.wait_arrival(plans[1])
+    distress = site.send('SS')
+    handed_over = len(x.journal('text:plan'))
+    longest_message_seconds = 2100 * 10 / baud
+    scenario.figures.append(('distress, s', site.wait_arrival(distress), longest_message_seconds + 5))
+    assert site.arrived().index(distress) <= handed_over + 1 < count
+    x.gateway.restart()
+    for plan in plans:
+        site.wait_arrival(plan)
+    site.wait_reports()
+    arrived = [name for name in site.arrived() if name != distress]
+    assert list(dict.fromkeys(arrived)) == plans and len(site.arrived()) <= len(site.names) + 1
+
+
+def tolerates_a_wrong_line_speed(baud, line_speed, count, scenario):
+    site = paced_line(scenario, baud, line_speed)
+    plans = [site.send(lines=LONGEST) for _ in range(count)]
+    for plan in plans:
+        site.wait_arrival(plan)
+    site.wait_reports()
+    assert site.arrived() == plans and site.connections() == 2 and not site.x.cases()
+
+
+def tolerates_a_far_too_low_line_speed(scenario):
+    """Each long message seems to need six minutes, which exceeds all timeouts of x400d and the gateway."""
+    site = start(scenario, 'plain', node={'line-speed': 50})
+    plans = [site.send(lines=lines) for lines in (LONGEST, LONGEST, 0, 0)]
+
+    def hasten(condition, what):
+        wait_for(lambda: site.x.calendar.elapse(10) or condition(), what, PATIENCE, 0.2)
+    hasten(lambda: 'line-speed is too low' in str(site.status()), 'the status names the setting')
+    hasten(lambda: len(site.reported()) == len(plans), 'all are reported')
+    site.wait_reports()
+    site.wait_recovery()
+    assert site.arrived() == plans and site.connections() == 1 and not site.x.cases()
+
+
 def recovers_from_a_late_ack(baud, scenario):
     site = start(scenario, 'ack')
     line = scenario.enter_context(Ser2net(site.x.centre.address, baud, scenario.directory))
@@ -486,7 +536,10 @@ SCENARIOS = {
     **chosen_rows(outlasts_the_answer_timeout, [], [('ack',), ('files',)]),
     **chosen_rows(clears_a_backlog, [('plain', 'ser2net', 19200, 45)], [
         ('plain', 'ser2net', 2400, 45), ('plain', 'small-buffer', 300, 5), ('ack', 'ser2net', 300, 3)]),
+    **chosen_rows(paces_a_backlog, [(9600, 10)], [(2400, 12)]),
+    **chosen_rows(tolerates_a_wrong_line_speed, [], [(9600, 115200, 45), (9600, 1200, 5)]),
     **{play.__name__: play for play in (
+        tolerates_a_far_too_low_line_speed,
         repeats_lost_distress_before_the_backlog, recognizes_distress_by_its_ats_priority,
         holds_all_but_distress, keeps_order_through_a_long_stall, diverts_from_an_uncollected_folder,
         logs_few_retries_of_unproven_distress)}}
@@ -554,6 +607,28 @@ def test_a_centre_may_disconnect_after_each_message_if_configured(circuit):
         site.wait_reports()
         site.drop_connection()
         assert not site.is_on_probation()
+    assert site.arrived() == list(site.names.values())
+
+
+def test_an_operators_distress_waits_only_for_the_message_in_progress(circuit):
+    site = Site(x := circuit('plain', node={'line-speed': 4800}))
+    distress = site.send('SS')
+    site.wait_reports()
+    [entry] = x.journal('priority:SS')
+    plans = [site.send(lines=LONGEST) for _ in range(4)]
+    site.wait_arrival(plans[1])
+    x.mta.ctl('aftn', 'again', entry['entry'])
+    before = site.arrived()
+    wait_for(lambda: len(site.arrived()) > len(before), 'the next message arrives')
+    assert distress in site.arrived()[1:len(before) + 1]
+
+
+def test_a_low_line_speed_repeats_nothing_if_the_centre_disconnects_early(circuit):
+    site = Site(circuit('plain', calls=True, node={'centre-disconnects': True, 'line-speed': 50}))
+    for _ in range(2):
+        site.wait_arrival(site.send(lines=LONGEST))
+        site.drop_connection()
+        site.wait_reports()
     assert site.arrived() == list(site.names.values())
 
 

@@ -68,7 +68,7 @@ class TerminalServer(SerialLine):
 class Ser2net(SerialLine):
     """A real ser2net on a pseudo-terminal. It needs 'ser2net'."""
 
-    def __init__(self, server, baud, directory):
+    def __init__(self, server, baud, directory, *options):
         super().__init__(server, baud)
         # With a quarter of the usual receive buffer, a shorter backlog closes the window.
         subprocess.run(['unshare', '-m', 'sh', '-ec', 'mount -t proc proc /proc; '
@@ -83,7 +83,7 @@ class Ser2net(SerialLine):
         config.write_text('\n'.join([
             'connection: &line', '  accepter: tcp,{},{}'.format(*self.address),
             f'  connector: serialdev(nouucplock),{os.ttyname(port)},{baud}n81,local',
-            '  options:', '    mdns: false', '']))
+            '  options:', *(f'    {option}' for option in ('mdns: false', *options)), '']))
         log = self.enter_context((directory / 'ser2net.log').open('w'))
         without_avahi = {'DBUS_SYSTEM_BUS_ADDRESS': f'unix:path={directory}/no-bus'}
         process = self.enter_context(subprocess.Popen(

@@ -28,6 +28,17 @@ static size_t heading_digits(const struct gateway *g)
         forms[follows_ack(g, "heading-time") ? SECONDS : conf_enum(&g->node, "heading-time")]);
 }
 
+/* A line-speed above 300 baud is ignored here, so that one that is too high causes no timeouts. */
+static int64_t slowest_byte_ms(const struct gateway *g)
+{
+    enum { USUAL_SLOWEST_SPEED = 300, LONGEST_CHARACTER_BITS = 11 };
+    int64_t speed = conf_int(&g->node, "line-speed");
+
+    if (!speed || speed > USUAL_SLOWEST_SPEED)
+        speed = USUAL_SLOWEST_SPEED;
+    return (LONGEST_CHARACTER_BITS * SECOND_MS + speed - 1) / speed;
+}
+
 struct aftn_agreement channel_agreement(const struct gateway *g)
 {
     struct aftn_agreement a = {
@@ -68,6 +79,8 @@ int channel_open(const struct gateway *g, struct journal *journal, const struct 
                           .has_ack = conf_bool(&g->node, "ack"),
                           .is_plain = medium == &tcp_medium && !conf_bool(&g->node, "ack"),
                           .patience_ms = conf_int(&g->node, "ack-timeout") * SECOND_MS,
+                          .line_speed = conf_int(&g->node, "line-speed"),
+                          .slowest_byte_ms = slowest_byte_ms(g),
                           .stability.next_check_at = INT64_MIN,
                           .wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK),
                           .call = -1,

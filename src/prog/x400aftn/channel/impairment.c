@@ -14,6 +14,8 @@ const char *channel_impairment(struct channel *c)
         return CHANNEL_IS_LOOPED;
     if (channel_status(c).is_on_probation)
         return "on probation after repeated failures";
+    if (c->stalled_since && c->is_congested)
+        return "stalled, because line-speed is too low for the queued mail";
     if (c->stalled_since)
         return "stalled, because the centre is not accepting data";
     if (head.outage.is_overdue)
@@ -30,8 +32,11 @@ static void review_stall(struct channel *c)
     const struct tcp_progress progress = channel_progress(c);
     const bool has_output =
         c->is_plain && channel_status(c).is_up && progress.acknowledged < progress.written;
+    const bool is_stuck = clock_ms() - progress.pending_since_ms >= c->patience_ms;
 
-    if (!has_output || clock_ms() - progress.pending_since_ms < c->patience_ms)
+    if (!has_output || is_stuck)
+        c->is_congested = false;
+    if (!has_output || !(is_stuck || c->is_congested))
         c->stalled_since = 0;
     else if (!c->stalled_since)
         c->stalled_since = clock_ms();

@@ -17,7 +17,6 @@ enum {
     CHANNEL_IN_FLIGHT_MAX = 32,
     /* the time that a status report needs to reach all cluster nodes */
     CHANNEL_SPREAD_MS = 3 * SECOND_MS,
-    CHANNEL_SLOWEST_BYTE_MS = 37, /* a character of 11 bits at 300 baud */
     /* Every message that tests a new connection uses a sequence number. If a long outage used them
      * all, the centre could no longer request the messages that it has missed. */
     CHANNEL_TEST_BURST = 5,
@@ -74,6 +73,7 @@ struct tcp_progress {
     int64_t acknowledged_ms;       /* when "acknowledged" last grew */
     int64_t pending_since_ms;      /* the time since which pending output has made no progress */
     int64_t connected_ms;
+    int64_t line_free_us;  /* when a line with line-speed will have carried all output */
     int64_t idle_since_ms; /* the time of the last write, or connected_ms */
 };
 
@@ -153,6 +153,8 @@ struct channel {
     bool has_ack;
     bool is_plain; /* TCP without ACK */
     int64_t patience_ms;
+    int64_t line_speed;      /* in bit/s, or 0 if it is unknown */
+    int64_t slowest_byte_ms; /* the time that timeouts allow for each byte */
     /* uniquely identifies the file that the receiving thread is reading */
     int64_t file_mark;
     struct attempts attempts; /* only used by the thread that holds the turn to send */
@@ -170,7 +172,9 @@ struct channel {
     _Atomic int64_t awaits_distress_until;
     struct stability stability;
     struct echo echo;
-    _Atomic int64_t stalled_since;   /* when the output was reported as stalled, or 0 */
+    _Atomic int64_t stalled_since; /* when the output was reported as stalled, or 0 */
+    /* Mail has waited too long for a line with line-speed, which has been busy ever since. */
+    atomic_bool is_congested;
     const char *reported_impairment; /* only used by the receiving thread */
     _Atomic int64_t bytes_read;
     atomic_bool is_closing; /* The channel is closing, so no thread may start to send. */
@@ -214,9 +218,11 @@ bool channel_wait(struct channel *c, int fd, short events, int wait_ms);
  * any thread starts. */
 int channel_check_seal(struct channel *c, struct why *why);
 
-/* tcp_progress.c: the caller of channel_update_progress() must hold c->lock. The other functions
- * acquire it themselves. */
+/* tcp_progress.c: the caller of the first two functions must hold c->lock. The others acquire it
+ * themselves. */
 void channel_update_progress(struct channel *c);
+/* Returns true if the next message must wait for the centre's TCP window or for the line. */
+bool channel_is_output_full(const struct channel *c);
 struct tcp_progress channel_progress(struct channel *c);
 void channel_count_written(struct channel *c, size_t bytes);
 /* Waits until TCP has acknowledged all output. Returns false if the connection closes first. The

@@ -298,12 +298,12 @@ static int64_t latest_arrival(struct reception *r, const struct sent *message)
                                     " ORDER BY serial DESC LIMIT ?",
                         SQL_INT(JOURNAL_OUT), SQL_VAR(r->channel->last_before_connection),
                         SQL_VAR(message->serial), SQL_INT(BACKLOG_ENTRIES)));
-    int64_t line_ms = message->len * CHANNEL_SLOWEST_BYTE_MS;
+    int64_t line_ms = message->len * r->channel->slowest_byte_ms;
     int64_t latest_ms = message->time_ms + line_ms;
     struct sent earlier = {.serial = 0};
 
     while (query_next(&q, NULL, INTO_SENT(&earlier))) {
-        line_ms += earlier.len * CHANNEL_SLOWEST_BYTE_MS;
+        line_ms += earlier.len * r->channel->slowest_byte_ms;
         if (earlier.time_ms + line_ms > latest_ms)
             latest_ms = earlier.time_ms + line_ms;
     }
@@ -321,7 +321,7 @@ static bool is_overdue(struct reception *r, struct journal_span span, const stru
         next->time_ms > o->reported_ms ? next->time_ms : o->reported_ms;
 
     if (span.after == o->received &&
-        first_in_line_ms + next->len * CHANNEL_SLOWEST_BYTE_MS < tolerated_ms)
+        first_in_line_ms + next->len * r->channel->slowest_byte_ms < tolerated_ms)
         return true;
     return latest_arrival(r, next) < tolerated_ms;
 }

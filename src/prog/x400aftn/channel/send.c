@@ -134,7 +134,7 @@ static int64_t ack_timeout_ms(const struct channel *c, size_t bytes_sent, int64_
      * every later message would time out and be repeated too. */
     if (c->attempts.follows_repetition && !c->attempts.misses)
         bytes_ahead += AFTN_MESSAGE;
-    return c->patience_ms + ((int64_t)bytes_sent + bytes_ahead) * CHANNEL_SLOWEST_BYTE_MS;
+    return c->patience_ms + ((int64_t)bytes_sent + bytes_ahead) * c->slowest_byte_ms;
 }
 
 /* Does not wait for the ACK of a channel check, which is the only kind of message without an

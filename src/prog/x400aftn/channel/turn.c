@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Decides which thread sends next. Distress goes first, and the others in order of arrival.
  *
- * A sender also waits here while the centre's TCP window is closed, and ordinary mail waits during
- * the probation of a plain circuit. Its message has no number yet, so distress can overtake it, and
- * the MTA can still send it by another route. */
+ * A sender also waits here while the centre's TCP window is closed or the line is busy, and
+ * ordinary mail waits during the probation of a plain circuit. Its message has no number yet, so
+ * distress can overtake it, and the MTA can still send it by another route. */
 #include "prog/x400aftn/channel/internal.h"
 
 #include <assert.h>
@@ -11,6 +11,9 @@
 /* A transfer is deferred after this time. If x400d's answer-timeout of 120 s expired instead, x400d
  * would have to assume that the message may have been sent. */
 enum { LONGEST_WAIT_MS = 90 * SECOND_MS };
+/* x400d must know of a congested line before the deferral, which it would otherwise count as a
+ * failure of the message. */
+enum { CONGESTION_MS = LONGEST_WAIT_MS - 10 * SECOND_MS };
 
 struct waiter {
     struct list in_channel;
@@ -44,13 +47,6 @@ static const struct waiter *next_waiter(const struct channel *c)
     return first;
 }
 
-static bool is_window_full(const struct channel *c)
-{
-    if (!c->is_plain || !c->status.is_up || c->progress.acknowledged == c->progress.written)
-        return false;
-    return c->medium->is_window_full(c);
-}
-
 /* x400d may have an alternate for a message that it offered before it knew of the stall. */
 static bool must_defer(const struct channel *c, const struct waiter *w)
 {
@@ -63,13 +59,20 @@ static bool must_defer(const struct channel *c, const struct waiter *w)
     return clock_ms() - w->since_ms >= LONGEST_WAIT_MS;
 }
 
-/* The kernel does not signal that the window has opened, so the next sender polls it. */
-static bool wait_until_next(struct channel *c, const struct waiter *w, bool may_defer)
+/* The kernel does not signal that the window has opened, so the next sender polls it. Only the
+ * channel's own thread cannot defer, and distress may be queued for it while it waits. */
+static bool wait_until_next(struct channel *c, struct waiter *w, bool may_defer)
 {
     for (;;) {
-        const bool is_next = !c->is_turn_taken && next_waiter(c) == w;
+        bool is_next;
 
-        if (is_next && !is_window_full(c))
+        if (!may_defer && journal_aftn_queue(c->journal) == JOURNAL_AFTN_DISTRESS)
+            w->traffic = CHANNEL_DISTRESS;
+        if (may_defer && c->line_speed && !c->stalled_since &&
+            clock_ms() - w->since_ms >= CONGESTION_MS)
+            c->is_congested = true;
+        is_next = !c->is_turn_taken && next_waiter(c) == w;
+        if (is_next && !channel_is_output_full(c))
             return true;
         if (may_defer && must_defer(c, w))
             return false;
@@ -148,9 +151,7 @@ int channel_take_turn(struct channel *c, enum channel_traffic traffic, struct wh
  */
 int channel_take_own_turn(struct channel *c, struct why *why)
 {
-    const bool has_distress = journal_aftn_queue(c->journal) == JOURNAL_AFTN_DISTRESS;
-    const struct waiter w = {.traffic = has_distress ? CHANNEL_DISTRESS : CHANNEL_SERVICE,
-                             .since_ms = clock_ms()};
+    const struct waiter w = {.traffic = CHANNEL_SERVICE, .since_ms = clock_ms()};
 
     acquire(c, w, false);
     if (c->is_plain && channel_status(c).is_looped) {
