@@ -248,6 +248,9 @@ static void build_recipient(struct builder *b, const struct mts_outcome *outcome
         (to->originally_intended = make(b, 1, sizeof(*to->originally_intended)))) {
         *to->originally_intended = BER_ITEM(history, struct mts_redirection, 0)->intended.name;
         copy_extension(&r->extensions, MTS_EXT_REDIRECTION_HISTORY, &to->extensions);
+    } else if (outcome->actual &&
+               (to->originally_intended = make(b, 1, sizeof(*to->originally_intended)))) {
+        *to->originally_intended = r->name;
     }
     ber_omit_if_empty(&to->extensions);
 }

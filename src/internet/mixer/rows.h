@@ -16,6 +16,8 @@ enum mixer_row {
     /* Rows in the "sent" table, for mail to X.400. */
     MIXER_ROW_MAIL = 'i',    /* maps MTS identifier and originator to SMTP envelope and header */
     MIXER_ROW_SUBJECT = 's', /* maps Message-ID and originator to subject and reverse path */
+    /* Exists for an MTS identifier and a recipient if a delivery has been reported. */
+    MIXER_ROW_DELIVERED = 'd',
     /* Rows in the "sent" table, for mail to the Internet. */
     MIXER_ROW_ENVELOPE = 'e', /* maps the digest of a P1 envelope to its stored form */
     MIXER_ROW_ENVID = 'm',    /* maps Message-ID and reverse path to the ENVID */

@@ -10,6 +10,7 @@ import threading
 import pytest
 
 from harness import apdu
+from harness.api import Api
 from harness.ber import bits, integer, tlv
 from harness.crossing import SENDER, letter
 from harness.gateway import DOMAIN
@@ -22,14 +23,16 @@ from harness.tester import WANTS_FAILURE, Tester, ipm
 CONFIGURED, DEFERRED, BOUNCE_DROPPED = 20502, 20522, 20525
 
 
-def post_dsn(x, mail, action, subject='Delivery status'):
+def post_dsn(x, mail, action, subject='Delivery status', member=None):
     """The mail server reports on the only recipient of a mail. Like a server without the DSN extension,
     it identifies the mail only by the header."""
     status = '5.1.1' if action == 'failed' else '2.0.0'
+    original = f'Original-Recipient: rfc822; {mail.recipients[0]}\r\n' if member else ''
     header = bytes(mail.data).partition(b'\r\n\r\n')[0]
     body = (f'--b\r\nContent-Type: text/plain\r\n\r\n{action}\r\n'
             '--b\r\nContent-Type: message/delivery-status\r\n\r\nReporting-MTA: dns; mail.example.org\r\n\r\n'
-            f'Final-Recipient: rfc822; {mail.recipients[0]}\r\nAction: {action}\r\nStatus: {status}\r\n\r\n'
+            f'{original}Final-Recipient: rfc822; {member or mail.recipients[0]}\r\n'
+            f'Action: {action}\r\nStatus: {status}\r\n\r\n'
             '--b\r\nContent-Type: text/rfc822-headers\r\n\r\n').encode() + header + b'\r\n\r\n--b--\r\n'
     fields = ('MIME-Version: 1.0\r\n'
               'Content-Type: multipart/report; report-type=delivery-status; boundary=b\r\n')
@@ -52,6 +55,18 @@ def test_a_bounce_follows_a_handover(crossing, reporter):
     post_dsn(x, mail, 'failed')
     assert [result['delivered'] for result in x.results(2)] == [False]
     assert len(x.mta.reports('ann')) == 2 and not x.mta.messages('ann')
+
+
+def test_the_failure_of_one_member_of_an_alias_names_that_member(crossing):
+    x = crossing()
+    sent = x.send(['team'], 'order', '--report', 'delivery')
+    [mail] = x.wait_mails(1)
+    post_dsn(x, mail, 'expanded')
+    post_dsn(x, mail, 'failed', member='gone@example.org')
+    [result] = x.results(2)
+    assert 'gone' in result['address'] and 'team' in result['intended']
+    [message] = Api(x.mta).get('/v1/track/search', mts_id=sent)['items']
+    assert [recipient['outcome'] for recipient in message['recipients']] == ['delivered', 'not-delivered']
 
 
 @pytest.fixture(name='x')

@@ -45,20 +45,24 @@ static int read_envids(struct reading *r)
     return mixer_find_envid(r->m, message_id, r->sender, &r->envids[REMEMBERED]);
 }
 
+/* name is the value of a DSN's field, and may be NULL. */
+static int find_name(const struct reading *r, const char *name, struct mixer_sent_recipient *out)
+{
+    int error = X4_OK;
+
+    for (size_t e = 0; name && e < ENVIDS && !error && out->place_count == 0; e++) {
+        if (r->envids[e].len > 0 && r->envids[e].len <= LIMIT_SMTP_LINE)
+            error = mixer_find_recipient(r->m, r->envids[e], r->sender, name, out);
+    }
+    return error;
+}
+
 static int find_recipient(const struct reading *r, const struct mime_entity *group,
                           struct mixer_sent_recipient *out)
 {
-    const char *const names[] = {mime_find_raw(group, "Original-Recipient"),
-                                 mime_find_raw(group, "Final-Recipient")};
-    int error = X4_OK;
+    const int error = find_name(r, mime_find_raw(group, "Original-Recipient"), out);
 
-    for (size_t e = 0; e < ENVIDS; e++) {
-        for (size_t n = 0; n < 2 && !error && out->place_count == 0; n++) {
-            if (names[n] && r->envids[e].len > 0 && r->envids[e].len <= LIMIT_SMTP_LINE)
-                error = mixer_find_recipient(r->m, r->envids[e], r->sender, names[n], out);
-        }
-    }
-    return error;
+    return error ? error : find_name(r, mime_find_raw(group, "Final-Recipient"), out);
 }
 
 int mixer_dsn_is_known(const struct mixer *m, const struct mixer_notice *notice, bool *known)
@@ -197,6 +201,34 @@ static int take_result(struct reading *r, struct mts_outcome outcome, size_t pla
     return X4_OK;
 }
 
+/* If the mail server has replaced the recipient, the result may be that of only one member of an
+ * alias. The report must then name that member, or the sender would resend to all of them. */
+static int name_final_recipient(const struct reading *r, const struct mime_entity *group,
+                                struct mts_outcome *outcome)
+{
+    const char *field = mime_find_raw(group, "Final-Recipient");
+    struct slice address = slice_str(field);
+    const struct slice type = slice_trim(slice_take_until(&address, ';'), " \t");
+    struct mixer_sent_recipient sent = {.place_count = 0};
+    struct address_result *mapped;
+    const char *text;
+    int error;
+
+    if (!slice_eq_nocase(type, SLICE_LIT("rfc822")))
+        return X4_OK;
+    error = find_name(r, field, &sent);
+    if (error || sent.place_count > 0)
+        return error;
+    text = arena_str(r->m->arena, slice_trim(address, " \t<>"));
+    mapped = arena_alloc(r->m->arena, sizeof(*mapped));
+    if (!text || !mapped)
+        return X4_ENOMEM;
+    error = mixer_address_to_x400(r->m, text, ADDRESS_HEADING, mapped);
+    if (!error && !mapped->refusal)
+        outcome->actual = &mapped->x400;
+    return error;
+}
+
 static int read_recipient(struct reading *r, const struct mime_entity *group)
 {
     const enum action action = mime_find_word(group, "Action", ACTIONS);
@@ -217,6 +249,7 @@ static int read_recipient(struct reading *r, const struct mime_entity *group)
         r->delayed++;
     } else {
         outcome = action <= FAILURE ? failure_of(group) : success_of(r, group, action);
+        error = name_final_recipient(r, group, &outcome);
         /* If only the DSN's human-readable text explains the failure, the DSN is also delivered as
          * an ordinary message. */
         r->unreportable += action <= FAILURE && !mime_find(group, "Diagnostic-Code") &&

@@ -309,6 +309,14 @@ static void put_header(struct dsn *d)
         mime_put_field(&w->header, "References", slice_str(d->sent.message_id));
 }
 
+static bool is_outdated(struct dsn *d, const struct mts_reported_recipient *r)
+{
+    bool is_about_other_copy = false;
+
+    notice_note_error(&d->w, mixer_weigh_reported(d->w.m, d->report, r, &is_about_other_copy));
+    return is_about_other_copy;
+}
+
 static void compose(struct dsn *d, bool all_recipients)
 {
     const struct ber_list list = d->report->content.recipients;
@@ -322,7 +330,7 @@ static void compose(struct dsn *d, bool all_recipients)
         const struct mts_reported_recipient *r = BER_ITEM(list, struct mts_reported_recipient, i);
         const struct origin origin = origin_of(d, rcpts, r);
 
-        if (all_recipients || is_wanted(r, origin.rcpt.notify))
+        if (all_recipients || (!is_outdated(d, r) && is_wanted(r, origin.rcpt.notify)))
             put_recipient(d, r, origin);
     }
     put_header(d);
@@ -378,7 +386,7 @@ int mixer_report_to_internet(const struct mixer *m, const struct mixer_object *o
     notice_trace(&d.w, &e->trace, &e->extensions);
     compose(&d, m->is_export);
     if (!d.w.error && d.delivered + d.failed == 0)
-        return notice_drop(&d.w, "the sender did not request this report", outcome);
+        return notice_drop(&d.w, "the sender did not request this report, or it is outdated", outcome);
     d.w.returned_header = d.sent.header;
     if (d.failed > 0)
         notice_return_content(&d.w, object->content);

@@ -13,6 +13,7 @@
 #include "internet/mime/write.h"
 #include "internet/mixer/addresses.h"
 #include "internet/mixer/rows.h"
+#include "mts/report_match.h"
 
 #include <stdlib.h>
 
@@ -214,6 +215,23 @@ int mixer_note_mail(const struct mixer *m, const struct mixer_mail *mail,
     buf_init(&value, LIMIT_ENVELOPE);
     put_mail(mail, apdu, &value);
     return remember(m, MIXER_ROW_MAIL, name, &value);
+}
+
+int mixer_weigh_reported(const struct mixer *m, const struct mts_report *report,
+                         const struct mts_reported_recipient *result, bool *is_outdated)
+{
+    const struct mts_report_type *type = &result->last_trace.report_type;
+    struct slice name, value = SLICE_NONE;
+    int error = x400_name(m, report->content.subject.local, &result->actual, &name);
+
+    *is_outdated = false;
+    if (error)
+        return error;
+    if (type->which == MTS_REPORT_DELIVERY && !mts_is_handover(type))
+        return mixer_put_row(m, MIXER_ROW_DELIVERED, name, SLICE_LIT("1"));
+    error = mixer_get_row(m, MIXER_ROW_DELIVERED, name, &value);
+    *is_outdated = slice_present(value);
+    return error;
 }
 
 int mixer_find_mail(const struct mixer *m, const struct mts_identifier *id,

@@ -57,6 +57,11 @@ struct mixer_sent_recipient {
     size_t place_count;   /* 0 if the recipient is unknown */
 };
 
+/* Records a reported delivery of a mail. For any other result, sets *is_outdated if a delivery to
+ * that recipient was reported before, because the result is then about another copy. */
+int mixer_weigh_reported(const struct mixer *m, const struct mts_report *report,
+                         const struct mts_reported_recipient *result, bool *is_outdated);
+
 int mixer_note_envelope(const struct mixer *m, const struct mts_apdu *apdu, const char **envelope);
 int mixer_note_transaction(const struct mixer *m, const char *envelope,
                            const struct mixer_transaction *transaction);
