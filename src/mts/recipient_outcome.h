@@ -17,6 +17,8 @@
 #include "mts/report_match.h"
 
 #define MTS_NO_RECIPIENT SIZE_MAX
+/* For people, in the supplementary information of our report on an unconfirmed transfer. */
+#define MTS_DOUBT_TEXT "the next MTA may have received it"
 
 /* From the weakest evidence to the strongest. */
 enum mts_result {

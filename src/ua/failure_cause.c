@@ -3,6 +3,7 @@
 #include "ua/failure_cause.h"
 
 #include "aviation/amhs/refusal/refusal.h"
+#include "mts/recipient_outcome.h"
 
 #include <ctype.h>
 #include <stdio.h>
@@ -80,7 +81,12 @@ static const struct cause *supplementary_cause(const char *text)
         "Send the message from a mailbox that has an AFTN address."};
     static const struct cause header = {NULL, "The message is not a valid ATS message",
                                         "Send it with an ATS priority (--ats)."};
+    static const struct cause doubt = {
+        MTS_DOUBT_TEXT, "The next MTA has not confirmed the transfer, but may have the message",
+        "Ask the recipient before you resend the message.", "connectors"};
 
+    if (strstr(text, doubt.name))
+        return &doubt;
     if (amhs_reports_refusal(text, REFUSE_ORIGINATOR))
         return &originator;
     if (amhs_reports_refusal(text, REFUSE_HEADER))

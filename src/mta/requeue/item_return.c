@@ -8,6 +8,7 @@
 #include "mta/report/report.h"
 #include "mta/requeue/item_decision.h"
 #include "mta/retain/track.h"
+#include "mts/recipient_outcome.h"
 
 /* Senders resend when they get a non-delivery report, so it must show that the next MTA may have
  * the message. The reason transfer-failure says this to programs (mts/recipient_outcome.h). */
@@ -17,7 +18,7 @@ static struct mta_failed admit_doubt(struct mta_work *w, struct mta_failed why)
 
     if (!w->replaced->in_doubt || !(why.ordered || why.expired))
         return why;
-    text = arena_printf(w->arena, "%s; the next MTA may have received it", why.text);
+    text = arena_printf(w->arena, "%s; " MTS_DOUBT_TEXT, why.text);
     why.reason = MTS_TRANSFER_FAILURE;
     why.text = text ? text : why.text;
     return why;

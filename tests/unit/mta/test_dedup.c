@@ -611,6 +611,31 @@ static void given_up_while_its_report_is_stored(void **state)
     assert_int_equal(bench_entries(b, BOX_ANN), 1);
 }
 
+/* A sender may resend only if the bounce proves that the next MTA has no copy. */
+static void an_operators_bounce_admits_the_doubt(void **state)
+{
+    struct bench *b = *state;
+
+    for (size_t is_in_doubt = 0; is_in_doubt < 2; is_in_doubt++) {
+        const struct mts_reported_recipient *result;
+        struct mta_item *item;
+
+        bench_submit(b, &(struct letter){.recipients = {BOB}, .report = MTS_REPORT_BOTH}, CONTENT);
+        item = mta_queue_first(mta_find_queue(b->mta, TO_PARIS), MTA_RANK_NON_URGENT);
+        assert_non_null(item);
+        item->in_doubt = is_in_doubt;
+        assert_int_equal(
+            mta_return(b->mta, item->id, MTS_UNABLE_TO_TRANSFER, MTS_CONGESTION, MTA_NO_CALLBACK),
+            X4_OK);
+        bench_settle(b);
+        result = bench_only_result(bench_entry(b, BOX_ANN, is_in_doubt));
+        bench_assert_failed(result, is_in_doubt ? MTS_TRANSFER_FAILURE : MTS_UNABLE_TO_TRANSFER,
+                            MTS_CONGESTION);
+        assert_int_equal(slice_find(result->supplementary, SLICE_LIT("may have")) != NULL,
+                         is_in_doubt);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -650,6 +675,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(a_report_passes_again_for_another_list, bench_setup,
                                         bench_teardown),
         cmocka_unit_test_setup_teardown(given_up_while_its_report_is_stored, bench_setup,
+                                        bench_teardown),
+        cmocka_unit_test_setup_teardown(an_operators_bounce_admits_the_doubt, bench_setup,
                                         bench_teardown),
     };
 

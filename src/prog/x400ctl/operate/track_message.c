@@ -209,6 +209,9 @@ static void summarize_one(const json_t *message, const json_t *recipient, struct
     if (x4_json_text_is(message, "kind", "probe") &&
         x4_json_text_is(recipient, "outcome", "delivered"))
         verdict_set(v, "ok", "A message could be delivered to %s", person_text(address).text);
+    else if (x4_json_flag(recipient, "handover"))
+        verdict_set(v, "ok", "%s the mail system of %s, which does not confirm deliveries",
+                    o->sentence, person_text(address).text);
     else if (x4_json_text_is(recipient, "outcome", "dead-letter"))
         verdict_set(v, "bad", "%s “%s”", o->sentence,
                     conf_dn_leaf(x4_json_text_or(recipient, "detail", address)));
