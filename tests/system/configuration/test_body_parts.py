@@ -82,3 +82,13 @@ def test_leaving_the_1984_protocol_warns_of_the_body_parts(london):
     assert not warns('conformance=1988-normal', 'body-parts=', '--dry-run')
     assert warns('conformance=1988-normal')
     assert not warns('open-interval=9')
+
+
+def test_connection_details_with_the_1984_protocol_set_the_body_parts(london, world, tmp_path):
+    berne = Place('berne', country='CH')
+    partner = world.mta(berne, site(berne, [london.here], conformance='1984')).start()
+    details = tmp_path / 'berne.txt'
+    details.write_text(partner.run('partner', berne.connector(london.here))[1])
+    details.chmod(0o600)
+    london.mta.ctl('add', 'connector', 'to berne', '--from', details, 'remote-mta-password=secret')
+    assert london.body_parts(london.here.connector(berne)) == OF_1984
