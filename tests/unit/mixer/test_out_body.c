@@ -105,6 +105,8 @@ static void data_keeps_its_octets(void **state)
     expect_data(rig, send_general(rig, 100, PGP "\xfc"), "iso-8859-1", PGP "\xfc");
     expect_data(rig, send_general(rig, 100, PGP "\x1b[1m5"), "iso-8859-1", PGP "\x1b[1m5");
     expect_data(rig, send_ia5(rig, SLICE_LIT("ISA*00*\nGS*\r")), "us-ascii", "ISA*00*\nGS*\r");
+    expect_data(rig, send_general(rig, 100, "\x1b-A\xff\xfe\x1b\x04\x3e\x04"), "utf-16",
+                "\xff\xfe\x1b\x04\x3e\x04");
     expect_data(rig, send_ia5(rig, SLICE_LIT("UNB+UNOC:3+\xfc'")), "windows-1252",
                 "UNB+UNOC:3+\xfc'");
     expect_data(rig, send_general(rig, 100, "\x1b-AUnbar \xfc"), "utf-8", "Unbar ü");

@@ -241,6 +241,18 @@ static void put_with_original(struct draft *d, const struct ipm_opened_part *par
 
 /* ---- the choice ------------------------------------------------------------------------------ */
 
+/* A text in UTF-16 or UTF-32 is a file, and may declare its encoding, as XML does. */
+static int classify(const struct ipm_opened_part *part, enum mixer_verbatim *out)
+{
+    struct ipm_interchange_head head;
+    const int error = ipm_interchange_head(&part->undecoded, &head);
+
+    if (error)
+        return error;
+    *out = MIXER_IS_DATA;
+    return head.wide_charset ? X4_OK : mixer_find_verbatim(&part->data, out);
+}
+
 void draft_text(struct draft *d, const struct ipm_opened_part *opened)
 {
     struct ipm_opened_part text = *opened;
@@ -248,7 +260,7 @@ void draft_text(struct draft *d, const struct ipm_opened_part *opened)
     const struct ipm_opened_part *part = &text;
     enum mixer_verbatim data = MIXER_PROSE;
 
-    if (put_encapsulated(d, part) || !draft_ok(d, mixer_find_verbatim(&part->data, &data)) ||
+    if (put_encapsulated(d, part) || !draft_ok(d, classify(part, &data)) ||
         (data && put_verbatim(d, part, data, charset)))
         return;
     if (charset) {
