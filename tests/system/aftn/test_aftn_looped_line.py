@@ -6,7 +6,7 @@ import pytest
 
 from aftn.test_aftn_answers import SPARE
 from aftn.test_aftn_last_received import MINUTE, act, cases, say
-from aftn.test_half_working_circuits import PATIENCE, Site
+from aftn.test_half_working_circuits import LONGEST, PATIENCE, Site
 from harness.aftn import CHECK, GATEWAY, ITA2, Message
 from harness.mta import wait_for
 
@@ -78,6 +78,7 @@ def test_without_ack_mail_is_queued_until_a_line_test_does_not_return(circuit, o
     site = Site(x := circuit('plain', **options))
     before = site.send()
     site.wait_arrival(before)
+    x.calendar.advance(MINUTE)
     loop = Loop(x)
     lost = site.send()
     wait_alarm(site)
@@ -116,6 +117,16 @@ def test_the_echo_of_a_check_diverts_mail_and_lists_what_a_dead_line_lost_before
     assert kinds_of_cases(x) == ['looped-line']
     act(x, 'divert', 'looped-line')
     site.wait_arrival(lost, x.second_centre)
+
+
+def test_a_message_that_the_loop_has_cut_in_half_is_listed(circuit):
+    site = Site(x := circuit('plain'))
+    Loop(x, lambda frame: frame[len(frame) // 2:] if b'PLAN 0000' in frame else frame)
+    site.send(lines=LONGEST)
+    site.send()
+    wait_alarm(site)
+    [case] = cases(x, 'looped-line')
+    assert re.findall(r'IBA\d+', case['text']) == ['IBA0001', 'IBA0002']
 
 
 def test_distress_that_a_probation_sent_into_the_loop_is_repeated(circuit):

@@ -104,7 +104,7 @@ static int begin_loop(struct reception *r, const struct journal_entry *sent)
         channel_give_up_link(c, &(const struct why){CHANNEL_IS_LOOPED});
     if (c->is_plain)
         aftn_procedure_resume(&r->head->procedure);
-    return channel_begin_looped_outage(r, sent->serial);
+    return channel_begin_looped_outage(r, sent);
 }
 
 int channel_take_echo(struct reception *r, const struct aftn_arrival *a, struct slice frame)

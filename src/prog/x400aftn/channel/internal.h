@@ -330,7 +330,7 @@ int channel_note_last_received(struct reception *r, const struct aftn_last_recei
 int channel_note_reception(struct reception *r, struct aftn_id id);
 int channel_review_outage(struct reception *r);
 /* `echoed` is the first entry that has come back. */
-int channel_begin_looped_outage(struct reception *r, int64_t echoed);
+int channel_begin_looped_outage(struct reception *r, const struct journal_entry *echoed);
 int channel_end_looped_outage(struct reception *r);
 
 /* echo.c: channel_take_echo() returns X4_ENOTFOUND unless the frame is our own. */

@@ -114,9 +114,24 @@ static int find_last_heard(struct reception *r, int64_t *serial)
 
 /* ---- a looped line --------------------------------------------------------------------------- */
 
+/* The loop may have begun in the middle of the previous message, which then has no complete echo.
+ * Returns the first entry that may have been lost. */
+static int64_t first_lost(struct reception *r, const struct journal_entry *echoed)
+{
+    int64_t previous = 0, carried_ms = 0;
+    const int error = state_row(
+        r->channel->gateway->state,
+        SQL("SELECT serial, time_ms + length(octets) * ? FROM journal WHERE serial < ?"
+            " AND +direction = ? AND +origin NOTNULL ORDER BY serial DESC",
+            SQL_INT(r->channel->slowest_byte_ms), SQL_VAR(echoed->serial), SQL_INT(JOURNAL_OUT)),
+        NULL, SQL_INTO(SQL_VAR(previous), SQL_VAR(carried_ms)));
+
+    return !error && carried_ms >= echoed->time_ms ? previous : echoed->serial;
+}
+
 /* A carrier often loops a line because it has failed. Only a centre that sends checks shows when
  * the line last worked. */
-int channel_begin_looped_outage(struct reception *r, int64_t echoed)
+int channel_begin_looped_outage(struct reception *r, const struct journal_entry *echoed)
 {
     static const char words[] =
         "The line returns the gateway's own messages, so the centre may be cut off. Ask the "
@@ -124,13 +139,14 @@ int channel_begin_looped_outage(struct reception *r, int64_t echoed)
         "then, mail takes an alternate route or remains queued.";
     const struct channel *c = r->channel;
     struct journal_outage *o = &r->head->outage;
+    const int64_t first = first_lost(r, echoed);
     struct journal_span span = {0, INT64_MAX};
     int error = find_last_heard(r, &span.after);
 
     if (error)
         return error;
-    if (!r->head->procedure.check_received_ms || span.after >= echoed)
-        span.after = echoed - 1;
+    if (!r->head->procedure.check_received_ms || span.after >= first)
+        span.after = first - 1;
     if (c->has_ack || o->is_overdue || o->is_silent)
         error = c->user->fault(c->gateway, CHANNEL_LOOPED, NULL, words);
     else
