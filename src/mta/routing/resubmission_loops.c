@@ -182,6 +182,15 @@ static bool is_in_authors_name(struct mta_work *w)
            is_set(w, content_mark(w, "first from", mta_work_originator(w->root), NULL));
 }
 
+/* Our users submit their mail here, even if they address a neighbour's list. */
+static bool is_resubmitted_for_our_user(struct mta_work *w)
+{
+    const struct mts_envelope *env = mta_work_envelope(w->root);
+
+    return !mts_trace_begins_with(&env->trace, &w->mta->settings->identity.gdi) &&
+           mta_work_mailbox(w, &env->originator.address);
+}
+
 /* A neighbour may keep the originator when it submits anew. A message in the author's name is
  * therefore a return if it does not arrive by the same connector as the first one. Once the author
  * has repeated the message, it is a bulletin, and may change its route. */
@@ -192,7 +201,11 @@ static bool is_issue(struct mta_work *w)
         return !w->root->replaced || !is_set(w, content_mark(w, "left", NULL, NULL));
     if (!is_in_authors_name(w))
         return false;
-    return !names_itself(w) || !is_set(w, origin_mark(w, "sent", NULL)) ||
+    if (!names_itself(w))
+        return true;
+    if (is_resubmitted_for_our_user(w))
+        return false;
+    return !is_set(w, origin_mark(w, "sent", NULL)) ||
            is_set(w, origin_mark(w, "sent by", w->root->source)) ||
            is_set(w, origin_mark(w, "sent again", NULL));
 }

@@ -129,6 +129,7 @@ static void a_reencoded_circle_ends_wherever_it_starts(void **state)
         {JIM, TO_BERLIN, EVA, TO_BERLIN, EVA}, {BOB, TO_BERLIN, EVA, TO_BERLIN, EVA},
         {BOB, TO_BERLIN, BOB, TO_BERLIN, EVA}, {BOB, TO_PARIS, BOB, TO_BERLIN, EVA},
         {BOB, TO_PARIS, BOB, TO_BERLIN, BOB},  {BOB, TO_PARIS, EVA, TO_PARIS, EVA},
+        {JIM, TO_BERLIN, JIM, TO_BERLIN, JIM},
     };
 
     for (size_t i = 0; i < sizeof(circles) / sizeof(circles[0]); i++) {
