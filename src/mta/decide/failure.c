@@ -10,6 +10,7 @@
 #include "mta/retain/track.h"
 #include "mta/routing/hidden_loops.h"
 #include "mta/routing/resubmission_loops.h"
+#include "mts/recipient_outcome.h"
 
 static void report(struct mta_work *w, const struct mts_outcome *failure)
 {
@@ -22,8 +23,26 @@ static void report(struct mta_work *w, const struct mts_outcome *failure)
         mta_report_add_outcome(w, failure);
 }
 
-static void record(struct mta_work *w, const struct mts_outcome *failure)
+/* Senders resend when they get a non-delivery report, so it must show if the next MTA may have the
+ * message. The reason transfer-failure says this to programs (mts/recipient_outcome.h). */
+static struct mts_outcome admit_doubt(struct mta_work *w, struct mts_outcome failure)
 {
+    const char *text;
+
+    if (!w->replaced || !w->replaced->in_doubt)
+        return failure;
+    /* The addition comes first, because a long text is cut off in the report. */
+    text = arena_printf(w->arena, MTS_DOUBT_TEXT " (%s)",
+                        failure.supplementary ? failure.supplementary : "it was given up");
+    failure.reason = MTS_TRANSFER_FAILURE;
+    if (text)
+        failure.supplementary = text;
+    return failure;
+}
+
+static void record(struct mta_work *w, const struct mts_outcome *cause)
+{
+    const struct mts_outcome admitted = admit_doubt(w, *cause), *failure = &admitted;
     const uint32_t recipient = (uint32_t)failure->recipient;
 
     if (!w->next_history.is_courtesy_copy) /* the recipient itself has the message */
@@ -31,7 +50,7 @@ static void record(struct mta_work *w, const struct mts_outcome *failure)
     mta_redirect_note_end(w, recipient);
     w->root->counters->non_delivered++;
     if (!w->decide.is_rejecting_by_rule)
-        mta_bounce_note_failure(w, failure);
+        mta_bounce_note_failure(w, cause);
     mta_track_failed(w, failure);
     MTA_WORK_EVENT(w, EVENT_DELIVERY_FAILED, EV_STR("mts-id", w->mts_id),
                    EV_INT("recipient", mta_work_recipient_number(w, recipient)),

@@ -8,25 +8,10 @@
 #include "mta/report/report.h"
 #include "mta/requeue/item_decision.h"
 #include "mta/retain/track.h"
-#include "mts/recipient_outcome.h"
-
-/* Senders resend when they get a non-delivery report, so it must show that the next MTA may have
- * the message. The reason transfer-failure says this to programs (mts/recipient_outcome.h). */
-static struct mta_failed admit_doubt(struct mta_work *w, struct mta_failed why)
-{
-    const char *text;
-
-    if (!w->replaced->in_doubt || !(why.ordered || why.expired))
-        return why;
-    text = arena_printf(w->arena, "%s; " MTS_DOUBT_TEXT, why.text);
-    why.reason = MTS_TRANSFER_FAILURE;
-    why.text = text ? text : why.text;
-    return why;
-}
 
 bool mta_return_recipients(struct mta_work *w, const struct mta_command *command)
 {
-    const struct mta_failed failure = admit_doubt(w, command->why), *why = &failure;
+    const struct mta_failed *why = &command->why;
 
     w->root->counters->expired += why->expired;
     if (why->expired)

@@ -636,6 +636,23 @@ static void an_operators_bounce_admits_the_doubt(void **state)
     }
 }
 
+static void so_does_any_other_bounce_in_doubt(void **state)
+{
+    const struct mta_failed why = {.reason = MTS_UNABLE_TO_TRANSFER,
+                                   .diagnostic = MTS_UNRECOGNISED_OR_NAME};
+    struct bench *b = *state;
+    struct mta_item *item;
+
+    bench_submit(b, &(struct letter){.recipients = {BOB}, .report = MTS_REPORT_BOTH}, CONTENT);
+    item = mta_queue_first(mta_find_queue(b->mta, TO_PARIS), MTA_RANK_NON_URGENT);
+    assert_non_null(item);
+    item->in_doubt = true;
+    assert_int_equal(mta_item_return(b->mta, item, &why, MTA_NO_CALLBACK), X4_OK);
+    bench_settle(b);
+    bench_assert_failed(bench_only_result(bench_entry(b, BOX_ANN, 0)), MTS_TRANSFER_FAILURE,
+                        MTS_UNRECOGNISED_OR_NAME);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -677,6 +694,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(given_up_while_its_report_is_stored, bench_setup,
                                         bench_teardown),
         cmocka_unit_test_setup_teardown(an_operators_bounce_admits_the_doubt, bench_setup,
+                                        bench_teardown),
+        cmocka_unit_test_setup_teardown(so_does_any_other_bounce_in_doubt, bench_setup,
                                         bench_teardown),
     };
 
