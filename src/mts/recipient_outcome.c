@@ -323,7 +323,7 @@ static bool does_indirect_result_apply(enum mts_result direct, enum mts_result i
 {
     if (direct == MTS_RESULT_ABANDONED) /* The unconfirmed transfer has succeeded after all. */
         return indirect >= MTS_RESULT_EXPANDED;
-    return direct < MTS_RESULT_HANDED_OVER;
+    return direct <= MTS_RESULT_HANDED_OVER && indirect > direct;
 }
 
 static void conclude(struct mts_recipient_outcome *r, const struct indirect_evidence *evidence)

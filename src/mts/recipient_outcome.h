@@ -6,7 +6,8 @@
  *
  * - Direct evidence (report_match.h) decides. Of several direct results, the one that is last in
  *   enum mts_result applies.
- * - Without direct evidence, reports for one other address decide, as for an alias.
+ * - Without direct evidence, or after a mere handover, reports for one other address decide, as
+ *   for an alias.
  * - If the recipient is known to be a list, or reports came for several other addresses, it has
  *   been expanded, and a failure is the failure of a member.
  *
@@ -27,9 +28,10 @@ enum mts_result {
     MTS_RESULT_STOPPED, /* removed without a report, although the next MTA may have a copy */
     /* A gateway has passed the message to a system that confirms nothing. It can still bounce. */
     MTS_RESULT_HANDED_OVER,
-    /* An MTA has given up a transfer. If only the confirmation was lost, the message arrived. */
-    MTS_RESULT_ABANDONED,
     MTS_RESULT_FAILED,
+    /* An MTA has given up a transfer. If only the confirmation was lost, this copy has arrived,
+     * whatever became of other copies. */
+    MTS_RESULT_ABANDONED,
     MTS_RESULT_EXPANDED,
     MTS_RESULT_DELIVERED, /* A failure beside a delivery is about another copy. */
 };

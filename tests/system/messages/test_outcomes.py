@@ -14,7 +14,7 @@ import pytest
 from harness import apdu
 from harness.api import Api
 from harness.application import Application
-from harness.ber import bits, integer, tlv
+from harness.ber import bits, integer, printable, tlv
 from harness.console import Console, trust
 from harness.crossing import SENDER, letter
 from harness.drop import SAFE, Drop, edifact
@@ -42,6 +42,7 @@ CASES = {
     'renumbered and respelled': ([Report(UNKNOWN, 'TEAM', 7)], BOUNCED),
     'handover': ([Report(HANDED_OVER)], ARRIVED._replace(flag='handover')),
     'bounce after a handover': ([Report(HANDED_OVER), Report(UNKNOWN)], BOUNCED),
+    'bounce of an alias after a handover': ([Report(HANDED_OVER), Report(UNKNOWN, 'alias')], DOUBTFUL),
     'another copy fails': ([Report(DELIVERED), Report(UNKNOWN)], ARRIVED),
     'expiry': ([Report(EXPIRED)], DOUBTFUL),
     'expiry of a copy that arrived': ([Report(EXPIRED), Report(DELIVERED, 'alias')], ARRIVED),
@@ -197,6 +198,25 @@ def test_a_new_upload_after_a_doubtful_failure_is_held_but_the_file_itself_leave
     os.utime(drop.put('p', '1', edifact(1)), ns=(modified_ns, modified_ns))
     (failed / '2').rename(drop.folders / 'p/out/2')
     assert drop.once().once().names('p/out') == ['1'] and edifact(2) in site.arrival().content
+
+
+def test_a_file_can_be_moved_back_after_the_folders_were_copied(site):
+    drop = site.drop
+    site.partner.transfer(site.report(site.send_order(1), Report(EXPIRED)))
+    original = drop.once().folders.rename(drop.directory / 'original')
+    shutil.copytree(original, drop.folders)
+    (drop.folders / 'p/failed/1').rename(drop.folders / 'p/out/1')
+    assert not drop.once().names('p/out') and edifact(1) in site.arrival().content
+
+
+def test_receipts_show_that_a_failure_was_a_members(site):
+    drop, order = site.drop, site.send_order(1)
+    site.partner.transfer(site.report(order, Report(UNKNOWN, 'gone')))
+    [status] = drop.once().statuses('p')
+    receipt = tlv(0xa1, tlv(0x6b, printable(status['id'])), tlv(0xa0, tlv(0xa1, apdu.utc(tag=0x80))))
+    for member in 'dino', 'tina':
+        site.partner.send([site.mta.place.user('bob')], content=receipt, sender=member)
+        assert drop.once().states('p') == ['member-failed'] and not drop.names('p/failed')
 
 
 def alerts(mta):

@@ -76,6 +76,14 @@ static const struct outcome_case {
      {{ANN, RELAYED}},
      {{HANDED, ANN, .number = 1}, {ABANDONED, ANN, .number = 1}},
      "abandoned"},
+    {"the failure of one copy does not end the doubt about another",
+     {{ANN, RELAYED}, {BOB, ABANDONED}},
+     {{ABANDONED, ANN, .number = 1}, {FAILED, ANN, .number = 1}, {FAILED, BOB, .number = 2}},
+     "abandoned abandoned"},
+    {"an alias's target bounces after the handover of the alias",
+     {{ANN, RELAYED}},
+     {{HANDED, ANN, .number = 1}, {FAILED, ONE, ANN, 1}},
+     "failed? failed!"},
     {"a delivery outranks an operator",
      {{ANN, STOPPED}, {BOB, STOPPED}, {ONE, ABANDONED}},
      {{DELIVERED, ANN, .number = 1}, {HANDED, BOB, .number = 2}, {DELIVERED, ONE, .number = 3}},
@@ -178,8 +186,8 @@ static const struct outcome_case {
 
 static void describe(const struct mts_message_evidence *m, struct buf *out)
 {
-    static const char *const names[] = {"pending",   "relayed", "stopped",  "handed",
-                                        "abandoned", "failed",  "expanded", "delivered"};
+    static const char *const names[] = {"pending", "relayed",   "stopped",  "handed",
+                                        "failed",  "abandoned", "expanded", "delivered"};
 
     for (size_t i = 0; i < m->recipient_count; i++) {
         const struct mts_recipient_outcome *r = &m->recipients[i];

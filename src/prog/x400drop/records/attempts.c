@@ -50,10 +50,11 @@ static json_t *attempt_of(const json_t *submission)
 
     if (!submission_has_failed(submission))
         return json_pack("{s:s, s:s}", "id", id, "time", time);
-    return json_pack("{s:s, s:s, s:s, s:o*, s:s, s:s*}", "id", id, "time", time, "result",
+    return json_pack("{s:s, s:s, s:s, s:o*, s:s, s:s*, s:s*}", "id", id, "time", time, "result",
                      has_certainly_failed(submission) ? "failed" : "uncertain", "file",
                      json_string(file.text), "version", member(own, "failed-version"), "identity",
-                     x4_json_text(own, "failed-identity"));
+                     x4_json_text(own, "failed-identity"), "folders",
+                     x4_json_text(own, "failed-folders"));
 }
 
 /* Returns the index of the submission's attempt, or the size of the list. A single unknown

@@ -9,6 +9,7 @@
  * if the file was delivered, or still may be file, version  with a result: the file's path in
  * "failed", and its file_version() identity       its file_identity(); absent if release 0.7 or
  * earlier has returned the file
+ *     folders        the file_identity() of WORK, which changes when the folders are copied
  *
  * An empty file stands for one unknown submission. Release 0.6 wrote only such files, and a power
  * failure can leave one. */

@@ -9,6 +9,7 @@
 
 #include "base/limits.h"
 #include "mts/recipient_outcome.h"
+#include "mts/report.h"
 
 enum { RECORDED_RECIPIENTS_MAX = 1000 };
 
@@ -39,9 +40,8 @@ json_t *submission_add_addressee(json_t *submission, const char *address)
 
 static json_t *stored_result(const json_t *report, const json_t *result)
 {
-    static const char *const copied[] = {
-        "address", "intended",    "number",     "delivered",       "handover",
-        "reason",  "reason-text", "diagnostic", "diagnostic-text", "supplementary"};
+    static const char *const copied[] = {"address",  "intended", "number",     "delivered",
+                                         "handover", "reason",   "diagnostic", "supplementary"};
     const json_t *first_list = json_array_get(json_object_get(report, "expansion-history"), 0);
     const int64_t delivery_ms = x4_json_int(result, "delivery-ms");
     json_t *stored =
@@ -107,11 +107,17 @@ static void store_old_results(json_t *results, const json_t *row, int64_t number
 
 /* ---- the evidence ---------------------------------------------------------------------------- */
 
-static bool has_notified(const json_t *row)
+static bool shows_notification(const json_t *row)
 {
     const enum submission_state state = submission_state(row);
 
     return state == SUBMISSION_READ || state == SUBMISSION_NOT_READ;
+}
+
+/* The state "member-failed" hides a notification. Rows of release 0.7 have only their state. */
+static bool has_notified(const json_t *row)
+{
+    return json_object_get(row, "notified-by") || shows_notification(row);
 }
 
 static void add_recipient(struct weighing *w, json_t *row, const char *address, bool is_specified)
@@ -156,8 +162,9 @@ static struct mts_reported_result read_result(const json_t *result)
     };
 
     if (!x4_json_flag(result, "delivered"))
-        report.result = mts_result_of_failure(x4_json_text(result, "reason-text"),
-                                              x4_json_text(result, "diagnostic-text"));
+        report.result =
+            mts_result_of_failure(mts_reason_text(x4_json_int(result, "reason")),
+                                  mts_diagnostic_text(x4_json_int(result, "diagnostic")));
     else if (x4_json_flag(result, "handover"))
         report.result = MTS_RESULT_HANDED_OVER;
     return report;
@@ -264,7 +271,7 @@ static void show_outcome(const struct weighing *w, json_t *row,
         note_time(row, SUBMISSION_MEMBER_FAILED, clock_wall_ms());
     } else if (mts_result_is_failure(r->result)) {
         show_failure(row, r, json_array_get(w->results, (size_t)(r->report - w->evidence.reports)));
-    } else if (!has_notified(row)) {
+    } else if (!shows_notification(row)) {
         submission_set_state(row, SUBMISSION_DELIVERED, NULL);
     }
 }

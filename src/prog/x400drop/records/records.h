@@ -7,8 +7,8 @@
  *     version    the file's version when it was taken (file_version())
  *     failed-version
  *                its version when it was moved to "failed"
- *     failed-identity
- *                its file_identity() at that time
+ *     failed-identity, failed-folders
+ *                the file_identity() of the file and of WORK at that time
  *     results    what the reports have said so far (outcome.c)
  *     report, receipt, priority
  *                the partner's settings at that time, so that a retry is the same request

@@ -45,16 +45,23 @@ struct candidate {
     struct stat about;
 };
 
+/* Restoring or copying the folders gives every file a new identity, which then proves nothing. */
+static bool is_another_file(struct drop *d, const json_t *attempt, const struct candidate *file)
+{
+    if (!x4_json_text_is(attempt, "folders", file_identity(d->context, path_of(WORK)).text))
+        return false;
+    return !x4_json_text_is(attempt, "identity", file_identity(d->context, file->path).text);
+}
+
 /* Moving a file back is somebody's decision, whereas another copy may be an accident. A copy can
  * have the same modification time, and a hard link even the same identity. */
 static bool is_moved_back(struct drop *d, const json_t *attempt, const struct candidate *file)
 {
-    const char *identity = member(attempt, "identity");
     struct stat in_failed;
 
     if (!x4_json_text_is(attempt, "version", file_version(&file->about).text))
         return false;
-    if (*identity && strcmp(identity, file_identity(d->context, file->path).text) != 0)
+    if (is_another_file(d, attempt, file))
         return false;
     return file_stat(d->context, path_of("%s", member(attempt, "file")), &in_failed) != X4_OK ||
            !x4_json_text_is(attempt, "version", file_version(&in_failed).text);

@@ -147,6 +147,7 @@ int submission_apply_notification(struct drop *d, const json_t *entry,
         submission_advance_at(addressee, SUBMISSION_READ, NULL, ms);
     else
         submission_advance_at(addressee, SUBMISSION_NOT_READ, non_receipt_reason(content), ms);
+    json_object_set(addressee, "notified-by", json_object_get(entry, "originator"));
     json_object_set(submission, "notified-by", json_object_get(entry, "originator"));
     error = submission_weigh_report(d, submission, NULL);
     if (!error)

@@ -243,6 +243,8 @@ static int return_file(struct drop *d, json_t *submission)
         return error == X4_ENOTFOUND ? X4_OK : error;
     json_object_set_new(own, "failed-version", json_string(file_version(&about).text));
     json_object_set_new(own, "failed-identity", json_string(file_identity(d->context, from).text));
+    json_object_set_new(own, "failed-folders",
+                        json_string(file_identity(d->context, path_of(WORK)).text));
     if (file_stat(d->context, failed_path(submission, name.text), &about) != X4_ENOTFOUND)
         name = path_of("%s-%s", member(submission, "id"), safe_name(name.text).text);
     json_object_set_new(submission, "failed-file", json_string(name.text));
